@@ -43,7 +43,8 @@ type Config struct {
 	Condemned func(reason error)
 	Group     func(name string) (*active.Target, error) // see app.Cluster
 	Names     *global.Names
-	Here      *Here // shows what runs here; nil: nobody looks
+	Here      *Here            // shows what runs here; nil: nobody looks
+	Shown     func(model.Unit) // called after Here has changed for a unit; must not block; nil ignores
 	Logger    *slog.Logger
 }
 
@@ -196,9 +197,7 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 	case shutDown:
 		ctx.Send(h.pids[e.instance], appctrl.Shutdown{})
 	case show:
-		if h.Here != nil {
-			h.Here.show(e)
-		}
+		h.show(e)
 	case write:
 		go h.write(e.records)
 	case hurry:
@@ -217,6 +216,15 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 			return
 		}
 		process.Exit(ctx, process.ErrNormal)
+	}
+}
+
+func (h *shell) show(e show) {
+	if h.Here != nil {
+		h.Here.show(e)
+	}
+	if h.Shown != nil {
+		h.Shown(e.report.Instance.Unit)
 	}
 }
 

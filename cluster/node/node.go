@@ -27,6 +27,7 @@ import (
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
 )
@@ -74,6 +75,7 @@ type Node struct {
 	leaderPID   atomic.Pointer[actor.PID]
 	agentPID    atomic.Pointer[actor.PID]
 	here        agent.Here
+	roles       *roles.Source
 	own         *store.Specification // that this member was started with
 	found       atomic.Pointer[member.View]
 	roster      roster
@@ -110,6 +112,7 @@ func Start(cfg Config) (*Node, error) {
 		roster:    roster{following: map[string]bool{}},
 		agentDone: make(chan struct{}), ended: make(chan struct{}),
 	}
+	n.roles = roles.NewSource(n.roleFor, n.unitsHere)
 	n.keepLog()
 	n.found.Store(&member.View{})
 	n.own, n.audit = own, newAudit(n)
@@ -211,6 +214,7 @@ func (n *Node) startTree() error {
 		Self: n.member(), Timing: n.cfg.Spec.Timing, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
 		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },
+		Shown: n.roles.Touch,
 	}
 	planning := leader.Config{
 		Own: n.own, Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.fence,
@@ -330,6 +334,7 @@ func (n *Node) end(reason error, within time.Duration) {
 func (n *Node) teardown(within time.Duration) {
 	ctx, cancel := context.WithTimeout(context.Background(), within)
 	defer cancel()
+	n.roles.Close()
 	if n.admin != nil {
 		_ = n.admin.Close(ctx)
 	}

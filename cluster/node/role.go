@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/roles"
 )
 
 // Role says whether this member has a role for a unit (GROUP or GROUP/COPY) at this instant: every application of that role runs
@@ -45,6 +46,26 @@ func (n *Node) Role(name string, role app.Role) (admin.Held, error) {
 		return held, fmt.Errorf("%w: %s has no standby", admin.ErrNotHeld, name)
 	}
 	return held, nil
+}
+
+// WatchRoles follows the roles that this member holds, as Role judges them. The watch ends with the member, or when the caller closes it.
+func (n *Node) WatchRoles() *roles.Watch { return n.roles.Watch() }
+
+func (n *Node) roleFor(unit model.Unit) roles.State {
+	for _, role := range []app.Role{app.Active, app.Standby} {
+		if held, err := n.Role(unit.String(), role); err == nil {
+			return roles.State{Unit: unit, Held: true, Role: role, Epoch: held.Epoch}
+		}
+	}
+	return roles.State{Unit: unit}
+}
+
+func (n *Node) unitsHere() []model.Unit {
+	var units []model.Unit
+	for _, r := range n.here.Reports() {
+		units = append(units, r.Instance.Unit)
+	}
+	return units
 }
 
 // Alive returns nil if this member's own turn comes within the lease. It does not say that there is a leader: see Ready.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
@@ -39,4 +40,30 @@ func TestARoleIsHeldOnlyUnderALease(t *testing.T) {
 		_, err := c.nodes["a1"].Role("pair", app.Active)
 		return errors.Is(err, admin.ErrNotHeld) && strings.Contains(err.Error(), "a1")
 	})
+}
+
+func TestAWatchOfRolesSeesAFailoverAndTheEndOfTheLease(t *testing.T) {
+	c := newCluster(t)
+	c.start("a1", "b1", "w1")
+	c.eventually("settled", c.settled("w1", "a1", "b1"))
+	w := c.nodes["b1"].WatchRoles()
+	defer w.Close()
+	await := func(active bool) {
+		t.Helper()
+		for deadline := time.After(30 * time.Second); ; {
+			select {
+			case <-w.Changed():
+				if changes := w.Take(); len(changes) == 1 && (changes[0].Held && changes[0].Role == app.Active) == active {
+					return
+				}
+			case <-deadline:
+				t.Fatalf("b1 holds %v, want active: %v", w.Held(), active)
+			}
+		}
+	}
+	await(false)
+	c.kill("a1")
+	await(true)
+	c.kill("w1")
+	await(false)
 }

@@ -39,6 +39,7 @@ func (n *Node) watchSpecification() {
 			n.cfg.Logger.Info("specification", attrs...)
 		}
 		first = false
+		n.roles.TouchAll() // a role may need other applications now
 		n.keepSpecification(s)
 		n.follow(s)
 	}
