@@ -15,9 +15,11 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
 )
@@ -69,6 +71,7 @@ func New(system *actor.ActorSystem, dict *gdict.Dict, place Place) (names *Names
 }
 
 // Register gives an actor of this member a name in the whole cluster. If it has the name already, nothing happens. It asks a majority twice.
+// If this member has no lease, Register waits for one, at most for process.DefaultTimeout, and then fails with gdict.ErrOwnerGone.
 //
 // Errors: process.ErrNameTaken, with who has it; process.ErrNoProc, the actor is not of this member or has ended; ErrBadName;
 // genleader.ErrUncertain, the actor may have got the name: call again to find out. After any other error it has not.
@@ -98,12 +101,38 @@ func (n *Names) register(ctx context.Context, name string, pid *actor.PID) error
 	if err != nil {
 		return err
 	}
-	_, err = n.dict.StoreIfMissing(ctx, n.place.Prefix+name, value, gdict.OwnedBy(owner.WhileLeased()))
-	if errors.Is(err, gdict.ErrConflict) {
-		has, _ := n.holder(name)
-		return errors.Join(mine.against(has), n.dict.Disown(ctx, owner))
+	err = n.claim(ctx, name, value, owner, pid)
+	if err == nil || errors.Is(err, genleader.ErrUncertain) {
+		return err
 	}
-	return err
+	disowned := n.dict.Disown(ctx, owner) // once this write has returned, this member knows who came first
+	if !errors.Is(err, gdict.ErrConflict) {
+		return err
+	}
+	if has, known := n.holder(name); known {
+		return mine.against(has)
+	}
+	return errors.Join(process.ErrNameTaken, disowned)
+}
+
+// claim stores the holder of a name. A member that has just started has no lease yet, and the leader refuses it until it has one.
+func (n *Names) claim(ctx context.Context, name string, holder []byte, owner gdict.Owner, pid *actor.PID) error {
+	waiting, cancel := context.WithTimeout(ctx, process.DefaultTimeout)
+	defer cancel()
+	for pause := time.Millisecond; ; pause *= 2 {
+		_, err := n.dict.StoreIfMissing(ctx, n.place.Prefix+name, holder, gdict.OwnedBy(owner.WhileLeased()))
+		if !errors.Is(err, gdict.ErrOwnerGone) {
+			return err
+		}
+		if !n.lives(pid) {
+			return fmt.Errorf("%w: %v has ended", process.ErrNoProc, pid)
+		}
+		select {
+		case <-time.After(pause):
+		case <-waiting.Done():
+			return err
+		}
+	}
 }
 
 // against is what another holder of a name means for one that wants it.
@@ -147,7 +176,7 @@ func (n *Names) holder(name string) (has holder, known bool) {
 
 // lives says whether an actor of this member has not ended.
 func (n *Names) lives(pid *actor.PID) bool {
-	if pid == nil || pid.GetAddress() != "" && pid.GetAddress() != n.system.Address() {
+	if pid == nil || !process.IsLocal(n.system, pid) {
 		return false
 	}
 	_, lives := n.system.ProcessRegistry.GetLocal(pid.GetId())

@@ -4,6 +4,10 @@ package node
 
 import (
 	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -74,4 +78,42 @@ func TestANameHoldsOnAllMembers(t *testing.T) {
 	register("b1", second, nil)
 	c.stop("b1")
 	reaches("a1", "")
+}
+
+// TestOfTwoClaimsAtOnceTheLoserHearsWhoWon, although its member may not have known that when it was refused.
+func TestOfTwoClaimsAtOnceTheLoserHearsWhoWon(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t)
+	c.start("a1", "b1", "w1")
+	c.eventually("the pair is complete", c.settled("a1", "a1", "b1"))
+	claimants := []string{"b1", "w1"}
+	for round := range 20 {
+		var claims sync.WaitGroup
+		var errs [2]error
+		for i, member := range claimants {
+			pid := c.nodes[member].system.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {}))
+			claims.Go(func() { errs[i] = c.nodes[member].Names().Register(amply(t), strconv.Itoa(round), pid) })
+		}
+		claims.Wait()
+		won := slices.Index(errs[:], nil)
+		if won < 0 || !errors.Is(errs[1-won], process.ErrNameTaken) || !strings.HasSuffix(errs[1-won].Error(), " of "+claimants[won]) {
+			t.Fatalf("round %d: %v", round, errs)
+		}
+	}
+}
+
+// TestANameCanBeTakenRightAfterTheStart, when the member is still waiting for its first lease.
+func TestANameCanBeTakenRightAfterTheStart(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t)
+	c.start("a1", "b1", "w1")
+	var claims sync.WaitGroup
+	for name, n := range c.nodes {
+		claims.Go(func() {
+			if err := n.Names().Register(amply(t), name, n.system.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {}))); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	claims.Wait()
 }
