@@ -37,15 +37,31 @@ type cluster struct {
 	system *actor.ActorSystem
 	mu     sync.Mutex
 	now    *activation
+	next   chan struct{}
 }
 
-func (c *cluster) find() (address string, epoch uint64, ok bool) {
+func (c *cluster) Activation() active.Activation {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.now == nil {
-		return "", 0, false
+		return active.Activation{}
 	}
-	return c.system.Address(), c.now.epoch, true
+	return active.Activation{Member: "a1", Epoch: c.now.epoch}
+}
+
+func (c *cluster) Address(string) (string, bool) { return c.system.Address(), true }
+
+func (c *cluster) Changed() <-chan struct{} {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.next
+}
+
+func (c *cluster) choose(a *activation) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	close(c.next)
+	c.now, c.next = a, make(chan struct{})
 }
 
 // activate begins an activation. Each of its calls is handled by answer.
@@ -68,9 +84,7 @@ func (c *cluster) begin(a *activation, take func(sent any)) *activation {
 		}
 	}))
 	a.shut = active.Open(c.system, "till/app", a.epoch, a, a.pid)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.now = a
+	c.choose(a)
 	return a
 }
 
@@ -84,8 +98,8 @@ func tellEpoch(a *activation, call *process.Request) { process.Respond(call.From
 func on(t *testing.T, f func(t *testing.T, c *cluster, target *active.Target)) {
 	t.Helper()
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		c := &cluster{system: system}
-		f(t, c, active.New(system, "till/app", c.find, &active.Routers{}))
+		c := &cluster{system: system, next: make(chan struct{})}
+		f(t, c, active.New(system, "till/app", c, &active.Routers{}))
 		if c.now != nil {
 			system.Root.Stop(c.now.pid)
 		}

@@ -15,14 +15,14 @@ import (
 func BenchmarkCall(b *testing.B) {
 	system := actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.DiscardHandler) }))
 	defer system.Shutdown()
-	c := &cluster{system: system}
+	c := &cluster{system: system, next: make(chan struct{})}
 	c.activate(1, tellEpoch)
 	plain := system.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
 		if call, is := ctx.Message().(*process.Request); is {
 			process.Respond(call.From, uint64(1), nil)
 		}
 	}))
-	target := active.New(system, "till/app", c.find, &active.Routers{})
+	target := active.New(system, "till/app", c, &active.Routers{})
 	router := target.Router()
 	for _, way := range []struct {
 		name string

@@ -98,12 +98,7 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 
 // drain passes on what waits, until nothing does.
 func (r *router) drain() {
-	for pause := minPause; ; pause = min(2*pause, maxPause) {
-		select {
-		case <-time.After(pause):
-		case <-r.life.Done():
-			return
-		}
+	for again := r.target.retries(); again.wait(r.life); {
 		if r.drained() {
 			return
 		}

@@ -19,28 +19,35 @@ var (
 	ErrUncertain = genleader.ErrUncertain
 )
 
-// While nobody is active, a call looks again after minPause, then after twice as long, up to maxPause.
+// A new activation wakes a call that waits. A door that opens or a link that returns does not, so the call also looks again after minPause,
+// then after twice as long, up to maxPause.
 const (
 	minPause = 250 * time.Microsecond
 	maxPause = 4 * time.Millisecond
 )
 
-// Find returns the address of the member on which an instance is active, and its epoch, as this member knows it. It is false if nobody is,
-// or if that member cannot be reached now. It asks nobody and does not block.
-type Find func() (address string, epoch uint64, ok bool)
+// A Source is what this member knows of one instance. Its methods ask nobody and do not block.
+type Source interface {
+	// Activation returns the present one.
+	Activation() Activation
+	// Address returns the address that the PIDs of a member have. It is false if the member cannot be reached now.
+	Address(member string) (string, bool)
+	// Changed returns a channel that is closed when the activation may have changed, or this member ends. After that end it returns nil.
+	Changed() <-chan struct{}
+}
 
 // A Target is the active instance of an application, wherever it is. It is for any goroutine, and never ends.
 type Target struct {
 	system   *actor.ActorSystem
-	find     Find
+	source   Source
 	instance string
 	atOnce   bool
 	routers  *Routers
 }
 
 // New returns the target for an instance, GROUP/APPLICATION or GROUP/COPY/APPLICATION. Its router is one of routers.
-func New(system *actor.ActorSystem, instance string, find Find, routers *Routers) *Target {
-	return &Target{system: system, instance: instance, find: find, routers: routers}
+func New(system *actor.ActorSystem, instance string, source Source, routers *Routers) *Target {
+	return &Target{system: system, instance: instance, source: source, routers: routers}
 }
 
 // AtOnce returns the same target, whose calls fail with ErrNobody at once if nobody is active, where others wait until somebody is.
@@ -55,11 +62,15 @@ func (t *Target) String() string { return t.instance }
 
 // PID returns the address of the present activation, false if there is none. It reaches no later one.
 func (t *Target) PID() (*actor.PID, bool) {
-	address, epoch, ok := t.find()
+	now := t.source.Activation()
+	if now == (Activation{}) {
+		return nil, false
+	}
+	address, ok := t.source.Address(now.Member)
 	if !ok {
 		return nil, false
 	}
-	return actor.NewPID(address, ID(t.instance, epoch)), true
+	return actor.NewPID(address, ID(t.instance, now.Epoch)), true
 }
 
 // Call asks the active instance, and returns its answer. It waits while nobody is active, and asks the next one if the first has left its
@@ -71,7 +82,7 @@ func Call[R any](ctx context.Context, t *Target, req any) (R, error) {
 	var none R
 	ctx, cancel := bounded(ctx)
 	defer cancel()
-	for pause := minPause; ; pause = min(2*pause, maxPause) {
+	for again := t.retries(); ; {
 		if pid, ok := t.PID(); ok {
 			reply, err := process.Call[R](ctx, t.system, pid, req)
 			if err = t.judge(pid, err); !errors.Is(err, errElsewhere) {
@@ -81,12 +92,33 @@ func Call[R any](ctx context.Context, t *Target, req any) (R, error) {
 		if t.atOnce {
 			return none, fmt.Errorf("%w: %s", ErrNobody, t.instance)
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !again.wait(ctx) {
 			return none, fmt.Errorf("%w: %s: %w", ErrNobody, t.instance, context.Cause(ctx))
 		}
 	}
+}
+
+// retries paces the tries to reach an instance.
+type retries struct {
+	source  Source
+	changed <-chan struct{} // from before the latest try; nil before the first wait, which is short
+	pause   time.Duration
+}
+
+func (t *Target) retries() retries { return retries{source: t.source, pause: minPause} }
+
+// wait returns when another try is due, or false when ctx ends.
+func (r *retries) wait(ctx context.Context) bool {
+	select {
+	case <-r.changed:
+		r.pause = minPause
+	case <-time.After(r.pause):
+		r.pause = min(2*r.pause, maxPause)
+	case <-ctx.Done():
+		return false
+	}
+	r.changed = r.source.Changed()
+	return true
 }
 
 // errElsewhere says that the call may be sent to the next activation.

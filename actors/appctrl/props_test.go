@@ -66,8 +66,18 @@ func onTill(t *testing.T, f func(t *testing.T, s *stage)) {
 
 // target is the way to the activation of an epoch.
 func (s *stage) target(epoch uint64) *active.Target {
-	return active.New(s.system, "pair/switch", func() (string, uint64, bool) { return s.system.Address(), epoch, true }, &active.Routers{})
+	return active.New(s.system, "pair/switch", fixed{s.system.Address(), epoch}, &active.Routers{})
 }
+
+// fixed is an activation that never changes.
+type fixed struct {
+	address string
+	epoch   uint64
+}
+
+func (f fixed) Activation() active.Activation { return active.Activation{Member: "a1", Epoch: f.epoch} }
+func (f fixed) Address(string) (string, bool) { return f.address, true }
+func (fixed) Changed() <-chan struct{}        { return make(chan struct{}) }
 
 // TestAnyActorIsAnApplication: it runs while it is active, and is asked as its program has always done.
 func TestAnyActorIsAnApplication(t *testing.T) {

@@ -73,14 +73,8 @@ func (m *Member) Active(name string) (*active.Target, error) {
 	if err != nil {
 		return nil, err
 	}
-	return active.New(m.system, instance.String(), func() (address string, epoch uint64, ok bool) {
-		order, known := m.records.Order(instance.Unit)
-		if !known || order.Active == nil {
-			return "", 0, false
-		}
-		at := order.Active.Member.Name
-		return addressOf(at), order.Active.Epoch, m.run.net.reaches(m, at)
-	}, &m.routers), nil
+	locate := func(at string) (string, bool) { return addressOf(at), m.run.net.reaches(m, at) }
+	return active.New(m.system, instance.String(), &agent.Source{Records: m.records, Unit: instance.Unit, Locate: locate}, &m.routers), nil
 }
 
 func addressOf(name string) string { return name + ":7000" }

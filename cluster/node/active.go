@@ -5,6 +5,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/agent"
 )
 
 // Active returns the way to the active instance of a unit, on whatever member it is: see package active. The name is that of the unit, GROUP
@@ -15,15 +16,6 @@ func (n *Node) Active(name string) (*active.Target, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", admin.ErrUnknownGroup, err)
 	}
-	return active.New(n.system, instance.String(), func() (address string, epoch uint64, ok bool) {
-		order, known := n.records.Order(instance.Unit)
-		if !known || order.Active == nil {
-			return "", 0, false
-		}
-		if order.Active.Member.Name == n.cfg.Name {
-			return n.system.Address(), order.Active.Epoch, true
-		}
-		address, ok = n.remoting.AddressOf(order.Active.Member.Name)
-		return address, order.Active.Epoch, ok
-	}, &n.routers), nil
+	source := &agent.Source{Records: n.records, Unit: instance.Unit, Locate: n.remoting.AddressOf}
+	return active.New(n.system, instance.String(), source, &n.routers), nil
 }

@@ -62,3 +62,29 @@ func TestACallFindsTheActiveOne(t *testing.T) {
 		t.Errorf("there is no second copy: %v", err)
 	}
 }
+
+// TestAFollowerSeesTheActiveMoveAndEndsWithItsMember.
+func TestAFollowerSeesTheActiveMoveAndEndsWithItsMember(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t)
+	c.start("a1", "b1", "w1")
+	c.eventually("the pair is complete", c.settled("a1", "a1", "b1"))
+	target, err := c.nodes["w1"].Active("pair")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, epochs := amply(t), map[string]uint64{}
+	for now := range target.Follow(ctx) {
+		switch epochs[now.Member] = now.Epoch; now.Member {
+		case "a1":
+			if err := c.nodes["w1"].Switchover(ctx, "pair"); err != nil {
+				t.Fatal(err)
+			}
+		case "b1":
+			c.stop("w1")
+		}
+	}
+	if ctx.Err() != nil || epochs["a1"] == 0 || epochs["b1"] <= epochs["a1"] {
+		t.Errorf("saw the epochs %v: %v", epochs, ctx.Err())
+	}
+}

@@ -337,7 +337,7 @@ func (r *Remoting) Send(name, kind string, body []byte) error {
 // AddressOf returns the address that the PIDs of a member have, also of our own one. It is false while there is no link to the member.
 func (r *Remoting) AddressOf(name string) (string, bool) {
 	if name == r.cfg.Name {
-		return r.cfg.Advertise, true
+		return r.system.Address(), true
 	}
 	to, linked := (*r.admitted.Load())[name]
 	return to.addr, linked

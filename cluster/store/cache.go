@@ -34,6 +34,7 @@ type Cache struct {
 	through    uint64 // see Changes
 	latest     uint64 // see Changes
 	feeds      []*Feed
+	awaited    map[model.Unit]chan struct{} // see OrderChanged; nil once the cache has ended
 }
 
 // most is how many events are taken into the cache at once.
@@ -44,7 +45,7 @@ const most = 512
 func Open(dict *gdict.Dict, logger *slog.Logger) *Cache {
 	c := &Cache{
 		dict: dict, watch: dict.Watch(Reserved), logger: logger, asked: make(chan chan struct{}), done: make(chan struct{}),
-		orders: map[model.Unit]Order{}, reports: map[model.Unit][]*model.Report{},
+		orders: map[model.Unit]Order{}, reports: map[model.Unit][]*model.Report{}, awaited: map[model.Unit]chan struct{}{},
 		members: map[model.Member]MemberRecord{}, leaving: map[model.Member]bool{}, wishes: map[uint64]Wish{}, events: map[uint64]model.Event{},
 	}
 	go c.follow()
@@ -70,6 +71,7 @@ func (c *Cache) CatchUp() {
 
 func (c *Cache) follow() {
 	defer close(c.done)
+	defer c.wakeAll()
 	for {
 		select {
 		case ev, more := <-c.watch.Events():
@@ -125,6 +127,10 @@ func (c *Cache) take(ev gdict.Event) {
 func (c *Cache) apply(changes *Changes) {
 	for _, o := range changes.Orders {
 		put(c.orders, o.Unit, o, !o.Erased)
+		if changed, is := c.awaited[o.Unit]; is {
+			close(changed)
+			delete(c.awaited, o.Unit)
+		}
 	}
 	for _, r := range changes.Reports {
 		c.report(r)
@@ -179,6 +185,26 @@ func (c *Cache) Order(unit model.Unit) (Order, bool) {
 	defer c.mu.Unlock()
 	o, there := c.orders[unit]
 	return o, there
+}
+
+// OrderChanged returns a channel that is closed when the order of a unit changes next, or when the cache ends. After that end it returns nil.
+// All who wait for one unit share the channel, so nobody has to release it.
+func (c *Cache) OrderChanged(unit model.Unit) <-chan struct{} {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.awaited != nil && c.awaited[unit] == nil {
+		c.awaited[unit] = make(chan struct{})
+	}
+	return c.awaited[unit]
+}
+
+func (c *Cache) wakeAll() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, changed := range c.awaited {
+		close(changed)
+	}
+	c.awaited = nil
 }
 
 // Wishes returns all wishes, the first one first.
