@@ -25,6 +25,7 @@ const (
 	refusedPause    = 2 * time.Second        // before greeting again who has refused us
 	probeMin        = 100 * time.Millisecond // between probes of a peer that is down, jittered
 	probeMax        = 250 * time.Millisecond
+	earlyTries      = 2 // a check dials early so often at most, and only during so many first pauses
 	keptRetired     = 8 // incarnations remembered as replaced, per name
 )
 
@@ -51,6 +52,7 @@ type linkState struct {
 	Addr        string   // where the peer says it is; what is sent goes there
 	In          uint64   // the inbound connection that carries the peer's messages; only a newer one may take over
 	Try         int      // pauses made in this check
+	Early       int      // dials of this check that did not wait for their pause
 	Retired     []uint64 // incarnations that a newer one has replaced
 	Seal        string   // of the secret that shows the end of that incarnation; empty: nothing does
 	Doubted     bool     // that incarnation was told silent; its end is told if its port refuses later
@@ -345,7 +347,14 @@ func (l linkState) outLost(ev OutLost) (linkState, []effect) {
 		}
 	case Greeting:
 		return l.pauseJittered() // our hello is gone with it
-	case Down, Dialling, Checking:
+	case Checking:
+		// A dying process closes its sockets one by one, so its port may have accepted the last dial. That another connection has ended is
+		// a reason to dial again before the pause is over.
+		if ev.Addr == l.Addr && l.Try < earlyTries && l.Early < earlyTries {
+			l.Early++
+			return l, []effect{Dial{l.Addr, recheckTimeout, l.Gen}}
+		}
+	case Down, Dialling:
 	}
 	return l, nil
 }
@@ -354,7 +363,7 @@ func (l linkState) outLost(ev OutLost) (linkState, []effect) {
 func (l linkState) check() (linkState, []effect) {
 	l.Phase = Checking
 	l.Gen++
-	l.Try = 0
+	l.Try, l.Early = 0, 0
 	return l, []effect{Bar{}, Dial{l.Addr, recheckTimeout, l.Gen}}
 }
 
