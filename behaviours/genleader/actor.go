@@ -38,7 +38,6 @@ func (s *shell) machine() process.Machine[*core, input, effect] {
 }
 
 func (s *shell) lift(ctx actor.Context) (input, bool) {
-	deepen()
 	slept := s.suspend.look(s.self) // before the time, so that a stamp of this turn is not from after what is known here
 	in := input{at: time.Now(), slept: slept}
 	switch msg := ctx.Message().(type) {
@@ -119,6 +118,7 @@ func (s *shell) perform(ctx actor.Context, e effect) {
 		}
 	case setTimer:
 		s.setTimer(e.at)
+		s.suspend.postpone()
 	case *ask:
 		s.ask(e)
 	case *applyMany:
@@ -215,6 +215,8 @@ func weight(p *wire.Packet) int {
 		return small + len(what.Call.GetRequest())
 	case *wire.Packet_Answered:
 		return small + len(what.Answered.GetReply())
+	case *wire.Packet_Heartbeat, *wire.Packet_Ack:
+		return small
 	default:
 		return proto.Size(p)
 	}
@@ -345,5 +347,5 @@ func (g *Group) Props() *actor.Props {
 			}
 		}
 		return newShell(g, ctx).machine()
-	})
+	}, actor.WithDispatcher(dispatcher{}))
 }

@@ -38,7 +38,9 @@ func (e *electorate) enrolled(id uint64) bool {
 }
 
 func (e *electorate) voterIDs() []uint64 {
-	return slices.Sorted(slices.Values(e.conf.GetVoters()))
+	ids := slices.Clone(e.conf.GetVoters())
+	slices.Sort(ids)
+	return ids
 }
 
 func (e *electorate) learnerIDs() []uint64 {

@@ -66,11 +66,15 @@ func (s *shell) resolve(seq uint64, out outcome) {
 }
 
 func (s *shell) setTimer(at time.Time) {
-	if s.timer != nil {
-		s.timer.Stop()
-	}
-	if !at.IsZero() {
+	switch {
+	case at.IsZero():
+		if s.timer != nil {
+			s.timer.Stop()
+		}
+	case s.timer == nil:
 		s.timer = time.AfterFunc(time.Until(at), func() { s.again(woke{}) })
+	default:
+		s.timer.Reset(time.Until(at))
 	}
 }
 

@@ -41,17 +41,23 @@ func (w *suspendWatch) look(self *actor.PID) time.Duration {
 func (w *suspendWatch) begin(self *actor.PID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	every := suspendAsleep * w.group.cfg.Timing.Heartbeat
-	w.timer = time.AfterFunc(every, func() {
+	w.timer = time.AfterFunc(w.every(), func() {
 		if w.group.lease.NoticeSuspend() {
 			w.group.system.Root.Send(self, woke{}) // the core has more to do about it
 		}
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		if !w.ended {
-			w.timer.Reset(every)
-		}
+		w.postpone()
 	})
+}
+
+func (w *suspendWatch) every() time.Duration { return suspendAsleep * w.group.cfg.Timing.Heartbeat }
+
+// postpone is called after a look, also after that of a turn. So the timer wakes no process whose group has its heartbeats.
+func (w *suspendWatch) postpone() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.timer != nil && !w.ended {
+		w.timer.Reset(w.every())
+	}
 }
 
 func (w *suspendWatch) end() {
