@@ -88,7 +88,7 @@ func GuardMain(args []string, stdin io.Reader) int {
 	_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)           // orphans of the command are ours to reap
 
 	g := &guard{now: sinceBoot, lines: make(chan string), signals: signals}
-	go g.read(stdin)
+	go g.read(polled(stdin))
 	fmt.Fprintln(status, "ready")
 	first, ok := <-g.lines
 	if first == lineUndo {
@@ -130,6 +130,15 @@ type guard struct {
 	obeyed  bool  // and did so
 	address *held // nil: none
 	why     error // the address was lost
+}
+
+// polled has the runtime's poller wait for a pipe. Each read that blocks a thread instead wakes the runtime's monitor some fifty times, which
+// costs an idle guard 1 % of a core.
+func polled(stdin io.Reader) io.Reader {
+	if stdin != os.Stdin || unix.SetNonblock(unix.Stdin, true) != nil {
+		return stdin
+	}
+	return os.NewFile(uintptr(unix.Stdin), "stdin") // package os asks only a new file whether it blocks
 }
 
 func (g *guard) read(stdin io.Reader) {
