@@ -36,6 +36,9 @@ func TestOnlyProcessTestsMeasureRealTime(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			if needsProcesses(f) && !strings.HasSuffix(path, "_process_test.go") {
+				t.Errorf("%s has the build tag process: end its name with _process_test.go, or the check does not run its tests", path)
+			}
 			parsed = append(parsed, f)
 		}
 		for _, at := range realTime(parsed) {

@@ -156,7 +156,7 @@ func (r *runner) skip(format string, args ...any) error {
 func (r *runner) do(name string, args ...string) error { return r.doIn(r.root, name, args...) }
 
 func (r *runner) doIn(dir, name string, args ...string) error {
-	fmt.Fprintf(r.out, "   $ %s %s\n", filepath.Base(name), strings.Join(args, " "))
+	fmt.Fprintf(r.out, "   $ %s %.200s\n", filepath.Base(name), strings.Join(args, " "))
 	cmd := exec.Command(name, args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, r.out, r.out
 	if err := cmd.Run(); err != nil {

@@ -3,19 +3,32 @@ package main
 import (
 	"bytes"
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 )
 
 func TestFuzzTargetsAreFoundInTheirPackages(t *testing.T) {
-	out := "ok  \texample.com/a\t0.01s\nFuzzOne\nFuzzTwo\nok  \texample.com/b\t0.02s\n?   \texample.com/c\t[no test files]\nFuzzX\nok  \texample.com/d\t0.1s\n"
-	want := []fuzzTarget{{"example.com/b", "FuzzOne"}, {"example.com/b", "FuzzTwo"}, {"example.com/d", "FuzzX"}}
-	if got := parseFuzzList(out); !slices.Equal(got, want) {
-		t.Fatalf("got %v, want %v", got, want)
+	r := &runner{root: t.TempDir()}
+	if _, err := r.declared("Fuzz", "_test.go"); err == nil {
+		t.Error("a repository without any passes")
+	}
+	err := os.CopyFS(r.root, fstest.MapFS{
+		"a/a.go":        {Data: []byte("package a; func Fuzzy() {}")},
+		"b/b_test.go":   {Data: []byte("package b; func FuzzOne() {}; func TestOne() {}; func (x) Fuzz() {}; func FuzzTwo() {}")},
+		"b/d/d_test.go": {Data: []byte("package d; func FuzzX() {}")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := map[string][]string{"./b": {"FuzzOne", "FuzzTwo"}, "./b/d": {"FuzzX"}}
+	if got, err := r.declared("Fuzz", "_test.go"); err != nil || !maps.EqualFunc(got, want, slices.Equal) {
+		t.Fatalf("got %v, %v; want %v", got, err, want)
 	}
 }
 

@@ -2,8 +2,10 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"io/fs"
 	"maps"
 	"os"
@@ -11,6 +13,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -20,14 +23,18 @@ import (
 // A tool is a program that the checks need. Each has a module of its own under bench/tools, so that what it depends on
 // never mixes with what gendac depends on.
 type tool struct {
-	name   string
-	module string
-	pkg    string
+	name    string
+	module  string
+	pkg     string
+	gcflags string
 }
 
+// unoptimised makes the compiler faster. It is for code that runs little, or not at all.
+const unoptimised = "-N -l"
+
 var tools = []tool{
-	{"golangci-lint", "bench/tools/lint", "github.com/golangci/golangci-lint/v2/cmd/golangci-lint"},
-	{"consul", "bench/tools/consul", "github.com/hashicorp/consul"},
+	{"golangci-lint", "bench/tools/lint", "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", ""},
+	{"consul", "bench/tools/consul", "github.com/hashicorp/consul", unoptimised},
 }
 
 // databases has tests with drivers of databases. It is a module of its own for the same reason.
@@ -42,7 +49,7 @@ func (r *runner) install() error {
 			continue
 		}
 		fmt.Fprintf(r.out, "   building %s; this can take some minutes, once\n", t.name)
-		if err := r.do("go", "build", "-C", r.path(t.module), "-o", binary, t.pkg); err != nil {
+		if err := r.do("go", "build", "-C", r.path(t.module), "-gcflags=all=-dwarf=false "+t.gcflags, "-ldflags=-s -w", "-o", binary, t.pkg); err != nil {
 			return err
 		}
 	}
@@ -84,9 +91,13 @@ var platforms = []platform{
 
 func (r *runner) platforms() error {
 	for _, p := range platforms {
-		what := []string{"list", "-export", "./..."} // it compiles everything, and links nothing, which would take longer than all the rest
+		flag := "-gcflags=all=-dwarf=false " + unoptimised
+		if p.system == runtime.GOOS && p.arch == runtime.GOARCH {
+			flag = "-trimpath" // as the packages are built, whose tests then find everything compiled
+		}
+		what := []string{"list", "-export", flag, "./..."} // it compiles everything, and links nothing, which would take longer than all the rest
 		if p.tests {
-			what = []string{"vet", "./..."}
+			what = []string{"vet", flag, "./..."}
 		}
 		fmt.Fprintf(r.out, "   $ GOOS=%s GOARCH=%s go %s\n", p.system, p.arch, strings.Join(what, " "))
 		cmd := exec.Command("go", what...)
@@ -198,67 +209,63 @@ func (r *runner) test() error {
 	if err != nil {
 		return err
 	}
-	if err := r.do("go", slices.Concat([]string{"test"}, race, []string{"./..."})...); err != nil {
+	if err := r.do("go", slices.Concat([]string{"test", "-vet=off"}, race, []string{"./..."})...); err != nil {
 		return err
 	}
 	// One goroutine each, so the race detector, which makes them ten times slower, would find nothing here.
 	return r.do("go", "test", "-run", "^TestRandomSplits", "./behaviours/genleader", "-seeds", "1000")
 }
 
-// A fuzzTarget is one Fuzz function.
-type fuzzTarget struct{ pkg, name string }
+// declared returns the functions whose names begin with prefix, in the files whose names end with suffix, by the directory of their package.
+// It reads the source: go test -list would link the tests of every package.
+func (r *runner) declared(prefix, suffix string) (map[string][]string, error) {
+	found := map[string][]string{}
+	err := r.walk(func(p string) error {
+		if !strings.HasSuffix(p, suffix) {
+			return nil
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), r.path(p), nil, parser.SkipObjectResolution)
+		if err != nil {
+			return err
+		}
+		for _, d := range file.Decls {
+			if f, is := d.(*ast.FuncDecl); is && f.Recv == nil && strings.HasPrefix(f.Name.Name, prefix) {
+				dir := "./" + path.Dir(p)
+				found[dir] = append(found[dir], f.Name.Name)
+			}
+		}
+		return nil
+	})
+	if err == nil && len(found) == 0 {
+		err = fmt.Errorf("no function %s* in any file *%s", prefix, suffix)
+	}
+	return found, err
+}
 
 // fuzz builds the tests of each package once: go test -fuzz would link them again for each target, which takes most of the time.
 func (r *runner) fuzz() error {
-	out, err := r.read("go", "test", "-list", "^Fuzz", "./...")
+	targets, err := r.declared("Fuzz", "_test.go")
 	if err != nil {
 		return err
-	}
-	targets := parseFuzzList(out)
-	if len(targets) == 0 {
-		return errors.New("no fuzz target found; every decoder should have one")
 	}
 	built, err := os.MkdirTemp("", "fuzz")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(built) //nolint:errcheck // it is a temporary directory
-	tests, of, dir := filepath.Join(built, "fuzz.test"), "", ""
-	for _, t := range targets {
-		if t.pkg != of {
-			if err := r.do("go", "test", "-c", "-fuzz", ".", "-o", tests, t.pkg); err != nil {
-				return err
-			}
-			if dir, err = r.read("go", "list", "-f", "{{.Dir}}", t.pkg); err != nil {
-				return err
-			}
-			of = t.pkg
-		}
-		err = r.doIn(strings.TrimSpace(dir), tests, "-test.run", "^$", "-test.fuzz", "^"+t.name+"$", "-test.fuzztime", r.fuzzTime, "-test.fuzzcachedir", filepath.Join(built, t.name))
-		if err != nil {
+	tests := filepath.Join(built, "fuzz.test")
+	for _, dir := range slices.Sorted(maps.Keys(targets)) {
+		if err := r.do("go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-fuzz", ".", "-o", tests, dir); err != nil {
 			return err
+		}
+		for _, name := range targets[dir] {
+			err := r.doIn(r.path(dir), tests, "-test.run", "^$", "-test.fuzz", "^"+name+"$", "-test.fuzztime", r.fuzzTime, "-test.fuzzcachedir", filepath.Join(built, name))
+			if err != nil {
+				return err
+			}
 		}
 	}
 	return nil
-}
-
-// parseFuzzList reads what go test -list prints: the names of a package, then a line "ok <package> <time>".
-func parseFuzzList(out string) []fuzzTarget {
-	var targets []fuzzTarget
-	var names []string
-	for line := range strings.Lines(out) {
-		fields := strings.Fields(line)
-		switch {
-		case len(fields) == 1 && strings.HasPrefix(fields[0], "Fuzz"):
-			names = append(names, fields[0])
-		case len(fields) >= 2 && fields[0] == "ok":
-			for _, name := range names {
-				targets = append(targets, fuzzTarget{fields[1], name})
-			}
-			names = nil
-		}
-	}
-	return targets
 }
 
 func (r *runner) examples() error {
@@ -293,24 +300,17 @@ func (r *runner) examples() error {
 // process runs the packages that have tests behind the build tag "process". Such tests measure real time, so packages
 // run one after the other.
 func (r *runner) process() error {
-	packages := map[string]bool{}
-	err := r.walk(func(p string) error {
-		if strings.HasSuffix(p, "_process_test.go") {
-			packages["./"+path.Dir(p)] = true
-		}
-		return nil
-	})
+	tests, err := r.declared("Test", "_process_test.go")
 	if err != nil {
 		return err
-	}
-	if len(packages) == 0 {
-		return errors.New("no *_process_test.go found")
 	}
 	race, err := r.race()
 	if err != nil {
 		return err
 	}
-	args := slices.Concat([]string{"test"}, race, []string{"-count=1", "-p=1", "-timeout=20m", "-tags", "process"}, slices.Sorted(maps.Keys(packages)))
+	// The step test has run the other tests of these packages.
+	only := "-run=^(" + strings.Join(slices.Concat(slices.Collect(maps.Values(tests))...), "|") + ")$"
+	args := slices.Concat([]string{"test", "-vet=off"}, race, []string{"-count=1", "-p=1", "-timeout=20m", "-tags", "process", only}, slices.Sorted(maps.Keys(tests)))
 	if err := r.do("go", args...); err != nil {
 		return err
 	}
