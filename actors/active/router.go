@@ -69,7 +69,9 @@ type router struct {
 
 	mu      sync.Mutex
 	over    bool
-	waiting []waiting // in order; someone passes them on until there are none
+	at      location   // of the latest message
+	door    *actor.PID // there; to make it anew would take three allocations for each message
+	waiting []waiting  // in order; someone passes them on until there are none
 }
 
 type waiting struct {
@@ -136,11 +138,14 @@ func (r *router) end() {
 
 // pass sends a message to the present activation, and says whether there is one. It is called with mu held.
 func (r *router) pass(envelope any) bool {
-	pid, ok := r.target.PID()
+	at, ok := r.target.locate()
 	if !ok {
 		return false
 	}
-	system := r.target.system
+	if at != r.at {
+		r.at, r.door = at, r.target.doorAt(at)
+	}
+	system, pid := r.target.system, r.door
 	if call, is := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); is && !process.IsLocal(system, pid) {
 		r.work.Go(func() { // a request does not cross members by itself
 			answer, err := Call[any](r.life, r.target, call.Body)

@@ -62,15 +62,30 @@ func (t *Target) String() string { return t.instance }
 
 // PID returns the address of the present activation, false if there is none. It reaches no later one.
 func (t *Target) PID() (*actor.PID, bool) {
-	now := t.source.Activation()
-	if now == (Activation{}) {
-		return nil, false
-	}
-	address, ok := t.source.Address(now.Member)
+	at, ok := t.locate()
 	if !ok {
 		return nil, false
 	}
-	return actor.NewPID(address, ID(t.instance, now.Epoch)), true
+	return t.doorAt(at), true
+}
+
+// A location is where one activation is reached.
+type location struct {
+	address string
+	epoch   uint64
+}
+
+func (t *Target) locate() (location, bool) {
+	now := t.source.Activation()
+	if now == (Activation{}) {
+		return location{}, false
+	}
+	address, ok := t.source.Address(now.Member)
+	return location{address, now.Epoch}, ok
+}
+
+func (t *Target) doorAt(at location) *actor.PID {
+	return actor.NewPID(at.address, ID(t.instance, at.epoch))
 }
 
 // Call asks the active instance, and returns its answer. It waits while nobody is active, and asks the next one if the first has left its
