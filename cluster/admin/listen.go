@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"os/user"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -30,10 +31,41 @@ type options struct {
 	tokens  bool
 	keys    *keyring.Ring
 	also    []string
+	open    map[string]net.Listener // by their addresses
 }
 
 // Also has the server listen on further addresses.
 func Also(addrs ...string) Option { return func(o *options) { o.also = append(o.also, addrs...) } }
+
+// Inherited gives the server sockets that are open already, such as those of systemd. If the server is to listen on the address of one of
+// them (see WithAddrsOf), it uses that socket, and closes it in the end. The rules for callers are those of the address, but the server leaves
+// the owner and the mode of a Unix socket as they are.
+func Inherited(listeners ...net.Listener) Option {
+	return func(o *options) {
+		o.open = map[string]net.Listener{}
+		for _, l := range listeners {
+			o.open[addrOf(l)] = l
+		}
+	}
+}
+
+// WithAddrsOf returns those of addrs that are not empty, followed by the addresses of the listeners that are not among them.
+func WithAddrsOf(addrs []string, listeners []net.Listener) []string {
+	all := slices.DeleteFunc(slices.Clone(addrs), func(addr string) bool { return addr == "" })
+	for _, l := range listeners {
+		if !slices.Contains(all, addrOf(l)) {
+			all = append(all, addrOf(l))
+		}
+	}
+	return all
+}
+
+func addrOf(l net.Listener) string {
+	if l.Addr().Network() == "unix" {
+		return UnixPrefix + l.Addr().String()
+	}
+	return l.Addr().String()
+}
 
 // Hosts also accepts requests whose Host header is one of these, besides the loopback names with the listener's port:
 // HOST:PORT as the clients write it, for example behind a port that is forwarded.
@@ -87,7 +119,11 @@ func CheckAddr(addr string, secured bool) error {
 // listen opens the address that the server was given. The errors are about the address and do not repeat it.
 func listen(addr string, o options) (net.Listener, peerRule, error) {
 	path, isUnix := strings.CutPrefix(addr, UnixPrefix)
+	inherited := o.open[addr]
 	if !isUnix {
+		if inherited != nil {
+			return inherited, peerRule{}, nil
+		}
 		l, err := net.Listen("tcp", addr)
 		return l, peerRule{}, err
 	}
@@ -106,6 +142,9 @@ func listen(addr string, o options) (net.Listener, peerRule, error) {
 			return nil, rule, err
 		}
 		mode = 0o666 // a file has one group only
+	}
+	if inherited != nil {
+		return inherited, rule, nil
 	}
 	l, err := listenUnix(path)
 	if err != nil {

@@ -194,13 +194,7 @@ func newHTTPServer(handler http.Handler) *http.Server {
 }
 
 // Addr is the address that is listened on, with the port that was picked: the first, if there are several.
-func (s *Server) Addr() string {
-	at := s.doors[0].Addr()
-	if at.Network() == "unix" {
-		return UnixPrefix + at.String()
-	}
-	return at.String()
-}
+func (s *Server) Addr() string { return addrOf(s.doors[0]) }
 
 // Keys are those of Secured; nil without TLS.
 func (s *Server) Keys() *keyring.Ring { return s.gate.keys }

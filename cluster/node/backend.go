@@ -20,6 +20,15 @@ func (b backend) Controls() admin.Controls { return controls{b.Control()} }
 // Specifications implements admin.Backend.
 func (b backend) Specifications() admin.Specifications { return b.Control() }
 
+// Shutdown implements admin.Backend.
+func (b backend) Shutdown(ctx context.Context, force bool) error {
+	if len(b.cfg.AdminListeners) > 0 {
+		return fmt.Errorf("%w: the next request at its socket would start %s again; stop both: systemctl stop gendac.socket gendac.service",
+			admin.ErrBadRequest, b.cfg.Name)
+	}
+	return b.Node.Shutdown(ctx, force)
+}
+
 // Journal implements admin.Backend.
 func (b backend) Journal(ctx context.Context, of model.Unit) iter.Seq2[[]byte, error] {
 	var instances []model.Instance

@@ -57,6 +57,9 @@ type Config struct {
 	AdminTokens bool
 	// AdminAlso are further addresses of the admin API: see admin.Also.
 	AdminAlso []string
+	// AdminListeners are further sockets of the admin API that a service manager holds open: see systemd.Listeners. With them the API
+	// refuses to stop the member, because the next request would start it again.
+	AdminListeners []net.Listener
 	// AdminTLS are the files of those addresses that other machines reach: see admin.Secured. Default: those of TLS.
 	AdminTLS *remoting.TLS
 	// Unguarded starts no guard beside this member. With a guard, which is another process of this very program, a safe group fails over in
@@ -88,6 +91,7 @@ func (c *Config) complete() error {
 		return &Error{"Cluster", c.Cluster, fmt.Sprintf("the specification is of cluster %q", c.Spec.Cluster)}
 	}
 	c.Cluster = c.Spec.Cluster
+	c.inheritAdmin()
 	self, known := c.Spec.Members[c.Name]
 	if !known {
 		return &Error{"Name", c.Name, "is not a member of the spec; add it under members"}
@@ -151,11 +155,20 @@ func (c *Config) fromSpec() (member.Discovery, error) {
 	return static.Discovery(addrs), nil
 }
 
+// inheritAdmin adds the addresses of AdminListeners to those of the admin API.
+func (c *Config) inheritAdmin() {
+	if len(c.AdminListeners) > 0 {
+		all := admin.WithAddrsOf(append([]string{c.Admin}, c.AdminAlso...), c.AdminListeners)
+		c.Admin, c.AdminAlso = all[0], all[1:]
+	}
+}
+
 func (c *Config) adminOptions() []admin.Option {
 	options := []admin.Option{admin.Also(c.AdminAlso...), admin.Hosts(c.AdminHosts...), admin.SocketGroup(c.AdminGroup)}
 	for group, access := range c.AdminAccess {
 		options = append(options, admin.SocketAccess(group, access))
 	}
+	options = append(options, admin.Inherited(c.AdminListeners...))
 	if c.AdminTokens {
 		options = append(options, admin.WantTokens())
 	}

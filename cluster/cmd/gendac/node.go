@@ -20,6 +20,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/systemd"
 )
 
 // nodeFlags are what the command line says about one member.
@@ -126,6 +127,7 @@ func runNode(ctx context.Context, f nodeFlags, stderr io.Writer) error {
 		return fmt.Errorf("node: %w", elsewhere(err))
 	}
 	go reloadOn(hangUp, n, cfg.Logger)
+	go systemd.Notify(n, cfg.Logger)
 	cfg.Logger.Info("running", slog.String("member", f.name), slog.String("admin", n.Admin()))
 	select {
 	case <-n.Done():
@@ -213,6 +215,10 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 		Name: f.name, Cluster: f.cluster, Join: f.join, Bind: f.bind, Advertise: f.advertise, Logger: logger,
 		AdminHosts: f.adminHosts, AdminGroup: f.adminGroup, AdminTokens: f.adminTokens, Unguarded: f.unguarded,
 	}
+	if cfg.AdminListeners, err = systemd.Listeners(); err != nil {
+		return node.Config{}, usage("node: %w", err)
+	}
+	f.admin = admin.WithAddrsOf(f.admin, cfg.AdminListeners)
 	if cfg.AdminAccess, err = accessOf(f.adminAccess); err != nil {
 		return node.Config{}, err
 	}
