@@ -14,6 +14,9 @@ import (
 // equal.
 const protocol = 3
 
+// Protocol is the version of the protocol that this program speaks. Members of different versions ignore each other.
+const Protocol = protocol
+
 // A member tells each peer who it is before anything else. A peer of another cluster, one whose state goes back to another
 // bootstrap of a cluster of this name, one of another protocol, or one from far ahead of this member's clock is a
 // stranger: nothing that it says is heard, and the view names it. A stranger that has no state yet is told by those

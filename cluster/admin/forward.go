@@ -130,28 +130,36 @@ func (p *page) Write(b []byte) (int, error) {
 
 // Holds asks whether the member has a role for a unit, as balancers do. If it has not, the error matches ErrNotHeld.
 func (c Client) Holds(ctx context.Context, unit string, role app.Role) (held Held, err error) {
+	err = c.probe(ctx, "/"+role.String()+"/"+unit, &held)
+	return held, err
+}
+
+// Alive returns nil if the member does not hang. Errors: ErrNotAlive, ErrUnreachable.
+func (c Client) Alive(ctx context.Context) error { return c.probe(ctx, "/livez", new(Liveness)) }
+
+func (c Client) probe(ctx context.Context, path string, into any) error {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
 	client, base := c.http()
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, base+"/"+role.String()+"/"+unit, nil)
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, base+path, nil)
 	if err != nil {
-		return held, fmt.Errorf("%w: %w", ErrBadRequest, err)
+		return fmt.Errorf("%w: %w", ErrBadRequest, err)
 	}
 	answer, err := client.Do(r)
 	if err != nil {
-		return held, c.unanswered(err, ErrUnreachable)
+		return c.unanswered(err, ErrUnreachable)
 	}
 	defer answer.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(answer.Body, maxHeaders))
 	if err != nil {
-		return held, c.unanswered(err, ErrUnreachable)
+		return c.unanswered(err, ErrUnreachable)
 	}
 	var refused Refusal
 	switch {
-	case answer.StatusCode == http.StatusOK && json.Unmarshal(body, &held) == nil:
-		return held, nil
+	case answer.StatusCode == http.StatusOK && json.Unmarshal(body, into) == nil:
+		return nil
 	case json.Unmarshal(body, &refused) == nil && refused.Code != "":
-		return held, &refused
+		return &refused
 	}
-	return held, fmt.Errorf("%w: %s", ErrBadReply, c.Addr)
+	return fmt.Errorf("%w: %s", ErrBadReply, c.Addr)
 }

@@ -14,4 +14,7 @@ func (*Guard) Meet(map[string]string) {}
 // Close does nothing.
 func (*Guard) Close() {}
 
+// Init does nothing.
+func Init() {}
+
 func run() int { return 1 }

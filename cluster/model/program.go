@@ -2,7 +2,6 @@ package model
 
 import (
 	"maps"
-	"runtime/debug"
 	"slices"
 
 	"github.com/gendac/gendac/actors/app"
@@ -25,9 +24,7 @@ func NewProgram(apps app.Registry, commands bool) *Program {
 	if p.More = len(p.Apps) > maxApps; p.More {
 		p.Apps = p.Apps[:maxApps]
 	}
-	if build, ok := debug.ReadBuildInfo(); ok {
-		p.Version = build.Main.Version
-	}
+	p.Version, _ = Build()
 	return p
 }
 

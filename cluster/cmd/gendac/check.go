@@ -3,8 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"runtime"
-	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
@@ -96,33 +94,4 @@ func count(n int, what string) string {
 		return "1 " + what
 	}
 	return fmt.Sprintf("%d %ss", n, what)
-}
-
-func versionCommand() *cobra.Command {
-	var f form
-	cmd := &cobra.Command{
-		Use:   "version",
-		Short: "Print the version",
-		Args:  noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if f.data() {
-				return f.print(cmd.OutOrStdout(), map[string]string{"version": version(), "go": runtime.Version()})
-			}
-			_, err := fmt.Fprint(cmd.OutOrStdout(), versionLine())
-			return err
-		},
-	}
-	formFlags(cmd, &f)
-	return cmd
-}
-
-func versionLine() string { return fmt.Sprintf("gendac %s %s\n", version(), runtime.Version()) }
-
-// version is the module's, or the commit's when the program was built from a checkout.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || info.Main.Version == "" {
-		return "unknown"
-	}
-	return info.Main.Version
 }

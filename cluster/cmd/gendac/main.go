@@ -49,6 +49,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	memberguard "github.com/gendac/gendac/cluster/guard"
 )
 
 // The exit statuses are those of the admin API's refusals.
@@ -63,6 +64,9 @@ const (
 )
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "node" {
+		memberguard.Init()
+	}
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 	ctx, stop := context.WithCancel(context.Background())
@@ -199,7 +203,7 @@ These variables say which member is asked, and by whom:
 			traceCommand(), logCommand(), logsCommand(), bundleCommand(),
 		}},
 		{"Ask the cluster for something:", append(wishCommands(), switchoverCommand(), cancelCommand())},
-		{"Run a member:", []*cobra.Command{checkCommand(), nodeCommand(), stopCommand(), drillCommand()}},
+		{"Run a member:", []*cobra.Command{checkCommand(), nodeCommand(), aliveCommand(), preStopCommand(), stopCommand(), drillCommand()}},
 		{"The specification:", []*cobra.Command{applyCommand(), specCommand(), memberCommand()}},
 		{"The dictionary, and who leads:", []*cobra.Command{dictCommand(), groupCommand(), tokenCommand()}},
 	} {

@@ -38,7 +38,8 @@ type nodeFlags struct {
 	consul                      consulFlags
 	tls                         tlsFlags
 	data                        string
-	memory, unguarded           bool
+	memory, unguarded, witness  bool
+	pod                         podFlags
 	logLevel, logFormat         string
 	guard                       string
 }
@@ -99,6 +100,8 @@ signal ends it at once. On SIGHUP it reads its certificate files again, as it al
 	flags.BoolVar(&f.memory, "memory", false, "keep no state on disk: if a majority of members ends at once, the dictionary and all epochs are lost")
 	flags.StringVar(&f.guard, "guard", "", "file of the gendac that stands beside each process and address, if it has other rights than this one")
 	flags.BoolVar(&f.unguarded, "no-member-guard", false, "start no guard beside this member: when it is killed, safe units wait for its lease")
+	flags.BoolVar(&f.witness, "witness", false, "start only if the specification makes this member a witness")
+	f.pod.register(cmd)
 	flags.StringVar(&f.tls.cert, "tls-cert", "", "file with this member's certificate; with all three, members prove who they are")
 	flags.StringVar(&f.tls.key, "tls-key", "", "file with the key of the certificate")
 	flags.StringVar(&f.tls.ca, "tls-ca", "", "file with the authority that signs all members' certificates")
@@ -119,6 +122,10 @@ func runNode(ctx context.Context, f nodeFlags, stderr io.Writer) error {
 	if err := makeSocketDir(f.admin); err != nil {
 		return err
 	}
+	inPod, err := f.pod.prepare(cfg.Logger)
+	if err != nil {
+		return err
+	}
 	hangUp := make(chan os.Signal, 1)
 	signal.Notify(hangUp, syscall.SIGHUP) // from here on it ends nothing
 	defer signal.Stop(hangUp)
@@ -128,6 +135,7 @@ func runNode(ctx context.Context, f nodeFlags, stderr io.Writer) error {
 	}
 	go reloadOn(hangUp, n, cfg.Logger)
 	go systemd.Notify(n, cfg.Logger)
+	defer inPod(n)()
 	cfg.Logger.Info("running", slog.String("member", f.name), slog.String("admin", n.Admin()))
 	select {
 	case <-n.Done():
@@ -237,6 +245,9 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	if cfg, err = cfg.WithSpec(ctx); err != nil {
 		return node.Config{}, fmt.Errorf("node: %w", err)
 	}
+	if f.witness { // it needs no commands, so it also serves a cluster whose applications are written in Go
+		return cfg, f.checkWitness(cfg.Spec)
+	}
 	cfg.Outputs = &osproc.Outputs{}
 	if cfg.Process, err = processes(cfg.Spec, f.guard, cfg.Outputs); err != nil {
 		return node.Config{}, err
@@ -280,6 +291,13 @@ func (f nodeFlags) checkMember(s *spec.Spec) error {
 		return nil
 	}
 	return usage("node: --name %q: not a member of cluster %s, which has %s", f.name, s.Cluster, strings.Join(memberNames(s), ", "))
+}
+
+func (f nodeFlags) checkWitness(s *spec.Spec) error {
+	if !s.Members[f.name].Witness {
+		return usage("node: --witness: member %q is no witness in the specification: give it witness: true there", f.name)
+	}
+	return f.checkAddresses(s)
 }
 
 // checkAddresses is for what discovery does not know. With static discovery everybody must know where everybody is.

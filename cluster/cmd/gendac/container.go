@@ -1,0 +1,122 @@
+package main
+
+import (
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/kubernetes"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/node"
+)
+
+// podFlags are for a member in Kubernetes.
+type podFlags struct {
+	name   string
+	labels map[string]string
+}
+
+func (f *podFlags) register(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.name, "pod", "", `name of this member's pod in Kubernetes; the member withdraws the drain of "gendac pre-stop"`)
+	cmd.Flags().StringToStringVar(&f.labels, "pod-label", nil, "KEY=UNIT: a label of that pod that says active or standby for the unit")
+}
+
+// prepare checks the flags. Call begin with the started member, and the function that it returns after the member's end: that one waits
+// for the last patch of the labels, which has a timeout.
+func (f podFlags) prepare(log *slog.Logger) (begin func(*node.Node) (wait func()), err error) {
+	units := map[string]model.Unit{}
+	for key, name := range f.labels {
+		var unit model.Unit
+		if unit.UnmarshalText([]byte(name)) != nil || name == "" || f.name == "" {
+			return nil, usage("node: --pod-label %s=%s: want KEY=GROUP or KEY=GROUP/COPY, together with --pod", key, name)
+		}
+		units[key] = unit
+	}
+	var pod *kubernetes.Pod
+	if len(units) > 0 {
+		if pod, err = kubernetes.OwnPod(f.name); err != nil {
+			return nil, usage("node: --pod-label: %w", err)
+		}
+	}
+	return func(n *node.Node) func() {
+		if f.name != "" {
+			go kubernetes.Undrain(n, n.Control(), log)
+		}
+		if pod == nil {
+			return func() {}
+		}
+		return label(n, pod, units, log)
+	}, nil
+}
+
+func label(n *node.Node, pod *kubernetes.Pod, units map[string]model.Unit, log *slog.Logger) (wait func()) {
+	for key, unit := range units {
+		if _, known := n.Specification().Units.Find(unit); !known { // a later specification may have it
+			log.Warn("label for a unit that the specification lacks", slog.String("key", key), slog.Any("unit", unit))
+		}
+	}
+	w, done := n.WatchRoles(), make(chan struct{})
+	go func() {
+		defer close(done)
+		pod.Label(w, units, log)
+	}()
+	return func() {
+		w.Close()
+		<-done
+	}
+}
+
+func preStopCommand() *cobra.Command {
+	var f wishFlags
+	cmd := &cobra.Command{
+		Use:   "pre-stop",
+		Short: "Drain the local member until it starts again, as the preStop hook of a pod",
+		Long: `pre-stop drains the member that it asks, and waits until that is done. The member withdraws this drain when it starts again with
+--pod. A drain or a block that an operator has asked for stays in force.`,
+		Args: noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if f.until <= 0 {
+				return usage("pre-stop: --deadline %s: want more than 0s", f.until)
+			}
+			if err := checkAdmin(cmd, f.addr); err != nil {
+				return err
+			}
+			o, err := order(f.addr, "").Overview(cmd.Context(), admin.Selection{})
+			if err != nil {
+				return failed(cmd, err)
+			}
+			w := kubernetes.PreStop(o.Status.Member, o.Status.Incarnation)
+			f.reason, f.wait = w.Why, f.until+time.Second
+			return verb{what: model.Drain}.run(cmd, f, w)
+		},
+	}
+	adminFlag(cmd, &f.addr)
+	cmd.Flags().DurationVar(&f.until, "deadline", 30*time.Second, "how long it may take")
+	return cmd
+}
+
+func aliveCommand() *cobra.Command {
+	var addr string
+	cmd := &cobra.Command{
+		Use:   "alive",
+		Short: "Check that a member does not hang",
+		Long: `alive exits with 1 if the loop that renews the member's lease does not answer. A member without a majority is alive. Use it as a
+liveness probe: it asks what GET /livez answers.`,
+		Args: noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := checkAdmin(cmd, addr); err != nil {
+				return err
+			}
+			if err := order(addr, "").Alive(cmd.Context()); err != nil {
+				return failed(cmd, err)
+			}
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), "alive")
+			return err
+		},
+	}
+	adminFlag(cmd, &addr)
+	return cmd
+}

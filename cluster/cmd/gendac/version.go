@@ -1,0 +1,50 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"runtime"
+
+	"github.com/spf13/cobra"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+type versionJSON struct {
+	Go       string `json:"go"`
+	Version  string `json:"version"`
+	Commit   string `json:"commit"`
+	Protocol int    `json:"protocol"`
+}
+
+func versionCommand() *cobra.Command {
+	var f form
+	cmd := &cobra.Command{
+		Use:   "version",
+		Short: "Print the version",
+		Long:  "version prints the version of this program, its commit and its protocol. Members work together if their protocol is the same.",
+		Args:  noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if f.data() {
+				return f.print(cmd.OutOrStdout(), thisBuild())
+			}
+			_, err := fmt.Fprint(cmd.OutOrStdout(), versionLine())
+			return err
+		},
+	}
+	formFlags(cmd, &f)
+	return cmd
+}
+
+func thisBuild() versionJSON {
+	version, commit := model.Build()
+	return versionJSON{Go: runtime.Version(), Version: cmp.Or(version, "unknown"), Commit: cmp.Or(commit, "unknown"), Protocol: genleader.Protocol}
+}
+
+func version() string { return thisBuild().Version }
+
+func versionLine() string {
+	b := thisBuild()
+	return fmt.Sprintf("gendac %s commit %.12s protocol %d %s\n", b.Version, b.Commit, b.Protocol, b.Go)
+}
