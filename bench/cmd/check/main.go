@@ -41,6 +41,7 @@ var steps = []step{
 	{"fuzz", "every fuzz target, some thousand runs each", (*runner).fuzz},
 	{"examples", "every program builds, the examples hold what they promise", (*runner).examples},
 	{"process", "tests that need real processes, whole members over sockets, a real Consul or databases", (*runner).process},
+	{"packages", "the packages are built, installed under a real systemd, and run as their manifests say", (*runner).packages},
 }
 
 // A runner is where the steps find what they share.

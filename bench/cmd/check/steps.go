@@ -40,6 +40,9 @@ var tools = []tool{
 // databases has tests with drivers of databases. It is a module of its own for the same reason.
 const databases = "bench/fence"
 
+// packaging builds the packages. It is a module of its own, too.
+const packaging = "cluster/packaging"
+
 // install builds the tools that are missing, or older than the go.mod that pins them.
 func (r *runner) install() error {
 	for _, t := range tools {
@@ -160,7 +163,7 @@ func (r *runner) walk(visit func(path string) error) error {
 			return err
 		}
 		hidden := strings.HasPrefix(d.Name(), ".") && p != r.root
-		if d.IsDir() && (hidden || d.Name() == "testdata" || p == r.path(databases)) {
+		if d.IsDir() && (hidden || d.Name() == "testdata" || p == r.path(databases) || p == r.path(packaging)) {
 			return fs.SkipDir
 		}
 		if d.IsDir() || hidden {
@@ -240,6 +243,11 @@ func (r *runner) declared(prefix, suffix string) (map[string][]string, error) {
 		err = fmt.Errorf("no function %s* in any file *%s", prefix, suffix)
 	}
 	return found, err
+}
+
+// packages has the flags of the step platforms, so it finds the standard library and gendac compiled. Vet would analyse all libraries anew.
+func (r *runner) packages() error {
+	return r.do("env", "CGO_ENABLED=0", "go", "test", "-C", packaging, "-trimpath", "-vet=off", "-count=1", "-parallel=4", "-tags", "process", ".")
 }
 
 // fuzz builds the tests of each package once: go test -fuzz would link them again for each target, which takes most of the time.

@@ -1,0 +1,136 @@
+//go:build process && linux
+
+package main
+
+import (
+	"bytes"
+	"debug/elf"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	cdx "github.com/CycloneDX/cyclonedx-go"
+)
+
+const (
+	suffix   = "_1.2.3_" + runtime.GOARCH
+	patience = 30 * time.Second
+)
+
+var (
+	tested    = release{version: "1.2.3", commit: strings.Repeat("ab", 20), at: time.Unix(1e9, 0).UTC()}
+	buildOnce = sync.OnceValues(func() (artifacts, error) { return tested.build([]string{runtime.GOARCH}) })
+)
+
+func built(t *testing.T) artifacts {
+	t.Helper()
+	all, err := buildOnce()
+	must(t, err)
+	return all
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// need ends a test that cannot run on this machine. In CI that is a failure.
+func need(t *testing.T, what string, err error) {
+	t.Helper()
+	if err != nil && os.Getenv("CI") == "true" {
+		t.Fatalf("this test needs %s: %v", what, err)
+	} else if err != nil {
+		t.Skipf("this test needs %s: %v", what, err)
+	}
+}
+
+func needNamespaces(t *testing.T) {
+	t.Helper()
+	need(t, "root, and unshare of util-linux", exec.Command("unshare", "--mount", "--pid", "--fork", "true").Run())
+}
+
+// await looks until the answer matches a regular expression, and returns the last group of the match.
+func await(t *testing.T, want string, look func() (string, error)) string {
+	t.Helper()
+	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+		got, err := look()
+		if match := regexp.MustCompile(want).FindStringSubmatch(got); err == nil && match != nil {
+			return match[len(match)-1]
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("got %q (%v), want %q", got, err, want)
+		}
+	}
+}
+
+func TestASecondBuildHasTheSameBytes(t *testing.T) {
+	first := built(t)
+	time.Sleep(time.Second) // archives count time in seconds
+	t.Setenv("GOAMD64", "v3")
+	t.Setenv("GOFLAGS", "-tags=other")
+	second, err := tested.build([]string{runtime.GOARCH})
+	must(t, err)
+	if a, b := first["SHA256SUMS"], second["SHA256SUMS"]; !bytes.Equal(a, b) {
+		t.Errorf("first:\n%ssecond:\n%s", a, b)
+	}
+	checkout, err := filepath.Abs(top)
+	must(t, err)
+	if bytes.Contains(first["gendac"+suffix], []byte("\x00"+checkout+"/cluster/")) {
+		t.Errorf("the binary has the path of the checkout, %s", checkout)
+	}
+}
+
+func TestTheBinaryIsStaticAndSaysWhatItIsMadeOf(t *testing.T) {
+	all, dir := built(t), t.TempDir()
+	must(t, all.write(dir))
+	binary, err := elf.NewFile(bytes.NewReader(all["gendac"+suffix]))
+	must(t, err)
+	if binary.Section(".interp") != nil {
+		t.Error("the binary needs a dynamic linker")
+	}
+	said, err := output(dir, nil, "sh", "-c", "sha256sum --check --quiet SHA256SUMS && ./gendac"+suffix+" version")
+	if !regexp.MustCompile(`^gendac v1.2.3 commit (ab){6} protocol [1-9]\d* go`).MatchString(said) {
+		t.Errorf("version: %q, %v", said, err)
+	}
+	var bom cdx.BOM
+	must(t, json.Unmarshal(all["gendac"+suffix+".cdx.json"], &bom))
+	if !slices.ContainsFunc(*bom.Components, func(c cdx.Component) bool {
+		return strings.HasPrefix(c.PackageURL, "pkg:golang/go.etcd.io/raft/v3@v3.")
+	}) {
+		t.Errorf("the SBOM lacks raft: %v", *bom.Components)
+	}
+	for _, c := range (*bom.Components)[1:] {
+		if !bytes.Contains(all["gendac"+suffix+".licences.txt"], []byte("==== "+c.Name+":")) {
+			t.Errorf("no licence of %s", c.Name)
+		}
+	}
+}
+
+func TestTheVersionComesFromTheCommit(t *testing.T) {
+	dir := t.TempDir()
+	env := []string{"GIT_CONFIG_GLOBAL=/dev/null", "GIT_COMMITTER_DATE=2030-01-02T03:04:05Z"}
+	for _, step := range [][2]string{
+		{"git init && git -c user.name=a -c user.email=a@example.net commit --allow-empty -m a", `^0.0.0-20300102030405.g\w{12}$`},
+		{"git tag v1.2.0-rc.1", `^1.2.0-rc.1$`},
+		{"touch new.go", `^0.0.0-.*\.dirty$`},
+	} {
+		_, err := output(dir, env, "sh", "-c", step[0])
+		must(t, err)
+		if r, err := describe(dir, ""); err != nil || !regexp.MustCompile(step[1]).MatchString(r.version) {
+			t.Errorf("after %s: %q, %v", step[0], r.version, err)
+		}
+	}
+	if _, err := describe(dir, "1.0/x"); err == nil {
+		t.Error("a version with a slash is accepted")
+	}
+}
