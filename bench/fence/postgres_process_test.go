@@ -27,6 +27,7 @@ func TestPostgres(t *testing.T) {
 	open := func(t testing.TB) fence.SQL { return prepare(t, fence.Postgres, "pgx", source) }
 	testDatabase(t, open)
 	t.Run("a former active that was paused within a transaction", func(t *testing.T) { paused(t, open(t)) })
+	t.Run("the program of the page", func(t *testing.T) { pageProgram(t, open(t), source) })
 }
 
 // paused has a former active say nothing more within a transaction, as if its process were stopped. The successor gets in all the same, and
