@@ -30,7 +30,7 @@ func TestTheCountSurvivesTheMemberThatCounts(t *testing.T) {
 	late := time.AfterFunc(30*time.Second, func() { _ = visits.Process.Signal(syscall.SIGINT) })
 	defer late.Stop()
 
-	counted, first := 0, ""
+	counted, first, last := 0, "", ""
 	for lines := bufio.NewScanner(stdout); lines.Scan(); {
 		member, _, _ := strings.Cut(strings.Fields(lines.Text())[0], ":")
 		n, pid := 0, 0
@@ -48,12 +48,12 @@ func TestTheCountSurvivesTheMemberThatCounts(t *testing.T) {
 		if n != counted+1 && n != counted+2 { // the last visit may have been counted and not told
 			t.Errorf("visit %d came after visit %d", n, counted)
 		}
-		counted = n
+		counted, last = n, member
 		if member != first && n > 2 {
 			_ = visits.Process.Signal(syscall.SIGINT)
 		}
 	}
-	if err := visits.Wait(); err != nil || counted < 3 {
-		t.Errorf("%d visits, %v", counted, err)
+	if err := visits.Wait(); err != nil || counted < 3 || last == first {
+		t.Errorf("%d visits, the first at %s and the last at %s, %v", counted, first, last, err)
 	}
 }
