@@ -18,9 +18,8 @@ var (
 
 // everyday are uses of a retired word in which it is not a noun of ours: English, the standard library's, or Proto.Actor's.
 var everyday = map[string]*regexp.Regexp{
-	"course":  regexp.MustCompile(`(?i)of course`),
-	"gateway": regexp.MustCompile(`http\.StatusGateway|cluster: gateway|name: gateway|A gateway of two parts`), // docs/spec.md has an application of that name
-	"hands":   regexp.MustCompile(`(?i)hands[ _]?(over|back|it|a|the|every|each|new|out|messages|body|views|packets|leadership|raft|gets)|\bhands$`),
+	"course": regexp.MustCompile(`(?i)of course`),
+	"hands":  regexp.MustCompile(`(?i)hands[ _]?(over|back|it|a|the|every|each|new|out|messages|body|views|packets|leadership|raft|gets)|\bhands$`),
 }
 
 // TestTheGlossaryNamesWhatThereIs: every identifier of the glossary is declared in a package of that name.

@@ -46,6 +46,9 @@ type Config struct {
 	Here      *Here            // shows what runs here; nil: nobody looks
 	Shown     func(model.Unit) // called after Here has changed for a unit; must not block; nil ignores
 	Logger    *slog.Logger
+	// BeforeQuiesced is called before the cluster hears that instances have quiesced, outside the agent's turn. All reports of the member
+	// wait for it, so it needs a short deadline. Nil ignores.
+	BeforeQuiesced func()
 }
 
 // ErrNotStopped is why an agent ended whose patience was over while instances were still starting or stopping. What they do is
@@ -107,6 +110,8 @@ type shell struct {
 	names   map[string]model.Instance // by actor id
 	reasons map[string]error          // why a controller failed, by actor id
 	checks  map[string]*health.Check  // by application
+
+	quiesced bool // an instance has, since the last write began
 }
 
 func (h *shell) lift(ctx actor.Context) (event, bool) {
@@ -199,7 +204,8 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 	case show:
 		h.show(e)
 	case write:
-		go h.write(e.records)
+		go h.write(e.records, h.quiesced)
+		h.quiesced = false
 	case hurry:
 		process.After(ctx, e.patience, giveUp{during: e.during})
 	case pauseFor:
@@ -220,6 +226,7 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 }
 
 func (h *shell) show(e show) {
+	h.quiesced = h.quiesced || e.report.Phase == model.Quiesced
 	if h.Here != nil {
 		h.Here.show(e)
 	}
@@ -289,7 +296,10 @@ func (m missing) Start(*app.Context, app.Start) error {
 }
 
 // write runs in a goroutine of its own; its only result is the written event.
-func (h *shell) write(records []store.Record) {
+func (h *shell) write(records []store.Record, quiesced bool) {
+	if quiesced && h.BeforeQuiesced != nil {
+		h.BeforeQuiesced()
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), writeTimeout)
 	defer cancel()
 	h.system.Root.Send(h.self, written{store.Write(ctx, h.Dict, records)})

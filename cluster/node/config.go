@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/cluster/member/static"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -47,6 +48,10 @@ type Config struct {
 	// MaxDictionary bounds the dictionary, in bytes as gdict.MaxTotal counts them, while this member leads; default 1 GiB,
 	// or a quarter of GOMEMLIMIT if that is less.
 	MaxDictionary int
+	// AgentCheck is the host:port at which HAProxy's agent checks are answered; empty for none. See docs/balancers.md.
+	AgentCheck string
+	// Publisher shows this member's roles in a service catalogue: see consul.Publisher. Nil: they are in none.
+	Publisher roles.Publisher
 	// AdminHosts are further Host headers that the admin API answers to, beside loopback names: see admin.Hosts.
 	AdminHosts []string
 	// AdminGroup is a group of the operating system that may use the admin API's Unix socket: see admin.SocketGroup.

@@ -76,6 +76,7 @@ type Node struct {
 	agentPID    atomic.Pointer[actor.PID]
 	here        agent.Here
 	roles       *roles.Source
+	balancers   balancers
 	own         *store.Specification // that this member was started with
 	found       atomic.Pointer[member.View]
 	roster      roster
@@ -113,6 +114,7 @@ func Start(cfg Config) (*Node, error) {
 		agentDone: make(chan struct{}), ended: make(chan struct{}),
 	}
 	n.roles = roles.NewSource(n.roleFor, n.unitsHere)
+	n.roles.Term = n.heldTerm
 	n.keepLog()
 	n.found.Store(&member.View{})
 	n.own, n.audit = own, newAudit(n)
@@ -158,6 +160,9 @@ func (n *Node) assemble() error {
 		return err
 	}
 	if err := n.join(); err != nil {
+		return err
+	}
+	if err := n.openBalancers(); err != nil {
 		return err
 	}
 	if err := n.startTree(); err != nil {
@@ -214,7 +219,7 @@ func (n *Node) startTree() error {
 		Self: n.member(), Timing: n.cfg.Spec.Timing, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
 		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },
-		Shown: n.roles.Touch,
+		Shown: n.roles.Touch, BeforeQuiesced: n.balancers.awaitWithdrawn,
 	}
 	planning := leader.Config{
 		Own: n.own, Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.fence,
@@ -335,6 +340,7 @@ func (n *Node) teardown(within time.Duration) {
 	ctx, cancel := context.WithTimeout(context.Background(), within)
 	defer cancel()
 	n.roles.Close()
+	n.balancers.close(ctx)
 	if n.admin != nil {
 		_ = n.admin.Close(ctx)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/roles"
@@ -58,6 +59,13 @@ func (n *Node) roleFor(unit model.Unit) roles.State {
 		}
 	}
 	return roles.State{Unit: unit}
+}
+
+func (n *Node) heldTerm() lease.Term {
+	if term, _ := n.Lease().Current(); n.Lease().Holds(term) {
+		return term
+	}
+	return 0
 }
 
 func (n *Node) unitsHere() []model.Unit {

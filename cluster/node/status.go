@@ -36,6 +36,7 @@ func (n *Node) look(what admin.Selection) sight {
 	found := *n.found.Load()
 	addDiscovery(&s.status, n.cfg.Discovery.String(), found)
 	s.alarms = append(s.alarms, ownAlarms(n.cfg.Name, found, n.certificateProblem())...)
+	s.alarms = append(s.alarms, n.balancers.alarms()...)
 	s.status.Alarms = admin.Texts(s.alarms)
 	n.addProgress(&s.status)
 	return s

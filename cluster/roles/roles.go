@@ -21,6 +21,7 @@ import (
 	"sync"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -43,6 +44,10 @@ func (s State) String() string {
 
 // A Source is the member's side of all watches. Its methods are for any goroutine, and none waits for a reader.
 type Source struct {
+	// Term returns the term in which the member holds its lease now, or zero. With it, a reader that wakes from a pause learns of the end
+	// of the lease without waiting for a Touch. It may be nil. Set it before the first Watch.
+	Term func() lease.Term
+
 	look  func(model.Unit) State
 	units func() []model.Unit
 
@@ -111,6 +116,7 @@ type Watch struct {
 	touched map[model.Unit]bool // under source.mu
 	all     bool                // under source.mu: every unit counts as touched
 	held    map[model.Unit]State
+	term    lease.Term // at the last Take
 }
 
 func (w *Watch) signal() {
@@ -130,6 +136,10 @@ func (w *Watch) Take() []State {
 	touched, all, closed := w.touched, w.all, s.closed
 	w.touched, w.all = map[model.Unit]bool{}, false
 	s.mu.Unlock()
+	if s.Term != nil {
+		term := s.Term()
+		all, w.term = all || term != w.term, term
+	}
 	if all {
 		for _, unit := range slices.AppendSeq(s.units(), maps.Keys(w.held)) {
 			touched[unit] = true

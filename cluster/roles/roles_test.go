@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -79,5 +80,18 @@ func TestTheEndOfTheMemberEndsAllRolesAndWatches(t *testing.T) {
 			t.Error("a signal after the end")
 		}
 		w.Close()
+	}
+}
+
+func TestAReaderThatWakesFirstSeesTheEndOfTheLease(t *testing.T) {
+	m, term := newMember(), lease.Term(1)
+	m.Term = func() lease.Term { return term }
+	m.set("a", app.Active, 1)
+	w := m.Watch()
+	expect(t, w, "[a active, epoch 1]")
+	term = 0
+	clear(m.states)
+	if got := w.Take(); len(got) != 1 || got[0].Held {
+		t.Errorf("after the lease: %v", got)
 	}
 }

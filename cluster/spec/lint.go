@@ -52,6 +52,10 @@ func (l *linter) failover(g Group, r *Rules) {
 		if l.Applications[app].Failover == Fast {
 			fast++
 		}
+		if vip := l.Applications[app].VIP; vip != nil && len(r.Fence) > 0 {
+			l.warn("groups: %s: the fence command has to switch the machine off or cut it from the network: "+
+				"after any other, two machines have %s for the rest of the lease", g.Name, vip.Address)
+		}
 	}
 	if fast > 0 && !r.Fast {
 		l.warn("groups: %s: fast for %d of %d applications: the group moves as one and fails over safe", g.Name, fast, len(r.Run))

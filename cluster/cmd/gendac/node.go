@@ -34,7 +34,7 @@ type nodeFlags struct {
 	adminAccess                 map[string]string
 	adminTokens                 bool
 	adminTLS                    tlsFlags
-	discovery                   string
+	discovery, agentCheck       string
 	consul                      consulFlags
 	tls                         tlsFlags
 	data                        string
@@ -96,6 +96,7 @@ signal ends it at once. On SIGHUP it reads its certificate files again, as it al
 	flags.StringVar(&f.adminTLS.ca, "admin-ca", "", "file with the authority of its users' certificates; without one they need tokens")
 	flags.StringVar(&f.discovery, "discovery", "static", "how members find each other: static (addr in the specification) or consul")
 	f.consul.register(cmd)
+	flags.StringVar(&f.agentCheck, "agent-check", "", "HOST:PORT at which HAProxy's agent-check may ask for this member's roles")
 	flags.StringVar(&f.data, "data", "", "directory that keeps this member's state through restarts (default: see above)")
 	flags.BoolVar(&f.memory, "memory", false, "keep no state on disk: if a majority of members ends at once, the dictionary and all epochs are lost")
 	flags.StringVar(&f.guard, "guard", "", "file of the gendac that stands beside each process and address, if it has other rights than this one")
@@ -221,7 +222,7 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	}
 	cfg := node.Config{
 		Name: f.name, Cluster: f.cluster, Join: f.join, Bind: f.bind, Advertise: f.advertise, Logger: logger,
-		AdminHosts: f.adminHosts, AdminGroup: f.adminGroup, AdminTokens: f.adminTokens, Unguarded: f.unguarded,
+		AdminHosts: f.adminHosts, AdminGroup: f.adminGroup, AdminTokens: f.adminTokens, Unguarded: f.unguarded, AgentCheck: f.agentCheck,
 	}
 	if cfg.AdminListeners, err = systemd.Listeners(); err != nil {
 		return node.Config{}, usage("node: %w", err)
@@ -247,6 +248,9 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	}
 	if f.witness { // it needs no commands, so it also serves a cluster whose applications are written in Go
 		return cfg, f.checkWitness(cfg.Spec)
+	}
+	if cfg.Publisher, err = f.consul.publisher(cfg.Spec, logger); err != nil {
+		return node.Config{}, err
 	}
 	cfg.Outputs = &osproc.Outputs{}
 	if cfg.Process, err = processes(cfg.Spec, f.guard, cfg.Outputs); err != nil {

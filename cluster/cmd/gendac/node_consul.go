@@ -8,6 +8,8 @@ import (
 
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul"
+	"github.com/gendac/gendac/cluster/roles"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // consulFlags are what the command line says about the Consul agent.
@@ -15,6 +17,8 @@ type consulFlags struct {
 	addr, tokenFile       string
 	ca, cert, key, server string
 	datacenter, namespace string
+	publish               bool
+	services              consul.Services
 }
 
 func (f *consulFlags) register(cmd *cobra.Command) {
@@ -27,6 +31,9 @@ func (f *consulFlags) register(cmd *cobra.Command) {
 	flags.StringVar(&f.server, "consul-server-name", "", "name in the Consul agent's certificate (default: its host); implies https")
 	flags.StringVar(&f.datacenter, "consul-datacenter", "", "datacenter of the Consul agent (default: its own)")
 	flags.StringVar(&f.namespace, "consul-namespace", "", "namespace of Consul Enterprise to register in")
+	flags.BoolVar(&f.publish, "consul-services", false, "show each group in Consul as a service, with the tags active and standby")
+	flags.StringToStringVar(&f.services.Addrs, "consul-at", nil, "GROUP=[HOST]:PORT: where clients of that service reach this member")
+	flags.StringVar(&f.services.Prefix, "consul-prefix", "", "what the names of those services begin with")
 }
 
 // check refuses files that cannot be used before anything is started.
@@ -48,6 +55,30 @@ func (f *consulFlags) check() error {
 }
 
 func (f *consulFlags) discovery(cluster string, logger *slog.Logger) member.Discovery {
+	return consul.Discovery(f.addr, f.options(cluster, logger)...)
+}
+
+// publisher is nil without --consul-services.
+func (f *consulFlags) publisher(s *spec.Spec, logger *slog.Logger) (roles.Publisher, error) {
+	if !f.publish {
+		if len(f.services.Addrs) > 0 || f.services.Prefix != "" {
+			return nil, usage("node: --consul-at and --consul-prefix need --consul-services")
+		}
+		return nil, nil
+	}
+	for group := range f.services.Addrs {
+		if _, known := s.Group(group); !known { // no error: a later version of the specification may have it
+			logger.Warn("--consul-at names a group that the specification does not have", slog.String("group", group))
+		}
+	}
+	p, err := consul.Publisher(f.addr, f.services, f.options(s.Cluster, logger)...)
+	if err != nil {
+		return nil, usage("node: --consul-services: %w", err)
+	}
+	return p, f.check()
+}
+
+func (f *consulFlags) options(cluster string, logger *slog.Logger) []consul.Option {
 	opts := []consul.Option{
 		consul.WithCluster(cluster), consul.WithLogger(logger), consul.WithTokenFile(f.tokenFile),
 		consul.WithDatacenter(f.datacenter), consul.WithNamespace(f.namespace),
@@ -55,5 +86,5 @@ func (f *consulFlags) discovery(cluster string, logger *slog.Logger) member.Disc
 	if f.ca != "" || f.cert != "" || f.server != "" {
 		opts = append(opts, consul.WithTLS(consul.TLS{CAFile: f.ca, CertFile: f.cert, KeyFile: f.key, ServerName: f.server}))
 	}
-	return consul.Discovery(f.addr, opts...)
+	return opts
 }

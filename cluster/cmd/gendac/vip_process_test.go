@@ -94,7 +94,14 @@ func (s *segment) kill(name string) {
 	_ = s.running[name].Wait()
 }
 
-func (s *segment) signal(t *testing.T, name string, signal syscall.Signal) {
+func (s *site) switchOver(t *testing.T, unit string) {
+	t.Helper()
+	if status, _, stderr := gendac(t, "switchover", unit, "--admin", s.running["w1"].admin); status != exitOK {
+		t.Fatal(stderr)
+	}
+}
+
+func (s *site) signal(t *testing.T, name string, signal syscall.Signal) {
 	t.Helper()
 	if err := s.running[name].Process.Signal(signal); err != nil {
 		t.Fatal(err)
@@ -154,9 +161,7 @@ groups:
 	s.signal(t, "a1", syscall.SIGCONT)
 	s.await(t, "w1", "a1 standing by", standsBy("a1"))
 
-	if status, _, stderr := gendac(t, "switchover", "web", "--admin", s.running["w1"].admin); status != exitOK {
-		t.Fatal(stderr)
-	}
+	s.switchOver(t, "web")
 	t.Logf("switchover: nobody answered for %v", c.await(t, "a1"))
 	s.await(t, "w1", "b1 standing by", standsBy("b1"))
 

@@ -34,7 +34,7 @@ type AnswerError struct {
 func (e *AnswerError) Error() string {
 	text := fmt.Sprintf("it answers %d: %s", e.Status, e.Text)
 	if e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden {
-		text += ": give the token service:write for the cluster's name and node:read for all nodes"
+		text += ": give the token service:write for the cluster's name and node:read for all nodes; to publish roles, service:write for their services too"
 	}
 	return text
 }

@@ -69,7 +69,9 @@ func withTransport(t http.RoundTripper) Option { return func(c *config) { c.tran
 
 // Discovery returns the discovery that talks to the Consul agent at addr: host:port, http://host:port,
 // https://host:port or unix:///path. Nothing is contacted before Join.
-func Discovery(addr string, opts ...Option) member.Discovery {
+func Discovery(addr string, opts ...Option) member.Discovery { return newConfig(addr, opts) }
+
+func newConfig(addr string, opts []Option) config {
 	c := config{
 		addr:    addr,
 		cluster: defaultCluster,

@@ -1,4 +1,4 @@
-// Package consul discovers members through a Consul agent.
+// Package consul discovers members through a Consul agent. It also shows their roles there as services: see [Publisher].
 //
 // The cluster is one Consul service; every member registers an instance of it with a TTL check, refreshes the check
 // three times per TTL and watches the service with blocking queries.

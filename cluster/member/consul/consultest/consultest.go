@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -76,7 +77,7 @@ func moduleRoot() (string, bool) {
 // An Agent is one Consul agent at one address, running or stopped. It is for one goroutine.
 type Agent struct {
 	binary string
-	ports  []int    // http, server, serf lan, serf wan, https
+	ports  []int    // http, server, serf lan, serf wan, https, dns
 	config []string // besides, in HCL
 	token  string   // that may do everything, with ACLs
 	secure bool     // https too
@@ -134,7 +135,7 @@ func Launch(binary string, opts ...Option) (*Agent, error) {
 		for _, o := range opts {
 			o(a)
 		}
-		if a.ports, err = porttest.Free(5); err != nil {
+		if a.ports, err = porttest.Free(6); err != nil {
 			return nil, err
 		}
 		if err = a.start(); err == nil {
@@ -149,6 +150,13 @@ func (a *Agent) Addr() string { return fmt.Sprintf("127.0.0.1:%d", a.ports[0]) }
 
 // HTTPS returns the address of the interface with TLS, host:port, if there is one.
 func (a *Agent) HTTPS() string { return fmt.Sprintf("127.0.0.1:%d", a.ports[4]) }
+
+// Resolver asks the agent's DNS interface.
+func (a *Agent) Resolver() *net.Resolver {
+	return &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, network, fmt.Sprintf("127.0.0.1:%d", a.ports[5]))
+	}}
+}
 
 // Process is the running agent's.
 func (a *Agent) Process() *os.Process { return a.cmd.Process }
@@ -191,8 +199,8 @@ func (a *Agent) start() error {
 	if a.secure {
 		https = a.ports[4]
 	}
-	ports := fmt.Sprintf("ports { http = %d, server = %d, serf_lan = %d, serf_wan = %d, https = %d, dns = -1, grpc = -1, grpc_tls = -1 }",
-		a.ports[0], a.ports[1], a.ports[2], a.ports[3], https)
+	ports := fmt.Sprintf("ports { http = %d, server = %d, serf_lan = %d, serf_wan = %d, https = %d, dns = %d, grpc = -1, grpc_tls = -1 }",
+		a.ports[0], a.ports[1], a.ports[2], a.ports[3], https, a.ports[5])
 	args := []string{
 		"agent", "-dev", "-bind", "127.0.0.1", "-client", "127.0.0.1", "-node", "consultest",
 		"-log-level", "warn", "-hcl", ports, "-hcl", "disable_update_check = true",

@@ -1,0 +1,106 @@
+//go:build process && linux
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/netnstest"
+)
+
+// The cluster believes a fence command. The test plays the device behind it: one cuts the machine off, and one only takes its storage away.
+func TestAFenceCommandHasToTakeTheAddressAway(t *testing.T) {
+	for name, unplugs := range map[string]bool{"switch": true, "storage": false} {
+		t.Run(name, func(t *testing.T) {
+			s := newSegment(t, `timing: {lease: 6s, start_after: 8s}
+applications:
+  web: {command: [./answer, answer, "10.77.0.7:8080"], vip: {address: 10.77.0.7/24}}
+groups:
+  - {name: web, members: [a1, b1], pair: {active: [web]}, fence: [sh, -c, "touch asked; until [ -e fenced ]; do sleep 0.01; done"]}
+`)
+			if _, stdout, stderr := gendac(t, "check", "-f", s.file); !strings.Contains(stdout+stderr, "two machines have 10.77.0.7/24") {
+				t.Errorf("no warning: %s%s", stdout, stderr)
+			}
+			s.start(t, "a1", "b1", "w1")
+			c := newClient(t, s.Network, "10.77.0.7:8080")
+			c.await(t, "a1")
+			s.await(t, "w1", "b1 standing by", standsBy("b1"))
+			s.signal(t, "a1", syscall.SIGSTOP)
+			s.fence(t, "a1", unplugs)
+			s.await(t, "b1", "b1 with the address", func(admin.Status) bool { return s.has(t, "b1", "10.77.0.7") })
+			time.Sleep(300 * time.Millisecond) // the client asks who has it
+			if !s.has(t, "a1", "10.77.0.7") {
+				t.Fatal("the successor has waited for the lease")
+			}
+			c.await(t, "b1")
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			if (len(c.both) == 0) != unplugs {
+				t.Errorf("%d times two machines answered for the address", len(c.both))
+			}
+		})
+	}
+}
+
+// fence waits for the fence command, and lets it succeed.
+func (s *segment) fence(t *testing.T, name string, unplug bool) {
+	t.Helper()
+	s.await(t, "w1", "a fence command", func(admin.Status) bool {
+		_, err := os.Stat(filepath.Join(s.dir, "asked"))
+		return err == nil
+	})
+	if unplug {
+		argv := s.Command(name, "ip", "link", "set", netnstest.SegmentDevice, "down")
+		if out, err := exec.Command(argv[0], argv[1:]...).CombinedOutput(); err != nil {
+			t.Fatalf("%v %s", err, out)
+		}
+	}
+	if err := os.WriteFile(filepath.Join(s.dir, "fenced"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The guard takes down what the lost member has set up, and the command in the alarm is all that the operator needs.
+func TestAManualFailoverTakesTheOneCommandOfItsAlarm(t *testing.T) {
+	s := newSite(t, "safe")
+	s.edit(t, "{name: pair,", "{name: pair, failover: manual,")
+	s.edit(t, "    env:", `    on_lost: [/bin/sh, -c, 'echo "$GENDAC_END $GENDAC_MEMBER" >> "$DIARY"']`+"\n    env:")
+	for _, name := range []string{"a1", "b1", "w1"} {
+		s.start(t, name)
+	}
+	s.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
+	s.acts(t, "the first process", "normal ")
+	s.signal(t, "a1", syscall.SIGKILL)
+	var command []string
+	s.await(t, "w1", "an alarm with a command", func(st admin.Status) bool {
+		command = regexp.MustCompile(`awaits-command.*gendac (move pair \w+)`).FindStringSubmatch(fmt.Sprint(st.Alarms))
+		return command != nil
+	})
+	time.Sleep(1500 * time.Millisecond) // beyond the lease
+	if diary, err := os.ReadFile(s.diary); !strings.HasSuffix(string(diary), "\nlost a1\n") {
+		t.Fatalf("want on_lost, and no start after it: %v\n%s", err, diary)
+	}
+	if status, _, stderr := gendac(t, append(strings.Fields(command[1]), "--admin", s.running["w1"].admin)...); status != exitOK {
+		t.Fatal(stderr)
+	}
+	s.acts(t, "the successor", "failover a1 ")
+}
+
+// edit changes the specification before the members start.
+func (s *site) edit(t *testing.T, from, to string) {
+	t.Helper()
+	text, err := os.ReadFile(s.file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.file = write(t, strings.Replace(string(text), from, to, 1))
+}
