@@ -29,10 +29,11 @@ type Client struct {
 	Token string
 	// TLS is for an Addr that begins with https://.
 	TLS TLS
-	// Member answers instead of the one at Addr, which asks it in turn. It does so for Status, Overview, Journal, Log and Holds.
+	// Member answers instead of the one at Addr, which asks it in turn. It does so for Status, Overview, Journal, Log, Actors and Holds.
 	Member string
 
-	kept *connection // nil: one for each request
+	kept   *connection // nil: one for each request
+	direct *inProcess  // nil: the member is at Addr
 }
 
 // A connection is the way to one member for many requests.
@@ -47,6 +48,9 @@ const keptConnections = 8
 // Keeping returns the same client for many requests: it keeps its connections open between them, and has at most eight at once. What its
 // fields say stays as it is. Call release when you are done.
 func (c Client) Keeping() (kept Client, release func()) {
+	if c.direct != nil {
+		return c, func() {}
+	}
 	c.kept = nil
 	client, base := c.http()
 	way := client.Transport.(*stated).RoundTripper.(*http.Transport)
@@ -83,6 +87,9 @@ func order[Q, A any](ctx context.Context, c Client, call func(context.Context, Q
 func (c Client) http() (client *http.Client, base string) {
 	if c.kept != nil {
 		return c.kept.client, c.kept.base
+	}
+	if c.direct != nil {
+		return &http.Client{Transport: &stated{RoundTripper: c.direct, by: c.By, why: c.Why, member: c.Member}, CheckRedirect: noRedirect}, "http://localhost"
 	}
 	path, isUnix := strings.CutPrefix(c.Addr, UnixPrefix)
 	switch {

@@ -17,7 +17,7 @@ import (
 const headerMember = "Gendac-Member"
 
 // forwardable are the questions that members put to each other for a caller, besides the probes. None of them changes anything.
-var forwardable = []string{"Member/Status", "Member/Overview", "Journal/Read", "Journal/Log"}
+var forwardable = []string{"Member/Status", "Member/Overview", "Journal/Read", "Journal/Log", "Actors/Tree"}
 
 // A letter is a question that one member puts to another for a caller.
 type letter struct {
@@ -81,7 +81,7 @@ func forward(r *http.Request, backend Backend, member string) (answer reply, err
 // canForward says whether members answer a path for each other's callers.
 func canForward(path string) bool {
 	procedure, is := strings.CutPrefix(path, rpcPath)
-	return is && slices.Contains(forwardable, procedure) || !is && !strings.HasPrefix(path, "/v1/")
+	return is && slices.Contains(forwardable, procedure) || !is && !strings.HasPrefix(path, "/v1/") && !isUI(path)
 }
 
 // Forwarded returns what answers the questions that other members forward: backend's own answers, to those that cannot change anything.

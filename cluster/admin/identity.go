@@ -19,6 +19,7 @@ type gate struct {
 	hosts  []string
 	tokens bool          // are wanted on a loopback address
 	keys   *keyring.Ring // nil: no TLS
+	ui     UI            // nil: no web page
 }
 
 // An identity is who sends a request, and what that allows.
@@ -66,7 +67,7 @@ func (g gate) identify(backend Backend, r *http.Request) identity {
 
 // isProbe says whether a path tells no more than whether a member is well. Balancers and supervisors have no tokens.
 func isProbe(path string) bool {
-	return path == rpcPath+"Member/Ready" || !strings.HasPrefix(path, rpcPath) && !strings.HasPrefix(path, "/v1/")
+	return path == rpcPath+"Member/Ready" || !strings.HasPrefix(path, rpcPath) && !strings.HasPrefix(path, "/v1/") && !isUI(path)
 }
 
 // byCertificate is who has shown a certificate. Its authority says what he may do: those of the members say nothing about that.

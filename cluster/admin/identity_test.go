@@ -35,7 +35,7 @@ type site struct {
 // local has a certificate name the address at which the tests reach the member.
 func local(c *x509.Certificate) { c.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1)} }
 
-func secured(t *testing.T, b Backend) site {
+func secured(t *testing.T, b Backend, opts ...Option) site {
 	t.Helper()
 	s := site{ca: keyringtest.New(t), elsewhere: keyringtest.New(t)}
 	files := s.ca.Issue(t, "a1", local)
@@ -44,7 +44,7 @@ func secured(t *testing.T, b Backend) site {
 		t.Fatal(err)
 	}
 	s.files, s.keys = files, keys
-	server := open(t, "0.0.0.0:0", b, Secured(keys))
+	server := open(t, "0.0.0.0:0", b, append(opts, Secured(keys))...)
 	_, port, err := net.SplitHostPort(server.Addr())
 	if err != nil {
 		t.Fatal(err)

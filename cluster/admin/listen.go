@@ -32,6 +32,7 @@ type options struct {
 	keys    *keyring.Ring
 	also    []string
 	open    map[string]net.Listener // by their addresses
+	ui      UI
 }
 
 // Also has the server listen on further addresses.

@@ -106,3 +106,13 @@ func (o *output) find(ctx context.Context, unit model.Unit) error {
 	}
 	return nil
 }
+
+// Lines returns what the processes of a unit have written on the member that answers, whether the unit is active there or not. For the zero unit
+// it returns the member's own log. It returns at most so many lines; zero: all that are kept. It needs operator access.
+func (c Client) Lines(ctx context.Context, unit model.Unit, latest int) (lines []tail.Line, err error) {
+	answer, err := question(ctx, c, adminv1.NewJournalClient(c.rpc()).Log, &adminv1.LogRequest{Unit: unit.String(), Latest: uint32(max(latest, 0))})
+	for _, line := range answer.GetLines() {
+		lines = append(lines, tail.Line{N: line.GetNumber(), At: timeOf(line.GetAt()), Text: line.GetText()})
+	}
+	return lines, err
+}

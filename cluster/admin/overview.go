@@ -60,6 +60,19 @@ type Overview struct {
 	Members []Load  `json:"members"` // how many of them each member has, in the order of the status
 	Phases  []Count `json:"phases"`  // how many of them are in each phase, by its name
 	Alarms  []Alarm `json:"alarms"`  // the most urgent one first
+	// Groups says how many of them the first MostGroups groups have, unless Listed.
+	Groups []GroupCount `json:"groups,omitempty"`
+}
+
+// MostGroups is how many groups an Overview counts.
+const MostGroups = 100
+
+// A GroupCount is how many units a group has, how many of them run, and how many have a standby.
+type GroupCount struct {
+	Group       string `json:"group"`
+	Units       int    `json:"units"`
+	Running     int    `json:"running"`
+	WithStandby int    `json:"with_standby"`
 }
 
 // A Load is how many units a member has.
@@ -125,7 +138,7 @@ func Overlook(s Status, alarms []Alarm, what Selection) (Overview, error) {
 	return o, nil
 }
 
-// count fills Members and Phases.
+// count fills Members, Phases and Groups.
 func (o *Overview) count(what Selection) {
 	o.Members = make([]Load, len(o.Status.Members))
 	at, phases := map[string]*Load{}, map[string]int{}
@@ -138,6 +151,9 @@ func (o *Overview) count(what Selection) {
 			continue
 		}
 		phases[g.Phase]++
+		if o.Units > what.List {
+			o.countInGroup(g)
+		}
 		if l, known := at[g.Active]; known {
 			l.Active++
 		}
@@ -149,6 +165,25 @@ func (o *Overview) count(what Selection) {
 	}
 	for _, phase := range slices.Sorted(maps.Keys(phases)) {
 		o.Phases = append(o.Phases, Count{phase, phases[phase]})
+	}
+}
+
+// countInGroup counts a unit. The units of a group follow each other.
+func (o *Overview) countInGroup(unit Group) {
+	name, _, _ := strings.Cut(unit.Name, "/")
+	if n := len(o.Groups); n == 0 || o.Groups[n-1].Group != name {
+		if n == MostGroups {
+			return
+		}
+		o.Groups = append(o.Groups, GroupCount{Group: name})
+	}
+	c := &o.Groups[len(o.Groups)-1]
+	c.Units++
+	if unit.Phase == model.Running.String() {
+		c.Running++
+	}
+	if len(unit.Standby) > 0 {
+		c.WithStandby++
 	}
 }
 

@@ -19,6 +19,9 @@ func (a *memberAPI) Overview(_ context.Context, r *adminv1.OverviewRequest) (*ad
 	for _, c := range o.Phases {
 		out.Phases = append(out.Phases, &adminv1.PhaseCount{Phase: c.Phase, Units: uint32(c.Units)})
 	}
+	for _, g := range o.Groups {
+		out.Groups = append(out.Groups, &adminv1.GroupCount{Group: g.Group, Units: uint32(g.Units), Running: uint32(g.Running), WithStandby: uint32(g.WithStandby)})
+	}
 	for _, l := range o.Alarms {
 		out.Alarms = append(out.Alarms, &adminv1.AlarmStatus{Severity: l.Severity, Unit: l.Unit, Text: l.Text, Remedy: l.Remedy, Name: l.Name, Since: moment(l.Since)})
 	}
@@ -26,7 +29,7 @@ func (a *memberAPI) Overview(_ context.Context, r *adminv1.OverviewRequest) (*ad
 }
 
 // Overview asks for the member's status in few words. The error matches ErrUnknownGroup, ErrUnknownMember or ErrBadRequest if the selection
-// names what there is not, and is otherwise as that of Status. The lists of the answer are never nil.
+// names what there is not, and is otherwise as that of Status. The lists of the answer are never nil, except Groups.
 func (c Client) Overview(ctx context.Context, what Selection) (Overview, error) {
 	r, err := question(ctx, c, adminv1.NewMemberClient(c.rpc()).Overview, &adminv1.OverviewRequest{
 		Group: what.Group, Member: what.Member, Phase: what.Phase, Role: what.Role, Prefix: what.Prefix, List: uint32(max(0, what.List)),
@@ -40,6 +43,9 @@ func (c Client) Overview(ctx context.Context, what Selection) (Overview, error) 
 	}
 	for _, c := range r.GetPhases() {
 		o.Phases = append(o.Phases, Count{Phase: c.GetPhase(), Units: int(c.GetUnits())})
+	}
+	for _, g := range r.GetGroups() {
+		o.Groups = append(o.Groups, GroupCount{Group: g.GetGroup(), Units: int(g.GetUnits()), Running: int(g.GetRunning()), WithStandby: int(g.GetWithStandby())})
 	}
 	for _, a := range r.GetAlarms() {
 		o.Alarms = append(o.Alarms, Alarm{Severity: a.GetSeverity(), Unit: a.GetUnit(), Text: a.GetText(), Remedy: a.GetRemedy(), Name: a.GetName(), Since: timeOf(a.GetSince())})

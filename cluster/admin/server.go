@@ -69,6 +69,8 @@ type Backend interface {
 	Log() (lines *tail.Lines, incarnation uint64)
 	// Output is what the processes of a unit have written here lately, and a number that changes when those of the lines begin anew.
 	Output(unit model.Unit) (lines *tail.Lines, incarnation uint64)
+	// Actors are those of the member's process whose ids contain match.
+	Actors(ctx context.Context, match string) ActorTree
 	// Tokens are what callers may identify themselves with.
 	Tokens() Tokens
 
@@ -129,7 +131,7 @@ func Listen(addr string, opts ...Option) (*Server, error) {
 	for _, option := range opts {
 		option(&o)
 	}
-	s := &Server{gate: gate{hosts: o.hosts, tokens: o.tokens, keys: o.keys}, http: newHTTPServer(nil)}
+	s := &Server{gate: gate{hosts: o.hosts, tokens: o.tokens, keys: o.keys, ui: o.ui}, http: newHTTPServer(nil)}
 	s.streams, s.ending = context.WithCancel(context.Background())
 	addrs := append([]string{addr}, o.also...)
 	isSocket := func(addr string) bool { return strings.HasPrefix(addr, UnixPrefix) }
@@ -233,7 +235,11 @@ func newHandler(ending context.Context, backend Backend, g gate) http.Handler {
 	})
 	sites := http.NewCrossOriginProtection()
 	sites.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { deny(w, r, ErrForbidden) }))
-	return g.identified(backend, audited(backend, g.guarded(sites.Handler(new(bodies).metered(forwarding(backend, mux))))))
+	api := g.identified(backend, audited(backend, g.guarded(sites.Handler(new(bodies).metered(forwarding(backend, mux))))))
+	if g.ui != nil {
+		mux.Handle(UIPath, visited(g.ui, backend, api))
+	}
+	return api
 }
 
 func refuse(w http.ResponseWriter, err error) {

@@ -29,8 +29,13 @@ func (a *memberAPI) Units(_ context.Context, r *adminv1.UnitsRequest) (*adminv1.
 // are as they were at different moments. An error is the last that it yields: ErrUnknownGroup, ErrUnknownMember or ErrBadRequest if the selection
 // names what there is not, and otherwise as that of Status.
 func (c Client) Units(ctx context.Context, what Selection) iter.Seq2[Unit, error] {
+	return c.UnitsAfter(ctx, what, "")
+}
+
+// UnitsAfter is Units, and begins after the unit of that name; empty: with the first.
+func (c Client) UnitsAfter(ctx context.Context, what Selection, after string) iter.Seq2[Unit, error] {
 	return func(yield func(Unit, error) bool) {
-		request := &adminv1.UnitsRequest{Group: what.Group, Member: what.Member, Phase: what.Phase, Role: what.Role, Prefix: what.Prefix}
+		request := &adminv1.UnitsRequest{Group: what.Group, Member: what.Member, Phase: what.Phase, Role: what.Role, Prefix: what.Prefix, After: after}
 		for {
 			page, err := question(ctx, c, adminv1.NewMemberClient(c.rpc()).Units, request)
 			if err != nil {

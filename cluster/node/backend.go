@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 
+	"github.com/gendac/gendac/cluster/actortree"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
@@ -56,6 +57,11 @@ func (b backend) Journal(ctx context.Context, of model.Unit) iter.Seq2[[]byte, e
 			}
 		}
 	}
+}
+
+// Actors implements admin.Backend.
+func (b backend) Actors(ctx context.Context, match string) admin.ActorTree {
+	return actortree.List(ctx, b.system, match, b.tree, b.groupTree)
 }
 
 // controls is a Control for callers that may be elsewhere: what this member knows by itself comes without an error.

@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/static"
+	"github.com/gendac/gendac/cluster/page"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/roles"
@@ -169,7 +170,7 @@ func (c *Config) inheritAdmin() {
 }
 
 func (c *Config) adminOptions() []admin.Option {
-	options := []admin.Option{admin.Also(c.AdminAlso...), admin.Hosts(c.AdminHosts...), admin.SocketGroup(c.AdminGroup)}
+	options := []admin.Option{admin.Also(c.AdminAlso...), admin.Hosts(c.AdminHosts...), admin.SocketGroup(c.AdminGroup), admin.WithUI(page.New(c.Spec.Cluster))}
 	for group, access := range c.AdminAccess {
 		options = append(options, admin.SocketAccess(group, access))
 	}

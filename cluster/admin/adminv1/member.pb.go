@@ -990,7 +990,9 @@ type Overview struct {
 	// How many of them are in each phase.
 	Phases []*PhaseCount `protobuf:"bytes,5,rep,name=phases,proto3" json:"phases,omitempty"`
 	// The most urgent one first.
-	Alarms        []*AlarmStatus `protobuf:"bytes,6,rep,name=alarms,proto3" json:"alarms,omitempty"`
+	Alarms []*AlarmStatus `protobuf:"bytes,6,rep,name=alarms,proto3" json:"alarms,omitempty"`
+	// How many of them the first 100 groups have. Absent if listed is true.
+	Groups        []*GroupCount `protobuf:"bytes,7,rep,name=groups,proto3" json:"groups,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1067,6 +1069,82 @@ func (x *Overview) GetAlarms() []*AlarmStatus {
 	return nil
 }
 
+func (x *Overview) GetGroups() []*GroupCount {
+	if x != nil {
+		return x.Groups
+	}
+	return nil
+}
+
+// A GroupCount is how many units a group has, how many of them run, and how many have a standby.
+type GroupCount struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Group         string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	Units         uint32                 `protobuf:"varint,2,opt,name=units,proto3" json:"units,omitempty"`
+	Running       uint32                 `protobuf:"varint,3,opt,name=running,proto3" json:"running,omitempty"`
+	WithStandby   uint32                 `protobuf:"varint,4,opt,name=with_standby,json=withStandby,proto3" json:"with_standby,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GroupCount) Reset() {
+	*x = GroupCount{}
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GroupCount) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GroupCount) ProtoMessage() {}
+
+func (x *GroupCount) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GroupCount.ProtoReflect.Descriptor instead.
+func (*GroupCount) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *GroupCount) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *GroupCount) GetUnits() uint32 {
+	if x != nil {
+		return x.Units
+	}
+	return 0
+}
+
+func (x *GroupCount) GetRunning() uint32 {
+	if x != nil {
+		return x.Running
+	}
+	return 0
+}
+
+func (x *GroupCount) GetWithStandby() uint32 {
+	if x != nil {
+		return x.WithStandby
+	}
+	return 0
+}
+
 // A MemberLoad is how many units a member has.
 type MemberLoad struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1079,7 +1157,7 @@ type MemberLoad struct {
 
 func (x *MemberLoad) Reset() {
 	*x = MemberLoad{}
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[12]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1091,7 +1169,7 @@ func (x *MemberLoad) String() string {
 func (*MemberLoad) ProtoMessage() {}
 
 func (x *MemberLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[12]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1104,7 +1182,7 @@ func (x *MemberLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberLoad.ProtoReflect.Descriptor instead.
 func (*MemberLoad) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{12}
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *MemberLoad) GetMember() string {
@@ -1139,7 +1217,7 @@ type PhaseCount struct {
 
 func (x *PhaseCount) Reset() {
 	*x = PhaseCount{}
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[13]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1151,7 +1229,7 @@ func (x *PhaseCount) String() string {
 func (*PhaseCount) ProtoMessage() {}
 
 func (x *PhaseCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[13]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1164,7 +1242,7 @@ func (x *PhaseCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PhaseCount.ProtoReflect.Descriptor instead.
 func (*PhaseCount) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{13}
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *PhaseCount) GetPhase() string {
@@ -1202,7 +1280,7 @@ type AlarmStatus struct {
 
 func (x *AlarmStatus) Reset() {
 	*x = AlarmStatus{}
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[14]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1214,7 +1292,7 @@ func (x *AlarmStatus) String() string {
 func (*AlarmStatus) ProtoMessage() {}
 
 func (x *AlarmStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[14]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1227,7 +1305,7 @@ func (x *AlarmStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AlarmStatus.ProtoReflect.Descriptor instead.
 func (*AlarmStatus) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{14}
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *AlarmStatus) GetSeverity() string {
@@ -1288,7 +1366,7 @@ type UnitsRequest struct {
 
 func (x *UnitsRequest) Reset() {
 	*x = UnitsRequest{}
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[15]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1300,7 +1378,7 @@ func (x *UnitsRequest) String() string {
 func (*UnitsRequest) ProtoMessage() {}
 
 func (x *UnitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[15]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1313,7 +1391,7 @@ func (x *UnitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnitsRequest.ProtoReflect.Descriptor instead.
 func (*UnitsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{15}
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *UnitsRequest) GetGroup() string {
@@ -1370,7 +1448,7 @@ type UnitsResponse struct {
 
 func (x *UnitsResponse) Reset() {
 	*x = UnitsResponse{}
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[16]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1382,7 +1460,7 @@ func (x *UnitsResponse) String() string {
 func (*UnitsResponse) ProtoMessage() {}
 
 func (x *UnitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[16]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1395,7 +1473,7 @@ func (x *UnitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnitsResponse.ProtoReflect.Descriptor instead.
 func (*UnitsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{16}
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *UnitsResponse) GetUnits() []*UnitStatus {
@@ -1425,7 +1503,7 @@ type UnitStatus struct {
 
 func (x *UnitStatus) Reset() {
 	*x = UnitStatus{}
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[17]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1437,7 +1515,7 @@ func (x *UnitStatus) String() string {
 func (*UnitStatus) ProtoMessage() {}
 
 func (x *UnitStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[17]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1450,7 +1528,7 @@ func (x *UnitStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnitStatus.ProtoReflect.Descriptor instead.
 func (*UnitStatus) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{17}
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *UnitStatus) GetPlace() *GroupStatus {
@@ -1489,7 +1567,7 @@ type UnitMove struct {
 
 func (x *UnitMove) Reset() {
 	*x = UnitMove{}
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[18]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1501,7 +1579,7 @@ func (x *UnitMove) String() string {
 func (*UnitMove) ProtoMessage() {}
 
 func (x *UnitMove) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[18]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1514,7 +1592,7 @@ func (x *UnitMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnitMove.ProtoReflect.Descriptor instead.
 func (*UnitMove) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{18}
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *UnitMove) GetAt() *timestamppb.Timestamp {
@@ -1553,7 +1631,7 @@ type ExamineRequest struct {
 
 func (x *ExamineRequest) Reset() {
 	*x = ExamineRequest{}
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[19]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1565,7 +1643,7 @@ func (x *ExamineRequest) String() string {
 func (*ExamineRequest) ProtoMessage() {}
 
 func (x *ExamineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[19]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1578,7 +1656,7 @@ func (x *ExamineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExamineRequest.ProtoReflect.Descriptor instead.
 func (*ExamineRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{19}
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{20}
 }
 
 type Examination struct {
@@ -1591,7 +1669,7 @@ type Examination struct {
 
 func (x *Examination) Reset() {
 	*x = Examination{}
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[20]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1603,7 +1681,7 @@ func (x *Examination) String() string {
 func (*Examination) ProtoMessage() {}
 
 func (x *Examination) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[20]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1616,7 +1694,7 @@ func (x *Examination) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Examination.ProtoReflect.Descriptor instead.
 func (*Examination) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{20}
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Examination) GetMembers() []*Checkup {
@@ -1652,7 +1730,7 @@ type Checkup struct {
 
 func (x *Checkup) Reset() {
 	*x = Checkup{}
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[21]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1664,7 +1742,7 @@ func (x *Checkup) String() string {
 func (*Checkup) ProtoMessage() {}
 
 func (x *Checkup) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[21]
+	mi := &file_cluster_admin_adminv1_member_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1677,7 +1755,7 @@ func (x *Checkup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkup.ProtoReflect.Descriptor instead.
 func (*Checkup) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{21}
+	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Checkup) GetMember() string {
@@ -1838,14 +1916,21 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\x05phase\x18\x03 \x01(\tR\x05phase\x12\x12\n" +
 	"\x04list\x18\x04 \x01(\rR\x04list\x12\x12\n" +
 	"\x04role\x18\x05 \x01(\tR\x04role\x12\x16\n" +
-	"\x06prefix\x18\x06 \x01(\tR\x06prefix\"\x8b\x02\n" +
+	"\x06prefix\x18\x06 \x01(\tR\x06prefix\"\xc0\x02\n" +
 	"\bOverview\x12/\n" +
 	"\x06status\x18\x01 \x01(\v2\x17.gendac.admin.v1.StatusR\x06status\x12\x14\n" +
 	"\x05units\x18\x02 \x01(\rR\x05units\x12\x16\n" +
 	"\x06listed\x18\x03 \x01(\bR\x06listed\x125\n" +
 	"\amembers\x18\x04 \x03(\v2\x1b.gendac.admin.v1.MemberLoadR\amembers\x123\n" +
 	"\x06phases\x18\x05 \x03(\v2\x1b.gendac.admin.v1.PhaseCountR\x06phases\x124\n" +
-	"\x06alarms\x18\x06 \x03(\v2\x1c.gendac.admin.v1.AlarmStatusR\x06alarms\"V\n" +
+	"\x06alarms\x18\x06 \x03(\v2\x1c.gendac.admin.v1.AlarmStatusR\x06alarms\x123\n" +
+	"\x06groups\x18\a \x03(\v2\x1b.gendac.admin.v1.GroupCountR\x06groups\"u\n" +
+	"\n" +
+	"GroupCount\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\x12\x14\n" +
+	"\x05units\x18\x02 \x01(\rR\x05units\x12\x18\n" +
+	"\arunning\x18\x03 \x01(\rR\arunning\x12!\n" +
+	"\fwith_standby\x18\x04 \x01(\rR\vwithStandby\"V\n" +
 	"\n" +
 	"MemberLoad\x12\x16\n" +
 	"\x06member\x18\x01 \x01(\tR\x06member\x12\x16\n" +
@@ -1918,7 +2003,7 @@ func file_cluster_admin_adminv1_member_proto_rawDescGZIP() []byte {
 	return file_cluster_admin_adminv1_member_proto_rawDescData
 }
 
-var file_cluster_admin_adminv1_member_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
+var file_cluster_admin_adminv1_member_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_cluster_admin_adminv1_member_proto_goTypes = []any{
 	(*StatusRequest)(nil),         // 0: gendac.admin.v1.StatusRequest
 	(*ReadyRequest)(nil),          // 1: gendac.admin.v1.ReadyRequest
@@ -1932,61 +2017,63 @@ var file_cluster_admin_adminv1_member_proto_goTypes = []any{
 	(*InstanceStatus)(nil),        // 9: gendac.admin.v1.InstanceStatus
 	(*OverviewRequest)(nil),       // 10: gendac.admin.v1.OverviewRequest
 	(*Overview)(nil),              // 11: gendac.admin.v1.Overview
-	(*MemberLoad)(nil),            // 12: gendac.admin.v1.MemberLoad
-	(*PhaseCount)(nil),            // 13: gendac.admin.v1.PhaseCount
-	(*AlarmStatus)(nil),           // 14: gendac.admin.v1.AlarmStatus
-	(*UnitsRequest)(nil),          // 15: gendac.admin.v1.UnitsRequest
-	(*UnitsResponse)(nil),         // 16: gendac.admin.v1.UnitsResponse
-	(*UnitStatus)(nil),            // 17: gendac.admin.v1.UnitStatus
-	(*UnitMove)(nil),              // 18: gendac.admin.v1.UnitMove
-	(*ExamineRequest)(nil),        // 19: gendac.admin.v1.ExamineRequest
-	(*Examination)(nil),           // 20: gendac.admin.v1.Examination
-	(*Checkup)(nil),               // 21: gendac.admin.v1.Checkup
-	(*durationpb.Duration)(nil),   // 22: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil), // 23: google.protobuf.Timestamp
+	(*GroupCount)(nil),            // 12: gendac.admin.v1.GroupCount
+	(*MemberLoad)(nil),            // 13: gendac.admin.v1.MemberLoad
+	(*PhaseCount)(nil),            // 14: gendac.admin.v1.PhaseCount
+	(*AlarmStatus)(nil),           // 15: gendac.admin.v1.AlarmStatus
+	(*UnitsRequest)(nil),          // 16: gendac.admin.v1.UnitsRequest
+	(*UnitsResponse)(nil),         // 17: gendac.admin.v1.UnitsResponse
+	(*UnitStatus)(nil),            // 18: gendac.admin.v1.UnitStatus
+	(*UnitMove)(nil),              // 19: gendac.admin.v1.UnitMove
+	(*ExamineRequest)(nil),        // 20: gendac.admin.v1.ExamineRequest
+	(*Examination)(nil),           // 21: gendac.admin.v1.Examination
+	(*Checkup)(nil),               // 22: gendac.admin.v1.Checkup
+	(*durationpb.Duration)(nil),   // 23: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil), // 24: google.protobuf.Timestamp
 }
 var file_cluster_admin_adminv1_member_proto_depIdxs = []int32{
-	22, // 0: gendac.admin.v1.Status.lease:type_name -> google.protobuf.Duration
-	23, // 1: gendac.admin.v1.Status.as_of:type_name -> google.protobuf.Timestamp
+	23, // 0: gendac.admin.v1.Status.lease:type_name -> google.protobuf.Duration
+	24, // 1: gendac.admin.v1.Status.as_of:type_name -> google.protobuf.Timestamp
 	6,  // 2: gendac.admin.v1.Status.discovery:type_name -> gendac.admin.v1.DiscoveryStatus
 	7,  // 3: gendac.admin.v1.Status.members:type_name -> gendac.admin.v1.MemberStatus
 	8,  // 4: gendac.admin.v1.Status.groups:type_name -> gendac.admin.v1.GroupStatus
 	9,  // 5: gendac.admin.v1.Status.instances:type_name -> gendac.admin.v1.InstanceStatus
-	22, // 6: gendac.admin.v1.MemberStatus.heard:type_name -> google.protobuf.Duration
-	23, // 7: gendac.admin.v1.MemberStatus.since:type_name -> google.protobuf.Timestamp
-	23, // 8: gendac.admin.v1.GroupStatus.active_since:type_name -> google.protobuf.Timestamp
-	22, // 9: gendac.admin.v1.InstanceStatus.lag:type_name -> google.protobuf.Duration
+	23, // 6: gendac.admin.v1.MemberStatus.heard:type_name -> google.protobuf.Duration
+	24, // 7: gendac.admin.v1.MemberStatus.since:type_name -> google.protobuf.Timestamp
+	24, // 8: gendac.admin.v1.GroupStatus.active_since:type_name -> google.protobuf.Timestamp
+	23, // 9: gendac.admin.v1.InstanceStatus.lag:type_name -> google.protobuf.Duration
 	5,  // 10: gendac.admin.v1.Overview.status:type_name -> gendac.admin.v1.Status
-	12, // 11: gendac.admin.v1.Overview.members:type_name -> gendac.admin.v1.MemberLoad
-	13, // 12: gendac.admin.v1.Overview.phases:type_name -> gendac.admin.v1.PhaseCount
-	14, // 13: gendac.admin.v1.Overview.alarms:type_name -> gendac.admin.v1.AlarmStatus
-	23, // 14: gendac.admin.v1.AlarmStatus.since:type_name -> google.protobuf.Timestamp
-	17, // 15: gendac.admin.v1.UnitsResponse.units:type_name -> gendac.admin.v1.UnitStatus
-	8,  // 16: gendac.admin.v1.UnitStatus.place:type_name -> gendac.admin.v1.GroupStatus
-	9,  // 17: gendac.admin.v1.UnitStatus.instances:type_name -> gendac.admin.v1.InstanceStatus
-	18, // 18: gendac.admin.v1.UnitStatus.moved:type_name -> gendac.admin.v1.UnitMove
-	23, // 19: gendac.admin.v1.UnitMove.at:type_name -> google.protobuf.Timestamp
-	22, // 20: gendac.admin.v1.UnitMove.outage:type_name -> google.protobuf.Duration
-	21, // 21: gendac.admin.v1.Examination.members:type_name -> gendac.admin.v1.Checkup
-	22, // 22: gendac.admin.v1.Checkup.ahead:type_name -> google.protobuf.Duration
-	22, // 23: gendac.admin.v1.Checkup.within:type_name -> google.protobuf.Duration
-	0,  // 24: gendac.admin.v1.Member.Status:input_type -> gendac.admin.v1.StatusRequest
-	10, // 25: gendac.admin.v1.Member.Overview:input_type -> gendac.admin.v1.OverviewRequest
-	15, // 26: gendac.admin.v1.Member.Units:input_type -> gendac.admin.v1.UnitsRequest
-	19, // 27: gendac.admin.v1.Member.Examine:input_type -> gendac.admin.v1.ExamineRequest
-	1,  // 28: gendac.admin.v1.Member.Ready:input_type -> gendac.admin.v1.ReadyRequest
-	2,  // 29: gendac.admin.v1.Member.Stop:input_type -> gendac.admin.v1.StopRequest
-	5,  // 30: gendac.admin.v1.Member.Status:output_type -> gendac.admin.v1.Status
-	11, // 31: gendac.admin.v1.Member.Overview:output_type -> gendac.admin.v1.Overview
-	16, // 32: gendac.admin.v1.Member.Units:output_type -> gendac.admin.v1.UnitsResponse
-	20, // 33: gendac.admin.v1.Member.Examine:output_type -> gendac.admin.v1.Examination
-	4,  // 34: gendac.admin.v1.Member.Ready:output_type -> gendac.admin.v1.Readiness
-	3,  // 35: gendac.admin.v1.Member.Stop:output_type -> gendac.admin.v1.Stopping
-	30, // [30:36] is the sub-list for method output_type
-	24, // [24:30] is the sub-list for method input_type
-	24, // [24:24] is the sub-list for extension type_name
-	24, // [24:24] is the sub-list for extension extendee
-	0,  // [0:24] is the sub-list for field type_name
+	13, // 11: gendac.admin.v1.Overview.members:type_name -> gendac.admin.v1.MemberLoad
+	14, // 12: gendac.admin.v1.Overview.phases:type_name -> gendac.admin.v1.PhaseCount
+	15, // 13: gendac.admin.v1.Overview.alarms:type_name -> gendac.admin.v1.AlarmStatus
+	12, // 14: gendac.admin.v1.Overview.groups:type_name -> gendac.admin.v1.GroupCount
+	24, // 15: gendac.admin.v1.AlarmStatus.since:type_name -> google.protobuf.Timestamp
+	18, // 16: gendac.admin.v1.UnitsResponse.units:type_name -> gendac.admin.v1.UnitStatus
+	8,  // 17: gendac.admin.v1.UnitStatus.place:type_name -> gendac.admin.v1.GroupStatus
+	9,  // 18: gendac.admin.v1.UnitStatus.instances:type_name -> gendac.admin.v1.InstanceStatus
+	19, // 19: gendac.admin.v1.UnitStatus.moved:type_name -> gendac.admin.v1.UnitMove
+	24, // 20: gendac.admin.v1.UnitMove.at:type_name -> google.protobuf.Timestamp
+	23, // 21: gendac.admin.v1.UnitMove.outage:type_name -> google.protobuf.Duration
+	22, // 22: gendac.admin.v1.Examination.members:type_name -> gendac.admin.v1.Checkup
+	23, // 23: gendac.admin.v1.Checkup.ahead:type_name -> google.protobuf.Duration
+	23, // 24: gendac.admin.v1.Checkup.within:type_name -> google.protobuf.Duration
+	0,  // 25: gendac.admin.v1.Member.Status:input_type -> gendac.admin.v1.StatusRequest
+	10, // 26: gendac.admin.v1.Member.Overview:input_type -> gendac.admin.v1.OverviewRequest
+	16, // 27: gendac.admin.v1.Member.Units:input_type -> gendac.admin.v1.UnitsRequest
+	20, // 28: gendac.admin.v1.Member.Examine:input_type -> gendac.admin.v1.ExamineRequest
+	1,  // 29: gendac.admin.v1.Member.Ready:input_type -> gendac.admin.v1.ReadyRequest
+	2,  // 30: gendac.admin.v1.Member.Stop:input_type -> gendac.admin.v1.StopRequest
+	5,  // 31: gendac.admin.v1.Member.Status:output_type -> gendac.admin.v1.Status
+	11, // 32: gendac.admin.v1.Member.Overview:output_type -> gendac.admin.v1.Overview
+	17, // 33: gendac.admin.v1.Member.Units:output_type -> gendac.admin.v1.UnitsResponse
+	21, // 34: gendac.admin.v1.Member.Examine:output_type -> gendac.admin.v1.Examination
+	4,  // 35: gendac.admin.v1.Member.Ready:output_type -> gendac.admin.v1.Readiness
+	3,  // 36: gendac.admin.v1.Member.Stop:output_type -> gendac.admin.v1.Stopping
+	31, // [31:37] is the sub-list for method output_type
+	25, // [25:31] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_cluster_admin_adminv1_member_proto_init() }
@@ -2000,7 +2087,7 @@ func file_cluster_admin_adminv1_member_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_admin_adminv1_member_proto_rawDesc), len(file_cluster_admin_adminv1_member_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   22,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -3,6 +3,7 @@
 //	gendac check -f cluster.yaml                 check a specification
 //	gendac node -f cluster.yaml --name a1        run member a1; its applications are OS processes
 //	gendac status                                members, groups and instances, as the local member sees them
+//	gendac ui                                    a one-time link to the web page
 //	gendac members                               each member: its state, version, and what is asked of it
 //	gendac units billing --state failed          where units are active and stand by, however many they are
 //	gendac ready --wait 30s                      wait until the local member is ready
@@ -199,7 +200,7 @@ These variables say which member is asked, and by whom:
 	}{
 		{"Look:", []*cobra.Command{
 			statusCommand(), membersCommand(), unitsCommand(), whyCommand(), historyCommand(), wishesCommand(), eventsCommand(), auditCommand(), journalCommand(), replayCommand(), readyCommand(), okToStopCommand(),
-			planCommand(), doctorCommand(),
+			planCommand(), doctorCommand(), uiCommand(),
 			traceCommand(), logCommand(), logsCommand(), bundleCommand(),
 		}},
 		{"Ask the cluster for something:", append(wishCommands(), switchoverCommand(), cancelCommand())},

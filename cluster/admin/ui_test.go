@@ -1,0 +1,22 @@
+package admin
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+)
+
+func TestThePageCallsWithTheCertificateOfItsVisitor(t *testing.T) {
+	s := secured(t, &vault{}, WithUI(func(w http.ResponseWriter, r *http.Request, v Visitor) {
+		fmt.Fprint(w, v.Who, ": ", v.Client.Switchover(r.Context(), "pair"))
+	}))
+	for access, want := range map[string]string{
+		"": `"forbidden_certificate"`, "viewer": "certificate viewer has viewer access", "operator": "certificate operator: <nil>",
+	} {
+		r, _ := http.NewRequest(http.MethodGet, s.url+UIPath, nil)
+		if _, body := fetch(t, s.client(t, access), r); !strings.Contains(body, want) {
+			t.Errorf("access %q: got %q, want %q", access, body, want)
+		}
+	}
+}

@@ -1,0 +1,75 @@
+package page
+
+import (
+	"fmt"
+	"html/template"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+)
+
+// functions are what templates can call.
+func functions() template.FuncMap {
+	return template.FuncMap{
+		"span": span, "count": count, "tone": tone, "join": strings.Join, "has": slices.Contains[[]string], "words": strings.Fields,
+		"ms":  func(n int64) string { return span(time.Duration(n) * time.Millisecond) },
+		"gib": func(n uint64) string { return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30)) },
+	}
+}
+
+// span is a duration with about three digits.
+func span(d time.Duration) string {
+	switch ms := float64(d) / float64(time.Millisecond); {
+	case d.Abs() >= time.Minute:
+		return d.Round(time.Second).String()
+	case d.Abs() >= time.Second:
+		return fmt.Sprintf("%.2f s", d.Seconds())
+	case d.Abs() >= 10*time.Millisecond || d%time.Millisecond == 0:
+		return fmt.Sprintf("%.0f ms", ms)
+	default:
+		return fmt.Sprintf("%.2f ms", ms)
+	}
+}
+
+func count(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return strconv.Itoa(n) + " " + noun
+}
+
+// tone is the CSS class of a state. Each class has a sign besides its colour.
+func tone(state string) string {
+	switch state {
+	case "up", "running", "active", "done", "ok":
+		return "good"
+	case "dead", "lost", "failed", "critical", "refused", "timed-out":
+		return "bad"
+	case "suspect", "unknown", "warning", "starting", "stopping", "quiescing", "open":
+		return "warn"
+	default:
+		return "plain"
+	}
+}
+
+// excerpt is the beginning of bytes that may be anything, as a text.
+func excerpt(value []byte, most int) string {
+	head := string(value[:min(most, len(value))])
+	if !utf8.Valid(value) || strings.ContainsRune(head, 0) {
+		head = strconv.Quote(head)
+	}
+	if len(value) > most {
+		head = strings.ToValidUTF8(head, "") + "…"
+	}
+	return head
+}
+
+// quoted is a word as a shell reads it.
+func quoted(word string) string {
+	if strings.Trim(word, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./-") == "" {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
