@@ -42,7 +42,7 @@ func drive(ctx context.Context, o options, stdout, stderr io.Writer) int {
 			fmt.Fprintf(stderr, "pair: %v\n", err)
 			return exitRun
 		}
-	case len(r.Events) > 0:
+	case len(r.Events) > 0 && !o.ui:
 		r.table(stdout)
 	}
 	if err != nil {

@@ -10,6 +10,7 @@
 // program exits with 0 only if every expectation held.
 //
 //	go run ./examples/pair -failover safe -rounds 5
+//	go run ./examples/pair -ui
 package main
 
 import (
@@ -58,6 +59,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		fmt.Fprintf(stderr, "pair: %v\n", err)
 		return exitUsage
 	}
+	o.keyboard = stdin
 	return drive(ctx, o, stdout, stderr)
 }
 

@@ -19,6 +19,8 @@ type options struct {
 	p50, p99  time.Duration // bounds of the outage after a kill; 0 is none
 	json      bool
 	verbose   bool
+	ui        bool
+	keyboard  io.Reader // with ui
 }
 
 const usageText = `pair runs an A/B pair and its witness as three processes on this machine, breaks it in every round, and
@@ -49,6 +51,7 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	flags.DurationVar(&o.p99, "p99", 0, "fail when the 99th percentile of the outage after a kill is above this `bound`")
 	flags.BoolVar(&o.json, "json", false, "print the results as JSON on stdout, and the timeline on stderr")
 	flags.BoolVar(&o.verbose, "v", false, "print what the driver waits for, let members log more, keep the logs")
+	flags.BoolVar(&o.ui, "ui", false, "play no rounds: show the pair on its web page, and kill the active when you press Enter")
 	err := flags.Parse(args)
 	switch {
 	case errors.Is(err, flag.ErrHelp):

@@ -49,6 +49,9 @@ func (s *script) play(ctx context.Context) error {
 	if err := s.begin(ctx); err != nil {
 		return err
 	}
+	if s.opt.ui {
+		return s.show(ctx)
+	}
 	for s.round = 1; s.round <= s.opt.rounds; s.round++ {
 		for _, step := range []func(context.Context) error{s.kill, s.restart, s.switchover, s.pause} {
 			if err := step(ctx); err != nil {
