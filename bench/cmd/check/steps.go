@@ -37,11 +37,12 @@ var tools = []tool{
 	{"consul", "bench/tools/consul", "github.com/hashicorp/consul", unoptimised},
 }
 
-// databases has tests with drivers of databases. It is a module of its own for the same reason.
-const databases = "bench/fence"
-
-// packaging builds the packages. It is a module of its own, too.
-const packaging = "cluster/packaging"
+// These are modules of their own for the same reason.
+const (
+	databases = "bench/fence"       // tests with drivers of databases
+	browser   = "bench/browser"     // tests of the web page in Chromium
+	packaging = "cluster/packaging" // builds the packages
+)
 
 // install builds the tools that are missing, or older than the go.mod that pins them.
 func (r *runner) install() error {
@@ -120,6 +121,9 @@ func (r *runner) generated() error {
 	if _, err := exec.LookPath("protoc"); err != nil {
 		return r.skip("protoc is missing, generated files were not compared; Debian has it as protobuf-compiler")
 	}
+	if _, err := exec.LookPath("dot"); err != nil {
+		return r.skip("dot is missing, generated files were not compared; Debian has it as graphviz")
+	}
 	before, err := r.generatedFiles()
 	if err != nil {
 		return err
@@ -163,7 +167,8 @@ func (r *runner) walk(visit func(path string) error) error {
 			return err
 		}
 		hidden := strings.HasPrefix(d.Name(), ".") && p != r.root
-		if d.IsDir() && (hidden || d.Name() == "testdata" || p == r.path(databases) || p == r.path(packaging)) {
+		module := p == r.path(databases) || p == r.path(browser) || p == r.path(packaging)
+		if d.IsDir() && (hidden || module || d.Name() == "testdata") {
 			return fs.SkipDir
 		}
 		if d.IsDir() || hidden {
@@ -320,6 +325,9 @@ func (r *runner) process() error {
 	only := "-run=^(" + strings.Join(slices.Concat(slices.Collect(maps.Values(tests))...), "|") + ")$"
 	args := slices.Concat([]string{"test", "-vet=off"}, race, []string{"-count=1", "-p=1", "-timeout=20m", "-tags", "process", only}, slices.Sorted(maps.Keys(tests)))
 	if err := r.do("go", args...); err != nil {
+		return err
+	}
+	if err := r.do("go", "test", "-C", browser, "-mod=mod", "-count=1", "-tags", "process", "./..."); err != nil {
 		return err
 	}
 	// With -mod=mod its go.mod follows ours. The race detector would see nothing: what is shared there is in a database.
