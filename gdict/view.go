@@ -29,6 +29,15 @@ func (v View) Size() int {
 	return v.s.tree.Len()
 }
 
+// Bytes returns the size of the dictionary as MaxTotal counts it, and the size up to which keys outside a Reserve may fill it. The limit is
+// that of the leader who admitted the latest write; zero before the first write.
+func (v View) Bytes() (used, limit uint64) {
+	if v.s == nil || v.s.limits == nil {
+		return 0, 0
+	}
+	return v.s.size, v.s.limits.room(nil)
+}
+
 // Find returns the entry of key.
 func (v View) Find(key string) (Entry, bool) {
 	if v.s == nil {

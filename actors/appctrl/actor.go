@@ -26,6 +26,7 @@ type Config struct {
 	Check      *health.Check       // how the instance is asked whether it is well while it runs; nil: not at all
 	Report     func(Report)        // called in the controller's turn, in order; must not block; nil ignores
 	Undeclared func(Edge)          // called likewise with a change of phase that the table of this package lacks; nil ignores
+	Restarted  func(string)        // called likewise with Instance at each start of kind app.Restart; nil ignores
 	Cluster    app.Cluster         // what the application reaches beyond its member; nil: nothing
 	Logger     *slog.Logger        // nil discards
 	Behind     func(time.Duration) // called by any goroutine with how far a standby is behind, first before that is reported as running; must not block; nil ignores
@@ -150,6 +151,9 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		if fx.Start.Role == app.Active { // calls wait for the end of Start in the instance's mailbox
 			shut := active.Open(h.system, h.cfg.Instance, fx.Start.Epoch, entry, h.inst)
 			h.leave = func() { leave(); shut() }
+		}
+		if fx.Start.Kind == app.Restart && h.cfg.Restarted != nil {
+			h.cfg.Restarted(h.cfg.Instance)
 		}
 	case enterPhase:
 		ctx.Send(h.inst, &pass{gen: fx.Gen, name: fx.Name, start: fx.Start})

@@ -282,9 +282,13 @@ func (s *shell) applyMany(broadcasts []apply) {
 
 // extendLease also notices a term that ended after the core had decided to extend it.
 func (s *shell) extendLease(e extendLease) {
-	was, _ := s.group.lease.Current()
-	if s.group.lease.Grant(time.Now(), e.until, e.slept) != was && was != 0 {
+	was, until := s.group.lease.Current()
+	now := time.Now()
+	if s.group.lease.Grant(now, e.until, e.slept) != was && was != 0 {
 		s.leaseEnded(was)
+	}
+	if renewed := s.group.cfg.Renewed; renewed != nil && was != 0 {
+		renewed(until.Sub(now))
 	}
 }
 

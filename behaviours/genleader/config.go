@@ -95,6 +95,9 @@ type Config struct {
 	Send func(to string, frame []byte) error
 	// Event is told what happens to the group, in the group's own turn; it must not block. It may be nil.
 	Event func(Event)
+	// Called is told how long each leader call of this member took, whatever its result, in the caller's goroutine. Renewed is told how much
+	// was left of the lease at each renewal, in the group's turn; negative if it had ended. Both must not block, and may be nil.
+	Called, Renewed func(time.Duration)
 
 	// LogBytes and LogEntries bound what is kept of the log for members that are a little behind; defaults 32 MiB, counting
 	// 128 bytes for each entry beside its own, and 100,000. For members that are catching up it may grow to four times that.

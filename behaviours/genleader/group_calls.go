@@ -46,6 +46,9 @@ func (g *Group) LeaderCallWithin(ctx context.Context, bounds Bounds, request []b
 	if err := notEnded(ctx); err != nil {
 		return nil, err
 	}
+	if g.cfg.Called != nil {
+		defer func(began time.Time) { g.cfg.Called(time.Since(began)) }(time.Now())
+	}
 	deadline := bounds.deadline(ctx)
 	w := g.waiter(deadline)
 	call := called{seq: g.seq.Add(1), only: bounds.Term, request: request, deadline: deadline}

@@ -29,6 +29,7 @@ type options struct {
 	group   string
 	further map[string]Access
 	tokens  bool
+	count   counter
 	keys    *keyring.Ring
 	also    []string
 	open    map[string]net.Listener // by their addresses

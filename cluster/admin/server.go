@@ -107,6 +107,7 @@ type Server struct {
 	doors   []*door // one for each address
 	http    *http.Server
 	gate    gate
+	count   counter
 	serving bool
 	served  sync.WaitGroup
 	streams context.Context
@@ -133,6 +134,7 @@ func Listen(addr string, opts ...Option) (*Server, error) {
 	}
 	s := &Server{gate: gate{hosts: o.hosts, tokens: o.tokens, keys: o.keys, ui: o.ui}, http: newHTTPServer(nil)}
 	s.streams, s.ending = context.WithCancel(context.Background())
+	s.count = o.count
 	addrs := append([]string{addr}, o.also...)
 	isSocket := func(addr string) bool { return strings.HasPrefix(addr, UnixPrefix) }
 	if (o.group != "" || len(o.further) > 0) && !slices.ContainsFunc(addrs, isSocket) {
@@ -170,6 +172,7 @@ func (s *Server) shut() {
 // Serve is the second half: from now on backend answers. Call it once, and not after Close.
 func (s *Server) Serve(backend Backend) {
 	s.http.Handler = newHandler(s.streams, backend, s.gate)
+	s.http.Handler = s.count.around(s.http.Handler)
 	s.serving = true
 	for _, d := range s.doors {
 		listener := net.Listener(d)

@@ -45,6 +45,7 @@ type Config struct {
 	Names     *global.Names
 	Here      *Here            // shows what runs here; nil: nobody looks
 	Shown     func(model.Unit) // called after Here has changed for a unit; must not block; nil ignores
+	Restarted func(string)     // see appctrl.Config
 	Logger    *slog.Logger
 	// BeforeQuiesced is called before the cluster hears that instances have quiesced, outside the agent's turn. All reports of the member
 	// wait for it, so it needs a short deadline. Nil ignores.
@@ -250,6 +251,7 @@ func (h *shell) spawn(ctx actor.Context, e spawn) {
 		},
 		Behind:     func(lag time.Duration) { h.system.Root.Send(h.self, lagged{*who, lag}) },
 		Undeclared: func(edge appctrl.Edge) { h.system.Root.Send(h.self, undeclared{*who, edge}) },
+		Restarted:  h.Restarted,
 		Cluster:    &h.beyond,
 		Logger:     h.Logger,
 	})

@@ -7,8 +7,8 @@
 package descriptors
 
 // Share returns how many connections a listener may hold open: an eighth of the process's limit, at least 4 and at most most.
-// There are four users: connections to the members' port that no link has admitted, our own attempts to reach such peers,
-// the admin API, and the port for agent checks.
+// There are five users: connections to the members' port that no link has admitted, our own attempts to reach such peers,
+// the admin API, the port for agent checks, and /metrics.
 func Share(most int) int {
 	limit, known := limit()
 	if !known {

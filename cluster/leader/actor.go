@@ -31,6 +31,7 @@ type Config struct {
 	Fence     func(ctx context.Context, f planner.Fence, command []string) error
 	Placement map[string]placement.Func // that groups may name
 	Started   func(self *actor.PID)     // called first
+	Observe   func(Turn)                // called in the actor's turn while it leads; must not block; nil ignores
 	Logger    *slog.Logger
 }
 
@@ -44,9 +45,9 @@ func (cfg Config) Props() *actor.Props {
 		h.feed = cfg.Records.Feed(store.Everything, func() { h.system.Root.Send(h.self, Look{}) })
 		cfg.Started(ctx.Self())
 		state := newLeader(cfg.Own)
-		state.places = cfg.Placement
+		state.places, h.state = cfg.Placement, state
 		return process.Machine[*leader, event, effect]{
-			State: state, Step: step, Lift: h.lift, Perform: h.perform, Terminate: h.terminate,
+			State: state, Step: observed(cfg.Observe), Lift: h.lift, Perform: h.perform, Terminate: h.terminate,
 			Status: func() any {
 				return fmt.Sprintf("leads in term %d, %d orders wait to be written", state.term, len(state.queue.of))
 			},
@@ -59,6 +60,7 @@ type shell struct {
 	self   *actor.PID
 	system *actor.ActorSystem
 	feed   *store.Feed
+	state  *leader
 	cancel func() // the timer
 }
 
@@ -68,6 +70,11 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 		return h.look(nil), true
 	case written, woken, fenced:
 		return h.look(msg), true
+	case *process.Request:
+		if _, is := msg.Body.(countAlarms); is {
+			process.Respond(msg.From, h.state.countAlarms(), nil)
+		}
+		return event{}, false
 	default:
 		return event{}, false
 	}

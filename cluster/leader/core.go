@@ -56,7 +56,8 @@ type leader struct {
 	withheld   []model.Member
 	withheldIn uint64 // the term in which the group was told so
 
-	effects []effect // of the step under way
+	effects []effect     // of the step under way
+	decided planner.Plan // in that step
 }
 
 func newLeader(own *store.Specification) *leader {
@@ -68,7 +69,7 @@ func newLeader(own *store.Specification) *leader {
 }
 
 func step(l *leader, ev event) (*leader, []effect) {
-	l.effects = nil
+	l.effects, l.decided = nil, planner.Plan{}
 	l.learn(&ev.changes)
 	if ev.term != l.term {
 		l.stepAside()
@@ -219,6 +220,7 @@ func (l *leader) decide(now time.Time) {
 	l.requeue(now)
 	l.plan.Use(l.places)
 	plan := l.plan.Plan(now)
+	l.decided = plan
 	for _, w := range plan.Wishes {
 		l.told[w.ID] = w
 	}

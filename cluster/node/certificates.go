@@ -36,7 +36,7 @@ func (n *Node) openAdmin() error {
 	if err != nil {
 		return err
 	}
-	options := n.cfg.adminOptions()
+	options := append(n.cfg.adminOptions(), admin.Counted(n.telemetry.Hooks.Requested))
 	if keys != nil {
 		options = append(options, admin.Secured(keys))
 		go keys.Watch(n.ended, keyring.Poll, n.cfg.Logger)

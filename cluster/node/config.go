@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/telemetry"
 )
 
 // A Config describes this member. Name is needed, and either Spec or Cluster: see WithSpec.
@@ -68,6 +69,8 @@ type Config struct {
 	AdminListeners []net.Listener
 	// AdminTLS are the files of those addresses that other machines reach: see admin.Secured. Default: those of TLS.
 	AdminTLS *remoting.TLS
+	// Telemetry has the providers that get this member's metrics and traces. Without any, nothing is measured. See docs/observability.md.
+	Telemetry telemetry.Config
 	// Unguarded starts no guard beside this member. With a guard, which is another process of this very program, a safe group fails over in
 	// milliseconds when this process is killed; without, it waits for the lease. See package guard.
 	Unguarded bool

@@ -49,6 +49,7 @@ func (n *Node) number() error {
 
 // happened is told by the group in its turn.
 func (n *Node) happened(event genleader.Event) {
+	n.telemetry.Happened(event)
 	switch e := event.(type) {
 	case genleader.ViewChanged:
 		if e.View.Leader.Name != "" && n.takenUp.CompareAndSwap(false, true) {

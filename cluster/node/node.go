@@ -29,6 +29,7 @@ import (
 	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/telemetry"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -63,7 +64,7 @@ type Node struct {
 	log         *tail.Lines
 	hub         *genleader.Hub
 	group       *genleader.Group
-	storage     genleader.Storage // store, or nil
+	telemetry   *telemetry.Recorder
 	session     member.Session
 	admin       *admin.Server
 	audit       *audit
@@ -116,6 +117,10 @@ func Start(cfg Config) (*Node, error) {
 	n.roles = roles.NewSource(n.roleFor, n.unitsHere)
 	n.roles.Term = n.heldTerm
 	n.keepLog()
+	if n.telemetry, err = telemetry.New(cfg.Telemetry, cfg.Spec, cfg.Name, n.cfg.Logger); err != nil {
+		return nil, err
+	}
+	n.cfg.Logger = n.telemetry.Logger()
 	n.found.Store(&member.View{})
 	n.own, n.audit = own, newAudit(n)
 	if err := n.assemble(); err != nil {
@@ -168,6 +173,9 @@ func (n *Node) assemble() error {
 	if err := n.startTree(); err != nil {
 		return err
 	}
+	if err := n.startTelemetry(); err != nil {
+		return err
+	}
 	n.listen()
 	if n.admin != nil {
 		n.admin.Serve(backend{n})
@@ -184,16 +192,17 @@ func (n *Node) newGroup() error {
 	// Failover needs the dictionary too: users must not be able to fill it to the last byte.
 	n.dict = gdict.New(append(store.Room(ownDictionary), gdict.MaxTotal(dictionaryLimit(n.cfg.MaxDictionary, memoryLimit())))...)
 	n.records = store.Open(n.dict, n.cfg.Logger) // before the group begins: see store.Open
-	if n.store != nil {
-		n.storage = n.store
-	}
 	cfg := genleader.Config{
 		Timing:    n.timing(),
 		Leases:    true,
 		Behaviour: n.dict.Behaviour(),
-		Storage:   n.storage,
+		Called:    n.telemetry.Hooks.Called,
+		Renewed:   n.telemetry.Hooks.Renewed,
 		Event:     n.happened,
 		Logger:    n.cfg.Logger,
+	}
+	if n.store != nil {
+		cfg.Storage = n.telemetry.Storage(n.store)
 	}
 	n.electorate(&cfg)
 	group, err := n.hub.Group(clusterGroup, cfg)
@@ -219,11 +228,11 @@ func (n *Node) startTree() error {
 		Self: n.member(), Timing: n.cfg.Spec.Timing, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
 		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },
-		Shown: n.roles.Touch, BeforeQuiesced: n.balancers.awaitWithdrawn,
+		Shown: n.roles.Touch, BeforeQuiesced: n.balancers.awaitWithdrawn, Restarted: n.telemetry.Hooks.Restarted,
 	}
 	planning := leader.Config{
 		Own: n.own, Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.fence,
-		Logger:  n.cfg.Logger,
+		Logger: n.cfg.Logger, Observe: n.telemetry.Hooks.Turned,
 		Started: func(pid *actor.PID) { n.leaderPID.Store(pid) },
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
@@ -255,6 +264,7 @@ func (n *Node) listen() {
 	n.remoting.Answer(forwardKind, n.ofMembers(n.tellForwarded()))
 	n.remoting.Answer(failKind, n.ofMembers(n.obeyFail))
 	n.remoting.Links(func(ev remoting.LinkEvent) {
+		n.telemetry.Link(ev)
 		switch ev := ev.(type) {
 		case remoting.LinkUp:
 			n.hub.LinkUp(genleader.Member(ev.Peer))
@@ -357,6 +367,7 @@ func (n *Node) teardown(within time.Duration) {
 			n.cfg.Logger.Warn("stopping the actors", slog.Any("err", err))
 		}
 	}
+	n.telemetry.Close()
 	n.routers.Close()
 	if n.records != nil {
 		n.records.Close()

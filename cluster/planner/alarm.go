@@ -163,3 +163,22 @@ func (t *turn) whyNoStandby(o *model.Order) string {
 	}
 	return ": " + strings.Join(whys, ", ")
 }
+
+// An AlarmKind is the name of an alarm, and the group that it is about; none for an alarm of the cluster.
+type AlarmKind struct{ Group, Name string }
+
+// CountAlarms counts all alarms. It costs time in their number.
+func (p *Planner) CountAlarms() map[AlarmKind]int {
+	counts := map[AlarmKind]int{}
+	count := func(alarms []model.Alarm) {
+		for _, a := range alarms {
+			counts[AlarmKind{a.Unit.Group, a.Name}]++
+		}
+	}
+	count(p.own)
+	count(p.spareAlarms())
+	for i := p.alarming.from(0); i >= 0; i = p.alarming.from(i + 1) {
+		count(p.units[i].alarms)
+	}
+	return counts
+}

@@ -314,7 +314,7 @@ func (p *Plan) list() {
 	}
 	p.Changes = make([]Change, len(p.changed))
 	for i, u := range p.changed {
-		p.Changes[i] = Change{Order: u.order, Urgency: urgency(u.before, &u.order)}
+		p.Changes[i] = Change{Order: u.order, Was: u.before, Urgency: urgency(u.before, &u.order)}
 	}
 	p.changed = nil
 }

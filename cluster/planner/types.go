@@ -51,6 +51,7 @@ const (
 // A Change is an order that differs from what the dictionary has.
 type Change struct {
 	Order   model.Order
+	Was     *model.Order // the order that it replaces; nobody may change it
 	Urgency Urgency
 }
 

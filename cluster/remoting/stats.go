@@ -4,6 +4,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/gendac/gendac/cluster/keyring"
 )
 
 // Stats counts what was not handled, since Start.
@@ -23,6 +25,9 @@ func (r *Remoting) Stats() Stats {
 	c := &r.stats
 	return Stats{c.foreign.Load(), c.unsupported.Load(), c.stale.Load(), c.panics.Load(), c.refused.Load(), c.failures.Load()}
 }
+
+// Keys are the certificate files of the links; nil without TLS.
+func (r *Remoting) Keys() *keyring.Ring { return r.ring }
 
 // A limiter lets one through per period and key, so that a stranger cannot fill the log.
 type limiter struct {

@@ -37,6 +37,7 @@ type nodeFlags struct {
 	discovery, agentCheck       string
 	consul                      consulFlags
 	tls                         tlsFlags
+	telemetry                   telemetryFlags
 	data                        string
 	memory, unguarded, witness  bool
 	pod                         podFlags
@@ -106,6 +107,7 @@ signal ends it at once. On SIGHUP it reads its certificate files again, as it al
 	flags.StringVar(&f.tls.cert, "tls-cert", "", "file with this member's certificate; with all three, members prove who they are")
 	flags.StringVar(&f.tls.key, "tls-key", "", "file with the key of the certificate")
 	flags.StringVar(&f.tls.ca, "tls-ca", "", "file with the authority that signs all members' certificates")
+	f.telemetry.register(cmd)
 	flags.StringVar(&f.logLevel, "log-level", "info", "debug, info, warn or error")
 	flags.StringVar(&f.logFormat, "log-format", "text", "text or json; the log goes to stderr")
 	return cmd
@@ -127,6 +129,11 @@ func runNode(ctx context.Context, f nodeFlags, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
+	flush, err := f.telemetry.start(&cfg)
+	if err != nil {
+		return err
+	}
+	defer flush()
 	hangUp := make(chan os.Signal, 1)
 	signal.Notify(hangUp, syscall.SIGHUP) // from here on it ends nothing
 	defer signal.Stop(hangUp)

@@ -1,0 +1,133 @@
+// Package telemetry records the metrics of a member, and a trace of each failover, with the API of OpenTelemetry. A program gives its
+// providers in node.Config; package export makes some. See docs/observability.md.
+//
+// The member's actors only note what happens. Once a second a goroutine makes spans of the notes, and asks the actors what only they
+// know. A scrape sends no message to any actor, so it is answered also while they hang.
+package telemetry
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"go.opentelemetry.io/otel/metric"
+	"go.opentelemetry.io/otel/metric/noop"
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/cluster/keyring"
+	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/planner"
+	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/roles"
+	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/gdict"
+)
+
+// scope names this library to the providers.
+const scope = "github.com/gendac/gendac"
+
+// A Config says who gets a member's metrics and traces. With the zero value nothing is measured.
+type Config struct {
+	MeterProvider  metric.MeterProvider // nil: no metrics
+	TracerProvider trace.TracerProvider // nil: no traces, and no trace ids in the log
+	PerUnit        bool                 // adds two series for each unit for which the member holds a role
+}
+
+// A Group is the cluster's own *genleader.Group.
+type Group interface {
+	View() genleader.View
+	Lease() *lease.Lease
+	Inspect(context.Context) (genleader.Inspection, error)
+}
+
+// Sources are the parts of a member that metrics are read from. Only the functions that take a context may wait.
+type Sources struct {
+	Group         Group
+	Dict          *gdict.Dict
+	Records       *store.Cache
+	Roles         *roles.Source
+	Specification func() *store.Specification
+	Links         func() remoting.Stats
+	Discovery     func() *member.View
+	Certificates  map[string]*keyring.Ring // by their use; a ring may be nil
+	Alarms        func(context.Context) (map[planner.AlarmKind]int, error)
+	Severity      func(alarm string) string
+	// Clock asks another member how far its wall clock is ahead. The answer may be wrong by within.
+	Clock func(ctx context.Context, member string) (ahead, within time.Duration, ok bool)
+}
+
+// A Recorder is the telemetry of one member.
+type Recorder struct {
+	Hooks Hooks
+
+	cfg             Config
+	cluster, member string
+	timing          spec.Timing
+	logger          *slog.Logger
+	notes           *notes // nil without a provider
+	instruments     *instruments
+	tracker         *tracker // belongs to the goroutine
+	from            Sources
+	stop            func()
+
+	mu      sync.Mutex // for scrapes and the goroutine: no actor takes it, and nobody waits while holding it
+	units   *units
+	sampled sampled
+}
+
+// New returns the recorder of a member that starts with s. It takes notes at once, and reports from Start on. The error is the
+// MeterProvider's.
+func New(cfg Config, s *spec.Spec, member string, logger *slog.Logger) (*Recorder, error) {
+	r := &Recorder{cfg: cfg, cluster: s.Cluster, member: member, timing: s.Timing, logger: logger, stop: func() {}}
+	if cfg.MeterProvider == nil && cfg.TracerProvider == nil {
+		return r, nil
+	}
+	meters := cfg.MeterProvider
+	if meters == nil {
+		meters = noop.NewMeterProvider()
+	}
+	var err error
+	if r.instruments, err = newInstruments(meters.Meter(scope), r.cluster, member); err != nil {
+		return nil, fmt.Errorf("telemetry: MeterProvider: %w", err)
+	}
+	r.notes, r.tracker, r.sampled = newNotes(), newTracker(s.Timing), newSampled(time.Now())
+	r.Hooks = r.hooks()
+	return r, nil
+}
+
+// Start begins to report. Call it once. The error is the MeterProvider's.
+func (r *Recorder) Start(from Sources) error {
+	if r.notes == nil {
+		return nil
+	}
+	r.from, r.units = from, newUnits(from)
+	registration, err := r.instruments.register(r.collect)
+	if err != nil {
+		r.units.close()
+		return fmt.Errorf("telemetry: MeterProvider: %w", err)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		r.run(ctx)
+	}()
+	r.stop = func() {
+		cancel()
+		select {
+		case <-ended:
+		case <-time.After(sampleEvery): // a provider that blocks must not keep the member from ending
+		}
+		_ = registration.Unregister() // nobody could do anything about it
+		r.units.close()
+	}
+	return nil
+}
+
+// Close records the failovers that have ended, and stops reporting. It leaves the providers open.
+func (r *Recorder) Close() { r.stop() }
