@@ -23,7 +23,7 @@ func (b backend) Specifications() admin.Specifications { return b.Control() }
 
 // Shutdown implements admin.Backend.
 func (b backend) Shutdown(ctx context.Context, force bool) error {
-	if len(b.cfg.AdminListeners) > 0 {
+	if len(b.cfg.AdminListeners) > 0 && !force {
 		return fmt.Errorf("%w: the next request at its socket would start %s again; stop both: systemctl stop gendac.socket gendac.service",
 			admin.ErrBadRequest, b.cfg.Name)
 	}

@@ -12,6 +12,8 @@ import (
 	"github.com/gendac/gendac/cluster/keyring"
 	"github.com/gendac/gendac/cluster/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/telemetry"
 )
 
 // TestTheEndOfTheAdminCertificateIsTold to whoever asks the member how it is, until the files are replaced. One that has ended is refused at the
@@ -23,8 +25,8 @@ func TestTheEndOfTheAdminCertificateIsTold(t *testing.T) {
 	}
 	soon := until(time.Now().Add(time.Minute))
 	n := &Node{
-		cfg:      Config{Admin: "0.0.0.0:0", AdminTLS: soon, Logger: slog.New(slog.DiscardHandler), now: time.Now},
-		remoting: new(remoting.Remoting), ended: make(chan struct{}),
+		cfg:      Config{Spec: new(spec.Spec), Admin: "0.0.0.0:0", AdminTLS: soon, Logger: slog.New(slog.DiscardHandler), now: time.Now},
+		remoting: new(remoting.Remoting), telemetry: new(telemetry.Recorder), ended: make(chan struct{}),
 	}
 	defer close(n.ended)
 	if err := n.openAdmin(); err != nil {

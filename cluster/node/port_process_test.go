@@ -3,6 +3,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"net"
 	"os"
@@ -11,7 +12,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/roles"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // TestAMemberThatLosesItsPortEnds, and says that this is why: its peers would take it for dead, and it would act on.
@@ -37,6 +42,42 @@ func TestAMemberThatLosesItsPortEnds(t *testing.T) {
 		g, _ := s.Group("pair")
 		return g.Active == "b1" && g.Phase == "running"
 	})
+}
+
+type resting struct{ app.Defaults }
+
+func (resting) Start(*app.Context, app.Start) error { return nil }
+
+// A hungCatalogue does not answer when the member ends.
+type hungCatalogue struct{ released chan struct{} }
+
+func (h hungCatalogue) Publish(roles.Self, *roles.Watch) (roles.Publication, error) { return h, nil }
+func (hungCatalogue) AwaitWithdrawn(context.Context)                                {}
+func (hungCatalogue) Err() error                                                    { return nil }
+func (h hungCatalogue) Close(context.Context)                                       { <-h.released }
+
+// The others take a member without a port for dead, so the successors of its fast groups run already.
+func TestAMemberThatFailsStopsItsApplicationsWhileConsulHangs(t *testing.T) {
+	s, err := spec.Parse([]byte("{cluster: c, members: {a1: {}}, applications: {x: {}}, groups: [{name: g, run: [x]}]}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	hung := hungCatalogue{make(chan struct{})}
+	n, err := Start(Config{
+		Name: "a1", Spec: s, Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(), InMemory: true, Publisher: hung,
+		Apps: app.Registry{"x": func() app.App { return resting{} }},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	closePort(t, n.remoting.Addr())
+	select {
+	case <-n.agentDone:
+	case <-time.After(10 * time.Second):
+		t.Error("its agent still runs")
+	}
+	close(hung.released)
+	<-n.Done()
 }
 
 // closePort ends a listening socket of this process behind the back of whoever serves on it.
