@@ -44,6 +44,11 @@ func (e *AnswerError) unknownService() bool {
 	return e.Status == http.StatusNotFound && strings.Contains(e.Text, "unknown service")
 }
 
+// busy says that the refusal is not about this request. Consul also answers 500 to some that it will never accept.
+func (e *AnswerError) busy() bool {
+	return e.Status == http.StatusTooManyRequests || e.Status > http.StatusInternalServerError
+}
+
 // checked carries every request. It adds the token, and it judges every answer before Consul's client reads it: that
 // client takes an answer without a header for one with zero in it, and a page of text for broken JSON.
 type checked struct {

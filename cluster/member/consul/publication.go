@@ -95,7 +95,7 @@ func (p *publication) request(ctx context.Context) (pause time.Duration, err err
 		return 0, err
 	case found:
 		err := p.store(ctx, next)
-		if _, answered := errors.AsType[*AnswerError](err); answered {
+		if refusal, answered := errors.AsType[*AnswerError](err); answered && !refusal.busy() {
 			p.ledger.postpone(next.Unit, err)
 			return 0, nil
 		}

@@ -28,6 +28,7 @@ type published struct {
 	renewed      time.Time
 	stores       int
 	denied       string // a group that the token may neither read nor write
+	busy         bool   // stores are answered with 503
 	mute         bool   // stores are done and not answered
 }
 
@@ -68,6 +69,9 @@ func (p *published) store(_ context.Context, s roles.State) error {
 	defer p.mu.Unlock()
 	if p.stores++; s.Unit.Group == p.denied {
 		return &AnswerError{Status: http.StatusForbidden}
+	}
+	if p.busy {
+		return &AnswerError{Status: http.StatusServiceUnavailable}
 	}
 	if p.listed[s.Unit] = s; !s.Held {
 		delete(p.listed, s.Unit)
@@ -162,5 +166,16 @@ func TestARegistrationWithoutAnAnswerIsWithdrawnToo(t *testing.T) {
 		p.shows(t, time.Second, "[a]")
 		p.activate("a", false)
 		p.shows(t, time.Second, "[]")
+	})
+}
+
+func TestABusyAgentIsAskedAgainSoon(t *testing.T) {
+	withPublished(t, func(t *testing.T, p *published) {
+		synctest.Wait()
+		p.do(func() { p.busy = true })
+		p.activate("a", true)
+		p.shows(t, 100*time.Millisecond, "[]")
+		p.do(func() { p.busy = false })
+		p.shows(t, 500*time.Millisecond, "[a]")
 	})
 }
