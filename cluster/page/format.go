@@ -13,7 +13,7 @@ import (
 // functions are what templates can call.
 func functions() template.FuncMap {
 	return template.FuncMap{
-		"span": span, "count": count, "tone": tone, "join": strings.Join, "has": slices.Contains[[]string], "words": strings.Fields,
+		"span": span, "count": count, "tone": tone, "join": strings.Join, "has": slices.Contains[[]string], "words": strings.Fields, "sparkline": sparkline,
 		"ms":  func(n int64) string { return span(time.Duration(n) * time.Millisecond) },
 		"gib": func(n uint64) string { return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30)) },
 	}

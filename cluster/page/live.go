@@ -14,6 +14,8 @@ import (
 )
 
 const (
+	// maxLive bounds the open pages. Each takes one of the streams of the API, and half of those stay for other callers.
+	maxLive = 16
 	// pulse is how often a stream looks who leads, and shows the browser that it is alive. Without a leader no record changes.
 	pulse = 2 * time.Second
 	// gather is how long a stream waits after a change for those that follow from it.
@@ -25,7 +27,7 @@ const (
 )
 
 // stream sends the view as server-sent events, each time that it has changed. It ends when the API refuses something; the browser then
-// connects again. Its watch takes one of the API's places for streams, which bounds the open pages.
+// connects again.
 func (v *visit) stream(ctx context.Context, w http.ResponseWriter) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

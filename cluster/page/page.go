@@ -124,6 +124,7 @@ func (v *visit) Part(name string) (template.HTML, error) {
 
 // New returns the page of the cluster of that name, for admin.WithUI.
 func New(cluster string) admin.UI {
+	open := make(chan struct{}, maxLive)
 	return func(w http.ResponseWriter, r *http.Request, who admin.Visitor) {
 		w.Header().Set("Content-Security-Policy", policy)
 		w.Header().Set("X-Content-Type-Options", "nosniff")
@@ -145,7 +146,13 @@ func New(cluster string) admin.UI {
 		}
 		v := &visit{Visitor: who, Cluster: cluster, View: name, Query: r.Form, Posted: r.Method == http.MethodPost}
 		if v.Live() && v.Query.Has("live") {
-			v.stream(r.Context(), w)
+			select {
+			case open <- struct{}{}:
+				defer func() { <-open }()
+				v.stream(r.Context(), w)
+			default:
+				http.Error(w, "Too many pages are open at this member: close one, or ask another member.", http.StatusServiceUnavailable)
+			}
 			return
 		}
 		v.load(r.Context())

@@ -202,6 +202,9 @@ func TestASpecificationIsShownAndThenApplied(t *testing.T) {
 	b.asks("plan", back+"&apply=", 200, "")
 	b.awaits("overview", "2 of 2 units running")
 	b.asks("plan", form("  - {name: late, run: [till]}")+"&apply=", 409, "another version")
+	if text := b.asks("plan", form(""), 200, "from version 2"); strings.Contains(text, "gendac apply") {
+		t.Errorf("an old form that nobody has edited offers to roll back:\n%s", text)
+	}
 }
 
 func TestTheDictionaryIsLiveAndSilentWhileNothingChanges(t *testing.T) {
@@ -251,4 +254,15 @@ func TestThePageAnswersWithoutALeader(t *testing.T) {
 	until("No leader")
 	b.asks("plan?down=solo", "", 200, "Nobody can tell")
 	all()
+}
+
+func TestOpenPagesLeaveTheAPIItsStreams(t *testing.T) {
+	t.Parallel()
+	b := visit(t, start(t).owner)
+	for range 16 {
+		until, _ := b.follows("history")
+		until("event: pulse")
+	}
+	b.asks("history?live=1", "", 503, "close one")
+	b.asks("dictionary", "", 200, "No key")
 }

@@ -91,3 +91,11 @@ func TestAnOutageIsNotCalledTheLastIfALaterEventNamesTooFewUnits(t *testing.T) {
 		t.Errorf("unsure with a later event: %t, with an earlier one: %t", later, earlier)
 	}
 }
+
+func TestASparklineEndsWithTheLatestOutage(t *testing.T) {
+	pair := []model.Unit{{Group: "pair"}}
+	outages, _ := outagesOf(pair[0], []model.Event{{Units: pair, Longest: 10}, {Units: pair, Longest: 5}, {Units: pair, Longest: 2}})
+	if got := sparkline(outages); got != "100,80 50,50 0,0 " || sparkline(outages[:1]) != "" {
+		t.Errorf("points %q", got)
+	}
+}

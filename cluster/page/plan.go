@@ -155,13 +155,13 @@ func loadPlan(ctx context.Context, v *visit) (any, error) {
 	return p, err
 }
 
-// read returns the specification of the form if it differs from the cluster's. An empty form gets the cluster's.
+// read returns the specification of the form if it differs from the cluster's. An empty or unedited form gets the cluster's.
 func (p *plan) read(ctx context.Context, v *visit) (*spec.Spec, error) {
 	version, current, err := v.Client.Specifications().Version(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
-	if strings.TrimSpace(p.Text) == "" {
+	if strings.TrimSpace(p.Text) == "" || p.unedited(ctx, v) {
 		text, err := current.YAML()
 		p.Text, p.Version = string(text), version.Number
 		return nil, err
@@ -177,6 +177,17 @@ func (p *plan) read(ctx context.Context, v *visit) (*spec.Spec, error) {
 		return nil, nil
 	}
 	return next, nil
+}
+
+// unedited says whether the form still has the version that it was filled with. The cluster may have a later one by now.
+func (p *plan) unedited(ctx context.Context, v *visit) bool {
+	number, badNumber := strconv.ParseUint(v.Q("expect"), 10, 64)
+	given, badText := spec.Parse([]byte(p.Text))
+	if badNumber != nil || badText != nil {
+		return false
+	}
+	_, filled, err := v.Client.Specifications().Version(ctx, number)
+	return err == nil && len(spec.Compare(filled, given)) == 0
 }
 
 func (p *plan) apply(ctx context.Context, v *visit, next *spec.Spec) error {

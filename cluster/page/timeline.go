@@ -2,6 +2,7 @@ package page
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"time"
 
@@ -39,6 +40,17 @@ func outagesOf(name model.Unit, history []model.Event) (all []outage, unsure boo
 		all[i].Bar = barOf(0, all[i].Longest, longest)
 	}
 	return all, unsure
+}
+
+// sparkline returns the points of a line through the outages, the oldest on the left, in a square of 100. One outage makes no line.
+func sparkline(outages []outage) (points string) {
+	if len(outages) < 2 {
+		return ""
+	}
+	for i, o := range outages {
+		points += fmt.Sprintf("%d,%.0f ", 100-100*i/(len(outages)-1), 100-o.Bar.Width)
+	}
+	return points
 }
 
 // A stage is a part of a failover or a switchover.
