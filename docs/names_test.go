@@ -10,7 +10,7 @@ import (
 )
 
 // claimPages name the tests behind what they say.
-var claimPages = []string{"failure.md", "gdict.md", "installing.md", "operating.md", "decisions/*.md"}
+var claimPages = []string{"balancers.md", "failure.md", "gdict.md", "installing.md", "observability.md", "operating.md", "page.md", "decisions/*.md"}
 
 var (
 	quotedTest   = regexp.MustCompile("`((?:Test|Fuzz)[A-Z]\\w*)`")
@@ -50,7 +50,7 @@ func unknownTests(page string, tests, scripts map[string]bool) (missing []string
 		}
 	}
 	for _, m := range quotedScript.FindAllStringSubmatch(page, -1) {
-		if !scripts[m[1]] {
+		if !scripts[m[1]] && !strings.HasPrefix(m[1], "gendac_") { // that is a metric
 			missing = append(missing, m[1])
 		}
 	}

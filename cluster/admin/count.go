@@ -9,7 +9,7 @@ import (
 type counter func(procedure string, status int)
 
 // Counted has the server tell count of each request that it has answered, with the HTTP status. The procedure is SERVICE/METHOD, the
-// name of a probe, "events", or "other": a caller cannot make up more. With nil nothing is counted.
+// name of a probe, "events", "ui", or "other": a caller cannot make up more. With nil nothing is counted.
 func Counted(count func(procedure string, status int)) Option {
 	return func(o *options) { o.count = count }
 }
@@ -34,7 +34,7 @@ func procedureOf(path string) string {
 		return "events"
 	}
 	switch first, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/"); first {
-	case "livez", "readyz", "active", "standby":
+	case "livez", "readyz", "active", "standby", "ui":
 		return first
 	default:
 		return "other"

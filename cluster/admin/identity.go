@@ -20,6 +20,7 @@ type gate struct {
 	tokens bool          // are wanted on a loopback address
 	keys   *keyring.Ring // nil: no TLS
 	ui     UI            // nil: no web page
+	count  counter       // nil: nobody counts
 }
 
 // An identity is who sends a request, and what that allows.

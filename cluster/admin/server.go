@@ -107,7 +107,6 @@ type Server struct {
 	doors   []*door // one for each address
 	http    *http.Server
 	gate    gate
-	count   counter
 	serving bool
 	served  sync.WaitGroup
 	streams context.Context
@@ -132,9 +131,8 @@ func Listen(addr string, opts ...Option) (*Server, error) {
 	for _, option := range opts {
 		option(&o)
 	}
-	s := &Server{gate: gate{hosts: o.hosts, tokens: o.tokens, keys: o.keys, ui: o.ui}, http: newHTTPServer(nil)}
+	s := &Server{gate: gate{hosts: o.hosts, tokens: o.tokens, keys: o.keys, count: o.count, ui: o.ui}, http: newHTTPServer(nil)}
 	s.streams, s.ending = context.WithCancel(context.Background())
-	s.count = o.count
 	addrs := append([]string{addr}, o.also...)
 	isSocket := func(addr string) bool { return strings.HasPrefix(addr, UnixPrefix) }
 	if (o.group != "" || len(o.further) > 0) && !slices.ContainsFunc(addrs, isSocket) {
@@ -172,7 +170,6 @@ func (s *Server) shut() {
 // Serve is the second half: from now on backend answers. Call it once, and not after Close.
 func (s *Server) Serve(backend Backend) {
 	s.http.Handler = newHandler(s.streams, backend, s.gate)
-	s.http.Handler = s.count.around(s.http.Handler)
 	s.serving = true
 	for _, d := range s.doors {
 		listener := net.Listener(d)
@@ -239,6 +236,7 @@ func newHandler(ending context.Context, backend Backend, g gate) http.Handler {
 	sites := http.NewCrossOriginProtection()
 	sites.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { deny(w, r, ErrForbidden) }))
 	api := g.identified(backend, audited(backend, g.guarded(sites.Handler(new(bodies).metered(forwarding(backend, mux))))))
+	api = g.count.around(api)
 	if g.ui != nil {
 		mux.Handle(UIPath, visited(g.ui, backend, api))
 	}

@@ -48,11 +48,15 @@ func (b *balancers) awaitWithdrawn() {
 	}
 }
 
-func (b *balancers) alarms() []admin.Alarm {
+func (b *balancers) err() error {
 	if b.publication == nil {
 		return nil
 	}
-	err := b.publication.Err()
+	return b.publication.Err()
+}
+
+func (b *balancers) alarms() []admin.Alarm {
+	err := b.err()
 	if err == nil {
 		return nil
 	}

@@ -20,7 +20,7 @@ func (n *Node) startTelemetry() error {
 	}
 	return n.telemetry.Start(telemetry.Sources{
 		Group: n.group, Dict: n.dict, Records: n.records, Roles: n.roles, Specification: n.Specification,
-		Links: n.remoting.Stats, Discovery: n.found.Load, Certificates: certificates, Clock: n.clockOf,
+		Links: n.remoting.Stats, Discovery: n.found.Load, Certificates: certificates, Clock: n.clockOf, Published: n.balancers.err,
 		Severity: func(alarm string) string { return cmp.Or(advice[alarm].severity, admin.Warning) },
 		Alarms: func(ctx context.Context) (map[planner.AlarmKind]int, error) {
 			return leader.CountAlarms(ctx, n.system, n.leaderPID.Load())

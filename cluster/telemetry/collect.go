@@ -14,6 +14,7 @@ import (
 const (
 	alarmProblem   = "member-problem"
 	alarmDiscovery = "discovery"
+	alarmServices  = "services"
 )
 
 // collect reports all observed metrics. It costs time in the number of series, and of the units that have changed.
@@ -124,6 +125,9 @@ func (r *Recorder) collectNetwork(report reporter) {
 	report("discovery_last_contact_seconds", oneIf(found.Source != member.Connected)*time.Since(r.sampled.discovered).Seconds())
 	if found.Err != nil {
 		r.alarm(report, planner.AlarmKind{Name: alarmDiscovery}, 1)
+	}
+	if r.from.Published() != nil {
+		r.alarm(report, planner.AlarmKind{Name: alarmServices}, 1)
 	}
 	for use, ring := range r.from.Certificates {
 		if ring != nil {

@@ -68,8 +68,9 @@ func inFixture(t *testing.T, cfg Config, groups string, test func(*testing.T, *f
 		}
 		err = f.Start(Sources{
 			Group: f, Dict: dict, Records: records, Specification: f.spec.Load, Discovery: f.found.Load,
-			Roles: roles.NewSource(f.look, func() []model.Unit { return nil }),
-			Links: func() remoting.Stats { return remoting.Stats{Stale: 3, Refused: 4} }, Severity: func(string) string { return "warning" },
+			Published: func() error { return f.found.Load().Err },
+			Roles:     roles.NewSource(f.look, func() []model.Unit { return nil }),
+			Links:     func() remoting.Stats { return remoting.Stats{Stale: 3, Refused: 4} }, Severity: func(string) string { return "warning" },
 			Alarms: func(context.Context) (map[planner.AlarmKind]int, error) {
 				return map[planner.AlarmKind]int{{Group: "g200", Name: "held"}: 2, {Group: "g201", Name: "held"}: 3}, nil
 			},

@@ -54,6 +54,7 @@ type Sources struct {
 	Specification func() *store.Specification
 	Links         func() remoting.Stats
 	Discovery     func() *member.View
+	Published     func() error             // why a service catalogue lacks the roles
 	Certificates  map[string]*keyring.Ring // by their use; a ring may be nil
 	Alarms        func(context.Context) (map[planner.AlarmKind]int, error)
 	Severity      func(alarm string) string

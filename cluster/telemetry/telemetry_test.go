@@ -70,7 +70,7 @@ func TestWhatHangsShowsWhileItHangs(t *testing.T) {
 		f.found.Store(&member.View{Err: errors.New("no agent")})
 		go func() { _ = f.Storage(slowDisk{takes: 301 * time.Second}).Save(nil) }()
 		time.Sleep(300 * time.Second)
-		f.shows(series{"loop_stall_seconds": 299, "fsync_pending_seconds": 300, "discovery_last_contact_seconds": 300, "alarm  discovery warning": 1})
+		f.shows(series{"loop_stall_seconds": 299, "fsync_pending_seconds": 300, "discovery_last_contact_seconds": 300, "alarm  discovery warning": 1, "alarm  services warning": 1})
 		f.hangs.Store(false)
 		f.found.Store(&member.View{Source: member.Connected})
 		time.Sleep(72 * time.Second)

@@ -32,9 +32,8 @@ type Holds func(unit string, role app.Role) error
 func Serve(l net.Listener, holds Holds) {
 	var answering sync.WaitGroup
 	defer answering.Wait()
-	// Each connection takes the place of the oldest. So silent strangers neither keep a check out nor use up the descriptors.
-	latest := make([]net.Conn, descriptors.Share(maxConnections))
-	for i := 0; ; i = (i + 1) % len(latest) {
+	l = descriptors.Latest(l, maxConnections)
+	for {
 		conn, err := l.Accept()
 		if errors.Is(err, net.ErrClosed) {
 			return
@@ -43,10 +42,6 @@ func Serve(l net.Listener, holds Holds) {
 			time.Sleep(acceptPause)
 			continue
 		}
-		if latest[i] != nil {
-			_ = latest[i].Close()
-		}
-		latest[i] = conn
 		answering.Go(func() { converse(conn, holds) })
 	}
 }

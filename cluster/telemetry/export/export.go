@@ -22,7 +22,6 @@ import (
 	"go.opentelemetry.io/otel/sdk/metric/exemplar"
 	"go.opentelemetry.io/otel/sdk/resource"
 	"go.opentelemetry.io/otel/sdk/trace"
-	"golang.org/x/net/netutil"
 
 	"github.com/gendac/gendac/cluster/descriptors"
 	"github.com/gendac/gendac/cluster/telemetry"
@@ -159,7 +158,7 @@ func (e *Exporter) serve(addr string, registry *prometheus.Registry) error {
 	served := make(chan struct{})
 	go func() {
 		defer close(served)
-		_ = server.Serve(netutil.LimitListener(listener, descriptors.Share(maxConnections))) // always ErrServerClosed
+		_ = server.Serve(descriptors.Latest(listener, maxConnections)) // always ErrServerClosed
 	}()
 	e.addr, e.ends = listener.Addr().String(), append(e.ends, func(context.Context) error {
 		err := server.Close()

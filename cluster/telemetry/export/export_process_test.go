@@ -92,17 +92,30 @@ func TestAProgramGetsMetrics(t *testing.T) {
 	shows(t, e, `gendac_group_active{cluster="c",group="g",member="a1"} 150`)
 	shows(t, e, `gendac_alarm{cluster="c",group="h",member="a1",name="no-candidate",severity="critical"} 150`) // more than the status lists
 	shows(t, e, fmt.Sprint(`gendac_dict_limit_bytes{cluster="c",member="a1"} `, float64(1<<30-4<<20)))
-	for _, path := range []string{"/active/g/1", "/active/g/2", "/made-up", "/v1/made-up"} {
+	for _, path := range []string{"/active/g/1", "/active/g/2", "/made-up", "/v1/made-up", "/ui/history"} {
 		get(t, n.Admin()+path)
 	}
 	shows(t, e, `gendac_admin_requests_total{cluster="c",code="200",member="a1",procedure="active"} 2`)
 	shows(t, e, `gendac_admin_requests_total{cluster="c",code="404",member="a1",procedure="other"} 2`)
+	shows(t, e, `gendac_admin_requests_total{cluster="c",code="200",member="a1",procedure="ui"} 1`)
 
 	events, err := (&http.Client{Timeout: time.Minute}).Get("http://" + n.Admin() + "/v1/events?follow=true&unit=g/1")
 	if err != nil || events.StatusCode != http.StatusOK {
 		t.Fatalf("a stream that is counted is not flushed: %v, %v", events, err)
 	}
 	events.Body.Close()
+}
+
+func TestSilentStrangersKeepNoScrapeOut(t *testing.T) {
+	_, e := solo(t, "127.0.0.1:0", 1, false)
+	for range 20 * maxConnections { // to wait for their timeouts would take longer than get does
+		conn, err := net.Dial("tcp", e.Addr())
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { conn.Close() })
+	}
+	shows(t, e, `gendac_leader{cluster="c",member="a1"} 1`)
 }
 
 func TestABadConfigIsRefusedAndLeavesNothing(t *testing.T) {
