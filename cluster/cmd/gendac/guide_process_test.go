@@ -1,0 +1,67 @@
+//go:build process && linux
+
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
+)
+
+// unprivilegedNginx keeps nginx in the directory of the test, and away from port 80.
+const unprivilegedNginx = `pid nginx.pid; error_log stderr; events {}
+http {
+  access_log off; client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;
+  server { listen 8080; return 200; }
+}`
+
+// newGuideSegment has the daemon of the guide, and the long lease of the guide's next section.
+func newGuideSegment(t *testing.T) *segment {
+	t.Helper()
+	if _, err := exec.LookPath("/usr/sbin/nginx"); err != nil && os.Getenv("CI") != "true" {
+		t.Skip("install the package nginx: ", err)
+	}
+	guide, err := os.ReadFile("../../../docs/guide-cluster.md")
+	found := regexp.MustCompile("(?s)(applications:\n  nginx:.*?)```.*?`(timing: .*?)`").FindStringSubmatch(string(guide))
+	if found == nil {
+		t.Fatalf("the guide lacks its daemon (%v)", err)
+	}
+	here := strings.NewReplacer(`10.0.0.7/"`, `10.77.0.7:8080/"`, "10.0.0.7", "10.77.0.7", "nginx, -g", "nginx, -p, ., -c, nginx.conf, -g")
+	s := newSegment(t, here.Replace(found[1]+found[2]))
+	if err := os.WriteFile(filepath.Join(s.dir, "nginx.conf"), []byte(unprivilegedNginx), 0o644); err != nil { //nolint:gosec // the user nobody reads it
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestTheDaemonOfTheGuideRuns(t *testing.T) {
+	s, pid := newGuideSegment(t), 0
+	runsAnew := func(on string) {
+		t.Helper()
+		former := pid
+		s.await(t, "w1", "a new nginx on "+on, func(admin.Status) bool {
+			text, _ := os.ReadFile(filepath.Join(s.dir, "nginx.pid")) // it is missing between two
+			pid, _ = strconv.Atoi(strings.TrimSpace(string(text)))
+			return pid != 0 && pid != former && s.has(t, on, "10.77.0.7")
+		})
+	}
+	s.start(t, "a1", "b1", "w1")
+	runsAnew("a1")
+	if err := syscall.Kill(-pid, syscall.SIGSTOP); err != nil { // with its workers
+		t.Fatal(err)
+	}
+	runsAnew("a1")
+	killed := time.Now()
+	s.kill("a1")
+	if runsAnew("b1"); time.Since(killed) > 8*time.Second || s.has(t, "a1", "10.77.0.7") {
+		t.Errorf("after %v: the successor has waited for the lease, or the address has stayed behind", time.Since(killed))
+	}
+}
