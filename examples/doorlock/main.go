@@ -68,8 +68,9 @@ func run(out io.Writer, system *actor.ActorSystem) error {
 		genstatem.Cast(system.Root, pid, b)
 	}
 	time.Sleep(3 * time.Second)
+	err = genstatem.StopWait(context.Background(), system, pid, nil)
 	fmt.Fprintln(out, "what was pressed while the door was open has counted when it was locked again")
-	return genstatem.StopWait(context.Background(), system, pid, nil)
+	return err
 }
 
 func main() {
