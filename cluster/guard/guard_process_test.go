@@ -55,12 +55,11 @@ func member(c memberConfig) error {
 		return err
 	}
 	g.Meet(peers)
-	cmd := exec.Command("sh", "-c", "sleep 600 & echo $!; wait")
+	cmd := exec.Command("sh", "-c", "echo $$; sleep 600 & echo $!; wait") // in this order: the end of sleep ends both
 	cmd.Stdout = os.Stdout
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	fmt.Println(cmd.Process.Pid)
 	r.SetPeers(peers)
 	r.Open()
 	return cmd.Wait()

@@ -82,7 +82,7 @@ func TestATypedViewWritesAndReads(t *testing.T) {
 // TestATypedViewHasWhatADictHas: an operation that is added to one is added to the other.
 func TestATypedViewHasWhatADictHas(t *testing.T) {
 	// These are of the whole dictionary; Txn takes typed operations.
-	elsewhere := []string{"Attach", "Behaviour", "KeepHistory", "OwnActor", "Disown", "BeginLease", "RenewLease", "EndLease", "Txn", "Size", "InTerm", "Guarded", "Relay"}
+	elsewhere := []string{"Attach", "Behaviour", "KeepHistory", "OwnActor", "Disown", "BeginLease", "RenewLease", "EndLease", "Txn", "Size", "Bytes", "InTerm", "Guarded", "Relay"}
 	for whole, part := range map[reflect.Type]reflect.Type{
 		reflect.TypeFor[*gdict.Dict](): reflect.TypeFor[*Lists[string, int]](),
 		reflect.TypeFor[gdict.View]():  reflect.TypeFor[View[string, int]](),

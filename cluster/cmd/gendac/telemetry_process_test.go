@@ -65,9 +65,9 @@ func TestAlertsFireInARealPrometheus(t *testing.T) {
 	twin.killForLog("twin")
 	p.fires(t, "")
 
-	for _, to := range []string{"b1", "a1", "b1", "a1", "b1", "a1"} {
+	for i, to := range []string{"a1", "b1", "a1", "b1", "a1", "b1", "a1"} {
 		s.orders(t, "move", "pair", to)
-		p.finds(t, `gendac_group_active{member="`+to+`"} == 1`)
+		p.finds(t, fmt.Sprint(`changes(gendac_group_epoch{member="w1"}[15m]) >= `, i)) // moves between two scrapes would count as one
 	}
 	p.finds(t, `ALERTS{alertname="GendacFlapping", alertstate="firing"}`)
 
