@@ -2,7 +2,6 @@ package genleader
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -247,7 +246,12 @@ func (c *core) postTo(who Member, p *wire.Packet) {
 
 // sendOutbox hands over what was said to each member, in one frame.
 func (c *core) sendOutbox() {
-	for _, name := range slices.Sorted(maps.Keys(c.outbox.packets)) {
+	names := make([]string, 0, 8) // on the stack: this runs in every turn
+	for name := range c.outbox.packets {
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	for _, name := range names {
 		c.emit(send{to: name, packets: c.outbox.packets[name]})
 	}
 	clear(c.outbox.packets)

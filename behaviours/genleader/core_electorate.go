@@ -44,7 +44,9 @@ func (e *electorate) voterIDs() []uint64 {
 }
 
 func (e *electorate) learnerIDs() []uint64 {
-	return slices.Sorted(slices.Values(e.conf.GetLearners()))
+	ids := slices.Clone(e.conf.GetLearners())
+	slices.Sort(ids)
+	return ids
 }
 
 func (e *electorate) memberIDs() []uint64 {

@@ -117,7 +117,7 @@ func (c *core) look() View {
 }
 
 func (c *core) membersOf(ids []uint64) []Member {
-	var all []Member
+	all := slices.Grow([]Member(nil), len(ids))
 	for _, id := range ids {
 		all = append(all, c.members.memberOf(id))
 	}
@@ -180,7 +180,7 @@ func (c *core) compareViews(was, is View) {
 // compareMembers tells who belongs to the group since it was told last, and whose process has ended.
 func (c *core) compareMembers() {
 	n := &c.shown.notices
-	var members []Member
+	members := make([]Member, 0, len(c.members.names))
 	for _, id := range c.members.memberIDs() {
 		who := c.members.memberOf(id)
 		members = append(members, who)
@@ -202,7 +202,10 @@ func (c *core) compareMembers() {
 	down := map[Member]bool{}
 	for _, who := range members {
 		reason := c.peers.knownEnd(who)
-		if down[who] = reason != nil; down[who] && !n.down[who] {
+		if reason == nil {
+			continue
+		}
+		if down[who] = true; !n.down[who] {
 			c.tell(MemberDown{Member: who, Reason: reason})
 		}
 	}

@@ -41,7 +41,7 @@ func (c *core) grant(who Member) (stamp int64, granted bool) {
 	}
 	for len(h.marks) > 0 && h.marks[0].round < confirmed {
 		stamp, h.granted, granted = h.marks[0].stamp, h.marks[0].at, true
-		h.marks = h.marks[1:]
+		h.marks = slices.Delete(h.marks, 0, 1)
 	}
 	return stamp, granted
 }
@@ -126,7 +126,7 @@ func (c *core) safeAt(who Member) time.Time {
 func (c *core) memberStatuses() ([]MemberStatus, time.Time) {
 	r := c.rounds
 	foreign := r.fence.Add(c.timing.StartAfter)
-	var all []MemberStatus
+	all := make([]MemberStatus, 0, len(c.members.names))
 	for _, id := range c.members.memberIDs() {
 		who := c.members.memberOf(id)
 		h := r.members[who.Name]
