@@ -1,7 +1,6 @@
 package gendactest
 
 import (
-	"runtime"
 	"testing"
 	"time"
 )
@@ -14,9 +13,8 @@ groups:
   - {name: till, members: [m1, m2, m3, m4, m5], pair: {active: [till]}}
 `
 
-// BenchmarkAnHourOfFiveMembers has a pair on five members, and a fault each half minute.
+// BenchmarkAnHourOfFiveMembers has a pair on five members, and a fault each half minute. Give no -count: it multiplies the hours.
 func BenchmarkAnHourOfFiveMembers(b *testing.B) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	s, apps := parse(b, five), tills(newTill)
 	hour := testing.InternalTest{Name: b.Name(), F: func(t *testing.T) {
 		c := defaults([]Option{Within(time.Hour), Every(30 * time.Second), First(uint64(b.N))})
@@ -24,7 +22,7 @@ func BenchmarkAnHourOfFiveMembers(b *testing.B) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if out := play(t, c, s, apps, scripts[0]); len(out.problems) > 0 {
+		if out := search(t, c, s, apps, scripts[0]); out != nil {
 			t.Fatal(out.problems)
 		}
 	}}

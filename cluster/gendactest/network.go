@@ -149,7 +149,7 @@ func (n *network) deliver() {
 	defer n.mu.Unlock()
 	for len(n.due) > 0 && !n.due[0].at.After(time.Now()) {
 		w := n.due[0].way
-		n.due = n.due[1:]
+		n.due = withoutFirst(n.due)
 		n.arrive(w)
 	}
 	n.wake()
@@ -165,7 +165,7 @@ func (n *network) arrive(w way) {
 	q.moving = true
 	for now := time.Now(); len(q.items) > 0 && !q.items[0].at.After(now) && !n.holds(w, q.items[0]); {
 		it := q.items[0]
-		q.items = q.items[1:]
+		q.items = withoutFirst(q.items)
 		if q.cuts > 0 && !it.news {
 			continue
 		}
@@ -174,6 +174,14 @@ func (n *network) arrive(w way) {
 		n.mu.Lock()
 	}
 	q.moving = false
+}
+
+// withoutFirst keeps a short queue in its array, so that a heartbeat allocates none. A long one is not copied.
+func withoutFirst[T any](queue []T) []T {
+	if len(queue) > 16 {
+		return queue[1:]
+	}
+	return slices.Delete(queue, 0, 1)
 }
 
 func (n *network) holds(w way, it item) bool {
