@@ -44,9 +44,9 @@ func TestAMemberThatLosesItsPortEnds(t *testing.T) {
 	})
 }
 
-type resting struct{ app.Defaults }
+type doesNothing struct{ app.Defaults }
 
-func (resting) Start(*app.Context, app.Start) error { return nil }
+func (doesNothing) Start(*app.Context, app.Start) error { return nil }
 
 // A hungCatalogue does not answer when the member ends.
 type hungCatalogue struct{ released chan struct{} }
@@ -65,7 +65,7 @@ func TestAMemberThatFailsStopsItsApplicationsWhileConsulHangs(t *testing.T) {
 	hung := hungCatalogue{make(chan struct{})}
 	n, err := Start(Config{
 		Name: "a1", Spec: s, Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(), InMemory: true, Publisher: hung,
-		Apps: app.Registry{"x": func() app.App { return resting{} }},
+		Apps: app.Registry{"x": func() app.App { return doesNothing{} }},
 	})
 	if err != nil {
 		t.Fatal(err)
