@@ -1,9 +1,11 @@
-// Command check is the one test command of this repository: it builds the tools it needs and runs every check, in order.
+// Command check is the one test command of this repository: it builds the tools it needs and runs every check.
 //
 //	go run ./bench/cmd/check                  everything; stops at the first step that fails
 //	go run ./bench/cmd/check -only lint,test  only these steps
-//	go run ./bench/cmd/check -install         only build the tools, into .tools/
+//	go run ./bench/cmd/check -install         only build Consul, into .tools/
 //	go run ./bench/cmd/check -list            name the steps
+//
+// The steps that only compile and analyse run beside the step process, so their results come late. Ask for them alone while you work.
 //
 // It needs Go and git. With CI=true everything it would otherwise skip, for want of a C compiler or of protoc, fails.
 // The exit status is 0 when every step held, 1 when one did not, 2 for a wrong command line.
@@ -31,16 +33,17 @@ type step struct {
 }
 
 var steps = []step{
-	{"install", "build the tools that are missing", (*runner).install},
+	{"install", "build Consul, if it is missing", (*runner).install},
 	{"format", "every file is formatted", (*runner).format},
 	{"vet", "go vet", (*runner).vet},
 	{"platforms", "everything builds for the platforms of the README, and with its tests for 32 bits", (*runner).platforms},
 	{"lint", "the linters of .golangci.yml", (*runner).lint},
 	{"generated", "generated files are current", (*runner).generated},
 	{"test", "every test, under the race detector; random splits, 1,000 seeds without it", (*runner).test},
-	{"fuzz", "every fuzz target, some thousand runs each", (*runner).fuzz},
-	{"examples", "every program builds, the examples hold what they promise", (*runner).examples},
+	{"examples", "the examples hold what they promise", (*runner).examples},
 	{"process", "tests that need real processes, whole members over sockets, a real Consul or databases", (*runner).process},
+	{"fuzzers", "the fuzz targets build", (*runner).fuzzers},
+	{"fuzz", "every fuzz target, some thousand runs each", (*runner).fuzz},
 	{"packages", "the packages are built, installed under a real systemd, and run as their manifests say", (*runner).packages},
 }
 
@@ -48,6 +51,7 @@ var steps = []step{
 type runner struct {
 	root     string // top of the repository
 	ci       bool   // nothing may be skipped
+	nice     bool   // its commands have the lowest priority
 	out      io.Writer
 	fuzzTime string // as go test takes it
 }
@@ -57,7 +61,7 @@ func main() { os.Exit(run(os.Args[1:], os.Stdout)) }
 func run(args []string, out io.Writer) int {
 	flags := flag.NewFlagSet("check", flag.ContinueOnError)
 	flags.SetOutput(out)
-	install := flags.Bool("install", false, "only build the tools, into .tools/")
+	install := flags.Bool("install", false, "only build Consul, into .tools/")
 	only := flags.String("only", "", "run only these `steps`, separated by commas")
 	list := flags.Bool("list", false, "name the steps and exit")
 	fuzzTime := flags.String("fuzztime", "2000x", "how often (2000x) or how long (1m) each fuzz target runs; with a time, Go may take its own deadline for a failure")
@@ -128,19 +132,39 @@ func findRoot() (string, error) {
 
 func (r *runner) runAll(chosen []step) int {
 	began := time.Now()
-	for _, s := range chosen {
-		fmt.Fprintf(r.out, "\n== %s: %s\n", s.name, s.what)
-		start := time.Now()
-		err := s.run(r)
-		took := time.Since(start).Round(100 * time.Millisecond)
-		if err != nil {
-			fmt.Fprintf(r.out, "== %s: FAILED after %v: %v\n   only this step: go run ./bench/cmd/check -only %s\n", s.name, took, err, s.name)
+	inTurn, beside := divide(chosen)
+	for _, s := range inTurn {
+		others := func() bool { return true }
+		if s.name == waiting {
+			others = r.runBeside(beside)
+		}
+		if held := r.runStep(s); !others() || !held {
 			return 1
 		}
-		fmt.Fprintf(r.out, "== %s: ok, %v\n", s.name, took)
 	}
 	fmt.Fprintf(r.out, "\n== all %d steps held, %v\n", len(chosen), time.Since(began).Round(time.Second))
 	return 0
+}
+
+func (r *runner) runStep(s step) (held bool) {
+	fmt.Fprintf(r.out, "\n== %s: %s\n", s.name, s.what)
+	start := time.Now()
+	err := s.run(r)
+	took := time.Since(start).Round(100 * time.Millisecond)
+	if err != nil {
+		fmt.Fprintf(r.out, "== %s: FAILED after %v: %v\n   only this step: go run ./bench/cmd/check -only %s\n", s.name, took, err, s.name)
+		return false
+	}
+	fmt.Fprintf(r.out, "== %s: ok, %v\n", s.name, took)
+	return true
+}
+
+// command gives a program the runner's priority.
+func (r *runner) command(name string, args ...string) *exec.Cmd {
+	if r.nice {
+		return exec.Command("nice", slices.Concat([]string{"-n", "19", "env", roomy, name}, args)...)
+	}
+	return exec.Command(name, args...)
 }
 
 // skip says why a step does less than it should. In CI that is a failure.
@@ -158,7 +182,7 @@ func (r *runner) do(name string, args ...string) error { return r.doIn(r.root, n
 
 func (r *runner) doIn(dir, name string, args ...string) error {
 	fmt.Fprintf(r.out, "   $ %s %.200s\n", filepath.Base(name), strings.Join(args, " "))
-	cmd := exec.Command(name, args...)
+	cmd := r.command(name, args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, r.out, r.out
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("%s: %w", filepath.Base(name), err)

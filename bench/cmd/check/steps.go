@@ -32,10 +32,13 @@ type tool struct {
 // unoptimised makes the compiler faster. It is for code that runs little, or not at all.
 const unoptimised = "-N -l"
 
-var tools = []tool{
-	{"golangci-lint", "bench/tools/lint", "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", ""},
-	{"consul", "bench/tools/consul", "github.com/hashicorp/consul", unoptimised},
-}
+// roomy spares the compiler most of its garbage collections. Tests do not get it, because some of them measure memory.
+const roomy = "GOGC=300"
+
+var (
+	linter = tool{"golangci-lint", "bench/tools/lint", "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", ""}
+	consul = tool{"consul", "bench/tools/consul", "github.com/hashicorp/consul", unoptimised}
+)
 
 // These are modules of their own for the same reason.
 const (
@@ -44,20 +47,23 @@ const (
 	packaging = "cluster/packaging" // builds the packages
 )
 
-// install builds the tools that are missing, or older than the go.mod that pins them.
-func (r *runner) install() error {
-	for _, t := range tools {
-		binary := r.path(".tools", t.name)
-		if current(binary, r.path(t.module, "go.mod")) {
-			fmt.Fprintf(r.out, "   %s is built\n", t.name)
-			continue
-		}
-		fmt.Fprintf(r.out, "   building %s; this can take some minutes, once\n", t.name)
-		if err := r.do("go", "build", "-C", r.path(t.module), "-gcflags=all=-dwarf=false "+t.gcflags, "-ldflags=-s -w", "-o", binary, t.pkg); err != nil {
-			return err
-		}
+func (r *runner) install() error { return r.build(consul) }
+
+// build builds a tool that is missing, or older than the go.mod that pins it.
+func (r *runner) build(t tool) error {
+	binary := r.path(".tools", t.name)
+	if current(binary, r.path(t.module, "go.mod")) {
+		return nil
 	}
-	return nil
+	fmt.Fprintf(r.out, "   building %s; this can take some minutes, once\n", t.name)
+	return r.do("env", roomy, "go", "build", "-C", r.path(t.module), "-gcflags=all=-dwarf=false "+t.gcflags, "-ldflags=-s -w", "-o", binary, t.pkg)
+}
+
+func (r *runner) use(t tool, args ...string) error {
+	if err := r.build(t); err != nil {
+		return err
+	}
+	return r.do(r.path(".tools", t.name), args...)
 }
 
 func current(binary, mod string) bool {
@@ -69,14 +75,9 @@ func current(binary, mod string) bool {
 	return err == nil && !b.ModTime().Before(m.ModTime())
 }
 
-func (r *runner) format() error { return r.do(r.path(".tools", "golangci-lint"), "fmt", "--diff") }
+func (r *runner) format() error { return r.use(linter, "fmt", "--diff") }
 
-func (r *runner) vet() error {
-	if err := r.do("go", "vet", "./..."); err != nil {
-		return err
-	}
-	return r.do("go", "vet", "-tags", "process", "./...")
-}
+func (r *runner) vet() error { return r.do("go", "vet", "-tags", "process", "./...") }
 
 // A platform is one that the README calls supported. With tests, go vet compiles these too.
 type platform struct {
@@ -104,7 +105,7 @@ func (r *runner) platforms() error {
 			what = []string{"vet", flag, "./..."}
 		}
 		fmt.Fprintf(r.out, "   $ GOOS=%s GOARCH=%s go %s\n", p.system, p.arch, strings.Join(what, " "))
-		cmd := exec.Command("go", what...)
+		cmd := r.command("go", what...)
 		cmd.Dir, cmd.Stderr = r.root, r.out
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.system, "GOARCH="+p.arch)
 		if err := cmd.Run(); err != nil {
@@ -114,7 +115,7 @@ func (r *runner) platforms() error {
 	return nil
 }
 
-func (r *runner) lint() error { return r.do(r.path(".tools", "golangci-lint"), "run", "./...") }
+func (r *runner) lint() error { return r.use(linter, "run", "./...") }
 
 // generated runs every generator and fails when a file came out different. The new file is left in place.
 func (r *runner) generated() error {
@@ -255,36 +256,47 @@ func (r *runner) packages() error {
 	return r.do("env", "CGO_ENABLED=0", "go", "test", "-C", packaging, "-trimpath", "-vet=off", "-count=1", "-parallel=4", "-tags", "process", ".")
 }
 
-// fuzz builds the tests of each package once: go test -fuzz would link them again for each target, which takes most of the time.
-func (r *runner) fuzz() error {
+// eachFuzzer builds the tests of each package with fuzz targets, unless they are current, and calls use with them. With go test -fuzz they
+// would be linked again for each target.
+func (r *runner) eachFuzzer(use func(dir, program string, targets []string) error) error {
 	targets, err := r.declared("Fuzz", "_test.go")
 	if err != nil {
 		return err
 	}
-	built, err := os.MkdirTemp("", "fuzz")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(built) //nolint:errcheck // it is a temporary directory
-	tests := filepath.Join(built, "fuzz.test")
 	for _, dir := range slices.Sorted(maps.Keys(targets)) {
-		if err := r.do("go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-fuzz", ".", "-o", tests, dir); err != nil {
+		program := r.path(".tools", "fuzz", dir, "fuzz.test")
+		if err := r.do("go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-fuzz", ".", "-o", program, dir); err != nil {
 			return err
 		}
-		for _, name := range targets[dir] {
-			err := r.doIn(r.path(dir), tests, "-test.run", "^$", "-test.fuzz", "^"+name+"$", "-test.fuzztime", r.fuzzTime, "-test.fuzzcachedir", filepath.Join(built, name))
-			if err != nil {
-				return err
-			}
+		if err := use(dir, program, targets[dir]); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-func (r *runner) examples() error {
-	if err := r.do("go", "build", "./..."); err != nil {
+func (r *runner) fuzzers() error {
+	return r.eachFuzzer(func(string, string, []string) error { return nil })
+}
+
+func (r *runner) fuzz() error {
+	found, err := os.MkdirTemp("", "fuzz")
+	if err != nil {
 		return err
 	}
+	defer os.RemoveAll(found) //nolint:errcheck // it is a temporary directory
+	return r.eachFuzzer(func(dir, program string, targets []string) error {
+		for _, name := range targets {
+			err := r.doIn(r.path(dir), program, "-test.run", "^$", "-test.fuzz", "^"+name+"$", "-test.fuzztime", r.fuzzTime, "-test.fuzzcachedir", filepath.Join(found, dir))
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (r *runner) examples() error {
 	if _, err := os.Stat(r.path("examples", "pair", "main.go")); err != nil {
 		return fmt.Errorf("examples/pair: %w", err)
 	}
