@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// fillers are the steps that only compile and analyse. They have no deadlines, so they can live on what other steps leave of the processors.
-var fillers = []string{"format", "vet", "platforms", "lint", "fuzzers"}
+// fillers are the steps that only compute. They have no deadlines, so they can live on what other steps leave of the processors.
+var fillers = []string{"format", "lint", "splits", "compile"}
 
 // waiting is the step whose tests mostly wait.
 const waiting = "process"

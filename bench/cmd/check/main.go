@@ -5,7 +5,7 @@
 //	go run ./bench/cmd/check -install         only build Consul, into .tools/
 //	go run ./bench/cmd/check -list            name the steps
 //
-// The steps that only compile and analyse run beside the step process, so their results come late. Ask for them alone while you work.
+// The steps that only compute run beside the step process, so their results come late. Ask for them alone while you work.
 //
 // It needs Go and git. With CI=true everything it would otherwise skip, for want of a C compiler or of protoc, fails.
 // The exit status is 0 when every step held, 1 when one did not, 2 for a wrong command line.
@@ -35,14 +35,14 @@ type step struct {
 var steps = []step{
 	{"install", "build Consul, if it is missing", (*runner).install},
 	{"format", "every file is formatted", (*runner).format},
-	{"vet", "go vet", (*runner).vet},
-	{"platforms", "everything builds for the platforms of the README, and with its tests for 32 bits", (*runner).platforms},
-	{"lint", "the linters of .golangci.yml", (*runner).lint},
+	{"platforms", "all types are right for the platforms of the README and for 32 bits", (*runner).platforms},
+	{"lint", "go vet, and the other linters of .golangci.yml", (*runner).lint},
 	{"generated", "generated files are current", (*runner).generated},
-	{"test", "every test, under the race detector; random splits, 1,000 seeds without it", (*runner).test},
+	{"test", "every test, under the race detector", (*runner).test},
+	{"splits", "1,000 seeds of random splits", (*runner).splits},
 	{"examples", "the examples hold what they promise", (*runner).examples},
 	{"process", "tests that need real processes, whole members over sockets, a real Consul or databases", (*runner).process},
-	{"fuzzers", "the fuzz targets build", (*runner).fuzzers},
+	{"compile", "everything compiles without cgo, and the fuzz targets build", (*runner).compile},
 	{"fuzz", "every fuzz target, some thousand runs each", (*runner).fuzz},
 	{"packages", "the packages are built, installed under a real systemd, and run as their manifests say", (*runner).packages},
 }

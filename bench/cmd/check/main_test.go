@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -33,9 +34,9 @@ func TestFuzzTargetsAreFoundInTheirPackages(t *testing.T) {
 }
 
 func TestChosenStepsKeepTheirOrder(t *testing.T) {
-	chosen, err := choose("test,vet")
-	if err != nil || len(chosen) != 2 || chosen[0].name != "vet" || chosen[1].name != "test" {
-		t.Fatalf("got %v, %v; want vet, then test", chosen, err)
+	chosen, err := choose("test,lint")
+	if err != nil || len(chosen) != 2 || chosen[0].name != "lint" || chosen[1].name != "test" {
+		t.Fatalf("got %v, %v; want lint, then test", chosen, err)
 	}
 	if all, err := choose(""); err != nil || len(all) != len(steps) {
 		t.Fatalf("an empty choice gives %d steps, %v", len(all), err)
@@ -129,5 +130,22 @@ func TestAStepBesideAnotherFailsTheRunToo(t *testing.T) {
 	})
 	if status != 1 || !strings.Contains(out.String(), "== lint: FAILED") {
 		t.Errorf("status %d:\n%s", status, &out)
+	}
+}
+
+func TestWhatAPlatformCannotCompileIsFound(t *testing.T) {
+	r := &runner{root: t.TempDir()}
+	err := os.CopyFS(r.root, fstest.MapFS{
+		"go.mod":     {Data: []byte("module m")},
+		"a_linux.go": {Data: []byte("package a; func onLinux() {}")},
+		"a.go":       {Data: []byte("package a; func f() int { onLinux(); return 1 << 40 }")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for p, want := range map[platform]string{{"linux", "arm64", false}: "<nil>", {"darwin", "arm64", false}: "onLinux", {"linux", "arm", true}: "overflows"} {
+		if got := fmt.Sprint(r.typeCheck(p)); !strings.Contains(got, want) {
+			t.Errorf("%v: %s, want %s", p, got, want)
+		}
 	}
 }

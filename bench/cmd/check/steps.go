@@ -13,7 +13,6 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -29,7 +28,7 @@ type tool struct {
 	gcflags string
 }
 
-// unoptimised makes the compiler faster. It is for code that runs little, or not at all.
+// unoptimised makes the compiler faster. It is for code that runs little.
 const unoptimised = "-N -l"
 
 // roomy spares the compiler most of its garbage collections. Tests do not get it, because some of them measure memory.
@@ -76,44 +75,6 @@ func current(binary, mod string) bool {
 }
 
 func (r *runner) format() error { return r.use(linter, "fmt", "--diff") }
-
-func (r *runner) vet() error { return r.do("go", "vet", "-tags", "process", "./...") }
-
-// A platform is one that the README calls supported. With tests, go vet compiles these too.
-type platform struct {
-	system, arch string
-	tests        bool
-}
-
-// Linux on arm stands for machines of 32 bits: what overflows there does not compile.
-var platforms = []platform{
-	{"linux", "amd64", false},
-	{"linux", "arm64", false},
-	{"darwin", "amd64", false},
-	{"darwin", "arm64", false},
-	{"linux", "arm", true},
-}
-
-func (r *runner) platforms() error {
-	for _, p := range platforms {
-		flag := "-gcflags=all=-dwarf=false " + unoptimised
-		if p.system == runtime.GOOS && p.arch == runtime.GOARCH {
-			flag = "-trimpath" // as the packages are built, whose tests then find everything compiled
-		}
-		what := []string{"list", "-export", flag, "./..."} // it compiles everything, and links nothing, which would take longer than all the rest
-		if p.tests {
-			what = []string{"vet", flag, "./..."}
-		}
-		fmt.Fprintf(r.out, "   $ GOOS=%s GOARCH=%s go %s\n", p.system, p.arch, strings.Join(what, " "))
-		cmd := r.command("go", what...)
-		cmd.Dir, cmd.Stderr = r.root, r.out
-		cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.system, "GOARCH="+p.arch)
-		if err := cmd.Run(); err != nil {
-			return fmt.Errorf("%s/%s: %w", p.system, p.arch, err)
-		}
-	}
-	return nil
-}
 
 func (r *runner) lint() error { return r.use(linter, "run", "./...") }
 
@@ -218,11 +179,12 @@ func (r *runner) test() error {
 	if err != nil {
 		return err
 	}
-	if err := r.do("go", slices.Concat([]string{"test", "-vet=off"}, race, []string{"./..."})...); err != nil {
-		return err
-	}
-	// One goroutine each, so the race detector, which makes them ten times slower, would find nothing here.
-	return r.do("go", "test", "-run", "^TestRandomSplits", "./behaviours/genleader", "-seeds", "1000")
+	return r.do("go", slices.Concat([]string{"test", "-vet=off"}, race, []string{"./..."})...)
+}
+
+// splits have one goroutine each, so the race detector, which makes them ten times slower, would find nothing.
+func (r *runner) splits() error {
+	return r.do("go", "test", "-vet=off", "-timeout=45m", "-run", "^TestRandomSplits", "./behaviours/genleader", "-seeds", "1000")
 }
 
 // declared returns the functions whose names begin with prefix, in the files whose names end with suffix, by the directory of their package.
@@ -251,10 +213,13 @@ func (r *runner) declared(prefix, suffix string) (map[string][]string, error) {
 	return found, err
 }
 
-// packages has the flags of the step platforms, so it finds the standard library and gendac compiled. Vet would analyse all libraries anew.
+// packages has the flags of the step compile, so it finds the standard library and gendac compiled. Vet would analyse all libraries anew.
 func (r *runner) packages() error {
 	return r.do("env", "CGO_ENABLED=0", "go", "test", "-C", packaging, "-trimpath", "-vet=off", "-count=1", "-parallel=4", "-tags", "process", ".")
 }
+
+// guided has coverage guide the fuzzer in our own packages. With -fuzz, all libraries would be compiled once more.
+const guided = "-gcflags=./...=-d=libfuzzer"
 
 // eachFuzzer builds the tests of each package with fuzz targets, unless they are current, and calls use with them. With go test -fuzz they
 // would be linked again for each target.
@@ -265,7 +230,7 @@ func (r *runner) eachFuzzer(use func(dir, program string, targets []string) erro
 	}
 	for _, dir := range slices.Sorted(maps.Keys(targets)) {
 		program := r.path(".tools", "fuzz", dir, "fuzz.test")
-		if err := r.do("go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-fuzz", ".", "-o", program, dir); err != nil {
+		if err := r.do("go", "test", "-c", "-vet=off", "-ldflags=-s -w", guided, "-o", program, dir); err != nil {
 			return err
 		}
 		if err := use(dir, program, targets[dir]); err != nil {
@@ -275,7 +240,11 @@ func (r *runner) eachFuzzer(use func(dir, program string, targets []string) erro
 	return nil
 }
 
-func (r *runner) fuzzers() error {
+// compile does ahead of time what takes longest in the steps fuzz and packages. Unlike go build, go list links nothing.
+func (r *runner) compile() error {
+	if err := r.do("env", "CGO_ENABLED=0", "go", "list", "-export", "-trimpath", "-f", "{{/* silent */}}", "./..."); err != nil {
+		return err
+	}
 	return r.eachFuzzer(func(string, string, []string) error { return nil })
 }
 
