@@ -32,6 +32,10 @@ type keeper struct {
 	*gdicttest.Member
 }
 
+func (*keeper) OpenedDict(string) (*gdict.Dict, func() error, error) {
+	return nil, nil, ErrGroupNotOpen
+}
+
 func keep(t *testing.T, bounds ...gdict.Option) (*keeper, Dict) {
 	t.Helper()
 	k := &keeper{Member: gdicttest.Start(t, bounds...)}
