@@ -32,8 +32,9 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 	if !lives {
 		return func() {}
 	}
-	me, _ := system.ProcessRegistry.Add(&door{role: role, to: to, proc: proc}, ID(instance, epoch))
-	return func() { system.ProcessRegistry.Remove(me) }
+	id := ID(instance, epoch) // it takes less memory than its PID
+	system.ProcessRegistry.Add(&door{role: role, to: to, proc: proc}, id)
+	return func() { system.ProcessRegistry.Remove(system.NewLocalPID(id)) }
 }
 
 // A Message came through a door. Its receiver asks Take before it handles it.

@@ -49,6 +49,8 @@ type state struct {
 	Done    bool  // the entry under way will be broken because it has done its work
 	Calling bool  // one of the callbacks of a running instance is under way: ConfigChanged or Phase
 
+	Unstarted int32 // starts that failed since the instance last ran for Within
+
 	Goal   Goal       // the latest accepted; its epoch is the highest seen
 	Acted  uint64     // the epoch of the latest activation that was begun
 	Spent  uint64     // no activation under this or a lower epoch may begin
@@ -68,13 +70,12 @@ type state struct {
 	Given  app.Config // that it was given last, at its latest entry or since
 	Has    app.Config // that it runs by: an earlier one if it has to start again for what it was given
 
-	Unstarted int             // starts that failed since the instance last ran for Within
-	Since     time.Time       // when it reached Running last
-	Uptime    time.Duration   // for how long it has been Running in all, up to the last crash
-	Crashes   []time.Duration // of Uptime, those within the window; never written in place
-	Handover  []byte
-	Err       string
-	Told      told // of the last report
+	Since    time.Time       // when it reached Running last
+	Uptime   time.Duration   // for how long it has been Running in all, up to the last crash
+	Crashes  []time.Duration // of Uptime, those within the window; never written in place
+	Handover []byte
+	Err      string
+	Told     told // of the last report
 }
 
 // An entry is one into a role, which only Running makes true.
@@ -293,8 +294,8 @@ func (t *turn) startLost(why string, ended bool) {
 		return
 	}
 	t.Err = why
-	t.Unstarted = min(t.Unstarted, t.Limits.MaxRestarts) + 1
-	if t.Unstarted > t.Limits.MaxRestarts {
+	t.Unstarted = int32(min(int(t.Unstarted), t.Limits.MaxRestarts)) + 1
+	if int(t.Unstarted) > t.Limits.MaxRestarts {
 		t.giveUp(fmt.Sprintf("%d starts failed", t.Unstarted))
 	}
 }

@@ -23,8 +23,7 @@ type journal struct {
 type note struct {
 	after    time.Duration // since the journal began, on the monotonic clock
 	held     lease.Term
-	event    event // without the bytes of a handover
-	epoch    uint64
+	event    event  // without the bytes of a handover
 	digest   uint32 // of what the step decided
 	from, to Phase
 }
@@ -40,7 +39,7 @@ func (j *journal) add(start func() state, before state, in input, next state, fx
 		j.notes = j.notes[:copy(j.notes, j.notes[1:])]
 	}
 	j.notes = append(j.notes, note{
-		after: in.At.Sub(j.began), held: in.Held, event: lean(in.Event), epoch: next.Epoch,
+		after: in.At.Sub(j.began), held: in.Held, event: lean(in.Event),
 		digest: digest(next, fx), from: before.Phase, to: next.Phase,
 	})
 }

@@ -62,9 +62,11 @@ func (j *journal) copy(start func() state) copied {
 
 func (c copied) entries() []Entry {
 	entries := make([]Entry, len(c.notes))
+	s := c.start
 	for i, n := range c.notes {
+		s, _ = step(s, c.input(n)) // for its epoch, which a note has only in its digest
 		entries[i] = Entry{
-			Instance: c.start.Instance, Time: c.began.Add(n.after).UTC(), Event: n.event.String(), From: n.from, To: n.to, Epoch: n.epoch,
+			Instance: c.start.Instance, Time: c.began.Add(n.after).UTC(), Event: n.event.String(), From: n.from, To: n.to, Epoch: s.Epoch,
 			Input: Input{Kind: reflect.TypeOf(n.event).Name(), Event: encode(n.event), Held: n.held, Digest: n.digest},
 		}
 	}

@@ -23,15 +23,15 @@ type life struct {
 	plane   *plane
 	proc    actor.Process // identity: unlike a PID, never reused
 	self    *actor.PID
-	phase   phase
 	reason  error
-	isReady bool
 	begun   func() // called when isReady becomes true; may be nil
-	orphan  bool   // nobody supervises it
-	nursed  bool   // spawned by a Nursery
-	trap    bool   // exits of linked ones are messages
 	started int64  // in ns of Unix time
-	drains  bool   // the mailbox is ours and refuses what is left when the actor is gone
+	phase   phase
+	isReady bool
+	orphan  bool // nobody supervises it
+	nursed  bool // spawned by a Nursery
+	trap    bool // exits of linked ones are messages
+	drains  bool // the mailbox is ours and refuses what is left when the actor is gone
 
 	timers    map[uint64]*time.Timer
 	asks      map[uint64]*relay // nil: the answer is in the mailbox

@@ -62,7 +62,7 @@ type lanes struct {
 	user   []any
 	system []any
 
-	_ [cacheLine]byte
+	_ [cacheLine - 8]byte // the words on its two sides begin a whole line apart
 
 	urgent    atomic.Bool // system is not empty
 	suspended bool        // this and the rest only the receiver touches
