@@ -92,7 +92,7 @@ func shapeOf(s state) shape {
 	news := s.Given != s.Config && (s.Phase == Starting || s.Phase == Running) // else it is found at the next start
 	return shape{
 		s.Phase, s.Then, s.Role, s.Ran.Role, s.Ran.Running, s.Goal.Want, s.Epoch, s.Goal.Epoch, s.Acted, s.Spent, s.Ran.Epoch,
-		s.Goal.Term, s.Lapsed, s.Term, s.Down, s.Ended, s.Born != 0, s.Entered, s.Cut, s.Broken != "", news, s.Calling, s.Done, s.Step, s.Gate, len(s.Crashes), s.Unstarted,
+		s.Goal.Term, s.Lapsed, s.Term, s.Down, s.Ended, s.Born != 0, s.Entered, s.Cut, s.Broken != "", news, s.Calling, s.Done, s.Step, s.Gate, len(s.Crashes), int(s.Unstarted),
 	}
 }
 
