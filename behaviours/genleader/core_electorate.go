@@ -37,14 +37,13 @@ func (e *electorate) enrolled(id uint64) bool {
 	return false
 }
 
-func (e *electorate) voterIDs() []uint64 {
-	ids := slices.Clone(e.conf.GetVoters())
-	slices.Sort(ids)
-	return ids
-}
+func (e *electorate) voterIDs() []uint64 { return sortedCopy(e.conf.GetVoters()) }
 
-func (e *electorate) learnerIDs() []uint64 {
-	ids := slices.Clone(e.conf.GetLearners())
+func (e *electorate) learnerIDs() []uint64 { return sortedCopy(e.conf.GetLearners()) }
+
+// sortedCopy allocates less than slices.Sorted. It runs at each heartbeat.
+func sortedCopy(ids []uint64) []uint64 {
+	ids = slices.Clone(ids)
 	slices.Sort(ids)
 	return ids
 }

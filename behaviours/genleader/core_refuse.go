@@ -10,12 +10,9 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
-// protocol is the version of what the log and the packets mean. Members that understood the log differently would not stay
+// Protocol is the version of what the log and the packets mean. Members that understood the log differently would not stay
 // equal.
-const protocol = 3
-
-// Protocol is the version of the protocol that this program speaks. Members of different versions ignore each other.
-const Protocol = protocol
+const Protocol = 3
 
 // A member tells each peer who it is before anything else. A peer of another cluster, one whose state goes back to another
 // bootstrap of a cluster of this name, one of another protocol, or one from far ahead of this member's clock is a
@@ -25,7 +22,7 @@ const Protocol = protocol
 
 // introduction is what a member says of itself.
 func (c *core) introduction() *wire.Hello {
-	h := &wire.Hello{Id: c.id, Cluster: c.cluster, GroupId: c.members.groupID, Witness: c.isWitness, Protocol: protocol, Durable: c.durable}
+	h := &wire.Hello{Id: c.id, Cluster: c.cluster, GroupId: c.members.groupID, Witness: c.isWitness, Protocol: Protocol, Durable: c.durable}
 	if c.log != nil {
 		end := c.end()
 		h.LastTerm, h.LastIndex = end.term, end.index
@@ -36,7 +33,7 @@ func (c *core) introduction() *wire.Hello {
 // meet takes a peer's word on who it is, and says whether it may be one of this group.
 func (c *core) meet(from Member, h *wire.Hello) bool {
 	otherGroup := c.members.groupID != 0 && h.GetGroupId() != 0 && h.GetGroupId() != c.members.groupID
-	if h.GetCluster() != c.cluster || otherGroup || h.GetProtocol() != protocol {
+	if h.GetCluster() != c.cluster || otherGroup || h.GetProtocol() != Protocol {
 		c.shown.stale = true
 		c.peers.strangers[from.Name] = stranger{incarnation: from.Incarnation, cluster: h.GetCluster(), protocol: h.GetProtocol()}
 		if c.node != nil && h.GetGroupId() == 0 && h.GetCluster() != c.cluster {
@@ -46,7 +43,7 @@ func (c *core) meet(from Member, h *wire.Hello) bool {
 	}
 	if ahead := c.aheadOfClock(from.Incarnation); ahead > 0 {
 		c.shown.stale = true
-		c.peers.strangers[from.Name] = stranger{incarnation: from.Incarnation, cluster: c.cluster, protocol: protocol, ahead: ahead}
+		c.peers.strangers[from.Name] = stranger{incarnation: from.Incarnation, cluster: c.cluster, protocol: Protocol, ahead: ahead}
 		c.refuse(from, &wire.Refused{Ahead: int64(ahead)})
 		return false
 	}
@@ -92,8 +89,8 @@ func (c *core) strangeness() string {
 			return fmt.Sprintf("%s is of cluster %q, this member of %q; it is not heard: correct its configuration or ours", name, s.cluster, c.cluster)
 		case s.ahead > 0:
 			return fmt.Sprintf("%s began %s ahead of this member's clock; it is not heard: correct the clock that is wrong and restart %s", name, inDays(s.ahead), name)
-		case s.protocol != protocol:
-			return fmt.Sprintf("%s speaks version %d of the group's protocol, this member %d; it is not heard: run the same version everywhere", name, s.protocol, protocol)
+		case s.protocol != Protocol:
+			return fmt.Sprintf("%s speaks version %d of the group's protocol, this member %d; it is not heard: run the same version everywhere", name, s.protocol, Protocol)
 		default:
 			return fmt.Sprintf("%s is of another bootstrap of cluster %q; it is not heard: decide which of the two shall live and restart the members of the other", name, c.cluster)
 		}

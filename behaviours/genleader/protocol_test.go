@@ -20,14 +20,14 @@ func TestAMemberOfAnotherProtocolIsNotHeard(t *testing.T) {
 		hello.Protocol = version
 		leader.take(received{from: old.self, packets: []*wire.Packet{{What: &wire.Packet_Hello{Hello: hello}}}})
 	}
-	say(protocol - 1)
+	say(Protocol - 1)
 	before := len(old.applied)
 	w.call(leader.self.Name, "while it is of another version", time.Second)
 	w.run(300 * time.Millisecond)
-	if problem := leader.view.Problem; !strings.Contains(problem, fmt.Sprintf("%s speaks version %d ", old.self.Name, protocol-1)) || len(leader.applied) != before+1 || len(old.applied) != before {
+	if problem := leader.view.Problem; !strings.Contains(problem, fmt.Sprintf("%s speaks version %d ", old.self.Name, Protocol-1)) || len(leader.applied) != before+1 || len(old.applied) != before {
 		t.Errorf("problem %q; the leader has applied %d, the other %d", problem, len(leader.applied), len(old.applied))
 	}
-	say(protocol)
+	say(Protocol)
 	w.run(2 * time.Second)
 	if leader.view.Problem != "" || len(old.applied) != before+1 {
 		t.Errorf("afterwards: problem %q, it has applied %d", leader.view.Problem, len(old.applied))
