@@ -69,8 +69,8 @@ type router struct {
 
 	mu      sync.Mutex
 	over    bool
-	at      location   // of the latest message
-	door    *actor.PID // there; to make it anew would take three allocations for each message
+	at      location   // where the latest message went
+	door    *actor.PID // the PID of that location, kept to save allocations
 	waiting []waiting  // in order; someone passes them on until there are none
 }
 

@@ -64,7 +64,7 @@ func (c copied) entries() []Entry {
 	entries := make([]Entry, len(c.notes))
 	s := c.start
 	for i, n := range c.notes {
-		s, _ = step(s, c.input(n)) // for its epoch, which a note has only in its digest
+		s, _ = step(s, c.input(n)) // a note does not store the epoch, so the step is taken again
 		entries[i] = Entry{
 			Instance: c.start.Instance, Time: c.began.Add(n.after).UTC(), Event: n.event.String(), From: n.from, To: n.to, Epoch: s.Epoch,
 			Input: Input{Kind: reflect.TypeOf(n.event).Name(), Event: encode(n.event), Held: n.held, Digest: n.digest},

@@ -51,7 +51,7 @@ func (w *suspendWatch) begin(self *actor.PID) {
 
 func (w *suspendWatch) every() time.Duration { return suspendAsleep * w.group.cfg.Timing.Heartbeat }
 
-// postpone is called after a look, also after that of a turn. So the timer wakes no process whose group has its heartbeats.
+// postpone restarts the timer. Each turn looks for a suspend itself, so the timer need not fire while heartbeats come.
 func (w *suspendWatch) postpone() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -62,7 +62,7 @@ type lanes struct {
 	user   []any
 	system []any
 
-	_ [cacheLine - 8]byte // the words on its two sides begin a whole line apart
+	_ [cacheLine - 8]byte // keeps the fields above and below in different cache lines; both are aligned to 8 bytes
 
 	urgent    atomic.Bool // system is not empty
 	suspended bool        // this and the rest only the receiver touches

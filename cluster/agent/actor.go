@@ -112,7 +112,7 @@ type shell struct {
 	reasons map[string]error          // why a controller failed, by actor id
 	checks  map[string]*health.Check  // by application
 
-	quiesced bool // an instance has, since the last write began
+	quiesced bool // an instance has quiesced since the last write began
 }
 
 func (h *shell) lift(ctx actor.Context) (event, bool) {

@@ -25,7 +25,7 @@ const (
 	refusedPause    = 2 * time.Second        // before greeting again who has refused us
 	probeMin        = 100 * time.Millisecond // between probes of a peer that is down, jittered
 	probeMax        = 250 * time.Millisecond
-	earlyTries      = 2 // a check dials early so often at most, and only during so many first pauses
+	earlyTries      = 2 // the most early dials of one check, and the number of its first pauses that allow them
 	keptRetired     = 8 // incarnations remembered as replaced, per name
 )
 

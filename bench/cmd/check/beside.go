@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// fillers are the steps that only compute. They have no deadlines, so they can live on what other steps leave of the processors.
+// fillers are the steps that only compute. They measure no time, so they can run at the lowest priority.
 var fillers = []string{"format", "lint", "splits", "compile"}
 
 // waiting is the step whose tests mostly wait.

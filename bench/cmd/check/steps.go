@@ -31,7 +31,7 @@ type tool struct {
 // unoptimised makes the compiler faster. It is for code that runs little.
 const unoptimised = "-N -l"
 
-// roomy spares the compiler most of its garbage collections. Tests do not get it, because some of them measure memory.
+// roomy spares the compiler most of its garbage collections. The steps test and process do not use it: some of their tests measure memory.
 const roomy = "GOGC=300"
 
 var (
@@ -39,7 +39,7 @@ var (
 	consul = tool{"consul", "bench/tools/consul", "github.com/hashicorp/consul", unoptimised}
 )
 
-// These are modules of their own for the same reason.
+// These are modules of their own, so that gendac does not depend on their libraries.
 const (
 	databases = "bench/fence"       // tests with drivers of databases
 	browser   = "bench/browser"     // tests of the web page in Chromium
@@ -218,7 +218,7 @@ func (r *runner) packages() error {
 	return r.do("env", "CGO_ENABLED=0", "go", "test", "-C", packaging, "-trimpath", "-vet=off", "-count=1", "-parallel=4", "-tags", "process", ".")
 }
 
-// guided has coverage guide the fuzzer in our own packages. With -fuzz, all libraries would be compiled once more.
+// guided adds coverage counters for the fuzzer to our own packages only. With -fuzz, all libraries would be compiled once more.
 const guided = "-gcflags=./...=-d=libfuzzer"
 
 // eachFuzzer builds the tests of each package with fuzz targets, unless they are current, and calls use with them. With go test -fuzz they
