@@ -41,8 +41,8 @@ func TestWhatHappensArrivesAsItWas(t *testing.T) {
 		}
 		break // a reader may have enough
 	}
-	d.err = ErrStopping
-	if got, err := collected(t.Context(), c, since); len(got) != 2 || !errors.Is(err, ErrStopping) {
+	ending := serve(t, &desk{occurred: d.occurred, err: ErrStopping}).Controls() // d may still answer the reader that had enough
+	if got, err := collected(t.Context(), ending, since); len(got) != 2 || !errors.Is(err, ErrStopping) {
 		t.Errorf("of a member that ends: %d, %v", len(got), err)
 	}
 }

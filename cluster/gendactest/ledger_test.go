@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -24,10 +23,10 @@ const (
 // A ledger is the account of what was written to the dictionary and what became of it.
 type ledger struct {
 	wantsHandover bool            // nobody takes over without what the one before has left
-	over          atomic.Bool     // nobody signs any more
 	wg            *sync.WaitGroup // of one bubble
 	mu            sync.Mutex
 
+	over      bool // nobody signs any more
 	last      int
 	stored    map[string]string // acknowledged: each key is written once
 	sum       int64             // acknowledged additions
@@ -36,14 +35,16 @@ type ledger struct {
 }
 
 func (l *ledger) begin() {
-	l.over.Store(false)
+	l.over = false
 	l.wg = &sync.WaitGroup{}
 	l.last, l.sum, l.uncertain, l.stored, l.signed = 0, 0, 0, map[string]string{}, map[string]int{}
 }
 
 // sign adds the epoch of an instance to the list of its instance.
 func (l *ledger) sign(by *app.Context) {
-	if l.over.Load() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.over {
 		return
 	}
 	l.wg.Go(func() {
@@ -88,7 +89,9 @@ func (l *ledger) holds(c *Cluster) error {
 	if !c.Rest {
 		return nil
 	}
-	l.over.Store(true)
+	l.mu.Lock()
+	l.over = true
+	l.mu.Unlock()
 	l.wg.Wait()
 	actorstest.Sleep(time.Second)
 	l.mu.Lock()
