@@ -45,7 +45,6 @@ const (
 const (
 	guardTitle   = "osproc-guard" // at most 15 bytes, and not like the name of any program that has guards
 	becomeWithin = 3 * time.Second
-	lookAgain    = 100 * time.Millisecond // a timer of the guard stands still while the machine is suspended
 )
 
 // killed is the exit status of a guard that killed the group because of the pipe or the deadline.
@@ -87,8 +86,19 @@ func GuardMain(args []string, stdin io.Reader) int {
 	signal.Notify(make(chan os.Signal, 1), unix.SIGHUP, unix.SIGPIPE) // for nothing: the command would inherit that they are ignored
 	_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)           // orphans of the command are ours to reap
 
-	g := &guard{now: sinceBoot, lines: make(chan string), signals: signals}
+	timer, err := newBootTimer()
+	if err != nil {
+		fmt.Fprintln(status, "failed", err)
+		return 2
+	}
+	defer timer.close()
+	g := &guard{timer: timer, lines: make(chan string), signals: signals}
 	go g.read(polled(stdin))
+	return g.serve(d, os.Args[1:max(1, len(os.Args)-len(args))], status)
+}
+
+// serve does the duty and returns the guard's exit status. For own, see start.
+func (g *guard) serve(d duty, own []string, status *os.File) int {
 	fmt.Fprintln(status, "ready")
 	first, ok := <-g.lines
 	if first == lineUndo {
@@ -100,13 +110,15 @@ func GuardMain(args []string, stdin io.Reader) int {
 		fmt.Fprintln(status, lineOver)
 		return 2
 	}
-	if err := g.begin(d, os.Args[1:max(1, len(os.Args)-len(args))]); err != nil {
+	if err := g.begin(d, own); err != nil {
 		fmt.Fprintln(status, "failed", err)
 		g.finish(d.around, status)
 		return 2
 	}
 	fmt.Fprintln(status, "started", g.pid)
-	code := g.watch()
+	ended := make(chan int)
+	go func() { ended <- g.watch() }() // not on the locked thread, which each line would have to wake
+	code := <-ended
 	clearGroup(g.pid)
 	if g.why != nil {
 		fmt.Fprintln(status, lineWhy, g.why)
@@ -119,7 +131,7 @@ func GuardMain(args []string, stdin io.Reader) int {
 type guard struct {
 	children
 
-	now     func() int64
+	timer   *bootTimer
 	lines   chan string // closed when the member is gone
 	signals chan os.Signal
 	exit    <-chan int // the command's exit status
@@ -129,7 +141,7 @@ type guard struct {
 	asked   bool  // the command was asked to end
 	obeyed  bool  // and did so
 	address *held // nil: none
-	why     error // the address was lost
+	why     error // the address was lost, or the timer failed
 }
 
 // polled has the runtime's poller wait for a pipe. Each read that blocks a thread instead wakes the runtime's monitor some fifty times, which
@@ -148,7 +160,7 @@ func (g *guard) read(stdin io.Reader) {
 	}
 }
 
-func (g *guard) late() bool { return g.until != 0 && g.now() >= g.until }
+func (g *guard) late() bool { return g.until != 0 && sinceBoot() >= g.until }
 
 // start runs the command. If it is to run as something else than the guard, a process of this program becomes it; own are the arguments
 // with which the program is a guard.
@@ -192,8 +204,6 @@ func (g *guard) start(d duty, own []string) error {
 
 // watch returns when the command has ended, or has to.
 func (g *guard) watch() int {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
 	for {
 		switch {
 		case g.late():
@@ -202,10 +212,8 @@ func (g *guard) watch() int {
 			g.obeyed = true
 			return 0
 		}
-		var deadline <-chan time.Time
-		if g.until != 0 {
-			timer.Reset(min(time.Duration(g.until-g.now()), lookAgain))
-			deadline = timer.C
+		if g.why = g.timer.set(g.until); g.why != nil {
+			return killed
 		}
 		select {
 		case code := <-g.exit:
@@ -218,7 +226,10 @@ func (g *guard) watch() int {
 		case <-g.signals:
 			g.asked = true
 			g.signal(unix.SIGTERM)
-		case <-deadline:
+		case _, works := <-g.timer.fired:
+			if !works {
+				return killed
+			}
 		}
 	}
 }
@@ -232,7 +243,7 @@ func (g *guard) obey(line string) bool {
 		until, err := strconv.ParseInt(arg, 10, 64)
 		g.until = until
 		if err == nil && g.address != nil && !g.late() {
-			g.why = g.address.keep(time.Duration(until - g.now()))
+			g.why = g.address.keep(time.Duration(until - sinceBoot()))
 		}
 		return err == nil && until >= 0 && g.why == nil
 	case lineTerm:

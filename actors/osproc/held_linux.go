@@ -64,7 +64,7 @@ func (g *guard) hold(v *VIP) error {
 		return fmt.Errorf("vip %s: %w", v.Address, err)
 	}
 	g.address = &held{Address: address, name: v.Address.String(), calls: announcements}
-	if err := g.address.keep(time.Duration(g.until - g.now())); err != nil {
+	if err := g.address.keep(time.Duration(g.until - sinceBoot())); err != nil {
 		_ = g.address.release()
 		return err
 	}

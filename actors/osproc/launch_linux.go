@@ -32,6 +32,7 @@ type child struct {
 	name    string
 	cmd     *exec.Cmd
 	pid     atomic.Int64 // of the command, and of its group; zero before it has started
+	reserve atomic.Int64 // see keepReserve
 	mu      sync.Mutex   // one line at a time
 	control *os.File
 	ended   chan struct{} // closed when the guard has been reaped, the group is gone, and nothing is left to do
@@ -130,7 +131,7 @@ func (a around) firstDeadline(ctx *app.Context) (string, error) {
 	if ctx.Role() == app.Standby {
 		return lineUntil + " 0", nil
 	}
-	line, ok := a.deadline(ctx.NoticeSuspend, ctx.ActiveUntil)
+	line, ok := a.deadline(ctx.NoticeSuspend, ctx.ActiveUntil, 0)
 	if !ok {
 		return "", errors.New("osproc: the lease has ended: nothing was started")
 	}
@@ -138,8 +139,9 @@ func (a around) firstDeadline(ctx *app.Context) (string, error) {
 }
 
 // deadline asks for the end of the lease after it has read the clock, so that a pause or a suspend in between shortens it.
-// A suspend from before ends the lease. If the guard has something to do in the end, the last quarter of the lease is for that.
-func (a around) deadline(noticeSuspend func(), until func() time.Time) (string, bool) {
+// A suspend from before ends the lease. If the guard has something to do in the end, it gets a quarter of what is left for that,
+// and at least the reserve.
+func (a around) deadline(noticeSuspend func(), until func() time.Time, reserve time.Duration) (string, bool) {
 	now := sinceBoot()
 	noticeSuspend()
 	end := until()
@@ -148,7 +150,7 @@ func (a around) deadline(noticeSuspend func(), until func() time.Time) (string, 
 	}
 	left := time.Until(end)
 	if !a.none() {
-		left -= left / 4
+		left -= max(left/4, reserve)
 	}
 	return fmt.Sprintf("%s %d", lineUntil, now+left.Nanoseconds()), left > 0
 }
@@ -237,12 +239,13 @@ func (c *child) renew(ctx *app.Context, stopTimeout time.Duration) {
 	var giveUp <-chan time.Time
 	for {
 		var until time.Time
+		reserve := c.keepReserve(ctx.HeldUntil())
 		held := func() time.Time { until = ctx.HeldUntil(); return until }
-		if line, ok := c.around.deadline(ctx.NoticeSuspend, held); !ok || c.tell(line) != nil {
+		if line, ok := c.around.deadline(ctx.NoticeSuspend, held, reserve); !ok || c.tell(line) != nil {
 			return // the guard ends it at the deadline it has
 		}
 		select {
-		case <-time.After(max(time.Until(until)/4, time.Millisecond)):
+		case <-time.After(max((time.Until(until)-reserve)/4, time.Millisecond)):
 		case <-left:
 			left, giveUp = nil, time.After(stopTimeout+killGrace)
 		case <-giveUp:
@@ -251,6 +254,15 @@ func (c *child) renew(ctx *app.Context, stopTimeout time.Duration) {
 			return
 		}
 	}
+}
+
+// keepReserve returns how long before the lease's end the guard has to begin taking things down: a tenth of the most that was ever left.
+// More would end the process while the members still elect the next leader.
+func (c *child) keepReserve(end time.Time) time.Duration {
+	if !c.around.none() {
+		c.reserve.Store(max(c.reserve.Load(), int64(time.Until(end)/10)))
+	}
+	return time.Duration(c.reserve.Load())
 }
 
 // wait reaps the guard. An end that nobody asked for is a crash of the instance.
@@ -269,6 +281,12 @@ func (c *child) wait(ctx *app.Context) {
 		ctx.Logger().Error("what the process has set up may still be there", slog.String("command", c.name), slog.Any("err", c.left))
 	}
 	close(c.ended)
+	if left := time.Until(ctx.HeldUntil()); left <= time.Duration(c.reserve.Load()) {
+		select { // the cause is the lease, which is about to end: a crash would start the process again
+		case <-time.After(left):
+		case <-c.stopped:
+		}
+	}
 	select {
 	case <-c.stopped:
 	default:

@@ -62,7 +62,8 @@ type Config struct {
 	// OnLost is a command that the guard runs when the process has ended, unless it did so when it was asked to: the process was killed or has
 	// crashed, or the member is dead, is paused, or has lost its lease. It takes down what the process has set up, such as an address or
 	// a mount. It runs as the member does, and the end of the process is told when it has ended. It may take a fifth of the controller's
-	// timeout. The process ends when three quarters of the lease are over, so that the last quarter is for OnLost.
+	// timeout. The process ends early, so that OnLost has the end of the lease: a quarter of what was left if the member is paused, and a
+	// tenth if it is cut off.
 	OnLost []string
 	// OnStart runs to its end before the process starts, and OnStop when it has ended, also in place of an OnLost that is not given. They run as
 	// OnLost does. OnStart may take as long as the start of the instance. If it fails, so does the start, and OnStop runs.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/behaviours/lease"
 )
 
 // setsUp sets something up, and says its process id and its guard's. lost takes that down, if nothing of the process runs any more, and
@@ -97,5 +98,29 @@ func TestWhatAProcessHasSetUpIsTakenDownWithoutItsMember(t *testing.T) {
 			t.Logf("taken down %v before the end of the lease", time.Until(ends))
 			gone(t, ids, 0)
 		})
+	}
+}
+
+// The member runs and talks to the guard, but nobody renews its lease. A failure that came before the lease's end would restart the process.
+func TestAMemberThatIsCutOffTakesThingsDownWithinItsLease(t *testing.T) {
+	cfg, place := config("exec sleep 1000"), t.TempDir()
+	cfg.OnLost = []string{"touch", filepath.Join(place, "down")}
+	var l lease.Lease
+	ends, failed := time.Now().Add(5*leaseTime), make(chan time.Time, 1)
+	ctx, leave := app.Enter(app.Entry{Role: app.Active, Lease: &l, Term: l.Extend(time.Now(), ends), Fail: func(error) { failed <- time.Now() }})
+	defer leave()
+	if err := osproc.App(cfg)().Start(ctx, app.Start{Role: app.Active}); err != nil {
+		t.Fatal(err)
+	}
+	time.Sleep(time.Until(ends))
+	if early := ends.Sub(next(t, failed, "failure")); early > 0 {
+		t.Errorf("it failed %v before the end of the lease", early)
+	}
+	down, err := os.Stat(filepath.Join(place, "down"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if spare := ends.Sub(down.ModTime()); spare < 20*time.Millisecond { // the time of a file is coarse
+		t.Errorf("on_lost ran %v before the end of the lease", spare)
 	}
 }
