@@ -118,7 +118,7 @@ func (s *shell) perform(ctx actor.Context, e effect) {
 		}
 	case setTimer:
 		s.setTimer(e.at)
-		s.suspend.postpone()
+		s.suspend.postpone(e.at)
 	case *ask:
 		s.ask(e)
 	case *applyMany:
@@ -351,5 +351,5 @@ func (g *Group) Props() *actor.Props {
 			}
 		}
 		return newShell(g, ctx).machine()
-	}, actor.WithDispatcher(dispatcher{}))
+	}, process.WithLargeStack())
 }

@@ -22,9 +22,10 @@ func (c *core) contact() {
 		return
 	}
 	c.at[forgetAt] = c.now.Add(c.timing.Election)
-	c.at[campaignAt] = c.at[forgetAt].Add(c.jitter(c.timing.Election / 2))
+	spread := c.timing.Election / 4 // short, so that the next leader renews the leases before they end
+	c.at[campaignAt] = c.at[forgetAt].Add(c.jitter(spread))
 	if c.isWitness {
-		c.at[campaignAt] = c.at[campaignAt].Add(c.timing.Election / 2) // whoever else can lead comes first
+		c.at[campaignAt] = c.at[campaignAt].Add(spread) // whoever else can lead comes first
 	}
 }
 

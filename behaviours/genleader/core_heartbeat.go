@@ -6,7 +6,11 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
-const hurry = 10 // how much faster heartbeats go while somebody waits for a lease
+// While somebody waits for a lease, heartbeats go faster.
+const (
+	hurry        = 10                   // times
+	hurriedPause = 5 * time.Millisecond // at most
+)
 
 // heartbeat begins a round. It reaches everybody of the electorate and carries the grants that are confirmed by now.
 func (c *core) heartbeat() {
@@ -45,8 +49,23 @@ func (c *core) heartbeat() {
 		c.post(name, &wire.Packet{What: &wire.Packet_Heartbeat{Heartbeat: heartbeat}})
 	}
 	c.at[heartbeatAt] = onGrid(c.grid, c.now, c.timing.Heartbeat)
-	if c.somebodyWaits() {
-		c.at[heartbeatAt] = c.now.Add(c.timing.Heartbeat / hurry)
+	if c.somebodyWaits() || r.round < r.hurryTo {
+		c.at[heartbeatAt] = c.hurried()
+	}
+}
+
+func (c *core) hurried() time.Time { return c.now.Add(min(c.timing.Heartbeat/hurry, hurriedPause)) }
+
+// hurryFor speeds three rounds up if a member speaks again whose lease is about to end: for a stamp, for its confirmation, and for the grant.
+func (c *core) hurryFor(who Member) {
+	if c.rounds == nil || !c.leases {
+		return
+	}
+	if h := c.rounds.members[who.Name]; h != nil && h.incarnation == who.Incarnation {
+		if silence := c.now.Sub(h.at); silence > c.timing.Lease/3 && silence < c.timing.Lease {
+			c.rounds.hurryTo = c.rounds.round + 3
+			c.sooner(heartbeatAt, c.hurried())
+		}
 	}
 }
 

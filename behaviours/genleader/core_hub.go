@@ -108,7 +108,10 @@ type (
 		to   string
 		part *wire.Part
 	}
-	heartbeatPeer struct{ to string }
+	heartbeatPeer struct {
+		to           string
+		unlessWithin time.Duration // a frame that went so lately serves as the heartbeat
+	}
 	// hubTimer replaces the one timer; a zero time stops it.
 	hubTimer struct{ at time.Time }
 )
@@ -363,7 +366,7 @@ func (c *hubCore) keepSendingHeartbeats() {
 	late := !c.late && c.now.Sub(c.heartbeatAt) > pause
 	c.late, c.heartbeatAt = late, onGrid(c.began, c.now, pause)
 	for _, name := range linked {
-		c.emit(heartbeatPeer{to: name})
+		c.emit(heartbeatPeer{to: name, unlessWithin: pause / 5})
 		if !late {
 			c.listen(name)
 		}

@@ -13,6 +13,7 @@ const keepMarks = 16 // acknowledgements remembered per member until their round
 // leader, and a lease that counts from it ends, on anybody's clock, before that election plus the lease's length.
 type rounds struct {
 	round   uint64
+	hurryTo uint64 // the rounds up to this one follow each other quickly
 	tickAt  time.Time
 	members map[string]*heard
 	former  []former  // incarnations that were replaced

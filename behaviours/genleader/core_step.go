@@ -36,6 +36,7 @@ func (c *core) take(ev event) {
 	case provenEnd:
 		c.peers.ended[ev.member], c.shown.stale = true, true
 	case received:
+		c.hurryFor(ev.from)
 		for _, p := range ev.packets {
 			c.receive(ev.from, p)
 		}

@@ -66,9 +66,10 @@ type refusedFrame struct {
 type outgoing struct {
 	parts     []*wire.Part
 	bytes     int
-	heartbeat bool // to be sent even if it says nothing
-	flushing  bool // a flush is on its way
-	yielding  bool // one lets others run, be it waited for or not
+	sent      time.Time // the latest frame
+	heartbeat bool      // to be sent even if it says nothing
+	flushing  bool      // a flush is on its way
+	yielding  bool      // one lets others run, be it waited for or not
 }
 
 // NewHub returns a hub without groups. Close it after its groups have ended.
@@ -236,8 +237,10 @@ func (h *Hub) perform(e hubEffect) {
 		h.push(e.to, e.part, 0)
 		h.flushSoon(e.to)
 	case heartbeatPeer:
-		h.outgoing(e.to).heartbeat = true
-		h.flushSoon(e.to)
+		if o := h.outgoing(e.to); time.Since(o.sent) >= e.unlessWithin {
+			o.heartbeat = true
+			h.flushSoon(e.to)
+		}
 	case hubTimer:
 		if h.timer != nil {
 			h.timer.Stop()
@@ -322,6 +325,7 @@ func (h *Hub) flush(to string) {
 		return
 	}
 	if data, err := proto.Marshal(frame); err == nil && h.cfg.Send(to, data) == nil {
+		o.sent = time.Now()
 		return
 	}
 	for _, part := range frame.GetParts() {

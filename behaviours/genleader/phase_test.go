@@ -26,7 +26,14 @@ func TestEveryDeclaredMoveBetweenPhasesIsMade(t *testing.T) {
 		if seed%10 == 0 {
 			w.hosts["b1"].take(leaving{}) // before it has state
 		}
-		w.run(time.Second)
+		for range 1000 {
+			w.run(time.Millisecond)
+			if h := w.hosts["a1"]; seed%10 == 1 && h.core.phase == Electing { // which lasts too briefly for chance
+				w.cut("a1", "b1")
+				w.cut("a1", "c1")
+				h.take(leaving{})
+			}
+		}
 		for i := range 10 {
 			w.trouble()
 			name := w.names[w.random(3)]

@@ -104,7 +104,7 @@ func TestReadsThroughTheGroup(t *testing.T) {
 		}
 		actorstest.Sleep(time.Second)
 		for _, m := range []*member{leader, follower} {
-			if asOf := m.group.FreshAsOf(); !asOf.After(written) || asOf.After(time.Now()) || time.Since(asOf) > 200*time.Millisecond {
+			if asOf := m.group.FreshAsOf(); !asOf.After(written) || asOf.After(time.Now()) || time.Since(asOf) > 4*m.group.cfg.Timing.Heartbeat {
 				t.Errorf("%v is fresh as of %v ago", m.group.cfg.Self, time.Since(asOf))
 			}
 		}

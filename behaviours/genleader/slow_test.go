@@ -1,6 +1,7 @@
 package genleader
 
 import (
+	"slices"
 	"testing"
 	"time"
 )
@@ -59,6 +60,45 @@ func TestALateAnswerIsNotConfirmedByAnEarlierRound(t *testing.T) {
 					t.Fatalf("asleep %dms, split after %dms, offset %dms: %s", asleep, splitAt, offset, problem)
 				}
 			}
+		}
+	}
+}
+
+// TestTheOthersKeepTheirLeasesWhenTheLeaderFallsSilent: with the default timing, the next leader is in time to renew them. The witness
+// stands later than the other one, so they split no vote.
+func TestTheOthersKeepTheirLeasesWhenTheLeaderFallsSilent(t *testing.T) {
+	for seed := range uint64(50) {
+		w := newWorld(seed, "a1", "b1", "w1")
+		w.durable, w.delay, w.watches = true, 5*time.Millisecond, map[string]bool{"w1": true}
+		for _, name := range w.names {
+			w.start(name)
+			w.hosts[name].core.dice = uint64(w.random(1 << 30))
+		}
+		w.run(time.Duration(1000+w.random(100)) * time.Millisecond)
+		w.leader().paused = true
+		w.run(w.timing.StartAfter)
+		for name, h := range w.hosts {
+			if !h.paused && slices.Contains(h.told, "lease ended") {
+				t.Errorf("seed %d: %s has lost its lease", seed, name)
+			}
+		}
+	}
+}
+
+// TestALeaseOutlastsAShortCut, at whatever moment between two heartbeats it begins.
+func TestALeaseOutlastsAShortCut(t *testing.T) {
+	for begin := range time.Duration(20) {
+		w := newWorld(1, "a1", "b1", "w1")
+		for _, name := range w.names {
+			w.start(name)
+		}
+		w.run(time.Second + begin*w.timing.Heartbeat/20)
+		w.cut("a1", "b1")
+		w.cut("b1", "a1")
+		w.run(595 * time.Millisecond)
+		clear(w.cuts)
+		if w.run(time.Second); slices.Contains(w.hosts["b1"].told, "lease ended") {
+			t.Errorf("b1 has lost its lease by cut %d", begin)
 		}
 	}
 }

@@ -228,7 +228,7 @@ func (w *world) judgeReads(t *testing.T, seed uint64) {
 		if want := "sees " + strings.Join(h.applied, " "); h.reads[seq] != want {
 			t.Errorf("seed %d: a read on %s %q, want %q", seed, name, h.reads[seq], want)
 		}
-		if age := w.now.Sub(h.freshAsOf); age > w.timing.Lease/2 {
+		if age := w.now.Sub(h.freshAsOf); age > 3*w.timing.Heartbeat+350*time.Millisecond { // the age of a grant, and stalls
 			t.Errorf("seed %d: %s is fresh as of %v ago", seed, name, age)
 		}
 	}

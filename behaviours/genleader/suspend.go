@@ -7,10 +7,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 )
 
-const (
-	suspendLooks  = time.Millisecond // a busy group looks at the clock no more often
-	suspendAsleep = 2                // heartbeats after which somebody looks although the group has had no turn
-)
+const suspendLooks = time.Millisecond // a busy group looks at the clock no more often
 
 // suspendWatch reads for how long the machine has been suspended: in the group's turns, and while a lease may be held also
 // between them, because the timers of the group stood still too.
@@ -45,18 +42,24 @@ func (w *suspendWatch) begin(self *actor.PID) {
 		if w.group.lease.NoticeSuspend() {
 			w.group.system.Root.Send(self, woke{}) // the core has more to do about it
 		}
-		w.postpone()
+		w.postpone(time.Time{})
 	})
 }
 
-func (w *suspendWatch) every() time.Duration { return suspendAsleep * w.group.cfg.Timing.Heartbeat }
+// every is a little longer than a heartbeat takes to come.
+func (w *suspendWatch) every() time.Duration { return w.group.cfg.Timing.Heartbeat * 5 / 4 }
 
 // postpone restarts the timer. Each turn looks for a suspend itself, so the timer need not fire while heartbeats come.
-func (w *suspendWatch) postpone() {
+// Turn is when the group's own timer fires; zero: not known.
+func (w *suspendWatch) postpone(turn time.Time) {
+	wait := w.every()
+	if !turn.IsZero() && time.Until(turn) < wait {
+		wait = 2 * w.group.cfg.Timing.Heartbeat // Go wakes even for a timer that was moved, and a leader is awake then anyway
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.timer != nil && !w.ended {
-		w.timer.Reset(w.every())
+		w.timer.Reset(wait)
 	}
 }
 

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// Timing is how long a group waits for what. Every member of a group must use the same.
+// Timing is how long a group waits for what. Every member of a group must use the same, except for Heartbeat.
 type Timing struct {
-	// Heartbeat is the time between two heartbeats of the leader.
+	// Heartbeat is the time between two heartbeats of the leader. Zero means the least of 100 ms, Election/5 and Lease/10.
 	Heartbeat time.Duration
 	// Election is how long a leader may be silent before another is elected.
 	Election time.Duration
@@ -20,9 +20,9 @@ type Timing struct {
 }
 
 func (t *Timing) setDefaults() {
-	t.Heartbeat = cmp.Or(t.Heartbeat, 50*time.Millisecond)
 	t.Election = cmp.Or(t.Election, 500*time.Millisecond)
 	t.Lease = cmp.Or(t.Lease, time.Second)
+	t.Heartbeat = cmp.Or(t.Heartbeat, min(100*time.Millisecond, t.Election/5, t.Lease/10))
 	t.StartAfter = cmp.Or(t.StartAfter, 1300*time.Millisecond)
 }
 

@@ -41,6 +41,7 @@ func TestTranscripts(t *testing.T) {
 func newGroup(t *testing.T, d *datadriven.TestData) *world {
 	t.Helper()
 	w := newWorld(7, words(d)...)
+	w.timing.Heartbeat = 50 * time.Millisecond // the scripts choose their moments by it
 	w.lists, w.foreign, w.watches, w.clocks = map[string][]string{}, map[string]string{}, map[string]bool{}, map[string]time.Duration{}
 	w.rules.candidates = slices.Clone(w.names)
 	for _, arg := range d.CmdArgs {

@@ -168,7 +168,7 @@ func (w *world) stall() time.Duration {
 	if !w.stalls || w.random(10) > 0 {
 		return 0
 	}
-	return time.Duration(w.random(3*int(w.timing.Heartbeat/time.Microsecond))) * time.Microsecond
+	return time.Duration(w.random(150_000)) * time.Microsecond
 }
 
 // run lets virtual time pass.

@@ -2,6 +2,7 @@ package lease
 
 import (
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
@@ -22,9 +23,10 @@ func Suspended() time.Duration {
 	return most
 }
 
+// read does not use unix.ClockGettime, which wakes the runtime's monitor thread as if it could block.
 func read(clock int32) time.Duration {
 	var ts unix.Timespec
-	if err := unix.ClockGettime(clock, &ts); err != nil {
+	if _, _, err := unix.RawSyscall(unix.SYS_CLOCK_GETTIME, uintptr(clock), uintptr(unsafe.Pointer(&ts)), 0); err != 0 {
 		panic("lease: no such clock: " + err.Error()) // Linux has had both since 2.6.39
 	}
 	return time.Duration(ts.Nano())

@@ -106,7 +106,7 @@ func (m *mailbox) begin(wake bool) {
 	if !wake {
 		return
 	}
-	if _, ours := m.dispatcher.(dispatcher); ours {
+	if d, ours := m.dispatcher.(dispatcher); ours && !d.large {
 		go m.workFresh() // as our dispatcher does, with one allocation less
 		return
 	}

@@ -185,7 +185,7 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 		},
 	}
 	g := newShell(r)
-	props := actor.PropsFromProducer(func() actor.Actor { return g })
+	props := actor.PropsFromProducer(func() actor.Actor { return g }, process.WithLargeStack())
 	if !cfg.Beside {
 		system.ProcessRegistry.Address = cfg.Advertise
 	}

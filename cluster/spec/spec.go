@@ -25,7 +25,8 @@ type Spec struct {
 
 // Timing is how fast the cluster notices and how long it waits to be sure. A zero field means the default named beside it.
 type Timing struct {
-	// Heartbeat is the time between two signs of life of the leader; 50ms. At most a quarter of Election and of Lease.
+	// Heartbeat is the time between two signs of life of the leader; the least of 100ms, Election/5 and Lease/10. At most a quarter of
+	// Election and of Lease. A member keeps the one that it was started with, and members may differ in it.
 	Heartbeat Duration `yaml:"heartbeat,omitempty" json:"heartbeat,omitempty"`
 	// Election is the silence after which a member stands for leader; 500ms.
 	Election Duration `yaml:"election,omitempty" json:"election,omitempty"`
@@ -43,7 +44,7 @@ type Timing struct {
 // OfLeases are the durations that all members have to have in common, as text. They are those that a member was started with: a later
 // version of the specification does not change them.
 func (t Timing) OfLeases() string {
-	return fmt.Sprintf("heartbeat %v, election %v, lease %v, start_after %v, clock_margin %v", t.Heartbeat, t.Election, t.Lease, t.StartAfter, t.ClockMargin)
+	return fmt.Sprintf("election %v, lease %v, start_after %v, clock_margin %v", t.Election, t.Lease, t.StartAfter, t.ClockMargin)
 }
 
 // Electorate is who votes for the leader, out of all members. A zero field means the default named beside it.

@@ -25,7 +25,7 @@ const (
 // DefaultTiming returns what the zero fields of a Timing mean.
 func DefaultTiming() Timing {
 	return Timing{
-		Heartbeat:   Duration(50 * time.Millisecond),
+		Heartbeat:   Duration(100 * time.Millisecond),
 		Election:    Duration(500 * time.Millisecond),
 		Lease:       Duration(time.Second),
 		StartAfter:  Duration(1300 * time.Millisecond),
@@ -51,9 +51,9 @@ func (s *Spec) Validate() error {
 
 func (s *Spec) fill() {
 	d := DefaultTiming()
-	fillZero(&s.Timing.Heartbeat, d.Heartbeat)
 	fillZero(&s.Timing.Election, d.Election)
 	fillZero(&s.Timing.Lease, d.Lease)
+	fillZero(&s.Timing.Heartbeat, min(d.Heartbeat, s.Timing.Election/5, s.Timing.Lease/10))
 	fillZero(&s.Timing.StartAfter, d.StartAfter)
 	fillZero(&s.Timing.ClockMargin, (s.Timing.Lease+marginShare-1)/marginShare)
 	fillZero(&s.Timing.Settle, d.Settle)
@@ -90,9 +90,9 @@ func (s *Spec) checkTiming() error {
 		name  string
 		value Duration
 	}{
-		{"heartbeat", t.Heartbeat},
 		{"election", t.Election},
 		{"lease", t.Lease},
+		{"heartbeat", t.Heartbeat}, // after those that its default comes from
 		{"start_after", t.StartAfter},
 		{"clock_margin", t.ClockMargin},
 		{"settle", t.Settle},
