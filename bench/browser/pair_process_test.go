@@ -158,7 +158,7 @@ func (p *pair) whatIf(t *testing.T) {
 
 func (p *pair) views(t *testing.T) {
 	for view, text := range map[string]string{
-		"overview": "3 of 3 voters", "unit?name=pair": "takeover(b1)", "member?name=a1": "ms left", "plan?down=a1": "redundancy-lost",
+		"overview": "3 of 3 voters", "unit?name=pair": "takeover(b1)", "member?name=a1": "in the last minute", "plan?down=a1": "redundancy-lost",
 		"history": "failover from a1", "audit": "new kernel", "dictionary?prefix=gendac/": "gendac/order/pair",
 		"actors?member=a1": "1 instances have controllers", "logs?member=b1": "state kept",
 	} {

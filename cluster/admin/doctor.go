@@ -27,6 +27,9 @@ type Checkup struct {
 	DiskSize    uint64   `json:"disk_size,omitempty"`   //
 	Certificate string   `json:"certificate,omitempty"` // what is wrong with it
 	Unlinked    []string `json:"unlinked,omitempty"`    // members to which it has no link
+
+	// LeaseMargin is the least that was left of its lease in the last minute.
+	LeaseMargin time.Duration `json:"lease_margin_ns"`
 }
 
 const (
@@ -54,7 +57,8 @@ func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 	}
 	found = append(found, differing(heard)...)
 	for _, a := range o.Alarms {
-		if a.Severity != Notice && a.Name != CertificateAlarm && now.Sub(a.Since) >= alarmAge { // that is among the findings of its member
+		mayPass := a.Name != "" && now.Sub(a.Since) < alarmAge              // the leader's alarms have names, and most of them end by themselves
+		if a.Severity != Notice && !mayPass && a.Name != CertificateAlarm { // that is among the findings of its member
 			found = append(found, a)
 		}
 	}

@@ -39,7 +39,7 @@ type Backend interface {
 	// Units is a page of the units that are selected, after the one that is named. The error is that of PageOf.
 	Units(what Selection, after string) (Page, error)
 	// Examine asks every member how it is, and returns what each has said, also of those that have not answered in time.
-	Examine(ctx context.Context) []Checkup
+	Examine(ctx context.Context, only []string) []Checkup
 	// Forward puts a question of a caller to another member, which answers it with Forwarded. If that does not answer, the error matches
 	// ErrSilent.
 	Forward(ctx context.Context, member string, question []byte) ([]byte, error)

@@ -108,17 +108,19 @@ func (f Files) read() (*Keys, error) {
 	return k, nil
 }
 
+// Due is from when on the certificate should be replaced.
+func (k *Keys) Due() time.Time { return k.End.Add(-min(warnBefore, k.End.Sub(k.Begin)/3)) }
+
 // Problem says what is wrong with the certificate, or will be soon; "" if nothing is.
 func (r *Ring) Problem(now time.Time) string {
 	if r == nil {
 		return ""
 	}
 	keys := r.Keys()
-	left := keys.End.Sub(now)
 	switch {
-	case left <= 0:
+	case !now.Before(keys.End):
 		return fmt.Sprintf("certificate %s, or its authority, ended at %s: no connection can be made", r.files.CertFile, keys.End.UTC().Format(time.RFC3339))
-	case left < min(warnBefore, keys.End.Sub(keys.Begin)/3):
+	case now.After(keys.Due()):
 		return fmt.Sprintf("certificate %s, or its authority, ends at %s: replace the file", r.files.CertFile, keys.End.UTC().Format(time.RFC3339))
 	default:
 		return ""

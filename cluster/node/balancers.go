@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"net"
 	"time"
 
@@ -60,8 +61,12 @@ func (b *balancers) alarms() []admin.Alarm {
 	if err == nil {
 		return nil
 	}
+	var since time.Time
+	if stale, is := errors.AsType[*roles.StaleError](err); is {
+		since = stale.Since.UTC()
+	}
 	return []admin.Alarm{{
-		Severity: admin.Warning, Text: "services: " + err.Error(),
+		Severity: admin.Warning, Since: since, Text: "services: " + err.Error(),
 		Remedy: "repair the catalogue: units run and fail over without it, but clients that ask it may not find them",
 	}}
 }

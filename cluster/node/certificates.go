@@ -71,3 +71,29 @@ func (n *Node) certificateProblem() string {
 		return links + "; admin API: " + api
 	}
 }
+
+func (n *Node) certificateAlarms() []admin.Alarm {
+	problem := n.certificateProblem()
+	if problem == "" {
+		return nil
+	}
+	since := n.cfg.now()
+	for _, ring := range n.keyrings() {
+		if ring != nil && ring.Keys().Due().Before(since) {
+			since = ring.Keys().Due()
+		}
+	}
+	return []admin.Alarm{{
+		Severity: admin.Warning, Name: admin.CertificateAlarm, Since: since.UTC(), Text: n.cfg.Name + ": " + problem,
+		Remedy: "put new files in their place: the member reads them within seconds",
+	}}
+}
+
+// keyrings are by their use. One without TLS is nil.
+func (n *Node) keyrings() map[string]*keyring.Ring {
+	rings := map[string]*keyring.Ring{"links": n.remoting.Keys()}
+	if n.admin != nil {
+		rings["admin"] = n.admin.Keys()
+	}
+	return rings
+}

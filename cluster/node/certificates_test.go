@@ -36,6 +36,9 @@ func TestTheEndOfTheAdminCertificateIsTold(t *testing.T) {
 	if p := n.certificateProblem(); !strings.HasPrefix(p, "admin API: certificate "+soon.CertFile) || !strings.Contains(p, "ends at") {
 		t.Errorf("it ends soon: %q", p)
 	}
+	if a := n.certificateAlarms(); len(a) != 1 || !a[0].Since.Equal(n.admin.Keys().Keys().Due()) || a[0].Remedy == "" {
+		t.Errorf("its alarms: %+v", a)
+	}
 	later := ca.Issue(t, "a1")
 	for to, from := range map[string]string{soon.CertFile: later.CertFile, soon.KeyFile: later.KeyFile} {
 		text, err := os.ReadFile(from)

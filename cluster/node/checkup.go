@@ -35,7 +35,7 @@ func (n *Node) tellCheckup(ctx context.Context, _ string, _ []byte) ([]byte, err
 func (n *Node) checkup(ctx context.Context) admin.Checkup {
 	c := admin.Checkup{
 		Member: n.cfg.Name, Program: model.NewProgram(nil, false).Version, Spec: n.Specification().Number, Timing: n.cfg.Spec.Timing.OfLeases(),
-		Certificate: n.certificateProblem(),
+		Certificate: n.certificateProblem(), LeaseMargin: n.telemetry.LeaseMargin(n.group.Lease()),
 	}
 	if n.cfg.DataDir != "" {
 		c.DiskFree, c.DiskSize = room(n.cfg.DataDir)
@@ -56,12 +56,12 @@ func (n *Node) checkup(ctx context.Context) admin.Checkup {
 }
 
 // Examine implements admin.Backend.
-func (b backend) Examine(ctx context.Context) []admin.Checkup {
+func (b backend) Examine(ctx context.Context, only []string) []admin.Checkup {
 	n := b.Node
 	ctx, cancel := context.WithTimeout(ctx, checkupWithin)
 	defer cancel()
 	asker, broken := remoting.NewAsker(remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, TLS: n.cfg.TLS})
-	members := n.knowledge().members()
+	members := slices.DeleteFunc(n.knowledge().members(), func(m admin.Member) bool { return len(only) > 0 && !slices.Contains(only, m.Name) })
 	all := make([]admin.Checkup, len(members))
 	var asked sync.WaitGroup
 	for i, m := range members {

@@ -52,6 +52,7 @@ func (n *Node) happened(event genleader.Event) {
 	n.telemetry.Happened(event)
 	switch e := event.(type) {
 	case genleader.ViewChanged:
+		n.onsets.group.note(e.View.Problem != "", n.cfg.now())
 		if e.View.Leader.Name != "" && n.takenUp.CompareAndSwap(false, true) {
 			go n.keepNumber()
 		}

@@ -80,6 +80,7 @@ type Node struct {
 	balancers   balancers
 	own         *store.Specification // that this member was started with
 	found       atomic.Pointer[member.View]
+	onsets      onsets
 	roster      roster
 	crashed     firstCrash // of the tree's actors
 
@@ -197,7 +198,7 @@ func (n *Node) newGroup() error {
 		Leases:    true,
 		Behaviour: n.dict.Behaviour(),
 		Called:    n.telemetry.Hooks.Called,
-		Renewed:   n.telemetry.Hooks.Renewed,
+		Renewed:   n.telemetry.Renewed,
 		Event:     n.happened,
 		Logger:    n.cfg.Logger,
 	}
@@ -294,6 +295,7 @@ func (n *Node) join() error {
 	n.session = session
 	go func() {
 		for view := range session.Views() {
+			n.onsets.discovery.note(view.Err != nil, n.cfg.now())
 			n.found.Store(&view)
 			n.meet()
 		}

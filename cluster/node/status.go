@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
@@ -35,8 +36,7 @@ func (n *Node) look(what admin.Selection) sight {
 	s.status.Lease = n.leaseLeft()
 	found := *n.found.Load()
 	addDiscovery(&s.status, n.cfg.Discovery.String(), found)
-	s.alarms = append(s.alarms, ownAlarms(n.cfg.Name, found, n.certificateProblem())...)
-	s.alarms = append(s.alarms, n.balancers.alarms()...)
+	s.alarms = slices.Concat(s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.certificateAlarms(), n.balancers.alarms())
 	s.status.Alarms = admin.Texts(s.alarms)
 	n.addProgress(&s.status)
 	return s
@@ -72,7 +72,7 @@ func (n *Node) knowledge(units ...spec.Unit) knowledge {
 	k.records, k.here, k.specification = n.records.View(names...), n.here.Reports(), n.Specification()
 	k.listed = n.Specification().Spec.Members
 	k.alarmed, k.changed = n.events.Alarms(), n.events.Members()
-	k.view, k.leased = n.group.View(), n.leaseLeft() > 0
+	k.view, k.problemSince, k.leased = n.group.View(), n.onsets.group.since(), n.leaseLeft() > 0
 	return k
 }
 

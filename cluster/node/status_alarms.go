@@ -43,10 +43,10 @@ var advice = map[string]struct{ severity, remedy string }{
 func (k knowledge) alarms() []admin.Alarm {
 	var alarms []admin.Alarm
 	if k.view.LogLoss.Any() {
-		alarms = append(alarms, admin.Alarm{Severity: admin.Critical, Text: lossAlarm(k.view.LogLoss)})
+		alarms = append(alarms, admin.Alarm{Severity: admin.Critical, Since: k.problemSince, Text: lossAlarm(k.view.LogLoss)})
 	}
 	if k.view.Problem != "" && k.view.Problem != k.view.LogLoss.String() {
-		problem := admin.Alarm{Severity: admin.Warning, Text: k.view.Problem, Remedy: "repair what it names: the disk, or a member that does not belong here"}
+		problem := admin.Alarm{Severity: admin.Warning, Since: k.problemSince, Text: k.view.Problem, Remedy: "repair what it names: the disk, or a member that does not belong here"}
 		if !k.led() {
 			problem.Severity, problem.Remedy = admin.Critical, "start the members that are lost, or repair the network between them"
 		}
@@ -54,7 +54,7 @@ func (k knowledge) alarms() []admin.Alarm {
 	}
 	if age := k.now.Sub(k.view.Bootstrapped); !k.view.Bootstrapped.IsZero() && age < bootstrapTold && age > -bootstrapTold {
 		alarms = append(alarms, admin.Alarm{
-			Severity: admin.Notice, Remedy: "nothing, if the cluster is new; else import the last backup: gendac dict import FILE",
+			Severity: admin.Notice, Since: k.view.Bootstrapped, Remedy: "nothing, if the cluster is new; else import the last backup: gendac dict import FILE",
 			Text: fmt.Sprintf("bootstrap: the cluster began at %s with an empty dictionary; epochs are above all former ones", k.view.Bootstrapped.Format(time.RFC3339)),
 		})
 	}
@@ -98,15 +98,12 @@ func (k knowledge) oddities() (alarms []admin.Alarm) {
 	return alarms
 }
 
-// ownAlarms are those that this member has without the others: what it finds wrong with discovery, and with its links.
-func ownAlarms(name string, found member.View, links string) (alarms []admin.Alarm) {
-	if found.Err != nil { // a member that moves to another address is not found
-		alarms = append(alarms, admin.Alarm{
-			Severity: admin.Warning, Text: "discovery: " + found.Err.Error(), Remedy: "repair discovery: until then, a member that moves to another address is not found",
-		})
+func discoveryAlarms(found member.View, since time.Time) []admin.Alarm {
+	if found.Err == nil {
+		return nil
 	}
-	if links != "" {
-		alarms = append(alarms, admin.Alarm{Severity: admin.Warning, Name: admin.CertificateAlarm, Text: name + ": " + links})
-	}
-	return alarms
+	return []admin.Alarm{{
+		Severity: admin.Warning, Since: since, Text: "discovery: " + found.Err.Error(),
+		Remedy: "repair discovery: until then, a member that moves to another address is not found",
+	}}
 }

@@ -89,3 +89,15 @@ func TestAnOverviewListsWhatTheStatusDoes(t *testing.T) {
 		t.Errorf("nothing has failed, and the overview is %+v, %v", o, err)
 	}
 }
+
+func TestAProblemLastsSinceItBeganLast(t *testing.T) {
+	var began onset
+	for second, problem := range []bool{true, false, true, true} {
+		began.note(problem, time.Unix(int64(second), 0))
+	}
+	k := aPair(t)
+	k.view.Problem, k.problemSince = "the disk is full", began.since()
+	if a := k.alarms()[0]; a.Text != k.view.Problem || a.Since.Unix() != 2 {
+		t.Errorf("got %+v", a)
+	}
+}

@@ -29,6 +29,7 @@ type knowledge struct {
 	asOf          time.Time // everything that was written before is among what follows
 	records       store.View
 	here          []*model.Report
+	problemSince  time.Time                 // of the view
 	alarmed       map[model.Alarm]time.Time // since when alarms last, if this member has seen them begin
 	changed       map[string]time.Time      // since when members are in their states, likewise
 

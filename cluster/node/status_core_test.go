@@ -272,9 +272,9 @@ func TestWhatDiscoveryLacksIsAnAlarm(t *testing.T) {
 	status := admin.Status{Members: []admin.Member{{Name: "a1"}, {Name: "b1"}}}
 	found := member.View{Members: []member.Member{{Name: "b1", Addr: "10.0.0.2:7100"}}, Err: errors.New("the token may not read")}
 	addDiscovery(&status, "consul here", found)
-	alarms := admin.Texts(ownAlarms("a1", found, "its certificate ends soon"))
+	alarms := admin.Texts(discoveryAlarms(found, time.Time{}))
 	want := admin.Discovery{Kind: "consul here", Source: "unreachable", Err: "the token may not read"}
-	if status.Discovery != want || !slices.Equal(alarms, []string{"discovery: the token may not read", "a1: its certificate ends soon"}) {
+	if status.Discovery != want || !slices.Equal(alarms, []string{"discovery: the token may not read"}) {
 		t.Errorf("got %+v, alarms %q", status.Discovery, alarms)
 	}
 	if status.Members[0].Addr != "" || status.Members[1].Addr != "10.0.0.2:7100" {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/keyring"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/remoting"
@@ -14,13 +13,9 @@ import (
 )
 
 func (n *Node) startTelemetry() error {
-	certificates := map[string]*keyring.Ring{"links": n.remoting.Keys()}
-	if n.admin != nil {
-		certificates["admin"] = n.admin.Keys()
-	}
 	return n.telemetry.Start(telemetry.Sources{
 		Group: n.group, Dict: n.dict, Records: n.records, Roles: n.roles, Specification: n.Specification,
-		Links: n.remoting.Stats, Discovery: n.found.Load, Certificates: certificates, Clock: n.clockOf, Published: n.balancers.err,
+		Links: n.remoting.Stats, Discovery: n.found.Load, Certificates: n.keyrings(), Clock: n.clockOf, Published: n.balancers.err,
 		Severity: func(alarm string) string { return cmp.Or(advice[alarm].severity, admin.Warning) },
 		Alarms: func(ctx context.Context) (map[planner.AlarmKind]int, error) {
 			return leader.CountAlarms(ctx, n.system, n.leaderPID.Load())

@@ -13,7 +13,6 @@ import (
 type member struct {
 	machine
 	Checkup admin.Checkup
-	Lease   string // what is left of it, or why that is not known
 	Rows    []unitRow
 	Next    string
 	Holding []model.Wish
@@ -45,21 +44,13 @@ func loadMember(ctx context.Context, v *visit) (any, error) {
 func (m *member) examine(ctx context.Context, v *visit) {
 	within, cancel := context.WithTimeout(ctx, otherMember)
 	defer cancel()
-	all, err := v.Client.Examine(within)
+	all, err := v.Client.Examine(within, m.Name)
 	i := slices.IndexFunc(all, func(c admin.Checkup) bool { return c.Member == m.Name })
 	if i < 0 {
 		m.Checkup.Err = fmt.Sprint("it was not asked: ", err)
 		return
 	}
-	if m.Checkup = all[i]; m.Checkup.Err != "" {
-		return
-	}
-	within, cancel = context.WithTimeout(ctx, otherMember)
-	defer cancel()
-	own, err := v.at(m.Name).Overview(within, admin.Selection{})
-	if m.Lease = fmt.Sprintf("%d ms left", own.Status.Lease); err != nil {
-		m.Lease = err.Error()
-	}
+	m.Checkup = all[i]
 }
 
 type actorRow struct {

@@ -26,8 +26,17 @@ type Publication interface {
 	// AwaitWithdrawn returns when the catalogue shows no active role that the member had left before the call. It also returns when ctx
 	// ends, or when the catalogue cannot be reached.
 	AwaitWithdrawn(ctx context.Context)
-	// Err says why the catalogue is out of date; nil if no request has failed.
+	// Err says why the catalogue is out of date; nil if no request has failed. A *StaleError also says since when.
 	Err() error
 	// Close closes the watch, takes all roles out of the catalogue, and ends the work. When ctx ends, it leaves the rest to expire.
 	Close(ctx context.Context)
 }
+
+// A StaleError says why a catalogue is out of date, and since when.
+type StaleError struct {
+	Since time.Time
+	Err   error
+}
+
+func (e *StaleError) Error() string { return e.Err.Error() }
+func (e *StaleError) Unwrap() error { return e.Err }

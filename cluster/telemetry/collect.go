@@ -104,9 +104,8 @@ func (r *Recorder) collectSampled(report reporter) {
 func (r *Recorder) collectOwn(report reporter) {
 	now := time.Now() // first: if this goroutine is held up, the lease and the disk must not look worse for it
 	counts, length := r.notes.read(), r.timing.Lease.Std()
-	_, until := r.from.Group.Lease().Current()
 	report("lease_seconds", length.Seconds())
-	report("lease_margin_seconds", max(0, min(until.Sub(now), length-counts.used.most(now))).Seconds())
+	report("lease_margin_seconds", r.LeaseMargin(r.from.Group.Lease()).Seconds())
 	report("lease_lost_total", float64(counts.leasesLost))
 	report("leader_changes_total", float64(counts.leaderChanges))
 	report("loop_stall_seconds", r.sampled.stall.most(now).Seconds())

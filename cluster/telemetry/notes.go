@@ -19,10 +19,10 @@ const maxEvents = 4096
 
 // Hooks are for the configurations of the member's parts. A hook that no provider needs is nil.
 type Hooks struct {
-	Turned          func(leader.Turn)                  // leader.Config.Observe
-	Called, Renewed func(time.Duration)                // genleader.Config
-	Restarted       func(instance string)              // agent.Config
-	Requested       func(procedure string, status int) // admin.Counted
+	Turned    func(leader.Turn)                  // leader.Config.Observe
+	Called    func(time.Duration)                // genleader.Config
+	Restarted func(instance string)              // agent.Config
+	Requested func(procedure string, status int) // admin.Counted
 }
 
 // notes are what the member's actors have noted. Nobody holds mu for longer than it takes to copy the counts.
@@ -36,7 +36,6 @@ type notes struct {
 type counts struct {
 	leaderChanges, leasesLost int
 	requests                  map[request]int
-	used                      peak      // of the lease, at its renewals
 	saving                    time.Time // when the write to the disk began that is under way; zero: none is
 }
 
@@ -87,7 +86,6 @@ func (r *Recorder) hooks() Hooks {
 	}
 	own := []metric.RecordOption{r.instruments.labels()}
 	h.Called = func(took time.Duration) { r.instruments.commit.Record(context.Background(), took.Seconds(), own...) }
-	h.Renewed = func(left time.Duration) { n.with(func() { n.used.add(time.Now(), r.timing.Lease.Std()-left) }) }
 	h.Requested = func(procedure string, status int) { n.with(func() { n.requests[request{procedure, status}]++ }) }
 	h.Restarted = func(instance string) {
 		group, _, _ := strings.Cut(instance, "/")

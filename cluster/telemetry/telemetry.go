@@ -31,7 +31,7 @@ import (
 // scope names this library to the providers.
 const scope = "github.com/gendac/gendac"
 
-// A Config says who gets a member's metrics and traces. With the zero value nothing is measured.
+// A Config says who gets a member's metrics and traces. With the zero value only the lease margin is measured.
 type Config struct {
 	MeterProvider  metric.MeterProvider // nil: no metrics
 	TracerProvider trace.TracerProvider // nil: no traces, and no trace ids in the log
@@ -71,6 +71,7 @@ type Recorder struct {
 	timing          spec.Timing
 	logger          *slog.Logger
 	notes           *notes // nil without a provider
+	renewals        renewals
 	instruments     *instruments
 	tracker         *tracker // belongs to the goroutine
 	from            Sources

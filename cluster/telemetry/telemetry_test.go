@@ -84,7 +84,7 @@ func TestALateRenewalShowsForAMinute(t *testing.T) {
 			for range times {
 				time.Sleep(time.Second)
 				f.lease.Extend(time.Now(), time.Now().Add(time.Second))
-				f.Hooks.Renewed(left)
+				f.Renewed(left)
 			}
 		}
 		renew(9, 750*time.Millisecond)

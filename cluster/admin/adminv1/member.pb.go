@@ -1624,7 +1624,9 @@ func (x *UnitMove) GetOutage() *durationpb.Duration {
 }
 
 type ExamineRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The members to ask; all if it is empty. A name that no member has is left out of the answer.
+	Only          []string `protobuf:"bytes,1,rep,name=only,proto3" json:"only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1657,6 +1659,13 @@ func (x *ExamineRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ExamineRequest.ProtoReflect.Descriptor instead.
 func (*ExamineRequest) Descriptor() ([]byte, []int) {
 	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *ExamineRequest) GetOnly() []string {
+	if x != nil {
+		return x.Only
+	}
+	return nil
 }
 
 type Examination struct {
@@ -1723,7 +1732,9 @@ type Checkup struct {
 	// What is wrong with its certificate.
 	Certificate string `protobuf:"bytes,10,opt,name=certificate,proto3" json:"certificate,omitempty"`
 	// The members to which it has no link.
-	Unlinked      []string `protobuf:"bytes,11,rep,name=unlinked,proto3" json:"unlinked,omitempty"`
+	Unlinked []string `protobuf:"bytes,11,rep,name=unlinked,proto3" json:"unlinked,omitempty"`
+	// The least that was left of its lease in the last minute.
+	LeaseMargin   *durationpb.Duration `protobuf:"bytes,12,opt,name=lease_margin,json=leaseMargin,proto3" json:"lease_margin,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1831,6 +1842,13 @@ func (x *Checkup) GetCertificate() string {
 func (x *Checkup) GetUnlinked() []string {
 	if x != nil {
 		return x.Unlinked
+	}
+	return nil
+}
+
+func (x *Checkup) GetLeaseMargin() *durationpb.Duration {
+	if x != nil {
+		return x.LeaseMargin
 	}
 	return nil
 }
@@ -1966,10 +1984,11 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\x02at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
 	"\x05cause\x18\x03 \x01(\tR\x05cause\x121\n" +
-	"\x06outage\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x06outage\"\x10\n" +
-	"\x0eExamineRequest\"A\n" +
+	"\x06outage\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x06outage\"$\n" +
+	"\x0eExamineRequest\x12\x12\n" +
+	"\x04only\x18\x01 \x03(\tR\x04only\"A\n" +
 	"\vExamination\x122\n" +
-	"\amembers\x18\x01 \x03(\v2\x18.gendac.admin.v1.CheckupR\amembers\"\xd9\x02\n" +
+	"\amembers\x18\x01 \x03(\v2\x18.gendac.admin.v1.CheckupR\amembers\"\x97\x03\n" +
 	"\aCheckup\x12\x16\n" +
 	"\x06member\x18\x01 \x01(\tR\x06member\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12/\n" +
@@ -1982,7 +2001,8 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\tdisk_size\x18\t \x01(\x04R\bdiskSize\x12 \n" +
 	"\vcertificate\x18\n" +
 	" \x01(\tR\vcertificate\x12\x1a\n" +
-	"\bunlinked\x18\v \x03(\tR\bunlinked2\xc4\x03\n" +
+	"\bunlinked\x18\v \x03(\tR\bunlinked\x12<\n" +
+	"\flease_margin\x18\f \x01(\v2\x19.google.protobuf.DurationR\vleaseMargin2\xc4\x03\n" +
 	"\x06Member\x12F\n" +
 	"\x06Status\x12\x1e.gendac.admin.v1.StatusRequest\x1a\x17.gendac.admin.v1.Status\"\x03\x90\x02\x01\x12L\n" +
 	"\bOverview\x12 .gendac.admin.v1.OverviewRequest\x1a\x19.gendac.admin.v1.Overview\"\x03\x90\x02\x01\x12K\n" +
@@ -2057,23 +2077,24 @@ var file_cluster_admin_adminv1_member_proto_depIdxs = []int32{
 	22, // 22: gendac.admin.v1.Examination.members:type_name -> gendac.admin.v1.Checkup
 	23, // 23: gendac.admin.v1.Checkup.ahead:type_name -> google.protobuf.Duration
 	23, // 24: gendac.admin.v1.Checkup.within:type_name -> google.protobuf.Duration
-	0,  // 25: gendac.admin.v1.Member.Status:input_type -> gendac.admin.v1.StatusRequest
-	10, // 26: gendac.admin.v1.Member.Overview:input_type -> gendac.admin.v1.OverviewRequest
-	16, // 27: gendac.admin.v1.Member.Units:input_type -> gendac.admin.v1.UnitsRequest
-	20, // 28: gendac.admin.v1.Member.Examine:input_type -> gendac.admin.v1.ExamineRequest
-	1,  // 29: gendac.admin.v1.Member.Ready:input_type -> gendac.admin.v1.ReadyRequest
-	2,  // 30: gendac.admin.v1.Member.Stop:input_type -> gendac.admin.v1.StopRequest
-	5,  // 31: gendac.admin.v1.Member.Status:output_type -> gendac.admin.v1.Status
-	11, // 32: gendac.admin.v1.Member.Overview:output_type -> gendac.admin.v1.Overview
-	17, // 33: gendac.admin.v1.Member.Units:output_type -> gendac.admin.v1.UnitsResponse
-	21, // 34: gendac.admin.v1.Member.Examine:output_type -> gendac.admin.v1.Examination
-	4,  // 35: gendac.admin.v1.Member.Ready:output_type -> gendac.admin.v1.Readiness
-	3,  // 36: gendac.admin.v1.Member.Stop:output_type -> gendac.admin.v1.Stopping
-	31, // [31:37] is the sub-list for method output_type
-	25, // [25:31] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	23, // 25: gendac.admin.v1.Checkup.lease_margin:type_name -> google.protobuf.Duration
+	0,  // 26: gendac.admin.v1.Member.Status:input_type -> gendac.admin.v1.StatusRequest
+	10, // 27: gendac.admin.v1.Member.Overview:input_type -> gendac.admin.v1.OverviewRequest
+	16, // 28: gendac.admin.v1.Member.Units:input_type -> gendac.admin.v1.UnitsRequest
+	20, // 29: gendac.admin.v1.Member.Examine:input_type -> gendac.admin.v1.ExamineRequest
+	1,  // 30: gendac.admin.v1.Member.Ready:input_type -> gendac.admin.v1.ReadyRequest
+	2,  // 31: gendac.admin.v1.Member.Stop:input_type -> gendac.admin.v1.StopRequest
+	5,  // 32: gendac.admin.v1.Member.Status:output_type -> gendac.admin.v1.Status
+	11, // 33: gendac.admin.v1.Member.Overview:output_type -> gendac.admin.v1.Overview
+	17, // 34: gendac.admin.v1.Member.Units:output_type -> gendac.admin.v1.UnitsResponse
+	21, // 35: gendac.admin.v1.Member.Examine:output_type -> gendac.admin.v1.Examination
+	4,  // 36: gendac.admin.v1.Member.Ready:output_type -> gendac.admin.v1.Readiness
+	3,  // 37: gendac.admin.v1.Member.Stop:output_type -> gendac.admin.v1.Stopping
+	32, // [32:38] is the sub-list for method output_type
+	26, // [26:32] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_cluster_admin_adminv1_member_proto_init() }

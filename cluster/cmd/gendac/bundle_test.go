@@ -37,7 +37,7 @@ func (p player) Log() (lines *tail.Lines, incarnation uint64) {
 	return lines, 1
 }
 
-func (l *leak) Examine(context.Context) []admin.Checkup {
+func (l *leak) Examine(context.Context, []string) []admin.Checkup {
 	return []admin.Checkup{
 		{Member: "a1", Program: "v1.2.0", Certificate: "no file " + planted},
 		{Member: "b1", Program: "v1.2.0"},

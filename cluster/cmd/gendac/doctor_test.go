@@ -21,7 +21,7 @@ type patient struct {
 	members []admin.Checkup
 }
 
-func (p *patient) Examine(context.Context) []admin.Checkup { return p.members }
+func (p *patient) Examine(context.Context, []string) []admin.Checkup { return p.members }
 
 // reset makes it the first of three members that are well.
 func (p *patient) reset() {

@@ -37,7 +37,7 @@ type publication struct {
 
 	asked   chan chan struct{} // by AwaitWithdrawn
 	away    atomic.Bool        // the last request has failed
-	problem atomic.Pointer[error]
+	problem atomic.Pointer[roles.StaleError]
 	cancel  context.CancelFunc
 	done    chan struct{}
 
@@ -157,15 +157,19 @@ func (p *publication) report(err error) {
 		}
 		return
 	}
-	if p.problem.Swap(new(fmt.Errorf("consul: the agent at %s does not show this member's roles: %w", p.addr, err))) == nil {
+	since := time.Now()
+	if was := p.problem.Load(); was != nil {
+		since = was.Since
+	} else {
 		p.logger.Warn("Consul does not show the roles", slog.String("consul", p.addr), slog.Any("err", err))
 	}
+	p.problem.Store(&roles.StaleError{Since: since, Err: fmt.Errorf("consul: the agent at %s does not show this member's roles: %w", p.addr, err)})
 }
 
 // Err implements roles.Publication.
 func (p *publication) Err() error {
 	if err := p.problem.Load(); err != nil {
-		return *err
+		return err
 	}
 	return nil
 }

@@ -1,0 +1,30 @@
+package telemetry
+
+import (
+	"sync"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/lease"
+)
+
+// renewals are kept also without a provider, because the page shows the lease margin.
+type renewals struct {
+	mu   sync.Mutex
+	used peak // of the lease
+}
+
+// Renewed is for genleader.Config.
+func (r *Recorder) Renewed(left time.Duration) {
+	r.renewals.mu.Lock()
+	defer r.renewals.mu.Unlock()
+	r.renewals.used.add(time.Now(), r.timing.Lease.Std()-left)
+}
+
+// LeaseMargin returns the least that was left of the member's lease in the last minute. It is zero if the member was without one.
+func (r *Recorder) LeaseMargin(held *lease.Lease) time.Duration {
+	r.renewals.mu.Lock()
+	defer r.renewals.mu.Unlock()
+	now := time.Now() // first, or a pause of this goroutine would look like a late renewal
+	_, until := held.Current()
+	return max(0, min(until.Sub(now), r.timing.Lease.Std()-r.renewals.used.most(now)))
+}
