@@ -18,7 +18,8 @@ import (
 
 // TestTheFirstApplicationKeepsItsState follows first-application.md: it kills the active, and then all members.
 func TestTheFirstApplicationKeepsItsState(t *testing.T) {
-	program := buildFirstApplication(t)
+	page := readFile(t, "first-application.md")
+	program := buildProgram(t, codeBlock(page, "go", ""), codeBlock(page, "yaml", ""))
 	said, out, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
@@ -64,19 +65,19 @@ func TestTheFirstApplicationKeepsItsState(t *testing.T) {
 	}
 }
 
-// buildFirstApplication saves the files of the page, with free ports, and returns the program beside them.
-func buildFirstApplication(t *testing.T) string {
+// buildProgram saves a specification as cluster.yaml, with free ports, and returns the program beside it.
+func buildProgram(t *testing.T, code, cluster string) string {
 	t.Helper()
-	page, dir := readFile(t, "first-application.md"), t.TempDir()
-	cluster := regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllStringFunc(codeBlock(page, "yaml", ""), func(string) string {
+	dir := t.TempDir()
+	cluster = regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllStringFunc(cluster, func(string) string {
 		addr, err := porttest.Addr()
 		if err != nil {
 			t.Fatal(err)
 		}
 		return addr
 	})
-	source, program := filepath.Join(dir, "main.go"), filepath.Join(dir, "invoices")
-	err := errors.Join(os.WriteFile(source, []byte(codeBlock(page, "go", "")), 0o600), os.WriteFile(filepath.Join(dir, "cluster.yaml"), []byte(cluster), 0o600))
+	source, program := filepath.Join(dir, "main.go"), filepath.Join(dir, "program")
+	err := errors.Join(os.WriteFile(source, []byte(code), 0o600), os.WriteFile(filepath.Join(dir, "cluster.yaml"), []byte(cluster), 0o600))
 	if err != nil {
 		t.Fatal(err)
 	}

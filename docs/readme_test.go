@@ -21,6 +21,13 @@ func TestTheFirstProgramsOfPagesAreThoseThatRun(t *testing.T) {
 	}
 }
 
+func TestTheSecondProgramOfTheReadmeIsTheOneThatRuns(t *testing.T) {
+	block := codeBlock(readFile(t, "../README.md"), "go", "ctx.Go(")
+	if block == "" || !strings.Contains(readFile(t, "../examples/visits/main.go"), strings.ReplaceAll(block, "\n", "\n\t")) {
+		t.Errorf("examples/visits does not have this:\n%s", block)
+	}
+}
+
 func TestTheReadmeIsShort(t *testing.T) {
 	if n := strings.Count(readFile(t, "../README.md"), "\n"); n > readmeLines {
 		t.Errorf("README.md has %d lines, want at most %d", n, readmeLines)

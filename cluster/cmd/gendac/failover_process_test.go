@@ -72,7 +72,7 @@ func (s *segment) fence(t *testing.T, name string, unplug bool) {
 // The guard takes down what the lost member has set up, and the command in the alarm is all that the operator needs.
 func TestAManualFailoverTakesTheOneCommandOfItsAlarm(t *testing.T) {
 	s := newSite(t, "safe")
-	s.edit(t, "{name: pair,", "{name: pair, failover: manual,")
+	s.edit(t, plainPair, fromPage(t, "spec.md", `({name: pair, .*failover: manual})`))
 	s.edit(t, "    env:", `    on_lost: [/bin/sh, -c, 'echo "$GENDAC_END $GENDAC_MEMBER" >> "$DIARY"']`+"\n    env:")
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.start(t, name)
@@ -93,6 +93,45 @@ func TestAManualFailoverTakesTheOneCommandOfItsAlarm(t *testing.T) {
 		t.Fatal(stderr)
 	}
 	s.acts(t, "the successor", "failover a1 ")
+}
+
+const plainPair = "{name: pair, members: [a1, b1], pair: {active: [daemon], standby: [daemon]}}"
+
+// The lease is so long that only the script can explain a failover. A stand-in for ipmitool writes down what it is asked for.
+func TestTheFenceScriptOfTheReferenceRuns(t *testing.T) {
+	s, dir := newSite(t, "safe"), t.TempDir()
+	for name, text := range map[string]string{
+		"power-off": fromPage(t, "spec.md", "(?s)(#!/bin/sh\n# /usr/local/bin/power-off.*?)```"),
+		"ipmitool":  "#!/bin/sh\necho \"$*\" >> \"$0.log\"\n[ $(wc -l < \"$0.log\") -lt 3 ] || echo Chassis Power is off\n",
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+	s.edit(t, plainPair, strings.Replace(fromPage(t, "spec.md", `({name: pair, .*fence: .*})`), "/usr/local/bin", dir, 1))
+	s.edit(t, "members:\n", "timing: {lease: 2m, start_after: 3m}\nmembers:\n")
+	for _, name := range []string{"a1", "b1", "w1"} {
+		s.start(t, name)
+	}
+	s.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
+	s.signal(t, "a1", syscall.SIGSTOP)
+	s.acts(t, "the successor", "failover a1 ")
+	asked, err := os.ReadFile(filepath.Join(dir, "ipmitool.log"))
+	if !regexp.MustCompile(`-H a1-bmc .* power off\n(.*\n)+.* power status\n`).Match(asked) {
+		t.Errorf("the script has not waited for the power to go: %v\n%s", err, asked)
+	}
+}
+
+// fromPage returns what the first parenthesis of a pattern matches on a page of the documentation.
+func fromPage(t *testing.T, page, pattern string) string {
+	t.Helper()
+	text, err := os.ReadFile("../../../docs/" + page)
+	found := regexp.MustCompile(pattern).FindSubmatch(text)
+	if found == nil {
+		t.Fatalf("%s lacks %s (%v)", page, pattern, err)
+	}
+	return string(found[1])
 }
 
 // edit changes the specification before the members start.

@@ -37,8 +37,9 @@ func newDirectory(t *testing.T) directory {
 
 func (d directory) startAll(t *testing.T, agent string) {
 	t.Helper()
+	flags := fromPage(t, "balancers.md", `gendac node -f cluster.yaml --name a1 (--consul.*):8080`)
 	for port, name := range memberAtPort {
-		d.start(t, name, "--consul", agent, "--consul-services", "--consul-at", fmt.Sprintf("pair=:%d,shard=:%[1]d", port))
+		d.start(t, name, strings.Fields(fmt.Sprintf("--consul %s %s:%d,shard=:%[3]d", agent, flags, port))...)
 	}
 	d.start(t, "w1")
 	d.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
@@ -82,7 +83,7 @@ func TestConsulsDNSFollowsTheActive(t *testing.T) {
 	d := newDirectory(t)
 	d.edit(t, "groups:\n", "  idle: {command: [sleep, '1000']}\ngroups:\n  - {name: shard, on: [[a1, b1]], each_member: [idle]}\n")
 	d.startAll(t, d.consul.Addr())
-	d.resolves(t, "active.pair", "a1")
+	d.resolves(t, fromPage(t, "balancers.md", `dig .* (\S+)\.service\.consul SRV`), "a1")
 	d.resolves(t, "standby.pair", "b1")
 	d.resolves(t, "active-a1.shard", "a1")
 
@@ -116,6 +117,10 @@ func TestUnitsMoveWithoutConsulAndTheMemberSaysSo(t *testing.T) {
 	d.consul.Kill()
 	d.startAll(t, d.consul.Addr())
 	d.await(t, "b1", "an alarm", alarmed)
+	o, err := admin.Client{Addr: d.running["b1"].admin}.Overview(t.Context(), admin.Selection{})
+	if err != nil || slices.ContainsFunc(o.Alarms, func(a admin.Alarm) bool { return a.Name == "" && a.Since.IsZero() }) {
+		t.Errorf("an alarm does not say since when: %+v, %v", o.Alarms, err)
+	}
 	d.switchOver(t, "pair")
 	for range 2 { // the second time no role has changed, and Consul has forgotten them all
 		d.consul.Kill()

@@ -1,0 +1,45 @@
+//go:build process
+
+package docs
+
+import (
+	"errors"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+func TestTheProgramForSystemdRuns(t *testing.T) {
+	program := buildProgram(t, codeBlock(readFile(t, "installing.md"), "go", ""),
+		`{cluster: shop, members: {a1: {addr: "127.0.0.1:1"}}, applications: {till: {}}, groups: [{name: till, run: [till]}]}`)
+	dir := filepath.Dir(program)
+	notices, err := net.ListenPacket("unixgram", filepath.Join(dir, "n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = notices.Close() }()
+	member := exec.CommandContext(t.Context(), program, "cluster.yaml", "a1")
+	member.Dir, member.Stderr = dir, os.Stderr
+	member.Env = []string{"NOTIFY_SOCKET=" + notices.LocalAddr().String(), "WATCHDOG_USEC=1000000", "STATE_DIRECTORY=" + t.TempDir()}
+	if err := errors.Join(member.Start(), notices.SetReadDeadline(time.Now().Add(time.Minute))); err != nil {
+		t.Fatal(err)
+	}
+	heard, notice := "", make([]byte, 1024)
+	for _, want := range []string{"READY=1", "STATUS=till active, epoch ", "WATCHDOG=1"} {
+		for !strings.Contains(heard, want) {
+			n, _, err := notices.ReadFrom(notice)
+			if err != nil {
+				t.Fatalf("no %s in %s: %v", want, heard, err)
+			}
+			heard += string(notice[:n]) + "\n"
+		}
+	}
+	if err := errors.Join(member.Process.Signal(syscall.SIGTERM), member.Wait()); err != nil {
+		t.Errorf("after SIGTERM: %v", err)
+	}
+}
