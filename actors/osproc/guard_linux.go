@@ -228,6 +228,7 @@ func (g *guard) watch() int {
 			g.signal(unix.SIGTERM)
 		case _, works := <-g.timer.fired:
 			if !works {
+				g.why = errors.New("the guard's timer has failed")
 				return killed
 			}
 		}

@@ -27,12 +27,16 @@ const (
 	readOn      = 250 * time.Millisecond // how long output is read on after the end
 )
 
+// reserveShare is the part of each renewal that is kept for taking things down: one in so many. A larger part would end the process while the
+// members still elect the next leader.
+const reserveShare = 10
+
 // A child is a running guard and its command.
 type child struct {
 	name    string
 	cmd     *exec.Cmd
 	pid     atomic.Int64 // of the command, and of its group; zero before it has started
-	reserve atomic.Int64 // see keepReserve
+	reserve atomic.Int64 // how long before the lease's end the guard begins to take things down, at least
 	mu      sync.Mutex   // one line at a time
 	control *os.File
 	ended   chan struct{} // closed when the guard has been reaped, the group is gone, and nothing is left to do
@@ -237,9 +241,14 @@ func (c *child) tell(line string) error {
 func (c *child) renew(ctx *app.Context, stopTimeout time.Duration) {
 	left := ctx.Done()
 	var giveUp <-chan time.Time
+	var known time.Time
 	for {
-		var until time.Time
-		reserve := c.keepReserve(ctx.HeldUntil())
+		until := ctx.HeldUntil()
+		if until.After(known) && !c.around.none() {
+			known = until
+			c.reserve.Store(int64(time.Until(until) / reserveShare))
+		}
+		reserve := time.Duration(c.reserve.Load())
 		held := func() time.Time { until = ctx.HeldUntil(); return until }
 		if line, ok := c.around.deadline(ctx.NoticeSuspend, held, reserve); !ok || c.tell(line) != nil {
 			return // the guard ends it at the deadline it has
@@ -254,15 +263,6 @@ func (c *child) renew(ctx *app.Context, stopTimeout time.Duration) {
 			return
 		}
 	}
-}
-
-// keepReserve returns how long before the lease's end the guard has to begin taking things down: a tenth of the most that was ever left.
-// More would end the process while the members still elect the next leader.
-func (c *child) keepReserve(end time.Time) time.Duration {
-	if !c.around.none() {
-		c.reserve.Store(max(c.reserve.Load(), int64(time.Until(end)/10)))
-	}
-	return time.Duration(c.reserve.Load())
 }
 
 // wait reaps the guard. An end that nobody asked for is a crash of the instance.
