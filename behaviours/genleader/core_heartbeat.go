@@ -49,24 +49,29 @@ func (c *core) heartbeat() {
 		c.post(name, &wire.Packet{What: &wire.Packet_Heartbeat{Heartbeat: heartbeat}})
 	}
 	c.at[heartbeatAt] = onGrid(c.grid, c.now, c.timing.Heartbeat)
-	if c.somebodyWaits() || r.round < r.hurryTo {
+	if c.somebodyWaits() {
 		c.at[heartbeatAt] = c.hurried()
 	}
 }
 
 func (c *core) hurried() time.Time { return c.now.Add(min(c.timing.Heartbeat/hurry, hurriedPause)) }
 
-// hurryFor speeds three rounds up if a member speaks again whose lease is about to end: for a stamp, for its confirmation, and for the grant.
+// hurryFor speeds the rounds up if a member speaks again whose lease is about to end.
 func (c *core) hurryFor(who Member) {
 	if c.rounds == nil || !c.leases {
 		return
 	}
 	if h := c.rounds.members[who.Name]; h != nil && h.incarnation == who.Incarnation {
 		if silence := c.now.Sub(h.at); silence > c.timing.Lease/3 && silence < c.timing.Lease {
-			c.rounds.hurryTo = c.rounds.round + 3
+			h.returned = c.now
 			c.sooner(heartbeatAt, c.hurried())
 		}
 	}
+}
+
+// awaitsRenewal says whether a member has just returned, and has got no grant for a new stamp yet.
+func (c *core) awaitsRenewal(h *heard) bool {
+	return h.granted.Before(h.returned) && c.now.Sub(h.returned) < c.timing.Lease/3
 }
 
 // ackOwn acknowledges the leader's own heartbeat and takes what it is granted, by the same rules as everybody.

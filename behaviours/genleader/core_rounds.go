@@ -13,7 +13,6 @@ const keepMarks = 16 // acknowledgements remembered per member until their round
 // leader, and a lease that counts from it ends, on anybody's clock, before that election plus the lease's length.
 type rounds struct {
 	round   uint64
-	hurryTo uint64 // the rounds up to this one follow each other quickly
 	tickAt  time.Time
 	members map[string]*heard
 	former  []former  // incarnations that were replaced
@@ -34,6 +33,7 @@ type heard struct {
 	acked       uint64    // its round
 	marks       []mark    // stamps that are not confirmed yet
 	granted     time.Time // when the acknowledgement came whose stamp was granted last
+	returned    time.Time // when it spoke again after a silence that its lease has outlasted
 	leased      bool
 	older       time.Time // when it may have acknowledged an earlier leader last
 }

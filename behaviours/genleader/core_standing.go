@@ -70,7 +70,7 @@ func (c *core) somebodyWaits() bool {
 		if c.withholds(c.members.memberOf(id)) {
 			continue
 		}
-		if h := c.rounds.members[name]; (id == c.id || c.peers.reaches(name, id)) && (h == nil || !h.leased) {
+		if h := c.rounds.members[name]; (id == c.id || c.peers.reaches(name, id)) && (h == nil || !h.leased || c.awaitsRenewal(h)) {
 			return true
 		}
 	}

@@ -445,10 +445,10 @@ func TestWhatSeveralGroupsSayAtOnceTravelsTogether(t *testing.T) {
 		for _, members := range all {
 			leaderOf(t, members)
 		}
-		// 20 leaders send heartbeats 20 times a second to two others, who answer: 1600 frames, if each went alone. How
+		// 20 leaders send heartbeats 10 times a second to two others, who answer: 800 frames, if each went alone. How
 		// many go together is also up to Go's scheduler; mostly it is six or more.
-		if sent := n.count(time.Second); sent > 1600/2 {
-			t.Errorf("%d frames in a second, want fewer than %d", sent, 1600/2)
+		if sent := n.count(time.Second); sent > 800/2 {
+			t.Errorf("%d frames in a second, want fewer than %d", sent, 800/2)
 		}
 	})
 }

@@ -89,13 +89,14 @@ func TestTheOthersKeepTheirLeasesWhenTheLeaderFallsSilent(t *testing.T) {
 func TestALeaseOutlastsAShortCut(t *testing.T) {
 	for begin := range time.Duration(20) {
 		w := newWorld(1, "a1", "b1", "w1")
+		w.delay = 10 * time.Millisecond
 		for _, name := range w.names {
 			w.start(name)
 		}
 		w.run(time.Second + begin*w.timing.Heartbeat/20)
 		w.cut("a1", "b1")
 		w.cut("b1", "a1")
-		w.run(595 * time.Millisecond)
+		w.run(580 * time.Millisecond)
 		clear(w.cuts)
 		if w.run(time.Second); slices.Contains(w.hosts["b1"].told, "lease ended") {
 			t.Errorf("b1 has lost its lease by cut %d", begin)

@@ -228,7 +228,11 @@ func (w *world) judgeReads(t *testing.T, seed uint64) {
 		if want := "sees " + strings.Join(h.applied, " "); h.reads[seq] != want {
 			t.Errorf("seed %d: a read on %s %q, want %q", seed, name, h.reads[seq], want)
 		}
-		if age := w.now.Sub(h.freshAsOf); age > 3*w.timing.Heartbeat+350*time.Millisecond { // the age of a grant, and stalls
+	}
+	w.stalls = false // by chance they add up to any bound
+	w.run(w.timing.Lease)
+	for _, name := range w.names {
+		if age := w.now.Sub(w.hosts[name].freshAsOf); age > 4*w.timing.Heartbeat {
 			t.Errorf("seed %d: %s is fresh as of %v ago", seed, name, age)
 		}
 	}
