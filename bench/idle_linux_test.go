@@ -36,6 +36,7 @@ func BenchmarkIdlePair(b *testing.B) {
 	}
 	b.Run("default", func(b *testing.B) { idle(b, startPair(b, program, "", false)) })
 	b.Run("watched", func(b *testing.B) { idle(b, startPair(b, program, "", true)) })
+	b.Run("quick", func(b *testing.B) { idle(b, startPair(b, program, "heartbeat: 50ms", false)) })
 	b.Run("slow", func(b *testing.B) {
 		idle(b, startPair(b, program, "heartbeat: 250ms, election: 2s, lease: 4s, start_after: 5s", false))
 	})

@@ -46,9 +46,10 @@ func (s *site) killForLog(name string) string {
 func TestAlertsFireInARealPrometheus(t *testing.T) {
 	addrs := map[string]string{"a1": closed(t), "b1": closed(t), "w1": closed(t), "twin": closed(t)}
 	p, s, authority := startPrometheus(t, slices.Collect(maps.Values(addrs))), newSite(t, "safe"), keyringtest.New(t)
-	start := func(s *site, name string, days int) {
+	start := func(s *site, name string, days int, flags ...string) {
 		files := authority.Issue(t, name, func(c *x509.Certificate) { c.NotAfter = time.Now().AddDate(0, 0, days) })
-		s.start(t, name, "--metrics", addrs[name], "--memory=false", "--data", t.TempDir(), "--tls-cert", files.CertFile, "--tls-key", files.KeyFile, "--tls-ca", files.CAFile)
+		flags = append(flags, "--tls-cert", files.CertFile, "--tls-key", files.KeyFile, "--tls-ca", files.CAFile)
+		s.start(t, name, append(flags, "--metrics", addrs[name], "--memory=false", "--data", t.TempDir())...)
 	}
 	for name := range s.addrs {
 		start(s, name, 90)
@@ -60,8 +61,12 @@ func TestAlertsFireInARealPrometheus(t *testing.T) {
 
 	twin := newSite(t, "safe") // a second cluster of the same name
 	twin.file = write(t, fmt.Sprintf("cluster: demo\nmembers: {twin: {addr: %q}}\napplications: {d: {command: [sleep, '1000']}}\ngroups: [{name: pair, run: [d]}]", closed(t)))
-	start(twin, "twin", 3)
-	p.fires(t, "ActiveTwice CertificateExpires")
+	start(twin, "twin", 3, "--consul", closed(t), "--consul-services")
+	p.fires(t, "ActiveTwice AlarmRaised CertificateExpires")
+	_ = twin.running["twin"].Process.Signal(syscall.SIGSTOP)
+	time.Sleep(600 * time.Millisecond) // more than half of the lease
+	_ = twin.running["twin"].Process.Signal(syscall.SIGCONT)
+	p.finds(t, `ALERTS{alertname="GendacLeaseMarginLow", alertstate="firing", member="twin"}`)
 	twin.killForLog("twin")
 	p.fires(t, "")
 
