@@ -69,7 +69,7 @@ func wishIn(w *adminv1.Wish) (model.Wish, error) {
 
 // unitIn reads the name of a unit; an empty one is all units.
 func unitIn(name string) (unit model.Unit, err error) {
-	if err := unit.UnmarshalText([]byte(name)); err != nil {
+	if err := unit.UnmarshalText([]byte(name)); err != nil || unit.Group == "" && name != "" {
 		return unit, fmt.Errorf("%w: unit: %q: want GROUP or GROUP/COPY", ErrBadRequest, name)
 	}
 	return unit, nil

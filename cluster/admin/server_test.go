@@ -92,6 +92,7 @@ func TestBadRequestsAreRefusedWithACode(t *testing.T) {
 		{"POST", api + "Member/Fly", `{}`, "", 501, "not_found"},
 		{"POST", api + "Control/Switchover", `{}`, "", 400, "bad_request"},
 		{"POST", api + "Control/Switchover", `{"unit": "a/b/c"}`, "", 400, "bad_request"},
+		{"POST", api + "Control/Switchover", `{"unit": "/0"}`, "", 400, "bad_request"},
 		{"POST", api + "Control/Switchover", `{"unit": "pair", "to": "b1"}`, "", 400, "bad_request"},
 		{"POST", api + "Control/Switchover", `{"unit"`, "", 400, "bad_request"},
 		{"POST", api + "Control/Switchover", `{"unit": "pair"}`, "http://evil.example", 403, "forbidden"},
