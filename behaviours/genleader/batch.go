@@ -150,7 +150,7 @@ func readBroadcast(data []byte, origins []Member) (b broadcast, err error) {
 func eachField(data []byte, do func(number protowire.Number, kind protowire.Type, value uint64, bytes []byte) error) error {
 	for len(data) > 0 {
 		number, kind, n := protowire.ConsumeTag(data)
-		if n < 0 {
+		if n < 0 || number > protowire.MaxValidNumber {
 			return errBatch
 		}
 		data = data[n:]
