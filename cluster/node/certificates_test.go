@@ -25,7 +25,7 @@ func TestTheEndOfTheAdminCertificateIsTold(t *testing.T) {
 	}
 	soon := until(time.Now().Add(time.Minute))
 	n := &Node{
-		cfg:      Config{Spec: new(spec.Spec), Admin: "0.0.0.0:0", AdminTLS: soon, Logger: slog.New(slog.DiscardHandler), now: time.Now},
+		cfg:      Config{Name: "a1", Spec: new(spec.Spec), Admin: "0.0.0.0:0", AdminTLS: soon, Logger: slog.New(slog.DiscardHandler), now: time.Now},
 		remoting: new(remoting.Remoting), telemetry: new(telemetry.Recorder), ended: make(chan struct{}),
 	}
 	defer close(n.ended)
@@ -36,7 +36,8 @@ func TestTheEndOfTheAdminCertificateIsTold(t *testing.T) {
 	if p := n.certificateProblem(); !strings.HasPrefix(p, "admin API: certificate "+soon.CertFile) || !strings.Contains(p, "ends at") {
 		t.Errorf("it ends soon: %q", p)
 	}
-	if a := n.certificateAlarms(); len(a) != 1 || !a[0].Since.Equal(n.admin.Keys().Keys().Due()) || a[0].Remedy == "" {
+	if a := n.certificateAlarms(); len(a) != 1 || a[0].Text != "a1: "+n.certificateProblem() ||
+		!a[0].Since.Equal(n.admin.Keys().Keys().Due()) || a[0].Remedy == "" {
 		t.Errorf("its alarms: %+v", a)
 	}
 	later := ca.Issue(t, "a1")

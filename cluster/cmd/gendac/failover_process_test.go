@@ -126,12 +126,11 @@ func TestTheFenceScriptOfTheReferenceRuns(t *testing.T) {
 // fromPage returns what the first parenthesis of a pattern matches on a page of the documentation.
 func fromPage(t *testing.T, page, pattern string) string {
 	t.Helper()
-	text, err := os.ReadFile("../../../docs/" + page)
-	found := regexp.MustCompile(pattern).FindSubmatch(text)
+	found := regexp.MustCompile(pattern).FindStringSubmatch(readPage(t, "../../../docs/"+page))
 	if found == nil {
-		t.Fatalf("%s lacks %s (%v)", page, pattern, err)
+		t.Fatalf("%s lacks %s", page, pattern)
 	}
-	return string(found[1])
+	return found[1]
 }
 
 // edit changes the specification before the members start.
