@@ -97,7 +97,7 @@ func GuardMain(args []string, stdin io.Reader) int {
 	return g.serve(d, os.Args[1:max(1, len(os.Args)-len(args))], status)
 }
 
-// serve does the duty and returns the guard's exit status. For own, see start.
+// serve runs the command and returns the guard's exit status. Own are the arguments that make this program a guard.
 func (g *guard) serve(d duty, own []string, status *os.File) int {
 	fmt.Fprintln(status, "ready")
 	first, ok := <-g.lines

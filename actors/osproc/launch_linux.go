@@ -282,7 +282,7 @@ func (c *child) wait(ctx *app.Context) {
 	}
 	close(c.ended)
 	if left := time.Until(ctx.HeldUntil()); left <= time.Duration(c.reserve.Load()) {
-		select { // the cause is the lease, which is about to end: a crash would start the process again
+		select { // wait for the lease to end, or the controller would take this for a crash and restart the process
 		case <-time.After(left):
 		case <-c.stopped:
 		}

@@ -38,7 +38,7 @@ type Backend interface {
 	Overview(what Selection) (Overview, error)
 	// Units is a page of the units that are selected, after the one that is named. The error is that of PageOf.
 	Units(what Selection, after string) (Page, error)
-	// Examine asks every member how it is, and returns what each has said, also of those that have not answered in time.
+	// Examine asks the named members how they are, or all if none is named. A member that does not answer in time has an Err in its Checkup.
 	Examine(ctx context.Context, only []string) []Checkup
 	// Forward puts a question of a caller to another member, which answers it with Forwarded. If that does not answer, the error matches
 	// ErrSilent.

@@ -89,7 +89,7 @@ func (n *Node) certificateAlarms() []admin.Alarm {
 	}}
 }
 
-// keyrings are by their use. One without TLS is nil.
+// keyrings returns the certificates of the links and of the admin API. A ring is nil if its listener has no TLS.
 func (n *Node) keyrings() map[string]*keyring.Ring {
 	rings := map[string]*keyring.Ring{"links": n.remoting.Keys()}
 	if n.admin != nil {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// onsets say since when this member has the alarms that no leader tells it.
+// onsets record when this member's own alarms began.
 type onsets struct{ group, discovery onset }
 
 // An onset is when a problem began. One goroutine notes it, and any read it.

@@ -102,7 +102,7 @@ func (r *Recorder) collectSampled(report reporter) {
 }
 
 func (r *Recorder) collectOwn(report reporter) {
-	now := time.Now() // first: if this goroutine is held up, the lease and the disk must not look worse for it
+	now := time.Now() // first: if this goroutine is held up, the disk must not look worse for it
 	counts, length := r.notes.read(), r.timing.Lease.Std()
 	report("lease_seconds", length.Seconds())
 	report("lease_margin_seconds", r.LeaseMargin(r.from.Group.Lease()).Seconds())

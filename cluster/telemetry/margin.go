@@ -13,7 +13,7 @@ type renewals struct {
 	used peak // of the lease
 }
 
-// Renewed is for genleader.Config.
+// Renewed records how much of the lease was left at a renewal. It is the hook genleader.Config.Renewed.
 func (r *Recorder) Renewed(left time.Duration) {
 	r.renewals.mu.Lock()
 	defer r.renewals.mu.Unlock()
