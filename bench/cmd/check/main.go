@@ -37,6 +37,7 @@ var steps = []step{
 	{"format", "every file is formatted", (*runner).format},
 	{"platforms", "all types are right for the platforms of the README and for 32 bits", (*runner).platforms},
 	{"lint", "go vet, and the other linters of .golangci.yml", (*runner).lint},
+	{"compatible", "nothing that a release offered is removed or changed", (*runner).compatible},
 	{"generated", "generated files are current", (*runner).generated},
 	{"test", "every test, under the race detector", (*runner).test},
 	{"splits", "1,000 seeds of random splits", (*runner).splits},

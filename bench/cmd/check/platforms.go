@@ -33,15 +33,21 @@ func (r *runner) platforms() error {
 	return nil
 }
 
-// typeCheck checks all packages and their libraries from the source. To compile them would take a minute for each platform.
 func (r *runner) typeCheck(p platform) error {
+	_, err := loadTypes(r.root, p)
+	return err
+}
+
+// loadTypes checks all packages of a module from the source. To compile them would take a minute for each platform.
+func loadTypes(dir string, p platform) ([]*packages.Package, error) {
 	all, err := packages.Load(&packages.Config{
-		Mode: packages.LoadAllSyntax, Dir: r.root, Tests: p.tests, Env: append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.system, "GOARCH="+p.arch),
+		Mode: packages.LoadAllSyntax | packages.NeedModule, Dir: dir, Tests: p.tests,
+		Env: append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.system, "GOARCH="+p.arch),
 	}, "./...")
 	for pkg := range packages.Postorder(all) {
 		for _, wrong := range pkg.Errors {
 			err = errors.Join(err, wrong)
 		}
 	}
-	return err
+	return all, err
 }

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/exp/apidiff"
+	"golang.org/x/tools/go/packages"
+)
+
+// releases are the commits whose interfaces may only grow. Add each new release here.
+var releases = []string{"0969cec"}
+
+// compatible fails if the work tree has lost or changed anything that a release offered.
+func (r *runner) compatible() error {
+	now, err := loadOffer(r.root)
+	if err != nil {
+		return err
+	}
+	for _, release := range releases {
+		was, err := r.offerOf(release)
+		if err != nil {
+			return err
+		}
+		if kind := was.surface.emptyKind(); kind != "" {
+			return fmt.Errorf("found no %s in %s, so none would be compared", kind, release)
+		}
+		if broken := breaks(was, now); len(broken) > 0 {
+			return fmt.Errorf("incompatible with release %s:\n\t%s", release, strings.Join(broken, "\n\t"))
+		}
+		fmt.Fprintf(r.out, "   kept from %s: %d packages, %s\n", release, len(was.api.Packages), was.surface)
+	}
+	return nil
+}
+
+// An offer is everything in one version that a program or a script can depend on.
+type offer struct {
+	api     apidiff.Module
+	surface surface
+}
+
+func (r *runner) offerOf(release string) (*offer, error) {
+	dir, err := os.MkdirTemp("", "release")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir) //nolint:errcheck // it is a temporary directory
+	archive := filepath.Join(dir, "source.tar")
+	if _, err := r.read("git", "archive", "-o", archive, release); err != nil {
+		return nil, fmt.Errorf("release %s is needed (in a shallow clone, run git fetch --unshallow): %w", release, err)
+	}
+	if _, err := r.read("tar", "-xf", archive, "-C", dir); err != nil {
+		return nil, err
+	}
+	return loadOffer(dir)
+}
+
+func loadOffer(dir string) (*offer, error) {
+	all, err := loadTypes(dir, platforms[0])
+	if err != nil {
+		return nil, err
+	}
+	if len(all) == 0 {
+		return nil, errors.New("no packages in " + dir)
+	}
+	o := &offer{api: apidiff.Module{Path: all[0].Module.Path}, surface: surface{}}
+	for _, pkg := range all {
+		if importable(pkg) {
+			o.api.Packages = append(o.api.Packages, pkg.Types)
+		}
+		if !strings.HasPrefix(pkg.PkgPath, o.api.Path+"/bench/") && !strings.HasPrefix(pkg.PkgPath, o.api.Path+"/examples/") {
+			o.surface.addPackage(pkg)
+		}
+	}
+	help, err := os.ReadFile(filepath.Join(dir, helpFile))
+	o.surface.addHelp(string(help))
+	return o, err
+}
+
+func importable(pkg *packages.Package) bool {
+	return pkg.Name != "main" && !strings.Contains(pkg.PkgPath+"/", "/internal/")
+}
+
+// breaks lists the incompatible changes, sorted.
+func breaks(was, now *offer) []string {
+	var found []string
+	for _, change := range apidiff.ModuleChanges(&was.api, &now.api).Changes {
+		if !change.Compatible {
+			found = append(found, change.Message)
+		}
+	}
+	for it := range was.surface {
+		if !now.surface[it] {
+			found = append(found, fmt.Sprintf("%s: removed or changed: %s", it.kind, it.text))
+		}
+	}
+	slices.Sort(found)
+	return found
+}
