@@ -23,7 +23,7 @@ func (s *shell) machine() process.Machine[*core, input, effect] {
 		logBytes: uint64(s.group.cfg.LogBytes), logEntries: uint64(s.group.cfg.LogEntries),
 		id: s.group.raftID, durable: s.group.cfg.Storage != nil, kept: s.group.kept,
 		keepEvery: uint64(s.group.cfg.SnapshotBytes),
-		cluster:   s.group.cfg.Cluster, founders: s.group.cfg.Candidates, expect: s.group.cfg.Expect,
+		cluster:   s.group.cfg.Cluster, founders: s.group.cfg.Candidates, expect: s.group.cfg.Expect, listenFor: s.group.cfg.BootstrapAfter,
 		candidates: now.candidates, maxVoters: now.maxVoters,
 		forgetAfter: s.group.cfg.ForgetAfter, preferAfter: s.group.cfg.PreferAfter, isWitness: s.group.cfg.Witness,
 		repeatable: s.group.cfg.Repeatable,

@@ -29,6 +29,8 @@ func (cfg *Config) electorateDefaults() error {
 	case 2*cfg.Expect <= len(cfg.Candidates):
 		return fmt.Errorf("genleader: Expect: %d: must be more than half of the %d Candidates, or two parts of them could begin two groups",
 			cfg.Expect, len(cfg.Candidates))
+	case cfg.BootstrapAfter < 0:
+		return fmt.Errorf("genleader: BootstrapAfter: %v: must not be negative", cfg.BootstrapAfter)
 	case cfg.MaxVoters < 1:
 		return fmt.Errorf("genleader: MaxVoters: %d: must be at least 1", cfg.MaxVoters)
 	case cfg.ForgetAfter < 0 || (cfg.ForgetAfter > 0 && cfg.ForgetAfter < forgetLeast*cfg.Timing.Election):
@@ -69,6 +71,9 @@ type Config struct {
 	// Expect is how many candidates must be present and without state for the first of them to begin the group; default
 	// all. With fewer, a part of them that has lost its memory can begin a second group while others still hold the first.
 	Expect int
+	// BootstrapAfter is how long after its start the first candidate waits before it bootstraps, so that members of an existing
+	// group that Candidates does not name can reach it first. It joins their group then. Zero: it does not wait.
+	BootstrapAfter time.Duration
 	// MaxVoters is up to how many members vote; default 5. The other candidates are learners, and take over lost seats.
 	MaxVoters int
 	// ForgetAfter is how long a member may be away before it loses its seat; zero: for ever. See the package about when.

@@ -65,6 +65,7 @@ type settings struct {
 	candidates   []string // rank order; never empty
 	expect       int
 	maxVoters    int
+	listenFor    time.Duration // before a bootstrap
 	forgetAfter  time.Duration // zero: never
 	preferAfter  time.Duration // negative: never
 	isWitness    bool
