@@ -8,6 +8,7 @@ import (
 
 // Behaviour returns the callbacks that a group runs on this member. One group at a time may run it.
 func (d *Dict) Behaviour() genleader.Behaviour {
+	d.mustBeUnprotected("Behaviour")
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.ended = nil

@@ -42,7 +42,8 @@ func (e Entry) Counter() (int64, error) {
 // A Dict is one member's copy of the dictionary and the way to change it. All methods may be called from any goroutine.
 type Dict struct {
 	*dictionary
-	guard Guard // of each write; nil: none
+	guard     Guard    // of each write; nil: none
+	protected []string // prefixes of the keys that this handle may not change
 }
 
 // A dictionary is this member's copy, which guarded Dicts have in common.
@@ -77,6 +78,7 @@ func New(options ...Option) *Dict {
 
 // Attach tells the dictionary where to send its writes. Before it, writes fail with ErrNotAttached.
 func (d *Dict) Attach(caller Caller) {
+	d.mustBeUnprotected("Attach")
 	d.caller.Store(&caller)
 	d.writer.attach(caller)
 	d.reaper.attach(caller)

@@ -14,7 +14,9 @@ type Guard func() (key string, rev uint64, err error)
 // itself: no change of the guard's key comes between the two. So a member that was overtaken, and does not know it yet, changes nothing.
 //
 // A guard does not change reads and watches. It holds for all methods that write.
-func (d *Dict) Guarded(by Guard) *Dict { return &Dict{dictionary: d.dictionary, guard: by} }
+func (d *Dict) Guarded(by Guard) *Dict {
+	return &Dict{dictionary: d.dictionary, guard: by, protected: d.protected}
+}
 
 func (g Guard) now() (*guard, error) {
 	key, rev, err := g()

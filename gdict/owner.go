@@ -135,7 +135,8 @@ func (d *Dict) lookRound(e *genleader.Election) {
 	if v.Phase != genleader.Leading {
 		return
 	}
-	for _, said := range overdue(v, s.owned.members(), group.Config().Leases, time.Now()) {
+	now := time.Now()
+	for _, said := range overdue(v, s.owned.members(), group.Config().Leases, now) {
 		e.Broadcast(d.ordered(encodeRequest(said, requestID{})))
 	}
 	if d.reaper.leases == nil {
@@ -144,7 +145,18 @@ func (d *Dict) lookRound(e *genleader.Election) {
 	for _, end := range overdueLeases(s, d.reaper.leases, time.Now()) {
 		e.Broadcast(d.ordered(encodeRequest(end, requestID{})))
 	}
-	d.reaper.watch(roundEvery)
+	d.reaper.watch(nextRound(v, now))
+}
+
+// nextRound is the time until the next look. It comes early when a member's lease ends: its successors start then, and may need its keys.
+func nextRound(v genleader.View, now time.Time) time.Duration {
+	next := roundEvery
+	for _, m := range v.Members {
+		if m.SafeAt.After(now) {
+			next = min(next, m.SafeAt.Sub(now))
+		}
+	}
+	return next
 }
 
 // admitOwners refuses an operation that names an owner of which the leader knows, and the log does not yet, that it has
@@ -250,8 +262,9 @@ func (g *actorReaper) receive(ctx actor.Context) {
 // endOwner repeats that an owner has ended until the log has it, or the group's instance ends here. In that case the
 // process is about to end, and its end erases the keys.
 func (d *Dict) endOwner(owner Owner) {
+	plain := &Dict{dictionary: d.dictionary} // one reaper serves all handles, and outlives their guards
 	for pause := pauseBefore; ; pause = min(2*pause, maxPause) {
-		_, err := d.write(context.Background(), disown{owner: owner})
+		_, err := plain.write(context.Background(), disown{owner: owner})
 		if err == nil || errors.Is(err, genleader.ErrStopped) || errors.Is(err, ErrNotAttached) || errors.Is(err, ErrOwnerGone) {
 			return
 		}

@@ -82,6 +82,9 @@ func changes(o op, prefix string) bool {
 // Relay brings a request to the leader, until ctx ends, and returns the reply for the Dict that has sent it. Its errors are
 // those of a Caller.
 func (d *Dict) Relay(ctx context.Context, r Request) ([]byte, error) {
+	if err := d.checkProtected(r.op); err != nil {
+		return nil, err
+	}
 	caller := d.caller.Load()
 	if caller == nil {
 		return nil, ErrNotAttached

@@ -90,6 +90,9 @@ func (d *Dict) writeUntil(ctx context.Context, end time.Time, term uint64, o op)
 	if err := d.limits.check(o); err != nil {
 		return result{}, err
 	}
+	if err := d.checkProtected(o); err != nil {
+		return result{}, err
+	}
 	for after := d.now.Load().rev; ; {
 		if err := inTime(ctx, end); err != nil {
 			return result{}, fmt.Errorf("gdict: %v: %w", o, err)

@@ -268,7 +268,7 @@ type surroundings struct {
 var _ app.Cluster = (*surroundings)(nil)
 
 func (s *surroundings) Dict(e app.Entry) *gdict.Dict {
-	return s.dict.Guarded(store.WhileActive(s.dict, e))
+	return s.dict.Protected(store.Reserved).Guarded(store.WhileActive(s.dict, e))
 }
 
 func (s *surroundings) Group(name string) (*active.Target, error) { return s.group(name) }
