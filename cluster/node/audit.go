@@ -82,7 +82,7 @@ func (a *audit) Calls(context.Context) ([]model.Call, error) {
 	if err := a.node.Joined(); err != nil {
 		return nil, err
 	}
-	return store.Calls(a.node.dict, a.node.records.Wishes()), nil
+	return store.Calls(a.node.core.OwnDict(), a.node.core.Records().Wishes()), nil
 }
 
 // run stores what is recorded until the member has ended.
@@ -90,19 +90,19 @@ func (a *audit) run() {
 	for failed := false; ; {
 		select {
 		case <-a.news:
-		case <-a.node.ended:
+		case <-a.node.Done():
 			return
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), keepWithin)
 		err := a.flush(ctx)
 		cancel()
-		if err != nil && !failed && !a.node.stopping.Load() {
+		if err != nil && !failed && !a.node.core.Stopping() {
 			a.node.cfg.Logger.Warn("who gave orders is not stored yet", slog.Any("err", err))
 		}
 		failed = err != nil
 		select {
 		case <-time.After(keepEvery):
-		case <-a.node.ended:
+		case <-a.node.Done():
 			return
 		}
 	}
@@ -122,7 +122,7 @@ func (a *audit) flush(ctx context.Context) error {
 			a.batch, a.waiting = a.waiting, nil
 			a.mu.Unlock()
 		}
-		if err := store.KeepCalls(ctx, a.node.dict, a.batch); err != nil {
+		if err := store.KeepCalls(ctx, a.node.core.OwnDict(), a.batch); err != nil {
 			a.ring()
 			return err
 		}

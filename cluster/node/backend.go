@@ -61,7 +61,7 @@ func (b backend) Journal(ctx context.Context, of model.Unit) iter.Seq2[[]byte, e
 
 // Actors implements admin.Backend.
 func (b backend) Actors(ctx context.Context, match string) admin.ActorTree {
-	return actortree.List(ctx, b.system, match, b.tree, b.groupTree)
+	return actortree.List(ctx, b.system, match, b.core.Trees()...)
 }
 
 // controls is a Control for callers that may be elsewhere: what this member knows by itself comes without an error.
@@ -70,20 +70,29 @@ type controls struct{ Control }
 func (c controls) Wishes(context.Context) ([]model.Wish, error)   { return c.Control.Wishes(), nil }
 func (c controls) History(context.Context) ([]model.Event, error) { return c.Control.History(), nil }
 
+// Events implements admin.Controls.
+func (c controls) Events(ctx context.Context, since model.Since) iter.Seq2[model.Occurrence, error] {
+	return func(yield func(model.Occurrence, error) bool) {
+		for o := range c.Control.Events(ctx, since) {
+			if !yield(o, nil) {
+				return
+			}
+		}
+		if since.Follow && ctx.Err() == nil {
+			yield(model.Occurrence{}, admin.ErrStopping)
+		}
+	}
+}
+
+// Overview implements admin.Backend.
+func (b backend) Overview(what admin.Selection) (admin.Overview, error) { return b.core.Overview(what) }
+
+// Units implements admin.Backend.
+func (b backend) Units(what admin.Selection, after string) (admin.Page, error) {
+	return b.core.Units(what, after)
+}
+
 // OpenedDict implements admin.Backend.
 func (b backend) OpenedDict(name string) (dict *gdict.Dict, joined func() error, err error) {
-	group, open := b.openedGroup(name)
-	if !open || name == clusterGroup {
-		return nil, nil, b.notOpen(name)
-	}
-	dict, is := gdict.DictOf(group.Config().Behaviour)
-	if !is {
-		return nil, nil, fmt.Errorf("%w: %q is open, and no dictionary", admin.ErrGroupNotOpen, name)
-	}
-	return dict, func() error {
-		if group.Applied() > 0 {
-			return nil
-		}
-		return notJoined(b.cfg.Name, group.View())
-	}, nil
+	return b.core.OpenedDict(name)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/roles/agentcheck"
 )
@@ -35,7 +36,7 @@ func (n *Node) openBalancers() (err error) {
 		})
 	}
 	if n.cfg.Publisher != nil {
-		self := roles.Self{Cluster: n.cfg.Cluster, Member: n.member(), Addr: n.remoting.Addr(), Lease: n.cfg.Spec.Timing.Lease.Std()}
+		self := roles.Self{Cluster: n.cfg.Cluster, Member: model.Member(n.Self()), Addr: n.remoting.Addr(), Lease: n.cfg.Spec.Timing.Lease.Std()}
 		b.publication, err = n.cfg.Publisher.Publish(self, n.WatchRoles())
 	}
 	return err

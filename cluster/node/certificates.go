@@ -30,8 +30,8 @@ func (c *Config) adminKeys() (*keyring.Ring, error) {
 	return keys, err
 }
 
-// openAdmin takes the address of the admin API.
-func (n *Node) openAdmin() error {
+// openAdmin takes the address of the admin API, and watches its certificate files until the channel is closed.
+func (n *Node) openAdmin(until <-chan struct{}) error {
 	keys, err := n.cfg.adminKeys()
 	if err != nil {
 		return err
@@ -39,7 +39,7 @@ func (n *Node) openAdmin() error {
 	options := append(n.cfg.adminOptions(), admin.Counted(n.telemetry.Hooks.Requested))
 	if keys != nil {
 		options = append(options, admin.Secured(keys))
-		go keys.Watch(n.ended, keyring.Poll, n.cfg.Logger)
+		go keys.Watch(until, keyring.Poll, n.cfg.Logger)
 	}
 	n.admin, err = admin.Listen(n.cfg.Admin, options...)
 	return err

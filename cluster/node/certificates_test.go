@@ -26,10 +26,9 @@ func TestTheEndOfTheAdminCertificateIsTold(t *testing.T) {
 	soon := until(time.Now().Add(time.Minute))
 	n := &Node{
 		cfg:      Config{Name: "a1", Spec: new(spec.Spec), Admin: "0.0.0.0:0", AdminTLS: soon, Logger: slog.New(slog.DiscardHandler), now: time.Now},
-		remoting: new(remoting.Remoting), telemetry: new(telemetry.Recorder), ended: make(chan struct{}),
+		remoting: new(remoting.Remoting), telemetry: new(telemetry.Recorder),
 	}
-	defer close(n.ended)
-	if err := n.openAdmin(); err != nil {
+	if err := n.openAdmin(t.Context().Done()); err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = n.admin.Close(t.Context()) }()
@@ -56,7 +55,7 @@ func TestTheEndOfTheAdminCertificateIsTold(t *testing.T) {
 
 	ended := &Node{cfg: Config{Admin: "0.0.0.0:0", TLS: until(time.Now().Add(-time.Minute)), now: time.Now}}
 	var bad *Error
-	if err := ended.openAdmin(); !errors.As(err, &bad) || !strings.Contains(err.Error(), "it has ended at") {
+	if err := ended.openAdmin(t.Context().Done()); !errors.As(err, &bad) || !strings.Contains(err.Error(), "it has ended at") {
 		t.Errorf("it has ended: %v", err)
 	}
 }

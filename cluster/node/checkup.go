@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/remoting"
 )
@@ -35,14 +36,14 @@ func (n *Node) tellCheckup(ctx context.Context, _ string, _ []byte) ([]byte, err
 func (n *Node) checkup(ctx context.Context) admin.Checkup {
 	c := admin.Checkup{
 		Member: n.cfg.Name, Program: model.NewProgram(nil, false).Version, Spec: n.Specification().Number, Timing: n.cfg.Spec.Timing.OfLeases(),
-		Certificate: n.certificateProblem(), LeaseMargin: n.telemetry.LeaseMargin(n.group.Lease()),
+		Certificate: n.certificateProblem(), LeaseMargin: n.telemetry.LeaseMargin(n.core.Group().Lease()),
 	}
 	if n.cfg.DataDir != "" {
 		c.DiskFree, c.DiskSize = room(n.cfg.DataDir)
 	}
-	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
+	ctx, cancel := context.WithTimeout(ctx, assembly.InspectTimeout)
 	defer cancel()
-	in, err := n.group.Inspect(ctx)
+	in, err := n.core.Group().Inspect(ctx)
 	if err != nil {
 		return c // it is too busy to say
 	}
@@ -61,11 +62,11 @@ func (b backend) Examine(ctx context.Context, only []string) []admin.Checkup {
 	ctx, cancel := context.WithTimeout(ctx, checkupWithin)
 	defer cancel()
 	asker, broken := remoting.NewAsker(remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, TLS: n.cfg.TLS})
-	members := slices.DeleteFunc(n.knowledge().members(), func(m admin.Member) bool { return len(only) > 0 && !slices.Contains(only, m.Name) })
+	members := slices.DeleteFunc(n.core.Members(), func(m admin.Member) bool { return len(only) > 0 && !slices.Contains(only, m.Name) })
 	all := make([]admin.Checkup, len(members))
 	var asked sync.WaitGroup
 	for i, m := range members {
-		found, _ := n.found.Load().Find(m.Name)
+		found, _ := n.core.Found().Find(m.Name)
 		asked.Go(func() {
 			switch {
 			case m.Name == n.cfg.Name:

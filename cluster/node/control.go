@@ -2,16 +2,13 @@ package node
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
+	"iter"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
-	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // Control is what operators and programs can ask of the cluster, through any member. A wish is a record of the dictionary: it
@@ -21,216 +18,108 @@ import (
 //	w, err := control.Drain(ctx, "m1", time.Minute) // returns when nothing is at m1 any more
 //	...
 //	err = control.Undrain(ctx, "m1")
-type Control struct {
-	node    *Node
-	by, why string // of whom; see As
-}
+type Control struct{ body assembly.Control }
 
 // Control returns the member's way to ask for things, in the member's own name.
-func (n *Node) Control() Control { return Control{node: n, by: n.cfg.Name} }
+func (n *Node) Control() Control { return Control{n.core.Control()} }
 
 // Ask stores a wish and returns it with its number. The leader begins at once; Await tells how it ends. With an error that
 // matches admin.ErrNoLeader nothing was asked; with one that matches admin.ErrUncertain it may have been.
 func (c Control) Ask(ctx context.Context, w model.Wish) (model.Wish, error) {
-	if c.node.stopping.Load() {
-		return w, admin.ErrStopping
-	}
-	w.At = c.node.cfg.now()
-	if err := checkWish(w); err != nil {
-		return w, err
-	}
-	w, err := store.Ask(ctx, c.node.dict, w)
-	return w, orderError(err)
-}
-
-// maxWish is how many bytes a wish may have as text. Every leader keeps it, and tells of it in reasons.
-const maxWish = 4 << 10
-
-// checkWish refuses what no leader could carry out, or read.
-func checkWish(w model.Wish) error {
-	text, err := json.Marshal(w)
-	if err == nil {
-		err = json.Unmarshal(text, new(model.Wish))
-	}
-	switch {
-	case err != nil:
-		return fmt.Errorf("%w: the wish cannot be stored: %w", admin.ErrBadRequest, err)
-	case len(text) > maxWish:
-		return fmt.Errorf("%w: the wish has %d bytes as text, and the limit is %d: shorten By or Why", admin.ErrBadRequest, len(text), maxWish)
-	case w.What == model.NothingAsked:
-		return fmt.Errorf("%w: What: say what is asked for, such as model.Block", admin.ErrBadRequest)
-	case w.Member == "" && (w.What.Empties() || w.What == model.Bar):
-		return fmt.Errorf("%w: Member: a %v is about a member", admin.ErrBadRequest, w.What)
-	case w.What.Empties() && w.Unit != (model.Unit{}):
-		return fmt.Errorf("%w: Unit: a %v is for all units; to keep a member from %v, ask for a bar", admin.ErrBadRequest, w.What, w.Unit)
-	case w.What == model.Mode && w.Unit != (model.Unit{}):
-		return fmt.Errorf("%w: Unit: a mode is for all units; to stop %v, ask for a halt", admin.ErrBadRequest, w.Unit)
-	case (w.Mode != "") != (w.What == model.Mode):
-		return fmt.Errorf("%w: Mode: name one of the specification for a mode, and none for anything else", admin.ErrBadRequest)
-	}
-	return nil
-}
-
-// orderError gives what became of a write the words of the admin API.
-func orderError(err error) error {
-	switch {
-	case err == nil:
-		return nil
-	case errors.Is(err, genleader.ErrNoLeader), errors.Is(err, genleader.ErrNotAsked):
-		return fmt.Errorf("%w: nothing was ordered: %w", admin.ErrNoLeader, err)
-	default:
-		return fmt.Errorf("%w: %w", admin.ErrUncertain, err)
-	}
+	return c.body.Ask(ctx, w)
 }
 
 // Wishes are those that hold, and the latest that have ended, the first one first, as this member knows them.
-func (c Control) Wishes() []model.Wish {
-	var wishes []model.Wish
-	for _, w := range c.node.records.Wishes() {
-		wishes = append(wishes, w.Wish)
-	}
-	return wishes
-}
+func (c Control) Wishes() []model.Wish { return c.body.Wishes() }
 
 // History is what has moved units lately, and for how long they stood still, the first event first, as this member knows it.
-func (c Control) History() []model.Event { return c.node.records.History() }
+func (c Control) History() []model.Event { return c.body.History() }
 
 // Await returns a wish once it is not open any more: done, or ended with its reason. When ctx ends first it returns the wish as
 // it is, with the cause.
 func (c Control) Await(ctx context.Context, id uint64) (model.Wish, error) {
-	return c.await(ctx, id, func(w model.Wish) bool { return w.State != model.Open })
-}
-
-func (c Control) await(ctx context.Context, id uint64, enough func(model.Wish) bool) (model.Wish, error) {
-	news := make(chan struct{}, 1)
-	feed := c.node.records.Feed(store.OnlyWishes, func() {
-		select {
-		case news <- struct{}{}:
-		default: // there is news already
-		}
-	})
-	defer feed.Close()
-	var latest model.Wish
-	for {
-		for _, w := range feed.Take().Wishes {
-			if w.ID == id {
-				latest = w.Wish
-			}
-		}
-		if latest.ID == id && enough(latest) {
-			return latest, nil
-		}
-		select {
-		case <-news:
-		case <-ctx.Done():
-			if latest.ID == 0 {
-				return latest, fmt.Errorf("%w: %d: %w", admin.ErrUnknownWish, id, context.Cause(ctx))
-			}
-			return latest, fmt.Errorf("node: wish %d is %v: %s: %w", id, latest.State, latest.Reason, context.Cause(ctx))
-		case <-c.node.ended:
-			return latest, fmt.Errorf("%w: the member has ended", admin.ErrUncertain)
-		}
-	}
+	return c.body.Await(ctx, id)
 }
 
 // Withdraw takes a wish back. What it has done stays done: a unit that has moved does not move back, and a member that was blocked
 // may be chosen again. One that has ended already is left as it is. A Move, Restart or Rebalance may have begun just now: only the leader
 // knows, and Await tells. What has begun is finished.
 func (c Control) Withdraw(ctx context.Context, id uint64, by string) error {
-	for {
-		w, known := c.find(id)
-		if !known {
-			return fmt.Errorf("%w: %d", admin.ErrUnknownWish, id)
-		}
-		if !w.Holds() || w.Recall != "" {
-			return nil
-		}
-		err := store.Withdraw(ctx, c.node.dict, w, by, c.node.cfg.now())
-		if !errors.Is(err, gdict.ErrConflict) {
-			return orderError(err)
-		}
-		// It has come further meanwhile, and this member is about to hear of it.
-		select {
-		case <-time.After(askAgain):
-		case <-ctx.Done():
-			return fmt.Errorf("node: wish %d was not taken back: %w", id, context.Cause(ctx))
-		}
-	}
-}
-
-// askAgain is how long it may take until this member has heard of a change that another one knows of.
-const askAgain = 10 * time.Millisecond
-
-func (c Control) find(id uint64) (store.Wish, bool) {
-	for _, w := range c.node.records.Wishes() {
-		if w.ID == id {
-			return w, true
-		}
-	}
-	return store.Wish{}, false
+	return c.body.Withdraw(ctx, id, by)
 }
 
 // Switchover orders the standby of a group, or of one of its copies (group/3), to take over from its active, whoever leads, and
 // returns when that has begun: the change itself follows, and Status shows it. While the unit or its standby does not run yet it
 // waits. When ctx ends first the order is taken back. Its errors are those of package admin; with ErrUncertain the order may stand.
 func (n *Node) Switchover(ctx context.Context, group string) error {
-	var unit model.Unit
-	if err := unit.UnmarshalText([]byte(group)); err != nil || group == "" {
-		return fmt.Errorf("%w: %q", admin.ErrUnknownGroup, group)
-	}
-	if n.group.View().Leader == (genleader.Member{}) {
-		return fmt.Errorf("%w: nothing was ordered", admin.ErrNoLeader)
-	}
-	call := admin.CallOf(ctx)
-	c, order := n.Control(), model.Wish{What: model.Move, Unit: unit, By: call.By, Why: call.Why}
-	if at, ends := ctx.Deadline(); ends {
-		order.Until = n.cfg.now().Add(time.Until(at) + orphaned)
-	}
-	order, err := c.Ask(ctx, order)
-	if err != nil {
-		return err
-	}
-	w, err := c.await(ctx, order.ID, func(w model.Wish) bool { return w.State != model.Open || w.Begun })
-	if err != nil {
-		return n.takeBack(order.ID, err)
-	}
-	return begun(w)
+	return n.core.Switchover(ctx, group)
 }
 
-// begun says why a change that was ordered has not begun; nil if it has.
-func begun(w model.Wish) error {
-	switch sentinel := refusals[w.Code]; {
-	case w.State == model.Refused && sentinel != nil:
-		return fmt.Errorf("%w: %s", sentinel, w.Reason)
-	case w.Begun || w.State == model.Done:
-		return nil
-	default:
-		return fmt.Errorf("%w: the order is %v: %s", admin.ErrInTransition, w.State, w.Reason)
-	}
+// As returns the same control in the name of somebody. Each wish that is asked for through it says who asked, and why.
+func (c Control) As(by, why string) Control { return Control{c.body.As(by, why)} }
+
+// Do asks for something and returns when it is done. If it ends otherwise the error matches ErrNotDone. When ctx ends first the wish goes
+// on: it is returned with its number, for Await and Withdraw.
+func (c Control) Do(ctx context.Context, w model.Wish) (model.Wish, error) { return c.body.Do(ctx, w) }
+
+// Drain empties a member and keeps it empty, until Undrain. If units are left there when the time is over, the wish ends with their names
+// and the member may have units again. Zero is no deadline.
+func (c Control) Drain(ctx context.Context, member string, within time.Duration) (model.Wish, error) {
+	return c.body.Drain(ctx, member, within)
 }
 
-// takeBack withdraws an order whose caller waits no longer, and returns whether it had begun, as the leader says. This member may have yet
-// to hear of the order.
-func (n *Node) takeBack(id uint64, cause error) error {
-	ctx, cancel := context.WithTimeout(context.Background(), takeBackTimeout)
-	defer cancel()
-	_, err := n.Control().await(ctx, id, func(model.Wish) bool { return true })
-	if err == nil {
-		err = n.Control().Withdraw(ctx, id, n.cfg.Name)
-	}
-	var w model.Wish
-	if err == nil {
-		w, err = n.Control().await(ctx, id, func(w model.Wish) bool { return w.State != model.Open || w.Begun })
-	}
-	if err != nil {
-		return fmt.Errorf("%w: %w", admin.ErrUncertain, cause)
-	}
-	return begun(w)
+// Apply makes a specification the cluster's next version, and returns when that is stored. Units move, stop and start by the ordinary rules;
+// AwaitVersion waits for them. Nobody may change s any more. If the options do not say who applies it, the control does (see As).
+//
+//	applied, err := n.Control().As("ann", "a third copy").Apply(ctx, s, admin.ApplyOptions{})
+//	...
+//	err = n.Control().AwaitVersion(ctx, applied.Version.Number)
+//
+// Besides the errors of a specification, and those of Ask, it returns admin.ErrOtherVersion, ErrFixed, ErrStopsActive and ErrNoProgram.
+// Then nothing was stored, and the result says what would change as far as that is known. It costs time in the number of all units.
+func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) (admin.Applied, error) {
+	return c.body.Apply(ctx, s, o)
 }
 
-const (
-	takeBackTimeout = time.Second
-	// orphaned is how long after its caller's deadline an order ends that nobody could take back. The leader's clock may be ahead of
-	// this member's by less than that.
-	orphaned = time.Minute
-)
+// Versions are the latest version of the specification and the former ones that are kept, the latest first, as this member knows them.
+func (c Control) Versions(ctx context.Context) ([]spec.Version, error) { return c.body.Versions(ctx) }
+
+// Version returns one of the Versions with what it says; zero is the latest. To go back to a former one, apply it again. The error may match
+// admin.ErrUnknownVersion. Nobody may change the result.
+func (c Control) Version(ctx context.Context, number uint64) (spec.Version, *spec.Spec, error) {
+	return c.body.Version(ctx, number)
+}
+
+// AwaitVersion returns nil once all members in contact run by a version, every unit runs as it says, and nothing is left of what it has no
+// more. If ctx ends first the error is an *admin.Unsettled; if a later version comes it matches admin.ErrOtherVersion. Each look costs time
+// in the number of all units.
+func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
+	return c.body.AwaitVersion(ctx, version)
+}
+
+// Why says why a unit is where it is and, for every other member, why it is not there. Any member can answer. It waits until it knows
+// what the leader knew when it was asked. If that takes a second, or ctx ends first, it answers from what it has: AsOf says how old that
+// is. It costs time in the number of units.
+func (c Control) Why(ctx context.Context, unit model.Unit) (model.Explanation, error) {
+	return c.body.Why(ctx, unit)
+}
+
+// Events gives what has happened in the cluster as this member has seen it since its start, and before that what moved units. To follow it,
+// it goes on until ctx ends, or the member. The reader may take as long as it likes: it then hears what it has missed.
+func (c Control) Events(ctx context.Context, since model.Since) iter.Seq[model.Occurrence] {
+	return c.body.Events(ctx, since)
+}
+
+// Foresee says what becomes of the cluster if something happens now. It changes nothing, and any member can answer from what it knows. It
+// plans as the leader does, for a cluster in which everybody does at once what the leader says. The error matches admin.ErrUnknownMember for a
+// member that there is not, and admin.ErrBadRequest for a wish or specification that would be refused. It costs time in the number of all units.
+func (c Control) Foresee(ctx context.Context, what admin.Supposition) (admin.Outlook, error) {
+	return c.body.Foresee(ctx, what)
+}
+
+// OkToStop says what the cluster would lose if a member stopped now: nothing if it may. A majority of the voters, which has the state, must
+// remain. Every unit that is active on the member must have another one to go to. And of every unit that has standbys, as many places must run
+// elsewhere as its group has under floor, or one. The error matches admin.ErrNoLeader if nobody can tell now, and admin.ErrUnknownMember.
+func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Loss, err error) {
+	return c.body.OkToStop(ctx, member)
+}

@@ -2,49 +2,14 @@ package node
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"time"
 
-	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/gdict"
 )
 
 // ErrNotDone means that something that was asked for has ended without being done. The error says why, and matches the error of package
 // admin for that if there is one.
-var ErrNotDone = errors.New("node: it was not done")
-
-// As returns the same control in the name of somebody. Each wish that is asked for through it says who asked, and why.
-func (c Control) As(by, why string) Control {
-	c.by, c.why = by, why
-	return c
-}
-
-// Do asks for something and returns when it is done. If it ends otherwise the error matches ErrNotDone. When ctx ends first the wish goes
-// on: it is returned with its number, for Await and Withdraw.
-func (c Control) Do(ctx context.Context, w model.Wish) (model.Wish, error) {
-	if w.By == "" {
-		w.By, w.Why = c.by, c.why
-	}
-	w, err := c.Ask(ctx, w)
-	if err != nil {
-		return w, err
-	}
-	id := w.ID
-	if w, err = c.Await(ctx, id); err != nil {
-		w.ID = id // it may have yet to arrive here
-		return w, err
-	}
-	switch sentinel := refusals[w.Code]; {
-	case w.State == model.Done:
-		return w, nil
-	case sentinel != nil:
-		return w, fmt.Errorf("%w, %w: %s", ErrNotDone, sentinel, w.Reason)
-	default:
-		return w, fmt.Errorf("%w: the %v is %v: %s", ErrNotDone, w.What, w.State, w.Reason)
-	}
-}
+var ErrNotDone = assembly.ErrNotDone
 
 // Every word below is one wish, or the end of one. A unit without a copy is all units of its group, and the zero unit is all there are.
 
@@ -80,7 +45,7 @@ func (c Control) Stop(ctx context.Context, unit model.Unit) (model.Wish, error) 
 
 // Start lets a unit run again that was stopped by Stop.
 func (c Control) Start(ctx context.Context, unit model.Unit) error {
-	return c.end(ctx, model.Wish{What: model.Halt, Unit: unit})
+	return c.body.End(ctx, model.Wish{What: model.Halt, Unit: unit})
 }
 
 // Unpermit keeps a unit from a member, until Permit. What runs there moves, or stops if nobody else can have it.
@@ -90,22 +55,12 @@ func (c Control) Unpermit(ctx context.Context, unit model.Unit, member string) (
 
 // Permit lets a member have a unit again.
 func (c Control) Permit(ctx context.Context, unit model.Unit, member string) error {
-	return c.end(ctx, model.Wish{What: model.Bar, Unit: unit, Member: member})
-}
-
-// Drain empties a member and keeps it empty, until Undrain. If units are left there when the time is over, the wish ends with their names
-// and the member may have units again. Zero is no deadline.
-func (c Control) Drain(ctx context.Context, member string, within time.Duration) (model.Wish, error) {
-	w := model.Wish{What: model.Drain, Member: member}
-	if within > 0 {
-		w.Until = c.node.cfg.now().Add(within)
-	}
-	return c.Do(ctx, w)
+	return c.body.End(ctx, model.Wish{What: model.Bar, Unit: unit, Member: member})
 }
 
 // Undrain lets a member have units again that was emptied by Drain.
 func (c Control) Undrain(ctx context.Context, member string) error {
-	return c.end(ctx, model.Wish{What: model.Drain, Member: member})
+	return c.body.End(ctx, model.Wish{What: model.Drain, Member: member})
 }
 
 // Pause has a unit go to no member that has no place of it, until Resume.
@@ -115,7 +70,7 @@ func (c Control) Pause(ctx context.Context, unit model.Unit) (model.Wish, error)
 
 // Resume ends a Pause.
 func (c Control) Resume(ctx context.Context, unit model.Unit) error {
-	return c.end(ctx, model.Wish{What: model.Pause, Unit: unit})
+	return c.body.End(ctx, model.Wish{What: model.Pause, Unit: unit})
 }
 
 // Lock has a unit stay where it is unless it is lost or fails there, until Unlock.
@@ -125,7 +80,7 @@ func (c Control) Lock(ctx context.Context, unit model.Unit) (model.Wish, error) 
 
 // Unlock ends a Lock.
 func (c Control) Unlock(ctx context.Context, unit model.Unit) error {
-	return c.end(ctx, model.Wish{What: model.Lock, Unit: unit})
+	return c.body.End(ctx, model.Wish{What: model.Lock, Unit: unit})
 }
 
 // Mode has only those groups run that the specification names for the mode, until LeaveMode or another Mode.
@@ -135,36 +90,5 @@ func (c Control) Mode(ctx context.Context, mode string) (model.Wish, error) {
 
 // LeaveMode lets all groups run again.
 func (c Control) LeaveMode(ctx context.Context) error {
-	return c.end(ctx, model.Wish{What: model.Mode})
-}
-
-// end takes back the wishes of a kind about a unit and a member. There need not be any. One that says the same of more units stays, and
-// then it is an error.
-func (c Control) end(ctx context.Context, like model.Wish) error {
-	if _, err := c.node.dict.Read(ctx, gdict.Linearizable); err != nil { // somebody may have asked through another member just now
-		return orderError(err)
-	}
-	c.node.records.CatchUp()
-	var wider error
-	for _, w := range c.Wishes() {
-		if !w.Holds() || w.What != like.What || w.Member != like.Member {
-			continue
-		}
-		switch {
-		case w.Unit == like.Unit:
-			if err := c.Withdraw(ctx, w.ID, c.by); err != nil {
-				return err
-			}
-		case w.Covers(like.Unit):
-			wider = fmt.Errorf("%w: wish %d asks for a %v of more than %v: take that one back", ErrNotDone, w.ID, w.What, like.Unit)
-		}
-	}
-	return wider
-}
-
-// refusals give the reasons of a wish the sentinels that callers of the admin API know.
-var refusals = map[model.Refusal]error{
-	model.UnknownUnit: admin.ErrUnknownGroup, model.NoStandby: admin.ErrNoStandby, model.Preferred: admin.ErrPreferred,
-	model.InTransition: admin.ErrInTransition, model.Halted: admin.ErrNoActive, model.Ended: admin.ErrNoActive, model.Unfit: admin.ErrTargetNotReady,
-	model.Returned: admin.ErrTargetNotReady, model.UnknownMember: admin.ErrUnknownMember,
+	return c.body.End(ctx, model.Wish{What: model.Mode})
 }

@@ -73,7 +73,7 @@ func (n *Node) mayFail(f admin.Failure) error {
 		return err
 	case held.Epoch != f.Epoch:
 		return fmt.Errorf("%w: %s is active on %s under epoch %d by now, and not %d", admin.ErrInTransition, f.Unit, f.Member, held.Epoch, f.Epoch)
-	case n.group.View().Leader == genleader.Member{}:
+	case n.core.Group().View().Leader == genleader.Member{}:
 		return fmt.Errorf("%w: nobody would take over", admin.ErrNoLeader)
 	}
 	return nil

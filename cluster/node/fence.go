@@ -47,7 +47,7 @@ func (n *Node) fence(ctx context.Context, f planner.Fence, command []string) err
 
 // addressOf is where a member was found last; empty if that is not known.
 func (n *Node) addressOf(member model.Member) string {
-	if found, there := n.found.Load().Find(member.Name); there {
+	if found, there := n.core.Found().Find(member.Name); there {
 		return found.Addr
 	}
 	return n.cfg.Spec.Members[member.Name].Addr

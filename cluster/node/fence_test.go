@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
@@ -18,8 +18,7 @@ import (
 
 // TestAFenceCommandIsKilledWithItsChildren: the child holds a pipe open that is closed when it is gone.
 func TestAFenceCommandIsKilledWithItsChildren(t *testing.T) {
-	n := &Node{cfg: Config{Spec: &spec.Spec{}}}
-	n.found.Store(&member.View{})
+	n := &Node{cfg: Config{Spec: &spec.Spec{}}, core: assembly.New(assembly.Config{Now: time.Now})}
 	fifo := filepath.Join(t.TempDir(), "alive")
 	if err := n.fence(t.Context(), planner.Fence{}, []string{"mkfifo", fifo}); err != nil {
 		t.Fatal(err)

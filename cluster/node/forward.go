@@ -25,7 +25,7 @@ func (n *Node) tellForwarded() remoting.AnswerFunc {
 // ofMembers lets h answer members only. Others may ask for the specification, to become one.
 func (n *Node) ofMembers(h remoting.AnswerFunc) remoting.AnswerFunc {
 	return func(ctx context.Context, from string, about []byte) ([]byte, error) {
-		if !n.known(from) {
+		if !n.core.Known(from) {
 			return nil, fmt.Errorf("%w: %q", admin.ErrUnknownMember, from)
 		}
 		return h(ctx, from, about)
@@ -37,7 +37,7 @@ func (n *Node) askOther(ctx context.Context, member, kind string, about []byte) 
 	if len(about) > remoting.MaxAbout {
 		return nil, fmt.Errorf("%w: a question for another member has at most %d bytes", admin.ErrTooBig, remoting.MaxAbout)
 	}
-	if view := n.found.Load(); view != nil {
+	if view := n.core.Found(); view != nil {
 		if found, there := view.Find(member); there && found.Addr != "" {
 			asker, err := remoting.NewAsker(remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, TLS: n.cfg.TLS})
 			if err != nil {

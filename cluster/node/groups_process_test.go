@@ -68,7 +68,7 @@ func TestUsersOpenDictionariesOfTheirOwn(t *testing.T) {
 	}
 	c.eventually("the dictionary rests on a1", hibernating(groupA))
 	c.eventually("the dictionary rests on b1", hibernating(groupB))
-	if hibernating(c.nodes["a1"].group)() {
+	if hibernating(c.nodes["a1"].core.Group())() {
 		t.Error("the cluster's own group hibernates")
 	}
 	if err := groupB.Leave(ctx); err != nil {

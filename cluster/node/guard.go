@@ -1,11 +1,9 @@
 package node
 
 import (
-	"errors"
 	"log/slog"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/remoting"
@@ -19,7 +17,7 @@ func (n *Node) startGuard() (seal string) {
 	}
 	secret := guard.NewSecret()
 	g, err := guard.Start(guard.Config{
-		Self: model.Member{Name: n.cfg.Name, Incarnation: n.incarnation}, Cluster: n.cfg.Spec.Cluster, Secret: secret, TLS: n.cfg.TLS,
+		Self: model.Member{Name: n.cfg.Name, Incarnation: n.core.Incarnation()}, Cluster: n.cfg.Spec.Cluster, Secret: secret, TLS: n.cfg.TLS,
 		Within: n.cfg.Spec.Timing.StartAfter.Std(), Logger: n.cfg.Logger,
 	})
 	if err != nil {
@@ -31,13 +29,7 @@ func (n *Node) startGuard() (seal string) {
 }
 
 // dismissGuard ends the guard. Where something may still run, it stays for as long as that may act: the process may end before.
-func (n *Node) dismissGuard() {
-	stopped := n.tree == nil
-	select {
-	case <-n.agentDone:
-		stopped = stopped || errors.Is(n.agentErr, process.ErrNormal)
-	default:
-	}
+func (n *Node) dismissGuard(stopped bool) {
 	switch {
 	case n.guard == nil:
 	case stopped:

@@ -12,8 +12,8 @@ import (
 // b1StandsBy says whether b1 sees that the order names its very process, and runs as it says.
 func (c *cluster) b1StandsBy() bool {
 	b1 := c.nodes["b1"]
-	order, ordered := b1.records.Order(model.Unit{Group: "pair"})
-	return ordered && len(order.Standby) == 1 && order.Standby[0] == b1.member() && c.settled("b1", "a1", "b1")()
+	order, ordered := b1.core.Records().Order(model.Unit{Group: "pair"})
+	return ordered && len(order.Standby) == 1 && order.Standby[0] == model.Member(b1.Self()) && c.settled("b1", "a1", "b1")()
 }
 
 // TestAMemberUnderAnEarlierClockTakesTheNextNumber: b1 starts 2 h ahead, dies, and starts again under a clock that is right. It

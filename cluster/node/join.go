@@ -3,10 +3,8 @@ package node
 import (
 	"cmp"
 	"context"
-	"errors"
 	"log/slog"
 	"net"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -14,7 +12,6 @@ import (
 	"github.com/gendac/gendac/cluster/join"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/remoting"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 const (
@@ -76,19 +73,8 @@ func (c Config) WithSpec(ctx context.Context) (Config, error) {
 
 // tellSpecification answers a member that starts without a specification. It is called from any goroutine.
 func (n *Node) tellSpecification(ctx context.Context, from string, _ []byte) ([]byte, error) {
-	confirmed := n.group.View().Leader != genleader.Member{} && n.upToDate(ctx, confirmWithin)
+	confirmed := n.core.Group().View().Leader != genleader.Member{} && n.core.UpToDate(ctx, confirmWithin)
 	s := n.Specification()
 	n.cfg.Logger.Info("a member asks for the specification", slog.String("member", from), slog.String("version", s.String()))
 	return join.Reply(s, from, confirmed && s.Number > 0), nil
-}
-
-// keepSpecification lets this member start with s when it reaches nobody.
-func (n *Node) keepSpecification(s *store.Specification) {
-	if n.store == nil {
-		return
-	}
-	err := n.store.Hold(func() error { return join.Keep(filepath.Join(n.cfg.DataDir, keptName), s) })
-	if err != nil && !errors.Is(err, os.ErrClosed) {
-		n.cfg.Logger.Error("the specification is not kept: without its file, this member starts only while others run", slog.Any("err", err))
-	}
 }

@@ -61,7 +61,7 @@ func TestMembersStartWithoutASpecification(t *testing.T) {
 	old := c.kept("a1")
 	c.apply("w1", func(s *spec.Spec) { s.Members["c1"] = spec.Member{Witness: true} })
 	c.mustJoin("c1")
-	if has := c.nodes["c1"].own.Spec.Members; len(has) != 4 {
+	if has := c.nodes["c1"].cfg.Spec.Members; len(has) != 4 {
 		t.Errorf("c1 has started with %v", has)
 	}
 	all := []string{"a1", "b1", "c1", "w1"}
@@ -77,7 +77,7 @@ func TestMembersStartWithoutASpecification(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.mustJoin(all...)
-	if a1, b1 := c.nodes["a1"].own.Spec.Members, c.nodes["b1"].own.Spec.Members; len(a1) != 3 || len(b1) != 4 {
+	if a1, b1 := c.nodes["a1"].cfg.Spec.Members, c.nodes["b1"].cfg.Spec.Members; len(a1) != 3 || len(b1) != 4 {
 		t.Errorf("a1 has started with %v, and b1 with %v", a1, b1)
 	}
 	c.eventually("the pair runs again", func() bool { return c.settled("c1", "a1", "b1")() || c.settled("c1", "b1", "a1")() })
@@ -96,7 +96,7 @@ func TestAMemberWithAnOldSpecificationStartsByTheLatest(t *testing.T) {
 	c.stop("b1")
 	c.apply("w1", func(s *spec.Spec) { s.Members["c1"] = spec.Member{Witness: true} })
 	c.mustJoin("b1")
-	if has := c.nodes["b1"].own.Spec.Members; len(has) != 4 {
+	if has := c.nodes["b1"].cfg.Spec.Members; len(has) != 4 {
 		t.Errorf("b1 has started with %v", has)
 	}
 	c.stop("b1")

@@ -31,8 +31,8 @@ func TestAMemberThatStartsAgainGets200MiBWhileOthersGoOn(t *testing.T) {
 		return sameSize(c.nodes["a1"].Dict(), c.nodes["b1"].Dict()) && sameSize(c.nodes["a1"].Dict(), c.nodes["w1"].Dict())
 	})
 	c.stop("b1")
-	c.eventually("a leader that is there", func() bool { return c.nodes["a1"].group.View().Leader.Name != "b1" })
-	before := standing{c.nodes["a1"].group.View().Leader, held(c.nodes["a1"]), held(c.nodes["w1"])}
+	c.eventually("a leader that is there", func() bool { return c.nodes["a1"].core.Group().View().Leader.Name != "b1" })
+	before := standing{c.nodes["a1"].core.Group().View().Leader, held(c.nodes["a1"]), held(c.nodes["w1"])}
 	ctx, cancel := context.WithCancel(t.Context())
 	writing := make(chan written, 1)
 	writer := c.nodes["a1"].Dict() // the map of nodes is about to change
@@ -46,7 +46,7 @@ func TestAMemberThatStartsAgainGets200MiBWhileOthersGoOn(t *testing.T) {
 	if done.err != nil || done.count == 0 {
 		t.Errorf("%d writes were done, then: %v", done.count, done.err)
 	}
-	if after := (standing{c.nodes["a1"].group.View().Leader, held(c.nodes["a1"]), held(c.nodes["w1"])}); after != before {
+	if after := (standing{c.nodes["a1"].core.Group().View().Leader, held(c.nodes["a1"]), held(c.nodes["w1"])}); after != before {
 		t.Errorf("leader and lease terms were %+v and are %+v", before, after)
 	}
 	c.eventually("b1 has the writes too", func() bool { return sum(c.nodes["a1"].Dict()) == sum(c.nodes["b1"].Dict()) })
@@ -59,7 +59,7 @@ type standing struct {
 }
 
 func held(n *Node) lease.Term {
-	term, _ := n.group.Lease().Current()
+	term, _ := n.core.Group().Lease().Current()
 	return term
 }
 

@@ -157,8 +157,9 @@ func TestAGroupThatHasFailedIsShownUntilItIsOpenedAgain(t *testing.T) {
 	if g := c.shown("a1", "fragile"); g.Role != "gathering" || g.Leader != "" || len(g.Members) != 1 || g.Busy || len(g.Problems) != 0 {
 		t.Errorf("alone: %+v", g)
 	}
-	n.groups["fragile"].Cast("go")
-	<-n.groups["fragile"].Done()
+	failing, _ := n.core.OpenedGroup("fragile")
+	failing.Cast("go")
+	<-failing.Done()
 	if g := c.shown("a1", "fragile"); g.Role != "failed" || len(g.Problems) != 1 || !strings.Contains(g.Problems[0], "told to") || c.names("a1") != "gendac.cluster fragile" {
 		t.Errorf("failed: %+v", g)
 	}

@@ -35,7 +35,7 @@ func (n *Node) keepLog() {
 }
 
 // Log implements admin.Backend.
-func (b backend) Log() (lines *tail.Lines, incarnation uint64) { return b.log, b.incarnation }
+func (b backend) Log() (lines *tail.Lines, incarnation uint64) { return b.log, b.core.Incarnation() }
 
 // Output implements admin.Backend.
 func (b backend) Output(unit model.Unit) (lines *tail.Lines, incarnation uint64) {
@@ -43,5 +43,5 @@ func (b backend) Output(unit model.Unit) (lines *tail.Lines, incarnation uint64)
 		return tail.New(0), 0
 	}
 	lines, number := b.cfg.Outputs.Of(unit.String())
-	return lines, b.incarnation + number
+	return lines, b.core.Incarnation() + number
 }

@@ -8,10 +8,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-const (
-	ownDictionary   = 4 << 20 // bytes of the dictionary that only the cluster's own keys may take
-	leastDictionary = 8 << 20
-)
+const leastDictionary = 8 << 20
 
 // dictionaryLimit is how many bytes the dictionary may have. Each member holds all of it, with what the garbage collector
 // has not taken back yet, and while a snapshot replaces it for a moment twice. So a process that has been told by

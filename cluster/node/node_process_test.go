@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/appctrl"
-	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
@@ -30,9 +29,6 @@ func TestAMemberAloneIsNotInItsCluster(t *testing.T) {
 	dict := admin.Client{Addr: n.Admin()}.Dict()
 	if _, err := dict.Get(t.Context(), "k", gdict.Local); !errors.Is(err, admin.ErrNotJoined) || !strings.Contains(err.Error(), `"a1" is gathering`) {
 		t.Errorf("alone: %v", err)
-	}
-	if err := notJoined("a1", genleader.View{Problem: "no link to b1"}); !strings.HasSuffix(err.Error(), `"a1" is gathering: no link to b1`) {
-		t.Errorf("with a problem: %v", err)
 	}
 	c.start("b1", "w1")
 	c.eventually("a1 is in the cluster", func() bool { return n.Joined() == nil })
@@ -55,7 +51,7 @@ func TestPairStartsSwitchesOverAndMovesWhenItsMemberLeaves(t *testing.T) {
 	began := c.nodes["w1"].Status()
 	pair, _ := began.Group("pair")
 	first := pair.Epoch
-	if least := uint64(c.nodes["w1"].group.View().Bootstrapped.UnixMilli()); first != least+1 || !strings.Contains(strings.Join(began.Alarms, ""), "with an empty dictionary") {
+	if least := uint64(c.nodes["w1"].core.Group().View().Bootstrapped.UnixMilli()); first != least+1 || !strings.Contains(strings.Join(began.Alarms, ""), "with an empty dictionary") {
 		t.Errorf("the first epoch is %d, the cluster began at %d, and the alarms are %q", first, least, began.Alarms)
 	}
 	if err := c.nodes["w1"].Switchover(amply(t), "pair"); err != nil {
@@ -76,7 +72,7 @@ func TestPairStartsSwitchesOverAndMovesWhenItsMemberLeaves(t *testing.T) {
 		t.Errorf("epoch %d after a standby returned, want %d", g.Epoch, first+2)
 	}
 	var journal []appctrl.Entry
-	for entry, err := range c.nodes["a1"].Journal(t.Context(), pairSwitch) {
+	for entry, err := range c.nodes["a1"].Journal(t.Context(), model.Instance{Unit: model.Unit{Group: "pair"}, App: "switch"}) {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -153,8 +149,7 @@ func (c *cluster) start(names ...string) {
 func (c *cluster) kill(name string) {
 	n := c.nodes[name]
 	delete(c.nodes, name)
-	n.stopping.Store(true)
-	n.end(nil, endTimeout)
+	n.core.Abort(nil)
 }
 
 // patience bounds a hang.

@@ -72,7 +72,7 @@ func TestAMemberThatFailsStopsItsApplicationsWhileConsulHangs(t *testing.T) {
 	}
 	closePort(t, n.remoting.Addr())
 	select {
-	case <-n.agentDone:
+	case <-n.core.AgentDone():
 	case <-time.After(10 * time.Second):
 		t.Error("its agent still runs")
 	}

@@ -14,7 +14,7 @@ import (
 // voters are the names of those that vote, as a member sees it.
 func (c *cluster) voters(at string) string {
 	var names []string
-	for _, m := range c.nodes[at].group.View().Voters {
+	for _, m := range c.nodes[at].core.Group().View().Voters {
 		names = append(names, m.Name)
 	}
 	return strings.Join(names, " ")

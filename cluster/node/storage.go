@@ -1,7 +1,6 @@
 package node
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -14,22 +13,47 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/join"
+	"github.com/gendac/gendac/cluster/store"
 )
 
-// openStorage opens what an earlier process of this member has kept of a group, or begins it. A member that keeps its state
-// in memory has none.
-func (n *Node) openStorage(group string) (genleader.Storage, error) {
-	store, err := n.openStore(group)
-	if store == nil {
-		return nil, err
-	}
-	return store, err
+// directory is the assembly.Storage of a member with a data directory.
+type directory struct {
+	*disk.Store // of the cluster's own group
+	node        *Node
 }
 
-func (n *Node) openStore(group string) (*disk.Store, error) {
+// Log implements assembly.Storage.
+func (d directory) Log() genleader.Storage { return d.node.telemetry.Storage(d.Store) }
+
+// Open implements assembly.Storage.
+func (d directory) Open(group string) (genleader.Storage, error) {
+	opened, err := d.node.openStore(group)
+	if err != nil {
+		return nil, err
+	}
+	return opened, nil
+}
+
+// KeepSpecification implements assembly.Storage.
+func (d directory) KeepSpecification(s *store.Specification) error {
+	return d.Hold(func() error { return join.Keep(filepath.Join(d.node.cfg.DataDir, keptName), s) })
+}
+
+// openStorage opens what an earlier process of this member has kept, or begins it. A member that keeps its state in memory has none.
+func (n *Node) openStorage() (assembly.Storage, error) {
 	if n.cfg.DataDir == "" {
 		return nil, nil
 	}
+	opened, err := n.openStore(clusterGroup)
+	if err != nil {
+		return nil, err
+	}
+	return directory{opened, n}, nil
+}
+
+func (n *Node) openStore(group string) (*disk.Store, error) {
 	owner := disk.Owner{Cluster: n.cfg.Spec.Cluster, Group: group, Member: n.cfg.Name}
 	store, err := disk.Open(filepath.Join(n.cfg.DataDir, pathName(group)), owner, 1+rand.Uint64N(math.MaxInt64))
 	if err != nil {
@@ -84,19 +108,4 @@ func oneCase(escaped string) string {
 		}
 	}
 	return b.String()
-}
-
-// closeStorage waits until the cluster's group has closed its storage. One that never started does not close it.
-func (n *Node) closeStorage(ctx context.Context) {
-	switch {
-	case n.store == nil:
-	case n.tree == nil:
-		_ = n.store.Close() // nothing was written
-	default:
-		select {
-		case <-n.group.Done():
-		case <-ctx.Done():
-			n.cfg.Logger.Warn("the storage is not closed yet")
-		}
-	}
 }

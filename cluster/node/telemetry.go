@@ -1,30 +1,24 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"time"
 
-	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/leader"
-	"github.com/gendac/gendac/cluster/planner"
+	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/telemetry"
 )
 
 func (n *Node) startTelemetry() error {
 	return n.telemetry.Start(telemetry.Sources{
-		Group: n.group, Dict: n.dict, Records: n.records, Roles: n.roles, Specification: n.Specification,
-		Links: n.remoting.Stats, Discovery: n.found.Load, Certificates: n.keyrings(), Clock: n.clockOf, Published: n.balancers.err,
-		Severity: func(alarm string) string { return cmp.Or(advice[alarm].severity, admin.Warning) },
-		Alarms: func(ctx context.Context) (map[planner.AlarmKind]int, error) {
-			return leader.CountAlarms(ctx, n.system, n.leaderPID.Load())
-		},
+		Group: n.core.Group(), Dict: n.core.OwnDict(), Records: n.core.Records(), Roles: n.core.Roles(), Specification: n.Specification,
+		Links: n.remoting.Stats, Discovery: n.core.Found, Certificates: n.keyrings(), Clock: n.clockOf, Published: n.balancers.err,
+		Severity: assembly.Severity, Alarms: n.core.CountAlarms,
 	})
 }
 
 func (n *Node) clockOf(ctx context.Context, name string) (ahead, within time.Duration, ok bool) {
-	found, known := n.found.Load().Find(name)
+	found, known := n.core.Found().Find(name)
 	asker, err := remoting.NewAsker(remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, TLS: n.cfg.TLS})
 	if !known || err != nil {
 		return 0, 0, false

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
@@ -19,11 +20,11 @@ func (b backend) Tokens() admin.Tokens { return tokens{b.Node} }
 
 // Add implements admin.Tokens.
 func (t tokens) Add(ctx context.Context, token model.Token) error {
-	err := store.AddToken(ctx, t.node.dict, token)
+	err := store.AddToken(ctx, t.node.core.OwnDict(), token)
 	if errors.Is(err, gdict.ErrConflict) {
 		return fmt.Errorf("%w: there is a token %q already; revoke it first, or choose another name", admin.ErrConflict, token.Name)
 	}
-	return orderError(err)
+	return assembly.OrderError(err)
 }
 
 // Revoke implements admin.Tokens.
@@ -31,12 +32,12 @@ func (t tokens) Revoke(ctx context.Context, name string) error {
 	if _, err := t.Find(name); err != nil {
 		return err
 	}
-	return orderError(store.EraseToken(ctx, t.node.dict, name))
+	return assembly.OrderError(store.EraseToken(ctx, t.node.core.OwnDict(), name))
 }
 
 // Find implements admin.Tokens.
 func (t tokens) Find(name string) (model.Token, error) {
-	token, there := store.Token(t.node.dict, name)
+	token, there := store.Token(t.node.core.OwnDict(), name)
 	if there {
 		return token, nil
 	}
@@ -47,4 +48,6 @@ func (t tokens) Find(name string) (model.Token, error) {
 }
 
 // List implements admin.Tokens.
-func (t tokens) List() ([]model.Token, error) { return store.Tokens(t.node.dict), t.node.Joined() }
+func (t tokens) List() ([]model.Token, error) {
+	return store.Tokens(t.node.core.OwnDict()), t.node.Joined()
+}

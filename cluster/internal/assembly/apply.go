@@ -1,0 +1,202 @@
+package assembly
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/planner"
+	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/gdict"
+)
+
+// Apply implements node.Control.Apply.
+func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) (admin.Applied, error) {
+	if c.node.stopping.Load() {
+		return admin.Applied{}, admin.ErrStopping
+	}
+	if err := s.Validate(); err != nil {
+		return admin.Applied{}, err
+	}
+	if o.By == "" {
+		o.By, o.Why = c.by, c.why
+	}
+	if n := len(o.By) + len(o.Why); n > maxWish {
+		return admin.Applied{}, fmt.Errorf("%w: By and Why have %d bytes together, and the limit is %d", admin.ErrBadRequest, n, maxWish)
+	}
+	next, err := store.NewSpecification(s)
+	if err != nil {
+		return admin.Applied{}, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
+	}
+	was := c.node.Specification()
+	applied := admin.Applied{Version: was.Version}
+	switch {
+	case was.Number == 0:
+		return applied, fmt.Errorf("%w: the cluster has no specification yet", admin.ErrNoLeader)
+	case o.Expect != 0 && o.Expect != was.Number:
+		return applied, fmt.Errorf("%w: %v, and the change was made from version %d", admin.ErrOtherVersion, was, o.Expect)
+	}
+	if applied.Changes = spec.Compare(was.Spec, s); len(applied.Changes) == 0 {
+		return applied, nil
+	}
+	c.node.foretell(&applied, next)
+	if err := c.node.check(was.Spec, next, o); err != nil || o.DryRun {
+		return applied, err
+	}
+	next.Caller = o.Caller
+	version, err := next.Store(ctx, c.node.dict, was, o.By, o.Why, c.node.cfg.Now())
+	if errors.Is(err, gdict.ErrConflict) {
+		return applied, fmt.Errorf("%w: somebody has changed it meanwhile: %w", admin.ErrOtherVersion, err)
+	}
+	if err != nil {
+		return applied, OrderError(err)
+	}
+	applied.Version = version
+	return applied, nil
+}
+
+// check says why the cluster should not, or cannot, go from one specification to the next. Who only wants to know what would change hears
+// only of what is impossible.
+func (n *Member) check(was *spec.Spec, next *store.Specification, o admin.ApplyOptions) error {
+	if was.Cluster != next.Spec.Cluster {
+		return fmt.Errorf("%w: the cluster is called %s, and the specification is of %s", admin.ErrFixed, was.Cluster, next.Spec.Cluster)
+	}
+	if a, b := was.Timing.OfLeases(), next.Spec.Timing.OfLeases(); a != b {
+		return fmt.Errorf("%w: the timing of leases is %s, and not %s: stop all members, and start them with an empty state and the new one", admin.ErrFixed, a, b)
+	}
+	records := n.records.View()
+	if lack := unheard(was, next.Spec, &records); len(lack) > 0 && !o.Ahead && !o.DryRun {
+		return fmt.Errorf("%w: %s. Start members with a program that has them, or allow it: Ahead, or --ahead", admin.ErrNoProgram, strings.Join(lack, ", "))
+	}
+	if stops := stopped(next.Units, records.Orders); len(stops) > 0 && !o.StopRemoved && !o.DryRun {
+		return fmt.Errorf("%w: %s. If that is meant, say so: StopRemoved, or --stop-removed", admin.ErrStopsActive, strings.Join(stops, ", "))
+	}
+	return nil
+}
+
+// unheard are the applications that are new in a specification and that no member in contact can run, by name.
+func unheard(was, is *spec.Spec, records *store.View) (names []string) {
+	for name, a := range is.Applications {
+		if _, had := was.Applications[name]; had {
+			continue
+		}
+		if !slices.ContainsFunc(records.Membership.Members, func(m model.MemberStatus) bool {
+			return m.State == model.Up && records.Members[m.Member].Program.Runs(name, a.Guarded())
+		}) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// stopped are the groups that are active and of which a specification has nothing any more, by name.
+func stopped(units *spec.Units, orders map[model.Unit]store.Order) (groups []string) {
+	kept := map[string]bool{}
+	for _, u := range units.All {
+		kept[u.Name.Group] = true
+	}
+	for unit, o := range orders {
+		if o.Order != nil && o.Active != nil && !kept[unit.Group] {
+			groups = append(groups, unit.Group)
+		}
+	}
+	slices.Sort(groups)
+	return slices.Compact(groups)
+}
+
+// foretell adds what the leader would do, and which alarms would be left that there are not now.
+func (n *Member) foretell(applied *admin.Applied, next *store.Specification) {
+	now, then := n.foresee(leader.Supposition{}), n.foresee(leader.Supposition{Specification: next})
+	applied.Steps = then.Steps
+	had := map[model.Alarm]bool{}
+	for _, a := range now.Alarms {
+		had[model.Alarm{Unit: a.Unit, Name: a.Name}] = true
+	}
+	for _, a := range then.Alarms {
+		if !had[model.Alarm{Unit: a.Unit, Name: a.Name}] {
+			applied.Alarms = append(applied.Alarms, a)
+		}
+	}
+}
+
+// Versions implements node.Control.Versions.
+func (c Control) Versions(context.Context) ([]spec.Version, error) {
+	return store.Versions(c.node.dict), nil
+}
+
+// Version implements node.Control.Version.
+func (c Control) Version(_ context.Context, number uint64) (spec.Version, *spec.Spec, error) {
+	if s := c.node.Specification(); s.Number > 0 && (number == 0 || s.Number == number) {
+		return s.Version, s.Spec, nil
+	}
+	s, known, err := store.OpenVersion(c.node.dict, number)
+	if err != nil {
+		return spec.Version{}, nil, err
+	}
+	if !known {
+		return spec.Version{}, nil, fmt.Errorf("%w: %d", admin.ErrUnknownVersion, number)
+	}
+	return s.Version, s.Spec, nil
+}
+
+// AwaitVersion implements node.Control.AwaitVersion.
+func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
+	for {
+		began := time.Now()
+		missing := c.node.differs(version)
+		if missing == "" {
+			return nil
+		}
+		if latest := c.node.Specification(); latest.Number > version {
+			return fmt.Errorf("%w: %v has come", admin.ErrOtherVersion, latest)
+		}
+		select {
+		case <-time.After(max(lookAgain, 4*time.Since(began))): // a large cluster has other work to do
+		case <-ctx.Done():
+			return &admin.Unsettled{Version: version, Missing: missing}
+		case <-c.node.ended:
+			return fmt.Errorf("%w: the member has ended", admin.ErrUncertain)
+		}
+	}
+}
+
+// lookAgain is how long AwaitVersion waits at least between two looks at everything.
+const lookAgain = 50 * time.Millisecond
+
+// differs is the first thing that is not as a version says; empty if everything is.
+func (n *Member) differs(version uint64) string {
+	s := n.Specification()
+	if s.Number != version {
+		return fmt.Sprintf("%s runs by %v", n.cfg.Name, s)
+	}
+	records := n.records.View()
+	for _, m := range records.Membership.Members {
+		if r := records.Members[m.Member]; m.State == model.Up && r.Version < version {
+			return fmt.Sprintf("%v runs by version %d", m.Member, r.Version)
+		}
+	}
+	plan := n.foresee(leader.Supposition{})
+	if len(plan.Steps) > 0 {
+		return plan.Steps[0].String()
+	}
+	if i := slices.IndexFunc(plan.Alarms, func(a model.Alarm) bool { return a.Name == planner.Outdated }); i >= 0 {
+		return plan.Alarms[i].String()
+	}
+	if len(plan.Pending) > 0 {
+		return plan.Pending[0].String() + " has yet to start, or to stop"
+	}
+	for _, a := range plan.Alarms {
+		if a.Name == planner.NotActive || a.Name == planner.AwaitsCommand || a.Name == planner.NoCandidate || a.Name == planner.Held {
+			return a.String()
+		}
+	}
+	return ""
+}

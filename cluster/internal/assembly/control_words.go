@@ -1,0 +1,85 @@
+package assembly
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/gdict"
+)
+
+// ErrNotDone is node.ErrNotDone.
+var ErrNotDone = errors.New("node: it was not done")
+
+// As implements node.Control.As.
+func (c Control) As(by, why string) Control {
+	c.by, c.why = by, why
+	return c
+}
+
+// Do implements node.Control.Do.
+func (c Control) Do(ctx context.Context, w model.Wish) (model.Wish, error) {
+	if w.By == "" {
+		w.By, w.Why = c.by, c.why
+	}
+	w, err := c.Ask(ctx, w)
+	if err != nil {
+		return w, err
+	}
+	id := w.ID
+	if w, err = c.Await(ctx, id); err != nil {
+		w.ID = id // it may have yet to arrive here
+		return w, err
+	}
+	switch sentinel := refusals[w.Code]; {
+	case w.State == model.Done:
+		return w, nil
+	case sentinel != nil:
+		return w, fmt.Errorf("%w, %w: %s", ErrNotDone, sentinel, w.Reason)
+	default:
+		return w, fmt.Errorf("%w: the %v is %v: %s", ErrNotDone, w.What, w.State, w.Reason)
+	}
+}
+
+// Drain implements node.Control.Drain.
+func (c Control) Drain(ctx context.Context, member string, within time.Duration) (model.Wish, error) {
+	w := model.Wish{What: model.Drain, Member: member}
+	if within > 0 {
+		w.Until = c.node.cfg.Now().Add(within)
+	}
+	return c.Do(ctx, w)
+}
+
+// End takes back the wishes of a kind about a unit and a member. There need not be any. One that says the same of more units stays, and
+// then it is an error.
+func (c Control) End(ctx context.Context, like model.Wish) error {
+	if _, err := c.node.dict.Read(ctx, gdict.Linearizable); err != nil { // somebody may have asked through another member just now
+		return OrderError(err)
+	}
+	c.node.records.CatchUp()
+	var wider error
+	for _, w := range c.Wishes() {
+		if !w.Holds() || w.What != like.What || w.Member != like.Member {
+			continue
+		}
+		switch {
+		case w.Unit == like.Unit:
+			if err := c.Withdraw(ctx, w.ID, c.by); err != nil {
+				return err
+			}
+		case w.Covers(like.Unit):
+			wider = fmt.Errorf("%w: wish %d asks for a %v of more than %v: take that one back", ErrNotDone, w.ID, w.What, like.Unit)
+		}
+	}
+	return wider
+}
+
+// refusals give the reasons of a wish the sentinels that callers of the admin API know.
+var refusals = map[model.Refusal]error{
+	model.UnknownUnit: admin.ErrUnknownGroup, model.NoStandby: admin.ErrNoStandby, model.Preferred: admin.ErrPreferred,
+	model.InTransition: admin.ErrInTransition, model.Halted: admin.ErrNoActive, model.Ended: admin.ErrNoActive, model.Unfit: admin.ErrTargetNotReady,
+	model.Returned: admin.ErrTargetNotReady, model.UnknownMember: admin.ErrUnknownMember,
+}

@@ -1,0 +1,42 @@
+package assembly
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/gdict"
+)
+
+// Events implements node.Control.Events.
+func (c Control) Events(ctx context.Context, since model.Since) iter.Seq[model.Occurrence] {
+	return c.node.events.Read(ctx, since)
+}
+
+// readAgain is how long a member that starts waits for a leader before it looks again.
+const readAgain = 100 * time.Millisecond
+
+// watchEvents begins to tell what happens when this member knows how everything is: what it learns before that has happened earlier.
+func (n *Member) watchEvents() {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	go func() {
+		<-n.ended
+		cancel()
+	}()
+	for ctx.Err() == nil {
+		within, cancel := context.WithTimeout(ctx, readyTimeout)
+		_, err := n.dict.Read(within, gdict.Linearizable)
+		cancel()
+		if err == nil {
+			break
+		}
+		select {
+		case <-time.After(readAgain):
+		case <-ctx.Done():
+		}
+	}
+	n.records.CatchUp()
+	n.events.Follow(ctx, n.records) // which ends the log at once if the member has ended
+}

@@ -1,0 +1,86 @@
+package assembly
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"time"
+
+	"github.com/gendac/gendac/cluster/model"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/leader"
+)
+
+// farAhead is from how far ahead of the clock a number is not counted on from, if nobody has taken it up.
+const farAhead = 24 * time.Hour
+
+// nextIncarnation is that of a process that starts now: above those of all before it, whatever the clock says. Only a number
+// from far ahead that nobody had taken up is not counted on from, because the others would not hear it either.
+func nextIncarnation(fresh uint64, last disk.Number) uint64 {
+	if !last.TakenUp && last.Incarnation > genleader.NewIncarnation(genleader.StartedAt(fresh).Add(farAhead)) {
+		return fresh
+	}
+	return max(fresh, last.Incarnation+1)
+}
+
+// Load gives the member its storage, nil for state in memory, and this process its incarnation.
+func (n *Member) Load(storage Storage) error {
+	n.store = storage
+	fresh := n.cfg.NewIncarnation(n.cfg.Now())
+	if n.store == nil {
+		n.incarnation = fresh
+		return nil
+	}
+	last, err := n.store.Number()
+	if err != nil {
+		return fmt.Errorf("node: DataDir: %w", err)
+	}
+	n.incarnation = nextIncarnation(fresh, last)
+	n.takenUp.Store(last.TakenUp && n.incarnation == last.Incarnation+1)
+	if err := n.store.KeepNumber(disk.Number{Incarnation: n.incarnation, TakenUp: n.takenUp.Load()}); err != nil {
+		return fmt.Errorf("node: DataDir: %w", err)
+	}
+	return nil
+}
+
+// happened is told by the group in its turn.
+func (n *Member) happened(event genleader.Event) {
+	switch e := event.(type) {
+	case genleader.ViewChanged:
+		n.onsets.group.note(e.View.Problem != "", n.cfg.Now())
+		if e.View.Leader.Name != "" && n.takenUp.CompareAndSwap(false, true) {
+			go n.keepNumber()
+		}
+		n.tell(&n.leaderPID, leader.Look{})
+	case genleader.LeaseEnded:
+		n.tell(&n.agentPID, agent.LeaseEnded{Term: e.Term})
+	case genleader.Renumbered:
+		n.tell(&n.agentPID, agent.Renumbered{Self: model.Member(e.Self)})
+		go n.keepNumber()
+	}
+}
+
+// keepNumber keeps what is so when it has its turn.
+func (n *Member) keepNumber() {
+	if n.store == nil {
+		return
+	}
+	n.keeping.Lock()
+	defer n.keeping.Unlock()
+	err := n.store.KeepNumber(disk.Number{Incarnation: n.member().Incarnation, TakenUp: n.takenUp.Load()})
+	if err != nil && !errors.Is(err, os.ErrClosed) {
+		n.cfg.Logger.Warn("the incarnation is not kept", slog.Any("err", err))
+	}
+}
+
+// member is this process as its group knows it.
+func (n *Member) member() model.Member {
+	if n.group == nil {
+		return model.Member{Name: n.cfg.Name, Incarnation: n.incarnation}
+	}
+	return model.Member(n.group.Member())
+}

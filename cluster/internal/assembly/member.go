@@ -1,0 +1,226 @@
+package assembly
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/global"
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/behaviours/supervisor"
+	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/events"
+	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/roles"
+	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/gdict"
+)
+
+const (
+	startTimeout = 5 * time.Second // for the actors to start
+	stopMargin   = time.Second     // for an instance to end, beyond its own stop timeout
+	endTimeout   = 3 * time.Second // for the remains of a member that has failed
+
+	ownDictionary = 4 << 20 // bytes of the dictionary that only the cluster's own keys may take
+)
+
+// ErrFailed is node.ErrFailed.
+var ErrFailed = errors.New("node: the member has ended; start it again")
+
+// A Member is one process of a cluster. Once it is assembled, its methods are safe for any goroutine.
+type Member struct {
+	cfg         Config
+	incarnation uint64      // of this process, for its links
+	store       Storage     // nil in memory
+	keeping     sync.Mutex  // held while the number is kept
+	takenUp     atomic.Bool // the group has had a leader, so others know the number
+	routers     active.Routers
+	transport   Transport
+	dict        *gdict.Dict
+	records     *store.Cache // of dict
+	names       *global.Names
+	namesClosed func()
+	events      *events.Log
+	hub         *genleader.Hub
+	group       *genleader.Group
+	tree        *actor.PID
+	groupTree   *actor.PID // of users' groups
+	openingMu   sync.Mutex // held while the storage of a user's group is opened
+	groupsMu    sync.Mutex
+	groups      map[string]*genleader.Group // users', the latest of each name
+	leaderPID   atomic.Pointer[actor.PID]
+	agentPID    atomic.Pointer[actor.PID]
+	here        agent.Here
+	roles       *roles.Source
+	found       atomic.Pointer[member.View]
+	onsets      onsets
+	roster      roster
+	crashed     firstCrash // of the tree's actors
+
+	stopping  atomic.Bool
+	agentDone chan struct{}
+	agentErr  error // why the agent ended, written before agentDone is closed
+	ending    sync.Once
+	ended     chan struct{}
+	err       error // written before ended is closed
+}
+
+// New returns a member of which nothing runs yet.
+func New(cfg Config) *Member {
+	n := &Member{
+		cfg:       cfg,
+		groups:    map[string]*genleader.Group{},
+		events:    events.NewLog(cfg.Now),
+		roster:    roster{following: map[string]bool{}},
+		agentDone: make(chan struct{}), ended: make(chan struct{}),
+	}
+	n.roles = roles.NewSource(n.roleFor, n.unitsHere)
+	n.roles.Term = n.heldTerm
+	n.found.Store(&member.View{})
+	return n
+}
+
+// Connect builds the hub, the dictionary and the cluster's own group on a transport.
+func (n *Member) Connect(transport Transport) error {
+	n.transport = transport
+	if err := n.newHub(); err != nil {
+		return err
+	}
+	return n.newGroup()
+}
+
+// Watch starts the goroutines that follow the group, the specification and the events.
+func (n *Member) Watch() {
+	go n.watchGroup()
+	go n.watchSpecification()
+	go n.watchEvents()
+}
+
+func (n *Member) newGroup() error {
+	// Failover needs the dictionary too: users must not be able to fill it to the last byte.
+	n.dict = gdict.New(append(store.Room(ownDictionary), gdict.MaxTotal(n.cfg.MaxDictionary))...)
+	n.records = store.Open(n.dict, n.cfg.Logger) // before the group begins: see store.Open
+	cfg := genleader.Config{
+		Timing:    n.timing(),
+		Leases:    true,
+		Behaviour: n.dict.Behaviour(),
+		Event:     n.happened,
+		Logger:    n.cfg.Logger,
+	}
+	if n.store != nil {
+		cfg.Storage = n.store.Log()
+	}
+	n.electorate(&cfg)
+	n.cfg.Hooks.Group(&cfg)
+	group, err := n.hub.Group(ClusterGroup, cfg)
+	if err != nil {
+		return err
+	}
+	n.group = group
+	n.dict.Attach(group)
+	n.openNames()
+	return nil
+}
+
+// tell sends to an actor that may not have started yet; it looks for itself when it does.
+func (n *Member) tell(pid *atomic.Pointer[actor.PID], msg any) {
+	if to := pid.Load(); to != nil {
+		n.cfg.System.Root.Send(to, msg)
+	}
+}
+
+// Start spawns the agent and the leader before the group: they hear of everything from its first entry on.
+func (n *Member) Start() error {
+	own := agent.Config{
+		Self: n.member(), Timing: n.cfg.Own.Spec.Timing, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
+		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
+		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },
+		Shown: n.roles.Touch,
+	}
+	planning := leader.Config{
+		Own: n.cfg.Own, Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.cfg.Fence,
+		Logger:  n.cfg.Logger,
+		Started: func(pid *actor.PID) { n.leaderPID.Store(pid) },
+	}
+	n.cfg.Hooks.Agent(&own)
+	n.cfg.Hooks.Leader(&planning)
+	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
+	defer cancel()
+	if err := n.startGroupTree(ctx); err != nil {
+		return err
+	}
+	tree, err := supervisor.StartWait(ctx, n.cfg.System.Root, supervisor.Spec{
+		MaxRestarts: -1, // what they hold belongs to this incarnation, so the first crash ends the member
+		Children: []supervisor.Child{
+			{ID: "agent", Props: own.Props(), Restart: supervisor.Transient},
+			{ID: "leader", Props: planning.Props(), Restart: supervisor.Permanent},
+			{ID: "group", Props: n.group.Props(), Restart: supervisor.Transient},
+		},
+		Report: func(notice supervisor.Notice) {
+			n.cfg.Logger.Debug("supervisor", slog.String("notice", fmt.Sprint(notice)))
+			n.crashed.notice(notice)
+		},
+	}, "gendac-member")
+	n.tree = tree
+	return err
+}
+
+// Done implements node.Node.Done.
+func (n *Member) Done() <-chan struct{} { return n.ended }
+
+// Err implements node.Node.Err.
+func (n *Member) Err() error {
+	select {
+	case <-n.ended:
+		return n.err
+	default:
+		return nil
+	}
+}
+
+// Dict implements node.Node.Dict.
+func (n *Member) Dict() *gdict.Dict { return n.dict }
+
+// Self implements node.Node.Self.
+func (n *Member) Self() genleader.Member {
+	return genleader.Member{Name: n.cfg.Name, Incarnation: n.member().Incarnation}
+}
+
+// Lease implements node.Node.Lease.
+func (n *Member) Lease() *lease.Lease { return n.group.Lease() }
+
+// Incarnation identifies this process on its links. Unlike that of Self, it never changes.
+func (n *Member) Incarnation() uint64 { return n.incarnation }
+
+// Hub is where the transport delivers frames and reports links.
+func (n *Member) Hub() *genleader.Hub { return n.hub }
+
+// Group returns the cluster's own group.
+func (n *Member) Group() *genleader.Group { return n.group }
+
+// Records returns the cache of the cluster's own keys.
+func (n *Member) Records() *store.Cache { return n.records }
+
+// OwnDict returns the handle through which the cluster writes its own keys. It is not for users.
+func (n *Member) OwnDict() *gdict.Dict { return n.dict }
+
+// Roles returns the source of WatchRoles.
+func (n *Member) Roles() *roles.Source { return n.roles }
+
+// Trees returns the member's supervisors.
+func (n *Member) Trees() []*actor.PID { return []*actor.PID{n.tree, n.groupTree} }
+
+// Stopping reports whether the member has begun to end.
+func (n *Member) Stopping() bool { return n.stopping.Load() }
+
+// AgentDone is closed when the agent has ended.
+func (n *Member) AgentDone() <-chan struct{} { return n.agentDone }

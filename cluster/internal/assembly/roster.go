@@ -1,0 +1,165 @@
+package assembly
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/store"
+)
+
+// ErrRemoved is node.ErrRemoved.
+var ErrRemoved = errors.New("node: removed from the cluster")
+
+// A roster is what a member does about who belongs to the cluster.
+type roster struct {
+	meeting   sync.Mutex      // held while the transport is told where the members are
+	following map[string]bool // users' groups whose candidates are those of the specification; guarded by groupsMu
+	removed   atomic.Bool     // this member is on its way out
+}
+
+// voteWithin is how long a removed member waits until the others vote without it. By itself it changes nothing: they take its vote
+// away later, too.
+const voteWithin = 10 * time.Second
+
+// Known says whether a member of that name is heard: the specification has it, or it still belongs to the group, because it was removed
+// and hands over what it has. While nobody leads here, those count too that this member was started with: what it has of the
+// dictionary may be old.
+func (n *Member) Known(name string) bool {
+	if _, listed := n.Specification().Spec.Members[name]; listed {
+		return true
+	}
+	view := n.group.View()
+	is := func(m genleader.Member) bool { return m.Name == name }
+	if slices.ContainsFunc(view.Voters, is) || slices.ContainsFunc(view.Learners, is) {
+		return true
+	}
+	_, own := n.cfg.Own.Spec.Members[name]
+	return own && view.Leader == (genleader.Member{})
+}
+
+// follow does what a version of the specification means for who belongs to the cluster. It is called in the order of the versions, and
+// costs time in the number of members.
+func (n *Member) follow(s *store.Specification) {
+	n.meet()
+	n.transport.Review()
+	n.nominate(n.group)
+	n.groupsMu.Lock()
+	for name, group := range n.groups {
+		if n.roster.following[name] {
+			n.nominate(group)
+		}
+	}
+	n.groupsMu.Unlock()
+	if _, listed := s.Spec.Members[n.cfg.Name]; !listed && n.roster.removed.CompareAndSwap(false, true) {
+		go n.leaveIfRemoved()
+	}
+}
+
+// nominate gives a group the candidates of the specification.
+func (n *Member) nominate(group *genleader.Group) {
+	s := n.Specification().Spec
+	if err := group.SetCandidates(s.Candidates(), s.Electorate.MaxVoters); err != nil {
+		n.cfg.Logger.Error("the group keeps its candidates", slog.Any("err", err))
+	}
+}
+
+// meet tells the transport where the members are: where discovery has found them, or, if the specification is all there is to find them,
+// where its latest version says.
+func (n *Member) meet() {
+	n.roster.meeting.Lock() // so that the latest that is known comes last
+	defer n.roster.meeting.Unlock()
+	addrs := map[string]string{}
+	for _, m := range n.found.Load().Members {
+		if n.Known(m.Name) {
+			addrs[m.Name] = m.Addr
+		}
+	}
+	if n.cfg.Addressed {
+		for name, m := range n.Specification().Spec.Members {
+			if m.Addr != "" {
+				addrs[name] = m.Addr
+			}
+		}
+	}
+	n.transport.SetPeers(addrs)
+}
+
+// leaveIfRemoved stops this member in order if the latest version of the specification does not have it. What this member knows of the
+// dictionary may be old, so it first asks the group. As long as the others cannot do without what it has, it goes on.
+func (n *Member) leaveIfRemoved() {
+	for !n.UpToDate(context.Background(), voteWithin) {
+		select {
+		case <-time.After(n.timing().Election):
+		case <-n.ended:
+			return
+		}
+	}
+	s := n.Specification()
+	if _, listed := s.Spec.Members[n.cfg.Name]; listed {
+		n.roster.removed.Store(false)
+		return
+	}
+	reason := fmt.Errorf("%w: the specification version %d has no member %s", ErrRemoved, s.Number, n.cfg.Name)
+	n.cfg.Logger.Warn("this member leaves", slog.Any("reason", reason))
+	n.awaitVoteless()
+	for {
+		err := n.stop(context.Background(), false, reason)
+		if !errors.Is(err, admin.ErrHeld) {
+			if err != nil {
+				n.cfg.Logger.Error("stop failed", slog.Any("err", err))
+			}
+			return
+		}
+	}
+}
+
+// UpToDate says whether this member knows, within a time, of everything that was in the dictionary when it was called.
+func (n *Member) UpToDate(ctx context.Context, within time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	index, err := n.group.ReadIndex(ctx)
+	if err == nil {
+		err = n.group.WaitApplied(ctx, index)
+	}
+	if err != nil {
+		return false
+	}
+	n.records.CatchUp()
+	return true
+}
+
+// awaitVoteless returns when the other members vote without this one, at the latest after voteWithin.
+func (n *Member) awaitVoteless() {
+	late := time.NewTimer(voteWithin)
+	defer late.Stop()
+	look := time.NewTicker(n.timing().Heartbeat)
+	defer look.Stop()
+	for slices.Contains(n.group.View().Voters, n.Self()) {
+		select {
+		case <-look.C:
+		case <-late.C:
+			return
+		case <-n.ended:
+			return
+		}
+	}
+}
+
+// Discovered takes the latest view of discovery. Call it from one goroutine, after Connect.
+func (n *Member) Discovered(view member.View) {
+	n.onsets.discovery.note(view.Err != nil, n.cfg.Now())
+	n.found.Store(&view)
+	n.meet()
+}
+
+// Found returns the latest view of discovery. It is never nil.
+func (n *Member) Found() *member.View { return n.found.Load() }

@@ -1,0 +1,58 @@
+package assembly
+
+import (
+	"errors"
+	"log/slog"
+	"os"
+
+	"github.com/gendac/gendac/cluster/store"
+)
+
+// Specification implements node.Node.Specification.
+func (n *Member) Specification() *store.Specification {
+	if n.records != nil {
+		if s := n.records.Specification(); s != nil {
+			return s
+		}
+	}
+	return n.cfg.Own
+}
+
+// watchSpecification follows each version that this member comes to run by.
+func (n *Member) watchSpecification() {
+	news := make(chan struct{}, 1)
+	feed := n.records.Feed(store.OnlySpecification, func() { news <- struct{}{} }) // it rings once for all that waits
+	defer feed.Close()
+	for first := true; ; {
+		select {
+		case <-news:
+		case <-n.ended:
+			return
+		}
+		s := feed.Take().Specification
+		if s == nil {
+			continue
+		}
+		attrs := []any{slog.String("version", s.String()), slog.String("by", s.By), slog.String("reason", s.Why)}
+		if first && !n.cfg.Joined && s.Spec.Digest() != n.cfg.Own.Digest {
+			n.cfg.Logger.Warn("this member was started with another specification, and runs by the cluster's", append(attrs, slog.String("own", n.cfg.Own.Digest))...)
+		} else {
+			n.cfg.Logger.Info("specification", attrs...)
+		}
+		first = false
+		n.roles.TouchAll() // a role may need other applications now
+		n.keepSpecification(s)
+		n.follow(s)
+	}
+}
+
+// keepSpecification lets this member start with s when it reaches nobody.
+func (n *Member) keepSpecification(s *store.Specification) {
+	if n.store == nil {
+		return
+	}
+	err := n.store.KeepSpecification(s)
+	if err != nil && !errors.Is(err, os.ErrClosed) {
+		n.cfg.Logger.Error("the specification is not kept: without its file, this member starts only while others run", slog.Any("err", err))
+	}
+}

@@ -1,0 +1,137 @@
+package assembly
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// InspectTimeout is how long the group may take to describe itself.
+const InspectTimeout = 200 * time.Millisecond
+
+// Status implements node.Node.Status.
+func (n *Member) Status() admin.Status { return n.look(admin.Selection{}).whole() }
+
+// Overview implements admin.Backend.
+func (n *Member) Overview(what admin.Selection) (admin.Overview, error) {
+	return n.look(what).overview(what)
+}
+
+// look adds to what is known of the cluster what this member knows of itself. Of the units it has at least those that are selected.
+func (n *Member) look(what admin.Selection) sight {
+	var units []spec.Unit
+	if what.Group != "" || what.Prefix != "" {
+		all := n.Specification().Units.All
+		units, _ = selected(all, what, len(all))
+	}
+	s := n.knowledge(units...).look()
+	s.status.Lease = n.leaseLeft()
+	found := *n.found.Load()
+	addDiscovery(&s.status, n.cfg.Discovery, found)
+	s.alarms = slices.Concat(s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.cfg.Hooks.Alarms())
+	s.status.Alarms = admin.Texts(s.alarms)
+	n.addProgress(&s.status)
+	return s
+}
+
+// Joined implements node.Node.Joined.
+func (n *Member) Joined() error {
+	if n.group.Applied() > 0 {
+		return nil
+	}
+	return notJoined(n.cfg.Name, n.group.View())
+}
+
+// notJoined says what a member outside its group is doing, and what it lacks if that is known.
+func notJoined(name string, view genleader.View) error {
+	doing := view.Phase.String()
+	if view.Problem != "" {
+		doing += ": " + view.Problem
+	}
+	return fmt.Errorf("%w: %q is %s", admin.ErrNotJoined, name, doing)
+}
+
+// knowledge is about some units, or about all if none is named. It looks first how old what is written may be, so that it is never older than
+// that.
+func (n *Member) knowledge(units ...spec.Unit) knowledge {
+	k := knowledge{now: n.cfg.Now(), self: n.member(), asOf: n.group.FreshAsOf(), units: units}
+	n.records.CatchUp()
+	names := make([]model.Unit, len(units))
+	for i := range units {
+		names[i] = units[i].Name
+	}
+	k.records, k.here, k.specification = n.records.View(names...), n.here.Reports(), n.Specification()
+	k.listed = n.Specification().Spec.Members
+	k.alarmed, k.changed = n.events.Alarms(), n.events.Members()
+	k.view, k.problemSince, k.leased = n.group.View(), n.onsets.group.since(), n.leaseLeft() > 0
+	return k
+}
+
+// addProgress tells how far the log is, here and, on the leader, on every other member. A group that is too busy to say is
+// left out.
+func (n *Member) addProgress(status *admin.Status) {
+	ctx, cancel := context.WithTimeout(context.Background(), InspectTimeout)
+	defer cancel()
+	in, err := n.group.Inspect(ctx)
+	if err != nil {
+		return
+	}
+	status.Commit, status.Applied = in.Commit, in.Applied
+	for i := range status.Members {
+		m := &status.Members[i]
+		if m.Name == n.cfg.Name && in.Phase == genleader.Leading {
+			m.Log, m.Sending = in.LastIndex, genleader.Replicating.String()
+		}
+		for _, p := range in.Peers {
+			if p.Name != m.Name || p.Incarnation != m.Incarnation {
+				continue
+			}
+			if m.Linked = p.Linked; p.Progress != genleader.Unknown {
+				m.Log, m.Sending, m.Heard = p.Match, p.Progress.String(), max(0, time.Since(p.LastContact).Milliseconds())
+			}
+		}
+	}
+}
+
+// roleLeader is that of a member that leads, or is about to.
+const roleLeader = "leader"
+
+// roleOf gives the group's phase the usual word of elections.
+func roleOf(p genleader.Phase) string {
+	switch p {
+	case genleader.Leading, genleader.Electing:
+		return roleLeader
+	case genleader.Following:
+		return "follower"
+	default:
+		return p.String()
+	}
+}
+
+func (n *Member) leaseLeft() int64 {
+	_, until := n.group.Lease().Current()
+	return max(0, time.Until(until).Milliseconds())
+}
+
+// addDiscovery adds the state of discovery, and the addresses that it knows.
+func addDiscovery(status *admin.Status, kind string, found member.View) {
+	status.Discovery = admin.Discovery{Kind: kind, Source: found.Source.String()}
+	if found.Err != nil {
+		status.Discovery.Err = found.Err.Error()
+	}
+	for i := range status.Members {
+		if m, ok := found.Find(status.Members[i].Name); ok {
+			status.Members[i].Addr = m.Addr
+		}
+	}
+}
+
+// Members lists the members as Status does, without asking the group.
+func (n *Member) Members() []admin.Member { return n.knowledge().members() }

@@ -1,0 +1,119 @@
+package assembly
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/planner"
+)
+
+const (
+	// bootstrapTold is for how long after it a bootstrap is an alarm.
+	bootstrapTold = 10 * time.Minute
+
+	// lastKnown goes before what a leader said that is none any more.
+	lastKnown = "last known: "
+)
+
+// advice is how urgent the leader's alarms are, and what to do about them. UNIT stands for the unit. Some say
+// themselves what to do.
+var advice = map[string]struct{ severity, remedy string }{
+	planner.NoCandidate:    {admin.Critical, "start a member that may run it, or correct what has failed and then: gendac clear UNIT"},
+	planner.NotActive:      {admin.Critical, "it goes on by itself; if it does not: gendac why UNIT"},
+	planner.AwaitsCommand:  {admin.Critical, ""},
+	planner.Overdue:        {admin.Critical, "look at that member: is its process stopped, or its machine too busy?"},
+	planner.MassFailure:    {admin.Critical, ""},
+	planner.RedundancyLost: {admin.Warning, "start a member that may stand by; for the reason: gendac why UNIT"},
+	planner.FewSpares:      {admin.Warning, "start more members of this group"},
+	planner.Outdated:       {admin.Warning, ""},
+	leader.FenceFailed:     {admin.Warning, "try the command by hand on the member that leads, and correct it"},
+	leader.TimingDiffers:   {admin.Warning, ""},
+	planner.NotPreferred:   {admin.Notice, "correct what has failed there, and then: gendac clear UNIT"},
+	planner.Misplaced:      {admin.Notice, "correct the placement function of the program"},
+	planner.Held:           {admin.Notice, "wait; for the reason: gendac wishes"},
+}
+
+// alarms begin with what keeps the members from having a leader, or from keeping the log.
+func (k knowledge) alarms() []admin.Alarm {
+	var alarms []admin.Alarm
+	if k.view.LogLoss.Any() {
+		alarms = append(alarms, admin.Alarm{Severity: admin.Critical, Since: k.problemSince, Text: lossAlarm(k.view.LogLoss)})
+	}
+	if k.view.Problem != "" && k.view.Problem != k.view.LogLoss.String() {
+		problem := admin.Alarm{Severity: admin.Warning, Since: k.problemSince, Text: k.view.Problem, Remedy: "repair what it names: the disk, or a member that does not belong here"}
+		if !k.led() {
+			problem.Severity, problem.Remedy = admin.Critical, "start the members that are lost, or repair the network between them"
+		}
+		alarms = append(alarms, problem)
+	}
+	if age := k.now.Sub(k.view.Bootstrapped); !k.view.Bootstrapped.IsZero() && age < bootstrapTold && age > -bootstrapTold {
+		alarms = append(alarms, admin.Alarm{
+			Severity: admin.Notice, Since: k.view.Bootstrapped, Remedy: "nothing, if the cluster is new; else import the last backup: gendac dict import FILE",
+			Text: fmt.Sprintf("bootstrap: the cluster began at %s with an empty dictionary; epochs are above all former ones", k.view.Bootstrapped.Format(time.RFC3339)),
+		})
+	}
+	alarms = append(alarms, k.oddities()...)
+	for _, a := range k.records.Membership.Alarms {
+		alarms = append(alarms, k.advised(a))
+	}
+	if k.records.Membership.More > 0 {
+		alarms = append(alarms, admin.Alarm{Severity: admin.Notice, Text: fmt.Sprintf("and %d more alarms", k.records.Membership.More)})
+	}
+	return alarms
+}
+
+// advised is an alarm of the leader, with what to do.
+func (k knowledge) advised(a model.Alarm) admin.Alarm {
+	known := advice[a.Name]
+	told := admin.Alarm{Severity: known.severity, Name: a.Name, Since: k.alarmed[model.Alarm{Unit: a.Unit, Name: a.Name}], Text: a.String(), Remedy: known.remedy}
+	if a.Unit != (model.Unit{}) {
+		told.Unit = a.Unit.String()
+		told.Remedy = strings.ReplaceAll(told.Remedy, "UNIT", told.Unit)
+	}
+	if !k.led() {
+		told.Text = lastKnown + told.Text
+	}
+	return told
+}
+
+// oddities are changes of instances that no controller should make, as each member in contact tells them.
+func (k knowledge) oddities() (alarms []admin.Alarm) {
+	for member, said := range k.records.Members {
+		for _, odd := range said.Odd {
+			if !k.gone(member) {
+				alarms = append(alarms, admin.Alarm{
+					Severity: admin.Notice,
+					Text:     member.Name + ": a bug of gendac: an instance went from " + odd + ", which no controller should do: report it, with the journal",
+				})
+			}
+		}
+	}
+	slices.SortFunc(alarms, func(a, b admin.Alarm) int { return strings.Compare(a.Text, b.Text) })
+	return alarms
+}
+
+func discoveryAlarms(found member.View, since time.Time) []admin.Alarm {
+	if found.Err == nil {
+		return nil
+	}
+	return []admin.Alarm{{
+		Severity: admin.Warning, Since: since, Text: "discovery: " + found.Err.Error(),
+		Remedy: "repair discovery: until then, a member that moves to another address is not found",
+	}}
+}
+
+// Severity returns the severity of an alarm of the leader.
+func Severity(alarm string) string { return cmp.Or(advice[alarm].severity, admin.Warning) }
+
+// CountAlarms counts the leader's alarms by kind, if this member leads.
+func (n *Member) CountAlarms(ctx context.Context) (map[planner.AlarmKind]int, error) {
+	return leader.CountAlarms(ctx, n.cfg.System, n.leaderPID.Load())
+}

@@ -1,0 +1,174 @@
+package assembly
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/agent"
+)
+
+const (
+	holdUp      = 30 * time.Second // for the others to catch up, if the caller of Stop sets no deadline
+	leaveWithin = 5 * time.Second  // to say goodbye and to close everything, after the instances have stopped
+)
+
+// StopTimeout implements node.Node.StopTimeout.
+func (n *Member) StopTimeout() time.Duration { return holdUp + n.stopPatience() + leaveWithin }
+
+// Stop implements node.Node.Stop.
+func (n *Member) Stop(ctx context.Context, force bool) error { return n.stop(ctx, force, nil) }
+
+// stop ends the member gracefully. Err returns reason afterwards.
+func (n *Member) stop(ctx context.Context, force bool, reason error) error {
+	if _, bounded := ctx.Deadline(); !bounded {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, n.StopTimeout())
+		defer cancel()
+	}
+	if !force && !n.stopping.Load() {
+		before, cancel := n.beforeStopping(ctx)
+		defer cancel()
+		if err := n.giveUpVotes(before); err != nil {
+			return err
+		}
+	}
+	var problems []error
+	if n.stopping.CompareAndSwap(false, true) {
+		n.tell(&n.agentPID, agent.Stop{Patience: n.stopPatience()})
+		if err := n.awaitStopped(ctx); err != nil {
+			problems = append(problems, err)
+		} else {
+			n.cfg.Hooks.Leaving(ctx)
+			problems = append(problems, n.leaveGroups(ctx), n.group.Leave(ctx))
+		}
+		go n.end(reason)
+	}
+	select {
+	case <-n.ended:
+	case <-ctx.Done():
+		problems = append(problems, fmt.Errorf("node: not everything has ended: %w", context.Cause(ctx)))
+	}
+	return errors.Join(problems...)
+}
+
+// condemned stops the member in order because an application has failed. As long as the others cannot do without its state it stays.
+func (n *Member) condemned(reason error) {
+	n.cfg.Logger.Error("the member stops: an application has failed", slog.Any("err", reason))
+	reason = fmt.Errorf("%w: %w", ErrFailed, reason)
+	for {
+		err := n.stop(context.Background(), false, reason)
+		if err != nil {
+			n.cfg.Logger.Error("stop failed", slog.Any("err", err))
+		}
+		if !errors.Is(err, admin.ErrHeld) {
+			return
+		}
+	}
+}
+
+// Shutdown implements node.Node.Shutdown.
+func (n *Member) Shutdown(ctx context.Context, force bool) error {
+	if !force && !n.stopping.Load() {
+		if err := n.giveUpVotes(ctx); err != nil {
+			return err
+		}
+	}
+	admin.RecordNow(ctx) // later there may be no group to keep it
+	go func() {
+		if err := n.Stop(context.Background(), true); err != nil {
+			n.cfg.Logger.Error("stop failed", slog.Any("err", err))
+		}
+	}()
+	return nil
+}
+
+// giveUpVotes returns nil once all groups can do without this member. If one of them cannot, the member keeps its vote in all.
+func (n *Member) giveUpVotes(ctx context.Context) error {
+	if len(n.Specification().Spec.Members) == 1 {
+		return nil
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	groups := n.openGroups()
+	asked := make(chan error, len(groups))
+	for name, group := range groups {
+		go func() {
+			err := group.GiveUpVote(ctx)
+			switch {
+			case err == nil, errors.Is(err, genleader.ErrStopped):
+				asked <- nil
+			default:
+				asked <- fmt.Errorf("group %s: %w", name, err)
+			}
+		}()
+	}
+	var held error
+	for range groups {
+		if err := <-asked; err != nil && held == nil {
+			held = err
+			cancel() // the others need not be waited for
+		}
+	}
+	if held == nil || n.stopping.Load() {
+		return nil // or somebody has forced it meanwhile
+	}
+	for _, group := range groups {
+		group.KeepVote()
+	}
+	n.cfg.Logger.Warn("stop held", slog.Any("err", held))
+	return fmt.Errorf("%w: %w", admin.ErrHeld, held)
+}
+
+// beforeStopping leaves time to stop the instances, or half of what there is.
+func (n *Member) beforeStopping(ctx context.Context) (context.Context, context.CancelFunc) {
+	deadline, _ := ctx.Deadline()
+	left := time.Until(deadline)
+	return context.WithTimeout(ctx, left-min(left/2, n.stopPatience()+leaveWithin))
+}
+
+// openGroups are the groups that have not ended here: the cluster's own and the users'.
+func (n *Member) openGroups() map[string]*genleader.Group {
+	n.groupsMu.Lock()
+	all := maps.Clone(n.groups)
+	n.groupsMu.Unlock()
+	all[ClusterGroup] = n.group
+	maps.DeleteFunc(all, func(_ string, group *genleader.Group) bool {
+		select {
+		case <-group.Done():
+			return true
+		default:
+			return false
+		}
+	})
+	return all
+}
+
+// awaitStopped returns nil once no instance runs any more. An error means that some may, and then the goodbye of the
+// group must not be said: the leader takes it as a promise that nothing acts here.
+func (n *Member) awaitStopped(ctx context.Context) error {
+	select {
+	case <-n.agentDone:
+	case <-ctx.Done():
+		return fmt.Errorf("node: instances have not stopped, and their leases run out instead: %w", context.Cause(ctx))
+	}
+	if !errors.Is(n.agentErr, process.ErrNormal) {
+		return fmt.Errorf("node: instances may still run, and their leases run out instead: %w", n.agentErr)
+	}
+	return nil
+}
+
+// stopPatience is the time that instances may take to stop.
+func (n *Member) stopPatience() time.Duration {
+	var longest time.Duration
+	for _, a := range n.Specification().Spec.Applications {
+		longest = max(longest, time.Duration(a.StopTimeout))
+	}
+	return longest + stopMargin
+}

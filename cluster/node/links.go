@@ -1,0 +1,52 @@
+package node
+
+import (
+	"fmt"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/guard"
+	"github.com/gendac/gendac/cluster/join"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/remoting"
+)
+
+// links is the assembly.Transport over sockets.
+type links struct {
+	*remoting.Remoting
+	guard *guard.Guard // nil: there is none
+}
+
+// Send implements assembly.Transport.
+func (l links) Send(to string, frame []byte) error { return l.Remoting.Send(to, groupKind, frame) }
+
+// SetPeers implements assembly.Transport.
+func (l links) SetPeers(addrs map[string]string) {
+	l.Remoting.SetPeers(addrs)
+	if l.guard != nil {
+		l.guard.Meet(addrs)
+	}
+}
+
+// listen connects remoting to the group, then opens it.
+func (n *Node) listen() {
+	n.remoting.Handle(groupKind, func(from model.Member, body []byte) { n.core.Hub().Deliver(genleader.Member(from), body) })
+	n.remoting.Answer(join.Question, n.tellSpecification)
+	n.remoting.Answer(checkupKind, n.tellCheckup)
+	n.remoting.Answer(forwardKind, n.ofMembers(n.tellForwarded()))
+	n.remoting.Answer(failKind, n.ofMembers(n.obeyFail))
+	n.remoting.Links(func(ev remoting.LinkEvent) {
+		n.telemetry.Link(ev)
+		switch ev := ev.(type) {
+		case remoting.LinkUp:
+			n.core.Hub().LinkUp(genleader.Member(ev.Peer))
+		case remoting.LinkDown:
+			n.core.Hub().LinkDown(genleader.Member(ev.Peer), ev.Refused)
+			if ev.Ended {
+				n.core.Hub().ProvenEnd(genleader.Member(ev.Peer))
+			}
+		case remoting.Replaced:
+			n.core.Fail(fmt.Errorf("%w: %s has met it", genleader.ErrSuperseded, ev.Peer.Name))
+		}
+	})
+	n.remoting.Open()
+}
