@@ -41,7 +41,7 @@ type Look struct{}
 // Props spawns the actor. It takes Look.
 func (cfg Config) Props() *actor.Props {
 	return process.Props(func(ctx actor.Context) process.Machine[*leader, event, effect] {
-		h := &shell{Config: cfg, self: ctx.Self(), system: ctx.ActorSystem(), cancel: func() {}}
+		h := &shell{Config: cfg, self: ctx.Self(), system: ctx.ActorSystem(), cancel: func() {}, fences: map[uint64]context.CancelFunc{}}
 		h.feed = cfg.Records.Feed(store.Everything, func() { h.system.Root.Send(h.self, Look{}) })
 		cfg.Started(ctx.Self())
 		state := newLeader(cfg.Own)
@@ -62,13 +62,18 @@ type shell struct {
 	feed   *store.Feed
 	state  *leader
 	cancel func() // the timer
+
+	fences map[uint64]context.CancelFunc // of the commands under way, by run
 }
 
 func (h *shell) lift(ctx actor.Context) (event, bool) {
 	switch msg := ctx.Message().(type) {
 	case *actor.Started, Look:
 		return h.look(nil), true
-	case written, woken, fenced:
+	case fenced:
+		h.endFence(msg.run)
+		return h.look(msg), true
+	case written, woken:
 		return h.look(msg), true
 	case *process.Request:
 		if _, is := msg.Body.(countAlarms); is {
@@ -103,7 +108,12 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 	case withhold:
 		h.withhold(e)
 	case fence:
-		go h.fence(e)
+		wanted, cancel := context.WithCancel(context.Background())
+		h.fences[e.run] = cancel
+		go h.fence(wanted, e)
+	case cancelFence:
+		h.Logger.Warn("a fence command is cancelled", slog.String("reason", e.why))
+		h.endFence(e.run)
 	case complain:
 		h.Logger.Warn("a write failed", slog.String("reason", e.what))
 	case note:
@@ -136,8 +146,8 @@ func (h *shell) write(w write) {
 
 // fence runs in a goroutine of its own; its only result is the fenced event. A leader that is cut off takes all others for lost. So a
 // majority has to confirm first that this member still leads.
-func (h *shell) fence(f fence) {
-	ctx, cancel := context.WithDeadline(context.Background(), f.until)
+func (h *shell) fence(ctx context.Context, f fence) {
+	ctx, cancel := context.WithDeadline(ctx, f.until)
 	defer cancel()
 	_, err := h.Dict.InTerm(f.term).Erase(ctx, store.Nothing)
 	if err == nil {
@@ -151,4 +161,16 @@ func (h *shell) fence(f fence) {
 	h.system.Root.Send(h.self, end)
 }
 
-func (h *shell) terminate(error) { h.feed.Close() }
+func (h *shell) endFence(run uint64) {
+	if cancel := h.fences[run]; cancel != nil {
+		cancel()
+		delete(h.fences, run)
+	}
+}
+
+func (h *shell) terminate(error) {
+	for run := range h.fences {
+		h.endFence(run)
+	}
+	h.feed.Close()
+}

@@ -228,7 +228,7 @@ func (l *leader) decide(now time.Time) {
 	l.enqueue(plan)
 	l.remember(plan.Moved, now)
 	l.withhold(plan.Withdraw)
-	l.fence(plan.Fences)
+	l.fence(plan.Fences, now)
 	if l.flying == nil && l.paused.IsZero() {
 		l.write(now)
 	}
@@ -266,7 +266,9 @@ func (l *leader) stepAside() {
 	l.again()
 	l.paused, l.wake = time.Time{}, time.Time{}
 	clear(l.episodes)
-	clear(l.fences)
+	for f := range l.fences {
+		l.dropFence(f, "its term is over")
+	}
 	for id := range l.told {
 		l.untold(id)
 	}

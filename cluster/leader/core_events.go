@@ -118,6 +118,11 @@ type (
 		command []string
 		until   time.Time
 	}
+	// cancelFence kills the command of that run.
+	cancelFence struct {
+		run uint64
+		why string
+	}
 	// note tells people what was planned and why, and how many more steps there were.
 	note struct {
 		steps []model.Step
@@ -150,6 +155,10 @@ func (e withhold) String() string {
 func (e fence) String() string {
 	return fmt.Sprintf("fence #%d in term %d: %v for %s by %s until %s", e.run, e.term, e.Member, e.Group, e.command, e.until.Format(time.StampMilli))
 }
+
+func (cancelFence) effect() {}
+
+func (e cancelFence) String() string { return fmt.Sprintf("cancel fence #%d: %s", e.run, e.why) }
 
 func (e note) String() string {
 	text := "note"

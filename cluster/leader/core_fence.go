@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
@@ -14,23 +15,63 @@ const FenceFailed = "fence-failed"
 
 // A fencing is one run of a fence. It is the leader's own memory: another leader runs the fence again, if that is still of use.
 type fencing struct {
-	run  uint64
-	over bool
-	why  string // it has failed; empty: nothing of the member can act for the group
+	run     uint64
+	command []string
+	until   time.Time
+	over    bool
+	why     string // it has failed; empty: nothing of the member can act for the group
 }
 
 // fence begins the fences that would help and have not begun. None is tried twice, before the member is back: then the lease counts.
-func (l *leader) fence(wanted []planner.Fence) {
+func (l *leader) fence(wanted []planner.Fence, now time.Time) {
+	l.reviewFences(wanted, now)
 	for _, f := range wanted {
 		group, known := l.spec.Spec.Group(f.Group)
 		i := slices.IndexFunc(l.facts.Members, func(m planner.MemberFacts) bool { return m.Member == f.Member })
-		if l.fences[f] != nil || !known || i < 0 {
+		if l.fences[f] != nil || !known || len(group.Fence) == 0 || i < 0 || l.isUp(f.Member.Name) {
 			continue
 		}
 		l.runs++
-		l.fences[f] = &fencing{run: l.runs}
+		l.fences[f] = &fencing{run: l.runs, command: group.Fence, until: l.facts.Members[i].SafeAt}
 		l.do(fence{Fence: f, run: l.runs, term: l.term, command: group.Fence, until: l.facts.Members[i].SafeAt})
 	}
+}
+
+// reviewFences cancels the commands whose reason is gone. A command that reaches its deadline ends by itself, as a failure.
+func (l *leader) reviewFences(wanted []planner.Fence, now time.Time) {
+	for f, run := range l.fences {
+		switch {
+		case run.over:
+		case l.isUp(f.Member.Name):
+			l.dropFence(f, f.Member.Name+" is back")
+		case now.Before(run.until) && !slices.Contains(wanted, f):
+			l.dropFence(f, "no unit waits for it")
+		}
+	}
+}
+
+// dropChangedFences forgets the commands that the specification no longer has. A success remains a fact.
+func (l *leader) dropChangedFences() {
+	for f, run := range l.fences {
+		succeeded := run.over && run.why == ""
+		if group, _ := l.spec.Spec.Group(f.Group); !succeeded && !slices.Equal(group.Fence, run.command) {
+			l.dropFence(f, "the specification no longer has this command")
+		}
+	}
+}
+
+// dropFence forgets a run, and kills its command if that still runs.
+func (l *leader) dropFence(f planner.Fence, why string) {
+	if run := l.fences[f]; !run.over {
+		l.do(cancelFence{run: run.run, why: why})
+	}
+	delete(l.fences, f)
+	l.house = true
+}
+
+// isUp says whether any incarnation of a member is in contact.
+func (l *leader) isUp(name string) bool {
+	return slices.ContainsFunc(l.facts.Members, func(m planner.MemberFacts) bool { return m.Member.Name == name && m.State == model.Up })
 }
 
 // fenced takes the end of a run. One from before the member was up, or of an earlier term, says nothing.
@@ -46,8 +87,7 @@ func (l *leader) fencedFor(m planner.MemberFacts) (groups []string) {
 		switch {
 		case f.Member != m.Member:
 		case m.State == model.Up:
-			delete(l.fences, f)
-			l.house = true
+			l.dropFence(f, m.Member.Name+" is back")
 		case run.over && run.why == "":
 			groups = append(groups, f.Group)
 		}

@@ -11,6 +11,7 @@ func (l *leader) follow(s *store.Specification) {
 	l.spec, l.house = s, true
 	l.plan.Follow(s.Spec, s.Units)
 	l.reconsider()
+	l.dropChangedFences()
 }
 
 // begin stores this member's own specification as the first version. Nothing is planned before the dictionary has one.

@@ -22,19 +22,43 @@ func TestALeaderThatIsCutOffFencesNobody(t *testing.T) {
 		}
 		f := fence{Fence: planner.Fence{Group: "pair", Member: model.Member{Name: "a1", Incarnation: 1}}, term: m.view().Term}
 		f.until = time.Now().Add(time.Second)
-		h.fence(f)
+		h.fence(context.Background(), f)
 		if runs != 1 {
 			t.Fatalf("%d runs with a majority, want 1", runs)
 		}
 		c.cut(m.self.Name, true)
 		f.until = time.Now().Add(5 * time.Second)
-		h.fence(f)
+		h.fence(context.Background(), f)
 		c.cut(m.self.Name, false)
 		c.pass(5 * time.Second)
 		f.until = time.Now().Add(5 * time.Second)
-		h.fence(f) // another term has begun since
+		h.fence(context.Background(), f) // another term has begun since
 		if runs != 1 {
 			t.Errorf("it ran cut off, or in a term that is over: %d runs", runs)
 		}
+	})
+}
+
+func TestACancelledFenceEndsItsCommand(t *testing.T) {
+	inCluster(t, pairGroup, func(c *cluster) {
+		m, began := c.leader(), make(chan context.Context, 1)
+		h := &shell{
+			Config: Config{
+				Dict: m.dict, Logger: m.system.Logger(),
+				Fence: func(ctx context.Context, _ planner.Fence, _ []string) error {
+					began <- ctx
+					<-ctx.Done()
+					return ctx.Err()
+				},
+			},
+			system: m.system, self: m.leader.Load(), fences: map[uint64]context.CancelFunc{},
+		}
+		h.perform(nil, fence{run: 7, term: m.view().Term, until: time.Now().Add(time.Minute)})
+		command := <-began
+		h.perform(nil, cancelFence{run: 7})
+		if err := command.Err(); err != context.Canceled {
+			t.Errorf("the context of the command: %v, want it cancelled", err)
+		}
+		c.pass(time.Second)
 	})
 }

@@ -41,6 +41,8 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 		}
 		u.order, u.storing, u.before, u.again, u.reports = was.order, was.storing, was.before, was.again, was.reports
 		u.stages, u.alarms, u.overdue, u.down, u.downSince = was.stages, was.alarms, was.overdue, was.down, was.downSince
+		u.fenced = was.fenced
+		p.fencing.put(u.index, u.fenced != (model.Member{}))
 		p.account(u, 1)
 		if u.before != nil {
 			p.mark(u, u.before, true)
