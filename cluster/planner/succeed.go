@@ -152,11 +152,11 @@ func (t *turn) awaitReturn(last *model.Activation) (back model.Member, waits boo
 		return model.Member{}, false
 	}
 	until := o.LostAt.Add(delay)
-	if !t.now.Before(until) || o.LostAt.After(t.now) {
+	if !t.now.Before(until) || o.LostAt.After(t.now.Add(delay)) { // the clock of the former leader may have been ahead
 		return model.Member{}, false
 	}
-	if f, failed := t.failure(last.Member.Name); failed && f.Count > 1 {
-		return model.Member{}, false // it has been waited for already, and was lost again
+	if t.diesInEveryStart(last) {
+		return model.Member{}, false
 	}
 	if member := t.up(last.Member.Name); t.fit(member) {
 		return member, false
@@ -170,6 +170,21 @@ func (t *turn) awaitReturn(last *model.Activation) (back model.Member, waits boo
 		return model.Member{}, true
 	}
 	return model.Member{}, false
+}
+
+// diesInEveryStart says whether a member was lost again before the unit came to run there. If it restarts within a finite
+// failover_delay each time, waiting for it would keep the unit down for ever.
+func (t *turn) diesInEveryStart(last *model.Activation) bool {
+	f, failed := t.failure(last.Member.Name)
+	return failed && f.Count > 1 && t.rules.FailoverDelay < spec.Never && t.neverRan(last)
+}
+
+// neverRan says whether an application of an activation has not come past its first start.
+func (t *turn) neverRan(a *model.Activation) bool {
+	return slices.ContainsFunc(t.works(t.runOf(a)), func(name string) bool {
+		r, answered := t.report(a.Member, name, a.Epoch)
+		return !answered || r.Phase == model.Starting && r.Err == ""
+	})
 }
 
 // settling says whether a first start waits for a better candidate. Members start at about the same time, and whoever is
