@@ -1,11 +1,13 @@
 package spec
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 )
 
 // A Change is one difference between two specifications.
@@ -71,31 +73,41 @@ func Compare(from, to *Spec) []Change {
 	return renamed(changes)
 }
 
+// tree is made from the JSON of a specification, so it has every field. Those without a kind of their own belong to the cluster.
 func (s *Spec) tree() tree {
-	var all struct {
-		Cluster      string                    `json:"cluster"`
-		Trust        bool                      `json:"trust_refusals"`
-		Timing       map[string]any            `json:"timing"`
-		Electorate   map[string]any            `json:"electorate"`
-		Members      map[string]map[string]any `json:"members"`
-		Applications map[string]map[string]any `json:"applications"`
-		Roles        map[string]any            `json:"roles"`
-		Groups       []map[string]any          `json:"groups"`
-	}
-	if err := json.Unmarshal(s.JSON(), &all); err != nil {
+	var all map[string]any
+	d := json.NewDecoder(bytes.NewReader(s.JSON()))
+	d.UseNumber() // a float64 would make large numbers equal
+	if err := d.Decode(&all); err != nil {
 		panic(fmt.Sprintf("spec: it does not read what it has written: %v", err))
 	}
-	t := tree{
-		"cluster": {"": {"name": all.Cluster}}, "timing": {"": all.Timing}, "electorate": {"": all.Electorate}, "trust_refusals": {"": {"value": all.Trust}},
-		"member": all.Members, "application": all.Applications, "role": {}, "group": {},
-	}
-	for name, applications := range all.Roles {
-		t["role"][name] = map[string]any{"applications": applications}
-	}
-	for _, g := range all.Groups {
-		name := g["name"].(string)
-		delete(g, "name")
-		t["group"][name] = g
+	t := tree{"cluster": {"": {}}, "trust_refusals": {"": {"value": false}}, "member": {}, "application": {}, "role": {}, "group": {}}
+	for field, value := range all {
+		fields, _ := value.(map[string]any)
+		switch field {
+		case "cluster":
+			t["cluster"][""]["name"] = value
+		case "trust_refusals":
+			t[field][""]["value"] = value
+		case "timing", "electorate":
+			t[field] = map[string]map[string]any{"": fields}
+		case "members", "applications":
+			for name, one := range fields {
+				t[strings.TrimSuffix(field, "s")][name] = one.(map[string]any)
+			}
+		case "roles":
+			for name, applications := range fields {
+				t["role"][name] = map[string]any{"applications": applications}
+			}
+		case "groups":
+			for i, one := range value.([]any) {
+				g := one.(map[string]any)
+				delete(g, "name")
+				t["group"][s.Groups[i].Name] = g
+			}
+		default:
+			t["cluster"][""][field] = value
+		}
 	}
 	return t
 }

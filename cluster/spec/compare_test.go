@@ -1,6 +1,7 @@
 package spec_test
 
 import (
+	"reflect"
 	"slices"
 	"testing"
 
@@ -74,5 +75,65 @@ groups:
 		if !slices.Equal(got, c.want) {
 			t.Errorf("differs:\n%q\nwant:\n%q", got, c.want)
 		}
+	}
+}
+
+// TestCompareSeesEveryField sets one field at a time, found by reflection.
+func TestCompareSeesEveryField(t *testing.T) {
+	type parts struct {
+		Spec        spec.Spec
+		Member      spec.Member
+		Application spec.Application
+		Group       spec.Group
+	}
+	assemble := func(p parts) *spec.Spec {
+		s := p.Spec
+		if s.Members == nil {
+			s.Members = map[string]spec.Member{"m": p.Member}
+		}
+		if s.Applications == nil {
+			s.Applications = map[string]spec.Application{"a": p.Application}
+		}
+		s.Groups = append(s.Groups, p.Group)
+		return &s
+	}
+	var p parts
+	var visit func(path string, v reflect.Value)
+	visit = func(path string, v reflect.Value) {
+		defer v.SetZero()
+		switch v.Kind() {
+		case reflect.Struct:
+			for i := range v.NumField() {
+				visit(path+"."+v.Type().Field(i).Name, v.Field(i))
+			}
+			return
+		case reflect.Pointer:
+			v.Set(reflect.New(v.Type().Elem()))
+		case reflect.Map:
+			v.Set(reflect.MakeMap(v.Type()))
+			v.SetMapIndex(reflect.ValueOf("x"), reflect.Zero(v.Type().Elem()))
+		case reflect.Slice:
+			v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+			if g, is := v.Index(0).Addr().Interface().(*spec.Group); is {
+				g.Name = "x"
+			}
+		case reflect.String:
+			v.SetString("1")
+		case reflect.Bool:
+			v.SetBool(true)
+		default:
+			v.Set(reflect.ValueOf(1).Convert(v.Type()))
+		}
+		if len(spec.Compare(assemble(parts{}), assemble(p))) == 0 {
+			t.Errorf("a change of %s is no difference", path)
+		}
+	}
+	visit("", reflect.ValueOf(&p).Elem())
+
+	large := func(n int64) *spec.Spec {
+		return assemble(parts{Application: spec.Application{Config: spec.Config{"id": n}}})
+	}
+	if len(spec.Compare(large(1<<60), large(1<<60+1))) != 1 {
+		t.Error("numbers that differ beyond 53 bits are no difference")
 	}
 }
