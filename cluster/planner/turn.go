@@ -92,6 +92,7 @@ func (t *turn) run() {
 		t.succeed()
 	}
 	t.tellRoom(room)
+	t.forgetObsolete()
 	t.chooseStandby()
 	t.choose()
 	t.beginMove()

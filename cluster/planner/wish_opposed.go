@@ -10,7 +10,7 @@ import (
 // oppose ends the wishes that cannot be carried out, or not beside others that hold, before anything is done for them. What cannot be done
 // anyway goes first, so that it stands in nobody's way. The table of docs/guide-cluster.md has all pairs.
 func (p *Planner) oppose() {
-	for _, judge := range []func(*model.Wish) (model.WishState, model.Refusal, string){p.impossible, p.contested} {
+	for _, judge := range []func(*model.Wish) (model.WishState, model.Refusal, string){p.obsolete, p.impossible, p.contested} {
 		for _, w := range slices.Clone(p.wishes.all) {
 			if state, code, why := judge(&w); state != model.Open {
 				w.State, w.Code, w.Reason = state, code, why

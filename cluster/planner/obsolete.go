@@ -1,0 +1,52 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// State that names something which the specification no longer has is dropped. Otherwise it would stay for ever, and take effect again
+// when the name is reused.
+
+// obsolete withdraws a standing wish whose member, mode or unit was removed; Open if it goes on.
+func (p *Planner) obsolete(w *model.Wish) (model.WishState, model.Refusal, string) {
+	if w.State != model.Done {
+		return model.Open, "", ""
+	}
+	if _, why := p.unknown(w); why != "" {
+		return model.Withdrawn, "", why + " any more"
+	}
+	if w.Member != "" && !p.isMember(w.Member) {
+		return model.Withdrawn, "", w.Member + " is no member of the specification any more"
+	}
+	return model.Open, "", ""
+}
+
+func (p *Planner) isMember(name string) bool {
+	_, is := p.spec.Members[name]
+	return is
+}
+
+// forgetObsolete drops removed members and applications from the order of the unit.
+func (t *turn) forgetObsolete() {
+	o := &t.order
+	if t.removed {
+		return
+	}
+	o.Absent = slices.DeleteFunc(o.Absent, func(a model.Absence) bool {
+		seat, known := t.seatOf[a.Member]
+		if known && t.rules.active.of[seat] > 0 {
+			return false
+		}
+		t.step("keep no place for "+a.Member, "it is no candidate any more")
+		return true
+	})
+	o.Completed = slices.DeleteFunc(o.Completed, func(name string) bool {
+		if slices.Contains(t.rules.Run, name) || slices.Contains(o.Apps(), name) {
+			return false
+		}
+		t.step("forget that "+name+" has completed", "the unit no longer has it")
+		return true
+	})
+}
