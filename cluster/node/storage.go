@@ -55,7 +55,11 @@ func (n *Node) openStorage() (assembly.Storage, error) {
 
 func (n *Node) openStore(group string) (*disk.Store, error) {
 	owner := disk.Owner{Cluster: n.cfg.Spec.Cluster, Group: group, Member: n.cfg.Name}
-	store, err := disk.Open(filepath.Join(n.cfg.DataDir, pathName(group)), owner, 1+rand.Uint64N(math.MaxInt64))
+	dir, err := groupDir(n.cfg.DataDir, group, n.cfg.Logger)
+	if err != nil {
+		return nil, err
+	}
+	store, err := disk.Open(dir, owner, 1+rand.Uint64N(math.MaxInt64))
 	if err != nil {
 		return nil, fmt.Errorf("node: DataDir: %w", err)
 	}
