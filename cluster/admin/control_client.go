@@ -88,11 +88,11 @@ func (r remoteControls) Why(ctx context.Context, unit model.Unit) (model.Explana
 
 // Wishes implements Controls.
 func (r remoteControls) Wishes(ctx context.Context) ([]model.Wish, error) {
-	all, err := question(ctx, r.client, r.api().Wishes, &adminv1.WishesRequest{})
+	all, err := question(ctx, r.client, r.api().Wishes, &adminv1.WishesRequest{AllKinds: true})
 	if err != nil {
 		return nil, err
 	}
-	return readAll(r.client, all.GetWishes(), wishIn)
+	return readAll(r.client, all.GetWishes(), listedWishIn)
 }
 
 // History implements Controls.

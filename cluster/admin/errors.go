@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/feature"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -43,6 +44,8 @@ var (
 	ErrStopsActive = errors.New("admin: this stops groups that are active")
 	// ErrNoProgram means that no member's program has an application that is new in the specification.
 	ErrNoProgram = errors.New("admin: no member can run an application")
+	// ErrUnsupported means that the request uses a feature that some member's program does not have. Nothing was changed.
+	ErrUnsupported = feature.ErrUnsupported
 	// ErrKeyNotFound means that the key has no entry.
 	ErrKeyNotFound = errors.New("admin: no such key")
 	// ErrConflict means that the key has another revision than the caller wants. Nothing was changed.
@@ -148,6 +151,7 @@ var refusals = []refusal{
 	{"fixed", ErrFixed, http.StatusConflict, ExitConflict, nil},
 	{"stops_active", ErrStopsActive, http.StatusConflict, ExitConflict, nil},
 	{"no_program", ErrNoProgram, http.StatusConflict, ExitConflict, nil},
+	{"unsupported", ErrUnsupported, http.StatusConflict, ExitConflict, nil},
 	{"not_held", ErrNotHeld, http.StatusServiceUnavailable, ExitOther, nil},
 	{"silent", ErrSilent, http.StatusServiceUnavailable, ExitOther, nil},
 	{"not_alive", ErrNotAlive, http.StatusServiceUnavailable, ExitOther, nil},

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/cluster/internal/feature"
 	"github.com/gendac/gendac/cluster/store"
 )
 
@@ -11,6 +12,10 @@ import (
 func (a *agent) describe() {
 	a.news = false
 	record := store.MemberRecord{Member: a.self, Digest: a.spec.Digest, Version: a.spec.Number, Odd: a.odd, Program: a.program}
+	if a.program != nil {
+		record.Program = new(*a.program)
+		record.Program.Features = feature.Known()
+	}
 	if own, all := a.timing.OfLeases(), a.spec.Spec.Timing.OfLeases(); own != all {
 		record.Timing = own
 	}

@@ -38,6 +38,8 @@ type leader struct {
 	refused map[string]refusal     // by key: records that the dictionary refused as too large
 	parked  map[model.Unit]*change // changes whose records were refused, and are not due again
 
+	unreadable store.Unreadable // records that must not be replaced
+
 	wishes map[uint64]store.Wish // that the dictionary has
 	told   map[uint64]model.Wish // that have come further, and wait to be written
 
@@ -98,6 +100,9 @@ func (l *leader) do(e effect) { l.effects = append(l.effects, e) }
 func (l *leader) learn(changes *store.Changes) {
 	if s := changes.Specification; s != nil && s.Rev > l.spec.Rev {
 		l.follow(s)
+	}
+	if changes.Unreadable != nil {
+		l.unreadable = changes.Unreadable
 	}
 	l.erased = max(l.erased, changes.Epochs)
 	for _, o := range changes.Orders {

@@ -29,6 +29,7 @@ func (l *leader) keepHouse(b *batch, now time.Time) {
 		m.Members = append(m.Members, model.MemberStatus{Member: member.Member, State: member.State})
 		listed[member.Member] = true
 	}
+	m.Features = l.features(m.Members)
 	if r := store.MembershipRecord(m, l.published.Rev); r.Value != l.published.Value {
 		if l.waits(r, now) {
 			l.house = true

@@ -40,10 +40,10 @@ func (l *leader) refuseRecord(r store.Record, now time.Time) {
 	l.refused[r.Key] = again
 }
 
-// waits says whether a record was refused as it is, and is not due again.
+// waits says whether a record was refused as it is, and is not due again, or would replace one that is not readable.
 func (l *leader) waits(r store.Record, now time.Time) bool {
 	was, refused := l.refused[r.Key]
-	return refused && was.value == r.Value && now.Before(was.until)
+	return refused && was.value == r.Value && now.Before(was.until) || l.unreadable.Blocks(r)
 }
 
 // unpark has a unit planned again whose order was refused.

@@ -17,7 +17,9 @@ func (l *leader) follow(s *store.Specification) {
 // begin stores this member's own specification as the first version. Nothing is planned before the dictionary has one.
 func (l *leader) begin(now time.Time) {
 	if l.flying == nil && l.paused.IsZero() {
-		l.send(&batch{records: l.spec.Next(nil, l.self.Name, "the first leader was started with it", now), first: true})
+		if records := l.spec.Next(nil, l.self.Name, "the first leader was started with it", now); !l.unreadable.Blocks(records[0]) {
+			l.send(&batch{records: records, first: true})
+		}
 	}
 	l.wakeAt(now, 0)
 }

@@ -13,6 +13,7 @@ type Program struct {
 	Apps     []string `json:"apps,omitempty"`     // the names under which applications are registered, sorted
 	More     bool     `json:"more,omitempty"`     // there are others that Apps has no room for
 	Commands bool     `json:"commands,omitempty"` // it runs every application that has a command
+	Features []string `json:"features,omitempty"` // what it knows beyond release 0969cec, such as fields of the specification
 }
 
 // maxApps is how many applications a Program names: every leader keeps it for every member.

@@ -30,6 +30,7 @@ type Cache struct {
 	wishes     map[uint64]Wish
 	events     map[uint64]model.Event // by ID modulo MaxEvents
 	membership Published
+	unreadable Unreadable
 	epochs     uint64 // see Changes
 	through    uint64 // see Changes
 	latest     uint64 // see Changes
@@ -101,9 +102,7 @@ func (c *Cache) catchUp() {
 func (c *Cache) take(ev gdict.Event) {
 	var changes Changes
 	for more, n := true, 0; more; n++ {
-		if err := changes.add(ev); err != nil {
-			c.logger.Error("a record that is not readable is ignored", slog.String("key", ev.Key), slog.Any("err", err))
-		}
+		c.noteUnreadable(&changes, ev, changes.add(ev))
 		if n == most {
 			break
 		}
@@ -149,6 +148,9 @@ func (c *Cache) apply(changes *Changes) {
 	}
 	if changes.Membership != nil {
 		c.membership = *changes.Membership
+	}
+	if changes.Unreadable != nil {
+		c.unreadable = changes.Unreadable
 	}
 	c.epochs = max(c.epochs, changes.Epochs)
 	c.through, c.latest = max(c.through, changes.Through), max(c.latest, changes.Latest)
@@ -227,6 +229,7 @@ type View struct {
 	Reports    []*model.Report // in no order
 	Members    map[model.Member]MemberRecord
 	Membership Membership
+	Unreadable Unreadable
 }
 
 // View returns the orders and reports of some units, or of all if none is named, and all other records. It costs time in the number of what it
@@ -234,7 +237,7 @@ type View struct {
 func (c *Cache) View(units ...model.Unit) View {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	v := View{Members: maps.Clone(c.members), Membership: c.membership.Membership}
+	v := View{Members: maps.Clone(c.members), Membership: c.membership.Membership, Unreadable: c.unreadable}
 	if len(units) == 0 {
 		v.Orders = maps.Clone(c.orders)
 		for _, of := range c.reports {
@@ -266,7 +269,7 @@ func (c *Cache) all() Changes {
 		published := c.membership
 		changes.Membership = &published
 	}
-	changes.Specification, changes.Epochs = c.specification.Load(), c.epochs
+	changes.Specification, changes.Epochs, changes.Unreadable = c.specification.Load(), c.epochs, c.unreadable
 	changes.Through, changes.Latest = c.through, c.latest
 	return changes
 }

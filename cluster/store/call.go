@@ -3,7 +3,6 @@ package store
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -55,7 +54,7 @@ func keptCalls(view gdict.View) (kept []keptCall) {
 			continue // a later version may keep more
 		}
 		c := keptCall{place: place, rev: e.Rev, value: string(e.Value)}
-		if json.Unmarshal(e.Value, &c.Call) != nil {
+		if unmarshal(e.Value, &c.Call) != nil {
 			c.Call = model.Call{}
 		}
 		kept = append(kept, c)

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -44,6 +43,7 @@ type Changes struct {
 	Wishes     []Wish
 	Events     []model.Event
 	Membership *Published // nil: as before
+	Unreadable Unreadable // all that are, if that has changed; nil: as before
 	Epochs     uint64     // the highest of all orders that were erased; zero: as before
 	// Specification is the latest version; nil: as before. Orders that came with it may have been planned from an earlier one.
 	Specification *Specification
@@ -61,7 +61,7 @@ type Published struct {
 // Empty says whether nothing has changed.
 func (c *Changes) Empty() bool {
 	return len(c.Orders) == 0 && len(c.Reports) == 0 && len(c.Members) == 0 && len(c.Leaving) == 0 && len(c.Wishes) == 0 && len(c.Events) == 0 && c.Membership == nil &&
-		c.Specification == nil && c.Epochs == 0
+		c.Specification == nil && c.Epochs == 0 && c.Unreadable == nil
 }
 
 // add decodes one event. A record that is not readable is an error and no change.
@@ -113,7 +113,7 @@ func (c *Changes) add(ev gdict.Event) error {
 		}
 		return err
 	}
-	return nil
+	return checkUncached(ev)
 }
 
 // Read returns records as a feed begins with them. The error says which record is not readable, or that there is no specification.
@@ -174,7 +174,7 @@ func decode[T any](ev gdict.Event) (record T, err error) {
 	if ev.Erased {
 		return record, nil
 	}
-	if err := json.Unmarshal(ev.Value, &record); err != nil {
+	if err := unmarshal(ev.Value, &record); err != nil {
 		var none T
 		return none, fmt.Errorf("store: %s is not readable: %w", ev.Key, err)
 	}

@@ -67,6 +67,9 @@ func (f *Feed) push(changes *Changes) {
 		f.waiting.Events = append(f.waiting.Events, changes.Events...)
 		f.waiting.Epochs = max(f.waiting.Epochs, changes.Epochs)
 		f.waiting.Through, f.waiting.Latest = max(f.waiting.Through, changes.Through), max(f.waiting.Latest, changes.Latest)
+		if changes.Unreadable != nil {
+			f.waiting.Unreadable = changes.Unreadable
+		}
 		if changes.Membership != nil {
 			f.waiting.Membership = changes.Membership
 		}

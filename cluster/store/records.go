@@ -15,6 +15,8 @@ type Membership struct {
 	Members []model.MemberStatus `json:"members"`
 	Alarms  []model.Alarm        `json:"alarms,omitempty"`
 	More    int                  `json:"more,omitempty"` // alarms that were left out
+	// Features has the names of members by the features that they announced last, joined by spaces. It outlives their processes.
+	Features map[string][]string `json:"features,omitempty"`
 }
 
 const (

@@ -94,7 +94,7 @@ func (s *Specification) Encode() []byte {
 // DecodeSpecification reads what Encode has written, here or on another member. It costs time in the number of units.
 func DecodeSpecification(data []byte) (*Specification, error) {
 	var record specificationRecord
-	if err := json.Unmarshal(data, &record); err != nil {
+	if err := unmarshal(data, &record); err != nil {
 		return nil, fmt.Errorf("store: a specification is not readable: %w", err)
 	}
 	text, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(record.Packed)), maxUnpacked))

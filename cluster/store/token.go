@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"encoding/json"
 
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
@@ -23,14 +22,14 @@ func EraseToken(ctx context.Context, dict *gdict.Dict, name string) error {
 // Token returns the token of a name, as this member knows it.
 func Token(dict *gdict.Dict, name string) (t model.Token, there bool) {
 	e, there := dict.Find(tokenKeys + name)
-	return t, there && json.Unmarshal(e.Value, &t) == nil
+	return t, there && unmarshal(e.Value, &t) == nil
 }
 
 // Tokens returns all tokens by name, as this member knows them.
 func Tokens(dict *gdict.Dict) (all []model.Token) {
 	for _, e := range dict.View().ToList(tokenKeys) {
 		var t model.Token
-		if json.Unmarshal(e.Value, &t) == nil {
+		if unmarshal(e.Value, &t) == nil {
 			all = append(all, t)
 		}
 	}

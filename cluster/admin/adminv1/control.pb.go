@@ -327,7 +327,9 @@ func (x *WhyRequest) GetUnit() string {
 }
 
 type WishesRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The caller accepts kinds that it does not know. Without it, a kind that release 0969cec lacks is listed as "nothing", and named in the reason.
+	AllKinds      bool `protobuf:"varint,1,opt,name=all_kinds,json=allKinds,proto3" json:"all_kinds,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -360,6 +362,13 @@ func (x *WishesRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use WishesRequest.ProtoReflect.Descriptor instead.
 func (*WishesRequest) Descriptor() ([]byte, []int) {
 	return file_cluster_admin_adminv1_control_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *WishesRequest) GetAllKinds() bool {
+	if x != nil {
+		return x.AllKinds
+	}
+	return false
 }
 
 type WishesResponse struct {
@@ -1305,8 +1314,9 @@ const file_cluster_admin_adminv1_control_proto_rawDesc = "" +
 	"\x12SwitchoverResponse\" \n" +
 	"\n" +
 	"WhyRequest\x12\x12\n" +
-	"\x04unit\x18\x01 \x01(\tR\x04unit\"\x0f\n" +
-	"\rWishesRequest\"?\n" +
+	"\x04unit\x18\x01 \x01(\tR\x04unit\",\n" +
+	"\rWishesRequest\x12\x1b\n" +
+	"\tall_kinds\x18\x01 \x01(\bR\ballKinds\"?\n" +
 	"\x0eWishesResponse\x12-\n" +
 	"\x06wishes\x18\x01 \x03(\v2\x15.gendac.admin.v1.WishR\x06wishes\"\x10\n" +
 	"\x0eHistoryRequest\"A\n" +

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/feature"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
@@ -45,6 +46,9 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	}
 	if applied.Changes = spec.Compare(was.Spec, s); len(applied.Changes) == 0 {
 		return applied, nil
+	}
+	if err := feature.Require(ctx, c.node.records, feature.OfChange(was.Spec, s)...); err != nil {
+		return applied, err
 	}
 	c.node.foretell(&applied, next)
 	if err := c.node.check(was.Spec, next, o); err != nil || o.DryRun {

@@ -35,7 +35,7 @@ func (n *Member) look(what admin.Selection) sight {
 	s.status.Lease = n.leaseLeft()
 	found := *n.found.Load()
 	addDiscovery(&s.status, n.cfg.Discovery, found)
-	s.alarms = slices.Concat(s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.cfg.Hooks.Alarms())
+	s.alarms = slices.Concat(s.versionAlarms(n.records.Wishes), s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.cfg.Hooks.Alarms())
 	s.status.Alarms = admin.Texts(s.alarms)
 	n.addProgress(&s.status)
 	return s
