@@ -201,9 +201,11 @@ func (d *decoder) value(n *yaml.Node, field string, at *any) error {
 		if err := n.Decode(at); err != nil {
 			return d.fail(n, field, n.Value, "not a number")
 		}
-		if _, err := json.Marshal(*at); err != nil {
+		read, err := json.Marshal(*at)
+		if err != nil {
 			return d.fail(n, field, n.Value, "no number that JSON can say")
 		}
+		d.lintNumber(n, field, string(read))
 	default:
 		*at = n.Value
 	}

@@ -8,7 +8,7 @@
 // A group is written in one of several short forms or in the general one, and a validated Spec has the general one only.
 // Each copy of a group is a unit; Units lists them with their rules.
 //
-// Parse is strict: an unknown field, a duplicate key, a second document, an anchor or a duration without a unit is refused.
+// Parse is strict: an unknown field, a duplicate key, a second document or a duration without a unit is refused.
 // Every refusal is an *Error of one line that names the field, the value and what is wrong with it, and it stops at the first.
 // After Validate has accepted a Spec, the other methods cannot fail on it and no default is left open.
 //

@@ -1,6 +1,9 @@
 package spec
 
-import "time"
+import (
+	"regexp"
+	"time"
+)
 
 // A Duration is a time.Duration that is written with its unit: "1s", "1300ms". Never is written "never".
 type Duration time.Duration
@@ -28,16 +31,30 @@ func (d Duration) String() string {
 // MarshalText writes what String returns.
 func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText accepts "never" and what time.ParseDuration accepts, except a number without a unit. A refusal is a *Error.
+// UnmarshalText accepts "never", days of 24 hours ("1d12h") and what time.ParseDuration accepts, except a number without a unit.
+// A refusal is a *Error.
 func (d *Duration) UnmarshalText(text []byte) error {
 	if string(text) == "never" {
 		*d = Never
 		return nil
 	}
-	parsed, err := time.ParseDuration(string(text))
-	if err != nil || string(text) == "0" {
+	parsed, ok := parseDuration(string(text))
+	if !ok {
 		return &Error{Value: string(text), Problem: "not a duration: write a number and a unit, such as 500ms, 5s or 2m"}
 	}
 	*d = Duration(parsed)
 	return nil
+}
+
+var withDays = regexp.MustCompile(`^([\d.]+)d(\d.*[a-z])?$`)
+
+func parseDuration(text string) (time.Duration, bool) {
+	parts := withDays.FindStringSubmatch(text)
+	if parts == nil {
+		d, err := time.ParseDuration(text)
+		return d, err == nil && text != "0"
+	}
+	hours, errDays := time.ParseDuration(parts[1] + "h")
+	rest, errRest := time.ParseDuration("0s" + parts[2])
+	return 24*hours + rest, errDays == nil && errRest == nil && hours <= (Never.Std()-rest)/24
 }

@@ -38,12 +38,8 @@ func MustLoad(path string) *Spec {
 
 // Parse reads one YAML document (JSON is YAML too), fills the defaults and validates it. Its error is an *Error.
 func Parse(text []byte) (*Spec, error) {
-	root, err := parseYAML(text)
+	s, d, err := decodeYAML(text)
 	if err != nil {
-		return nil, err
-	}
-	s, d := &Spec{}, decoder{lines: map[string]int{}, fields: map[reflect.Type]*fieldNames{}}
-	if err := d.decode(root, "", reflect.ValueOf(s).Elem()); err != nil {
 		return nil, err
 	}
 	if err := s.Validate(); err != nil {
@@ -53,6 +49,16 @@ func Parse(text []byte) (*Spec, error) {
 		return nil, err
 	}
 	return s, nil
+}
+
+func decodeYAML(text []byte) (*Spec, *decoder, error) {
+	root, err := parseYAML(text)
+	if err != nil {
+		return nil, nil, err
+	}
+	s := &Spec{}
+	d := &decoder{lines: map[string]int{}, fields: map[reflect.Type]*fieldNames{}, expansion: expansion{open: map[*yaml.Node]bool{}}}
+	return s, d, d.decode(root, "", reflect.ValueOf(s).Elem())
 }
 
 // parseYAML returns the root of the only document.
@@ -87,6 +93,9 @@ func syntaxError(err error) *Error {
 type decoder struct {
 	lines  map[string]int
 	fields map[reflect.Type]*fieldNames // of the types seen so far
+
+	expansion expansion
+	warnings  []string
 }
 
 // fieldNames are what may stand in a mapping that fills a struct.
@@ -122,9 +131,10 @@ func (d *decoder) line(field string) int {
 
 func (d *decoder) decode(n *yaml.Node, field string, v reflect.Value) error {
 	d.lines[field] = n.Line
-	if n.Kind == yaml.AliasNode || n.Anchor != "" {
-		return d.fail(n, field, n.Value, "anchors and aliases are not supported: write it out")
-	}
+	return d.follow(n, field, func(n *yaml.Node) error { return d.fill(n, field, v) })
+}
+
+func (d *decoder) fill(n *yaml.Node, field string, v reflect.Value) error {
 	if n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null" {
 		return nil // as if it were not there
 	}
@@ -169,6 +179,9 @@ func (d *decoder) fail(n *yaml.Node, field, value, problem string) error {
 func (d *decoder) object(n *yaml.Node, field string, v reflect.Value) error {
 	fields := d.fieldsOf(v.Type())
 	return d.entries(n, field, func(key, value *yaml.Node) error {
+		if field == "" && strings.HasPrefix(key.Value, "x-") {
+			return nil // a place for anchors
+		}
 		i, ok := fields.index[key.Value]
 		if !ok {
 			return d.fail(key, join(field, key.Value), "", "unknown field: here may stand "+strings.Join(fields.all, ", "))
@@ -189,28 +202,6 @@ func (d *decoder) table(n *yaml.Node, field string, v reflect.Value) error {
 		v.SetMapIndex(reflect.ValueOf(key.Value), item)
 		return nil
 	})
-}
-
-// entries calls each with the pairs of a mapping and refuses a key that comes twice.
-func (d *decoder) entries(n *yaml.Node, field string, each func(key, value *yaml.Node) error) error {
-	if n.Kind != yaml.MappingNode {
-		return d.fail(n, field, n.Value, "wrong kind of value: expected a mapping, such as {name: value}")
-	}
-	seen := map[string]bool{}
-	for i := 0; i+1 < len(n.Content); i += 2 {
-		key := n.Content[i]
-		if key.Kind != yaml.ScalarNode || key.Anchor != "" || key.ShortTag() == "!!merge" {
-			return d.fail(key, field, key.Value, "a key must be a plain name")
-		}
-		if seen[key.Value] {
-			return d.fail(key, join(field, key.Value), "", "stands here twice")
-		}
-		seen[key.Value] = true
-		if err := each(key, n.Content[i+1]); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func (d *decoder) list(n *yaml.Node, field string, v reflect.Value) error {
@@ -236,10 +227,11 @@ func (d *decoder) scalar(n *yaml.Node, field string, v reflect.Value) error {
 	case reflect.String:
 		v.SetString(n.Value)
 	case reflect.Bool:
-		if n.Value != "true" && n.Value != "false" {
+		word := strings.ToLower(n.Value)
+		if word != "true" && word != "false" {
 			return d.fail(n, field, n.Value, "neither true nor false")
 		}
-		v.SetBool(n.Value == "true")
+		v.SetBool(word == "true")
 	case reflect.Int:
 		i, err := strconv.Atoi(n.Value)
 		if err != nil {
