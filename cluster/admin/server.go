@@ -231,6 +231,10 @@ func newHandler(ending context.Context, backend Backend, g gate) http.Handler {
 	mux.Handle("GET /v1/events", &eventPage{backend: backend, running: running})
 	(&probes{backend}).register(mux)
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		if g.ui != nil && browserAtRoot(r) {
+			http.Redirect(w, r, UIPath, http.StatusFound)
+			return
+		}
 		refuse(w, fmt.Errorf("%w %q; there are /livez, /readyz, /active/UNIT, /standby/UNIT, /v1/events, and the procedures of gendac.admin.v1", ErrNotFound, r.URL.Path))
 	})
 	sites := http.NewCrossOriginProtection()

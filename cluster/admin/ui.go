@@ -29,6 +29,10 @@ func WithUI(ui UI) Option { return func(o *options) { o.ui = ui } }
 
 func isUI(path string) bool { return strings.HasPrefix(path, UIPath) }
 
+func browserAtRoot(r *http.Request) bool {
+	return r.URL.Path == "/" && strings.Contains(r.Header.Get("Accept"), "text/html")
+}
+
 // visited gives each request to ui, with a client of api.
 func visited(ui UI, backend Backend, api http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

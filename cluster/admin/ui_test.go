@@ -20,3 +20,14 @@ func TestThePageCallsWithTheCertificateOfItsVisitor(t *testing.T) {
 		}
 	}
 }
+
+func TestABrowserAtTheRootIsLedToThePage(t *testing.T) {
+	s := secured(t, &vault{}, WithUI(func(w http.ResponseWriter, _ *http.Request, _ Visitor) { fmt.Fprint(w, "the page") }))
+	for accept, want := range map[string]string{"text/html,*/*": "the page", "*/*": "no such path"} {
+		r, _ := http.NewRequest(http.MethodGet, s.url+"/", nil)
+		r.Header.Set("Accept", accept)
+		if _, body := fetch(t, s.client(t, "viewer"), r); !strings.Contains(body, want) {
+			t.Errorf("Accept %s: got %q, want %q", accept, body, want)
+		}
+	}
+}
