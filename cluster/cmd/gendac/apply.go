@@ -46,7 +46,7 @@ What the file has no more is stopped before anything takes its place. "gendac sp
 		Example: "  gendac apply -f cluster.yaml --dry-run\n  gendac apply -f cluster.yaml --reason \"a third copy\"",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, err := load(file)
+			s, err := load(file, warnOnStderr(cmd))
 			if err != nil {
 				return err
 			}

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -25,7 +26,12 @@ singleton, a pool or each_member is short for.`,
 			"  gendac check -f cluster.yaml --expand",
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, err := load(file)
+			warnings := []string{}
+			warn := func(warning string) { warnings = append(warnings, warning) }
+			if expand {
+				warn = warnOnStderr(cmd)
+			}
+			s, err := load(file, warn)
 			if err != nil {
 				return err
 			}
@@ -33,10 +39,11 @@ singleton, a pool or each_member is short for.`,
 			if expand {
 				return printExpanded(out, s, f)
 			}
+			warnings = append(warnings, s.Lint()...)
 			if f.data() {
-				return f.print(out, checkedJSON{file, s.Cluster, len(s.Members), len(s.Groups), len(s.Applications), append([]string{}, s.Lint()...)})
+				return f.print(out, checkedJSON{file, s.Cluster, len(s.Members), len(s.Groups), len(s.Applications), warnings})
 			}
-			for _, warning := range s.Lint() {
+			for _, warning := range warnings {
 				fmt.Fprintf(out, "warning: %s\n", warning)
 			}
 			fmt.Fprintf(out, "%s: cluster %s is right: %s, %s, %s\n", file, s.Cluster,
@@ -59,7 +66,7 @@ func printExpanded(out io.Writer, s *spec.Spec, f form) error {
 	if err != nil {
 		return err
 	}
-	_, err = out.Write(text)
+	_, err = verbatim(out).Write(text)
 	return err
 }
 
@@ -81,12 +88,23 @@ func specFlag(cmd *cobra.Command, file *string) {
 }
 
 // load reads a specification; whatever is wrong with it is a matter of usage.
-func load(file string) (*spec.Spec, error) {
-	s, err := spec.Load(file)
+func load(file string, warn func(string)) (*spec.Spec, error) {
+	text, err := os.ReadFile(file) // once, as it may be a pipe
 	if err != nil {
-		return nil, usageError{err}
+		return nil, usage("spec: %w", err)
+	}
+	s, err := spec.Parse(text)
+	if err != nil {
+		return nil, usage("%s: %w", file, err)
+	}
+	for _, warning := range spec.LintYAML(text) {
+		warn(warning)
 	}
 	return s, nil
+}
+
+func warnOnStderr(cmd *cobra.Command) func(string) {
+	return func(warning string) { cmd.PrintErrln("warning:", warning) }
 }
 
 func count(n int, what string) string {

@@ -42,10 +42,12 @@ func entryJSON(e gdict.Entry) itemJSON {
 	return item
 }
 
-// printValue writes a value as it is. Only a terminal gets a line end, for the prompt that follows.
+// printValue writes a value as it is. Only a terminal gets it escaped, and a line end for the prompt that follows.
 func printValue(w io.Writer, value []byte) error {
 	if _, is := terminal(w); is {
 		value = append(value, '\n')
+	} else {
+		w = verbatim(w)
 	}
 	_, err := w.Write(value)
 	return err

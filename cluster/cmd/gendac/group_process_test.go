@@ -37,7 +37,7 @@ func (idle) Start(*app.Context, app.Start) error { return nil }
 
 // runProgram runs until it is killed.
 func runProgram(args []string) error {
-	s, err := load(args[2])
+	s, err := load(args[2], func(string) {})
 	if err != nil {
 		return err
 	}

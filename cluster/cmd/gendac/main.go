@@ -30,7 +30,7 @@
 //	gendac version
 //
 // Exit status: 0 when all went well, 2 when the command line or the specification is wrong, 3 when there is no such thing, 4 when
-// it is not as the change needs it or the cluster has refused it, 5 when it is not known whether the change was made, 6 when there
+// a precondition failed or the cluster has refused it, 5 when it is not known whether the change was made, 6 when there
 // is no leader or the member is not in its group yet, 1 for everything else. An error is one line on stderr that names the thing.
 //
 // This program runs commands. To run applications written in Go, write a program that uses package cluster/node.
@@ -93,8 +93,10 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	root := rootCommand()
 	root.SetArgs(args)
 	root.SetIn(stdin)
+	stdout, stderr = escaper{stdout}, escaper{stderr}
 	root.SetOut(stdout)
 	root.SetErr(stderr)
+	addBuiltins(root)
 	started := false // what fails before the command itself starts is a matter of usage
 	onStart(root, func() { started = true })
 	cmd, err := root.ExecuteContextC(ctx)
@@ -204,7 +206,7 @@ These variables say which member is asked, and by whom:
 			traceCommand(), logCommand(), logsCommand(), bundleCommand(),
 		}},
 		{"Ask the cluster for something:", append(wishCommands(), switchoverCommand(), cancelCommand())},
-		{"Run a member:", []*cobra.Command{checkCommand(), nodeCommand(), aliveCommand(), preStopCommand(), stopCommand(), drillCommand()}},
+		{"Run a member:", []*cobra.Command{checkCommand(), sectioned(nodeCommand(), nodeSections), aliveCommand(), preStopCommand(), stopCommand(), drillCommand()}},
 		{"The specification:", []*cobra.Command{applyCommand(), specCommand(), memberCommand()}},
 		{"The dictionary, and who leads:", []*cobra.Command{dictCommand(), groupCommand(), tokenCommand()}},
 	} {

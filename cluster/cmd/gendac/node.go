@@ -74,7 +74,7 @@ signal ends it at once. On SIGHUP it reads its certificate files again, as it al
 			"  gendac node -f cluster.yaml --name a1 --discovery consul --bind 10.0.0.1:7100\n" +
 			"  gendac node --cluster demo --join 10.0.0.1:7100,10.0.0.2:7100 --name b1",
 		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return runNode(cmd.Context(), f, cmd.ErrOrStderr()) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return runNode(cmd.Context(), f, verbatim(cmd.ErrOrStderr())) },
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.file, "file", "f", "", "the specification, YAML; once the cluster has one, that one counts")

@@ -24,7 +24,9 @@ func (f nodeFlags) specification(cfg *node.Config) error {
 	if len(f.join) > 0 {
 		return usage("node: -f and --join: give one of the two; members are asked for the specification only if there is no file")
 	}
-	s, err := load(f.file)
+	s, err := load(f.file, func(warning string) {
+		cfg.Logger.Warn("a value in the specification is probably a mistake", slog.String("reason", warning))
+	})
 	if err != nil {
 		return err
 	}

@@ -134,7 +134,7 @@ func printYAML(w io.Writer, v any) error {
 		return err
 	}
 	if text, err = yaml.Dump(node); err == nil {
-		_, err = w.Write(text)
+		_, err = verbatim(w).Write(text)
 	}
 	return err
 }

@@ -39,7 +39,7 @@ themselves: "gendac history" has these.`,
 				return usage("plan: %w", err)
 			}
 			if file != "" {
-				if what.Spec, err = load(file); err != nil {
+				if what.Spec, err = load(file, warnOnStderr(cmd)); err != nil {
 					return err
 				}
 			}

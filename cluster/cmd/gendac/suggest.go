@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,13 +14,7 @@ import (
 func suggested(cmd *cobra.Command, err error) error {
 	var word string
 	if n, _ := fmt.Sscanf(err.Error(), "unknown command %q", &word); n == 1 {
-		var names []string
-		for _, sub := range cmd.Commands() {
-			if sub.IsAvailableCommand() {
-				names = append(names, sub.Name())
-			}
-		}
-		if meant := nearest(word, names); meant != "" {
+		if meant := commandsMeant(cmd, strings.ToLower(word)); meant != "" {
 			return fmt.Errorf("%w: did you mean %s?", err, meant)
 		}
 	}
@@ -32,6 +28,36 @@ func suggested(cmd *cobra.Command, err error) error {
 	return err
 }
 
+// synonyms lead from the words of other tools to our commands.
+var synonyms = map[string][]string{
+	"failover": {"switchover", "move"},
+	"takeover": {"switchover", "move"},
+	"promote":  {"switchover", "move"},
+	"list":     {"status", "units", "members"},
+	"ls":       {"list", "status"},
+	"rm":       {"remove", "del", "revoke"},
+	"delete":   {"remove", "del", "revoke"},
+	"set":      {"put"},
+	"cordon":   {"block"},
+	"uncordon": {"unblock"},
+	"validate": {"check"},
+}
+
+// commandsMeant names the commands below parent that word may stand for: as a synonym, a typo, or a subcommand of one of them.
+func commandsMeant(parent *cobra.Command, word string) string {
+	var names, deeper []string
+	for _, cmd := range parent.Commands() {
+		if cmd.IsAvailableCommand() {
+			names = append(names, cmd.Name())
+		}
+		if slices.ContainsFunc(cmd.Commands(), func(sub *cobra.Command) bool { return sub.Name() == word }) {
+			deeper = append(deeper, cmd.Name()+" "+word)
+		}
+	}
+	same := slices.DeleteFunc(slices.Clone(synonyms[word]), func(name string) bool { return !slices.Contains(names, name) })
+	return cmp.Or(strings.Join(same, " or "), strings.Join(deeper, " or "), nearest(word, names))
+}
+
 // nearest returns the name that word becomes with the fewest changes, if these are few for its length, or "".
 func nearest(word string, names []string) string {
 	best, fewest := "", 1+max(1, min(len(word), 8)/3)
@@ -43,22 +69,24 @@ func nearest(word string, names []string) string {
 	return best
 }
 
-// distance is how many letters must be put in, taken out or changed to make b of a.
+// distance is how many letters must be put in, taken out, changed or swapped with the next to make b of a.
 func distance(a, b string) int {
-	row := make([]int, len(b)+1)
+	older, last, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j
 	}
 	for i := range len(a) {
-		corner := row[0]
+		older, last, row = last, row, older
 		row[0] = i + 1
 		for j := range len(b) {
-			change := corner
+			change := last[j]
 			if a[i] != b[j] {
 				change++
 			}
-			corner = row[j+1]
-			row[j+1] = min(change, row[j]+1, corner+1)
+			if i > 0 && j > 0 && a[i] == b[j-1] && a[i-1] == b[j] {
+				change = min(change, older[j-1]+1)
+			}
+			row[j+1] = min(change, row[j]+1, last[j+1]+1)
 		}
 	}
 	return row[len(b)]

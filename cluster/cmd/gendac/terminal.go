@@ -10,13 +10,16 @@ import (
 
 // terminal is what w writes to, if that is a terminal.
 func terminal(w io.Writer) (*os.File, bool) {
-	file, is := w.(*os.File)
+	file, is := verbatim(w).(*os.File)
 	return file, is && term.IsTerminal(int(file.Fd()))
 }
 
 // colored returns w, or a writer that colors words which name trouble. A terminal has colors unless NO_COLOR is set.
 func colored(w io.Writer) io.Writer {
 	if _, is := terminal(w); is && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" {
+		if e, is := w.(escaper); is {
+			return escaper{painter{e.out}}
+		}
 		return painter{w}
 	}
 	return w

@@ -33,11 +33,31 @@ func isUsage(err error) bool {
 
 // explained is what kept a command from starting, with the command and how it is used.
 func explained(cmd *cobra.Command, err error) error {
-	err = suggested(cmd, err)
+	err = suggested(cmd, miscounted(cmd, err))
 	if cmd.HasSubCommands() {
 		return usage("%w; see %s --help", err, cmd.CommandPath())
 	}
 	return usage("%s: %w; usage: %s", words(cmd), err, cmd.UseLine())
+}
+
+// miscounted replaces cobra's count of arguments by the names of the missing ones, or by the first that is too many.
+func miscounted(cmd *cobra.Command, err error) error {
+	if !strings.Contains(err.Error(), " arg(s), ") {
+		return err
+	}
+	args := cmd.Flags().Args()
+	for n := len(args) - 1; n >= 0; n-- {
+		if cmd.ValidateArgs(args[:n]) == nil {
+			return fmt.Errorf("unexpected argument %q", args[n])
+		}
+	}
+	names := strings.Fields(cmd.Use)[1:]
+	for n := len(args) + 1; n <= len(names); n++ {
+		if cmd.ValidateArgs(names[:n]) == nil {
+			return fmt.Errorf("missing %s", strings.Join(names[len(args):n], " and "))
+		}
+	}
+	return err
 }
 
 // words are how a command is called, without the program.
@@ -48,6 +68,9 @@ func words(cmd *cobra.Command) string {
 
 // badFlag says what to do about an argument that was taken for flags.
 func badFlag(cmd *cobra.Command, err error) error {
+	if cmd.HasSubCommands() && cmd.Flags().NArg() > 0 {
+		return cobra.NoArgs(cmd, cmd.Flags().Args()) // the flag belongs to the subcommand that was meant
+	}
 	takesArguments := cmd.Args != nil && cmd.Args(cmd, []string{"x"}) == nil
 	if takesArguments && strings.HasPrefix(err.Error(), "unknown ") {
 		return fmt.Errorf("%w: put -- before an argument that begins with -", err)

@@ -28,7 +28,7 @@ func watch(cmd *cobra.Command, f askFlags, show func(io.Writer) error) error {
 		if !f.form.data() {
 			fmt.Fprintln(&frame, clock(time.Now()))
 		}
-		err := show(&frame)
+		err := show(escaper{&frame})
 		if cmd.Context().Err() != nil {
 			return nil
 		}
@@ -42,13 +42,13 @@ func watch(cmd *cobra.Command, f askFlags, show func(io.Writer) error) error {
 				text = fmt.Append(text, err, "\n")
 			}
 			_, height, _ := term.GetSize(int(file.Fd())) // zero: not known
-			text = redrawn(text, height)
+			text = redrawn(escaped(text), height)
 		case shown && f.form == asYAML:
 			text = append([]byte("---\n"), text...)
 		case shown && !f.form.data():
 			text = append([]byte("\n"), text...)
 		}
-		if _, err := colored(out).Write(text); err != nil {
+		if _, err := colored(verbatim(out)).Write(text); err != nil {
 			return err
 		}
 		if err != nil && (!onScreen || f.form.data()) {
