@@ -101,14 +101,22 @@ func TestFailCountsOnlyWhileTheRoleIsHeld(t *testing.T) {
 func TestLeaveIsSeenByEveryGoroutine(t *testing.T) {
 	l, term := held()
 	ctx, leave := app.Enter(app.Entry{Role: app.Active, Lease: l, Term: term})
-	stopped := make(chan struct{})
+	active := make(chan bool)
 	go func() {
-		defer close(stopped)
+		active <- ctx.Active()
 		for ctx.Active() {
 		}
+		close(active)
 	}()
+	if !<-active {
+		t.Error("not active before leave")
+	}
 	leave()
-	<-stopped
+	select {
+	case <-active:
+	case <-time.After(30 * time.Second): // less than the lease, whose end would stop the loop too
+		t.Error("still active after leave")
+	}
 }
 
 func BenchmarkActive(b *testing.B) {

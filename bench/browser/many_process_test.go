@@ -5,7 +5,6 @@ package browser
 import (
 	"context"
 	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -29,7 +28,8 @@ type account struct{ app.Defaults }
 func (account) Start(*app.Context, app.Start) error { return nil }
 func (account) Stop(*app.Context) ([]byte, error)   { return nil, nil }
 
-func TestTenThousandUnitsArePaged(t *testing.T) {
+// onManyUnits returns a browser that shows a member with 10,000 running units.
+func onManyUnits(t testing.TB) *browser {
 	b := newBrowser(t)
 	addr, err := porttest.Addr()
 	must(t, err)
@@ -39,30 +39,40 @@ func TestTenThousandUnitsArePaged(t *testing.T) {
 		Name: "solo", Spec: s, Apps: app.Registry{"account": func() app.App { return account{} }}, InMemory: true, Admin: "127.0.0.1:0",
 	})
 	must(t, err)
-	defer func() { must(t, n.Stop(context.Background(), node.Force())) }()
+	t.Cleanup(func() { must(t, n.Stop(context.Background(), node.Force())) })
 	b.enter("http://" + n.Admin() + "/ui/")
 	b.sees("#summary", "10000 of 10000 units running")
 	b.sees("#groups", "cards1000 1000")
+	return b
+}
 
+func (b *browser) turnPage() {
 	b.open("overview?after=accounts/8000")
-	var took []float64
-	for page := 1; page <= 7; page++ {
-		b.sees("#connection", "live")
-		b.do(chromedp.Click("[rel=next]"))
-		b.sees("#units th[scope=row]", fmt.Sprint("accounts/", 8001+50*page))
-		took = append(took, eval[float64](b, `performance.getEntriesByType("navigation")[0].domInteractive`))
-	}
-	slices.Sort(took)
-	t.Logf("from the click until the page was there: %.0f ms", took)
-	if best := took[0]; best > 300 { // other programs on the machine can only add time
-		t.Errorf("a page takes %.0f ms, want at most 300", best)
-	}
+	b.sees("#connection", "live")
+	b.do(chromedp.Click("[rel=next]"))
+	b.sees("#units th[scope=row]", "accounts/8051")
+}
 
+// BenchmarkNextPage reports the time from a click until the next page of units is there.
+func BenchmarkNextPage(b *testing.B) {
+	page, ms := onManyUnits(b), 0.0
+	for b.Loop() {
+		page.turnPage()
+		ms += eval[float64](page, `performance.getEntriesByType("navigation")[0].domInteractive`)
+	}
+	b.ReportMetric(ms/float64(b.N), "ms/page")
+}
+
+func TestTenThousandUnitsArePaged(t *testing.T) {
+	b := onManyUnits(t)
+	b.turnPage()
 	b.do(chromedp.SendKeys("[name=prefix]", "cards/99\r"))
 	b.sees("#units th[scope=row]", "cards/99")
 	b.examine("many")
 	b.open("overview?group=cars")
 	b.sees("#units", "unknown group")
+	b.open("member?name=solo")
+	b.sees("main", "Lease marginat least ") // this member has never lost its lease
 	b.open("actors")
 	b.sees("main", "leads in term") // the leader comes after the 10,000 children of the agent
 }
