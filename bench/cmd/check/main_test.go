@@ -125,10 +125,10 @@ func TestAStepBesideAnotherFailsTheRunToo(t *testing.T) {
 	var out bytes.Buffer
 	both := make(chan struct{})
 	status := (&runner{out: &out}).runAll([]step{
-		{"lint", "", func(r *runner) error { <-both; return r.do("false") }},
+		{"splits", "", func(r *runner) error { <-both; return r.do("false") }},
 		{waiting, "", func(*runner) error { close(both); return nil }},
 	})
-	if status != 1 || !strings.Contains(out.String(), "== lint: FAILED") {
+	if status != 1 || !strings.Contains(out.String(), "== splits: FAILED") {
 		t.Errorf("status %d:\n%s", status, &out)
 	}
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -76,7 +77,30 @@ func current(binary, mod string) bool {
 
 func (r *runner) format() error { return r.use(linter, "fmt", "--diff") }
 
-func (r *runner) lint() error { return r.use(linter, "run", "./...") }
+// lintedSince is the commit after which code in the other modules is linted.
+const lintedSince = "0969cec"
+
+// lint checks the whole main module, and the new code of every other one.
+func (r *runner) lint() error {
+	if err := r.use(linter, "run", "./..."); err != nil {
+		return err
+	}
+	modules, err := r.read("git", "ls-files", "*/go.mod", ":!*/testdata/*")
+	if err != nil {
+		return err
+	}
+	for mod := range strings.FieldsSeq(modules) {
+		dir := path.Dir(mod)
+		changed, err := r.read("git", "diff", "--name-only", lintedSince, "--", dir+"/*.go")
+		if err == nil && changed != "" {
+			err = r.doIn(r.path(dir), r.path(".tools", linter.name), "run", "--modules-download-mode=mod", "--new-from-rev", lintedSince, "./...")
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", dir, err)
+		}
+	}
+	return nil
+}
 
 // generated runs every generator and fails when a file came out different. The new file is left in place.
 func (r *runner) generated() error {
@@ -179,7 +203,7 @@ func (r *runner) test() error {
 	if err != nil {
 		return err
 	}
-	return r.do("go", slices.Concat([]string{"test", "-vet=off"}, race, []string{"./..."})...)
+	return r.goTest(nil, slices.Concat([]string{"-vet=off", "-timeout=20m"}, race, []string{"./..."})...)
 }
 
 // splits have one goroutine each, so the race detector, which makes them ten times slower, would find nothing.
@@ -215,7 +239,7 @@ func (r *runner) declared(prefix, suffix string) (map[string][]string, error) {
 
 // packages has the flags of the step compile, so it finds the standard library and gendac compiled. Vet would analyse all libraries anew.
 func (r *runner) packages() error {
-	return r.do("env", "CGO_ENABLED=0", "go", "test", "-C", packaging, "-trimpath", "-vet=off", "-count=1", "-parallel=4", "-tags", "process", ".")
+	return r.goTest([]string{"CGO_ENABLED=0"}, "-C", packaging, "-trimpath", "-vet=off", "-count=1", "-parallel=4", "-tags", "process", ".")
 }
 
 // guided adds coverage counters for the fuzzer to our own packages only. With -fuzz, all libraries would be compiled once more.
@@ -304,13 +328,11 @@ func (r *runner) process() error {
 	}
 	// The step test has run the other tests of these packages.
 	only := "-run=^(" + strings.Join(slices.Concat(slices.Collect(maps.Values(tests))...), "|") + ")$"
-	args := slices.Concat([]string{"test", "-vet=off"}, race, []string{"-count=1", "-p=1", "-timeout=20m", "-tags", "process", only}, slices.Sorted(maps.Keys(tests)))
-	if err := r.do("go", args...); err != nil {
-		return err
-	}
-	if err := r.do("go", "test", "-C", browser, "-mod=mod", "-count=1", "-tags", "process", "./..."); err != nil {
-		return err
-	}
-	// With -mod=mod its go.mod follows ours. The race detector would see nothing: what is shared there is in a database.
-	return r.do("go", "test", "-C", databases, "-mod=mod", "-count=1", "-tags", "process", "./...")
+	args := slices.Concat([]string{"-vet=off"}, race, []string{"-count=1", "-p=1", "-timeout=20m", "-tags", "process", only}, slices.Sorted(maps.Keys(tests)))
+	return errors.Join(
+		r.goTest(nil, args...),
+		r.goTest(nil, "-C", browser, "-mod=mod", "-count=1", "-tags", "process", "./..."),
+		// With -mod=mod its go.mod follows ours. The race detector would see nothing: what is shared there is in a database.
+		r.goTest(nil, "-C", databases, "-mod=mod", "-count=1", "-tags", "process", "./..."),
+	)
 }
