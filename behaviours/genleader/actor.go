@@ -26,7 +26,7 @@ func (s *shell) machine() process.Machine[*core, input, effect] {
 		cluster:   s.group.cfg.Cluster, founders: s.group.cfg.Candidates, expect: s.group.cfg.Expect, listenFor: s.group.cfg.BootstrapAfter,
 		candidates: now.candidates, maxVoters: now.maxVoters,
 		forgetAfter: s.group.cfg.ForgetAfter, preferAfter: s.group.cfg.PreferAfter, isWitness: s.group.cfg.Witness,
-		repeatable: s.group.cfg.Repeatable,
+		repeatable: s.group.cfg.Repeatable, awaitsTiming: s.group.cfg.AwaitTiming, skew: s.group.cfg.ClockSkew,
 	}
 	if s.group.hub != nil {
 		settings.grid = s.group.hub.core.began
@@ -51,6 +51,8 @@ func (s *shell) lift(ctx actor.Context) (input, bool) {
 		in.event = s.arrived()
 	case nominated:
 		in.event = *s.group.nominated.Load()
+	case timingWanted:
+		in.event = timingWanted{*s.group.wanted.Load()}
 	case event:
 		in.event = msg
 	case imageDone:
@@ -133,6 +135,9 @@ func (s *shell) perform(ctx actor.Context, e effect) {
 		s.group.lease.Lapse()
 		term, _ := s.group.lease.Current()
 		s.leaseEnded(term)
+	case retimed:
+		timing := e.timing
+		s.group.timing.Store(&timing)
 	case renumbered:
 		s.renumber(e.self)
 	case happened:
@@ -284,7 +289,7 @@ func (s *shell) applyMany(broadcasts []apply) {
 func (s *shell) extendLease(e extendLease) {
 	was, until := s.group.lease.Current()
 	now := time.Now()
-	if s.group.lease.Grant(now, e.until, e.slept) != was && was != 0 {
+	if s.group.lease.GrantAllowing(now, e.until, e.slept, e.allowed) != was && was != 0 {
 		s.leaseEnded(was)
 	}
 	if renewed := s.group.cfg.Renewed; renewed != nil && was != 0 {

@@ -61,6 +61,9 @@ const forgetLeast = 4
 type Config struct {
 	Self   Member // this process
 	Timing Timing // zero fields take their defaults
+	// AwaitTiming makes Timing provisional, for a program that keeps the timing in the group's own state. This member then
+	// bases no lease on Timing and does not propose it: it uses what the log has, or waits for Group.SetTiming.
+	AwaitTiming bool
 
 	// Candidates are the names of those that may vote and lead, in the order of their rank. Any other member is a worker:
 	// it has the log, leases, reads and calls, and never votes. The lists need not be equal everywhere. Only the first
@@ -113,7 +116,9 @@ type Config struct {
 	// Repeatable draws each election timer from Seed and the moment, not from a sequence. A simulation in virtual time then goes the same way
 	// again, although the Go scheduler orders what happens at one instant otherwise.
 	Repeatable bool
-	Logger     *slog.Logger
+	// ClockSkew is for simulations: it shortens all durations of the timing on this member by this fraction, as a fast clock would.
+	ClockSkew float64
+	Logger    *slog.Logger
 
 	// Storage keeps what must survive the end of this process; nil keeps everything in memory, and a process that starts
 	// again then is a new voter. The group closes it.
@@ -128,6 +133,9 @@ func (cfg *Config) complete() error {
 	cfg.Timing.setDefaults()
 	if err := cfg.Timing.validate(); err != nil {
 		return err
+	}
+	if !(cfg.ClockSkew < 1) { // also NaN
+		return fmt.Errorf("genleader: ClockSkew: %v: must be less than 1", cfg.ClockSkew)
 	}
 	if err := cfg.electorateDefaults(); err != nil {
 		return err

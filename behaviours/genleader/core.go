@@ -34,6 +34,7 @@ type core struct {
 	number      numbering
 	members     electorate
 	held        heldLease
+	timings     timings
 	rounds      *rounds // on a leader
 	hibernation hibernation
 
@@ -56,7 +57,7 @@ type core struct {
 	shown  shown
 }
 
-// settings is what a core is told once, but for candidates and maxVoters: see nominated.
+// settings is what a core is told once, but for candidates and maxVoters (see nominated) and timing (see retime).
 type settings struct {
 	self         Member
 	id           uint64 // for raft; in memory the incarnation
@@ -70,6 +71,8 @@ type settings struct {
 	preferAfter  time.Duration // negative: never
 	isWitness    bool
 	timing       Timing
+	awaitsTiming bool      // see Config.AwaitTiming
+	skew         float64   // see Config.ClockSkew
 	leases       bool      // members hold leases
 	mayHibernate bool      // may hibernate when there is nothing to do
 	grid         time.Time // where the instants of heartbeats are counted from; zero: the first heartbeat
@@ -86,8 +89,12 @@ func newCore(s settings, now time.Time, seed uint64) *core {
 	if s.id == 0 {
 		s.id = memoryID(s.self)
 	}
+	s.timing.setDefaults()
+	wanted := s.timing
+	s.timing = s.skewedTiming(wanted)
 	return &core{
 		settings: s, now: now, began: now, dice: seed,
+		timings: timings{wanted: wanted, known: !s.awaitsTiming, ticks: s.timing.beats()},
 		peers: peers{
 			links: map[string]uint64{}, refused: map[Member]bool{}, ended: map[Member]bool{}, left: map[Member]bool{},
 			joining: map[string]*joiner{}, stranded: map[string]LogLoss{}, strangers: map[string]stranger{},
@@ -114,6 +121,7 @@ type heldLease struct {
 	older     ackMark // the latest one of an older term than acked
 	grants    []grant // leases given and not usable yet
 	granted   time.Time
+	length    time.Duration // of the grant that ends then
 	freshAsOf time.Time     // everything acknowledged before is applied here
 	slept     time.Duration // for how long the machine had been suspended when a suspend was noticed last
 	awake     time.Time     // when that was
@@ -137,6 +145,7 @@ type ackMark struct {
 type grant struct {
 	stamp   int64
 	reached uint64
+	length  time.Duration
 }
 
 // hibernation is where a member stands between waking and hibernating.

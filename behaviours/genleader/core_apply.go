@@ -42,8 +42,13 @@ func (c *core) applyRecord(data []byte) {
 		return
 	}
 	record := &wire.Record{}
-	if proto.Unmarshal(data, record) == nil && record.GetSync() != nil {
-		c.applySync(record.GetSync())
+	if proto.Unmarshal(data, record) != nil {
+		return
+	}
+	if sync := record.GetSync(); sync != nil {
+		c.applySync(sync)
+	} else {
+		c.applyTiming(record.GetTiming())
 	}
 }
 
@@ -64,6 +69,7 @@ func (c *core) applySync(sync *wire.Sync) {
 		}
 	} else {
 		c.state.sync = sync
+		c.applyTiming(sync.GetTiming())
 		clear(c.state.welcomes)
 		c.resubmit(sync.GetTerm())
 	}
@@ -120,6 +126,7 @@ func (c *core) takeUp(snapshot *raftpb.Snapshot) {
 	c.members.changed = c.state.applied
 	c.members.takeback = takeback{}
 	c.state.sync = image.GetSync()
+	c.applyTiming(image.GetTiming())
 	c.members.bootstrapAt = image.GetBegan()
 	c.members.groupID, c.members.whole, c.state.extra = image.GetGroupId(), int(image.GetWhole()), image.GetExtra()
 	c.members.former = map[string]uint64{}

@@ -164,9 +164,9 @@ func (c *core) overload(w proposals) {
 	}
 }
 
-// proposeSync adds a sync to the log at once, behind what was proposed before.
-func (c *core) proposeSync(sync *wire.Sync) error {
-	data, err := proto.Marshal(&wire.Record{What: &wire.Record_Sync{Sync: sync}})
+// proposeRecord adds a sync or a timing to the log at once, behind what was proposed before.
+func (c *core) proposeRecord(record *wire.Record) error {
+	data, err := proto.Marshal(record)
 	if err != nil {
 		return err
 	}

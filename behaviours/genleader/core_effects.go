@@ -86,8 +86,9 @@ type (
 	// extendLease moves the end of this member's lease, which was asked for when the machine had been suspended for slept
 	// or more; leaseEnded ends it, because it was not moved in time or the machine was suspended.
 	extendLease struct {
-		until time.Time
-		slept time.Duration
+		until   time.Time
+		slept   time.Duration
+		allowed time.Duration // a longer suspend ends it
 	}
 	leaseEnded struct{}
 	// renumbered gives this member's links another incarnation.
@@ -248,3 +249,9 @@ func (restoreKept) String() string { return "restore what was kept" }
 func (e keepImage) String() string {
 	return fmt.Sprintf("keep image at %d", e.snapshot.GetMetadata().GetIndex())
 }
+
+// retimed says which timing is in effect from now on.
+type retimed struct{ timing Timing }
+
+func (retimed) effect()          {}
+func (e retimed) String() string { return fmt.Sprintf("timing %v", e.timing) }

@@ -250,3 +250,9 @@ func (e askedAll) String() string { return fmt.Sprintf("ask all %d %q", e.seq, e
 func (e localAnswered) String() string {
 	return fmt.Sprintf("answer of %d for %v: %q %v", e.seq, e.from, e.reply, e.err)
 }
+
+// timingWanted says which timing this member proposes from now on.
+type timingWanted struct{ timing Timing }
+
+func (timingWanted) event()           {}
+func (e timingWanted) String() string { return fmt.Sprintf("wants timing %v", e.timing) }

@@ -21,7 +21,9 @@ func (c *core) heartbeat() {
 	if c.passed(&c.rounds.tickAt) {
 		// Raft counts these to know whether a majority still answers, so they keep their pace when heartbeats come
 		// faster.
-		c.node.Tick()
+		for due := c.ticksDue(); due > 0 && c.node.BasicStatus().Lead == c.id; due-- {
+			c.node.Tick()
+		}
 		c.doubtQuorum()
 		c.turn.touch()
 		if c.observeRole(); c.rounds == nil {
@@ -42,9 +44,7 @@ func (c *core) heartbeat() {
 			continue
 		}
 		heartbeat := &wire.Heartbeat{Term: c.term, Round: r.round, Reached: c.store.logEnd, HibernateAt: offered}
-		if r.opened { // until then the leader does not know what earlier leaders had committed
-			heartbeat.Stamp, heartbeat.Granted = c.grant(Member{name, c.peers.links[name]})
-		}
+		c.grant(Member{name, c.peers.links[name]}, heartbeat)
 		heartbeat.Released, heartbeat.Withheld = c.releases(id)
 		c.post(name, &wire.Packet{What: &wire.Packet_Heartbeat{Heartbeat: heartbeat}})
 	}
@@ -80,10 +80,9 @@ func (c *core) ackOwn() {
 	own := c.heardOf(c.self, c.id)
 	own.older = c.held.older.at
 	own.ack(c.rounds.round, mark{round: c.rounds.round, stamp: int64(c.now.Sub(c.began)), at: c.now}, true)
-	if c.rounds.opened {
-		if stamp, granted := c.grant(c.self); granted {
-			c.extend(stamp, c.store.logEnd)
-		}
+	b := &wire.Heartbeat{Reached: c.store.logEnd}
+	if c.grant(c.self, b); b.GetGranted() {
+		c.extend(b)
 	}
 	own.leased = c.content()
 }
@@ -123,7 +122,7 @@ func (c *core) heard(from Member, b *wire.Heartbeat) {
 	c.held.noteAck(b.GetTerm(), c.now)
 	if b.GetGranted() {
 		c.number.placed = true
-		c.extend(b.GetStamp(), b.GetReached())
+		c.extend(b)
 	}
 	c.giveUp.heard(b)
 	c.acknowledge(from.Name, b.GetTerm(), b.GetRound(), c.follow(b.GetHibernateAt()))
@@ -161,6 +160,7 @@ func (c *core) govern() {
 		}
 	}
 	c.changeNow()
+	c.proposeTiming()
 	c.handOverToLeave()
 	c.prefer()
 }

@@ -1,6 +1,7 @@
 package genleader
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
@@ -22,38 +23,38 @@ func (c *core) content() bool { return !c.leases || c.now.Before(c.held.granted)
 
 // extend keeps a grant until this member has applied all that the leader's log held when it gave it. Otherwise a member
 // that was away could take up, under its new lease, an order that has been superseded further on in the log.
-func (c *core) extend(stamp int64, reached uint64) {
+func (c *core) extend(b *wire.Heartbeat) {
 	if len(c.held.grants) == keepMarks {
 		c.held.grants = c.held.grants[:keepMarks-1] // the older ones can be used first
 	}
-	c.held.grants = append(c.held.grants, grant{stamp, reached})
+	c.held.grants = append(c.held.grants, grant{stamp: b.GetStamp(), reached: b.GetReached(), length: c.skewed(c.timings.leaseOf(b))})
 	c.useGrants()
 }
 
 func (c *core) useGrants() {
 	for len(c.held.grants) > 0 && c.held.grants[0].reached <= c.state.applied {
-		stamp := c.held.grants[0].stamp
+		g := c.held.grants[0]
 		c.held.grants = c.held.grants[1:]
-		if !c.began.Add(time.Duration(stamp)).After(c.held.awake) {
+		if !c.began.Add(time.Duration(g.stamp)).After(c.held.awake) {
 			continue // it is older than it looks
 		}
-		c.freshen(stamp)
-		c.hold(stamp)
+		c.freshen(g.stamp)
+		c.hold(g)
 	}
 }
 
 // hold counts a lease from this member's own stamp, so that no delay on the way can make it longer.
-func (c *core) hold(stamp int64) {
-	asked := c.began.Add(time.Duration(stamp))
-	until := asked.Add(c.timing.Lease)
+func (c *core) hold(g grant) {
+	asked := c.began.Add(time.Duration(g.stamp))
+	until := asked.Add(g.length)
 	if !c.leases || asked.After(c.now) || !until.After(c.now) || !until.After(c.held.granted) {
 		return
 	}
 	if c.due(leaseEnds) { // a late grant must not revive an expired lease
 		c.emit(leaseEnded{})
 	}
-	c.held.granted, c.at[leaseEnds] = until, until
-	c.emit(extendLease{until: until, slept: c.held.slept})
+	c.held.granted, c.at[leaseEnds], c.held.length = until, until, g.length
+	c.emit(extendLease{until: until, slept: c.held.slept, allowed: g.length / suspendShare})
 }
 
 // suspendShare is the part of a lease for which the machine may be suspended before the lease ends. It is the part that
@@ -68,7 +69,7 @@ const suspendShare = 5
 // stood still makes it wait for longer; and what it grants others are their own stamps, which their own clocks judge.
 func (c *core) noticeSuspend(slept time.Duration) {
 	grown := slept - c.held.slept
-	if grown <= c.timing.Lease/suspendShare {
+	if grown <= cmp.Or(c.held.length, c.timing.Lease)/suspendShare {
 		return
 	}
 	c.held.slept, c.held.awake = slept, c.now

@@ -21,9 +21,18 @@ type rounds struct {
 	fenced  bool      // fence does not change any more
 	reads   readRounds
 	governs candidacy
+	timing  termTiming
 
 	handover *handover // under way
 	withheld []Member  // get no leases
+}
+
+// foreignSafeAt is when all leases of earlier leaders have ended; zero: not known yet.
+func (r *rounds) foreignSafeAt() time.Time {
+	if r.timing.wait == 0 {
+		return time.Time{}
+	}
+	return r.fence.Add(r.timing.wait)
 }
 
 type heard struct {
@@ -33,6 +42,7 @@ type heard struct {
 	acked       uint64    // its round
 	marks       []mark    // stamps that are not confirmed yet
 	granted     time.Time // when the acknowledgement came whose stamp was granted last
+	safeAt      time.Time // when all leases that this leader granted it have ended
 	returned    time.Time // when it spoke again after a silence that its lease has outlasted
 	leased      bool
 	older       time.Time // when it may have acknowledged an earlier leader last
@@ -46,7 +56,7 @@ type mark struct {
 
 type former struct {
 	Member
-	safeAt time.Time
+	safeAt time.Time // see heard
 }
 
 // ack notes that a member answered a round, and its stamp. When too many stamps wait, the oldest stay: they are next.

@@ -60,8 +60,11 @@ func (c *core) synced(ev synced) {
 	sync := &wire.Sync{Leader: &wire.Identity{Name: c.self.Name, Incarnation: c.self.Incarnation}, Term: c.term, Sync: ev.sync}
 	if ev.to != nil {
 		sync.To = &wire.Identity{Name: ev.to.Name, Incarnation: ev.to.Incarnation}
+	} else {
+		sync.Timing = c.nextTiming()
+		c.rounds.timing.proposed = sync.GetTiming() != nil
 	}
-	if err := c.proposeSync(sync); err != nil || ev.to != nil {
+	if err := c.proposeRecord(&wire.Record{What: &wire.Record_Sync{Sync: sync}}); err != nil || ev.to != nil {
 		return
 	}
 	c.enter(Leading)

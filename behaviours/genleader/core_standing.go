@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"go.etcd.io/raft/v3/quorum"
+
+	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
 func (c *core) heardOf(who Member, id uint64) *heard {
@@ -27,23 +29,34 @@ func (c *core) heardOf(who Member, id uint64) *heard {
 func (c *core) retire(who Member) {
 	r := c.rounds
 	if h := r.members[who.Name]; h != nil && h.incarnation == who.Incarnation {
-		r.former = append(r.former, former{who, c.safeAt(who)})
+		r.former = append(r.former, former{who, h.safeAt})
 		delete(r.members, who.Name)
 	}
 }
 
 // grant takes the newest stamp of a member that a later, confirmed round covers. Stamps of an earlier incarnation are
 // of another clock.
-func (c *core) grant(who Member) (stamp int64, granted bool) {
+func (c *core) grant(who Member, b *wire.Heartbeat) {
+	if !c.rounds.opened || c.timings.logged == nil {
+		return // it does not know what earlier leaders have committed, or the next leader would not know how long to wait
+	}
 	h, confirmed := c.rounds.members[who.Name], c.confirmed()
 	if h == nil || h.incarnation != who.Incarnation || c.withholds(who) {
-		return 0, false
+		return
 	}
 	for len(h.marks) > 0 && h.marks[0].round < confirmed {
-		stamp, h.granted, granted = h.marks[0].stamp, h.marks[0].at, true
+		b.Stamp, b.Granted, b.Lease = h.marks[0].stamp, true, c.timings.logged.GetLease()
+		h.granted = h.marks[0].at
+		h.safeAt = laterOf(h.safeAt, h.granted.Add(c.timing.StartAfter))
 		h.marks = slices.Delete(h.marks, 0, 1)
 	}
-	return stamp, granted
+}
+
+func laterOf(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
 }
 
 // confirmed is the latest round that a majority acknowledged; of both electorates while they change.
@@ -110,9 +123,12 @@ const formerKept = 4 // lease lengths for which a replaced incarnation stays lis
 // one already while the electorate still has both.
 func (c *core) safeAt(who Member) time.Time {
 	r := c.rounds
-	at := r.fence.Add(c.timing.StartAfter)
-	if h := r.members[who.Name]; h != nil && h.incarnation == who.Incarnation && !h.granted.IsZero() {
-		at = h.granted.Add(c.timing.StartAfter)
+	at := r.foreignSafeAt()
+	if at.IsZero() {
+		return at
+	}
+	if h := r.members[who.Name]; h != nil && h.incarnation == who.Incarnation {
+		at = laterOf(at, h.safeAt)
 	}
 	for _, f := range r.former {
 		if f.Member == who && f.safeAt.After(at) {
@@ -125,7 +141,7 @@ func (c *core) safeAt(who Member) time.Time {
 // memberStatuses is what the leader knows of every member and of the incarnations that it replaced.
 func (c *core) memberStatuses() ([]MemberStatus, time.Time) {
 	r := c.rounds
-	foreign := r.fence.Add(c.timing.StartAfter)
+	foreign := r.foreignSafeAt()
 	all := make([]MemberStatus, 0, len(c.members.names))
 	for _, id := range c.members.memberIDs() {
 		who := c.members.memberOf(id)
@@ -139,10 +155,12 @@ func (c *core) memberStatuses() ([]MemberStatus, time.Time) {
 		}
 		all = append(all, s)
 	}
-	r.former = slices.DeleteFunc(r.former, func(f former) bool { return c.now.Sub(f.safeAt) > formerKept*c.timing.StartAfter })
+	r.former = slices.DeleteFunc(r.former, func(f former) bool {
+		return !foreign.IsZero() && c.now.Sub(laterOf(foreign, f.safeAt)) > formerKept*c.timing.StartAfter
+	})
 	for _, f := range r.former {
 		if !c.members.isMember(f.Member) {
-			all = append(all, MemberStatus{Member: f.Member, State: c.stateOf(f.Member, &heard{}), SafeAt: f.safeAt, Ended: c.peers.ended[f.Member]})
+			all = append(all, MemberStatus{Member: f.Member, State: c.stateOf(f.Member, &heard{}), SafeAt: c.safeAt(f.Member), Ended: c.peers.ended[f.Member]})
 		}
 	}
 	slices.SortFunc(all, func(a, b MemberStatus) int {

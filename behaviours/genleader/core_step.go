@@ -97,6 +97,8 @@ func (c *core) asked(ev event) {
 		c.transfer(ev)
 	case withheld:
 		c.withhold(ev)
+	case timingWanted:
+		c.wantTiming(ev.timing)
 	case nominated:
 		c.nominate(ev)
 	case releaseAsked:

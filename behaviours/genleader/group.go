@@ -43,6 +43,8 @@ type Group struct {
 
 	progress  progress
 	nominated atomic.Pointer[nominated] // the latest, in effect or about to be
+	timing    atomic.Pointer[Timing]    // in effect
+	wanted    atomic.Pointer[Timing]    // of the latest SetTiming
 }
 
 // New checks cfg and returns a group that starts when an actor is spawned from its Props.
@@ -54,6 +56,7 @@ func New(system *actor.ActorSystem, cfg Config) (*Group, error) {
 	g := &Group{cfg: cfg, lease: held, system: system, gone: make(chan struct{}), ended: make(chan struct{})}
 	g.member.Store(&cfg.Self)
 	g.view.Store(&View{})
+	g.timing.Store(&cfg.Timing)
 	g.nominated.Store(&nominated{cfg.Candidates, cfg.MaxVoters})
 	g.arrivals.letRun = runtime.Gosched
 	if err := g.load(); err != nil {

@@ -162,6 +162,22 @@ func (g *Group) SetCandidates(names []string, maxVoters int) error {
 	return nil
 }
 
+// SetTiming replaces Config.Timing while the group runs. Tell all members: the leader's value goes through the log, and
+// whoever leads next proposes its own. Leases keep the length that they were granted with, and every leader waits for that.
+// Do not change Lease or StartAfter while a member runs a version without SetTiming.
+func (g *Group) SetTiming(t Timing) error {
+	t.setDefaults()
+	if err := t.validate(); err != nil {
+		return err
+	}
+	g.wanted.Store(&t)
+	g.tell(timingWanted{}) // the actor reads the latest
+	return nil
+}
+
+// Timing is the timing in effect on this member.
+func (g *Group) Timing() Timing { return *g.timing.Load() }
+
 type inspectMessage struct {
 	ask    uint64
 	answer chan Inspection

@@ -55,5 +55,5 @@ func countsAsSafe(v View, who Member, now time.Time) bool {
 			at = s.SafeAt
 		}
 	}
-	return !now.Before(at)
+	return !at.IsZero() && !now.Before(at)
 }

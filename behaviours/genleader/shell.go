@@ -45,6 +45,9 @@ func newShell(g *Group, ctx actor.Context) *shell {
 		s.writer = newWriter(g.cfg.Storage, s.again)
 	}
 	s.again(started{})
+	if g.wanted.Load() != nil {
+		s.again(timingWanted{})
+	}
 	if g.hub != nil {
 		g.hub.begun(g)
 	}

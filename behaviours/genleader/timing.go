@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Timing is how long a group waits for what. Every member of a group must use the same, except for Heartbeat.
+// Timing is how long a group waits for what. The leader's is in effect on all members: see Group.SetTiming.
 type Timing struct {
 	// Heartbeat is the time between two heartbeats of the leader. Zero means the least of 100 ms, Election/5 and Lease/10.
 	Heartbeat time.Duration

@@ -22,7 +22,7 @@ type State int
 func (s State) String() string { return [...]string{"unknown", "up", "suspect", "dead", "left"}[s] }
 
 // A MemberStatus is the leader's view of one member. From SafeAt on nothing of that incarnation holds a lease any more,
-// whoever granted it; it is zero for a member that is up.
+// whoever granted it; it is zero for a member that is up, and while the leader knows no timing (Config.AwaitTiming).
 type MemberStatus struct {
 	Member
 	State  State

@@ -404,7 +404,7 @@ func (h *host) checkGrants(e send) {
 		if !heartbeat.GetGranted() || i < 0 || h.view.Members[i].State == Up {
 			continue
 		}
-		ends := to.core.began.Add(time.Duration(heartbeat.GetStamp()) + h.w.timing.Lease)
+		ends := to.core.began.Add(time.Duration(heartbeat.GetStamp() + heartbeat.GetLease()))
 		if safe := h.view.Members[i].SafeAt; safe.Before(ends) {
 			h.w.unsafe = append(h.w.unsafe, fmt.Sprintf("%s: %v grants %v a lease until %s, and its view still calls it safe at %s",
 				sinceStart(h.w.now), h.self, to.self, sinceStart(ends), sinceStart(safe)))

@@ -21,10 +21,11 @@ import (
 type Term uint64
 
 type holding struct {
-	term   Term
-	until  time.Time
-	slept  time.Duration // how long the machine had been suspended when the member asked for it
-	lapsed bool          // a reader has seen the end
+	term    Term
+	until   time.Time
+	slept   time.Duration // how long the machine had been suspended when the member asked for it
+	allowed time.Duration // a longer suspend ends it
+	lapsed  bool          // a reader has seen the end
 }
 
 // A Lease is one member's permission to act. The zero value has never been granted, and notices no suspend. One goroutine
@@ -50,20 +51,25 @@ func (l *Lease) Extend(now, until time.Time) Term {
 	return l.Grant(now, until, slept)
 }
 
-// Grant moves the end of the lease to until, never backwards, and returns the term that is held then. It begins a new
+// Grant moves the end of the lease to until, never backwards within a term, and returns the term that is held then. It begins a new
 // term when the earlier one had ended by now, or when somebody has seen its end. An end that has passed grants nothing.
 // Slept is how long the machine had been suspended when the member asked for this, or less.
 func (l *Lease) Grant(now, until time.Time, slept time.Duration) Term {
+	return l.GrantAllowing(now, until, slept, l.allowed)
+}
+
+// GrantAllowing is Grant with its own limit for suspends instead of that of New, for leases whose length varies.
+func (l *Lease) GrantAllowing(now, until time.Time, slept, allowed time.Duration) Term {
 	for {
 		seen := l.held.Load()
 		was := seen
 		if was == nil {
 			was = &holding{}
 		}
-		if !until.After(now) || !until.After(was.until) {
+		if !until.After(now) || !was.lapsed && !until.After(was.until) {
 			return was.term
 		}
-		next := &holding{term: was.term, until: until, slept: slept}
+		next := &holding{term: was.term, until: until, slept: slept, allowed: allowed}
 		if was.lapsed || !now.Before(was.until) {
 			next.term++
 		}
@@ -112,7 +118,7 @@ func (l *Lease) NoticeSuspend() bool {
 	}
 	for {
 		held := l.held.Load() // before the clock, so that a grant from after the suspend is not ended by it
-		if held == nil || held.lapsed || l.suspended()-held.slept <= l.allowed {
+		if held == nil || held.lapsed || l.suspended()-held.slept <= held.allowed {
 			return false
 		}
 		if l.held.CompareAndSwap(held, held.ended()) {

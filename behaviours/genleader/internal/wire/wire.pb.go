@@ -122,7 +122,7 @@ func (x Progress_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Progress_State.Descriptor instead.
 func (Progress_State) EnumDescriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{31, 0}
+	return file_wire_proto_rawDescGZIP(), []int{32, 0}
 }
 
 // Frame is everything one member says to another in one turn, in order.
@@ -195,6 +195,7 @@ type Packet struct {
 	//	*Packet_Question
 	//	*Packet_Response
 	//	*Packet_Stranded
+	//	*Packet_Stamp
 	What          isPacket_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -426,6 +427,15 @@ func (x *Packet) GetStranded() *Stranded {
 	return nil
 }
 
+func (x *Packet) GetStamp() int64 {
+	if x != nil {
+		if x, ok := x.What.(*Packet_Stamp); ok {
+			return x.Stamp
+		}
+	}
+	return 0
+}
+
 type isPacket_What interface {
 	isPacket_What()
 }
@@ -514,6 +524,10 @@ type Packet_Stranded struct {
 	Stranded *Stranded `protobuf:"bytes,23,opt,name=stranded,proto3,oneof"`
 }
 
+type Packet_Stamp struct {
+	Stamp int64 `protobuf:"varint,30,opt,name=stamp,proto3,oneof"` // of a member without a leader, for the receiver to grant if it is elected
+}
+
 func (*Packet_Join) isPacket_What() {}
 
 func (*Packet_Bootstrap) isPacket_What() {}
@@ -555,6 +569,8 @@ func (*Packet_Question) isPacket_What() {}
 func (*Packet_Response) isPacket_What() {}
 
 func (*Packet_Stranded) isPacket_What() {}
+
+func (*Packet_Stamp) isPacket_What() {}
 
 // Identity is a process, and with an id the member of the electorate that it is for raft.
 type Identity struct {
@@ -1036,15 +1052,22 @@ func (x *Bootstrap) GetBegan() uint64 {
 // once the receiver has applied all that the leader's log held, committed or not.
 // With hibernate_at, it proposes to hibernate at that index of the log.
 type Heartbeat struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
-	Round         uint64                 `protobuf:"varint,2,opt,name=round,proto3" json:"round,omitempty"`
-	Granted       bool                   `protobuf:"varint,3,opt,name=granted,proto3" json:"granted,omitempty"`
-	Stamp         int64                  `protobuf:"varint,4,opt,name=stamp,proto3" json:"stamp,omitempty"`
-	Reached       uint64                 `protobuf:"varint,5,opt,name=reached,proto3" json:"reached,omitempty"`
-	HibernateAt   uint64                 `protobuf:"varint,20,opt,name=hibernate_at,json=hibernateAt,proto3" json:"hibernate_at,omitempty"`
-	Released      uint64                 `protobuf:"varint,21,opt,name=released,proto3" json:"released,omitempty"` // the receiver's giving_up of that number is done: it has no vote, and the others have everything
-	Withheld      string                 `protobuf:"bytes,22,opt,name=withheld,proto3" json:"withheld,omitempty"`  // why it is not yet
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Term        uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	Round       uint64                 `protobuf:"varint,2,opt,name=round,proto3" json:"round,omitempty"`
+	Granted     bool                   `protobuf:"varint,3,opt,name=granted,proto3" json:"granted,omitempty"`
+	Stamp       int64                  `protobuf:"varint,4,opt,name=stamp,proto3" json:"stamp,omitempty"`
+	Reached     uint64                 `protobuf:"varint,5,opt,name=reached,proto3" json:"reached,omitempty"`
+	HibernateAt uint64                 `protobuf:"varint,20,opt,name=hibernate_at,json=hibernateAt,proto3" json:"hibernate_at,omitempty"`
+	Released    uint64                 `protobuf:"varint,21,opt,name=released,proto3" json:"released,omitempty"` // the receiver's giving_up of that number is done: it has no vote, and the others have everything
+	Withheld    string                 `protobuf:"bytes,22,opt,name=withheld,proto3" json:"withheld,omitempty"`  // why it is not yet
+	// Older versions leave these out. Durations are in nanoseconds.
+	Lease         int64    `protobuf:"varint,30,opt,name=lease,proto3" json:"lease,omitempty"`                          // how long the granted lease lasts
+	RenewsAt      uint64   `protobuf:"varint,31,opt,name=renews_at,json=renewsAt,proto3" json:"renews_at,omitempty"`    // a lease that still runs is extended once the receiver has applied this much
+	Timeout       int64    `protobuf:"varint,32,opt,name=timeout,proto3" json:"timeout,omitempty"`                      // the receiver gives up on a leader that is silent or unanswered for this long
+	Unanswered    int64    `protobuf:"varint,33,opt,name=unanswered,proto3" json:"unanswered,omitempty"`                // for how long no majority has answered the leader
+	RoundTrip     int64    `protobuf:"varint,34,opt,name=round_trip,json=roundTrip,proto3" json:"round_trip,omitempty"` // between the leader and its slowest voter
+	Stalled       []string `protobuf:"bytes,35,rep,name=stalled,proto3" json:"stalled,omitempty"`                       // members whose disks are stalled
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1135,6 +1158,48 @@ func (x *Heartbeat) GetWithheld() string {
 	return ""
 }
 
+func (x *Heartbeat) GetLease() int64 {
+	if x != nil {
+		return x.Lease
+	}
+	return 0
+}
+
+func (x *Heartbeat) GetRenewsAt() uint64 {
+	if x != nil {
+		return x.RenewsAt
+	}
+	return 0
+}
+
+func (x *Heartbeat) GetTimeout() int64 {
+	if x != nil {
+		return x.Timeout
+	}
+	return 0
+}
+
+func (x *Heartbeat) GetUnanswered() int64 {
+	if x != nil {
+		return x.Unanswered
+	}
+	return 0
+}
+
+func (x *Heartbeat) GetRoundTrip() int64 {
+	if x != nil {
+		return x.RoundTrip
+	}
+	return 0
+}
+
+func (x *Heartbeat) GetStalled() []string {
+	if x != nil {
+		return x.Stalled
+	}
+	return nil
+}
+
 // Woke says that the sender follows in that term and hibernates no more: whoever hears it wakes, and the leader sends heartbeats.
 type Woke struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1193,6 +1258,7 @@ type Ack struct {
 	Applied       uint64                 `protobuf:"varint,7,opt,name=applied,proto3" json:"applied,omitempty"` // how far the sender has applied the log
 	Hibernates    uint64                 `protobuf:"varint,20,opt,name=hibernates,proto3" json:"hibernates,omitempty"`
 	GivingUp      uint64                 `protobuf:"varint,21,opt,name=giving_up,json=givingUp,proto3" json:"giving_up,omitempty"` // the sender gives up its vote; a number that rises with each time it begins to. Zero: it does not
+	Stalled       bool                   `protobuf:"varint,30,opt,name=stalled,proto3" json:"stalled,omitempty"`                   // the sender's disk is stalled. With term zero, the packet says nothing else
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1288,6 +1354,13 @@ func (x *Ack) GetGivingUp() uint64 {
 		return x.GivingUp
 	}
 	return 0
+}
+
+func (x *Ack) GetStalled() bool {
+	if x != nil {
+		return x.Stalled
+	}
+	return false
 }
 
 // Call is a leader call on its way to the leader of that very term.
@@ -1904,6 +1977,7 @@ type Record struct {
 	//
 	//	*Record_Batch
 	//	*Record_Sync
+	//	*Record_Timing
 	What          isRecord_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1964,6 +2038,15 @@ func (x *Record) GetSync() *Sync {
 	return nil
 }
 
+func (x *Record) GetTiming() *Timing {
+	if x != nil {
+		if x, ok := x.What.(*Record_Timing); ok {
+			return x.Timing
+		}
+	}
+	return nil
+}
+
 type isRecord_What interface {
 	isRecord_What()
 }
@@ -1976,9 +2059,92 @@ type Record_Sync struct {
 	Sync *Sync `protobuf:"bytes,2,opt,name=sync,proto3,oneof"`
 }
 
+type Record_Timing struct {
+	Timing *Timing `protobuf:"bytes,30,opt,name=timing,proto3,oneof"`
+}
+
 func (*Record_Batch) isRecord_What() {}
 
 func (*Record_Sync) isRecord_What() {}
+
+func (*Record_Timing) isRecord_What() {}
+
+// Timing is the group's timing from here on in the log, in nanoseconds.
+type Timing struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Heartbeat     int64                  `protobuf:"varint,1,opt,name=heartbeat,proto3" json:"heartbeat,omitempty"`
+	Election      int64                  `protobuf:"varint,2,opt,name=election,proto3" json:"election,omitempty"`
+	Lease         int64                  `protobuf:"varint,3,opt,name=lease,proto3" json:"lease,omitempty"`
+	StartAfter    int64                  `protobuf:"varint,4,opt,name=start_after,json=startAfter,proto3" json:"start_after,omitempty"`
+	Wait          int64                  `protobuf:"varint,5,opt,name=wait,proto3" json:"wait,omitempty"` // the longest start_after under which a lease may still run
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Timing) Reset() {
+	*x = Timing{}
+	mi := &file_wire_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Timing) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Timing) ProtoMessage() {}
+
+func (x *Timing) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Timing.ProtoReflect.Descriptor instead.
+func (*Timing) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *Timing) GetHeartbeat() int64 {
+	if x != nil {
+		return x.Heartbeat
+	}
+	return 0
+}
+
+func (x *Timing) GetElection() int64 {
+	if x != nil {
+		return x.Election
+	}
+	return 0
+}
+
+func (x *Timing) GetLease() int64 {
+	if x != nil {
+		return x.Lease
+	}
+	return 0
+}
+
+func (x *Timing) GetStartAfter() int64 {
+	if x != nil {
+		return x.StartAfter
+	}
+	return 0
+}
+
+func (x *Timing) GetWait() int64 {
+	if x != nil {
+		return x.Wait
+	}
+	return 0
+}
 
 // Batch is broadcasts that follow each other. It is written and read by hand: see batch.go.
 type Batch struct {
@@ -1991,7 +2157,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2003,7 +2169,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2016,7 +2182,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{24}
+	return file_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Batch) GetOrigins() []*Identity {
@@ -2046,7 +2212,7 @@ type Broadcast struct {
 
 func (x *Broadcast) Reset() {
 	*x = Broadcast{}
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2058,7 +2224,7 @@ func (x *Broadcast) String() string {
 func (*Broadcast) ProtoMessage() {}
 
 func (x *Broadcast) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2071,7 +2237,7 @@ func (x *Broadcast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Broadcast.ProtoReflect.Descriptor instead.
 func (*Broadcast) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{25}
+	return file_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Broadcast) GetOrigin() uint32 {
@@ -2116,13 +2282,14 @@ type Sync struct {
 	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
 	To            *Identity              `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`
 	Sync          []byte                 `protobuf:"bytes,4,opt,name=sync,proto3" json:"sync,omitempty"`
+	Timing        *Timing                `protobuf:"bytes,30,opt,name=timing,proto3" json:"timing,omitempty"` // only in the opening of a term
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2134,7 +2301,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2147,7 +2314,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{26}
+	return file_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Sync) GetLeader() *Identity {
@@ -2178,6 +2345,13 @@ func (x *Sync) GetSync() []byte {
 	return nil
 }
 
+func (x *Sync) GetTiming() *Timing {
+	if x != nil {
+		return x.Timing
+	}
+	return nil
+}
+
 // Change is the context of a change of the electorate.
 type Change struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2188,7 +2362,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2200,7 +2374,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2213,7 +2387,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{27}
+	return file_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Change) GetJoins() *Identity {
@@ -2234,13 +2408,14 @@ type Image struct {
 	Extra         uint64                 `protobuf:"varint,6,opt,name=extra,proto3" json:"extra,omitempty"`  // broadcasts so far beyond one for each entry
 	Began         uint64                 `protobuf:"varint,8,opt,name=began,proto3" json:"began,omitempty"`  // when the group began, in milliseconds since 1970
 	Former        []*Identity            `protobuf:"bytes,7,rep,name=former,proto3" json:"former,omitempty"` // the highest incarnation of each name that has left the electorate
+	Timing        *Timing                `protobuf:"bytes,30,opt,name=timing,proto3" json:"timing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Image) Reset() {
 	*x = Image{}
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2252,7 +2427,7 @@ func (x *Image) String() string {
 func (*Image) ProtoMessage() {}
 
 func (x *Image) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2265,7 +2440,7 @@ func (x *Image) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Image.ProtoReflect.Descriptor instead.
 func (*Image) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{28}
+	return file_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Image) GetElectorate() []*Identity {
@@ -2324,6 +2499,13 @@ func (x *Image) GetFormer() []*Identity {
 	return nil
 }
 
+func (x *Image) GetTiming() *Timing {
+	if x != nil {
+		return x.Timing
+	}
+	return nil
+}
+
 // Stream is one word on a snapshot's way from a leader to a member. The id is the leader's own and rises with each stream.
 type Stream struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2342,7 +2524,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2354,7 +2536,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2367,7 +2549,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{29}
+	return file_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Stream) GetId() uint64 {
@@ -2476,7 +2658,7 @@ type Chunk struct {
 
 func (x *Chunk) Reset() {
 	*x = Chunk{}
-	mi := &file_wire_proto_msgTypes[30]
+	mi := &file_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2488,7 +2670,7 @@ func (x *Chunk) String() string {
 func (*Chunk) ProtoMessage() {}
 
 func (x *Chunk) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[30]
+	mi := &file_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2501,7 +2683,7 @@ func (x *Chunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chunk.ProtoReflect.Descriptor instead.
 func (*Chunk) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{30}
+	return file_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Chunk) GetNumber() uint64 {
@@ -2546,7 +2728,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_wire_proto_msgTypes[31]
+	mi := &file_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2558,7 +2740,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[31]
+	mi := &file_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2571,7 +2753,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{31}
+	return file_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Progress) GetState() Progress_State {
@@ -2609,7 +2791,7 @@ const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"wire.proto\x12\x13gendac.genleader.v1\">\n" +
 	"\x05Frame\x125\n" +
-	"\apackets\x18\x01 \x03(\v2\x1b.gendac.genleader.v1.PacketR\apackets\"\xaf\t\n" +
+	"\apackets\x18\x01 \x03(\v2\x1b.gendac.genleader.v1.PacketR\apackets\"\xc7\t\n" +
 	"\x06Packet\x12/\n" +
 	"\x04join\x18\x01 \x01(\v2\x19.gendac.genleader.v1.JoinH\x00R\x04join\x12>\n" +
 	"\tbootstrap\x18\x02 \x01(\v2\x1e.gendac.genleader.v1.BootstrapH\x00R\tbootstrap\x12\x14\n" +
@@ -2633,7 +2815,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x0ftransfer_answer\x18\x11 \x01(\v2#.gendac.genleader.v1.TransferAnswerH\x00R\x0etransferAnswer\x12;\n" +
 	"\bquestion\x18\x15 \x01(\v2\x1d.gendac.genleader.v1.QuestionH\x00R\bquestion\x12;\n" +
 	"\bresponse\x18\x16 \x01(\v2\x1d.gendac.genleader.v1.ResponseH\x00R\bresponse\x12;\n" +
-	"\bstranded\x18\x17 \x01(\v2\x1d.gendac.genleader.v1.StrandedH\x00R\bstrandedB\x06\n" +
+	"\bstranded\x18\x17 \x01(\v2\x1d.gendac.genleader.v1.StrandedH\x00R\bstranded\x12\x16\n" +
+	"\x05stamp\x18\x1e \x01(\x03H\x00R\x05stampB\x06\n" +
 	"\x04what\"j\n" +
 	"\bIdentity\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12 \n" +
@@ -2671,7 +2854,7 @@ const file_wire_proto_rawDesc = "" +
 	"\tBootstrap\x125\n" +
 	"\x06voters\x18\x01 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x06voters\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x14\n" +
-	"\x05began\x18\x03 \x01(\x04R\x05began\"\xda\x01\n" +
+	"\x05began\x18\x03 \x01(\x04R\x05began\"\x80\x03\n" +
 	"\tHeartbeat\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05round\x18\x02 \x01(\x04R\x05round\x12\x18\n" +
@@ -2680,9 +2863,18 @@ const file_wire_proto_rawDesc = "" +
 	"\areached\x18\x05 \x01(\x04R\areached\x12!\n" +
 	"\fhibernate_at\x18\x14 \x01(\x04R\vhibernateAt\x12\x1a\n" +
 	"\breleased\x18\x15 \x01(\x04R\breleased\x12\x1a\n" +
-	"\bwithheld\x18\x16 \x01(\tR\bwithheld\"\x1a\n" +
+	"\bwithheld\x18\x16 \x01(\tR\bwithheld\x12\x14\n" +
+	"\x05lease\x18\x1e \x01(\x03R\x05lease\x12\x1b\n" +
+	"\trenews_at\x18\x1f \x01(\x04R\brenewsAt\x12\x18\n" +
+	"\atimeout\x18  \x01(\x03R\atimeout\x12\x1e\n" +
+	"\n" +
+	"unanswered\x18! \x01(\x03R\n" +
+	"unanswered\x12\x1d\n" +
+	"\n" +
+	"round_trip\x18\" \x01(\x03R\troundTrip\x12\x18\n" +
+	"\astalled\x18# \x03(\tR\astalled\"\x1a\n" +
 	"\x04Woke\x12\x12\n" +
-	"\x04term\x18\x01 \x01(\x04R\x04term\"\xf6\x01\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\"\x90\x02\n" +
 	"\x03Ack\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05round\x18\x02 \x01(\x04R\x05round\x12\x14\n" +
@@ -2696,7 +2888,8 @@ const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"hibernates\x18\x14 \x01(\x04R\n" +
 	"hibernates\x12\x1b\n" +
-	"\tgiving_up\x18\x15 \x01(\x04R\bgivingUp\"F\n" +
+	"\tgiving_up\x18\x15 \x01(\x04R\bgivingUp\x12\x18\n" +
+	"\astalled\x18\x1e \x01(\bR\astalled\"F\n" +
 	"\x04Call\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x18\n" +
@@ -2742,11 +2935,19 @@ const file_wire_proto_rawDesc = "" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
 	"\x05reply\x18\x02 \x01(\fR\x05reply\x12\x16\n" +
 	"\x06failed\x18\x03 \x01(\bR\x06failed\x12\x18\n" +
-	"\afailure\x18\x04 \x01(\tR\afailure\"{\n" +
+	"\afailure\x18\x04 \x01(\tR\afailure\"\xb2\x01\n" +
 	"\x06Record\x122\n" +
 	"\x05batch\x18\x03 \x01(\v2\x1a.gendac.genleader.v1.BatchH\x00R\x05batch\x12/\n" +
-	"\x04sync\x18\x02 \x01(\v2\x19.gendac.genleader.v1.SyncH\x00R\x04syncB\x06\n" +
-	"\x04whatJ\x04\b\x01\x10\x02\"\x80\x01\n" +
+	"\x04sync\x18\x02 \x01(\v2\x19.gendac.genleader.v1.SyncH\x00R\x04sync\x125\n" +
+	"\x06timing\x18\x1e \x01(\v2\x1b.gendac.genleader.v1.TimingH\x00R\x06timingB\x06\n" +
+	"\x04whatJ\x04\b\x01\x10\x02\"\x8d\x01\n" +
+	"\x06Timing\x12\x1c\n" +
+	"\theartbeat\x18\x01 \x01(\x03R\theartbeat\x12\x1a\n" +
+	"\belection\x18\x02 \x01(\x03R\belection\x12\x14\n" +
+	"\x05lease\x18\x03 \x01(\x03R\x05lease\x12\x1f\n" +
+	"\vstart_after\x18\x04 \x01(\x03R\n" +
+	"startAfter\x12\x12\n" +
+	"\x04wait\x18\x05 \x01(\x03R\x04wait\"\x80\x01\n" +
 	"\x05Batch\x127\n" +
 	"\aorigins\x18\x01 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\aorigins\x12>\n" +
 	"\n" +
@@ -2757,14 +2958,15 @@ const file_wire_proto_rawDesc = "" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x18\n" +
 	"\amessage\x18\x03 \x01(\fR\amessage\x12\x1b\n" +
 	"\thas_reply\x18\x04 \x01(\bR\bhasReply\x12\x14\n" +
-	"\x05reply\x18\x05 \x01(\fR\x05reply\"\x94\x01\n" +
+	"\x05reply\x18\x05 \x01(\fR\x05reply\"\xc9\x01\n" +
 	"\x04Sync\x125\n" +
 	"\x06leader\x18\x01 \x01(\v2\x1d.gendac.genleader.v1.IdentityR\x06leader\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12-\n" +
 	"\x02to\x18\x03 \x01(\v2\x1d.gendac.genleader.v1.IdentityR\x02to\x12\x12\n" +
-	"\x04sync\x18\x04 \x01(\fR\x04sync\"=\n" +
+	"\x04sync\x18\x04 \x01(\fR\x04sync\x123\n" +
+	"\x06timing\x18\x1e \x01(\v2\x1b.gendac.genleader.v1.TimingR\x06timing\"=\n" +
 	"\x06Change\x123\n" +
-	"\x05joins\x18\x01 \x01(\v2\x1d.gendac.genleader.v1.IdentityR\x05joins\"\xc0\x02\n" +
+	"\x05joins\x18\x01 \x01(\v2\x1d.gendac.genleader.v1.IdentityR\x05joins\"\xf5\x02\n" +
 	"\x05Image\x12=\n" +
 	"\n" +
 	"electorate\x18\x01 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\n" +
@@ -2775,7 +2977,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x05whole\x18\x05 \x01(\x04R\x05whole\x12\x14\n" +
 	"\x05extra\x18\x06 \x01(\x04R\x05extra\x12\x14\n" +
 	"\x05began\x18\b \x01(\x04R\x05began\x125\n" +
-	"\x06former\x18\a \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x06former\"\xda\x01\n" +
+	"\x06former\x18\a \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x06former\x123\n" +
+	"\x06timing\x18\x1e \x01(\v2\x1b.gendac.genleader.v1.TimingR\x06timing\"\xda\x01\n" +
 	"\x06Stream\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x05offer\x18\x02 \x01(\fH\x00R\x05offer\x122\n" +
@@ -2812,7 +3015,7 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
 var file_wire_proto_goTypes = []any{
 	(TransferAnswer_Why)(0), // 0: gendac.genleader.v1.TransferAnswer.Why
 	(Progress_State)(0),     // 1: gendac.genleader.v1.Progress.State
@@ -2840,14 +3043,15 @@ var file_wire_proto_goTypes = []any{
 	(*Question)(nil),        // 23: gendac.genleader.v1.Question
 	(*Response)(nil),        // 24: gendac.genleader.v1.Response
 	(*Record)(nil),          // 25: gendac.genleader.v1.Record
-	(*Batch)(nil),           // 26: gendac.genleader.v1.Batch
-	(*Broadcast)(nil),       // 27: gendac.genleader.v1.Broadcast
-	(*Sync)(nil),            // 28: gendac.genleader.v1.Sync
-	(*Change)(nil),          // 29: gendac.genleader.v1.Change
-	(*Image)(nil),           // 30: gendac.genleader.v1.Image
-	(*Stream)(nil),          // 31: gendac.genleader.v1.Stream
-	(*Chunk)(nil),           // 32: gendac.genleader.v1.Chunk
-	(*Progress)(nil),        // 33: gendac.genleader.v1.Progress
+	(*Timing)(nil),          // 26: gendac.genleader.v1.Timing
+	(*Batch)(nil),           // 27: gendac.genleader.v1.Batch
+	(*Broadcast)(nil),       // 28: gendac.genleader.v1.Broadcast
+	(*Sync)(nil),            // 29: gendac.genleader.v1.Sync
+	(*Change)(nil),          // 30: gendac.genleader.v1.Change
+	(*Image)(nil),           // 31: gendac.genleader.v1.Image
+	(*Stream)(nil),          // 32: gendac.genleader.v1.Stream
+	(*Chunk)(nil),           // 33: gendac.genleader.v1.Chunk
+	(*Progress)(nil),        // 34: gendac.genleader.v1.Progress
 }
 var file_wire_proto_depIdxs = []int32{
 	3,  // 0: gendac.genleader.v1.Frame.packets:type_name -> gendac.genleader.v1.Packet
@@ -2863,7 +3067,7 @@ var file_wire_proto_depIdxs = []int32{
 	18, // 10: gendac.genleader.v1.Packet.read_ask:type_name -> gendac.genleader.v1.ReadAsk
 	19, // 11: gendac.genleader.v1.Packet.read_answer:type_name -> gendac.genleader.v1.ReadAnswer
 	12, // 12: gendac.genleader.v1.Packet.woke:type_name -> gendac.genleader.v1.Woke
-	31, // 13: gendac.genleader.v1.Packet.stream:type_name -> gendac.genleader.v1.Stream
+	32, // 13: gendac.genleader.v1.Packet.stream:type_name -> gendac.genleader.v1.Stream
 	9,  // 14: gendac.genleader.v1.Packet.refused:type_name -> gendac.genleader.v1.Refused
 	20, // 15: gendac.genleader.v1.Packet.appoint:type_name -> gendac.genleader.v1.Appoint
 	21, // 16: gendac.genleader.v1.Packet.transfer_ask:type_name -> gendac.genleader.v1.TransferAsk
@@ -2876,25 +3080,28 @@ var file_wire_proto_depIdxs = []int32{
 	4,  // 23: gendac.genleader.v1.Bootstrap.voters:type_name -> gendac.genleader.v1.Identity
 	4,  // 24: gendac.genleader.v1.Appoint.before:type_name -> gendac.genleader.v1.Identity
 	0,  // 25: gendac.genleader.v1.TransferAnswer.why:type_name -> gendac.genleader.v1.TransferAnswer.Why
-	26, // 26: gendac.genleader.v1.Record.batch:type_name -> gendac.genleader.v1.Batch
-	28, // 27: gendac.genleader.v1.Record.sync:type_name -> gendac.genleader.v1.Sync
-	4,  // 28: gendac.genleader.v1.Batch.origins:type_name -> gendac.genleader.v1.Identity
-	27, // 29: gendac.genleader.v1.Batch.broadcasts:type_name -> gendac.genleader.v1.Broadcast
-	4,  // 30: gendac.genleader.v1.Sync.leader:type_name -> gendac.genleader.v1.Identity
-	4,  // 31: gendac.genleader.v1.Sync.to:type_name -> gendac.genleader.v1.Identity
-	4,  // 32: gendac.genleader.v1.Change.joins:type_name -> gendac.genleader.v1.Identity
-	4,  // 33: gendac.genleader.v1.Image.electorate:type_name -> gendac.genleader.v1.Identity
-	28, // 34: gendac.genleader.v1.Image.sync:type_name -> gendac.genleader.v1.Sync
-	28, // 35: gendac.genleader.v1.Image.welcomes:type_name -> gendac.genleader.v1.Sync
-	4,  // 36: gendac.genleader.v1.Image.former:type_name -> gendac.genleader.v1.Identity
-	32, // 37: gendac.genleader.v1.Stream.chunk:type_name -> gendac.genleader.v1.Chunk
-	33, // 38: gendac.genleader.v1.Stream.progress:type_name -> gendac.genleader.v1.Progress
-	1,  // 39: gendac.genleader.v1.Progress.state:type_name -> gendac.genleader.v1.Progress.State
-	40, // [40:40] is the sub-list for method output_type
-	40, // [40:40] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	27, // 26: gendac.genleader.v1.Record.batch:type_name -> gendac.genleader.v1.Batch
+	29, // 27: gendac.genleader.v1.Record.sync:type_name -> gendac.genleader.v1.Sync
+	26, // 28: gendac.genleader.v1.Record.timing:type_name -> gendac.genleader.v1.Timing
+	4,  // 29: gendac.genleader.v1.Batch.origins:type_name -> gendac.genleader.v1.Identity
+	28, // 30: gendac.genleader.v1.Batch.broadcasts:type_name -> gendac.genleader.v1.Broadcast
+	4,  // 31: gendac.genleader.v1.Sync.leader:type_name -> gendac.genleader.v1.Identity
+	4,  // 32: gendac.genleader.v1.Sync.to:type_name -> gendac.genleader.v1.Identity
+	26, // 33: gendac.genleader.v1.Sync.timing:type_name -> gendac.genleader.v1.Timing
+	4,  // 34: gendac.genleader.v1.Change.joins:type_name -> gendac.genleader.v1.Identity
+	4,  // 35: gendac.genleader.v1.Image.electorate:type_name -> gendac.genleader.v1.Identity
+	29, // 36: gendac.genleader.v1.Image.sync:type_name -> gendac.genleader.v1.Sync
+	29, // 37: gendac.genleader.v1.Image.welcomes:type_name -> gendac.genleader.v1.Sync
+	4,  // 38: gendac.genleader.v1.Image.former:type_name -> gendac.genleader.v1.Identity
+	26, // 39: gendac.genleader.v1.Image.timing:type_name -> gendac.genleader.v1.Timing
+	33, // 40: gendac.genleader.v1.Stream.chunk:type_name -> gendac.genleader.v1.Chunk
+	34, // 41: gendac.genleader.v1.Stream.progress:type_name -> gendac.genleader.v1.Progress
+	1,  // 42: gendac.genleader.v1.Progress.state:type_name -> gendac.genleader.v1.Progress.State
+	43, // [43:43] is the sub-list for method output_type
+	43, // [43:43] is the sub-list for method input_type
+	43, // [43:43] is the sub-list for extension type_name
+	43, // [43:43] is the sub-list for extension extendee
+	0,  // [0:43] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -2924,12 +3131,14 @@ func file_wire_proto_init() {
 		(*Packet_Question)(nil),
 		(*Packet_Response)(nil),
 		(*Packet_Stranded)(nil),
+		(*Packet_Stamp)(nil),
 	}
 	file_wire_proto_msgTypes[23].OneofWrappers = []any{
 		(*Record_Batch)(nil),
 		(*Record_Sync)(nil),
+		(*Record_Timing)(nil),
 	}
-	file_wire_proto_msgTypes[29].OneofWrappers = []any{
+	file_wire_proto_msgTypes[30].OneofWrappers = []any{
 		(*Stream_Offer)(nil),
 		(*Stream_Chunk)(nil),
 		(*Stream_Ask)(nil),
@@ -2942,7 +3151,7 @@ func file_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   32,
+			NumMessages:   33,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
