@@ -141,7 +141,7 @@ func (p *eventPage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	out.Header().Set("Cache-Control", "no-store")
 	out.Flush() // the reader knows that it has begun
 	for o, err := range p.backend.Controls().Events(ctx, since) {
-		if err != nil || writeOccurrence(out, o, browser) != nil {
+		if err != nil || identityOf(ctx).revoked() != nil || writeOccurrence(out, o, browser) != nil {
 			return // it goes on after the latest one
 		}
 		out.Flush()

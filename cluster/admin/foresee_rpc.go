@@ -24,7 +24,7 @@ func (a *planningAPI) Foresee(ctx context.Context, r *adminv1.ForeseeRequest) (*
 		what.Wishes = append(what.Wishes, wish)
 	}
 	if r.GetText() != "" {
-		s, err := specIn(r.GetText())
+		s, err := specWithSecrets(ctx, a.backend, r.GetText())
 		if err != nil {
 			return nil, err
 		}

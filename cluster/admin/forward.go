@@ -2,6 +2,7 @@ package admin
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -25,7 +26,11 @@ type letter struct {
 	Path   string `json:"path"`
 	Type   string `json:"type,omitempty"`
 	Body   []byte `json:"body,omitempty"`
+	Access Access `json:"access,omitempty"` // of the caller; zero from members of earlier releases
 }
+
+// forwardedKey has the access of the caller in the context of a forwarded question.
+type forwardedKey struct{}
 
 // A reply is what the other member says.
 type reply struct {
@@ -62,14 +67,14 @@ func forward(r *http.Request, backend Backend, member string) (answer reply, err
 	if err != nil {
 		return answer, fmt.Errorf("%w: %w", ErrBadRequest, err)
 	}
-	question, err := json.Marshal(letter{Method: r.Method, Path: r.URL.Path, Type: r.Header.Get("Content-Type"), Body: body})
+	question, err := json.Marshal(letter{Method: r.Method, Path: r.URL.Path, Type: r.Header.Get("Content-Type"), Body: body, Access: identityOf(r.Context()).access})
 	if err != nil {
 		return answer, err
 	}
 	ctx, cancel := shortened(r.Context())
 	defer cancel()
 	text, err := backend.Forward(ctx, member, question)
-	if err != nil {
+	if err := cmp.Or(identityOf(ctx).revoked(), err); err != nil {
 		return answer, err
 	}
 	if err := json.Unmarshal(text, &answer); err != nil || answer.Status < http.StatusOK {
@@ -92,6 +97,7 @@ func Forwarded(backend Backend) func(ctx context.Context, question []byte) ([]by
 		if err := json.Unmarshal(question, &l); err != nil || !canForward(l.Path) {
 			return nil, fmt.Errorf("%w: it is no question that members forward", ErrBadRequest)
 		}
+		ctx = context.WithValue(ctx, forwardedKey{}, cmp.Or(l.Access, needs(l.Path)))
 		r, err := http.NewRequestWithContext(ctx, l.Method, "http://localhost/", bytes.NewReader(l.Body))
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrBadRequest, err)

@@ -28,6 +28,10 @@ type identity struct {
 	name   string // of a token or a certificate; empty: there is none
 	access Access
 	err    error // why nothing is allowed
+
+	// again checks the token or certificate as of now; nil if there is none. quick: that is cheap enough for each message.
+	again func() identity
+	quick bool
 }
 
 type identityKey struct{}
@@ -43,6 +47,9 @@ func (g gate) identified(backend Backend, h http.Handler) http.Handler {
 // identify looks at each request and not at each connection: a certificate may end, and a token may be revoked, while a connection is open.
 func (g gate) identify(backend Backend, r *http.Request) identity {
 	who := identity{access: Admin}
+	if access, is := r.Context().Value(forwardedKey{}).(Access); is {
+		who.access = access
+	}
 	if guest := guestOf(r.Context()); guest != nil {
 		who.access, who.err = guest.access, guest.refused
 	}
@@ -56,9 +63,9 @@ func (g gate) identify(backend Backend, r *http.Request) identity {
 	case r.TLS == nil && isTCP && !tcp.IP.IsLoopback(): // only a program with a listener of its own lets this happen
 		return identity{err: fmt.Errorf("%w: this connection has no TLS, and other machines reach it", ErrCertificate)}
 	case has:
-		return byToken(backend, secret)
+		return revocable(true, func() identity { return byToken(backend, secret) })
 	case r.TLS != nil && g.keys != nil:
-		return byCertificate(g.keys.Keys().Authorities, r.TLS)
+		return revocable(false, func() identity { return byCertificate(g.keys.Keys().Authorities, r.TLS) })
 	case g.tokens && (local == nil || local.Network() != "unix"):
 		return identity{err: fmt.Errorf("%w: none was given: set GENDAC_TOKEN, or the header Authorization: Bearer SECRET", ErrToken)}
 	default:

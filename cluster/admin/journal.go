@@ -6,6 +6,7 @@ import (
 	"iter"
 
 	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/redact"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -24,6 +25,9 @@ func (a *journalAPI) Read(ctx context.Context, r *adminv1.JournalRequest, to adm
 	for line, err := range a.backend.Journal(ctx, unit) {
 		if err != nil {
 			return err
+		}
+		if hidesSecrets(ctx) {
+			line = redact.JSON(line)
 		}
 		if err := to.Send(&adminv1.JournalEntry{Json: string(line)}); err != nil {
 			return err

@@ -23,7 +23,7 @@ const (
 
 // mountRPC adds the procedures of gendac.admin.v1 to mux.
 func mountRPC(running *streams, mux *http.ServeMux, backend Backend) {
-	server := connect.NewServer(noting, answering, running.bounding)
+	server := connect.NewServer(noting, answering, running.bounding, rechecking)
 	adminv1.RegisterMemberHandler(server, &memberAPI{backend})
 	adminv1.RegisterControlHandler(server, &controlAPI{backend})
 	adminv1.RegisterSpecificationHandler(server, &specificationAPI{backend})

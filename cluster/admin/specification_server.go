@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/redact"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -30,12 +31,16 @@ func (a *specificationAPI) Show(ctx context.Context, r *adminv1.ShowRequest) (*a
 	if err != nil {
 		return nil, err
 	}
-	return &adminv1.ShowResponse{Version: versionOut(v), Text: string(s.JSON())}, nil
+	text := s.JSON()
+	if hidesSecrets(ctx) {
+		text = redact.Spec(s)
+	}
+	return &adminv1.ShowResponse{Version: versionOut(v), Text: string(text)}, nil
 }
 
 // Apply implements the procedure of that name.
 func (a *specificationAPI) Apply(ctx context.Context, r *adminv1.ApplyRequest) (*adminv1.Applied, error) {
-	s, err := specIn(r.GetText())
+	s, err := specWithSecrets(ctx, a.backend, r.GetText())
 	if err != nil {
 		return nil, err
 	}

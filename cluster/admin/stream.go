@@ -21,7 +21,7 @@ type streams struct {
 	ending context.Context
 }
 
-// enter takes a place for a stream. Its context ends with the server, too.
+// enter takes a place for a stream. Its context ends with the server too, and with the credentials of its caller.
 func (s *streams) enter(ctx context.Context) (within context.Context, leave func(), err error) {
 	select {
 	case s.slots <- struct{}{}:
@@ -30,6 +30,7 @@ func (s *streams) enter(ctx context.Context) (within context.Context, leave func
 	}
 	within, cancel := context.WithCancelCause(ctx)
 	watched := context.AfterFunc(s.ending, func() { cancel(ErrStopping) })
+	go identityOf(ctx).watch(within, cancel)
 	return within, func() {
 		watched()
 		cancel(nil)

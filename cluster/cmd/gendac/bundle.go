@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/redact"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -39,7 +40,7 @@ func bundleCommand() *cobra.Command {
 doctor" finds, the latest log lines of each member, and the journals of units with alarms. Its README.txt says what is missing, and why: a
 member that does not answer, or a log that you may not see.
 
-` + maskRule,
+` + redact.Rule,
 		Example: "  gendac bundle\n  gendac bundle /tmp/billing.tar.gz --admin 127.0.0.1:7401",
 		Args:    named("FILE", cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -169,7 +170,7 @@ func (b *bundle) ask(ctx context.Context, name string, question func(context.Con
 // add keeps an answer, also one that has ended with an error.
 func (b *bundle) add(name string, v any, err error) {
 	text, bad := json.Marshal(v)
-	value, worse := plain(text)
+	value, worse := redact.Decode(text)
 	if err = cmp.Or(err, bad, worse); err != nil {
 		b.notes = append(b.notes, fmt.Sprintf("missing: %s: %s", name, oneLine(err.Error())))
 	}
@@ -184,7 +185,7 @@ func (b *bundle) write(out *os.File) error {
 	for _, p := range b.pieces {
 		values = append(values, p.value)
 	}
-	m := learned(values)
+	m := redact.Learn(values)
 	var files []piece
 	left := bundleMost
 	for _, p := range b.pieces {
@@ -204,7 +205,7 @@ func (b *bundle) write(out *os.File) error {
 		b.notes[i] = m.text(note, visible)
 	}
 	var page bytes.Buffer
-	fmt.Fprintf(&page, "Collected at %s by %s\n%s\n", b.at.Format(time.RFC3339), strings.TrimSpace(versionLine()), maskRule)
+	fmt.Fprintf(&page, "Collected at %s by %s\n%s\n", b.at.Format(time.RFC3339), strings.TrimSpace(versionLine()), redact.Rule)
 	fmt.Fprintln(&page, "The versions of the members' programs are in doctor.json. \"gendac replay\" reads the journals.")
 	for _, note := range b.notes {
 		fmt.Fprintln(&page, note)
@@ -220,8 +221,8 @@ func asAny(texts []string) (all []any) {
 }
 
 // text is a piece without secrets.
-func (p piece) text(m *masker) ([]byte, error) {
-	clean := m.clean(p.value, visible)
+func (p piece) text(m *redact.Masker) ([]byte, error) {
+	clean := m.Clean(p.value)
 	if !p.lines {
 		return json.MarshalIndent(clean, "", "  ")
 	}

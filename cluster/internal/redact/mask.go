@@ -1,4 +1,5 @@
-package main
+// Package redact replaces secrets by *** in support bundles and in what viewers read.
+package redact
 
 import (
 	"bytes"
@@ -12,8 +13,8 @@ import (
 	"strings"
 )
 
-// maskRule says what a masker does, for whoever sends a bundle and whoever reads it.
-const maskRule = `Secrets are replaced by ***:
+// Rule says what a Masker does, for whoever sends a bundle and whoever reads it.
+const Rule = `Secrets are replaced by ***:
 - all values below "env", and the bytes that applications hand over;
 - all values of fields, variables and flags whose name has secret, passw, passphrase, pwd, token, credential, cookie or bearer in it, ends
   in key, keys, dsn or authorization, or is pass, auth or pin, wherever they stand: in texts and command lines, too;
@@ -49,9 +50,9 @@ func isSecret(name string) bool {
 		slices.ContainsFunc([]string{"key", "keys", "dsn", "authorization"}, ends) || slices.Contains([]string{"pass", "auth", "pin"}, name)
 }
 
-// A masker takes secrets out of values that are made of what JSON has. It has to see all of them before it replaces the first one, because
+// A Masker takes secrets out of values that are made of what JSON has. It has to see all of them before it replaces the first one, because
 // what is a secret in one is one in the others.
-type masker struct {
+type Masker struct {
 	secrets map[string]bool
 	all     *strings.Replacer
 }
@@ -65,9 +66,9 @@ const (
 	secret         // and wherever else it occurs
 )
 
-// learned returns a masker that knows the secrets of all values.
-func learned(values []any) *masker {
-	m := &masker{secrets: map[string]bool{}, all: strings.NewReplacer()}
+// Learn returns a Masker that knows the secrets of all values.
+func Learn(values []any) *Masker {
+	m := &Masker{secrets: map[string]bool{}, all: strings.NewReplacer()}
 	for _, v := range values {
 		m.clean(v, visible)
 	}
@@ -81,8 +82,10 @@ func learned(values []any) *masker {
 	return m
 }
 
-// clean returns a value without secrets.
-func (m *masker) clean(v any, as hidden) any {
+// Clean returns a value without secrets.
+func (m *Masker) Clean(v any) any { return m.clean(v, visible) }
+
+func (m *Masker) clean(v any, as hidden) any {
 	switch v := v.(type) {
 	case map[string]any:
 		clean := make(map[string]any, len(v))
@@ -106,7 +109,7 @@ func (m *masker) clean(v any, as hidden) any {
 	return v
 }
 
-func (m *masker) field(name string, v any, as hidden) any {
+func (m *Masker) field(name string, v any, as hidden) any {
 	switch {
 	case isSecret(name):
 		as = secret
@@ -129,7 +132,7 @@ func afterFlag(args []any, i int) hidden {
 	return visible
 }
 
-func (m *masker) text(text string, as hidden) string {
+func (m *Masker) text(text string, as hidden) string {
 	switch {
 	case text == "":
 		return text
@@ -139,12 +142,12 @@ func (m *masker) text(text string, as hidden) string {
 	case as == private:
 		return mask
 	}
-	if inner, is := jsonIn(text); is {
+	if before, inner, is := jsonIn(text); is {
 		clean, err := json.Marshal(m.clean(inner, visible))
 		if err != nil {
 			return mask
 		}
-		return string(clean)
+		return before + string(clean)
 	}
 	for _, pattern := range secretTexts {
 		text = m.found(pattern, text)
@@ -153,7 +156,7 @@ func (m *masker) text(text string, as hidden) string {
 }
 
 // found replaces what a pattern finds.
-func (m *masker) found(pattern *regexp.Regexp, text string) string {
+func (m *Masker) found(pattern *regexp.Regexp, text string) string {
 	var clean strings.Builder
 	done := 0
 	for _, at := range pattern.FindAllStringSubmatchIndex(text, -1) {
@@ -169,23 +172,24 @@ func (m *masker) found(pattern *regexp.Regexp, text string) string {
 	return clean.String()
 }
 
-func (m *masker) learn(text string) {
+func (m *Masker) learn(text string) {
 	if len(text) >= leastSecret {
 		m.secrets[text] = true
 	}
 }
 
-// jsonIn is the object or list that a text is, as the configuration of an instance in its journal.
-func jsonIn(text string) (v any, is bool) {
-	if text[0] != '{' && text[0] != '[' {
-		return nil, false
+// jsonIn is the object or list that a text is, or that an event of a journal gives an instance as its configuration.
+func jsonIn(text string) (before string, v any, is bool) {
+	body := strings.TrimPrefix(text, "configure ")
+	if body == "" || body[0] != '{' && body[0] != '[' || !json.Valid([]byte(body)) {
+		return "", nil, false
 	}
-	v, err := plain([]byte(text))
-	return v, err == nil
+	v, err := Decode([]byte(body))
+	return text[:len(text)-len(body)], v, err == nil
 }
 
-// plain reads JSON without losing digits.
-func plain(text []byte) (v any, err error) {
+// Decode reads JSON without losing digits.
+func Decode(text []byte) (v any, err error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	err = d.Decode(&v)
