@@ -72,6 +72,8 @@ func New(system *actor.ActorSystem, dict *gdict.Dict, place Place) (names *Names
 
 // Register gives an actor of this member a name in the whole cluster. If it has the name already, nothing happens. It asks a majority twice.
 // If this member has no lease, Register waits for one, at most for process.DefaultTimeout, and then fails with gdict.ErrOwnerGone.
+// If the actor that has the name has ended or does not answer, Register waits as long for the name to become free. So the Start of
+// an application can register the name that its predecessor had.
 //
 // Errors: process.ErrNameTaken, with who has it; process.ErrNoProc, the actor is not of this member or has ended; ErrBadName;
 // genleader.ErrUncertain, the actor may have got the name: call again to find out. After any other error it has not.
@@ -90,6 +92,9 @@ func (n *Names) register(ctx context.Context, name string, pid *actor.PID) error
 		return fmt.Errorf("%w: %v is no actor of this member", process.ErrNoProc, pid)
 	}
 	mine := holder{n.place.Member, n.place.Process, pid.GetId()}
+	if has, known := n.holder(name); known && has != mine {
+		n.awaitRelease(ctx, name, has)
+	}
 	if has, known := n.holder(name); known {
 		return mine.against(has)
 	}

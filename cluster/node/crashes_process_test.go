@@ -264,10 +264,8 @@ func TestANameOfASilentMemberIsFreeWhenItsLeaseIsOver(t *testing.T) {
 		t.Fatal(err)
 	}
 	stopped := now()
-	c.await("free", func() string {
-		c.tell("a1", wordName+" ledger")
-		return says("a1", "named ledger: <nil>")()
-	})
+	c.tell("a1", wordName+" ledger") // once, as the Start of a successor does
+	c.await("free", says("a1", "named ledger: <nil>"))
 	if took := now() - stopped; took < leaseLength/2 {
 		t.Errorf("the name was free %v after its member had fallen silent, with a lease of %v", took, leaseLength)
 	}

@@ -127,7 +127,7 @@ func obey(n *node.Node) {
 			found, _ := n.Dict().Find(key)
 			fmt.Fprintf(os.Stderr, "shown %s=%s\n", key, found.Value)
 		case wordName:
-			fmt.Fprintf(os.Stderr, "named %s: %v\n", key, n.Names().Register(ctx, key, bearer))
+			fmt.Fprintf(os.Stderr, "named %s: %v\n", key, n.Names().Register(context.Background(), key, bearer)) // it may wait for a lease to end
 		}
 		cancel()
 	}

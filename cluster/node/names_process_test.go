@@ -59,7 +59,21 @@ func TestANameHoldsOnAllMembers(t *testing.T) {
 	}
 	register("b1", second, process.ErrNameTaken)
 	register("b1", first, process.ErrNoProc)
-	c.nodes["a1"].system.Root.Stop(first)
+	for _, member := range []string{"a1", "b1", "a1", ""} { // successors that start at once, in place and elsewhere
+		holder := c.nodes["a1"].system
+		if !process.IsLocal(holder, first) {
+			holder = c.nodes["b1"].system
+		}
+		if err := holder.Root.StopFuture(first).Wait(); err != nil {
+			t.Fatal(err)
+		}
+		if member != "" {
+			first = serve(member)
+			register(member, first, nil)
+			reaches("a1", member)
+			reaches("b1", member)
+		}
+	}
 	reaches("b1", "")
 	register("b1", second, nil)
 	reaches("w1", "b1")
