@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
@@ -94,10 +95,32 @@ func TestAKeyOfTheClustersDictionaryEndsWithItsMember(t *testing.T) {
 	c.eventually("the key is gone", func() bool { _, there := a1.Dict().Find("jobs/7"); return !there })
 }
 
-func TestInGoNobodyIsKeptFromTheClustersOwnKeys(t *testing.T) {
-	c := newCluster(t)
+// eraser is an application that tries to erase the cluster's records when it becomes active.
+type eraser struct {
+	app.Defaults
+	result chan<- error
+}
+
+func (e eraser) Start(ctx *app.Context, s app.Start) error {
+	if s.Role == app.Active && s.Kind == app.Normal {
+		_, err := ctx.Dict().ErasePrefix(ctx, "gen")
+		e.result <- err
+	}
+	return nil
+}
+
+func TestNoUsersHandleChangesTheClustersOwnKeys(t *testing.T) {
+	t.Parallel()
+	c, result := newCluster(t), make(chan error, 8)
+	c.apps = func(string) app.Registry {
+		return app.Registry{"switch": func() app.App { return eraser{result: result} }}
+	}
 	c.start("a1", "b1", "w1")
-	if _, err := c.nodes["a1"].Dict().Store(amply(t), store.Reserved+"of nobody", nil); err != nil {
-		t.Error(err)
+	c.eventually("the pair is complete", c.settled("w1", "a1", "b1"))
+	_, err := c.nodes["a1"].Dict().Store(amply(t), store.Reserved+"of nobody", nil)
+	for handle, err := range map[string]error{"Node.Dict": err, "Context.Dict": <-result} {
+		if !errors.As(err, new(*gdict.RefusedError)) {
+			t.Errorf("%s: %v", handle, err)
+		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"strings"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -42,7 +41,7 @@ func (n *Node) fence(ctx context.Context, f planner.Fence, command []string) err
 	if text := model.OneLine(said.String()); text != "" {
 		err = fmt.Errorf("%w: %s", err, text)
 	}
-	return fmt.Errorf("%s: %w", strings.Join(command, " "), err)
+	return fmt.Errorf("%s: %w", command[0], err) // viewers read this, and the arguments may have a password
 }
 
 // addressOf is where a member was found last; empty if that is not known.

@@ -47,7 +47,7 @@ func TestAFenceCommandIsKilledWithItsChildren(t *testing.T) {
 	if k, err := alive.Read(said); k != 0 || os.IsTimeout(err) {
 		t.Errorf("its child lives on: %q, %v", said[:k], err)
 	}
-	if err := n.fence(t.Context(), planner.Fence{}, []string{"sh", "-c", "echo no route; exit 3"}); err == nil || !strings.HasSuffix(err.Error(), "exit status 3: no route") {
+	if err := n.fence(t.Context(), planner.Fence{}, []string{"sh", "-c", "echo no route; exit 3"}); err == nil || err.Error() != "sh: exit status 3: no route" {
 		t.Errorf("%v", err)
 	}
 }

@@ -24,9 +24,8 @@ func (n *Node) Done() <-chan struct{} { return n.core.Done() }
 // that somebody here has asked for.
 func (n *Node) Err() error { return n.core.Err() }
 
-// Dict is the dictionary that all members share. Keys that begin with store.Reserved are the cluster's own: the
-// admin API refuses to write them, but this Dict does not, because agents and leader write through it. These keys decide
-// which member acts: do not write them.
+// Dict is the dictionary that all members share. Keys that begin with store.Reserved are the cluster's own: they
+// can be read, and a write that could change one fails with a *gdict.RefusedError.
 func (n *Node) Dict() *gdict.Dict { return n.core.Dict() }
 
 // Self is this member's process in the cluster's own group, for gdict.OwnedBy with Dict. For other groups use

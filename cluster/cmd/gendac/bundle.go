@@ -202,7 +202,7 @@ func (b *bundle) write(out *os.File) error {
 	}
 	b.pieces = files
 	for i, note := range b.notes {
-		b.notes[i] = m.text(note, visible)
+		b.notes[i] = m.Text(note)
 	}
 	var page bytes.Buffer
 	fmt.Fprintf(&page, "Collected at %s by %s\n%s\n", b.at.Format(time.RFC3339), strings.TrimSpace(versionLine()), redact.Rule)

@@ -70,6 +70,11 @@ func ForeseeSaved(saved map[string][]byte, at time.Time, what admin.Supposition)
 	if err != nil {
 		return admin.Outlook{}, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
 	}
+	if s := records.Specification; s.Spec.Digest() != s.Digest { // saved by a viewer: hidden secrets are no reason to restart a unit
+		for _, u := range s.Units.All {
+			u.Definition = ""
+		}
+	}
 	suppose, err := supposition(records.Specification, what, at)
 	if err != nil {
 		return admin.Outlook{}, err

@@ -46,6 +46,7 @@ type Member struct {
 	routers     active.Routers
 	transport   Transport
 	dict        *gdict.Dict
+	usersDict   *gdict.Dict  // dict without write access to the cluster's own keys
 	records     *store.Cache // of dict
 	names       *global.Names
 	namesClosed func()
@@ -108,6 +109,7 @@ func (n *Member) Watch() {
 func (n *Member) newGroup() error {
 	// Failover needs the dictionary too: users must not be able to fill it to the last byte.
 	n.dict = gdict.New(append(store.Room(ownDictionary), gdict.MaxTotal(n.cfg.MaxDictionary))...)
+	n.usersDict = n.dict.Protected(store.Reserved)
 	n.records = store.Open(n.dict, n.cfg.Logger) // before the group begins: see store.Open
 	cfg := genleader.Config{
 		Timing:    n.timing(),
@@ -188,7 +190,7 @@ func (n *Member) Err() error {
 }
 
 // Dict implements node.Node.Dict.
-func (n *Member) Dict() *gdict.Dict { return n.dict }
+func (n *Member) Dict() *gdict.Dict { return n.usersDict }
 
 // Self implements node.Node.Self.
 func (n *Member) Self() genleader.Member {

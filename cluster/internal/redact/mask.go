@@ -85,6 +85,9 @@ func Learn(values []any) *Masker {
 // Clean returns a value without secrets.
 func (m *Masker) Clean(v any) any { return m.clean(v, visible) }
 
+// Text is Clean for a text.
+func (m *Masker) Text(text string) string { return m.text(text, visible) }
+
 func (m *Masker) clean(v any, as hidden) any {
 	switch v := v.(type) {
 	case map[string]any:
