@@ -2,8 +2,9 @@ package gendactest
 
 import (
 	"bytes"
-	"errors"
+	"fmt"
 	"io"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -11,26 +12,28 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/cluster/store"
 )
-
-var errNoPower = errors.New("gendactest: the process was killed")
 
 // A drive is the disk of one name. It outlives the processes of that name.
 type drive struct {
 	id uint64
 
-	mu    sync.Mutex
-	kept  genleader.Stored
-	image []byte
-	slow  time.Duration // what each write takes; zero unless a fault slows it down
-	owner *storage      // the latest process
+	mu      sync.Mutex
+	kept    genleader.Stored
+	image   []byte
+	number  disk.Number
+	stalled time.Time     // until when no write ends
+	slow    time.Duration // what each write takes; zero unless a fault slows it down
+	owner   *storage      // the latest process
 }
 
 // open gives the disk to a process. What an earlier one still writes is lost.
 func (d *drive) open() *storage {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.owner = &storage{drive: d}
+	d.owner = &storage{drive: d, lost: make(chan struct{})}
 	return d.owner
 }
 
@@ -40,10 +43,53 @@ func (d *drive) slowDown(by time.Duration) {
 	d.slow = max(0, d.slow+by)
 }
 
+func (d *drive) stall(last time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.stalled = later(d.stalled, time.Now().Add(last))
+}
+
+// driveOf returns the disk of a member, which is empty at first; nil in memory.
+func (r *run) driveOf(name string) *drive {
+	if r.drives[name] == nil && !r.inMemory {
+		r.drives[name] = &drive{id: uint64(len(r.everybody) + 1)}
+	}
+	return r.drives[name]
+}
+
 // A storage is a drive as one process has it open.
-type storage struct{ drive *drive }
+type storage struct {
+	drive *drive
+	lost  chan struct{} // closed when the process has ended
+}
 
 var _ genleader.Storage = (*storage)(nil)
+
+func (s *storage) Log() genleader.Storage { return s }
+
+func (s *storage) Open(group string) (genleader.Storage, error) {
+	return nil, fmt.Errorf("gendactest: group %s: only the cluster's own group has a disk", group)
+}
+
+func (s *storage) Number() (disk.Number, error) {
+	s.drive.mu.Lock()
+	defer s.drive.mu.Unlock()
+	return s.drive.number, nil
+}
+
+// KeepNumber takes no time: its caller holds a mutex, and virtual time stands still while somebody waits for one.
+func (s *storage) KeepNumber(n disk.Number) error {
+	s.drive.mu.Lock()
+	defer s.drive.mu.Unlock()
+	if s.drive.owner != s {
+		return os.ErrClosed
+	}
+	s.drive.number = n
+	return nil
+}
+
+// KeepSpecification keeps nothing: simulated members always start with a file.
+func (s *storage) KeepSpecification(*store.Specification) error { return nil }
 
 func (s *storage) ID() uint64 { return s.drive.id }
 
@@ -61,15 +107,18 @@ func (s *storage) Load() (*genleader.Stored, error) {
 func (s *storage) write(keep func(d *drive) error) error {
 	d := s.drive
 	d.mu.Lock()
-	takes := d.slow
+	takes := max(d.slow, time.Until(d.stalled))
 	d.mu.Unlock()
 	if takes > 0 {
-		time.Sleep(takes)
+		select {
+		case <-time.After(takes):
+		case <-s.lost:
+		}
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.owner != s {
-		return errNoPower
+		return errKilled
 	}
 	return keep(d)
 }
@@ -117,5 +166,6 @@ func (s *storage) Close() error { return nil }
 func (d *drive) lose() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	close(d.owner.lost)
 	d.owner = nil
 }

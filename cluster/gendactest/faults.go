@@ -3,82 +3,74 @@ package gendactest
 import (
 	"context"
 	"errors"
-	"maps"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 var errCrash = errors.New("gendactest: told to crash")
 
+// errNotYet means that a fault would destroy the state of the cluster now. It is tried again.
+var errNotYet = errors.New("the other members do not have all of the state")
+
+// postponed is for how long such a fault is tried.
+const postponed = 30 * time.Second
+
 // strike does one fault, and plans its end.
 func (r *run) strike(f fault) {
-	switch f.what {
-	case "switchover":
-		r.switchover(f.on[0])
-		return
-	case "crash":
-		if s := r.place(f.on[0]); s != nil {
-			r.judge.note("%v crashes", s)
-			s.ctx.Fail(errCrash)
-		}
-		return
-	case "clock":
-		r.clocks[f.on[0]] = f.by.Seconds()
-		r.judge.note("from its next start on, the clock of %s is %+.0f%% fast", f.on[0], f.by.Seconds())
+	end, err := r.inflict(f)
+	if errors.Is(err, errNotYet) && r.now() < r.opened+f.at+postponed {
+		r.plan(r.now()+missEvery, func() { r.strike(f) })
 		return
 	}
-	m := r.find(f.on[0])
-	if m == nil || m.dead.Load() {
-		return
-	}
-	if r.inMemory && (f.what == "kill" || f.what == "leave") && !r.complete() {
-		if r.now() < f.at+postponed {
-			r.plan(r.now()+missEvery, func() { r.strike(f) })
-		}
-		return
-	}
-	if end := r.trouble(f, m); end != nil {
+	r.judge.count(f, err)
+	if end != nil {
 		r.plan(r.now()+f.last, end)
 	}
 }
 
-// postponed is until when a member that keeps its state in memory is killed at the latest, after its time.
-const postponed = 30 * time.Second
-
-// complete says whether every member is there and votes. If members keep their state in memory, only then may one end: two that have lost it
-// are no minority.
-func (r *run) complete() bool {
-	leader := r.leader()
-	if leader == nil {
-		return false
-	}
-	voters := leader.group.View().Voters
-	for _, m := range r.members {
-		view := m.group.View()
-		if !m.well() || !slices.Contains(voters, m.self) || view.Leader != leader.self || view.Changing || !slices.Equal(view.Voters, voters) {
-			return false
+// inflict begins a fault, and returns what ends it if it lasts.
+func (r *run) inflict(f fault) (end func(), err error) {
+	switch f.what {
+	case "switchover":
+		return nil, r.switchover(f.on[0])
+	case "crash":
+		s := r.place(f.on[0])
+		if s == nil {
+			return nil, fmt.Errorf("nobody is %s", f.on[0])
 		}
+		r.judge.note("%v crashes", s)
+		s.ctx.Fail(errCrash)
+		return nil, nil
+	case "clock":
+		r.clocks[f.on[0]] = f.by.Seconds()
+		r.judge.note("from its next start on, the clock of %s is %+.0f%% fast", f.on[0], f.by.Seconds())
+		return nil, nil
+	case "break-fence":
+		r.judge.note("fences fail for %v", f.last)
+		r.brokenFences.Add(1)
+		return func() { r.brokenFences.Add(-1) }, nil
 	}
-	return len(voters) == len(r.members)
+	switch m := r.find(f.on[0]); {
+	case m == nil:
+		return nil, fmt.Errorf("nobody is %s", f.on[0])
+	case m.dead.Load():
+		return nil, fmt.Errorf("%s is down", m.Name())
+	default:
+		return r.trouble(f, m)
+	}
 }
 
-// trouble begins a fault of a member that lasts, and returns what ends it.
-func (r *run) trouble(f fault, m *Member) (end func()) {
-	name := m.self.Name
+// trouble begins a fault of a member.
+func (r *run) trouble(f fault, m *Member) (end func(), err error) {
+	name := m.Name()
 	switch f.what {
-	case "kill":
-		r.judge.note("%s is killed", name)
-		m.die()
-		return func() { r.again(name) }
-	case "leave":
-		r.judge.note("%s is told to stop", name)
-		m.leave()
-		return func() { r.again(name) }
+	case "kill", "kill-proven", "leave":
+		return r.takeDown(f, m)
 	case "pause":
 		r.judge.note("%s is paused", name)
 		m.paused.Store(true)
@@ -86,67 +78,79 @@ func (r *run) trouble(f fault, m *Member) (end func()) {
 			r.judge.note("%s goes on", name)
 			m.paused.Store(false)
 			r.net.resume(m)
-		}
-	case "isolate":
-		var ways []way
-		for _, other := range slices.Sorted(maps.Keys(r.spec.Members)) {
-			if other != name {
-				ways = append(ways, way{name, other}, way{other, name})
-			}
-		}
-		return r.cut(name+" is cut off from all others", name+" reaches the others again", ways...)
-	case "cut":
-		other := f.on[1]
-		return r.cut(name+" and "+other+" lose each other", name+" and "+other+" reach each other again", way{name, other}, way{other, name})
-	case "mute":
-		other := f.on[1]
-		return r.cut(other+" does not hear "+name, other+" hears "+name+" again", way{name, other})
+		}, nil
 	case "slow":
 		r.judge.note("%s is held up now and then", name)
 		m.slow.Add(1)
-		return func() { m.slow.Add(-1) }
+		return func() { m.slow.Add(-1) }, nil
 	case "hide":
 		r.judge.note("discovery forgets %s", name)
-		return r.net.hide(name)
-	case "slow-disk":
-		return r.slowDisk(name, f.by)
+		return r.net.hide(name), nil
+	case "slow-disk", "stall-disk":
+		return r.troubleDisk(f, m)
+	default:
+		return r.troubleLinks(f, name)
 	}
-	return nil
 }
 
-func (r *run) slowDisk(name string, by time.Duration) (end func()) {
-	d := r.drives[name]
-	if d == nil {
-		return nil
+func (r *run) troubleDisk(f fault, m *Member) (end func(), err error) {
+	switch {
+	case m.drive == nil:
+		return nil, fmt.Errorf("%s has no disk", m.Name())
+	case f.what == "stall-disk":
+		r.judge.note("the disk of %s stalls", m.Name())
+		m.drive.stall(f.last)
+		return func() { r.judge.note("the disk of %s goes on", m.Name()) }, nil
+	default:
+		r.judge.note("each write to the disk of %s takes %v longer", m.Name(), f.by)
+		m.drive.slowDown(f.by)
+		return func() { m.drive.slowDown(-f.by) }, nil
 	}
-	r.judge.note("each write to the disk of %s takes %v longer", name, by)
-	d.slowDown(by)
-	return func() { d.slowDown(-by) }
 }
 
-func (r *run) cut(begins, ends string, ways ...way) (end func()) {
+func (r *run) troubleLinks(f fault, name string) (end func(), err error) {
+	others := r.names
+	if len(f.on) > 1 {
+		if others = f.on[1:]; others[0] == name {
+			return nil, fmt.Errorf("%s is at both ends", name)
+		}
+	}
+	var in, out []way
+	for _, other := range others {
+		in, out = append(in, way{other, name}), append(out, way{name, other})
+	}
+	by, ways, begins, ends := condition{cuts: 1}, slices.Concat(in, out), "", "the links of "+name+" recover"
+	switch other := others[0]; f.what {
+	case "isolate":
+		begins, ends = name+" is cut off from all others", name+" reaches the others again"
+	case "cut":
+		begins, ends = name+" and "+other+" lose each other", name+" and "+other+" reach each other again"
+	case "mute":
+		ways, begins, ends = out, other+" does not hear "+name, other+" hears "+name+" again"
+	case "drop-in":
+		by, ways, begins = condition{stalls: 1}, in, "packets to "+name+" are dropped"
+	case "drop-out":
+		by, ways, begins = condition{stalls: 1}, out, "packets from "+name+" are dropped"
+	case "latency":
+		by, begins = condition{delay: f.by}, fmt.Sprintf("the links of %s take %v longer each way", name, f.by)
+	case "throttle":
+		by, begins = condition{perKB: f.by}, fmt.Sprintf("the links of %s take %v longer for each kB", name, f.by)
+	}
 	r.judge.note("%s", begins)
-	heal := r.net.cut(ways...)
+	heal := r.net.impair(by, ways...)
 	return func() {
 		r.judge.note("%s", ends)
 		heal()
-	}
-}
-
-// again starts the next process of a member, once the one before has ended.
-func (r *run) again(name string) {
-	switch m := r.members[name]; {
-	case m.dead.Load():
-		r.begin(name)
-	case m.leaving.Load():
-		r.plan(r.now()+100*time.Millisecond, func() { r.again(name) })
-	}
+	}, nil
 }
 
 // find returns the member that a script means: by its name, or by active:UNIT and standby:UNIT as the one that is so now. Nil: there is none.
 func (r *run) find(who string) *Member {
 	if m := r.members[who]; m != nil {
 		return m
+	}
+	if who == theLeader {
+		return r.leader()
 	}
 	if s := r.place(who); s != nil {
 		return s.member
@@ -166,16 +170,17 @@ func (r *run) place(who string) *stay {
 }
 
 // switchover asks a member for it, as an operator does.
-func (r *run) switchover(unit string) {
+func (r *run) switchover(unit string) error {
 	m := r.leader()
 	var name model.Unit
 	if m == nil || name.UnmarshalText([]byte(unit)) != nil {
-		return
+		return errors.New("no member leads")
 	}
 	r.judge.note("somebody asks for a switchover of %s", unit)
 	r.calls.Go(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), callTime)
 		defer cancel()
-		_, _ = store.Ask(ctx, m.dict, model.Wish{What: model.Move, Unit: name, Until: time.Now().Add(10 * time.Second)})
+		_, _ = m.core.Control().Ask(ctx, model.Wish{What: model.Move, Unit: name, Until: time.Now().Add(10 * time.Second)})
 	})
+	return nil
 }

@@ -28,7 +28,7 @@ var turns sync.Mutex
 
 // Run plays random faults to a cluster of the members of s that runs apps, once for each seed, and fails the test at the first run in which
 // something is wrong: see the documentation of the package. It then prints what was wrong, what had happened, and the shortest script that it
-// has found to show it again.
+// has found to show it again. It logs how many faults of each kind were struck.
 //
 // S needs no addresses. An application with a command needs code in apps too, which takes its place. Runs of one process take turns, each on
 // one processor, so t.Parallel is of no use. Run must not be called in a bubble of testing/synctest.
@@ -39,6 +39,7 @@ func Run(t *testing.T, s *spec.Spec, apps app.Registry, options ...Option) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	defer func() { t.Logf("gendactest: %v", c.total) }()
 	for _, script := range scripts {
 		if testing.Verbose() { // a panic would hide it
 			t.Logf("gendactest: seed %d", script.seed)
@@ -50,7 +51,7 @@ func Run(t *testing.T, s *spec.Spec, apps app.Registry, options ...Option) {
 }
 
 func defaults(options []Option) *settings {
-	c := &settings{seeds: 20, first: 1, within: 30 * time.Second, every: 3 * time.Second, patience: 3 * time.Minute}
+	c := &settings{seeds: 20, first: 1, within: 30 * time.Second, every: 3 * time.Second, patience: 3 * time.Minute, total: newTally()}
 	for _, option := range options {
 		option(c)
 	}
@@ -64,6 +65,11 @@ func (c *settings) scripts(s *spec.Spec, apps app.Registry) (scripts []script, e
 	}
 	if err := s.Registered(func(name string) bool { return apps[name] != nil }); err != nil {
 		return nil, err
+	}
+	for _, g := range s.Groups {
+		if g.Placement != "" && c.placement[g.Placement] == nil {
+			return nil, fmt.Errorf("gendactest: group %s: placement: %q: give Run this function with the option Placement", g.Name, g.Placement)
+		}
 	}
 	if c.replay != nil {
 		one, err := parseScript(*c.replay)
@@ -123,10 +129,14 @@ func search(t *testing.T, c *settings, s *spec.Spec, apps app.Registry, full scr
 	defer turns.Unlock()
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // with several, less is the same when a seed is played again, and it takes longer
 	out := play(t, c, s, apps, full)
+	c.total.add(out.tally)
 	if len(out.problems) == 0 {
 		return nil
 	}
 	f := &failure{full, out.problems[0], out}
+	if f.found.kind == missed {
+		return f
+	}
 	shrink(full.faults, func(faults []fault) bool {
 		shorter := script{full.seed, faults}
 		out := play(t, c, s, apps, shorter)

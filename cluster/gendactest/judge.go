@@ -66,10 +66,12 @@ type judge struct {
 	left     map[string]bequest            // by instance: what the newest active one to have stopped has left
 	events   []event
 	problems []problem
+	misses   []problem // they do not end the run
+	tally    tally
 }
 
 func newJudge(r *run) *judge {
-	return &judge{run: r, newest: map[string]*stay{}, owners: map[string]map[uint64]*Member{}, left: map[string]bequest{}}
+	return &judge{run: r, tally: newTally(), newest: map[string]*stay{}, owners: map[string]map[uint64]*Member{}, left: map[string]bequest{}}
 }
 
 // tell adds a line to the timeline. It is called with mu held.
@@ -165,7 +167,7 @@ func (j *judge) activated(s *stay) {
 	}
 	if was != nil && s.start.Epoch > was.start.Epoch && !was.over && was.ctx.Err() == nil {
 		held := was.ctx.HeldUntil()
-		if proven := was.member.dead.Load() && s.fast; !held.IsZero() && !proven {
+		if proven := was.member.dead.Load() && s.fast || was.member.proven.Load(); !held.IsZero() && !proven {
 			j.blame("two", "%v is active, and the lease of %v runs for %v more", s, was, time.Until(held).Round(time.Millisecond))
 		}
 	}

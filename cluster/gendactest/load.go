@@ -56,7 +56,7 @@ func (c *Cluster) Find(key string) (gdict.Entry, bool) {
 	if m == nil {
 		return gdict.Entry{}, false
 	}
-	return m.dict.Find(key)
+	return m.Dict().Find(key)
 }
 
 // look asks every invariant.

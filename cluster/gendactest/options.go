@@ -2,8 +2,11 @@ package gendactest
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"time"
+
+	"github.com/gendac/gendac/cluster/placement"
 )
 
 // An Option changes what Run does.
@@ -22,6 +25,9 @@ type settings struct {
 	writes     *writes
 	invariants []invariant
 	logs       io.Writer
+	placement  map[string]placement.Func
+	links      condition
+	total      tally // of all runs
 }
 
 type load struct {
@@ -45,7 +51,7 @@ func Seeds(n int) Option { return func(c *settings) { c.seeds = n } }
 // First is the seed of the first run; default 1. The others follow.
 func First(seed uint64) Option { return func(c *settings) { c.first = seed } }
 
-// Replay makes one run, with the script that a failed one has printed.
+// Replay makes one run, with the script that a failed one has printed. The run fails if a line of it cannot be carried out.
 func Replay(script string) Option { return func(c *settings) { c.replay = &script } }
 
 // Within is for how long faults begin, in virtual time; default 30s.
@@ -83,3 +89,24 @@ func Invariant(name string, holds func(*Cluster) error) Option {
 
 // Logs has the members of all runs write their logs there, with virtual time. W has to be for several goroutines.
 func Logs(w io.Writer) Option { return func(c *settings) { c.logs = w } }
+
+// Placement gives every member the functions that groups name under placement, as Placement of node.Config does.
+func Placement(functions map[string]placement.Func) Option {
+	return func(c *settings) { c.placement = functions }
+}
+
+// Latency adds a one-way delay to every link. Without it a frame takes 0.1 to 2 ms. It panics if the delay is negative.
+func Latency(oneWay time.Duration) Option {
+	if oneWay < 0 {
+		panic(fmt.Sprintf("gendactest: Latency(%v): give 0 or more", oneWay))
+	}
+	return func(c *settings) { c.links.delay = oneWay }
+}
+
+// Bandwidth limits each direction of every link; by default there is no limit. It panics below 1,000 bits a second.
+func Bandwidth(bitsPerSecond int64) Option {
+	if bitsPerSecond < 1000 {
+		panic(fmt.Sprintf("gendactest: Bandwidth(%d): give at least 1000 bits a second", bitsPerSecond))
+	}
+	return func(c *settings) { c.links.perKB = 8000 * time.Second / time.Duration(bitsPerSecond) }
+}

@@ -17,12 +17,12 @@ import (
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 const (
 	lookEvery = time.Second     // at the invariants
 	callTime  = 5 * time.Second // that a call of a Load or of a Write may take
-	stopExtra = time.Second     // for an instance to end, beyond its own stop timeout
 )
 
 // A run is one script played to one cluster.
@@ -35,6 +35,7 @@ type run struct {
 	apps   app.Registry
 	fast   map[string]bool // by instance
 	began  time.Time
+	opened time.Duration // when the cluster was well for the first time
 	ends   time.Duration // when nobody looked any more
 	over   chan struct{} // closed then
 	bubble string        // as it is called in stacks
@@ -46,11 +47,15 @@ type run struct {
 	membersMu sync.Mutex         // held by the driver while it changes them, and by others while they read
 	members   map[string]*Member // the latest process of each name
 	everybody []*Member
-	starts    uint64
+	names     []string       // of all members that the run may have
+	down      map[string]int // how many faults keep a member from starting
+	files     map[*spec.Spec]*store.Specification
 	agenda    []task
 	calls     sync.WaitGroup
 	loading   atomic.Bool
 	kept      account
+
+	brokenFences atomic.Int32 // by how many faults
 }
 
 // A task is what the driver does at a moment.
@@ -63,6 +68,7 @@ type task struct {
 type outcome struct {
 	problems []problem
 	events   []event // in order
+	tally    tally
 }
 
 // play runs a script in a bubble of its own.
@@ -85,7 +91,7 @@ func play(t *testing.T, c *settings, s *spec.Spec, apps app.Registry, script scr
 		}
 	}()
 	synctest.Test(t, func(*testing.T) {
-		r = newRun(c, s, apps, script)
+		r = newRun(c, simulated(s), apps, script)
 		r.drive()
 		out = r.outcome()
 		r.end()
@@ -97,17 +103,12 @@ func newRun(c *settings, s *spec.Spec, apps app.Registry, script script) *run {
 	r := &run{
 		settings: c, seed: script.seed, script: script, spec: s, units: s.Units(), apps: apps, fast: map[string]bool{}, began: time.Now(), bubble: bubble(),
 		over: make(chan struct{}), drives: map[string]*drive{}, clocks: map[string]float64{}, members: map[string]*Member{},
+		names: script.vocabulary(s)[aMember], down: map[string]int{}, files: map[*spec.Spec]*store.Specification{},
 	}
-	names := slices.Sorted(maps.Keys(s.Members))
-	r.net, r.judge = newNetwork(r.seed, names), newJudge(r)
+	r.net, r.judge = newNetwork(r.seed, c.links), newJudge(r)
 	for _, u := range r.units.All {
 		for _, a := range u.Run {
 			r.fast[model.Instance{Unit: u.Name, App: a}.String()] = u.Fast
-		}
-	}
-	for i, name := range names {
-		if !c.inMemory {
-			r.drives[name] = &drive{id: uint64(i + 1)}
 		}
 	}
 	return r
@@ -127,10 +128,10 @@ func (r *run) isOver() bool {
 func (r *run) outcome() outcome {
 	r.judge.mu.Lock()
 	defer r.judge.mu.Unlock()
-	return outcome{slices.Clone(r.judge.problems), inOrder(r.judge.events)}
+	return outcome{slices.Concat(r.judge.problems, r.judge.misses), inOrder(r.judge.events), r.judge.tally}
 }
 
-func (r *run) log(m *Member) *slog.Logger {
+func (r *run) log(name string) *slog.Logger {
 	if r.logs == nil {
 		return slog.New(slog.DiscardHandler)
 	}
@@ -140,16 +141,7 @@ func (r *run) log(m *Member) *slog.Logger {
 		}
 		return a
 	}})
-	return slog.New(h).With(slog.String("node", m.self.String()))
-}
-
-// stopPatience is the time that instances may take to stop, as Node.Stop has it.
-func (r *run) stopPatience() time.Duration {
-	var longest time.Duration
-	for _, a := range r.spec.Applications {
-		longest = max(longest, a.StopTimeout.Std())
-	}
-	return longest + stopExtra
+	return slog.New(h).With(slog.String("node", name))
 }
 
 // drive starts the members, plays the script, and judges what is left when all faults are over.
@@ -162,25 +154,24 @@ func (r *run) drive() {
 			r.strike(f)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.spec.Members)) {
-		r.begin(name)
-	}
+	r.supervise()
 	if !r.settle("after the start") {
 		return
 	}
-	start := r.now()
+	r.opened = r.now()
 	for _, f := range r.script.faults {
 		if f.what != "clock" || f.at > 0 {
-			r.plan(start+f.at, func() { r.strike(f) })
+			r.plan(r.opened+f.at, func() { r.strike(f) })
 		}
 	}
-	r.plan(start+r.within, func() {})
+	r.plan(r.opened+r.within, func() {})
 	r.load()
 	for next := r.now() + lookEvery; len(r.agenda) > 0 && !r.judge.failed(); {
 		if r.agenda[0].at > next {
 			actorstest.Sleep(next - r.now())
 			next += lookEvery
 			r.look(false)
+			r.supervise()
 			continue
 		}
 		do := r.agenda[0].do
@@ -206,18 +197,10 @@ func (r *run) plan(at time.Duration, do func()) {
 	r.agenda = slices.Insert(r.agenda, i, task{at, do})
 }
 
-// begin starts a process of a member.
-func (r *run) begin(name string) {
-	r.judge.note("%s begins", name)
-	if err := r.start(name); err != nil {
-		r.judge.find("member", "%s does not start: %v", name, err)
-	}
-}
-
 // leader is the member that leads, as the members themselves see it; nil if none does.
 func (r *run) leader() *Member {
 	for _, name := range slices.Sorted(maps.Keys(r.members)) {
-		if m := r.members[name]; m.well() && m.group.View().Phase == genleader.Leading {
+		if m := r.members[name]; m.well() && m.view().Phase == genleader.Leading {
 			return m
 		}
 	}
@@ -229,13 +212,13 @@ func (r *run) end() {
 	r.ends = r.now()
 	close(r.over)
 	for _, m := range r.everybody {
-		m.die()
+		m.die(killed)
 	}
 	for _, m := range r.everybody {
 		select {
-		case <-m.ended:
+		case <-m.core.Done():
 		case <-time.After(time.Minute):
 		}
 	}
-	time.Sleep(15 * time.Second) // for timers that were left behind
+	time.Sleep(time.Minute) // for timers that were left behind
 }

@@ -7,10 +7,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/spec"
 )
 
 // A script is what happens to the members, and when. It is text, so that a failed run can be kept and run again:
@@ -29,33 +25,13 @@ type fault struct {
 	what string
 	on   []string      // members, or what finds them; of switchover the unit
 	last time.Duration // until it is over
-	by   time.Duration // of slow-disk: for each write. Of clock: in each 100 s
-}
-
-// The kinds of faults. On is how many words follow.
-var kinds = map[string]struct {
-	on        int
-	lasts, by bool
-	often     int // how often it is drawn
-}{
-	"kill":       {on: 1, lasts: true, often: 5},           // as kill -9 does; then the member starts again
-	"leave":      {on: 1, lasts: true, often: 3},           // it is stopped in order, and starts again
-	"pause":      {on: 1, lasts: true, often: 4},           // nothing is heard of it, and it hears nothing
-	"isolate":    {on: 1, lasts: true, often: 3},           // from all others
-	"cut":        {on: 2, lasts: true, often: 2},           // two members lose each other
-	"mute":       {on: 2, lasts: true, often: 2},           // the second does not hear the first
-	"slow":       {on: 1, lasts: true, often: 2},           // it is held up now and then
-	"slow-disk":  {on: 1, lasts: true, by: true, often: 2}, // each write takes longer
-	"hide":       {on: 1, lasts: true, often: 1},           // discovery does not name it, and tells it of nobody
-	"clock":      {on: 1, by: true, often: 1},              // its clock is fast, or slow, from its next start on
-	"switchover": {on: 1, often: 3},                        // of a unit
-	"crash":      {on: 1, often: 2},                        // an instance fails: active:UNIT or standby:UNIT
+	by   time.Duration // for each write, frame or kB; of clock: in each 100 s
 }
 
 func byTime(a, b fault) int { return cmp.Compare(a.at, b.at) }
 
 func (f fault) String() string {
-	text := fmt.Sprintf("%v %s %s", f.at, f.what, strings.Join(f.on, " "))
+	text := strings.Join(append([]string{f.at.String(), f.what}, f.on...), " ")
 	if f.last > 0 {
 		text += fmt.Sprintf(" for %v", f.last)
 	}
@@ -111,10 +87,10 @@ func parseFault(words []string) (f fault, err error) {
 	f.what = words[1]
 	kind, known := kinds[f.what]
 	rest := words[2:]
-	if !known || len(rest) < kind.on {
+	if !known || len(rest) < len(kind.on) {
 		return f, fmt.Errorf("there is no such fault, or it lacks a name")
 	}
-	f.on, rest = slices.Clone(rest[:kind.on]), rest[kind.on:]
+	f.on, rest = append(f.on, rest[:len(kind.on)]...), rest[len(kind.on):]
 	if kind.lasts && len(rest) >= 2 && rest[0] == "for" {
 		if f.last, err = parseTime(rest[1]); err != nil {
 			return f, err
@@ -122,42 +98,19 @@ func parseFault(words []string) (f fault, err error) {
 		rest = rest[2:]
 	}
 	if kind.by && len(rest) == 2 && rest[0] == "by" {
-		if f.by, err = time.ParseDuration(rest[1]); err != nil {
+		parse := parseTime
+		if f.what == "clock" || f.what == "slow-disk" { // these may be negative
+			parse = time.ParseDuration
+		}
+		if f.by, err = parse(rest[1]); err != nil {
 			return f, err
 		}
 		rest = nil
 	}
 	if len(rest) > 0 || kind.lasts && f.last == 0 || kind.by && f.by == 0 {
-		return f, fmt.Errorf("%s needs %d names%s%s, and no more", f.what, kind.on, given(kind.lasts, ", for TIME"), given(kind.by, ", by TIME"))
+		return f, fmt.Errorf("%s needs %d names%s%s, and no more", f.what, len(kind.on), given(kind.lasts, ", for TIME"), given(kind.by, ", by TIME"))
 	}
 	return f, nil
-}
-
-// fits says whether the specification has everybody whom the script names.
-func (s script) fits(what *spec.Spec) error {
-	units := what.Units()
-	isUnit := func(name string) bool {
-		var unit model.Unit
-		if unit.UnmarshalText([]byte(name)) != nil {
-			return false
-		}
-		_, is := units.Find(unit)
-		return is
-	}
-	for _, f := range s.faults {
-		for i, name := range f.on {
-			_, isMember := what.Members[name]
-			role, unit, _ := strings.Cut(name, ":")
-			isPlace := (role == app.Active.String() || role == app.Standby.String()) && isUnit(unit)
-			switch {
-			case f.what == "switchover" && isUnit(name), f.what == "crash" && isPlace:
-			case f.what != "switchover" && f.what != "crash" && (isMember || isPlace && i == 0 && f.what != "clock"):
-			default:
-				return fmt.Errorf("gendactest: %q: the specification has no %q for it", f, name)
-			}
-		}
-	}
-	return nil
 }
 
 func given(is bool, text string) string {
@@ -205,7 +158,7 @@ func draw(seed uint64, within, every time.Duration, members, units []string) scr
 		case "clock":
 			f.at, f.by = 0, []time.Duration{-1, 1}[d.roll(2)]*d.between(time.Second, 4*time.Second, time.Second)
 		}
-		if len(f.on) == kind.on {
+		if len(f.on) == len(kind.on) {
 			s.faults = append(s.faults, f)
 		}
 	}
@@ -223,7 +176,7 @@ func aim(d *dice, what string, members, units []string) []string {
 		return []string{unit}
 	case what == "crash":
 		return []string{place}
-	case kinds[what].on == 2 && len(members) > 1:
+	case len(kinds[what].on) == 2 && len(members) > 1:
 		return []string{members[first], members[(first+1+d.roll(len(members)-1))%len(members)]}
 	case d.roll(2) == 0 && what != "clock":
 		return []string{place}

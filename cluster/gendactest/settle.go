@@ -23,7 +23,7 @@ func (r *run) settle(when string) bool {
 	synctest.Wait() // what is found missing or there stays so while it is looked at
 	missing, calm := "", 0
 	for deadline := r.now() + r.patience; calm < calmLooks && !r.judge.failed(); {
-		r.restart()
+		r.supervise()
 		if missing = r.missing(); missing == "" {
 			calm++
 		} else if calm = 0; r.now() > deadline {
@@ -38,15 +38,6 @@ func (r *run) settle(when string) bool {
 	return true
 }
 
-// restart begins every member again that has ended, as a supervisor of processes does: on_failure may have stopped it.
-func (r *run) restart() {
-	for _, name := range slices.Sorted(maps.Keys(r.members)) {
-		if r.members[name].dead.Load() {
-			r.begin(name)
-		}
-	}
-}
-
 // missing says what keeps the cluster from its specified state; "" if nothing does.
 func (r *run) missing() string {
 	leader := r.leader()
@@ -54,11 +45,11 @@ func (r *run) missing() string {
 		return "no member leads"
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.members)) {
-		if m := r.members[name]; !m.well() || m.group.View().Leader != leader.self {
+		if m := r.members[name]; !m.well() || m.view().Leader != leader.core.Self() {
 			return name + " is not in contact with the leader"
 		}
 	}
-	view := leader.records.View()
+	view := leader.core.Records().View()
 	if len(view.Membership.Members) < len(r.members) {
 		return "the leader does not know all members"
 	}

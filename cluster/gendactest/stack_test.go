@@ -12,7 +12,6 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // stack has a pair of each failover mode, a group on tiers that gives a lost member time to come back, and a witness.
@@ -118,14 +117,14 @@ func wish(ctx context.Context, m *Member) {
 	} else {
 		w.Unit.Group = []string{"safe", "fast", "tiers"}[d.roll(3)]
 	}
-	_, _ = store.Ask(ctx, m.dict, w)
+	_, _ = m.core.Control().Ask(ctx, w)
 }
 
 func noneOpen(c *Cluster) error {
 	if !c.Rest {
 		return nil
 	}
-	for _, w := range c.run.leader().records.Wishes() {
+	for _, w := range c.run.leader().core.Records().Wishes() {
 		if w.State == model.Open {
 			return fmt.Errorf("wish %d, %v, is open: %s", w.ID, w.What, w.Reason)
 		}

@@ -3,9 +3,11 @@ package gendactest
 import (
 	"context"
 	"errors"
+	"maps"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // watched are the applications of one member, each wrapped in what sees and judges how it is called.
@@ -15,6 +17,38 @@ func (r *run) watched(m *Member) app.Registry {
 		apps[name] = func() app.App { return watch(m, newApp()) }
 	}
 	return apps
+}
+
+// simulated returns a specification with the addresses of the simulated network. The command of each process is the name of its stand-in.
+func simulated(s *spec.Spec) *spec.Spec {
+	next := *s
+	next.Members, next.Applications = maps.Clone(s.Members), maps.Clone(s.Applications)
+	for name, m := range next.Members {
+		m.Addr = addressOf(name)
+		next.Members[name] = m
+	}
+	for name, a := range next.Applications {
+		if a.Guarded() {
+			a.Command = []string{name}
+			next.Applications[name] = a
+		}
+	}
+	return &next
+}
+
+// standIn makes the code that takes the place of a process or an address.
+func (m *Member) standIn(definition spec.Application) func() app.App {
+	newApp := m.run.apps[definition.Command[0]]
+	if newApp == nil {
+		newApp = func() app.App { return noStandIn{} }
+	}
+	return func() app.App { return watch(m, newApp()) }
+}
+
+type noStandIn struct{ app.Defaults }
+
+func (noStandIn) Start(*app.Context, app.Start) error {
+	return errors.New("gendactest: an application with a command or a vip needs a stand-in in the Registry")
 }
 
 // watch keeps the optional methods that an application has.

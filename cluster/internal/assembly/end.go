@@ -49,11 +49,12 @@ func (n *Member) fail(reason error) {
 
 // end takes everything down, once, and publishes why.
 func (n *Member) end(reason error) {
-	n.ending.Do(func() {
+	if n.ending.CompareAndSwap(false, true) { // not a sync.Once: waiting for its mutex would stop virtual time
 		n.teardown()
 		n.err = reason
 		close(n.ended)
-	})
+	}
+	<-n.ended
 }
 
 // teardown ends everything that was started, from the outside inwards, and waits at most endTimeout for each part.

@@ -70,7 +70,7 @@ type Member struct {
 	stopping  atomic.Bool
 	agentDone chan struct{}
 	agentErr  error // why the agent ended, written before agentDone is closed
-	ending    sync.Once
+	ending    atomic.Bool
 	ended     chan struct{}
 	err       error // written before ended is closed
 }

@@ -1,0 +1,39 @@
+package gendactest
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/gendac/gendac/cluster/planner"
+)
+
+var (
+	errFenceBroken = errors.New("gendactest: the fence device does not answer")
+	errFenceMemory = errors.New("gendactest: a member that keeps its state in memory is not powered off")
+)
+
+// fence stands in for the fence command of every group: after up to three quarters of a lease it powers the machine off, whichever process
+// runs there by then. The member starts again within a second, unless a fault keeps it down.
+func (m *Member) fence(ctx context.Context, f planner.Fence, _ []string) error {
+	r, name := m.run, f.Member.Name
+	if r.brokenFences.Load() > 0 {
+		return errFenceBroken
+	}
+	d := chance(r.seed, numberOf(name), uint64(r.now()))
+	select {
+	case <-time.After(d.between(0, r.spec.Timing.Lease.Std()*3/4, time.Millisecond)):
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	target := r.member(name)
+	switch {
+	case m.dead.Load():
+		return errKilled
+	case r.inMemory && !target.dead.Load():
+		return errFenceMemory
+	}
+	r.judge.note("the fence of %s powers %s off", f.Group, name)
+	target.die(poweredOff)
+	return nil
+}

@@ -1,0 +1,82 @@
+package gendactest
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// A noun is what a word of a script stands for.
+type noun uint8
+
+const (
+	aMember   noun = iota // by its name
+	aPlace                // active:UNIT or standby:UNIT
+	anyMember             // either of the two
+	aUnit
+)
+
+// A kind describes the lines of a script that have one verb.
+type kind struct {
+	on        []noun
+	lasts, by bool
+	often     int // how often a seed draws it without Operations. Users' tests depend on what their seeds draw: never change it
+}
+
+var (
+	oneMember  = []noun{anyMember}
+	twoMembers = []noun{anyMember, aMember}
+	oneUnit    = []noun{aUnit}
+)
+
+// kinds are explained in docs/testing.md.
+var kinds = map[string]kind{
+	"kill":        {on: oneMember, lasts: true, often: 5},
+	"kill-proven": {on: oneMember, lasts: true},
+	"leave":       {on: oneMember, lasts: true, often: 3},
+	"pause":       {on: oneMember, lasts: true, often: 4},
+	"isolate":     {on: oneMember, lasts: true, often: 3},
+	"cut":         {on: twoMembers, lasts: true, often: 2},
+	"mute":        {on: twoMembers, lasts: true, often: 2},
+	"drop-in":     {on: oneMember, lasts: true},
+	"drop-out":    {on: oneMember, lasts: true},
+	"latency":     {on: oneMember, lasts: true, by: true},
+	"throttle":    {on: oneMember, lasts: true, by: true},
+	"slow":        {on: oneMember, lasts: true, often: 2},
+	"slow-disk":   {on: oneMember, lasts: true, by: true, often: 2},
+	"stall-disk":  {on: oneMember, lasts: true},
+	"hide":        {on: oneMember, lasts: true, often: 1},
+	"clock":       {on: []noun{aMember}, by: true, often: 1},
+	"crash":       {on: []noun{aPlace}, often: 2},
+	"break-fence": {lasts: true},
+	"switchover":  {on: oneUnit, often: 3},
+}
+
+// theLeader names the member that leads at that moment. No member can have this name.
+const theLeader = "leader:"
+
+// fits says whether the specification has everybody whom the script names.
+func (s script) fits(what *spec.Spec) error {
+	words := s.vocabulary(what)
+	for _, f := range s.faults {
+		for i, name := range f.on {
+			if !slices.Contains(words[kinds[f.what].on[i]], name) {
+				return fmt.Errorf("gendactest: %q: the specification has no %q for it", f, name)
+			}
+		}
+	}
+	return nil
+}
+
+// vocabulary returns the words that may stand for each noun.
+func (s script) vocabulary(what *spec.Spec) map[noun][]string {
+	words := map[noun][]string{aMember: what.Candidates()}
+	for _, u := range what.Units().All {
+		name := u.Name.String()
+		words[aUnit] = append(words[aUnit], name)
+		words[aPlace] = append(words[aPlace], "active:"+name, "standby:"+name)
+	}
+	words[anyMember] = slices.Concat(words[aMember], words[aPlace], []string{theLeader})
+	return words
+}

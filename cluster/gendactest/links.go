@@ -1,0 +1,194 @@
+package gendactest
+
+import (
+	"maps"
+	"slices"
+	"time"
+)
+
+const (
+	silentAfter = 300 * time.Millisecond // both ends of a link that is cut give it up
+	keepalive   = 13 * time.Second       // and of one whose packets are dropped unnoticed
+	dialEvery   = 200 * time.Millisecond // while a member is refused
+)
+
+// peer returns the process of a name that a member has a link to, or the member itself; nil if there is none.
+func (n *network) peer(from *Member, name string) *Member {
+	if name == from.Name() {
+		return from
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if q := n.ways[way{from.Name(), name}]; q != nil && q.sender == from {
+		return q.receiver
+	}
+	return nil
+}
+
+func (n *network) put(m *Member) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.members[m.Name()] = m
+}
+
+func (n *network) setPeers(m *Member, addrs map[string]string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	m.dials = addrs
+	n.dialIn(time.Microsecond)
+}
+
+func (n *network) sorted() []*Member { return slices.SortedFunc(maps.Values(n.members), byName) }
+
+func (n *network) between(a, b *Member) (there, back *route) {
+	w := way{a.Name(), b.Name()}
+	return n.route(w), n.route(w.back())
+}
+
+func (n *network) dialIn(d time.Duration) {
+	if n.redial != nil {
+		n.redial.Stop()
+	}
+	n.redial = time.AfterFunc(d, n.dial)
+}
+
+// dial makes the missing links. As on sockets, one end has to dial the other, and both have to admit each other.
+func (n *network) dial() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	members := n.sorted()
+	for _, a := range members {
+		for _, b := range members {
+			if !n.canDial(a, b) {
+				continue
+			}
+			if !n.admits(b, a) || !n.admits(a, b) {
+				n.dialIn(dialEvery)
+			} else if n.canDial(a, b) {
+				there, back := n.between(a, b)
+				there.sender, there.receiver, back.sender, back.receiver = a, b, b, a
+				n.tell(there, b, func(b *Member) { b.core.Hub().LinkUp(a.self) })
+				n.tell(back, a, func(a *Member) { a.core.Hub().LinkUp(b.self) })
+			}
+		}
+	}
+}
+
+func (n *network) canDial(a, b *Member) bool {
+	there, back := n.between(a, b)
+	answers := func(m *Member) bool { return !m.gone && !m.paused.Load() && n.hidden[m.Name()] == 0 }
+	return a != b && there.sender == nil && a.dials[b.Name()] != "" && there.open() && back.open() && answers(a) && answers(b)
+}
+
+// admits asks a member about a peer. It releases mu meanwhile, because the member may use the network.
+func (n *network) admits(m, peer *Member) bool {
+	n.mu.Unlock()
+	defer n.mu.Lock()
+	return m.core.Known(peer.Name())
+}
+
+// review ends the links to peers that a member no longer admits.
+func (n *network) review(m *Member) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, peer := range n.sorted() {
+		if there, _ := n.between(m, peer); there.sender == m && !n.admits(m, peer) {
+			n.giveUp(there)
+			n.dialIn(dialEvery)
+		}
+	}
+}
+
+// giveUp ends a link, if there is one, and tells both ends.
+func (n *network) giveUp(there *route) {
+	for _, q := range []*route{there, n.route(there.back())} {
+		if from, to := q.sender, q.receiver; from != nil {
+			q.unlink(false)
+			n.tell(q, to, func(to *Member) { to.lost(from, false) })
+		}
+	}
+}
+
+// unlink ends one direction of a link. The frames on their way are lost, unless they are flushed.
+func (q *route) unlink(flush bool) {
+	q.sender, q.receiver = nil, nil
+	if !flush {
+		q.items = slices.DeleteFunc(q.items, item.isFrame)
+	}
+}
+
+// impair worsens directions until the returned function is called.
+func (n *network) impair(by condition, ways ...way) (heal func()) {
+	each := func(do func(*route)) {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		for _, w := range ways {
+			do(n.route(w))
+		}
+	}
+	each(func(q *route) { q.add(by, 1) })
+	noticed := keepalive
+	if by.cuts > 0 {
+		noticed = silentAfter
+	}
+	notice := time.AfterFunc(noticed, func() {
+		if !by.open() {
+			each(n.giveUp)
+		}
+	})
+	return func() {
+		notice.Stop()
+		each(func(q *route) {
+			q.add(by, -1)
+			n.arrive(q)
+		})
+		n.dial()
+	}
+}
+
+// hide keeps discovery from naming a member, and the member from finding others. Links that are there stay.
+func (n *network) hide(name string) (show func()) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.hidden[name]++
+	return func() {
+		n.mu.Lock()
+		n.hidden[name]--
+		n.mu.Unlock()
+		n.dial()
+	}
+}
+
+// remove ends the links of a process. Only the peers that can reach its machine learn how it has ended.
+func (n *network) remove(m *Member, how exit) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	m.gone = true
+	for _, peer := range n.sorted() {
+		there, back := n.between(m, peer)
+		if there.sender != m {
+			continue
+		}
+		reached := there.open() && back.open() && how != poweredOff
+		there.unlink(reached && how == exited)
+		back.unlink(false)
+		n.tell(there, peer, func(peer *Member) {
+			peer.lost(m, reached)
+			if reached && how == provenDead {
+				peer.core.Hub().ProvenEnd(m.self)
+			}
+		})
+	}
+}
+
+// resume lets in what has waited for a paused member, and out what it has sent.
+func (n *network) resume(m *Member) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, peer := range n.sorted() {
+		there, back := n.between(m, peer)
+		n.arrive(there)
+		n.arrive(back)
+	}
+	n.dialIn(time.Microsecond)
+}

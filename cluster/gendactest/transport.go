@@ -1,0 +1,53 @@
+package gendactest
+
+import (
+	"slices"
+	"strings"
+)
+
+const memberPort = ":7000"
+
+func addressOf(name string) string { return name + memberPort }
+
+// transport is the assembly.Transport of one process.
+type transport struct{ from *Member }
+
+func (t transport) Send(to string, frame []byte) error { return t.send(to, bulk, frame) }
+
+// SendControl uses a second connection, which does not wait for what Send has queued.
+func (t transport) SendControl(to string, frame []byte) error { return t.send(to, control, frame) }
+
+func (t transport) send(to string, on lane, frame []byte) error {
+	return t.from.run.net.send(t.from, to, on, len(frame), func(to *Member) { to.core.Hub().Deliver(t.from.self, frame) })
+}
+
+func (t transport) SetPeers(addrs map[string]string) { t.from.run.net.setPeers(t.from, addrs) }
+
+func (t transport) Review() { t.from.run.net.review(t.from) }
+
+func (t transport) AddressOf(name string) (string, bool) {
+	return addressOf(name), t.from.run.net.peer(t.from, name) != nil
+}
+
+func (t transport) AddressOfProcess(name string, incarnation uint64) (string, bool) {
+	peer := t.from.run.net.peer(t.from, name)
+	return addressOf(name), peer != nil && peer.self.Incarnation == incarnation
+}
+
+// Carry implements process.Carrier.
+func (m *Member) Carry(address string, frame []byte) error {
+	frame = slices.Clone(frame)
+	return m.run.net.send(m, strings.TrimSuffix(address, memberPort), bulk, len(frame), func(to *Member) { to.port.Arrived(m.system.Address(), frame) })
+}
+
+func (m *Member) receive(do func(*Member)) {
+	m.receiving.Lock()
+	defer m.receiving.Unlock()
+	do(m)
+}
+
+// lost tells everything here that there is no link to a peer any more.
+func (m *Member) lost(peer *Member, refused bool) {
+	m.core.Hub().LinkDown(peer.self, refused)
+	m.port.Down(peer.system.Address())
+}
