@@ -65,7 +65,7 @@ func (c *core) campaign() {
 	if c.node == nil || c.rounds != nil || c.phase == Departed {
 		return
 	}
-	if c.number.newer != (Member{}) { // the others may not take this member up under its number
+	if c.number.newer != (Member{}) || c.restoreWait() != "" { // the others may not take this member up, or are not there yet
 		c.at[campaignAt] = c.now.Add(c.timing.Election)
 		return
 	}

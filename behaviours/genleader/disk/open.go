@@ -76,6 +76,9 @@ func (s *Store) list() error {
 	for _, entry := range names {
 		name := entry.Name()
 		if strings.HasSuffix(name, partSuffix) {
+			if s.readOnly {
+				continue
+			}
 			if err := os.Remove(filepath.Join(s.dir, name)); err != nil {
 				return err
 			}

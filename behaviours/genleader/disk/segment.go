@@ -115,6 +115,9 @@ func allZero(data []byte) bool {
 }
 
 func (s *Store) cutOff(path string, at, size int) error {
+	if s.readOnly {
+		return nil
+	}
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
 		return err

@@ -29,6 +29,7 @@ type Store struct {
 	key      uint64
 	id       uint64
 	repaired string
+	readOnly bool // opened by Read: what a crash has left stays
 	stored   *genleader.Stored
 
 	mu        sync.Mutex // of what Save and SaveSnapshot both change

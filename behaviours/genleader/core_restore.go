@@ -1,0 +1,28 @@
+package genleader
+
+import (
+	"fmt"
+	"strings"
+)
+
+// seedIndex is the index of the snapshot that Seed writes. At index 1, joiners would take the state for empty.
+const seedIndex = 2
+
+// restoreWait says why a seeded group that has never had a leader must not elect one yet. It is empty for any other group.
+func (c *core) restoreWait() string {
+	if c.store.logEnd != seedIndex || len(c.members.conf.GetVoters()) != 1 || c.members.whole <= 1 {
+		return ""
+	}
+	present, missing := 1, []string(nil)
+	for _, name := range c.candidates {
+		if fresh := c.peers.joining[name]; fresh != nil && c.peers.links[name] == fresh.incarnation && !c.peers.isStranger(Member{name, fresh.incarnation}) {
+			present++
+		} else if name != c.self.Name {
+			missing = append(missing, name)
+		}
+	}
+	if present >= c.members.whole {
+		return ""
+	}
+	return fmt.Sprintf("restored, and waits for %d members: start %s with an empty data directory", c.members.whole, strings.Join(missing, ", "))
+}

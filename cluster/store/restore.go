@@ -1,0 +1,81 @@
+package store
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/gdict"
+)
+
+const restorer = "gendac restore"
+
+// Restore turns the cluster's records of a backup into those that a restored cluster starts with. It drops what processes reported, ends
+// moves under way, and pauses the cluster so that each unit may start only where it was active. If s is not nil, it becomes the next
+// version of the specification. Restore returns the latest version, and the highest epoch in the records.
+func Restore(records map[string][]byte, s *spec.Spec, why string, now time.Time) (latest *Specification, epoch uint64, err error) {
+	var c Changes
+	for _, key := range slices.Sorted(maps.Keys(records)) {
+		if key == membershipKey || strings.HasPrefix(key, reportKeys) || strings.HasPrefix(key, memberKeys) || strings.HasPrefix(key, leavingKeys) {
+			delete(records, key)
+		} else if err := c.add(gdict.Event{Entry: gdict.Entry{Key: key, Value: records[key], Rev: 1}}); err != nil {
+			return nil, 0, err
+		}
+	}
+	if s != nil && (c.Specification == nil || s.Digest() != c.Specification.Digest) {
+		next, err := NewSpecification(s)
+		if err != nil {
+			return nil, 0, err
+		}
+		for _, r := range next.Next(c.Specification, restorer, why, now) {
+			records[r.Key] = []byte(r.Value)
+		}
+	}
+	if records[specificationKey] == nil {
+		return nil, 0, errors.New("store: the source has no specification: give one")
+	}
+	epoch = c.Epochs
+	for _, o := range c.Orders {
+		epoch = max(epoch, o.Epoch)
+		records[orderKey(o.Unit)] = []byte(encode(restoredOrder(*o.Order)))
+	}
+	if err := restoreWishes(records, c.Wishes, why, now); err != nil {
+		return nil, 0, err
+	}
+	latest, err = DecodeSpecification(records[specificationKey])
+	return latest, epoch, err
+}
+
+// restoredOrder keeps the last active as Previous, so that its end does not count as a failure. It has no standbys, because a
+// pause would let them take over.
+func restoredOrder(o model.Order) model.Order {
+	if o.Active, o.Previous = nil, cmp.Or(o.Active, o.Previous); o.Previous != nil {
+		o.Previous.Handover, o.Cause = nil, "the cluster was restored"
+	}
+	o.Standby, o.Absent, o.Renewal, o.Renews = nil, nil, model.Renewal{}, false
+	o.Quiesce, o.Target, o.MoveTo, o.LostAt = false, model.Member{}, model.Member{}, time.Time{}
+	return o
+}
+
+func restoreWishes(records map[string][]byte, wishes []Wish, why string, now time.Time) error {
+	for _, w := range wishes {
+		if w.State == model.Open && w.What.Moves() {
+			w.State, w.Reason = model.Withdrawn, why
+			records[wishKey(w.ID)] = []byte(encode(w.Wish))
+		}
+	}
+	last, err := strconv.ParseUint(cmp.Or(string(records[wishCounter]), "0"), 10, 62)
+	if err != nil {
+		return fmt.Errorf("store: %s is not readable: %w", wishCounter, err)
+	}
+	pause := model.Wish{ID: last + 1, What: model.Pause, By: restorer, Why: why, At: now.Round(0).UTC(), State: model.Done}
+	records[wishCounter], records[wishKey(pause.ID)] = strconv.AppendUint(nil, pause.ID, 10), []byte(encode(pause))
+	return nil
+}
