@@ -49,7 +49,7 @@ func lookAt(now time.Time, view genleader.View, changes store.Changes) event {
 		ev.term, ev.leader = view.Term, model.Member(view.Leader)
 	}
 	if !view.Bootstrapped.IsZero() {
-		ev.facts.EpochsAbove = uint64(view.Bootstrapped.UnixMilli())
+		ev.facts.EpochsAbove = epochFloor(view)
 	}
 	for _, s := range view.Members {
 		ev.facts.Members = append(ev.facts.Members, planner.MemberFacts{
