@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 // A Nursery spawns children of one actor from one Props, for supervisors. A child costs no monitor and no message: its
@@ -36,7 +38,7 @@ func (n *Nursery) receive(child actor.Context) {
 // plain actor. If the producer panics, Spawn returns an error.
 func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, err error) {
 	if name == "" {
-		name = ctx.ActorSystem().ProcessRegistry.NextId()
+		name = hostapi.NextID(ctx.ActorSystem())
 	}
 	defer func() {
 		n.begun, n.pid, n.born = nil, nil, nil

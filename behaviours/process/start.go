@@ -6,6 +6,8 @@ import (
 	"fmt"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 // StartWait spawns an actor under parent and waits until it has started: for an actor made with Props, until it is Ready,
@@ -19,7 +21,7 @@ func StartWait(ctx context.Context, parent actor.SpawnerContext, props *actor.Pr
 		return nil, fmt.Errorf("process: start of %q: %w", name, err)
 	}
 	if name == "" {
-		name = parent.ActorSystem().ProcessRegistry.NextId()
+		name = hostapi.NextID(parent.ActorSystem())
 	}
 	system := parent.ActorSystem()
 	p := planeOf(system)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -220,7 +221,7 @@ func (h *shell) spawn(ctx actor.Context, f spawn) {
 	rec.props, rec.nursery = f.child.Props, nursery
 	err := h.bear(ctx, rec, nursery, f.name, begun)
 	if errors.Is(err, actor.ErrNameExists) { // one that an earlier incarnation of this supervisor abandoned
-		err = h.bear(ctx, rec, nursery, f.name+"~"+system.ProcessRegistry.NextId(), begun)
+		err = h.bear(ctx, rec, nursery, f.name+"~"+hostapi.NextID(system), begun)
 	}
 	if err != nil {
 		ctx.Send(self, unspawned{f.of, err, time.Now()})

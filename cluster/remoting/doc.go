@@ -1,6 +1,6 @@
 // Package remoting carries envelopes between the named members of one cluster, and reports which members are linked.
 //
-// On the wire it is protoactor's remoting protocol: the same gRPC service, the same messages, one stream per direction. Both
+// On the wire it is gRPC streams with the messages of internal/wire, which do not depend on the version of protoactor. Both
 // ends of the stream are ours. A reader lets nothing but our one envelope type reach our one shell actor, where
 // protoactor's would look up, spawn, stop and panic as a stranger asks; a writer has a bounded queue, never sleeps, and
 // tells exactly when its connection ended, where protoactor's retries for seconds and may announce the end of its

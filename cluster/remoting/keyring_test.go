@@ -16,12 +16,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/asynkron/protoactor-go/remote"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/keyring/keyringtest"
+	"github.com/gendac/gendac/cluster/remoting/internal/wire"
 )
 
 // TestAMemberStartsOnlyWithItsOwnCertificate: what its peers would refuse is refused at start, by name.
@@ -125,7 +125,7 @@ func TestACertificateSpeaksForItsMemberOnly(t *testing.T) {
 	defer conn.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	s, err := remote.NewRemotingClient(conn).Receive(ctx)
+	s, err := wire.Open(ctx, conn)
 	if err != nil {
 		t.Fatal(err)
 	}

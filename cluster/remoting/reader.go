@@ -4,13 +4,13 @@ import (
 	"log/slog"
 	"sync/atomic"
 
-	"github.com/asynkron/protoactor-go/remote"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/cluster/remoting/internal/wire"
 )
 
 const (
@@ -19,11 +19,8 @@ const (
 	tokenBytes   = batchBytes // that one token stands for, at most: a batch takes one, a larger message more
 )
 
-// reader serves protoactor's remoting protocol in place of protoactor's own reader, which looks up whatever type a peer
-// names, indexes tables as told, stops or spawns any actor, and panics on what it does not expect. The unary calls are
-// answered as unimplemented.
+// reader serves the connections that peers dial. It passes only well-formed envelopes on, and only to the shell.
 type reader struct {
-	remote.UnimplementedRemotingServer
 	r    *Remoting
 	next atomic.Uint64
 }
@@ -38,7 +35,7 @@ type inbound struct {
 }
 
 // Receive serves one connection until it ends.
-func (rd *reader) Receive(stream remote.Remoting_ReceiveServer) (err error) {
+func (rd *reader) Receive(stream wire.Server) (err error) {
 	r := rd.r
 	defer func() {
 		if p := recover(); p != nil {
@@ -78,7 +75,7 @@ func (rd *reader) Receive(stream remote.Remoting_ReceiveServer) (err error) {
 }
 
 // greet takes the connect request, which must come first, and answers it.
-func (rd *reader) greet(stream remote.Remoting_ReceiveServer) (*inbound, error) {
+func (rd *reader) greet(stream wire.Server) (*inbound, error) {
 	m, err := stream.Recv()
 	if err != nil {
 		return nil, err
@@ -94,13 +91,13 @@ func (rd *reader) greet(stream remote.Remoting_ReceiveServer) (*inbound, error) 
 			in.conn, in.speaks = who.conn, who.names
 		}
 	}
-	return in, stream.Send(&remote.RemoteMessage{MessageType: &remote.RemoteMessage_ConnectResponse{
-		ConnectResponse: &remote.ConnectResponse{MemberId: rd.r.system.ID},
+	return in, stream.Send(&wire.RemoteMessage{MessageType: &wire.RemoteMessage_ConnectResponse{
+		ConnectResponse: &wire.ConnectResponse{MemberId: rd.r.system.ID},
 	}})
 }
 
 // screen returns the envelopes in m that are for the shell; the rest is counted, and logged once in a while.
-func (r *Remoting) screen(m *remote.RemoteMessage, addr string) []*process.Envelope {
+func (r *Remoting) screen(m *wire.RemoteMessage, addr string) []*process.Envelope {
 	kept, foreign := sift(m.GetMessageBatch())
 	if m.GetMessageBatch() == nil {
 		foreign++
@@ -113,7 +110,7 @@ func (r *Remoting) screen(m *remote.RemoteMessage, addr string) []*process.Envel
 }
 
 // sift keeps the well-formed envelopes for the shell and counts the rest. It trusts no index, no type and no length.
-func sift(b *remote.MessageBatch) (kept []*process.Envelope, foreign int) {
+func sift(b *wire.MessageBatch) (kept []*process.Envelope, foreign int) {
 	for _, e := range b.GetEnvelopes() {
 		if env := sifted(b, e); env != nil {
 			kept = append(kept, env)
@@ -124,7 +121,7 @@ func sift(b *remote.MessageBatch) (kept []*process.Envelope, foreign int) {
 	return kept, foreign
 }
 
-func sifted(b *remote.MessageBatch, e *remote.MessageEnvelope) *process.Envelope {
+func sifted(b *wire.MessageBatch, e *wire.MessageEnvelope) *process.Envelope {
 	typ, target := int(e.GetTypeId()), int(e.GetTarget())
 	switch {
 	case typ < 0 || typ >= len(b.GetTypeNames()) || b.GetTypeNames()[typ] != envelopeType,

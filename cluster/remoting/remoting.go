@@ -15,13 +15,13 @@ import (
 	"unicode/utf8"
 
 	"github.com/asynkron/protoactor-go/actor"
-	"github.com/asynkron/protoactor-go/remote"
 	"google.golang.org/grpc"
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/descriptors"
 	"github.com/gendac/gendac/cluster/keyring"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/remoting/internal/wire"
 )
 
 // ShellName is the name of the one actor that a peer can reach.
@@ -196,7 +196,7 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 	}
 	r.answers[endedKind] = r.hearEnded
 	r.connect()
-	remote.RegisterRemotingServer(r.server, &reader{r: r})
+	wire.Register(r.server, (&reader{r: r}).Receive)
 	r.server.RegisterService(&questions, r)
 	if cfg.TLS != nil {
 		r.work.Go(func() { ring.Watch(r.quit.Done(), cfg.poll, r.log) })

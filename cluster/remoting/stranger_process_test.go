@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/asynkron/protoactor-go/remote"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/cluster/remoting/internal/wire"
 )
 
 // peak is the most memory that a process has had in use so far, in MiB.
@@ -52,7 +52,7 @@ func (c counted) Write(b []byte) (int, error) {
 
 // flood opens streams on one connection, and sends m on each for a while. It adds to taken what the other end, and the kernels
 // in between, have taken.
-func flood(t *testing.T, addr string, streams int, taken *atomic.Int64, m *remote.RemoteMessage) {
+func flood(t *testing.T, addr string, streams int, taken *atomic.Int64, m *wire.RemoteMessage) {
 	t.Helper()
 	conn, err := grpc.NewClient("passthrough:///"+addr, grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(1<<30)),
@@ -66,7 +66,7 @@ func flood(t *testing.T, addr string, streams int, taken *atomic.Int64, m *remot
 	t.Cleanup(func() { conn.Close() })
 	for range streams {
 		go func() {
-			s, err := remote.NewRemotingClient(conn).Receive(t.Context())
+			s, err := wire.Open(t.Context(), conn)
 			if err != nil {
 				return
 			}
@@ -94,8 +94,8 @@ func TestAStrangerPinsLittleMemory(t *testing.T) {
 	flood(t, addr, 16, &taken, batchOf(envelopeType, ShellName, large, nil))
 	time.Sleep(6 * time.Second) // for it to flood
 	one := peak(t, b.Process.Pid)
-	empty := &remote.RemoteMessage{MessageType: &remote.RemoteMessage_MessageBatch{
-		MessageBatch: &remote.MessageBatch{Envelopes: slices.Repeat([]*remote.MessageEnvelope{{}}, 20000)},
+	empty := &wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{
+		MessageBatch: &wire.MessageBatch{Envelopes: slices.Repeat([]*wire.MessageEnvelope{{}}, 20000)},
 	}}
 	for range 200 {
 		flood(t, addr, 1, &taken, empty)

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
-	"github.com/asynkron/protoactor-go/remote"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/mem"
@@ -21,11 +20,12 @@ import (
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/remoting/internal/wire"
 )
 
 // A stranger speaks protoactor's protocol with its own client, and says what it likes.
 type stranger struct {
-	remote.Remoting_ReceiveClient
+	wire.Client
 	conn *grpc.ClientConn
 }
 
@@ -39,18 +39,16 @@ func intrude(t *testing.T, addr string) *stranger {
 	t.Cleanup(func() { conn.Close() })
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	t.Cleanup(cancel)
-	s, err := remote.NewRemotingClient(conn).Receive(ctx)
+	s, err := wire.Open(ctx, conn)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return &stranger{s, conn}
 }
 
-func connectRequest(addr string) *remote.RemoteMessage {
-	return &remote.RemoteMessage{MessageType: &remote.RemoteMessage_ConnectRequest{ConnectRequest: &remote.ConnectRequest{
-		ConnectionType: &remote.ConnectRequest_ServerConnection{ServerConnection: &remote.ServerConnection{
-			SystemId: "stranger", Address: addr,
-		}},
+func connectRequest(addr string) *wire.RemoteMessage {
+	return &wire.RemoteMessage{MessageType: &wire.RemoteMessage_ConnectRequest{ConnectRequest: &wire.ConnectRequest{
+		ServerConnection: &wire.ServerConnection{SystemId: "stranger", Address: addr},
 	}}}
 }
 
@@ -67,15 +65,15 @@ func introduced(t *testing.T, addr string) *stranger {
 	return s
 }
 
-func batchOf(typ, target string, data []byte, change func(*remote.MessageBatch)) *remote.RemoteMessage {
-	b := &remote.MessageBatch{
-		TypeNames: []string{typ}, Targets: []*actor.PID{actor.NewPID("127.0.0.1:1", target)},
-		Envelopes: []*remote.MessageEnvelope{{MessageData: data}},
+func batchOf(typ, target string, data []byte, change func(*wire.MessageBatch)) *wire.RemoteMessage {
+	b := &wire.MessageBatch{
+		TypeNames: []string{typ}, Targets: []*wire.Target{{Address: "127.0.0.1:1", Id: target}},
+		Envelopes: []*wire.MessageEnvelope{{MessageData: data}},
 	}
 	if change != nil {
 		change(b)
 	}
-	return &remote.RemoteMessage{MessageType: &remote.RemoteMessage_MessageBatch{MessageBatch: b}}
+	return &wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{MessageBatch: b}}
 }
 
 func marshal(t testing.TB, m proto.Message) []byte {
@@ -85,6 +83,16 @@ func marshal(t testing.TB, m proto.Message) []byte {
 		t.Fatal(err)
 	}
 	return b
+}
+
+// decoded returns the message with that encoding. It keeps fields that members do not know.
+func decoded(t testing.TB, data string) *wire.RemoteMessage {
+	t.Helper()
+	m := &wire.RemoteMessage{}
+	if err := proto.Unmarshal([]byte(data), m); err != nil {
+		t.Fatal(err)
+	}
+	return m
 }
 
 func envelopeFrom(name string, change func(*process.Envelope)) *process.Envelope {
@@ -130,10 +138,10 @@ func TestGarbageIsDroppedAndTheStreamGoesOn(t *testing.T) {
 	a, b := pair(t)
 	good := marshal(t, envelopeFrom("x", nil))
 	watcher := marshal(t, &actor.Watch{Watcher: actor.NewPID("127.0.0.1:1", "me")})
-	shell := func(change func(*remote.MessageBatch)) *remote.RemoteMessage {
+	shell := func(change func(*wire.MessageBatch)) *wire.RemoteMessage {
 		return batchOf(envelopeType, ShellName, good, change)
 	}
-	cases := map[string]*remote.RemoteMessage{
+	cases := map[string]*wire.RemoteMessage{
 		"unknown type":          batchOf("no.such.Type", ShellName, good, nil),
 		"empty type":            batchOf("", ShellName, good, nil),
 		"known but foreign":     batchOf("google.protobuf.Empty", ShellName, nil, nil),
@@ -142,19 +150,19 @@ func TestGarbageIsDroppedAndTheStreamGoesOn(t *testing.T) {
 		"poison":                batchOf("actor.PoisonPill", ShellName, nil, nil),
 		"terminated":            batchOf("actor.Terminated", ShellName, marshal(t, &actor.Terminated{Who: actor.NewPID("x", "y")}), nil),
 		"watch":                 batchOf("actor.Watch", ShellName, watcher, nil),
-		"spawn unknown kind":    batchOf("remote.ActorPidRequest", "activator", marshal(t, &remote.ActorPidRequest{Kind: "none"}), nil),
-		"type index high":       shell(func(b *remote.MessageBatch) { b.Envelopes[0].TypeId = 1 << 30 }),
-		"type index negative":   shell(func(b *remote.MessageBatch) { b.Envelopes[0].TypeId = -1 }),
-		"target index high":     shell(func(b *remote.MessageBatch) { b.Envelopes[0].Target = 1 }),
-		"target index negative": shell(func(b *remote.MessageBatch) { b.Envelopes[0].Target = -5 }),
-		"no tables":             shell(func(b *remote.MessageBatch) { b.TypeNames, b.Targets = nil, nil }),
-		"serializer":            shell(func(b *remote.MessageBatch) { b.Envelopes[0].SerializerId = 77 }),
+		"spawn unknown kind":    batchOf("remote.ActorPidRequest", "activator", []byte("\x12\x04none"), nil),
+		"type index high":       shell(func(b *wire.MessageBatch) { b.Envelopes[0].TypeId = 1 << 30 }),
+		"type index negative":   shell(func(b *wire.MessageBatch) { b.Envelopes[0].TypeId = -1 }),
+		"target index high":     shell(func(b *wire.MessageBatch) { b.Envelopes[0].Target = 1 }),
+		"target index negative": shell(func(b *wire.MessageBatch) { b.Envelopes[0].Target = -5 }),
+		"no tables":             shell(func(b *wire.MessageBatch) { b.TypeNames, b.Targets = nil, nil }),
+		"serializer":            shell(func(b *wire.MessageBatch) { b.Envelopes[0].SerializerId = 77 }),
 		"body is not protobuf":  batchOf(envelopeType, ShellName, []byte{0xff, 0xff, 0xff}, nil),
 		"no sender name":        batchOf(envelopeType, ShellName, marshal(t, envelopeFrom("", nil)), nil),
 		"no kind":               batchOf(envelopeType, ShellName, marshal(t, envelopeFrom("x", func(e *process.Envelope) { e.Kind = "" })), nil),
 		"second connect":        connectRequest("127.0.0.1:2"),
-		"connect response":      {MessageType: &remote.RemoteMessage_ConnectResponse{ConnectResponse: &remote.ConnectResponse{}}},
-		"disconnect":            {MessageType: &remote.RemoteMessage_DisconnectRequest{DisconnectRequest: &remote.DisconnectRequest{}}},
+		"connect response":      {MessageType: &wire.RemoteMessage_ConnectResponse{ConnectResponse: &wire.ConnectResponse{}}},
+		"disconnect":            decoded(t, "\x22\x00"),
 		"nothing":               {},
 	}
 	s := introduced(t, b.Addr())
@@ -221,11 +229,11 @@ func TestEnvelopesOutsideASessionAreDropped(t *testing.T) {
 // TestBrokenStreamsEndAlone: what cannot be skipped costs the stranger its stream and nobody else anything.
 func TestBrokenStreamsEndAlone(t *testing.T) {
 	a, b := pair(t)
-	for what, first := range map[string]*remote.RemoteMessage{
+	for what, first := range map[string]*wire.RemoteMessage{
 		"nothing first":     {},
 		"batch first":       batchOf(envelopeType, ShellName, nil, nil),
-		"client connection": {MessageType: &remote.RemoteMessage_ConnectRequest{ConnectRequest: &remote.ConnectRequest{ConnectionType: &remote.ConnectRequest_ClientConnection{}}}},
-		"empty connect":     {MessageType: &remote.RemoteMessage_ConnectRequest{}},
+		"client connection": decoded(t, "\x12\x02\x0a\x00"),
+		"empty connect":     {MessageType: &wire.RemoteMessage_ConnectRequest{}},
 		"no address":        connectRequest(""),
 	} {
 		s := intrude(t, b.Addr())
@@ -243,14 +251,10 @@ func TestBrokenStreamsEndAlone(t *testing.T) {
 		t.Fatal("an oversized message was accepted")
 	}
 	stillTalks(t, a, b, "oversize")
-	rc := remote.NewRemotingClient(s.conn)
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	if _, err := rc.ListProcesses(ctx, &remote.ListProcessesRequest{}); err == nil {
-		t.Fatal("ListProcesses was answered")
-	}
-	if _, err := rc.GetProcessDiagnostics(ctx, &remote.GetProcessDiagnosticsRequest{}); err == nil {
-		t.Fatal("GetProcessDiagnostics was answered")
+	for _, method := range []string{"ListProcesses", "GetProcessDiagnostics"} {
+		if s.conn.Invoke(within(t), "/remote.Remoting/"+method, &wire.RemoteMessage{}, &wire.RemoteMessage{}) == nil {
+			t.Fatalf("%s was answered", method)
+		}
 	}
 	stillTalks(t, a, b, "unary calls")
 }
@@ -312,15 +316,15 @@ func TestHandlerPanicCostsOneMessage(t *testing.T) {
 // FuzzSift: whatever a peer sends, what is kept is well-formed, and nothing panics.
 func FuzzSift(f *testing.F) {
 	good, _ := proto.Marshal(envelopeFrom("x", nil))
-	for _, m := range []*remote.RemoteMessage{
+	for _, m := range []*wire.RemoteMessage{
 		batchOf(envelopeType, ShellName, good, nil), batchOf("actor.Stop", ShellName, good, nil), connectRequest("h:1"),
-		batchOf(envelopeType, ShellName, good, func(b *remote.MessageBatch) { b.Envelopes[0].TypeId, b.Envelopes[0].Target = -1, 9 }),
+		batchOf(envelopeType, ShellName, good, func(b *wire.MessageBatch) { b.Envelopes[0].TypeId, b.Envelopes[0].Target = -1, 9 }),
 	} {
 		b, _ := proto.Marshal(m)
 		f.Add(b)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		m := &remote.RemoteMessage{}
+		m := &wire.RemoteMessage{}
 		if proto.Unmarshal(data, m) != nil {
 			return
 		}
@@ -371,12 +375,12 @@ func FuzzCountFields(f *testing.F) {
 	f.Add(good)
 	f.Add(bytes.Repeat([]byte{0x1a, 0}, 3000))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		m := &remote.RemoteMessage{}
+		m := &wire.RemoteMessage{}
 		err := newCodec().Unmarshal(mem.BufferSlice{mem.SliceBuffer(data)}, m)
 		if err == nil && len(m.GetMessageBatch().GetEnvelopes()) > maxFields {
 			t.Fatalf("%d envelopes were decoded", len(m.GetMessageBatch().GetEnvelopes()))
 		}
-		if plain := proto.Unmarshal(data, &remote.RemoteMessage{}); plain == nil && err != nil && len(data) < maxFields {
+		if plain := proto.Unmarshal(data, &wire.RemoteMessage{}); plain == nil && err != nil && len(data) < maxFields {
 			t.Fatalf("%d bytes are refused: %v", len(data), err)
 		}
 	})
@@ -386,14 +390,14 @@ func FuzzCountFields(f *testing.F) {
 func TestEnvelopesAreCountedBeforeTheyAreDecoded(t *testing.T) {
 	inner := bytes.Repeat([]byte{0x1a, 0}, maxFields) // envelopes of a batch
 	data := protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), inner)
-	m := &remote.RemoteMessage{}
+	m := &wire.RemoteMessage{}
 	if err := newCodec().Unmarshal(mem.BufferSlice{mem.SliceBuffer(data)}, m); !errors.Is(err, errFields) || m.MessageType != nil {
 		t.Errorf("%d empty envelopes: %v", maxFields, err)
 	}
 	a, b := pair(t)
 	s := introduced(t, b.Addr())
-	if err := s.Send(&remote.RemoteMessage{MessageType: &remote.RemoteMessage_MessageBatch{
-		MessageBatch: &remote.MessageBatch{Envelopes: slices.Repeat([]*remote.MessageEnvelope{{}}, maxFields)},
+	if err := s.Send(&wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{
+		MessageBatch: &wire.MessageBatch{Envelopes: slices.Repeat([]*wire.MessageEnvelope{{}}, maxFields)},
 	}}); err != nil {
 		t.Fatal(err)
 	}

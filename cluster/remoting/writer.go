@@ -7,12 +7,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-	"github.com/asynkron/protoactor-go/remote"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/cluster/remoting/internal/wire"
 )
 
 const (
@@ -28,7 +27,7 @@ const (
 // An endpoint is a member at an address. With TLS, the process there has to prove that it is that member.
 type endpoint struct{ name, addr string }
 
-// writers are our connections, one per member and address. Each speaks the protocol of protoactor's endpoint writer, but never sleeps,
+// writers are our connections, one per member and address. Each never sleeps,
 // announces its end exactly once and under its own identity, and bounds its queue.
 type writers struct {
 	system string // its id
@@ -63,7 +62,7 @@ type writer struct {
 
 // An item is an encoded envelope.
 type item struct {
-	*remote.MessageEnvelope
+	*wire.MessageEnvelope
 	word bool // between links
 }
 
@@ -83,7 +82,7 @@ func (ws *writers) send(to endpoint, env *process.Envelope, connect bool) error 
 	if !ok {
 		return ErrNoLink
 	}
-	return w.push(item{&remote.MessageEnvelope{MessageData: data}, reserved(env.GetKind())}, !connect)
+	return w.push(item{&wire.MessageEnvelope{MessageData: data}, reserved(env.GetKind())}, !connect)
 }
 
 // open is called with mu held. A stranger can make us greet any address, so connections that no link keeps are bounded in
@@ -161,11 +160,11 @@ func (w *writer) push(e item, bounded bool) error {
 
 // take removes the next batch from the queue; nil if it is empty. Words between links are small and end a batch: the peer reads
 // little of a connection before it has handled the word that admits it.
-func (w *writer) take() []*remote.MessageEnvelope {
+func (w *writer) take() []*wire.MessageEnvelope {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	bytes := 0
-	var batch []*remote.MessageEnvelope
+	var batch []*wire.MessageEnvelope
 	for _, e := range w.queue {
 		if n := len(batch); n == batchLength || n > 0 && bytes+len(e.MessageData) > batchBytes {
 			break
@@ -221,7 +220,7 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 			}
 		}
 	})
-	targets := []*actor.PID{actor.NewPID(w.to.addr, ShellName)}
+	targets := []*wire.Target{{Address: w.to.addr, Id: ShellName}}
 	types := []string{envelopeType}
 	for {
 		select {
@@ -230,8 +229,8 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 			return
 		}
 		for batch := w.take(); len(batch) > 0; batch = w.take() {
-			err := stream.Send(&remote.RemoteMessage{MessageType: &remote.RemoteMessage_MessageBatch{
-				MessageBatch: &remote.MessageBatch{TypeNames: types, Targets: targets, Envelopes: batch},
+			err := stream.Send(&wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{
+				MessageBatch: &wire.MessageBatch{TypeNames: types, Targets: targets, Envelopes: batch},
 			}})
 			if err != nil {
 				return
@@ -240,16 +239,16 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 	}
 }
 
-// connect opens the stream and exchanges greetings as protoactor does.
-func (w *writer) connect(conn *grpc.ClientConn) (remote.Remoting_ReceiveClient, error) {
+// connect opens the stream and exchanges greetings.
+func (w *writer) connect(conn *grpc.ClientConn) (wire.Client, error) {
 	limit := time.AfterFunc(connectTimeout, w.cancel)
-	stream, err := remote.NewRemotingClient(conn).Receive(w.ctx)
+	stream, err := wire.Open(w.ctx, conn)
 	if err != nil {
 		return nil, err
 	}
-	sc := &remote.ServerConnection{SystemId: w.all.system, Address: w.all.self}
-	err = stream.Send(&remote.RemoteMessage{MessageType: &remote.RemoteMessage_ConnectRequest{
-		ConnectRequest: &remote.ConnectRequest{ConnectionType: &remote.ConnectRequest_ServerConnection{ServerConnection: sc}},
+	sc := &wire.ServerConnection{SystemId: w.all.system, Address: w.all.self}
+	err = stream.Send(&wire.RemoteMessage{MessageType: &wire.RemoteMessage_ConnectRequest{
+		ConnectRequest: &wire.ConnectRequest{ServerConnection: sc},
 	}})
 	if err != nil {
 		return nil, err

@@ -43,6 +43,7 @@ var steps = []step{
 	{"splits", "1,000 seeds of random splits", (*runner).splits},
 	{"examples", "the examples hold what they promise", (*runner).examples},
 	{"process", "tests that need real processes, whole members over sockets, a real Consul or databases", (*runner).process},
+	{"protoactor", "gendac works with the newest supported Proto.Actor, also beside members with the oldest", (*runner).protoActor},
 	{"compile", "everything compiles without cgo, and the fuzz targets build", (*runner).compile},
 	{"fuzz", "every fuzz target, some thousand runs each", (*runner).fuzz},
 	{"packages", "the packages are built, installed under a real systemd, and run as their manifests say", (*runner).packages},
