@@ -109,7 +109,6 @@ func (p porter) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, e
 
 // ClientHandshake checks that the dialled member answers.
 func (p porter) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	raw = quiet(raw) // not in the dialer: gRPC sets its options only on a plain TCP connection
 	if p.ring == nil {
 		return p.TransportCredentials.ClientHandshake(ctx, authority, raw)
 	}

@@ -53,7 +53,7 @@ func (p *porch) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &caller{Conn: quiet(conn), porch: p, host: hostOf(conn.RemoteAddr())}
+	c := &caller{Conn: conn, porch: p, host: hostOf(conn.RemoteAddr())}
 	c.moved.L = &c.mu
 	p.wait(c)
 	return c, nil
