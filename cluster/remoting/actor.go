@@ -1,16 +1,12 @@
 package remoting
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"hash/maphash"
 	"log/slog"
 	"maps"
 	"math/rand/v2"
-	"net"
 	"runtime/debug"
-	"syscall"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -29,9 +25,10 @@ type (
 	open     struct{}
 	peersAre struct{ addrs map[string]string }
 	dialled  struct {
-		name    string
-		gen     uint64
-		outcome outcome
+		name string
+		gen  uint64
+		addr string
+		err  error
 	}
 	expired struct {
 		name string
@@ -44,8 +41,9 @@ type (
 		envelopes []*process.Envelope
 		tokens    int // of in.room
 	}
-	leave  struct{ flushed chan struct{} }
-	review struct{}
+	leave        struct{ flushed chan struct{} }
+	review       struct{}
+	controlWaits struct{} // in Remoting.control
 )
 
 // shell is the one actor that peers can reach. It owns all links.
@@ -66,6 +64,9 @@ type line struct {
 	linkState
 	timer *time.Timer
 	heard uint64 // the inbound connection that the link has admitted, 0: none
+
+	controlIn *inbound // the control connection of the present session, or nil
+	report    dialReport
 }
 
 func newShell(r *Remoting) *shell {
@@ -73,6 +74,7 @@ func newShell(r *Remoting) *shell {
 }
 
 func (g *shell) Receive(ctx actor.Context) {
+	g.drainControl()
 	if g.leaving != nil {
 		g.farewell(ctx.Message())
 		return
@@ -81,12 +83,13 @@ func (g *shell) Receive(ctx actor.Context) {
 	case *arrived:
 		g.inbounds[m.in.id] = m.in
 		for _, env := range m.envelopes {
+			g.drainControl()
 			g.envelope(m.in, env)
 			g.hear(env.GetFrom())
 		}
 		m.done()
 	case dialled:
-		g.step(m.name, Dialled{m.gen, m.outcome})
+		g.dialled(m)
 	case expired:
 		g.step(m.name, Expired{m.gen})
 	case outLost:
@@ -175,8 +178,8 @@ func (g *shell) hear(name string) {
 	if now == l.heard {
 		return
 	}
-	if in := g.inbounds[now]; in != nil && in.conn != nil {
-		in.conn.admit()
+	if in := g.inbounds[now]; in != nil {
+		in.admit()
 	}
 	if in := g.inbounds[l.heard]; in != nil && in.conn != nil {
 		in.conn.dismiss()
@@ -209,7 +212,7 @@ func (g *shell) perform(name string, l *line, fx effect) {
 	r := g.r
 	switch fx := fx.(type) {
 	case Dial:
-		r.dial(fx.Addr, fx.Timeout, func(o outcome) { r.tell(dialled{name, fx.Gen, o}) })
+		r.work.Go(func() { r.tell(dialled{name, fx.Gen, fx.Addr, r.probe(fx.Addr, fx.Timeout)}) })
 	case Arm:
 		if l.timer != nil {
 			l.timer.Stop()
@@ -219,25 +222,33 @@ func (g *shell) perform(name string, l *line, fx effect) {
 		g.post(endpoint{name, fx.Addr}, 0, kindHello, helloBody{
 			Cluster: r.cfg.Cluster, Addr: r.Addr(), Session: fx.Session,
 			SeenIncarnation: fx.SeenIncarnation, SeenSession: fx.SeenSession, Up: fx.Up,
-			Challenge: fx.Challenge, Seal: r.cfg.Seal,
+			Challenge: fx.Challenge, Seal: r.cfg.Seal, Control: !r.cfg.noControl,
 		}.encode())
 	case SendPing:
-		g.post(endpoint{name, fx.Addr}, fx.Incarnation, kindPing, encodeNonce(fx.Nonce))
+		g.postOnBoth(endpoint{name, fx.Addr}, fx.Incarnation, kindPing, encodeNonce(fx.Nonce))
 	case SendPong:
-		g.post(endpoint{name, fx.Addr}, fx.Incarnation, kindPong, encodeNonce(fx.Nonce))
+		g.postOnBoth(endpoint{name, fx.Addr}, fx.Incarnation, kindPong, encodeNonce(fx.Nonce))
 	case SendReplaced:
 		r.stats.refused.Add(1)
 		g.post(endpoint{name, fx.Addr}, fx.Incarnation, kindReplaced, refusalBody{Challenge: fx.Challenge}.encode())
 	case TellReplaced:
 		g.call("links", func() { r.onLink(Replaced{model.Member{Name: name, Incarnation: fx.Incarnation}}) })
 	case Admit:
-		r.out.keep(endpoint{name, fx.Addr})
+		to := endpoint{name, fx.Addr}
+		if !r.out.keep(to) { // it ended while the link was not up
+			r.tell(outLost{to})
+		}
+		if l.Control && !r.cfg.noControl {
+			r.out.addControl(to, r.envelope(kindControl, fx.Incarnation, encodeNonce(l.Session)))
+		}
 		g.admit(name, &admission{fx.Addr, fx.Incarnation})
 	case Bar:
 		g.admit(name, nil)
 	case Forget:
+		l.closeControl()
 		r.out.drop(endpoint{name, fx.Addr})
 	case TellUp:
+		l.report = dialReport{}
 		r.log.Info("link up", slog.String("peer", name), slog.String("incarnation", hex(fx.Incarnation)), slog.String("addr", l.Addr))
 		g.rose(name, l.Addr)
 		g.call("links", func() { r.onLink(LinkUp{model.Member{Name: name, Incarnation: fx.Incarnation}}) })
@@ -283,31 +294,6 @@ func (g *shell) call(what string, f func()) {
 		}
 	}()
 	f()
-}
-
-// dial finds out, in another goroutine, whether a process listens at addr.
-func (r *Remoting) dial(addr string, timeout time.Duration, answer func(outcome)) {
-	r.work.Go(func() {
-		ctx, cancel := context.WithTimeout(r.quit, timeout)
-		defer cancel()
-		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", addr)
-		switch {
-		case err == nil:
-			self := conn.LocalAddr().String() == conn.RemoteAddr().String()
-			conn.Close()
-			if self { // on loopback, a dial of a free port can meet itself
-				answer(refusedDial)
-				return
-			}
-			answer(accepted)
-		case errors.Is(err, syscall.ECONNREFUSED):
-			answer(refusedDial)
-		case errors.Is(err, syscall.ECONNRESET):
-			answer(resetDial)
-		default:
-			answer(failedDial)
-		}
-	})
 }
 
 // silence stops all timers and dials.

@@ -150,8 +150,9 @@ func (r *Remoting) admitQuestion(ctx context.Context, q *process.Envelope) (Answ
 
 // An Asker is a process that has no links, and puts questions to members all the same.
 type Asker struct {
-	cfg  Config
-	ring *keyring.Ring
+	cfg   Config
+	ring  *keyring.Ring
+	names *resolver
 }
 
 // NewAsker returns one that asks in the name of cfg.Name, a member of cfg.Cluster, with the certificate of cfg.TLS. It needs no more
@@ -161,7 +162,7 @@ func NewAsker(cfg Config) (*Asker, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Asker{cfg, ring}, nil
+	return &Asker{cfg, ring, newResolver(context.Background(), systemLookup)}, nil
 }
 
 // Ask puts a question of a kind to the member at addr, once, and returns its name and its answer. What the question is about has at most
@@ -169,16 +170,20 @@ func NewAsker(cfg Config) (*Asker, error) {
 func (a *Asker) Ask(ctx context.Context, addr, kind string, about []byte) (from string, answer []byte, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	addrs, err := a.names.resolve(ctx, addr)
+	if err != nil {
+		return "", nil, reasonAt(addr, err)
+	}
 	var refused atomic.Pointer[error] // gRPC has it only in a longer text
-	dial := grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
-		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", addr) // no proxy between members
+	dial := func(ctx context.Context, _ string) (net.Conn, error) {
+		conn, err := connect(ctx, addrs)
 		if err != nil {
 			err = cause(err)
 			refused.Store(&err)
 		}
 		return conn, err
-	})
-	conn, err := grpc.NewClient("passthrough:///"+addr, append(dialOptions(a.ring, ""), dial)...)
+	}
+	conn, err := grpc.NewClient("passthrough:///"+addr, dialOptions(a.ring, "", dial)...)
 	if err != nil {
 		return "", nil, fmt.Errorf("%w: %s: %w", ErrNoAnswer, addr, err)
 	}

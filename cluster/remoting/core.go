@@ -55,6 +55,7 @@ type linkState struct {
 	Early       int      // dials of this check that did not wait for their pause
 	Retired     []uint64 // incarnations that a newer one has replaced
 	Seal        string   // of the secret that shows the end of that incarnation; empty: nothing does
+	Control     bool     // that incarnation accepts a control connection
 	Doubted     bool     // that incarnation was told silent; its end is told if its port refuses later
 }
 
@@ -282,7 +283,7 @@ func (l linkState) hello(ev Hello) (linkState, []effect) {
 		l.Seal = ev.Seal
 	}
 	l.Incarnation, l.Theirs, l.Addr, l.In = ev.Incarnation, ev.Session, ev.Addr, ev.In
-	l.Doubted = false
+	l.Doubted, l.Control = false, ev.control
 	if ev.SeenIncarnation == l.Self && ev.SeenSession == l.Session {
 		return l.rise(ev, fx)
 	}

@@ -90,6 +90,8 @@ func (g *shell) linkKind(in *inbound, name string, env *process.Envelope) {
 		g.step(name, Ping{inc, nonce, in.addr, in.id})
 	case kind == kindPong && okNonce:
 		g.step(name, Pong{inc, nonce, in.id})
+	case kind == kindControl && okNonce && in.control:
+		g.acceptControl(in, name, inc, nonce)
 	case kind == kindBye:
 		g.step(name, Bye{inc, in.id})
 	case (kind == kindRefused || kind == kindReplaced) && env.GetToIncarnation() == g.r.cfg.Incarnation:
@@ -139,7 +141,7 @@ func (g *shell) hello(in *inbound, name string, inc uint64, body []byte) {
 	g.line(name)
 	g.step(name, Hello{
 		Incarnation: inc, Session: h.Session, SeenIncarnation: h.SeenIncarnation, SeenSession: h.SeenSession,
-		Up: h.Up, Addr: h.Addr, In: in.id, Challenge: h.Challenge, Seal: h.Seal,
+		Up: h.Up, Addr: h.Addr, In: in.id, Challenge: h.Challenge, Seal: h.Seal, control: h.Control,
 	})
 }
 

@@ -100,6 +100,7 @@ func TestLongPauseIsSilenceAndHeals(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes as long as keepalive does: 13 s")
 	}
+	t.Parallel()
 	a := startNode(t, Config{Name: "a"})
 	a.Open()
 	b, addr := spawn(t, "b", "127.0.0.1:0", a)

@@ -2,7 +2,9 @@ package remoting
 
 import (
 	"log/slog"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/peer"
@@ -32,6 +34,44 @@ type inbound struct {
 	room   chan struct{} // the tokens of the batches that the shell has not handled yet
 	conn   *caller       // nil in tests without a connection
 	speaks []string      // the names that the peer's certificate lets it use; nil without TLS: any
+
+	control  bool          // its first envelope was kindControl; set before the shell sees it
+	admitted chan struct{} // gets a token when a link begins to read it
+}
+
+// admit says that a link reads from the connection.
+func (in *inbound) admit() {
+	if in.conn != nil {
+		in.conn.admit()
+	}
+	select {
+	case in.admitted <- struct{}{}:
+	default:
+	}
+}
+
+func (in *inbound) close() {
+	if in.conn != nil {
+		_ = in.conn.Close()
+	}
+}
+
+// acknowledge tells the peer with an empty message that a link reads the connection, and repeats that until stop. While the peer
+// receives these it sends no keepalive ping, which could time out behind its own bulk data.
+func (in *inbound) acknowledge(stream wire.Server, stop <-chan struct{}) {
+	var again <-chan time.Time
+	for {
+		select {
+		case <-in.admitted:
+		case <-again:
+		case <-stop:
+			return
+		}
+		if stream.Send(&wire.RemoteMessage{}) != nil {
+			return
+		}
+		again = time.After(keepaliveTime / 2)
+	}
 }
 
 // Receive serves one connection until it ends.
@@ -52,8 +92,13 @@ func (rd *reader) Receive(stream wire.Server) (err error) {
 	case <-stream.Context().Done():
 		return stream.Context().Err()
 	}
+	var sending sync.WaitGroup
+	stop := make(chan struct{})
+	sending.Go(func() { in.acknowledge(stream, stop) })
+	defer sending.Wait()
+	defer close(stop)
 	defer r.tell(inLost{in.id})
-	for {
+	for first := true; ; first = false {
 		m, err := stream.Recv()
 		if err != nil {
 			return err
@@ -61,6 +106,9 @@ func (rd *reader) Receive(stream wire.Server) (err error) {
 		envelopes := r.screen(m, in.addr)
 		if len(envelopes) == 0 {
 			continue
+		}
+		if first {
+			in.control = envelopes[0].GetKind() == kindControl
 		}
 		tokens := 1 + proto.Size(m)/tokenBytes
 		for range tokens {
@@ -70,7 +118,17 @@ func (rd *reader) Receive(stream wire.Server) (err error) {
 				return stream.Context().Err()
 			}
 		}
-		r.tell(&arrived{in, envelopes, tokens})
+		batch := &arrived{in, envelopes, tokens}
+		if !in.control {
+			r.tell(batch)
+			continue
+		}
+		select {
+		case r.control <- batch:
+			r.tell(controlWaits{})
+		case <-stream.Context().Done():
+			return stream.Context().Err()
+		}
 	}
 }
 
@@ -85,7 +143,7 @@ func (rd *reader) greet(stream wire.Server) (*inbound, error) {
 		rd.r.stats.foreign.Add(1)
 		return nil, status.Error(codes.InvalidArgument, "say first who you are")
 	}
-	in := &inbound{id: rd.next.Add(1), addr: addr, room: make(chan struct{}, inFlight)}
+	in := &inbound{id: rd.next.Add(1), addr: addr, room: make(chan struct{}, inFlight), admitted: make(chan struct{}, 1)}
 	if p, has := peer.FromContext(stream.Context()); has {
 		if who, ours := p.AuthInfo.(identity); ours {
 			in.conn, in.speaks = who.conn, who.names

@@ -81,7 +81,8 @@ type Config struct {
 	Known  func(name string) bool
 	Logger *slog.Logger // nil: the actor system's
 
-	poll time.Duration // between looks at the files of TLS
+	poll      time.Duration // between looks at the files of TLS
+	noControl bool          // for tests: behave as a version without control connections
 }
 
 // A LinkEvent is LinkUp, LinkDown or Replaced.
@@ -129,6 +130,9 @@ type Remoting struct {
 	met      sync.Map                             // the addresses of all peers so far, as keys
 	seq      atomic.Uint64
 	out      *writers
+	control  chan *arrived // from control connections, for the shell
+	names    *resolver
+	loopback error // see onlyLoopback
 	stats    counters
 	warn     limiter
 	lost     chan struct{} // closed when the port is lost
@@ -165,13 +169,17 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 	}
 	r := &Remoting{
 		cfg: cfg, log: cfg.Logger, ring: ring, system: system, handlers: map[string]func(model.Member, []byte){},
-		answers: map[string]AnswerFunc{}, asked: make(chan struct{}, maxQuestions),
+		answers: map[string]AnswerFunc{}, asked: make(chan struct{}, maxQuestions), control: make(chan *arrived, controlBatches),
 		onLink: func(LinkEvent) {}, gate: make(chan struct{}), lost: make(chan struct{}), server: grpc.NewServer(serverOptions(ring)...),
 	}
 	r.admitted.Store(&map[string]admission{})
 	r.quit, r.cancel = context.WithCancel(context.Background())
+	r.names, r.loopback = newResolver(r.quit, systemLookup), onlyLoopback(cfg, listener.Addr())
 	r.out = &writers{
-		system: system.ID, self: cfg.Advertise, dial: func(peer string) []grpc.DialOption { return dialOptions(ring, peer) }, current: map[endpoint]*writer{}, most: descriptors.Share(maxGreeted),
+		system: system.ID, self: cfg.Advertise, control: map[endpoint]*controlLane{}, current: map[endpoint]*writer{}, most: descriptors.Share(maxGreeted),
+		dial: func(peer string, control bool) []grpc.DialOption {
+			return dialOptions(ring, peer, func(ctx context.Context, addr string) (net.Conn, error) { return r.dialLink(ctx, addr, control) })
+		},
 		lost: func(at endpoint) { r.tell(outLost{at}) },
 		failed: func(addr string, err error) {
 			r.stats.failures.Add(1)

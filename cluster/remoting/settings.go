@@ -18,7 +18,8 @@ const (
 	maxHeaders     = 16 << 10         // bytes of the headers of a stream, decoded
 	keepaliveTime  = 10 * time.Second
 	keepaliveReply = 3 * time.Second
-	window         = 4 << 20 // bytes in flight per stream and per connection
+	window         = 4 << 20 // bytes of a stream that are sent and not yet read
+	inNetwork      = 1 << 20 // bytes of a connection in sockets and routers, whose queues control messages may share
 	maxStreams     = 1       // per connection; a member uses one
 
 	handshakeTimeout = 5 * time.Second // for a connection that does not speak the protocol
@@ -31,14 +32,14 @@ func serverOptions(ring *keyring.Ring) []grpc.ServerOption {
 		grpc.Creds(porterOf(ring, "")),
 		grpc.MaxRecvMsgSize(maxMessage), grpc.MaxSendMsgSize(maxAnswer), grpc.MaxHeaderListSize(maxHeaders),
 		grpc.ForceServerCodecV2(newCodec()),
-		grpc.InitialWindowSize(window), grpc.InitialConnWindowSize(window),
+		grpc.InitialWindowSize(window), grpc.InitialConnWindowSize(inNetwork),
 		grpc.ConnectionTimeout(handshakeTimeout), grpc.MaxConcurrentStreams(maxStreams), grpc.WaitForHandlers(true),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveTime, Timeout: keepaliveReply}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveTime / 2, PermitWithoutStream: true}),
 	}
 }
 
-func dialOptions(ring *keyring.Ring, peer string) []grpc.DialOption {
+func dialOptions(ring *keyring.Ring, peer string, dial func(context.Context, string) (net.Conn, error)) []grpc.DialOption {
 	return []grpc.DialOption{
 		grpc.WithTransportCredentials(porterOf(ring, peer)),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxAnswer), grpc.MaxCallSendMsgSize(maxMessage)),
@@ -53,8 +54,6 @@ func dialOptions(ring *keyring.Ring, peer string) []grpc.DialOption {
 			MinConnectTimeout: connectTimeout,
 		}),
 		grpc.WithIdleTimeout(0),
-		grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
-			return (&net.Dialer{}).DialContext(ctx, "tcp", addr) // no proxy between members
-		}),
+		grpc.WithContextDialer(dial),
 	}
 }

@@ -14,6 +14,7 @@ const (
 	kindHello       = "link.hello"
 	kindPing        = "link.ping"
 	kindPong        = "link.pong"
+	kindControl     = "link.control" // opens a control connection; body: the sender's session
 	kindBye         = "link.bye"
 	kindRefused     = "link.refused"
 	kindReplaced    = "link.replaced"
@@ -40,6 +41,7 @@ type helloBody struct {
 	Up              bool   `json:"up"`
 	Challenge       uint64 `json:"challenge,omitempty"`
 	Seal            string `json:"seal,omitempty"`
+	Control         bool   `json:"control,omitempty"` // the sender accepts a control connection
 }
 
 // refusalBody is JSON: why a hello is turned away, and what shows that the hello was received.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"io"
+	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -19,6 +21,7 @@ const (
 	batchBytes     = 4 << 20     // a batch is sent when it has this many, or batchLength envelopes
 	batchLength    = 128
 	maxQueued      = 64 << 20 // bytes that wait for one peer
+	unbounded      = math.MaxInt
 
 	maxGreeted  = 256              // connections to peers that no link is up with; fewer if the process may have few descriptors
 	greetWithin = 10 * time.Second // how long such a connection may last
@@ -32,13 +35,14 @@ type endpoint struct{ name, addr string }
 type writers struct {
 	system string // its id
 	self   string // our address
-	dial   func(name string) []grpc.DialOption
+	dial   func(name string, control bool) []grpc.DialOption
 	lost   func(endpoint)               // the present connection ended, and we did not mean it
 	most   int                          // connections that no link keeps
 	failed func(addr string, err error) // a connection could not be made
 
 	mu      sync.Mutex
 	current map[endpoint]*writer
+	control map[endpoint]*controlLane
 	opened  uint64
 	closed  bool
 	live    sync.WaitGroup
@@ -55,6 +59,9 @@ type writer struct {
 	cancel context.CancelFunc
 	wake   chan struct{} // holds a token while the queue may be non-empty
 
+	control  bool        // it is a control connection
+	accepted atomic.Bool // and the peer has said that it reads it
+
 	mu     sync.Mutex
 	queue  []item
 	queued int // bytes in queue
@@ -69,10 +76,6 @@ type item struct {
 // send queues env for a member at an address. With connect it may make a connection; without, a missing one is ErrNoLink, and a full queue
 // is ErrBacklog.
 func (ws *writers) send(to endpoint, env *process.Envelope, connect bool) error {
-	data, err := proto.Marshal(env)
-	if err != nil {
-		return err // a name that is not UTF-8
-	}
 	ws.mu.Lock()
 	w, ok := ws.current[to]
 	if !ok && connect && !ws.closed {
@@ -82,7 +85,10 @@ func (ws *writers) send(to endpoint, env *process.Envelope, connect bool) error 
 	if !ok {
 		return ErrNoLink
 	}
-	return w.push(item{&wire.MessageEnvelope{MessageData: data}, reserved(env.GetKind())}, !connect)
+	if connect {
+		return w.push(env, unbounded)
+	}
+	return w.push(env, maxQueued)
 }
 
 // open is called with mu held. A stranger can make us greet any address, so connections that no link keeps are bounded in
@@ -103,28 +109,38 @@ func (ws *writers) open(to endpoint) *writer {
 		oldest.cancel()
 	}
 	ws.opened++
-	w := &writer{all: ws, to: to, born: ws.opened, wake: make(chan struct{}, 1)}
+	w := ws.start(to, false)
+	ws.current[to] = w
+	return w
+}
+
+// start begins to connect. It is called with mu held.
+func (ws *writers) start(to endpoint, control bool) *writer {
+	w := &writer{all: ws, to: to, control: control, born: ws.opened, wake: make(chan struct{}, 1)}
 	w.ctx, w.cancel = context.WithCancel(context.Background())
 	w.limit = time.AfterFunc(greetWithin, w.cancel)
-	ws.current[to] = w
 	ws.live.Go(w.run)
 	return w
 }
 
-// keep lets the present connection last: a link is up.
-func (ws *writers) keep(to endpoint) {
+// keep lets the present connection last: a link is up. It is false if there is none.
+func (ws *writers) keep(to endpoint) bool {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	if w, ok := ws.current[to]; ok {
+	w, ok := ws.current[to]
+	if ok {
 		w.kept = true
 		w.limit.Stop()
 	}
+	return ok
 }
 
 // drop closes the connection, with what waits in it and without a word to the link.
 func (ws *writers) drop(to endpoint) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
+	ws.closeControl(to)
+	delete(ws.control, to)
 	if w, ok := ws.current[to]; ok {
 		delete(ws.current, to)
 		w.cancel()
@@ -136,15 +152,25 @@ func (ws *writers) close() {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	ws.closed = true
+	for to := range ws.control {
+		ws.closeControl(to)
+	}
+	clear(ws.control)
 	for to, w := range ws.current {
 		delete(ws.current, to)
 		w.cancel()
 	}
 }
 
-func (w *writer) push(e item, bounded bool) error {
+// push queues env, unless more than most bytes would wait then.
+func (w *writer) push(env *process.Envelope, most int) error {
+	data, err := proto.Marshal(env)
+	if err != nil {
+		return err // a name that is not UTF-8
+	}
+	e := item{&wire.MessageEnvelope{MessageData: data}, reserved(env.GetKind())}
 	w.mu.Lock()
-	if bounded && w.queued+len(e.MessageData) > maxQueued {
+	if w.queued+len(e.MessageData) > most {
 		w.mu.Unlock()
 		return ErrBacklog
 	}
@@ -186,7 +212,7 @@ func (w *writer) take() []*wire.MessageEnvelope {
 // run connects, writes until the connection ends, and says so.
 func (w *writer) run() {
 	defer w.limit.Stop()
-	conn, err := grpc.NewClient("passthrough:///"+w.to.addr, w.all.dial(w.to.name)...)
+	conn, err := grpc.NewClient("passthrough:///"+w.to.addr, w.all.dial(w.to.name, w.control)...)
 	if err == nil {
 		w.converse(conn)
 	}
@@ -196,9 +222,11 @@ func (w *writer) run() {
 	present := ws.current[w.to] == w
 	if present {
 		delete(ws.current, w.to)
+		ws.closeControl(w.to) // or it would answer the check for a link that can make no main connection
 	}
+	lost := present || ws.controlEnded(w)
 	ws.mu.Unlock()
-	if present {
+	if lost {
 		ws.lost(w.to)
 	}
 	if conn != nil {
@@ -212,11 +240,15 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 		w.all.failed(w.to.addr, err)
 		return
 	}
-	w.all.live.Go(func() { // whatever the peer sends here, only the end matters
+	w.all.live.Go(func() { // see inbound.acknowledge
 		defer w.cancel()
 		for {
 			if _, err := stream.Recv(); err != nil {
 				return
+			}
+			if w.control {
+				w.limit.Stop()
+				w.accepted.Store(true)
 			}
 		}
 	})

@@ -1,0 +1,139 @@
+package remoting
+
+import (
+	"time"
+
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+const (
+	maxControlBody   = 64 << 10               // a larger body would delay other control messages
+	maxControlQueued = 4 << 20                // bytes that wait for one control connection
+	controlRetry     = 100 * time.Millisecond // between attempts to make a control connection
+	controlBatches   = 64                     // that wait for the shell, from all peers
+)
+
+// SendControl is Send for small messages that must not wait behind others, such as heartbeats and votes. They travel on a TCP connection
+// of their own and reach the same handlers. They are not ordered with those of Send, and the last ones before Stop may be lost.
+//
+// It falls back to Send for a body over 64 KiB, for a peer whose version has no control connection, and while that connection is being
+// made. Except across such a fallback, control messages keep their order.
+func (r *Remoting) SendControl(name, kind string, body []byte) error {
+	to, linked := (*r.admitted.Load())[name]
+	if linked && !r.stopped.Load() && len(body) <= maxControlBody && len(kind) <= maxName {
+		if w := r.out.controlWriter(endpoint{name, to.addr}); w != nil && w.accepted.Load() {
+			return w.push(r.envelope(kind, to.incarnation, body), maxControlQueued)
+		}
+	}
+	return r.Send(name, kind, body)
+}
+
+// A controlLane is the sending side of a session's control connection. It is guarded by writers.mu.
+type controlLane struct {
+	opening *process.Envelope // the first envelope on each connection: it names the session
+	writer  *writer           // nil while there is no connection
+	retryAt time.Time
+}
+
+// addControl gives a link a control connection until drop.
+func (ws *writers) addControl(to endpoint, opening *process.Envelope) {
+	ws.mu.Lock()
+	if ws.control[to] == nil && !ws.closed {
+		ws.control[to] = &controlLane{opening: opening}
+	}
+	ws.mu.Unlock()
+	ws.controlWriter(to)
+}
+
+// controlWriter returns the link's control connection, and dials it if that is due. It is nil if there is none.
+func (ws *writers) controlWriter(to endpoint) *writer {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	lane := ws.control[to]
+	if lane == nil {
+		return nil
+	}
+	if lane.writer == nil && !time.Now().Before(lane.retryAt) {
+		lane.writer = ws.start(to, true)
+		_ = lane.writer.push(lane.opening, unbounded) // Start has checked that our name encodes
+	}
+	return lane.writer
+}
+
+// controlEnded says whether the link has to check on its peer. The main connection may be idle, and would then notice a lost peer late.
+// A control connection that cannot be made does not disturb the link. It is called with mu held.
+func (ws *writers) controlEnded(w *writer) bool {
+	lane := ws.control[w.to]
+	if lane == nil || lane.writer != w {
+		return false
+	}
+	lane.writer = nil
+	if w.accepted.Load() {
+		return true
+	}
+	lane.retryAt = time.Now().Add(controlRetry)
+	return false
+}
+
+// closeControl ends the present control connection. It is called with mu held.
+func (ws *writers) closeControl(to endpoint) {
+	if lane := ws.control[to]; lane != nil && lane.writer != nil {
+		lane.writer.cancel()
+		lane.writer = nil
+	}
+}
+
+// postOnBoth sends a ping or a pong. The copy on the main connection replaces that connection if it was lost; the other one does not wait
+// behind bulk data.
+func (g *shell) postOnBoth(at endpoint, to uint64, kind string, body []byte) {
+	env := g.r.envelope(kind, to, body)
+	g.say(at, env)
+	if w := g.r.out.controlWriter(at); w != nil {
+		_ = w.push(env, maxControlQueued) // pings are repeated
+	}
+}
+
+// acceptControl makes in the control connection of a link if it belongs to the present session. Otherwise it is closed, and the peer
+// tries again.
+func (g *shell) acceptControl(in *inbound, name string, incarnation, session uint64) {
+	l := g.links[name]
+	if l == nil || !l.linked() || l.Incarnation != incarnation || l.Theirs != session || l.controlIn != nil && l.controlIn.id >= in.id {
+		in.close()
+		return
+	}
+	l.closeControl()
+	l.controlIn = in
+	in.admit()
+}
+
+func (l *line) closeControl() {
+	if l.controlIn != nil {
+		l.controlIn.close()
+		l.controlIn = nil
+	}
+}
+
+// onControl handles an envelope from a control connection. For the link's state machine it has come over the main connection.
+func (g *shell) onControl(in *inbound, env *process.Envelope) {
+	switch l := g.links[env.GetFrom()]; {
+	case env.GetKind() == kindControl:
+		g.envelope(in, env)
+	case l != nil && l.controlIn == in:
+		g.envelope(&inbound{id: l.In, addr: in.addr, speaks: in.speaks}, env)
+	default:
+		g.r.stats.stale.Add(1)
+	}
+}
+
+// drainControl handles the control messages that wait now. They do not pass through the mailbox, where bulk data would be ahead.
+func (g *shell) drainControl() {
+	for range len(g.r.control) {
+		batch := <-g.r.control
+		if g.leaving == nil {
+			for _, env := range batch.envelopes {
+				g.onControl(batch.in, env)
+			}
+		}
+		batch.done()
+	}
+}
