@@ -67,7 +67,11 @@ func (b backend) Actors(ctx context.Context, match string) admin.ActorTree {
 // controls is a Control for callers that may be elsewhere: what this member knows by itself comes without an error.
 type controls struct{ Control }
 
-func (c controls) Wishes(context.Context) ([]model.Wish, error)   { return c.Control.Wishes(), nil }
+func (c controls) Wishes(ctx context.Context) ([]model.Wish, error) {
+	c.body.Refresh(ctx)
+	return c.Control.Wishes(), nil
+}
+
 func (c controls) History(context.Context) ([]model.Event, error) { return c.Control.History(), nil }
 
 // Events implements admin.Controls.

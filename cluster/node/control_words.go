@@ -3,13 +3,13 @@ package node
 import (
 	"context"
 
-	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/wishes"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // ErrNotDone means that something that was asked for has ended without being done. The error says why, and matches the error of package
 // admin for that if there is one.
-var ErrNotDone = assembly.ErrNotDone
+var ErrNotDone = wishes.ErrNotDone
 
 // Every word below is one wish, or the end of one. A unit without a copy is all units of its group, and the zero unit is all there are.
 

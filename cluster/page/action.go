@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/wishes"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -115,7 +115,8 @@ func (a *action) give(ctx context.Context, v *visit) error {
 		return c.Controls().Withdraw(ctx, a.wish.ID, c.By)
 	}
 	if v.Q("do") == "switchover" {
-		a.wish.Until = time.Now().Add(time.Minute) // like the command's, it must not surprise somebody much later
+		a.wish, err = wishes.Switchover(ctx, c, a.wish.Unit.String())
+		return err
 	}
 	a.wish, err = c.Controls().Ask(ctx, a.wish)
 	return err

@@ -183,6 +183,7 @@ func TestAnOrderNeedsAPostOfThePageAndAReason(t *testing.T) {
 func TestEachOrderIsWhatItsCommandLineSays(t *testing.T) {
 	t.Parallel()
 	b := visit(t, start(t).owner)
+	b.asks("act", "do=switchover&unit=front&reason=test", 409, "has no standby") // refused at once, like the command
 	for _, line := range []string{"move front solo", "restart front", "clear front", "rebalance front", "lock front", "pause front", "unpermit front solo", "block solo"} {
 		form := "unit=front&member=solo&reason=test&do=" + strings.Fields(line)[0]
 		b.asks("act?"+form, "", 200, "gendac "+line+" --reason")

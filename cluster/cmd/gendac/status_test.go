@@ -96,6 +96,31 @@ func (m *window) Switchover(_ context.Context, group string) error {
 	return m.refusal
 }
 
+func (m *window) Controls() admin.Controls { return switching{of: m} }
+
+// switching has the wish of a window's switchover, between an earlier one and one that was refused.
+type switching struct {
+	admin.Controls
+	of *window
+}
+
+func (switching) Wishes(context.Context) ([]model.Wish, error) {
+	pair := model.Unit{Group: "pair"}
+	return []model.Wish{
+		{ID: 1, What: model.Move, Unit: pair, State: model.Done},
+		{ID: 2, What: model.Move, Unit: pair, Begun: true},
+		{ID: 3, What: model.Move, Unit: pair, State: model.Refused},
+	}, nil
+}
+
+func (s switching) Await(_ context.Context, id uint64) (model.Wish, error) {
+	w := model.Wish{ID: id, What: model.Move}
+	if g, _ := s.of.Status().Group("pair"); id == 2 && g.Active == "b1" {
+		w.State = model.Done
+	}
+	return w, nil
+}
+
 func serve(t *testing.T, m admin.Backend) string {
 	t.Helper()
 	s, err := admin.NewServer("127.0.0.1:0", m)
@@ -218,41 +243,41 @@ func TestSwitchoverWaitsUntilTheOtherOneActs(t *testing.T) {
 
 // TestASwitchoverSucceedsOnlyIfItsTargetActs: a higher epoch says nothing of who acts, nor of whether it does.
 func TestASwitchoverSucceedsOnlyIfItsTargetActs(t *testing.T) {
-	before := admin.Group{Name: "pair", Active: "a1", Epoch: 2, Standby: []string{"b1"}, Phase: "running"}
 	dead := []admin.Member{{Name: "a1", State: "up"}, {Name: "b1", State: "dead"}}
 	for name, c := range map[string]struct {
-		now  admin.Status
-		over bool
-		want string // the error
+		now   admin.Status
+		state model.WishState
+		want  string // the error
 	}{
-		"quiescing":        {now: admin.Status{Groups: []admin.Group{{Name: "pair", Active: "a1", Epoch: 2, Phase: "quiescing"}}}},
-		"the target acts":  {now: admin.Status{Groups: []admin.Group{{Name: "pair", Active: "b1", Epoch: 3, Phase: "running"}}}, over: true},
-		"it is starting":   {now: admin.Status{Groups: []admin.Group{{Name: "pair", Active: "b1", Epoch: 3, Phase: "starting"}}}},
-		"nobody is active": {now: admin.Status{Groups: []admin.Group{{Name: "pair", Epoch: 3, Phase: "idle"}}}},
+		"the target acts": {now: admin.Status{Groups: []admin.Group{{Name: "pair", Active: "b1", Epoch: 3, Phase: "running"}}}, state: model.Done},
+		"it is starting": {
+			now:  admin.Status{Groups: []admin.Group{{Name: "pair", Active: "b1", Epoch: 3, Phase: "starting"}}},
+			want: `group "pair": ordered, and not done within 1s: active b1, epoch 3`,
+		},
 		"the target died before it was activated": {
-			now: admin.Status{Groups: []admin.Group{{Name: "pair", Active: "a1", Epoch: 3, Phase: "running"}}, Members: dead}, over: true,
+			now: admin.Status{Groups: []admin.Group{{Name: "pair", Active: "a1", Epoch: 3, Phase: "running"}}, Members: dead}, state: model.Refused,
 			want: `group "pair": b1 did not take over: a1 is active, epoch 3: b1 is dead`,
 		},
 		"the target died after it was activated": {
-			now: admin.Status{Groups: []admin.Group{{Name: "pair", Lost: "b1", Epoch: 3, Phase: "idle"}}, Members: dead}, over: true,
-			want: `group "pair": b1 took over and is lost, epoch 3: b1 is dead`,
+			now:  admin.Status{Groups: []admin.Group{{Name: "pair", Lost: "b1", Epoch: 3, Phase: "idle"}}, Members: dead},
+			want: `group "pair": ordered, and not done within 1s: active -, epoch 3: b1 is dead`,
 		},
 		"it failed to start": {
 			now: admin.Status{
 				Groups: []admin.Group{{Name: "pair", Active: "a1", Epoch: 4, Phase: "starting"}},
 				Alarms: []string{"pair: redundancy-lost: no standby for a1: b1 has failed lately (pair/daemon: no disk) until 12:00", "other: x"},
-			}, over: true,
+			}, state: model.Refused,
 			want: `group "pair": b1 did not take over: a1 is active, epoch 4: redundancy-lost: no standby for a1: b1 has failed lately (pair/daemon: no disk) until 12:00`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			done, over, err := judge(before, c.now)
+			done, err := switched("pair", model.Wish{Member: "b1", State: c.state}, c.now, time.Second)
 			text := ""
 			if err != nil {
 				text = err.Error()
 			}
-			if over != c.over || text != c.want || done.Done != (over && err == nil) {
-				t.Errorf("over %v, done %+v, %q; want over %v, %q", over, done, text, c.over, c.want)
+			if text != c.want || done.Done != (err == nil) {
+				t.Errorf("done %+v, %q; want %q", done, text, c.want)
 			}
 		})
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/wishes"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -86,77 +88,51 @@ func switchover(ctx context.Context, member admin.Client, group string, wait tim
 	if wait == 0 {
 		return switchedJSON{Group: group}, member.Switchover(ctx, group)
 	}
-	look := func(ctx context.Context) (admin.Status, error) {
-		o, err := member.Overview(ctx, admin.Selection{Group: group, List: 1})
-		return o.Status, err
-	}
-	before, err := look(ctx)
+	begun, err := wishes.Switchover(ctx, member, group)
 	if err != nil {
 		return switchedJSON{}, err
 	}
-	if err := member.Switchover(ctx, group); err != nil {
-		return switchedJSON{}, err
-	}
-	was, _ := before.Group(group)
-	now := before
-	ctx, cancel := context.WithTimeout(ctx, wait)
+	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	for {
-		s, err := look(ctx)
-		if err == nil {
-			now = s
-			if done, over, err := judge(was, now); over {
-				return done, err
-			}
-		}
-		if pause(ctx, pollStatus) != nil {
-			at, _ := now.Group(group)
-			return switchedJSON{}, fmt.Errorf("group %q: ordered, and not done within %s: active %s, epoch %d%s",
-				group, wait, orDash(at.Active), at.Epoch, alarmsOf(group, now))
-		}
+	w, err := member.Controls().Await(waiting, begun.ID)
+	for err != nil && pause(waiting, pollStatus) == nil { // the member may be restarting
+		w, err = member.Controls().Await(waiting, begun.ID)
 	}
+	o, err := member.Overview(ctx, admin.Selection{Group: group, List: 1})
+	if err != nil {
+		return switchedJSON{}, fmt.Errorf("%w; \"gendac wishes --all\" shows what has become of wish %d", err, begun.ID)
+	}
+	return switched(group, w, o.Status, wait)
 }
 
-// judge says whether a switchover is over, and how it ended. It succeeded if the member that stood by runs the group under a
-// later epoch than before. Any other member that comes to act, and the loss of the one that took over, are failures.
-func judge(was admin.Group, s admin.Status) (done switchedJSON, over bool, err error) {
-	now, _ := s.Group(was.Name)
-	target := ""
-	if len(was.Standby) > 0 {
-		target = was.Standby[0]
-	}
-	switch {
-	case now.Epoch <= was.Epoch || target == "":
-		return switchedJSON{}, false, nil
-	case now.Active == target && now.Phase == model.Running.String():
-		return switchedJSON{Group: now.Name, Done: true, Active: now.Active, Start: now.Start, Epoch: now.Epoch}, true, nil
-	case now.Active == target:
-		return switchedJSON{}, false, nil
-	case now.Active == "" && now.Lost == target:
-		return switchedJSON{}, true, fmt.Errorf("group %q: %s took over and is lost, epoch %d%s", was.Name, target, now.Epoch, whyNot(target, s))
-	case now.Active == "":
-		return switchedJSON{}, false, nil
+// switched puts the leader's verdict on a switchover into words. The status only adds detail.
+func switched(group string, w model.Wish, s admin.Status, wait time.Duration) (switchedJSON, error) {
+	now, _ := s.Group(group)
+	switch w.State {
+	case model.Done:
+		return switchedJSON{Group: group, Done: true, Active: now.Active, Start: now.Start, Epoch: now.Epoch}, nil
+	case model.Open:
+		return switchedJSON{}, fmt.Errorf("group %q: ordered, and not done within %s: active %s, epoch %d%s",
+			group, wait, orDash(now.Active), now.Epoch, whyNot(w.Member, s, group))
 	default:
-		return switchedJSON{}, true, fmt.Errorf("group %q: %s did not take over: %s is active, epoch %d%s",
-			was.Name, target, now.Active, now.Epoch, whyNot(target, s, now))
+		return switchedJSON{}, fmt.Errorf("group %q: %s did not take over: %s is active, epoch %d%s",
+			group, w.Member, cmp.Or(now.Active, "nobody"), now.Epoch, cmp.Or(whyNot(w.Member, s, group), ": "+w.Reason))
 	}
 }
 
 // whyNot says what is known of a member that did not take over: its state, if that is not up, else what failed there.
-func whyNot(target string, s admin.Status, groups ...admin.Group) string {
+func whyNot(target string, s admin.Status, group string) string {
 	for _, m := range s.Members {
 		if m.Name == target && m.State != model.Up.String() {
 			return fmt.Sprintf(": %s is %s", target, was(m.State, m.Last))
 		}
 	}
-	for _, g := range groups {
-		if text := alarmsOf(g.Name, s); text != "" {
-			return text
-		}
-		for _, i := range s.Instances {
-			if i.Member == target && i.Err != "" && strings.HasPrefix(i.Name, g.Name+"/") {
-				return fmt.Sprintf(": %s: %s", i.Name, i.Err)
-			}
+	if text := alarmsOf(group, s); text != "" {
+		return text
+	}
+	for _, i := range s.Instances {
+		if i.Member == target && i.Err != "" && strings.HasPrefix(i.Name, group+"/") {
+			return fmt.Sprintf(": %s: %s", i.Name, i.Err)
 		}
 	}
 	return ""

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/wishes"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -242,25 +243,18 @@ func (u *unfulfilled) Error() string { return told(u.Wish) }
 
 // takeBack withdraws what holds and says just what w says.
 func takeBack(ctx context.Context, controls admin.Controls, w model.Wish) (model.Wish, error) {
-	wishes, err := controls.Wishes(ctx)
+	all, err := controls.Wishes(ctx)
 	if err != nil {
 		return w, err
 	}
-	found := false
-	for _, other := range wishes {
-		if !other.Holds() || other.What != w.What || other.Unit != w.Unit || other.Member != w.Member {
-			continue
-		}
-		if err := controls.Withdraw(ctx, other.ID, whoAsks()); err != nil {
-			return other, err
-		}
-		w, found = other, true
-	}
-	if !found {
+	ended, err := wishes.End(all, w, func(id uint64) error { return controls.Withdraw(ctx, id, whoAsks()) })
+	switch {
+	case err != nil:
+		return w, err
+	case len(ended) == 0:
 		return w, fmt.Errorf("%w: nobody has asked for %q", admin.ErrUnknownWish, w.Subject())
 	}
-	w.State = model.Withdrawn
-	return w, nil
+	return ended[len(ended)-1], nil
 }
 
 // told is one line about a wish.

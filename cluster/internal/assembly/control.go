@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/feature"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
@@ -30,6 +31,9 @@ func (c Control) Ask(ctx context.Context, w model.Wish) (model.Wish, error) {
 	}
 	w.At = c.node.cfg.Now()
 	if err := checkWish(w); err != nil {
+		return w, err
+	}
+	if err := feature.Require(ctx, c.node.records, feature.OfWish(w)...); err != nil {
 		return w, err
 	}
 	w, err := store.Ask(ctx, c.node.dict, w)
@@ -127,6 +131,9 @@ func (c Control) await(ctx context.Context, id uint64, enough func(model.Wish) b
 
 // Withdraw implements node.Control.Withdraw.
 func (c Control) Withdraw(ctx context.Context, id uint64, by string) error {
+	if _, known := c.find(id); !known {
+		c.Refresh(ctx)
+	}
 	for {
 		w, known := c.find(id)
 		if !known {
@@ -145,6 +152,13 @@ func (c Control) Withdraw(ctx context.Context, id uint64, by string) error {
 		case <-ctx.Done():
 			return fmt.Errorf("node: wish %d was not taken back: %w", id, context.Cause(ctx))
 		}
+	}
+}
+
+// Refresh waits briefly for what was asked through other members just now. Without a leader this member's own knowledge has to do.
+func (c Control) Refresh(ctx context.Context) {
+	if c.node.group.View().Leader != (genleader.Member{}) {
+		c.node.UpToDate(ctx, askLeaderFor)
 	}
 }
 

@@ -2,17 +2,14 @@ package assembly
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/wishes"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )
-
-// ErrNotDone is node.ErrNotDone.
-var ErrNotDone = errors.New("node: it was not done")
 
 // As implements node.Control.As.
 func (c Control) As(by, why string) Control {
@@ -38,9 +35,9 @@ func (c Control) Do(ctx context.Context, w model.Wish) (model.Wish, error) {
 	case w.State == model.Done:
 		return w, nil
 	case sentinel != nil:
-		return w, fmt.Errorf("%w, %w: %s", ErrNotDone, sentinel, w.Reason)
+		return w, fmt.Errorf("%w, %w: %s", wishes.ErrNotDone, sentinel, w.Reason)
 	default:
-		return w, fmt.Errorf("%w: the %v is %v: %s", ErrNotDone, w.What, w.State, w.Reason)
+		return w, fmt.Errorf("%w: the %v is %v: %s", wishes.ErrNotDone, w.What, w.State, w.Reason)
 	}
 }
 
@@ -60,21 +57,8 @@ func (c Control) End(ctx context.Context, like model.Wish) error {
 		return OrderError(err)
 	}
 	c.node.records.CatchUp()
-	var wider error
-	for _, w := range c.Wishes() {
-		if !w.Holds() || w.What != like.What || w.Member != like.Member {
-			continue
-		}
-		switch {
-		case w.Unit == like.Unit:
-			if err := c.Withdraw(ctx, w.ID, c.by); err != nil {
-				return err
-			}
-		case w.Covers(like.Unit):
-			wider = fmt.Errorf("%w: wish %d asks for a %v of more than %v: take that one back", ErrNotDone, w.ID, w.What, like.Unit)
-		}
-	}
-	return wider
+	_, err := wishes.End(c.Wishes(), like, func(id uint64) error { return c.Withdraw(ctx, id, c.by) })
+	return err
 }
 
 // refusals give the reasons of a wish the sentinels that callers of the admin API know.
