@@ -13,11 +13,13 @@ type VIP struct {
 
 // around is what the guard does beside running the command. It travels as an argument of the guard.
 type around struct {
-	Start  []string `json:"start,omitempty"` // runs to its end before anything else
-	VIP    *VIP     `json:"vip,omitempty"`   // held while the command runs; nil: none
-	Stop   []string `json:"stop,omitempty"`  // runs once the command has ended
-	Lost   []string `json:"lost,omitempty"`  // in place of Stop, unless the command ended when it was asked to
-	Within int64    `json:"within"`          // nanoseconds that each of the two may take
+	Start  []string `json:"start,omitempty"`  // runs to its end before anything else
+	VIP    *VIP     `json:"vip,omitempty"`    // held while the command runs; nil: none
+	Stop   []string `json:"stop,omitempty"`   // runs once the command has ended
+	Lost   []string `json:"lost,omitempty"`   // in place of Stop, unless the command ended when it was asked to
+	Within int64    `json:"within"`           // nanoseconds that each of the two may take
+	Lease  int64    `json:"lease,omitempty"`  // nanoseconds that were left of it at the start
+	Obeyed bool     `json:"obeyed,omitempty"` // for undo: the command ended when it was asked to
 }
 
 // none says whether nothing is left to do when the command has ended.

@@ -19,7 +19,8 @@ const (
 	argConfig = "--config"
 	argAround = "--around"
 	argBecome = "--become"
-	becomeFD  = 3 // where it says why it could not
+	argEarly  = "--early" // first, if the program is to become a guard before main
+	becomeFD  = 3         // where it says why it could not
 )
 
 // become takes the settings on and turns into the command, in the process of the command. What it returns is the exit

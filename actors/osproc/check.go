@@ -2,9 +2,11 @@ package osproc
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
+	"net/url"
 	"sync/atomic"
 
 	"github.com/gendac/gendac/actors/app"
@@ -29,9 +31,10 @@ type checked struct {
 }
 
 type entry struct {
-	ctx   *app.Context
-	start app.Start
-	file  *configFile
+	ctx     *app.Context
+	start   app.Start
+	file    *configFile
+	secrets []string
 }
 
 var _ app.Checked = (*checked)(nil)
@@ -40,7 +43,7 @@ func (c *checked) Start(ctx *app.Context, s app.Start) error {
 	c.entered.Store(nil)
 	err := c.application.Start(ctx, s)
 	if err == nil && c.running != nil {
-		c.entered.Store(&entry{ctx, s, c.file})
+		c.entered.Store(&entry{ctx, s, c.file, c.secrets})
 	}
 	return err
 }
@@ -75,7 +78,7 @@ func (c Config) ask(ctx context.Context, check Check, e entry) error {
 		if err != nil {
 			return err
 		}
-		return c.run(ctx, check.Command, become, c.environment(e.ctx, e.start, become, e.file))
+		return c.run(ctx, check.Command, become, c.environment(e, become))
 	}
 }
 
@@ -85,18 +88,23 @@ var pages = http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
-func get(ctx context.Context, url string) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
+// get keeps credentials and the query of the address out of its errors, which viewers can read.
+func get(ctx context.Context, address string) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
 	if err != nil {
-		return err
+		return errors.New("osproc: the address of the check is not a URL")
 	}
+	shown := (&url.URL{Scheme: request.URL.Scheme, Host: request.URL.Host, Path: request.URL.Path}).String()
 	answer, err := pages.Do(request)
+	if failed, is := errors.AsType[*url.Error](err); is {
+		failed.URL = shown
+	}
 	if err != nil {
 		return err
 	}
 	defer answer.Body.Close()
 	if answer.StatusCode < http.StatusOK || answer.StatusCode >= http.StatusBadRequest {
-		return fmt.Errorf("osproc: %s answers %s", url, answer.Status)
+		return fmt.Errorf("osproc: %s answers %s", shown, answer.Status)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package osproc
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -8,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/gendac/gendac/actors/osproc/internal/tree"
 )
 
 // maxSaid is how much of what a check writes is told when it fails.
@@ -28,8 +31,8 @@ func (c Config) run(ctx context.Context, command []string, become settings, env 
 		return err
 	}
 	defer answers.Close()
-	cmd.ExtraFiles = []*os.File{answer} // becomes statusFD
-	err = cmd.Start()
+	cmd.ExtraFiles = []*os.File{answer}      // becomes statusFD
+	slot, err := tree.StartGuard(cmd, false) // too short-lived for a cgroup
 	answer.Close()
 	if err != nil {
 		return fmt.Errorf("osproc: guard of %s: %w", command[0], err)
@@ -39,7 +42,8 @@ func (c Config) run(ctx context.Context, command []string, become settings, env 
 		until = sinceBoot() + time.Until(at).Nanoseconds()
 	}
 	_, _ = fmt.Fprintln(control, lineUntil, until) // fails when the guard has ended already
-	err = cmd.Wait()
+	defer slot.Release()
+	err = cmp.Or(cmd.Wait(), slot.Sweep())
 	_ = answers.SetReadDeadline(time.Now().Add(readOn))
 	if told, _ := io.ReadAll(answers); err != nil {
 		if _, why, failed := strings.Cut(string(told), "failed "); failed {

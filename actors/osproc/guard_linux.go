@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/gendac/gendac/actors/osproc/internal/tree"
 )
 
 // The lines that a member writes to its guard:
@@ -30,6 +32,7 @@ import (
 //   - ready, when it is up.
 //   - started PID (0 without a command), or failed and why, after the first line.
 //   - because and why, if it has ended the command for a reason that the member does not know.
+//   - obeyed, if the command has ended when it was asked to.
 //   - over, and what could not be done in the end. Without that word it was killed.
 const (
 	lineUntil  = "until"
@@ -38,6 +41,7 @@ const (
 	lineSignal = "signal"
 	lineUndo   = "undo"
 	lineOver   = "over"
+	lineObeyed = "obeyed"
 	lineWhy    = "because"
 	statusFD   = 3
 )
@@ -59,10 +63,17 @@ func sinceBoot() int64 {
 	return ts.Nano()
 }
 
+// Without Config.Guard, the program becomes a guard here: before main, and before the init functions of packages that import this one.
+func init() {
+	if len(os.Args) > 1 && os.Args[0] == guardTitle && os.Args[1] == argEarly {
+		os.Exit(GuardMain(os.Args[2:], os.Stdin))
+	}
+}
+
 // GuardMain is the whole guard process: it runs the command in args, behind "--", as the lines on stdin
 // say, and returns the status to exit with, which is the command's own (128+signal when a signal ended it), 137 when the
-// guard killed it, 2 when it could not be started. When it returns, the command's process group is gone. It takes over
-// the signals and children of the process it runs in. An end of stdin kills the group.
+// guard killed it, 2 when it could not be started. When it returns, the command and its descendants are gone. It takes over
+// the signals and children of the process it runs in. An end of stdin kills them.
 func GuardMain(args []string, stdin io.Reader) int {
 	if len(args) > 0 && args[0] == argBecome {
 		return become(args[1:])
@@ -84,7 +95,6 @@ func GuardMain(args []string, stdin io.Reader) int {
 	signals := make(chan os.Signal, 8)
 	signal.Notify(signals, unix.SIGTERM, unix.SIGINT)
 	signal.Notify(make(chan os.Signal, 1), unix.SIGHUP, unix.SIGPIPE) // for nothing: the command would inherit that they are ignored
-	_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)           // orphans of the command are ours to reap
 
 	timer, err := newBootTimer()
 	if err != nil {
@@ -93,6 +103,10 @@ func GuardMain(args []string, stdin io.Reader) int {
 	}
 	defer timer.close()
 	g := &guard{timer: timer, lines: make(chan string), signals: signals}
+	if g.tree, err = tree.New(!d.around.none()); err != nil {
+		fmt.Fprintln(status, "failed", err)
+		return 2
+	}
 	go g.read(polled(stdin))
 	return g.serve(d, os.Args[1:max(1, len(os.Args)-len(args))], status)
 }
@@ -107,7 +121,7 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 	}
 	if !ok || !strings.HasPrefix(first, lineUntil) || !g.obey(first) || g.late() {
 		fmt.Fprintln(status, "failed no time left to run")
-		fmt.Fprintln(status, lineOver)
+		g.finish(around{}, status)
 		return 2
 	}
 	if err := g.begin(d, own); err != nil {
@@ -119,7 +133,10 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 	ended := make(chan int)
 	go func() { ended <- g.watch() }() // not on the locked thread, which each line would have to wake
 	code := <-ended
-	clearGroup(g.pid)
+	if code == 0 && !g.asked && g.tree.Runs(tree.Command) {
+		fmt.Fprintf(whoever{}, "%s: %s has exited, so its descendants are killed: run a daemon in the foreground\n", guardTitle, d.command[0])
+	}
+	g.tree.Kill(tree.Command)
 	if g.why != nil {
 		fmt.Fprintln(status, lineWhy, g.why)
 	}
@@ -142,6 +159,9 @@ type guard struct {
 	obeyed  bool  // and did so
 	address *held // nil: none
 	why     error // the address was lost, or the timer failed
+
+	reserve  int64 // how long the lease lasts beyond until, at least, if there is a hook
+	notSetUp bool  // on_start has failed by itself
 }
 
 // polled has the runtime's poller wait for a pipe. Each read that blocks a thread instead wakes the runtime's monitor some fifty times, which
@@ -164,7 +184,7 @@ func (g *guard) late() bool { return g.until != 0 && sinceBoot() >= g.until }
 
 // start runs the command. If it is to run as something else than the guard, a process of this program becomes it; own are the arguments
 // with which the program is a guard.
-func (g *guard) start(d duty, own []string) error {
+func (g *guard) start(part tree.Part, d duty, own []string) error {
 	cmd := exec.Command(d.command[0], d.command[1:]...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	var answer, answered *os.File
@@ -178,7 +198,7 @@ func (g *guard) start(d duty, own []string) error {
 		defer answered.Close()
 		cmd.ExtraFiles = []*os.File{answer} // becomes becomeFD
 	}
-	exit, err := g.children.start(cmd)
+	exit, err := g.children.start(part, cmd)
 	if answer != nil {
 		answer.Close()
 	}
@@ -195,7 +215,7 @@ func (g *guard) start(d duty, own []string) error {
 	if err == nil && len(why) == 0 {
 		return nil
 	}
-	clearGroup(g.pid)
+	g.tree.Kill(part)
 	if err != nil {
 		return fmt.Errorf("no answer from the process that should become %s: %w", d.command[0], err)
 	}
@@ -242,7 +262,7 @@ func (g *guard) obey(line string) bool {
 	switch word {
 	case lineUntil:
 		until, err := strconv.ParseInt(arg, 10, 64)
-		g.until = until
+		g.until, g.reserve = until, max(g.reserve, (until-sinceBoot())/reserveShare)
 		if err == nil && g.address != nil && !g.late() {
 			g.why = g.address.keep(time.Duration(until - sinceBoot()))
 		}

@@ -3,20 +3,26 @@ package osproc
 import (
 	"errors"
 	"fmt"
-	"io"
 	"time"
 
+	"golang.org/x/sys/unix"
+
+	"github.com/gendac/gendac/actors/osproc/internal/tree"
 	"github.com/gendac/gendac/actors/osproc/internal/vip"
 )
 
 // announcements are how often an address is announced: with each renewal, so for some seconds.
 const announcements = 20
 
+// carrierGrace is how long an interface may be without a carrier: a link that renegotiates is no reason to move.
+const carrierGrace = 2 * time.Second
+
 // held is the address that a guard keeps on an interface.
 type held struct {
 	*vip.Address
 	name  string
-	calls int // left of announcements
+	calls int       // left of announcements
+	down  time.Time // since when the interface has no carrier; zero: it has one
 }
 
 // begin sets up what the command needs, takes the address, and then starts the command.
@@ -27,39 +33,48 @@ func (g *guard) begin(d duty, own []string) error {
 		}
 	}
 	if d.around.VIP != nil {
-		if err := g.hold(d.around.VIP); err != nil {
+		if err := g.hold(d.around.VIP, time.Duration(max(d.around.Lease, g.until-sinceBoot()))); err != nil {
 			return err
 		}
 	}
 	if len(d.command) == 0 {
 		return nil
 	}
-	err := g.start(d, own)
+	err := g.start(tree.Command, d, own)
 	if err != nil && g.address != nil {
 		_ = g.address.release() // if it fails, the kernel takes the address away soon
 	}
 	return err
 }
 
-// setUp runs a command to its end, under the same deadlines as the one that follows.
+// setUp runs a command to its end, under the same deadlines as the one that follows. If it succeeds, its descendants run on.
 func (g *guard) setUp(command []string) error {
-	if err := g.start(duty{command: command}, nil); err != nil {
+	if err := g.start(tree.Setup, duty{command: command}, nil); err != nil {
+		g.notSetUp = true
 		return fmt.Errorf("on_start: %w", err)
 	}
 	status := g.watch()
-	clearGroup(g.pid)
 	g.pid, g.exit = 0, nil
-	switch {
-	case g.asked:
-		return errors.New("on_start: it was told to stop")
-	case status != 0:
-		return fmt.Errorf("on_start: %s ended: exit status %d", command[0], status)
+	if status == 0 && !g.asked {
+		g.tree.Keep()
+		return nil
 	}
-	return nil
+	g.tree.Kill(tree.Setup)
+	if g.asked {
+		return errors.New("on_start: it was told to stop")
+	}
+	g.notSetUp = status != killed
+	return fmt.Errorf("on_start: %s ended: exit status %d", command[0], status)
 }
 
-func (g *guard) hold(v *VIP) error {
-	address, err := vip.Find(v.Address, v.Interface)
+func (g *guard) hold(v *VIP, lease time.Duration) error {
+	address, err := vip.Find(v.Address, v.Interface, lease)
+	if err == nil {
+		err = address.Carrier()
+	}
+	if err == nil {
+		err = address.ProtectOthers()
+	}
 	if err != nil {
 		return fmt.Errorf("vip %s: %w", v.Address, err)
 	}
@@ -75,12 +90,32 @@ func (g *guard) hold(v *VIP) error {
 // member with it.
 func (h *held) keep(left time.Duration) error {
 	err := h.Hold(left)
-	if err == nil && h.calls > 0 {
-		h.calls--
-		err = h.Announce()
+	if err == nil {
+		err = h.reachable()
 	}
 	if err != nil {
 		return fmt.Errorf("vip %s: %w", h.name, err)
+	}
+	return nil
+}
+
+// reachable announces the address, also after the carrier has returned. It fails when the carrier has been lost for carrierGrace.
+func (h *held) reachable() error {
+	if err := h.Carrier(); err != nil {
+		if h.down.IsZero() {
+			h.down, h.calls = time.Now(), announcements
+		}
+		if time.Since(h.down) < carrierGrace {
+			return nil
+		}
+		return err
+	}
+	if h.down = (time.Time{}); h.calls == 0 {
+		return nil
+	}
+	h.calls--
+	if err := h.Announce(); err != nil && !errors.Is(err, unix.ENOBUFS) && !errors.Is(err, unix.ENETDOWN) && !errors.Is(err, unix.EADDRNOTAVAIL) && !errors.Is(err, unix.ENETUNREACH) {
+		return err // the others come from a link that is just going down or up
 	}
 	return nil
 }
@@ -90,34 +125,4 @@ func (h *held) release() error {
 		return fmt.Errorf("vip %s: %w", h.name, err)
 	}
 	return nil
-}
-
-// finish does what is left to do when the command has ended, and says what it could not. Nobody has to live to be told.
-func (g *guard) finish(a around, status io.Writer) {
-	var left []any
-	if g.address != nil {
-		if err := g.address.release(); err != nil {
-			left = append(left, err)
-		}
-	}
-	if name, command := a.last(g.obeyed); len(command) > 0 {
-		end := "lost"
-		if g.obeyed {
-			end = "stop"
-		}
-		if err := g.run(command, "GENDAC_END="+end, time.Duration(a.Within)); err != nil {
-			left = append(left, fmt.Errorf("%s: %w", name, err))
-		}
-	}
-	fmt.Fprintln(status, append([]any{lineOver}, left...)...)
-}
-
-// undo does the same for a guard that was killed.
-func (g *guard) undo(a around, status io.Writer) {
-	if a.VIP != nil {
-		if address, err := vip.Find(a.VIP.Address, a.VIP.Interface); err == nil { // else the interface is gone
-			g.address = &held{Address: address, name: a.VIP.Address.String()}
-		}
-	}
-	g.finish(a, status)
 }

@@ -114,3 +114,34 @@ func TestAProcessIsAskedToEndInItsOwnWay(t *testing.T) {
 		})
 	}
 }
+
+func TestAnotherStopRetriesTheHookThatHasFailed(t *testing.T) {
+	cfg := config("exec sleep 1000")
+	cfg.Dir, cfg.StopTimeout = t.TempDir(), 10*time.Second
+	cfg.OnStop, cfg.OnLost = []string{"sh", "-c", `echo $GENDAC_END >> notes; [ $(wc -l < notes) = 3 ] || exit 32`}, []string{"true"}
+	b := put(t, cfg, app.Start{Role: app.Active, Epoch: 1})
+	for i, fails := range []bool{true, true, false, false} {
+		if _, err := b.app.Stop(b.ctx); (err != nil) != fails {
+			t.Errorf("stop %d: %v", i+1, err)
+		}
+	}
+	if got := noted(t, cfg.Dir+"/notes"); got != "stop stop stop" {
+		t.Errorf("on_stop ran as %q", got)
+	}
+}
+
+func TestAFailedCleanupAfterAFailedStartCountsOnceOnStartHasSucceeded(t *testing.T) {
+	for onStart, counts := range map[string]bool{"true": true, "false": false} {
+		cfg := config("")
+		cfg.Command, cfg.OnStart, cfg.OnStop, cfg.RunStandby = []string{"/no/such/program"}, []string{onStart}, []string{"false"}, true
+		ctx, leave := app.Enter(app.Entry{})
+		a := osproc.App(cfg)()
+		if a.Start(ctx, app.Start{}) == nil {
+			t.Fatal("it has started")
+		}
+		leave()
+		if _, err := a.Stop(ctx); (err != nil) != counts {
+			t.Errorf("on_start %s: Stop returns %v", onStart, err)
+		}
+	}
+}

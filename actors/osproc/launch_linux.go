@@ -19,6 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/osproc/internal/tree"
 )
 
 const (
@@ -46,13 +47,17 @@ type child struct {
 	signal  syscall.Signal              // asks the command to end
 	ask     func(context.Context) error // does so in another way; nil: only the signal does
 	around  around
-	again   func(context.Context) *exec.Cmd // another guard with the same arguments
-	status  *os.File                        // where the guard says that it is over; nil: it has nothing to do in the end
-	answers *bufio.Reader                   // of status
-	left    error                           // what could not be done in the end; set before ended is closed
+	again   func(context.Context, around) *exec.Cmd // another guard of the same command
+	status  *os.File                                // where the guard says that it is over; nil: it has nothing to do in the end
+	answers *bufio.Reader                           // of status
+	left    error                                   // what could not be done in the end; set before ended is closed
+	outcome outcome                                 // likewise
+	slot    *tree.Slot                              // of the guard
+	retries bool                                    // stop has been called before
 }
 
-// launch starts the command under a guard. The command runs when launch returns nil.
+// launch starts the command under a guard. The command runs when launch returns no error. With an error it returns a child if that has
+// yet to be stopped.
 func launch(ctx *app.Context, cfg Config, become settings, file *configFile, env []string) (*child, error) {
 	if err := cfg.checkSignals(); err != nil {
 		return nil, err
@@ -61,9 +66,11 @@ func launch(ctx *app.Context, cfg Config, become settings, file *configFile, env
 	if _, err := does.firstDeadline(ctx); err != nil {
 		return nil, err
 	}
-	again := func(ctx context.Context) *exec.Cmd { return cfg.guard(ctx, cfg.Command, become, file, does, env) }
+	again := func(ctx context.Context, does around) *exec.Cmd {
+		return cfg.guard(ctx, cfg.Command, become, file, does, env)
+	}
 	c := &child{
-		name: cfg.name(), around: does, again: again, cmd: again(context.Background()), signal: unix.SIGTERM,
+		name: cfg.name(), around: does, again: again, cmd: again(context.Background(), does), signal: unix.SIGTERM,
 		ended: make(chan struct{}), stopped: make(chan struct{}), told: make(chan struct{}),
 	}
 	if name := cfg.Stop.Signal; name != "" {
@@ -84,9 +91,13 @@ func launch(ctx *app.Context, cfg Config, become settings, file *configFile, env
 	}
 	if err != nil {
 		close(c.told)
-		close(c.stopped)
+		c.once.Do(func() { close(c.stopped) })
 		c.control.Close() // ends the guard, and with it the command
 		<-c.ended
+		if c.left != nil {
+			c.ask = nil
+			return c, err
+		}
 		return nil, err
 	}
 	c.logStart(ctx.Logger(), cfg)
@@ -114,6 +125,9 @@ func (c *child) logStart(log *slog.Logger, cfg Config) {
 
 // guard is what runs a command under a guard until ctx ends.
 func (c Config) guard(ctx context.Context, command []string, become settings, file *configFile, does around, env []string) *exec.Cmd {
+	if len(c.Guard) == 0 {
+		c.Guard = []string{"/proc/self/exe", argEarly}
+	}
 	argv := slices.Clone(c.Guard[1:])
 	if !become.none() {
 		argv = append(argv, argAs, become.String())
@@ -172,7 +186,7 @@ func (c *child) spawn(log *slog.Logger, keep func(line string)) (status *os.File
 	stdin, stdout, stderr, answer := pipes[0], pipes[1], pipes[2], pipes[3]
 	c.cmd.Stdin, c.cmd.Stdout, c.cmd.Stderr = stdin[0], stdout[1], stderr[1]
 	c.cmd.ExtraFiles = []*os.File{answer[1]} // becomes statusFD
-	err = c.cmd.Start()
+	c.slot, err = tree.StartGuard(c.cmd, os.Getenv("GENDAC_CGROUP") != "off")
 	for _, f := range []*os.File{stdin[0], stdout[1], stderr[1], answer[1]} {
 		f.Close()
 	}
@@ -256,7 +270,7 @@ func (c *child) renew(ctx *app.Context, stopTimeout time.Duration) {
 		select {
 		case <-time.After(max((time.Until(until)-reserve)/4, time.Millisecond)):
 		case <-left:
-			left, giveUp = nil, time.After(stopTimeout+killGrace)
+			left, giveUp = nil, time.After(stopTimeout+killGrace+time.Duration(c.around.Within))
 		case <-giveUp:
 			return
 		case <-c.ended:
@@ -268,15 +282,14 @@ func (c *child) renew(ctx *app.Context, stopTimeout time.Duration) {
 // wait reaps the guard. An end that nobody asked for is a crash of the instance.
 func (c *child) wait(ctx *app.Context) {
 	err := c.cmd.Wait()
-	for began := time.Now(); c.killGroup() && time.Since(began) < killGrace; { // if the guard itself was killed
-		time.Sleep(time.Millisecond)
-	}
+	c.killGroup() // if the guard itself was killed
 	<-c.told
-	why := ""
 	if c.status != nil {
-		why, c.left = c.finished()
+		_ = c.status.SetReadDeadline(time.Now().Add(guardAnswer))
+		c.outcome = outcomeOf(c.answers)
 		c.status.Close()
 	}
+	c.left = c.cleanUp(c.status != nil && !c.outcome.over)
 	if c.left != nil {
 		ctx.Logger().Error("what the process has set up may still be there", slog.String("command", c.name), slog.Any("err", c.left))
 	}
@@ -292,8 +305,8 @@ func (c *child) wait(ctx *app.Context) {
 	default:
 		status := exitedWell
 		switch {
-		case why != "":
-			status = why
+		case c.outcome.why != "":
+			status = c.outcome.why
 		case err != nil:
 			status = err.Error()
 		}
@@ -302,17 +315,27 @@ func (c *child) wait(ctx *app.Context) {
 	c.control.Close()
 }
 
-// killGroup sends SIGKILL to the command's group and says whether there was one.
-func (c *child) killGroup() bool {
-	pid := int(c.pid.Load())
-	return pid > 1 && !errors.Is(unix.Kill(-pid, unix.SIGKILL), unix.ESRCH)
+// killGroup sends SIGKILL to the command's group.
+func (c *child) killGroup() {
+	if pid := int(c.pid.Load()); pid > 1 {
+		_ = unix.Kill(-pid, unix.SIGKILL)
+	}
 }
 
 // gone is closed when the command has ended and nothing is left to do.
 func (c *child) gone() <-chan struct{} { return c.ended }
 
-// stop ends the command: it is asked to end, and after the timeout SIGKILL ends it. A nil result means that the group is gone.
+// stop ends the command: it is asked to end, and after the timeout SIGKILL ends it. A nil result means that its descendants are gone too,
+// and that the cleanup has succeeded. Another call retries what has failed.
 func (c *child) stop(timeout time.Duration) error {
+	select {
+	case <-c.ended:
+		if c.retries {
+			return c.cleanUp(c.outcome.left != nil)
+		}
+	default:
+	}
+	c.retries = true
 	c.once.Do(func() { close(c.stopped) })
 	number, began := int(c.signal), time.Now()
 	if c.ask != nil {

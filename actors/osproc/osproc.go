@@ -5,23 +5,22 @@
 //	          --- until T -------------> starts, in a group of its own --> runs
 //	          --- until T+.. ----------> (each quarter of the lease)
 //	App.Stop  --- term --------------->  SIGTERM to the group -----------> ends
-//	          <-- exit status ---------  reaps, kills what is left of the group
+//	          <-- exit status ---------  reaps, kills all descendants
 //
 // A process cannot be asked to check Context.Active before it acts, and it outlives a parent that is killed or paused. So
 // a guard stands between: it holds a pipe from the member. If the pipe closes (the member died) or no later deadline came
-// in time (the member is paused, or its lease was not renewed), the guard kills the whole process group with SIGKILL.
+// in time (the member is paused, or its lease was not renewed), the guard kills the command and all its descendants with SIGKILL.
 // Deadlines are instants of CLOCK_MONOTONIC, which all processes of a machine share, so a delay on the way cannot
 // prolong them.
 //
 // The guard shows itself as osproc-guard, so that a signal to every process of the member's name (pkill) does not end both.
-// A signal to all processes of a user or of a control group, or to all that run the same file, reaches both: then the
-// command dies with the guard, by a signal that the kernel sends, but its children do not.
+// If the guard is killed, the kernel kills the command, and the member kills its descendants; if the member is dead too, Sweep does.
+// They are found by their cgroup, if the member may create cgroups v2 below its own and GENDAC_CGROUP is not "off", and otherwise by a mark
+// that they inherit.
 //
-// Promised: in role active no process of the group runs longer than the lease term of its activation, by more than the
-// time the kernel takes to schedule the guard and to kill; App.Stop returns only when the group is gone. Not promised: a
-// process that leaves its group (setsid) is not followed; if the guard itself is killed with SIGKILL, the command dies
-// with it, and its children only if the member lives. There is no handover. The guard runs on Linux only; elsewhere Start
-// fails with ErrUnsupported.
+// Promised: in role active neither the command nor a descendant runs longer than the lease term of its activation, by more than the
+// time it takes to schedule the guard and to kill; App.Stop succeeds only when all are gone. Not promised: what another service starts on
+// the command's behalf is no descendant. There is no handover. The guard runs on Linux only; elsewhere Start fails with ErrUnsupported.
 package osproc
 
 import (
@@ -51,7 +50,7 @@ type Config struct {
 	Umask       *int              // nil is the member's
 	Limits      Limits            // zero is the member's
 	StopTimeout time.Duration     // from SIGTERM to SIGKILL; default 5 s, and at most 4/5 of the controller's own
-	Guard       []string          // command line of a program that calls GuardMain with the arguments that follow
+	Guard       []string          // command line of a program that calls GuardMain with the arguments that follow; empty: this program, before main
 	RunStandby  bool              // also run as a standby, with GENDAC_ROLE=standby; a promotion restarts the process
 	Outputs     *Outputs          // keeps what it writes, beside the log; nil: nothing does
 	Check       *Check            // how it is asked whether it is well; nil: only its end is noticed
@@ -61,17 +60,21 @@ type Config struct {
 	ReloadSignal string
 	// OnLost is a command that the guard runs when the process has ended, unless it did so when it was asked to: the process was killed or has
 	// crashed, or the member is dead, is paused, or has lost its lease. It takes down what the process has set up, such as an address or
-	// a mount. It runs as the member does, and the end of the process is told when it has ended. It may take a fifth of the controller's
-	// timeout. The process ends early, so that OnLost has the end of the lease: a quarter of what was left if the member is paused, and a
+	// a mount. It runs as the member does, and the end of the process is told when it has ended. It may take StopTimeout, as far as
+	// the controller's timeout has room for that, and at least a fifth of the latter.
+	// The process ends early, so that OnLost has the end of the lease: a quarter of what was left if the member is paused, and a
 	// tenth if it is cut off.
 	OnLost []string
 	// OnStart runs to its end before the process starts, and OnStop when it has ended, also in place of an OnLost that is not given. They run as
-	// OnLost does. OnStart may take as long as the start of the instance. If it fails, so does the start, and OnStop runs.
+	// OnLost does. OnStart may take as long as the start of the instance. If it fails, so does the start, and OnStop runs. What it
+	// leaves running is killed after OnStop, or at the end of the lease.
 	OnStart, OnStop []string
 	// VIP is an address that this machine has while the instance is active. The guard takes it before it starts the process and takes it
 	// away when the process has ended, also if the member is dead, is paused, or has lost its lease. Only the guard needs the capabilities
 	// CAP_NET_ADMIN and CAP_NET_RAW. With a VIP there may be no Command. Then the address is all.
 	VIP *VIP
+	// EnvFiles are variables whose values the member reads from these files at each start, without line ends at the end.
+	EnvFiles map[string]string
 }
 
 // name is what the log calls it.
@@ -122,6 +125,7 @@ type application struct {
 	tries   *tries // of all values
 	running *child
 	file    *configFile // of what runs; nil: it has none
+	secrets []string    // of what runs
 }
 
 var _ app.Reconfigurer = (*application)(nil)
@@ -145,25 +149,29 @@ func (a *application) Start(ctx *app.Context, s app.Start) error {
 	if err != nil {
 		return err
 	}
+	if a.secrets, err = a.cfg.secrets(); err != nil {
+		return err
+	}
 	if a.file, err = a.cfg.newConfigFile(ctx, become); err != nil {
 		return err
 	}
-	c, err := launch(ctx, a.cfg, become, a.file, a.cfg.environment(ctx, s, become, a.file))
+	e := entry{ctx, s, a.file, a.secrets}
+	a.running, err = launch(ctx, a.cfg, become, a.file, a.cfg.environment(e, become))
 	if err != nil {
 		a.file.remove()
 		return err
 	}
-	a.running = c
 	if a.cfg.Ready == nil {
 		return nil
 	}
-	if err := a.ready(ctx, entry{ctx, s, a.file}); err != nil {
+	if err := a.ready(ctx, e); err != nil {
 		return errors.Join(err, a.end(ctx))
 	}
 	return nil
 }
 
-// Stop ends the process: SIGTERM to the group, SIGKILL after the timeout. It returns when the group is gone.
+// Stop ends the process: SIGTERM to the group, SIGKILL after the timeout. It returns when all descendants are gone and the
+// cleanup is done. After an error, also one of Start, another Stop retries what has failed.
 func (a *application) Stop(ctx *app.Context) ([]byte, error) {
 	return nil, a.end(ctx)
 }
@@ -196,9 +204,6 @@ func (c Config) validate() error {
 	if len(c.Command) == 0 && c.VIP == nil || len(c.Command) > 0 && c.Command[0] == "" {
 		return &ConfigError{"Command", "is empty: name the program to run"}
 	}
-	if len(c.Guard) == 0 {
-		return &ConfigError{"Guard", "is empty: give the command line of a program that calls osproc.GuardMain"}
-	}
 	if c.Dir != "" {
 		if info, err := os.Stat(c.Dir); err != nil {
 			return &ConfigError{"Dir", fmt.Sprintf("the working directory %s cannot be used: %v", c.Dir, err)}
@@ -209,17 +214,26 @@ func (c Config) validate() error {
 	return nil
 }
 
-// stopTimeout leaves the controller's deadline a fifth for killing and reaping, so that a Stop is never abandoned, and another one for what
-// the guard does in the end.
-func (c Config) stopTimeout(ctx *app.Context) time.Duration {
+// timeouts divides the controller's deadline between the process and the hook that follows it, and leaves time for killing and reaping.
+func (c Config) timeouts(bound time.Duration, cleanup bool) (process, hook time.Duration) {
 	d := c.StopTimeout
 	if d <= 0 {
 		d = 5 * time.Second
 	}
-	if bound := ctx.StopTimeout(); bound > 0 {
-		d = min(d, bound*4/5-time.Duration(c.around(ctx).Within))
+	switch {
+	case bound <= 0:
+		return d, max(d, time.Second)
+	case !cleanup:
+		return min(d, bound*4/5), 0
 	}
-	return d
+	process = min(d, bound*3/5)
+	return process, max(bound/5, min(d, bound-process-min(bound/5, time.Second)))
+}
+
+// stopTimeout is the time from SIGTERM to SIGKILL.
+func (c Config) stopTimeout(ctx *app.Context) time.Duration {
+	process, _ := c.timeouts(ctx.StopTimeout(), !c.around(ctx).none())
+	return process
 }
 
 // around is what the guard does beside running the command.
@@ -228,12 +242,9 @@ func (c Config) around(ctx *app.Context) around {
 	if ctx.Role() == app.Active {
 		a.VIP = c.VIP
 	}
-	if a.none() {
-		return a
-	}
-	a.Within = time.Second.Nanoseconds()
-	if bound := ctx.StopTimeout(); bound > 0 {
-		a.Within = bound.Nanoseconds() / 5
+	if !a.none() {
+		_, hook := c.timeouts(ctx.StopTimeout(), true)
+		a.Within, a.Lease = hook.Nanoseconds(), max(time.Until(ctx.HeldUntil()), 0).Nanoseconds()
 	}
 	return a
 }

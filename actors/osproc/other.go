@@ -18,6 +18,12 @@ func GuardMain([]string, io.Reader) int {
 	return 2
 }
 
+// Ledger returns ErrUnsupported.
+func Ledger() (*os.File, error) { return nil, ErrUnsupported }
+
+// Sweep returns false.
+func Sweep(*os.File, time.Time) bool { return false }
+
 type child struct{}
 
 func launch(*app.Context, Config, settings, *configFile, []string) (*child, error) {

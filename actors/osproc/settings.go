@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/gendac/gendac/actors/app"
 )
 
 // settings are what the command's process takes on before it becomes the command. They travel as an argument of the guard.
@@ -75,7 +73,8 @@ func (c Config) settings() (settings, error) {
 var inherited = []string{"PATH", "HOME", "TZ", "LANG"}
 
 // environment is what the command finds: what it inherits, who it is, what was given, why it runs. Later ones win.
-func (c Config) environment(ctx *app.Context, s app.Start, become settings, file *configFile) []string {
+func (c Config) environment(e entry, become settings) []string {
+	ctx, s, file := e.ctx, e.start, e.file
 	var env []string
 	for _, variable := range os.Environ() {
 		if name, _, _ := strings.Cut(variable, "="); c.inherits(name) {
@@ -88,6 +87,7 @@ func (c Config) environment(ctx *app.Context, s app.Start, become settings, file
 	for _, name := range slices.Sorted(maps.Keys(c.Env)) {
 		env = append(env, name+"="+c.Env[name])
 	}
+	env = append(env, e.secrets...)
 	if file != nil {
 		env = append(env, "GENDAC_CONFIG_FILE="+file.path())
 	}

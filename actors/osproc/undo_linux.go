@@ -5,40 +5,53 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 	"time"
+
+	"github.com/gendac/gendac/actors/osproc/internal/tree"
 )
 
-// finished returns why the guard has ended the command by itself, and what it could not do in the end. If it was killed before that,
-// another one does it.
-func (c *child) finished() (why string, left error) {
-	_ = c.status.SetReadDeadline(time.Now().Add(readOn))
-	why, over, left := overOf(c.answers)
-	if !over {
-		left = c.undo()
-	}
-	return why, left
+// An outcome is what a guard has said about its end.
+type outcome struct {
+	why    string // it has ended the command by itself
+	obeyed bool   // the command ended when it was asked to
+	over   bool   // false: the guard was killed
+	left   error  // why its cleanup has failed
 }
 
-// overOf reads what a guard says until it is over.
-func overOf(status *bufio.Reader) (why string, over bool, left error) {
-	for {
+// outcomeOf reads what a guard says until it is over.
+func outcomeOf(status *bufio.Reader) (o outcome) {
+	for !o.over {
 		line, err := status.ReadString('\n')
 		if err != nil {
-			return why, false, nil
+			break
 		}
 		switch word, rest, _ := strings.Cut(strings.TrimSpace(line), " "); word {
 		case lineWhy:
-			why = rest
+			o.why = rest
+		case lineObeyed:
+			o.obeyed = true
 		case lineOver:
-			if rest != "" {
-				left = errors.New("osproc: " + rest)
+			if o.over = true; rest != "" {
+				o.left = errors.New("osproc: " + rest)
 			}
-			return why, true, left
 		}
 	}
+	return o
+}
+
+// cleanUp kills what the guard, which has ended, has left running. With undo it has the guard's cleanup done again. It returns what is left.
+func (c *child) cleanUp(undo bool) error {
+	defer c.slot.Release()
+	err := c.slot.Sweep()
+	if undo {
+		c.outcome.left = c.undo()
+	}
+	if err != nil {
+		return fmt.Errorf("osproc: %s: %w", c.name, err)
+	}
+	return c.outcome.left
 }
 
 // undo has another guard do what the first one had to do in the end.
@@ -50,17 +63,19 @@ func (c *child) undo() error {
 		return fmt.Errorf("osproc: %w", err)
 	}
 	defer r.Close()
-	cmd := c.again(ctx)
+	does := c.around
+	does.Obeyed = c.outcome.obeyed
+	cmd := c.again(ctx, does)
 	cmd.Stdin, cmd.ExtraFiles = strings.NewReader(lineUndo+"\n"), []*os.File{w} // becomes statusFD
-	err = cmd.Start()
+	slot, err := tree.StartGuard(cmd, false)
 	w.Close()
 	if err != nil {
 		return fmt.Errorf("osproc: another guard of %s: %w", c.name, err)
 	}
-	answers, _ := io.ReadAll(r) // until it has ended
-	err = cmd.Wait()
-	if _, over, left := overOf(bufio.NewReader(strings.NewReader(string(answers)))); over {
-		return left
+	defer slot.Release()
+	o := outcomeOf(bufio.NewReader(r))
+	if err := errors.Join(cmd.Wait(), slot.Sweep()); err != nil || !o.over {
+		return fmt.Errorf("osproc: another guard of %s did not do what the first one had left: %w", c.name, err)
 	}
-	return fmt.Errorf("osproc: another guard of %s did not do what the first one had left: %w", c.name, err)
+	return o.left
 }

@@ -5,6 +5,7 @@ package osproc_test
 import (
 	"net"
 	"net/netip"
+	"os"
 	"os/exec"
 	"runtime"
 	"strings"
@@ -90,5 +91,71 @@ func TestAnAddressAloneIsTakenGivenBackAndLostWithItsInterface(t *testing.T) {
 	cfg.VIP.Interface = ""
 	if got := refused(t, cfg); !strings.Contains(got, "no interface has an address in the network of 10.0.0.7: name the interface") {
 		t.Errorf("without an interface: %s", got)
+	}
+}
+
+func addressAlone(address, device string) osproc.Config {
+	cfg := config("")
+	cfg.Command, cfg.VIP = nil, &osproc.VIP{Address: netip.MustParsePrefix(address), Interface: device}
+	return cfg
+}
+
+func TestAVIPIsNotTheSourceOfTheMachinesConnections(t *testing.T) {
+	inItsOwnNetwork(t, "lan0")
+	ip(t, "link", "set", "lo", "up")
+	ip(t, "addr", "add", "fd00::1/64", "dev", "lan0", "nodad")
+	for _, c := range []struct{ vip, peer, own string }{
+		{"fd00::7/64", "fd00::6", "fd00::1"}, {"fd00::9/128", "fd00::8", "fd00::1"}, {"10.0.0.7/24", "10.0.0.6", "10.0.0.1"}, {"10.0.0.9/28", "10.0.0.8", "10.0.0.1"},
+	} {
+		cfg := addressAlone(c.vip, "")
+		put(t, cfg, app.Start{Role: app.Active, Epoch: 1})
+		if route := string(must(exec.Command("ip", "route", "get", c.peer).Output())); !strings.Contains(route, "src "+c.own+" ") {
+			t.Errorf("with %s: %s", c.vip, route)
+		}
+		server := must(net.Listen("tcp", netip.AddrPortFrom(cfg.VIP.Address.Addr(), 0).String()))
+		server.Close()
+	}
+}
+
+func TestAVIPTakesNoAddressOfTheMachineAlong(t *testing.T) {
+	inItsOwnNetwork(t, "lan0")
+	for _, device := range []string{"all", "lan0"} { // of this thread's namespace
+		must(0, os.WriteFile("/proc/sys/net/ipv4/conf/"+device+"/promote_secondaries", []byte("0"), 0))
+	}
+	b := put(t, addressAlone("10.0.1.7/24", "lan0"), app.Start{Role: app.Active, Epoch: 1})
+	ip(t, "addr", "add", "10.0.1.1/24", "dev", "lan0", "valid_lft", "3600", "preferred_lft", "3600") // as by DHCP, after the VIP
+	must(b.app.Stop(b.ctx))
+	for _, own := range []string{"10.0.0.1/24", "10.0.1.1/24"} {
+		if got := refused(t, addressAlone(own, "lan0")); !strings.Contains(got, "this machine has "+own+" as an address of its own") {
+			t.Error(got)
+		}
+		if !has(t, "lan0", own) {
+			t.Errorf("%s is gone", own)
+		}
+	}
+}
+
+func TestAVIPFailsWithoutACarrier(t *testing.T) {
+	t.Parallel()
+	inItsOwnNetwork(t, "lan0")
+	ip(t, "link", "add", "front", "up", "type", "veth", "peer", "name", "switch")
+	cfg := addressAlone("10.0.1.7/24", "front")
+	if got := refused(t, cfg); !strings.Contains(got, "interface front has no carrier") {
+		t.Errorf("a start without a carrier: %s", got)
+	}
+	ip(t, "link", "set", "switch", "up")
+	l, failed := startUntil(t, cfg, time.Now().Add(2*leaseTime))
+	go func() {
+		for ; t.Context().Err() == nil; time.Sleep(leaseTime / 10) {
+			l.Extend(time.Now(), time.Now().Add(2*leaseTime))
+		}
+	}()
+	cut := time.Now()
+	ip(t, "link", "set", "switch", "down")
+	if err := next(t, failed, "failure"); !strings.Contains(err.Error(), "interface front has no carrier") || has(t, "front", "10.0.1.7/24") {
+		t.Errorf("after the loss of the carrier: %v", err)
+	}
+	if took := time.Since(cut); took < 2*time.Second {
+		t.Errorf("it failed after %v, within the grace", took)
 	}
 }

@@ -10,7 +10,8 @@
 //
 // The kernel closes a pipe when the last process that holds it has ended. The member's end is inherited by everything that it starts:
 // processes that are applications, their guards, and children of those. So the closed pipe is a proof and not an opinion. A paused
-// member holds its end, and so does a process that is still being killed.
+// member holds its end, and so does a process that is still being killed. A daemon may close what it has inherited, so the guard also checks the
+// ledger of package osproc: it kills the processes whose own guard is gone, and says nothing unless they are known to have ended.
 //
 // The others believe the guard by a secret: the member has told them its seal in each hello (remoting.SealOf), and nobody but the guard has the
 // secret itself. A guard that says nothing costs the lease, as if there was none. So it does when the machine dies, when the guard is killed with
@@ -18,6 +19,9 @@
 //
 // The guard is another process of the same program: see init. It shows itself as member-guard, ignores the signals that end a member, and is in a
 // process group of its own. It runs on Linux only; elsewhere Start fails with ErrUnsupported.
+//
+// Package main and packages that import this one are never initialized in the guard. Go may initialize any other package of the program
+// first, so its init functions run in the guard too. Config.Program avoids that.
 package guard
 
 import (
@@ -55,6 +59,8 @@ type Config struct {
 	TLS     *remoting.TLS // the files by which it proves who it is
 	Within  time.Duration // how long after the end of the member anybody still waits for that
 	Logger  *slog.Logger  `json:"-"`
+	// Program is the executable of the guard: any that imports the same version of this package, such as gendac. Empty: this program.
+	Program string `json:"-"`
 }
 
 // NewSecret returns one that nobody can guess.

@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -11,12 +12,15 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/gendac/gendac/actors/osproc"
 )
 
 const (
 	// heldFrom is the lowest number of the end of the pipe that children inherit. Low numbers are given to their own files.
 	heldFrom = 200
 	aliveFD  = 3           // the guard's end
+	ledgerFD = 4           // see osproc.Ledger
 	soon     = time.Second // before a guard that has ended is replaced; twice as long each time
 	seldom   = time.Minute
 	endsIn   = time.Second // that a guard takes to end when it is told so
@@ -78,13 +82,17 @@ func (g *Guard) forget() {
 
 // spawn starts a process.
 func (g *Guard) spawn() (*exec.Cmd, error) {
+	ledger, err := osproc.Ledger()
+	if err != nil {
+		return nil, err
+	}
 	in, out, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
 	defer in.Close()
-	cmd := exec.Command("/proc/self/exe")
-	cmd.Args, cmd.Stdin, cmd.ExtraFiles = []string{title}, in, []*os.File{g.alive}
+	cmd := exec.Command(cmp.Or(g.cfg.Program, "/proc/self/exe"))
+	cmd.Args, cmd.Stdin, cmd.ExtraFiles = []string{title}, in, []*os.File{g.alive, ledger}
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=2")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a signal to the member's group is not for the guard
 	if err := cmd.Start(); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/cluster/remoting"
 )
 
@@ -30,7 +31,9 @@ func run() int {
 	alive := os.NewFile(aliveFD, "alive")
 	who, peers, ended := obey(os.Stdin)
 	until := time.Now().Add(who.Within)
-	if !ended || !awaitEnd(alive, who.PID, until) {
+	// The first sweep kills processes that have lost their own guard and would hold the pipe. The second one covers guards that were starting.
+	ledger := os.NewFile(ledgerFD, "ledger")
+	if !ended || !osproc.Sweep(ledger, until) || !awaitEnd(alive, who.PID, until) || !osproc.Sweep(ledger, until) {
 		return 0
 	}
 	ctx, cancel := context.WithDeadline(context.Background(), until)
@@ -104,7 +107,7 @@ func forgetInherited() {
 	}
 	for _, entry := range open {
 		fd, err := strconv.Atoi(entry.Name())
-		if err != nil || fd <= aliveFD {
+		if err != nil || fd <= ledgerFD {
 			continue
 		}
 		if flags, err := unix.FcntlInt(uintptr(fd), unix.F_GETFD, 0); err == nil && flags&unix.FD_CLOEXEC == 0 {

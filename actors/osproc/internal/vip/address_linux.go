@@ -15,17 +15,19 @@ import (
 type Address struct {
 	prefix netip.Prefix
 	link   netlink.Link
+	routed bool // a wider network of the interface contains it
 }
 
-// Find returns the address for an interface. If that is empty, it is the one whose network the address belongs to.
-func Find(prefix netip.Prefix, device string) (*Address, error) {
+// Find returns the address for an interface. If that is empty, it is the one whose network the address belongs to. It refuses an
+// address that the machine has for much longer than a lease.
+func Find(prefix netip.Prefix, device string, lease time.Duration) (*Address, error) {
 	a := &Address{prefix: prefix}
 	var err error
 	if device != "" {
 		if a.link, err = netlink.LinkByName(device); err != nil {
 			return nil, fmt.Errorf("interface %s: %w", device, err)
 		}
-		return a, nil
+		return a, a.survey(lease)
 	}
 	index, err := neighbours(prefix.Addr())
 	if err != nil {
@@ -34,7 +36,7 @@ func Find(prefix netip.Prefix, device string) (*Address, error) {
 	if a.link, err = netlink.LinkByIndex(index); err != nil {
 		return nil, fmt.Errorf("interface %d: %w", index, err)
 	}
-	return a, nil
+	return a, a.survey(lease)
 }
 
 // neighbours returns the interface on which other machines find the address without a router.
@@ -85,6 +87,10 @@ func (a *Address) address(seconds int) *netlink.Addr {
 	}
 	if a.prefix.Addr().Is6() {
 		address.Flags = unix.IFA_F_NODAD // else it could not be used for a second
+		address.PreferedLft = 0          // deprecated: it answers, but is not chosen as the source of connections
+	}
+	if a.routed {
+		address.Flags |= unix.IFA_F_NOPREFIXROUTE // a more specific route would make it the source of connections
 	}
 	return address
 }

@@ -1,0 +1,202 @@
+package tree
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	slotSize = 2048
+	// slotVariable tells a guard its slot. It is no argument, because guards of earlier versions refuse those that they do not know.
+	slotVariable = "GENDAC_GUARD_SLOT"
+)
+
+// A record says what a guard has yet to end. The zero record says: nothing.
+type record struct {
+	Mark      uint64 // of Setup; those of the other parts follow
+	Cgroup    cgroup
+	Survivors []id
+	Cleanup   bool
+}
+
+// ledger is a file in memory with a slot for each guard of this process. A guard locks its slot for as long as it lives.
+var ledger struct {
+	sync.Mutex
+	file *os.File
+	end  int64
+	free []int64
+}
+
+// Ledger returns the ledger of this process. It must not be closed.
+func Ledger() (*os.File, error) {
+	ledger.Lock()
+	defer ledger.Unlock()
+	if ledger.file == nil {
+		fd, err := unix.MemfdCreate("osproc-ledger", unix.MFD_CLOEXEC)
+		if err != nil {
+			return nil, fmt.Errorf("create the ledger of processes: %w", err)
+		}
+		ledger.file = os.NewFile(uintptr(fd), "ledger")
+	}
+	return ledger.file, nil
+}
+
+// A Slot is the place of one guard in a ledger.
+type Slot struct {
+	file  *os.File // nil: there is none, or it was released
+	at    int64
+	swept bool
+}
+
+// StartGuard starts a process that calls New, and gives it a slot. When it has ended, call Sweep and Release.
+func StartGuard(cmd *exec.Cmd, useCgroup bool) (*Slot, error) {
+	file, err := Ledger()
+	if err != nil {
+		return nil, err
+	}
+	s := &Slot{file: file, at: allocate()}
+	cmd.Env = append(slices.Clip(cmd.Env), fmt.Sprintf("%s=%d %d %t", slotVariable, 3+len(cmd.ExtraFiles), s.at, useCgroup))
+	cmd.ExtraFiles = append(cmd.ExtraFiles, file)
+	if err := cmd.Start(); err != nil {
+		s.swept = true
+		s.Release()
+		return nil, err
+	}
+	return s, nil
+}
+
+func allocate() (at int64) {
+	ledger.Lock()
+	defer ledger.Unlock()
+	if last := len(ledger.free) - 1; last >= 0 {
+		at, ledger.free = ledger.free[last], ledger.free[:last]
+		return at
+	}
+	ledger.end += slotSize
+	return ledger.end - slotSize
+}
+
+// inherit locks the slot that StartGuard has given to this process. Members of earlier versions give none.
+func inherit() (s *Slot, useCgroup bool, err error) {
+	s = &Slot{}
+	text, given := os.LookupEnv(slotVariable)
+	if !given {
+		return s, false, nil
+	}
+	var fd int
+	if _, err = fmt.Sscan(text, &fd, &s.at, &useCgroup); err == nil {
+		err = unix.FcntlFlock(uintptr(fd), unix.F_SETLK, s.lock())
+	}
+	if err != nil {
+		return nil, false, fmt.Errorf("%s=%s: %w", slotVariable, text, err)
+	}
+	unix.CloseOnExec(fd)
+	s.file = os.NewFile(uintptr(fd), "ledger")
+	return s, useCgroup, os.Unsetenv(slotVariable)
+}
+
+func (s *Slot) lock() *unix.Flock_t {
+	return &unix.Flock_t{Type: unix.F_WRLCK, Start: s.at, Len: slotSize}
+}
+
+func (s *Slot) guarded() bool {
+	lock := s.lock()
+	return unix.FcntlFlock(s.file.Fd(), unix.F_GETLK, lock) != nil || lock.Type != unix.F_UNLCK
+}
+
+func (s *Slot) write(r record) error {
+	if s.file == nil {
+		return nil
+	}
+	text, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	padded := make([]byte, slotSize)
+	copy(padded, text)
+	_, err = s.file.WriteAt(padded, s.at)
+	return err
+}
+
+func (s *Slot) read() (r record, err error) {
+	text := make([]byte, slotSize)
+	if _, err := s.file.ReadAt(text, s.at); err != nil && !errors.Is(err, io.EOF) {
+		return r, err
+	}
+	if text = bytes.TrimRight(text, "\x00"); len(text) > 0 {
+		err = json.Unmarshal(text, &r)
+	}
+	return r, err
+}
+
+// kill ends the processes of a record whose guard is gone.
+func (r record) kill() error {
+	if r.Mark == 0 {
+		return nil
+	}
+	r.Cgroup.kill()
+	_, err := killFound(func(p process) bool { return Part(p.mark()-r.Mark) < parts || slices.Contains(r.Survivors, p.id) }, r.Cgroup.populated)
+	r.Cgroup.remove()
+	return err
+}
+
+// Sweep kills what the slot's guard, which has ended, has left running. After an error it can be called again.
+func (s *Slot) Sweep() error {
+	if s.swept {
+		return nil
+	}
+	r, err := s.read()
+	if err == nil {
+		err = r.kill()
+	}
+	s.swept = err == nil
+	return err
+}
+
+// Release frees the slot if Sweep has succeeded.
+func (s *Slot) Release() {
+	if !s.swept || s.file == nil || s.write(record{}) != nil {
+		return
+	}
+	ledger.Lock()
+	defer ledger.Unlock()
+	ledger.free, s.file = append(ledger.free, s.at), nil
+}
+
+// SweepAll waits for the guards in the ledger of a process that has ended, and kills what they leave running. It says whether all their
+// processes are known to have ended, and all their cleanup to be done.
+func SweepAll(file *os.File, deadline time.Time) (known bool) {
+	info, err := file.Stat()
+	if err != nil {
+		return false
+	}
+	var waiting []*Slot
+	for at := int64(0); at < info.Size(); at += slotSize {
+		waiting = append(waiting, &Slot{file: file, at: at})
+	}
+	for known = true; ; time.Sleep(time.Millisecond) {
+		waiting = slices.DeleteFunc(waiting, func(s *Slot) bool {
+			if s.guarded() {
+				return false
+			}
+			r, err := s.read()
+			if err != nil || r.kill() != nil || r.Cleanup || r.Mark != 0 && r.Cgroup == "" {
+				known = false
+			}
+			return true
+		})
+		if len(waiting) == 0 || time.Now().After(deadline) {
+			return known && len(waiting) == 0
+		}
+	}
+}

@@ -1,0 +1,16 @@
+package osproc
+
+import (
+	"os"
+	"time"
+
+	"github.com/gendac/gendac/actors/osproc/internal/tree"
+)
+
+// Ledger returns the file in which the guards of this process record what they run. A supervisor that outlives the process inherits it and
+// passes it to Sweep, as package guard does. Do not close it.
+func Ledger() (*os.File, error) { return tree.Ledger() }
+
+// Sweep takes the Ledger of a process that has ended. It waits until the deadline for the guards to end, and kills the processes of guards that
+// were killed. It returns true if all processes are known to have ended, all addresses are released, and all OnLost commands have succeeded.
+func Sweep(ledger *os.File, deadline time.Time) bool { return tree.SweepAll(ledger, deadline) }
