@@ -49,7 +49,7 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// Spawn starts the controller actor of one instance. It takes Goal, Configure, Proceed, Lapsed and Shutdown, by value. A stop from outside
+// Spawn starts the controller actor of one instance. It takes Goal, Configure, Proceed, Release, Lapsed and Shutdown, by value. A stop from outside
 // is an orderly Shutdown too, a second one ends it at once: the Context is left and the instance gets its Stop on its own
 // time. The controller starts Idle and reports nothing before its first goal. Its parent is the root, or an actor of package process:
 // another one would restart a controller that panics. Spawn panics if cfg lacks Instance, App or Lease.
@@ -196,7 +196,11 @@ func (h *shell) entry(ctx actor.Context, fx enterRole) app.Entry {
 		Lease: h.cfg.Lease, Term: fx.Term, Config: fx.Config, StopTimeout: h.cfg.Limits.StopTimeout,
 		Behind: h.cfg.Behind, Cluster: h.cfg.Cluster, Logger: h.cfg.Logger, Self: h.inst, System: h.system,
 		Fail: func(err error) {
-			root.Send(self, broke{Gen: gen, Reason: text(err), Ended: errors.Is(err, app.ErrEnded)})
+			ev := broke{Gen: gen, Reason: text(err), Ended: errors.Is(err, app.ErrEnded)}
+			if unwell, is := errors.AsType[*health.BrokenError](err); is {
+				ev.Unwell, ev.WellFor = true, unwell.WellFor
+			}
+			root.Send(self, ev)
 		},
 	}
 }

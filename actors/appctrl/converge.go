@@ -1,6 +1,8 @@
 package appctrl
 
 import (
+	"strings"
+
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/lease"
 )
@@ -180,7 +182,7 @@ func (t *turn) leave(next Phase) {
 func (t *turn) discard(abandon bool) {
 	t.do(killInstance{Gen: t.Born, Abandon: abandon})
 	t.Born, t.Entered, t.Cut, t.Broken, t.Handover, t.Calling = 0, false, false, "", nil, false
-	t.Phase, t.Then = t.Then, Idle
+	t.Phase, t.Then, t.Unstopped = t.Then, Idle, nil
 	if t.Phase == Idle {
 		t.Role = app.Standby
 	}
@@ -203,6 +205,9 @@ func (t *turn) settle() bool {
 func (t *turn) tell() {
 	r := Report{Instance: t.Instance, Phase: t.Phase, Role: t.Role, Epoch: t.Epoch, Handover: t.Handover, Err: t.Err, Config: t.Has}
 	r.Outdated = t.Phase == Running && !t.Calling && t.Has != t.Given
+	if t.Unstopped != nil {
+		r.StopFailed, r.Err = true, strings.TrimPrefix(t.Err+"; "+t.Unstopped.Err, "; ")
+	}
 	if t.Phase == Idle || t.Phase == Quiesced || t.Phase == Failed || t.Phase == Completed {
 		t.spend()
 	}

@@ -19,6 +19,9 @@ type Limits struct {
 	Within       time.Duration // of running; time in which App.Start or App.Stop runs does not count; default 10 s
 	Restart      Restart       // after which end of the active instance it is started again
 	Phases       []string      // of its start: it reports each step, and waits for Proceed; not to be changed
+	// RetryStop makes a successful App.Stop the only end of an active role. Stop is then also called after a Start that failed, and again after
+	// an error, until it succeeds or a Release comes.
+	RetryStop bool
 }
 
 func (l *Limits) setDefaults() {
@@ -76,6 +79,8 @@ type state struct {
 	Handover []byte
 	Err      string
 	Told     told // of the last report
+
+	Unstopped *failedStop // nil: no stop has failed
 }
 
 // An entry is one into a role, which only Running makes true.
@@ -109,6 +114,8 @@ func step(s state, in input) (state, []effect) {
 	case Shutdown:
 		t.Down = true
 		t.cutStart("")
+	case Release:
+		t.release(ev)
 	case Proceed:
 		t.proceed(ev)
 	case phased:
@@ -183,7 +190,7 @@ func (t *turn) startFailed(ev startFailed) {
 	}
 	t.do(disarm{})
 	t.startLost("start: "+ev.Err, ev.Ended)
-	if t.Entered { // as a standby, before: the value gets its Stop
+	if t.Entered || t.mustStop() { // it was a standby before, or may have set something up
 		t.leave(Stopping)
 		return
 	}
@@ -195,7 +202,11 @@ func (t *turn) stopped(ev stopped) {
 		return
 	}
 	t.do(disarm{})
-	t.Entered = false
+	if ev.Err != "" && t.mustStop() {
+		t.hold("stop: "+ev.Err, false)
+		return
+	}
+	t.Entered, t.Unstopped = false, nil
 	if ev.Err != "" {
 		t.fail("stop: " + ev.Err)
 	}
@@ -227,6 +238,9 @@ func (t *turn) broke(ev broke) {
 	case Starting:
 		t.Broken, t.Done = ev.Reason, ev.Ended
 	case Running:
+		if ev.Unwell && ev.WellFor < t.Limits.Within {
+			t.Since = t.in.At // the run does not count: finding a hang can take longer than the window
+		}
 		t.crash(ev.Reason, ev.Ended)
 	case Idle, Quiescing, Quiesced, Stopping, Failed, Completed:
 	}
@@ -256,10 +270,14 @@ func (t *turn) expired(ev expired) {
 	switch {
 	case ev.What == startDeadline && t.Phase == Starting:
 		t.startLost(fmt.Sprintf("start did not return within %v: abandoned", t.Limits.StartTimeout), false)
-		t.discard(true)
+		t.abandon()
 	case (ev.What == configDeadline || ev.What == phaseDeadline) && t.Calling:
 		t.crashed(fmt.Sprintf("%s did not return within %v: abandoned", callbacks[ev.What], t.Limits.StartTimeout), false)
-		t.discard(true)
+		t.abandon()
+	case ev.What == retryDeadline:
+		t.retryStop()
+	case ev.What == stopDeadline && (t.Phase == Quiescing || t.Phase == Stopping) && t.mustStop():
+		t.hold(fmt.Sprintf("stop did not return within %v", t.Limits.StopTimeout), true)
 	case ev.What == stopDeadline && (t.Phase == Quiescing || t.Phase == Stopping):
 		t.fail(fmt.Sprintf("stop did not return within %v: abandoned", t.Limits.StopTimeout))
 		t.discard(true)

@@ -41,6 +41,13 @@ func ends(s state) []event {
 	return append(alphabet(s), broke{Gen: s.Gen, Reason: "e", Ended: true}, startFailed{Gen: s.Gen, Err: "e", Ended: true})
 }
 
+// retries are the events of failed stops, beside others.
+func retries(others func(state) []event) func(state) []event {
+	return func(s state) []event {
+		return append(others(s), Release{Epoch: 2}, expired{Gen: s.Gen, What: retryDeadline})
+	}
+}
+
 func oneEpoch(s state) []event {
 	return slices.DeleteFunc(alphabet(s), func(ev event) bool {
 		g, is := ev.(Goal)
@@ -86,13 +93,14 @@ type shape struct {
 	news, calling, done        bool
 	step, gate                 int
 	crashes, unstarted         int
+	unstopped                  bool
 }
 
 func shapeOf(s state) shape {
 	news := s.Given != s.Config && (s.Phase == Starting || s.Phase == Running) // else it is found at the next start
 	return shape{
 		s.Phase, s.Then, s.Role, s.Ran.Role, s.Ran.Running, s.Goal.Want, s.Epoch, s.Goal.Epoch, s.Acted, s.Spent, s.Ran.Epoch,
-		s.Goal.Term, s.Lapsed, s.Term, s.Down, s.Ended, s.Born != 0, s.Entered, s.Cut, s.Broken != "", news, s.Calling, s.Done, s.Step, s.Gate, len(s.Crashes), int(s.Unstarted),
+		s.Goal.Term, s.Lapsed, s.Term, s.Down, s.Ended, s.Born != 0, s.Entered, s.Cut, s.Broken != "", news, s.Calling, s.Done, s.Step, s.Gate, len(s.Crashes), int(s.Unstarted), s.Unstopped != nil,
 	}
 }
 
@@ -158,6 +166,8 @@ func TestTheDiagramIsWhatTheMachineDoes(t *testing.T) {
 	reachable(t, found, Limits{Phases: []string{"open"}}, steps)
 	reachable(t, found, Limits{Restart: Transient}, ends)
 	reachable(t, found, Limits{Restart: Temporary}, changes)
+	reachable(t, found, Limits{RetryStop: true}, retries(oneEpoch))
+	reachable(t, found, Limits{RetryStop: true, Restart: Temporary}, retries(changes))
 	for _, from := range slices.Sorted(maps.Keys(found)) {
 		done = append(done, from+" -> "+strings.Join(slices.Sorted(maps.Keys(found[from])), " "))
 	}

@@ -27,6 +27,7 @@
 //	quiesced  Goal         -> idle starting
 //	quiesced  Shutdown     -> idle
 //	quiesced  exited       -> idle
+//	quiescing Release      -> idle starting
 //	quiescing exited       -> idle starting
 //	quiescing expired      -> idle starting
 //	quiescing stopped      -> idle quiesced starting
@@ -36,12 +37,13 @@
 //	running   broke        -> stopping
 //	running   configured   -> stopping
 //	running   exited       -> completed failed starting
-//	running   expired      -> completed failed starting
+//	running   expired      -> completed failed starting stopping
 //	running   phased       -> stopping
 //	starting  exited       -> completed failed idle
-//	starting  expired      -> completed failed idle
+//	starting  expired      -> completed failed idle stopping
 //	starting  startFailed  -> completed failed idle stopping
 //	starting  started      -> quiescing running stopping
+//	stopping  Release      -> completed failed idle starting
 //	stopping  exited       -> completed failed idle starting
 //	stopping  expired      -> completed failed idle starting
 //	stopping  stopped      -> completed failed idle starting
@@ -58,7 +60,7 @@
 // successful start is restarted in place. Each has its own limit of MaxRestarts. Of starts, all count that failed since
 // the instance last ran for Within without a break, however long they took. Of crashes, those count that lie within
 // Within, and only the time in which the instance ran passes for that. One more makes the instance Failed. A higher epoch
-// resets the counts.
+// resets the counts. A run that failed checks have ended adds no time, unless the instance had been well for Within.
 //
 // That is for permanent applications, and for standbys. When a temporary one that is active ends, or a transient one says that its
 // work is done, it is Completed under its epoch.
@@ -70,8 +72,8 @@
 // A callback that exceeds its deadline cannot be interrupted. The instance is abandoned: its Context is left, its actor
 // is forgotten, Err says so, and it is reported Idle at once. For an application that asks Context.Active before it acts
 // that is as safe as a clean stop. If the callback returns later, a started value gets its Stop, and the results are
-// dropped. An application that does not ask Context.Active, such as an OS process, must end by itself within the stop
-// timeout; package osproc makes sure of that.
+// dropped. An application that does not ask Context.Active, such as an OS process, needs Limits.RetryStop: then an active
+// instance stays Quiescing or Stopping until its Stop has succeeded.
 //
 // Configure changes the configuration of an instance in whatever phase it is. One that runs is told, if the application is an
 // app.Reconfigurer. If it has to start again for that, a standby does in place, which is no crash; an active one goes on as it is, and its

@@ -30,19 +30,22 @@ const (
 	stopDeadline                   // bounds App.Stop
 	configDeadline                 // bounds Reconfigurer.ConfigChanged
 	phaseDeadline                  // bounds Phaser.Phase
+	retryDeadline                  // ends the pause after a failed stop
 )
 
 // callbacks are those of a running instance.
 var callbacks = map[deadline]string{configDeadline: "ConfigChanged", phaseDeadline: "Phase"}
 
 // String names the callback that the deadline bounds.
-func (d deadline) String() string { return [...]string{"start", "stop", "config", "phase"}[d] }
+func (d deadline) String() string { return [...]string{"start", "stop", "config", "phase", "retry"}[d] }
 
 type (
 	// Lapsed says that the lease term has ended. An instance that is active under it or an earlier one must stop.
 	Lapsed struct{ Term lease.Term }
 	// Shutdown orders a stop after which the controller ends with process.ErrNormal. Later goals are ignored.
 	Shutdown struct{}
+	// Release ends the retries of a stop that has failed under this epoch or an earlier one: somebody else has made sure of it.
+	Release struct{ Epoch uint64 }
 	// Configure gives the instance its configuration from now on. A running one is told, any other finds it when it starts.
 	Configure struct{ Config app.Config }
 	// Proceed lets an instance go on that has reported so many steps of its start.
@@ -81,6 +84,9 @@ type (
 		Gen    uint64
 		Reason string
 		Ended  bool
+
+		Unwell  bool          `json:",omitempty"` // its checks have failed
+		WellFor time.Duration `json:",omitempty"` // before that
 	}
 	// exited says that the instance actor spawned as Gen is gone.
 	exited struct {
@@ -96,6 +102,7 @@ type (
 
 func (Goal) event()        {}
 func (Lapsed) event()      {}
+func (Release) event()     {}
 func (Shutdown) event()    {}
 func (Configure) event()   {}
 func (configured) event()  {}
@@ -112,6 +119,7 @@ func (expired) event()     {}
 func (exited) IgnoreDeadLetterLogging() {}
 
 func (e Lapsed) String() string    { return fmt.Sprintf("lapsed term=%d", e.Term) }
+func (e Release) String() string   { return fmt.Sprintf("release e%d", e.Epoch) }
 func (Shutdown) String() string    { return "shutdown" }
 func (e Configure) String() string { return "configure " + e.Config.String() }
 func (e Proceed) String() string   { return fmt.Sprintf("proceed #%d step=%d", e.Gen, e.Step) }

@@ -137,6 +137,8 @@ type Report struct {
 	Config   app.Config // that it runs by, or has run by last
 	Outdated bool       // it is active by an earlier configuration than it was given, and has to start again for that
 	Err      string     // why it is Failed, Idle against its goal, Quiesced without its handover, or being restarted
+
+	StopFailed bool // it stays Quiescing or Stopping because of Err: see Limits.RetryStop
 }
 
 // String is the report without its handover bytes.
@@ -154,6 +156,9 @@ func (r Report) String() string {
 	}
 	if r.Outdated {
 		s += " outdated"
+	}
+	if r.StopFailed {
+		s += " stop-failed"
 	}
 	if r.Err != "" {
 		s += fmt.Sprintf(" err=%q", r.Err)

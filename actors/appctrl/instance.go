@@ -151,6 +151,9 @@ func (i *instance) stop() (handover []byte, err error) {
 	i.entered = false
 	i.watch.End()
 	i.ctx.Wait()
+	if i.app == nil { // its constructor has panicked
+		return nil, nil
+	}
 	err = i.guard("Stop", func() (err error) {
 		handover, err = i.app.Stop(i.ctx)
 		return err

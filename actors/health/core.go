@@ -43,14 +43,16 @@ func (r Rules) filled() Rules {
 // A tally is what the checks of one instance have shown since it entered its role.
 type tally struct {
 	graceEnds time.Time
-	well      bool // a check has succeeded
-	failed    int  // checks in a row
+	well      bool          // a check has succeeded
+	wellFor   time.Duration // from the start to the latest such check
+	failed    int           // checks in a row
 }
 
 // A BrokenError says that an instance has failed too many checks in a row.
 type BrokenError struct {
-	Checks int
-	Last   error // why the last one failed
+	Checks  int
+	Last    error         // why the last one failed
+	WellFor time.Duration // from its start to the last check that succeeded
 }
 
 func (e *BrokenError) Error() string {
@@ -67,7 +69,7 @@ func (e *BrokenError) Unwrap() error { return e.Last }
 func (t *tally) take(rules *Rules, began time.Time, result error) error {
 	switch {
 	case result == nil:
-		t.well, t.failed = true, 0
+		t.well, t.failed, t.wellFor = true, 0, began.Sub(t.graceEnds)+rules.Grace
 		return nil
 	case !t.well && began.Before(t.graceEnds):
 		return nil
@@ -75,5 +77,5 @@ func (t *tally) take(rules *Rules, began time.Time, result error) error {
 	if t.failed++; t.failed < rules.Failures {
 		return nil
 	}
-	return &BrokenError{Checks: t.failed, Last: result}
+	return &BrokenError{Checks: t.failed, Last: result, WellFor: t.wellFor}
 }

@@ -1,0 +1,62 @@
+package appctrl
+
+import (
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+)
+
+// The pause before a failed stop is retried doubles from firstRetry up to lastRetry.
+const (
+	firstRetry = time.Second
+	lastRetry  = 30 * time.Second
+)
+
+// A failedStop is a stop of an active instance that has not succeeded yet. It is never changed in place.
+type failedStop struct {
+	Err     string
+	Pause   time.Duration // before the latest retry
+	Calling bool          // App.Stop has yet to return
+}
+
+// mustStop says whether only a successful App.Stop ends the present role.
+func (t *turn) mustStop() bool { return t.Limits.RetryStop && t.Role == app.Active }
+
+// hold stays in the phase of a stop that has failed, and reports that. A Stop that has returned is retried; one that has not is waited for.
+func (t *turn) hold(why string, calling bool) {
+	failed := &failedStop{Err: why, Calling: calling}
+	if t.Unstopped != nil {
+		failed.Pause = t.Unstopped.Pause
+	}
+	if !calling {
+		failed.Pause = min(max(2*failed.Pause, firstRetry), lastRetry)
+		t.do(arm{Gen: t.Gen, What: retryDeadline, After: failed.Pause})
+	}
+	t.Unstopped = failed
+	t.tell()
+}
+
+func (t *turn) retryStop() {
+	if failed := t.Unstopped; failed != nil && !failed.Calling {
+		t.Unstopped = &failedStop{Err: failed.Err, Pause: failed.Pause, Calling: true}
+		t.leave(t.Phase)
+	}
+}
+
+// release takes a failed stop for done. The epoch is spent, so that one confirmation cannot cover a later failure.
+func (t *turn) release(ev Release) {
+	if failed := t.Unstopped; failed != nil && t.Epoch <= ev.Epoch {
+		t.do(disarm{})
+		t.spend()
+		t.discard(failed.Calling)
+	}
+}
+
+// abandon gives up a callback that is over its deadline. If the instance must stop, its Stop follows when the callback has returned.
+func (t *turn) abandon() {
+	if t.mustStop() {
+		t.leave(Stopping)
+		return
+	}
+	t.discard(true)
+}
