@@ -74,7 +74,10 @@ type Config struct {
 	// Unguarded starts no guard beside this member. With a guard, which is another process of this very program, a safe group fails over in
 	// milliseconds when this process is killed; without, it waits for the lease. See package guard.
 	Unguarded bool
-	Logger    *slog.Logger // default: discards
+	// GuardProgram is the executable of that guard, such as gendac of the same version. Empty: this program, so init functions of packages
+	// that do not import package guard may run in the guard too.
+	GuardProgram string
+	Logger       *slog.Logger // default: discards
 
 	now       func() time.Time // the wall clock; tests replace it
 	addressed bool             // the specification says where the members are

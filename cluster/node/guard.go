@@ -18,7 +18,7 @@ func (n *Node) startGuard() (seal string) {
 	secret := guard.NewSecret()
 	g, err := guard.Start(guard.Config{
 		Self: model.Member{Name: n.cfg.Name, Incarnation: n.core.Incarnation()}, Cluster: n.cfg.Spec.Cluster, Secret: secret, TLS: n.cfg.TLS,
-		Within: n.cfg.Spec.Timing.StartAfter.Std(), Logger: n.cfg.Logger,
+		Within: n.cfg.Spec.Timing.StartAfter.Std(), Logger: n.cfg.Logger, Program: n.cfg.GuardProgram,
 	})
 	if err != nil {
 		n.cfg.Logger.Warn("no guard beside this member: if it is killed, its units wait for its lease", slog.Any("err", err))

@@ -42,7 +42,10 @@ func Parse(text []byte) (*Spec, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.Validate(); err != nil {
+	if err = s.Validate(); err == nil {
+		err = s.checkMemberAddresses()
+	}
+	if err != nil {
 		if e, ok := errors.AsType[*Error](err); ok {
 			e.Line = d.line(e.Field)
 		}

@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -102,6 +103,7 @@ func (a Application) checkProcess(field string) error {
 			{"dir", a.Dir != ""},
 			{"env", len(a.Env) > 0},
 			{"env_from", len(a.EnvFrom) > 0},
+			{"env_files", len(a.EnvFiles) > 0},
 			{"user", a.User != ""},
 			{"umask", a.Umask != ""},
 			{"limits", a.Limits != nil},
@@ -141,17 +143,32 @@ func (a Application) checkProcess(field string) error {
 	return a.Limits.check(field + ".limits")
 }
 
-func (a Application) checkEnvironment(field string) error {
-	for _, name := range slices.Sorted(maps.Keys(a.Env)) {
-		at := join(field+".env", name)
+func checkVariables(field string, values map[string]string) error {
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		at := join(field, name)
 		if name == "" || strings.ContainsAny(name, "=\x00") {
 			return &Error{Field: at, Value: name, Problem: "not the name of a variable: it may not be empty or hold '='"}
 		}
-		if strings.Contains(a.Env[name], "\x00") {
-			return &Error{Field: at, Value: a.Env[name], Problem: "holds a zero byte, which no variable can"}
+		if strings.Contains(values[name], "\x00") {
+			return &Error{Field: at, Value: values[name], Problem: "holds a zero byte, which no variable can"}
 		}
 		if strings.HasPrefix(name, "GENDAC_") {
 			return &Error{Field: at, Problem: "names that begin with GENDAC_ are given by the member"}
+		}
+	}
+	return nil
+}
+
+func (a Application) checkEnvironment(field string) error {
+	if err := cmp.Or(checkVariables(field+".env", a.Env), checkVariables(field+".env_files", a.EnvFiles)); err != nil {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(a.EnvFiles)) {
+		if _, twice := a.Env[name]; twice {
+			return &Error{Field: join(field+".env_files", name), Problem: "is under env too"}
+		}
+		if path := a.EnvFiles[name]; !strings.HasPrefix(path, "/") {
+			return &Error{Field: join(field+".env_files", name), Value: path, Problem: "not an absolute path"}
 		}
 	}
 	for i, name := range a.EnvFrom {

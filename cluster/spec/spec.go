@@ -92,6 +92,9 @@ type Application struct {
 	OnStart      []string          `yaml:"on_start,omitempty,flow" json:"on_start,omitempty"`      // path and arguments of what runs before the process
 	OnStop       []string          `yaml:"on_stop,omitempty,flow" json:"on_stop,omitempty"`        // of what runs after it, in place of an OnLost that is not given too
 	OnLost       []string          `yaml:"on_lost,omitempty,flow" json:"on_lost,omitempty"`        // path and arguments of what runs when the process has ended unasked, or has lost its member
+
+	// EnvFiles are variables of the process whose values its member reads from these files at each start.
+	EnvFiles map[string]string `yaml:"env_files,omitempty" json:"env_files,omitempty"`
 }
 
 // Failover is what counts as the end of an instance whose member is gone.

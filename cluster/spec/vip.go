@@ -89,3 +89,21 @@ func (s *Spec) checkAddresses() error {
 	}
 	return nil
 }
+
+// checkMemberAddresses refuses a VIP that is the address of a member. It is no part of Validate, which stored specifications have to pass.
+func (s *Spec) checkMemberAddresses() error {
+	members := map[netip.Addr]string{}
+	for _, name := range slices.Sorted(maps.Keys(s.Members)) {
+		if at, err := netip.ParseAddrPort(s.Members[name].Addr); err == nil {
+			members[at.Addr().Unmap().WithZone("")] = name
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Applications)) {
+		if vip := s.Applications[name].VIP; vip != nil {
+			if prefix, err := vip.Prefix(); err == nil && members[prefix.Addr()] != "" {
+				return &Error{Field: join("applications", name) + ".vip.address", Value: vip.Address, Problem: "is the address of member " + members[prefix.Addr()]}
+			}
+		}
+	}
+	return nil
+}

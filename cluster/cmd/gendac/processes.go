@@ -30,7 +30,7 @@ func processes(s *spec.Spec, guard string, outputs *osproc.Outputs) (func(spec.A
 	}
 	return func(a spec.Application) func() app.App {
 		return osproc.App(osproc.Config{
-			VIP: vip(a.VIP), Outputs: outputs,
+			VIP: vip(a.VIP), Outputs: outputs, EnvFiles: a.EnvFiles,
 			Command: a.Command, Dir: a.Dir, Env: a.Env, EnvFrom: a.EnvFrom, User: a.User, Umask: umask(a), Limits: limits(a.Limits),
 			StopTimeout: a.StopTimeout.Std(), Guard: []string{guard, guardWord}, Check: check(a.Check), ReloadSignal: a.ReloadSignal, OnStart: a.OnStart, OnStop: a.OnStop, OnLost: a.OnLost, Ready: ready(a.Ready), Stop: stopBy(a.Stop),
 		})
