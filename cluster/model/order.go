@@ -38,6 +38,10 @@ type Order struct {
 	Cause string `json:"cause,omitempty"`
 	// Wish is the latest Move or Restart that was begun for the unit. None is begun twice.
 	Wish uint64 `json:"wish,omitempty"`
+	// Last is the member that was active last, while the unit is stopped.
+	Last string `json:"last,omitempty"`
+	// Chosen is the member to which a Move has taken the unit against its tiers. It does not return from there to a better one.
+	Chosen string `json:"chosen,omitempty"`
 }
 
 // A Renewal has a standby start anew, by just that definition. Until it is told so, a standby goes on by the definition that it has.
@@ -54,7 +58,7 @@ type Absence struct {
 
 // Empty says whether the order says nothing: that is as if there was none.
 func (o *Order) Empty() bool {
-	return o.Epoch == 0 && o.Active == nil && o.Previous == nil && o.Target == (Member{}) && o.LostAt.IsZero() && o.Wish == 0 &&
+	return o.Epoch == 0 && o.Active == nil && o.Previous == nil && o.Target == (Member{}) && o.LostAt.IsZero() && o.Wish == 0 && o.Last == "" &&
 		len(o.Standby)+len(o.Failures)+len(o.Completed)+len(o.Absent) == 0
 }
 
@@ -81,6 +85,12 @@ type Activation struct {
 	Apps     []string          `json:"apps,omitempty"`     // what it activates; a member that lacks one of them says so
 	// Definition is what it was given out by.
 	Definition Definition `json:"definition,omitempty"`
+	// Addresses are the virtual IP addresses that it may hold, whatever a later specification says.
+	Addresses []string `json:"addresses,omitempty"`
+	// Fast says that its applications were all fast when it was given out.
+	Fast bool `json:"fast,omitempty"`
+	// Released says that it has ended, and that other units may take its applications and addresses.
+	Released bool `json:"released,omitempty"`
 }
 
 // String returns member, epoch and kind: "b1/1 epoch 2 failover(a1)".

@@ -225,6 +225,7 @@ func tidy(o *model.Order) {
 // same says whether two orders tell the same.
 func same(a, b *model.Order) bool {
 	return a.Unit == b.Unit && a.Epoch == b.Epoch && a.Quiesce == b.Quiesce && a.Target == b.Target && a.LostAt.Equal(b.LostAt) && a.Wish == b.Wish && a.MoveTo == b.MoveTo && a.Cause == b.Cause && a.Renews == b.Renews && a.Renewal == b.Renewal &&
+		a.Last == b.Last && a.Chosen == b.Chosen &&
 		sameActivation(a.Active, b.Active) && sameActivation(a.Previous, b.Previous) &&
 		slices.Equal(a.Standby, b.Standby) && slices.Equal(a.Failures, b.Failures) && slices.Equal(a.Absent, b.Absent) &&
 		slices.Equal(a.Completed, b.Completed)
@@ -235,5 +236,6 @@ func sameActivation(a, b *model.Activation) bool {
 		return a == b
 	}
 	return a.Member == b.Member && a.Epoch == b.Epoch && a.Kind == b.Kind && a.From == b.From && a.Why == b.Why && a.Definition == b.Definition && slices.Equal(a.Apps, b.Apps) &&
+		slices.Equal(a.Addresses, b.Addresses) && a.Fast == b.Fast && a.Released == b.Released &&
 		len(a.Handover) == len(b.Handover) && !slices.ContainsFunc(a.Apps, func(name string) bool { return !bytes.Equal(a.Handover[name], b.Handover[name]) })
 }
