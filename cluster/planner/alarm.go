@@ -91,8 +91,8 @@ func (t *turn) whyNotRunning(a *model.Activation) string {
 	for _, name := range t.works(t.runOf(a)) {
 		instance := model.Instance{Unit: t.name, App: name}.String()
 		switch r, ok := t.report(a.Member, name, a.Epoch); {
-		case !t.offers(a.Member, name):
-			return t.unable(a.Member, t.runOf(a))
+		case !t.mayHaveStarted(a, name):
+			return t.unableFor(a)
 		case !ok:
 			return t.call(a.Member) + " has not answered its order for " + instance
 		case r.Phase != model.Running:

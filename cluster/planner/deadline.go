@@ -185,7 +185,7 @@ func (t *turn) unworthy(a *model.Activation) string {
 	if why := t.broken(a); why != "" {
 		return why
 	}
-	if why := t.unable(a.Member, t.runOf(a)); why != "" && (t.ended(a) || t.another(a.Member)) {
+	if why := t.unableFor(a); why != "" && (t.ended(a) || t.another(a.Member)) {
 		return why
 	}
 	return t.silent(a)
@@ -197,7 +197,7 @@ func (t *turn) silent(a *model.Activation) string {
 	if t.running(a) || t.now.Sub(t.since(t.starts())) < min(t.rules.answer, t.rules.start) {
 		return ""
 	}
-	if t.broken(a) != "" || t.unable(a.Member, t.runOf(a)) != "" || !t.another(a.Member) {
+	if t.broken(a) != "" || t.unableFor(a) != "" || !t.another(a.Member) {
 		return ""
 	}
 	for _, name := range t.works(t.runOf(a)) {

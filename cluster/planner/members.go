@@ -53,7 +53,7 @@ func (p *Planner) describe(member model.Member) string {
 // says nothing: that instance may have yet to receive its order.
 func (t *turn) ended(a *model.Activation) bool {
 	for _, name := range t.works(t.runOf(a)) {
-		if !t.offers(a.Member, name) {
+		if !t.mayHaveStarted(a, name) {
 			continue
 		}
 		if r, ok := t.report(a.Member, name, a.Epoch); !ok || !r.Phase.Over() {
@@ -91,8 +91,12 @@ func (p *Planner) mayLack(member model.Member) bool {
 func (t *turn) unable(member model.Member, run []string) string {
 	for _, name := range run {
 		if !t.offers(member, name) {
-			return member.Name + " cannot run " + name + ": its program has none of that name"
+			return cannotRun(member, name)
 		}
 	}
 	return ""
+}
+
+func cannotRun(member model.Member, application string) string {
+	return member.Name + " cannot run " + application + ": its program has none of that name"
 }

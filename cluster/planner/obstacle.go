@@ -55,8 +55,8 @@ func (t *turn) sent(member model.Member) model.Elsewhere {
 	if ordered := t.ordered(member); ordered.Code != model.NoObstacle {
 		return ordered
 	}
-	if run := t.asks(member); t.mayLack(member) && t.unable(member, run) != "" && t.another(member) {
-		return model.Elsewhere{Member: member.Name, Code: model.LacksIt, Why: t.unable(member, run)}
+	if t.mayLack(member) && t.unableAt(member) != "" && t.another(member) {
+		return model.Elsewhere{Member: member.Name, Code: model.LacksIt, Why: t.unableAt(member)}
 	}
 	return model.Elsewhere{}
 }

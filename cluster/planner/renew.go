@@ -17,15 +17,6 @@ func (u *unit) differs(d model.Definition) bool {
 	return d != "" && u.rules.Definition != "" && d != u.rules.Definition
 }
 
-// asks are the applications that a member has to have for what it does in the unit. The one that is active may go on by a former
-// definition.
-func (t *turn) asks(member model.Member) []string {
-	if a := t.order.Active; a != nil && a.Member == member {
-		return t.runOf(a)
-	}
-	return t.rules.Run
-}
-
 // isOutdated says whether the active runs by a former definition, and needs a new start for the present one. Its member says so.
 func (u *unit) isOutdated() bool {
 	a := u.order.Active

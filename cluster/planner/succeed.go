@@ -101,7 +101,7 @@ func (t *turn) safe(a *model.Activation) (why string, ok bool) {
 		return "", false
 	case listed && m.State == model.Left:
 		return t.describe(a.Member), true
-	case listed && m.State == model.Dead && t.rules.Fast:
+	case listed && m.State == model.Dead && t.fast(a):
 		return t.describe(a.Member) + ", and the group is fast", true
 	case listed && m.Ended:
 		return t.describe(a.Member) + ", and its guard has shown that nothing of it runs", true

@@ -120,6 +120,7 @@ func (t *turn) reviewActive() {
 		t.moveAway(a, t.sentAway(a.Member))
 	case t.yields(a) != "":
 		t.moveAway(a, t.yields(a))
+	case o.Quiesce && !t.ended(a) && t.startedOtherwise(a): // a new activation, also of the same member, would hide what is still stopping
 	case o.Quiesce && !t.fit(o.Target):
 		o.Cause = "" // it has come to nothing
 		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.unfit(o.Target))
@@ -178,6 +179,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 		o.Completed = nil
 	}
 	next := &model.Activation{Member: member, Epoch: max(o.Epoch, t.epochsAbove) + 1, Apps: t.works(t.rules.Run), Why: model.OneLine(cmp.Or(o.Cause, why)), Definition: t.rules.Definition}
+	next.Fast = t.startsFast(member, last)
 	if o.Epoch == 0 { // it may have had an order that was erased
 		next.Epoch = max(next.Epoch, t.epochsErased+1)
 	}

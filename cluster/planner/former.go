@@ -1,0 +1,49 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// An activation may run by an earlier version of the specification. The present version then says nothing about what runs there.
+
+// startedOtherwise says whether an activation was given out, or runs, by a definition that differs in more than its configuration.
+func (u *unit) startedOtherwise(a *model.Activation) bool {
+	other := func(d model.Definition) bool { return u.differs(d) && d.Starts() != u.rules.Definition.Starts() }
+	return u.removed || other(a.Definition) ||
+		slices.ContainsFunc(u.reports, func(r model.Report) bool { return r.Member == a.Member && !r.Phase.Over() && other(r.Definition) })
+}
+
+// mayHaveStarted says whether the member of an activation can have started an application, which may have had a command at that time.
+func (t *turn) mayHaveStarted(a *model.Activation, name string) bool {
+	return t.offers(a.Member, name) || t.startedOtherwise(a) && t.members[a.Member].Program.Runs(name, true)
+}
+
+// unableFor says which application of an activation its member cannot have started; empty if there is none.
+func (t *turn) unableFor(a *model.Activation) string {
+	for _, name := range t.runOf(a) {
+		if !t.mayHaveStarted(a, name) {
+			return cannotRun(a.Member, name)
+		}
+	}
+	return ""
+}
+
+// unableAt says which application a member lacks for what it does in the unit; empty if there is none.
+func (t *turn) unableAt(member model.Member) string {
+	if a := t.order.Active; a != nil && a.Member == member {
+		return t.unableFor(a)
+	}
+	return t.unable(member, t.rules.Run)
+}
+
+// fast says whether the death of its process ends an activation. What started as safe may hold an address or have an on_stop.
+func (u *unit) fast(a *model.Activation) bool {
+	return u.rules.Fast && (a.Fast || !u.startedOtherwise(a))
+}
+
+// startsFast says the same of the activation after last. A standby takes over by the definition that it has.
+func (u *unit) startsFast(member model.Member, last *model.Activation) bool {
+	return u.rules.Fast && (!u.standsByFormer(member) || last != nil && last.Fast)
+}
