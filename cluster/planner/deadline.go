@@ -179,6 +179,9 @@ func (t *turn) over(stage Stage) bool { return !t.now.Before(t.deadline(stage)) 
 
 // unworthy says why the activation of a member in contact is to be taken back; empty when it is not.
 func (t *turn) unworthy(a *model.Activation) string {
+if a.Released {
+return "other units may have taken what it held"
+}
 	if t.running(a) && !t.mayLack(a.Member) {
 		return ""
 	}

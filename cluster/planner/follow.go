@@ -48,8 +48,6 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 			p.mark(u, u.before, true)
 		}
 	}
-	p.vacating = true
-	p.occupy()
 }
 
 // strangers are members that orders name and the specification does not have, by name.
@@ -110,30 +108,6 @@ func (p *Planner) other(name model.Unit, learn func(u *unit)) {
 	}
 }
 
-// occupy finds the applications that removed units still run. Units that start wait for them: a group that was renamed stops before it
-// starts under its new name. It costs time in the number of removed units, when there is news of one.
-func (p *Planner) occupy() {
-	if !p.vacating {
-		return
-	}
-	p.vacating = false
-	was := p.occupied
-	p.occupied = map[string]string{}
-	for _, u := range p.units[p.kept:] {
-		if u.erased() { // a member that was out of contact then has it as a standby at most, and stops that by itself
-			continue
-		}
-		for _, name := range p.stillRuns(u, &u.order) {
-			if _, found := p.occupied[name]; !found {
-				p.occupied[name] = u.name.Group
-			}
-		}
-	}
-	if !maps.Equal(was, p.occupied) {
-		p.touched.add(p.lacking)
-	}
-}
-
 // stillRuns are the applications of a removed unit that may run somewhere. What a member that is out of contact has as a standby does not count.
 func (p *Planner) stillRuns(u *unit, o *model.Order) []string {
 	if o.Active != nil || o.Previous != nil {
@@ -146,20 +120,6 @@ func (p *Planner) stillRuns(u *unit, o *model.Order) []string {
 		}
 	}
 	return names
-}
-
-// whyOccupied says that removed units run an application that this one is to start; empty if there is none. What the unit had itself when
-// it was active last it takes over as always.
-func (t *turn) whyOccupied(last *model.Activation) string {
-	if len(t.occupied) == 0 {
-		return ""
-	}
-	for _, name := range t.rules.Run {
-		if by, occupied := t.occupied[name]; occupied && (last == nil || !slices.Contains(last.Apps, name)) {
-			return by + " has yet to stop " + name + " in units that the specification has no more"
-		}
-	}
-	return ""
 }
 
 // stopped says whether nothing of a removed unit runs any more.

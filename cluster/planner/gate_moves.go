@@ -12,7 +12,7 @@ import (
 // After a loss a unit does not move but fail over, which takes no part of the budget.
 func (p *Planner) moves(u *unit) bool {
 	a := u.order.Active
-	return a != nil && !p.gone(a.Member) && (u.order.Quiesce || (a.Kind == app.Takeover || u.order.Renews) && !u.running(a))
+	return a != nil && !a.Released && !p.gone(a.Member) && (u.order.Quiesce || (a.Kind == app.Takeover || u.order.Renews) && !u.running(a))
 }
 
 // tally counts a unit among those that move, or no longer.
@@ -56,9 +56,12 @@ func (t *turn) mayMove() bool {
 	return false
 }
 
-// needsMet says whether a unit that runs could become active elsewhere, as far as it is up to what it needs.
+// needsMet says whether a unit that runs could become active elsewhere, as far as it is up to what it needs and to claims.
 func (t *turn) needsMet() bool {
 	why, _ := t.lacksNeeds()
+if why == "" || t.blocksItsNeeds() {
+why = t.awaitsClaim()
+}
 	if why != "" {
 		t.held = why + ": it does not move before"
 	}

@@ -24,8 +24,7 @@ type Planner struct {
 	kept     int                  // units from there on are removed ones: the specification has them no more, and they are to stop
 	others   map[model.Unit]*unit // that are neither: what is known of them is for a later specification
 	late     bool                 // one of those has an order, and has to be planned as removed; or an order names an unknown member
-	vacating bool                 // there is news of a removed unit
-	occupied map[string]string    // by application: a group of which removed units still run it
+claims claims
 
 	seats         []seat // of the specification's members, and then of others that orders name
 	seatOf        map[string]int
@@ -87,7 +86,7 @@ func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []str
 		members: map[model.Member]MemberFacts{}, leavers: map[model.Member]bool{}, wishes: newHeard(), spans: map[string]span{}, others: map[model.Unit]*unit{},
 		touched: newSet(n), lacking: newSet(n), settlers: newSet(n), alarming: newSet(n), withdrawing: newSet(n), fencing: newSet(n),
 		waiting: newSet(n), queued: newSet(n), outdated: newSet(n), renewable: newSet(n), underway: newSet(n), refuted: newSet(n), aging: newSet(n), rearming: newSet(n),
-		budget: s.Moves(n), recount: true, limited: newSet(n),
+		budget: s.Moves(n), recount: true, limited: newSet(n), claims: newClaims(n),
 	}
 	p.sit(strangers)
 	known := map[*spec.Rules]*rules{}
@@ -202,7 +201,6 @@ func (p *Planner) Report(r model.Report) {
 		p.other(r.Instance.Unit, func(u *unit) { u.hear(r) })
 	} else if u.hear(r) {
 		p.touched.put(u.index, true)
-		p.vacating = p.vacating || u.removed
 	}
 }
 
@@ -220,7 +218,7 @@ func (p *Planner) Order(o model.Order) {
 		p.mark(u, &u.order, true)
 		u.before = nil
 	}
-	if u.again {
+	if u.again || len(p.claims.of[u]) > 0 {
 		u.again = false
 		p.touched.put(u.index, true)
 	}
@@ -237,7 +235,6 @@ func (p *Planner) Order(o model.Order) {
 	p.recount = true
 	p.touched.put(u.index, true)
 	p.lacking.put(u.index, true)
-	p.vacating = p.vacating || u.removed
 }
 
 // Mentions says whether an order names this incarnation as one that acts, or may have yet to end.
@@ -270,7 +267,7 @@ func (p *Planner) Plan(now time.Time) Plan {
 		plan.AlarmsChanged = true
 	}
 	p.plan, p.clock, p.now = &plan, now, wall
-	p.occupy()
+	p.surveyClaims()
 	p.ring()
 	p.expire()
 	p.watchLosses()
@@ -278,7 +275,6 @@ func (p *Planner) Plan(now time.Time) Plan {
 	p.survey()
 	for again := true; again; again = p.due(0) >= 0 {
 		p.turns()
-		p.occupy()
 		p.review()
 		p.rollOut()
 		p.rearm()
@@ -346,7 +342,6 @@ func (p *Planner) leaveRoom(changed *unit) {
 
 // touchRemoved is for news that can mean that a removed unit has stopped.
 func (p *Planner) touchRemoved() {
-	p.vacating = len(p.units) > p.kept
 	for i := range p.units[p.kept:] {
 		p.touched.put(p.kept+i, true)
 	}

@@ -1,7 +1,8 @@
 package planner_test
 
 import (
-	"encoding/json"
+	"cmp"
+"encoding/json"
 	"fmt"
 	"math/rand"
 	"reflect"
@@ -41,7 +42,13 @@ func stepsTellEveryChange(_ *spec.Spec, v planner.View, _ time.Time, p planner.W
 // plan, and to wishes, which end once the orders are stored.
 func planningAgainChangesNothing(s *spec.Spec, v planner.View, now time.Time, p planner.Whole) error {
 	outdated := func(r model.Report) bool { return r.Role == app.Active && r.Definition != "" }
-	if len(v.Wishes) > 0 || s.MoveBudget != "" || slices.ContainsFunc(v.Reports, outdated) || slices.ContainsFunc(s.Groups, func(g spec.Group) bool {
+units := s.Units()
+former := func(o model.Order) bool { // what it holds is free once its next order is stored
+u, has := units.Find(o.Unit)
+a := cmp.Or(o.Active, o.Previous)
+return !has || a != nil && a.Definition != u.Definition
+}
+	if slices.ContainsFunc(v.Orders, former) || len(v.Wishes) > 0 || s.MoveBudget != "" || slices.ContainsFunc(v.Reports, outdated) || slices.ContainsFunc(s.Groups, func(g spec.Group) bool {
 		return g.Exclusive || g.OneRole || g.Spares.Max > 0 || g.AtStandby != "" || g.AtSpares != "" || g.Placement != "" || len(g.Uses) > 0
 	}) {
 		for range 2 * len(p.Orders) {

@@ -20,6 +20,9 @@ func (u *unit) differs(d model.Definition) bool {
 // isOutdated says whether the active runs by a former definition, and needs a new start for the present one. Its member says so.
 func (u *unit) isOutdated() bool {
 	a := u.order.Active
+if a != nil && !u.removed && len(u.surplus(a)) > 0 { // only a new activation ends its claims
+return true
+}
 	return a != nil && slices.ContainsFunc(u.runOf(a), func(name string) bool {
 		r, answered := u.report(a.Member, name, a.Epoch)
 		return answered && r.Epoch == a.Epoch && r.Phase == model.Running && r.Role == app.Active && u.differs(r.Definition)
@@ -40,7 +43,7 @@ func (u *unit) isUnderway() bool {
 	if o.Active == nil {
 		return o.Previous != nil && o.Previous.Definition == u.rules.Definition
 	}
-	return o.Quiesce || !u.running(o.Active)
+	return !o.Active.Released && (o.Quiesce || !u.running(o.Active)) // it may wait for a group that waits for the other units
 }
 
 // refutation is how the present definition has failed in the unit, if it has and does not run there all the same.

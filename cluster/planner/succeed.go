@@ -35,7 +35,7 @@ func (t *turn) succeed() {
 	if member, waits := t.awaitReturn(last); waits {
 		return
 	} else if member != (model.Member{}) {
-		if t.comesLater(last) {
+		if t.waits = t.whyClaimed(last); t.waits != "" || t.comesLater(last) {
 			return
 		}
 		t.activate(member, last, why+", and "+member.Name+" came back within failover_delay")
@@ -43,8 +43,8 @@ func (t *turn) succeed() {
 	}
 	next, found := t.successor()
 	switch {
-	case found && t.whyOccupied(last) != "":
-		t.waits = t.whyOccupied(last)
+	case found && t.whyClaimed(last) != "":
+		t.waits = t.whyClaimed(last)
 	case found:
 		if !t.comesLater(last) && !t.settling(next) {
 			t.activate(next, last, why+t.command(next))

@@ -30,6 +30,7 @@ func (p *Planner) turn(t *turn, u *unit) {
 	u.alarms, u.overdue, u.fenced, u.held = nil, model.Member{}, model.Member{}, ""
 	p.waiting.put(u.index, false)
 	p.settlers.put(u.index, false)
+p.claims.waiting.put(u.index, false)
 	t.run()
 	tidy(&t.order)
 	was := u.order
@@ -61,7 +62,6 @@ func (p *Planner) finish(t *turn, was model.Order, changed bool, alarms []model.
 	u.storing, u.before, p.recount = true, &before, true
 	p.release(&before)
 	p.mark(u, &before, true)
-	p.vacating = p.vacating || u.removed
 	u.again = len(t.clears) > 0 // what has failed in this turn may be forgotten in the next
 	p.plan.changed = append(p.plan.changed, u)
 	p.leaveRoom(u)
@@ -100,6 +100,7 @@ func (t *turn) run() {
 	t.renew()
 	t.renewStandby()
 	t.withdraw()
+t.updateClaims()
 	t.forgetFailures() // of members that are not tried any more
 	t.erase()
 	t.keep()
@@ -121,6 +122,8 @@ func (t *turn) reviewActive() {
 	case t.yields(a) != "":
 		t.moveAway(a, t.yields(a))
 	case o.Quiesce && !t.ended(a) && t.startedOtherwise(a): // a new activation, also of the same member, would hide what is still stopping
+case o.Quiesce && t.whyQuiesced(a) != "":
+t.waits = t.whyQuiesced(a)
 	case o.Quiesce && !t.fit(o.Target):
 		o.Cause = "" // it has come to nothing
 		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.unfit(o.Target))
@@ -179,6 +182,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 		o.Completed = nil
 	}
 	next := &model.Activation{Member: member, Epoch: max(o.Epoch, t.epochsAbove) + 1, Apps: t.works(t.rules.Run), Why: model.OneLine(cmp.Or(o.Cause, why)), Definition: t.rules.Definition}
+next.Addresses = t.rules.addresses
 	next.Fast = t.startsFast(member, last)
 	if o.Epoch == 0 { // it may have had an order that was erased
 		next.Epoch = max(next.Epoch, t.epochsErased+1)

@@ -20,6 +20,9 @@ func (p *Planner) Wish(w model.Wish) {
 		w = was
 	}
 	p.wishes.put(w)
+if (w.What == model.Lock || w.What == model.Pause) && (!known || !w.Holds()) {
+p.touched.add(p.claims.waiting)
+}
 	if known && w.Holds() && was.Member == w.Member && was.Recall == w.Recall {
 		return // how far it has come changes nothing for units
 	}
