@@ -61,14 +61,15 @@ type agent struct {
 // A place is what an order has ever given this member to do for a unit.
 type place struct {
 	unit     spec.Unit
-	order    store.Order // the latest
-	vacated  bool        // the order was erased: what has a controller still is about to lose it
-	apps     []*instance // in the order of the unit's applications, and then those that it had before
-	epoch    uint64      // the activation that was learned last
-	term     lease.Term  // and the lease term that was held then. A later lease does not revive it
-	holds    bool        // this member is the active, by the latest order
-	awaited  bool        // an order waits for this member's report of having stopped
-	renewing bool        // what runs by a former definition is ending, and the order waits for that
+	defined  map[string]spec.Application // of the version that unit is from
+	order    store.Order                 // the latest
+	vacated  bool                        // the order was erased: what has a controller still is about to lose it
+	apps     []*instance                 // in the order of the unit's applications, and then those that it had before
+	epoch    uint64                      // the activation that was learned last
+	term     lease.Term                  // and the lease term that was held then. A later lease does not revive it
+	holds    bool                        // this member is the active, by the latest order
+	awaited  bool                        // an order waits for this member's report of having stopped
+	renewing bool                        // what runs by a former definition is ending, and the order waits for that
 }
 
 type instance struct {

@@ -46,8 +46,8 @@ func (a *agent) explain(o store.Order) (unit spec.Unit, known bool) {
 }
 
 // equip adds the instances that a place has not had before.
-func (a *agent) equip(p *place) {
-	for _, name := range p.unit.Run {
+func (a *agent) equip(p *place, applications []string) {
+	for _, name := range applications {
 		if !slices.ContainsFunc(p.apps, func(i *instance) bool { return i.name.App == name }) {
 			i := &instance{name: model.Instance{Unit: p.unit.Name, App: name}, place: p, at: len(a.instances)}
 			p.apps, a.instances = append(p.apps, i), append(a.instances, i)

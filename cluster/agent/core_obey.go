@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/gendac/gendac/actors/appctrl"
@@ -35,8 +36,13 @@ func (a *agent) obey(o store.Order) {
 		return
 	}
 	takesOver := p.holds && p.standsBy()
+	if p.holds || p.awaited {
+		a.equip(p, cmp.Or(active, previous).Apps)
+	}
 	for _, i := range p.apps {
-		a.direct(i, a.goal(i, o.Order))
+		if !a.declines(i, o.Order) {
+			a.direct(i, a.goal(i, o.Order))
+		}
 		a.count(i)
 	}
 	if takesOver { // what differs in its configuration it hears afterwards
@@ -54,9 +60,9 @@ func (a *agent) place(o store.Order) *place {
 	if !known {
 		return nil
 	}
-	p = &place{unit: unit}
+	p = &place{unit: unit, defined: a.spec.Spec.Applications}
 	a.places[o.Unit] = p
-	a.equip(p)
+	a.equip(p, unit.Run)
 	return p
 }
 
@@ -85,7 +91,7 @@ func (a *agent) direct(i *instance, goal appctrl.Goal) {
 	if !i.alive {
 		i.alive = true
 		a.living++
-		a.do(spawn{i.name, a.spec.Spec.Applications[i.name.App], a.told(i.place.unit, i), i.place.unit.Phases})
+		a.do(spawn{i.name, i.place.defined[i.name.App], a.told(i.place.unit, i), i.place.unit.Phases})
 	}
 	i.goal, i.told, i.steps = goal, true, 0
 	if goal.Want == appctrl.Active {

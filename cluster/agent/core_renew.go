@@ -38,10 +38,10 @@ func (a *agent) renews(p *place, o *model.Order) bool {
 }
 
 // isRenewed says whether what stands by here is to start by the present definition of its unit: the leader says so, or it is to be active
-// with an application that it has never heard of.
+// with an application that it has never heard of, or without the address that it would take.
 func (a *agent) isRenewed(p *place, o *model.Order, unit spec.Unit) bool {
 	if p.holds {
-		return slices.ContainsFunc(o.Active.Apps, func(name string) bool { return !slices.Contains(p.unit.Run, name) })
+		return slices.ContainsFunc(o.Active.Apps, func(name string) bool { return !p.matches(o.Active, name) })
 	}
 	return o.Renewal == model.Renewal{Member: a.self, Definition: unit.Definition}
 }
@@ -68,8 +68,8 @@ func (a *agent) redefine(p *place, unit spec.Unit) {
 			a.do(configure{i.name, told})
 		}
 	}
-	p.unit = unit
-	a.equip(p)
+	p.unit, p.defined = unit, a.spec.Spec.Applications
+	a.equip(p, unit.Run)
 	for _, i := range p.apps {
 		a.awaitAnswer(i)
 	}
