@@ -163,9 +163,9 @@ func (l *leader) meet(facts planner.Facts, now time.Time) {
 			facts.Members[i].State = model.Left
 		}
 	}
-	facts.EpochsErased = l.erased
+	facts.EpochsErased, facts.Version = l.erased, l.spec.Number
 	same, moved := compare(l.facts, facts)
-	if same {
+	if same && l.facts.Version == facts.Version {
 		return
 	}
 	l.facts = facts

@@ -41,6 +41,9 @@ func Foresee(s *store.Specification, view genleader.View, records store.Changes,
 			}
 		}
 	}
+	if what.Specification != nil {
+		l.facts.Version++
+	}
 	l.plan.Members(l.facts)
 	if what.Specification != nil {
 		l.plan.Follow(what.Specification.Spec, what.Specification.Units)

@@ -21,10 +21,10 @@ type Planner struct {
 	groups  []*rules
 	sparing []*rules // groups that want spares, the highest priority first
 
-	kept     int                  // units from there on are removed ones: the specification has them no more, and they are to stop
-	others   map[model.Unit]*unit // that are neither: what is known of them is for a later specification
-	late     bool                 // one of those has an order, and has to be planned as removed; or an order names an unknown member
-claims claims
+	kept   int                  // units from there on are removed ones: the specification has them no more, and they are to stop
+	others map[model.Unit]*unit // that are neither: what is known of them is for a later specification
+	late   bool                 // one of those has an order, and has to be planned as removed; or an order names an unknown member
+	claims claims
 
 	seats         []seat // of the specification's members, and then of others that orders name
 	seatOf        map[string]int
@@ -33,6 +33,7 @@ claims claims
 	unknownSafeAt time.Time
 	epochsAbove   uint64
 	epochsErased  uint64
+	history       history
 	leavers       map[model.Member]bool
 	wishes        heard
 	spans         map[string]span // of groups
@@ -149,6 +150,7 @@ func (p *Planner) Members(f Facts) {
 	}
 	was := p.members
 	p.members, p.epochsAbove, p.losses.stale = members, f.EpochsAbove, true
+	p.history.applied = f.Version > 1
 	if p.epochsErased != f.EpochsErased {
 		p.epochsErased = f.EpochsErased
 		p.touchRemoved()
@@ -207,6 +209,7 @@ func (p *Planner) Report(r model.Report) {
 // Order takes what the dictionary has for a unit. An order without an epoch and a holder is one that it does not have.
 // After a Change it is the answer that the planner waits for: the unit is not planned before.
 func (p *Planner) Order(o model.Order) {
+	p.history.highest = max(p.history.highest, o.Epoch)
 	u := p.named[o.Unit]
 	if u == nil {
 		tidy(&o)

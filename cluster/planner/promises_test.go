@@ -2,7 +2,7 @@ package planner_test
 
 import (
 	"cmp"
-"encoding/json"
+	"encoding/json"
 	"fmt"
 	"math/rand"
 	"reflect"
@@ -42,12 +42,12 @@ func stepsTellEveryChange(_ *spec.Spec, v planner.View, _ time.Time, p planner.W
 // plan, and to wishes, which end once the orders are stored.
 func planningAgainChangesNothing(s *spec.Spec, v planner.View, now time.Time, p planner.Whole) error {
 	outdated := func(r model.Report) bool { return r.Role == app.Active && r.Definition != "" }
-units := s.Units()
-former := func(o model.Order) bool { // what it holds is free once its next order is stored
-u, has := units.Find(o.Unit)
-a := cmp.Or(o.Active, o.Previous)
-return !has || a != nil && a.Definition != u.Definition
-}
+	units := s.Units()
+	former := func(o model.Order) bool { // what it holds is free once its next order is stored
+		u, has := units.Find(o.Unit)
+		a := cmp.Or(o.Active, o.Previous)
+		return !has || a != nil && a.Definition != u.Definition
+	}
 	if slices.ContainsFunc(v.Orders, former) || len(v.Wishes) > 0 || s.MoveBudget != "" || slices.ContainsFunc(v.Reports, outdated) || slices.ContainsFunc(s.Groups, func(g spec.Group) bool {
 		return g.Exclusive || g.OneRole || g.Spares.Max > 0 || g.AtStandby != "" || g.AtSpares != "" || g.Placement != "" || len(g.Uses) > 0
 	}) {
@@ -90,13 +90,19 @@ func inputOrderIsIrrelevant(s *spec.Spec, v planner.View, now time.Time, p plann
 }
 
 func epochsOnlyRise(_ *spec.Spec, v planner.View, _ time.Time, p planner.Whole) error {
+	var others uint64 // after an apply, a unit may have to start above them
+	for _, o := range v.Orders {
+		if v.Version > 1 {
+			others = max(others, o.Epoch)
+		}
+	}
 	for _, o := range p.Orders {
 		was := model.Order{}
 		if i := slices.IndexFunc(v.Orders, func(old model.Order) bool { return old.Unit == o.Unit }); i >= 0 {
 			was = v.Orders[i]
 		}
 		switch {
-		case o.Epoch < was.Epoch || o.Epoch > max(was.Epoch, v.EpochsAbove, v.EpochsErased)+1:
+		case o.Epoch < was.Epoch || o.Epoch > max(was.Epoch, v.EpochsAbove, v.EpochsErased, others)+1:
 			return fmt.Errorf("%s: epoch goes from %d to %d", o.Unit, was.Epoch, o.Epoch)
 		case o.Active != nil && o.Active.Epoch != o.Epoch:
 			return fmt.Errorf("%s: active under %d, highest is %d", o.Unit, o.Active.Epoch, o.Epoch)

@@ -77,6 +77,7 @@ type world struct {
 	former        map[model.Unit]spec.Unit // of earlier versions of the specification
 	applied       *spec.Spec               // what the specification was, if nothing has happened since another one came
 	epochsErased  uint64
+	applies       uint64
 }
 
 func (w *world) command(t *testing.T, d *datadriven.TestData) string {
@@ -97,7 +98,7 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		if err != nil {
 			return err.Error() + "\n"
 		}
-		w.phases, w.former = map[model.Unit]string{}, nil
+		w.phases, w.former, w.applies = map[model.Unit]string{}, nil, 0
 		w.spec, w.steady, w.stages, w.orders, w.reports = s, nil, nil, map[model.Unit]model.Order{}, nil
 	case "version": // all members have another specification, and what runs goes on
 		s, err := spec.Parse([]byte(completed(d.Input)))
@@ -212,7 +213,7 @@ func (w *world) report(r model.Report) {
 
 func (w *world) view() planner.View {
 	v := planner.View{
-		Facts:     planner.Facts{Members: w.members, UnknownSafeAt: w.unknownSafeAt, EpochsAbove: w.epochsAbove, EpochsErased: w.epochsErased},
+		Facts:     planner.Facts{Members: w.members, UnknownSafeAt: w.unknownSafeAt, EpochsAbove: w.epochsAbove, EpochsErased: w.epochsErased, Version: 1 + w.applies},
 		Functions: functions, Reports: w.reports, Leaving: w.leaving, Wishes: slices.Clone(w.wishes), Stages: w.stages,
 	}
 	for _, name := range slices.SortedFunc(maps.Keys(w.orders), model.Unit.Compare) {

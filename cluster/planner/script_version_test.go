@@ -19,6 +19,7 @@ func (w *world) follow(s *spec.Spec) {
 		w.former[u.Name] = u
 	}
 	w.applied = w.spec
+	w.applies++
 	if w.spec = s; w.steady != nil {
 		w.steady.Follow(s, s.Units())
 	}

@@ -30,7 +30,7 @@ func (p *Planner) turn(t *turn, u *unit) {
 	u.alarms, u.overdue, u.fenced, u.held = nil, model.Member{}, model.Member{}, ""
 	p.waiting.put(u.index, false)
 	p.settlers.put(u.index, false)
-p.claims.waiting.put(u.index, false)
+	p.claims.waiting.put(u.index, false)
 	t.run()
 	tidy(&t.order)
 	was := u.order
@@ -100,7 +100,7 @@ func (t *turn) run() {
 	t.renew()
 	t.renewStandby()
 	t.withdraw()
-t.updateClaims()
+	t.updateClaims()
 	t.forgetFailures() // of members that are not tried any more
 	t.erase()
 	t.keep()
@@ -122,8 +122,8 @@ func (t *turn) reviewActive() {
 	case t.yields(a) != "":
 		t.moveAway(a, t.yields(a))
 	case o.Quiesce && !t.ended(a) && t.startedOtherwise(a): // a new activation, also of the same member, would hide what is still stopping
-case o.Quiesce && t.whyQuiesced(a) != "":
-t.waits = t.whyQuiesced(a)
+	case o.Quiesce && t.whyQuiesced(a) != "":
+		t.waits = t.whyQuiesced(a)
 	case o.Quiesce && !t.fit(o.Target):
 		o.Cause = "" // it has come to nothing
 		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.unfit(o.Target))
@@ -181,12 +181,9 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	if restarts(o) && o.Target == member { // what has completed starts again, too
 		o.Completed = nil
 	}
-	next := &model.Activation{Member: member, Epoch: max(o.Epoch, t.epochsAbove) + 1, Apps: t.works(t.rules.Run), Why: model.OneLine(cmp.Or(o.Cause, why)), Definition: t.rules.Definition}
-next.Addresses = t.rules.addresses
+	next := &model.Activation{Member: member, Epoch: t.nextEpoch(last), Apps: t.works(t.rules.Run), Why: model.OneLine(cmp.Or(o.Cause, why)), Definition: t.rules.Definition}
+	next.Addresses = t.rules.addresses
 	next.Fast = t.startsFast(member, last)
-	if o.Epoch == 0 { // it may have had an order that was erased
-		next.Epoch = max(next.Epoch, t.epochsErased+1)
-	}
 	switch {
 	case last == nil:
 	case last.Member.Name == member.Name: // where it was before, it starts anew: there is no other member to name

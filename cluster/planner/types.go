@@ -36,6 +36,8 @@ type Facts struct {
 	// EpochsErased is the highest epoch of all orders that were erased: a unit without an order begins above it.
 	EpochsErased uint64
 	EpochsAbove  uint64 // every new epoch is higher: nothing before the bootstrap of the cluster had one that is
+	// Version is the number of the specification. After the first, applications and addresses may have been in other units.
+	Version uint64
 }
 
 // Urgency says what waits for an order. The lowest is the most urgent.
