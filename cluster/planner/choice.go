@@ -64,7 +64,7 @@ func (t *turn) eligible(place place, seat int) bool {
 func (t *turn) keeps(member model.Member) bool {
 	o := &t.order
 	is := func(name string) bool { return name == member.Name }
-	return o.Active != nil && is(o.Active.Member.Name) || o.Previous != nil && is(o.Previous.Member.Name) || is(o.Target.Name) ||
+	return o.Active != nil && is(o.Active.Member.Name) || o.Previous != nil && is(o.Previous.Member.Name) || is(o.Target.Name) || is(o.Last) ||
 		t.asked.order != nil && is(t.asked.order.Member) || slices.ContainsFunc(o.Standby, func(s model.Member) bool { return is(s.Name) })
 }
 

@@ -43,7 +43,7 @@ func (t *turn) noteCompleted() {
 		return
 	}
 	o.Active, o.Previous, o.Quiesce, o.Target, o.Standby, o.LostAt = nil, nil, false, model.Member{}, nil, time.Time{}
-	o.MoveTo, o.Cause = model.Member{}, ""
+	o.MoveTo, o.Cause, o.Last = model.Member{}, "", a.Member.Name
 	t.step("complete", "all of its applications have")
 }
 

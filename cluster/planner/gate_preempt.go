@@ -44,7 +44,7 @@ func (t *turn) makeRoom(last *model.Activation) {
 	for _, seats := range t.rules.active.seats {
 		for _, i := range seats {
 			s := &t.seats[i]
-			if s.load == nil || !t.eligible(active, i) || t.full(active, s) != t.short(s) {
+			if s.load == nil || !t.eligible(active, i) || t.full(active, s) != t.short(s) || t.rules.Manual && !t.mayFollow(s.up) {
 				continue
 			}
 			if others, enough := t.inTheWay(t.unit, s); enough && (best < 0 || compareWay(others, least) < 0) {

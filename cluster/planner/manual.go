@@ -27,7 +27,10 @@ func (t *turn) successors() iter.Seq[model.Member] {
 func (t *turn) mayFollow(member model.Member) bool {
 	o := &t.order
 	last := cmp.Or(o.Active, o.Previous)
-	return last == nil || last.Member.Name == member.Name || o.Quiesce && o.Target == member || t.isCalledTo(member) ||
+	if last == nil {
+		return o.Last == "" || o.Last == member.Name || t.isCalledTo(member) || t.ordered(model.Member{Name: o.Last}).Code != model.NoObstacle
+	}
+	return last.Member.Name == member.Name || o.Quiesce && o.Target == member || t.isCalledTo(member) ||
 		t.state(last.Member) == model.Left || t.ordered(last.Member).Code != model.NoObstacle
 }
 
@@ -50,18 +53,50 @@ func (t *turn) command(to model.Member) string {
 func (t *turn) awaitsCommand() string {
 	o := &t.order
 	last := cmp.Or(o.Active, o.Previous)
-	if !t.rules.Manual || last == nil || t.halted != nil {
+	if !t.rules.Manual || last == nil && o.Last == "" || t.halted != nil {
 		return ""
 	}
 	if _, found := t.successor(); found {
 		return ""
 	}
 	for member := range t.able() {
-		lost := t.describe(last.Member)
-		if f, failed := t.failure(last.Member.Name); failed && !t.gone(last.Member) {
-			lost = f.String()
-		}
-		return fmt.Sprintf("%s, and the group fails over by command only. To make %s active: gendac move %v %[2]s", lost, member.Name, t.name)
+		return fmt.Sprintf("%s, and the group fails over by command only. To make %s active: gendac move %v %[2]s", t.whyNotBack(last), member.Name, t.name)
 	}
 	return ""
+}
+
+// whyNotBack says why the unit does not go on at the member that had it last.
+func (t *turn) whyNotBack(last *model.Activation) string {
+	if last == nil {
+		why := t.order.Last + " is not in contact"
+		if member := t.up(t.order.Last); member != (model.Member{}) {
+			why = t.unfit(member)
+		}
+		return "it was last active on " + t.order.Last + ", " + why
+	}
+	if f, failed := t.failure(last.Member.Name); failed && !t.gone(last.Member) {
+		return f.String()
+	}
+	return t.describe(last.Member)
+}
+
+// inheritMember ties a new manual unit to the member of the unit that it replaces: renaming a group is no command to fail over.
+func (t *turn) inheritMember() {
+	o := &t.order
+	if !t.rules.Manual || o.Epoch > 0 || o.Last != "" {
+		return
+	}
+	group, _ := t.blocker(nil)
+	was := t.named[model.Unit{Group: group, Copy: t.name.Copy}]
+	if was == nil {
+		return
+	}
+	name := was.order.Last
+	if a := cmp.Or(was.order.Active, was.order.Previous); a != nil {
+		name = a.Member.Name
+	}
+	if t.isCandidate(name) {
+		o.Last = name
+		t.step("keep it for "+name, "it replaces "+was.name.String()+", and fails over by command only")
+	}
 }

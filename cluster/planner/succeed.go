@@ -16,6 +16,7 @@ func (t *turn) succeed() {
 	if last == nil {
 		last = o.Previous
 	}
+	t.inheritMember()
 	why := "first start"
 	if last != nil {
 		safe, ok := t.safe(last)
@@ -73,6 +74,7 @@ func (t *turn) stop(last *model.Activation, why string) {
 	}
 	o := &t.order
 	o.Active, o.Previous, o.Quiesce, o.Target, o.LostAt, o.Cause = nil, nil, false, model.Member{}, time.Time{}, ""
+	o.Last = last.Member.Name
 	t.step("stop", why)
 }
 
@@ -191,7 +193,7 @@ func (t *turn) neverRan(a *model.Activation) bool {
 // quickest is not to win over who was meant to, nor to get everything.
 func (t *turn) settling(choice model.Member) bool {
 	o := &t.order
-	if o.Epoch > 0 {
+	if o.Epoch > 0 || o.Last != "" {
 		return false
 	}
 	var missing []string

@@ -196,7 +196,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	}
 	quiesced := o.Quiesce && last != nil && last.Member != member
 	o.Epoch, o.Active, o.Previous, o.Renews = next.Epoch, next, nil, o.Renews && o.Quiesce
-	o.Quiesce, o.Target, o.LostAt, o.Cause = false, model.Member{}, time.Time{}, ""
+	o.Quiesce, o.Target, o.LostAt, o.Cause, o.Last = false, model.Member{}, time.Time{}, "", ""
 	o.Standby = slices.DeleteFunc(o.Standby, func(s model.Member) bool { return s.Name == member.Name })
 	if quiesced && t.rules.Standbys > len(o.Standby) && t.fitStandby(last.Member) {
 		o.Previous = bare(last)
