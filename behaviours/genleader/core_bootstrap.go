@@ -34,7 +34,7 @@ func (c *core) askToJoin() {
 // the first candidate does: two that begin would begin two groups. The first voters are those present, witnesses first,
 // then by rank.
 func (c *core) maybeBegin() {
-	if c.node != nil || c.founders[0] != c.self.Name || c.now.Sub(c.began) < c.listenFor {
+	if c.node != nil || c.founders[0] != c.self.Name || c.now.Sub(c.began) < c.listenFor || c.existingAt() != "" {
 		return
 	}
 	for name, incarnation := range c.peers.links {

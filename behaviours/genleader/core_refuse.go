@@ -95,6 +95,23 @@ func (c *core) strangeness() string {
 			return fmt.Sprintf("%s is of another bootstrap of cluster %q; it is not heard: decide which of the two shall live and restart the members of the other", name, c.cluster)
 		}
 	}
+	if name := c.existingAt(); name != "" && c.shown.alone {
+		return fmt.Sprintf("waits to join the existing group of %s, which its own list of members does not name: it bootstraps no second one", name)
+	}
+	return ""
+}
+
+// existingAt names a peer that has state and is not among the founders, while this member has no state. The list of founders is out of date
+// then, and stays so if the link to that peer is lost.
+func (c *core) existingAt() string {
+	if c.node != nil || c.listenFor == 0 {
+		return ""
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.peers.stateful)) {
+		if c.peers.stateful[name] == c.peers.presented[name].incarnation && !slices.Contains(c.founders, name) {
+			return name
+		}
+	}
 	return ""
 }
 

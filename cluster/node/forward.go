@@ -25,7 +25,7 @@ func (n *Node) tellForwarded() remoting.AnswerFunc {
 // ofMembers lets h answer members only. Others may ask for the specification, to become one.
 func (n *Node) ofMembers(h remoting.AnswerFunc) remoting.AnswerFunc {
 	return func(ctx context.Context, from string, about []byte) ([]byte, error) {
-		if !n.core.Known(from) {
+		if !n.core.IsMember(from) {
 			return nil, fmt.Errorf("%w: %q", admin.ErrUnknownMember, from)
 		}
 		return h(ctx, from, about)

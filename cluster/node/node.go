@@ -91,6 +91,9 @@ func Start(cfg Config) (*Node, error) {
 func (n *Node) hooks() assembly.Hooks {
 	return assembly.Hooks{
 		Group: func(c *genleader.Config) {
+			if !admin.IsLocal(n.cfg.Bind) {
+				c.BootstrapAfter *= 3 // a link between machines takes several round trips, and maybe a DNS look-up
+			}
 			happened := c.Event
 			c.Called, c.Renewed = n.telemetry.Hooks.Called, n.telemetry.Renewed
 			c.Event = func(e genleader.Event) {

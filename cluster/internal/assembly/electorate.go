@@ -16,6 +16,9 @@ func (n *Member) electorate(cfg *genleader.Config) {
 	e := s.Electorate
 	if len(cfg.Candidates) == 0 {
 		cfg.Candidates = s.Candidates()
+		if n.Specification().Number == 0 && cfg.BootstrapAfter == 0 { // the candidates come from the file
+			cfg.BootstrapAfter = listenFor(s)
+		}
 		if cfg.Expect == 0 {
 			cfg.Expect = e.Expect
 		}

@@ -30,10 +30,10 @@ type roster struct {
 // away later, too.
 const voteWithin = 10 * time.Second
 
-// Known says whether a member of that name is heard: the specification has it, or it still belongs to the group, because it was removed
+// IsMember says whether a member of that name is heard: the specification has it, or it still belongs to the group, because it was removed
 // and hands over what it has. While nobody leads here, those count too that this member was started with: what it has of the
 // dictionary may be old.
-func (n *Member) Known(name string) bool {
+func (n *Member) IsMember(name string) bool {
 	if _, listed := n.Specification().Spec.Members[name]; listed {
 		return true
 	}

@@ -1,0 +1,26 @@
+package assembly
+
+import (
+	"time"
+
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// A member without state cannot tell whether its file is out of date, and whether the cluster exists already among members that the file does
+// not name. Those dial it at least four times a second. So it accepts links from any name, and listens for a while before it bootstraps.
+
+// listenFor is how long the founder waits. One that needs nobody else waits longer: for it, a single lost directory is enough.
+func listenFor(s *spec.Spec) time.Duration {
+	if s.Electorate.Expect == 1 {
+		return time.Second
+	}
+	return time.Second / 2
+}
+
+// Known says whether the transport may link with a process of that name.
+func (n *Member) Known(name string) bool { return n.IsMember(name) || n.stateless() }
+
+// stateless says that this member has neither bootstrapped a cluster nor joined one.
+func (n *Member) stateless() bool {
+	return n.Specification().Number == 0 && len(n.group.View().Voters) == 0
+}

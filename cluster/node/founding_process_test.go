@@ -1,0 +1,127 @@
+//go:build process
+
+package node
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// A site is a cluster whose members are found by the addresses in their files.
+type site struct {
+	*cluster
+	addrs map[string]string
+}
+
+func newSite(t *testing.T) *site {
+	data := t.TempDir() // first, so that it is removed after the members have ended
+	s := &site{newCluster(t), map[string]string{}}
+	s.data = data
+	return s
+}
+
+// file is a specification of these members.
+func (s *site) file(members ...string) *spec.Spec {
+	s.t.Helper()
+	text := "cluster: test\napplications: {switch: {}}\ngroups: [{name: one, run: [switch]}]\nmembers:\n"
+	for _, name := range members {
+		if s.addrs[name] == "" {
+			addr, err := porttest.Addr()
+			if err != nil {
+				s.t.Fatal(err)
+			}
+			s.addrs[name] = addr
+		}
+		text += fmt.Sprintf("  %s: {addr: %q}\n", name, s.addrs[name])
+	}
+	file, err := spec.Parse([]byte(text))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return file
+}
+
+// run starts members, each with a file of the listed ones.
+func (s *site) run(listed []string, members ...string) {
+	s.t.Helper()
+	for _, name := range members {
+		cfg := s.config(name)
+		cfg.Spec, cfg.Bind, cfg.Discovery = s.file(listed...), "", nil
+		n, err := Start(cfg)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		s.nodes[name] = n
+	}
+}
+
+func (s *site) list(at string, members ...string) {
+	s.t.Helper()
+	if _, err := s.nodes[at].Control().Apply(amply(s.t), s.file(members...), admin.ApplyOptions{}); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// whole waits until all running members have a version, and see each other up and voting.
+func (s *site) whole(version uint64) {
+	s.t.Helper()
+	s.eventually(fmt.Sprint("all vote and have version ", version), func() bool {
+		for _, n := range s.nodes {
+			status, well := n.Status(), 0
+			for _, m := range status.Members {
+				if other := s.nodes[m.Name]; other != nil && m.Voter && m.State == "up" && m.Incarnation == other.Self().Incarnation {
+					well++
+				}
+			}
+			if well != len(s.nodes) || status.Changing || status.Leader == "" || n.Specification().Number != version {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+var one, three = []string{"a1"}, []string{"a1", "b1", "c1"}
+
+// grown is a cluster that a1 has begun alone, and that has three members now.
+func grown(t *testing.T) *site {
+	s := newSite(t)
+	s.run(one, "a1")
+	s.whole(1)
+	s.list("a1", three...)
+	s.run(three, "b1", "c1")
+	s.whole(2)
+	return s
+}
+
+func TestAFounderWithAnOldFileAndNoStateJoins(t *testing.T) {
+	t.Parallel()
+	s := grown(t)
+	s.kill("a1")
+	s.data = ""
+	s.run(one, "a1")
+	s.whole(2)
+}
+
+// TestAFounderThatHasMetItsClusterNeverBootstraps, also if that has no leader to admit it, and is then lost from sight.
+func TestAFounderThatHasMetItsClusterNeverBootstraps(t *testing.T) {
+	t.Parallel()
+	s := grown(t)
+	s.kill("a1")
+	s.kill("c1")
+	s.data = ""
+	s.run(one, "a1")
+	a1 := s.nodes["a1"].core.Group()
+	s.eventually("a1 says why it waits", func() bool { return strings.Contains(a1.View().Problem, "existing group of b1") })
+	s.kill("b1")
+	time.Sleep(time.Second)
+	if view := a1.View(); len(view.Voters) > 0 {
+		t.Errorf("a1 has bootstrapped: %v", view)
+	}
+}
