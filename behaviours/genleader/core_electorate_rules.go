@@ -100,7 +100,11 @@ func (c *core) standsIn() bool { return c.isWitness || !slices.Contains(c.candid
 // unlisted is a voter to lose its vote because it is no candidate; zero if there is none, or if those that remain could
 // not go on.
 func (c *core) unlisted(voters []uint64) uint64 {
-	i := slices.IndexFunc(voters, func(id uint64) bool { return id != c.id && !slices.Contains(c.candidates, c.members.names[id]) })
+	unlisted := func(id uint64) bool { return id != c.id && !slices.Contains(c.candidates, c.members.names[id]) }
+	i := slices.IndexFunc(voters, func(id uint64) bool { return unlisted(id) && !c.healthy(id) }) // the healthy ones may be needed until then
+	if i < 0 {
+		i = slices.IndexFunc(voters, unlisted)
+	}
 	if i < 0 {
 		return 0
 	}

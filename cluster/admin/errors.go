@@ -40,6 +40,8 @@ var (
 	ErrUnknownVersion = errors.New("admin: there is no such version of the specification")
 	// ErrFixed means that something cannot change while the cluster runs.
 	ErrFixed = errors.New("admin: this cannot change while the cluster runs")
+	// ErrLosesMajority means that the new specification removes members that the others need for a majority. Nothing was stored.
+	ErrLosesMajority = errors.New("admin: this would leave the cluster without a majority")
 	// ErrStopsActive means that groups are active that the new specification does not have.
 	ErrStopsActive = errors.New("admin: this stops groups that are active")
 	// ErrNoProgram means that no member's program has an application that is new in the specification.
@@ -149,6 +151,7 @@ var refusals = []refusal{
 	{"other_version", ErrOtherVersion, http.StatusConflict, ExitConflict, nil},
 	{"unknown_version", ErrUnknownVersion, http.StatusNotFound, ExitNotFound, nil},
 	{"fixed", ErrFixed, http.StatusConflict, ExitConflict, nil},
+	{"loses_majority", ErrLosesMajority, http.StatusConflict, ExitConflict, nil},
 	{"stops_active", ErrStopsActive, http.StatusConflict, ExitConflict, nil},
 	{"no_program", ErrNoProgram, http.StatusConflict, ExitConflict, nil},
 	{"unsupported", ErrUnsupported, http.StatusConflict, ExitConflict, nil},

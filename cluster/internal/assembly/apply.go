@@ -50,6 +50,9 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	if err := feature.Require(ctx, c.node.records, feature.OfChange(was.Spec, s)...); err != nil {
 		return applied, err
 	}
+	if err := c.node.checkRemoval(ctx, was.Spec, s); err != nil {
+		return applied, err
+	}
 	c.node.foretell(&applied, next)
 	if err := c.node.check(was.Spec, next, o); err != nil || o.DryRun {
 		return applied, err
@@ -186,6 +189,9 @@ func (n *Member) differs(version uint64) string {
 		if r := records.Members[m.Member]; m.State == model.Up && r.Version < version {
 			return fmt.Sprintf("%v runs by version %d", m.Member, r.Version)
 		}
+	}
+	if name := n.unlistedVoter(s.Spec); name != "" {
+		return name + " still votes: it is needed until a majority of the other voters is up"
 	}
 	plan := n.foresee(leader.Supposition{})
 	if len(plan.Steps) > 0 {

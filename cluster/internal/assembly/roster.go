@@ -26,9 +26,8 @@ type roster struct {
 	removed   atomic.Bool     // this member is on its way out
 }
 
-// voteWithin is how long a removed member waits until the others vote without it. By itself it changes nothing: they take its vote
-// away later, too.
-const voteWithin = 10 * time.Second
+// confirmWithin bounds one attempt of a removed member to confirm that it has the latest specification.
+const confirmWithin = 10 * time.Second
 
 // IsMember says whether a member of that name is heard: the specification has it, or it still belongs to the group, because it was removed
 // and hands over what it has. While nobody leads here, those count too that this member was started with: what it has of the
@@ -96,21 +95,12 @@ func (n *Member) meet() {
 // leaveIfRemoved stops this member in order if the latest version of the specification does not have it. What this member knows of the
 // dictionary may be old, so it first asks the group. As long as the others cannot do without what it has, it goes on.
 func (n *Member) leaveIfRemoved() {
-	for !n.UpToDate(context.Background(), voteWithin) {
-		select {
-		case <-time.After(n.timing().Election):
-		case <-n.ended:
-			return
-		}
-	}
-	s := n.Specification()
-	if _, listed := s.Spec.Members[n.cfg.Name]; listed {
-		n.roster.removed.Store(false)
+	s := n.awaitDismissal()
+	if s == nil {
 		return
 	}
 	reason := fmt.Errorf("%w: the specification version %d has no member %s", ErrRemoved, s.Number, n.cfg.Name)
 	n.cfg.Logger.Warn("this member leaves", slog.Any("reason", reason))
-	n.awaitVoteless()
 	for {
 		err := n.stop(context.Background(), false, reason)
 		if !errors.Is(err, admin.ErrHeld) {
@@ -137,19 +127,26 @@ func (n *Member) UpToDate(ctx context.Context, within time.Duration) bool {
 	return true
 }
 
-// awaitVoteless returns when the other members vote without this one, at the latest after voteWithin.
-func (n *Member) awaitVoteless() {
-	late := time.NewTimer(voteWithin)
-	defer late.Stop()
-	look := time.NewTicker(n.timing().Heartbeat)
-	defer look.Stop()
-	for slices.Contains(n.group.View().Voters, n.Self()) {
+// awaitDismissal returns the confirmed version that removes this member, once the others vote without it. That may take for ever: to end
+// earlier would take their majority. It returns nil if a later version lists this member again, or if it has ended.
+func (n *Member) awaitDismissal() *store.Specification {
+	listed := func(s *store.Specification) bool { _, is := s.Spec.Members[n.cfg.Name]; return is }
+	for confirmed := false; ; {
+		confirmed = confirmed || n.UpToDate(context.Background(), confirmWithin)
+		switch s, view := n.Specification(), n.group.View(); {
+		case listed(s):
+			n.roster.removed.Store(false)
+			if listed(n.Specification()) || !n.roster.removed.CompareAndSwap(false, true) { // else follow has left a new removal to this loop
+				return nil
+			}
+			confirmed = false
+		case confirmed && !view.Changing && !named(view.Voters, n.cfg.Name):
+			return s
+		}
 		select {
-		case <-look.C:
-		case <-late.C:
-			return
+		case <-time.After(n.timing().Heartbeat):
 		case <-n.ended:
-			return
+			return nil
 		}
 	}
 }

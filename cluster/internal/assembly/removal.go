@@ -1,0 +1,60 @@
+package assembly
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// checkRemoval refuses a version that removes members which the others need for a majority.
+func (n *Member) checkRemoval(ctx context.Context, was, next *spec.Spec) error {
+	removed := slices.DeleteFunc(was.Candidates(), func(name string) bool { _, stays := next.Members[name]; return stays })
+	if len(removed) == 0 {
+		return nil
+	}
+	return majorityWithout(settled(ctx, n.Status), removed, next)
+}
+
+// majorityWithout returns nil if more than half of the voters that next lists are up, or if no voter that is up is removed.
+func majorityWithout(s admin.Status, removed []string, next *spec.Spec) error {
+	if s.Leader == "" {
+		return fmt.Errorf("%w: nobody can tell whether a majority would remain", admin.ErrNoLeader)
+	}
+	var needed, away []string
+	remain := 0
+	for _, m := range s.Members {
+		_, stays := next.Members[m.Name]
+		switch up := m.State == model.Up.String(); {
+		case m.Voter && stays:
+			if remain++; !up {
+				away = append(away, m.Name+" is "+m.State)
+			}
+		case m.Voter && up && slices.Contains(removed, m.Name):
+			needed = append(needed, m.Name)
+		}
+	}
+	switch without := strings.Join(needed, ", "); {
+	case len(needed) == 0 || 2*len(away) < remain:
+		return nil
+	case remain == 0:
+		return fmt.Errorf("%w: without %s no voter is left: first add the new members, and wait until they vote", admin.ErrLosesMajority, without)
+	default:
+		return fmt.Errorf("%w: without %s, %d of %d voters would be up (%s): first start or remove those that are down",
+			admin.ErrLosesMajority, without, remain-len(away), remain, strings.Join(away, ", "))
+	}
+}
+
+// unlistedVoter names a member that still votes although s has removed it; empty if there is none.
+func (n *Member) unlistedVoter(s *spec.Spec) string {
+	for _, m := range n.group.View().Voters {
+		if _, listed := s.Members[m.Name]; !listed {
+			return m.Name
+		}
+	}
+	return ""
+}
