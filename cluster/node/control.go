@@ -75,7 +75,7 @@ func (c Control) Drain(ctx context.Context, member string, within time.Duration)
 //	...
 //	err = n.Control().AwaitVersion(ctx, applied.Version.Number)
 //
-// Besides the errors of a specification, and those of Ask, it returns admin.ErrOtherVersion, ErrFixed, ErrStopsActive and ErrNoProgram.
+// Besides the errors of a specification, and those of Ask, it returns admin.ErrOtherVersion, ErrFixed, ErrLosesMajority, ErrStopsActive and ErrNoProgram.
 // Then nothing was stored, and the result says what would change as far as that is known. It costs time in the number of all units.
 func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) (admin.Applied, error) {
 	return c.body.Apply(ctx, s, o)

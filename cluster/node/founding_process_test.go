@@ -4,6 +4,8 @@ package node
 
 import (
 	"fmt"
+	"net"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -124,4 +126,74 @@ func TestAFounderThatHasMetItsClusterNeverBootstraps(t *testing.T) {
 	if view := a1.View(); len(view.Voters) > 0 {
 		t.Errorf("a1 has bootstrapped: %v", view)
 	}
+}
+
+func TestTwoClustersOfOneNameRaiseACriticalAlarm(t *testing.T) {
+	t.Parallel()
+	s := grown(t)
+	for _, name := range three {
+		s.kill(name)
+	}
+	kept := s.data
+	s.data = ""
+	s.run(one, "a1") // nobody can tell it
+	s.whole(1)
+	s.data = kept
+	s.run(three, "b1", "c1")
+	for _, name := range three {
+		s.eventually(name+" has the alarm", func() bool {
+			o, err := s.nodes[name].core.Overview(admin.Selection{})
+			return err == nil && slices.ContainsFunc(o.Alarms, func(a admin.Alarm) bool { return a.Name == "second-cluster" && a.Severity == admin.Critical })
+		})
+	}
+}
+
+func TestAMemberHearsALeaderThatWasAddedWhileItWasAway(t *testing.T) {
+	t.Parallel()
+	s, four := newSite(t), []string{"a0", "a1", "b1", "c1"} // a0 has the best rank, so it keeps the lead
+	s.run(three, three...)
+	s.whole(1)
+	s.kill("c1")
+	s.list("a1", four...)
+	s.run(four, "a0")
+	s.whole(2)
+	s.eventually("a0 leads", func() bool { return s.nodes["a0"].core.Group().TransferLeadership(amply(t), "a0") == nil })
+	s.run(three, "c1")
+	s.whole(2)
+	for _, c := range (backend{s.nodes["c1"]}).Examine(amply(t), []string{"a0"}) {
+		if c.Err != "" {
+			t.Errorf("c1 cannot ask %s, which its file does not name: %s", c.Member, c.Err)
+		}
+	}
+}
+
+func TestAllMembersRestartAtNewAddresses(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.run(three, three...)
+	s.whole(1)
+	s.eventually("the unit runs", func() bool { g, _ := s.nodes["c1"].Status().Group("one"); return g.Phase == "running" })
+	for _, name := range three {
+		s.kill(name)
+	}
+	clear(s.addrs)
+	s.run(three, "a1")
+	s.eventually("a1 has had the old addresses for a while", func() bool {
+		return s.nodes["a1"].Specification().Number == 1 && s.nodes["a1"].core.Group().View().Problem != ""
+	})
+	port, err := net.Listen("tcp", s.addrs["b1"])
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer time.AfterFunc(patience, func() { port.Close() }).Stop()
+	conn, err := port.Accept()
+	if err != nil {
+		t.Fatalf("a1 does not dial the address in its file: %v", err)
+	}
+	conn.Close()
+	port.Close()
+	s.run(three, "b1", "c1")
+	s.whole(1)
+	s.list("b1", three...)
+	s.whole(2)
 }

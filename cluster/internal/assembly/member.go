@@ -104,6 +104,7 @@ func (n *Member) Watch() {
 	go n.watchGroup()
 	go n.watchSpecification()
 	go n.watchEvents()
+	go n.watchPeers()
 }
 
 func (n *Member) newGroup() error {

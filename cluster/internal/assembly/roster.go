@@ -24,6 +24,10 @@ type roster struct {
 	meeting   sync.Mutex      // held while the transport is told where the members are
 	following map[string]bool // users' groups whose candidates are those of the specification; guarded by groupsMu
 	removed   atomic.Bool     // this member is on its way out
+
+	book    addressBook                 // guarded by meeting
+	located atomic.Pointer[member.View] // nil unless the specification has the addresses
+	survey  survey
 }
 
 // confirmWithin bounds one attempt of a removed member to confirm that it has the latest specification.
@@ -39,6 +43,9 @@ func (n *Member) IsMember(name string) bool {
 	view := n.group.View()
 	is := func(m genleader.Member) bool { return m.Name == name }
 	if slices.ContainsFunc(view.Voters, is) || slices.ContainsFunc(view.Learners, is) {
+		return true
+	}
+	if n.roster.survey.addedAfter(n.Specification().Number, name) {
 		return true
 	}
 	_, own := n.cfg.Own.Spec.Members[name]
@@ -83,11 +90,7 @@ func (n *Member) meet() {
 		}
 	}
 	if n.cfg.Addressed {
-		for name, m := range n.Specification().Spec.Members {
-			if m.Addr != "" {
-				addrs[name] = m.Addr
-			}
-		}
+		n.addStoredAddresses(addrs)
 	}
 	n.transport.SetPeers(addrs)
 }
@@ -157,6 +160,3 @@ func (n *Member) Discovered(view member.View) {
 	n.found.Store(&view)
 	n.meet()
 }
-
-// Found returns the latest view of discovery. It is never nil.
-func (n *Member) Found() *member.View { return n.found.Load() }

@@ -33,9 +33,10 @@ func (n *Member) look(what admin.Selection) sight {
 	}
 	s := n.knowledge(units...).look()
 	s.status.Lease = n.leaseLeft()
-	found := *n.found.Load()
+	found := *n.Found()
 	addDiscovery(&s.status, n.cfg.Discovery, found)
 	s.alarms = slices.Concat(s.versionAlarms(n.records.Wishes), s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.cfg.Hooks.Alarms())
+	s.alarms = append(n.roster.survey.alarms(s.view.Bootstrapped, s.now), s.alarms...)
 	s.status.Alarms = admin.Texts(s.alarms)
 	n.addProgress(&s.status)
 	return s

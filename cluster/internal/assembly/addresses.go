@@ -1,0 +1,76 @@
+package assembly
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/gendac/gendac/cluster/member"
+)
+
+// An addressBook chooses between a member's address in the stored specification and another one in this member's file. Either may be the old
+// one, and the stored one cannot be corrected without a leader. So while there is none, both are tried in turn.
+type addressBook struct {
+	outdated map[string]string // by name: a stored address, if the member was last linked at the one in the file instead
+	resting  bool              // in this turn, only the likelier address is tried
+}
+
+// choose returns the address to dial. searching says that there is neither a link to that member nor a leader.
+func (b *addressBook) choose(name, stored, inFile string, searching bool) string {
+	if inFile != "" && (b.outdated[name] == stored) != (searching && !b.resting) {
+		return inFile
+	}
+	return stored
+}
+
+// linkedAt notes where a member has been reached.
+func (b *addressBook) linkedAt(name, addr, stored, inFile string) {
+	delete(b.outdated, name)
+	if addr == inFile && addr != stored {
+		if b.outdated == nil {
+			b.outdated = map[string]string{}
+		}
+		b.outdated[name] = stored
+	}
+}
+
+// reviewAddresses begins the next turn.
+func (n *Member) reviewAddresses() {
+	if !n.cfg.Addressed || n.Specification().Digest == n.cfg.Own.Digest {
+		return
+	}
+	n.roster.meeting.Lock()
+	n.roster.book.resting = !n.roster.book.resting
+	n.roster.meeting.Unlock()
+	n.meet()
+}
+
+// addStoredAddresses completes the addresses of the file by the stored specification. The caller holds roster.meeting.
+func (n *Member) addStoredAddresses(addrs map[string]string) {
+	leaderless, likely := n.group.View().Leader.Name == "", maps.Clone(addrs)
+	for name, m := range n.Specification().Spec.Members {
+		if m.Addr == "" || name == n.cfg.Name {
+			continue
+		}
+		at, linked := n.transport.AddressOf(name)
+		if linked {
+			n.roster.book.linkedAt(name, at, m.Addr, addrs[name])
+		}
+		likely[name] = n.roster.book.choose(name, m.Addr, addrs[name], false) // a fence must not get an address that is only being tried
+		addrs[name] = n.roster.book.choose(name, m.Addr, addrs[name], leaderless && !linked)
+	}
+	view := member.View{Source: member.Connected}
+	for _, name := range slices.Sorted(maps.Keys(addrs)) {
+		m, _ := n.found.Load().Find(name)
+		m.Name, m.Addr = name, likely[name]
+		view.Members = append(view.Members, m)
+	}
+	n.roster.located.Store(&view)
+}
+
+// Found returns where the members are: by discovery, or else by the address book. It is never nil.
+func (n *Member) Found() *member.View {
+	if view := n.roster.located.Load(); view != nil {
+		return view
+	}
+	return n.found.Load()
+}

@@ -1,0 +1,184 @@
+package assembly
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/admin"
+)
+
+const (
+	surveyEvery = 2 * time.Second
+	rivalFor    = 5 * surveyEvery // after the last contact, a member of a second cluster is still an alarm
+	maxRivals   = 16
+)
+
+// A Surveyor is a Transport that can put a question to a process without a link, whether or not either is Known to the other. Members of two
+// clusters of one name refuse each other's links, and find each other this way.
+type Surveyor interface {
+	// Survey returns what Member.Surveyed of the named member at addr answers.
+	Survey(ctx context.Context, name, addr string, question []byte) ([]byte, error)
+}
+
+// An origin is the question and the answer of a survey.
+type origin struct {
+	Bootstrapped time.Time `json:"bootstrapped,omitzero"` // tells clusters of one name apart; zero: not known
+	Version      uint64    `json:"version"`               // of the specification
+	Members      []string  `json:"members,omitempty"`     // of that version, in an answer to a member that has an earlier one
+}
+
+// A survey is what this member has learned from processes that it has no link to.
+type survey struct {
+	mu     sync.Mutex
+	rivals map[string]rival
+	latest origin // of this cluster
+}
+
+// A rival is a member of another cluster of the same name.
+type rival struct{ bootstrapped, since, seen time.Time }
+
+func (n *Member) origin() origin {
+	return origin{Bootstrapped: n.group.View().Bootstrapped, Version: n.Specification().Number}
+}
+
+// watchPeers looks after the peers that this member cannot work with, until it ends.
+func (n *Member) watchPeers() {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	tick := time.NewTicker(surveyEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+		case <-n.ended:
+			return
+		}
+		n.reviewAddresses()
+		if by, can := n.transport.(Surveyor); can {
+			go n.surveyPeers(ctx, by)
+		}
+	}
+}
+
+// surveyPeers asks those that the group has no link to, or all while it has no leader.
+func (n *Member) surveyPeers(ctx context.Context, by Surveyor) {
+	ctx, cancel := context.WithTimeout(ctx, 2*surveyEvery)
+	defer cancel()
+	in, err := n.group.Inspect(ctx)
+	if err != nil || in.Bootstrapped.IsZero() {
+		return
+	}
+	var asked sync.WaitGroup
+	for _, m := range n.Found().Members {
+		linked := slices.ContainsFunc(in.Peers, func(p genleader.Peer) bool { return p.Name == m.Name && p.Linked })
+		if m.Name != n.cfg.Name && (!linked || in.Leader.Name == "") {
+			asked.Go(func() { _ = n.surveyPeer(ctx, by, m.Name, m.Addr) }) // most are simply down, which the status says
+		}
+	}
+	asked.Wait()
+}
+
+func (n *Member) surveyPeer(ctx context.Context, by Surveyor, name, addr string) error {
+	ours, theirs := n.origin(), origin{}
+	question, err := json.Marshal(ours)
+	if err != nil {
+		return err
+	}
+	answer, err := by.Survey(ctx, name, addr, question)
+	if err != nil {
+		return err
+	}
+	if err := json.Unmarshal(answer, &theirs); err != nil {
+		return err
+	}
+	if n.sameCluster(name, ours, theirs) && n.IsMember(name) {
+		n.roster.survey.learn(theirs)
+	}
+	return nil
+}
+
+// Surveyed answers a Surveyor.
+func (n *Member) Surveyed(_ context.Context, from string, question []byte) ([]byte, error) {
+	ours, theirs := n.origin(), origin{}
+	if err := json.Unmarshal(question, &theirs); err != nil {
+		return nil, err
+	}
+	if n.sameCluster(from, ours, theirs) && theirs.Version < ours.Version && n.IsMember(from) {
+		ours.Members = n.Specification().Spec.Candidates()
+	}
+	return json.Marshal(ours)
+}
+
+// sameCluster compares two origins, and notes a rival.
+func (n *Member) sameCluster(peer string, ours, theirs origin) bool {
+	if ours.Bootstrapped.IsZero() || theirs.Bootstrapped.IsZero() {
+		return false
+	}
+	same := ours.Bootstrapped.Equal(theirs.Bootstrapped)
+	if !same && n.roster.survey.noteRival(peer, theirs.Bootstrapped, n.cfg.Now()) {
+		n.cfg.Logger.Error("a second cluster has the name of this one", slog.String("peer", peer), slog.Time("bootstrapped", theirs.Bootstrapped))
+	}
+	return same
+}
+
+// noteRival reports whether the rival is new.
+func (s *survey) noteRival(name string, bootstrapped, now time.Time) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.expire(now)
+	r, known := s.rivals[name]
+	if !known {
+		if len(s.rivals) >= maxRivals {
+			return false
+		}
+		r.since = now
+	}
+	if s.rivals == nil {
+		s.rivals = map[string]rival{}
+	}
+	s.rivals[name] = rival{bootstrapped: bootstrapped, since: r.since, seen: now}
+	return !known
+}
+
+func (s *survey) expire(now time.Time) {
+	maps.DeleteFunc(s.rivals, func(_ string, r rival) bool { return now.Sub(r.seen).Abs() > rivalFor })
+}
+
+// alarms has one for each rival. ours is when this member's cluster was bootstrapped.
+func (s *survey) alarms(ours, now time.Time) (alarms []admin.Alarm) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.expire(now)
+	for _, name := range slices.Sorted(maps.Keys(s.rivals)) {
+		r := s.rivals[name]
+		alarms = append(alarms, admin.Alarm{
+			Severity: admin.Critical, Name: "second-cluster", Since: r.since,
+			Text: fmt.Sprintf("second-cluster: %q is in another cluster of this name, bootstrapped at %s (this one: %s): units may be active in both",
+				name, r.bootstrapped.Format(time.RFC3339), ours.Format(time.RFC3339)),
+			Remedy: "stop the members of one of the two, usually the later one, and start them with an empty data directory",
+		})
+	}
+	return alarms
+}
+
+func (s *survey) learn(o origin) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(o.Members) > 0 && o.Version > s.latest.Version {
+		s.latest = o
+	}
+}
+
+// addedAfter says whether a later version lists a name. A member that was away while its present leader was added has to hear that one.
+func (s *survey) addedAfter(version uint64, name string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.latest.Version > version && slices.Contains(s.latest.Members, name)
+}

@@ -1,0 +1,38 @@
+package node
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/remoting"
+)
+
+// surveyKind is the question which bootstrap a process belongs to.
+const surveyKind = "survey"
+
+// surveying adds questions without a link to a transport.
+type surveying struct {
+	links
+	self remoting.Config
+}
+
+var _ assembly.Surveyor = surveying{}
+
+func (n *Node) surveying(l links) surveying {
+	n.remoting.Answer(surveyKind, n.core.Surveyed)
+	return surveying{l, remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Cluster, TLS: n.cfg.TLS}}
+}
+
+// Survey implements assembly.Surveyor.
+func (s surveying) Survey(ctx context.Context, name, addr string, question []byte) ([]byte, error) {
+	asker, err := remoting.NewAsker(s.self) // anew, as certificates are replaced
+	if err != nil {
+		return nil, err
+	}
+	from, answer, err := asker.Ask(ctx, addr, surveyKind, question)
+	if err == nil && from != name {
+		err = fmt.Errorf("%s answers at the address of %s", from, name)
+	}
+	return answer, err
+}
