@@ -28,6 +28,8 @@ type core struct {
 	dice   uint64
 	eager  int // quick campaigns left
 	denied denials
+	ballot ballot
+	watch  leaderWatch
 
 	// What it knows of the group.
 	peers       peers
@@ -145,6 +147,7 @@ type ackMark struct {
 type grant struct {
 	stamp   int64
 	reached uint64
+	renews  uint64 // from this index on it extends a lease that still runs
 	length  time.Duration
 }
 

@@ -1,6 +1,7 @@
 package genleader
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -16,16 +17,18 @@ const (
 )
 
 // contact starts the election timer anew: a leader was heard, or a new term began.
-func (c *core) contact() {
-	c.eager = 0
+func (c *core) contact() { c.awaitLeader(c.now.Add(c.timing.Election), c.timing.Election/4) }
+
+// awaitLeader gives up on the leader at a time, and campaigns up to spread later.
+func (c *core) awaitLeader(until time.Time, spread time.Duration) {
+	c.eager, c.ballot = 0, ballot{stamps: c.ballot.stamps}
 	if c.hibernation.asleep {
 		return
 	}
-	c.at[forgetAt] = c.now.Add(c.timing.Election)
-	spread := c.timing.Election / 4 // short, so that the next leader renews the leases before they end
+	c.at[forgetAt] = until
 	c.at[campaignAt] = c.at[forgetAt].Add(c.jitter(spread))
 	if c.isWitness {
-		c.at[campaignAt] = c.at[campaignAt].Add(spread) // whoever else can lead comes first
+		c.at[campaignAt] = c.at[campaignAt].Add(c.timing.Election / 4) // whoever else can lead comes first
 	}
 }
 
@@ -37,10 +40,25 @@ func (c *core) doubtLeader(why Loss) {
 }
 
 // leaderSpoke is the opposite of doubtLeader.
-func (c *core) leaderSpoke() {
+func (c *core) leaderSpoke(term uint64) {
+	w := c.watch
+	if w.gaveUp(term, c.now) {
+		if !c.at[forgetAt].IsZero() {
+			c.at[forgetAt] = c.now
+		}
+		return
+	}
 	c.shown.notices.doubt = doubt{}
 	c.shown.leaderHeard = c.now
-	c.contact()
+	if w.term != term || w.timeout <= 0 {
+		c.contact()
+		return
+	}
+	from := c.now
+	if w.timeout < c.timing.Election && c.now.Sub(w.at) <= c.timing.Heartbeat {
+		from = w.at // time is short, and entries between two heartbeats renew no lease
+	}
+	c.awaitLeader(cmp.Or(w.giveUpAt, from.Add(w.timeout)), c.timing.Election/50) // the pre-vote breaks ties: see contest
 }
 
 // suspectLeader acts on a closed connection: voters campaign in the order of their rank.
@@ -56,6 +74,7 @@ func (c *core) suspectLeader(why Loss) {
 func (c *core) forget() {
 	if c.node != nil && c.rounds == nil {
 		_ = c.node.ForgetLeader()
+		c.offerStamp()
 		c.turn.touch()
 	}
 }
@@ -73,9 +92,8 @@ func (c *core) campaign() {
 	if status.Lead == 0 {
 		c.takeBackVote()
 	}
-	voting := c.eager > 0 && status.RaftState == raft.StateCandidate && !c.denied.lost // its votes are on their way
-	if status.Lead == 0 && !voting {
-		c.denied = denials{}
+	if status.Lead == 0 && !c.awaitsVotes(status) {
+		c.denied, c.ballot.withdrawn = denials{}, false
 		_ = c.node.Campaign()
 		c.turn.touch()
 	}
@@ -85,7 +103,7 @@ func (c *core) campaign() {
 		c.at[campaignAt] = c.now.Add(pause + c.jitter(pause))
 		return
 	}
-	c.at[campaignAt] = c.now.Add(c.timing.Election/5 + c.jitter(c.timing.Election/5))
+	c.at[campaignAt] = c.now.Add(c.campaignPause())
 }
 
 // denials are the votes that this member asked for in one term and did not get.

@@ -18,7 +18,8 @@ func (c *core) heartbeat() {
 		return
 	}
 	c.shown.stale = true // silence changes the view without an event
-	if c.passed(&c.rounds.tickAt) {
+	regular := c.passed(&c.rounds.tickAt)
+	if regular {
 		// Raft counts these to know whether a majority still answers, so they keep their pace when heartbeats come
 		// faster.
 		for due := c.ticksDue(); due > 0 && c.node.BasicStatus().Lead == c.id; due-- {
@@ -37,6 +38,7 @@ func (c *core) heartbeat() {
 	}
 	r.round++
 	c.ackOwn()
+	c.paceRound(regular)
 	offered := c.offerHibernation()
 	for _, id := range c.members.memberIDs() {
 		name := c.members.names[id]
@@ -45,6 +47,7 @@ func (c *core) heartbeat() {
 		}
 		heartbeat := &wire.Heartbeat{Term: c.term, Round: r.round, Reached: c.store.logEnd, HibernateAt: offered}
 		c.grant(Member{name, c.peers.links[name]}, heartbeat)
+		c.watch.tell(heartbeat)
 		heartbeat.Released, heartbeat.Withheld = c.releases(id)
 		c.post(name, &wire.Packet{What: &wire.Packet_Heartbeat{Heartbeat: heartbeat}})
 	}
@@ -100,6 +103,7 @@ func (c *core) ackHeard(from Member, a *wire.Ack) {
 	c.shown.stale = c.shown.stale || h.leased != a.GetLeased()
 	c.answeredHeartbeat(id, a.GetApplied())
 	c.noteLeaving(id, a.GetGivingUp())
+	c.measure(h, a.GetRound())
 	// The answer may be to an old round, but its stamp is new: only a round that begins after now confirms it.
 	h.ack(min(a.GetRound(), c.rounds.round), mark{round: c.rounds.round, stamp: a.GetStamp(), at: c.now}, a.GetLeased())
 	c.settleFence()
@@ -112,10 +116,12 @@ func (c *core) heard(from Member, b *wire.Heartbeat) {
 		return
 	}
 	status, id := c.node.BasicStatus(), c.idOf(from)
-	if id == 0 || status.GetTerm() != b.GetTerm() || status.Lead != id {
+	follows := status.Lead == id || c.watch.leader == id && c.watch.term == b.GetTerm()
+	if id == 0 || status.GetTerm() != b.GetTerm() || !follows || c.peers.knownEnd(from) != nil {
 		return // a voter of a later term must never support an earlier one again
 	}
-	c.leaderSpoke()
+	c.watch.heard(id, b, c.now)
+	c.leaderSpoke(b.GetTerm())
 	if c.durable && c.store.promised < b.GetTerm() {
 		return // it might forget this term and support an earlier leader after all
 	}

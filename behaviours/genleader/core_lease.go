@@ -2,6 +2,7 @@ package genleader
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
@@ -23,24 +24,31 @@ func (c *core) content() bool { return !c.leases || c.now.Before(c.held.granted)
 
 // extend keeps a grant until this member has applied all that the leader's log held when it gave it. Otherwise a member
 // that was away could take up, under its new lease, an order that has been superseded further on in the log.
+// A lease that still runs is extended earlier: no leader can have counted it as ended.
 func (c *core) extend(b *wire.Heartbeat) {
 	if len(c.held.grants) == keepMarks {
 		c.held.grants = c.held.grants[:keepMarks-1] // the older ones can be used first
 	}
-	c.held.grants = append(c.held.grants, grant{stamp: b.GetStamp(), reached: b.GetReached(), length: c.skewed(c.timings.leaseOf(b))})
+	c.held.grants = append(c.held.grants, grant{
+		stamp: b.GetStamp(), reached: b.GetReached(), renews: cmp.Or(b.GetRenewsAt(), b.GetReached()), length: c.skewed(c.timings.leaseOf(b)),
+	})
 	c.useGrants()
 }
 
 func (c *core) useGrants() {
-	for len(c.held.grants) > 0 && c.held.grants[0].reached <= c.state.applied {
-		g := c.held.grants[0]
-		c.held.grants = c.held.grants[1:]
-		if !c.began.Add(time.Duration(g.stamp)).After(c.held.awake) {
-			continue // it is older than it looks
+	c.held.grants = slices.DeleteFunc(c.held.grants, func(g grant) bool {
+		switch {
+		case !c.began.Add(time.Duration(g.stamp)).After(c.held.awake):
+			return true // it is older than it looks
+		case g.reached <= c.state.applied:
+			c.freshen(g.stamp)
+			c.hold(g)
+			return true
+		case g.renews <= c.state.applied && c.now.Before(c.held.granted):
+			c.hold(g)
 		}
-		c.freshen(g.stamp)
-		c.hold(g)
-	}
+		return false
+	})
 }
 
 // hold counts a lease from this member's own stamp, so that no delay on the way can make it longer.

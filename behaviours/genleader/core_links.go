@@ -94,6 +94,8 @@ func (c *core) receive(from Member, p *wire.Packet) {
 		c.streamed(from, what.Stream)
 	case *wire.Packet_Heartbeat:
 		c.heard(from, what.Heartbeat)
+	case *wire.Packet_Stamp:
+		c.stampOffered(from, what.Stamp)
 	case *wire.Packet_Ack:
 		c.ackHeard(from, what.Ack)
 	case *wire.Packet_Call:

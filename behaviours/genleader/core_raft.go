@@ -36,13 +36,19 @@ func (c *core) stepRaft(from Member, data []byte) {
 		}
 		c.begin(memlog.New(c.imageNow), 0)
 	}
+	if !c.screen(from, m) {
+		return
+	}
 	// A former leader that asks for votes is not heard as a leader, or nobody would ever give up on it.
 	_ = c.node.Step(m) // an error says that the message means nothing here, which is a lost message
 	status := c.node.BasicStatus()
 	c.doubtTransfer(m, status)
 	c.denies(m, status)
+	if status.RaftState == raft.StateCandidate && status.GetTerm() > c.term {
+		c.ballot.votesBy = c.now.Add(c.watch.roundTrip + c.timing.Election/5)
+	}
 	if leads && status.Lead == m.GetFrom() {
-		c.leaderSpoke()
+		c.leaderSpoke(status.GetTerm())
 		c.held.noteAck(status.GetTerm(), c.now) // its answer supports this leader as the answer to a heartbeat does
 	} else if status.GetTerm() > c.term && status.RaftState == raft.StateFollower {
 		c.contact()
@@ -149,6 +155,7 @@ func (c *core) observeRole() {
 // lead begins a term of this member: earlier leaders may have granted leases until this very moment.
 func (c *core) lead() {
 	c.rounds = &rounds{members: map[string]*heard{}, fence: c.now, tickAt: c.now, governs: candidacy{seats: map[uint64]*seat{}}}
+	c.rounds.offers, c.ballot = c.ballot.stamps, ballot{}
 	if c.moves.appointed == c.term {
 		c.rounds.governs.appointed, c.rounds.governs.passed = len(c.moves.before) == 0, c.moves.before
 	}

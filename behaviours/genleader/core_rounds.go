@@ -21,6 +21,8 @@ type rounds struct {
 	fenced  bool      // fence does not change any more
 	reads   readRounds
 	governs candidacy
+	pace    pace
+	offers  map[string]stampOffer // stamps that came before the first round
 	timing  termTiming
 
 	handover *handover // under way
@@ -45,6 +47,7 @@ type heard struct {
 	safeAt      time.Time // when all leases that this leader granted it have ended
 	returned    time.Time // when it spoke again after a silence that its lease has outlasted
 	leased      bool
+	roundTrip   time.Duration
 	older       time.Time // when it may have acknowledged an earlier leader last
 }
 

@@ -21,6 +21,12 @@ func (c *core) heardOf(who Member, id uint64) *heard {
 	if h == nil {
 		h = &heard{incarnation: who.Incarnation, id: id}
 		r.members[who.Name] = h
+		if offer := r.offers[who.Name]; offer.incarnation == who.Incarnation {
+			h.marks = append(h.marks, offer.mark)
+		}
+		if c.leases {
+			h.returned = c.now // its lease has aged during the election
+		}
 	}
 	return h
 }
@@ -46,6 +52,7 @@ func (c *core) grant(who Member, b *wire.Heartbeat) {
 	}
 	for len(h.marks) > 0 && h.marks[0].round < confirmed {
 		b.Stamp, b.Granted, b.Lease = h.marks[0].stamp, true, c.timings.logged.GetLease()
+		b.RenewsAt = c.node.BasicStatus().GetCommit()
 		h.granted = h.marks[0].at
 		h.safeAt = laterOf(h.safeAt, h.granted.Add(c.timing.StartAfter))
 		h.marks = slices.Delete(h.marks, 0, 1)

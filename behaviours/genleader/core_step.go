@@ -124,6 +124,7 @@ func (c *core) alarms() {
 	if c.due(campaignAt) {
 		c.campaign()
 	}
+	c.answerEarly()
 	if c.due(heartbeatAt) {
 		c.heartbeat()
 	}

@@ -48,6 +48,8 @@ func describe(p *wire.Packet) string {
 		return fmt.Sprintf("transfer-answer(%d %v)", what.TransferAnswer.GetSeq(), what.TransferAnswer.GetWhy())
 	case *wire.Packet_Refused:
 		return fmt.Sprintf("refused(%q superseded by %d)", what.Refused.GetCluster(), what.Refused.GetSuperseded())
+	case *wire.Packet_Stamp:
+		return "stamp"
 	case *wire.Packet_Woke:
 		return "woke"
 	case *wire.Packet_Join:

@@ -11,6 +11,7 @@ type Timing struct {
 	// Heartbeat is the time between two heartbeats of the leader. Zero means the least of 100 ms, Election/5 and Lease/10.
 	Heartbeat time.Duration
 	// Election is how long a leader may be silent before another is elected.
+	// With leases on slow links, the election begins up to two fifths earlier, so that it ends before the leases do.
 	Election time.Duration
 	// Lease is how long a member may act after the moment it asked for the lease.
 	Lease time.Duration

@@ -69,6 +69,12 @@ func (w *world) stage(t *testing.T, d *datadriven.TestData, args []string) bool 
 			h.core.at[forgetAt], h.core.at[campaignAt] = w.now, w.now
 			h.take(woke{})
 		}
+	case "split": // as stand, and none withdraws for another, as in older versions
+		for _, name := range args {
+			c := w.hosts[name].core
+			c.ballot.yielded = c.members.voterIDs()
+		}
+		w.stage(t, &datadriven.TestData{Cmd: "stand"}, args)
 	case "until": // that member leads, or is in that phase
 		w.until(t, d, args[0], args[1])
 	default:

@@ -1,0 +1,80 @@
+package genleader
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+// deafen drops all packets to a member.
+func (w *world) deafen(name string) {
+	for _, other := range w.names {
+		w.cut(other, name)
+	}
+}
+
+// Round trips are up to 80 ms. The sixth member has no vote.
+func TestLeasesOutlastTheLeader(t *testing.T) {
+	const reserve = 80 * time.Millisecond // a process with an address stops that long before its lease ends
+	for fault, strike := range map[string]func(w *world){
+		"frozen": func(w *world) { w.hosts["a1"].paused = true },
+		"killed": func(w *world) { w.kill("a1") },
+		"deaf":   func(w *world) { w.deafen("a1") },
+		"deaf, then TCP stops sending": func(w *world) {
+			w.deafen("a1")
+			w.after(time.Duration(w.random(500))*time.Millisecond, func() { w.sides("a1") })
+		},
+	} {
+		t.Run(fault, func(t *testing.T) {
+			least := time.Hour
+			for seed := range uint64(*splitSeeds) {
+				w := onDisks(t, seed, []int{3, 5, 6}[seed%3])
+				w.delay = time.Duration(min(40, w.random(80))) * time.Millisecond
+				for _, name := range w.names {
+					w.disks[name].delay = time.Duration(w.random(10))*time.Millisecond - w.delay // a write takes a latency too
+				}
+				w.run(time.Duration(2500+w.random(100)) * time.Millisecond)
+				for i := range w.random(3) {
+					w.call("a1", fmt.Sprint("m", i), time.Second)
+					w.run(time.Duration(w.random(50)) * time.Millisecond)
+				}
+				strike(w)
+				w.after(1600*time.Millisecond, func() { w.resume("a1"); w.heal() })
+				for range 2000 {
+					w.run(time.Millisecond)
+					for _, name := range w.names[1:] {
+						if least = min(least, w.hosts[name].until.Sub(w.now)); least < reserve {
+							t.Fatalf("seed %d, one way %v: at %s, %s has %v left\n%q", seed, w.delay, sinceStart(w.now), name, least, w.trace[2*len(w.names):])
+						}
+					}
+				}
+				w.wasSafe(t)
+			}
+			t.Logf("at least %v was left", least)
+		})
+	}
+}
+
+func TestALostLeaderIsSafeWithinOneAndAHalfSeconds(t *testing.T) {
+	for seed := range uint64(10) {
+		w := onDisks(t, seed, 3)
+		w.run(time.Duration(w.random(100)) * time.Millisecond)
+		w.hosts["a1"].paused = true
+		if w.run(1350 * time.Millisecond); w.leader() == nil || !countsAsSafe(w.leader().view, w.hosts["a1"].self, w.now) {
+			t.Fatalf("seed %d:\n%s", seed, w.everybody())
+		}
+	}
+}
+
+// A voter that cannot receive keeps asking for votes, and has the highest rank.
+func TestADeafVoterDoesNotBlockAnElection(t *testing.T) {
+	for seed := range uint64(10) {
+		w := onDisks(t, seed, 5)
+		w.deafen("b1")
+		w.run(time.Duration(1000+w.random(200)) * time.Millisecond)
+		w.hosts["a1"].paused = true
+		if w.run(time.Second); len(w.lapsed()) != 2 {
+			t.Fatalf("seed %d: %v have lost their leases, want a1 and b1", seed, w.lapsed())
+		}
+	}
+}
