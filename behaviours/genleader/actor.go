@@ -195,7 +195,15 @@ func (s *shell) answer(e effect) {
 
 // send makes frames of a bearable size: a peer that catches up may be owed hundreds of packets at once.
 func (s *shell) send(e send) {
-	for rest := e.packets; len(rest) > 0; {
+	rest := e.packets
+	if hub := s.group.hub; hub != nil && hub.cfg.SendControl != nil {
+		var control []*wire.Packet
+		control, rest = splitControl(rest)
+		if frame, err := proto.Marshal(&wire.Frame{Packets: control}); err == nil && len(control) > 0 {
+			_ = hub.send(s.group.name, lane{e.to, true}, frame) // without a link it is lost, and all of it is repeated
+		}
+	}
+	for len(rest) > 0 {
 		n, size := 1, weight(rest[0])
 		for n < len(rest) && size < frameSize {
 			size += weight(rest[n])

@@ -50,6 +50,7 @@ type core struct {
 	// What becomes of the log.
 	turn      batching
 	store     store
+	stalls    diskStalls
 	state     applied
 	snapshots snapshots
 
@@ -231,6 +232,7 @@ const (
 	transferAt                  // asks the leader again to hand leadership over
 	streamsAt                   // looks after snapshots on their way
 	aloneAt                     // has had no leader for long
+	diskAt                      // checks whether the disk has stalled
 	deadlines
 )
 

@@ -20,6 +20,7 @@ type batching struct {
 	served      bool        // callers of this member have been, since the last flush
 	holding     bool        // what is to be said and proposed waits for those callers to come again
 	dirty       bool        // raft may have something ready
+	applied     int         // bytes of entries in this turn
 	flushing    bool        // a flush is on its way
 }
 
@@ -59,7 +60,7 @@ func (p *proposal) data() ([]byte, error) {
 // propose adds a broadcast to what this turn adds to the log.
 func (c *core) propose(from From, a Answer) {
 	size := len(a.message) + len(a.reply)
-	if c.turn.waiting.bytes+size > maxUncommitted && c.handing() {
+	if c.turn.waiting.bytes+size > maxUncommitted && (c.handing() || c.throttled()) {
 		c.answer(from, &wire.Answered{Seq: from.Seq, Overloaded: true})
 		return
 	}
@@ -93,13 +94,16 @@ func (c *core) waitingNow() *proposals {
 	return &c.turn.waiting
 }
 
-// mustWait says whether what is proposed waits for others of this term that are on their way.
+// mustWait says whether what is proposed waits for others of this term that are on their way, or for a slow member.
 func (c *core) mustWait() bool {
 	if c.turn.uncommitted && c.node.BasicStatus().GetCommit() >= c.store.logEnd {
 		c.turn.uncommitted = false // a majority has them all, be this member's own disk as slow as it likes
 	}
 	w := c.turn.waiting
-	return c.turn.uncommitted && w.term == c.term && w.count < fullBatch && w.bytes < fullBatchBytes
+	if w.count >= fullBatch || w.bytes >= fullBatchBytes {
+		return w.term == c.term && c.throttled()
+	}
+	return w.term == c.term && c.turn.uncommitted
 }
 
 // submit gives raft what was proposed, unless others of this term are on their way, and says whether it did. Once

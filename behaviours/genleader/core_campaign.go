@@ -84,7 +84,7 @@ func (c *core) campaign() {
 	if c.node == nil || c.rounds != nil || c.phase == Departed {
 		return
 	}
-	if c.number.newer != (Member{}) || c.restoreWait() != "" { // the others may not take this member up, or are not there yet
+	if c.number.newer != (Member{}) || c.restoreWait() != "" || c.stalls.own() { // the others may not take this member up, or are not there yet, or it could not lead
 		c.at[campaignAt] = c.now.Add(c.timing.Election)
 		return
 	}

@@ -39,13 +39,14 @@ func (c *core) heartbeat() {
 	r.round++
 	c.ackOwn()
 	c.paceRound(regular)
+	c.noteStalls(c.reportedStalls())
 	offered := c.offerHibernation()
 	for _, id := range c.members.memberIDs() {
 		name := c.members.names[id]
 		if id == c.id || !c.peers.reaches(name, id) {
 			continue
 		}
-		heartbeat := &wire.Heartbeat{Term: c.term, Round: r.round, Reached: c.store.logEnd, HibernateAt: offered}
+		heartbeat := &wire.Heartbeat{Term: c.term, Round: r.round, Reached: c.store.logEnd, HibernateAt: offered, Stalled: c.stalls.told}
 		c.grant(Member{name, c.peers.links[name]}, heartbeat)
 		c.watch.tell(heartbeat)
 		heartbeat.Released, heartbeat.Withheld = c.releases(id)
@@ -81,7 +82,7 @@ func (c *core) awaitsRenewal(h *heard) bool {
 func (c *core) ackOwn() {
 	c.held.noteAck(c.term, c.now)
 	own := c.heardOf(c.self, c.id)
-	own.older = c.held.older.at
+	own.older, own.stalled = c.held.older.at, c.stalls.own()
 	own.ack(c.rounds.round, mark{round: c.rounds.round, stamp: int64(c.now.Sub(c.began)), at: c.now}, true)
 	b := &wire.Heartbeat{Reached: c.store.logEnd}
 	if c.grant(c.self, b); b.GetGranted() {
@@ -93,10 +94,13 @@ func (c *core) ackOwn() {
 // ackHeard takes a member's answer to a heartbeat of this very term.
 func (c *core) ackHeard(from Member, a *wire.Ack) {
 	id := c.idOf(from)
-	if c.rounds == nil || a.GetTerm() != c.term || c.members.names[id] != from.Name || c.members.carriers[id] > from.Incarnation {
+	if c.rounds == nil || a.GetTerm() != c.term && !a.GetStalled() || c.members.names[id] != from.Name || c.members.carriers[id] > from.Incarnation {
 		return
 	}
 	h := c.heardOf(from, id)
+	if h.stalled = a.GetStalled(); a.GetTerm() != c.term {
+		return
+	}
 	if h.acked == 0 && a.GetAckedOlder() {
 		h.older = c.now.Add(-time.Duration(a.GetSinceOlder()))
 	}
@@ -122,8 +126,12 @@ func (c *core) heard(from Member, b *wire.Heartbeat) {
 	}
 	c.watch.heard(id, b, c.now)
 	c.leaderSpoke(b.GetTerm())
-	if c.durable && c.store.promised < b.GetTerm() {
-		return // it might forget this term and support an earlier leader after all
+	c.noteStalls(b.GetStalled())
+	// It might forget a term that is not stored, and support an earlier leader after all. And a leader of an older version
+	// stops granting only when it hears nothing.
+	if c.durable && c.store.promised < b.GetTerm() || c.stalls.own() && b.GetTimeout() == 0 {
+		c.reportStall(from.Name)
+		return
 	}
 	c.held.noteAck(b.GetTerm(), c.now)
 	if b.GetGranted() {
@@ -167,6 +175,8 @@ func (c *core) govern() {
 	}
 	c.changeNow()
 	c.proposeTiming()
+	c.trackLag()
+	c.handOverIfStalled()
 	c.handOverToLeave()
 	c.prefer()
 }

@@ -11,7 +11,7 @@ import (
 // acknowledge answers the leader of a term that this member supports. Round zero answers no heartbeat.
 func (c *core) acknowledge(leader string, term, round, hibernates uint64) {
 	ack := &wire.Ack{Term: term, Round: round, Stamp: int64(c.now.Sub(c.began)), Leased: c.content(), Applied: c.state.applied}
-	ack.Hibernates, ack.GivingUp = hibernates, c.giveUp.told()
+	ack.Hibernates, ack.GivingUp, ack.Stalled = hibernates, c.giveUp.told(), c.stalls.own()
 	if !c.held.older.at.IsZero() {
 		ack.AckedOlder, ack.SinceOlder = true, int64(c.now.Sub(c.held.older.at))
 	}

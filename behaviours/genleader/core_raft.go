@@ -58,7 +58,7 @@ func (c *core) stepRaft(from Member, data []byte) {
 
 // drive lets raft do what it has ready: store, send, apply.
 func (c *core) drive() {
-	c.turn.dirty = false
+	c.turn.dirty, c.turn.applied = false, 0
 	if c.node == nil {
 		return
 	}
@@ -81,9 +81,16 @@ func (c *core) drive() {
 	c.maybeKeep()
 }
 
-// takeReady does what raft has ready until it has no more.
+// applySlice is how many bytes of entries end a turn, so that heartbeats and grants get theirs during a long backlog.
+const applySlice = 128 << 10
+
+// takeReady does what raft has ready until it has no more, or the turn has applied its share.
 func (c *core) takeReady() {
 	for c.node.HasReady() {
+		if c.turn.applied >= applySlice {
+			c.turn.touch()
+			return
+		}
 		rd := c.node.Ready()
 		for _, m := range rd.Messages {
 			switch m.GetTo() {
@@ -107,6 +114,7 @@ func (c *core) applyAll(m *raftpb.Message) {
 	}
 	for _, entry := range m.GetEntries() {
 		c.applyEntry(entry)
+		c.turn.applied += len(entry.GetData())
 	}
 	c.useGrants()
 	for _, response := range m.GetResponses() {

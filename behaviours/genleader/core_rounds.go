@@ -21,6 +21,7 @@ type rounds struct {
 	fenced  bool      // fence does not change any more
 	reads   readRounds
 	governs candidacy
+	lag     lag
 	pace    pace
 	offers  map[string]stampOffer // stamps that came before the first round
 	timing  termTiming
@@ -47,6 +48,9 @@ type heard struct {
 	safeAt      time.Time // when all leases that this leader granted it have ended
 	returned    time.Time // when it spoke again after a silence that its lease has outlasted
 	leased      bool
+	stalled     bool      // its disk
+	doubted     time.Time // when a view last showed it as not up
+	renewsAt    uint64    // see renewsAt
 	roundTrip   time.Duration
 	older       time.Time // when it may have acknowledged an earlier leader last
 }
@@ -73,10 +77,11 @@ func (h *heard) ack(round uint64, m mark, leased bool) {
 
 // A seat is the leader's account of one member of the electorate, in heartbeats.
 type seat struct {
-	missed  int    // heartbeats since it answered last
-	steady  int    // heartbeats for which it has been ready
-	applied uint64 // how far it has applied the log
-	leaving uint64 // the number under which it gives up its vote; zero: it does not
+	missed   int       // heartbeats since it answered last
+	steady   int       // heartbeats for which it has been ready
+	applied  uint64    // how far it has applied the log
+	advanced time.Time // when that last rose
+	leaving  uint64    // the number under which it gives up its vote; zero: it does not
 }
 
 // candidacy is what a leader needs to govern the electorate.

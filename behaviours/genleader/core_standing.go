@@ -19,7 +19,7 @@ func (c *core) heardOf(who Member, id uint64) *heard {
 		h = nil
 	}
 	if h == nil {
-		h = &heard{incarnation: who.Incarnation, id: id}
+		h = &heard{incarnation: who.Incarnation, id: id, doubted: c.now}
 		r.members[who.Name] = h
 		if offer := r.offers[who.Name]; offer.incarnation == who.Incarnation {
 			h.marks = append(h.marks, offer.mark)
@@ -50,9 +50,12 @@ func (c *core) grant(who Member, b *wire.Heartbeat) {
 	if h == nil || h.incarnation != who.Incarnation || c.withholds(who) {
 		return
 	}
+	if h.stalled && c.majorityIsUp() || c.seatOf(h.id).applied < c.rounds.lag.committedBefore(maxLag) {
+		return // each grant would put off its SafeAt
+	}
 	for len(h.marks) > 0 && h.marks[0].round < confirmed {
 		b.Stamp, b.Granted, b.Lease = h.marks[0].stamp, true, c.timings.logged.GetLease()
-		b.RenewsAt = c.node.BasicStatus().GetCommit()
+		b.RenewsAt = c.renewsAt(h)
 		h.granted = h.marks[0].at
 		h.safeAt = laterOf(h.safeAt, h.granted.Add(c.timing.StartAfter))
 		h.marks = slices.Delete(h.marks, 0, 1)
@@ -87,7 +90,7 @@ func (c *core) withholds(who Member) bool { return slices.Contains(c.rounds.with
 func (c *core) somebodyWaits() bool {
 	for _, id := range c.members.memberIDs() {
 		name := c.members.names[id]
-		if c.withholds(c.members.memberOf(id)) {
+		if c.withholds(c.members.memberOf(id)) || slices.Contains(c.stalls.told, name) {
 			continue
 		}
 		if h := c.rounds.members[name]; (id == c.id || c.peers.reaches(name, id)) && (h == nil || !h.leased || c.awaitsRenewal(h)) {
@@ -158,7 +161,7 @@ func (c *core) memberStatuses() ([]MemberStatus, time.Time) {
 		}
 		s := MemberStatus{Member: who, State: c.stateOf(who, h), Ended: c.peers.ended[who]}
 		if s.State != Up {
-			s.SafeAt = c.safeAt(who)
+			s.SafeAt, h.doubted = c.safeAt(who), c.now
 		}
 		all = append(all, s)
 	}
@@ -183,7 +186,7 @@ func (c *core) stateOf(who Member, h *heard) State {
 	case c.peers.refused[who]:
 		return Dead
 	case who != c.self && c.peers.links[who.Name] != who.Incarnation,
-		!h.leased,
+		!h.leased, h.stalled,
 		!c.hibernation.asleep && c.now.Sub(h.at) >= c.timing.Lease/2:
 		return Suspect
 	default:
@@ -203,6 +206,9 @@ func (c *core) seatOf(id uint64) *seat {
 // answeredHeartbeat notes an answer for the account of a seat.
 func (c *core) answeredHeartbeat(id, applied uint64) {
 	s := c.seatOf(id)
+	if applied > s.applied {
+		s.advanced = c.now
+	}
 	s.missed, s.applied = 0, applied
 }
 

@@ -138,6 +138,9 @@ func (c *core) alarms() {
 		c.expireCalls()
 	}
 	c.due(pumpAt)
+	if c.due(diskAt) {
+		c.checkDisk()
+	}
 	if c.due(streamsAt) {
 		c.tendStreams()
 	}

@@ -57,6 +57,7 @@ func (c *core) write(write Write, m *raftpb.Message) {
 		c.store.logged = 0
 	}
 	c.store.saving = append(c.store.saving, saving{seq: c.store.saves, message: m})
+	c.watchDisk()
 }
 
 // wrote counts entries that lie behind the last snapshot in the storage.
@@ -96,6 +97,7 @@ func (c *core) saved(ev saved) {
 		done++
 	}
 	c.store.saving = c.store.saving[done:]
+	c.diskAnswered()
 	c.turn.touch()
 }
 

@@ -175,8 +175,8 @@ func (g *Group) SetTiming(t Timing) error {
 	return nil
 }
 
-// Timing is the timing in effect on this member.
-func (g *Group) Timing() Timing { return *g.timing.Load() }
+// CurrentTiming is the timing in effect on this member.
+func (g *Group) CurrentTiming() Timing { return *g.timing.Load() }
 
 type inspectMessage struct {
 	ask    uint64

@@ -31,8 +31,11 @@ var (
 type HubConfig struct {
 	Self Member // this process
 	// Send hands a frame to the transport: see Config.Send.
-	Send   func(to string, frame []byte) error
-	Logger *slog.Logger // default: discards
+	Send func(to string, frame []byte) error
+	// SendControl is Send for heartbeats, votes and lease renewals, which should not wait behind other frames. The two need
+	// no order between them. Default: Send.
+	SendControl func(to string, frame []byte) error
+	Logger      *slog.Logger // default: discards
 }
 
 // A Hub carries many groups over one link to each peer. It tells a group of a peer's coming and going once the peer has
@@ -49,7 +52,7 @@ type Hub struct {
 	core   *hubCore
 	groups map[string]*Group // from Group until the end of its actor
 	spent  uint64            // the highest incarnation of groups that have ended
-	out    map[string]*outgoing
+	out    map[lane]*outgoing
 	timer  *time.Timer
 	closed bool
 	work   sync.WaitGroup // flushes under way
@@ -62,7 +65,13 @@ type refusedFrame struct {
 	frame []byte
 }
 
-// outgoing is what waits for one peer.
+// A lane is one of the two ways to a peer.
+type lane struct {
+	peer    string
+	control bool
+}
+
+// outgoing is what waits for one lane.
 type outgoing struct {
 	parts     []*wire.Part
 	bytes     int
@@ -82,7 +91,7 @@ func NewHub(system *actor.ActorSystem, cfg HubConfig) (*Hub, error) {
 	}
 	return &Hub{
 		cfg: cfg, system: system, core: newHubCore(time.Now()), letRun: runtime.Gosched,
-		groups: map[string]*Group{}, out: map[string]*outgoing{},
+		groups: map[string]*Group{}, out: map[lane]*outgoing{},
 	}, nil
 }
 
@@ -136,7 +145,7 @@ func (h *Hub) configured(name string, cfg Config) (Config, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = h.cfg.Logger.With(slog.String("group", name))
 	}
-	cfg.Send = func(to string, frame []byte) error { return h.send(name, to, frame) }
+	cfg.Send = func(to string, frame []byte) error { return h.send(name, lane{peer: to}, frame) }
 	return cfg, nil
 }
 
@@ -234,12 +243,12 @@ func (h *Hub) perform(e hubEffect) {
 			g.Deliver(e.from, e.frame)
 		}
 	case say:
-		h.push(e.to, e.part, 0)
-		h.flushSoon(e.to)
+		h.push(lane{peer: e.to}, e.part, 0)
+		h.flushSoon(lane{peer: e.to})
 	case heartbeatPeer:
-		if o := h.outgoing(e.to); time.Since(o.sent) >= e.unlessWithin {
+		if o := h.outgoing(lane{peer: e.to}); time.Since(laterOf(o.sent, h.outgoing(lane{e.to, true}).sent)) >= e.unlessWithin {
 			o.heartbeat = true
-			h.flushSoon(e.to)
+			h.flushSoon(lane{peer: e.to})
 		}
 	case hubTimer:
 		if h.timer != nil {
@@ -253,10 +262,10 @@ func (h *Hub) perform(e hubEffect) {
 
 // send is a group's Send. What cannot be said yet is sent behind what is being sent; a large frame, or the only group's,
 // goes at once. No error says that it was sent, or that the group is told that it was not.
-func (h *Hub) send(group, to string, frame []byte) error {
+func (h *Hub) send(group string, to lane, frame []byte) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if p := h.core.peers[to]; h.closed || p == nil || !p.up {
+	if p := h.core.peers[to.peer]; h.closed || p == nil || !p.up {
 		return errNoLink
 	}
 	incarnation := h.core.open[group].incarnation
@@ -269,7 +278,7 @@ func (h *Hub) send(group, to string, frame []byte) error {
 	return nil
 }
 
-func (h *Hub) outgoing(to string) *outgoing {
+func (h *Hub) outgoing(to lane) *outgoing {
 	o := h.out[to]
 	if o == nil {
 		o = &outgoing{}
@@ -278,7 +287,7 @@ func (h *Hub) outgoing(to string) *outgoing {
 	return o
 }
 
-func (h *Hub) push(to string, part *wire.Part, size int) {
+func (h *Hub) push(to lane, part *wire.Part, size int) {
 	o := h.outgoing(to)
 	o.parts = append(o.parts, part)
 	o.bytes += size
@@ -286,7 +295,7 @@ func (h *Hub) push(to string, part *wire.Part, size int) {
 
 // flushSoon sends when those that can run now have run: no group waits for a clock, and what several say in one go
 // travels together. Where others want the processors they are not waited for: see patientFor.
-func (h *Hub) flushSoon(to string) {
+func (h *Hub) flushSoon(to lane) {
 	o := h.out[to]
 	if o.flushing {
 		return
@@ -317,21 +326,25 @@ func (h *Hub) flushSoon(to string) {
 }
 
 // flush sends what waits. Nothing at all is a heartbeat. Groups hear what of theirs the transport refuses.
-func (h *Hub) flush(to string) {
+func (h *Hub) flush(to lane) {
 	o := h.out[to]
 	frame := &wire.HubFrame{Changes: h.core.changes, Parts: o.parts}
 	o.parts, o.bytes, o.heartbeat = nil, 0, false
 	if h.closed {
 		return
 	}
-	if data, err := proto.Marshal(frame); err == nil && h.cfg.Send(to, data) == nil {
+	send := h.cfg.Send
+	if to.control {
+		send = h.cfg.SendControl
+	}
+	if data, err := proto.Marshal(frame); err == nil && send(to.peer, data) == nil {
 		o.sent = time.Now()
 		return
 	}
 	for _, part := range frame.GetParts() {
 		data := part.GetData()
 		if g := h.groups[data.GetGroup()]; g != nil && g.Member().Incarnation == data.GetIncarnation() {
-			g.tell(refusedFrame{to, data.GetFrame()})
+			g.tell(refusedFrame{to.peer, data.GetFrame()})
 		}
 	}
 }

@@ -43,6 +43,7 @@ func splits(t *testing.T, seed uint64, size int) {
 	}
 	w.apart = 1000 * (seed % 2)
 	w.stalls = seed%3 == 0
+	w.lanes = seed%5 < 2
 	for _, name := range w.names {
 		w.start(name)
 	}

@@ -47,14 +47,14 @@ func (w *suspendWatch) begin(self *actor.PID) {
 }
 
 // every is a little longer than a heartbeat takes to come.
-func (w *suspendWatch) every() time.Duration { return w.group.Timing().Heartbeat * 5 / 4 }
+func (w *suspendWatch) every() time.Duration { return w.group.CurrentTiming().Heartbeat * 5 / 4 }
 
 // postpone restarts the timer. Each turn looks for a suspend itself, so the timer need not fire while heartbeats come.
 // Turn is when the group's own timer fires; zero: not known.
 func (w *suspendWatch) postpone(turn time.Time) {
 	wait := w.every()
 	if !turn.IsZero() && time.Until(turn) < wait {
-		wait = 2 * w.group.Timing().Heartbeat // Go wakes even for a timer that was moved, and a leader is awake then anyway
+		wait = 2 * w.group.CurrentTiming().Heartbeat // Go wakes even for a timer that was moved, and a leader is awake then anyway
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

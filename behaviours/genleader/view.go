@@ -45,6 +45,8 @@ type View struct {
 	ForeignSafeAt time.Time
 	Problem       string
 	LogLoss       LogLoss // of the log; only without a leader
+	// Stalled names the members whose storage has finished no write for two leases, sorted. They count for no majority.
+	Stalled []string
 	// Bootstrapped is when this group began: when the latest of its first voters was started, by the clock of that one. Terms,
 	// indexes and whatever counts from them are above its milliseconds since 1970. Zero: not known here.
 	Bootstrapped time.Time
@@ -53,6 +55,7 @@ type View struct {
 func (v View) equal(o View) bool {
 	return v.Phase == o.Phase && v.Term == o.Term && v.Leader == o.Leader && v.Problem == o.Problem && v.Changing == o.Changing && v.Bootstrapped.Equal(o.Bootstrapped) &&
 		v.ForeignSafeAt.Equal(o.ForeignSafeAt) && v.LogLoss.equal(o.LogLoss) && slices.Equal(v.Voters, o.Voters) && slices.Equal(v.Learners, o.Learners) &&
+		slices.Equal(v.Stalled, o.Stalled) &&
 		slices.EqualFunc(v.Members, o.Members, func(a, b MemberStatus) bool {
 			return a.Member == b.Member && a.State == b.State && a.SafeAt.Equal(b.SafeAt) && a.Ended == b.Ended
 		})
@@ -89,7 +92,7 @@ type Survivor struct {
 const (
 	StateUnknown State = iota // who was asked does not lead
 	Up                        // answers, and holds a lease
-	Suspect                   // silent, or not yet holding a lease
+	Suspect                   // silent, stalled, or not yet holding a lease
 	Dead                      // its process is known to be gone
 	Left                      // it stopped everything and said goodbye
 )

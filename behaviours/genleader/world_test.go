@@ -38,6 +38,7 @@ type world struct {
 	logBytes    uint64
 	delay       time.Duration // of every message, besides the random latency
 	stalls      bool          // what a member says to itself is late now and then
+	lanes       bool          // control packets keep no order with the others
 	apart       uint64        // what raft ids exceed incarnations by
 
 	durable bool // members keep their logs on disks
@@ -574,6 +575,15 @@ func (h *host) send(e send) {
 	packets := e.packets
 	if lose := h.w.loses; lose != nil {
 		packets = slices.DeleteFunc(slices.Clone(packets), func(p *wire.Packet) bool { return lose(h.self.Name, e.to, p) })
+	}
+	if h.w.lanes {
+		var control []*wire.Packet
+		control, packets = splitControl(packets)
+		way := [2]string{h.self.Name, e.to}
+		last := h.w.last[way]
+		h.w.last[way] = h.w.now.Add(h.w.stall())
+		h.transmit(e.to, h.core.peers.links[e.to], received{from: h.self, packets: control})
+		h.w.last[way] = last
 	}
 	h.transmit(e.to, h.core.peers.links[e.to], received{from: h.self, packets: packets})
 }
