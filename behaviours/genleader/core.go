@@ -28,6 +28,7 @@ type core struct {
 	dice   uint64
 	eager  int // quick campaigns left
 	denied denials
+	delays delays
 	ballot ballot
 	watch  leaderWatch
 
@@ -97,7 +98,7 @@ func newCore(s settings, now time.Time, seed uint64) *core {
 	s.timing = s.skewedTiming(wanted)
 	return &core{
 		settings: s, now: now, began: now, dice: seed,
-		timings: timings{wanted: wanted, known: !s.awaitsTiming, ticks: s.timing.beats()},
+		timings: timings{wanted: wanted, known: !s.awaitsTiming, ticks: s.timing.heartbeats()},
 		peers: peers{
 			links: map[string]uint64{}, refused: map[Member]bool{}, ended: map[Member]bool{}, left: map[Member]bool{},
 			joining: map[string]*joiner{}, stranded: map[string]LogLoss{}, strangers: map[string]stranger{},

@@ -148,6 +148,7 @@ func (c *core) begin(storage *memlog.Log, applied uint64) {
 		Storage:                   storage,
 		Applied:                   applied,
 		MaxSizePerMsg:             maxAppend,
+		MaxCommittedSizePerReady:  applySlice,
 		MaxInflightMsgs:           256,
 		MaxInflightBytes:          maxInflight,
 		MaxUncommittedEntriesSize: maxUncommitted,

@@ -87,6 +87,7 @@ type store struct {
 // saving is a storage message of raft whose write has not been confirmed.
 type saving struct {
 	seq     uint64 // of the write that it waits for
+	askedAt time.Time
 	message *raftpb.Message
 }
 

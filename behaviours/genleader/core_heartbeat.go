@@ -39,6 +39,7 @@ func (c *core) heartbeat() {
 	r.round++
 	c.ackOwn()
 	c.paceRound(regular)
+	c.noteHeartbeat(c.term)
 	c.noteStalls(c.reportedStalls())
 	offered := c.offerHibernation()
 	for _, id := range c.members.memberIDs() {
@@ -124,6 +125,7 @@ func (c *core) heard(from Member, b *wire.Heartbeat) {
 	if id == 0 || status.GetTerm() != b.GetTerm() || !follows || c.peers.knownEnd(from) != nil {
 		return // a voter of a later term must never support an earlier one again
 	}
+	c.noteHeartbeat(b.GetTerm())
 	c.watch.heard(id, b, c.now)
 	c.leaderSpoke(b.GetTerm())
 	c.noteStalls(b.GetStalled())

@@ -15,7 +15,7 @@ import (
 func (c *core) inspect() Inspection {
 	in := Inspection{
 		Self: c.self, View: c.look(), Applied: c.state.applied, PendingCalls: len(c.book.calls), Hibernating: c.hibernation.asleep,
-		Leases: c.now.Before(c.held.granted), LeaseUntil: c.held.granted,
+		Leases: c.now.Before(c.held.granted), LeaseUntil: c.held.granted, Delays: c.measured(),
 	}
 	if c.rounds == nil {
 		in.LeaderHeard = c.shown.leaderHeard

@@ -56,7 +56,7 @@ func (c *core) write(write Write, m *raftpb.Message) {
 	if write.Snapshot != nil {
 		c.store.logged = 0
 	}
-	c.store.saving = append(c.store.saving, saving{seq: c.store.saves, message: m})
+	c.store.saving = append(c.store.saving, saving{seq: c.store.saves, askedAt: c.now, message: m})
 	c.watchDisk()
 }
 
@@ -95,6 +95,9 @@ func (c *core) saved(ev saved) {
 		c.stored(c.store.saving[done].message)
 		c.store.saving[done].message = nil
 		done++
+	}
+	if done > 0 {
+		c.delays.wrote(c.now.Sub(c.store.saving[0].askedAt), c.timing)
 	}
 	c.store.saving = c.store.saving[done:]
 	c.diskAnswered()

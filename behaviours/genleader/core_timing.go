@@ -44,8 +44,8 @@ func (t Timing) record(wait time.Duration) *wire.Timing {
 	}
 }
 
-// beats is the election time in heartbeats.
-func (t Timing) beats() int { return max(2, int(t.Election/t.Heartbeat)) }
+// heartbeats is the election time in heartbeats.
+func (t Timing) heartbeats() int { return max(2, int(t.Election/t.Heartbeat)) }
 
 func (t *timings) current() Timing {
 	if t.logged == nil {
@@ -146,15 +146,15 @@ func (c *core) retime() {
 		}
 		r.tickAt, r.timing.credit, c.at[heartbeatAt] = c.now, 0, c.now
 	}
-	c.timing, c.shown.stale = next, true
+	c.timing, c.shown.stale, c.delays.term = next, true, 0
 	c.emit(retimed{c.timings.current()})
 }
 
 // ticksDue is how often Raft ticks with this heartbeat, so that its fixed number of ticks takes one election time.
 func (c *core) ticksDue() int {
-	t, beats := &c.rounds.timing, c.timing.beats()
+	t, heartbeats := &c.rounds.timing, c.timing.heartbeats()
 	t.credit += c.timings.ticks
-	due := t.credit / beats
-	t.credit %= beats
+	due := t.credit / heartbeats
+	t.credit %= heartbeats
 	return due
 }

@@ -78,3 +78,24 @@ func TestADeafVoterDoesNotBlockAnElection(t *testing.T) {
 		}
 	}
 }
+
+func TestDelaysAreMeasured(t *testing.T) {
+	const ms = time.Millisecond
+	w := onDisks(t, 1, 3)
+	b1 := w.hosts["b1"]
+	w.delay, b1.disk.delay = 30*ms, 10*ms // a write takes a latency too
+	for i := range 60 {
+		w.call("a1", fmt.Sprint("m", i), time.Second)
+		w.run(200 * ms)
+	}
+	for _, pause := range []time.Duration{400 * ms, 6 * time.Second} { // the second is an outage
+		b1.paused = true
+		w.run(pause)
+		w.resume("b1")
+		w.run(3 * time.Second)
+	}
+	b1.take(inspecting{})
+	if d := b1.inspected.Delays; d.RoundTrip.Round(10*ms) != 60*ms || d.Write.Round(10*ms) != 40*ms || d.Stall < 300*ms || d.Stall > 400*ms {
+		t.Errorf("%+v", d)
+	}
+}

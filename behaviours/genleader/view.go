@@ -140,6 +140,7 @@ type Inspection struct {
 	LeaseUntil   time.Time
 	LeaderHeard  time.Time // when a leader was heard last; zero on a leader
 	Peers        []Peer    // everybody else of the electorate, by raft id
+	Delays       Delays
 }
 
 // A Peer is one other member as seen from here. Match to SafeAt are a leader's knowledge and zero elsewhere.
