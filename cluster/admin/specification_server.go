@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -66,6 +67,9 @@ func (a *specificationAPI) AwaitVersion(ctx context.Context, r *adminv1.AwaitVer
 // specIn reads a specification as callers write it.
 func specIn(text string) (*spec.Spec, error) {
 	s, err := spec.Parse([]byte(text))
+	if e, is := errors.AsType[*spec.Error](err); is && e.Field == "electorate.expect" && json.Valid([]byte(text)) {
+		s, err = spec.ParseJSON([]byte(text)) // made from a stored version, as by a rollback; the cluster has begun already
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: text: %w", ErrBadRequest, err)
 	}

@@ -5,6 +5,7 @@ package node
 import (
 	"fmt"
 	"net"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
@@ -195,5 +196,27 @@ func TestAllMembersRestartAtNewAddresses(t *testing.T) {
 	s.run(three, "b1", "c1")
 	s.whole(1)
 	s.list("b1", three...)
+	s.whole(2)
+}
+
+// TestAMemberJoinsAClusterThatHasOutgrownItsExpect: the first version had one member, and an edit of it keeps the default that was filled in.
+func TestAMemberJoinsAClusterThatHasOutgrownItsExpect(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.run(one, "a1")
+	s.whole(1)
+	api := httptest.NewServer(admin.Handler(backend{s.nodes["a1"]}))
+	defer api.Close()
+	next := s.changed("a1", func(next *spec.Spec) { next.Members = s.file(three...).Members })
+	if _, err := (admin.Client{Addr: api.Listener.Addr().String()}).Specifications().Apply(amply(t), next, admin.ApplyOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	cfg := s.config("b1")
+	cfg.Spec, cfg.Bind, cfg.Discovery, cfg.Cluster, cfg.Join = nil, "", nil, "test", []string{s.addrs["a1"]}
+	b1, err := Start(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.nodes["b1"] = b1
 	s.whole(2)
 }

@@ -36,6 +36,19 @@ func (s *Spec) checkElectorate() error {
 	return checkDuration("electorate.forget_after", e.ForgetAfter)
 }
 
+// validateFile is Validate, and refuses what no member could be started with. A stored specification may have such an expect: it was filled in
+// before members were added.
+func (s *Spec) validateFile() error {
+	if err := s.Validate(); err != nil {
+		return err
+	}
+	if 2*s.Electorate.Expect <= len(s.Members) {
+		return &Error{Field: "electorate.expect", Value: strconv.Itoa(s.Electorate.Expect), Problem: fmt.Sprintf(
+			"must be more than half of the %d members, or two parts of them could begin two clusters", len(s.Members))}
+	}
+	return nil
+}
+
 // lintElectorate says when a member less would bear as many losses.
 func (s *Spec) lintElectorate() []string {
 	switch n := s.Voters(); {

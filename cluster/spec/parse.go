@@ -42,7 +42,7 @@ func Parse(text []byte) (*Spec, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err = s.Validate(); err == nil {
+	if err = s.validateFile(); err == nil {
 		err = s.checkMemberAddresses()
 	}
 	if err != nil {

@@ -21,6 +21,9 @@ func (n *Member) electorate(cfg *genleader.Config) {
 		}
 		if cfg.Expect == 0 {
 			cfg.Expect = e.Expect
+			if n.cfg.Joined || n.Specification().Number > 0 { // a stored version may have the value of a smaller cluster
+				cfg.Expect = max(e.Expect, len(s.Members)/2+1)
+			}
 		}
 	}
 	if cfg.MaxVoters == 0 {
