@@ -30,6 +30,9 @@ type Checkup struct {
 
 	// LeaseMargin is the least that was left of its lease in the last minute.
 	LeaseMargin time.Duration `json:"lease_margin_ns"`
+
+	// Alarms are those that only this member knows of, such as an instance that keeps restarting there.
+	Alarms []Alarm `json:"alarms,omitempty"`
 }
 
 const (
@@ -54,16 +57,44 @@ func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 	}
 	for _, c := range heard {
 		found = append(found, c.findings(o.Status.Member, heard)...)
+		found = append(found, c.ownAlarms(o)...)
 	}
 	found = append(found, differing(heard)...)
+	found = append(found, inTransition(o)...)
 	for _, a := range o.Alarms {
-		mayPass := a.Name != "" && now.Sub(a.Since) < alarmAge              // the leader's alarms have names, and most of them end by themselves
-		if a.Severity != Notice && !mayPass && a.Name != CertificateAlarm { // that is among the findings of its member
+		mayPass := a.Name != "" && a.Severity != Critical && now.Sub(a.Since) < alarmAge // the leader's alarms have names, and most of them end by themselves
+		if a.Severity != Notice && !mayPass && a.Name != CertificateAlarm {              // that is among the findings of its member
 			found = append(found, a)
 		}
 	}
 	slices.SortStableFunc(found, func(a, b Alarm) int { return cmp.Compare(urgency[a.Severity], urgency[b.Severity]) })
 	return found
+}
+
+// ownAlarms are the alarms of a member that the overview does not have.
+func (c Checkup) ownAlarms(o Overview) (found []Alarm) {
+	for _, a := range c.Alarms {
+		told := c.Member == o.Status.Member && slices.ContainsFunc(o.Alarms, func(b Alarm) bool { return b.Text == a.Text })
+		if !told && a.Severity != Notice && a.Name != CertificateAlarm {
+			a.Text = c.Member + ": " + a.Text
+			found = append(found, a)
+		}
+	}
+	return found
+}
+
+// inTransition names units that should be running and are not. If that lasts, or a unit has no active, the leader raises a critical alarm.
+func inTransition(o Overview) []Alarm {
+	var phases []string
+	for _, c := range o.Phases {
+		if !slices.Contains([]string{model.Running.String(), model.Idle.String(), model.Completed.String()}, c.Phase) {
+			phases = append(phases, fmt.Sprintf("%d %s", c.Units, c.Phase))
+		}
+	}
+	if len(phases) == 0 || o.Status.Leader == "" {
+		return nil
+	}
+	return []Alarm{{Severity: Notice, Name: "not-running", Text: "units are not running: " + strings.Join(phases, ", "), Remedy: "ask again in a moment"}}
 }
 
 // majority says whether the members can decide, and whether they still could after one more loss.

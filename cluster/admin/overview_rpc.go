@@ -22,9 +22,7 @@ func (a *memberAPI) Overview(_ context.Context, r *adminv1.OverviewRequest) (*ad
 	for _, g := range o.Groups {
 		out.Groups = append(out.Groups, &adminv1.GroupCount{Group: g.Group, Units: uint32(g.Units), Running: uint32(g.Running), WithStandby: uint32(g.WithStandby)})
 	}
-	for _, l := range o.Alarms {
-		out.Alarms = append(out.Alarms, &adminv1.AlarmStatus{Severity: l.Severity, Unit: l.Unit, Text: l.Text, Remedy: l.Remedy, Name: l.Name, Since: moment(l.Since)})
-	}
+	out.Alarms = alarmStatusesOut(o.Alarms)
 	return out, nil
 }
 
@@ -47,8 +45,20 @@ func (c Client) Overview(ctx context.Context, what Selection) (Overview, error) 
 	for _, g := range r.GetGroups() {
 		o.Groups = append(o.Groups, GroupCount{Group: g.GetGroup(), Units: int(g.GetUnits()), Running: int(g.GetRunning()), WithStandby: int(g.GetWithStandby())})
 	}
-	for _, a := range r.GetAlarms() {
-		o.Alarms = append(o.Alarms, Alarm{Severity: a.GetSeverity(), Unit: a.GetUnit(), Text: a.GetText(), Remedy: a.GetRemedy(), Name: a.GetName(), Since: timeOf(a.GetSince())})
-	}
+	o.Alarms = append(o.Alarms, alarmStatusesIn(r.GetAlarms())...)
 	return o, err
+}
+
+func alarmStatusesOut(alarms []Alarm) (out []*adminv1.AlarmStatus) {
+	for _, a := range alarms {
+		out = append(out, &adminv1.AlarmStatus{Severity: a.Severity, Unit: a.Unit, Text: a.Text, Remedy: a.Remedy, Name: a.Name, Since: moment(a.Since)})
+	}
+	return out
+}
+
+func alarmStatusesIn(alarms []*adminv1.AlarmStatus) (in []Alarm) {
+	for _, a := range alarms {
+		in = append(in, Alarm{Severity: a.GetSeverity(), Unit: a.GetUnit(), Text: a.GetText(), Remedy: a.GetRemedy(), Name: a.GetName(), Since: timeOf(a.GetSince())})
+	}
+	return in
 }

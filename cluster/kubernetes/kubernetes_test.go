@@ -74,11 +74,11 @@ func TestARefusedPatchSaysWhyAndANewTokenIsUsed(t *testing.T) {
 	}
 	write("ca.crt", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
 	write("token", []byte("old"))
-	if err := pod.patch(nil); err == nil || !strings.Contains(err.Error(), "403 Forbidden: cannot patch pods") {
+	if err := pod.patch(nil); err == nil || pod.Err() != err || !strings.Contains(err.Error(), "403 Forbidden: cannot patch pods") {
 		t.Errorf("with the old token: %v", err)
 	}
 	write("token", []byte("new\n"))
-	if err := pod.patch(nil); err != nil {
+	if err := pod.patch(nil); err != nil || pod.Err() != nil {
 		t.Errorf("with the new token: %v", err)
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -40,7 +41,18 @@ const (
 var ErrNoPod = errors.New("kubernetes: this process is not in a pod with a service account")
 
 // A Pod is the pod of this process.
-type Pod struct{ url, account string }
+type Pod struct {
+	url, account string
+	failure      atomic.Pointer[error] // of the latest patch
+}
+
+// Err says why the labels could not be written last time; nil if they were.
+func (p *Pod) Err() error {
+	if err := p.failure.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
 
 // OwnPod returns the pod of that name in the namespace of this process. It asks nobody. Errors match ErrNoPod.
 func OwnPod(name string) (*Pod, error) {
@@ -108,7 +120,8 @@ func follow(w *roles.Watch, units map[string]model.Unit, patch func(labels) erro
 }
 
 // patch reads the files of the service account each time, because Kubernetes replaces them.
-func (p *Pod) patch(l labels) error {
+func (p *Pod) patch(l labels) (err error) {
+	defer func() { p.failure.Store(&err) }()
 	token, tokenErr := os.ReadFile(filepath.Join(p.account, "token"))
 	authority, authorityErr := os.ReadFile(filepath.Join(p.account, "ca.crt"))
 	body, bodyErr := json.Marshal(map[string]any{"metadata": map[string]any{"labels": l}})

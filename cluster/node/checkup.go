@@ -36,7 +36,7 @@ func (n *Node) tellCheckup(ctx context.Context, _ string, _ []byte) ([]byte, err
 func (n *Node) checkup(ctx context.Context) admin.Checkup {
 	c := admin.Checkup{
 		Member: n.cfg.Name, Program: model.NewProgram(nil, false).Version, Spec: n.Specification().Number, Timing: n.cfg.Spec.Timing.OfLeases(),
-		Certificate: n.certificateProblem(), LeaseMargin: n.telemetry.LeaseMargin(n.core.Group().Lease()),
+		Alarms: n.core.Findings(), Certificate: n.certificateProblem(), LeaseMargin: n.telemetry.LeaseMargin(n.core.Group().Lease()),
 	}
 	if n.cfg.DataDir != "" {
 		c.DiskFree, c.DiskSize = room(n.cfg.DataDir)

@@ -47,6 +47,7 @@ type Node struct {
 	admin     *admin.Server
 	audit     *audit
 	balancers balancers
+	added     addedAlarms
 }
 
 // Start runs this member until Stop, or until it fails. It returns once the member can be reached by the others, not once
@@ -105,7 +106,7 @@ func (n *Node) hooks() assembly.Hooks {
 			c.BeforeQuiesced, c.Restarted = n.balancers.awaitWithdrawn, n.telemetry.Hooks.Restarted
 		},
 		Leader:  func(c *leader.Config) { c.Observe = n.telemetry.Hooks.Turned },
-		Alarms:  func() []admin.Alarm { return append(n.certificateAlarms(), n.balancers.alarms()...) },
+		Alarms:  func() []admin.Alarm { return n.added.after(append(n.certificateAlarms(), n.balancers.alarms()...)) },
 		Leaving: n.audit.leave, Closing: n.closeServices, Closed: n.closeLinks,
 	}
 }

@@ -1734,7 +1734,9 @@ type Checkup struct {
 	// The members to which it has no link.
 	Unlinked []string `protobuf:"bytes,11,rep,name=unlinked,proto3" json:"unlinked,omitempty"`
 	// The least that was left of its lease in the last minute.
-	LeaseMargin   *durationpb.Duration `protobuf:"bytes,12,opt,name=lease_margin,json=leaseMargin,proto3" json:"lease_margin,omitempty"`
+	LeaseMargin *durationpb.Duration `protobuf:"bytes,12,opt,name=lease_margin,json=leaseMargin,proto3" json:"lease_margin,omitempty"`
+	// The alarms that only this member knows of.
+	Alarms        []*AlarmStatus `protobuf:"bytes,20,rep,name=alarms,proto3" json:"alarms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1849,6 +1851,13 @@ func (x *Checkup) GetUnlinked() []string {
 func (x *Checkup) GetLeaseMargin() *durationpb.Duration {
 	if x != nil {
 		return x.LeaseMargin
+	}
+	return nil
+}
+
+func (x *Checkup) GetAlarms() []*AlarmStatus {
+	if x != nil {
+		return x.Alarms
 	}
 	return nil
 }
@@ -1988,7 +1997,7 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\x0eExamineRequest\x12\x12\n" +
 	"\x04only\x18\x01 \x03(\tR\x04only\"A\n" +
 	"\vExamination\x122\n" +
-	"\amembers\x18\x01 \x03(\v2\x18.gendac.admin.v1.CheckupR\amembers\"\x97\x03\n" +
+	"\amembers\x18\x01 \x03(\v2\x18.gendac.admin.v1.CheckupR\amembers\"\xcd\x03\n" +
 	"\aCheckup\x12\x16\n" +
 	"\x06member\x18\x01 \x01(\tR\x06member\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12/\n" +
@@ -2002,7 +2011,8 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\vcertificate\x18\n" +
 	" \x01(\tR\vcertificate\x12\x1a\n" +
 	"\bunlinked\x18\v \x03(\tR\bunlinked\x12<\n" +
-	"\flease_margin\x18\f \x01(\v2\x19.google.protobuf.DurationR\vleaseMargin2\xc4\x03\n" +
+	"\flease_margin\x18\f \x01(\v2\x19.google.protobuf.DurationR\vleaseMargin\x124\n" +
+	"\x06alarms\x18\x14 \x03(\v2\x1c.gendac.admin.v1.AlarmStatusR\x06alarms2\xc4\x03\n" +
 	"\x06Member\x12F\n" +
 	"\x06Status\x12\x1e.gendac.admin.v1.StatusRequest\x1a\x17.gendac.admin.v1.Status\"\x03\x90\x02\x01\x12L\n" +
 	"\bOverview\x12 .gendac.admin.v1.OverviewRequest\x1a\x19.gendac.admin.v1.Overview\"\x03\x90\x02\x01\x12K\n" +
@@ -2078,23 +2088,24 @@ var file_cluster_admin_adminv1_member_proto_depIdxs = []int32{
 	23, // 23: gendac.admin.v1.Checkup.ahead:type_name -> google.protobuf.Duration
 	23, // 24: gendac.admin.v1.Checkup.within:type_name -> google.protobuf.Duration
 	23, // 25: gendac.admin.v1.Checkup.lease_margin:type_name -> google.protobuf.Duration
-	0,  // 26: gendac.admin.v1.Member.Status:input_type -> gendac.admin.v1.StatusRequest
-	10, // 27: gendac.admin.v1.Member.Overview:input_type -> gendac.admin.v1.OverviewRequest
-	16, // 28: gendac.admin.v1.Member.Units:input_type -> gendac.admin.v1.UnitsRequest
-	20, // 29: gendac.admin.v1.Member.Examine:input_type -> gendac.admin.v1.ExamineRequest
-	1,  // 30: gendac.admin.v1.Member.Ready:input_type -> gendac.admin.v1.ReadyRequest
-	2,  // 31: gendac.admin.v1.Member.Stop:input_type -> gendac.admin.v1.StopRequest
-	5,  // 32: gendac.admin.v1.Member.Status:output_type -> gendac.admin.v1.Status
-	11, // 33: gendac.admin.v1.Member.Overview:output_type -> gendac.admin.v1.Overview
-	17, // 34: gendac.admin.v1.Member.Units:output_type -> gendac.admin.v1.UnitsResponse
-	21, // 35: gendac.admin.v1.Member.Examine:output_type -> gendac.admin.v1.Examination
-	4,  // 36: gendac.admin.v1.Member.Ready:output_type -> gendac.admin.v1.Readiness
-	3,  // 37: gendac.admin.v1.Member.Stop:output_type -> gendac.admin.v1.Stopping
-	32, // [32:38] is the sub-list for method output_type
-	26, // [26:32] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	15, // 26: gendac.admin.v1.Checkup.alarms:type_name -> gendac.admin.v1.AlarmStatus
+	0,  // 27: gendac.admin.v1.Member.Status:input_type -> gendac.admin.v1.StatusRequest
+	10, // 28: gendac.admin.v1.Member.Overview:input_type -> gendac.admin.v1.OverviewRequest
+	16, // 29: gendac.admin.v1.Member.Units:input_type -> gendac.admin.v1.UnitsRequest
+	20, // 30: gendac.admin.v1.Member.Examine:input_type -> gendac.admin.v1.ExamineRequest
+	1,  // 31: gendac.admin.v1.Member.Ready:input_type -> gendac.admin.v1.ReadyRequest
+	2,  // 32: gendac.admin.v1.Member.Stop:input_type -> gendac.admin.v1.StopRequest
+	5,  // 33: gendac.admin.v1.Member.Status:output_type -> gendac.admin.v1.Status
+	11, // 34: gendac.admin.v1.Member.Overview:output_type -> gendac.admin.v1.Overview
+	17, // 35: gendac.admin.v1.Member.Units:output_type -> gendac.admin.v1.UnitsResponse
+	21, // 36: gendac.admin.v1.Member.Examine:output_type -> gendac.admin.v1.Examination
+	4,  // 37: gendac.admin.v1.Member.Ready:output_type -> gendac.admin.v1.Readiness
+	3,  // 38: gendac.admin.v1.Member.Stop:output_type -> gendac.admin.v1.Stopping
+	33, // [33:39] is the sub-list for method output_type
+	27, // [27:33] is the sub-list for method input_type
+	27, // [27:27] is the sub-list for extension type_name
+	27, // [27:27] is the sub-list for extension extendee
+	0,  // [0:27] is the sub-list for field type_name
 }
 
 func init() { file_cluster_admin_adminv1_member_proto_init() }

@@ -58,6 +58,12 @@ func label(n *node.Node, pod *kubernetes.Pod, units map[string]model.Unit, log *
 			log.Warn("label for a unit that the specification lacks", slog.String("key", key), slog.Any("unit", unit))
 		}
 	}
+	n.AddAlarms(func() []admin.Alarm {
+		if err := pod.Err(); err != nil {
+			return []admin.Alarm{{Severity: admin.Warning, Text: "labels: " + err.Error(), Remedy: "let the service account patch this pod: until then, Services may select the wrong one"}}
+		}
+		return nil
+	})
 	w, done := n.WatchRoles(), make(chan struct{})
 	go func() {
 		defer close(done)

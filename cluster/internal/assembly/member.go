@@ -65,6 +65,7 @@ type Member struct {
 	found       atomic.Pointer[member.View]
 	onsets      onsets
 	roster      roster
+	restarts    restarts
 	crashed     firstCrash // of the tree's actors
 
 	stopping  atomic.Bool
@@ -155,6 +156,7 @@ func (n *Member) Start() error {
 		Started: func(pid *actor.PID) { n.leaderPID.Store(pid) },
 	}
 	n.cfg.Hooks.Agent(&own)
+	own.Restarted = n.countRestarts(own.Restarted)
 	n.cfg.Hooks.Leader(&planning)
 	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
 	defer cancel()

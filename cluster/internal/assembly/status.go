@@ -36,7 +36,7 @@ func (n *Member) look(what admin.Selection) sight {
 	found := *n.Found()
 	addDiscovery(&s.status, n.cfg.Discovery, found)
 	s.alarms = slices.Concat(s.versionAlarms(n.records.Wishes), s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.cfg.Hooks.Alarms())
-	s.alarms = append(n.roster.survey.alarms(s.view.Bootstrapped, s.now), s.alarms...)
+	s.alarms = slices.Concat(n.roster.survey.alarms(s.view.Bootstrapped, s.now), s.alarms, dictionaryAlarms(n.dict.View().Bytes()))
 	s.status.Alarms = admin.Texts(s.alarms)
 	n.addProgress(&s.status)
 	return s
