@@ -10,7 +10,7 @@ import (
 )
 
 // claimPages name the tests behind what they say.
-var claimPages = []string{"balancers.md", "failure.md", "gdict.md", "installing.md", "observability.md", "operating.md", "page.md", "decisions/*.md"}
+var claimPages = []string{"backup.md", "security.md", "balancers.md", "failure.md", "gdict.md", "installing.md", "observability.md", "operating.md", "page.md", "decisions/*.md"}
 
 var (
 	quotedTest   = regexp.MustCompile("`((?:Test|Fuzz)[A-Z]\\w*)`")

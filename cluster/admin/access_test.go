@@ -35,7 +35,7 @@ var leastAccess = map[string]Access{
 	"Control/Ask": Operator, "Control/Switchover": Operator, "Control/Withdraw": Operator, "Member/Stop": Operator, "Raft/Transfer": Operator,
 	"Dictionary/Erase": Operator, "Dictionary/ErasePrefix": Operator, "Dictionary/Store": Operator, "Dictionary/StoreMany": Operator, "Dictionary/Write": Operator,
 
-	"Drill/Fail": Admin, "Specification/Apply": Admin, "Tokens/Create": Admin, "Tokens/Revoke": Admin,
+	"Backups/Create": Admin, "Drill/Fail": Admin, "Specification/Apply": Admin, "Tokens/Create": Admin, "Tokens/Revoke": Admin,
 }
 
 // TestWhoMayMakeWhichCall tries every call with every access, by each way in. The request is broken, so that what may be done is refused for that.

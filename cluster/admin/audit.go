@@ -204,6 +204,11 @@ func about(msg any) string {
 			return "by force"
 		}
 		return "in order"
+	case *adminv1.CreateBackupRequest:
+		if m.GetLocal() {
+			return "of this member"
+		}
+		return "of the cluster"
 	case *adminv1.FailRequest:
 		return failureIn(m).String()
 	case *adminv1.TransferRequest:

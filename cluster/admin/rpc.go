@@ -29,6 +29,7 @@ func mountRPC(running *streams, mux *http.ServeMux, backend Backend) {
 	adminv1.RegisterSpecificationHandler(server, &specificationAPI{backend})
 	adminv1.RegisterPlanningHandler(server, &planningAPI{backend})
 	adminv1.RegisterTokensHandler(server, &tokensAPI{backend})
+	adminv1.RegisterBackupsHandler(server, &backupsAPI{backend})
 	adminv1.RegisterDrillHandler(server, &drillAPI{backend})
 	adminv1.RegisterAuditHandler(server, &auditAPI{backend})
 	adminv1.RegisterJournalHandler(server, &journalAPI{backend})

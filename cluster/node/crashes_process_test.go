@@ -70,7 +70,7 @@ func TestTheLastOfThreeStopsActing(t *testing.T) {
 		for _, name := range []string{"a1", "b1", "w1"} {
 			alarms := c.says(name).Alarms
 			if len(alarms) == 0 || !strings.Contains(alarms[0], "2 of 3 voters were restarted and have lost the log (a1, w1); it is left on b1") ||
-				!strings.Contains(alarms[0], "gendac dict export FILE --read local --admin ADDRESS-OF-b1") {
+				!strings.Contains(alarms[0], "gendac backup FILE --local --admin ADDRESS-OF-b1") {
 				return fmt.Sprintf("the alarm of %s, which has %q", name, alarms)
 			}
 			told[alarms[0]] = true

@@ -210,7 +210,7 @@ func (b *bundle) write(out *os.File) error {
 	for _, note := range b.notes {
 		fmt.Fprintln(&page, note)
 	}
-	return archive(out, append([]piece{{name: "README.txt", value: page.Bytes()}}, files...), b.at)
+	return writeTarball(out, append([]piece{{name: "README.txt", value: page.Bytes()}}, files...), b.at)
 }
 
 func asAny(texts []string) (all []any) {
@@ -238,7 +238,7 @@ func (p piece) text(m *redact.Masker) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-func archive(out io.Writer, files []piece, at time.Time) error {
+func writeTarball(out io.Writer, files []piece, at time.Time) error {
 	packed := gzip.NewWriter(out)
 	t := tar.NewWriter(packed)
 	for _, f := range files {

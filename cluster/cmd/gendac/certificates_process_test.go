@@ -13,13 +13,13 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 )
 
-// TestTheDocumentedCertificatesWork runs the commands of docs/operating.md and starts members with what they make.
+// TestTheDocumentedCertificatesWork runs the commands of docs/security.md and starts members with what they make.
 func TestTheDocumentedCertificatesWork(t *testing.T) {
 	if _, err := exec.LookPath("openssl"); err != nil {
 		t.Skip("needs openssl, whose commands are documented")
 	}
 	dir := t.TempDir()
-	cmd := exec.Command("/bin/sh", "-e", "-c", documented(t, "## Certificates")+documented(t, "### From another machine"))
+	cmd := exec.Command("/bin/sh", "-e", "-c", documented(t, securityPage, "## Use your own CA"))
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -69,14 +69,14 @@ func TestTheDocumentedCertificatesWork(t *testing.T) {
 	})
 }
 
-// documented are the first commands of a section of docs/operating.md.
-func documented(t *testing.T, section string) string {
+// documented are the first commands of a section of a page.
+func documented(t *testing.T, page, section string) string {
 	t.Helper()
-	_, below, found := strings.Cut(readPage(t, operating), "\n"+section+"\n")
+	_, below, found := strings.Cut(readPage(t, page), "\n"+section+"\n")
 	_, block, opened := strings.Cut(below, "```sh\n")
 	commands, _, closed := strings.Cut(block, "```")
 	if !found || !opened || !closed {
-		t.Fatalf("docs/operating.md shows no commands under %q", section)
+		t.Fatalf("%s shows no commands under %q", page, section)
 	}
 	return commands
 }

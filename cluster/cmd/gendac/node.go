@@ -26,7 +26,7 @@ import (
 // nodeFlags are what the command line says about one member.
 type nodeFlags struct {
 	file, name, bind, advertise string
-	admin                       []string
+	admin, adminAlso            []string
 	cluster                     string
 	join                        []string
 	adminHosts                  []string
@@ -74,7 +74,9 @@ signal ends it at once. On SIGHUP it reads its certificate files again, as it al
 			"  gendac node -f cluster.yaml --name a1 --discovery consul --bind 10.0.0.1:7100\n" +
 			"  gendac node --cluster demo --join 10.0.0.1:7100,10.0.0.2:7100 --name b1",
 		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return runNode(cmd.Context(), f, verbatim(cmd.ErrOrStderr())) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return runNode(cmd.Context(), f, verbatim(cmd.ErrOrStderr()))
+		},
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.file, "file", "f", "", "the specification, YAML; once the cluster has one, that one counts")
@@ -88,6 +90,7 @@ signal ends it at once. On SIGHUP it reads its certificate files again, as it al
 	flags.StringVar(&f.advertise, "advertise", "", "HOST:PORT at which the others reach this member (default: as --bind)")
 	flags.StringSliceVar(&f.admin, "admin", []string{ownSocket()}, `admin API, or several: unix:PATH, HOST:PORT (TLS if not loopback), or "" (default: see above)`)
 	flags.Lookup("admin").DefValue = "[]"
+	flags.StringSliceVar(&f.adminAlso, "admin-also", nil, "further addresses of the admin API; unlike --admin, it keeps the default socket")
 	flags.StringSliceVar(&f.adminHosts, "admin-host", nil, "HOST:PORT that the admin API also answers to, as of a forwarded port")
 	flags.StringVar(&f.adminGroup, "admin-group", "", "group that may use the socket of --admin unix:PATH, too")
 	flags.StringToStringVar(&f.adminAccess, "admin-access", nil, "GROUP=ACCESS: what a group may do by that socket, as viewer, operator or admin")
@@ -234,7 +237,7 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	if cfg.AdminListeners, err = systemd.Listeners(); err != nil {
 		return node.Config{}, usage("node: %w", err)
 	}
-	f.admin = admin.WithAddrsOf(f.admin, cfg.AdminListeners)
+	f.admin = admin.WithAddrsOf(slices.Concat(f.admin, f.adminAlso), cfg.AdminListeners)
 	if cfg.AdminAccess, err = accessOf(f.adminAccess); err != nil {
 		return node.Config{}, err
 	}

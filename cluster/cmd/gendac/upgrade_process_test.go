@@ -45,7 +45,7 @@ func TestTheDocumentedUpgradeLosesNothing(t *testing.T) {
 	}
 	stored := keepStoring(t, members)
 
-	sh.write(t, "upgrade.sh", documented(t, "## Upgrading"))
+	sh.write(t, "upgrade.sh", documented(t, operating, "## Upgrading"))
 	begin := time.Now()
 	if said := sh.run(t, "bash upgrade.sh"); strings.Contains(said, "exit status") {
 		t.Fatalf("the script has failed:\n%s\n%s", said, sh.run(t, "gendac status"))

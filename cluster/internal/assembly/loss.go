@@ -13,18 +13,17 @@ func lossAlarm(l genleader.LogLoss) string {
 		return l.String()
 	}
 	furthest := l.Survivors[0].Name
-	steps := []string{fmt.Sprintf("save what %s has before it ends (gendac dict export FILE --read local --admin ADDRESS-OF-%s)", furthest, furthest)}
+	var steps []string
 	if len(l.Missing) > 0 {
-		steps = append([]string{fmt.Sprintf("see whether %s can be started with what it had, it may have more", strings.Join(l.Missing, ", "))}, steps...)
+		steps = append(steps, fmt.Sprintf("see whether %s can be started with what it had, it may have more", strings.Join(l.Missing, ", ")))
 	}
-	for _, s := range l.Survivors {
-		if s.Durable {
-			steps = append(steps, fmt.Sprintf("stop %s, move its state directory away and start it with an empty one", s.Name))
-		} else {
-			steps = append(steps, fmt.Sprintf("restart %s (gendac stop %s --force --admin ADDRESS-OF-%s, then start it)", s.Name, s.Name, s.Name))
-		}
+	source := "DIR"
+	if !l.Survivors[0].Durable {
+		source = "FILE"
+		steps = append(steps, fmt.Sprintf("save what %s has before it ends (gendac backup FILE --local --admin ADDRESS-OF-%[1]s)", furthest))
 	}
-	steps = append(steps, "once all are ready, gendac dict import FILE")
+	steps = append(steps, "stop all members", fmt.Sprintf("restore the data directory of %s (gendac restore %s --data DIR)", furthest, source),
+		"start it with that directory, and the others without state")
 	kept := "writes that were acknowledged shortly before may be missing on " + furthest
 	if 2*len(l.Stateless) == l.Voters && len(l.Missing) == 0 {
 		kept = furthest + " has every write that was acknowledged" // more than half had to have it, and all of the other half are here

@@ -56,8 +56,8 @@ func (k knowledge) alarms() []admin.Alarm {
 	}
 	if age := k.now.Sub(k.view.Bootstrapped); !k.view.Bootstrapped.IsZero() && age < bootstrapTold && age > -bootstrapTold {
 		alarms = append(alarms, admin.Alarm{
-			Severity: admin.Notice, Since: k.view.Bootstrapped, Remedy: "nothing, if the cluster is new; else import the last backup: gendac dict import FILE",
-			Text: fmt.Sprintf("bootstrap: the cluster began at %s with an empty dictionary; epochs are above all former ones", k.view.Bootstrapped.Format(time.RFC3339)),
+			Severity: admin.Notice, Since: k.view.Bootstrapped, Remedy: "nothing, if the cluster is new or was restored; else stop it, and restore the last backup: gendac restore FILE",
+			Text: fmt.Sprintf("bootstrap: the cluster began at %s, empty or from a restore; epochs are above all former ones", k.view.Bootstrapped.Format(time.RFC3339)),
 		})
 	}
 	alarms = append(alarms, k.oddities()...)

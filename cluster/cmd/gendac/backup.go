@@ -1,0 +1,80 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/archive"
+)
+
+func backupCommand() *cobra.Command {
+	var f askFlags
+	var local bool
+	cmd := &cobra.Command{
+		Use:   "backup FILE",
+		Short: "Save the state of the cluster",
+		Long: `backup saves all dictionaries, the specification with its versions, wishes, tokens, epochs and who is active. FILE must not
+exist, and appears only when it is complete and verified. It holds the specification's secrets, so the command needs admin access.
+
+The backup has every write that was acknowledged before. That needs a majority; --local does without.`,
+		Example: "  gendac backup monday.backup\n  gendac backup rescue.backup --local",
+		Args:    named("FILE", cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := checkAdmin(cmd, f.addr); err != nil {
+				return err
+			}
+			var saved *archive.Archive
+			progress := newProgressLine(cmd.ErrOrStderr())
+			err := putWhole(args[0], func(part *os.File) (err error) {
+				to := &archive.Meter{To: part, Wrote: func(n int64) error {
+					progress.show("receiving", n, 0)
+					return nil
+				}}
+				if err := order(f.addr, f.reason).Backup(cmd.Context(), to, local); err != nil {
+					return err
+				}
+				if saved, err = archive.Open(cmd.Context(), part.Name(), progress.show); err == nil {
+					saved.Close()
+				}
+				return err
+			})
+			progress.erase()
+			if errors.Is(err, admin.ErrNoLeader) {
+				err = fmt.Errorf("%w; --local saves what this member has, which may be old", err)
+			}
+			if err != nil {
+				return failed(cmd, err)
+			}
+			return printArchive(cmd, f.form, args[0], saved)
+		},
+	}
+	adminFlag(cmd, &f.addr)
+	auditReasonFlag(cmd, &f.reason)
+	formFlags(cmd, &f.form)
+	cmd.Flags().BoolVar(&local, "local", false, "save what the member has, which may be old, without asking a majority")
+	return cmd
+}
+
+func printArchive(cmd *cobra.Command, as form, name string, a *archive.Archive) error {
+	warnLeftOut(cmd, a.LeftOut)
+	if as.data() {
+		return as.print(cmd.OutOrStdout(), a)
+	}
+	text := fmt.Sprintf("%s: cluster %s, from %s at %s\n", name, a.Cluster, a.Member, a.Taken.Format(time.RFC3339))
+	for _, d := range a.Dicts {
+		text += fmt.Sprintf("dictionary %s: %s, term %d, revision %d\n", d.Name, count(d.Keys, "key"), d.Term, d.Rev)
+	}
+	_, err := fmt.Fprint(cmd.OutOrStdout(), text)
+	return err
+}
+
+func warnLeftOut(cmd *cobra.Command, groups []string) {
+	for _, name := range groups {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: group %q is left out: it is no dictionary, or was not open\n", name)
+	}
+}

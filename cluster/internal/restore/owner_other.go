@@ -1,0 +1,5 @@
+//go:build !unix
+
+package restore
+
+func inheritOwner(string) error { return nil }

@@ -1,0 +1,181 @@
+// Package restore makes the data directory of a new cluster's first member from an archive.
+package restore
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/cluster/internal/archive"
+	"github.com/gendac/gendac/cluster/join"
+	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/gdict"
+)
+
+// A Job is one restore. Most fields are those of node.RestoreConfig.
+type Job struct {
+	From        *archive.Archive
+	Member, Dir string
+	Spec        *spec.Spec
+	Expect      int
+	EpochsAbove uint64
+	Now         time.Time
+	Progress    archive.Progress
+
+	GroupDir func(group string) string // the name of a group's folder in Dir
+	SpecFile string                    // the name of the kept specification in Dir
+}
+
+// A Result is what a Job has decided.
+type Result struct {
+	Spec     *store.Specification
+	Expect   int
+	Began    time.Time // epochs and terms are above its milliseconds, and revisions at least its microseconds
+	Replaced string    // where the directory's former state is; empty if it had none
+}
+
+// Run restores. After an error the member's state is as it was.
+func (j Job) Run(ctx context.Context) (r Result, err error) {
+	records, err := ownRecords(j.From.Dicts[0])
+	if err != nil {
+		return r, err
+	}
+	var epoch uint64
+	if r.Spec, epoch, err = store.Restore(records, j.Spec, "restored to the state of "+j.From.Taken.Format(time.RFC3339), j.Now); err != nil {
+		return r, err
+	}
+	s := r.Spec.Spec
+	r.Expect = cmp.Or(j.Expect, s.Electorate.Expect)
+	switch _, known := s.Members[j.Member]; {
+	case s.Cluster != j.From.Cluster:
+		return r, fmt.Errorf("the specification is of cluster %q, and the source of cluster %q", s.Cluster, j.From.Cluster)
+	case !known:
+		return r, fmt.Errorf("name %q: not a member of cluster %s, which has %s", j.Member, s.Cluster, strings.Join(s.Candidates(), ", "))
+	case r.Expect < 1 || r.Expect > len(s.Members):
+		return r, fmt.Errorf("expect %d: want 1 to %d members", r.Expect, len(s.Members))
+	}
+	if r.Began, err = j.floor(epoch); err != nil {
+		return r, err
+	}
+	r.Replaced, err = j.replace(func(stage string) error {
+		for i, d := range j.From.Dicts {
+			entries, expect := j.metered(ctx, d), r.Expect
+			if i == 0 {
+				entries = withRecords(entries, records)
+			} else {
+				expect = max(1, min(expect, d.Voters)) // not every member has to open it
+			}
+			cfg := genleader.Config{Self: genleader.Member{Name: j.Member}, Witness: s.Members[j.Member].Witness, Expect: expect}
+			if err := j.seed(stage, d.Name, cfg, r.Began, entries); err != nil {
+				return err
+			}
+		}
+		return join.Keep(filepath.Join(stage, j.SpecFile), r.Spec)
+	})
+	return r, err
+}
+
+const (
+	maxSkew  = time.Minute // by which this clock may be behind the one that took the archive
+	maxEpoch = 1 << 41     // exclusive: the highest start that a group can have
+)
+
+// floor returns a moment above every number that the former cluster can have given, also after the archive was taken. A cluster starts its
+// numbers at the clock, and uses fewer than one epoch, one term and 1,000 revisions per millisecond.
+func (j Job) floor(epoch uint64) (time.Time, error) {
+	elapsed := j.Now.Sub(j.From.Taken)
+	if elapsed < -maxSkew && j.EpochsAbove == 0 {
+		return time.Time{}, fmt.Errorf("the clock is %v behind the time of the source, so epochs could be given twice: set it, or give the highest epoch with --epochs-above",
+			-elapsed.Round(time.Second))
+	}
+	highest := epoch
+	for _, d := range j.From.Dicts {
+		highest = max(highest, d.Term, d.Rev/1000)
+	}
+	above := max(min(highest, maxEpoch)+uint64(max(0, elapsed.Milliseconds())), uint64(max(0, j.Now.UnixMilli())), j.EpochsAbove)
+	if above >= maxEpoch-1 {
+		return time.Time{}, fmt.Errorf("epochs above %d: want less than %d", above, uint64(maxEpoch-1))
+	}
+	return time.UnixMilli(int64(above) + 1), nil
+}
+
+type entrySeq = iter.Seq2[gdict.Entry, error]
+
+func (j Job) seed(stage, group string, cfg genleader.Config, began time.Time, entries entrySeq) error {
+	owner := disk.Owner{Cluster: j.From.Cluster, Group: group, Member: j.Member}
+	storage, err := disk.Open(filepath.Join(stage, j.GroupDir(group)), owner, 1+rand.Uint64N(math.MaxInt64))
+	if err != nil {
+		return err
+	}
+	cfg.Storage = storage
+	return errors.Join(genleader.Seed(cfg, began, gdict.ImageOf(entries, uint64(began.UnixMicro()))), storage.Close())
+}
+
+// metered yields the entries of d, reports progress, and fails when ctx ends.
+func (j Job) metered(ctx context.Context, d archive.Dict) entrySeq {
+	return func(yield func(gdict.Entry, error) bool) {
+		var done int64
+		for e, err := range d.Entries() {
+			if done%1024 == 0 {
+				j.Progress(fmt.Sprintf("writing %.40q", d.Name), done, int64(d.Keys))
+				err = cmp.Or(err, context.Cause(ctx))
+			}
+			if done++; !yield(e, err) {
+				return
+			}
+		}
+	}
+}
+
+// ownRecords returns the cluster's own entries.
+func ownRecords(d archive.Dict) (map[string][]byte, error) {
+	records := map[string][]byte{}
+	for e, err := range d.Entries() {
+		switch {
+		case err != nil:
+			return nil, err
+		case strings.HasPrefix(e.Key, store.Reserved):
+			records[e.Key] = bytes.Clone(e.Value)
+		case e.Key > store.Reserved:
+			return records, nil
+		}
+	}
+	return records, nil
+}
+
+// withRecords yields entries with records in place of the cluster's own.
+func withRecords(entries entrySeq, records map[string][]byte) entrySeq {
+	return func(yield func(gdict.Entry, error) bool) {
+		pending := slices.Sorted(maps.Keys(records))
+		flush := func() bool {
+			for ; len(pending) > 0; pending = pending[1:] {
+				if !yield(gdict.Entry{Key: pending[0], Value: records[pending[0]]}, nil) {
+					return false
+				}
+			}
+			return true
+		}
+		for e, err := range entries {
+			if err == nil && strings.HasPrefix(e.Key, store.Reserved) {
+				continue
+			}
+			if e.Key > store.Reserved && !flush() || !yield(e, err) {
+				return
+			}
+		}
+		flush()
+	}
+}

@@ -1,0 +1,147 @@
+package setup
+
+import (
+	"bytes"
+	"crypto/x509"
+	"embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gendac/gendac/cluster/admin"
+)
+
+// adminPortOffset is how far a member's admin port is above the port of its links: 7400 for 7100.
+const adminPortOffset = 300
+
+//go:embed templates
+var templates embed.FS
+
+// render adds a template to a folder, with each placeholder replaced by the value that follows it.
+func (p *Plan) render(folder, name string, mode fs.FileMode, pairs ...string) error {
+	text, err := templates.ReadFile("templates/" + name)
+	p.add(folder, name, []byte(strings.NewReplacer(pairs...).Replace(string(text))), mode)
+	return err
+}
+
+// adminAddr is where a member serves operators. It is empty on loopback, where the admin API has no TLS and would be open to every user.
+func adminAddr(addr string) string {
+	host, port, err := splitAddr(addr)
+	if err != nil || admin.IsLocal(addr) {
+		return ""
+	}
+	return net.JoinHostPort(host, strconv.Itoa(port+adminPortOffset))
+}
+
+// member makes a member's folder. In a folder that exists it only updates the specification.
+func (p *Plan) member(r Request, ca *authority, name string, specification []byte) error {
+	if !validName.MatchString(name) {
+		return errName
+	}
+	folder := filepath.Join(membersDir, name)
+	if p.has(folder, certFile) {
+		if was, _ := os.ReadFile(filepath.Join(p.dir, folder, SpecFile)); !bytes.Equal(was, specification) {
+			p.add(folder, SpecFile, specification, 0o600)
+			p.note(folder, "%s updated", SpecFile)
+		}
+		return nil
+	}
+	m := p.Spec.Members[name]
+	host, _, err := splitAddr(m.Addr)
+	if err != nil {
+		return err
+	}
+	var flags, socket string
+	if m.Witness {
+		flags = " --witness"
+	}
+	api := adminAddr(m.Addr)
+	if api != "" {
+		flags += " --admin-also " + api
+	}
+	for other, o := range p.Spec.Members {
+		if cert, err := p.certificate(filepath.Join(membersDir, other)); err == nil && slices.Contains(cert.DNSNames, name) {
+			return fmt.Errorf("the certificate of %s has this name for its host: choose another name", other)
+		}
+		if api != "" && o.Addr == api {
+			return fmt.Errorf("its admin API would listen at %s, the address of %s: choose another port", api, other)
+		}
+		if at, _, _ := splitAddr(o.Addr); other != name && (at == host || api == "") {
+			socket = " --admin unix:admin.sock" // a machine has only one default socket
+		}
+	}
+	p.add(folder, SpecFile, specification, 0o600)
+	values := []string{"@NAME@", name, "@FLAGS@", flags, "@SOCKET@", socket}
+	return errors.Join(
+		p.render(folder, "gendac.env", 0o600, values...), p.render(folder, "install", 0o700, values...), p.render(folder, "run", 0o700, values...),
+		p.issueMember(r, ca, name),
+	)
+}
+
+// issueMember issues a certificate for the member's name and, for clients of its admin API, for its host.
+func (p *Plan) issueMember(r Request, ca *authority, name string) error {
+	host, _, err := splitAddr(p.Spec.Members[name].Addr)
+	if err != nil {
+		return err
+	}
+	template := &x509.Certificate{DNSNames: []string{name}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
+	if ip := net.ParseIP(host); ip != nil {
+		template.IPAddresses = []net.IP{ip}
+	} else if _, isMember := p.Spec.Members[host]; !isMember { // the certificate would be valid for that member, too
+		template.DNSNames = append(template.DNSNames, host)
+	}
+	return p.issue(r, ca, filepath.Join(membersDir, name), template)
+}
+
+func (p *Plan) operator(r Request, ca *authority, name string) error {
+	if !validName.MatchString(name) {
+		return errName
+	}
+	folder := filepath.Join(operatorsDir, name)
+	if p.has(folder, certFile) {
+		return fmt.Errorf("exists already; --renew %s issues a new certificate", name)
+	}
+	var first string
+	for _, member := range slices.Sorted(maps.Keys(p.Spec.Members)) {
+		if api := adminAddr(p.Spec.Members[member].Addr); api != "" && first == "" {
+			first = admin.TLSPrefix + api
+		}
+	}
+	access := r.Operators[name].String()
+	return errors.Join(
+		p.render(folder, "ask", 0o700, "@NAME@", name, "@ACCESS@", access, "@ADMIN@", first),
+		p.issue(r, ca, folder, operatorTemplate(&url.URL{Scheme: "gendac-access", Opaque: access})),
+	)
+}
+
+func operatorTemplate(access ...*url.URL) *x509.Certificate {
+	return &x509.Certificate{URIs: access, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
+}
+
+// renew issues a new certificate to the member and to the operator of that name.
+func (p *Plan) renew(r Request, ca *authority, name string) error {
+	folder := filepath.Join(operatorsDir, name)
+	_, isMember := p.Spec.Members[name]
+	isOperator := validName.MatchString(name) && p.has(folder, certFile)
+	if !isMember && !isOperator {
+		return fmt.Errorf("%s has no member or operator of this name", p.dir)
+	}
+	if isMember {
+		if err := p.issueMember(r, ca, name); err != nil || !isOperator {
+			return err
+		}
+	}
+	was, err := p.certificate(folder)
+	if err != nil {
+		return err
+	}
+	return p.issue(r, ca, folder, operatorTemplate(was.URIs...))
+}
