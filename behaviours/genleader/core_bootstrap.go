@@ -112,6 +112,7 @@ func (c *core) takeJoin(from Member, hello *wire.Hello) {
 	if fresh {
 		told := c.peers.joining[from.Name] != nil && c.peers.joining[from.Name].stranded
 		c.peers.joining[from.Name] = &joiner{from.Incarnation, hello, told}
+		c.shown.stale = c.shown.stale || c.seeded() // the view names those that are missing
 	}
 	if c.node == nil {
 		c.maybeBegin()

@@ -40,9 +40,6 @@ func (c *core) noLeaderReason() string {
 		}
 		return "waits for its group, to begin or to join it: no link to " + strings.Join(missing, ", ")
 	}
-	if why := c.restoreWait(); why != "" {
-		return why
-	}
 	var voters []string
 	for _, id := range c.members.voterIDs() {
 		voters = append(voters, c.members.names[id])

@@ -8,9 +8,14 @@ import (
 // seedIndex is the index of the snapshot that Seed writes. At index 1, joiners would take the state for empty.
 const seedIndex = 2
 
-// restoreWait says why a seeded group that has never had a leader must not elect one yet. It is empty for any other group.
+// seeded says that the log is as Seed wrote it for several members: the group has never had a leader.
+func (c *core) seeded() bool {
+	return c.store.logEnd == seedIndex && len(c.members.conf.GetVoters()) == 1 && c.members.whole > 1
+}
+
+// restoreWait says why a seeded group must not elect a leader yet. It is empty for any other group.
 func (c *core) restoreWait() string {
-	if c.store.logEnd != seedIndex || len(c.members.conf.GetVoters()) != 1 || c.members.whole <= 1 {
+	if !c.seeded() {
 		return ""
 	}
 	present, missing := 1, []string(nil)

@@ -4,6 +4,7 @@ package node
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -118,12 +119,20 @@ func TestARestoreBringsBackTheWholeCluster(t *testing.T) {
 			if err != nil || !slices.Equal(done.LeftOut, []string{"tickets"}) {
 				t.Fatalf("%+v, %v", done, err)
 			}
-			c.ok(nil, errors.Join(os.RemoveAll(filepath.Join(c.root, "a1")), os.RemoveAll(filepath.Join(c.root, "w1"))))
-			c.run("b1", "a1")
+			c.ok(nil, os.RemoveAll(filepath.Join(c.root, "a1")))
+			c.run("b1", "a1", "w1") // w1 still has the former cluster's state
 			c.eventually("b1 waits for w1", func() bool {
-				s := c.nodes["b1"].Status()
-				return s.Leader == "" && strings.Contains(strings.Join(s.Alarms, "\n"), "start w1 with an empty data directory")
+				return strings.Contains(strings.Join(c.nodes["b1"].Status().Alarms, "\n"), "start w1 with an empty data directory")
 			})
+			soon, cancel := context.WithTimeout(ctx, 2*next.Timing.Election.Std())
+			defer cancel()
+			if _, err := c.nodes["b1"].Dict().Store(soon, "later", nil); !errors.Is(err, genleader.ErrNoLeader) {
+				t.Fatalf("a write before all are present: %v", err)
+			}
+			w1 := c.nodes["w1"]
+			c.kill("w1")
+			<-w1.Done()
+			c.ok(nil, os.RemoveAll(w1.DataDir()))
 			c.run("w1")
 			if name, epoch := c.active(); name != "b1" || epoch <= lastEpoch {
 				t.Errorf("%s is active in epoch %d, want b1 above %d", name, epoch, lastEpoch)
