@@ -36,6 +36,8 @@ type cluster struct {
 	out     io.Writer
 	began   time.Time
 
+	services *services // nil without operations
+
 	running map[string]*process
 	starts  int
 	slowest time.Duration // from the last fault's end until all were well again
@@ -69,12 +71,12 @@ func newCluster(o options, out io.Writer) (*cluster, error) {
 	if c.network, err = netnstest.New(c.names...); err != nil {
 		return nil, err
 	}
-	var text strings.Builder
-	text.WriteString("cluster: torture\nmembers:\n")
-	for _, name := range c.names {
-		fmt.Fprintf(&text, "  %s: {addr: %q}\n", name, c.network.Addr(name))
+	if o.operate {
+		if c.services, err = newServices(c.dir); err != nil {
+			return nil, errors.Join(err, c.end())
+		}
 	}
-	if err := os.WriteFile(c.spec(), []byte(text.String()), 0o600); err != nil {
+	if err := os.WriteFile(c.spec(), []byte(c.specOf(c.names)), 0o600); err != nil {
 		return nil, errors.Join(err, c.end())
 	}
 	for _, name := range c.names {
@@ -88,6 +90,18 @@ func newCluster(o options, out io.Writer) (*cluster, error) {
 	return c, nil
 }
 
+// specOf is the text of a specification with these members.
+func (c *cluster) specOf(names []string) string {
+	text := "cluster: torture\nmembers:\n"
+	for _, name := range names {
+		text += fmt.Sprintf("  %s: {addr: %q}\n", name, c.network.Addr(name))
+	}
+	if c.services != nil {
+		text += c.services.yaml(len(names))
+	}
+	return text
+}
+
 func (c *cluster) spec() string { return filepath.Join(c.dir, "cluster.yaml") }
 
 func (c *cluster) dataOf(name string) string { return filepath.Join(c.dir, name) }
@@ -97,13 +111,15 @@ func (c *cluster) say(format string, args ...any) {
 	fmt.Fprintf(c.out, "%8.3fs %s\n", time.Since(c.began).Seconds(), fmt.Sprintf(format, args...))
 }
 
-func (c *cluster) start(name string) error {
+func (c *cluster) start(name string) error { return c.startWith(name, c.spec()) }
+
+func (c *cluster) startWith(name, file string) error {
 	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
 	c.starts++
-	argv := c.network.Command(name, self, "member", "-name", name, "-spec", c.spec(), "-seed", fmt.Sprint(c.seed+uint64(c.starts)))
+	argv := c.network.Command(name, self, "member", "-name", name, "-spec", file, "-seed", fmt.Sprint(c.seed+uint64(c.starts)))
 	if c.own {
 		argv = append(argv, "-own")
 	}

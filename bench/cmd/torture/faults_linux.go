@@ -62,6 +62,9 @@ func newFaults(c *cluster, o options) *faults {
 	if o.data {
 		f.known = slices.Concat(f.known, durable)
 	}
+	if o.operate {
+		f.known = slices.Concat(f.known, membership)
+	}
 	if o.own {
 		f.known = slices.Concat(f.known, commands)
 	}
@@ -90,6 +93,9 @@ func (f *faults) run(o options) error {
 func (f *faults) step() error {
 	var undo []func() error
 	for n := 1 + f.dice.IntN(4)/3; n > 0; n-- {
+		if err := f.operate(); err != nil {
+			return err
+		}
 		chosen := f.known[f.dice.IntN(len(f.known))]
 		f.alone = len(undo) == 0
 		what, u, err := chosen.begin(f)
@@ -104,6 +110,9 @@ func (f *faults) step() error {
 		f.done[chosen.name]++
 		undo = append(undo, u)
 		f.hold(1500)
+		if err := f.operate(); err != nil {
+			return err
+		}
 	}
 	if len(undo) > 0 {
 		f.hold(3000)
@@ -122,11 +131,20 @@ func (f *faults) hold(most int) {
 	time.Sleep(time.Duration(f.dice.IntN(f.dice.IntN(most)+1)) * time.Millisecond)
 }
 
-// recover waits until all members are well.
+// recover waits until all members are well, and all services run.
 func (f *faults) recover() error {
 	from := time.Now()
 	if err := f.c.await("well again", f.c.missing); err != nil {
 		return err
+	}
+	if s := f.c.services; s != nil {
+		err := f.c.await("running again", s.silent())
+		if len(s.acts.Problems) > 0 { // the end of the logs has the cause
+			err = errors.Join(err, fmt.Errorf("%s: %s", s.file.Name(), strings.Join(s.acts.Problems, "; ")))
+		}
+		if err != nil {
+			return err
+		}
 	}
 	took := time.Since(from)
 	f.c.slowest = max(f.c.slowest, took)

@@ -27,6 +27,11 @@ func judge(c *cluster, f *faults, tortured time.Duration, out io.Writer) error {
 	erased, more := union.Owned(records, root+owned, c.ends, c.settled)
 	problems = append(problems, more...)
 	problems = append(problems, c.problems...)
+	if c.services != nil {
+		summary, more := c.services.verdict()
+		fmt.Fprintln(out, summary)
+		problems = append(problems, more...)
+	}
 
 	outcomes := map[history.Outcome]int{}
 	watches := 0

@@ -18,6 +18,7 @@ type options struct {
 	minutes float64
 	data    bool
 	own     bool
+	operate bool
 	out     string
 }
 
@@ -25,6 +26,8 @@ func main() {
 	var err error
 	if len(os.Args) > 1 && os.Args[1] == "member" {
 		err = runMember(os.Args[2:], os.Stdin, os.Stdout)
+	} else if len(os.Args) > 1 && os.Args[1] == "worker" {
+		err = runWorker(os.Args[2:])
 	} else {
 		err = runAll(os.Args[1:], os.Stdout)
 	}
@@ -44,6 +47,7 @@ func parse(args []string, out io.Writer) (options, error) {
 	flags.Float64Var(&o.minutes, "minutes", 3, "how long it is done to them; 0 for no limit")
 	flags.BoolVar(&o.data, "data", false, "members keep what they have on disk, and may all die at once")
 	flags.BoolVar(&o.own, "own", false, "the dictionary is one of the users' own, whose leadership is also moved by command, not the cluster's")
+	flags.BoolVar(&o.operate, "operations", false, "members run process trees, and get applies, rollbacks, wishes and changes of membership")
 	flags.StringVar(&o.out, "out", "", "an existing directory for the history, logs and pictures; default: a new one below the system's for temporary files")
 	if err := flags.Parse(args); err != nil {
 		return o, err
@@ -53,6 +57,8 @@ func parse(args []string, out io.Writer) (options, error) {
 		return o, fmt.Errorf("-members: %d: want 3 to 9", o.members)
 	case o.steps < 0 || o.minutes < 0 || o.steps == 0 && o.minutes == 0:
 		return o, fmt.Errorf("-steps %d, -minutes %v: give one that is positive", o.steps, o.minutes)
+	case o.own && o.operate:
+		return o, errors.New("-own does not go with -operations, which have to see the cluster's own group")
 	case flags.NArg() > 0:
 		return o, fmt.Errorf("unexpected argument %q", flags.Arg(0))
 	}
@@ -73,7 +79,7 @@ func runAll(args []string, out io.Writer) (err error) {
 			return err
 		}
 	}
-	fmt.Fprintf(out, "torture: -seed %d -members %d -data=%t -own=%t, results in %s\n", o.seed, o.members, o.data, o.own, o.out)
+	fmt.Fprintf(out, "torture: -seed %d -members %d -data=%t -own=%t -operations=%t, results in %s\n", o.seed, o.members, o.data, o.own, o.operate, o.out)
 	c, err := newCluster(o, out)
 	if err != nil {
 		return err

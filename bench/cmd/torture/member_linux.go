@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -120,9 +122,16 @@ func (m *tortured) live(in io.Reader) error {
 	for {
 		select {
 		case <-m.node.Done():
+			if errors.Is(m.node.Err(), node.ErrRemoved) {
+				return nil
+			}
 			m.write(history.Record{Kind: history.Failed, Problem: fmt.Sprint(m.node.Err())})
 			return m.node.Err()
 		case word, more := <-words:
+			if strings.HasPrefix(word, "{") {
+				m.write(history.Record{Kind: history.Status, Problem: "did " + answer(ctx, m.node, word)})
+				continue
+			}
 			if word == wordLead && m.group != nil {
 				go m.lead(ctx)
 				continue

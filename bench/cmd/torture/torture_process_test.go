@@ -29,7 +29,7 @@ func TestWhatClientsSeeUnderTortureFitsOneOrder(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	for _, args := range []string{"-members 3 -steps 40", "-members 5 -steps 20 -data", "-members 3 -steps 40 -own"} {
+	for _, args := range []string{"-members 3 -steps 40", "-members 5 -steps 20 -data", "-members 3 -steps 40 -own", "-members 3 -steps 6 -data -operations"} {
 		t.Run(args, func(t *testing.T) {
 			t.Parallel()
 			cmd := exec.Command(binary, strings.Fields(args+" -minutes 0")...)
