@@ -200,6 +200,8 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 		ctx.Send(h.pids[e.instance], e.goal)
 	case tellLapsed:
 		ctx.Send(h.pids[e.instance], appctrl.Lapsed{Term: e.term})
+	case release:
+		ctx.Send(h.pids[e.instance], appctrl.Release{Epoch: e.epoch})
 	case shutDown:
 		ctx.Send(h.pids[e.instance], appctrl.Shutdown{})
 	case show:
@@ -242,7 +244,7 @@ func (h *shell) spawn(ctx actor.Context, e spawn) {
 	pid := appctrl.Spawn(ctx, appctrl.Config{
 		Instance: who.String(), Member: h.Self.Name, App: h.application(who.App, rules), Lease: h.Lease, Settings: e.config,
 		Limits: appctrl.Limits{
-			StartTimeout: rules.StartTimeout.Std(), StopTimeout: rules.StopTimeout.Std(),
+			StartTimeout: rules.StartTimeout.Std(), StopTimeout: rules.StopWithin(), RetryStop: rules.HoldsFailedStop(),
 			MaxRestarts: rules.MaxRestarts(), Within: rules.Within.Std(), Restart: restartOf(rules.Restart), Phases: e.phases,
 		},
 		Check: h.checks[who.App],
@@ -309,7 +311,7 @@ func (h *shell) write(records []store.Record, quiesced bool) {
 
 // reportOf is what the controller of an instance said, in the words of the cluster.
 func reportOf(instance model.Instance, r appctrl.Report) model.Report {
-	return model.Report{Instance: instance, Phase: phaseOf(r.Phase), Role: r.Role, Epoch: r.Epoch, Handover: r.Handover, Err: r.Err}
+	return model.Report{Instance: instance, Phase: phaseOf(r.Phase), Role: r.Role, Epoch: r.Epoch, Handover: r.Handover, Err: r.Err, StopFailed: r.StopFailed}
 }
 
 func restartOf(r spec.Restart) appctrl.Restart {

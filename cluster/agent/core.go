@@ -105,12 +105,14 @@ func step(a *agent, ev event) (*agent, []effect) {
 		a.follow(ev.specification)
 		for _, o := range ev.orders {
 			a.obey(o)
+			a.releaseConfirmed(a.places[o.Unit], o.Order)
 		}
 	case reported:
 		i := a.instance(ev.report.Instance)
 		i.has, i.refuses = ev.config, ev.refuses
 		a.report(i, ev.report, ev.at)
 		a.pace(i, ev)
+		a.releaseConfirmed(i.place, i.place.order.Order)
 	case lagged:
 		a.lagged(a.instance(ev.instance), ev.lag)
 	case ended:

@@ -149,6 +149,14 @@ func (h *shell) write(w write) {
 func (h *shell) fence(ctx context.Context, f fence) {
 	ctx, cancel := context.WithDeadline(ctx, f.until)
 	defer cancel()
+	if f.pause > 0 {
+		select {
+		case <-time.After(f.pause):
+		case <-ctx.Done():
+			h.system.Root.Send(h.self, fenced{fence: f.Fence, run: f.run, why: ctx.Err().Error()})
+			return
+		}
+	}
 	_, err := h.Dict.InTerm(f.term).Erase(ctx, store.Nothing)
 	if err == nil {
 		h.Logger.Warn("fence", slog.String("group", f.Group), slog.String("member", f.Member.String()), slog.Any("command", f.command))

@@ -233,6 +233,7 @@ func (l *leader) decide(now time.Time) {
 	l.enqueue(plan)
 	l.remember(plan.Moved, now)
 	l.withhold(plan.Withdraw)
+	l.fenceNeeded(&plan, now)
 	l.fence(plan.Fences, now)
 	if l.flying == nil && l.paused.IsZero() {
 		l.write(now)

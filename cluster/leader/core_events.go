@@ -116,6 +116,7 @@ type (
 		run     uint64
 		term    uint64
 		command []string
+		pause   time.Duration // before it runs
 		until   time.Time
 	}
 	// cancelFence kills the command of that run.

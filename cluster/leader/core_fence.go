@@ -20,6 +20,8 @@ type fencing struct {
 	until   time.Time
 	over    bool
 	why     string // it has failed; empty: nothing of the member can act for the group
+	needed  bool   // see fenceNeeded
+	live    bool   // it also counts against a member that is up
 }
 
 // fence begins the fences that would help and have not begun. None is tried twice, before the member is back: then the lease counts.
@@ -41,7 +43,7 @@ func (l *leader) fence(wanted []planner.Fence, now time.Time) {
 func (l *leader) reviewFences(wanted []planner.Fence, now time.Time) {
 	for f, run := range l.fences {
 		switch {
-		case run.over:
+		case run.over, run.needed:
 		case l.isUp(f.Member.Name):
 			l.dropFence(f, f.Member.Name+" is back")
 		case now.Before(run.until) && !slices.Contains(wanted, f):
@@ -86,7 +88,7 @@ func (l *leader) fencedFor(m planner.MemberFacts) (groups []string) {
 	for f, run := range l.fences {
 		switch {
 		case f.Member != m.Member:
-		case m.State == model.Up:
+		case m.State == model.Up && !run.live:
 			l.dropFence(f, m.Member.Name+" is back")
 		case run.over && run.why == "":
 			groups = append(groups, f.Group)
@@ -103,7 +105,11 @@ func (l *leader) fenceAlarms() (alarms []model.Alarm) {
 	}) {
 		listed := slices.ContainsFunc(l.facts.Members, func(m planner.MemberFacts) bool { return m.Member == f.Member })
 		if run := l.fences[f]; run.why != "" && listed {
-			alarms = append(alarms, model.Alarm{Name: FenceFailed, Why: fmt.Sprintf("the fence command of %s has not succeeded against %s, so the lease counts: %s", f.Group, f.Member.Name, model.OneLine(run.why))})
+			then := "so the lease counts"
+			if run.needed {
+				then = "and is retried"
+			}
+			alarms = append(alarms, model.Alarm{Name: FenceFailed, Why: fmt.Sprintf("the fence command of %s has not succeeded against %s, %s: %s", f.Group, f.Member.Name, then, model.OneLine(run.why))})
 		}
 	}
 	return alarms

@@ -143,6 +143,8 @@ type Report struct {
 	Err        string     `json:"err,omitempty"`   // when Failed, or Idle without having been told so
 	Start      string     `json:"start,omitempty"` // why the active one runs
 	Since      time.Time  `json:"since,omitzero"`  // when the active one came to run, by the clock of its member
+	// StopFailed says that it stays Quiescing or Stopping because of Err, and may hold its resources beyond its lease.
+	StopFailed bool `json:"stop_failed,omitempty"`
 }
 
 // String is the report without its member, its definition and its handover bytes.

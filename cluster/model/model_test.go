@@ -85,15 +85,15 @@ func TestRecordsAreStoredWhole(t *testing.T) {
 	a1, b1 := model.Member{Name: "a1", Incarnation: 1<<63 + 1}, model.Member{Name: "b1", Incarnation: 2}
 	pair := model.Unit{Group: "pair", Copy: "3"}
 	instance := model.Instance{Unit: pair, App: "switch"}
-	active := model.Activation{Member: a1, Epoch: 3, Kind: app.Takeover, From: "b1", Handover: map[string][]byte{"switch": {0, 255}}, Why: "lost", Apps: []string{"switch"}, Definition: "1f", Addresses: []string{"10.0.0.7"}, Fast: true, Released: true}
+	active := model.Activation{Member: a1, Epoch: 3, Kind: app.Takeover, From: "b1", Handover: map[string][]byte{"switch": {0, 255}}, Why: "lost", Apps: []string{"switch"}, Definition: "1f", Addresses: []string{"10.0.0.7"}, Fast: true, Released: true, FenceRequired: true}
 	for _, v := range []any{
 		&model.Order{
 			Unit: pair, Epoch: 3, Active: &active, Previous: &model.Activation{Member: b1, Epoch: 2}, Quiesce: true, Target: b1, Standby: []model.Member{b1},
 			Failures: []model.Failure{{Member: b1, Epoch: 2, Until: at, Count: 2, Instance: instance, Err: "no disk", Active: true, Lost: true, Definition: "1f"}},
 			Absent:   []model.Absence{{Member: "b1", Since: at}}, LostAt: at, Wish: 7, Completed: []string{"meter"}, Cause: "a move", MoveTo: b1, Renews: true,
-			Renewal: model.Renewal{Member: b1, Definition: "2e"}, Last: "a1", Chosen: "b1",
+			Renewal: model.Renewal{Member: b1, Definition: "2e"}, Last: "a1", Chosen: "b1", Stopped: map[string]model.Confirmation{"b1": {Epoch: 2, Wish: 6}},
 		},
-		&model.Report{Member: a1, Instance: instance, Phase: model.Running, Role: app.Active, Epoch: 3, Handover: []byte{1}, Lag: time.Second, Err: "x", Start: "normal", Since: at, Definition: "1f"},
+		&model.Report{Member: a1, Instance: instance, Phase: model.Running, Role: app.Active, Epoch: 3, Handover: []byte{1}, Lag: time.Second, Err: "x", StopFailed: true, Start: "normal", Since: at, Definition: "1f"},
 		&model.MemberStatus{Member: a1, State: model.Suspect},
 		&model.Alarm{Unit: pair, Name: "not-active", Why: "nobody"},
 		&model.Wish{

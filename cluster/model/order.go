@@ -38,10 +38,18 @@ type Order struct {
 	Cause string `json:"cause,omitempty"`
 	// Wish is the latest Move or Restart that was begun for the unit. None is begun twice.
 	Wish uint64 `json:"wish,omitempty"`
+	// Stopped has the latest confirmation for each member, by name. It is never changed in place.
+	Stopped map[string]Confirmation `json:"stopped,omitempty"`
 	// Last is the member that was active last, while the unit is stopped.
 	Last string `json:"last,omitempty"`
 	// Chosen is the member to which a Move has taken the unit against its tiers. It does not return from there to a better one.
 	Chosen string `json:"chosen,omitempty"`
+}
+
+// A Confirmation says that a fence or an operator has made sure that a member holds nothing of its activations up to an epoch.
+type Confirmation struct {
+	Epoch uint64 `json:"epoch"`
+	Wish  uint64 `json:"wish,omitempty"` // the latest ConfirmStopped that has counted
 }
 
 // A Renewal has a standby start anew, by just that definition. Until it is told so, a standby goes on by the definition that it has.
@@ -83,6 +91,8 @@ type Activation struct {
 	Handover map[string][]byte `json:"handover,omitempty"` // by application
 	Why      string            `json:"why,omitempty"`      // what made it necessary
 	Apps     []string          `json:"apps,omitempty"`     // what it activates; a member that lacks one of them says so
+	// FenceRequired is what its group said then. It counts once the group is removed.
+	FenceRequired bool `json:"fence_required,omitempty"`
 	// Definition is what it was given out by.
 	Definition Definition `json:"definition,omitempty"`
 	// Addresses are the virtual IP addresses that it may hold, whatever a later specification says.

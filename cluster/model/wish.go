@@ -7,7 +7,7 @@ import (
 )
 
 // A Wish is what an operator or a program has asked of the cluster, as a record that outlives every leader. Some stand until
-// they are taken back: Block, Drain, Bar, Pause, Halt, Lock, Mode. The others have an end: Move, Restart, Rebalance, Clear.
+// they are taken back: Block, Drain, Bar, Pause, Halt, Lock, Mode. The others have an end: Move, Restart, Rebalance, Clear, ConfirmStopped.
 type Wish struct {
 	ID     uint64    `json:"id"` // a later wish has a higher one, by a counter of the dictionary
 	What   Asked     `json:"what"`
@@ -71,11 +71,13 @@ const (
 	Lock               // units stay where they are as long as that is well: only a loss or a failure moves them
 	Mode               // only the groups run that the specification names for a mode
 	Rebalance          // actives move until all members have about as many
+
+	ConfirmStopped // the member holds nothing of the unit, although its stop has failed or the required fence has not succeeded
 )
 
 var asked = []string{
 	NothingAsked: "nothing", Block: "block", Bar: "bar", Pause: "pause", Halt: "halt", Move: "move", Restart: "restart", Clear: "clear",
-	Drain: "drain", Lock: "lock", Mode: "mode", Rebalance: "rebalance",
+	Drain: "drain", Lock: "lock", Mode: "mode", Rebalance: "rebalance", ConfirmStopped: "confirm-stopped",
 }
 
 // String returns the word for it.
@@ -88,7 +90,9 @@ func (a Asked) MarshalText() ([]byte, error) { return encode(asked, a) }
 func (a *Asked) UnmarshalText(text []byte) error { return decode(asked, text, a) }
 
 // Stands says whether such a wish holds until it is taken back.
-func (a Asked) Stands() bool { return !a.Moves() && a != Clear && a != NothingAsked }
+func (a Asked) Stands() bool {
+	return !a.Moves() && a != Clear && a != ConfirmStopped && a != NothingAsked
+}
 
 // Moves says whether such a wish moves actives and then ends.
 func (a Asked) Moves() bool { return a == Move || a == Restart || a == Rebalance }

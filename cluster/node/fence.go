@@ -36,7 +36,7 @@ func (n *Node) fence(ctx context.Context, f planner.Fence, command []string) err
 	case err == nil:
 		return nil
 	case ctx.Err() != nil:
-		err = errors.New("it had not ended when the lease had, and was killed")
+		err = errors.New("it had not ended when the lease had, or within fence_timeout, and was killed")
 	}
 	if text := model.OneLine(said.String()); text != "" {
 		err = fmt.Errorf("%w: %s", err, text)

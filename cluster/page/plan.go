@@ -61,7 +61,7 @@ func summarize(o admin.Outlook) *forecast {
 	nowhere, alone := map[model.Unit]bool{}, 0
 	for _, a := range o.Alarms {
 		switch a.Name {
-		case planner.NoCandidate, planner.NotActive, planner.AwaitsCommand:
+		case planner.NoCandidate, planner.NotActive, planner.AwaitsCommand, planner.StopFailed, planner.FenceRequired:
 			nowhere[a.Unit] = true
 		case planner.RedundancyLost:
 			alone++

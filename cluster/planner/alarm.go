@@ -13,6 +13,9 @@ import (
 func (t *turn) alarm() {
 	o := &t.order
 	t.alarmPlacement()
+	if t.alarmDoubts() {
+		return
+	}
 	switch {
 	case t.halted != nil, t.staysAway(), completed(o, t.rules): // it is as it should be
 		return
@@ -27,7 +30,7 @@ func (t *turn) alarm() {
 		}
 		return
 	case o.Quiesce:
-		t.alarmProgress(t.quiesces(), func() string { return cmp.Or(t.waits, t.call(o.Active.Member) + " has yet to quiesce") })
+		t.alarmProgress(t.quiesces(), func() string { return cmp.Or(t.waits, t.call(o.Active.Member)+" has yet to quiesce") })
 	case !t.running(o.Active):
 		t.alarmProgress(t.starts(), func() string { return t.whyNotRunning(o.Active) })
 	case t.isOutdated() && t.unable(o.Active.Member, t.rules.Run) != "" && !t.another(o.Active.Member):

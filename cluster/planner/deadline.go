@@ -31,7 +31,7 @@ func answerWithin(s *spec.Spec, r *spec.Rules) time.Duration {
 	var most time.Duration
 	for _, name := range r.Run {
 		a := s.Applications[name]
-		most = max(most, a.StartTimeout.Std()+a.StopTimeout.Std())
+		most = max(most, a.StartTimeout.Std()+a.StopWithin())
 	}
 	return min(most, longest) + orderMargin
 }
@@ -45,7 +45,7 @@ func startWithin(s *spec.Spec, r *spec.Rules) time.Duration {
 		if a.StartTimeout.Std() > longest/steps {
 			return longest + orderMargin
 		}
-		attempt, attempts := steps*a.StartTimeout.Std()+a.StopTimeout.Std(), time.Duration(a.MaxRestarts())+1
+		attempt, attempts := steps*a.StartTimeout.Std()+a.StopWithin(), time.Duration(a.MaxRestarts())+1
 		if attempt > 0 && attempts > longest/attempt {
 			return longest + orderMargin
 		}
@@ -179,9 +179,9 @@ func (t *turn) over(stage Stage) bool { return !t.now.Before(t.deadline(stage)) 
 
 // unworthy says why the activation of a member in contact is to be taken back; empty when it is not.
 func (t *turn) unworthy(a *model.Activation) string {
-if a.Released {
-return "other units may have taken what it held"
-}
+	if a.Released {
+		return "other units may have taken what it held"
+	}
 	if t.running(a) && !t.mayLack(a.Member) {
 		return ""
 	}
@@ -244,7 +244,7 @@ func (t *turn) withdraw() {
 	default:
 		return
 	}
-	if !t.over(stage) || t.ended(a) || !t.another(a.Member) {
+	if !t.over(stage) || t.ended(a) || t.stopFailedAt(a.Member) || t.confirmed(a) || !t.another(a.Member) {
 		return
 	}
 	why := fmt.Sprintf("%s has not said within %v that it has stopped", t.call(a.Member), spec.Duration(t.rules.answer))

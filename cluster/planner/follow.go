@@ -135,6 +135,7 @@ func (t *turn) erase() {
 	case !t.removed || o.Empty() || !t.stopped(t.unit, o):
 	case o.Epoch > t.epochsErased:
 		t.plan.EpochsErased = max(t.plan.EpochsErased, o.Epoch)
+	case t.confirming():
 	default:
 		t.order = model.Order{Unit: t.name}
 		t.step("erase its order", "it has stopped, and the specification has it no more")

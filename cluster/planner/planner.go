@@ -303,6 +303,7 @@ func (p *Planner) Plan(now time.Time) Plan {
 			plan.Fences = append(plan.Fences, f)
 		}
 	}
+	plan.Unstopped = p.unstoppedFences()
 	return plan
 }
 

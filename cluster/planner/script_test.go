@@ -30,7 +30,7 @@ var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 //	spec        the specification, in YAML; it is completed with its cluster, members and applications (see completed)
 //	version     a later version of it, with everything that is known
 //	members     "a1/1 up", "a1/1 dead safe=3s", "a1/1 dead safe=3s fenced=pair", "a1/1 dead safe=3s ended", "a1/1 up program=web", "a1/1 unlisted": changes what is known of each member named
-//	report      "a1/1 pair/switch running active epoch=1 [handover=x] [lag=5s] [err=x]": what an instance said last
+//	report      "a1/1 pair/switch running active epoch=1 [handover=x] [lag=5s] [stop-failed] [err=x]": what an instance said last
 //	obey        every member that is up does what it was ordered and reports so; prints what is new. only=(a1,b1), handover=x
 //	settle      plans and obeys until nothing changes; prints all steps, and the last plan. Takes what obey takes
 //	tally       does the same, and prints how many steps that took and how much each member holds
@@ -494,6 +494,8 @@ func parseReport(t *testing.T, words []string) model.Report {
 			r.Epoch = n
 		case "handover":
 			r.Handover = []byte(value)
+		case "stop-failed":
+			r.StopFailed = true
 		case "err":
 			r.Err = value
 		case "lag":

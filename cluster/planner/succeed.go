@@ -96,6 +96,9 @@ func (t *turn) isCandidate(name string) bool {
 func (t *turn) safe(a *model.Activation) (why string, ok bool) {
 	m, listed := t.members[a.Member]
 	switch {
+	case t.stopFailedAt(a.Member), t.lacksFence(a):
+		t.waits = "the stop at " + t.call(a.Member) + " has yet to be confirmed"
+		return "", false
 	case t.ended(a):
 		return t.call(a.Member) + " has stopped", true
 	case listed && m.State == model.Up:
@@ -129,7 +132,7 @@ func (t *turn) safe(a *model.Activation) (why string, ok bool) {
 // process of the member is up there is no fence, since that would hit it. A new leader has yet to hear from members that are well, so silence
 // counts from the election time on.
 func (t *turn) fence(last *model.Activation) {
-	if len(t.rules.Fence) == 0 || t.halted != nil || !t.gone(last.Member) || t.up(last.Member.Name) != (model.Member{}) || t.members[last.Member].SafeAt.IsZero() {
+	if len(t.rules.Fence) == 0 || t.confirmed(last) || t.halted != nil || !t.gone(last.Member) || t.up(last.Member.Name) != (model.Member{}) || t.members[last.Member].SafeAt.IsZero() {
 		return
 	}
 	if _, waits := t.awaitReturn(last); waits {

@@ -81,6 +81,7 @@ func urgency(was, now *model.Order) Urgency {
 
 func (t *turn) run() {
 	t.listen()
+	t.confirmStops()
 	t.clear()
 	t.forgetFailures()
 	t.noteCompleted()
@@ -100,6 +101,7 @@ func (t *turn) run() {
 	t.renew()
 	t.renewStandby()
 	t.withdraw()
+	t.fenceUnstopped()
 	t.updateClaims()
 	t.forgetFailures() // of members that are not tried any more
 	t.erase()
@@ -194,6 +196,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	if last != nil && last.Member.Name != member.Name {
 		t.keepPlace(last.Member, o.LostAt)
 	}
+	next.FenceRequired = t.rules.FenceRequired
 	quiesced := o.Quiesce && last != nil && last.Member != member
 	o.Epoch, o.Active, o.Previous, o.Renews = next.Epoch, next, nil, o.Renews && o.Quiesce
 	o.Quiesce, o.Target, o.LostAt, o.Cause, o.Last = false, model.Member{}, time.Time{}, "", ""

@@ -82,6 +82,7 @@ type Plan struct {
 	// somebody else could act. They turn silent for the leader, and are succeeded when their lease is over for certain.
 	Withdraw      []model.Member
 	Fences        []Fence // that would help now
+	Unstopped     []Fence // those of Fences that follow a failed stop: their member may be up
 	AlarmsChanged bool
 	Wishes        []model.Wish  // that have come further, to store
 	Moved         []model.Moved // units that run again

@@ -3,6 +3,7 @@ package planner
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -57,7 +58,7 @@ func (u *unit) hear(r model.Report) bool {
 		u.reports = slices.Delete(u.reports, i, i+1)
 	case i < 0:
 		u.reports = append(u.reports, r)
-	case compare(r, u.reports[i]) == 0:
+	case compare(r, u.reports[i]) == 0 && r.StopFailed == u.reports[i].StopFailed:
 		return false
 	default:
 		u.reports[i] = r
@@ -228,14 +229,14 @@ func same(a, b *model.Order) bool {
 		a.Last == b.Last && a.Chosen == b.Chosen &&
 		sameActivation(a.Active, b.Active) && sameActivation(a.Previous, b.Previous) &&
 		slices.Equal(a.Standby, b.Standby) && slices.Equal(a.Failures, b.Failures) && slices.Equal(a.Absent, b.Absent) &&
-		slices.Equal(a.Completed, b.Completed)
+		slices.Equal(a.Completed, b.Completed) && maps.Equal(a.Stopped, b.Stopped)
 }
 
 func sameActivation(a, b *model.Activation) bool {
 	if a == nil || b == nil {
 		return a == b
 	}
-	return a.Member == b.Member && a.Epoch == b.Epoch && a.Kind == b.Kind && a.From == b.From && a.Why == b.Why && a.Definition == b.Definition && slices.Equal(a.Apps, b.Apps) &&
+	return a.Member == b.Member && a.Epoch == b.Epoch && a.FenceRequired == b.FenceRequired && a.Kind == b.Kind && a.From == b.From && a.Why == b.Why && a.Definition == b.Definition && slices.Equal(a.Apps, b.Apps) &&
 		slices.Equal(a.Addresses, b.Addresses) && a.Fast == b.Fast && a.Released == b.Released &&
 		len(a.Handover) == len(b.Handover) && !slices.ContainsFunc(a.Apps, func(name string) bool { return !bytes.Equal(a.Handover[name], b.Handover[name]) })
 }

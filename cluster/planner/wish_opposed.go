@@ -73,6 +73,9 @@ func (p *Planner) laterMode(w *model.Wish) uint64 {
 
 // unknown says what the specification does not have of that which a wish names.
 func (p *Planner) unknown(w *model.Wish) (model.Refusal, string) {
+	if w.What == model.ConfirmStopped {
+		return "", "" // see confirmation
+	}
 	_, member := p.seatOf[w.Member]
 	_, mode := p.spec.Modes[w.Mode]
 	_, group := p.spans[w.Unit.Group]

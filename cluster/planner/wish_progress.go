@@ -77,6 +77,8 @@ func (p *Planner) progress(w *model.Wish) (model.WishState, model.Refusal, strin
 	switch {
 	case w.What.Empties() || w.What == model.Bar:
 		return p.emptied(w)
+	case w.What == model.ConfirmStopped:
+		return p.confirmation(w)
 	case w.What == model.Rebalance:
 		return p.rebalance(w)
 	case w.What.Moves():
@@ -207,7 +209,7 @@ func (t *turn) moved(w *model.Wish) (model.WishState, model.Refusal, string) {
 		}
 		return model.Open, "", t.name.String() + " waits until it can be moved" + t.whyHeld()
 	case !t.settled():
-		return model.Open, "", t.name.String() + " is being moved"
+		return model.Open, "", t.name.String() + " is being moved" + t.whyHeld()
 	case w.What == model.Move:
 		return model.Refused, model.Returned, t.name.String() + " could not become active at " + w.Member + ", and is at " + o.Active.Member.Name
 	}

@@ -20,9 +20,9 @@ func (p *Planner) Wish(w model.Wish) {
 		w = was
 	}
 	p.wishes.put(w)
-if (w.What == model.Lock || w.What == model.Pause) && (!known || !w.Holds()) {
-p.touched.add(p.claims.waiting)
-}
+	if (w.What == model.Lock || w.What == model.Pause) && (!known || !w.Holds()) {
+		p.touched.add(p.claims.waiting)
+	}
 	if known && w.Holds() && was.Member == w.Member && was.Recall == w.Recall {
 		return // how far it has come changes nothing for units
 	}
@@ -34,6 +34,9 @@ p.touched.add(p.claims.waiting)
 	}
 	for u := range p.covered(w) {
 		p.touched.put(u.index, true)
+	}
+	if w.What == model.ConfirmStopped {
+		p.touchRemoved()
 	}
 	if w.What == model.Halt {
 		p.touchNeeding(w)
@@ -108,7 +111,7 @@ func (t *turn) hear(about model.Unit) {
 			later(&t.evens, w)
 		case model.Clear:
 			t.clears = append(t.clears, w)
-		case model.Block, model.Drain, model.NothingAsked: // those about a member: see blocked and sentAway
+		case model.Block, model.Drain, model.ConfirmStopped, model.NothingAsked: // those about a member: see blocked, sentAway and confirmStops
 		}
 	}
 }

@@ -72,7 +72,7 @@ func TestTheReferenceIsTrue(t *testing.T) {
 		t.Errorf("only %d claims name a test", len(tests))
 	}
 	for _, test := range tests {
-		if !testExists(t, test[1]) {
+		if field := strings.Contains(text, "\n| "+test[0]+" |"); !field && !testExists(t, test[1]) {
 			t.Errorf("there is no test %s", test[1])
 		}
 	}

@@ -25,6 +25,8 @@ type Group struct {
 	Uses          map[string]int `yaml:"uses,omitempty,flow" json:"uses,omitempty"`                // of the capacity of the active's member
 	Failover      Failover       `yaml:"failover,omitempty" json:"failover,omitempty"`             // Manual, or nothing: by itself, as its applications say
 	Fence         []string       `yaml:"fence,omitempty,flow" json:"fence,omitempty"`              // a command that keeps a lost member from acting: with it a failover need not wait for the lease
+	FenceRequired bool           `yaml:"fence_required,omitempty" json:"fence_required,omitempty"` // the end of the lease is no substitute for the fence
+	FenceTimeout  Duration       `yaml:"fence_timeout,omitempty" json:"fence_timeout,omitempty"`   // of a fence that is required or follows a failed stop; 1m
 	FailoverDelay Duration       `yaml:"failover_delay,omitempty" json:"failover_delay,omitempty"` // for a lost member to come back first, or Never; 0
 	MaxLag        Duration       `yaml:"max_lag,omitempty" json:"max_lag,omitempty"`               // an active that is well does not move to a standby that is further behind; 0: it does
 	ReturnAfter   Duration       `yaml:"return_after,omitempty" json:"return_after,omitempty"`     // of being well, a better member gets its units back; 0

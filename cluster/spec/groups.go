@@ -198,6 +198,8 @@ func (g *Group) checkPinned(at fields) error {
 		clash{"floor", g.Floor != 0, instead},
 		clash{"failover", g.Failover != "", instead},
 		clash{"fence", len(g.Fence) > 0, instead},
+		clash{"fence_required", g.FenceRequired, instead},
+		clash{"fence_timeout", g.FenceTimeout != 0, instead},
 		clash{"failover_delay", g.FailoverDelay != 0 && g.FailoverDelay != Never, instead},
 	); err != nil {
 		return err
@@ -216,6 +218,9 @@ func (c *groupCheck) places(g *Group, at fields, on []Tier, run map[string]bool)
 		return err
 	}
 	if err := checkCommand("fence", g.Fence); err != nil {
+		return err
+	}
+	if err := g.checkFenceOptions(); err != nil {
 		return err
 	}
 	if len(g.Fence) > 0 && c.allFast(c.resolve(g.Run)) {

@@ -35,7 +35,7 @@ func (a Application) checkLife(field string) error {
 	if a.OnFailure != MoveUnit && a.OnFailure != StopMember {
 		return &Error{Field: field + ".on_failure", Value: string(a.OnFailure), Problem: "neither move nor stop_member"}
 	}
-	return nil
+	return a.checkStopFailure(field)
 }
 
 // phases checks the phases in which the applications of a group start together.

@@ -95,6 +95,8 @@ type Application struct {
 
 	// EnvFiles are variables of the process whose values its member reads from these files at each start.
 	EnvFiles map[string]string `yaml:"env_files,omitempty" json:"env_files,omitempty"`
+	// OnStopFailure has no filled default: see HoldsFailedStop.
+	OnStopFailure OnStopFailure `yaml:"on_stop_failure,omitempty" json:"on_stop_failure,omitempty"`
 }
 
 // Failover is what counts as the end of an instance whose member is gone.

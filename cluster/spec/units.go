@@ -19,6 +19,8 @@ type Rules struct {
 	Fence   []string // the command that keeps a lost member from acting for the group
 	Manual  bool     // a unit that is lost, or has failed, goes to another member only if somebody says so
 
+	FenceRequired bool // the end of the lease is no substitute for Fence
+
 	Standbys  int      // how many standby places a unit has
 	Standby   []string // the applications of a standby place, a part of Run
 	StandbyOn []Tier   // candidates for the standby places; nil: those of Tiers
@@ -136,7 +138,7 @@ func (s *Spec) rules(r *roster, g Group) *Rules {
 		on = s.rules(r, *other).Tiers
 	}
 	rules := &Rules{
-		Group: g.Name, Tiers: on, Run: s.resolve(g.Run), Manual: g.Failover == Manual, Fence: g.Fence,
+		Group: g.Name, Tiers: on, Run: s.resolve(g.Run), Manual: g.Failover == Manual, Fence: g.Fence, FenceRequired: g.FenceRequired,
 		Standbys: g.Standby, Standby: s.resolve(g.StandbyRun),
 		Exclusive: g.Exclusive, OneRole: g.OneRole, Spares: g.Spares, Priority: g.Priority, Preempt: g.Preempt, Spread: g.Spread, Uses: g.Uses,
 		FailoverDelay: g.FailoverDelay, ReturnAfter: g.ReturnAfter, MaxLag: g.MaxLag, Placement: g.Placement, AtStandby: g.AtStandby, AtSpares: g.AtSpares,

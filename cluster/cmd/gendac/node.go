@@ -205,7 +205,7 @@ func elsewhere(err error) error {
 func stopWithin(s *spec.Spec) time.Duration {
 	var all time.Duration
 	for _, a := range s.Applications {
-		all += a.StopTimeout.Std()
+		all += a.StopWithin()
 	}
 	return all
 }

@@ -81,6 +81,11 @@ returned, or was added.`,
 		use: "clear UNIT [MEMBER]", what: model.Clear, short: "Forget failures, so that a member may be tried again",
 		long: `clear forgets that a group or unit has failed, on MEMBER or everywhere. A member where it has failed lately is avoided for a while.`,
 	},
+	{
+		use: "confirm-stopped UNIT MEMBER", what: model.ConfirmStopped, short: "Confirm that a member holds nothing of a unit any more",
+		long: `confirm-stopped ends the alarms stop-failed and fence-required, and lets the unit go on. First make sure that MEMBER has no process,
+mount or address of it left: the cluster does not check.`,
+	},
 }
 
 func wishCommands() (all []*cobra.Command) {

@@ -204,7 +204,8 @@ func (n *Member) differs(version uint64) string {
 		return plan.Pending[0].String() + " has yet to start, or to stop"
 	}
 	for _, a := range plan.Alarms {
-		if a.Name == planner.NotActive || a.Name == planner.AwaitsCommand || a.Name == planner.NoCandidate || a.Name == planner.Held {
+		if a.Name == planner.NotActive || a.Name == planner.AwaitsCommand || a.Name == planner.NoCandidate || a.Name == planner.Held ||
+			a.Name == planner.StopFailed || a.Name == planner.FenceRequired {
 			return a.String()
 		}
 	}

@@ -56,7 +56,7 @@ func checkWish(w model.Wish) error {
 		return fmt.Errorf("%w: the wish has %d bytes as text, and the limit is %d: shorten By or Why", admin.ErrBadRequest, len(text), maxWish)
 	case w.What == model.NothingAsked:
 		return fmt.Errorf("%w: What: say what is asked for, such as model.Block", admin.ErrBadRequest)
-	case w.Member == "" && (w.What.Empties() || w.What == model.Bar):
+	case w.Member == "" && (w.What.Empties() || w.What == model.Bar || w.What == model.ConfirmStopped):
 		return fmt.Errorf("%w: Member: a %v is about a member", admin.ErrBadRequest, w.What)
 	case w.What.Empties() && w.Unit != (model.Unit{}):
 		return fmt.Errorf("%w: Unit: a %v is for all units; to keep a member from %v, ask for a bar", admin.ErrBadRequest, w.What, w.Unit)

@@ -29,6 +29,8 @@ var advice = map[string]struct{ severity, remedy string }{
 	planner.NoCandidate:    {admin.Critical, "start a member that may run it, or correct what has failed and then: gendac clear UNIT"},
 	planner.NotActive:      {admin.Critical, "it goes on by itself; if it does not: gendac why UNIT"},
 	planner.AwaitsCommand:  {admin.Critical, ""},
+	planner.StopFailed:     {admin.Critical, ""},
+	planner.FenceRequired:  {admin.Critical, ""},
 	planner.Overdue:        {admin.Critical, "look at that member: is its process stopped, or its machine too busy?"},
 	planner.MassFailure:    {admin.Critical, ""},
 	planner.RedundancyLost: {admin.Warning, "start a member that may stand by; for the reason: gendac why UNIT"},

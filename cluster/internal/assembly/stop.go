@@ -168,7 +168,7 @@ func (n *Member) awaitStopped(ctx context.Context) error {
 func (n *Member) stopPatience() time.Duration {
 	var longest time.Duration
 	for _, a := range n.Specification().Spec.Applications {
-		longest = max(longest, time.Duration(a.StopTimeout))
+		longest = max(longest, a.StopWithin())
 	}
 	return longest + stopMargin
 }

@@ -1,0 +1,56 @@
+package spec
+
+import "time"
+
+// OnStopFailure says what follows when the stop of an active instance fails or takes too long.
+type OnStopFailure string
+
+const (
+	// HoldUnit starts no successor until a retry of the stop or the group's fence succeeds, or an operator confirms the stop.
+	HoldUnit OnStopFailure = "hold"
+	// ContinueUnit reports the error and takes the instance for stopped.
+	ContinueUnit OnStopFailure = "continue"
+)
+
+// HoldsFailedStop says whether a failed stop holds the unit. By default it does for safe processes and addresses, which cannot ask whether they
+// are still active.
+func (a Application) HoldsFailedStop() bool {
+	return a.OnStopFailure == HoldUnit || a.OnStopFailure == "" && a.Guarded() && a.Failover != Fast
+}
+
+// StopWithin is how long a whole stop may take. A process and the hook that follows it get StopTimeout each, and a second is for the kill.
+func (a Application) StopWithin() time.Duration {
+	if len(a.OnStop)+len(a.OnLost) == 0 {
+		return a.StopTimeout.Std()
+	}
+	return 2*a.StopTimeout.Std() + time.Second
+}
+
+func (a Application) checkStopFailure(field string) error {
+	problem := ""
+	switch a.OnStopFailure {
+	case "", ContinueUnit:
+	case HoldUnit:
+		if a.Failover == Fast {
+			problem = "does not go with failover: fast, which does not wait for a stop"
+		}
+	default:
+		problem = "neither hold nor continue"
+	}
+	if problem == "" {
+		return nil
+	}
+	return &Error{Field: field + ".on_stop_failure", Value: string(a.OnStopFailure), Problem: problem}
+}
+
+func (g *Group) checkFenceOptions() error {
+	switch {
+	case g.FenceRequired && len(g.Fence) == 0:
+		return &Error{Field: "fence_required", Problem: "the group has no fence"}
+	case g.FenceTimeout < 0 || g.FenceTimeout > Duration(time.Hour):
+		return &Error{Field: "fence_timeout", Value: g.FenceTimeout.String(), Problem: "may not be negative or longer than an hour"}
+	case g.FenceTimeout != 0 && len(g.Fence) == 0:
+		return &Error{Field: "fence_timeout", Problem: "the group has no fence"}
+	}
+	return nil
+}
