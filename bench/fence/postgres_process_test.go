@@ -27,6 +27,11 @@ func TestPostgres(t *testing.T) {
 	open := func(t testing.TB) fence.SQL { return prepare(t, fence.Postgres, "pgx", source) }
 	testDatabase(t, open)
 	t.Run("a former active that was paused within a transaction", func(t *testing.T) { paused(t, open(t)) })
+	t.Run("paused in a large read", func(t *testing.T) { busy(t, open(t), `SELECT repeat('x', 10000) FROM generate_series(1, 10000)`) })
+	t.Run("in a long statement", func(t *testing.T) { busy(t, open(t), `SELECT pg_sleep(600)`) })
+	t.Run("only older epochs are terminated", func(t *testing.T) { onlyOlderEpochsAreTerminated(t, open(t)) })
+	t.Run("the table is created by several at once", func(t *testing.T) { createAtOnce(t, open(t)) })
+	t.Run("a serializable default", func(t *testing.T) { serializable(t, source) })
 	t.Run("the program of the page", func(t *testing.T) { pageProgram(t, open(t), source) })
 }
 
