@@ -20,8 +20,8 @@ const auditEvery = 10 * time.Second
 
 // A catalogue shows the roles of one process.
 type catalogue interface {
-	// renew keeps all roles visible for one more TTL. Anew says that the catalogue did not know the process.
-	renew(ctx context.Context) (anew bool, err error)
+	// renew keeps all roles visible for ttl. Anew says that the catalogue may not have known the process.
+	renew(ctx context.Context, ttl time.Duration) (anew bool, err error)
 	store(ctx context.Context, s roles.State) error
 	list(ctx context.Context) ([]roles.State, error)
 	leave(ctx context.Context)
@@ -43,6 +43,7 @@ type publication struct {
 
 	// These belong to run, and to Close after that.
 	ledger           *ledger
+	ttl              ttlPolicy
 	waiting          []chan struct{}
 	renewAt, auditAt time.Time
 	ended            bool // the watch is closed
@@ -52,7 +53,7 @@ func newPublication(to catalogue, w *roles.Watch, ttl time.Duration, c config) *
 	ctx, cancel := context.WithCancel(context.Background())
 	p := &publication{
 		catalogue: to, watch: w, addr: c.addr, logger: c.logger, heartbeat: ttl / 3,
-		asked: make(chan chan struct{}), cancel: cancel, done: make(chan struct{}), ledger: newLedger(),
+		asked: make(chan chan struct{}), cancel: cancel, done: make(chan struct{}), ledger: newLedger(), ttl: ttlPolicy{lease: ttl},
 	}
 	go p.run(ctx)
 	return p
@@ -88,7 +89,10 @@ func (p *publication) request(ctx context.Context) (pause time.Duration, err err
 	switch now := time.Now(); {
 	case !now.Before(p.renewAt):
 		p.renewAt = now.Add(p.heartbeat)
-		anew, err := p.catalogue.renew(ctx)
+		anew, err := p.catalogue.renew(ctx, p.ttl.at(now, len(p.ledger.have)))
+		if err == nil {
+			p.ttl.accepted(now, time.Now(), len(p.ledger.have))
+		}
 		if anew {
 			p.auditAt = now
 		}

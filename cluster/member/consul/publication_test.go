@@ -58,7 +58,7 @@ func (p *published) activate(group string, held bool) {
 	p.source.Touch(u)
 }
 
-func (p *published) renew(context.Context) (bool, error) {
+func (p *published) renew(context.Context, time.Duration) (bool, error) {
 	p.do(func() { p.renewed = time.Now() })
 	return false, nil
 }

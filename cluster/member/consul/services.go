@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/hashicorp/consul/api"
 
@@ -66,7 +67,7 @@ func (p publisher) Publish(self roles.Self, w *roles.Watch) (roles.Publication, 
 		return nil, err
 	}
 	id := fmt.Sprintf("%s:%s:roles:%d", self.Cluster, self.Member.Name, self.Member.Incarnation)
-	return newPublication(&agentCatalogue{p, a, self, id}, w, self.Lease, p.config), nil
+	return newPublication(&agentCatalogue{publisher: p, agent: a, self: self, id: id}, w, self.Lease, p.config), nil
 }
 
 // An agentCatalogue is the catalogue of a real agent. One service of the process has a TTL check, and the check of each role is an alias
@@ -76,18 +77,26 @@ type agentCatalogue struct {
 	agent *agent
 	self  roles.Self
 	id    string // of that service and its check. It has the incarnation, so a later process does not revive what this one leaves behind
+
+	registered time.Duration // the TTL that the check has at the agent; 0: unknown
 }
 
 func within(ctx context.Context) *api.QueryOptions { return (&api.QueryOptions{}).WithContext(ctx) }
 
-func (c *agentCatalogue) renew(ctx context.Context) (anew bool, err error) {
-	err = c.agent.client.Agent().UpdateTTLOpts(c.id, "", api.HealthPassing, within(ctx))
-	if !unknownCheck(err) {
-		return false, plain(err)
+func (c *agentCatalogue) renew(ctx context.Context, ttl time.Duration) (anew bool, err error) {
+	pass := func() error { return c.agent.client.Agent().UpdateTTLOpts(c.id, "", api.HealthPassing, within(ctx)) }
+	if ttl == c.registered {
+		if err := pass(); !unknownCheck(err) {
+			return false, plain(err)
+		}
 	}
-	return true, c.register(ctx, &api.AgentServiceRegistration{
-		ID: c.id, Name: c.self.Cluster + "-roles", Check: &api.AgentServiceCheck{TTL: c.self.Lease.String()},
-	})
+	c.registered = 0
+	err = c.register(ctx, &api.AgentServiceRegistration{ID: c.id, Name: c.self.Cluster + "-roles", Check: &api.AgentServiceCheck{TTL: ttl.String()}})
+	if err != nil {
+		return true, err
+	}
+	c.registered = ttl
+	return true, plain(pass()) // a check that is registered again keeps its health
 }
 
 func (c *agentCatalogue) store(ctx context.Context, s roles.State) error {
