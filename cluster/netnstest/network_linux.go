@@ -41,6 +41,7 @@ type Network struct {
 	members []string
 	prefix  string
 	conn    *net.UDPConn
+	delay   *os.File // the TUN device of Shape, or nil
 	cuts    map[[2]string]bool
 	places  map[string]place // by member
 }
@@ -88,6 +89,9 @@ func (n *Network) Close() error {
 	var err error
 	if n.conn != nil {
 		err = n.conn.Close()
+	}
+	if n.delay != nil {
+		err = errors.Join(err, n.delay.Close())
 	}
 	remove(n.prefix)
 	return err

@@ -77,7 +77,7 @@ func TestOutagesAreJudgedByWhatMembersSaid(t *testing.T) {
 		{"records of two members arrive in any order", func(a *activity) {
 			says(a, 1, record{kind: began, value: 2, at: 150})
 			says(a, 0, record{kind: began, value: 1, at: 10}, record{kind: ended, value: 1, at: 140})
-		}, []outage{{cause: causeOther, since: 140, began: 140, over: 150}}},
+		}, []outage{{cause: causeMove, since: 140, began: 140, over: 150}}},
 	} {
 		a := world()
 		c.story(a)
@@ -183,5 +183,35 @@ func TestAResultFollowsFromActivity(t *testing.T) {
 	}
 	if err := (result{Uneven: true, Actives: []int{7, 3}}).broken(); err == nil || !strings.Contains(err.Error(), "[7 3]") {
 		t.Errorf("an uneven start: %v", err)
+	}
+}
+
+func TestOutagesWithoutAFaultAreExplainedAndCounted(t *testing.T) {
+	for _, c := range []struct {
+		end       kind
+		successor int // 2 is a member that has returned
+		cause     string
+		needless  int
+	}{
+		{lapsed, 0, causeLease, 1},
+		{lapsed, 1, causeLease, 1},
+		{lapsed, 2, causeLease, 1},
+		{ended, 0, causeRestart, 1},
+		{ended, 1, causeMove, 0},
+		{ended, 2, causeReturn, 0},
+	} {
+		a := world()
+		says(a, 0, record{kind: began, value: 1, at: 10})
+		a.strike(fault{cause: causeFreeze, process: 0, at: 20}) // a fault that the unit has outlived excuses nothing
+		a.processes[0].lost = false
+		a.survived(0)
+		a.join(50)
+		says(a, 0, record{kind: c.end, value: 1, at: 70})
+		says(a, c.successor, record{kind: began, value: 2, at: 90})
+		var r result
+		r.judge([]*activity{a})
+		if len(r.Causes) != 1 || r.Causes[0].Cause != c.cause || r.Needless != c.needless {
+			t.Errorf("%+v: got %+v, %d needless", c, r.Causes, r.Needless)
+		}
 	}
 }

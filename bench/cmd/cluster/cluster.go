@@ -88,7 +88,7 @@ func (c *cluster) read(p *process, out io.Reader) {
 			break // what is left is less than a record
 		}
 		r := decode(b)
-		if r.kind == heaped || r.kind == looked {
+		if r.kind == heaped || r.kind == looked || r.kind == wrote {
 			select {
 			case p.answers <- r:
 			default: // nobody waits any more

@@ -27,7 +27,7 @@ func TestSmallRunsMeasureTheirFaults(t *testing.T) {
 		causes  []string // one of them
 	}{
 		{"-units 10 -mix pair,pool,each,partition -kill every=100ms", func() error { return nil }, "gendac", []string{"kill", "leader"}},
-		{"-units 10 -cut every=100ms", networks, "gendac", []string{"cut"}},
+		{"-units 10 -rtt 10ms -bandwidth 100Mbit -cut every=100ms", networks, "gendac", []string{"cut"}},
 		{"-units 10 -mix pool -peer consul -kill every=100ms", consul, "gendac Consul", []string{"kill", "leader"}},
 	} {
 		t.Run(c.args, func(t *testing.T) {

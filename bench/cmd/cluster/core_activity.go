@@ -12,6 +12,7 @@ type spell struct {
 	began   int64
 	ended   int64 // the last moment at which it was known to be active; 0 while nothing says that it has ended
 	fault   int   // the fault that hit its process meanwhile, counted from 1; 0 for none
+	lapsed  bool  // it ended with its lease
 }
 
 // A hosting is what is known of one process: one incarnation of a member.
@@ -58,7 +59,7 @@ func (a *activity) resume(process int, at int64) {
 // exist.
 func (a *activity) apply(process int, r record) bool {
 	p := &a.processes[process]
-	if (r.kind == began || r.kind == ended) && int(r.unit) >= len(a.units) {
+	if (r.kind == began || r.kind == ended || r.kind == lapsed) && int(r.unit) >= len(a.units) {
 		return false
 	}
 	switch r.kind {
@@ -73,12 +74,13 @@ func (a *activity) apply(process int, r record) bool {
 		p.open++
 		a.moves++
 		a.units[r.unit] = append(a.units[r.unit], spell{process: process, epoch: r.value, began: r.at})
-	case ended:
+	case ended, lapsed:
 		spells := a.units[r.unit]
 		for i := len(spells) - 1; i >= 0; i-- {
 			if s := &spells[i]; s.process == process && s.epoch == r.value {
 				if s.ended == 0 {
 					p.open--
+					s.lapsed = r.kind == lapsed
 				}
 				s.ended = max(s.ended, r.at) // an order to stop is more exact than the sweep that noticed it first
 				break
@@ -98,6 +100,17 @@ func (a *activity) strike(f fault) {
 		for i := range spells {
 			if s := &spells[i]; s.process == f.process && s.ended == 0 {
 				s.fault = len(a.faults)
+			}
+		}
+	}
+}
+
+// survived notes that a fault is over: it is not the cause of anything that ends on the process later.
+func (a *activity) survived(process int) {
+	for _, spells := range a.units {
+		for i := range spells {
+			if s := &spells[i]; s.process == process && s.ended == 0 {
+				s.fault = 0
 			}
 		}
 	}
@@ -189,6 +202,9 @@ type outage struct {
 	over  int64 // when the successor began; 0 if there is none
 }
 
+// needless says that a unit stood still although its member was healthy and nobody took it over in order.
+func (o outage) needless() bool { return o.cause == causeLease || o.cause == causeRestart }
+
 // outages lists what each unit went through, in the order of units.
 func (a *activity) outages() []outage {
 	var all []outage
@@ -208,18 +224,23 @@ func (a *activity) outages() []outage {
 
 // after is the outage that follows a spell, given the later ones.
 func (a *activity) after(s spell, later []spell) outage {
-	o, hit := outage{cause: causeOther, since: s.ended, began: s.ended}, int64(0)
+	o, hit := outage{cause: causeMove, since: s.ended, began: s.ended}, int64(0)
 	if s.fault > 0 {
 		f := a.faults[s.fault-1]
 		hit = f.at
 		o.cause, o.since, o.began = f.cause, hit, max(s.ended, hit)
+	} else if s.lapsed {
+		o.cause = causeLease
 	}
 	if len(later) == 0 {
 		return o
 	}
 	next := later[0]
+	if o.cause == causeMove && next.process == s.process {
+		o.cause = causeRestart
+	}
 	// If the successor's member was not there when the spell was hit, the unit has waited for it, or was taken back by it.
-	if back := a.processes[next.process].back; back > max(s.began, hit) && back <= next.began {
+	if back := a.processes[next.process].back; !o.needless() && back > max(s.began, hit) && back <= next.began {
 		o.cause, o.since, o.began = causeReturn, back, max(s.ended, back)
 	}
 	o.over = max(o.began, next.began)

@@ -2,7 +2,7 @@ package main
 
 import "time"
 
-// The causes of outages. All but the last two are faults, by their names on the command line.
+// The faults, by their names on the command line.
 const (
 	causeKill    = "kill"    // kill -9 of a member that does not lead
 	causeLeader  = "leader"  // kill -9 of the member that leads, also where its turn came by itself
@@ -10,11 +10,24 @@ const (
 	causeCut     = "cut"     // the network drops whatever a member sends or is sent, for longer than a lease
 	causeDrain   = "drain"   // an orderly stop of one member after the other
 	causeRolling = "rolling" // an orderly stop and a new start of every member in turn
-	causeReturn  = "return"  // a member that is back takes over what it is preferred for
-	causeOther   = "other"   // neither: a second move after a fault, say, to a member that is preferred
+	causeFreeze  = "freeze"  // SIGSTOP of the leader for freezeFor
+	causeInbound = "inbound" // the network drops what is sent to the leader
+	causeStall   = "stall"   // the leader's fsync hangs
+	causeBurst   = "burst"   // many large writes at once; no outage is put down to it
 )
 
-var causes = []string{causeKill, causeLeader, causePause, causeCut, causeDrain, causeRolling}
+// The causes of outages on members that no fault has hit.
+const (
+	causeReturn  = "return"  // a member that is back takes over what it is preferred for
+	causeMove    = "move"    // any other orderly handover
+	causeLease   = "lease"   // the member lost its lease: needless
+	causeRestart = "restart" // the unit was stopped and started on the same member: needless
+)
+
+var (
+	causes     = []string{causeKill, causeLeader, causePause, causeCut, causeDrain, causeRolling, causeFreeze, causeInbound, causeStall, causeBurst}
+	onlyGendac = []string{causeFreeze, causeInbound, causeStall, causeBurst}
+)
 
 // A schedule says how often each cause is due.
 type schedule map[string]time.Duration

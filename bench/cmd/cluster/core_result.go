@@ -16,7 +16,8 @@ type result struct {
 	Actives    []int   `json:"actives"`        // units that were active on each member then
 	Uneven     bool    `json:"uneven"`         // though each member was to have its share
 	Causes     []moved `json:"causes"`
-	Missing    int     `json:"missing"`  // outages without an end
+	Missing    int     `json:"missing"` // outages without an end
+	Needless   int     `json:"needless_outages"`
 	Overlaps   int     `json:"overlaps"` // times that two members were active for one unit
 	Longest    float64 `json:"longest_overlap_ms"`
 
@@ -55,7 +56,7 @@ func (r *result) judge(times []*activity) {
 			r.Longest = max(r.Longest, milliseconds(o.length))
 		}
 	}
-	for _, cause := range append(slices.Clone(causes), causeReturn, causeOther) {
+	for _, cause := range append(slices.Clone(causes), causeReturn, causeMove, causeLease, causeRestart) {
 		if m := movedBy(cause, outages); m.Units > 0 {
 			for _, f := range faults {
 				if f.cause == cause && r.Instances > r.Units {
@@ -68,6 +69,9 @@ func (r *result) judge(times []*activity) {
 	for _, o := range outages {
 		if o.over == 0 {
 			r.Missing++
+		}
+		if o.needless() {
+			r.Needless++
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"runtime/pprof"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -26,6 +27,9 @@ const (
 	wordSeldom  = "seldom" // look at the units seldom, until wordOften
 	wordOften   = "often"
 	wordProfile = "profile" // begins a profile of the processor time, or ends it and makes one of the heap
+	wordBurst   = "burst"   // write many large values
+	wordStall   = "stall"   // let fsync hang, until wordUnstall
+	wordUnstall = "unstall"
 )
 
 const readyEvery = 50 * time.Millisecond
@@ -67,8 +71,15 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 	flags := flag.NewFlagSet("member", flag.ContinueOnError)
 	name := flags.String("name", "", "")
 	file, profile := flags.String("spec", "", ""), flags.String("profile", "", "")
+	data := flags.String("data", "", "")
 	if err := flags.Parse(args); err != nil {
 		return err
+	}
+	var disk sync.Mutex
+	if *data != "" {
+		if err := gateSyncs(&disk); err != nil {
+			return err
+		}
 	}
 	what, err := spec.Load(*file)
 	if err != nil {
@@ -79,7 +90,7 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 		apps[name] = func() app.App { return &unit{recorder: r, numbering: numbers} }
 	}
 	n, err := node.Start(node.Config{
-		Name: *name, Spec: what, Apps: apps, InMemory: true,
+		Name: *name, Spec: what, Apps: apps, DataDir: *data, InMemory: *data == "",
 		Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	})
 	if err != nil {
@@ -98,6 +109,12 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 		r.write(record{kind: looked, unit: uint32(leader), value: group.Commit, at: clock()})
 	})
 	words[wordProfile] = profiler(*profile)
+	words[wordBurst] = func() { r.write(record{kind: wrote, value: writeAtOnce(ctx, n.Dict(), burstWrites, burstBytes)}) }
+	words[wordUnstall] = disk.Unlock
+	words[wordStall] = func() {
+		disk.Lock()
+		go writeAtOnce(ctx, n.Dict(), 1, 1) // an idle member does not use its disk
+	}
 	orphaned := listen(in, words)
 	select {
 	case <-ctx.Done():

@@ -5,5 +5,5 @@ package main
 import "errors"
 
 func newWires([]string) (wires, error) {
-	return nil, errors.New("-cut: only Linux has network namespaces")
+	return nil, errors.New("-cut, -inbound, -rtt, -bandwidth: only Linux has network namespaces")
 }

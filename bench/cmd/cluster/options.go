@@ -29,7 +29,12 @@ type options struct {
 	plot     string
 	profile  string
 	title    string
+
+	rtt       time.Duration
+	bandwidth int64 // bits per second; 0: no limit
 }
+
+func (o options) shaped() bool { return o.rtt > 0 || o.bandwidth > 0 }
 
 func parse(args []string, out io.Writer) (options, error) {
 	o := options{faults: schedule{}}
@@ -51,6 +56,15 @@ func parse(args []string, out io.Writer) (options, error) {
 			return nil
 		})
 	}
+	flags.DurationVar(&o.rtt, "rtt", 0, "round-trip time between members; needs root, on Linux")
+	flags.Func("bandwidth", "of each member's link, as `100Mbit`; needs root, on Linux", func(text string) error {
+		n, err := strconv.ParseInt(strings.TrimSuffix(strings.ToLower(text), "mbit"), 10, 32)
+		if err != nil || n < 1 {
+			return errors.New("want 100Mbit or another whole number of Mbit per second")
+		}
+		o.bandwidth = n * 1e6
+		return nil
+	})
 	flags.DurationVar(&o.span, "for", 20*time.Second, "for how long faults begin; each one waits for the recovery from the last")
 	flags.DurationVar(&o.idle, "idle", 3*time.Second, "for how long the members' processor time is measured before the first fault")
 	flags.DurationVar(&o.patience, "patience", 2*time.Minute, "how long a start or a recovery may take before the run has failed")
@@ -104,10 +118,18 @@ var usageOf = map[string]string{
 	causeCut:     "one member after the other loses its network until its units are active elsewhere; needs root, on Linux",
 	causeDrain:   "an orderly stop of one member after the other",
 	causeRolling: "an orderly stop and a new start of every member in turn",
+	causeFreeze:  "SIGSTOP of the leader for 1.6 s",
+	causeInbound: "packets to the leader are dropped for 4 s; needs root, on Linux",
+	causeStall:   "the leader's fsync hangs for 8 s; all members then keep their state on disk; needs Linux",
+	causeBurst:   "one member after the other writes 20 values of 900 kB at once",
 }
 
 func (o options) check() error {
 	switch {
+	case o.rtt < 0:
+		return fmt.Errorf("-rtt %v: want a positive duration", o.rtt)
+	case (len(o.peers) > 0 || o.virtual) && (o.shaped() || slices.ContainsFunc(onlyGendac, func(c string) bool { return o.faults[c] > 0 })):
+		return fmt.Errorf("-peer and -virtual do not go with -rtt, -bandwidth, -%s", strings.Join(onlyGendac, ", -"))
 	case o.repeat < 1:
 		return fmt.Errorf("-repeat %d: want at least 1", o.repeat)
 	case o.failover != "fast" && o.failover != "safe":

@@ -12,6 +12,8 @@ const (
 	ready                  // the member does its part: another one may be lost now
 	heaped                 // value is the size of the heap in bytes, after a collection
 	looked                 // unit is the leader's place in the list of members, from 1; value is how long the log is
+	lapsed                 // as ended, because the lease ran out
+	wrote                  // value is how many writes of a burst succeeded
 )
 
 // recordBytes is the length of every record, far below what a pipe takes in one piece.

@@ -93,7 +93,11 @@ func (r *recorder) end(unit uint32, entitled func() bool) {
 func (r *recorder) close(unit uint32, a *acting) {
 	if !a.over {
 		a.over = true
-		r.write(record{kind: ended, unit: unit, value: a.epoch, at: a.seen})
+		how := ended
+		if lease, has := a.claim.(interface{ HeldUntil() time.Time }); has && lease.HeldUntil().IsZero() {
+			how = lapsed
+		}
+		r.write(record{kind: how, unit: unit, value: a.epoch, at: a.seen})
 	}
 }
 

@@ -164,6 +164,10 @@ func (r *run) fault(ctx context.Context, cause string) error {
 		return err
 	}
 	switch cause {
+	case causeFreeze, causeInbound, causeStall:
+		return r.disturb(ctx, cause, leader)
+	case causeBurst:
+		return r.burst(ctx)
 	case causePause:
 		return r.silence(ctx, cause, r.next(), func(p *process) error { return p.cmd.Process.Signal(syscall.SIGSTOP) },
 			func(p *process) error { return p.cmd.Process.Signal(syscall.SIGCONT) })

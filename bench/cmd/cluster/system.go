@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/gendac/gendac/cluster/porttest"
 )
@@ -44,6 +45,7 @@ type gendac struct {
 	names   []string
 	file    string
 	profile string // directory
+	data    string // directory of the members' state; empty: in memory
 	units   int
 	wires   wires // nil: loopback
 }
@@ -55,7 +57,13 @@ func (g *gendac) name() string { return gendacName }
 
 func (g *gendac) prepare(_ context.Context, s size) error {
 	g.names, g.file, g.profile, g.units = memberNames(s.members), filepath.Join(s.dir, "cluster.yaml"), s.profile, s.units
-	addrs, err := g.addresses(s.faults[causeCut] > 0)
+	if s.faults[causeStall] > 0 {
+		g.data = s.dir
+	}
+	addrs, err := g.addresses(s.faults[causeCut] > 0 || s.faults[causeInbound] > 0 || s.shaped())
+	if err == nil && s.shaped() {
+		err = g.wires.Shape(s.rtt, s.bandwidth)
+	}
 	if err != nil {
 		return err
 	}
@@ -73,6 +81,9 @@ func (g *gendac) prepare(_ context.Context, s size) error {
 func (g *gendac) command(member int) (*exec.Cmd, error) {
 	profile := filepath.Join(g.profile, fmt.Sprintf("%s-%d.pprof", g.names[member], g.units))
 	cmd, err := selfAs("member", "-name", g.names[member], "-spec", g.file, "-profile", profile)
+	if err == nil && g.data != "" {
+		cmd.Args = append(cmd.Args, "-data", filepath.Join(g.data, g.names[member]))
+	}
 	if err == nil && g.wires != nil {
 		argv := g.wires.Command(g.names[member], cmd.Args...)
 		cmd = exec.Command(argv[0], argv[1:]...)
@@ -103,6 +114,8 @@ type wires interface {
 	Addr(member string) string
 	Command(member string, argv ...string) []string
 	Isolate(member string) error
+	Inbound(member string) error
+	Shape(rtt time.Duration, bitsPerSecond int64) error
 	Heal() error
 	Close() error
 }
