@@ -18,7 +18,8 @@ func doctorCommand() *cobra.Command {
 		Short: "Find what is wrong in the cluster, and say what to do",
 		Long: `doctor asks one member, which asks all others. It looks for a majority that is lost or would be after one more loss, members
 that do not answer or have no link to each other, clocks that differ, disks that are nearly full, certificates that end soon,
-members with another program, specification or lease timing than the others, and alarms that last for more than 5 minutes.
+members with another program, specification or lease timing than the others, units that are down or keep restarting, a full
+dictionary, labels or services that cannot be written, critical alarms, and others that last for more than 5 minutes.
 
 Each finding comes with what to do. The exit status is 0 if nothing has to be done, and 1 otherwise.`,
 		Example: "  gendac doctor\n  gendac doctor --json --admin 127.0.0.1:7401",

@@ -10,13 +10,13 @@ import (
 // An addressBook chooses between a member's address in the stored specification and another one in this member's file. Either may be the old
 // one, and the stored one cannot be corrected without a leader. So while there is none, both are tried in turn.
 type addressBook struct {
-	outdated map[string]string // by name: a stored address, if the member was last linked at the one in the file instead
-	resting  bool              // in this turn, only the likelier address is tried
+	outdated   map[string]string // by name: a stored address, if the member was last linked at the one in the file instead
+	likelyOnly bool              // in this turn, only the likelier address is tried
 }
 
 // choose returns the address to dial. searching says that there is neither a link to that member nor a leader.
 func (b *addressBook) choose(name, stored, inFile string, searching bool) string {
-	if inFile != "" && (b.outdated[name] == stored) != (searching && !b.resting) {
+	if inFile != "" && (b.outdated[name] == stored) != (searching && !b.likelyOnly) {
 		return inFile
 	}
 	return stored
@@ -39,7 +39,7 @@ func (n *Member) reviewAddresses() {
 		return
 	}
 	n.roster.meeting.Lock()
-	n.roster.book.resting = !n.roster.book.resting
+	n.roster.book.likelyOnly = !n.roster.book.likelyOnly
 	n.roster.meeting.Unlock()
 	n.meet()
 }

@@ -123,7 +123,7 @@ func (n *Member) sameCluster(peer string, ours, theirs origin) bool {
 	}
 	same := ours.Bootstrapped.Equal(theirs.Bootstrapped)
 	if !same && n.roster.survey.noteRival(peer, theirs.Bootstrapped, n.cfg.Now()) {
-		n.cfg.Logger.Error("a second cluster has the name of this one", slog.String("peer", peer), slog.Time("bootstrapped", theirs.Bootstrapped))
+		n.cfg.Logger.Error("a second cluster has the name of this one", slog.String("peer", peer))
 	}
 	return same
 }
