@@ -25,7 +25,8 @@ type ballot struct {
 func (c *core) screen(from Member, m *raftpb.Message) bool {
 	switch m.GetType() {
 	case raftpb.MsgApp, raftpb.MsgHeartbeat:
-		return !c.watch.gaveUp(m.GetTerm(), c.now) && c.peers.knownEnd(from) == nil
+		// A leader of an earlier term must learn of this one, or this member would never have a leader again.
+		return (m.GetTerm() < c.term || !c.watch.gaveUp(m.GetTerm(), c.now)) && c.peers.knownEnd(from) == nil
 	case raftpb.MsgPreVoteResp:
 		return m.GetReject() || !c.ballot.withdrawn
 	case raftpb.MsgPreVote:

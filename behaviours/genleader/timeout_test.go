@@ -4,6 +4,10 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"go.etcd.io/raft/v3/raftpb"
+
+	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
 // deafen drops all packets to a member.
@@ -77,6 +81,22 @@ func TestADeafVoterDoesNotBlockAnElection(t *testing.T) {
 			t.Fatalf("seed %d: %v have lost their leases, want a1 and b1", seed, w.lapsed())
 		}
 	}
+}
+
+func TestACandidateIsNotLeftOutWhenADeafLeaderRecovers(t *testing.T) {
+	w := onDisks(t, 1, 3)
+	w.loses = func(_, _ string, p *wire.Packet) bool { return raftType(p.GetRaft()) == raftpb.MsgVote }
+	w.deafen("a1")
+	for end := w.now.Add(time.Second); w.hosts["b1"].core.term == w.hosts["c1"].core.term; w.run(time.Millisecond) {
+		if w.now.After(end) {
+			t.Fatal("nobody became a candidate")
+		}
+	}
+	w.heal()
+	w.loses = func(_, _ string, p *wire.Packet) bool { return raftType(p.GetRaft()) == raftpb.MsgPreVote }
+	w.run(300 * time.Millisecond)
+	w.loses = nil
+	w.becomesOne(t, "the leader hears again")
 }
 
 func TestDelaysAreMeasured(t *testing.T) {
