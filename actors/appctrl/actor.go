@@ -30,6 +30,11 @@ type Config struct {
 	Cluster    app.Cluster         // what the application reaches beyond its member; nil: nothing
 	Logger     *slog.Logger        // nil discards
 	Behind     func(time.Duration) // called by any goroutine with how far a standby is behind, first before that is reported as running; must not block; nil ignores
+
+	// Deprecated: Set these in Limits.
+	StartTimeout, StopTimeout, Within time.Duration
+	// Deprecated: Set it in Limits.
+	MaxRestarts int
 }
 
 // setDefaults fills in what was left zero. A Config without its three needed fields is a bug of the caller.
@@ -37,6 +42,7 @@ func (c *Config) setDefaults() {
 	if c.Instance == "" || c.App == nil || c.Lease == nil {
 		panic("appctrl: Config needs Instance, App and Lease")
 	}
+	c.takeDeprecated()
 	c.Limits.setDefaults()
 	if c.Report == nil {
 		c.Report = func(Report) {}
@@ -61,10 +67,15 @@ func Spawn(parent actor.SpawnerContext, cfg Config) *actor.PID {
 }
 
 // controllerProps are for all controllers, as instanceProps are for all instances.
-var controllerProps = process.Props(func(actor.Context) process.Machine[state, input, effect] {
-	h := &shell{leave: func() {}, disarm: func() {}}
-	return process.Machine[state, input, effect]{Step: h.step, Lift: h.lift, Perform: h.perform, Stop: h.stop, Terminate: h.terminate}
-})
+var controllerProps = propsOf(nil)
+
+// propsOf makes controllers with that Config; with nil it is their first message.
+func propsOf(cfg *Config) *actor.Props {
+	return process.Props(func(actor.Context) process.Machine[state, input, effect] {
+		h := &shell{cfg: cfg, leave: func() {}, disarm: func() {}}
+		return process.Machine[state, input, effect]{Step: h.step, Lift: h.lift, Perform: h.perform, Stop: h.stop, Terminate: h.terminate}
+	})
+}
 
 // start is the state of the controller before its first step.
 func (c *Config) start() state {

@@ -2,6 +2,7 @@ package genleader
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -126,6 +127,11 @@ type Config struct {
 	// SnapshotBytes is how much log the storage keeps behind a snapshot before another one is stored there; default 64 MiB.
 	// It is no less than the size of a snapshot.
 	SnapshotBytes int
+
+	// Deprecated: Handle the event ViewChanged in Event.
+	ViewChanged func(View)
+	// Deprecated: Handle the event LeaseEnded in Event.
+	LeaseEnded func(lease.Term)
 }
 
 // complete refuses what cannot be, and fills in what was left out.
@@ -147,6 +153,9 @@ func (cfg *Config) complete() error {
 		if !field.given {
 			return fmt.Errorf("genleader: %s must be given", field.name)
 		}
+	}
+	if cfg.LeaseEnded != nil && !cfg.Leases {
+		return errors.New("genleader: LeaseEnded: is given, and without Leases there are none; set Leases")
 	}
 	if cfg.Suspended == nil {
 		cfg.Suspended = lease.Suspended

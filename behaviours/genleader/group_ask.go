@@ -192,7 +192,7 @@ func (g *Group) Inspect(ctx context.Context) (Inspection, error) {
 	}
 	select {
 	case in := <-ask.answer:
-		return in, nil
+		return in.withDeprecated(), nil
 	case <-g.gone:
 		return Inspection{}, ErrStopped
 	case <-ctx.Done():

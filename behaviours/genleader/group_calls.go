@@ -51,7 +51,7 @@ func (g *Group) LeaderCallWithin(ctx context.Context, bounds Bounds, request []b
 	}
 	deadline := bounds.deadline(ctx)
 	w := g.waiter(deadline)
-	call := called{seq: g.seq.Add(1), only: bounds.Term, request: request, deadline: deadline}
+	call := called{seq: g.seq.Add(1), only: bounds.term(ctx), request: request, deadline: deadline}
 	if !g.arrive(arrival{call, w.answer}) {
 		w.timer.Stop()
 		return nil, ErrStopped

@@ -157,6 +157,7 @@ func (s *shell) askLocal(e askLocal) {
 }
 
 func (s *shell) tell(e Event) {
+	s.group.cfg.tellDeprecated(e)
 	if s.group.cfg.Event != nil {
 		s.group.cfg.Event(e)
 	}
@@ -185,6 +186,7 @@ func (s *shell) announce(v View) {
 		}
 		s.group.cfg.Logger.Log(context.Background(), level, "group has a problem", slog.String("reason", v.Problem))
 	}
+	v = v.withDeprecated()
 	s.current = v
 	s.group.view.Store(&v)
 	s.tell(ViewChanged{v})

@@ -50,6 +50,9 @@ type View struct {
 	// Bootstrapped is when this group began: when the latest of its first voters was started, by the clock of that one. Terms,
 	// indexes and whatever counts from them are above its milliseconds since 1970. Zero: not known here.
 	Bootstrapped time.Time
+
+	// Deprecated: Use Members.
+	Standings []MemberStatus
 }
 
 func (v View) equal(o View) bool {
@@ -141,6 +144,9 @@ type Inspection struct {
 	LeaderHeard  time.Time // when a leader was heard last; zero on a leader
 	Peers        []Peer    // everybody else of the electorate, by raft id
 	Delays       Delays
+
+	// Deprecated: Use Hibernating.
+	Resting bool
 }
 
 // A Peer is one other member as seen from here. Match to SafeAt are a leader's knowledge and zero elsewhere.
