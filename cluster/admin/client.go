@@ -132,10 +132,10 @@ func (c Client) failed(err, lost error) error {
 	case said == nil || !said.IsRemote() && said.Unwrap() != nil:
 		return c.unanswered(err, lost)
 	case said.Code() == connect.CodeUnimplemented && len(said.Details()) == 0:
-		return &Refusal{Text: said.Message(), Code: "not_found"}
+		return (&Refusal{Text: said.Message(), Code: "not_found"}).withStatus()
 	}
 	if code := codeIn(said); code != "" {
-		return &Refusal{Text: said.Message(), Code: code}
+		return (&Refusal{Text: said.Message(), Code: code}).withStatus()
 	}
 	if _, bad := url.Parse("http://" + strings.TrimPrefix(c.Addr, TLSPrefix)); bad != nil && !strings.HasPrefix(c.Addr, UnixPrefix) {
 		return fmt.Errorf("%w: address %q: %w", ErrBadRequest, c.Addr, rootCause(bad))

@@ -239,6 +239,9 @@ func (c Code) Exit() int {
 type Refusal struct {
 	Code Code   `json:"code"`
 	Text string `json:"message"` // one line for people
+
+	// Deprecated: Use Code. Status is the HTTP status of that code.
+	Status int `json:"-"`
 }
 
 // Error returns the member's own words.

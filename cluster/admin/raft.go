@@ -28,6 +28,9 @@ type RaftGroup struct {
 
 	Members  []RaftMember `json:"members"`  // by name, the one that answers among them
 	Problems []string     `json:"problems"` // one line each; empty is well
+
+	// Deprecated: Use Hibernating.
+	Resting bool `json:"resting"`
 }
 
 // A RaftMember is one member of a RaftGroup, as the one that answers sees it.

@@ -72,7 +72,7 @@ func raftGroupIn(g *adminv1.RaftGroup) RaftGroup {
 			Next: m.GetNext(), Inflight: int(m.GetInflight()), Leased: m.GetLeased(),
 		})
 	}
-	return in
+	return in.withDeprecated()
 }
 
 // agoOut is how many milliseconds ago something was as it travels; never is absent.

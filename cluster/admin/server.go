@@ -244,7 +244,7 @@ func newHandler(ending context.Context, backend Backend, g gate) http.Handler {
 	if g.ui != nil {
 		mux.Handle(UIPath, visited(g.ui, backend, api))
 	}
-	return api
+	return withOldRoutes(api, backend, g)
 }
 
 func refuse(w http.ResponseWriter, err error) {

@@ -87,7 +87,7 @@ func TestBadRequestsAreRefusedWithACode(t *testing.T) {
 		code                         string
 	}{
 		{"GET", "/", "", "", 404, "not_found"},
-		{"GET", "/v1/status", "", "", 404, "not_found"},
+		{"GET", "/v1/nothing", "", "", 404, "not_found"},
 		{"POST", "/livez", "", "", 405, "method_not_allowed"},
 		{"POST", api + "Member/Fly", `{}`, "", 501, "not_found"},
 		{"POST", api + "Control/Switchover", `{}`, "", 400, "bad_request"},
