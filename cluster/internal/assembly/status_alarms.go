@@ -62,6 +62,7 @@ func (k knowledge) alarms() []admin.Alarm {
 			Text: fmt.Sprintf("bootstrap: the cluster began at %s, empty or from a restore; epochs are above all former ones", k.view.Bootstrapped.Format(time.RFC3339)),
 		})
 	}
+	alarms = append(alarms, k.stallAlarms()...)
 	alarms = append(alarms, k.oddities()...)
 	for _, a := range k.records.Membership.Alarms {
 		alarms = append(alarms, k.advised(a))

@@ -196,6 +196,9 @@ func (k knowledge) members() []admin.Member {
 	var members []admin.Member
 	for _, name := range k.names() {
 		known := latest[name]
+		if known.State == model.Up && slices.Contains(k.view.Stalled, name) {
+			known.State = model.Suspect // the record cannot say so if it cannot be written or applied
+		}
 		_, listed := k.listed[name]
 		m := admin.Member{
 			Name: name, Incarnation: known.Member.Incarnation, State: known.State.String(), Witness: k.listed[name].Witness,
