@@ -22,7 +22,7 @@ type Checkup struct {
 
 	Program     string   `json:"program,omitempty"`     // the version of its build
 	Spec        uint64   `json:"spec,omitempty"`        // the number of its specification
-	Timing      string   `json:"timing,omitempty"`      // the leases that it was started with
+	Timing      string   `json:"timing,omitempty"`      // the leases that it runs by
 	DiskFree    uint64   `json:"disk_free,omitempty"`   // bytes of the file system of its state; zero if that is in memory
 	DiskSize    uint64   `json:"disk_size,omitempty"`   //
 	Certificate string   `json:"certificate,omitempty"` // what is wrong with it
@@ -30,6 +30,9 @@ type Checkup struct {
 
 	// LeaseMargin is the least that was left of its lease in the last minute.
 	LeaseMargin time.Duration `json:"lease_margin_ns"`
+	// AdvisedLease and TimingAdvice are set if the timing is too short for the delays that it has measured.
+	AdvisedLease time.Duration `json:"advised_lease_ns,omitempty"`
+	TimingAdvice string        `json:"timing_advice,omitempty"`
 
 	// Alarms are those that only this member knows of, such as an instance that keeps restarting there.
 	Alarms []Alarm `json:"alarms,omitempty"`
@@ -60,6 +63,7 @@ func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 		found = append(found, c.ownAlarms(o)...)
 	}
 	found = append(found, differing(heard)...)
+	found = append(found, tightTiming(heard)...)
 	found = append(found, inTransition(o)...)
 	for _, a := range o.Alarms {
 		mayPass := a.Name != "" && a.Severity != Critical && now.Sub(a.Since) < alarmAge // the leader's alarms have names, and most of them end by themselves
@@ -155,6 +159,23 @@ func (c Checkup) findings(asked string, heard []Checkup) (found []Alarm) {
 		}
 	}
 	return found
+}
+
+// tightTiming passes on the advice of the member that needs the longest lease.
+func tightTiming(heard []Checkup) []Alarm {
+	var worst Checkup
+	for _, c := range heard {
+		if c.AdvisedLease > worst.AdvisedLease {
+			worst = c
+		}
+	}
+	if worst.AdvisedLease == 0 {
+		return nil
+	}
+	return []Alarm{{
+		Severity: Notice, Name: "tight-timing", Text: "on " + worst.Member + ", " + worst.TimingAdvice,
+		Remedy: "remove the delay, or apply this timing: healthy units may be restarted without it, and a lost machine takes longer to replace with it",
+	}}
 }
 
 // differing says in what members differ that should all have the same.

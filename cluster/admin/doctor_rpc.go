@@ -15,7 +15,8 @@ func (a *memberAPI) Examine(ctx context.Context, r *adminv1.ExamineRequest) (*ad
 		out.Members = append(out.Members, &adminv1.Checkup{
 			Member: c.Member, Error: c.Err, Ahead: durationpb.New(c.Ahead), Within: durationpb.New(c.Within),
 			Program: c.Program, Spec: c.Spec, Timing: c.Timing, DiskFree: c.DiskFree, DiskSize: c.DiskSize, Certificate: c.Certificate, Unlinked: c.Unlinked,
-			LeaseMargin: durationpb.New(c.LeaseMargin), Alarms: alarmStatusesOut(c.Alarms),
+			LeaseMargin:  durationpb.New(c.LeaseMargin),
+			AdvisedLease: durationpb.New(c.AdvisedLease), TimingAdvice: c.TimingAdvice, Alarms: alarmStatusesOut(c.Alarms),
 		})
 	}
 	return out, nil
@@ -29,7 +30,8 @@ func (c Client) Examine(ctx context.Context, only ...string) ([]Checkup, error) 
 		all = append(all, Checkup{
 			Member: m.GetMember(), Err: m.GetError(), Ahead: m.GetAhead().AsDuration(), Within: m.GetWithin().AsDuration(),
 			Program: m.GetProgram(), Spec: m.GetSpec(), Timing: m.GetTiming(), DiskFree: m.GetDiskFree(), DiskSize: m.GetDiskSize(),
-			Certificate: m.GetCertificate(), Unlinked: m.GetUnlinked(), LeaseMargin: m.GetLeaseMargin().AsDuration(), Alarms: alarmStatusesIn(m.GetAlarms()),
+			Certificate: m.GetCertificate(), Unlinked: m.GetUnlinked(), LeaseMargin: m.GetLeaseMargin().AsDuration(),
+			AdvisedLease: m.GetAdvisedLease().AsDuration(), TimingAdvice: m.GetTimingAdvice(), Alarms: alarmStatusesIn(m.GetAlarms()),
 		})
 	}
 	return all, err

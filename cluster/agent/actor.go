@@ -30,7 +30,7 @@ const writeTimeout = time.Second
 // A Config describes the agent of one member.
 type Config struct {
 	Self    model.Member
-	Timing  spec.Timing  // that the member was started with
+	Timing  spec.Timing  // that the member is fixed to; zero if it follows the specification
 	Dict    *gdict.Dict  // for writes, and for applications
 	Records *store.Cache // of Dict
 	Lease   *lease.Lease

@@ -146,7 +146,6 @@ func TestAChangeThatCannotBeIsRefused(t *testing.T) {
 		"nothing":               {change: func(*spec.Spec) {}},
 		"made from another":     {change: func(s *spec.Spec) { s.Groups[0].Name = "couple" }, expect: 7, want: admin.ErrOtherVersion, says: "version 1,"},
 		"another cluster":       {change: func(s *spec.Spec) { s.Cluster = "prod" }, want: admin.ErrFixed, says: "prod"},
-		"another lease":         {change: func(s *spec.Spec) { s.Timing.StartAfter *= 2 }, want: admin.ErrFixed, says: "stop all members"},
 		"an unheard-of program": {change: func(s *spec.Spec) { s.Applications["radio"] = spec.Application{} }, want: admin.ErrNoProgram, says: "radio"},
 	} {
 		applied, err := control.Apply(amply(t), c.changed("w1", tt.change), admin.ApplyOptions{Expect: tt.expect})

@@ -30,7 +30,7 @@ type Config struct {
 	Bind      string                    // host:port to listen on for the other members; default: the spec's address of this member
 	Advertise string                    // host:port under which they reach it; default: Bind
 	Discovery member.Discovery          // default: the spec's addresses, and then each member needs one
-	Spec      *spec.Spec                // it is validated. Once the cluster has one, that one counts, and of this the timing and the addresses
+	Spec      *spec.Spec                // it is validated. Once the cluster has one, that one counts, and of this the addresses
 	Apps      app.Registry              // the code of the spec's applications, or of some of them; a witness needs none
 	Placement map[string]placement.Func // the functions that groups of the spec name under placement; who leads without one places by the default
 	// Process makes the code of an application that has a command or a VIP. Nil: Apps has the code of these too, and a later version of the

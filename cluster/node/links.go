@@ -19,6 +19,11 @@ type links struct {
 // Send implements assembly.Transport.
 func (l links) Send(to string, frame []byte) error { return l.Remoting.Send(to, groupKind, frame) }
 
+// SendControl implements assembly.Transport.
+func (l links) SendControl(to string, frame []byte) error {
+	return l.Remoting.SendControl(to, groupKind, frame)
+}
+
 // SetPeers implements assembly.Transport.
 func (l links) SetPeers(addrs map[string]string) {
 	l.Remoting.SetPeers(addrs)

@@ -26,7 +26,7 @@ type Spec struct {
 // Timing is how fast the cluster notices and how long it waits to be sure. A zero field means the default named beside it.
 type Timing struct {
 	// Heartbeat is the time between two signs of life of the leader; the least of 100ms, Election/5 and Lease/10. At most a quarter of
-	// Election and of Lease. A member keeps the one that it was started with, and members may differ in it.
+	// Election and of Lease.
 	Heartbeat Duration `yaml:"heartbeat,omitempty" json:"heartbeat,omitempty"`
 	// Election is the silence after which a member stands for leader; 500ms.
 	Election Duration `yaml:"election,omitempty" json:"election,omitempty"`
@@ -41,8 +41,8 @@ type Timing struct {
 	Settle Duration `yaml:"settle,omitempty" json:"settle,omitempty"`
 }
 
-// OfLeases are the durations that all members have to have in common, as text. They are those that a member was started with: a later
-// version of the specification does not change them.
+// OfLeases are the durations that all members have to have in common, as text. They follow the specification,
+// except on older releases, which keep those that they were started with.
 func (t Timing) OfLeases() string {
 	return fmt.Sprintf("election %v, lease %v, start_after %v, clock_margin %v", t.Election, t.Lease, t.StartAfter, t.ClockMargin)
 }

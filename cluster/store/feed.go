@@ -14,6 +14,7 @@ const (
 	OnlyOrders       // and the specification, which they come from
 	OnlyWishes
 	OnlySpecification
+	OnlyMembers // and the specification
 )
 
 // A Feed collects changes for one reader until that takes them. It begins with every record that is there.
@@ -60,9 +61,11 @@ func (f *Feed) push(changes *Changes) {
 	if f.scope == Everything || f.scope == OnlyWishes {
 		f.waiting.Wishes = append(f.waiting.Wishes, changes.Wishes...)
 	}
+	if f.scope == Everything || f.scope == OnlyMembers {
+		f.waiting.Members = append(f.waiting.Members, changes.Members...)
+	}
 	if f.scope == Everything {
 		f.waiting.Reports = append(f.waiting.Reports, changes.Reports...)
-		f.waiting.Members = append(f.waiting.Members, changes.Members...)
 		f.waiting.Leaving = append(f.waiting.Leaving, changes.Leaving...)
 		f.waiting.Events = append(f.waiting.Events, changes.Events...)
 		f.waiting.Epochs = max(f.waiting.Epochs, changes.Epochs)

@@ -103,7 +103,7 @@ func (r *Recorder) collectSampled(report reporter) {
 
 func (r *Recorder) collectOwn(report reporter) {
 	now := time.Now() // first: if this goroutine is held up, the disk must not look worse for it
-	counts, length := r.notes.read(), r.timing.Lease.Std()
+	counts, length := r.notes.read(), r.timing().Lease.Std()
 	report("lease_seconds", length.Seconds())
 	report("lease_margin_seconds", r.LeaseMargin(r.from.Group.Lease()).Seconds())
 	report("lease_lost_total", float64(counts.leasesLost))

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.opentelemetry.io/otel/metric"
@@ -68,7 +69,8 @@ type Recorder struct {
 
 	cfg             Config
 	cluster, member string
-	timing          spec.Timing
+	first           spec.Timing // until Start
+	specified       atomic.Pointer[func() *store.Specification]
 	logger          *slog.Logger
 	notes           *notes // nil without a provider
 	renewals        renewals
@@ -85,7 +87,7 @@ type Recorder struct {
 // New returns the recorder of a member that starts with s. It takes notes at once, and reports from Start on. The error is the
 // MeterProvider's.
 func New(cfg Config, s *spec.Spec, member string, logger *slog.Logger) (*Recorder, error) {
-	r := &Recorder{cfg: cfg, cluster: s.Cluster, member: member, timing: s.Timing, logger: logger, stop: func() {}}
+	r := &Recorder{cfg: cfg, cluster: s.Cluster, member: member, first: s.Timing, logger: logger, stop: func() {}}
 	if cfg.MeterProvider == nil && cfg.TracerProvider == nil {
 		return r, nil
 	}
@@ -104,6 +106,9 @@ func New(cfg Config, s *spec.Spec, member string, logger *slog.Logger) (*Recorde
 
 // Start begins to report. Call it once. The error is the MeterProvider's.
 func (r *Recorder) Start(from Sources) error {
+	if from.Specification != nil {
+		r.specified.Store(&from.Specification)
+	}
 	if r.notes == nil {
 		return nil
 	}
@@ -129,6 +134,14 @@ func (r *Recorder) Start(from Sources) error {
 		r.units.close()
 	}
 	return nil
+}
+
+// timing is that of the latest specification.
+func (r *Recorder) timing() spec.Timing {
+	if latest := r.specified.Load(); latest != nil {
+		return (*latest)().Spec.Timing
+	}
+	return r.first
 }
 
 // Close records the failovers that have ended, and stops reporting. It leaves the providers open.

@@ -28,6 +28,7 @@ func TraceID(cluster, unit string, epoch uint64) trace.TraceID {
 // record makes metrics and traces of the failovers that have ended since it was called last.
 func (r *Recorder) record() {
 	traced := 0
+	r.tracker.timing = r.timing()
 	for _, event := range r.notes.takeEvents() {
 		for _, f := range r.tracker.take(event) {
 			r.instruments.count(&f)

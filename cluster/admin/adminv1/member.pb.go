@@ -7,13 +7,14 @@
 package adminv1
 
 import (
+	reflect "reflect"
+	sync "sync"
+	unsafe "unsafe"
+
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	durationpb "google.golang.org/protobuf/types/known/durationpb"
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
-	reflect "reflect"
-	sync "sync"
-	unsafe "unsafe"
 )
 
 const (
@@ -1722,7 +1723,7 @@ type Checkup struct {
 	// By how much its clock is ahead of that of the member that asked, and how far this may be wrong.
 	Ahead  *durationpb.Duration `protobuf:"bytes,3,opt,name=ahead,proto3" json:"ahead,omitempty"`
 	Within *durationpb.Duration `protobuf:"bytes,4,opt,name=within,proto3" json:"within,omitempty"`
-	// The version of its program, the number of its specification, and the leases that it was started with.
+	// The version of its program, the number of its specification, and the leases that it runs by.
 	Program string `protobuf:"bytes,5,opt,name=program,proto3" json:"program,omitempty"`
 	Spec    uint64 `protobuf:"varint,6,opt,name=spec,proto3" json:"spec,omitempty"`
 	Timing  string `protobuf:"bytes,7,opt,name=timing,proto3" json:"timing,omitempty"`
@@ -1735,6 +1736,9 @@ type Checkup struct {
 	Unlinked []string `protobuf:"bytes,11,rep,name=unlinked,proto3" json:"unlinked,omitempty"`
 	// The least that was left of its lease in the last minute.
 	LeaseMargin *durationpb.Duration `protobuf:"bytes,12,opt,name=lease_margin,json=leaseMargin,proto3" json:"lease_margin,omitempty"`
+	// If the timing is too short for the delays that it has measured: the lease that it needs, and all values in words.
+	AdvisedLease *durationpb.Duration `protobuf:"bytes,13,opt,name=advised_lease,json=advisedLease,proto3" json:"advised_lease,omitempty"`
+	TimingAdvice string               `protobuf:"bytes,14,opt,name=timing_advice,json=timingAdvice,proto3" json:"timing_advice,omitempty"`
 	// The alarms that only this member knows of.
 	Alarms        []*AlarmStatus `protobuf:"bytes,20,rep,name=alarms,proto3" json:"alarms,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1853,6 +1857,20 @@ func (x *Checkup) GetLeaseMargin() *durationpb.Duration {
 		return x.LeaseMargin
 	}
 	return nil
+}
+
+func (x *Checkup) GetAdvisedLease() *durationpb.Duration {
+	if x != nil {
+		return x.AdvisedLease
+	}
+	return nil
+}
+
+func (x *Checkup) GetTimingAdvice() string {
+	if x != nil {
+		return x.TimingAdvice
+	}
+	return ""
 }
 
 func (x *Checkup) GetAlarms() []*AlarmStatus {
@@ -1997,7 +2015,7 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\x0eExamineRequest\x12\x12\n" +
 	"\x04only\x18\x01 \x03(\tR\x04only\"A\n" +
 	"\vExamination\x122\n" +
-	"\amembers\x18\x01 \x03(\v2\x18.gendac.admin.v1.CheckupR\amembers\"\xcd\x03\n" +
+	"\amembers\x18\x01 \x03(\v2\x18.gendac.admin.v1.CheckupR\amembers\"\xb2\x04\n" +
 	"\aCheckup\x12\x16\n" +
 	"\x06member\x18\x01 \x01(\tR\x06member\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12/\n" +
@@ -2011,7 +2029,9 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\vcertificate\x18\n" +
 	" \x01(\tR\vcertificate\x12\x1a\n" +
 	"\bunlinked\x18\v \x03(\tR\bunlinked\x12<\n" +
-	"\flease_margin\x18\f \x01(\v2\x19.google.protobuf.DurationR\vleaseMargin\x124\n" +
+	"\flease_margin\x18\f \x01(\v2\x19.google.protobuf.DurationR\vleaseMargin\x12>\n" +
+	"\radvised_lease\x18\r \x01(\v2\x19.google.protobuf.DurationR\fadvisedLease\x12#\n" +
+	"\rtiming_advice\x18\x0e \x01(\tR\ftimingAdvice\x124\n" +
 	"\x06alarms\x18\x14 \x03(\v2\x1c.gendac.admin.v1.AlarmStatusR\x06alarms2\xc4\x03\n" +
 	"\x06Member\x12F\n" +
 	"\x06Status\x12\x1e.gendac.admin.v1.StatusRequest\x1a\x17.gendac.admin.v1.Status\"\x03\x90\x02\x01\x12L\n" +
@@ -2033,34 +2053,37 @@ func file_cluster_admin_adminv1_member_proto_rawDescGZIP() []byte {
 	return file_cluster_admin_adminv1_member_proto_rawDescData
 }
 
-var file_cluster_admin_adminv1_member_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
-var file_cluster_admin_adminv1_member_proto_goTypes = []any{
-	(*StatusRequest)(nil),         // 0: gendac.admin.v1.StatusRequest
-	(*ReadyRequest)(nil),          // 1: gendac.admin.v1.ReadyRequest
-	(*StopRequest)(nil),           // 2: gendac.admin.v1.StopRequest
-	(*Stopping)(nil),              // 3: gendac.admin.v1.Stopping
-	(*Readiness)(nil),             // 4: gendac.admin.v1.Readiness
-	(*Status)(nil),                // 5: gendac.admin.v1.Status
-	(*DiscoveryStatus)(nil),       // 6: gendac.admin.v1.DiscoveryStatus
-	(*MemberStatus)(nil),          // 7: gendac.admin.v1.MemberStatus
-	(*GroupStatus)(nil),           // 8: gendac.admin.v1.GroupStatus
-	(*InstanceStatus)(nil),        // 9: gendac.admin.v1.InstanceStatus
-	(*OverviewRequest)(nil),       // 10: gendac.admin.v1.OverviewRequest
-	(*Overview)(nil),              // 11: gendac.admin.v1.Overview
-	(*GroupCount)(nil),            // 12: gendac.admin.v1.GroupCount
-	(*MemberLoad)(nil),            // 13: gendac.admin.v1.MemberLoad
-	(*PhaseCount)(nil),            // 14: gendac.admin.v1.PhaseCount
-	(*AlarmStatus)(nil),           // 15: gendac.admin.v1.AlarmStatus
-	(*UnitsRequest)(nil),          // 16: gendac.admin.v1.UnitsRequest
-	(*UnitsResponse)(nil),         // 17: gendac.admin.v1.UnitsResponse
-	(*UnitStatus)(nil),            // 18: gendac.admin.v1.UnitStatus
-	(*UnitMove)(nil),              // 19: gendac.admin.v1.UnitMove
-	(*ExamineRequest)(nil),        // 20: gendac.admin.v1.ExamineRequest
-	(*Examination)(nil),           // 21: gendac.admin.v1.Examination
-	(*Checkup)(nil),               // 22: gendac.admin.v1.Checkup
-	(*durationpb.Duration)(nil),   // 23: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil), // 24: google.protobuf.Timestamp
-}
+var (
+	file_cluster_admin_adminv1_member_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+	file_cluster_admin_adminv1_member_proto_goTypes  = []any{
+		(*StatusRequest)(nil),         // 0: gendac.admin.v1.StatusRequest
+		(*ReadyRequest)(nil),          // 1: gendac.admin.v1.ReadyRequest
+		(*StopRequest)(nil),           // 2: gendac.admin.v1.StopRequest
+		(*Stopping)(nil),              // 3: gendac.admin.v1.Stopping
+		(*Readiness)(nil),             // 4: gendac.admin.v1.Readiness
+		(*Status)(nil),                // 5: gendac.admin.v1.Status
+		(*DiscoveryStatus)(nil),       // 6: gendac.admin.v1.DiscoveryStatus
+		(*MemberStatus)(nil),          // 7: gendac.admin.v1.MemberStatus
+		(*GroupStatus)(nil),           // 8: gendac.admin.v1.GroupStatus
+		(*InstanceStatus)(nil),        // 9: gendac.admin.v1.InstanceStatus
+		(*OverviewRequest)(nil),       // 10: gendac.admin.v1.OverviewRequest
+		(*Overview)(nil),              // 11: gendac.admin.v1.Overview
+		(*GroupCount)(nil),            // 12: gendac.admin.v1.GroupCount
+		(*MemberLoad)(nil),            // 13: gendac.admin.v1.MemberLoad
+		(*PhaseCount)(nil),            // 14: gendac.admin.v1.PhaseCount
+		(*AlarmStatus)(nil),           // 15: gendac.admin.v1.AlarmStatus
+		(*UnitsRequest)(nil),          // 16: gendac.admin.v1.UnitsRequest
+		(*UnitsResponse)(nil),         // 17: gendac.admin.v1.UnitsResponse
+		(*UnitStatus)(nil),            // 18: gendac.admin.v1.UnitStatus
+		(*UnitMove)(nil),              // 19: gendac.admin.v1.UnitMove
+		(*ExamineRequest)(nil),        // 20: gendac.admin.v1.ExamineRequest
+		(*Examination)(nil),           // 21: gendac.admin.v1.Examination
+		(*Checkup)(nil),               // 22: gendac.admin.v1.Checkup
+		(*durationpb.Duration)(nil),   // 23: google.protobuf.Duration
+		(*timestamppb.Timestamp)(nil), // 24: google.protobuf.Timestamp
+	}
+)
+
 var file_cluster_admin_adminv1_member_proto_depIdxs = []int32{
 	23, // 0: gendac.admin.v1.Status.lease:type_name -> google.protobuf.Duration
 	24, // 1: gendac.admin.v1.Status.as_of:type_name -> google.protobuf.Timestamp
@@ -2088,24 +2111,25 @@ var file_cluster_admin_adminv1_member_proto_depIdxs = []int32{
 	23, // 23: gendac.admin.v1.Checkup.ahead:type_name -> google.protobuf.Duration
 	23, // 24: gendac.admin.v1.Checkup.within:type_name -> google.protobuf.Duration
 	23, // 25: gendac.admin.v1.Checkup.lease_margin:type_name -> google.protobuf.Duration
-	15, // 26: gendac.admin.v1.Checkup.alarms:type_name -> gendac.admin.v1.AlarmStatus
-	0,  // 27: gendac.admin.v1.Member.Status:input_type -> gendac.admin.v1.StatusRequest
-	10, // 28: gendac.admin.v1.Member.Overview:input_type -> gendac.admin.v1.OverviewRequest
-	16, // 29: gendac.admin.v1.Member.Units:input_type -> gendac.admin.v1.UnitsRequest
-	20, // 30: gendac.admin.v1.Member.Examine:input_type -> gendac.admin.v1.ExamineRequest
-	1,  // 31: gendac.admin.v1.Member.Ready:input_type -> gendac.admin.v1.ReadyRequest
-	2,  // 32: gendac.admin.v1.Member.Stop:input_type -> gendac.admin.v1.StopRequest
-	5,  // 33: gendac.admin.v1.Member.Status:output_type -> gendac.admin.v1.Status
-	11, // 34: gendac.admin.v1.Member.Overview:output_type -> gendac.admin.v1.Overview
-	17, // 35: gendac.admin.v1.Member.Units:output_type -> gendac.admin.v1.UnitsResponse
-	21, // 36: gendac.admin.v1.Member.Examine:output_type -> gendac.admin.v1.Examination
-	4,  // 37: gendac.admin.v1.Member.Ready:output_type -> gendac.admin.v1.Readiness
-	3,  // 38: gendac.admin.v1.Member.Stop:output_type -> gendac.admin.v1.Stopping
-	33, // [33:39] is the sub-list for method output_type
-	27, // [27:33] is the sub-list for method input_type
-	27, // [27:27] is the sub-list for extension type_name
-	27, // [27:27] is the sub-list for extension extendee
-	0,  // [0:27] is the sub-list for field type_name
+	23, // 26: gendac.admin.v1.Checkup.advised_lease:type_name -> google.protobuf.Duration
+	15, // 27: gendac.admin.v1.Checkup.alarms:type_name -> gendac.admin.v1.AlarmStatus
+	0,  // 28: gendac.admin.v1.Member.Status:input_type -> gendac.admin.v1.StatusRequest
+	10, // 29: gendac.admin.v1.Member.Overview:input_type -> gendac.admin.v1.OverviewRequest
+	16, // 30: gendac.admin.v1.Member.Units:input_type -> gendac.admin.v1.UnitsRequest
+	20, // 31: gendac.admin.v1.Member.Examine:input_type -> gendac.admin.v1.ExamineRequest
+	1,  // 32: gendac.admin.v1.Member.Ready:input_type -> gendac.admin.v1.ReadyRequest
+	2,  // 33: gendac.admin.v1.Member.Stop:input_type -> gendac.admin.v1.StopRequest
+	5,  // 34: gendac.admin.v1.Member.Status:output_type -> gendac.admin.v1.Status
+	11, // 35: gendac.admin.v1.Member.Overview:output_type -> gendac.admin.v1.Overview
+	17, // 36: gendac.admin.v1.Member.Units:output_type -> gendac.admin.v1.UnitsResponse
+	21, // 37: gendac.admin.v1.Member.Examine:output_type -> gendac.admin.v1.Examination
+	4,  // 38: gendac.admin.v1.Member.Ready:output_type -> gendac.admin.v1.Readiness
+	3,  // 39: gendac.admin.v1.Member.Stop:output_type -> gendac.admin.v1.Stopping
+	34, // [34:40] is the sub-list for method output_type
+	28, // [28:34] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_cluster_admin_adminv1_member_proto_init() }

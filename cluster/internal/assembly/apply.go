@@ -75,9 +75,6 @@ func (n *Member) check(was *spec.Spec, next *store.Specification, o admin.ApplyO
 	if was.Cluster != next.Spec.Cluster {
 		return fmt.Errorf("%w: the cluster is called %s, and the specification is of %s", admin.ErrFixed, was.Cluster, next.Spec.Cluster)
 	}
-	if a, b := was.Timing.OfLeases(), next.Spec.Timing.OfLeases(); a != b {
-		return fmt.Errorf("%w: the timing of leases is %s, and not %s: stop all members, and start them with an empty state and the new one", admin.ErrFixed, a, b)
-	}
 	records := n.records.View()
 	if lack := unheard(was, next.Spec, &records); len(lack) > 0 && !o.Ahead && !o.DryRun {
 		return fmt.Errorf("%w: %s. Start members with a program that has them, or allow it: Ahead, or --ahead", admin.ErrNoProgram, strings.Join(lack, ", "))

@@ -58,6 +58,8 @@ type Hooks struct {
 type Transport interface {
 	// Send is genleader.HubConfig.Send.
 	Send(to string, frame []byte) error
+	// SendControl is genleader.HubConfig.SendControl.
+	SendControl(to string, frame []byte) error
 	// SetPeers says whom to dial: addresses by name.
 	SetPeers(addrs map[string]string)
 	// Review drops the links of peers that are no longer Known.

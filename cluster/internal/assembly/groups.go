@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
@@ -27,9 +26,10 @@ var ErrStopping = errors.New("node: the member is stopping")
 // newHub makes what all groups of this member share: one link to each peer, one ticker.
 func (n *Member) newHub() error {
 	hub, err := genleader.NewHub(n.cfg.System, genleader.HubConfig{
-		Self:   genleader.Member{Name: n.cfg.Name, Incarnation: n.incarnation},
-		Send:   n.transport.Send,
-		Logger: n.cfg.Logger,
+		Self:        genleader.Member{Name: n.cfg.Name, Incarnation: n.incarnation},
+		Send:        n.transport.Send,
+		SendControl: n.transport.SendControl,
+		Logger:      n.cfg.Logger,
 	})
 	n.hub = hub
 	return err
@@ -91,14 +91,6 @@ func (n *Member) completed(cfg genleader.Config) genleader.Config {
 	}
 	n.electorate(&cfg)
 	return cfg
-}
-
-func (n *Member) timing() genleader.Timing {
-	t := n.cfg.Own.Spec.Timing
-	return genleader.Timing{
-		Heartbeat: time.Duration(t.Heartbeat), Election: time.Duration(t.Election),
-		Lease: time.Duration(t.Lease), StartAfter: time.Duration(t.StartAfter),
-	}
 }
 
 // startGroupTree spawns the supervisor of users' groups. None is ever restarted: its state is that of its incarnation.

@@ -104,6 +104,7 @@ func (n *Member) Connect(transport Transport) error {
 func (n *Member) Watch() {
 	go n.watchGroup()
 	go n.watchSpecification()
+	go n.watchTiming()
 	go n.watchEvents()
 	go n.watchPeers()
 }
@@ -114,11 +115,12 @@ func (n *Member) newGroup() error {
 	n.usersDict = n.dict.Protected(store.Reserved)
 	n.records = store.Open(n.dict, n.cfg.Logger) // before the group begins: see store.Open
 	cfg := genleader.Config{
-		Timing:    n.timing(),
-		Leases:    true,
-		Behaviour: n.dict.Behaviour(),
-		Event:     n.happened,
-		Logger:    n.cfg.Logger,
+		Timing:      n.timing(),
+		AwaitTiming: true,
+		Leases:      true,
+		Behaviour:   n.dict.Behaviour(),
+		Event:       n.happened,
+		Logger:      n.cfg.Logger,
 	}
 	if n.store != nil {
 		cfg.Storage = n.store.Log()
@@ -145,7 +147,7 @@ func (n *Member) tell(pid *atomic.Pointer[actor.PID], msg any) {
 // Start spawns the agent and the leader before the group: they hear of everything from its first entry on.
 func (n *Member) Start() error {
 	own := agent.Config{
-		Self: n.member(), Timing: n.cfg.Own.Spec.Timing, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
+		Self: n.member(), Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
 		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },
 		Shown: n.roles.Touch,

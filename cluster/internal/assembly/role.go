@@ -76,7 +76,7 @@ func (n *Member) unitsHere() []model.Unit {
 
 // Alive implements node.Node.Alive.
 func (n *Member) Alive(ctx context.Context) error {
-	lease := n.cfg.Own.Spec.Timing.Lease
+	lease := n.Specification().Spec.Timing.Lease
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(lease))
 	defer cancel()
 	if _, err := n.group.Inspect(ctx); err != nil {

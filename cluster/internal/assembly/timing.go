@@ -1,0 +1,86 @@
+package assembly
+
+import (
+	"fmt"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
+)
+
+func groupTiming(t spec.Timing) genleader.Timing {
+	return genleader.Timing{Heartbeat: t.Heartbeat.Std(), Election: t.Election.Std(), Lease: t.Lease.Std(), StartAfter: t.StartAfter.Std()}
+}
+
+// timing is that of the cluster's specification, or of this member's file until that is known.
+func (n *Member) timing() genleader.Timing { return groupTiming(n.Specification().Spec.Timing) }
+
+// watchTiming tells the group the timing of the stored specification. The member's file has no say.
+func (n *Member) watchTiming() {
+	news := make(chan struct{}, 1)
+	feed := n.records.Feed(store.OnlyMembers, func() { news <- struct{}{} }) // it rings once for all that waits
+	defer feed.Close()
+	deviating := map[model.Member]string{}
+	for {
+		select {
+		case <-news:
+		case <-n.ended:
+			return
+		}
+		for _, r := range feed.Take().Members {
+			if deviating[r.Member] = r.Timing; r.Timing == "" {
+				delete(deviating, r.Member)
+			}
+		}
+		s := n.records.Specification()
+		if s == nil {
+			continue
+		}
+		t := groupTiming(s.Spec.Timing)
+		for _, own := range deviating {
+			t = covering(t, own)
+		}
+		if err := n.group.SetTiming(t); err != nil {
+			n.cfg.Logger.Error("the group keeps its timing", slog.Any("err", err))
+		}
+	}
+}
+
+// covering makes a timing safe beside a member of an older release, which holds leases and waits for them as its own file
+// says: the shorter lease and the longer wait. Own is the text of spec.Timing.OfLeases.
+func covering(t genleader.Timing, own string) genleader.Timing {
+	for field := range strings.SplitSeq(own, ", ") {
+		name, value, _ := strings.Cut(field, " ")
+		switch d, err := time.ParseDuration(value); {
+		case err != nil:
+		case name == "lease" && d < t.Lease:
+			t.Lease, t.Heartbeat = d, min(t.Heartbeat, max(d/10, time.Millisecond))
+		case name == "start_after":
+			t.StartAfter = max(t.StartAfter, d)
+		}
+	}
+	return t
+}
+
+// AdviseTiming returns a lease, and a sentence with all values, if a timing is too short for the measured delays.
+func AdviseTiming(t spec.Timing, d genleader.Delays) (lease time.Duration, advice string) {
+	heartbeat, election := t.Heartbeat.Std(), t.Election.Std()
+	// A lease is two rounds old when it arrives, and must last through the wait for the leader and the election of the next.
+	others := 2*max(heartbeat, d.RoundTrip) + d.RoundTrip*7/2 + 3*d.Write
+	wait := max(election-3*d.RoundTrip, election*3/5) // on slow links the group shortens it
+	if heartbeat+d.Stall <= wait && wait+others <= t.Lease.Std()*9/10 {
+		return 0, ""
+	}
+	const step = 100 * time.Millisecond
+	up := func(d time.Duration) time.Duration { return (d + step - 1).Truncate(step) }
+	election = max(election, up(heartbeat+d.Stall*3/2+3*d.RoundTrip))
+	lease = max(t.Lease.Std(), up((election+others)*3/2))
+	margin := max(t.ClockMargin.Std(), up(lease/5))
+	return lease, fmt.Sprintf("round trips take %v, writes to disk %v, and stalls up to %v, which needs timing: {election: %v, lease: %v, start_after: %v, clock_margin: %v}",
+		d.RoundTrip.Round(time.Millisecond), d.Write.Round(time.Millisecond), d.Stall.Round(time.Millisecond),
+		election, lease, max(t.StartAfter.Std(), lease+margin+step), margin)
+}
