@@ -49,7 +49,7 @@ func TestTheDoctorFindsWhatIsWrongOnOtherMembers(t *testing.T) {
 		c.nodes[name] = n
 	}
 	findings := func() string {
-		time.Sleep(20 * time.Millisecond)
+		time.Sleep(200 * time.Millisecond)
 		w1 := admin.Client{Addr: c.nodes["w1"].Admin()}
 		members, err1 := w1.Examine(t.Context())
 		o, err2 := w1.Overview(t.Context(), admin.Selection{})

@@ -29,6 +29,15 @@ func newSite(t *testing.T) *site {
 	return s
 }
 
+// eventually looks seldom: these tests wait for seconds, side by side, and their members need the CPU to keep default leases.
+func (s *site) eventually(what string, ok func() bool) {
+	s.t.Helper()
+	s.cluster.eventually(what, func() bool {
+		time.Sleep(50 * time.Millisecond)
+		return ok()
+	})
+}
+
 // file is a specification of these members.
 func (s *site) file(members ...string) *spec.Spec {
 	s.t.Helper()
