@@ -1,7 +1,6 @@
 package gendactest
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -22,6 +21,16 @@ const postponed = 30 * time.Second
 
 // strike does one fault, and plans its end.
 func (r *run) strike(f fault) {
+	if r.now() < r.calmUntil {
+		r.plan(r.calmUntil, func() { r.strike(f) })
+		return
+	}
+	r.follow()
+	if wishOf[f.what] != model.NothingAsked || mutations[f.what] != nil {
+		r.operate(f)
+		r.plan(r.now()+max(f.last, missEvery), r.supervise) // which starts a member that was added
+		return
+	}
 	end, err := r.inflict(f)
 	if errors.Is(err, errNotYet) && r.now() < r.opened+f.at+postponed {
 		r.plan(r.now()+missEvery, func() { r.strike(f) })
@@ -29,27 +38,32 @@ func (r *run) strike(f fault) {
 	}
 	r.judge.count(f, err)
 	if end != nil {
-		r.plan(r.now()+f.last, end)
+		r.lasting++
+		r.plan(r.now()+f.last, func() {
+			r.lasting--
+			end()
+		})
 	}
 }
 
 // inflict begins a fault, and returns what ends it if it lasts.
 func (r *run) inflict(f fault) (end func(), err error) {
 	switch f.what {
-	case "switchover":
-		return nil, r.switchover(f.on[0])
 	case "crash":
 		s := r.place(f.on[0])
 		if s == nil {
 			return nil, fmt.Errorf("nobody is %s", f.on[0])
 		}
 		r.judge.note("%v crashes", s)
+		r.causes.add(cause{kind: failed, member: s.member.Name(), group: s.name.Unit.Group}, 0)
 		s.ctx.Fail(errCrash)
 		return nil, nil
 	case "clock":
 		r.clocks[f.on[0]] = f.by.Seconds()
 		r.judge.note("from its next start on, the clock of %s is %+.0f%% fast", f.on[0], f.by.Seconds())
 		return nil, nil
+	case "fail-stop":
+		return nil, r.failStop(f)
 	case "break-fence":
 		r.judge.note("fences fail for %v", f.last)
 		r.brokenFences.Add(1)
@@ -60,8 +74,15 @@ func (r *run) inflict(f fault) (end func(), err error) {
 		return nil, fmt.Errorf("nobody is %s", f.on[0])
 	case m.dead.Load():
 		return nil, fmt.Errorf("%s is down", m.Name())
+	case slices.Contains(restarts, f.what):
+		return r.takeDown(f, m)
 	default:
-		return r.trouble(f, m)
+		if end, err = r.trouble(f, m); err == nil {
+			for _, name := range append([]string{m.Name()}, f.on[1:]...) {
+				r.causes.add(cause{kind: impaired, member: name}, f.last)
+			}
+		}
+		return end, err
 	}
 }
 
@@ -69,8 +90,6 @@ func (r *run) inflict(f fault) (end func(), err error) {
 func (r *run) trouble(f fault, m *Member) (end func(), err error) {
 	name := m.Name()
 	switch f.what {
-	case "kill", "kill-proven", "leave":
-		return r.takeDown(f, m)
 	case "pause":
 		r.judge.note("%s is paused", name)
 		m.paused.Store(true)
@@ -162,25 +181,9 @@ func (r *run) find(who string) *Member {
 func (r *run) place(who string) *stay {
 	role, unit, _ := strings.Cut(who, ":")
 	for _, s := range r.judge.present() {
-		if s.start.Role.String() == role && strings.HasPrefix(s.instance, unit+"/") && (role != app.Active.String() || s.ctx.Active()) {
+		if s.start.Role.String() == role && strings.HasPrefix(s.instance, r.unitNow(unit)+"/") && (role != app.Active.String() || s.ctx.Active()) {
 			return s
 		}
 	}
-	return nil
-}
-
-// switchover asks a member for it, as an operator does.
-func (r *run) switchover(unit string) error {
-	m := r.leader()
-	var name model.Unit
-	if m == nil || name.UnmarshalText([]byte(unit)) != nil {
-		return errors.New("no member leads")
-	}
-	r.judge.note("somebody asks for a switchover of %s", unit)
-	r.calls.Go(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), callTime)
-		defer cancel()
-		_, _ = m.core.Control().Ask(ctx, model.Wish{What: model.Move, Unit: name, Until: time.Now().Add(10 * time.Second)})
-	})
 	return nil
 }

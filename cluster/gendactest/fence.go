@@ -22,7 +22,7 @@ func (m *Member) fence(ctx context.Context, f planner.Fence, _ []string) error {
 	}
 	d := chance(r.seed, numberOf(name), uint64(r.now()))
 	select {
-	case <-time.After(d.between(0, r.spec.Timing.Lease.Std()*3/4, time.Millisecond)):
+	case <-time.After(d.between(0, r.first.Timing.Lease.Std()*3/4, time.Millisecond)):
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -34,6 +34,8 @@ func (m *Member) fence(ctx context.Context, f planner.Fence, _ []string) error {
 		return errFenceMemory
 	}
 	r.judge.note("the fence of %s powers %s off", f.Group, name)
+	r.judgeFence(m, target)
+	r.causes.add(cause{kind: down, member: name}, lookEvery)
 	target.die(poweredOff)
 	return nil
 }

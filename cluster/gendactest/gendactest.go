@@ -90,7 +90,11 @@ func (c *settings) scripts(s *spec.Spec, apps app.Registry) (scripts []script, e
 	}
 	members := slices.Sorted(maps.Keys(s.Members))
 	for i := range uint64(max(c.seeds, 1)) {
-		scripts = append(scripts, draw(c.first+i, c.within, c.every, members, units))
+		if c.operations {
+			scripts = append(scripts, drawOperations(c.first+i, c, s))
+		} else {
+			scripts = append(scripts, draw(c.first+i, c.within, c.every, members, units))
+		}
 	}
 	return scripts, nil
 }
@@ -139,6 +143,9 @@ func search(t *testing.T, c *settings, s *spec.Spec, apps app.Registry, full scr
 	}
 	shrink(full.faults, func(faults []fault) bool {
 		shorter := script{full.seed, faults}
+		if shorter.fits(s) != nil { // it names a member that it no longer adds
+			return false
+		}
 		out := play(t, c, s, apps, shorter)
 		i := slices.IndexFunc(out.problems, func(p problem) bool { return p.kind == f.found.kind })
 		if i >= 0 {

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // A problem is what a run has found. Those of one kind count as the same when a script is made shorter.
@@ -34,13 +36,22 @@ const wrong = "WRONG: "
 type stay struct {
 	member   *Member
 	instance string
-	fast     bool // the death of a process is proof enough that it acts no more
+	name     model.Instance // the same
+	unit     spec.Unit      // as its member knew it at the start; without rules if it was removed by then
+	address  string         // that it holds while it is active; empty: none
+	fast     bool           // the death of a process is proof enough that it acts no more
 	ctx      *app.Context
 	start    app.Start
 	app      app.App
 	runs     bool          // its Start has returned
 	over     bool          // its Stop has returned, or its next role has begun
 	ended    time.Duration // when
+
+	began, left  time.Duration // when it entered its role, and was told to leave it
+	lost         time.Duration // when its process ended while it ran; zero: it did not
+	leaseAtDeath time.Time
+	busyUntil    time.Duration // until when its stops fail
+	release      func()        // ends the record of a failed stop; nil: there is none
 }
 
 func (s *stay) String() string {
@@ -49,6 +60,11 @@ func (s *stay) String() string {
 
 // acts says whether it may act now, as far as its application can know.
 func (s *stay) acts() bool { return !s.over && !s.member.dead.Load() && s.ctx.Active() }
+
+func instanceNamed(name string) (i model.Instance) {
+	_ = i.UnmarshalText([]byte(name)) // the agent has made the name from an Instance
+	return i
+}
 
 type bequest struct {
 	epoch    uint64
@@ -60,18 +76,23 @@ type judge struct {
 	run *run
 	mu  sync.Mutex
 
-	stays    []*stay
-	newest   map[string]*stay              // by instance: the latest activation
-	owners   map[string]map[uint64]*Member // by instance: to whom each epoch belongs
-	left     map[string]bequest            // by instance: what the newest active one to have stopped has left
-	events   []event
-	problems []problem
-	misses   []problem // they do not end the run
-	tally    tally
+	versions  []*spec.Units // all that may have been stored
+	stays     []*stay
+	holders   []*stay                       // the latest activation of each instance with each address
+	stopped   []*stay                       // active roles that a living member has left
+	unstopped []*stay                       // whose stop has failed at some time
+	active    map[model.Unit]*stay          // the latest activation
+	newest    map[string]*stay              // by instance: the latest activation
+	owners    map[string]map[uint64]*Member // by instance: to whom each epoch belongs
+	left      map[string]bequest            // by instance: what the newest active one to have stopped has left
+	events    []event
+	problems  []problem
+	misses    []problem // they do not end the run
+	tally     tally
 }
 
 func newJudge(r *run) *judge {
-	return &judge{run: r, tally: newTally(), newest: map[string]*stay{}, owners: map[string]map[uint64]*Member{}, left: map[string]bequest{}}
+	return &judge{run: r, tally: newTally(), active: map[model.Unit]*stay{}, newest: map[string]*stay{}, owners: map[string]map[uint64]*Member{}, left: map[string]bequest{}}
 }
 
 // tell adds a line to the timeline. It is called with mu held.
@@ -81,10 +102,14 @@ func (j *judge) tell(format string, args ...any) {
 
 // blame adds the first problem of its kind. It is called with mu held.
 func (j *judge) blame(kind, format string, args ...any) {
+	j.blameAt(j.run.now(), kind, fmt.Sprintf(format, args...))
+}
+
+func (j *judge) blameAt(at time.Duration, kind, text string) {
 	if slices.ContainsFunc(j.problems, func(p problem) bool { return p.kind == kind }) {
 		return
 	}
-	p := problem{kind, j.run.now(), fmt.Sprintf(format, args...)}
+	p := problem{kind, at, text}
 	j.problems = append(j.problems, p)
 	j.events = append(j.events, event{p.at, wrong + p.text})
 }
@@ -107,14 +132,17 @@ func (j *judge) failed() bool {
 	return len(j.problems) > 0
 }
 
-// enters is called before Start. Was is the role from which the same value of the application comes.
-func (j *judge) enters(m *Member, ctx *app.Context, s app.Start, was *stay, a app.App) *stay {
+// enters is called before Start.
+func (j *judge) enters(w *watchedApp, ctx *app.Context, s app.Start) *stay {
+	m, was := w.member, w.stay
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if was != nil && !was.over {
 		was.over, was.ended = true, j.run.now()
 	}
-	next := &stay{member: m, instance: ctx.Instance(), fast: j.run.fast[ctx.Instance()], ctx: ctx, start: s, app: a}
+	next := &stay{member: m, instance: ctx.Instance(), name: instanceNamed(ctx.Instance()), address: w.address, ctx: ctx, start: s, app: w.App, began: j.run.now()}
+	next.unit, _ = m.core.Specification().Units.Find(next.name.Unit)
+	next.fast = j.run.first.Applications[original(next.name.App)].Failover == spec.Fast
 	j.stays = append(j.stays, next)
 	acting.Store(ctx, next)
 	j.tell("%s starts as %s on %s: %v, epoch %d", next.instance, s.Role, m.self.Name, s, s.Epoch)
@@ -133,6 +161,11 @@ func (j *judge) enters(m *Member, ctx *app.Context, s app.Start, was *stay, a ap
 
 // awaitEnd finds a role that does not end in time after it was left.
 func (j *judge) awaitEnd(s *stay) {
+	j.mu.Lock()
+	if s.left = j.run.now(); s.start.Role == app.Active && s.runs && !s.member.dead.Load() {
+		j.stopped = append(j.stopped, s)
+	}
+	j.mu.Unlock()
 	if s.ctx.StopTimeout() == 0 {
 		return
 	}
@@ -156,22 +189,6 @@ func (j *judge) own(s *stay) {
 		j.blame("epoch", "%v: the epoch belongs to %s", s, owner.self.Name)
 	}
 	owners[s.start.Epoch] = s.member
-}
-
-// activated holds a new activation against the one before.
-func (j *judge) activated(s *stay) {
-	was := j.newest[s.instance]
-	if was != nil && s.start.Epoch < was.start.Epoch {
-		j.blame("epoch", "%v acts after %v", s, was)
-		return
-	}
-	if was != nil && s.start.Epoch > was.start.Epoch && !was.over && was.ctx.Err() == nil {
-		held := was.ctx.HeldUntil()
-		if proven := was.member.dead.Load() && s.fast || was.member.proven.Load(); !held.IsZero() && !proven {
-			j.blame("two", "%v is active, and the lease of %v runs for %v more", s, was, time.Until(held).Round(time.Millisecond))
-		}
-	}
-	j.newest[s.instance] = s
 }
 
 func (j *judge) entered(s *stay) {

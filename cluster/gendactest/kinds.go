@@ -2,6 +2,7 @@ package gendactest
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/gendac/gendac/cluster/spec"
@@ -15,6 +16,11 @@ const (
 	aPlace                // active:UNIT or standby:UNIT
 	anyMember             // either of the two
 	aUnit
+	aGroup
+	anApp
+	aVIP // an application with an address
+	aMode
+	aNewMember // any name
 )
 
 // A kind describes the lines of a script that have one verb.
@@ -27,6 +33,8 @@ type kind struct {
 var (
 	oneMember  = []noun{anyMember}
 	twoMembers = []noun{anyMember, aMember}
+	oneGroup   = []noun{aGroup}
+	oneApp     = []noun{anApp}
 	oneUnit    = []noun{aUnit}
 )
 
@@ -49,8 +57,43 @@ var kinds = map[string]kind{
 	"hide":        {on: oneMember, lasts: true, often: 1},
 	"clock":       {on: []noun{aMember}, by: true, often: 1},
 	"crash":       {on: []noun{aPlace}, often: 2},
+	"fail-stop":   {on: oneUnit, lasts: true},
 	"break-fence": {lasts: true},
-	"switchover":  {on: oneUnit, often: 3},
+
+	"wipe":        {on: oneMember, lasts: true},
+	"old-file":    {on: oneMember, lasts: true},
+	"reinstall":   {on: oneMember, lasts: true},
+	"wrong-lease": {on: oneMember, lasts: true},
+
+	"switchover": {on: oneUnit, often: 3},
+	"move":       {on: []noun{aUnit, aMember}},
+	"restart":    {on: oneUnit},
+	"rebalance":  {},
+	"clear":      {on: oneUnit},
+	"block":      {on: oneMember, lasts: true},
+	"drain":      {on: oneMember, lasts: true},
+	"unpermit":   {on: []noun{aUnit, anyMember}, lasts: true},
+	"halt":       {on: oneUnit, lasts: true},
+	"lock":       {on: oneUnit, lasts: true},
+	"pause-unit": {on: oneUnit, lasts: true},
+	"mode":       {on: []noun{aMode}, lasts: true},
+
+	"confirm-stopped": {on: []noun{aUnit, anyMember}},
+
+	"rename-app":   {on: oneApp},
+	"move-app":     {on: []noun{anApp, aGroup}},
+	"swap-vips":    {on: []noun{aVIP, aVIP}},
+	"redefine":     {on: oneApp},
+	"reconfigure":  {on: oneApp},
+	"rename-group": {on: oneGroup},
+	"drop-group":   {on: oneGroup},
+	"scale":        {on: oneGroup},
+	"reorder":      {on: oneGroup},
+	"retime":       {},
+	"budget":       {},
+	"add":          {on: []noun{aNewMember}},
+	"remove":       {on: oneMember},
+	"rollback":     {},
 }
 
 // theLeader names the member that leads at that moment. No member can have this name.
@@ -71,7 +114,17 @@ func (s script) fits(what *spec.Spec) error {
 
 // vocabulary returns the words that may stand for each noun.
 func (s script) vocabulary(what *spec.Spec) map[noun][]string {
-	words := map[noun][]string{aMember: what.Candidates()}
+	words := map[noun][]string{aMember: what.Candidates(), anApp: slices.Sorted(maps.Keys(what.Applications)), aMode: slices.Sorted(maps.Keys(what.Modes))}
+	for _, f := range s.faults {
+		if f.what == "add" && !slices.Contains(words[aMember], f.on[0]) {
+			words[aMember] = append(words[aMember], f.on[0])
+		}
+	}
+	words[aNewMember] = words[aMember]
+	words[aVIP] = slices.DeleteFunc(slices.Clone(words[anApp]), func(name string) bool { return what.Applications[name].VIP == nil })
+	for _, g := range what.Groups {
+		words[aGroup] = append(words[aGroup], g.Name)
+	}
 	for _, u := range what.Units().All {
 		name := u.Name.String()
 		words[aUnit] = append(words[aUnit], name)

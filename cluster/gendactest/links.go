@@ -75,9 +75,24 @@ func (n *network) dial() {
 }
 
 func (n *network) canDial(a, b *Member) bool {
+	return a != b && n.route(way{a.Name(), b.Name()}).sender == nil && a.dials[b.Name()] != "" && n.connects(a, b)
+}
+
+// connects says whether a new connection between two processes would work.
+func (n *network) connects(a, b *Member) bool {
 	there, back := n.between(a, b)
 	answers := func(m *Member) bool { return !m.gone && !m.paused.Load() && n.hidden[m.Name()] == 0 }
-	return a != b && there.sender == nil && a.dials[b.Name()] != "" && there.open() && back.open() && answers(a) && answers(b)
+	return there.open() && back.open() && answers(a) && answers(b)
+}
+
+// reachable returns the process of a name that a member can connect to, with or without a link; nil if there is none.
+func (n *network) reachable(from *Member, name string) *Member {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if peer := n.members[name]; peer != nil && n.connects(from, peer) {
+		return peer
+	}
+	return nil
 }
 
 // admits asks a member about a peer. It releases mu meanwhile, because the member may use the network.

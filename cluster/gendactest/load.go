@@ -130,7 +130,7 @@ func (r *run) judgeWrites() {
 	lost := 0
 	for _, a := range r.kept.acked {
 		ctx, cancel := context.WithTimeout(context.Background(), callTime)
-		there, err := r.writes.read(ctx, r.members[slices.Min(slices.Collect(maps.Keys(r.members)))], a.key)
+		there, err := r.writes.read(ctx, (&Cluster{run: r}).Members()[0], a.key)
 		cancel()
 		switch {
 		case err != nil:

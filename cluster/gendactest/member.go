@@ -19,6 +19,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
 )
@@ -27,6 +28,7 @@ import (
 type Member struct {
 	run       *run
 	self      genleader.Member // on its links
+	before    *Member          // the process before it on this machine; nil: none
 	file      *spec.Spec       // that it was started with
 	core      *assembly.Member
 	system    *actor.ActorSystem
@@ -69,7 +71,7 @@ func (r *run) start(name string, file *spec.Spec) error {
 	if err != nil {
 		return err
 	}
-	m := &Member{run: r, self: genleader.Member{Name: name}, file: file, system: actorstest.System(), drive: r.driveOf(name)}
+	m := &Member{run: r, self: genleader.Member{Name: name}, before: r.members[name], file: file, system: newSystem(), drive: r.driveOf(name)}
 	m.system.ProcessRegistry.Address = addressOf(name)
 	m.port = process.Connect(m.system, m)
 	number := uint64(len(r.everybody))
@@ -95,6 +97,15 @@ func (r *run) start(name string, file *spec.Spec) error {
 	m.core.Watch()
 	go m.awaitExit()
 	return nil
+}
+
+// newSystem returns an actor system with one of the 1,024 tables of actors: the one with its only process. Marking the others would be most
+// of the work of the garbage collector.
+func newSystem() *actor.ActorSystem {
+	s := actorstest.System()
+	table := s.ProcessRegistry.LocalPIDs
+	table.LocalPIDs = append(table.LocalPIDs[:0:0], table.GetBucket("eventstream"))
+	return s
 }
 
 // incarnation is genleader.NewIncarnation with the number of the process in place of the random bits.
@@ -133,13 +144,32 @@ func (m *Member) hooks() assembly.Hooks {
 	}
 }
 
+// observeAgent records the failures of applications, which the judge cannot see from outside: a failed check, ctx.Fail, ctx.End.
 func (m *Member) observeAgent(c *agent.Config) {
-	stop := c.Condemned
+	causes, stop, shown, here := &m.run.causes, c.Condemned, c.Shown, c.Here
 	c.Condemned = func(reason error) {
 		m.condemned.Store(true)
+		causes.add(cause{kind: down | sentAway, member: m.Name()}, m.core.StopTimeout())
 		stop(reason)
 	}
+	if !m.run.operations {
+		return
+	}
+	c.Restarted = func(instance string) {
+		causes.add(cause{kind: failed, member: m.Name(), group: instanceNamed(instance).Unit.Group}, 0)
+	}
+	c.Shown = func(unit model.Unit) {
+		for _, r := range here.Reports() {
+			if last, is := endsFor[r.Phase]; is && r.Instance.Unit == unit && !m.dead.Load() {
+				causes.add(cause{kind: failed, member: m.Name(), group: unit.Group}, last)
+			}
+		}
+		shown(unit)
+	}
 }
+
+// endsFor has the phases in which an application has ended by itself, and for how long that counts.
+var endsFor = map[model.Phase]time.Duration{model.Failed: 0, model.Completed: forever}
 
 // An exit is how a process ends.
 type exit uint8
@@ -153,9 +183,13 @@ const (
 
 // die ends the process at once, and reports whether it was alive.
 func (m *Member) die(how exit) bool {
-	if how == provenDead || how == poweredOff {
+	if how == provenDead {
 		m.proven.Store(true)
 	}
+	for p := m; p != nil && how == poweredOff; p = p.before {
+		p.proven.Store(true)
+	}
+	m.run.judge.dies(m)
 	if !m.dead.CompareAndSwap(false, true) {
 		return false
 	}

@@ -79,7 +79,10 @@ type arrival struct {
 }
 
 func newNetwork(seed uint64, base condition) *network {
-	return &network{seed: seed, began: time.Now(), base: base, members: map[string]*Member{}, ways: map[way]*route{}, hidden: map[string]int{}}
+	return &network{
+		seed: seed, began: time.Now(), base: base, timer: time.NewTimer(0),
+		members: map[string]*Member{}, ways: map[way]*route{}, hidden: map[string]int{},
+	}
 }
 
 func (n *network) route(w way) *route {
@@ -155,15 +158,21 @@ func (n *network) add(q *route, it item) {
 
 // wake sets the timer for the first arrival.
 func (n *network) wake() {
-	if len(n.due) == 0 {
-		return
+	if len(n.due) > 0 {
+		n.timer.Reset(time.Until(n.due[0].at))
 	}
-	in := time.Until(n.due[0].at)
-	if n.timer == nil {
-		n.timer = time.AfterFunc(in, n.deliver)
-		return
+}
+
+// carry delivers until the run is over. A goroutine for each arrival would spend most of its time growing its stack.
+func (n *network) carry(over <-chan struct{}) {
+	for {
+		select {
+		case <-n.timer.C:
+			n.deliver()
+		case <-over:
+			return
+		}
 	}
-	n.timer.Reset(in)
 }
 
 // deliver lets in what is due, one direction after the other.

@@ -19,6 +19,7 @@ type settings struct {
 	within     time.Duration
 	every      time.Duration
 	patience   time.Duration
+	operations bool
 	inMemory   bool
 	before     func()
 	loads      []load
@@ -110,3 +111,8 @@ func Bandwidth(bitsPerSecond int64) Option {
 	}
 	return func(c *settings) { c.links.perKB = 8000 * time.Second / time.Duration(bitsPerSecond) }
 }
+
+// Operations has seeds draw from all faults and from what operators do: every wish, changed specifications and their rollback, adding and
+// removing members, restarts with a wrong file or an empty directory. It also has the run judge liveness: no healthy active stops without a
+// cause of its own, and no unit stays down that could run. See docs/testing.md.
+func Operations() Option { return func(c *settings) { c.operations = true } }

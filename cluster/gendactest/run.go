@@ -30,31 +30,50 @@ type run struct {
 	*settings
 	seed   uint64
 	script script
-	spec   *spec.Spec
-	units  *spec.Units
+	first  *spec.Spec
 	apps   app.Registry
-	fast   map[string]bool // by instance
 	began  time.Time
 	opened time.Duration // when the cluster was well for the first time
 	ends   time.Duration // when nobody looked any more
 	over   chan struct{} // closed then
 	bubble string        // as it is called in stacks
 
+	site
+	progress
 	net       *network
 	judge     *judge
-	drives    map[string]*drive
-	clocks    map[string]float64 // by how many percent the clock of a name is fast
-	membersMu sync.Mutex         // held by the driver while it changes them, and by others while they read
-	members   map[string]*Member // the latest process of each name
-	everybody []*Member
-	names     []string       // of all members that the run may have
-	down      map[string]int // how many faults keep a member from starting
-	files     map[*spec.Spec]*store.Specification
-	agenda    []task
-	calls     sync.WaitGroup
-	loading   atomic.Bool
+	causes    causes
+	founded   time.Time                    // when the cluster was
+	downSince map[model.Unit]time.Duration // of the units that could run and do not
 	kept      account
+}
 
+// A site is the machines of a run, and the latest version of their specification. It belongs to the driver.
+type site struct {
+	version uint64
+	spec    *spec.Spec
+	units   *spec.Units
+
+	names       []string // of all members that the run may have
+	machines    map[string]*machine
+	drives      map[string]*drive
+	clocks      map[string]float64 // by how many percent the clock of a name is fast
+	packedFiles map[*spec.Spec]*store.Specification
+	membersMu   sync.Mutex         // held by the driver while it changes them, and by others while they read
+	members     map[string]*Member // the latest process of each name
+	everybody   []*Member
+}
+
+// progress is how far a script has come.
+type progress struct {
+	agenda       []task
+	lasting      int           // faults that have not ended
+	calmUntil    time.Duration // no fault begins before
+	mutated      atomic.Bool   // the script has applied a version, and the first is not restored yet
+	calls        sync.WaitGroup
+	loading      atomic.Bool
+	operating    atomic.Int32 // operations under way
+	applying     atomic.Int32 // those of them that store a version
 	brokenFences atomic.Int32 // by how many faults
 }
 
@@ -101,16 +120,15 @@ func play(t *testing.T, c *settings, s *spec.Spec, apps app.Registry, script scr
 
 func newRun(c *settings, s *spec.Spec, apps app.Registry, script script) *run {
 	r := &run{
-		settings: c, seed: script.seed, script: script, spec: s, units: s.Units(), apps: apps, fast: map[string]bool{}, began: time.Now(), bubble: bubble(),
-		over: make(chan struct{}), drives: map[string]*drive{}, clocks: map[string]float64{}, members: map[string]*Member{},
-		names: script.vocabulary(s)[aMember], down: map[string]int{}, files: map[*spec.Spec]*store.Specification{},
+		settings: c, seed: script.seed, script: script, first: s, apps: apps, began: time.Now(), bubble: bubble(), over: make(chan struct{}),
+		site: site{
+			spec: s, units: s.Units(), names: script.vocabulary(s)[aMember], machines: map[string]*machine{}, drives: map[string]*drive{},
+			clocks: map[string]float64{}, packedFiles: map[*spec.Spec]*store.Specification{}, members: map[string]*Member{},
+		},
 	}
-	r.net, r.judge = newNetwork(r.seed, c.links), newJudge(r)
-	for _, u := range r.units.All {
-		for _, a := range u.Run {
-			r.fast[model.Instance{Unit: u.Name, App: a}.String()] = u.Fast
-		}
-	}
+	r.net, r.judge, r.causes.now = newNetwork(r.seed, c.links), newJudge(r), r.now
+	r.judge.admit(s)
+	go r.net.carry(r.over)
 	return r
 }
 
@@ -172,6 +190,7 @@ func (r *run) drive() {
 			next += lookEvery
 			r.look(false)
 			r.supervise()
+			r.patrol()
 			continue
 		}
 		do := r.agenda[0].do
@@ -179,12 +198,23 @@ func (r *run) drive() {
 		r.agenda = r.agenda[1:]
 		do()
 	}
-	settled := r.settle("after the last fault")
+	settled := r.settle("after the last fault") && r.restore()
 	r.loading.Store(false)
 	r.calls.Wait()
 	if settled {
 		r.judgeWrites()
 		r.look(true)
+	}
+	if r.operations {
+		r.judge.judgeStops()
+	}
+}
+
+// patrol looks for what no start or stop of an application shows.
+func (r *run) patrol() {
+	if r.operations {
+		r.oneCluster()
+		r.judgeOutages()
 	}
 }
 

@@ -34,6 +34,21 @@ func TestDrawnScriptsCanBeRead(t *testing.T) {
 	})
 }
 
+func TestDrawnOperationsCanBeReplayed(t *testing.T) {
+	for _, site := range sites {
+		what := parse(t, site)
+		scripts, err := defaults([]Option{Operations(), Seeds(50)}).scripts(what, services())
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, s := range scripts {
+			if again, err := defaults([]Option{Replay(s.String())}).scripts(what, services()); err != nil || !reflect.DeepEqual(again[0], s) {
+				t.Fatalf("%q became %q, %v", s, again, err)
+			}
+		}
+	}
+}
+
 func TestBadScripts(t *testing.T) {
 	for text, want := range map[string]string{
 		"1s kill m1 for 2s":               `no line "seed NUMBER"`,

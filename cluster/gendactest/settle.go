@@ -1,6 +1,7 @@
 package gendactest
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/store"
 )
 
@@ -24,6 +26,7 @@ func (r *run) settle(when string) bool {
 	missing, calm := "", 0
 	for deadline := r.now() + r.patience; calm < calmLooks && !r.judge.failed(); {
 		r.supervise()
+		r.patrol()
 		if missing = r.missing(); missing == "" {
 			calm++
 		} else if calm = 0; r.now() > deadline {
@@ -45,13 +48,24 @@ func (r *run) missing() string {
 		return "no member leads"
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.members)) {
+		if box := r.machines[name]; box.retired {
+			continue
+		} else if box.file != r.spec {
+			return name + " was removed, and has not left"
+		}
 		if m := r.members[name]; !m.well() || m.view().Leader != leader.core.Self() {
 			return name + " is not in contact with the leader"
 		}
 	}
 	view := leader.core.Records().View()
-	if len(view.Membership.Members) < len(r.members) {
+	if len(view.Membership.Members) < len(r.spec.Members) {
 		return "the leader does not know all members"
+	}
+	for _, alarm := range view.Membership.Alarms {
+		if alarm.Name == planner.StopFailed {
+			r.confirmStops(alarm.Unit)
+			return "there is the alarm " + alarm.String()
+		}
 	}
 	present := r.judge.present()
 	for _, u := range r.units.All {
@@ -64,7 +78,64 @@ func (r *run) missing() string {
 		}
 	}
 	for _, alarm := range view.Membership.Alarms {
-		return "there is the alarm " + alarm.String()
+		if !r.mayLack(alarm) {
+			return "there is the alarm " + alarm.String()
+		}
+	}
+	return cmp.Or(r.unfinished(leader), r.unspecified(present))
+}
+
+// mayLack says whether an alarm may only mean that a mutated specification asks for more than its members can give.
+func (r *run) mayLack(alarm model.Alarm) bool {
+	u, has := r.units.Find(alarm.Unit)
+	switch {
+	case !r.mutated.Load():
+		return false
+	case alarm.Name == planner.NoCandidate || alarm.Name == planner.NotActive:
+		return has && (!independent(u) || u.Placement != "")
+	default:
+		return alarm.Name == planner.RedundancyLost || alarm.Name == planner.FewSpares
+	}
+}
+
+// unfinished says what the operator still waits for. It withdraws a wish that has arrived after its withdrawal.
+func (r *run) unfinished(at *Member) string {
+	if r.operating.Load() > 0 {
+		return "an operation has not ended"
+	}
+	for _, w := range at.core.Control().Wishes() {
+		if w.By == operatorName && w.Holds() {
+			if w.What.Stands() {
+				r.withdraw(w)
+			}
+			return fmt.Sprintf("the wish %s is %v: %s", w.Subject(), w.State, w.Reason)
+		}
+	}
+	return ""
+}
+
+// unspecified compares what is active with the latest version, whatever the leader says.
+func (r *run) unspecified(present []*stay) string {
+	if !r.operations {
+		return ""
+	}
+	acts := map[model.Instance]bool{}
+	for _, s := range present {
+		if !s.runs {
+			continue
+		}
+		if u, has := r.units.Find(s.name.Unit); !has || !slices.Contains(u.Run, s.name.App) || s.address != vipOf(r.spec.Applications[s.name.App]) {
+			return fmt.Sprintf("%v runs by a former version", s)
+		}
+		acts[s.name] = acts[s.name] || s.acts()
+	}
+	for _, u := range r.units.All {
+		for _, name := range u.Run {
+			i := model.Instance{Unit: u.Name, App: name}
+			if !acts[i] && independent(u) && u.Placement == "" && !r.causes.has(cause{failed, "", u.Group, forever, forever}) {
+				return i.String() + " is active nowhere"
+			}
+		}
 	}
 	return ""
 }

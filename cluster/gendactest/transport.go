@@ -1,8 +1,12 @@
 package gendactest
 
 import (
+	"context"
 	"slices"
 	"strings"
+
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/cluster/internal/assembly"
 )
 
 const memberPort = ":7000"
@@ -11,6 +15,8 @@ func addressOf(name string) string { return name + memberPort }
 
 // transport is the assembly.Transport of one process.
 type transport struct{ from *Member }
+
+var _ assembly.Surveyor = transport{}
 
 func (t transport) Send(to string, frame []byte) error { return t.send(to, bulk, frame) }
 
@@ -32,6 +38,15 @@ func (t transport) AddressOf(name string) (string, bool) {
 func (t transport) AddressOfProcess(name string, incarnation uint64) (string, bool) {
 	peer := t.from.run.net.peer(t.from, name)
 	return addressOf(name), peer != nil && peer.self.Incarnation == incarnation
+}
+
+// Survey implements assembly.Surveyor.
+func (t transport) Survey(ctx context.Context, name, _ string, question []byte) ([]byte, error) {
+	peer := t.from.run.net.reachable(t.from, name)
+	if peer == nil {
+		return nil, process.ErrNodeDown
+	}
+	return peer.core.Surveyed(ctx, t.from.Name(), question)
 }
 
 // Carry implements process.Carrier.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"strings"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -14,7 +15,8 @@ import (
 func (r *run) watched(m *Member) app.Registry {
 	apps := app.Registry{}
 	for name, newApp := range r.apps {
-		apps[name] = func() app.App { return watch(m, newApp()) }
+		apps[name] = func() app.App { return watch(m, newApp(), "") }
+		apps[name+renamed] = apps[name]
 	}
 	return apps
 }
@@ -42,7 +44,14 @@ func (m *Member) standIn(definition spec.Application) func() app.App {
 	if newApp == nil {
 		newApp = func() app.App { return noStandIn{} }
 	}
-	return func() app.App { return watch(m, newApp()) }
+	return func() app.App { return watch(m, newApp(), vipOf(definition)) }
+}
+
+func vipOf(a spec.Application) (address string) {
+	if a.VIP != nil {
+		address, _, _ = strings.Cut(a.VIP.Address, "/")
+	}
+	return address
 }
 
 type noStandIn struct{ app.Defaults }
@@ -52,8 +61,8 @@ func (noStandIn) Start(*app.Context, app.Start) error {
 }
 
 // watch keeps the optional methods that an application has.
-func watch(m *Member, a app.App) app.App {
-	w := &watchedApp{member: m, App: a}
+func watch(m *Member, a app.App, address string) app.App {
+	w := &watchedApp{member: m, App: a, address: address}
 	asks, isAsked := a.(asked)
 	follows, isFollowing := a.(following)
 	switch {
@@ -85,8 +94,9 @@ type (
 // A watchedApp is the user's application. On a member that was killed nothing of it is called any more.
 type watchedApp struct {
 	app.App
-	member *Member
-	stay   *stay // the latest
+	member  *Member
+	address string // of its vip
+	stay    *stay  // the latest
 }
 
 var (
@@ -101,7 +111,7 @@ func (w *watchedApp) Start(ctx *app.Context, s app.Start) error {
 		return errKilled
 	}
 	j := w.member.run.judge
-	w.stay = j.enters(w.member, ctx, s, w.stay, w.App)
+	w.stay = j.enters(w, ctx, s)
 	err := w.App.Start(ctx, s)
 	if err != nil {
 		j.fails(w.stay, err)
@@ -112,12 +122,18 @@ func (w *watchedApp) Start(ctx *app.Context, s app.Start) error {
 }
 
 func (w *watchedApp) Stop(ctx *app.Context) ([]byte, error) {
+	if w.stay == nil { // its process was killed before its Start
+		return nil, nil
+	}
 	if w.member.dead.Load() {
 		<-w.member.run.over // so that it can end what it has begun, when nobody looks any more
 		return w.App.Stop(ctx)
 	}
 	handover, err := w.App.Stop(ctx)
 	w.member.run.judge.leaves(w.stay, handover)
+	if w.member.run.judge.stopFails(w.stay) {
+		return nil, errBusy
+	}
 	return handover, err
 }
 

@@ -1,0 +1,141 @@
+package gendactest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+const (
+	// startWithin is how long a unit that can run may stay down, beyond the aftermath of a fault.
+	startWithin = 5 * time.Second
+	// longestBackoff is how long a member may be avoided after an application has failed there.
+	longestBackoff = 5 * time.Minute
+)
+
+// startAfter is the longest start_after that the run may have.
+func (r *run) startAfter() time.Duration {
+	if slices.ContainsFunc(r.script.faults, func(f fault) bool { return f.what == "retime" }) {
+		return 2 * r.first.Timing.StartAfter.Std()
+	}
+	return r.first.Timing.StartAfter.Std()
+}
+
+// aftermath is how long after its end a cause may take effect: a stall ends, a leader is elected, a lease runs out.
+func (r *run) aftermath() time.Duration { return longestStall + 2*r.startAfter() }
+
+// independent says that a unit needs nothing but one of its candidates, and yields to no other unit.
+func independent(u spec.Unit) bool {
+	return len(u.Needs) == 0 && len(u.After) == 0 && len(u.Uses) == 0 && !u.Exclusive && !u.OneRole && u.AtStandby+u.AtSpares == ""
+}
+
+// mayReturn says whether a unit that is healthy on a member may move to a better tier.
+func mayReturn(u spec.Unit, from string) bool { return u.Returns && !slices.Contains(u.Tiers[0], from) }
+
+// majorityAtRisk says whether faults may have cost the cluster its majority in a period. It has to bear trouble of any one member, unless
+// it is too small. Shrinking it while a member is known to be down is no excuse: that has to be refused.
+func (r *run) majorityAtRisk(from, to time.Duration) bool {
+	troubles := r.causes.like(cause{kind: troubled, from: from, to: to})
+	return slices.ContainsFunc(troubles, func(c cause) bool {
+		unnoticed := to
+		if c.kind == down {
+			unnoticed = c.from + r.startAfter()
+		}
+		return c.member != troubles[0].member || r.causes.has(cause{kind: fragile, from: c.from, to: unnoticed})
+	})
+}
+
+// judgeStops finds a healthy active that was stopped without a cause of its own. It runs last, because failures are reported after the stop.
+func (j *judge) judgeStops() {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	r := j.run
+	for _, s := range j.stopped {
+		name, group, from := s.member.Name(), s.name.Unit.Group, s.left-r.aftermath()
+		if s.unit.Rules == nil || !independent(s.unit) || mayReturn(s.unit, name) || r.majorityAtRisk(from, s.left) ||
+			r.causes.has(cause{troubled | sentAway | moved | halted | redefined | replaced, name, group, from, s.left}) ||
+			r.causes.has(cause{failed, name, group, from, s.left + s.ctx.StopTimeout()}) {
+			continue
+		}
+		j.blameAt(s.left, "needless stop", fmt.Sprintf("%v is stopped, although it is healthy, a majority is well and nobody has asked for it", s))
+	}
+}
+
+// judgeOutages finds a unit that stays down although it could run. It is called once a second.
+func (r *run) judgeOutages() {
+	if m := r.leader(); m != nil && (len(m.view().Voters) < 3 || m.view().Changing) || r.spec.Voters() < 3 {
+		r.causes.add(cause{kind: fragile}, lookEvery)
+	}
+	running := map[model.Unit]bool{}
+	for _, s := range r.judge.present() {
+		running[s.name.Unit] = running[s.name.Unit] || s.start.Role == app.Active && s.heldFor() > 0
+	}
+	downSince := map[model.Unit]time.Duration{}
+	for _, u := range r.units.All {
+		if running[u.Name] {
+			continue
+		}
+		if able := r.couldRun(u); able != "" {
+			downSince[u.Name] = cmp.Or(r.downSince[u.Name], r.now())
+			if d := r.now() - downSince[u.Name]; d > r.aftermath()+startWithin+r.spec.Timing.Settle.Std() {
+				r.judge.find("outage", "%v has been down for %v, although %s could run it", u.Name, d, able)
+			}
+		}
+	}
+	r.downSince = downSince
+}
+
+// couldRun returns a member that nothing has kept from running a unit in the last second; empty if there is none.
+func (r *run) couldRun(u spec.Unit) string {
+	from, now := r.now()-lookEvery, r.now()
+	waits := u.Manual || u.FailoverDelay > 0 || u.FenceRequired || u.Placement != "" || r.spec.MaxLost > 0
+	if waits || !independent(u) || r.majorityAtRisk(from, now) || r.causes.has(cause{halted, "", u.Group, from, now}) ||
+		r.causes.has(cause{kind: held, from: from, to: now}) || r.causes.has(cause{failed, "", u.Group, now - longestBackoff, now}) {
+		return ""
+	}
+	for _, name := range slices.Concat(u.Tiers...) {
+		if !r.causes.has(cause{troubled | sentAway, name, u.Group, from, now}) {
+			return name
+		}
+	}
+	return ""
+}
+
+// succeeds finds a unit that goes to another member although it has to wait for a command, or for failover_delay. A rollout is a
+// command: it switches over to the standby.
+func (j *judge) succeeds(s *stay) {
+	r, was := j.run, j.active[s.name.Unit]
+	j.active[s.name.Unit] = s
+	if !r.operations || was == nil || s.unit.Rules == nil || was.member.Name() == s.member.Name() {
+		return
+	}
+	from, now := was.member.Name(), r.now()
+	if mayReturn(s.unit, from) || r.causes.has(cause{sentAway | moved | redefined | replaced, from, s.unit.Group, was.began - r.aftermath(), now}) {
+		return
+	}
+	if s.unit.Manual {
+		j.blame("manual", "%v follows %v without a command", s, was)
+	}
+	if was.lost > 0 && s.start.Kind == app.Failover && now-was.lost < s.unit.FailoverDelay.Std()-r.startAfter() &&
+		!r.causes.has(cause{failed | impaired, from, s.unit.Group, was.began, now}) {
+		j.blame("delay", "%v follows %v after %v, and failover_delay is %v", s, was, (now - was.lost).Round(time.Millisecond), s.unit.FailoverDelay)
+	}
+}
+
+// judgeFence finds a fence that hits a member which has been back for long enough for the leader to know.
+func (r *run) judgeFence(by, target *Member) {
+	const noticed = time.Second
+	term, _ := target.core.Lease().Current()
+	calm := func(m *Member) bool {
+		return !r.causes.has(cause{troubled | unstopped, m.Name(), "", r.now() - noticed, r.now()})
+	}
+	if r.operations && target.well() && target.core.Lease().Holds(term) && calm(target) && calm(by) &&
+		!r.majorityAtRisk(r.now()-r.aftermath(), r.now()) {
+		r.judge.find("fence", "a fence hits %s, which has been back for more than %v", target.Name(), noticed)
+	}
+}

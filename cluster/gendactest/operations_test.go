@@ -1,0 +1,119 @@
+package gendactest
+
+import (
+	"flag"
+	"fmt"
+	"runtime"
+	"runtime/debug"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+)
+
+var (
+	firstSeed = flag.Uint64("first", 1, "the first seed of TestOperations")
+	seedCount = flag.Uint64("seeds", defaultSeeds, "how many seeds TestOperations plays")
+	brief     = flag.Bool("brief", false, "TestOperations prints one line for each seed that fails, and goes on")
+	showLogs  = flag.Bool("logs", false, "TestOperations prints the members' logs of the shortest failing script")
+)
+
+// sites take turns, by seed. Heartbeats are most of the cost of a run, so most sites have a slow timing.
+var sites = []string{
+	`
+cluster: defaults
+members: {a1: {}, b1: {}, w1: {witness: true}}
+applications: {db: {}, cache: {failover: fast}}
+groups:
+  - {name: db, members: [a1, b1], pair: {active: [db]}}
+  - {name: cache, members: [b1, a1], pair: {active: [cache]}}
+`, `
+cluster: addresses
+timing: {election: 1250ms, heartbeat: 250ms, lease: 2500ms, start_after: 3250ms}
+members: {a1: {}, b1: {}, c1: {}}
+applications: {web: {vip: {address: 192.0.2.1}}, mail: {vip: {address: 192.0.2.2}}, db: {}}
+groups:
+  - {name: front, members: [a1, b1, c1], pair: {active: [web, db], standby: [db]}}
+  - {name: back, on: [b1, [a1, c1]], run: [mail]}
+`, `
+cluster: decisions
+timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
+members: {a1: {}, b1: {}, c1: {}}
+applications: {db: {}, web: {}, mail: {command: [maild]}}
+groups:
+  - {name: manual, members: [b1, a1, c1], pair: {active: [db]}, failover: manual}
+  - {name: waits, on: [b1, c1], run: [web], failover_delay: never}
+  - {name: fenced, members: [c1, a1, b1], pair: {active: [mail]}, fence: [power-off]}
+`, `
+cluster: grows
+timing: {election: 1250ms, heartbeat: 250ms, lease: 2500ms, start_after: 3250ms}
+members: {a1: {}}
+applications: {db: {}}
+groups:
+  - {name: db, singleton: [db]}
+`, `
+cluster: copies
+timing: {election: 1250ms, heartbeat: 250ms, lease: 2500ms, start_after: 3250ms}
+electorate: {max_voters: 3}
+members: {a1: {}, b1: {}, c1: {}, d1: {}}
+applications: {db: {}, web: {failover: fast}}
+modes: {night: [shards]}
+groups:
+  - {name: shards, copies: 2, run: [db], standby: 1}
+  - {name: web, run: [web], needs: [shards]}
+`,
+}
+
+// A service holds its resources from its start to the end of its stop, which sometimes takes seconds.
+type service struct{ app.Defaults }
+
+func (service) Start(ctx *app.Context, _ app.Start) error {
+	dawdle(ctx)
+	return nil
+}
+
+func (service) Stop(ctx *app.Context) ([]byte, error) {
+	if d := chance(uint64(time.Now().UnixNano()), numberOf(ctx.Instance())); ctx.Role() == app.Active {
+		time.Sleep(pick(&d, []time.Duration{0, 100 * time.Millisecond, 100 * time.Millisecond, 3 * time.Second}))
+	}
+	return fmt.Appendf(nil, "%s epoch %d", ctx.Member(), ctx.Epoch()), nil
+}
+
+func services() app.Registry {
+	newService := func() app.App { return service{} }
+	return app.Registry{"db": newService, "cache": newService, "web": newService, "mail": newService}
+}
+
+// TestOperations plays seeded faults and operations. One seed in seven keeps its state in memory.
+func TestOperations(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	defer debug.SetGCPercent(debug.SetGCPercent(800))
+	total, l := newTally(), &ledger{}
+	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
+		s := parse(t, sites[seed%uint64(len(sites))])
+		c := defaults([]Option{
+			Operations(), Within(12 * time.Second), Every(1500 * time.Millisecond),
+			Before(l.begin), Load(2*time.Second, l.store), Invariant("dictionaries", l.holds),
+		})
+		c.inMemory, c.total = seed%7 == 0, total
+		script := drawOperations(seed, c, s)
+		if *brief {
+			out := play(t, c, s, services(), script)
+			if total.add(out.tally); len(out.problems) > 0 {
+				t.Errorf("seed %d: %s: %s", seed, out.problems[0].kind, out.problems[0].text)
+			}
+		} else if f := search(t, c, s, services(), script); f != nil {
+			if *showLogs {
+				c.logs = t.Output()
+				play(t, c, s, services(), f.script)
+			}
+			t.Fatal(f)
+		}
+	}
+	t.Log(total)
+	for what := range kinds {
+		if *seedCount >= 200 && total.struck[what] == 0 {
+			t.Errorf("no seed has struck %s", what)
+		}
+	}
+}

@@ -1,0 +1,194 @@
+package gendactest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+const (
+	// operatorName is who makes the wishes and versions of a script.
+	operatorName = "gendactest"
+	// moveWithin is the deadline of a wish that moves units.
+	moveWithin = 10 * time.Second
+)
+
+// wishOf has the verbs of scripts that make a wish.
+var wishOf = map[string]model.Asked{
+	"switchover": model.Move, "move": model.Move, "restart": model.Restart, "rebalance": model.Rebalance, "clear": model.Clear,
+	"block": model.Block, "drain": model.Drain, "unpermit": model.Bar, "halt": model.Halt, "lock": model.Lock, "pause-unit": model.Pause,
+	"mode": model.Mode, "confirm-stopped": model.ConfirmStopped,
+}
+
+// operate begins an operation. The script goes on meanwhile; the operation is counted when the cluster has answered.
+func (r *run) operate(f fault) {
+	via := r.contact()
+	names, err := r.resolve(f)
+	if via == nil {
+		err = admin.ErrNoLeader
+	}
+	if err != nil {
+		r.judge.count(f, err)
+		return
+	}
+	r.judge.note("the operator asks %s: %s", via.Name(), strings.Join(append([]string{f.what}, names...), " "))
+	r.operating.Add(1)
+	r.calls.Go(func() {
+		defer r.operating.Add(-1)
+		if _, is := wishOf[f.what]; is {
+			r.wish(f, via, names)
+		} else {
+			r.answered(f, r.apply(via, f.what, names))
+		}
+	})
+}
+
+// answered counts an operation. A refusal is an answer like any other: the judge looks at what follows.
+func (r *run) answered(f fault, err error) {
+	switch {
+	case errors.Is(err, admin.ErrNoLeader), errors.Is(err, admin.ErrStopping), errors.Is(err, admin.ErrOtherVersion), errors.Is(err, errNoChange):
+		r.judge.count(f, err)
+		return
+	case errors.Is(err, admin.ErrUncertain):
+		r.judge.note("%s has no answer", f.what)
+		f.what += " (no answer)"
+	case err != nil:
+		r.judge.note("%s is refused: %v", f.what, err)
+		f.what += " (refused)"
+	}
+	r.judge.count(f, nil)
+}
+
+// contact returns any member that knows of a leader; nil if there is none. It is for any goroutine.
+func (r *run) contact() *Member {
+	members := slices.DeleteFunc((&Cluster{run: r}).Members(), func(m *Member) bool {
+		return !m.well() || m.view().Leader.Name == "" || m.core.Specification().Number == 0
+	})
+	if len(members) == 0 {
+		return nil
+	}
+	d := chance(r.seed, 3, uint64(r.now()))
+	return members[d.roll(len(members))]
+}
+
+// resolve returns the words of an operation with the names that members and units have now.
+func (r *run) resolve(f fault) (names []string, err error) {
+	for i, word := range f.on {
+		switch noun := kinds[f.what].on[i]; {
+		case noun == aUnit:
+			word = r.unitNow(word)
+		case noun == anyMember && strings.Contains(word, ":"):
+			m := r.find(word)
+			if m == nil {
+				return nil, fmt.Errorf("nobody is %s", word)
+			}
+			word = m.Name()
+		}
+		names = append(names, word)
+	}
+	return names, nil
+}
+
+// unitNow returns the name that a unit of the first version has in the latest.
+func (r *run) unitNow(name string) string {
+	group, _, _ := strings.Cut(name, "/")
+	if g := groupIn(r.spec, group); g != nil {
+		return g.Name + name[len(group):]
+	}
+	return name
+}
+
+// wish makes a wish, and withdraws a standing one when its time is over.
+func (r *run) wish(f fault, via *Member, names []string) {
+	w := model.Wish{What: wishOf[f.what], By: operatorName}
+	for i, noun := range kinds[f.what].on {
+		switch noun {
+		case aUnit:
+			w.Unit.Group, w.Unit.Copy, _ = strings.Cut(names[i], "/")
+		case aMode:
+			w.Mode = names[i]
+		default:
+			w.Member = names[i]
+		}
+	}
+	began := time.Now()
+	if w.What.Moves() {
+		w.Until = began.Add(moveWithin)
+	}
+	over := r.causes.open(causeOf(w))
+	ctx, cancel := context.WithTimeout(context.Background(), callTime)
+	defer cancel()
+	_, err := via.core.Control().Ask(ctx, w)
+	r.answered(f, err)
+	if !w.What.Stands() {
+		time.AfterFunc(moveWithin, over)
+		return
+	}
+	time.Sleep(f.last - time.Since(began))
+	for !r.withdraw(w) && !r.judge.failed() {
+		time.Sleep(missEvery)
+	}
+	if !errors.Is(err, admin.ErrUncertain) { // else it may yet arrive, and is withdrawn after the script
+		over()
+	}
+}
+
+// withdraw makes one attempt to end a standing wish.
+func (r *run) withdraw(w model.Wish) bool {
+	via := r.contact()
+	ctx, cancel := context.WithTimeout(context.Background(), callTime)
+	defer cancel()
+	if via == nil || via.core.Control().End(ctx, w) != nil {
+		return false
+	}
+	r.judge.note("the operator has withdrawn: %s", w.Subject())
+	return true
+}
+
+// apply stores a mutation of the version that a member knows.
+func (r *run) apply(via *Member, what string, names []string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), callTime)
+	defer cancel()
+	r.applying.Add(1)
+	defer r.applying.Add(-1)
+	was, control := via.core.Specification(), via.core.Control()
+	d := draft{first: r.first, previous: func() (*spec.Spec, error) {
+		_, s, err := control.Version(ctx, was.Number-1)
+		return s, err
+	}}
+	next, err := d.mutate(was.Spec, what, names)
+	if err != nil {
+		return err
+	}
+	r.mutated.Store(true)
+	r.judge.admit(next)
+	caused := r.causes.ofVersion(was.Spec, next)
+	applied, err := control.Apply(ctx, next, admin.ApplyOptions{By: operatorName, Why: what, Expect: was.Number, StopRemoved: true})
+	switch {
+	case err == nil && applied.Version.Digest != next.Digest():
+		r.judge.find("dropped", "%s has succeeded, and its version is not stored", what)
+	case err != nil && !errors.Is(err, admin.ErrUncertain):
+		r.causes.revoke(caused)
+	}
+	return err
+}
+
+// restore goes back to the first version, plus the members that were added, so that Writes and invariants find the names that they know.
+func (r *run) restore() bool {
+	if !r.mutated.Load() || r.spec.Digest() == r.first.Digest() {
+		return true
+	}
+	r.judge.note("the operator restores the first version")
+	if err := r.apply(r.leader(), "restore", nil); err != nil && !errors.Is(err, errNoChange) {
+		r.judge.find("restore", "all is well, and the first version cannot be applied again: %v", err)
+	}
+	r.mutated.Store(false)
+	return r.settle("after the first version was restored")
+}

@@ -1,0 +1,5 @@
+//go:build race
+
+package gendactest
+
+const defaultSeeds = 15
