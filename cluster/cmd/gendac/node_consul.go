@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"log/slog"
 	"os"
 
@@ -23,7 +24,8 @@ type consulFlags struct {
 
 func (f *consulFlags) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.addr, "consul", "127.0.0.1:8500", "Consul agent: HOST:PORT, https://HOST:PORT or unix:///PATH")
+	flags.StringVar(&f.addr, "consul", "127.0.0.1:8500", "Consul agent: [https://]HOST:PORT or unix:///PATH; also $CONSUL_HTTP_ADDR")
+	f.addr = cmp.Or(os.Getenv("CONSUL_HTTP_ADDR"), f.addr) // Consul's client reads its other variables itself
 	flags.StringVar(&f.tokenFile, "consul-token-file", "", "file with the ACL token for Consul; read again for every request")
 	flags.StringVar(&f.ca, "consul-ca", "", "file with the authority that signs the Consul agent's certificate; implies https")
 	flags.StringVar(&f.cert, "consul-cert", "", "file with this member's certificate for the Consul agent; implies https")
