@@ -35,6 +35,7 @@ const (
 	firstRetry   = 250 * time.Millisecond
 	rewriteEvery = 30 * time.Second // it repairs what others have changed, and a patch that arrived after its timeout
 	maxAnswer    = 4 << 10          // bytes of a refusal that are read
+	maxPod       = 4 << 20
 )
 
 // ErrNoPod means that this process lacks what Kubernetes gives to a pod with a service account.
@@ -44,12 +45,15 @@ var ErrNoPod = errors.New("kubernetes: this process is not in a pod with a servi
 type Pod struct {
 	url, account string
 	failure      atomic.Pointer[error] // of the latest patch
+	peerFailure  atomic.Pointer[error] // of the latest round of UnlabelPeers
 }
 
 // Err says why the labels could not be written last time; nil if they were.
 func (p *Pod) Err() error {
-	if err := p.failure.Load(); err != nil {
-		return *err
+	for _, err := range []*error{p.failure.Load(), p.peerFailure.Load()} {
+		if err != nil && *err != nil {
+			return *err
+		}
 	}
 	return nil
 }
@@ -119,13 +123,22 @@ func follow(w *roles.Watch, units map[string]model.Unit, patch func(labels) erro
 	}
 }
 
-// patch reads the files of the service account each time, because Kubernetes replaces them.
-func (p *Pod) patch(l labels) (err error) {
-	defer func() { p.failure.Store(&err) }()
+func (p *Pod) patch(l labels) error {
+	err := p.request(http.MethodPatch, p.url, map[string]any{"labels": l}, nil)
+	p.failure.Store(&err)
+	return err
+}
+
+// request gets a pod or patches its metadata. It reads the files of the service account each time, because Kubernetes replaces them.
+func (p *Pod) request(method, at string, metadata map[string]any, into any) error {
 	token, tokenErr := os.ReadFile(filepath.Join(p.account, "token"))
 	authority, authorityErr := os.ReadFile(filepath.Join(p.account, "ca.crt"))
-	body, bodyErr := json.Marshal(map[string]any{"metadata": map[string]any{"labels": l}})
-	request, err := http.NewRequest(http.MethodPatch, p.url, bytes.NewReader(body))
+	var body []byte
+	var bodyErr error
+	if metadata != nil {
+		body, bodyErr = json.Marshal(map[string]any{"metadata": metadata})
+	}
+	request, err := http.NewRequest(method, at, bytes.NewReader(body))
 	if err := errors.Join(tokenErr, authorityErr, bodyErr, err); err != nil {
 		return err
 	}
@@ -142,9 +155,16 @@ func (p *Pod) patch(l labels) (err error) {
 	}
 	defer answer.Body.Close()
 	if answer.StatusCode == http.StatusOK {
-		return nil
+		if into == nil {
+			return nil
+		}
+		return json.NewDecoder(io.LimitReader(answer.Body, maxPod)).Decode(into)
+	}
+	status := errNotFound
+	if answer.StatusCode != http.StatusNotFound {
+		status = errors.New(answer.Status)
 	}
 	var refusal struct{ Message string }
 	_ = json.NewDecoder(io.LimitReader(answer.Body, maxAnswer)).Decode(&refusal) // without a message the status has to do
-	return fmt.Errorf("PATCH %s: %s: %s", p.url, answer.Status, refusal.Message)
+	return fmt.Errorf("%s %s: %w: %s", method, at, status, refusal.Message)
 }

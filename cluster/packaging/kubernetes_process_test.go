@@ -78,6 +78,7 @@ func apiServer(t *testing.T) (server *httptest.Server, roles func() (string, err
 			byPod[r.PathValue("name")] = role
 		}
 	})
+	mux.HandleFunc("GET /api/v1/namespaces/shop/pods/{name}", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") })
 	server = httptest.NewTLSServer(mux)
 	t.Cleanup(server.Close)
 	return server, func() (string, error) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/kubernetes"
 	"github.com/gendac/gendac/cluster/model"
@@ -17,16 +18,21 @@ import (
 type podFlags struct {
 	name   string
 	labels map[string]string
+	peers  []string
 }
 
 func (f *podFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.name, "pod", "", `name of this member's pod in Kubernetes; the member withdraws the drain of "gendac pre-stop"`)
 	cmd.Flags().StringToStringVar(&f.labels, "pod-label", nil, "KEY=UNIT: a label of that pod that says active or standby for the unit")
+	cmd.Flags().StringSliceVar(&f.peers, "pod-peers", nil, "pods of all members; the active removes a stale --pod-label from the others")
 }
 
 // prepare checks the flags. Call begin with the started member, and the function that it returns after the member's end: that one waits
 // for the last patch of the labels, which has a timeout.
 func (f podFlags) prepare(log *slog.Logger) (begin func(*node.Node) (wait func()), err error) {
+	if len(f.peers) > 0 && len(f.labels) == 0 {
+		return nil, usage("node: --pod-peers needs --pod-label")
+	}
 	units := map[string]model.Unit{}
 	for key, name := range f.labels {
 		var unit model.Unit
@@ -47,6 +53,12 @@ func (f podFlags) prepare(log *slog.Logger) (begin func(*node.Node) (wait func()
 		}
 		if pod == nil {
 			return func() {}
+		}
+		if len(f.peers) > 0 {
+			go pod.UnlabelPeers(n.WatchRoles(), units, f.peers, func(u model.Unit) bool {
+				_, err := n.Role(u.String(), app.Active)
+				return err == nil
+			}, log)
 		}
 		return label(n, pod, units, log)
 	}, nil

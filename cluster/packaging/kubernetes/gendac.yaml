@@ -59,7 +59,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: gendac}
 rules:
-  - {apiGroups: [""], resources: [pods], resourceNames: [gendac-0, gendac-1, gendac-2], verbs: [patch]}
+  - {apiGroups: [""], resources: [pods], resourceNames: [gendac-0, gendac-1, gendac-2], verbs: [get, patch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -74,6 +74,8 @@ spec:
   serviceName: gendac
   replicas: 3
   podManagementPolicy: Parallel # the first pod cannot become ready alone
+  # With Parallel, a rolling update deletes a pod even while another one is down. Ask "gendac ok-to-stop", then delete each pod.
+  updateStrategy: {type: OnDelete}
   minReadySeconds: 10
   selector: {matchLabels: {app: gendac}}
   template:
@@ -100,6 +102,7 @@ spec:
             - --advertise=$(POD_NAME).gendac:7100
             - --pod=$(POD_NAME)
             - --pod-label=role=events
+            - --pod-peers=gendac-0,gendac-1,gendac-2
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}

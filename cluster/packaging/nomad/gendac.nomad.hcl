@@ -13,15 +13,37 @@ job "gendac" {
     operator  = "is_set"
   }
 
+  # From Nomad 1.11 on, an update waits until each member is ready. Older versions only wait for stagger.
   update {
-    max_parallel = 1
-    stagger      = "2m"
+    max_parallel      = 1
+    stagger           = "2m"
+    health_check      = "checks"
+    min_healthy_time  = "10s"
+    healthy_deadline  = "3m"
+    progress_deadline = "5m"
+    auto_revert       = true
   }
 
   group "member" {
     network {
       port "members" {
         static = 7100
+      }
+      port "admin" {}
+    }
+
+    # The admin API listens on loopback for this check. Everything but its probes needs a token there.
+    service {
+      name     = "gendac"
+      provider = "nomad"
+      address  = "127.0.0.1"
+      port     = "admin"
+
+      check {
+        type     = "http"
+        path     = "/readyz"
+        interval = "2s"
+        timeout  = "2s"
       }
     }
 
@@ -44,7 +66,7 @@ job "gendac" {
       config {
         image        = var.image
         network_mode = "host"
-        args         = ["node", "--file", "/local/cluster.yaml", "--name", "${meta.gendac_member}"]
+        args         = ["node", "--file", "/local/cluster.yaml", "--name", "${meta.gendac_member}", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
       }
 
       volume_mount {

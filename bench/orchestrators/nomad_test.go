@@ -1,0 +1,110 @@
+//go:build orchestrators && linux
+
+package orchestrators
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// The agents run without privileges, and look for no cloud, Consul, Vault or container engine.
+const nomadAgent = `
+name = "%[1]s"
+data_dir = "%[3]s/%[1]s"
+bind_addr = "127.0.0.%[2]d"
+disable_update_check = true
+advertise { http = "127.0.0.%[2]d", rpc = "127.0.0.%[2]d", serf = "127.0.0.%[2]d" }
+consul { auto_advertise = false, server_auto_join = false, client_auto_join = false }
+server { enabled = %[4]t, bootstrap_expect = 1 }
+plugin "raw_exec" { config { enabled = true } }
+client {
+  enabled = true
+  servers = ["127.0.0.1"]
+  network_interface = "lo"
+  cpu_total_compute = 1000
+  meta { gendac_member = "%[1]s" }
+  host_volume "gendac" { path = "%[3]s" }
+  options {
+    "driver.allowlist" = "raw_exec"
+    "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean,consul,vault"
+  }
+}`
+
+// nomadGet returns an answer of Nomad's API as text, with the fields that T has.
+func nomadGet[T any](path string) func() string {
+	return func() string {
+		answer, err := http.Get("http://127.0.0.1:4646/v1/" + path)
+		if err != nil {
+			return err.Error()
+		}
+		defer answer.Body.Close()
+		var value T
+		if err := json.NewDecoder(answer.Body).Decode(&value); err != nil {
+			return err.Error()
+		}
+		return fmt.Sprint(value)
+	}
+}
+
+// withoutDocker makes the job run gendac from the PATH, with its files in dir, and shortens its deadlines.
+func withoutDocker(job, dir string) string {
+	for pattern, with := range map[string]string{
+		`"docker"`:                  `"raw_exec"`,
+		`image += var.image`:        `command = "gendac"`,
+		`network_mode.*`:            ``,
+		`(?s)volume_mount \{.*?\}`:  `env { GENDAC_ADMIN = "unix:/run/gendac/admin.sock" }`,
+		`"/local/cluster.yaml"`:     `"local/cluster.yaml", "--data", "` + dir + `/state-$${meta.gendac_member}"`,
+		`min_healthy_time += ".*"`:  `min_healthy_time = "2s"`,
+		`healthy_deadline += ".*"`:  `healthy_deadline = "30s"`,
+		`progress_deadline += ".*"`: `progress_deadline = "35s"`,
+	} {
+		job = regexp.MustCompile(pattern).ReplaceAllString(job, with)
+	}
+	return strings.ReplaceAll(job, "/run/gendac/admin.sock", dir+"/${meta.gendac_member}/admin.sock")
+}
+
+func TestNomad(t *testing.T) {
+	const nobody = 65534
+	dir, err := os.MkdirTemp("", "nomad") // the test's own directory is closed to other users
+	must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) }) // members write there until the namespace ends
+	must(t, os.Chown(dir, nobody, nobody))
+	job := withoutDocker(read(t, "../../cluster/packaging/nomad/gendac.nomad.hcl"), dir)
+	specification := read(t, "../../cluster/packaging/nomad/cluster.yaml")
+	t.Chdir(dir)
+	for i, name := range []string{"a1", "b1", "w1"} {
+		specification = strings.Replace(specification, name+".example.net", fmt.Sprint("127.0.0.", i+1), 1)
+		write(t, name+".hcl", fmt.Sprintf(nomadAgent, name, i+1, dir, i == 0))
+		serve(t, "setpriv", fmt.Sprint("--reuid=", nobody), fmt.Sprint("--regid=", nobody), "--clear-groups", "nomad", "agent", "-config", name+".hcl")
+		await(t, fmt.Sprintf(`(\{ready\} ?){%d}`, i+1), nomadGet[[]struct{ Status string }]("nodes"))
+	}
+	write(t, "cluster.yaml", specification)
+	deployments := nomadGet[[]struct {
+		JobVersion int
+		Status     string
+	}]("job/gendac/deployments")
+	for version, c := range []struct{ args, want string }{
+		{``, "successful"},
+		{`"--log-format=json",`, "successful"},
+		{`"--bind=127.0.0.1:0", "--advertise=127.0.0.1:1",`, "failed"},
+	} {
+		write(t, "job.hcl", strings.Replace(job, `["node",`, `["node",`+c.args, 1))
+		run(t, "nomad", "job", "run", "-address=http://127.0.0.1:4646", "-detach", "job.hcl")
+		if got := await(t, fmt.Sprintf(`\{%d (successful|failed)\}`, version), deployments); got != c.want {
+			t.Fatalf("the deployment with the arguments [%s] is %s", c.args, got)
+		}
+	}
+	allocations := nomadGet[[]struct {
+		JobVersion   int
+		ClientStatus string
+	}]("job/gendac/allocations")
+	await(t, `(\{[13] running\}.*){3}`, allocations) // version 3 reverts to version 1
+	if all := allocations(); strings.Count(all, "{2 ") != 1 {
+		t.Errorf("the bad version 2 must reach exactly one member: %s", all)
+	}
+}
