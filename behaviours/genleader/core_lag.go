@@ -3,6 +3,8 @@ package genleader
 import (
 	"slices"
 	"time"
+
+	"go.etcd.io/raft/v3/raftpb"
 )
 
 // A member that is up keeps its lease while it is behind with the log, within bounds. One lease behind, it holds back large
@@ -55,4 +57,31 @@ func (c *core) renewsAt(h *heard) uint64 {
 		h.renewsAt = c.node.BasicStatus().GetCommit()
 	}
 	return h.renewsAt
+}
+
+// largeProbe is from how many bytes of entries on a message is not repeated at once.
+const largeProbe = 64 << 10
+
+// A probe is the latest large append to a member.
+type probe struct {
+	after uint64 // index
+	at    time.Time
+}
+
+// repeatsProbe says whether a message repeats large entries that may still be on their way. While Raft probes a member, it
+// sends them again for each answer to a heartbeat, and heartbeats overtake them.
+func (c *core) repeatsProbe(m *raftpb.Message) bool {
+	size := 0
+	for _, e := range m.GetEntries() {
+		size += len(e.GetData())
+	}
+	if size < largeProbe || c.rounds == nil {
+		return false
+	}
+	last := &c.seatOf(m.GetTo()).probe
+	if last.after == m.GetIndex() && c.now.Sub(last.at) < c.timing.Election {
+		return true
+	}
+	*last = probe{m.GetIndex(), c.now}
+	return false
 }

@@ -77,6 +77,7 @@ func (h *heard) ack(round uint64, m mark, leased bool) {
 
 // A seat is the leader's account of one member of the electorate, in heartbeats.
 type seat struct {
+	probe    probe
 	missed   int       // heartbeats since it answered last
 	steady   int       // heartbeats for which it has been ready
 	applied  uint64    // how far it has applied the log

@@ -169,6 +169,7 @@ func (c *core) sendRaft(m *raftpb.Message) {
 		c.startStream(name, m)
 	case snapshot:
 		c.reportSnapshot(m.GetTo(), raft.SnapshotFailure)
+	case linked && c.repeatsProbe(m):
 	case linked: // else that id is gone; who has its name now must not hear its messages
 		if data, err := proto.Marshal(m); err == nil {
 			c.postRaft(name, m, &wire.Packet{What: &wire.Packet_Raft{Raft: data}})

@@ -1,6 +1,7 @@
 package genleader
 
 import (
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -146,5 +147,25 @@ func TestALeaseIsRenewedWithoutTheLogWithinBounds(t *testing.T) {
 			}
 			w.wasSafe(t)
 		})
+	}
+}
+
+func TestLargeEntriesAreNotRepeatedWithEachHeartbeat(t *testing.T) {
+	w := onDisks(t, 1, 3)
+	sent, c1 := 0, w.hosts["c1"]
+	w.loses = func(_, to string, p *wire.Packet) bool {
+		large := to == "c1" && len(p.GetRaft()) > 100_000
+		if large {
+			sent++
+		}
+		return large
+	}
+	w.call("a1", strings.Repeat("x", 100_000), time.Second)
+	if w.run(900 * time.Millisecond); sent != 2 {
+		t.Errorf("sent %d times in two election times", sent)
+	}
+	w.loses = nil
+	if w.run(500 * time.Millisecond); len(c1.applied) != 1 {
+		t.Error("c1 has not caught up")
 	}
 }
