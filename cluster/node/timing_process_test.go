@@ -45,7 +45,7 @@ func TestAMemberRestartedWithALongerLeaseDoesNotOverlap(t *testing.T) {
 
 // A slowPort forwards connections to a member with a delay each way. While it is deaf, it holds all bytes back.
 type slowPort struct {
-	delay time.Duration
+	delay *atomic.Int64
 	deaf  atomic.Bool
 }
 
@@ -86,7 +86,7 @@ func (p *slowPort) forward(to io.WriteCloser, from io.Reader) {
 		if err != nil {
 			return
 		}
-		pieces <- piece{time.Now().Add(p.delay), string(buffer[:n])}
+		pieces <- piece{time.Now().Add(time.Duration(p.delay.Load())), string(buffer[:n])}
 	}
 }
 
@@ -101,6 +101,7 @@ func TestAnActiveOutlastsItsLeaderOnSlowLinks(t *testing.T) {
 	c := newClusterOf(t, newLoopback(t), "", "", "applications: {switch: {}}"+timing)
 	c.kill(names...)
 	c.judge.begin()
+	var delay atomic.Int64
 	ports, addrs := map[string]*slowPort{}, map[string]string{}
 	for _, name := range names {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -108,7 +109,7 @@ func TestAnActiveOutlastsItsLeaderOnSlowLinks(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer l.Close()
-		ports[name], addrs[name] = &slowPort{delay: scale * 40 * time.Millisecond}, l.Addr().String()
+		ports[name], addrs[name] = &slowPort{delay: &delay}, l.Addr().String()
 		c.spec = strings.Replace(c.spec, c.network.addr(name), addrs[name], 1)
 		go ports[name].serve(l, c.network.addr(name))
 	}
@@ -119,7 +120,10 @@ func TestAnActiveOutlastsItsLeaderOnSlowLinks(t *testing.T) {
 	}
 	defer c.kill(names...) // before their directories go
 	for round := range rounds {
+		delay.Store(0) // the orders of these tests have short deadlines
 		c.leads(false)
+		delay.Store(int64(scale * 40 * time.Millisecond))
+		time.Sleep(scale * 1500 * time.Millisecond) // until the leader has measured it
 		leader, before := c.leader(), c.judge.holds()
 		if round%2 == 0 {
 			c.signalMember(leader, syscall.SIGSTOP)
