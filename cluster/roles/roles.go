@@ -19,6 +19,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/lease"
@@ -47,6 +48,8 @@ type Source struct {
 	// Term returns the term in which the member holds its lease now, or zero. With it, a reader that wakes from a pause learns of the end
 	// of the lease without waiting for a Touch. It may be nil. Set it before the first Watch.
 	Term func() lease.Term
+	// Lease returns the length of a lease, which a new specification may change. It may be nil. Set it before the first Watch.
+	Lease func() time.Duration
 
 	look  func(model.Unit) State
 	units func() []model.Unit
@@ -117,6 +120,14 @@ type Watch struct {
 	all     bool                // under source.mu: every unit counts as touched
 	held    map[model.Unit]State
 	term    lease.Term // at the last Take
+}
+
+// Lease is the present value of Self.Lease; zero if the source does not say.
+func (w *Watch) Lease() time.Duration {
+	if w.source.Lease == nil {
+		return 0
+	}
+	return w.source.Lease()
 }
 
 func (w *Watch) signal() {

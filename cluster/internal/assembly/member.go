@@ -87,6 +87,7 @@ func New(cfg Config) *Member {
 	}
 	n.roles = roles.NewSource(n.roleFor, n.unitsHere)
 	n.roles.Term = n.heldTerm
+	n.roles.Lease = n.leaseLength
 	n.found.Store(&member.View{})
 	return n
 }

@@ -19,6 +19,8 @@ func groupTiming(t spec.Timing) genleader.Timing {
 // timing is that of the cluster's specification, or of this member's file until that is known.
 func (n *Member) timing() genleader.Timing { return groupTiming(n.Specification().Spec.Timing) }
 
+func (n *Member) leaseLength() time.Duration { return n.timing().Lease }
+
 // watchTiming tells the group the timing of the stored specification. The member's file has no say.
 func (n *Member) watchTiming() {
 	news := make(chan struct{}, 1)

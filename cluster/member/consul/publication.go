@@ -88,6 +88,9 @@ func (p *publication) request(ctx context.Context) (pause time.Duration, err err
 	p.release()
 	switch now := time.Now(); {
 	case !now.Before(p.renewAt):
+		if lease := p.watch.Lease(); lease > 0 {
+			p.ttl.lease, p.heartbeat = lease, lease/3
+		}
 		p.renewAt = now.Add(p.heartbeat)
 		anew, err := p.catalogue.renew(ctx, p.ttl.at(now, len(p.ledger.have)))
 		if err == nil {
