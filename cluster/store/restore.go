@@ -17,16 +17,21 @@ import (
 
 const restorer = "gendac restore"
 
-// Restore turns the cluster's records of a backup into those that a restored cluster starts with. It drops what processes reported, ends
+// Restore turns the cluster's records of a backup into those that a restored cluster starts with. It drops what processes reported except failed stops, ends
 // moves under way, and pauses the cluster so that each unit may start only where it was active. If s is not nil, it becomes the next
 // version of the specification. Restore returns the latest version, and the highest epoch in the records.
 func Restore(records map[string][]byte, s *spec.Spec, why string, now time.Time) (latest *Specification, epoch uint64, err error) {
 	var c Changes
 	for _, key := range slices.Sorted(maps.Keys(records)) {
-		if key == membershipKey || strings.HasPrefix(key, reportKeys) || strings.HasPrefix(key, memberKeys) || strings.HasPrefix(key, leavingKeys) {
+		if key == membershipKey || strings.HasPrefix(key, memberKeys) || strings.HasPrefix(key, leavingKeys) {
 			delete(records, key)
 		} else if err := c.add(gdict.Event{Entry: gdict.Entry{Key: key, Value: records[key], Rev: 1}}); err != nil {
 			return nil, 0, err
+		}
+	}
+	for _, r := range c.Reports {
+		if !r.StopFailed { // a restore does not release what a failed stop still holds
+			delete(records, reportKey(r.Member, r.Instance))
 		}
 	}
 	if s != nil && (c.Specification == nil || s.Digest() != c.Specification.Digest) {

@@ -14,6 +14,8 @@ func TestRestoreEndsAMoveAndStoresAGivenSpecification(t *testing.T) {
 		wishKey(4):      []byte(`{"id":4,"what":"move","unit":"g","member":"a1","state":"open"}`),
 		wishCounter:     []byte("4"), epochsKey: []byte("9"), leavingKeys + "a1/1": []byte(`"a1/1"`),
 	}
+	records[reportKeys+"b1/7/g/disk"] = []byte(`{"phase":"stopping","epoch":3,"stop_failed":true}`)
+	records[reportKeys+"b1/7/g/web"] = []byte(`{"phase":"running","epoch":3}`)
 	if _, _, err := Restore(records, nil, "why", time.Time{}); err == nil {
 		t.Error("restored without a specification")
 	}
@@ -36,6 +38,9 @@ func TestRestoreEndsAMoveAndStoresAGivenSpecification(t *testing.T) {
 	}
 	if o := c.Orders[0]; o.Active != nil || o.Previous.Member.Name != "b1" || o.Quiesce || o.Target.Name != "" || len(o.Standby)+len(c.Leaving) > 0 {
 		t.Errorf("order %s, leaving %v", encode(o.Order), c.Leaving)
+	}
+	if len(c.Reports) != 1 || !c.Reports[0].StopFailed {
+		t.Errorf("reports %s, want only the failed stop", encode(c.Reports))
 	}
 	if move, pause := c.Wishes[0], c.Wishes[1]; move.Holds() || pause.ID != 5 || pause.What != model.Pause || !pause.Holds() {
 		t.Errorf("wishes %+v", c.Wishes)
