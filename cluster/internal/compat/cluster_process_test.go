@@ -1,0 +1,174 @@
+//go:build process && linux
+
+package compat
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/porttest"
+)
+
+var names = []string{"a", "b", "c"}
+
+// application holds a file lock while it runs, so the kernel judges overlaps. It appends each start to the file starts.
+const application = `
+applications:
+  service:
+    command: [sh, -c, 'exec 9>lock; flock -n 9 || echo overlap >>starts; echo $GENDAC_MEMBER $GENDAC_EPOCH >>starts; exec sleep 3600']
+`
+
+// A cluster is three members in one directory.
+type cluster struct {
+	t       *testing.T
+	dir     string
+	admin   map[string]string
+	release map[string]string
+	running map[string]*exec.Cmd
+}
+
+func freeAddr(t *testing.T) string {
+	t.Helper()
+	addr, err := porttest.Addr()
+	check(t, err)
+	return addr
+}
+
+func newCluster(t *testing.T) *cluster {
+	c := &cluster{t: t, dir: t.TempDir(), admin: map[string]string{}, release: map[string]string{}, running: map[string]*exec.Cmd{}}
+	for _, name := range names {
+		c.admin[name] = freeAddr(t)
+		c.write(name+".log", "")
+	}
+	c.write("starts", "")
+	t.Cleanup(func() {
+		for _, cmd := range c.running {
+			_ = cmd.Wait() // the end of the test's context has killed it
+		}
+		for _, name := range names {
+			if log := read(t, c.dir, name+".log"); t.Failed() {
+				t.Logf("%s:\n%s", name, log[max(0, len(log)-4000):])
+			}
+		}
+	})
+	return c
+}
+
+func (c *cluster) write(name, text string) {
+	check(c.t, os.WriteFile(filepath.Join(c.dir, name), []byte(text), 0o600))
+}
+
+func (c *cluster) start(release string, members ...string) {
+	for _, name := range members {
+		log, err := os.OpenFile(filepath.Join(c.dir, name+".log"), os.O_WRONLY|os.O_APPEND, 0)
+		check(c.t, err)
+		cmd := command(c.t, c.dir, gendac(c.t, release), "node", "-f", "cluster.yaml", "--name", name, "--data", name, "--admin", c.admin[name])
+		cmd.Stderr = log
+		check(c.t, cmd.Start())
+		log.Close()
+		c.running[name], c.release[name] = cmd, release
+	}
+}
+
+func (c *cluster) stop(signal syscall.Signal, members ...string) {
+	c.t.Helper()
+	for _, name := range members {
+		check(c.t, c.running[name].Process.Signal(signal))
+		if err := c.running[name].Wait(); signal != syscall.SIGKILL {
+			check(c.t, err)
+		}
+		delete(c.running, name)
+	}
+}
+
+// ask runs the command line of a release against a member, and requires an exit status.
+func (c *cluster) ask(release, member, line string, status int) string {
+	c.t.Helper()
+	cmd := c.client(release, member, line)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != status {
+		c.t.Fatalf("gendac of %s at %s: %s: %v, want status %d\n%s", release, member, line, err, status, out)
+	}
+	return string(out)
+}
+
+func (c *cluster) client(release, member, line string) *exec.Cmd {
+	return command(c.t, c.dir, gendac(c.t, release), append(strings.Fields(line), "--admin", c.admin[member])...)
+}
+
+type status = admin.Status
+
+func (c *cluster) status(member string) (s status, err error) {
+	if c.release[member] != first {
+		return admin.Client{Addr: c.admin[member]}.Status(c.t.Context())
+	}
+	out, err := c.client(first, member, "status --json").Output()
+	if err == nil {
+		err = json.Unmarshal(out, &s)
+	}
+	return s, err
+}
+
+func (c *cluster) await(member, what string, holds func(status) bool) {
+	c.t.Helper()
+	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+		s, err := c.status(member)
+		if err == nil && holds(s) {
+			return
+		}
+		if time.Now().After(end) {
+			c.t.Fatalf("%s does not see %s: %v\n%+v\n%s", member, what, err, s, read(c.t, c.dir, "starts"))
+		}
+	}
+}
+
+// settled waits until each running member holds a lease and sees the others, a standby, and an active above an epoch that really runs.
+func (c *cluster) settled(above uint64) (active string, epoch uint64) {
+	c.t.Helper()
+	for member := range c.running {
+		c.await(member, fmt.Sprint("a running pair above epoch ", above), func(s status) bool {
+			if s.Leader == "" || s.Lease == 0 || len(s.Groups) == 0 {
+				return false
+			}
+			for _, m := range s.Members {
+				if (m.State == "up") != (c.running[m.Name] != nil) {
+					return false
+				}
+			}
+			active, epoch = s.Groups[0].Active, s.Groups[0].Epoch
+			return epoch > above && s.Groups[0].Phase == "running" && strings.Contains(fmt.Sprint(s.Instances), "standby running") &&
+				strings.HasSuffix(read(c.t, c.dir, "starts"), fmt.Sprintln(active, epoch))
+		})
+	}
+	return active, epoch
+}
+
+// judge fails for an overlap, an epoch that did not rise, or a record that a member could not read. It returns the last epoch.
+func (c *cluster) judge() (last uint64) {
+	c.t.Helper()
+	starts := read(c.t, c.dir, "starts")
+	for line := range strings.Lines(starts) {
+		var member string
+		var epoch uint64
+		if _, err := fmt.Sscan(line, &member, &epoch); err != nil || epoch <= last {
+			c.t.Fatalf("%q among the starts:\n%s", line, starts)
+		}
+		last = epoch
+	}
+	for _, name := range names {
+		for line := range strings.Lines(read(c.t, c.dir, name+".log")) {
+			if strings.Contains(line, "not readable") {
+				c.t.Errorf("%s: %s", name, line)
+			}
+		}
+	}
+	return last
+}
