@@ -10,7 +10,7 @@ import (
 )
 
 // claimPages name the tests behind what they say.
-var claimPages = []string{"backup.md", "security.md", "balancers.md", "failure.md", "gdict.md", "installing.md", "observability.md", "operating.md", "page.md", "decisions/*.md"}
+var claimPages = []string{"backup.md", "security.md", "balancers.md", "compatibility.md", "failure.md", "gdict.md", "installing.md", "observability.md", "operating.md", "page.md", "decisions/*.md"}
 
 var (
 	quotedTest   = regexp.MustCompile("`((?:Test|Fuzz)[A-Z]\\w*)`")
@@ -62,6 +62,9 @@ func allTests(t *testing.T) (tests, scripts map[string]bool) {
 	t.Helper()
 	tests, scripts = map[string]bool{}, map[string]bool{}
 	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
+		if err == nil && d.IsDir() && d.Name() == ".tools" { // has the sources of releases
+			return fs.SkipDir
+		}
 		if err != nil || d.IsDir() {
 			return err
 		}
