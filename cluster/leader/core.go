@@ -21,6 +21,7 @@ type leader struct {
 
 	facts     planner.Facts
 	contact   map[model.Member]time.Time // since when this leader has been in contact with who is up
+	roll      rollCall
 	orders    map[model.Unit]store.Order // that the dictionary has, or had last
 	said      map[model.Member]store.MemberRecord
 	heard     map[model.Member]bool // incarnations that the dictionary has records of
@@ -76,6 +77,7 @@ func step(l *leader, ev event) (*leader, []effect) {
 	if ev.term != l.term {
 		l.stepAside()
 		l.term, l.house = ev.term, true
+		l.roll = rollCall{until: ev.now.Add(l.spec.Spec.Timing.Election.Std()), answered: map[model.Member]bool{}}
 	}
 	l.self = ev.leader
 	if what, is := ev.what.(fenced); is {
@@ -156,6 +158,7 @@ func (l *leader) ordered(o store.Order) {
 // meet takes what the group says of the members, and adds what they say of themselves.
 func (l *leader) meet(facts planner.Facts, now time.Time) {
 	l.count(facts.Members, now)
+	l.roll.expect(facts.Members, now)
 	for i, m := range facts.Members {
 		facts.Members[i].Program = l.said[m.Member].Program
 		facts.Members[i].Fenced = l.fencedFor(m)
@@ -165,7 +168,7 @@ func (l *leader) meet(facts planner.Facts, now time.Time) {
 	}
 	facts.EpochsErased, facts.Version = l.erased, l.spec.Number
 	same, moved := compare(l.facts, facts)
-	if same && l.facts.Version == facts.Version {
+	if same {
 		return
 	}
 	l.facts = facts

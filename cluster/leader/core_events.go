@@ -64,11 +64,11 @@ func compare(was, is planner.Facts) (same, moved bool) {
 	if len(was.Members) != len(is.Members) {
 		return false, true
 	}
-	same = was.UnknownSafeAt.Equal(is.UnknownSafeAt) && was.EpochsAbove == is.EpochsAbove && was.EpochsErased == is.EpochsErased
+	same = was.UnknownSafeAt.Equal(is.UnknownSafeAt) && was.EpochsAbove == is.EpochsAbove && was.EpochsErased == is.EpochsErased && was.Version == is.Version
 	for i, a := range was.Members {
 		b := is.Members[i]
 		moved = moved || a.Member != b.Member || a.State != b.State
-		same = same && a.SafeAt.Equal(b.SafeAt) && a.Ended == b.Ended && a.Program == b.Program && slices.Equal(a.Fenced, b.Fenced)
+		same = same && a.SafeAt.Equal(b.SafeAt) && a.Expected.Equal(b.Expected) && a.Ended == b.Ended && a.Program == b.Program && slices.Equal(a.Fenced, b.Fenced)
 	}
 	return same && !moved, moved
 }

@@ -1,103 +1,103 @@
 package planner
 
 import (
-"slices"
+	"slices"
 
-"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/model"
 )
 
 // gains are the resources that the next activation has and last has not held. Many units may run one application, so a unit keeps what
 // it has whoever else claims it.
 func (t *turn) gains(last *model.Activation) []resource {
-if last == nil || last.Released {
-return resources(t.works(t.rules.Run), t.rules.addresses)
-}
-if last.Definition == t.rules.Definition {
-return nil
-}
-return slices.DeleteFunc(resources(t.works(t.rules.Run), t.rules.addresses), func(r resource) bool {
-return slices.Contains(t.runOf(last), r.application) || slices.Contains(last.Addresses, r.address)
-})
+	if last == nil || last.Released {
+		return resources(t.works(t.rules.Run), t.rules.addresses)
+	}
+	if last.Definition == t.rules.Definition {
+		return nil
+	}
+	return slices.DeleteFunc(resources(t.works(t.rules.Run), t.rules.addresses), func(r resource) bool {
+		return slices.Contains(t.runOf(last), r.application) || slices.Contains(last.Addresses, r.address)
+	})
 }
 
 // blocker returns a group whose claim keeps the unit from its next activation; empty if there is none.
 func (t *turn) blocker(last *model.Activation) (group string, claimed resource) {
-if len(t.claims.of) == 0 {
-return "", claimed
-}
-wanted := t.gains(last)
-if len(wanted) > 0 && (last != nil || t.order.Epoch == 0) {
-wanted = append(wanted, renamed)
-}
-for _, r := range wanted {
-if holders := t.claims.holders(r); len(holders) > 0 {
-t.claims.waiting.put(t.index, true)
-return holders[0], r
-}
-}
-return "", claimed
+	if len(t.claims.of) == 0 {
+		return "", claimed
+	}
+	wanted := t.gains(last)
+	if len(wanted) > 0 && (last != nil || t.order.Epoch == 0) {
+		wanted = append(wanted, renamed)
+	}
+	for _, r := range wanted {
+		if holders := t.claims.holders(r); len(holders) > 0 {
+			t.claims.waiting.put(t.index, true)
+			return holders[0], r
+		}
+	}
+	return "", claimed
 }
 
 // whyClaimed is the same as a reason.
 func (t *turn) whyClaimed(last *model.Activation) string {
-group, r := t.blocker(last)
-if group == "" {
-return ""
-}
-if _, kept := t.spans[group]; kept && group != t.name.Group {
-return group + " has yet to give up " + r.String() + ", which it holds by an earlier version of the specification"
-}
-return group + " has yet to stop " + r.String() + " in units that the specification has no more"
+	group, r := t.blocker(last)
+	if group == "" {
+		return ""
+	}
+	if _, kept := t.spans[group]; kept && group != t.name.Group {
+		return group + " has yet to give up " + r.String() + ", which it holds by an earlier version of the specification"
+	}
+	return group + " has yet to stop " + r.String() + " in units that the specification has no more"
 }
 
 // whyQuiesced says why a unit that has quiesced is not activated yet; empty if it can be.
 func (t *turn) whyQuiesced(a *model.Activation) string {
-why := t.whyClaimed(a)
-if why == "" && len(t.surplus(a)) > 0 { // see blocksItsNeeds
-why, _ = t.lacksNeeds()
-}
-return why
+	why := t.whyClaimed(a)
+	if why == "" && len(t.surplus(a)) > 0 { // see blocksItsNeeds
+		why, _ = t.lacksNeeds()
+	}
+	return why
 }
 
 // awaitsClaim says for which claim a running unit waits before it stops for a new activation; empty if there is none. Groups that wait
 // for each other, as after a swap of addresses, all have to stop first, provided that all of them may.
 func (t *turn) awaitsClaim() string {
-why := t.whyClaimed(t.order.Active)
-if why == "" {
-return ""
-}
-awaited := t.awaitedBy(t.name.Group, map[string]bool{})
-if awaited[t.name.Group] && !slices.ContainsFunc(t.wishes.all, func(w model.Wish) bool {
-return (w.What == model.Lock || w.What == model.Pause) && (w.Unit.Group == "" || awaited[w.Unit.Group])
-}) {
-return ""
-}
-return why
+	why := t.whyClaimed(t.order.Active)
+	if why == "" {
+		return ""
+	}
+	awaited := t.awaitedBy(t.name.Group, map[string]bool{})
+	if awaited[t.name.Group] && !slices.ContainsFunc(t.wishes.all, func(w model.Wish) bool {
+		return (w.What == model.Lock || w.What == model.Pause) && (w.Unit.Group == "" || awaited[w.Unit.Group])
+	}) {
+		return ""
+	}
+	return why
 }
 
 // blocksItsNeeds says whether a group that the unit needs waits for a claim of the unit. Then the unit has to stop first.
 func (t *turn) blocksItsNeeds() bool {
-if len(t.claims.of[t.unit]) == 0 {
-return false
-}
-t.claims.waiting.put(t.index, true)
-return slices.ContainsFunc(t.rules.ties.chain, func(n tie) bool { return t.awaitedBy(n.group, map[string]bool{})[t.name.Group] })
+	if len(t.claims.of[t.unit]) == 0 {
+		return false
+	}
+	t.claims.waiting.put(t.index, true)
+	return slices.ContainsFunc(t.rules.ties.chain, func(n tie) bool { return t.awaitedBy(n.group, map[string]bool{})[t.name.Group] })
 }
 
 // awaitedBy adds the groups for whose claims a group may wait, directly or not.
 func (p *Planner) awaitedBy(group string, found map[string]bool) map[string]bool {
-of, kept := p.spans[group]
-if !kept {
-return found
-}
-rules := p.units[of.first].rules
-for _, r := range resources(rules.Run, rules.addresses) {
-for holder := range p.claims.groups[r] {
-if holder != group && !found[holder] {
-found[holder] = true
-p.awaitedBy(holder, found)
-}
-}
-}
-return found
+	of, kept := p.spans[group]
+	if !kept {
+		return found
+	}
+	rules := p.units[of.first].rules
+	for _, r := range resources(rules.Run, rules.addresses) {
+		for holder := range p.claims.groups[r] {
+			if holder != group && !found[holder] {
+				found[holder] = true
+				p.awaitedBy(holder, found)
+			}
+		}
+	}
+	return found
 }

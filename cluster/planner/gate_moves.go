@@ -59,9 +59,9 @@ func (t *turn) mayMove() bool {
 // needsMet says whether a unit that runs could become active elsewhere, as far as it is up to what it needs and to claims.
 func (t *turn) needsMet() bool {
 	why, _ := t.lacksNeeds()
-if why == "" || t.blocksItsNeeds() {
-why = t.awaitsClaim()
-}
+	if why == "" || t.blocksItsNeeds() {
+		why = t.awaitsClaim()
+	}
 	if why != "" {
 		t.held = why + ": it does not move before"
 	}
@@ -76,6 +76,9 @@ func (t *turn) staysOn(a *model.Activation) bool {
 	}
 	if t.halted != nil {
 		return t.outlasts()
+	}
+	if slices.ContainsFunc(t.order.Standby, t.unheard) {
+		return true
 	}
 	if why, down := t.lacksNeeds(); why != "" {
 		if !down {

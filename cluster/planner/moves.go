@@ -33,7 +33,7 @@ func (t *turn) destination(w *model.Wish) (to model.Member, ready bool) {
 		return model.Member{}, false
 	}
 	to = t.up(w.Member)
-	return to, t.warm(to, "a move there was asked for, and it has to stand by first"+asker(w))
+	return to, to != (model.Member{}) && t.warm(to, "a move there was asked for, and it has to stand by first"+asker(w))
 }
 
 // isDestination says whether the unit is to move to a member that stands by for that.
@@ -58,6 +58,9 @@ func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 		return "", "" // it may be otherwise by the deadline
 	}
 	if to := t.up(w.Member); to == (model.Member{}) {
+		if t.unheardName(w.Member) {
+			return "", ""
+		}
 		return model.Unfit, w.Member + " is not in contact"
 	} else if why := t.unfit(to); why != "" {
 		return model.Unfit, why

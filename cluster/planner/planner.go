@@ -180,7 +180,7 @@ func (p *Planner) Members(f Facts) {
 // changed says whether a unit can be planned differently. While a member is up its SafeAt moves on and is not read.
 func changed(a, b MemberFacts) bool {
 	silent := b.State == model.Suspect || b.State == model.Dead
-	return a.State != b.State || !a.Since.Equal(b.Since) || silent && !a.SafeAt.Equal(b.SafeAt) || a.Ended != b.Ended || a.Program != b.Program || !slices.Equal(a.Fenced, b.Fenced)
+	return a.State != b.State || !a.Since.Equal(b.Since) || !a.Expected.Equal(b.Expected) || silent && !a.SafeAt.Equal(b.SafeAt) || a.Ended != b.Ended || a.Program != b.Program || !slices.Equal(a.Fenced, b.Fenced)
 }
 
 // Leaving says whether a member incarnation is about to leave in order.

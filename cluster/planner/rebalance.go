@@ -21,6 +21,8 @@ func (t *turn) evenOut() {
 	o, w := &t.order, t.evens
 	stay := ""
 	switch {
+	case t.unheard(o.MoveTo), o.Active != nil && t.unheard(o.Active.Member):
+		return
 	case !t.settled():
 		stay = "it does not run as it did"
 	case w == nil || w.ID != o.Wish:

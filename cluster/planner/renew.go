@@ -20,9 +20,9 @@ func (u *unit) differs(d model.Definition) bool {
 // isOutdated says whether the active runs by a former definition, and needs a new start for the present one. Its member says so.
 func (u *unit) isOutdated() bool {
 	a := u.order.Active
-if a != nil && !u.removed && len(u.surplus(a)) > 0 { // only a new activation ends its claims
-return true
-}
+	if a != nil && !u.removed && len(u.surplus(a)) > 0 { // only a new activation ends its claims
+		return true
+	}
 	return a != nil && slices.ContainsFunc(u.runOf(a), func(name string) bool {
 		r, answered := u.report(a.Member, name, a.Epoch)
 		return answered && r.Epoch == a.Epoch && r.Phase == model.Running && r.Role == app.Active && u.differs(r.Definition)
@@ -85,7 +85,7 @@ func (t *turn) renewsAt() (to model.Member, may bool) {
 	}
 	comes := t.standbyMayCome()
 	for _, member := range o.Standby {
-		if !t.isCurrent(member) || t.behind(member) != "" {
+		if !t.isCurrent(member) || t.behind(member) != "" || t.gone(member) {
 			comes = true
 		} else if t.fit(member) {
 			return member, true

@@ -180,6 +180,8 @@ func (w *world) member(t *testing.T, words []string) {
 			}
 		case "safe":
 			m.SafeAt = parseTime(t, value)
+		case "expected": // by a new leader, until then
+			m.Expected = parseTime(t, value)
 		case "ended":
 			m.Ended = true
 		case "fenced":

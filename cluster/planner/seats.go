@@ -51,7 +51,7 @@ type rules struct {
 	idle    []int  // by seat: the unit that is there while the member has no place of this group; -1: none. Nil if nobody is
 	ties    *ties  // to other groups; nil: none
 
-addresses []string // the virtual IP addresses of Run
+	addresses []string // the virtual IP addresses of Run
 
 	answer, start time.Duration // see answerWithin and startWithin
 }
@@ -66,7 +66,7 @@ func (p *Planner) compile(r *spec.Rules) *rules {
 	c := &rules{
 		Rules: r, counts: r.Exclusive || r.OneRole || r.Spares.Max > 0, answer: answerWithin(p.spec, r), start: startWithin(p.spec, r),
 	}
-c.addresses = addressesOf(p.spec, r.Run)
+	c.addresses = addressesOf(p.spec, r.Run)
 	c.limited = c.counts || len(r.Uses) > 0 || r.Placement != ""
 	if c.active = (tiers{of: make([]int16, len(p.seats))}); r.AtStandby == "" { // else they change: see guide
 		c.active = p.tiers(r.Tiers)

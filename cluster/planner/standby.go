@@ -20,6 +20,9 @@ func (t *turn) reviewStandby() {
 		}
 		t.reviewProgress(member)
 		why := t.obstacle(standby, member).Why
+		if why != "" && t.mayAnswer(member) {
+			return false
+		}
 		if why != "" {
 			t.step("drop standby "+member.String(), why)
 			t.keepPlace(member, t.now)
@@ -27,7 +30,7 @@ func (t *turn) reviewStandby() {
 		return why != ""
 	})
 	t.enoughStandbys()
-	if o.Active != nil && o.Previous != nil && !t.fitStandby(o.Previous.Member) {
+	if o.Active != nil && o.Previous != nil && !t.fitStandby(o.Previous.Member) && !t.mayAnswer(o.Previous.Member) {
 		t.step("drop previous "+o.Previous.Member.String(), t.obstacle(standby, o.Previous.Member).Why)
 		o.Previous = nil
 	}

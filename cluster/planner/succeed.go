@@ -46,6 +46,8 @@ func (t *turn) succeed() {
 	switch {
 	case found && t.whyClaimed(last) != "":
 		t.waits = t.whyClaimed(last)
+	case found && t.passesOverUnheard(next):
+		t.waits = "its successor has yet to answer the new leader"
 	case found:
 		if !t.comesLater(last) && !t.settling(next) {
 			t.activate(next, last, why+t.command(next))

@@ -119,6 +119,7 @@ func (t *turn) reviewActive() {
 			o.LostAt, o.Cause = t.now, ""
 			t.step("lost "+a.Member.String(), t.describe(a.Member))
 		}
+	case o.Quiesce && t.unheard(o.Target):
 	case t.sentAway(a.Member) != "" && !(o.Quiesce && t.fit(o.Target)) && !t.staysOn(a):
 		t.moveAway(a, t.sentAway(a.Member))
 	case t.yields(a) != "":

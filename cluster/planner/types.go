@@ -19,6 +19,8 @@ type MemberFacts struct {
 	// Since is from when on the leader has been in contact with a member that is Up, without a break. Another leader counts anew. Zero means
 	// for as long as anybody may ask.
 	Since time.Time
+	// Expected is until when a new leader waits for the first answer of a member that is Suspect; zero if it has had one.
+	Expected time.Time
 	// Program is what it can run of the specification; nil: it has not said so yet, and counts as able.
 	Program *model.Program
 }
