@@ -78,7 +78,7 @@ func (t *turn) alarmProgress(stage Stage, what func() string) {
 
 // alarmPreference says that the group is not where the specification wants it, because it failed there.
 func (t *turn) alarmPreference() {
-	if !t.rules.Returns {
+	if !t.returns() {
 		return
 	}
 	for seat := range t.preferred(t.order.Active.Member.Name) {

@@ -84,7 +84,7 @@ func (t *turn) full(place place, s *seat) string {
 	switch {
 	case place == active && r.Exclusive && s.load.of[r] > 0:
 		return "is active for another unit of " + r.Group
-	case place == active && r.OneRole && s.load.beside[r] > 0:
+	case place == active && r.OneRole && s.load.beside[r] > 0 && !t.displacesStandbys(s):
 		return "stands by for another unit of " + r.Group
 	case place == standby && r.OneRole && s.load.of[r] > 0:
 		return "is active for another unit of " + r.Group
@@ -217,6 +217,9 @@ func (t *turn) able() iter.Seq[model.Member] {
 			if t.fit(member) && !yield(member) {
 				return
 			}
+		}
+		if former, failed := t.failedTakeover(); failed && !yield(former) {
+			return
 		}
 		for _, last := range []bool{false, true} {
 			for member := range t.ranking(active) {

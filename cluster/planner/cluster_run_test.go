@@ -239,10 +239,15 @@ func (m *cluster) allRun(t *rapid.T) {
 			if lead := m.orders[model.Unit{Group: u.AtStandby, Copy: u.Name.Copy}]; o.Active.Member != lead.Standby[0] {
 				t.Fatalf("%s runs at %v, and the standby is at %v", u.Name, o.Active.Member, lead.Standby[0])
 			}
-		} else if u.Returns && !slices.Contains(u.Tiers[0], o.Active.Member.Name) {
+		} else if u.Returns && !m.movedTo(u.Name, o.Active.Member.Name) && !slices.Contains(u.Tiers[0], o.Active.Member.Name) {
 			t.Fatalf("%s does not run where it should: %+v", u.Name, o.Active)
 		}
 	}
+}
+
+// movedTo says whether somebody has moved a unit to a member.
+func (m *cluster) movedTo(unit model.Unit, member string) bool {
+	return slices.ContainsFunc(m.wishes, func(w model.Wish) bool { return w.What == model.Move && w.Member == member && w.Covers(unit) })
 }
 
 // spare says whether the member of a unit that is for spares has no place of the other group.

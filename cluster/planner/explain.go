@@ -145,6 +145,8 @@ func (t *turn) elsewhere(seat int) model.Elsewhere {
 	switch {
 	case t.locked != nil && !slices.Contains(o.Standby, s.up):
 		return model.Elsewhere{Member: s.name, Code: model.IsLocked, Why: t.whyLocked(), Until: t.locked.Until, Wish: t.locked.ID}
+	case o.Chosen == holder && t.better(s.name, holder):
+		return say(model.WouldStay, "the unit was moved to "+holder+" by command. To move it back: gendac move "+t.name.String()+" "+s.name)
 	case shunned && t.rules.Returns && t.better(s.name, holder):
 		again := say(model.HasFailed, f.String()+", and the unit is not moved there before "+clock(preferAgain(f)))
 		again.Until = preferAgain(f)

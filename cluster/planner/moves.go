@@ -21,6 +21,9 @@ func (t *turn) beginMove() {
 			return
 		}
 		to = next
+		if t.prefersActiveTo(to.Name) || o.Chosen != "" && t.rules.active.of[t.seatOf[to.Name]] > 1 {
+			o.Chosen = to.Name
+		}
 	}
 	o.Wish = w.ID
 	t.quiesce(to, "a "+w.What.String()+" was asked for"+asker(w))
@@ -65,10 +68,19 @@ func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 	} else if why := t.unfit(to); why != "" {
 		return model.Unfit, why
 	}
-	if t.rules.Returns && t.better(o.Active.Member.Name, w.Member) {
-		return model.Preferred, "the group prefers " + o.Active.Member.Name + " (packed: false), so it would go back at once"
+	if t.lead != nil && t.prefersActiveTo(w.Member) { // it follows another unit
+		return model.Preferred, t.whyPreferred()
 	}
 	return "", ""
+}
+
+// prefersActiveTo says whether the rules would take the unit back from a member to where it is.
+func (t *turn) prefersActiveTo(name string) bool {
+	return t.rules.Returns && t.better(t.order.Active.Member.Name, name)
+}
+
+func (t *turn) whyPreferred() string {
+	return "the group prefers " + t.order.Active.Member.Name + " (packed: false), so it would go back at once"
 }
 
 // at says whether a member in contact is active for the unit.

@@ -339,6 +339,7 @@ func (p *Planner) leaveRoom(changed *unit) {
 	if !changed.rules.limited && !p.asked {
 		return
 	}
+	p.touchDisplaced(changed)
 	for i, word := range p.lacking {
 		p.touched[i] |= word & p.limited[i]
 	}

@@ -20,7 +20,7 @@ func (t *turn) reviewStandby() {
 		}
 		t.reviewProgress(member)
 		why := t.obstacle(standby, member).Why
-		if why != "" && t.mayAnswer(member) {
+		if why != "" && (t.mayAnswer(member) || t.aboutToTakeOver(member)) {
 			return false
 		}
 		if why != "" {
@@ -182,9 +182,9 @@ func (t *turn) wellFrom(member model.Member) time.Time {
 	return since.Add(t.rules.ReturnAfter.Std())
 }
 
-// returns says whether the active moves to a better member as soon as it can: by the rules, or because it is where the specification does
+// returns says whether the active moves to a better member as soon as it can: by the rules unless a Move has overruled them, or because it is where the specification does
 // not want it any more.
-func (t *turn) returns() bool { return t.rules.Returns || t.misplaced() }
+func (t *turn) returns() bool { return t.rules.Returns && t.order.Chosen == "" || t.misplaced() }
 
 // misplaced says whether the active is no candidate. It was one by an earlier specification, and goes on until another can take over.
 func (t *turn) misplaced() bool {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -162,7 +163,7 @@ func (t *turn) awaitReturn(last *model.Activation) (back model.Member, waits boo
 	if !t.now.Before(until) || o.LostAt.After(t.now.Add(delay)) { // the clock of the former leader may have been ahead
 		return model.Member{}, false
 	}
-	if t.diesInEveryStart(last) {
+	if _, undone := t.failedTakeover(); undone || t.diesInEveryStart(last) {
 		return model.Member{}, false
 	}
 	if member := t.up(last.Member.Name); t.fit(member) {
@@ -184,6 +185,16 @@ func (t *turn) awaitReturn(last *model.Activation) (back model.Member, waits boo
 func (t *turn) diesInEveryStart(last *model.Activation) bool {
 	f, failed := t.failure(last.Member.Name)
 	return failed && f.Count > 1 && t.rules.FailoverDelay < spec.Never && t.neverRan(last)
+}
+
+// failedTakeover returns the former active if it can go on, and the member that was taking over from it is lost before it ran.
+func (t *turn) failedTakeover() (former model.Member, failed bool) {
+	a := t.order.Active
+	if a == nil || a.Kind != app.Takeover || !t.gone(a.Member) || !t.neverRan(a) {
+		return former, false
+	}
+	former = t.up(a.From)
+	return former, t.fit(former)
 }
 
 // neverRan says whether an application of an activation has not come past its first start.
@@ -213,6 +224,9 @@ func (t *turn) settling(choice model.Member) bool {
 				missing = append(missing, t.seats[equal].name)
 			}
 		}
+	}
+	if t.rules.Placement != "" { // the function may prefer any of them
+		missing = slices.DeleteFunc(slices.Collect(t.candidates()), func(name string) bool { return t.up(name) != (model.Member{}) })
 	}
 	if t.lead != nil && len(t.lead.order.Standby) < t.lead.rules.Standbys {
 		missing = append(missing, "a standby of "+t.lead.name.String())

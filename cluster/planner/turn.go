@@ -198,6 +198,9 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 		t.keepPlace(last.Member, o.LostAt)
 	}
 	next.FenceRequired = t.rules.FenceRequired
+	if o.Chosen != member.Name {
+		o.Chosen = ""
+	}
 	quiesced := o.Quiesce && last != nil && last.Member != member
 	o.Epoch, o.Active, o.Previous, o.Renews = next.Epoch, next, nil, o.Renews && o.Quiesce
 	o.Quiesce, o.Target, o.LostAt, o.Cause, o.Last = false, model.Member{}, time.Time{}, "", ""

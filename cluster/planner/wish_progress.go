@@ -141,6 +141,8 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 		return model.Open, "", u.name.String() + " does not run yet"
 	case len(o.Standby) == 0:
 		return model.Refused, model.NoStandby, u.name.String() + " has no standby"
+	case t.prefersActiveTo(o.Standby[0].Name): // only a Move that names its member overrules the tiers
+		return model.Refused, model.Preferred, t.whyPreferred()
 	case !t.ready(o.Standby[0]):
 		return model.Open, "", o.Standby[0].Name + " does not stand by yet"
 	case t.behind(o.Standby[0]) != "":
