@@ -44,12 +44,20 @@ type Order struct {
 	Last string `json:"last,omitempty"`
 	// Chosen is the member to which a Move has taken the unit against its tiers. It does not return from there to a better one.
 	Chosen string `json:"chosen,omitempty"`
+	// Trial is set until the unit has been healthy for min_healthy by a definition that may be new to it.
+	Trial Trial `json:"trial,omitzero"`
 }
 
 // A Confirmation says that a fence or an operator has made sure that a member holds nothing of its activations up to an epoch.
 type Confirmation struct {
 	Epoch uint64 `json:"epoch"`
 	Wish  uint64 `json:"wish,omitempty"` // the latest ConfirmStopped that has counted
+}
+
+// A Trial is the first run of a unit by a definition.
+type Trial struct {
+	Definition Definition `json:"definition"`
+	Err        string     `json:"err,omitempty"` // its first crash or failure
 }
 
 // A Renewal has a standby start anew, by just that definition. Until it is told so, a standby goes on by the definition that it has.

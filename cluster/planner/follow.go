@@ -22,7 +22,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 	p.members, p.unknownSafeAt, p.epochsAbove, p.epochsErased = was.members, was.unknownSafeAt, was.epochsAbove, was.epochsErased
 	p.leavers, p.wishes, p.now, p.clock = was.leavers, was.wishes, was.now, was.clock
 	p.functions, p.losses, p.history = was.functions, was.losses, was.history
-	p.losses.stale = true
+	p.losses.stale, p.trials.assumed = true, was.trials.assumed
 	news := make([]bool, len(p.seats))
 	for i := range news {
 		news[i] = true

@@ -18,6 +18,8 @@ type Outlook struct {
 	// Pending are units that are not yet as their order says, at the beginning, that run by a former definition, or that were removed and
 	// are still there.
 	Pending []model.Unit
+	OnTrial []model.Unit  // have yet to be healthy for min_healthy, at the beginning
+	Failed  []model.Alarm // rollouts that have failed, at the beginning
 }
 
 // maxRounds bounds how many plans an outlook takes, whatever it finds. A loss of many members takes about ten.
@@ -32,6 +34,7 @@ func (p *Planner) Foresee(now time.Time, ahead time.Duration) (o Outlook) {
 			o.Pending = append(o.Pending, u.name)
 		}
 	}
+	p.assumeTrials(&o)
 	p.pretendFormer()
 	for round := range maxRounds {
 		plan := p.Plan(now)

@@ -63,6 +63,7 @@ type Planner struct {
 	refuted   set // units in which that has failed, and that do not run by it
 	aging     set // units of which a standby could start by the present one
 	rearming  set // units of which a standby is told to, and does not stand by yet
+	trials    trials
 
 	losses losses        // that may make the cluster pause itself
 	own    []model.Alarm // of the cluster as a whole
@@ -87,7 +88,7 @@ func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []str
 		members: map[model.Member]MemberFacts{}, leavers: map[model.Member]bool{}, wishes: newHeard(), spans: map[string]span{}, others: map[model.Unit]*unit{},
 		touched: newSet(n), lacking: newSet(n), settlers: newSet(n), alarming: newSet(n), withdrawing: newSet(n), fencing: newSet(n),
 		waiting: newSet(n), queued: newSet(n), outdated: newSet(n), renewable: newSet(n), underway: newSet(n), refuted: newSet(n), aging: newSet(n), rearming: newSet(n),
-		budget: s.Moves(n), recount: true, limited: newSet(n), claims: newClaims(n),
+		budget: s.Moves(n), recount: true, limited: newSet(n), claims: newClaims(n), trials: newTrials(n),
 	}
 	p.sit(strangers)
 	known := map[*spec.Rules]*rules{}

@@ -60,7 +60,7 @@ func (t *turn) noteRenewal() {
 	_, refuted := t.refutation()
 	t.outdated.put(t.index, t.isOutdated())
 	t.underway.put(t.index, t.isUnderway())
-	t.refuted.put(t.index, refuted)
+	t.refuted.put(t.index, refuted || t.failedTrial())
 }
 
 // renew has the active quiesce if it is the unit's turn to start by its changed definition, and else notes whether it could.
@@ -141,6 +141,9 @@ func (p *Planner) hasFailed(u *unit) string {
 	if f, refuted := t.refutation(); refuted {
 		return "that has failed in " + u.name.String() + ": " + f.String()
 	}
+	if u.failedTrial() {
+		return "that has failed in " + u.order.Trial.Err
+	}
 	return ""
 }
 
@@ -168,7 +171,7 @@ func (p *Planner) rollOut() {
 	for i := p.renewable.from(0); i >= 0 && (p.budget == 0 || room > 0); {
 		u := p.units[i]
 		of := p.spans[u.name.Group]
-		if !u.storing && p.underway.in(of) < 0 && p.refuted.in(of) < 0 {
+		if !u.storing && p.underway.in(of) < 0 && p.refuted.in(of) < 0 && !p.trials.standbys.pending(of) && !p.trials.actives.pending(of) {
 			u.renews = true
 			p.touched.put(i, true)
 			room--

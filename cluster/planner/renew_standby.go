@@ -61,7 +61,7 @@ func (p *Planner) rearm() {
 	for i := p.aging.from(0); i >= 0; {
 		of := p.spans[p.units[i].name.Group]
 		room := max(1, (of.end-of.first)/rearmPart) - p.rearming.count(of)
-		if p.refuted.in(of) >= 0 {
+		if p.refuted.in(of) >= 0 || p.trials.standbys.pending(of) {
 			room = 0
 		}
 		for ; room > 0 && i >= 0 && i < of.end; i = p.aging.from(i + 1) {

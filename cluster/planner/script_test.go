@@ -94,14 +94,14 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		w.epochsAbove = above
 		return "ok\n"
 	case "spec":
-		s, err := spec.Parse([]byte(completed(d.Input)))
+		s, err := parseScript(d.Input)
 		if err != nil {
 			return err.Error() + "\n"
 		}
 		w.phases, w.former, w.applies = map[model.Unit]string{}, nil, 0
 		w.spec, w.steady, w.stages, w.orders, w.reports = s, nil, nil, map[model.Unit]model.Order{}, nil
 	case "version": // all members have another specification, and what runs goes on
-		s, err := spec.Parse([]byte(completed(d.Input)))
+		s, err := parseScript(d.Input)
 		if err != nil {
 			return err.Error() + "\n"
 		}
@@ -147,6 +147,20 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		d.Fatalf(t, "unknown command %s", d.Cmd)
 	}
 	return "ok\n"
+}
+
+// parseScript reads the specification of a script. Time stands still there, so min_healthy is 0s unless it is given.
+func parseScript(text string) (*spec.Spec, error) {
+	s, err := spec.Parse([]byte(completed(text)))
+	if err != nil {
+		return nil, err
+	}
+	for i, g := range s.Groups {
+		if g.MinHealthy == nil {
+			s.Groups[i].MinHealthy = new(spec.Duration)
+		}
+	}
+	return s, nil
 }
 
 // completed adds what a script leaves out: the cluster's name, five ordinary members, and applications that are safe
@@ -500,6 +514,8 @@ func parseReport(t *testing.T, words []string) model.Report {
 			r.StopFailed = true
 		case "err":
 			r.Err = value
+		case "crashed":
+			r.Err = "crashed: " + value
 		case "lag":
 			r.Lag = parseTime(t, value).Sub(start)
 		default:

@@ -49,6 +49,7 @@ func (p *Planner) finish(t *turn, was model.Order, changed bool, alarms []model.
 	p.withdrawing.put(u.index, u.overdue != (model.Member{}))
 	p.fencing.put(u.index, u.fenced != (model.Member{}))
 	t.noteRenewal()
+	t.noteTrial()
 	p.plan.AlarmsChanged = p.plan.AlarmsChanged || !slices.Equal(u.alarms, alarms)
 	if at := t.next; at.IsZero() {
 		p.woken.set(u, at)
@@ -86,6 +87,7 @@ func (t *turn) run() {
 	t.forgetFailures()
 	t.noteCompleted()
 	t.beginAnew()
+	t.reviewTrial()
 	t.reviewStandby()
 	t.reviewActive()
 	room := t.leaveRoom()
@@ -181,6 +183,7 @@ func (t *turn) quiesce(next model.Member, why string) {
 func (t *turn) activate(member model.Member, last *model.Activation, why string) {
 	o := &t.order
 	t.standsStill(last, why)
+	t.beginTrial(last)
 	if restarts(o) && o.Target == member { // what has completed starts again, too
 		o.Completed = nil
 	}

@@ -61,6 +61,7 @@ func (u *unit) hear(r model.Report) bool {
 	case compare(r, u.reports[i]) == 0 && r.StopFailed == u.reports[i].StopFailed:
 		return false
 	default:
+		u.noteRestart(&u.reports[i], &r)
 		u.reports[i] = r
 	}
 	return true
@@ -76,6 +77,7 @@ func compare(r, other model.Report) int {
 		cmp.Compare(r.Definition, other.Definition),
 		bytes.Compare(r.Handover, other.Handover),
 		cmp.Compare(r.Err, other.Err),
+		r.Since.Compare(other.Since),
 	)
 }
 
@@ -217,6 +219,9 @@ func tidy(o *model.Order) {
 	if len(o.Absent) == 0 {
 		o.Absent = nil
 	}
+	if o.Active == nil && o.Previous == nil {
+		o.Trial = model.Trial{}
+	}
 	o.Renews = o.Renews && o.Active != nil
 	if !slices.Contains(o.Standby, o.Renewal.Member) {
 		o.Renewal = model.Renewal{}
@@ -226,7 +231,7 @@ func tidy(o *model.Order) {
 // same says whether two orders tell the same.
 func same(a, b *model.Order) bool {
 	return a.Unit == b.Unit && a.Epoch == b.Epoch && a.Quiesce == b.Quiesce && a.Target == b.Target && a.LostAt.Equal(b.LostAt) && a.Wish == b.Wish && a.MoveTo == b.MoveTo && a.Cause == b.Cause && a.Renews == b.Renews && a.Renewal == b.Renewal &&
-		a.Last == b.Last && a.Chosen == b.Chosen &&
+		a.Last == b.Last && a.Chosen == b.Chosen && a.Trial == b.Trial &&
 		sameActivation(a.Active, b.Active) && sameActivation(a.Previous, b.Previous) &&
 		slices.Equal(a.Standby, b.Standby) && slices.Equal(a.Failures, b.Failures) && slices.Equal(a.Absent, b.Absent) &&
 		slices.Equal(a.Completed, b.Completed) && maps.Equal(a.Stopped, b.Stopped)

@@ -1,6 +1,9 @@
 package spec
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // A Group is applications that are active together on one member, and the members that may run them. Each copy of a group is
 // a unit: it has one active place and so many standby places, and fails over as a whole.
@@ -35,6 +38,8 @@ type Group struct {
 	AtSpares      string         `yaml:"at_spares,omitempty" json:"at_spares,omitempty"`           // a group: runs on each of its candidates that has no place of it
 	// Phases are what a start goes through after App.Start: each begins when all applications of the unit have ended the one before.
 	Phases []string `yaml:"phases,omitempty,flow" json:"phases,omitempty"`
+	// MinHealthy is how long a changed definition has to run without a crash before its rollout goes on; 5s by default.
+	MinHealthy *Duration `yaml:"min_healthy,omitempty" json:"min_healthy,omitempty"`
 	// Config is by application: its keys take the place of the application's own.
 	Config map[string]Config `yaml:"config,omitempty" json:"config,omitempty"`
 
@@ -50,6 +55,15 @@ type Group struct {
 	Singleton  []string `yaml:"singleton,omitempty,flow" json:"singleton,omitempty"`     // short for Run without standbys
 	Pool       *Pool    `yaml:"pool,omitempty" json:"pool,omitempty"`                    // short for exclusive copies with spares
 	EachMember []string `yaml:"each_member,omitempty,flow" json:"each_member,omitempty"` // short for Run with Pinned
+}
+
+const defaultMinHealthy = Duration(5 * time.Second)
+
+func (g *Group) minHealthy() Duration {
+	if g.MinHealthy == nil {
+		return defaultMinHealthy
+	}
+	return *g.MinHealthy
 }
 
 // A Pair says what its two places run, by application or role. What Standby names, Active must name too; empty means the same.

@@ -105,6 +105,9 @@ func (c *groupCheck) group(g *Group) error {
 			return err
 		}
 	}
+	if err := checkDuration("min_healthy", g.minHealthy()); err != nil {
+		return err
+	}
 	if err := checkDuration("max_lag", g.MaxLag); err != nil {
 		return err
 	}

@@ -259,7 +259,7 @@ func (d *decoder) duration(n *yaml.Node, field string, at *Duration) error {
 		e, _ := errors.AsType[*Error](err)
 		return d.fail(n, field, n.Value, e.Problem)
 	}
-	if parsed == 0 && !strings.HasSuffix(field, "failover_delay") {
+	if parsed == 0 && !strings.HasSuffix(field, "failover_delay") && !strings.HasSuffix(field, "min_healthy") {
 		return d.fail(n, field, n.Value, "must be more than zero; leave it out for the default")
 	}
 	*at = parsed

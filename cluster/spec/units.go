@@ -30,6 +30,7 @@ type Rules struct {
 	Config map[string]string // what each application of Run is told, as JSON; see Unit.ConfigOf
 
 	Definition model.Definition // of Run with its processes, Phases and Config
+	MinHealthy Duration         // how long a changed Definition has to run before its rollout goes on
 
 	Exclusive bool           // a member is active for one unit of the group at most
 	OneRole   bool           // no member is active for one unit of the group and stands by for another
@@ -145,7 +146,7 @@ func (s *Spec) rules(r *roster, g Group) *Rules {
 		ReplaceAfter: g.ReplaceAfter, Floor: g.Floor, Needs: g.needs(),
 	}
 	rules.Fast, rules.Modes = s.allFast(rules.Run), s.modesOf(g.Name, rules.Run)
-	rules.Phases = g.Phases
+	rules.Phases, rules.MinHealthy = g.Phases, g.minHealthy()
 	for _, name := range rules.Run {
 		if s.Applications[name].OnFailure == StopMember {
 			rules.Vital = append(rules.Vital, name)

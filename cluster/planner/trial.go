@@ -1,0 +1,117 @@
+package planner
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// That a changed definition starts does not show that it works. So a rollout waits until its first standby, and then its first active, has
+// run for min_healthy. The trial of an active is in its order, where every member sees it. A new leader counts the time anew.
+
+// evidence is how far the present definitions have been tried in one role.
+type evidence struct{ trying, proven set }
+
+// pending says whether a definition is being tried in a group, and has not proved itself there.
+func (e evidence) pending(group span) bool { return e.trying.in(group) >= 0 && e.proven.in(group) < 0 }
+
+type trials struct {
+	actives, standbys evidence
+	assumed           bool // to succeed at once: see Foresee
+}
+
+func newTrials(units int) trials {
+	return trials{actives: evidence{newSet(units), newSet(units)}, standbys: evidence{newSet(units), newSet(units)}}
+}
+
+// beginTrial is for an activation after last, if its definition may not have run in the unit.
+func (t *turn) beginTrial(last *model.Activation) {
+	o := &t.order
+	untried := last == nil || t.differs(last.Definition) || o.Renews && o.Quiesce
+	if untried && t.history.applied && t.rules.MinHealthy > 0 && !t.trials.assumed && o.Trial.Definition != t.rules.Definition {
+		o.Trial = model.Trial{Definition: t.rules.Definition}
+	}
+}
+
+// reviewTrial ends the trial of the unit, or notes its first failure.
+func (t *turn) reviewTrial() {
+	o := &t.order
+	switch {
+	case o.Trial.Definition == "":
+	case o.Trial.Definition != t.rules.Definition || t.isOutdated():
+		o.Trial = model.Trial{}
+		t.step("end its trial", "it does not run by the present definition")
+	case t.trials.assumed:
+	case t.settled() && t.hasLasted(t.runs()):
+		o.Trial = model.Trial{}
+		t.step("end its trial", "it has been healthy for "+t.rules.MinHealthy.String())
+	case o.Trial.Err == "" && o.Active != nil:
+		if o.Trial.Err = t.crash(o.Active); o.Trial.Err != "" {
+			t.step("stop the rollout", o.Trial.Err)
+		}
+	}
+}
+
+// crash says which application of an activation has failed, or is being restarted after a crash; empty if none.
+func (t *turn) crash(a *model.Activation) string {
+	for _, name := range t.works(t.runOf(a)) {
+		r, answered := t.report(a.Member, name, a.Epoch)
+		restarts := r.Phase == model.Starting && (strings.HasPrefix(r.Err, "crashed: ") || strings.HasPrefix(r.Err, "exited: "))
+		if answered && !t.differs(r.Definition) && (r.Phase == model.Failed || restarts) {
+			return r.Instance.String() + " at " + a.Member.Name + ": " + model.OneLine(r.Err)
+		}
+	}
+	return ""
+}
+
+// hasLasted says whether the unit has been in a stage for min_healthy. If not, it asks for a turn then.
+func (t *turn) hasLasted(stage Stage) bool {
+	at := t.since(stage).Add(t.rules.MinHealthy.Std())
+	t.wakeAt(at)
+	return !t.now.Before(at)
+}
+
+// noteTrial notes at the end of a turn what the unit shows about its present definition.
+func (t *turn) noteTrial() {
+	if !t.history.applied || t.trials.assumed {
+		return
+	}
+	o, runs := &t.order, t.settled()
+	proven := runs && o.Trial.Definition == "" && o.Active.Definition == t.rules.Definition && !t.isOutdated()
+	t.trials.actives.trying.put(t.index, runs && o.Trial.Definition != "")
+	t.trials.actives.proven.put(t.index, proven)
+	stands := runs && t.isRenewed(o.Renewal.Member) && t.ready(o.Renewal.Member)
+	t.trials.standbys.trying.put(t.index, stands)
+	t.trials.standbys.proven.put(t.index, proven || stands && t.hasLasted(standsBy(o.Renewal.Member)))
+}
+
+// noteRestart starts the time of running anew when an active restarted so quickly that no report in between was seen.
+func (u *unit) noteRestart(was, is *model.Report) {
+	if u.order.Trial.Definition != "" && !was.Since.Equal(is.Since) {
+		u.stages = slices.DeleteFunc(slices.Clone(u.stages), func(s Stage) bool { return s.What == ToRun })
+	}
+}
+
+// assumeTrials tells how trials stand, and then plans as if those that have not failed succeed.
+func (p *Planner) assumeTrials(o *Outlook) {
+	p.trials = newTrials(len(p.units))
+	p.trials.assumed = true
+	for _, u := range p.units[:p.kept] {
+		t := turn{Planner: p, unit: u, order: u.order}
+		t.noteRenewal()
+		if t.failedTrial() {
+			o.Failed = append(o.Failed, model.Alarm{Unit: u.name, Name: Outdated, Why: "its new definition has failed: " + u.order.Trial.Err})
+		}
+	}
+	o.Failed = append(p.stoppedRollouts(), o.Failed...)
+	for _, u := range p.units {
+		if u.order.Trial.Definition != "" && !u.failedTrial() {
+			o.OnTrial, u.order.Trial = append(o.OnTrial, u.name), model.Trial{}
+		}
+	}
+}
+
+func (u *unit) failedTrial() bool {
+	return u.order.Trial.Err != "" && u.order.Trial.Definition == u.rules.Definition
+}
