@@ -8,14 +8,18 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// An Unsettled error says what is not yet as a version of the specification says. The cluster goes on with it.
+// An Unsettled error says what is not yet as a version of the specification says. The cluster goes on with it, unless it has Failed.
 type Unsettled struct {
 	Version uint64
 	Missing string
+	Failed  bool // its rollout has stopped at a failure
 }
 
 // Error names the version and what is missing.
 func (u *Unsettled) Error() string {
+	if u.Failed {
+		return fmt.Sprintf("admin: version %d is stored, and its rollout has failed: %s", u.Version, u.Missing)
+	}
 	return fmt.Sprintf("admin: version %d is stored, and not carried out yet: %s", u.Version, u.Missing)
 }
 
@@ -29,7 +33,7 @@ type Specifications interface {
 	// Apply makes a specification the next version, and returns when that is stored. With an error that matches ErrUncertain it may have
 	// been; with any other it was not.
 	Apply(ctx context.Context, s *spec.Spec, o ApplyOptions) (Applied, error)
-	// AwaitVersion returns nil when the cluster is as a version says. When ctx ends first the error is an *Unsettled.
+	// AwaitVersion returns nil when the cluster is as a version says. When its rollout fails, or ctx ends first, the error is an *Unsettled.
 	AwaitVersion(ctx context.Context, number uint64) error
 	// Foresee says what becomes of the cluster if something happens now.
 	Foresee(ctx context.Context, what Supposition) (Outlook, error)

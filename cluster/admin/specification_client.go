@@ -62,13 +62,13 @@ func (r remoteSpecifications) Apply(ctx context.Context, s *spec.Spec, o ApplyOp
 func (r remoteSpecifications) AwaitVersion(ctx context.Context, number uint64) error {
 	missing := ""
 	for {
-		answer, err := question(ctx, r.client, r.api().AwaitVersion, &adminv1.AwaitVersionRequest{Version: number})
+		answer, err := question(ctx, r.client, r.api().AwaitVersion, &adminv1.AwaitVersionRequest{Version: number, FailFast: true})
 		if err == nil {
 			missing = answer.GetMissing()
 		}
 		switch {
-		case missing != "" && ctx.Err() != nil:
-			return &Unsettled{number, missing}
+		case answer.GetFailed(), missing != "" && ctx.Err() != nil:
+			return &Unsettled{Version: number, Missing: missing, Failed: answer.GetFailed()}
 		case err != nil || missing == "":
 			return err
 		}

@@ -59,7 +59,10 @@ func (a *specificationAPI) Apply(ctx context.Context, r *adminv1.ApplyRequest) (
 func (a *specificationAPI) AwaitVersion(ctx context.Context, r *adminv1.AwaitVersionRequest) (*adminv1.AwaitVersionResponse, error) {
 	err := a.backend.Specifications().AwaitVersion(ctx, r.GetVersion())
 	if unsettled, is := errors.AsType[*Unsettled](err); is {
-		return &adminv1.AwaitVersionResponse{Missing: unsettled.Missing}, nil
+		if unsettled.Failed && !r.GetFailFast() {
+			<-ctx.Done() // the caller would ask again at once
+		}
+		return &adminv1.AwaitVersionResponse{Missing: unsettled.Missing, Failed: unsettled.Failed}, nil
 	}
 	return &adminv1.AwaitVersionResponse{}, err
 }

@@ -91,8 +91,8 @@ func (c Control) Version(ctx context.Context, number uint64) (spec.Version, *spe
 }
 
 // AwaitVersion returns nil once all members in contact run by a version, every unit runs as it says, and nothing is left of what it has no
-// more. If ctx ends first the error is an *admin.Unsettled; if a later version comes it matches admin.ErrOtherVersion. Each look costs time
-// in the number of all units.
+// more. If its rollout fails, or ctx ends first, the error is an *admin.Unsettled; if a later version comes it matches
+// admin.ErrOtherVersion. Each look costs time in the number of all units.
 func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
 	return c.body.AwaitVersion(ctx, version)
 }

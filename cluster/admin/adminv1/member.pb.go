@@ -7,14 +7,13 @@
 package adminv1
 
 import (
-	reflect "reflect"
-	sync "sync"
-	unsafe "unsafe"
-
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	durationpb "google.golang.org/protobuf/types/known/durationpb"
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
+	reflect "reflect"
+	sync "sync"
+	unsafe "unsafe"
 )
 
 const (
@@ -2053,37 +2052,34 @@ func file_cluster_admin_adminv1_member_proto_rawDescGZIP() []byte {
 	return file_cluster_admin_adminv1_member_proto_rawDescData
 }
 
-var (
-	file_cluster_admin_adminv1_member_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
-	file_cluster_admin_adminv1_member_proto_goTypes  = []any{
-		(*StatusRequest)(nil),         // 0: gendac.admin.v1.StatusRequest
-		(*ReadyRequest)(nil),          // 1: gendac.admin.v1.ReadyRequest
-		(*StopRequest)(nil),           // 2: gendac.admin.v1.StopRequest
-		(*Stopping)(nil),              // 3: gendac.admin.v1.Stopping
-		(*Readiness)(nil),             // 4: gendac.admin.v1.Readiness
-		(*Status)(nil),                // 5: gendac.admin.v1.Status
-		(*DiscoveryStatus)(nil),       // 6: gendac.admin.v1.DiscoveryStatus
-		(*MemberStatus)(nil),          // 7: gendac.admin.v1.MemberStatus
-		(*GroupStatus)(nil),           // 8: gendac.admin.v1.GroupStatus
-		(*InstanceStatus)(nil),        // 9: gendac.admin.v1.InstanceStatus
-		(*OverviewRequest)(nil),       // 10: gendac.admin.v1.OverviewRequest
-		(*Overview)(nil),              // 11: gendac.admin.v1.Overview
-		(*GroupCount)(nil),            // 12: gendac.admin.v1.GroupCount
-		(*MemberLoad)(nil),            // 13: gendac.admin.v1.MemberLoad
-		(*PhaseCount)(nil),            // 14: gendac.admin.v1.PhaseCount
-		(*AlarmStatus)(nil),           // 15: gendac.admin.v1.AlarmStatus
-		(*UnitsRequest)(nil),          // 16: gendac.admin.v1.UnitsRequest
-		(*UnitsResponse)(nil),         // 17: gendac.admin.v1.UnitsResponse
-		(*UnitStatus)(nil),            // 18: gendac.admin.v1.UnitStatus
-		(*UnitMove)(nil),              // 19: gendac.admin.v1.UnitMove
-		(*ExamineRequest)(nil),        // 20: gendac.admin.v1.ExamineRequest
-		(*Examination)(nil),           // 21: gendac.admin.v1.Examination
-		(*Checkup)(nil),               // 22: gendac.admin.v1.Checkup
-		(*durationpb.Duration)(nil),   // 23: google.protobuf.Duration
-		(*timestamppb.Timestamp)(nil), // 24: google.protobuf.Timestamp
-	}
-)
-
+var file_cluster_admin_adminv1_member_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_cluster_admin_adminv1_member_proto_goTypes = []any{
+	(*StatusRequest)(nil),         // 0: gendac.admin.v1.StatusRequest
+	(*ReadyRequest)(nil),          // 1: gendac.admin.v1.ReadyRequest
+	(*StopRequest)(nil),           // 2: gendac.admin.v1.StopRequest
+	(*Stopping)(nil),              // 3: gendac.admin.v1.Stopping
+	(*Readiness)(nil),             // 4: gendac.admin.v1.Readiness
+	(*Status)(nil),                // 5: gendac.admin.v1.Status
+	(*DiscoveryStatus)(nil),       // 6: gendac.admin.v1.DiscoveryStatus
+	(*MemberStatus)(nil),          // 7: gendac.admin.v1.MemberStatus
+	(*GroupStatus)(nil),           // 8: gendac.admin.v1.GroupStatus
+	(*InstanceStatus)(nil),        // 9: gendac.admin.v1.InstanceStatus
+	(*OverviewRequest)(nil),       // 10: gendac.admin.v1.OverviewRequest
+	(*Overview)(nil),              // 11: gendac.admin.v1.Overview
+	(*GroupCount)(nil),            // 12: gendac.admin.v1.GroupCount
+	(*MemberLoad)(nil),            // 13: gendac.admin.v1.MemberLoad
+	(*PhaseCount)(nil),            // 14: gendac.admin.v1.PhaseCount
+	(*AlarmStatus)(nil),           // 15: gendac.admin.v1.AlarmStatus
+	(*UnitsRequest)(nil),          // 16: gendac.admin.v1.UnitsRequest
+	(*UnitsResponse)(nil),         // 17: gendac.admin.v1.UnitsResponse
+	(*UnitStatus)(nil),            // 18: gendac.admin.v1.UnitStatus
+	(*UnitMove)(nil),              // 19: gendac.admin.v1.UnitMove
+	(*ExamineRequest)(nil),        // 20: gendac.admin.v1.ExamineRequest
+	(*Examination)(nil),           // 21: gendac.admin.v1.Examination
+	(*Checkup)(nil),               // 22: gendac.admin.v1.Checkup
+	(*durationpb.Duration)(nil),   // 23: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil), // 24: google.protobuf.Timestamp
+}
 var file_cluster_admin_adminv1_member_proto_depIdxs = []int32{
 	23, // 0: gendac.admin.v1.Status.lease:type_name -> google.protobuf.Duration
 	24, // 1: gendac.admin.v1.Status.as_of:type_name -> google.protobuf.Timestamp

@@ -371,8 +371,10 @@ func (x *Applied) GetAlarms() []*Alarm {
 }
 
 type AwaitVersionRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Version       uint64                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Version uint64                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	// Answer at once when the rollout has failed.
+	FailFast      bool `protobuf:"varint,2,opt,name=fail_fast,json=failFast,proto3" json:"fail_fast,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -414,10 +416,19 @@ func (x *AwaitVersionRequest) GetVersion() uint64 {
 	return 0
 }
 
+func (x *AwaitVersionRequest) GetFailFast() bool {
+	if x != nil {
+		return x.FailFast
+	}
+	return false
+}
+
 type AwaitVersionResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Empty: the cluster is as the version says.
-	Missing       string `protobuf:"bytes,1,opt,name=missing,proto3" json:"missing,omitempty"`
+	Missing string `protobuf:"bytes,1,opt,name=missing,proto3" json:"missing,omitempty"`
+	// The rollout has stopped at a failure.
+	Failed        bool `protobuf:"varint,2,opt,name=failed,proto3" json:"failed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -457,6 +468,13 @@ func (x *AwaitVersionResponse) GetMissing() string {
 		return x.Missing
 	}
 	return ""
+}
+
+func (x *AwaitVersionResponse) GetFailed() bool {
+	if x != nil {
+		return x.Failed
+	}
+	return false
 }
 
 // A Version says which specification it is, and who stored it.
@@ -784,11 +802,13 @@ const file_cluster_admin_adminv1_specification_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\v2\x18.gendac.admin.v1.VersionR\aversion\x125\n" +
 	"\achanges\x18\x02 \x03(\v2\x1b.gendac.admin.v1.DifferenceR\achanges\x12+\n" +
 	"\x05steps\x18\x03 \x03(\v2\x15.gendac.admin.v1.StepR\x05steps\x12.\n" +
-	"\x06alarms\x18\x04 \x03(\v2\x16.gendac.admin.v1.AlarmR\x06alarms\"/\n" +
+	"\x06alarms\x18\x04 \x03(\v2\x16.gendac.admin.v1.AlarmR\x06alarms\"L\n" +
 	"\x13AwaitVersionRequest\x12\x18\n" +
-	"\aversion\x18\x01 \x01(\x04R\aversion\"0\n" +
+	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x1b\n" +
+	"\tfail_fast\x18\x02 \x01(\bR\bfailFast\"H\n" +
 	"\x14AwaitVersionResponse\x12\x18\n" +
-	"\amissing\x18\x01 \x01(\tR\amissing\"\xb8\x01\n" +
+	"\amissing\x18\x01 \x01(\tR\amissing\x12\x16\n" +
+	"\x06failed\x18\x02 \x01(\bR\x06failed\"\xb8\x01\n" +
 	"\aVersion\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x16\n" +
 	"\x06digest\x18\x02 \x01(\tR\x06digest\x12\x0e\n" +

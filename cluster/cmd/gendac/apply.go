@@ -17,6 +17,7 @@ import (
 type applyFlags struct {
 	addr, reason string
 	wait         time.Duration
+	rollback     bool
 	form         form
 	options      admin.ApplyOptions
 }
@@ -54,6 +55,7 @@ What the file has no more is stopped before anything takes its place. "gendac sp
 		},
 	}
 	specFlag(cmd, &file)
+	cmd.Flags().BoolVar(&f.rollback, "rollback", false, "apply the previous version again if the rollout fails within --wait")
 	f.register(cmd)
 	return cmd
 }
@@ -62,6 +64,9 @@ What the file has no more is stopped before anything takes its place. "gendac sp
 func (f *applyFlags) run(cmd *cobra.Command, s *spec.Spec) error {
 	if f.wait < 0 {
 		return usage("%s: --wait %s: want 0s or more", words(cmd), f.wait)
+	}
+	if f.rollback && f.wait == 0 {
+		return usage("%s: --rollback does not go with --wait 0s: it has to see the rollout fail", words(cmd))
 	}
 	if err := checkAdmin(cmd, f.addr); err != nil {
 		return err
@@ -88,9 +93,34 @@ func (f *applyFlags) run(cmd *cobra.Command, s *spec.Spec) error {
 	ctx, cancel := context.WithTimeout(cmd.Context(), f.wait)
 	defer cancel()
 	if err := specifications.AwaitVersion(ctx, applied.Version.Number); err != nil {
+		if unsettled, is := errors.AsType[*admin.Unsettled](err); is && unsettled.Failed {
+			return failed(cmd, f.rolloutFailed(cmd.Context(), specifications, unsettled))
+		}
 		return failed(cmd, goesOn(ctx, applied.Version, err))
 	}
 	return f.finish(out, applied, "is carried out")
+}
+
+// rolloutFailed goes back to the previous version if that was asked for, and says what has happened.
+func (f *applyFlags) rolloutFailed(ctx context.Context, specifications admin.Specifications, u *admin.Unsettled) error {
+	what := fmt.Sprintf("the rollout of version %d has failed", u.Version)
+	if !f.rollback {
+		return fmt.Errorf("%s (\"gendac spec rollback %d\" goes back): %s", what, u.Version-1, u.Missing)
+	}
+	ctx, cancel := context.WithTimeout(ctx, f.wait)
+	defer cancel()
+	var back admin.Applied
+	_, previous, err := specifications.Version(ctx, u.Version-1)
+	if err == nil {
+		back, err = specifications.Apply(ctx, previous, admin.ApplyOptions{By: whoAsks(), Why: what, Expect: u.Version, StopRemoved: true, Ahead: true})
+	}
+	if err == nil {
+		err = specifications.AwaitVersion(ctx, back.Version.Number)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %s. The rollback is not complete: %w", what, u.Missing, err)
+	}
+	return fmt.Errorf("%s, and version %d has rolled it back: %s", what, back.Version.Number, u.Missing)
 }
 
 // goesOn says that the new version stands whatever has become of the wait for it.

@@ -44,7 +44,7 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	case o.Expect != 0 && o.Expect != was.Number:
 		return applied, fmt.Errorf("%w: %v, and the change was made from version %d", admin.ErrOtherVersion, was, o.Expect)
 	}
-	if applied.Changes = spec.Compare(was.Spec, s); len(applied.Changes) == 0 {
+	if applied.Changes = changes(was.Spec, s); len(applied.Changes) == 0 {
 		return applied, nil
 	}
 	if err := feature.Require(ctx, c.node.records, feature.OfChange(was.Spec, s)...); err != nil {
@@ -67,6 +67,22 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	}
 	applied.Version = version
 	return applied, nil
+}
+
+// changes are the differences that spec.Compare finds, or else another order of the groups: they are planned in that order.
+func changes(was, is *spec.Spec) []spec.Change {
+	order := func(s *spec.Spec) string {
+		names := make([]string, len(s.Groups))
+		for i, g := range s.Groups {
+			names[i] = `"` + g.Name + `"`
+		}
+		return "[" + strings.Join(names, ",") + "]"
+	}
+	found := spec.Compare(was, is)
+	if from, to := order(was), order(is); len(found) == 0 && from != to {
+		return []spec.Change{{Kind: "cluster", Field: "groups", From: from, To: to}}
+	}
+	return found
 }
 
 // check says why the cluster should not, or cannot, go from one specification to the next. Who only wants to know what would change hears
@@ -155,7 +171,10 @@ func (c Control) Version(_ context.Context, number uint64) (spec.Version, *spec.
 func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
 	for {
 		began := time.Now()
-		missing := c.node.differs(version)
+		missing, failed := c.node.differs(version)
+		if failed {
+			return &admin.Unsettled{Version: version, Missing: missing, Failed: true}
+		}
 		if missing == "" {
 			return nil
 		}
@@ -176,7 +195,45 @@ func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
 const lookAgain = 50 * time.Millisecond
 
 // differs is the first thing that is not as a version says; empty if everything is.
-func (n *Member) differs(version uint64) string {
+func (n *Member) differs(version uint64) (missing string, failed bool) {
+	if missing = n.membersDiffer(version); missing != "" {
+		return missing, false
+	}
+	plan := n.foresee(leader.Supposition{})
+	if why := n.failedRollout(version, plan.Failed); why != "" {
+		return why, true
+	}
+	return unitsDiffer(plan), false
+}
+
+// failedRollout returns the first failure of a definition that came with this version; empty if there is none.
+func (n *Member) failedRollout(version uint64, failures []model.Alarm) string {
+	s := n.Specification()
+	if len(failures) == 0 || s.Number != version {
+		return ""
+	}
+	was := map[string]model.Definition{}
+	if previous, known, err := store.OpenVersion(n.dict, version-1); known && err == nil {
+		was = definitions(previous.Units)
+	}
+	is := definitions(s.Units)
+	for _, f := range failures {
+		if was[f.Unit.Group] != is[f.Unit.Group] {
+			return f.String()
+		}
+	}
+	return ""
+}
+
+func definitions(units *spec.Units) map[string]model.Definition {
+	byGroup := map[string]model.Definition{}
+	for _, u := range units.All {
+		byGroup[u.Group] = u.Definition
+	}
+	return byGroup
+}
+
+func (n *Member) membersDiffer(version uint64) string {
 	s := n.Specification()
 	if s.Number != version {
 		return fmt.Sprintf("%s runs by %v", n.cfg.Name, s)
@@ -190,7 +247,10 @@ func (n *Member) differs(version uint64) string {
 	if name := n.unlistedVoter(s.Spec); name != "" {
 		return name + " still votes: it is needed until a majority of the other voters is up"
 	}
-	plan := n.foresee(leader.Supposition{})
+	return ""
+}
+
+func unitsDiffer(plan planner.Outlook) string {
 	if len(plan.Steps) > 0 {
 		return plan.Steps[0].String()
 	}
@@ -205,6 +265,9 @@ func (n *Member) differs(version uint64) string {
 			a.Name == planner.StopFailed || a.Name == planner.FenceRequired {
 			return a.String()
 		}
+	}
+	if len(plan.OnTrial) > 0 {
+		return plan.OnTrial[0].String() + " has yet to be healthy for min_healthy"
 	}
 	return ""
 }
