@@ -12,14 +12,15 @@ const (
 	hurriedPause = 5 * time.Millisecond // at most
 )
 
+const slowLinkRounds = 4 // for each heartbeat
+
 // heartbeat begins a round. It reaches everybody of the electorate and carries the grants that are confirmed by now.
 func (c *core) heartbeat() {
 	if c.rounds == nil {
 		return
 	}
 	c.shown.stale = true // silence changes the view without an event
-	regular := c.passed(&c.rounds.tickAt)
-	if regular {
+	if c.passed(&c.rounds.tickAt) {
 		// Raft counts these to know whether a majority still answers, so they keep their pace when heartbeats come
 		// faster.
 		for due := c.ticksDue(); due > 0 && c.node.BasicStatus().Lead == c.id; due-- {
@@ -38,7 +39,7 @@ func (c *core) heartbeat() {
 	}
 	r.round++
 	c.ackOwn()
-	c.paceRound(regular)
+	c.paceRound()
 	c.noteHeartbeat(c.term)
 	c.noteStalls(c.reportedStalls())
 	offered := c.offerHibernation()
@@ -56,6 +57,9 @@ func (c *core) heartbeat() {
 	c.at[heartbeatAt] = onGrid(c.grid, c.now, c.timing.Heartbeat)
 	if c.somebodyWaits() {
 		c.at[heartbeatAt] = c.hurried()
+	} else if c.leases && c.watch.roundTrip > c.timing.Heartbeat/2 {
+		// Otherwise an answer that just misses a round would age the leases by a whole heartbeat, twice.
+		c.at[heartbeatAt] = onGrid(c.grid, c.now, c.timing.Heartbeat/slowLinkRounds)
 	}
 }
 

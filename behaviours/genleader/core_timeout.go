@@ -12,9 +12,9 @@ import (
 
 // pace is a leader's account of how its rounds are answered.
 type pace struct {
-	sent      [64]time.Duration // when the latest rounds began, as stamps
-	confirmed uint64            // as of the latest round
-	ticks     int               // regular heartbeats since confirmed last rose
+	sent       [64]time.Duration // when the latest rounds began, as stamps
+	confirmed  uint64            // as of the latest round
+	unanswered time.Duration     // since confirmed last rose
 }
 
 // leaderWatch is what the latest heartbeat said about when to give up on its sender.
@@ -42,16 +42,17 @@ func (c *core) measure(h *heard, round uint64) {
 	}
 }
 
-// paceRound notes that a round begins, and sets what its heartbeats say about the leader. Time without an answer is counted
-// in regular heartbeats, so a pause of the leader does not add to it.
-func (c *core) paceRound(regular bool) {
+// paceRound notes that a round begins, and sets what its heartbeats say about the leader. A round adds at most one heartbeat
+// to the time without an answer, so a pause of the leader does not count.
+func (c *core) paceRound() {
 	r, p := c.rounds, &c.rounds.pace
+	gap := c.now.Sub(c.began) - p.sent[(r.round-1)%uint64(len(p.sent))]
 	p.sent[r.round%uint64(len(p.sent))] = c.now.Sub(c.began)
 	unstored := c.durable && c.store.promised < c.term // such a leader cannot open its term
 	if confirmed := c.confirmed(); confirmed > p.confirmed && !unstored {
-		p.confirmed, p.ticks = confirmed, 0
-	} else if regular && r.round > 1 {
-		p.ticks++
+		p.confirmed, p.unanswered = confirmed, 0
+	} else if r.round > 1 {
+		p.unanswered += min(gap, c.timing.Heartbeat)
 	}
 	var slowest time.Duration
 	for _, id := range c.members.conf.GetVoters() {
@@ -62,7 +63,7 @@ func (c *core) paceRound(regular bool) {
 	if slowest > 0 {
 		c.watch.roundTrip = slowest
 	}
-	c.watch.unanswered, c.watch.timeout = time.Duration(p.ticks)*c.timing.Heartbeat, c.timing.Election
+	c.watch.unanswered, c.watch.timeout = p.unanswered, c.timing.Election
 	if c.leases {
 		c.watch.timeout = c.timing.leaderTimeout(c.watch.roundTrip)
 	}
@@ -73,7 +74,7 @@ func (c *core) paceRound(regular bool) {
 // for applications that stop early.
 func (t Timing) leaderTimeout(roundTrip time.Duration) time.Duration {
 	room := t.Lease - t.Lease/5 - 2*t.Heartbeat - 4*roundTrip
-	least := max(t.Election-3*roundTrip, t.Election*3/5, 3*t.Heartbeat, 3*roundTrip)
+	least := max(t.Election-3*roundTrip, t.Election*3/5, 3*t.Heartbeat, 2*roundTrip)
 	return min(t.Election, max(room, least))
 }
 
@@ -82,16 +83,11 @@ func (w *leaderWatch) tell(b *wire.Heartbeat) {
 }
 
 func (w *leaderWatch) heard(leader uint64, b *wire.Heartbeat, now time.Time) {
-	was := *w
 	*w = leaderWatch{
 		leader: leader, term: b.GetTerm(), at: now,
 		timeout: time.Duration(b.GetTimeout()), roundTrip: time.Duration(max(0, b.GetRoundTrip())), unanswered: time.Duration(b.GetUnanswered()),
 	}
-	switch {
-	case w.unanswered <= 0:
-	case w.term == was.term && w.unanswered == was.unanswered:
-		w.giveUpAt = was.giveUpAt
-	default:
+	if w.unanswered > 0 {
 		w.giveUpAt = now.Add(w.timeout - w.unanswered)
 	}
 }

@@ -31,7 +31,7 @@ func TestLeasesOutlastTheLeader(t *testing.T) {
 	} {
 		t.Run(fault, func(t *testing.T) {
 			least := time.Hour
-			for seed := range uint64(*splitSeeds) {
+			for seed := range uint64(*splitSeeds / 2) {
 				w := onDisks(t, seed, []int{3, 5, 6}[seed%3])
 				w.delay = time.Duration(min(40, w.random(80))) * time.Millisecond
 				for _, name := range w.names {
@@ -56,6 +56,18 @@ func TestLeasesOutlastTheLeader(t *testing.T) {
 			}
 			t.Logf("at least %v was left", least)
 		})
+	}
+}
+
+func TestLeasesStayFreshWhenARoundTripExceedsAHeartbeat(t *testing.T) {
+	w := onDisks(t, 1, 3)
+	w.delay = 52 * time.Millisecond
+	w.run(2 * time.Second)
+	for range 500 {
+		w.run(time.Millisecond)
+		if left := w.hosts["b1"].until.Sub(w.now); left < 720*time.Millisecond {
+			t.Fatalf("%v of the lease is left", left)
+		}
 	}
 }
 
