@@ -63,6 +63,7 @@ func TestTheGateFindsEachKindOfBreakAndAllowsGrowth(t *testing.T) {
 	}
 	replace := []string{ // these are compatible
 		"func Helper() {}", "",
+		"[]refusal{", `[]refusal{{"new", 409}, `,
 		"type Spec struct{", `func New() {}; type Spec struct{ Margin int 'json:"margin"';`,
 		"how long\n", "how long to wait\n      --now   at once\n",
 	}

@@ -99,7 +99,7 @@ func (s surface) addPackage(pkg *packages.Package) {
 			case *ast.CallExpr:
 				s.addCall(pkg, node)
 			case *ast.CompositeLit:
-				if strings.HasSuffix(pkg.TypesInfo.TypeOf(node).String(), "/admin.refusal") {
+				if pkg.Name == "admin" && pkg.TypesInfo.TypeOf(node).String() == pkg.PkgPath+".refusal" {
 					s.add(kindRefusal, constants(pkg, node.Elts...)...) // the code, its HTTP status and its exit status
 				}
 			}
