@@ -48,7 +48,7 @@ func once(t *testing.T, when func(*Cluster) bool, do func(context.Context, *Clus
 	})
 }
 
-func resting(c *Cluster) bool { return c.Rest }
+func afterFaults(c *Cluster) bool { return c.Rest }
 
 func TestTheActiveOutlastsAFrozenOrDeafLeader(t *testing.T) {
 	for _, fault := range []string{"pause", "drop-in"} {
@@ -57,7 +57,7 @@ func TestTheActiveOutlastsAFrozenOrDeafLeader(t *testing.T) {
 }
 
 func TestLargeWritesLeaveTheActiveAlone(t *testing.T) {
-	passes(t, ledFromOutside, "", Bandwidth(50_000_000), once(t, resting, func(ctx context.Context, c *Cluster) error {
+	passes(t, ledFromOutside, "", Bandwidth(50_000_000), once(t, afterFaults, func(ctx context.Context, c *Cluster) error {
 		time.Sleep(time.Second)
 		var writers sync.WaitGroup
 		for i := range 20 {
@@ -124,7 +124,7 @@ func TestApplyChangesTheTimingWhileAMemberIsDown(t *testing.T) {
 
 // A member of an older release runs by its file, and says so in its record.
 func TestTheTimingCoversAMemberOfAnOlderRelease(t *testing.T) {
-	passes(t, pair, "", once(t, resting, func(ctx context.Context, c *Cluster) error {
+	passes(t, pair, "", once(t, afterFaults, func(ctx context.Context, c *Cluster) error {
 		m := c.named("m3")
 		said := m.core.Records().View().Members[model.Member(m.self)]
 		for _, step := range [][2]string{
