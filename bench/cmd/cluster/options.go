@@ -72,7 +72,7 @@ func parse(args []string, out io.Writer) (options, error) {
 	flags.StringVar(&o.json, "json", "", "write the results to this `file`")
 	flags.StringVar(&o.plot, "plot", "bench/results", "`directory` for the plot of growth; it is made if it is not there")
 	flags.StringVar(&o.profile, "profile", "", "`directory` for profiles of each member: of its processor time while nothing happens, and then of its heap")
-	flags.StringVar(&o.title, "title", "", "the heading of this run in docs/performance-cluster.md")
+	flags.StringVar(&o.title, "title", "", "the heading of this run in the report that page prints")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}

@@ -13,7 +13,7 @@ import (
 //go:embed page.md
 var pageText string
 
-// writePage writes docs/performance-cluster.md from what -json has kept, a section for each file.
+// writePage writes a report in Markdown from what -json has kept, a section for each file.
 func writePage(files []string, out io.Writer) error {
 	if len(files) == 0 {
 		return errors.New("page: name the files that -json has written, in the order of their sections")
