@@ -9,25 +9,32 @@ import (
 	"testing"
 )
 
-// claimPages name the tests behind what they say.
-var claimPages = []string{"backup.md", "security.md", "balancers.md", "compatibility.md", "failure.md", "gdict.md", "installing.md", "observability.md", "operating.md", "page.md", "decisions/*.md"}
+// claimPages are all pages. A page ties a claim to its test in an HTML comment, with the name in backquotes.
+var claimPages = []string{"../README.md", "*.md", "*/*.md"}
 
 var (
 	quotedTest   = regexp.MustCompile("`((?:Test|Fuzz)[A-Z]\\w*)`")
 	quotedScript = regexp.MustCompile("`([a-z0-9]+(?:_[a-z0-9]+){2,})(?:\\.txt)?`")
+	htmlComment  = regexp.MustCompile(`(?s)<!--.*?-->`)
 	declaredTest = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz)\w+)\(`)
 )
 
 // TestNamedTestsExist: a claim whose test was renamed or removed is not a tested claim any more.
 func TestNamedTestsExist(t *testing.T) {
 	tests, scripts := allTests(t)
+	var code strings.Builder
+	forEachSource(t, func(path, text string) {
+		if strings.HasSuffix(path, ".go") {
+			code.WriteString(text)
+		}
+	})
 	for _, pattern := range claimPages {
 		pages, err := filepath.Glob(pattern)
 		if err != nil || len(pages) == 0 {
 			t.Fatalf("no page %s (%v)", pattern, err)
 		}
 		for _, page := range pages {
-			for _, missing := range unknownTests(readFile(t, page), tests, scripts) {
+			for _, missing := range unknownTests(withoutFields(readFile(t, page), code.String()), tests, scripts) {
 				t.Errorf("%s names the test %s, which does not exist", page, missing)
 			}
 		}
@@ -40,6 +47,26 @@ func TestUnknownTestsAreFound(t *testing.T) {
 	if strings.Join(got, " ") != "TestB four_five_six" {
 		t.Errorf("unknown: %q", got)
 	}
+}
+
+func TestOnlyFieldsOutsideCommentsAreExempt(t *testing.T) {
+	page := "`a_known_field` `a_lost_script` <!-- `also_in_code` -->"
+	got := unknownTests(withoutFields(page, "a_known_field also_in_code"), nil, nil)
+	if strings.Join(got, " ") != "a_lost_script also_in_code" {
+		t.Errorf("unknown: %q", got)
+	}
+}
+
+// withoutFields removes from a page's visible text what only looks like the name of a transcript: fields and error codes, which
+// occur in the Go code, and PostgreSQL's names. In a comment, every such name must be a transcript.
+func withoutFields(page, code string) string {
+	visible := quotedScript.ReplaceAllStringFunc(htmlComment.ReplaceAllString(page, ""), func(quoted string) string {
+		if name := strings.Trim(quoted, "`"); strings.HasPrefix(name, "pg_") || strings.Contains(code, name) {
+			return ""
+		}
+		return quoted
+	})
+	return visible + strings.Join(htmlComment.FindAllString(page, -1), "")
 }
 
 // unknownTests returns the tests that a page names and that are in neither list.

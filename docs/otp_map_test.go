@@ -71,7 +71,7 @@ func TestWhatTheOTPMapNamesExists(t *testing.T) {
 	}
 }
 
-// TestEachScenarioOfTheOTPMapIsShownByATest looks at the last column of the tables of scenarios.
+// TestEachScenarioOfTheOTPMapIsShownByATest looks at the comment in the last column of the tables of scenarios.
 func TestEachScenarioOfTheOTPMapIsShownByATest(t *testing.T) {
 	tests, scripts := allTests(t)
 	scenarios := 0
@@ -86,7 +86,7 @@ func TestEachScenarioOfTheOTPMapIsShownByATest(t *testing.T) {
 		case inTable && !strings.HasPrefix(line, "|---"):
 			scenarios++
 			cells := strings.Split(strings.Trim(line, "|"), "|")
-			if shownBy := cells[len(cells)-1]; len(cells) != 4 || !quotedTest.MatchString(shownBy) && !quotedScript.MatchString(shownBy) {
+			if shownBy := cells[len(cells)-1]; len(cells) != 3 || !quotedTest.MatchString(shownBy) && !quotedScript.MatchString(shownBy) {
 				t.Errorf("no test shows this: %s", line)
 			} else if missing := unknownTests(shownBy, tests, scripts); len(missing) > 0 {
 				t.Errorf("there is no test %v: %s", missing, line)
