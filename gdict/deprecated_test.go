@@ -1,4 +1,3 @@
-//nolint:staticcheck // it tests the deprecated names
 package gdict_test
 
 import (

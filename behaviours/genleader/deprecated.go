@@ -49,9 +49,9 @@ func (v View) withDeprecated() View {
 	return v
 }
 
-func (in Inspection) withDeprecated() Inspection {
-	in.View, in.Resting = in.View.withDeprecated(), in.Hibernating
-	return in
+func (i Inspection) withDeprecated() Inspection {
+	i.View, i.Resting = i.View.withDeprecated(), i.Hibernating
+	return i
 }
 
 // deprecatedFields are read-only copies of what a Group had while it embedded its Config. Use Group.Config instead.

@@ -1,4 +1,4 @@
-// Command check is the one test command of this repository: it builds the tools it needs and runs every check.
+// Command check is the full check of this repository: it builds the tools it needs and runs every check.
 //
 //	go run ./bench/cmd/check                  everything; stops at the first step that fails
 //	go run ./bench/cmd/check -only lint,test  only these steps
@@ -33,12 +33,12 @@ type step struct {
 }
 
 var steps = []step{
-	{"install", "build Consul, if it is missing", (*runner).install},
 	{"format", "every file is formatted", (*runner).format},
 	{"platforms", "all types are right for the platforms of the README and for 32 bits", (*runner).platforms},
 	{"lint", "go vet, and the other linters of .golangci.yml", (*runner).lint},
 	{"compatible", "nothing that a release offered is removed or changed", (*runner).compatible},
 	{"generated", "generated files are current", (*runner).generated},
+	{"install", "build Consul, if it is missing", (*runner).install},
 	{"test", "every test, under the race detector", (*runner).test},
 	{"splits", "1,000 seeds of random splits", (*runner).splits},
 	{"examples", "the examples hold what they promise", (*runner).examples},

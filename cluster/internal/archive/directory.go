@@ -69,7 +69,10 @@ func (a *Archive) addGroup(dir string) error {
 	}
 	meta := stored.Snapshot.GetMetadata()
 	d := Dict{Name: owner.Group, View: view, Rev: view.Rev(), Term: max(meta.GetTerm(), stored.State.GetTerm()), Voters: len(meta.GetConfState().GetVoters())}
-	for range d.Entries() {
+	for _, err := range d.Entries() {
+		if err != nil {
+			return fmt.Errorf("%s: %w", dir, err)
+		}
 		d.Keys++
 	}
 	a.Dicts = append(a.Dicts, d)
