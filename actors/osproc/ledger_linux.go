@@ -13,4 +13,6 @@ func Ledger() (*os.File, error) { return tree.Ledger() }
 
 // Sweep takes the Ledger of a process that has ended. It waits until the deadline for the guards to end, and kills the processes of guards that
 // were killed. It returns true if all processes are known to have ended, all addresses are released, and all OnLost commands have succeeded.
+//
+// It is also safe while that process lives, but then its result proves nothing.
 func Sweep(ledger *os.File, deadline time.Time) bool { return tree.SweepAll(ledger, deadline) }

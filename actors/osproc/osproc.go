@@ -14,7 +14,7 @@
 // prolong them.
 //
 // The guard shows itself as osproc-guard, so that a signal to every process of the member's name (pkill) does not end both.
-// If the guard is killed, the kernel kills the command, and the member kills its descendants; if the member is dead too, Sweep does.
+// If the guard is killed, the kernel kills the command, and the member kills its descendants; if the member is dead or paused, Sweep does.
 // They are found by their cgroup, if the member may create cgroups v2 below its own and GENDAC_CGROUP is not "off", and otherwise by a mark
 // that they inherit.
 //

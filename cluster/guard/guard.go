@@ -11,7 +11,7 @@
 // The kernel closes a pipe when the last process that holds it has ended. The member's end is inherited by everything that it starts:
 // processes that are applications, their guards, and children of those. So the closed pipe is a proof and not an opinion. A paused
 // member holds its end, and so does a process that is still being killed. A daemon may close what it has inherited, so the guard also checks the
-// ledger of package osproc: it kills the processes whose own guard is gone, and says nothing unless they are known to have ended.
+// ledger of package osproc: it kills the processes whose own guard is gone, also while the member lives, and says nothing unless they are known to have ended.
 //
 // The others believe the guard by a secret: the member has told them its seal in each hello (remoting.SealOf), and nobody but the guard has the
 // secret itself. A guard that says nothing costs the lease, as if there was none. So it does when the machine dies, when the guard is killed with

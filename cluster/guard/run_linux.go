@@ -20,7 +20,10 @@ import (
 // lookAgain is between looks whether the parent is gone, which it is right after it has closed its files.
 const lookAgain = 100 * time.Microsecond
 
-const rehearseFor = 10 * time.Second
+const (
+	rehearseFor = 10 * time.Second
+	sweepEvery  = 100 * time.Millisecond
+)
 
 // run is the whole guard process. What it returns is its exit status.
 func run() int {
@@ -29,10 +32,11 @@ func run() int {
 	forgetInherited()
 	_ = unix.SetNonblock(aliveFD, true) // so that there can be a deadline
 	alive := os.NewFile(aliveFD, "alive")
+	ledger := os.NewFile(ledgerFD, "ledger")
+	go killOrphans(ledger)
 	who, peers, ended := obey(os.Stdin)
 	until := time.Now().Add(who.Within)
 	// The first sweep kills processes that have lost their own guard and would hold the pipe. The second one covers guards that were starting.
-	ledger := os.NewFile(ledgerFD, "ledger")
 	if !ended || !osproc.Sweep(ledger, until) || !awaitEnd(alive, who.PID, until) || !osproc.Sweep(ledger, until) {
 		return 0
 	}
@@ -40,6 +44,14 @@ func run() int {
 	defer cancel()
 	testify(ctx, peers, func(ctx context.Context, addr string) error { return who.tell(ctx, addr, who.Secret) })
 	return 0
+}
+
+// killOrphans ends the processes whose own guard was killed. The member does that at once, unless it is paused.
+func killOrphans(ledger *os.File) {
+	for {
+		time.Sleep(sweepEvery)
+		osproc.Sweep(ledger, time.Now())
+	}
 }
 
 // awaitEnd returns when nothing of the member runs any more, or in time; it says whether that is so. A program that closes files which it did

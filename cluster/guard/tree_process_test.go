@@ -60,16 +60,19 @@ func await(t *testing.T, what string, holds func() bool) {
 }
 
 func TestOrphansAreKilledAndOnlyACgroupProvesTheirEnd(t *testing.T) {
-	for _, cgroups := range []string{"on", "off"} {
-		t.Run(cgroups, func(t *testing.T) {
+	for _, test := range []struct {
+		cgroups string
+		paused  bool // the member stays so until the daemon has ended
+	}{{"on", false}, {"off", false}, {"on", true}, {"off", true}} {
+		t.Run(fmt.Sprintf("cgroups=%s,paused=%t", test.cgroups, test.paused), func(t *testing.T) {
 			t.Parallel()
 			peer, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer func() { _ = peer.Close() }()
-			cmd := exec.Command("/proc/self/exe")
-			cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GENDAC_GUARD_TEST_PEER="+peer.Addr().String(), "GENDAC_CGROUP="+cgroups)
+			cmd := exec.CommandContext(t.Context(), "/proc/self/exe")
+			cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GENDAC_GUARD_TEST_PEER="+peer.Addr().String(), "GENDAC_CGROUP="+test.cgroups)
 			out, err := cmd.StdoutPipe()
 			if err != nil || cmd.Start() != nil {
 				t.Fatal("no member", err)
@@ -90,7 +93,13 @@ func TestOrphansAreKilledAndOnlyACgroupProvesTheirEnd(t *testing.T) {
 			in, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", daemon))
 			_ = cmd.Process.Signal(syscall.SIGSTOP)
 			await(t, "the member to stop", func() bool { return state(member) == "T" })
-			kill(t, ownGuard)
+			time.Sleep(300 * time.Millisecond) // some sweeps
+			if state(daemon) == "Z" {
+				t.Error("the daemon was killed though its guard runs")
+			}
+			if kill(t, ownGuard); test.paused {
+				await(t, "the daemon of a paused member to end", func() bool { return state(daemon) == "Z" })
+			}
 			kill(t, member)
 			_ = cmd.Wait()
 			spoke := false

@@ -173,7 +173,7 @@ func (s *Slot) Release() {
 	ledger.free, s.file = append(ledger.free, s.at), nil
 }
 
-// SweepAll waits for the guards in the ledger of a process that has ended, and kills what they leave running. It says whether all their
+// SweepAll waits for the guards in a ledger, and kills what they leave running. If the ledger's process has ended, it says whether all their
 // processes are known to have ended, and all their cleanup to be done.
 func SweepAll(file *os.File, deadline time.Time) (known bool) {
 	info, err := file.Stat()
@@ -190,12 +190,15 @@ func SweepAll(file *os.File, deadline time.Time) (known bool) {
 				return false
 			}
 			r, err := s.read()
+			if s.guarded() { // the slot has just been reused, and r may be of the new guard
+				return false
+			}
 			if err != nil || r.kill() != nil || r.Cleanup || r.Mark != 0 && r.Cgroup == "" {
 				known = false
 			}
 			return true
 		})
-		if len(waiting) == 0 || time.Now().After(deadline) {
+		if len(waiting) == 0 || !time.Now().Before(deadline) {
 			return known && len(waiting) == 0
 		}
 	}
