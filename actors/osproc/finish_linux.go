@@ -30,7 +30,7 @@ func (g *guard) finish(a around, status io.Writer) {
 		switch err := g.runHook(command, "GENDAC_END="+end, time.Duration(a.Within)); {
 		case err == nil:
 		case g.notSetUp: // umount fails where mount has: that is no failed stop
-			fmt.Fprintf(whoever{}, "%s: %s after a failed on_start: %v\n", guardTitle, name, err)
+			fmt.Fprintf(whoever{}, "%s: %s after a failed start: %v\n", guardTitle, name, err)
 		default:
 			left = append(left, fmt.Errorf("%s: %w", name, err))
 		}

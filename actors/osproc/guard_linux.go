@@ -126,6 +126,7 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 	}
 	if err := g.begin(d, own); err != nil {
 		fmt.Fprintln(status, "failed", err)
+		g.notSetUp = g.notSetUp || len(d.around.Start) == 0
 		g.finish(d.around, status)
 		return 2
 	}
@@ -161,7 +162,7 @@ type guard struct {
 	why     error // the address was lost, or the timer failed
 
 	reserve  int64 // how long the lease lasts beyond until, at least, if there is a hook
-	notSetUp bool  // on_start has failed by itself
+	notSetUp bool  // on_start has failed by itself, or the start has failed before anything ran
 }
 
 // polled has the runtime's poller wait for a pipe. Each read that blocks a thread instead wakes the runtime's monitor some fifty times, which

@@ -282,7 +282,9 @@ func (c *child) renew(ctx *app.Context, stopTimeout time.Duration) {
 // wait reaps the guard. An end that nobody asked for is a crash of the instance.
 func (c *child) wait(ctx *app.Context) {
 	err := c.cmd.Wait()
-	c.killGroup() // if the guard itself was killed
+	if c.cmd.ProcessState.ExitCode() < 0 { // the guard was killed; otherwise it has ended the group, whose number may have been reused
+		c.killGroup()
+	}
 	<-c.told
 	if c.status != nil {
 		_ = c.status.SetReadDeadline(time.Now().Add(guardAnswer))

@@ -4,7 +4,9 @@ package osproc_test
 
 import (
 	"errors"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -122,5 +124,48 @@ func TestAMemberThatIsCutOffTakesThingsDownWithinItsLease(t *testing.T) {
 	}
 	if spare := ends.Sub(down.ModTime()); spare < 20*time.Millisecond { // the time of a file is coarse
 		t.Errorf("on_lost ran %v before the end of the lease", spare)
+	}
+}
+
+// A member that lacks an application's programs must not hold the unit, unless on_start has set something up.
+func TestAStartThatHasRunNothingIsNoFailedStop(t *testing.T) {
+	for _, onStart := range [][]string{nil, {"true"}} {
+		cfg := config("")
+		cfg.Command, cfg.OnStart, cfg.OnStop = []string{"/no/such/program"}, onStart, []string{"/no/such/hook"}
+		var l lease.Lease
+		ctx, leave := app.Enter(app.Entry{Role: app.Active, Lease: &l, Term: l.Extend(time.Now(), time.Now().Add(time.Minute))})
+		t.Cleanup(leave)
+		a := osproc.App(cfg)()
+		if err := a.Start(ctx, app.Start{Role: app.Active}); err == nil {
+			t.Fatal("it has started")
+		}
+		if _, err := a.Stop(ctx); (err != nil) != (onStart != nil) {
+			t.Errorf("with on_start %v, Stop says %v", onStart, err)
+		}
+	}
+}
+
+// While on_stop runs, the command's PID can be reused. The guard here is a script that names such a process.
+func TestAReusedProcessIDIsNotKilled(t *testing.T) {
+	other := exec.CommandContext(t.Context(), "sleep", "100")
+	other.SysProcAttr = &unix.SysProcAttr{Setpgid: true}
+	if err := other.Start(); err != nil {
+		t.Fatal(err)
+	}
+	cfg := config("")
+	cfg.Guard = []string{"sh", "-c", fmt.Sprintf("echo ready >&3; read line; echo started %d >&3; read line", other.Process.Pid)}
+	cfg.RunStandby, cfg.StopTimeout = true, time.Minute
+	ctx, leave := app.Enter(app.Entry{})
+	defer leave()
+	a := osproc.App(cfg)()
+	if err := a.Start(ctx, app.Start{}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := a.Stop(ctx); err != nil {
+		t.Fatal(err)
+	}
+	_ = other.Process.Signal(unix.SIGTERM)
+	if err := other.Wait(); fmt.Sprint(err) != "signal: terminated" {
+		t.Errorf("the other process ended with %v", err)
 	}
 }
