@@ -30,8 +30,8 @@ func specWithSecrets(ctx context.Context, backend Backend, text string) (*spec.S
 	if err != nil {
 		return nil, err
 	}
-	if s, err = redact.Restore(s, current); err != nil { // its text could quote a secret
-		return nil, fmt.Errorf("%w: text: it is not valid with the cluster's values in place of ***: write the values out", ErrBadRequest)
+	if s, err = redact.Restore(s, current); err != nil {
+		return nil, fmt.Errorf("%w: text: %w: write the values out", ErrBadRequest, err)
 	}
 	return s, nil
 }

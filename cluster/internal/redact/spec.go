@@ -3,7 +3,9 @@ package redact
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"reflect"
 	"strings"
@@ -57,8 +59,39 @@ func Record(key string, value []byte) []byte {
 func Masked(s *spec.Spec) bool { return bytes.Contains(s.JSON(), []byte(mask)) }
 
 // Restore undoes Spec in an edited specification: a value that is still as Spec shows it for current gets the value of current.
+// A mask that has lost its place, for example by a rename, is refused. Errors quote no secret.
 func Restore(edited, current *spec.Spec) (*spec.Spec, error) {
-	return spec.ParseJSON(encode(restore(tree(edited), hide(tree(current)), tree(current))))
+	shown, actual := hide(tree(current)), tree(current)
+	restored := restore(tree(edited), shown, actual)
+	hidden, literal := masks{}.add("", shown), masks{}.add("", actual)
+	for m := range (masks{}).add("", restored) {
+		if hidden[m] && !literal[m] {
+			return nil, fmt.Errorf("%s: %q: it is not clear which of the cluster's values this stands for", m.field, m.text)
+		}
+	}
+	s, err := spec.ParseJSON(encode(restored))
+	if err != nil { // its text could quote a secret
+		return nil, errors.New("it is not valid with the cluster's values in place of " + mask)
+	}
+	return s, nil
+}
+
+type masked struct{ field, text string }
+
+// masks is a set of texts that contain the mask.
+type masks map[masked]bool
+
+func (m masks) add(field string, v any) masks {
+	for name, v := range as[object](v) {
+		m.add(name, v)
+	}
+	for _, v := range as[[]any](v) {
+		m.add(field, v)
+	}
+	if text := as[string](v); strings.Contains(text, mask) {
+		m[masked{field, text}] = true
+	}
+	return m
 }
 
 // hide changes a decoded specification in place. Names of applications, groups and members say nothing about what is below them.
@@ -126,6 +159,11 @@ func restore(edited, shown, actual any) any {
 		for i, v := range was {
 			unused[identify(v)] = append(unused[identify(v)], i)
 		}
+		count := map[string]int{}
+		for _, v := range edited {
+			count[identify(v)]++
+		}
+		maps.DeleteFunc(unused, func(id string, at []int) bool { return len(at) != count[id] }) // equal items are told apart only by their order
 		for i, v := range edited {
 			if id := identify(v); len(unused[id]) > 0 {
 				at := unused[id][0]
