@@ -78,8 +78,8 @@ func (p *publication) run(ctx context.Context) {
 
 // request makes the most urgent request. If none is due, it says how long that will be so. It renews nothing while the catalogue shows a
 // false active role: so that role is gone after one TTL, whatever keeps it from being withdrawn.
-func (p *publication) request(ctx context.Context) (pause time.Duration, err error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+func (p *publication) request(whole context.Context) (pause time.Duration, err error) {
+	ctx, cancel := context.WithTimeout(whole, requestTimeout)
 	defer cancel()
 	next, urgency, found := p.ledger.next()
 	if urgency == falselyActive {
@@ -92,10 +92,7 @@ func (p *publication) request(ctx context.Context) (pause time.Duration, err err
 			p.ttl.lease, p.heartbeat = lease, lease/3
 		}
 		p.renewAt = now.Add(p.heartbeat)
-		anew, err := p.catalogue.renew(ctx, p.ttl.at(now, len(p.ledger.have)))
-		if err == nil {
-			p.ttl.accepted(now, time.Now(), len(p.ledger.have))
-		}
+		anew, err := p.renew(whole, now)
 		if anew {
 			p.auditAt = now
 		}
@@ -118,6 +115,17 @@ func (p *publication) request(ctx context.Context) (pause time.Duration, err err
 		p.report(firstRefusal(p.ledger.refused))
 		return min(p.renewAt.Sub(now), p.auditAt.Sub(now)), nil
 	}
+}
+
+// renew waits longer for an agent with many roles. The agent also carries out abandoned requests, so retries would only add to its work.
+func (p *publication) renew(ctx context.Context, now time.Time) (anew bool, err error) {
+	ttl := p.ttl.at(now, len(p.ledger.have))
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout+p.ttl.extra)
+	defer cancel()
+	if anew, err = p.catalogue.renew(ctx, ttl); err == nil {
+		p.ttl.accepted(now, time.Now(), len(p.ledger.have))
+	}
+	return anew, err
 }
 
 func (p *publication) store(ctx context.Context, s roles.State) error {

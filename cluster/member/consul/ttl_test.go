@@ -55,26 +55,36 @@ func (a *syncingAgent) renew(ctx context.Context, ttl time.Duration) (bool, erro
 }
 
 func TestRolesStopFlappingAfterAPauseOfTheAgent(t *testing.T) {
-	for _, syncing := range []time.Duration{1100 * time.Millisecond, 3 * time.Second, 15 * time.Second} {
+	for _, c := range []struct {
+		roles       int
+		pause, sync time.Duration
+		failures    int
+		ttl         time.Duration // in the end
+	}{
+		{100, 1200 * time.Millisecond, 3 * time.Second, 1, time.Second},
+		{1000, 1200 * time.Millisecond, 3 * time.Second, 0, 5 * time.Second},
+		{1000, 6 * time.Second, 8 * time.Second, 1, 16 * time.Second}, // a gap counts from the sending of a renewal, so it spans failure and recovery
+		{1000, 6 * time.Second, 40 * time.Second, 1, 61 * time.Second},
+	} {
 		synctest.Test(t, func(t *testing.T) {
-			a := &syncingAgent{sync: syncing}
+			a := &syncingAgent{sync: c.sync}
 			a.listed = map[model.Unit]roles.State{}
 			source := roles.NewSource(func(u model.Unit) roles.State {
 				return roles.State{Unit: u, Held: true, Role: app.Active, Epoch: 1}
 			}, func() []model.Unit { return nil })
 			defer newPublication(a, source.Watch(), time.Second, config{logger: slog.New(slog.DiscardHandler)}).Close(t.Context())
-			for i := range 1000 {
+			for i := range c.roles {
 				source.Touch(model.Unit{Group: fmt.Sprint(i)})
 			}
 			time.Sleep(20 * time.Second)
 			a.state.Lock()
-			a.busy = time.Now().Add(1200 * time.Millisecond)
+			a.busy = time.Now().Add(c.pause)
 			a.state.Unlock()
-			time.Sleep(2 * time.Minute)
+			time.Sleep(3 * time.Minute)
 			a.state.Lock()
 			defer a.state.Unlock()
-			if a.failures < 1 || a.failures > 2 || a.critical || a.ttl != time.Second {
-				t.Errorf("a sync takes %v: the check failed %d times, critical=%t, TTL %v", syncing, a.failures, a.critical, a.ttl)
+			if a.failures != c.failures || a.critical || a.ttl.Truncate(time.Second) != c.ttl {
+				t.Errorf("%+v: the check failed %d times, critical=%t, TTL %v", c, a.failures, a.critical, a.ttl)
 			}
 		})
 	}
