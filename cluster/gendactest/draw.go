@@ -12,6 +12,9 @@ import (
 // paletteSize is how many kinds one seed draws from, besides kills. With few kinds, they meet each other often.
 const paletteSize = 5
 
+// favourites are drawn three times as often as other kinds. Their faults show only together with a loss.
+var favourites = []string{"halt", "remove", "rollback", "kill-proven", "isolate"}
+
 // newMembers are the names under which seeds add members.
 var newMembers = []string{"new1", "new2"}
 
@@ -24,11 +27,12 @@ func drawOperations(seed uint64, c *settings, what *spec.Spec) script {
 	words := s.vocabulary(what)
 	words[aNewMember] = newMembers
 	unit := pick(&d, what.Units().All)
-	places := []string{"active:" + unit.Name.String(), "active:" + unit.Name.String(), theLeader}
+	places := []string{"active:" + unit.Name.String(), "active:" + unit.Name.String(), theLeader, unit.Tiers[0][0]}
 	focus := map[noun][]string{aUnit: {unit.Name.String()}, anApp: unit.Run, aPlace: places[:1], anyMember: places}
 	possible := slices.DeleteFunc(slices.Sorted(maps.Keys(kinds)), func(verb string) bool {
 		return slices.ContainsFunc(kinds[verb].on, func(n noun) bool { return len(words[n]) == 0 })
 	})
+	possible = append(possible, slices.Repeat(favourites, 2)...)
 	palette := []string{"kill"}
 	for range paletteSize {
 		palette = append(palette, pick(&d, possible))

@@ -2,11 +2,13 @@ package gendactest
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -137,5 +139,19 @@ func (r *run) judgeFence(by, target *Member) {
 	if r.operations && target.well() && target.core.Lease().Holds(term) && calm(target) && calm(by) &&
 		!r.majorityAtRisk(r.now()-r.aftermath(), r.now()) {
 		r.judge.find("fence", "a fence hits %s, which has been back for more than %v", target.Name(), noticed)
+	}
+}
+
+// judgeExit finds a removed member that has taken the majority with it.
+func (r *run) judgeExit(m *Member) {
+	voters, votes, left := m.view().Voters, false, 0
+	for _, v := range voters {
+		votes = votes || v.Name == m.Name()
+		if !r.member(v.Name).dead.Load() {
+			left++
+		}
+	}
+	if votes && 2*left <= len(voters) && errors.Is(m.core.Err(), assembly.ErrRemoved) {
+		r.judge.find("majority", "%s has left because it was removed, and only %d of %d voters run", m.Name(), left, len(voters))
 	}
 }

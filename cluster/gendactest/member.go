@@ -208,6 +208,7 @@ func (m *Member) awaitExit() {
 	case !m.die(exited) || err == nil:
 	case errors.Is(err, assembly.ErrRemoved) || m.condemned.Load():
 		m.run.judge.note("%s exits: %v", m.Name(), err)
+		m.run.judgeExit(m)
 	default:
 		m.run.judge.find("member", "%s has failed: %v", m.Name(), err)
 	}

@@ -15,6 +15,9 @@ import (
 func (r *run) watched(m *Member) app.Registry {
 	apps := app.Registry{}
 	for name, newApp := range r.apps {
+		if r.first.Applications[name].Guarded() { // a real program has no code of that name: see standIn
+			continue
+		}
 		apps[name] = func() app.App { return watch(m, newApp(), "") }
 		apps[name+renamed] = apps[name]
 	}
