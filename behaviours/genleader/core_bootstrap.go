@@ -144,7 +144,7 @@ const (
 func (c *core) begin(storage *memlog.Log, applied uint64) {
 	node, err := raft.NewRawNode(&raft.Config{
 		ID:                        c.id,
-		ElectionTick:              max(2, int(c.timing.Election/c.timing.Heartbeat)),
+		ElectionTick:              c.timings.ticks,
 		HeartbeatTick:             1,
 		Storage:                   storage,
 		Applied:                   applied,

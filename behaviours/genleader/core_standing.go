@@ -228,5 +228,6 @@ func (c *core) caughtUp(id uint64) bool {
 func (c *core) ready(id uint64) bool { return c.caughtUp(id) && c.seatOf(id).leaving == 0 }
 
 func (c *core) lost(id uint64) bool {
-	return c.forgetAfter > 0 && id != c.id && time.Duration(c.seatOf(id).missed)*c.timing.Heartbeat >= c.forgetAfter
+	after := max(c.forgetAfter, forgetLeast*c.timing.Election) // the timing may have grown since the start
+	return c.forgetAfter > 0 && id != c.id && time.Duration(c.seatOf(id).missed)*c.timing.Heartbeat >= after
 }

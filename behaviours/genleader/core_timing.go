@@ -54,6 +54,16 @@ func (t *timings) current() Timing {
 	return timingOf(t.logged)
 }
 
+// effective is the current timing, but a longer election time counts before it is logged: the logged one may be too short to
+// elect the leader that would replace it. No lease depends on it.
+func (t *timings) effective() Timing {
+	timing := t.current()
+	if t.known {
+		timing.Election = max(timing.Election, t.wanted.Election)
+	}
+	return timing
+}
+
 // longestWait covers every lease that may run now; zero: not known. Leaders of older versions log no timing, and are
 // assumed to have used the wanted one.
 func (t *timings) longestWait() time.Duration {
@@ -130,7 +140,7 @@ func (c *core) applyTiming(t *wire.Timing) {
 
 // retime puts the current timing into effect.
 func (c *core) retime() {
-	next := c.skewedTiming(c.timings.current())
+	next := c.skewedTiming(c.timings.effective())
 	if next == c.timing {
 		return
 	}
@@ -147,7 +157,7 @@ func (c *core) retime() {
 		r.tickAt, r.timing.credit, c.at[heartbeatAt] = c.now, 0, c.now
 	}
 	c.timing, c.shown.stale, c.delays.term = next, true, 0
-	c.emit(retimed{c.timings.current()})
+	c.emit(retimed{c.timings.effective()})
 }
 
 // ticksDue is how often Raft ticks with this heartbeat, so that its fixed number of ticks takes one election time.

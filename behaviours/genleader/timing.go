@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// Timing is how long a group waits for what. The leader's is in effect on all members: see Group.SetTiming.
+// Timing is how long a group waits for what. The leader's is in effect on all members, except that a member keeps
+// a longer Election of its own: see Group.SetTiming.
 type Timing struct {
 	// Heartbeat is the time between two heartbeats of the leader. Zero means the least of 100 ms, Election/5 and Lease/10.
 	Heartbeat time.Duration

@@ -168,3 +168,50 @@ func TestRandomTimingChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestATimingSetBeforeTheBootstrap(t *testing.T) {
+	w := newWorld(1, "a1", "b1", "c1")
+	w.timing = Timing{Heartbeat: 10 * time.Millisecond, Election: time.Second, Lease: 2 * time.Second, StartAfter: 3 * time.Second}
+	for _, name := range w.names {
+		w.start(name)
+	}
+	w.setTiming(usualTiming)
+	if w.run(3 * time.Second); len(w.leaders) != 1 || len(w.lapsed()) > 0 {
+		t.Errorf("leaders %v; %v have no lease:\n%s", w.leaders, w.lapsed(), w.everybody())
+	}
+}
+
+func TestARestartRepairsAnElectionTimeThatIsTooShort(t *testing.T) {
+	w := onDisks(t, 1, 3)
+	w.setTiming(Timing{Heartbeat: 5 * time.Millisecond, Election: 20 * time.Millisecond, Lease: time.Second, StartAfter: 2 * time.Second})
+	w.run(time.Second)
+	w.call("a1", "stores the commit index", time.Second)
+	w.run(100 * time.Millisecond)
+	for _, name := range w.names {
+		w.kill(name)
+	}
+	w.run(time.Second)
+	w.delay, w.timing = 40*time.Millisecond, usualTiming
+	for _, name := range w.names {
+		w.start(name)
+	}
+	if w.run(5 * time.Second); w.leader() == nil || w.leader().core.timing != usualTiming || len(w.lapsed()) > 0 {
+		t.Errorf("%v have no lease:\n%s", w.lapsed(), w.everybody())
+	}
+	w.wasSafe(t)
+}
+
+func TestALongerTimingRemovesNoHealthyMember(t *testing.T) {
+	w := newWorld(1, "a1", "b1", "c1", "d1", "e1")
+	w.rules.forgetAfter = forgetLeast * usualTiming.Election
+	for _, name := range w.names {
+		w.start(name)
+	}
+	w.run(time.Second)
+	w.setTiming(slowTiming)
+	for range 100 {
+		if w.run(100 * time.Millisecond); len(w.hosts["a1"].view.Voters) != len(w.names) {
+			t.Fatalf("voters %v:\n%s", w.hosts["a1"].view.Voters, w.everybody())
+		}
+	}
+}
