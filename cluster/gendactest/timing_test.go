@@ -2,6 +2,7 @@ package gendactest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -141,6 +142,17 @@ func TestTheTimingCoversAMemberOfAnOlderRelease(t *testing.T) {
 			if got := m.core.Group().CurrentTiming(); fmt.Sprint(got.Lease, got.StartAfter) != step[1] {
 				return fmt.Errorf("beside %q the timing is %v, want %s", step[0], got, step[1])
 			}
+		}
+		return nil
+	})).startedOnce(t)
+}
+
+func TestApplyRefusesAnElectionTimeThatKeepsNoLeader(t *testing.T) {
+	next := parse(t, pair+"timing: {election: 50ms}")
+	passes(t, pair, "", Latency(40*time.Millisecond), once(t, afterFaults, func(ctx context.Context, c *Cluster) error {
+		_, err := c.named("m2").core.Control().Apply(ctx, next, admin.ApplyOptions{By: "test"})
+		if !errors.Is(err, admin.ErrBadRequest) || !strings.Contains(err.Error(), "timing.election: 50ms") {
+			t.Errorf("apply: %v", err)
 		}
 		return nil
 	})).startedOnce(t)

@@ -53,6 +53,9 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	if err := c.node.checkRemoval(ctx, was.Spec, s); err != nil {
 		return applied, err
 	}
+	if err := c.node.checkElection(ctx, was.Spec.Timing.Election, s.Timing.Election); err != nil {
+		return applied, err
+	}
 	c.node.foretell(&applied, next)
 	if err := c.node.check(was.Spec, next, o); err != nil || o.DryRun {
 		return applied, err

@@ -1,12 +1,14 @@
 package assembly
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"strings"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
@@ -66,6 +68,22 @@ func covering(t genleader.Timing, own string) genleader.Timing {
 		}
 	}
 	return t
+}
+
+// checkElection refuses to shorten the election time so far that no leader could last: undoing that would need a leader.
+func (n *Member) checkElection(ctx context.Context, was, next spec.Duration) error {
+	if next >= was {
+		return nil
+	}
+	in, err := n.group.Inspect(ctx)
+	if err != nil {
+		return fmt.Errorf("timing.election: the measured delays are not available: %w", err)
+	}
+	if commit := (in.Delays.RoundTrip + in.Delays.Write).Round(time.Millisecond); next.Std() < 2*commit {
+		return fmt.Errorf("%w: timing.election: %v: must be at least %v to keep a leader, because a round trip and a write to disk take %v",
+			admin.ErrBadRequest, next, 2*commit, commit)
+	}
+	return nil
 }
 
 // AdviseTiming returns a lease, and a sentence with all values, if a timing is too short for the measured delays.
