@@ -176,6 +176,11 @@ func (c *cluster) settled(at, active, standby string) func() bool {
 		s := c.nodes[at].Status()
 		g, _ := s.Group("pair")
 		i, _ := s.Instance("pair/switch", standby)
+		for _, m := range s.Members { // the leader stores their states after the orders
+			if (m.Name == active || m.Name == standby) && m.State != model.Up.String() {
+				return false
+			}
+		}
 		return g.Active == active && g.Phase == "running" && i.Role == "standby" && i.Phase == "running"
 	}
 }
