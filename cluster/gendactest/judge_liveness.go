@@ -2,13 +2,11 @@ package gendactest
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -142,16 +140,18 @@ func (r *run) judgeFence(by, target *Member) {
 	}
 }
 
-// judgeExit finds a removed member that has taken the majority with it.
+// judgeExit finds a removed member that is about to take the majority with it, unasked.
 func (r *run) judgeExit(m *Member) {
 	voters, votes, left := m.view().Voters, false, 0
 	for _, v := range voters {
-		votes = votes || v.Name == m.Name()
-		if !r.member(v.Name).dead.Load() {
+		if v.Name == m.Name() {
+			votes = true
+		} else if !r.member(v.Name).dead.Load() {
 			left++
 		}
 	}
-	if votes && 2*left <= len(voters) && errors.Is(m.core.Err(), assembly.ErrRemoved) {
-		r.judge.find("majority", "%s has left because it was removed, and only %d of %d voters run", m.Name(), left, len(voters))
+	_, listed := m.core.Specification().Spec.Members[m.Name()]
+	if !listed && votes && 2*left <= len(voters) && !m.leaving.Load() && !m.condemned.Load() {
+		r.judge.find("majority", "%s leaves because it was removed, and only %d of %d voters remain", m.Name(), left, len(voters))
 	}
 }

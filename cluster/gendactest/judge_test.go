@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -111,6 +112,28 @@ func TestEveryWishHasAVerb(t *testing.T) {
 		}
 		if !slices.Contains(slices.Collect(maps.Values(wishOf)), what) {
 			t.Errorf("no script can ask for %v", what)
+		}
+	}
+}
+
+type slowToStop struct{ service }
+
+func (slowToStop) Stop(*app.Context) ([]byte, error) {
+	time.Sleep(3 * time.Second)
+	return nil, nil
+}
+
+// TestARemovedMemberStaysWhileItHasItsVoteBack loses a voter while the instances of a removed member stop.
+func TestARemovedMemberStaysWhileItHasItsVoteBack(t *testing.T) {
+	s, apps := parse(t, strings.Replace(pair, "[m1, m2]", "[m1, m3, m2]", 1)), tills(func() app.App { return slowToStop{} })
+	for more, stays := range map[string]bool{"": true, "6s leave m1 for 1s": false} {
+		script, err := parseScript("seed 1\n0s remove m1\n1.5s kill m2 for 15s\n" + more)
+		if err != nil {
+			t.Fatal(err)
+		}
+		out := play(t, defaults([]Option{Operations(), Within(time.Second)}), s, apps, script)
+		if after, _ := out.after(t, "m2 is killed", "m1 exits"); len(out.problems) > 0 || (after > 15*time.Second) != stays {
+			t.Errorf("%q: m1 exits after %v: %v\n%s", more, after, out.problems, out.timeline())
 		}
 	}
 }

@@ -138,7 +138,7 @@ func (m *Member) hooks() assembly.Hooks {
 		Agent:   m.observeAgent,
 		Leader:  func(c *leader.Config) { c.View = m.lateView },
 		Alarms:  func() []admin.Alarm { return nil },
-		Leaving: func(context.Context) {},
+		Leaving: func(context.Context) { m.run.judgeExit(m) },
 		Closing: func(context.Context) func() { return func() {} },
 		Closed:  func(context.Context, bool) { m.system.Shutdown() },
 	}
@@ -208,7 +208,6 @@ func (m *Member) awaitExit() {
 	case !m.die(exited) || err == nil:
 	case errors.Is(err, assembly.ErrRemoved) || m.condemned.Load():
 		m.run.judge.note("%s exits: %v", m.Name(), err)
-		m.run.judgeExit(m)
 	default:
 		m.run.judge.find("member", "%s has failed: %v", m.Name(), err)
 	}

@@ -21,9 +21,10 @@ var ErrRemoved = errors.New("node: removed from the cluster")
 
 // A roster is what a member does about who belongs to the cluster.
 type roster struct {
-	meeting   sync.Mutex      // held while the transport is told where the members are
-	following map[string]bool // users' groups whose candidates are those of the specification; guarded by groupsMu
-	removed   atomic.Bool     // this member is on its way out
+	meeting    sync.Mutex      // held while the transport is told where the members are
+	following  map[string]bool // users' groups whose candidates are those of the specification; guarded by groupsMu
+	removed    atomic.Bool     // this member is on its way out
+	toldToStop atomic.Bool     // and somebody wants it to end now
 
 	book    addressBook                 // guarded by meeting
 	located atomic.Pointer[member.View] // nil unless the specification has the addresses
@@ -150,6 +151,22 @@ func (n *Member) awaitDismissal() *store.Specification {
 		case <-time.After(n.timing().Heartbeat):
 		case <-n.ended:
 			return nil
+		}
+	}
+}
+
+// keepVoting holds a removed member whose instances have stopped, for as long as it has its vote back. It takes that back when a voter is
+// lost while the instances stop. A call of Stop ends the wait, and so does a version that lists the member again.
+func (n *Member) keepVoting() {
+	for !n.roster.toldToStop.Load() {
+		_, listed := n.Specification().Spec.Members[n.cfg.Name]
+		if view := n.group.View(); listed || !view.Changing && !named(view.Voters, n.cfg.Name) {
+			return
+		}
+		select {
+		case <-time.After(n.timing().Heartbeat):
+		case <-n.group.Done():
+			return
 		}
 	}
 }

@@ -45,10 +45,18 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		if err := n.awaitStopped(ctx); err != nil {
 			problems = append(problems, err)
 		} else {
+			if errors.Is(reason, ErrRemoved) {
+				n.keepVoting()
+				var cancel context.CancelFunc
+				ctx, cancel = context.WithTimeout(context.Background(), leaveWithin)
+				defer cancel()
+			}
 			n.cfg.Hooks.Leaving(ctx)
 			problems = append(problems, n.leaveGroups(ctx), n.group.Leave(ctx))
 		}
 		go n.end(reason)
+	} else {
+		n.roster.toldToStop.Store(true)
 	}
 	select {
 	case <-n.ended:
