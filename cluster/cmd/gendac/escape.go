@@ -1,21 +1,28 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"io"
-	"regexp"
+	"unicode"
 	"unicode/utf8"
 )
 
-// controls are the characters that make a terminal act or reorder a line, except for tab and newline.
-var controls = regexp.MustCompile(`[\x00-\x08\x0b-\x1f\x7f-\x{9f}\x{202a}-\x{202e}\x{2066}-\x{2069}]`)
+// isControl says whether r makes a terminal act or reorder a line. Tab and newline do not count.
+func isControl(r rune) bool {
+	return unicode.IsControl(r) && r != '\t' && r != '\n' || '\u202a' <= r && r <= '\u202e' || '\u2066' <= r && r <= '\u2069'
+}
 
 // escaped spells control characters as JSON does, so that JSON keeps its meaning.
-func escaped(text []byte) []byte {
-	return controls.ReplaceAllFunc(text, func(control []byte) []byte {
-		r, _ := utf8.DecodeRune(control)
-		return fmt.Appendf(nil, `\u%04x`, r)
-	})
+func escaped(text []byte) (safe []byte) {
+	for {
+		i := bytes.IndexFunc(text, isControl)
+		if i < 0 {
+			return append(safe, text...)
+		}
+		r, size := utf8.DecodeRune(text[i:])
+		safe, text = fmt.Appendf(append(safe, text[:i]...), `\u%04x`, r), text[i+size:]
+	}
 }
 
 // An escaper is the stdout or stderr of every command: what users and applications wrote cannot control the reader's terminal.
