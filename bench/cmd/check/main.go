@@ -39,7 +39,7 @@ var steps = []step{
 	{"compatible", "nothing that a release offered is removed or changed", (*runner).compatible},
 	{"generated", "generated files are current", (*runner).generated},
 	{"install", "build Consul, if it is missing", (*runner).install},
-	{"test", "every test, under the race detector", (*runner).test},
+	{"test", "go test ./..., and again under the race detector", (*runner).test},
 	{"splits", "1,000 seeds of random splits", (*runner).splits},
 	{"examples", "the examples hold what they promise", (*runner).examples},
 	{"process", "tests that need real processes, whole members over sockets, a real Consul or databases", (*runner).process},

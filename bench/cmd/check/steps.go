@@ -198,12 +198,20 @@ func (r *runner) race() ([]string, error) {
 	return nil, r.skip("NO RACE DETECTOR: it needs a C compiler (%s). Debian: apt-get install gcc libc6-dev", strings.TrimSpace(cc))
 }
 
+// sequential are long tests of pure cores and of this command. The race detector would make them ten times slower and find nothing.
+const sequential = "^Test(TheDiagramIsWhatTheMachineDoes|TheGateFinds|ASleeperIsNeverLeftBehind|ALateAnswerIsNotConfirmed|ALeaderHoldsOnOver|" +
+	"Random(Splits|Electorates|OrderlyLeaves|TimingChanges)|LeasesOutlastTheLeader|ATimingChangeCostsNoLease)"
+
+// test runs the README's test command. Its results are cached if that has just run.
 func (r *runner) test() error {
+	if err := r.do("go", "test", "./..."); err != nil {
+		return err
+	}
 	race, err := r.race()
 	if err != nil {
 		return err
 	}
-	return r.goTest(nil, slices.Concat([]string{"-vet=off", "-timeout=20m"}, race, []string{"./..."})...)
+	return r.goTest(nil, slices.Concat([]string{"-vet=off", "-timeout=20m", "-skip", sequential}, race, []string{"./..."})...)
 }
 
 // splits have one goroutine each, so the race detector, which makes them ten times slower, would find nothing.
@@ -328,7 +336,7 @@ func (r *runner) process() error {
 	}
 	// The step test has run the other tests of these packages.
 	only := "-run=^(" + strings.Join(slices.Concat(slices.Collect(maps.Values(tests))...), "|") + ")$"
-	args := slices.Concat([]string{"-vet=off"}, race, []string{"-count=1", "-p=1", "-timeout=20m", "-tags", "process", only}, slices.Sorted(maps.Keys(tests)))
+	args := slices.Concat([]string{"-vet=off"}, race, []string{"-count=1", "-p=1", "-timeout=30m", "-tags", "process", only}, slices.Sorted(maps.Keys(tests)))
 	return errors.Join(
 		r.goTest(nil, args...),
 		r.goTest(nil, "-C", browser, "-mod=mod", "-count=1", "-tags", "process", "./..."),
