@@ -117,9 +117,9 @@ func TestAMajorityThatDiesAndReturnsGoesOn(t *testing.T) {
 	c.start("a1", "w1")
 	c.await("complete", func() string { return c.absent() })
 	c.has(map[string]string{"before": "1"})
-	// Nothing is lost, so nothing is told but that the pair waits for the lease of its former active, and that only until then.
+	// Nothing is lost, so nothing is told but that the pair waits for the lease of its former active and for its standby.
 	for _, alarm := range c.says("b1").Alarms {
-		if !strings.HasPrefix(alarm, "bootstrap: ") && !strings.HasPrefix(alarm, "pair: not-active: ") {
+		if !strings.HasPrefix(alarm, "bootstrap: ") && !strings.HasPrefix(alarm, "pair: not-active: ") && !strings.HasPrefix(alarm, "pair: redundancy-lost: ") {
 			t.Errorf("alarm: %s", alarm)
 		}
 	}

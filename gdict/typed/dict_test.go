@@ -83,6 +83,7 @@ func TestATypedViewWritesAndReads(t *testing.T) {
 func TestATypedViewHasWhatADictHas(t *testing.T) {
 	// These are of the whole dictionary; Txn takes typed operations.
 	elsewhere := []string{"Attach", "Behaviour", "KeepHistory", "OwnActor", "Disown", "BeginLease", "RenewLease", "EndLease", "Txn", "Size", "Bytes", "InTerm", "Guarded", "Relay"}
+	elsewhere = append(elsewhere, "Protected", "IsOwned", "Dict", "Export") // the last two are deprecated
 	for whole, part := range map[reflect.Type]reflect.Type{
 		reflect.TypeFor[*gdict.Dict](): reflect.TypeFor[*Lists[string, int]](),
 		reflect.TypeFor[gdict.View]():  reflect.TypeFor[View[string, int]](),
