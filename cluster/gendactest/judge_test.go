@@ -99,6 +99,19 @@ func TestScriptedOperations(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) { passes(t, c.spec, c.script, Operations()).after(t, "all is well", c.shows) })
 	}
+	t.Run("a removal is rolled back while the member stops", func(t *testing.T) {
+		parsed, err := parseScript("seed 1\n370ms remove m1\n1.21s rollback\n2.284s remove m3")
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := defaults([]Option{Operations(), InMemory(), Within(3 * time.Second)})
+		out := play(t, c, parse(t, strings.Replace(pair, "[m1, m2]", "[m1, m3, m2]", 1)), tills(func() app.App { return slowToStop{} }), parsed)
+		if len(out.problems) > 0 {
+			t.Fatalf("%v\n%s", out.problems, out.timeline())
+		}
+		out.after(t, "m1 exits", "m1 begins")
+		out.after(t, "all is well", "m3 exits")
+	})
 }
 
 func TestWritesAreFoundAfterOperations(t *testing.T) {

@@ -156,11 +156,15 @@ func (n *Member) awaitDismissal() *store.Specification {
 }
 
 // keepVoting holds a removed member whose instances have stopped, for as long as it has its vote back. It takes that back when a voter is
-// lost while the instances stop. A call of Stop ends the wait, and so does a version that lists the member again.
+// lost while the instances stop. If a later version lists the member again, it must give up its votes like any other that stops.
+// A call of Stop ends the wait.
 func (n *Member) keepVoting() {
 	for !n.roster.toldToStop.Load() {
-		_, listed := n.Specification().Spec.Members[n.cfg.Name]
-		if view := n.group.View(); listed || !view.Changing && !named(view.Voters, n.cfg.Name) {
+		if _, listed := n.Specification().Spec.Members[n.cfg.Name]; listed {
+			if n.giveUpVotesAgain() {
+				return
+			}
+		} else if view := n.group.View(); !view.Changing && !named(view.Voters, n.cfg.Name) {
 			return
 		}
 		select {
@@ -169,6 +173,26 @@ func (n *Member) keepVoting() {
 			return
 		}
 	}
+}
+
+// giveUpVotesAgain reports whether all groups have released this member. It was no candidate when its stop began, so it gave up
+// nothing then, and may have been promoted since.
+func (n *Member) giveUpVotesAgain() bool {
+	ctx, cancel := context.WithTimeout(context.Background(), holdUp)
+	defer cancel()
+	answer := make(chan error, 1)
+	go func() { answer <- giveUpVotesIn(ctx, n.openGroups()) }()
+	for !n.roster.toldToStop.Load() {
+		select {
+		case held := <-answer:
+			if held != nil {
+				n.cfg.Logger.Warn("stop held", slog.Any("err", held))
+			}
+			return held == nil
+		case <-time.After(n.timing().Heartbeat):
+		}
+	}
+	return false
 }
 
 // Discovered takes the latest view of discovery. Call it from one goroutine, after Connect.

@@ -102,9 +102,22 @@ func (n *Member) giveUpVotes(ctx context.Context) error {
 	if len(n.Specification().Spec.Members) == 1 {
 		return nil
 	}
+	groups := n.openGroups()
+	held := giveUpVotesIn(ctx, groups)
+	if held == nil || n.stopping.Load() {
+		return nil // or somebody has forced it meanwhile
+	}
+	for _, group := range groups {
+		group.KeepVote()
+	}
+	n.cfg.Logger.Warn("stop held", slog.Any("err", held))
+	return fmt.Errorf("%w: %w", admin.ErrHeld, held)
+}
+
+// giveUpVotesIn asks all groups at once, and returns the first refusal.
+func giveUpVotesIn(ctx context.Context, groups map[string]*genleader.Group) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	groups := n.openGroups()
 	asked := make(chan error, len(groups))
 	for name, group := range groups {
 		go func() {
@@ -124,14 +137,7 @@ func (n *Member) giveUpVotes(ctx context.Context) error {
 			cancel() // the others need not be waited for
 		}
 	}
-	if held == nil || n.stopping.Load() {
-		return nil // or somebody has forced it meanwhile
-	}
-	for _, group := range groups {
-		group.KeepVote()
-	}
-	n.cfg.Logger.Warn("stop held", slog.Any("err", held))
-	return fmt.Errorf("%w: %w", admin.ErrHeld, held)
+	return held
 }
 
 // beforeStopping leaves time to stop the instances, or half of what there is.
