@@ -73,6 +73,7 @@ func (a *agent) redefine(p *place, unit spec.Unit) {
 	for _, i := range p.apps {
 		a.awaitAnswer(i)
 	}
+	a.compare(p) // an instance whose configuration is unchanged does not report again
 }
 
 // awaitAnswer keeps the number of instances that were told another configuration while they ran, and have yet to say what comes of that.
