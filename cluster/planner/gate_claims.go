@@ -75,6 +75,24 @@ func (t *turn) awaitsClaim() string {
 	return why
 }
 
+// swapReady says whether all groups that have to stop together with this one have renewed and tried their standbys. A group that stopped
+// earlier would be down meanwhile, and for good if another one's new definition fails.
+func (p *Planner) swapReady(group string) bool {
+	if len(p.claims.of) == 0 {
+		return true
+	}
+	awaited := p.awaitedBy(group, map[string]bool{})
+	if !awaited[group] {
+		return true
+	}
+	for name := range awaited {
+		if of, kept := p.spans[name]; kept && (p.aging.in(of) >= 0 || p.rearming.in(of) >= 0 || p.trials.standbys.pending(of) || p.refuted.in(of) >= 0) {
+			return false
+		}
+	}
+	return true
+}
+
 // blocksItsNeeds says whether a group that the unit needs waits for a claim of the unit. Then the unit has to stop first.
 func (t *turn) blocksItsNeeds() bool {
 	if len(t.claims.of[t.unit]) == 0 {

@@ -171,7 +171,8 @@ func (p *Planner) rollOut() {
 	for i := p.renewable.from(0); i >= 0 && (p.budget == 0 || room > 0); {
 		u := p.units[i]
 		of := p.spans[u.name.Group]
-		if !u.storing && p.underway.in(of) < 0 && p.refuted.in(of) < 0 && !p.trials.standbys.pending(of) && !p.trials.actives.pending(of) {
+		if !u.storing && p.underway.in(of) < 0 && p.refuted.in(of) < 0 && !p.trials.standbys.pending(of) && !p.trials.actives.pending(of) &&
+			p.swapReady(u.name.Group) {
 			u.renews = true
 			p.touched.put(i, true)
 			room--
