@@ -18,12 +18,16 @@ func (a Application) HoldsFailedStop() bool {
 	return a.OnStopFailure == HoldUnit || a.OnStopFailure == "" && a.Guarded() && a.Failover != Fast
 }
 
-// StopWithin is how long a whole stop may take. A process and the hook that follows it get StopTimeout each, and a second is for the kill.
+// StopWithin is how long a whole stop may take. A process and the hook that follows it get StopTimeout each. The rest is for the kill,
+// which is slow on a busy machine and must not count as a failed stop.
 func (a Application) StopWithin() time.Duration {
-	if len(a.OnStop)+len(a.OnLost) == 0 {
-		return a.StopTimeout.Std()
+	switch {
+	case len(a.OnStop)+len(a.OnLost) > 0:
+		return 2*a.StopTimeout.Std() + time.Second
+	case len(a.Command) > 0:
+		return a.StopTimeout.Std() + 2*time.Second
 	}
-	return 2*a.StopTimeout.Std() + time.Second
+	return a.StopTimeout.Std()
 }
 
 func (a Application) checkStopFailure(field string) error {
