@@ -28,8 +28,9 @@ import (
 //     voters was even, or a second lost voter can be removed next. The whole electorate is that of the last time when a
 //     voter was added, so removals do not add up.
 //   - A voter that is no candidate here, because the leader's list does not name it any more, loses its vote at once if
-//     more than half of those that remain are healthy. If it is healthy it goes on as a learner. A leader with an older
-//     list leaves it alone, and makes it a voter again if it is there. A leader that is no candidate itself hands over to one.
+//     more than half of those that remain are healthy. If it is healthy it goes on as a learner, and a ready learner gets
+//     its vote in the same change. A leader with an older list leaves it alone, and makes it a voter again if it is there.
+//     A leader that is no candidate itself hands over to one.
 //   - A lost learner is removed. Whoever was removed and comes back joins again.
 //   - A voter that gives up its vote becomes a learner if a majority of the voters that remain has caught up: see release.
 
@@ -62,10 +63,13 @@ func (c *core) nextChange() *raftpb.ConfChangeV2 {
 	}
 	voters := c.members.voterIDs()
 	if id := c.unlisted(voters); id != 0 {
-		if c.healthy(id) {
-			return newChange(learns(id))
+		if !c.healthy(id) {
+			return newChange(leaves(id))
 		}
-		return newChange(leaves(id))
+		if ready := c.promotable(); len(ready) > 0 && len(voters) <= c.maxVoters {
+			return newChange(enters(ready[0]), learns(id)) // between two changes the group would tolerate one loss less
+		}
+		return newChange(learns(id))
 	}
 	lost := c.lostOf(voters)
 	if ready := c.promotable(); len(ready) > 0 {
