@@ -206,7 +206,7 @@ func (m *Member) awaitExit() {
 	<-m.core.Done()
 	switch err := m.core.Err(); {
 	case !m.die(exited) || err == nil:
-	case errors.Is(err, assembly.ErrRemoved) || m.condemned.Load():
+	case errors.Is(err, assembly.ErrRemoved) || errors.Is(err, assembly.ErrRelisted) || m.condemned.Load():
 		m.run.judge.note("%s exits: %v", m.Name(), err)
 	default:
 		m.run.judge.find("member", "%s has failed: %v", m.Name(), err)

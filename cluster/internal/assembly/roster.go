@@ -19,6 +19,9 @@ import (
 // ErrRemoved is node.ErrRemoved.
 var ErrRemoved = errors.New("node: removed from the cluster")
 
+// ErrRelisted ends a member whose removal was undone after it had begun to stop. It is a failure, so that a service manager restarts it.
+var ErrRelisted = fmt.Errorf("%w: its removal was undone while it stopped: start it again", ErrFailed)
+
 // A roster is what a member does about who belongs to the cluster.
 type roster struct {
 	meeting    sync.Mutex      // held while the transport is told where the members are

@@ -47,6 +47,9 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		} else {
 			if errors.Is(reason, ErrRemoved) {
 				n.keepVoting()
+				if _, listed := n.Specification().Spec.Members[n.cfg.Name]; listed && !n.roster.toldToStop.Load() {
+					reason = ErrRelisted
+				}
 				var cancel context.CancelFunc
 				ctx, cancel = context.WithTimeout(context.Background(), leaveWithin)
 				defer cancel()
