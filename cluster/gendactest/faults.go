@@ -54,7 +54,7 @@ func (r *run) inflict(f fault) (end func(), err error) {
 		if s == nil {
 			return nil, fmt.Errorf("nobody is %s", f.on[0])
 		}
-		r.judge.note("%v crashes", s)
+		r.judge.crashes(s)
 		r.causes.add(cause{kind: failed, member: s.member.Name(), group: s.name.Unit.Group}, 0)
 		s.ctx.Fail(errCrash)
 		return nil, nil

@@ -44,6 +44,7 @@ type stay struct {
 	start    app.Start
 	app      app.App
 	runs     bool          // its Start has returned
+	aborted  bool          // it crashed before that: the start has failed, and is repeated with the same handover
 	over     bool          // its Stop has returned, or its next role has begun
 	ended    time.Duration // when
 
@@ -197,6 +198,18 @@ func (j *judge) entered(s *stay) {
 	s.runs = true
 }
 
+// crashes takes a copy of a stay, as present returns it.
+func (j *judge) crashes(seen *stay) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.tell("%v crashes", seen)
+	for _, s := range j.stays {
+		if s.ctx == seen.ctx && !s.runs {
+			s.aborted = true
+		}
+	}
+}
+
 func (j *judge) fails(s *stay, err error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -214,7 +227,7 @@ func (j *judge) leaves(s *stay, handover []byte) {
 	}
 	s.over, s.ended = true, j.run.now()
 	j.tell("%s has stopped as %s on %s", s.instance, s.start.Role, s.member.self.Name)
-	if s.start.Role == app.Active && s.start.Epoch >= j.left[s.instance].epoch { // an earlier one may take long to stop
+	if s.start.Role == app.Active && !s.aborted && s.start.Epoch >= j.left[s.instance].epoch { // an earlier one may take long to stop
 		j.left[s.instance] = bequest{s.start.Epoch, handover}
 	}
 }

@@ -66,9 +66,19 @@ func (j *judge) judgeStops() {
 	}
 }
 
+// fewVoters says whether the loss of one voter may cost the majority. A cluster that grows may lose its leader before
+// the third member votes.
+func (r *run) fewVoters() bool {
+	if m := r.leader(); m != nil {
+		return len(m.view().Voters) < 3 || m.view().Changing
+	}
+	grows := len(r.first.Members) < 3
+	return grows && !slices.ContainsFunc(r.everybody, func(m *Member) bool { return m.well() && len(m.view().Voters) >= 3 })
+}
+
 // judgeOutages finds a unit that stays down although it could run. It is called once a second.
 func (r *run) judgeOutages() {
-	if m := r.leader(); m != nil && (len(m.view().Voters) < 3 || m.view().Changing) || r.spec.Voters() < 3 {
+	if r.fewVoters() || r.spec.Voters() < 3 {
 		r.causes.add(cause{kind: fragile}, lookEvery)
 	}
 	running := map[model.Unit]bool{}

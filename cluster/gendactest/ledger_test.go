@@ -94,6 +94,9 @@ func (l *ledger) holds(c *Cluster) error {
 	l.mu.Unlock()
 	l.wg.Wait()
 	actorstest.Sleep(time.Second)
+	for waited := time.Duration(0); waited < time.Second && !sameRevision(c); waited += 10 * time.Millisecond {
+		actorstest.Sleep(10 * time.Millisecond) // a write of the cluster itself is on its way
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var first []gdict.Entry
@@ -109,6 +112,15 @@ func (l *ledger) holds(c *Cluster) error {
 		}
 	}
 	return nil
+}
+
+func sameRevision(c *Cluster) bool {
+	revisions := map[uint64]bool{}
+	for _, m := range c.Members() {
+		_, rev := m.Dict().ToList(sumKey)
+		revisions[rev] = true
+	}
+	return len(revisions) == 1
 }
 
 func (l *ledger) hasAll(dict *gdict.Dict) error {
