@@ -34,8 +34,10 @@ func independent(u spec.Unit) bool {
 	return len(u.Needs) == 0 && len(u.After) == 0 && len(u.Uses) == 0 && !u.Exclusive && !u.OneRole && u.AtStandby+u.AtSpares == ""
 }
 
-// mayReturn says whether a unit that is healthy on a member may move to a better tier.
-func mayReturn(u spec.Unit, from string) bool { return u.Returns && !slices.Contains(u.Tiers[0], from) }
+// mayReturn says whether a unit that is healthy on a member may move to a better tier, or to a member with fewer units.
+func mayReturn(u spec.Unit, from string) bool {
+	return u.RebalanceAfter > 0 || u.Returns && !slices.Contains(u.Tiers[0], from)
+}
 
 // majorityAtRisk says whether faults may have cost the cluster its majority in a period. It has to bear trouble of any one member, unless
 // it is too small. Shrinking it while a member is known to be down is no excuse: that has to be refused.

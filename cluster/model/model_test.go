@@ -90,7 +90,7 @@ func TestRecordsAreStoredWhole(t *testing.T) {
 		&model.Order{
 			Unit: pair, Epoch: 3, Active: &active, Previous: &model.Activation{Member: b1, Epoch: 2}, Quiesce: true, Target: b1, Standby: []model.Member{b1},
 			Failures: []model.Failure{{Member: b1, Epoch: 2, Until: at, Count: 2, Instance: instance, Err: "no disk", Active: true, Lost: true, Definition: "1f"}},
-			Absent:   []model.Absence{{Member: "b1", Since: at}}, LostAt: at, Wish: 7, Completed: []string{"meter"}, Cause: "a move", MoveTo: b1, Renews: true,
+			Absent:   []model.Absence{{Member: "b1", Since: at}}, LostAt: at, Wish: 7, StandbyWish: 6, Completed: []string{"meter"}, Cause: "a move", MoveTo: b1, Renews: true,
 			Renewal: model.Renewal{Member: b1, Definition: "2e"}, Last: "a1", Chosen: "b1", Trial: model.Trial{Definition: "2e", Err: "x"}, Stopped: map[string]model.Confirmation{"b1": {Epoch: 2, Wish: 6}},
 		},
 		&model.Report{Member: a1, Instance: instance, Phase: model.Running, Role: app.Active, Epoch: 3, Handover: []byte{1}, Lag: time.Second, Err: "x", StopFailed: true, Start: "normal", Since: at, Definition: "1f"},

@@ -38,6 +38,8 @@ type Order struct {
 	Cause string `json:"cause,omitempty"`
 	// Wish is the latest Move or Restart that was begun for the unit. None is begun twice.
 	Wish uint64 `json:"wish,omitempty"`
+	// StandbyWish is the latest Rebalance that has moved a standby of the unit.
+	StandbyWish uint64 `json:"standby_wish,omitempty"`
 	// Stopped has the latest confirmation for each member, by name. It is never changed in place.
 	Stopped map[string]Confirmation `json:"stopped,omitempty"`
 	// Last is the member that was active last, while the unit is stopped.

@@ -70,7 +70,7 @@ const (
 	Drain              // as Block, with a deadline by which the member has to be empty
 	Lock               // units stay where they are as long as that is well: only a loss or a failure moves them
 	Mode               // only the groups run that the specification names for a mode
-	Rebalance          // actives move until all members have about as many
+	Rebalance          // actives and standbys move until all members have about as many
 
 	ConfirmStopped // the member holds nothing of the unit, although its stop has failed or the required fence has not succeeded
 )

@@ -28,7 +28,7 @@ func (c Control) Restart(ctx context.Context, unit model.Unit) (model.Wish, erro
 	return c.Do(ctx, model.Wish{What: model.Restart, Unit: unit})
 }
 
-// Rebalance moves as few actives as can be until all members have about as many.
+// Rebalance moves as few actives as can be until all members have about as many, and then does the same for standbys.
 func (c Control) Rebalance(ctx context.Context, unit model.Unit) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Rebalance, Unit: unit})
 }

@@ -30,7 +30,7 @@ var verbs = map[string]verb{
 	"unpermit":   {model.Bar, "unit member", "The unit leaves this member, and stays away until you cancel this order."},
 	"block":      {model.Block, "member", "Everything leaves this member, and it gets nothing until you cancel this order."},
 	"pause":      {model.Pause, "[unit]", "Nothing is placed anew until you cancel this order. Standbys still take over."},
-	"rebalance":  {model.Rebalance, "[unit]", "Actives move until all members have about as many."},
+	"rebalance":  {model.Rebalance, "[unit]", "Actives and standbys move until all members have about as many."},
 	"cancel":     {model.NothingAsked, "wish", "The order ends. What it has done stays done."},
 }
 

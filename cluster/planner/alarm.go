@@ -35,6 +35,8 @@ func (t *turn) alarm() {
 		t.alarmProgress(t.starts(), func() string { return t.whyNotRunning(o.Active) })
 	case t.isOutdated() && t.unable(o.Active.Member, t.rules.Run) != "" && !t.another(o.Active.Member):
 		t.raise(Outdated, "it goes on by a former definition: "+t.whyNobody())
+	case t.misplaced() && t.another(o.Active.Member):
+		t.raise(NotPreferred, o.Active.Member.Name+" is no candidate any more, and stays active until the unit can move")
 	case t.misplaced():
 		t.raise(NotPreferred, o.Active.Member.Name+" is no candidate any more: "+t.whyNobody())
 	case len(o.Failures) > 0:
@@ -43,6 +45,7 @@ func (t *turn) alarm() {
 	if t.held != "" && !t.queued.has(t.index) && !t.now.Before(t.since(t.movesLater()).Add(grace)) { // for a queue there is one alarm
 		t.raise(Held, t.held)
 	}
+	t.alarmOutgoing()
 	if len(o.Standby) < t.rules.Standbys {
 		t.raise(RedundancyLost, "no standby for "+t.call(o.Active.Member)+t.whyNoStandby(o))
 	}

@@ -214,7 +214,7 @@ func (t *turn) able() iter.Seq[model.Member] {
 			return
 		}
 		for _, member := range t.leastBehind() {
-			if t.fit(member) && !yield(member) {
+			if (t.fit(member) || t.standsIn(member)) && !yield(member) {
 				return
 			}
 		}

@@ -23,7 +23,7 @@ const (
 var modelSpec = mustParse(`
 cluster: model
 members: {a1: {}, b1: {}, c1: {}, w1: {witness: true}}
-applications: {f1: {failover: fast}, f2: {failover: fast}, s1: {}, s2: {}, s3: {failover: fast}, t1: {}, u1: {}, j1: {restart: transient}, j2: {restart: temporary}, m1: {}}
+applications: {f1: {failover: fast}, f2: {failover: fast}, s1: {}, s2: {}, s3: {failover: fast}, t1: {}, u1: {}, j1: {restart: transient}, j2: {restart: temporary}, m1: {}, e1: {}}
 groups:
 - {name: fast, members: [a1, b1], pair: {active: [f1, f2], standby: [f1]}}
 - {name: safe, members: [b1, c1, a1], pair: {active: [s1, s2]}, max_lag: 2s}
@@ -32,6 +32,7 @@ groups:
 - {name: beside, at_standby: safe, run: [u1]}
 - {name: job, on: [b1, a1], run: [j1, j2], standby: 1}
 - {name: byhand, on: [b1, a1], run: [m1], standby: 1, failover: manual, fence: [/bin/off]}
+- {name: even, copies: 3, run: [e1], standby: 1, rebalance_after: 2s}
 modes: {night: [safe, sparse], none: []}
 `)
 

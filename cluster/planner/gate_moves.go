@@ -45,7 +45,7 @@ func (p *Planner) due(i int) int {
 
 // mayMove says whether a unit that runs may begin to move without need. If not, it is touched when it may.
 func (t *turn) mayMove() bool {
-	if !t.needsMet() {
+	if !t.needsMet() || t.awaitsFloor() {
 		return false
 	}
 	if t.budget == 0 || t.movers < t.budget {

@@ -50,7 +50,7 @@ func (t *turn) returnsToPlace() bool {
 // placesAreKept says whether all places that are empty are kept for members that may come back. With fewer than the floor filled, none is.
 func (t *turn) placesAreKept() bool {
 	o := &t.order
-	if len(o.Absent) == 0 || 1+len(o.Standby) < t.rules.Floor {
+	if len(o.Absent) == 0 || first(!t.activeLeaves())+len(t.staying()) < t.rules.Floor {
 		return false
 	}
 	kept, first := 0, time.Time{}
@@ -61,7 +61,7 @@ func (t *turn) placesAreKept() bool {
 			}
 		}
 	}
-	if kept < t.rules.Standbys-len(o.Standby) {
+	if kept < t.rules.Standbys-len(t.staying()) {
 		return false
 	}
 	t.wakeAt(first)
@@ -74,6 +74,6 @@ func (t *turn) fillPlace(member model.Member, why string) {
 	o.Standby = append(o.Standby, member)
 	o.Absent = slices.DeleteFunc(o.Absent, func(a model.Absence) bool { return a.Member == member.Name })
 	slices.SortStableFunc(o.Absent, func(a, b model.Absence) int { return a.Since.Compare(b.Since) })
-	o.Absent = slices.Delete(o.Absent, 0, max(0, len(o.Absent)-(t.rules.Standbys-len(o.Standby))))
+	o.Absent = slices.Delete(o.Absent, 0, max(0, len(o.Absent)-(t.rules.Standbys-len(t.staying()))))
 	t.step("standby "+member.String(), why)
 }

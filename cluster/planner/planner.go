@@ -65,6 +65,7 @@ type Planner struct {
 	rearming  set // units of which a standby is told to, and does not stand by yet
 	trials    trials
 
+	auto   autoBalance
 	losses losses        // that may make the cluster pause itself
 	own    []model.Alarm // of the cluster as a whole
 
@@ -126,6 +127,7 @@ func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []str
 	}
 	p.connect()
 	p.couple()
+	p.auto = newAutoBalance(p.groups, len(p.seats), n)
 	p.touchAll()
 	return p
 }
@@ -282,6 +284,7 @@ func (p *Planner) Plan(now time.Time) Plan {
 		p.review()
 		p.rollOut()
 		p.rearm()
+		p.autoRebalance()
 	}
 	p.countSpares()
 	p.raiseOwn()
@@ -291,8 +294,10 @@ func (p *Planner) Plan(now time.Time) Plan {
 	if at := p.expiry(); !at.IsZero() && (plan.Wake == 0 || at.Sub(wall) < plan.Wake) {
 		plan.Wake = at.Sub(wall)
 	}
-	if at := p.losses.next; !at.IsZero() && (plan.Wake == 0 || at.Sub(now) < plan.Wake) {
-		plan.Wake = max(at.Sub(now), 1)
+	for _, at := range []time.Time{p.losses.next, p.auto.next} {
+		if !at.IsZero() && (plan.Wake == 0 || at.Sub(now) < plan.Wake) {
+			plan.Wake = max(at.Sub(now), 1)
+		}
 	}
 	for i := p.withdrawing.from(0); i >= 0; i = p.withdrawing.from(i + 1) {
 		if member := p.units[i].overdue; !slices.Contains(plan.Withdraw, member) {

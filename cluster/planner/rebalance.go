@@ -25,7 +25,7 @@ func (t *turn) evenOut() {
 		return
 	case !t.settled():
 		stay = "it does not run as it did"
-	case w == nil || w.ID != o.Wish:
+	case w != nil && w.ID != o.Wish, w == nil && (!t.proven(o.MoveTo) || t.paused != nil || t.inRollout()):
 		stay = "nobody wants it to move any more"
 	case t.asked.order != nil && t.asked.order.ID > o.Wish:
 		stay = "something else was asked for"
@@ -39,7 +39,7 @@ func (t *turn) evenOut() {
 		o.MoveTo = model.Member{}
 		return
 	}
-	why := "so that members have about as many units" + asker(w)
+	why := "so that members have about as many units" + t.whoRebalances()
 	if to := o.MoveTo; t.warm(to, why) && t.mayMove() {
 		o.MoveTo = model.Member{}
 		t.quiesce(to, why)
@@ -49,17 +49,34 @@ func (t *turn) evenOut() {
 // choose notes where a Rebalance moves the unit. From then on it is a matter of the unit's order alone.
 func (t *turn) choose() {
 	to := t.evenTo
-	if t.evenTo = (model.Member{}); to == (model.Member{}) || t.evens == nil || !t.movable(t.evens) || !t.mayGo(to) {
+	if t.evenTo = (model.Member{}); to == (model.Member{}) || !t.movable(t.evens) || !t.mayGo(to) {
 		return
 	}
-	t.order.Wish, t.order.MoveTo = t.evens.ID, to
-	t.step("choose "+to.String(), "members are to have about as many units"+asker(t.evens))
+	if t.order.MoveTo = to; t.evens != nil {
+		t.order.Wish = t.evens.ID
+	}
+	t.step("choose "+to.String(), "members are to have about as many units"+t.whoRebalances())
 }
 
-// movable says whether a Rebalance may move the unit: it runs, and the wish has not moved it yet.
+// whoRebalances is for the end of a reason.
+func (t *turn) whoRebalances() string {
+	if t.evens == nil {
+		return " (rebalance_after)"
+	}
+	return asker(t.evens)
+}
+
+// movable reports whether a rebalance may move the active. A wish moves it once; w is nil for rebalance_after.
 func (t *turn) movable(w *model.Wish) bool {
-	return !t.storing && t.order.Wish < w.ID && !t.chosen() && t.asked.order == nil && t.locked == nil && t.paused == nil && t.halted == nil &&
-		t.settled()
+	if w == nil {
+		return t.atRest() && t.order.Chosen == "" && !t.now.Before(t.restedAt()) && !t.inRollout()
+	}
+	return t.order.Wish < w.ID && t.atRest()
+}
+
+// atRest reports whether the unit runs, and nothing moves it or holds it in place.
+func (t *turn) atRest() bool {
+	return !t.storing && !t.chosen() && t.asked.order == nil && t.locked == nil && t.paused == nil && t.halted == nil && t.settled()
 }
 
 // mayGo says whether the unit is as well off on another member as it is where it runs.
@@ -68,7 +85,7 @@ func (t *turn) mayGo(to model.Member) bool {
 	if to.Name == from.Name || t.better(from.Name, to.Name) || !t.fit(to) {
 		return false
 	}
-	if _, shunned := t.shunned(to); shunned {
+	if _, shunned := t.shunned(to); shunned || t.evens == nil && (!t.proven(to) || t.isSpare(to)) {
 		return false
 	}
 	return t.rules.Spread == "" || t.beside(to) <= t.beside(from)
@@ -89,35 +106,40 @@ func (t *turn) beside(member model.Member) int {
 func (p *Planner) rebalance(w *model.Wish) (model.WishState, model.Refusal, string) {
 	b := p.balanceOf(w)
 	w.Moved, w.Begun = b.moved, w.Begun || b.moved+b.under+len(b.returned) > 0
-	if b.under < movesAtOnce && w.Recall == "" && !b.storing {
-		if moves := placement.Even(b.counts, b.edge); len(moves) > 0 {
-			for _, m := range moves {
-				u := b.movers[[2]int{m.From, m.To}]
-				u.evenTo = p.seats[m.To].up
-				p.touched.put(u.index, true)
-			}
-			return model.Open, "", w.Reason
-		}
+	if b.under < movesAtOnce && w.Recall == "" && !b.storing && b.next() {
+		return model.Open, "", w.Reason
+	}
+	if b.under > 0 || b.storing {
+		return model.Open, "", "units are being moved"
+	}
+	s := b.standbys()
+	if w.Begun = w.Begun || s.shifted+s.replacing > 0; w.Recall == "" && (s.next() || s.replacing > 0) {
+		return model.Open, "", "units are being moved"
+	}
+	moved := haveMoved(b.moved)
+	if s.shifted > 0 {
+		moved += fmt.Sprintf(", and %d got a new standby", s.shifted)
 	}
 	switch {
-	case b.under > 0 || b.storing:
-		return model.Open, "", "units are being moved"
 	case w.Recall != "":
-		return model.Withdrawn, "", w.Recall + ", and " + haveMoved(b.moved)
+		return model.Withdrawn, "", w.Recall + ", and " + moved
 	case len(b.returned) > 0 && !placement.Equal(b.counts):
-		return model.Refused, model.Returned, haveMoved(b.moved) + ". These could not become active elsewhere: " + listed(b.returned)
+		return model.Refused, model.Returned, moved + ". These could not become active elsewhere: " + listed(b.returned)
+	case len(s.refused) > 0 && !placement.Equal(s.places):
+		return model.Refused, model.Returned, moved + ". The new standbys of these have failed: " + listed(s.refused)
 	case len(b.returned) > 0:
-		return model.Done, "", haveMoved(b.moved) + ". These could not become active elsewhere, and others went: " + listed(b.returned)
+		return model.Done, "", moved + ". These could not become active elsewhere, and others went: " + listed(b.returned)
 	default:
-		return model.Done, "", haveMoved(b.moved)
+		return model.Done, "", moved
 	}
 }
 
 // A balance is how many actives each member has, as soon as what is under way is done.
 type balance struct {
 	*Planner
-	wish     *model.Wish
-	counts   []int // by seat; -1: it can have none
+	wish     *model.Wish        // nil: it is for the groups that have rebalance_after
+	failed   map[groupSeat]bool // a unit of the group remembers a failure of its application there
+	counts   []int              // by seat; -1: it can have none
 	on       [][]*unit
 	movers   map[[2]int]*unit // who can go from one seat to another
 	moved    int              // by this wish
@@ -126,14 +148,51 @@ type balance struct {
 	returned []string         // could not become active elsewhere
 }
 
-func (p *Planner) balanceOf(w *model.Wish) *balance {
-	b := &balance{Planner: p, wish: w, counts: make([]int, len(p.seats)), on: make([][]*unit, len(p.seats)), movers: map[[2]int]*unit{}}
+type groupSeat struct {
+	group *rules
+	seat  int
+}
+
+// emptyCounts has 0 for each seat that can have places, and -1 for the others.
+func (p *Planner) emptyCounts() []int {
+	counts := make([]int, len(p.seats))
 	for i := range p.seats {
 		if s := &p.seats[i]; s.up == (model.Member{}) || s.away || s.spec.Witness {
-			b.counts[i] = -1
+			counts[i] = -1
 		}
 	}
+	return counts
+}
+
+func (b *balance) covers(u *unit) bool {
+	if b.wish == nil {
+		return u.rules.RebalanceAfter > 0
+	}
+	return b.wish.Covers(u.name)
+}
+
+// atOnce is how many units may get a new standby, or move automatically, at a time.
+func (b *balance) atOnce() int { return min(cmp.Or(b.budget, movesAtOnce), movesAtOnce) }
+
+// next chooses the next actives to move, and reports whether there are any.
+func (b *balance) next() bool {
+	moves := placement.Even(b.counts, b.edge)
+	for _, m := range moves {
+		u := b.movers[[2]int{m.From, m.To}]
+		u.evenTo = b.seats[m.To].up
+		b.touched.put(u.index, true)
+	}
+	return len(moves) > 0
+}
+
+func (p *Planner) balanceOf(w *model.Wish) *balance {
+	b := &balance{Planner: p, wish: w, counts: p.emptyCounts(), on: make([][]*unit, len(p.seats)), movers: map[[2]int]*unit{}, failed: map[groupSeat]bool{}}
 	for _, u := range p.units {
+		for _, f := range u.order.Failures {
+			if seat, known := p.seatOf[f.Member.Name]; known && !f.Lost {
+				b.failed[groupSeat{u.rules, seat}] = true
+			}
+		}
 		a := u.order.Active
 		if a == nil {
 			continue
@@ -143,12 +202,15 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 		if known && b.counts[seat] >= 0 {
 			b.counts[seat]++
 		}
-		if !w.Covers(u.name) {
+		if !b.covers(u) {
 			continue
 		}
-		if u.order.Wish == w.ID {
+		switch {
+		case w != nil && u.order.Wish == w.ID:
 			b.tally(u)
-		} else if known {
+		case w == nil && (u.order.MoveTo != (model.Member{}) || p.moves(u)):
+			b.under++
+		case known:
 			b.on[seat] = append(b.on[seat], u)
 		}
 		b.storing = b.storing || u.storing
@@ -180,6 +242,9 @@ func (b *balance) edge(from, to int) bool {
 	b.movers[key] = nil
 	member := b.seats[to].up
 	for _, u := range b.on[from] {
+		if u.rules.active.of[to] == 0 || b.wish == nil && b.failed[groupSeat{u.rules, to}] {
+			continue
+		}
 		t := turn{Planner: b.Planner, unit: u, order: u.order}
 		t.listen()
 		if !t.movable(b.wish) {

@@ -105,7 +105,7 @@ func (t *turn) renewsAt() (to model.Member, may bool) {
 
 // standbyMayCome says whether there is somebody for a standby place that is free.
 func (t *turn) standbyMayCome() bool {
-	if len(t.order.Standby) >= t.rules.Standbys {
+	if len(t.staying()) >= t.rules.Standbys {
 		return false
 	}
 	for member := range t.ranking(standby) {

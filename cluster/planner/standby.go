@@ -20,7 +20,7 @@ func (t *turn) reviewStandby() {
 		}
 		t.reviewProgress(member)
 		why := t.obstacle(standby, member).Why
-		if why != "" && (t.mayAnswer(member) || t.aboutToTakeOver(member)) {
+		if why != "" && (t.mayAnswer(member) || t.aboutToTakeOver(member) || t.mayBridge(member)) {
 			return false
 		}
 		if why != "" {
@@ -29,23 +29,11 @@ func (t *turn) reviewStandby() {
 		}
 		return why != ""
 	})
-	t.enoughStandbys()
+	t.dropReplaced()
+	t.dropSurplus()
 	if o.Active != nil && o.Previous != nil && !t.fitStandby(o.Previous.Member) && !t.mayAnswer(o.Previous.Member) {
 		t.step("drop previous "+o.Previous.Member.String(), t.obstacle(standby, o.Previous.Member).Why)
 		o.Previous = nil
-	}
-}
-
-// enoughStandbys leaves as many standbys as there are places, and those beside them that the unit is about to move to.
-func (t *turn) enoughStandbys() {
-	o := &t.order
-	for i := len(o.Standby) - 1; i >= t.rules.Standbys; i-- {
-		member := o.Standby[i]
-		if t.returns() && (o.Active == nil || t.better(member.Name, o.Active.Member.Name)) || t.isDestination(member.Name) {
-			continue
-		}
-		t.step("drop standby "+member.String(), "there is another, and the group does not prefer it to its active")
-		o.Standby = slices.Delete(o.Standby, i, i+1)
 	}
 }
 
@@ -53,7 +41,7 @@ func (t *turn) enoughStandbys() {
 // next by rank.
 func (t *turn) chooseStandby() {
 	o := &t.order
-	if len(o.Standby) >= t.rules.Standbys || !t.settled() {
+	if len(t.staying()) >= t.rules.Standbys || !t.settled() {
 		return
 	}
 	if o.Previous != nil && !t.holdsPlace(o.Previous.Member) {
@@ -61,7 +49,7 @@ func (t *turn) chooseStandby() {
 		o.Standby, o.Previous = append(o.Standby, member), nil
 		t.step("standby "+member.String(), "it has quiesced for the active")
 	}
-	for len(o.Standby) < t.rules.Standbys {
+	for len(t.staying()) < t.rules.Standbys {
 		if t.returnsToPlace() {
 			continue
 		}

@@ -44,12 +44,13 @@ func (p *Planner) finish(t *turn, was model.Order, changed bool, alarms []model.
 	u := t.unit
 	p.weigh(u)
 	p.tally(u)
-	p.lacking.put(u.index, !u.complete() || t.misplaced())
+	p.lacking.put(u.index, !u.complete() || t.misplaced() || slices.ContainsFunc(u.order.Standby, t.outgoing))
 	p.alarming.put(u.index, len(u.alarms) > 0)
 	p.withdrawing.put(u.index, u.overdue != (model.Member{}))
 	p.fencing.put(u.index, u.fenced != (model.Member{}))
 	t.noteRenewal()
 	t.noteTrial()
+	t.noteMobility()
 	p.plan.AlarmsChanged = p.plan.AlarmsChanged || !slices.Equal(u.alarms, alarms)
 	if at := t.next; at.IsZero() {
 		p.woken.set(u, at)
@@ -97,6 +98,7 @@ func (t *turn) run() {
 	t.tellRoom(room)
 	t.forgetObsolete()
 	t.chooseStandby()
+	t.shiftStandbys()
 	t.choose()
 	t.beginMove()
 	t.prefer()
@@ -208,7 +210,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	o.Epoch, o.Active, o.Previous, o.Renews = next.Epoch, next, nil, o.Renews && o.Quiesce
 	o.Quiesce, o.Target, o.LostAt, o.Cause, o.Last = false, model.Member{}, time.Time{}, "", ""
 	o.Standby = slices.DeleteFunc(o.Standby, func(s model.Member) bool { return s.Name == member.Name })
-	if quiesced && t.rules.Standbys > len(o.Standby) && t.fitStandby(last.Member) {
+	if quiesced && t.rules.Standbys > len(t.staying()) && t.fitStandby(last.Member) {
 		o.Previous = bare(last)
 	}
 	t.step("activate "+next.String(), why)

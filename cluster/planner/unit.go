@@ -43,6 +43,7 @@ type unit struct {
 	renews bool             // it is its turn to start by its changed definition, in the same plan
 	rearms bool             // the same for one of its standbys
 	evenTo model.Member     // where a Rebalance wants it, until its next turn in the same plan; zero: nowhere
+	shifts []standbyShift   // the same for its standbys
 
 	wake time.Time // on the monotonic clock: when the unit is planned again by itself; zero: never
 	heap int       // its place among those that are woken; -1: it has none
@@ -231,7 +232,7 @@ func tidy(o *model.Order) {
 // same says whether two orders tell the same.
 func same(a, b *model.Order) bool {
 	return a.Unit == b.Unit && a.Epoch == b.Epoch && a.Quiesce == b.Quiesce && a.Target == b.Target && a.LostAt.Equal(b.LostAt) && a.Wish == b.Wish && a.MoveTo == b.MoveTo && a.Cause == b.Cause && a.Renews == b.Renews && a.Renewal == b.Renewal &&
-		a.Last == b.Last && a.Chosen == b.Chosen && a.Trial == b.Trial &&
+		a.StandbyWish == b.StandbyWish && a.Last == b.Last && a.Chosen == b.Chosen && a.Trial == b.Trial &&
 		sameActivation(a.Active, b.Active) && sameActivation(a.Previous, b.Previous) &&
 		slices.Equal(a.Standby, b.Standby) && slices.Equal(a.Failures, b.Failures) && slices.Equal(a.Absent, b.Absent) &&
 		slices.Equal(a.Completed, b.Completed) && maps.Equal(a.Stopped, b.Stopped)

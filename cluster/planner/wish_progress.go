@@ -129,6 +129,7 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 	}
 	t := turn{Planner: p, unit: u, order: u.order}
 	t.listen()
+	t.order.Standby = t.staying()
 	switch o := &t.order; {
 	case o.Wish == w.ID && o.Active != nil: // it has begun, and somebody changed the wish before the dictionary had the name
 		w.Member = cmp.Or(o.Target, o.Active.Member).Name

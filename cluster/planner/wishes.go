@@ -20,6 +20,7 @@ func (p *Planner) Wish(w model.Wish) {
 		w = was
 	}
 	p.wishes.put(w)
+	p.auto.stale = true
 	if (w.What == model.Lock || w.What == model.Pause) && (!known || !w.Holds()) {
 		p.touched.add(p.claims.waiting)
 	}

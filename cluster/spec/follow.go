@@ -40,6 +40,7 @@ func (c *groupCheck) follows(g *Group) error {
 		clash{"exclusive", g.Exclusive, instead},
 		clash{"spares", g.Spares != Spares{}, instead},
 		clash{"spread", g.Spread != "", instead},
+		clash{"rebalance_after", g.RebalanceAfter != 0, "give it to the other group"},
 		clash{"placement", g.Placement != "", instead},
 		clash{"packed", g.Packed != nil && *g.Packed, "its units go to the standby as soon as there is one"},
 		clash{"failover", g.Failover != "", "its units go to the standby as soon as there is one"},

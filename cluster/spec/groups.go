@@ -108,6 +108,9 @@ func (c *groupCheck) group(g *Group) error {
 	if err := checkDuration("min_healthy", g.minHealthy()); err != nil {
 		return err
 	}
+	if err := checkDuration("rebalance_after", g.RebalanceAfter); err != nil {
+		return err
+	}
 	if err := checkDuration("max_lag", g.MaxLag); err != nil {
 		return err
 	}
@@ -195,6 +198,7 @@ func (g *Group) checkPinned(at fields) error {
 		clash{"spares", g.Spares != Spares{}, instead},
 		clash{"max_lag", g.MaxLag != 0, instead},
 		clash{"return_after", g.ReturnAfter != 0, instead},
+		clash{"rebalance_after", g.RebalanceAfter != 0, instead},
 		clash{"placement", g.Placement != "", instead},
 		clash{"spread", g.Spread != "", instead},
 		clash{"replace_after", g.ReplaceAfter != 0, instead},
@@ -240,6 +244,8 @@ func (c *groupCheck) places(g *Group, at fields, on []Tier, run map[string]bool)
 		return &Error{Field: "standby", Value: strconv.Itoa(g.Standby), Problem: "may not be negative"}
 	case g.Placement != "" && !*g.Packed:
 		return &Error{Field: "packed", Value: "false", Problem: "does not go with placement: what runs stays where the function has placed it"}
+	case g.Placement != "" && g.RebalanceAfter != 0:
+		return &Error{Field: "rebalance_after", Value: g.RebalanceAfter.String(), Problem: "does not go with placement: what runs stays where the function has placed it"}
 	case g.Spread != "" && !c.labels[g.Spread]:
 		return &Error{Field: "spread", Value: g.Spread, Problem: "unknown label: no member has it under labels"}
 	case g.Standby == 0:
@@ -270,6 +276,7 @@ func (g *Group) checkManual() error {
 	return refuse("does not go with failover: manual",
 		clash{"packed", !*g.Packed, "the unit would go to a better member by itself"},
 		clash{"failover_delay", g.FailoverDelay != 0, "the unit waits for its member, or for a command"},
+		clash{"rebalance_after", g.RebalanceAfter != 0, "the unit would go to another member by itself"},
 		clash{"preempt", g.Preempt, "others would make room where nobody has ordered the unit"},
 	)
 }

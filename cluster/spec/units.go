@@ -46,6 +46,8 @@ type Rules struct {
 	ReturnAfter   Duration // how long a better member has to be well before an active that is well moves there
 	Placement     string   // the function that ranks the candidates; empty: the planner's own
 
+	RebalanceAfter Duration // how long a member has to be healthy before units are rebalanced onto it; 0: only on request
+
 	AtStandby string // a unit follows the unit of that group that has the same copy: it is active where that one stands by
 	AtSpares  string // a unit belongs to its member alone, and is active there while the member has no place of that group
 
@@ -143,7 +145,7 @@ func (s *Spec) rules(r *roster, g Group) *Rules {
 		Standbys: g.Standby, Standby: s.resolve(g.StandbyRun),
 		Exclusive: g.Exclusive, OneRole: g.OneRole, Spares: g.Spares, Priority: g.Priority, Preempt: g.Preempt, Spread: g.Spread, Uses: g.Uses,
 		FailoverDelay: g.FailoverDelay, ReturnAfter: g.ReturnAfter, MaxLag: g.MaxLag, Placement: g.Placement, AtStandby: g.AtStandby, AtSpares: g.AtSpares,
-		ReplaceAfter: g.ReplaceAfter, Floor: g.Floor, Needs: g.needs(),
+		ReplaceAfter: g.ReplaceAfter, Floor: g.Floor, Needs: g.needs(), RebalanceAfter: g.RebalanceAfter,
 	}
 	rules.Fast, rules.Modes = s.allFast(rules.Run), s.modesOf(g.Name, rules.Run)
 	rules.Phases, rules.MinHealthy = g.Phases, g.minHealthy()

@@ -67,9 +67,10 @@ there, it fails over as always.`,
 	},
 	{use: "unlock UNIT", what: model.Lock, back: true, short: "Let a locked group or unit move again"},
 	{
-		use: "rebalance [UNIT]", what: model.Rebalance, short: "Spread actives evenly over the members",
-		long: `rebalance moves as few actives as can be until all members have about as many, of one group or of all. Use it when a member has
-returned, or was added.`,
+		use: "rebalance [UNIT]", what: model.Rebalance, short: "Spread actives and standbys evenly over the members",
+		long: `rebalance moves as few actives as can be until all members have about as many, of one group or of all. Then it spreads the
+standbys, and starts each new one before it stops the old one. Use it when a member has returned, or was added. A group with
+rebalance_after does this by itself.`,
 	},
 	{
 		use: "mode MODE", what: model.Mode, short: "Run only what the specification names for a mode",

@@ -1,0 +1,123 @@
+package planner
+
+import (
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/placement"
+)
+
+// autoBalance decides when to search for moves of the groups that have rebalance_after. A search costs time in all units, so it runs only
+// if their candidates are unevenly loaded, and something has changed since the last search that found nothing.
+type autoBalance struct {
+	delays   []time.Duration // the distinct values of rebalance_after, ascending; empty: no group has it
+	actives  []bool          // by seat: it is a candidate of such a group
+	standbys []bool          // the same for standby places
+	units    []mobility      // by unit, at the end of its last turn
+	stale    bool            // a search could find something new
+	next     time.Time       // on the monotonic clock: when the next member has been well for a delay; zero: all have
+}
+
+// mobility is what a search reads from a unit's reports and timers.
+type mobility struct{ settled, rested, inRollout, replacing bool }
+
+func newAutoBalance(groups []*rules, seats, units int) (a autoBalance) {
+	for _, r := range groups {
+		if r.RebalanceAfter == 0 {
+			continue
+		}
+		if a.delays == nil {
+			a = autoBalance{actives: make([]bool, seats), standbys: make([]bool, seats), units: make([]mobility, units), stale: true}
+		}
+		a.delays = append(a.delays, r.RebalanceAfter.Std())
+		for seat := range seats {
+			a.actives[seat] = a.actives[seat] || r.active.of[seat] > 0
+			a.standbys[seat] = a.standbys[seat] || r.Standbys > 0 && r.standby.of[seat] > 0
+		}
+	}
+	slices.Sort(a.delays)
+	a.delays = slices.Compact(a.delays)
+	return a
+}
+
+// autoRebalance chooses the next automatic move. It comes after all other work of a plan, and yields to an operator's rebalance.
+func (p *Planner) autoRebalance() {
+	a := &p.auto
+	if len(a.delays) == 0 {
+		return
+	}
+	if a.stale = a.stale || p.recount || !a.next.IsZero() && !p.clock.Before(a.next); !a.stale {
+		return
+	}
+	a.next = p.nextProven()
+	if p.due(0) >= 0 || len(p.plan.changed) > 0 || slices.ContainsFunc(p.wishes.all, func(w model.Wish) bool { return w.What == model.Rebalance }) {
+		return
+	}
+	if a.stale = false; p.evenlyLoaded() {
+		return
+	}
+	b := p.balanceOf(nil)
+	a.stale = b.storing || b.under < b.atOnce() && b.next() || b.under == 0 && b.standbys().next()
+}
+
+// evenlyLoaded reports whether no candidate has two actives or standbys more than another. It costs time in the number of members.
+func (p *Planner) evenlyLoaded() bool {
+	var actives, standbys []int
+	for i := range p.seats {
+		s := &p.seats[i]
+		if s.load == nil || s.away {
+			continue
+		}
+		if p.auto.actives[i] {
+			actives = append(actives, s.load.actives)
+		}
+		if p.auto.standbys[i] {
+			standbys = append(standbys, s.load.standbys)
+		}
+	}
+	return placement.Equal(actives) && placement.Equal(standbys)
+}
+
+func (p *Planner) nextProven() (next time.Time) {
+	for i := range p.seats {
+		since := p.members[p.seats[i].up].Since
+		for _, delay := range p.auto.delays {
+			if at := since.Add(delay); at.After(p.clock) && (next.IsZero() || at.Before(next)) {
+				next = at
+			}
+		}
+	}
+	return next
+}
+
+// proven reports whether the group rebalances by itself, and a member has been in contact for long enough to get its units.
+func (t *turn) proven(member model.Member) bool {
+	return t.rules.RebalanceAfter > 0 && !t.clock.Before(t.members[member].Since.Add(t.rules.RebalanceAfter.Std()))
+}
+
+// restedAt is when the active has run for long enough to be moved automatically.
+func (t *turn) restedAt() time.Time { return t.since(t.runs()).Add(t.rules.RebalanceAfter.Std()) }
+
+// inRollout reports whether a move would start the unit by a definition that the rollout has yet to prove there.
+func (t *turn) inRollout() bool {
+	return t.isOutdated() || t.runsFormer(t.unit) || t.order.Trial != (model.Trial{})
+}
+
+// noteMobility asks for another search if the turn may have changed its result, and for a turn when the time may.
+func (t *turn) noteMobility() {
+	if t.rules.RebalanceAfter == 0 {
+		return
+	}
+	var is mobility
+	if t.settled() {
+		is = mobility{settled: true, rested: !t.now.Before(t.restedAt()), inRollout: t.inRollout(), replacing: t.replacesStandby()}
+		t.wakeAt(t.restedAt())
+	}
+	for _, f := range t.order.Failures {
+		t.wakeAt(f.Until)
+		t.wakeAt(preferAgain(f))
+	}
+	t.auto.stale = t.auto.stale || is != t.auto.units[t.index] || len(t.order.Failures) > 0
+	t.auto.units[t.index] = is
+}

@@ -1,0 +1,149 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/placement"
+)
+
+// Standbys are spread after the actives, whose moves change them. The new standby takes the place of the old one in the order, and the
+// old one stays as a surplus until the new one is usable: see dropSurplus.
+
+// A standbyShift moves one standby place of a unit.
+type standbyShift struct{ from, to model.Member }
+
+// A standbyBalance is how many standby places each member has once the current replacements are done.
+type standbyBalance struct {
+	*balance
+	places    []int // by seat; -1: it can have none
+	held      [][]*unit
+	shifters  map[placement.Shift]*unit
+	replacing int      // units whose new standby is not usable yet
+	shifted   int      // units of which the wish has moved a standby
+	refused   []string // units whose new standby has failed
+}
+
+func (b *balance) standbys() *standbyBalance {
+	s := &standbyBalance{balance: b, places: b.emptyCounts(), held: make([][]*unit, len(b.seats)), shifters: map[placement.Shift]*unit{}}
+	for _, u := range b.units {
+		covered := b.covers(u)
+		for _, member := range u.order.Standby[:min(len(u.order.Standby), u.rules.Standbys)] {
+			if seat, known := b.seatOf[member.Name]; known && s.places[seat] >= 0 {
+				if s.places[seat]++; covered {
+					s.held[seat] = append(s.held[seat], u)
+				}
+			}
+		}
+		if !covered || b.wish != nil && u.order.StandbyWish != b.wish.ID {
+			continue
+		}
+		switch t := (turn{Planner: b.Planner, unit: u, order: u.order}); {
+		case t.replacesStandby():
+			s.replacing++
+		case slices.ContainsFunc(u.order.Failures, func(f model.Failure) bool { return !f.Lost && !f.Active && f.Epoch == u.order.Epoch }):
+			s.refused = append(s.refused, u.name.String())
+		default:
+			s.shifted++
+		}
+	}
+	return s
+}
+
+// replacesStandby reports whether a running unit has a standby that is starting, or one too many.
+func (t *turn) replacesStandby() bool {
+	starts := func(member model.Member) bool { return !t.ready(member) }
+	return t.settled() && (len(t.order.Standby) > t.rules.Standbys || slices.ContainsFunc(t.order.Standby, starts))
+}
+
+// next chooses the next standbys to move, and reports whether there are any.
+func (s *standbyBalance) next() bool {
+	if s.replacing >= s.atOnce() {
+		return false
+	}
+	shifts := placement.Even(s.places, s.edge)
+	for _, shift := range shifts {
+		u := s.shifters[shift]
+		u.shifts = append(u.shifts, standbyShift{s.seats[shift.From].up, s.seats[shift.To].up})
+		s.touched.put(u.index, true)
+	}
+	return len(shifts) > 0
+}
+
+// edge reports whether a standby can move between two seats. It picks the unit that best spreads the standbys of its active's member,
+// so that the loss of that member is shared too.
+func (s *standbyBalance) edge(from, to int) bool {
+	key := placement.Shift{From: from, To: to}
+	if u, known := s.shifters[key]; known {
+		return u != nil
+	}
+	var best *unit
+	most := 0
+	for _, u := range s.held[from] {
+		tiers := u.rules.standby.of
+		if u.order.Active == nil || tiers[to] == 0 || tiers[to] > tiers[from] || s.failed[groupSeat{u.rules, to}] {
+			continue
+		}
+		together := s.loadOf(u.order.Active.Member).together
+		if gain := together[from] - together[to]; (best == nil || gain > most) && s.allows(u, standbyShift{s.seats[from].up, s.seats[to].up}) {
+			best, most = u, gain
+		}
+	}
+	s.shifters[key] = best
+	return best != nil
+}
+
+func (s *standbyBalance) allows(u *unit, shift standbyShift) bool {
+	t := turn{Planner: s.Planner, unit: u, order: u.order}
+	if t.listen(); !t.standbysMovable() {
+		return false
+	}
+	s.account(u, -1)
+	defer s.account(u, 1)
+	return t.mayShift(shift)
+}
+
+// standbysMovable reports whether a rebalance may move a standby of the unit. A placement function keeps its choice.
+func (t *turn) standbysMovable() bool {
+	o := &t.order
+	return t.atRest() && !t.inRollout() && t.rules.Placement == "" && len(o.Standby) == t.rules.Standbys && !slices.ContainsFunc(o.Standby, t.gone)
+}
+
+// mayShift reports whether the unit is as well off with the new standby as with the old one.
+func (t *turn) mayShift(shift standbyShift) bool {
+	_, shunned := t.shunned(shift.to)
+	_, failed := t.failedStandby(shift.to)
+	if shunned || failed || !slices.Contains(t.order.Standby, shift.from) || t.holdsPlace(shift.to) || !t.fitStandby(shift.to) {
+		return false
+	}
+	if t.isSpare(shift.to) || t.evens == nil && !t.proven(shift.to) {
+		return false
+	}
+	from, to, label := &t.seats[t.seatOf[shift.from.Name]], &t.seats[t.seatOf[shift.to.Name]], t.rules.Spread
+	return label == "" || from.spec.Labels[label] == to.spec.Labels[label] || t.near(to) <= t.near(from)
+}
+
+// isSpare reports whether a member is to be left without a place of the group.
+func (t *turn) isSpare(member model.Member) bool {
+	return t.unused(&t.seats[t.seatOf[member.Name]]) && t.reserved()
+}
+
+// shiftStandbys starts the standbys that a rebalance has chosen in this plan.
+func (t *turn) shiftStandbys() {
+	o, shifts := &t.order, t.shifts
+	if t.shifts = nil; len(shifts) == 0 || !t.standbysMovable() {
+		return
+	}
+	for _, shift := range shifts {
+		if !t.mayShift(shift) {
+			continue
+		}
+		o.Standby[slices.Index(o.Standby, shift.from)] = shift.to
+		o.Standby = append(o.Standby, shift.from)
+		if t.evens != nil {
+			o.StandbyWish = t.evens.ID
+		}
+		t.step("standby "+shift.to.String(), "it replaces "+shift.from.Name+", so that members have about as many standbys"+t.whoRebalances())
+	}
+	t.dropSurplus()
+}
