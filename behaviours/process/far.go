@@ -180,11 +180,11 @@ func (t *Port) Down(address string) {
 	for _, f := range calls {
 		f()
 	}
-	for _, w := range lost {
-		w.tell(w.target, 0, ErrNodeDown)
-	}
 	for _, f := range links {
 		t.plane.lose(f, ErrNodeDown)
+	}
+	for _, w := range lost {
+		w.tell(w.target, 0, ErrNodeDown)
 	}
 }
 
@@ -199,6 +199,7 @@ func (t *Port) sayAgain() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.resend = nil
+	t.sayLinks() // exits come before Downs
 	for ref, w := range t.watching {
 		if !w.seen {
 			t.again()
@@ -211,7 +212,6 @@ func (t *Port) sayAgain() {
 			t.say(key.address, target.end)
 		}
 	}
-	t.sayLinks()
 }
 
 func wireRef(r Ref) *wire.Ref { return &wire.Ref{Incarnation: r.Incarnation, Seq: r.Seq} }

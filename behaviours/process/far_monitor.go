@@ -12,8 +12,9 @@ import (
 // farWatch is a monitor from here of an actor on another member.
 type farWatch struct {
 	watcher
-	target *actor.PID
-	seen   bool // the other member knows
+	target  *actor.PID
+	seen    bool // the other member knows
+	reports int  // of its end that were held back; only Arrived uses it
 }
 
 func watchFrame(ref Ref, target *actor.PID) *wire.Frame {
@@ -74,6 +75,9 @@ func (t *Port) sayUnwatch(address string, ref Ref) {
 // ended takes a report that a target of ours has ended. The other member repeats it until we confirm it.
 func (t *Port) ended(address string, e *wire.Ended) {
 	ref := refOf(e.GetRef())
+	if t.holdsBack(ref, e) {
+		return
+	}
 	t.saySeen(address, ref, true)
 	if ref.Incarnation != t.plane.incarnation {
 		return

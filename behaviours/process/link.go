@@ -156,8 +156,24 @@ func signalAll(due []*link, proc actor.Process, reason error) {
 	}
 }
 
+// An exitSignal is an exit in both lanes of a mailbox. In the system lane it ends an actor that does not trap exits. In the user lane it
+// keeps its place for one that does: behind what the ended process has sent, and before its Down.
+type exitSignal struct {
+	exit             *Exited
+	handled, trapped bool
+}
+
+// handle acts on the signal at its first call, and reports whether the actor receives it as a message.
+func (s *exitSignal) handle(ctx actor.Context, l *life) bool {
+	if !s.handled {
+		s.handled = true
+		s.trapped = l.signalled(ctx, s.exit)
+	}
+	return s.trapped
+}
+
 // signalled handles the end of a linked process before all messages. It returns true if the actor receives that end as a
-// message, which then joins the queue behind what the ended process sent before.
+// message.
 func (l *life) signalled(ctx actor.Context, x *Exited) (asMessage bool) {
 	switch {
 	case l.phase != live:

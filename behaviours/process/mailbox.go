@@ -45,8 +45,8 @@ var (
 // PostUserMessage queues a message. An exit signal does not wait behind messages.
 func (m *mailbox) PostUserMessage(msg any) {
 	if exit, ok := msg.(*Exited); ok {
-		m.PostSystemMessage(exit)
-		return
+		msg = &exitSignal{exit: exit}
+		m.PostSystemMessage(msg)
 	}
 	m.queue(msg)
 }
@@ -130,6 +130,9 @@ func (m *mailbox) resident() (alive, bool) {
 func (m *mailbox) InvokeUserMessage(msg any) {
 	a := m.who
 	if a == nil {
+		if signal, ok := msg.(*exitSignal); ok {
+			msg = signal.exit
+		}
 		m.MessageInvoker.InvokeUserMessage(msg)
 		return
 	}
@@ -141,6 +144,12 @@ func (m *mailbox) InvokeUserMessage(msg any) {
 		return
 	}
 	defer m.catch(a, msg)
+	if signal, ok := msg.(*exitSignal); ok {
+		if !signal.handle(m.ctx, a.lifeOf()) {
+			return
+		}
+		msg = signal.exit
+	}
 	switch body := actor.UnwrapEnvelopeMessage(msg).(type) {
 	case *actor.Touch:
 		if !m.probed(body) {
@@ -169,10 +178,8 @@ func (m *mailbox) InvokeSystemMessage(msg any) {
 		if a.stop(m.ctx) {
 			return
 		}
-	case *Exited:
-		if a.lifeOf().signalled(m.ctx, msg) {
-			m.queue(msg)
-		}
+	case *exitSignal:
+		msg.handle(m.ctx, a.lifeOf())
 		return
 	case *probe:
 		m.probes = append(m.probes, msg.touch)
@@ -234,7 +241,7 @@ func refuse(l *life, msg any) {
 		l.refuse(body)
 	case *actor.Touch:
 		l.refuseTouch(msg)
-	case *fired, *Down, *Exited, *followUp, actor.AutoReceiveMessage: // nobody's loss
+	case *fired, *Down, *Exited, *exitSignal, *followUp, actor.AutoReceiveMessage: // nobody's loss
 	default:
 		l.plane.system.DeadLetter.SendUserMessage(l.self, msg)
 	}

@@ -22,7 +22,8 @@ func (*Down) IgnoreDeadLetterLogging() {}
 
 // Monitor watches target. A *Down with the returned Ref arrives in the caller's user lane exactly once, when target's
 // incarnation ends (a restart by protoactor is an end), after everything target sent to the caller before. If there is no
-// target, a Down with ErrNoProc arrives at once. Each call makes another monitor.
+// target, a Down with ErrNoProc arrives at once. Each call makes another monitor. A caller that is also linked to target
+// gets the exit first.
 //
 // The target may be on another member (see Connect); if there is no connection to it, or as soon as that is lost, Down
 // has ErrNodeDown, and Incarnation 0. Other reasons come as errors do in Call. Messages that the target sent before
@@ -186,8 +187,8 @@ func (p *plane) fire(proc actor.Process, reason error) {
 	}
 	links := p.takeLinks(proc)
 	p.mu.Unlock()
-	pt.tellAll(due, reason)
 	signalAll(links, proc, reason)
+	pt.tellAll(due, reason)
 }
 
 func (pt *point) watch() { pt.proc.SendSystemMessage(pt.target, &actor.Watch{Watcher: pt.me}) }
@@ -233,8 +234,8 @@ func (pt *point) SendSystemMessage(_ *actor.PID, message any) {
 	due, links := pt.takeAll(), p.takeLinks(pt.proc)
 	p.mu.Unlock()
 	p.system.ProcessRegistry.Remove(pt.me)
-	pt.tellAll(due, reason)
 	signalAll(links, pt.proc, reason)
+	pt.tellAll(due, reason)
 }
 
 // Stop does nothing: a point ends with its target.
