@@ -69,7 +69,7 @@ func (t *turn) whoRebalances() string {
 // movable reports whether a rebalance may move the active. A wish moves it once; w is nil for rebalance_after.
 func (t *turn) movable(w *model.Wish) bool {
 	if w == nil {
-		return t.atRest() && t.order.Chosen == "" && !t.now.Before(t.restedAt()) && !t.inRollout()
+		return t.atRest() && t.order.Chosen == "" && !t.now.Before(t.movableAt()) && !t.inRollout()
 	}
 	return t.order.Wish < w.ID && t.atRest()
 }

@@ -20,7 +20,7 @@ type autoBalance struct {
 }
 
 // mobility is what a search reads from a unit's reports and timers.
-type mobility struct{ settled, rested, inRollout, replacing bool }
+type mobility struct{ settled, movable, inRollout, replacing bool }
 
 func newAutoBalance(groups []*rules, seats, units int) (a autoBalance) {
 	for _, r := range groups {
@@ -96,8 +96,8 @@ func (t *turn) proven(member model.Member) bool {
 	return t.rules.RebalanceAfter > 0 && !t.clock.Before(t.members[member].Since.Add(t.rules.RebalanceAfter.Std()))
 }
 
-// restedAt is when the active has run for long enough to be moved automatically.
-func (t *turn) restedAt() time.Time { return t.since(t.runs()).Add(t.rules.RebalanceAfter.Std()) }
+// movableAt is when the active has run for long enough to be moved automatically.
+func (t *turn) movableAt() time.Time { return t.since(t.runs()).Add(t.rules.RebalanceAfter.Std()) }
 
 // inRollout reports whether a move would start the unit by a definition that the rollout has yet to prove there.
 func (t *turn) inRollout() bool {
@@ -111,8 +111,8 @@ func (t *turn) noteMobility() {
 	}
 	var is mobility
 	if t.settled() {
-		is = mobility{settled: true, rested: !t.now.Before(t.restedAt()), inRollout: t.inRollout(), replacing: t.replacesStandby()}
-		t.wakeAt(t.restedAt())
+		is = mobility{settled: true, movable: !t.now.Before(t.movableAt()), inRollout: t.inRollout(), replacing: t.replacesStandby()}
+		t.wakeAt(t.movableAt())
 	}
 	for _, f := range t.order.Failures {
 		t.wakeAt(f.Until)
