@@ -13,10 +13,16 @@ import (
 // follow from stored orders and reports alone, so a new leader finds the same ones. gate_claims.go has who waits for them.
 
 // A resource is an application or an address.
-type resource struct{ application, address string }
+type resource struct {
+	application, address string
+	dropped              bool
+}
 
 // renamed stands for an application that was removed together with its unit: any new one may be the same under another name.
 var renamed = resource{}
+
+// dropped stands for an application that was removed from a unit in which no other takes its place: a new one of another group may be the same.
+var dropped = resource{dropped: true}
 
 func (r resource) String() string { return cmp.Or(r.application, r.address, "a removed application") }
 
@@ -88,13 +94,37 @@ func (p *Planner) claimed(u *unit, o *model.Order) (held []resource) {
 			held = append(held, resource{application: name})
 		}
 	}
-	if u.removed && slices.ContainsFunc(held, func(r resource) bool {
-		_, known := p.spec.Applications[r.application]
-		return r.application != "" && !known
-	}) {
+	unknown := 0
+	for _, r := range held {
+		if _, known := p.spec.Applications[r.application]; r.application != "" && !known {
+			unknown++
+		}
+	}
+	switch {
+	case unknown == 0:
+	case u.removed:
 		held = append(held, renamed)
+	case unknown > u.newcomers(o):
+		held = append(held, dropped)
 	}
 	return held
+}
+
+// newcomers counts the applications that the specification has given to a unit since its latest activation.
+func (u *unit) newcomers(o *model.Order) (n int) {
+	a := cmp.Or(o.Active, o.Previous)
+	if a == nil && o.Epoch == 0 {
+		return len(u.rules.Run)
+	}
+	if a == nil || a.Definition == u.rules.Definition || len(a.Apps) == 0 {
+		return 0
+	}
+	for _, name := range u.rules.Run {
+		if !slices.Contains(a.Apps, name) && !slices.Contains(o.Completed, name) {
+			n++
+		}
+	}
+	return n
 }
 
 // surplus is what an activation was given and the specification no longer gives its unit.

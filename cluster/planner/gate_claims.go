@@ -35,6 +35,14 @@ func (t *turn) blocker(last *model.Activation) (group string, claimed resource) 
 			return holders[0], r
 		}
 	}
+	if t.newcomers(&t.order) > 0 {
+		for _, holder := range t.claims.holders(dropped) {
+			if holder != t.name.Group {
+				t.claims.waiting.put(t.index, true)
+				return holder, dropped
+			}
+		}
+	}
 	return "", claimed
 }
 
@@ -109,7 +117,11 @@ func (p *Planner) awaitedBy(group string, found map[string]bool) map[string]bool
 		return found
 	}
 	rules := p.units[of.first].rules
-	for _, r := range resources(rules.Run, rules.addresses) {
+	wanted := resources(rules.Run, rules.addresses)
+	if len(p.claims.groups[dropped]) > 0 && slices.ContainsFunc(p.units[of.first:of.end], func(u *unit) bool { return u.newcomers(&u.order) > 0 }) {
+		wanted = append(wanted, dropped)
+	}
+	for _, r := range wanted {
 		for holder := range p.claims.groups[r] {
 			if holder != group && !found[holder] {
 				found[holder] = true
