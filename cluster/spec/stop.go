@@ -21,11 +21,12 @@ func (a Application) HoldsFailedStop() bool {
 // StopWithin is how long a whole stop may take. A process and the hook that follows it get StopTimeout each. The rest is for the kill,
 // which is slow on a busy machine and must not count as a failed stop.
 func (a Application) StopWithin() time.Duration {
+	const kill = 2 * time.Second
 	switch {
 	case len(a.OnStop)+len(a.OnLost) > 0:
-		return 2*a.StopTimeout.Std() + time.Second
+		return 2*a.StopTimeout.Std() + kill
 	case len(a.Command) > 0:
-		return a.StopTimeout.Std() + 2*time.Second
+		return a.StopTimeout.Std() + kill
 	}
 	return a.StopTimeout.Std()
 }

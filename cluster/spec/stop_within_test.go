@@ -12,7 +12,7 @@ func TestAStopHasTimeForTheKill(t *testing.T) {
 	for want, a := range map[time.Duration]spec.Application{
 		3 * time.Second: {StopTimeout: timeout},
 		5 * time.Second: {StopTimeout: timeout, Command: command},
-		7 * time.Second: {StopTimeout: timeout, Command: command, OnStop: command},
+		8 * time.Second: {StopTimeout: timeout, Command: command, OnStop: command},
 	} {
 		if got := a.StopWithin(); got != want {
 			t.Errorf("command %v, on_stop %v: got %v, want %v", a.Command, a.OnStop, got, want)
