@@ -13,9 +13,9 @@ var ErrNotDone = wishes.ErrNotDone
 
 // Every word below is one wish, or the end of one. A unit without a copy is all units of its group, and the zero unit is all there are.
 
-// Switchover has the standby of a unit take over.
+// Switchover has the standby of a unit take over. If ctx ends before that has begun, the wish is withdrawn.
 func (c Control) Switchover(ctx context.Context, unit model.Unit) (model.Wish, error) {
-	return c.Do(ctx, model.Wish{What: model.Move, Unit: unit})
+	return c.body.Switchover(ctx, unit)
 }
 
 // Takeover has a unit become active on a member, whether the specification prefers that one or not. If it cannot, the old active goes on.

@@ -26,8 +26,13 @@ func (c Control) Do(ctx context.Context, w model.Wish) (model.Wish, error) {
 	if err != nil {
 		return w, err
 	}
-	id := w.ID
-	if w, err = c.Await(ctx, id); err != nil {
+	return c.outcome(ctx, w.ID)
+}
+
+// outcome waits for the end of a wish. It is an error unless the wish was done.
+func (c Control) outcome(ctx context.Context, id uint64) (model.Wish, error) {
+	w, err := c.Await(ctx, id)
+	if err != nil {
 		w.ID = id // it may have yet to arrive here
 		return w, err
 	}
