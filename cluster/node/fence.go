@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -31,6 +32,8 @@ func (n *Node) fence(ctx context.Context, f planner.Fence, command []string) err
 		cmd.Env, "GENDAC_FENCE_GROUP="+f.Group, "GENDAC_FENCE_MEMBER="+f.Member.Name,
 		fmt.Sprintf("GENDAC_FENCE_INCARNATION=%d", f.Member.Incarnation), "GENDAC_FENCE_ADDR="+n.addressOf(f.Member),
 	)
+	runtime.LockOSThread() // the signal at the death of its parent is bound to the thread
+	defer runtime.UnlockOSThread()
 	err := cmd.Run()
 	switch {
 	case err == nil:
