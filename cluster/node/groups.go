@@ -23,7 +23,7 @@ var ErrStopping = assembly.ErrStopping
 // the name again. Stop leaves all groups. If a group fails, the member goes on, and the group's Err says why.
 //
 // Of cfg, Behaviour is needed. Self and Send are the node's; without Candidates all members of the specification vote, a
-// witness of the specification is one here; a zero Timing is the specification's at that time. Such a group hibernates when it has
+// witness of the specification is one here; a zero Timing follows the specification's. Such a group hibernates when it has
 // nothing to do, unless cfg asks for Leases.
 //
 // The group is kept where the member keeps its state: below its directory, or in memory. A Storage of cfg takes precedence.

@@ -35,12 +35,15 @@ func (n *Member) newHub() error {
 	return err
 }
 
+// inherited says what a user's group takes from the specification, in every version of that.
+type inherited struct{ candidates, timing bool }
+
 // OpenGroup calls attach before the group starts.
 func (n *Member) OpenGroup(name string, cfg genleader.Config, attach func(*genleader.Group)) (*genleader.Group, error) {
 	if n.stopping.Load() {
 		return nil, ErrStopping
 	}
-	follows := len(cfg.Candidates) == 0
+	follows := inherited{candidates: len(cfg.Candidates) == 0, timing: cfg.Timing == genleader.Timing{}}
 	group, err := n.storedGroup(name, n.completed(cfg))
 	if err != nil {
 		return nil, err
@@ -56,8 +59,11 @@ func (n *Member) OpenGroup(name string, cfg genleader.Config, attach func(*genle
 	n.groupsMu.Lock()
 	defer n.groupsMu.Unlock()
 	n.groups[name], n.roster.following[name] = group, follows
-	if follows {
+	if follows.candidates {
 		n.nominate(group) // there may be another version by now
+	}
+	if follows.timing && n.roster.timing != (genleader.Timing{}) { // its log may have an earlier one
+		n.setTiming(group, n.roster.timing)
 	}
 	return group, nil
 }

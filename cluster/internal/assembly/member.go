@@ -82,7 +82,7 @@ func New(cfg Config) *Member {
 		cfg:       cfg,
 		groups:    map[string]*genleader.Group{},
 		events:    events.NewLog(cfg.Now),
-		roster:    roster{following: map[string]bool{}},
+		roster:    roster{following: map[string]inherited{}},
 		agentDone: make(chan struct{}), ended: make(chan struct{}),
 	}
 	n.roles = roles.NewSource(n.roleFor, n.unitsHere)

@@ -24,10 +24,11 @@ var ErrRelisted = fmt.Errorf("%w: its removal was undone while it stopped: start
 
 // A roster is what a member does about who belongs to the cluster.
 type roster struct {
-	meeting    sync.Mutex      // held while the transport is told where the members are
-	following  map[string]bool // users' groups whose candidates are those of the specification; guarded by groupsMu
-	removed    atomic.Bool     // this member is on its way out
-	toldToStop atomic.Bool     // and somebody wants it to end now
+	meeting    sync.Mutex           // held while the transport is told where the members are
+	following  map[string]inherited // by users' groups; guarded by groupsMu
+	timing     genleader.Timing     // the latest that these were told; guarded by groupsMu
+	removed    atomic.Bool          // this member is on its way out
+	toldToStop atomic.Bool          // and somebody wants it to end now
 
 	book    addressBook                 // guarded by meeting
 	located atomic.Pointer[member.View] // nil unless the specification has the addresses
@@ -64,7 +65,7 @@ func (n *Member) follow(s *store.Specification) {
 	n.nominate(n.group)
 	n.groupsMu.Lock()
 	for name, group := range n.groups {
-		if n.roster.following[name] {
+		if n.roster.following[name].candidates {
 			n.nominate(group)
 		}
 	}

@@ -23,7 +23,7 @@ func (n *Member) timing() genleader.Timing { return groupTiming(n.Specification(
 
 func (n *Member) leaseLength() time.Duration { return n.timing().Lease }
 
-// watchTiming tells the group the timing of the stored specification. The member's file has no say.
+// watchTiming tells the groups the timing of the stored specification. The member's file has no say.
 func (n *Member) watchTiming() {
 	news := make(chan struct{}, 1)
 	feed := n.records.Feed(store.OnlyMembers, func() { news <- struct{}{} }) // it rings once for all that waits
@@ -48,9 +48,28 @@ func (n *Member) watchTiming() {
 		for _, own := range deviating {
 			t = covering(t, own)
 		}
-		if err := n.group.SetTiming(t); err != nil {
-			n.cfg.Logger.Error("the group keeps its timing", slog.Any("err", err))
+		n.setTiming(n.group, t)
+		n.retimeGroups(t)
+	}
+}
+
+func (n *Member) retimeGroups(t genleader.Timing) {
+	n.groupsMu.Lock()
+	defer n.groupsMu.Unlock()
+	if t == n.roster.timing {
+		return
+	}
+	n.roster.timing = t
+	for name, group := range n.groups {
+		if n.roster.following[name].timing {
+			n.setTiming(group, t)
 		}
+	}
+}
+
+func (n *Member) setTiming(group *genleader.Group, t genleader.Timing) {
+	if err := group.SetTiming(t); err != nil {
+		n.cfg.Logger.Error("the group keeps its timing", slog.Any("err", err))
 	}
 }
 
