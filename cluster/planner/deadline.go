@@ -26,6 +26,10 @@ const (
 //
 // The longest of the unit's applications counts.
 
+// queueing is added to every deadline of a large cluster: an order may wait behind those of all other units, at the leader and at its
+// member. Taking that for silence would add more orders to the queue, and in the end withhold the lease of every member.
+func queueing(units int) time.Duration { return time.Duration(units/1000) * 2 * time.Second }
+
 // answerWithin is how long a member may take to answer any order of a unit.
 func answerWithin(s *spec.Spec, r *spec.Rules) time.Duration {
 	var most time.Duration

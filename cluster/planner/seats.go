@@ -63,8 +63,9 @@ type tiers struct {
 }
 
 func (p *Planner) compile(r *spec.Rules) *rules {
+	queued := queueing(len(p.wanted.All))
 	c := &rules{
-		Rules: r, counts: r.Exclusive || r.OneRole || r.Spares.Max > 0, answer: answerWithin(p.spec, r), start: startWithin(p.spec, r),
+		Rules: r, counts: r.Exclusive || r.OneRole || r.Spares.Max > 0, answer: answerWithin(p.spec, r) + queued, start: startWithin(p.spec, r) + queued,
 	}
 	c.addresses = addressesOf(p.spec, r.Run)
 	c.limited = c.counts || len(r.Uses) > 0 || r.Placement != ""
