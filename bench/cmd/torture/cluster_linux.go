@@ -52,6 +52,7 @@ type cluster struct {
 
 // A process is one incarnation of a member.
 type process struct {
+	id     string // in the history
 	cmd    *exec.Cmd
 	stdin  io.WriteCloser
 	paused bool
@@ -119,14 +120,15 @@ func (c *cluster) startWith(name, file string) error {
 		return err
 	}
 	c.starts++
-	argv := c.network.Command(name, self, "member", "-name", name, "-spec", file, "-seed", fmt.Sprint(c.seed+uint64(c.starts)))
+	id := fmt.Sprintf("%s#%d", name, c.starts) // a long run meets the same PID twice
+	argv := c.network.Command(name, self, "member", "-name", name, "-process", id, "-spec", file, "-seed", fmt.Sprint(c.seed+uint64(c.starts)))
 	if c.own {
 		argv = append(argv, "-own")
 	}
 	if c.data {
 		argv = append(argv, "-data", c.dataOf(name))
 	}
-	p := &process{cmd: exec.Command(argv[0], argv[1:]...), exited: make(chan struct{}), did: make(chan string, 10)}
+	p := &process{id: id, cmd: exec.Command(argv[0], argv[1:]...), exited: make(chan struct{}), did: make(chan string, 10)}
 	log, err := os.OpenFile(filepath.Join(c.dir, name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
@@ -206,7 +208,7 @@ func (c *cluster) says(name string) history.Record {
 
 // ending notes that a process may be gone from now on.
 func (c *cluster) ending(name string) {
-	c.ends[fmt.Sprintf("%s#%d", name, c.running[name].cmd.Process.Pid)] = int64(clock())
+	c.ends[c.running[name].id] = int64(clock())
 }
 
 // kill ends processes at once, and returns when they are gone.

@@ -63,6 +63,7 @@ func clock() time.Duration {
 func runMember(args []string, in io.Reader, out io.Writer) error {
 	flags := flag.NewFlagSet("member", flag.ContinueOnError)
 	name := flags.String("name", "", "")
+	id := flags.String("process", "", "")
 	file := flags.String("spec", "", "")
 	data := flags.String("data", "", "")
 	own := flags.Bool("own", false, "")
@@ -84,7 +85,7 @@ func runMember(args []string, in io.Reader, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	m := &tortured{node: n, dict: n.Dict(), process: fmt.Sprintf("%s#%d", *name, os.Getpid()), seed: *seed, out: out}
+	m := &tortured{node: n, dict: n.Dict(), process: *id, seed: *seed, out: out}
 	if *own {
 		if m.dict, m.group, err = n.OpenDict("torture"); err != nil {
 			return err
