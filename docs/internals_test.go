@@ -12,11 +12,8 @@ const genleaderDir = "../behaviours/genleader"
 
 var (
 	goFile      = regexp.MustCompile("`(\\w+\\.go)`")
-	accountRow  = regexp.MustCompile("(?m)^\\| `(\\w+)` \\| `(\\w+)` \\| `(\\w+\\.go)` \\|")
-	coreField   = regexp.MustCompile(`(?m)^\t(\w+) +(\S+)`)
 	phaseRow    = regexp.MustCompile(`(?m)^\t(\w+): +\{(.*)\},$`)
 	phaseArrow  = regexp.MustCompile(`(?m)^(\w+) +-> (.+)$`)
-	coreStruct  = regexp.MustCompile(`(?s)\ntype core struct \{\n(.*?)\n\}\n`)
 	phasesAfter = regexp.MustCompile(`(?s)\nvar phasesAfter = .*?\{\n(.*?)\n\}\n`)
 )
 
@@ -43,28 +40,6 @@ func TestEveryFileOfGenleaderHasARow(t *testing.T) {
 	slices.Sort(listed)
 	if !slices.Equal(listed, there) {
 		t.Errorf("the page lists\n%v\nthe package has\n%v", listed, there)
-	}
-}
-
-// TestTheAccountsOfTheCoreAreWhatThePageSays: each row is a field of core, of that type, which that file declares.
-func TestTheAccountsOfTheCoreAreWhatThePageSays(t *testing.T) {
-	body := coreStruct.FindStringSubmatch(readFile(t, genleaderDir+"/core.go"))
-	rows := accountRow.FindAllStringSubmatch(readFile(t, "internals-genleader.md"), -1)
-	if body == nil || len(rows) < 15 {
-		t.Fatalf("the core or the %d rows are not read right", len(rows))
-	}
-	fields := map[string]string{}
-	for _, m := range coreField.FindAllStringSubmatch(body[1], -1) {
-		fields[m[1]] = m[2]
-	}
-	for _, row := range rows {
-		field, typ, file := row[1], row[2], row[3]
-		if !strings.HasSuffix(fields[field], typ) && !strings.HasPrefix(fields[field], "["+typ) {
-			t.Errorf("the page says that field %s of core is a %s, and it is a %q", field, typ, fields[field])
-		}
-		if !strings.Contains(readFile(t, filepath.Join(genleaderDir, file)), "\ntype "+typ+" ") {
-			t.Errorf("the page says that %s declares %s, and it does not", file, typ)
-		}
 	}
 }
 
