@@ -132,7 +132,7 @@ func (c Client) failed(err, lost error) error {
 	case said == nil || !said.IsRemote() && said.Unwrap() != nil:
 		return c.unanswered(err, lost)
 	case said.Code() == connect.CodeUnimplemented && len(said.Details()) == 0:
-		return (&Refusal{Text: said.Message(), Code: "not_found"}).withStatus()
+		return (&Refusal{Text: said.Message() + ": the member may run an older release", Code: "not_found"}).withStatus()
 	}
 	if code := codeIn(said); code != "" {
 		return (&Refusal{Text: said.Message(), Code: code}).withStatus()

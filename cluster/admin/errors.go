@@ -123,7 +123,7 @@ const (
 	ExitOther     = 1 // what no other status is for
 	ExitUsage     = 2 // the request was wrong
 	ExitNotFound  = 3 // there is no such thing
-	ExitConflict  = 4 // it is not as the change needs it
+	ExitConflict  = 4 // a precondition failed
 	ExitUncertain = 5 // it is not known whether the change was made
 	ExitNoLeader  = 6 // there is no leader, or the member is not in its group yet
 )

@@ -189,6 +189,7 @@ These variables say which member is asked, and by whom:
   GENDAC_ADMIN_NAME                    the name in that certificate, if it is not HOST
   GENDAC_ADMIN_CERT, GENDAC_ADMIN_KEY  files with your own certificate
   GENDAC_TOKEN                         or the secret of a token`,
+		Example:            "  gendac check -f cluster.yaml\n  gendac node -f cluster.yaml --name a1\n  gendac status",
 		SilenceUsage:       true,
 		SilenceErrors:      true,
 		DisableSuggestions: true, // an error is one line

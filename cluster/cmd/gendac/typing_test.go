@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -51,10 +53,22 @@ func TestAMistakeGetsAHint(t *testing.T) {
 		"move x":                    "move: missing MEMBER;",
 		"move":                      "move: missing UNIT and MEMBER;",
 		"dict cas":                  "dict cas: missing KEY;",
+		"restore":                   "restore: missing FILE or DIR;",
 		"move x y z":                `move: unexpected argument "z";`,
 	} {
 		if status, _, stderr := gendac(t, strings.Fields(typed)...); status != exitUsage || !strings.Contains(stderr, want) {
 			t.Errorf("%s: status %d, %q; want %q", typed, status, stderr, want)
+		}
+	}
+}
+
+func TestACallThatAMemberLacksSuggestsAnOlderRelease(t *testing.T) {
+	old := httptest.NewServer(http.NotFoundHandler())
+	defer old.Close()
+	for _, args := range [][]string{{"backup", filepath.Join(t.TempDir(), "file")}, {"token", "list"}} { // a stream, and a plain call
+		status, _, stderr := gendac(t, append(args, "--admin", old.Listener.Addr().String())...)
+		if status != exitRun || !strings.Contains(stderr, "the member may run an older release") {
+			t.Errorf("%s: status %d, %q", args[0], status, stderr)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -51,13 +52,25 @@ func miscounted(cmd *cobra.Command, err error) error {
 			return fmt.Errorf("unexpected argument %q", args[n])
 		}
 	}
-	names := strings.Fields(cmd.Use)[1:]
+	names := argumentNames(cmd)
 	for n := len(args) + 1; n <= len(names); n++ {
 		if cmd.ValidateArgs(names[:n]) == nil {
 			return fmt.Errorf("missing %s", strings.Join(names[len(args):n], " and "))
 		}
 	}
 	return err
+}
+
+// argument matches a word of a usage line, or alternatives in parentheses.
+var argument = regexp.MustCompile(`\(.*?\)|\S+`)
+
+// argumentNames are what follows the command in its usage line. "(FILE | DIR)" is one name, "FILE or DIR".
+func argumentNames(cmd *cobra.Command) []string {
+	names := argument.FindAllString(cmd.Use, -1)[1:]
+	for i, name := range names {
+		names[i] = strings.ReplaceAll(strings.Trim(name, "()"), " | ", " or ")
+	}
+	return names
 }
 
 // words are how a command is called, without the program.
