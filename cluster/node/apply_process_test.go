@@ -76,6 +76,7 @@ func (s *sole) Stop(*app.Context) ([]byte, error) {
 // TestAGroupIsRenamedWhileTheClusterRuns: the leader dies just after the change was stored. The next one stops the old group before the new
 // one starts. Then the change is taken back.
 func TestAGroupIsRenamedWhileTheClusterRuns(t *testing.T) {
+	t.Parallel()
 	c, all := newCluster(t), &actives{}
 	c.apps = func(member string) app.Registry {
 		return app.Registry{"switch": func() app.App { return &sole{member: member, all: all} }}

@@ -38,6 +38,7 @@ func (c *cluster) dict(at, name string) (*gdict.Dict, *genleader.Group) {
 // TestUsersOpenDictionariesOfTheirOwn: on running members, in any order, and beside each other; one member closes its part
 // and opens it again; and each hibernates when it has nothing to do, while the cluster's own group does not.
 func TestUsersOpenDictionariesOfTheirOwn(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	c.start("a1", "b1", "w1")
 	pricesA, groupA := c.dict("a1", "prices")

@@ -18,6 +18,7 @@ import (
 
 // TestAMemberAloneIsNotInItsCluster: nobody may take its empty dictionary for the cluster's.
 func TestAMemberAloneIsNotInItsCluster(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	cfg := c.config("a1")
 	cfg.Admin = "127.0.0.1:0"
@@ -112,6 +113,7 @@ func TestSwitchoverIsRefusedWithItsReason(t *testing.T) {
 
 // TestTheLastOneShowsThatItHasStopped: nobody is left to write to, so what it tells others stays as it was.
 func TestTheLastOneShowsThatItHasStopped(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	c.start("a1", "b1", "w1")
 	c.eventually("settled", c.settled("a1", "a1", "b1"))

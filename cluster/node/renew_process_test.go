@@ -69,6 +69,7 @@ func tell(c spec.Config) func(s *spec.Spec) {
 // TestAChangedConfigurationReachesWhatRuns: without a new start where the application can take it over, else at the standby first. One that
 // does not run leaves the active alone.
 func TestAChangedConfigurationReachesWhatRuns(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	c.apps = func(member string) app.Registry {
 		return app.Registry{"switch": func() app.App { return &limited{member: member, log: c.log} }}

@@ -14,6 +14,7 @@ import (
 
 // TestARoleIsHeldOnlyUnderALease: a balancer sends its requests to the active only, and to nobody once that may not act any more.
 func TestARoleIsHeldOnlyUnderALease(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	c.start("a1", "b1", "w1")
 	c.eventually("settled", c.settled("w1", "a1", "b1"))
@@ -43,6 +44,7 @@ func TestARoleIsHeldOnlyUnderALease(t *testing.T) {
 }
 
 func TestAWatchOfRolesSeesAFailoverAndTheEndOfTheLease(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	c.start("a1", "b1", "w1")
 	c.eventually("settled", c.settled("w1", "a1", "b1"))

@@ -23,6 +23,7 @@ func (c *cluster) voters(at string) string {
 // TestMembersAreAddedAndRemovedWhileTheClusterRuns: c1 comes into the specification, starts, votes and stands by. Then a1, which is
 // active, is taken out: the unit moves, a1 loses its vote, and its process ends in order and says why. No member is started again.
 func TestMembersAreAddedAndRemovedWhileTheClusterRuns(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	c.start("a1", "b1", "w1")
 	c.eventually("a1 active and b1 standby", c.settled("w1", "a1", "b1"))

@@ -11,6 +11,7 @@ import (
 
 // TestTheAuditOutlivesTheMemberThatTookTheCall, whether that is killed or has been told to stop.
 func TestTheAuditOutlivesTheMemberThatTookTheCall(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, "fast")
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.start(t, name)

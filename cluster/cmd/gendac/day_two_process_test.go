@@ -36,6 +36,7 @@ func TestTheDayTwoChapterPrintsWhatItSays(t *testing.T) {
 		steps = append(consoleSteps(first), steps...)
 		ran++
 		t.Run(title, func(t *testing.T) {
+			t.Parallel()
 			ports := newPortMap()
 			sh := startShell(t)
 			for _, s := range steps {

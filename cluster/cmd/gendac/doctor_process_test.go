@@ -11,6 +11,7 @@ import (
 
 // TestTheDoctorAsksEveryMember through one of them, and says so when one is lost.
 func TestTheDoctorAsksEveryMember(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, "fast")
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.start(t, name)

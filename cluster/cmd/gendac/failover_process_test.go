@@ -71,6 +71,7 @@ func (s *segment) fence(t *testing.T, name string, unplug bool) {
 
 // The guard takes down what the lost member has set up, and the command in the alarm is all that the operator needs.
 func TestAManualFailoverTakesTheOneCommandOfItsAlarm(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, "safe")
 	s.edit(t, plainPair, fromPage(t, "spec.md", `({name: pair, .*failover: manual})`))
 	s.edit(t, "    env:", `    on_lost: [/bin/sh, -c, 'echo "$GENDAC_END $GENDAC_MEMBER" >> "$DIARY"']`+"\n    env:")

@@ -12,6 +12,7 @@ import (
 // TestAJournalIsReadAndTakenAgain: what a member's instance was told comes as lines for people, and as a file whose steps have the same outcome
 // again. One that was changed has not.
 func TestAJournalIsReadAndTakenAgain(t *testing.T) {
+	t.Parallel()
 	s, _ := runningInMemory(t)
 	if said := s.must(t, "a1", "journal", "pair"); !strings.Contains(said, "starting -> running") {
 		t.Errorf("a1 says %q", said)

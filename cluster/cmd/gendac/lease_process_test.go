@@ -43,6 +43,7 @@ func holdLease(members string) error {
 
 // TestAClientsKeysGoWithItsProcess, and stay when the member is killed that it asks.
 func TestAClientsKeysGoWithItsProcess(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, "fast")
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.start(t, name)

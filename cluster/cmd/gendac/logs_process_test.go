@@ -13,6 +13,7 @@ import (
 
 // TestWhatAProcessWritesIsFollowedToItsNextMember, by way of a member that runs nothing.
 func TestWhatAProcessWritesIsFollowedToItsNextMember(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, "safe")
 	text, err := os.ReadFile(s.file)
 	if err != nil {

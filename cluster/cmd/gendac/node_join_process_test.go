@@ -31,6 +31,7 @@ func (s *site) join(t *testing.T, name, data string, flags ...string) {
 // TestMembersJoinByTheNameOfTheirCluster: b1 and w1 are told the address of a1, and wait for it. a1 has the file. Then all three are
 // killed, and the file is gone. They start again, told only to which cluster they belong.
 func TestMembersJoinByTheNameOfTheirCluster(t *testing.T) {
+	t.Parallel()
 	s, data := newSite(t, "fast"), t.TempDir()
 	s.join(t, "b1", data, "--join", s.addrs["a1"])
 	s.join(t, "w1", data, "--join", s.addrs["a1"]+","+s.addrs["b1"])

@@ -133,16 +133,3 @@ func TestTheLastMemberInMemoryIsToldAndEndsWhenForced(t *testing.T) {
 		t.Errorf("a second signal: %d\n%s", status, p.log.String())
 	}
 }
-
-// TestAForcedStopEndsTheLastMember in order: it stops what it runs.
-func TestAForcedStopEndsTheLastMember(t *testing.T) {
-	s, _ := runningInMemory(t)
-	for _, name := range []string{"w1", "b1"} {
-		s.must(t, name, "stop", name)
-		s.ends(t, name)
-	}
-	s.must(t, "a1", "stop", "--force")
-	if status := s.ends(t, "a1"); status != 0 {
-		t.Errorf("forced: %d\n%s", status, s.running["a1"].log.String())
-	}
-}

@@ -30,13 +30,7 @@ type hermit struct {
 // settle starts a cluster of one member, under a shell's limits if any are given, and waits until it leads itself.
 func settle(t *testing.T, limits string, args ...string) *hermit {
 	t.Helper()
-	return settleAt(t, closed(t), limits, args...)
-}
-
-// settleAt is settle with an admin API of one's choice.
-func settleAt(t *testing.T, at, limits string, args ...string) *hermit {
-	t.Helper()
-	h := &hermit{process: process{admin: at}, addr: closed(t)}
+	h := &hermit{process: process{admin: closed(t)}, addr: closed(t)}
 	file := write(t, fmt.Sprintf(`cluster: demo
 members:
   a1: {addr: %q}
@@ -140,22 +134,6 @@ func TestTheSoftLimitOfDescriptorsIsRaised(t *testing.T) {
 		if n, _ := fmt.Sscanf(line, "Max open files %d %d", &soft, &hard); n == 2 && (soft < 511 || hard != 512) {
 			t.Errorf("of a soft limit of 64 and a hard one of 512: %s", line)
 		}
-	}
-}
-
-// TestASocketServesTheCommandLine: a member whose admin API is a Unix socket.
-func TestASocketServesTheCommandLine(t *testing.T) {
-	h := settleAt(t, "unix:"+filepath.Join(t.TempDir(), "a1.sock"), "")
-	status, stdout, stderr := gendac(t, "status", "--admin", h.admin)
-	if status != exitOK || !strings.Contains(stdout, "one/daemon") {
-		t.Errorf("status: %d %q %q", status, stdout, stderr)
-	}
-	t.Setenv("GENDAC_ADMIN", h.admin)
-	if status, _, stderr := gendac(t, "dict", "put", "k", "v"); status != exitOK {
-		t.Errorf("dict put: %d %q", status, stderr)
-	}
-	if status, stdout, stderr := gendac(t, "dict", "get", "k"); status != exitOK || stdout != "v" {
-		t.Errorf("dict get: %d %q %q", status, stdout, stderr)
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 
 // TestTheLinkLeadsToWhatAProcessHasWritten, by way of a member that runs nothing.
 func TestTheLinkLeadsToWhatAProcessHasWritten(t *testing.T) {
+	t.Parallel()
 	check := func(err error) {
 		if t.Helper(); err != nil {
 			t.Fatal(err)
