@@ -162,7 +162,7 @@ func (s *survey) alarms(ours, now time.Time) (alarms []admin.Alarm) {
 			Severity: admin.Critical, Name: "second-cluster", Since: r.since,
 			Text: fmt.Sprintf("second-cluster: %q is in another cluster of this name, bootstrapped at %s (this one: %s): units may be active in both",
 				name, r.bootstrapped.Format(time.RFC3339), ours.Format(time.RFC3339)),
-			Remedy: "stop the members of one of the two, usually the later one, and start them with an empty data directory",
+			Remedy: "keep the cluster with your data; stop the members of the other, and start them with an empty data directory",
 		})
 	}
 	return alarms
