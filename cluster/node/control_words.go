@@ -43,7 +43,7 @@ func (c Control) Stop(ctx context.Context, unit model.Unit) (model.Wish, error) 
 	return c.Do(ctx, model.Wish{What: model.Halt, Unit: unit})
 }
 
-// Start lets a unit run again that was stopped by Stop.
+// Start lets a unit run again that was stopped by Stop. AwaitActive waits until it does.
 func (c Control) Start(ctx context.Context, unit model.Unit) error {
 	return c.body.End(ctx, model.Wish{What: model.Halt, Unit: unit})
 }
@@ -53,7 +53,7 @@ func (c Control) Unpermit(ctx context.Context, unit model.Unit, member string) (
 	return c.Do(ctx, model.Wish{What: model.Bar, Unit: unit, Member: member})
 }
 
-// Permit lets a member have a unit again.
+// Permit lets a member have a unit again. AwaitActive waits until the unit runs.
 func (c Control) Permit(ctx context.Context, unit model.Unit, member string) error {
 	return c.body.End(ctx, model.Wish{What: model.Bar, Unit: unit, Member: member})
 }

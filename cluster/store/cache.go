@@ -126,10 +126,7 @@ func (c *Cache) take(ev gdict.Event) {
 func (c *Cache) apply(changes *Changes) {
 	for _, o := range changes.Orders {
 		put(c.orders, o.Unit, o, !o.Erased)
-		if changed, is := c.awaited[o.Unit]; is {
-			close(changed)
-			delete(c.awaited, o.Unit)
-		}
+		c.wake(o.Unit)
 	}
 	for _, r := range changes.Reports {
 		c.report(r)
@@ -156,6 +153,14 @@ func (c *Cache) apply(changes *Changes) {
 	c.through, c.latest = max(c.through, changes.Through), max(c.latest, changes.Latest)
 	if changes.Specification != nil {
 		c.specification.Store(changes.Specification)
+		c.wake(model.Unit{})
+	}
+}
+
+func (c *Cache) wake(unit model.Unit) {
+	if changed, is := c.awaited[unit]; is {
+		close(changed)
+		delete(c.awaited, unit)
 	}
 }
 

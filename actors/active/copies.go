@@ -1,0 +1,20 @@
+package active
+
+// Copies is what a member knows of all units of one group. A Source may implement it. Its methods ask nobody and do not block.
+type Copies interface {
+	// Count returns the copies of the group, 0 if the specification has no such group with numbered copies. The channel is closed when that
+	// may have changed.
+	Count() (copies int, changed <-chan struct{})
+	// MayAct says whether the cluster may still have a unit act under an epoch, also a unit that the specification has no more. It judges
+	// by this member's dictionary at this instant. For an epoch that has written to that dictionary, false is final.
+	MayAct(unit string, epoch uint64) bool
+}
+
+// Copies returns what this member knows of the target's group; nil if its Source does not implement that.
+func (t *Target) Copies() Copies {
+	copies, _ := t.source.(Copies)
+	return copies
+}
+
+// Activation returns the present one, as Follow would yield it first.
+func (t *Target) Activation() Activation { return t.source.Activation() }

@@ -1,0 +1,110 @@
+package entity
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"strconv"
+	"strings"
+
+	"github.com/gendac/gendac/gdict"
+)
+
+// An epoch fences a unit, and a change of copies takes a key from one unit to another. Claims close that gap.
+//
+// A unit stores the number of copies by which it picks its keys, before it starts any entity, and replaces that claim only when its
+// entities of other keys have ended. It starts an entity only if no claim of another unit covers the key. Of two units that claim one key,
+// the later one sees the claim of the earlier, because a member has applied the log up to its own writes. A claim counts for as long as
+// the cluster lets its epoch act, so that of a member which is cut off ends as its unit does.
+
+// claims are those of one group, as one activation of one unit sees and writes them.
+type claims struct {
+	dict   *gdict.Dict
+	keys   prefix
+	group  string
+	number int // of this unit
+	epoch  uint64
+	mayAct func(unit string, epoch uint64) bool
+}
+
+type claim struct {
+	gdict.Entry
+	copies, number int
+}
+
+func (c *claims) parse(e gdict.Entry) (claim, bool) {
+	among, which, _ := strings.Cut(strings.TrimPrefix(e.Key, c.keys.claims()), "/")
+	copies, err1 := strconv.Atoi(among)
+	number, err2 := strconv.Atoi(which)
+	return claim{e, copies, number}, err1 == nil && err2 == nil
+}
+
+func (c *claims) counts(held claim) bool {
+	epoch, err := strconv.ParseUint(string(held.Value), 10, 64)
+	return err != nil || c.mayAct(unitName(c.group, held.number), epoch)
+}
+
+var errClaimChanged = errors.New("entity: an earlier write of the claim has come between")
+
+// store replaces the claim of this unit. Its condition keeps a write that was given up from undoing a later one.
+func (c *claims) store(ctx context.Context, copies int) error {
+	own := c.keys.unit(c.number)
+	was, _ := c.dict.Find(own)
+	var ops []gdict.Op
+	if former, err := strconv.Atoi(string(was.Value)); err == nil && former != copies {
+		ops = append(ops, gdict.Erase(c.keys.claim(former, c.number)))
+	}
+	ops = append(ops, gdict.Store(own, []byte(fixed(copies))), gdict.Store(c.keys.claim(copies, c.number), fmt.Appendf(nil, "%020d", c.epoch)))
+	done, err := c.dict.Txn(ctx, gdict.If(gdict.RevIs(own, was.Rev)), gdict.Then(ops...))
+	if err == nil && !done.Succeeded {
+		return errClaimChanged
+	}
+	return err
+}
+
+// rival returns another unit that may have a key which this one has claimed among so many copies. It costs one search for each number of
+// copies that is claimed.
+func (c *claims) rival(h uint64, copies int) (unit string, is bool) {
+	view, all := c.dict.View(), c.keys.claims()
+	for from := all; from != ""; {
+		next := gdict.Range{Prefix: all, From: from, Limit: 1}
+		from = ""
+		for e := range view.Scan(next) {
+			some, ok := c.parse(e)
+			if !ok {
+				from = e.Key + "\x00"
+				continue
+			}
+			from = e.Key[:strings.LastIndexByte(e.Key, '/')] + "0" // the character after the slash
+			if some.copies == copies {
+				continue
+			}
+			number := copyOf(h, some.copies)
+			if e, has := view.Find(c.keys.claim(some.copies, number)); has && c.counts(claim{e, some.copies, number}) {
+				return unitName(c.group, number), true
+			}
+		}
+	}
+	return "", false
+}
+
+// obsolete yields the records of units that have ended, and whose claim is not that of one of so many copies.
+func (c *claims) obsolete(copies int) iter.Seq[[]gdict.Entry] {
+	return func(yield func([]gdict.Entry) bool) {
+		view := c.dict.View()
+		for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {
+			held, ok := c.parse(e)
+			if !ok || held.copies == copies && held.number <= copies || c.counts(held) {
+				continue
+			}
+			records := []gdict.Entry{e}
+			if own, has := view.Find(c.keys.unit(held.number)); has {
+				records = append(records, own)
+			}
+			if !yield(records) {
+				return
+			}
+		}
+	}
+}

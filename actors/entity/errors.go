@@ -1,0 +1,23 @@
+package entity
+
+import (
+	"errors"
+
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// None of these errors leaves a change of the state behind.
+var (
+	// ErrTooLarge says that a key, a request id, a state or a remembered reply has too many bytes.
+	ErrTooLarge = errors.New("entity: too large")
+	// ErrFull says that the dictionary has no room for the state.
+	ErrFull = errors.New("entity: the dictionary is full")
+	// ErrCrashed says that the actor did not start, or ended before its state was stored. The next message starts another.
+	ErrCrashed = errors.New("entity: the actor has failed")
+)
+
+func init() {
+	process.RegisterError("gendac/entity/too-large", ErrTooLarge)
+	process.RegisterError("gendac/entity/full", ErrFull)
+	process.RegisterError("gendac/entity/crashed", ErrCrashed)
+}

@@ -1,0 +1,130 @@
+package assembly
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/planner"
+	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/gdict"
+)
+
+// AwaitActive implements node.Control.AwaitActive.
+func (c Control) AwaitActive(ctx context.Context, unit model.Unit) error {
+	n, missing := c.node, "nothing is known of it yet"
+	for {
+		_, err := n.dict.Read(ctx, gdict.Linearizable) // a member that is cut off would take the past for the present
+		pause := lookAgain
+		if err != nil && ctx.Err() == nil {
+			missing = "this member reaches no leader"
+		} else if err == nil {
+			began := time.Now()
+			if missing, err = c.inactive(ctx, unit); missing == "" || err != nil {
+				return err
+			}
+			pause = max(pause, 4*time.Since(began)) // a large cluster has other work to do
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return fmt.Errorf("%w: %s: %w", admin.ErrNoActive, missing, context.Cause(ctx))
+		case <-n.ended:
+			return fmt.Errorf("%w: the member has ended", admin.ErrUncertain)
+		}
+	}
+}
+
+// inactive says what the first of some units waits for; empty if all run. With an error, waiting is of no use.
+func (c Control) inactive(ctx context.Context, which model.Unit) (missing string, err error) {
+	n := c.node
+	n.records.CatchUp()
+	var (
+		known bool
+		down  []model.Unit
+	)
+	for _, u := range n.Specification().Units.All {
+		if (which.Group == "" || which.Group == u.Group) && (which.Copy == "" || which.Copy == u.Name.Copy) {
+			if known = true; !runs(n.records.View(u.Name), u.Name) {
+				down = append(down, u.Name)
+			}
+		}
+	}
+	if !known {
+		return "", fmt.Errorf("%w: %q", admin.ErrUnknownGroup, which)
+	}
+	if len(down) == 0 {
+		return "", nil
+	}
+	prospects := prospectsOf(n.foresee(leader.Supposition{}))
+	for _, unit := range down {
+		p, some := prospects[unit]
+		if p.hopeless {
+			return "", fmt.Errorf("%w: %s", admin.ErrNoActive, p.why)
+		}
+		if !some { // nothing is planned and nothing is wrong: it is meant to be stopped, unless it has started just now
+			told, err := c.Why(ctx, unit)
+			if err != nil {
+				return "", err
+			}
+			if p.why = fmt.Sprintf("%v: %s", unit, told.Why); told.Active == "" && told.Until.IsZero() && !n.planned(unit) {
+				return "", fmt.Errorf("%w: %s", admin.ErrNoActive, p.why)
+			}
+		}
+		missing = cmp.Or(missing, p.why)
+	}
+	return missing, nil
+}
+
+// planned says whether a unit runs, or the planner has anything to say of it.
+func (n *Member) planned(unit model.Unit) bool {
+	_, some := prospectsOf(n.foresee(leader.Supposition{}))[unit]
+	return some || runs(n.records.View(unit), unit)
+}
+
+// runs says whether all applications of a unit have reported that they are active as ordered, on a member that is in contact.
+func runs(v store.View, unit model.Unit) bool {
+	order := v.Orders[unit]
+	if order.Order == nil || order.Active == nil || order.Quiesce || !order.LostAt.IsZero() {
+		return false
+	}
+	a := order.Active
+	return !slices.ContainsFunc(a.Apps, func(name string) bool {
+		return !slices.Contains(order.Completed, name) && !slices.ContainsFunc(v.Reports, func(r *model.Report) bool {
+			return r.Instance.App == name && r.Member == a.Member && r.Epoch == a.Epoch && r.Role == app.Active && r.Phase == model.Running
+		})
+	})
+}
+
+// A prospect is what a unit that does not run can expect.
+type prospect struct {
+	why      string
+	hopeless bool // without a change of members, specification or wishes, or the end of a backoff
+}
+
+func prospectsOf(plan planner.Outlook) map[model.Unit]prospect {
+	all := map[model.Unit]prospect{}
+	for _, unit := range plan.Pending {
+		all[unit] = prospect{why: unit.String() + " has yet to start"}
+	}
+	for _, step := range plan.Steps {
+		all[step.Unit] = prospect{why: step.String()}
+	}
+	for _, a := range plan.Alarms {
+		switch a.Name {
+		case planner.NoCandidate, planner.AwaitsCommand:
+			all[a.Unit] = prospect{a.String(), true}
+		case planner.NotActive, planner.StopFailed, planner.FenceRequired:
+			if !all[a.Unit].hopeless {
+				all[a.Unit] = prospect{why: a.String()}
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,33 @@
+package assembly
+
+import (
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
+)
+
+// A source tells an active.Target of its unit, and of the other copies of the group.
+type source struct {
+	agent.Source
+	member *Member
+}
+
+var _ active.Copies = (*source)(nil)
+
+// Count implements active.Copies.
+func (s *source) Count() (int, <-chan struct{}) {
+	changed := s.Records.SpecificationChanged() // before the read, so that no change falls between the two
+	for _, g := range s.member.Specification().Spec.Groups {
+		if g.Name == s.Unit.Group && !g.Pinned {
+			return g.Copies, changed
+		}
+	}
+	return 0, changed
+}
+
+// MayAct implements active.Copies.
+func (s *source) MayAct(name string, epoch uint64) bool {
+	var unit model.Unit
+	return unit.UnmarshalText([]byte(name)) == nil && store.MayAct(s.member.dict, unit, epoch)
+}
