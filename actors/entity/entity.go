@@ -20,6 +20,7 @@ type Entity struct {
 	slot  *slot
 	pid   *actor.PID
 	ended chan struct{} // closed when the actor has
+	token uint64        // the revision of the dictionary at its start; the claim of any later unit is above it
 
 	// The record in the dictionary. The slot's goroutine changes them, and only after Keep has read them.
 	stored []byte
@@ -62,9 +63,12 @@ func From(c actor.Context) (e *Entity) {
 // Key returns the key of the entity.
 func (e *Entity) Key() string { return e.slot.key }
 
-// Role returns the context of its unit. Ask its Active before an act that only one may do, and send its Epoch along. Epochs of different
-// units cannot be compared, so a key that a change of copies moves may go on under a lower one.
+// Role returns the context of its unit. Ask its Active before an act that only one may do, and send Token along.
 func (e *Entity) Role() *app.Context { return e.slot.unit.role }
+
+// Token returns the fencing token of the key. It never falls from one actor of the key to the next, and it rises when the key moves. Use it
+// in place of the epoch, which belongs to a unit: after a change of copies, a key may go on under a lower one.
+func (e *Entity) Token() uint64 { return e.token }
 
 // Keep loads the stored state into the variable that state points to, and has it stored whenever it has changed: before the reply to a
 // call, after any other message, and when the actor ends without a panic. Call it once, when the actor starts, and fail if it fails.

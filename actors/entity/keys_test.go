@@ -10,11 +10,11 @@ import (
 // TestTheMappingIsFrozen has values that another program has computed from the published algorithms. Never change them.
 func TestTheMappingIsFrozen(t *testing.T) {
 	for key, want := range map[string][4]int{
-		"": {2, 18, 91, 6859},
-		"42": {2, 43, 43, 9482},
-		"ann": {2, 52, 52, 9725},
+		"":             {2, 18, 91, 6859},
+		"42":           {2, 43, 43, 9482},
+		"ann":          {2, 52, 52, 9725},
 		"account/4711": {2, 57, 57, 1440},
-		"größe": {1, 1, 94, 5915},
+		"größe":        {1, 1, 94, 5915},
 	} {
 		for i, copies := range []int{2, 64, 96, 10000} {
 			if got := entity.Unit("g", key, copies); got != fmt.Sprint("g/", want[i]) {

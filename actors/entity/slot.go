@@ -159,8 +159,12 @@ func (s *slot) report(reply *wire.Reply) {
 
 // spawn starts the actor with what this member has stored of it. That is the latest: see claims.
 func (s *slot) spawn() (refusal *wire.Reply) {
-	record, _ := s.unit.dict.Find(s.stateKey())
-	s.live = &Entity{slot: s, ended: make(chan struct{}), stored: record.Value, rev: record.Rev}
+	view := s.unit.dict.View()
+	if !s.unit.role.Active() { // after the view, or that might have the claim of a successor
+		return away(errNotActive)
+	}
+	record, _ := view.Find(s.stateKey())
+	s.live = &Entity{slot: s, ended: make(chan struct{}), token: view.Rev(), stored: record.Value, rev: record.Rev}
 	defer func() {
 		if v := recover(); v != nil {
 			refusal = failed(fmt.Errorf("%w: its producer has panicked: %v", ErrCrashed, v))

@@ -29,6 +29,7 @@ const bankKeys = 24
 type bank struct {
 	mu       sync.Mutex
 	live     map[string][]*bankAccount
+	latest   map[string]*entity.Entity
 	homes    map[string]map[string]bool // the units that have had each key
 	acked    map[string][]int64
 	refused  map[string][]int64 // of which the error has said that nothing was changed
@@ -53,6 +54,12 @@ func (a *bankAccount) Init(ctx *genserver.Context) error {
 		b.homes[key] = map[string]bool{}
 	}
 	b.homes[key][a.self.Role().Instance()] = true
+	if was := b.latest[key]; a.acts() {
+		if was != nil && (was.Token() > a.self.Token() || was.Token() == a.self.Token() && was.Role() != a.self.Role()) {
+			b.wrong = append(b.wrong, fmt.Sprintf("%s has the token %d after %d", key, a.self.Token(), was.Token()))
+		}
+		b.latest[key] = a.self
+	}
 	b.mu.Unlock()
 	a.alone()
 	return a.self.Keep(&a.deposits)
@@ -94,6 +101,7 @@ func (a *bankAccount) Terminate(*genserver.Context, error) {
 
 func (b *bank) reset() {
 	*b = bank{live: map[string][]*bankAccount{}, homes: map[string]map[string]bool{}, acked: map[string][]int64{}, refused: map[string][]int64{}}
+	b.latest = map[string]*entity.Entity{}
 }
 
 // deposit makes one. Every second one has an id, and is sent again whatever the answer was.
