@@ -3,6 +3,7 @@ package gendactest
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/process"
@@ -12,7 +13,8 @@ import (
 type network struct {
 	seed  uint64
 	began time.Time
-	base  condition // of every direction
+	base  condition    // of every direction
+	sent  atomic.Int64 // frames
 
 	mu      sync.Mutex
 	members map[string]*Member // the latest incarnation of each name
@@ -102,7 +104,7 @@ func (n *network) send(from *Member, to string, on lane, size int, deliver func(
 	if q == nil || q.sender != from {
 		return process.ErrNodeDown
 	}
-	if q.cuts == 0 {
+	if n.sent.Add(1); q.cuts == 0 {
 		l := &q.lanes[on]
 		l.free = later(l.free, time.Now()).Add(q.perKB * time.Duration(size) / 1000)
 		l.last = later(l.last, l.free.Add(n.latency(q)))

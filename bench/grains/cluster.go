@@ -1,0 +1,134 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+const (
+	gendac = "gendac"
+	grains = "grains"
+)
+
+// An order is a line to a member, and a result the line that it answers.
+type (
+	order struct {
+		Verb string
+		Keys int
+	}
+	result struct {
+		Done, Failed, Seconds, Bytes float64
+		Err                          string
+	}
+)
+
+// A cluster is the processes of one system.
+type cluster struct {
+	dir     string
+	members []*member
+}
+
+type member struct {
+	cmd *exec.Cmd
+	in  io.WriteCloser
+	out *json.Decoder
+}
+
+// launch returns when each member has seen all others.
+func launch(system string, members int) (_ *cluster, err error) {
+	c := &cluster{}
+	if c.dir, err = os.MkdirTemp("", "grains"); err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			c.stop()
+		}
+	}()
+	addrs, err := freeAddresses(2 * members) // the grains need two each
+	if err != nil {
+		return nil, err
+	}
+	for i := range members {
+		as := fmt.Sprintf("-member=%s,%d,%s,%s", system, i, c.dir, strings.Join(addrs, ","))
+		m := &member{cmd: exec.Command(os.Args[0], append([]string{as}, os.Args[1:]...)...)}
+		m.cmd.Stderr = os.Stderr
+		if m.in, err = m.cmd.StdinPipe(); err != nil {
+			return nil, err
+		}
+		out, err := m.cmd.StdoutPipe()
+		if err == nil {
+			err = m.cmd.Start()
+		}
+		if err != nil {
+			return nil, err
+		}
+		m.out, c.members = json.NewDecoder(out), append(c.members, m)
+	}
+	_, err = c.cpu()
+	return c, err
+}
+
+func freeAddresses(n int) (addrs []string, err error) {
+	for range n {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return nil, err
+		}
+		defer l.Close()
+		addrs = append(addrs, l.Addr().String())
+	}
+	return addrs, nil
+}
+
+func (m *member) ask(verb string, keys int) (r result, err error) {
+	if err = json.NewEncoder(m.in).Encode(order{verb, keys}); err == nil {
+		err = m.out.Decode(&r)
+	}
+	if err != nil {
+		return r, fmt.Errorf("%s: the member has ended: %w", verb, err)
+	}
+	if r.Err != "" {
+		return r, fmt.Errorf("%s: %s", verb, r.Err)
+	}
+	return r, nil
+}
+
+// cpu returns the seconds of processor time that all members have used.
+func (c *cluster) cpu() (seconds float64, err error) {
+	for _, m := range c.members {
+		r, err := m.ask("cpu", 0)
+		if err != nil {
+			return 0, err
+		}
+		seconds += r.Seconds
+	}
+	return seconds, nil
+}
+
+// outage kills the last member, and returns how long it takes until each key has answered a call.
+func (c *cluster) outage() (time.Duration, error) {
+	began := time.Now()
+	if err := c.members[len(c.members)-1].cmd.Process.Kill(); err != nil {
+		return 0, err
+	}
+	_, err := c.members[0].ask("all", *keys)
+	return time.Since(began), err
+}
+
+// stop ends the members, which exit at the end of their input.
+func (c *cluster) stop() {
+	for _, m := range c.members {
+		m.in.Close()
+	}
+	for _, m := range c.members {
+		_ = m.cmd.Wait() // one may have been killed
+	}
+	_ = os.RemoveAll(c.dir)
+}

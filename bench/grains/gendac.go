@@ -1,0 +1,100 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/node"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// A counter adds up what it is sent, as a grain does.
+type counter struct {
+	genserver.Defaults
+	sum    int64
+	stored bool
+}
+
+func (c *counter) Init(ctx *genserver.Context) error {
+	if live.Add(1); c.stored {
+		return entity.From(ctx).Keep(&c.sum)
+	}
+	return nil
+}
+
+func (c *counter) HandleCall(_ *genserver.Context, _ genserver.From, req any) genserver.Return {
+	c.sum += req.(*wrapperspb.Int64Value).GetValue()
+	return genserver.Reply(wrapperspb.Int64(c.sum))
+}
+
+func (c *counter) Terminate(*genserver.Context, error) { live.Add(-1) }
+
+func counters(stored bool) func() app.App {
+	return entity.App(genserver.Props(func() genserver.Server { return &counter{stored: stored} }), entity.Config{Idle: time.Hour, Max: *idle + *keys})
+}
+
+func specification(addrs []string) (*spec.Spec, error) {
+	var members []string
+	for i, addr := range addrs {
+		members = append(members, fmt.Sprintf("m%d: {addr: %q}", i+1, addr))
+	}
+	text := fmt.Sprintf("cluster: bench\nmembers: {%s}\napplications: {counter: {}, account: {}}\n", strings.Join(members, ", "))
+	text += fmt.Sprintf("groups: [{name: counters, copies: %d, run: [counter]}", *copies)
+	if strings.Contains(*only, "state") {
+		text += fmt.Sprintf(", {name: accounts, copies: %d, run: [account]}", *copies)
+	}
+	if text += "]\n"; *lease > 0 {
+		text += fmt.Sprintf("timing: {lease: %v, start_after: %v}\n", *lease, *lease*13/10)
+	}
+	return spec.Parse([]byte(text))
+}
+
+func startGendac(ctx context.Context, number int, dir string, addrs []string) (map[string]operation, error) {
+	what, err := specification(addrs)
+	if err != nil {
+		return nil, err
+	}
+	name := fmt.Sprint("m", number+1)
+	n, err := node.Start(node.Config{
+		Name: name, Spec: what, DataDir: filepath.Join(dir, name), Apps: app.Registry{"counter": counters(false), "account": counters(true)},
+	})
+	if err != nil {
+		return nil, err
+	}
+	for err = n.Control().AwaitVersion(ctx, 1); err == nil; {
+		if _, err = n.Control().Rebalance(ctx, model.Unit{}); err == nil {
+			err = n.Control().AwaitActive(ctx, model.Unit{})
+		}
+		if err == nil {
+			break
+		}
+		time.Sleep(100 * time.Millisecond) // another member has asked first
+		err = ctx.Err()
+	}
+	call := func(group *entity.Group) operation {
+		return func(key string, within time.Duration) error {
+			ctx, cancel := context.WithTimeout(context.Background(), within)
+			defer cancel()
+			_, err := entity.Call[*wrapperspb.Int64Value](ctx, group, key, wrapperspb.Int64(1))
+			return err
+		}
+	}
+	return map[string]operation{
+		"calls": call(entity.In("counters", n.Active)), "deposits": call(entity.In("accounts", n.Active)),
+		"writes": func(key string, within time.Duration) error {
+			ctx, cancel := context.WithTimeout(context.Background(), within)
+			defer cancel()
+			_, err := n.Dict().Store(ctx, "bare/"+key, []byte("1"))
+			return err
+		},
+	}, err
+}
