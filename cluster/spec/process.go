@@ -113,6 +113,10 @@ func (a Application) checkProcess(field string) error {
 			{"on_start", len(a.OnStart) > 0},
 			{"on_stop", len(a.OnStop) > 0},
 			{"on_lost", len(a.OnLost) > 0},
+			{"promote", len(a.Promote) > 0},
+			{"demote", len(a.Demote) > 0},
+			{"follow", len(a.Follow) > 0},
+			{"probe.command", a.Probe != nil && len(a.Probe.Command) > 0},
 		} {
 			if f.given {
 				return &Error{Field: field + "." + f.name, Problem: "belongs to an OS process: give a command too"}

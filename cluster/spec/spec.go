@@ -97,6 +97,13 @@ type Application struct {
 	EnvFiles map[string]string `yaml:"env_files,omitempty" json:"env_files,omitempty"`
 	// OnStopFailure has no filled default: see HoldsFailedStop.
 	OnStopFailure OnStopFailure `yaml:"on_stop_failure,omitempty" json:"on_stop_failure,omitempty"`
+
+	// Promote and Demote change the role of the process, which then runs on standbys too. Follow tells a standby which member is active.
+	Promote []string `yaml:"promote,omitempty,flow" json:"promote,omitempty"`
+	Demote  []string `yaml:"demote,omitempty,flow" json:"demote,omitempty"`
+	Follow  []string `yaml:"follow,omitempty,flow" json:"follow,omitempty"`
+	// Probe asks each candidate for the role and position of its service.
+	Probe *Probe `yaml:"probe,omitempty" json:"probe,omitempty"`
 }
 
 // Failover is what counts as the end of an instance whose member is gone.

@@ -18,10 +18,12 @@ func (a Application) HoldsFailedStop() bool {
 	return a.OnStopFailure == HoldUnit || a.OnStopFailure == "" && a.Guarded() && a.Failover != Fast
 }
 
-// StopWithin is how long a whole stop may take. A process and the hook that follows it get StopTimeout each. The rest is for the kill,
+// StopWithin is how long a whole stop may take. Demote, the process and the hook that follows it get StopTimeout each. The rest is for the kill,
 // which is slow on a busy machine and must not count as a failed stop.
 func (a Application) StopWithin() time.Duration {
 	switch {
+	case a.HasRoles():
+		return 3*a.StopTimeout.Std() + 2*time.Second
 	case len(a.OnStop)+len(a.OnLost) > 0:
 		return 2*a.StopTimeout.Std() + time.Second
 	case len(a.Command) > 0:

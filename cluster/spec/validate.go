@@ -70,6 +70,7 @@ func (s *Spec) fill() {
 		fillZero(&a.StopTimeout, defaultStopTimeout)
 		a.Restarts = new(a.MaxRestarts())
 		a.Check.fill()
+		a.Probe.fill()
 		s.Applications[name] = a
 	}
 }
@@ -256,7 +257,10 @@ func checkApplication(field, name string, a Application) error {
 	if err := a.checkVIP(field); err != nil {
 		return err
 	}
-	return a.checkProcess(field)
+	if err := a.checkProcess(field); err != nil {
+		return err
+	}
+	return a.checkService(field)
 }
 
 func (s *Spec) checkRoles() error {
