@@ -35,7 +35,6 @@ type Entry struct {
 	Fail             func(error)         // called by Context.Fail while the role is held; nil ignores; must not block
 	Behind           func(time.Duration) // likewise by Context.Behind, of a standby
 	Cluster          Cluster             // nil: there is none
-	Dismissed        <-chan struct{}     // see Context.Dismissed
 }
 
 type parent = context.Context

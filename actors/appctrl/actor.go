@@ -92,7 +92,6 @@ type shell struct {
 	disarm  func()
 	journal journal
 	asked   bool // a stop from outside has become a Shutdown
-	tenure  tenure
 }
 
 func (h *shell) lift(ctx actor.Context) (input, bool) {
@@ -127,7 +126,6 @@ func (h *shell) step(s state, in input) (state, []effect) {
 		s = h.cfg.start()
 	}
 	next, fx := step(s, in)
-	h.tenure.follow(next)
 	h.journal.add(h.cfg.start, s, in, next, fx)
 	if edge, lacks := undeclared(s, in, next); lacks {
 		h.cfg.Logger.LogAttrs(context.Background(), slog.LevelError, "a change that no table has: report it as a bug of gendac, with the journal", h.named(slog.String("what", edge.String()))...)
@@ -146,7 +144,6 @@ func (h *shell) stop(actor.Context) (input, bool) {
 }
 
 func (h *shell) terminate(error) {
-	h.tenure.end()
 	h.leave()
 	if h.inst != nil {
 		h.system.Root.Stop(h.inst)
@@ -208,7 +205,7 @@ func (h *shell) entry(ctx actor.Context, fx enterRole) app.Entry {
 		Instance: h.cfg.Instance, Member: h.cfg.Member,
 		Role: fx.Start.Role, Epoch: fx.Start.Epoch,
 		Lease: h.cfg.Lease, Term: fx.Term, Config: fx.Config, StopTimeout: h.cfg.Limits.StopTimeout,
-		Behind: h.cfg.Behind, Cluster: h.cfg.Cluster, Logger: h.cfg.Logger, Self: h.inst, System: h.system, Dismissed: h.tenure.begin(),
+		Behind: h.cfg.Behind, Cluster: h.cfg.Cluster, Logger: h.cfg.Logger, Self: h.inst, System: h.system,
 		Fail: func(err error) {
 			ev := broke{Gen: gen, Reason: text(err), Ended: errors.Is(err, app.ErrEnded)}
 			if unwell, is := errors.AsType[*health.BrokenError](err); is {
