@@ -35,6 +35,7 @@ type Entry struct {
 	Fail             func(error)         // called by Context.Fail while the role is held; nil ignores; must not block
 	Behind           func(time.Duration) // likewise by Context.Behind, of a standby
 	Cluster          Cluster             // nil: there is none
+	Peer             func() Peer         // see Context.Peer; nil: nobody
 }
 
 type parent = context.Context

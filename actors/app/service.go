@@ -1,0 +1,99 @@
+package app
+
+import (
+	"context"
+	"log/slog"
+	"time"
+)
+
+// Found is the role in which a probe has found a service.
+type Found string
+
+// What a probe can find. Anything else, such as the empty Found, means that it is not known.
+const (
+	FoundStopped Found = "stopped"
+	FoundStandby Found = "standby"
+	FoundActive  Found = "active"
+)
+
+// A Probe is the state of a service on one member.
+type Probe struct {
+	Role Found
+	// Position is how far its data has come. Positions of one application in one unit compare as numbers. A service that has left the
+	// active role reports its final one.
+	Position    uint64
+	HasPosition bool
+	// Lag is how much of the active's latest work a standby lacks, as time.
+	Lag    time.Duration
+	HasLag bool
+	// Unpromotable says that it must not become active, and Reason why.
+	Unpromotable bool
+	Reason       string
+}
+
+// A Peer is the member that is active for a unit. The zero Peer is nobody.
+type Peer struct {
+	Member string
+	Host   string // of its address; empty if that is not known
+	Epoch  uint64 // of its activation
+}
+
+// A Site says which service a call is about that may come while no role is entered.
+type Site struct {
+	Instance, Member string
+	Epoch            uint64 // the highest of the unit that this member knows
+	Active           Peer
+	Config           Config
+	Logger           *slog.Logger
+}
+
+// A Prober is an App that can tell the state of its service. It is asked if the specification gives it a probe: on every candidate of the
+// unit, from the member's start on.
+type Prober interface {
+	App
+	// Probe is called beside the other callbacks, and never twice at once. Where no instance runs, it is called on a value that was never
+	// started. An error, a panic and the end of ctx mean that the state is not known.
+	Probe(ctx context.Context, at Site) (Probe, error)
+}
+
+// A Deposer is a Prober that can take the active role from a service to which the cluster has not given it.
+type Deposer interface {
+	Prober
+	// Depose demotes or stops the service. It is called in place of a Probe, on the same value, and no role is entered meanwhile. The next
+	// probe shows whether it has worked.
+	Depose(ctx context.Context, at Site) error
+}
+
+// A Demoter is an App whose service goes on running when it leaves the active role.
+type Demoter interface {
+	App
+	// Demote is called in place of Stop for a switchover and at the end of the lease, and has as much time. After it nothing of the active
+	// role may act. Start follows, in either role, or else Stop. After an error Stop follows at once.
+	Demote(ctx *Context) error
+}
+
+// A Follower is an App whose standby has to know the active. It is told if the specification gives it a probe or roles.
+type Follower interface {
+	App
+	// Follow is called on a standby after Start, and again for each later activation, once that runs. When it has returned, the position
+	// of the standby must be one of that active's history, or its Probe must say Unpromotable. It may take as long as Start, and has to
+	// return when ctx is done: a promotion waits for it. An error is a crash.
+	Follow(ctx *Context, active Peer) error
+}
+
+// A Detacher is a Prober whose service can outlive the process of its member.
+type Detacher interface {
+	Prober
+	// Detach is called in place of Stop when a member stops in maintenance. The service keeps its role, and no lease guards that any
+	// more. The next process of the member calls Start on a new value, which has to adopt what it finds. After an error Stop follows.
+	Detach(ctx *Context) error
+}
+
+// Peer returns who is active for the unit, as far as this member knows now. It is zero unless the specification gives an application of the
+// unit a probe or roles.
+func (c *Context) Peer() Peer {
+	if c.entry.Peer == nil {
+		return Peer{}
+	}
+	return c.entry.Peer()
+}
