@@ -280,7 +280,7 @@ func (s *surroundings) Names() *global.Names { return s.names }
 // application is the code of an application. One that this member does not have fails to start, and so the unit goes to another.
 func (h *shell) application(name string, definition spec.Application) func() app.App {
 	if h.Process != nil && definition.Guarded() {
-		return h.Process(definition)
+		return h.Process(definition.Expanded())
 	}
 	if code := h.Apps[name]; code != nil {
 		return code

@@ -34,7 +34,9 @@ func simulated(s *spec.Spec) *spec.Spec {
 	}
 	for name, a := range next.Applications {
 		if a.Guarded() {
-			a.Command = []string{name}
+			env := a.Env
+			a = a.Expanded()
+			a.Command, a.Env = []string{name}, env
 			next.Applications[name] = a
 		}
 	}

@@ -26,7 +26,7 @@ func (p *Probe) fill() {
 }
 
 // HasRoles says whether the application is a process that runs on standbys too, and is promoted and demoted.
-func (a Application) HasRoles() bool { return len(a.Promote) > 0 }
+func (a Application) HasRoles() bool { return len(a.Expanded().Promote) > 0 }
 
 // checkService checks the roles and the probe.
 func (a Application) checkService(field string) error {

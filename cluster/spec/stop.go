@@ -21,7 +21,7 @@ func (a Application) HoldsFailedStop() bool {
 // StopWithin is how long a whole stop may take. Demote, the process and the hook that follows it get StopTimeout each. The rest is for the kill,
 // which is slow on a busy machine and must not count as a failed stop.
 func (a Application) StopWithin() time.Duration {
-	switch {
+	switch a = a.Expanded(); {
 	case a.HasRoles():
 		return 3*a.StopTimeout.Std() + 2*time.Second
 	case len(a.OnStop)+len(a.OnLost) > 0:

@@ -62,6 +62,7 @@ func (s *Spec) fill() {
 	fillZero(&s.Electorate.ForgetAfter, defaultForgetAfter)
 	fillZero(&s.ResumeBelow, s.MaxLost)
 	for name, a := range s.Applications {
+		a.fillDriver()
 		fillZero(&a.Failover, Safe)
 		fillZero(&a.Restart, Permanent)
 		fillZero(&a.OnFailure, MoveUnit)
@@ -247,6 +248,10 @@ func checkApplication(field, name string, a Application) error {
 		if err := checkDuration(field+"."+f.name, f.value); err != nil {
 			return err
 		}
+	}
+	a, err := a.checkDriver(field)
+	if err != nil {
+		return err
 	}
 	if err := a.checkCheck(field + ".check"); err != nil {
 		return err

@@ -23,8 +23,15 @@ func (v VIP) Prefix() (netip.Prefix, error) {
 	return netip.ParsePrefix(v.Address)
 }
 
-// Guarded says whether the application is no code of the member's, but what a guard beside it runs or holds: a command, an address, or both.
-func (a Application) Guarded() bool { return len(a.Command) > 0 || a.VIP != nil }
+// Guarded says whether the application is no code of the member's, but what a guard beside it runs or holds: a command or a built-in
+// driver, an address, or both.
+func (a Application) Guarded() bool {
+	if len(a.Command) > 0 || a.VIP != nil {
+		return true
+	}
+	_, driven := a.builtin()
+	return driven
+}
 
 // maxInterface is how long the name of an interface may be on Linux.
 const maxInterface = 15

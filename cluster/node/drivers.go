@@ -1,0 +1,6 @@
+package node
+
+// A member's program is also that of the built-in drivers. Each takes its process over in an init function.
+import (
+	_ "github.com/gendac/gendac/cluster/internal/driver" // see there
+)
