@@ -155,6 +155,9 @@ func (c *groupCheck) configs(g *Group) error {
 		if err := own.check(join("config", name)); err != nil {
 			return err
 		}
+		if err := c.Applications[name].checkParameters(join("config", name), own); err != nil {
+			return err
+		}
 		if text := c.Applications[name].Config.over(own); len(text) > maxConfig {
 			return &Error{Field: join("config", name), Problem: fmt.Sprintf("has %d bytes as JSON with that of the application, and may have %d", len(text), maxConfig)}
 		}

@@ -23,7 +23,7 @@ type builtin struct {
 
 // builtins are all drivers.
 func builtins() []builtin {
-	return []builtin{}
+	return []builtin{ocfDriver(), systemdDriver()}
 }
 
 // builtin returns the application's driver, if it has one.
@@ -64,6 +64,9 @@ func (a *Application) fillDriver() {
 
 // checkDriver checks the application's driver, and returns the expansion, to which the rules for commands apply.
 func (a Application) checkDriver(field string) (Application, error) {
+	if a.Promotable && a.OCF == "" {
+		return a, &Error{Field: field + ".promotable", Problem: "belongs to ocf: other services have promote and demote"}
+	}
 	b, has := a.builtin()
 	if !has {
 		return a, nil

@@ -98,6 +98,12 @@ type Application struct {
 	// OnStopFailure has no filled default: see HoldsFailedStop.
 	OnStopFailure OnStopFailure `yaml:"on_stop_failure,omitempty" json:"on_stop_failure,omitempty"`
 
+	// OCF is a resource agent, as provider:agent, in place of Command. Config has its parameters. Promotable uses its promote and demote.
+	OCF        string `yaml:"ocf,omitempty" json:"ocf,omitempty"`
+	Promotable bool   `yaml:"promotable,omitempty" json:"promotable,omitempty"`
+	// Systemd is a unit of systemd, in place of Command.
+	Systemd string `yaml:"systemd,omitempty" json:"systemd,omitempty"`
+
 	// Promote and Demote change the role of the process, which then runs on standbys too. Follow tells a standby which member is active.
 	Promote []string `yaml:"promote,omitempty,flow" json:"promote,omitempty"`
 	Demote  []string `yaml:"demote,omitempty,flow" json:"demote,omitempty"`

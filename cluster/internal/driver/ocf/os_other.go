@@ -1,0 +1,14 @@
+//go:build !linux
+
+package ocf
+
+import (
+	"os"
+	"os/exec"
+)
+
+// No guard starts the driver here.
+
+func inGroup(*exec.Cmd) {}
+
+func tryLock(*os.File) bool { return false }
