@@ -11,8 +11,10 @@ import (
 func (s *Spec) Lint() []string {
 	l := linter{Spec: s, roster: s.roster(), warnings: s.lintElectorate(), beyond: s.beyondLoopback(), used: map[string]int{}}
 	running := map[string]bool{}
-	for _, g := range s.Groups {
+	all := make([]*Rules, len(s.Groups))
+	for i, g := range s.Groups {
 		rules := s.rules(l.roster, g)
+		all[i] = rules
 		for _, app := range rules.Run {
 			running[app] = true
 		}
@@ -26,6 +28,7 @@ func (s *Spec) Lint() []string {
 			l.warn("applications: %s: in no group, so it never starts", app)
 		}
 	}
+	l.effects(all)
 	return l.warnings
 }
 
