@@ -23,6 +23,7 @@ var ErrEnded = errors.New("app: the application has done its work")
 // An Entry is one entry into a role: what Enter needs to make its Context.
 type Entry struct {
 	Instance, Member string
+	Host             string // see Context.Host
 	Role             Role
 	Epoch            uint64
 	Lease            *lease.Lease // the member's lease; nil is never Active

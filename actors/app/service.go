@@ -29,6 +29,10 @@ type Probe struct {
 	// Unpromotable says that it must not become active, and Reason why.
 	Unpromotable bool
 	Reason       string
+	// Sync, of an active that replicates synchronously, are the members that hold every write which it has acknowledged. Only they
+	// can succeed it when it is lost. It has to keep waiting for a member until that is gone from Site.Sync.
+	Sync    []string
+	HasSync bool
 }
 
 // A Peer is the member that is active for a unit. The zero Peer is nobody.
@@ -41,10 +45,14 @@ type Peer struct {
 // A Site says which service a call is about that may come while no role is entered.
 type Site struct {
 	Instance, Member string
+	Host             string // of the address of this member
 	Epoch            uint64 // the highest of the unit that this member knows
 	Active           Peer
 	Config           Config
 	Logger           *slog.Logger
+	// Sync is the Probe.Sync that the cluster has stored for this epoch. Each activation begins with nobody.
+	Sync    []string
+	HasSync bool
 }
 
 // A Prober is an App that can tell the state of its service. It is asked if the specification gives it a probe: on every candidate of the
@@ -81,13 +89,24 @@ type Follower interface {
 	Follow(ctx *Context, active Peer) error
 }
 
-// A Detacher is a Prober whose service can outlive the process of its member.
+// A Detacher is an App whose service can outlive the process of its member. Go code needs a probe in the specification for that.
 type Detacher interface {
-	Prober
+	App
 	// Detach is called in place of Stop when a member stops in maintenance. The service keeps its role, and no lease guards that any
 	// more. The next process of the member calls Start on a new value, which has to adopt what it finds. After an error Stop follows.
 	Detach(ctx *Context) error
 }
+
+// A Maintainer is a Detacher whose service also outlives a member that is killed in maintenance.
+type Maintainer interface {
+	Detacher
+	// Maintain is called in either role when maintenance begins or ends, and again after each later Start; it may repeat itself. While it
+	// is on, no other member becomes active. When it is off, the lease has to guard the role again. An error is a crash.
+	Maintain(ctx *Context, on bool) error
+}
+
+// Host returns the host of this member's address; empty if that is not known.
+func (c *Context) Host() string { return c.entry.Host }
 
 // Peer returns who is active for the unit, as far as this member knows now. It is zero unless the specification gives an application of the
 // unit a probe or roles.

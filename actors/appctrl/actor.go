@@ -31,6 +31,11 @@ type Config struct {
 	Logger     *slog.Logger        // nil discards
 	Behind     func(time.Duration) // called by any goroutine with how far a standby is behind, first before that is reported as running; must not block; nil ignores
 
+	Host string          // see app.Context.Host
+	Peer func() app.Peer // see app.Context.Peer; nil: nobody
+	// Enters is called before each App.Start, in its goroutine, for whoever probes the value. It must not block; nil ignores.
+	Enters func(app.App, *app.Context)
+
 	// Deprecated: Set these in Limits.
 	StartTimeout, StopTimeout, Within time.Duration
 	// Deprecated: Set it in Limits.
@@ -55,7 +60,7 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// Spawn starts the controller actor of one instance. It takes Goal, Configure, Proceed, Release, Lapsed and Shutdown, by value. A stop from outside
+// Spawn starts the controller actor of one instance. It takes Goal, Configure, Proceed, Follow, Maintain, Release, Lapsed, Detach and Shutdown, by value. A stop from outside
 // is an orderly Shutdown too, a second one ends it at once: the Context is left and the instance gets its Stop on its own
 // time. The controller starts Idle and reports nothing before its first goal. Its parent is the root, or an actor of package process:
 // another one would restart a controller that panics. Spawn panics if cfg lacks Instance, App or Lease.
@@ -174,7 +179,11 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		h.leave()
 	case leaveRole:
 		h.leave()
-		ctx.Send(h.inst, &leave{gen: fx.Gen})
+		ctx.Send(h.inst, &leave{gen: fx.Gen, by: fx.By})
+	case maintain:
+		ctx.Send(h.inst, &fx)
+	case follow:
+		ctx.Send(h.inst, &fx)
 	case killInstance:
 		h.leave()
 		ctx.Stop(h.inst)
@@ -196,7 +205,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 // callback that never returns must not keep the controller from ending.
 func (h *shell) spawn(ctx actor.Context, gen uint64) {
 	h.inst = h.system.Root.SpawnPrefix(instanceProps, ctx.Self().GetId()+"/")
-	ctx.Send(h.inst, &origin{newApp: h.cfg.App, control: ctx.Self(), check: h.cfg.Check, born: gen})
+	ctx.Send(h.inst, &origin{newApp: h.cfg.App, control: ctx.Self(), check: h.cfg.Check, enters: h.cfg.Enters, born: gen})
 }
 
 func (h *shell) entry(ctx actor.Context, fx enterRole) app.Entry {
@@ -205,7 +214,7 @@ func (h *shell) entry(ctx actor.Context, fx enterRole) app.Entry {
 		Instance: h.cfg.Instance, Member: h.cfg.Member,
 		Role: fx.Start.Role, Epoch: fx.Start.Epoch,
 		Lease: h.cfg.Lease, Term: fx.Term, Config: fx.Config, StopTimeout: h.cfg.Limits.StopTimeout,
-		Behind: h.cfg.Behind, Cluster: h.cfg.Cluster, Logger: h.cfg.Logger, Self: h.inst, System: h.system,
+		Host: h.cfg.Host, Peer: h.cfg.Peer, Behind: h.cfg.Behind, Cluster: h.cfg.Cluster, Logger: h.cfg.Logger, Self: h.inst, System: h.system,
 		Fail: func(err error) {
 			ev := broke{Gen: gen, Reason: text(err), Ended: errors.Is(err, app.ErrEnded)}
 			if unwell, is := errors.AsType[*health.BrokenError](err); is {

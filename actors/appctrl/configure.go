@@ -3,7 +3,7 @@ package appctrl
 import "github.com/gendac/gendac/actors/app"
 
 // call begins the callback that a running instance is due, one at a time: the next phase of its start, or the news of a
-// configuration that it does not have. Any other instance finds that when it enters a role.
+// configuration that it does not have, or of another active. Any other instance finds that when it enters a role.
 func (t *turn) call() {
 	switch {
 	case t.Phase != Running || t.Calling:
@@ -13,6 +13,10 @@ func (t *turn) call() {
 	case t.Given != t.Config:
 		t.Given, t.Calling = t.Config, true
 		t.do(reconfigure{Gen: t.Gen, Config: t.Config}, arm{Gen: t.Gen, What: configDeadline, After: t.Limits.StartTimeout})
+	case t.mustMaintain():
+		t.maintain()
+	case t.mustFollow():
+		t.follow()
 	}
 }
 

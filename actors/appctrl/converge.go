@@ -28,7 +28,7 @@ func (t *turn) lose() {
 	case Starting:
 		t.cutStart(LeaseLost)
 	case Running:
-		t.depart(Stopping, LeaseLost)
+		t.depart(t.afterLease(), LeaseLost)
 	case Idle, Quiescing, Quiesced, Stopping, Failed, Completed: // nothing is active
 	}
 }
@@ -62,6 +62,10 @@ func (t *turn) toAbsent() bool {
 	case Running:
 		return t.depart(Stopping, "")
 	case Quiesced:
+		if t.Entered {
+			t.Handover = nil
+			return t.depart(Stopping, "")
+		}
 		t.discard(false)
 		return true
 	case Failed, Completed:
@@ -112,10 +116,10 @@ func (t *turn) toQuiesced() bool {
 func (t *turn) refuse() bool {
 	t.Spent = max(t.Spent, t.Goal.Epoch)
 	if t.Phase == Running {
-		return t.depart(Stopping, LeaseLost)
+		return t.depart(t.afterLease(), LeaseLost)
 	}
 	t.Err = LeaseLost
-	if t.Phase == Quiesced {
+	if t.Phase == Quiesced && !t.Entered {
 		t.discard(false)
 		return true
 	}
@@ -142,6 +146,9 @@ func (t *turn) enter() bool {
 	t.Phase, t.Role, t.Epoch = Starting, start.Role, start.Epoch
 	t.Term, t.Cut, t.Broken, t.Then, t.Handover = 0, false, "", Idle, nil
 	t.Given, t.Has, t.Calling, t.Step, t.Gate, t.Done = t.Config, t.Config, false, 0, 0, false
+	if t.Following != nil {
+		t.Following = &following{Active: t.Following.Active, Maintain: t.Following.Maintain}
+	}
 	if start.Role == app.Active {
 		t.Term, t.Acted = t.Goal.Term, start.Epoch
 	}
@@ -173,8 +180,9 @@ func (t *turn) depart(next Phase, why string) bool {
 // leave ends the role: the Context is revoked before anything else, then Stop is called. Next is Quiescing or Stopping.
 func (t *turn) leave(next Phase) {
 	t.Gen++
+	by := t.exit(next)
 	t.Phase, t.Calling = next, false
-	t.do(leaveRole{Gen: t.Gen}, arm{Gen: t.Gen, What: stopDeadline, After: t.Limits.StopTimeout})
+	t.do(leaveRole{Gen: t.Gen, By: by}, arm{Gen: t.Gen, What: stopDeadline, After: t.Limits.StopTimeout})
 	t.tell()
 }
 
@@ -182,7 +190,7 @@ func (t *turn) leave(next Phase) {
 func (t *turn) discard(abandon bool) {
 	t.do(killInstance{Gen: t.Born, Abandon: abandon})
 	t.Born, t.Entered, t.Cut, t.Broken, t.Handover, t.Calling = 0, false, false, "", nil, false
-	t.Phase, t.Then, t.Unstopped = t.Then, Idle, nil
+	t.Phase, t.Then, t.Unstopped, t.Demotes = t.Then, Idle, nil, false
 	if t.Phase == Idle {
 		t.Role = app.Standby
 	}
@@ -205,6 +213,9 @@ func (t *turn) settle() bool {
 func (t *turn) tell() {
 	r := Report{Instance: t.Instance, Phase: t.Phase, Role: t.Role, Epoch: t.Epoch, Handover: t.Handover, Err: t.Err, Config: t.Has}
 	r.Outdated = t.Phase == Running && !t.Calling && t.Has != t.Given
+	if t.Phase == Running {
+		r.Follows, r.Maintenance = t.follows().Done, t.follows().MaintainDone
+	}
 	if t.Unstopped != nil {
 		r.StopFailed, r.Err = true, strings.TrimPrefix(t.Err+"; "+t.Unstopped.Err, "; ")
 	}

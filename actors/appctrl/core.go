@@ -50,7 +50,10 @@ type state struct {
 	Entered bool  // a Start of the current value succeeded and no Stop followed
 	Cut     bool  // the entry under way was revoked and stops as soon as it has started
 	Done    bool  // the entry under way will be broken because it has done its work
-	Calling bool  // one of the callbacks of a running instance is under way: ConfigChanged or Phase
+	Calling bool  // one of the callbacks of a running instance is under way: ConfigChanged, Phase, Follow or Maintain
+
+	Demotes  bool // the current value is an app.Demoter: it is still Entered when it has quiesced
+	Detaches bool // the Shutdown is a Detach
 
 	Unstarted int32 // starts that failed since the instance last ran for Within
 
@@ -81,6 +84,7 @@ type state struct {
 	Told     told // of the last report
 
 	Unstopped *failedStop // nil: no stop has failed
+	Following *following  // nil: it has heard of no active
 }
 
 // An entry is one into a role, which only Running makes true.
@@ -114,6 +118,19 @@ func step(s state, in input) (state, []effect) {
 	case Shutdown:
 		t.Down = true
 		t.cutStart("")
+	case Detach:
+		t.Down, t.Detaches = true, true
+		t.cutStart("")
+	case Follow:
+		f := t.follows()
+		f.Active = ev.Active
+		t.Following = &f
+	case Maintain:
+		f := t.follows()
+		f.Maintain = ev
+		t.Following = &f
+	case followed:
+		t.followed(ev)
 	case Release:
 		t.release(ev)
 	case Proceed:
@@ -172,7 +189,7 @@ func (t *turn) started(ev started) {
 		return
 	}
 	t.do(disarm{})
-	t.Entered = true
+	t.Entered, t.Demotes = true, ev.Demotes
 	switch {
 	case t.Cut:
 		t.leave(Stopping)
@@ -202,11 +219,16 @@ func (t *turn) stopped(ev stopped) {
 		return
 	}
 	t.do(disarm{})
+	if ev.Err != "" && t.demoting() {
+		t.fail("demote: " + ev.Err)
+		t.leave(Stopping)
+		return
+	}
 	if ev.Err != "" && t.mustStop() {
 		t.hold("stop: "+ev.Err, false)
 		return
 	}
-	t.Entered, t.Unstopped = false, nil
+	t.Entered, t.Unstopped = t.demoting(), nil
 	if ev.Err != "" {
 		t.fail("stop: " + ev.Err)
 	}
@@ -271,11 +293,16 @@ func (t *turn) expired(ev expired) {
 	case ev.What == startDeadline && t.Phase == Starting:
 		t.startLost(fmt.Sprintf("start did not return within %v: abandoned", t.Limits.StartTimeout), false)
 		t.abandon()
+	case ev.What == followDeadline && t.Calling: // the end of its Context ends the call, and the service needs its Stop
+		t.crash(fmt.Sprintf("%s did not return within %v", t.informing(), t.Limits.StartTimeout), false)
 	case (ev.What == configDeadline || ev.What == phaseDeadline) && t.Calling:
 		t.crashed(fmt.Sprintf("%s did not return within %v: abandoned", callbacks[ev.What], t.Limits.StartTimeout), false)
 		t.abandon()
 	case ev.What == retryDeadline:
 		t.retryStop()
+	case ev.What == stopDeadline && t.demoting():
+		t.fail(fmt.Sprintf("demote did not return within %v", t.Limits.StopTimeout))
+		t.leave(Stopping)
 	case ev.What == stopDeadline && (t.Phase == Quiescing || t.Phase == Stopping) && t.mustStop():
 		t.hold(fmt.Sprintf("stop did not return within %v", t.Limits.StopTimeout), true)
 	case ev.What == stopDeadline && (t.Phase == Quiescing || t.Phase == Stopping):

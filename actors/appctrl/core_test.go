@@ -48,6 +48,18 @@ func retries(others func(state) []event) func(state) []event {
 	}
 }
 
+// services are the events of an application that demotes, follows and detaches, beside those of one epoch.
+func services(s state) []event {
+	return append(oneEpoch(s),
+		started{Gen: s.Gen, Demotes: true},
+		Follow{Active: app.Peer{Member: "a1", Epoch: 1}},
+		followed{Gen: s.Gen},
+		followed{Gen: s.Gen, Err: "e"},
+		expired{Gen: s.Gen, What: followDeadline},
+		Detach{},
+	)
+}
+
 func oneEpoch(s state) []event {
 	return slices.DeleteFunc(alphabet(s), func(ev event) bool {
 		g, is := ev.(Goal)
@@ -81,19 +93,19 @@ func alphabet(s state) []event {
 
 // shape tells states apart that may behave differently: errors and generations count only as far as they are compared.
 type shape struct {
-	phase, then                Phase
-	role, ran                  app.Role
-	running                    bool
-	want                       Want
-	epoch, goal, acted, spent  uint64
-	ranEpoch                   uint64
-	goalTerm, lapsed, term     lease.Term
-	down, ended, born, entered bool
-	cut, broken                bool
-	news, calling, done        bool
-	step, gate                 int
-	crashes, unstarted         int
-	unstopped                  bool
+	phase, then                 Phase
+	role, ran                   app.Role
+	running                     bool
+	want                        Want
+	epoch, goal, acted, spent   uint64
+	ranEpoch                    uint64
+	goalTerm, lapsed, term      lease.Term
+	down, ended, born, entered  bool
+	cut, broken                 bool
+	news, calling, done         bool
+	step, gate                  int
+	crashes, unstarted          int
+	unstopped, demotes, follows bool
 }
 
 func shapeOf(s state) shape {
@@ -101,6 +113,7 @@ func shapeOf(s state) shape {
 	return shape{
 		s.Phase, s.Then, s.Role, s.Ran.Role, s.Ran.Running, s.Goal.Want, s.Epoch, s.Goal.Epoch, s.Acted, s.Spent, s.Ran.Epoch,
 		s.Goal.Term, s.Lapsed, s.Term, s.Down, s.Ended, s.Born != 0, s.Entered, s.Cut, s.Broken != "", news, s.Calling, s.Done, s.Step, s.Gate, len(s.Crashes), int(s.Unstarted), s.Unstopped != nil,
+		s.Demotes, s.Following != nil,
 	}
 }
 
@@ -163,6 +176,7 @@ func TestTheDiagramIsWhatTheMachineDoes(t *testing.T) {
 	found := map[string]map[string]bool{}
 	reachable(t, found, Limits{}, alphabet)
 	reachable(t, found, Limits{}, changes)
+	reachable(t, found, Limits{}, services)
 	reachable(t, found, Limits{Phases: []string{"open"}}, steps)
 	reachable(t, found, Limits{Restart: Transient}, ends)
 	reachable(t, found, Limits{Restart: Temporary}, changes)

@@ -21,23 +21,27 @@
 //
 //	completed Goal         -> idle starting
 //	completed Shutdown     -> idle
+//	failed    Detach       -> idle
 //	failed    Goal         -> idle starting
 //	failed    Shutdown     -> idle
 //	idle      Goal         -> starting
-//	quiesced  Goal         -> idle starting
-//	quiesced  Shutdown     -> idle
+//	quiesced  Detach       -> idle stopping
+//	quiesced  Goal         -> idle starting stopping
+//	quiesced  Shutdown     -> idle stopping
 //	quiesced  exited       -> idle
 //	quiescing Release      -> idle starting
 //	quiescing exited       -> idle starting
-//	quiescing expired      -> idle starting
-//	quiescing stopped      -> idle quiesced starting
+//	quiescing expired      -> idle starting stopping
+//	quiescing stopped      -> idle quiesced starting stopping
+//	running   Detach       -> stopping
 //	running   Goal         -> quiescing starting stopping
-//	running   Lapsed       -> stopping
+//	running   Lapsed       -> quiescing stopping
 //	running   Shutdown     -> stopping
 //	running   broke        -> stopping
 //	running   configured   -> stopping
 //	running   exited       -> completed failed starting
 //	running   expired      -> completed failed starting stopping
+//	running   followed     -> stopping
 //	running   phased       -> stopping
 //	starting  exited       -> completed failed idle
 //	starting  expired      -> completed failed idle stopping
@@ -81,6 +85,12 @@
 //
 // A goal that comes while App.Stop runs changes nothing at once. When the stop has ended, well or not, the latest goal is carried
 // out, whatever the stop was for; only after Shutdown no goal counts. The transcript a_newer_goal_waits_for_the_stop has each pair.
+//
+// # Services
+//
+// An app.Demoter quiesces by Demote, also when its lease is lost, and gets its Stop only when it is to be absent or Demote has failed. A
+// standby is told of each active that Follow names. Detach ends the controller, and leaves the service of an app.Detacher running: then
+// the last report of Idle promises nothing about that service.
 //
 // # The journal
 //

@@ -31,13 +31,16 @@ const (
 	configDeadline                 // bounds Reconfigurer.ConfigChanged
 	phaseDeadline                  // bounds Phaser.Phase
 	retryDeadline                  // ends the pause after a failed stop
+	followDeadline                 // bounds Follower.Follow and Maintainer.Maintain
 )
 
 // callbacks are those of a running instance.
 var callbacks = map[deadline]string{configDeadline: "ConfigChanged", phaseDeadline: "Phase"}
 
 // String names the callback that the deadline bounds.
-func (d deadline) String() string { return [...]string{"start", "stop", "config", "phase", "retry"}[d] }
+func (d deadline) String() string {
+	return [...]string{"start", "stop", "config", "phase", "retry", "follow"}[d]
+}
 
 type (
 	// Lapsed says that the lease term has ended. An instance that is active under it or an earlier one must stop.
@@ -65,7 +68,10 @@ type (
 		Restart bool
 	}
 	// started says that App.Start returned nil.
-	started struct{ Gen uint64 }
+	started struct {
+		Gen     uint64
+		Demotes bool `json:",omitempty"` // the value is an app.Demoter
+	}
 	// startFailed says that App.Start returned an error or panicked; Ended, that it was app.ErrEnded.
 	startFailed struct {
 		Gen   uint64
@@ -175,8 +181,11 @@ type (
 	}
 	// revoke leaves the current Context, so that it is never Active again, and calls nothing.
 	revoke struct{ Gen uint64 }
-	// leaveRole leaves the current Context and then calls App.Stop with it; Stopped follows.
-	leaveRole struct{ Gen uint64 }
+	// leaveRole leaves the current Context and then calls App.Stop with it, or what takes its place; Stopped follows.
+	leaveRole struct {
+		Gen uint64
+		By  exit
+	}
 	// killInstance leaves the current Context and forgets the actor spawned as Gen, which ends once its callback, if
 	// one is running, has returned. Abandon says that one is, against its deadline.
 	killInstance struct {
@@ -213,7 +222,7 @@ func (e spawnInstance) String() string { return fmt.Sprintf("spawn #%d", e.Gen) 
 func (e enterPhase) String() string    { return fmt.Sprintf("call Phase #%d %s", e.Gen, e.Name) }
 func (e reconfigure) String() string   { return fmt.Sprintf("configure #%d %s", e.Gen, e.Config) }
 func (e revoke) String() string        { return fmt.Sprintf("revoke context #%d", e.Gen) }
-func (e leaveRole) String() string     { return fmt.Sprintf("leave and call Stop #%d", e.Gen) }
+func (e leaveRole) String() string     { return fmt.Sprintf("leave and call %v #%d", e.By, e.Gen) }
 func (e arm) String() string           { return fmt.Sprintf("arm %v #%d %v", e.What, e.Gen, e.After) }
 func (disarm) String() string          { return "disarm" }
 func (e tellReport) String() string    { return "report " + e.Report.String() }

@@ -138,7 +138,9 @@ type Report struct {
 	Outdated bool       // it is active by an earlier configuration than it was given, and has to start again for that
 	Err      string     // why it is Failed, Idle against its goal, Quiesced without its handover, or being restarted
 
-	StopFailed bool // it stays Quiescing or Stopping because of Err: see Limits.RetryStop
+	StopFailed  bool   // it stays Quiescing or Stopping because of Err: see Limits.RetryStop
+	Follows     uint64 // the epoch of the latest active that it has followed since it came to stand by
+	Maintenance uint64 // the number of the latest Maintain that it has carried out in this role
 }
 
 // String is the report without its handover bytes.
@@ -154,6 +156,12 @@ func (r Report) String() string {
 	if r.Step > 0 {
 		s += fmt.Sprintf(" #%d step=%d", r.Gen, r.Step)
 	}
+	if r.Follows > 0 {
+		s += fmt.Sprintf(" follows=e%d", r.Follows)
+	}
+	if r.Maintenance > 0 {
+		s += fmt.Sprintf(" maintenance=%d", r.Maintenance)
+	}
 	if r.Outdated {
 		s += " outdated"
 	}
@@ -168,16 +176,18 @@ func (r Report) String() string {
 
 // told is what makes a report a new one.
 type told struct {
-	Phase    Phase
-	Role     app.Role
-	Outdated bool
-	Epoch    uint64
-	Gen      uint64
-	Step     int
-	Config   app.Config
-	Err      string
+	Phase       Phase
+	Role        app.Role
+	Outdated    bool
+	Epoch       uint64
+	Follows     uint64
+	Maintenance uint64
+	Gen         uint64
+	Step        int
+	Config      app.Config
+	Err         string
 }
 
 func (r Report) told() told {
-	return told{Phase: r.Phase, Role: r.Role, Outdated: r.Outdated, Epoch: r.Epoch, Gen: r.Gen, Step: r.Step, Config: r.Config, Err: r.Err}
+	return told{Phase: r.Phase, Role: r.Role, Outdated: r.Outdated, Epoch: r.Epoch, Follows: r.Follows, Maintenance: r.Maintenance, Gen: r.Gen, Step: r.Step, Config: r.Config, Err: r.Err}
 }

@@ -32,7 +32,10 @@ type (
 		config app.Config
 	}
 	// leave orders it to call App.Stop with the Context of the latest entry.
-	leave struct{ gen uint64 }
+	leave struct {
+		gen uint64
+		by  exit
+	}
 )
 
 // An origin is the first message of an instance. It comes from the controller, before anybody else knows the PID.
@@ -40,6 +43,7 @@ type origin struct {
 	newApp  func() app.App
 	control *actor.PID
 	check   *health.Check
+	enters  func(app.App, *app.Context)
 	born    uint64 // the generation that it was spawned as
 }
 
@@ -74,6 +78,10 @@ func (i *instance) Receive(c actor.Context) {
 		i.pass(c, msg)
 	case *adopt:
 		i.adopt(c, msg)
+	case *maintain:
+		i.maintain(c, msg)
+	case *follow:
+		i.follow(c, msg)
 	case *leave:
 		i.leave(c, msg)
 	case *actor.Stopping: // abandoned or killed: a started value still gets its Stop
@@ -107,6 +115,9 @@ func (i *instance) enter(c actor.Context, msg *enter) {
 		if i.app == nil {
 			i.app = i.newApp()
 		}
+		if i.enters != nil {
+			i.enters(i.app, msg.ctx)
+		}
 		return i.app.Start(msg.ctx, msg.start)
 	})
 	if err != nil {
@@ -115,7 +126,8 @@ func (i *instance) enter(c actor.Context, msg *enter) {
 	}
 	i.entered, i.serves = true, true
 	i.watch = i.check.Begin(msg.ctx, i.app)
-	c.Send(i.control, started{Gen: msg.gen})
+	_, demotes := i.app.(app.Demoter)
+	c.Send(i.control, started{Gen: msg.gen, Demotes: demotes})
 }
 
 func (i *instance) pass(c actor.Context, msg *pass) {
@@ -139,11 +151,16 @@ func (i *instance) adopt(c actor.Context, msg *adopt) {
 
 func (i *instance) leave(c actor.Context, msg *leave) {
 	done := stopped{Gen: msg.gen}
-	handover, err := i.stop()
+	var err error
+	switch {
+	case msg.by == byDemote:
+		err = i.demote()
+	case msg.by != byDetach || !i.detach():
+		done.Handover, err = i.stop()
+	}
 	if err != nil {
 		done.Err = err.Error()
 	}
-	done.Handover = handover
 	c.Send(i.control, done)
 }
 

@@ -101,7 +101,15 @@ func (s *script) event(t *testing.T, d *datadriven.TestData) event {
 	case "configured":
 		return configured{Gen: gen, Err: text, Restart: text == "restart"}
 	case "started":
-		return started{Gen: gen}
+		return started{Gen: gen, Demotes: d.HasArg("demotes")}
+	case "follow": // "follow a1 e3"
+		return Follow{Active: app.Peer{Member: d.CmdArgs[0].Key, Epoch: number(t, d.CmdArgs[1].Key[1:])}}
+	case "maintain": // "maintain 1 on"
+		return Maintain{Number: number(t, d.CmdArgs[0].Key), On: d.HasArg("on")}
+	case "followed":
+		return followed{Gen: gen, Err: text}
+	case "detach":
+		return Detach{}
 	case "start-failed":
 		return startFailed{Gen: gen, Err: text, Ended: text == "done"}
 	case "stopped":
@@ -111,7 +119,7 @@ func (s *script) event(t *testing.T, d *datadriven.TestData) event {
 	case "exited":
 		return exited{Gen: gen, Reason: text}
 	case "expired":
-		return expired{Gen: gen, What: map[string]deadline{"start": startDeadline, "stop": stopDeadline, "config": configDeadline, "phase": phaseDeadline}[d.CmdArgs[0].Key]}
+		return expired{Gen: gen, What: map[string]deadline{"start": startDeadline, "stop": stopDeadline, "config": configDeadline, "phase": phaseDeadline, "follow": followDeadline}[d.CmdArgs[0].Key]}
 	}
 	d.Fatalf(t, "unknown command %q", d.Cmd)
 	return nil
