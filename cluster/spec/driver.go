@@ -23,7 +23,7 @@ type builtin struct {
 
 // builtins are all drivers.
 func builtins() []builtin {
-	return []builtin{ocfDriver(), systemdDriver()}
+	return []builtin{ocfDriver(), systemdDriver(), postgresDriver(), redisDriver()}
 }
 
 // builtin returns the application's driver, if it has one.

@@ -110,6 +110,10 @@ type Application struct {
 	Follow  []string `yaml:"follow,omitempty,flow" json:"follow,omitempty"`
 	// Probe asks each candidate for the role and position of its service.
 	Probe *Probe `yaml:"probe,omitempty" json:"probe,omitempty"`
+
+	// Postgres and Redis stand for a command with roles and a probe.
+	Postgres *Postgres `yaml:"postgres,omitempty" json:"postgres,omitempty"`
+	Redis    *Redis    `yaml:"redis,omitempty" json:"redis,omitempty"`
 }
 
 // Failover is what counts as the end of an instance whose member is gone.

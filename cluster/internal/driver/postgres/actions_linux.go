@@ -1,0 +1,127 @@
+package postgres
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"github.com/gendac/gendac/cluster/internal/driver"
+	"github.com/gendac/gendac/cluster/internal/driver/recipe"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+func init() { driver.Serve("postgres", run) }
+
+// A request goes from a hook to the keeper. After an upgrade in maintenance the two are of different releases: only add fields.
+type request struct {
+	Action string
+	Active recipe.Activation // for promote and follow
+	Stored string            // for probe: the synchronous standby that the cluster has on record
+}
+
+type reply struct{ Line, Error string }
+
+// errNoKeeper says that nobody listens at the keeper's socket.
+var errNoKeeper = errors.New("the keeper does not run")
+
+// run does one action. The member bounds each by killing it.
+func run(action string, a spec.Application) error {
+	if a.Postgres == nil {
+		return errors.New("the application has no field postgres")
+	}
+	s, err := newSite(*a.Postgres)
+	if err != nil {
+		return err
+	}
+	ctx := context.Background()
+	r := request{Action: action, Active: recipe.Active(), Stored: os.Getenv("GENDAC_SYNC")}
+	switch action {
+	case "run":
+		ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
+		defer stop()
+		return keep(ctx, s)
+	case "promote":
+		r.Active = recipe.Own()
+	}
+	line, err := s.call(r)
+	if errors.Is(err, errNoKeeper) {
+		switch action {
+		case "probe":
+			var report recipe.Report
+			report, err = s.probeUnkept(ctx)
+			line = report.String()
+		case "demote":
+			err = s.stopStray(ctx)
+		}
+	}
+	if err == nil && line != "" {
+		fmt.Println(line)
+	}
+	return err
+}
+
+func (s site) call(r request) (string, error) {
+	conn, err := net.Dial("unix", s.path("run", "keeper"))
+	if errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ECONNREFUSED) {
+		return "", errNoKeeper
+	} else if err != nil {
+		return "", err
+	}
+	defer conn.Close()
+	var answer reply
+	if err := errors.Join(json.NewEncoder(conn).Encode(r), json.NewDecoder(conn).Decode(&answer)); err != nil {
+		return "", fmt.Errorf("the keeper has not answered: %w", err)
+	}
+	if answer.Error != "" {
+		return "", errors.New(answer.Error)
+	}
+	return answer.Line, nil
+}
+
+// answer serves one hook. What it has asked for ends with it, so a promotion does not outlive the order.
+func (k *keeper) answer(ctx context.Context, conn net.Conn) {
+	defer conn.Close()
+	var r request
+	_ = conn.SetReadDeadline(time.Now().Add(time.Minute))
+	if json.NewDecoder(io.LimitReader(conn, 1<<16)).Decode(&r) != nil {
+		return
+	}
+	_ = conn.SetReadDeadline(time.Time{})
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		_, _ = io.Copy(io.Discard, conn)
+		cancel()
+	}()
+	var answer reply
+	var err error
+	switch r.Action {
+	case "probe":
+		var report recipe.Report
+		report, err = k.probe(ctx, r.Stored)
+		answer.Line = report.String()
+	case "check":
+		if k.view().primary {
+			_, err = k.ask(ctx, "select 1")
+		}
+	case "follow":
+		err = k.follow(r.Active)
+	case "promote":
+		err = k.exclusively(ctx, func() error { return k.promote(ctx, r.Active) })
+	case "demote":
+		err = k.exclusively(ctx, func() error { return k.demote(ctx) })
+	default:
+		err = fmt.Errorf("unknown action %q", r.Action)
+	}
+	if err != nil {
+		answer.Error = err.Error()
+	}
+	_ = json.NewEncoder(conn).Encode(answer) // the hook may be gone
+}

@@ -1,0 +1,112 @@
+package postgres
+
+import (
+	"bufio"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+)
+
+// maxMessage bounds what the server may send at once. The driver's queries have short answers.
+const maxMessage = 1 << 20
+
+// ask runs statements on the server of this machine, one by one, and returns the rows of all. NULL is empty. It connects as a WAL
+// sender, which may run both SQL and IDENTIFY_SYSTEM, and gets in when clients have taken all of max_connections.
+// It knows peer authentication only. Other machines are asked through psql, which has SCRAM and TLS.
+func ask(ctx context.Context, socket, user string, statements ...string) ([][]string, error) {
+	conn, err := new(net.Dialer).DialContext(ctx, "unix", socket)
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { conn.Close() })()
+	const version = "\x00\x03\x00\x00"
+	messages := [][]byte{message("", version+"user\x00"+user+"\x00database\x00postgres\x00replication\x00database\x00application_name\x00gendac-keeper\x00"+
+		"options\x00-c synchronous_commit=local -c statement_timeout=0 -c default_transaction_read_only=off -c search_path=pg_catalog\x00\x00")}
+	for _, statement := range statements {
+		messages = append(messages, message("Q", statement+"\x00"))
+	}
+	var all [][]string
+	in := bufio.NewReader(conn)
+	for _, m := range messages {
+		if _, err := conn.Write(m); err != nil {
+			return nil, err
+		}
+		rows, err := readAnswer(in)
+		if err != nil {
+			return nil, errors.Join(ctx.Err(), err)
+		}
+		all = append(all, rows...)
+	}
+	_, _ = conn.Write(message("X", "")) // a courtesy to the server's log
+	return all, nil
+}
+
+func message(kind, body string) []byte {
+	return append(binary.BigEndian.AppendUint32([]byte(kind), uint32(4+len(body))), body...)
+}
+
+// readAnswer reads until the server is ready for a query.
+func readAnswer(in io.Reader) (rows [][]string, err error) {
+	for {
+		var head [5]byte
+		if _, err := io.ReadFull(in, head[:]); err != nil {
+			return nil, err
+		}
+		size := binary.BigEndian.Uint32(head[1:])
+		if size < 4 || size > maxMessage {
+			return nil, fmt.Errorf("the server sends a message of %d bytes", size)
+		}
+		body := make([]byte, size-4)
+		if _, err := io.ReadFull(in, body); err != nil {
+			return nil, err
+		}
+		switch head[0] {
+		case 'Z':
+			return rows, nil
+		case 'R':
+			if string(body) != "\x00\x00\x00\x00" {
+				return nil, errors.New("the server wants a password on its local socket")
+			}
+		case 'E':
+			_, text, _ := strings.Cut(string(body), "\x00M")
+			text, _, _ = strings.Cut(text, "\x00")
+			return nil, errors.New("the server says: " + text)
+		case 'D':
+			row, whole := parseRow(body)
+			if !whole {
+				return nil, errors.New("the server sends a malformed row")
+			}
+			rows = append(rows, row)
+		}
+	}
+}
+
+func parseRow(body []byte) (row []string, whole bool) {
+	if len(body) < 2 {
+		return nil, false
+	}
+	columns, body := int(binary.BigEndian.Uint16(body)), body[2:]
+	for len(body) >= 4 {
+		size := max(0, int(int32(binary.BigEndian.Uint32(body))))
+		if size > len(body)-4 {
+			return nil, false
+		}
+		row, body = append(row, string(body[4:4+size])), body[4+size:]
+	}
+	return row, len(body) == 0 && len(row) == columns
+}
+
+// shaped says whether rows begins with rows of at least these widths.
+func shaped(rows [][]string, widths ...int) error {
+	for i, width := range widths {
+		if i >= len(rows) || len(rows[i]) < width {
+			return fmt.Errorf("unexpected answer of the server: %q", rows)
+		}
+	}
+	return nil
+}

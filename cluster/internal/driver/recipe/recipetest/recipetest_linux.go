@@ -1,0 +1,234 @@
+package recipetest
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/user"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/cluster/internal/driver"
+	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// Password has what needs quoting in the servers' files.
+const Password = `a "pass:word' \`
+
+// patience bounds each wait.
+const patience = 2 * time.Minute
+
+// A Pair is two members on loopback, with one application.
+type Pair struct {
+	A, B *Member
+	Dir  string // of both, whose directories in it have their names
+	Port int
+
+	t           *testing.T
+	application spec.Application
+	user        *syscall.Credential // nil: the test's
+	epoch       int
+	active      *Member
+}
+
+// A Member runs the application's command and hooks.
+type Member struct {
+	Name, Host string
+	Env        []string // further variables
+
+	pair    *Pair
+	command *exec.Cmd
+}
+
+// New skips the test unless a program matches the pattern. The application is YAML, in which DIR and PORT are replaced.
+func New(t *testing.T, pattern, application string) *Pair {
+	t.Helper()
+	if found, _ := filepath.Glob(pattern); len(found) == 0 {
+		if os.Getenv("CI") == "true" {
+			t.Fatalf("no %s", pattern)
+		}
+		t.Skipf("no %s", pattern)
+	}
+	p := &Pair{t: t}
+	p.A, p.B = &Member{Name: "a", Host: "127.0.0.1", pair: p}, &Member{Name: "b", Host: "127.0.0.2", pair: p}
+	ports, err := porttest.Free(1)
+	p.Must(err)
+	p.Port = ports[0]
+	p.Dir, err = os.MkdirTemp("", "recipe") // that of the test is too long for a socket, and private
+	p.Must(err)
+	t.Cleanup(func() {
+		for _, m := range []*Member{p.A, p.B} {
+			m.Kill()
+			if log, _ := os.ReadFile(m.Path() + ".log"); t.Failed() {
+				t.Logf("the log of %s:\n%s", m.Name, log[max(0, len(log)-3000):])
+			}
+		}
+		p.Must(os.RemoveAll(p.Dir))
+	})
+	application = strings.NewReplacer("DIR", p.Dir+"/${member}", "PORT", strconv.Itoa(p.Port)).Replace(application)
+	s, err := spec.Parse([]byte("cluster: c\nmembers: {a: {}}\napplications:\n  db: " + application))
+	p.Must(err)
+	if p.application = s.Applications["db"].Expanded(); p.application.User != "" {
+		who, err := user.Lookup(p.application.User)
+		p.Must(err)
+		uid, _ := strconv.Atoi(who.Uid)
+		gid, _ := strconv.Atoi(who.Gid)
+		p.user = &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}
+		p.Must(os.Chown(p.Dir, uid, gid))
+	}
+	return p
+}
+
+// Must ends the test on an error.
+func (p *Pair) Must(err error) {
+	p.t.Helper()
+	if err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+// Await returns when what look returns matches.
+func (p *Pair) Await(pattern string, look func() string) string {
+	p.t.Helper()
+	for deadline := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
+		got := look()
+		if regexp.MustCompile(pattern).MatchString(got) {
+			return got
+		}
+		if time.Now().After(deadline) {
+			p.t.Fatalf("got %q, want %s", got, pattern)
+		}
+	}
+}
+
+// Path is a file in the member's directory.
+func (m *Member) Path(names ...string) string {
+	return filepath.Join(append([]string{m.pair.Dir, m.Name}, names...)...)
+}
+
+func (m *Member) prepare(ctx context.Context, argv []string) *exec.Cmd {
+	p := m.pair
+	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
+	cmd.Dir, cmd.SysProcAttr = "/", &syscall.SysProcAttr{Credential: p.user}
+	cmd.Env = []string{
+		"PATH=" + os.Getenv("PATH"), "GORACE=atexit_sleep_ms=0", driver.Password + "=" + Password, driver.Settings + "=" + p.application.Env[driver.Settings],
+		"GENDAC_MEMBER=" + m.Name, "GENDAC_ADDR=" + m.Host, "GENDAC_EPOCH=" + strconv.Itoa(p.epoch),
+	}
+	if p.active != nil {
+		cmd.Env = append(cmd.Env, "GENDAC_ACTIVE="+p.active.Name, "GENDAC_ACTIVE_ADDR="+p.active.Host)
+	}
+	cmd.Env = append(cmd.Env, m.Env...)
+	return cmd
+}
+
+// Run runs a program as the server's user. It returns the output, and behind it the error.
+func (m *Member) Run(argv ...string) string {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	out, err := m.prepare(ctx, argv).CombinedOutput()
+	if err != nil {
+		return fmt.Sprintf("%s (%v)", out, err)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+func (m *Member) hook(argv []string) {
+	m.pair.t.Helper()
+	if out := m.Run(argv...); out != "" {
+		m.pair.t.Fatalf("%s on %s: %s", argv[2], m.Name, out)
+	}
+}
+
+// Start returns when the probe says that the command runs as a standby.
+func (m *Member) Start() {
+	m.pair.t.Helper()
+	log, err := os.OpenFile(m.Path()+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	m.pair.Must(err)
+	defer log.Close()
+	m.command = m.prepare(context.Background(), m.pair.application.Command)
+	m.command.Stdout, m.command.Stderr = log, log
+	m.pair.Must(m.command.Start())
+	m.Await("^role=standby")
+}
+
+// Kill ends the command and its descendants, as a guard does.
+func (m *Member) Kill() {
+	if m.command != nil {
+		kill(m.command.Process.Pid)
+		_ = m.command.Wait() // it reports the signal
+		m.command = nil
+	}
+}
+
+func kill(pid int) {
+	_ = syscall.Kill(pid, syscall.SIGSTOP) // no more children; it fails for one that has ended
+	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid))
+	for _, list := range lists {
+		text, _ := os.ReadFile(list)
+		for child := range strings.FieldsSeq(string(text)) {
+			if id, err := strconv.Atoi(child); err == nil {
+				kill(id)
+			}
+		}
+	}
+	_ = syscall.Kill(pid, syscall.SIGKILL)
+}
+
+// Promote begins a new epoch on the member.
+func (m *Member) Promote() {
+	m.pair.t.Helper()
+	m.pair.epoch++
+	m.Resume()
+}
+
+// Resume promotes in the present epoch, as a restart in place does.
+func (m *Member) Resume() {
+	m.pair.t.Helper()
+	m.pair.active = m
+	m.hook(m.pair.application.Promote)
+}
+
+// Demote runs that hook.
+func (m *Member) Demote() {
+	m.pair.t.Helper()
+	m.hook(m.pair.application.Demote)
+}
+
+// Follow tells the member of the one that was last promoted.
+func (m *Member) Follow() {
+	m.pair.t.Helper()
+	m.hook(m.pair.application.Follow)
+}
+
+// Probe returns the probe's line.
+func (m *Member) Probe() string { return m.Run(m.pair.application.Probe.Command...) }
+
+// Await returns the first line of the probe that matches.
+func (m *Member) Await(pattern string) string {
+	m.pair.t.Helper()
+	return m.pair.Await(pattern, m.Probe)
+}
+
+// Position returns the position that the probe reports at once.
+func (m *Member) Position() (position uint64) {
+	m.pair.t.Helper()
+	line := m.Probe()
+	_, rest, _ := strings.Cut(line, "position=")
+	if _, err := fmt.Sscan(rest, &position); err != nil {
+		m.pair.t.Fatalf("%s reports no position: %s", m.Name, line)
+	}
+	return position
+}
+
+// Reach returns when the member has at least this position.
+func (m *Member) Reach(position uint64) {
+	m.pair.t.Helper()
+	m.pair.Await("true", func() string { return strconv.FormatBool(m.Position() >= position) })
+}

@@ -1,0 +1,9 @@
+// Package redis is the driver of "redis:": a Redis primary on the active member, and replicas on the standbys.
+//
+// The application's command becomes redis-server, which starts as a replica of nobody. Hooks and probe are single commands to it. Beside
+// Redis's own files, the directory has run, with the generated configuration and three notes:
+//
+//	heard    the last activation that this member knows of, which may be its own
+//	joined   the last one whose history the data is known to be on
+//	offset   the last position as a primary; Redis forgets it when it restarts from its append-only file
+package redis

@@ -1,0 +1,257 @@
+package redis
+
+import (
+	"bufio"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/gendac/gendac/cluster/internal/driver"
+	"github.com/gendac/gendac/cluster/internal/driver/recipe"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+func init() { driver.Serve("redis", run) }
+
+// A replica of nobody has a primary at which nothing can listen: Redis has no other way to refuse writes.
+const nobodyHost, nobodyPort = "127.0.0.1", "0"
+
+// errStopped says that no server listens.
+var errStopped = errors.New("the server does not run")
+
+// A site is the database's directory on this member.
+type site struct{ spec.Redis }
+
+// run does one action. The member bounds each by killing it.
+func run(action string, a spec.Application) error {
+	if a.Redis == nil {
+		return errors.New("the application has no field redis")
+	}
+	s := site{*a.Redis}
+	s.Directory, s.Port = recipe.Expand(s.Directory), cmp.Or(s.Port, 6379)
+	switch action {
+	case "run":
+		return s.become()
+	case "promote":
+		return s.promote()
+	case "demote":
+		if _, err := s.ask("REPLICAOF", nobodyHost, nobodyPort); !errors.Is(err, errStopped) { // its replicas still get what it has
+			return err
+		}
+		return nil
+	case "follow":
+		return s.follow(recipe.Active())
+	case "check":
+		_, err := s.ask("INFO", "server") // it answers this while it loads
+		return err
+	case "probe":
+		report, err := s.probe()
+		if err == nil {
+			fmt.Println(report)
+		}
+		return err
+	}
+	return fmt.Errorf("unknown action %q", action)
+}
+
+func (s site) path(names ...string) string {
+	return filepath.Join(append([]string{s.Directory}, names...)...)
+}
+
+// note reads one of the notes. One that is not there is empty.
+func (s site) note(name string) (string, error) {
+	text, err := os.ReadFile(s.path("run", name))
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	return string(text), err
+}
+
+func (s site) write(name, text string) error { return recipe.Write(s.path("run", name), []byte(text)) }
+
+func key(a recipe.Activation) string { return a.Member + " " + a.Epoch + " " + a.Host }
+
+// become writes the configuration, and replaces this process by the server.
+func (s site) become() error {
+	program, err := exec.LookPath(filepath.Join(s.Bin, "redis-server"))
+	if err != nil {
+		return fmt.Errorf("install the package redis-server, or set bin: %w", err)
+	}
+	password, err := recipe.Password()
+	if err != nil {
+		return err
+	}
+	if len(s.path("run", "socket")) >= len(syscall.RawSockaddrUnix{}.Path) {
+		return fmt.Errorf("the directory %s is too long for a socket in it", s.Directory)
+	}
+	if err := os.MkdirAll(s.path("run"), 0o700); err != nil {
+		return fmt.Errorf("give the directory to the server's user: %w", err)
+	}
+	if !recipe.Exists(s.path("appendonlydir")) {
+		if recipe.Exists(s.path("dump.rdb")) {
+			return fmt.Errorf("%s would be ignored and overwritten: start Redis on it once, and CONFIG SET appendonly yes", s.path("dump.rdb"))
+		}
+		if err := errors.Join(s.write("joined", ""), s.write("offset", "")); err != nil { // they speak of data that is gone
+			return err
+		}
+	}
+	settings := map[string]string{"save": `""`, "repl-diskless-sync-delay": "0", "repl-backlog-size": "64mb", "repl-timeout": "10", "repl-ping-replica-period": "1"}
+	for name, value := range s.Settings {
+		settings[name] = recipe.Expand(value)
+	}
+	var text string
+	for _, name := range slices.Sorted(maps.Keys(settings)) {
+		text += name + " " + settings[name] + "\n"
+	}
+	quote := func(word string) string { return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(word) + `"` }
+	text += fmt.Sprintf("port %d\ndir %s\nunixsocket %s\nrequirepass %s\nmasterauth %[4]s\nappendonly yes\nrepl-backlog-ttl 0\nreplicaof %s %s\n",
+		s.Port, quote(s.Directory), quote(s.path("run", "socket")), quote(password), nobodyHost, nobodyPort)
+	if err := errors.Join(s.write("redis.conf", text), s.write("password", password)); err != nil {
+		return err
+	}
+	return syscall.Exec(program, []string{program, s.path("run", "redis.conf")}, os.Environ())
+}
+
+// ask sends one command, with the password that the server was started with.
+func (s site) ask(command ...string) (string, error) {
+	conn, err := net.Dial("unix", s.path("run", "socket"))
+	if errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ECONNREFUSED) {
+		return "", errStopped
+	} else if err != nil {
+		return "", err
+	}
+	defer conn.Close()
+	password, err := s.note("password")
+	if err != nil {
+		return "", err
+	}
+	if _, err := io.WriteString(conn, encode("AUTH", password)+encode(command...)); err != nil {
+		return "", err
+	}
+	in := bufio.NewReader(conn)
+	if _, err := readReply(in); err != nil {
+		return "", err
+	}
+	return readReply(in)
+}
+
+func (s site) info() (info, error) {
+	text, err := s.ask("INFO", "persistence", "replication", "keyspace")
+	return parseInfo(text), err
+}
+
+// loaded waits until the server has read its files.
+func (s site) loaded() (info, error) {
+	for ; ; time.Sleep(20 * time.Millisecond) {
+		if i, err := s.info(); err != nil || i["loading"] != "1" {
+			return i, err
+		}
+	}
+}
+
+func (s site) promote() error {
+	heard, err1 := s.note("heard")
+	joined, err2 := s.note("joined")
+	if _, err := s.loaded(); errors.Join(err, err1, err2) != nil {
+		return errors.Join(err, err1, err2)
+	}
+	if heard == key(recipe.Own()) && joined != heard { // a restart in place, for which nobody has asked the probe
+		return fmt.Errorf("the data in %s is gone", s.Directory)
+	}
+	if _, err := s.ask("REPLICAOF", "NO", "ONE"); err != nil {
+		return err
+	}
+	return errors.Join(s.write("joined", key(recipe.Own())), s.write("heard", key(recipe.Own())))
+}
+
+// follow makes the server a replica of the active, whose data then replaces its own. So it refuses data that was never the unit's.
+func (s site) follow(active recipe.Activation) error {
+	if !active.Elsewhere() {
+		return nil
+	}
+	heard, err := s.note("heard")
+	if err != nil {
+		return err
+	}
+	if heard == "" {
+		if i, err := s.loaded(); err != nil {
+			return err
+		} else if i.hasKeys() {
+			return fmt.Errorf("the data of %s would replace other data in %s: move that away, or make this member active", active.Member, s.Directory)
+		}
+	}
+	if err := errors.Join(s.write("heard", key(active)), s.write("offset", "")); err != nil {
+		return err
+	}
+	_, err = s.ask("REPLICAOF", active.Host, strconv.Itoa(s.Port))
+	return err
+}
+
+// probe also keeps the notes that only it can know to be true.
+func (s site) probe() (recipe.Report, error) {
+	heard, err1 := s.note("heard")
+	joined, err2 := s.note("joined")
+	saved, err3 := s.note("offset")
+	i, err := s.info()
+	report := recipe.Report{Role: recipe.Standby}
+	if errors.Is(err, errStopped) {
+		report.Role, err = recipe.Stopped, nil
+	}
+	if err := errors.Join(err, err1, err2, err3); err != nil {
+		return report, err
+	}
+	offset := i.number("master_repl_offset")
+	member, _, _ := strings.Cut(heard, " ")
+	switch {
+	case i["role"] == "master":
+		report.Role, report.Position = recipe.Primary, &offset
+		if now := strconv.FormatUint(offset, 10); now != saved && member == recipe.Own().Member {
+			err = s.write("offset", now)
+		}
+	case i["master_link_status"] == "up" && strings.HasSuffix(heard, " "+i["master_host"]):
+		report.Position = &offset
+		report.Lag = new(time.Duration(max(1, i.number("master_last_io_seconds_ago"))-1) * time.Second) // an idle primary pings each second
+		if joined != heard {
+			err = s.write("joined", heard)
+		}
+	case heard == "":
+		if i.hasKeys() || report.Role == recipe.Stopped && s.hasData() {
+			report.Position = new(uint64(1)) // at the first start, data beats none
+		}
+	case heard != joined:
+		report.Unfit = "it has not yet replicated from " + member
+	case i["loading"] == "1":
+		report.Unfit = "it is loading its data"
+	case offset > 0:
+		report.Position = &offset
+	case member != recipe.Own().Member:
+		report.Unfit = "it has restarted, and does not know how far it had replicated"
+	default:
+		if at, err := strconv.ParseUint(saved, 10, 64); err == nil {
+			report.Position = &at
+		}
+	}
+	return report, err
+}
+
+// hasData says whether the append-only files are more than those of an empty server.
+func (s site) hasData() bool {
+	const emptyBase = 200 // bytes of a snapshot's header
+	files, _ := filepath.Glob(s.path("appendonlydir", "*"))
+	return slices.ContainsFunc(files, func(name string) bool {
+		f, err := os.Stat(name)
+		return err == nil && (f.Size() > emptyBase || strings.HasSuffix(name, ".aof") && f.Size() > 0)
+	})
+}

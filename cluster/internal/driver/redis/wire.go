@@ -1,0 +1,75 @@
+package redis
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+)
+
+// maxReply bounds what the server may send. The driver's commands have short replies.
+const maxReply = 1 << 20
+
+// A refusal is an error reply.
+type refusal string
+
+func (r refusal) Error() string { return "the server says: " + string(r) }
+
+func encode(command ...string) string {
+	text := fmt.Sprintf("*%d\r\n", len(command))
+	for _, word := range command {
+		text += fmt.Sprintf("$%d\r\n%s\r\n", len(word), word)
+	}
+	return text
+}
+
+// readReply reads a reply that is a string, a number or an error.
+func readReply(in *bufio.Reader) (string, error) {
+	head, err := in.ReadSlice('\n')
+	if err != nil {
+		return "", err
+	}
+	rest := strings.TrimSpace(string(head[1:]))
+	switch head[0] {
+	case '+', ':':
+		return rest, nil
+	case '-':
+		return "", refusal(rest)
+	case '$':
+		if size, err := strconv.Atoi(rest); err == nil && size >= 0 && size <= maxReply {
+			body := make([]byte, size+2)
+			_, err := io.ReadFull(in, body)
+			return string(body[:size]), err
+		}
+	}
+	return "", fmt.Errorf("unexpected reply %q", head)
+}
+
+// info is the reply to INFO.
+type info map[string]string
+
+func parseInfo(text string) info {
+	i := info{}
+	for line := range strings.Lines(text) {
+		if name, value, has := strings.Cut(strings.TrimSpace(line), ":"); has {
+			i[name] = value
+		}
+	}
+	return i
+}
+
+// number is zero for what is absent or negative.
+func (i info) number(name string) uint64 {
+	n, _ := strconv.ParseUint(i[name], 10, 64)
+	return n
+}
+
+func (i info) hasKeys() bool {
+	for name := range i {
+		if strings.HasPrefix(name, "db") {
+			return true
+		}
+	}
+	return false
+}
