@@ -20,11 +20,12 @@ type around struct {
 	Within int64    `json:"within"`           // nanoseconds that each of the two may take
 	Lease  int64    `json:"lease,omitempty"`  // nanoseconds that were left of it at the start
 	Obeyed bool     `json:"obeyed,omitempty"` // for undo: the command ended when it was asked to
+	Roles  bool     `json:"roles,omitempty"`  // the command starts as a standby; the deadline and VIP come with its promotion
 }
 
 // none says whether nothing is left to do when the command has ended.
 func (a around) none() bool {
-	return len(a.Start) == 0 && len(a.Stop) == 0 && len(a.Lost) == 0 && a.VIP == nil
+	return len(a.Start) == 0 && len(a.Stop) == 0 && len(a.Lost) == 0 && a.VIP == nil && !a.Roles
 }
 
 // last is what runs in the end, and its name in the specification.

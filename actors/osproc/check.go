@@ -24,7 +24,7 @@ type Check struct {
 	Get string
 }
 
-// checked is an application with a Check.
+// checked is an application that may have a Check.
 type checked struct {
 	application
 	entered atomic.Pointer[entry] // with a process; nil: nothing runs
@@ -56,7 +56,7 @@ func (c *checked) Stop(ctx *app.Context) ([]byte, error) {
 // Health asks the process, if one runs.
 func (c *checked) Health(ctx context.Context) error {
 	e := c.entered.Load()
-	if e == nil {
+	if e == nil || c.cfg.Check == nil {
 		return nil
 	}
 	return c.cfg.ask(ctx, *c.cfg.Check, *e)

@@ -15,13 +15,19 @@ type children struct {
 	tree    *tree.Tree
 	mu      sync.Mutex
 	waiting map[int]chan<- int // for the exit status, by process id
+	reaping bool
 }
 
 // start starts a process in a group of its own, which dies with the guard. Its exit status comes once.
 func (c *children) start(part tree.Part, cmd *exec.Cmd) (exit <-chan int, err error) {
+	return c.track(cmd, func() error { return c.tree.Start(part, cmd) })
+}
+
+// track has start start a process, and tells its exit status.
+func (c *children) track(cmd *exec.Cmd, start func() error) (exit <-chan int, err error) {
 	c.mu.Lock() // until its end can be told
 	defer c.mu.Unlock()
-	if err := c.tree.Start(part, cmd); err != nil {
+	if err := start(); err != nil {
 		return nil, err
 	}
 	told := make(chan int, 1)
@@ -29,7 +35,10 @@ func (c *children) start(part tree.Part, cmd *exec.Cmd) (exit <-chan int, err er
 		c.waiting = map[int]chan<- int{}
 	}
 	c.waiting[cmd.Process.Pid] = told
-	go c.reap()
+	if !c.reaping {
+		c.reaping = true
+		go c.reap()
+	}
 	return told, nil
 }
 
@@ -41,13 +50,23 @@ func (c *children) reap() {
 		switch {
 		case errors.Is(err, unix.EINTR):
 		case err != nil:
-			return // there are none left
+			if c.rest() { // there are none left
+				return
+			}
 		case status.Signaled():
 			c.tell(pid, 128+int(status.Signal()))
 		case status.Exited():
 			c.tell(pid, status.ExitStatus())
 		}
 	}
+}
+
+// rest ends the reaping unless a process has just been started.
+func (c *children) rest() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.reaping = len(c.waiting) > 0
+	return !c.reaping
 }
 
 func (c *children) tell(pid, status int) {

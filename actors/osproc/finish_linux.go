@@ -74,9 +74,9 @@ func (g *guard) runHook(command []string, env string, within time.Duration) erro
 		_, _ = io.Copy(io.MultiWriter(&said, whoever{}), r)
 	}()
 	if status, ended := g.awaitHook(exit, within); !ended {
-		err = fmt.Errorf("%s has not ended within %v", command[0], within)
+		err = fmt.Errorf("%s has not ended within %v", nameOf(command), within)
 	} else if status != 0 {
-		err = fmt.Errorf("%s ended: exit status %d", command[0], status)
+		err = fmt.Errorf("%s ended: exit status %d", nameOf(command), status)
 	}
 	g.tree.Kill(tree.Cleanup)
 	_ = r.SetReadDeadline(time.Now().Add(readOn)) // somebody else may hold the other end

@@ -22,7 +22,8 @@ import (
 )
 
 // The lines that a member writes to its guard:
-//   - until N: nanoseconds of CLOCK_BOOTTIME; zero means no deadline.
+//   - until N: nanoseconds of CLOCK_BOOTTIME; zero means no deadline. With roles, demote begins then, and a second number says when to kill.
+//   - do and a request.
 //   - term N: ask the command to end by this signal. Zero: somebody else has asked it. Without a number: SIGTERM.
 //   - kill.
 //   - signal N: for the command alone.
@@ -31,6 +32,8 @@ import (
 // The guard answers on statusFD:
 //   - ready, when it is up.
 //   - started PID (0 without a command), or failed and why, after the first line.
+//   - done and a reply.
+//   - lapsed, if it has demoted the command unasked.
 //   - because and why, if it has ended the command for a reason that the member does not know.
 //   - obeyed, if the command has ended when it was asked to.
 //   - over, and what could not be done in the end. Without that word it was killed.
@@ -43,12 +46,16 @@ const (
 	lineOver   = "over"
 	lineObeyed = "obeyed"
 	lineWhy    = "because"
+	lineDo     = "do"
+	lineDone   = "done"
+	lineLapsed = "lapsed"
 	statusFD   = 3
 )
 
 const (
 	guardTitle   = "osproc-guard" // at most 15 bytes, and not like the name of any program that has guards
 	becomeWithin = 3 * time.Second
+	maxLine      = 8 << 20 // more than the arguments and environment of a process
 )
 
 // killed is the exit status of a guard that killed the group because of the pipe or the deadline.
@@ -80,7 +87,7 @@ func GuardMain(args []string, stdin io.Reader) int {
 	}
 	runtime.LockOSThread() // Pdeathsig is bound to the thread that starts the command
 	// A signal to all processes of the member's name must not reach both.
-	_ = os.WriteFile("/proc/self/comm", []byte(guardTitle), 0)
+	retitle(guardTitle)
 	status := os.NewFile(statusFD, "status")
 	defer status.Close()
 	unix.CloseOnExec(statusFD)
@@ -102,14 +109,20 @@ func GuardMain(args []string, stdin io.Reader) int {
 		return 2
 	}
 	defer timer.close()
-	g := &guard{timer: timer, lines: make(chan string), signals: signals}
+	g := &guard{timer: timer, signals: signals, status: status, duty: d, own: os.Args[1:max(1, len(os.Args)-len(args))]}
 	if g.tree, err = tree.New(!d.around.none()); err != nil {
 		fmt.Fprintln(status, "failed", err)
 		return 2
 	}
-	go g.read(polled(stdin))
-	return g.serve(d, os.Args[1:max(1, len(os.Args)-len(args))], status)
+	if d.around.Roles {
+		g.inherited = withhold()
+	}
+	defer g.door.close()
+	g.lines = readLines(polled(stdin))
+	return g.serve(d, g.own, status)
 }
+
+func retitle(name string) { _ = os.WriteFile("/proc/self/comm", []byte(name), 0) }
 
 // serve runs the command and returns the guard's exit status. Own are the arguments that make this program a guard.
 func (g *guard) serve(d duty, own []string, status *os.File) int {
@@ -138,10 +151,18 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 		fmt.Fprintf(whoever{}, "%s: %s has exited, so its descendants are killed: run a daemon in the foreground\n", guardTitle, d.command[0])
 	}
 	g.tree.Kill(tree.Command)
-	if g.why != nil {
-		fmt.Fprintln(status, lineWhy, g.why)
+	if r := g.role; r != nil {
+		if r.active && code == killed { // on_start may have started the service
+			g.tree.Kill(tree.Setup)
+		}
+		g.obeyed = g.obeyed && !r.abandoned
 	}
-	g.finish(d.around, status)
+	if g.why != nil {
+		fmt.Fprintln(g.status, lineWhy, g.why)
+	} else if g.status != status { // the member that has adopted it is not its parent
+		fmt.Fprintln(g.status, lineWhy, "exit status", code)
+	}
+	g.finish(d.around, g.status)
 	return code
 }
 
@@ -149,8 +170,16 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 type guard struct {
 	children
 
+	duty      duty
+	own       []string // the arguments that make this program a guard
+	status    io.Writer
+	role      *role // nil: the command has none
+	door      door
+	output    streams
+	inherited []int // descriptors that the command does not get
+
 	timer   *bootTimer
-	lines   chan string // closed when the member is gone
+	lines   <-chan string // closed when the member is gone
 	signals chan os.Signal
 	exit    <-chan int // the command's exit status
 	pid     int        // of the command, and of its group
@@ -159,7 +188,7 @@ type guard struct {
 	asked   bool  // the command was asked to end
 	obeyed  bool  // and did so
 	address *held // nil: none
-	why     error // the address was lost, or the timer failed
+	why     error // the address was lost, the timer failed, or a demote did
 
 	reserve  int64 // how long the lease lasts beyond until, at least, if there is a hook
 	notSetUp bool  // on_start has failed by itself, or the start has failed before anything ran
@@ -174,11 +203,17 @@ func polled(stdin io.Reader) io.Reader {
 	return os.NewFile(uintptr(unix.Stdin), "stdin") // package os asks only a new file whether it blocks
 }
 
-func (g *guard) read(stdin io.Reader) {
-	defer close(g.lines)
-	for in := bufio.NewScanner(stdin); in.Scan(); {
-		g.lines <- in.Text()
-	}
+// readLines passes on the lines of a member. The channel is closed at their end.
+func readLines(from io.Reader) <-chan string {
+	lines := make(chan string)
+	go func() {
+		defer close(lines)
+		in := bufio.NewScanner(from)
+		for in.Buffer(nil, maxLine); in.Scan(); {
+			lines <- in.Text()
+		}
+	}()
+	return lines
 }
 
 func (g *guard) late() bool { return g.until != 0 && sinceBoot() >= g.until }
@@ -191,7 +226,7 @@ func (g *guard) start(part tree.Part, d duty, own []string) error {
 	var answer, answered *os.File
 	if d.as != "" {
 		args := slices.Concat(own, []string{argBecome, strconv.Itoa(os.Getpid()), d.as, "--"}, d.command)
-		cmd.Path, cmd.Err, cmd.Args = "/proc/self/exe", nil, append([]string{guardTitle}, args...)
+		cmd.Path, cmd.Err, cmd.Args = selfExe, nil, append([]string{guardTitle}, args...)
 		var err error
 		if answered, answer, err = os.Pipe(); err != nil {
 			return err
@@ -227,7 +262,7 @@ func (g *guard) start(part tree.Part, d duty, own []string) error {
 func (g *guard) watch() int {
 	for {
 		switch {
-		case g.late():
+		case g.late() && !g.lapse(), g.why != nil:
 			return killed
 		case g.asked && g.pid == 0:
 			g.obeyed = true
@@ -241,9 +276,15 @@ func (g *guard) watch() int {
 			g.obeyed = g.asked
 			return code
 		case line, ok := <-g.lines:
-			if !ok || !g.obey(line) {
+			if !ok && !g.orphaned() || ok && !g.obey(line) {
 				return killed
 			}
+		case told := <-g.role.outcome():
+			g.ended(told)
+		case c := <-g.door.knocks():
+			g.admit(c)
+		case <-g.door.ticks():
+			g.keepAddress()
 		case <-g.signals:
 			g.asked = true
 			g.signal(unix.SIGTERM)
@@ -262,12 +303,21 @@ func (g *guard) obey(line string) bool {
 	word, arg, _ := strings.Cut(line, " ")
 	switch word {
 	case lineUntil:
+		if g.door.maintained || g.role != nil && !g.role.active {
+			return true
+		}
+		arg, killAt, _ := strings.Cut(arg, " ")
 		until, err := strconv.ParseInt(arg, 10, 64)
+		if g.role != nil {
+			g.role.killAt, _ = strconv.ParseInt(killAt, 10, 64) // without it there is no time to demote
+		}
 		g.until, g.reserve = until, max(g.reserve, (until-sinceBoot())/reserveShare)
 		if err == nil && g.address != nil && !g.late() {
 			g.why = g.address.keep(time.Duration(until - sinceBoot()))
 		}
 		return err == nil && until >= 0 && g.why == nil
+	case lineDo:
+		return g.request(arg)
 	case lineTerm:
 		number, err := strconv.Atoi(cmp.Or(arg, "15")) // members of an earlier version send none
 		g.asked = true

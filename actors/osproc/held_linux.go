@@ -32,7 +32,7 @@ func (g *guard) begin(d duty, own []string) error {
 			return err
 		}
 	}
-	if d.around.VIP != nil {
+	if d.around.VIP != nil && !d.around.Roles {
 		if err := g.hold(d.around.VIP, time.Duration(max(d.around.Lease, g.until-sinceBoot()))); err != nil {
 			return err
 		}
@@ -64,7 +64,7 @@ func (g *guard) setUp(command []string) error {
 		return errors.New("on_start: it was told to stop")
 	}
 	g.notSetUp = status != killed
-	return fmt.Errorf("on_start: %s ended: exit status %d", command[0], status)
+	return fmt.Errorf("on_start: %s ended: exit status %d", nameOf(command), status)
 }
 
 func (g *guard) hold(v *VIP, lease time.Duration) error {

@@ -3,7 +3,6 @@ package osproc
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -28,32 +27,62 @@ const (
 	readOn      = 250 * time.Millisecond // how long output is read on after the end
 )
 
-// reserveShare is the part of each renewal that is kept for taking things down: one in so many. A larger part would end the process while the
-// members still elect the next leader.
-const reserveShare = 10
-
 // A child is a running guard and its command.
 type child struct {
-	name    string
-	cmd     *exec.Cmd
-	pid     atomic.Int64 // of the command, and of its group; zero before it has started
-	reserve atomic.Int64 // how long before the lease's end the guard begins to take things down, at least
-	mu      sync.Mutex   // one line at a time
-	control *os.File
-	ended   chan struct{} // closed when the guard has been reaped, the group is gone, and nothing is left to do
-	stopped chan struct{} // closed when stop has begun
-	told    chan struct{} // closed when its start has been logged, or has failed: what it writes comes after that
-	once    sync.Once
-	signal  syscall.Signal              // asks the command to end
-	ask     func(context.Context) error // does so in another way; nil: only the signal does
-	around  around
-	again   func(context.Context, around) *exec.Cmd // another guard of the same command
-	status  *os.File                                // where the guard says that it is over; nil: it has nothing to do in the end
-	answers *bufio.Reader                           // of status
-	left    error                                   // what could not be done in the end; set before ended is closed
-	outcome outcome                                 // likewise
-	slot    *tree.Slot                              // of the guard
-	retries bool                                    // stop has been called before
+	name        string
+	guard       *os.Process
+	reap        func() (killed bool, err error) // waits for the guard's end
+	entry       atomic.Pointer[app.Context]     // the latest, which is told of a crash
+	stopTimeout time.Duration
+	renewal     atomic.Pointer[func()] // ends the renewals; nil: there are none
+	talk        talk
+	promoted    atomic.Int64  // with roles: what was left of the lease at the promotion; zero: it is a standby
+	parted      chan struct{} // closed when it has been detached
+	complaint   last          // the end of its standard error
+	logging     sync.WaitGroup
+	pid         atomic.Int64 // of the command, and of its group; zero before it has started
+	reserve     atomic.Int64 // how long before the lease's end the guard begins to take things down, at least
+	mu          sync.Mutex   // one line at a time
+	control     io.WriteCloser
+	ended       chan struct{} // closed when the guard has been reaped, the group is gone, and nothing is left to do
+	stopped     chan struct{} // closed when stop has begun
+	told        chan struct{} // closed when its start has been logged, or has failed: what it writes comes after that
+	once        sync.Once
+	signal      syscall.Signal              // asks the command to end
+	ask         func(context.Context) error // does so in another way; nil: only the signal does
+	around      around
+	again       func(context.Context, around) *exec.Cmd // another guard of the same command
+	status      pipe                                    // where the guard answers
+	owes        bool                                    // it has something to do in the end
+	answers     *bufio.Reader                           // of status
+	left        error                                   // what could not be done in the end; set before ended is closed
+	outcome     outcome                                 // likewise
+	slot        *tree.Slot                              // of the guard
+	retries     bool                                    // stop has been called before
+}
+
+// A pipe is that, or the socket of a guard that was adopted.
+type pipe interface {
+	io.ReadCloser
+	SetReadDeadline(time.Time) error
+}
+
+func newChild(ctx *app.Context, cfg Config, does around, become settings, file *configFile, env []string) *child {
+	c := &child{
+		name: cfg.name(), around: does, signal: unix.SIGTERM, stopTimeout: cfg.stopTimeout(ctx), talk: newTalk(),
+		ended: make(chan struct{}), stopped: make(chan struct{}), told: make(chan struct{}), parted: make(chan struct{}),
+	}
+	c.entry.Store(ctx)
+	c.again = func(ctx context.Context, does around) *exec.Cmd {
+		return cfg.guard(ctx, cfg.Command, become, file, does, env)
+	}
+	if name := cfg.Stop.Signal; name != "" {
+		c.signal = unix.SignalNum("SIG" + name)
+	}
+	if command := cfg.Stop.Command; len(command) > 0 {
+		c.ask = func(ctx context.Context) error { return cfg.run(ctx, command, become, env) }
+	}
+	return c
 }
 
 // launch starts the command under a guard. The command runs when launch returns no error. With an error it returns a child if that has
@@ -66,34 +95,24 @@ func launch(ctx *app.Context, cfg Config, become settings, file *configFile, env
 	if _, err := does.firstDeadline(ctx); err != nil {
 		return nil, err
 	}
-	again := func(ctx context.Context, does around) *exec.Cmd {
-		return cfg.guard(ctx, cfg.Command, become, file, does, env)
-	}
-	c := &child{
-		name: cfg.name(), around: does, again: again, cmd: again(context.Background(), does), signal: unix.SIGTERM,
-		ended: make(chan struct{}), stopped: make(chan struct{}), told: make(chan struct{}),
-	}
-	if name := cfg.Stop.Signal; name != "" {
-		c.signal = unix.SignalNum("SIG" + name)
-	}
-	if command := cfg.Stop.Command; len(command) > 0 {
-		c.ask = func(ctx context.Context) error { return cfg.run(ctx, command, become, env) }
-	}
-	status, err := c.spawn(ctx.Logger(), func(line string) { cfg.Outputs.add(time.Now(), ctx.Instance(), line) })
+	c := newChild(ctx, cfg, does, become, file, env)
+	outputs, err := c.spawn()
 	if err != nil {
 		return nil, fmt.Errorf("osproc: guard of %s: %w", c.name, err)
 	}
-	c.answers = bufio.NewReader(status)
-	go c.wait(ctx)
-	err = c.begin(ctx, status, cfg.stopTimeout(ctx))
-	if c.status == nil {
-		status.Close()
-	}
+	c.logOutput(ctx, cfg.Outputs, outputs, [2][]byte{})
+	go c.wait()
+	err = c.begin(ctx)
+	_ = c.status.SetReadDeadline(time.Time{})
+	go c.hear()
 	if err != nil {
 		close(c.told)
 		c.once.Do(func() { close(c.stopped) })
 		c.control.Close() // ends the guard, and with it the command
 		<-c.ended
+		if len(cfg.OnStart) > 0 {
+			err = c.explain(err)
+		}
 		if c.left != nil {
 			c.ask = nil
 			return c, err
@@ -115,18 +134,18 @@ func (c Config) checkSignals() error {
 }
 
 func (c *child) logStart(log *slog.Logger, cfg Config) {
-	if v := c.around.VIP; v != nil {
-		log.Info("address taken", slog.String("addr", v.Address.String()), slog.Int("guard", c.cmd.Process.Pid))
+	if v := c.around.VIP; v != nil && !c.around.Roles {
+		log.Info("address taken", slog.String("addr", v.Address.String()), slog.Int("guard", c.guard.Pid))
 	}
 	if len(cfg.Command) > 0 {
-		log.Info("process started", slog.String("command", c.name), slog.Int64("pid", c.pid.Load()), slog.Int("guard", c.cmd.Process.Pid))
+		log.Info("process started", slog.String("command", c.name), slog.Int64("pid", c.pid.Load()), slog.Int("guard", c.guard.Pid))
 	}
 }
 
 // guard is what runs a command under a guard until ctx ends.
 func (c Config) guard(ctx context.Context, command []string, become settings, file *configFile, does around, env []string) *exec.Cmd {
 	if len(c.Guard) == 0 {
-		c.Guard = []string{"/proc/self/exe", argEarly}
+		c.Guard = []string{selfExe, argEarly}
 	}
 	argv := slices.Clone(c.Guard[1:])
 	if !become.none() {
@@ -144,37 +163,9 @@ func (c Config) guard(ctx context.Context, command []string, become settings, fi
 	return cmd
 }
 
-// firstDeadline is the line that lets the command start: no deadline for a standby, the end of the lease for an active.
-func (a around) firstDeadline(ctx *app.Context) (string, error) {
-	if ctx.Role() == app.Standby {
-		return lineUntil + " 0", nil
-	}
-	line, ok := a.deadline(ctx.NoticeSuspend, ctx.ActiveUntil, 0)
-	if !ok {
-		return "", errors.New("osproc: the lease has ended: nothing was started")
-	}
-	return line, nil
-}
-
-// deadline asks for the end of the lease after it has read the clock, so that a pause or a suspend in between shortens it.
-// A suspend from before ends the lease. If the guard has something to do in the end, it gets a quarter of what is left for that,
-// and at least the reserve.
-func (a around) deadline(noticeSuspend func(), until func() time.Time, reserve time.Duration) (string, bool) {
-	now := sinceBoot()
-	noticeSuspend()
-	end := until()
-	if end.IsZero() {
-		return "", false
-	}
-	left := time.Until(end)
-	if !a.none() {
-		left -= max(left/4, reserve)
-	}
-	return fmt.Sprintf("%s %d", lineUntil, now+left.Nanoseconds()), left > 0
-}
-
-// spawn starts the guard with its pipes and returns the one it answers on.
-func (c *child) spawn(log *slog.Logger, keep func(line string)) (status *os.File, err error) {
+// spawn starts the guard with its pipes and returns those of its output.
+func (c *child) spawn() (outputs []*os.File, err error) {
+	cmd := c.again(context.Background(), c.around)
 	var pipes [4][2]*os.File // stdin, stdout, stderr, status
 	for i := range pipes {
 		r, w, err := os.Pipe()
@@ -184,9 +175,9 @@ func (c *child) spawn(log *slog.Logger, keep func(line string)) (status *os.File
 		pipes[i] = [2]*os.File{r, w}
 	}
 	stdin, stdout, stderr, answer := pipes[0], pipes[1], pipes[2], pipes[3]
-	c.cmd.Stdin, c.cmd.Stdout, c.cmd.Stderr = stdin[0], stdout[1], stderr[1]
-	c.cmd.ExtraFiles = []*os.File{answer[1]} // becomes statusFD
-	c.slot, err = tree.StartGuard(c.cmd, os.Getenv("GENDAC_CGROUP") != "off")
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin[0], stdout[1], stderr[1]
+	cmd.ExtraFiles = []*os.File{answer[1]} // becomes statusFD
+	c.slot, err = tree.StartGuard(cmd, os.Getenv("GENDAC_CGROUP") != "off")
 	for _, f := range []*os.File{stdin[0], stdout[1], stderr[1], answer[1]} {
 		f.Close()
 	}
@@ -196,14 +187,17 @@ func (c *child) spawn(log *slog.Logger, keep func(line string)) (status *os.File
 		}
 		return nil, err
 	}
-	c.control = stdin[1]
-	go c.log(stdout[0], log.With(slog.String("stream", "stdout")), keep)
-	go c.log(stderr[0], log.With(slog.String("stream", "stderr")), keep)
-	return answer[0], nil
+	c.guard, c.control, c.status, c.answers = cmd.Process, stdin[1], answer[0], bufio.NewReader(answer[0])
+	c.reap = func() (bool, error) {
+		err := cmd.Wait()
+		return cmd.ProcessState.ExitCode() < 0, err
+	}
+	return []*os.File{stdout[0], stderr[0]}, nil
 }
 
 // begin waits until the guard is up, lets the command start and reads what became of it.
-func (c *child) begin(ctx *app.Context, status *os.File, stopTimeout time.Duration) error {
+func (c *child) begin(ctx *app.Context) error {
+	status := c.status
 	_ = status.SetReadDeadline(time.Now().Add(guardAnswer))
 	switch line, err := c.answers.ReadString('\n'); {
 	case err != nil:
@@ -215,14 +209,12 @@ func (c *child) begin(ctx *app.Context, status *os.File, stopTimeout time.Durati
 	if err != nil {
 		return err
 	}
-	if !c.around.none() {
-		c.status = status // from here on there may be something to take down
-	}
+	c.owes = !c.around.none() // from here on there may be something to take down
 	if err := c.tell(limit); err != nil {
 		return fmt.Errorf("osproc: guard of %s: %w", c.name, err)
 	}
-	if ctx.Role() == app.Active {
-		go c.renew(ctx, stopTimeout)
+	if ctx.Role() == app.Active && !c.around.Roles {
+		c.startRenewing(ctx)
 	}
 	if len(c.around.Start) > 0 { // which may take as long as the controller lets it
 		_ = status.SetReadDeadline(time.Time{})
@@ -250,52 +242,27 @@ func (c *child) tell(line string) error {
 	return err
 }
 
-// renew passes the end of the lease on, each quarter of what is left. After the role was left it goes on for as long as
-// the stop may take, but never beyond the lease.
-func (c *child) renew(ctx *app.Context, stopTimeout time.Duration) {
-	left := ctx.Done()
-	var giveUp <-chan time.Time
-	var known time.Time
-	for {
-		until := ctx.HeldUntil()
-		if until.After(known) && !c.around.none() {
-			known = until
-			c.reserve.Store(int64(time.Until(until) / reserveShare))
-		}
-		reserve := time.Duration(c.reserve.Load())
-		held := func() time.Time { until = ctx.HeldUntil(); return until }
-		if line, ok := c.around.deadline(ctx.NoticeSuspend, held, reserve); !ok || c.tell(line) != nil {
-			return // the guard ends it at the deadline it has
-		}
-		select {
-		case <-time.After(max((time.Until(until)-reserve)/4, time.Millisecond)):
-		case <-left:
-			left, giveUp = nil, time.After(stopTimeout+killGrace+time.Duration(c.around.Within))
-		case <-giveUp:
-			return
-		case <-c.ended:
-			return
-		}
-	}
-}
-
 // wait reaps the guard. An end that nobody asked for is a crash of the instance.
-func (c *child) wait(ctx *app.Context) {
-	err := c.cmd.Wait()
-	if c.cmd.ProcessState.ExitCode() < 0 { // the guard was killed; otherwise it has ended the group, whose number may have been reused
+func (c *child) wait() {
+	killed, err := c.reap()
+	select {
+	case <-c.parted: // its slot stays taken
+		return
+	default:
+	}
+	if killed { // otherwise the guard has ended the group, whose number may have been reused
 		c.killGroup()
 	}
 	<-c.told
-	if c.status != nil {
-		_ = c.status.SetReadDeadline(time.Now().Add(guardAnswer))
-		c.outcome = outcomeOf(c.answers)
-		c.status.Close()
-	}
-	c.left = c.cleanUp(c.status != nil && !c.outcome.over)
+	_ = c.status.SetReadDeadline(time.Now().Add(guardAnswer))
+	<-c.talk.over
+	c.status.Close()
+	c.left = c.cleanUp(c.owes && !c.outcome.over)
 	if c.left != nil {
-		ctx.Logger().Error("what the process has set up may still be there", slog.String("command", c.name), slog.Any("err", c.left))
+		c.entry.Load().Logger().Error("what the process has set up may still be there", slog.String("command", c.name), slog.Any("err", c.left))
 	}
 	close(c.ended)
+	ctx := c.entry.Load()
 	if left := time.Until(ctx.HeldUntil()); left <= time.Duration(c.reserve.Load()) {
 		select { // wait for the lease to end, or the controller would take this for a crash and restart the process
 		case <-time.After(left):
@@ -362,34 +329,11 @@ func (c *child) stop(timeout time.Duration) error {
 		}
 	}
 	c.killGroup()
-	_ = c.cmd.Process.Kill()
+	_ = c.guard.Kill()
 	select {
 	case <-c.ended:
 		return c.left
 	case <-time.After(killGrace):
 		return fmt.Errorf("osproc: %s (process group %d) does not go away after SIGKILL", c.name, c.pid.Load())
-	}
-}
-
-// log passes output on line by line. It ends shortly after the command even if somebody else holds the pipe.
-func (c *child) log(r *os.File, log *slog.Logger, keep func(line string)) {
-	defer r.Close()
-	go func() {
-		<-c.ended
-		_ = r.SetReadDeadline(time.Now().Add(readOn))
-	}()
-	<-c.told
-	in := bufio.NewReaderSize(r, 64<<10)
-	out := newThrottle(log, time.Now())
-	defer out.close()
-	for {
-		line, _, err := in.ReadLine() // a longer line comes in pieces
-		if len(line) > 0 {
-			keep(string(line))
-			out.line(time.Now(), string(line))
-		}
-		if err != nil {
-			return
-		}
 	}
 }

@@ -18,6 +18,9 @@
 // They are found by their cgroup, if the member may create cgroups v2 below its own and GENDAC_CGROUP is not "off", and otherwise by a mark
 // that they inherit.
 //
+// With Config.Promote the deadline guards the role instead: the guard demotes the command, and kills it only if that fails or is late.
+// In maintenance there is no deadline: the guard outlives its member, and the next one adopts it through a socket in Config.StateDir.
+//
 // Promised: in role active neither the command nor a descendant runs longer than the lease term of its activation, by more than the
 // time it takes to schedule the guard and to kill; App.Stop succeeds only when all are gone. Not promised: what another service starts on
 // the command's behalf is no descendant. There is no handover. The guard runs on Linux only; elsewhere Start fails with ErrUnsupported.
@@ -75,6 +78,20 @@ type Config struct {
 	VIP *VIP
 	// EnvFiles are variables whose values the member reads from these files at each start, without line ends at the end.
 	EnvFiles map[string]string
+
+	// Promote and Demote give the process roles. It then runs on standbys too, and has to start as one. Follow tells a standby who is active.
+	// The guard runs them one at a time and as the process runs, with GENDAC_UNIT, GENDAC_ADDR, GENDAC_ACTIVE and GENDAC_ACTIVE_ADDR besides.
+	// Demote may take StopTimeout, but at the end of the lease only the time that OnLost has. If it fails or is late, the process is killed.
+	// A VIP is taken after Promote, and released before Demote.
+	Promote, Demote, Follow []string
+	// Probe prints the state of the service, also while no instance runs:
+	//
+	//	role=stopped|standby|active [position=N] [promotable=true|false] [lag=DURATION] [sync=MEMBER,...|-] [reason=TEXT]
+	Probe        []string
+	ProbeTimeout time.Duration // default 5 s
+	// StateDir is a directory that only this member and its later processes use, for the sockets of guards. It is made when it is needed.
+	// Empty: no process can be detached.
+	StateDir string
 }
 
 // name is what the log calls it.
@@ -82,7 +99,10 @@ func (c Config) name() string {
 	if len(c.Command) == 0 && c.VIP != nil {
 		return "vip " + c.VIP.Address.String()
 	}
-	return c.Command[0]
+	if len(c.Command) == 0 {
+		return "no command"
+	}
+	return nameOf(c.Command)
 }
 
 // A Stop says how a process is asked to end.
@@ -111,10 +131,18 @@ type Limits struct {
 func App(cfg Config) func() app.App {
 	tries := &tries{}
 	return func() app.App {
-		if cfg.Check != nil {
-			return &checked{application: application{cfg: cfg, tries: tries}}
+		a := application{cfg: cfg, tries: tries}
+		switch probes := len(cfg.Probe) > 0; {
+		case cfg.hasRoles() && probes:
+			return &probedService{service{checked{application: a}}, prober{cfg}}
+		case cfg.hasRoles():
+			return &service{checked{application: a}}
+		case probes:
+			return &probed{checked{application: a}, prober{cfg}}
+		case cfg.Check != nil:
+			return &checked{application: a}
 		}
-		return &application{cfg: cfg, tries: tries}
+		return &a
 	}
 }
 
@@ -126,81 +154,16 @@ type application struct {
 	running *child
 	file    *configFile // of what runs; nil: it has none
 	secrets []string    // of what runs
+	config  app.Config  // of what runs
+	claimed bool        // nothing that an earlier member has detached is left
 }
 
 var _ app.Reconfigurer = (*application)(nil)
 
-// Start runs the process in role active, and with RunStandby also as a standby. It returns once the process exists, or is ready if it can be
-// asked.
-func (a *application) Start(ctx *app.Context, s app.Start) error {
-	if err := a.cfg.validate(); err != nil {
-		return err
-	}
-	if err := a.end(ctx); err != nil {
-		return err
-	}
-	if s.Role == app.Standby && !a.cfg.RunStandby {
-		return nil
-	}
-	if err := a.tries.pause(ctx, s.Epoch); err != nil {
-		return err
-	}
-	become, err := a.cfg.settings()
-	if err != nil {
-		return err
-	}
-	if a.secrets, err = a.cfg.secrets(); err != nil {
-		return err
-	}
-	if a.file, err = a.cfg.newConfigFile(ctx, become); err != nil {
-		return err
-	}
-	e := entry{ctx, s, a.file, a.secrets}
-	a.running, err = launch(ctx, a.cfg, become, a.file, a.cfg.environment(e, become))
-	if err != nil {
-		a.file.remove()
-		return err
-	}
-	if a.cfg.Ready == nil {
-		return nil
-	}
-	if err := a.ready(ctx, e); err != nil {
-		return errors.Join(err, a.end(ctx))
-	}
-	return nil
-}
-
-// Stop ends the process: SIGTERM to the group, SIGKILL after the timeout. It returns when all descendants are gone and the
-// cleanup is done. After an error, also one of Start, another Stop retries what has failed.
-func (a *application) Stop(ctx *app.Context) ([]byte, error) {
-	return nil, a.end(ctx)
-}
-
-// ConfigChanged has the process read its file again, if it does so on a signal. Any other has to start again: it has its environment for
-// life.
-func (a *application) ConfigChanged(ctx *app.Context, _ app.ConfigChange) error {
-	switch {
-	case a.running == nil:
-		return nil
-	case a.file == nil:
-		return app.ErrRestart
-	}
-	return a.running.reload(a.cfg.ReloadSignal, func() error { return a.file.write(ctx.Config()) })
-}
-
-func (a *application) end(ctx *app.Context) error {
-	c := a.running
-	if c == nil {
-		return nil
-	}
-	if err := c.stop(a.cfg.stopTimeout(ctx)); err != nil {
-		return err
-	}
-	a.running = nil
-	return nil
-}
-
 func (c Config) validate() error {
+	if (c.hasRoles() || len(c.Demote)+len(c.Follow) > 0) && (len(c.Promote) == 0 || len(c.Demote) == 0 || len(c.Command) == 0) {
+		return &ConfigError{"Promote", "roles need Command, Promote and Demote"}
+	}
 	if len(c.Command) == 0 && c.VIP == nil || len(c.Command) > 0 && c.Command[0] == "" {
 		return &ConfigError{"Command", "is empty: name the program to run"}
 	}
@@ -238,8 +201,8 @@ func (c Config) stopTimeout(ctx *app.Context) time.Duration {
 
 // around is what the guard does beside running the command.
 func (c Config) around(ctx *app.Context) around {
-	a := around{Start: c.OnStart, Stop: c.OnStop, Lost: c.OnLost}
-	if ctx.Role() == app.Active {
+	a := around{Start: c.OnStart, Stop: c.OnStop, Lost: c.OnLost, Roles: c.hasRoles()}
+	if ctx.Role() == app.Active || a.Roles {
 		a.VIP = c.VIP
 	}
 	if !a.none() {

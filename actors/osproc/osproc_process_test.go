@@ -30,6 +30,8 @@ func TestMain(m *testing.M) {
 	switch {
 	case len(os.Args) > 1 && os.Args[1] == "guard":
 		os.Exit(osproc.GuardMain(os.Args[2:], os.Stdin))
+	case len(os.Args) > 3 && os.Args[1] == "service":
+		serviceMember(os.Args[2], os.Args[3] == "maintained")
 	case len(os.Args) > 2 && os.Args[1] == "member":
 		member(os.Args[2])
 		os.Exit(0)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"time"
 
@@ -37,3 +38,28 @@ func (*child) reload(string, func() error) error { return ErrUnsupported }
 func (*child) gone() <-chan struct{} { return nil }
 
 func (*child) stop(time.Duration) error { return ErrUnsupported }
+
+func (Config) runTo(context.Context, []string, settings, []string, io.Writer) error {
+	return ErrUnsupported
+}
+
+func (Config) visit(string) (*os.Process, bool) { return nil, false }
+
+func adopt(context.Context, *app.Context, Config, settings, []string) (*child, legacy, error) {
+	return nil, legacy{}, nil
+}
+
+func (*child) send(request) func(context.Context) (string, error) {
+	return func(context.Context) (string, error) { return "", ErrUnsupported }
+}
+
+func (*child) enter(*app.Context, Config, []string) error            { return ErrUnsupported }
+func (*child) promote(context.Context, *app.Context, []string) error { return ErrUnsupported }
+func (*child) demote(bool) error                                     { return ErrUnsupported }
+func (*child) open(verb, doorway) error                              { return ErrUnsupported }
+func (*child) resume(*app.Context) error                             { return ErrUnsupported }
+func (*child) explain(err error) error                               { return err }
+func (*child) mayBeActive() bool                                     { return false }
+func (*child) lapses() <-chan struct{}                               { return nil }
+func (*child) part(*slog.Logger)                                     {}
+func (*child) kill()                                                 {}

@@ -2,6 +2,7 @@ package osproc
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -14,12 +15,29 @@ const (
 	readyWithin = 2 * time.Second        // for one answer
 )
 
-// ready returns when the process says that it is ready, or with what it said last.
-func (a *application) ready(ctx *app.Context, e entry) error {
+// ready returns when the process says that it is ready, or with what it said last. One with roles is not before its probe finds it running.
+func (a *application) ready(ctx *app.Context, e entry) (found app.Found, err error) {
+	if a.cfg.Ready != nil {
+		err = a.await(ctx, func() error {
+			once, cancel := context.WithTimeout(ctx, readyWithin)
+			defer cancel()
+			return a.cfg.ask(once, *a.cfg.Ready, e)
+		})
+	}
+	if err == nil && a.cfg.hasRoles() && len(a.cfg.Probe) > 0 {
+		err = a.await(ctx, func() (err error) {
+			if found, err = a.running.probe(ctx); found == app.FoundStopped {
+				return errors.New("the probe says role=stopped")
+			}
+			return err
+		})
+	}
+	return found, err
+}
+
+func (a *application) await(ctx *app.Context, ask func() error) error {
 	for {
-		once, cancel := context.WithTimeout(ctx, readyWithin)
-		err := a.cfg.ask(once, *a.cfg.Ready, e)
-		cancel()
+		err := ask()
 		if err == nil {
 			return nil
 		}

@@ -1,6 +1,7 @@
 package osproc
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -9,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/gendac/gendac/actors/app"
 )
 
 // settings are what the command's process takes on before it becomes the command. They travel as an argument of the guard.
@@ -74,7 +77,19 @@ var inherited = []string{"PATH", "HOME", "TZ", "LANG"}
 
 // environment is what the command finds: what it inherits, who it is, what was given, why it runs. Later ones win.
 func (c Config) environment(e entry, become settings) []string {
-	ctx, s, file := e.ctx, e.start, e.file
+	env := c.givenEnvironment(become, e.secrets)
+	if e.file != nil {
+		env = append(env, "GENDAC_CONFIG_FILE="+e.file.path())
+	}
+	if c.hasRoles() || len(c.Probe) > 0 {
+		env = append(env, siteEnvironment(siteOf(e.ctx))...)
+	} else {
+		env = append(env, instanceEnvironment(siteOf(e.ctx))...)
+	}
+	return append(env, startEnvironment(e.start)...)
+}
+
+func (c Config) givenEnvironment(become settings, secrets []string) []string {
 	var env []string
 	for _, variable := range os.Environ() {
 		if name, _, _ := strings.Cut(variable, "="); c.inherits(name) {
@@ -87,19 +102,35 @@ func (c Config) environment(e entry, become settings) []string {
 	for _, name := range slices.Sorted(maps.Keys(c.Env)) {
 		env = append(env, name+"="+c.Env[name])
 	}
-	env = append(env, e.secrets...)
-	if file != nil {
-		env = append(env, "GENDAC_CONFIG_FILE="+file.path())
+	return append(env, secrets...)
+}
+
+func startEnvironment(s app.Start) []string {
+	return []string{"GENDAC_START=" + s.Kind.String(), "GENDAC_FROM=" + s.From, "GENDAC_EPOCH=" + strconv.FormatUint(s.Epoch, 10), "GENDAC_ROLE=" + s.Role.String()}
+}
+
+func instanceEnvironment(at app.Site) []string {
+	return []string{"GENDAC_INSTANCE=" + at.Instance, "GENDAC_MEMBER=" + at.Member, "GENDAC_CONFIG=" + at.Config.String()}
+}
+
+// siteEnvironment is what a service with roles or a probe is told.
+func siteEnvironment(at app.Site) []string {
+	sync := ""
+	if at.HasSync {
+		sync = cmp.Or(strings.Join(at.Sync, ","), nobody)
 	}
-	return append(env,
-		"GENDAC_START="+s.Kind.String(),
-		"GENDAC_FROM="+s.From,
-		"GENDAC_EPOCH="+strconv.FormatUint(s.Epoch, 10),
-		"GENDAC_ROLE="+s.Role.String(),
-		"GENDAC_INSTANCE="+ctx.Instance(),
-		"GENDAC_MEMBER="+ctx.Member(),
-		"GENDAC_CONFIG="+ctx.Config().String(),
+	return append(instanceEnvironment(at),
+		"GENDAC_UNIT="+at.Instance[:max(strings.LastIndexByte(at.Instance, '/'), 0)],
+		"GENDAC_ADDR="+at.Host,
+		"GENDAC_EPOCH="+strconv.FormatUint(at.Epoch, 10),
+		"GENDAC_ACTIVE="+at.Active.Member,
+		"GENDAC_ACTIVE_ADDR="+at.Active.Host,
+		"GENDAC_SYNC="+sync,
 	)
+}
+
+func siteOf(ctx *app.Context) app.Site {
+	return app.Site{Instance: ctx.Instance(), Member: ctx.Member(), Host: ctx.Host(), Epoch: ctx.Epoch(), Active: ctx.Peer(), Config: ctx.Config()}
 }
 
 func (c Config) inherits(name string) bool {

@@ -20,8 +20,8 @@ type outcome struct {
 	left   error  // why its cleanup has failed
 }
 
-// outcomeOf reads what a guard says until it is over.
-func outcomeOf(status *bufio.Reader) (o outcome) {
+// outcomeOf reads what a guard says until it is over. Other lines go to other.
+func outcomeOf(status *bufio.Reader, other func(word, rest string)) (o outcome) {
 	for !o.over {
 		line, err := status.ReadString('\n')
 		if err != nil {
@@ -36,6 +36,8 @@ func outcomeOf(status *bufio.Reader) (o outcome) {
 			if o.over = true; rest != "" {
 				o.left = errors.New("osproc: " + rest)
 			}
+		default:
+			other(word, rest)
 		}
 	}
 	return o
@@ -65,6 +67,11 @@ func (c *child) undo() error {
 	defer r.Close()
 	does := c.around
 	does.Obeyed = c.outcome.obeyed
+	if does.Roles {
+		if does.Lease = c.promoted.Load(); does.Lease == 0 {
+			does.VIP = nil
+		}
+	}
 	cmd := c.again(ctx, does)
 	cmd.Stdin, cmd.ExtraFiles = strings.NewReader(lineUndo+"\n"), []*os.File{w} // becomes statusFD
 	slot, err := tree.StartGuard(cmd, false)
@@ -73,7 +80,7 @@ func (c *child) undo() error {
 		return fmt.Errorf("osproc: another guard of %s: %w", c.name, err)
 	}
 	defer slot.Release()
-	o := outcomeOf(bufio.NewReader(r))
+	o := outcomeOf(bufio.NewReader(r), func(_, _ string) {})
 	if err := errors.Join(cmd.Wait(), slot.Sweep()); err != nil || !o.over {
 		return fmt.Errorf("osproc: another guard of %s did not do what the first one had left: %w", c.name, err)
 	}

@@ -263,7 +263,7 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 		return node.Config{}, err
 	}
 	cfg.Outputs = &osproc.Outputs{}
-	if cfg.Process, err = processes(cfg.Spec, f.guard, cfg.Outputs); err != nil {
+	if cfg.Process, err = processes(cfg, f.guard); err != nil {
 		return node.Config{}, err
 	}
 	return cfg, f.checkAddresses(cfg.Spec)

@@ -1,12 +1,16 @@
 package main
 
 import (
+	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -15,8 +19,8 @@ const guardWord = "guard"
 
 // processes makes applications of commands and addresses. An application of the specification that has neither is an error. Guard is the
 // program of the guards; empty: this one.
-func processes(s *spec.Spec, guard string, outputs *osproc.Outputs) (func(spec.Application) func() app.App, error) {
-	if err := s.Registered(func(string) bool { return false }); err != nil {
+func processes(cfg node.Config, guard string) (func(spec.Application) func() app.App, error) {
+	if err := cfg.Spec.Registered(func(string) bool { return false }); err != nil {
 		return nil, err
 	}
 	if guard == "" {
@@ -28,13 +32,31 @@ func processes(s *spec.Spec, guard string, outputs *osproc.Outputs) (func(spec.A
 	} else if _, err := exec.LookPath(guard); err != nil {
 		return nil, usage("node: --guard %q: %w", guard, err)
 	}
+	outputs, sockets := cfg.Outputs, guardsDir(cfg)
 	return func(a spec.Application) func() app.App {
+		probe := cmp.Or(a.Probe, &spec.Probe{})
 		return osproc.App(osproc.Config{
 			VIP: vip(a.VIP), Outputs: outputs, EnvFiles: a.EnvFiles,
 			Command: a.Command, Dir: a.Dir, Env: a.Env, EnvFrom: a.EnvFrom, User: a.User, Umask: umask(a), Limits: limits(a.Limits),
 			StopTimeout: a.StopTimeout.Std(), Guard: []string{guard, guardWord}, Check: check(a.Check), ReloadSignal: a.ReloadSignal, OnStart: a.OnStart, OnStop: a.OnStop, OnLost: a.OnLost, Ready: ready(a.Ready), Stop: stopBy(a.Stop),
+			Promote: a.Promote, Demote: a.Demote, Follow: a.Follow, Probe: probe.Command, ProbeTimeout: probe.Timeout.Std(), StateDir: sockets,
 		})
 	}, nil
+}
+
+// guardsDir is where a member finds the guards that its earlier process has detached. Without a data directory, it is told from other members
+// of this machine by its names, its addresses and its network namespace.
+func guardsDir(cfg node.Config) string {
+	if !cfg.InMemory {
+		dir, err := filepath.Abs(cfg.DataDir) // guards have other working directories
+		if err != nil {
+			return ""
+		}
+		return filepath.Join(dir, "gendac.guards")
+	}
+	network, _ := os.Readlink("/proc/self/ns/net")
+	who := sha256.Sum256(fmt.Appendf(nil, "%d %q", os.Geteuid(), []string{cfg.Spec.Cluster, cfg.Name, cfg.Bind, cfg.Advertise, cfg.Spec.Members[cfg.Name].Addr, network}))
+	return filepath.Join(os.TempDir(), fmt.Sprintf("gendac-guards-%x", who[:12]))
 }
 
 func vip(v *spec.VIP) *osproc.VIP {

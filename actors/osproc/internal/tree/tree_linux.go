@@ -40,6 +40,7 @@ type Tree struct {
 	group  int  // of the latest part; zero once the number may have been reused
 	keeps  bool // Setup has left processes running
 	kept   []id
+	former []*os.File // ledgers, which stay open: closing any descriptor of a file releases all locks on it
 }
 
 // New makes this process a subreaper and records its tree in the slot that it has inherited, if any. Cleanup says that there is more to do at
@@ -61,9 +62,20 @@ func New(cleanup bool) (*Tree, error) {
 
 // Start starts a part in a process group of its own. Its first process dies with the calling thread.
 func (t *Tree) Start(part Part, cmd *exec.Cmd) error {
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: unix.SIGKILL}
+	if err := t.start(part, cmd); err != nil {
+		return err
+	}
+	t.latest, t.group = part, cmd.Process.Pid
+	return nil
+}
+
+func (t *Tree) start(part Part, cmd *exec.Cmd) error {
+	if cmd.SysProcAttr == nil {
+		cmd.SysProcAttr = &syscall.SysProcAttr{}
+	}
+	cmd.SysProcAttr.Setpgid, cmd.SysProcAttr.Pdeathsig = true, unix.SIGKILL
 	if path := string(t.Cgroup.child(part.String())); path != "" {
-		if os.Mkdir(path, 0o755) != nil { // their number or depth is limited
+		if err := os.Mkdir(path, 0o755); err != nil && !errors.Is(err, os.ErrExist) { // their number or depth is limited
 			path = string(t.Cgroup)
 		}
 		dir, err := os.Open(path)
@@ -75,11 +87,7 @@ func (t *Tree) Start(part Part, cmd *exec.Cmd) error {
 	}
 	// Under a finite hard limit there is no mark.
 	_ = unix.Setrlimit(unix.RLIMIT_LOCKS, &unix.Rlimit{Cur: t.Mark + uint64(part), Max: unix.RLIM_INFINITY})
-	if err := cmd.Start(); err != nil {
-		return err
-	}
-	t.latest, t.group = part, cmd.Process.Pid
-	return nil
+	return cmd.Start()
 }
 
 // Keep lets what Setup has left behind run on when other parts are killed.

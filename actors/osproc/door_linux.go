@@ -1,0 +1,214 @@
+package osproc
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// detachedTitle is the name of a guard whose command outlives its member. A service manager must leave it alone.
+const detachedTitle = "osproc-detached"
+
+// A door is the socket at which a guard waits for the next member. Only a detached guard answers. Any other keeps the caller waiting until it has
+// ended, so that the same service never runs twice.
+type door struct {
+	doorway
+	dir      *os.File
+	listener *net.UnixListener // nil: there is no door
+	callers  chan caller
+	ticker   *time.Ticker // renews the address while maintained
+
+	maintained bool // there is no deadline, and the command outlives the member
+	detached   bool // it does so now
+}
+
+// A caller is a member that wants to adopt the guard.
+type caller struct {
+	conn   *net.UnixConn
+	lines  *bufio.Reader
+	claim  claim
+	ledger *os.File
+}
+
+// inDir is a short name for a socket, whose path may be at most 107 bytes long.
+func inDir(dir *os.File, path string) *net.UnixAddr {
+	return &net.UnixAddr{Net: "unix", Name: fmt.Sprintf("/proc/self/fd/%d/%s", dir.Fd(), filepath.Base(path))}
+}
+
+func (d *door) open(way doorway) error {
+	dir, err := os.Open(filepath.Dir(way.Path))
+	if err != nil {
+		return err
+	}
+	_ = os.Remove(way.Path) // of a guard that was killed: the member has found nobody there
+	listener, err := net.ListenUnix("unix", inDir(dir, way.Path))
+	if err != nil {
+		dir.Close()
+		return err
+	}
+	_ = unix.Flock(int(dir.Fd()), unix.LOCK_SH) // see keepConfig
+	d.doorway, d.dir, d.listener, d.callers = way, dir, listener, make(chan caller)
+	go d.accept(listener)
+	return nil
+}
+
+func (d *door) accept(listener *net.UnixListener) {
+	for {
+		conn, err := listener.AcceptUnix()
+		if errors.Is(err, net.ErrClosed) {
+			return
+		} else if err != nil {
+			time.Sleep(askAgain)
+			continue
+		}
+		_ = conn.SetReadDeadline(time.Now().Add(guardAnswer))
+		files, err := receiveFiles(conn, 1)
+		if err != nil {
+			_ = conn.Close()
+			continue
+		}
+		c := caller{conn: conn, lines: bufio.NewReader(conn), ledger: files[0]}
+		if line, err := c.lines.ReadBytes('\n'); err != nil || json.Unmarshal(line, &c.claim) != nil {
+			_ = conn.Close() // and not the ledger: see Tree.Move
+			continue
+		}
+		_ = conn.SetReadDeadline(time.Time{})
+		d.callers <- c
+	}
+}
+
+func (d *door) close() {
+	if d.listener != nil {
+		_ = d.listener.Close() // removes the socket
+		d.dir.Close()
+	}
+}
+
+// knocks is where callers come while they are answered.
+func (d *door) knocks() <-chan caller {
+	if !d.detached {
+		return nil
+	}
+	return d.callers
+}
+
+func (d *door) ticks() <-chan time.Time {
+	if d.ticker == nil {
+		return nil
+	}
+	return d.ticker.C
+}
+
+// listen opens the door, and begins maintenance if that is asked for.
+func (g *guard) listen(req request) error {
+	if g.door.listener == nil && req.Door != nil {
+		if err := g.door.open(*req.Door); err != nil {
+			return err
+		}
+	}
+	if req.Verb != verbMaintain {
+		return nil
+	}
+	if g.output.open(); g.output.read[0] == nil || g.output.read[1] == nil {
+		return errors.New("the guard cannot read the output of the command")
+	}
+	g.door.maintained, g.until = true, 0
+	if g.address != nil && g.door.ticker == nil {
+		g.door.ticker = time.NewTicker(maintainedAddress / 8)
+		g.keepAddress()
+	}
+	return nil
+}
+
+// maintainedAddress is how long the kernel keeps an address whose guard is killed in maintenance.
+const maintainedAddress = 4 * time.Second
+
+// keepAddress renews the address in maintenance. A failure ends nothing: nobody could take over.
+func (g *guard) keepAddress() {
+	if g.address != nil {
+		_ = g.address.keep(maintainedAddress)
+	}
+}
+
+// resume ends maintenance. A deadline has to follow.
+func (g *guard) resume() {
+	if g.door.ticker != nil {
+		g.door.ticker.Stop()
+	}
+	g.door.maintained, g.door.ticker = false, nil
+}
+
+// detach goes on without a member.
+func (g *guard) detach() {
+	g.door.detached = true
+	g.output.drain()
+	if conn, is := g.status.(*net.UnixConn); is {
+		_ = conn.Close()
+	}
+	retitle(detachedTitle)
+}
+
+// admit makes a caller the guard's member. The guard stays in maintenance until that one ends it.
+func (g *guard) admit(c caller) {
+	if err := g.tree.Move(c.ledger, c.claim.Slot); err != nil {
+		_ = c.conn.Close()
+		return
+	}
+	retitle(guardTitle)
+	told := legacy{
+		Definition: g.door.Definition, Guard: os.Getpid(), PID: g.pid, Active: g.role != nil && g.role.active, Role: os.Getenv("GENDAC_ROLE"),
+		Around: g.duty.around, Config: os.Getenv("GENDAC_CONFIG"), ConfigDir: g.duty.config, Written: g.output.handOver(),
+	}
+	_ = c.conn.SetWriteDeadline(time.Now().Add(guardAnswer))
+	err := sendFiles(c.conn, g.output.read[:]...)
+	if err == nil {
+		_, err = fmt.Fprintln(c.conn, encode(told))
+	}
+	if err != nil {
+		_ = c.conn.Close() // the end of its lines detaches the guard again
+	}
+	_ = c.conn.SetWriteDeadline(time.Time{})
+	g.door.detached, g.status, g.lines = false, c.conn, readLines(c.lines)
+}
+
+// sendFiles sends one byte with the descriptors of files.
+func sendFiles(conn *net.UnixConn, files ...*os.File) error {
+	var fds []int
+	for _, f := range files {
+		raw, err := f.SyscallConn() // Fd could make it block
+		if err == nil {
+			err = raw.Control(func(fd uintptr) { fds = append(fds, int(fd)) })
+		}
+		if err != nil {
+			return err
+		}
+	}
+	_, _, err := conn.WriteMsgUnix([]byte{0}, unix.UnixRights(fds...), nil)
+	return err
+}
+
+func receiveFiles(conn *net.UnixConn, want int) (files []*os.File, err error) {
+	control := make([]byte, unix.CmsgSpace(4*want))
+	_, n, _, _, err := conn.ReadMsgUnix(make([]byte, 1), control)
+	if err != nil {
+		return nil, err
+	}
+	messages, _ := unix.ParseSocketControlMessage(control[:n])
+	for _, m := range messages {
+		fds, _ := unix.ParseUnixRights(&m)
+		for _, fd := range fds {
+			files = append(files, os.NewFile(uintptr(fd), "received"))
+		}
+	}
+	if len(files) != want {
+		return nil, fmt.Errorf("%d files came, want %d", len(files), want)
+	}
+	return files, nil
+}

@@ -1,0 +1,246 @@
+package osproc
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/gendac/gendac/actors/app"
+)
+
+// confirmWithin bounds the probe that follows a demote, for which the successor waits.
+const confirmWithin = time.Second
+
+// A role is what a guard knows of a command that is promoted and demoted. Its deadline then guards the role: demote begins at guard.until, and
+// the command is killed at killAt.
+type role struct {
+	hooks     hooks
+	env       []string
+	active    bool // promote has begun, and no demote has succeeded since
+	demoting  bool // demote runs, or the probe that confirms it
+	abandoned bool // the member is gone
+	killAt    int64
+	job       *job  // nil: none runs
+	waiting   []int // requests for the demote
+}
+
+// outcome is where the running job tells its end; nil if there is none.
+func (r *role) outcome() <-chan reply {
+	if r == nil || r.job == nil {
+		return nil
+	}
+	return r.job.done
+}
+
+// request carries out a request. The reply may come later.
+func (g *guard) request(text string) bool {
+	var req request
+	if err := json.Unmarshal([]byte(text), &req); err != nil {
+		return false
+	}
+	if req.Hooks != nil {
+		if g.role == nil {
+			g.role = &role{}
+			g.output.open()
+		}
+		g.role.hooks = *req.Hooks
+	}
+	r := g.role
+	if r != nil && req.Env != nil {
+		r.env = req.Env
+	}
+	switch {
+	case req.Verb == verbListen, req.Verb == verbMaintain:
+		g.reply(req.ID, g.listen(req))
+	case req.Verb == verbResume:
+		g.resume()
+		g.reply(req.ID, nil)
+		return g.obey(req.Until)
+	case r == nil:
+		g.reply(req.ID, errors.New("the guard knows no roles"))
+	case req.Verb == verbRoles, req.Verb == verbDemote && !r.active && !r.demoting && !req.Force:
+		g.reply(req.ID, nil)
+	case req.Verb == verbDemote:
+		r.waiting = append(r.waiting, req.ID)
+		g.demote()
+	case r.demoting:
+		g.reply(req.ID, errors.New("it is being demoted"))
+	case req.Verb == verbPromote:
+		return g.promote(req)
+	case req.Verb == verbFollow:
+		g.run(req.ID, verbFollow, r.hooks.Follow, 0)
+	case req.Verb == verbProbe:
+		g.run(req.ID, verbProbe, r.hooks.Probe, r.hooks.ProbeWithin)
+	default:
+		g.reply(req.ID, fmt.Errorf("the guard does not know %q", req.Verb))
+	}
+	return true
+}
+
+func (g *guard) reply(id int, err error) {
+	r := reply{ID: id}
+	if err != nil {
+		r.Err = err.Error()
+	}
+	fmt.Fprintln(g.status, lineDone, encode(r))
+}
+
+// run starts a job in place of the one that runs.
+func (g *guard) run(id int, name verb, command []string, within time.Duration) {
+	r := g.role
+	if was := r.job; was != nil {
+		was.kill()
+		g.reply(was.id, fmt.Errorf("killed for %s", name))
+	}
+	r.job = g.startJob(id, name, command, within)
+}
+
+func (g *guard) promote(req request) bool {
+	r := g.role
+	was := r.active
+	g.resume()
+	r.active = true
+	if !g.obey(req.Until) || g.until == 0 {
+		return false
+	}
+	if g.late() {
+		if r.active = was; !was {
+			g.until = 0
+		}
+		g.reply(req.ID, errors.New("no time left to run"))
+		return true
+	}
+	g.run(req.ID, verbPromote, r.hooks.Promote, 0)
+	return true
+}
+
+// demote gives up the address, and starts the demote unless that runs.
+func (g *guard) demote() {
+	r := g.role
+	if r.demoting {
+		return
+	}
+	r.active, r.demoting = true, true
+	if g.address != nil {
+		if g.why = g.address.release(); g.why != nil {
+			return
+		}
+		g.address = nil
+	}
+	r.env = append(r.env, "GENDAC_ROLE=standby", "GENDAC_ACTIVE=", "GENDAC_ACTIVE_ADDR=")
+	g.run(0, verbDemote, r.hooks.Demote, r.hooks.StopWithin)
+}
+
+// lapse is called at the deadline. It says whether the command may run on, because there is time to demote it.
+func (g *guard) lapse() bool {
+	r := g.role
+	if r == nil || !r.active {
+		return false
+	}
+	if g.until = r.killAt; g.late() {
+		g.why = errors.New("killed, because it was not demoted before the end of the lease")
+		return false
+	}
+	g.demote()
+	return true
+}
+
+// ended goes on when a job has ended.
+func (g *guard) ended(told reply) {
+	r := g.role
+	name := r.job.name
+	r.job = nil
+	switch {
+	case name == verbDemote && told.Err != "":
+		g.why = errors.New("killed, because demote has failed: " + told.Err)
+	case name == verbDemote:
+		r.active, g.until = false, 0
+		if len(r.hooks.Probe) == 0 {
+			g.demoted()
+			return
+		}
+		g.run(0, verbProbe, r.hooks.Probe, min(r.hooks.ProbeWithin, confirmWithin))
+	case r.demoting:
+		if found, err := parseProbe(told.Out); err == nil && found.Role == app.FoundActive {
+			r.active, g.why = true, errors.New("killed, because the probe finds it active after demote")
+			return
+		}
+		g.demoted()
+	case name == verbStop:
+		if told.Err != "" {
+			g.signal(unix.Signal(r.hooks.Signal))
+		}
+	case name == verbPromote && told.Err == "" && g.duty.around.VIP != nil && g.address == nil:
+		g.reply(told.ID, g.hold(g.duty.around.VIP, time.Duration(r.killAt-sinceBoot())))
+	default:
+		fmt.Fprintln(g.status, lineDone, encode(told))
+	}
+}
+
+func (g *guard) demoted() {
+	r := g.role
+	if len(r.waiting) == 0 {
+		fmt.Fprintln(g.status, lineLapsed)
+	}
+	for _, id := range r.waiting {
+		g.reply(id, nil)
+	}
+	if r.demoting, r.waiting = false, nil; r.abandoned {
+		g.retire()
+	}
+}
+
+// orphaned is called when the member is gone. It says whether the command may run on.
+func (g *guard) orphaned() bool {
+	g.lines = nil
+	switch r := g.role; {
+	case g.door.maintained && !g.asked:
+		g.detach()
+	case r == nil:
+		return false
+	default:
+		g.output.drain()
+		if r.abandoned = true; r.active || r.demoting {
+			g.demote()
+		} else {
+			g.retire()
+		}
+	}
+	return true
+}
+
+// retire stops a standby whose member is gone. Nothing of it is active, so the proof of the member's death need not wait for that.
+func (g *guard) retire() {
+	h := g.role.hooks
+	g.tree.Leave()
+	for _, fd := range g.inherited {
+		_ = unix.Close(fd)
+	}
+	g.inherited, g.until = nil, sinceBoot()+h.StopWithin.Nanoseconds()
+	if g.asked = true; len(h.Stop) > 0 {
+		g.run(0, verbStop, h.Stop, 0)
+		return
+	}
+	g.signal(unix.Signal(h.Signal))
+}
+
+// withhold keeps what this process has inherited from its children, and returns it. Among it is the pipe whose end proves the member's death.
+func withhold() (fds []int) {
+	open, _ := os.ReadDir("/proc/self/fd")
+	for _, entry := range open {
+		fd, err := strconv.Atoi(entry.Name())
+		if err != nil || fd <= statusFD {
+			continue
+		}
+		if flags, err := unix.FcntlInt(uintptr(fd), unix.F_GETFD, 0); err == nil && flags&unix.FD_CLOEXEC == 0 {
+			unix.CloseOnExec(fd)
+			fds = append(fds, fd)
+		}
+	}
+	return fds
+}

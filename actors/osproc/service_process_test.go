@@ -1,0 +1,339 @@
+//go:build process && linux
+
+package osproc_test
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/behaviours/lease"
+)
+
+// roleLease leaves a demote a second if the member is paused.
+const roleLease = 4 * time.Second
+
+// database is a service in dir. It keeps its role and its process id in files, and notes each hook. A file NAME.sh runs first in the hook NAME.
+func database(dir string) osproc.Config {
+	hook := func(name, does string) []string {
+		return []string{"sh", "-c", fmt.Sprintf(
+			`[ ! -e %[1]s.sh ] || . ./%[1]s.sh; %[2]s; echo %[1]s $GENDAC_UNIT $GENDAC_EPOCH $GENDAC_ACTIVE $GENDAC_ACTIVE_ADDR >> hooks`, name, does)}
+	}
+	cfg := config(`echo standby > role; echo $$ > pid.new; mv pid.new pid; while :; do echo tick; sleep 0.2; done`)
+	cfg.Dir, cfg.StateDir, cfg.StopTimeout = dir, filepath.Join(dir, strings.Repeat("long", 30)), 20*time.Second
+	cfg.Promote, cfg.Demote, cfg.Follow = hook("promote", "echo active > role"), hook("demote", "echo standby > role"), hook("follow", ":")
+	cfg.Probe = []string{"sh", "-c", `if kill -0 $(cat pid); then echo role=$(cat role) position=7; else echo role=stopped reason=$GENDAC_MEMBER $GENDAC_SYNC; fi`}
+	return cfg
+}
+
+// A site is one member's instance of a service, and its lease.
+type site struct {
+	t      *testing.T
+	dir    string
+	app    app.App
+	lease  lease.Lease
+	ctx    *app.Context
+	leave  func()
+	lines  chan string
+	failed chan error
+	cut    atomic.Bool // the lease is not renewed
+}
+
+func newSite(t *testing.T, cfg osproc.Config) *site {
+	s := &site{t: t, dir: cfg.Dir, app: osproc.App(cfg)(), leave: func() {}, lines: make(chan string, 10000), failed: make(chan error, 10)}
+	go func() {
+		for t.Context().Err() == nil {
+			if !s.cut.Load() {
+				s.renew()
+			}
+			time.Sleep(roleLease / 20)
+		}
+	}()
+	t.Cleanup(func() {
+		if err := s.stop(); err != nil {
+			t.Errorf("Stop: %v", err)
+		}
+	})
+	return s
+}
+
+func (s *site) renew() lease.Term { return s.lease.Extend(time.Now(), time.Now().Add(roleLease)) }
+
+func (s *site) quit() {
+	if s.leave(); s.ctx != nil {
+		s.ctx.Wait()
+	}
+}
+
+func (s *site) try(role app.Role, epoch uint64) error {
+	s.quit()
+	s.ctx, s.leave = app.Enter(app.Entry{
+		Instance: "pair/db", Member: "b1", Host: "10.0.0.2", Role: role, Epoch: epoch, Lease: &s.lease, Term: s.renew(),
+		Logger: slog.New(&lines{to: s.lines}), Fail: func(err error) { s.failed <- err },
+	})
+	defer time.AfterFunc(time.Minute, s.leave).Stop()
+	return s.app.Start(s.ctx, app.Start{Role: role, Epoch: epoch})
+}
+
+func (s *site) start(role app.Role, epoch uint64) {
+	s.t.Helper()
+	succeeds(s.t, s.try(role, epoch))
+}
+
+func (s *site) demote() error {
+	s.quit()
+	return s.app.(app.Demoter).Demote(s.ctx)
+}
+
+func (s *site) stop() error {
+	if s.quit(); s.ctx == nil {
+		return nil
+	}
+	_, err := s.app.Stop(s.ctx)
+	return err
+}
+
+func succeeds(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func contents(dir, name string) string {
+	text, _ := os.ReadFile(filepath.Join(dir, name))
+	return strings.TrimSpace(string(text))
+}
+
+func place(t *testing.T, dir, name, text string) {
+	t.Helper()
+	succeeds(t, os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o644))
+}
+
+func comesTrue(t *testing.T, what string, holds func() bool) {
+	t.Helper()
+	for began := time.Now(); !holds(); time.Sleep(5 * time.Millisecond) {
+		if time.Since(began) > 30*time.Second {
+			t.Fatalf("not within 30s: %s", what)
+		}
+	}
+}
+
+func pidOf(t *testing.T, dir string) int {
+	t.Helper()
+	comesTrue(t, "a process id", func() bool { return contents(dir, "pid") != "" })
+	return pids(t, contents(dir, "pid"))[0]
+}
+
+func wantHooks(t *testing.T, dir string, want ...string) {
+	t.Helper()
+	if got := strings.Split(contents(dir, "hooks"), "\n"); !slices.Equal(got, want) {
+		t.Errorf("the hooks that ran: %q, want %q", got, want)
+	}
+}
+
+func TestOneProcessGoesThroughAllRoles(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, database(t.TempDir()))
+	s.start(app.Standby, 1)
+	pid := pidOf(t, s.dir)
+	succeeds(t, s.app.(app.Follower).Follow(s.ctx, app.Peer{Member: "a1", Host: "10.0.0.1", Epoch: 1}))
+	s.start(app.Active, 2)
+	succeeds(t, s.demote())
+	s.start(app.Standby, 3)
+	s.start(app.Active, 4)
+	if pidOf(t, s.dir) != pid || !alive(pid) {
+		t.Error("the process was started again")
+	}
+	succeeds(t, s.stop())
+	wantHooks(t, s.dir, "follow pair 1 a1 10.0.0.1", "promote pair 2 b1 10.0.0.2", "demote pair 2", "promote pair 4 b1 10.0.0.2", "demote pair 4")
+	if alive(pid) {
+		t.Error("the process runs after Stop")
+	}
+}
+
+func TestAFailedDemoteKills(t *testing.T) {
+	t.Parallel()
+	for name, script := range map[string]string{"fails": "exit 1", "lies": "exit 0", "hangs": "sleep 1000"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			cfg := database(t.TempDir())
+			cfg.StopTimeout, cfg.OnLost = 2*time.Second, []string{"touch", "lost"}
+			s := newSite(t, cfg)
+			place(t, s.dir, "promote.sh", "setsid sleep 1000 & echo $! > daemon")
+			s.start(app.Active, 1)
+			pid, daemon := pidOf(t, s.dir), pids(t, contents(s.dir, "daemon"))[0]
+			if !alive(daemon) {
+				t.Error("what promote has started does not run")
+			}
+			place(t, s.dir, "demote.sh", script)
+			succeeds(t, s.demote())
+			if _, err := os.Stat(filepath.Join(s.dir, "lost")); err != nil || alive(pid) || alive(daemon) {
+				t.Errorf("after Demote: on_lost %v, the process runs %t, the daemon %t", err, alive(pid), alive(daemon))
+			}
+			s.start(app.Standby, 2)
+			if !alive(pidOf(t, s.dir)) {
+				t.Error("no other process was started")
+			}
+		})
+	}
+}
+
+func TestAServiceThatStaysActiveAfterTheKillIsAFailedStop(t *testing.T) {
+	t.Parallel()
+	cfg := database(t.TempDir())
+	cfg.Probe = []string{"sh", "-c", "echo role=$(cat role)"} // as if the service was elsewhere
+	s := newSite(t, cfg)
+	s.start(app.Active, 1)
+	place(t, s.dir, "demote.sh", "echo busy >&2; exit 1")
+	for _, err := range []error{s.demote(), s.stop()} {
+		if err == nil || !strings.Contains(err.Error(), "its service is active") || !strings.Contains(err.Error(), "busy") {
+			t.Errorf("got %v", err)
+		}
+	}
+	place(t, s.dir, "demote.sh", "")
+	succeeds(t, s.stop())
+}
+
+func TestAFailedPromoteIsDemoted(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, database(t.TempDir()))
+	place(t, s.dir, "promote.sh", "echo active > role; echo half done; exit 3")
+	if err := s.try(app.Active, 1); err == nil || !strings.Contains(err.Error(), "promote: sh ended: exit status 3: half done") {
+		t.Errorf("got %v", err)
+	}
+	wantHooks(t, s.dir, "demote pair 1")
+}
+
+func TestTheEndOfTheLeaseDemotes(t *testing.T) {
+	t.Parallel()
+	cfg := database(t.TempDir())
+	s := newSite(t, cfg)
+	s.cut.Store(true)
+	s.lease.Extend(time.Now(), time.Now().Add(2*roleLease))
+	s.start(app.Active, 1)
+	pid := pidOf(t, s.dir)
+	comesTrue(t, "a demote", func() bool { return strings.Contains(contents(s.dir, "hooks"), "demote") })
+	comesTrue(t, "the end of the lease", func() bool { return !s.ctx.Active() })
+	succeeds(t, s.demote())
+	wantHooks(t, s.dir, "promote pair 1 b1 10.0.0.2", "demote pair 1")
+	if !alive(pid) || len(s.failed) > 0 {
+		t.Errorf("the process runs: %t; %d crashes", alive(pid), len(s.failed))
+	}
+}
+
+func TestALeaseThatIsRenewedAfterAllPromotesAgain(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, database(t.TempDir()))
+	s.cut.Store(true)
+	s.lease.Extend(time.Now(), time.Now().Add(2*roleLease))
+	place(t, s.dir, "demote.sh", "touch demoting")
+	s.start(app.Active, 1)
+	comesTrue(t, "a demote", func() bool { _, err := os.Stat(filepath.Join(s.dir, "demoting")); return err == nil })
+	s.renew()
+	s.cut.Store(false)
+	comesTrue(t, "a second promote", func() bool { return strings.Count(contents(s.dir, "hooks"), "promote") == 2 })
+	if len(s.failed) > 0 {
+		t.Error(<-s.failed)
+	}
+}
+
+// serviceMember is a member that has database(dir) active until it is killed.
+func serviceMember(dir string, maintained bool) {
+	var l lease.Lease
+	ctx, _ := app.Enter(app.Entry{Instance: "pair/db", Member: "b1", Role: app.Active, Epoch: 1, Lease: &l, Term: l.Extend(time.Now(), time.Now().Add(roleLease))})
+	go func() {
+		a := osproc.App(database(dir))()
+		err := a.Start(ctx, app.Start{Role: app.Active, Epoch: 1})
+		if err == nil {
+			err = a.(app.Maintainer).Maintain(ctx, maintained)
+		}
+		fmt.Println(err)
+	}()
+	for {
+		l.Extend(time.Now(), time.Now().Add(roleLease))
+		time.Sleep(roleLease / 20)
+	}
+}
+
+func startServiceMember(t *testing.T, dir, mode string) *os.Process {
+	t.Helper()
+	cmd := exec.Command(os.Args[0], "service", dir, mode)
+	out, err := cmd.StdoutPipe()
+	succeeds(t, err)
+	succeeds(t, cmd.Start())
+	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
+	if line, _ := bufio.NewReader(out).ReadString('\n'); line != "<nil>\n" {
+		t.Fatalf("the member says %q", line)
+	}
+	return cmd.Process
+}
+
+func TestTheGuardDemotesWithoutItsMember(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name, demote string
+		signal       unix.Signal
+		runsOn       bool
+	}{{"paused", "", unix.SIGSTOP, true}, {"paused and late", "sleep 1000", unix.SIGSTOP, false}, {"dead", "", unix.SIGKILL, false}} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			place(t, dir, "demote.sh", c.demote)
+			member := startServiceMember(t, dir, "guarded")
+			pid := pidOf(t, dir)
+			succeeds(t, member.Signal(c.signal))
+			if c.demote == "" {
+				comesTrue(t, "a demote", func() bool { return strings.Contains(contents(dir, "hooks"), "demote") })
+			}
+			if c.runsOn {
+				time.Sleep(roleLease / 2)
+				if !alive(pid) {
+					t.Error("the standby was killed")
+				}
+				succeeds(t, member.Kill())
+			}
+			gone(t, []int{pid}, 15*time.Second) // less than StopTimeout
+		})
+	}
+}
+
+func TestAProbeNeedsNoInstanceAndAStrayActiveIsDemoted(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	a, at := osproc.App(database(dir))().(app.Deposer), app.Site{Instance: "pair/db", Member: "b1", Epoch: 5, Active: app.Peer{Member: "a1", Host: "h"}, HasSync: true}
+	probe := func() app.Probe {
+		t.Helper()
+		found, err := a.Probe(context.Background(), at)
+		succeeds(t, err)
+		return found
+	}
+	if got := probe(); got.Role != app.FoundStopped || got.Reason != "b1 -" {
+		t.Errorf("where nothing runs: %+v", got)
+	}
+	place(t, dir, "pid", fmt.Sprint(os.Getpid()))
+	place(t, dir, "role", "active")
+	if got := probe(); got.Role != app.FoundActive || got.Position != 7 {
+		t.Errorf("started by hand: %+v", got)
+	}
+	place(t, dir, "demote.sh", "exit 0")
+	if err := a.Depose(context.Background(), at); err == nil {
+		t.Error("a demote without effect was taken for one")
+	}
+	place(t, dir, "demote.sh", "")
+	succeeds(t, a.Depose(context.Background(), at))
+	wantHooks(t, dir, "demote pair 5 a1 h", "follow pair 5 a1 h")
+}
