@@ -106,6 +106,7 @@ func keep(ctx context.Context, s site) error {
 	if err := errors.Join(s.stopStray(ctx), s.admit(k.password)); err != nil {
 		return err
 	}
+	s.awaitReaping(ctx)
 	if !s.hasData() { // an operator may have taken it away
 		if err := k.change(func(f *facts) { f.memory = memory{Heard: f.Heard} }); err != nil {
 			return err

@@ -56,11 +56,25 @@ func killGroup(cmd *exec.Cmd) {
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 }
 
-// running returns the postmaster of the data directory, whoever has started it, or zero.
-func (s site) running() int {
+// locker returns the process that the data directory's lock file names, or zero.
+func (s site) locker() int {
 	text, _ := os.ReadFile(s.path("data", "postmaster.pid")) // no file, no process
 	first, _, _ := strings.Cut(string(text), "\n")
 	pid, _ := strconv.Atoi(first)
+	return max(pid, 0)
+}
+
+// awaitReaping gives init some time for a killed postmaster, whose zombie the next one would take for a running server.
+func (s site) awaitReaping(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	defer cancel()
+	pid := s.locker()
+	_ = poll(ctx, func() (bool, error) { return pid == 0 || syscall.Kill(pid, 0) != nil, nil }) // then the server says what is wrong
+}
+
+// running returns the postmaster of the data directory, whoever has started it, or zero.
+func (s site) running() int {
+	pid := s.locker()
 	there, err1 := os.Stat(fmt.Sprintf("/proc/%d/cwd", pid))
 	data, err2 := os.Stat(s.path("data"))
 	if errors.Join(err1, err2) != nil || !os.SameFile(there, data) {
