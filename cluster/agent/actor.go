@@ -50,6 +50,8 @@ type Config struct {
 	// BeforeQuiesced is called before the cluster hears that instances have quiesced, outside the agent's turn. All reports of the member
 	// wait for it, so it needs a short deadline. Nil ignores.
 	BeforeQuiesced func()
+	// Host returns the host of a member's address, or nothing. It must not block; nil knows none.
+	Host func(member string) string
 }
 
 // ErrNotStopped is why an agent ended whose patience was over while instances were still starting or stopping. What they do is
@@ -78,7 +80,9 @@ func (cfg Config) Props() *actor.Props {
 			Config: cfg, self: ctx.Self(), system: ctx.ActorSystem(),
 			beyond: surroundings{cfg.Dict, cfg.Group, cfg.Names},
 			pids:   map[model.Instance]*actor.PID{}, names: map[string]model.Instance{}, reasons: map[string]error{},
+			subjects: map[model.Instance]*subject{},
 		}
+		h.probing, h.endProbes = context.WithCancel(context.Background())
 		h.feed = cfg.Records.Feed(store.OnlyOrders, func() { h.system.Root.Send(h.self, changed{}) })
 		cfg.Started(ctx.Self())
 		state := newAgent(cfg.Self, cfg.Timing)
@@ -111,6 +115,10 @@ type shell struct {
 	names   map[string]model.Instance // by actor id
 	reasons map[string]error          // why a controller failed, by actor id
 	checks  map[string]*health.Check  // by application
+
+	subjects  map[model.Instance]*subject // of services that have a controller
+	probing   context.Context             // ends with the agent
+	endProbes func()
 
 	quiesced bool // an instance has quiesced since the last write began
 }
@@ -147,6 +155,7 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 		delete(h.names, msg.id)
 		delete(h.reasons, msg.id)
 		delete(h.pids, instance)
+		delete(h.subjects, instance)
 		return ended{instance: instance, err: err}, true
 	default:
 		return nil, false
@@ -177,6 +186,7 @@ func (h *shell) learn() learned {
 
 func (h *shell) terminate(reason error) {
 	h.feed.Close()
+	h.endProbes()
 	h.Ended(reason)
 }
 
@@ -225,6 +235,8 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 			return
 		}
 		process.Exit(ctx, process.ErrNormal)
+	default:
+		h.serve(ctx, e)
 	}
 }
 
@@ -241,7 +253,7 @@ func (h *shell) show(e show) {
 func (h *shell) spawn(ctx actor.Context, e spawn) {
 	rules := e.rules
 	who := new(e.instance) // for the functions below, which would keep all of e
-	pid := appctrl.Spawn(ctx, appctrl.Config{
+	cfg := appctrl.Config{
 		Instance: who.String(), Member: h.Self.Name, App: h.application(who.App, rules), Lease: h.Lease, Settings: e.config,
 		Limits: appctrl.Limits{
 			StartTimeout: rules.StartTimeout.Std(), StopTimeout: rules.StopWithin(), RetryStop: rules.HoldsFailedStop(),
@@ -249,14 +261,18 @@ func (h *shell) spawn(ctx actor.Context, e spawn) {
 		},
 		Check: h.checks[who.App],
 		Report: func(r appctrl.Report) {
-			h.system.Root.Send(h.self, reported{report: reportOf(*who, r), config: r.Config, refuses: r.Outdated, at: time.Now(), attempt: r.Gen, steps: r.Step})
+			h.system.Root.Send(h.self, reported{report: reportOf(*who, r), config: r.Config, refuses: r.Outdated, at: time.Now(), attempt: r.Gen, steps: r.Step, follows: r.Follows})
 		},
 		Behind:     func(lag time.Duration) { h.system.Root.Send(h.self, lagged{*who, lag}) },
 		Undeclared: func(edge appctrl.Edge) { h.system.Root.Send(h.self, undeclared{*who, edge}) },
 		Restarted:  h.Restarted,
 		Cluster:    &h.beyond,
 		Logger:     h.Logger,
-	})
+	}
+	if e.service {
+		h.attend(*who, &cfg)
+	}
+	pid := appctrl.Spawn(ctx, cfg)
 	h.pids[*who], h.names[pid.Id] = pid, *who
 }
 
@@ -311,7 +327,7 @@ func (h *shell) write(records []store.Record, quiesced bool) {
 
 // reportOf is what the controller of an instance said, in the words of the cluster.
 func reportOf(instance model.Instance, r appctrl.Report) model.Report {
-	return model.Report{Instance: instance, Phase: phaseOf(r.Phase), Role: r.Role, Epoch: r.Epoch, Handover: r.Handover, Err: r.Err, StopFailed: r.StopFailed}
+	return model.Report{Instance: instance, Phase: phaseOf(r.Phase), Role: r.Role, Epoch: r.Epoch, Handover: r.Handover, Err: r.Err, StopFailed: r.StopFailed, Maintenance: r.Maintenance}
 }
 
 func restartOf(r spec.Restart) appctrl.Restart {

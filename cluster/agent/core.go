@@ -70,6 +70,7 @@ type place struct {
 	holds    bool                        // this member is the active, by the latest order
 	awaited  bool                        // an order waits for this member's report of having stopped
 	renewing bool                        // what runs by a former definition is ending, and the order waits for that
+	detached bool                        // the member stops, and has left it in maintenance
 }
 
 type instance struct {
@@ -92,6 +93,10 @@ type instance struct {
 
 	spent uint64 // up to this epoch its controllers have ended, and it is never active again
 	slot  slot   // its report
+
+	watch   *watch   // nil: it is not probed here
+	notices *notices // nil: its controller was told none
+	follows uint64   // the epoch of the active that it follows, as it said last
 }
 
 func newAgent(self model.Member, timing spec.Timing) *agent {
@@ -110,9 +115,15 @@ func step(a *agent, ev event) (*agent, []effect) {
 	case reported:
 		i := a.instance(ev.report.Instance)
 		i.has, i.refuses = ev.config, ev.refuses
+		i.follows = ev.follows
 		a.report(i, ev.report, ev.at)
+		a.review(i.watch)
 		a.pace(i, ev)
 		a.releaseConfirmed(i.place, i.place.order.Order)
+	case probed:
+		a.probed(ev)
+	case probeDue:
+		a.probeDue(ev)
 	case lagged:
 		a.lagged(a.instance(ev.instance), ev.lag)
 	case ended:
@@ -126,6 +137,11 @@ func step(a *agent, ev event) (*agent, []effect) {
 	case renumbered:
 		a.own.over, a.own = true, &slot{} // the leader erases what it has of a number that nobody has
 		a.self, a.news = ev.self, a.spec != nil
+		for _, i := range a.instances {
+			if i.watch != nil {
+				a.repeat(i)
+			}
+		}
 	case undeclared:
 		a.confess(ev)
 	case written:
@@ -176,7 +192,7 @@ func (a *agent) instance(name model.Instance) *instance {
 
 // count keeps the number of instances that act, after something has changed of one of them.
 func (a *agent) count(i *instance) {
-	if acts := i.alive && i.place.holds && !i.quiet; acts != i.acts {
+	if acts := i.alive && i.place.holds && !i.quiet && !i.place.detached; acts != i.acts {
 		i.acts = acts
 		if acts {
 			a.acting++
@@ -213,6 +229,11 @@ func (a *agent) report(i *instance, r model.Report, at time.Time) {
 	a.say(i, &r)
 }
 
+// said says whether there is a report of an instance, beyond its probe.
+func (i *instance) said() bool {
+	return i.slot.report != nil && i.slot.report.Phase != model.Unreported
+}
+
 // withdraw takes the report of an instance back.
 func (a *agent) withdraw(i *instance) {
 	a.say(i, &model.Report{Member: a.self, Instance: i.name})
@@ -226,7 +247,7 @@ func (a *agent) ended(i *instance, err error) {
 	a.awaitAnswer(i)
 	goal, told := i.goal, i.told
 	i.spent = max(i.spent, goal.Epoch)
-	i.goal, i.told = appctrl.Goal{}, false
+	i.goal, i.told, i.notices, i.follows = appctrl.Goal{}, false, nil, 0
 	if i.place.vacated {
 		a.leavePlace(i.place)
 		return

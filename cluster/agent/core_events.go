@@ -30,6 +30,7 @@ type (
 		at      time.Time
 		attempt uint64 // at starting, and how many steps of that it has done, if it waits for the others of its unit
 		steps   int
+		follows uint64 // the epoch of the active that it follows
 	}
 	ended struct {
 		instance model.Instance
@@ -79,6 +80,7 @@ type (
 		rules    spec.Application
 		config   app.Config
 		phases   []string // of its start
+		service  bool     // its unit has probes or roles
 	}
 	// proceed lets an instance go on with its start, in the attempt that has done so many steps.
 	proceed struct {

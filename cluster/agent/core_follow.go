@@ -28,6 +28,7 @@ func (a *agent) follow(s *store.Specification) {
 	for _, name := range slices.SortedFunc(maps.Keys(early), model.Unit.Compare) {
 		a.obey(early[name])
 	}
+	a.watchAll()
 }
 
 // explain looks up the unit of an order. One that the specification does not have is known by what it ran here, if this member is to say
@@ -68,7 +69,8 @@ func (a *agent) leavePlace(p *place) {
 		return
 	}
 	for _, i := range p.apps {
-		if i.slot.want != "" {
+		a.unwatch(i)
+		if i.said() {
 			a.withdraw(i)
 		}
 		last := a.instances[len(a.instances)-1]
@@ -78,5 +80,8 @@ func (a *agent) leavePlace(p *place) {
 	delete(a.places, p.unit.Name)
 	if !p.order.Erased { // it has come back meanwhile
 		a.obey(p.order)
+	}
+	if _, back := a.spec.Units.Find(p.unit.Name); back {
+		a.watchAll()
 	}
 }

@@ -15,6 +15,7 @@ func (a *agent) depart(patience time.Duration) {
 		return
 	}
 	a.outbox.putFirst(&a.leave, store.LeavingRecord(a.self))
+	a.detachAll()
 	a.do(hurry{leaving, patience})
 }
 

@@ -17,9 +17,12 @@ func (a *agent) obey(o store.Order) {
 	delete(a.early, o.Unit)
 	p := a.place(o)
 	if p == nil {
+		if o.Service != nil { // a later specification may have this member probe it
+			a.early[o.Unit] = o
+		}
 		return
 	}
-	if p.order = o; p.vacated {
+	if p.order = o; p.vacated || p.detached {
 		return
 	}
 	active, previous := o.Active, o.Previous
@@ -31,6 +34,10 @@ func (a *agent) obey(o store.Order) {
 	if _, wanted := a.spec.Units.Find(o.Unit); o.Erased && !wanted {
 		a.vacate(p)
 		return
+	}
+	for _, i := range p.apps {
+		a.inform(i)
+		a.review(i.watch)
 	}
 	if a.renews(p, o.Order) {
 		return
@@ -77,7 +84,7 @@ func (a *agent) direct(i *instance, goal appctrl.Goal) {
 	case i.told && sameGoal(i.goal, goal):
 		return
 	case !i.told && goal.Want == appctrl.Absent:
-		switch told := i.slot.want != ""; {
+		switch told := i.said(); {
 		case told && !i.place.awaited: // while somebody waits for just that report it stays
 			a.withdraw(i)
 		case !told && i.place.awaited: // the activation was over before this member heard of it
@@ -87,11 +94,14 @@ func (a *agent) direct(i *instance, goal appctrl.Goal) {
 		return
 	case goal.Want == appctrl.Active && goal.Epoch <= i.spent:
 		return // it is reported to have ended, and another may be active by now
+	case (goal.Want == appctrl.Active || goal.Want == appctrl.Standby) && i.watch != nil && i.watch.calling && i.watch.call.deposes:
+		return // see deposed
 	}
 	if !i.alive {
 		i.alive = true
 		a.living++
-		a.do(spawn{i.name, i.place.defined[i.name.App], a.told(i.place.unit, i), i.place.unit.Phases})
+		a.do(spawn{i.name, i.place.defined[i.name.App], a.told(i.place.unit, i), i.place.unit.Phases, i.place.unit.Services != nil})
+		a.inform(i)
 	}
 	i.goal, i.told, i.steps = goal, true, 0
 	if goal.Want == appctrl.Active {
@@ -116,7 +126,7 @@ func (a *agent) goal(i *instance, o *model.Order) appctrl.Goal {
 		}
 	case slices.Contains(o.Standby, a.self) && slices.Contains(i.place.unit.Standby, i.name.App):
 		return appctrl.Goal{Want: appctrl.Standby, Epoch: o.Epoch}
-	case o.Previous != nil && active != nil && o.Previous.Member == a.self:
+	case o.Previous != nil && (active != nil || i.place.unit.Services != nil) && o.Previous.Member == a.self: // a service has yet to tell its final position
 		return appctrl.Goal{Want: appctrl.Quiesce, Epoch: o.Epoch}
 	default:
 		return appctrl.Goal{Want: appctrl.Absent, Epoch: o.Epoch}

@@ -106,10 +106,11 @@ func (b *outbox) goOn(key string) {
 
 // say keeps what there is to say of an instance: for the dictionary, and on this member at once.
 func (a *agent) say(i *instance, r *model.Report) {
-	a.do(show{report: r, term: i.place.term})
+	whole := a.withProbe(i, r)
+	a.do(show{report: whole, term: i.place.term})
 	i.slot.report = r
 	a.awaitAnswer(i)
-	a.outbox.put(&i.slot, store.ReportRecord(r))
+	a.outbox.put(&i.slot, store.ReportRecord(whole))
 }
 
 // settle takes the outcome of the write under way.

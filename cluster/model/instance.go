@@ -145,6 +145,10 @@ type Report struct {
 	Since      time.Time  `json:"since,omitzero"`  // when the active one came to run, by the clock of its member
 	// StopFailed says that it stays Quiescing or Stopping because of Err, and may hold its resources beyond its lease.
 	StopFailed bool `json:"stop_failed,omitempty"`
+	// Probe is nil unless the application has one. Where it has no instance, the report is Idle and has no epoch.
+	Probe *Probe `json:"probe,omitempty"`
+	// Maintenance is the number of the latest that a running instance has carried out.
+	Maintenance uint64 `json:"maintenance,omitempty"`
 }
 
 // String is the report without its member, its definition and its handover bytes.
@@ -162,6 +166,9 @@ func (r Report) String() string {
 	}
 	if r.Lag > 0 {
 		text += fmt.Sprintf(" %v behind", r.Lag)
+	}
+	if r.Probe != nil {
+		text += ", found " + r.Probe.String()
 	}
 	if r.Start != "" {
 		text += " after " + r.Start

@@ -48,6 +48,10 @@ type Order struct {
 	Chosen string `json:"chosen,omitempty"`
 	// Trial is set until the unit has been healthy for min_healthy by a definition that may be new to it.
 	Trial Trial `json:"trial,omitzero"`
+	// Service is nil unless an application has a probe or roles.
+	Service *Service `json:"service,omitempty"`
+	// Maintenance is nil unless the unit is in maintenance somewhere, or has yet to come out of it.
+	Maintenance *Maintenance `json:"maintenance,omitempty"`
 }
 
 // A Confirmation says that a fence or an operator has made sure that a member holds nothing of its activations up to an epoch.
@@ -77,7 +81,7 @@ type Absence struct {
 // Empty says whether the order says nothing: that is as if there was none.
 func (o *Order) Empty() bool {
 	return o.Epoch == 0 && o.Active == nil && o.Previous == nil && o.Target == (Member{}) && o.LostAt.IsZero() && o.Wish == 0 && o.Last == "" &&
-		len(o.Standby)+len(o.Failures)+len(o.Completed)+len(o.Absent) == 0
+		o.Service == nil && o.Maintenance == nil && len(o.Standby)+len(o.Failures)+len(o.Completed)+len(o.Absent) == 0
 }
 
 // Apps are the applications that the order names as active, or as having yet to end.

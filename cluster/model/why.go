@@ -50,4 +50,6 @@ const (
 	WouldStay     Obstacle = "stays"          // it could have the unit, which does not move without need
 	AwaitsCommand Obstacle = "awaits_command" // the unit has lost its active, and goes to another member only by command
 	IsNext        Obstacle = "next"           // the unit is on its way there
+	InMaintenance Obstacle = "maintenance"    // the unit is in maintenance on another member
+	NotPromotable Obstacle = "not_promotable" // its probe is unknown, refuses, or is too far behind
 )

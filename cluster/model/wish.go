@@ -7,16 +7,17 @@ import (
 )
 
 // A Wish is what an operator or a program has asked of the cluster, as a record that outlives every leader. Some stand until
-// they are taken back: Block, Drain, Bar, Pause, Halt, Lock, Mode. The others have an end: Move, Restart, Rebalance, Clear, ConfirmStopped.
+// they are taken back: Block, Drain, Bar, Pause, Halt, Lock, Mode, Maintain. The others have an end: Move, Restart, Rebalance, Clear, ConfirmStopped.
 type Wish struct {
 	ID     uint64    `json:"id"` // a later wish has a higher one, by a counter of the dictionary
 	What   Asked     `json:"what"`
 	Unit   Unit      `json:"unit,omitzero"`    // or, without a copy, all units of the group; zero: all units
-	Member string    `json:"member,omitempty"` // Block, Drain and Bar: whom; Move: where to, empty: to the first standby, which the leader names then; Clear: where, empty: everywhere
+	Member string    `json:"member,omitempty"` // Block, Drain, Bar and Maintain: whom; Move: where to, empty: to the first standby, which the leader names then; Clear: where, empty: everywhere
 	By     string    `json:"by,omitempty"`     // who asked
 	Caller Caller    `json:"caller,omitzero"`  // who asked, if it was by the admin API
 	Why    string    `json:"why,omitempty"`
-	Mode   string    `json:"mode,omitempty"` // Mode: which, by the specification
+	Mode   string    `json:"mode,omitempty"`  // Mode: which, by the specification
+	Force  bool      `json:"force,omitempty"` // Move: whatever the probes say, and although writes may be lost
 	At     time.Time `json:"at"`
 	Until  time.Time `json:"until,omitzero"` // a deadline, also for a Drain, or the end of one that stands; zero: none
 
@@ -30,7 +31,11 @@ type Wish struct {
 
 // Subject is what is asked, and of whom, in the words of the command line.
 func (w *Wish) Subject() string {
-	return strings.Join(strings.Fields(fmt.Sprintf("%v %v %s %s", w.What, w.Unit, w.Member, w.Mode)), " ")
+	text := strings.Join(strings.Fields(fmt.Sprintf("%v %v %s %s", w.What, w.Unit, w.Member, w.Mode)), " ")
+	if w.Force {
+		text += " --force"
+	}
+	return text
 }
 
 // OwnPause is the number of the pause with which the cluster answers the loss of many members. No other wish has it.
@@ -73,11 +78,12 @@ const (
 	Rebalance          // actives and standbys move until all members have about as many
 
 	ConfirmStopped // the member holds nothing of the unit, although its stop has failed or the required fence has not succeeded
+	Maintain       // units stay with their member, whose process may end without ending their services; with a Member, only there
 )
 
 var asked = []string{
 	NothingAsked: "nothing", Block: "block", Bar: "bar", Pause: "pause", Halt: "halt", Move: "move", Restart: "restart", Clear: "clear",
-	Drain: "drain", Lock: "lock", Mode: "mode", Rebalance: "rebalance", ConfirmStopped: "confirm-stopped",
+	Drain: "drain", Lock: "lock", Mode: "mode", Rebalance: "rebalance", ConfirmStopped: "confirm-stopped", Maintain: "maintain",
 }
 
 // String returns the word for it.

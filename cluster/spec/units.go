@@ -25,6 +25,8 @@ type Rules struct {
 	Standby   []string // the applications of a standby place, a part of Run
 	StandbyOn []Tier   // candidates for the standby places; nil: those of Tiers
 
+	Services *Services // nil: no application of Run has a probe or roles
+
 	Vital  []string          // the applications of Run whose failure stops their member
 	Phases []string          // of a start
 	Config map[string]string // what each application of Run is told, as JSON; see Unit.ConfigOf
@@ -154,6 +156,7 @@ func (s *Spec) rules(r *roster, g Group) *Rules {
 			rules.Vital = append(rules.Vital, name)
 		}
 	}
+	rules.Services = s.services(g, rules.Run)
 	rules.Config = s.configsOf(g, rules.Run)
 	rules.Definition = r.definitionsOf(s).of(rules.Run, rules.Phases, rules.Config)
 	if len(g.StandbyOn) > 0 {

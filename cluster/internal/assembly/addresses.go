@@ -1,7 +1,9 @@
 package assembly
 
 import (
+	"cmp"
 	"maps"
+	"net"
 	"slices"
 
 	"github.com/gendac/gendac/cluster/member"
@@ -65,6 +67,13 @@ func (n *Member) addStoredAddresses(addrs map[string]string) {
 		view.Members = append(view.Members, m)
 	}
 	n.roster.located.Store(&view)
+}
+
+// hostOf returns the host of a member's address; nothing if that is not known.
+func (n *Member) hostOf(name string) string {
+	found, _ := n.Found().Find(name)
+	host, _, _ := net.SplitHostPort(cmp.Or(found.Addr, n.Specification().Spec.Members[name].Addr))
+	return host
 }
 
 // Found returns where the members are: by discovery, or else by the address book. It is never nil.

@@ -151,7 +151,7 @@ func (n *Member) Start() error {
 		Self: n.member(), Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
 		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },
-		Shown: n.roles.Touch,
+		Shown: n.roles.Touch, Host: n.hostOf,
 	}
 	planning := leader.Config{
 		Own: n.cfg.Own, Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.cfg.Fence,
