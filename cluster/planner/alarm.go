@@ -13,6 +13,7 @@ import (
 func (t *turn) alarm() {
 	o := &t.order
 	t.alarmPlacement()
+	t.alarmService()
 	if t.alarmDoubts() {
 		return
 	}
@@ -22,6 +23,11 @@ func (t *turn) alarm() {
 	case o.Active == nil || t.gone(o.Active.Member):
 		if why := t.awaitsCommand(); why != "" {
 			t.raise(AwaitsCommand, why)
+		} else if why := t.awaitsForce(); why != "" && !t.probes {
+			t.raise(NotPromotable, why)
+			t.wakeForBackoff(t.isCandidate)
+		} else if t.probes || t.pinned != "" {
+			t.raise(NotActive, t.waits)
 		} else if _, found := t.successor(); !found && !awaitsRoom(o) {
 			t.raise(NoCandidate, t.whyNobody())
 			t.wakeForBackoff(t.isCandidate) // then there is one

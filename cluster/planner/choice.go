@@ -52,6 +52,9 @@ func (t *turn) eligible(place place, seat int) bool {
 	if _, barred := t.barred(s.name); barred || t.paused != nil && !t.keeps(s.up) {
 		return false
 	}
+	if place == active && t.pinned != "" && s.name != t.pinned {
+		return false
+	}
 	if t.taken(s) || s.lacks && t.unable(s.up, t.rules.Run) != "" {
 		return false
 	}

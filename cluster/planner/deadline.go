@@ -79,6 +79,9 @@ const (
 	ToFollow                 // groups that come first at a start
 	ToOutlast                // others that need it, to stop first
 	ToMove                   // what it needs, before it moves
+	ToAnswer                 // a probe, in the survey whose number is its Epoch
+	ToCatchUp                // the target of a switchover, to reach the final position
+	ToQualify                // a standby that its probes do not allow to take over
 )
 
 func (t *turn) starts() Stage   { return Stage{What: ToStart, Epoch: t.order.Epoch} }
@@ -169,6 +172,12 @@ func (t *turn) deadline(stage Stage) time.Time {
 		within = t.rules.ties.follow
 	case ToOutlast:
 		within = t.rules.ties.outlast
+	case ToAnswer:
+		within = t.probeWithin()
+	case ToCatchUp:
+		within = min(max(t.rules.Services.MaxLag, minCatchUp), maxCatchUp)
+	case ToQualify:
+		within = min(t.rules.Services.MaxLag, maxCatchUp)
 	case ToRun, ToQuiesce, ToEnd, StoodBy, Strayed, ToMove:
 	}
 	return t.since(stage).Add(within)

@@ -27,10 +27,15 @@ func (p *Planner) Explain(name model.Unit, now time.Time) (model.Explanation, bo
 		told.Active = a.Member.Name
 	}
 	told.Why = t.whyHere()
+	if told.Active != "" {
+		told.Why += t.positions(t.order.Active.Member)
+	}
 	told.Awaits, told.Until = t.awaits()
 	for seat := range len(t.spec.Members) {
 		if s := &t.seats[seat]; s.name != told.Active {
-			told.Others = append(told.Others, t.elsewhere(seat))
+			other := t.elsewhere(seat)
+			other.Why += t.positions(s.up)
+			told.Others = append(told.Others, other)
 		}
 	}
 	return told, true
@@ -46,7 +51,7 @@ func (t *turn) whyHere() string {
 		return t.whyHalted()
 	case a == nil:
 		if _, found := t.successor(); !found {
-			return cmp.Or(t.awaitsCommand(), t.whyNobody())
+			return cmp.Or(t.awaitsCommand(), t.awaitsForce(), t.whyNobody())
 		}
 		return "nobody has it yet"
 	case t.lost(a):
@@ -83,6 +88,8 @@ func (t *turn) awaits() (what string, until time.Time) {
 	case last == nil:
 		last = o.Previous
 	case t.gone(last.Member):
+	case o.Quiesce && t.ended(last) && t.lacksOf(o.Target, last.Member) != "":
+		return t.lacksOf(o.Target, last.Member), until
 	case o.Quiesce:
 		return t.call(last.Member) + " has yet to quiesce for " + t.call(o.Target), until
 	case !t.running(last):
@@ -95,7 +102,7 @@ func (t *turn) awaits() (what string, until time.Time) {
 	}
 	if _, safe := t.safe(last); safe {
 		t.awaitReturn(last)
-		t.waits = cmp.Or(t.waits, t.awaitsCommand())
+		t.waits = cmp.Or(t.waits, t.awaitsCommand(), t.awaitsForce(), t.whyStray())
 	}
 	return t.waits, t.next
 }
@@ -129,6 +136,9 @@ func (t *turn) elsewhere(seat int) model.Elsewhere {
 	}
 	if found := t.obstacle(active, s.up); found.Code != model.NoObstacle {
 		return found
+	}
+	if why := t.unpromotable(s.up, true); why != "" && (t.lacksActive() || slices.Contains(o.Standby, s.up)) {
+		return say(model.NotPromotable, why)
 	}
 	if o.Active == nil || t.gone(o.Active.Member) {
 		next, found := t.successor()

@@ -22,6 +22,12 @@ func (u *unit) lag(member model.Member) (most time.Duration) {
 
 // behind says why a unit that runs does not move to a standby yet; empty if that is no reason.
 func (t *turn) behind(member model.Member) string {
+	if t.forces(member) || member == (model.Member{}) {
+		return ""
+	}
+	if why := t.unpromotable(member, t.lacksActive()); why != "" {
+		return why + ". " + t.forceCommand(member.Name)
+	}
 	if lag, most := t.lag(member), t.rules.MaxLag.Std(); most > 0 && lag > most {
 		return fmt.Sprintf("%s is %v behind, and max_lag is %v", member.Name, spec.Duration(lag), t.rules.MaxLag)
 	}

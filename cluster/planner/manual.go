@@ -10,6 +10,14 @@ import (
 
 // successors yields those that could be activated and may be.
 func (t *turn) successors() iter.Seq[model.Member] {
+	if len(t.probed()) > 0 {
+		return t.promotable(t.allowed())
+	}
+	return t.allowed()
+}
+
+// allowed yields the same, whatever their probes say.
+func (t *turn) allowed() iter.Seq[model.Member] {
 	if !t.rules.Manual {
 		return t.able()
 	}
@@ -42,7 +50,7 @@ func (t *turn) isCalledTo(member model.Member) bool {
 
 // command begins the Move by which a unit goes on at a member that it would not go to by itself, and returns who asked for it, for a reason.
 func (t *turn) command(to model.Member) string {
-	if !t.rules.Manual || !t.isCalledTo(to) {
+	if !t.rules.Manual && !t.forces(to) || !t.isCalledTo(to) {
 		return ""
 	}
 	t.order.Wish = t.asked.order.ID
@@ -59,7 +67,7 @@ func (t *turn) awaitsCommand() string {
 	if _, found := t.successor(); found {
 		return ""
 	}
-	for member := range t.able() {
+	for member := range t.promotable(t.able()) {
 		return fmt.Sprintf("%s, and the group fails over by command only. To make %s active: gendac move %v %[2]s", t.whyNotBack(last), member.Name, t.name)
 	}
 	return ""

@@ -55,6 +55,8 @@ func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 		return model.Ended, t.whyCompleted()
 	case w.What == model.Restart || t.at(w.Member):
 		return "", ""
+	case w.Member == t.pinned && t.pinned != "": // it may have to be forced there
+		return "", ""
 	case t.locked != nil:
 		return model.Locked, t.whyLocked()
 	case o.Active == nil || t.gone(o.Active.Member) || w.Member == "":
@@ -90,5 +92,8 @@ func (t *turn) at(name string) bool {
 }
 
 func (t *turn) whyLocked() string {
+	if t.locked.What == model.Maintain {
+		return t.whyPinned()
+	}
 	return t.name.String() + " is locked to where it is" + asker(t.locked)
 }

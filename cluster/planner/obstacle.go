@@ -29,6 +29,9 @@ func (t *turn) obstacle(place place, member model.Member) model.Elsewhere {
 	if sent := t.sent(member); sent.Code != model.NoObstacle {
 		return sent
 	}
+	if place == active && t.pinned != "" && member.Name != t.pinned {
+		return say(model.InMaintenance, t.whyPinned())
+	}
 	if t.paused != nil && !t.keeps(member) {
 		found.Wish, found.Until = t.paused.ID, t.paused.Until
 		return say(model.IsPaused, t.name.String()+" is paused"+asker(t.paused)+", and "+member.Name+" has held no place of it")

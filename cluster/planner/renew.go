@@ -85,7 +85,7 @@ func (t *turn) renewsAt() (to model.Member, may bool) {
 	}
 	comes := t.standbyMayCome()
 	for _, member := range o.Standby {
-		if !t.isCurrent(member) || t.behind(member) != "" || t.gone(member) {
+		if !t.isCurrent(member) || t.gone(member) || t.fit(member) && !t.keepsUp(member) || t.behind(member) != "" {
 			comes = true
 		} else if t.fit(member) {
 			return member, true

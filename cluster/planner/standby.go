@@ -49,6 +49,9 @@ func (t *turn) chooseStandby() {
 		o.Standby, o.Previous = append(o.Standby, member), nil
 		t.step("standby "+member.String(), "it has quiesced for the active")
 	}
+	if t.keepsStandbyInMaintenance() {
+		return
+	}
 	for len(t.staying()) < t.rules.Standbys {
 		if t.returnsToPlace() {
 			continue
@@ -184,13 +187,13 @@ func (t *turn) misplaced() bool {
 func (t *turn) warm(member model.Member, why string) bool {
 	stands := slices.Contains(t.order.Standby, member)
 	if t.rules.Standbys == 0 || !stands && !t.fitStandby(member) {
-		return true
+		return t.keepsUp(member)
 	}
 	if !stands {
 		t.order.Standby = append(t.order.Standby, member)
 		t.step("standby "+member.String(), why)
 	}
-	return t.ready(member) && t.behind(member) == ""
+	return t.ready(member) && t.keepsUp(member) && t.behind(member) == ""
 }
 
 // tierOf is the tier of who holds an activation: 1 for the best, 0 for nobody.

@@ -92,7 +92,7 @@ func (t *turn) neededToDrop(member model.Member, replacementComes bool) int {
 // standby is not usable yet.
 func (t *turn) dropSurplus() {
 	o := &t.order
-	if len(o.Standby) <= t.rules.Standbys {
+	if len(o.Standby) <= t.rules.Standbys || t.lacksActive() && len(t.probed()) > 0 { // any of them may be the furthest
 		return
 	}
 	staying := slices.Clone(t.staying())
@@ -112,7 +112,7 @@ func (t *turn) dropSurplus() {
 // standsIn reports whether a standby that is no candidate any more may succeed a lost or failed active, because no other is ready.
 // The unit then moves on like any misplaced one.
 func (t *turn) standsIn(member model.Member) bool {
-	if !t.lacksActive() || t.isCandidate(member.Name) || t.up(member.Name) != member || !t.ready(member) || t.sentAway(member) != "" {
+	if !t.lacksActive() || t.pinned != "" || t.isCandidate(member.Name) || t.up(member.Name) != member || !t.ready(member) || t.sentAway(member) != "" {
 		return false
 	}
 	if t.unable(member, t.rules.Run) != "" || t.full(active, &t.seats[t.seatOf[member.Name]]) != "" {

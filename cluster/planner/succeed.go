@@ -22,6 +22,8 @@ func (t *turn) succeed() {
 	if last != nil {
 		safe, ok := t.safe(last)
 		if !ok {
+			t.surveyLoss(false)
+			t.probes = slices.ContainsFunc(t.contenders(), func(m model.Member) bool { return !t.answered(m) })
 			t.fence(last)
 			return
 		}
@@ -30,13 +32,20 @@ func (t *turn) succeed() {
 	} else if o.Epoch > 0 {
 		why = "start after a full stop"
 	}
+	if t.pinned != "" {
+		t.awaitPinned(last, why)
+		return
+	}
 	if t.halted != nil {
 		t.stop(last, t.whyHalted())
 		return
 	}
+	if t.awaitsProbes() {
+		return
+	}
 	if member, waits := t.awaitReturn(last); waits {
 		return
-	} else if member != (model.Member{}) {
+	} else if member != (model.Member{}) && t.unpromotable(member, true) == "" {
 		if t.waits = t.whyClaimed(last); t.waits != "" || t.comesLater(last) {
 			return
 		}
@@ -225,7 +234,7 @@ func (t *turn) settling(choice model.Member) bool {
 			}
 		}
 	}
-	if t.rules.Placement != "" { // the function may prefer any of them
+	if t.rules.Placement != "" || len(t.probed()) > 0 { // the function may prefer any of them, and any may have data
 		missing = slices.DeleteFunc(slices.Collect(t.candidates()), func(name string) bool { return t.up(name) != (model.Member{}) })
 	}
 	if t.lead != nil && len(t.lead.order.Standby) < t.lead.rules.Standbys {

@@ -20,6 +20,8 @@ type turn struct {
 	kept  []Stage
 
 	strayed string // why the group's own placement function was of no use; empty: it was, or was not asked
+	surveys bool   // something waits for the survey
+	probes  bool   // the choice of the next active waits for a probe
 }
 
 // turn plans a unit. What it holds does not count meanwhile. All units of a round use the same t.
@@ -84,11 +86,13 @@ func urgency(was, now *model.Order) Urgency {
 func (t *turn) run() {
 	t.listen()
 	t.confirmStops()
+	t.reviewMaintenance()
 	t.clear()
 	t.forgetFailures()
 	t.noteCompleted()
 	t.beginAnew()
 	t.reviewTrial()
+	t.reviewService()
 	t.reviewStandby()
 	t.reviewActive()
 	room := t.leaveRoom()
@@ -106,6 +110,8 @@ func (t *turn) run() {
 	t.renewStandby()
 	t.withdraw()
 	t.fenceUnstopped()
+	t.closeSurvey()
+	t.reviewMaintenance() // of places that have changed
 	t.updateClaims()
 	t.forgetFailures() // of members that are not tried any more
 	t.erase()
@@ -124,9 +130,9 @@ func (t *turn) reviewActive() {
 			t.step("lost "+a.Member.String(), t.describe(a.Member))
 		}
 	case o.Quiesce && t.unheard(o.Target):
-	case t.sentAway(a.Member) != "" && !(o.Quiesce && t.fit(o.Target)) && !t.staysOn(a):
+	case t.pinned == "" && t.sentAway(a.Member) != "" && !(o.Quiesce && t.fit(o.Target)) && !t.staysOn(a):
 		t.moveAway(a, t.sentAway(a.Member))
-	case t.yields(a) != "":
+	case t.pinned == "" && t.yields(a) != "":
 		t.moveAway(a, t.yields(a))
 	case o.Quiesce && !t.ended(a) && t.startedOtherwise(a): // a new activation, also of the same member, would hide what is still stopping
 	case o.Quiesce && t.whyQuiesced(a) != "":
@@ -134,6 +140,7 @@ func (t *turn) reviewActive() {
 	case o.Quiesce && !t.fit(o.Target):
 		o.Cause = "" // it has come to nothing
 		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.unfit(o.Target))
+	case o.Quiesce && t.ended(a) && t.catchesUp(a):
 	case o.Quiesce && t.ended(a):
 		t.recordFailures(a.Member, a.Epoch, true)
 		t.activate(o.Target, a, t.call(a.Member)+" has quiesced")
@@ -155,9 +162,11 @@ func (t *turn) reviewActive() {
 // moveAway makes a holder that is sent away quiesce for its standby, or else for the next candidate. If there is
 // neither, it is to stop, so that it need not wait.
 func (t *turn) moveAway(a *model.Activation, why string) {
-	o := &t.order
-	next, found := t.successor()
 	lacks, _ := t.lacksNeeds()
+	if lacks == "" && t.moveServiceAway(a, why) {
+		return
+	}
+	next, found := t.successor()
 	if found && !t.ended(a) && lacks == "" {
 		t.quiesce(next, why)
 		return
@@ -169,9 +178,7 @@ func (t *turn) moveAway(a *model.Activation, why string) {
 	} else if !t.removed {
 		why += ", and nobody can take over"
 	}
-	t.recordFailures(a.Member, a.Epoch, true)
-	o.Active, o.Previous, o.Quiesce, o.Target, o.Cause = nil, bare(a), false, model.Member{}, model.OneLine(why)
-	t.step("release "+a.Member.String(), why)
+	t.giveBack(a, why)
 }
 
 // quiesce has the active leave its role for another member, or to start anew.
@@ -186,6 +193,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	o := &t.order
 	t.standsStill(last, why)
 	t.beginTrial(last)
+	t.noteSuccession(member, last)
 	if restarts(o) && o.Target == member { // what has completed starts again, too
 		o.Completed = nil
 	}
@@ -206,7 +214,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	if o.Chosen != member.Name {
 		o.Chosen = ""
 	}
-	quiesced := o.Quiesce && last != nil && last.Member != member
+	quiesced := (o.Quiesce || t.rules.Services != nil && last != nil && t.ended(last)) && last != nil && last.Member != member
 	o.Epoch, o.Active, o.Previous, o.Renews = next.Epoch, next, nil, o.Renews && o.Quiesce
 	o.Quiesce, o.Target, o.LostAt, o.Cause, o.Last = false, model.Member{}, time.Time{}, "", ""
 	o.Standby = slices.DeleteFunc(o.Standby, func(s model.Member) bool { return s.Name == member.Name })

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
@@ -59,7 +60,8 @@ func (u *unit) hear(r model.Report) bool {
 		u.reports = slices.Delete(u.reports, i, i+1)
 	case i < 0:
 		u.reports = append(u.reports, r)
-	case compare(r, u.reports[i]) == 0 && r.StopFailed == u.reports[i].StopFailed:
+	case compare(r, u.reports[i]) == 0 && r.StopFailed == u.reports[i].StopFailed && r.Maintenance == u.reports[i].Maintenance &&
+		(r.Probe == u.reports[i].Probe || reflect.DeepEqual(r.Probe, u.reports[i].Probe)):
 		return false
 	default:
 		u.noteRestart(&u.reports[i], &r)
@@ -85,7 +87,7 @@ func compare(r, other model.Report) int {
 // report returns what the instance of an application at member said, if it has accepted a goal of epoch or later.
 func (u *unit) report(member model.Member, application string, epoch uint64) (model.Report, bool) {
 	for i := range u.reports {
-		if r := &u.reports[i]; r.Instance.App == application && r.Member == member {
+		if r := &u.reports[i]; r.Instance.App == application && r.Member == member && !onlyProbes(r) {
 			return *r, r.Epoch >= epoch
 		}
 	}
@@ -235,7 +237,8 @@ func same(a, b *model.Order) bool {
 		a.StandbyWish == b.StandbyWish && a.Last == b.Last && a.Chosen == b.Chosen && a.Trial == b.Trial &&
 		sameActivation(a.Active, b.Active) && sameActivation(a.Previous, b.Previous) &&
 		slices.Equal(a.Standby, b.Standby) && slices.Equal(a.Failures, b.Failures) && slices.Equal(a.Absent, b.Absent) &&
-		slices.Equal(a.Completed, b.Completed) && maps.Equal(a.Stopped, b.Stopped)
+		slices.Equal(a.Completed, b.Completed) && maps.Equal(a.Stopped, b.Stopped) &&
+		(a.Service == b.Service || reflect.DeepEqual(a.Service, b.Service)) && (a.Maintenance == b.Maintenance || reflect.DeepEqual(a.Maintenance, b.Maintenance))
 }
 
 func sameActivation(a, b *model.Activation) bool {

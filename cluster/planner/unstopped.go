@@ -71,6 +71,9 @@ func (t *turn) doubts() (all []doubt) {
 	if a := cmp.Or(t.order.Active, t.order.Previous); a != nil && t.lacksFence(a) {
 		all = append(all, doubt{a.Member, a.Epoch, FenceRequired, t.describe(a.Member) + ", and the group requires its fence"})
 	}
+	if d, is := t.doubtUnguarded(); is {
+		all = append(all, d)
+	}
 	slices.SortFunc(all, func(a, b doubt) int {
 		return cmp.Or(a.member.Compare(b.member), cmp.Compare(b.epoch, a.epoch), cmp.Compare(b.alarm, a.alarm), cmp.Compare(a.why, b.why))
 	})

@@ -102,13 +102,16 @@ func (t *turn) holds(name string) bool {
 		slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == name })
 }
 
-// waitsFor says what a Halt, a Mode or a Clear has yet to do for the unit.
+// waitsFor says what a Halt, a Mode, a Maintain or a Clear has yet to do for the unit.
 func (t *turn) waitsFor(w *model.Wish) (waits bool, why string) {
 	o := &t.order
 	switch w.What {
 	case model.Halt, model.Mode:
 		stops := w.What == model.Halt || !t.rules.RunsIn(w.Mode)
 		return stops && (o.Active != nil || o.Previous != nil), t.name.String() + " has yet to stop" + t.whyHeld()
+	case model.Maintain:
+		why := t.awaitsMaintenance(w)
+		return why != "", why
 	case model.Clear:
 		if slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return t.forgets(w, f) }) {
 			if t.again = t.storing; !t.storing { // its next turn forgets them
@@ -214,9 +217,17 @@ func (t *turn) moved(w *model.Wish) (model.WishState, model.Refusal, string) {
 	case !t.settled():
 		return model.Open, "", t.name.String() + " is being moved" + t.whyHeld()
 	case w.What == model.Move:
-		return model.Refused, model.Returned, t.name.String() + " could not become active at " + w.Member + ", and is at " + o.Active.Member.Name
+		return model.Refused, model.Returned, t.name.String() + " could not become active at " + w.Member + ", and is at " + o.Active.Member.Name + t.whyBack()
 	}
 	return model.Done, "", ""
+}
+
+// whyBack is for the end of a reason, if the probes have undone a switchover.
+func (t *turn) whyBack() string {
+	if t.now.Before(t.service().Retry) {
+		return ": " + t.order.Active.Why
+	}
+	return ""
 }
 
 // expiry wakes the planner when the time of a wish is over.

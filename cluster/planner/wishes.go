@@ -62,10 +62,14 @@ type asked struct {
 	clears []*model.Wish // by what failures are forgotten
 	order  *model.Wish   // the latest Move or Restart that is open
 	evens  *model.Wish   // the Rebalance that is open
+
+	maintains []*model.Wish
+	pinned    string // the only member that may be active; empty: any
 }
 
 // listen finds what the wishes say of the unit.
 func (t *turn) listen() {
+	defer t.pin()
 	if t.removed {
 		t.halted = &removal
 		return
@@ -110,6 +114,8 @@ func (t *turn) hear(about model.Unit) {
 			later(&t.asked.order, w)
 		case model.Rebalance:
 			later(&t.evens, w)
+		case model.Maintain:
+			t.maintains = append(t.maintains, w)
 		case model.Clear:
 			t.clears = append(t.clears, w)
 		case model.Block, model.Drain, model.ConfirmStopped, model.NothingAsked: // those about a member: see blocked, sentAway and confirmStops

@@ -62,6 +62,8 @@ func checkWish(w model.Wish) error {
 		return fmt.Errorf("%w: Unit: a %v is for all units; to keep a member from %v, ask for a bar", admin.ErrBadRequest, w.What, w.Unit)
 	case w.What == model.Mode && w.Unit != (model.Unit{}):
 		return fmt.Errorf("%w: Unit: a mode is for all units; to stop %v, ask for a halt", admin.ErrBadRequest, w.Unit)
+	case w.Force && (w.What != model.Move || w.Member == "" || w.Unit == model.Unit{}):
+		return fmt.Errorf("%w: Force: only a move can be forced, and it has to name its unit and its member", admin.ErrBadRequest)
 	case (w.Mode != "") != (w.What == model.Mode):
 		return fmt.Errorf("%w: Mode: name one of the specification for a mode, and none for anything else", admin.ErrBadRequest)
 	}

@@ -1,0 +1,275 @@
+package planner
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// A position says something only within one history. So the order of a unit with probes keeps whose data is of the history of its latest
+// active, and how far that had come: see model.Service. Positions themselves are in the reports, and are copied only when the active ends.
+
+// service is what the order remembers. Change it by keepService alone, and never its lists in place.
+func (t *turn) service() model.Service {
+	if t.order.Service == nil {
+		return model.Service{}
+	}
+	return *t.order.Service
+}
+
+// keepService takes a step, if anything has changed.
+func (t *turn) keepService(s model.Service, what, why string) {
+	if t.setService(s) {
+		t.step(what, why)
+	}
+}
+
+func (t *turn) setService(s model.Service) (changed bool) {
+	s.Followers, s.Strays = orNil(s.Followers), orNil(s.Strays)
+	if len(s.Marks) == 0 {
+		s.Marks = nil
+	}
+	if reflect.DeepEqual(s, t.service()) {
+		return false
+	}
+	if t.order.Service = &s; reflect.DeepEqual(s, model.Service{}) {
+		t.order.Service = nil
+	}
+	return true
+}
+
+func orNil[T any](list []T) []T {
+	if len(list) == 0 {
+		return nil
+	}
+	return list
+}
+
+// probed are the applications of the unit that have a probe.
+func (t *turn) probed() []string {
+	if t.rules.Services == nil {
+		return nil
+	}
+	return t.works(t.rules.Services.Probed)
+}
+
+// probe returns the latest of an application at a member. Without one its role is not known.
+func (u *unit) probe(member model.Member, application string) *model.Probe {
+	for i := range u.reports {
+		if r := &u.reports[i]; r.Probe != nil && r.Member == member && r.Instance.App == application {
+			return r.Probe
+		}
+	}
+	return &unprobed
+}
+
+var unprobed = model.Probe{Stale: true, Reason: "no probe has answered yet"}
+
+// onlyProbes says whether a report is of a candidate that has no instance.
+func onlyProbes(r *model.Report) bool {
+	return r.Probe != nil && r.Phase == model.Idle && r.Epoch == 0 && r.Err == ""
+}
+
+// last is the activation that acts, or did so last; nil after a stop.
+func (t *turn) last() *model.Activation { return cmp.Or(t.order.Active, t.order.Previous) }
+
+// mark is what a successor must have of an application by now.
+func (t *turn) mark(application string) model.Mark {
+	m, last := t.service().Marks[application], t.last()
+	if last == nil || !m.HasPosition {
+		return m
+	}
+	raise := func(position uint64) {
+		if m.Epoch != last.Epoch || position > m.Position {
+			m.Epoch, m.Position = last.Epoch, position
+		}
+	}
+	p := t.probe(last.Member, application)
+	if p.FloorEpoch == last.Epoch {
+		raise(p.Floor)
+	}
+	r, answered := t.report(last.Member, application, last.Epoch)
+	if answered && r.Phase == model.Quiesced && r.Err == "" && isFinal(p) && p.HasPosition && !t.trials.assumed {
+		raise(p.Position) // what was planned loses nothing
+	}
+	return m
+}
+
+// isFinal says whether a probe of an instance that has ended shows that its service has left the role.
+func isFinal(p *model.Probe) bool {
+	return !p.Stale && (p.Role == app.FoundStandby || p.Role == app.FoundStopped)
+}
+
+// replicates says whether a member needs data of the active to take an application over.
+func (t *turn) replicates(application string) bool {
+	m := t.service().Marks[application]
+	return m.HasPosition || m.HasSync || t.rules.Standbys > 0 && slices.Contains(t.rules.Services.Roles, application)
+}
+
+// shares says whether the data of a member is of the history of the latest active.
+func (t *turn) shares(name string) bool {
+	s := t.service()
+	return s.Holder == "" || s.Holder == name || slices.Contains(s.Followers, name) || !slices.ContainsFunc(t.probed(), t.replicates)
+}
+
+// reviewService notes what the probes have found.
+func (t *turn) reviewService() {
+	if t.rules.Services == nil {
+		if !t.removed {
+			t.keepService(model.Service{}, "forget its positions", "no application has a probe or roles")
+		}
+		return
+	}
+	t.noteStrays()
+	t.noteMarks()
+	if !t.settled() {
+		return
+	}
+	s, a := t.service(), t.order.Active
+	s.Runs, s.Holder = a.Epoch, a.Member.Name
+	t.keepService(s, "have standbys follow "+a.Member.String(), "it runs")
+	t.noteFollowers()
+}
+
+func (t *turn) noteMarks() {
+	s, marks, a := t.service(), map[string]model.Mark{}, t.order.Active
+	var texts []string
+	for _, name := range t.probed() {
+		m, p := s.Marks[name], &unprobed
+		if !t.settled() {
+			m = t.mark(name)
+		}
+		if a != nil {
+			if r, ok := t.report(a.Member, name, a.Epoch); ok && r.Phase == model.Running && r.Role == app.Active {
+				p = t.probe(a.Member, name)
+			}
+		}
+		if !p.Stale && p.Role == app.FoundActive && !t.trials.assumed {
+			m.HasPosition, m.HasSync, m.Sync = m.HasPosition || p.HasPosition, p.HasSync, orNil(p.Sync)
+		}
+		if m.HasPosition || m.HasSync {
+			marks[name], texts = m, append(texts, describeMark(name, m))
+		}
+	}
+	s.Marks = marks
+	t.keepService(s, "remember "+cmp.Or(strings.Join(texts, "; "), "no position"), "a successor must have that")
+}
+
+func describeMark(application string, m model.Mark) string {
+	if m.HasSync {
+		return application + " in sync with " + cmp.Or(strings.Join(m.Sync, ", "), "nobody")
+	}
+	return fmt.Sprintf("%s at %d", application, m.Position)
+}
+
+// noteFollowers adds the members whose services have joined the active that runs.
+func (t *turn) noteFollowers() {
+	if !slices.ContainsFunc(t.probed(), t.replicates) {
+		return
+	}
+	s := t.service()
+	s.Followers = slices.DeleteFunc(slices.Clone(s.Followers), func(name string) bool { return !t.isMember(name) })
+	t.keepService(s, "forget a follower", "it is no member any more")
+	for _, member := range t.probing() {
+		lags := func(name string) bool {
+			p := t.probe(member, name)
+			return t.replicates(name) && (p.Stale || p.Role != app.FoundStandby || p.Unpromotable || p.Follows != s.Runs)
+		}
+		if !t.shares(member.Name) && !slices.ContainsFunc(t.probed(), lags) {
+			s.Followers = slices.Sorted(slices.Values(append(slices.Clone(s.Followers), member.Name)))
+			t.keepService(s, "count on the data of "+member.String(), "it follows "+s.Holder)
+		}
+	}
+}
+
+// probing are the members in contact that have reported a probe, in their order.
+func (t *turn) probing() (members []model.Member) {
+	for i := range t.reports {
+		if r := &t.reports[i]; r.Probe != nil && t.up(r.Member.Name) == r.Member {
+			members = append(members, r.Member)
+		}
+	}
+	slices.SortFunc(members, model.Member.Compare)
+	return slices.Compact(members)
+}
+
+// strayAt returns the application whose service is active at a member that has no activation for it; empty if there is none.
+func (t *turn) strayAt(member model.Member) string {
+	if t.trials.assumed || t.unguarded() == member.Name {
+		return ""
+	}
+	for _, name := range t.probed() {
+		if p := t.probe(member, name); p.Stale || p.Role != app.FoundActive {
+			continue
+		}
+		r, reported := t.report(member, name, 0)
+		acts := reported && r.Role == app.Active && !r.Phase.Over()
+		if a := t.order.Active; a != nil && a.Member == member && (r.Epoch < a.Epoch || !r.Phase.Over()) {
+			acts = true
+		}
+		if !acts {
+			return name
+		}
+	}
+	return ""
+}
+
+// noteStrays has services demoted that are active in the wrong place. What they have written is of no history but their own.
+func (t *turn) noteStrays() {
+	s := t.service()
+	s.Strays = slices.DeleteFunc(t.probing(), func(member model.Member) bool { return t.strayAt(member) == "" })
+	if len(s.Strays) == 0 {
+		t.keepService(s, "demote nobody", "no service is active in the wrong place")
+		return
+	}
+	s.Followers = slices.DeleteFunc(slices.Clone(s.Followers), func(name string) bool { return slices.Contains(s.Strays, t.up(name)) })
+	t.keepService(s, "demote "+strings.Trim(fmt.Sprint(s.Strays), "[]"), "its probe says active, and it has no activation")
+}
+
+// noteSuccession begins the history of an activation. Who is ahead of its member, or may be, has to follow it before it counts again.
+func (t *turn) noteSuccession(next model.Member, last *model.Activation) {
+	if len(t.probed()) == 0 {
+		return
+	}
+	s, marks := t.service(), maps.Clone(t.service().Marks)
+	moves := s.Holder != next.Name
+	for name, m := range marks {
+		if p := t.probe(next, name); p.HasPosition || moves {
+			m.Position = min(m.Position, p.Position)
+		}
+		m.Sync = nil
+		marks[name] = m
+	}
+	if moves {
+		kept := slices.DeleteFunc(t.probing(), func(other model.Member) bool {
+			mayAct := last != nil && other == last.Member && !t.ended(last)
+			return other == next || s.Holder == "" || !t.shares(next.Name) || !t.shares(other.Name) || mayAct || !t.isPartOf(other, next)
+		})
+		s.Followers = nil
+		for _, other := range kept {
+			s.Followers = append(s.Followers, other.Name)
+		}
+	}
+	s.Holder, s.Marks, s.Survey.For = next.Name, marks, ""
+	t.setService(s)
+}
+
+// isPartOf says whether one member is known to have nothing that another lacks.
+func (t *turn) isPartOf(member, of model.Member) bool {
+	return slices.ContainsFunc(t.probed(), t.replicates) && t.answered(member) && !slices.ContainsFunc(t.probed(), func(name string) bool {
+		p, other := t.probe(member, name), t.probe(of, name)
+		if !t.replicates(name) {
+			return false
+		}
+		if !t.mark(name).HasPosition { // then only a switchover says so
+			return !t.order.Quiesce || !isFinal(p)
+		}
+		return !isFinal(p) || !p.HasPosition || !other.HasPosition || p.Position > other.Position
+	})
+}

@@ -1,0 +1,244 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// What members report periodically is too old to decide by. So a switchover and a failover first have all candidates probed anew.
+
+// A successor has max_lag to reach the final position of the active, within these bounds: the unit has no active meanwhile.
+const (
+	minCatchUp = 2 * time.Second
+	maxCatchUp = 30 * time.Second
+)
+
+// probeWithin is how long a member may take to answer a survey: a probe may be under way.
+func (t *turn) probeWithin() (most time.Duration) {
+	for _, name := range t.probed() {
+		most = max(most, t.rules.Services.Probes[name].Timeout.Std())
+	}
+	return 2*min(most, longest) + grace
+}
+
+// openSurvey keeps the survey for a purpose open, or begins one.
+func (t *turn) openSurvey(kind model.SurveyKind, why string) {
+	t.surveys = true
+	if s := t.service(); s.Survey.For != kind {
+		s.Survey = model.Survey{Number: s.Survey.Number + 1, For: kind}
+		t.keepService(s, "probe all candidates", why)
+	}
+}
+
+// closeSurvey ends one for which nothing has waited in this turn.
+func (t *turn) closeSurvey() {
+	if s := t.service(); s.Survey.For != "" && !t.surveys && !t.order.Quiesce {
+		s.Survey.For = ""
+		t.keepService(s, "end the survey", "nothing waits for it")
+	}
+}
+
+// answered says whether all probes of a member are as new as the latest survey.
+func (t *turn) answered(member model.Member) bool {
+	return t.trials.assumed || !slices.ContainsFunc(t.probed(), func(name string) bool {
+		p := t.probe(member, name)
+		return p.Stale || p.Survey < t.service().Survey.Number
+	})
+}
+
+// lacksOf says what a member has yet to get of the position that another one has reported; empty if nothing.
+func (t *turn) lacksOf(member, from model.Member) string {
+	for _, name := range t.probed() {
+		p, goal := t.probe(member, name), t.probe(from, name)
+		switch {
+		case t.trials.assumed || !t.mark(name).HasPosition:
+		case goal.Stale || !goal.HasPosition:
+			return fmt.Sprintf("the position of %s at %s is not known: its probe says %v", name, from.Name, goal)
+		case p.Position < goal.Position:
+			return fmt.Sprintf("%s at %s is at %d, and has yet to reach %d of %s", name, member.Name, p.Position, goal.Position, from.Name)
+		}
+	}
+	return ""
+}
+
+// keepsUp says whether an active that is well may be demoted for a member: that has to reach the position which the active has now.
+func (t *turn) keepsUp(member model.Member) bool {
+	holder := t.order.Active.Member
+	if len(t.probed()) == 0 || member == holder || t.forces(member) {
+		return true
+	}
+	if retry := t.service().Retry; t.now.Before(retry) && retry.Sub(t.now) <= firstBackoff && !t.isCalledTo(member) {
+		t.held = fmt.Sprintf("the last move of %v had to go back, and the next is not begun before %s", t.name, clock(retry))
+		t.wakeAt(retry)
+		return false
+	}
+	t.openSurvey(model.BeforeMove, "the unit is about to move")
+	why := t.unpromotable(member, false)
+	switch {
+	case why != "":
+	case !t.answered(member) || !t.answered(holder):
+		why = "the probes of " + holder.Name + " and " + member.Name + " have yet to answer"
+	default:
+		why = t.lacksOf(member, holder)
+	}
+	if why != "" {
+		t.held = why + ". " + t.forceCommand(member.Name)
+	}
+	return why == ""
+}
+
+// catchesUp holds a switchover whose active has quiesced until its target has the final position, and undoes it if that takes too long.
+// It says whether it has done either.
+func (t *turn) catchesUp(a *model.Activation) bool {
+	o := &t.order
+	if len(t.probed()) == 0 || o.Target == a.Member || t.forces(o.Target) {
+		return false
+	}
+	if _, failed := t.failed(a.Member, a.Epoch); failed {
+		t.giveBack(a, t.broken(a))
+		return true
+	}
+	why := t.whyNotFinal(a)
+	if why == "" {
+		if why = t.lacksOf(o.Target, a.Member); why != "" {
+			t.openSurvey(model.AfterEnd, t.call(a.Member)+" has quiesced")
+		} else if why = t.unpromotable(o.Target, false); why == "" {
+			return false
+		}
+	}
+	if stage := (Stage{What: ToCatchUp, Epoch: a.Epoch}); !t.outlasted(stage) {
+		t.waits = why + " (it goes back at " + clock(t.deadline(stage)) + ")"
+		return true
+	}
+	why = "its successor " + t.call(o.Target) + " cannot take over: " + why
+	if t.leavers[a.Member] || t.halted != nil {
+		t.giveBack(a, why)
+		return true
+	}
+	s := t.service()
+	s.Retry, o.Cause = t.now.Add(firstBackoff), ""
+	t.setService(s)
+	t.activate(a.Member, a, why)
+	return true
+}
+
+// whyNotFinal says why it is not known that an activation which has ended has left its role; empty if it is, or never will be.
+func (t *turn) whyNotFinal(a *model.Activation) string {
+	for _, name := range t.probed() {
+		if p := t.probe(a.Member, name); !t.trials.assumed && (p.Stale || p.Role == app.FoundActive) {
+			return "the probe of " + name + " at " + a.Member.Name + " has yet to show that it is demoted"
+		}
+	}
+	return ""
+}
+
+// giveBack takes an activation back without a successor.
+func (t *turn) giveBack(a *model.Activation, why string) {
+	o := &t.order
+	t.recordFailures(a.Member, a.Epoch, true)
+	o.Active, o.Previous, o.Quiesce, o.Target, o.Cause = nil, bare(a), false, model.Member{}, model.OneLine(why)
+	t.step("release "+a.Member.String(), why)
+}
+
+// moveServiceAway is moveAway for a unit with probes that runs. It stays where it is while its successor is behind, unless its member
+// leaves. It says whether there is a successor at all.
+func (t *turn) moveServiceAway(a *model.Activation, why string) bool {
+	if len(t.probed()) == 0 || !t.settled() {
+		return false
+	}
+	next, found := t.successor()
+	for member := range t.allowed() {
+		if !found {
+			next, found = member, true
+		}
+	}
+	if found && (t.leavers[a.Member] || t.warm(next, why+", and its successor has to stand by first")) {
+		t.quiesce(next, why)
+	}
+	return found
+}
+
+// contenders are the members in contact whose probes have a say in who is the next active.
+func (t *turn) contenders() (members []model.Member) {
+	if len(t.probed()) == 0 {
+		return nil
+	}
+	for name := range t.candidates() {
+		listed := func(application string) bool { return slices.Contains(t.mark(application).Sync, name) }
+		if member := t.up(name); member != (model.Member{}) && (t.shares(name) || slices.ContainsFunc(t.probed(), listed)) {
+			members = append(members, member)
+		}
+	}
+	return members
+}
+
+// surveyLoss has the candidates of a unit without an active probed. To compare several, that has to be after the last active has ended.
+// One alone is asked while its lease runs out, which saves time.
+func (t *turn) surveyLoss(ended bool) {
+	if len(t.probed()) == 0 || t.order.Epoch == 0 || t.halted != nil {
+		return
+	}
+	if t.service().Survey.For == model.AfterEnd || ended && len(t.contenders()) > 1 {
+		t.openSurvey(model.AfterEnd, "its last active has ended")
+	} else {
+		t.openSurvey(model.AfterLoss, "it has no active")
+	}
+}
+
+// awaitsProbes says whether it is too early to choose the next active of a unit whose last one has ended.
+func (t *turn) awaitsProbes() bool {
+	if len(t.probed()) == 0 {
+		return false
+	}
+	t.surveyLoss(true)
+	next, found := t.successor()
+	if found && t.forces(next) {
+		return false
+	}
+	if !found {
+		t.wakeStopped()
+	}
+	if why := t.whyStray(); why != "" {
+		t.waits = why
+		if found {
+			t.waits += ". " + t.forceCommand(next.Name)
+		}
+		return true
+	}
+	if found && slices.ContainsFunc(t.order.Standby, t.unheard) {
+		t.waits = "a standby has yet to answer the new leader"
+		return true
+	}
+	for _, member := range t.contenders() {
+		if stage := (Stage{What: ToAnswer, Epoch: t.service().Survey.Number, Member: member}); !t.answered(member) && !t.outlasted(stage) {
+			t.waits = "the probe at " + member.Name + " has yet to answer, " + told(t.deadline(stage))
+			t.probes = true
+			return true
+		}
+	}
+	return false
+}
+
+// mayWake says whether a member could be started as a standby while the unit has no active.
+func (t *turn) mayWake(member model.Member) bool {
+	if last := t.last(); last != nil && last.Member == member { // its report of having ended has to stay
+		return false
+	}
+	return len(t.rules.Services.Roles) > 0 && t.rules.Standbys > 0 && t.fitStandby(member)
+}
+
+// wakeStopped starts the stopped services as standbys when nobody can be promoted: one that runs knows its position.
+func (t *turn) wakeStopped() {
+	o := &t.order
+	for _, member := range t.contenders() {
+		stopped := slices.ContainsFunc(t.probed(), func(name string) bool { return t.probe(member, name).Role == app.FoundStopped })
+		if _, failed := t.failedStandby(member); stopped && !failed && o.Epoch > 0 && t.mayWake(member) && !slices.Contains(o.Standby, member) {
+			o.Standby = append(o.Standby, member)
+			t.step("standby "+member.String(), "nobody can be promoted, and it has to run to tell its position")
+		}
+	}
+}
