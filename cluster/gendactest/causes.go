@@ -98,6 +98,8 @@ func causeOf(w model.Wish) cause {
 		c.kind = halted
 	case model.Lock, model.Pause:
 		c.kind = held
+	case model.Maintain: // the unit waits for its member
+		c.kind = held | halted
 	case model.ConfirmStopped:
 		c.kind, c.member = vouched, w.Member
 	default: // the others stop nothing

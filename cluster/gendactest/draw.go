@@ -30,7 +30,7 @@ func drawOperations(seed uint64, c *settings, what *spec.Spec) script {
 	places := []string{"active:" + unit.Name.String(), "active:" + unit.Name.String(), theLeader, unit.Tiers[0][0]}
 	focus := map[noun][]string{aUnit: {unit.Name.String()}, anApp: unit.Run, aPlace: places[:1], anyMember: places}
 	possible := slices.DeleteFunc(slices.Sorted(maps.Keys(kinds)), func(verb string) bool {
-		return slices.ContainsFunc(kinds[verb].on, func(n noun) bool { return len(words[n]) == 0 })
+		return kinds[verb].undrawn || slices.ContainsFunc(kinds[verb].on, func(n noun) bool { return len(words[n]) == 0 })
 	})
 	possible = append(possible, slices.Repeat(favourites, 2)...)
 	palette := []string{"kill"}

@@ -27,7 +27,8 @@ const (
 type kind struct {
 	on        []noun
 	lasts, by bool
-	often     int // how often a seed draws it without Operations. Users' tests depend on what their seeds draw: never change it
+	undrawn   bool // only a script that somebody has written has it: it suspends what the judges expect
+	often     int  // how often a seed draws it without Operations. Users' tests depend on what their seeds draw: never change it
 }
 
 var (
@@ -67,6 +68,7 @@ var kinds = map[string]kind{
 
 	"switchover": {on: oneUnit, often: 3},
 	"move":       {on: []noun{aUnit, aMember}},
+	"force":      {on: []noun{aUnit, aMember}, undrawn: true},
 	"restart":    {on: oneUnit},
 	"rebalance":  {},
 	"clear":      {on: oneUnit},
@@ -75,6 +77,7 @@ var kinds = map[string]kind{
 	"unpermit":   {on: []noun{aUnit, anyMember}, lasts: true},
 	"halt":       {on: oneUnit, lasts: true},
 	"lock":       {on: oneUnit, lasts: true},
+	"maintain":   {on: oneUnit, lasts: true, undrawn: true},
 	"pause-unit": {on: oneUnit, lasts: true},
 	"mode":       {on: []noun{aMode}, lasts: true},
 

@@ -111,8 +111,8 @@ func TestOperations(t *testing.T) {
 		}
 	}
 	t.Log(total)
-	for what := range kinds {
-		if *seedCount >= 200 && total.struck[what] == 0 {
+	for what, kind := range kinds {
+		if *seedCount >= 200 && !kind.undrawn && total.struck[what] == 0 {
 			t.Errorf("no seed has struck %s", what)
 		}
 	}

@@ -24,7 +24,7 @@ const (
 var wishOf = map[string]model.Asked{
 	"switchover": model.Move, "move": model.Move, "restart": model.Restart, "rebalance": model.Rebalance, "clear": model.Clear,
 	"block": model.Block, "drain": model.Drain, "unpermit": model.Bar, "halt": model.Halt, "lock": model.Lock, "pause-unit": model.Pause,
-	"mode": model.Mode, "confirm-stopped": model.ConfirmStopped,
+	"mode": model.Mode, "confirm-stopped": model.ConfirmStopped, "force": model.Move, "maintain": model.Maintain,
 }
 
 // operate begins an operation. The script goes on meanwhile; the operation is counted when the cluster has answered.
@@ -107,7 +107,7 @@ func (r *run) unitNow(name string) string {
 
 // wish makes a wish, and withdraws a standing one when its time is over.
 func (r *run) wish(f fault, via *Member, names []string) {
-	w := model.Wish{What: wishOf[f.what], By: operatorName}
+	w := model.Wish{What: wishOf[f.what], By: operatorName, Force: f.what == "force"}
 	for i, noun := range kinds[f.what].on {
 		switch noun {
 		case aUnit:

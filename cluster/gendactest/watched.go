@@ -68,6 +68,9 @@ func (noStandIn) Start(*app.Context, app.Start) error {
 // watch keeps the optional methods that an application has.
 func watch(m *Member, a app.App, address string) app.App {
 	w := &watchedApp{member: m, App: a, address: address}
+	if _, is := a.(app.Demoter); is {
+		return watchDemoter(w)
+	}
 	asks, isAsked := a.(asked)
 	follows, isFollowing := a.(following)
 	switch {
@@ -102,6 +105,7 @@ type watchedApp struct {
 	member  *Member
 	address string // of its vip
 	stay    *stay  // the latest
+	demoted bool   // in that
 }
 
 var (
@@ -116,7 +120,7 @@ func (w *watchedApp) Start(ctx *app.Context, s app.Start) error {
 		return errKilled
 	}
 	j := w.member.run.judge
-	w.stay = j.enters(w, ctx, s)
+	w.stay, w.demoted = j.enters(w, ctx, s), false
 	err := w.App.Start(ctx, s)
 	if err != nil {
 		j.fails(w.stay, err)
@@ -135,6 +139,9 @@ func (w *watchedApp) Stop(ctx *app.Context) ([]byte, error) {
 		return w.App.Stop(ctx)
 	}
 	handover, err := w.App.Stop(ctx)
+	if w.demoted { // its role has ended before
+		return handover, err
+	}
 	w.member.run.judge.leaves(w.stay, handover)
 	if w.member.run.judge.stopFails(w.stay) {
 		return nil, errBusy
