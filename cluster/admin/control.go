@@ -41,7 +41,7 @@ func wishOut(w model.Wish) *adminv1.Wish {
 	return &adminv1.Wish{
 		Id: w.ID, What: w.What.String(), Unit: w.Unit.String(), Member: w.Member, By: w.By, Why: w.Why, At: moment(w.At), Until: moment(w.Until),
 		State: w.State.String(), Begun: w.Begun, Reason: w.Reason, Code: string(w.Code),
-		Mode: w.Mode, Recall: w.Recall, Moved: uint32(w.Moved), Caller: callerOut(w.Caller),
+		Mode: w.Mode, Recall: w.Recall, Moved: uint32(w.Moved), Caller: callerOut(w.Caller), Force: w.Force,
 	}
 }
 
@@ -50,7 +50,7 @@ func wishIn(w *adminv1.Wish) (model.Wish, error) {
 	read := model.Wish{
 		ID: w.GetId(), Member: w.GetMember(), By: w.GetBy(), Why: w.GetWhy(), At: timeOf(w.GetAt()), Until: timeOf(w.GetUntil()),
 		Begun: w.GetBegun(), Reason: w.GetReason(), Code: model.Refusal(w.GetCode()),
-		Mode: w.GetMode(), Recall: w.GetRecall(), Moved: int(w.GetMoved()), Caller: callerIn(w.GetCaller()),
+		Mode: w.GetMode(), Recall: w.GetRecall(), Moved: int(w.GetMoved()), Caller: callerIn(w.GetCaller()), Force: w.GetForce(),
 	}
 	if err := read.What.UnmarshalText([]byte(w.GetWhat())); err != nil {
 		return read, fmt.Errorf("%w: what: %q: no wish is called that", ErrBadRequest, w.GetWhat())

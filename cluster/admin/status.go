@@ -90,6 +90,10 @@ type Instance struct {
 	Start  string `json:"start"`
 	Err    string `json:"err,omitempty"`
 	Lag    int64  `json:"lag_ms,omitempty"` // of a standby: how much of the active's latest work it lacks, about
+
+	Found     string `json:"found,omitempty"`     // by its probe: stopped, standby, active, unknown; empty without a probe
+	Position  string `json:"position,omitempty"`  // in decimal, up to 10 s old; empty if the probe tells none
+	Objection string `json:"objection,omitempty"` // why it is unknown, or must not be promoted
 }
 
 // Group finds a group by its name.

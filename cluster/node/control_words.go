@@ -23,6 +23,22 @@ func (c Control) Takeover(ctx context.Context, unit model.Unit, member string) (
 	return c.Do(ctx, model.Wish{What: model.Move, Unit: unit, Member: member})
 }
 
+// ForceTakeover is Takeover whatever the probes say. Writes that the member lacks are lost.
+func (c Control) ForceTakeover(ctx context.Context, unit model.Unit, member string) (model.Wish, error) {
+	return c.Do(ctx, model.Wish{What: model.Move, Unit: unit, Member: member, Force: true})
+}
+
+// Maintain puts a unit into maintenance on a member, or without one on all, until Unmaintain. No other member becomes active for it. When
+// Maintain has returned, the member can stop and leave the unit's services running for its next process.
+func (c Control) Maintain(ctx context.Context, unit model.Unit, member string) (model.Wish, error) {
+	return c.Do(ctx, model.Wish{What: model.Maintain, Unit: unit, Member: member})
+}
+
+// Unmaintain ends a Maintain.
+func (c Control) Unmaintain(ctx context.Context, unit model.Unit, member string) error {
+	return c.body.End(ctx, model.Wish{What: model.Maintain, Unit: unit, Member: member})
+}
+
 // Restart has the active of a unit stop, and start again where it was.
 func (c Control) Restart(ctx context.Context, unit model.Unit) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Restart, Unit: unit})

@@ -524,7 +524,9 @@ type Wish struct {
 	// How many units it has moved, if it is a rebalance.
 	Moved uint32 `protobuf:"varint,15,opt,name=moved,proto3" json:"moved,omitempty"`
 	// Who has asked. The member sets it.
-	Caller        *Caller `protobuf:"bytes,16,opt,name=caller,proto3" json:"caller,omitempty"`
+	Caller *Caller `protobuf:"bytes,16,opt,name=caller,proto3" json:"caller,omitempty"`
+	// A move goes ahead whatever the probes say, although writes may be lost.
+	Force         bool `protobuf:"varint,17,opt,name=force,proto3" json:"force,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -669,6 +671,13 @@ func (x *Wish) GetCaller() *Caller {
 		return x.Caller
 	}
 	return nil
+}
+
+func (x *Wish) GetForce() bool {
+	if x != nil {
+		return x.Force
+	}
+	return false
 }
 
 // An Explanation is why a unit is where it is, and why it is nowhere else.
@@ -1321,7 +1330,7 @@ const file_cluster_admin_adminv1_control_proto_rawDesc = "" +
 	"\x06wishes\x18\x01 \x03(\v2\x15.gendac.admin.v1.WishR\x06wishes\"\x10\n" +
 	"\x0eHistoryRequest\"A\n" +
 	"\x0fHistoryResponse\x12.\n" +
-	"\x06events\x18\x01 \x03(\v2\x16.gendac.admin.v1.EventR\x06events\"\xa1\x03\n" +
+	"\x06events\x18\x01 \x03(\v2\x16.gendac.admin.v1.EventR\x06events\"\xb7\x03\n" +
 	"\x04Wish\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04what\x18\x02 \x01(\tR\x04what\x12\x12\n" +
@@ -1339,7 +1348,8 @@ const file_cluster_admin_adminv1_control_proto_rawDesc = "" +
 	"\x04mode\x18\r \x01(\tR\x04mode\x12\x16\n" +
 	"\x06recall\x18\x0e \x01(\tR\x06recall\x12\x14\n" +
 	"\x05moved\x18\x0f \x01(\rR\x05moved\x12/\n" +
-	"\x06caller\x18\x10 \x01(\v2\x17.gendac.admin.v1.CallerR\x06caller\"\xa8\x02\n" +
+	"\x06caller\x18\x10 \x01(\v2\x17.gendac.admin.v1.CallerR\x06caller\x12\x14\n" +
+	"\x05force\x18\x11 \x01(\bR\x05force\"\xa8\x02\n" +
 	"\vExplanation\x12\x12\n" +
 	"\x04unit\x18\x01 \x01(\tR\x04unit\x12\x16\n" +
 	"\x06active\x18\x02 \x01(\tR\x06active\x12\x10\n" +

@@ -788,7 +788,13 @@ type InstanceStatus struct {
 	Start string `protobuf:"bytes,7,opt,name=start,proto3" json:"start,omitempty"`
 	Error string `protobuf:"bytes,8,opt,name=error,proto3" json:"error,omitempty"`
 	// How much of the active's latest work a standby lacks, about.
-	Lag           *durationpb.Duration `protobuf:"bytes,9,opt,name=lag,proto3" json:"lag,omitempty"`
+	Lag *durationpb.Duration `protobuf:"bytes,9,opt,name=lag,proto3" json:"lag,omitempty"`
+	// What its probe has found: stopped, standby, active or unknown. Empty without a probe.
+	Found string `protobuf:"bytes,10,opt,name=found,proto3" json:"found,omitempty"`
+	// In decimal; empty if the probe tells none.
+	Position string `protobuf:"bytes,11,opt,name=position,proto3" json:"position,omitempty"`
+	// Why it is unknown, or must not be promoted.
+	Objection     string `protobuf:"bytes,12,opt,name=objection,proto3" json:"objection,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -884,6 +890,27 @@ func (x *InstanceStatus) GetLag() *durationpb.Duration {
 		return x.Lag
 	}
 	return nil
+}
+
+func (x *InstanceStatus) GetFound() string {
+	if x != nil {
+		return x.Found
+	}
+	return ""
+}
+
+func (x *InstanceStatus) GetPosition() string {
+	if x != nil {
+		return x.Position
+	}
+	return ""
+}
+
+func (x *InstanceStatus) GetObjection() string {
+	if x != nil {
+		return x.Objection
+	}
+	return ""
 }
 
 type OverviewRequest struct {
@@ -1943,7 +1970,7 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\x05epoch\x18\x05 \x01(\x04R\x05epoch\x12\x14\n" +
 	"\x05start\x18\x06 \x01(\tR\x05start\x12\x18\n" +
 	"\astandby\x18\a \x03(\tR\astandby\x12\x14\n" +
-	"\x05phase\x18\b \x01(\tR\x05phase\"\xe9\x01\n" +
+	"\x05phase\x18\b \x01(\tR\x05phase\"\xb9\x02\n" +
 	"\x0eInstanceStatus\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\tR\x06member\x12\x12\n" +
@@ -1953,7 +1980,11 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\x05epoch\x18\x06 \x01(\x04R\x05epoch\x12\x14\n" +
 	"\x05start\x18\a \x01(\tR\x05start\x12\x14\n" +
 	"\x05error\x18\b \x01(\tR\x05error\x12+\n" +
-	"\x03lag\x18\t \x01(\v2\x19.google.protobuf.DurationR\x03lag\"\x95\x01\n" +
+	"\x03lag\x18\t \x01(\v2\x19.google.protobuf.DurationR\x03lag\x12\x14\n" +
+	"\x05found\x18\n" +
+	" \x01(\tR\x05found\x12\x1a\n" +
+	"\bposition\x18\v \x01(\tR\bposition\x12\x1c\n" +
+	"\tobjection\x18\f \x01(\tR\tobjection\"\x95\x01\n" +
 	"\x0fOverviewRequest\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\tR\x06member\x12\x14\n" +

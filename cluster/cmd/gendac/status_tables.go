@@ -45,7 +45,7 @@ func printInstances(w io.Writer, instances []admin.Instance) error {
 	fmt.Fprintln(t, "\nINSTANCE\tMEMBER\tROLE\tPHASE\tEPOCH\tSTART\tERROR")
 	for _, i := range instances {
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%d\t%s\t%s\n",
-			i.Name, i.Member, orDash(i.Role), was(i.Phase, i.Last), i.Epoch, orDash(i.Start), orDash(i.Err))
+			i.Name, i.Member, orDash(i.Role)+probed(i), was(i.Phase, i.Last), i.Epoch, orDash(i.Start), orDash(i.Err))
 	}
 	return t.Flush()
 }
@@ -69,7 +69,7 @@ func printMatrix(w io.Writer, s admin.Status) error {
 	for _, name := range names {
 		cells = append(cells[:0], name)
 		for _, m := range s.Members {
-			cells = append(cells, cell(at[[2]string{name, m.Name}]))
+			cells = append(cells, cell(at[[2]string{name, m.Name}])+probed(at[[2]string{name, m.Name}]))
 		}
 		fmt.Fprintln(t, strings.Join(cells, "\t"))
 	}
@@ -77,14 +77,26 @@ func printMatrix(w io.Writer, s admin.Status) error {
 		return err
 	}
 	for _, i := range s.Instances {
-		if i.Err == "" {
+		text := strings.Join(slices.DeleteFunc([]string{i.Err, i.Objection}, func(s string) bool { return s == "" }), "; ")
+		if text == "" {
 			continue
 		}
-		if _, err := fmt.Fprintf(w, "%s on %s: %s\n", i.Name, i.Member, orDash(i.Err)); err != nil {
+		if _, err := fmt.Fprintf(w, "%s on %s: %s\n", i.Name, i.Member, orDash(text)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// probed is what a probe adds to the role of an instance: the role that it has found, if that is another, and the position.
+func probed(i admin.Instance) (text string) {
+	if i.Found != "" && (i.Phase != "running" || i.Found != i.Role) {
+		text = " (" + orDash(i.Found) + ")"
+	}
+	if i.Position != "" {
+		text += " at " + orDash(i.Position)
+	}
+	return text
 }
 
 // cell is the role of an instance, and its phase if it does not run.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -58,7 +59,7 @@ running. Use it while you work on several members, and "gendac resume" afterward
 	{
 		use: "move UNIT MEMBER", what: model.Move, short: "Make a member active for a group or unit",
 		long: `move hands a group, or one of its copies (GROUP/COPY), over to MEMBER. The present active stops acting first. If MEMBER cannot become
-active, the unit goes back.`,
+active, the unit goes back. With a probe, MEMBER has to be promotable and to catch up first, unless you give --force.`,
 	},
 	{
 		use: "lock UNIT", what: model.Lock, short: "Keep a group or unit where it is",
@@ -87,6 +88,12 @@ rebalance_after does this by itself.`,
 		long: `confirm-stopped ends the alarms stop-failed and fence-required, and lets the unit go on. First make sure that MEMBER has no process,
 mount or address of it left: the cluster does not check.`,
 	},
+	{
+		use: "maintain [UNIT]", what: model.Maintain, short: "Let members restart while their services go on",
+		long: `maintain puts a group, one of its copies, or all units into maintenance; with --member only there. No other member becomes active for
+them, even if theirs is lost. A member that stops leaves their processes running, and its next process adopts them.`,
+	},
+	{use: "unmaintain [UNIT]", what: model.Maintain, back: true, short: "End a maintenance"},
 }
 
 func wishCommands() (all []*cobra.Command) {
@@ -100,7 +107,8 @@ type wishFlags struct {
 	addr, reason string
 	until        time.Duration
 	wait         time.Duration
-	dry          bool
+	dry, force   bool
+	member       string
 	form         form
 }
 
@@ -125,11 +133,18 @@ func (v verb) command() *cobra.Command {
 			if err != nil {
 				return usage("%s: %w", v.name(), err)
 			}
+			w.Member, w.Force = cmp.Or(w.Member, f.member), f.force
 			return v.run(cmd, f, w)
 		},
 	}
 	adminFlag(cmd, &f.addr)
 	formFlags(cmd, &f.form)
+	if v.what == model.Maintain {
+		cmd.Flags().StringVar(&f.member, "member", "", "only on this member")
+	}
+	if v.what == model.Move {
+		cmd.Flags().BoolVar(&f.force, "force", false, "promote MEMBER whatever the probes say; what it lacks is lost")
+	}
 	if v.back {
 		auditReasonFlag(cmd, &f.reason)
 		return cmd

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -164,6 +165,15 @@ func (k knowledge) instance(i *model.Report) admin.Instance {
 	shown := admin.Instance{
 		Name: i.Instance.String(), Member: i.Member.Name, Role: i.Role.String(), Phase: i.Phase.String(),
 		Epoch: i.Epoch, Start: i.Start, Err: i.Err, Lag: i.Lag.Milliseconds(),
+	}
+	if p := i.Probe; p != nil {
+		shown.Found = cmp.Or(string(p.Role), "unknown")
+		if p.HasPosition {
+			shown.Position = strconv.FormatUint(p.Position, 10)
+		}
+		if p.Role == "" || p.Unpromotable {
+			shown.Objection = cmp.Or(p.Reason, "not promotable")
+		}
 	}
 	if !k.led() && i.Member != k.self {
 		shown.Phase, shown.Last = model.Unreported.String(), shown.Phase
