@@ -35,7 +35,8 @@ func (g *guard) finish(a around, status io.Writer) {
 			left = append(left, fmt.Errorf("%s: %w", name, err))
 		}
 	}
-	if err := g.tree.Close(len(left) == 0); err != nil { // the member finds survivors in the ledger
+	active := g.demoteRemains(time.Duration(a.Within) / 2) // a member that lives asks the probe itself
+	if err := g.tree.Close(len(left) == 0 && !active); err != nil { // the member finds survivors in the ledger
 		fmt.Fprintf(whoever{}, "%s: %v\n", guardTitle, err)
 	}
 	fmt.Fprintln(status, append([]any{lineOver}, left...)...)

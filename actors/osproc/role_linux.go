@@ -16,6 +16,8 @@ import (
 // confirmWithin bounds the probe that follows a demote, for which the successor waits.
 const confirmWithin = time.Second
 
+var demotedEnvironment = []string{"GENDAC_ROLE=standby", "GENDAC_ACTIVE=", "GENDAC_ACTIVE_ADDR="}
+
 // A role is what a guard knows of a command that is promoted and demoted. Its deadline then guards the role: demote begins at guard.until, and
 // the command is killed at killAt.
 type role struct {
@@ -97,6 +99,9 @@ func (g *guard) run(id int, name verb, command []string, within time.Duration) {
 		was.kill()
 		g.reply(was.id, fmt.Errorf("killed for %s", name))
 	}
+	if r.active && g.until != 0 { // the start blocks if the hook's file system does, and the deadline cannot wait
+		defer time.AfterFunc(time.Duration(r.killAt-sinceBoot()), func() { g.signal(unix.SIGKILL) }).Stop()
+	}
 	r.job = g.startJob(id, name, command, within)
 }
 
@@ -132,7 +137,7 @@ func (g *guard) demote() {
 		}
 		g.address = nil
 	}
-	r.env = append(r.env, "GENDAC_ROLE=standby", "GENDAC_ACTIVE=", "GENDAC_ACTIVE_ADDR=")
+	r.env = append(r.env, demotedEnvironment...)
 	g.run(0, verbDemote, r.hooks.Demote, r.hooks.StopWithin)
 }
 
@@ -166,7 +171,7 @@ func (g *guard) ended(told reply) {
 		}
 		g.run(0, verbProbe, r.hooks.Probe, min(r.hooks.ProbeWithin, confirmWithin))
 	case r.demoting:
-		if found, err := parseProbe(told.Out); err == nil && found.Role == app.FoundActive {
+		if told.findsActive() {
 			r.active, g.why = true, errors.New("killed, because the probe finds it active after demote")
 			return
 		}
@@ -193,6 +198,27 @@ func (g *guard) demoted() {
 	if r.demoting, r.waiting = false, nil; r.abandoned {
 		g.retire()
 	}
+}
+
+func (r reply) findsActive() bool {
+	found, _ := parseProbe(r.Out)
+	return found.Role == app.FoundActive
+}
+
+// demoteRemains is for a command that has ended while it was active. Its service may be no descendant, and the member may be paused or dead. The
+// result says whether the probe still finds the service active.
+func (g *guard) demoteRemains(within time.Duration) (active bool) {
+	r := g.role
+	if r == nil || !r.active || len(r.hooks.Probe) == 0 {
+		return false
+	}
+	probe := func() bool { return (<-g.startJob(0, verbProbe, r.hooks.Probe, confirmWithin).done).findsActive() }
+	if !probe() {
+		return false
+	}
+	r.env = append(r.env, demotedEnvironment...)
+	told := <-g.startJob(0, verbDemote, r.hooks.Demote, within).done
+	return told.Err != "" || probe()
 }
 
 // orphaned is called when the member is gone. It says whether the command may run on.

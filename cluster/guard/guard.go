@@ -13,6 +13,8 @@
 // member holds its end, and so does a process that is still being killed. A daemon may close what it has inherited, so the guard also checks the
 // ledger of package osproc: it kills the processes whose own guard is gone, also while the member lives, and says nothing unless they are known to have ended.
 //
+// A service with roles counts as ended once its own guard has demoted it, though it may still be stopping. One in maintenance never does.
+//
 // The others believe the guard by a secret: the member has told them its seal in each hello (remoting.SealOf), and nobody but the guard has the
 // secret itself. A guard that says nothing costs the lease, as if there was none. So it does when the machine dies, when the guard is killed with
 // the member, or when a child of the member lives on.

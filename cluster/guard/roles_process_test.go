@@ -1,0 +1,92 @@
+//go:build process && linux
+
+package guard_test
+
+import (
+	"bufio"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/cluster/guard"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// With GENDAC_GUARD_TEST_SERVICE this test binary is a member with an active service, whose role is in a file. Its demote runs demote.sh, and
+// its process does not end before there is a file "end".
+func init() {
+	peer := os.Getenv("GENDAC_GUARD_TEST_SERVICE")
+	if peer == "" {
+		return
+	}
+	g, err := guard.Start(guard.Config{Self: model.Member{Name: "a", Incarnation: 7}, Cluster: "test", Secret: "s", Within: time.Minute, Logger: slog.Default()})
+	if err != nil {
+		panic(err)
+	}
+	g.Meet(map[string]string{"b": peer})
+	var l lease.Lease
+	ctx, _ := app.Enter(app.Entry{Role: app.Active, Lease: &l, Term: l.Extend(time.Now(), time.Now().Add(5*time.Minute))})
+	sh := func(script string) []string { return []string{"sh", "-c", script} }
+	err = osproc.App(osproc.Config{
+		Command: sh(`trap "" TERM; echo $$ > pid; echo standby > role; until [ -e end ]; do sleep 0.1; done`), StopTimeout: time.Minute,
+		Promote: sh("echo active > role"), Demote: sh(". ./demote.sh; echo standby > role"), Probe: sh("echo role=$(cat role)"),
+	})().Start(ctx, app.Start{Role: app.Active})
+	fmt.Println(err)
+	time.Sleep(time.Minute)
+	os.Exit(1)
+}
+
+func TestADeathIsProvenWhenNothingIsActive(t *testing.T) {
+	t.Parallel()
+	for demote, proven := range map[string]bool{"sleep 0.5": true, "exit 1": false} {
+		t.Run(demote, func(t *testing.T) {
+			t.Parallel()
+			peer, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer func() { _ = peer.Close() }()
+			cmd := exec.CommandContext(t.Context(), "/proc/self/exe")
+			cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GENDAC_GUARD_TEST_SERVICE="+peer.Addr().String())
+			read := func(name string) string { text, _ := os.ReadFile(filepath.Join(cmd.Dir, name)); return string(text) }
+			out, err := cmd.StdoutPipe()
+			if err != nil || os.WriteFile(filepath.Join(cmd.Dir, "demote.sh"), []byte(demote), 0o600) != nil || cmd.Start() != nil {
+				t.Fatal("no member", err)
+			}
+			if line, _ := bufio.NewReader(out).ReadString('\n'); line != "<nil>\n" {
+				t.Fatalf("the member says %q", line)
+			}
+			var service int
+			_, _ = fmt.Sscan(read("pid"), &service)
+			defer func() {
+				_ = os.WriteFile(filepath.Join(cmd.Dir, "end"), nil, 0o600)
+				await(t, "the service to end", func() bool { return state(service) == "Z" })
+			}()
+			memberGuard := guardOf(t, cmd.Process.Pid, 0)
+			kill(t, cmd.Process.Pid)
+			_ = cmd.Wait()
+			spoke := false
+			await(t, "the guard to speak or end", func() bool {
+				ended := state(memberGuard) == "Z"
+				_ = peer.SetDeadline(time.Now().Add(10 * time.Millisecond))
+				conn, err := peer.Accept()
+				if spoke = err == nil; spoke {
+					kill(t, memberGuard)
+					conn.Close()
+				}
+				return spoke || ended
+			})
+			if role := read("role"); spoke != proven || spoke && (role != "standby\n" || state(service) == "Z") {
+				t.Errorf("the guard spoke: %t; the role is %q, and the process is in the state %s", spoke, role, state(service))
+			}
+		})
+	}
+}
