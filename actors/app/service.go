@@ -50,7 +50,7 @@ type Site struct {
 	Active           Peer
 	Config           Config
 	Logger           *slog.Logger
-	// Sync is the Probe.Sync that the cluster has stored for this epoch. Each activation begins with nobody.
+	// Sync, for the active, are the members of its probes that the cluster may still count on: what it has stored, and what it may yet store.
 	Sync    []string
 	HasSync bool
 }

@@ -41,6 +41,7 @@ type watch struct {
 	toldAt time.Time    // when a probe was last the reason for one
 
 	floor     floor
+	claims    claims
 	wasActive bool   // a probe has found it so in this run
 	misses    int    // of that role since
 	deposes   int    // since it was last found in another role than active
@@ -245,7 +246,7 @@ func (a *agent) review(w *watch) {
 	}
 	if i.place.holds {
 		mark := s.Marks[i.name.App]
-		q.sync = fmt.Sprint(mark.HasSync, mark.Sync)
+		q.sync = fmt.Sprint(mark.HasSync, mark.SyncNumber)
 	}
 	if q == w.question {
 		return
@@ -296,7 +297,7 @@ func (a *agent) begin(w *watch, deposes bool) {
 		},
 	}
 	if mark := serviceOf(o).Marks[i.name.App]; i.place.holds {
-		e.site.Sync, e.site.HasSync = slices.Clone(mark.Sync), mark.HasSync
+		e.site.Sync, e.site.HasSync = w.claims.binding(mark), mark.HasSync || w.claims.has
 	}
 	if r := i.slot.report; r != nil && i.alive {
 		e.running = passing(r.Phase) || r.Phase == model.Running || r.Phase == model.Quiesced
@@ -363,6 +364,9 @@ func (a *agent) take(w *watch, ev probed) {
 		silence = step
 		if found.Role == app.FoundActive && found.HasPosition {
 			w.floor.trail(i.slot.report.Epoch, found.Position, ev.at, step)
+		}
+		if found.Role == app.FoundActive {
+			w.claims.claim(&found)
 		}
 		a.checkActive(w, &found)
 	}

@@ -17,6 +17,7 @@ import (
 type bank struct {
 	mu      sync.Mutex
 	sync    bool // a write is acknowledged when the standbys have it that the primary waits for
+	mute    bool // a server that is stopped tells no position
 	began   time.Time
 	broken  func(member string, since time.Duration) bool // replication to it does not work
 	servers map[string]*server
@@ -170,7 +171,7 @@ func (c clerk) Probe(_ context.Context, at app.Site) (p app.Probe, err error) {
 	time.Sleep(5 * time.Millisecond)
 	return p, c.on(at.Member, func(s *server) {
 		c.bank.replicate()
-		p = app.Probe{Role: s.role, Position: uint64(len(s.log)), HasPosition: true, HasSync: c.bank.sync}
+		p = app.Probe{Role: s.role, Position: uint64(len(s.log)), HasPosition: !c.bank.mute || s.role != app.FoundStopped, HasSync: c.bank.sync}
 		if !c.bank.sync || s.role != app.FoundActive {
 			return
 		}
@@ -270,6 +271,17 @@ func TestAStaleStandbyGetsNoSwitchover(t *testing.T) {
 	}
 }
 
+func TestAMemberIsNotOkToStopWhileItsStandbyIsStale(t *testing.T) {
+	b, losses := &bank{broken: between("m2", 9*time.Second, 25*time.Second)}, make(chan string, 10)
+	b.tell(t, bankSite, "17s clear db", false, Load(6*time.Second, func(ctx context.Context, m *Member) {
+		found, err := m.core.Control().OkToStop(ctx, "m1")
+		losses <- fmt.Sprint(found, err)
+	}))
+	if well, _, stale := <-losses, <-losses, <-losses; well != "[] <nil>" || !strings.Contains(stale, "too far behind") {
+		t.Errorf("while it keeps up: %s\nwhen it does not: %s", well, stale)
+	}
+}
+
 func TestAStaleStandbyIsPromotedOnlyByForce(t *testing.T) {
 	b := &bank{broken: between("m2", 6*time.Second, 40*time.Second)}
 	b.tell(t, bankSite, "20s kill m1 for 10s", false).wants(t, "m1", "not-promotable: db at m2 is too far behind", "gendac move db m2 --force")
@@ -295,6 +307,12 @@ func TestAFailoverTakesTheFurthestStandby(t *testing.T) {
 func TestAnOldPrimaryThatReturnsFirstWaits(t *testing.T) {
 	b := &bank{}
 	b.tell(t, bankSite, "2s kill m1 for 10s\n4s kill m2 for 15s", false).wants(t, "m1 m2", "db at m1 has not followed m2", "gendac move db m1 --force")
+}
+
+func TestStoppedServicesAreStartedToTellTheirPositions(t *testing.T) {
+	b := &bank{mute: true}
+	b.tell(t, bankSite, "2s kill m1 for 10s\n2s kill m2 for 3s", false).wants(t, "m1 m2")
+	b.tell(t, bankSite, "2s halt db for 3s", false).wants(t, "m1")
 }
 
 func TestAServiceThatIsStartedByHandIsDemoted(t *testing.T) {
@@ -356,6 +374,8 @@ func TestASynchronousServiceLosesNothing(t *testing.T) {
 	b := &bank{sync: true}
 	site := strings.Replace(bankSite, "m3: {}, m4: {witness: true}, m5: {witness: true}", "m3: {}", 1)
 	Run(t, parse(t, site), b.apps(), append(b.options(), Seeds(2))...)
+	b.mute = true
+	site = strings.Replace(site, "{probe: {}}", "{command: [db], promote: [up], demote: [down], probe: {command: [ask]}}", 1)
 	site = strings.Replace(site, "[m1, m2], run: [db], standby: 1", "[m1, m2, m3], run: [db], standby: 2", 1)
 	Run(t, parse(t, site), b.apps(), append(b.options(), Seeds(2))...)
 }

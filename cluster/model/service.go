@@ -19,6 +19,7 @@ type Probe struct {
 	Reason       string    `json:"reason,omitempty"`
 	Sync         []string  `json:"sync,omitempty"`
 	HasSync      bool      `json:"has_sync,omitempty"`
+	SyncNumber   uint64    `json:"sync_number,omitempty"` // rises with each change of the two
 
 	Stale   bool   `json:"stale,omitempty"`   // it began before the instance came to the phase of its report
 	Survey  uint64 `json:"survey,omitempty"`  // the number of the latest Survey that the member knew when it began
@@ -62,8 +63,9 @@ type Mark struct {
 	HasPosition bool   `json:"has_position,omitempty"`
 	Epoch       uint64 `json:"epoch,omitempty"` // in which the active had that position
 	// Sync are the members that hold every acknowledged write of the Holder. With HasSync it decides a failover, and Position does not.
-	Sync    []string `json:"sync,omitempty"`
-	HasSync bool     `json:"has_sync,omitempty"`
+	Sync       []string `json:"sync,omitempty"`
+	HasSync    bool     `json:"has_sync,omitempty"`
+	SyncNumber uint64   `json:"sync_number,omitempty"` // of the probe that they are from
 }
 
 // A Survey has all candidates probe at once, and report each change while it is open.

@@ -103,6 +103,9 @@ func (t *turn) awaits() (what string, until time.Time) {
 	if _, safe := t.safe(last); safe {
 		t.awaitReturn(last)
 		t.waits = cmp.Or(t.waits, t.awaitsCommand(), t.awaitsForce(), t.whyStray())
+		if t.waits == "" && t.pinned != "" {
+			t.waits = t.whyPinned()
+		}
 	}
 	return t.waits, t.next
 }

@@ -54,6 +54,9 @@ func (t *turn) command(to model.Member) string {
 		return ""
 	}
 	t.order.Wish = t.asked.order.ID
+	if t.asked.order.Force {
+		return ", and a move was forced" + asker(t.asked.order)
+	}
 	return ", and a move was asked for" + asker(t.asked.order)
 }
 

@@ -70,6 +70,9 @@ func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 	} else if why := t.unfit(to); why != "" {
 		return model.Unfit, why
 	}
+	if why := t.longBehind(t.up(w.Member)); why != "" {
+		return model.Unfit, why
+	}
 	if t.lead != nil && t.prefersActiveTo(w.Member) { // it follows another unit
 		return model.Preferred, t.whyPreferred()
 	}

@@ -30,7 +30,7 @@ var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 //	spec        the specification, in YAML; it is completed with its cluster, members and applications (see completed)
 //	version     a later version of it, with everything that is known
 //	members     "a1/1 up", "a1/1 dead safe=3s", "a1/1 dead safe=3s fenced=pair", "a1/1 dead safe=3s ended", "a1/1 up program=web", "a1/1 unlisted": changes what is known of each member named
-//	report      "a1/1 pair/switch running active epoch=1 [handover=x] [lag=5s] [stop-failed] [err=x]": what an instance said last
+//	report      "a1/1 pair/switch running active epoch=1 [handover=x] [lag=5s] [stop-failed] [err=x]": what an instance said last; see parseProbe
 //	obey        every member that is up does what it was ordered and reports so; prints what is new. only=(a1,b1), handover=x
 //	settle      plans and obeys until nothing changes; prints all steps, and the last plan. Takes what obey takes
 //	tally       does the same, and prints how many steps that took and how much each member holds
@@ -315,6 +315,8 @@ func (w *world) wish(t *testing.T, words []string) {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "to", "member":
 			wish.Member = value
+		case "force":
+			wish.Force = true
 		case "mode":
 			wish.Mode = value
 		case "by":
@@ -519,7 +521,7 @@ func parseReport(t *testing.T, words []string) model.Report {
 		case "lag":
 			r.Lag = parseTime(t, value).Sub(start)
 		default:
-			t.Fatalf("report: %q", word)
+			parseProbe(t, &r, key, value)
 		}
 	}
 	return r

@@ -151,9 +151,11 @@ func (t *turn) noteMarks() {
 			}
 		}
 		if !p.Stale && p.Role == app.FoundActive && !t.trials.assumed {
-			m.HasPosition, m.HasSync, m.Sync = m.HasPosition || p.HasPosition, p.HasSync, orNil(p.Sync)
+			if m.HasPosition = m.HasPosition || p.HasPosition; p.SyncNumber > m.SyncNumber {
+				m.HasSync, m.Sync, m.SyncNumber = p.HasSync, orNil(p.Sync), p.SyncNumber
+			}
 		}
-		if m.HasPosition || m.HasSync {
+		if m.HasPosition || m.HasSync || m.SyncNumber > 0 {
 			marks[name], texts = m, append(texts, describeMark(name, m))
 		}
 	}
@@ -243,7 +245,7 @@ func (t *turn) noteSuccession(next model.Member, last *model.Activation) {
 		if p := t.probe(next, name); p.HasPosition || moves {
 			m.Position = min(m.Position, p.Position)
 		}
-		m.Sync = nil
+		m.Sync, m.SyncNumber = nil, 0
 		marks[name] = m
 	}
 	if moves {

@@ -50,7 +50,7 @@ func (t *turn) objection(member model.Member, name string, lost bool) string {
 	holds := s.Holder == member.Name
 	switch {
 	case p.Role == "":
-		return "is in an unknown state: " + p.Reason
+		return "is in an unknown state: " + cmp.Or(p.Reason, "its probe does not say")
 	case p.Role == app.FoundActive && (t.unguarded() == member.Name || holds && !t.lacksActive()):
 		return ""
 	case p.Role == app.FoundActive && !p.Stale:
@@ -166,6 +166,22 @@ func (t *turn) alarmService() {
 			t.raise(NotPromotable, why+", so it would not take over. "+t.forceCommand(member.Name))
 		}
 	}
+}
+
+// longBehind says why a switchover to a standby is refused rather than put off; empty if it is not.
+func (t *turn) longBehind(member model.Member) string {
+	if t.unpromotable(member, false) == "" || !t.over(Stage{What: ToQualify, Member: member}) {
+		return ""
+	}
+	return t.behind(member)
+}
+
+// usableFirst returns the standbys from the first on that the probes allow to take over; all if none is.
+func (t *turn) usableFirst(standbys []model.Member) []model.Member {
+	if i := slices.IndexFunc(standbys, t.usable); i > 0 && len(t.probed()) > 0 {
+		return standbys[i:]
+	}
+	return standbys
 }
 
 // outlasted stays in a stage, and says whether that is over. If not, it asks for a turn then.

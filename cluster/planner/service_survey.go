@@ -81,7 +81,8 @@ func (t *turn) keepsUp(member model.Member) bool {
 	switch {
 	case why != "":
 	case !t.answered(member) || !t.answered(holder):
-		why = "the probes of " + holder.Name + " and " + member.Name + " have yet to answer"
+		t.held = "the probes of " + holder.Name + " and " + member.Name + " have yet to answer"
+		return false
 	default:
 		why = t.lacksOf(member, holder)
 	}
@@ -199,13 +200,15 @@ func (t *turn) awaitsProbes() bool {
 	if found && t.forces(next) {
 		return false
 	}
-	if !found {
-		t.wakeStopped()
+	if last := t.last(); !found {
+		if t.wakeStopped(); t.last() != last {
+			return true
+		}
 	}
 	if why := t.whyStray(); why != "" {
 		t.waits = why
 		if found {
-			t.waits += ". " + t.forceCommand(next.Name)
+			t.waits += ". Once it acts no more: gendac move " + t.name.String() + " " + next.Name + " --force"
 		}
 		return true
 	}
@@ -225,10 +228,10 @@ func (t *turn) awaitsProbes() bool {
 
 // mayWake says whether a member could be started as a standby while the unit has no active.
 func (t *turn) mayWake(member model.Member) bool {
-	if last := t.last(); last != nil && last.Member == member { // its report of having ended has to stay
-		return false
+	runs := func(name string) bool { // a command without roles starts nothing there
+		return slices.Contains(t.rules.Standby, name) && (slices.Contains(t.rules.Services.Roles, name) || !t.spec.Applications[name].Guarded())
 	}
-	return len(t.rules.Services.Roles) > 0 && t.rules.Standbys > 0 && t.fitStandby(member)
+	return t.rules.Standbys > 0 && slices.ContainsFunc(t.probed(), runs) && t.fitStandby(member)
 }
 
 // wakeStopped starts the stopped services as standbys when nobody can be promoted: one that runs knows its position.
@@ -237,6 +240,9 @@ func (t *turn) wakeStopped() {
 	for _, member := range t.contenders() {
 		stopped := slices.ContainsFunc(t.probed(), func(name string) bool { return t.probe(member, name).Role == app.FoundStopped })
 		if _, failed := t.failedStandby(member); stopped && !failed && o.Epoch > 0 && t.mayWake(member) && !slices.Contains(o.Standby, member) {
+			if last := t.last(); last != nil && last.Member == member { // as a standby it would no longer say that it has ended
+				t.stop(last, "it has ended")
+			}
 			o.Standby = append(o.Standby, member)
 			t.step("standby "+member.String(), "nobody can be promoted, and it has to run to tell its position")
 		}

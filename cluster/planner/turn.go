@@ -221,7 +221,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	if quiesced && t.rules.Standbys > len(t.staying()) && t.fitStandby(last.Member) {
 		o.Previous = bare(last)
 	}
-	t.step("activate "+next.String(), why)
+	t.step("activate "+next.String(), why+t.positions(member))
 }
 
 // standsStill notes since when a unit that was active is not, if it is not known already.

@@ -132,7 +132,7 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 	}
 	t := turn{Planner: p, unit: u, order: u.order}
 	t.listen()
-	t.order.Standby = t.staying()
+	t.order.Standby = t.usableFirst(t.staying())
 	switch o := &t.order; {
 	case o.Wish == w.ID && o.Active != nil: // it has begun, and somebody changed the wish before the dictionary had the name
 		w.Member = cmp.Or(o.Target, o.Active.Member).Name
@@ -149,6 +149,8 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 		return model.Refused, model.Preferred, t.whyPreferred()
 	case !t.ready(o.Standby[0]):
 		return model.Open, "", o.Standby[0].Name + " does not stand by yet"
+	case t.longBehind(o.Standby[0]) != "":
+		return model.Refused, model.Unfit, t.longBehind(o.Standby[0])
 	case t.behind(o.Standby[0]) != "":
 		return model.Open, "", t.behind(o.Standby[0])
 	default:

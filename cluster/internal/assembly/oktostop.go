@@ -40,6 +40,7 @@ func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Lo
 		return nil, err
 	}
 	losses = append(losses, unitsLost(now.Alarms, then.Alarms)...)
+	losses = append(losses, servicesLost(s, c.node.Specification().Units, member, then)...)
 	return append(losses, placesLost(s, c.node.Specification().Units, member)...), nil
 }
 
@@ -71,6 +72,20 @@ func unitsLost(now, then []model.Alarm) (losses []admin.Loss) {
 		if nowhere(a) && !known[a.Unit] {
 			known[a.Unit] = true
 			losses = append(losses, admin.Loss{Of: admin.LossOfUnit, Unit: a.Unit.String(), Why: fmt.Sprintf("the last place of %v: %s", a.Unit, a.Why)})
+		}
+	}
+	return losses
+}
+
+// servicesLost are the units with probes that stay on a member although it is blocked: nobody can take them over.
+func servicesLost(s admin.Status, units *spec.Units, member string, then admin.Outlook) (losses []admin.Loss) {
+	for _, a := range then.Alarms {
+		u, known := units.Find(a.Unit)
+		if !known || u.Services == nil || a.Name != planner.Held || slices.ContainsFunc(then.Moved, func(m model.Moved) bool { return m.Unit == a.Unit }) {
+			continue
+		}
+		if g, _ := s.Group(a.Unit.String()); g.Active == member {
+			losses = append(losses, admin.Loss{Of: admin.LossOfUnit, Unit: g.Name, Why: fmt.Sprintf("the last place of %v: %s", a.Unit, a.Why)})
 		}
 	}
 	return losses

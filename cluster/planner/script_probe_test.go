@@ -1,0 +1,41 @@
+package planner_test
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// parseProbe reads a word of a report that concerns its service: found=standby, and after that at=7, survey=1, follows=1, floor=5, sync=1:b1,
+// refuses=why and stale; or maintenance=2, in milliseconds since the start.
+func parseProbe(t *testing.T, r *model.Report, key, value string) {
+	t.Helper()
+	n, _ := strconv.ParseUint(value, 10, 64)
+	switch p := r.Probe; key {
+	case "maintenance":
+		r.Maintenance = uint64(start.UnixMilli()) + n
+	case "found":
+		r.Probe = &model.Probe{Role: app.Found(value)}
+	case "at":
+		p.Position, p.HasPosition = n, true
+	case "survey":
+		p.Survey = n
+	case "follows":
+		p.Follows = n
+	case "floor":
+		p.Floor, p.FloorEpoch = n, r.Epoch
+	case "sync":
+		number, names, _ := strings.Cut(value, ":")
+		p.SyncNumber, _ = strconv.ParseUint(number, 10, 64)
+		p.Sync, p.HasSync = strings.Fields(names), true
+	case "refuses":
+		p.Unpromotable, p.Reason = true, value
+	case "stale":
+		p.Stale = true
+	default:
+		t.Fatalf("report: %q", key)
+	}
+}
