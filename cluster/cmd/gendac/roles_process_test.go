@@ -1,0 +1,171 @@
+//go:build process && linux
+
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/gendac/gendac/cluster/admin"
+)
+
+// A twins is a pair of services. Each keeps its role, its process id and whom it follows in files of dir.
+type twins struct {
+	*site
+	dir string
+}
+
+func newTwins(t *testing.T) twins {
+	t.Helper()
+	t.Parallel()
+	w := twins{site: newSite(t, "safe"), dir: t.TempDir()}
+	text, err := os.ReadFile(w.file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.edit(t, regexp.MustCompile(`    command: .*`).FindString(string(text)), `    dir: `+w.dir+`
+    command: [sh, -c, 'echo standby > $GENDAC_MEMBER.role; echo $$ > $GENDAC_MEMBER.pid; exec sleep 1000']
+    promote: [sh, -c, 'if grep -l active *.role | grep -v $GENDAC_MEMBER; then touch twice; fi; echo active > $GENDAC_MEMBER.role; echo promote >> $GENDAC_MEMBER.hooks']
+    demote: [sh, -c, 'echo standby > $GENDAC_MEMBER.role; echo demote >> $GENDAC_MEMBER.hooks']
+    follow: [sh, -c, 'echo $GENDAC_ACTIVE $GENDAC_ACTIVE_ADDR > $GENDAC_MEMBER.follows']
+    probe: {command: [sh, -c, 'if kill -0 $(cat $GENDAC_MEMBER.pid); then echo role=$(cat $GENDAC_MEMBER.role) position=1; else echo role=stopped position=1; fi']}`)
+	w.edit(t, "members:\n", "timing: {lease: 5s, start_after: 6s, settle: 20s}\nmembers:\n")
+	for _, name := range []string{"a1", "b1", "w1"} {
+		w.start(t, name)
+	}
+	t.Cleanup(func() {
+		if _, err := os.Stat(filepath.Join(w.dir, "twice")); err == nil {
+			t.Error("a service was promoted beside an active one")
+		}
+		for _, name := range []string{"a1", "b1"} { // before dir is removed
+			_ = w.running[name].Process.Kill()
+			if pid := w.pid(name); pid > 1 && syscall.Kill(pid, syscall.SIGKILL) == nil {
+				gone(t, pid, name)
+			}
+		}
+	})
+	w.paired(t, "a1", "b1")
+	return w
+}
+
+func (w twins) read(name string) string {
+	text, _ := os.ReadFile(filepath.Join(w.dir, name))
+	return strings.Join(strings.Fields(string(text)), " ")
+}
+
+func (w twins) pid(member string) int {
+	pid, _ := strconv.Atoi(w.read(member + ".pid"))
+	return pid
+}
+
+func (w twins) says(t *testing.T, name, want string) {
+	t.Helper()
+	until(t, func() string {
+		if got := w.read(name); got != want {
+			return name + " is " + got + ", want " + want
+		}
+		return ""
+	})
+}
+
+func (w twins) paired(t *testing.T, active, standby string) {
+	t.Helper()
+	w.says(t, active+".role", "active")
+	w.says(t, standby+".follows", active+" 127.0.0.1")
+	w.await(t, "w1", active+" active", func(st admin.Status) bool {
+		a, _ := st.Instance("pair/daemon", active)
+		return pair(active, standby, a.Start)(st)
+	})
+}
+
+func (w twins) do(t *testing.T, command string) {
+	t.Helper()
+	if status, stdout, stderr := gendac(t, append(strings.Fields(command), "--admin", w.running["w1"].admin)...); status != exitOK {
+		t.Fatalf("%s: %s%s", command, stdout, stderr)
+	}
+}
+
+func (w twins) keeps(t *testing.T, member string, pid int) {
+	t.Helper()
+	if w.pid(member) != pid || syscall.Kill(pid, 0) != nil {
+		t.Fatalf("the process of %s has not lived on", member)
+	}
+}
+
+func TestServicesChangeRolesWithoutARestart(t *testing.T) {
+	w := newTwins(t)
+	a, b := w.pid("a1"), w.pid("b1")
+	w.do(t, "switchover pair")
+	w.paired(t, "b1", "a1")
+
+	if err := os.WriteFile(filepath.Join(w.dir, "a1.role"), []byte("active\n"), 0o600); err != nil { // promoted by hand
+		t.Fatal(err)
+	}
+	w.says(t, "a1.role", "standby")
+	w.paired(t, "b1", "a1")
+	w.keeps(t, "a1", a)
+
+	w.signal(t, "b1", syscall.SIGSTOP)
+	w.says(t, "a1.role", "active")
+	w.signal(t, "b1", syscall.SIGCONT)
+	w.paired(t, "a1", "b1")
+	w.keeps(t, "a1", a)
+	w.keeps(t, "b1", b)
+
+	w.signal(t, "a1", syscall.SIGKILL)
+	w.says(t, "b1.role", "active")
+	gone(t, a, "of a dead member")
+}
+
+func TestReplicasRunOnWithoutAMajority(t *testing.T) {
+	w := newTwins(t)
+	a, b := w.pid("a1"), w.pid("b1")
+	w.signal(t, "b1", syscall.SIGSTOP)
+	w.signal(t, "w1", syscall.SIGSTOP)
+	w.says(t, "a1.hooks", "promote demote")
+	w.signal(t, "b1", syscall.SIGCONT)
+	w.signal(t, "w1", syscall.SIGCONT)
+	until(t, func() string {
+		if w.read("a1.role") != "active" && w.read("b1.role") != "active" {
+			return "no active"
+		}
+		return ""
+	})
+	w.keeps(t, "a1", a)
+	w.keeps(t, "b1", b)
+}
+
+func TestAServiceInMaintenanceOutlivesItsMember(t *testing.T) {
+	w := newTwins(t)
+	a, b := w.pid("a1"), w.pid("b1")
+	w.do(t, "maintain pair")
+	for _, end := range []struct {
+		member string
+		signal syscall.Signal
+	}{{"b1", syscall.SIGTERM}, {"a1", syscall.SIGTERM}, {"a1", syscall.SIGKILL}} {
+		w.signal(t, end.member, end.signal)
+		_ = w.running[end.member].Wait()
+		w.start(t, end.member)
+		until(t, func() string {
+			if !strings.Contains(w.running[end.member].log.String(), "process adopted") {
+				return end.member + " has adopted nothing"
+			}
+			return ""
+		})
+		w.do(t, "unmaintain pair")
+		w.paired(t, "a1", "b1")
+		w.do(t, "maintain pair")
+	}
+	w.keeps(t, "a1", a)
+	w.keeps(t, "b1", b)
+	w.says(t, "a1.hooks", "promote")
+	w.do(t, "unmaintain pair")
+	w.signal(t, "a1", syscall.SIGSTOP)
+	w.says(t, "b1.role", "active")
+	w.says(t, "a1.hooks", "promote demote")
+}
