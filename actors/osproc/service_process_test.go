@@ -271,10 +271,10 @@ func serviceMember(dir string, maintained bool) {
 
 func startServiceMember(t *testing.T, dir, mode string) *os.Process {
 	t.Helper()
-	return startMember(t, exec.Command(os.Args[0], "service", dir, mode))
+	return awaitPromoted(t, exec.Command(os.Args[0], "service", dir, mode))
 }
 
-func startMember(t *testing.T, cmd *exec.Cmd) *os.Process {
+func awaitPromoted(t *testing.T, cmd *exec.Cmd) *os.Process {
 	t.Helper()
 	out, err := cmd.StdoutPipe()
 	succeeds(t, err)

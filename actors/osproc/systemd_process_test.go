@@ -30,7 +30,7 @@ func TestTheUnitOfAMemberSparesWhatIsDetached(t *testing.T) {
 				cmd.Env = append(os.Environ(), "GENDAC_CGROUP="+cgroups, "SERVICE_RESULT=success")
 				return cmd
 			}
-			member, left := startMember(t, inUnit(exec.Command(os.Args[0], "service", dir, "maintained"))), inUnit(exec.CommandContext(t.Context(), "sleep", "1000"))
+			member, left := awaitPromoted(t, inUnit(exec.Command(os.Args[0], "service", dir, "maintained"))), inUnit(exec.CommandContext(t.Context(), "sleep", "1000"))
 			succeeds(t, left.Start())
 			go func() { _ = left.Wait() }()
 			pid := pidOf(t, dir)
