@@ -83,6 +83,19 @@ func (w twins) paired(t *testing.T, active, standby string) {
 	})
 }
 
+// trusts waits until the leader would fail over to the standby.
+func (w twins) trusts(t *testing.T, standby string) {
+	t.Helper()
+	w.await(t, "w1", "counting on "+standby, func(st admin.Status) bool {
+		leader := w.running[st.Leader]
+		if leader == nil {
+			return false
+		}
+		log := leader.log.String()
+		return strings.LastIndex(log, "count on the data of "+standby) >= strings.LastIndex(log, "have standbys follow")
+	})
+}
+
 func (w twins) do(t *testing.T, command string) {
 	t.Helper()
 	if status, stdout, stderr := gendac(t, append(strings.Fields(command), "--admin", w.running["w1"].admin)...); status != exitOK {
@@ -103,13 +116,7 @@ func TestServicesChangeRolesWithoutARestart(t *testing.T) {
 	w.do(t, "switchover pair")
 	w.paired(t, "b1", "a1")
 
-	if err := os.WriteFile(filepath.Join(w.dir, "a1.role"), []byte("active\n"), 0o600); err != nil { // promoted by hand
-		t.Fatal(err)
-	}
-	w.says(t, "a1.role", "standby")
-	w.paired(t, "b1", "a1")
-	w.keeps(t, "a1", a)
-
+	w.trusts(t, "a1")
 	w.signal(t, "b1", syscall.SIGSTOP)
 	w.says(t, "a1.role", "active")
 	w.signal(t, "b1", syscall.SIGCONT)
@@ -117,9 +124,20 @@ func TestServicesChangeRolesWithoutARestart(t *testing.T) {
 	w.keeps(t, "a1", a)
 	w.keeps(t, "b1", b)
 
+	w.trusts(t, "b1")
 	w.signal(t, "a1", syscall.SIGKILL)
 	w.says(t, "b1.role", "active")
 	gone(t, a, "of a dead member")
+}
+
+func TestAStandbyThatIsPromotedByHandIsDemoted(t *testing.T) {
+	w := newTwins(t)
+	if err := os.WriteFile(filepath.Join(w.dir, "b1.role"), []byte("active\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	w.says(t, "b1.role", "standby")
+	w.paired(t, "a1", "b1")
+	w.says(t, "a1.hooks", "promote")
 }
 
 func TestReplicasRunOnWithoutAMajority(t *testing.T) {
@@ -165,6 +183,7 @@ func TestAServiceInMaintenanceOutlivesItsMember(t *testing.T) {
 	w.keeps(t, "b1", b)
 	w.says(t, "a1.hooks", "promote")
 	w.do(t, "unmaintain pair")
+	w.trusts(t, "b1")
 	w.signal(t, "a1", syscall.SIGSTOP)
 	w.says(t, "b1.role", "active")
 	w.says(t, "a1.hooks", "promote demote")
