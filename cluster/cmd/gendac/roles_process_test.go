@@ -33,7 +33,7 @@ func newTwins(t *testing.T) twins {
     promote: [sh, -c, 'if grep -l active *.role | grep -v $GENDAC_MEMBER; then touch twice; fi; echo active > $GENDAC_MEMBER.role; echo promote >> $GENDAC_MEMBER.hooks']
     demote: [sh, -c, 'echo standby > $GENDAC_MEMBER.role; echo demote >> $GENDAC_MEMBER.hooks']
     follow: [sh, -c, 'echo $GENDAC_ACTIVE $GENDAC_ACTIVE_ADDR > $GENDAC_MEMBER.follows']
-    probe: {command: [sh, -c, 'if kill -0 $(cat $GENDAC_MEMBER.pid); then echo role=$(cat $GENDAC_MEMBER.role) position=1; else echo role=stopped position=1; fi']}`)
+    probe: {command: [sh, -c, 'printf . >> $GENDAC_MEMBER.probes; if kill -0 $(cat $GENDAC_MEMBER.pid); then echo role=$(cat $GENDAC_MEMBER.role) position=1; else echo role=stopped position=1; fi']}`)
 	w.edit(t, "members:\n", "timing: {lease: 5s, start_after: 6s, settle: 20s}\nmembers:\n")
 	for _, name := range []string{"a1", "b1", "w1"} {
 		w.start(t, name)
@@ -42,12 +42,18 @@ func newTwins(t *testing.T) twins {
 		if _, err := os.Stat(filepath.Join(w.dir, "twice")); err == nil {
 			t.Error("a service was promoted beside an active one")
 		}
-		for _, name := range []string{"a1", "b1"} { // before dir is removed
+		for _, name := range []string{"a1", "b1"} {
 			_ = w.running[name].Process.Kill()
-			if pid := w.pid(name); pid > 1 && syscall.Kill(pid, syscall.SIGKILL) == nil {
-				gone(t, pid, name)
+			if pid := w.pid(name); pid > 1 { // it may be in maintenance
+				_ = syscall.Kill(pid, syscall.SIGKILL)
 			}
 		}
+		until(t, func() string { // guards may still write to it
+			if err := os.RemoveAll(w.dir); err != nil {
+				return err.Error()
+			}
+			return ""
+		})
 	})
 	w.paired(t, "a1", "b1")
 	return w
@@ -83,16 +89,15 @@ func (w twins) paired(t *testing.T, active, standby string) {
 	})
 }
 
-// trusts waits until the leader would fail over to the standby.
+// trusts waits for probes of a standby that follows. The cluster has heard of the first when the last begins.
 func (w twins) trusts(t *testing.T, standby string) {
 	t.Helper()
-	w.await(t, "w1", "counting on "+standby, func(st admin.Status) bool {
-		leader := w.running[st.Leader]
-		if leader == nil {
-			return false
+	before := len(w.read(standby + ".probes"))
+	until(t, func() string {
+		if len(w.read(standby+".probes")) < before+3 {
+			return "too few probes of " + standby
 		}
-		log := leader.log.String()
-		return strings.LastIndex(log, "count on the data of "+standby) >= strings.LastIndex(log, "have standbys follow")
+		return ""
 	})
 }
 
