@@ -76,7 +76,7 @@ const (
 	byRewinding            // it has records that the primary has not
 	byCloning              // and pg_rewind would take two timelines of one number for the same
 	foreign                // it is another database
-	ahead                  // the primary has lost records of its own timeline, or has not begun one
+	ahead                  // the primary has lost records of its own timeline
 )
 
 // wayTo compares a standby with the primary, which must have been asked later.
@@ -92,9 +92,9 @@ func (l lineage) wayTo(primary lineage) way {
 		return slices.ContainsFunc(theirs, func(t fork) bool { return t.timeline == m.timeline })
 	}
 	switch {
-	case len(theirs) == 0 && (len(mine) > 0 || l.end > primary.end):
+	case len(mine)+len(theirs) == 0 && l.end > primary.end:
 		return ahead
-	case len(theirs) == 0, len(mine) == 0 && l.end <= theirs[0].at:
+	case len(mine) == 0 && (len(theirs) == 0 || l.end <= theirs[0].at):
 		return byStreaming
 	case slices.ContainsFunc(mine, clashes):
 		return byCloning

@@ -33,7 +33,7 @@ func TestTheWayOntoThePrimarysHistory(t *testing.T) {
 		"on a twin":                    {at(2, byA, 0x108), at(2, byB, 0x300), byCloning},
 		"on a twin of an ancestor":     {at(2, byA, 0x108), at(3, byB+on, 0x300), byCloning},
 		"further than the primary":     {at(2, byA, 0x308), at(2, byA, 0x300), ahead},
-		"on a child of the primary's":  {at(3, byA+on, 0x208), at(2, byA, 0x300), ahead},
+		"promoted by hand":             {at(3, byA+on, 0x208), at(2, byA, 0x300), byRewinding},
 		"another database":             {lineage{system: "8"}, at(1, "", 0x90), foreign},
 	} {
 		if got := c.standby.wayTo(c.primary); got != c.want {

@@ -272,6 +272,12 @@ func (k *keeper) startServer() (err error) {
 	if k.server != nil || !k.hasData() || f.Broken != "" {
 		return nil
 	}
+	if k.strayed(f.memory) {
+		f.Upstream = ""
+		if err := k.change(func(f *facts) { f.Strayed, f.Joined, f.Upstream = true, recipe.Activation{}, "" }); err != nil {
+			return err
+		}
+	}
 	if err := k.configure(f.Upstream, cmp.Or(f.Sync.Awaited, nobody)); err != nil {
 		return err
 	}

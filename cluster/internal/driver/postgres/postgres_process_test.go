@@ -115,17 +115,31 @@ func TestAPrimaryIsDemotedRewoundAndClonedOnlyIfItMustBe(t *testing.T) {
 		t.Error("the former data is gone")
 	}
 
-	t.Log("a server that was started by hand")
-	a.Kill()
+	t.Log("a standby that is promoted by hand")
+	p.Must(os.RemoveAll(b.Path("data.old")))
+	p.want(b, "select pg_promote()", "t")
+	p.want(b, "insert into t values (6)", "")
+	b.Await("^role=active")
+	b.Demote()
+	b.Await(replicating)
+	p.awaitRows(b, "1,3,5")
+
+	t.Log("one that is started by hand as a primary")
+	b.Kill()
+	p.Must(os.Remove(b.Path("data", "standby.signal")))
 	p.Await("server started", func() string {
-		return a.Run(program("pg_ctl"), "start", "-D", a.Path("data"), "-l", a.Path("stray.log"), "-o", fmt.Sprintf("-h '' -p %d -k %s", p.Port, a.Path()))
+		return b.Run(program("pg_ctl"), "start", "-D", b.Path("data"), "-l", b.Path("stray.log"), "-o", fmt.Sprintf("-h '' -p %d -k %s", p.Port, b.Path()))
 	})
-	line := a.Probe()
-	a.Demote()
-	if !strings.HasPrefix(line, "role=active") {
-		t.Errorf("started by hand: %s", line)
+	said, line := p.sql(b, "insert into t values (7)"), b.Probe()
+	b.Demote()
+	if said != "" || !strings.HasPrefix(line, "role=active") {
+		t.Errorf("started by hand: %q, %s", said, line)
 	}
-	a.Await(`^role=stopped position=\d+ promotable=true$`)
+	b.Await(`^role=stopped promotable=false .*by hand`)
+	b.Start()
+	b.Follow()
+	b.Await(replicating)
+	p.awaitRows(b, "1,3,5")
 }
 
 func TestCommitsWaitForAStandbyAsLongAsTheClusterMayPromoteIt(t *testing.T) {

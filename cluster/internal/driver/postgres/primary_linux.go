@@ -91,19 +91,22 @@ func (k *keeper) initialize(ctx context.Context) error {
 	return k.create(ctx, "initdb", append([]string{"--auth-local=peer", "--auth-host=scram-sha-256", "--encoding=UTF8"}, k.Initdb...)...)
 }
 
-// demote returns when the server has shut down. The next round starts it as a standby.
+// demote returns when the server has shut down. It starts again as a standby, also if somebody has promoted it by hand.
 func (k *keeper) demote(ctx context.Context) error {
-	if !k.view().primary {
+	if k.server == nil || !k.view().primary && recipe.Exists(k.path("data", "standby.signal")) {
 		return nil
 	}
 	_, _ = k.ask(ctx, "checkpoint") // while clients are still served; it shortens the shutdown
 	k.stopServer()
 	position, clean, _ := k.stored(ctx) // without it, the position is known when the server is up again
-	return k.change(func(f *facts) {
+	if err := k.change(func(f *facts) {
 		if f.primary, f.final = false, nil; clean {
 			f.final = position
 		}
-	})
+	}); err != nil {
+		return err
+	}
+	return k.startServer()
 }
 
 // lead is the round of a primary.

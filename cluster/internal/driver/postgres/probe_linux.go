@@ -51,7 +51,7 @@ func (s site) look(ctx context.Context) (state, error) {
 // probe answers from the server's present state, and takes note of the claim that the cluster has stored.
 func (k *keeper) probe(ctx context.Context, stored string) (recipe.Report, error) {
 	k.mu.Lock()
-	if k.recorded != stored {
+	if stored != "" && stored != k.recorded { // not every probe is told
 		k.recorded = stored
 		k.rouse()
 	}
@@ -83,6 +83,7 @@ func (k *keeper) probe(ctx context.Context, stored string) (recipe.Report, error
 // probeUnkept answers where no keeper runs. Somebody may have started the server by hand.
 func (s site) probeUnkept(ctx context.Context) (recipe.Report, error) {
 	m, err := s.recall()
+	m.Strayed = m.Strayed || s.strayed(m)
 	report := recipe.Report{Role: recipe.Stopped, Unfit: m.unfit()}
 	if pid := s.running(); pid != 0 && !recipe.Exists(s.path("data", "standby.signal")) {
 		return recipe.Report{Role: recipe.Primary}, nil

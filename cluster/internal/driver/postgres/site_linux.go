@@ -83,8 +83,8 @@ func (s site) tool(ctx context.Context, name string, args ...string) (string, er
 // conninfo is how to reach the server on another member. A silent peer ends the connection within seconds.
 func (s site) conninfo(host string) string {
 	escape := strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace
-	return fmt.Sprintf("host='%s' port=%d user=%s dbname=postgres application_name='%s' passfile='%s' connect_timeout=3 keepalives_idle=3 keepalives_interval=1 tcp_user_timeout=10000",
-		escape(host), s.Port, peerRole, escape(recipe.Own().Member), escape(s.path("run", "pgpass")))
+	return fmt.Sprintf("host='%s' port=%d user=%s dbname=postgres passfile='%s' connect_timeout=3 keepalives_idle=3 keepalives_interval=1 tcp_user_timeout=10000",
+		escape(host), s.Port, peerRole, escape(s.path("run", "pgpass")))
 }
 
 // configure writes the server's configuration: the data directory's own, the driver's defaults, the user's settings, and what the roles need.
@@ -103,7 +103,7 @@ func (s site) configure(upstream, awaited string) error {
 		"primary_conninfo": "", "primary_slot_name": "", "synchronous_standby_names": "",
 	})
 	if upstream != "" {
-		settings["primary_conninfo"] = s.conninfo(upstream)
+		settings["primary_conninfo"] = s.conninfo(upstream) + " application_name=" + recipe.Own().Member
 	}
 	if awaited != nobody {
 		settings["synchronous_standby_names"] = `"` + awaited + `"`
@@ -142,6 +142,7 @@ type memory struct {
 	Joined   recipe.Activation // the last one whose history the data is known to be on
 	Upstream string            // the host to stream from
 	Copied   bool              // cloned or rewound, and not yet seen consistent
+	Strayed  bool              // somebody has run the standby as a primary, perhaps on the active's timeline
 	Broken   string            // why the data must be cloned again, and may not be started
 	Sync     synchrony         // of its own last epoch, which goes on after a restart in place
 }
@@ -162,10 +163,17 @@ func (m memory) unfit() string {
 	switch {
 	case m.Broken != "":
 		return m.Broken
+	case m.Strayed:
+		return "it was run as a primary by hand"
 	case m.Heard != m.Joined:
 		return "it has not yet replicated from " + m.Heard.Member
 	}
 	return ""
+}
+
+// strayed says whether data that the keeper has left as a standby's is no longer that.
+func (s site) strayed(m memory) bool {
+	return m.Heard.Elsewhere() && s.hasData() && !recipe.Exists(s.path("data", "standby.signal")) && !recipe.Exists(s.path("data", "backup_label"))
 }
 
 // stored returns a position that the stopped data has at least. After a clean shutdown of a primary, a standby has that position only if

@@ -41,6 +41,8 @@ func (k *keeper) join(ctx, life context.Context, f facts) (settled bool, err err
 		return false, k.reconfigure(f.active.Host, nobody)
 	case err != nil:
 		return false, nil // it still recovers, and the probe says so
+	case !mine.recovering:
+		return true, nil // the probe tells of it, and a demotion follows
 	case mine.streams != 0 && f.Joined == f.active && f.Upstream == f.active.Host:
 		k.say("")
 		return true, nil
@@ -56,6 +58,9 @@ func (k *keeper) join(ctx, life context.Context, f facts) (settled bool, err err
 		return false, err
 	}
 	way := own.wayTo(theirs.lineage)
+	if f.Strayed && (way == byStreaming || way == ahead) {
+		return false, k.abandon("it was run as a primary by hand, on the active's timeline")
+	}
 	if way == byStreaming {
 		return false, k.stream(f, mine, theirs)
 	}
@@ -111,7 +116,7 @@ func (k *keeper) rewind(ctx context.Context, active recipe.Activation) error {
 	out, err := k.tool(ctx, "pg_rewind", "--progress", "--no-ensure-shutdown", "--target-pgdata", k.path("data"), "--source-server", k.conninfo(active.Host))
 	switch {
 	case err == nil && !strings.Contains(out, "no rewind required"):
-		return k.change(func(f *facts) { f.Broken, f.Upstream, f.Copied = "", active.Host, true })
+		return k.change(func(f *facts) { f.memory = memory{Heard: f.Heard, Upstream: active.Host, Copied: true} })
 	case err == nil:
 		return k.abandon("pg_rewind does not see that it has diverged")
 	case strings.Contains(out, "need to copy"), strings.Contains(out, "WAL record"): // it has begun to write, or lacks log for ever
