@@ -1,0 +1,142 @@
+package agent
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// A floor trails the position of an active.
+type floor struct {
+	epoch, position uint64 // see model.Probe
+	of, next        uint64 // what takes their place when its time has come
+	since           time.Time
+}
+
+// trail takes a position of the active of an epoch.
+func (f *floor) trail(epoch, position uint64, at time.Time, step time.Duration) {
+	if f.of == epoch && at.Sub(f.since) < step {
+		return
+	}
+	if f.of == epoch {
+		f.epoch, f.position = epoch, f.next
+	}
+	f.of, f.next, f.since = epoch, position, at
+}
+
+// take keeps an answer, and reports it if it is news.
+func (a *agent) take(w *watch, ev probed) {
+	i, found := w.of, probeOf(ev.result, ev.err)
+	found.Survey, found.Follows = w.call.survey, w.call.follows
+	if ev.pending { // it will not answer any question before this call has returned
+		found.Survey = w.question.survey
+	}
+	step := max(w.rules.Services.MaxLag/2, 2*w.rules.Services.Probes[i.name.App].Interval.Std())
+	silence := step / 2 // so that a standby that keeps up is never reported below the floor
+	if i.runsAs(app.Active) {
+		silence = step
+		if found.Role == app.FoundActive && found.HasPosition {
+			w.floor.trail(i.slot.report.Epoch, found.Position, ev.at, step)
+		}
+		if found.Role == app.FoundActive {
+			w.claims.claim(&found)
+		}
+		a.checkActive(w, &found)
+	}
+	found.Floor, found.FloorEpoch = w.floor.position, w.floor.epoch
+	if found.Role != app.FoundActive {
+		w.undeposed, w.deposes = "", 0
+	}
+	found.Reason = cmp.Or(w.undeposed, found.Reason)
+	w.found = &found
+	if found.HasLag {
+		a.lagged(i, max(ev.result.Lag, 0))
+	}
+	if w.isNews(w.surveyed() || ev.at.Sub(w.toldAt) >= min(silence, maxSilence)) {
+		w.toldAt = ev.at
+		a.repeat(i)
+	}
+}
+
+// isNews says whether the latest probe differs from the one that was told. What moves with every write counts only if its time has come.
+func (w *watch) isNews(due bool) bool {
+	if w.told == nil {
+		return true
+	}
+	found := *w.found
+	if !due {
+		found.Position, found.Floor, found.Reason = w.told.Position, w.told.Floor, w.told.Reason
+	}
+	return !reflect.DeepEqual(&found, w.told)
+}
+
+// maxSync is how many members of a Probe.Sync are reported. To leave one out is safe.
+const maxSync = 16
+
+func probeOf(p app.Probe, err error) model.Probe {
+	if err != nil {
+		return model.Probe{Reason: model.OneLine(err.Error())}
+	}
+	if p.Role != app.FoundStopped && p.Role != app.FoundStandby && p.Role != app.FoundActive {
+		return model.Probe{Reason: model.OneLine(cmp.Or(p.Reason, fmt.Sprintf("the probe has found the role %q", p.Role)))}
+	}
+	found := model.Probe{Role: p.Role, HasPosition: p.HasPosition, HasLag: p.HasLag, Unpromotable: p.Unpromotable, Reason: model.OneLine(p.Reason)}
+	if p.HasPosition {
+		found.Position = p.Position
+	}
+	if found.HasSync = p.HasSync && p.Role == app.FoundActive; found.HasSync {
+		names := slices.Compact(slices.Sorted(slices.Values(p.Sync)))
+		found.Sync = names[:min(len(names), maxSync)]
+	}
+	return found
+}
+
+// checkActive fails an active whose service has left that role behind its back.
+func (a *agent) checkActive(w *watch, found *model.Probe) {
+	switch {
+	case found.Role == app.FoundActive:
+		w.wasActive, w.misses = true, 0
+	case found.Role != "" && w.wasActive:
+		if w.misses++; w.misses == maxMisses {
+			a.do(crash{w.of.name, app.Active, "its probe says " + found.String()})
+		}
+	}
+}
+
+// isStray says whether the service is active and must not be. Of a running standby this member knows that itself. Where nothing runs, only
+// the leader knows whether the service is about to be adopted.
+func (a *agent) isStray(i *instance) bool {
+	w, r := i.watch, i.slot.report
+	if w.found.Role != app.FoundActive || i.goal.Want == appctrl.Active || i.runsAs(app.Active) || r != nil && passing(r.Phase) {
+		return false
+	}
+	return w.question.stray || i.runsAs(app.Standby)
+}
+
+// deposed goes on with the order that has waited. A standby starts again, since it has left the history that it followed.
+func (a *agent) deposed(w *watch, err error) {
+	i := w.of
+	if w.undeposed = ""; err != nil {
+		w.undeposed = "it cannot be demoted: " + model.OneLine(err.Error())
+	}
+	if w.ended {
+		a.obey(i.place.order)
+		return
+	}
+	if i.runsAs(app.Standby) {
+		a.do(crash{i.name, app.Standby, "its probe has found it active"})
+	}
+	a.obey(i.place.order)
+	w.deposes++
+	if w.deposes == 1 {
+		a.pause(w, 0)
+		return
+	}
+	a.pause(w, w.rules.Services.Probes[i.name.App].Interval.Std())
+}
