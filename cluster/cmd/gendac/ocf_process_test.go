@@ -1,0 +1,144 @@
+//go:build process && linux
+
+package main
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+func needAgents(t *testing.T) {
+	t.Helper()
+	requires(t, "Debian's resource-agents and nginx", exec.Command("ls", "/usr/lib/ocf/resource.d/heartbeat/Stateful", "/usr/sbin/nginx").Run())
+}
+
+func pairsOf(names ...string) string {
+	text := "groups:\n"
+	for _, name := range names {
+		text += "  - {name: " + name + ", members: [a1, b1], pair: {active: [" + name + "]}}\n"
+	}
+	return text
+}
+
+func TestDebiansAgentsRunUnchanged(t *testing.T) {
+	t.Parallel()
+	needAgents(t)
+	units := []string{"dummy", "ip", "fs", "web"}
+	r := newRack(t, false, `applications:
+  dummy: {ocf: heartbeat:Dummy, config: {state: "/run/dummy.${member}"}, check: {interval: 3s}}
+  ip: {ocf: heartbeat:IPaddr2, config: {ip: 10.77.0.7, cidr_netmask: 24}}
+  fs: {ocf: heartbeat:Filesystem, config: {device: /mnt/disk, directory: /run/data, fstype: none, options: bind}}
+  web: {ocf: heartbeat:nginx, config: {configfile: /mnt/nginx.conf}}
+`+pairsOf(units...))
+	r.write("disk/file", "fs\n")
+	r.write("nginx.conf", "pid /run/nginx.pid;\nerror_log /run/nginx.log;\nevents {}\n"+
+		"http {\n access_log off;\n client_body_temp_path /run/t; proxy_temp_path /run/t; fastcgi_temp_path /run/t; uwsgi_temp_path /run/t; scgi_temp_path /run/t;\n"+
+		" server {\n  listen 8080;\n  return 200 web;\n }\n}\n")
+	const look = `exec 2>/dev/null; set +e
+		test -e /run/dummy.$(hostname) && echo dummy
+		ip -o addr | grep -q ' 10.77.0.7/24' && echo ip
+		cat /run/data/file
+		bash -c 'exec 3<>/dev/tcp/127.0.0.1/8080; printf "GET /\r\n" >&3; cat <&3'; true`
+	onlyOn := func(active, other string) {
+		t.Helper()
+		r.plays(active, "active", units...)
+		if here, there := r.sh(active, look), r.sh(other, look); here != strings.Join(units, "\n") || there != "" {
+			t.Fatalf("%s has %q, and %s has %q", active, here, other, there)
+		}
+	}
+	r.start("a1", "b1", "w1")
+	onlyOn("a1", "b1")
+
+	t.Log("a failed monitor restarts the resource")
+	r.sh("a1", "rm /run/dummy.a1")
+	r.sees("a1", look, "^dummy")
+
+	t.Log("a resource that was started by hand on the standby is stopped")
+	r.plays("b1", "standby", units...)
+	r.sh("b1", "touch /run/dummy.b1")
+	r.sees("b1", look, "^$")
+
+	t.Log("switchover")
+	for _, unit := range units {
+		r.switchOver(t, unit)
+	}
+	onlyOn("b1", "a1")
+
+	t.Log("the lease ends")
+	r.plays("a1", "standby", units...)
+	r.sh("b1", "kill -STOP $(cat /run/member)")
+	r.sees("b1", look, "^$")
+	onlyOn("a1", "b1")
+}
+
+func TestAPromotableAgentIsPromotedByItsScore(t *testing.T) {
+	t.Parallel()
+	needAgents(t)
+	r := newRack(t, false, `applications:
+  db: {ocf: heartbeat:Stateful, promotable: true, config: {state: /run/state}, probe: {interval: 1s}}
+`+pairsOf("db"))
+	roles := func(active, standby string) {
+		t.Helper()
+		r.plays(active, "active", "db")
+		r.plays(standby, "standby", "db")
+		if a, b := r.sh(active, "cat /run/state"), r.sh(standby, "cat /run/state"); a != "master" || b != "slave" {
+			t.Fatalf("%s is %s, and %s is %s", active, a, standby, b)
+		}
+	}
+	r.start("a1", "b1", "w1")
+	roles("a1", "b1")
+	r.switchOver(t, "db")
+	roles("b1", "a1")
+
+	t.Log("a standby that was promoted by hand is demoted")
+	r.sh("a1", "echo master >/run/state")
+	r.sees("a1", "cat /run/state", "^slave$")
+	roles("b1", "a1")
+
+	t.Log("the lease ends")
+	r.sh("b1", "kill -STOP $(cat /run/member)")
+	r.plays("a1", "active", "db")
+	if a, b := r.sh("a1", "cat /run/state"), r.sh("b1", "cat /run/state || true"); a != "master" || b == "master" {
+		t.Fatalf("a1 is %s, and b1 is %s", a, b)
+	}
+}
+
+// The agent's stop hangs, so only the guard can end its daemon.
+const stubborn = `#!/bin/sh
+case $1 in
+meta-data) echo '<resource-agent><version>1.1</version></resource-agent>' ;;
+start) setsid sleep 4321 >/dev/null 2>&1 & ;;
+stop) exec sleep 1000 ;;
+monitor) pgrep -f '^sleep 4321' >/dev/null || exit 7 ;;
+esac
+`
+
+func TestAnAgentsDaemonIsKilledWhenTheLeaseEnds(t *testing.T) {
+	t.Parallel()
+	r := newRack(t, false, "applications: {d: {ocf: test:stubborn, env: {OCF_ROOT: /mnt}, stop_timeout: 5m}}\n"+pairsOf("d"))
+	r.write("resource.d/test/stubborn", stubborn)
+	r.start("a1", "b1", "w1")
+	r.plays("a1", "active", "d")
+	r.plays("b1", "standby", "d")
+	r.sh("a1", "pgrep -f '^sleep 4321'; kill -STOP $(cat /run/member)")
+	r.plays("b1", "active", "d")
+	r.sh("a1", "pgrep -f '^sleep 1000'; ! pgrep -f '^sleep 4321'")
+}
+
+func TestTheStatusSaysWhyAnAgentCannotRun(t *testing.T) {
+	t.Parallel()
+	needAgents(t)
+	r := newRack(t, false, `applications:
+  pg: {ocf: heartbeat:pgsql, promotable: true, restarts: 0}
+  typo: {ocf: heartbeat:Dummy, config: {stat: /run/x}, restarts: 0}
+  invalid: {ocf: heartbeat:IPaddr2, restarts: 0}
+  absent: {ocf: heartbeat:Absent, restarts: 0}
+groups: [{name: pg, on: [a1], run: [pg]}, {name: typo, on: [a1], run: [typo]}, {name: invalid, on: [a1], run: [invalid]}, {name: absent, on: [a1], run: [absent]}]
+`)
+	r.start("a1", "b1", "w1")
+	r.complains("heartbeat:pgsql needs Pacemaker's crm_mon")
+	r.complains("config.stat: heartbeat:Dummy has no such parameter")
+	r.complains("exit status 6 (not configured): IP address (the ip parameter) is mandatory")
+	r.complains("there is no /usr/lib/ocf/resource.d/heartbeat/Absent")
+}

@@ -1,0 +1,70 @@
+//go:build process && linux
+
+package main
+
+import (
+	"os/exec"
+	"testing"
+)
+
+// The unit is restarted at once by systemd, and notes each stop in order.
+const tillUnit = `[Service]
+ExecStart=/bin/sh -c 'trap "echo stopped >>/run/acts; exit" TERM; sleep 4321 & wait'
+Restart=always
+RestartSec=0
+`
+
+func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
+	t.Parallel()
+	requires(t, "Debian's systemd", exec.Command("ls", "/usr/lib/systemd/systemd").Run())
+	r := newRack(t, true, `applications:
+  till: {systemd: till@1, probe: {interval: 1s}}
+  broken: {systemd: broken.service, restarts: 0}
+  absent: {systemd: absent.service, restarts: 0}
+`+pairsOf("till")+"  - {name: broken, on: [a1], run: [broken]}\n  - {name: absent, on: [a1], run: [absent]}\n")
+	r.write("units/till@.service", tillUnit)
+	r.write("units/broken.service", "[Service]\nType=notify\nExecStart=/bin/false\n")
+	for _, name := range []string{"a1", "b1"} {
+		r.sh(name, "install -m 644 /mnt/units/* /etc/systemd/system; systemctl daemon-reload")
+	}
+	const (
+		look       = "echo $(systemctl is-active till@1) $(pgrep -cf '^sleep 4321')"
+		stopped    = "^(inactive|failed) 0$"
+	)
+	onlyOn := func(active, other string) {
+		t.Helper()
+		r.plays(active, "active", "till")
+		r.sh(other, "! pgrep -f '^sleep 4321'")
+		r.sees(active, look, "^active 1$")
+		r.sees(other, look, stopped)
+	}
+	r.start("a1", "b1", "w1")
+	r.complains("broken.service is failed (exit-code): see journalctl")
+	r.complains("absent.service cannot be started: its load state is not-found")
+	onlyOn("a1", "b1")
+
+	t.Log("a unit that was started by hand on the standby is stopped")
+	r.plays("b1", "standby", "till")
+	r.sh("b1", "systemctl start till@1")
+	r.sees("b1", look, stopped)
+
+	t.Log("a switchover stops it in order")
+	r.switchOver(t, "till")
+	onlyOn("b1", "a1")
+	r.sh("a1", "grep stopped /run/acts")
+
+	t.Log("gendac counts a crash, and starts it anew")
+	tether := r.sh("b1", "systemctl show --value -p InvocationID gendac-lease-till:1")
+	r.sh("b1", "systemctl kill -s KILL till@1")
+	r.sees("b1", "id=$(systemctl show --value -p InvocationID gendac-lease-till:1); test -n \"$id\" -a \"$id\" != "+tether+" && "+look, "^active 1$")
+
+	t.Log("the lease ends")
+	onlyOn("b1", "a1")
+	r.plays("a1", "standby", "till")
+	r.sh("b1", "kill -STOP $(cat /run/member)")
+	onlyOn("a1", "b1")
+
+	t.Log("the member and all its guards are killed at once")
+	r.sh("a1", "all=\"$(cat /run/member) $(pgrep -P $(cat /run/member))\"; kill -STOP $all || true; kill -KILL $all || true")
+	r.sees("a1", look, stopped)
+}
