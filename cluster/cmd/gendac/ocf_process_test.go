@@ -10,7 +10,7 @@ import (
 
 func needAgents(t *testing.T) {
 	t.Helper()
-	requires(t, "Debian's resource-agents and nginx", exec.Command("ls", "/usr/lib/ocf/resource.d/heartbeat/Stateful", "/usr/sbin/nginx").Run())
+	requires(t, "Debian's resource-agents, kmod and nginx", exec.Command("ls", "/sbin/modprobe", "/usr/lib/ocf/resource.d/heartbeat/Stateful", "/usr/sbin/nginx").Run())
 }
 
 func pairsOf(names ...string) string {
@@ -29,7 +29,7 @@ func TestDebiansAgentsRunUnchanged(t *testing.T) {
   dummy: {ocf: heartbeat:Dummy, config: {state: "/run/dummy.${member}"}, check: {interval: 3s}}
   ip: {ocf: heartbeat:IPaddr2, config: {ip: 10.77.0.7, cidr_netmask: 24}}
   fs: {ocf: heartbeat:Filesystem, config: {device: /mnt/disk, directory: /run/data, fstype: none, options: bind}}
-  web: {ocf: heartbeat:nginx, config: {configfile: /mnt/nginx.conf}}
+  web: {ocf: heartbeat:nginx, config: {configfile: /mnt/nginx.conf, status10url: "http://127.0.0.1:8080/"}}
 `+pairsOf(units...))
 	r.write("disk/file", "fs\n")
 	r.write("nginx.conf", "pid /run/nginx.pid;\nerror_log /run/nginx.log;\nevents {}\n"+
