@@ -51,7 +51,7 @@ func run(action string, a spec.Application) error {
 	case "stop":
 		return r.change(a.StopTimeout, r.stop)
 	case "check":
-		return r.check(a.Check.Timeout, os.Getenv("GENDAC_ROLE") == "active")
+		return r.check(a.Check.Timeout)
 	case "probe":
 		line, err := r.probe(a.Probe.Timeout)
 		if err == nil {
@@ -140,13 +140,12 @@ func (r *resource) monitor(ctx context.Context, by lock, interval time.Duration)
 	return found, err
 }
 
-func (r *resource) check(timeout spec.Duration, active bool) error {
+// check accepts both roles. The member compares the role with its order by the probe.
+func (r *resource) check(timeout spec.Duration) error {
 	found, err := r.observe(timeout, r.interval)
 	switch code := found.Code; {
 	case err != nil:
 		return err
-	case code.unpromoted() && r.promotable && active:
-		return fmt.Errorf("%s is no longer promoted", r.name)
 	case code.unpromoted(), r.promotable && code.promoted() && code != failedPromoted:
 		return nil
 	}

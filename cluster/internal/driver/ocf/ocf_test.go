@@ -90,7 +90,7 @@ func TestWhatTheCodesOfMonitorMean(t *testing.T) {
 	for _, c := range []struct {
 		promotable   bool
 		monitor      string
-		probe, check string // the start of the line, or empty for unknown; the error of a standby's check
+		probe, check string // the start of the line, or empty for unknown; the error of a check
 	}{
 		{false, "exit 0", "role=active promotable=true", ""},
 		{false, "exit 190", "role=active promotable=true reason=acme:thing monitor: exit status 190 (degraded)", ""},
@@ -113,9 +113,8 @@ func TestWhatTheCodesOfMonitorMean(t *testing.T) {
 		if line, err := r.probe(patience); !strings.HasPrefix(line, c.probe) || (err != nil) != (c.probe == "") {
 			t.Errorf("%s: got %q and %v, want %q", c.monitor, line, err, c.probe)
 		}
-		wantError(t, r.check(patience, false), c.check)
+		wantError(t, r.check(patience), c.check)
 	}
-	wantError(t, scripted(t, true, "monitor) ;;").check(patience, true), "no longer promoted")
 }
 
 func TestAResourceThatHasJustStartedIsPromotedOnlyWithAScore(t *testing.T) {
