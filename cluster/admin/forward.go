@@ -24,6 +24,7 @@ var forwardable = []string{"Member/Status", "Member/Overview", "Journal/Read", "
 type letter struct {
 	Method string `json:"method"`
 	Path   string `json:"path"`
+	Query  string `json:"query,omitempty"`
 	Type   string `json:"type,omitempty"`
 	Body   []byte `json:"body,omitempty"`
 	Access Access `json:"access,omitempty"` // of the caller; zero from members of earlier releases
@@ -37,6 +38,7 @@ type reply struct {
 	Status int    `json:"status"`
 	Type   string `json:"type"`
 	Body   []byte `json:"body"`
+	Query  bool   `json:"query,omitempty"` // it has read the query, which members of earlier releases ignore
 }
 
 // forwarding passes requests for other members on to them.
@@ -67,7 +69,7 @@ func forward(r *http.Request, backend Backend, member string) (answer reply, err
 	if err != nil {
 		return answer, fmt.Errorf("%w: %w", ErrBadRequest, err)
 	}
-	question, err := json.Marshal(letter{Method: r.Method, Path: r.URL.Path, Type: r.Header.Get("Content-Type"), Body: body, Access: identityOf(r.Context()).access})
+	question, err := json.Marshal(letter{Method: r.Method, Path: r.URL.Path, Query: r.URL.RawQuery, Type: r.Header.Get("Content-Type"), Body: body, Access: identityOf(r.Context()).access})
 	if err != nil {
 		return answer, err
 	}
@@ -79,6 +81,9 @@ func forward(r *http.Request, backend Backend, member string) (answer reply, err
 	}
 	if err := json.Unmarshal(text, &answer); err != nil || answer.Status < http.StatusOK {
 		return answer, fmt.Errorf("%w: %s has sent no answer of this API", ErrSilent, member)
+	}
+	if answer.Status == http.StatusOK && !answer.Query && strings.HasPrefix(r.URL.Path, "/standby/") && r.URL.Query().Get("lag") != "" {
+		return answer, fmt.Errorf("%w: its lag is unknown: %s runs an earlier release", ErrNotHeld, member)
 	}
 	return answer, nil
 }
@@ -102,14 +107,14 @@ func Forwarded(backend Backend) func(ctx context.Context, question []byte) ([]by
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrBadRequest, err)
 		}
-		r.URL.Path, r.Host = l.Path, "" // no browser has sent it
+		r.URL.Path, r.URL.RawQuery, r.Host = l.Path, l.Query, "" // no browser has sent it
 		r.Header.Set("Content-Type", l.Type)
 		w := &page{header: http.Header{}, status: http.StatusOK}
 		h.ServeHTTP(w, r)
 		if w.full {
 			return nil, fmt.Errorf("%w: the answer has more than %d bytes", ErrTooBig, maxForwarded)
 		}
-		return json.Marshal(reply{Status: w.status, Type: w.header.Get("Content-Type"), Body: w.body.Bytes()})
+		return json.Marshal(reply{Status: w.status, Type: w.header.Get("Content-Type"), Body: w.body.Bytes(), Query: true})
 	}
 }
 

@@ -16,6 +16,8 @@ type Held struct {
 	Epoch  uint64    `json:"epoch"`
 	Since  time.Time `json:"since,omitzero"`   // when the active came to run, by the member's clock
 	Lag    int64     `json:"lag_ms,omitempty"` // of a standby: how far it is behind the active, about
+	// LagUnknown says that no application of a standby reports a lag, or that a probe does not.
+	LagUnknown bool `json:"lag_unknown,omitempty"`
 }
 
 // A Liveness answers GET /livez.
@@ -41,7 +43,11 @@ func (p *probes) register(mux *http.ServeMux) {
 				return 0, nil, err
 			}
 			held, err := p.backend.Role(r.PathValue("unit"), role)
-			if lag := time.Duration(held.Lag) * time.Millisecond; err == nil && most >= 0 && lag > most {
+			switch lag := time.Duration(held.Lag) * time.Millisecond; {
+			case err != nil || most < 0:
+			case held.LagUnknown:
+				err = fmt.Errorf("%w: its lag is unknown", ErrNotHeld)
+			case lag > most:
 				err = fmt.Errorf("%w: it is %v behind", ErrNotHeld, lag)
 			}
 			return http.StatusOK, held, err

@@ -1,0 +1,50 @@
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/gendac/gendac/actors/app"
+)
+
+// A follower stands by for the unit "late", 7 s behind, and for any other with an unknown lag. It is also the member that it forwards to.
+type follower struct {
+	fake
+	outdated bool // the other member is of a release that drops the query
+}
+
+func (f *follower) Name() string { return "a1" }
+
+func (f *follower) Role(unit string, role app.Role) (Held, error) {
+	if unit == "late" {
+		return Held{Unit: unit, Role: role.String(), Lag: 7000}, nil
+	}
+	return Held{Unit: unit, Role: role.String(), LagUnknown: true}, nil
+}
+
+func (f *follower) Forward(ctx context.Context, _ string, question []byte) ([]byte, error) {
+	if f.outdated {
+		return json.Marshal(map[string]any{"status": 200, "type": "application/json", "body": []byte("{}")})
+	}
+	return Forwarded(f)(ctx, question)
+}
+
+func TestAnUnknownLagIsTooMuch(t *testing.T) {
+	ask := func(f *follower, member, path string, status int, want string) {
+		t.Helper()
+		if resp, body := request(t, f, "GET", path, "", headerMember, member); resp.StatusCode != status || !strings.Contains(body, want) {
+			t.Errorf("%s of %s = %d %s, want %d %s", path, member, resp.StatusCode, body, status, want)
+		}
+	}
+	for _, member := range []string{"a1", "b1"} {
+		ask(&follower{}, member, "/standby/mute", 200, `"lag_unknown": true`)
+		ask(&follower{}, member, "/standby/mute?lag=1h", 503, "its lag is unknown")
+		ask(&follower{}, member, "/standby/late?lag=7s", 200, `"lag_ms": 7000`)
+		ask(&follower{}, member, "/standby/late?lag=6s", 503, "it is 7s behind")
+		ask(&follower{}, member, "/standby/late?lag=6", 400, "bad_request")
+	}
+	ask(&follower{outdated: true}, "b1", "/standby/late", 200, "")
+	ask(&follower{outdated: true}, "b1", "/standby/late?lag=1h", 503, "b1 runs an earlier release")
+}
