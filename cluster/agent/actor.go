@@ -263,7 +263,7 @@ func (h *shell) spawn(ctx actor.Context, e spawn) {
 		Report: func(r appctrl.Report) {
 			h.system.Root.Send(h.self, reported{report: reportOf(*who, r), config: r.Config, refuses: r.Outdated, at: time.Now(), attempt: r.Gen, steps: r.Step, follows: r.Follows})
 		},
-		Behind:     func(lag time.Duration) { h.system.Root.Send(h.self, lagged{*who, lag}) },
+		Behind:     func(lag time.Duration) { h.behind(*who, lag) },
 		Undeclared: func(edge appctrl.Edge) { h.system.Root.Send(h.self, undeclared{*who, edge}) },
 		Restarted:  h.Restarted,
 		Cluster:    &h.beyond,

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"sync"
+	"time"
 
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/model"
@@ -12,6 +13,8 @@ import (
 type Here struct {
 	mu   sync.Mutex
 	said map[model.Instance]show
+
+	lagging sync.Map // has the names of the applications whose code reports a lag
 }
 
 // Reports are those of the instances of this member that there is something to say of, in no order. Nobody may change them.
@@ -45,4 +48,18 @@ func (h *Here) show(s show) {
 	default:
 		h.said[s.report.Instance] = s
 	}
+}
+
+// KnowsLag says whether the Lag of a standby's report was measured.
+func (h *Here) KnowsLag(r *model.Report) bool {
+	_, lagging := h.lagging.Load(r.Instance.App)
+	return lagging || r.Probe != nil && r.Probe.HasLag && !r.Probe.Stale
+}
+
+// behind takes the lag of a standby, on any goroutine. No report says that a lag is zero, so Here notes who measures one.
+func (h *shell) behind(who model.Instance, lag time.Duration) {
+	if h.Here != nil {
+		h.Here.lagging.LoadOrStore(who.App, true)
+	}
+	h.system.Root.Send(h.self, lagged{who, lag})
 }

@@ -3,6 +3,7 @@ package assembly
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -27,6 +28,7 @@ func (n *Member) Role(name string, role app.Role) (admin.Held, error) {
 	if role == app.Standby {
 		apps = known.Standby
 	}
+	measured, missing := false, false
 	for _, name := range apps {
 		instance := model.Instance{Unit: unit, App: name}
 		r, term := n.here.Report(instance)
@@ -37,6 +39,11 @@ func (n *Member) Role(name string, role app.Role) (admin.Held, error) {
 			return held, fmt.Errorf("%w: the lease of %s is over", admin.ErrNotHeld, n.cfg.Name)
 		}
 		held.Epoch, held.Lag = r.Epoch, max(held.Lag, r.Lag.Milliseconds())
+		if n.here.KnowsLag(r) {
+			measured = true
+		} else if known.Services != nil && slices.Contains(known.Services.Probed, name) {
+			missing = missing || r.Probe == nil || r.Probe.Role != app.FoundStopped // what does not run on standbys has no lag
+		}
 		if r.Since.After(held.Since) {
 			held.Since = r.Since
 		}
@@ -44,6 +51,7 @@ func (n *Member) Role(name string, role app.Role) (admin.Held, error) {
 	if len(apps) == 0 {
 		return held, fmt.Errorf("%w: %s has no standby", admin.ErrNotHeld, name)
 	}
+	held.LagUnknown = role == app.Standby && (missing || !measured)
 	return held, nil
 }
 
