@@ -38,7 +38,7 @@ func fillOCF(a *Application) {
 	fillZero(&a.Check, &Check{})
 	fillZero(&a.Check.Interval, defaultMonitorInterval)
 	fillZero(&a.Check.Timeout, a.Check.Interval)
-	fillZero(&a.Check.Failures, 1)
+	fillZero(&a.Check.Failures, 2) // one slow monitor is no reason for an outage
 	fillZero(&a.Probe, &Probe{})
 	fillZero(&a.Probe.Interval, a.Check.Interval)
 	fillZero(&a.Probe.Timeout, defaultServiceTimeout)

@@ -178,14 +178,6 @@ func (r *rack) until(what string, try func() error) {
 func (r *rack) start(names ...string) {
 	r.t.Helper()
 	for _, name := range names {
-		if former := r.running[name]; former != nil {
-			_ = former.Wait()
-			r.t.Cleanup(func() {
-				if r.t.Failed() {
-					r.t.Logf("%s, earlier:\n%s", name, &former.log)
-				}
-			})
-		}
 		p := &process{admin: "unix:" + filepath.Join(r.dir, name+".sock")}
 		p.Cmd = r.command(name, fmt.Sprintf(
 			"/mnt/gendac node -f /mnt/cluster.yaml --name %s --admin unix:/mnt/%[1]s.sock --memory & echo $! >/run/member; wait", name))
@@ -223,4 +215,9 @@ func (r *rack) plays(name, role string, units ...string) {
 func (r *rack) complains(text string) {
 	r.t.Helper()
 	r.status("the error "+text, func(s admin.Status) bool { return strings.Contains(fmt.Sprintf("%+v", s), text) })
+}
+
+func (r *rack) switchOver(unit string) {
+	r.t.Helper()
+	r.sh("w1", fmt.Sprintf("/mnt/gendac switchover %s --admin unix:/mnt/w1.sock --wait %v", unit, rackPatience))
 }

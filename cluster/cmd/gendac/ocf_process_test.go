@@ -26,7 +26,7 @@ func TestDebiansAgentsRunUnchanged(t *testing.T) {
 	needAgents(t)
 	units := []string{"dummy", "ip", "fs", "web"}
 	r := newRack(t, false, `applications:
-  dummy: {ocf: heartbeat:Dummy, config: {state: "/run/dummy.${member}"}, check: {interval: 3s}}
+  dummy: {ocf: heartbeat:Dummy, config: {state: "/run/dummy.${member}"}, probe: {interval: 2s}}
   ip: {ocf: heartbeat:IPaddr2, config: {ip: 10.77.0.7, cidr_netmask: 24}}
   fs: {ocf: heartbeat:Filesystem, config: {device: /mnt/disk, directory: /run/data, fstype: none, options: bind}}
   web: {ocf: heartbeat:nginx, config: {configfile: /mnt/nginx.conf, status10url: "http://127.0.0.1:8080/"}}
@@ -50,7 +50,7 @@ func TestDebiansAgentsRunUnchanged(t *testing.T) {
 	r.start("a1", "b1", "w1")
 	onlyOn("a1", "b1")
 
-	t.Log("a failed monitor restarts the resource")
+	t.Log("a resource that has stopped is restarted")
 	r.sh("a1", "rm /run/dummy.a1")
 	r.sees("a1", look, "^dummy")
 
@@ -61,7 +61,7 @@ func TestDebiansAgentsRunUnchanged(t *testing.T) {
 
 	t.Log("switchover")
 	for _, unit := range units {
-		r.switchOver(t, unit)
+		r.switchOver(unit)
 	}
 	onlyOn("b1", "a1")
 
@@ -76,7 +76,7 @@ func TestAPromotableAgentIsPromotedByItsScore(t *testing.T) {
 	t.Parallel()
 	needAgents(t)
 	r := newRack(t, false, `applications:
-  db: {ocf: heartbeat:Stateful, promotable: true, config: {state: /run/state}, probe: {interval: 1s}}
+  db: {ocf: heartbeat:Stateful, promotable: true, config: {state: /run/state}, probe: {interval: 2s}}
 `+pairsOf("db"))
 	roles := func(active, standby string) {
 		t.Helper()
@@ -88,20 +88,23 @@ func TestAPromotableAgentIsPromotedByItsScore(t *testing.T) {
 	}
 	r.start("a1", "b1", "w1")
 	roles("a1", "b1")
-	r.switchOver(t, "db")
-	roles("b1", "a1")
-
-	t.Log("a standby that was promoted by hand is demoted")
-	r.sh("a1", "echo master >/run/state")
-	r.sees("a1", "cat /run/state", "^slave$")
+	r.switchOver("db")
 	roles("b1", "a1")
 
 	t.Log("the lease ends")
+	r.sees("w1", "/mnt/gendac plan --admin unix:/mnt/w1.sock --if 'kill b1'", `db +b1 +a1 +failover`)
 	r.sh("b1", "kill -STOP $(cat /run/member)")
 	r.plays("a1", "active", "db")
 	if a, b := r.sh("a1", "cat /run/state"), r.sh("b1", "cat /run/state || true"); a != "master" || b == "master" {
 		t.Fatalf("a1 is %s, and b1 is %s", a, b)
 	}
+	r.sh("b1", "kill -CONT $(cat /run/member)")
+	r.sees("w1", "/mnt/gendac plan --admin unix:/mnt/w1.sock --if 'kill a1'", `db +a1 +b1 +failover`)
+	roles("a1", "b1")
+
+	t.Log("a standby that was promoted by hand is demoted")
+	r.sh("b1", "echo master >/run/state")
+	r.sees("b1", "cat /run/state", "^slave$")
 }
 
 // The agent's stop hangs, so only the guard can end its daemon.

@@ -18,7 +18,7 @@ func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
 	t.Parallel()
 	requires(t, "Debian's systemd", exec.Command("ls", "/usr/lib/systemd/systemd").Run())
 	r := newRack(t, true, `applications:
-  till: {systemd: till@1, probe: {interval: 1s}}
+  till: {systemd: till@1, probe: {interval: 2s}}
   broken: {systemd: broken.service, restarts: 0}
   absent: {systemd: absent.service, restarts: 0}
 `+pairsOf("till")+"  - {name: broken, on: [a1], run: [broken]}\n  - {name: absent, on: [a1], run: [absent]}\n")
@@ -49,7 +49,7 @@ func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
 	r.sees("b1", look, stopped)
 
 	t.Log("a switchover stops it in order")
-	r.switchOver(t, "till")
+	r.switchOver("till")
 	onlyOn("b1", "a1")
 	r.sh("a1", "grep stopped /run/acts")
 

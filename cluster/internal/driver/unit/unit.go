@@ -101,16 +101,13 @@ func (u unit) watch(asked context.Context) error {
 	}
 }
 
-// ready succeeds when the unit runs and is tied. It waits a little, which is cheaper than being started again.
-func (u unit) ready() (err error) {
-	for end := time.Now().Add(time.Second); time.Now().Before(end); time.Sleep(25 * time.Millisecond) {
-		if err = u.tether().runs(); err == nil {
-			if err = u.runs(); err == nil {
-				break
-			}
+// ready waits a little for the unit to run, which is cheaper than being started again.
+func (u unit) ready() error {
+	for end := time.Now().Add(time.Second / 2); ; time.Sleep(25 * time.Millisecond) {
+		if err := u.runs(); err == nil || time.Now().After(end) {
+			return err
 		}
 	}
-	return err
 }
 
 func (u unit) runs() error {
