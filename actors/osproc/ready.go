@@ -12,16 +12,21 @@ import (
 
 const (
 	askAgain    = 100 * time.Millisecond // between two questions whether a process is ready
-	readyWithin = 2 * time.Second        // for one answer
+	readyWithin = 2 * time.Second        // for the first answer; twice as long after each that was late
 )
 
 // ready returns when the process says that it is ready, or with what it said last. One with roles is not before its probe finds it running.
 func (a *application) ready(ctx *app.Context, e entry) (found app.Found, err error) {
 	if a.cfg.Ready != nil {
+		within := readyWithin
 		err = a.await(ctx, func() error {
-			once, cancel := context.WithTimeout(ctx, readyWithin)
+			once, cancel := context.WithTimeout(ctx, within)
 			defer cancel()
-			return a.cfg.ask(once, *a.cfg.Ready, e)
+			err := a.cfg.ask(once, *a.cfg.Ready, e)
+			if end, _ := once.Deadline(); !time.Now().Before(end) {
+				within *= 2
+			}
+			return err
 		})
 	}
 	if err == nil && a.cfg.hasRoles() && len(a.cfg.Probe) > 0 {
