@@ -22,6 +22,10 @@ func systemdDriver() builtin {
 func fillSystemd(a *Application) {
 	fillZero(&a.StartTimeout, defaultServiceTimeout)
 	fillZero(&a.StopTimeout, defaultServiceTimeout)
+	if p := a.Probe; p != nil && len(p.Command) == 0 {
+		fillZero(&p.Interval, defaultCheckInterval)
+		fillZero(&p.Timeout, defaultServiceTimeout)
+	}
 }
 
 func checkSystemd(field string, a Application) error {
@@ -42,7 +46,7 @@ func expandSystemd(a *Application) {
 	a.Command, a.OnStop = action("run"), action("stop")
 	fillZero(&a.Ready, &Ready{Command: action("ready")})
 	if len(a.Promote) == 0 && (a.Probe == nil || len(a.Probe.Command) == 0) {
-		probe := Probe{Interval: defaultCheckInterval, Timeout: defaultProbeTimeout}
+		probe := Probe{Interval: defaultCheckInterval, Timeout: defaultServiceTimeout}
 		if a.Probe != nil {
 			probe = *a.Probe
 		}

@@ -45,7 +45,7 @@ func requires(t *testing.T, what string, err error) {
 	}
 }
 
-// newRack takes the applications and groups of the specification. With systemd, that is process 1 of a1 and b1.
+// newRack takes the applications and groups of the specification, which may merge *slow. With systemd, that is process 1 of a1 and b1.
 func newRack(t *testing.T, systemd bool, applications string) *rack {
 	t.Helper()
 	names := []string{"a1", "b1", "w1"}
@@ -57,6 +57,7 @@ func newRack(t *testing.T, systemd bool, applications string) *rack {
 		t.Fatal(err)
 	}
 	r.write("cluster.yaml", fmt.Sprintf("cluster: demo\ntiming: {election: 1s, lease: 4s, start_after: 8s, settle: 1m}\n"+
+		"x-slow: &slow {start_timeout: 80s, stop_timeout: 80s}\n"+
 		"members: {a1: {addr: %q}, b1: {addr: %q}, w1: {addr: %q, witness: true}}\n%s", n.Addr("a1"), n.Addr("b1"), n.Addr("w1"), applications))
 	for _, name := range names {
 		r.boot(name, systemd && name != "w1")

@@ -26,10 +26,10 @@ func TestDebiansAgentsRunUnchanged(t *testing.T) {
 	needAgents(t)
 	units := []string{"dummy", "ip", "fs", "web"}
 	r := newRack(t, false, `applications:
-  dummy: {ocf: heartbeat:Dummy, config: {state: "/run/dummy.${member}"}, probe: {interval: 2s}}
-  ip: {ocf: heartbeat:IPaddr2, config: {ip: 10.77.0.7, cidr_netmask: 24}}
-  fs: {ocf: heartbeat:Filesystem, config: {device: /mnt/disk, directory: /run/data, fstype: none, options: bind}}
-  web: {ocf: heartbeat:nginx, config: {configfile: /mnt/nginx.conf, status10url: "http://127.0.0.1:8080/"}}
+  dummy: {<<: *slow, ocf: heartbeat:Dummy, config: {state: "/run/dummy.${member}"}, probe: {interval: 2s}}
+  ip: {<<: *slow, ocf: heartbeat:IPaddr2, config: {ip: 10.77.0.7, cidr_netmask: 24}}
+  fs: {<<: *slow, ocf: heartbeat:Filesystem, config: {device: /mnt/disk, directory: /run/data, fstype: none, options: bind}}
+  web: {<<: *slow, ocf: heartbeat:nginx, config: {configfile: /mnt/nginx.conf, status10url: "http://127.0.0.1:8080/"}}
 `+pairsOf(units...))
 	r.write("disk/file", "fs\n")
 	r.write("nginx.conf", "pid /run/nginx.pid;\nerror_log /run/nginx.log;\nevents {}\n"+
@@ -76,7 +76,7 @@ func TestAPromotableAgentIsPromotedByItsScore(t *testing.T) {
 	t.Parallel()
 	needAgents(t)
 	r := newRack(t, false, `applications:
-  db: {ocf: heartbeat:Stateful, promotable: true, config: {state: /run/state}, probe: {interval: 2s}}
+  db: {<<: *slow, ocf: heartbeat:Stateful, promotable: true, config: {state: /run/state}, probe: {interval: 2s}}
 `+pairsOf("db"))
 	roles := func(active, standby string) {
 		t.Helper()
@@ -119,7 +119,7 @@ esac
 
 func TestAnAgentsDaemonIsKilledWhenTheLeaseEnds(t *testing.T) {
 	t.Parallel()
-	r := newRack(t, false, "applications: {d: {ocf: test:stubborn, env: {OCF_ROOT: /mnt}, stop_timeout: 5m}}\n"+pairsOf("d"))
+	r := newRack(t, false, "applications: {d: {<<: *slow, ocf: test:stubborn, env: {OCF_ROOT: /mnt}, stop_timeout: 5m}}\n"+pairsOf("d"))
 	r.write("resource.d/test/stubborn", stubborn)
 	r.start("a1", "b1", "w1")
 	r.plays("a1", "active", "d")
@@ -133,10 +133,10 @@ func TestTheStatusSaysWhyAnAgentCannotRun(t *testing.T) {
 	t.Parallel()
 	needAgents(t)
 	r := newRack(t, false, `applications:
-  pg: {ocf: heartbeat:pgsql, promotable: true, restarts: 0}
-  typo: {ocf: heartbeat:Dummy, config: {stat: /run/x}, restarts: 0}
-  invalid: {ocf: heartbeat:IPaddr2, restarts: 0}
-  absent: {ocf: heartbeat:Absent, restarts: 0}
+  pg: {<<: *slow, ocf: heartbeat:pgsql, promotable: true, restarts: 0}
+  typo: {<<: *slow, ocf: heartbeat:Dummy, config: {stat: /run/x}, restarts: 0}
+  invalid: {<<: *slow, ocf: heartbeat:IPaddr2, restarts: 0}
+  absent: {<<: *slow, ocf: heartbeat:Absent, restarts: 0}
 groups: [{name: pg, on: [a1], run: [pg]}, {name: typo, on: [a1], run: [typo]}, {name: invalid, on: [a1], run: [invalid]}, {name: absent, on: [a1], run: [absent]}]
 `)
 	r.start("a1", "b1", "w1")

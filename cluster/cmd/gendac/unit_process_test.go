@@ -18,9 +18,9 @@ func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
 	t.Parallel()
 	requires(t, "Debian's systemd", exec.Command("ls", "/usr/lib/systemd/systemd").Run())
 	r := newRack(t, true, `applications:
-  till: {systemd: till@1, probe: {interval: 2s}}
-  broken: {systemd: broken.service, restarts: 0}
-  absent: {systemd: absent.service, restarts: 0}
+  till: {<<: *slow, systemd: till@1, probe: {interval: 2s}}
+  broken: {<<: *slow, systemd: broken.service, restarts: 0}
+  absent: {<<: *slow, systemd: absent.service, restarts: 0}
 `+pairsOf("till")+"  - {name: broken, on: [a1], run: [broken]}\n  - {name: absent, on: [a1], run: [absent]}\n")
 	r.write("units/till@.service", tillUnit)
 	r.write("units/broken.service", "[Service]\nType=notify\nExecStart=/bin/false\n")
