@@ -1,0 +1,86 @@
+//go:build process && linux
+
+package main
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// roomy keeps leases on a busy machine.
+const roomy = "timing: {lease: 3s, start_after: 4s, settle: 1m}\n"
+
+// guide returns the YAML blocks of the page.
+func guide(t *testing.T) (postgres, redis string) {
+	t.Helper()
+	page, err := os.ReadFile("../../docs/database.md")
+	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(string(page), -1)
+	if err != nil || len(blocks) != 2 {
+		t.Fatalf("%d blocks; %v", len(blocks), err)
+	}
+	return blocks[0][1], blocks[1][1]
+}
+
+func need(t *testing.T, missing error) {
+	t.Helper()
+	if missing != nil && os.Getenv("CI") == "true" {
+		t.Fatal(missing)
+	} else if missing != nil {
+		t.Skip(missing)
+	}
+}
+
+func TestTheGuidesPostgresLosesNoOrder(t *testing.T) {
+	t.Parallel()
+	if page, _ := guide(t); page != specification || strings.Count(page, "\n") > 15 {
+		t.Errorf("the page has another specification than cluster.yaml, or more than 15 lines:\n%s", page)
+	}
+	_, err := findPsql()
+	need(t, err)
+	var out strings.Builder
+	err = play(t.Context(), &out, specification+roomy)
+	t.Log(out.String())
+	if err != nil || !strings.Contains(out.String(), "gendac move db b1 --force") || !strings.Contains(out.String(), "a1 takes order 6 ") {
+		t.Errorf("the story has not come to its end: %v", err)
+	}
+}
+
+func TestTheGuidesRedisSwitchesAndFailsOver(t *testing.T) {
+	t.Parallel()
+	_, err := exec.LookPath("redis-server")
+	need(t, err)
+	ctx := t.Context()
+	page, application := guide(t)
+	s, err := newSite(ctx, page[:strings.Index(page, "  db:")]+application+page[strings.Index(page, "groups:"):]+roomy, "redis", "bind")
+	must := func(_ string, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(s.close(err))
+		}
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := func(member, command, pattern string) {
+		t.Helper()
+		must(await(ctx, pattern, func(ctx context.Context) (string, error) {
+			return run(ctx, nil, "redis-cli", append([]string{"-h", hosts[member], "-p", s.port, "--no-auth-warning", "-a", s.password}, strings.Fields(command)...)...)
+		}))
+	}
+	must("", s.start("a1", "b1", "w1"))
+	want("a1", "incr orders", "^1$")
+	must(s.order(ctx, "switchover", "db", "--wait", patience.String()))
+	want("b1", "incr orders", "^2$")
+	want("a1", "get orders", "^2$")
+	must(s.awaitWhy(ctx, "a1 stands by, and takes over"))
+	must("", s.end("b1", syscall.SIGKILL))
+	want("a1", "incr orders", "^3$")
+	if err := s.close(nil); err != nil {
+		t.Error(err)
+	}
+}
