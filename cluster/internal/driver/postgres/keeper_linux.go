@@ -220,7 +220,7 @@ func (k *keeper) round(life context.Context) time.Duration {
 	return busyTick
 }
 
-func (k *keeper) rouse() {
+func (k *keeper) wakeUp() {
 	select {
 	case k.wake <- struct{}{}:
 	default:
@@ -237,7 +237,7 @@ func (k *keeper) exclusively(ctx context.Context, act func() error) error {
 		k.mu.Lock()
 		k.waiting--
 		k.mu.Unlock()
-		k.rouse()
+		k.wakeUp()
 	}()
 	select {
 	case k.turn <- struct{}{}:
@@ -255,7 +255,7 @@ func (k *keeper) follow(active recipe.Activation) error {
 	} else if active.Host == "" {
 		return fmt.Errorf("the address of %s is unknown", active.Member)
 	}
-	defer k.rouse()
+	defer k.wakeUp()
 	return k.change(func(f *facts) {
 		if f.active != active {
 			k.interrupt()

@@ -53,7 +53,7 @@ func (k *keeper) probe(ctx context.Context, stored string) (recipe.Report, error
 	k.mu.Lock()
 	if stored != "" && stored != k.recorded { // not every probe is told
 		k.recorded = stored
-		k.rouse()
+		k.wakeUp()
 	}
 	k.mu.Unlock()
 	at, err := k.look(ctx)
@@ -90,7 +90,7 @@ func (s site) probeUnkept(ctx context.Context) (recipe.Report, error) {
 	}
 	if err == nil && report.Unfit == "" && s.hasData() {
 		var clean bool
-		if report.Position, clean, err = s.stored(ctx); !clean && m.Heard.Member != "" { // a bound still beats an empty directory at the first start
+		if report.Position, clean, err = s.stored(ctx); !clean && m.Heard.Member != "" { // a bound still wins over an empty directory at the first start
 			report.Position = nil
 		}
 	}

@@ -228,7 +228,7 @@ func (s site) probe() (recipe.Report, error) {
 		}
 	case heard == "":
 		if i.hasKeys() || report.Role == recipe.Stopped && s.hasData() {
-			report.Position = new(uint64(1)) // at the first start, data beats none
+			report.Position = new(uint64(1)) // at the first start, data wins over none
 		}
 	case heard != joined:
 		report.Unfit = "it has not yet replicated from " + member
