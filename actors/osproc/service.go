@@ -50,15 +50,13 @@ func (s *service) Follow(ctx *app.Context, active app.Peer) error {
 	at.Active, at.Epoch = active, max(at.Epoch, active.Epoch)
 	for try := 1; ; try++ {
 		_, err := s.running.send(request{Verb: verbFollow, Env: append(siteEnvironment(at), "GENDAC_ROLE=standby")})(ctx)
-		if err == nil || ctx.Err() != nil {
-			return nil // or the role was left, and nothing depends on it
-		}
-		if try == followTries {
+		if err == nil || ctx.Err() != nil || try == followTries {
 			return err
 		}
 		select {
 		case <-time.After(firstPause << try):
 		case <-ctx.Done():
+			return err
 		}
 	}
 }

@@ -124,10 +124,10 @@ func TestServicesChangeRolesWithoutARestart(t *testing.T) {
 	w.trusts(t, "a1")
 	w.signal(t, "b1", syscall.SIGSTOP)
 	w.says(t, "a1.role", "active")
-	w.signal(t, "b1", syscall.SIGCONT)
-	w.paired(t, "a1", "b1")
 	w.keeps(t, "a1", a)
 	w.keeps(t, "b1", b)
+	w.signal(t, "b1", syscall.SIGCONT)
+	w.paired(t, "a1", "b1")
 
 	w.trusts(t, "b1")
 	w.signal(t, "a1", syscall.SIGKILL)
