@@ -35,7 +35,7 @@ func (g *guard) finish(a around, status io.Writer) {
 			left = append(left, fmt.Errorf("%s: %w", name, err))
 		}
 	}
-	active := g.demoteRemains(time.Duration(a.Within) / 2) // a member that lives asks the probe itself
+	active := g.demoteRemains(time.Duration(a.Within) / 2)          // a member that lives asks the probe itself
 	if err := g.tree.Close(len(left) == 0 && !active); err != nil { // the member finds survivors in the ledger
 		fmt.Fprintf(whoever{}, "%s: %v\n", guardTitle, err)
 	}
