@@ -107,6 +107,7 @@ func (t *turn) toActive() bool {
 
 func (t *turn) toQuiesced() bool {
 	if t.Phase == Running {
+		t.Demotes = t.Demotes && !t.Goal.Anew
 		return t.depart(Quiescing, "")
 	}
 	return t.settle()

@@ -52,7 +52,7 @@ type state struct {
 	Done    bool  // the entry under way will be broken because it has done its work
 	Calling bool  // one of the callbacks of a running instance is under way: ConfigChanged, Phase, Follow or Maintain
 
-	Demotes  bool // the current value is an app.Demoter: it is still Entered when it has quiesced
+	Demotes  bool // the current value quiesces by Demote: it is still Entered when it has quiesced
 	Detaches bool // the Shutdown is a Detach
 
 	Unstarted int32 // starts that failed since the instance last ran for Within

@@ -36,6 +36,7 @@ func (w Want) String() string {
 // before changes nothing, and neither does one that asks to be active under an epoch that was left before.
 type Goal struct {
 	Want     Want
+	Anew     bool       `json:",omitempty"` // Quiesce: by App.Stop even if it is an app.Demoter, since it is to start anew
 	Kind     app.Kind   // why, for the Start that this goal leads to
 	Epoch    uint64     // highest epoch ever given for this instance's group
 	From     string     // the member that was active before
@@ -46,6 +47,9 @@ type Goal struct {
 // String shows what is set.
 func (g Goal) String() string {
 	s := fmt.Sprintf("goal %v e%d", g.Want, g.Epoch)
+	if g.Anew {
+		s += " anew"
+	}
 	if g.Want == Active {
 		s += fmt.Sprintf(" %v term=%d", g.start(), g.Term)
 	}

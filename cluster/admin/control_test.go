@@ -97,7 +97,7 @@ func TestWishesAndHistoryArriveAsTheyWere(t *testing.T) {
 	ended := model.Wish{
 		ID: 1<<63 + 1, What: model.Move, Unit: model.Unit{Group: "pair", Copy: "3"}, Member: "b1", By: "ann", Why: "new disk", At: at, Until: at.Add(time.Hour), Caller: model.Caller{Who: "root", From: "process 7", Member: "a1"},
 		State: model.Refused, Begun: true, Reason: "b1 is away", Code: model.Unfit,
-		Mode: "night", Recall: "ann, at noon", Moved: 12,
+		Mode: "night", Recall: "ann, at noon", Moved: 12, Force: true,
 	}
 	why := model.Explanation{
 		Unit: model.Unit{Group: "pair", Copy: "3"}, Active: "a1", Why: "first start", Awaits: "b1 to start", Until: at, Member: "w1", Leads: true, AsOf: at,
@@ -187,7 +187,7 @@ func TestCallsTakeJSON(t *testing.T) {
 		want             string
 	}{
 		{"Ask", `{"wish": {"what": "block", "member": "a1"}}`, "", 200, `"id":"7"`},
-		{"Ask", `{"wish": {"what": "block", "member": "a1", "force": true}}`, "", 400, `unknown field`},
+		{"Ask", `{"wish": {"what": "block", "member": "a1", "hurry": true}}`, "", 400, `unknown field`},
 		{"Ask", `{"wish": {"what": "fly"}}`, "", 400, `what: \"fly\": no wish is called that`},
 		{"Ask", `{"wish": {"what": "halt", "unit": "a/b/c"}}`, "", 400, `unit: \"a/b/c\": want GROUP or GROUP/COPY`},
 		{"Ask", `{}`, "", 400, `no wish is called that`},

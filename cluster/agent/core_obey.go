@@ -118,7 +118,7 @@ func (a *agent) goal(i *instance, o *model.Order) appctrl.Goal {
 	case i.place.holds && len(active.Apps) > 0 && !slices.Contains(active.Apps, i.name.App):
 		return appctrl.Goal{Want: appctrl.Absent, Epoch: o.Epoch} // it has come to the unit since, and waits for the next activation
 	case i.place.holds && o.Quiesce:
-		return appctrl.Goal{Want: appctrl.Quiesce, Epoch: active.Epoch}
+		return appctrl.Goal{Want: appctrl.Quiesce, Epoch: active.Epoch, Anew: o.Target == a.self && i.place.unit.Services != nil}
 	case i.place.holds:
 		return appctrl.Goal{
 			Want: appctrl.Active, Epoch: active.Epoch, Kind: active.Kind, From: active.From, Handover: active.Handover[i.name.App],

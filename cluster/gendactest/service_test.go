@@ -261,6 +261,13 @@ func TestAServiceSwitchesOverAndBackWithoutARestart(t *testing.T) {
 	}
 }
 
+func TestARestartOfAServiceStartsItAnew(t *testing.T) {
+	b := &bank{}
+	if b.tell(t, bankSite, "2s restart db", false).wants(t, "m1"); b.starts != 3 {
+		t.Errorf("servers were started %d times", b.starts)
+	}
+}
+
 func TestAStaleStandbyGetsNoSwitchover(t *testing.T) {
 	for _, script := range []string{"6s switchover db", "20s switchover db", "6s block m1 for 10s"} {
 		b := &bank{broken: between("m2", 6*time.Second, 40*time.Second)}

@@ -92,13 +92,21 @@ func TestRecordsAreStoredWhole(t *testing.T) {
 			Failures: []model.Failure{{Member: b1, Epoch: 2, Until: at, Count: 2, Instance: instance, Err: "no disk", Active: true, Lost: true, Definition: "1f"}},
 			Absent:   []model.Absence{{Member: "b1", Since: at}}, LostAt: at, Wish: 7, StandbyWish: 6, Completed: []string{"meter"}, Cause: "a move", MoveTo: b1, Renews: true,
 			Renewal: model.Renewal{Member: b1, Definition: "2e"}, Last: "a1", Chosen: "b1", Trial: model.Trial{Definition: "2e", Err: "x"}, Stopped: map[string]model.Confirmation{"b1": {Epoch: 2, Wish: 6}},
+			Service: &model.Service{
+				Runs: 3, Holder: "a1", Followers: []string{"b1"}, Survey: model.Survey{Number: 2, For: model.AfterEnd}, Strays: []model.Member{b1}, Retry: at,
+				Marks: map[string]model.Mark{"switch": {Position: 1<<63 + 1, HasPosition: true, Epoch: 3, Sync: []string{"b1"}, HasSync: true, SyncNumber: 1}},
+			},
+			Maintenance: &model.Maintenance{Number: 4, Members: []string{"a1"}, Unguarded: "a1"},
 		},
-		&model.Report{Member: a1, Instance: instance, Phase: model.Running, Role: app.Active, Epoch: 3, Handover: []byte{1}, Lag: time.Second, Err: "x", StopFailed: true, Start: "normal", Since: at, Definition: "1f"},
+		&model.Report{
+			Member: a1, Instance: instance, Phase: model.Running, Role: app.Active, Epoch: 3, Handover: []byte{1}, Lag: time.Second, Err: "x", StopFailed: true, Start: "normal", Since: at, Definition: "1f",
+			Probe: &model.Probe{Role: app.FoundActive, Position: 1<<63 + 1, HasPosition: true, Floor: 5, FloorEpoch: 3}, Maintenance: 4,
+		},
 		&model.MemberStatus{Member: a1, State: model.Suspect},
 		&model.Alarm{Unit: pair, Name: "not-active", Why: "nobody"},
 		&model.Wish{
 			ID: 7, What: model.Move, Unit: pair, Member: "b1", By: "ann", Why: "new disk", At: at, Until: at, Caller: model.Caller{Who: "root", From: "process 7", Member: "a1"},
-			State: model.Refused, Begun: true, Mode: "night", Recall: "ann took it back", Moved: 2, Reason: "b1 is away", Code: model.Unfit,
+			State: model.Refused, Begun: true, Force: true, Mode: "night", Recall: "ann took it back", Moved: 2, Reason: "b1 is away", Code: model.Unfit,
 		},
 	} {
 		for i := range reflect.ValueOf(v).Elem().NumField() {

@@ -17,7 +17,8 @@ import (
 
 // TestEveryAlarmHasItsUrgency and none is listed that there is not.
 func TestEveryAlarmHasItsUrgency(t *testing.T) {
-	names := append(alarmNames(t), leader.TimingDiffers, leader.FenceFailed, planner.StopFailed, planner.FenceRequired)
+	names := append(alarmNames(t), leader.TimingDiffers, leader.FenceFailed, planner.StopFailed, planner.FenceRequired,
+		planner.NotPromotable, planner.ActiveElsewhere, planner.Unguarded)
 	if !slices.Contains(names, planner.FewSpares) {
 		t.Fatalf("the planner's alarms are not found: %q", names)
 	}
