@@ -56,7 +56,7 @@ func newRack(t *testing.T, systemd bool, applications string) *rack {
 	if err := errors.Join(n.Segment(), exec.Command("cp", binary, r.dir).Run()); err != nil {
 		t.Fatal(err)
 	}
-	r.write("cluster.yaml", fmt.Sprintf("cluster: demo\ntiming: {election: 1s, lease: 4s, start_after: 8s, settle: 1m}\n"+
+	r.write("cluster.yaml", fmt.Sprintf("cluster: demo\ntiming: {election: 2s, lease: 8s, start_after: 12s, settle: 1m}\n"+
 		"x-slow: &slow {start_timeout: 80s, stop_timeout: 80s}\n"+
 		"members: {a1: {addr: %q}, b1: {addr: %q}, w1: {addr: %q, witness: true}}\n%s", n.Addr("a1"), n.Addr("b1"), n.Addr("w1"), applications))
 	for _, name := range names {

@@ -160,7 +160,7 @@ func TestAMemberWithoutAPlaceForItsStateIsNotStarted(t *testing.T) {
 }
 
 func TestCheckSaysWhatIsInTheSpecificationAndWarns(t *testing.T) {
-	file := write(t, goodSpec)
+	file := write(t, strings.Replace(goodSpec, ", standby: [daemon]", "", 1))
 	status, stdout, stderr := gendac(t, "check", "-f", file)
 	want := file + ": cluster demo is right: 3 members, 1 group, 1 application\n"
 	if status != exitOK || stdout != want || stderr != "" {

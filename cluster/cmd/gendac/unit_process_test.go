@@ -28,8 +28,8 @@ func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
 		r.sh(name, "install -m 644 /mnt/units/* /etc/systemd/system; systemctl daemon-reload")
 	}
 	const (
-		look       = "echo $(systemctl is-active till@1) $(pgrep -cf '^sleep 4321')"
-		stopped    = "^(inactive|failed) 0$"
+		look    = "echo $(systemctl is-active till@1) $(pgrep -cf '^sleep 4321')"
+		stopped = "^(inactive|failed) 0$"
 	)
 	onlyOn := func(active, other string) {
 		t.Helper()

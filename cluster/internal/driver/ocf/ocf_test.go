@@ -67,11 +67,11 @@ func TestAnAgentGetsItsEnvironment(t *testing.T) {
 
 func TestAStart(t *testing.T) {
 	for cases, want := range map[string][2]string{
-		"":                        {"meta-data validate-all monitor start monitor"},
-		"validate-all) exit 3 ;;": {"meta-data validate-all monitor start monitor"},
+		"":                              {"meta-data validate-all monitor start monitor"},
+		"validate-all) exit 3 ;;":       {"meta-data validate-all monitor start monitor"},
 		"validate-all) echo 8 >code ;;": {"meta-data validate-all monitor monitor demote stop start monitor"},
 		"start) ;;":                     {"meta-data validate-all monitor start monitor", "after its start, acme:thing monitor: exit status 7 (not running)"},
-		"validate-all) echo ocf-exit-reason:no n >&2; echo noise >&2; exit 6 ;;": {"meta-data validate-all", "validate-all: exit status 6 (not configured): no n"},
+		"validate-all) echo ocf-exit-reason:no n >&2; echo noise >&2; exit 6 ;;":       {"meta-data validate-all", "validate-all: exit status 6 (not configured): no n"},
 		"meta-data) echo '<resource-agent><version>2.0</version></resource-agent>' ;;": {"meta-data", "version 2.0 of the OCF API"},
 		"meta-data) echo '<resource-agent/>' ;;":                                       {"meta-data", "has no actions promote and demote"},
 		"promote) crm_mon -1 ;;":                                                       {"meta-data", "needs Pacemaker's crm_mon"},

@@ -41,7 +41,10 @@ func (u unit) show() (status, error) {
 }
 
 func (s status) stopped() bool { return s["ActiveState"] == "inactive" || s["ActiveState"] == "failed" }
-func (s status) running() bool { return s["ActiveState"] == "active" || s["ActiveState"] == "reloading" }
+
+func (s status) running() bool {
+	return s["ActiveState"] == "active" || s["ActiveState"] == "reloading"
+}
 
 // hasProcesses relies on systemd removing a control group once it is empty.
 func (s status) hasProcesses() bool { return s["ControlGroup"] != "" }
