@@ -107,6 +107,7 @@ func (e probe) String() string {
 	}
 	return "probe " + e.name.String()
 }
+
 func (e probeAfter) String() string { return fmt.Sprintf("probe %v in %v", e.watch.of.name, e.pause) }
 func (e crash) String() string      { return fmt.Sprintf("crash %v: %s", e.instance, e.why) }
 
