@@ -23,6 +23,7 @@ var ErrEnded = errors.New("app: the application has done its work")
 // An Entry is one entry into a role: what Enter needs to make its Context.
 type Entry struct {
 	Instance, Member string
+	Host             string // see Context.Host
 	Role             Role
 	Epoch            uint64
 	Lease            *lease.Lease // the member's lease; nil is never Active
@@ -35,6 +36,7 @@ type Entry struct {
 	Fail             func(error)         // called by Context.Fail while the role is held; nil ignores; must not block
 	Behind           func(time.Duration) // likewise by Context.Behind, of a standby
 	Cluster          Cluster             // nil: there is none
+	Peer             func() Peer         // see Context.Peer; nil: nobody
 }
 
 type parent = context.Context

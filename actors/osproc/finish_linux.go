@@ -35,7 +35,8 @@ func (g *guard) finish(a around, status io.Writer) {
 			left = append(left, fmt.Errorf("%s: %w", name, err))
 		}
 	}
-	if err := g.tree.Close(len(left) == 0); err != nil { // the member finds survivors in the ledger
+	active := g.demoteRemains(time.Duration(a.Within) / 2)          // a member that lives asks the probe itself
+	if err := g.tree.Close(len(left) == 0 && !active); err != nil { // the member finds survivors in the ledger
 		fmt.Fprintf(whoever{}, "%s: %v\n", guardTitle, err)
 	}
 	fmt.Fprintln(status, append([]any{lineOver}, left...)...)
@@ -74,9 +75,9 @@ func (g *guard) runHook(command []string, env string, within time.Duration) erro
 		_, _ = io.Copy(io.MultiWriter(&said, whoever{}), r)
 	}()
 	if status, ended := g.awaitHook(exit, within); !ended {
-		err = fmt.Errorf("%s has not ended within %v", command[0], within)
+		err = fmt.Errorf("%s has not ended within %v", nameOf(command), within)
 	} else if status != 0 {
-		err = fmt.Errorf("%s ended: exit status %d", command[0], status)
+		err = fmt.Errorf("%s ended: exit status %d", nameOf(command), status)
 	}
 	g.tree.Kill(tree.Cleanup)
 	_ = r.SetReadDeadline(time.Now().Add(readOn)) // somebody else may hold the other end

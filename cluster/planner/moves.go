@@ -55,6 +55,8 @@ func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 		return model.Ended, t.whyCompleted()
 	case w.What == model.Restart || t.at(w.Member):
 		return "", ""
+	case w.Member == t.pinned && t.pinned != "": // it may have to be forced there
+		return "", ""
 	case t.locked != nil:
 		return model.Locked, t.whyLocked()
 	case o.Active == nil || t.gone(o.Active.Member) || w.Member == "":
@@ -66,6 +68,9 @@ func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 		}
 		return model.Unfit, w.Member + " is not in contact"
 	} else if why := t.unfit(to); why != "" {
+		return model.Unfit, why
+	}
+	if why := t.longBehind(t.up(w.Member)); why != "" {
 		return model.Unfit, why
 	}
 	if t.lead != nil && t.prefersActiveTo(w.Member) { // it follows another unit
@@ -90,5 +95,8 @@ func (t *turn) at(name string) bool {
 }
 
 func (t *turn) whyLocked() string {
+	if t.locked.What == model.Maintain {
+		return t.whyPinned()
+	}
 	return t.name.String() + " is locked to where it is" + asker(t.locked)
 }

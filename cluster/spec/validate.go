@@ -62,6 +62,7 @@ func (s *Spec) fill() {
 	fillZero(&s.Electorate.ForgetAfter, defaultForgetAfter)
 	fillZero(&s.ResumeBelow, s.MaxLost)
 	for name, a := range s.Applications {
+		a.fillDriver()
 		fillZero(&a.Failover, Safe)
 		fillZero(&a.Restart, Permanent)
 		fillZero(&a.OnFailure, MoveUnit)
@@ -70,6 +71,7 @@ func (s *Spec) fill() {
 		fillZero(&a.StopTimeout, defaultStopTimeout)
 		a.Restarts = new(a.MaxRestarts())
 		a.Check.fill()
+		a.Probe.fill()
 		s.Applications[name] = a
 	}
 }
@@ -247,6 +249,10 @@ func checkApplication(field, name string, a Application) error {
 			return err
 		}
 	}
+	a, err := a.checkDriver(field)
+	if err != nil {
+		return err
+	}
 	if err := a.checkCheck(field + ".check"); err != nil {
 		return err
 	}
@@ -256,7 +262,10 @@ func checkApplication(field, name string, a Application) error {
 	if err := a.checkVIP(field); err != nil {
 		return err
 	}
-	return a.checkProcess(field)
+	if err := a.checkProcess(field); err != nil {
+		return err
+	}
+	return a.checkService(field)
 }
 
 func (s *Spec) checkRoles() error {
