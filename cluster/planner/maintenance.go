@@ -103,7 +103,7 @@ func (t *turn) reviewMaintenance() {
 
 // hasHeard says whether all that runs at a member has carried out the maintenance of that number.
 func (t *turn) hasHeard(member model.Member, number uint64) bool {
-	return t.trials.assumed || !slices.ContainsFunc(t.reports, func(r model.Report) bool {
+	return t.trials.assumed && !t.gone(member) || !slices.ContainsFunc(t.reports, func(r model.Report) bool {
 		return r.Member == member && !r.Phase.Over() && r.Maintenance != number
 	})
 }

@@ -88,7 +88,7 @@ func (t *turn) confirmStops() {
 		c, why := model.Confirmation{Epoch: max(d.epoch, t.order.Stopped[name].Epoch), Wish: t.order.Stopped[name].Wish}, ""
 		if slices.Contains(t.members[d.member].Fenced, t.name.Group) {
 			why = "the fence command has succeeded"
-		} else if t.members[d.member].Ended && t.onlyProcessesLeft(d.member) {
+		} else if d.alarm == StopFailed && t.unguarded() == "" && t.members[d.member].Ended && t.onlyProcessesLeft(d.member) {
 			why = "its guard has shown that nothing of it runs"
 		}
 		for _, w := range t.wishes.all {
@@ -105,12 +105,12 @@ func (t *turn) confirmStops() {
 	}
 }
 
-// onlyProcessesLeft says whether the failed stops at a member were all of commands without a hook or an address, which hold nothing once
+// onlyProcessesLeft says whether the failed stops at a member were all of commands without a hook, a probe or an address, which hold nothing once
 // their processes have ended.
 func (t *turn) onlyProcessesLeft(member model.Member) bool {
 	return !slices.ContainsFunc(t.reports, func(r model.Report) bool {
-		a := t.spec.Applications[r.Instance.App]
-		bare := len(a.Command) > 0 && a.VIP == nil && len(a.OnStart)+len(a.OnStop)+len(a.OnLost) == 0
+		a := t.spec.Applications[r.Instance.App] // one with a driver has no command here
+		bare := len(a.Command) > 0 && a.VIP == nil && !a.HasRoles() && a.Probe == nil && len(a.OnStart)+len(a.OnStop)+len(a.OnLost) == 0
 		return r.Member == member && t.unstopped(&r) && (!bare || t.removed || t.differs(r.Definition))
 	})
 }
