@@ -157,8 +157,10 @@ func (l *linter) standbyEffects(g Group, r *Rules) {
 	}
 	for _, name := range r.Run {
 		a := l.Applications[name]
-		stateless := a.OCF != "" || a.Systemd != "" && (a.Probe == nil || len(a.Probe.Command) == 0) // these probes tell only the role
-		measured = measured || !a.Guarded() && slices.Contains(r.Standby, name) || !stateless && a.Expanded().Probe != nil
+		measured = measured || !a.Guarded() && slices.Contains(r.Standby, name) || a.Expanded().Probe != nil
+		if a.Promotable && g.MaxLag != 0 {
+			l.warn("%smax_lag refuses every switchover: the agent of %s reports neither a lag nor a position", where, name)
+		}
 	}
 	values := map[string]bool{}
 	for _, tier := range r.Tiers {

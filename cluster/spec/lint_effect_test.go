@@ -34,7 +34,7 @@ func TestAFieldWithoutEffectIsAWarning(t *testing.T) {
 		{want: "x: follow has no effect", app: roles + ", follow: [f]", from: "name: g", to: "name: g, standby: 1"},
 		{want: "g: standbys start nothing for x", app: command, group: "standby: 1, standby_run: [x]", from: command, to: roles},
 		{want: "g: max_lag has no effect", app: roles, group: "standby: 1, max_lag: 5s", from: roles, to: roles + ", probe: {command: [p]}"},
-		{want: "g: max_lag has no effect", top: slow, app: "ocf: a:b", group: "standby: 1, max_lag: 5s", from: "ocf: a:b"},
+		{want: "g: max_lag refuses every switchover", top: slow, app: "ocf: a:b, promotable: true", group: "standby: 1, max_lag: 5s", from: ", max_lag: 5s"},
 		{want: "g: one_role has no effect", group: "standby: 1, one_role: true", from: "name: g", to: "name: g, copies: 2"},
 		{want: "g: replace_after has no effect", group: "on: [a, b], standby: 1, replace_after: 1m", from: "[a, b]", to: "[a, b, c]"},
 		{want: "g: spread has no effect", member: "labels: {zone: z}", group: "on: [b, c], standby: 1, spread: zone", from: "[b, c]", to: "[a, c]"},

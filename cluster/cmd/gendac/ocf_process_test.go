@@ -13,10 +13,11 @@ func needAgents(t *testing.T) {
 	requires(t, "Debian's resource-agents, kmod and nginx", exec.Command("ls", "/sbin/modprobe", "/usr/lib/ocf/resource.d/heartbeat/Stateful", "/usr/sbin/nginx").Run())
 }
 
+// pairsOf is for applications without roles. Their max_lag is how long a switchover waits for the probes.
 func pairsOf(names ...string) string {
 	text := "groups:\n"
 	for _, name := range names {
-		text += "  - {name: " + name + ", members: [a1, b1], pair: {active: [" + name + "]}}\n"
+		text += "  - {name: " + name + ", members: [a1, b1], pair: {active: [" + name + "]}, max_lag: 30s}\n"
 	}
 	return text
 }
@@ -77,7 +78,8 @@ func TestAPromotableAgentIsPromotedByItsScore(t *testing.T) {
 	needAgents(t)
 	r := newRack(t, false, `applications:
   db: {<<: *slow, ocf: heartbeat:Stateful, promotable: true, config: {state: /run/state}, probe: {interval: 2s}}
-`+pairsOf("db"))
+groups: [{name: db, members: [a1, b1], pair: {active: [db]}}]
+`)
 	roles := func(active, standby string) {
 		t.Helper()
 		r.plays(active, "active", "db")
