@@ -15,6 +15,9 @@ import (
 	"github.com/gendac/gendac/actors/app"
 )
 
+// detachWithin is how long Detach waits for the guard to notice.
+const detachWithin = 500 * time.Millisecond
+
 var _ app.Maintainer = (*application)(nil)
 
 // doorway is where the guard of an instance listens. Its definition covers what only a new process can change. Members of different versions
@@ -67,7 +70,7 @@ func (a *application) Detach(ctx *app.Context) error {
 	}
 	a.running.part(ctx.Logger())
 	a.running = nil
-	for began := time.Now(); time.Since(began) < killGrace; time.Sleep(lookAgain) { // until whoever looks next finds it detached
+	for began := time.Now(); time.Since(began) < detachWithin; time.Sleep(lookAgain) { // until whoever looks next finds it detached
 		if guard, detached := a.cfg.visit(ctx.Instance()); guard == nil || detached {
 			break
 		}
