@@ -54,7 +54,7 @@ func (g gendac) order(ctx context.Context, s *site, args ...string) (string, err
 
 func (g gendac) ready(ctx context.Context, s *site, standby string) error {
 	out, err := g.order(ctx, s, "why", "db")
-	if err == nil && (strings.Contains(out, "not promotable") || !strings.Contains(out, standby+" stands by, and takes over")) {
+	if err == nil && !regexp.MustCompile(`(?m)^`+standby+` +(. stands by, and takes over|the unit was moved to ).*\[db: standby at \d+\]`).MatchString(out) {
 		err = errors.New(out)
 	}
 	return err

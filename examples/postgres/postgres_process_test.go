@@ -77,7 +77,7 @@ func TestTheGuidesRedisSwitchesAndFailsOver(t *testing.T) {
 	must(s.order(ctx, "switchover", "db", "--wait", patience.String()))
 	want("b1", "incr orders", "^2$")
 	want("a1", "get orders", "^2$")
-	must(s.awaitWhy(ctx, "a1 stands by, and takes over"))
+	must(s.awaitSuccessor(ctx, "a1"))
 	must("", s.end("b1", syscall.SIGKILL))
 	want("a1", "incr orders", "^3$")
 	if err := s.close(nil); err != nil {

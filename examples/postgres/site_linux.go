@@ -149,3 +149,8 @@ func (s *site) close(failure error) error {
 	_, err := await(context.Background(), "", func(context.Context) (string, error) { return "", os.RemoveAll(s.dir) }) // the servers may still write
 	return errors.Join(failure, err)
 }
+
+// awaitSuccessor waits until "why" has no objection to a standby. Of the preferred member it then says how the unit came to leave it.
+func (s *site) awaitSuccessor(ctx context.Context, member string) (string, error) {
+	return s.awaitWhy(ctx, `(?m)^`+member+` +(`+member+` stands by, and takes over|the unit was moved to .*\[db: standby at \d+\])`)
+}

@@ -98,7 +98,7 @@ func (s *story) sell(ctx context.Context, member string, since time.Time) error 
 }
 
 func (s *story) awaitStandby(ctx context.Context, member string) error {
-	_, err := s.awaitWhy(ctx, member+" stands by, and takes over")
+	_, err := s.awaitSuccessor(ctx, member)
 	if err == nil {
 		s.say("%s is the synchronous standby.", member)
 	}
