@@ -5,5 +5,5 @@
 //
 //	heard    the last activation that this member knows of, which may be its own
 //	joined   the last one whose history the data is known to be on
-//	offset   the last position as a primary; Redis forgets it when it restarts from its append-only file
+//	offset   a position that the append-only file has; Redis forgets its own when it restarts from that
 package redis

@@ -217,8 +217,8 @@ func (s site) probe() (recipe.Report, error) {
 	switch {
 	case i["role"] == "master":
 		report.Role, report.Position = recipe.Primary, &offset
-		if now := strconv.FormatUint(offset, 10); now != saved && member == recipe.Own().Member {
-			err = s.write("offset", now)
+		if member != recipe.Own().Member { // promoted by hand
+			return report, errors.Join(s.write("joined", ""), s.write("offset", ""))
 		}
 	case i["master_link_status"] == "up" && strings.HasSuffix(heard, " "+i["master_host"]):
 		report.Position = &offset
@@ -236,12 +236,15 @@ func (s site) probe() (recipe.Report, error) {
 		report.Unfit = "it is loading its data"
 	case offset > 0:
 		report.Position = &offset
-	case member != recipe.Own().Member:
-		report.Unfit = "it has restarted, and does not know how far it had replicated"
 	default:
 		if at, err := strconv.ParseUint(saved, 10, 64); err == nil {
 			report.Position = &at
+		} else {
+			report.Unfit = "it has restarted, and does not know how far it had come"
 		}
+	}
+	if now := strconv.FormatUint(offset, 10); err == nil && report.Position == &offset && now != saved && i.persists() {
+		err = s.write("offset", now)
 	}
 	return report, err
 }

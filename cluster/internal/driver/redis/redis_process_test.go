@@ -42,6 +42,8 @@ func TestRolesChangeAndOnlyKnownDataIsPromotable(t *testing.T) {
 	a.Follow()
 	a.Await(replicating)
 
+	want(a, "info persistence", `aof_rewrite_in_progress:0\s+aof_rewrite_scheduled:0`)
+	want(b, "info persistence", `aof_rewrite_in_progress:0\s+aof_rewrite_scheduled:0`)
 	want(b, "set k 3", "OK")
 	position := b.Position()
 	a.Reach(position)
@@ -49,7 +51,8 @@ func TestRolesChangeAndOnlyKnownDataIsPromotable(t *testing.T) {
 	a.Await(`^role=standby position=\d+ promotable=true$`)
 	a.Kill()
 	a.Start()
-	a.Await("promotable=false reason=it has restarted")
+	a.Await("promotable=true")
+	a.Reach(position)
 	b.Start()
 	b.Await("promotable=true")
 	b.Reach(position)

@@ -65,6 +65,12 @@ func (i info) number(name string) uint64 {
 	return n
 }
 
+// persists says whether the append-only file has what the memory has. After a full synchronization it has not, until it is rewritten.
+func (i info) persists() bool {
+	return i["aof_enabled"] == "1" && i["aof_last_write_status"] == "ok" && i["aof_last_bgrewrite_status"] == "ok" &&
+		i["aof_rewrite_in_progress"] == "0" && i["aof_rewrite_scheduled"] == "0"
+}
+
 func (i info) hasKeys() bool {
 	for name := range i {
 		if strings.HasPrefix(name, "db") {
