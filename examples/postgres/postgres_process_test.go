@@ -74,6 +74,7 @@ func TestTheGuidesRedisSwitchesAndFailsOver(t *testing.T) {
 	}
 	must("", s.start("a1", "b1", "w1"))
 	want("a1", "incr orders", "^1$")
+	must(s.awaitSuccessor(ctx, "b1"))
 	must(s.order(ctx, "switchover", "db", "--wait", patience.String()))
 	want("b1", "incr orders", "^2$")
 	want("a1", "get orders", "^2$")

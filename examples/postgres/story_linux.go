@@ -197,7 +197,7 @@ func (s *story) stale(ctx context.Context) error {
 	if err := errors.Join(s.sell(ctx, "a1", began), s.end("a1", syscall.SIGKILL), s.start("b1")); err != nil {
 		return err
 	}
-	refusal, err := s.awaitWhy(ctx, "db at b1 .*--force")
+	refusal, err := s.awaitWhy(ctx, "db at b1 (is not|has not|does not) .*--force")
 	if err != nil {
 		return err
 	}
