@@ -197,11 +197,12 @@ func (s *story) stale(ctx context.Context) error {
 	if err := errors.Join(s.sell(ctx, "a1", began), s.end("a1", syscall.SIGKILL), s.start("b1")); err != nil {
 		return err
 	}
-	refusal, err := s.awaitWhy(ctx, "db at b1 (is not|has not|does not) .*--force")
+	refusal, err := await(ctx, "alarm: db: not-promotable: db at b1 (is not|has not|does not) .*--force",
+		func(ctx context.Context) (string, error) { return s.order(ctx, "status") })
 	if err != nil {
 		return err
 	}
-	s.say("gendac why db: %s", refusal)
+	s.say("gendac status shows the %s", refusal)
 	s.say("Nobody forces it. a1 returns.")
 	return errors.Join(s.start("a1"), s.sell(ctx, "a1", time.Now()))
 }
