@@ -74,10 +74,11 @@ func TestTheGuidesRedisSwitchesAndFailsOver(t *testing.T) {
 	}
 	must("", s.start("a1", "b1", "w1"))
 	want("a1", "incr orders", "^1$")
+	must(s.awaitSuccessor(ctx, "b1"))
 	must(s.order(ctx, "switchover", "db", "--wait", patience.String()))
 	want("b1", "incr orders", "^2$")
 	want("a1", "get orders", "^2$")
-	must(s.awaitWhy(ctx, "a1 stands by, and takes over"))
+	must(s.awaitSuccessor(ctx, "a1"))
 	must("", s.end("b1", syscall.SIGKILL))
 	want("a1", "incr orders", "^3$")
 	if err := s.close(nil); err != nil {
