@@ -22,9 +22,10 @@ import (
 )
 
 const (
-	guardAnswer = 5 * time.Second        // how long the guard may take to start the command
-	killGrace   = 500 * time.Millisecond // how long a killed group may take to be gone
-	readOn      = 250 * time.Millisecond // how long output is read on after the end
+	guardAnswer = 5 * time.Second         // how long the guard may take to start the command
+	killGrace   = 500 * time.Millisecond  // how long a killed group may take to be gone
+	sweepWithin = 1300 * time.Millisecond // and then its guard and descendants; together they stay within the 2 s that a stop has for the kill
+	readOn      = 250 * time.Millisecond  // how long output is read on after the end
 )
 
 // A child is a running guard and its command.
@@ -333,7 +334,7 @@ func (c *child) stop(timeout time.Duration) error {
 	select {
 	case <-c.ended:
 		return c.left
-	case <-time.After(killGrace):
+	case <-time.After(sweepWithin):
 		return fmt.Errorf("osproc: %s (process group %d) does not go away after SIGKILL", c.name, c.pid.Load())
 	}
 }
