@@ -25,8 +25,8 @@ import (
 
 const bankKeys = 24
 
-// A bank is what clients and actors have seen in one run. An account's state is the list of its deposits, so that each can be counted.
-type bank struct {
+// A branch is what clients and actors have seen in one run. An account's state is the list of its deposits, so that each can be counted.
+type branch struct {
 	mu       sync.Mutex
 	live     map[string][]*bankAccount
 	latest   map[string]*entity.Entity
@@ -40,14 +40,14 @@ type bank struct {
 
 type bankAccount struct {
 	genserver.Defaults
-	bank     *bank
+	branch     *branch
 	self     *entity.Entity
 	deposits []int64
 }
 
 func (a *bankAccount) Init(ctx *genserver.Context) error {
 	a.self = entity.From(ctx)
-	b, key := a.bank, a.self.Key()
+	b, key := a.branch, a.self.Key()
 	b.mu.Lock()
 	b.live[key] = append(b.live[key], a)
 	if b.homes[key] == nil {
@@ -72,7 +72,7 @@ func (a *bankAccount) acts() bool {
 }
 
 func (a *bankAccount) alone() {
-	b := a.bank
+	b := a.branch
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, other := range b.live[a.self.Key()] {
@@ -93,19 +93,19 @@ func (a *bankAccount) HandleCall(_ *genserver.Context, _ genserver.From, req any
 // Terminate takes time, in which no other actor of the key may start.
 func (a *bankAccount) Terminate(*genserver.Context, error) {
 	time.Sleep(20 * time.Millisecond)
-	b := a.bank
+	b := a.branch
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.live[a.self.Key()] = slices.DeleteFunc(b.live[a.self.Key()], func(other *bankAccount) bool { return other == a })
 }
 
-func (b *bank) reset() {
-	*b = bank{live: map[string][]*bankAccount{}, homes: map[string]map[string]bool{}, acked: map[string][]int64{}, refused: map[string][]int64{}}
+func (b *branch) reset() {
+	*b = branch{live: map[string][]*bankAccount{}, homes: map[string]map[string]bool{}, acked: map[string][]int64{}, refused: map[string][]int64{}}
 	b.latest = map[string]*entity.Entity{}
 }
 
 // deposit makes one. Every second one has an id, and is sent again whatever the answer was.
-func (b *bank) deposit(ctx context.Context, m *Member) {
+func (b *branch) deposit(ctx context.Context, m *Member) {
 	b.mu.Lock()
 	b.last++
 	n := b.last
@@ -149,7 +149,7 @@ func (b *bank) deposit(ctx context.Context, m *Member) {
 }
 
 // compare judges what an account has said.
-func (b *bank) compare(key, list string, acked []int64) {
+func (b *branch) compare(key, list string, acked []int64) {
 	count := map[string]int{}
 	for n := range strings.FieldsSeq(list) {
 		if count[n]++; count[n] == 2 {
@@ -169,7 +169,7 @@ func (b *bank) compare(key, list string, acked []int64) {
 }
 
 // audit reads all accounts.
-func (b *bank) audit(m *Member) {
+func (b *branch) audit(m *Member) {
 	for i := range bankKeys {
 		key := "account" + strconv.Itoa(i)
 		list, err := entity.Call[*wrapperspb.StringValue](context.Background(), entity.In("accounts", m.Active), key, nil)
@@ -183,7 +183,7 @@ func (b *bank) audit(m *Member) {
 	}
 }
 
-func (b *bank) verdict(c *Cluster) error {
+func (b *branch) verdict(c *Cluster) error {
 	if c.Rest {
 		b.audit(c.Members()[0])
 	}
@@ -196,7 +196,7 @@ func (b *bank) verdict(c *Cluster) error {
 }
 
 // moved is how many keys have been in several units.
-func (b *bank) moved() (n int) {
+func (b *branch) moved() (n int) {
 	for _, units := range b.homes {
 		if len(units) > 1 {
 			n++
@@ -205,10 +205,10 @@ func (b *bank) moved() (n int) {
 	return n
 }
 
-func (b *bank) run(t *testing.T, options ...Option) {
+func (b *branch) run(t *testing.T, options ...Option) {
 	t.Helper()
 	s, err := spec.Parse([]byte(`
-cluster: bank
+cluster: branch
 members: {m1: {}, m2: {}, m3: {}}
 applications: {account: {}}
 groups: [{name: accounts, copies: 4, run: [account], standby: 1}]
@@ -216,9 +216,9 @@ groups: [{name: accounts, copies: 4, run: [account], standby: 1}]
 	if err != nil {
 		t.Fatal(err)
 	}
-	props := genserver.Props(func() genserver.Server { return &bankAccount{bank: b} })
+	props := genserver.Props(func() genserver.Server { return &bankAccount{branch: b} })
 	apps := app.Registry{"account": entity.App(props, entity.Config{Idle: 4 * time.Second, Remember: 20 * time.Second})}
-	Run(t, s, apps, append(options, Before(b.reset), Load(50*time.Millisecond, b.deposit), Invariant("the bank", b.verdict))...)
+	Run(t, s, apps, append(options, Before(b.reset), Load(50*time.Millisecond, b.deposit), Invariant("the branch", b.verdict))...)
 }
 
 // setCopies applies another number of copies. Under faults that may fail.
@@ -237,7 +237,7 @@ func setCopies(ctx context.Context, m *Member, copies int) error {
 
 // TestNoDepositIsLostOrDoubled has faults, two new members, rebalancing, and between 1 and 9 copies.
 func TestNoDepositIsLostOrDoubled(t *testing.T) {
-	var b bank
+	var b branch
 	acked, moved, repeated := 0, 0, 0
 	for seed := range uint64(entitySeeds()) {
 		d := rand.New(rand.NewPCG(seed, 25))
@@ -282,7 +282,7 @@ func TestAKeyWaitsForAUnitThatIsCutOff(t *testing.T) {
 		"1s scale accounts\n4s drop-in m2 for 5s\n4.01s scale accounts",
 		"1s scale accounts\n4s drop-in m3 for 5s\n4.01s scale accounts",
 	} {
-		var b bank
+		var b branch
 		b.run(t, Replay("seed 1\n"+script), Within(10*time.Second))
 		if b.moved() == 0 {
 			t.Errorf("%q: no key has moved", script)
@@ -292,7 +292,7 @@ func TestAKeyWaitsForAUnitThatIsCutOff(t *testing.T) {
 
 // TestAHaltedUnitHoldsNoKey: its claim is of a former number of copies, and nobody replaces it.
 func TestAHaltedUnitHoldsNoKey(t *testing.T) {
-	var b bank
+	var b branch
 	b.run(t, Replay("seed 1"), Within(time.Minute), oneClient(func(m *Member) {
 		ctx, halt := context.Background(), model.Wish{What: model.Halt, Unit: model.Unit{Group: "accounts", Copy: "2"}}
 		if _, err := m.core.Control().Do(ctx, halt); err != nil {
