@@ -2,6 +2,7 @@ package planner
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -180,6 +181,9 @@ func (t *turn) deadline(stage Stage) time.Time {
 		within = t.probeWithin()
 	case ToCatchUp:
 		within = min(max(t.rules.Services.MaxLag, minCatchUp), maxCatchUp)
+		if !slices.ContainsFunc(t.probed(), func(name string) bool { return t.mark(name).HasPosition }) { // only a probe is awaited
+			within = max(within, t.probeWithin())
+		}
 	case ToQualify:
 		within = min(t.rules.Services.MaxLag, maxCatchUp)
 	case ToRun, ToQuiesce, ToEnd, StoodBy, Strayed, ToMove:

@@ -128,13 +128,14 @@ func (t *turn) reviewService() {
 	}
 	t.noteStrays()
 	t.noteMarks()
-	if !t.settled() {
-		return
+	if t.settled() {
+		s, a := t.service(), t.order.Active
+		s.Runs, s.Holder = a.Epoch, a.Member.Name
+		t.keepService(s, "have standbys follow "+a.Member.String(), "it runs")
 	}
-	s, a := t.service(), t.order.Active
-	s.Runs, s.Holder = a.Epoch, a.Member.Name
-	t.keepService(s, "have standbys follow "+a.Member.String(), "it runs")
-	t.noteFollowers()
+	if last := t.last(); last != nil && last.Epoch == t.service().Runs { // a standby may say that it has joined only after the active is lost
+		t.noteFollowers()
+	}
 }
 
 func (t *turn) noteMarks() {
@@ -170,7 +171,7 @@ func describeMark(application string, m model.Mark) string {
 	return fmt.Sprintf("%s at %d", application, m.Position)
 }
 
-// noteFollowers adds the members whose services have joined the active that runs.
+// noteFollowers adds the members whose services have joined the latest active that has run.
 func (t *turn) noteFollowers() {
 	if !slices.ContainsFunc(t.probed(), t.replicates) {
 		return

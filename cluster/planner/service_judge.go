@@ -28,8 +28,8 @@ func (t *turn) forceCommand(name string) string {
 	return fmt.Sprintf("To promote it anyway, and lose what it lacks: gendac move %v %s --force", t.name, name)
 }
 
-// unpromotable says why the probes speak against a member as the next active; empty if they do not. With lost, the present one hands nothing
-// over.
+// unpromotable says why the probes speak against a member as the next active; empty if they do not. With lost, the present one cannot
+// hand over.
 func (t *turn) unpromotable(member model.Member, lost bool) string {
 	if len(t.probed()) == 0 || t.forces(member) {
 		return ""
