@@ -63,7 +63,7 @@ func run(ctx context.Context, o options) error {
 		if err != nil {
 			return err
 		}
-		defer os.RemoveAll(dir)
+		defer os.RemoveAll(dir) //nolint:errcheck // it is a temporary directory
 		o.gendac = filepath.Join(dir, "gendac")
 		if out, err := exec.CommandContext(ctx, "go", "build", "-C", "../..", "-o", o.gendac, "./cluster/cmd/gendac").CombinedOutput(); err != nil {
 			return fmt.Errorf("building gendac: %w: %s", err, out)

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
-	protocluster "github.com/asynkron/protoactor-go/cluster"
-	"github.com/asynkron/protoactor-go/cluster/clusterproviders/automanaged"
-	"github.com/asynkron/protoactor-go/cluster/identitylookup/disthash"
+	protocluster "github.com/asynkron/protoactor-go/cluster"                 //nolint:depguard // the peer that is measured
+	"github.com/asynkron/protoactor-go/cluster/clusterproviders/automanaged" //nolint:depguard // the peer that is measured
+	"github.com/asynkron/protoactor-go/cluster/identitylookup/disthash"      //nolint:depguard // the peer that is measured
 	"github.com/asynkron/protoactor-go/remote"
 	"github.com/labstack/echo"
 	"google.golang.org/protobuf/types/known/wrapperspb"

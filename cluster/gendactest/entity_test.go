@@ -40,7 +40,7 @@ type branch struct {
 
 type bankAccount struct {
 	genserver.Defaults
-	branch     *branch
+	branch   *branch
 	self     *entity.Entity
 	deposits []int64
 }

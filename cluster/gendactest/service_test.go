@@ -296,7 +296,7 @@ func TestAStaleStandbyIsPromotedOnlyByForce(t *testing.T) {
 	b.tell(t, bankSite, "20s force db m2", true).wants(t, "m1 m2")
 }
 
-func TestAMemberThatStopsHandsNothingToAStandbyThatLacksWrites(t *testing.T) {
+func TestAMemberThatStopsPromotesNoStandbyThatLacksWrites(t *testing.T) {
 	b := &bank{broken: between("m2", 6*time.Second, 40*time.Second)}
 	b.tell(t, bankSite, "6s leave m1 for 15s", false).wants(t, "m1", "not-promotable")
 	b.broken = nil
