@@ -14,6 +14,7 @@ import (
 
 // options is what a run measures.
 type options struct {
+	disk     bool
 	members  []int
 	units    []int
 	repeat   int
@@ -42,6 +43,7 @@ func parse(args []string, out io.Writer) (options, error) {
 	flags.SetOutput(out)
 	members := flags.String("members", "3", "how many members, from 3 to 31; several numbers with commas between them for a run each and a plot of growth")
 	units := flags.String("units", "100", "how many units; several numbers as for -members")
+	flags.BoolVar(&o.disk, "disk", false, "members keep their state in a temporary directory, as real ones do by default, instead of in memory")
 	flags.BoolVar(&o.virtual, "virtual", false, "measure a leader alone, whose members are a table: -members goes up to 10000")
 	flags.IntVar(&o.repeat, "repeat", 1, "how often to start the members anew; the outages of all times count, and the costs of the last")
 	mix := flags.String("mix", "partition", "how units are placed, a group for each way, with commas between them: "+strings.Join(slices.Sorted(maps.Keys(mixes)), ", "))

@@ -57,7 +57,7 @@ func (g *gendac) name() string { return gendacName }
 
 func (g *gendac) prepare(_ context.Context, s size) error {
 	g.names, g.file, g.profile, g.units = memberNames(s.members), filepath.Join(s.dir, "cluster.yaml"), s.profile, s.units
-	if s.faults[causeStall] > 0 {
+	if s.disk || s.faults[causeStall] > 0 {
 		g.data = s.dir
 	}
 	addrs, err := g.addresses(s.faults[causeCut] > 0 || s.faults[causeInbound] > 0 || s.shaped())
