@@ -53,7 +53,7 @@ func TestMain(m *testing.M) {
 type process struct {
 	*exec.Cmd
 	admin string
-	log   bytes.Buffer // to be read after the end
+	log   logBuffer
 }
 
 // A site is a cluster of three members on this machine, whose application writes down why it runs and then sleeps.

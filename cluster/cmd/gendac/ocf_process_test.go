@@ -113,7 +113,7 @@ groups: [{name: db, members: [a1, b1], pair: {active: [db]}}]
 const stubborn = `#!/bin/sh
 case $1 in
 meta-data) echo '<resource-agent><version>1.1</version></resource-agent>' ;;
-start) setsid sleep 4321 >/dev/null 2>&1 & ;;
+start) setsid sleep 4321 >/dev/null 2>&1 & until pgrep -f '^sleep 4321' >/dev/null; do sleep 0.1; done ;;
 stop) exec sleep 1000 ;;
 monitor) pgrep -f '^sleep 4321' >/dev/null || exit 7 ;;
 esac
