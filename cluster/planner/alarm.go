@@ -157,17 +157,20 @@ func (t *turn) whyNobody() string {
 	return strings.Join(whys, ", ")
 }
 
-// whyNoStandby says which members could stand by if the group had not failed there.
+// whyNoStandby says which members could stand by if the group had not failed there, and for whom a place is kept. It asks for a turn when
+// one of these reasons ends.
 func (t *turn) whyNoStandby(o *model.Order) string {
 	var whys []string
 	for _, f := range o.Failures {
 		if f.Member.Name != o.Active.Member.Name && t.up(f.Member.Name) == f.Member && !f.Lost && t.now.Before(f.Until) {
 			whys = append(whys, f.String()+", it is tried again at "+clock(f.Until))
+			t.wakeAt(f.Until)
 		}
 	}
 	for _, a := range o.Absent {
 		if until, waits := t.mayReturn(a); waits {
 			whys = append(whys, a.Member+" may come back first (replace_after), "+told(until))
+			t.wakeAt(until)
 		}
 	}
 	if len(whys) == 0 {

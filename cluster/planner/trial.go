@@ -3,6 +3,7 @@ package planner
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -43,7 +44,7 @@ func (t *turn) reviewTrial() {
 		o.Trial = model.Trial{}
 		t.step("end its trial", "it does not run by the present definition")
 	case t.trials.assumed:
-	case t.settled() && t.hasLasted(t.runs()):
+	case t.settled() && !t.now.Before(t.healthyAt(t.runs())):
 		o.Trial = model.Trial{}
 		t.step("end its trial", "it has been healthy for "+t.rules.MinHealthy.String())
 	case o.Trial.Err == "" && o.Active != nil:
@@ -65,19 +66,28 @@ func (t *turn) crash(a *model.Activation) string {
 	return ""
 }
 
-// hasLasted says whether the unit has been in a stage for min_healthy. If not, it asks for a turn then.
+// healthyAt is when the unit has been in a stage for min_healthy.
+func (t *turn) healthyAt(stage Stage) time.Time { return t.since(stage).Add(t.rules.MinHealthy.Std()) }
+
+// hasLasted says whether that time has come. If not, it asks for a turn then.
 func (t *turn) hasLasted(stage Stage) bool {
-	at := t.since(stage).Add(t.rules.MinHealthy.Std())
+	at := t.healthyAt(stage)
 	t.wakeAt(at)
 	return !t.now.Before(at)
 }
 
-// noteTrial notes at the end of a turn what the unit shows about its present definition.
+// noteTrial notes at the end of a turn what the unit shows about its present definition, and asks for a turn when its trial is over.
 func (t *turn) noteTrial() {
-	if !t.history.applied || t.trials.assumed {
+	if t.trials.assumed {
 		return
 	}
 	o, runs := &t.order, t.settled()
+	if runs && o.Trial.Definition != "" {
+		t.wakeAt(t.healthyAt(t.runs()))
+	}
+	if !t.history.applied {
+		return
+	}
 	proven := runs && o.Trial.Definition == "" && o.Active.Definition == t.rules.Definition && !t.isOutdated()
 	t.trials.actives.trying.put(t.index, runs && o.Trial.Definition != "")
 	t.trials.actives.proven.put(t.index, proven)

@@ -137,7 +137,7 @@ func (t *turn) reviewActive() {
 	case o.Quiesce && !t.ended(a) && t.startedOtherwise(a): // a new activation, also of the same member, would hide what is still stopping
 	case o.Quiesce && t.whyQuiesced(a) != "":
 		t.waits = t.whyQuiesced(a)
-	case o.Quiesce && !t.fit(o.Target):
+	case o.Quiesce && !restarts(o) && !t.fit(o.Target):
 		o.Cause = "" // it has come to nothing
 		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.unfit(o.Target))
 	case o.Quiesce && t.ended(a) && t.catchesUp(a):
