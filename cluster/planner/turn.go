@@ -66,7 +66,7 @@ func (p *Planner) finish(t *turn, was model.Order, changed bool, alarms []model.
 	u.storing, u.before, p.recount = true, &before, true
 	p.release(&before)
 	p.mark(u, &before, true)
-	u.again = len(t.clears) > 0 // what has failed in this turn may be forgotten in the next
+	u.again = len(t.clears) > 0 || u.held != "" // the next turn may forget what has failed in this one, or find the unit no longer held
 	p.plan.changed = append(p.plan.changed, u)
 	p.leaveRoom(u)
 }
