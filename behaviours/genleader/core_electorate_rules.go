@@ -162,10 +162,14 @@ func (c *core) mayShrink(voters []uint64, lost int) bool {
 }
 
 // admit takes a process in: in the place of the one that had its name, or as a learner. While another change is under
-// way nothing happens, and the joiner asks again.
+// way the joiner waits: see joiners.
 func (c *core) admit(joiner Member, hello *wire.Hello) {
 	id := hello.GetId()
-	if _, already := c.members.names[id]; already || !c.mayChange() || c.members.takeback.counts {
+	if _, already := c.members.names[id]; already || c.members.takeback.counts {
+		return
+	}
+	if !c.mayChange() {
+		c.rounds.governs.joiners.put(joiner, hello)
 		return
 	}
 	joins := &wire.Identity{Name: joiner.Name, Incarnation: joiner.Incarnation, Id: id, Witness: hello.GetWitness()}

@@ -33,6 +33,7 @@ func (c *core) heartbeat() {
 		}
 		c.govern()
 	}
+	c.admitNext()
 	r := c.rounds
 	if r.tickAt.IsZero() {
 		r.tickAt = onGrid(c.grid, c.now, c.timing.Heartbeat)

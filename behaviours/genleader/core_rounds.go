@@ -94,6 +94,7 @@ type candidacy struct {
 	pending    time.Time // a change is on its way; after that it may be tried again
 	// underway says that a change may be in the log and not applied.
 	underway bool
+	joiners  joiners
 
 	appointed bool     // this member leads by command
 	passed    []Member // who have handed over by rank, one after the other, until this member led
