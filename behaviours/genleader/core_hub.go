@@ -11,7 +11,9 @@ import (
 
 const (
 	maxGroupName  = 200                    // bytes
-	idleHeartbeat = time.Second            // between two heartbeats of a link that no group relies on
+	idleHeartbeat = time.Second            // between two rounds of heartbeats while no group relies on them
+	idleLinks     = 4                      // that get a heartbeat in such a round; they take turns
+	repeatFor     = 3 * idleHeartbeat      // after a change, every link gets one in each round
 	askAgain      = 100 * time.Millisecond // before a listing that has not come is asked for again
 )
 
@@ -21,14 +23,17 @@ const (
 // Each end tells the other which groups it opens and closes. Frames may be lost while a link stays up, so every frame
 // also says how many such changes there were, and whoever has counted otherwise asks for the whole list.
 //
-// Every end sends heartbeats, so that a link that falls silent shows, and groups that hibernate need none of their own.
+// Every end sends heartbeats, so that a link that falls silent shows, and groups that hibernate need none of their own. Without such a group
+// they only repeat the count, and their number does not grow with the links.
 type hubCore struct {
 	now         time.Time
 	began       time.Time          // heartbeats are counted from here
 	open        map[string]opening // by name of the group
 	changes     uint64             // of open
+	changedAt   time.Time          // when a group was last opened or closed, or a link came up
 	peers       map[string]*hubPeer
 	heartbeatAt time.Time
+	round       int  // of heartbeats
 	late        bool // the latest heartbeat was, and silence was not looked for
 	wakeAt      time.Time
 	out         []hubEffect
@@ -165,7 +170,7 @@ func (c *hubCore) emit(e hubEffect) { c.out = append(c.out, e) }
 
 func (c *hubCore) opened(ev groupOpened) {
 	c.open[ev.name] = ev.opening
-	c.changes++
+	c.changes, c.changedAt = c.changes+1, c.now
 	c.heartbeatAt = time.Time{} // it may want heartbeats sooner
 	for _, name := range c.linked() {
 		c.emit(say{to: name, part: openedPart(ev.name, ev.incarnation)})
@@ -180,7 +185,7 @@ func (c *hubCore) closed(ev groupClosed) {
 		return
 	}
 	delete(c.open, ev.name)
-	c.changes++
+	c.changes, c.changedAt = c.changes+1, c.now
 	for _, name := range c.linked() {
 		c.emit(say{to: name, part: closedPart(ev.name, ev.incarnation)})
 	}
@@ -196,6 +201,7 @@ func (c *hubCore) peerUp(who Member) {
 	c.peers[who.Name] = &hubPeer{
 		incarnation: who.Incarnation, up: true, heardAt: c.now, groups: map[string]uint64{}, parted: map[string]uint64{}, gone: map[string]uint64{},
 	}
+	c.changedAt = c.now
 	c.list(who.Name)
 }
 
@@ -365,12 +371,29 @@ func (c *hubCore) keepSendingHeartbeats() {
 	// A process that stood still may have yet to take what the peers said meanwhile.
 	late := !c.late && c.now.Sub(c.heartbeatAt) > pause
 	c.late, c.heartbeatAt = late, onGrid(c.began, c.now, pause)
-	for _, name := range linked {
-		c.emit(heartbeatPeer{to: name, unlessWithin: pause / 5})
+	c.round++
+	turns := c.turns(len(linked))
+	for i, name := range linked {
+		if i%turns == c.round%turns {
+			c.emit(heartbeatPeer{to: name, unlessWithin: pause / 5})
+		}
 		if !late {
 			c.listen(name)
 		}
 	}
+}
+
+// turns is in how many rounds each link gets one heartbeat.
+func (c *hubCore) turns(links int) int {
+	for _, o := range c.open {
+		if o.mayHibernate {
+			return 1
+		}
+	}
+	if c.now.Sub(c.changedAt) <= repeatFor {
+		return 1
+	}
+	return (links + idleLinks - 1) / idleLinks
 }
 
 // pause is between two heartbeats: short enough for the silence that counts for a group that hibernates to take some of

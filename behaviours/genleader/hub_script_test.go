@@ -2,6 +2,8 @@ package genleader
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -54,10 +56,8 @@ func hubSays(effects []hubEffect) string {
 			fmt.Fprintln(&b, e)
 		}
 	}
-	for _, name := range []string{"b1", "c1"} {
-		if n := heartbeats[name]; n > 0 {
-			fmt.Fprintf(&b, "%d heartbeats to %s\n", n, name)
-		}
+	for _, name := range slices.Sorted(maps.Keys(heartbeats)) {
+		fmt.Fprintf(&b, "%d heartbeats to %s\n", heartbeats[name], name)
 	}
 	if b.Len() == 0 {
 		return "nothing\n"

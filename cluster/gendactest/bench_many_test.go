@@ -68,7 +68,7 @@ func playMany(t *testing.T, b *testing.B, r *run) {
 	}
 	r.supervise()
 	converge("start", nil)
-	actorstest.Sleep(2 * time.Second)
+	actorstest.Sleep(4 * time.Second)
 	frames := r.net.sent.Load()
 	actorstest.Sleep(2 * time.Second)
 	report(float64(r.net.sent.Load()-frames)/2/float64(len(r.members)-1), "idle-frames/s/follower")
