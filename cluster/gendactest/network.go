@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tidwall/btree"
+
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -19,7 +21,8 @@ type network struct {
 	mu      sync.Mutex
 	members map[string]*Member // the latest incarnation of each name
 	ways    map[way]*route
-	due     []arrival      // in order
+	due     *btree.BTreeG[arrival]
+	added   uint64         // arrivals
 	timer   *time.Timer    // of the first
 	redial  *time.Timer    // of the next attempt to make missing links
 	hidden  map[string]int // whom discovery does not name, and who finds nobody: by how many faults
@@ -76,14 +79,20 @@ func (it item) isFrame() bool { return it.from != nil }
 
 // An arrival says that a direction has something to deliver then.
 type arrival struct {
-	at    time.Time
-	route *route
+	after  time.Duration // the beginning of the run
+	number uint64        // orders those of one instant
+	route  *route
+}
+
+func (a arrival) before(b arrival) bool {
+	return a.after < b.after || a.after == b.after && a.number < b.number
 }
 
 func newNetwork(seed uint64, base condition) *network {
 	return &network{
 		seed: seed, began: time.Now(), base: base, timer: time.NewTimer(0),
 		members: map[string]*Member{}, ways: map[way]*route{}, hidden: map[string]int{},
+		due: btree.NewBTreeGOptions(arrival.before, btree.Options{NoLocks: true}),
 	}
 }
 
@@ -148,20 +157,17 @@ func (n *network) add(q *route, it item) {
 		i--
 	}
 	q.items = slices.Insert(q.items, i, it)
-	i = len(n.due)
-	for i > 0 && n.due[i-1].at.After(it.at) {
-		i--
-	}
-	n.due = slices.Insert(n.due, i, arrival{it.at, q})
-	if i == 0 {
+	n.added++
+	n.due.Set(arrival{it.at.Sub(n.began), n.added, q})
+	if first, _ := n.due.Min(); first.number == n.added {
 		n.wake()
 	}
 }
 
 // wake sets the timer for the first arrival.
 func (n *network) wake() {
-	if len(n.due) > 0 {
-		n.timer.Reset(time.Until(n.due[0].at))
+	if first, is := n.due.Min(); is {
+		n.timer.Reset(first.after - time.Since(n.began))
 	}
 }
 
@@ -181,10 +187,9 @@ func (n *network) carry(over <-chan struct{}) {
 func (n *network) deliver() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for len(n.due) > 0 && !n.due[0].at.After(time.Now()) {
-		q := n.due[0].route
-		n.due = withoutFirst(n.due)
-		n.arrive(q)
+	for first, is := n.due.Min(); is && first.after <= time.Since(n.began); first, is = n.due.Min() {
+		n.due.PopMin()
+		n.arrive(first.route)
 	}
 	n.wake()
 }
