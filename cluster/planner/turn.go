@@ -205,7 +205,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	case last.Member.Name == member.Name: // where it was before, it starts anew: there is no other member to name
 		next.Handover = t.handover(last)
 	default:
-		next.Kind, next.From, next.Handover = takeoverOrFailover(t.gone(last.Member)), last.Member.Name, t.handover(last)
+		next.Kind, next.From, next.Handover = t.kindAfter(last), last.Member.Name, t.handover(last)
 	}
 	if last != nil && last.Member.Name != member.Name {
 		t.keepPlace(last.Member, o.LostAt)
@@ -248,8 +248,10 @@ func (t *turn) runsAgain() {
 	t.down = nil
 }
 
-func takeoverOrFailover(gone bool) app.Kind {
-	if gone {
+// kindAfter says how the unit comes to another member. One that has stopped, and has yet to answer a new leader, was not lost.
+func (t *turn) kindAfter(last *model.Activation) app.Kind {
+	m := t.members[last.Member]
+	if awaited := m.State == model.Suspect && t.clock.Before(m.Expected); t.gone(last.Member) && (!awaited || !t.ended(last)) {
 		return app.Failover
 	}
 	return app.Takeover
