@@ -167,6 +167,7 @@ func (c config) List(ctx context.Context) ([]member.Member, error) {
 
 // join repeats list and announce until they succeed.
 func (a *agent) join(ctx context.Context) ([]member.Member, error) {
+	var cause error // of the latest attempt that ctx has not cut short
 	for failures := 1; ; failures++ {
 		members, err := a.tryJoin(ctx)
 		var conflict *member.ConflictError
@@ -175,6 +176,8 @@ func (a *agent) join(ctx context.Context) ([]member.Member, error) {
 			return members, nil
 		case errors.As(err, &conflict):
 			return nil, err
+		case cause == nil || !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled):
+			cause = err
 		}
 		if ctx.Err() == nil && sleep(ctx, backoff(failures, roll())) {
 			continue
@@ -183,7 +186,7 @@ func (a *agent) join(ctx context.Context) ([]member.Member, error) {
 		bye, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 		defer cancel()
 		_ = a.withdraw(bye)
-		return nil, fmt.Errorf("consul: cannot join through the agent at %s: %w", a.addr, err)
+		return nil, fmt.Errorf("consul: cannot join through the agent at %s: %w", a.addr, cause)
 	}
 }
 

@@ -218,6 +218,24 @@ func TestJoinWithoutAnAgentSaysWhichOneInTime(t *testing.T) {
 	})
 }
 
+func TestJoinNamesTheCauseIfItsTimeEndsDuringAnAttempt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		f := newFake()
+		f.set(true, 0, "")
+		f.deny = func(*http.Request) (int, string) {
+			if len(f.requests) == 2 {
+				cancel()
+			}
+			return 0, ""
+		}
+		if _, err := on(f).Join(ctx, a1); !errors.Is(err, errRefused) {
+			t.Fatalf("%v, want the cause of the first attempt", err)
+		}
+	})
+}
+
 func TestJoinWaitsForAnAgentThatIsStarting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFake()
