@@ -11,30 +11,44 @@ import (
 )
 
 // Outgoing connections have ports from 32768 on. Whoever dials a member that is not there could otherwise be given that
-// member's own port, and so could a server of another test that asks for any port.
-const lowest, highest = 20000, 32000
+// member's own port, and so could a server of another test that asks for any port. The examples pick theirs from 20000 on.
+const lowest, highest = 10000, 20000
+
+// A process gives out the ports of a block while it listens on the first one. So tests of two packages never get the same port.
+const blockSize = 50
 
 var (
-	mu    sync.Mutex
-	given = map[int]bool{}
+	mu     sync.Mutex
+	blocks []net.Listener // held until the process ends
+	next   int            // in the latest block; a multiple of blockSize: it is used up
 )
 
-// Free returns n ports that nobody uses now on 127.0.0.1, neither for TCP nor for UDP. No port is given twice by one process.
+// Free returns n ports that nobody uses now on 127.0.0.1, neither for TCP nor for UDP. No port is given twice by one process, or by two
+// that live at the same time.
 func Free(n int) ([]int, error) {
 	mu.Lock()
 	defer mu.Unlock()
 	var ports []int
-	for range highest - lowest {
-		port := lowest + rand.IntN(highest-lowest)
-		if given[port] || used(port) != nil {
-			continue
+	for ; len(ports) < n; next++ {
+		if next%blockSize == 0 && !takeBlock() {
+			return nil, fmt.Errorf("porttest: no %d free ports between %d and %d on 127.0.0.1", n, lowest, highest)
 		}
-		given[port] = true
-		if ports = append(ports, port); len(ports) == n {
-			return ports, nil
+		if used(next) == nil {
+			ports = append(ports, next)
 		}
 	}
-	return nil, fmt.Errorf("porttest: no %d free ports between %d and %d on 127.0.0.1", n, lowest, highest)
+	return ports, nil
+}
+
+func takeBlock() bool {
+	for _, block := range rand.Perm((highest - lowest) / blockSize) {
+		first := lowest + block*blockSize
+		if l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", first)); err == nil {
+			blocks, next = append(blocks, l), first+1
+			return true
+		}
+	}
+	return false
 }
 
 // Addr is one of Free, with its host.

@@ -34,3 +34,15 @@ func TestNoPortIsGivenTwiceOrToConnections(t *testing.T) {
 		t.Errorf("%s is listened on, and counts as free", addr)
 	}
 }
+
+func TestTheBlockOfAPortIsHeldAgainstOtherProcesses(t *testing.T) {
+	ports, err := Free(2 * blockSize)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, port := range ports {
+		if first := port / blockSize * blockSize; port == first || used(first) == nil {
+			t.Fatalf("port %d was given, and %d is not held", port, first)
+		}
+	}
+}
