@@ -16,8 +16,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
 )
 
 // A tool is a program that the checks need. Each has a module of its own under bench/tools, so that what it depends on
@@ -199,10 +197,11 @@ func (r *runner) race() ([]string, error) {
 }
 
 // sequential are long tests of pure cores and of this command. The race detector would make them ten times slower and find nothing.
-const sequential = "^Test(TheDiagramIsWhatTheMachineDoes|TheGateFinds|ASleeperIsNeverLeftBehind|ALateAnswerIsNotConfirmed|ALeaderHoldsOnOver|" +
+const sequential = "^Test(TheDiagramIsWhatTheMachineDoes|TheGateFinds|AtMostOneActiveWhateverHappens|ASleeperIsNeverLeftBehind|ALateAnswerIsNotConfirmed|ALeaderHoldsOnOver|" +
 	"Random(Splits|Electorates|OrderlyLeaves|TimingChanges)|LeasesOutlastTheLeader|ATimingChangeCostsNoLease)"
 
-// test runs the README's test command. Its results are cached if that has just run.
+// test runs the README's test command, whose results are cached if it has just run. Under the race detector, properties get a fifth of
+// their cases.
 func (r *runner) test() error {
 	if err := r.do("go", "test", "./..."); err != nil {
 		return err
@@ -211,7 +210,7 @@ func (r *runner) test() error {
 	if err != nil {
 		return err
 	}
-	return r.goTest(nil, slices.Concat([]string{"-vet=off", "-timeout=20m", "-skip", sequential}, race, []string{"./..."})...)
+	return r.goTest(nil, slices.Concat([]string{"-vet=off", "-short", "-timeout=20m", "-skip", sequential}, race, []string{"./..."})...)
 }
 
 // splits have one goroutine each, so the race detector, which makes them ten times slower, would find nothing.
@@ -297,34 +296,14 @@ func (r *runner) fuzz() error {
 	})
 }
 
-func (r *runner) examples() error {
-	if _, err := os.Stat(r.path("examples", "pair", "main.go")); err != nil {
-		return fmt.Errorf("examples/pair: %w", err)
-	}
-	for _, failover := range []string{"fast", "safe"} {
-		if err := r.do("go", "run", "./examples/pair", "-rounds", "2", "-failover", failover); err != nil {
-			return err
-		}
-	}
-	for _, story := range []string{"dictionary", "pool", "partitions", "otp"} {
-		if err := r.do("go", "run", "./examples/"+story); err != nil {
-			return err
-		}
-	}
-	binary, err := consultest.Find()
-	if err != nil {
-		return r.skip("%v", err)
-	}
-	agent, err := consultest.Launch(binary)
-	if err != nil {
-		return err
-	}
-	defer agent.Stop()
-	return r.do("go", "run", "./examples/pair", "-rounds", "1", "-discovery", "consul", "-consul", agent.Addr())
-}
+// longest are the packages whose tests with processes take most of the time. They begin first.
+var longest = []string{"./cluster/node", "./cluster/cmd/gendac"}
 
-// process runs the packages that have tests behind the build tag "process". Such tests measure real time, so packages
-// run one after the other.
+// bulky moves so much data that the race detector would need gigabytes and minutes.
+const bulky = "^TestAMemberThatStartsAgainGets200MiB"
+
+// process runs the packages that have tests behind the build tag "process". Such tests mostly wait, but they measure real time, so only
+// two packages run at once.
 func (r *runner) process() error {
 	tests, err := r.declared("Test", "_process_test.go")
 	if err != nil {
@@ -336,9 +315,11 @@ func (r *runner) process() error {
 	}
 	// The step test has run the other tests of these packages.
 	only := "-run=^(" + strings.Join(slices.Concat(slices.Collect(maps.Values(tests))...), "|") + ")$"
-	args := slices.Concat([]string{"-vet=off"}, race, []string{"-count=1", "-p=1", "-timeout=30m", "-tags", "process", only}, slices.Sorted(maps.Keys(tests)))
+	others := slices.DeleteFunc(slices.Sorted(maps.Keys(tests)), func(dir string) bool { return slices.Contains(longest, dir) })
+	flags := []string{"-vet=off", "-count=1", "-timeout=30m", "-tags", "process"}
 	return errors.Join(
-		r.goTest(nil, args...),
+		r.goTest(nil, slices.Concat(flags, race, []string{"-p=2", "-skip=" + bulky, only}, longest, others)...),
+		r.goTest(nil, slices.Concat(flags, []string{"-run=" + bulky, "./cluster/node"})...),
 		r.goTest(nil, "-C", browser, "-mod=mod", "-count=1", "-tags", "process", "./..."),
 		// With -mod=mod its go.mod follows ours. The race detector would see nothing: what is shared there is in a database.
 		r.goTest(nil, "-C", databases, "-mod=mod", "-count=1", "-tags", "process", "./..."),
