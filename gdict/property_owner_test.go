@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 // TestOwnersFollowAMap holds two dictionaries, of which one is now and then replaced by a snapshot of the other, to a

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/lease"
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 // changes are the events of changes of the configuration, beside those of one epoch.

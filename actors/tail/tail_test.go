@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 // TestTheLatestLinesAreKept: whatever is added, the rest of a text is there, within the bound, and its numbers say what is missing.

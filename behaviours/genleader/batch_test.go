@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 // TestABatchIsReadAsItWasWritten, by hand and by protobuf.

@@ -8,6 +8,8 @@ import (
 
 	"go.uber.org/goleak"
 	"pgregory.net/rapid"
+
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

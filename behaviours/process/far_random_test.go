@@ -9,6 +9,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/gendac/gendac/behaviours/process"
+	_ "github.com/gendac/gendac/bench/seeded"
 	"pgregory.net/rapid"
 )
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/process"
+	_ "github.com/gendac/gendac/bench/seeded"
 	"pgregory.net/rapid"
 )
 

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/gendac/gendac/behaviours/genleader/disk"
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 func TestNamesOnDiskFitAndDiffer(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	_ "github.com/gendac/gendac/bench/seeded"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"

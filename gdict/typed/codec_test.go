@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
+	_ "github.com/gendac/gendac/bench/seeded"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/internal/wire"
 )

@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/gendac/gendac/actors/app/fence"
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 func TestOnlyTheNewestEpochReplacesAFile(t *testing.T) {

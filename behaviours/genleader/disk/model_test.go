@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 // TestStoreAgainstModel does what members do, in any order, and opens the directory again now and then, also in the middle

@@ -8,6 +8,8 @@ import (
 
 	"go.yaml.in/yaml/v4"
 	"pgregory.net/rapid"
+
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 // TestYAMLSaysWhatJSONSays: a text that looks like a number or like true stays a text, and the elements of a list make one list.

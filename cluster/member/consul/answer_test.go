@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/consul/api"
 	"pgregory.net/rapid"
 
+	_ "github.com/gendac/gendac/bench/seeded"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/membertest"
 )

@@ -9,6 +9,8 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 	"pgregory.net/rapid"
+
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 // TestTranscripts plays acts, one per line as "MS member/pid epoch start n left_ms", and shows what the judge made of them.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app/fence/actorfence"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 type charge struct{ what string }

@@ -8,6 +8,8 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
+
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 // TestTheLogKnowsItsBytes: whatever is appended, overwritten by a later leader, cut or replaced, what the log says of its
