@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/health"
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 type (
@@ -49,7 +50,7 @@ type origin struct {
 
 // instanceProps are for all instances: each one's own would cost memory for as long as it runs. So would the array that protoactor's
 // default queue keeps for messages.
-var instanceProps = actor.PropsFromProducer(func() actor.Actor { return &instance{} }, actor.WithMailbox(actor.UnboundedLockfree()))
+var instanceProps = actor.PropsFromProducer(func() actor.Actor { return &instance{} }, actor.WithMailbox(actor.UnboundedLockfree()), process.WithLargeStack())
 
 // An instance is the actor round one value of the application. The user's callbacks run in it, and may block it. The application may answer
 // calls later.

@@ -45,7 +45,7 @@ func (s *slot) stateKey() string { return s.unit.keys.state(s.key) }
 func (s *slot) wake() {
 	if !s.busy && !s.closed {
 		s.busy = true
-		go s.work()
+		go s.begin()
 	}
 }
 
@@ -85,6 +85,18 @@ const (
 	save
 	passivate
 )
+
+// begin grows the stack of a new goroutine while that is cheap. In the middle of a call, the runtime would have to move a dozen frames.
+func (s *slot) begin() {
+	grow(0)
+	s.work()
+}
+
+//go:noinline
+func grow(i int) byte {
+	var frame [8 << 10]byte
+	return frame[i]
+}
 
 func (s *slot) work() {
 	for {

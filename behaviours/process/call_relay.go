@@ -30,9 +30,10 @@ type relay struct {
 	probes bool // it is an inspection
 	open   atomic.Bool
 
-	mu    sync.Mutex
-	timer *time.Timer
-	left  time.Duration // how long it waits, from when timer was made
+	mu      sync.Mutex
+	timer   *time.Timer
+	left    time.Duration // how long it waits, from when timer was made
+	watches bool
 }
 
 var (
@@ -73,7 +74,7 @@ func (r *relay) watch() {
 	if !r.open.Load() {
 		return
 	}
-	r.timer = time.AfterFunc(r.left-watchAfter, r.expire)
+	r.timer, r.watches = time.AfterFunc(r.left-watchAfter, r.expire), true
 	r.proc.SendSystemMessage(r.to, &actor.Watch{Watcher: r.me})
 	if !r.probes {
 		follow(r.to, r.proc, r.me, r.from())
@@ -94,9 +95,12 @@ func (r *relay) close() bool {
 	r.waiter.closed(r)
 	r.mu.Lock()
 	r.timer.Stop()
+	watches := r.watches
 	r.mu.Unlock()
 	if r.proc != nil {
 		r.plane.system.ProcessRegistry.Remove(r.me)
+	}
+	if watches {
 		r.proc.SendSystemMessage(r.to, &actor.Unwatch{Watcher: r.me})
 	}
 	return true
