@@ -5,13 +5,16 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -42,15 +45,49 @@ func counters(stored bool) func() app.App {
 	return entity.App(genserver.Props(func() genserver.Server { return &counter{stored: stored} }), entity.Config{Idle: time.Hour, Max: *idle + *keys})
 }
 
+// An echoer answers calls itself. It shows what the way to a unit costs without entities.
+type echoer struct{ app.Defaults }
+
+func (echoer) Start(*app.Context, app.Start) error { return nil }
+
+func (echoer) Receive(_ *app.Context, msg any) {
+	if call, is := msg.(*process.Request); is {
+		process.Respond(call.From, call.Body, nil)
+	}
+}
+
+// callEcho calls the unit that a key would belong to.
+func callEcho(n *node.Node) operation {
+	var targets sync.Map
+	return func(key string, within time.Duration) error {
+		unit := entity.Unit("echoes", key, *copies)
+		target, known := targets.Load(unit)
+		if !known {
+			found, err := n.Active(unit)
+			if err != nil {
+				return err
+			}
+			target, _ = targets.LoadOrStore(unit, found)
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), within)
+		defer cancel()
+		_, err := active.Call[*wrapperspb.Int64Value](ctx, target.(*active.Target), wrapperspb.Int64(1))
+		return err
+	}
+}
+
 func specification(addrs []string) (*spec.Spec, error) {
 	var members []string
 	for i, addr := range addrs {
 		members = append(members, fmt.Sprintf("m%d: {addr: %q}", i+1, addr))
 	}
-	text := fmt.Sprintf("cluster: bench\nmembers: {%s}\napplications: {counter: {}, account: {}}\n", strings.Join(members, ", "))
+	text := fmt.Sprintf("cluster: bench\nmembers: {%s}\napplications: {counter: {}, account: {}, echo: {}}\n", strings.Join(members, ", "))
 	text += fmt.Sprintf("groups: [{name: counters, copies: %d, run: [counter]}", *copies)
 	if strings.Contains(*only, "state") {
 		text += fmt.Sprintf(", {name: accounts, copies: %d, run: [account]}", *copies)
+	}
+	if strings.Contains(*only, "units") {
+		text += fmt.Sprintf(", {name: echoes, copies: %d, run: [echo]}", *copies)
 	}
 	if text += "]\n"; *lease > 0 {
 		text += fmt.Sprintf("timing: {lease: %v, start_after: %v}\n", *lease, *lease*13/10)
@@ -65,7 +102,8 @@ func startGendac(ctx context.Context, number int, dir string, addrs []string) (m
 	}
 	name := fmt.Sprint("m", number+1)
 	n, err := node.Start(node.Config{
-		Name: name, Spec: what, DataDir: filepath.Join(dir, name), Apps: app.Registry{"counter": counters(false), "account": counters(true)},
+		Name: name, Spec: what, DataDir: filepath.Join(dir, name),
+		Apps: app.Registry{"counter": counters(false), "account": counters(true), "echo": func() app.App { return echoer{} }},
 	})
 	if err != nil {
 		return nil, err
@@ -89,7 +127,7 @@ func startGendac(ctx context.Context, number int, dir string, addrs []string) (m
 		}
 	}
 	return map[string]operation{
-		"calls": call(entity.In("counters", n.Active)), "deposits": call(entity.In("accounts", n.Active)),
+		"calls": call(entity.In("counters", n.Active)), "deposits": call(entity.In("accounts", n.Active)), "echoes": callEcho(n),
 		"writes": func(key string, within time.Duration) error {
 			ctx, cancel := context.WithTimeout(context.Background(), within)
 			defer cancel()

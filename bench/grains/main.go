@@ -20,7 +20,7 @@ import (
 )
 
 var (
-	only    = flag.String("only", "calls,state,kill,idle", "what is measured")
+	only    = flag.String("only", "calls,units,state,kill,idle", "what is measured")
 	callers = flag.Int("callers", 64, "concurrent callers")
 	keys    = flag.Int("keys", 10_000, "keys that are called")
 	copies  = flag.Int("copies", 64, "copies of gendac's group")
@@ -47,15 +47,15 @@ func main() {
 func measure() error {
 	wanted := strings.Split(*only, ",")
 	for _, what := range wanted {
-		if !slices.Contains([]string{"calls", "state", "kill", "idle"}, what) {
-			return fmt.Errorf("-only: %q: give calls, state, kill or idle", what)
+		if !slices.Contains([]string{"calls", "units", "state", "kill", "idle"}, what) {
+			return fmt.Errorf("-only: %q: give calls, units, state, kill or idle", what)
 		}
 	}
 	if min(*callers, *keys, *copies, *idle, *rounds) < 1 || *length <= 0 {
 		return errors.New("-callers, -keys, -copies, -idle, -rounds and -for must be positive")
 	}
 	has := func(what string) bool { return slices.Contains(wanted, what) }
-	if has("calls") || has("state") || has("kill") {
+	if has("calls") || has("units") || has("state") || has("kill") {
 		if err := compare(has); err != nil {
 			return err
 		}
@@ -89,6 +89,11 @@ func compare(has func(string) bool) error {
 	}
 	if has("calls") {
 		if err := rates("calls without state", load{"entities", ours, "calls"}, load{"grains", theirs, "calls"}); err != nil {
+			return err
+		}
+	}
+	if has("units") {
+		if err := rates("calls that the unit answers itself", load{"units", ours, "echoes"}, load{"grains", theirs, "calls"}); err != nil {
 			return err
 		}
 	}
