@@ -15,9 +15,24 @@ import (
 // Explain says why a unit is where it is, on any member: a new planner is told what the member knows. False means that there is no such
 // unit. The changes must have every record. It costs time in the number of units and reports, so it is for people and not for loops.
 func Explain(s *store.Specification, view genleader.View, records store.Changes, unit model.Unit, now time.Time) (model.Explanation, bool) {
-	told, known := informed(s, view, records, now).plan.Explain(unit, now)
-	told.Leads = view.Phase == genleader.Leading
+	l, leads := informed(s, view, records, now), view.Phase == genleader.Leading
+	if m := records.Membership; !leads && m != nil && !m.Seen.IsZero() {
+		l.assumeExpired(m.Seen.Add(s.Spec.Timing.StartAfter.Std()), now)
+	}
+	told, known := l.plan.Explain(unit, now)
+	told.Leads = leads
 	return told, known
+}
+
+// assumeExpired is for a follower, which does not know when leases end: those of members that were published as silent are over by then.
+func (l *leader) assumeExpired(by, now time.Time) {
+	if now.Before(by) {
+		return
+	}
+	for i := range l.facts.Members {
+		l.facts.Members[i].SafeAt = by
+	}
+	l.plan.Members(l.facts)
 }
 
 // A Supposition is what may happen.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/model"
@@ -56,6 +57,7 @@ type Published struct {
 	Membership
 	Value string // as it is stored
 	Rev   uint64
+	Seen  time.Time // when this member has read it
 }
 
 // Empty says whether nothing has changed.
@@ -100,7 +102,7 @@ func (c *Changes) add(ev gdict.Event) error {
 		return err
 	case ev.Key == membershipKey:
 		m, err := decode[Membership](ev) // an unreadable one reads as empty, and the leader writes it again
-		c.Membership = &Published{Membership: m, Value: string(ev.Value), Rev: ev.Rev}
+		c.Membership = &Published{Membership: m, Value: string(ev.Value), Rev: ev.Rev, Seen: time.Now()}
 		return err
 	case ev.Key == epochsKey && !ev.Erased:
 		highest, err := decode[uint64](ev)
