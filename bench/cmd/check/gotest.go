@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -64,7 +65,9 @@ func summarize(events io.Reader, out io.Writer) (skipped []string, err error) {
 				}
 			}
 		case e.Action == "pass", e.Action == "skip" && strings.HasPrefix(e.Test, "Fuzz"): // a fuzz target skips inputs
-			delete(unpassed, name)
+			if !bytes.Contains(unpassed[name], []byte("DATA RACE")) { // which may be that of a test beside it
+				delete(unpassed, name)
+			}
 			if e.Elapsed >= slowTest && !strings.Contains(e.Test, "/") {
 				fmt.Fprintf(out, "   %4.0fs %s\n", e.Elapsed, e.Test)
 			}

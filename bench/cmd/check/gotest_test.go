@@ -30,3 +30,12 @@ func TestASkippedTestFailsInCIAndOnlyFailuresAreShown(t *testing.T) {
 		}
 	}
 }
+
+func TestARaceIsShownAlsoUnderATestThatPasses(t *testing.T) {
+	const events = `{"Action": "output", "Package": "m", "Test": "TestPass", "Output": "WARNING: DATA RACE\n"}
+		{"Action": "pass", "Package": "m", "Test": "TestPass"} {"Action": "fail", "Package": "m"}`
+	var out strings.Builder
+	if _, err := summarize(strings.NewReader(events), &out); err != nil || !strings.Contains(out.String(), "DATA RACE") {
+		t.Errorf("%v: %q", err, &out)
+	}
+}
