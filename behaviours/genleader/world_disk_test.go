@@ -191,8 +191,8 @@ func crashes(t *testing.T, seed uint64, size int) {
 				}
 			}
 		case 4:
-			for _, d := range w.disks {
-				d.delay = time.Duration(w.random(3)*w.random(40)) * time.Millisecond
+			for _, name := range w.names {
+				w.disks[name].delay = time.Duration(w.random(3)*w.random(40)) * time.Millisecond
 			}
 		default:
 			w.mischief()
