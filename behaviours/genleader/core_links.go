@@ -11,6 +11,10 @@ func (c *core) linkUp(who Member) {
 	if was, up := c.peers.links[who.Name]; up && was != who.Incarnation {
 		c.linkDown(Member{who.Name, was}, false)
 	}
+	if c.peers.links[who.Name] != who.Incarnation { // what waits to be sent, such as a grant, may be for an earlier process
+		delete(c.outbox.packets, who.Name)
+		delete(c.outbox.bare, who.Name)
+	}
 	c.peers.links[who.Name] = who.Incarnation
 	delete(c.peers.refused, who) // it lives after all
 	delete(c.peers.ended, who)

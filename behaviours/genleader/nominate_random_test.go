@@ -31,6 +31,9 @@ func TestRandomCandidates(t *testing.T) {
 	}
 }
 
+// In this run a paused leader wakes, grants two leases, and learns that both members have restarted before it has sent them.
+func TestAGrantIsNotSentToALaterProcess(t *testing.T) { changingCandidates(t, 366) }
+
 func changingCandidates(t *testing.T, seed uint64) {
 	t.Helper()
 	w := newWorld(seed, "a1", "b1", "c1", "d1", "e1", "f1")
