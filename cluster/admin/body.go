@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"sync/atomic"
+	"time"
 )
 
 // maxBodies is how many bytes the bodies of all requests under way may have.
@@ -27,6 +28,23 @@ func (b *bodies) metered(h http.Handler) http.Handler {
 		r.Body = m
 		h.ServeHTTP(w, r)
 	})
+}
+
+// skipWithin bounds the wait for the body of a request that is refused.
+const skipWithin = time.Second
+
+// skipBody lets a client finish sending. If its connection were closed first, it would see a broken pipe instead of the refusal, and could
+// not tell whether its order was carried out. Meanwhile the connection may lose its place to another.
+func skipBody(w http.ResponseWriter, r *http.Request) {
+	if r.ContentLength == 0 {
+		return
+	}
+	if guest := guestOf(r.Context()); guest != nil {
+		guest.setBusy(false)
+		defer guest.setBusy(true)
+	}
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(skipWithin)) // else the server's own holds
+	_, _ = io.CopyN(io.Discard, r.Body, maxMessage)
 }
 
 // A meter is the body of one request.

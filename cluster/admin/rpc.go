@@ -135,6 +135,7 @@ func rpcCode(status int) connect.Code {
 // deny refuses a request before it reaches a handler, in the form that its sender reads.
 func deny(w http.ResponseWriter, r *http.Request, err error) {
 	noteRefusal(r.Context(), wireError(err))
+	skipBody(w, r)
 	if len(r.URL.Path) < len(rpcPath) || r.URL.Path[:len(rpcPath)] != rpcPath {
 		refuse(w, err)
 		return
