@@ -201,7 +201,7 @@ func (d *Dict) OwnActor(ctx context.Context, system *actor.ActorSystem, pid *act
 		if _, err := d.Read(ctx, Linearizable); err != nil {
 			return Owner{}, fmt.Errorf("gdict: an owner for %v: %w", pid, err)
 		}
-		_, self = d.reaper.attached()
+		self = group.Member() // the behaviour may have yet to hear of that leader
 	}
 	d.reaper.mu.Lock()
 	d.reaper.actors++
