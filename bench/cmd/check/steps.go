@@ -196,9 +196,11 @@ func (r *runner) race() ([]string, error) {
 	return nil, r.skip("NO RACE DETECTOR: it needs a C compiler (%s). Debian: apt-get install gcc libc6-dev", strings.TrimSpace(cc))
 }
 
-// sequential are long tests of pure cores and of this command. The race detector would make them ten times slower and find nothing.
-const sequential = "^Test(TheDiagramIsWhatTheMachineDoes|TheGateFinds|AtMostOneActiveWhateverHappens|ASleeperIsNeverLeftBehind|ALateAnswerIsNotConfirmed|ALeaderHoldsOnOver|" +
-	"Random(Splits|Electorates|OrderlyLeaves|TimingChanges)|LeasesOutlastTheLeader|ATimingChangeCostsNoLease)"
+// unraced are long tests of pure cores and of this command, and sweeps of what shorter tests run too. The race detector would make them
+// ten times slower and find nothing new.
+const unraced = "^Test(Transcripts$|Scripts$|TheDiagramIsWhatTheMachineDoes|TheGateFinds|AtMostOneActiveWhateverHappens|TwoWishesEnd|" +
+	"ASleeperIsNeverLeftBehind|ALateAnswerIsNotConfirmed|ALeaderHoldsOnOver|Random(Splits|Electorates|OrderlyLeaves|TimingChanges|Crashes|Candidates)|" +
+	"LeasesOutlastTheLeader|ATimingChangeCostsNoLease|WhatEntriesCountCovers|AVirtualLeaderGivesOut|AWishIsNeverHalfDone|ASpecificationIsNeverHalfApplied)"
 
 // test runs the README's test command, whose results are cached if it has just run. Under the race detector, properties get a fifth of
 // their cases.
@@ -210,7 +212,7 @@ func (r *runner) test() error {
 	if err != nil {
 		return err
 	}
-	return r.goTest(nil, slices.Concat([]string{"-vet=off", "-short", "-timeout=20m", "-skip", sequential}, race, []string{"./..."})...)
+	return r.goTest(nil, slices.Concat([]string{"-vet=off", "-short", "-timeout=20m", "-skip", unraced}, race, []string{"./..."})...)
 }
 
 // splits have one goroutine each, so the race detector, which makes them ten times slower, would find nothing.
