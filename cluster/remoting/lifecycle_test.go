@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -195,9 +196,14 @@ func TestRestartIsANewPeer(t *testing.T) {
 	again.await(t, "up a")
 	a.awaitCount(t, "up b", 2)
 	a.await(t, "down b refused=true bye=false")
-	say(t, again, "a", "I am new")
-	a.await(t, "b: I am new")
-	notes := a.notes()
+	// With the old session, a may drop a connection that has reached the new process already. Until that is replaced, a message can be lost.
+	eventually(t, "a hears the new process", func() bool {
+		if err := again.Send("a", "say", []byte("I am new")); err != nil && !errors.Is(err, ErrNoLink) {
+			t.Fatal(err)
+		}
+		return slices.Contains(a.notes(), "b: I am new")
+	})
+	notes := slices.Compact(a.notes())
 	if want := []string{"up b", "down b refused=true bye=false", "up b", "b: I am new"}; strings.Join(notes, ";") != strings.Join(want, ";") {
 		t.Fatalf("a was told %q, want %q", notes, want)
 	}
