@@ -36,7 +36,7 @@ func TestADictionaryOfOnesOwnFromBeginningToEnd(t *testing.T) {
 	open("b1")
 	soon, cancel := context.WithTimeout(ctx, time.Second) // of which nothing may be used up before it is asked
 	defer cancel()
-	if _, err := dicts["a1"].Store(soon, "eur", nil); !errors.Is(err, genleader.ErrNoLeader) {
+	if _, err := dicts["a1"].Store(soon, "eur", nil); !errors.Is(err, genleader.ErrNoLeader) && !errors.Is(err, genleader.ErrUncertain) {
 		t.Errorf("before all have opened it: %v", err)
 	}
 	open("w1")

@@ -126,7 +126,8 @@ func TestARestoreBringsBackTheWholeCluster(t *testing.T) {
 			})
 			soon, cancel := context.WithTimeout(ctx, 2*next.Timing.Election.Std())
 			defer cancel()
-			if _, err := c.nodes["b1"].Dict().Store(soon, "later", nil); !errors.Is(err, genleader.ErrNoLeader) {
+			// A busy member may be unable to say in time that nothing was done. checkRestored finds that out.
+			if _, err := c.nodes["b1"].Dict().Store(soon, "later", nil); !errors.Is(err, genleader.ErrNoLeader) && !errors.Is(err, genleader.ErrUncertain) {
 				t.Fatalf("a write before all are present: %v", err)
 			}
 			w1 := c.nodes["w1"]
