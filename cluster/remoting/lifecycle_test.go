@@ -203,7 +203,7 @@ func TestRestartIsANewPeer(t *testing.T) {
 		}
 		return slices.Contains(a.notes(), "b: I am new")
 	})
-	notes := slices.Compact(a.notes())
+	notes := slices.CompactFunc(a.notes(), func(x, y string) bool { return x == y && x == "b: I am new" })
 	if want := []string{"up b", "down b refused=true bye=false", "up b", "b: I am new"}; strings.Join(notes, ";") != strings.Join(want, ";") {
 		t.Fatalf("a was told %q, want %q", notes, want)
 	}
