@@ -383,7 +383,7 @@ func (c *hubCore) keepSendingHeartbeats() {
 	}
 }
 
-// turns is in how many rounds each link gets one heartbeat.
+// turns is the number of rounds between two heartbeats of a link.
 func (c *hubCore) turns(links int) int {
 	for _, o := range c.open {
 		if o.mayHibernate {

@@ -79,8 +79,8 @@ func (it item) isFrame() bool { return it.from != nil }
 
 // An arrival says that a direction has something to deliver then.
 type arrival struct {
-	after  time.Duration // the beginning of the run
-	number uint64        // orders those of one instant
+	after  time.Duration // since the run began
+	number uint64        // orders arrivals of the same instant
 	route  *route
 }
 

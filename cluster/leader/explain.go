@@ -24,7 +24,7 @@ func Explain(s *store.Specification, view genleader.View, records store.Changes,
 	return told, known
 }
 
-// assumeExpired is for a follower, which does not know when leases end: those of members that were published as silent are over by then.
+// assumeExpired treats the leases of silent members as expired from a given time on. A follower does not know when they really end.
 func (l *leader) assumeExpired(by, now time.Time) {
 	if now.Before(by) {
 		return

@@ -248,7 +248,8 @@ func (t *turn) runsAgain() {
 	t.down = nil
 }
 
-// kindAfter says how the unit comes to another member. One that has stopped, and has yet to answer a new leader, was not lost.
+// kindAfter tells a failover from a takeover. A member does not count as lost if it has reported its stop and a new leader still waits for
+// its first answer.
 func (t *turn) kindAfter(last *model.Activation) app.Kind {
 	m := t.members[last.Member]
 	if awaited := m.State == model.Suspect && t.clock.Before(m.Expected); t.gone(last.Member) && (!awaited || !t.ended(last)) {
