@@ -1,6 +1,8 @@
 package active
 
 import (
+	"context"
+	"errors"
 	"strconv"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -68,6 +70,10 @@ func refuse(door *actor.PID, msg any) {
 
 // SendUserMessage implements actor.Process.
 func (d *door) SendUserMessage(me *actor.PID, envelope any) {
+	if call, is := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); is && call.Body == (knock{}) {
+		process.Respond(call.From, nil, nil)
+		return
+	}
 	d.proc.SendUserMessage(d.to, &Message{role: d.role, door: me, envelope: envelope})
 }
 
@@ -76,3 +82,19 @@ func (d *door) SendSystemMessage(_ *actor.PID, msg any) { d.proc.SendSystemMessa
 
 // Stop implements actor.Process. Nobody stops an application through its door.
 func (d *door) Stop(*actor.PID) {}
+
+// A knock asks a door of another member whether it is there. The instance does not see it.
+type knock struct{}
+
+const knockName = "active.knock"
+
+// Carried implements process.Carried.
+func (knock) Carried() (as string, body any) { return knockName, nil }
+
+func init() { process.CarryAs(knockName, func(any) any { return knock{} }) }
+
+// opens says whether a door of another member is open. A release that knows no knock refuses it, but only once it has found the door.
+func opens(ctx context.Context, system *actor.ActorSystem, door *actor.PID) bool {
+	_, err := process.Call[any](ctx, system, door, knock{})
+	return err == nil || errors.Is(err, process.ErrUnsupported)
+}

@@ -35,8 +35,9 @@ func (all *Routers) Close() {
 // of this package: any Proto.Actor code can send to it, and process.Call calls through it. All calls of Router for one instance return the
 // same PID. It ends with the member.
 //
-// While nobody is active, it keeps 1,024 messages, each for process.DefaultTimeout at most. What does not arrive becomes a dead letter. A call
-// that comes at the moment at which the role ends may fail with process.ErrNoProc: it was not handled, and may be repeated.
+// While nobody is active, or the chosen member has not begun to start, it keeps 1,024 messages, each for process.DefaultTimeout at most. What
+// does not arrive becomes a dead letter. A call that comes at the moment at which the role ends may fail with process.ErrNoProc: it was not
+// handled, and may be repeated.
 func (t *Target) Router() *actor.PID {
 	all := t.routers
 	all.mu.Lock()
@@ -67,11 +68,13 @@ type router struct {
 	stop   func()
 	work   sync.WaitGroup // what goes on beside its senders
 
-	mu      sync.Mutex
-	over    bool
-	at      location   // where the latest message went
-	door    *actor.PID // the PID of that location, kept to save allocations
-	waiting []waiting  // in order; someone passes them on until there are none
+	mu       sync.Mutex
+	over     bool
+	at       location   // where the latest message went
+	door     *actor.PID // the PID of that location, kept to save allocations
+	open     location   // the latest on another member whose door counts as open
+	waiting  []waiting  // in order
+	draining bool       // someone passes them on until there are none
 }
 
 type waiting struct {
@@ -88,12 +91,19 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 	if !r.over && len(r.waiting) == 0 && r.pass(envelope) {
 		return
 	}
+	if len(r.waiting) == maxWaiting { // a burst does not wait for the knock: a door is nearly always open
+		r.open, _ = r.target.locate()
+		if r.flush() && r.pass(envelope) {
+			return
+		}
+	}
 	if r.over || len(r.waiting) == maxWaiting {
 		r.target.system.DeadLetter.SendUserMessage(me, envelope)
 		return
 	}
 	r.waiting = append(r.waiting, waiting{envelope, time.Now()})
-	if len(r.waiting) == 1 {
+	if !r.draining {
+		r.draining = true
 		r.work.Go(r.drain)
 	}
 }
@@ -101,15 +111,49 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 // drain passes on what waits, until nothing does.
 func (r *router) drain() {
 	for again := r.target.retries(); again.wait(r.life); {
+		r.knock(again.changed)
 		if r.drained() {
 			return
 		}
 	}
 }
 
+// knock finds out whether the door of an activation on another member is open. That member may learn of its activation later than this one,
+// and a plain message, unlike a call, cannot be sent again. The knock ends with the patience of the oldest message, or when changed is closed.
+func (r *router) knock(changed <-chan struct{}) {
+	at, ok := r.target.locate()
+	door := r.target.doorAt(at)
+	r.mu.Lock()
+	if !ok || at == r.open || len(r.waiting) == 0 || process.IsLocal(r.target.system, door) {
+		r.mu.Unlock()
+		return
+	}
+	ctx, cancel := context.WithDeadline(r.life, r.waiting[0].since.Add(process.DefaultTimeout))
+	r.mu.Unlock()
+	defer cancel()
+	r.work.Go(func() {
+		select {
+		case <-changed:
+			cancel()
+		case <-ctx.Done():
+		}
+	})
+	if opens(ctx, r.target.system, door) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.open = at
+	}
+}
+
 func (r *router) drained() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.draining = !r.flush()
+	return !r.draining
+}
+
+// flush passes on what it can, and says whether nothing waits any more. It is called with mu held.
+func (r *router) flush() bool {
 	for len(r.waiting) > 0 {
 		next := r.waiting[0]
 		if !r.pass(next.envelope) {
@@ -136,7 +180,7 @@ func (r *router) end() {
 	}
 }
 
-// pass sends a message to the present activation, and says whether there is one. It is called with mu held.
+// pass sends a message to the present activation, and says whether there is one with an open door. It is called with mu held.
 func (r *router) pass(envelope any) bool {
 	at, ok := r.target.locate()
 	if !ok {
@@ -146,12 +190,17 @@ func (r *router) pass(envelope any) bool {
 		r.at, r.door = at, r.target.doorAt(at)
 	}
 	system, pid := r.target.system, r.door
-	if call, is := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); is && !process.IsLocal(system, pid) {
-		r.work.Go(func() { // a request does not cross members by itself
-			answer, err := Call[any](r.life, r.target, call.Body)
-			process.Respond(call.From, answer, err)
-		})
-		return true
+	if !process.IsLocal(system, pid) {
+		if call, is := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); is {
+			r.work.Go(func() { // a request does not cross members by itself
+				answer, err := Call[any](r.life, r.target, call.Body)
+				process.Respond(call.From, answer, err)
+			})
+			return true
+		}
+		if at != r.open {
+			return false
+		}
 	}
 	proc, lives := system.ProcessRegistry.Get(pid)
 	if lives {
