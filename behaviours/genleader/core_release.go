@@ -2,6 +2,8 @@ package genleader
 
 import (
 	"slices"
+
+	"go.etcd.io/raft/v3/raftpb"
 )
 
 // A process that keeps its state in memory does not come back: its successor is a new voter. If it leaves and keeps its
@@ -93,9 +95,20 @@ func (c *core) pumpRelease() {
 // votesForNothing says whether nobody needs this member's release: it keeps its vote and its state on disk, has neither,
 // has no vote and gets none, or is a group of its own.
 func (c *core) votesForNothing() bool {
-	voter := slices.Contains(c.members.conf.GetVoters(), c.id)
-	return c.durable || c.node == nil || !voter && !slices.Contains(c.candidates, c.self.Name) ||
-		len(c.candidates) == 1 && len(c.members.names) == 1
+	if c.durable || c.node == nil || len(c.candidates) == 1 && len(c.members.names) == 1 {
+		return true
+	}
+	return !slices.Contains(c.members.conf.GetVoters(), c.id) && !slices.Contains(c.candidates, c.self.Name) && !c.promotionPending()
+}
+
+// promotionPending says whether the log has a change that makes this member a voter, and that is not applied yet. A leader with another
+// list of candidates has proposed it, and any later leader may commit it.
+func (c *core) promotionPending() bool {
+	return c.mayHoldChange(func(cc *raftpb.ConfChangeV2) bool {
+		return slices.ContainsFunc(cc.GetChanges(), func(s *raftpb.ConfChangeSingle) bool {
+			return s.GetType() == raftpb.ConfChangeAddNode && s.GetNodeId() == c.id
+		})
+	})
 }
 
 // tellLeader acknowledges without having been asked, so that the leader hears of a change of mind at once.

@@ -34,6 +34,9 @@ func TestRandomCandidates(t *testing.T) {
 // In this run a paused leader wakes, grants two leases, and learns that both members have restarted before it has sent them.
 func TestAGrantIsNotSentToALaterProcess(t *testing.T) { changingCandidates(t, 366) }
 
+// In this run a learner that is no candidate by its own list is told to leave, while its promotion is in the log and nobody leads.
+func TestALearnerStaysWhileItsPromotionIsPending(t *testing.T) { changingCandidates(t, 499) }
+
 func changingCandidates(t *testing.T, seed uint64) {
 	t.Helper()
 	w := newWorld(seed, "a1", "b1", "c1", "d1", "e1", "f1")
