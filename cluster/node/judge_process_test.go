@@ -46,14 +46,20 @@ func spells(acts []act) []spell {
 	slices.SortStableFunc(acts, func(a, b act) int { return cmp.Compare(a.At, b.At) })
 	var all []spell
 	for _, a := range acts {
-		if n := len(all); n == 0 || all[n-1].PID != a.PID || all[n-1].Epoch != a.Epoch || all[n-1].Member != a.Member {
-			all = append(all, spell{act: a, last: a.At})
-		}
-		s := &all[len(all)-1]
-		s.silence = max(s.silence, a.At-s.last)
-		s.acts, s.last, s.until = s.acts+1, a.At, max(s.until, a.Until)
-		s.overdue = max(s.overdue, a.At-a.Until)
+		all = extended(all, a)
 	}
+	return all
+}
+
+// extended adds an act that is no earlier than any other.
+func extended(all []spell, a act) []spell {
+	if n := len(all); n == 0 || all[n-1].PID != a.PID || all[n-1].Epoch != a.Epoch || all[n-1].Member != a.Member {
+		all = append(all, spell{act: a, last: a.At})
+	}
+	s := &all[len(all)-1]
+	s.silence = max(s.silence, a.At-s.last)
+	s.acts, s.last, s.until = s.acts+1, a.At, max(s.until, a.Until)
+	s.overdue = max(s.overdue, a.At-a.Until)
 	return all
 }
 
@@ -85,6 +91,7 @@ type judge struct {
 
 	mu   sync.Mutex
 	acts []act
+	all  []spell // of acts; nil since one came out of order. Tests ask every few milliseconds, too often to sort all acts
 }
 
 func newJudge(t *testing.T, conn *net.UDPConn) *judge {
@@ -110,16 +117,28 @@ func (j *judge) listen() {
 		if err := json.Unmarshal(buf[:n], &a); err != nil {
 			panic(fmt.Sprintf("%q: %v", buf[:n], err))
 		}
-		j.mu.Lock()
-		j.acts = append(j.acts, a)
-		j.mu.Unlock()
+		j.hear(a)
+	}
+}
+
+func (j *judge) hear(a act) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.acts = append(j.acts, a)
+	if n := len(j.all); n > 0 && a.At >= j.all[n-1].last {
+		j.all = extended(j.all, a)
+	} else {
+		j.all = nil
 	}
 }
 
 func (j *judge) spells() []spell {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return spells(j.acts)
+	if j.all == nil {
+		j.all = spells(j.acts)
+	}
+	return slices.Clone(j.all)
 }
 
 // holds is the latest spell, zero before the first act.
@@ -135,7 +154,7 @@ func (j *judge) holds() spell {
 func (j *judge) begin() {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.acts = nil
+	j.acts, j.all = nil, nil
 }
 
 func TestTheJudgeSeesOverlaps(t *testing.T) {
@@ -159,7 +178,12 @@ func TestTheJudgeSeesOverlaps(t *testing.T) {
 		"later than its lease and margin":  {[]act{a("a", 1, 1, 9), a("a", 1, 400, 9)}, 1, false},
 		"later than its lease by a little": {[]act{a("a", 1, 10, 9)}, 1, true},
 	} {
-		all := spells(c.acts)
+		var j judge
+		var all []spell
+		for _, a := range c.acts {
+			j.hear(a)
+			all = j.spells()
+		}
 		if err := judged(all); len(all) != c.spells || (err == nil) != c.fine {
 			t.Errorf("%s: %d spells, %v", name, len(all), err)
 		}
