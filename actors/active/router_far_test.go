@@ -1,6 +1,7 @@
 package active_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -27,7 +28,7 @@ func (l link) deliver(to *process.Port, from string) {
 	}
 }
 
-// across runs f with a router on one member and the activations on another. These append the numbers that they are sent to got.
+// across runs f with a router on one member and the activations on another. Each activation appends the numbers it receives to got.
 func across(t *testing.T, f func(c *cluster, send func(from, to int), start func(epoch uint64), got *[]int)) {
 	t.Helper()
 	actorstest.Run(t, func(_ *testing.T, here *actor.ActorSystem) {
@@ -79,6 +80,35 @@ func TestARouterPassesOnABurstThatItCouldNotKeep(t *testing.T) {
 		actorstest.Sleep(time.Second)
 		if len(*got) != 3000 || !slices.IsSorted(*got) {
 			t.Errorf("%d of 3000 arrived; in order: %v", len(*got), slices.IsSorted(*got))
+		}
+	})
+}
+
+// An olderDoor refuses a knock as a member of an older release does, and keeps the numbers that it is sent.
+type olderDoor struct {
+	actor.Process
+	got *[]int
+}
+
+func (olderDoor) SendSystemMessage(*actor.PID, any) {}
+
+func (d olderDoor) SendUserMessage(_ *actor.PID, envelope any) {
+	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
+	case *process.Request:
+		process.Respond(msg.From, nil, fmt.Errorf("%w: envelope", process.ErrUnsupported))
+	case *wrapperspb.Int64Value:
+		*d.got = append(*d.got, int(msg.GetValue()))
+	}
+}
+
+func TestARouterReachesAMemberOfAnOlderRelease(t *testing.T) {
+	across(t, func(c *cluster, send func(from, to int), _ func(uint64), got *[]int) {
+		c.system.ProcessRegistry.Add(olderDoor{got: got}, active.ID("till/app", 1))
+		c.choose(&activation{epoch: 1})
+		send(0, 2)
+		actorstest.Sleep(time.Second)
+		if !slices.Equal(*got, []int{0, 1}) {
+			t.Errorf("arrived: %v", *got)
 		}
 	})
 }
