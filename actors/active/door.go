@@ -83,7 +83,7 @@ func (d *door) SendSystemMessage(_ *actor.PID, msg any) { d.proc.SendSystemMessa
 // Stop implements actor.Process. Nobody stops an application through its door.
 func (d *door) Stop(*actor.PID) {}
 
-// A knock asks a door of another member whether it is there. The instance does not see it.
+// A knock is a request that the door answers itself, to show that it is open. The instance does not see it.
 type knock struct{}
 
 const knockName = "active.knock"
@@ -93,7 +93,7 @@ func (knock) Carried() (as string, body any) { return knockName, nil }
 
 func init() { process.CarryAs(knockName, func(any) any { return knock{} }) }
 
-// opens says whether a door of another member is open. A release that knows no knock refuses it, but only once it has found the door.
+// opens says whether a door of another member is open. Older releases answer ErrUnsupported if it is, and ErrNoProc if it is not.
 func opens(ctx context.Context, system *actor.ActorSystem, door *actor.PID) bool {
 	_, err := process.Call[any](ctx, system, door, knock{})
 	return err == nil || errors.Is(err, process.ErrUnsupported)

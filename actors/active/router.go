@@ -72,9 +72,9 @@ type router struct {
 	over     bool
 	at       location   // where the latest message went
 	door     *actor.PID // the PID of that location, kept to save allocations
-	open     location   // the latest on another member whose door counts as open
+	open     location   // the latest remote door that counts as open
 	waiting  []waiting  // in order
-	draining bool       // someone passes them on until there are none
+	draining bool       // a goroutine runs drain
 }
 
 type waiting struct {
@@ -91,7 +91,7 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 	if !r.over && len(r.waiting) == 0 && r.pass(envelope) {
 		return
 	}
-	if len(r.waiting) == maxWaiting { // a burst does not wait for the knock: a door is nearly always open
+	if len(r.waiting) == maxWaiting { // no room to wait for the knock, so assume that the door is open
 		r.open, _ = r.target.locate()
 		if r.flush() && r.pass(envelope) {
 			return
@@ -119,7 +119,7 @@ func (r *router) drain() {
 }
 
 // knock finds out whether the door of an activation on another member is open. That member may learn of its activation later than this one,
-// and a plain message, unlike a call, cannot be sent again. The knock ends with the patience of the oldest message, or when changed is closed.
+// and a plain message, unlike a call, cannot be sent again. It gives up when the oldest message expires or changed is closed.
 func (r *router) knock(changed <-chan struct{}) {
 	at, ok := r.target.locate()
 	door := r.target.doorAt(at)

@@ -189,8 +189,8 @@ func (c *core) changesLater() bool {
 	return c.mayHoldChange(func(cc *raftpb.ConfChangeV2) bool { return !c.members.isChangeBack(cc) })
 }
 
-// mayHoldChange says whether the log may have such a change of the electorate that is not applied here.
-func (c *core) mayHoldChange(such func(*raftpb.ConfChangeV2) bool) bool {
+// mayHoldChange says whether the log may have an unapplied change of the electorate for which match is true.
+func (c *core) mayHoldChange(match func(*raftpb.ConfChangeV2) bool) bool {
 	last, err := c.log.LastIndex()
 	if err != nil || last != c.store.logEnd {
 		return true // it is not known yet what is being stored
@@ -204,6 +204,6 @@ func (c *core) mayHoldChange(such func(*raftpb.ConfChangeV2) bool) bool {
 			return false
 		}
 		cc := &raftpb.ConfChangeV2{}
-		return e.GetType() != raftpb.EntryConfChangeV2 || proto.Unmarshal(e.GetData(), cc) != nil || such(cc)
+		return e.GetType() != raftpb.EntryConfChangeV2 || proto.Unmarshal(e.GetData(), cc) != nil || match(cc)
 	})
 }

@@ -91,7 +91,7 @@ type judge struct {
 
 	mu   sync.Mutex
 	acts []act
-	all  []spell // of acts; nil since one came out of order. Tests ask every few milliseconds, too often to sort all acts
+	all  []spell // caches spells(acts), because tests poll it; an act that comes out of order resets it to nil
 }
 
 func newJudge(t *testing.T, conn *net.UDPConn) *judge {
