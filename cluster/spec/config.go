@@ -187,6 +187,7 @@ func (d *decoder) value(n *yaml.Node, field string, at *any) error {
 		inner := map[string]any{}
 		*at = inner
 		return d.entries(n, field, func(key, value *yaml.Node) error {
+			d.lintEntry(key, value, field)
 			var item any
 			err := d.decode(value, join(field, key.Value), reflect.ValueOf(&item).Elem())
 			inner[key.Value] = item

@@ -31,7 +31,8 @@ func (d Duration) String() string {
 // MarshalText writes what String returns.
 func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText accepts "never", days of 24 hours ("1d12h") and what time.ParseDuration accepts, except a number without a unit.
+// UnmarshalText accepts "never", days of 24 hours ("1d12h"), "min" and "sec" for m and s, and what time.ParseDuration accepts, except a
+// number without a unit.
 // A refusal is a *Error.
 func (d *Duration) UnmarshalText(text []byte) error {
 	if string(text) == "never" {
@@ -48,7 +49,18 @@ func (d *Duration) UnmarshalText(text []byte) error {
 
 var withDays = regexp.MustCompile(`^([\d.]+)d(\d.*[a-z])?$`)
 
+var unitWord = regexp.MustCompile(`[a-z]+`)
+
+// shortUnit returns the unit as time.ParseDuration knows it.
+func shortUnit(unit string) string {
+	if unit == "min" || unit == "sec" {
+		return unit[:1]
+	}
+	return unit
+}
+
 func parseDuration(text string) (time.Duration, bool) {
+	text = unitWord.ReplaceAllStringFunc(text, shortUnit)
 	parts := withDays.FindStringSubmatch(text)
 	if parts == nil {
 		d, err := time.ParseDuration(text)

@@ -5,20 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"reflect"
 	"strconv"
 	"strings"
 	"unicode"
 
 	"go.yaml.in/yaml/v4"
+	"go.yaml.in/yaml/v4/plugin/loaderlimits"
 )
 
 // Load reads, parses and validates the file at path. Its error names the file; it is a *fs.PathError or an *Error inside.
 func Load(path string) (*Spec, error) {
-	text, err := os.ReadFile(path)
+	text, err := ReadFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("spec: %w", err)
+		return nil, err
 	}
 	s, err := Parse(text)
 	if err != nil {
@@ -40,7 +40,7 @@ func MustLoad(path string) *Spec {
 func Parse(text []byte) (*Spec, error) {
 	s, d, err := decodeYAML(text)
 	if err != nil {
-		return nil, err
+		return nil, blameSpace(text, err)
 	}
 	if err = s.validateFile(); err == nil {
 		err = s.checkMemberAddresses()
@@ -49,7 +49,7 @@ func Parse(text []byte) (*Spec, error) {
 		if e, ok := errors.AsType[*Error](err); ok {
 			e.Line = d.line(e.Field)
 		}
-		return nil, err
+		return nil, blameSpace(text, err)
 	}
 	return s, nil
 }
@@ -66,17 +66,22 @@ func decodeYAML(text []byte) (*Spec, *decoder, error) {
 
 // parseYAML returns the root of the only document.
 func parseYAML(text []byte) (*yaml.Node, error) {
-	dec := yaml.NewDecoder(bytes.NewReader(text))
-	var doc, more yaml.Node
-	if err := dec.Decode(&doc); errors.Is(err, io.EOF) {
+	if err := checkSize(text); err != nil {
+		return nil, err
+	}
+	limits := loaderlimits.New(loaderlimits.DepthFunc(func(depth int, _ *loaderlimits.DepthContext) error { return checkDepth(depth) }))
+	loader, err := yaml.NewLoader(bytes.NewReader(text), yaml.WithV3Defaults(), yaml.WithPlugin(limits))
+	if err != nil {
+		return nil, syntaxError(err)
+	}
+	var doc yaml.Node
+	if err := loader.Load(&doc); errors.Is(err, io.EOF) {
 		return nil, &Error{Problem: "the document is empty"}
 	} else if err != nil {
 		return nil, syntaxError(err)
 	}
-	if err := dec.Decode(&more); err == nil {
-		return nil, &Error{Problem: "more than one document: remove what follows the first ---", Line: more.Line}
-	} else if !errors.Is(err, io.EOF) {
-		return nil, syntaxError(err)
+	if err := onlyEmptyDocuments(loader); err != nil {
+		return nil, err
 	}
 	if doc.Kind != yaml.DocumentNode || len(doc.Content) != 1 {
 		return nil, &Error{Problem: "the document is empty"}
@@ -84,10 +89,31 @@ func parseYAML(text []byte) (*yaml.Node, error) {
 	return doc.Content[0], nil
 }
 
+// onlyEmptyDocuments reads the rest of the text. A trailing --- begins a document with nothing in it.
+func onlyEmptyDocuments(loader *yaml.Loader) error {
+	for {
+		var doc yaml.Node
+		err := loader.Load(&doc)
+		switch {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return syntaxError(err)
+		case len(doc.Content) > 0 && !isNull(doc.Content[0]):
+			return &Error{Problem: "more than one document: remove what follows the first ---", Line: doc.Line}
+		}
+	}
+}
+
+func isNull(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null" }
+
+// notYAML begins the Problem of a syntax error.
+const notYAML = "not YAML: "
+
 func syntaxError(err error) *Error {
-	e := &Error{Problem: "not YAML: " + strings.Join(strings.Fields(err.Error()), " ")}
+	e := &Error{Problem: notYAML + strings.Join(strings.Fields(err.Error()), " ")}
 	if at, ok := errors.AsType[*yaml.LoadError](err); ok {
-		e.Problem, e.Line = "not YAML: "+strings.Join(strings.Fields(at.Message), " "), at.Mark.Line
+		e.Problem, e.Line = notYAML+strings.Join(strings.Fields(at.Message), " "), at.Mark.Line
 	}
 	return e
 }
@@ -98,6 +124,7 @@ type decoder struct {
 	fields map[reflect.Type]*fieldNames // of the types seen so far
 
 	expansion expansion
+	pathBytes int
 	warnings  []string
 }
 
@@ -133,12 +160,16 @@ func (d *decoder) line(field string) int {
 }
 
 func (d *decoder) decode(n *yaml.Node, field string, v reflect.Value) error {
+	if d.pathBytes += len(field); d.pathBytes > maxPaths {
+		return d.fail(n, "", "", "the document has too many values under long keys: shorten the keys, or nest less")
+	}
 	d.lines[field] = n.Line
 	return d.follow(n, field, func(n *yaml.Node) error { return d.fill(n, field, v) })
 }
 
 func (d *decoder) fill(n *yaml.Node, field string, v reflect.Value) error {
-	if n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null" {
+	d.lintValue(n, field, v.Type())
+	if isNull(n) {
 		return nil // as if it were not there
 	}
 	switch at := v.Addr().Interface().(type) {
@@ -198,6 +229,7 @@ func (d *decoder) table(n *yaml.Node, field string, v reflect.Value) error {
 		if v.IsNil() { // an empty mapping stays nil, the one form of nothing
 			v.Set(reflect.MakeMap(v.Type()))
 		}
+		d.lintEntry(key, value, field)
 		item := reflect.New(v.Type().Elem()).Elem()
 		if err := d.decode(value, join(field, key.Value), item); err != nil {
 			return err
@@ -230,11 +262,14 @@ func (d *decoder) scalar(n *yaml.Node, field string, v reflect.Value) error {
 	case reflect.String:
 		v.SetString(n.Value)
 	case reflect.Bool:
-		word := strings.ToLower(n.Value)
-		if word != "true" && word != "false" {
+		switch strings.ToLower(n.Value) {
+		case "true", "yes", "on":
+			v.SetBool(true)
+		case "false", "no", "off":
+			v.SetBool(false)
+		default:
 			return d.fail(n, field, n.Value, "neither true nor false")
 		}
-		v.SetBool(word == "true")
 	case reflect.Int:
 		i, err := strconv.Atoi(n.Value)
 		if err != nil {

@@ -50,11 +50,15 @@ func (s Size) String() string {
 // MarshalText writes what String returns.
 func (s Size) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText accepts a whole number of bytes, KiB, MiB or GiB. A refusal is a *Error.
+// UnmarshalText accepts a whole number of bytes, KiB, MiB or GiB. K, M and G mean the same, as they do to systemd. A refusal is a *Error.
 func (s *Size) UnmarshalText(text []byte) error {
 	number, unit := string(text), Size(1)
 	for _, u := range units {
-		if digits, ok := strings.CutSuffix(number, u.name); ok {
+		digits, ok := strings.CutSuffix(number, u.name)
+		if !ok {
+			digits, ok = strings.CutSuffix(number, u.name[:1])
+		}
+		if ok {
 			number, unit = digits, u.bytes
 			break
 		}

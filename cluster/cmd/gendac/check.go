@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -89,9 +88,9 @@ func specFlag(cmd *cobra.Command, file *string) {
 
 // load reads a specification; whatever is wrong with it is a matter of usage.
 func load(file string, warn func(string)) (*spec.Spec, error) {
-	text, err := os.ReadFile(file) // once, as it may be a pipe
+	text, err := spec.ReadFile(file) // once, as it may be a pipe
 	if err != nil {
-		return nil, usage("spec: %w", err)
+		return nil, usage("%w", err)
 	}
 	s, err := spec.Parse(text)
 	if err != nil {
