@@ -17,6 +17,7 @@ import (
 const (
 	first  = "6af77ee"
 	second = "0969cec"
+	third  = "55c4398"
 	head   = "work-tree"
 
 	root     = "../../.."
