@@ -1,10 +1,7 @@
 package entity
 
 import (
-	"encoding"
-	"encoding/json"
 	"fmt"
-	"reflect"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -64,69 +61,4 @@ func uncertain(why error) *wire.Reply {
 
 func failed(why error) *wire.Reply {
 	return &wire.Reply{Outcome: wire.Outcome_OUTCOME_FAILED, Error: process.MarshalError(why)}
-}
-
-// checkState refuses a variable that would not come back as it was.
-func checkState(state any) error {
-	v := reflect.ValueOf(state)
-	if v.Kind() != reflect.Pointer || v.IsNil() {
-		return fmt.Errorf("entity: Keep(%T): give a pointer to the variable", state)
-	}
-	if _, is := state.(proto.Message); is {
-		return nil
-	}
-	if field := hiddenField(v.Type().Elem(), map[reflect.Type]bool{}); field != "" {
-		return fmt.Errorf("entity: Keep(%T): JSON would lose the field %s: export it, or tag it `json:\"-\"`", state, field)
-	}
-	return nil
-}
-
-// hiddenField names a field within t that JSON leaves out unasked; empty if there is none.
-func hiddenField(t reflect.Type, seen map[reflect.Type]bool) string {
-	p := reflect.PointerTo(t)
-	if seen[t] || p.Implements(reflect.TypeFor[json.Marshaler]()) || p.Implements(reflect.TypeFor[encoding.TextMarshaler]()) ||
-		p.Implements(reflect.TypeFor[proto.Message]()) {
-		return ""
-	}
-	switch t.Kind() {
-	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
-		seen[t] = true
-		return hiddenField(t.Elem(), seen)
-	case reflect.Struct:
-		seen[t] = true
-		for f := range t.Fields() {
-			if f.Tag.Get("json") == "-" {
-				continue
-			}
-			if !f.IsExported() && (!f.Anonymous || f.Type.Kind() != reflect.Struct) {
-				return t.String() + "." + f.Name
-			}
-			if field := hiddenField(f.Type, seen); field != "" {
-				return field
-			}
-		}
-	default:
-	}
-	return ""
-}
-
-// encodeState returns no bytes for the zero value.
-func encodeState(state any) ([]byte, error) {
-	if msg, is := state.(proto.Message); is {
-		return proto.MarshalOptions{Deterministic: true}.Marshal(msg)
-	}
-	if reflect.ValueOf(state).Elem().IsZero() {
-		return nil, nil
-	}
-	return json.Marshal(state)
-}
-
-func decodeState(data []byte, state any) error {
-	if msg, is := state.(proto.Message); is {
-		return proto.Unmarshal(data, msg)
-	}
-	if reflect.ValueOf(state).Elem().SetZero(); len(data) == 0 {
-		return nil
-	}
-	return json.Unmarshal(data, state)
 }

@@ -1,7 +1,6 @@
 package entity
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
 	"runtime/debug"
@@ -12,6 +11,7 @@ import (
 	"github.com/asynkron/protoactor-go/ctxext"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -26,8 +26,9 @@ type Entity struct {
 	stored []byte
 	rev    uint64
 
-	state any       // of Keep; for the actor's turn
-	last  *snapshot // taken at its end; for others once ended is closed
+	state   *statecodec.Kept // of Keep; for the actor's turn
+	refused error            // why Keep has failed
+	last    *snapshot        // taken at its end; for others once ended is closed
 
 	keeps    atomic.Bool
 	took     atomic.Bool // the latest request has reached the actor
@@ -69,29 +70,6 @@ func (e *Entity) Role() *app.Context { return e.slot.unit.role }
 // Token returns the fencing token of the key. It never falls from one actor of the key to the next, and it rises when the key moves. Use it
 // in place of the epoch, which belongs to a unit: after a change of copies, a key may go on under a lower one.
 func (e *Entity) Token() uint64 { return e.token }
-
-// Keep loads the stored state into the variable that state points to, and has it stored whenever it has changed: before the reply to a
-// call, after any other message, and when the actor ends without a panic. Call it once, when the actor starts, and fail if it fails.
-//
-// A protobuf message is stored as protobuf, anything else as JSON. Without a record the variable is set to its zero value, and the zero
-// value erases the record. If a change cannot be stored, the actor is stopped, and the next one starts from what is stored.
-func (e *Entity) Keep(state any) error {
-	if e == nil {
-		return errors.New("entity: Keep: this actor is no entity: spawn it with entity.App")
-	}
-	if e.state != nil {
-		return errors.New("entity: Keep was called before: put all state into one variable")
-	}
-	if err := checkState(state); err != nil {
-		return err
-	}
-	if err := decodeState(e.stored, state); err != nil {
-		return fmt.Errorf("entity: the record %q is no %T: %w", e.slot.stateKey(), state, err)
-	}
-	e.state = state
-	e.keeps.Store(true)
-	return nil
-}
 
 func (e *Entity) hasEnded() bool {
 	select {
@@ -163,6 +141,9 @@ func (e *Entity) end() {
 	} else {
 		e.last = e.snapshot()
 	}
+	if e.refused != nil {
+		e.last.err = fmt.Errorf("%w: %w", ErrCrashed, e.refused)
+	}
 	e.last.final = true
 	close(e.ended)
 	e.slot.touch()
@@ -181,7 +162,7 @@ func (e *Entity) snapshot() (s *snapshot) {
 			s.err = fmt.Errorf("%w: its state cannot be encoded: %w", ErrCrashed, s.err)
 		}
 	}()
-	s.data, s.err = encodeState(e.state)
+	s.data, s.err = e.state.Record()
 	return s
 }
 

@@ -1,0 +1,157 @@
+// Package statecodec turns the state variable of an entity into its record, and back.
+//
+// It promises:
+//
+//  1. While the variable is unchanged, its record is unchanged, byte for byte.
+//  2. A changed record keeps the fields that the variable's type does not have.
+//  3. A value that would not come back equal gets no record. Nil and empty maps and slices count as equal.
+//  4. A record of an older version is migrated in memory. A record of a newer version is refused.
+//
+// A record is protobuf if the variable is a protobuf message, and JSON otherwise. From version 2 on it begins with a header,
+// "\x00v2\n". Neither format begins with a zero byte, so a release that knows no versions refuses such a record.
+package statecodec
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"reflect"
+	"strconv"
+
+	"google.golang.org/protobuf/proto"
+)
+
+var (
+	// ErrTooNew says that a record has a higher version than the program knows.
+	ErrTooNew = errors.New("entity: the stored state is too new for this program")
+	// ErrLossy says that a value would not come back as it is.
+	ErrLossy = errors.New("entity: the state would not come back equal")
+)
+
+// A Kept is a variable together with its record. It is for one goroutine at a time.
+type Kept struct {
+	state   any // points to the variable
+	version int
+	record  []byte // the latest result of Record
+	payload []byte // record without its header, after the migrations
+	encoded []byte // the variable alone, as it was when record was made
+
+	initial      []byte // the variable as its constructor made it
+	initialEmpty bool
+	masked       bool // of the variable's shape
+}
+
+// Load sets the variable that state points to from a record. The version of the variable is 1 plus the number of migrations.
+//
+// Without a record the variable stays as its constructor made it. With one, the constructor's values remain in fields that the record's
+// writer did not have or that JSON leaves out, and a map that the constructor made is not nil. After an error the variable is unchanged.
+func Load(state any, record []byte, migrations []Migration) (*Kept, error) {
+	if err := Check(state); err != nil {
+		return nil, err
+	}
+	variable := reflect.ValueOf(state).Elem()
+	if err := checkChain(migrations, variable.Type()); err != nil {
+		return nil, err
+	}
+	initial, err := marshal(state)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrLossy, err)
+	}
+	k := &Kept{state: state, version: 1 + len(migrations), record: record, encoded: initial, initial: initial}
+	k.initialEmpty = len(initial) == 0 || isEmpty(variable)
+	k.masked = shapeOf(variable.Type()).masked
+	if len(record) == 0 {
+		return k, nil
+	}
+	if k.payload, err = upgrade(record, migrations); err != nil {
+		return nil, err
+	}
+	if err := restore(k.payload, state); err != nil {
+		return nil, fmt.Errorf("it is no %v: %w", variable.Type(), err)
+	}
+	if k.encoded, err = marshal(state); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrLossy, err)
+	}
+	if bytes.Equal(k.encoded, k.payload) {
+		k.encoded = k.payload // one copy for each live entity
+	}
+	return k, nil
+}
+
+// Record returns the record of the variable as it is now. No bytes mean that there is to be no record. The caller must not change them.
+func (k *Kept) Record() ([]byte, error) {
+	encoded, err := marshal(k.state)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrLossy, err)
+	}
+	if bytes.Equal(encoded, k.encoded) {
+		if k.masked {
+			err = verify(encoded, k.state)
+		}
+		return k.record, err
+	}
+	if err := verify(encoded, k.state); err != nil {
+		return nil, err
+	}
+	payload, hasUnknown := k.withUnknown(encoded)
+	k.encoded = encoded
+	if !hasUnknown && k.isBlank() {
+		k.record, k.payload = nil, nil
+		return nil, nil
+	}
+	k.record, k.payload = withHeader(k.version, payload), payload
+	return k.record, nil
+}
+
+// isBlank reports whether the next Load gives the present value without a record.
+func (k *Kept) isBlank() bool {
+	return k.initialEmpty && (bytes.Equal(k.encoded, k.initial) || reflect.ValueOf(k.state).Elem().IsZero())
+}
+
+// withUnknown adds to the encoded variable the fields that only the record has. A protobuf message carries those itself.
+func (k *Kept) withUnknown(encoded []byte) (payload []byte, hasUnknown bool) {
+	if _, is := k.state.(proto.Message); is || len(k.payload) == 0 || bytes.Equal(k.payload, k.encoded) {
+		return encoded, false
+	}
+	merged, hasUnknown := merge(k.payload, k.encoded, encoded)
+	// An UnmarshalJSON method may read a field under a former name. That field is not unknown, and would undo the change.
+	if !hasUnknown || roundTrip(merged, k.state) != nil {
+		return encoded, false
+	}
+	return merged, true
+}
+
+// Marshal encodes the value that p points to as Record would, and refuses it likewise.
+func Marshal(p any) ([]byte, error) {
+	if err := Check(p); err != nil {
+		return nil, err
+	}
+	data, err := marshal(p)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrLossy, err)
+	}
+	return data, verify(data, p)
+}
+
+const headerStart = "\x00v"
+
+func withHeader(version int, payload []byte) []byte {
+	if version == 1 && len(payload) > 0 {
+		return payload
+	}
+	return append(fmt.Appendf(nil, "%s%d\n", headerStart, version), payload...)
+}
+
+// Split returns the version of a record, and its JSON or protobuf.
+func Split(record []byte) (version int, payload []byte, err error) {
+	rest, has := bytes.CutPrefix(record, []byte(headerStart))
+	if !has {
+		return 1, record, nil
+	}
+	number, payload, has := bytes.Cut(rest, []byte("\n"))
+	version, err = strconv.Atoi(string(number))
+	if err != nil || !has || version < 1 {
+		return 0, nil, fmt.Errorf("its header %.20q has no version", record)
+	}
+	return version, payload, nil
+}
