@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"strconv"
+	"sync"
+	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -18,14 +20,35 @@ func ID(instance string, epoch uint64) string {
 // A Role says whether it is held at this instant. *app.Context is one.
 type Role interface{ Active() bool }
 
-// A door is the process behind an ID. It keeps nothing: the mailbox of the instance has the messages.
+// A door is the process behind an ID. It keeps nothing: the mailbox of the instance has the messages. Open and Serve may come in
+// either order, and the first one registers the door.
 type door struct {
+	target  atomic.Pointer[recipient] // nil until Open
+	handler atomic.Pointer[Handler]   // nil without Serve
+}
+
+// A recipient is the instance behind an open door.
+type recipient struct {
 	role Role
 	to   *actor.PID
 	proc actor.Process
 }
 
-var _ actor.Process = (*door)(nil)
+var _ process.Handler = (*door)(nil)
+
+// doors is held while Open and Serve find or register a door, and while one that was never opened is removed.
+var doors sync.Mutex
+
+// doorOf returns the door that has an id, and registers one if there is none.
+func doorOf(system *actor.ActorSystem, id string) *door {
+	proc, _ := system.ProcessRegistry.GetLocal(id)
+	d, exists := proc.(*door)
+	if !exists {
+		d = &door{}
+		system.ProcessRegistry.Add(d, id)
+	}
+	return d
+}
 
 // Open opens the door of an activation. What comes through it reaches the actor to as a *Message, once that has handled what it was sent
 // before. Shut takes the door away. If the actor has ended, there is none.
@@ -35,8 +58,38 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 		return func() {}
 	}
 	id := ID(instance, epoch) // it takes less memory than its PID
-	system.ProcessRegistry.Add(&door{role: role, to: to, proc: proc}, id)
+	doors.Lock()
+	defer doors.Unlock()
+	doorOf(system, id).target.Store(&recipient{role: role, to: to, proc: proc})
 	return func() { system.ProcessRegistry.Remove(system.NewLocalPID(id)) }
+}
+
+// A Handler takes the calls to an activation in place of its mailbox, under the rules of process.Handler.
+type Handler interface {
+	HandleEncoded(from process.From, req process.Encoded) (taken bool)
+}
+
+// Serve offers h the encoded calls to an activation while its role is held, until stop. A call that h takes overtakes what waits in the
+// mailbox of the instance. The role may end at any moment, so h has to check it again before it acts.
+func Serve(system *actor.ActorSystem, instance string, epoch uint64, h Handler) (stop func()) {
+	id := ID(instance, epoch)
+	doors.Lock()
+	defer doors.Unlock()
+	d := doorOf(system, id)
+	d.handler.Store(&h)
+	return func() {
+		doors.Lock()
+		defer doors.Unlock()
+		if d.handler.CompareAndSwap(&h, nil) && d.target.Load() == nil {
+			system.ProcessRegistry.Remove(system.NewLocalPID(id))
+		}
+	}
+}
+
+// HandleEncoded implements process.Handler.
+func (d *door) HandleEncoded(from process.From, req process.Encoded) bool {
+	target, h := d.target.Load(), d.handler.Load()
+	return target != nil && h != nil && target.role.Active() && (*h).HandleEncoded(from, req)
 }
 
 // A Message came through a door. Its receiver asks Take before it handles it.
@@ -70,15 +123,24 @@ func refuse(door *actor.PID, msg any) {
 
 // SendUserMessage implements actor.Process.
 func (d *door) SendUserMessage(me *actor.PID, envelope any) {
-	if call, is := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); is && call.Body == (knock{}) {
+	target, msg := d.target.Load(), actor.UnwrapEnvelopeMessage(envelope)
+	if target == nil {
+		refuse(me, msg)
+		return
+	}
+	if call, is := msg.(*process.Request); is && call.Body == (knock{}) {
 		process.Respond(call.From, nil, nil)
 		return
 	}
-	d.proc.SendUserMessage(d.to, &Message{role: d.role, door: me, envelope: envelope})
+	target.proc.SendUserMessage(target.to, &Message{role: target.role, door: me, envelope: envelope})
 }
 
 // SendSystemMessage implements actor.Process. It lets callers watch the instance.
-func (d *door) SendSystemMessage(_ *actor.PID, msg any) { d.proc.SendSystemMessage(d.to, msg) }
+func (d *door) SendSystemMessage(_ *actor.PID, msg any) {
+	if target := d.target.Load(); target != nil {
+		target.proc.SendSystemMessage(target.to, msg)
+	}
+}
 
 // Stop implements actor.Process. Nobody stops an application through its door.
 func (d *door) Stop(*actor.PID) {}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -18,6 +19,11 @@ var (
 	// ErrUncertain says that an instance may have handled the call, or may yet: it has ended, or did not answer in time.
 	ErrUncertain = genleader.ErrUncertain
 )
+
+func init() {
+	process.RegisterError("gendac/active/nobody", ErrNobody)
+	process.RegisterError("gendac/uncertain", ErrUncertain)
+}
 
 // A new activation wakes a call that waits. A door that opens or a link that returns does not, so the call also looks again after minPause,
 // then after twice as long, up to maxPause.
@@ -43,11 +49,17 @@ type Target struct {
 	instance string
 	atOnce   bool
 	routers  *Routers
+	latest   *atomic.Pointer[locatedDoor] // to save allocations
+}
+
+type locatedDoor struct {
+	at  location
+	pid *actor.PID
 }
 
 // New returns the target for an instance, GROUP/APPLICATION or GROUP/COPY/APPLICATION. Its router is one of routers.
 func New(system *actor.ActorSystem, instance string, source Source, routers *Routers) *Target {
-	return &Target{system: system, instance: instance, source: source, routers: routers}
+	return &Target{system: system, instance: instance, source: source, routers: routers, latest: new(atomic.Pointer[locatedDoor])}
 }
 
 // AtOnce returns the same target, whose calls fail with ErrNobody at once if nobody is active, where others wait until somebody is.
@@ -88,6 +100,32 @@ func (t *Target) doorAt(at location) *actor.PID {
 	return actor.NewPID(at.address, ID(t.instance, at.epoch))
 }
 
+// present is PID for calls, which share one PID for each activation.
+func (t *Target) present() (*actor.PID, bool) {
+	at, ok := t.locate()
+	if !ok {
+		return nil, false
+	}
+	known := t.latest.Load()
+	if known == nil || known.at != at {
+		known = &locatedDoor{at, t.doorAt(at)}
+		t.latest.Store(known)
+	}
+	return known.pid, true
+}
+
+// CallEncoded is Call by process.CallEncoded. It makes one attempt: it fails with ErrNobody at once if nobody is active, or if the
+// instance has left its role before it handled the request.
+func (t *Target) CallEncoded(ctx context.Context, call process.EncodedCall) (process.Encoded, error) {
+	if pid, ok := t.present(); ok {
+		reply, err := process.CallEncoded(ctx, t.system, pid, call)
+		if err = t.judge(pid, err); !errors.Is(err, errElsewhere) {
+			return reply, err
+		}
+	}
+	return process.Encoded{}, fmt.Errorf("%w: %s", ErrNobody, t.instance)
+}
+
 // Call asks the active instance, and returns its answer. It waits while nobody is active, and asks the next one if the first has left its
 // role before it handled the request. All of it takes at most as long as ctx says, or process.DefaultTimeout.
 //
@@ -98,7 +136,7 @@ func Call[R any](ctx context.Context, t *Target, req any) (R, error) {
 	ctx, cancel := bounded(ctx)
 	defer cancel()
 	for again := t.retries(); ; {
-		if pid, ok := t.PID(); ok {
+		if pid, ok := t.present(); ok {
 			reply, err := process.Call[R](ctx, t.system, pid, req)
 			if err = t.judge(pid, err); !errors.Is(err, errElsewhere) {
 				return reply, err
@@ -141,6 +179,9 @@ var errElsewhere = errors.New("active: not handled")
 
 // judge says what the error of a call to one activation means.
 func (t *Target) judge(pid *actor.PID, err error) error {
+	if err == nil {
+		return nil
+	}
 	exit := (*process.ExitError)(nil)
 	switch {
 	case errors.As(err, &exit) && exit.Who.GetId() == pid.GetId():

@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
-
-	"github.com/gendac/gendac/behaviours/process/internal/wire"
 )
 
 // Ask is Call for actors: it sends req and does not wait. The request keeps its order among the caller's other messages
@@ -103,7 +101,9 @@ func (p *plane) askFar(a *asker, to *actor.PID, req any, timeout time.Duration) 
 		a.answered(outcome{err: fmt.Errorf("%w: call of %T to %s: %w", ErrNodeDown, req, to, errNoCarrier)})
 		return
 	}
-	body, err := pack(req)
+	buf := newBuffer()
+	defer buf.release()
+	body, err := buf.encode(req)
 	if err != nil {
 		a.answered(outcome{err: fmt.Errorf("process: call to %s: %w", to, err)})
 		return
@@ -111,12 +111,7 @@ func (p *plane) askFar(a *asker, to *actor.PID, req any, timeout time.Duration) 
 	r := &relay{plane: p, port: t, ref: p.newRef(), waiter: a, to: to}
 	r.open.Store(true)
 	a.keep(r)
-	t.mu.Lock()
-	t.calls[r.ref.Seq] = farCall{r, to}
-	t.mu.Unlock()
+	t.await(r.ref.Seq, farCall{r, to})
 	r.arm(timeout)
-	ask := &wire.Ask{Ref: wireRef(r.ref), To: to.GetId(), Body: body, Within: int64(timeout)}
-	if err := t.send(to.GetAddress(), &wire.Frame{What: &wire.Frame_Ask{Ask: ask}}); err != nil {
-		r.deliver(r.ref.Seq, outcome{err: fmt.Errorf("call of %T to %s: %w", req, to, err)})
-	}
+	t.sendCall(r.from(), to, body, timeout)
 }

@@ -37,8 +37,9 @@ type caller interface {
 }
 
 type outcome struct {
-	value any
-	err   error
+	value   any
+	err     error
+	encoded bool // the reply is not in value, but in the slot of the call
 }
 
 // Ref returns the reference of the call, zero for nobody.
@@ -75,7 +76,7 @@ func Respond(from From, value any, err error) bool {
 // replaced at once, a reply may be lost with it, and the error is ErrTimeout.
 func Call[R any](ctx context.Context, system *actor.ActorSystem, to *actor.PID, req any) (R, error) {
 	value, err := call(ctx, planeOf(system), to, req)
-	return replyOf[R](to, req, outcome{value, err})
+	return replyOf[R](to, req, outcome{value: value, err: err})
 }
 
 // replyOf returns the outcome of a call as an R.
@@ -124,10 +125,14 @@ func (p *plane) exchange(ctx context.Context, to *actor.PID, proc actor.Process,
 }
 
 func callError(to *actor.PID, req any, err error) error {
-	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("%w: call of %T to %s: %w", ErrTimeout, req, to.GetId(), err)
+	what := fmt.Sprintf("%T", req)
+	if encoded, is := req.(Encoded); is {
+		what = encoded.Type
 	}
-	return fmt.Errorf("process: call of %T to %s: %w", req, to.GetId(), err)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("%w: call of %s to %s: %w", ErrTimeout, what, to.GetId(), err)
+	}
+	return fmt.Errorf("process: call of %s to %s: %w", what, to.GetId(), err)
 }
 
 // goneError is the error of a call whose target has ended, as protoactor reports it.

@@ -16,6 +16,7 @@ const (
 	watchAfter = 20 * time.Millisecond
 
 	maxIdleSlots = 256
+	maxIdleReply = 4 << 10 // bytes that an idle slot keeps for its next reply
 )
 
 // A slot takes the reply of one call at a time. It stays registered as a process and serves many calls. Every reply
@@ -27,11 +28,15 @@ type slot struct {
 	done    chan outcome  // has room for the one that turns use to 0
 	timer   *time.Timer
 	watched atomic.Pointer[message] // the call that last watched its target
+
+	wantsPayload atomic.Bool // the call that waits decodes its reply itself
+	reply        payload     // of such a call; its bytes are used again
 }
 
 var (
 	_ actor.Process = (*slot)(nil)
 	_ caller        = (*slot)(nil)
+	_ payloadCaller = (*slot)(nil)
 )
 
 // A message is everything that a call sends, in one piece, and is not used again.
@@ -49,8 +54,17 @@ func (s *slot) open(seq uint64, to *actor.PID, proc actor.Process) *message {
 	m.request.From = From{caller: s, seq: seq}
 	m.sender.Address, m.sender.Id, m.sender.RequestId = s.plane.system.Address(), s.id, uint32(seq)
 	m.envelope.Sender = &m.sender
+	s.wantsPayload.Store(false)
 	s.use.Store(seq)
 	return m
+}
+
+// openEncoded makes the slot wait for a new call, whose reply it keeps encoded, and returns the number of that call.
+func (s *slot) openEncoded() uint64 {
+	seq := s.plane.seq.Add(1)
+	s.wantsPayload.Store(true)
+	s.use.Store(seq)
+	return seq
 }
 
 func (s *slot) incarnation() uint64   { return s.plane.incarnation }
@@ -61,6 +75,19 @@ func (s *slot) deliver(seq uint64, out outcome) bool {
 		return false
 	}
 	s.done <- out
+	return true
+}
+
+func (s *slot) deliverPayload(seq uint64, reply payload) bool {
+	if !s.wantsPayload.Load() {
+		return s.deliver(seq, reply.outcome())
+	}
+	if seq == 0 || !s.use.CompareAndSwap(seq, 0) {
+		return false
+	}
+	reply.body.Data = append(s.reply.body.Data[:0], reply.body.Data...)
+	s.reply = reply
+	s.done <- outcome{encoded: true}
 	return true
 }
 
@@ -108,19 +135,39 @@ func (s *slot) wait(ctx context.Context, m *message) (outcome, error) {
 	}
 }
 
-// waitFar is wait without the watch, which other members see to.
-func (s *slot) waitFar(ctx context.Context, seq uint64) (outcome, error) {
-	if _, has := ctx.Deadline(); !has {
-		s.timer.Reset(DefaultTimeout)
-		defer s.timer.Stop()
+// waitFor is wait without the watch, for a call to a Handler or to another member.
+func (s *slot) waitFor(ctx context.Context, seq uint64, wait patience) (outcome, error) {
+	if wait.byContext && wait.abandon == nil {
+		select {
+		case out := <-s.done:
+			return out, nil
+		case <-ctx.Done():
+			return s.giveUp(seq, ctx.Err())
+		}
 	}
-	select {
-	case out := <-s.done:
-		return out, nil
-	case <-ctx.Done():
-		return s.giveUp(seq, ctx.Err())
-	case <-s.timer.C:
-		return s.giveUp(seq, context.DeadlineExceeded)
+	defer s.timer.Stop()
+	var deadline time.Time
+	if wait.abandon != nil {
+		deadline = time.Now().Add(wait.within)
+		wait.within = min(wait.within, abandonEvery)
+	}
+	for {
+		s.timer.Reset(wait.within)
+		select {
+		case out := <-s.done:
+			return out, nil
+		case <-ctx.Done():
+			return s.giveUp(seq, ctx.Err())
+		case <-s.timer.C:
+		}
+		left := time.Until(deadline)
+		if left <= 0 {
+			return s.giveUp(seq, context.DeadlineExceeded)
+		}
+		if wait.abandon() {
+			return s.giveUp(seq, context.Canceled)
+		}
+		wait.within = min(left, abandonEvery)
 	}
 }
 
@@ -194,6 +241,9 @@ func (all *slots) drop() {
 }
 
 func (all *slots) put(s *slot) {
+	if cap(s.reply.body.Data) > maxIdleReply {
+		s.reply = payload{}
+	}
 	all.mu.Lock()
 	if len(all.idle) < maxIdleSlots {
 		all.idle = append(all.idle, s)

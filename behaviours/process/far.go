@@ -24,11 +24,13 @@ type Carrier interface {
 	Carry(address string, frame []byte) error
 }
 
-// A Port takes the frames that a carrier has received. Its methods are called one at a time, and do not block.
+// A Port takes the frames that a carrier has received. Its methods do not block. For one address they are called one at a time.
 type Port struct {
 	plane   *plane
 	carrier Carrier
-	beside  *beside // nil: the system's address is the one that other members know
+	lean    LeanCarrier // the carrier, if it is one
+	members sync.Map    // by address, the *farMember that has called last
+	beside  *beside     // nil: the system's address is the one that other members know
 
 	mu       sync.Mutex
 	calls    map[uint64]farCall    // ours, by the number of the slot's use
@@ -57,6 +59,7 @@ func connect(system *actor.ActorSystem, carrier Carrier, beside *beside) *Port {
 		serving: make(map[farRef]*relay), watched: make(map[farRef]*farTarget),
 		links: make(map[farRef]*farLink),
 	}
+	port.lean, _ = carrier.(LeanCarrier)
 	if !p.port.CompareAndSwap(nil, port) {
 		panic("process: Connect twice for one actor system")
 	}
@@ -119,18 +122,41 @@ func (t *Port) say(address string, frame *wire.Frame) {
 	}
 }
 
-// Arrived takes a frame from the member whose actors have that address. It drops a frame that it cannot read.
+// Arrived takes a frame from the member whose actors have that address. It drops a frame that it cannot read. It does not keep data.
 func (t *Port) Arrived(address string, data []byte) {
+	read := t.readFrame
+	if isLean(data) {
+		read = t.readLean
+	}
+	if err := read(address, data); err != nil {
+		t.plane.system.Logger().Warn("dropped a frame that is not readable", slog.String("addr", address), slog.Any("err", err))
+	}
+}
+
+func (t *Port) readLean(address string, data []byte) error {
+	f, err := parseLean(data)
+	switch {
+	case err != nil:
+		return err
+	case f.kind == leanCall:
+		t.memberAt(address, f.ref.Incarnation).asked(f.ref.Seq, f.to, f.payload, f.within)
+	default:
+		t.answered(f.ref, f.payload, nil)
+	}
+	return nil
+}
+
+func (t *Port) readFrame(address string, data []byte) error {
 	var frame wire.Frame
 	if err := proto.Unmarshal(data, &frame); err != nil {
-		t.plane.system.Logger().Warn("dropped a frame that is not readable", slog.String("addr", address), slog.Any("err", err))
-		return
+		return err
 	}
 	switch what := frame.GetWhat().(type) {
 	case *wire.Frame_Ask:
-		t.asked(address, what.Ask)
+		ask, ref := what.Ask, refOf(what.Ask.GetRef())
+		t.memberAt(address, ref.Incarnation).asked(ref.Seq, []byte(ask.GetTo()), payloadOf(ask.GetBody()), time.Duration(ask.GetWithin()))
 	case *wire.Frame_Answer:
-		t.answered(what.Answer)
+		t.answered(refOf(what.Answer.GetRef()), payloadOf(what.Answer.GetBody()), errorOf(what.Answer.GetFailure()))
 	case *wire.Frame_Watch:
 		t.watch(address, what.Watch)
 	case *wire.Frame_Unwatch:
@@ -148,11 +174,13 @@ func (t *Port) Arrived(address string, data []byte) {
 	case *wire.Frame_Exited:
 		t.exited(address, what.Exited)
 	}
+	return nil
 }
 
 // Down says that the member at address is known to be down, or that the connection to it was lost. The carrier must hand
 // over no earlier frame of that member afterwards. Calls, monitors and links under way end with ErrNodeDown.
 func (t *Port) Down(address string) {
+	t.members.Delete(address)
 	t.mu.Lock()
 	var calls []func()
 	for seq, c := range t.calls {

@@ -2,8 +2,8 @@ package process
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"log/slog"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -21,123 +21,98 @@ func (p *plane) callFar(ctx context.Context, to *actor.PID, req any) (any, error
 	if err := ctx.Err(); err != nil {
 		return nil, callError(to, req, err)
 	}
-	t := p.port.Load()
-	if t == nil {
+	if p.port.Load() == nil {
 		return nil, fmt.Errorf("%w: call of %T to %s: %w", ErrNodeDown, req, to, errNoCarrier)
 	}
-	body, err := pack(req)
+	buf := newBuffer()
+	defer buf.release()
+	body, err := buf.encode(req)
 	if err != nil {
 		return nil, fmt.Errorf("process: call to %s: %w", to, err)
 	}
-	within := DefaultTimeout
-	if deadline, has := ctx.Deadline(); has {
-		within = time.Until(deadline)
-	}
 	s := p.slots.get()
 	defer p.slots.put(s)
-	seq := p.seq.Add(1)
-	s.use.Store(seq)
-	t.mu.Lock()
-	t.calls[seq] = farCall{s, to}
-	t.mu.Unlock()
-	defer func() {
-		t.mu.Lock()
-		delete(t.calls, seq)
-		t.mu.Unlock()
-	}()
-	ask := &wire.Ask{Ref: wireRef(Ref{p.incarnation, seq}), To: to.GetId(), Body: body, Within: int64(within)}
-	if err := t.send(to.GetAddress(), &wire.Frame{What: &wire.Frame_Ask{Ask: ask}}); err != nil {
-		s.deliver(seq, outcome{err: fmt.Errorf("call of %T to %s: %w", req, to, err)})
-	}
-	out, err := s.waitFar(ctx, seq)
+	out, err := p.exchangeFar(ctx, s, to, body, patienceOf(ctx, EncodedCall{}))
 	if err != nil {
 		return nil, callError(to, req, err)
+	}
+	if out.encoded {
+		out = s.reply.outcome()
 	}
 	return out.value, out.err
 }
 
+// exchangeFar calls a process of another member. The error says why the caller has given up.
+func (p *plane) exchangeFar(ctx context.Context, s *slot, to *actor.PID, req payload, wait patience) (outcome, error) {
+	t := p.port.Load()
+	if t == nil {
+		return outcome{err: fmt.Errorf("%w: call of %s to %s: %w", ErrNodeDown, req.body.Type, to, errNoCarrier)}, nil
+	}
+	seq := s.openEncoded()
+	t.await(seq, farCall{s, to})
+	t.sendCall(From{s, seq}, to, req, wait.within)
+	out, err := s.waitFor(ctx, seq, wait)
+	if err != nil || !out.encoded { // a reply has removed its call itself
+		t.takeCall(seq)
+	}
+	return out, err
+}
+
+func (t *Port) await(seq uint64, c farCall) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.calls[seq] = c
+}
+
+func (t *Port) takeCall(seq uint64) (farCall, bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	c, ok := t.calls[seq]
+	delete(t.calls, seq)
+	return c, ok
+}
+
+// sendCall sends a call in the best frame that the other member reads. If that fails, it answers the caller.
+func (t *Port) sendCall(from From, to *actor.PID, req payload, within time.Duration) {
+	head := newBuffer()
+	defer head.release()
+	head.bytes = appendCallHead(head.bytes, from.Ref(), within, to.GetId(), req)
+	sent, err := t.sendLean(to.GetAddress(), head.bytes, req.body.Data)
+	if !sent && err == nil {
+		ask := &wire.Ask{Ref: wireRef(from.Ref()), To: to.GetId(), Body: req.wire(), Within: int64(within)}
+		err = t.send(to.GetAddress(), &wire.Frame{What: &wire.Frame_Ask{Ask: ask}})
+	}
+	if err != nil {
+		Respond(from, nil, fmt.Errorf("call of %s to %s: %w", req.body.Type, to, err))
+	}
+}
+
+// sendLean returns false and no error if the member has to be sent a wire.Frame instead.
+func (t *Port) sendLean(address string, head, body []byte) (sent bool, err error) {
+	if t.lean == nil {
+		return false, nil
+	}
+	switch err := t.lean.CarryLean(address, head, body); {
+	case err == nil:
+		return true, nil
+	case errors.Is(err, errors.ErrUnsupported):
+		return false, nil
+	default:
+		return false, fmt.Errorf("%w: %w", ErrNodeDown, err)
+	}
+}
+
 // answered takes the answer to a call, unless the call was of a former incarnation or has been given up.
-func (t *Port) answered(a *wire.Answer) {
-	ref := refOf(a.GetRef())
+func (t *Port) answered(ref Ref, reply payload, failure error) {
 	if ref.Incarnation != t.plane.incarnation {
 		return
 	}
-	t.mu.Lock()
-	c, ok := t.calls[ref.Seq]
-	t.mu.Unlock()
-	if !ok {
-		return
+	c, ok := t.takeCall(ref.Seq)
+	switch {
+	case !ok:
+	case failure != nil:
+		c.caller.deliver(ref.Seq, outcome{err: failure})
+	default:
+		deliverPayload(c.caller, ref.Seq, reply)
 	}
-	if f := a.GetFailure(); f != nil {
-		c.caller.deliver(ref.Seq, outcome{err: errorOf(f)})
-		return
-	}
-	value, err := unpack(a.GetBody())
-	if err != nil {
-		err = fmt.Errorf("%w: from %s: %w", ErrBadReply, c.to, err)
-	}
-	c.caller.deliver(ref.Seq, outcome{value: value, err: err})
-}
-
-// asked hands a call from another member to its target.
-func (t *Port) asked(address string, ask *wire.Ask) {
-	key := farRef{address, refOf(ask.GetRef())}
-	to := actor.NewPID(t.plane.system.Address(), ask.GetTo())
-	proc, ok := t.plane.system.ProcessRegistry.Get(to)
-	if !ok {
-		t.answer(key, outcome{err: &ExitError{Who: to, Reason: ErrNoProc}})
-		return
-	}
-	body, err := unpack(ask.GetBody())
-	if err != nil {
-		t.answer(key, outcome{err: fmt.Errorf("process: call to %s: %w", to, err)})
-		return
-	}
-	r := t.plane.newRelay(key.ref, farCaller{t, key}, to, proc)
-	t.mu.Lock()
-	t.serving[key] = r
-	t.mu.Unlock()
-	r.arm(time.Duration(ask.GetWithin()))
-	if body == (inspection{}) {
-		r.probe()
-		return
-	}
-	proc.SendUserMessage(to, &actor.MessageEnvelope{Message: &Request{From: r.from(), Body: body}, Sender: r.me})
-}
-
-func (t *Port) answer(key farRef, out outcome) bool {
-	a := &wire.Answer{Ref: wireRef(key.ref), Failure: t.failureOf(out.err)}
-	if out.err == nil {
-		body, err := pack(out.value)
-		if err != nil {
-			a.Failure = t.failureOf(fmt.Errorf("%w: %w", ErrBadReply, err))
-		}
-		a.Body = body
-	}
-	err := t.send(key.address, &wire.Frame{What: &wire.Frame_Answer{Answer: a}})
-	if err != nil && a.Body != nil { // a reply that is too large: the caller need not wait for it
-		a.Body, a.Failure = nil, t.failureOf(fmt.Errorf("%w: %w", ErrBadReply, err))
-		err = t.send(key.address, &wire.Frame{What: &wire.Frame_Answer{Answer: a}})
-	}
-	if err != nil {
-		t.plane.system.Logger().Debug("answer not sent", slog.String("addr", key.address), slog.Any("err", err))
-	}
-	return err == nil
-}
-
-// farCaller is a caller on another member.
-type farCaller struct {
-	port *Port
-	key  farRef
-}
-
-var _ waiter = farCaller{}
-
-func (c farCaller) answered(out outcome) bool { return c.port.answer(c.key, out) }
-func (c farCaller) expired()                  {} // it knows the time itself
-
-func (c farCaller) closed(*relay) {
-	c.port.mu.Lock()
-	defer c.port.mu.Unlock()
-	delete(c.port.serving, c.key)
 }

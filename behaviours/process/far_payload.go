@@ -1,9 +1,11 @@
 package process
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 
@@ -21,7 +23,7 @@ type Carried interface {
 }
 
 // RemoteError is an error that came from another member. errors.Is finds the same sentinels in it as in the original, if
-// both members know them: those of this package, and those given to RegisterError.
+// both members know them: those of this package, the two of package context, and those given to RegisterError.
 type RemoteError struct {
 	Text   string // of the original
 	codes  []string
@@ -50,6 +52,7 @@ var vocabulary = &words{
 		"normal": ErrNormal, "shutdown": ErrShutdown, "killed": ErrKilled, "unknown": ErrUnknown,
 		"noproc": ErrNoProc, "nodedown": ErrNodeDown, "timeout": ErrTimeout, "badreply": ErrBadReply,
 		"unsupported": ErrUnsupported, "overload": ErrOverload, "nametaken": ErrNameTaken,
+		"gendac/context/canceled": context.Canceled, "gendac/context/deadline": context.DeadlineExceeded,
 	},
 	envelopes: map[string]func(any) any{},
 }
@@ -99,44 +102,73 @@ func CarryAs(as string, wrap func(body any) any) {
 	w.envelopes[as] = wrap
 }
 
-// pack encodes a message, which must be a protobuf message or nil.
-func pack(msg any) (*wire.Payload, error) {
-	out := &wire.Payload{}
+// A payload is a message as it crosses members.
+type payload struct {
+	as   string // the name of its envelope, if it is Carried
+	body Encoded
+}
+
+// typeURLPrefix is what a protobuf Any has before the name of its message.
+const typeURLPrefix = "type.googleapis.com/"
+
+// encode puts a message, which must be a protobuf message or nil, into the empty buffer.
+func (b *buffer) encode(msg any) (payload, error) {
+	var out payload
 	if c, ok := msg.(Carried); ok {
-		out.As, msg = c.Carried()
+		out.as, msg = c.Carried()
 	}
 	if msg == nil {
 		return out, nil
 	}
 	m, ok := msg.(proto.Message)
 	if !ok {
-		return nil, fmt.Errorf("%w: %T is no protobuf message, and only those cross members", ErrUnsupported, msg)
+		return payload{}, fmt.Errorf("%w: %T is no protobuf message, and only those cross members", ErrUnsupported, msg)
 	}
-	value, err := anypb.New(m)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %T: %w", ErrUnsupported, msg, err)
+	var err error
+	if out.body, err = Encode(b.bytes, m); err != nil {
+		return payload{}, fmt.Errorf("%w: %T: %w", ErrUnsupported, msg, err)
 	}
-	out.Value = value
+	b.bytes = out.body.Data
 	return out, nil
 }
 
-func unpack(in *wire.Payload) (any, error) {
-	var msg any
-	if v := in.GetValue(); v != nil {
-		m, err := v.UnmarshalNew()
-		if err != nil {
-			return nil, fmt.Errorf("%w: message of type %q: %w", ErrUnsupported, v.GetTypeUrl(), err)
-		}
-		msg = m
+func (p payload) decode() (any, error) {
+	msg, err := p.body.Decode()
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUnsupported, err)
 	}
-	if in.GetAs() == "" {
+	if p.as == "" {
 		return msg, nil
 	}
-	wrap, ok := vocabulary.envelope(in.GetAs())
+	wrap, ok := vocabulary.envelope(p.as)
 	if !ok {
-		return nil, fmt.Errorf("%w: envelope %q", ErrUnsupported, in.GetAs())
+		return nil, fmt.Errorf("%w: envelope %.200q", ErrUnsupported, p.as)
 	}
 	return wrap(msg), nil
+}
+
+// outcome decodes a reply.
+func (p payload) outcome() outcome {
+	value, err := p.decode()
+	if err != nil {
+		return outcome{err: fmt.Errorf("%w: %w", ErrBadReply, err)}
+	}
+	return outcome{value: value}
+}
+
+// wire returns the payload for a wire.Frame. It shares the bytes of the message.
+func (p payload) wire() *wire.Payload {
+	out := &wire.Payload{As: p.as}
+	if p.body.Type != "" {
+		out.Value = &anypb.Any{TypeUrl: typeURLPrefix + p.body.Type, Value: p.body.Data}
+	}
+	return out
+}
+
+func payloadOf(in *wire.Payload) payload {
+	url := in.GetValue().GetTypeUrl()
+	name := url[strings.LastIndexByte(url, '/')+1:]
+	return payload{as: in.GetAs(), body: Encoded{Type: name, Data: in.GetValue().GetValue()}}
 }
 
 // failureOf encodes an error.
@@ -145,17 +177,35 @@ func failureOf(err error) *wire.Failure {
 		return nil
 	}
 	f := &wire.Failure{Text: strings.ToValidUTF8(err.Error(), "\uFFFD"), Ending: int32(EndingOf(err))}
+	f.Codes = appendRemoteCodes(nil, err)
 	for code, sentinel := range vocabulary.snapshot() {
 		if errors.Is(err, sentinel) {
 			f.Codes = append(f.Codes, code)
 		}
 	}
+	slices.Sort(f.Codes)
+	f.Codes = slices.Compact(f.Codes)
 	if exit, ok := err.(*ExitError); ok { //nolint:errorlint // one that is wrapped is a text
 		f.Exit = &wire.Exit{
 			Address: exit.Who.GetAddress(), Id: exit.Who.GetId(), Taken: exit.Taken, Reason: failureOf(exit.Reason),
 		}
 	}
 	return f
+}
+
+// appendRemoteCodes appends the codes of every RemoteError that err wraps. A member thus passes on sentinels that it does not know itself.
+func appendRemoteCodes(codes []string, err error) []string {
+	switch err := err.(type) { //nolint:errorlint // errors.As would stop at the first
+	case *RemoteError:
+		return append(codes, err.codes...)
+	case interface{ Unwrap() error }:
+		return appendRemoteCodes(codes, err.Unwrap())
+	case interface{ Unwrap() []error }:
+		for _, wrapped := range err.Unwrap() {
+			codes = appendRemoteCodes(codes, wrapped)
+		}
+	}
+	return codes
 }
 
 // errorOf decodes an error. A bare sentinel becomes itself.

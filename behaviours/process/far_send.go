@@ -21,9 +21,11 @@ func (f *farProcess) SendUserMessage(pid *actor.PID, envelope any) {
 		return
 	}
 	header, msg, sender := actor.UnwrapEnvelope(envelope)
-	body, err := pack(msg)
+	buf := newBuffer()
+	defer buf.release()
+	body, err := buf.encode(msg)
 	if err == nil {
-		note := &wire.Note{To: pid.GetId(), ToRequest: pid.GetRequestId(), Body: body}
+		note := &wire.Note{To: pid.GetId(), ToRequest: pid.GetRequestId(), Body: body.wire()}
 		if header != nil && header.Length() > 0 {
 			note.Header = header.ToMap()
 		}
@@ -65,7 +67,7 @@ func (t *Port) noted(address string, n *wire.Note) {
 		sender = actor.NewPID(s.GetAddress(), s.GetId())
 		sender.RequestId = s.GetRequest()
 	}
-	msg, err := unpack(n.GetBody())
+	msg, err := payloadOf(n.GetBody()).decode()
 	if err != nil {
 		system.Logger().Warn("dropped a message that is not readable", slog.String("actor", to.GetId()), slog.String("addr", address), slog.Any("err", err))
 		return

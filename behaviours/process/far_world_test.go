@@ -2,6 +2,7 @@ package process_test
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -15,6 +16,7 @@ import (
 type world struct {
 	mu    sync.Mutex
 	ports map[string]*process.Port
+	lean  bool // its members read lean frames
 	cut   bool
 	lose  func(frame []byte) bool // nil: nothing
 	limit int                     // on the length of a frame; 0: none
@@ -42,6 +44,16 @@ func (c carrier) Carry(address string, frame []byte) error {
 		c.w.post(address, func() { c.w.ports[address].Arrived(c.from, frame) })
 	}
 	return nil
+}
+
+// leanCarrier is the carrier between members that read lean frames.
+type leanCarrier struct{ carrier }
+
+func (c leanCarrier) CarryLean(address string, head, body []byte) error {
+	if !c.w.lean {
+		return errors.ErrUnsupported
+	}
+	return c.Carry(address, slices.Concat(head, body))
 }
 
 // post is called with mu held.
@@ -97,18 +109,23 @@ func newMember(w *world, address string) *actor.ActorSystem {
 	system.ProcessRegistry.Address = address
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.ports[address] = process.Connect(system, carrier{w, address})
+	w.ports[address] = process.Connect(system, leanCarrier{carrier{w, address}})
 	return system
 }
 
-// runFar gives the test two members, a and b.
+// runFar gives the test two members, a and b. It runs the test with each kind of frame.
 func runFar(t *testing.T, f func(t *testing.T, w *world, a, b *actor.ActorSystem)) {
+	t.Run("protobuf", func(t *testing.T) { runWorld(t, false, f) })
+	t.Run("lean", func(t *testing.T) { runWorld(t, true, f) })
+}
+
+func runWorld(t *testing.T, lean bool, f func(t *testing.T, w *world, a, b *actor.ActorSystem)) {
 	actorstest.Run(t, func(t *testing.T, a *actor.ActorSystem) {
-		w := &world{ports: map[string]*process.Port{}, inbox: map[string][]func(){}, busy: map[string]bool{}}
+		w := &world{lean: lean, ports: map[string]*process.Port{}, inbox: map[string][]func(){}, busy: map[string]bool{}}
 		b := actorstest.System()
 		for address, system := range map[string]*actor.ActorSystem{"a:1": a, "b:1": b} {
 			system.ProcessRegistry.Address = address
-			w.ports[address] = process.Connect(system, carrier{w, address})
+			w.ports[address] = process.Connect(system, leanCarrier{carrier{w, address}})
 		}
 		f(t, w, a, b)
 	})
