@@ -52,8 +52,8 @@ func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 	for _, c := range members {
 		if c.Err != "" {
 			found = append(found, Alarm{
-				Severity: Warning, Name: "silent", Text: c.Member + " does not answer: " + c.Err, Remedy: "start it, or repair the network between it and " + o.Status.Member,
-			})
+				Name: model.AlarmSilent, Text: c.Member + " does not answer: " + c.Err, Remedy: "start it, or repair the network between it and " + o.Status.Member,
+			}.Declared())
 			continue
 		}
 		heard = append(heard, c)
@@ -98,7 +98,7 @@ func inTransition(o Overview) []Alarm {
 	if len(phases) == 0 || o.Status.Leader == "" {
 		return nil
 	}
-	return []Alarm{{Severity: Notice, Name: "not-running", Text: "units are not running: " + strings.Join(phases, ", "), Remedy: "ask again in a moment"}}
+	return []Alarm{Alarm{Name: model.AlarmNotRunning, Text: "units are not running: " + strings.Join(phases, ", "), Remedy: "ask again in a moment"}.Declared()}
 }
 
 // majority says whether the members can decide, and whether they still could after one more loss.
@@ -114,17 +114,17 @@ func majority(s Status) []Alarm {
 	}
 	switch {
 	case s.Leader == "":
-		return []Alarm{{
-			Severity: Critical, Name: "no-leader", Text: "there is no leader, as " + s.Member + " sees it: nothing fails over",
+		return []Alarm{Alarm{
+			Name: model.AlarmNoLeader, Text: "there is no leader, as " + s.Member + " sees it: nothing fails over",
 			Remedy: "start members until more than half of the voters run, or repair the network between them",
-		}}
+		}.Declared()}
 	case voters == 1:
-		return []Alarm{{Severity: Notice, Name: "one-voter", Text: "only one member votes: without it nothing fails over", Remedy: "have at least three members"}}
+		return []Alarm{Alarm{Name: model.AlarmOneVoter, Text: "only one member votes: without it nothing fails over", Remedy: "have at least three members"}.Declared()}
 	case 2*(up-1) <= voters:
-		return []Alarm{{
-			Severity: Warning, Name: "thin-majority", Text: fmt.Sprintf("%d of %d voters are up: after one more loss nothing fails over", up, voters),
+		return []Alarm{Alarm{
+			Name: model.AlarmThinMajority, Text: fmt.Sprintf("%d of %d voters are up: after one more loss nothing fails over", up, voters),
 			Remedy: "start the members that are lost, or add some: there should be at least three",
-		}}
+		}.Declared()}
 	}
 	return nil
 }
@@ -137,25 +137,25 @@ func (c Checkup) findings(asked string, heard []Checkup) (found []Alarm) {
 			way = "behind"
 		}
 		found = append(found, Alarm{
-			Severity: Warning, Name: "clock", Text: fmt.Sprintf("the clock of %s is %s %s that of %s", c.Member, c.Ahead.Abs().Round(100*time.Millisecond), way, asked),
+			Name: model.AlarmClock, Text: fmt.Sprintf("the clock of %s is %s %s that of %s", c.Member, c.Ahead.Abs().Round(100*time.Millisecond), way, asked),
 			Remedy: "have NTP set the clocks of both machines",
-		})
+		}.Declared())
 	}
 	if c.DiskFree < c.DiskSize/diskShare && c.DiskFree < diskFree {
 		found = append(found, Alarm{
-			Severity: Warning, Name: "disk", Text: fmt.Sprintf("the disk of %s is nearly full: %d of %d MiB are free", c.Member, c.DiskFree>>20, c.DiskSize>>20),
+			Name: model.AlarmDisk, Text: fmt.Sprintf("the disk of %s is nearly full: %d of %d MiB are free", c.Member, c.DiskFree>>20, c.DiskSize>>20),
 			Remedy: "make room: a member that cannot write its log ends",
-		})
+		}.Declared())
 	}
 	if c.Certificate != "" {
-		found = append(found, Alarm{Severity: Warning, Name: CertificateAlarm, Text: c.Member + ": " + c.Certificate})
+		found = append(found, Alarm{Name: CertificateAlarm, Text: c.Member + ": " + c.Certificate}.Declared())
 	}
 	for _, other := range c.Unlinked { // who does not answer is a finding by itself
 		if slices.ContainsFunc(heard, func(h Checkup) bool { return h.Member == other }) {
 			found = append(found, Alarm{
-				Severity: Warning, Name: "link", Text: fmt.Sprintf("%s has no link to %s", c.Member, other),
+				Name: model.AlarmLink, Text: fmt.Sprintf("%s has no link to %s", c.Member, other),
 				Remedy: fmt.Sprintf("let %s reach the address of %s: look at the firewall and the network between them", c.Member, other),
-			})
+			}.Declared())
 		}
 	}
 	return found
@@ -172,10 +172,10 @@ func tightTiming(heard []Checkup) []Alarm {
 	if worst.AdvisedLease == 0 {
 		return nil
 	}
-	return []Alarm{{
-		Severity: Notice, Name: "tight-timing", Text: "on " + worst.Member + ", " + worst.TimingAdvice,
+	return []Alarm{Alarm{
+		Name: model.AlarmTightTiming, Text: "on " + worst.Member + ", " + worst.TimingAdvice,
 		Remedy: "remove the delay, or apply this timing: healthy units may be restarted without it, and a lost machine takes longer to replace with it",
-	}}
+	}.Declared()}
 }
 
 // differing says in what members differ that should all have the same.
@@ -184,9 +184,9 @@ func differing(heard []Checkup) (found []Alarm) {
 		name, what, remedy string
 		value              func(Checkup) string
 	}{
-		{"versions", "versions of the program", "finish the upgrade: restart the others with the new program, one after the other", func(c Checkup) string { return c.Program }},
-		{"specifications", "versions of the specification", "ask again in a moment; a member that stays behind has no contact with the leader", func(c Checkup) string { return fmt.Sprint(c.Spec) }},
-		{"timing", "lease timing", "restart those that differ from the specification, one after the other", func(c Checkup) string { return c.Timing }},
+		{model.AlarmVersions, "versions of the program", "finish the upgrade: restart the others with the new program, one after the other", func(c Checkup) string { return c.Program }},
+		{model.AlarmSpecifications, "versions of the specification", "ask again in a moment; a member that stays behind has no contact with the leader", func(c Checkup) string { return fmt.Sprint(c.Spec) }},
+		{model.AlarmTiming, "lease timing", "restart those that differ from the specification, one after the other", func(c Checkup) string { return c.Timing }},
 	} {
 		who := map[string][]string{}
 		for _, c := range heard {
@@ -200,7 +200,7 @@ func differing(heard []Checkup) (found []Alarm) {
 		for _, value := range slices.Sorted(maps.Keys(who)) {
 			parts = append(parts, strings.Join(who[value], ", ")+" "+verb(who[value])+" "+value)
 		}
-		found = append(found, Alarm{Severity: Warning, Name: of.name, Text: "members differ in the " + of.what + ": " + strings.Join(parts, "; "), Remedy: of.remedy})
+		found = append(found, Alarm{Name: of.name, Text: "members differ in the " + of.what + ": " + strings.Join(parts, "; "), Remedy: of.remedy}.Declared())
 	}
 	return found
 }

@@ -90,13 +90,13 @@ type Count struct {
 
 // The severities of an alarm.
 const (
-	Critical = "critical" // something does not run
-	Warning  = "warning"  // the next loss may stop something
-	Notice   = "notice"   // nobody has to act
+	Critical = model.Critical // something does not run
+	Warning  = model.Warning  // the next loss may stop something
+	Notice   = model.Notice   // nobody has to act
 )
 
 // CertificateAlarm is the name of the alarm that a member's certificate ends.
-const CertificateAlarm = "certificate"
+const CertificateAlarm = model.AlarmCertificate
 
 // urgency orders severities. One that is not known is no less urgent than the others.
 var urgency = map[string]int{Critical: 1, Warning: 2, Notice: 3}
@@ -110,6 +110,12 @@ type Alarm struct {
 	Remedy   string `json:"remedy,omitempty"` // what to do; empty if the text says it
 	// Since is when it began. It is absent if that was before the member that answers has seen it.
 	Since time.Time `json:"since,omitzero"`
+}
+
+// Declared returns the alarm with the severity that model.AlarmKinds declares for its name.
+func (a Alarm) Declared() Alarm {
+	a.Severity = model.AlarmKindOf(a.Name).Severity
+	return a
 }
 
 // Overlook makes an overview of a status and its alarms. The error matches ErrUnknownGroup or ErrUnknownMember if the selection names what the

@@ -129,7 +129,7 @@ func stepsIn(steps []*adminv1.Step) ([]model.Step, error) {
 
 func alarmsOut(alarms []model.Alarm) (out []*adminv1.Alarm) {
 	for _, a := range alarms {
-		out = append(out, &adminv1.Alarm{Unit: a.Unit.String(), Name: a.Name, Why: a.Why})
+		out = append(out, &adminv1.Alarm{Unit: a.Unit.String(), Name: a.Name, Why: a.Why, Running: a.Running})
 	}
 	return out
 }
@@ -137,7 +137,7 @@ func alarmsOut(alarms []model.Alarm) (out []*adminv1.Alarm) {
 func alarmsIn(alarms []*adminv1.Alarm) ([]model.Alarm, error) {
 	in := make([]model.Alarm, len(alarms))
 	for i, a := range alarms {
-		in[i].Name, in[i].Why = a.GetName(), a.GetWhy()
+		in[i].Name, in[i].Why, in[i].Running = a.GetName(), a.GetWhy(), a.GetRunning()
 		if err := in[i].Unit.UnmarshalText([]byte(a.GetUnit())); err != nil {
 			return in, err
 		}

@@ -11,7 +11,7 @@ import (
 )
 
 // FenceFailed is the alarm that the fence of a group has not succeeded, so that the lease counts.
-const FenceFailed = "fence-failed"
+const FenceFailed = model.AlarmFenceFailed
 
 // A fencing is one run of a fence. It is the leader's own memory: another leader runs the fence again, if that is still of use.
 type fencing struct {

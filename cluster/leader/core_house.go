@@ -12,7 +12,7 @@ import (
 )
 
 // TimingDiffers is the alarm that members were started with other leases than the specification has.
-const TimingDiffers = "timing-differs"
+const TimingDiffers = model.AlarmTimingDiffers
 
 // keepHouse adds to a batch what can wait until the orders are right: what everybody can read of the members and the alarms, if
 // it has changed, and the end of what incarnations have said that are gone for good.

@@ -159,18 +159,3 @@ func OneLine(err string) string {
 	}
 	return why
 }
-
-// An Alarm says that a unit, or the cluster, is worse off than the specification wants. Unit is zero for the cluster.
-type Alarm struct {
-	Unit Unit   `json:"unit,omitzero"`
-	Name string `json:"name"`
-	Why  string `json:"why"`
-}
-
-// String returns the alarm in one line.
-func (a Alarm) String() string {
-	if a.Unit == (Unit{}) {
-		return a.Name + ": " + a.Why
-	}
-	return a.Unit.String() + ": " + a.Name + ": " + a.Why
-}

@@ -83,10 +83,10 @@ func (n *Node) certificateAlarms() []admin.Alarm {
 			since = ring.Keys().Due()
 		}
 	}
-	return []admin.Alarm{{
-		Severity: admin.Warning, Name: admin.CertificateAlarm, Since: since.UTC(), Text: n.cfg.Name + ": " + problem,
+	return []admin.Alarm{admin.Alarm{
+		Name: admin.CertificateAlarm, Since: since.UTC(), Text: n.cfg.Name + ": " + problem,
 		Remedy: "put new files in their place: the member reads them within seconds",
-	}}
+	}.Declared()}
 }
 
 // keyrings returns the certificates of the links and of the admin API. A ring is nil if its listener has no TLS.

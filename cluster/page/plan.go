@@ -60,10 +60,10 @@ func summarize(o admin.Outlook) *forecast {
 	f := &forecast{Outlook: o, Tone: "good", Summary: moves(o)}
 	nowhere, alone := map[model.Unit]bool{}, 0
 	for _, a := range o.Alarms {
-		switch a.Name {
-		case planner.NoCandidate, planner.NotActive, planner.AwaitsCommand, planner.StopFailed, planner.FenceRequired:
+		switch {
+		case a.UnitDown():
 			nowhere[a.Unit] = true
-		case planner.RedundancyLost:
+		case a.Name == planner.RedundancyLost:
 			alone++
 		default:
 			f.Tone = "warn"

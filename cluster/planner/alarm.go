@@ -75,7 +75,11 @@ func (t *turn) staysAway() bool {
 }
 
 func (t *turn) raise(name, why string) {
-	t.alarms = append(t.alarms, model.Alarm{Unit: t.name, Name: name, Why: why})
+	alarm := model.Alarm{Unit: t.name, Name: name, Why: why}
+	if active := t.order.Active; alarm.Kind().UnitDown && active != nil {
+		alarm.Running = !t.gone(active.Member) && !t.order.Quiesce && t.running(active)
+	}
+	t.alarms = append(t.alarms, alarm)
 }
 
 // alarmProgress is for what takes a moment when all is well: it is an alarm from the grace on.
@@ -180,14 +184,17 @@ func (t *turn) whyNoStandby(o *model.Order) string {
 }
 
 // An AlarmKind is the name of an alarm, and the group that it is about; none for an alarm of the cluster.
-type AlarmKind struct{ Group, Name string }
+type AlarmKind struct {
+	Group, Name string
+	Running     bool // see model.Alarm
+}
 
 // CountAlarms counts all alarms. It costs time in their number.
 func (p *Planner) CountAlarms() map[AlarmKind]int {
 	counts := map[AlarmKind]int{}
 	count := func(alarms []model.Alarm) {
 		for _, a := range alarms {
-			counts[AlarmKind{a.Unit.Group, a.Name}]++
+			counts[AlarmKind{a.Unit.Group, a.Name, a.Running}]++
 		}
 	}
 	count(p.own)

@@ -12,7 +12,7 @@ import (
 // goes on saying it until the member has reported the opposite: taking the wish back does not end a service.
 
 // Unguarded is the alarm that a service may still be active on a member that went away in a maintenance which is over.
-const Unguarded = "unguarded"
+const Unguarded = model.AlarmUnguarded
 
 func (t *turn) maintenance() model.Maintenance {
 	if t.order.Maintenance == nil {

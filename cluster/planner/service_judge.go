@@ -14,8 +14,8 @@ import (
 
 // The alarms of units with probes.
 const (
-	NotPromotable   = "not-promotable"   // a standby could not take over by its probe, or a unit has no active because nobody can
-	ActiveElsewhere = "active-elsewhere" // a service is active on a member that has no activation for it
+	NotPromotable   = model.AlarmNotPromotable   // a standby could not take over by its probe, or a unit has no active because nobody can
+	ActiveElsewhere = model.AlarmActiveElsewhere // a service is active on a member that has no activation for it
 )
 
 // forces says whether somebody wants the unit at a member whatever its probes say.

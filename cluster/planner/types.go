@@ -61,17 +61,17 @@ type Change struct {
 
 // The names of alarms. Alarms are levels: one that is not in the latest plan is over.
 const (
-	RedundancyLost = "redundancy-lost" // a unit has an active and too few standbys
-	NoCandidate    = "no-candidate"    // a unit has no active that is in contact, and nobody who could be
-	NotActive      = "not-active"      // a unit should be active and is not: what it waits for, and until when
-	AwaitsCommand  = "awaits-command"  // a unit has lost its active, and goes to another member only by command: which one
-	Overdue        = "overdue"         // a member has not answered an order in time
-	NotPreferred   = "not-preferred"   // a unit is not where the specification wants it, because it failed there
-	Misplaced      = "misplaced"       // the placement function of a unit's group was of no use, and the planner's own rules have placed it
-	FewSpares      = "few-spares"      // a group has fewer members left over than its specification wants
-	MassFailure    = "mass-failure"    // so many members are lost that nothing is placed anew
-	Outdated       = "outdated"        // units of a group run by a former definition, because the present one fails
-	Held           = "held"            // a unit, or some units of the cluster, would move and wait: for what, and why
+	RedundancyLost = model.AlarmRedundancyLost // a unit has an active and too few standbys
+	NoCandidate    = model.AlarmNoCandidate    // a unit has no active that is in contact, and nobody who could be
+	NotActive      = model.AlarmNotActive      // a unit should be active and is not: what it waits for, and until when
+	AwaitsCommand  = model.AlarmAwaitsCommand  // a unit has lost its active, and goes to another member only by command: which one
+	Overdue        = model.AlarmOverdue        // a member has not answered an order in time
+	NotPreferred   = model.AlarmNotPreferred   // a unit is not where the specification wants it, because it failed there
+	Misplaced      = model.AlarmMisplaced      // the placement function of a unit's group was of no use, and the planner's own rules have placed it
+	FewSpares      = model.AlarmFewSpares      // a group has fewer members left over than its specification wants
+	MassFailure    = model.AlarmMassFailure    // so many members are lost that nothing is placed anew
+	Outdated       = model.AlarmOutdated       // units of a group run by a former definition, because the present one fails
+	Held           = model.AlarmHeld           // a unit, or some units of the cluster, would move and wait: for what, and why
 )
 
 // A Plan is what has to be done since the last one.

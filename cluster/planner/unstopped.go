@@ -15,8 +15,8 @@ import (
 
 // The alarms of such units.
 const (
-	StopFailed    = "stop-failed"    // an instance has failed to stop, and may still hold its resources
-	FenceRequired = "fence-required" // the active is lost, and the fence that its group requires has not succeeded
+	StopFailed    = model.AlarmStopFailed    // an instance has failed to stop, and may still hold its resources
+	FenceRequired = model.AlarmFenceRequired // the active is lost, and the fence that its group requires has not succeeded
 )
 
 // retriesFirst is how long a member may retry a failed stop before it is fenced.

@@ -49,7 +49,11 @@ func oneIf(is bool) float64 {
 }
 
 func (r *Recorder) alarm(report reporter, kind planner.AlarmKind, count int) {
-	report("alarm", float64(count), "group", kind.Group, "name", kind.Name, "severity", r.from.Severity(kind.Name))
+	labels := []string{"group", kind.Group, "name", kind.Name, "severity", r.from.Severity(kind.Name)}
+	if kind.Running {
+		labels = append(labels, "running", "true")
+	}
+	report("alarm", float64(count), labels...)
 }
 
 func (r *Recorder) collectCluster(report reporter, view *genleader.View) {

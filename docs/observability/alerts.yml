@@ -2,12 +2,15 @@
 groups:
   - name: gendac
     rules:
+      # The second half is for a cluster of which no member reports any more: with OTLP there is no failed scrape to tell.
       - alert: GendacNoLeader
-        expr: max by (cluster, member) (gendac_has_leader) == 0
+        expr: |
+          max by (cluster, member) (gendac_has_leader) == 0
+            or (group by (cluster) (last_over_time(gendac_has_leader[1d])) unless group by (cluster) (last_over_time(gendac_has_leader[3m])))
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }}: {{ $labels.member }} knows no leader, and can be active for nothing."
+          summary: "{{ $labels.cluster }}: {{ with $labels.member }}{{ . }} knows no leader, and can be active for nothing.{{ else }}no member reports.{{ end }}"
           description: Start the members that are lost, or repair the network. gendac status on that member says what is missing.
 
       - alert: GendacQuorumAtRisk
@@ -19,7 +22,7 @@ groups:
           description: Bring back the lost voter, or add a witness. Stop no member until then.
 
       - alert: GendacGroupNotActive
-        expr: sum by (cluster, group) (gendac_alarm{name=~"no-candidate|not-active|awaits-command"}) > 0
+        expr: sum by (cluster, group) (gendac_alarm{name=~"no-candidate|not-active|awaits-command|stop-failed|fence-required|not-promotable|unguarded", running!="true"}) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -111,7 +114,8 @@ groups:
       - alert: GendacAlarmRaised
         expr: |
           sum by (cluster, group, name, severity) (
-            gendac_alarm{severity!="notice", name!~"no-candidate|not-active|awaits-command|redundancy-lost"}
+            gendac_alarm{severity!="notice", name!~"no-candidate|not-active|awaits-command|stop-failed|fence-required|not-promotable|unguarded|redundancy-lost"}
+              or gendac_alarm{running="true"}
           ) > 0
         for: 1m
         annotations:

@@ -15,6 +15,33 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="GendacNoLeader", severity="critical", cluster="c", member="a1"}'}
 
+  - name: "NoLeader: all members that send by OTLP have died"
+    interval: 1m
+    input_series:
+      - {series: 'gendac_has_leader{cluster="c", member="a1"}', values: '1 1'}
+      - {series: 'gendac_has_leader{cluster="c", member="b1"}', values: '1 1'}
+      - {series: 'gendac_has_leader{cluster="d", member="a1"}', values: '1 1'}
+      - {series: 'gendac_has_leader{cluster="d", member="b1"}', values: '1x40'}
+    promql_expr_test:
+      - {eval_time: 3m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 30m
+        expr: sum without (alertstate) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {value: 1, labels: '{alertname="GendacNoLeader", severity="critical", cluster="c"}'}
+
+  - name: "GroupNotActive: a standby that is not promotable does not count"
+    interval: 30s
+    input_series:
+      - {series: 'gendac_alarm{cluster="c", member="a1", group="down", name="not-promotable", severity="critical"}', values: '1x40'}
+      - {series: 'gendac_alarm{cluster="c", member="a1", group="up", name="not-promotable", severity="critical", running="true"}', values: '1x40'}
+    promql_expr_test:
+      - {eval_time: 0s, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 1m
+        expr: sum without (alertstate) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {value: 1, labels: '{alertname="GendacGroupNotActive", severity="critical", cluster="c", group="down"}'}
+          - {value: 1, labels: '{alertname="GendacAlarmRaised", severity="critical", cluster="c", group="up", name="not-promotable"}'}
+
   - name: "QuorumAtRisk: a single member does not count"
     interval: 30s
     input_series:

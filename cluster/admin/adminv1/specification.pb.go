@@ -719,9 +719,11 @@ func (x *Step) GetWhy() string {
 type Alarm struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Empty: the cluster.
-	Unit          string `protobuf:"bytes,1,opt,name=unit,proto3" json:"unit,omitempty"`
-	Name          string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	Why           string `protobuf:"bytes,3,opt,name=why,proto3" json:"why,omitempty"`
+	Unit string `protobuf:"bytes,1,opt,name=unit,proto3" json:"unit,omitempty"`
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Why  string `protobuf:"bytes,3,opt,name=why,proto3" json:"why,omitempty"`
+	// The name can mean that the unit is down, but its active runs.
+	Running       bool `protobuf:"varint,4,opt,name=running,proto3" json:"running,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -777,6 +779,13 @@ func (x *Alarm) GetWhy() string {
 	return ""
 }
 
+func (x *Alarm) GetRunning() bool {
+	if x != nil {
+		return x.Running
+	}
+	return false
+}
+
 var File_cluster_admin_adminv1_specification_proto protoreflect.FileDescriptor
 
 const file_cluster_admin_adminv1_specification_proto_rawDesc = "" +
@@ -827,11 +836,12 @@ const file_cluster_admin_adminv1_specification_proto_rawDesc = "" +
 	"\x04Step\x12\x12\n" +
 	"\x04unit\x18\x01 \x01(\tR\x04unit\x12\x12\n" +
 	"\x04what\x18\x02 \x01(\tR\x04what\x12\x10\n" +
-	"\x03why\x18\x03 \x01(\tR\x03why\"A\n" +
+	"\x03why\x18\x03 \x01(\tR\x03why\"[\n" +
 	"\x05Alarm\x12\x12\n" +
 	"\x04unit\x18\x01 \x01(\tR\x04unit\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x10\n" +
-	"\x03why\x18\x03 \x01(\tR\x03why2\xd3\x02\n" +
+	"\x03why\x18\x03 \x01(\tR\x03why\x12\x18\n" +
+	"\arunning\x18\x04 \x01(\bR\arunning2\xd3\x02\n" +
 	"\rSpecification\x12T\n" +
 	"\bVersions\x12 .gendac.admin.v1.VersionsRequest\x1a!.gendac.admin.v1.VersionsResponse\"\x03\x90\x02\x01\x12H\n" +
 	"\x04Show\x12\x1c.gendac.admin.v1.ShowRequest\x1a\x1d.gendac.admin.v1.ShowResponse\"\x03\x90\x02\x01\x12@\n" +

@@ -264,8 +264,7 @@ func unitsDiffer(plan planner.Outlook) string {
 		return plan.Pending[0].String() + " has yet to start, or to stop"
 	}
 	for _, a := range plan.Alarms {
-		if a.Name == planner.NotActive || a.Name == planner.AwaitsCommand || a.Name == planner.NoCandidate || a.Name == planner.Held ||
-			a.Name == planner.StopFailed || a.Name == planner.FenceRequired {
+		if a.UnitDown() || a.Name == planner.Held {
 			return a.String()
 		}
 	}

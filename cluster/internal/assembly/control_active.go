@@ -117,13 +117,8 @@ func prospectsOf(plan planner.Outlook) map[model.Unit]prospect {
 		all[step.Unit] = prospect{why: step.String()}
 	}
 	for _, a := range plan.Alarms {
-		switch a.Name {
-		case planner.NoCandidate, planner.AwaitsCommand:
-			all[a.Unit] = prospect{a.String(), true}
-		case planner.NotActive, planner.StopFailed, planner.FenceRequired:
-			if !all[a.Unit].hopeless {
-				all[a.Unit] = prospect{why: a.String()}
-			}
+		if a.UnitDown() && !all[a.Unit].hopeless {
+			all[a.Unit] = prospect{a.String(), a.Kind().NeedsOperator}
 		}
 	}
 	return all

@@ -34,11 +34,11 @@ func dictionaryAlarms(used, limit uint64) []admin.Alarm {
 	if limit == 0 || used+max(limit/10, gdict.DefaultMaxValue) <= limit {
 		return nil
 	}
-	return []admin.Alarm{{
-		Severity: admin.Warning, Name: "dictionary-full",
+	return []admin.Alarm{admin.Alarm{
+		Name:   model.AlarmDictionaryFull,
 		Text:   fmt.Sprintf("dictionary-full: %d of %d KiB are used; writes of applications that do not fit are refused", used>>10, limit>>10),
 		Remedy: "erase keys, or restart the members with a higher limit",
-	}}
+	}.Declared()}
 }
 
 // restarts are the latest restarts of this member's instances. Between two of them an instance is running, so no status shows a loop.
@@ -103,10 +103,10 @@ func (r *restarts) loops(epochOf func(instance string) uint64, now time.Time) (a
 	for _, instance := range slices.Sorted(maps.Keys(series)) {
 		if s := series[instance]; len(alarms) < loopsShown && s.count > 1 && now.Sub(s.last) <= loopWithin && s.epoch == epochOf(instance) {
 			alarms = append(alarms, admin.Alarm{
-				Severity: admin.Warning, Name: "restart-loop", Since: s.first,
+				Name: model.AlarmRestartLoop, Since: s.first,
 				Text:   fmt.Sprintf("restart-loop: %s has been restarted %d times, last %v ago", instance, s.count, now.Sub(s.last).Round(time.Second)),
 				Remedy: "find out why it ends, with gendac logs and gendac journal",
-			})
+			}.Declared())
 		}
 	}
 	return alarms

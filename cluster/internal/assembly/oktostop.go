@@ -63,13 +63,12 @@ func settled(ctx context.Context, look func() admin.Status) admin.Status {
 
 // unitsLost are the units that are active somewhere now, and nowhere then.
 func unitsLost(now, then []model.Alarm) (losses []admin.Loss) {
-	nowhere := func(a model.Alarm) bool { return a.Name == planner.NoCandidate || a.Name == planner.NotActive }
 	known := map[model.Unit]bool{}
 	for _, a := range now {
-		known[a.Unit] = known[a.Unit] || nowhere(a)
+		known[a.Unit] = known[a.Unit] || a.UnitDown()
 	}
 	for _, a := range then {
-		if nowhere(a) && !known[a.Unit] {
+		if a.UnitDown() && !known[a.Unit] {
 			known[a.Unit] = true
 			losses = append(losses, admin.Loss{Of: admin.LossOfUnit, Unit: a.Unit.String(), Why: fmt.Sprintf("the last place of %v: %s", a.Unit, a.Why)})
 		}

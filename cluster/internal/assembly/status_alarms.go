@@ -1,7 +1,6 @@
 package assembly
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -22,29 +21,6 @@ const (
 	// lastKnown goes before what a leader said that is none any more.
 	lastKnown = "last known: "
 )
-
-// advice is how urgent the leader's alarms are, and what to do about them. UNIT stands for the unit. Some say
-// themselves what to do.
-var advice = map[string]struct{ severity, remedy string }{
-	planner.NoCandidate:     {admin.Critical, "start a member that may run it, or correct what has failed and then: gendac clear UNIT"},
-	planner.NotActive:       {admin.Critical, "it goes on by itself; if it does not: gendac why UNIT"},
-	planner.AwaitsCommand:   {admin.Critical, ""},
-	planner.StopFailed:      {admin.Critical, ""},
-	planner.FenceRequired:   {admin.Critical, ""},
-	planner.NotPromotable:   {admin.Critical, ""},
-	planner.ActiveElsewhere: {admin.Critical, "if it lasts, demote or stop the service there by hand"},
-	planner.Unguarded:       {admin.Critical, ""},
-	planner.Overdue:         {admin.Critical, "look at that member: is its process stopped, or its machine too busy?"},
-	planner.MassFailure:     {admin.Critical, ""},
-	planner.RedundancyLost:  {admin.Warning, "start a member that may stand by; for the reason: gendac why UNIT"},
-	planner.FewSpares:       {admin.Warning, "start more members of this group"},
-	planner.Outdated:        {admin.Warning, ""},
-	leader.FenceFailed:      {admin.Warning, "try the command by hand on the member that leads, and correct it"},
-	leader.TimingDiffers:    {admin.Warning, ""},
-	planner.NotPreferred:    {admin.Notice, "correct what has failed there, and then: gendac clear UNIT"},
-	planner.Misplaced:       {admin.Notice, "correct the placement function of the program"},
-	planner.Held:            {admin.Notice, "wait; for the reason: gendac wishes"},
-}
 
 // alarms begin with what keeps the members from having a leader, or from keeping the log.
 func (k knowledge) alarms() []admin.Alarm {
@@ -78,8 +54,8 @@ func (k knowledge) alarms() []admin.Alarm {
 
 // advised is an alarm of the leader, with what to do.
 func (k knowledge) advised(a model.Alarm) admin.Alarm {
-	known := advice[a.Name]
-	told := admin.Alarm{Severity: known.severity, Name: a.Name, Since: k.alarmed[model.Alarm{Unit: a.Unit, Name: a.Name}], Text: a.String(), Remedy: known.remedy}
+	known := a.Kind()
+	told := admin.Alarm{Severity: known.Severity, Name: a.Name, Since: k.alarmed[model.Alarm{Unit: a.Unit, Name: a.Name}], Text: a.String(), Remedy: known.Remedy}
 	if a.Unit != (model.Unit{}) {
 		told.Unit = a.Unit.String()
 		told.Remedy = strings.ReplaceAll(told.Remedy, "UNIT", told.Unit)
@@ -117,7 +93,7 @@ func discoveryAlarms(found member.View, since time.Time) []admin.Alarm {
 }
 
 // Severity returns the severity of an alarm of the leader.
-func Severity(alarm string) string { return cmp.Or(advice[alarm].severity, admin.Warning) }
+func Severity(alarm string) string { return model.AlarmKindOf(alarm).Severity }
 
 // CountAlarms counts the leader's alarms by kind, if this member leads.
 func (n *Member) CountAlarms(ctx context.Context) (map[planner.AlarmKind]int, error) {

@@ -1,15 +1,18 @@
 package assembly
 
-import "github.com/gendac/gendac/cluster/admin"
+import (
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
+)
 
 // stallAlarms come from the group's heartbeats, because the dictionary may not be writable during a stall.
 func (k knowledge) stallAlarms() (alarms []admin.Alarm) {
 	for _, name := range k.view.Stalled {
 		alarms = append(alarms, admin.Alarm{
-			Severity: admin.Critical, Name: "disk-stalled",
+			Name:   model.AlarmDiskStalled,
 			Text:   "disk-stalled: the disk of " + name + " has finished no write for two leases, and " + name + " counts for no majority",
 			Remedy: "repair that disk; the member recovers when the write returns",
-		})
+		}.Declared())
 	}
 	return alarms
 }

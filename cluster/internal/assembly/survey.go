@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
 )
 
 const (
@@ -159,11 +160,11 @@ func (s *survey) alarms(ours, now time.Time) (alarms []admin.Alarm) {
 	for _, name := range slices.Sorted(maps.Keys(s.rivals)) {
 		r := s.rivals[name]
 		alarms = append(alarms, admin.Alarm{
-			Severity: admin.Critical, Name: "second-cluster", Since: r.since,
+			Name: model.AlarmSecondCluster, Since: r.since,
 			Text: fmt.Sprintf("second-cluster: %q is in another cluster of this name, bootstrapped at %s (this one: %s): units may be active in both",
 				name, r.bootstrapped.Format(time.RFC3339), ours.Format(time.RFC3339)),
 			Remedy: "keep the cluster with your data; stop the members of the other, and start them with an empty data directory",
-		})
+		}.Declared())
 	}
 	return alarms
 }

@@ -1,0 +1,155 @@
+package model
+
+import "slices"
+
+// To add an alarm, give it a name and a row below, and a row in docs/alarms.md. Code asks a kind for its properties, and keeps no list of names.
+// Tests compare the manual, the alert rules and the dashboard with this table.
+
+// The severities of alarms.
+const (
+	Critical = "critical" // something is down or unsafe
+	Warning  = "warning"  // the next fault may cause downtime
+	Notice   = "notice"   // nobody has to act now
+)
+
+// The names of the leader's alarms.
+const (
+	AlarmNoCandidate     = "no-candidate"
+	AlarmNotActive       = "not-active"
+	AlarmAwaitsCommand   = "awaits-command"
+	AlarmStopFailed      = "stop-failed"
+	AlarmFenceRequired   = "fence-required"
+	AlarmNotPromotable   = "not-promotable"
+	AlarmActiveElsewhere = "active-elsewhere"
+	AlarmUnguarded       = "unguarded"
+	AlarmOverdue         = "overdue"
+	AlarmMassFailure     = "mass-failure"
+	AlarmRedundancyLost  = "redundancy-lost"
+	AlarmFewSpares       = "few-spares"
+	AlarmOutdated        = "outdated"
+	AlarmFenceFailed     = "fence-failed"
+	AlarmTimingDiffers   = "timing-differs"
+	AlarmNotPreferred    = "not-preferred"
+	AlarmMisplaced       = "misplaced"
+	AlarmHeld            = "held"
+)
+
+// The names of the alarms that each member raises by itself.
+const (
+	AlarmSecondCluster    = "second-cluster"
+	AlarmDiskStalled      = "disk-stalled"
+	AlarmRecordUnreadable = "record-unreadable"
+	AlarmMemberOutdated   = "member-outdated"
+	AlarmDictionaryFull   = "dictionary-full"
+	AlarmCertificate      = "certificate"
+)
+
+// The names of the doctor's findings.
+const (
+	AlarmNoLeader       = "no-leader"
+	AlarmThinMajority   = "thin-majority"
+	AlarmSilent         = "silent"
+	AlarmLink           = "link"
+	AlarmRestartLoop    = "restart-loop"
+	AlarmClock          = "clock"
+	AlarmDisk           = "disk"
+	AlarmVersions       = "versions"
+	AlarmSpecifications = "specifications"
+	AlarmTiming         = "timing"
+	AlarmTightTiming    = "tight-timing"
+	AlarmOneVoter       = "one-voter"
+	AlarmNotRunning     = "not-running"
+)
+
+// An AlarmKind is what all alarms of one name have in common.
+type AlarmKind struct {
+	Name     string
+	Severity string
+	// UnitDown says that the alarm's unit has no running active, unless the alarm says Running. Ask Alarm.UnitDown.
+	UnitDown bool
+	// NeedsOperator says that a unit which is down stays so until members, specification or wishes change, or a backoff ends.
+	NeedsOperator bool
+	// Remedy says what to do, with UNIT for the unit. It is empty if each alarm says that itself.
+	Remedy string
+}
+
+var alarmKinds = []AlarmKind{
+	{
+		Name: AlarmNoCandidate, Severity: Critical, UnitDown: true, NeedsOperator: true,
+		Remedy: "start a member that may run it, or correct what has failed and then: gendac clear UNIT",
+	},
+	{Name: AlarmNotActive, Severity: Critical, UnitDown: true, Remedy: "it goes on by itself; if it does not: gendac why UNIT"},
+	{Name: AlarmAwaitsCommand, Severity: Critical, UnitDown: true, NeedsOperator: true},
+	{Name: AlarmStopFailed, Severity: Critical, UnitDown: true},
+	{Name: AlarmFenceRequired, Severity: Critical, UnitDown: true},
+	{Name: AlarmNotPromotable, Severity: Critical, UnitDown: true},
+	{Name: AlarmActiveElsewhere, Severity: Critical, Remedy: "if it lasts, demote or stop the service there by hand"},
+	{Name: AlarmUnguarded, Severity: Critical, UnitDown: true},
+	{Name: AlarmOverdue, Severity: Critical, Remedy: "look at that member: is its process stopped, or its machine too busy?"},
+	{Name: AlarmMassFailure, Severity: Critical},
+	{Name: AlarmRedundancyLost, Severity: Warning, Remedy: "start a member that may stand by; for the reason: gendac why UNIT"},
+	{Name: AlarmFewSpares, Severity: Warning, Remedy: "start more members of this group"},
+	{Name: AlarmOutdated, Severity: Warning},
+	{Name: AlarmFenceFailed, Severity: Warning, Remedy: "try the command by hand on the member that leads, and correct it"},
+	{Name: AlarmTimingDiffers, Severity: Warning},
+	{Name: AlarmNotPreferred, Severity: Notice, Remedy: "correct what has failed there, and then: gendac clear UNIT"},
+	{Name: AlarmMisplaced, Severity: Notice, Remedy: "correct the placement function of the program"},
+	{Name: AlarmHeld, Severity: Notice, Remedy: "wait; for the reason: gendac wishes"},
+
+	{Name: AlarmSecondCluster, Severity: Critical},
+	{Name: AlarmDiskStalled, Severity: Critical},
+	{Name: AlarmRecordUnreadable, Severity: Critical},
+	{Name: AlarmMemberOutdated, Severity: Critical},
+	{Name: AlarmDictionaryFull, Severity: Warning},
+	{Name: AlarmCertificate, Severity: Warning},
+
+	{Name: AlarmNoLeader, Severity: Critical},
+	{Name: AlarmThinMajority, Severity: Warning},
+	{Name: AlarmSilent, Severity: Warning},
+	{Name: AlarmLink, Severity: Warning},
+	{Name: AlarmRestartLoop, Severity: Warning},
+	{Name: AlarmClock, Severity: Warning},
+	{Name: AlarmDisk, Severity: Warning},
+	{Name: AlarmVersions, Severity: Warning},
+	{Name: AlarmSpecifications, Severity: Warning},
+	{Name: AlarmTiming, Severity: Warning},
+	{Name: AlarmTightTiming, Severity: Notice},
+	{Name: AlarmOneVoter, Severity: Notice},
+	{Name: AlarmNotRunning, Severity: Notice},
+}
+
+// AlarmKinds returns all kinds that this release knows.
+func AlarmKinds() []AlarmKind { return slices.Clone(alarmKinds) }
+
+// AlarmKindOf returns the kind of a name. An unknown name, as a leader of a later release may send, is a warning.
+func AlarmKindOf(name string) AlarmKind {
+	for _, kind := range alarmKinds {
+		if kind.Name == name {
+			return kind
+		}
+	}
+	return AlarmKind{Name: name, Severity: Warning}
+}
+
+// An Alarm says that a unit, or the cluster, is worse off than the specification wants. Unit is zero for the cluster.
+type Alarm struct {
+	Unit Unit   `json:"unit,omitzero"`
+	Name string `json:"name"`
+	Why  string `json:"why"`
+	// Running is set if the kind says UnitDown and the unit's active runs nevertheless, as when only a standby is not promotable.
+	Running bool `json:"running,omitempty"`
+}
+
+// Kind returns the properties of the alarm's name.
+func (a Alarm) Kind() AlarmKind { return AlarmKindOf(a.Name) }
+
+// UnitDown says whether the alarm means that its unit has no running active.
+func (a Alarm) UnitDown() bool { return a.Kind().UnitDown && !a.Running }
+
+// String returns the alarm in one line.
+func (a Alarm) String() string {
+	if a.Unit == (Unit{}) {
+		return a.Name + ": " + a.Why
+	}
+	return a.Unit.String() + ": " + a.Name + ": " + a.Why
+}
