@@ -15,7 +15,8 @@ func (a *agent) follow(s *store.Specification) {
 	if s == nil {
 		return
 	}
-	a.spec, a.news = s, true
+	a.news = a.news || a.spec == nil || a.spec.Version != s.Version // an admission changes nothing that this member says of itself
+	a.spec = s
 	for _, name := range slices.SortedFunc(maps.Keys(a.places), model.Unit.Compare) {
 		p := a.places[name]
 		if _, known := s.Units.Find(name); known { // else the leader has it stopped, as it was

@@ -100,7 +100,7 @@ func (l *leader) do(e effect) { l.effects = append(l.effects, e) }
 
 // learn takes what has changed in the dictionary.
 func (l *leader) learn(changes *store.Changes) {
-	if s := changes.Specification; s != nil && s.Rev > l.spec.Rev {
+	if s := changes.Specification; s != nil && s.Follows(l.spec) {
 		l.follow(s)
 	}
 	if changes.Unreadable != nil {

@@ -104,6 +104,7 @@ var sections = []struct {
 	{"`timing`", reflect.TypeFor[spec.Timing](), []string{"timing"}},
 	{"`electorate`", reflect.TypeFor[spec.Electorate](), []string{"electorate"}},
 	{"`members`", reflect.TypeFor[spec.Member](), []string{"members", "m1"}},
+	{"`member_types`", reflect.TypeFor[spec.MemberType](), []string{"member_types", "worker"}},
 	{"`applications`", reflect.TypeFor[spec.Application](), []string{"applications", "printer"}},
 	{"`groups`", reflect.TypeFor[spec.Group](), []string{"groups", ""}},
 }
@@ -142,6 +143,9 @@ func TestEveryFieldIsExplained(t *testing.T) {
 func fieldsOf(of reflect.Type) (names []string) {
 	for i := range of.NumField() {
 		name, _, _ := strings.Cut(of.Field(i).Tag.Get("yaml"), ",")
+		if name == "-" {
+			continue
+		}
 		names = append(names, name)
 		if part := of.Field(i).Type; part.Kind() == reflect.Pointer && part.Elem().Kind() == reflect.Struct {
 			for _, inner := range fieldsOf(part.Elem()) {

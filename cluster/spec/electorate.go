@@ -7,11 +7,17 @@ import (
 	"strconv"
 )
 
-// Candidates are the names of all members by rank for leadership: in their order.
-func (s *Spec) Candidates() []string { return slices.Sorted(maps.Keys(s.Members)) }
+// Candidates are the members that may vote, by rank for leadership: in the order of their names. They are the named members, or in a
+// Nameless specification the admitted members of the VotingTypes.
+func (s *Spec) Candidates() []string {
+	voting := s.VotingTypes()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.Members)), func(name string) bool {
+		return s.Members[name].Admitted && !slices.Contains(voting, s.Members[name].Type)
+	})
+}
 
 // Voters is how many members vote when all are there.
-func (s *Spec) Voters() int { return min(len(s.Members), s.Electorate.MaxVoters) }
+func (s *Spec) Voters() int { return min(len(s.Candidates()), s.Electorate.MaxVoters) }
 
 func (s *Spec) checkElectorate() error {
 	e := s.Electorate
@@ -22,7 +28,9 @@ func (s *Spec) checkElectorate() error {
 		}
 	}
 	switch {
-	case e.Expect < 1 || e.Expect > len(s.Members):
+	case s.Nameless() && e.Expect != 0:
+		return &Error{Field: "electorate.expect", Value: strconv.Itoa(e.Expect), Problem: "counts named members, and there are none: leave it out"}
+	case !s.Nameless() && (e.Expect < 1 || e.Expect > len(s.Members)):
 		return &Error{Field: "electorate.expect", Value: strconv.Itoa(e.Expect), Problem: fmt.Sprintf("must be from 1 to the number of members (%d)", len(s.Members))}
 	case e.MaxVoters < 1:
 		return &Error{Field: "electorate.max_voters", Value: strconv.Itoa(e.MaxVoters), Problem: "must be at least 1"}
@@ -42,7 +50,7 @@ func (s *Spec) validateFile() error {
 	if err := s.Validate(); err != nil {
 		return err
 	}
-	if 2*s.Electorate.Expect <= len(s.Members) {
+	if !s.Nameless() && 2*s.Electorate.Expect <= len(s.Members) {
 		return &Error{Field: "electorate.expect", Value: strconv.Itoa(s.Electorate.Expect), Problem: fmt.Sprintf(
 			"must be more than half of the %d members, or two parts of them could begin two clusters", len(s.Members))}
 	}
@@ -51,14 +59,18 @@ func (s *Spec) validateFile() error {
 
 // lintElectorate says when a member less would bear as many losses.
 func (s *Spec) lintElectorate() []string {
-	switch n := s.Voters(); {
+	n := s.Voters()
+	if s.Nameless() {
+		n = s.Electorate.MaxVoters
+	}
+	switch {
 	case len(s.Members) == 1:
 		return []string{"members: 1 member: when it is lost, everything is"}
 	case n == 1:
 		return []string{"electorate.max_voters: 1: when that voter is lost, everything is"}
 	case n%2 == 1:
 		return nil
-	case n < len(s.Members):
+	case n < len(s.Members) || s.Nameless():
 		return []string{fmt.Sprintf("electorate.max_voters: %d: only %d of them may be lost at once, no more than with %d", n, (n-1)/2, n-1)}
 	default:
 		return []string{fmt.Sprintf("members: %d members, all of which vote: only %d may be lost, no more than with %d; add a witness", n, (n-1)/2, n-1)}

@@ -83,6 +83,12 @@ func (c *groupCheck) sameCopies(g, other *Group) bool {
 	if !g.Pinned || !other.Pinned {
 		return g.Pinned == other.Pinned && g.Copies == other.Copies
 	}
+	for name := range c.open {
+		runsOn := func(g *Group) bool { return len(g.On) == 0 || slices.Contains(slices.Concat(g.On...), name) }
+		if runsOn(g) && !runsOn(other) {
+			return false
+		}
+	}
 	has := map[string]bool{}
 	theirs, _ := c.tiers(other.On)
 	for _, tier := range theirs {

@@ -143,6 +143,11 @@ func (c *groupCheck) candidates(g *Group, at *fields) ([]Tier, error) {
 	if err != nil || len(types) == 0 {
 		return on, within(at.on, err)
 	}
+	for _, name := range slices.Concat(g.On...) {
+		if c.open[name] && !slices.Contains(types, name) {
+			return nil, &Error{Field: at.on, Value: name, Problem: "is none of the types that the group has under types: take it out, or leave types out"}
+		}
+	}
 	for _, tier := range on {
 		for _, name := range tier {
 			if !slices.Contains(types, c.members[name].Type) {
@@ -246,7 +251,7 @@ func (c *groupCheck) places(g *Group, at fields, on []Tier, run map[string]bool)
 		return &Error{Field: "packed", Value: "false", Problem: "does not go with placement: what runs stays where the function has placed it"}
 	case g.Placement != "" && g.RebalanceAfter != 0:
 		return &Error{Field: "rebalance_after", Value: g.RebalanceAfter.String(), Problem: "does not go with placement: what runs stays where the function has placed it"}
-	case g.Spread != "" && !c.labels[g.Spread]:
+	case g.Spread != "" && !c.labels[g.Spread] && !c.onOpenType(g):
 		return &Error{Field: "spread", Value: g.Spread, Problem: "unknown label: no member has it under labels"}
 	case g.Standby == 0:
 		const instead = "give their number under standby too"
@@ -290,7 +295,7 @@ func (c *groupCheck) standbys(g *Group, at fields, on []Tier, run map[string]boo
 			return within(field, err)
 		}
 	}
-	if most := min(size(standbyOn), size(c.union(on, standbyOn))-1); g.Standby > most {
+	if most := min(size(standbyOn), size(c.union(on, standbyOn))-1); g.Standby > most && !c.onOpenType(g) {
 		return &Error{Field: field, Problem: fmt.Sprintf(
 			"too few members: beside the active one %d can stand by, and the group wants %s", most, count(g.Standby, "standby"))}
 	}
@@ -334,7 +339,7 @@ func (c *groupCheck) uses(g *Group) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(g.Uses)) {
 		field, n := join("uses", name), g.Uses[name]
-		if !c.capacity[name] {
+		if !c.capacity[name] && !c.onOpenType(g) {
 			return &Error{Field: field, Value: strconv.Itoa(n), Problem: "unknown capacity: no member has it under capacity"}
 		}
 		if n < 1 || n > maxAmount {

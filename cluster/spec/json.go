@@ -7,7 +7,7 @@ import (
 
 // JSON writes a validated specification as ParseJSON reads it back: equal specifications have equal texts.
 func (s *Spec) JSON() []byte {
-	text, err := json.Marshal(s) // maps by name, fields in the order of the types
+	text, err := json.Marshal(s.Declared()) // maps by name, fields in the order of the types
 	if err != nil {
 		panic(fmt.Sprintf("spec: it does not encode: %v", err))
 	}

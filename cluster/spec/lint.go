@@ -47,7 +47,7 @@ func (l *linter) warn(format string, args ...any) {
 
 // failover warns of units that fail over otherwise than it seems.
 func (l *linter) failover(g Group, r *Rules) {
-	if !g.Pinned && size(r.Tiers) == 1 {
+	if !g.Pinned && !r.Open && size(r.Tiers) == 1 {
 		l.warn("groups: %s: one member, so nothing fails over", g.Name)
 	}
 	fast := 0
@@ -66,7 +66,12 @@ func (l *linter) failover(g Group, r *Rules) {
 	if r.Standbys > 0 && r.FailoverDelay == Never {
 		l.warn("groups: %s: has a standby that never takes over from a lost member: failover_delay is never", g.Name)
 	}
-	if !r.Fast || l.TrustRefusals || len(l.beyond) == 0 {
+	if !r.Fast || l.TrustRefusals {
+		return
+	}
+	if r.Open {
+		l.warn("groups: %s: fails over fast on an open type: if anything else ever answers at a member's address with a closed port, two are active at once. "+
+			"Make it safe, or say that this cannot be with trust_refusals: true", g.Name)
 		return
 	}
 	for _, tier := range r.Tiers {
@@ -93,13 +98,13 @@ func (l *linter) places(g Group, r *Rules) {
 	if g.OneRole {
 		need = active + g.Standby
 	}
-	if have := size(r.Tiers); need+g.Spares.Min > have {
+	if have := size(r.Tiers); need+g.Spares.Min > have && !r.Open {
 		l.warn("groups: %s: needs at least %d members, %d of them to spare, and has %d", g.Name, need+g.Spares.Min, g.Spares.Min, have)
 	}
 	if g.ReturnAfter > 0 && !r.Returns {
 		l.warn("groups: %s: return_after is for units that go back to better members, and these stay where they are well: see packed", g.Name)
 	}
-	if best := r.Tiers[0]; g.Copies > 1 && len(best) == 1 && size(r.Tiers) > 1 && !g.Exclusive && len(g.Uses) == 0 {
+	if best := r.Tiers[0]; g.Copies > 1 && len(best) == 1 && !r.Open && size(r.Tiers) > 1 && !g.Exclusive && len(g.Uses) == 0 {
 		l.warn("groups: %s: all %d copies are active on %s, which is preferred to all others: make members equals with on: [[a, b]], or say exclusive: true",
 			g.Name, g.Copies, best[0])
 	}
@@ -110,7 +115,7 @@ func (l *linter) places(g Group, r *Rules) {
 
 // room warns of a group whose members cannot hold all of its units, even if they hold nothing else.
 func (l *linter) room(g Group, r *Rules) {
-	if len(g.Uses) == 0 {
+	if len(g.Uses) == 0 || r.Open {
 		return
 	}
 	units, room := g.Copies, 0

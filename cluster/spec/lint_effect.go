@@ -74,8 +74,8 @@ func (l *linter) effects(rules []*Rules) {
 	}
 	l.noEffect("",
 		idle{"trust_refusals", l.TrustRefusals && !u.fast, "no group fails over fast"},
-		idle{"move_budget", l.MoveBudget != "" && l.Moves(u.units) >= u.units, "it lets all units move at once"},
-		idle{"max_lost", l.MaxLost > 0 && l.MaxLost >= len(l.Members)-(l.Voters()/2+1), "no majority is left when more members are lost"},
+		idle{"move_budget", l.MoveBudget != "" && len(l.open) == 0 && l.Moves(u.units) >= u.units, "it lets all units move at once"},
+		idle{"max_lost", l.MaxLost > 0 && len(l.open) == 0 && l.MaxLost >= len(l.Members)-(l.Voters()/2+1), "no majority is left when more members are lost"},
 	)
 	l.memberEffects(u)
 	l.roleEffects(u)
@@ -93,7 +93,7 @@ func (l *linter) memberEffects(u *usage) {
 		return
 	}
 	for _, label := range slices.Sorted(maps.Keys(l.labels)) {
-		l.noEffect("members: ", idle{join("labels", label), !u.spread[label], "no group has it under spread"})
+		l.noEffect("members: ", idle{join("labels", label), !u.spread[label] && !slices.Contains(wellKnownDomains, label), "no group has it under spread"})
 	}
 	for _, dimension := range slices.Sorted(maps.Keys(l.capacity)) {
 		_, used := u.lowest[dimension]
@@ -171,8 +171,8 @@ func (l *linter) standbyEffects(g Group, r *Rules) {
 	l.noEffect(where,
 		idle{"max_lag", g.MaxLag != 0 && !measured, "no standby reports a lag or a position, which takes a probe command or Go code"},
 		idle{"one_role", g.OneRole && g.Copies == 1, "the group has one unit"},
-		idle{"replace_after", g.ReplaceAfter != 0 && size(r.Tiers) == g.Standby+1, "no other candidate could replace a standby"},
-		idle{"spread", g.Spread != "" && len(values) == 1, fmt.Sprintf("the candidates do not differ in %s", g.Spread)},
+		idle{"replace_after", g.ReplaceAfter != 0 && !r.Open && size(r.Tiers) == g.Standby+1, "no other candidate could replace a standby"},
+		idle{"spread", g.Spread != "" && !r.Open && len(values) == 1, fmt.Sprintf("the candidates do not differ in %s", g.Spread)},
 	)
 }
 

@@ -140,6 +140,9 @@ func (d *decoder) fieldsOf(t reflect.Type) *fieldNames {
 		names = &fieldNames{index: map[string]int{}}
 		for i := range t.NumField() {
 			name, _, _ := strings.Cut(t.Field(i).Tag.Get("yaml"), ",")
+			if name == "-" {
+				continue
+			}
 			names.index[name] = i
 			names.all = append(names.all, name)
 		}

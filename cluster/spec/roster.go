@@ -12,6 +12,7 @@ type roster struct {
 	members  map[string]Member
 	all      []Tier              // members but witnesses, as equals
 	ofType   map[string][]string // in the order of their names
+	open     map[string]bool     // the types whose members come and go
 	labels   map[string]bool     // that some member has
 	capacity map[string]bool     // likewise
 	groups   map[string]*Group
@@ -26,6 +27,10 @@ func (s *Spec) roster() *roster {
 		groups:  make(map[string]*Group, len(s.Groups)),
 		members: s.Members, ofType: map[string][]string{}, labels: map[string]bool{}, capacity: map[string]bool{},
 		found: map[string][]Tier{}, united: map[[2]*Tier][]Tier{},
+	}
+	r.open = map[string]bool{}
+	for _, name := range s.OpenTypes() {
+		r.open[name], r.ofType[name] = true, nil
 	}
 	var all Tier
 	for _, name := range slices.Sorted(maps.Keys(s.Members)) {
@@ -111,7 +116,9 @@ func (r *roster) lookUp(name string, seen map[string]bool) (names []string, prob
 			names = append(names, name)
 		}
 	}
-	if len(names) == 0 {
+	if r.open[name] {
+		seen[name] = true
+	} else if len(names) == 0 {
 		return nil, "adds nobody: all members of this type are candidates of this group already"
 	}
 	return names, ""

@@ -11,6 +11,8 @@ type Spec struct {
 	Applications map[string]Application `yaml:"applications,omitempty" json:"applications,omitempty"` // by name
 	Roles        map[string][]string    `yaml:"roles,omitempty" json:"roles,omitempty"`               // a name for applications that move together
 	Groups       []Group                `yaml:"groups,omitempty" json:"groups,omitempty"`             // planned in this order
+	// MemberTypes are by name. An open one admits members that Members does not name.
+	MemberTypes map[string]MemberType `yaml:"member_types,omitempty" json:"member_types,omitempty"`
 	// MoveBudget is how many units may move at once without need: a number, or a part of all units such as 10%. Empty: no limit.
 	MoveBudget string `yaml:"move_budget,omitempty" json:"move_budget,omitempty"`
 	// MaxLost is how many members may be lost at once; with one more, nothing is placed anew until fewer than ResumeBelow are. 0: any number.
@@ -52,7 +54,7 @@ type Electorate struct {
 	// Expect is how many members must be there for the cluster to begin, once; all. With fewer, some that have lost their
 	// memory can begin a second cluster while others still are the first.
 	Expect int `yaml:"expect,omitempty" json:"expect,omitempty"`
-	// MaxVoters is up to how many members vote; 5. Those of the first names do, after the witnesses; the others take over.
+	// MaxVoters is up to how many members vote; 5. They are spread over the FailureDomains, witnesses first, then by name; the others take over.
 	MaxVoters int `yaml:"max_voters,omitempty" json:"max_voters,omitempty"`
 	// ForgetAfter is how long a member may be away before its seat is given to another; 1h. At least four times Election.
 	ForgetAfter Duration `yaml:"forget_after,omitempty" json:"forget_after,omitempty"`
@@ -65,6 +67,8 @@ type Member struct {
 	Type     string            `yaml:"type,omitempty" json:"type,omitempty"`              // a name for all members of this kind, which groups may use for them
 	Labels   map[string]string `yaml:"labels,omitempty,flow" json:"labels,omitempty"`     // what it has in common with others, such as its zone
 	Capacity map[string]int    `yaml:"capacity,omitempty,flow" json:"capacity,omitempty"` // what units may use of it; what is not here, it has none of
+	// Admitted marks a member of an open type in an effective specification: see Spec.With. No text of a specification has such a member.
+	Admitted bool `yaml:"-" json:"-"`
 }
 
 // An Application is what is started and stopped. With a Command it is an OS process, else code registered under its name.

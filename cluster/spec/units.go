@@ -14,6 +14,7 @@ type Rules struct {
 	Group   string
 	Tiers   []Tier   // candidates for the active place, best tier first, and last who may only stand by; members of one tier are equals, in the order of their names
 	Run     []string // the applications of the active place, each role replaced by its applications
+	Open    bool     // an open type is among the candidates: Tiers change as members come and go, and a tier may be empty
 	Returns bool     // an active that is well moves to a better tier as soon as it can; false if there is one tier only
 	Fast    bool     // a process that is known to be gone is proof enough that it acts no more
 	Fence   []string // the command that keeps a lost member from acting for the group
@@ -150,6 +151,7 @@ func (s *Spec) rules(r *roster, g Group) *Rules {
 		ReplaceAfter: g.ReplaceAfter, Floor: g.Floor, Needs: g.needs(), RebalanceAfter: g.RebalanceAfter,
 	}
 	rules.Fast, rules.Modes = s.allFast(rules.Run), s.modesOf(g.Name, rules.Run)
+	rules.Open = r.onOpenType(&g)
 	rules.Phases, rules.MinHealthy = g.Phases, g.minHealthy()
 	for _, name := range rules.Run {
 		if s.Applications[name].OnFailure == StopMember {

@@ -38,9 +38,13 @@ func DefaultTiming() Timing {
 // that is wrong, as an *Error, in an order that depends on the specification only: timing, members, electorate, applications,
 // roles, groups, limits of the whole cluster, modes; maps by name. A validated Spec that is validated again stays as it is.
 func (s *Spec) Validate() error {
+	if declared := s.Declared(); declared != s {
+		return s.validateEffective(declared)
+	}
 	s.fill()
 	for _, check := range []func() error{
-		s.checkTiming, s.checkMembers, s.checkElectorate, s.checkApplications, s.checkRoles, s.checkGroups, s.checkAddresses, s.checkGate, s.checkModes,
+		s.checkTiming, s.checkMemberTypes, s.checkMembers, s.checkElectorate,
+		s.checkApplications, s.checkRoles, s.checkGroups, s.checkAddresses, s.checkGate, s.checkModes,
 	} {
 		if err := check(); err != nil {
 			return err
@@ -49,7 +53,21 @@ func (s *Spec) Validate() error {
 	return nil
 }
 
+// validateEffective validates what the user has declared, because admitted members must not make a specification valid.
+func (s *Spec) validateEffective(declared *Spec) error {
+	if err := declared.Validate(); err != nil {
+		return err
+	}
+	admitted := maps.Clone(s.Members)
+	maps.DeleteFunc(admitted, func(_ string, m Member) bool { return !m.Admitted })
+	*s = *declared.With(admitted)
+	return nil
+}
+
 func (s *Spec) fill() {
+	if s.Members == nil {
+		s.Members = map[string]Member{} // so that the digest is the same however no members are written
+	}
 	d := DefaultTiming()
 	fillZero(&s.Timing.Election, d.Election)
 	fillZero(&s.Timing.Lease, d.Lease)
@@ -150,7 +168,7 @@ func checkName(field, name string) error {
 }
 
 func (s *Spec) checkMembers() error {
-	if len(s.Members) == 0 {
+	if len(s.Members) == 0 && len(s.OpenTypes()) == 0 {
 		return &Error{Field: "members", Problem: "there are none"}
 	}
 	at := map[string]string{}

@@ -12,7 +12,7 @@ import (
 // YAML writes the specification. Of a validated one it shows the groups in their general form and every default, and Parse
 // reads it back as it is.
 func (s *Spec) YAML() ([]byte, error) {
-	text, err := yaml.Dump(s)
+	text, err := yaml.Dump(s.Declared())
 	if err != nil {
 		return nil, fmt.Errorf("spec: cannot be written as YAML: %w", err)
 	}

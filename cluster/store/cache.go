@@ -22,6 +22,9 @@ type Cache struct {
 
 	specification atomic.Pointer[Specification] // the latest; nil: there is none
 
+	admissions      Admissions // these two belong to the goroutine of follow
+	admissionsTaken uint64
+
 	mu         sync.Mutex // held for as long as one batch of changes takes, or one View
 	orders     map[model.Unit]Order
 	reports    map[model.Unit][]*model.Report // one for each member and instance
@@ -112,6 +115,7 @@ func (c *Cache) take(ev gdict.Event) {
 			more = false
 		}
 	}
+	c.admit(&changes)
 	if changes.Empty() {
 		return
 	}

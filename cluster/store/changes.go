@@ -46,10 +46,12 @@ type Changes struct {
 	Membership *Published // nil: as before
 	Unreadable Unreadable // all that are, if that has changed; nil: as before
 	Epochs     uint64     // the highest of all orders that were erased; zero: as before
-	// Specification is the latest version; nil: as before. Orders that came with it may have been planned from an earlier one.
+	// Specification is the latest version with the latest admissions; nil: as before. Orders that came with it may have been planned from an earlier one.
 	Specification *Specification
 	// Through is the revision up to which nothing is missing any more, and Latest the highest of which there is something; zero: as before.
 	Through, Latest uint64
+
+	admissions []Admission // readers find them in Specification
 }
 
 // A Published is what the dictionary has of the leader's Membership.
@@ -92,6 +94,8 @@ func (c *Changes) add(ev gdict.Event) error {
 			c.Leaving = append(c.Leaving, Leaving{Member: member, Leaving: !ev.Erased})
 		}
 		return err
+	case strings.HasPrefix(ev.Key, admissionKeys):
+		return c.addAdmission(ev)
 	case strings.HasPrefix(ev.Key, wishKeys):
 		return c.addWish(ev)
 	case strings.HasPrefix(ev.Key, historyKeys):
@@ -128,6 +132,7 @@ func Read(records map[string][]byte) (c Changes, err error) {
 	if c.Specification == nil {
 		return c, fmt.Errorf("store: no record %s", specificationKey)
 	}
+	c.Specification = c.Specification.With(Admissions{}.after(c.admissions))
 	return c, nil
 }
 

@@ -17,6 +17,7 @@ const (
 	orderKeys        = Reserved + "order/"
 	reportKeys       = Reserved + "report/"
 	memberKeys       = Reserved + "member/"
+	admissionKeys    = Reserved + "admission/"
 	leavingKeys      = Reserved + "leaving/"
 	wishKeys         = Reserved + "wish/"
 	wishCounter      = Reserved + "wishes"

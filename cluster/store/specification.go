@@ -32,11 +32,14 @@ var ErrSpecificationTooLarge = errors.New("store: the specification is too large
 // A Specification is a specification with its version and its units. Nobody may change it.
 type Specification struct {
 	spec.Version
-	Spec  *spec.Spec
+	Spec  *spec.Spec // with the admitted members: see spec.Spec.With
 	Units *spec.Units
 	Rev   uint64 // of its record
 
-	packed []byte
+	Admissions Admissions // also those that Spec leaves out
+
+	packed          []byte
+	admissionsTaken uint64 // counts the changes of admissions that this member's cache has seen
 }
 
 // specificationRecord is how a version is stored.
@@ -45,8 +48,9 @@ type specificationRecord struct {
 	Packed []byte `json:"spec"` // its JSON, compressed
 }
 
-// NewSpecification makes a version zero of a validated specification. It costs time in the number of its units.
+// NewSpecification makes a version zero of a validated specification, without admitted members. It costs time in the number of its units.
 func NewSpecification(s *spec.Spec) (*Specification, error) {
+	s = s.Declared()
 	var packed bytes.Buffer
 	w, err := flate.NewWriter(&packed, flate.DefaultCompression)
 	if err == nil {
