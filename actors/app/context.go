@@ -37,6 +37,7 @@ type Entry struct {
 	Behind           func(time.Duration) // likewise by Context.Behind, of a standby
 	Cluster          Cluster             // nil: there is none
 	Peer             func() Peer         // see Context.Peer; nil: nobody
+	Record           func() Record       // see Context.Record; nil: nothing is stored
 }
 
 type parent = context.Context

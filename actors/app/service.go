@@ -19,10 +19,21 @@ const (
 // A Probe is the state of a service on one member.
 type Probe struct {
 	Role Found
-	// Position is how far its data has come. Positions of one application in one unit compare as numbers. A service that has left the
-	// active role reports its final one.
+	// Database names the data, and is the same in all its copies for ever. It is empty if the service has no such name.
+	Database string
+	// Empty says that the service has no copy of any database: its directory is new, or has been emptied.
+	Empty bool
+	// History names the line of writes on which Position lies. Two copies with the same History differ only in how far they have come.
+	// Without it, all positions of the application compare as numbers.
+	History string
+	// Forks are the earlier histories of this copy, each with the position at which the copy's data has left it. The latest comes first.
+	Forks []Point
+	// Position is how far its data has come. A service that has left the active role reports its final one.
 	Position    uint64
 	HasPosition bool
+	// Replayed is how much of Position a standby has applied. A switchover waits for that before it demotes the active.
+	Replayed    uint64
+	HasReplayed bool
 	// Lag is how much of the active's latest work a standby lacks, as time.
 	Lag    time.Duration
 	HasLag bool
@@ -33,6 +44,28 @@ type Probe struct {
 	// can succeed it when it is lost. It has to keep waiting for a member until that is gone from Site.Sync.
 	Sync    []string
 	HasSync bool
+	// Synced, of such an active, is a position that its own disk and every member of Sync have confirmed. A successor with less has lost data.
+	Synced uint64
+	// Unwritable says that an active cannot take writes, and Reason why. If that lasts, the unit moves to a standby that qualifies.
+	Unwritable bool
+	// Undemotable says that an active could not be demoted promptly now, and Reason why. A switchover is put off meanwhile.
+	Undemotable bool
+}
+
+// A Point is a position in one history.
+type Point struct {
+	History  string `json:"history"`
+	Position uint64 `json:"position"`
+}
+
+// A Record is what the cluster has stored about the data of a service.
+type Record struct {
+	// HasData says that an active of the unit has had data. The service must not create a new database then, unless it is Forced.
+	HasData bool
+	// Database is the name of that data, if the probe has told one.
+	Database string
+	// Forced says that an operator has ordered this member's activation, whatever data it has.
+	Forced bool
 }
 
 // A Peer is the member that is active for a unit. The zero Peer is nobody.
@@ -48,6 +81,7 @@ type Site struct {
 	Host             string // of the address of this member
 	Epoch            uint64 // the highest of the unit that this member knows
 	Active           Peer
+	Record           Record
 	Config           Config
 	Logger           *slog.Logger
 	// Sync, for the active, are the members of its probes that the cluster may still count on: what it has stored, and what it may yet store.
@@ -115,4 +149,12 @@ func (c *Context) Peer() Peer {
 		return Peer{}
 	}
 	return c.entry.Peer()
+}
+
+// Record returns what the cluster has stored about the data of this service, as far as this member knows now.
+func (c *Context) Record() Record {
+	if c.entry.Record == nil {
+		return Record{}
+	}
+	return c.entry.Record()
 }

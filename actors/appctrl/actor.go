@@ -31,8 +31,9 @@ type Config struct {
 	Logger     *slog.Logger        // nil discards
 	Behind     func(time.Duration) // called by any goroutine with how far a standby is behind, first before that is reported as running; must not block; nil ignores
 
-	Host string          // see app.Context.Host
-	Peer func() app.Peer // see app.Context.Peer; nil: nobody
+	Host   string            // see app.Context.Host
+	Peer   func() app.Peer   // see app.Context.Peer; nil: nobody
+	Record func() app.Record // see app.Context.Record; nil: nothing is stored
 	// Enters is called before each App.Start, in its goroutine, for whoever probes the value. It must not block; nil ignores.
 	Enters func(app.App, *app.Context)
 
@@ -214,7 +215,7 @@ func (h *shell) entry(ctx actor.Context, fx enterRole) app.Entry {
 		Instance: h.cfg.Instance, Member: h.cfg.Member,
 		Role: fx.Start.Role, Epoch: fx.Start.Epoch,
 		Lease: h.cfg.Lease, Term: fx.Term, Config: fx.Config, StopTimeout: h.cfg.Limits.StopTimeout,
-		Host: h.cfg.Host, Peer: h.cfg.Peer, Behind: h.cfg.Behind, Cluster: h.cfg.Cluster, Logger: h.cfg.Logger, Self: h.inst, System: h.system,
+		Host: h.cfg.Host, Peer: h.cfg.Peer, Record: h.cfg.Record, Behind: h.cfg.Behind, Cluster: h.cfg.Cluster, Logger: h.cfg.Logger, Self: h.inst, System: h.system,
 		Fail: func(err error) {
 			ev := broke{Gen: gen, Reason: text(err), Ended: errors.Is(err, app.ErrEnded)}
 			if unwell, is := errors.AsType[*health.BrokenError](err); is {

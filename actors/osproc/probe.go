@@ -16,6 +16,8 @@ const (
 	defaultProbeTimeout = 5 * time.Second
 	maxReason           = 200
 	nobody              = "-" // as a list of members
+	unnamed             = "-" // as the name of a database
+	maxName             = 64  // of a database or a history, in bytes
 )
 
 func (c Config) probeTimeout() time.Duration { return cmp.Or(c.ProbeTimeout, defaultProbeTimeout) }
@@ -57,20 +59,37 @@ func parseProbe(out string) (app.Probe, error) {
 // setFinding returns what is wrong with the value, if anything.
 func setFinding(p *app.Probe, key, value string) (problem string) {
 	var err error
+	var yes bool
 	switch key {
 	case "role":
 		if p.Role = app.Found(value); p.Role != app.FoundStopped && p.Role != app.FoundStandby && p.Role != app.FoundActive {
 			return "none of stopped, standby and active"
 		}
+	case "database":
+		p.Database, problem = parseName(value)
+	case "history":
+		p.History, problem = parseName(value)
+	case "forks":
+		p.Forks, problem = parseForks(value)
 	case "position":
-		if p.Position, err = strconv.ParseUint(value, 10, 64); err != nil {
-			return "not a decimal number of 64 bits"
-		}
+		p.Position, problem = parsePosition(value)
 		p.HasPosition = true
+	case "replayed":
+		p.Replayed, problem = parsePosition(value)
+		p.HasReplayed = true
+	case "synced":
+		p.Synced, problem = parsePosition(value)
+	case "empty":
+		p.Empty, problem = parseTruth(value)
 	case "promotable":
-		if p.Unpromotable = value == "false"; !p.Unpromotable && value != "true" {
-			return "neither true nor false"
-		}
+		yes, problem = parseTruth(value)
+		p.Unpromotable = !yes
+	case "writable":
+		yes, problem = parseTruth(value)
+		p.Unwritable = !yes
+	case "demotable":
+		yes, problem = parseTruth(value)
+		p.Undemotable = !yes
 	case "lag":
 		if p.Lag, err = time.ParseDuration(value); err != nil || p.Lag < 0 {
 			return "not a duration such as 0s or 250ms"
@@ -88,7 +107,43 @@ func setFinding(p *app.Probe, key, value string) (problem string) {
 	case "reason":
 		p.Reason = strings.ToValidUTF8(value[:min(len(value), maxReason)], "")
 	}
-	return ""
+	return problem
+}
+
+func parseTruth(value string) (truth bool, problem string) {
+	if value != "true" && value != "false" {
+		return false, "neither true nor false"
+	}
+	return value == "true", ""
+}
+
+func parsePosition(value string) (position uint64, problem string) {
+	position, err := strconv.ParseUint(value, 10, 64)
+	if err != nil {
+		return 0, "not a decimal number of 64 bits"
+	}
+	return position, ""
+}
+
+func parseName(value string) (name, problem string) {
+	forbidden := func(r rune) bool { return r <= ' ' || r > '~' || r == ',' || r == '@' }
+	if value == "" || len(value) > maxName || strings.ContainsFunc(value, forbidden) {
+		return "", fmt.Sprintf("not a name: 1 to %d bytes of printable ASCII, without commas and @", maxName)
+	}
+	return value, ""
+}
+
+func parseForks(value string) (forks []app.Point, problem string) {
+	for fork := range strings.SplitSeq(value, ",") {
+		name, at, _ := strings.Cut(fork, "@")
+		history, badName := parseName(name)
+		position, badPosition := parsePosition(at)
+		if badName != "" || badPosition != "" {
+			return nil, "not HISTORY@POSITION with commas between them"
+		}
+		forks = append(forks, app.Point{History: history, Position: position})
+	}
+	return forks, ""
 }
 
 // runAt runs a command for a service of which no instance may run. Without asProcess it runs as the member does.

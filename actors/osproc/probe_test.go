@@ -16,6 +16,12 @@ var (
 			Role: app.FoundActive, Position: 1<<64 - 1, HasPosition: true, Sync: []string{"b1", "c1"}, HasSync: true,
 		},
 		"role=active sync=- position=0": {Role: app.FoundActive, HasSync: true, HasPosition: true},
+		"role=active database=7 history=3/b1 forks=2/a1@90,1@5 position=99 synced=95 writable=false demotable=false": {
+			Role: app.FoundActive, Database: "7", History: "3/b1", Forks: []app.Point{{History: "2/a1", Position: 90}, {History: "1", Position: 5}},
+			Position: 99, HasPosition: true, Synced: 95, Unwritable: true, Undemotable: true,
+		},
+		"role=stopped empty=true writable=true demotable=true": {Role: app.FoundStopped, Empty: true},
+		"role=standby replayed=0 empty=false":                  {Role: app.FoundStandby, HasReplayed: true},
 		"lag=1.5s role=standby promotable=false reason=it says role=active": {
 			Role: app.FoundStandby, Lag: 1500 * time.Millisecond, HasLag: true, Unpromotable: true, Reason: "it says role=active",
 		},
@@ -32,7 +38,13 @@ var (
 		"role=standby promotable=1": "neither true nor false",
 		"role=standby lag=5":        "not a duration",
 		"role=standby lag=-5s":      "not a duration",
-		"role=active sync=":         "neither names",
+		"role=active database=":     "not a name",
+		"role=active history=a@1":   "not a name",
+		"role=active forks=a@1,b":   "not HISTORY@POSITION",
+		"role=active synced=x":      "not a decimal",
+		"role=stopped empty=yes":    "neither true nor false",
+		"role=active history=" + strings.Repeat("x", maxName+1): "not a name",
+		"role=active sync=": "neither names",
 		"role=active reason=" + strings.Repeat("x", maxReport): "more than 4096 bytes",
 	}
 )

@@ -119,6 +119,13 @@ func siteEnvironment(at app.Site) []string {
 	if at.HasSync {
 		sync = cmp.Or(strings.Join(at.Sync, ","), nobody)
 	}
+	database, forced := "", ""
+	if at.Record.HasData {
+		database = cmp.Or(at.Record.Database, unnamed)
+	}
+	if at.Record.Forced {
+		forced = "1"
+	}
 	return append(instanceEnvironment(at),
 		"GENDAC_UNIT="+at.Instance[:max(strings.LastIndexByte(at.Instance, '/'), 0)],
 		"GENDAC_ADDR="+at.Host,
@@ -126,11 +133,15 @@ func siteEnvironment(at app.Site) []string {
 		"GENDAC_ACTIVE="+at.Active.Member,
 		"GENDAC_ACTIVE_ADDR="+at.Active.Host,
 		"GENDAC_SYNC="+sync,
+		"GENDAC_DATABASE="+database,
+		"GENDAC_FORCED="+forced,
 	)
 }
 
 func siteOf(ctx *app.Context) app.Site {
-	return app.Site{Instance: ctx.Instance(), Member: ctx.Member(), Host: ctx.Host(), Epoch: ctx.Epoch(), Active: ctx.Peer(), Config: ctx.Config()}
+	return app.Site{
+		Instance: ctx.Instance(), Member: ctx.Member(), Host: ctx.Host(), Epoch: ctx.Epoch(), Active: ctx.Peer(), Record: ctx.Record(), Config: ctx.Config(),
+	}
 }
 
 func (c Config) inherits(name string) bool {

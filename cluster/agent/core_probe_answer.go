@@ -72,12 +72,16 @@ func (w *watch) isNews(due bool) bool {
 	found := *w.found
 	if !due {
 		found.Position, found.Floor, found.Reason = w.told.Position, w.told.Floor, w.told.Reason
+		found.Replayed, found.Peak.Position, found.Peak.Synced = w.told.Replayed, w.told.Peak.Position, w.told.Peak.Synced
 	}
 	return !reflect.DeepEqual(&found, w.told)
 }
 
 // maxSync is how many members of a Probe.Sync are reported. To leave one out is safe.
 const maxSync = 16
+
+// maxForks is how many of a Probe.Forks are reported. To leave the oldest out is safe.
+const maxForks = 8
 
 func probeOf(p app.Probe, err error) model.Probe {
 	if err != nil {
@@ -87,8 +91,24 @@ func probeOf(p app.Probe, err error) model.Probe {
 		return model.Probe{Reason: model.OneLine(cmp.Or(p.Reason, fmt.Sprintf("the probe has found the role %q", p.Role)))}
 	}
 	found := model.Probe{Role: p.Role, HasPosition: p.HasPosition, HasLag: p.HasLag, Unpromotable: p.Unpromotable, Reason: model.OneLine(p.Reason)}
-	if p.HasPosition {
+	if found.Empty = p.Empty; p.Empty {
+		found.HasPosition = false
+	} else {
+		found.Database, found.History = model.OneLine(p.Database), model.OneLine(p.History)
+	}
+	if found.HasPosition {
 		found.Position = p.Position
+	}
+	if found.HasPosition && p.HasReplayed && p.Role == app.FoundStandby {
+		found.Replayed, found.HasReplayed = p.Replayed, true
+	}
+	if found.History != "" {
+		for _, fork := range p.Forks[:min(len(p.Forks), maxForks)] {
+			found.Forks = append(found.Forks, app.Point{History: model.OneLine(fork.History), Position: fork.Position})
+		}
+	}
+	if p.Role == app.FoundActive {
+		found.Unwritable, found.Undemotable = p.Unwritable, p.Undemotable
 	}
 	if found.HasSync = p.HasSync && p.Role == app.FoundActive; found.HasSync {
 		names := slices.Compact(slices.Sorted(slices.Values(p.Sync)))

@@ -12,6 +12,7 @@ import (
 type notices struct {
 	active   app.Peer
 	runs     bool
+	record   app.Record
 	maintain appctrl.Maintain
 }
 
@@ -22,6 +23,11 @@ type (
 		active   app.Peer
 		runs     bool
 	}
+	// tellRecord makes the stored facts about its data known to the Context of an instance.
+	tellRecord struct {
+		instance model.Instance
+		record   app.Record
+	}
 	tellMaintain struct {
 		instance model.Instance
 		maintain appctrl.Maintain
@@ -30,12 +36,14 @@ type (
 )
 
 func (tellActive) effect()   {}
+func (tellRecord) effect()   {}
 func (tellMaintain) effect() {}
 func (detach) effect()       {}
 
 func (e tellActive) String() string {
 	return fmt.Sprintf("tell %v: active %s e%d, runs: %v", e.instance, e.active.Member, e.active.Epoch, e.runs)
 }
+func (e tellRecord) String() string   { return fmt.Sprintf("tell %v: %+v", e.instance, e.record) }
 func (e tellMaintain) String() string { return fmt.Sprintf("tell %v: %v", e.instance, e.maintain) }
 func (e detach) String() string       { return "detach " + e.instance.String() }
 
@@ -45,6 +53,14 @@ func activeOf(o *model.Order) app.Peer {
 		return app.Peer{}
 	}
 	return app.Peer{Member: o.Active.Member.Name, Epoch: o.Active.Epoch}
+}
+
+// record is what the order says about the data of an instance.
+func (i *instance) record() app.Record {
+	o := i.place.order.Order
+	s := serviceOf(o)
+	mark := s.Marks[i.name.App]
+	return app.Record{HasData: mark.HasData(), Database: mark.Database, Forced: i.place.holds && s.Forced != 0 && s.Forced == i.place.epoch}
 }
 
 // inform tells the controller of an instance what has changed of the active and of maintenance. That comes before its goal.
@@ -58,11 +74,14 @@ func (a *agent) inform(i *instance) {
 		was = *i.notices
 	}
 	if p.unit.Services != nil {
-		now.active = activeOf(o)
+		now.active, now.record = activeOf(o), i.record()
 		now.runs = now.active.Epoch != 0 && serviceOf(o).Runs == now.active.Epoch && now.active.Member != a.self.Name
 	}
 	if o.Maintenance != nil {
 		now.maintain = appctrl.Maintain{Number: o.Maintenance.Number, On: a.mayOutlive(p)}
+	}
+	if now.record != was.record {
+		a.do(tellRecord{i.name, now.record})
 	}
 	if now.active != was.active || now.runs != was.runs {
 		a.do(tellActive{i.name, now.active, now.runs})

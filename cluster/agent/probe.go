@@ -22,6 +22,7 @@ type subject struct {
 	app    app.App
 	ctx    *app.Context
 	active app.Peer
+	stored app.Record
 }
 
 func (s *subject) enters(value app.App, ctx *app.Context) {
@@ -52,6 +53,18 @@ func (s *subject) tell(active app.Peer) {
 	s.active = active
 }
 
+func (s *subject) record() app.Record {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.stored
+}
+
+func (s *subject) store(record app.Record) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stored = record
+}
+
 func (h *shell) host(member string) string {
 	if h.Host == nil || member == "" {
 		return ""
@@ -79,6 +92,10 @@ func (h *shell) serve(ctx actor.Context, e effect) {
 			e.active = app.Peer{}
 		}
 		ctx.Send(h.pids[e.instance], appctrl.Follow{Active: e.active})
+	case tellRecord:
+		if s := h.subjects[e.instance]; s != nil {
+			s.store(e.record)
+		}
 	case tellMaintain:
 		ctx.Send(h.pids[e.instance], e.maintain)
 	case detach:
@@ -147,5 +164,5 @@ func ask(ctx context.Context, value func() app.App, e probe) (result app.Probe, 
 func (h *shell) attend(instance model.Instance, cfg *appctrl.Config) {
 	s := &subject{}
 	h.subjects[instance] = s
-	cfg.Host, cfg.Peer, cfg.Enters = h.host(h.Self.Name), s.peer, s.enters
+	cfg.Host, cfg.Peer, cfg.Record, cfg.Enters = h.host(h.Self.Name), s.peer, s.record, s.enters
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -21,12 +22,33 @@ type Probe struct {
 	HasSync      bool      `json:"has_sync,omitempty"`
 	SyncNumber   uint64    `json:"sync_number,omitempty"` // rises with each change of the two
 
+	Database    string      `json:"database,omitempty"`
+	Empty       bool        `json:"empty,omitempty"`
+	History     string      `json:"history,omitempty"`
+	Forks       []app.Point `json:"forks,omitempty"`
+	Replayed    uint64      `json:"replayed,omitempty"`
+	HasReplayed bool        `json:"has_replayed,omitempty"`
+	Unwritable  bool        `json:"unwritable,omitempty"`
+	Undemotable bool        `json:"undemotable,omitempty"`
+
 	Stale   bool   `json:"stale,omitempty"`   // it began before the instance came to the phase of its report
 	Survey  uint64 `json:"survey,omitempty"`  // the number of the latest Survey that the member knew when it began
 	Follows uint64 `json:"follows,omitempty"` // the epoch of the active that the service followed then
 	// Floor is the position that it had as the active of FloorEpoch, between half of max_lag and all of it ago.
-	Floor      uint64 `json:"floor,omitempty"`
-	FloorEpoch uint64 `json:"floor_epoch,omitempty"`
+	Floor        uint64 `json:"floor,omitempty"`
+	FloorEpoch   uint64 `json:"floor_epoch,omitempty"`
+	FloorHistory string `json:"floor_history,omitempty"`
+	// Peak is what the latest probe of the running active has found. It is still reported when that active has ended.
+	Peak Peak `json:"peak,omitzero"`
+}
+
+// A Peak is how far an active has come.
+type Peak struct {
+	Epoch    uint64 `json:"epoch"`
+	Database string `json:"database,omitempty"`
+	History  string `json:"history,omitempty"`
+	Position uint64 `json:"position,omitempty"`
+	Synced   uint64 `json:"synced,omitempty"` // see app.Probe
 }
 
 // String is the role and the position, and what speaks against a promotion.
@@ -35,8 +57,22 @@ func (p *Probe) String() string {
 	if p.HasPosition {
 		text += " at " + strconv.FormatUint(p.Position, 10)
 	}
-	if p.Unpromotable {
-		text += ", not promotable"
+	if p.HasPosition && p.History != "" {
+		text += " of " + p.History
+	}
+	if p.HasReplayed && p.Replayed < p.Position {
+		text += ", replayed to " + strconv.FormatUint(p.Replayed, 10)
+	}
+	if p.HasSync {
+		text += ", in sync with " + cmp.Or(strings.Join(p.Sync, ", "), "nobody")
+	}
+	for _, flaw := range []struct {
+		has  bool
+		name string
+	}{{p.Empty, "empty"}, {p.Unpromotable, "not promotable"}, {p.Unwritable, "not writable"}, {p.Undemotable, "not demotable"}} {
+		if flaw.has {
+			text += ", " + flaw.name
+		}
 	}
 	if p.Reason != "" {
 		text += " (" + p.Reason + ")"
@@ -55,6 +91,8 @@ type Service struct {
 	Strays    []Member        `json:"strays,omitempty"` // are to demote a service that is active without an activation
 	// Retry is until when no move is begun that nobody has asked for, because the last one had to go back.
 	Retry time.Time `json:"retry,omitzero"`
+	// Forced is the epoch of the latest activation that an operator has forced.
+	Forced uint64 `json:"forced,omitempty"`
 }
 
 // A Mark is what a successor must have of one application.
@@ -66,7 +104,21 @@ type Mark struct {
 	Sync       []string `json:"sync,omitempty"`
 	HasSync    bool     `json:"has_sync,omitempty"`
 	SyncNumber uint64   `json:"sync_number,omitempty"` // of the probe that they are from
+
+	// Database is the name of the unit's data, and History that of the line of writes on which Position lies. Each is empty if the
+	// probes do not tell it.
+	Database string `json:"database,omitempty"`
+	History  string `json:"history,omitempty"`
+	// Peak is the latest that is known of the last active which has run; Writer is its member. Its history is History or a later one.
+	Peak   Peak   `json:"peak,omitzero"`
+	Writer string `json:"writer,omitempty"`
+	// Ends are histories that a synchronous active has itself written and left, with where it left them, the latest first. A copy that has
+	// more of one of them holds writes which that active has lost.
+	Ends []app.Point `json:"ends,omitempty"`
 }
+
+// HasData says whether an active has told of data.
+func (m Mark) HasData() bool { return m.HasPosition || m.HasSync || m.Database != "" }
 
 // A Survey has all candidates probe at once, and report each change while it is open.
 type Survey struct {
