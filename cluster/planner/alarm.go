@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -120,19 +119,6 @@ func (t *turn) whyNotRunning(a *model.Activation) string {
 		}
 	}
 	return t.call(a.Member) + " runs as it did before its order"
-}
-
-// told says until when something is waited for.
-func told(at time.Time) string {
-	if at.IsZero() {
-		return "and it is not known here for how long"
-	}
-	return "until " + clock(at)
-}
-
-// clock writes a moment so that it stays the same when it is computed again, to the full second that follows.
-func clock(at time.Time) string {
-	return at.Add(time.Second - 1).Truncate(time.Second).UTC().Format(time.RFC3339)
 }
 
 // maxWhys is for how many candidates a reason says why each was not chosen.

@@ -46,7 +46,7 @@ func (p *Planner) connect() {
 // guide gives the units that follow one their candidates: its standbys, and last its active once that runs. While it is on its way they
 // stay where they are, so that they move once.
 func (p *Planner) guide(lead *unit) {
-	t := turn{Planner: p, unit: lead, order: lead.order}
+	t := p.inspect(lead)
 	members := slices.Clone(lead.order.Standby)
 	if t.settled() {
 		members = append(members, lead.order.Active.Member)

@@ -8,14 +8,6 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// works are the applications of the unit that have not ended for good. The others are as they should be wherever the unit is.
-func (t *turn) works(applications []string) []string {
-	if len(t.order.Completed) == 0 {
-		return applications
-	}
-	return slices.DeleteFunc(slices.Clone(applications), func(name string) bool { return slices.Contains(t.order.Completed, name) })
-}
-
 // completed says whether all applications of a unit have ended for good.
 func completed(o *model.Order, r *rules) bool {
 	return len(o.Completed) > 0 && !slices.ContainsFunc(r.Run, func(name string) bool { return !slices.Contains(o.Completed, name) })

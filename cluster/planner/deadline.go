@@ -89,14 +89,6 @@ const (
 	ToQualify                // a standby that its probes do not allow to take over
 )
 
-func (t *turn) starts() Stage   { return Stage{What: ToStart, Epoch: t.order.Epoch} }
-func (t *turn) runs() Stage     { return Stage{What: ToRun, Epoch: t.order.Epoch} }
-func (t *turn) quiesces() Stage { return Stage{What: ToQuiesce, Epoch: t.order.Epoch} }
-
-func (t *turn) follows() Stage { return Stage{What: ToFollow, Epoch: t.order.Epoch} }
-
-func (t *turn) outlives() Stage                { return Stage{What: ToOutlast, Epoch: t.order.Epoch} }
-func (t *turn) movesLater() Stage              { return Stage{What: ToMove, Epoch: t.order.Epoch} }
 func ends(a *model.Activation) Stage           { return Stage{What: ToEnd, Epoch: a.Epoch} }
 func standsBy(member model.Member) Stage       { return Stage{What: StoodBy, Member: member} }
 func comesToStandBy(member model.Member) Stage { return Stage{What: ToStandBy, Member: member} }
@@ -202,8 +194,8 @@ func (t *turn) unworthy(a *model.Activation) string {
 	if t.running(a) && !t.mayLack(a.Member) {
 		return ""
 	}
-	if why := t.broken(a); why != "" {
-		return why
+	if r, quit := t.quit(a); quit {
+		return sayQuit(r)
 	}
 	if why := t.unableFor(a); why != "" && (t.ended(a) || t.another(a.Member)) {
 		return why
@@ -217,7 +209,7 @@ func (t *turn) silent(a *model.Activation) string {
 	if t.running(a) || t.now.Sub(t.since(t.starts())) < min(t.rules.answer, t.rules.start) {
 		return ""
 	}
-	if t.broken(a) != "" || t.unableFor(a) != "" || !t.another(a.Member) {
+	if _, quit := t.quit(a); quit || t.unableFor(a) != "" || !t.another(a.Member) {
 		return ""
 	}
 	for _, name := range t.works(t.runOf(a)) {
@@ -245,32 +237,4 @@ func (t *turn) instead(of model.Member) (model.Member, bool) {
 		}
 	}
 	return model.Member{}, false
-}
-
-// withdraw names the holder of an activation that was told to end and does not say that it has, once its time is over, if
-// somebody else could act. Silence proves nothing, and the end of its lease does. It stays named until it is succeeded.
-func (t *turn) withdraw() {
-	o := &t.order
-	a := o.Previous
-	var stage Stage
-	switch {
-	case o.Active == nil && a != nil:
-		stage = ends(a)
-	case o.Active != nil && o.Quiesce:
-		a, stage = o.Active, t.quiesces()
-	default:
-		return
-	}
-	if !t.over(stage) || t.ended(a) || t.stopFailedAt(a.Member) || t.confirmed(a) || !t.another(a.Member) {
-		return
-	}
-	why := fmt.Sprintf("%s has not said within %v that it has stopped", t.call(a.Member), spec.Duration(t.rules.answer))
-	if f, failed := t.failure(a.Member.Name); t.up(a.Member.Name) == a.Member && (!failed || f.Epoch != a.Epoch) {
-		t.avoid(model.Failure{Member: a.Member, Epoch: a.Epoch, Err: why, Active: true}, "it has not answered")
-	}
-	if next, found := t.instead(a.Member); found && o.Quiesce && o.Target == a.Member { // it was to start anew, and does not get the unit back
-		t.quiesce(next, why)
-	}
-	t.overdue = a.Member
-	t.raise(Overdue, why+": it gets no more leases, and is succeeded when its lease is over for certain")
 }

@@ -15,7 +15,7 @@ func (t *turn) nextEpoch(last *model.Activation) uint64 {
 	if t.order.Epoch == 0 { // it may have had an order that was erased
 		floor = max(floor, t.epochsErased)
 	}
-	if t.history.applied && len(t.gains(last)) > 0 {
+	if t.history.applied && len(t.share().Gains(last, t.order.Completed)) > 0 {
 		floor = max(floor, t.epochsErased, t.history.highest)
 	}
 	return floor + 1

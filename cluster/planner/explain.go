@@ -20,7 +20,7 @@ func (p *Planner) Explain(name model.Unit, now time.Time) (model.Explanation, bo
 	at.now, at.clock = now.Round(0).UTC(), now
 	p.account(u, -1) // what it holds does not keep it from anywhere
 	defer p.account(u, 1)
-	t := turn{Planner: &at, unit: u, order: clone(u.order)}
+	t := at.inspect(u)
 	t.listen()
 	told := model.Explanation{Unit: name}
 	if a := t.order.Active; a != nil && !t.lost(a) {
@@ -65,8 +65,8 @@ func (t *turn) whyHere() string {
 
 // lost says whether an active certainly acts no more because its member is gone.
 func (t *turn) lost(a *model.Activation) bool {
-	_, safe := t.safe(a)
-	return safe && t.gone(a.Member)
+	_, gone := t.vacated(a)
+	return gone && t.gone(a.Member)
 }
 
 func began(a *model.Activation) string {
@@ -100,7 +100,9 @@ func (t *turn) awaits() (what string, until time.Time) {
 	if last == nil {
 		return "", until
 	}
-	if _, safe := t.safe(last); safe {
+	if why, gone := t.vacated(last); !gone {
+		t.waits = why
+	} else {
 		t.awaitReturn(last)
 		t.waits = cmp.Or(t.waits, t.awaitsCommand(), t.awaitsForce(), t.whyStray())
 		if t.waits == "" && t.pinned != "" {

@@ -82,13 +82,6 @@ func (t *turn) forgetFailures() {
 	})
 }
 
-// tried says whether a member has something to do for the group.
-func (t *turn) tried(member string) bool {
-	o := &t.order
-	return o.Target.Name == member || slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == member }) ||
-		(o.Active != nil && o.Active.Member.Name == member) || (o.Previous != nil && o.Previous.Member.Name == member)
-}
-
 // madeUp is when the group will have run where it failed for maxBackoff, in a role that shows something: who failed as
 // active does not make up for it by standing by. It is zero while the group does not run there.
 func (t *turn) madeUp(f model.Failure) time.Time {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/cluster/internal/vacancy"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -135,7 +136,7 @@ func (t *turn) erase() {
 	case !t.removed || o.Empty() || !t.stopped(t.unit, o):
 	case o.Epoch > t.epochsErased:
 		t.plan.EpochsErased = max(t.plan.EpochsErased, o.Epoch)
-	case t.confirming():
+	case slices.ContainsFunc(t.wishes.all, func(w model.Wish) bool { return vacancy.Confirms(&w, t.name) }): // the wish reads its result from the order
 	default:
 		t.order = model.Order{Unit: t.name}
 		t.step("erase its order", "it has stopped, and the specification has it no more")

@@ -3,93 +3,63 @@ package planner
 import (
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/vacancy"
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// gains are the resources that the next activation has and last has not held. Many units may run one application, so a unit keeps what
-// it has whoever else claims it.
-func (t *turn) gains(last *model.Activation) []resource {
-	if last == nil || last.Released {
-		return resources(t.works(t.rules.Run), t.rules.addresses)
+// blocker returns a claim that keeps the unit from its activation after last. The unit has another turn when claims change.
+func (t *turn) blocker(last *model.Activation) (vacancy.Claim, bool) {
+	claim, blocks := t.claims.Blocker(t.share(), &t.order, last)
+	if blocks {
+		t.claimants.put(t.index, true)
 	}
-	if last.Definition == t.rules.Definition {
-		return nil
-	}
-	return slices.DeleteFunc(resources(t.works(t.rules.Run), t.rules.addresses), func(r resource) bool {
-		return slices.Contains(t.runOf(last), r.application) || slices.Contains(last.Addresses, r.address)
-	})
+	return claim, blocks
 }
 
-// blocker returns a group whose claim keeps the unit from its next activation; empty if there is none.
-func (t *turn) blocker(last *model.Activation) (group string, claimed resource) {
-	if len(t.claims.of) == 0 {
-		return "", claimed
+// blockedByClaim says whether the activation after last waits for a claim.
+func (t *turn) blockedByClaim(last *model.Activation) bool {
+	claim, blocks := t.blocker(last)
+	if blocks {
+		t.waits = t.sayClaim(claim, t.name)
 	}
-	wanted := t.gains(last)
-	if len(wanted) > 0 && (last != nil || t.order.Epoch == 0) {
-		wanted = append(wanted, renamed)
-	}
-	for _, r := range wanted {
-		if holders := t.claims.holders(r); len(holders) > 0 {
-			t.claims.waiting.put(t.index, true)
-			return holders[0], r
-		}
-	}
-	if t.newcomers(&t.order) > 0 {
-		for _, holder := range t.claims.holders(dropped) {
-			if holder != t.name.Group {
-				t.claims.waiting.put(t.index, true)
-				return holder, dropped
-			}
-		}
-	}
-	return "", claimed
+	return blocks
 }
 
-// whyClaimed is the same as a reason.
-func (t *turn) whyClaimed(last *model.Activation) string {
-	group, r := t.blocker(last)
-	if group == "" {
-		return ""
+// staysQuiesced says whether a unit that has quiesced cannot be activated yet.
+func (t *turn) staysQuiesced(a *model.Activation) bool {
+	if t.blockedByClaim(a) {
+		return true
 	}
-	if _, kept := t.spans[group]; kept && group != t.name.Group {
-		return group + " has yet to give up " + r.String() + ", which it holds by an earlier version of the specification"
+	if len(t.share().Surplus(a)) == 0 { // see blocksItsNeeds
+		return false
 	}
-	return group + " has yet to stop " + r.String() + " in units that the specification has no more"
-}
-
-// whyQuiesced says why a unit that has quiesced is not activated yet; empty if it can be.
-func (t *turn) whyQuiesced(a *model.Activation) string {
-	why := t.whyClaimed(a)
-	if why == "" && len(t.surplus(a)) > 0 { // see blocksItsNeeds
-		why, _ = t.lacksNeeds()
-	}
-	return why
+	t.waits, _ = t.lacksNeeds()
+	return t.waits != ""
 }
 
 // awaitsClaim says for which claim a running unit waits before it stops for a new activation; empty if there is none. Groups that wait
 // for each other, as after a swap of addresses, all have to stop first, provided that all of them may.
 func (t *turn) awaitsClaim() string {
-	why := t.whyClaimed(t.order.Active)
-	if why == "" {
+	claim, blocks := t.blocker(t.order.Active)
+	if !blocks {
 		return ""
 	}
-	awaited := t.awaitedBy(t.name.Group, map[string]bool{})
+	awaited := t.awaitedBy(t.name.Group)
 	if awaited[t.name.Group] && !slices.ContainsFunc(t.wishes.all, func(w model.Wish) bool {
 		return (w.What == model.Lock || w.What == model.Pause) && (w.Unit.Group == "" || awaited[w.Unit.Group])
 	}) {
 		return ""
 	}
-	return why
+	return t.sayClaim(claim, t.name)
 }
 
 // swapReady says whether all groups that have to stop together with this one have renewed and tried their standbys. A group that stopped
 // earlier would be down meanwhile, and for good if another one's new definition fails.
 func (p *Planner) swapReady(group string) bool {
-	if len(p.claims.of) == 0 {
+	if p.claims.Empty() {
 		return true
 	}
-	awaited := p.awaitedBy(group, map[string]bool{})
+	awaited := p.awaitedBy(group)
 	if !awaited[group] {
 		return true
 	}
@@ -103,31 +73,21 @@ func (p *Planner) swapReady(group string) bool {
 
 // blocksItsNeeds says whether a group that the unit needs waits for a claim of the unit. Then the unit has to stop first.
 func (t *turn) blocksItsNeeds() bool {
-	if len(t.claims.of[t.unit]) == 0 {
+	if !t.claims.Has(t.name) {
 		return false
 	}
-	t.claims.waiting.put(t.index, true)
-	return slices.ContainsFunc(t.rules.ties.chain, func(n tie) bool { return t.awaitedBy(n.group, map[string]bool{})[t.name.Group] })
+	t.claimants.put(t.index, true)
+	return slices.ContainsFunc(t.rules.ties.chain, func(n tie) bool { return t.awaitedBy(n.group)[t.name.Group] })
 }
 
-// awaitedBy adds the groups for whose claims a group may wait, directly or not.
-func (p *Planner) awaitedBy(group string, found map[string]bool) map[string]bool {
-	of, kept := p.spans[group]
-	if !kept {
-		return found
-	}
-	rules := p.units[of.first].rules
-	wanted := resources(rules.Run, rules.addresses)
-	if len(p.claims.groups[dropped]) > 0 && slices.ContainsFunc(p.units[of.first:of.end], func(u *unit) bool { return u.newcomers(&u.order) > 0 }) {
-		wanted = append(wanted, dropped)
-	}
-	for _, r := range wanted {
-		for holder := range p.claims.groups[r] {
-			if holder != group && !found[holder] {
-				found[holder] = true
-				p.awaitedBy(holder, found)
-			}
+// awaitedBy returns the groups for whose claims a group may wait, directly or not.
+func (p *Planner) awaitedBy(group string) map[string]bool {
+	return p.claims.AwaitedBy(group, func(group string) (vacancy.Demand, bool) {
+		of, kept := p.spans[group]
+		if !kept {
+			return vacancy.Demand{}, false
 		}
-	}
-	return found
+		grows := func(u *unit) bool { return u.share().Newcomers(&u.order) > 0 }
+		return vacancy.Demand{Share: p.units[of.first].share(), Grows: p.claims.Dropped() && slices.ContainsFunc(p.units[of.first:of.end], grows)}, true
+	})
 }

@@ -12,7 +12,7 @@ import (
 // After a loss a unit does not move but fail over, which takes no part of the budget.
 func (p *Planner) moves(u *unit) bool {
 	a := u.order.Active
-	return a != nil && !a.Released && !p.gone(a.Member) && (u.order.Quiesce || (a.Kind == app.Takeover || u.order.Renews) && !u.running(a))
+	return a != nil && !a.Released && !p.gone(a.Member) && (u.order.Quiesce || (a.Kind == app.Takeover || u.order.Renews) && !u.stored().running(a))
 }
 
 // tally counts a unit among those that move, or no longer.

@@ -176,7 +176,7 @@ func (p *Planner) standOf(u *unit) stand {
 		return isVacant
 	case o.Active == nil:
 		return isEnding
-	case o.Quiesce || p.gone(o.Active.Member) || !u.running(o.Active):
+	case o.Quiesce || p.gone(o.Active.Member) || !u.stored().running(o.Active):
 		return isComing
 	}
 	if seat, known := p.seatOf[o.Active.Member.Name]; !known || p.seats[seat].away {

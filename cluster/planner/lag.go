@@ -1,9 +1,7 @@
 package planner
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -32,20 +30,6 @@ func (t *turn) behind(member model.Member) string {
 		return fmt.Sprintf("%s is %v behind, and max_lag is %v", member.Name, spec.Duration(lag), t.rules.MaxLag)
 	}
 	return ""
-}
-
-// leastBehind returns the standbys in the order in which they take over from an active that is lost: those that stand by, and then those
-// that have yet to.
-func (t *turn) leastBehind() []model.Member {
-	standbys := t.order.Standby
-	if len(standbys) < 2 {
-		return standbys
-	}
-	standbys = slices.Clone(standbys)
-	slices.SortStableFunc(standbys, func(a, b model.Member) int {
-		return cmp.Or(first(t.ready(b))-first(t.ready(a)), cmp.Compare(t.lag(a), t.lag(b)))
-	})
-	return standbys
 }
 
 func first(is bool) int {

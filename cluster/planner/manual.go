@@ -97,8 +97,8 @@ func (t *turn) inheritMember() {
 	if !t.rules.Manual || o.Epoch > 0 || o.Last != "" {
 		return
 	}
-	group, _ := t.blocker(nil)
-	was := t.named[model.Unit{Group: group, Copy: t.name.Copy}]
+	claim, _ := t.blocker(nil)
+	was := t.named[model.Unit{Group: claim.Group, Copy: t.name.Copy}]
 	if was == nil {
 		return
 	}

@@ -1,6 +1,10 @@
 package planner
 
 import (
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/cluster/internal/vacancy"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -20,33 +24,6 @@ func (p *Planner) up(name string) model.Member {
 		return p.seats[seat].up
 	}
 	return model.Member{}
-}
-
-// call is how a reason names a process: by its member, unless a later process of that member is in contact.
-func (p *Planner) call(member model.Member) string {
-	if up := p.up(member.Name); up != (model.Member{}) && up != member {
-		return member.String()
-	}
-	return member.Name
-}
-
-// describe says what is known about a member, for a reason.
-func (p *Planner) describe(member model.Member) string {
-	m, listed := p.members[member]
-	switch {
-	case !listed:
-		return p.call(member) + " is not known any more"
-	case m.State == model.Up && p.up(member.Name) != member:
-		return p.call(member) + " has a later incarnation"
-	case m.State == model.Suspect:
-		return p.call(member) + " is silent"
-	case m.State == model.Dead:
-		return "the process of " + p.call(member) + " is gone"
-	case m.State == model.Left:
-		return p.call(member) + " has left"
-	default:
-		return p.call(member) + " is up"
-	}
 }
 
 // ended says whether every application has reported that it acts no more under the activation. A report of a lower epoch
@@ -99,4 +76,24 @@ func (t *turn) unable(member model.Member, run []string) string {
 
 func cannotRun(member model.Member, application string) string {
 	return member.Name + " cannot run " + application + ": its program has none of that name"
+}
+
+// process gathers what is known of a member incarnation.
+func (p *Planner) process(member model.Member, group string) vacancy.Process {
+	m, listed := p.members[member]
+	if !listed {
+		m.SafeAt = p.unknownSafeAt
+	}
+	return vacancy.Process{
+		Member: member, State: m.State, SafeAt: m.SafeAt, Expected: m.Expected, Ended: m.Ended,
+		Fenced: slices.Contains(m.Fenced, group), Latest: p.up(member.Name),
+	}
+}
+
+// wall converts a moment of the monotonic clock to the wall clock of this plan. Zero stays zero.
+func (p *Planner) wall(at time.Time) time.Time {
+	if at.IsZero() {
+		return at
+	}
+	return p.now.Add(at.Sub(p.clock))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/vacancy"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/spec"
@@ -24,7 +25,9 @@ type Planner struct {
 	kept   int                  // units from there on are removed ones: the specification has them no more, and they are to stop
 	others map[model.Unit]*unit // that are neither: what is known of them is for a later specification
 	late   bool                 // one of those has an order, and has to be planned as removed; or an order names an unknown member
-	claims claims
+
+	claims    *vacancy.Claims
+	claimants set // units whose latest turn depended on claims
 
 	seats         []seat // of the specification's members, and then of others that orders name
 	seatOf        map[string]int
@@ -89,7 +92,7 @@ func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []str
 		members: map[model.Member]MemberFacts{}, leavers: map[model.Member]bool{}, wishes: newHeard(), spans: map[string]span{}, others: map[model.Unit]*unit{},
 		touched: newSet(n), lacking: newSet(n), settlers: newSet(n), alarming: newSet(n), withdrawing: newSet(n), fencing: newSet(n),
 		waiting: newSet(n), queued: newSet(n), outdated: newSet(n), renewable: newSet(n), underway: newSet(n), refuted: newSet(n), aging: newSet(n), rearming: newSet(n),
-		budget: s.Moves(n), recount: true, limited: newSet(n), claims: newClaims(n), trials: newTrials(n),
+		budget: s.Moves(n), recount: true, limited: newSet(n), claims: vacancy.NewClaims(), claimants: newSet(n), trials: newTrials(n),
 	}
 	p.sit(strangers)
 	known := map[*spec.Rules]*rules{}
@@ -224,7 +227,7 @@ func (p *Planner) Order(o model.Order) {
 		p.mark(u, &u.order, true)
 		u.before = nil
 	}
-	if u.again || len(p.claims.of[u]) > 0 {
+	if u.again || p.claims.Has(u.name) {
 		u.again = false
 		p.touched.put(u.index, true)
 	}

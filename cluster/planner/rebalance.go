@@ -13,9 +13,6 @@ import (
 // movesAtOnce is how many units a Rebalance has under way at once: each stands still for a moment.
 const movesAtOnce = 16
 
-// chosen says whether a Rebalance is to move the unit. Where it goes may have to stand by first.
-func (t *turn) chosen() bool { return t.order.MoveTo != (model.Member{}) }
-
 // evenOut goes on with a move that a Rebalance has chosen, or gives it up if it is not possible any more.
 func (t *turn) evenOut() {
 	o, w := &t.order, t.evens
@@ -220,7 +217,7 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 
 // tally counts a unit that the wish has chosen.
 func (b *balance) tally(u *unit) {
-	t := turn{Planner: b.Planner, unit: u, order: u.order}
+	t := b.Planner.inspect(u)
 	a := u.order.Active
 	f, failed := t.failure(a.From)
 	switch {
@@ -245,7 +242,7 @@ func (b *balance) edge(from, to int) bool {
 		if u.rules.active.of[to] == 0 || b.wish == nil && b.failed[groupSeat{u.rules, to}] {
 			continue
 		}
-		t := turn{Planner: b.Planner, unit: u, order: u.order}
+		t := b.Planner.inspect(u)
 		t.listen()
 		if !t.movable(b.wish) {
 			continue

@@ -38,7 +38,7 @@ func (b *balance) standbys() *standbyBalance {
 		if !covered || b.wish != nil && u.order.StandbyWish != b.wish.ID {
 			continue
 		}
-		switch t := (turn{Planner: b.Planner, unit: u, order: u.order}); {
+		switch t := b.Planner.inspect(u); {
 		case t.replacesStandby():
 			s.replacing++
 		case slices.ContainsFunc(u.order.Failures, func(f model.Failure) bool { return !f.Lost && !f.Active && f.Epoch == u.order.Epoch }):
@@ -94,7 +94,7 @@ func (s *standbyBalance) edge(from, to int) bool {
 }
 
 func (s *standbyBalance) allows(u *unit, shift standbyShift) bool {
-	t := turn{Planner: s.Planner, unit: u, order: u.order}
+	t := s.Planner.inspect(u)
 	if t.listen(); !t.standbysMovable() {
 		return false
 	}

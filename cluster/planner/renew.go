@@ -20,7 +20,7 @@ func (u *unit) differs(d model.Definition) bool {
 // isOutdated says whether the active runs by a former definition, and needs a new start for the present one. Its member says so.
 func (u *unit) isOutdated() bool {
 	a := u.order.Active
-	if a != nil && !u.removed && len(u.surplus(a)) > 0 { // only a new activation ends its claims
+	if a != nil && !u.removed && len(u.share().Surplus(a)) > 0 { // only a new activation ends its claims
 		return true
 	}
 	return a != nil && slices.ContainsFunc(u.runOf(a), func(name string) bool {
@@ -43,7 +43,7 @@ func (u *unit) isUnderway() bool {
 	if o.Active == nil {
 		return o.Previous != nil && o.Previous.Definition == u.rules.Definition
 	}
-	return !o.Active.Released && (o.Quiesce || !u.running(o.Active)) // it may wait for a group that waits for the other units
+	return !o.Active.Released && (o.Quiesce || !u.stored().running(o.Active)) // it may wait for a group that waits for the other units
 }
 
 // refutation is how the present definition has failed in the unit, if it has and does not run there all the same.
@@ -137,7 +137,7 @@ func (t *turn) whyNotRenewed() string {
 
 // hasFailed says how the present definition has failed in a unit; empty if it has not.
 func (p *Planner) hasFailed(u *unit) string {
-	t := turn{Planner: p, unit: u, order: u.order}
+	t := p.inspect(u)
 	if f, refuted := t.refutation(); refuted {
 		return "that has failed in " + u.name.String() + ": " + f.String()
 	}

@@ -14,9 +14,6 @@ import (
 // rearmPart is one in how many units of a group may have a standby that starts anew.
 const rearmPart = 10
 
-// isCurrent says whether a member stands by, and does so by the present definition.
-func (t *turn) isCurrent(member model.Member) bool { return t.standsBy(member, true) }
-
 // isRenewed says whether a standby is told to start by the present definition.
 func (u *unit) isRenewed(member model.Member) bool {
 	return u.order.Renewal == model.Renewal{Member: member, Definition: u.rules.Definition}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/vacancy"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -67,7 +68,7 @@ func (p *Planner) compile(r *spec.Rules) *rules {
 	c := &rules{
 		Rules: r, counts: r.Exclusive || r.OneRole || r.Spares.Max > 0, answer: answerWithin(p.spec, r) + queued, start: startWithin(p.spec, r) + queued,
 	}
-	c.addresses = addressesOf(p.spec, r.Run)
+	c.addresses = vacancy.Addresses(p.spec, r.Run)
 	c.limited = c.counts || len(r.Uses) > 0 || r.Placement != ""
 	if c.active = (tiers{of: make([]int16, len(p.seats))}); r.AtStandby == "" { // else they change: see guide
 		c.active = p.tiers(r.Tiers)

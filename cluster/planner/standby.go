@@ -98,22 +98,10 @@ func (t *turn) nextStandby() (model.Member, bool) {
 	return model.Member{}, false
 }
 
-// holdsPlace says whether a member, in whatever incarnation, is active for the unit or stands by.
-func (t *turn) holdsPlace(member model.Member) bool {
-	o := &t.order
-	return o.Active.Member.Name == member.Name || slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == member.Name })
-}
-
 // settled says whether an active in contact runs, with nothing under way.
 func (t *turn) settled() bool {
 	o := &t.order
 	return o.Active != nil && !o.Quiesce && !t.gone(o.Active.Member) && t.running(o.Active)
-}
-
-// failedStandby returns the report of an application that failed at member under the group's present epoch. A later
-// failure there cannot be told from it until the member was told to be absent and has said so.
-func (t *turn) failedStandby(member model.Member) (model.Report, bool) {
-	return t.failed(member, t.order.Epoch)
 }
 
 // reviewProgress gives up a standby of a settled group that does not stand by in time.

@@ -20,11 +20,12 @@ func (t *turn) succeed() {
 	t.inheritMember()
 	why := "first start"
 	if last != nil {
-		safe, ok := t.safe(last)
-		if !ok {
+		safe, gone := t.vacated(last)
+		if !gone {
+			t.waits = safe
 			t.surveyLoss(false)
 			t.probes = slices.ContainsFunc(t.contenders(), func(m model.Member) bool { return !t.answered(m) })
-			t.fence(last)
+			t.fenceLost(last)
 			return
 		}
 		why = safe
@@ -46,7 +47,7 @@ func (t *turn) succeed() {
 	if member, waits := t.awaitReturn(last); waits {
 		return
 	} else if member != (model.Member{}) && t.unpromotable(member, true) == "" {
-		if t.waits = t.whyClaimed(last); t.waits != "" || t.comesLater(last) {
+		if t.blockedByClaim(last) || t.comesLater(last) {
 			return
 		}
 		t.activate(member, last, why+", and "+member.Name+" came back within failover_delay")
@@ -54,8 +55,7 @@ func (t *turn) succeed() {
 	}
 	next, found := t.successor()
 	switch {
-	case found && t.whyClaimed(last) != "":
-		t.waits = t.whyClaimed(last)
+	case found && t.blockedByClaim(last):
 	case found && t.passesOverUnheard(next):
 		t.waits = "its successor has yet to answer the new leader"
 	case found:
@@ -104,61 +104,6 @@ func (t *turn) isCandidate(name string) bool {
 	return known && t.rules.active.of[seat] > 0
 }
 
-// safe says why nothing of an activation can act any more. If something may, it asks to be woken when that is over.
-func (t *turn) safe(a *model.Activation) (why string, ok bool) {
-	m, listed := t.members[a.Member]
-	switch {
-	case t.stopFailedAt(a.Member), t.lacksFence(a):
-		t.waits = "the stop at " + t.call(a.Member) + " has yet to be confirmed"
-		return "", false
-	case t.ended(a):
-		return t.call(a.Member) + " has stopped", true
-	case listed && m.State == model.Up:
-		t.waits = t.call(a.Member) + " has yet to say that it has stopped, " + told(t.deadline(ends(a)))
-		return "", false
-	case listed && m.State == model.Left:
-		return t.describe(a.Member), true
-	case listed && m.State == model.Dead && t.fast(a):
-		return t.describe(a.Member) + ", and the group is fast", true
-	case listed && m.Ended:
-		return t.describe(a.Member) + ", and its guard has shown that nothing of it runs", true
-	case listed && slices.Contains(m.Fenced, t.name.Group):
-		return t.describe(a.Member) + ", and the fence command has succeeded", true
-	}
-	at := t.unknownSafeAt
-	if listed {
-		at = m.SafeAt
-	}
-	if at.IsZero() || t.clock.Before(at) { // by the monotonic clock: somebody may have set the other one forward
-		if !at.IsZero() {
-			at = t.now.Add(at.Sub(t.clock))
-		}
-		t.wakeAt(at)
-		t.waits = t.describe(a.Member) + ": its lease may run on, " + told(at)
-		return "", false
-	}
-	return t.describe(a.Member) + ", and its lease has run out", true
-}
-
-// fence asks for the fence of a member if the unit could go on elsewhere with it, and its lease is all that is waited for. Where a later
-// process of the member is up there is no fence, since that would hit it. A new leader has yet to hear from members that are well, so silence
-// counts from the election time on.
-func (t *turn) fence(last *model.Activation) {
-	if len(t.rules.Fence) == 0 || t.confirmed(last) || t.halted != nil || !t.gone(last.Member) || t.up(last.Member.Name) != (model.Member{}) || t.members[last.Member].SafeAt.IsZero() {
-		return
-	}
-	if _, waits := t.awaitReturn(last); waits {
-		return
-	}
-	if at := t.since(ends(last)).Add(t.spec.Timing.Election.Std()); t.state(last.Member) != model.Dead && t.now.Before(at) {
-		t.wakeAt(at)
-		return
-	}
-	if _, found := t.successor(); found {
-		t.fenced = last.Member
-	}
-}
-
 // awaitReturn holds a unit for the member that lost it, for failover_delay. It returns that member if it is
 // back in time, and whether there is still time to wait for it. A successor that was already chosen is not held up, and who is
 // blocked is not waited for.
@@ -204,14 +149,6 @@ func (t *turn) failedTakeover() (former model.Member, failed bool) {
 	}
 	former = t.up(a.From)
 	return former, t.fit(former)
-}
-
-// neverRan says whether an application of an activation has not come past its first start.
-func (t *turn) neverRan(a *model.Activation) bool {
-	return slices.ContainsFunc(t.works(t.runOf(a)), func(name string) bool {
-		r, answered := t.report(a.Member, name, a.Epoch)
-		return !answered || r.Phase == model.Starting && r.Err == ""
-	})
 }
 
 // settling says whether a first start waits for a better candidate. Members start at about the same time, and whoever is

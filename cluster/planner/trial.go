@@ -108,7 +108,7 @@ func (p *Planner) assumeTrials(o *Outlook) {
 	p.trials = newTrials(len(p.units))
 	p.trials.assumed = true
 	for _, u := range p.units[:p.kept] {
-		t := turn{Planner: p, unit: u, order: u.order}
+		t := p.inspect(u)
 		t.noteRenewal()
 		if t.failedTrial() {
 			o.Failed = append(o.Failed, model.Alarm{Unit: u.name, Name: Outdated, Why: "its new definition has failed: " + u.order.Trial.Err})

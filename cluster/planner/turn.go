@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -14,6 +13,7 @@ type turn struct {
 	*Planner
 	*unit
 	asked
+	progress
 	order model.Order
 	waits string // what an activation waits for
 	next  time.Time
@@ -24,15 +24,28 @@ type turn struct {
 	probes  bool   // the choice of the next active waits for a probe
 }
 
+func (t *turn) begin(p *Planner, u *unit, o model.Order) {
+	*t = turn{Planner: p, unit: u, order: o}
+	t.progress = progress{u, &t.order}
+}
+
+// inspect returns a turn that only answers questions about a unit. Its order is never stored.
+func (p *Planner) inspect(u *unit) *turn {
+	t := &turn{}
+	t.begin(p, u, u.order)
+	return t
+}
+
 // turn plans a unit. What it holds does not count meanwhile. All units of a round use the same t.
 func (p *Planner) turn(t *turn, u *unit) {
 	p.account(u, -1)
-	*t = turn{Planner: p, unit: u, order: clone(u.order), kept: make([]Stage, 0, len(u.stages))}
+	t.begin(p, u, clone(u.order))
+	t.kept = make([]Stage, 0, len(u.stages))
 	steps, alarms := len(p.plan.Steps), u.alarms
 	u.alarms, u.overdue, u.fenced, u.held = nil, model.Member{}, model.Member{}, ""
 	p.waiting.put(u.index, false)
 	p.settlers.put(u.index, false)
-	p.claims.waiting.put(u.index, false)
+	p.claimants.put(u.index, false)
 	t.run()
 	tidy(&t.order)
 	was := u.order
@@ -135,8 +148,7 @@ func (t *turn) reviewActive() {
 	case t.pinned == "" && t.yields(a) != "":
 		t.moveAway(a, t.yields(a))
 	case o.Quiesce && !t.ended(a) && t.startedOtherwise(a): // a new activation, also of the same member, would hide what is still stopping
-	case o.Quiesce && t.whyQuiesced(a) != "":
-		t.waits = t.whyQuiesced(a)
+	case o.Quiesce && t.staysQuiesced(a):
 	case o.Quiesce && !restarts(o) && !t.fit(o.Target):
 		o.Cause = "" // it has come to nothing
 		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.unfit(o.Target))
@@ -205,7 +217,8 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	case last.Member.Name == member.Name: // where it was before, it starts anew: there is no other member to name
 		next.Handover = t.handover(last)
 	default:
-		next.Kind, next.From, next.Handover = t.kindAfter(last), last.Member.Name, t.handover(last)
+		h := t.formerHolder(last)
+		next.Kind, next.From, next.Handover = h.SuccessorKind(t.clock), last.Member.Name, t.handover(last)
 	}
 	if last != nil && last.Member.Name != member.Name {
 		t.keepPlace(last.Member, o.LostAt)
@@ -246,16 +259,6 @@ func (t *turn) runsAgain() {
 	t.down.To, t.down.Kind, t.down.Lasted = t.order.Active.Member, t.order.Active.Kind, t.clock.Sub(t.downSince)
 	t.plan.Moved = append(t.plan.Moved, *t.down)
 	t.down = nil
-}
-
-// kindAfter tells a failover from a takeover. A member does not count as lost if it has reported its stop and a new leader still waits for
-// its first answer.
-func (t *turn) kindAfter(last *model.Activation) app.Kind {
-	m := t.members[last.Member]
-	if awaited := m.State == model.Suspect && t.clock.Before(m.Expected); t.gone(last.Member) && (!awaited || !t.ended(last)) {
-		return app.Failover
-	}
-	return app.Takeover
 }
 
 func (t *turn) step(what, why string) {

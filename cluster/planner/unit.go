@@ -102,89 +102,11 @@ func (u *unit) runOf(a *model.Activation) []string {
 	return a.Apps
 }
 
-// running says whether every application runs as active under exactly this activation.
-func (t *turn) running(a *model.Activation) bool { return t.allRun(a, t.order.Completed) }
-
-// running says the same by the order of the last turn.
-func (u *unit) running(a *model.Activation) bool { return u.allRun(a, u.order.Completed) }
-
-func (u *unit) allRun(a *model.Activation, completed []string) bool {
-	for _, name := range u.runOf(a) {
-		if slices.Contains(completed, name) {
-			continue
-		}
-		r, ok := u.report(a.Member, name, a.Epoch)
-		if !ok || r.Epoch != a.Epoch || r.Phase != model.Running || r.Role != app.Active {
-			return false
-		}
-	}
-	return true
-}
-
-// broken says which application had the activation and is not living up to it; empty when none is.
-func (t *turn) broken(a *model.Activation) string {
-	for _, name := range t.works(t.runOf(a)) {
-		if r, ok := t.report(a.Member, name, a.Epoch); ok && r.Phase.Over() {
-			why := r.Instance.String() + " is " + r.Phase.String() + " there"
-			if r.Err != "" {
-				why += ": " + r.Err
-			}
-			return why
-		}
-	}
-	return ""
-}
-
-// ready says whether every standby application runs at member. One that is told to start anew does when it has done that.
-func (t *turn) ready(member model.Member) bool {
-	return t.standsBy(member, t.order.Renewal == model.Renewal{Member: member, Definition: t.rules.Definition})
-}
-
-// standsBy says the same of any definition, or only of the present one. By a former one, a standby may lack applications that have come to
-// the unit since.
-func (t *turn) standsBy(member model.Member, present bool) bool {
-	former := t.standsByFormer(member)
-	if former && present {
-		return false
-	}
-	for _, name := range t.works(t.rules.Standby) {
-		r, ok := t.report(member, name, 0)
-		if ok && (r.Phase != model.Running || r.Role != app.Standby) || !ok && !former {
-			return false
-		}
-	}
-	return true
-}
-
 // standsByFormer says whether anything stands by at member by a former definition.
 func (u *unit) standsByFormer(member model.Member) bool {
 	return slices.ContainsFunc(u.reports, func(r model.Report) bool {
 		return r.Member == member && r.Phase == model.Running && r.Role == app.Standby && u.differs(r.Definition)
 	})
-}
-
-// failed returns the report of the first application that failed at member under epoch or later.
-func (t *turn) failed(member model.Member, epoch uint64) (model.Report, bool) {
-	for _, name := range t.works(t.rules.Run) {
-		if r, ok := t.report(member, name, epoch); ok && r.Phase == model.Failed {
-			return r, true
-		}
-	}
-	return model.Report{}, false
-}
-
-// handover collects what the applications of an activation left for the next.
-func (t *turn) handover(a *model.Activation) map[string][]byte {
-	var left map[string][]byte
-	for _, name := range t.works(t.runOf(a)) {
-		if r, ok := t.report(a.Member, name, a.Epoch); ok && r.Phase == model.Quiesced && len(r.Handover) > 0 {
-			if left == nil {
-				left = map[string][]byte{}
-			}
-			left[name] = bytes.Clone(r.Handover)
-		}
-	}
-	return left
 }
 
 // complete says whether the unit has everything that its rules want, so that a member that comes changes nothing for it

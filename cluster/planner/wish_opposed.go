@@ -52,7 +52,7 @@ func (p *Planner) impossible(w *model.Wish) (model.WishState, model.Refusal, str
 		return p.refusedFirst(w)
 	case w.What.Empties() || w.What == model.Bar:
 		for u := range p.coveredAt(*w, w.Member) {
-			t := turn{Planner: p, unit: u, order: u.order}
+			t := p.inspect(u)
 			if t.listen(); t.locked != nil && t.locked.ID < w.ID && t.at(w.Member) {
 				return model.Refused, model.Locked, t.whyLocked()
 			}
@@ -128,7 +128,7 @@ func (p *Planner) refusedFirst(w *model.Wish) (model.WishState, model.Refusal, s
 	}
 	for u := range p.covered(*w) {
 		p.account(u, -1) // what it holds does not keep it from anywhere
-		t := turn{Planner: p, unit: u, order: u.order}
+		t := p.inspect(u)
 		t.listen()
 		code, why := t.refuseMove(w)
 		p.account(u, 1)

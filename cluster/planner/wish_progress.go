@@ -32,7 +32,7 @@ func (p *Planner) expire() {
 func (p *Planner) emptied(w *model.Wish) (model.WishState, model.Refusal, string) {
 	state, reason := model.Done, ""
 	for u := range p.coveredAt(*w, w.Member) {
-		if t := (turn{Planner: p, unit: u, order: u.order}); t.holds(w.Member) {
+		if t := p.inspect(u); t.holds(w.Member) {
 			return model.Open, "", u.name.String() + " has yet to leave " + w.Member + t.whyHeld()
 		} else if u.storing { // it may be planned anew before its order is stored
 			state, reason = model.Open, w.Reason
@@ -44,7 +44,7 @@ func (p *Planner) emptied(w *model.Wish) (model.WishState, model.Refusal, string
 // left are the units that have yet to leave a member.
 func (p *Planner) left(w model.Wish) (names []string) {
 	for u := range p.coveredAt(w, w.Member) {
-		if t := (turn{Planner: p, unit: u, order: u.order}); t.holds(w.Member) {
+		if t := p.inspect(u); t.holds(w.Member) {
 			names = append(names, u.name.String())
 		}
 	}
@@ -85,7 +85,7 @@ func (p *Planner) progress(w *model.Wish) (model.WishState, model.Refusal, strin
 		return p.movedAll(w)
 	}
 	for u := range p.covered(*w) {
-		t := turn{Planner: p, unit: u, order: u.order}
+		t := p.inspect(u)
 		if waits, why := t.waitsFor(w); waits {
 			return model.Open, "", why
 		} else if u.storing { // it may be planned anew before its order is stored
@@ -130,7 +130,7 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 	if u == nil {
 		return model.Refused, model.UnknownUnit, w.Unit.String() + " is no unit of the specification"
 	}
-	t := turn{Planner: p, unit: u, order: u.order}
+	t := p.inspect(u)
 	t.listen()
 	t.order.Standby = t.usableFirst(t.staying())
 	switch o := &t.order; {
@@ -165,7 +165,7 @@ func (p *Planner) movedAll(w *model.Wish) (model.WishState, model.Refusal, strin
 	state, code, reason := model.Done, model.Refusal(""), ""
 	for u := range p.covered(*w) {
 		all++
-		t := turn{Planner: p, unit: u, order: u.order}
+		t := p.inspect(u)
 		t.listen()
 		w.Begun = w.Begun || u.order.Wish == w.ID
 		is, refusal, why := t.moved(w)

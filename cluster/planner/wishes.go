@@ -22,7 +22,7 @@ func (p *Planner) Wish(w model.Wish) {
 	p.wishes.put(w)
 	p.auto.stale = true
 	if (w.What == model.Lock || w.What == model.Pause) && (!known || !w.Holds()) {
-		p.touched.add(p.claims.waiting)
+		p.touched.add(p.claimants)
 	}
 	if known && w.Holds() && was.Member == w.Member && was.Recall == w.Recall {
 		return // how far it has come changes nothing for units
@@ -145,18 +145,6 @@ func (t *turn) forgets(w *model.Wish, f model.Failure) bool {
 		}
 	}
 	return w.Member == "" || w.Member == f.Member.Name
-}
-
-// asker says who asked for something, and why, in brackets; nothing if nobody said.
-func asker(w *model.Wish) string {
-	switch why := model.OneLine(w.Why); {
-	case w.By == "" && why == "":
-		return ""
-	case w.By == "" || why == "":
-		return " (" + w.By + why + ")"
-	default:
-		return " (" + w.By + ": " + why + ")"
-	}
 }
 
 // barred returns the wish that keeps a member from the places of this unit.

@@ -1,0 +1,179 @@
+package planner
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// A progress reads how far the instances of one unit have followed an order. It sees no other unit and no member, and changes nothing.
+type progress struct {
+	of *unit
+	by *model.Order
+}
+
+// stored reads the progress by the order of the unit's last turn.
+func (u *unit) stored() progress { return progress{u, &u.order} }
+
+// running says whether every application runs as active under exactly this activation.
+func (p progress) running(a *model.Activation) bool {
+	for _, name := range p.works(p.of.runOf(a)) {
+		r, ok := p.of.report(a.Member, name, a.Epoch)
+		if !ok || r.Epoch != a.Epoch || r.Phase != model.Running || r.Role != app.Active {
+			return false
+		}
+	}
+	return true
+}
+
+// quit returns the report of the first application that had the activation and has ended.
+func (p progress) quit(a *model.Activation) (model.Report, bool) {
+	for _, name := range p.works(p.of.runOf(a)) {
+		if r, ok := p.of.report(a.Member, name, a.Epoch); ok && r.Phase.Over() {
+			return r, true
+		}
+	}
+	return model.Report{}, false
+}
+
+// broken is quit as a reason.
+func (p progress) broken(a *model.Activation) string {
+	r, _ := p.quit(a)
+	return sayQuit(r)
+}
+
+// holder is the name of the member that is active, or was so last.
+func (p progress) holder() string {
+	if last := cmp.Or(p.by.Active, p.by.Previous); last != nil {
+		return last.Member.Name
+	}
+	return p.by.Last
+}
+
+// works are the applications of the unit that have not ended for good. The others are as they should be wherever the unit is.
+func (p progress) works(applications []string) []string {
+	if len(p.by.Completed) == 0 {
+		return applications
+	}
+	return slices.DeleteFunc(slices.Clone(applications), func(name string) bool { return slices.Contains(p.by.Completed, name) })
+}
+
+// ready says whether every standby application runs at member. One that is told to start anew does when it has done that.
+func (p progress) ready(member model.Member) bool {
+	return p.standsBy(member, p.by.Renewal == model.Renewal{Member: member, Definition: p.of.rules.Definition})
+}
+
+// standsBy says the same of any definition, or only of the present one. By a former one, a standby may lack applications that have come to
+// the unit since.
+func (p progress) standsBy(member model.Member, present bool) bool {
+	former := p.of.standsByFormer(member)
+	if former && present {
+		return false
+	}
+	for _, name := range p.works(p.of.rules.Standby) {
+		r, ok := p.of.report(member, name, 0)
+		if ok && (r.Phase != model.Running || r.Role != app.Standby) || !ok && !former {
+			return false
+		}
+	}
+	return true
+}
+
+// failed returns the report of the first application that failed at member under epoch or later.
+func (p progress) failed(member model.Member, epoch uint64) (model.Report, bool) {
+	for _, name := range p.works(p.of.rules.Run) {
+		if r, ok := p.of.report(member, name, epoch); ok && r.Phase == model.Failed {
+			return r, true
+		}
+	}
+	return model.Report{}, false
+}
+
+// handover collects what the applications of an activation left for the next.
+func (p progress) handover(a *model.Activation) map[string][]byte {
+	var left map[string][]byte
+	for _, name := range p.works(p.of.runOf(a)) {
+		if r, ok := p.of.report(a.Member, name, a.Epoch); ok && r.Phase == model.Quiesced && len(r.Handover) > 0 {
+			if left == nil {
+				left = map[string][]byte{}
+			}
+			left[name] = bytes.Clone(r.Handover)
+		}
+	}
+	return left
+}
+
+// isCurrent says whether a member stands by, and does so by the present definition.
+func (p progress) isCurrent(member model.Member) bool { return p.standsBy(member, true) }
+
+// failedStandby returns the report of an application that failed at member under the group's present epoch. A later
+// failure there cannot be told from it until the member was told to be absent and has said so.
+func (p progress) failedStandby(member model.Member) (model.Report, bool) {
+	return p.failed(member, p.by.Epoch)
+}
+
+// holdsPlace says whether a member, in whatever incarnation, is active for the unit or stands by.
+func (p progress) holdsPlace(member model.Member) bool {
+	o := p.by
+	return o.Active.Member.Name == member.Name || slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == member.Name })
+}
+
+// neverRan says whether an application of an activation has not come past its first start.
+func (p progress) neverRan(a *model.Activation) bool {
+	return slices.ContainsFunc(p.works(p.of.runOf(a)), func(name string) bool {
+		r, answered := p.of.report(a.Member, name, a.Epoch)
+		return !answered || r.Phase == model.Starting && r.Err == ""
+	})
+}
+
+// leastBehind returns the standbys in the order in which they take over from an active that is lost: those that stand by, and then those
+// that have yet to.
+func (p progress) leastBehind() []model.Member {
+	standbys := p.by.Standby
+	if len(standbys) < 2 {
+		return standbys
+	}
+	standbys = slices.Clone(standbys)
+	slices.SortStableFunc(standbys, func(a, b model.Member) int {
+		return cmp.Or(first(p.ready(b))-first(p.ready(a)), cmp.Compare(p.of.lag(a), p.of.lag(b)))
+	})
+	return standbys
+}
+
+// tried says whether a member has something to do for the group.
+func (p progress) tried(member string) bool {
+	o := p.by
+	return o.Target.Name == member || slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == member }) ||
+		(o.Active != nil && o.Active.Member.Name == member) || (o.Previous != nil && o.Previous.Member.Name == member)
+}
+
+// chosen says whether a Rebalance is to move the unit. Where it goes may have to stand by first.
+func (p progress) chosen() bool { return p.by.MoveTo != (model.Member{}) }
+
+func (p progress) maintenance() model.Maintenance {
+	if p.by.Maintenance == nil {
+		return model.Maintenance{}
+	}
+	return *p.by.Maintenance
+}
+
+func (p progress) unguarded() string { return p.maintenance().Unguarded }
+
+func (p progress) confirmed(a *model.Activation) bool {
+	return a.Epoch <= p.by.Stopped[a.Member.Name].Epoch
+}
+
+func (p progress) starts() Stage { return Stage{What: ToStart, Epoch: p.by.Epoch} }
+
+func (p progress) runs() Stage { return Stage{What: ToRun, Epoch: p.by.Epoch} }
+
+func (p progress) quiesces() Stage { return Stage{What: ToQuiesce, Epoch: p.by.Epoch} }
+
+func (p progress) follows() Stage { return Stage{What: ToFollow, Epoch: p.by.Epoch} }
+
+func (p progress) outlives() Stage { return Stage{What: ToOutlast, Epoch: p.by.Epoch} }
+
+func (p progress) movesLater() Stage { return Stage{What: ToMove, Epoch: p.by.Epoch} }
