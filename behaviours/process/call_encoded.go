@@ -76,7 +76,9 @@ func (p *plane) exchangeEncoded(ctx context.Context, s *slot, to *actor.PID, cal
 		if handler.HandleEncoded(From{s, seq}, call.Request) {
 			return s.waitFor(ctx, seq, patienceOf(ctx, call))
 		}
-		s.use.Store(0)
+		if !s.use.CompareAndSwap(seq, 0) { // it has answered nevertheless
+			return <-s.done, nil
+		}
 	}
 	req, err := payload{body: call.Request}.decode()
 	if err != nil {

@@ -20,7 +20,7 @@ func TestRandomLinksAcrossMembersEndOnceAtBothEnds(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		script := rapid.SliceOfN(rapid.Uint16(), 5, 60).Draw(rt, "script")
 		var problem string // rapid must fail outside of the bubble
-		runFar(t, func(t *testing.T, w *world, a, b *actor.ActorSystem) {
+		runWorld(t, true, func(t *testing.T, w *world, a, b *actor.ActorSystem) {
 			m := &mesh{t: t, w: w, systems: []*actor.ActorSystem{a, b}}
 			problem = m.run(script)
 		})

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"hash/maphash"
 	"log/slog"
-	"maps"
 	"math/rand/v2"
 	"runtime/debug"
 	"time"
@@ -20,7 +19,7 @@ const (
 	maxUnnamed = 64                     // links that no discovery names and that never came up
 )
 
-// Messages to the shell, besides envelopes.
+// Messages to the shell.
 type (
 	open     struct{}
 	peersAre struct{ addrs map[string]string }
@@ -36,23 +35,19 @@ type (
 	}
 	outLost struct{ to endpoint }
 	inLost  struct{ id uint64 }
-	arrived struct {
-		in        *inbound
-		envelopes []*process.Envelope
-		tokens    int // of in.room
-	}
-	leave        struct{ flushed chan struct{} }
-	review       struct{}
-	controlWaits struct{} // in Remoting.control
+	leave   struct{ flushed chan struct{} }
+	review  struct{}
 )
 
-// shell is the one actor that peers can reach. It owns all links.
+// shell owns all links. It gets local events as an actor. The readers of connections hand it their envelopes under its lock, which saves
+// each message the wait for another goroutine.
 type shell struct {
 	r        *Remoting
+	mu       priorityLock // guards the rest
 	seed     maphash.Seed
 	links    map[string]*line
 	inbounds map[uint64]*inbound // that have said something
-	up       map[string]string   // by name, the address of an established link
+	up       map[string]*inlet   // by name, of each established link
 	peers    map[string]string   // what discovery said before Open
 	open     bool
 	leaving  map[uint64]bool // inbound connections whose end we await before leaving; nil unless leaving
@@ -70,24 +65,45 @@ type line struct {
 }
 
 func newShell(r *Remoting) *shell {
-	return &shell{r: r, seed: maphash.MakeSeed(), links: map[string]*line{}, inbounds: map[uint64]*inbound{}, up: map[string]string{}}
+	return &shell{r: r, seed: maphash.MakeSeed(), links: map[string]*line{}, inbounds: map[uint64]*inbound{}, up: map[string]*inlet{}}
+}
+
+// arrived handles an envelope in the goroutine that has read it.
+func (g *shell) arrived(in *inbound, env *process.Envelope) {
+	if from := g.accept(in, env); from != nil {
+		defer from.mu.Unlock()
+		g.carried(from, env)
+	}
+}
+
+// accept handles an envelope, or returns the inlet for its frames, locked.
+func (g *shell) accept(in *inbound, env *process.Envelope) (from *inlet) {
+	g.mu.lock(in.control)
+	defer g.mu.unlock(in.control)
+	switch {
+	case g.leaving != nil:
+		return nil
+	case in.control:
+		from = g.onControl(in, env)
+	default:
+		g.inbounds[in.id] = in
+		from = g.envelope(in, env)
+		g.hear(env.GetFrom())
+	}
+	if from != nil {
+		from.mu.Lock()
+	}
+	return from
 }
 
 func (g *shell) Receive(ctx actor.Context) {
-	g.drainControl()
+	g.mu.lock(false)
+	defer g.mu.unlock(false)
 	if g.leaving != nil {
 		g.farewell(ctx.Message())
 		return
 	}
 	switch m := ctx.Message().(type) {
-	case *arrived:
-		g.inbounds[m.in.id] = m.in
-		for _, env := range m.envelopes {
-			g.drainControl()
-			g.envelope(m.in, env)
-			g.hear(env.GetFrom())
-		}
-		m.done()
 	case dialled:
 		g.dialled(m)
 	case expired:
@@ -104,6 +120,7 @@ func (g *shell) Receive(ctx actor.Context) {
 	case open:
 		g.open = true
 		g.setPeers(g.peers)
+		close(g.r.gate)
 	case peersAre:
 		g.setPeers(m.addrs)
 	case review:
@@ -157,13 +174,6 @@ func (g *shell) line(name string) *line {
 // firstSession is a number that only those learn whom we greet: a hello that repeats it has come from where ours was received.
 // A link that is begun again has the same.
 func (g *shell) firstSession(name string) uint64 { return 1 + maphash.String(g.seed, name)>>16 }
-
-// done gives the tokens of a batch back.
-func (a *arrived) done() {
-	for range a.tokens {
-		<-a.in.room
-	}
-}
 
 // hear admits the connection that a link reads from, and no other.
 func (g *shell) hear(name string) {
@@ -222,7 +232,7 @@ func (g *shell) perform(name string, l *line, fx effect) {
 		g.post(endpoint{name, fx.Addr}, 0, kindHello, helloBody{
 			Cluster: r.cfg.Cluster, Addr: r.Addr(), Session: fx.Session,
 			SeenIncarnation: fx.SeenIncarnation, SeenSession: fx.SeenSession, Up: fx.Up,
-			Challenge: fx.Challenge, Seal: r.cfg.Seal, Control: !r.cfg.noControl,
+			Challenge: fx.Challenge, Seal: r.cfg.Seal, Control: !r.cfg.noControl, Frames: !r.cfg.noFrames,
 		}.encode())
 	case SendPing:
 		g.postOnBoth(endpoint{name, fx.Addr}, fx.Incarnation, kindPing, encodeNonce(fx.Nonce))
@@ -241,7 +251,7 @@ func (g *shell) perform(name string, l *line, fx effect) {
 		if l.Control && !r.cfg.noControl {
 			r.out.addControl(to, r.envelope(kindControl, fx.Incarnation, encodeNonce(l.Session)))
 		}
-		g.admit(name, &admission{fx.Addr, fx.Incarnation})
+		g.admit(name, &admission{endpoint: to, incarnation: fx.Incarnation, frames: l.Frames && !r.cfg.noFrames})
 	case Bar:
 		g.admit(name, nil)
 	case Forget:
@@ -265,13 +275,7 @@ func hex(n uint64) string { return fmt.Sprintf("%x", n) }
 
 // admit replaces the table that Send reads.
 func (g *shell) admit(name string, a *admission) {
-	next := maps.Clone(*g.r.admitted.Load())
-	if a == nil {
-		delete(next, name)
-	} else {
-		next[name] = *a
-	}
-	g.r.admitted.Store(&next)
+	g.r.admitted.Store(g.r.admitted.Load().with(name, a))
 }
 
 // post sends outside of any session.
@@ -280,7 +284,7 @@ func (g *shell) post(at endpoint, to uint64, kind string, body []byte) {
 }
 
 func (g *shell) say(at endpoint, env *process.Envelope) {
-	if err := g.r.out.send(at, env, true); err != nil {
+	if err := g.r.out.send(at, env); err != nil {
 		g.r.log.Debug("not sent", slog.String("addr", at.addr), slog.String("kind", env.GetKind()), slog.Any("err", err))
 	}
 }
@@ -315,7 +319,7 @@ func (g *shell) leave(flushed chan struct{}) {
 			g.post(endpoint{name, l.Addr}, l.Incarnation, kindBye, nil)
 		}
 	}
-	g.r.admitted.Store(&map[string]admission{})
+	g.r.admitted.Store(&admissions{})
 	for name := range g.up {
 		g.fell(name)
 	}
@@ -323,10 +327,7 @@ func (g *shell) leave(flushed chan struct{}) {
 }
 
 func (g *shell) farewell(msg any) {
-	switch m := msg.(type) {
-	case *arrived:
-		m.done()
-	case inLost:
+	if m, is := msg.(inLost); is {
 		delete(g.leaving, m.id)
 	}
 	if len(g.leaving) == 0 && g.flushed != nil {

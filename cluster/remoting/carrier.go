@@ -1,7 +1,12 @@
 package remoting
 
 import (
+	"errors"
 	"fmt"
+	"slices"
+	"sync"
+
+	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -9,14 +14,35 @@ import (
 // carrier takes the frames of package process to the member at an address.
 type carrier struct{ r *Remoting }
 
+var _ process.LeanCarrier = carrier{}
+
 // Carry implements process.Carrier. A member has one address at a time: that of its admitted link.
 func (c carrier) Carry(address string, frame []byte) error {
-	for name, to := range *c.r.admitted.Load() {
-		if to.addr == address {
-			return c.r.Send(name, kindProcess, frame)
-		}
+	to := c.r.admitted.Load().byAddress[address]
+	if to != nil && !to.frames {
+		return c.r.Send(to.name, kindProcess, frame)
 	}
-	return fmt.Errorf("%w to %s", ErrNoLink, address)
+	return c.CarryLean(address, nil, frame)
+}
+
+// CarryLean implements process.LeanCarrier.
+func (c carrier) CarryLean(address string, head, body []byte) error {
+	to := c.r.admitted.Load().byAddress[address]
+	switch size := len(head) + len(body); {
+	case to == nil:
+		return fmt.Errorf("%w to %s", ErrNoLink, address)
+	case !to.frames:
+		return errors.ErrUnsupported
+	case c.r.stopped.Load():
+		return ErrStopped
+	case size > MaxBody:
+		return fmt.Errorf("%w: %q to %s: %d bytes, at most %d", ErrTooLarge, kindProcess, to.name, size, MaxBody)
+	}
+	w := c.r.out.mainWriter(to)
+	if w == nil {
+		return ErrNoLink
+	}
+	return w.queued(w.box.pushFrame(c.r, to.incarnation, head, body))
 }
 
 // connect lets the actors here and those of the peers reach each other.
@@ -35,23 +61,48 @@ func (r *Remoting) hasMet(address string) bool {
 	return has
 }
 
-// carried hands a frame over.
-func (g *shell) carried(name string, body []byte) {
-	g.call(kindProcess, func() { g.r.port.Arrived(g.up[name], body) })
+// An inlet takes the frames of one established link to package process. Frames are handed over without the shell's lock, so that they
+// hold up neither control messages nor other peers.
+//
+//  1. A reader locks the inlet before it releases the shell's lock, under which the link has accepted the envelope. So frames keep their
+//     order when a newer connection takes over.
+//  2. The end of the link is told with the inlet locked, and no reader finds the inlet afterwards. So no frame follows Port.Down.
+type inlet struct {
+	mu   sync.Mutex
+	addr string // under which the peer is linked
+}
+
+// carried hands over the frames of an envelope. The inlet is locked.
+func (g *shell) carried(from *inlet, env *process.Envelope) {
+	if env.GetKind() == kindProcess {
+		g.call(kindProcess, func() { g.r.port.Arrived(from.addr, env.GetBody()) })
+		return
+	}
+	for rest := env.GetBody(); len(rest) > 0; {
+		frame, n := protowire.ConsumeBytes(rest)
+		if n < 0 {
+			g.r.stats.foreign.Add(1)
+			return
+		}
+		rest = rest[n:]
+		g.call(kindProcess, func() { g.r.port.Arrived(from.addr, slices.Clip(frame)) })
+	}
 }
 
 // rose remembers under which address a peer is linked, so that its end is told of the same.
 func (g *shell) rose(name, addr string) {
-	g.up[name] = addr
+	g.up[name] = &inlet{addr: addr}
 	g.r.met.Store(addr, nil)
 }
 
 // fell ends what actors have under way to a peer.
 func (g *shell) fell(name string) {
-	addr, ok := g.up[name]
+	from, ok := g.up[name]
 	if !ok {
 		return
 	}
 	delete(g.up, name)
-	g.call(kindProcess, func() { g.r.port.Down(addr) })
+	from.mu.Lock()
+	defer from.mu.Unlock()
+	g.call(kindProcess, func() { g.r.port.Down(from.addr) })
 }

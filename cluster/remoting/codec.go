@@ -23,6 +23,14 @@ type boundedCodec struct{ encoding.CodecV2 }
 
 func newCodec() boundedCodec { return boundedCodec{encoding.GetCodecV2("proto")} }
 
+// Marshal encodes v. A batch is encoded already, and gRPC gives its buffer back.
+func (c boundedCodec) Marshal(v any) (mem.BufferSlice, error) {
+	if b, is := v.(*batch); is {
+		return mem.BufferSlice{mem.NewBuffer(b.data, &batchBuffers)}, nil
+	}
+	return c.CodecV2.Marshal(v)
+}
+
 // Unmarshal decodes data into v.
 func (boundedCodec) Unmarshal(data mem.BufferSlice, v any) error {
 	m, is := v.(proto.Message)

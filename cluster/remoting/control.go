@@ -1,6 +1,7 @@
 package remoting
 
 import (
+	"sync"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/process"
@@ -10,7 +11,6 @@ const (
 	maxControlBody   = 64 << 10               // a larger body would delay other control messages
 	maxControlQueued = 4 << 20                // bytes that wait for one control connection
 	controlRetry     = 100 * time.Millisecond // between attempts to make a control connection
-	controlBatches   = 64                     // that wait for the shell, from all peers
 )
 
 // SendControl is Send for small messages that must not wait behind others, such as heartbeats and votes. They travel on a TCP connection
@@ -19,9 +19,9 @@ const (
 // It falls back to Send for a body over 64 KiB, for a peer whose version has no control connection, and while that connection is being
 // made. Except across such a fallback, control messages keep their order.
 func (r *Remoting) SendControl(name, kind string, body []byte) error {
-	to, linked := (*r.admitted.Load())[name]
+	to, linked := r.admitted.Load().byName[name]
 	if linked && !r.stopped.Load() && len(body) <= maxControlBody && len(kind) <= maxName {
-		if w := r.out.controlWriter(endpoint{name, to.addr}); w != nil && w.accepted.Load() {
+		if w := r.out.acceptedControl(to); w != nil {
 			return w.push(r.envelope(kind, to.incarnation, body), maxControlQueued)
 		}
 	}
@@ -114,26 +114,40 @@ func (l *line) closeControl() {
 }
 
 // onControl handles an envelope from a control connection. For the link's state machine it has come over the main connection.
-func (g *shell) onControl(in *inbound, env *process.Envelope) {
+func (g *shell) onControl(in *inbound, env *process.Envelope) *inlet {
 	switch l := g.links[env.GetFrom()]; {
 	case env.GetKind() == kindControl:
-		g.envelope(in, env)
+		return g.envelope(in, env)
 	case l != nil && l.controlIn == in:
-		g.envelope(&inbound{id: l.In, addr: in.addr, speaks: in.speaks}, env)
-	default:
-		g.r.stats.stale.Add(1)
+		return g.envelope(&inbound{id: l.In, addr: in.addr, speaks: in.speaks}, env)
 	}
+	g.r.stats.stale.Add(1)
+	return nil
 }
 
-// drainControl handles the control messages that wait now. They do not pass through the mailbox, where bulk data would be ahead.
-func (g *shell) drainControl() {
-	for range len(g.r.control) {
-		batch := <-g.r.control
-		if g.leaving == nil {
-			for _, env := range batch.envelopes {
-				g.onControl(batch.in, env)
-			}
-		}
-		batch.done()
+// A priorityLock is a mutex that control messages get before all others that wait.
+type priorityLock struct {
+	turnstile sync.Mutex // held by a control message while it waits
+	held      sync.Mutex
+	ordinary  sync.Mutex // lets one of the others compete at a time
+}
+
+func (l *priorityLock) lock(control bool) {
+	if !control {
+		l.ordinary.Lock()
+		l.turnstile.Lock()
+		l.turnstile.Unlock() //nolint:staticcheck // passing the turnstile is the purpose
+		l.held.Lock()
+		return
+	}
+	l.turnstile.Lock()
+	l.held.Lock()
+	l.turnstile.Unlock()
+}
+
+func (l *priorityLock) unlock(control bool) {
+	l.held.Unlock()
+	if !control {
+		l.ordinary.Unlock()
 	}
 }

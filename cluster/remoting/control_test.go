@@ -97,9 +97,14 @@ func TestControlMessagesOvertakeWhatWaitsForTheShell(t *testing.T) {
 	}
 	say(t, a, "b", "bulk")
 	b.await(t, "held")
-	waiting := len(b.control)
 	sayControl(t, a, "b", "control")
-	eventually(t, "it has arrived", func() bool { return len(b.control) > waiting })
+	eventually(t, "it has arrived", func() bool {
+		free := b.shell.mu.turnstile.TryLock()
+		if free {
+			b.shell.mu.turnstile.Unlock()
+		}
+		return !free
+	})
 	close(hold)
 	b.await(t, "a: bulk")
 	if got := b.notes(); !slices.Equal(got, []string{"up a", "held", "a: control", "a: bulk"}) {

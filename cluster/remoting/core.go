@@ -56,6 +56,7 @@ type linkState struct {
 	Retired     []uint64 // incarnations that a newer one has replaced
 	Seal        string   // of the secret that shows the end of that incarnation; empty: nothing does
 	Control     bool     // that incarnation accepts a control connection
+	Frames      bool     // that incarnation reads runs of frames
 	Doubted     bool     // that incarnation was told silent; its end is told if its port refuses later
 }
 
@@ -283,7 +284,7 @@ func (l linkState) hello(ev Hello) (linkState, []effect) {
 		l.Seal = ev.Seal
 	}
 	l.Incarnation, l.Theirs, l.Addr, l.In = ev.Incarnation, ev.Session, ev.Addr, ev.In
-	l.Doubted, l.Control = false, ev.control
+	l.Doubted, l.Control, l.Frames = false, ev.control, ev.frames
 	if ev.SeenIncarnation == l.Self && ev.SeenSession == l.Session {
 		return l.rise(ev, fx)
 	}

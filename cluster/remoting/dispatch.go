@@ -8,8 +8,9 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// envelope decides what to do with one envelope: our own kinds are events of the link, others belong to a session.
-func (g *shell) envelope(in *inbound, env *process.Envelope) {
+// envelope decides what to do with one envelope: our own kinds are events of the link, others belong to a session. For frames of
+// package process it returns the inlet that is to take them.
+func (g *shell) envelope(in *inbound, env *process.Envelope) *inlet {
 	name := env.GetFrom()
 	switch to := env.GetToIncarnation(); {
 	case in.speaks != nil && !slices.Contains(in.speaks, name):
@@ -34,30 +35,31 @@ func (g *shell) envelope(in *inbound, env *process.Envelope) {
 		g.r.stats.stale.Add(1)
 	case env.GetVersion() > process.EnvelopeVersion:
 		g.unsupported(in, env)
-	case reserved(env.GetKind()):
+	case reserved(env.GetKind()) && env.GetKind() != kindFrames:
 		g.linkKind(in, name, env)
 	default:
-		g.userKind(in, name, env)
+		return g.userKind(in, name, env)
 	}
+	return nil
 }
 
-func (g *shell) userKind(in *inbound, name string, env *process.Envelope) {
+func (g *shell) userKind(in *inbound, name string, env *process.Envelope) *inlet {
 	l, ok := g.links[name]
 	if !ok || !l.Accepts(env.GetFromIncarnation(), in.id) {
 		g.r.stats.stale.Add(1)
-		return
+		return nil
 	}
-	if env.GetKind() == kindProcess {
-		g.carried(name, env.GetBody())
-		return
+	if env.GetKind() == kindProcess || env.GetKind() == kindFrames {
+		return g.up[name]
 	}
 	h, ok := g.r.handlers[env.GetKind()]
 	if !ok {
 		g.unsupported(in, env)
-		return
+		return nil
 	}
 	from := model.Member{Name: name, Incarnation: env.GetFromIncarnation()}
 	g.call(env.GetKind(), func() { h(from, env.GetBody()) })
+	return nil
 }
 
 // unsupported answers linked peers only, because a stranger could name any address for the answer.
@@ -141,7 +143,7 @@ func (g *shell) hello(in *inbound, name string, inc uint64, body []byte) {
 	g.line(name)
 	g.step(name, Hello{
 		Incarnation: inc, Session: h.Session, SeenIncarnation: h.SeenIncarnation, SeenSession: h.SeenSession,
-		Up: h.Up, Addr: h.Addr, In: in.id, Challenge: h.Challenge, Seal: h.Seal, control: h.Control,
+		Up: h.Up, Addr: h.Addr, In: in.id, Challenge: h.Challenge, Seal: h.Seal, control: h.Control, frames: h.Frames,
 	})
 }
 

@@ -15,11 +15,7 @@ import (
 	"github.com/gendac/gendac/cluster/remoting/internal/wire"
 )
 
-const (
-	envelopeType = "gendac.process.v1.Envelope"
-	inFlight     = 16         // tokens of one connection for what waits for the shell; more is left to TCP
-	tokenBytes   = batchBytes // that one token stands for, at most: a batch takes one, a larger message more
-)
+const envelopeType = "gendac.process.v1.Envelope"
 
 // reader serves the connections that peers dial. It passes only well-formed envelopes on, and only to the shell.
 type reader struct {
@@ -29,11 +25,10 @@ type reader struct {
 
 // inbound is one connection of a peer.
 type inbound struct {
-	id     uint64        // rises with each connection
-	addr   string        // what the peer says its address is
-	room   chan struct{} // the tokens of the batches that the shell has not handled yet
-	conn   *caller       // nil in tests without a connection
-	speaks []string      // the names that the peer's certificate lets it use; nil without TLS: any
+	id     uint64   // rises with each connection
+	addr   string   // what the peer says its address is
+	conn   *caller  // nil in tests without a connection
+	speaks []string // the names that the peer's certificate lets it use; nil without TLS: any
 
 	control  bool          // its first envelope was kindControl; set before the shell sees it
 	admitted chan struct{} // gets a token when a link begins to read it
@@ -110,24 +105,8 @@ func (rd *reader) Receive(stream wire.Server) (err error) {
 		if first {
 			in.control = envelopes[0].GetKind() == kindControl
 		}
-		tokens := 1 + proto.Size(m)/tokenBytes
-		for range tokens {
-			select {
-			case in.room <- struct{}{}:
-			case <-stream.Context().Done():
-				return stream.Context().Err()
-			}
-		}
-		batch := &arrived{in, envelopes, tokens}
-		if !in.control {
-			r.tell(batch)
-			continue
-		}
-		select {
-		case r.control <- batch:
-			r.tell(controlWaits{})
-		case <-stream.Context().Done():
-			return stream.Context().Err()
+		for _, env := range envelopes {
+			r.shell.arrived(in, env)
 		}
 	}
 }
@@ -143,7 +122,7 @@ func (rd *reader) greet(stream wire.Server) (*inbound, error) {
 		rd.r.stats.foreign.Add(1)
 		return nil, status.Error(codes.InvalidArgument, "say first who you are")
 	}
-	in := &inbound{id: rd.next.Add(1), addr: addr, room: make(chan struct{}, inFlight), admitted: make(chan struct{}, 1)}
+	in := &inbound{id: rd.next.Add(1), addr: addr, admitted: make(chan struct{}, 1)}
 	if p, has := peer.FromContext(stream.Context()); has {
 		if who, ours := p.AuthInfo.(identity); ours {
 			in.conn, in.speaks = who.conn, who.names

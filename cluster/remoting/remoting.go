@@ -83,6 +83,7 @@ type Config struct {
 
 	poll      time.Duration // between looks at the files of TLS
 	noControl bool          // for tests: behave as a version without control connections
+	noFrames  bool          // for tests: behave as a version without runs of frames
 }
 
 // A LinkEvent is LinkUp, LinkDown or Replaced.
@@ -124,13 +125,13 @@ type Remoting struct {
 	onLink   func(LinkEvent)
 	opened   atomic.Bool
 	stopped  atomic.Bool
-	gate     chan struct{} // closed by Open
+	gate     chan struct{} // closed when the shell has handled Open
 
-	admitted atomic.Pointer[map[string]admission] // replaced by the shell only
-	met      sync.Map                             // the addresses of all peers so far, as keys
+	admitted atomic.Pointer[admissions] // replaced by the shell only
+	met      sync.Map                   // the addresses of all peers so far, as keys
 	seq      atomic.Uint64
 	out      *writers
-	control  chan *arrived // from control connections, for the shell
+	shell    *shell
 	names    *resolver
 	loopback error // see onlyLoopback
 	stats    counters
@@ -140,12 +141,6 @@ type Remoting struct {
 	quit     context.Context
 	cancel   context.CancelFunc
 	work     sync.WaitGroup // the server, and dials under way
-}
-
-// An admission lets Send reach one incarnation of a peer.
-type admission struct {
-	addr        string
-	incarnation uint64
 }
 
 // Start makes system reachable for its peers: it listens on cfg.Bind, gives the system its address, and spawns the shell.
@@ -169,10 +164,10 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 	}
 	r := &Remoting{
 		cfg: cfg, log: cfg.Logger, ring: ring, system: system, handlers: map[string]func(model.Member, []byte){},
-		answers: map[string]AnswerFunc{}, asked: make(chan struct{}, maxQuestions), control: make(chan *arrived, controlBatches),
+		answers: map[string]AnswerFunc{}, asked: make(chan struct{}, maxQuestions),
 		onLink: func(LinkEvent) {}, gate: make(chan struct{}), lost: make(chan struct{}), server: grpc.NewServer(serverOptions(ring)...),
 	}
-	r.admitted.Store(&map[string]admission{})
+	r.admitted.Store(&admissions{})
 	r.quit, r.cancel = context.WithCancel(context.Background())
 	r.names, r.loopback = newResolver(r.quit, systemLookup), onlyLoopback(cfg, listener.Addr())
 	r.out = &writers{
@@ -192,8 +187,8 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 			}
 		},
 	}
-	g := newShell(r)
-	props := actor.PropsFromProducer(func() actor.Actor { return g }, process.WithLargeStack())
+	r.shell = newShell(r)
+	props := actor.PropsFromProducer(func() actor.Actor { return r.shell }, process.WithLargeStack())
 	if !cfg.Beside {
 		system.ProcessRegistry.Address = cfg.Advertise
 	}
@@ -292,7 +287,7 @@ func (r *Remoting) Err() error {
 func (r *Remoting) Addr() string { return r.cfg.Advertise }
 
 // Handle registers h for envelopes of a kind. Call it before Open; a kind twice, an empty kind, or one that begins with
-// "link." panics. h is called from the shell's turn, one peer's messages in the order sent; it must not block and may
+// "link." panics. Handlers are called one at a time, one peer's messages in the order sent; h must not block and may
 // keep body. A panic of h is logged and counted, and costs that message only.
 func (r *Remoting) Handle(kind string, h func(from model.Member, body []byte)) {
 	_, twice := r.handlers[kind]
@@ -315,7 +310,6 @@ func (r *Remoting) Links(h func(LinkEvent)) {
 func (r *Remoting) Open() {
 	if r.opened.CompareAndSwap(false, true) {
 		r.tell(open{})
-		close(r.gate)
 	}
 }
 
@@ -335,11 +329,15 @@ func (r *Remoting) Send(name, kind string, body []byte) error {
 	if len(body) > MaxBody || len(kind) > maxName {
 		return fmt.Errorf("%w: %q to %s: %d bytes, at most %d", ErrTooLarge, kind, name, len(body), MaxBody)
 	}
-	to, ok := (*r.admitted.Load())[name]
+	to, ok := r.admitted.Load().byName[name]
 	if !ok {
 		return ErrNoLink
 	}
-	return r.out.send(endpoint{name, to.addr}, r.envelope(kind, to.incarnation, body), false)
+	w := r.out.mainWriter(to)
+	if w == nil {
+		return ErrNoLink
+	}
+	return w.push(r.envelope(kind, to.incarnation, body), maxQueued)
 }
 
 // AddressOf returns the address that the PIDs of a member have, also of our own one. It is false while there is no link to the member.
@@ -347,8 +345,11 @@ func (r *Remoting) AddressOf(name string) (string, bool) {
 	if name == r.cfg.Name {
 		return r.system.Address(), true
 	}
-	to, linked := (*r.admitted.Load())[name]
-	return to.addr, linked
+	to, linked := r.admitted.Load().byName[name]
+	if !linked {
+		return "", false
+	}
+	return to.addr, true
 }
 
 // AddressOfProcess returns the same of one process of a member, by its incarnation. It is false for an earlier or later one.
@@ -356,7 +357,7 @@ func (r *Remoting) AddressOfProcess(name string, incarnation uint64) (string, bo
 	if name == r.cfg.Name {
 		return r.cfg.Advertise, incarnation == r.cfg.Incarnation
 	}
-	to, linked := (*r.admitted.Load())[name]
+	to, linked := r.admitted.Load().byName[name]
 	if !linked || to.incarnation != incarnation {
 		return "", false
 	}

@@ -287,7 +287,7 @@ func TestUnknownKindIsAnsweredOnce(t *testing.T) {
 	stillTalks(t, a, b, "an unknown kind")
 	newer := a.envelope("say", b.cfg.Incarnation, []byte("in new words"))
 	newer.Version = process.EnvelopeVersion + 1
-	if err := a.out.send(endpoint{"b", b.Addr()}, newer, false); err != nil {
+	if err := a.out.send(endpoint{"b", b.Addr()}, newer); err != nil {
 		t.Fatal(err)
 	}
 	b.awaitStats(t, "newer version", func(s Stats) bool { return s.Unsupported == 2 })

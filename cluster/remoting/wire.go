@@ -15,6 +15,7 @@ const (
 	kindPing        = "link.ping"
 	kindPong        = "link.pong"
 	kindControl     = "link.control" // opens a control connection; body: the sender's session
+	kindFrames      = "link.frames"  // of a session, like kindProcess; body: see run
 	kindBye         = "link.bye"
 	kindRefused     = "link.refused"
 	kindReplaced    = "link.replaced"
@@ -42,6 +43,7 @@ type helloBody struct {
 	Challenge       uint64 `json:"challenge,omitempty"`
 	Seal            string `json:"seal,omitempty"`
 	Control         bool   `json:"control,omitempty"` // the sender accepts a control connection
+	Frames          bool   `json:"frames,omitempty"`  // the sender reads kindFrames, and the lean frames of package process
 }
 
 // refusalBody is JSON: why a hello is turned away, and what shows that the hello was received.

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"io"
 	"math"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/remoting/internal/wire"
@@ -18,9 +18,7 @@ import (
 
 const (
 	connectTimeout = time.Second // from dialling to the peer's ConnectResponse
-	batchBytes     = 4 << 20     // a batch is sent when it has this many, or batchLength envelopes
-	batchLength    = 128
-	maxQueued      = 64 << 20 // bytes that wait for one peer
+	maxQueued      = 64 << 20    // bytes that wait for one peer
 	unbounded      = math.MaxInt
 
 	maxGreeted  = 256              // connections to peers that no link is up with; fewer if the process may have few descriptors
@@ -62,33 +60,21 @@ type writer struct {
 	control  bool        // it is a control connection
 	accepted atomic.Bool // and the peer has said that it reads it
 
-	mu     sync.Mutex
-	queue  []item
-	queued int // bytes in queue
+	box outbox
 }
 
-// An item is an encoded envelope.
-type item struct {
-	*wire.MessageEnvelope
-	word bool // between links
-}
-
-// send queues env for a member at an address. With connect it may make a connection; without, a missing one is ErrNoLink, and a full queue
-// is ErrBacklog.
-func (ws *writers) send(to endpoint, env *process.Envelope, connect bool) error {
+// send queues env for a member at an address, whatever waits already, and makes a connection if there is none.
+func (ws *writers) send(to endpoint, env *process.Envelope) error {
 	ws.mu.Lock()
 	w, ok := ws.current[to]
-	if !ok && connect && !ws.closed {
+	if !ok && !ws.closed {
 		w, ok = ws.open(to), true
 	}
 	ws.mu.Unlock()
 	if !ok {
 		return ErrNoLink
 	}
-	if connect {
-		return w.push(env, unbounded)
-	}
-	return w.push(env, maxQueued)
+	return w.push(env, unbounded)
 }
 
 // open is called with mu held. A stranger can make us greet any address, so connections that no link keeps are bounded in
@@ -117,6 +103,7 @@ func (ws *writers) open(to endpoint) *writer {
 // start begins to connect. It is called with mu held.
 func (ws *writers) start(to endpoint, control bool) *writer {
 	w := &writer{all: ws, to: to, control: control, born: ws.opened, wake: make(chan struct{}, 1)}
+	w.box.prefix = batchPrefix(to.addr)
 	w.ctx, w.cancel = context.WithCancel(context.Background())
 	w.limit = time.AfterFunc(greetWithin, w.cancel)
 	ws.live.Go(w.run)
@@ -163,50 +150,17 @@ func (ws *writers) close() {
 }
 
 // push queues env, unless more than most bytes would wait then.
-func (w *writer) push(env *process.Envelope, most int) error {
-	data, err := proto.Marshal(env)
-	if err != nil {
-		return err // a name that is not UTF-8
-	}
-	e := item{&wire.MessageEnvelope{MessageData: data}, reserved(env.GetKind())}
-	w.mu.Lock()
-	if w.queued+len(e.MessageData) > most {
-		w.mu.Unlock()
-		return ErrBacklog
-	}
-	w.queue = append(w.queue, e)
-	w.queued += len(e.MessageData)
-	w.mu.Unlock()
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
-	return nil
-}
+func (w *writer) push(env *process.Envelope, most int) error { return w.queued(w.box.push(env, most)) }
 
-// take removes the next batch from the queue; nil if it is empty. Words between links are small and end a batch: the peer reads
-// little of a connection before it has handled the word that admits it.
-func (w *writer) take() []*wire.MessageEnvelope {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	bytes := 0
-	var batch []*wire.MessageEnvelope
-	for _, e := range w.queue {
-		if n := len(batch); n == batchLength || n > 0 && bytes+len(e.MessageData) > batchBytes {
-			break
-		}
-		bytes += len(e.MessageData)
-		batch = append(batch, e.MessageEnvelope)
-		if e.word {
-			break
+// queued wakes the writer after a push that has returned err, unless that has failed.
+func (w *writer) queued(err error) error {
+	if err == nil {
+		select {
+		case w.wake <- struct{}{}:
+		default:
 		}
 	}
-	w.queue = w.queue[len(batch):]
-	w.queued -= bytes
-	if len(w.queue) == 0 {
-		w.queue = nil // lets the array go
-	}
-	return batch
+	return err
 }
 
 // run connects, writes until the connection ends, and says so.
@@ -252,22 +206,40 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 			}
 		}
 	})
-	targets := []*wire.Target{{Address: w.to.addr, Id: ShellName}}
-	types := []string{envelopeType}
+	var pace gathering
 	for {
 		select {
 		case <-w.wake:
 		case <-w.ctx.Done():
 			return
 		}
-		for batch := w.take(); len(batch) > 0; batch = w.take() {
-			err := stream.Send(&wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{
-				MessageBatch: &wire.MessageBatch{TypeNames: types, Targets: targets, Envelopes: batch},
-			}})
-			if err != nil {
+		if !w.control && pace.worthwhile() {
+			runtime.Gosched()
+		}
+		for b := w.box.take(); b != nil; b = w.box.take() {
+			pace.sent(b.messages)
+			if stream.SendMsg(b) != nil {
 				return
 			}
 		}
+	}
+}
+
+// probeEvery is how often a writer that gets one message at a time tries whether gathering would pay.
+const probeEvery = 16
+
+// gathering decides whether a writer lets other goroutines run before it sends. A writer is woken by the first sender and runs next, so
+// without that it would send nearly every message alone. A lone sender gains nothing, and would wait for the scheduler.
+type gathering struct {
+	alone int // consecutive batches of one message
+}
+
+func (g *gathering) worthwhile() bool { return g.alone < 4 || g.alone%probeEvery == 0 }
+
+func (g *gathering) sent(messages int) {
+	g.alone++
+	if messages > 1 {
+		g.alone = 0
 	}
 }
 
