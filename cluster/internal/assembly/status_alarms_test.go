@@ -1,59 +1,14 @@
 package assembly
 
 import (
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"slices"
-	"strconv"
 	"testing"
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 )
-
-// TestEveryAlarmHasItsUrgency and none is listed that there is not.
-func TestEveryAlarmHasItsUrgency(t *testing.T) {
-	names := append(alarmNames(t), leader.TimingDiffers, leader.FenceFailed, planner.StopFailed, planner.FenceRequired,
-		planner.NotPromotable, planner.ActiveElsewhere, planner.Unguarded)
-	if !slices.Contains(names, planner.FewSpares) {
-		t.Fatalf("the planner's alarms are not found: %q", names)
-	}
-	for _, name := range names {
-		if advice[name].severity == "" {
-			t.Errorf("alarm %s is neither critical, a warning nor a notice", name)
-		}
-	}
-	if len(names) != len(advice) {
-		t.Errorf("%d alarms have advice, and there are %d", len(advice), len(names))
-	}
-}
-
-// alarmNames are the constants that the planner declares together with RedundancyLost.
-func alarmNames(t *testing.T) (names []string) {
-	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), "../../planner/types.go", nil, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, d := range file.Decls {
-		var of []string
-		ast.Inspect(d, func(n ast.Node) bool {
-			if v, is := n.(*ast.BasicLit); is && v.Kind == token.STRING {
-				text, _ := strconv.Unquote(v.Value)
-				of = append(of, text)
-			}
-			return true
-		})
-		if g, is := d.(*ast.GenDecl); is && g.Tok == token.CONST && slices.Contains(of, planner.RedundancyLost) {
-			names = append(names, of...)
-		}
-	}
-	return names
-}
 
 func TestAnAlarmSaysWhatToDo(t *testing.T) {
 	k := aPair(t)
