@@ -23,7 +23,18 @@ type command struct {
 }
 
 // encodeRequest encodes the request that a client sends.
-func encodeRequest(o op, t requestID) []byte {
+func encodeRequest(o op, t requestID) []byte { return encodeGuarded(o, t, nil) }
+
+// encodeGuarded is encodeRequest with a guard, which may be nil. It appends the guard, as encodeCommand does with limits.
+func encodeGuarded(o op, t requestID, g *guard) []byte {
+	b, hot := encodeHotRequest(o, t, g.size())
+	if !hot {
+		b = encodeAnyRequest(o, t)
+	}
+	return g.appendTo(b)
+}
+
+func encodeAnyRequest(o op, t requestID) []byte {
 	m := opMessage(o)
 	m.Version = wireVersion
 	m.Session, m.Seq, m.Acknowledged, m.Born = t.session, t.seq, t.acknowledged, t.born
@@ -34,14 +45,6 @@ func encodeRequest(o op, t requestID) []byte {
 // protobuf message are part of it.
 func encodeCommand(req []byte, l limits) []byte {
 	return append(slices.Clip(req), marshal(&wire.Op{Limits: encodeLimits(l)})...)
-}
-
-// encodeGuard gives a request its guard, if there is one, as encodeCommand does with limits.
-func encodeGuard(req []byte, g *guard) []byte {
-	if g == nil {
-		return req
-	}
-	return append(slices.Clip(req), marshal(&wire.Op{Guard: &wire.Guard{Key: g.key, Rev: g.rev}})...)
 }
 
 func encodeLimits(l limits) *wire.Limits {

@@ -1,11 +1,15 @@
 package gdict
 
-import "google.golang.org/protobuf/encoding/protowire"
+import (
+	"slices"
 
-// Nearly all that is ever written are the few operations of this table, and their replies. The leader and every member read
-// these operations, and every member writes the replies, so both are done by hand here: protobuf's general code costs a
-// tenth of the writes for each. The bytes are the same. Whatever is unusual in any way, such as a field that is not in its
-// order or not known, is left to the general code: it alone decides what is refused, and why.
+	"google.golang.org/protobuf/encoding/protowire"
+)
+
+// Nearly all that is ever written are the few operations of this table, alone or in a transaction with conditions on revisions, and their
+// replies. These are written and read by hand, because protobuf's general code would cost more than applying them. The bytes are the
+// same. Whatever is unusual in any way, such as a field that is not in its order or not known, is left to the general code: it alone
+// decides what is refused, and why.
 
 // The hot kinds, by their fields in Op.
 const (
@@ -13,6 +17,25 @@ const (
 	hotErase           protowire.Number = 3
 	hotUpdateCounter   protowire.Number = 4
 	hotCompareAndStore protowire.Number = 5
+	hotTxn             protowire.Number = 6
+)
+
+// The other fields of Op, those of Txn, and those of Reply.
+const (
+	opVersion      protowire.Number = 1
+	opSession      protowire.Number = 20
+	opSeq          protowire.Number = 21
+	opAcknowledged protowire.Number = 22
+	opBorn         protowire.Number = 23
+	opGuard        protowire.Number = 25
+
+	txnConditions protowire.Number = 1
+	txnThen       protowire.Number = 2
+	txnOtherwise  protowire.Number = 3
+
+	replyDone    protowire.Number = 2
+	replyTxnDone protowire.Number = 7
+	txnDoneParts protowire.Number = 3
 )
 
 // layouts are the fields of each hot kind, behind field 1, its key: zero for none.
@@ -26,50 +49,95 @@ var layouts = [...]struct{ number, value protowire.Number }{
 // hotCommand is decodeCommand for hot kinds without owners and limits. The operation's bytes are those of b.
 func hotCommand(b []byte) (c command, ok bool) {
 	s := scan{b}
-	if s.varint(1) != wireVersion {
+	if s.varint(opVersion) != wireVersion {
 		return command{}, false
 	}
-	c.session, c.seq, c.acknowledged, c.born = s.fixed64(20), s.varint(21), s.varint(22), s.varint(23)
+	c.session, c.seq, c.acknowledged, c.born = s.fixed64(opSession), s.varint(opSeq), s.varint(opAcknowledged), s.varint(opBorn)
+	if s.next() == hotTxn {
+		c.op, ok = s.hotTxn()
+	} else {
+		c.op, ok = s.hotOp()
+	}
+	if fields, guarded := s.message(opGuard); guarded {
+		c.guard = &guard{key: fields.bytes(1), rev: fields.varint(2)}
+		ok = ok && fields.done()
+	}
+	if !ok || !s.done() || !c.sensible() {
+		return command{}, false
+	}
+	return c, true
+}
+
+// hotOp reads the next field as an operation of a hot kind that is no transaction.
+func (s *scan) hotOp() (op, bool) {
 	kind := s.next()
-	if kind < hotStore || kind > hotCompareAndStore || !c.sensible() {
-		return command{}, false
+	if kind < hotStore || kind > hotCompareAndStore {
+		return nil, false
 	}
-	fields, inner := layouts[kind], scan{s.bytes(kind)}
-	key, number, value := inner.bytes(1), inner.varint(fields.number), inner.bytes(fields.value)
-	if !inner.done() || !s.done() {
-		return command{}, false
+	fields, found := s.message(kind)
+	key, number, value := fields.bytes(1), fields.varint(layouts[kind].number), fields.bytes(layouts[kind].value)
+	if !found || !fields.done() {
+		return nil, false
 	}
 	switch kind {
 	case hotStore:
-		c.op = store{key: key, value: value}
+		return store{key: key, value: value}, true
 	case hotErase:
-		c.op = erase{key: key}
+		return erase{key: key}, true
 	case hotUpdateCounter:
-		c.op = updateCounter{key: key, delta: protowire.DecodeZigZag(number)}
-	default:
-		c.op = compareAndStore{key: key, rev: number, value: value}
+		return updateCounter{key: key, delta: protowire.DecodeZigZag(number)}, true
 	}
-	return c, true
+	return compareAndStore{key: key, rev: number, value: value}, true
+}
+
+func (s *scan) hotTxn() (op, bool) {
+	fields, found := s.message(hotTxn)
+	var t txn
+	t.ifs = slices.Grow(t.ifs, fields.count(txnConditions))
+	for c, more := fields.message(txnConditions); more; c, more = fields.message(txnConditions) {
+		key := c.bytes(1)
+		onRevision := c.at(2, protowire.VarintType)
+		rev := c.varint(2)
+		if !onRevision || !c.done() {
+			return nil, false
+		}
+		t.ifs = append(t.ifs, revIs{key: key, rev: rev})
+	}
+	var hotThen, hotOtherwise bool
+	t.then, hotThen = fields.hotBranch(txnThen)
+	t.otherwise, hotOtherwise = fields.hotBranch(txnOtherwise)
+	return t, found && hotThen && hotOtherwise && fields.done()
+}
+
+func (s *scan) hotBranch(number protowire.Number) (branch []op, ok bool) {
+	branch = slices.Grow(branch, s.count(number))
+	for part, more := s.message(number); more; part, more = s.message(number) {
+		o, hot := part.hotOp()
+		if !hot || !part.done() {
+			return nil, false
+		}
+		branch = append(branch, o)
+	}
+	return branch, true
 }
 
 // hotReply is decodeReply for what has gone well and returns no value.
 func hotReply(b []byte) (r result, ok bool) {
 	s := scan{b}
 	version := s.varint(1)
-	done := scan{s.bytes(2)}
-	r.rev, r.number = done.varint(1), protowire.DecodeZigZag(done.varint(2))
-	return r, version == wireVersion && r.rev != 0 && done.done() && s.done()
-}
-
-// encodeHotReply is encodeReply for the same.
-func encodeHotReply(r result) (b []byte, ok bool) {
-	if r.err != nil || r.branched || r.unlogged || len(r.value) > 0 {
-		return nil, false
+	done, single := s.message(replyDone)
+	if single {
+		r.rev, r.number = done.varint(1), protowire.DecodeZigZag(done.varint(2))
+		return r, version == wireVersion && r.rev != 0 && done.done() && s.done()
 	}
-	number := protowire.EncodeZigZag(r.number)
-	inner := sizeVarint(1, r.rev) + sizeVarint(2, number)
-	b = make([]byte, 0, sizeVarint(1, wireVersion)+protowire.SizeTag(2)+protowire.SizeBytes(inner))
-	b = appendVarint(b, 1, wireVersion)
-	b = protowire.AppendVarint(protowire.AppendTag(b, 2, protowire.BytesType), uint64(inner))
-	return appendVarint(appendVarint(b, 1, r.rev), 2, number), true
+	done, r.branched = s.message(replyTxnDone)
+	r.rev, r.held = done.varint(1), done.varint(2) != 0
+	r.parts = slices.Grow(r.parts, done.count(txnDoneParts))
+	for part, more := done.message(txnDoneParts); more; part, more = done.message(txnDoneParts) {
+		r.parts = append(r.parts, outcome{number: protowire.DecodeZigZag(part.varint(1))})
+		if !part.done() {
+			return result{}, false
+		}
+	}
+	return r, version == wireVersion && r.rev != 0 && done.done() && s.done()
 }

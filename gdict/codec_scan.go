@@ -68,6 +68,36 @@ func (s *scan) bytes(number protowire.Number) []byte {
 	return v[:len(v):len(v)]
 }
 
+// message reads a field that is a message, and says whether it was next.
+func (s *scan) message(number protowire.Number) (fields scan, found bool) {
+	before := len(s.rest)
+	fields.rest = s.bytes(number)
+	return fields, len(s.rest) < before
+}
+
+// maxCount bounds count, so that little memory is reserved for parts that may turn out to be malformed.
+const maxCount = 1024
+
+// count says how many messages with a number are next, up to maxCount. It reads nothing.
+func (s *scan) count(number protowire.Number) (n int) {
+	ahead := *s
+	for ; n < maxCount; n++ {
+		if _, found := ahead.message(number); !found {
+			break
+		}
+	}
+	return n
+}
+
+func sizeMessage(number protowire.Number, size int) int {
+	return protowire.SizeTag(number) + protowire.SizeBytes(size)
+}
+
+// appendHead appends what precedes a message of so many bytes.
+func appendHead(b []byte, number protowire.Number, size int) []byte {
+	return protowire.AppendVarint(protowire.AppendTag(b, number, protowire.BytesType), uint64(size))
+}
+
 // A field that has its zero value is not written.
 
 func sizeVarint(number protowire.Number, v uint64) int {
@@ -82,4 +112,18 @@ func appendVarint(b []byte, number protowire.Number, v uint64) []byte {
 		return b
 	}
 	return protowire.AppendVarint(protowire.AppendTag(b, number, protowire.VarintType), v)
+}
+
+func sizeBytes(number protowire.Number, v []byte) int {
+	if len(v) == 0 {
+		return 0
+	}
+	return sizeMessage(number, len(v))
+}
+
+func appendBytesField(b []byte, number protowire.Number, v []byte) []byte {
+	if len(v) == 0 {
+		return b
+	}
+	return append(appendHead(b, number, len(v)), v...)
 }

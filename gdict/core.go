@@ -75,7 +75,7 @@ func apply(s state, index uint64, c command, room []change) (state, result, []ch
 	var err error
 	o, many := c.op.(txn)
 	d := &draft{state: s, edit: edit{s.tree}, changes: room[:0]}
-	if many || !s.editing { // a transaction may fail halfway
+	if !s.editing {
 		d.edit = s.tree.edit()
 	}
 	if many {

@@ -9,12 +9,17 @@ import (
 )
 
 // A draft is the next state in the making: the one place where operations change anything. Each operation sees the
-// changes of those before it. If one fails, the whole draft is dropped; the failed operation itself has changed nothing.
+// changes of those before it. If one fails, the whole draft is dropped; the failed operation itself has changed nothing. The tree may be
+// the one that a whole batch edits in place, so a transaction that fails takes its changes back.
 type draft struct {
 	state
 	edit    edit
 	changes []change
 	owning  bool // owned is being changed
+
+	replaced []*Entry // in a transaction, for each change the entry before it or nil; otherwise nil
+	erases   bool     // a change is an erasing
+	repeats  bool     // a key may have more than one change
 }
 
 // finish returns the next state, and the changes that lead to it.
@@ -76,15 +81,44 @@ func (d *draft) transact(o txn) (result, error) {
 	if !r.held {
 		branch = o.otherwise
 	}
+	r.parts = slices.Grow(r.parts, len(branch))
+	d.replaced = make([]*Entry, 0, len(branch))
 	for _, part := range branch {
 		done, err := d.do(part)
 		if err != nil {
+			d.undo()
 			return result{}, err
 		}
 		r.parts = append(r.parts, done)
 	}
-	d.changes = lastOfEach(d.changes)
+	if d.repeats {
+		d.changes = lastOfEach(d.changes)
+	}
 	return r, nil
+}
+
+// note records a change of the tree, and the entry that it has replaced, if any.
+func (d *draft) note(c change, was *Entry) {
+	d.changes = append(d.changes, c)
+	if d.replaced == nil {
+		return
+	}
+	d.replaced = append(d.replaced, was)
+	storedBefore := was != nil && was.Rev == d.rev
+	mayHaveBeenErased := was == nil && d.erases
+	d.repeats = d.repeats || storedBefore || mayHaveBeenErased
+	d.erases = d.erases || c.erased
+}
+
+// undo gives the tree the entries back that it had before the transaction.
+func (d *draft) undo() {
+	for i, was := range slices.Backward(d.replaced) {
+		if was == nil {
+			d.edit.remove(d.changes[i].entry.Key)
+		} else {
+			d.edit.put(was)
+		}
+	}
 }
 
 // holds tells whether a condition is true of what was there before the transaction.
@@ -147,10 +181,10 @@ func (d *draft) putFor(was Entry, key, value []byte, former, owner string) error
 	if room := d.limits.room(key); size > room && size > d.size {
 		return &LimitError{What: whatTotal, Key: entry.Key, Size: size, Limit: room}
 	}
-	d.edit.put(entry)
+	replaced := d.edit.put(entry)
 	d.bind(entry.Key, former, owner)
 	d.size = size
-	d.changes = append(d.changes, change{entry: *entry, fresh: fresh})
+	d.note(change{entry: *entry, fresh: fresh}, replaced)
 	return nil
 }
 
@@ -180,7 +214,7 @@ func (d *draft) forget(was Entry) {
 		d.size -= ownerCost(was.Key, owner)
 		d.bind(was.Key, owner, "")
 	}
-	d.changes = append(d.changes, change{entry: Entry{Key: was.Key, Rev: d.rev}, erased: true})
+	d.note(change{entry: Entry{Key: was.Key, Rev: d.rev}, erased: true}, &was)
 }
 
 // count adds to the counter under a key; a missing key counts from zero.

@@ -117,7 +117,7 @@ func (d *Dict) admit(req []byte) (cmd, refusal []byte) {
 		}
 		var done updated
 		if done, err = d.runUpdate(*now, o); err == nil {
-			req = encodeGuard(encodeRequest(done, c.requestID), c.guard)
+			req = encodeGuarded(done, c.requestID, c.guard)
 		}
 	case updated, memberEnds:
 		err = &RefusedError{Problem: "what only a leader says"}

@@ -55,7 +55,7 @@ func FuzzDecodeCommand(f *testing.F) {
 	for i, o := range samples() {
 		f.Add(encodeOp(o))
 		f.Add(encodeCommand(encodeRequest(o, requestID{session: 7, seq: uint64(i + 2), acknowledged: 2, born: 1}), settingsOf(nil).limits))
-		f.Add(encodeGuard(encodeOp(o), &guard{key: []byte("k"), rev: uint64(i)}))
+		f.Add(encodeGuarded(o, requestID{}, &guard{key: []byte("k"), rev: uint64(i)}))
 	}
 	f.Add([]byte{})
 	f.Add([]byte{8, 2})
@@ -67,7 +67,7 @@ func FuzzDecodeCommand(f *testing.F) {
 			}
 			return
 		}
-		bytesAgain := encodeGuard(encodeRequest(c.op, c.requestID), c.guard)
+		bytesAgain := encodeGuarded(c.op, c.requestID, c.guard)
 		if c.limits != nil {
 			bytesAgain = encodeCommand(bytesAgain, *c.limits)
 		}

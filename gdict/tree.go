@@ -67,8 +67,11 @@ type edit struct{ tree }
 // edit begins with what t holds. Only one goroutine at a time may begin edits of t; readers may go on.
 func (t tree) edit() edit { return edit{tree{t.IsoCopy()}} }
 
-// put stores an entry under its key.
-func (e edit) put(entry *Entry) { e.Set(entry.Key, entry) }
+// put stores an entry under its key, and returns the one that it replaces, or nil.
+func (e edit) put(entry *Entry) (was *Entry) {
+	was, _ = e.Set(entry.Key, entry)
+	return was
+}
 
 // remove takes out the entry of a key and returns it.
 func (e edit) remove(key string) (was Entry, existed bool) {

@@ -3,6 +3,7 @@ package gdict
 import (
 	"cmp"
 	"context"
+	"slices"
 )
 
 // An Op is one operation of a transaction. Make one with the function that is named like the method of Dict which does
@@ -141,6 +142,7 @@ func Else(operations ...Op) Clause {
 }
 
 func (p *proposal) add(branch []op, operations []Op) []op {
+	branch = slices.Grow(branch, len(operations))
 	for _, o := range operations {
 		branch = append(branch, o.op)
 		p.err = cmp.Or(p.err, o.err)
@@ -197,6 +199,7 @@ func txnResult(done result) TxnResult {
 		return TxnResult{Succeeded: true, Rev: done.rev, Results: []OpResult{{N: done.number}}}
 	}
 	r := TxnResult{Succeeded: done.held, Rev: done.rev}
+	r.Results = slices.Grow(r.Results, len(done.parts))
 	for _, part := range done.parts {
 		r.Results = append(r.Results, OpResult{N: part.number})
 	}

@@ -108,7 +108,7 @@ func (d *Dict) writeUntil(ctx context.Context, end time.Time, term uint64, o op)
 				return result{}, fmt.Errorf("gdict: %v: %w", o, err)
 			}
 		}
-		p := pending{session: session, requestID: at, what: o, request: encodeGuard(encodeRequest(o, at), by), term: term}
+		p := pending{session: session, requestID: at, what: o, request: encodeGuarded(o, at, by), term: term}
 		done, err := p.send(ctx, end)
 		if err == nil {
 			return done, nil
