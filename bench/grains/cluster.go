@@ -12,19 +12,23 @@ import (
 )
 
 const (
-	gendac = "gendac"
-	grains = "grains"
+	gendac     = "gendac"
+	grains     = "grains"
+	overloaded = "overloaded" // gendac with very many idle units
 )
 
 // An order is a line to a member, and a result the line that it answers.
 type (
 	order struct {
-		Verb string
-		Keys int
+		Verb          string
+		Keys, Callers int
 	}
 	result struct {
-		Done, Failed, Seconds, Bytes float64
-		Err                          string
+		Done, Failed, Seconds, Bytes                float64
+		Allocations                                 float64
+		Median, P99                                 float64 // seconds
+		Active, Standby, Activations, Lapses, Lines float64
+		Err                                         string
 	}
 )
 
@@ -41,7 +45,7 @@ type member struct {
 }
 
 // launch returns when each member has seen all others.
-func launch(system string, members int) (_ *cluster, err error) {
+func launch(program, system string, members int) (_ *cluster, err error) {
 	c := &cluster{}
 	if c.dir, err = os.MkdirTemp("", "grains"); err != nil {
 		return nil, err
@@ -57,7 +61,10 @@ func launch(system string, members int) (_ *cluster, err error) {
 	}
 	for i := range members {
 		as := fmt.Sprintf("-member=%s,%d,%s,%s", system, i, c.dir, strings.Join(addrs, ","))
-		m := &member{cmd: exec.Command(os.Args[0], append([]string{as}, os.Args[1:]...)...)}
+		m := &member{cmd: exec.Command(program, append([]string{as}, os.Args[1:]...)...)}
+		if program != os.Args[0] {
+			m.cmd.Args = append(m.cmd.Args, "-profile=") // its files would have the same names
+		}
 		m.cmd.Stderr = os.Stderr
 		if m.in, err = m.cmd.StdinPipe(); err != nil {
 			return nil, err
@@ -71,7 +78,7 @@ func launch(system string, members int) (_ *cluster, err error) {
 		}
 		m.out, c.members = json.NewDecoder(out), append(c.members, m)
 	}
-	_, err = c.cpu()
+	_, err = c.total("usage")
 	return c, err
 }
 
@@ -87,29 +94,39 @@ func freeAddresses(n int) (addrs []string, err error) {
 	return addrs, nil
 }
 
-func (m *member) ask(verb string, keys int) (r result, err error) {
-	if err = json.NewEncoder(m.in).Encode(order{verb, keys}); err == nil {
+func (m *member) ask(verb string, keys int) (result, error) {
+	return m.carryOut(order{Verb: verb, Keys: keys})
+}
+
+func (m *member) carryOut(o order) (r result, err error) {
+	if err = json.NewEncoder(m.in).Encode(o); err == nil {
 		err = m.out.Decode(&r)
 	}
 	if err != nil {
-		return r, fmt.Errorf("%s: the member has ended: %w", verb, err)
+		return r, fmt.Errorf("%s: the member has ended: %w", o.Verb, err)
 	}
 	if r.Err != "" {
-		return r, fmt.Errorf("%s: %s", verb, r.Err)
+		return r, fmt.Errorf("%s: %s", o.Verb, r.Err)
 	}
 	return r, nil
 }
 
-// cpu returns the seconds of processor time that all members have used.
-func (c *cluster) cpu() (seconds float64, err error) {
+// total adds up the counters with which all members answer a verb.
+func (c *cluster) total(verb string) (sum result, err error) {
 	for _, m := range c.members {
-		r, err := m.ask("cpu", 0)
+		r, err := m.ask(verb, 0)
 		if err != nil {
-			return 0, err
+			return result{}, err
 		}
-		seconds += r.Seconds
+		sum.Seconds += r.Seconds
+		sum.Allocations += r.Allocations
+		sum.Active += r.Active
+		sum.Standby += r.Standby
+		sum.Activations += r.Activations
+		sum.Lapses += r.Lapses
+		sum.Lines += r.Lines
 	}
-	return seconds, nil
+	return sum, nil
 }
 
 // outage kills the last member, and returns how long it takes until each key has answered a call.

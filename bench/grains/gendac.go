@@ -56,6 +56,14 @@ func (echoer) Receive(_ *app.Context, msg any) {
 	}
 }
 
+// bounded leaves a call's default timeout to the call, as the grains' callers do.
+func bounded(within time.Duration) (context.Context, context.CancelFunc) {
+	if within == process.DefaultTimeout {
+		return context.Background(), func() {}
+	}
+	return context.WithTimeout(context.Background(), within)
+}
+
 // callEcho calls the unit that a key would belong to.
 func callEcho(n *node.Node) operation {
 	var targets sync.Map
@@ -69,19 +77,23 @@ func callEcho(n *node.Node) operation {
 			}
 			target, _ = targets.LoadOrStore(unit, found)
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), within)
+		ctx, cancel := bounded(within)
 		defer cancel()
 		_, err := active.Call[*wrapperspb.Int64Value](ctx, target.(*active.Target), wrapperspb.Int64(1))
 		return err
 	}
 }
 
-func specification(addrs []string) (*spec.Spec, error) {
+func membersAt(addrs []string) string {
 	var members []string
 	for i, addr := range addrs {
 		members = append(members, fmt.Sprintf("m%d: {addr: %q}", i+1, addr))
 	}
-	text := fmt.Sprintf("cluster: bench\nmembers: {%s}\napplications: {counter: {}, account: {}, echo: {}}\n", strings.Join(members, ", "))
+	return "{" + strings.Join(members, ", ") + "}"
+}
+
+func specification(addrs []string) (*spec.Spec, error) {
+	text := fmt.Sprintf("cluster: bench\nmembers: %s\napplications: {counter: {}, account: {}, echo: {}}\n", membersAt(addrs))
 	text += fmt.Sprintf("groups: [{name: counters, copies: %d, run: [counter]}", *copies)
 	if strings.Contains(*only, "state") {
 		text += fmt.Sprintf(", {name: accounts, copies: %d, run: [account]}", *copies)
@@ -120,7 +132,7 @@ func startGendac(ctx context.Context, number int, dir string, addrs []string) (m
 	}
 	call := func(group *entity.Group) operation {
 		return func(key string, within time.Duration) error {
-			ctx, cancel := context.WithTimeout(context.Background(), within)
+			ctx, cancel := bounded(within)
 			defer cancel()
 			_, err := entity.Call[*wrapperspb.Int64Value](ctx, group, key, wrapperspb.Int64(1))
 			return err
@@ -129,7 +141,7 @@ func startGendac(ctx context.Context, number int, dir string, addrs []string) (m
 	return map[string]operation{
 		"calls": call(entity.In("counters", n.Active)), "deposits": call(entity.In("accounts", n.Active)), "echoes": callEcho(n),
 		"writes": func(key string, within time.Duration) error {
-			ctx, cancel := context.WithTimeout(context.Background(), within)
+			ctx, cancel := bounded(within)
 			defer cancel()
 			_, err := n.Dict().Store(ctx, "bare/"+key, []byte("1"))
 			return err

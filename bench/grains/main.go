@@ -3,6 +3,8 @@
 //
 //	go run -C bench/grains .
 //	go run -C bench/grains . -only calls -profile /tmp/profiles
+//	go run -C bench/grains . -only calls,units,state -former 55c4398
+//	taskset -c 0 go run -C bench/grains . -only overload
 //
 // The grains have the automanaged provider and the disthash lookup, and gendac has its data on disk and a guard. Both have their default
 // timing. BenchmarkManyMembers of cluster/gendactest measures large clusters in virtual time.
@@ -15,21 +17,28 @@ import (
 	"log"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
 
 var (
-	only    = flag.String("only", "calls,units,state,kill,idle", "what is measured")
-	callers = flag.Int("callers", 64, "concurrent callers")
+	only    = flag.String("only", "calls,units,state,kill,idle", "what is measured; there is also overload")
+	callers = flag.String("callers", "1,64,256", "concurrent callers; each number has its own rounds")
 	keys    = flag.Int("keys", 10_000, "keys that are called")
 	copies  = flag.Int("copies", 64, "copies of gendac's group")
 	idle    = flag.Int("idle", 1_000_000, "idle entities whose memory is measured")
 	rounds  = flag.Int("rounds", 5, "rounds of each rate; the median counts")
 	length  = flag.Duration("for", 2*time.Second, "length of a round")
 	lease   = flag.Duration("lease", 0, "gendac's lease, for a busy machine; 0: the default")
-	profile = flag.String("profile", "", "a directory for the CPU profiles of all members")
-	as      = flag.String("member", "", "internal: SYSTEM,NUMBER,DIRECTORY,ADDRESS...")
+	former  = flag.String("former", "", "a commit whose gendac is measured beside this one")
+	profile = flag.String("profile", "", "a directory for the profiles of all members, and the logs of overload")
+
+	units        = flag.Int("units", 50_000, "overload: idle units")
+	busy         = flag.Int("busy", 0, "overload: MiB of heap of a program in m2 that keeps all cores busy; 0: there is none")
+	settleWithin = flag.Duration("settle", 5*time.Minute, "overload: how long the units may take to settle after each cause")
+
+	as = flag.String("member", "", "internal: SYSTEM,NUMBER,DIRECTORY,ADDRESS...")
 )
 
 func main() {
@@ -47,17 +56,32 @@ func main() {
 func measure() error {
 	wanted := strings.Split(*only, ",")
 	for _, what := range wanted {
-		if !slices.Contains([]string{"calls", "units", "state", "kill", "idle"}, what) {
-			return fmt.Errorf("-only: %q: give calls, units, state, kill or idle", what)
+		if !slices.Contains([]string{"calls", "units", "state", "kill", "idle", "overload"}, what) {
+			return fmt.Errorf("-only: %q: give calls, units, state, kill, idle or overload", what)
 		}
 	}
-	if min(*callers, *keys, *copies, *idle, *rounds) < 1 || *length <= 0 {
-		return errors.New("-callers, -keys, -copies, -idle, -rounds and -for must be positive")
+	if min(*keys, *copies, *idle, *rounds, *units) < 1 || *length <= 0 {
+		return errors.New("-keys, -copies, -idle, -rounds, -units and -for must be positive")
+	}
+	programs := []program{{"gendac", os.Args[0]}}
+	if *former != "" {
+		path, err := buildFormer(*former)
+		if err != nil {
+			return err
+		}
+		programs = append(programs, program{*former, path})
 	}
 	has := func(what string) bool { return slices.Contains(wanted, what) }
 	if has("calls") || has("units") || has("state") || has("kill") {
-		if err := compare(has); err != nil {
+		if err := compare(has, programs); err != nil {
 			return err
+		}
+	}
+	if has("overload") {
+		for _, p := range programs {
+			if err := overload(p.name, p.path); err != nil {
+				return err
+			}
 		}
 	}
 	if has("idle") {
@@ -71,43 +95,87 @@ func measure() error {
 	return nil
 }
 
-func compare(has func(string) bool) error {
-	ours, err := launch(gendac, 3)
+// A program is this command, built with one version of gendac.
+type program struct{ name, path string }
+
+func parseCallers() (counts []int, err error) {
+	for text := range strings.SplitSeq(*callers, ",") {
+		n, err := strconv.Atoi(text)
+		if err != nil || n < 1 {
+			return nil, fmt.Errorf("-callers: %q: give numbers from 1 on, with commas between them", *callers)
+		}
+		counts = append(counts, n)
+	}
+	return counts, nil
+}
+
+// warm launches a cluster and calls each key once.
+func warm(path, system string, verbs ...string) (*cluster, error) {
+	c, err := launch(path, system, 3)
+	if err != nil {
+		return nil, err
+	}
+	for _, verb := range verbs {
+		if _, err := c.members[0].ask(verb, *keys); err != nil {
+			c.stop()
+			return nil, err
+		}
+	}
+	return c, nil
+}
+
+func compare(has func(string) bool, programs []program) error {
+	counts, err := parseCallers()
 	if err != nil {
 		return err
 	}
-	defer ours.stop()
-	theirs, err := launch(grains, 3)
+	verbs := []string{"all"}
+	if has("state") {
+		verbs = append(verbs, "all-deposits")
+	}
+	var versions []load
+	for _, p := range programs {
+		c, err := warm(p.path, gendac, verbs...)
+		if err != nil {
+			return err
+		}
+		defer c.stop()
+		versions = append(versions, load{name: p.name, cluster: c})
+	}
+	theirs, err := warm(os.Args[0], grains, "all")
 	if err != nil {
 		return err
 	}
 	defer theirs.stop()
-	for _, c := range []*cluster{ours, theirs} {
-		if _, err := c.members[0].ask("all", *keys); err != nil {
-			return err
+	ours, peer := versions[0].cluster, load{"grains", theirs, "calls"}
+	for _, table := range []struct {
+		what, title, verb string
+		beside            []load
+	}{
+		{"calls", "calls without state", "calls", []load{peer}},
+		{"units", "calls that the unit answers itself", "echoes", []load{peer}},
+		{"state", "calls that store state", "deposits", nil},
+		{"state", "bare writes", "writes", nil},
+	} {
+		if !has(table.what) {
+			continue
+		}
+		for i := range versions {
+			versions[i].verb = table.verb
+		}
+		for _, callers := range counts {
+			if err := rates(table.title, callers, slices.Concat(versions, table.beside)...); err != nil {
+				return err
+			}
 		}
 	}
-	if has("calls") {
-		if err := rates("calls without state", load{"entities", ours, "calls"}, load{"grains", theirs, "calls"}); err != nil {
-			return err
-		}
+	if has("kill") {
+		return outages(ours, theirs)
 	}
-	if has("units") {
-		if err := rates("calls that the unit answers itself", load{"units", ours, "echoes"}, load{"grains", theirs, "calls"}); err != nil {
-			return err
-		}
-	}
-	if has("state") {
-		if _, err := ours.members[0].ask("all-deposits", *keys); err != nil {
-			return err
-		}
-		if err := rates("calls that store state", load{"entities", ours, "deposits"}, load{"bare writes", ours, "writes"}); err != nil {
-			return err
-		}
-	}
-	if !has("kill") {
-		return nil
-	}
+	return nil
+}
+
+func outages(ours, theirs *cluster) (err error) {
 	fmt.Printf("kill -9 until all %d keys have answered\n", *keys)
 	var took [2]time.Duration
 	for i, l := range []load{{name: "entities", cluster: ours}, {name: "grains", cluster: theirs}} {
@@ -125,43 +193,9 @@ func compare(has func(string) bool) error {
 	return nil
 }
 
-// A load is one kind of operation on one cluster.
-type load struct {
-	name    string
-	cluster *cluster
-	verb    string
-}
-
-// rates prints operations a second, and the processor time of all members for each. The second says more on a busy machine.
-func rates(title string, a, b load) error {
-	var perSecond, micros [2][]float64
-	var failed [2]float64
-	for range *rounds {
-		for i, l := range []load{a, b} {
-			before, err1 := l.cluster.cpu()
-			said, err2 := l.cluster.members[0].ask(l.verb, 0)
-			after, err3 := l.cluster.cpu()
-			if err := errors.Join(err1, err2, err3); err != nil {
-				return err
-			}
-			perSecond[i], micros[i] = append(perSecond[i], said.Done/said.Seconds), append(micros[i], (after-before)*1e6/said.Done)
-			failed[i] += said.Failed
-		}
-	}
-	fmt.Printf("%s, %d callers, %d keys\n", title, *callers, *keys)
-	for i, l := range []load{a, b} {
-		fmt.Printf("  %-12s %8.0f a second (%.0f to %.0f), %5.1f µs of CPU each, %.0f failed\n",
-			l.name, median(perSecond[i]), slices.Min(perSecond[i]), slices.Max(perSecond[i]), median(micros[i]), failed[i])
-	}
-	fmt.Printf("  ratio        %8.2f by rate, %.2f by CPU\n", median(perSecond[0])/median(perSecond[1]), median(micros[1])/median(micros[0]))
-	return nil
-}
-
-func median(all []float64) float64 { return slices.Sorted(slices.Values(all))[len(all)/2] }
-
 // weigh prints the live heap and stacks that an idle entity adds to its only member.
 func weigh() error {
-	c, err := launch(gendac, 1)
+	c, err := launch(os.Args[0], gendac, 1)
 	if err != nil {
 		return err
 	}
