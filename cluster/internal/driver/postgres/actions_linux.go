@@ -24,6 +24,12 @@ type request struct {
 	Action string
 	Active recipe.Activation // for promote and follow
 	Stored string            // for probe: the synchronous standby that the cluster has on record
+
+	Begun    bool   // for probe: the unit has had an active
+	Database string // for promote: see recipe.Database
+	Forced   bool   // for promote
+	Start    string // for promote: the kind of start
+	From     string // for promote: the member that was active before
 }
 
 type reply struct{ Line, Error string }
@@ -41,14 +47,15 @@ func run(action string, a spec.Application) error {
 		return err
 	}
 	ctx := context.Background()
-	r := request{Action: action, Active: recipe.Active(), Stored: os.Getenv("GENDAC_SYNC")}
+	r := request{Action: action, Active: recipe.Active(), Stored: os.Getenv("GENDAC_SYNC"), Begun: recipe.Begun()}
 	switch action {
 	case "run":
 		ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 		defer stop()
-		return keep(ctx, s)
+		return keep(ctx, s, a.StartTimeout.Std())
 	case "promote":
-		r.Active = recipe.Own()
+		r.Active, r.Database, r.Forced = recipe.Own(), recipe.Database(), recipe.Forced()
+		r.Start, r.From = os.Getenv("GENDAC_START"), os.Getenv("GENDAC_FROM")
 	}
 	line, err := s.call(r)
 	if errors.Is(err, errNoKeeper) {
@@ -58,7 +65,9 @@ func run(action string, a spec.Application) error {
 			report, err = s.probeUnkept(ctx)
 			line = report.String()
 		case "demote":
-			err = s.stopStray(ctx)
+			if err = s.stopStray(ctx); err == nil && !recipe.Exists(s.path("run", "memory.json")) {
+				err = recipe.ConfirmEnded("postgres", s.path("data"))
+			}
 		}
 	}
 	if err == nil && line != "" {
@@ -105,16 +114,16 @@ func (k *keeper) answer(ctx context.Context, conn net.Conn) {
 	switch r.Action {
 	case "probe":
 		var report recipe.Report
-		report, err = k.probe(ctx, r.Stored)
+		report, err = k.probe(ctx, r)
 		answer.Line = report.String()
 	case "check":
-		if k.view().primary {
-			_, err = k.ask(ctx, "select 1")
-		}
+		err = k.check(ctx)
+	case "reclone":
+		err = k.exclusively(ctx, func() error { return k.reclone(ctx) })
 	case "follow":
 		err = k.follow(r.Active)
 	case "promote":
-		err = k.exclusively(ctx, func() error { return k.promote(ctx, r.Active) })
+		err = k.exclusively(ctx, func() error { return k.promote(ctx, r) })
 	case "demote":
 		err = k.exclusively(ctx, func() error { return k.demote(ctx) })
 	default:

@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,11 +31,27 @@ type fork struct {
 	mark     string // two servers that do not know of each other can begin the same number at the same place
 }
 
+// firstHistory names timeline 1, which no fork begins.
+const firstHistory = "1"
+
+// history names the timeline that a fork begins, for the cluster.
+func (f fork) history() string {
+	return fmt.Sprintf("%d-%08x", f.timeline, crc32.ChecksumIEEE(fmt.Append(nil, f.at, f.mark)))
+}
+
+// forcedMark ends the mark of a promotion that an operator has forced.
+const forcedMark = " forced"
+
+func (f fork) forced() bool { return strings.HasSuffix(f.mark, forcedMark) }
+
+func (f fork) begunBy(member string) bool { return strings.HasPrefix(f.mark, member+" ") }
+
 // A lineage is where a server's log comes from, and where it ends.
 type lineage struct {
 	system string
 	forks  []fork // oldest first; timeline 1 has none
 	end    lsn
+	source string // of a standby: the member that has sent the end of its log, if that is known
 }
 
 // parseHistory reads the history file of a timeline. Each of its lines names a parent, and where that was left.
@@ -76,7 +93,7 @@ const (
 	byRewinding            // it has records that the primary has not
 	byCloning              // and pg_rewind would take two timelines of one number for the same
 	foreign                // it is another database
-	ahead                  // the primary has lost records of its own timeline
+	ahead                  // the primary has lost records that it once had
 )
 
 // wayTo compares a standby with the primary, which must have been asked later.
@@ -96,6 +113,8 @@ func (l lineage) wayTo(primary lineage) way {
 		return ahead
 	case len(mine) == 0 && (len(theirs) == 0 || l.end <= theirs[0].at):
 		return byStreaming
+	case len(theirs) > 0 && theirs[0].begunBy(l.source) && !slices.ContainsFunc(theirs, fork.forced):
+		return ahead
 	case slices.ContainsFunc(mine, clashes):
 		return byCloning
 	}

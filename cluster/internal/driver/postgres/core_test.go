@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"bytes"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -20,7 +21,11 @@ func TestTheWayOntoThePrimarysHistory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return lineage{"7", forks, end}
+		return lineage{system: "7", forks: forks, end: end}
+	}
+	from := func(source string, l lineage) lineage {
+		l.source = source
+		return l
 	}
 	for name, c := range map[string]struct {
 		standby, primary lineage
@@ -35,11 +40,24 @@ func TestTheWayOntoThePrimarysHistory(t *testing.T) {
 		"on a twin":                    {at(2, byA, 0x108), at(2, byB, 0x300), byCloning},
 		"on a twin of an ancestor":     {at(2, byA, 0x108), at(3, byB+on, 0x300), byCloning},
 		"further than the primary":     {at(2, byA, 0x308), at(2, byA, 0x300), ahead},
+		"past the fork of its source":  {from("c", at(2, byA, 0x208)), at(3, byA+on, 0x300), ahead},
+		"past the fork of another":     {from("a", at(2, byA, 0x208)), at(3, byA+on, 0x300), byRewinding},
+		"on a twin by its source":      {from("b", at(2, byA, 0x108)), at(2, byB, 0x300), ahead},
+		"past a forced fork":           {from("c", at(2, byA, 0x208)), at(3, byA+strings.Replace(on, "c 3", "c 3 forced", 1), 0x300), byRewinding},
 		"promoted by hand":             {at(3, byA+on, 0x208), at(2, byA, 0x300), byRewinding},
 		"another database":             {lineage{system: "8"}, at(1, "", 0x90), foreign},
 	} {
 		if got := c.standby.wayTo(c.primary); got != c.want {
 			t.Errorf("%s: got way %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestTheLogEndsBehindTheHeaderOfThePageOnWhichItsCheckpointContinues(t *testing.T) {
+	for start, want := range map[lsn]lsn{0x28: 0xa0, 0x1f88: 0x2000, 0x1f90: 0x2020, 0xfff90: 0x100030} {
+		c := control{checkpoint: start, pageSize: 0x2000, segmentSize: 0x100000}
+		if got := c.checkpointEnd(114); got != want {
+			t.Errorf("a checkpoint at %x ends at %x, want %x", start, got, want)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package postgres
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -27,19 +26,26 @@ const (
 type keeper struct {
 	site
 
-	password string
-	wake     chan struct{}
+	password    string
+	startWithin time.Duration
+	wake        chan struct{}
 
 	// turn is held by whoever changes the server or its files: the keeper's round, promote or demote. It guards the next fields.
 	turn     chan struct{}
 	server   *server // nil: none runs
 	prepared bool    // the primary is ready for its standbys
 	starved  stall
+	cloning  backoff
+	goal     lsn               // what a copy has to receive before it counts as joined; zero: not taken yet
+	settings map[string]string // the user's, as the server has them
+	audited  time.Time
+	remark   bool // an override was reset, so commits may not have waited for a standby that seemed to be awaited
 
 	mu sync.Mutex
 	facts
 	interrupt context.CancelFunc // of the round under way
 	waiting   int                // hooks that want the turn
+	recovery  time.Time          // since when checks have found the primary in crash recovery
 }
 
 // facts are what the probe needs, also while another has the turn.
@@ -48,7 +54,10 @@ type facts struct {
 
 	active   recipe.Activation // whom to follow; zero: nobody
 	primary  bool              // it may accept writes
-	final    *uint64           // where the log ended at the demotion, until the server is up again
+	serving  bool              // a server runs
+	starts   int               // counts the servers
+	readAll  bool              // the running standby has come to the end of its own log
+	notes    []string          // of the last audit
 	recorded string            // the claim that the cluster has on record
 	doing    string            // what a standby is busy with, or what it has last failed at
 }
@@ -66,11 +75,7 @@ func (k *keeper) change(edit func(*facts)) error {
 	next := k.facts
 	edit(&next)
 	if next.memory != k.memory {
-		text, err := json.Marshal(next.memory)
-		if err == nil {
-			err = recipe.Write(k.path("run", "memory.json"), text)
-		}
-		if err != nil {
+		if err := k.writeJSON("memory.json", next.memory); err != nil {
 			return err
 		}
 	}
@@ -85,13 +90,13 @@ func (k *keeper) say(doing string) {
 	k.doing = doing
 	k.mu.Unlock()
 	if news {
-		fmt.Fprintln(os.Stderr, "postgres:", doing)
+		logf("%s", doing)
 	}
 }
 
 // keep is the application's command. It returns when it is told to, or when the server has ended unasked.
-func keep(ctx context.Context, s site) error {
-	k := &keeper{site: s, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), interrupt: func() {}}
+func keep(ctx context.Context, s site, startWithin time.Duration) error {
+	k := &keeper{site: s, startWithin: startWithin, settings: s.Settings, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), interrupt: func() {}}
 	lock, err := k.occupy()
 	if err != nil {
 		return err
@@ -107,17 +112,12 @@ func keep(ctx context.Context, s site) error {
 		return err
 	}
 	s.awaitReaping(ctx)
-	if !s.hasData() { // an operator may have taken it away
-		if err := k.change(func(f *facts) { f.memory = memory{Heard: f.Heard} }); err != nil {
-			return err
-		}
-	}
-	if err := k.startServer(); err != nil {
+	if err := k.standBy(ctx); err != nil {
 		return err
 	}
 	defer func() {
 		k.turn <- struct{}{}
-		k.server.stop()
+		k.stopServer()
 	}()
 	listener, err := net.Listen("unix", s.path("run", "keeper"))
 	if err != nil {
@@ -173,6 +173,9 @@ func (k *keeper) rounds(ctx context.Context) error {
 		pause := k.round(ctx)
 		running := k.server
 		<-k.turn
+		if !recipe.Exists(k.path("run", "keeper")) { // no hook could demote the server any more
+			return fmt.Errorf("%s is gone", k.path("run", "keeper"))
+		}
 		var ended chan struct{}
 		if running != nil {
 			ended = running.ended
@@ -209,6 +212,14 @@ func (k *keeper) round(life context.Context) time.Duration {
 		settled, err = k.lead(ctx)
 	default:
 		settled, err = k.join(ctx, life, f)
+	}
+	if k.server != nil && !yield && time.Since(k.audited) >= calmTick {
+		k.audited = time.Now()
+		quick, cancel := context.WithTimeout(ctx, askWithin)
+		defer cancel()
+		if failed := k.audit(quick); settled { // otherwise the server may not answer yet
+			err = cmp.Or(err, failed)
+		}
 	}
 	if err != nil && ctx.Err() == nil {
 		k.say(err.Error())
@@ -255,6 +266,11 @@ func (k *keeper) follow(active recipe.Activation) error {
 	} else if active.Host == "" {
 		return fmt.Errorf("the address of %s is unknown", active.Member)
 	}
+	if active.Elsewhere() && k.hasData() && !k.view().Heard.Elsewhere() { // or data at rest would count as strayed
+		if err := k.markStandby(); err != nil {
+			return err
+		}
+	}
 	defer k.wakeUp()
 	return k.change(func(f *facts) {
 		if f.active != active {
@@ -266,28 +282,86 @@ func (k *keeper) follow(active recipe.Activation) error {
 	})
 }
 
-// startServer starts the server as a standby, if none runs and there is data to start.
-func (k *keeper) startServer() (err error) {
-	f := k.view()
-	if k.server != nil || !k.hasData() || f.Broken != "" {
+// review has the memory take in what was done to the data while no server ran.
+func (k *keeper) review() error {
+	var failure error
+	err := k.change(func(f *facts) {
+		if m, err := k.inspect(f.memory); err != nil {
+			failure = err
+		} else {
+			f.memory = m
+		}
+	})
+	return cmp.Or(failure, err)
+}
+
+// standBy starts the server as a standby, if none runs and there is data to start. It leaves data at rest alone until another member is
+// active, because recovery would empty the unlogged tables.
+func (k *keeper) standBy(ctx context.Context) error {
+	if k.server != nil {
 		return nil
 	}
-	if k.strayed(f.memory) {
-		f.Upstream = ""
-		if err := k.change(func(f *facts) { f.Strayed, f.Joined, f.Upstream = true, recipe.Activation{}, "" }); err != nil {
-			return err
-		}
-	}
-	if err := k.configure(f.Upstream, cmp.Or(f.Sync.Awaited, nobody)); err != nil {
+	if err := k.review(); err != nil {
 		return err
 	}
-	k.server, err = k.start()
-	return err
+	f := k.view()
+	if !k.hasData() || f.Broken != "" {
+		return nil
+	}
+	c, err := k.control(ctx)
+	if err != nil || (k.atRest(c) && !f.Heard.Elsewhere()) {
+		return err
+	}
+	return k.startStandby(ctx, c)
+}
+
+func (k *keeper) startStandby(ctx context.Context, c control) error {
+	if err := errors.Join(k.prepareStart(), k.markStandby()); err != nil {
+		return err
+	}
+	raised, err := k.raisedLimits(ctx, c)
+	if err != nil {
+		return err
+	}
+	if err := k.launch(raised); err != nil {
+		return err
+	}
+	k.server.limits = c.limits
+	return nil
+}
+
+// prepareStart writes the files that a server starts with. A restored copy keeps its broken seal until it has caught up.
+func (k *keeper) prepareStart() error {
+	f := k.view()
+	if err := errors.Join(k.dropOverrides(), k.configure(f.Upstream, f.Sync.Awaited)); err != nil || f.Restored {
+		return err
+	}
+	return k.seal()
+}
+
+// seal makes the data the original.
+func (k *keeper) seal() error {
+	if err := recipe.Seal(k.path("data")); err != nil {
+		return err
+	}
+	return k.change(func(f *facts) { f.Sealed, f.Restored = true, false })
+}
+
+func (k *keeper) launch(raised map[string]uint64) (err error) {
+	if k.server, err = k.start(raised); err != nil {
+		return err
+	}
+	return k.change(func(f *facts) { f.serving, f.starts, f.readAll = true, f.starts+1, false })
 }
 
 func (k *keeper) stopServer() {
-	k.server.stop()
+	if k.server != nil {
+		k.stop(k.server)
+	}
 	k.server = nil
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.serving, k.notes = false, nil
 }
 
 // reconfigure has the running server stream from a host, or wait for a standby.

@@ -14,7 +14,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/driver/recipe/recipetest"
 )
 
-const replicating = `^role=standby position=\d+ lag=\S+ promotable=true$`
+const replicating = `^role=standby .*position=\d+ lag=\S+ promotable=true`
 
 type pair struct {
 	*recipetest.Pair
@@ -22,10 +22,14 @@ type pair struct {
 	t *testing.T
 }
 
-func newPair(t *testing.T, synchronous bool) pair {
+func application(synchronous bool, settings ...string) string {
+	return fmt.Sprintf(`{postgres: {directory: "DIR", port: PORT, password_file: /unread, synchronous: %v, initdb: [--wal-segsize=1, --no-sync],
+      settings: {listen_addresses: "${host}", fsync: "off", shared_buffers: 8MB, %s}}}`, synchronous, strings.Join(settings, ", "))
+}
+
+func newPair(t *testing.T, synchronous bool, settings ...string) pair {
 	t.Parallel()
-	return pair{recipetest.New(t, "/usr/lib/postgresql/*/bin/postgres", fmt.Sprintf(`{postgres: {directory: "DIR", port: PORT, password_file: /unread, synchronous: %v,
-      initdb: [--wal-segsize=1, --no-sync], settings: {listen_addresses: "${host}", fsync: "off", shared_buffers: 8MB}}}`, synchronous)), t}
+	return pair{recipetest.New(t, "/usr/lib/postgresql/*/bin/postgres", application(synchronous, settings...)), t}
 }
 
 // begin has a lead, with a table, and b replicate.
@@ -107,7 +111,7 @@ func TestAPrimaryIsDemotedRewoundAndClonedOnlyIfItMustBe(t *testing.T) {
 	b.Start()
 	p.Must(os.Mkdir(b.Path("data.old"), 0o700))
 	b.Follow()
-	b.Await(`^role=standby promotable=false reason=.*number of another: remove \S+/data.old`)
+	b.Await(`^role=standby .*promotable=false reason=.*number of another: remove \S+/data.old`)
 	p.Must(os.Remove(b.Path("data.old")))
 	b.Await(replicating)
 	p.awaitRows(b, "1,3,5")
@@ -135,7 +139,7 @@ func TestAPrimaryIsDemotedRewoundAndClonedOnlyIfItMustBe(t *testing.T) {
 	if said != "" || !strings.HasPrefix(line, "role=active") {
 		t.Errorf("started by hand: %q, %s", said, line)
 	}
-	b.Await(`^role=stopped promotable=false .*by hand`)
+	b.Await(`^role=stopped .*promotable=false .*by hand`)
 	b.Start()
 	b.Follow()
 	b.Await(replicating)
@@ -154,7 +158,8 @@ func TestCommitsWaitForAStandbyAsLongAsTheClusterMayPromoteIt(t *testing.T) {
 	t.Log("also after a restart in place")
 	a.Kill()
 	a.Start()
-	a.Resume()
+	a.Env = append(a.Env, "GENDAC_START=restart")
+	a.Promote()
 	done := make(chan string, 1)
 	client := *a
 	go func() { done <- p.sql(&client, "insert into t values (1)") }()
@@ -180,7 +185,7 @@ func TestCommitsWaitForAStandbyAsLongAsTheClusterMayPromoteIt(t *testing.T) {
 func TestAStandbyLeavesAnotherDatabaseAloneAndNeedsThePassword(t *testing.T) {
 	p := newPair(t, false)
 	a, b := p.A, p.B
-	if line := a.Probe(); line != "role=stopped promotable=true" {
+	if line := a.Probe(); line != "role=stopped empty=true promotable=true" {
 		t.Errorf("without data: %s", line)
 	}
 	b.Start()
@@ -197,6 +202,6 @@ func TestAStandbyLeavesAnotherDatabaseAloneAndNeedsThePassword(t *testing.T) {
 	b.Env = nil
 	b.Start()
 	b.Follow()
-	b.Await("^role=standby promotable=false .*another database")
+	b.Await("^role=standby .*promotable=false .*another database")
 	p.awaitRows(b, "7")
 }

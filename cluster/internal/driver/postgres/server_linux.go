@@ -18,23 +18,27 @@ import (
 type server struct {
 	process *os.Process
 	ended   chan struct{}
-	status  error // when it has ended
+	status  error             // when it has ended
+	raised  map[string]uint64 // limits that it runs with in place of the lower ones of its configuration
+	limits  map[string]uint64 // of the log when it started
 }
 
-// start runs the server as a standby, whatever it was before.
-func (s site) start() (*server, error) {
-	if signal := s.path("data", "standby.signal"); !recipe.Exists(signal) {
-		if err := recipe.Write(signal, nil); err != nil {
-			return nil, err
-		}
+// start runs the server. It is a standby if the data has standby.signal.
+func (s site) start(raised map[string]uint64) (*server, error) {
+	args := []string{"-D", s.path("data"), "-c", "config_file=" + s.path("run", "postgresql.conf")}
+	if s.Synchronous { // ALTER SYSTEM cannot lower it even for a moment
+		args = append(args, "-c", "synchronous_commit="+s.roleSettings("", nobody)["synchronous_commit"])
 	}
-	cmd := exec.Command(s.program("postgres"), "-D", s.path("data"), "-c", "config_file="+s.path("run", "postgresql.conf"))
+	for name, value := range raised {
+		args = append(args, "-c", fmt.Sprint(name, "=", value))
+	}
+	cmd := exec.Command(s.program("postgres"), args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = "/", os.Stdout, os.Stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // the SIGTERM to the keeper's group would make it wait for its clients
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
-	v := &server{process: cmd.Process, ended: make(chan struct{})}
+	v := &server{process: cmd.Process, ended: make(chan struct{}), raised: raised}
 	go func() {
 		v.status = cmd.Wait()
 		close(v.ended)
@@ -42,12 +46,42 @@ func (s site) start() (*server, error) {
 	return v, nil
 }
 
-// stop is a fast shutdown, in which a primary sends all its log to the standbys that are connected. The guard bounds it.
-func (v *server) stop() {
-	if v != nil {
-		_ = v.process.Signal(syscall.SIGINT) // it fails if the server has ended
-		<-v.ended
+// markStandby has the data start as a standby from now on.
+func (s site) markStandby() error {
+	if s.has("standby.signal") {
+		return nil
 	}
+	return recipe.Write(s.path("data", "standby.signal"), nil)
+}
+
+// shutdownGrace is how long a primary may wait for its archiver and its standbys once its data is shut down.
+const shutdownGrace = 2 * time.Second
+
+// stop is a fast shutdown, in which a primary sends all its log to the standbys that are connected. The guard bounds it.
+func (s site) stop(v *server) {
+	_ = v.process.Signal(syscall.SIGINT) // it fails if the server has ended
+	for wait, shutDown := shutdownGrace/4, false; ; {
+		select {
+		case <-v.ended:
+			return
+		case <-time.After(wait):
+		}
+		if shutDown {
+			logf("the data is shut down, and the server no longer waits for archive_command or a standby")
+			_ = v.process.Signal(syscall.SIGQUIT)
+			<-v.ended
+			return
+		}
+		if c, err := s.control(context.Background()); err == nil && c.shutDown {
+			wait, shutDown = shutdownGrace, true
+		}
+	}
+}
+
+// stopping says whether the server has been told to shut down.
+func (s site) stopping() bool {
+	text, _ := os.ReadFile(s.path("data", "postmaster.pid")) // no file, no server
+	return strings.Contains(string(text), "\nstopping")
 }
 
 // killGroup has a cancelled tool end with its children.

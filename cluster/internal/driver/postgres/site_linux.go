@@ -3,11 +3,8 @@ package postgres
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
-	"maps"
 	"os"
 	"os/exec"
 	"os/user"
@@ -87,38 +84,6 @@ func (s site) conninfo(host string) string {
 		escape(host), s.Port, peerRole, escape(s.path("run", "pgpass")))
 }
 
-// configure writes the server's configuration: the data directory's own, the driver's defaults, the user's settings, and what the roles need.
-func (s site) configure(upstream, awaited string) error {
-	settings := map[string]string{
-		"listen_addresses": "*", "wal_keep_size": "1GB",
-		"wal_sender_timeout": "5s", "wal_receiver_timeout": "5s", "wal_retrieve_retry_interval": "500ms",
-	}
-	for name, value := range s.Settings {
-		settings[name] = recipe.Expand(value)
-	}
-	maps.Copy(settings, map[string]string{
-		"port": strconv.Itoa(s.Port), "data_directory": s.path("data"), "hba_file": s.path("run", "pg_hba.conf"), "ident_file": s.path("data", "pg_ident.conf"),
-		"unix_socket_directories": strings.TrimSuffix(`"`+s.Directory+`",`+settings["unix_socket_directories"], ","),
-		"hot_standby":             "on", "wal_log_hints": "on", "recovery_target_timeline": "latest",
-		"primary_conninfo": "", "primary_slot_name": "", "synchronous_standby_names": "",
-	})
-	if upstream != "" {
-		settings["primary_conninfo"] = s.conninfo(upstream) + " application_name=" + recipe.Own().Member
-	}
-	if awaited != nobody {
-		settings["synchronous_standby_names"] = `"` + awaited + `"`
-	}
-	if s.Synchronous {
-		settings["synchronous_commit"] = cmp.Or(settings["synchronous_commit"], "on")
-	}
-	escape := strings.NewReplacer(`\`, `\\`, `'`, `''`).Replace
-	text := fmt.Sprintf("# Written by gendac. Change the specification instead.\ninclude_if_exists '%s'\n", escape(s.path("data", "postgresql.conf")))
-	for _, name := range slices.Sorted(maps.Keys(settings)) {
-		text += fmt.Sprintf("%s = '%s'\n", name, escape(settings[name]))
-	}
-	return recipe.Write(s.path("run", "postgresql.conf"), []byte(text))
-}
-
 // admit writes who may connect to this server, and how it connects to others.
 func (s site) admit(password string) error {
 	rules := s.HBA
@@ -136,62 +101,11 @@ func (s site) admit(password string) error {
 	)
 }
 
-// A memory is what the keeper must know after a crash.
-type memory struct {
-	Heard    recipe.Activation // the last active that it knows of, which may be its own
-	Joined   recipe.Activation // the last one whose history the data is known to be on
-	Upstream string            // the host to stream from
-	Copied   bool              // cloned or rewound, and not yet seen consistent
-	Strayed  bool              // somebody has run the standby as a primary, perhaps on the active's timeline
-	Broken   string            // why the data must be cloned again, and may not be started
-	Sync     synchrony         // of its own last epoch, which goes on after a restart in place
+// lastLine returns a program's result. Its warnings come first.
+func lastLine(out string) string {
+	out = strings.TrimSpace(out)
+	return out[strings.LastIndexByte(out, '\n')+1:]
 }
 
-func (s site) recall() (m memory, err error) {
-	text, err := os.ReadFile(s.path("run", "memory.json"))
-	if errors.Is(err, fs.ErrNotExist) {
-		return m, nil
-	}
-	if err == nil {
-		err = json.Unmarshal(text, &m)
-	}
-	return m, err
-}
-
-// unfit says why the data may not be promoted, if so.
-func (m memory) unfit() string {
-	switch {
-	case m.Broken != "":
-		return m.Broken
-	case m.Strayed:
-		return "it was run as a primary by hand"
-	case m.Heard != m.Joined:
-		return "it has not yet replicated from " + m.Heard.Member
-	}
-	return ""
-}
-
-// strayed says whether data that the keeper has left as a standby's is no longer that.
-func (s site) strayed(m memory) bool {
-	return m.Heard.Elsewhere() && s.hasData() && !recipe.Exists(s.path("data", "standby.signal")) && !recipe.Exists(s.path("data", "backup_label"))
-}
-
-// stored returns a position that the stopped data has at least. After a clean shutdown of a primary, a standby has that position only if
-// it has every commit.
-func (s site) stored(ctx context.Context) (position *uint64, clean bool, err error) {
-	out, err := s.tool(ctx, "pg_controldata", s.path("data"))
-	if err != nil {
-		return nil, false, err
-	}
-	for line := range strings.Lines(out) {
-		name, value, _ := strings.Cut(line, ":")
-		switch value = strings.TrimSpace(value); name {
-		case "Database cluster state":
-			clean = value == "shut down"
-		case "Latest checkpoint location":
-			at, err := parseLSN(value)
-			return new(uint64(at) + 1), clean, err
-		}
-	}
-	return nil, false, errors.New("pg_controldata names no checkpoint")
-}
+// logf writes a line to the member's log.
+func logf(format string, args ...any) { fmt.Fprintf(os.Stderr, "postgres: "+format+"\n", args...) }

@@ -5,8 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
+	"maps"
 	"strconv"
 	"strings"
 	"time"
@@ -27,25 +26,25 @@ type stall struct {
 
 // join is the round of a standby: one step towards streaming from the active. A hook may end ctx, but not life.
 func (k *keeper) join(ctx, life context.Context, f facts) (settled bool, err error) {
-	if err := k.startServer(); err != nil || !f.active.Elsewhere() {
+	if err := k.standBy(ctx); err != nil || !f.active.Elsewhere() {
 		return true, err
 	}
-	if k.server == nil {
+	if f = k.view(); k.server == nil {
 		return false, k.clone(ctx, f.active)
 	}
 	quick, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
 	mine, err := k.look(quick)
 	switch {
-	case err != nil && f.Copied && f.Upstream != f.active.Host: // it needs log before it answers
+	case err != nil && (f.Copied || f.Restored) && f.Upstream != f.active.Host: // it needs log before it answers
 		return false, k.reconfigure(f.active.Host, nobody)
 	case err != nil:
 		return false, nil // it still recovers, and the probe says so
 	case !mine.recovering:
 		return true, nil // the probe tells of it, and a demotion follows
-	case mine.streams != 0 && f.Joined == f.active && f.Upstream == f.active.Host:
+	case mine.streams != 0 && f.Joined == f.active && !f.Restored && f.Upstream == f.active.Host:
 		k.say("")
-		return true, nil
+		return true, k.tend(quick, f, mine)
 	case f.Upstream != f.active.Host && f.Upstream != "":
 		return false, k.reconfigure("", nobody) // stand still for the comparison
 	}
@@ -53,10 +52,11 @@ func (k *keeper) join(ctx, life context.Context, f facts) (settled bool, err err
 	if err != nil {
 		return false, fmt.Errorf("asking %s: %w", f.active.Member, err)
 	}
-	own, err := k.lineage(mine)
+	own, err := k.lineage(mine.system, mine.timeline, mine.replayed)
 	if err != nil {
 		return false, err
 	}
+	own.source = f.Source
 	way := own.wayTo(theirs.lineage)
 	if f.Strayed && (way == byStreaming || way == ahead) {
 		return false, k.abandon("it was run as a primary by hand, on the active's timeline")
@@ -69,9 +69,9 @@ func (k *keeper) join(ctx, life context.Context, f facts) (settled bool, err err
 	}
 	switch way {
 	case foreign:
-		return false, fmt.Errorf("%s is another database than that of %s: move it away and restart this standby", k.path("data"), f.active.Member)
+		return false, fmt.Errorf("it is another database than that of %s. %s", f.active.Member, choice)
 	case ahead:
-		return false, fmt.Errorf("%s has log that %s should have too: make this member active, or move the directory away", k.path("data"), f.active.Member)
+		return false, fmt.Errorf("it has commits that %s has lost. %s", f.active.Member, choice)
 	case byCloning:
 		return false, k.abandon("its timeline has the number of another")
 	default:
@@ -82,22 +82,65 @@ func (k *keeper) join(ctx, life context.Context, f facts) (settled bool, err err
 	}
 }
 
+// choice is what an operator can do about a standby with data that the primary lacks.
+const choice = "Keep it with gendac move --force, or give it up with gendac reclone"
+
+// dropSlotsQuery drops the replication slots that nobody uses. Their consumers have moved to the new primary.
+const dropSlotsQuery = `select slot_name, pg_drop_replication_slot(slot_name) from pg_replication_slots where not active`
+
+// tend looks after a standby that streams. It restarts the server when the primary's limits need other values than it runs with.
+func (k *keeper) tend(ctx context.Context, f facts, mine state) error {
+	if f.HasLed {
+		rows, err := k.ask(ctx, dropSlotsQuery)
+		if err != nil {
+			return err
+		}
+		for _, row := range rows {
+			logf("dropped the replication slot %s, which would keep all log on this standby", strings.Join(row, ""))
+		}
+		if err := k.change(func(f *facts) { f.HasLed = false }); err != nil {
+			return err
+		}
+	}
+	if !mine.paused && len(k.server.raised) == 0 {
+		return nil
+	}
+	c, err := k.control(ctx)
+	if err != nil || maps.Equal(c.limits, k.server.limits) {
+		return err
+	}
+	logf("restarting, because the primary has changed a limit such as max_connections")
+	k.stopServer()
+	k.wakeUp()
+	return nil
+}
+
 // stream connects a standby whose log is a beginning of the primary's. It has joined only when it receives the primary's timeline: until
-// then it may still replay records of its own, past the fork.
+// then it may still replay records of its own, past the fork. A copy must also catch up first, because the cluster may have on record
+// what the data had that it replaces.
 func (k *keeper) stream(f facts, mine state, theirs peer) error {
 	if mine.replayed != k.starved.at || mine.replayed >= theirs.oldest {
 		k.starved = stall{mine.replayed, time.Now()}
+	}
+	if k.goal == 0 || k.goal > theirs.end { // another primary may have less
+		k.goal = theirs.end
 	}
 	switch {
 	case f.Upstream == "":
 		return k.reconfigure(f.active.Host, nobody)
 	case time.Since(k.starved.since) > starvedAfter:
 		return k.abandon("the primary no longer has the log that it needs (see wal_keep_size)")
-	case mine.streams == theirs.timeline && mine.timeline == theirs.timeline:
-		k.say("streaming from " + f.active.Member)
-		return k.change(func(now *facts) { now.Joined, now.Copied = f.active, false })
+	case mine.streams != theirs.timeline || mine.timeline != theirs.timeline:
+		return nil
+	case (f.Copied || f.Restored) && mine.flushed < k.goal:
+		return nil
+	case f.Restored:
+		if err := k.seal(); err != nil {
+			return err
+		}
 	}
-	return nil
+	k.say("streaming from " + f.active.Member)
+	return k.change(func(now *facts) { now.Joined, now.Source, now.Copied = f.active, f.active.Member, false })
 }
 
 // abandon gives the data up. The next round clones.
@@ -110,70 +153,22 @@ func (k *keeper) abandon(why string) error {
 func (k *keeper) rewind(ctx context.Context, active recipe.Activation) error {
 	k.say("rewinding to " + active.Member)
 	k.stopServer()
-	if err := k.change(func(f *facts) { f.Broken, f.final = "a rewind has not finished", nil }); err != nil {
+	if err := k.change(func(f *facts) { f.Broken = "a rewind has not finished" }); err != nil {
 		return err
 	}
 	out, err := k.tool(ctx, "pg_rewind", "--progress", "--no-ensure-shutdown", "--target-pgdata", k.path("data"), "--source-server", k.conninfo(active.Host))
 	switch {
 	case err == nil && !strings.Contains(out, "no rewind required"):
-		return k.change(func(f *facts) { f.memory = memory{Heard: f.Heard, Upstream: active.Host, Copied: true} })
+		if err := recipe.Seal(k.path("data")); err != nil { // it has copied the primary's
+			return err
+		}
+		return k.copiedFrom(active)
 	case err == nil:
 		return k.abandon("pg_rewind does not see that it has diverged")
 	case strings.Contains(out, "need to copy"), strings.Contains(out, "WAL record"): // it has begun to write, or lacks log for ever
 		return errors.Join(err, k.abandon(err.Error()))
 	}
 	return errors.Join(err, k.change(func(f *facts) { f.Broken = "" }))
-}
-
-// clone copies the primary. Data that is here becomes data.old, of which there is only one.
-func (k *keeper) clone(ctx context.Context, active recipe.Activation) error {
-	if k.hasData() && recipe.Exists(k.path("data.old")) {
-		return fmt.Errorf("remove %s, so that the present data can take its place", k.path("data.old"))
-	}
-	quick, cancel := context.WithTimeout(ctx, askWithin)
-	defer cancel()
-	if _, err := k.lookAt(quick, active.Host); err != nil {
-		return fmt.Errorf("asking %s: %w", active.Member, err)
-	}
-	k.say("cloning " + active.Member)
-	if err := k.create(ctx, "pg_basebackup", "--checkpoint=fast", "--wal-method=stream", "--no-password", "--no-manifest", "--dbname", k.conninfo(active.Host)); err != nil {
-		return err
-	}
-	return k.change(func(f *facts) { f.memory = memory{Heard: f.Heard, Upstream: active.Host, Copied: true} })
-}
-
-// create has a tool make a data directory, which gets its name when it is whole.
-func (s site) create(ctx context.Context, tool string, args ...string) error {
-	if entries, _ := os.ReadDir(s.path("data")); len(entries) > 0 && !s.hasData() {
-		return fmt.Errorf("%s is neither empty nor a data directory", s.path("data"))
-	}
-	if err := os.RemoveAll(s.path("data.new")); err != nil { // no server has ever run on it
-		return err
-	}
-	if _, err := s.tool(ctx, tool, append(args, "--pgdata", s.path("data.new"))...); err != nil {
-		return err
-	}
-	if s.hasData() {
-		if err := recipe.Rename(s.path("data"), s.path("data.old")); err != nil {
-			return err
-		}
-	} else if err := os.Remove(s.path("data")); err != nil && !errors.Is(err, fs.ErrNotExist) { // only if it is empty
-		return err
-	}
-	return recipe.Rename(s.path("data.new"), s.path("data"))
-}
-
-func (s site) historyFile(timeline uint32) string {
-	return s.path("data", "pg_wal", fmt.Sprintf("%08X.history", timeline))
-}
-
-func (s site) lineage(at state) (lineage, error) {
-	text, err := os.ReadFile(s.historyFile(at.timeline))
-	if err != nil && at.timeline > 1 {
-		return lineage{}, err
-	}
-	forks, err := parseHistory(at.timeline, string(text))
-	return lineage{at.system, forks, at.replayed}, err
 }
 
 // A peer is the primary, as a standby sees it.
@@ -192,14 +187,21 @@ select system_identifier, left(file, 8), pg_current_wal_lsn(), (select timeline_
 	translate(encode(pg_read_binary_file('pg_wal/' || left(file, 8) || '.history', 0, 1048576, true), 'hex'), E'\n', '')
 from wal, pg_control_system()`
 
+// askPeer returns the one row of a query to the server of another member.
+func (s site) askPeer(ctx context.Context, host, query string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	defer cancel()
+	out, err := s.tool(ctx, "psql", "--no-psqlrc", "--no-password", "--no-align", "--tuples-only", "--dbname", s.conninfo(host), "--command", query)
+	return lastLine(out), err
+}
+
 // lookAt asks the server of another member. It fails unless that is a primary.
 func (s site) lookAt(ctx context.Context, host string) (peer, error) {
-	out, err := s.tool(ctx, "psql", "--no-psqlrc", "--no-password", "--no-align", "--tuples-only", "--dbname", s.conninfo(host), "--command", peerQuery)
+	out, err := s.askPeer(ctx, host, peerQuery)
 	if err != nil {
 		return peer{}, err
 	}
-	out = strings.TrimSpace(out)
-	row := strings.Split(out[strings.LastIndexByte(out, '\n')+1:], "|") // warnings come first
+	row := strings.Split(out, "|")
 	if len(row) != 7 || len(row[4]) != 16 {
 		return peer{}, fmt.Errorf("unexpected answer %q", out)
 	}
@@ -210,7 +212,7 @@ func (s site) lookAt(ctx context.Context, host string) (peer, error) {
 	history, err5 := hex.DecodeString(row[6])
 	forks, err6 := parseHistory(uint32(timeline), string(history))
 	return peer{
-		lineage: lineage{row[0], forks, end}, timeline: uint32(timeline),
+		lineage: lineage{system: row[0], forks: forks, end: end}, timeline: uint32(timeline),
 		oldest: lsn(segment>>32<<32 + uint64(uint32(segment))*size), rewindable: row[3] == strconv.FormatUint(timeline, 10),
 	}, errors.Join(err1, err2, err3, err4, err5, err6)
 }

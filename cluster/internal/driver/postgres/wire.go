@@ -46,6 +46,20 @@ func ask(ctx context.Context, socket, user string, statements ...string) ([][]st
 	return all, nil
 }
 
+// cannotConnectNow is the code of a server that starts, recovers or shuts down.
+const cannotConnectNow = "57P03"
+
+// A serverError is an error that the server has sent.
+type serverError struct{ code, text string }
+
+func (e *serverError) Error() string { return "the server says: " + e.text }
+
+func errorField(body []byte, kind string) string {
+	_, rest, _ := strings.Cut(string(body), "\x00"+kind)
+	value, _, _ := strings.Cut(rest, "\x00")
+	return value
+}
+
 func message(kind, body string) []byte {
 	return append(binary.BigEndian.AppendUint32([]byte(kind), uint32(4+len(body))), body...)
 }
@@ -73,9 +87,7 @@ func readAnswer(in io.Reader) (rows [][]string, err error) {
 				return nil, errors.New("the server wants a password on its local socket")
 			}
 		case 'E':
-			_, text, _ := strings.Cut(string(body), "\x00M")
-			text, _, _ = strings.Cut(text, "\x00")
-			return nil, errors.New("the server says: " + text)
+			return nil, &serverError{code: errorField(body, "C"), text: errorField(body, "M")}
 		case 'D':
 			row, whole := parseRow(body)
 			if !whole {

@@ -3,12 +3,10 @@ package recipe
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/gendac/gendac/cluster/internal/driver"
 )
@@ -46,38 +44,14 @@ func Password() (string, error) {
 	return password, os.Unsetenv(driver.Password)
 }
 
-// The roles that a probe reports.
-const (
-	Stopped = "stopped"
-	Standby = "standby"
-	Primary = "active"
-)
+// Forced says whether an operator has forced the activation that promote begins.
+func Forced() bool { return os.Getenv("GENDAC_FORCED") == "1" }
 
-// A Report is the answer of a probe.
-type Report struct {
-	Role     string
-	Position *uint64        // nil: there is no data, or it does not compare with the active's
-	Lag      *time.Duration // nil: it does not replicate
-	Sync     string         // of a synchronous primary: the standby that has every acknowledged write, or "-"
-	Unfit    string         // why it may not be promoted; empty: it may
-}
+// Database returns the name that the cluster has stored for the unit's data. It is empty while the unit has never had any.
+func Database() string { return os.Getenv("GENDAC_DATABASE") }
 
-func (r Report) String() string {
-	line := "role=" + r.Role
-	if r.Position != nil {
-		line += fmt.Sprintf(" position=%d", *r.Position)
-	}
-	if r.Lag != nil {
-		line += " lag=" + r.Lag.String()
-	}
-	if r.Sync != "" {
-		line += " sync=" + r.Sync
-	}
-	if r.Unfit != "" {
-		return line + " promotable=false reason=" + strings.Join(strings.Fields(r.Unfit), " ")
-	}
-	return line + " promotable=true"
-}
+// Begun says whether the unit has ever had an active.
+func Begun() bool { return Own().Epoch != "0" && Own().Epoch != "" }
 
 // Exists says whether there may be a file of that name: only a clear no counts.
 func Exists(path string) bool {
@@ -87,12 +61,18 @@ func Exists(path string) bool {
 
 // Write replaces a private file in one step, and returns when the disk has it.
 func Write(path string, text []byte) error {
+	return replace(path, func(f *os.File) error {
+		_, err := f.Write(text)
+		return err
+	})
+}
+
+func replace(path string, fill func(*os.File) error) error {
 	f, err := os.CreateTemp(filepath.Dir(path), ".new-")
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(text)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if err := errors.Join(fill(f), f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
 	return Rename(f.Name(), path)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"maps"
 	"net"
 	"os"
@@ -50,12 +49,14 @@ func run(action string, a spec.Application) error {
 		if _, err := s.ask("REPLICAOF", nobodyHost, nobodyPort); !errors.Is(err, errStopped) { // its replicas still get what it has
 			return err
 		}
-		return nil
+		if recipe.Exists(s.path("run", "socket")) {
+			return nil
+		}
+		return recipe.ConfirmEnded("redis-server", s.Directory)
 	case "follow":
 		return s.follow(recipe.Active())
 	case "check":
-		_, err := s.ask("INFO", "server") // it answers this while it loads
-		return err
+		return s.check(a.StartTimeout.Std())
 	case "probe":
 		report, err := s.probe()
 		if err == nil {
@@ -69,19 +70,6 @@ func run(action string, a spec.Application) error {
 func (s site) path(names ...string) string {
 	return filepath.Join(append([]string{s.Directory}, names...)...)
 }
-
-// note reads one of the notes. One that is not there is empty.
-func (s site) note(name string) (string, error) {
-	text, err := os.ReadFile(s.path("run", name))
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil
-	}
-	return string(text), err
-}
-
-func (s site) write(name, text string) error { return recipe.Write(s.path("run", name), []byte(text)) }
-
-func key(a recipe.Activation) string { return a.Member + " " + a.Epoch + " " + a.Host }
 
 // become writes the configuration, and replaces this process by the server.
 func (s site) become() error {
@@ -99,13 +87,11 @@ func (s site) become() error {
 	if err := os.MkdirAll(s.path("run"), 0o700); err != nil {
 		return fmt.Errorf("give the directory to the server's user: %w", err)
 	}
-	if !recipe.Exists(s.path("appendonlydir")) {
-		if recipe.Exists(s.path("dump.rdb")) {
-			return fmt.Errorf("%s would be ignored and overwritten: start Redis on it once, and CONFIG SET appendonly yes", s.path("dump.rdb"))
-		}
-		if err := errors.Join(s.write("joined", ""), s.write("offset", "")); err != nil { // they speak of data that is gone
-			return err
-		}
+	if !s.hasManifest() && recipe.Exists(s.path("dump.rdb")) {
+		return fmt.Errorf("%s would be ignored and overwritten: start Redis on it once, and CONFIG SET appendonly yes", s.path("dump.rdb"))
+	}
+	if err := errors.Join(s.review(), s.write("busy", "")); err != nil {
+		return err
 	}
 	settings := map[string]string{"save": `""`, "repl-diskless-sync-delay": "0", "repl-backlog-size": "64mb", "repl-timeout": "10", "repl-ping-replica-period": "1"}
 	for name, value := range s.Settings {
@@ -137,9 +123,7 @@ func (s site) ask(command ...string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if _, err := io.WriteString(conn, encode("AUTH", password)+encode(command...)); err != nil {
-		return "", err
-	}
+	_, _ = io.WriteString(conn, encode("AUTH", password)+encode(command...)) // a server that has hung up has first said why
 	in := bufio.NewReader(conn)
 	if _, err := readReply(in); err != nil {
 		return "", err
@@ -148,7 +132,7 @@ func (s site) ask(command ...string) (string, error) {
 }
 
 func (s site) info() (info, error) {
-	text, err := s.ask("INFO", "persistence", "replication", "keyspace")
+	text, err := s.ask("INFO", "server", "persistence", "replication", "keyspace")
 	return parseInfo(text), err
 }
 
@@ -161,19 +145,29 @@ func (s site) loaded() (info, error) {
 	}
 }
 
+// promote refuses data that is not the unit's, unless an operator has accepted that: the replicas would give up their own for it.
 func (s site) promote() error {
-	heard, err1 := s.note("heard")
-	joined, err2 := s.note("joined")
-	if _, err := s.loaded(); errors.Join(err, err1, err2) != nil {
-		return errors.Join(err, err1, err2)
+	i, err := s.loaded()
+	if err != nil {
+		return err
 	}
-	if heard == key(recipe.Own()) && joined != heard { // a restart in place, for which nobody has asked the probe
+	n, err := s.recall()
+	if err != nil {
+		return err
+	}
+	own := key(recipe.Own())
+	hadData := recipe.Database() != "" || n.heard == own // a leader of an earlier release tells no database
+	switch {
+	case recipe.Forced() || !hadData:
+	case n.origin == restored:
+		return errors.New(recipe.Replaced)
+	case n.joined == "" && !i.hasKeys():
 		return fmt.Errorf("the data in %s is gone", s.Directory)
 	}
 	if _, err := s.ask("REPLICAOF", "NO", "ONE"); err != nil {
 		return err
 	}
-	return errors.Join(s.write("joined", key(recipe.Own())), s.write("heard", key(recipe.Own())))
+	return errors.Join(s.join(n, own), s.write("heard", own))
 }
 
 // follow makes the server a replica of the active, whose data then replaces its own. So it refuses data that was never the unit's.
@@ -197,64 +191,4 @@ func (s site) follow(active recipe.Activation) error {
 	}
 	_, err = s.ask("REPLICAOF", active.Host, strconv.Itoa(s.Port))
 	return err
-}
-
-// probe also keeps the notes that only it can know to be true.
-func (s site) probe() (recipe.Report, error) {
-	heard, err1 := s.note("heard")
-	joined, err2 := s.note("joined")
-	saved, err3 := s.note("offset")
-	i, err := s.info()
-	report := recipe.Report{Role: recipe.Standby}
-	if errors.Is(err, errStopped) {
-		report.Role, err = recipe.Stopped, nil
-	}
-	if err := errors.Join(err, err1, err2, err3); err != nil {
-		return report, err
-	}
-	offset := i.number("master_repl_offset")
-	member, _, _ := strings.Cut(heard, " ")
-	switch {
-	case i["role"] == "master":
-		report.Role, report.Position = recipe.Primary, &offset
-		if member != recipe.Own().Member { // promoted by hand
-			return report, errors.Join(s.write("joined", ""), s.write("offset", ""))
-		}
-	case i["master_link_status"] == "up" && strings.HasSuffix(heard, " "+i["master_host"]):
-		report.Position = &offset
-		report.Lag = new(time.Duration(max(1, i.number("master_last_io_seconds_ago"))-1) * time.Second) // an idle primary pings each second
-		if joined != heard {
-			err = s.write("joined", heard)
-		}
-	case heard == "":
-		if i.hasKeys() || report.Role == recipe.Stopped && s.hasData() {
-			report.Position = new(uint64(1)) // at the first start, data wins over none
-		}
-	case heard != joined:
-		report.Unfit = "it has not yet replicated from " + member
-	case i["loading"] == "1":
-		report.Unfit = "it is loading its data"
-	case offset > 0:
-		report.Position = &offset
-	default:
-		if at, err := strconv.ParseUint(saved, 10, 64); err == nil {
-			report.Position = &at
-		} else {
-			report.Unfit = "it has restarted, and does not know how far it had come"
-		}
-	}
-	if now := strconv.FormatUint(offset, 10); err == nil && report.Position == &offset && now != saved && i.persists() {
-		err = s.write("offset", now)
-	}
-	return report, err
-}
-
-// hasData says whether the append-only files are more than those of an empty server.
-func (s site) hasData() bool {
-	const emptyBase = 200 // bytes of a snapshot's header
-	files, _ := filepath.Glob(s.path("appendonlydir", "*"))
-	return slices.ContainsFunc(files, func(name string) bool {
-		f, err := os.Stat(name)
-		return err == nil && (f.Size() > emptyBase || strings.HasSuffix(name, ".aof") && f.Size() > 0)
-	})
 }

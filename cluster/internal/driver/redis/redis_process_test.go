@@ -4,16 +4,20 @@ package redis
 
 import (
 	"errors"
+	"fmt"
+	"net"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/gendac/gendac/cluster/internal/driver"
 	"github.com/gendac/gendac/cluster/internal/driver/recipe/recipetest"
 )
 
-const replicating = `^role=standby position=\d+ lag=\S+ promotable=true$`
+const replicating = `^role=standby history=\w+ .*position=\d+ lag=\S+ promotable=true$`
 
 func newPair(t *testing.T) (a, b *recipetest.Member, want func(m *recipetest.Member, command, pattern string)) {
 	t.Parallel()
@@ -48,7 +52,7 @@ func TestRolesChangeAndOnlyKnownDataIsPromotable(t *testing.T) {
 	position := b.Position()
 	a.Reach(position)
 	b.Kill()
-	a.Await(`^role=standby position=\d+ promotable=true$`)
+	a.Await(`^role=standby .*position=\d+ promotable=true$`)
 	a.Kill()
 	a.Start()
 	a.Await("promotable=true")
@@ -63,7 +67,7 @@ func TestRolesChangeAndOnlyKnownDataIsPromotable(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.Start()
-	b.Await("^role=standby promotable=false")
+	b.Await("^role=standby empty=true promotable=false")
 }
 
 func TestDataFromElsewhereIsNotOverwritten(t *testing.T) {
@@ -77,4 +81,115 @@ func TestDataFromElsewhereIsNotOverwritten(t *testing.T) {
 		t.Errorf("follow: %s", out)
 	}
 	want(b, "get mine", "^1$")
+}
+
+const persisted = `aof_rewrite_in_progress:0\s+aof_rewrite_scheduled:0`
+
+func TestFilesThatAreOlderOrGoneArePromotedOnlyByForce(t *testing.T) {
+	a, b, want := newPair(t)
+	a.Promote()
+	b.Follow()
+	b.Await(replicating)
+	want(a, "set k 1", "OK")
+	log := a.Path(logDir, "appendonly.aof.1.incr.aof")
+	older, err := os.Stat(log)
+	a.Must(err)
+	want(a, "set k 2", "OK")
+	b.Reach(a.Position())
+	a.Kill()
+	a.Env = []string{"GENDAC_DATABASE=-"}
+	a.Await(`^role=stopped history=\w+ .*position=\d+ promotable=true`)
+
+	t.Log("a copy of the whole directory")
+	a.Must(os.Rename(a.Path(), a.Path()+".original"))
+	a.Run("cp", "-a", a.Path()+".original", a.Path())
+	a.Await("^role=stopped promotable=false reason=its data was replaced")
+
+	t.Log("an empty one")
+	a.Must(os.RemoveAll(a.Path()))
+	a.Await("^role=stopped empty=true")
+	a.Start()
+	a.Await("^role=standby empty=true")
+	a.Refuses("promote", "is gone")
+	a.Kill()
+
+	t.Log("an older file in the original")
+	a.Must(errors.Join(os.RemoveAll(a.Path()), os.Rename(a.Path()+".original", a.Path()), os.Truncate(log, older.Size())))
+	a.Start()
+	a.Kill()
+	a.Start()
+	a.Await("^role=standby promotable=false reason=its data was replaced")
+	a.Refuses("promote", "replaced by a copy")
+	want(b, "get k", "^2$")
+	a.Env = append(a.Env, "GENDAC_FORCED=1")
+	a.Promote()
+	want(b, "get k", "^1$")
+	want(a, "info persistence", persisted)
+	a.Position()
+	a.Kill()
+	a.Await(`^role=stopped .*promotable=true`)
+}
+
+func TestARestartBeginsAHistoryThatTheReplicaJoins(t *testing.T) {
+	a, b, want := newPair(t)
+	history := func(m *recipetest.Member) string {
+		return regexp.MustCompile(`history=(\w+)`).FindStringSubmatch(m.Await("history="))[1]
+	}
+	a.Promote()
+	b.Follow()
+	b.Await(replicating)
+	want(a, "set k 1", "OK")
+	first := history(a)
+	a.Kill()
+	before := fmt.Sprint(first, "@", a.Position())
+	a.Start()
+	a.Await("^role=standby history=" + first)
+	a.Promote()
+	a.Await("forks=" + before)
+	b.Follow()
+	b.Await(replicating)
+	if now := history(a); now == first || history(b) != now {
+		t.Errorf("a is on %s and b on %s, after %s", now, history(b), first)
+	}
+}
+
+func TestABusyServerIsWellAndAFullDiskIsNot(t *testing.T) {
+	a, _, want := newPair(t)
+	a.Kill()
+	a.Must(os.RemoveAll(a.Path()))
+	a.Mount(a.Path(), "1m")
+	a.Start()
+	a.Promote()
+	client, err := net.Dial("unix", a.Path("run", "socket"))
+	a.Must(err)
+	defer client.Close()
+	send := func(command ...string) {
+		_, err := client.Write([]byte(encode(command...)))
+		a.Must(err)
+	}
+	send("AUTH", recipetest.Password)
+
+	send("CONFIG", "SET", "maxclients", "1", "busy-reply-threshold", "10")
+	want(a, "ping", "max number of clients")
+	a.Do("check")
+	send("CONFIG", "SET", "maxclients", "100")
+
+	send("EVAL", "while true do end", "0")
+	want(a, "ping", "BUSY")
+	a.Do("check")
+	a.Must(os.WriteFile(a.Path("run", "busy"), []byte(time.Now().Add(-time.Hour).Format(time.RFC3339)), 0o600))
+	a.Refuses("check", "longer than start_timeout")
+	want(a, "script kill", "OK")
+
+	send("SET", "large", strings.Repeat("x", 2<<20))
+	a.Await(`^role=active .*position=\d+ writable=false .*No space left`)
+}
+
+func TestADemotionFailsIfTheServerCannotBeReached(t *testing.T) {
+	a, _, _ := newPair(t)
+	a.Promote()
+	a.Must(os.RemoveAll(a.Path()))
+	a.Refuses("demote", "its socket is gone")
+	a.Kill()
+	a.Demote()
 }

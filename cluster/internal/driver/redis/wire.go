@@ -2,6 +2,7 @@ package redis
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"io"
 	"strconv"
@@ -15,6 +16,12 @@ const maxReply = 1 << 20
 type refusal string
 
 func (r refusal) Error() string { return "the server says: " + string(r) }
+
+// refusedWith says whether err is an error reply that begins so.
+func refusedWith(err error, prefix string) bool {
+	reply, is := errors.AsType[refusal](err)
+	return is && strings.HasPrefix(string(reply), prefix)
+}
 
 func encode(command ...string) string {
 	text := fmt.Sprintf("*%d\r\n", len(command))

@@ -2,12 +2,14 @@ package recipetest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"os/user"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -23,7 +25,7 @@ import (
 const Password = `a "pass:word' \`
 
 // patience bounds each wait.
-const patience = 2 * time.Minute
+const patience = time.Minute
 
 // A Pair is two members on loopback, with one application.
 type Pair struct {
@@ -36,6 +38,8 @@ type Pair struct {
 	user        *syscall.Credential // nil: the test's
 	epoch       int
 	active      *Member
+	from        string // the member that was active before
+	mounts      []string
 }
 
 // A Member runs the application's command and hooks.
@@ -70,12 +74,12 @@ func New(t *testing.T, pattern, application string) *Pair {
 				t.Logf("the log of %s:\n%s", m.Name, log[max(0, len(log)-3000):])
 			}
 		}
+		for _, dir := range p.mounts {
+			p.Must(syscall.Unmount(dir, syscall.MNT_DETACH))
+		}
 		p.Must(os.RemoveAll(p.Dir))
 	})
-	application = strings.NewReplacer("DIR", p.Dir+"/${member}", "PORT", strconv.Itoa(p.Port)).Replace(application)
-	s, err := spec.Parse([]byte("cluster: c\nmembers: {a: {}}\napplications:\n  db: " + application))
-	p.Must(err)
-	if p.application = s.Applications["db"].Expanded(); p.application.User != "" {
+	if p.Define(application); p.application.User != "" {
 		who, err := user.Lookup(p.application.User)
 		p.Must(err)
 		uid, _ := strconv.Atoi(who.Uid)
@@ -84,6 +88,27 @@ func New(t *testing.T, pattern, application string) *Pair {
 		p.Must(os.Chown(p.Dir, uid, gid))
 	}
 	return p
+}
+
+// Define gives the commands that start from now on another application.
+func (p *Pair) Define(application string) {
+	p.t.Helper()
+	application = strings.NewReplacer("DIR", p.Dir+"/${member}", "PORT", strconv.Itoa(p.Port)).Replace(application)
+	s, err := spec.Parse([]byte("cluster: c\nmembers: {a: {}}\napplications:\n  db: " + application))
+	p.Must(err)
+	p.application = s.Applications["db"].Expanded()
+}
+
+// Mount makes a directory a file system of its own, of a size such as 1m. It skips the test where that is not allowed.
+func (p *Pair) Mount(dir, size string) {
+	p.t.Helper()
+	p.Must(os.MkdirAll(dir, 0o700))
+	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size="+size); errors.Is(err, syscall.EPERM) {
+		p.t.Skipf("mounting needs root: %v", err)
+	} else {
+		p.Must(err)
+	}
+	p.mounts = append(p.mounts, dir)
 }
 
 // Must ends the test on an error.
@@ -108,6 +133,18 @@ func (p *Pair) Await(pattern string, look func() string) string {
 	}
 }
 
+// Must ends the test on an error.
+func (m *Member) Must(err error) {
+	m.pair.t.Helper()
+	m.pair.Must(err)
+}
+
+// Mount is that of the pair.
+func (m *Member) Mount(dir, size string) {
+	m.pair.t.Helper()
+	m.pair.Mount(dir, size)
+}
+
 // Path is a file in the member's directory.
 func (m *Member) Path(names ...string) string {
 	return filepath.Join(append([]string{m.pair.Dir, m.Name}, names...)...)
@@ -119,7 +156,7 @@ func (m *Member) prepare(ctx context.Context, argv []string) *exec.Cmd {
 	cmd.Dir, cmd.SysProcAttr = "/", &syscall.SysProcAttr{Credential: p.user}
 	cmd.Env = []string{
 		"PATH=" + os.Getenv("PATH"), "GORACE=atexit_sleep_ms=0", driver.Password + "=" + Password, driver.Settings + "=" + p.application.Env[driver.Settings],
-		"GENDAC_MEMBER=" + m.Name, "GENDAC_ADDR=" + m.Host, "GENDAC_EPOCH=" + strconv.Itoa(p.epoch),
+		"GENDAC_MEMBER=" + m.Name, "GENDAC_ADDR=" + m.Host, "GENDAC_EPOCH=" + strconv.Itoa(p.epoch), "GENDAC_FROM=" + p.from,
 	}
 	if p.active != nil {
 		cmd.Env = append(cmd.Env, "GENDAC_ACTIVE="+p.active.Name, "GENDAC_ACTIVE_ADDR="+p.active.Host)
@@ -143,6 +180,24 @@ func (m *Member) hook(argv []string) {
 	m.pair.t.Helper()
 	if out := m.Run(argv...); out != "" {
 		m.pair.t.Fatalf("%s on %s: %s", argv[2], m.Name, out)
+	}
+}
+
+func (m *Member) action(name string) []string {
+	return append(slices.Clone(m.pair.application.Command[:2]), name)
+}
+
+// Do runs an action of the driver, which must succeed.
+func (m *Member) Do(action string) {
+	m.pair.t.Helper()
+	m.hook(m.action(action))
+}
+
+// Refuses runs an action of the driver, which must fail with a message that matches.
+func (m *Member) Refuses(action, pattern string) {
+	m.pair.t.Helper()
+	if out := m.Run(m.action(action)...); !regexp.MustCompile(pattern).MatchString(out) {
+		m.pair.t.Fatalf("%s on %s: got %q, want %s", action, m.Name, out, pattern)
 	}
 }
 
@@ -185,12 +240,9 @@ func kill(pid int) {
 func (m *Member) Promote() {
 	m.pair.t.Helper()
 	m.pair.epoch++
-	m.Resume()
-}
-
-// Resume promotes in the present epoch, as a restart in place does.
-func (m *Member) Resume() {
-	m.pair.t.Helper()
+	if m.pair.active != nil {
+		m.pair.from = m.pair.active.Name
+	}
 	m.pair.active = m
 	m.hook(m.pair.application.Promote)
 }
