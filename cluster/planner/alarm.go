@@ -3,8 +3,10 @@ package planner
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -17,19 +19,19 @@ func (t *turn) alarm() {
 		return
 	}
 	switch {
-	case t.halted != nil, t.staysAway(), completed(o, t.rules): // it is as it should be
+	case t.halted != nil, t.choice.StaysAway(), completed(o, t.rules): // it is as it should be
 		return
 	case o.Active == nil || t.gone(o.Active.Member):
 		if why := t.awaitsCommand(); why != "" {
 			t.raise(AwaitsCommand, why)
 		} else if why := t.awaitsForce(); why != "" && !t.probes {
 			t.raise(NotPromotable, why)
-			t.wakeForBackoff(t.isCandidate)
+			t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 		} else if t.probes || t.pinned != "" {
 			t.raise(NotActive, t.waits)
-		} else if _, found := t.successor(); !found && !awaitsRoom(o) {
+		} else if _, found := t.successor(); !found && !selection.AwaitsRoom(o) {
 			t.raise(NoCandidate, t.whyNobody())
-			t.wakeForBackoff(t.isCandidate) // then there is one
+			t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate)) // then there is one
 		} else {
 			t.raise(NotActive, t.waits)
 		}
@@ -38,11 +40,11 @@ func (t *turn) alarm() {
 		t.alarmProgress(t.quiesces(), func() string { return cmp.Or(t.waits, t.call(o.Active.Member)+" has yet to quiesce") })
 	case !t.running(o.Active):
 		t.alarmProgress(t.starts(), func() string { return t.whyNotRunning(o.Active) })
-	case t.isOutdated() && t.unable(o.Active.Member, t.rules.Run) != "" && !t.another(o.Active.Member):
+	case t.isOutdated() && t.choice.Judge(selection.Active, o.Active.Member).Code == selection.Lacks && !t.another(o.Active.Member):
 		t.raise(Outdated, "it goes on by a former definition: "+t.whyNobody())
-	case t.misplaced() && t.another(o.Active.Member):
+	case t.choice.Misplaced() && t.another(o.Active.Member):
 		t.raise(NotPreferred, o.Active.Member.Name+" is no candidate any more, and stays active until the unit can move")
-	case t.misplaced():
+	case t.choice.Misplaced():
 		t.raise(NotPreferred, o.Active.Member.Name+" is no candidate any more: "+t.whyNobody())
 	case len(o.Failures) > 0:
 		t.alarmPreference()
@@ -50,27 +52,12 @@ func (t *turn) alarm() {
 	if t.held != "" && !t.queued.has(t.index) && !t.now.Before(t.since(t.movesLater()).Add(grace)) { // for a queue there is one alarm
 		t.raise(Held, t.held)
 	}
-	t.alarmOutgoing()
+	if i := slices.IndexFunc(o.Standby, t.choice.Outgoing); i >= 0 && !t.choice.ReplacementComes(t.assess()) {
+		t.raise(Held, fmt.Sprintf("%s stays a standby until a candidate can replace it: the floor is %d", o.Standby[i].Name, t.rules.Floor))
+	}
 	if len(o.Standby) < t.rules.Standbys {
 		t.raise(RedundancyLost, "no standby for "+t.call(o.Active.Member)+t.whyNoStandby(o))
 	}
-}
-
-// staysAway says whether the unit belongs to one member alone, and somebody has asked for that member to have no units.
-func (t *turn) staysAway() bool {
-	tiers := t.rules.active.seats
-	if t.rules.spareOf != nil {
-		if s := &t.seats[tiers[0][0]]; t.taken(s) || s.up == (model.Member{}) { // who is not there is no spare
-			return true
-		}
-	}
-	if len(tiers) != 1 || len(tiers[0]) != 1 || t.order.Active != nil {
-		return false
-	}
-	name := t.seats[tiers[0][0]].name
-	_, blocked := t.blocked(name)
-	_, barred := t.barred(name)
-	return blocked || barred
 }
 
 func (t *turn) raise(name, why string) {
@@ -90,12 +77,12 @@ func (t *turn) alarmProgress(stage Stage, what func() string) {
 
 // alarmPreference says that the group is not where the specification wants it, because it failed there.
 func (t *turn) alarmPreference() {
-	if !t.returns() {
+	if !t.choice.Returns() {
 		return
 	}
-	for seat := range t.preferred(t.order.Active.Member.Name) {
-		if f, shunned := t.shunned(t.seats[seat].up); shunned {
-			t.raise(NotPreferred, f.String()+", it is tried again there at "+clock(preferAgain(f)))
+	for s := range t.choice.Preferred(t.order.Active.Member.Name) {
+		if f, shunned := t.choice.Shunned(s.Up); shunned {
+			t.raise(NotPreferred, f.String()+", it is tried again there at "+clock(selection.PreferAgain(f)))
 			return
 		}
 	}
@@ -107,7 +94,7 @@ func (t *turn) whyNotRunning(a *model.Activation) string {
 		instance := model.Instance{Unit: t.name, App: name}.String()
 		switch r, ok := t.report(a.Member, name, a.Epoch); {
 		case !t.mayHaveStarted(a, name):
-			return t.unableFor(a)
+			return cannotRun(a.Member, name)
 		case !ok:
 			return t.call(a.Member) + " has not answered its order for " + instance
 		case r.Phase != model.Running:
@@ -126,19 +113,22 @@ const maxWhys = 10
 
 // whyNobody says what keeps the candidates from being chosen.
 func (t *turn) whyNobody() string {
-	if t.lead != nil && len(t.rules.active.seats) == 0 {
+	if t.lead != nil && len(t.rules.ForActive.Seats) == 0 {
 		return t.lead.name.String() + " has no standby, and no active that runs"
 	}
 	var whys []string
 	all := 0
-	for name := range t.candidates() {
+	for s := range t.choice.Candidates() {
 		if all++; all > maxWhys {
 			continue
 		}
-		if member := t.up(name); member != (model.Member{}) {
-			whys = append(whys, cmp.Or(t.unfit(member), "the placement function "+t.rules.Placement+" refuses "+member.String()))
-		} else {
-			whys = append(whys, name+" is not in contact")
+		switch {
+		case s.Load == nil:
+			whys = append(whys, s.Name+" is not in contact")
+		case t.choice.Fit(s.Up):
+			whys = append(whys, "the placement function "+t.rules.Placement+" refuses "+s.Up.String())
+		default:
+			whys = append(whys, t.whyNot(selection.Active, s.Up))
 		}
 	}
 	if more := all - maxWhys; more > 0 {
@@ -153,7 +143,7 @@ func (t *turn) whyNoStandby(o *model.Order) string {
 	var whys []string
 	for _, f := range o.Failures {
 		if f.Member.Name != o.Active.Member.Name && t.up(f.Member.Name) == f.Member && !f.Lost && t.now.Before(f.Until) {
-			whys = append(whys, f.String()+", it is tried again at "+clock(f.Until))
+			whys = append(whys, sayAvoided(&f))
 			t.wakeAt(f.Until)
 		}
 	}

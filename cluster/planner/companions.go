@@ -35,10 +35,10 @@ func (p *Planner) connect() {
 		case u.rules.AtSpares != "":
 			other := groups[u.rules.AtSpares]
 			if other.idle == nil {
-				other.idle = slices.Repeat([]int{-1}, len(p.seats))
+				other.idle = slices.Repeat([]int{-1}, len(p.roster.Seats))
 			}
-			other.counts, u.rules.spareOf = true, other
-			other.idle[u.rules.active.seats[0][0]] = u.index
+			other.Counts, u.rules.SpareOf = true, &other.Pool
+			other.idle[u.rules.ForActive.Seats[0][0]] = u.index
 		}
 	}
 }
@@ -53,25 +53,15 @@ func (p *Planner) guide(lead *unit) {
 	}
 	var seats [][]int
 	for _, member := range members {
-		if seat, known := p.seatOf[member.Name]; known {
-			seats = append(seats, []int{seat})
+		if s := p.roster.Seat(member.Name); s != nil {
+			seats = append(seats, []int{s.Index})
 		}
 	}
 	for _, u := range lead.followers {
-		if slices.EqualFunc(u.rules.active.seats, seats, slices.Equal) {
+		if slices.EqualFunc(u.rules.ForActive.Seats, seats, slices.Equal) {
 			continue
 		}
-		u.rules.active.seats = seats
-		clear(u.rules.active.of)
-		for i, tier := range seats {
-			u.rules.active.of[tier[0]] = int16(i + 1)
-		}
+		u.rules.ForActive.Set(seats)
 		p.touched.put(u.index, true)
 	}
-}
-
-// taken says whether a member has a place that keeps this unit from it.
-func (t *turn) taken(s *seat) bool {
-	other := t.rules.spareOf
-	return other != nil && s.load != nil && s.load.of[other]+s.load.beside[other] > 0
 }

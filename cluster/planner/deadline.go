@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -112,8 +113,8 @@ func (t *turn) keep() {
 	o := &t.order
 	t.keepStrayed()
 	for _, f := range o.Failures {
-		if !t.tried(f.Member.Name) {
-			t.wakeAt(longAgo(f))
+		if !selection.Tried(o, f.Member.Name) {
+			t.wakeAt(selection.LongAgo(f))
 		}
 	}
 	switch {
@@ -197,8 +198,8 @@ func (t *turn) unworthy(a *model.Activation) string {
 	if r, quit := t.quit(a); quit {
 		return sayQuit(r)
 	}
-	if why := t.unableFor(a); why != "" && (t.ended(a) || t.another(a.Member)) {
-		return why
+	if name, is := t.unstartable(a); is && (t.ended(a) || t.another(a.Member)) {
+		return cannotRun(a.Member, name)
 	}
 	return t.silent(a)
 }
@@ -209,7 +210,8 @@ func (t *turn) silent(a *model.Activation) string {
 	if t.running(a) || t.now.Sub(t.since(t.starts())) < min(t.rules.answer, t.rules.start) {
 		return ""
 	}
-	if _, quit := t.quit(a); quit || t.unableFor(a) != "" || !t.another(a.Member) {
+	_, quit := t.quit(a)
+	if _, unstartable := t.unstartable(a); quit || unstartable || !t.another(a.Member) {
 		return ""
 	}
 	for _, name := range t.works(t.runOf(a)) {
@@ -221,20 +223,4 @@ func (t *turn) silent(a *model.Activation) string {
 		return fmt.Sprintf("it does not run within %v: %s", spec.Duration(t.rules.start), t.whyNotRunning(a))
 	}
 	return ""
-}
-
-// another says whether somebody else could be active.
-func (t *turn) another(than model.Member) bool {
-	_, found := t.instead(than)
-	return found
-}
-
-// instead returns the first who could be active in the place of a member.
-func (t *turn) instead(of model.Member) (model.Member, bool) {
-	for member := range t.successors() {
-		if member.Name != of.Name {
-			return member, true
-		}
-	}
-	return model.Member{}, false
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -31,10 +32,10 @@ func (p *Planner) Explain(name model.Unit, now time.Time) (model.Explanation, bo
 		told.Why += t.positions(t.order.Active.Member)
 	}
 	told.Awaits, told.Until = t.awaits()
-	for seat := range len(t.spec.Members) {
-		if s := &t.seats[seat]; s.name != told.Active {
-			other := t.elsewhere(seat)
-			other.Why += t.positions(s.up)
+	for seat := range t.roster.Named {
+		if s := &t.roster.Seats[seat]; s.Name != told.Active {
+			other := t.elsewhere(s)
+			other.Why += t.positions(s.Up)
 			told.Others = append(told.Others, other)
 		}
 	}
@@ -122,55 +123,55 @@ func (t *turn) awaitsStandby() string {
 }
 
 // elsewhere says why the unit is not active on the member of a seat.
-func (t *turn) elsewhere(seat int) model.Elsewhere {
-	o, s := &t.order, &t.seats[seat]
+func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
+	o := &t.order
 	say := func(code model.Obstacle, why string) model.Elsewhere {
-		return model.Elsewhere{Member: s.name, Code: code, Why: why}
+		return model.Elsewhere{Member: s.Name, Code: code, Why: why}
 	}
-	if t.rules.active.of[seat] == 0 {
-		return say(model.NotCandidate, s.name+" is no candidate")
+	if !t.choice.IsCandidate(s.Name) {
+		return say(model.NotCandidate, s.Name+" is no candidate")
 	}
 	if completed(o, t.rules) {
 		return say(model.HasCompleted, t.whyCompleted())
 	}
-	if s.up == (model.Member{}) {
-		return say(model.OutOfContact, s.name+" is not in contact")
+	if s.Up == (model.Member{}) {
+		return say(model.OutOfContact, s.Name+" is not in contact")
 	}
-	if o.Target == s.up || o.MoveTo == s.up {
-		return say(model.IsNext, s.name+" is to take over")
+	if o.Target == s.Up || o.MoveTo == s.Up {
+		return say(model.IsNext, s.Name+" is to take over")
 	}
-	if found := t.obstacle(active, s.up); found.Code != model.NoObstacle {
-		return found
+	if v := t.choice.Judge(selection.Active, s.Up); v.Code != selection.Fit {
+		return t.sayObstacle(v, s.Up)
 	}
-	if why := t.unpromotable(s.up, true); why != "" && (t.lacksActive() || slices.Contains(o.Standby, s.up)) {
+	if why := t.unpromotable(s.Up, true); why != "" && (t.choice.LacksActive() || slices.Contains(o.Standby, s.Up)) {
 		return say(model.NotPromotable, why)
 	}
 	if o.Active == nil || t.gone(o.Active.Member) {
 		next, found := t.successor()
 		if !found {
-			return say(model.AwaitsCommand, "the group fails over by command only: gendac move "+t.name.String()+" "+s.name)
+			return say(model.AwaitsCommand, "the group fails over by command only: gendac move "+t.name.String()+" "+s.Name)
 		}
-		if next == s.up {
-			return say(model.IsNext, s.name+" is the next to have it")
+		if next == s.Up {
+			return say(model.IsNext, s.Name+" is the next to have it")
 		}
 		return say(model.LowerTier, next.Name+" comes first")
 	}
 	holder := o.Active.Member.Name
-	f, shunned := t.shunned(s.up)
+	f, shunned := t.choice.Shunned(s.Up)
 	switch {
-	case t.locked != nil && !slices.Contains(o.Standby, s.up):
-		return model.Elsewhere{Member: s.name, Code: model.IsLocked, Why: t.whyLocked(), Until: t.locked.Until, Wish: t.locked.ID}
-	case o.Chosen == holder && t.better(s.name, holder):
-		return say(model.WouldStay, "the unit was moved to "+holder+" by command. To move it back: gendac move "+t.name.String()+" "+s.name)
-	case shunned && t.rules.Returns && t.better(s.name, holder):
-		again := say(model.HasFailed, f.String()+", and the unit is not moved there before "+clock(preferAgain(f)))
-		again.Until = preferAgain(f)
+	case t.locked != nil && !slices.Contains(o.Standby, s.Up):
+		return model.Elsewhere{Member: s.Name, Code: model.IsLocked, Why: t.whyLocked(), Until: t.locked.Until, Wish: t.locked.ID}
+	case o.Chosen == holder && t.choice.Better(s.Name, holder):
+		return say(model.WouldStay, "the unit was moved to "+holder+" by command. To move it back: gendac move "+t.name.String()+" "+s.Name)
+	case shunned && t.rules.Returns && t.choice.Better(s.Name, holder):
+		again := say(model.HasFailed, f.String()+", and the unit is not moved there before "+clock(selection.PreferAgain(f)))
+		again.Until = selection.PreferAgain(f)
 		return again
-	case slices.Contains(o.Standby, s.up) && t.ready(s.up):
-		return say(model.ReadyToFollow, s.name+" stands by, and takes over when "+holder+" is lost")
-	case t.better(holder, s.name):
+	case slices.Contains(o.Standby, s.Up) && t.ready(s.Up):
+		return say(model.ReadyToFollow, s.Name+" stands by, and takes over when "+holder+" is lost")
+	case t.choice.Better(holder, s.Name):
 		return say(model.LowerTier, "the specification prefers "+holder)
 	default:
-		return say(model.WouldStay, s.name+" could have it, but a unit that is well stays where it is")
+		return say(model.WouldStay, s.Name+" could have it, but a unit that is well stays where it is")
 	}
 }

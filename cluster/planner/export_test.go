@@ -4,4 +4,4 @@ package planner
 func (p *Planner) Complete(plan Plan) Whole { return p.whole(plan) }
 
 // Loads is of how many member incarnations the planner knows what they hold.
-func (p *Planner) Loads() int { return len(p.loads) }
+func (p *Planner) Loads() int { return p.roster.Processes() }

@@ -21,10 +21,11 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 	}
 	*p = *build(s, units, removed(units, known), strangers(s, known))
 	p.members, p.unknownSafeAt, p.epochsAbove, p.epochsErased = was.members, was.unknownSafeAt, was.epochsAbove, was.epochsErased
-	p.leavers, p.wishes, p.now, p.clock = was.leavers, was.wishes, was.now, was.clock
+	p.roster.States, p.roster.Leavers = was.roster.States, was.roster.Leavers
+	p.wishes, p.now, p.clock = was.wishes, was.now, was.clock
 	p.functions, p.losses, p.history = was.functions, was.losses, was.history
 	p.losses.stale, p.trials.assumed = true, was.trials.assumed
-	news := make([]bool, len(p.seats))
+	news := make([]bool, len(p.roster.Seats))
 	for i := range news {
 		news[i] = true
 	}

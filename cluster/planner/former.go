@@ -20,22 +20,14 @@ func (t *turn) mayHaveStarted(a *model.Activation, name string) bool {
 	return t.offers(a.Member, name) || t.startedOtherwise(a) && t.members[a.Member].Program.Runs(name, true)
 }
 
-// unableFor says which application of an activation its member cannot have started; empty if there is none.
-func (t *turn) unableFor(a *model.Activation) string {
+// unstartable returns the first application of an activation that its member cannot have started.
+func (t *turn) unstartable(a *model.Activation) (application string, is bool) {
 	for _, name := range t.runOf(a) {
 		if !t.mayHaveStarted(a, name) {
-			return cannotRun(a.Member, name)
+			return name, true
 		}
 	}
-	return ""
-}
-
-// unableAt says which application a member lacks for what it does in the unit; empty if there is none.
-func (t *turn) unableAt(member model.Member) string {
-	if a := t.order.Active; a != nil && a.Member == member {
-		return t.unableFor(a)
-	}
-	return t.unable(member, t.rules.Run)
+	return "", false
 }
 
 // fast says whether the death of its process ends an activation. What started as safe may hold an address or have an on_stop.

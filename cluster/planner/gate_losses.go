@@ -59,20 +59,20 @@ func tooMany(lost []string, most int) string {
 // lostMembers returns the members that cannot act any more and have not left in order: their process is gone, or their lease is over for
 // certain. It returns also how many are silent and may soon be lost, and when the first of them is. Who is blocked is not counted.
 func (p *Planner) lostMembers() (lost []string, silent int, next time.Time) {
-	latest := make([]model.Member, len(p.seats))
+	latest := make([]model.Member, len(p.roster.Seats))
 	for member := range p.members {
-		if seat, known := p.seatOf[member.Name]; known && member.Incarnation >= latest[seat].Incarnation {
-			latest[seat] = member
+		if s := p.roster.Seat(member.Name); s != nil && member.Incarnation >= latest[s.Index].Incarnation {
+			latest[s.Index] = member
 		}
 	}
-	for i := range p.seats {
-		s, m := &p.seats[i], p.members[latest[i]]
-		if !s.listed || s.away || s.spec.Witness || p.leavers[latest[i]] || s.up != (model.Member{}) {
+	for i := range p.roster.Seats {
+		s, m := &p.roster.Seats[i], p.members[latest[i]]
+		if !s.Listed || s.Away() || s.Spec.Witness || p.roster.Leavers[latest[i]] || s.Up != (model.Member{}) {
 			continue
 		}
 		switch {
 		case m.State == model.Dead || m.State == model.Suspect && !m.SafeAt.IsZero() && !p.clock.Before(m.SafeAt):
-			lost = append(lost, s.name)
+			lost = append(lost, s.Name)
 		case m.State == model.Suspect:
 			if silent++; !m.SafeAt.IsZero() && (next.IsZero() || m.SafeAt.Before(next)) {
 				next = m.SafeAt

@@ -56,6 +56,15 @@ func (t *turn) mayMove() bool {
 	return false
 }
 
+// awaitsFloor reports whether a move has to wait for a standby, because the unit would fall below its floor without the active's member.
+func (t *turn) awaitsFloor() bool {
+	if t.rules.Floor < 2 || !t.settled() || !t.choice.BelowFloor(t.assess(), t.sentAway(t.order.Active.Member)) {
+		return false
+	}
+	t.held = fmt.Sprintf("%v waits for a new standby before it moves: its floor is %d", t.name, t.rules.Floor)
+	return true
+}
+
 // needsMet says whether a unit that runs could become active elsewhere, as far as it is up to what it needs and to claims.
 func (t *turn) needsMet() bool {
 	why, _ := t.lacksNeeds()
@@ -86,7 +95,7 @@ func (t *turn) staysOn(a *model.Activation) bool {
 		}
 		return !down
 	}
-	return !t.leavers[a.Member] && !t.mayMove()
+	return !t.roster.Leavers[a.Member] && !t.mayMove()
 }
 
 // survey notes what the facts have changed for other units, before any unit is planned.

@@ -179,7 +179,7 @@ func (p *Planner) standOf(u *unit) stand {
 	case o.Quiesce || p.gone(o.Active.Member) || !u.stored().running(o.Active):
 		return isComing
 	}
-	if seat, known := p.seatOf[o.Active.Member.Name]; !known || p.seats[seat].away {
+	if s := p.roster.Seat(o.Active.Member.Name); s == nil || s.Away() {
 		return isComing
 	}
 	return isWell

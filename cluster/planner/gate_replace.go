@@ -11,7 +11,7 @@ import (
 // leader goes by that.
 func (t *turn) keepPlace(member model.Member, since time.Time) {
 	o := &t.order
-	if t.rules.ReplaceAfter == 0 || !t.gone(member) || t.state(member) == model.Left || t.sentAway(member) != "" {
+	if t.rules.ReplaceAfter == 0 || !t.gone(member) || t.state(member) == model.Left || t.sentAway(member) {
 		return
 	}
 	if since.IsZero() {
@@ -36,7 +36,7 @@ func (t *turn) mayReturn(a model.Absence) (until time.Time, waits bool) {
 func (t *turn) returnsToPlace() bool {
 	for _, a := range t.order.Absent {
 		member := t.up(a.Member)
-		if member == (model.Member{}) || !t.fitStandby(member) || t.holdsPlace(member) {
+		if member == (model.Member{}) || !t.choice.FitStandby(member) || t.choice.Holds(member.Name) {
 			continue
 		}
 		if _, failed := t.failedStandby(member); !failed {
@@ -50,7 +50,7 @@ func (t *turn) returnsToPlace() bool {
 // placesAreKept says whether all places that are empty are kept for members that may come back. With fewer than the floor filled, none is.
 func (t *turn) placesAreKept() bool {
 	o := &t.order
-	if len(o.Absent) == 0 || first(!t.activeLeaves())+len(t.staying()) < t.rules.Floor {
+	if len(o.Absent) == 0 || first(!t.choice.Misplaced() && !t.sentAway(o.Active.Member))+len(t.choice.Staying()) < t.rules.Floor {
 		return false
 	}
 	kept, first := 0, time.Time{}
@@ -61,7 +61,7 @@ func (t *turn) placesAreKept() bool {
 			}
 		}
 	}
-	if kept < t.rules.Standbys-len(t.staying()) {
+	if kept < t.choice.Vacancies() {
 		return false
 	}
 	t.wakeAt(first)
@@ -74,6 +74,6 @@ func (t *turn) fillPlace(member model.Member, why string) {
 	o.Standby = append(o.Standby, member)
 	o.Absent = slices.DeleteFunc(o.Absent, func(a model.Absence) bool { return a.Member == member.Name })
 	slices.SortStableFunc(o.Absent, func(a, b model.Absence) int { return a.Since.Compare(b.Since) })
-	o.Absent = slices.Delete(o.Absent, 0, max(0, len(o.Absent)-(t.rules.Standbys-len(t.staying()))))
+	o.Absent = slices.Delete(o.Absent, 0, max(0, len(o.Absent)-(t.choice.Vacancies())))
 	t.step("standby "+member.String(), why)
 }

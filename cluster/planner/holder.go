@@ -68,7 +68,7 @@ func (t *turn) fenceUnstopped() {
 	case vacancy.FenceUnstopped(h) && t.another(last.Member): // the unit goes on when the fence has silenced the member
 		t.fenced = last.Member
 	default:
-		t.wakeForBackoff(t.isCandidate)
+		t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 	}
 }
 
@@ -93,7 +93,7 @@ func (t *turn) withdraw() {
 		return
 	}
 	why := fmt.Sprintf("%s has not said within %v that it has stopped", t.call(a.Member), spec.Duration(t.rules.answer))
-	if f, failed := t.failure(a.Member.Name); t.up(a.Member.Name) == a.Member && (!failed || f.Epoch != a.Epoch) {
+	if f, failed := t.choice.Failure(a.Member.Name); t.up(a.Member.Name) == a.Member && (!failed || f.Epoch != a.Epoch) {
 		t.avoid(model.Failure{Member: a.Member, Epoch: a.Epoch, Err: why, Active: true}, "it has not answered")
 	}
 	if next, found := t.instead(a.Member); found && o.Quiesce && o.Target == a.Member { // it was to start anew, and does not get the unit back

@@ -23,7 +23,7 @@ func (t *turn) behind(member model.Member) string {
 	if t.forces(member) || member == (model.Member{}) {
 		return ""
 	}
-	if why := t.unpromotable(member, t.lacksActive()); why != "" {
+	if why := t.unpromotable(member, t.choice.LacksActive()); why != "" {
 		return why + ". " + t.forceCommand(member.Name)
 	}
 	if lag, most := t.lag(member), t.rules.MaxLag.Std(); most > 0 && lag > most {

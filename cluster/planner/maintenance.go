@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/vacancy"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -26,6 +27,7 @@ func (t *turn) pin() {
 	if w := t.maintained(t.holder()); w != nil {
 		t.pinned, t.locked = t.holder(), cmp.Or(t.locked, w)
 	}
+	t.choice.Pinned = t.pinned
 }
 
 func (t *turn) whyPinned() string {
@@ -89,18 +91,20 @@ func (t *turn) hasHeard(member model.Member, number uint64) bool {
 // mayAdopt says whether a process can be made active where a service may be so already. Whatever keeps the unit from there has to wait for
 // that.
 func (t *turn) mayAdopt(member model.Member) bool {
-	_, avoided := t.avoided(member)
-	return member != (model.Member{}) && !t.removed && !t.leavers[member] && !avoided && t.unable(member, t.rules.Run) == ""
+	_, avoided := t.choice.Avoided(member)
+	_, lacks := t.lacks(member, t.rules.Run)
+	stays := member != (model.Member{}) && !t.roster.Leavers[member]
+	return stays && !t.removed && !avoided && !lacks
 }
 
 // awaitPinned gives a unit back to the only member that may have it.
 func (t *turn) awaitPinned(last *model.Activation, why string) {
 	member := t.up(t.pinned)
-	t.wakeForBackoff(func(name string) bool { return name == t.pinned })
-	if !t.fit(member) && (t.unguarded() == "" || !t.mayAdopt(member)) {
+	t.wakeAt(t.choice.RetryAt(func(name string) bool { return name == t.pinned }))
+	if !t.choice.Fit(member) && (t.unguarded() == "" || !t.mayAdopt(member)) {
 		t.waits = t.whyPinned() + ", and " + t.pinned + " is not in contact"
 		if member != (model.Member{}) {
-			t.waits = t.whyPinned() + ", and " + t.unfit(member)
+			t.waits = t.whyPinned() + ", and " + t.whyNot(selection.Active, member)
 		}
 		return
 	}
@@ -116,12 +120,12 @@ func (t *turn) awaitPinned(last *model.Activation, why string) {
 func (t *turn) keepsStandbyInMaintenance() (kept bool) {
 	for _, name := range t.maintenance().Members {
 		switch member := t.up(name); {
-		case t.holdsPlace(model.Member{Name: name}) || len(t.staying()) >= t.rules.Standbys:
-		case t.fitStandby(member):
+		case t.choice.Holds(name) || t.choice.Vacancies() <= 0:
+		case t.choice.FitStandby(member):
 			if _, failed := t.failedStandby(member); !failed {
 				t.fillPlace(member, "it is back in maintenance")
 			}
-		case member == (model.Member{}) || t.leavers[member]:
+		case member == (model.Member{}) || t.roster.Leavers[member]:
 			kept = true
 		}
 	}

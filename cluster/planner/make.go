@@ -64,7 +64,7 @@ func (p *Planner) everyAlarm() []model.Alarm {
 func (p *Planner) Look(v View) {
 	p.Use(v.Functions)
 	for _, member := range v.Leaving {
-		p.leavers[member] = true
+		p.roster.Leavers[member] = true
 	}
 	p.Members(v.Facts)
 	for _, w := range v.Wishes {

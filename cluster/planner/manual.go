@@ -3,54 +3,14 @@ package planner
 import (
 	"cmp"
 	"fmt"
-	"iter"
 
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// successors yields those that could be activated and may be.
-func (t *turn) successors() iter.Seq[model.Member] {
-	if len(t.probed()) > 0 {
-		return t.promotable(t.allowed())
-	}
-	return t.allowed()
-}
-
-// allowed yields the same, whatever their probes say.
-func (t *turn) allowed() iter.Seq[model.Member] {
-	if !t.rules.Manual {
-		return t.able()
-	}
-	return func(yield func(model.Member) bool) {
-		for member := range t.able() {
-			if t.mayFollow(member) && !yield(member) {
-				return
-			}
-		}
-	}
-}
-
-// mayFollow says whether a unit that fails over by command only may go to a member: back to its own, where somebody wants it, and anywhere if
-// somebody has sent it away from where it was.
-func (t *turn) mayFollow(member model.Member) bool {
-	o := &t.order
-	last := cmp.Or(o.Active, o.Previous)
-	if last == nil {
-		return o.Last == "" || o.Last == member.Name || t.isCalledTo(member) || t.ordered(model.Member{Name: o.Last}).Code != model.NoObstacle
-	}
-	return last.Member.Name == member.Name || o.Quiesce && o.Target == member || t.isCalledTo(member) ||
-		t.state(last.Member) == model.Left || t.ordered(last.Member).Code != model.NoObstacle
-}
-
-// isCalledTo says whether a Move to a member is open that the unit has not begun.
-func (t *turn) isCalledTo(member model.Member) bool {
-	w := t.asked.order
-	return w != nil && w.What == model.Move && w.Member == member.Name && w.ID > t.order.Wish
-}
-
 // command begins the Move by which a unit goes on at a member that it would not go to by itself, and returns who asked for it, for a reason.
 func (t *turn) command(to model.Member) string {
-	if !t.rules.Manual && !t.forces(to) || !t.isCalledTo(to) {
+	if !t.rules.Manual && !t.forces(to) || !t.choice.CalledTo(to.Name) {
 		return ""
 	}
 	t.order.Wish = t.asked.order.ID
@@ -81,11 +41,11 @@ func (t *turn) whyNotBack(last *model.Activation) string {
 	if last == nil {
 		why := t.order.Last + " is not in contact"
 		if member := t.up(t.order.Last); member != (model.Member{}) {
-			why = t.unfit(member)
+			why = t.whyNot(selection.Active, member)
 		}
 		return "it was last active on " + t.order.Last + ", " + why
 	}
-	if f, failed := t.failure(last.Member.Name); failed && !t.gone(last.Member) {
+	if f, failed := t.choice.Failure(last.Member.Name); failed && !t.gone(last.Member) {
 		return f.String()
 	}
 	return t.describe(last.Member)
@@ -106,7 +66,7 @@ func (t *turn) inheritMember() {
 	if a := cmp.Or(was.order.Active, was.order.Previous); a != nil {
 		name = a.Member.Name
 	}
-	if t.isCandidate(name) {
+	if t.choice.IsCandidate(name) {
 		o.Last = name
 		t.step("keep it for "+name, "it replaces "+was.name.String()+", and fails over by command only")
 	}

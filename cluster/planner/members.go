@@ -19,12 +19,7 @@ func (p *Planner) state(member model.Member) model.MemberState {
 func (p *Planner) gone(member model.Member) bool { return p.state(member) != model.Up }
 
 // up returns the latest incarnation of a member in contact; the zero Member if there is none.
-func (p *Planner) up(name string) model.Member {
-	if seat, known := p.seatOf[name]; known {
-		return p.seats[seat].up
-	}
-	return model.Member{}
-}
+func (p *Planner) up(name string) model.Member { return p.roster.Up(name) }
 
 // ended says whether every application has reported that it acts no more under the activation. A report of a lower epoch
 // says nothing: that instance may have yet to receive its order.
@@ -45,37 +40,33 @@ func (p *Planner) offers(member model.Member, application string) bool {
 	return p.members[member].Program.Runs(application, p.spec.Applications[application].Guarded())
 }
 
-// lacksAny says whether the specification has an application that the program of a member lacks.
-func (p *Planner) lacksAny(member model.Member) bool {
+// missing returns the applications of the specification that the program of a member lacks.
+func (p *Planner) missing(member model.Member) (names []string) {
 	if p.members[member].Program == nil {
-		return false
+		return nil
 	}
 	for name := range p.spec.Applications {
 		if !p.offers(member, name) {
-			return true
+			names = append(names, name)
 		}
 	}
-	return false
+	return names
 }
 
-// mayLack is lacksAny without the work for the latest process of a member; true for any other.
+// mayLack says whether the program of a member may lack an application. That is known only of its latest process.
 func (p *Planner) mayLack(member model.Member) bool {
-	seat, known := p.seatOf[member.Name]
-	return !known || p.seats[seat].up != member || p.seats[seat].lacks
+	s := p.roster.Seat(member.Name)
+	return s == nil || s.Up != member || len(s.Missing) > 0
 }
 
-// unable says which of these applications the program of a member does not have; empty when it has all.
-func (t *turn) unable(member model.Member, run []string) string {
+// lacks returns the first of some applications that the program of a member does not have.
+func (p *Planner) lacks(member model.Member, run []string) (application string, is bool) {
 	for _, name := range run {
-		if !t.offers(member, name) {
-			return cannotRun(member, name)
+		if !p.offers(member, name) {
+			return name, true
 		}
 	}
-	return ""
-}
-
-func cannotRun(member model.Member, application string) string {
-	return member.Name + " cannot run " + application + ": its program has none of that name"
+	return "", false
 }
 
 // process gathers what is known of a member incarnation.

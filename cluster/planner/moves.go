@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -21,7 +22,7 @@ func (t *turn) beginMove() {
 			return
 		}
 		to = next
-		if t.prefersActiveTo(to.Name) || o.Chosen != "" && t.rules.active.of[t.seatOf[to.Name]] > 1 {
+		if t.choice.WouldReturnFrom(to.Name) || o.Chosen != "" && t.choice.Tier(to.Name) > 1 {
 			o.Chosen = to.Name
 		}
 	}
@@ -37,12 +38,6 @@ func (t *turn) destination(w *model.Wish) (to model.Member, ready bool) {
 	}
 	to = t.up(w.Member)
 	return to, to != (model.Member{}) && t.warm(to, "a move there was asked for, and it has to stand by first"+asker(w))
-}
-
-// isDestination says whether the unit is to move to a member that stands by for that.
-func (t *turn) isDestination(name string) bool {
-	w, o := t.asked.order, &t.order
-	return o.Target.Name == name || o.MoveTo.Name == name || w != nil && w.What == model.Move && w.Member == name && w.ID > o.Wish
 }
 
 // refuseMove says why a Move or Restart that has not begun cannot be done; empty if it can, or may soon.
@@ -67,21 +62,16 @@ func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 			return "", ""
 		}
 		return model.Unfit, w.Member + " is not in contact"
-	} else if why := t.unfit(to); why != "" {
-		return model.Unfit, why
+	} else if !t.choice.Fit(to) {
+		return model.Unfit, t.whyNot(selection.Active, to)
 	}
 	if why := t.longBehind(t.up(w.Member)); why != "" {
 		return model.Unfit, why
 	}
-	if t.lead != nil && t.prefersActiveTo(w.Member) { // it follows another unit
+	if t.lead != nil && t.choice.WouldReturnFrom(w.Member) { // it follows another unit
 		return model.Preferred, t.whyPreferred()
 	}
 	return "", ""
-}
-
-// prefersActiveTo says whether the rules would take the unit back from a member to where it is.
-func (t *turn) prefersActiveTo(name string) bool {
-	return t.rules.Returns && t.better(t.order.Active.Member.Name, name)
 }
 
 func (t *turn) whyPreferred() string {

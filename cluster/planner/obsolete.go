@@ -35,8 +35,7 @@ func (t *turn) forgetObsolete() {
 		return
 	}
 	o.Absent = slices.DeleteFunc(o.Absent, func(a model.Absence) bool {
-		seat, known := t.seatOf[a.Member]
-		if known && t.rules.active.of[seat] > 0 {
+		if t.choice.IsCandidate(a.Member) {
 			return false
 		}
 		t.step("keep no place for "+a.Member, "it is no candidate any more")

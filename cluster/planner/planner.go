@@ -2,10 +2,10 @@ package planner
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/vacancy"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
@@ -29,15 +29,13 @@ type Planner struct {
 	claims    *vacancy.Claims
 	claimants set // units whose latest turn depended on claims
 
-	seats         []seat // of the specification's members, and then of others that orders name
-	seatOf        map[string]int
-	loads         map[model.Member]*load
+	roster        *selection.Roster
+	naming        []set // by seat: the units whose orders name the member, in whatever incarnation
 	members       map[model.Member]MemberFacts
 	unknownSafeAt time.Time
 	epochsAbove   uint64
 	epochsErased  uint64
 	history       history
-	leavers       map[model.Member]bool
 	wishes        heard
 	spans         map[string]span // of groups
 
@@ -88,13 +86,15 @@ func New(s *spec.Spec, units *spec.Units) *Planner { return build(s, units, nil,
 func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []string) *Planner {
 	n := len(units.All) + len(removed)
 	p := &Planner{
-		spec: s, wanted: units, kept: len(units.All), named: make(map[model.Unit]*unit, n), seatOf: map[string]int{}, loads: map[model.Member]*load{},
-		members: map[model.Member]MemberFacts{}, leavers: map[model.Member]bool{}, wishes: newHeard(), spans: map[string]span{}, others: map[model.Unit]*unit{},
+		spec: s, wanted: units, kept: len(units.All), named: make(map[model.Unit]*unit, n), roster: selection.NewRoster(s.Members, strangers),
+		members: map[model.Member]MemberFacts{}, wishes: newHeard(), spans: map[string]span{}, others: map[model.Unit]*unit{},
 		touched: newSet(n), lacking: newSet(n), settlers: newSet(n), alarming: newSet(n), withdrawing: newSet(n), fencing: newSet(n),
 		waiting: newSet(n), queued: newSet(n), outdated: newSet(n), renewable: newSet(n), underway: newSet(n), refuted: newSet(n), aging: newSet(n), rearming: newSet(n),
 		budget: s.Moves(n), recount: true, limited: newSet(n), claims: vacancy.NewClaims(), claimants: newSet(n), trials: newTrials(n),
 	}
-	p.sit(strangers)
+	for range p.roster.Seats {
+		p.naming = append(p.naming, newSet(n))
+	}
 	known := map[*spec.Rules]*rules{}
 	for i, u := range slices.Concat(units.All, removed) {
 		r := known[u.Rules]
@@ -126,11 +126,11 @@ func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []str
 			of.first = i
 		}
 		p.spans[u.name.Group] = span{of.first, i + 1}
-		p.limited.put(i, u.rules.limited)
+		p.limited.put(i, u.rules.Limited)
 	}
 	p.connect()
 	p.couple()
-	p.auto = newAutoBalance(p.groups, len(p.seats), n)
+	p.auto = newAutoBalance(p.groups, len(p.roster.Seats), n)
 	p.touchAll()
 	return p
 }
@@ -155,6 +155,10 @@ func (p *Planner) Members(f Facts) {
 		members[m.Member] = m
 	}
 	was := p.members
+	p.roster.States = make(map[model.Member]model.MemberState, len(members))
+	for member, m := range members {
+		p.roster.States[member] = m.State
+	}
 	p.members, p.epochsAbove, p.losses.stale = members, f.EpochsAbove, true
 	p.history.applied = f.Version > 1
 	if p.epochsErased != f.EpochsErased {
@@ -165,7 +169,7 @@ func (p *Planner) Members(f Facts) {
 		p.unknownSafeAt = f.UnknownSafeAt
 		p.touched.add(p.lacking)
 	}
-	news := make([]bool, len(p.seats))
+	news := make([]bool, len(p.roster.Seats))
 	for member, m := range members {
 		if before, listed := was[member]; !listed || changed(before, m) {
 			p.note(news, member)
@@ -177,10 +181,7 @@ func (p *Planner) Members(f Facts) {
 		}
 	}
 	p.meet(news)
-	maps.DeleteFunc(p.loads, func(member model.Member, l *load) bool { // of incarnations that are gone for good
-		_, listed := members[member]
-		return !listed && l.actives == 0 && l.standbys == 0
-	})
+	p.roster.Prune()
 }
 
 // changed says whether a unit can be planned differently. While a member is up its SafeAt moves on and is not read.
@@ -191,14 +192,14 @@ func changed(a, b MemberFacts) bool {
 
 // Leaving says whether a member incarnation is about to leave in order.
 func (p *Planner) Leaving(member model.Member, leaving bool) {
-	if p.leavers[member] == leaving {
+	if p.roster.Leavers[member] == leaving {
 		return
 	}
-	if p.leavers[member] = leaving; !leaving {
-		delete(p.leavers, member)
+	if p.roster.Leavers[member] = leaving; !leaving {
+		delete(p.roster.Leavers, member)
 	}
 	p.losses.stale = true
-	news := make([]bool, len(p.seats))
+	news := make([]bool, len(p.roster.Seats))
 	p.note(news, member)
 	p.meet(news)
 }
@@ -248,13 +249,8 @@ func (p *Planner) Order(o model.Order) {
 
 // Mentions says whether an order names this incarnation as one that acts, or may have yet to end.
 func (p *Planner) Mentions(member model.Member) bool {
-	seat, known := p.seatOf[member.Name]
-	if !known {
-		return false
-	}
-	held := p.seats[seat].held
-	for i := held.from(0); i >= 0; i = held.from(i + 1) {
-		for _, a := range []*model.Activation{p.units[i].order.Active, p.units[i].order.Previous} {
+	for u := range p.unitsAt(member.Name) {
+		for _, a := range []*model.Activation{u.order.Active, u.order.Previous} {
 			if a != nil && a.Member == member {
 				return true
 			}
@@ -345,7 +341,7 @@ func (p *Planner) turns() {
 // leaveRoom touches the units that lack something and could have it now that a unit has changed: where members can be full, and where a
 // function of the program ranks them. Those that come later have their turn in this very round, as if all were planned.
 func (p *Planner) leaveRoom(changed *unit) {
-	if !changed.rules.limited && !p.asked {
+	if !changed.rules.Limited && !p.asked {
 		return
 	}
 	p.touchDisplaced(changed)

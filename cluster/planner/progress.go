@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -115,39 +116,12 @@ func (p progress) failedStandby(member model.Member) (model.Report, bool) {
 	return p.failed(member, p.by.Epoch)
 }
 
-// holdsPlace says whether a member, in whatever incarnation, is active for the unit or stands by.
-func (p progress) holdsPlace(member model.Member) bool {
-	o := p.by
-	return o.Active.Member.Name == member.Name || slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == member.Name })
-}
-
 // neverRan says whether an application of an activation has not come past its first start.
 func (p progress) neverRan(a *model.Activation) bool {
 	return slices.ContainsFunc(p.works(p.of.runOf(a)), func(name string) bool {
 		r, answered := p.of.report(a.Member, name, a.Epoch)
 		return !answered || r.Phase == model.Starting && r.Err == ""
 	})
-}
-
-// leastBehind returns the standbys in the order in which they take over from an active that is lost: those that stand by, and then those
-// that have yet to.
-func (p progress) leastBehind() []model.Member {
-	standbys := p.by.Standby
-	if len(standbys) < 2 {
-		return standbys
-	}
-	standbys = slices.Clone(standbys)
-	slices.SortStableFunc(standbys, func(a, b model.Member) int {
-		return cmp.Or(first(p.ready(b))-first(p.ready(a)), cmp.Compare(p.of.lag(a), p.of.lag(b)))
-	})
-	return standbys
-}
-
-// tried says whether a member has something to do for the group.
-func (p progress) tried(member string) bool {
-	o := p.by
-	return o.Target.Name == member || slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == member }) ||
-		(o.Active != nil && o.Active.Member.Name == member) || (o.Previous != nil && o.Previous.Member.Name == member)
 }
 
 // chosen says whether a Rebalance is to move the unit. Where it goes may have to stand by first.
@@ -177,3 +151,24 @@ func (p progress) follows() Stage { return Stage{What: ToFollow, Epoch: p.by.Epo
 func (p progress) outlives() Stage { return Stage{What: ToOutlast, Epoch: p.by.Epoch} }
 
 func (p progress) movesLater() Stage { return Stage{What: ToMove, Epoch: p.by.Epoch} }
+
+// reserves are the standbys, and how far each has come.
+func (p progress) reserves() []selection.Reserve {
+	reserves := make([]selection.Reserve, len(p.by.Standby))
+	for i, member := range p.by.Standby {
+		reserves[i] = selection.Reserve{Member: member, Ready: p.ready(member), Lag: p.of.lag(member)}
+	}
+	return reserves
+}
+
+// failedMembers are the processes at which an application has failed in the present epoch.
+func (p progress) failedMembers() (members []model.Member) {
+	for i := range p.of.reports {
+		if r := &p.of.reports[i]; r.Phase == model.Failed {
+			if _, failed := p.failedStandby(r.Member); failed {
+				members = append(members, r.Member)
+			}
+		}
+	}
+	return members
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 )
@@ -28,8 +29,8 @@ func (t *turn) evenOut() {
 		stay = "something else was asked for"
 	case t.locked != nil:
 		stay = t.whyLocked()
-	case !t.fit(o.MoveTo):
-		stay = t.unfit(o.MoveTo)
+	case !t.choice.Fit(o.MoveTo):
+		stay = t.whyNot(selection.Active, o.MoveTo)
 	}
 	if stay != "" {
 		t.step("leave it where it is, and not at "+o.MoveTo.String(), stay)
@@ -76,27 +77,10 @@ func (t *turn) atRest() bool {
 	return !t.storing && !t.chosen() && t.asked.order == nil && t.locked == nil && t.paused == nil && t.halted == nil && t.settled()
 }
 
-// mayGo says whether the unit is as well off on another member as it is where it runs.
+// mayGo says whether a rebalance may take the unit to a member.
 func (t *turn) mayGo(to model.Member) bool {
-	from := t.order.Active.Member
-	if to.Name == from.Name || t.better(from.Name, to.Name) || !t.fit(to) {
-		return false
-	}
-	if _, shunned := t.shunned(to); shunned || t.evens == nil && (!t.proven(to) || t.isSpare(to)) {
-		return false
-	}
-	return t.rules.Spread == "" || t.beside(to) <= t.beside(from)
-}
-
-// beside counts the standbys on other members with the same value of the spread label.
-func (t *turn) beside(member model.Member) int {
-	n, value := 0, t.seats[t.seatOf[member.Name]].spec.Labels[t.rules.Spread]
-	for _, s := range t.order.Standby {
-		if seat, known := t.seatOf[s.Name]; known && s.Name != member.Name && t.seats[seat].spec.Labels[t.rules.Spread] == value {
-			n++
-		}
-	}
-	return n
+	automatic := t.evens == nil
+	return (!automatic || t.proven(to)) && t.choice.MayGo(to, automatic)
 }
 
 // rebalance says how far a Rebalance has come, and chooses the next units to move. It costs time in the number of all units.
@@ -152,9 +136,9 @@ type groupSeat struct {
 
 // emptyCounts has 0 for each seat that can have places, and -1 for the others.
 func (p *Planner) emptyCounts() []int {
-	counts := make([]int, len(p.seats))
-	for i := range p.seats {
-		if s := &p.seats[i]; s.up == (model.Member{}) || s.away || s.spec.Witness {
+	counts := make([]int, len(p.roster.Seats))
+	for i := range p.roster.Seats {
+		if s := &p.roster.Seats[i]; s.Up == (model.Member{}) || s.Away() || s.Spec.Witness {
 			counts[i] = -1
 		}
 	}
@@ -176,28 +160,27 @@ func (b *balance) next() bool {
 	moves := placement.Even(b.counts, b.edge)
 	for _, m := range moves {
 		u := b.movers[[2]int{m.From, m.To}]
-		u.evenTo = b.seats[m.To].up
+		u.evenTo = b.roster.Seats[m.To].Up
 		b.touched.put(u.index, true)
 	}
 	return len(moves) > 0
 }
 
 func (p *Planner) balanceOf(w *model.Wish) *balance {
-	b := &balance{Planner: p, wish: w, counts: p.emptyCounts(), on: make([][]*unit, len(p.seats)), movers: map[[2]int]*unit{}, failed: map[groupSeat]bool{}}
+	b := &balance{Planner: p, wish: w, counts: p.emptyCounts(), on: make([][]*unit, len(p.roster.Seats)), movers: map[[2]int]*unit{}, failed: map[groupSeat]bool{}}
 	for _, u := range p.units {
 		for _, f := range u.order.Failures {
-			if seat, known := p.seatOf[f.Member.Name]; known && !f.Lost {
-				b.failed[groupSeat{u.rules, seat}] = true
+			if s := p.roster.Seat(f.Member.Name); s != nil && !f.Lost {
+				b.failed[groupSeat{u.rules, s.Index}] = true
 			}
 		}
 		a := u.order.Active
 		if a == nil {
 			continue
 		}
-		at := cmp.Or(u.order.MoveTo, u.order.Target, a.Member).Name
-		seat, known := p.seatOf[at]
-		if known && b.counts[seat] >= 0 {
-			b.counts[seat]++
+		at := p.roster.Seat(cmp.Or(u.order.MoveTo, u.order.Target, a.Member).Name)
+		if at != nil && b.counts[at.Index] >= 0 {
+			b.counts[at.Index]++
 		}
 		if !b.covers(u) {
 			continue
@@ -207,8 +190,8 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 			b.tally(u)
 		case w == nil && (u.order.MoveTo != (model.Member{}) || p.moves(u)):
 			b.under++
-		case known:
-			b.on[seat] = append(b.on[seat], u)
+		case at != nil:
+			b.on[at.Index] = append(b.on[at.Index], u)
 		}
 		b.storing = b.storing || u.storing
 	}
@@ -219,7 +202,7 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 func (b *balance) tally(u *unit) {
 	t := b.Planner.inspect(u)
 	a := u.order.Active
-	f, failed := t.failure(a.From)
+	f, failed := t.choice.Failure(a.From)
 	switch {
 	case t.chosen() || !t.settled():
 		b.under++
@@ -237,9 +220,9 @@ func (b *balance) edge(from, to int) bool {
 		return b.movers[key] != nil
 	}
 	b.movers[key] = nil
-	member := b.seats[to].up
+	member := b.roster.Seats[to].Up
 	for _, u := range b.on[from] {
-		if u.rules.active.of[to] == 0 || b.wish == nil && b.failed[groupSeat{u.rules, to}] {
+		if u.rules.ForActive.Of[to] == 0 || b.wish == nil && b.failed[groupSeat{u.rules, to}] {
 			continue
 		}
 		t := b.Planner.inspect(u)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 )
@@ -32,8 +33,8 @@ func newAutoBalance(groups []*rules, seats, units int) (a autoBalance) {
 		}
 		a.delays = append(a.delays, r.RebalanceAfter.Std())
 		for seat := range seats {
-			a.actives[seat] = a.actives[seat] || r.active.of[seat] > 0
-			a.standbys[seat] = a.standbys[seat] || r.Standbys > 0 && r.standby.of[seat] > 0
+			a.actives[seat] = a.actives[seat] || r.ForActive.Of[seat] > 0
+			a.standbys[seat] = a.standbys[seat] || r.Standbys > 0 && r.ForStandby.Of[seat] > 0
 		}
 	}
 	slices.Sort(a.delays)
@@ -64,24 +65,24 @@ func (p *Planner) autoRebalance() {
 // evenlyLoaded reports whether no candidate has two actives or standbys more than another. It costs time in the number of members.
 func (p *Planner) evenlyLoaded() bool {
 	var actives, standbys []int
-	for i := range p.seats {
-		s := &p.seats[i]
-		if s.load == nil || s.away {
+	for i := range p.roster.Seats {
+		s := &p.roster.Seats[i]
+		if s.Load == nil || s.Away() {
 			continue
 		}
 		if p.auto.actives[i] {
-			actives = append(actives, s.load.actives)
+			actives = append(actives, s.Load.Actives)
 		}
 		if p.auto.standbys[i] {
-			standbys = append(standbys, s.load.standbys)
+			standbys = append(standbys, s.Load.Standbys)
 		}
 	}
 	return placement.Equal(actives) && placement.Equal(standbys)
 }
 
 func (p *Planner) nextProven() (next time.Time) {
-	for i := range p.seats {
-		since := p.members[p.seats[i].up].Since
+	for i := range p.roster.Seats {
+		since := p.members[p.roster.Seats[i].Up].Since
 		for _, delay := range p.auto.delays {
 			if at := since.Add(delay); at.After(p.clock) && (next.IsZero() || at.Before(next)) {
 				next = at
@@ -116,7 +117,7 @@ func (t *turn) noteMobility() {
 	}
 	for _, f := range t.order.Failures {
 		t.wakeAt(f.Until)
-		t.wakeAt(preferAgain(f))
+		t.wakeAt(selection.PreferAgain(f))
 	}
 	t.auto.stale = t.auto.stale || is != t.auto.units[t.index] || len(t.order.Failures) > 0
 	t.auto.units[t.index] = is

@@ -25,14 +25,17 @@ type standbyBalance struct {
 }
 
 func (b *balance) standbys() *standbyBalance {
-	s := &standbyBalance{balance: b, places: b.emptyCounts(), held: make([][]*unit, len(b.seats)), shifters: map[placement.Shift]*unit{}}
+	s := &standbyBalance{balance: b, places: b.emptyCounts(), held: make([][]*unit, len(b.roster.Seats)), shifters: map[placement.Shift]*unit{}}
 	for _, u := range b.units {
 		covered := b.covers(u)
 		for _, member := range u.order.Standby[:min(len(u.order.Standby), u.rules.Standbys)] {
-			if seat, known := b.seatOf[member.Name]; known && s.places[seat] >= 0 {
-				if s.places[seat]++; covered {
-					s.held[seat] = append(s.held[seat], u)
-				}
+			at := b.roster.Seat(member.Name)
+			if at == nil || s.places[at.Index] < 0 {
+				continue
+			}
+			s.places[at.Index]++
+			if covered {
+				s.held[at.Index] = append(s.held[at.Index], u)
 			}
 		}
 		if !covered || b.wish != nil && u.order.StandbyWish != b.wish.ID {
@@ -64,7 +67,7 @@ func (s *standbyBalance) next() bool {
 	shifts := placement.Even(s.places, s.edge)
 	for _, shift := range shifts {
 		u := s.shifters[shift]
-		u.shifts = append(u.shifts, standbyShift{s.seats[shift.From].up, s.seats[shift.To].up})
+		u.shifts = append(u.shifts, standbyShift{s.roster.Seats[shift.From].Up, s.roster.Seats[shift.To].Up})
 		s.touched.put(u.index, true)
 	}
 	return len(shifts) > 0
@@ -80,12 +83,12 @@ func (s *standbyBalance) edge(from, to int) bool {
 	var best *unit
 	most := 0
 	for _, u := range s.held[from] {
-		tiers := u.rules.standby.of
+		tiers := u.rules.ForStandby.Of
 		if u.order.Active == nil || tiers[to] == 0 || tiers[to] > tiers[from] || s.failed[groupSeat{u.rules, to}] {
 			continue
 		}
-		together := s.loadOf(u.order.Active.Member).together
-		if gain := together[from] - together[to]; (best == nil || gain > most) && s.allows(u, standbyShift{s.seats[from].up, s.seats[to].up}) {
+		together := s.roster.LoadOf(u.order.Active.Member).Together
+		if gain := together[from] - together[to]; (best == nil || gain > most) && s.allows(u, standbyShift{s.roster.Seats[from].Up, s.roster.Seats[to].Up}) {
 			best, most = u, gain
 		}
 	}
@@ -109,23 +112,10 @@ func (t *turn) standbysMovable() bool {
 	return t.atRest() && !t.inRollout() && t.rules.Placement == "" && len(o.Standby) == t.rules.Standbys && !slices.ContainsFunc(o.Standby, t.gone)
 }
 
-// mayShift reports whether the unit is as well off with the new standby as with the old one.
+// mayShift reports whether a rebalance may replace a standby of the unit by another.
 func (t *turn) mayShift(shift standbyShift) bool {
-	_, shunned := t.shunned(shift.to)
 	_, failed := t.failedStandby(shift.to)
-	if shunned || failed || !slices.Contains(t.order.Standby, shift.from) || t.holdsPlace(shift.to) || !t.fitStandby(shift.to) {
-		return false
-	}
-	if t.isSpare(shift.to) || t.evens == nil && !t.proven(shift.to) {
-		return false
-	}
-	from, to, label := &t.seats[t.seatOf[shift.from.Name]], &t.seats[t.seatOf[shift.to.Name]], t.rules.Spread
-	return label == "" || from.spec.Labels[label] == to.spec.Labels[label] || t.near(to) <= t.near(from)
-}
-
-// isSpare reports whether a member is to be left without a place of the group.
-func (t *turn) isSpare(member model.Member) bool {
-	return t.unused(&t.seats[t.seatOf[member.Name]]) && t.reserved()
+	return !failed && (t.evens != nil || t.proven(shift.to)) && t.choice.MayShift(shift.from, shift.to)
 }
 
 // shiftStandbys starts the standbys that a rebalance has chosen in this plan.

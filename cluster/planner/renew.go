@@ -83,43 +83,30 @@ func (t *turn) renewsAt() (to model.Member, may bool) {
 	if !t.settled() || !t.isOutdated() || t.whyNotRenewed() != "" || t.movesAnyway() || !t.needsMet() {
 		return to, false
 	}
-	comes := t.standbyMayCome()
+	comes := t.choice.StandbyMayCome()
 	for _, member := range o.Standby {
-		if !t.isCurrent(member) || t.gone(member) || t.fit(member) && !t.keepsUp(member) || t.behind(member) != "" {
+		if !t.isCurrent(member) || t.gone(member) || t.choice.Fit(member) && !t.keepsUp(member) || t.behind(member) != "" {
 			comes = true
-		} else if t.fit(member) {
+		} else if t.choice.Fit(member) {
 			return member, true
 		}
 	}
 	if comes {
 		return to, false
 	}
-	if to = o.Active.Member; t.fit(to) {
+	if to = o.Active.Member; t.choice.Fit(to) {
 		return to, true
 	}
 	if to, may = t.successor(); !may {
-		t.wakeForBackoff(t.isCandidate)
+		t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 	}
 	return to, may
-}
-
-// standbyMayCome says whether there is somebody for a standby place that is free.
-func (t *turn) standbyMayCome() bool {
-	if len(t.staying()) >= t.rules.Standbys {
-		return false
-	}
-	for member := range t.ranking(standby) {
-		if !t.holdsPlace(member) {
-			return true
-		}
-	}
-	return false
 }
 
 // movesAnyway says whether a unit that runs is to move for another reason. Then it starts by its present definition there.
 func (t *turn) movesAnyway() bool {
 	a := t.order.Active
-	return t.chosen() || t.asked.order != nil || t.sentAway(a.Member) != "" || t.yields(a) != ""
+	return t.chosen() || t.asked.order != nil || t.sentAway(a.Member) || t.preemptor(a) != nil
 }
 
 // whyNotRenewed says what somebody has asked for that keeps the unit as it is.

@@ -21,7 +21,7 @@ const (
 // forces says whether somebody wants the unit at a member whatever its probes say.
 func (t *turn) forces(member model.Member) bool {
 	w, o := t.asked.order, &t.order
-	return w != nil && w.Force && (t.isCalledTo(member) || w.ID == o.Wish && o.Quiesce && o.Target == member)
+	return w != nil && w.Force && (t.choice.CalledTo(member.Name) || w.ID == o.Wish && o.Quiesce && o.Target == member)
 }
 
 func (t *turn) forceCommand(name string) string {
@@ -39,7 +39,7 @@ func (t *turn) unpromotable(member model.Member, lost bool) string {
 			return name + " at " + member.Name + " " + why
 		}
 	}
-	if t.lacksActive() && t.service().Survey.For != "" && !t.answered(member) {
+	if t.choice.LacksActive() && t.service().Survey.For != "" && !t.answered(member) {
 		return member.Name + " has not been probed since the unit lost its active"
 	}
 	return ""
@@ -51,7 +51,7 @@ func (t *turn) objection(member model.Member, name string, lost bool) string {
 	switch {
 	case p.Role == "":
 		return "is in an unknown state: " + cmp.Or(p.Reason, "its probe does not say")
-	case p.Role == app.FoundActive && (t.unguarded() == member.Name || holds && !t.lacksActive()):
+	case p.Role == app.FoundActive && (t.unguarded() == member.Name || holds && !t.choice.LacksActive()):
 		return ""
 	case p.Role == app.FoundActive && !p.Stale:
 		return "is active without an order"
@@ -98,7 +98,7 @@ func (t *turn) hasAllOfUnstarted(member model.Member, name string) bool {
 func (t *turn) promotable(members iter.Seq[model.Member]) iter.Seq[model.Member] {
 	var all []model.Member
 	for member := range members {
-		if !slices.Contains(all, member) && t.unpromotable(member, t.lacksActive()) == "" {
+		if !slices.Contains(all, member) && t.unpromotable(member, t.choice.LacksActive()) == "" {
 			all = append(all, member)
 		}
 	}

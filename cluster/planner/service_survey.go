@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -71,7 +72,7 @@ func (t *turn) keepsUp(member model.Member) bool {
 	if len(t.probed()) == 0 || member == holder || t.forces(member) {
 		return true
 	}
-	if retry := t.service().Retry; t.now.Before(retry) && retry.Sub(t.now) <= firstBackoff && !t.isCalledTo(member) {
+	if retry := t.service().Retry; t.now.Before(retry) && retry.Sub(t.now) <= selection.FirstBackoff && !t.choice.CalledTo(member.Name) {
 		t.held = fmt.Sprintf("the last move of %v had to go back, and the next is not begun before %s", t.name, clock(retry))
 		t.wakeAt(retry)
 		return false
@@ -116,12 +117,12 @@ func (t *turn) catchesUp(a *model.Activation) bool {
 		return true
 	}
 	why = "its successor " + t.call(o.Target) + " cannot take over: " + why
-	if t.leavers[a.Member] || t.halted != nil {
+	if t.roster.Leavers[a.Member] || t.halted != nil {
 		t.giveBack(a, why)
 		return true
 	}
 	s := t.service()
-	s.Retry, o.Cause = t.now.Add(firstBackoff), ""
+	s.Retry, o.Cause = t.now.Add(selection.FirstBackoff), ""
 	t.setService(s)
 	t.activate(a.Member, a, why)
 	return true
@@ -157,7 +158,7 @@ func (t *turn) moveServiceAway(a *model.Activation, why string) bool {
 			next, found = member, true
 		}
 	}
-	if found && (t.leavers[a.Member] || t.warm(next, why+", and its successor has to stand by first")) {
+	if found && (t.roster.Leavers[a.Member] || t.warm(next, why+", and its successor has to stand by first")) {
 		t.quiesce(next, why)
 	}
 	return found
@@ -168,7 +169,8 @@ func (t *turn) contenders() (members []model.Member) {
 	if len(t.probed()) == 0 {
 		return nil
 	}
-	for name := range t.candidates() {
+	for seat := range t.choice.Candidates() {
+		name := seat.Name
 		listed := func(application string) bool { return slices.Contains(t.mark(application).Sync, name) }
 		if member := t.up(name); member != (model.Member{}) && (t.shares(name) || slices.ContainsFunc(t.probed(), listed)) {
 			members = append(members, member)
@@ -231,7 +233,7 @@ func (t *turn) mayWake(member model.Member) bool {
 	runs := func(name string) bool { // a command without roles starts nothing there
 		return slices.Contains(t.rules.Standby, name) && (slices.Contains(t.rules.Services.Roles, name) || !t.spec.Applications[name].Guarded())
 	}
-	return t.rules.Standbys > 0 && slices.ContainsFunc(t.probed(), runs) && t.fitStandby(member)
+	return t.rules.Standbys > 0 && slices.ContainsFunc(t.probed(), runs) && t.choice.FitStandby(member)
 }
 
 // wakeStopped starts the stopped services as standbys when nobody can be promoted: one that runs knows its position.

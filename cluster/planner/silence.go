@@ -34,7 +34,7 @@ func (t *turn) silentBefore(member model.Member, until time.Time) bool {
 	if m := t.members[member]; m.State != model.Suspect || m.Ended || !t.clock.Before(until) {
 		return false
 	}
-	if t.up(member.Name) != (model.Member{}) || t.sentAway(member) != "" {
+	if t.up(member.Name) != (model.Member{}) || t.sentAway(member) {
 		return false
 	}
 	t.wakeAt(t.now.Add(until.Sub(t.clock)))

@@ -2,49 +2,94 @@ package planner
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
-
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// reviewStandby keeps the standby while it is of use and drops it otherwise.
+// reviewStandby keeps the standbys that are of use and drops the others.
 func (t *turn) reviewStandby() {
 	o := &t.order
-	o.Standby = slices.DeleteFunc(o.Standby, func(member model.Member) bool {
-		if _, failed := t.failedStandby(member); failed && t.fitStandby(member) {
+	for _, member := range slices.Clone(o.Standby) {
+		if _, failed := t.failedStandby(member); failed && t.choice.FitStandby(member) {
 			t.recordFailures(member, o.Epoch, false)
 		}
 		t.reviewProgress(member)
-		why := t.obstacle(standby, member).Why
-		if why != "" && (t.mayAnswer(member) || t.aboutToTakeOver(member) || t.mayBridge(member)) {
-			return false
+		if t.choice.FitStandby(member) || t.mayAnswer(member) || t.choice.AboutToTakeOver(member) || t.mayBridge(member) {
+			continue
 		}
-		if why != "" {
-			t.step("drop standby "+member.String(), why)
-			t.keepPlace(member, t.now)
+		t.dropStandby(member, t.whyNot(selection.Standby, member))
+		t.keepPlace(member, t.now)
+	}
+	if slices.ContainsFunc(o.Standby, t.choice.Outgoing) {
+		for _, member := range t.choice.Replaced(t.assess()) {
+			t.dropStandby(member, t.whyNot(selection.Standby, member))
 		}
-		return why != ""
-	})
-	t.dropReplaced()
+	}
 	t.dropSurplus()
-	if o.Active != nil && o.Previous != nil && !t.fitStandby(o.Previous.Member) && !t.mayAnswer(o.Previous.Member) {
-		t.step("drop previous "+o.Previous.Member.String(), t.obstacle(standby, o.Previous.Member).Why)
+	if p := o.Previous; o.Active != nil && p != nil && !t.choice.FitStandby(p.Member) && !t.mayAnswer(p.Member) {
+		t.step("drop previous "+p.Member.String(), t.whyNot(selection.Standby, p.Member))
 		o.Previous = nil
 	}
+}
+
+func (t *turn) dropStandby(member model.Member, why string) {
+	t.order.Standby = slices.DeleteFunc(t.order.Standby, func(s model.Member) bool { return s == member })
+	t.step("drop standby "+member.String(), why)
+}
+
+// dropSurplus drops the standbys beyond the unit's places.
+func (t *turn) dropSurplus() {
+	if len(t.order.Standby) <= t.rules.Standbys {
+		return
+	}
+	if t.choice.LacksActive() && len(t.probed()) > 0 { // any of them may be the furthest
+		return
+	}
+	for _, member := range t.choice.Surplus(t.assess()) {
+		t.dropStandby(member, "there is another, and the group does not prefer it to its active")
+	}
+}
+
+// assess returns the standbys with all that decides which of them the unit can do without.
+func (t *turn) assess() []selection.Reserve {
+	reserves := t.reserves()
+	for i := range reserves {
+		r := &reserves[i]
+		r.Usable, r.Emptied = t.usable(r.Member), t.sentAway(r.Member)
+	}
+	return reserves
+}
+
+// usable reports whether a standby could take over now.
+func (t *turn) usable(member model.Member) bool {
+	return !t.gone(member) && t.ready(member) && t.behind(member) == ""
+}
+
+// mayBridge reports whether an outgoing standby is in a state to stay until it is replaced.
+func (t *turn) mayBridge(member model.Member) bool {
+	ends := t.halted != nil || t.roster.Leavers[member] || completed(&t.order, t.rules)
+	if ends || !t.choice.Outgoing(member) || !t.ready(member) {
+		return false
+	}
+	if m := t.members[member]; m.State == model.Suspect && t.clock.Before(m.Expected) { // it has yet to answer a new leader
+		t.wakeAt(t.wall(m.Expected))
+		return true
+	}
+	return t.up(member.Name) == member
 }
 
 // chooseStandby fills the standby places of a unit whose active is running: with who has just quiesced for it, then with the
 // next by rank.
 func (t *turn) chooseStandby() {
 	o := &t.order
-	if len(t.staying()) >= t.rules.Standbys || !t.settled() {
+	if t.choice.Vacancies() <= 0 || !t.settled() {
 		return
 	}
-	if o.Previous != nil && !t.holdsPlace(o.Previous.Member) {
+	if o.Previous != nil && !t.choice.Holds(o.Previous.Member.Name) {
 		member := o.Previous.Member
 		o.Standby, o.Previous = append(o.Standby, member), nil
 		t.step("standby "+member.String(), "it has quiesced for the active")
@@ -52,50 +97,27 @@ func (t *turn) chooseStandby() {
 	if t.keepsStandbyInMaintenance() {
 		return
 	}
-	for len(t.staying()) < t.rules.Standbys {
+	for t.choice.Vacancies() > 0 {
 		if t.returnsToPlace() {
 			continue
 		}
 		if t.placesAreKept() {
-			t.wakeForBackoff(t.isAbsent) // it may be back, and have failed
+			t.wakeAt(t.choice.RetryAt(t.isAbsent)) // it may be back, and have failed
 			return
 		}
-		member, found := t.nextStandby()
+		member, found := t.choice.NextStandby(t.failedMembers())
 		if !found {
-			t.wakeForBackoff(func(name string) bool { return t.rules.standby.of[t.seatOf[name]] > 0 })
+			t.wakeAt(t.choice.RetryAt(t.choice.IsStandbyCandidate))
 			return
 		}
-		if until := t.equalsMayCome(member); t.now.Before(until) {
+		// A member that comes last at the first start of a cluster would otherwise stand by for nobody, and get nothing after a loss.
+		until := t.since(t.runs()).Add(t.spec.Timing.Settle.Std())
+		if o.Epoch == t.epochsAbove+1 && t.now.Before(until) && t.choice.EqualStandbyMayCome(member) {
 			t.wakeAt(until)
 			return
 		}
 		t.fillPlace(member, "the next candidate by rank")
 	}
-}
-
-// equalsMayCome is until when the first standby of a unit waits for members that are as good as the choice and have yet to come.
-// Otherwise who comes last at the first start of a cluster would stand by for nobody who came before, and get nothing of what they
-// lose.
-func (t *turn) equalsMayCome(choice model.Member) (until time.Time) {
-	if t.order.Epoch != t.epochsAbove+1 {
-		return until
-	}
-	tier := t.rules.standby.of[t.seatOf[choice.Name]]
-	for _, seat := range t.rules.standby.seats[tier-1] {
-		if !t.seats[seat].listed {
-			return t.since(t.runs()).Add(t.spec.Timing.Settle.Std())
-		}
-	}
-	return until
-}
-
-func (t *turn) nextStandby() (model.Member, bool) {
-	for member := range t.ranking(standby) {
-		if _, failed := t.failedStandby(member); !failed && !t.holdsPlace(member) {
-			return member, true
-		}
-	}
-	return model.Member{}, false
 }
 
 // settled says whether an active in contact runs, with nothing under way.
@@ -108,7 +130,7 @@ func (t *turn) settled() bool {
 func (t *turn) reviewProgress(member model.Member) {
 	o := &t.order
 	switch {
-	case !t.settled() || !t.fitStandby(member):
+	case !t.settled() || !t.choice.FitStandby(member):
 	case t.ready(member):
 	case t.over(comesToStandBy(member)):
 		why := fmt.Sprintf("it does not stand by within %v", spec.Duration(t.rules.start))
@@ -121,11 +143,11 @@ func (t *turn) reviewProgress(member model.Member) {
 // with each failure. The active quiesces first.
 func (t *turn) prefer() {
 	o := &t.order
-	if !t.returns() || t.paused != nil || t.locked != nil || t.tierOf(o.Active) <= 1 || !t.settled() {
+	if !t.choice.Returns() || t.paused != nil || t.locked != nil || !t.settled() || t.choice.Tier(o.Active.Member.Name) == 1 {
 		return
 	}
-	better := func(name string) bool { return t.better(name, o.Active.Member.Name) }
-	for member := range t.ranking(active) {
+	better := func(name string) bool { return t.choice.Better(name, o.Active.Member.Name) }
+	for member := range t.choice.Ranking(selection.Active) {
 		if !better(member.Name) {
 			break // the ranking goes from tier to tier
 		}
@@ -133,8 +155,8 @@ func (t *turn) prefer() {
 			t.wakeAt(t.now.Add(at.Sub(t.clock)))
 			continue
 		}
-		if f, shunned := t.shunned(member); shunned {
-			t.wakeAt(preferAgain(f))
+		if f, shunned := t.choice.Shunned(member); shunned {
+			t.wakeAt(selection.PreferAgain(f))
 			continue
 		}
 		if _, failed := t.failedStandby(member); failed {
@@ -149,7 +171,7 @@ func (t *turn) prefer() {
 		t.quiesce(member, "the group prefers "+member.Name)
 		return
 	}
-	t.wakeForBackoff(better)
+	t.wakeAt(t.choice.RetryAt(better))
 }
 
 // wellFrom is from when on a member has been well for long enough to get a unit back from an active that is well.
@@ -161,20 +183,11 @@ func (t *turn) wellFrom(member model.Member) time.Time {
 	return since.Add(t.rules.ReturnAfter.Std())
 }
 
-// returns says whether the active moves to a better member as soon as it can: by the rules unless a Move has overruled them, or because it is where the specification does
-// not want it any more.
-func (t *turn) returns() bool { return t.rules.Returns && t.order.Chosen == "" || t.misplaced() }
-
-// misplaced says whether the active is no candidate. It was one by an earlier specification, and goes on until another can take over.
-func (t *turn) misplaced() bool {
-	return t.order.Active != nil && !t.removed && t.lead == nil && t.tierOf(t.order.Active) == math.MaxInt16
-}
-
 // warm makes a member stand by that a running unit is to move to, and says whether it does, and is not too far behind. One that may not stand by for the
 // unit, as the rules have it, gets the unit as it is.
 func (t *turn) warm(member model.Member, why string) bool {
 	stands := slices.Contains(t.order.Standby, member)
-	if t.rules.Standbys == 0 || !stands && !t.fitStandby(member) {
+	if t.rules.Standbys == 0 || !stands && !t.choice.FitStandby(member) {
 		return t.keepsUp(member)
 	}
 	if !stands {
@@ -182,16 +195,4 @@ func (t *turn) warm(member model.Member, why string) bool {
 		t.step("standby "+member.String(), why)
 	}
 	return t.ready(member) && t.keepsUp(member) && t.behind(member) == ""
-}
-
-// tierOf is the tier of who holds an activation: 1 for the best, 0 for nobody.
-func (t *turn) tierOf(a *model.Activation) int16 {
-	if a == nil {
-		return 0
-	}
-	seat, known := t.seatOf[a.Member.Name]
-	if !known || t.rules.active.of[seat] == 0 {
-		return math.MaxInt16
-	}
-	return t.rules.active.of[seat]
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -62,20 +61,20 @@ func (t *turn) succeed() {
 		if !t.comesLater(last) && !t.settling(next) {
 			t.activate(next, last, why+t.command(next))
 		}
-	case last != nil && t.state(last.Member) == model.Left && !t.anyUp():
+	case last != nil && t.state(last.Member) == model.Left && !t.choice.AnyUp():
 		t.stop(last, "the last member that could be active has left")
 	case t.awaitsCommand() != "":
 		t.waits = t.awaitsCommand()
-		t.wakeForBackoff(t.isCandidate)
+		t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 	default:
-		spare := o.Active != nil && t.rules.spareOf != nil                             // what it had to hand over is of no use to others
-		if last != nil && t.sentAway(last.Member) != "" && (spare || !t.ended(last)) { // it will not come back, and has left nothing to hand over
-			t.stop(last, t.sentAway(last.Member)+", and nobody can take over")
+		spare := o.Active != nil && t.rules.SpareOf != nil                       // what it had to hand over is of no use to others
+		if last != nil && t.sentAway(last.Member) && (spare || !t.ended(last)) { // it will not come back, and has left nothing to hand over
+			t.stop(last, t.whySentAway(last.Member)+", and nobody can take over")
 		} else if last != nil && t.ended(last) && t.roomAwaited(last.Member) {
 			t.stop(last, "its room at "+last.Member.String()+" is for another unit")
 		}
 		t.makeRoom(last)
-		t.wakeForBackoff(t.isCandidate)
+		t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 	}
 }
 
@@ -90,37 +89,23 @@ func (t *turn) stop(last *model.Activation, why string) {
 	t.step("stop", why)
 }
 
-func (t *turn) anyUp() bool {
-	for name := range t.candidates() {
-		if t.up(name) != (model.Member{}) {
-			return true
-		}
-	}
-	return false
-}
-
-func (t *turn) isCandidate(name string) bool {
-	seat, known := t.seatOf[name]
-	return known && t.rules.active.of[seat] > 0
-}
-
 // awaitReturn holds a unit for the member that lost it, for failover_delay. It returns that member if it is
 // back in time, and whether there is still time to wait for it. A successor that was already chosen is not held up, and who is
 // blocked is not waited for.
 func (t *turn) awaitReturn(last *model.Activation) (back model.Member, waits bool) {
 	o := &t.order
 	delay := t.rules.FailoverDelay.Std()
-	if last == nil || delay == 0 || o.LostAt.IsZero() || (o.Quiesce && t.fit(o.Target)) || t.sentAway(last.Member) != "" {
+	if last == nil || delay == 0 || o.LostAt.IsZero() || (o.Quiesce && t.choice.Fit(o.Target)) || t.sentAway(last.Member) {
 		return model.Member{}, false
 	}
 	until := o.LostAt.Add(delay)
 	if !t.now.Before(until) || o.LostAt.After(t.now.Add(delay)) { // the clock of the former leader may have been ahead
 		return model.Member{}, false
 	}
-	if _, undone := t.failedTakeover(); undone || t.diesInEveryStart(last) {
+	if _, undone := t.choice.Predecessor(); (undone && t.neverRan(last)) || t.diesInEveryStart(last) {
 		return model.Member{}, false
 	}
-	if member := t.up(last.Member.Name); t.fit(member) {
+	if member := t.up(last.Member.Name); t.choice.Fit(member) {
 		return member, false
 	}
 	if t.gone(last.Member) {
@@ -137,18 +122,8 @@ func (t *turn) awaitReturn(last *model.Activation) (back model.Member, waits boo
 // diesInEveryStart says whether a member was lost again before the unit came to run there. If it restarts within a finite
 // failover_delay each time, waiting for it would keep the unit down for ever.
 func (t *turn) diesInEveryStart(last *model.Activation) bool {
-	f, failed := t.failure(last.Member.Name)
+	f, failed := t.choice.Failure(last.Member.Name)
 	return failed && f.Count > 1 && t.rules.FailoverDelay < spec.Never && t.neverRan(last)
-}
-
-// failedTakeover returns the former active if it can go on, and the member that was taking over from it is lost before it ran.
-func (t *turn) failedTakeover() (former model.Member, failed bool) {
-	a := t.order.Active
-	if a == nil || a.Kind != app.Takeover || !t.gone(a.Member) || !t.neverRan(a) {
-		return former, false
-	}
-	former = t.up(a.From)
-	return former, t.fit(former)
 }
 
 // settling says whether a first start waits for a better candidate. Members start at about the same time, and whoever is
@@ -158,22 +133,7 @@ func (t *turn) settling(choice model.Member) bool {
 	if o.Epoch > 0 || o.Last != "" {
 		return false
 	}
-	var missing []string
-	for seat := range t.preferred(choice.Name) {
-		if t.seats[seat].up == (model.Member{}) {
-			missing = append(missing, t.seats[seat].name)
-		}
-	}
-	if seat := t.seatOf[choice.Name]; len(missing) == 0 && t.seats[seat].load.actives > 0 { // an equal without anything to do would be better
-		for _, equal := range t.rules.active.seats[t.rules.active.of[seat]-1] {
-			if t.seats[equal].up == (model.Member{}) {
-				missing = append(missing, t.seats[equal].name)
-			}
-		}
-	}
-	if t.rules.Placement != "" || len(t.probed()) > 0 { // the function may prefer any of them, and any may have data
-		missing = slices.DeleteFunc(slices.Collect(t.candidates()), func(name string) bool { return t.up(name) != (model.Member{}) })
-	}
+	missing := t.choice.Awaited(choice, len(t.probed()) > 0) // any candidate may have data
 	if t.lead != nil && len(t.lead.order.Standby) < t.lead.rules.Standbys {
 		missing = append(missing, "a standby of "+t.lead.name.String())
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -14,19 +15,21 @@ type turn struct {
 	*unit
 	asked
 	progress
-	order model.Order
-	waits string // what an activation waits for
-	next  time.Time
-	kept  []Stage
+	order  model.Order
+	choice selection.Unit // which members may have its places
+	waits  string         // what an activation waits for
+	next   time.Time
+	kept   []Stage
 
-	strayed string // why the group's own placement function was of no use; empty: it was, or was not asked
-	surveys bool   // something waits for the survey
-	probes  bool   // the choice of the next active waits for a probe
+	strayed error // why the group's own placement function was of no use; nil: it was, or was not asked
+	surveys bool  // something waits for the survey
+	probes  bool  // the choice of the next active waits for a probe
 }
 
 func (t *turn) begin(p *Planner, u *unit, o model.Order) {
 	*t = turn{Planner: p, unit: u, order: o}
 	t.progress = progress{u, &t.order}
+	t.choice = selection.Unit{Name: u.name, Pool: &u.rules.Pool, Roster: p.roster, Order: &t.order, Now: p.now, Removed: u.removed}
 }
 
 // inspect returns a turn that only answers questions about a unit. Its order is never stored.
@@ -59,7 +62,7 @@ func (p *Planner) finish(t *turn, was model.Order, changed bool, alarms []model.
 	u := t.unit
 	p.weigh(u)
 	p.tally(u)
-	p.lacking.put(u.index, !u.complete() || t.misplaced() || slices.ContainsFunc(u.order.Standby, t.outgoing))
+	p.lacking.put(u.index, !u.complete() || t.choice.Misplaced() || slices.ContainsFunc(u.order.Standby, t.choice.Outgoing))
 	p.alarming.put(u.index, len(u.alarms) > 0)
 	p.withdrawing.put(u.index, u.overdue != (model.Member{}))
 	p.fencing.put(u.index, u.fenced != (model.Member{}))
@@ -143,15 +146,15 @@ func (t *turn) reviewActive() {
 			t.step("lost "+a.Member.String(), t.describe(a.Member))
 		}
 	case o.Quiesce && t.unheard(o.Target):
-	case t.pinned == "" && t.sentAway(a.Member) != "" && !(o.Quiesce && t.fit(o.Target)) && !t.staysOn(a):
-		t.moveAway(a, t.sentAway(a.Member))
-	case t.pinned == "" && t.yields(a) != "":
-		t.moveAway(a, t.yields(a))
+	case t.pinned == "" && t.sentAway(a.Member) && !(o.Quiesce && t.choice.Fit(o.Target)) && !t.staysOn(a):
+		t.moveAway(a, t.whySentAway(a.Member))
+	case t.pinned == "" && t.preemptor(a) != nil:
+		t.moveAway(a, t.preemptor(a).name.String()+" has a higher priority, and no member has room for it (preempt)")
 	case o.Quiesce && !t.ended(a) && t.startedOtherwise(a): // a new activation, also of the same member, would hide what is still stopping
 	case o.Quiesce && t.staysQuiesced(a):
-	case o.Quiesce && !restarts(o) && !t.fit(o.Target):
+	case o.Quiesce && !restarts(o) && !t.choice.Fit(o.Target):
 		o.Cause = "" // it has come to nothing
-		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.unfit(o.Target))
+		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.whyNot(selection.Active, o.Target))
 	case o.Quiesce && t.ended(a) && t.catchesUp(a):
 	case o.Quiesce && t.ended(a):
 		t.recordFailures(a.Member, a.Epoch, true)
@@ -231,7 +234,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	o.Epoch, o.Active, o.Previous, o.Renews = next.Epoch, next, nil, o.Renews && o.Quiesce
 	o.Quiesce, o.Target, o.LostAt, o.Cause, o.Last = false, model.Member{}, time.Time{}, "", ""
 	o.Standby = slices.DeleteFunc(o.Standby, func(s model.Member) bool { return s.Name == member.Name })
-	if quiesced && t.rules.Standbys > len(t.staying()) && t.fitStandby(last.Member) {
+	if quiesced && t.choice.Vacancies() > 0 && t.choice.FitStandby(last.Member) {
 		o.Previous = bare(last)
 	}
 	t.step("activate "+next.String(), why+t.positions(member))

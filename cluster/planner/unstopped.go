@@ -38,7 +38,7 @@ func (t *turn) doubts() (all []vacancy.Doubt) {
 			OnlyProcesses: current && vacancy.OnlyProcesses(t.spec.Applications[r.Instance.App]),
 		})
 	}
-	if last := t.last(); last != nil && t.lacksActive() {
+	if last := t.last(); last != nil && t.choice.LacksActive() {
 		h := t.formerHolder(last)
 		if h.LacksFence(t.clock) {
 			all = append(all, vacancy.Doubt{Kind: vacancy.FenceMissing, Epoch: h.Epoch, Process: h.Process})

@@ -94,13 +94,8 @@ func (p *Planner) covered(w model.Wish) iter.Seq[*unit] {
 // coveredAt yields those whose orders name a member. It costs time in what the member has.
 func (p *Planner) coveredAt(w model.Wish, name string) iter.Seq[*unit] {
 	return func(yield func(*unit) bool) {
-		seat, known := p.seatOf[name]
-		if !known {
-			return
-		}
-		held := p.seats[seat].held
-		for i := held.from(0); i >= 0; i = held.from(i + 1) {
-			if u := p.units[i]; w.Covers(u.name) && !yield(u) {
+		for u := range p.unitsAt(name) {
+			if w.Covers(u.name) && !yield(u) {
 				return
 			}
 		}

@@ -76,7 +76,7 @@ func (p *Planner) unknown(w *model.Wish) (model.Refusal, string) {
 	if w.What == model.ConfirmStopped {
 		return "", "" // see confirmation
 	}
-	_, member := p.seatOf[w.Member]
+	member := p.roster.Seat(w.Member) != nil
 	_, mode := p.spec.Modes[w.Mode]
 	_, group := p.spans[w.Unit.Group]
 	switch {

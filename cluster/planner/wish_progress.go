@@ -132,7 +132,7 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 	}
 	t := p.inspect(u)
 	t.listen()
-	t.order.Standby = t.usableFirst(t.staying())
+	t.order.Standby = t.usableFirst(t.choice.Staying())
 	switch o := &t.order; {
 	case o.Wish == w.ID && o.Active != nil: // it has begun, and somebody changed the wish before the dictionary had the name
 		w.Member = cmp.Or(o.Target, o.Active.Member).Name
@@ -145,7 +145,7 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 		return model.Open, "", u.name.String() + " does not run yet"
 	case len(o.Standby) == 0:
 		return model.Refused, model.NoStandby, u.name.String() + " has no standby"
-	case t.prefersActiveTo(o.Standby[0].Name): // only a Move that names its member overrules the tiers
+	case t.choice.WouldReturnFrom(o.Standby[0].Name): // only a Move that names its member overrules the tiers
 		return model.Refused, model.Preferred, t.whyPreferred()
 	case !t.ready(o.Standby[0]):
 		return model.Open, "", o.Standby[0].Name + " does not stand by yet"
@@ -200,9 +200,9 @@ func (t *turn) moved(w *model.Wish) (model.WishState, model.Refusal, string) {
 		return model.Done, "", ""
 	case w.What == model.Move && w.Member != "" && t.settled() && o.Active.Member.Name == w.Member:
 		return model.Done, "", ""
-	case o.Active == nil && t.staysAway() && w.What == model.Restart:
+	case o.Active == nil && t.choice.StaysAway() && w.What == model.Restart:
 		return model.Done, "", "" // there is nothing to restart, and there may never be
-	case o.Active == nil && t.staysAway():
+	case o.Active == nil && t.choice.StaysAway():
 		return model.Refused, model.Unfit, t.name.String() + " is for one member, which is not to have it now"
 	case o.Wish > w.ID || t.asked.order != nil && t.asked.order.ID > w.ID && !begun:
 		return model.Done, "", "" // a later wish says where the unit goes

@@ -28,7 +28,7 @@ func (p *Planner) Wish(w model.Wish) {
 		return // how far it has come changes nothing for units
 	}
 	if w.What.Empties() {
-		news := make([]bool, len(p.seats))
+		news := make([]bool, len(p.roster.Seats))
 		p.note(news, model.Member{Name: w.Member})
 		p.meet(news)
 		return
@@ -70,6 +70,7 @@ type asked struct {
 // listen finds what the wishes say of the unit.
 func (t *turn) listen() {
 	defer t.pin()
+	defer t.consult()
 	if t.removed {
 		t.halted = &removal
 		return
@@ -145,16 +146,6 @@ func (t *turn) forgets(w *model.Wish, f model.Failure) bool {
 		}
 	}
 	return w.Member == "" || w.Member == f.Member.Name
-}
-
-// barred returns the wish that keeps a member from the places of this unit.
-func (t *turn) barred(name string) (*model.Wish, bool) {
-	for _, w := range t.bars {
-		if w.Member == name {
-			return w, true
-		}
-	}
-	return nil, false
 }
 
 // removal halts the units that the specification has no more, whatever anybody else asks.
