@@ -160,11 +160,11 @@ type sending struct {
 	doubtful      time.Time // when the first attempt began that may have been handled
 }
 
-func (g *Group) send(ctx context.Context, key, id string, msg proto.Message, cast bool) (*wire.Reply, error) {
+func (g *Group) send(ctx context.Context, key, id string, msg any, cast bool) (*wire.Reply, error) {
 	if err := checkKey(key, id); err != nil {
 		return nil, err
 	}
-	kind, body, err := pack(msg)
+	kind, body, err := pack(nil, msg)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %T: %w", process.ErrUnsupported, msg, err)
 	}

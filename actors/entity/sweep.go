@@ -1,9 +1,12 @@
 package entity
 
 import (
+	"context"
 	"iter"
 	"log/slog"
+	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -16,18 +19,19 @@ func (u *unit) sweep() error {
 			return nil
 		}
 		copies, _ := u.copies.Count()
-		for _, records := range []iter.Seq[[]gdict.Entry]{u.obsolete(copies), u.repliesUpTo(old)} {
-			if err := u.erase(records); err != nil && u.role.Err() == nil {
+		for _, records := range []iter.Seq[[]gdict.Entry]{u.obsolete(copies), undatedReplies(u.dict.View(), u.keys, old)} {
+			if err := erase(u.role, u.dict, records); err != nil && u.role.Err() == nil {
 				u.role.Logger().Warn("old records of entities are kept until the next sweep", slog.Any("err", err))
 			}
 		}
 	}
 }
 
-func (u *unit) repliesUpTo(rev uint64) iter.Seq[[]gdict.Entry] {
+// undatedReplies yields the replies of release 0.3 up to a revision.
+func undatedReplies(view gdict.View, keys prefix, rev uint64) iter.Seq[[]gdict.Entry] {
 	return func(yield func([]gdict.Entry) bool) {
-		for e := range u.dict.View().Scan(gdict.Range{Prefix: u.keys.requests()}) {
-			if e.Rev <= rev && !yield([]gdict.Entry{e}) {
+		for e := range view.Scan(gdict.Range{Prefix: keys.requests()}) {
+			if e.Rev <= rev && wire.StoredAt(e.Value) == 0 && !yield([]gdict.Entry{e}) {
 				return
 			}
 		}
@@ -35,14 +39,14 @@ func (u *unit) repliesUpTo(rev uint64) iter.Seq[[]gdict.Entry] {
 }
 
 // erase removes records that have not changed since they were read. Those that are yielded together go together.
-func (u *unit) erase(records iter.Seq[[]gdict.Entry]) error {
+func erase(ctx context.Context, dict *gdict.Dict, records iter.Seq[[]gdict.Entry]) error {
 	var (
 		conds []gdict.Cond
 		ops   []gdict.Op
 	)
 	flush := func() (err error) {
 		if len(ops) > 0 {
-			_, err = u.dict.Txn(u.role, gdict.If(conds...), gdict.Then(ops...))
+			_, err = dict.Txn(ctx, gdict.If(conds...), gdict.Then(ops...))
 		}
 		conds, ops = nil, nil
 		return err
@@ -58,4 +62,32 @@ func (u *unit) erase(records iter.Seq[[]gdict.Entry]) error {
 		}
 	}
 	return flush()
+}
+
+// forgetReplies erases the replies of a group that were stored before a time. A reply of release 0.3 has no time, and goes with the first
+// later reply that has one.
+func forgetReplies(ctx context.Context, dict *gdict.Dict, keys prefix, before time.Time) error {
+	var (
+		view    = dict.View()
+		all     = gdict.Range{Prefix: keys.requests()}
+		latest  uint64 // the highest revision of an expired reply
+		undated bool
+	)
+	err := erase(ctx, dict, func(yield func([]gdict.Entry) bool) {
+		for e := range view.Scan(all) {
+			at := wire.StoredAt(e.Value)
+			undated = undated || at == 0
+			if at == 0 || at >= before.UnixMicro() {
+				continue
+			}
+			latest = max(latest, e.Rev)
+			if !yield([]gdict.Entry{e}) {
+				return
+			}
+		}
+	})
+	if err != nil || !undated {
+		return err
+	}
+	return erase(ctx, dict, undatedReplies(view, keys, latest))
 }

@@ -69,6 +69,7 @@ type host[S comparable, D any] struct {
 	trace  tracer
 	timers map[timer]func() // cancels of those that run
 	inited bool
+	saved  *saved[S] // nil unless Machine.Resume was called
 
 	in   input[S]     // of this turn
 	turn [1]*input[S] // in
@@ -81,6 +82,7 @@ func (h *host[S, D]) machine() process.Machine[struct{}, *input[S], *input[S]] {
 	return process.Machine[struct{}, *input[S], *input[S]]{
 		Name: "genstatem", Futures: true,
 		Status: h.status,
+		Host:   h,
 		Lift:   h.lift,
 		Step: func(s struct{}, in *input[S]) (struct{}, []*input[S]) {
 			h.turn[0] = in
@@ -131,7 +133,7 @@ func (h *host[S, D]) run() {
 func (h *host[S, D]) perform(f effect) (called bool) {
 	switch f := f.(type) {
 	case initialise:
-		return h.returned(h.init())
+		return h.returned(h.resumed(h.init()))
 	case enter:
 		return h.returned(h.enter())
 	case handle:
@@ -155,6 +157,7 @@ func (h *host[S, D]) performOther(f effect) {
 			h.timers = make(map[timer]func())
 		}
 		h.timers[f.timer] = process.After(h.ctx.Context, f.after, fired{f.timer, f.gen})
+		h.saved.armed(f)
 	case disarm:
 		if cancel, ok := h.timers[f.timer]; ok {
 			cancel()

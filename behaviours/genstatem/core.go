@@ -41,6 +41,7 @@ func (p phase) String() string {
 type core[S comparable] struct {
 	enters bool // make state enter calls
 	traces bool // tell of transitions
+	resume bool // the first state was entered by an earlier incarnation
 
 	phase     phase
 	state     S
@@ -227,7 +228,7 @@ func (c *core[S]) move(r *Result[S], fx []effect) []effect {
 		if r.move == next {
 			c.state = r.next
 		}
-		c.old, c.from, again = c.state, c.state, true
+		c.old, c.from, again = c.state, c.state, !c.resume
 		fx = append(fx, started{})
 	case c.phase == entering: // repeated, if at all, as it was
 	case r.move == next && r.next != c.state:

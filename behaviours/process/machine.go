@@ -40,6 +40,9 @@ type Machine[S, E, F any] struct {
 	// shows "process" and the whole state. Status runs in the actor's turn; if it panics, Inspect shows the panic.
 	Name   string
 	Status func() any
+
+	// Host may be nil. HostOf returns it, so that a behaviour can find its own state from outside of its callbacks.
+	Host any
 }
 
 // Props describes an actor that runs the machine. newMachine is called once per incarnation, when *actor.Started is

@@ -83,6 +83,7 @@ type Request struct {
 	Id            []byte                 `protobuf:"bytes,5,opt,name=id,proto3" json:"id,omitempty"`          // empty: none
 	Within        int64                  `protobuf:"varint,6,opt,name=within,proto3" json:"within,omitempty"` // nanoseconds for which the caller waits
 	Age           int64                  `protobuf:"varint,7,opt,name=age,proto3" json:"age,omitempty"`       // nanoseconds since an earlier attempt began that may have been handled; 0: there is none
+	Trace         []byte                 `protobuf:"bytes,8,opt,name=trace,proto3" json:"trace,omitempty"`    // the caller's span: trace id, span id, flags, and the W3C tracestate
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -166,13 +167,23 @@ func (x *Request) GetAge() int64 {
 	return 0
 }
 
+func (x *Request) GetTrace() []byte {
+	if x != nil {
+		return x.Trace
+	}
+	return nil
+}
+
 // Reply is the answer to a Request. The reply to a request with an id is also a stored format.
 type Reply struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Outcome       Outcome                `protobuf:"varint,1,opt,name=outcome,proto3,enum=gendac.entity.v1.Outcome" json:"outcome,omitempty"`
-	Type          string                 `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"` // of body; empty: nil
-	Body          []byte                 `protobuf:"bytes,3,opt,name=body,proto3" json:"body,omitempty"`
-	Error         []byte                 `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"` // as process.MarshalError writes it
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Outcome Outcome                `protobuf:"varint,1,opt,name=outcome,proto3,enum=gendac.entity.v1.Outcome" json:"outcome,omitempty"`
+	Type    string                 `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"` // of body; empty: nil
+	Body    []byte                 `protobuf:"bytes,3,opt,name=body,proto3" json:"body,omitempty"`
+	Error   []byte                 `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"` // as process.MarshalError writes it
+	// Only a remembered reply has these, and not if release 0.3 has stored it.
+	Request       []byte `protobuf:"bytes,5,opt,name=request,proto3" json:"request,omitempty"` // a digest of the request
+	At            int64  `protobuf:"varint,6,opt,name=at,proto3" json:"at,omitempty"`          // when it was stored, in microseconds of Unix time
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -235,11 +246,345 @@ func (x *Reply) GetError() []byte {
 	return nil
 }
 
+func (x *Reply) GetRequest() []byte {
+	if x != nil {
+		return x.Request
+	}
+	return nil
+}
+
+func (x *Reply) GetAt() int64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+// Nudge tells a unit that a durable message for one of its keys has been stored. It may be lost.
+type Nudge struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Due           int64                  `protobuf:"varint,2,opt,name=due,proto3" json:"due,omitempty"` // in microseconds of Unix time; 0: at once
+	Rev           uint64                 `protobuf:"varint,3,opt,name=rev,proto3" json:"rev,omitempty"` // a revision of the dictionary that includes the message; 0 with another store
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Nudge) Reset() {
+	*x = Nudge{}
+	mi := &file_entity_wire_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Nudge) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Nudge) ProtoMessage() {}
+
+func (x *Nudge) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_wire_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Nudge.ProtoReflect.Descriptor instead.
+func (*Nudge) Descriptor() ([]byte, []int) {
+	return file_entity_wire_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Nudge) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *Nudge) GetDue() int64 {
+	if x != nil {
+		return x.Due
+	}
+	return 0
+}
+
+func (x *Nudge) GetRev() uint64 {
+	if x != nil {
+		return x.Rev
+	}
+	return 0
+}
+
+// Value is a message or the content of a timeout. It is a stored format.
+type Value struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Type          string                 `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"` // empty: nil
+	Body          []byte                 `protobuf:"bytes,2,opt,name=body,proto3" json:"body,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Value) Reset() {
+	*x = Value{}
+	mi := &file_entity_wire_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Value) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Value) ProtoMessage() {}
+
+func (x *Value) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_wire_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Value.ProtoReflect.Descriptor instead.
+func (*Value) Descriptor() ([]byte, []int) {
+	return file_entity_wire_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Value) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *Value) GetBody() []byte {
+	if x != nil {
+		return x.Body
+	}
+	return nil
+}
+
+// Durable is the body of a durable message. It is a stored format.
+type Durable struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Message       *Value                 `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	Every         int64                  `protobuf:"varint,2,opt,name=every,proto3" json:"every,omitempty"` // nanoseconds between repetitions; 0: it is not repeated
+	Trace         []byte                 `protobuf:"bytes,3,opt,name=trace,proto3" json:"trace,omitempty"`  // as in Request
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Durable) Reset() {
+	*x = Durable{}
+	mi := &file_entity_wire_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Durable) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Durable) ProtoMessage() {}
+
+func (x *Durable) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_wire_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Durable.ProtoReflect.Descriptor instead.
+func (*Durable) Descriptor() ([]byte, []int) {
+	return file_entity_wire_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Durable) GetMessage() *Value {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+func (x *Durable) GetEvery() int64 {
+	if x != nil {
+		return x.Every
+	}
+	return 0
+}
+
+func (x *Durable) GetTrace() []byte {
+	if x != nil {
+		return x.Trace
+	}
+	return nil
+}
+
+// Machine is what a genstatem has besides its data. It is a stored format.
+type Machine struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	State         []byte                 `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
+	Timeouts      []*Timeout             `protobuf:"bytes,2,rep,name=timeouts,proto3" json:"timeouts,omitempty"`      // the earliest first
+	Postponed     []*Value               `protobuf:"bytes,3,rep,name=postponed,proto3" json:"postponed,omitempty"`    // casts, the oldest first
+	Data          uint64                 `protobuf:"fixed64,4,opt,name=data,proto3" json:"data,omitempty"`            // the FNV-1a hash of the record of the data that was stored with it
+	Incomplete    bool                   `protobuf:"varint,5,opt,name=incomplete,proto3" json:"incomplete,omitempty"` // a timeout could not be stored, so Init and the state enter call set the timeouts
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Machine) Reset() {
+	*x = Machine{}
+	mi := &file_entity_wire_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Machine) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Machine) ProtoMessage() {}
+
+func (x *Machine) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_wire_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Machine.ProtoReflect.Descriptor instead.
+func (*Machine) Descriptor() ([]byte, []int) {
+	return file_entity_wire_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Machine) GetState() []byte {
+	if x != nil {
+		return x.State
+	}
+	return nil
+}
+
+func (x *Machine) GetTimeouts() []*Timeout {
+	if x != nil {
+		return x.Timeouts
+	}
+	return nil
+}
+
+func (x *Machine) GetPostponed() []*Value {
+	if x != nil {
+		return x.Postponed
+	}
+	return nil
+}
+
+func (x *Machine) GetData() uint64 {
+	if x != nil {
+		return x.Data
+	}
+	return 0
+}
+
+func (x *Machine) GetIncomplete() bool {
+	if x != nil {
+		return x.Incomplete
+	}
+	return false
+}
+
+type Timeout struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          int32                  `protobuf:"varint,1,opt,name=kind,proto3" json:"kind,omitempty"` // a genstatem.Kind
+	Name          []byte                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Content       *Value                 `protobuf:"bytes,3,opt,name=content,proto3" json:"content,omitempty"`
+	At            int64                  `protobuf:"varint,4,opt,name=at,proto3" json:"at,omitempty"` // in microseconds of Unix time
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Timeout) Reset() {
+	*x = Timeout{}
+	mi := &file_entity_wire_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Timeout) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Timeout) ProtoMessage() {}
+
+func (x *Timeout) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_wire_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Timeout.ProtoReflect.Descriptor instead.
+func (*Timeout) Descriptor() ([]byte, []int) {
+	return file_entity_wire_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Timeout) GetKind() int32 {
+	if x != nil {
+		return x.Kind
+	}
+	return 0
+}
+
+func (x *Timeout) GetName() []byte {
+	if x != nil {
+		return x.Name
+	}
+	return nil
+}
+
+func (x *Timeout) GetContent() *Value {
+	if x != nil {
+		return x.Content
+	}
+	return nil
+}
+
+func (x *Timeout) GetAt() int64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
 var File_entity_wire_proto protoreflect.FileDescriptor
 
 const file_entity_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x11entity_wire.proto\x12\x10gendac.entity.v1\"\x91\x01\n" +
+	"\x11entity_wire.proto\x12\x10gendac.entity.v1\"\xa7\x01\n" +
 	"\aRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x12\n" +
@@ -247,12 +592,39 @@ const file_entity_wire_proto_rawDesc = "" +
 	"\x04cast\x18\x04 \x01(\bR\x04cast\x12\x0e\n" +
 	"\x02id\x18\x05 \x01(\fR\x02id\x12\x16\n" +
 	"\x06within\x18\x06 \x01(\x03R\x06within\x12\x10\n" +
-	"\x03age\x18\a \x01(\x03R\x03age\"z\n" +
+	"\x03age\x18\a \x01(\x03R\x03age\x12\x14\n" +
+	"\x05trace\x18\b \x01(\fR\x05trace\"\xa4\x01\n" +
 	"\x05Reply\x123\n" +
 	"\aoutcome\x18\x01 \x01(\x0e2\x19.gendac.entity.v1.OutcomeR\aoutcome\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x12\n" +
 	"\x04body\x18\x03 \x01(\fR\x04body\x12\x14\n" +
-	"\x05error\x18\x04 \x01(\fR\x05error*\\\n" +
+	"\x05error\x18\x04 \x01(\fR\x05error\x12\x18\n" +
+	"\arequest\x18\x05 \x01(\fR\arequest\x12\x0e\n" +
+	"\x02at\x18\x06 \x01(\x03R\x02at\"=\n" +
+	"\x05Nudge\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\fR\x03key\x12\x10\n" +
+	"\x03due\x18\x02 \x01(\x03R\x03due\x12\x10\n" +
+	"\x03rev\x18\x03 \x01(\x04R\x03rev\"/\n" +
+	"\x05Value\x12\x12\n" +
+	"\x04type\x18\x01 \x01(\tR\x04type\x12\x12\n" +
+	"\x04body\x18\x02 \x01(\fR\x04body\"h\n" +
+	"\aDurable\x121\n" +
+	"\amessage\x18\x01 \x01(\v2\x17.gendac.entity.v1.ValueR\amessage\x12\x14\n" +
+	"\x05every\x18\x02 \x01(\x03R\x05every\x12\x14\n" +
+	"\x05trace\x18\x03 \x01(\fR\x05trace\"\xc1\x01\n" +
+	"\aMachine\x12\x14\n" +
+	"\x05state\x18\x01 \x01(\fR\x05state\x125\n" +
+	"\btimeouts\x18\x02 \x03(\v2\x19.gendac.entity.v1.TimeoutR\btimeouts\x125\n" +
+	"\tpostponed\x18\x03 \x03(\v2\x17.gendac.entity.v1.ValueR\tpostponed\x12\x12\n" +
+	"\x04data\x18\x04 \x01(\x06R\x04data\x12\x1e\n" +
+	"\n" +
+	"incomplete\x18\x05 \x01(\bR\n" +
+	"incomplete\"t\n" +
+	"\aTimeout\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\x05R\x04kind\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\fR\x04name\x121\n" +
+	"\acontent\x18\x03 \x01(\v2\x17.gendac.entity.v1.ValueR\acontent\x12\x0e\n" +
+	"\x02at\x18\x04 \x01(\x03R\x02at*\\\n" +
 	"\aOutcome\x12\x14\n" +
 	"\x10OUTCOME_ANSWERED\x10\x00\x12\x10\n" +
 	"\fOUTCOME_AWAY\x10\x01\x12\x15\n" +
@@ -272,19 +644,28 @@ func file_entity_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_entity_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_entity_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_entity_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
 var file_entity_wire_proto_goTypes = []any{
 	(Outcome)(0),    // 0: gendac.entity.v1.Outcome
 	(*Request)(nil), // 1: gendac.entity.v1.Request
 	(*Reply)(nil),   // 2: gendac.entity.v1.Reply
+	(*Nudge)(nil),   // 3: gendac.entity.v1.Nudge
+	(*Value)(nil),   // 4: gendac.entity.v1.Value
+	(*Durable)(nil), // 5: gendac.entity.v1.Durable
+	(*Machine)(nil), // 6: gendac.entity.v1.Machine
+	(*Timeout)(nil), // 7: gendac.entity.v1.Timeout
 }
 var file_entity_wire_proto_depIdxs = []int32{
 	0, // 0: gendac.entity.v1.Reply.outcome:type_name -> gendac.entity.v1.Outcome
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	4, // 1: gendac.entity.v1.Durable.message:type_name -> gendac.entity.v1.Value
+	7, // 2: gendac.entity.v1.Machine.timeouts:type_name -> gendac.entity.v1.Timeout
+	4, // 3: gendac.entity.v1.Machine.postponed:type_name -> gendac.entity.v1.Value
+	4, // 4: gendac.entity.v1.Timeout.content:type_name -> gendac.entity.v1.Value
+	5, // [5:5] is the sub-list for method output_type
+	5, // [5:5] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_entity_wire_proto_init() }
@@ -298,7 +679,7 @@ func file_entity_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_entity_wire_proto_rawDesc), len(file_entity_wire_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   2,
+			NumMessages:   7,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
