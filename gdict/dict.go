@@ -57,6 +57,8 @@ type dictionary struct {
 	reaper ownerReaper
 	ahead  speculativeValues // for updates that this member admits
 
+	combiner combiner
+
 	mu      sync.Mutex // orders new states and watches; never held while waiting
 	log     replica    // what the log has come to; now is its state, for readers
 	changes []change   // room for those of one step
