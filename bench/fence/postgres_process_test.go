@@ -75,6 +75,14 @@ func paused(t *testing.T, s fence.SQL) {
 // socket only.
 func startPostgres(t *testing.T) (source string) {
 	t.Helper()
+	source, _ = startCrashablePostgres(t)
+	return source
+}
+
+// startCrashablePostgres also returns a function that ends the server at once, calls whileDown, and starts the server again. Call it in
+// the goroutine of t.
+func startCrashablePostgres(t *testing.T) (source string, crash func(whileDown func())) {
+	t.Helper()
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/postgres")
 	if err != nil || len(found) == 0 {
 		const missing = "no PostgreSQL in /usr/lib/postgresql; Debian: apt-get install postgresql"
@@ -107,21 +115,34 @@ func startPostgres(t *testing.T) (source string) {
 		t.Fatalf("initdb: %v\n%s", err, out)
 	}
 	var output strings.Builder // read after the end only
-	server := exec.Command(postgres, "-D", data, "-k", dir, "-c", "listen_addresses=", "-F")
-	server.Dir, server.SysProcAttr, server.Stdout, server.Stderr = dir, process, &output, &output
-	if err := server.Start(); err != nil {
-		t.Fatal(err)
+	var server *exec.Cmd
+	source = "host=" + dir + " user=fence dbname=postgres"
+	start := func() {
+		server = exec.Command(postgres, "-D", data, "-k", dir, "-c", "listen_addresses=", "-F")
+		server.Dir, server.SysProcAttr, server.Stdout, server.Stderr = dir, process, &output, &output
+		if err := server.Start(); err != nil {
+			t.Fatal(err)
+		}
+		await(t, source)
+	}
+	stop := func() {
+		if server.Process != nil {
+			_ = server.Process.Signal(syscall.SIGQUIT) // ends at once
+			_ = server.Wait()
+		}
 	}
 	t.Cleanup(func() {
-		_ = server.Process.Signal(syscall.SIGQUIT) // ends at once
-		_ = server.Wait()
+		stop()
 		if t.Failed() {
 			t.Log(output.String())
 		}
 	})
-	source = "host=" + dir + " user=fence dbname=postgres"
-	await(t, source)
-	return source
+	start()
+	return source, func(whileDown func()) {
+		stop()
+		whileDown()
+		start()
+	}
 }
 
 // unprivileged gives dir to a user who may run PostgreSQL.

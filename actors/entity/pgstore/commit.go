@@ -1,0 +1,117 @@
+package pgstore
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gendac/gendac/actors/entity"
+)
+
+// A step is a part of a change beside its record, as gendac_entity_commit_v1 reads it.
+type step struct {
+	Do        string `json:"do"`
+	Group     string `json:"group"`
+	Key       []byte `json:"key"`
+	FromGroup string `json:"fromGroup"`
+	FromKey   []byte `json:"fromKey"`
+	Name      []byte `json:"name"` // or the id of a reply
+	Body      []byte `json:"body"`
+	At        int64  `json:"at"`
+	Ref       int64  `json:"ref"`
+	Again     int64  `json:"again"`
+}
+
+func stepOf(do string, m entity.Message) step {
+	return step{
+		Do: do, Group: m.To.Group, Key: bytesOf(m.To.Key), FromGroup: m.From.Group, FromKey: bytesOf(m.From.Key), Name: bytesOf(m.Name),
+		At: microsOf(m.Due), Ref: numberOf(m.Ref),
+	}
+}
+
+func stepsOf(group string, c entity.Change) []step {
+	steps := []step{}
+	for _, r := range c.Replies {
+		steps = append(steps, step{Do: "remember", Group: group, Key: bytesOf(c.Key), Name: bytesOf(r.ID), Body: bytesOf(r.Value), At: microsOf(r.At)})
+	}
+	for _, done := range c.Done {
+		s := stepOf("erase", done.Message)
+		if !done.Again.IsZero() {
+			s.Do, s.Again = "move", microsOf(done.Again)
+		}
+		steps = append(steps, s)
+	}
+	for _, m := range c.Cancel {
+		steps = append(steps, stepOf("cancel", m))
+	}
+	for _, m := range c.Put {
+		s := stepOf("put", m)
+		s.Body = bytesOf(m.Body)
+		steps = append(steps, s)
+	}
+	return steps
+}
+
+// Commit implements entity.Store.
+func (s *Store) Commit(ctx context.Context, owner entity.Owner, c entity.Change) (version uint64, err error) {
+	steps, err := json.Marshal(stepsOf(owner.Group, c))
+	if err != nil {
+		return 0, harmless(err)
+	}
+	if !c.Write {
+		c.Record.State, c.Record.Machine = nil, nil
+	}
+	err = s.use(ctx, func(conn *sql.Conn) error {
+		return conn.QueryRowContext(ctx, `SELECT gendac_entity_commit_v1($1, $2, $3, $4, $5, $6, $7, $8, $9::text::jsonb)`,
+			owner.Unit, int64(owner.Epoch), owner.Group, bytesOf(c.Key), int64(c.Record.Version), c.Write,
+			bytesOf(c.Record.State), bytesOf(c.Record.Machine), string(steps)).Scan(&version)
+	})
+	switch {
+	case err == nil:
+		return version, nil
+	case errors.Is(err, errNotSent) || isRolledBack(sqlState(err)):
+		return 0, harmless(err)
+	}
+	return 0, fmt.Errorf("pgstore: PostgreSQL has not answered the commit: %w", err)
+}
+
+// Codes of SQLSTATE.
+const (
+	conflict             = "GD001" // raised by the functions of the schema
+	serializationFailure = "40001"
+	completionUnknown    = "40003"
+	deadlock             = "40P01"
+	undefinedFunction    = "42883"
+	limitExceeded        = "54000"
+)
+
+// refusals are the classes of SQLSTATE with which a server refuses a statement. Others, such as a shutdown, may come after its commit.
+var refusals = []string{"22", "23", "25", "28", "3F", "40", "42", "53", "54", "55", "GD"}
+
+func isRolledBack(state string) bool {
+	return len(state) == len(conflict) && state != completionUnknown && slices.Contains(refusals, state[:2])
+}
+
+func sqlState(err error) string {
+	var coded interface{ SQLState() string }
+	if errors.As(err, &coded) {
+		return coded.SQLState()
+	}
+	return ""
+}
+
+// harmless gives the sentinel of entity.Store to an error that has changed no record.
+func harmless(err error) error {
+	switch state := sqlState(err); {
+	case err == nil:
+		return nil
+	case state == conflict:
+		return fmt.Errorf("%w: PostgreSQL: %w", entity.ErrConflict, err)
+	case state == limitExceeded:
+		return fmt.Errorf("%w: PostgreSQL: %w", entity.ErrTooLarge, err)
+	}
+	return fmt.Errorf("%w: PostgreSQL: %w", entity.ErrUnavailable, err)
+}

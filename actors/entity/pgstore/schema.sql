@@ -1,0 +1,142 @@
+DO $schema$ BEGIN
+PERFORM pg_advisory_xact_lock(hashtext('gendac_entity'), 0); -- members start at the same time
+
+-- Versions of records and references of messages. None is used twice.
+CREATE SEQUENCE IF NOT EXISTS gendac_entity_number;
+
+CREATE TABLE IF NOT EXISTS gendac_entity_store (
+    singleton boolean PRIMARY KEY DEFAULT true CHECK (singleton),
+    name text NOT NULL
+);
+INSERT INTO gendac_entity_store (name) VALUES ('postgres/' || md5(random()::text || clock_timestamp()::text)) ON CONFLICT DO NOTHING;
+
+CREATE TABLE IF NOT EXISTS gendac_entity_unit (
+    unit text PRIMARY KEY,
+    epoch bigint NOT NULL
+);
+
+CREATE TABLE IF NOT EXISTS gendac_entity (
+    grp text COLLATE "C",
+    key bytea,
+    state bytea NOT NULL,
+    machine bytea NOT NULL,
+    version bigint NOT NULL,
+    PRIMARY KEY (grp, key)
+);
+
+-- Times are microseconds since 1970.
+CREATE TABLE IF NOT EXISTS gendac_entity_reply (
+    grp text COLLATE "C",
+    key bytea,
+    id bytea,
+    value bytea NOT NULL,
+    at bigint NOT NULL,
+    PRIMARY KEY (grp, key, id)
+);
+CREATE INDEX IF NOT EXISTS gendac_entity_reply_at ON gendac_entity_reply (grp, at);
+
+CREATE TABLE IF NOT EXISTS gendac_entity_message (
+    grp text COLLATE "C",
+    key bytea,
+    due bigint, -- 0: at once
+    ref bigint,
+    from_grp text COLLATE "C" NOT NULL,
+    from_key bytea NOT NULL,
+    name bytea NOT NULL,
+    body bytea NOT NULL,
+    PRIMARY KEY (grp, key, due, ref)
+);
+CREATE INDEX IF NOT EXISTS gendac_entity_message_due ON gendac_entity_message (grp, due, key);
+CREATE UNIQUE INDEX IF NOT EXISTS gendac_entity_message_name ON gendac_entity_message (grp, key, from_grp, from_key, name) WHERE name <> '';
+
+-- Waits for the commits of the unit that are under way, and raises its epoch.
+CREATE OR REPLACE FUNCTION gendac_entity_open_v1(p_unit text, p_epoch bigint) RETURNS text LANGUAGE plpgsql AS $open$
+BEGIN
+    PERFORM pg_advisory_xact_lock('gendac_entity_unit'::regclass::oid::int, hashtext(p_unit));
+    INSERT INTO gendac_entity_unit AS u VALUES (p_unit, p_epoch)
+        ON CONFLICT (unit) DO UPDATE SET epoch = excluded.epoch WHERE u.epoch <= excluded.epoch;
+    IF NOT FOUND THEN
+        RAISE 'a later epoch of % than % has opened the store', p_unit, p_epoch USING ERRCODE = 'GD001';
+    END IF;
+    RETURN (SELECT name FROM gendac_entity_store);
+END $open$;
+
+-- Carries out one change, and returns the version of the record.
+CREATE OR REPLACE FUNCTION gendac_entity_commit_v1(
+    p_unit text, p_epoch bigint, p_grp text, p_key bytea, p_version bigint, p_write boolean, p_state bytea, p_machine bytea, p_steps jsonb
+) RETURNS bigint LANGUAGE plpgsql AS $commit$
+DECLARE
+    v_epoch bigint;
+    v_version bigint := p_version;
+    v_held boolean;
+    s jsonb;
+BEGIN
+    PERFORM pg_advisory_xact_lock_shared('gendac_entity_unit'::regclass::oid::int, hashtext(p_unit));
+    IF current_setting('transaction_isolation') = 'read committed' THEN
+        SELECT epoch INTO v_epoch FROM gendac_entity_unit WHERE unit = p_unit;
+    ELSE -- the snapshot is older than the lock; a row lock fails if the epoch has changed since
+        SELECT epoch INTO v_epoch FROM gendac_entity_unit WHERE unit = p_unit FOR SHARE;
+    END IF;
+    IF v_epoch IS DISTINCT FROM p_epoch THEN
+        RAISE '% has the epoch %, not %', p_unit, v_epoch, p_epoch USING ERRCODE = 'GD001';
+    END IF;
+
+    IF p_write AND p_state || p_machine <> '' THEN
+        v_version := nextval('gendac_entity_number');
+        IF p_version = 0 THEN
+            INSERT INTO gendac_entity VALUES (p_grp, p_key, p_state, p_machine, v_version) ON CONFLICT DO NOTHING;
+        ELSE
+            UPDATE gendac_entity SET state = p_state, machine = p_machine, version = v_version
+                WHERE grp = p_grp AND key = p_key AND version = p_version;
+        END IF;
+        v_held := FOUND;
+    ELSIF p_version = 0 THEN
+        v_held := NOT EXISTS (SELECT FROM gendac_entity WHERE grp = p_grp AND key = p_key);
+    ELSIF p_write THEN
+        v_version := 0;
+        DELETE FROM gendac_entity WHERE grp = p_grp AND key = p_key AND version = p_version;
+        v_held := FOUND;
+    ELSE
+        PERFORM FROM gendac_entity WHERE grp = p_grp AND key = p_key AND version = p_version FOR SHARE;
+        v_held := FOUND;
+    END IF;
+    IF NOT v_held THEN
+        RAISE 'the record no longer has the version %', p_version USING ERRCODE = 'GD001';
+    END IF;
+
+    FOR s IN SELECT jsonb_array_elements(p_steps) LOOP
+        DECLARE
+            v_grp text := s->>'group';
+            v_key bytea := decode(s->>'key', 'base64');
+            v_from_grp text := s->>'fromGroup';
+            v_from_key bytea := decode(s->>'fromKey', 'base64');
+            v_name bytea := decode(s->>'name', 'base64');
+            v_body bytea := decode(s->>'body', 'base64');
+            v_at bigint := s->>'at';
+            v_ref bigint := s->>'ref';
+        BEGIN
+            CASE s->>'do'
+            WHEN 'remember' THEN
+                INSERT INTO gendac_entity_reply VALUES (v_grp, v_key, v_name, v_body, v_at) ON CONFLICT DO NOTHING;
+            WHEN 'erase' THEN
+                DELETE FROM gendac_entity_message WHERE grp = v_grp AND key = v_key AND due = v_at AND ref = v_ref;
+            WHEN 'move' THEN
+                UPDATE gendac_entity_message SET due = (s->>'again')::bigint, ref = nextval('gendac_entity_number')
+                    WHERE grp = v_grp AND key = v_key AND due = v_at AND ref = v_ref;
+            WHEN 'cancel' THEN
+                DELETE FROM gendac_entity_message
+                    WHERE grp = v_grp AND key = v_key AND from_grp = v_from_grp AND from_key = v_from_key AND name = v_name AND name <> '';
+                CONTINUE;
+            WHEN 'put' THEN
+                INSERT INTO gendac_entity_message VALUES (v_grp, v_key, v_at, nextval('gendac_entity_number'), v_from_grp, v_from_key, v_name, v_body)
+                    ON CONFLICT (grp, key, from_grp, from_key, name) WHERE name <> ''
+                    DO UPDATE SET due = excluded.due, ref = excluded.ref, body = excluded.body;
+            END CASE;
+            IF NOT FOUND THEN
+                RAISE 'the step "%" was done before, or its message has changed', s->>'do' USING ERRCODE = 'GD001';
+            END IF;
+        END;
+    END LOOP;
+    RETURN v_version;
+END $commit$;
+END $schema$

@@ -1,0 +1,265 @@
+package entity
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/gdict"
+)
+
+// These keys are a stored format. A message has two: one in the inbox of its receiver, and an empty one in the index of the group.
+//
+//	entity/GROUP/machine/KEY                   Record.Machine
+//	entity/GROUP/inbox/LENGTH/KEY/ID           a message; LENGTH is that of KEY
+//	entity/GROUP/due/DUE/LENGTH/KEY/ID         DUE is in microseconds, as 16 hexadecimal digits
+//
+// The ID of a named message is "n" and a hash of its sender and name. That of another is "u", its DUE, a number that rises, and a hash
+// that makes it unique. The value is DUE as a varint, the sender's group and key and the name, each after its length, and the body.
+const (
+	namedID   = "n"
+	unnamedID = "u"
+	hexDigits = 16
+)
+
+func (p prefix) machine(key string) string { return string(p) + "machine/" + key }
+
+func (p prefix) inbox(key string) string { return string(p) + "inbox/" + sized(key) }
+
+func (p prefix) index() string { return string(p) + "due/" }
+
+func (p prefix) wake(due time.Time, key string) string {
+	return p.index() + hexOf(microsOf(due)) + "/" + sized(key)
+}
+
+func sized(key string) string { return strconv.Itoa(len(key)) + "/" + key + "/" }
+
+// after returns the least key beyond all that begin with a prefix which ends in a slash.
+func after(prefix string) string { return prefix[:len(prefix)-1] + "0" }
+
+func hexOf(n uint64) string { return hex.EncodeToString(binary.BigEndian.AppendUint64(nil, n)) }
+
+// microsOf returns 0 for the zero time only. Times before 1970 are as overdue as that year.
+func microsOf(t time.Time) uint64 {
+	if t.IsZero() {
+		return 0
+	}
+	return uint64(max(1, t.UnixMicro()))
+}
+
+func timeOf(micros uint64) time.Time {
+	if micros == 0 {
+		return time.Time{}
+	}
+	return time.UnixMicro(int64(micros))
+}
+
+func appendTexts(b []byte, texts ...string) []byte {
+	for _, text := range texts {
+		b = append(binary.AppendUvarint(b, uint64(len(text))), text...)
+	}
+	return b
+}
+
+func idOfName(m Message) string {
+	sum := sha256.Sum256(appendTexts(nil, m.From.Group, m.From.Key, m.Name))
+	return namedID + hex.EncodeToString(sum[:16])
+}
+
+func encodeStored(m Message) []byte {
+	return append(appendTexts(binary.AppendUvarint(nil, microsOf(m.Due)), m.From.Group, m.From.Key, m.Name), m.Body...)
+}
+
+// decodeStored reads an entry of an inbox. A damaged one comes back without sender and body, so that it fails as a message and holds up
+// no other key.
+func decodeStored(to Address, id string, e gdict.Entry) Message {
+	m := Message{To: to, Ref: id + "@" + strconv.FormatUint(e.Rev, 10)}
+	micros, n := binary.Uvarint(e.Value)
+	if n <= 0 {
+		return m
+	}
+	m.Due = timeOf(micros)
+	rest := e.Value[n:]
+	var texts [3]string
+	for i := range texts {
+		length, n := binary.Uvarint(rest)
+		if n <= 0 || length > uint64(len(rest)-n) {
+			return m
+		}
+		texts[i], rest = string(rest[n:n+int(length)]), rest[n+int(length):]
+	}
+	m.From, m.Name, m.Body = Address{Group: texts[0], Key: texts[1]}, texts[2], rest
+	return m
+}
+
+func idOfRef(ref string) string {
+	id, _, _ := strings.Cut(ref, "@")
+	return id
+}
+
+// addMessages adds what a change does to messages.
+func (s *dictStore) addMessages(t *dictTxn, owner Owner, c Change) error {
+	for _, done := range c.Done {
+		if err := t.handled(done); err != nil {
+			return err
+		}
+	}
+	for _, m := range c.Cancel {
+		id := idOfName(m)
+		t.unindex(m.To, id)
+		t.ops = append(t.ops, gdict.Erase(prefixOf(m.To.Group).inbox(m.To.Key)+id))
+	}
+	for i, m := range c.Put {
+		if m.Name != "" {
+			id := idOfName(m)
+			t.unindex(m.To, id)
+			t.put(m, id)
+			continue
+		}
+		unique := hash(fmt.Sprint(owner.Unit, " ", owner.Epoch, " ", s.puts.Add(1)))
+		t.put(m, unnamedID+hexOf(microsOf(m.Due))+hexOf(t.nextNumber(m)+uint64(i))+hexOf(unique))
+	}
+	return nil
+}
+
+// nextNumber returns a number above those of the sender's earlier messages that are still in the inbox. Revisions alone would do, but a
+// cluster that is restored from a backup begins them anew.
+func (t *dictTxn) nextNumber(m Message) uint64 {
+	number := t.view.Rev()
+	sameDue := prefixOf(m.To.Group).inbox(m.To.Key) + unnamedID + hexOf(microsOf(m.Due))
+	for last := range t.view.Scan(gdict.Range{Prefix: sameDue, Reverse: true, Limit: 1}) {
+		digits := last.Key[len(sameDue):]
+		if n, err := strconv.ParseUint(digits[:min(len(digits), hexDigits)], 16, 64); err == nil {
+			number = max(number, n+1)
+		}
+	}
+	return number
+}
+
+func (t *dictTxn) handled(h Handled) error {
+	m, keys := h.Message, prefixOf(h.Message.To.Group)
+	id, revision, _ := strings.Cut(m.Ref, "@")
+	rev, err := strconv.ParseUint(revision, 10, 64)
+	if err != nil || rev == 0 {
+		return fmt.Errorf("%w: no message has the reference %q", ErrConflict, m.Ref)
+	}
+	key := keys.inbox(m.To.Key) + id
+	t.conds = append(t.conds, gdict.RevIs(key, rev))
+	t.ops = append(t.ops, gdict.Erase(keys.wake(m.Due, m.To.Key)+id))
+	t.setIndexed(key, id, "")
+	named := strings.HasPrefix(id, namedID)
+	if h.Again.IsZero() || !named {
+		t.ops = append(t.ops, gdict.Erase(key))
+	}
+	if h.Again.IsZero() {
+		return nil
+	}
+	m.Due = h.Again
+	if !named {
+		id = unnamedID + hexOf(microsOf(m.Due)) + id[min(len(id), len(unnamedID)+hexDigits):]
+	}
+	t.put(m, id)
+	return nil
+}
+
+func (t *dictTxn) put(m Message, id string) {
+	keys := prefixOf(m.To.Group)
+	key, wake := keys.inbox(m.To.Key)+id, keys.wake(m.Due, m.To.Key)+id
+	t.ops = append(t.ops, gdict.Store(key, encodeStored(m)), gdict.Store(wake, nil))
+	t.setIndexed(key, id, wake)
+}
+
+func (t *dictTxn) setIndexed(key, id, wake string) {
+	if !strings.HasPrefix(id, namedID) {
+		return
+	}
+	if t.indexed == nil {
+		t.indexed = map[string]string{}
+	}
+	t.indexed[key] = wake
+}
+
+// unindex removes a named message from the index, if there is one.
+func (t *dictTxn) unindex(to Address, id string) {
+	keys := prefixOf(to.Group)
+	key := keys.inbox(to.Key) + id
+	wake, known := t.indexed[key]
+	if !known {
+		stored, has := t.view.Find(key)
+		t.conds = append(t.conds, gdict.RevIs(key, stored.Rev))
+		t.guessed = append(t.guessed, gdict.Entry{Key: key, Rev: stored.Rev})
+		if has {
+			wake = keys.wake(decodeStored(to, id, stored).Due, to.Key) + id
+		}
+	}
+	if wake != "" {
+		t.ops = append(t.ops, gdict.Erase(wake))
+	}
+	t.setIndexed(key, id, "")
+}
+
+// Inbox implements Store. It reads all named messages of the key, and only a page of the others.
+func (s *dictStore) Inbox(_ context.Context, q InboxQuery) ([]Message, error) {
+	view, inbox, until := s.dict.View(), prefixOf(q.To.Group).inbox(q.To.Key), microsOf(q.Until)
+	unnamed := gdict.Range{Prefix: inbox + unnamedID, To: inbox + unnamedID + hexOf(until+1), Limit: q.Limit}
+	if q.After != nil {
+		unnamed.From = max(inbox+unnamedID+hexOf(microsOf(q.After.Due)), inbox+idOfRef(q.After.Ref)+"\x00")
+	}
+	var page []Message
+	for _, r := range []gdict.Range{unnamed, {Prefix: inbox + namedID}} {
+		for e := range view.Scan(r) {
+			if due, _ := binary.Uvarint(e.Value); due > until {
+				continue
+			}
+			if m := decodeStored(q.To, e.Key[len(inbox):], e); q.After == nil || inboxOrder(*q.After, m) < 0 {
+				page = append(page, m)
+			}
+		}
+	}
+	slices.SortFunc(page, inboxOrder)
+	return page[:min(len(page), q.Limit)], nil
+}
+
+func inboxOrder(a, b Message) int {
+	return cmp.Or(cmp.Compare(microsOf(a.Due), microsOf(b.Due)), strings.Compare(idOfRef(a.Ref), idOfRef(b.Ref)))
+}
+
+// Due implements Store. It skips the further messages of a Wake by a new search.
+func (s *dictStore) Due(_ context.Context, q DueQuery) ([]Wake, error) {
+	view, keys := s.dict.View(), prefixOf(q.Group)
+	rest := gdict.Range{Prefix: keys.index(), To: keys.index() + hexOf(microsOf(q.Until)+1), Limit: 1}
+	if q.After != nil {
+		rest.From = after(keys.wake(q.After.Due, q.After.Key))
+	}
+	var page []Wake
+	for found := true; found && len(page) < q.Limit; {
+		found = false
+		for e := range view.Scan(rest) {
+			found = true
+			rest.From = e.Key + "\x00"
+			if wake, ok := parseWake(e.Key[len(rest.Prefix):]); ok {
+				page = append(page, wake)
+				rest.From = max(rest.From, after(keys.wake(wake.Due, wake.Key)))
+			}
+		}
+	}
+	return page, nil
+}
+
+func parseWake(text string) (Wake, bool) {
+	due, text, _ := strings.Cut(text, "/")
+	size, text, _ := strings.Cut(text, "/")
+	micros, err1 := strconv.ParseUint(due, 16, 63)
+	length, err2 := strconv.ParseUint(size, 10, 16)
+	if err1 != nil || err2 != nil || int(length) > len(text) {
+		return Wake{}, false
+	}
+	return Wake{Due: timeOf(micros), Key: text[:length]}, true
+}

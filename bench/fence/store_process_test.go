@@ -1,0 +1,120 @@
+//go:build process && linux
+
+package fence
+
+import (
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"errors"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/pgstore"
+	"github.com/gendac/gendac/actors/entity/storetest"
+)
+
+// newSchema returns a pool whose connections use an empty schema.
+func newSchema(t *testing.T, source string) *sql.DB {
+	t.Helper()
+	name := "s" + strings.ToLower(rand.Text())
+	db, err := sql.Open("pgx", source+" search_path="+name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = db.Close() })
+	db.SetMaxIdleConns(16)
+	if _, err := db.ExecContext(t.Context(), "CREATE SCHEMA "+name); err != nil {
+		t.Fatal(err)
+	}
+	return db
+}
+
+func TestPostgresIsAStoreOfEntities(t *testing.T) {
+	source, crash := startCrashablePostgres(t)
+	for name, options := range map[string]string{"read committed": "", "serializable": " default_transaction_isolation=serializable"} {
+		t.Run(name, func(t *testing.T) {
+			storetest.Test(t, func(t *testing.T) entity.Store { return pgstore.New(newSchema(t, source+options)) })
+		})
+	}
+	t.Run("members create the tables at once", func(t *testing.T) { openAtOnce(t, source) })
+	t.Run("Open waits for a commit under way", func(t *testing.T) { openWaits(t, newSchema(t, source)) })
+
+	store, owner, ann := pgstore.New(newSchema(t, source)), entity.Owner{Group: "g", Unit: "g", Epoch: 1}, entity.Address{Group: "g", Key: "ann"}
+	_, opened := store.Open(t.Context(), owner)
+	version, err := store.Commit(t.Context(), owner, entity.Change{Key: ann.Key, Write: true, Record: entity.Record{State: []byte("1")}})
+	if err := errors.Join(opened, err); err != nil {
+		t.Fatal(err)
+	}
+	crash(func() {
+		if _, err := store.Load(t.Context(), ann); !errors.Is(err, entity.ErrUnavailable) {
+			t.Errorf("a read while the server is down: %v", err)
+		}
+		_, err := store.Commit(t.Context(), owner, entity.Change{Key: ann.Key, Write: true, Record: entity.Record{Version: version}})
+		if !errors.Is(err, entity.ErrUnavailable) {
+			t.Errorf("a commit while the server is down: %v", err)
+		}
+	})
+	if r, err := store.Load(t.Context(), ann); err != nil || r.Version != version {
+		t.Errorf("after the crash: %+v, %v", r, err)
+	}
+}
+
+func openAtOnce(t *testing.T, source string) {
+	db := newSchema(t, source)
+	var (
+		all   sync.WaitGroup
+		names [6]string
+	)
+	for i := range names {
+		all.Go(func() {
+			var err error
+			if names[i], err = pgstore.New(db).Open(t.Context(), entity.Owner{Group: "g", Unit: "g", Epoch: 1}); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	all.Wait()
+	other, err := pgstore.New(newSchema(t, source)).Open(t.Context(), entity.Owner{Group: "g", Unit: "g", Epoch: 1})
+	for _, name := range names {
+		if name != names[0] || name == other || err != nil {
+			t.Fatalf("one store is called %q, another %q, %v", names, other, err)
+		}
+	}
+}
+
+// openWaits holds a commit up after it has checked its epoch. The successor must not get in before it.
+func openWaits(t *testing.T, db *sql.DB) {
+	store, former, successor := pgstore.New(db), entity.Owner{Group: "g", Unit: "g", Epoch: 1}, entity.Owner{Group: "g", Unit: "g", Epoch: 2}
+	if _, err := store.Open(t.Context(), former); err != nil {
+		t.Fatal(err)
+	}
+	obstacle, err := db.BeginTx(t.Context(), nil)
+	if err == nil {
+		_, err = obstacle.ExecContext(t.Context(), "LOCK gendac_entity")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	committed := make(chan error)
+	go func() {
+		_, err := store.Commit(t.Context(), former, entity.Change{Key: "ann", Write: true, Record: entity.Record{State: []byte("1")}})
+		committed <- err
+	}()
+	for waiting := 0; waiting == 0; time.Sleep(time.Millisecond) {
+		if err := db.QueryRowContext(t.Context(), "SELECT count(*) FROM pg_locks WHERE NOT granted").Scan(&waiting); err != nil {
+			t.Fatal(err)
+		}
+	}
+	soon, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+	defer cancel()
+	if _, err := store.Open(soon, successor); !errors.Is(err, entity.ErrUnavailable) {
+		t.Errorf("the successor opens before the commit has ended: %v", err)
+	}
+	if err := errors.Join(obstacle.Rollback(), <-committed); err != nil {
+		t.Error(err)
+	}
+}
