@@ -73,6 +73,9 @@ func Restore(ctx context.Context, cfg RestoreConfig) (Restored, error) {
 	if err != nil {
 		return Restored{}, err
 	}
+	if err := checkNoStateBelow(cfg.DataDir, from.Cluster, cfg.Name); err != nil {
+		return Restored{}, err
+	}
 	done, err := restore.Job{
 		From: from, Member: cfg.Name, Dir: cfg.DataDir, Spec: cfg.Spec, Expect: cfg.Expect, EpochsAbove: cfg.EpochsAbove,
 		Now: time.Now(), Progress: cfg.Progress, GroupDir: pathName, SpecFile: keptName,

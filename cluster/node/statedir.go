@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/gendac/gendac/behaviours/genleader/disk"
 )
 
 // ErrNoStateDir means that nothing says where this member's state may be kept.
@@ -15,7 +17,44 @@ var ErrNoStateDir = errors.New("node: no directory for the state: STATE_DIRECTOR
 // first directory of systemd's STATE_DIRECTORY, else gendac/CLUSTER/MEMBER below XDG_STATE_HOME, else below
 // ~/.local/state. Two members never have the same one. It makes no directory. It fails with ErrNoStateDir if none of the
 // three is set, and with *Error if STATE_DIRECTORY is no absolute path.
+//
+// If that directory has no state, and one of the two above it has this member's, StateDir returns that one. So a restore into
+// /var/lib/gendac is found.
 func StateDir(cluster, member string) (string, error) {
+	usual, err := usualStateDir(cluster, member)
+	if err != nil {
+		return "", err
+	}
+	if _, err := os.Stat(filepath.Join(usual, pathName(clusterGroup))); err == nil {
+		return usual, nil // also if it is damaged or foreign: opening it says so
+	}
+	parent := filepath.Dir(usual)
+	for _, dir := range []string{parent, filepath.Dir(parent)} {
+		if holdsState(dir, cluster, member) {
+			return dir, nil
+		}
+	}
+	return usual, nil
+}
+
+// holdsState says whether dir is a data directory of this member.
+func holdsState(dir, cluster, member string) bool {
+	owner, err := disk.OwnerOf(filepath.Join(dir, pathName(clusterGroup)))
+	return err == nil && owner.Cluster == cluster && owner.Member == member
+}
+
+// checkNoStateBelow refuses a directory above the one that has the member's state. The member would start on that state, and not on
+// what is restored.
+func checkNoStateBelow(dir, cluster, member string) error {
+	for _, below := range []string{filepath.Join(dir, pathName(cluster), pathName(member)), filepath.Join(dir, pathName(member))} {
+		if _, err := os.Stat(filepath.Join(below, pathName(clusterGroup))); err == nil {
+			return &Error{"DataDir", dir, "the member keeps its state in " + below + ", and would not find the restore: give that directory"}
+		}
+	}
+	return nil
+}
+
+func usualStateDir(cluster, member string) (string, error) {
 	below := filepath.Join(pathName(cluster), pathName(member))
 	if first, _, _ := strings.Cut(os.Getenv("STATE_DIRECTORY"), ":"); first != "" {
 		if !filepath.IsAbs(first) {

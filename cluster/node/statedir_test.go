@@ -64,3 +64,33 @@ func TestAMemberThatCannotKeepItsStateSaysWhatToDo(t *testing.T) {
 		t.Errorf("both: %v", err)
 	}
 }
+
+func TestARestoreAboveTheUsualDirectoryIsFoundOrRefused(t *testing.T) {
+	for _, above := range []string{".", "shop"} {
+		root := t.TempDir()
+		t.Setenv("STATE_DIRECTORY", root)
+		given, usual := filepath.Join(root, above), filepath.Join(root, "shop", "a1")
+		restore := func(dir string) error {
+			_, err := Restore(t.Context(), RestoreConfig{From: "../internal/archive/testdata/format-1.backup", Name: "a1", DataDir: dir, EpochsAbove: 1})
+			return err
+		}
+		if err := restore(given); err != nil {
+			t.Fatal(err)
+		}
+		if dir, err := StateDir("shop", "a1"); dir != given {
+			t.Errorf("a1 would start in %s (%v), and the restore is in %s", dir, err, given)
+		}
+		if dir, _ := StateDir("shop", "b1"); dir != filepath.Join(root, "shop", "b1") {
+			t.Errorf("b1 would start in %s", dir)
+		}
+		if err := restore(usual); err != nil {
+			t.Fatal(err)
+		}
+		if dir, _ := StateDir("shop", "a1"); dir != usual {
+			t.Errorf("a1 would start in %s, and the latest restore is in %s", dir, usual)
+		}
+		if err := restore(given); err == nil || !strings.Contains(err.Error(), usual) {
+			t.Errorf("a restore above the state: %v", err)
+		}
+	}
+}
