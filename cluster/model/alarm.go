@@ -42,6 +42,7 @@ const (
 	AlarmMemberOutdated   = "member-outdated"
 	AlarmDictionaryFull   = "dictionary-full"
 	AlarmCertificate      = "certificate"
+	AlarmPaused           = "paused"
 )
 
 // The names of the doctor's findings.
@@ -102,6 +103,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmMemberOutdated, Severity: Critical},
 	{Name: AlarmDictionaryFull, Severity: Warning},
 	{Name: AlarmCertificate, Severity: Warning},
+	{Name: AlarmPaused, Severity: Notice, Remedy: "when the reason is over: gendac resume"},
 
 	{Name: AlarmNoLeader, Severity: Critical},
 	{Name: AlarmThinMajority, Severity: Warning},

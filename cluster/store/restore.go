@@ -15,7 +15,8 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-const restorer = "gendac restore"
+// Restorer is the author of what a restore adds: its pause, and a new version of the specification.
+const Restorer = "gendac restore"
 
 // Restore turns the cluster's records of a backup into those that a restored cluster starts with. It drops what processes reported except failed stops, ends
 // moves under way, and pauses the cluster so that each unit may start only where it was active. If s is not nil, it becomes the next
@@ -39,7 +40,7 @@ func Restore(records map[string][]byte, s *spec.Spec, why string, now time.Time)
 		if err != nil {
 			return nil, 0, err
 		}
-		for _, r := range next.Next(c.Specification, restorer, why, now) {
+		for _, r := range next.Next(c.Specification, Restorer, why, now) {
 			records[r.Key] = []byte(r.Value)
 		}
 	}
@@ -80,7 +81,7 @@ func restoreWishes(records map[string][]byte, wishes []Wish, why string, now tim
 	if err != nil {
 		return fmt.Errorf("store: %s is not readable: %w", wishCounter, err)
 	}
-	pause := model.Wish{ID: last + 1, What: model.Pause, By: restorer, Why: why, At: now.Round(0).UTC(), State: model.Done}
+	pause := model.Wish{ID: last + 1, What: model.Pause, By: Restorer, Why: why, At: now.Round(0).UTC(), State: model.Done}
 	records[wishCounter], records[wishKey(pause.ID)] = strconv.AppendUint(nil, pause.ID, 10), []byte(encode(pause))
 	return nil
 }

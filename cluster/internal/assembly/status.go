@@ -70,6 +70,7 @@ func (n *Member) knowledge(units ...spec.Unit) knowledge {
 	}
 	k.records, k.here, k.specification = n.records.View(names...), n.here.Reports(), n.Specification()
 	k.listed = n.Specification().Spec.Members
+	k.wishes = n.records.Wishes()
 	k.alarmed, k.changed = n.events.Alarms(), n.events.Members()
 	k.view, k.problemSince, k.leased = n.group.View(), n.onsets.group.since(), n.leaseLeft() > 0
 	return k

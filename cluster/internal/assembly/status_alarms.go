@@ -37,10 +37,11 @@ func (k knowledge) alarms() []admin.Alarm {
 	}
 	if age := k.now.Sub(k.view.Bootstrapped); !k.view.Bootstrapped.IsZero() && age < bootstrapTold && age > -bootstrapTold {
 		alarms = append(alarms, admin.Alarm{
-			Severity: admin.Notice, Since: k.view.Bootstrapped, Remedy: "nothing, if the cluster is new or was restored; else stop it, and restore the last backup: gendac restore FILE",
-			Text: fmt.Sprintf("bootstrap: the cluster began at %s, empty or from a restore; epochs are above all former ones", k.view.Bootstrapped.Format(time.RFC3339)),
+			Severity: admin.Notice, Since: k.view.Bootstrapped, Remedy: "nothing, if that was meant; else stop the cluster, and restore the last backup: gendac restore FILE",
+			Text: fmt.Sprintf("bootstrap: the cluster began at %s, %s; epochs are above all former ones", k.view.Bootstrapped.Format(time.RFC3339), originOf(k.wishes)),
 		})
 	}
+	alarms = append(alarms, pauseNotices(k.wishes)...)
 	alarms = append(alarms, k.stallAlarms()...)
 	alarms = append(alarms, k.oddities()...)
 	for _, a := range k.records.Membership.Alarms {

@@ -29,6 +29,7 @@ type knowledge struct {
 	leased        bool
 	asOf          time.Time // everything that was written before is among what follows
 	records       store.View
+	wishes        []store.Wish
 	here          []*model.Report
 	problemSince  time.Time                 // of the view
 	alarmed       map[model.Alarm]time.Time // since when alarms last, if this member has seen them begin
