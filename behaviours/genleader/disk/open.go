@@ -41,7 +41,11 @@ func (s *Store) open(owner Owner, id uint64) error {
 	if err != nil {
 		return err
 	}
-	if s.file, err = os.OpenFile(s.segmentPath(s.segments[len(s.segments)-1].number), os.O_WRONLY, 0); err != nil || !unreset {
+	if s.file, err = s.openFile(s.segmentPath(s.segments[len(s.segments)-1].number), os.O_WRONLY, 0); err != nil {
+		return err
+	}
+	// A killed process can leave its last batch, or a file's new name, in the page cache only. The member is about to act on both.
+	if err := firstOf(syncData(s.file), syncDir(s.dir)); err != nil || !unreset {
 		return err
 	}
 	s.encoder.begin()
