@@ -3,6 +3,7 @@ package genleader
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 )
@@ -38,21 +39,27 @@ func (w *world) mustRemain(released *host) {
 	if leader == nil || leader.view.Term < w.latest || leader.core.rounds.governs.underway {
 		return // it is being changed again, and nobody can tell whether that is the electorate meant
 	}
+	if slices.Contains(leader.core.members.conf.GetVoters(), released.core.id) {
+		w.unsafe = append(w.unsafe, fmt.Sprintf("%v is released and votes", released.self))
+	}
+	changed := leader.core.members.changed
+	if !slices.Equal(leader.view.Voters, released.view.Voters) { // the leader has made the next change while the release was on its way
+		changed = min(changed, released.core.members.changed)
+	}
 	have := 0
 	for _, id := range leader.core.members.conf.GetVoters() {
-		h := w.hosts[leader.core.members.names[id]]
-		if h.core.id == id && !h.gone && h.core.store.logEnd >= leader.core.members.changed {
+		if h := w.hosts[leader.core.members.names[id]]; h.core.id == id && !h.gone && h.core.store.logEnd >= changed {
 			have++
-		}
-		if h == released {
-			w.unsafe = append(w.unsafe, fmt.Sprintf("%v is released and votes", h.self))
 		}
 	}
 	if 2*have <= len(leader.core.members.conf.GetVoters()) {
 		w.unsafe = append(w.unsafe, fmt.Sprintf("%s: %v is released, and %d of %v have entry %d", sinceStart(w.now), released.self, have,
-			leader.view.Voters, leader.core.members.changed))
+			leader.view.Voters, changed))
 	}
 }
+
+// In this run a release arrives after the leader has taken the next member's vote.
+func TestAReleaseIsJudgedByItsOwnChange(t *testing.T) { orderlyLeaves(t, 335) }
 
 func orderlyLeaves(t *testing.T, seed uint64) (left, held int) {
 	t.Helper()

@@ -37,6 +37,19 @@ func TestAGrantIsNotSentToALaterProcess(t *testing.T) { changingCandidates(t, 36
 // In this run a learner that is no candidate by its own list is told to leave, while its promotion is in the log and nobody leads.
 func TestALearnerStaysWhileItsPromotionIsPending(t *testing.T) { changingCandidates(t, 499) }
 
+// In this run a learner could be killed less than a millisecond before it becomes one of two voters in memory.
+func TestAMemberThatIsAboutToBeNeededIsNoVictim(t *testing.T) { changingCandidates(t, 1129) }
+
+// mayBecomeOneOfTwo says whether the leader could give the victim one of two votes before it hears of its death. No group in memory
+// survives the loss of one of two voters, whether that comes just before the change or just after it.
+func (w *world) mayBecomeOneOfTwo(victim string, list []string) bool {
+	leader := w.leader()
+	if w.durable || leader == nil || len(leader.view.Voters) > 2 {
+		return false
+	}
+	return slices.Contains(list, victim)
+}
+
 func changingCandidates(t *testing.T, seed uint64) {
 	t.Helper()
 	w := newWorld(seed, "a1", "b1", "c1", "d1", "e1", "f1")
@@ -56,7 +69,7 @@ func changingCandidates(t *testing.T, seed uint64) {
 				w.after(time.Duration(w.random(600))*time.Millisecond, func() { w.nominate(name, list) })
 			}
 		case 2:
-			if victim := w.names[w.random(len(w.names))]; w.mayLose(victim) && !w.changing() {
+			if victim := w.names[w.random(len(w.names))]; w.mayLose(victim) && !w.changing() && !w.mayBecomeOneOfTwo(victim, list) {
 				w.kill(victim)
 			}
 		case 3:
