@@ -98,6 +98,13 @@ func loadOverview(ctx context.Context, v *visit) (any, error) {
 	case all.Units == 1 && len(o.Rows) == 1 && o.Rows[0].Phase == model.Running.String() && all.Status.Leader != "":
 		o.Verdict = o.Rows[0].Name + " is active on " + o.Rows[0].Active
 	}
+	if !o.Filtered && v.Q("after") == "" {
+		troubled, err := v.troubledUnits(ctx, all)
+		if err != nil {
+			return nil, err
+		}
+		o.Rows = troubledFirst(troubled, o.Rows)
+	}
 	history, err := v.Client.Controls().History(ctx)
 	if err != nil {
 		return nil, err
@@ -167,6 +174,8 @@ func verdict(o admin.Overview) (tone, text string) {
 		return slices.ContainsFunc(o.Alarms, func(a admin.Alarm) bool { return a.Severity == severity })
 	}
 	switch {
+	case o.Status.Leader == "" && o.Status.Lease <= 0:
+		return "bad", "No leader: nothing runs on " + o.Status.Member
 	case o.Status.Leader == "":
 		return "bad", "No leader"
 	case has(admin.Critical):

@@ -119,7 +119,7 @@ func (v *visit) Part(name string) (template.HTML, error) {
 	}
 	var b bytes.Buffer
 	err := t.Execute(&b, v)
-	return template.HTML(b.String()), err
+	return template.HTML(bidiSpelled.Replace(b.String())), err
 }
 
 // New returns the page of the cluster of that name, for admin.WithUI.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/page/relay"
 	"github.com/gendac/gendac/cluster/porttest"
@@ -253,6 +254,7 @@ func TestThePageAnswersWithoutALeader(t *testing.T) {
 	until("2 of 2 voters up")
 	must(0, twin.Stop(t.Context(), node.Force()))
 	until("No leader")
+	b.awaits("overview", "nothing runs on solo")
 	b.asks("plan?down=solo", "", 200, "Nobody can tell")
 	all()
 }
@@ -266,4 +268,19 @@ func TestOpenPagesLeaveTheAPIItsStreams(t *testing.T) {
 	}
 	b.asks("history?live=1", "", 503, "close one")
 	b.asks("dictionary", "", 200, "No key")
+}
+
+func TestUnitsInTroubleComeFirstAndTextCannotTurnALine(t *testing.T) {
+	s := start(t)
+	next := must(spec.Parse([]byte(s.spec + "  - {name: many, copies: 80, run: [till]}\n")))
+	must(s.owner.Specifications().Apply(t.Context(), next, admin.ApplyOptions{}))
+	b := visit(t, s.owner)
+	b.awaits("overview", "81 of 81 units running")
+	must(s.owner.Controls().Ask(t.Context(), model.Wish{What: model.Halt, Unit: model.Unit{Group: "many", Copy: "77"}, Why: "new \u202ediks"}))
+	b.awaits("overview", "80 of 81 units running")
+	text := b.asks("overview", "", 200, `new \u202ediks`)
+	_, table, _ := strings.Cut(text, "<h2>Units</h2>")
+	if halted := strings.Index(table, ">many/77<"); halted < 0 || halted > strings.Index(table, ">front<") || strings.ContainsRune(text, '\u202e') {
+		t.Error(text)
+	}
 }
