@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"go.opentelemetry.io/otel"
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/exporters/otlp/otlpmetric/otlpmetrichttp"
 	"go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracehttp"
@@ -63,7 +64,9 @@ func Start(cfg Config) (*Exporter, error) {
 	sender, err := resource.New(context.Background(), resource.WithAttributes(
 		attribute.String("service.name", "gendac"), attribute.String("service.namespace", cfg.Cluster), attribute.String("service.instance.id", cfg.Member),
 	), resource.WithFromEnv())
-	if err != nil {
+	if errors.Is(err, resource.ErrPartialResource) { // such as a trailing comma: the other attributes are there
+		otel.Handle(fmt.Errorf("export: OTEL_RESOURCE_ATTRIBUTES: %w", err))
+	} else if err != nil {
 		return nil, fmt.Errorf("export: OTEL_RESOURCE_ATTRIBUTES: %w", err)
 	}
 	e := &Exporter{}

@@ -173,3 +173,9 @@ func BenchmarkWrite(b *testing.B) {
 		})
 	}
 }
+
+func TestAStrayCommaInTheAttributesStopsNoMember(t *testing.T) {
+	t.Setenv("OTEL_RESOURCE_ATTRIBUTES", "a=b,")
+	_, e := solo(t, "127.0.0.1:0", 1, false)
+	shows(t, e, `gendac_leader{cluster="c",member="a1"} 1`)
+}
