@@ -104,6 +104,9 @@ func TestInitAddsAndRenewsWithoutTouchingTheRest(t *testing.T) {
 		if strings.HasSuffix(path, "cluster.yaml") {
 			want = strings.Replace(was, tail, "    w1: {addr: \"a1:7100\", witness: true}\n"+tail, 1)
 		}
+		if strings.HasSuffix(path, "ann/ask") {
+			want = strings.Replace(was, "https://beta:7400", "https://beta:7400 https://a1:7400", 1)
+		}
 		if renewed := strings.HasSuffix(path, "ann/cert.pem") || strings.HasSuffix(path, "ann/key.pem"); renewed == (after[path] == want) {
 			t.Errorf("%s:\n%s", path, after[path])
 		}
@@ -115,6 +118,27 @@ func TestInitAddsAndRenewsWithoutTouchingTheRest(t *testing.T) {
 		}
 		if got := append(keyring.Members(pair.Leaf), keyring.Access(pair.Leaf)...); !slices.Equal(got, want) {
 			t.Errorf("%s is valid for %q, want %q", folder, got, want)
+		}
+	}
+}
+
+func TestARenewalFollowsANewAddress(t *testing.T) {
+	t.Chdir(t.TempDir())
+	mustInit(t, "shop", "--member", "a1=old-host,b1=beta", "--operator", "ann")
+	moved := strings.Replace(readPage(t, "shop/cluster.yaml"), "old-host", "new-host", 1)
+	if err := os.WriteFile("shop/cluster.yaml", []byte(moved), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	mustInit(t, "shop", "--renew", "a1")
+	files := filesBelow(t, "shop")
+	for path, text := range files {
+		if strings.Contains(text, "old-host") {
+			t.Errorf("%s has the old address", path)
+		}
+	}
+	for _, path := range []string{"members/a1/gendac.env", "members/a1/run", "operators/ann/ask"} {
+		if !strings.Contains(files["shop/"+path], "new-host:7400") {
+			t.Errorf("%s lacks the new address", path)
 		}
 	}
 }

@@ -22,6 +22,8 @@ import (
 // adminPortOffset is how far a member's admin port is above the port of its links: 7400 for 7100.
 const adminPortOffset = 300
 
+const settingsFile = "gendac.env"
+
 //go:embed templates
 var templates embed.FS
 
@@ -41,7 +43,7 @@ func adminAddr(addr string) string {
 	return net.JoinHostPort(host, strconv.Itoa(port+adminPortOffset))
 }
 
-// member makes a member's folder. In a folder that exists it only updates the specification.
+// member makes a member's folder. In a folder that exists it updates the specification, and the scripts if they are outdated or renewed.
 func (p *Plan) member(r Request, ca *authority, name string, specification []byte) error {
 	if !validName.MatchString(name) {
 		return errName
@@ -52,8 +54,40 @@ func (p *Plan) member(r Request, ca *authority, name string, specification []byt
 			p.add(folder, SpecFile, specification, 0o600)
 			p.note(folder, "%s updated", SpecFile)
 		}
+		settings, _ := os.ReadFile(filepath.Join(p.dir, folder, settingsFile))
+		lacksGuard := p.guardFlag(name) != "" && !bytes.Contains(settings, []byte(" --guard "))
+		if lacksGuard {
+			p.note(folder, "prepared for a vip: run ./install there again")
+		}
+		if lacksGuard || slices.Contains(r.Renew, name) {
+			return p.memberScripts(name)
+		}
 		return nil
 	}
+	for other := range p.Spec.Members {
+		if cert, err := p.certificate(filepath.Join(membersDir, other)); err == nil && slices.Contains(cert.DNSNames, name) {
+			return fmt.Errorf("the certificate of %s has this name for its host: choose another name", other)
+		}
+	}
+	p.add(folder, SpecFile, specification, 0o600)
+	if err := p.memberScripts(name); err != nil {
+		return err
+	}
+	return p.issueMember(r, ca, name)
+}
+
+// guardFlag names the privileged copy of the program that install makes, if the member may have to hold a vip.
+func (p *Plan) guardFlag(name string) string {
+	for _, a := range p.Spec.Applications {
+		if a.VIP != nil && !p.Spec.Members[name].Witness {
+			return " --guard /usr/libexec/gendac-guard"
+		}
+	}
+	return ""
+}
+
+// memberScripts adds the files that start a member. They have its address.
+func (p *Plan) memberScripts(name string) error {
 	m := p.Spec.Members[name]
 	host, _, err := splitAddr(m.Addr)
 	if err != nil {
@@ -68,9 +102,6 @@ func (p *Plan) member(r Request, ca *authority, name string, specification []byt
 		flags += " --admin-also " + api
 	}
 	for other, o := range p.Spec.Members {
-		if cert, err := p.certificate(filepath.Join(membersDir, other)); err == nil && slices.Contains(cert.DNSNames, name) {
-			return fmt.Errorf("the certificate of %s has this name for its host: choose another name", other)
-		}
 		if api != "" && o.Addr == api {
 			return fmt.Errorf("its admin API would listen at %s, the address of %s: choose another port", api, other)
 		}
@@ -78,11 +109,10 @@ func (p *Plan) member(r Request, ca *authority, name string, specification []byt
 			socket = " --admin unix:admin.sock" // a machine has only one default socket
 		}
 	}
-	p.add(folder, SpecFile, specification, 0o600)
-	values := []string{"@NAME@", name, "@FLAGS@", flags, "@SOCKET@", socket}
+	folder := filepath.Join(membersDir, name)
+	values := []string{"@NAME@", name, "@FLAGS@", flags, "@SOCKET@", socket, "@GUARD@", p.guardFlag(name)}
 	return errors.Join(
-		p.render(folder, "gendac.env", 0o600, values...), p.render(folder, "install", 0o700, values...), p.render(folder, "run", 0o700, values...),
-		p.issueMember(r, ca, name),
+		p.render(folder, settingsFile, 0o600, values...), p.render(folder, "install", 0o700, values...), p.render(folder, "run", 0o700, values...),
 	)
 }
 
@@ -109,17 +139,36 @@ func (p *Plan) operator(r Request, ca *authority, name string) error {
 	if p.has(folder, certFile) {
 		return fmt.Errorf("exists already; --renew %s issues a new certificate", name)
 	}
-	var first string
+	access := r.Operators[name].String()
+	return errors.Join(p.askScript(name, access), p.issue(r, ca, folder, operatorTemplate(&url.URL{Scheme: accessScheme, Opaque: access})))
+}
+
+const accessScheme = "gendac-access"
+
+// askScript adds an operator's script, with the addresses of all members.
+func (p *Plan) askScript(name, access string) error {
+	var members []string
 	for _, member := range slices.Sorted(maps.Keys(p.Spec.Members)) {
-		if api := adminAddr(p.Spec.Members[member].Addr); api != "" && first == "" {
-			first = admin.TLSPrefix + api
+		if api := adminAddr(p.Spec.Members[member].Addr); api != "" {
+			members = append(members, admin.TLSPrefix+api)
 		}
 	}
-	access := r.Operators[name].String()
-	return errors.Join(
-		p.render(folder, "ask", 0o700, "@NAME@", name, "@ACCESS@", access, "@ADMIN@", first),
-		p.issue(r, ca, folder, operatorTemplate(&url.URL{Scheme: "gendac-access", Opaque: access})),
-	)
+	return p.render(filepath.Join(operatorsDir, name), "ask", 0o700, "@NAME@", name, "@ACCESS@", access, "@ADMIN@", strings.Join(members, " "))
+}
+
+// updateAskScripts writes the script of each existing operator again, because a member was added or may have a new address.
+func (p *Plan) updateAskScripts() error {
+	folders, _ := os.ReadDir(filepath.Join(p.dir, operatorsDir)) // there may be none
+	for _, folder := range folders {
+		cert, err := p.certificate(filepath.Join(operatorsDir, folder.Name()))
+		if err != nil || len(cert.URIs) != 1 || !validName.MatchString(folder.Name()) {
+			continue // not made by init
+		}
+		if err := p.askScript(folder.Name(), cert.URIs[0].Opaque); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func operatorTemplate(access ...*url.URL) *x509.Certificate {

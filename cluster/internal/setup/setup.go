@@ -97,7 +97,10 @@ func Prepare(r Request) (*Plan, error) {
 			return nil, fmt.Errorf("--renew %q: %w", name, err)
 		}
 	}
-	return p, nil
+	if len(r.Members)+len(r.Renew) == 0 {
+		return p, nil
+	}
+	return p, p.updateAskScripts()
 }
 
 func (p *Plan) has(path ...string) bool {
