@@ -54,6 +54,10 @@ func (s *site) startBehindHAProxy(t *testing.T, ca *keyringtest.Authority, name,
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 		_, _ = io.WriteString(w, name)
+		if r.URL.Path == "/stream" {
+			_ = http.NewResponseController(w).Flush()
+			<-r.Context().Done()
+		}
 	}))
 	t.Cleanup(service.Close)
 	written, at := host+":8080", service.Listener.Addr().String()
@@ -151,8 +155,23 @@ func TestHAProxyFollowsTheActive(t *testing.T) {
 	follows("pause", "b1")
 	s.signal(t, "a1", syscall.SIGCONT)
 	s.await(t, "w1", "a1 standing by", pair("b1", "a1", "failover(a1)"))
+	streams := map[string]io.ReadCloser{}
+	for name, front := range fronts {
+		settles(t, front, "b1")
+		resp, err := (&http.Client{Timeout: 25 * time.Second}).Get("http://" + front + "/stream") // less than HAProxy's own timeout
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer resp.Body.Close()
+		streams[name] = resp.Body
+	}
 	s.switchOver(t, "pair")
 	follows("switchover", "a1")
+	for name, stream := range streams {
+		if got, err := io.ReadAll(stream); string(got) != "b1" || os.IsTimeout(err) {
+			t.Errorf("%s: a connection to the former active read %q, and ended with %v", name, got, err)
+		}
+	}
 	s.await(t, "w1", "b1 standing by", pair("a1", "b1", "takeover(b1)"))
 	s.signal(t, "a1", syscall.SIGKILL)
 	follows("kill", "b1")
