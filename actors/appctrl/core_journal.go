@@ -8,8 +8,8 @@ import (
 	"github.com/gendac/gendac/behaviours/lease"
 )
 
-// journalSize is how many of its latest steps a controller remembers.
-const journalSize = 8
+// journalSize is how many of its latest steps a controller remembers. A crash loop with the default number of restarts fits.
+const journalSize = 32
 
 // A journal is the latest steps of one controller: what it was told, and what came of that. What led to the first of them is kept
 // as a state, so that all of them can be taken again.

@@ -94,7 +94,7 @@
 //
 // # The journal
 //
-// A controller remembers its latest eight steps: what it was told, when, and what came of that. Journal reads them, and Replay takes
+// A controller remembers its latest 32 steps: what it was told, when, and what came of that. Journal reads them, and Replay takes
 // the same steps again. The texts of errors are kept, and the bytes of a handover are not.
 //
 // # Not promised

@@ -45,7 +45,7 @@ type copied struct {
 	start state
 }
 
-// Journal returns the latest steps of the controller with that PID, the first one first. There are at most eight.
+// Journal returns the latest steps of the controller with that PID, the first one first. There are at most 32.
 func Journal(ctx context.Context, system *actor.ActorSystem, controller *actor.PID) ([]Entry, error) {
 	j, err := process.Call[copied](ctx, system, controller, readJournal{})
 	if err != nil {

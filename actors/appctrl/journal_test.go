@@ -125,3 +125,17 @@ func TestAHandoverIsNotKept(t *testing.T) {
 		}
 	}
 }
+
+func TestAJournalHoldsACrashLoop(t *testing.T) {
+	r := newRecorded()
+	r.state = newState("pair/switch", &Limits{StartTimeout: time.Second, MaxRestarts: 3, Within: time.Minute}, "")
+	r.step(Goal{Want: Active, Epoch: 1, Term: 1})
+	for range 4 {
+		r.step(started{Gen: r.state.Gen})
+		r.step(broke{Gen: r.state.Gen, Reason: "no disk"})
+		r.step(stopped{Gen: r.state.Gen})
+	}
+	if _, kept := r.journal.notes[0].event.(Goal); !kept || r.state.Phase != Failed {
+		t.Errorf("the controller is %v, and its journal begins with %v", r.state.Phase, r.journal.notes[0].event)
+	}
+}

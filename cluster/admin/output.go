@@ -2,8 +2,10 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/types/known/durationpb"
@@ -25,8 +27,10 @@ const (
 )
 
 // Output yields what the processes of a unit have written lately where it is active, at most so many lines; zero: all that is kept. With follow
-// it goes on with new ones until ctx ends, and with the unit to its next member: there it leaves out what is older than the last line. It ends
-// with an error if the unit is active nowhere, or nobody answers.
+// it goes on with new ones until ctx ends, and with the unit to its next member: there it leaves out what is older than the last line.
+//
+// If the unit is active nowhere, as after a crash, Output yields the last lines of each member that has some, and the member that wrote
+// last comes last. It ends with an error if none has any, or nobody answers.
 func (c Client) Output(ctx context.Context, unit model.Unit, latest int, follow bool) iter.Seq2[Written, error] {
 	return func(yield func(Written, error) bool) {
 		o := output{Client: c, q: &adminv1.LogRequest{Unit: unit.String(), Latest: uint32(max(latest, 0))}}
@@ -68,9 +72,14 @@ type output struct {
 // next returns the next lines, or none for a while.
 func (o *output) next(ctx context.Context, unit model.Unit) (lines []Written, err error) {
 	if o.member == "" || o.idle {
-		if err := o.find(ctx, unit); err != nil {
+		why, err := o.Controls().Why(ctx, unit)
+		if err != nil {
 			return nil, err
 		}
+		if why.Active == "" && o.member == "" {
+			return o.lastLines(ctx, why)
+		}
+		o.goTo(why.Active)
 	}
 	there := o.Client
 	there.Member = o.member
@@ -92,19 +101,42 @@ func (o *output) next(ctx context.Context, unit model.Unit) (lines []Written, er
 	return lines, nil
 }
 
-// find goes to the member that is active now. While none is, it stays.
-func (o *output) find(ctx context.Context, unit model.Unit) error {
-	why, err := o.Controls().Why(ctx, unit)
-	switch {
-	case err != nil:
-		return err
-	case why.Active == "" && o.member == "":
-		return fmt.Errorf("%w: %v is active nowhere: %s", ErrNotHeld, unit, why.Why)
-	case why.Active != "" && why.Active != o.member:
-		o.member, o.from = why.Active, o.last
+// goTo reads on at the member that is active now. While none is, it stays.
+func (o *output) goTo(active string) {
+	if active != "" && active != o.member {
+		o.member, o.from = active, o.last
 		o.q.After, o.q.Incarnation = 0, 0
 	}
-	return nil
+}
+
+// lastLines returns what the members in contact have kept of a unit that is active nowhere. A member that does not answer is left out.
+func (o *output) lastLines(ctx context.Context, why model.Explanation) (lines []Written, err error) {
+	var kept [][]Written
+	failures := []error{fmt.Errorf("%w: %v is active nowhere, and no member has output of it: %s", ErrNotHeld, why.Unit, why.Why)}
+	for _, other := range why.Others {
+		if other.Code == model.OutOfContact {
+			continue
+		}
+		there := o.Client
+		there.Member = other.Member
+		found, err := there.Lines(ctx, why.Unit, int(o.q.GetLatest()))
+		failures = append(failures, err)
+		var written []Written
+		for _, line := range found {
+			written = append(written, Written{other.Member, line})
+		}
+		if len(written) > 0 {
+			kept = append(kept, written)
+		}
+	}
+	if len(kept) == 0 {
+		return nil, errors.Join(failures...)
+	}
+	slices.SortFunc(kept, func(a, b []Written) int { return a[len(a)-1].At.Compare(b[len(b)-1].At) })
+	lines = slices.Concat(kept...)
+	last := lines[len(lines)-1]
+	o.member, o.seen, o.last, o.from = last.Member, true, last.At, last.At
+	return lines, nil
 }
 
 // Lines returns what the processes of a unit have written on the member that answers, whether the unit is active there or not. For the zero unit

@@ -21,7 +21,7 @@ func journalCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "journal [UNIT]",
 		Short: "Show what the member's instances were told lately, and what they did",
-		Long: `journal prints the latest eight steps of each instance of the member that is asked: what it was told, and from which phase to which
+		Long: `journal prints the latest 32 steps of each instance of the member that is asked: what it was told, and from which phase to which
 that led. With --json it prints a file that "gendac replay" reads: send it with a report of a fault.`,
 		Example: "  gendac journal billing/3\n  gendac journal --json > journal.json",
 		Args:    named("UNIT", cobra.MaximumNArgs(1)),
@@ -97,6 +97,8 @@ func readEntries(in io.Reader) (entries []appctrl.Entry, err error) {
 	for d := json.NewDecoder(bufio.NewReader(in)); ; {
 		var e appctrl.Entry
 		switch err := d.Decode(&e); {
+		case errors.Is(err, io.EOF) && len(entries) == 0:
+			return nil, errors.New(`has no step: write one with "gendac journal --json" on a member that runs the unit`)
 		case errors.Is(err, io.EOF):
 			return entries, nil
 		case err != nil:

@@ -35,6 +35,9 @@ func TestAJournalIsReadAndTakenAgain(t *testing.T) {
 	if status, _, stderr := gendac(t, "journal", "pear", "--admin", s.running["a1"].admin); status != exitNotFound {
 		t.Errorf("the journal of an unknown group: %d %s", status, stderr)
 	}
+	if status, _, stderr := gendac(t, "replay", write(t, "")); status != exitUsage || !strings.Contains(stderr, "has no step") {
+		t.Errorf("replay of an empty file: %d %s", status, stderr)
+	}
 	if status, _, stderr := gendac(t, "replay", filepath.Join(t.TempDir(), "none")); status != exitUsage {
 		t.Errorf("replay of no file: %d %s", status, stderr)
 	}

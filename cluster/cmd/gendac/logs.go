@@ -1,8 +1,10 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"iter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,7 +14,7 @@ import (
 )
 
 func logsCommand() *cobra.Command {
-	var addr string
+	var addr, member string
 	var latest int
 	var follow bool
 	var f form
@@ -20,8 +22,10 @@ func logsCommand() *cobra.Command {
 		Use:   "logs UNIT",
 		Short: "Show what the processes of a unit have written lately",
 		Long: `logs prints the latest lines that the processes of a group, or of one of its copies (GROUP/COPY), have written where it is
-active. A member keeps 128 KiB of each unit. With --follow it goes on, also when the unit moves. It needs operator access.`,
-		Example: "  gendac logs web\n  gendac logs billing/3 --follow --latest 20",
+active. If the unit is active nowhere, as after a crash, it prints the last lines of each member. After a failover, --member shows
+those of the former member. A member keeps 128 KiB of each unit. With --follow it goes on, also when the unit moves. It needs
+operator access.`,
+		Example: "  gendac logs web\n  gendac logs web --member a1\n  gendac logs billing/3 --follow --latest 20",
 		Args:    named("UNIT", cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var unit model.Unit
@@ -34,8 +38,12 @@ active. A member keeps 128 KiB of each unit. With --follow it goes on, also when
 			if latest < 0 {
 				return usage("logs: --latest %d: want 0, for all, or more", latest)
 			}
+			lines := order(addr, "").Output(cmd.Context(), unit, latest, follow)
+			if member != "" {
+				lines = keptAt(cmd.Context(), order(addr, ""), member, unit, latest)
+			}
 			var last admin.Written
-			for line, err := range order(addr, "").Output(cmd.Context(), unit, latest, follow) {
+			for line, err := range lines {
 				if err == nil {
 					err = printWritten(cmd.OutOrStdout(), f, last, line)
 				}
@@ -50,8 +58,31 @@ active. A member keeps 128 KiB of each unit. With --follow it goes on, also when
 	adminFlag(cmd, &addr)
 	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "go on with what is written")
 	cmd.Flags().IntVarP(&latest, "latest", "n", 0, "only so many of the latest lines (default: all)")
+	cmd.Flags().StringVar(&member, "member", "", "what was written on this member, wherever the unit is active now")
+	cmd.MarkFlagsMutuallyExclusive("member", "follow")
 	formFlags(cmd, &f)
 	return cmd
+}
+
+// keptAt yields the lines that one member has kept of a unit.
+func keptAt(ctx context.Context, c admin.Client, member string, unit model.Unit, latest int) iter.Seq2[admin.Written, error] {
+	return func(yield func(admin.Written, error) bool) {
+		if _, err := c.Controls().Why(ctx, unit); err != nil { // an unknown unit is an error, not an empty list
+			yield(admin.Written{}, err)
+			return
+		}
+		c.Member = member
+		lines, err := c.Lines(ctx, unit, latest)
+		if err != nil {
+			yield(admin.Written{}, err)
+			return
+		}
+		for _, line := range lines {
+			if !yield(admin.Written{Member: member, Line: line}, nil) {
+				return
+			}
+		}
+	}
 }
 
 // writtenJSON is a line of a process for programs.

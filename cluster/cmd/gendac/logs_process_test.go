@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
 )
 
 // TestWhatAProcessWritesIsFollowedToItsNextMember, by way of a member that runs nothing.
@@ -59,5 +61,34 @@ func TestWhatAProcessWritesIsFollowedToItsNextMember(t *testing.T) {
 				t.Fatal(stderr)
 			}
 		}
+	}
+}
+
+// TestTheLastLinesOfACrashedUnitAreShown asks a member that runs nothing, when the unit has failed on both candidates.
+func TestTheLastLinesOfACrashedUnitAreShown(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, "safe")
+	text := strings.Replace(readPage(t, s.file), "exec sleep", `echo "no disk on $GENDAC_MEMBER"; exit 1; exec sleep`, 1)
+	if err := os.WriteFile(s.file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"a1", "b1", "w1"} {
+		s.start(t, name)
+	}
+	at := s.running["w1"].admin
+	s.await(t, s.leader(t, "w1"), "the crash on b1", func(admin.Status) bool {
+		_, out, _ := gendac(t, "logs", "pair", "--member", "b1", "--admin", at)
+		return strings.Contains(out, "no disk on b1")
+	})
+	if status, _, stderr := gendac(t, "halt", "pair", "--admin", at); status != exitOK { // so that it is not tried again
+		t.Fatal(stderr)
+	}
+	status, out, stderr := gendac(t, "logs", "pair", "--admin", at)
+	if status != exitOK || !strings.Contains(out, "no disk on a1") || !strings.Contains(out, "no disk on b1") {
+		t.Errorf("%d %s%s", status, out, stderr)
+	}
+	status, out, stderr = gendac(t, "logs", "pair", "--member", "a1", "--admin", at)
+	if status != exitOK || !strings.Contains(out, "no disk on a1") || strings.Contains(out, "b1") {
+		t.Errorf("of a1: %d %s%s", status, out, stderr)
 	}
 }

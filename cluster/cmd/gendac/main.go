@@ -220,5 +220,6 @@ These variables say which member is asked, and by whom:
 	}
 	root.AddCommand(versionCommand())
 	completeNames(root)
+	widenDurations(root)
 	return root
 }

@@ -27,7 +27,7 @@ func traceCommand() *cobra.Command {
 		Use:   "trace UNIT",
 		Short: "Show the phases that the instances of a unit can be in, where they are, and how they came there",
 		Long: `trace asks every member for its journal of a group, or of one of its copies (GROUP/COPY), and counts how often its instances went from
-one phase to another, and by what. A journal has the latest eight steps of each instance.
+one phase to another, and by what. A journal has the latest 32 steps of each instance.
 
 As text it prints the ways that were taken. "-o dot" is a picture of all ways for Graphviz, and "-o mermaid" one for web pages.`,
 		Example: "  gendac trace billing/3\n  gendac trace billing -o dot | dot -Tsvg > billing.svg",
