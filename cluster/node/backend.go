@@ -34,7 +34,7 @@ func (b backend) Shutdown(ctx context.Context, force bool) error {
 func (b backend) Journal(ctx context.Context, of model.Unit) iter.Seq2[[]byte, error] {
 	var instances []model.Instance
 	if of != (model.Unit{}) {
-		for _, u := range b.Specification().Units.All {
+		for _, u := range b.core.Specification().Units.All {
 			for _, name := range u.Run {
 				if u.Name == of || of.Copy == "" && u.Name.Group == of.Group {
 					instances = append(instances, model.Instance{Unit: u.Name, App: name})

@@ -35,7 +35,7 @@ func (n *Node) tellCheckup(ctx context.Context, _ string, _ []byte) ([]byte, err
 
 func (n *Node) checkup(ctx context.Context) admin.Checkup {
 	c := admin.Checkup{
-		Member: n.cfg.Name, Program: model.NewProgram(nil, false).Version, Spec: n.Specification().Number, Timing: n.Specification().Spec.Timing.OfLeases(),
+		Member: n.cfg.Name, Program: model.NewProgram(nil, false).Version, Spec: n.core.Specification().Number, Timing: n.core.Specification().Spec.Timing.OfLeases(),
 		Alarms: n.core.Findings(), Certificate: n.certificateProblem(), LeaseMargin: n.telemetry.LeaseMargin(n.core.Group().Lease()),
 	}
 	if n.cfg.DataDir != "" {
@@ -47,7 +47,7 @@ func (n *Node) checkup(ctx context.Context) admin.Checkup {
 	if err != nil {
 		return c // it is too busy to say
 	}
-	c.AdvisedLease, c.TimingAdvice = assembly.AdviseTiming(n.Specification().Spec.Timing, in.Delays)
+	c.AdvisedLease, c.TimingAdvice = assembly.AdviseTiming(n.core.Specification().Spec.Timing, in.Delays)
 	for _, p := range in.Peers {
 		if !p.Linked {
 			c.Unlinked = append(c.Unlinked, p.Name)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -20,30 +21,28 @@ import (
 //	err = control.Undrain(ctx, "m1")
 type Control struct{ body assembly.Control }
 
-// Control returns the member's way to ask for things, in the member's own name.
+// Control returns the interface for operating the cluster. Its wishes carry this member's name; see Control.As.
 func (n *Node) Control() Control { return Control{n.core.Control()} }
 
-// Ask stores a wish and returns it with its number. The leader begins at once; Await tells how it ends. With an error that
-// matches admin.ErrNoLeader nothing was asked; with one that matches admin.ErrUncertain it may have been.
+// Ask stores a wish and returns it with its ID. The leader starts on it at once; Await reports the outcome. If the error matches
+// admin.ErrNoLeader, the wish was not stored. If it matches admin.ErrUncertain, it may have been.
 func (c Control) Ask(ctx context.Context, w model.Wish) (model.Wish, error) {
 	return c.body.Ask(ctx, w)
 }
 
-// Wishes are those that hold, and the latest that have ended, the first one first, as this member knows them.
+// Wishes returns the wishes in force and the latest ended ones, oldest first, from this member's local copy.
 func (c Control) Wishes() []model.Wish { return c.body.Wishes() }
 
-// History is what has moved units lately, and for how long they stood still, the first event first, as this member knows it.
-func (c Control) History() []model.Event { return c.body.History() }
+// History returns the recent moves of units with their outages, oldest first, from this member's local copy.
+func (c Control) History() []model.Event { return deep.Copy(c.body.History()) }
 
-// Await returns a wish once it is not open any more: done, or ended with its reason. When ctx ends first it returns the wish as
-// it is, with the cause.
+// Await waits until a wish is done or has ended otherwise, and returns it. If ctx ends first, it returns the open wish and the cause.
 func (c Control) Await(ctx context.Context, id uint64) (model.Wish, error) {
 	return c.body.Await(ctx, id)
 }
 
-// Withdraw takes a wish back. What it has done stays done: a unit that has moved does not move back, and a member that was blocked
-// may be chosen again. One that has ended already is left as it is. A Move, Restart or Rebalance may have begun just now: only the leader
-// knows, and Await tells. What has begun is finished.
+// Withdraw cancels a wish without undoing its effects: a unit that has moved stays, and a blocked member becomes eligible again. It does
+// nothing to a wish that has ended. A Move, Restart or Rebalance that has already begun is finished; Await reports whether it was.
 func (c Control) Withdraw(ctx context.Context, id uint64, by string) error {
 	return c.body.Withdraw(ctx, id, by)
 }
@@ -55,21 +54,21 @@ func (n *Node) Switchover(ctx context.Context, group string) error {
 	return n.core.Switchover(ctx, group)
 }
 
-// As returns the same control in the name of somebody. Each wish that is asked for through it says who asked, and why.
+// As returns a Control whose wishes record who asked, and why.
 func (c Control) As(by, why string) Control { return Control{c.body.As(by, why)} }
 
-// Do asks for something and returns when it is done. If it ends otherwise the error matches ErrNotDone. When ctx ends first the wish goes
-// on: it is returned with its number, for Await and Withdraw.
+// Do stores a wish and waits until it is done. If it ends otherwise, the error matches ErrNotDone. If ctx ends first, the wish stays in
+// force, and Do returns it for Await or Withdraw.
 func (c Control) Do(ctx context.Context, w model.Wish) (model.Wish, error) { return c.body.Do(ctx, w) }
 
-// Drain empties a member and keeps it empty, until Undrain. If units are left there when the time is over, the wish ends with their names
-// and the member may have units again. Zero is no deadline.
+// Drain moves all units off a member and keeps it empty until Undrain. If units remain after the given time, the wish ends with their names
+// and the member may take units again. Zero means no deadline.
 func (c Control) Drain(ctx context.Context, member string, within time.Duration) (model.Wish, error) {
 	return c.body.Drain(ctx, member, within)
 }
 
 // Apply makes a specification the cluster's next version, and returns when that is stored. Units move, stop and start by the ordinary rules;
-// AwaitVersion waits for them. Nobody may change s any more. If the options do not say who applies it, the control does (see As).
+// AwaitVersion waits for them. It fills the defaults into s, and keeps no reference to it. If the options do not say who applies it, the control does (see As).
 //
 //	applied, err := n.Control().As("ann", "a third copy").Apply(ctx, s, admin.ApplyOptions{})
 //	...
@@ -81,13 +80,14 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	return c.body.Apply(ctx, s, o)
 }
 
-// Versions are the latest version of the specification and the former ones that are kept, the latest first, as this member knows them.
+// Versions lists the stored versions of the specification, newest first.
 func (c Control) Versions(ctx context.Context) ([]spec.Version, error) { return c.body.Versions(ctx) }
 
 // Version returns one of the Versions with what it says; zero is the latest. To go back to a former one, apply it again. The error may match
-// admin.ErrUnknownVersion. Nobody may change the result.
+// admin.ErrUnknownVersion. The result is a copy: edit it and pass it to Apply to change the cluster.
 func (c Control) Version(ctx context.Context, number uint64) (spec.Version, *spec.Spec, error) {
-	return c.body.Version(ctx, number)
+	version, s, err := c.body.Version(ctx, number)
+	return version, deep.Copy(s), err
 }
 
 // AwaitVersion returns nil once all members in contact run by a version, every unit runs as it says, and nothing is left of what it has no
@@ -97,22 +97,27 @@ func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
 	return c.body.AwaitVersion(ctx, version)
 }
 
-// Why says why a unit is where it is and, for every other member, why it is not there. Any member can answer. It waits until it knows
-// what the leader knew when it was asked. If that takes a second, or ctx ends first, it answers from what it has: AsOf says how old that
-// is. It costs time in the number of units.
+// Why explains why a unit is on its member, and why it is on no other. Any member can answer. It first catches up with the leader; if that
+// takes a second, or ctx ends, it answers from its local copy, whose age is in AsOf. It costs time in the number of units.
 func (c Control) Why(ctx context.Context, unit model.Unit) (model.Explanation, error) {
 	return c.body.Why(ctx, unit)
 }
 
-// Events gives what has happened in the cluster as this member has seen it since its start, and before that what moved units. To follow it,
-// it goes on until ctx ends, or the member. The reader may take as long as it likes: it then hears what it has missed.
+// Events yields the cluster's events since this member started, preceded by earlier moves of units. With Since.Follow it continues until
+// ctx or the member ends. A slow reader is told what it has missed.
 func (c Control) Events(ctx context.Context, since model.Since) iter.Seq[model.Occurrence] {
-	return c.body.Events(ctx, since)
+	return func(yield func(model.Occurrence) bool) {
+		for o := range c.body.Events(ctx, since) {
+			if !yield(deep.Copy(o)) {
+				return
+			}
+		}
+	}
 }
 
-// Foresee says what becomes of the cluster if something happens now. It changes nothing, and any member can answer from what it knows. It
-// plans as the leader does, for a cluster in which everybody does at once what the leader says. The error matches admin.ErrUnknownMember for a
-// member that there is not, and admin.ErrBadRequest for a wish or specification that would be refused. It costs time in the number of all units.
+// Foresee predicts what the cluster would do if something happened now. It changes nothing, and any member can answer. It plans as the
+// leader does, and assumes that every order is carried out at once. The error matches admin.ErrUnknownMember for an unknown member, and
+// admin.ErrBadRequest for a wish or specification that would be refused. It costs time in the number of all units.
 func (c Control) Foresee(ctx context.Context, what admin.Supposition) (admin.Outlook, error) {
 	return c.body.Foresee(ctx, what)
 }

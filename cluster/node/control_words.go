@@ -7,29 +7,30 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// ErrNotDone means that something that was asked for has ended without being done. The error says why, and matches the error of package
-// admin for that if there is one.
+// ErrNotDone means that a wish was refused, withdrawn or timed out. The error gives the reason, and also matches the corresponding error
+// of package admin, if there is one.
 var ErrNotDone = wishes.ErrNotDone
 
-// Every word below is one wish, or the end of one. A unit without a copy is all units of its group, and the zero unit is all there are.
+// Each method below stores one wish, or withdraws one. A unit without a copy means all units of its group, and the zero unit means all units.
 
-// Switchover has the standby of a unit take over. If ctx ends before that has begun, the wish is withdrawn.
+// Switchover makes the standby of a unit take over. If ctx ends before the switchover has begun, the wish is withdrawn.
 func (c Control) Switchover(ctx context.Context, unit model.Unit) (model.Wish, error) {
 	return c.body.Switchover(ctx, unit)
 }
 
-// Takeover has a unit become active on a member, whether the specification prefers that one or not. If it cannot, the old active goes on.
+// Takeover moves a unit to the given member, even if the specification prefers another. If the unit cannot start there, the former
+// active continues.
 func (c Control) Takeover(ctx context.Context, unit model.Unit, member string) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Move, Unit: unit, Member: member})
 }
 
-// ForceTakeover is Takeover whatever the probes say. Writes that the member lacks are lost.
+// ForceTakeover is Takeover without regard to the probes. Writes that the member lacks are lost.
 func (c Control) ForceTakeover(ctx context.Context, unit model.Unit, member string) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Move, Unit: unit, Member: member, Force: true})
 }
 
-// Maintain puts a unit into maintenance on a member, or without one on all, until Unmaintain. No other member becomes active for it. When
-// Maintain has returned, the member can stop and leave the unit's services running for its next process.
+// Maintain puts a unit into maintenance on a member, or on all members if member is empty, until Unmaintain. The unit does not fail over
+// meanwhile. After Maintain has returned, the member can stop and leave the unit's services running for its next process.
 func (c Control) Maintain(ctx context.Context, unit model.Unit, member string) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Maintain, Unit: unit, Member: member})
 }
@@ -39,47 +40,47 @@ func (c Control) Unmaintain(ctx context.Context, unit model.Unit, member string)
 	return c.body.End(ctx, model.Wish{What: model.Maintain, Unit: unit, Member: member})
 }
 
-// Restart has the active of a unit stop, and start again where it was.
+// Restart stops the active of a unit and starts it again on the same member.
 func (c Control) Restart(ctx context.Context, unit model.Unit) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Restart, Unit: unit})
 }
 
-// Rebalance moves as few actives as can be until all members have about as many, and then does the same for standbys.
+// Rebalance evens out the actives over the members with as few moves as possible, and then the standbys.
 func (c Control) Rebalance(ctx context.Context, unit model.Unit) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Rebalance, Unit: unit})
 }
 
-// Clear has the failures of a unit forgotten on a member, so that this one may be tried again at once; without a member, on all.
+// Clear forgets the failures of a unit on a member, or on all members if member is empty. The unit may start there again at once.
 func (c Control) Clear(ctx context.Context, unit model.Unit, member string) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Clear, Unit: unit, Member: member})
 }
 
-// Stop has a unit stop, until Start.
+// Stop halts a unit until Start.
 func (c Control) Stop(ctx context.Context, unit model.Unit) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Halt, Unit: unit})
 }
 
-// Start lets a unit run again that was stopped by Stop. AwaitActive waits until it does.
+// Start lets a unit run again after Stop. Use AwaitActive to wait until it runs.
 func (c Control) Start(ctx context.Context, unit model.Unit) error {
 	return c.body.End(ctx, model.Wish{What: model.Halt, Unit: unit})
 }
 
-// Unpermit keeps a unit from a member, until Permit. What runs there moves, or stops if nobody else can have it.
+// Unpermit bars a unit from a member until Permit. The unit moves away, or stops if no other member can run it.
 func (c Control) Unpermit(ctx context.Context, unit model.Unit, member string) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Bar, Unit: unit, Member: member})
 }
 
-// Permit lets a member have a unit again. AwaitActive waits until the unit runs.
+// Permit ends an Unpermit. Use AwaitActive to wait until the unit runs.
 func (c Control) Permit(ctx context.Context, unit model.Unit, member string) error {
 	return c.body.End(ctx, model.Wish{What: model.Bar, Unit: unit, Member: member})
 }
 
-// Undrain lets a member have units again that was emptied by Drain.
+// Undrain lets a drained member take units again.
 func (c Control) Undrain(ctx context.Context, member string) error {
 	return c.body.End(ctx, model.Wish{What: model.Drain, Member: member})
 }
 
-// Pause has a unit go to no member that has no place of it, until Resume.
+// Pause stops new placements of a unit until Resume. Standbys may still take over.
 func (c Control) Pause(ctx context.Context, unit model.Unit) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Pause, Unit: unit})
 }
@@ -89,7 +90,7 @@ func (c Control) Resume(ctx context.Context, unit model.Unit) error {
 	return c.body.End(ctx, model.Wish{What: model.Pause, Unit: unit})
 }
 
-// Lock has a unit stay where it is unless it is lost or fails there, until Unlock.
+// Lock keeps a unit on its member until Unlock. It still fails over if the member is lost or the unit fails there.
 func (c Control) Lock(ctx context.Context, unit model.Unit) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Lock, Unit: unit})
 }
@@ -99,7 +100,7 @@ func (c Control) Unlock(ctx context.Context, unit model.Unit) error {
 	return c.body.End(ctx, model.Wish{What: model.Lock, Unit: unit})
 }
 
-// Mode has only those groups run that the specification names for the mode, until LeaveMode or another Mode.
+// Mode runs only the groups that the specification lists for this mode, until LeaveMode or another Mode.
 func (c Control) Mode(ctx context.Context, mode string) (model.Wish, error) {
 	return c.Do(ctx, model.Wish{What: model.Mode, Mode: mode})
 }

@@ -35,6 +35,6 @@ func (n *Node) dismissGuard(stopped bool) {
 	case stopped:
 		n.guard.Close()
 	default:
-		time.AfterFunc(n.Specification().Spec.Timing.StartAfter.Std(), n.guard.Close)
+		time.AfterFunc(n.core.Specification().Spec.Timing.StartAfter.Std(), n.guard.Close)
 	}
 }

@@ -74,7 +74,7 @@ func (c Config) WithSpec(ctx context.Context) (Config, error) {
 // tellSpecification answers a member that starts without a specification. It is called from any goroutine.
 func (n *Node) tellSpecification(ctx context.Context, from string, _ []byte) ([]byte, error) {
 	confirmed := n.core.Group().View().Leader != genleader.Member{} && n.core.UpToDate(ctx, confirmWithin)
-	s := n.Specification()
+	s := n.core.Specification()
 	n.cfg.Logger.Info("a member asks for the specification", slog.String("member", from), slog.String("version", s.String()))
 	return join.Reply(s, from, confirmed && s.Number > 0), nil
 }

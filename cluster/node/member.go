@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/store"
@@ -43,7 +44,7 @@ func (n *Node) Lease() *lease.Lease { return n.core.Lease() }
 func (n *Node) Active(name string) (*active.Target, error) { return n.core.Active(name) }
 
 // Journal yields what this member's instances were told lately and what they did about it: of all instances, or of those that are
-// named, one after the other, and at most eight entries of each. Written with a json.Encoder, each entry is one line, and
+// named, one after the other, and at most 32 entries of each. Written with a json.Encoder, each entry is one line, and
 // appctrl.Replay finds out from these whether the same steps are taken again. It ends when ctx does, with an error.
 func (n *Node) Journal(ctx context.Context, instances ...model.Instance) iter.Seq2[appctrl.Entry, error] {
 	return n.core.Journal(ctx, instances...)
@@ -70,12 +71,13 @@ func (n *Node) WatchRoles() *roles.Watch { return n.core.WatchRoles() }
 func (n *Node) Alive(ctx context.Context) error { return n.core.Alive(ctx) }
 
 // Specification is what the cluster runs by, with its version. As long as this member knows of none in the dictionary it is what the
-// member was started with, as version zero. It asks nobody, and is for any goroutine. Nobody may change what it leads to.
-func (n *Node) Specification() *store.Specification { return n.core.Specification() }
+// member was started with, as version zero. It asks no other member, and is safe for concurrent use. The result is a copy that the caller
+// may edit and apply, so each call costs time in the number of units.
+func (n *Node) Specification() *store.Specification { return deep.Copy(n.core.Specification()) }
 
 // Status is what this member knows now. It asks no other member. On a member that is cut off, the status of the others is
 // therefore old: Leader is empty, and AsOf says how old the rest is.
-func (n *Node) Status() admin.Status { return n.core.Status() }
+func (n *Node) Status() admin.Status { return deep.Copy(n.core.Status()) }
 
 // Joined returns nil once this member is in the cluster: its dictionary is the cluster's then, however old. Before that it
 // is empty and says nothing, and the error matches admin.ErrNotJoined.

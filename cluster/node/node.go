@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/remoting"
@@ -62,6 +63,7 @@ func Start(cfg Config) (*Node, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
 	}
+	cfg.Spec = deep.Copy(cfg.Spec) // the caller may edit its own, and apply it
 	own, err := store.NewSpecification(cfg.Spec)
 	if err != nil {
 		return nil, &Error{"Spec", cfg.Spec.Cluster, err.Error()}

@@ -11,7 +11,7 @@ import (
 
 func (n *Node) startTelemetry() error {
 	return n.telemetry.Start(telemetry.Sources{
-		Group: n.core.Group(), Dict: n.core.OwnDict(), Records: n.core.Records(), Roles: n.core.Roles(), Specification: n.Specification,
+		Group: n.core.Group(), Dict: n.core.OwnDict(), Records: n.core.Records(), Roles: n.core.Roles(), Specification: n.core.Specification,
 		Links: n.remoting.Stats, Discovery: n.core.Found, Certificates: n.keyrings(), Clock: n.clockOf, Published: n.balancers.err,
 		Severity: assembly.Severity, Alarms: n.core.CountAlarms,
 	})
