@@ -1,6 +1,7 @@
 // Command check is the full check of this repository: it builds the tools it needs and runs every check.
 //
-//	go run ./bench/cmd/check                  everything; stops at the first step that fails
+//	go run ./bench/cmd/check                  what CI checks; stops at the first step that fails
+//	go run ./bench/cmd/check -release         also what rarely changes, and the random tests with fresh seeds
 //	go run ./bench/cmd/check -only lint,test  only these steps
 //	go run ./bench/cmd/check -install         only build Consul, into .tools/
 //	go run ./bench/cmd/check -list            name the steps
@@ -46,7 +47,11 @@ var steps = []step{
 	{"compile", "everything compiles without cgo, and the fuzz targets build", (*runner).compile},
 	{"fuzz", "every fuzz target, some thousand runs each", (*runner).fuzz},
 	{"packages", "the packages are built, installed under a real systemd, and run as their manifests say", (*runner).packages},
+	{"seeds", "the random tests pass with seeds that nobody has tried", (*runner).freshSeeds},
 }
+
+// releaseOnly are the steps that run only with -release or -only.
+var releaseOnly = []string{"platforms", "compile", "fuzz", "packages", "seeds"}
 
 // A runner is where the steps find what they share.
 type runner struct {
@@ -64,6 +69,7 @@ func run(args []string, out io.Writer) int {
 	flags.SetOutput(out)
 	install := flags.Bool("install", false, "only build Consul, into .tools/")
 	only := flags.String("only", "", "run only these `steps`, separated by commas")
+	release := flags.Bool("release", false, "also run the steps that a release needs: "+strings.Join(releaseOnly, ", "))
 	list := flags.Bool("list", false, "name the steps and exit")
 	fuzzTime := flags.String("fuzztime", "2000x", "how often (2000x) or how long (1m) each fuzz target runs; with a time, Go may take its own deadline for a failure")
 	if err := flags.Parse(args); err != nil {
@@ -79,7 +85,7 @@ func run(args []string, out io.Writer) int {
 	if *install {
 		*only = "install"
 	}
-	chosen, err := choose(*only)
+	chosen, err := choose(*only, *release || *list)
 	if err != nil {
 		fmt.Fprintln(out, err)
 		return 2
@@ -99,10 +105,10 @@ func run(args []string, out io.Writer) int {
 	return r.runAll(chosen)
 }
 
-// choose returns the named steps in their own order, or all for an empty list.
-func choose(only string) ([]step, error) {
+// choose returns the named steps in their own order, or for an empty list those of CI or of a release.
+func choose(only string, release bool) ([]step, error) {
 	if only == "" {
-		return steps, nil
+		return slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return !release && slices.Contains(releaseOnly, s.name) }), nil
 	}
 	names := strings.Split(only, ",")
 	for _, name := range names {

@@ -34,12 +34,15 @@ func TestFuzzTargetsAreFoundInTheirPackages(t *testing.T) {
 }
 
 func TestChosenStepsKeepTheirOrder(t *testing.T) {
-	chosen, err := choose("test,lint")
+	chosen, err := choose("test,lint", false)
 	if err != nil || len(chosen) != 2 || chosen[0].name != "lint" || chosen[1].name != "test" {
 		t.Fatalf("got %v, %v; want lint, then test", chosen, err)
 	}
-	if all, err := choose(""); err != nil || len(all) != len(steps) {
+	if all, err := choose("", true); err != nil || len(all) != len(steps) {
 		t.Fatalf("an empty choice gives %d steps, %v", len(all), err)
+	}
+	if ci, err := choose("", false); err != nil || len(ci) != len(steps)-len(releaseOnly) {
+		t.Fatalf("CI has %d steps, %v", len(ci), err)
 	}
 }
 
