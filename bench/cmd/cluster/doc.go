@@ -16,7 +16,6 @@
 //	go run ./bench/cmd/cluster -rtt 70ms -bandwidth 100Mbit -freeze 5s -inbound 9s -burst 9s -stall 20s   # needless outages
 //	go run ./bench/cmd/cluster -units 1000 -mix pool -peer otp,etcd,consul
 //	go run ./bench/cmd/cluster -units 10000 -virtual -members 100,1000   # the leader alone, its members a table
-//	go run ./bench/cmd/cluster page FILES > report.md                    # from what -json has kept
 //
 // The figures of one run are meant to be compared with each other: the machine may be busy with something else.
 package main

@@ -37,8 +37,6 @@ func main() {
 		err = runConsulMember(ctx, os.Args[2:], os.Stdin, os.Stdout)
 	case "etcd":
 		err = runEtcdMember(ctx, os.Args[2:], os.Stdin, os.Stdout)
-	case "page":
-		err = writePage(os.Args[2:], os.Stdout)
 	default:
 		err = runAll(ctx, os.Args[1:], os.Stdout, os.Stderr)
 	}
@@ -172,13 +170,6 @@ func (r report) write(o options, out io.Writer) error {
 	if o.json != "" {
 		text, err := json.MarshalIndent(r, "", "  ")
 		problems = append(problems, err, os.MkdirAll(filepath.Dir(o.json), 0o755), os.WriteFile(o.json, append(text, '\n'), 0o644))
-	}
-	for _, g := range growths {
-		if len(g.along(o)) > 1 && len(r.Results) > 0 {
-			file, err := plot(o.plot, g, r.Results)
-			problems = append(problems, err)
-			fmt.Fprintf(out, "\nplot: %s\n", file)
-		}
 	}
 	return errors.Join(problems...)
 }

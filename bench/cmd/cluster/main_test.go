@@ -2,8 +2,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/xml"
-	"errors"
 	"io"
 	"slices"
 	"strings"
@@ -175,64 +173,10 @@ func TestReportsNameWhatWasMeasured(t *testing.T) {
 	if err := r.print(&text); err != nil {
 		t.Fatal(err)
 	}
-	files, page := []string{t.TempDir() + "/a.json", t.TempDir() + "/b.json"}, bytes.Buffer{}
-	for _, file := range files {
-		if err := r.write(options{json: file}, io.Discard); err != nil {
-			t.Fatal(err)
+	for _, want := range []string{"OTP 25", causeKill, "700", "2.00", "all elsewhere", "2 cores", "1000", "123"} {
+		if !strings.Contains(text.String(), want) {
+			t.Errorf("no %q in:\n%s", want, &text)
 		}
-	}
-	if err := writePage(files, &page); err != nil {
-		t.Fatal(err)
-	}
-	for name, text := range map[string]string{"tables": text.String(), "page": page.String()} {
-		for _, want := range []string{"OTP 25", causeKill, "700", "2.00", "all elsewhere", "2 cores", "1000", "123"} {
-			if !strings.Contains(text, want) {
-				t.Errorf("%s without %q:\n%s", name, want, text)
-			}
-		}
-	}
-	if n := strings.Count(page.String(), "## A killed member"); n != 2 {
-		t.Errorf("%d sections, want 2", n)
-	}
-}
-
-// TestAimsAreComparedWithTheWorst of what was measured.
-func TestAimsAreComparedWithTheWorst(t *testing.T) {
-	pair := func(system string, p50 float64) result {
-		return result{System: system, Units: 1, Members: 3, Instances: 2, Causes: []moved{{Cause: causeKill, P50: p50}}}
-	}
-	for _, c := range []struct {
-		results []result
-		want    string
-	}{
-		{[]result{pair(gendacName, 7), pair("OTP 25", 90)}, "7.00 ms met"},
-		{[]result{pair(gendacName, 7), pair(gendacName, 9), pair(gendacName, 6)}, "9.00 ms **missed**"},
-	} {
-		rows := aimSheet([]report{{Results: c.results}}).Rows
-		if len(rows) != 1 || strings.Join(rows[0][2:], " ") != c.want {
-			t.Errorf("%q, want %q", rows, c.want)
-		}
-	}
-}
-
-// TestThePlotIsXMLWithinItsFrame also for values that have no logarithm.
-func TestThePlotIsXMLWithinItsFrame(t *testing.T) {
-	text := svg("growth", []line{{"gendac, kill", []point{{10, 0}, {100, 70}, {1000, 13000}}}, {"one", []point{{10, 5}}}})
-	circles := 0
-	for d := xml.NewDecoder(strings.NewReader(text)); ; {
-		token, err := d.Token()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			t.Fatalf("%v in\n%s", err, text)
-		}
-		if e, ok := token.(xml.StartElement); ok && e.Name.Local == "circle" {
-			circles++
-		}
-	}
-	if circles != 4 || strings.Contains(text, "NaN") || strings.Contains(text, "Inf") {
-		t.Errorf("%d circles, want 4, in\n%s", circles, text)
 	}
 }
 

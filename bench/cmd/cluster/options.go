@@ -27,7 +27,6 @@ type options struct {
 	patience time.Duration
 	peers    []string
 	json     string
-	plot     string
 	profile  string
 	title    string
 
@@ -41,7 +40,7 @@ func parse(args []string, out io.Writer) (options, error) {
 	o := options{faults: schedule{}}
 	flags := flag.NewFlagSet("cluster", flag.ContinueOnError)
 	flags.SetOutput(out)
-	members := flags.String("members", "3", "how many members, from 3 to 31; several numbers with commas between them for a run each and a plot of growth")
+	members := flags.String("members", "3", "how many members, from 3 to 31; several numbers with commas between them for a run each")
 	units := flags.String("units", "100", "how many units; several numbers as for -members")
 	flags.BoolVar(&o.disk, "disk", false, "members keep their state in a temporary directory, as real ones do by default, instead of in memory")
 	flags.BoolVar(&o.virtual, "virtual", false, "measure a leader alone, whose members are a table: -members goes up to 10000")
@@ -72,9 +71,8 @@ func parse(args []string, out io.Writer) (options, error) {
 	flags.DurationVar(&o.patience, "patience", 2*time.Minute, "how long a start or a recovery may take before the run has failed")
 	peers := flags.String("peer", "", "systems to measure after gendac in the same run, with commas between them: "+strings.Join(slices.Sorted(maps.Keys(peerSystems)), ", "))
 	flags.StringVar(&o.json, "json", "", "write the results to this `file`")
-	flags.StringVar(&o.plot, "plot", "bench/results", "`directory` for the plot of growth; it is made if it is not there")
 	flags.StringVar(&o.profile, "profile", "", "`directory` for profiles of each member: of its processor time while nothing happens, and then of its heap")
-	flags.StringVar(&o.title, "title", "", "the heading of this run in the report that page prints")
+	flags.StringVar(&o.title, "title", "", "a heading for this run, kept by -json")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}

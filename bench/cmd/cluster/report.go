@@ -161,13 +161,3 @@ func (r report) print(out io.Writer) error {
 	}
 	return errors.Join(problems...)
 }
-
-// Markdown is the table in a document.
-func (s sheet) Markdown() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "| %s |\n|%s\n", strings.Join(s.heads, " | "), strings.Repeat("---|", len(s.heads)))
-	for _, row := range s.Rows {
-		fmt.Fprintf(&b, "| %s |\n", strings.Join(row, " | "))
-	}
-	return b.String()
-}
