@@ -26,7 +26,7 @@ const module = "github.com/gendac/gendac"
 // module's path.
 type goPackage struct {
 	ImportPath, Name, Dir              string
-	GoFiles                            []string
+	GoFiles, XTestGoFiles              []string
 	Imports, TestImports, XTestImports []string
 }
 
@@ -72,12 +72,23 @@ func checkOurs(packages []goPackage, rules []rule) (problems []string) {
 			}
 		}
 		for _, path := range slices.Concat(p.Imports, p.TestImports, p.XTestImports) {
-			if inModule(path) && floor(path) > floor(p.ImportPath) && path != "bench/seeded" { // which imports nothing of ours
+			if inModule(path) && floor(path) > floor(p.ImportPath) && !p.onlyInExample(path) && path != "bench/seeded" { // which imports nothing of ours
 				problems = append(problems, fmt.Sprintf("%s imports %s: imports point down only", p.ImportPath, path))
 			}
 		}
 	}
 	return problems
+}
+
+// onlyInExample says that no file but example_test.go has this import. An example shows a whole program, which starts a member.
+func (p goPackage) onlyInExample(path string) bool {
+	if slices.Contains(p.Imports, path) || slices.Contains(p.TestImports, path) {
+		return false
+	}
+	return !slices.ContainsFunc(p.XTestGoFiles, func(name string) bool {
+		text, err := os.ReadFile(filepath.Join(p.Dir, name))
+		return err != nil || name != "example_test.go" && strings.Contains(string(text), "/"+path+`"`)
+	})
 }
 
 // checkTheirs reports imports from other modules that the second table does not allow.
@@ -205,7 +216,7 @@ func brokenLinks(dir string, text []byte) (broken []string) {
 // listPackages returns every package of the module, with the imports of all its tests.
 func listPackages(t *testing.T) []goPackage {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-e", "-tags", "process", "-json=ImportPath,Name,Dir,GoFiles,Imports,TestImports,XTestImports", "./...")
+	cmd := exec.Command("go", "list", "-e", "-tags", "process", "-json=ImportPath,Name,Dir,GoFiles,XTestGoFiles,Imports,TestImports,XTestImports", "./...")
 	cmd.Dir = ".."
 	out, err := cmd.Output()
 	if err != nil {

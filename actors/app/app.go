@@ -1,6 +1,9 @@
 // Package app is what an application implements to be started, failed over and taken over by a cluster.
 //
-// An instance is one value of App on one member. Its controller (package appctrl) calls it from one goroutine at a time:
+// Embed [Defaults], write Start, and register a constructor in node.Config.Apps under the application's name in the specification. Put
+// long work into [Context.Go], and keep state in [Context.Dict]. The example shows a whole program.
+//
+// An instance is one value of App on one member:
 //
 //	          Start{Role: Standby}               Start{Role: Active}
 //	new value ------------------> standby ------------------------> active
@@ -9,16 +12,20 @@
 //	    +-------------------------------------- active                v
 //	                                 +--------------------------- quiesced (acts no more, still in memory)
 //
-// A standby that becomes active gets a second Start on the same value and no Stop between; every other way out of a role
-// goes through Stop. An instance that crashes is thrown away: its successor is a new value, started with Kind Restart.
+// A standby that becomes active gets a second Start on the same value, and no Stop between. Otherwise a role ends with Stop, or with the
+// method of a [Demoter] or a [Detacher] in its place. Stop does not run if the process is killed. An instance that crashes is thrown away:
+// its successor is a new value, started with Kind Restart.
+//
+// The methods of an instance run one at a time, except for Health, Lag, Probe and Depose. Those run concurrently with the others, as does
+// the work of Context.Go, so guard what they share.
 //
 // Every entry into a role has its own Context, which is cancelled, and stops being Active, before Stop is called. An
 // active application asks Context.Active right before each act that must not happen twice in the cluster, for example a
 // message to the outside world. That check costs no lock, no message and no allocation; it is false as soon as the role is
 // left, the member's lease has ended, or the lease ended once and was granted again.
 //
-// Promised: a Context is never Active again once it was left or its lease term ended; callbacks of one value never
-// overlap; a panic in a callback is an error of that instance, not of the process. Not promised: an act that began just
+// Promised: a Context is never Active again once it was left or its lease term ended;
+// a panic in a callback is an error of that instance, not of the process. Not promised: an act that began just
 // before the lease ended may still be on its way afterwards. To refuse it, the receiver compares Context.Epoch, which
 // only rises, and refuses lower ones.
 package app

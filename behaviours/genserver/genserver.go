@@ -1,5 +1,7 @@
 // Package genserver is OTP's gen_server: a server that handles calls, casts and all other messages in callbacks.
 //
+// Embed [Defaults] in a struct, write the callbacks that you need, and start it with [StartWait] and [Props]. Talk to it with [Call] and [Cast].
+//
 //	          spawn            calls, casts, infos                  Stop, StopReply, panic, stop from outside
 //	newServer -----> Init ----------- serving ---------------------------------> Terminate -----> Down to monitors
 //	                   `- error: ends with it, Terminate does not run

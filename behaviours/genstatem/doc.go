@@ -1,5 +1,7 @@
 // Package genstatem is OTP's gen_statem: a state machine that is an actor.
 //
+// Write a [Spec] with one function for each state, and start it with [StartWait] and [Props]. Send it events with [Call] and [Cast].
+//
 //	          the event's state function               actions, then the next event
 //	mailbox -----------------------------> Result ----------------------------------> waiting, or handling again
 //	            ^        ^        ^           |

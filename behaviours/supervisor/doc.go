@@ -1,6 +1,8 @@
 // Package supervisor is OTP's supervisor. It starts children in order, restarts those that end unexpectedly, and gives up
 // if that happens too often. It stops its children in reverse order, one after another.
 //
+// List the children in a [Spec], and start it with [StartWait]. [Props] makes a supervisor the child of another.
+//
 //	                    all up                     too many restarts, a significant child ended, or told to stop
 //	starting ----------------------> running ------------------------------------------> stopping ---> done
 //	   `-- a child fails to start: stopping                                   last child first, each with a deadline

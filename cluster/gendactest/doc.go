@@ -1,5 +1,7 @@
 // Package gendactest runs a user's own specification and applications on a whole cluster in one Go test, while its members fail.
 //
+// Call [Run] in a test, with the specification and the registry that your program gives to node.Start. docs/testing.md has a whole test.
+//
 //	seed --> script: kill, pause, cut, slow disk, ...          Load, Writes: clients
 //	            |                                                 |
 //	         members: actor system, group, dictionary, leader, agent, applications --> judge, Invariant

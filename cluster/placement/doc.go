@@ -1,4 +1,8 @@
-// Package placement says which member a place of a unit should go to, as a pure comparison of candidates. The planner makes
+// Package placement ranks the members that could run a unit.
+//
+// To rank them yourself, write a [Func], register it in node.Config.Placement on every member, and give its name as a group's placement.
+//
+// The default ranking is a pure comparison of candidates. The planner makes
 // the candidates: they are fit for the place, and what runs is kept before anybody is compared.
 //
 // Order of preference for the active place: better tier, fewest active units, fewest standby places, name. For a standby
