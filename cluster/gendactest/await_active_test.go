@@ -117,3 +117,23 @@ groups:
 		broken.Store(false)
 	}))
 }
+
+// TestAwaitActiveWaitsForAMemberThatIsStarting asks while the only candidate is down.
+func TestAwaitActiveWaitsForAMemberThatIsStarting(t *testing.T) {
+	s := parse(t, `
+cluster: shop
+members: {m1: {}, m2: {}, m3: {}}
+applications: {till: {}}
+groups: [{name: till, on: [m3], run: [till]}]
+`)
+	for script, waits := range map[string]bool{"1s leave m3 for 8s": true, "61s leave m3 for 8s": false} {
+		at, _ := time.ParseDuration(strings.Fields(script)[0])
+		Run(t, s, tills(newTill), Replay("seed 1\n"+script), Within(at+10*time.Second), oneClient(func(m *Member) {
+			time.Sleep(at + 2*time.Second)
+			err := m.run.member("m1").core.Control().AwaitActive(context.Background(), model.Unit{})
+			if (err == nil) != waits {
+				t.Errorf("%s: %v", script, err)
+			}
+		}))
+	}
+}

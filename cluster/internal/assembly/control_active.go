@@ -65,6 +65,9 @@ func (c Control) inactive(ctx context.Context, which model.Unit) (missing string
 	prospects := prospectsOf(n.foresee(leader.Supposition{}))
 	for _, unit := range down {
 		p, some := prospects[unit]
+		if name, is := n.mayBeStarting(unit); is && p.hopeless {
+			p = prospect{why: fmt.Sprintf("%s may still be starting; %s", name, p.why)}
+		}
 		if p.hopeless {
 			return "", fmt.Errorf("%w: %s", admin.ErrNoActive, p.why)
 		}
@@ -80,6 +83,28 @@ func (c Control) inactive(ctx context.Context, which model.Unit) (missing string
 		missing = cmp.Or(missing, p.why)
 	}
 	return missing, nil
+}
+
+// startTogether is how long after this member's start another may be expected that was there before.
+const startTogether = time.Minute
+
+// mayBeStarting returns a candidate of a unit that is not in contact, and has never been or may be starting together with this member.
+func (n *Member) mayBeStarting(unit model.Unit) (name string, is bool) {
+	seen, up := map[string]bool{}, map[string]bool{}
+	for _, m := range n.records.View(unit).Membership.Members {
+		seen[m.Member.Name] = seen[m.Member.Name] || m.State != model.Unknown
+		up[m.Member.Name] = up[m.Member.Name] || m.State == model.Up
+	}
+	u, has := n.Specification().Units.Find(unit)
+	if !has {
+		return "", false
+	}
+	for _, name := range slices.Concat(u.Tiers...) {
+		if !seen[name] || (!up[name] && time.Since(n.made) < startTogether) {
+			return name, true
+		}
+	}
+	return "", false
 }
 
 // planned says whether a unit runs, or the planner has anything to say of it.

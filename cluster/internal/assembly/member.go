@@ -39,6 +39,7 @@ var ErrFailed = errors.New("node: the member has ended; start it again")
 // A Member is one process of a cluster. Once it is assembled, its methods are safe for any goroutine.
 type Member struct {
 	cfg         Config
+	made        time.Time
 	incarnation uint64      // of this process, for its links
 	store       Storage     // nil in memory
 	keeping     sync.Mutex  // held while the number is kept
@@ -80,6 +81,7 @@ type Member struct {
 func New(cfg Config) *Member {
 	n := &Member{
 		cfg:       cfg,
+		made:      time.Now(),
 		groups:    map[string]*genleader.Group{},
 		events:    events.NewLog(cfg.Now),
 		roster:    roster{following: map[string]inherited{}},
