@@ -62,6 +62,8 @@ func (r *run) inflict(f fault) (end func(), err error) {
 		r.clocks[f.on[0]] = f.by.Seconds()
 		r.judge.note("from its next start on, the clock of %s is %+.0f%% fast", f.on[0], f.by.Seconds())
 		return nil, nil
+	case upgrade, downgrade:
+		return r.changeRelease(f)
 	case "fail-stop":
 		return nil, r.failStop(f)
 	case "break-fence":

@@ -66,6 +66,9 @@ func (c *settings) scripts(s *spec.Spec, apps app.Registry) (scripts []script, e
 	if err := s.Registered(func(name string) bool { return apps[name] != nil }); err != nil {
 		return nil, err
 	}
+	if err := s.Registered(func(name string) bool { return c.next == nil || c.next[name] != nil }); err != nil {
+		return nil, fmt.Errorf("gendactest: Upgrade: %w", err)
+	}
 	for _, g := range s.Groups {
 		if g.Placement != "" && c.placement[g.Placement] == nil {
 			return nil, fmt.Errorf("gendactest: group %s: placement: %q: give Run this function with the option Placement", g.Name, g.Placement)
@@ -94,6 +97,9 @@ func (c *settings) scripts(s *spec.Spec, apps app.Registry) (scripts []script, e
 			scripts = append(scripts, drawOperations(c.first+i, c, s))
 		} else {
 			scripts = append(scripts, draw(c.first+i, c.within, c.every, members, units))
+		}
+		if c.next != nil {
+			scripts[i] = withRollouts(scripts[i], c.within, s)
 		}
 	}
 	return scripts, nil

@@ -66,6 +66,9 @@ var kinds = map[string]kind{
 	"reinstall":   {on: oneMember, lasts: true},
 	"wrong-lease": {on: oneMember, lasts: true},
 
+	upgrade:   {on: oneMember, lasts: true, undrawn: true},
+	downgrade: {on: oneMember, lasts: true, undrawn: true},
+
 	"switchover": {on: oneUnit, often: 3},
 	"move":       {on: []noun{aUnit, aMember}},
 	"force":      {on: []noun{aUnit, aMember}, undrawn: true},

@@ -30,6 +30,7 @@ type Member struct {
 	self      genleader.Member // on its links
 	before    *Member          // the process before it on this machine; nil: none
 	file      *spec.Spec       // that it was started with
+	upgraded  bool             // it runs the new release
 	core      *assembly.Member
 	system    *actor.ActorSystem
 	port      *process.Port
@@ -72,6 +73,7 @@ func (r *run) start(name string, file *spec.Spec) error {
 		return err
 	}
 	m := &Member{run: r, self: genleader.Member{Name: name}, before: r.members[name], file: file, system: newSystem(), drive: r.driveOf(name)}
+	m.upgraded = r.machines[name].upgraded
 	m.system.ProcessRegistry.Address = addressOf(name)
 	m.port = process.Connect(m.system, m)
 	number := uint64(len(r.everybody))

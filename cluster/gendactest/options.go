@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/placement"
 )
 
@@ -28,7 +29,8 @@ type settings struct {
 	logs       io.Writer
 	placement  map[string]placement.Func
 	links      condition
-	total      tally // of all runs
+	next       app.Registry // of Upgrade
+	total      tally        // of all runs
 }
 
 type load struct {

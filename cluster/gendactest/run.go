@@ -184,6 +184,21 @@ func (r *run) drive() {
 	}
 	r.plan(r.opened+r.within, func() {})
 	r.load()
+	r.work()
+	settled := r.settle("after the last fault") && r.restore() && r.finishRollout()
+	r.loading.Store(false)
+	r.calls.Wait()
+	if settled {
+		r.judgeWrites()
+		r.look(true)
+	}
+	if r.operations {
+		r.judge.judgeStops()
+	}
+}
+
+// work does the tasks of the agenda, each at its time.
+func (r *run) work() {
 	for next := r.now() + lookEvery; len(r.agenda) > 0 && !r.judge.failed(); {
 		if r.agenda[0].at > next {
 			actorstest.Sleep(next - r.now())
@@ -197,16 +212,6 @@ func (r *run) drive() {
 		actorstest.Sleep(r.agenda[0].at - r.now())
 		r.agenda = r.agenda[1:]
 		do()
-	}
-	settled := r.settle("after the last fault") && r.restore()
-	r.loading.Store(false)
-	r.calls.Wait()
-	if settled {
-		r.judgeWrites()
-		r.look(true)
-	}
-	if r.operations {
-		r.judge.judgeStops()
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 // watched are the applications of one member, each wrapped in what sees and judges how it is called.
 func (r *run) watched(m *Member) app.Registry {
 	apps := app.Registry{}
-	for name, newApp := range r.apps {
+	for name, newApp := range m.registry() {
 		if r.first.Applications[name].Guarded() { // a real program has no code of that name: see standIn
 			continue
 		}
@@ -45,7 +45,7 @@ func simulated(s *spec.Spec) *spec.Spec {
 
 // standIn makes the code that takes the place of a process or an address.
 func (m *Member) standIn(definition spec.Application) func() app.App {
-	newApp := m.run.apps[definition.Command[0]]
+	newApp := m.registry()[definition.Command[0]]
 	if newApp == nil {
 		newApp = func() app.App { return noStandIn{} }
 	}
