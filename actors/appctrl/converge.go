@@ -48,6 +48,9 @@ func (t *turn) advance() bool {
 	switch want := t.Goal.Want; {
 	case t.Down || want == Absent:
 		return t.toAbsent()
+	case t.defersRestart():
+		t.Resumes = t.Resumes || want == Active
+		return t.settle()
 	case want == Standby:
 		return t.toStandby()
 	case want == Active:
@@ -151,8 +154,9 @@ func (t *turn) enter() bool {
 		t.Following = &following{Active: t.Following.Active, Maintain: t.Following.Maintain}
 	}
 	if start.Role == app.Active {
-		t.Term, t.Acted = t.Goal.Term, start.Epoch
+		t.Term, t.Acted, t.Resumes = t.Goal.Term, start.Epoch, false
 	}
+	t.Crashed = false
 	t.do(enterRole{Gen: t.Gen, Start: start, Term: t.Term, Config: t.Config},
 		arm{Gen: t.Gen, What: startDeadline, After: t.Limits.StartTimeout})
 	t.tell()
@@ -217,6 +221,7 @@ func (t *turn) tell() {
 	if t.Phase == Running {
 		r.Follows, r.Maintenance = t.follows().Done, t.follows().MaintainDone
 	}
+	r.Crashed = t.defersRestart()
 	if t.Unstopped != nil {
 		r.StopFailed, r.Err = true, strings.TrimPrefix(t.Err+"; "+t.Unstopped.Err, "; ")
 	}

@@ -55,6 +55,10 @@ type state struct {
 	Demotes  bool // the current value quiesces by Demote: it is still Entered when it has quiesced
 	Detaches bool // the Shutdown is a Detach
 
+	Deferred DeferRestarts `json:",omitzero"`
+	Crashed  bool          `json:",omitempty"` // it has crashed, or failed to start, in the role of its goal
+	Resumes  bool          `json:",omitempty"` // the next activation stands for a restart, and goes on counting
+
 	Unstarted int32 // starts that failed since the instance last ran for Within
 
 	Goal   Goal       // the latest accepted; its epoch is the highest seen
@@ -129,6 +133,8 @@ func step(s state, in input) (state, []effect) {
 		f := t.follows()
 		f.Maintain = ev
 		t.Following = &f
+	case DeferRestarts:
+		t.Deferred = ev
 	case followed:
 		t.followed(ev)
 	case Release:
@@ -170,9 +176,10 @@ func (t *turn) goal(g Goal) {
 		return
 	}
 	newer := g.Epoch > t.Goal.Epoch
-	if newer {
+	if newer && !t.Resumes {
 		t.Unstarted, t.Uptime, t.Crashes = 0, 0, nil
 	}
+	t.Crashed = t.Crashed && t.Deferred.Standby && g.Want == Standby && t.Goal.Want == Standby
 	if t.Goal = g; newer || t.Then != Completed { // having given up was an answer to the earlier goal, having completed is one to its epoch
 		t.Then = Idle
 	}
@@ -339,6 +346,7 @@ func (t *turn) startLost(why string, ended bool) {
 		return
 	}
 	t.Err = why
+	t.noteCrash()
 	t.Unstarted = int32(min(int(t.Unstarted), t.Limits.MaxRestarts)) + 1
 	if int(t.Unstarted) > t.Limits.MaxRestarts {
 		t.giveUp(fmt.Sprintf("%d starts failed", t.Unstarted))
@@ -356,6 +364,7 @@ func (t *turn) crashed(why string, ended bool) {
 		return
 	}
 	t.Err = why
+	t.noteCrash()
 	if t.Phase == Running {
 		ran := t.in.At.Sub(t.Since)
 		t.Uptime += ran
@@ -378,7 +387,7 @@ func (t *turn) crashed(why string, ended bool) {
 }
 
 func (t *turn) giveUp(why string) {
-	t.Then = Failed
+	t.Then, t.Crashed, t.Resumes = Failed, false, false
 	t.Err += " (gave up: " + why + ")"
 }
 

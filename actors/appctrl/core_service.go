@@ -16,6 +16,9 @@ type (
 		Number uint64
 		On     bool
 	}
+	// DeferRestarts says in which roles an instance is not restarted in place. After a crash or a failed start it is Idle and Crashed, unless
+	// it has given up. An active one needs a newer epoch then, and a standby the end of the deferral.
+	DeferRestarts struct{ Active, Standby bool }
 	// Detach is a Shutdown that leaves the service of an app.Detacher running in its role.
 	Detach struct{}
 	// followed says that Follow or Maintain has returned; Err is empty when it has succeeded.
@@ -35,17 +38,22 @@ type (
 	}
 )
 
-func (Follow) event()    {}
-func (Maintain) event()  {}
-func (maintain) effect() {}
-func (Detach) event()    {}
-func (followed) event()  {}
-func (follow) effect()   {}
+func (Follow) event()        {}
+func (Maintain) event()      {}
+func (DeferRestarts) event() {}
+func (maintain) effect()     {}
+func (Detach) event()        {}
+func (followed) event()      {}
+func (follow) effect()       {}
 
 func (e Follow) String() string   { return fmt.Sprintf("follow %s e%d", e.Active.Member, e.Active.Epoch) }
 func (e Maintain) String() string { return fmt.Sprintf("maintain %d %v", e.Number, e.On) }
 func (e maintain) String() string { return fmt.Sprintf("call Maintain #%d %v", e.Gen, e.On) }
 func (Detach) String() string     { return "detach" }
+
+func (e DeferRestarts) String() string {
+	return fmt.Sprintf("defer restarts: active %v, standby %v", e.Active, e.Standby)
+}
 
 func (e followed) String() string {
 	return strings.TrimSuffix(fmt.Sprintf("followed #%d: %s", e.Gen, e.Err), ": ")
@@ -80,6 +88,17 @@ func (t *turn) follows() following {
 		return following{}
 	}
 	return *t.Following
+}
+
+// noteCrash remembers that the instance has ended in the role that its goal asks for.
+func (t *turn) noteCrash() {
+	t.Crashed = t.Goal.Want == Standby || (t.Goal.Want == Active && t.Role == app.Active && t.Epoch == t.Goal.Epoch)
+}
+
+// defersRestart says whether an instance that has crashed stays Idle.
+func (t *turn) defersRestart() bool {
+	deferred := (t.Goal.Want == Active && t.Deferred.Active) || (t.Goal.Want == Standby && t.Deferred.Standby)
+	return deferred && t.Crashed && t.Phase == Idle
 }
 
 // exit chooses the callback for the way from the present phase to the next.

@@ -61,6 +61,15 @@ func services(s state) []event {
 	)
 }
 
+// deferrals are the events of an instance whose restarts are deferred, beside those of one epoch.
+func deferrals(s state) []event {
+	oneTerm := slices.DeleteFunc(oneEpoch(s), func(ev event) bool {
+		g, is := ev.(Goal)
+		return (is && g.Term > 1) || ev.String() == Lapsed{Term: 1}.String()
+	})
+	return append(oneTerm, DeferRestarts{Active: !s.Deferred.Active, Standby: !s.Deferred.Standby}, expired{Gen: s.Gen, What: configDeadline}, Configure{Config: "{}"})
+}
+
 func oneEpoch(s state) []event {
 	return slices.DeleteFunc(alphabet(s), func(ev event) bool {
 		g, is := ev.(Goal)
@@ -107,6 +116,7 @@ type shape struct {
 	step, gate                  int
 	crashes, unstarted          int
 	unstopped, demotes, follows bool
+	deferred, crashed           bool
 }
 
 func shapeOf(s state) shape {
@@ -114,7 +124,7 @@ func shapeOf(s state) shape {
 	return shape{
 		s.Phase, s.Then, s.Role, s.Ran.Role, s.Ran.Running, s.Goal.Want, s.Epoch, s.Goal.Epoch, s.Acted, s.Spent, s.Ran.Epoch,
 		s.Goal.Term, s.Lapsed, s.Term, s.Down, s.Ended, s.Born != 0, s.Entered, s.Cut, s.Broken != "", news, s.Calling, s.Done, s.Step, s.Gate, len(s.Crashes), int(s.Unstarted), s.Unstopped != nil,
-		s.Demotes, s.Following != nil,
+		s.Demotes, s.Following != nil, s.Deferred.Active, s.Crashed && s.Deferred.Active,
 	}
 }
 
@@ -178,6 +188,7 @@ func TestTheDiagramIsWhatTheMachineDoes(t *testing.T) {
 	reachable(t, found, Limits{}, alphabet)
 	reachable(t, found, Limits{}, changes)
 	reachable(t, found, Limits{}, services)
+	reachable(t, found, Limits{}, deferrals)
 	reachable(t, found, Limits{Phases: []string{"open"}}, steps)
 	reachable(t, found, Limits{Restart: Transient}, ends)
 	reachable(t, found, Limits{Restart: Temporary}, changes)

@@ -24,6 +24,7 @@
 //	failed    Detach       -> idle
 //	failed    Goal         -> idle starting
 //	failed    Shutdown     -> idle
+//	idle      DeferRestarts -> starting
 //	idle      Goal         -> starting
 //	quiesced  Detach       -> idle stopping
 //	quiesced  Goal         -> idle starting stopping
@@ -39,8 +40,8 @@
 //	running   Shutdown     -> stopping
 //	running   broke        -> stopping
 //	running   configured   -> stopping
-//	running   exited       -> completed failed starting
-//	running   expired      -> completed failed starting stopping
+//	running   exited       -> completed failed idle starting
+//	running   expired      -> completed failed idle starting stopping
 //	running   followed     -> stopping
 //	running   phased       -> stopping
 //	starting  exited       -> completed failed idle
@@ -90,7 +91,8 @@
 //
 // An app.Demoter quiesces by Demote, also when its lease is lost, and gets its Stop only when it is to be absent or Demote has failed. A
 // standby is told of each active that Follow names. Detach ends the controller, and leaves the service of an app.Detacher running: then
-// the last report of Idle promises nothing about that service.
+// the last report of Idle promises nothing about that service. After DeferRestarts, a crash leaves the instance Idle, so that others can judge
+// its data first. The next activation stands for the restart: its higher epoch does not reset the counts.
 //
 // # The journal
 //

@@ -143,6 +143,7 @@ type Report struct {
 	Err      string     // why it is Failed, Idle against its goal, Quiesced without its handover, or being restarted
 
 	StopFailed  bool   // it stays Quiescing or Stopping because of Err: see Limits.RetryStop
+	Crashed     bool   // it is Idle in place of a restart: see DeferRestarts
 	Follows     uint64 // the epoch of the latest active that it has followed since it came to stand by
 	Maintenance uint64 // the number of the latest Maintain that it has carried out in this role
 }
@@ -169,6 +170,9 @@ func (r Report) String() string {
 	if r.Outdated {
 		s += " outdated"
 	}
+	if r.Crashed {
+		s += " crashed"
+	}
 	if r.StopFailed {
 		s += " stop-failed"
 	}
@@ -183,6 +187,7 @@ type told struct {
 	Phase       Phase
 	Role        app.Role
 	Outdated    bool
+	Crashed     bool `json:",omitempty"`
 	Epoch       uint64
 	Follows     uint64
 	Maintenance uint64
@@ -193,5 +198,5 @@ type told struct {
 }
 
 func (r Report) told() told {
-	return told{Phase: r.Phase, Role: r.Role, Outdated: r.Outdated, Epoch: r.Epoch, Follows: r.Follows, Maintenance: r.Maintenance, Gen: r.Gen, Step: r.Step, Config: r.Config, Err: r.Err}
+	return told{Phase: r.Phase, Role: r.Role, Outdated: r.Outdated, Crashed: r.Crashed, Epoch: r.Epoch, Follows: r.Follows, Maintenance: r.Maintenance, Gen: r.Gen, Step: r.Step, Config: r.Config, Err: r.Err}
 }

@@ -327,7 +327,7 @@ func (h *shell) write(records []store.Record, quiesced bool) {
 
 // reportOf is what the controller of an instance said, in the words of the cluster.
 func reportOf(instance model.Instance, r appctrl.Report) model.Report {
-	return model.Report{Instance: instance, Phase: phaseOf(r.Phase), Role: r.Role, Epoch: r.Epoch, Handover: r.Handover, Err: r.Err, StopFailed: r.StopFailed, Maintenance: r.Maintenance}
+	return model.Report{Instance: instance, Phase: phaseOf(r.Phase), Role: r.Role, Epoch: r.Epoch, Handover: r.Handover, Err: r.Err, StopFailed: r.StopFailed, Crashed: r.Crashed, Maintenance: r.Maintenance}
 }
 
 func restartOf(r spec.Restart) appctrl.Restart {

@@ -118,6 +118,7 @@ func step(a *agent, ev event) (*agent, []effect) {
 		i.follows = ev.follows
 		a.report(i, ev.report, ev.at)
 		a.review(i.watch)
+		a.reinform(i)
 		a.pace(i, ev)
 		a.releaseConfirmed(i.place, i.place.order.Order)
 	case probed:

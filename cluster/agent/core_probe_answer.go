@@ -9,25 +9,30 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/cluster/internal/promotion"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // A floor trails the position of an active.
 type floor struct {
-	epoch, position uint64 // see model.Probe
-	of, next        uint64 // what takes their place when its time has come
-	since           time.Time
+	epoch uint64 // see model.Probe
+	point app.Point
+	peak  model.Peak
+	next  app.Point // takes the place of point when its time has come
+	since time.Time
 }
 
-// trail takes a position of the active of an epoch.
-func (f *floor) trail(epoch, position uint64, at time.Time, step time.Duration) {
-	if f.of == epoch && at.Sub(f.since) < step {
+// trail takes a position of the active.
+func (f *floor) trail(peak model.Peak, at time.Time, step time.Duration) {
+	same := f.peak.Epoch == peak.Epoch && f.peak.History == peak.History
+	f.peak = peak
+	if same && at.Sub(f.since) < step {
 		return
 	}
-	if f.of == epoch {
-		f.epoch, f.position = epoch, f.next
+	if same {
+		f.epoch, f.point = peak.Epoch, f.next
 	}
-	f.of, f.next, f.since = epoch, position, at
+	f.next, f.since = app.Point{History: peak.History, Position: peak.Position}, at
 }
 
 // take keeps an answer, and reports it if it is news.
@@ -41,15 +46,15 @@ func (a *agent) take(w *watch, ev probed) {
 	silence := step / 2 // so that a standby that keeps up is never reported below the floor
 	if i.runsAs(app.Active) {
 		silence = step
-		if found.Role == app.FoundActive && found.HasPosition {
-			w.floor.trail(i.slot.report.Epoch, found.Position, ev.at, step)
-		}
-		if found.Role == app.FoundActive {
+		if a.checkActive(w, &found) {
 			w.claims.claim(&found)
+			if found.HasPosition {
+				peak := model.Peak{Epoch: i.slot.report.Epoch, History: found.History, Position: found.Position, Synced: min(ev.result.Synced, found.Position)}
+				w.floor.trail(peak, ev.at, step)
+			}
 		}
-		a.checkActive(w, &found)
 	}
-	found.Floor, found.FloorEpoch = w.floor.position, w.floor.epoch
+	found.Floor, found.FloorHistory, found.FloorEpoch, found.Peak = w.floor.point.Position, w.floor.point.History, w.floor.epoch, w.floor.peak
 	if found.Role != app.FoundActive {
 		w.undeposed, w.deposes = "", 0
 	}
@@ -62,6 +67,7 @@ func (a *agent) take(w *watch, ev probed) {
 		w.toldAt = ev.at
 		a.repeat(i)
 	}
+	a.reinform(i)
 }
 
 // isNews says whether the latest probe differs from the one that was told. What moves with every write counts only if its time has come.
@@ -117,16 +123,29 @@ func probeOf(p app.Probe, err error) model.Probe {
 	return found
 }
 
-// checkActive fails an active whose service has left that role behind its back.
-func (a *agent) checkActive(w *watch, found *model.Probe) {
-	switch {
-	case found.Role == app.FoundActive:
-		w.wasActive, w.misses = true, 0
-	case found.Role != "" && w.wasActive:
-		if w.misses++; w.misses == maxMisses {
-			a.do(crash{w.of.name, app.Active, "its probe says " + found.String()})
+// checkActive fails an active whose service has left that role behind its back, or has lost its data. It says whether the probe has found
+// the service active with the unit's data.
+func (a *agent) checkActive(w *watch, found *model.Probe) bool {
+	i := w.of
+	if found.Role != app.FoundActive {
+		if found.Role != "" && w.wasActive {
+			w.misses++
+			if w.misses == maxMisses {
+				a.do(crash{i.name, app.Active, "its probe says " + found.String()})
+			}
 		}
+		return false
 	}
+	w.wasActive, w.misses = true, 0
+	mark, peak := serviceOf(i.place.order.Order).Marks[i.name.App], w.floor.peak
+	if peak.Epoch != i.slot.report.Epoch {
+		peak = model.Peak{}
+	}
+	if promotion.Continues(mark, peak, found).Code != promotion.Eligible {
+		a.do(crash{i.name, app.Active, "it has lost the unit's data: its probe says " + found.String()})
+		return false
+	}
+	return true
 }
 
 // isStray says whether the service is active and must not be. Of a running standby this member knows that itself. Where nothing runs, only

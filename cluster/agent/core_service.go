@@ -5,6 +5,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/cluster/internal/promotion"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -13,6 +14,7 @@ type notices struct {
 	active   app.Peer
 	runs     bool
 	record   app.Record
+	deferred appctrl.DeferRestarts
 	maintain appctrl.Maintain
 }
 
@@ -28,6 +30,10 @@ type (
 		instance model.Instance
 		record   app.Record
 	}
+	tellDeferred struct {
+		instance model.Instance
+		deferred appctrl.DeferRestarts
+	}
 	tellMaintain struct {
 		instance model.Instance
 		maintain appctrl.Maintain
@@ -37,6 +43,7 @@ type (
 
 func (tellActive) effect()   {}
 func (tellRecord) effect()   {}
+func (tellDeferred) effect() {}
 func (tellMaintain) effect() {}
 func (detach) effect()       {}
 
@@ -44,6 +51,7 @@ func (e tellActive) String() string {
 	return fmt.Sprintf("tell %v: active %s e%d, runs: %v", e.instance, e.active.Member, e.active.Epoch, e.runs)
 }
 func (e tellRecord) String() string   { return fmt.Sprintf("tell %v: %+v", e.instance, e.record) }
+func (e tellDeferred) String() string { return fmt.Sprintf("tell %v: %v", e.instance, e.deferred) }
 func (e tellMaintain) String() string { return fmt.Sprintf("tell %v: %v", e.instance, e.maintain) }
 func (e detach) String() string       { return "detach " + e.instance.String() }
 
@@ -77,6 +85,11 @@ func (a *agent) inform(i *instance) {
 		now.active, now.record = activeOf(o), i.record()
 		now.runs = now.active.Epoch != 0 && serviceOf(o).Runs == now.active.Epoch && now.active.Member != a.self.Name
 	}
+	if w := i.watch; w != nil {
+		mark, maintained := serviceOf(o).Marks[i.name.App], o.Maintenance.Covers(a.self.Name)
+		now.runs = now.runs && promotion.MayFollow(mark, w.found).Code == promotion.Eligible
+		now.deferred = appctrl.DeferRestarts{Active: maintained || mark.HasData() || w.floor.peak.Epoch != 0, Standby: maintained}
+	}
 	if o.Maintenance != nil {
 		now.maintain = appctrl.Maintain{Number: o.Maintenance.Number, On: a.mayOutlive(p)}
 	}
@@ -86,10 +99,20 @@ func (a *agent) inform(i *instance) {
 	if now.active != was.active || now.runs != was.runs {
 		a.do(tellActive{i.name, now.active, now.runs})
 	}
+	if now.deferred != was.deferred {
+		a.do(tellDeferred{i.name, now.deferred})
+	}
 	if now.maintain != was.maintain {
 		a.do(tellMaintain{i.name, now.maintain})
 	}
 	i.notices = &now
+}
+
+// reinform is inform after a change of the probe of an instance.
+func (a *agent) reinform(i *instance) {
+	if i.watch != nil && !i.place.vacated && !i.place.detached {
+		a.inform(i)
+	}
 }
 
 // mayOutlive says whether the services of a place may go on without this process. An active one may only if the leader counts on that.

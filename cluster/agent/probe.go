@@ -96,6 +96,8 @@ func (h *shell) serve(ctx actor.Context, e effect) {
 		if s := h.subjects[e.instance]; s != nil {
 			s.store(e.record)
 		}
+	case tellDeferred:
+		ctx.Send(h.pids[e.instance], e.deferred)
 	case tellMaintain:
 		ctx.Send(h.pids[e.instance], e.maintain)
 	case detach:

@@ -145,6 +145,8 @@ type Report struct {
 	Since      time.Time  `json:"since,omitzero"`  // when the active one came to run, by the clock of its member
 	// StopFailed says that it stays Quiescing or Stopping because of Err, and may hold its resources beyond its lease.
 	StopFailed bool `json:"stop_failed,omitempty"`
+	// Crashed says that it is Idle because of Err, and waits for the leader in place of a restart.
+	Crashed bool `json:"crashed,omitempty"`
 	// Probe is nil unless the application has one. Where it has no instance, the report is Idle and has no epoch.
 	Probe *Probe `json:"probe,omitempty"`
 	// Maintenance is the number of the latest that a running instance has carried out.

@@ -45,7 +45,6 @@ type Probe struct {
 // A Peak is how far an active has come.
 type Peak struct {
 	Epoch    uint64 `json:"epoch"`
-	Database string `json:"database,omitempty"`
 	History  string `json:"history,omitempty"`
 	Position uint64 `json:"position,omitempty"`
 	Synced   uint64 `json:"synced,omitempty"` // see app.Probe
@@ -93,6 +92,19 @@ type Service struct {
 	Retry time.Time `json:"retry,omitzero"`
 	// Forced is the epoch of the latest activation that an operator has forced.
 	Forced uint64 `json:"forced,omitempty"`
+	// Restart is the crash after which the unit is to start again on the same member, if the data there allows it.
+	Restart Crash `json:"restart,omitzero"`
+}
+
+// A Crash is the end of an activation whose service may be restarted in place.
+type Crash struct {
+	Member  Member `json:"member"`
+	Epoch   uint64 `json:"epoch"`
+	App     string `json:"app"`
+	Err     string `json:"err,omitempty"`
+	Ran     bool   `json:"ran,omitempty"`     // its start had succeeded
+	Again   bool   `json:"again,omitempty"`   // the activation was a restart itself
+	Planned bool   `json:"planned,omitempty"` // it has not crashed: it was stopped to start anew
 }
 
 // A Mark is what a successor must have of one application.
@@ -112,6 +124,8 @@ type Mark struct {
 	// Peak is the latest that is known of the last active which has run; Writer is its member. Its history is History or a later one.
 	Peak   Peak   `json:"peak,omitzero"`
 	Writer string `json:"writer,omitempty"`
+	// Synced is the latest position that a synchronous active and its synchronous members have all confirmed.
+	Synced app.Point `json:"synced,omitzero"`
 	// Ends are histories that a synchronous active has itself written and left, with where it left them, the latest first. A copy that has
 	// more of one of them holds writes which that active has lost.
 	Ends []app.Point `json:"ends,omitempty"`

@@ -87,7 +87,8 @@ const (
 	ToMove                   // what it needs, before it moves
 	ToAnswer                 // a probe, in the survey whose number is its Epoch
 	ToCatchUp                // the target of a switchover, to reach the final position
-	ToQualify                // a standby that its probes do not allow to take over
+	ToQualify                // a standby that its probes do not allow to take over; with an Epoch, an active that cannot take writes
+	ToRecover                // a service that has crashed, to tell its position
 )
 
 func ends(a *model.Activation) Stage           { return Stage{What: ToEnd, Epoch: a.Epoch} }
@@ -164,7 +165,7 @@ func (t *turn) remember(stage Stage) (deadline time.Time) {
 func (t *turn) deadline(stage Stage) time.Time {
 	within := t.rules.answer
 	switch stage.What {
-	case ToStart, ToStandBy:
+	case ToStart, ToStandBy, ToRecover:
 		within = t.rules.start
 	case ToFollow:
 		within = t.rules.ties.follow

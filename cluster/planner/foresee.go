@@ -110,6 +110,7 @@ func (p *Planner) pretend(u *unit) {
 			}
 		}
 	}
+	p.pretendProbes(u)
 }
 
 // obeyed is what an instance says when it has done what the order of its unit says; false if it goes on as it is.
@@ -135,27 +136,6 @@ func (u *unit) obeyed(member model.Member, name string, former bool) (model.Repo
 		return r, false
 	}
 	return r, true
-}
-
-// pretendedProbe is the latest probe of an instance, with the role that it has once it says r. A new standby has caught up.
-func (u *unit) pretendedProbe(r *model.Report) *model.Probe {
-	was := u.probe(r.Member, r.Instance.App)
-	if was == &unprobed {
-		return nil
-	}
-	p := *was
-	before, _ := u.report(r.Member, r.Instance.App, 0)
-	switch {
-	case before.Phase == r.Phase && before.Role == r.Role, r.Phase != model.Running:
-	case r.Role == app.Active:
-		p.Role = app.FoundActive
-	default:
-		p = model.Probe{Role: app.FoundStandby, Follows: u.order.Epoch}
-		if a := u.order.Active; a != nil {
-			p.Position, p.HasPosition = u.probe(a.Member, r.Instance.App).Position, u.probe(a.Member, r.Instance.App).HasPosition
-		}
-	}
-	return &p
 }
 
 // goesOnBy is the former definition by which an active instance runs, if it needs a new start for the present one.

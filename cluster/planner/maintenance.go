@@ -58,7 +58,7 @@ func (t *turn) reviewMaintenance() {
 		service = vacancy.Service{
 			Member:   last.Member.Name,
 			Outlives: len(t.probed()) > 0 || slices.ContainsFunc(t.rules.Run, guarded),
-			Stopped:  t.confirmed(last),
+			Stopped:  t.confirmed(last) || t.foundStopped(last),
 			Guarded:  o.Active != nil && t.running(last) && t.hasHeard(last.Member, m.Number),
 		}
 	}

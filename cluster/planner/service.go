@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/promotion"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -82,40 +83,28 @@ func (t *turn) last() *model.Activation { return cmp.Or(t.order.Active, t.order.
 // mark is what a successor must have of an application by now.
 func (t *turn) mark(application string) model.Mark {
 	m, last := t.service().Marks[application], t.last()
-	if last == nil || !m.HasPosition {
+	if last == nil {
 		return m
 	}
-	raise := func(position uint64) {
-		if m.Epoch != last.Epoch || position > m.Position {
-			m.Epoch, m.Position = last.Epoch, position
-		}
-	}
-	p := t.probe(last.Member, application)
-	if p.FloorEpoch == last.Epoch {
-		raise(p.Floor)
-	}
-	r, answered := t.report(last.Member, application, last.Epoch)
-	if answered && r.Phase == model.Quiesced && r.Err == "" && isFinal(p) && p.HasPosition && !t.trials.assumed {
-		raise(p.Position) // what was planned loses nothing
-	}
-	return m
+	return promotion.Advance(m, t.activeOf(last, application))
 }
 
-// isFinal says whether a probe of an instance that has ended shows that its service has left the role.
-func isFinal(p *model.Probe) bool {
-	return !p.Stale && (p.Role == app.FoundStandby || p.Role == app.FoundStopped)
+func (t *turn) activeOf(a *model.Activation, application string) promotion.Active {
+	r, answered := t.report(a.Member, application, a.Epoch)
+	quiesced := answered && r.Phase == model.Quiesced && r.Err == ""
+	return promotion.Active{Member: a.Member.Name, Epoch: a.Epoch, Probe: t.probe(a.Member, application), Quiesced: quiesced}
 }
 
 // replicates says whether a member needs data of the active to take an application over.
 func (t *turn) replicates(application string) bool {
 	m := t.service().Marks[application]
-	return m.HasPosition || m.HasSync || t.rules.Standbys > 0 && slices.Contains(t.rules.Services.Roles, application)
+	return m.HasPosition || m.HasSync || (t.rules.Standbys > 0 && slices.Contains(t.rules.Services.Roles, application))
 }
 
 // shares says whether the data of a member is of the history of the latest active.
 func (t *turn) shares(name string) bool {
 	s := t.service()
-	return s.Holder == "" || s.Holder == name || slices.Contains(s.Followers, name) || !slices.ContainsFunc(t.probed(), t.replicates)
+	return promotion.Record{Holder: s.Holder, Followers: s.Followers, Replicated: slices.ContainsFunc(t.probed(), t.replicates)}.Shares(name)
 }
 
 // reviewService notes what the probes have found.
@@ -127,8 +116,9 @@ func (t *turn) reviewService() {
 		return
 	}
 	t.noteStrays()
-	t.noteMarks()
-	if t.settled() {
+	confirmed := t.noteMarks()
+	t.noteCrash()
+	if t.settled() && confirmed {
 		s, a := t.service(), t.order.Active
 		s.Runs, s.Holder = a.Epoch, a.Member.Name
 		t.keepService(s, "have standbys follow "+a.Member.String(), "it runs")
@@ -138,37 +128,31 @@ func (t *turn) reviewService() {
 	}
 }
 
-func (t *turn) noteMarks() {
+// noteMarks stores what a successor must have. It says whether the active has shown the unit's data, as far as that has a name.
+func (t *turn) noteMarks() (confirmed bool) {
 	s, marks, a := t.service(), map[string]model.Mark{}, t.order.Active
 	var texts []string
+	confirmed = true
 	for _, name := range t.probed() {
-		m, p := s.Marks[name], &unprobed
+		m, observed := s.Marks[name], false
 		if !t.settled() {
 			m = t.mark(name)
 		}
 		if a != nil {
 			if r, ok := t.report(a.Member, name, a.Epoch); ok && r.Phase == model.Running && r.Role == app.Active {
-				p = t.probe(a.Member, name)
+				m, observed = promotion.Observe(m, t.activeOf(a, name))
 			}
 		}
-		if !p.Stale && p.Role == app.FoundActive && !t.trials.assumed {
-			if m.HasPosition = m.HasPosition || p.HasPosition; p.SyncNumber > m.SyncNumber {
-				m.HasSync, m.Sync, m.SyncNumber = p.HasSync, orNil(p.Sync), p.SyncNumber
-			}
+		if named := m.Database != "" || m.History != ""; named && !observed {
+			confirmed = false
 		}
-		if m.HasPosition || m.HasSync || m.SyncNumber > 0 {
+		if m.HasData() || m.SyncNumber > 0 {
 			marks[name], texts = m, append(texts, describeMark(name, m))
 		}
 	}
 	s.Marks = marks
 	t.keepService(s, "remember "+cmp.Or(strings.Join(texts, "; "), "no position"), "a successor must have that")
-}
-
-func describeMark(application string, m model.Mark) string {
-	if m.HasSync {
-		return application + " in sync with " + cmp.Or(strings.Join(m.Sync, ", "), "nobody")
-	}
-	return fmt.Sprintf("%s at %d", application, m.Position)
+	return confirmed
 }
 
 // noteFollowers adds the members whose services have joined the latest active that has run.
@@ -204,7 +188,7 @@ func (t *turn) probing() (members []model.Member) {
 
 // strayAt returns the application whose service is active at a member that has no activation for it; empty if there is none.
 func (t *turn) strayAt(member model.Member) string {
-	if t.trials.assumed || t.unguarded() == member.Name {
+	if t.unguarded() == member.Name {
 		return ""
 	}
 	for _, name := range t.probed() {
@@ -236,43 +220,60 @@ func (t *turn) noteStrays() {
 }
 
 // noteSuccession begins the history of an activation. Who is ahead of its member, or may be, has to follow it before it counts again.
-func (t *turn) noteSuccession(next model.Member, last *model.Activation) {
+func (t *turn) noteSuccession(next, last *model.Activation) {
 	if len(t.probed()) == 0 {
 		return
 	}
-	s, marks := t.service(), maps.Clone(t.service().Marks)
-	moves := s.Holder != next.Name
+	s, member := t.service(), next.Member
+	crash := s.Restart
+	how := promotion.Succession{Moves: s.Holder != member.Name, Forced: t.wasForced(member)}
+	how.Restarts = crash.Member == member && (crash.Ran || crash.Again) && !crash.Planned && !how.Forced
+	marks := maps.Clone(s.Marks)
 	for name, m := range marks {
-		if p := t.probe(next, name); p.HasPosition || moves {
-			m.Position = min(m.Position, p.Position)
-		}
-		m.Sync, m.SyncNumber = nil, 0
-		marks[name] = m
+		marks[name] = promotion.Succeed(m, t.probe(member, name), how)
 	}
-	if moves {
-		kept := slices.DeleteFunc(t.probing(), func(other model.Member) bool {
-			mayAct := last != nil && other == last.Member && !t.ended(last)
-			return other == next || s.Holder == "" || !t.shares(next.Name) || !t.shares(other.Name) || mayAct || !t.isPartOf(other, next)
-		})
-		s.Followers = nil
-		for _, other := range kept {
-			s.Followers = append(s.Followers, other.Name)
-		}
+	if how.Moves {
+		s.Followers = t.followersOf(member, last)
 	}
-	s.Holder, s.Marks, s.Survey.For = next.Name, marks, ""
+	if how.Forced {
+		s.Forced = next.Epoch
+	}
+	if how.Restarts {
+		next.Kind, next.From = app.Restart, ""
+	} else if last == nil && how.Moves && crash.Epoch != 0 {
+		next.Kind, next.From = app.Takeover, crash.Member.Name
+	}
+	if last == nil && crash.Epoch != 0 {
+		next.Why = model.OneLine(crash.App + " has ended on " + crash.Member.Name + ": " + crash.Err)
+	}
+	s.Holder, s.Marks, s.Survey.For, s.Restart = member.Name, marks, "", model.Crash{}
 	t.setService(s)
+}
+
+// followersOf returns the members that are known to have nothing that the next active lacks.
+func (t *turn) followersOf(next model.Member, last *model.Activation) (names []string) {
+	if t.service().Holder == "" || !t.shares(next.Name) {
+		return nil
+	}
+	for _, other := range t.probing() {
+		mayAct := last != nil && other == last.Member && !t.ended(last)
+		if other != next && !mayAct && t.shares(other.Name) && t.isPartOf(other, next) {
+			names = append(names, other.Name)
+		}
+	}
+	return names
 }
 
 // isPartOf says whether one member is known to have nothing that another lacks.
 func (t *turn) isPartOf(member, of model.Member) bool {
 	return slices.ContainsFunc(t.probed(), t.replicates) && t.answered(member) && !slices.ContainsFunc(t.probed(), func(name string) bool {
-		p, other := t.probe(member, name), t.probe(of, name)
+		p := t.probe(member, name)
 		if !t.replicates(name) {
 			return false
 		}
 		if !t.mark(name).HasPosition { // then only a switchover says so
-			return !t.order.Quiesce || !isFinal(p)
+			return !t.order.Quiesce || !promotion.Final(p)
 		}
-		return !isFinal(p) || !p.HasPosition || !other.HasPosition || p.Position > other.Position
+		return !promotion.Final(p) || !promotion.Includes(t.probe(of, name), p)
 	})
 }

@@ -7,9 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/promotion"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/spec"
 )
 
 // The alarms of units with probes.
@@ -24,93 +23,99 @@ func (t *turn) forces(member model.Member) bool {
 	return w != nil && w.Force && (t.choice.CalledTo(member.Name) || w.ID == o.Wish && o.Quiesce && o.Target == member)
 }
 
-func (t *turn) forceCommand(name string) string {
-	return fmt.Sprintf("To promote it anyway, and lose what it lacks: gendac move %v %s --force", t.name, name)
+// wasForced is forces at the moment of the activation, when the wish counts as begun.
+func (t *turn) wasForced(member model.Member) bool {
+	w := t.asked.order
+	return t.forces(member) || (w != nil && w.Force && w.Member == member.Name && w.ID == t.order.Wish)
 }
 
-// unpromotable says why the probes speak against a member as the next active; empty if they do not. With lost, the present one cannot
-// hand over.
-func (t *turn) unpromotable(member model.Member, lost bool) string {
+// A dataVerdict is the first objection to a member's data, and the application that it is about. Without an application, NotProbed says
+// that the member has yet to answer the survey.
+type dataVerdict struct {
+	promotion.Verdict
+	app string
+}
+
+func (v dataVerdict) eligible() bool { return v.Code == promotion.Eligible }
+
+func occasion(lost bool) promotion.Occasion {
+	if lost {
+		return promotion.Failover
+	}
+	return promotion.Switchover
+}
+
+// judge asks whether the data of a member is fit to be active.
+func (t *turn) judge(member model.Member, occasion promotion.Occasion) dataVerdict {
 	if len(t.probed()) == 0 || t.forces(member) {
-		return ""
+		return dataVerdict{}
 	}
 	for _, name := range t.probed() {
-		if why := t.objection(member, name, lost); why != "" {
-			return name + " at " + member.Name + " " + why
+		if v := promotion.Judge(t.record(name), t.copyAt(member, name), occasion); v.Code != promotion.Eligible {
+			return dataVerdict{v, name}
 		}
 	}
 	if t.choice.LacksActive() && t.service().Survey.For != "" && !t.answered(member) {
-		return member.Name + " has not been probed since the unit lost its active"
+		return dataVerdict{Verdict: promotion.Verdict{Code: promotion.NotProbed}}
 	}
-	return ""
+	return dataVerdict{}
 }
 
-func (t *turn) objection(member model.Member, name string, lost bool) string {
-	p, m, s := t.probe(member, name), t.mark(name), t.service()
-	holds := s.Holder == member.Name
-	switch {
-	case p.Role == "":
-		return "is in an unknown state: " + cmp.Or(p.Reason, "its probe does not say")
-	case p.Role == app.FoundActive && (t.unguarded() == member.Name || holds && !t.choice.LacksActive()):
-		return ""
-	case p.Role == app.FoundActive && !p.Stale:
-		return "is active without an order"
-	case p.Unpromotable:
-		return "is not promotable: " + cmp.Or(p.Reason, "its probe says so")
-	case s.Holder == "":
-		return ""
-	case holds && p.Role == app.FoundStopped && !p.HasPosition && !t.mayWake(member):
-		return "" // only its start can tell, and nobody has had more
-	case m.HasPosition && !p.HasPosition:
-		return "does not tell its position"
-	case lost && m.HasSync && (holds || slices.Contains(m.Sync, member.Name) || t.hasAllOfUnstarted(member, name)):
-		return ""
-	case !t.shares(member.Name):
-		return "has not followed " + s.Holder + ", which was active last"
-	case lost && m.HasSync:
-		return "is not in sync with " + s.Holder + ", which may have acknowledged writes without it"
-	case m.HasPosition && p.Position < m.Position:
-		return fmt.Sprintf("is too far behind: at %d, and %s had %d in epoch %d", p.Position, s.Holder, m.Position, m.Epoch)
-	case holds, lost && m.HasPosition:
-		return ""
-	}
-	r, _ := t.report(member, name, 0)
-	if most := t.rules.Services.MaxLag; p.HasLag && r.Lag > most {
-		return fmt.Sprintf("is %v behind, and max_lag is %v", spec.Duration(r.Lag), spec.Duration(most))
-	}
-	if !p.HasLag && !m.HasPosition && t.rules.MaxLag > 0 && t.replicates(name) {
-		return "tells neither a position nor a lag, and the group has a max_lag"
-	}
-	return ""
+// qualifies says whether the probes allow a member to be the next active. With lost, the present one cannot hand over.
+func (t *turn) qualifies(member model.Member, lost bool) bool {
+	return t.judge(member, occasion(lost)).eligible()
 }
 
-// hasAllOfUnstarted says whether the latest activation has ended before it ran, and a member has all that it has.
-func (t *turn) hasAllOfUnstarted(member model.Member, name string) bool {
-	last := t.last()
-	if last == nil || t.service().Runs == last.Epoch || !t.shares(member.Name) || !t.ended(last) {
-		return false
+// record gathers what is known about the data of an application.
+func (t *turn) record(application string) promotion.Record {
+	s := t.service()
+	r := promotion.Record{
+		Holder: s.Holder, Followers: s.Followers, Mark: t.mark(application), Replicated: slices.ContainsFunc(t.probed(), t.replicates),
+		MaxLag: t.rules.Services.MaxLag, NeedsLag: t.rules.MaxLag > 0 && t.replicates(application),
 	}
-	p := t.probe(last.Member, name)
-	return isFinal(p) && p.HasPosition && t.probe(member, name).Position >= p.Position
+	for _, name := range r.Mark.Sync {
+		r.Synchronous = append(r.Synchronous, t.probe(t.up(name), application))
+	}
+	switch last := t.last(); {
+	case s.Runs == t.order.Epoch:
+	case last != nil && t.ended(last):
+		r.Unstarted = t.probe(last.Member, application)
+	case last == nil && s.Restart.Epoch != 0:
+		r.Unstarted = t.probe(s.Restart.Member, application)
+	}
+	return r
 }
 
-// promotable yields those of the members whom the probes allow: who is forced, then the furthest. Equals keep their order.
+func (t *turn) copyAt(member model.Member, application string) promotion.Copy {
+	r, _ := t.report(member, application, 0)
+	c := promotion.Copy{Member: member.Name, Probe: t.probe(member, application), Lag: r.Lag}
+	holds := t.service().Holder == member.Name
+	c.Serves = t.unguarded() == member.Name || (holds && !t.choice.LacksActive())
+	c.Wakes = holds && t.mayWake(member)
+	return c
+}
+
+// promotable yields those of the members whom the probes allow: who is forced, who restarts in place with all that it had, then the
+// furthest. Equals keep their order.
 func (t *turn) promotable(members iter.Seq[model.Member]) iter.Seq[model.Member] {
 	var all []model.Member
 	for member := range members {
-		if !slices.Contains(all, member) && t.unpromotable(member, t.choice.LacksActive()) == "" {
+		if !slices.Contains(all, member) && t.qualifies(member, t.choice.LacksActive()) {
 			all = append(all, member)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b model.Member) int {
-		order := first(t.forces(b)) - first(t.forces(a))
-		for _, name := range t.probed() {
-			p, q := t.probe(a, name), t.probe(b, name)
-			order = cmp.Or(order, first(q.HasPosition)-first(p.HasPosition), cmp.Compare(q.Position, p.Position))
-		}
-		return order
+		return cmp.Or(first(t.forces(b))-first(t.forces(a)), first(t.restartsIntact(b))-first(t.restartsIntact(a)), t.compareData(a, b))
 	})
 	return slices.Values(all)
+}
+
+// compareData is negative if the data of the first member has come further.
+func (t *turn) compareData(a, b model.Member) (order int) {
+	for _, name := range t.probed() {
+		order = cmp.Or(order, promotion.Compare(t.mark(name), t.probe(a, name), t.probe(b, name)))
+	}
+	return order
 }
 
 // awaitsForce says why a unit has no active although a member could have it but for its probes; empty if that is not why.
@@ -121,22 +126,30 @@ func (t *turn) awaitsForce() string {
 	var refused []model.Member
 	var whys []string
 	for member := range t.able() {
-		why := t.unpromotable(member, true)
-		if why == "" {
+		if t.qualifies(member, true) {
 			return ""
 		}
 		if !slices.Contains(refused, member) && len(whys) < maxWhys/2 {
-			refused, whys = append(refused, member), append(whys, why)
+			refused, whys = append(refused, member), append(whys, t.unpromotable(member, true))
 		}
 	}
 	if len(refused) == 0 {
 		return ""
 	}
-	name := t.probed()[0]
-	best := slices.MaxFunc(refused, func(a, b model.Member) int {
-		return cmp.Or(first(t.shares(a.Name))-first(t.shares(b.Name)), cmp.Compare(t.probe(a, name).Position, t.probe(b, name).Position))
+	best := slices.MinFunc(refused, func(a, b model.Member) int {
+		return cmp.Or(first(t.isForeign(a))-first(t.isForeign(b)), first(t.shares(b.Name))-first(t.shares(a.Name)), t.compareData(a, b))
 	})
+	if t.isForeign(best) {
+		return fmt.Sprintf("%s. Bring a member with the data back, or restore it. To give all of it up: gendac move %v %s --force",
+			strings.Join(whys, "; "), t.name, best.Name)
+	}
 	return fmt.Sprintf("%s. To promote %s anyway, and lose what it lacks: gendac move %v %[2]s --force", strings.Join(whys, "; "), best.Name, t.name)
+}
+
+// isForeign says whether a member has none of the unit's data.
+func (t *turn) isForeign(member model.Member) bool {
+	code := t.judge(member, promotion.Failover).Code
+	return code == promotion.Empty || code == promotion.OtherData
 }
 
 // whyStray names a service that is active in the wrong place; empty if none is.
@@ -154,23 +167,58 @@ func (t *turn) alarmService() {
 	if why := t.whyStray(); why != "" {
 		t.raise(ActiveElsewhere, why+". It is told to leave that role, and nobody is promoted before it has")
 	}
-	if len(t.probed()) == 0 || !t.settled() || t.trials.assumed {
+	if len(t.probed()) == 0 || !t.settled() {
 		return
 	}
 	for _, member := range t.order.Standby {
-		why := t.unpromotable(member, true)
-		if why == "" || !t.ready(member) {
+		if !t.ready(member) || t.qualifies(member, true) || t.isReserve(member) {
 			continue
 		}
 		if stage := (Stage{What: ToQualify, Member: member}); t.outlasted(stage) {
-			t.raise(NotPromotable, why+", so it would not take over. "+t.forceCommand(member.Name))
+			t.raise(NotPromotable, t.unpromotable(member, true)+", so it would not take over. "+t.forceCommand(member.Name))
 		}
 	}
 }
 
+// isReserve says whether a standby keeps up, and is not synchronous only because another one is.
+func (t *turn) isReserve(member model.Member) bool {
+	takesOver := func(other model.Member) bool { return t.ready(other) && t.qualifies(other, true) }
+	return t.judge(member, promotion.Failover).Code == promotion.NotInSync && t.qualifies(member, false) && slices.ContainsFunc(t.order.Standby, takesOver)
+}
+
+// leaveUnwritable moves a unit whose active has been unable to take writes for max_lag to a standby that has all its writes.
+func (t *turn) leaveUnwritable() {
+	name, unwritable := t.unwritable()
+	if !unwritable {
+		return
+	}
+	holder := t.order.Active.Member
+	if !t.outlasted(Stage{What: ToQualify, Epoch: t.order.Epoch}) {
+		return
+	}
+	why := name + " at " + holder.Name + " cannot take writes: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so")
+	next, found := t.instead(holder)
+	if !found || t.locked != nil || !t.warm(next, why+", and its successor has to stand by first") {
+		t.raise(NotActive, why)
+		return
+	}
+	t.avoid(model.Failure{Member: holder, Epoch: t.order.Epoch, Err: why, Active: true, Definition: t.rules.Definition}, why)
+	t.quiesce(next, why)
+}
+
+// unwritable returns an application of the running active that cannot take writes.
+func (t *turn) unwritable() (application string, found bool) {
+	for _, name := range t.probed() {
+		if t.settled() && t.probe(t.order.Active.Member, name).Unwritable {
+			return name, true
+		}
+	}
+	return "", false
+}
+
 // longBehind says why a switchover to a standby is refused rather than put off; empty if it is not.
 func (t *turn) longBehind(member model.Member) string {
-	if t.unpromotable(member, false) == "" || !t.over(Stage{What: ToQualify, Member: member}) {
+	if t.qualifies(member, false) || !t.over(Stage{What: ToQualify, Member: member}) {
 		return ""
 	}
 	return t.behind(member)
@@ -190,18 +238,4 @@ func (t *turn) outlasted(stage Stage) bool {
 		t.wakeAt(t.remember(stage))
 	}
 	return t.over(stage)
-}
-
-// positions is what the probes have found at a member, in brackets; nothing without probes.
-func (t *turn) positions(member model.Member) string {
-	var texts []string
-	for _, name := range t.probed() {
-		if p := t.probe(member, name); p != &unprobed {
-			texts = append(texts, name+": "+p.String())
-		}
-	}
-	if len(texts) == 0 {
-		return ""
-	}
-	return " [" + strings.Join(texts, "; ") + "]"
 }

@@ -1,11 +1,13 @@
 package planner
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/promotion"
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -45,25 +47,49 @@ func (t *turn) closeSurvey() {
 
 // answered says whether all probes of a member are as new as the latest survey.
 func (t *turn) answered(member model.Member) bool {
-	return t.trials.assumed || !slices.ContainsFunc(t.probed(), func(name string) bool {
+	return !slices.ContainsFunc(t.probed(), func(name string) bool {
 		p := t.probe(member, name)
 		return p.Stale || p.Survey < t.service().Survey.Number
 	})
 }
 
-// lacksOf says what a member has yet to get of the position that another one has reported; empty if nothing.
+// hasAllOf says whether a member has received and replayed the position that another one has reported.
+func (t *turn) hasAllOf(member, from model.Member) bool {
+	return !slices.ContainsFunc(t.probed(), func(name string) bool { return t.trails(member, from, name) })
+}
+
+func (t *turn) trails(member, from model.Member, application string) bool {
+	goal := t.probe(from, application)
+	return t.mark(application).HasPosition && (goal.Stale || !promotion.Includes(promotion.Applied(t.probe(member, application)), goal))
+}
+
+// lacksOf says what a member has yet to get of that position; empty if nothing.
 func (t *turn) lacksOf(member, from model.Member) string {
 	for _, name := range t.probed() {
 		p, goal := t.probe(member, name), t.probe(from, name)
 		switch {
-		case t.trials.assumed || !t.mark(name).HasPosition:
+		case !t.trails(member, from, name):
 		case goal.Stale || !goal.HasPosition:
 			return fmt.Sprintf("the position of %s at %s is not known: its probe says %v", name, from.Name, goal)
-		case p.Position < goal.Position:
+		case promotion.Includes(p, goal):
+			return fmt.Sprintf("%s at %s has replayed up to %d, and has yet to reach %d of %s", name, member.Name, p.Replayed, goal.Position, from.Name)
+		case p.History != goal.History && p.History != "" && goal.History != "":
+			return fmt.Sprintf("%s at %s is on the history %s, and has yet to join %s of %s", name, member.Name, p.History, goal.History, from.Name)
+		default:
 			return fmt.Sprintf("%s at %s is at %d, and has yet to reach %d of %s", name, member.Name, p.Position, goal.Position, from.Name)
 		}
 	}
 	return ""
+}
+
+// undemotable returns an application of the active that could not hand over promptly. One that takes no writes has nothing to lose by that.
+func (t *turn) undemotable(holder model.Member) (application string, found bool) {
+	for _, name := range t.probed() {
+		if p := t.probe(holder, name); p.Undemotable && !p.Unwritable {
+			return name, true
+		}
+	}
+	return "", false
 }
 
 // keepsUp says whether an active that is well may be demoted for a member: that has to reach the position which the active has now.
@@ -78,39 +104,48 @@ func (t *turn) keepsUp(member model.Member) bool {
 		return false
 	}
 	t.openSurvey(model.BeforeMove, "the unit is about to move")
-	why := t.unpromotable(member, false)
+	name, slow := t.undemotable(holder)
 	switch {
-	case why != "":
+	case !t.qualifies(member, false):
+		t.held = t.unpromotable(member, false) + ". " + t.forceCommand(member.Name)
 	case !t.answered(member) || !t.answered(holder):
 		t.held = "the probes of " + holder.Name + " and " + member.Name + " have yet to answer"
-		return false
+	case slow:
+		t.held = name + " at " + holder.Name + " cannot be demoted promptly: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so") +
+			". " + t.forceCommand(member.Name)
+	case !t.hasAllOf(member, holder):
+		t.held = t.lacksOf(member, holder) + ". " + t.forceCommand(member.Name)
 	default:
-		why = t.lacksOf(member, holder)
+		return true
 	}
-	if why != "" {
-		t.held = why + ". " + t.forceCommand(member.Name)
-	}
-	return why == ""
+	return false
 }
 
 // catchesUp holds a switchover whose active has quiesced until its target has the final position, and undoes it if that takes too long.
 // It says whether it has done either.
 func (t *turn) catchesUp(a *model.Activation) bool {
 	o := &t.order
-	if len(t.probed()) == 0 || o.Target == a.Member || t.forces(o.Target) {
+	if len(t.probed()) == 0 || t.forces(o.Target) {
 		return false
+	}
+	if o.Target == a.Member {
+		return t.holdsResumption(a)
 	}
 	if _, failed := t.failed(a.Member, a.Epoch); failed {
 		t.giveBack(a, t.broken(a))
 		return true
 	}
-	why := t.whyNotFinal(a)
-	if why == "" {
-		if why = t.lacksOf(o.Target, a.Member); why != "" {
-			t.openSurvey(model.AfterEnd, t.call(a.Member)+" has quiesced")
-		} else if why = t.unpromotable(o.Target, false); why == "" {
-			return false
-		}
+	var why string
+	switch name, active := t.mayBeActive(a.Member); {
+	case active:
+		why = "the probe of " + name + " at " + a.Member.Name + " has yet to show that it is demoted"
+	case !t.hasAllOf(o.Target, a.Member):
+		why = t.lacksOf(o.Target, a.Member)
+		t.openSurvey(model.AfterEnd, t.call(a.Member)+" has quiesced")
+	case !t.qualifies(o.Target, false):
+		why = t.unpromotable(o.Target, false)
+	default:
+		return false
 	}
 	if stage := (Stage{What: ToCatchUp, Epoch: a.Epoch}); !t.outlasted(stage) {
 		t.waits = why + " (it goes back at " + clock(t.deadline(stage)) + ")"
@@ -121,6 +156,10 @@ func (t *turn) catchesUp(a *model.Activation) bool {
 		t.giveBack(a, why)
 		return true
 	}
+	if !t.qualifies(a.Member, true) {
+		t.giveBackToRestart(a, why)
+		return true
+	}
 	s := t.service()
 	s.Retry, o.Cause = t.now.Add(selection.FirstBackoff), ""
 	t.setService(s)
@@ -128,14 +167,14 @@ func (t *turn) catchesUp(a *model.Activation) bool {
 	return true
 }
 
-// whyNotFinal says why it is not known that an activation which has ended has left its role; empty if it is, or never will be.
-func (t *turn) whyNotFinal(a *model.Activation) string {
+// mayBeActive returns an application whose probe has yet to show that it has left the active role at a member.
+func (t *turn) mayBeActive(member model.Member) (application string, found bool) {
 	for _, name := range t.probed() {
-		if p := t.probe(a.Member, name); !t.trials.assumed && (p.Stale || p.Role == app.FoundActive) {
-			return "the probe of " + name + " at " + a.Member.Name + " has yet to show that it is demoted"
+		if p := t.probe(member, name); p.Stale || p.Role == app.FoundActive {
+			return name, true
 		}
 	}
-	return ""
+	return "", false
 }
 
 // giveBack takes an activation back without a successor.
@@ -202,13 +241,17 @@ func (t *turn) awaitsProbes() bool {
 	if found && t.forces(next) {
 		return false
 	}
+	if t.awaitsRestart() {
+		return true
+	}
+	next, found = t.successor()
 	if last := t.last(); !found {
 		if t.wakeStopped(); t.last() != last {
 			return true
 		}
 	}
-	if why := t.whyStray(); why != "" {
-		t.waits = why
+	if len(t.service().Strays) > 0 {
+		t.waits = t.whyStray()
 		if found {
 			t.waits += ". Once it acts no more: gendac move " + t.name.String() + " " + next.Name + " --force"
 		}
@@ -238,15 +281,25 @@ func (t *turn) mayWake(member model.Member) bool {
 
 // wakeStopped starts the stopped services as standbys when nobody can be promoted: one that runs knows its position.
 func (t *turn) wakeStopped() {
-	o := &t.order
 	for _, member := range t.contenders() {
-		stopped := slices.ContainsFunc(t.probed(), func(name string) bool { return t.probe(member, name).Role == app.FoundStopped })
-		if _, failed := t.failedStandby(member); stopped && !failed && o.Epoch > 0 && t.mayWake(member) && !slices.Contains(o.Standby, member) {
-			if last := t.last(); last != nil && last.Member == member { // as a standby it would no longer say that it has ended
-				t.stop(last, "it has ended")
-			}
-			o.Standby = append(o.Standby, member)
-			t.step("standby "+member.String(), "nobody can be promoted, and it has to run to tell its position")
-		}
+		t.wake(member)
 	}
+}
+
+// wake starts the service of a member as a standby, if it is stopped.
+func (t *turn) wake(member model.Member) {
+	o := &t.order
+	stopped := slices.ContainsFunc(t.probed(), func(name string) bool {
+		p := t.probe(member, name)
+		return p.Role == app.FoundStopped && !p.Stale
+	})
+	_, failed := t.failedStandby(member)
+	if !stopped || failed || o.Epoch == 0 || !t.mayWake(member) || slices.Contains(o.Standby, member) {
+		return
+	}
+	if last := t.last(); last != nil && last.Member == member { // as a standby it would no longer say that it has ended
+		t.stop(last, "it has ended")
+	}
+	o.Standby = append(o.Standby, member)
+	t.step("standby "+member.String(), "nobody can be promoted, and it has to run to tell its position")
 }

@@ -131,7 +131,7 @@ func (t *turn) reviewProgress(member model.Member) {
 	o := &t.order
 	switch {
 	case !t.settled() || !t.choice.FitStandby(member):
-	case t.ready(member):
+	case t.ready(member), t.stoppedInMaintenance(member):
 	case t.over(comesToStandBy(member)):
 		why := fmt.Sprintf("it does not stand by within %v", spec.Duration(t.rules.start))
 		t.avoid(model.Failure{Member: member, Epoch: o.Epoch, Err: why}, why)

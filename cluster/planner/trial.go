@@ -59,7 +59,7 @@ func (t *turn) crash(a *model.Activation) string {
 	for _, name := range t.works(t.runOf(a)) {
 		r, answered := t.report(a.Member, name, a.Epoch)
 		restarts := r.Phase == model.Starting && (strings.HasPrefix(r.Err, "crashed: ") || strings.HasPrefix(r.Err, "exited: "))
-		if answered && !t.differs(r.Definition) && (r.Phase == model.Failed || restarts) {
+		if answered && !t.differs(r.Definition) && (r.Phase == model.Failed || r.Crashed || restarts) {
 			return r.Instance.String() + " at " + a.Member.Name + ": " + model.OneLine(r.Err)
 		}
 	}

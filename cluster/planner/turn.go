@@ -119,6 +119,7 @@ func (t *turn) run() {
 	t.forgetObsolete()
 	t.chooseStandby()
 	t.shiftStandbys()
+	t.leaveUnwritable()
 	t.choose()
 	t.beginMove()
 	t.prefer()
@@ -152,6 +153,7 @@ func (t *turn) reviewActive() {
 		t.moveAway(a, t.preemptor(a).name.String()+" has a higher priority, and no member has room for it (preempt)")
 	case o.Quiesce && !t.ended(a) && t.startedOtherwise(a): // a new activation, also of the same member, would hide what is still stopping
 	case o.Quiesce && t.staysQuiesced(a):
+	case o.Quiesce && !restarts(o) && !t.choice.Fit(o.Target) && t.holdsResumption(a):
 	case o.Quiesce && !restarts(o) && !t.choice.Fit(o.Target):
 		o.Cause = "" // it has come to nothing
 		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.whyNot(selection.Active, o.Target))
@@ -208,7 +210,6 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	o := &t.order
 	t.standsStill(last, why)
 	t.beginTrial(last)
-	t.noteSuccession(member, last)
 	if restarts(o) && o.Target == member { // what has completed starts again, too
 		o.Completed = nil
 	}
@@ -227,6 +228,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 		t.keepPlace(last.Member, o.LostAt)
 	}
 	next.FenceRequired = t.rules.FenceRequired
+	t.noteSuccession(next, last)
 	if o.Chosen != member.Name {
 		o.Chosen = ""
 	}

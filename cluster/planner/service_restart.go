@@ -1,0 +1,167 @@
+package planner
+
+import (
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/promotion"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// A service with data is not restarted by its controller: the data may be gone, or older. The controller reports the crash and counts it,
+// and the unit goes the way of a failover, in which the member that crashed comes first if its copy is intact.
+
+// noteCrash remembers that the active asks to be restarted in place. Its report says so only until the activation is taken back.
+func (t *turn) noteCrash() {
+	a, s := t.order.Active, t.service()
+	if a == nil || t.order.Quiesce || s.Restart.Epoch == a.Epoch {
+		return
+	}
+	for _, name := range t.probed() {
+		if r, answered := t.report(a.Member, name, a.Epoch); answered && r.Crashed {
+			s.Restart = model.Crash{
+				Member: a.Member, Epoch: a.Epoch, App: name, Err: model.OneLine(r.Err),
+				Ran: s.Runs == a.Epoch, Again: a.Kind == app.Restart,
+			}
+			t.keepService(s, "restart it on "+a.Member.String()+" if its data allows", r.Instance.String()+" has ended: "+s.Restart.Err)
+			return
+		}
+	}
+}
+
+// awaitsRestart says whether the choice of the next active waits for the member on which the service has crashed.
+func (t *turn) awaitsRestart() bool {
+	crash := t.service().Restart
+	member := crash.Member
+	if crash.Epoch == 0 {
+		return false
+	}
+	if t.maintained(member.Name) != nil && !crash.Planned {
+		t.waits = crash.App + " has ended on " + member.Name + " (" + crash.Err + "), and is not restarted before the maintenance ends"
+		return true
+	}
+	if !t.choice.Fit(member) {
+		t.dropRestart(member.Name + " cannot be active")
+		return false
+	}
+	heir, lossless := t.losslessSuccessor(member)
+	verdict := t.judge(member, promotion.Failover)
+	recovers := verdict.app != "" && promotion.MayYetTell(verdict.Verdict, t.probe(member, verdict.app))
+	stage := Stage{What: ToRecover, Epoch: crash.Epoch}
+	deadline := t.deadline(stage)
+	if lossless {
+		deadline = t.since(stage).Add(t.startTimeout())
+	}
+	switch failure := t.failedStart(crash); {
+	case lossless && failure != "":
+		t.giveUpRestart(crash, failure, heir.Name+" has all its writes")
+		return false
+	case !recovers:
+		return false
+	case !t.now.Before(deadline):
+		t.giveUpRestart(crash, "its probe does not tell its position: "+t.probe(member, verdict.app).String(), "it has had its time to recover")
+		return false
+	}
+	t.wake(member)
+	t.remember(stage)
+	t.wakeAt(deadline)
+	t.waits = crash.App + " recovers on " + member.Name + ", " + told(deadline)
+	t.probes = true
+	return true
+}
+
+// failedStart returns why a start has failed since the service last ran: as the active, or as a standby that is to tell its position.
+func (t *turn) failedStart(crash model.Crash) string {
+	if !crash.Ran {
+		return crash.Err
+	}
+	if r, _ := t.report(crash.Member, crash.App, 0); slices.Contains(t.order.Standby, crash.Member) && r.Role == app.Standby {
+		return model.OneLine(r.Err)
+	}
+	return ""
+}
+
+// startTimeout is the longest time that one start of a probed application may take.
+func (t *turn) startTimeout() (most time.Duration) {
+	for _, name := range t.probed() {
+		most = max(most, t.spec.Applications[name].StartTimeout.Std())
+	}
+	return min(most, longest)
+}
+
+// losslessSuccessor returns another member that may take over, and has every write that the holder has acknowledged.
+func (t *turn) losslessSuccessor(holder model.Member) (model.Member, bool) {
+	if t.rules.FailoverDelay != 0 { // the specification asks for patience with this member
+		return model.Member{}, false
+	}
+	for member := range t.successors() {
+		loses := func(name string) bool { return !t.record(name).LosesNothing(t.copyAt(member, name)) }
+		replicated := slices.DeleteFunc(slices.Clone(t.probed()), func(name string) bool { return !t.replicates(name) })
+		if member != holder && len(replicated) > 0 && !slices.ContainsFunc(replicated, loses) {
+			return member, true
+		}
+	}
+	return model.Member{}, false
+}
+
+func (t *turn) giveUpRestart(crash model.Crash, failure, why string) {
+	instance := model.Instance{Unit: t.name, App: crash.App}
+	t.avoid(model.Failure{Member: crash.Member, Epoch: crash.Epoch, Instance: instance, Err: failure, Active: true, Definition: t.rules.Definition}, why)
+	t.dropRestart(failure)
+}
+
+func (t *turn) dropRestart(why string) {
+	s := t.service()
+	member := s.Restart.Member
+	s.Restart = model.Crash{}
+	t.keepService(s, "restart it on "+member.String()+" no more", why)
+}
+
+// restartsIntact says whether the service has crashed on a member, and has lost nothing of what it was seen to have.
+func (t *turn) restartsIntact(member model.Member) bool {
+	return t.service().Restart.Member == member && !slices.ContainsFunc(t.probed(), func(name string) bool {
+		p := t.probe(member, name)
+		return p.HasPosition && !promotion.Intact(t.mark(name), p)
+	})
+}
+
+// holdsResumption keeps an active that was told to quiesce from being activated again before its data has been judged. If that is not
+// eligible as it is, the unit goes on as after a crash. It says whether it has done either.
+func (t *turn) holdsResumption(a *model.Activation) bool {
+	hasData := slices.ContainsFunc(t.probed(), func(name string) bool { return t.mark(name).HasData() })
+	if !hasData || t.forces(a.Member) {
+		return false
+	}
+	name, active := t.mayBeActive(a.Member)
+	switch stage := (Stage{What: ToAnswer, Member: a.Member}); {
+	case !t.ended(a):
+		t.waits = t.call(a.Member) + " has yet to quiesce"
+	case active && !t.outlasted(stage):
+		t.waits = "the probe of " + name + " at " + a.Member.Name + " has yet to answer"
+	case active || !t.qualifies(a.Member, true):
+		t.giveBackToRestart(a, "its data has to be judged first")
+	default:
+		return false
+	}
+	return true
+}
+
+// giveBackToRestart takes an activation back that has quiesced, and has its member come first again.
+func (t *turn) giveBackToRestart(a *model.Activation, why string) {
+	s := t.service()
+	s.Restart = model.Crash{Member: a.Member, Epoch: a.Epoch, App: t.probed()[0], Err: model.OneLine(why), Ran: true, Planned: true}
+	t.setService(s)
+	t.giveBack(a, why)
+}
+
+// stoppedInMaintenance says whether a standby has ended, and is not restarted because its member is in maintenance.
+func (t *turn) stoppedInMaintenance(member model.Member) bool {
+	return t.order.Maintenance.Covers(member.Name) && slices.ContainsFunc(t.reports, func(r model.Report) bool { return r.Member == member && r.Crashed })
+}
+
+// foundStopped says whether an activation has ended, and the probes at its member show that no service is left in its role.
+func (t *turn) foundStopped(a *model.Activation) bool {
+	return t.order.Active == nil && t.service().Restart.Epoch == a.Epoch && t.ended(a) && t.up(a.Member.Name) == a.Member &&
+		!slices.ContainsFunc(t.probed(), func(name string) bool { return !promotion.Final(t.probe(a.Member, name)) })
+}
