@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -19,7 +20,7 @@ func (t *turn) alarm() {
 		return
 	}
 	switch {
-	case t.halted != nil, t.choice.StaysAway(), completed(o, t.rules): // it is as it should be
+	case t.asked.Halted != nil, t.choice.StaysAway(), completed(o, t.rules): // it is as it should be
 		return
 	case o.Active == nil || t.gone(o.Active.Member):
 		if why := t.awaitsCommand(); why != "" {
@@ -27,10 +28,10 @@ func (t *turn) alarm() {
 		} else if why := t.awaitsForce(); why != "" && !t.probes {
 			t.raise(NotPromotable, why)
 			t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
-		} else if t.probes || t.pinned != "" {
+		} else if t.probes || t.choice.Pinned != "" {
 			t.raise(NotActive, t.waits)
 		} else if _, found := t.successor(); !found && !selection.AwaitsRoom(o) {
-			t.raise(NoCandidate, t.whyNobody())
+			t.raise(NoCandidate, t.say.nobody())
 			t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate)) // then there is one
 		} else {
 			t.raise(NotActive, t.waits)
@@ -39,18 +40,18 @@ func (t *turn) alarm() {
 	case o.Quiesce:
 		t.alarmProgress(t.quiesces(), func() string { return cmp.Or(t.waits, t.call(o.Active.Member)+" has yet to quiesce") })
 	case !t.running(o.Active):
-		t.alarmProgress(t.starts(), func() string { return t.whyNotRunning(o.Active) })
+		t.alarmProgress(t.starts(), func() string { return t.say.notRunning(o.Active) })
 	case t.isOutdated() && t.choice.Judge(selection.Active, o.Active.Member).Code == selection.Lacks && !t.another(o.Active.Member):
-		t.raise(Outdated, "it goes on by a former definition: "+t.whyNobody())
+		t.raise(Outdated, "it goes on by a former definition: "+t.say.nobody())
 	case t.choice.Misplaced() && t.another(o.Active.Member):
 		t.raise(NotPreferred, o.Active.Member.Name+" is no candidate any more, and stays active until the unit can move")
 	case t.choice.Misplaced():
-		t.raise(NotPreferred, o.Active.Member.Name+" is no candidate any more: "+t.whyNobody())
+		t.raise(NotPreferred, o.Active.Member.Name+" is no candidate any more: "+t.say.nobody())
 	case len(o.Failures) > 0:
 		t.alarmPreference()
 	}
-	if t.held != "" && !t.queued.has(t.index) && !t.now.Before(t.since(t.movesLater()).Add(grace)) { // for a queue there is one alarm
-		t.raise(Held, t.held)
+	if t.held.on && !t.queued.has(t.index) && !t.now.Before(t.since(t.movesLater()).Add(grace)) { // for a queue there is one alarm
+		t.raise(Held, t.held.why)
 	}
 	if i := slices.IndexFunc(o.Standby, t.choice.Outgoing); i >= 0 && !t.choice.ReplacementComes(t.assess()) {
 		t.raise(Held, fmt.Sprintf("%s stays a standby until a candidate can replace it: the floor is %d", o.Standby[i].Name, t.rules.Floor))
@@ -88,54 +89,8 @@ func (t *turn) alarmPreference() {
 	}
 }
 
-// whyNotRunning says how far the application has come that has come least far.
-func (t *turn) whyNotRunning(a *model.Activation) string {
-	for _, name := range t.works(t.runOf(a)) {
-		instance := model.Instance{Unit: t.name, App: name}.String()
-		switch r, ok := t.report(a.Member, name, a.Epoch); {
-		case !t.mayHaveStarted(a, name):
-			return cannotRun(a.Member, name)
-		case !ok:
-			return t.call(a.Member) + " has not answered its order for " + instance
-		case r.Phase != model.Running:
-			why := instance + " is " + r.Phase.String() + " at " + t.call(a.Member)
-			if r.Err != "" {
-				why += " (" + model.OneLine(r.Err) + ")"
-			}
-			return why
-		}
-	}
-	return t.call(a.Member) + " runs as it did before its order"
-}
-
 // maxWhys is for how many candidates a reason says why each was not chosen.
 const maxWhys = 10
-
-// whyNobody says what keeps the candidates from being chosen.
-func (t *turn) whyNobody() string {
-	if t.lead != nil && len(t.rules.ForActive.Seats) == 0 {
-		return t.lead.name.String() + " has no standby, and no active that runs"
-	}
-	var whys []string
-	all := 0
-	for s := range t.choice.Candidates() {
-		if all++; all > maxWhys {
-			continue
-		}
-		switch {
-		case s.Load == nil:
-			whys = append(whys, s.Name+" is not in contact")
-		case t.choice.Fit(s.Up):
-			whys = append(whys, "the placement function "+t.rules.Placement+" refuses "+s.Up.String())
-		default:
-			whys = append(whys, t.whyNot(selection.Active, s.Up))
-		}
-	}
-	if more := all - maxWhys; more > 0 {
-		whys = append(whys, fmt.Sprintf("and %d more", more))
-	}
-	return strings.Join(whys, ", ")
-}
 
 // whyNoStandby says which members could stand by if the group had not failed there, and for whom a place is kept. It asks for a turn when
 // one of these reasons ends.
@@ -148,7 +103,7 @@ func (t *turn) whyNoStandby(o *model.Order) string {
 		}
 	}
 	for _, a := range o.Absent {
-		if until, waits := t.mayReturn(a); waits {
+		if until, waits := pacing.Within(a.Since, t.rules.ReplaceAfter, t.now); waits {
 			whys = append(whys, a.Member+" may come back first (replace_after), "+told(until))
 			t.wakeAt(until)
 		}

@@ -33,13 +33,13 @@ func (t *turn) keepStrayed() {
 		stage.Why = t.strayed.Error()
 	}
 	if i >= 0 || t.strayed != nil {
-		t.kept = append(t.kept, stage)
+		t.current = append(t.current, stage)
 	}
 }
 
 // alarmPlacement says, for as long as the unit has the epoch in which that happened, that its own function did not place it.
 func (t *turn) alarmPlacement() {
-	for _, stage := range t.kept {
+	for _, stage := range t.current {
 		if stage.What == Strayed {
 			t.raise(Misplaced, stage.Why+", so the planner has placed it by its own rules")
 		}

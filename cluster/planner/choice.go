@@ -9,15 +9,6 @@ import (
 
 // This file gathers the facts for package selection, and asks it for the next active.
 
-// consult fills in what decides which members may have the places of the unit. The wishes must have been heard.
-func (t *turn) consult() {
-	t.choice.Halted, t.choice.Paused = t.halted != nil, t.paused != nil
-	t.choice.Bars, t.choice.Command = t.bars, t.asked.order
-	if t.rules.Placement != "" {
-		t.choice.Function = t.askFunction
-	}
-}
-
 // able yields the members that could be activated, best first, whatever their probes and the group's way of failing over say.
 func (t *turn) able() iter.Seq[model.Member] {
 	a := t.order.Active
@@ -81,3 +72,8 @@ func (t *turn) dismissal(member model.Member) selection.Verdict {
 }
 
 func (t *turn) sentAway(member model.Member) bool { return t.dismissal(member).Code != selection.Fit }
+
+// whySentAway says why a process has to give back what it holds.
+func (t *turn) whySentAway(member model.Member) string {
+	return t.say.obstacle(t.dismissal(member), member).Why
+}

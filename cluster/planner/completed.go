@@ -46,14 +46,10 @@ func restarts(o *model.Order) bool {
 
 // beginAnew lets a unit start again that has completed, if a Restart was asked for.
 func (t *turn) beginAnew() {
-	w, o := t.asked.order, &t.order
-	if w == nil || w.What != model.Restart || w.ID <= o.Wish || t.halted != nil || !completed(o, t.rules) || !w.Until.IsZero() && !t.now.Before(w.Until) {
+	w, o := t.asked.Command, &t.order
+	if !isDue(w, o, t.now) || w.What != model.Restart || t.asked.Halted != nil || !completed(o, t.rules) {
 		return
 	}
 	o.Wish, o.Completed = w.ID, nil
 	t.step("begin anew", "a restart was asked for"+asker(w))
-}
-
-func (t *turn) whyCompleted() string {
-	return t.name.String() + " has completed: ask for a restart to have it start again"
 }

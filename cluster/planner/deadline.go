@@ -1,7 +1,6 @@
 package planner
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -98,17 +97,6 @@ func (s Stage) is(other Stage) bool {
 	return s.What == other.What && s.Epoch == other.Epoch && s.Member == other.Member
 }
 
-// since says since when the unit has been in a stage, by the wall clock of this look: from now on, if it was not at the end
-// of the last turn. Between two looks the wall clock may be set, so stages keep their moment on the monotonic clock.
-func (t *turn) since(stage Stage) time.Time {
-	for _, was := range t.stages {
-		if was.is(stage) && !was.Since.After(t.clock) {
-			return t.now.Add(was.Since.Sub(t.clock))
-		}
-	}
-	return t.now
-}
-
 // keep notes the stages of the finished order for the next turn, which comes when the first of them is over.
 func (t *turn) keep() {
 	o := &t.order
@@ -138,7 +126,7 @@ func (t *turn) keep() {
 	default:
 		t.runsAgain()
 		t.remember(t.runs())
-		if t.held != "" {
+		if t.held.on {
 			t.remember(t.movesLater())
 			t.wakeAt(t.since(t.movesLater()).Add(grace))
 		}
@@ -155,22 +143,16 @@ func (t *turn) keep() {
 	}
 }
 
-func (t *turn) remember(stage Stage) (deadline time.Time) {
-	stage.Since = t.clock.Add(t.since(stage).Sub(t.now))
-	t.kept = append(t.kept, stage)
-	return t.deadline(stage)
-}
-
-// deadline is until when a stage may last.
-func (t *turn) deadline(stage Stage) time.Time {
+// limit is how long a stage may last.
+func (t *turn) limit(stage Stage) time.Duration {
 	within := t.rules.answer
 	switch stage.What {
 	case ToStart, ToStandBy, ToRecover:
 		within = t.rules.start
 	case ToFollow:
-		within = t.rules.ties.follow
+		within = t.rules.ties.Follow
 	case ToOutlast:
-		within = t.rules.ties.outlast
+		within = t.rules.ties.Outlast
 	case ToAnswer:
 		within = t.probeWithin()
 	case ToCatchUp:
@@ -182,46 +164,53 @@ func (t *turn) deadline(stage Stage) time.Time {
 		within = min(t.rules.Services.MaxLag, maxCatchUp)
 	case ToRun, ToQuiesce, ToEnd, StoodBy, Strayed, ToMove:
 	}
-	return t.since(stage).Add(within)
+	return within
 }
 
-// over says whether a stage has lasted longer than it may.
-func (t *turn) over(stage Stage) bool { return !t.now.Before(t.deadline(stage)) }
+// A fault is why the activation of a member in contact is taken back.
+type fault struct {
+	kind   faultKind
+	app    string       // with lacksApp and unanswered
+	report model.Report // with hasQuit
+}
 
-// unworthy says why the activation of a member in contact is to be taken back; empty when it is not.
-func (t *turn) unworthy(a *model.Activation) string {
+type faultKind uint8
+
+const (
+	noFault     faultKind = iota
+	wasReleased           // other units may have taken what it held
+	hasQuit               // an application has ended or failed
+	lacksApp              // the member's program does not have an application
+	unanswered            // the member has not answered its order in time
+	tooSlow               // the unit does not run in time
+)
+
+// faultOf finds the fault of an activation. A member that is only slow keeps the unit if nobody else could take over: an alarm says so.
+func (t *turn) faultOf(a *model.Activation) fault {
 	if a.Released {
-		return "other units may have taken what it held"
+		return fault{kind: wasReleased}
 	}
-	if t.running(a) && !t.mayLack(a.Member) {
-		return ""
+	runs := t.running(a)
+	if runs && !t.mayLack(a.Member) {
+		return fault{}
 	}
 	if r, quit := t.quit(a); quit {
-		return sayQuit(r)
+		return fault{kind: hasQuit, report: r}
 	}
 	if name, is := t.unstartable(a); is && (t.ended(a) || t.another(a.Member)) {
-		return cannotRun(a.Member, name)
+		return fault{kind: lacksApp, app: name}
 	}
-	return t.silent(a)
-}
-
-// silent says which order the holder of an activation has not answered, or carried out, in time. If nobody else could
-// take over it stays: an alarm says so.
-func (t *turn) silent(a *model.Activation) string {
-	if t.running(a) || t.now.Sub(t.since(t.starts())) < min(t.rules.answer, t.rules.start) {
-		return ""
-	}
-	_, quit := t.quit(a)
-	if _, unstartable := t.unstartable(a); quit || unstartable || !t.another(a.Member) {
-		return ""
+	waited := t.now.Sub(t.since(t.starts()))
+	if runs || waited < min(t.rules.answer, t.rules.start) || !t.another(a.Member) {
+		return fault{}
 	}
 	for _, name := range t.works(t.runOf(a)) {
-		if _, answered := t.report(a.Member, name, a.Epoch); !answered && t.now.Sub(t.since(t.starts())) >= t.rules.answer {
-			return fmt.Sprintf("it has not answered its order for %v within %v", model.Instance{Unit: t.name, App: name}, spec.Duration(t.rules.answer))
+		if _, answered := t.report(a.Member, name, a.Epoch); !answered && waited >= t.rules.answer {
+			return fault{kind: unanswered, app: name}
 		}
 	}
 	if t.over(t.starts()) {
-		return fmt.Sprintf("it does not run within %v: %s", spec.Duration(t.rules.start), t.whyNotRunning(a))
+		return fault{kind: tooSlow}
 	}
-	return ""
+	return fault{}
 }

@@ -24,10 +24,12 @@ func (p *Planner) Explain(name model.Unit, now time.Time) (model.Explanation, bo
 	t := at.inspect(u)
 	t.listen()
 	told := model.Explanation{Unit: name}
-	if a := t.order.Active; a != nil && !t.lost(a) {
-		told.Active = a.Member.Name
+	if a := t.order.Active; a != nil {
+		if _, gone := t.vacated(a); !gone || !t.gone(a.Member) {
+			told.Active = a.Member.Name
+		}
 	}
-	told.Why = t.whyHere()
+	told.Why = t.whyHere(told.Active == "")
 	if told.Active != "" {
 		told.Why += t.positions(t.order.Active.Member)
 	}
@@ -42,32 +44,26 @@ func (p *Planner) Explain(name model.Unit, now time.Time) (model.Explanation, bo
 	return told, true
 }
 
-// whyHere says why the active place is where it is, or why nobody has it.
-func (t *turn) whyHere() string {
+// whyHere says why the active place is where it is, or why nobody has it. With lost, an active acts no more because its member is gone.
+func (t *turn) whyHere(lost bool) string {
 	a := t.order.Active
 	switch {
 	case a == nil && !t.removed && completed(&t.order, t.rules):
-		return t.whyCompleted()
-	case a == nil && t.halted != nil:
-		return t.whyHalted()
+		return t.say.completed()
+	case a == nil && t.asked.Halted != nil:
+		return t.say.halted()
 	case a == nil:
 		if _, found := t.successor(); !found {
-			return cmp.Or(t.awaitsCommand(), t.awaitsForce(), t.whyNobody())
+			return cmp.Or(t.awaitsCommand(), t.awaitsForce(), t.say.nobody())
 		}
 		return "nobody has it yet"
-	case t.lost(a):
+	case lost:
 		return "it was active on " + a.Member.Name + ", and " + t.describe(a.Member)
 	case a.Why == "":
 		return began(a)
 	default:
 		return began(a) + ": " + a.Why
 	}
-}
-
-// lost says whether an active certainly acts no more because its member is gone.
-func (t *turn) lost(a *model.Activation) bool {
-	_, gone := t.vacated(a)
-	return gone && t.gone(a.Member)
 }
 
 func began(a *model.Activation) string {
@@ -94,9 +90,17 @@ func (t *turn) awaits() (what string, until time.Time) {
 	case o.Quiesce:
 		return t.call(last.Member) + " has yet to quiesce for " + t.call(o.Target), until
 	case !t.running(last):
-		return t.whyNotRunning(last), until
+		return t.say.notRunning(last), until
 	default:
-		return t.awaitsStandby(), until
+		for _, member := range o.Standby {
+			if !t.ready(member) {
+				return t.call(member) + " has yet to stand by", until
+			}
+		}
+		if t.isOutdated() {
+			return t.whyNotRenewed(), until
+		}
+		return "", until
 	}
 	if last == nil {
 		return "", until
@@ -106,20 +110,11 @@ func (t *turn) awaits() (what string, until time.Time) {
 	} else {
 		t.awaitReturn(last)
 		t.waits = cmp.Or(t.waits, t.awaitsCommand(), t.awaitsForce(), t.whyStray())
-		if t.waits == "" && t.pinned != "" {
-			t.waits = t.whyPinned()
+		if t.waits == "" && t.choice.Pinned != "" {
+			t.waits = t.say.pinned()
 		}
 	}
 	return t.waits, t.next
-}
-
-func (t *turn) awaitsStandby() string {
-	for _, member := range t.order.Standby {
-		if !t.ready(member) {
-			return t.call(member) + " has yet to stand by"
-		}
-	}
-	return t.awaitsRenewal()
 }
 
 // elsewhere says why the unit is not active on the member of a seat.
@@ -132,7 +127,7 @@ func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
 		return say(model.NotCandidate, s.Name+" is no candidate")
 	}
 	if completed(o, t.rules) {
-		return say(model.HasCompleted, t.whyCompleted())
+		return say(model.HasCompleted, t.say.completed())
 	}
 	if s.Up == (model.Member{}) {
 		return say(model.OutOfContact, s.Name+" is not in contact")
@@ -141,7 +136,7 @@ func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
 		return say(model.IsNext, s.Name+" is to take over")
 	}
 	if v := t.choice.Judge(selection.Active, s.Up); v.Code != selection.Fit {
-		return t.sayObstacle(v, s.Up)
+		return t.say.obstacle(v, s.Up)
 	}
 	if why := t.unpromotable(s.Up, true); why != "" && (t.choice.LacksActive() || slices.Contains(o.Standby, s.Up)) {
 		return say(model.NotPromotable, why)
@@ -159,8 +154,8 @@ func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
 	holder := o.Active.Member.Name
 	f, shunned := t.choice.Shunned(s.Up)
 	switch {
-	case t.locked != nil && !slices.Contains(o.Standby, s.Up):
-		return model.Elsewhere{Member: s.Name, Code: model.IsLocked, Why: t.whyLocked(), Until: t.locked.Until, Wish: t.locked.ID}
+	case t.asked.Locked != nil && !slices.Contains(o.Standby, s.Up):
+		return model.Elsewhere{Member: s.Name, Code: model.IsLocked, Why: t.say.locked(), Until: t.asked.Locked.Until, Wish: t.asked.Locked.ID}
 	case o.Chosen == holder && t.choice.Better(s.Name, holder):
 		return say(model.WouldStay, "the unit was moved to "+holder+" by command. To move it back: gendac move "+t.name.String()+" "+s.Name)
 	case shunned && t.rules.Returns && t.choice.Better(s.Name, holder):

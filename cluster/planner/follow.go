@@ -137,7 +137,7 @@ func (t *turn) erase() {
 	case !t.removed || o.Empty() || !t.stopped(t.unit, o):
 	case o.Epoch > t.epochsErased:
 		t.plan.EpochsErased = max(t.plan.EpochsErased, o.Epoch)
-	case slices.ContainsFunc(t.wishes.all, func(w model.Wish) bool { return vacancy.Confirms(&w, t.name) }): // the wish reads its result from the order
+	case slices.ContainsFunc(t.wishes.All(), func(w model.Wish) bool { return vacancy.Confirms(&w, t.name) }): // the wish reads its result from the order
 	default:
 		t.order = model.Order{Unit: t.name}
 		t.step("erase its order", "it has stopped, and the specification has it no more")

@@ -30,7 +30,7 @@ const maxRounds = 1000
 func (p *Planner) Foresee(now time.Time, ahead time.Duration) (o Outlook) {
 	end := now.Add(ahead)
 	for _, u := range p.units {
-		if a := u.order.Active; a != nil && !u.stored().running(a) || u.removed && !u.erased() || p.runsFormer(u) {
+		if a := u.order.Active; a != nil && !u.stored(&p.census).running(a) || u.removed && !u.erased() || p.runsFormer(u) {
 			o.Pending = append(o.Pending, u.name)
 		}
 	}

@@ -16,14 +16,14 @@ func (u *unit) startedOtherwise(a *model.Activation) bool {
 }
 
 // mayHaveStarted says whether the member of an activation can have started an application, which may have had a command at that time.
-func (t *turn) mayHaveStarted(a *model.Activation, name string) bool {
-	return t.offers(a.Member, name) || t.startedOtherwise(a) && t.members[a.Member].Program.Runs(name, true)
+func (p progress) mayHaveStarted(a *model.Activation, name string) bool {
+	return p.who.offers(a.Member, name) || p.of.startedOtherwise(a) && p.who.members[a.Member].Program.Runs(name, true)
 }
 
 // unstartable returns the first application of an activation that its member cannot have started.
-func (t *turn) unstartable(a *model.Activation) (application string, is bool) {
-	for _, name := range t.runOf(a) {
-		if !t.mayHaveStarted(a, name) {
+func (p progress) unstartable(a *model.Activation) (application string, is bool) {
+	for _, name := range p.of.runOf(a) {
+		if !p.mayHaveStarted(a, name) {
 			return name, true
 		}
 	}

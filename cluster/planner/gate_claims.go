@@ -30,27 +30,14 @@ func (t *turn) staysQuiesced(a *model.Activation) bool {
 	if t.blockedByClaim(a) {
 		return true
 	}
-	if len(t.share().Surplus(a)) == 0 { // see blocksItsNeeds
+	if len(t.share().Surplus(a)) == 0 { // see pacing.Move.BlocksNeed
 		return false
 	}
-	t.waits, _ = t.lacksNeeds()
-	return t.waits != ""
-}
-
-// awaitsClaim says for which claim a running unit waits before it stops for a new activation; empty if there is none. Groups that wait
-// for each other, as after a swap of addresses, all have to stop first, provided that all of them may.
-func (t *turn) awaitsClaim() string {
-	claim, blocks := t.blocker(t.order.Active)
-	if !blocks {
-		return ""
+	need := t.need()
+	if need.Unmet() {
+		t.waits = t.say.need(need)
 	}
-	awaited := t.awaitedBy(t.name.Group)
-	if awaited[t.name.Group] && !slices.ContainsFunc(t.wishes.all, func(w model.Wish) bool {
-		return (w.What == model.Lock || w.What == model.Pause) && (w.Unit.Group == "" || awaited[w.Unit.Group])
-	}) {
-		return ""
-	}
-	return t.sayClaim(claim, t.name)
+	return need.Unmet()
 }
 
 // swapReady says whether all groups that have to stop together with this one have renewed and tried their standbys. A group that stopped
@@ -69,15 +56,6 @@ func (p *Planner) swapReady(group string) bool {
 		}
 	}
 	return true
-}
-
-// blocksItsNeeds says whether a group that the unit needs waits for a claim of the unit. Then the unit has to stop first.
-func (t *turn) blocksItsNeeds() bool {
-	if !t.claims.Has(t.name) {
-		return false
-	}
-	t.claimants.put(t.index, true)
-	return slices.ContainsFunc(t.rules.ties.chain, func(n tie) bool { return t.awaitedBy(n.group)[t.name.Group] })
 }
 
 // awaitedBy returns the groups for whose claims a group may wait, directly or not.

@@ -6,21 +6,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// Losses are what the planner keeps to find out that many members are lost together. The cluster answers that with a pause, which is a
-// wish like that of an operator: so it outlives the leader, says why, and can be withdrawn.
+// losses are what the planner keeps to find out that many members are lost together.
 type losses struct {
 	pause model.Wish // the latest that is known of it, whether it holds or not
 	stale bool       // members or wishes have changed since the latest count
 	next  time.Time  // on the monotonic clock: when one more member may count as lost; zero: that changes nothing
-}
-
-// overruled says whether somebody has withdrawn the pause while many members were lost. It is not made again before they are back.
-// A pause that has ended by itself has an end.
-func (l *losses) overruled() bool {
-	return l.pause.What == model.Pause && !l.pause.Holds() && l.pause.Until.IsZero()
 }
 
 // watchLosses pauses the cluster when more members are lost than may be, and ends that when few enough are.
@@ -30,22 +24,20 @@ func (p *Planner) watchLosses() {
 		return
 	}
 	lost, silent, next := p.lostMembers()
-	l.stale, l.next = false, time.Time{}
-	holds := l.pause.What == model.Pause && l.pause.Holds()
-	switch {
-	case holds || l.overruled():
-		if len(lost)+silent < p.spec.ResumeBelow {
-			w := l.pause
-			w.State, w.Until, w.Reason = model.Withdrawn, p.now, fmt.Sprintf("%d members are lost now (resume_below: %d)", len(lost)+silent, p.spec.ResumeBelow)
-			p.further(w)
-			l.stale = false
-		}
-	case len(lost) > p.spec.MaxLost:
+	l.next = time.Time{}
+	count := pacing.Losses{Lost: len(lost), Silent: silent, MaxLost: p.spec.MaxLost, ResumeBelow: p.spec.ResumeBelow}
+	switch pacing.Respond(count, l.pause) {
+	case pacing.Unpause:
+		w := l.pause
+		w.State, w.Until, w.Reason = model.Withdrawn, p.now, fmt.Sprintf("%d members are lost now (resume_below: %d)", len(lost)+silent, p.spec.ResumeBelow)
+		p.further(w)
+	case pacing.Pause:
 		p.further(model.Wish{ID: model.OwnPause, What: model.Pause, By: "the cluster", Why: tooMany(lost, p.spec.MaxLost), At: p.now, State: model.Done})
-		l.stale = false
-	case len(lost)+silent > p.spec.MaxLost:
+	case pacing.Watch:
 		l.next = next
+	case pacing.Stay:
 	}
+	l.stale = false // the cluster's own wish is no news
 }
 
 func tooMany(lost []string, most int) string {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -12,7 +13,7 @@ import (
 // After a loss a unit does not move but fail over, which takes no part of the budget.
 func (p *Planner) moves(u *unit) bool {
 	a := u.order.Active
-	return a != nil && !a.Released && !p.gone(a.Member) && (u.order.Quiesce || (a.Kind == app.Takeover || u.order.Renews) && !u.stored().running(a))
+	return a != nil && !a.Released && !p.gone(a.Member) && (u.order.Quiesce || (a.Kind == app.Takeover || u.order.Renews) && !u.stored(&p.census).running(a))
 }
 
 // tally counts a unit among those that move, or no longer.
@@ -43,59 +44,46 @@ func (p *Planner) due(i int) int {
 	return next
 }
 
-// mayMove says whether a unit that runs may begin to move without need. If not, it is touched when it may.
-func (t *turn) mayMove() bool {
-	if !t.needsMet() || t.awaitsFloor() {
-		return false
+// mayMove asks whether a unit that runs may begin to move now, as far as that is up to other units. If not, it is touched when it may.
+func (t *turn) mayMove(reason pacing.Reason) bool {
+	m := pacing.Move{Reason: reason, Need: t.need(), NoBudget: t.budget > 0 && t.movers >= t.budget}
+	if m.Need.Unmet() && t.claims.Has(t.name) {
+		t.claimants.put(t.index, true)
+		m.BlocksNeed = t.rules.ties.NeedsAny(func(group string) bool { return t.awaitedBy(group)[t.name.Group] })
 	}
-	if t.budget == 0 || t.movers < t.budget {
-		return true
+	claim, claimed := t.blocker(t.order.Active)
+	if claimed { // groups that wait for each other, as after a swap of addresses, all have to stop first, provided that all of them may
+		awaited := t.awaitedBy(t.name.Group)
+		m.Claimed = !awaited[t.name.Group] || t.wishes.Keeps(awaited)
 	}
-	t.queued.put(t.index, true)
-	t.held = fmt.Sprintf("%v waits for its turn to move: %d may move at once (move_budget)", t.name, t.budget)
-	return false
+	if t.rules.Floor > 1 && reason.Heeds(pacing.Floor) && t.settled() {
+		m.BelowFloor = t.choice.BelowFloor(t.assess(), t.sentAway(t.order.Active.Member))
+	}
+	code := pacing.Judge(m)
+	if code == pacing.Budget {
+		t.queued.put(t.index, true)
+	}
+	if code != pacing.Go {
+		t.hold(t.say.wait(code, m.Need, t.sayClaim(claim, t.name), t.budget))
+	}
+	return code == pacing.Go
 }
 
-// awaitsFloor reports whether a move has to wait for a standby, because the unit would fall below its floor without the active's member.
-func (t *turn) awaitsFloor() bool {
-	if t.rules.Floor < 2 || !t.settled() || !t.choice.BelowFloor(t.assess(), t.sentAway(t.order.Active.Member)) {
-		return false
-	}
-	t.held = fmt.Sprintf("%v waits for a new standby before it moves: its floor is %d", t.name, t.rules.Floor)
-	return true
-}
-
-// needsMet says whether a unit that runs could become active elsewhere, as far as it is up to what it needs and to claims.
-func (t *turn) needsMet() bool {
-	why, _ := t.lacksNeeds()
-	if why == "" || t.blocksItsNeeds() {
-		why = t.awaitsClaim()
-	}
-	if why != "" {
-		t.held = why + ": it does not move before"
-	}
-	return why == ""
-}
-
-// staysOn says whether a unit goes on for now where its member is to give it back: until others that need it have stopped, until what
-// it needs has moved, or until it is its turn. A member that is about to leave does not wait for turns.
+// staysOn says whether a unit goes on for now where its member is to give it back: until others that need it have stopped, or until it
+// may move.
 func (t *turn) staysOn(a *model.Activation) bool {
-	if t.order.Quiesce || t.ended(a) {
+	switch {
+	case t.order.Quiesce || t.ended(a):
 		return false
-	}
-	if t.halted != nil {
+	case t.asked.Halted != nil:
 		return t.outlasts()
-	}
-	if slices.ContainsFunc(t.order.Standby, t.unheard) {
+	case slices.ContainsFunc(t.order.Standby, t.unheard):
 		return true
+	case t.roster.Leavers[a.Member]:
+		return !t.mayMove(pacing.Shutdown)
+	default:
+		return !t.mayMove(pacing.Drain)
 	}
-	if why, down := t.lacksNeeds(); why != "" {
-		if !down {
-			t.held = why + ": it does not move before"
-		}
-		return !down
-	}
-	return !t.roster.Leavers[a.Member] && !t.mayMove()
 }
 
 // survey notes what the facts have changed for other units, before any unit is planned.
@@ -121,12 +109,4 @@ func (p *Planner) raiseOwn() {
 	own = append(own, p.stoppedRollouts()...)
 	p.plan.AlarmsChanged = p.plan.AlarmsChanged || !slices.Equal(own, p.own)
 	p.own = own
-}
-
-// whyHeld is for the end of a reason.
-func (t *turn) whyHeld() string {
-	if t.held == "" {
-		return ""
-	}
-	return ": " + t.held
 }

@@ -1,9 +1,9 @@
 package planner
 
 import (
-	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -17,19 +17,7 @@ func (t *turn) keepPlace(member model.Member, since time.Time) {
 	if since.IsZero() {
 		since = t.now
 	}
-	o.Absent = slices.DeleteFunc(o.Absent, func(a model.Absence) bool { return a.Member == member.Name })
-	o.Absent = append(o.Absent, model.Absence{Member: member.Name, Since: since})
-}
-
-func (t *turn) isAbsent(name string) bool {
-	return slices.ContainsFunc(t.order.Absent, func(a model.Absence) bool { return a.Member == name })
-}
-
-// mayReturn says until when a place is kept for who was lost, and whether that is yet to come. A loss in the future is of a clock that has
-// been set back, and is not waited for.
-func (t *turn) mayReturn(a model.Absence) (until time.Time, waits bool) {
-	until = a.Since.Add(t.rules.ReplaceAfter.Std())
-	return until, t.now.Before(until) && !a.Since.After(t.now)
+	o.Absent = pacing.Absences(o.Absent).With(member.Name, since)
 }
 
 // returnsToPlace gives a member that was lost and is back its place, and says whether there was one.
@@ -53,27 +41,17 @@ func (t *turn) placesAreKept() bool {
 	if len(o.Absent) == 0 || first(!t.choice.Misplaced() && !t.sentAway(o.Active.Member))+len(t.choice.Staying()) < t.rules.Floor {
 		return false
 	}
-	kept, first := 0, time.Time{}
-	for _, a := range o.Absent {
-		if until, waits := t.mayReturn(a); waits {
-			if kept++; first.IsZero() || until.Before(first) {
-				first = until
-			}
-		}
+	until, all := pacing.Absences(o.Absent).KeepAll(t.choice.Vacancies(), t.rules.ReplaceAfter, t.now)
+	if all {
+		t.wakeAt(until)
 	}
-	if kept < t.choice.Vacancies() {
-		return false
-	}
-	t.wakeAt(first)
-	return true
+	return all
 }
 
-// fillPlace makes a member stand by. Places are kept only as long as there are any: who has been away for longest loses its first.
+// fillPlace makes a member stand by.
 func (t *turn) fillPlace(member model.Member, why string) {
 	o := &t.order
 	o.Standby = append(o.Standby, member)
-	o.Absent = slices.DeleteFunc(o.Absent, func(a model.Absence) bool { return a.Member == member.Name })
-	slices.SortStableFunc(o.Absent, func(a, b model.Absence) int { return a.Since.Compare(b.Since) })
-	o.Absent = slices.Delete(o.Absent, 0, max(0, len(o.Absent)-(t.choice.Vacancies())))
+	o.Absent = pacing.Absences(o.Absent).Filled(member.Name, t.choice.Vacancies())
 	t.step("standby "+member.String(), why)
 }

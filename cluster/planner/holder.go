@@ -37,7 +37,7 @@ func (t *turn) vacated(a *model.Activation) (why string, gone bool) {
 // fenceLost asks for the fence of a lost member if the unit could go on elsewhere with it.
 func (t *turn) fenceLost(last *model.Activation) {
 	after, may := vacancy.FenceLost(t.formerHolder(last), t.spec.Timing.Election.Std())
-	if !may || len(t.rules.Fence) == 0 || t.halted != nil {
+	if !may || len(t.rules.Fence) == 0 || t.asked.Halted != nil {
 		return
 	}
 	if _, waits := t.awaitReturn(last); waits {
@@ -53,7 +53,7 @@ func (t *turn) fenceLost(last *model.Activation) {
 // fenceUnstopped asks for the fence of a member whose stop keeps failing, if another could take over.
 func (t *turn) fenceUnstopped() {
 	last := t.last()
-	if len(t.rules.Fence) == 0 || last == nil || t.halted != nil {
+	if len(t.rules.Fence) == 0 || last == nil || t.asked.Halted != nil {
 		return
 	}
 	h := t.formerHolder(last)

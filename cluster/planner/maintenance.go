@@ -15,32 +15,24 @@ const Unguarded = model.AlarmUnguarded
 
 // maintained returns the wish by which the unit is in maintenance at a member; nil if there is none. A halt comes first.
 func (t *turn) maintained(name string) *model.Wish {
-	if len(t.maintains) == 0 || t.halted != nil || !t.isMember(name) {
+	if len(t.asked.Maintains) == 0 || t.asked.Halted != nil || !t.isMember(name) {
 		return nil
 	}
-	return vacancy.Maintained(t.maintains, &t.order, name)
+	return vacancy.Maintained(t.asked.Maintains, &t.order, name)
 }
 
 // pin notes the only member that may be active, if there is such a one.
 func (t *turn) pin() {
-	t.pinned = t.unguarded()
-	if w := t.maintained(t.holder()); w != nil {
-		t.pinned, t.locked = t.holder(), cmp.Or(t.locked, w)
+	t.choice.Pinned, t.say.maintains = t.unguarded(), t.maintained(t.holder())
+	if w := t.say.maintains; w != nil {
+		t.choice.Pinned, t.asked.Locked = t.holder(), cmp.Or(t.asked.Locked, w)
 	}
-	t.choice.Pinned = t.pinned
-}
-
-func (t *turn) whyPinned() string {
-	if w := t.maintained(t.pinned); w != nil {
-		return t.name.String() + " is in maintenance on " + t.pinned + asker(w)
-	}
-	return t.name.String() + " may still be active on " + t.pinned + " since its maintenance"
 }
 
 // reviewMaintenance has the order say where the unit is in maintenance. A member stays so while it is away.
 func (t *turn) reviewMaintenance() {
 	o, was := &t.order, t.maintenance()
-	if o.Maintenance == nil && len(t.maintains) == 0 {
+	if o.Maintenance == nil && len(t.asked.Maintains) == 0 {
 		return
 	}
 	names := append(slices.Clone(was.Members), t.holder())
@@ -99,12 +91,12 @@ func (t *turn) mayAdopt(member model.Member) bool {
 
 // awaitPinned gives a unit back to the only member that may have it.
 func (t *turn) awaitPinned(last *model.Activation, why string) {
-	member := t.up(t.pinned)
-	t.wakeAt(t.choice.RetryAt(func(name string) bool { return name == t.pinned }))
+	member := t.up(t.choice.Pinned)
+	t.wakeAt(t.choice.RetryAt(func(name string) bool { return name == t.choice.Pinned }))
 	if !t.choice.Fit(member) && (t.unguarded() == "" || !t.mayAdopt(member)) {
-		t.waits = t.whyPinned() + ", and " + t.pinned + " is not in contact"
+		t.waits = t.say.pinned() + ", and " + t.choice.Pinned + " is not in contact"
 		if member != (model.Member{}) {
-			t.waits = t.whyPinned() + ", and " + t.whyNot(selection.Active, member)
+			t.waits = t.say.pinned() + ", and " + t.say.unfit(selection.Active, member)
 		}
 		return
 	}
@@ -112,7 +104,7 @@ func (t *turn) awaitPinned(last *model.Activation, why string) {
 		return
 	}
 	if t.waits = t.unpromotable(member, true); t.waits == "" && !t.blockedByClaim(last) && (t.unguarded() != "" || !t.comesLater(last)) {
-		t.activate(member, last, why+", and "+t.whyPinned()+t.command(member))
+		t.activate(member, last, why+", and "+t.say.pinned()+t.command(member))
 	}
 }
 
@@ -132,16 +124,16 @@ func (t *turn) keepsStandbyInMaintenance() (kept bool) {
 	return kept
 }
 
-// awaitsMaintenance says why a member may not stop yet, although a wish for maintenance covers the unit there; empty if it may.
-func (t *turn) awaitsMaintenance(w *model.Wish) string {
+// awaitsMaintenance says whether a member may not stop yet, although a wish for maintenance covers the unit there.
+func (t *turn) awaitsMaintenance(w *model.Wish) (waits bool, why string) {
 	o, m := &t.order, t.maintenance()
 	if o.Quiesce && (w.Member == "" || w.Member == o.Active.Member.Name) {
-		return t.name.String() + " is being moved"
+		return true, t.name.String() + " is being moved"
 	}
 	for _, name := range m.Members {
 		if (w.Member == "" || w.Member == name) && !t.hasHeard(t.up(name), m.Number) {
-			return name + " has yet to put " + t.name.String() + " into maintenance"
+			return true, name + " has yet to put " + t.name.String() + " into maintenance"
 		}
 	}
-	return ""
+	return false, ""
 }

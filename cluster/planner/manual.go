@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -13,42 +12,27 @@ func (t *turn) command(to model.Member) string {
 	if !t.rules.Manual && !t.forces(to) || !t.choice.CalledTo(to.Name) {
 		return ""
 	}
-	t.order.Wish = t.asked.order.ID
-	if t.asked.order.Force {
-		return ", and a move was forced" + asker(t.asked.order)
+	t.order.Wish = t.asked.Command.ID
+	if t.asked.Command.Force {
+		return ", and a move was forced" + asker(t.asked.Command)
 	}
-	return ", and a move was asked for" + asker(t.asked.order)
+	return ", and a move was asked for" + asker(t.asked.Command)
 }
 
 // awaitsCommand says by which command a unit can go on that has lost its active; empty if it needs none, or there is none.
 func (t *turn) awaitsCommand() string {
 	o := &t.order
 	last := cmp.Or(o.Active, o.Previous)
-	if !t.rules.Manual || last == nil && o.Last == "" || t.halted != nil {
+	if !t.rules.Manual || last == nil && o.Last == "" || t.asked.Halted != nil {
 		return ""
 	}
 	if _, found := t.successor(); found {
 		return ""
 	}
 	for member := range t.promotable(t.able()) {
-		return fmt.Sprintf("%s, and the group fails over by command only. To make %s active: gendac move %v %[2]s", t.whyNotBack(last), member.Name, t.name)
+		return fmt.Sprintf("%s, and the group fails over by command only. To make %s active: gendac move %v %[2]s", t.say.notBack(last), member.Name, t.name)
 	}
 	return ""
-}
-
-// whyNotBack says why the unit does not go on at the member that had it last.
-func (t *turn) whyNotBack(last *model.Activation) string {
-	if last == nil {
-		why := t.order.Last + " is not in contact"
-		if member := t.up(t.order.Last); member != (model.Member{}) {
-			why = t.whyNot(selection.Active, member)
-		}
-		return "it was last active on " + t.order.Last + ", " + why
-	}
-	if f, failed := t.choice.Failure(last.Member.Name); failed && !t.gone(last.Member) {
-		return f.String()
-	}
-	return t.describe(last.Member)
 }
 
 // inheritMember ties a new manual unit to the member of the unit that it replaces: renaming a group is no command to fail over.

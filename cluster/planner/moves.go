@@ -1,6 +1,9 @@
 package planner
 
 import (
+	"time"
+
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -8,11 +11,11 @@ import (
 // beginMove begins the latest Move or Restart of a unit whose active runs, or goes on with a move that was chosen for it. The active
 // quiesces first.
 func (t *turn) beginMove() {
-	w, o := t.asked.order, &t.order
+	w, o := t.asked.Command, &t.order
 	if t.chosen() {
 		t.evenOut()
 	}
-	if w == nil || w.ID <= o.Wish || !t.settled() || !w.Until.IsZero() && !t.now.Before(w.Until) || !t.needsMet() {
+	if !isDue(w, o, t.now) || !t.settled() || !t.mayMove(pacing.Command) {
 		return
 	}
 	to := o.Active.Member
@@ -44,49 +47,45 @@ func (t *turn) destination(w *model.Wish) (to model.Member, ready bool) {
 func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 	o := &t.order
 	switch {
-	case t.halted != nil:
-		return model.Halted, t.whyHalted()
+	case t.asked.Halted != nil:
+		return model.Halted, t.say.halted()
 	case w.What == model.Move && completed(o, t.rules):
-		return model.Ended, t.whyCompleted()
+		return model.Ended, t.say.completed()
 	case w.What == model.Restart || t.at(w.Member):
 		return "", ""
-	case w.Member == t.pinned && t.pinned != "": // it may have to be forced there
+	case w.Member == t.choice.Pinned && t.choice.Pinned != "": // it may have to be forced there
 		return "", ""
-	case t.locked != nil:
-		return model.Locked, t.whyLocked()
+	case t.asked.Locked != nil:
+		return model.Locked, t.say.locked()
 	case o.Active == nil || t.gone(o.Active.Member) || w.Member == "":
 		return "", "" // it may be otherwise by the deadline
 	}
 	if to := t.up(w.Member); to == (model.Member{}) {
-		if t.unheardName(w.Member) {
-			return "", ""
+		for member := range t.members {
+			if member.Name == w.Member && t.unheard(member) {
+				return "", ""
+			}
 		}
 		return model.Unfit, w.Member + " is not in contact"
 	} else if !t.choice.Fit(to) {
-		return model.Unfit, t.whyNot(selection.Active, to)
+		return model.Unfit, t.say.unfit(selection.Active, to)
 	}
 	if why := t.longBehind(t.up(w.Member)); why != "" {
 		return model.Unfit, why
 	}
 	if t.lead != nil && t.choice.WouldReturnFrom(w.Member) { // it follows another unit
-		return model.Preferred, t.whyPreferred()
+		return model.Preferred, t.say.preferred()
 	}
 	return "", ""
 }
 
-func (t *turn) whyPreferred() string {
-	return "the group prefers " + t.order.Active.Member.Name + " (packed: false), so it would go back at once"
-}
-
 // at says whether a member in contact is active for the unit.
-func (t *turn) at(name string) bool {
-	a := t.order.Active
-	return a != nil && a.Member.Name == name && !t.gone(a.Member)
+func (p progress) at(name string) bool {
+	a := p.by.Active
+	return a != nil && a.Member.Name == name && !p.who.gone(a.Member)
 }
 
-func (t *turn) whyLocked() string {
-	if t.locked.What == model.Maintain {
-		return t.whyPinned()
-	}
-	return t.name.String() + " is locked to where it is" + asker(t.locked)
+// isDue says whether a Move or Restart has yet to be begun for an order, and still may be. w may be nil.
+func isDue(w *model.Wish, o *model.Order, now time.Time) bool {
+	return w != nil && w.ID > o.Wish && (w.Until.IsZero() || now.Before(w.Until))
 }

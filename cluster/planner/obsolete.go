@@ -14,18 +14,13 @@ func (p *Planner) obsolete(w *model.Wish) (model.WishState, model.Refusal, strin
 	if w.State != model.Done {
 		return model.Open, "", ""
 	}
-	if _, why := p.unknown(w); why != "" {
+	if code, why := p.unknown(w); code != "" {
 		return model.Withdrawn, "", why + " any more"
 	}
 	if w.Member != "" && !p.isMember(w.Member) {
 		return model.Withdrawn, "", w.Member + " is no member of the specification any more"
 	}
 	return model.Open, "", ""
-}
-
-func (p *Planner) isMember(name string) bool {
-	_, is := p.spec.Members[name]
-	return is
 }
 
 // forgetObsolete drops removed members and applications from the order of the unit.

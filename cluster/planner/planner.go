@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/vacancy"
 	"github.com/gendac/gendac/cluster/model"
@@ -15,8 +16,8 @@ import (
 // A Planner keeps what is known of a cluster, and plans the units that something has touched since they were planned last.
 // It is for one goroutine. The plans of many small looks come to the same as one plan of everything.
 type Planner struct {
-	spec    *spec.Spec
-	wanted  *spec.Units // by it
+	census
+	wanted  *spec.Units // by the specification
 	units   []*unit     // the highest priority first, then in the specification's order
 	named   map[model.Unit]*unit
 	groups  []*rules
@@ -29,15 +30,12 @@ type Planner struct {
 	claims    *vacancy.Claims
 	claimants set // units whose latest turn depended on claims
 
-	roster        *selection.Roster
-	naming        []set // by seat: the units whose orders name the member, in whatever incarnation
-	members       map[model.Member]MemberFacts
-	unknownSafeAt time.Time
-	epochsAbove   uint64
-	epochsErased  uint64
-	history       history
-	wishes        heard
-	spans         map[string]span // of groups
+	naming       []set // by seat: the units whose orders name the member, in whatever incarnation
+	epochsAbove  uint64
+	epochsErased uint64
+	history      history
+	wishes       *pacing.Wishes
+	spans        map[string]span // of groups
 
 	touched     set // units that are to be planned
 	lacking     set // units that are not complete: a member that comes or goes may change what they can have
@@ -52,11 +50,11 @@ type Planner struct {
 	functions map[string]placement.Func // that the program has registered
 	asked     bool                      // some group is placed by one of them
 
-	tied    []*ties // groups that wait for others, or that others wait for
-	waiting set     // units whose latest turn has looked at such a group
-	budget  int     // how many units may move at once without need; 0: any number
-	movers  int     // how many move; counted if there is a budget
-	queued  set     // units that wait for their turn to move
+	tied    map[string]*pacing.Ties // groups that wait for others, or that others wait for
+	waiting set                     // units whose latest turn has looked at such a group
+	budget  int                     // how many units may move at once without need; 0: any number
+	movers  int                     // how many move; counted if there is a budget
+	queued  set                     // units that wait for their turn to move
 
 	outdated  set // units whose active runs by a former definition
 	renewable set // those that could start by the present one
@@ -86,8 +84,9 @@ func New(s *spec.Spec, units *spec.Units) *Planner { return build(s, units, nil,
 func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []string) *Planner {
 	n := len(units.All) + len(removed)
 	p := &Planner{
-		spec: s, wanted: units, kept: len(units.All), named: make(map[model.Unit]*unit, n), roster: selection.NewRoster(s.Members, strangers),
-		members: map[model.Member]MemberFacts{}, wishes: newHeard(), spans: map[string]span{}, others: map[model.Unit]*unit{},
+		census: census{spec: s, roster: selection.NewRoster(s.Members, strangers), members: map[model.Member]MemberFacts{}},
+		wanted: units, kept: len(units.All), named: make(map[model.Unit]*unit, n),
+		wishes: pacing.NewWishes(), spans: map[string]span{}, others: map[model.Unit]*unit{},
 		touched: newSet(n), lacking: newSet(n), settlers: newSet(n), alarming: newSet(n), withdrawing: newSet(n), fencing: newSet(n),
 		waiting: newSet(n), queued: newSet(n), outdated: newSet(n), renewable: newSet(n), underway: newSet(n), refuted: newSet(n), aging: newSet(n), rearming: newSet(n),
 		budget: s.Moves(n), recount: true, limited: newSet(n), claims: vacancy.NewClaims(), claimants: newSet(n), trials: newTrials(n),

@@ -10,14 +10,15 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// A progress reads how far the instances of one unit have followed an order. It sees no other unit and no member, and changes nothing.
+// A progress reads how far the instances of one unit have followed an order. It sees no other unit, and changes nothing.
 type progress struct {
-	of *unit
-	by *model.Order
+	of  *unit
+	by  *model.Order
+	who *census
 }
 
 // stored reads the progress by the order of the unit's last turn.
-func (u *unit) stored() progress { return progress{u, &u.order} }
+func (u *unit) stored(who *census) progress { return progress{u, &u.order, who} }
 
 // running says whether every application runs as active under exactly this activation.
 func (p progress) running(a *model.Activation) bool {
@@ -171,4 +172,24 @@ func (p progress) failedMembers() (members []model.Member) {
 		}
 	}
 	return members
+}
+
+// settled says whether an active in contact runs, with nothing under way.
+func (p progress) settled() bool {
+	o := p.by
+	return o.Active != nil && !o.Quiesce && !p.who.gone(o.Active.Member) && p.running(o.Active)
+}
+
+// ended says whether every application has reported that it acts no more under the activation. A report of a lower epoch
+// says nothing: that instance may have yet to receive its order.
+func (p progress) ended(a *model.Activation) bool {
+	for _, name := range p.works(p.of.runOf(a)) {
+		if !p.mayHaveStarted(a, name) {
+			continue
+		}
+		if r, ok := p.of.report(a.Member, name, a.Epoch); !ok || !r.Phase.Over() {
+			return false
+		}
+	}
+	return true
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
@@ -16,29 +17,29 @@ const movesAtOnce = 16
 
 // evenOut goes on with a move that a Rebalance has chosen, or gives it up if it is not possible any more.
 func (t *turn) evenOut() {
-	o, w := &t.order, t.evens
-	stay := ""
-	switch {
-	case t.unheard(o.MoveTo), o.Active != nil && t.unheard(o.Active.Member):
-		return
-	case !t.settled():
-		stay = "it does not run as it did"
-	case w != nil && w.ID != o.Wish, w == nil && (!t.proven(o.MoveTo) || t.paused != nil || t.inRollout()):
-		stay = "nobody wants it to move any more"
-	case t.asked.order != nil && t.asked.order.ID > o.Wish:
-		stay = "something else was asked for"
-	case t.locked != nil:
-		stay = t.whyLocked()
-	case !t.choice.Fit(o.MoveTo):
-		stay = t.whyNot(selection.Active, o.MoveTo)
-	}
-	if stay != "" {
-		t.step("leave it where it is, and not at "+o.MoveTo.String(), stay)
+	o, w, to := &t.order, t.asked.Rebalance, t.order.MoveTo
+	giveUp := func(why string) {
+		t.step("leave it where it is, and not at "+to.String(), why)
 		o.MoveTo = model.Member{}
-		return
 	}
-	why := "so that members have about as many units" + t.whoRebalances()
-	if to := o.MoveTo; t.warm(to, why) && t.mayMove() {
+	wanted := w != nil && w.ID == o.Wish
+	if w == nil {
+		wanted = t.proven(to) && t.asked.Paused == nil && !t.inRollout()
+	}
+	why := "so that members have about as many units" + t.say.rebalancer()
+	switch {
+	case t.unheard(to), o.Active != nil && t.unheard(o.Active.Member):
+	case !t.settled():
+		giveUp("it does not run as it did")
+	case !wanted:
+		giveUp("nobody wants it to move any more")
+	case t.asked.Command != nil && t.asked.Command.ID > o.Wish:
+		giveUp("something else was asked for")
+	case t.asked.Locked != nil:
+		giveUp(t.say.locked())
+	case !t.choice.Fit(to):
+		giveUp(t.say.unfit(selection.Active, to))
+	case t.warm(to, why) && t.mayMove(pacing.Rebalance):
 		o.MoveTo = model.Member{}
 		t.quiesce(to, why)
 	}
@@ -47,21 +48,13 @@ func (t *turn) evenOut() {
 // choose notes where a Rebalance moves the unit. From then on it is a matter of the unit's order alone.
 func (t *turn) choose() {
 	to := t.evenTo
-	if t.evenTo = (model.Member{}); to == (model.Member{}) || !t.movable(t.evens) || !t.mayGo(to) {
+	if t.evenTo = (model.Member{}); to == (model.Member{}) || !t.movable(t.asked.Rebalance) || !t.mayGo(to) {
 		return
 	}
-	if t.order.MoveTo = to; t.evens != nil {
-		t.order.Wish = t.evens.ID
+	if t.order.MoveTo = to; t.asked.Rebalance != nil {
+		t.order.Wish = t.asked.Rebalance.ID
 	}
-	t.step("choose "+to.String(), "members are to have about as many units"+t.whoRebalances())
-}
-
-// whoRebalances is for the end of a reason.
-func (t *turn) whoRebalances() string {
-	if t.evens == nil {
-		return " (rebalance_after)"
-	}
-	return asker(t.evens)
+	t.step("choose "+to.String(), "members are to have about as many units"+t.say.rebalancer())
 }
 
 // movable reports whether a rebalance may move the active. A wish moves it once; w is nil for rebalance_after.
@@ -74,12 +67,13 @@ func (t *turn) movable(w *model.Wish) bool {
 
 // atRest reports whether the unit runs, and nothing moves it or holds it in place.
 func (t *turn) atRest() bool {
-	return !t.storing && !t.chosen() && t.asked.order == nil && t.locked == nil && t.paused == nil && t.halted == nil && t.settled()
+	moving := t.storing || t.chosen() || t.asked.Command != nil
+	return !moving && t.asked.Forbids(pacing.Rebalance) == pacing.Go && t.settled()
 }
 
 // mayGo says whether a rebalance may take the unit to a member.
 func (t *turn) mayGo(to model.Member) bool {
-	automatic := t.evens == nil
+	automatic := t.asked.Rebalance == nil
 	return (!automatic || t.proven(to)) && t.choice.MayGo(to, automatic)
 }
 

@@ -52,7 +52,7 @@ func (p *Planner) autoRebalance() {
 		return
 	}
 	a.next = p.nextProven()
-	if p.due(0) >= 0 || len(p.plan.changed) > 0 || slices.ContainsFunc(p.wishes.all, func(w model.Wish) bool { return w.What == model.Rebalance }) {
+	if p.due(0) >= 0 || len(p.plan.changed) > 0 || slices.ContainsFunc(p.wishes.All(), func(w model.Wish) bool { return w.What == model.Rebalance }) {
 		return
 	}
 	if a.stale = false; p.evenlyLoaded() {
@@ -101,8 +101,8 @@ func (t *turn) proven(member model.Member) bool {
 func (t *turn) movableAt() time.Time { return t.since(t.runs()).Add(t.rules.RebalanceAfter.Std()) }
 
 // inRollout reports whether a move would start the unit by a definition that the rollout has yet to prove there.
-func (t *turn) inRollout() bool {
-	return t.isOutdated() || t.runsFormer(t.unit) || t.order.Trial != (model.Trial{})
+func (p progress) inRollout() bool {
+	return p.of.isOutdated() || p.who.runsFormer(p.of) || p.by.Trial != (model.Trial{})
 }
 
 // noteMobility asks for another search if the turn may have changed its result, and for a turn when the time may.

@@ -54,9 +54,9 @@ func (b *balance) standbys() *standbyBalance {
 }
 
 // replacesStandby reports whether a running unit has a standby that is starting, or one too many.
-func (t *turn) replacesStandby() bool {
-	starts := func(member model.Member) bool { return !t.ready(member) }
-	return t.settled() && (len(t.order.Standby) > t.rules.Standbys || slices.ContainsFunc(t.order.Standby, starts))
+func (p progress) replacesStandby() bool {
+	starts := func(member model.Member) bool { return !p.ready(member) }
+	return p.settled() && (len(p.by.Standby) > p.of.rules.Standbys || slices.ContainsFunc(p.by.Standby, starts))
 }
 
 // next chooses the next standbys to move, and reports whether there are any.
@@ -115,7 +115,7 @@ func (t *turn) standbysMovable() bool {
 // mayShift reports whether a rebalance may replace a standby of the unit by another.
 func (t *turn) mayShift(shift standbyShift) bool {
 	_, failed := t.failedStandby(shift.to)
-	return !failed && (t.evens != nil || t.proven(shift.to)) && t.choice.MayShift(shift.from, shift.to)
+	return !failed && (t.asked.Rebalance != nil || t.proven(shift.to)) && t.choice.MayShift(shift.from, shift.to)
 }
 
 // shiftStandbys starts the standbys that a rebalance has chosen in this plan.
@@ -130,10 +130,10 @@ func (t *turn) shiftStandbys() {
 		}
 		o.Standby[slices.Index(o.Standby, shift.from)] = shift.to
 		o.Standby = append(o.Standby, shift.from)
-		if t.evens != nil {
-			o.StandbyWish = t.evens.ID
+		if t.asked.Rebalance != nil {
+			o.StandbyWish = t.asked.Rebalance.ID
 		}
-		t.step("standby "+shift.to.String(), "it replaces "+shift.from.Name+", so that members have about as many standbys"+t.whoRebalances())
+		t.step("standby "+shift.to.String(), "it replaces "+shift.from.Name+", so that members have about as many standbys"+t.say.rebalancer())
 	}
 	t.dropSurplus()
 }

@@ -1,10 +1,10 @@
 package planner
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -29,30 +29,23 @@ func (u *unit) isOutdated() bool {
 	})
 }
 
-// runsFormer says whether anything of the unit runs by a former definition on a member in contact.
-func (p *Planner) runsFormer(u *unit) bool {
-	return slices.ContainsFunc(u.reports, func(r model.Report) bool {
-		return r.Phase == model.Running && u.differs(r.Definition) && !p.gone(r.Member)
-	})
-}
-
 // isUnderway says whether the unit is on its way, or was given out by its present definition and does not run. One that was lost while it
 // ran says nothing against the definition.
-func (u *unit) isUnderway() bool {
-	o := &u.order
+func (p progress) isUnderway() bool {
+	o := p.by
 	if o.Active == nil {
-		return o.Previous != nil && o.Previous.Definition == u.rules.Definition
+		return o.Previous != nil && o.Previous.Definition == p.of.rules.Definition
 	}
-	return !o.Active.Released && (o.Quiesce || !u.stored().running(o.Active)) // it may wait for a group that waits for the other units
+	return !o.Active.Released && (o.Quiesce || !p.running(o.Active)) // it may wait for a group that waits for the other units
 }
 
 // refutation is how the present definition has failed in the unit, if it has and does not run there all the same.
-func (t *turn) refutation() (f model.Failure, refuted bool) {
-	i := slices.IndexFunc(t.order.Failures, func(f model.Failure) bool { return f.Definition == t.rules.Definition })
-	if i < 0 || !t.isUnderway() && (!t.isOutdated() || slices.ContainsFunc(t.order.Standby, t.isCurrent)) {
+func (p progress) refutation() (f model.Failure, refuted bool) {
+	i := slices.IndexFunc(p.by.Failures, func(f model.Failure) bool { return f.Definition == p.of.rules.Definition })
+	if i < 0 || !p.isUnderway() && (!p.of.isOutdated() || slices.ContainsFunc(p.by.Standby, p.isCurrent)) {
 		return f, false
 	}
-	return t.order.Failures[i], true
+	return p.by.Failures[i], true
 }
 
 // noteRenewal notes at the end of a turn how far the unit is with its present definition.
@@ -80,7 +73,11 @@ func (t *turn) renew() {
 // run, so then the unit goes on as it is.
 func (t *turn) renewsAt() (to model.Member, may bool) {
 	o := &t.order
-	if !t.settled() || !t.isOutdated() || t.whyNotRenewed() != "" || t.movesAnyway() || !t.needsMet() {
+	if !t.settled() || !t.isOutdated() || t.asked.Forbids(pacing.Rollout) != pacing.Go {
+		return to, false
+	}
+	movesAnyway := t.chosen() || t.asked.Command != nil || t.sentAway(o.Active.Member) || t.preemptor(o.Active) != nil
+	if movesAnyway || !t.mayMove(pacing.Rollout) {
 		return to, false
 	}
 	comes := t.choice.StandbyMayCome()
@@ -103,49 +100,35 @@ func (t *turn) renewsAt() (to model.Member, may bool) {
 	return to, may
 }
 
-// movesAnyway says whether a unit that runs is to move for another reason. Then it starts by its present definition there.
-func (t *turn) movesAnyway() bool {
-	a := t.order.Active
-	return t.chosen() || t.asked.order != nil || t.sentAway(a.Member) || t.preemptor(a) != nil
+// hasFailed says whether the present definition has failed in a unit, and how.
+func (p *Planner) hasFailed(u *unit) (how string, failed bool) {
+	if f, refuted := u.stored(&p.census).refutation(); refuted {
+		return "that has failed in " + u.name.String() + ": " + f.String(), true
+	}
+	return "that has failed in " + u.order.Trial.Err, u.failedTrial()
 }
 
-// whyNotRenewed says what somebody has asked for that keeps the unit as it is.
+// whyNotRenewed says why a unit that runs has yet to start by its changed definition. It costs time in the units of the group.
 func (t *turn) whyNotRenewed() string {
-	switch {
-	case t.halted != nil:
-		return t.whyHalted()
-	case t.locked != nil:
-		return t.whyLocked()
-	case t.paused != nil:
-		return t.name.String() + " is paused" + asker(t.paused)
+	const outdated = "its definition has changed, and it has yet to start by the new one: "
+	if code := t.asked.Forbids(pacing.Rollout); code != pacing.Go {
+		return outdated + t.say.forbidden(code)
 	}
-	return ""
-}
-
-// hasFailed says how the present definition has failed in a unit; empty if it has not.
-func (p *Planner) hasFailed(u *unit) string {
-	t := p.inspect(u)
-	if f, refuted := t.refutation(); refuted {
-		return "that has failed in " + u.name.String() + ": " + f.String()
-	}
-	if u.failedTrial() {
-		return "that has failed in " + u.order.Trial.Err
-	}
-	return ""
-}
-
-// awaitsRenewal says that a unit that runs has yet to start by its changed definition; empty if it has not. It costs time in the units of
-// the group.
-func (t *turn) awaitsRenewal() string {
-	if !t.isOutdated() {
-		return ""
-	}
-	why := t.whyNotRenewed()
 	of := t.spans[t.name.Group]
-	for i := of.first; why == "" && i < of.end; i++ {
-		why = t.hasFailed(t.units[i])
+	for _, u := range t.units[of.first:of.end] {
+		if how, failed := t.hasFailed(u); failed {
+			return outdated + how
+		}
 	}
-	return "its definition has changed, and it has yet to start by the new one: " + cmp.Or(why, "one unit of a group does at a time")
+	return outdated + "one unit of a group does at a time"
+}
+
+// renewal gathers how far a group is with its changed definition.
+func (p *Planner) renewal(of span) pacing.Renewal {
+	return pacing.Renewal{
+		Units: of.end - of.first, Underway: p.underway.in(of) >= 0, Refuted: p.refuted.in(of) >= 0, Rearming: p.rearming.count(of),
+		StandbyTrial: p.trials.standbys.pending(of), ActiveTrial: p.trials.actives.pending(of),
+	}
 }
 
 // rollOut has the next units start by their changed definitions, once everything else is planned: one of each group, if no other of it is
@@ -158,8 +141,7 @@ func (p *Planner) rollOut() {
 	for i := p.renewable.from(0); i >= 0 && (p.budget == 0 || room > 0); {
 		u := p.units[i]
 		of := p.spans[u.name.Group]
-		if !u.storing && p.underway.in(of) < 0 && p.refuted.in(of) < 0 && !p.trials.standbys.pending(of) && !p.trials.actives.pending(of) &&
-			p.swapReady(u.name.Group) {
+		if !u.storing && p.renewal(of).MayRenewActive() && p.swapReady(u.name.Group) {
 			u.renews = true
 			p.touched.put(i, true)
 			room--
@@ -168,22 +150,15 @@ func (p *Planner) rollOut() {
 	}
 }
 
-// in returns the first unit of a group that is in the set; -1 if there is none.
-func (s set) in(group span) int {
-	if i := s.from(group.first); i < group.end {
-		return i
-	}
-	return -1
-}
-
 // stoppedRollouts are alarms of groups in which units go on by a former definition because the present one has failed.
 func (p *Planner) stoppedRollouts() (alarms []model.Alarm) {
 	for i := p.outdated.from(0); i >= 0; {
 		group := p.units[i].name.Group
 		of := p.spans[group]
 		if n := p.refuted.in(of); n >= 0 {
+			how, _ := p.hasFailed(p.units[n])
 			alarms = append(alarms, model.Alarm{Unit: model.Unit{Group: group}, Name: Outdated, Why: "units go on by a former definition instead of the present one, because " +
-				p.hasFailed(p.units[n]) + ". Apply a version of the specification that runs, or a former one again"})
+				how + ". Apply a version of the specification that runs, or a former one again"})
 		}
 		i = p.outdated.from(of.end)
 	}

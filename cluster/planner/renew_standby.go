@@ -1,7 +1,6 @@
 package planner
 
 import (
-	"math/bits"
 	"slices"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -10,9 +9,6 @@ import (
 // A standby goes on by the definition that it has, and takes over by that, until it is told to start anew. In each unit one does at a time,
 // so that the others stay warm. In each group that happens to a tenth of the units at a time. If the present definition has failed in a
 // group, no other standby of it is renewed.
-
-// rearmPart is one in how many units of a group may have a standby that starts anew.
-const rearmPart = 10
 
 // isRenewed says whether a standby is told to start by the present definition.
 func (u *unit) isRenewed(member model.Member) bool {
@@ -34,15 +30,15 @@ func (t *turn) renewStandby() {
 }
 
 // agedStandby is who is the next to start anew: the last that would take over. While another one has yet to stand by, nobody is.
-func (t *turn) agedStandby() (next model.Member, found bool) {
-	if !t.settled() || t.removed {
+func (p progress) agedStandby() (next model.Member, found bool) {
+	if !p.settled() || p.of.removed {
 		return next, false
 	}
-	for _, member := range t.order.Standby {
-		if !t.ready(member) {
+	for _, member := range p.by.Standby {
+		if !p.ready(member) {
 			return next, false
 		}
-		if !t.isCurrent(member) {
+		if !p.isCurrent(member) {
 			next, found = member, true
 		}
 	}
@@ -57,10 +53,7 @@ func (p *Planner) rearm() {
 	}
 	for i := p.aging.from(0); i >= 0; {
 		of := p.spans[p.units[i].name.Group]
-		room := max(1, (of.end-of.first)/rearmPart) - p.rearming.count(of)
-		if p.refuted.in(of) >= 0 || p.trials.standbys.pending(of) {
-			room = 0
-		}
+		room := p.renewal(of).StandbyRoom()
 		for ; room > 0 && i >= 0 && i < of.end; i = p.aging.from(i + 1) {
 			if u := p.units[i]; !u.storing {
 				u.rearms = true
@@ -70,16 +63,4 @@ func (p *Planner) rearm() {
 		}
 		i = p.aging.from(of.end)
 	}
-}
-
-// count returns how many units of a group are in the set.
-func (s set) count(of span) (n int) {
-	for i := s.from(of.first); i >= 0 && i < of.end; i = s.from((i | 63) + 1) {
-		word := s[i/64] >> (i % 64)
-		if left := of.end - i; left < 64 {
-			word &= 1<<left - 1
-		}
-		n += bits.OnesCount64(word)
-	}
-	return n
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/vacancy"
 	"github.com/gendac/gendac/cluster/model"
@@ -18,8 +19,8 @@ type rules struct {
 	units int
 	alarm model.Alarm // that there are too few spares; zero: there are enough
 
-	idle []int // by seat: the unit that is there while the member has no place of this group; -1: none. Nil if nobody is
-	ties *ties // to other groups; nil: none
+	idle []int        // by seat: the unit that is there while the member has no place of this group; -1: none. Nil if nobody is
+	ties *pacing.Ties // to other groups; nil: none
 
 	addresses []string // the virtual IP addresses of Run
 
@@ -57,7 +58,7 @@ func (p *Planner) meet(news []bool) {
 		}
 		s := &p.roster.Seats[i]
 		p.roster.Meet(s, up[i])
-		_, s.Blocked = p.blocked(s.Name)
+		_, s.Blocked = p.wishes.Block(s.Name)
 		s.Listed, s.Missing = listed[i], p.missing(s.Up)
 		p.touched.add(p.naming[i])
 		p.recount = true

@@ -19,13 +19,13 @@ const (
 
 // forces says whether somebody wants the unit at a member whatever its probes say.
 func (t *turn) forces(member model.Member) bool {
-	w, o := t.asked.order, &t.order
+	w, o := t.asked.Command, &t.order
 	return w != nil && w.Force && (t.choice.CalledTo(member.Name) || w.ID == o.Wish && o.Quiesce && o.Target == member)
 }
 
 // wasForced is forces at the moment of the activation, when the wish counts as begun.
 func (t *turn) wasForced(member model.Member) bool {
-	w := t.asked.order
+	w := t.asked.Command
 	return t.forces(member) || (w != nil && w.Force && w.Member == member.Name && w.ID == t.order.Wish)
 }
 
@@ -120,7 +120,7 @@ func (t *turn) compareData(a, b model.Member) (order int) {
 
 // awaitsForce says why a unit has no active although a member could have it but for its probes; empty if that is not why.
 func (t *turn) awaitsForce() string {
-	if len(t.probed()) == 0 || t.halted != nil {
+	if len(t.probed()) == 0 || t.asked.Halted != nil {
 		return ""
 	}
 	var refused []model.Member
@@ -198,7 +198,7 @@ func (t *turn) leaveUnwritable() {
 	}
 	why := name + " at " + holder.Name + " cannot take writes: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so")
 	next, found := t.instead(holder)
-	if !found || t.locked != nil || !t.warm(next, why+", and its successor has to stand by first") {
+	if !found || t.asked.Locked != nil || !t.warm(next, why+", and its successor has to stand by first") {
 		t.raise(NotActive, why)
 		return
 	}
@@ -230,12 +230,4 @@ func (t *turn) usableFirst(standbys []model.Member) []model.Member {
 		return standbys[i:]
 	}
 	return standbys
-}
-
-// outlasted stays in a stage, and says whether that is over. If not, it asks for a turn then.
-func (t *turn) outlasted(stage Stage) bool {
-	if !slices.ContainsFunc(t.kept, stage.is) {
-		t.wakeAt(t.remember(stage))
-	}
-	return t.over(stage)
 }

@@ -99,7 +99,7 @@ func (t *turn) keepsUp(member model.Member) bool {
 		return true
 	}
 	if retry := t.service().Retry; t.now.Before(retry) && retry.Sub(t.now) <= selection.FirstBackoff && !t.choice.CalledTo(member.Name) {
-		t.held = fmt.Sprintf("the last move of %v had to go back, and the next is not begun before %s", t.name, clock(retry))
+		t.hold(fmt.Sprintf("the last move of %v had to go back, and the next is not begun before %s", t.name, clock(retry)))
 		t.wakeAt(retry)
 		return false
 	}
@@ -107,14 +107,14 @@ func (t *turn) keepsUp(member model.Member) bool {
 	name, slow := t.undemotable(holder)
 	switch {
 	case !t.qualifies(member, false):
-		t.held = t.unpromotable(member, false) + ". " + t.forceCommand(member.Name)
+		t.hold(t.unpromotable(member, false) + ". " + t.forceCommand(member.Name))
 	case !t.answered(member) || !t.answered(holder):
-		t.held = "the probes of " + holder.Name + " and " + member.Name + " have yet to answer"
+		t.hold("the probes of " + holder.Name + " and " + member.Name + " have yet to answer")
 	case slow:
-		t.held = name + " at " + holder.Name + " cannot be demoted promptly: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so") +
+		t.hold(name + " at " + holder.Name + " cannot be demoted promptly: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so") +)
 			". " + t.forceCommand(member.Name)
 	case !t.hasAllOf(member, holder):
-		t.held = t.lacksOf(member, holder) + ". " + t.forceCommand(member.Name)
+		t.hold(t.lacksOf(member, holder) + ". " + t.forceCommand(member.Name))
 	default:
 		return true
 	}
@@ -152,7 +152,7 @@ func (t *turn) catchesUp(a *model.Activation) bool {
 		return true
 	}
 	why = "its successor " + t.call(o.Target) + " cannot take over: " + why
-	if t.roster.Leavers[a.Member] || t.halted != nil {
+	if t.roster.Leavers[a.Member] || t.asked.Halted != nil {
 		t.giveBack(a, why)
 		return true
 	}
@@ -221,7 +221,7 @@ func (t *turn) contenders() (members []model.Member) {
 // surveyLoss has the candidates of a unit without an active probed. To compare several, that has to be after the last active has ended.
 // One alone is asked while its lease runs out, which saves time.
 func (t *turn) surveyLoss(ended bool) {
-	if len(t.probed()) == 0 || t.order.Epoch == 0 || t.halted != nil {
+	if len(t.probed()) == 0 || t.order.Epoch == 0 || t.asked.Halted != nil {
 		return
 	}
 	if t.service().Survey.For == model.AfterEnd || ended && len(t.contenders()) > 1 {

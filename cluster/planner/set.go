@@ -40,3 +40,23 @@ func (s set) add(other set) {
 func (s set) empty() bool {
 	return !slices.ContainsFunc(s, func(word uint64) bool { return word != 0 })
 }
+
+// in returns the first unit of a group that is in the set; -1 if there is none.
+func (s set) in(group span) int {
+	if i := s.from(group.first); i < group.end {
+		return i
+	}
+	return -1
+}
+
+// count returns how many units of a group are in the set.
+func (s set) count(of span) (n int) {
+	for i := s.from(of.first); i >= 0 && i < of.end; i = s.from((i | 63) + 1) {
+		word := s[i/64] >> (i % 64)
+		if left := of.end - i; left < 64 {
+			word &= 1<<left - 1
+		}
+		n += bits.OnesCount64(word)
+	}
+	return n
+}

@@ -14,16 +14,6 @@ func (t *turn) unheard(member model.Member) bool {
 	return t.silentBefore(member, t.members[member].Expected)
 }
 
-// unheardName says the same of any incarnation.
-func (t *turn) unheardName(name string) bool {
-	for member := range t.members {
-		if member.Name == name && t.unheard(member) {
-			return true
-		}
-	}
-	return false
-}
-
 // mayAnswer says whether a silent member keeps its standby place: like an active, for as long as its lease may last.
 func (t *turn) mayAnswer(member model.Member) bool {
 	return t.silentBefore(member, t.members[member].SafeAt) || t.unheard(member)
@@ -37,7 +27,7 @@ func (t *turn) silentBefore(member model.Member, until time.Time) bool {
 	if t.up(member.Name) != (model.Member{}) || t.sentAway(member) {
 		return false
 	}
-	t.wakeAt(t.now.Add(until.Sub(t.clock)))
+	t.wakeAt(t.wall(until))
 	return true
 }
 

@@ -3,8 +3,8 @@ package planner
 import (
 	"fmt"
 	"slices"
-	"time"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -21,17 +21,17 @@ func (t *turn) reviewStandby() {
 		if t.choice.FitStandby(member) || t.mayAnswer(member) || t.choice.AboutToTakeOver(member) || t.mayBridge(member) {
 			continue
 		}
-		t.dropStandby(member, t.whyNot(selection.Standby, member))
+		t.dropStandby(member, t.say.unfit(selection.Standby, member))
 		t.keepPlace(member, t.now)
 	}
 	if slices.ContainsFunc(o.Standby, t.choice.Outgoing) {
 		for _, member := range t.choice.Replaced(t.assess()) {
-			t.dropStandby(member, t.whyNot(selection.Standby, member))
+			t.dropStandby(member, t.say.unfit(selection.Standby, member))
 		}
 	}
 	t.dropSurplus()
 	if p := o.Previous; o.Active != nil && p != nil && !t.choice.FitStandby(p.Member) && !t.mayAnswer(p.Member) {
-		t.step("drop previous "+p.Member.String(), t.whyNot(selection.Standby, p.Member))
+		t.step("drop previous "+p.Member.String(), t.say.unfit(selection.Standby, p.Member))
 		o.Previous = nil
 	}
 }
@@ -71,7 +71,7 @@ func (t *turn) usable(member model.Member) bool {
 
 // mayBridge reports whether an outgoing standby is in a state to stay until it is replaced.
 func (t *turn) mayBridge(member model.Member) bool {
-	ends := t.halted != nil || t.roster.Leavers[member] || completed(&t.order, t.rules)
+	ends := t.asked.Halted != nil || t.roster.Leavers[member] || completed(&t.order, t.rules)
 	if ends || !t.choice.Outgoing(member) || !t.ready(member) {
 		return false
 	}
@@ -102,7 +102,7 @@ func (t *turn) chooseStandby() {
 			continue
 		}
 		if t.placesAreKept() {
-			t.wakeAt(t.choice.RetryAt(t.isAbsent)) // it may be back, and have failed
+			t.wakeAt(t.choice.RetryAt(pacing.Absences(o.Absent).Has)) // it may be back, and have failed
 			return
 		}
 		member, found := t.choice.NextStandby(t.failedMembers())
@@ -118,12 +118,6 @@ func (t *turn) chooseStandby() {
 		}
 		t.fillPlace(member, "the next candidate by rank")
 	}
-}
-
-// settled says whether an active in contact runs, with nothing under way.
-func (t *turn) settled() bool {
-	o := &t.order
-	return o.Active != nil && !o.Quiesce && !t.gone(o.Active.Member) && t.running(o.Active)
 }
 
 // reviewProgress gives up a standby of a settled group that does not stand by in time.
@@ -143,7 +137,7 @@ func (t *turn) reviewProgress(member model.Member) {
 // with each failure. The active quiesces first.
 func (t *turn) prefer() {
 	o := &t.order
-	if !t.choice.Returns() || t.paused != nil || t.locked != nil || !t.settled() || t.choice.Tier(o.Active.Member.Name) == 1 {
+	if !t.choice.Returns() || t.asked.Forbids(pacing.Return) != pacing.Go || !t.settled() || t.choice.Tier(o.Active.Member.Name) == 1 {
 		return
 	}
 	better := func(name string) bool { return t.choice.Better(name, o.Active.Member.Name) }
@@ -151,8 +145,8 @@ func (t *turn) prefer() {
 		if !better(member.Name) {
 			break // the ranking goes from tier to tier
 		}
-		if at := t.wellFrom(member); t.clock.Before(at) {
-			t.wakeAt(t.now.Add(at.Sub(t.clock)))
+		if at := t.members[member].Since.Add(t.rules.ReturnAfter.Std()); t.clock.Before(at) {
+			t.wakeAt(t.wall(at))
 			continue
 		}
 		if f, shunned := t.choice.Shunned(member); shunned {
@@ -165,22 +159,13 @@ func (t *turn) prefer() {
 		if !t.warm(member, "the group prefers "+member.Name+", which has to stand by first") {
 			return
 		}
-		if !t.mayMove() {
+		if !t.mayMove(pacing.Return) {
 			return
 		}
 		t.quiesce(member, "the group prefers "+member.Name)
 		return
 	}
 	t.wakeAt(t.choice.RetryAt(better))
-}
-
-// wellFrom is from when on a member has been well for long enough to get a unit back from an active that is well.
-func (t *turn) wellFrom(member model.Member) time.Time {
-	since := t.members[member].Since
-	if since.IsZero() {
-		return since
-	}
-	return since.Add(t.rules.ReturnAfter.Std())
 }
 
 // warm makes a member stand by that a running unit is to move to, and says whether it does, and is not too far behind. One that may not stand by for the

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/spec"
 )
 
 // succeed gives a unit that nobody holds to the next member, as soon as that is safe and the specification wants it.
@@ -32,12 +32,12 @@ func (t *turn) succeed() {
 	} else if o.Epoch > 0 {
 		why = "start after a full stop"
 	}
-	if t.pinned != "" {
+	if t.choice.Pinned != "" {
 		t.awaitPinned(last, why)
 		return
 	}
-	if t.halted != nil {
-		t.stop(last, t.whyHalted())
+	if t.asked.Halted != nil {
+		t.stop(last, t.say.halted())
 		return
 	}
 	if t.awaitsProbes() {
@@ -89,41 +89,29 @@ func (t *turn) stop(last *model.Activation, why string) {
 	t.step("stop", why)
 }
 
-// awaitReturn holds a unit for the member that lost it, for failover_delay. It returns that member if it is
-// back in time, and whether there is still time to wait for it. A successor that was already chosen is not held up, and who is
-// blocked is not waited for.
+// awaitReturn holds a unit for the member that lost it, for failover_delay. It returns that member if it is back in time, and whether
+// there is still time to wait for it.
 func (t *turn) awaitReturn(last *model.Activation) (back model.Member, waits bool) {
 	o := &t.order
-	delay := t.rules.FailoverDelay.Std()
-	if last == nil || delay == 0 || o.LostAt.IsZero() || (o.Quiesce && t.choice.Fit(o.Target)) || t.sentAway(last.Member) {
+	if last == nil || t.rules.FailoverDelay == 0 {
 		return model.Member{}, false
 	}
-	until := o.LostAt.Add(delay)
-	if !t.now.Before(until) || o.LostAt.After(t.now.Add(delay)) { // the clock of the former leader may have been ahead
-		return model.Member{}, false
-	}
-	if _, undone := t.choice.Predecessor(); (undone && t.neverRan(last)) || t.diesInEveryStart(last) {
-		return model.Member{}, false
-	}
-	if member := t.up(last.Member.Name); t.choice.Fit(member) {
-		return member, false
-	}
-	if t.gone(last.Member) {
+	back, unstarted := t.up(last.Member.Name), t.neverRan(last)
+	failure, _ := t.choice.Failure(last.Member.Name)
+	_, undone := t.choice.Predecessor()
+	delay, until := pacing.FailoverDelay(pacing.Loss{
+		At: o.LostAt, Delay: t.rules.FailoverDelay, Chosen: o.Quiesce && t.choice.Fit(o.Target), SentAway: t.sentAway(last.Member),
+		Undone: undone && unstarted, Repeated: failure.Count > 1 && unstarted, Fit: t.choice.Fit(back), InContact: !t.gone(last.Member),
+	}, t.now)
+	switch delay {
+	case pacing.Resume:
+		return back, false
+	case pacing.Await:
 		t.wakeAt(until)
-		t.waits = "failover_delay is for " + last.Member.Name + " to come back, " + told(until)
-		if t.rules.FailoverDelay >= spec.Never {
-			t.waits = last.Member.Name + " has to come back (failover_delay: never)"
-		}
-		return model.Member{}, true
+		t.waits = t.say.delay(last.Member, until)
+	case pacing.FailOver:
 	}
-	return model.Member{}, false
-}
-
-// diesInEveryStart says whether a member was lost again before the unit came to run there. If it restarts within a finite
-// failover_delay each time, waiting for it would keep the unit down for ever.
-func (t *turn) diesInEveryStart(last *model.Activation) bool {
-	f, failed := t.choice.Failure(last.Member.Name)
-	return failed && f.Count > 1 && t.rules.FailoverDelay < spec.Never && t.neverRan(last)
+	return model.Member{}, delay == pacing.Await
 }
 
 // settling says whether a first start waits for a better candidate. Members start at about the same time, and whoever is
@@ -144,10 +132,9 @@ func (t *turn) settling(choice model.Member) bool {
 		o.LostAt = t.now
 		t.step("wait", "first start, and "+strings.Join(missing, ", ")+" may still come")
 	}
-	until := o.LostAt.Add(t.spec.Timing.Settle.Std())
+	until, waits := pacing.Within(o.LostAt, t.spec.Timing.Settle, t.now)
 	t.wakeAt(until)
 	t.waits = "first start, and " + strings.Join(missing, ", ") + " may still come, " + told(until)
-	waits := t.now.Before(until) && !o.LostAt.After(t.now)
 	t.settlers.put(t.index, waits)
 	return waits
 }

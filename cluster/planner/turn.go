@@ -5,30 +5,34 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// A turn plans one unit: it works on a copy of the order and notes what it changes.
+// A turn plans one unit. It gathers facts, asks packages promotion, vacancy, selection and pacing, and is the only writer of the order.
 type turn struct {
 	*Planner
 	*unit
-	asked
-	progress
-	order  model.Order
-	choice selection.Unit // which members may have its places
-	waits  string         // what an activation waits for
-	next   time.Time
-	kept   []Stage
+	order model.Order // a copy, which becomes the unit's at the end
 
-	strayed error // why the group's own placement function was of no use; nil: it was, or was not asked
-	surveys bool  // something waits for the survey
-	probes  bool  // the choice of the next active waits for a probe
+	progress                 // reads the reports
+	stopwatch                // times the stages
+	asked     pacing.Asked   // what the wishes say of the unit
+	choice    selection.Unit // which members may have its places
+	say       voice          // puts verdicts into words
+
+	waits   string // for people: what an activation waits for
+	strayed error  // why the group's own placement function was of no use; nil: it was, or was not asked
+	surveys bool   // something waits for the survey
+	probes  bool   // the choice of the next active waits for a probe
 }
 
 func (t *turn) begin(p *Planner, u *unit, o model.Order) {
 	*t = turn{Planner: p, unit: u, order: o}
-	t.progress = progress{u, &t.order}
+	t.progress = progress{u, &t.order, &p.census}
+	t.stopwatch = stopwatch{wallNow: p.now, monoNow: p.clock, limits: t, earlier: u.stages}
+	t.say = voice{progress: t.progress, asked: &t.asked, choice: &t.choice, wishes: p.wishes}
 	t.choice = selection.Unit{Name: u.name, Pool: &u.rules.Pool, Roster: p.roster, Order: &t.order, Now: p.now, Removed: u.removed}
 }
 
@@ -43,16 +47,16 @@ func (p *Planner) inspect(u *unit) *turn {
 func (p *Planner) turn(t *turn, u *unit) {
 	p.account(u, -1)
 	t.begin(p, u, clone(u.order))
-	t.kept = make([]Stage, 0, len(u.stages))
+	t.current = make([]Stage, 0, len(u.stages))
 	steps, alarms := len(p.plan.Steps), u.alarms
-	u.alarms, u.overdue, u.fenced, u.held = nil, model.Member{}, model.Member{}, ""
+	u.alarms, u.overdue, u.fenced, u.held = nil, model.Member{}, model.Member{}, hold{}
 	p.waiting.put(u.index, false)
 	p.settlers.put(u.index, false)
 	p.claimants.put(u.index, false)
 	t.run()
 	tidy(&t.order)
 	was := u.order
-	u.order, u.stages = t.order, t.kept
+	u.order, u.stages = t.order, t.current
 	p.account(u, 1)
 	p.finish(t, was, len(p.plan.Steps) > steps, alarms)
 }
@@ -82,7 +86,7 @@ func (p *Planner) finish(t *turn, was model.Order, changed bool, alarms []model.
 	u.storing, u.before, p.recount = true, &before, true
 	p.release(&before)
 	p.mark(u, &before, true)
-	u.again = len(t.clears) > 0 || u.held != "" // the next turn may forget what has failed in this one, or find the unit no longer held
+	u.again = len(t.asked.Clears) > 0 || u.held.on // the next turn may forget what has failed in this one, or find the unit no longer held
 	p.plan.changed = append(p.plan.changed, u)
 	p.leaveRoom(u)
 }
@@ -147,29 +151,30 @@ func (t *turn) reviewActive() {
 			t.step("lost "+a.Member.String(), t.describe(a.Member))
 		}
 	case o.Quiesce && t.unheard(o.Target):
-	case t.pinned == "" && t.sentAway(a.Member) && !(o.Quiesce && t.choice.Fit(o.Target)) && !t.staysOn(a):
+	case t.choice.Pinned == "" && t.sentAway(a.Member) && !(o.Quiesce && t.choice.Fit(o.Target)) && !t.staysOn(a):
 		t.moveAway(a, t.whySentAway(a.Member))
-	case t.pinned == "" && t.preemptor(a) != nil:
+	case t.choice.Pinned == "" && t.preemptor(a) != nil:
 		t.moveAway(a, t.preemptor(a).name.String()+" has a higher priority, and no member has room for it (preempt)")
 	case o.Quiesce && !t.ended(a) && t.startedOtherwise(a): // a new activation, also of the same member, would hide what is still stopping
 	case o.Quiesce && t.staysQuiesced(a):
 	case o.Quiesce && !restarts(o) && !t.choice.Fit(o.Target) && t.holdsResumption(a):
 	case o.Quiesce && !restarts(o) && !t.choice.Fit(o.Target):
 		o.Cause = "" // it has come to nothing
-		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.whyNot(selection.Active, o.Target))
+		t.activate(a.Member, a, "its successor "+t.call(o.Target)+" cannot take over: "+t.say.unfit(selection.Active, o.Target))
 	case o.Quiesce && t.ended(a) && t.catchesUp(a):
 	case o.Quiesce && t.ended(a):
 		t.recordFailures(a.Member, a.Epoch, true)
 		t.activate(o.Target, a, t.call(a.Member)+" has quiesced")
 	case o.Quiesce: // its controller has deadlines, and answers quiesced, idle or failed
-	case t.unworthy(a) != "":
-		unworthy := t.unworthy(a)
-		t.step("release "+a.Member.String(), unworthy)
+	case t.faultOf(a).kind != noFault:
+		f := t.faultOf(a)
+		why := t.say.fault(f, a)
+		t.step("release "+a.Member.String(), why)
 		t.recordFailures(a.Member, a.Epoch, true)
-		if why := t.silent(a); why != "" {
+		if f.kind == unanswered || f.kind == tooSlow {
 			t.avoid(model.Failure{Member: a.Member, Epoch: a.Epoch, Err: why, Active: true}, "it has not answered")
 		}
-		o.Active, o.Previous, o.Cause = nil, bare(a), model.OneLine(unworthy)
+		o.Active, o.Previous, o.Cause = nil, bare(a), model.OneLine(why)
 	case !o.LostAt.IsZero():
 		o.LostAt = time.Time{}
 		t.step("back "+a.Member.String(), "it is in contact again and has not stopped")
@@ -179,23 +184,22 @@ func (t *turn) reviewActive() {
 // moveAway makes a holder that is sent away quiesce for its standby, or else for the next candidate. If there is
 // neither, it is to stop, so that it need not wait.
 func (t *turn) moveAway(a *model.Activation, why string) {
-	lacks, _ := t.lacksNeeds()
-	if lacks == "" && t.moveServiceAway(a, why) {
+	need := t.need()
+	if !need.Unmet() && t.moveServiceAway(a, why) {
 		return
 	}
-	next, found := t.successor()
-	if found && !t.ended(a) && lacks == "" {
+	switch next, found := t.successor(); {
+	case found && need.Unmet():
+		t.giveBack(a, why+", and "+t.say.need(need))
+	case found && t.ended(a):
+		t.giveBack(a, why+", and it has stopped")
+	case found:
 		t.quiesce(next, why)
-		return
+	case t.removed:
+		t.giveBack(a, why)
+	default:
+		t.giveBack(a, why+", and nobody can take over")
 	}
-	if found && lacks != "" {
-		why += ", and " + lacks
-	} else if found {
-		why += ", and it has stopped"
-	} else if !t.removed {
-		why += ", and nobody can take over"
-	}
-	t.giveBack(a, why)
 }
 
 // quiesce has the active leave its role for another member, or to start anew.
@@ -268,11 +272,4 @@ func (t *turn) runsAgain() {
 
 func (t *turn) step(what, why string) {
 	t.plan.Steps = append(t.plan.Steps, model.Step{Unit: t.name, What: what, Why: why})
-}
-
-// wakeAt asks for another turn at a moment of the wall clock, or earlier.
-func (t *turn) wakeAt(at time.Time) {
-	if at.After(t.now) && (t.next.IsZero() || at.Before(t.next)) {
-		t.next = at
-	}
 }

@@ -33,9 +33,8 @@ type unit struct {
 	overdue model.Member // who is to get no more leases for it; zero: nobody
 	fenced  model.Member // who is to be fenced for it; zero: nobody
 
-	stand  stand  // for units of other groups
-	onMove bool   // it takes a part of the budget for moves
-	held   string // why it does not move, or stop, for now; empty: nothing keeps it
+	onMove bool // it takes a part of the budget for moves
+	held   hold // it does not move, or stop, for now
 
 	down      *model.Moved // the unit has moved, and does not run yet; nil: it runs, or has not been active
 	downSince time.Time    // on the monotonic clock
@@ -48,6 +47,22 @@ type unit struct {
 
 	wake time.Time // on the monotonic clock: when the unit is planned again by itself; zero: never
 	heap int       // its place among those that are woken; -1: it has none
+}
+
+// A hold says that something keeps a unit from moving or stopping.
+type hold struct {
+	on  bool
+	why string
+}
+
+func (u *unit) hold(why string) { u.held = hold{true, why} }
+
+// suffix is for the end of a reason.
+func (h hold) suffix() string {
+	if !h.on {
+		return ""
+	}
+	return ": " + h.why
 }
 
 // hear takes the latest report of an instance, and says whether it has changed anything.

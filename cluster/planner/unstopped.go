@@ -53,7 +53,7 @@ func (t *turn) doubts() (all []vacancy.Doubt) {
 // confirmStops stores the confirmations of the doubts that are settled.
 func (t *turn) confirmStops() {
 	for _, d := range t.doubts() {
-		s := vacancy.Settle(d, &t.unit.order, t.wishes.all)
+		s := vacancy.Settle(d, &t.unit.order, t.wishes.All())
 		if s.Proof == vacancy.NoProof {
 			continue
 		}
@@ -74,7 +74,8 @@ func (t *turn) alarmDoubts() (holds bool) {
 		alarm, why := t.sayDoubt(d, t.name)
 		t.raise(alarm, fmt.Sprintf("%s. Once it holds nothing there: gendac confirm-stopped %v %s", why, t.name, d.Member.Name))
 		if last != nil && last.Member == d.Member {
-			holds, t.held = true, why
+			holds = true
+			t.hold(why)
 		}
 	}
 	return holds

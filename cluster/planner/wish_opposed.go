@@ -11,7 +11,7 @@ import (
 // anyway goes first, so that it stands in nobody's way. The table of docs/guide-cluster.md has all pairs.
 func (p *Planner) oppose() {
 	for _, judge := range []func(*model.Wish) (model.WishState, model.Refusal, string){p.obsolete, p.impossible, p.contested} {
-		for _, w := range slices.Clone(p.wishes.all) {
+		for _, w := range slices.Clone(p.wishes.All()) {
 			if state, code, why := judge(&w); state != model.Open {
 				w.State, w.Code, w.Reason = state, code, why
 				p.further(w)
@@ -28,7 +28,7 @@ func (p *Planner) contested(w *model.Wish) (model.WishState, model.Refusal, stri
 			return model.Superseded, "", fmt.Sprintf("wish %d came later", later)
 		}
 	case w.What == model.Rebalance:
-		for _, other := range p.wishes.all {
+		for _, other := range p.wishes.All() {
 			if other.What == w.What && other.ID < w.ID && (other.Covers(w.Unit) || w.Covers(other.Unit)) {
 				return model.Refused, model.InTransition, fmt.Sprintf("wish %d moves units already", other.ID)
 			}
@@ -53,8 +53,8 @@ func (p *Planner) impossible(w *model.Wish) (model.WishState, model.Refusal, str
 	case w.What.Empties() || w.What == model.Bar:
 		for u := range p.coveredAt(*w, w.Member) {
 			t := p.inspect(u)
-			if t.listen(); t.locked != nil && t.locked.ID < w.ID && t.at(w.Member) {
-				return model.Refused, model.Locked, t.whyLocked()
+			if t.listen(); t.asked.Locked != nil && t.asked.Locked.ID < w.ID && t.at(w.Member) {
+				return model.Refused, model.Locked, t.say.locked()
 			}
 		}
 	}
@@ -63,7 +63,7 @@ func (p *Planner) impossible(w *model.Wish) (model.WishState, model.Refusal, str
 
 // laterMode returns the number of a later wish for a mode, since there is one mode at a time; zero if there is none.
 func (p *Planner) laterMode(w *model.Wish) uint64 {
-	for _, other := range p.wishes.about[w.Unit] {
+	for _, other := range p.wishes.About(w.Unit) {
 		if other.What == model.Mode && other.ID > w.ID {
 			return other.ID
 		}
@@ -93,7 +93,7 @@ func (p *Planner) unknown(w *model.Wish) (model.Refusal, string) {
 // compete settles which of two open wishes moves the same unit or group: the earlier one if it has begun, or if the later one does not say
 // where to; else the later one. If one names more units than the other, both go on: each unit goes by the later one.
 func (p *Planner) compete(w *model.Wish) (model.WishState, model.Refusal, string) {
-	for _, other := range p.wishes.about[w.Unit] {
+	for _, other := range p.wishes.About(w.Unit) {
 		if other.ID == w.ID || other.State != model.Open || other.What != model.Move && other.What != model.Restart {
 			continue
 		}

@@ -11,7 +11,7 @@ import (
 
 // expire ends the wishes whose time is over. A Drain that is done goes on to hold: its time was for becoming empty.
 func (p *Planner) expire() {
-	for _, w := range slices.Clone(p.wishes.all) {
+	for _, w := range slices.Clone(p.wishes.All()) {
 		drain := w.What == model.Drain
 		if w.Until.IsZero() || p.now.Before(w.Until) || drain && w.State == model.Done {
 			continue
@@ -33,7 +33,7 @@ func (p *Planner) emptied(w *model.Wish) (model.WishState, model.Refusal, string
 	state, reason := model.Done, ""
 	for u := range p.coveredAt(*w, w.Member) {
 		if t := p.inspect(u); t.holds(w.Member) {
-			return model.Open, "", u.name.String() + " has yet to leave " + w.Member + t.whyHeld()
+			return model.Open, "", u.name.String() + " has yet to leave " + w.Member + t.held.suffix()
 		} else if u.storing { // it may be planned anew before its order is stored
 			state, reason = model.Open, w.Reason
 		}
@@ -53,7 +53,7 @@ func (p *Planner) left(w model.Wish) (names []string) {
 
 // review says which open wishes have come further. See progress for what it costs.
 func (p *Planner) review() {
-	for _, w := range slices.Clone(p.wishes.all) {
+	for _, w := range slices.Clone(p.wishes.All()) {
 		if was := w; w.State == model.Open {
 			if w.State, w.Code, w.Reason = p.progress(&w); w != was {
 				p.further(w)
@@ -96,9 +96,9 @@ func (p *Planner) progress(w *model.Wish) (model.WishState, model.Refusal, strin
 }
 
 // holds says whether a member, in whatever incarnation, has a place of the unit or may still act for it.
-func (t *turn) holds(name string) bool {
-	o := &t.order
-	return o.Active != nil && o.Active.Member.Name == name || o.Active == nil && o.Previous != nil && o.Previous.Member.Name == name && !t.ended(o.Previous) ||
+func (p progress) holds(name string) bool {
+	o := p.by
+	return o.Active != nil && o.Active.Member.Name == name || o.Active == nil && o.Previous != nil && o.Previous.Member.Name == name && !p.ended(o.Previous) ||
 		slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == name })
 }
 
@@ -108,10 +108,9 @@ func (t *turn) waitsFor(w *model.Wish) (waits bool, why string) {
 	switch w.What {
 	case model.Halt, model.Mode:
 		stops := w.What == model.Halt || !t.rules.RunsIn(w.Mode)
-		return stops && (o.Active != nil || o.Previous != nil), t.name.String() + " has yet to stop" + t.whyHeld()
+		return stops && (o.Active != nil || o.Previous != nil), t.name.String() + " has yet to stop" + t.held.suffix()
 	case model.Maintain:
-		why := t.awaitsMaintenance(w)
-		return why != "", why
+		return t.awaitsMaintenance(w)
 	case model.Clear:
 		if slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return t.forgets(w, f) }) {
 			if t.again = t.storing; !t.storing { // its next turn forgets them
@@ -146,7 +145,7 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 	case len(o.Standby) == 0:
 		return model.Refused, model.NoStandby, u.name.String() + " has no standby"
 	case t.choice.WouldReturnFrom(o.Standby[0].Name): // only a Move that names its member overrules the tiers
-		return model.Refused, model.Preferred, t.whyPreferred()
+		return model.Refused, model.Preferred, t.say.preferred()
 	case !t.ready(o.Standby[0]):
 		return model.Open, "", o.Standby[0].Name + " does not stand by yet"
 	case t.longBehind(o.Standby[0]) != "":
@@ -192,10 +191,10 @@ func (p *Planner) movedAll(w *model.Wish) (model.WishState, model.Refusal, strin
 func (t *turn) moved(w *model.Wish) (model.WishState, model.Refusal, string) {
 	o := &t.order
 	switch begun := o.Wish >= w.ID; {
-	case t.halted != nil:
-		return model.Refused, model.Halted, t.whyHalted()
+	case t.asked.Halted != nil:
+		return model.Refused, model.Halted, t.say.halted()
 	case completed(o, t.rules) && w.What == model.Move:
-		return model.Refused, model.Ended, t.whyCompleted()
+		return model.Refused, model.Ended, t.say.completed()
 	case completed(o, t.rules) && o.Wish >= w.ID: // it has run again, and not for long
 		return model.Done, "", ""
 	case w.What == model.Move && w.Member != "" && t.settled() && o.Active.Member.Name == w.Member:
@@ -204,7 +203,7 @@ func (t *turn) moved(w *model.Wish) (model.WishState, model.Refusal, string) {
 		return model.Done, "", "" // there is nothing to restart, and there may never be
 	case o.Active == nil && t.choice.StaysAway():
 		return model.Refused, model.Unfit, t.name.String() + " is for one member, which is not to have it now"
-	case o.Wish > w.ID || t.asked.order != nil && t.asked.order.ID > w.ID && !begun:
+	case o.Wish > w.ID || t.asked.Command != nil && t.asked.Command.ID > w.ID && !begun:
 		return model.Done, "", "" // a later wish says where the unit goes
 	case !begun && w.Recall != "":
 		return model.Withdrawn, "", w.Recall
@@ -215,9 +214,9 @@ func (t *turn) moved(w *model.Wish) (model.WishState, model.Refusal, string) {
 		if why := t.behind(t.up(w.Member)); why != "" {
 			return model.Open, "", why
 		}
-		return model.Open, "", t.name.String() + " waits until it can be moved" + t.whyHeld()
+		return model.Open, "", t.name.String() + " waits until it can be moved" + t.held.suffix()
 	case !t.settled():
-		return model.Open, "", t.name.String() + " is being moved" + t.whyHeld()
+		return model.Open, "", t.name.String() + " is being moved" + t.held.suffix()
 	case w.What == model.Move:
 		return model.Refused, model.Returned, t.name.String() + " could not become active at " + w.Member + ", and is at " + o.Active.Member.Name + t.whyBack()
 	}
@@ -234,7 +233,7 @@ func (t *turn) whyBack() string {
 
 // expiry wakes the planner when the time of a wish is over.
 func (p *Planner) expiry() (next time.Time) {
-	for _, w := range p.wishes.all {
+	for _, w := range p.wishes.All() {
 		if w.Until.After(p.now) && (next.IsZero() || w.Until.Before(next)) {
 			next = w.Until
 		}

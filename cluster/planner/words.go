@@ -9,32 +9,32 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// Verdicts become text here. Nothing reads that text but people.
+// Verdicts become text here and in words_unit.go. Nothing reads that text but people.
 
 // call is how a reason names a process: by its member, unless a later process of that member is in contact.
-func (p *Planner) call(member model.Member) string {
-	if up := p.up(member.Name); up != (model.Member{}) && up != member {
+func (c *census) call(member model.Member) string {
+	if up := c.up(member.Name); up != (model.Member{}) && up != member {
 		return member.String()
 	}
 	return member.Name
 }
 
 // describe says what is known about a member, for a reason.
-func (p *Planner) describe(member model.Member) string {
-	m, listed := p.members[member]
+func (c *census) describe(member model.Member) string {
+	m, listed := c.members[member]
 	switch {
 	case !listed:
-		return p.call(member) + " is not known any more"
-	case m.State == model.Up && p.up(member.Name) != member:
-		return p.call(member) + " has a later incarnation"
+		return c.call(member) + " is not known any more"
+	case m.State == model.Up && c.up(member.Name) != member:
+		return c.call(member) + " has a later incarnation"
 	case m.State == model.Suspect:
-		return p.call(member) + " is silent"
+		return c.call(member) + " is silent"
 	case m.State == model.Dead:
-		return "the process of " + p.call(member) + " is gone"
+		return "the process of " + c.call(member) + " is gone"
 	case m.State == model.Left:
-		return p.call(member) + " has left"
+		return c.call(member) + " has left"
 	default:
-		return p.call(member) + " is up"
+		return c.call(member) + " is up"
 	}
 }
 
@@ -133,79 +133,14 @@ func cannotRun(member model.Member, application string) string {
 	return member.Name + " cannot run " + application + ": its program has none of that name"
 }
 
-// sayObstacle says what keeps a process from a place of the unit. Without an obstacle the code is empty.
-func (t *turn) sayObstacle(v selection.Verdict, member model.Member) model.Elsewhere {
-	name, s := member.Name, t.roster.Seat(member.Name)
-	say := func(code model.Obstacle, why string) model.Elsewhere {
-		return model.Elsewhere{Member: name, Code: code, Why: why}
-	}
-	wished := func(code model.Obstacle, w *model.Wish, why string) model.Elsewhere {
-		return model.Elsewhere{Member: name, Code: code, Why: why, Until: w.Until, Wish: w.ID}
-	}
-	switch v.Code {
-	case selection.NotCandidate:
-		return say(model.NotCandidate, name+" is no candidate")
-	case selection.OutOfContact:
-		return say(model.OutOfContact, t.describe(member))
-	case selection.Halted:
-		return wished(model.IsHalted, t.halted, t.whyHalted())
-	case selection.Taken:
-		return say(model.NoRoom, name+" has a place of "+t.rules.AtSpares)
-	case selection.Leaving:
-		return say(model.Leaving, t.call(member)+" is about to leave")
-	case selection.Stranger:
-		return say(model.NotCandidate, "the specification has no member "+name)
-	case selection.Barred:
-		w := t.choice.Bar(name)
-		return wished(model.IsBarred, w, name+" is barred from it"+asker(w))
-	case selection.Blocked:
-		w, _ := t.blocked(name)
-		if w.What == model.Drain {
-			w.Until = time.Time{} // its time is for becoming empty
-		}
-		return wished(model.IsBlocked, &w, name+" is blocked"+asker(&w))
-	case selection.Pinned:
-		return say(model.InMaintenance, t.whyPinned())
-	case selection.Paused:
-		return wished(model.IsPaused, t.paused, t.name.String()+" is paused"+asker(t.paused)+", and "+name+" has held no place of it")
-	case selection.Lacks:
-		return say(model.LacksIt, cannotRun(member, v.Subject))
-	case selection.Failed:
-		f, _ := t.choice.Avoided(member)
-		return model.Elsewhere{Member: name, Code: model.HasFailed, Why: sayAvoided(f), Until: f.Until}
-	case selection.ActiveForGroup:
-		return say(model.NoRoom, name+" is active for another unit of "+t.rules.Group)
-	case selection.StandbyForGroup:
-		return say(model.NoRoom, name+" stands by for another unit of "+t.rules.Group)
-	case selection.NoRoom:
-		used, has, needs := s.Load.Used[v.Subject], s.Spec.Capacity[v.Subject], t.rules.Uses[v.Subject]
-		return say(model.NoRoom, fmt.Sprintf("%s has no room: %s %d of %d is in use, and the unit needs %d", name, v.Subject, used, has, needs))
-	case selection.TooSmall:
-		has, needs := s.Spec.Capacity[v.Subject], t.rules.Uses[v.Subject]
-		return say(model.NoRoom, fmt.Sprintf("%s could not take over: it has %s %d, and the unit needs %d", name, v.Subject, has, needs))
-	case selection.Fit:
-	}
-	return say(model.NoObstacle, "")
-}
-
-// whyNot says why a process may not have a place.
-func (t *turn) whyNot(place selection.Place, member model.Member) string {
-	return t.sayObstacle(t.choice.Judge(place, member), member).Why
-}
-
-// whySentAway says why a process has to give back what it holds.
-func (t *turn) whySentAway(member model.Member) string {
-	return t.sayObstacle(t.dismissal(member), member).Why
-}
-
 func sayAvoided(f *model.Failure) string {
 	return f.String() + ", it is tried again at " + clock(f.Until)
 }
 
-func (p *Planner) sayLapse(l selection.Lapse, f model.Failure) string {
+func (c *census) sayLapse(l selection.Lapse, f model.Failure) string {
 	switch l {
 	case selection.MemberLeft:
-		return p.describe(f.Member)
+		return c.describe(f.Member)
 	case selection.Redefined:
 		return "its definition has changed since"
 	case selection.MadeUp:
