@@ -23,10 +23,10 @@ func (t *turn) alarm() {
 	case t.asked.Halted != nil, t.choice.StaysAway(), completed(o, t.rules): // it is as it should be
 		return
 	case o.Active == nil || t.gone(o.Active.Member):
-		if why := t.awaitsCommand(); why != "" {
-			t.raise(AwaitsCommand, why)
-		} else if why := t.awaitsForce(); why != "" && !t.probes {
-			t.raise(NotPromotable, why)
+		if to, manual := t.awaitsCommand(); manual {
+			t.raise(AwaitsCommand, t.say.command(to))
+		} else if refused := t.awaitsForce(); len(refused) > 0 && !t.probes {
+			t.raise(NotPromotable, t.say.refused(refused))
 			t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 		} else if t.probes || t.choice.Pinned != "" {
 			t.raise(NotActive, t.waits)

@@ -1,7 +1,6 @@
 package planner
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -31,13 +30,13 @@ func (p *Planner) Explain(name model.Unit, now time.Time) (model.Explanation, bo
 	}
 	told.Why = t.whyHere(told.Active == "")
 	if told.Active != "" {
-		told.Why += t.positions(t.order.Active.Member)
+		told.Why += t.say.positions(t.order.Active.Member)
 	}
 	told.Awaits, told.Until = t.awaits()
 	for seat := range t.roster.Named {
 		if s := &t.roster.Seats[seat]; s.Name != told.Active {
 			other := t.elsewhere(s)
-			other.Why += t.positions(s.Up)
+			other.Why += t.say.positions(s.Up)
 			told.Others = append(told.Others, other)
 		}
 	}
@@ -53,8 +52,11 @@ func (t *turn) whyHere(lost bool) string {
 	case a == nil && t.asked.Halted != nil:
 		return t.say.halted()
 	case a == nil:
+		if why, is := t.awaitsOperator(); is {
+			return why
+		}
 		if _, found := t.successor(); !found {
-			return cmp.Or(t.awaitsCommand(), t.awaitsForce(), t.say.nobody())
+			return t.say.nobody()
 		}
 		return "nobody has it yet"
 	case lost:
@@ -85,8 +87,8 @@ func (t *turn) awaits() (what string, until time.Time) {
 	case last == nil:
 		last = o.Previous
 	case t.gone(last.Member):
-	case o.Quiesce && t.ended(last) && t.lacksOf(o.Target, last.Member) != "":
-		return t.lacksOf(o.Target, last.Member), until
+	case o.Quiesce && t.ended(last) && !t.hasAllOf(o.Target, last.Member):
+		return t.say.lacksOf(o.Target, last.Member), until
 	case o.Quiesce:
 		return t.call(last.Member) + " has yet to quiesce for " + t.call(o.Target), until
 	case !t.running(last):
@@ -106,15 +108,32 @@ func (t *turn) awaits() (what string, until time.Time) {
 		return "", until
 	}
 	if why, gone := t.vacated(last); !gone {
-		t.waits = why
-	} else {
-		t.awaitReturn(last)
-		t.waits = cmp.Or(t.waits, t.awaitsCommand(), t.awaitsForce(), t.whyStray())
-		if t.waits == "" && t.choice.Pinned != "" {
-			t.waits = t.say.pinned()
-		}
+		return why, t.next
 	}
-	return t.waits, t.next
+	if _, waits := t.awaitReturn(last); waits {
+		return t.waits, t.next
+	}
+	if why, is := t.awaitsOperator(); is {
+		return why, t.next
+	}
+	if _, _, found := t.stray(); found {
+		return t.say.strayService(), t.next
+	}
+	if t.choice.Pinned != "" {
+		return t.say.pinned(), t.next
+	}
+	return "", t.next
+}
+
+// awaitsOperator says by which command a unit without an active could go on, if it does not by itself.
+func (t *turn) awaitsOperator() (why string, is bool) {
+	if to, manual := t.awaitsCommand(); manual {
+		return t.say.command(to), true
+	}
+	if refused := t.awaitsForce(); len(refused) > 0 {
+		return t.say.refused(refused), true
+	}
+	return "", false
 }
 
 // elsewhere says why the unit is not active on the member of a seat.
@@ -138,8 +157,8 @@ func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
 	if v := t.choice.Judge(selection.Active, s.Up); v.Code != selection.Fit {
 		return t.say.obstacle(v, s.Up)
 	}
-	if why := t.unpromotable(s.Up, true); why != "" && (t.choice.LacksActive() || slices.Contains(o.Standby, s.Up)) {
-		return say(model.NotPromotable, why)
+	if !t.qualifies(s.Up, true) && (t.choice.LacksActive() || slices.Contains(o.Standby, s.Up)) {
+		return say(model.NotPromotable, t.say.unpromotable(s.Up, true))
 	}
 	if o.Active == nil || t.gone(o.Active.Member) {
 		next, found := t.successor()

@@ -47,7 +47,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 		p.fencing.put(u.index, u.fenced != (model.Member{}))
 		p.account(u, 1)
 		if u.before != nil {
-			p.mark(u, u.before, true)
+			p.register(u, u.before, true)
 		}
 	}
 }

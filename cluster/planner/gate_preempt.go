@@ -7,25 +7,6 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// leaveRoom takes back what the unit awaits: whether it needs that still is found out anew.
-func (t *turn) leaveRoom() (was model.Member) {
-	if o := &t.order; selection.AwaitsRoom(o) {
-		was, o.Target = o.Target, model.Member{}
-	}
-	return was
-}
-
-// tellRoom notes what has changed about the room that the unit awaits.
-func (t *turn) tellRoom(was model.Member) {
-	o := &t.order
-	switch {
-	case selection.AwaitsRoom(o) && o.Target != was:
-		t.step("make room at "+o.Target.String(), t.waits)
-	case was != (model.Member{}) && o.Target == (model.Member{}) && (o.Active == nil || t.gone(o.Active.Member)):
-		t.step("make no room at "+was.String(), "the unit could not use it")
-	}
-}
-
 // makeRoom has units of a lower priority leave a member if no member has room for this one. It costs time in the units that its
 // candidates have.
 func (t *turn) makeRoom(last *model.Activation) {

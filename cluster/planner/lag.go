@@ -1,11 +1,9 @@
 package planner
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/spec"
 )
 
 // lag is how far a standby is behind, by the application that is furthest.
@@ -18,18 +16,13 @@ func (u *unit) lag(member model.Member) (most time.Duration) {
 	return most
 }
 
-// behind says why a unit that runs does not move to a standby yet; empty if that is no reason.
-func (t *turn) behind(member model.Member) string {
-	if t.forces(member) || member == (model.Member{}) {
-		return ""
+// behind says whether a standby's data or lag keeps a running unit from moving there yet.
+func (cs *copies) behind(member model.Member) bool {
+	if cs.forces(member) || member == (model.Member{}) {
+		return false
 	}
-	if why := t.unpromotable(member, t.choice.LacksActive()); why != "" {
-		return why + ". " + t.forceCommand(member.Name)
-	}
-	if lag, most := t.lag(member), t.rules.MaxLag.Std(); most > 0 && lag > most {
-		return fmt.Sprintf("%s is %v behind, and max_lag is %v", member.Name, spec.Duration(lag), t.rules.MaxLag)
-	}
-	return ""
+	most := cs.of.rules.MaxLag.Std()
+	return !cs.qualifies(member, cs.choice.LacksActive()) || (most > 0 && cs.of.lag(member) > most)
 }
 
 func first(is bool) int {
@@ -37,4 +30,9 @@ func first(is bool) int {
 		return 1
 	}
 	return 0
+}
+
+// usable reports whether a standby could take over now.
+func (cs *copies) usable(member model.Member) bool {
+	return !cs.who.gone(member) && cs.ready(member) && !cs.behind(member)
 }

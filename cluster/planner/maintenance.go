@@ -103,7 +103,9 @@ func (t *turn) awaitPinned(last *model.Activation, why string) {
 	if t.awaitsProbes() {
 		return
 	}
-	if t.waits = t.unpromotable(member, true); t.waits == "" && !t.blockedByClaim(last) && (t.unguarded() != "" || !t.comesLater(last)) {
+	if !t.qualifies(member, true) {
+		t.waits = t.say.unpromotable(member, true)
+	} else if !t.blockedByClaim(last) && (t.unguarded() != "" || !t.comesLater(last)) {
 		t.activate(member, last, why+", and "+t.say.pinned()+t.command(member))
 	}
 }

@@ -2,7 +2,6 @@ package planner
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -19,20 +18,18 @@ func (t *turn) command(to model.Member) string {
 	return ", and a move was asked for" + asker(t.asked.Command)
 }
 
-// awaitsCommand says by which command a unit can go on that has lost its active; empty if it needs none, or there is none.
-func (t *turn) awaitsCommand() string {
-	o := &t.order
-	last := cmp.Or(o.Active, o.Previous)
-	if !t.rules.Manual || last == nil && o.Last == "" || t.asked.Halted != nil {
-		return ""
+// awaitsCommand returns the member to which a command could take a unit that has lost its active, if it needs one.
+func (t *turn) awaitsCommand() (model.Member, bool) {
+	started := t.last() != nil || t.order.Last != ""
+	if !t.rules.Manual || !started || t.asked.Halted != nil {
+		return model.Member{}, false
 	}
-	if _, found := t.successor(); found {
-		return ""
+	if _, found := t.successor(); !found {
+		for member := range t.promotable(t.able()) {
+			return member, true
+		}
 	}
-	for member := range t.promotable(t.able()) {
-		return fmt.Sprintf("%s, and the group fails over by command only. To make %s active: gendac move %v %[2]s", t.say.notBack(last), member.Name, t.name)
-	}
-	return ""
+	return model.Member{}, false
 }
 
 // inheritMember ties a new manual unit to the member of the unit that it replaces: renaming a group is no command to fail over.

@@ -8,13 +8,9 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// beginMove begins the latest Move or Restart of a unit whose active runs, or goes on with a move that was chosen for it. The active
-// quiesces first.
-func (t *turn) beginMove() {
+// beginCommand begins the latest Move or Restart of a unit whose active runs. The active quiesces first.
+func (t *turn) beginCommand() {
 	w, o := t.asked.Command, &t.order
-	if t.chosen() {
-		t.evenOut()
-	}
 	if !isDue(w, o, t.now) || !t.settled() || !t.mayMove(pacing.Command) {
 		return
 	}
@@ -70,8 +66,8 @@ func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 	} else if !t.choice.Fit(to) {
 		return model.Unfit, t.say.unfit(selection.Active, to)
 	}
-	if why := t.longBehind(t.up(w.Member)); why != "" {
-		return model.Unfit, why
+	if to := t.up(w.Member); t.longBehind(to) {
+		return model.Unfit, t.say.behind(to)
 	}
 	if t.lead != nil && t.choice.WouldReturnFrom(w.Member) { // it follows another unit
 		return model.Preferred, t.say.preferred()

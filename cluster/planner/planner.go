@@ -223,8 +223,8 @@ func (p *Planner) Order(o model.Order) {
 		return
 	}
 	if u.storing = false; u.before != nil {
-		p.mark(u, u.before, false)
-		p.mark(u, &u.order, true)
+		p.register(u, u.before, false)
+		p.register(u, &u.order, true)
 		u.before = nil
 	}
 	if u.again || p.claims.Has(u.name) {

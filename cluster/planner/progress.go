@@ -41,12 +41,6 @@ func (p progress) quit(a *model.Activation) (model.Report, bool) {
 	return model.Report{}, false
 }
 
-// broken is quit as a reason.
-func (p progress) broken(a *model.Activation) string {
-	r, _ := p.quit(a)
-	return sayQuit(r)
-}
-
 // holder is the name of the member that is active, or was so last.
 func (p progress) holder() string {
 	if last := cmp.Or(p.by.Active, p.by.Previous); last != nil {
@@ -193,3 +187,6 @@ func (p progress) ended(a *model.Activation) bool {
 	}
 	return true
 }
+
+// last is the activation that acts, or did so last; nil after a stop.
+func (p progress) last() *model.Activation { return cmp.Or(p.by.Active, p.by.Previous) }

@@ -17,6 +17,10 @@ const movesAtOnce = 16
 
 // evenOut goes on with a move that a Rebalance has chosen, or gives it up if it is not possible any more.
 func (t *turn) evenOut() {
+	t.choose()
+	if !t.chosen() {
+		return
+	}
 	o, w, to := &t.order, t.asked.Rebalance, t.order.MoveTo
 	giveUp := func(why string) {
 		t.step("leave it where it is, and not at "+to.String(), why)

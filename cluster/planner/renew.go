@@ -82,7 +82,8 @@ func (t *turn) renewsAt() (to model.Member, may bool) {
 	}
 	comes := t.choice.StandbyMayCome()
 	for _, member := range o.Standby {
-		if !t.isCurrent(member) || t.gone(member) || t.choice.Fit(member) && !t.keepsUp(member) || t.behind(member) != "" {
+		stands := t.isCurrent(member) && !t.gone(member)
+		if !stands || (t.choice.Fit(member) && !t.keepsUp(member)) || t.behind(member) {
 			comes = true
 		} else if t.choice.Fit(member) {
 			return member, true

@@ -78,14 +78,14 @@ func (p *Planner) meet(news []bool) {
 // account adds the order of a unit to what its members hold, or takes it away. It costs time in the members that it names.
 func (p *Planner) account(u *unit, sign int) {
 	p.roster.Account(&u.rules.Pool, &u.order, sign)
-	p.mark(u, &u.order, sign > 0)
+	p.register(u, &u.order, sign > 0)
 	if sign > 0 && len(u.followers) > 0 {
 		p.guide(u)
 	}
 }
 
-// mark notes which members an order of a unit names, so that what happens to them touches the unit.
-func (p *Planner) mark(u *unit, o *model.Order, in bool) {
+// register notes which members an order of a unit names, so that what happens to them touches the unit.
+func (p *Planner) register(u *unit, o *model.Order, in bool) {
 	for name := range names(o) {
 		s := p.roster.Seat(name)
 		if s == nil {

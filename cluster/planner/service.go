@@ -9,19 +9,28 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/promotion"
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // A position says something only within one history. So the order of a unit with probes keeps whose data is of the history of its latest
 // active, and how far that had come: see model.Service. Positions themselves are in the reports, and are copied only when the active ends.
 
+// copies gathers what the probes of one unit say for package promotion, and asks it. It only reads.
+type copies struct {
+	progress
+	asked  *pacing.Asked
+	choice *selection.Unit
+}
+
 // service is what the order remembers. Change it by keepService alone, and never its lists in place.
-func (t *turn) service() model.Service {
-	if t.order.Service == nil {
+func (cs *copies) service() model.Service {
+	if cs.by.Service == nil {
 		return model.Service{}
 	}
-	return *t.order.Service
+	return *cs.by.Service
 }
 
 // keepService takes a step, if anything has changed.
@@ -53,11 +62,11 @@ func orNil[T any](list []T) []T {
 }
 
 // probed are the applications of the unit that have a probe.
-func (t *turn) probed() []string {
-	if t.rules.Services == nil {
+func (cs *copies) probed() []string {
+	if cs.of.rules.Services == nil {
 		return nil
 	}
-	return t.works(t.rules.Services.Probed)
+	return cs.works(cs.of.rules.Services.Probed)
 }
 
 // probe returns the latest of an application at a member. Without one its role is not known.
@@ -77,34 +86,31 @@ func onlyProbes(r *model.Report) bool {
 	return r.Probe != nil && r.Phase == model.Idle && r.Epoch == 0 && r.Err == ""
 }
 
-// last is the activation that acts, or did so last; nil after a stop.
-func (t *turn) last() *model.Activation { return cmp.Or(t.order.Active, t.order.Previous) }
-
 // mark is what a successor must have of an application by now.
-func (t *turn) mark(application string) model.Mark {
-	m, last := t.service().Marks[application], t.last()
+func (cs *copies) mark(application string) model.Mark {
+	m, last := cs.service().Marks[application], cs.last()
 	if last == nil {
 		return m
 	}
-	return promotion.Advance(m, t.activeOf(last, application))
+	return promotion.Advance(m, cs.activeOf(last, application))
 }
 
-func (t *turn) activeOf(a *model.Activation, application string) promotion.Active {
-	r, answered := t.report(a.Member, application, a.Epoch)
+func (cs *copies) activeOf(a *model.Activation, application string) promotion.Active {
+	r, answered := cs.of.report(a.Member, application, a.Epoch)
 	quiesced := answered && r.Phase == model.Quiesced && r.Err == ""
-	return promotion.Active{Member: a.Member.Name, Epoch: a.Epoch, Probe: t.probe(a.Member, application), Quiesced: quiesced}
+	return promotion.Active{Member: a.Member.Name, Epoch: a.Epoch, Probe: cs.of.probe(a.Member, application), Quiesced: quiesced}
 }
 
 // replicates says whether a member needs data of the active to take an application over.
-func (t *turn) replicates(application string) bool {
-	m := t.service().Marks[application]
-	return m.HasPosition || m.HasSync || (t.rules.Standbys > 0 && slices.Contains(t.rules.Services.Roles, application))
+func (cs *copies) replicates(application string) bool {
+	m := cs.service().Marks[application]
+	return m.HasPosition || m.HasSync || (cs.of.rules.Standbys > 0 && slices.Contains(cs.of.rules.Services.Roles, application))
 }
 
 // shares says whether the data of a member is of the history of the latest active.
-func (t *turn) shares(name string) bool {
-	s := t.service()
-	return promotion.Record{Holder: s.Holder, Followers: s.Followers, Replicated: slices.ContainsFunc(t.probed(), t.replicates)}.Shares(name)
+func (cs *copies) shares(name string) bool {
+	s := cs.service()
+	return promotion.Record{Holder: s.Holder, Followers: s.Followers, Replicated: slices.ContainsFunc(cs.probed(), cs.replicates)}.Shares(name)
 }
 
 // reviewService notes what the probes have found.
@@ -176,9 +182,9 @@ func (t *turn) noteFollowers() {
 }
 
 // probing are the members in contact that have reported a probe, in their order.
-func (t *turn) probing() (members []model.Member) {
-	for i := range t.reports {
-		if r := &t.reports[i]; r.Probe != nil && t.up(r.Member.Name) == r.Member {
+func (cs *copies) probing() (members []model.Member) {
+	for i := range cs.of.reports {
+		if r := &cs.of.reports[i]; r.Probe != nil && cs.who.up(r.Member.Name) == r.Member {
 			members = append(members, r.Member)
 		}
 	}
@@ -187,17 +193,17 @@ func (t *turn) probing() (members []model.Member) {
 }
 
 // strayAt returns the application whose service is active at a member that has no activation for it; empty if there is none.
-func (t *turn) strayAt(member model.Member) string {
-	if t.unguarded() == member.Name {
+func (cs *copies) strayAt(member model.Member) string {
+	if cs.unguarded() == member.Name {
 		return ""
 	}
-	for _, name := range t.probed() {
-		if p := t.probe(member, name); p.Stale || p.Role != app.FoundActive {
+	for _, name := range cs.probed() {
+		if p := cs.of.probe(member, name); p.Stale || p.Role != app.FoundActive {
 			continue
 		}
-		r, reported := t.report(member, name, 0)
+		r, reported := cs.of.report(member, name, 0)
 		acts := reported && r.Role == app.Active && !r.Phase.Over()
-		if a := t.order.Active; a != nil && a.Member == member && (r.Epoch < a.Epoch || !r.Phase.Over()) {
+		if a := cs.by.Active; a != nil && a.Member == member && (r.Epoch < a.Epoch || !r.Phase.Over()) {
 			acts = true
 		}
 		if !acts {
@@ -251,13 +257,13 @@ func (t *turn) noteSuccession(next, last *model.Activation) {
 }
 
 // followersOf returns the members that are known to have nothing that the next active lacks.
-func (t *turn) followersOf(next model.Member, last *model.Activation) (names []string) {
-	if t.service().Holder == "" || !t.shares(next.Name) {
+func (cs *copies) followersOf(next model.Member, last *model.Activation) (names []string) {
+	if cs.service().Holder == "" || !cs.shares(next.Name) {
 		return nil
 	}
-	for _, other := range t.probing() {
-		mayAct := last != nil && other == last.Member && !t.ended(last)
-		if other != next && !mayAct && t.shares(other.Name) && t.isPartOf(other, next) {
+	for _, other := range cs.probing() {
+		mayAct := last != nil && other == last.Member && !cs.ended(last)
+		if other != next && !mayAct && cs.shares(other.Name) && cs.isPartOf(other, next) {
 			names = append(names, other.Name)
 		}
 	}
@@ -265,15 +271,15 @@ func (t *turn) followersOf(next model.Member, last *model.Activation) (names []s
 }
 
 // isPartOf says whether one member is known to have nothing that another lacks.
-func (t *turn) isPartOf(member, of model.Member) bool {
-	return slices.ContainsFunc(t.probed(), t.replicates) && t.answered(member) && !slices.ContainsFunc(t.probed(), func(name string) bool {
-		p := t.probe(member, name)
-		if !t.replicates(name) {
+func (cs *copies) isPartOf(member, of model.Member) bool {
+	return slices.ContainsFunc(cs.probed(), cs.replicates) && cs.answered(member) && !slices.ContainsFunc(cs.probed(), func(name string) bool {
+		p := cs.of.probe(member, name)
+		if !cs.replicates(name) {
 			return false
 		}
-		if !t.mark(name).HasPosition { // then only a switchover says so
-			return !t.order.Quiesce || !promotion.Final(p)
+		if !cs.mark(name).HasPosition { // then only a switchover says so
+			return !cs.by.Quiesce || !promotion.Final(p)
 		}
-		return !promotion.Final(p) || !promotion.Includes(t.probe(of, name), p)
+		return !promotion.Final(p) || !promotion.Includes(cs.of.probe(of, name), p)
 	})
 }

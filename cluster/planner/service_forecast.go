@@ -68,13 +68,13 @@ func (p *Planner) pretendProbes(u *unit) {
 }
 
 // pretendSynchronous has a synchronous service that has just been activated name its standbys.
-func (t *turn) pretendSynchronous(found model.Probe, application string) model.Probe {
-	m := t.service().Marks[application]
-	if !m.HasSync || (found.Peak.Epoch == t.order.Epoch && found.HasSync) {
+func (cs *copies) pretendSynchronous(found model.Probe, application string) model.Probe {
+	m := cs.service().Marks[application]
+	if !m.HasSync || (found.Peak.Epoch == cs.by.Epoch && found.HasSync) {
 		return found
 	}
 	found.HasSync, found.Sync = true, nil
-	for _, member := range t.order.Standby {
+	for _, member := range cs.by.Standby {
 		found.Sync = append(found.Sync, member.Name)
 	}
 	if found.SyncNumber = max(m.SyncNumber, 1); !slices.Equal(found.Sync, m.Sync) {

@@ -53,8 +53,8 @@ func (t *turn) awaitsRestart() bool {
 	if lossless {
 		deadline = t.since(stage).Add(t.startTimeout())
 	}
-	switch failure := t.failedStart(crash); {
-	case lossless && failure != "":
+	switch failure, failed := t.failedStart(crash); {
+	case lossless && failed:
 		t.giveUpRestart(crash, failure, heir.Name+" has all its writes")
 		return false
 	case !recovers:
@@ -72,20 +72,19 @@ func (t *turn) awaitsRestart() bool {
 }
 
 // failedStart returns why a start has failed since the service last ran: as the active, or as a standby that is to tell its position.
-func (t *turn) failedStart(crash model.Crash) string {
+func (cs *copies) failedStart(crash model.Crash) (why string, failed bool) {
 	if !crash.Ran {
-		return crash.Err
+		return crash.Err, crash.Err != ""
 	}
-	if r, _ := t.report(crash.Member, crash.App, 0); slices.Contains(t.order.Standby, crash.Member) && r.Role == app.Standby {
-		return model.OneLine(r.Err)
-	}
-	return ""
+	r, _ := cs.of.report(crash.Member, crash.App, 0)
+	stands := slices.Contains(cs.by.Standby, crash.Member) && r.Role == app.Standby
+	return model.OneLine(r.Err), stands && r.Err != ""
 }
 
 // startTimeout is the longest time that one start of a probed application may take.
-func (t *turn) startTimeout() (most time.Duration) {
-	for _, name := range t.probed() {
-		most = max(most, t.spec.Applications[name].StartTimeout.Std())
+func (cs *copies) startTimeout() (most time.Duration) {
+	for _, name := range cs.probed() {
+		most = max(most, cs.who.spec.Applications[name].StartTimeout.Std())
 	}
 	return min(most, longest)
 }
@@ -119,10 +118,10 @@ func (t *turn) dropRestart(why string) {
 }
 
 // restartsIntact says whether the service has crashed on a member, and has lost nothing of what it was seen to have.
-func (t *turn) restartsIntact(member model.Member) bool {
-	return t.service().Restart.Member == member && !slices.ContainsFunc(t.probed(), func(name string) bool {
-		p := t.probe(member, name)
-		return p.HasPosition && !promotion.Intact(t.mark(name), p)
+func (cs *copies) restartsIntact(member model.Member) bool {
+	return cs.service().Restart.Member == member && !slices.ContainsFunc(cs.probed(), func(name string) bool {
+		p := cs.of.probe(member, name)
+		return p.HasPosition && !promotion.Intact(cs.mark(name), p)
 	})
 }
 
@@ -156,12 +155,12 @@ func (t *turn) giveBackToRestart(a *model.Activation, why string) {
 }
 
 // stoppedInMaintenance says whether a standby has ended, and is not restarted because its member is in maintenance.
-func (t *turn) stoppedInMaintenance(member model.Member) bool {
-	return t.order.Maintenance.Covers(member.Name) && slices.ContainsFunc(t.reports, func(r model.Report) bool { return r.Member == member && r.Crashed })
+func (cs *copies) stoppedInMaintenance(member model.Member) bool {
+	return cs.by.Maintenance.Covers(member.Name) && slices.ContainsFunc(cs.of.reports, func(r model.Report) bool { return r.Member == member && r.Crashed })
 }
 
 // foundStopped says whether an activation has ended, and the probes at its member show that no service is left in its role.
-func (t *turn) foundStopped(a *model.Activation) bool {
-	return t.order.Active == nil && t.service().Restart.Epoch == a.Epoch && t.ended(a) && t.up(a.Member.Name) == a.Member &&
-		!slices.ContainsFunc(t.probed(), func(name string) bool { return !promotion.Final(t.probe(a.Member, name)) })
+func (cs *copies) foundStopped(a *model.Activation) bool {
+	return cs.by.Active == nil && cs.service().Restart.Epoch == a.Epoch && cs.ended(a) && cs.who.up(a.Member.Name) == a.Member &&
+		!slices.ContainsFunc(cs.probed(), func(name string) bool { return !promotion.Final(cs.of.probe(a.Member, name)) })
 }

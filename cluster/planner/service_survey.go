@@ -21,9 +21,9 @@ const (
 )
 
 // probeWithin is how long a member may take to answer a survey: a probe may be under way.
-func (t *turn) probeWithin() (most time.Duration) {
-	for _, name := range t.probed() {
-		most = max(most, t.rules.Services.Probes[name].Timeout.Std())
+func (cs *copies) probeWithin() (most time.Duration) {
+	for _, name := range cs.probed() {
+		most = max(most, cs.of.rules.Services.Probes[name].Timeout.Std())
 	}
 	return 2*min(most, longest) + grace
 }
@@ -46,46 +46,27 @@ func (t *turn) closeSurvey() {
 }
 
 // answered says whether all probes of a member are as new as the latest survey.
-func (t *turn) answered(member model.Member) bool {
-	return !slices.ContainsFunc(t.probed(), func(name string) bool {
-		p := t.probe(member, name)
-		return p.Stale || p.Survey < t.service().Survey.Number
+func (cs *copies) answered(member model.Member) bool {
+	return !slices.ContainsFunc(cs.probed(), func(name string) bool {
+		p := cs.of.probe(member, name)
+		return p.Stale || p.Survey < cs.service().Survey.Number
 	})
 }
 
 // hasAllOf says whether a member has received and replayed the position that another one has reported.
-func (t *turn) hasAllOf(member, from model.Member) bool {
-	return !slices.ContainsFunc(t.probed(), func(name string) bool { return t.trails(member, from, name) })
+func (cs *copies) hasAllOf(member, from model.Member) bool {
+	return !slices.ContainsFunc(cs.probed(), func(name string) bool { return cs.trails(member, from, name) })
 }
 
-func (t *turn) trails(member, from model.Member, application string) bool {
-	goal := t.probe(from, application)
-	return t.mark(application).HasPosition && (goal.Stale || !promotion.Includes(promotion.Applied(t.probe(member, application)), goal))
-}
-
-// lacksOf says what a member has yet to get of that position; empty if nothing.
-func (t *turn) lacksOf(member, from model.Member) string {
-	for _, name := range t.probed() {
-		p, goal := t.probe(member, name), t.probe(from, name)
-		switch {
-		case !t.trails(member, from, name):
-		case goal.Stale || !goal.HasPosition:
-			return fmt.Sprintf("the position of %s at %s is not known: its probe says %v", name, from.Name, goal)
-		case promotion.Includes(p, goal):
-			return fmt.Sprintf("%s at %s has replayed up to %d, and has yet to reach %d of %s", name, member.Name, p.Replayed, goal.Position, from.Name)
-		case p.History != goal.History && p.History != "" && goal.History != "":
-			return fmt.Sprintf("%s at %s is on the history %s, and has yet to join %s of %s", name, member.Name, p.History, goal.History, from.Name)
-		default:
-			return fmt.Sprintf("%s at %s is at %d, and has yet to reach %d of %s", name, member.Name, p.Position, goal.Position, from.Name)
-		}
-	}
-	return ""
+func (cs *copies) trails(member, from model.Member, application string) bool {
+	goal := cs.of.probe(from, application)
+	return cs.mark(application).HasPosition && (goal.Stale || !promotion.Includes(promotion.Applied(cs.of.probe(member, application)), goal))
 }
 
 // undemotable returns an application of the active that could not hand over promptly. One that takes no writes has nothing to lose by that.
-func (t *turn) undemotable(holder model.Member) (application string, found bool) {
-	for _, name := range t.probed() {
-		if p := t.probe(holder, name); p.Undemotable && !p.Unwritable {
+func (cs *copies) undemotable(holder model.Member) (application string, found bool) {
+	for _, name := range cs.probed() {
+		if p := cs.of.probe(holder, name); p.Undemotable && !p.Unwritable {
 			return name, true
 		}
 	}
@@ -107,14 +88,14 @@ func (t *turn) keepsUp(member model.Member) bool {
 	name, slow := t.undemotable(holder)
 	switch {
 	case !t.qualifies(member, false):
-		t.hold(t.unpromotable(member, false) + ". " + t.forceCommand(member.Name))
+		t.hold(t.say.unpromotable(member, false) + ". " + t.say.forceCommand(member.Name))
 	case !t.answered(member) || !t.answered(holder):
 		t.hold("the probes of " + holder.Name + " and " + member.Name + " have yet to answer")
 	case slow:
-		t.hold(name + " at " + holder.Name + " cannot be demoted promptly: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so") +)
-			". " + t.forceCommand(member.Name)
+		t.hold(name + " at " + holder.Name + " cannot be demoted promptly: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so") +
+			". " + t.say.forceCommand(member.Name))
 	case !t.hasAllOf(member, holder):
-		t.hold(t.lacksOf(member, holder) + ". " + t.forceCommand(member.Name))
+		t.hold(t.say.lacksOf(member, holder) + ". " + t.say.forceCommand(member.Name))
 	default:
 		return true
 	}
@@ -132,7 +113,8 @@ func (t *turn) catchesUp(a *model.Activation) bool {
 		return t.holdsResumption(a)
 	}
 	if _, failed := t.failed(a.Member, a.Epoch); failed {
-		t.giveBack(a, t.broken(a))
+		r, _ := t.quit(a)
+		t.giveBack(a, sayQuit(r))
 		return true
 	}
 	var why string
@@ -140,10 +122,10 @@ func (t *turn) catchesUp(a *model.Activation) bool {
 	case active:
 		why = "the probe of " + name + " at " + a.Member.Name + " has yet to show that it is demoted"
 	case !t.hasAllOf(o.Target, a.Member):
-		why = t.lacksOf(o.Target, a.Member)
+		why = t.say.lacksOf(o.Target, a.Member)
 		t.openSurvey(model.AfterEnd, t.call(a.Member)+" has quiesced")
 	case !t.qualifies(o.Target, false):
-		why = t.unpromotable(o.Target, false)
+		why = t.say.unpromotable(o.Target, false)
 	default:
 		return false
 	}
@@ -168,21 +150,13 @@ func (t *turn) catchesUp(a *model.Activation) bool {
 }
 
 // mayBeActive returns an application whose probe has yet to show that it has left the active role at a member.
-func (t *turn) mayBeActive(member model.Member) (application string, found bool) {
-	for _, name := range t.probed() {
-		if p := t.probe(member, name); p.Stale || p.Role == app.FoundActive {
+func (cs *copies) mayBeActive(member model.Member) (application string, found bool) {
+	for _, name := range cs.probed() {
+		if p := cs.of.probe(member, name); p.Stale || p.Role == app.FoundActive {
 			return name, true
 		}
 	}
 	return "", false
-}
-
-// giveBack takes an activation back without a successor.
-func (t *turn) giveBack(a *model.Activation, why string) {
-	o := &t.order
-	t.recordFailures(a.Member, a.Epoch, true)
-	o.Active, o.Previous, o.Quiesce, o.Target, o.Cause = nil, bare(a), false, model.Member{}, model.OneLine(why)
-	t.step("release "+a.Member.String(), why)
 }
 
 // moveServiceAway is moveAway for a unit with probes that runs. It stays where it is while its successor is behind, unless its member
@@ -204,14 +178,14 @@ func (t *turn) moveServiceAway(a *model.Activation, why string) bool {
 }
 
 // contenders are the members in contact whose probes have a say in who is the next active.
-func (t *turn) contenders() (members []model.Member) {
-	if len(t.probed()) == 0 {
+func (cs *copies) contenders() (members []model.Member) {
+	if len(cs.probed()) == 0 {
 		return nil
 	}
-	for seat := range t.choice.Candidates() {
+	for seat := range cs.choice.Candidates() {
 		name := seat.Name
-		listed := func(application string) bool { return slices.Contains(t.mark(application).Sync, name) }
-		if member := t.up(name); member != (model.Member{}) && (t.shares(name) || slices.ContainsFunc(t.probed(), listed)) {
+		listed := func(application string) bool { return slices.Contains(cs.mark(application).Sync, name) }
+		if member := cs.who.up(name); member != (model.Member{}) && (cs.shares(name) || slices.ContainsFunc(cs.probed(), listed)) {
 			members = append(members, member)
 		}
 	}
@@ -251,7 +225,7 @@ func (t *turn) awaitsProbes() bool {
 		}
 	}
 	if len(t.service().Strays) > 0 {
-		t.waits = t.whyStray()
+		t.waits = t.say.strayService()
 		if found {
 			t.waits += ". Once it acts no more: gendac move " + t.name.String() + " " + next.Name + " --force"
 		}
@@ -272,11 +246,11 @@ func (t *turn) awaitsProbes() bool {
 }
 
 // mayWake says whether a member could be started as a standby while the unit has no active.
-func (t *turn) mayWake(member model.Member) bool {
+func (cs *copies) mayWake(member model.Member) bool {
 	runs := func(name string) bool { // a command without roles starts nothing there
-		return slices.Contains(t.rules.Standby, name) && (slices.Contains(t.rules.Services.Roles, name) || !t.spec.Applications[name].Guarded())
+		return slices.Contains(cs.of.rules.Standby, name) && (slices.Contains(cs.of.rules.Services.Roles, name) || !cs.who.spec.Applications[name].Guarded())
 	}
-	return t.rules.Standbys > 0 && slices.ContainsFunc(t.probed(), runs) && t.choice.FitStandby(member)
+	return cs.of.rules.Standbys > 0 && slices.ContainsFunc(cs.probed(), runs) && cs.choice.FitStandby(member)
 }
 
 // wakeStopped starts the stopped services as standbys when nobody can be promoted: one that runs knows its position.

@@ -3,6 +3,7 @@ package planner
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/promotion"
@@ -11,15 +12,15 @@ import (
 )
 
 // unpromotable puts the verdict on a member into words; empty if it is eligible. With lost, the present active cannot hand over.
-func (t *turn) unpromotable(member model.Member, lost bool) string {
-	v := t.judge(member, occasion(lost))
+func (v *voice) unpromotable(member model.Member, lost bool) string {
+	verdict := v.judge(member, occasion(lost))
 	switch {
-	case v.eligible():
+	case verdict.eligible():
 		return ""
-	case v.app == "":
+	case verdict.app == "":
 		return member.Name + " has not been probed since the unit lost its active"
 	}
-	return v.app + " at " + member.Name + " " + describeVerdict(v.Verdict, t.record(v.app), t.copyAt(member, v.app))
+	return verdict.app + " at " + member.Name + " " + describeVerdict(verdict.Verdict, v.record(verdict.app), v.copyAt(member, verdict.app))
 }
 
 func describeVerdict(v promotion.Verdict, r promotion.Record, c promotion.Copy) string {
@@ -57,8 +58,8 @@ func describeVerdict(v promotion.Verdict, r promotion.Record, c promotion.Copy) 
 	return ""
 }
 
-func (t *turn) forceCommand(name string) string {
-	return fmt.Sprintf("To promote it anyway, and lose what it lacks: gendac move %v %s --force", t.name, name)
+func (v *voice) forceCommand(name string) string {
+	return fmt.Sprintf("To promote it anyway, and lose what it lacks: gendac move %v %s --force", v.of.name, name)
 }
 
 func describeMark(application string, m model.Mark) string {
@@ -75,10 +76,10 @@ func describeMark(application string, m model.Mark) string {
 }
 
 // positions is what the probes have found at a member, in brackets; nothing without probes.
-func (t *turn) positions(member model.Member) string {
+func (v *voice) positions(member model.Member) string {
 	var texts []string
-	for _, name := range t.probed() {
-		if p := t.probe(member, name); p != &unprobed {
+	for _, name := range v.probed() {
+		if p := v.of.probe(member, name); p != &unprobed {
 			texts = append(texts, name+": "+p.String())
 		}
 	}
@@ -86,4 +87,56 @@ func (t *turn) positions(member model.Member) string {
 		return ""
 	}
 	return " [" + strings.Join(texts, "; ") + "]"
+}
+
+// lacksOf says what a member has yet to get of that position; empty if nothing.
+func (v *voice) lacksOf(member, from model.Member) string {
+	for _, name := range v.probed() {
+		p, goal := v.of.probe(member, name), v.of.probe(from, name)
+		switch {
+		case !v.trails(member, from, name):
+		case goal.Stale || !goal.HasPosition:
+			return fmt.Sprintf("the position of %s at %s is not known: its probe says %v", name, from.Name, goal)
+		case promotion.Includes(p, goal):
+			return fmt.Sprintf("%s at %s has replayed up to %d, and has yet to reach %d of %s", name, member.Name, p.Replayed, goal.Position, from.Name)
+		case p.History != goal.History && p.History != "" && goal.History != "":
+			return fmt.Sprintf("%s at %s is on the history %s, and has yet to join %s of %s", name, member.Name, p.History, goal.History, from.Name)
+		default:
+			return fmt.Sprintf("%s at %s is at %d, and has yet to reach %d of %s", name, member.Name, p.Position, goal.Position, from.Name)
+		}
+	}
+	return ""
+}
+
+// strayService names a service that is active in the wrong place.
+func (v *voice) strayService() string {
+	member, name, found := v.stray()
+	if !found {
+		return ""
+	}
+	return fmt.Sprintf("%s at %s has no activation, and its probe says %v", name, member.Name, v.of.probe(member, name))
+}
+
+// behind says why a running unit does not move to a standby yet.
+func (v *voice) behind(member model.Member) string {
+	if lost := v.choice.LacksActive(); !v.qualifies(member, lost) {
+		return v.unpromotable(member, lost) + ". " + v.forceCommand(member.Name)
+	}
+	return fmt.Sprintf("%s is %v behind, and max_lag is %v", member.Name, spec.Duration(v.of.lag(member)), v.of.rules.MaxLag)
+}
+
+// refused says why the probes refuse some members, and how to force the best of them.
+func (v *voice) refused(members []model.Member) string {
+	var whys []string
+	for _, member := range members {
+		whys = append(whys, v.unpromotable(member, true))
+	}
+	best := slices.MinFunc(members, func(a, b model.Member) int {
+		return cmp.Or(first(v.isForeign(a))-first(v.isForeign(b)), first(v.shares(b.Name))-first(v.shares(a.Name)), v.compareData(a, b))
+	})
+	if v.isForeign(best) {
+		return fmt.Sprintf("%s. Bring a member with the data back, or restore it. To give all of it up: gendac move %v %s --force",
+			strings.Join(whys, "; "), v.of.name, best.Name)
+	}
+	return fmt.Sprintf("%s. To promote %s anyway, and lose what it lacks: gendac move %v %[2]s --force", strings.Join(whys, "; "), best.Name, v.of.name)
 }

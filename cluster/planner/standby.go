@@ -64,11 +64,6 @@ func (t *turn) assess() []selection.Reserve {
 	return reserves
 }
 
-// usable reports whether a standby could take over now.
-func (t *turn) usable(member model.Member) bool {
-	return !t.gone(member) && t.ready(member) && t.behind(member) == ""
-}
-
 // mayBridge reports whether an outgoing standby is in a state to stay until it is replaced.
 func (t *turn) mayBridge(member model.Member) bool {
 	ends := t.asked.Halted != nil || t.roster.Leavers[member] || completed(&t.order, t.rules)
@@ -179,5 +174,5 @@ func (t *turn) warm(member model.Member, why string) bool {
 		t.order.Standby = append(t.order.Standby, member)
 		t.step("standby "+member.String(), why)
 	}
-	return t.ready(member) && t.keepsUp(member) && t.behind(member) == ""
+	return t.ready(member) && t.keepsUp(member) && !t.behind(member)
 }

@@ -45,7 +45,7 @@ func (t *turn) succeed() {
 	}
 	if member, waits := t.awaitReturn(last); waits {
 		return
-	} else if member != (model.Member{}) && t.unpromotable(member, true) == "" {
+	} else if member != (model.Member{}) && t.qualifies(member, true) {
 		if t.blockedByClaim(last) || t.comesLater(last) {
 			return
 		}
@@ -53,6 +53,7 @@ func (t *turn) succeed() {
 		return
 	}
 	next, found := t.successor()
+	commandable, manual := t.awaitsCommand()
 	switch {
 	case found && t.blockedByClaim(last):
 	case found && t.passesOverUnheard(next):
@@ -63,8 +64,8 @@ func (t *turn) succeed() {
 		}
 	case last != nil && t.state(last.Member) == model.Left && !t.choice.AnyUp():
 		t.stop(last, "the last member that could be active has left")
-	case t.awaitsCommand() != "":
-		t.waits = t.awaitsCommand()
+	case manual:
+		t.waits = t.say.command(commandable)
 		t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 	default:
 		spare := o.Active != nil && t.rules.SpareOf != nil                       // what it had to hand over is of no use to others

@@ -55,11 +55,11 @@ func (t *turn) reviewTrial() {
 }
 
 // crash says which application of an activation has failed, or is being restarted after a crash; empty if none.
-func (t *turn) crash(a *model.Activation) string {
-	for _, name := range t.works(t.runOf(a)) {
-		r, answered := t.report(a.Member, name, a.Epoch)
+func (p progress) crash(a *model.Activation) string {
+	for _, name := range p.works(p.of.runOf(a)) {
+		r, answered := p.of.report(a.Member, name, a.Epoch)
 		restarts := r.Phase == model.Starting && (strings.HasPrefix(r.Err, "crashed: ") || strings.HasPrefix(r.Err, "exited: "))
-		if answered && !t.differs(r.Definition) && (r.Phase == model.Failed || r.Crashed || restarts) {
+		if answered && !p.of.differs(r.Definition) && (r.Phase == model.Failed || r.Crashed || restarts) {
 			return r.Instance.String() + " at " + a.Member.Name + ": " + model.OneLine(r.Err)
 		}
 	}

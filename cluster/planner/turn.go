@@ -16,7 +16,7 @@ type turn struct {
 	*unit
 	order model.Order // a copy, which becomes the unit's at the end
 
-	progress                 // reads the reports
+	copies                   // reads the reports and probes
 	stopwatch                // times the stages
 	asked     pacing.Asked   // what the wishes say of the unit
 	choice    selection.Unit // which members may have its places
@@ -30,9 +30,9 @@ type turn struct {
 
 func (t *turn) begin(p *Planner, u *unit, o model.Order) {
 	*t = turn{Planner: p, unit: u, order: o}
-	t.progress = progress{u, &t.order, &p.census}
+	t.copies = copies{progress{u, &t.order, &p.census}, &t.asked, &t.choice}
 	t.stopwatch = stopwatch{wallNow: p.now, monoNow: p.clock, limits: t, earlier: u.stages}
-	t.say = voice{progress: t.progress, asked: &t.asked, choice: &t.choice, wishes: p.wishes}
+	t.say = voice{copies: &t.copies, wishes: p.wishes}
 	t.choice = selection.Unit{Name: u.name, Pool: &u.rules.Pool, Roster: p.roster, Order: &t.order, Now: p.now, Removed: u.removed}
 }
 
@@ -85,7 +85,7 @@ func (p *Planner) finish(t *turn, was model.Order, changed bool, alarms []model.
 	before := was // on the heap only if there is a change
 	u.storing, u.before, p.recount = true, &before, true
 	p.release(&before)
-	p.mark(u, &before, true)
+	p.register(u, &before, true)
 	u.again = len(t.asked.Clears) > 0 || u.held.on // the next turn may forget what has failed in this one, or find the unit no longer held
 	p.plan.changed = append(p.plan.changed, u)
 	p.leaveRoom(u)
@@ -103,7 +103,21 @@ func urgency(was, now *model.Order) Urgency {
 	}
 }
 
+// run takes the steps of docs/planner.md, in their order.
 func (t *turn) run() {
+	t.read()
+	t.reviewStandby()
+	t.reviewActive()
+	t.activateSuccessor()
+	t.fillStandbys()
+	t.beginMoves()
+	t.renewDefinition()
+	t.escalate()
+	t.conclude()
+}
+
+// read notes in the order what wishes and reports say.
+func (t *turn) read() {
 	t.listen()
 	t.confirmStops()
 	t.reviewMaintenance()
@@ -113,28 +127,57 @@ func (t *turn) run() {
 	t.beginAnew()
 	t.reviewTrial()
 	t.reviewService()
-	t.reviewStandby()
-	t.reviewActive()
-	room := t.leaveRoom()
-	if !completed(&t.order, t.rules) && (t.order.Active == nil || t.gone(t.order.Active.Member)) {
+}
+
+// activateSuccessor gives a unit without an active to the next member. Whether it still needs room made for it is found out anew.
+func (t *turn) activateSuccessor() {
+	o := &t.order
+	var room model.Member
+	if selection.AwaitsRoom(o) {
+		room, o.Target = o.Target, model.Member{}
+	}
+	if t.choice.LacksActive() && !completed(o, t.rules) {
 		t.succeed()
 	}
-	t.tellRoom(room)
+	switch gaveUp := room != (model.Member{}) && o.Target == (model.Member{}); {
+	case selection.AwaitsRoom(o) && o.Target != room:
+		t.step("make room at "+o.Target.String(), t.waits)
+	case gaveUp && t.choice.LacksActive():
+		t.step("make no room at "+room.String(), "the unit could not use it")
+	}
+}
+
+func (t *turn) fillStandbys() {
 	t.forgetObsolete()
 	t.chooseStandby()
 	t.shiftStandbys()
+}
+
+// beginMoves moves a unit that runs. Each move needs a settled unit, so the first that begins excludes the others.
+func (t *turn) beginMoves() {
+	t.evenOut()
+	t.beginCommand()
 	t.leaveUnwritable()
-	t.choose()
-	t.beginMove()
 	t.prefer()
+}
+
+func (t *turn) renewDefinition() {
 	t.renew()
 	t.renewStandby()
+}
+
+// escalate acts against a holder that does not stop.
+func (t *turn) escalate() {
 	t.withdraw()
 	t.fenceUnstopped()
+}
+
+// conclude brings the records in line with the places that have changed, and says what is missing.
+func (t *turn) conclude() {
 	t.closeSurvey()
-	t.reviewMaintenance() // of places that have changed
+	t.reviewMaintenance()
 	t.updateClaims()
-	t.forgetFailures() // of members that are not tried any more
+	t.forgetFailures()
 	t.erase()
 	t.keep()
 	t.alarm()
@@ -243,7 +286,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	if quiesced && t.choice.Vacancies() > 0 && t.choice.FitStandby(last.Member) {
 		o.Previous = bare(last)
 	}
-	t.step("activate "+next.String(), why+t.positions(member))
+	t.step("activate "+next.String(), why+t.say.positions(member))
 }
 
 // standsStill notes since when a unit that was active is not, if it is not known already.
@@ -272,4 +315,12 @@ func (t *turn) runsAgain() {
 
 func (t *turn) step(what, why string) {
 	t.plan.Steps = append(t.plan.Steps, model.Step{Unit: t.name, What: what, Why: why})
+}
+
+// giveBack takes an activation back without a successor.
+func (t *turn) giveBack(a *model.Activation, why string) {
+	o := &t.order
+	t.recordFailures(a.Member, a.Epoch, true)
+	o.Active, o.Previous, o.Quiesce, o.Target, o.Cause = nil, bare(a), false, model.Member{}, model.OneLine(why)
+	t.step("release "+a.Member.String(), why)
 }

@@ -148,10 +148,10 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 		return model.Refused, model.Preferred, t.say.preferred()
 	case !t.ready(o.Standby[0]):
 		return model.Open, "", o.Standby[0].Name + " does not stand by yet"
-	case t.longBehind(o.Standby[0]) != "":
-		return model.Refused, model.Unfit, t.longBehind(o.Standby[0])
-	case t.behind(o.Standby[0]) != "":
-		return model.Open, "", t.behind(o.Standby[0])
+	case t.longBehind(o.Standby[0]):
+		return model.Refused, model.Unfit, t.say.behind(o.Standby[0])
+	case t.behind(o.Standby[0]):
+		return model.Open, "", t.say.behind(o.Standby[0])
 	default:
 		w.Member = o.Standby[0].Name
 		return model.Open, "", ""
@@ -211,8 +211,8 @@ func (t *turn) moved(w *model.Wish) (model.WishState, model.Refusal, string) {
 		if code, why := t.refuseMove(w); code != "" {
 			return model.Refused, code, why
 		}
-		if why := t.behind(t.up(w.Member)); why != "" {
-			return model.Open, "", why
+		if to := t.up(w.Member); t.behind(to) {
+			return model.Open, "", t.say.behind(to)
 		}
 		return model.Open, "", t.name.String() + " waits until it can be moved" + t.held.suffix()
 	case !t.settled():

@@ -9,7 +9,7 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// Verdicts become text here and in words_unit.go. Nothing reads that text but people.
+// Verdicts become text here, in words_unit.go and in service_words.go. Nothing reads that text but people.
 
 // call is how a reason names a process: by its member, unless a later process of that member is in contact.
 func (c *census) call(member model.Member) string {

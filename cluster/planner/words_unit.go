@@ -13,9 +13,7 @@ import (
 
 // A voice puts the verdicts about one unit into words. It only reads.
 type voice struct {
-	progress
-	asked     *pacing.Asked
-	choice    *selection.Unit
+	*copies
 	wishes    *pacing.Wishes
 	maintains *model.Wish // by which the unit is in maintenance where it is; nil: none
 }
@@ -238,4 +236,9 @@ func (v *voice) rebalancer() string {
 		return " (rebalance_after)"
 	}
 	return asker(v.asked.Rebalance)
+}
+
+// command says by which command a unit goes on that fails over by command only.
+func (v *voice) command(to model.Member) string {
+	return fmt.Sprintf("%s, and the group fails over by command only. To make %s active: gendac move %v %[2]s", v.notBack(v.last()), to.Name, v.of.name)
 }
