@@ -18,16 +18,18 @@ const (
 
 // electorateDefaults fills in what Config says of the electorate, and checks it.
 func (cfg *Config) electorateDefaults() error {
-	if err := checkCandidates(cfg.Candidates); err != nil {
-		return err
+	if len(cfg.Candidates) > 0 || !cfg.Open {
+		if err := checkCandidates(cfg.Candidates); err != nil {
+			return err
+		}
 	}
 	cfg.Expect = cmp.Or(cfg.Expect, len(cfg.Candidates))
 	cfg.MaxVoters = cmp.Or(cfg.MaxVoters, defaultMaxVoters)
 	cfg.PreferAfter = cmp.Or(cfg.PreferAfter, preferElections*cfg.Timing.Election)
 	switch {
-	case cfg.Expect < 1 || cfg.Expect > len(cfg.Candidates):
+	case !cfg.Open && (cfg.Expect < 1 || cfg.Expect > len(cfg.Candidates)):
 		return fmt.Errorf("genleader: Expect: %d: must be from 1 to the number of Candidates (%d)", cfg.Expect, len(cfg.Candidates))
-	case 2*cfg.Expect <= len(cfg.Candidates):
+	case !cfg.Open && 2*cfg.Expect <= len(cfg.Candidates):
 		return fmt.Errorf("genleader: Expect: %d: must be more than half of the %d Candidates, or two parts of them could begin two groups",
 			cfg.Expect, len(cfg.Candidates))
 	case cfg.BootstrapAfter < 0:
@@ -47,10 +49,8 @@ func checkCandidates(names []string) error {
 	if len(names) == 0 {
 		return fmt.Errorf("genleader: Candidates: %q: name at least one member that may vote", names)
 	}
-	for i, name := range names {
-		if name == "" || slices.Contains(names[:i], name) {
-			return fmt.Errorf("genleader: Candidates: %q: must be names, each of them once", names)
-		}
+	if distinct := slices.Compact(slices.Sorted(slices.Values(names))); len(distinct) < len(names) || distinct[0] == "" {
+		return fmt.Errorf("genleader: Candidates: %q: must be names, each of them once", names)
 	}
 	return nil
 }
@@ -72,6 +72,10 @@ type Config struct {
 	// leader's list says who may be promoted. If two members each list the other first, leadership moves once to each
 	// of them, and then stays until the next election. Group.SetCandidates changes the list while the group runs.
 	Candidates []string
+	// Open is for members that come and go for good. Candidates may be empty and Expect is ignored: only a member that is told so
+	// bootstraps, see Nomination.Found. A voter that is away for four election times passes its vote to a learner. A member with a Storage
+	// gives up its vote like one in memory.
+	Open bool
 	// Expect is how many candidates must be present and without state for the first of them to begin the group; default
 	// all. With fewer, a part of them that has lost its memory can begin a second group while others still hold the first.
 	Expect int

@@ -61,13 +61,17 @@ type core struct {
 	shown  shown
 }
 
-// settings is what a core is told once, but for candidates and maxVoters (see nominated) and timing (see retime).
+// settings is what a core is told once, but for what nominated has, and timing (see retime).
 type settings struct {
 	self         Member
 	id           uint64 // for raft; in memory the incarnation
 	cluster      string
 	founders     []string // the candidates that may begin the group: those that the process started with
-	candidates   []string // rank order; never empty
+	candidates   []string // rank order; empty only in an open group
+	belong       []string // sorted: see Nomination.Members
+	domains      domains
+	open         bool // see Config.Open
+	founds       bool // see Nomination.Found
 	expect       int
 	maxVoters    int
 	listenFor    time.Duration // before a bootstrap
@@ -234,6 +238,7 @@ const (
 	streamsAt                   // looks after snapshots on their way
 	aloneAt                     // has had no leader for long
 	diskAt                      // checks whether the disk has stalled
+	passBy                      // a member with a storage waits no longer for its vote to be passed on
 	deadlines
 )
 

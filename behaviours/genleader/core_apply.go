@@ -57,6 +57,7 @@ func (c *core) won(term uint64) {
 	if c.rounds != nil && c.term == term && !c.rounds.opened {
 		c.rounds.opened, c.number.placed = true, true
 		c.emit(elected{term: term})
+		c.recallJoiners()
 		if c.leases {
 			c.at[heartbeatAt] = c.now // grants can go now
 		}

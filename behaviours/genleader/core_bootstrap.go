@@ -20,21 +20,53 @@ func (c *core) askToJoin() {
 	if c.phase != Gathering && c.phase != Leaderless && c.number.newer == (Member{}) {
 		return
 	}
-	c.at[joinAt] = c.now.Add(joinEvery)
+	// In a large group it asks less often, so that the questions of all members grow with their number, and not with its square.
+	c.at[joinAt] = c.now.Add(joinEvery * time.Duration(max(1, len(c.peers.links)/askedAtOnce)))
 	if c.node != nil && c.number.newer == (Member{}) {
 		c.at[joinAt] = c.now.Add(c.timing.Election)
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.peers.links)) {
-		c.post(name, &wire.Packet{What: &wire.Packet_Join{Join: &wire.Join{Hello: c.introduction()}}})
+		c.askOne(name)
 	}
 	c.maybeBegin()
 }
 
+// askedAtOnce is how many peers a member without state asks in each joinEvery, on average.
+const askedAtOnce = 4
+
+// asksRarely reports whether the group is so large that a member without state asks less often than each joinEvery.
+func (c *core) asksRarely() bool { return len(c.peers.links) >= 2*askedAtOnce }
+
+func (c *core) askOne(name string) {
+	c.post(name, &wire.Packet{What: &wire.Packet_Join{Join: &wire.Join{Hello: c.introduction()}}})
+}
+
+// recallJoiners has a new leader admit the members that have asked it before it led, without waiting for their next question.
+func (c *core) recallJoiners() {
+	if !c.asksRarely() {
+		return
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.peers.joining)) {
+		j := c.peers.joining[name]
+		if _, enrolled := c.members.names[j.GetId()]; !enrolled && c.members.former[name] < j.incarnation {
+			c.rounds.governs.joiners.put(Member{name, j.incarnation}, j.Hello)
+		}
+	}
+}
+
+// mayBootstrap reports whether this member is the one that begins the group.
+func (c *core) mayBootstrap() bool {
+	if c.open {
+		return c.founds
+	}
+	return c.founders[0] == c.self.Name
+}
+
 // maybeBegin starts the group, once, when enough candidates are here that have no state, and nobody that has some. Only
 // the first candidate does: two that begin would begin two groups. The first voters are those present, witnesses first,
-// then by rank.
+// then spread over the failure domains, then by rank. An open group begins with one.
 func (c *core) maybeBegin() {
-	if c.node != nil || c.founders[0] != c.self.Name || c.now.Sub(c.began) < c.listenFor || c.existingAt() != "" {
+	if c.node != nil || !c.mayBootstrap() || c.now.Sub(c.began) < c.listenFor || c.existingAt() != "" {
 		return
 	}
 	for name, incarnation := range c.peers.links {
@@ -45,9 +77,9 @@ func (c *core) maybeBegin() {
 	}
 	self := &wire.Identity{Name: c.self.Name, Incarnation: c.self.Incarnation, Id: c.id, Witness: c.isWitness}
 	var witnesses, others []*wire.Identity
-	for _, name := range c.founders[1:] {
+	for _, name := range c.founders {
 		hello := c.peers.joining[name]
-		if hello == nil || c.peers.links[name] != hello.incarnation {
+		if c.open || hello == nil || c.peers.links[name] != hello.incarnation {
 			continue
 		}
 		id := &wire.Identity{Name: name, Incarnation: hello.incarnation, Id: hello.GetId(), Witness: hello.GetWitness()}
@@ -57,17 +89,32 @@ func (c *core) maybeBegin() {
 			others = append(others, id)
 		}
 	}
-	all := append(append([]*wire.Identity{self}, witnesses...), others...)
-	if len(all) < c.expect {
+	if !c.open && 1+len(witnesses)+len(others) < c.expect {
 		return
 	}
-	bootstrap := &wire.Bootstrap{Voters: all[:min(len(all), c.maxVoters)], Cluster: c.cluster}
+	bootstrap := &wire.Bootstrap{Voters: c.firstVoters(append([]*wire.Identity{self}, witnesses...), others), Cluster: c.cluster}
 	bootstrap.Began = bootstrapMoment(bootstrap.GetVoters())
 	c.openGroup(bootstrap)
 	for _, id := range bootstrap.GetVoters()[1:] {
 		c.post(id.GetName(), &wire.Packet{What: &wire.Packet_Bootstrap{Bootstrap: bootstrap}})
 	}
 	c.at[campaignAt] = c.now
+}
+
+// firstVoters fills the seats that remain beside some voters, each from the least crowded domain.
+func (c *core) firstVoters(voters, others []*wire.Identity) []*wire.Identity {
+	names := func(ids []*wire.Identity) (names []string) {
+		for _, id := range ids {
+			names = append(names, id.GetName())
+		}
+		return names
+	}
+	for len(voters) < c.maxVoters && len(others) > 0 {
+		next := c.domains.leastCrowded(names(others), names(voters))
+		voters = append(voters, others[next])
+		others = slices.Delete(others, next, next+1)
+	}
+	return voters[:min(len(voters), c.maxVoters)]
 }
 
 // openGroup starts from the first electorate. It is the same initial state wherever and whenever it is adopted.

@@ -22,7 +22,9 @@ import (
 //   - A process that joins takes the seat of its name if there is one, in one change: the old id leaves and the new one
 //     enters. Under a new name it becomes a learner.
 //   - A learner that is a candidate and ready is promoted while there are fewer than maxVoters voters, witnesses first,
-//     then by rank. If a voter is lost it takes its place, in one change.
+//     then from the least crowded failure domain, then by rank. If a voter is lost it takes its place, in one change.
+//   - Such a learner also gets the vote of a member that stops, or is away from an open group, and of any voter but the leader
+//     if that spreads the voters further or seats a witness: see passOn and betterSeat.
 //   - Without anybody to take its place a lost voter is removed if a majority of those that remain is healthy, if no
 //     fewer remain than a majority of the whole electorate, and if the group can then bear one more loss: the number of
 //     voters was even, or a second lost voter can be removed next. The whole electorate is that of the last time when a
@@ -31,7 +33,8 @@ import (
 //     more than half of those that remain are healthy. If it is healthy it goes on as a learner, and a ready learner gets
 //     its vote in the same change. A leader with an older list leaves it alone, and makes it a voter again if it is there.
 //     A leader that is no candidate itself hands over to one.
-//   - A lost learner is removed. Whoever was removed and comes back joins again.
+//   - A lost learner is removed, and so is one that belongs no more and is away.
+//     Whoever was removed and comes back joins again.
 //   - A voter that gives up its vote becomes a learner if a majority of the voters that remain has caught up: see release.
 
 // changeNow makes the change that is due, if one may be made.
@@ -67,17 +70,20 @@ func (c *core) nextChange() *raftpb.ConfChangeV2 {
 			return newChange(leaves(id))
 		}
 		if ready := c.promotable(); len(ready) > 0 && len(voters) <= c.maxVoters {
-			return newChange(enters(ready[0]), learns(id)) // between two changes the group would tolerate one loss less
+			return newChange(enters(c.nextVoter(ready, without(voters, id))), learns(id)) // between two changes the group would tolerate one loss less
 		}
 		return newChange(learns(id))
 	}
 	lost := c.lostOf(voters)
-	if ready := c.promotable(); len(ready) > 0 {
-		switch {
+	ready := c.promotable()
+	if len(ready) > 0 {
+		switch passed := c.passOn(ready, voters); {
 		case len(lost) > 0:
-			return newChange(enters(ready[0]), leaves(lost[0]))
+			return newChange(enters(c.nextVoter(ready, without(voters, lost[0]))), leaves(lost[0]))
+		case passed != nil:
+			return passed
 		case len(voters) < c.maxVoters:
-			return newChange(enters(ready[0]))
+			return newChange(enters(c.nextVoter(ready, voters)))
 		}
 	}
 	if len(lost) > 0 && c.mayShrink(voters, len(lost)) {
@@ -89,22 +95,37 @@ func (c *core) nextChange() *raftpb.ConfChangeV2 {
 	if id := c.releasable(); id != 0 {
 		return newChange(learns(id))
 	}
+	if id := c.outsider(); id != 0 {
+		return newChange(leaves(id))
+	}
+	if len(ready) > 0 {
+		return c.betterSeat(ready, voters)
+	}
 	return nil
 }
 
 // nominate takes a new list of candidates. A leader acts on it at once.
 func (c *core) nominate(ev nominated) {
 	c.candidates, c.maxVoters = ev.candidates, ev.maxVoters
+	c.belong, c.domains, c.founds = ev.belong, ev.domains, ev.founds
+	if c.founds {
+		c.maybeBegin()
+	}
 	c.changeNow()
 }
 
 // standsIn says whether this member leads only while nobody else can: it is a witness, or no candidate any more.
-func (c *core) standsIn() bool { return c.isWitness || !slices.Contains(c.candidates, c.self.Name) }
+func (c *core) standsIn() bool { return c.isWitness || c.dropped(c.self.Name) }
+
+// dropped reports whether a name is no candidate. An open group may not know its candidates yet.
+func (c *core) dropped(name string) bool {
+	return len(c.candidates) > 0 && !slices.Contains(c.candidates, name)
+}
 
 // unlisted is a voter to lose its vote because it is no candidate; zero if there is none, or if those that remain could
 // not go on.
 func (c *core) unlisted(voters []uint64) uint64 {
-	unlisted := func(id uint64) bool { return id != c.id && !slices.Contains(c.candidates, c.members.names[id]) }
+	unlisted := func(id uint64) bool { return id != c.id && c.dropped(c.members.names[id]) }
 	i := slices.IndexFunc(voters, func(id uint64) bool { return unlisted(id) && !c.healthy(id) }) // the healthy ones may be needed until then
 	if i < 0 {
 		i = slices.IndexFunc(voters, unlisted)
@@ -195,7 +216,8 @@ func (c *core) admit(joiner Member, hello *wire.Hello) {
 // releasable is a voter that gives up its vote and may, or zero.
 func (c *core) releasable() uint64 {
 	for _, id := range c.members.voterIDs() {
-		if id != c.id && c.seatOf(id).leaving != 0 && c.withheld(id) == "" {
+		returns := c.peers.presented[c.members.names[id]].durable && !c.open // then only a learner may take its vote
+		if id != c.id && c.seatOf(id).leaving != 0 && !returns && c.withheld(id) == "" {
 			return id
 		}
 	}

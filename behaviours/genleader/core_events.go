@@ -81,6 +81,9 @@ type (
 	nominated struct {
 		candidates []string
 		maxVoters  int
+		belong     []string // sorted; nil: anybody
+		domains    domains
+		founds     bool
 	}
 	// inspecting asks for an inspection under that number.
 	inspecting struct{ ask uint64 }

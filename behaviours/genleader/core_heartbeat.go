@@ -180,6 +180,7 @@ func (c *core) govern() {
 			s.steady = 0
 		}
 	}
+	c.endJointChange()
 	c.changeNow()
 	c.proposeTiming()
 	c.trackLag()

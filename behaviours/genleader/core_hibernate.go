@@ -189,7 +189,7 @@ func (c *core) sleepsThrough(ev event) bool {
 	case linkSilent:
 		return c.rounds == nil && ev.member != leader
 	case nominated:
-		return c.maxVoters == ev.maxVoters && slices.Equal(c.candidates, ev.candidates)
+		return c.maxVoters == ev.maxVoters && slices.Equal(c.candidates, ev.candidates) && slices.Equal(c.belong, ev.belong) && c.domains.equal(ev.domains)
 	case received:
 		for _, p := range ev.packets {
 			if !c.partOfHibernating(p) {

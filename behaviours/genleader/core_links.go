@@ -20,7 +20,12 @@ func (c *core) linkUp(who Member) {
 	delete(c.peers.ended, who)
 	c.post(who.Name, &wire.Packet{What: &wire.Packet_Hello{Hello: c.introduction()}})
 	c.forgetGone(who.Name)
-	if c.node == nil {
+	switch {
+	case c.node != nil:
+	case c.asksRarely():
+		c.askOne(who.Name)
+		c.maybeBegin()
+	default:
 		c.askToJoin()
 	}
 }

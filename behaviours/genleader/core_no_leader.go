@@ -33,6 +33,9 @@ func (c *core) noLeaderReason() string {
 	if !c.shown.alone {
 		return ""
 	}
+	if c.phase == Gathering && c.open {
+		return "waits for its group: no leader has taken this member in"
+	}
 	if c.phase == Gathering {
 		missing := c.unlinked(c.founders)
 		if len(missing) == 0 {

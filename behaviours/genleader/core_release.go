@@ -2,6 +2,7 @@ package genleader
 
 import (
 	"slices"
+	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 )
@@ -18,8 +19,14 @@ import (
 // One change of the electorate is under way at a time, so members that leave at once do so one after the other, and each
 // is judged by the voters that remain then. The last voter is not released.
 //
+// A member with a storage asks in the same way, but is never held, and gives its vote only to a learner that takes its seat. In an open
+// group it is not expected back, so it is released like one in memory.
+//
 // Nobody promotes a member that gives up its vote. If it keeps the vote after all it says so, and is promoted again. The
 // number that it gives up under rises each time, so a word that was meant for an earlier time is not taken for a later one.
+
+// passElections is how many election times a member with a storage waits for its vote to be passed on.
+const passElections = 6
 
 // A HeldError says why a member has not been released from its vote in time. It keeps the vote, and nothing has changed.
 type HeldError struct{ Reason string }
@@ -33,12 +40,15 @@ func (c *core) askRelease(ev releaseAsked) {
 		c.emit(released{seq: ev.seq, err: ErrStopped})
 		return
 	}
-	if c.votesForNothing() {
+	if c.votesForNothing() || (c.votes() && c.needsNoRelease()) {
 		c.emit(released{seq: ev.seq})
 		return
 	}
 	r := &c.giveUp
 	r.seqs = append(r.seqs, ev.seq)
+	if c.durable {
+		c.sooner(passBy, c.now.Add(passElections*c.timing.Election))
+	}
 	if r.wanted {
 		return
 	}
@@ -66,6 +76,10 @@ func (c *core) abandonRelease(seq uint64) {
 		return
 	}
 	r.seqs = slices.Delete(r.seqs, at, at+1)
+	if c.durable {
+		c.emit(released{seq: seq})
+		return
+	}
 	c.emit(released{seq: seq, err: &HeldError{c.whyHeld()}})
 	if len(r.seqs) == 0 {
 		c.withdrawRelease()
@@ -77,7 +91,7 @@ func (c *core) endRelease(err error) {
 	for _, seq := range c.giveUp.seqs {
 		c.emit(released{seq: seq, err: err})
 	}
-	c.giveUp.seqs = nil
+	c.giveUp.seqs, c.at[passBy] = nil, time.Time{}
 }
 
 // pumpRelease ends the wait once there is nothing to give up, or it has been given up.
@@ -87,18 +101,41 @@ func (c *core) pumpRelease() {
 	case !r.wanted || len(r.seqs) == 0:
 	case c.phase == Departed:
 		c.endRelease(ErrStopped)
-	case r.done:
+	case r.done, c.needsNoRelease():
 		c.endRelease(nil)
 	}
 }
 
-// votesForNothing says whether nobody needs this member's release: it keeps its vote and its state on disk, has neither,
-// has no vote and gets none, or is a group of its own.
+// votesForNothing says whether nobody needs this member's release: it has no state, has no vote and gets none, or is a
+// group of its own.
 func (c *core) votesForNothing() bool {
-	if c.durable || c.node == nil || len(c.candidates) == 1 && len(c.members.names) == 1 {
+	if c.node == nil || c.isAlone() {
 		return true
 	}
 	return !slices.Contains(c.members.conf.GetVoters(), c.id) && !slices.Contains(c.candidates, c.self.Name) && !c.promotionPending()
+}
+
+// isAlone reports whether the group has no other member, and no other candidate.
+func (c *core) isAlone() bool { return len(c.candidates) <= 1 && len(c.members.names) == 1 }
+
+// votes reports whether this member counts for a majority, of either electorate during a change.
+func (c *core) votes() bool {
+	return slices.Contains(c.members.conf.GetVoters(), c.id) || slices.Contains(c.members.conf.GetVotersOutgoing(), c.id)
+}
+
+// needsNoRelease reports whether a member that wants to leave has nobody to wait for.
+func (c *core) needsNoRelease() bool {
+	couldVote := func(id uint64) bool { return id != c.id && !c.dropped(c.members.names[id]) && c.stillRuns(id) }
+	switch {
+	case !c.durable:
+		return c.open && c.isAlone()
+	case c.open:
+		return !slices.ContainsFunc(c.members.memberIDs(), couldVote)
+	case len(c.members.conf.GetVotersOutgoing()) > 0:
+		return !c.votes()
+	default:
+		return !c.votes() || !slices.ContainsFunc(c.members.learnerIDs(), couldVote)
+	}
 }
 
 // promotionPending says whether the log has a change that makes this member a voter, and that is not applied yet. A leader with another
@@ -113,7 +150,8 @@ func (c *core) promotionPending() bool {
 
 // tellLeader acknowledges without having been asked, so that the leader hears of a change of mind at once.
 func (c *core) tellLeader() {
-	if c.phase != Following || c.durable {
+	unstored := c.durable && (c.store.promised < c.term || c.stalls.own()) // as in heard
+	if c.phase != Following || unstored {
 		return
 	}
 	status := c.node.BasicStatus()

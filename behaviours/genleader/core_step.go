@@ -137,6 +137,9 @@ func (c *core) alarms() {
 	if c.due(callsAt) {
 		c.expireCalls()
 	}
+	if c.due(passBy) {
+		c.endRelease(nil)
+	}
 	c.due(pumpAt)
 	if c.due(diskAt) {
 		c.checkDisk()

@@ -59,7 +59,7 @@ func New(system *actor.ActorSystem, cfg Config) (*Group, error) {
 	g.member.Store(&cfg.Self)
 	g.view.Store(&View{})
 	g.timing.Store(&cfg.Timing)
-	g.nominated.Store(&nominated{cfg.Candidates, cfg.MaxVoters})
+	g.nominated.Store(&nominated{candidates: cfg.Candidates, maxVoters: cfg.MaxVoters})
 	g.arrivals.letRun = runtime.Gosched
 	if err := g.load(); err != nil {
 		return nil, err

@@ -1,7 +1,6 @@
 package genleader
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -87,8 +86,9 @@ func (g *Group) FreshAsOf() time.Time {
 // over, this member is a learner, and a majority of the voters that remain has everything. It then stays so until Leave, or
 // until KeepVote.
 //
-// It returns nil at once for a member whose state is in Storage, which keeps its vote while it is away; for one that never
-// votes or has not joined the group yet; and for one that is the only member and the only candidate of its group.
+// It returns nil at once for a member that never votes or has not joined the group yet, and for one that is the only member and the
+// only candidate of its group. A member whose state is in Storage is never held: it passes its vote to a learner if one takes it within
+// six election times, and otherwise keeps it while it is away.
 //
 // Members that call it at the same time are released one after the other, and the last voter is not released. Until ctx
 // ends it waits for the others to catch up. Then it returns a *HeldError that says who is missing, and the member keeps its
@@ -151,15 +151,7 @@ func (g *Group) Withhold(term uint64, members []Member) {
 // over to a candidate. A lower maxVoters takes no vote away from a candidate.
 // A group that has not begun begins with the candidates of its Config.
 func (g *Group) SetCandidates(names []string, maxVoters int) error {
-	if err := checkCandidates(names); err != nil {
-		return err
-	}
-	if maxVoters < 0 {
-		return fmt.Errorf("genleader: MaxVoters: %d: must be at least 1, or zero for the default", maxVoters)
-	}
-	g.nominated.Store(&nominated{slices.Clone(names), cmp.Or(maxVoters, defaultMaxVoters)})
-	g.tell(nominated{}) // it looks at the latest, as it does when it starts
-	return nil
+	return g.Nominate(Nomination{Candidates: names, MaxVoters: maxVoters})
 }
 
 // SetTiming replaces Config.Timing while the group runs. Tell all members: the leader's value goes through the log, and

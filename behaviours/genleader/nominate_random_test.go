@@ -13,7 +13,7 @@ import (
 func (w *world) nominate(name string, list []string) {
 	w.lists[name] = list
 	if h := w.hosts[name]; !h.gone && h.ended == nil {
-		h.take(nominated{list, cmp.Or(w.rules.maxVoters, defaultMaxVoters)})
+		h.take(nominated{candidates: list, maxVoters: cmp.Or(w.rules.maxVoters, defaultMaxVoters)})
 	}
 }
 
