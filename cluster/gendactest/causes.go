@@ -27,6 +27,8 @@ const (
 	vouched                         // the operator has cleaned up after that
 	redefined                       // a version has changed what the group runs
 	replaced                        // a version has added, removed or reordered the group's units or candidates
+	resized                         // a process of an open type has been started
+	zoned                           // with down: the member is lost with its zone, which the cluster has to bear
 
 	troubled = impaired | down
 )
@@ -114,6 +116,7 @@ func (h *causes) ofVersion(was, next *spec.Spec) (added []*cause) {
 			added = append(added, h.add(c, forever))
 		}
 	}
+	next = next.With(fleetOf(was))
 	for name := range was.Members {
 		_, stays := next.Members[name]
 		note(cause{kind: sentAway, member: name}, !stays)

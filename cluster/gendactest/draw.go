@@ -20,12 +20,16 @@ var newMembers = []string{"new1", "new2"}
 
 // drawOperations makes the script of a seed with Operations. Most of its lines are about one unit.
 func drawOperations(seed uint64, c *settings, what *spec.Spec) script {
+	what = staffed(what)
 	d, s := chance(seed, 4), script{seed: seed}
 	for _, name := range newMembers[:max(0, 3-len(what.Members))] { // a smaller cluster bears no loss
 		s.faults = append(s.faults, fault{at: time.Duration(len(s.faults)) * time.Second, what: "add", on: []string{name}})
 	}
 	words := s.vocabulary(what)
 	words[aNewMember] = newMembers
+	if len(what.OpenTypes()) > 0 {
+		words[aJoiner] = joiners
+	}
 	unit := pick(&d, what.Units().All)
 	places := []string{"active:" + unit.Name.String(), "active:" + unit.Name.String(), theLeader, unit.Tiers[0][0]}
 	focus := map[noun][]string{aUnit: {unit.Name.String()}, anApp: unit.Run, aPlace: places[:1], anyMember: places}
@@ -34,6 +38,12 @@ func drawOperations(seed uint64, c *settings, what *spec.Spec) script {
 	})
 	possible = append(possible, slices.Repeat(favourites, 2)...)
 	palette := []string{"kill"}
+	if len(words[aJoiner]) > 0 {
+		palette = append(palette, "join", pick(&d, []string{"depart", "vanish"}))
+	}
+	if len(words[aZone]) > 0 && d.roll(3) == 0 {
+		palette = append(palette, "lose-zone")
+	}
 	for range paletteSize {
 		palette = append(palette, pick(&d, possible))
 	}

@@ -64,6 +64,10 @@ func (r *run) inflict(f fault) (end func(), err error) {
 		return nil, nil
 	case upgrade, downgrade:
 		return r.changeRelease(f)
+	case "join":
+		return nil, r.join(f.on[0])
+	case "lose-zone":
+		return r.loseZone(f.on[0])
 	case "fail-stop":
 		return nil, r.failStop(f)
 	case "break-fence":
@@ -76,6 +80,8 @@ func (r *run) inflict(f fault) (end func(), err error) {
 		return nil, fmt.Errorf("nobody is %s", f.on[0])
 	case m.dead.Load():
 		return nil, fmt.Errorf("%s is down", m.Name())
+	case f.what == "depart" || f.what == "vanish":
+		return nil, r.dismiss(m, f.what == "depart")
 	case slices.Contains(restarts, f.what):
 		return r.takeDown(f, m)
 	default:

@@ -30,7 +30,8 @@ var turns sync.Mutex
 // something is wrong: see the documentation of the package. It then prints what was wrong, what had happened, and the shortest script that it
 // has found to show it again. It logs how many faults of each kind were struck.
 //
-// S needs no addresses. An application with a command needs code in apps too, which takes its place. Runs of one process take turns, each on
+// S needs no addresses. An open type gets five processes in three zones; for others, pass s.With(them).
+// An application with a command needs code in apps too, which takes its place. Runs of one process take turns, each on
 // one processor, so t.Parallel is of no use. Run must not be called in a bubble of testing/synctest.
 func Run(t *testing.T, s *spec.Spec, apps app.Registry, options ...Option) {
 	t.Helper()
@@ -84,6 +85,7 @@ func (c *settings) scripts(s *spec.Spec, apps app.Registry) (scripts []script, e
 	if err := c.environment(); err != nil {
 		return nil, err
 	}
+	s = staffed(s)
 	var units []string
 	for _, u := range s.Units().All {
 		units = append(units, u.Name.String())

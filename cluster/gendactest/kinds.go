@@ -21,6 +21,9 @@ const (
 	aVIP // an application with an address
 	aMode
 	aNewMember // any name
+	aJoiner    // a name for a process of an open type
+	anAdmitted // a member of an open type
+	aZone
 )
 
 // A kind describes the lines of a script that have one verb.
@@ -60,6 +63,11 @@ var kinds = map[string]kind{
 	"crash":       {on: []noun{aPlace}, often: 2},
 	"fail-stop":   {on: oneUnit, lasts: true},
 	"break-fence": {lasts: true},
+
+	"join":      {on: []noun{aJoiner}},
+	"depart":    {on: []noun{anAdmitted}},
+	"vanish":    {on: []noun{anAdmitted}},
+	"lose-zone": {on: []noun{aZone}, lasts: true},
 
 	"wipe":        {on: oneMember, lasts: true},
 	"old-file":    {on: oneMember, lasts: true},
@@ -120,8 +128,13 @@ func (s script) fits(what *spec.Spec) error {
 
 // vocabulary returns the words that may stand for each noun.
 func (s script) vocabulary(what *spec.Spec) map[noun][]string {
-	words := map[noun][]string{aMember: what.Candidates(), anApp: slices.Sorted(maps.Keys(what.Applications)), aMode: slices.Sorted(maps.Keys(what.Modes))}
+	what = staffed(what)
+	words := map[noun][]string{aMember: slices.Sorted(maps.Keys(what.Members)), anApp: slices.Sorted(maps.Keys(what.Applications)), aMode: slices.Sorted(maps.Keys(what.Modes))}
+	words[aZone], words[anAdmitted] = slices.Sorted(maps.Keys(zonesOf(what, words[aMember]))), slices.Sorted(maps.Keys(fleetOf(what)))
 	for _, f := range s.faults {
+		if f.what == "join" && len(what.OpenTypes()) > 0 && !slices.Contains(words[aMember], f.on[0]) {
+			words[aMember], words[anAdmitted], words[aJoiner] = append(words[aMember], f.on[0]), append(words[anAdmitted], f.on[0]), append(words[aJoiner], f.on[0])
+		}
 		if f.what == "add" && !slices.Contains(words[aMember], f.on[0]) {
 			words[aMember] = append(words[aMember], f.on[0])
 		}

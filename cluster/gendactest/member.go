@@ -78,7 +78,7 @@ func (r *run) start(name string, file *spec.Spec) error {
 	m.port = process.Connect(m.system, m)
 	number := uint64(len(r.everybody))
 	cfg := assembly.Config{
-		Name: name, Own: own, Addressed: true, Discovery: "simulated", System: m.system, Placement: r.placement, Fence: m.fence,
+		Name: name, Open: r.applicant(name), Own: own, Addressed: true, Discovery: "simulated", System: m.system, Placement: r.placement, Fence: m.fence,
 		MaxDictionary: gdict.DefaultMaxTotal, Now: time.Now, Logger: r.log(name), Hooks: m.hooks(),
 		NewIncarnation: func(now time.Time) uint64 { return incarnation(now, number) },
 	}
@@ -96,6 +96,9 @@ func (r *run) start(name string, file *spec.Spec) error {
 	r.everybody = append(r.everybody, m)
 	r.net.put(m)
 	m.core.Discovered(member.View{}) // the specification has the addresses
+	if len(r.fleet) > 0 {
+		r.announce(m)
+	}
 	m.core.Watch()
 	go m.awaitExit()
 	return nil
@@ -208,7 +211,7 @@ func (m *Member) awaitExit() {
 	<-m.core.Done()
 	switch err := m.core.Err(); {
 	case !m.die(exited) || err == nil:
-	case errors.Is(err, assembly.ErrRemoved) || errors.Is(err, assembly.ErrRelisted) || m.condemned.Load():
+	case errors.Is(err, assembly.ErrRemoved) || errors.Is(err, assembly.ErrRelisted) || errors.Is(err, assembly.ErrNotAdmitted) || m.condemned.Load():
 		m.run.judge.note("%s exits: %v", m.Name(), err)
 	default:
 		m.run.judge.find("member", "%s has failed: %v", m.Name(), err)

@@ -61,6 +61,25 @@ modes: {night: [shards]}
 groups:
   - {name: shards, copies: 2, run: [db], standby: 1}
   - {name: web, run: [web], needs: [shards]}
+`, `
+cluster: elastic
+timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
+electorate: {max_voters: 3}
+member_types: {worker: {open: true, max: 7, forget_after: 7s}}
+applications: {db: {}, web: {}}
+groups:
+  - {name: db, copies: 2, run: [db], standby: 1, spread: zone}
+  - {name: web, each_member: [web]}
+`, `
+cluster: zones
+timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
+electorate: {max_voters: 3}
+members: {a1: {labels: {zone: a}}, a2: {labels: {zone: a}}, b1: {labels: {zone: b}}, c1: {labels: {zone: c}}}
+member_types: {worker: {open: true, max: 1, forget_after: 7s}}
+applications: {db: {}, web: {}}
+groups:
+  - {name: db, members: [c1, a2, b1], pair: {active: [db]}}
+  - {name: web, on: [worker, b1], run: [web]}
 `,
 }
 
@@ -95,7 +114,7 @@ func TestOperations(t *testing.T) {
 			Operations(), Within(12 * time.Second), Every(1500 * time.Millisecond),
 			Before(l.begin), Load(2*time.Second, l.store), Invariant("dictionaries", l.holds),
 		})
-		c.inMemory, c.total = seed%7 == 0, total
+		c.inMemory, c.total = seed/uint64(len(sites))%7 == 1, total
 		script := drawOperations(seed, c, s)
 		if *brief {
 			out := play(t, c, s, services(), script)

@@ -168,7 +168,7 @@ func (r *run) apply(via *Member, what string, names []string) error {
 		return err
 	}
 	r.mutated.Store(true)
-	r.judge.admit(next)
+	r.judge.admit(next.With(fleetOf(was.Spec)))
 	caused := r.causes.ofVersion(was.Spec, next)
 	applied, err := control.Apply(ctx, next, admin.ApplyOptions{By: operatorName, Why: what, Expect: was.Number, StopRemoved: true})
 	switch {

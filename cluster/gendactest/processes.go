@@ -49,6 +49,9 @@ func (r *run) follow() {
 	for _, m := range r.members {
 		if s := m.core.Specification(); s.Number > r.version {
 			r.version, r.spec, r.units = s.Number, s.Spec, s.Units
+			if len(r.fleet) > 0 {
+				r.staff(s.Spec)
+			}
 		}
 	}
 	for name := range r.spec.Members {

@@ -54,6 +54,8 @@ type site struct {
 	spec    *spec.Spec
 	units   *spec.Units
 
+	fleet       map[string]spec.Member // see fleet.go
+	arbiter     arbiter
 	names       []string // of all members that the run may have
 	machines    map[string]*machine
 	drives      map[string]*drive
@@ -122,7 +124,7 @@ func newRun(c *settings, s *spec.Spec, apps app.Registry, script script) *run {
 	r := &run{
 		settings: c, seed: script.seed, script: script, first: s, apps: apps, began: time.Now(), bubble: bubble(), over: make(chan struct{}),
 		site: site{
-			spec: s, units: s.Units(), names: script.vocabulary(s)[aMember], machines: map[string]*machine{}, drives: map[string]*drive{},
+			spec: s, units: s.Units(), fleet: fleetOf(s), names: script.vocabulary(s)[aMember], machines: map[string]*machine{}, drives: map[string]*drive{},
 			clocks: map[string]float64{}, packedFiles: map[*spec.Spec]*store.Specification{}, members: map[string]*Member{},
 		},
 	}

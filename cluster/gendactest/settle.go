@@ -82,7 +82,7 @@ func (r *run) missing() string {
 			return "there is the alarm " + alarm.String()
 		}
 	}
-	return cmp.Or(r.unfinished(leader), r.unspecified(present))
+	return cmp.Or(r.unfinished(leader), r.unstaffed(leader), r.unspecified(present))
 }
 
 // mayLack says whether an alarm may only mean that a mutated specification asks for more than its members can give.

@@ -26,6 +26,7 @@ func (r *run) watched(m *Member) app.Registry {
 
 // simulated returns a specification with the addresses of the simulated network. The command of each process is the name of its stand-in.
 func simulated(s *spec.Spec) *spec.Spec {
+	s = staffed(s)
 	next := *s
 	next.Members, next.Applications = maps.Clone(s.Members), maps.Clone(s.Applications)
 	for name, m := range next.Members {

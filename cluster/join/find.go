@@ -28,6 +28,7 @@ type Asker interface {
 // Config says who looks for a specification, and where.
 type Config struct {
 	Cluster, Name string        // of this member
+	Type          string        // the open type of this process; empty for a named member
 	Within        time.Duration // how long to ask if nothing was kept
 	Asker         Asker
 	Addrs         []string                                       // of members, host:port
@@ -36,12 +37,20 @@ type Config struct {
 	Logger        *slog.Logger
 }
 
+// seeks is what a specification has to have for this process: its name, or its open type.
+func (c Config) seeks() string {
+	if c.Type != "" {
+		return typeMark + c.Type
+	}
+	return c.Name
+}
+
 // Find returns the specification to start with: see the package. It asks all addresses at once: those of Config, those of List, and
 // those of the members in the file. If something was kept it asks once, which takes at most 10 s; else again and again.
 //
 // Errors: ErrNotMember, ErrRefused, ErrNoSpecification, a *disk.CorruptError for the file, or why ctx has ended.
 func Find(ctx context.Context, cfg Config) (*store.Specification, error) {
-	own, err := kept(cfg.File, cfg.Cluster, cfg.Name)
+	own, err := kept(cfg.File, cfg.Cluster, cfg.seeks())
 	if err != nil {
 		return nil, err
 	}
@@ -54,6 +63,8 @@ func Find(ctx context.Context, cfg Config) (*store.Specification, error) {
 	for pause := shortPause; ; pause = min(2*pause, longPause) {
 		found, err := s.round(bounded)
 		switch {
+		case errors.Is(err, ErrNotMember) && cfg.Type != "":
+			return nil, fmt.Errorf("%w: cluster %s has no open type %q under member_types", ErrNotMember, cfg.Cluster, cfg.Type)
 		case err != nil:
 			return nil, fmt.Errorf("%w (cluster %s, member %s)", err, cfg.Cluster, cfg.Name)
 		case found != nil:
@@ -144,10 +155,14 @@ func (s *search) addrs(ctx context.Context) []string {
 func (s *search) ask(ctx context.Context, addr string) word {
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
-	from, answer, err := s.Asker.Ask(ctx, addr, Question, nil)
+	kind, about := Question, []byte(nil)
+	if s.Type != "" {
+		kind, about = OpenQuestion, []byte(s.Type)
+	}
+	from, answer, err := s.Asker.Ask(ctx, addr, kind, about)
 	var o *offer
 	if err == nil {
-		o, err = readReply(answer, from, s.Cluster, s.Name)
+		o, err = readReply(answer, from, s.Cluster, s.seeks())
 	}
 	lasts := errors.Is(err, remoting.ErrOtherCluster) || errors.Is(err, remoting.ErrForbidden) || errors.Is(err, ErrRefused)
 	return word{addr, o, err, lasts}

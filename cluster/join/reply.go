@@ -3,6 +3,7 @@ package join
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
@@ -10,6 +11,9 @@ import (
 
 // Question is the kind of the question that a Reply answers.
 const Question = "specification"
+
+// OpenQuestion is the kind of the question that an OpenReply answers. It is about the name of an open type.
+const OpenQuestion = "open-specification"
 
 // reply is JSON on the wire: a later version may add fields, and an older reader ignores them.
 type reply struct {
@@ -21,8 +25,18 @@ type reply struct {
 // Reply is what a member answers to the process that asks under the name from: the specification s by which it runs, or, if s has no
 // member of that name, only which version that is. confirmed says that a majority knows of no later one.
 func Reply(s *store.Specification, from string, confirmed bool) []byte {
+	_, listed := s.Spec.Members[from]
+	return replyOf(s, listed, confirmed)
+}
+
+// OpenReply is Reply for a process of an open type.
+func OpenReply(s *store.Specification, openType string, confirmed bool) []byte {
+	return replyOf(s, s.Spec.MemberTypes[openType].Open, confirmed)
+}
+
+func replyOf(s *store.Specification, welcome, confirmed bool) []byte {
 	r := reply{Confirmed: confirmed, Version: s.Version}
-	if _, listed := s.Spec.Members[from]; listed {
+	if welcome {
 		r.Specification = s.Encode()
 	}
 	text, err := json.Marshal(r)
@@ -52,10 +66,14 @@ func readReply(data []byte, from, cluster, name string) (*offer, error) {
 	return o.of(s, name), nil
 }
 
+// typeMark goes before an open type where the name of a member is looked for. No name has a colon.
+const typeMark = "type:"
+
 // of fills in the specification, if it has this member.
 func (o *offer) of(s *store.Specification, name string) *offer {
 	o.version = s.Version
-	if _, listed := s.Spec.Members[name]; listed {
+	_, listed := s.Spec.Members[name]
+	if openType, asks := strings.CutPrefix(name, typeMark); listed || (asks && s.Spec.MemberTypes[openType].Open) {
 		o.spec = s
 	}
 	return o

@@ -1,6 +1,7 @@
 // Package keyring keeps what certificate files said when they were last good, and knows for whom a certificate speaks.
 //
-// A certificate is either a member's or a user's. A member's has the member's name, see Members. A user's has what the user may do with the
+// A certificate is either a member's or a user's. A member's has the member's name, see Members, or its open type, see Types.
+// A user's has what the user may do with the
 // admin API, see Access. One that has both is a user's, so that no user can speak for a member.
 package keyring
 

@@ -8,6 +8,7 @@ import (
 
 const (
 	memberScheme = "gendac"        // of a URI with the name of a member that is not ASCII
+	typeScheme   = "gendac-type"   // of a URI with an open member type
 	accessScheme = "gendac-access" // of a URI with what a user may do
 )
 
@@ -24,12 +25,27 @@ func Verify(authorities *x509.CertPool, chain []*x509.Certificate, use x509.ExtK
 	return ways[0], nil
 }
 
-// Members are those for which a certificate speaks: exactly as written, without wildcards. A user's certificate speaks for none.
+// Members are those for which a certificate speaks: exactly as written, without wildcards. A user's certificate speaks for none, and
+// neither does that of an open type.
 func Members(c *x509.Certificate) []string {
-	if Access(c) != nil {
+	if Access(c) != nil || opaque(c, typeScheme) != nil {
 		return []string{}
 	}
 	return slices.Concat([]string{}, c.DNSNames, opaque(c, memberScheme))
+}
+
+// Types are the open types for whose admitted members a certificate speaks, as "URI:gendac-type:worker" among its subject alternative names.
+// A user's certificate speaks for none.
+func Types(c *x509.Certificate) []string {
+	if Access(c) != nil {
+		return nil
+	}
+	return opaque(c, typeScheme)
+}
+
+// TypeURI is the subject alternative name by which a certificate speaks for an open type.
+func TypeURI(openType string) *url.URL {
+	return &url.URL{Scheme: typeScheme, Opaque: url.PathEscape(openType)}
 }
 
 // Access is what a certificate says that its user may do, as "URI:gendac-access:viewer" among its subject alternative names. It is nil for a

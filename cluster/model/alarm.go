@@ -37,6 +37,7 @@ const (
 // The names of the alarms that each member raises by itself.
 const (
 	AlarmSecondCluster    = "second-cluster"
+	AlarmNamesake         = "namesake"
 	AlarmDiskStalled      = "disk-stalled"
 	AlarmRecordUnreadable = "record-unreadable"
 	AlarmMemberOutdated   = "member-outdated"
@@ -98,6 +99,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmHeld, Severity: Notice, Remedy: "wait; for the reason: gendac wishes"},
 
 	{Name: AlarmSecondCluster, Severity: Critical},
+	{Name: AlarmNamesake, Severity: Warning, Remedy: "stop that process; if it is the right one, stop the other, or correct the address in the specification"},
 	{Name: AlarmDiskStalled, Severity: Critical},
 	{Name: AlarmRecordUnreadable, Severity: Critical},
 	{Name: AlarmMemberOutdated, Severity: Critical},

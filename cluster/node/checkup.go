@@ -62,7 +62,7 @@ func (b backend) Examine(ctx context.Context, only []string) []admin.Checkup {
 	n := b.Node
 	ctx, cancel := context.WithTimeout(ctx, checkupWithin)
 	defer cancel()
-	asker, broken := remoting.NewAsker(remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, TLS: n.cfg.TLS})
+	asker, broken := n.asker()
 	members := slices.DeleteFunc(n.core.Members(), func(m admin.Member) bool { return len(only) > 0 && !slices.Contains(only, m.Name) })
 	all := make([]admin.Checkup, len(members))
 	var asked sync.WaitGroup

@@ -23,9 +23,9 @@ import (
 
 // A Config describes this member. Name is needed, and either Spec or Cluster: see WithSpec.
 type Config struct {
-	Name      string                    // a member of the spec
+	Name      string                    // a member of the spec; with Type any name, default: DefaultName
 	Cluster   string                    // the cluster's name; if Spec is given, that has to have the same one
-	Join      []string                  // host:port of members, which are asked for the specification if Spec is nil
+	Join      []string                  // host:port of members, which are asked for the specification if Spec is nil, and with Type for admission
 	JoinFor   time.Duration             // how long they are asked if this member has kept none; default 1 min
 	Bind      string                    // host:port to listen on for the other members; default: the spec's address of this member
 	Advertise string                    // host:port under which they reach it; default: Bind
@@ -33,6 +33,14 @@ type Config struct {
 	Spec      *spec.Spec                // it is validated. Once the cluster has one, that one counts, and of this the addresses
 	Apps      app.Registry              // the code of the spec's applications, or of some of them; a witness needs none
 	Placement map[string]placement.Func // the functions that groups of the spec name under placement; who leads without one places by the default
+	// Type is an open type of the spec. The leader admits this process under its Name, with these Labels and this Capacity; if it refuses,
+	// the member ends with ErrNotAdmitted. Bind defaults to port 7100 of this machine. See docs/open-membership.md.
+	Type     string
+	Labels   map[string]string
+	Capacity map[string]int
+	// Found has this process found a cluster without named members, unless it has state or finds the cluster. Set it for one process, once.
+	// It is not needed with a Discovery that is a member.Arbiter, such as Consul.
+	Found bool
 	// Process makes the code of an application that has a command or a VIP. Nil: Apps has the code of these too, and a later version of the
 	// specification changes no commands.
 	Process func(definition spec.Application) func() app.App
@@ -99,16 +107,24 @@ func (c *Config) complete() error {
 	if err := c.Spec.Validate(); err != nil {
 		return err
 	}
+	c.Spec = c.Spec.Declared()
 	if c.Cluster != "" && c.Cluster != c.Spec.Cluster {
 		return &Error{"Cluster", c.Cluster, fmt.Sprintf("the specification is of cluster %q", c.Spec.Cluster)}
 	}
 	c.Cluster = c.Spec.Cluster
 	c.inheritAdmin()
 	self, known := c.Spec.Members[c.Name]
-	if !known {
+	switch {
+	case c.Type != "":
+		if err := c.completeOpen(); err != nil {
+			return err
+		}
+	case !known && len(c.Spec.OpenTypes()) > 0:
+		return &Error{"Name", c.Name, fmt.Sprintf("is not a member of the spec; add it under members, or give Type one of %q", c.Spec.OpenTypes())}
+	case !known:
 		return &Error{"Name", c.Name, "is not a member of the spec; add it under members"}
 	}
-	if !self.Witness { // which runs nothing
+	if !self.Witness && !c.Spec.FrontEnd(c.Type) { // these run nothing
 		if err := c.Spec.Registered(func(name string) bool { return c.Apps[name] != nil }); err != nil && !c.hasSome() {
 			return err
 		}
@@ -129,7 +145,7 @@ func (c *Config) complete() error {
 		c.Advertise = c.Bind // as it is written, because the others' lists of members have it so too
 	}
 	if c.Discovery == nil {
-		discovery, err := c.fromSpec()
+		discovery, err := c.fromSpec("")
 		if err != nil {
 			return err
 		}
@@ -155,9 +171,12 @@ func dialable(host, port string) bool {
 	return host != "" && (ip == nil || !ip.IsUnspecified()) && port != "" && port != "0"
 }
 
-// fromSpec is the embedded default: everybody's address is written in the spec.
-func (c *Config) fromSpec() (member.Discovery, error) {
+// fromSpec is the embedded default: everybody's address is written in the spec. A process of an open type adds its own, once it has one.
+func (c *Config) fromSpec(own string) (member.Discovery, error) {
 	addrs := map[string]string{}
+	if c.Type != "" {
+		addrs[c.Name] = own
+	}
 	for name, m := range c.Spec.Members {
 		if m.Addr == "" {
 			return nil, &Error{"Spec.members." + name + ".addr", "", "static discovery needs every member's address"}

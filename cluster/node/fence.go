@@ -49,8 +49,8 @@ func (n *Node) fence(ctx context.Context, f planner.Fence, command []string) err
 
 // addressOf is where a member was found last; empty if that is not known.
 func (n *Node) addressOf(member model.Member) string {
-	if found, there := n.core.Found().Find(member.Name); there {
-		return found.Addr
+	if addr := n.core.AddressOf(member.Name); addr != "" {
+		return addr
 	}
 	return n.cfg.Spec.Members[member.Name].Addr
 }

@@ -37,21 +37,20 @@ func (n *Node) askOther(ctx context.Context, member, kind string, about []byte) 
 	if len(about) > remoting.MaxAbout {
 		return nil, fmt.Errorf("%w: a question for another member has at most %d bytes", admin.ErrTooBig, remoting.MaxAbout)
 	}
-	if view := n.core.Found(); view != nil {
-		if found, there := view.Find(member); there && found.Addr != "" {
-			asker, err := remoting.NewAsker(remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, TLS: n.cfg.TLS})
-			if err != nil {
-				return nil, err
-			}
-			from, answer, err := asker.Ask(ctx, found.Addr, kind, about)
-			switch {
-			case err != nil:
-				return nil, fmt.Errorf("%w: %s: %w", admin.ErrSilent, member, err)
-			case from != member:
-				return nil, fmt.Errorf("%w: %s answers at the address of %s", admin.ErrSilent, from, member)
-			}
-			return answer, nil
-		}
+	addr := n.core.AddressOf(member)
+	if addr == "" {
+		return nil, fmt.Errorf("%w: discovery knows no address of %q", admin.ErrUnknownMember, member)
 	}
-	return nil, fmt.Errorf("%w: discovery knows no address of %q", admin.ErrUnknownMember, member)
+	asker, err := n.asker()
+	if err != nil {
+		return nil, err
+	}
+	from, answer, err := asker.Ask(ctx, addr, kind, about)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("%w: %s: %w", admin.ErrSilent, member, err)
+	case from != member:
+		return nil, fmt.Errorf("%w: %s answers at the address of %s", admin.ErrSilent, from, member)
+	}
+	return answer, nil
 }

@@ -30,6 +30,9 @@ const (
 // Errors: *Error for c; join.ErrNotMember, join.ErrRefused for another cluster, join.ErrNoSpecification if nobody has answered,
 // *disk.CorruptError for the file; or why ctx has ended.
 func (c Config) WithSpec(ctx context.Context) (Config, error) {
+	if err := c.checkOpen(); err != nil {
+		return c, err
+	}
 	switch {
 	case c.Spec != nil:
 		return c, nil
@@ -46,12 +49,16 @@ func (c Config) WithSpec(ctx context.Context) (Config, error) {
 	if err := c.keepState(); err != nil {
 		return c, err
 	}
-	asker, err := remoting.NewAsker(remoting.Config{Name: c.Name, Cluster: c.Cluster, TLS: c.TLS})
+	self := remoting.Config{Name: c.Name, Cluster: c.Cluster, TLS: c.TLS}
+	if c.Type == "" {
+		self.OpenType = func(string) string { return "" } // a named member takes its specification from a named one
+	}
+	asker, err := remoting.NewAsker(self)
 	if err != nil {
 		return c, err
 	}
 	look := join.Config{
-		Cluster: c.Cluster, Name: c.Name, Within: cmp.Or(c.JoinFor, joinFor), Asker: asker, Addrs: c.Join, Logger: c.Logger,
+		Cluster: c.Cluster, Name: c.Name, Type: c.Type, Within: cmp.Or(c.JoinFor, joinFor), Asker: asker, Addrs: c.Join, Logger: c.Logger,
 	}
 	if c.Logger == nil {
 		look.Logger = slog.New(slog.DiscardHandler)

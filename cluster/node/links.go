@@ -36,6 +36,7 @@ func (l links) SetPeers(addrs map[string]string) {
 func (n *Node) listen() {
 	n.remoting.Handle(groupKind, func(from model.Member, body []byte) { n.core.Hub().Deliver(genleader.Member(from), body) })
 	n.remoting.Answer(join.Question, n.tellSpecification)
+	n.answerApplicants()
 	n.remoting.Answer(checkupKind, n.tellCheckup)
 	n.remoting.Answer(forwardKind, n.ofMembers(n.tellForwarded()))
 	n.remoting.Answer(failKind, n.ofMembers(n.obeyFail))
@@ -49,6 +50,8 @@ func (n *Node) listen() {
 			if ev.Ended {
 				n.core.Hub().ProvenEnd(genleader.Member(ev.Peer))
 			}
+		case remoting.Namesake:
+			n.namesakes.note(ev, n.cfg.now())
 		case remoting.Replaced:
 			n.core.Fail(fmt.Errorf("%w: %s has met it", genleader.ErrSuperseded, ev.Peer.Name))
 		}

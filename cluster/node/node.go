@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -49,6 +50,7 @@ type Node struct {
 	audit     *audit
 	balancers balancers
 	added     addedAlarms
+	namesakes namesakes
 }
 
 // Start runs this member until Stop, or until it fails. It returns once the member can be reached by the others, not once
@@ -79,7 +81,7 @@ func Start(cfg Config) (*Node, error) {
 	}
 	n.audit = newAudit(n)
 	n.core = assembly.New(assembly.Config{
-		Name: cfg.Name, Own: own, Joined: cfg.joined, Addressed: cfg.addressed, Discovery: cfg.Discovery.String(), System: n.system,
+		Name: cfg.Name, Open: cfg.applicant(), Own: own, Joined: cfg.joined, Addressed: cfg.addressed, Discovery: cfg.Discovery.String(), System: n.system,
 		Apps: cfg.Apps, Process: cfg.Process, Placement: cfg.Placement, Fence: n.fence,
 		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memoryLimit()),
 		Now:           cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
@@ -107,8 +109,10 @@ func (n *Node) hooks() assembly.Hooks {
 		Agent: func(c *agent.Config) {
 			c.BeforeQuiesced, c.Restarted = n.balancers.awaitWithdrawn, n.telemetry.Hooks.Restarted
 		},
-		Leader:  func(c *leader.Config) { c.Observe = n.telemetry.Hooks.Turned },
-		Alarms:  func() []admin.Alarm { return n.added.after(append(n.certificateAlarms(), n.balancers.alarms()...)) },
+		Leader: func(c *leader.Config) { c.Observe = n.telemetry.Hooks.Turned },
+		Alarms: func() []admin.Alarm {
+			return n.added.after(slices.Concat(n.certificateAlarms(), n.balancers.alarms(), n.namesakes.alarms(n.cfg.now())))
+		},
 		Leaving: n.audit.leave, Closing: n.closeServices, Closed: n.closeLinks,
 	}
 }
@@ -131,7 +135,7 @@ func (n *Node) assemble() error {
 	n.remoting, err = remoting.Start(n.system, remoting.Config{
 		Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, Incarnation: n.core.Incarnation(),
 		Bind: n.cfg.Bind, Advertise: n.cfg.Advertise, TLS: n.cfg.TLS, Logger: n.cfg.Logger,
-		Known: n.core.Known, Seal: seal, Beside: n.cfg.System != nil,
+		Known: n.core.Known, Type: n.cfg.Type, OpenType: n.core.OpenType, Seal: seal, Beside: n.cfg.System != nil,
 	})
 	if err != nil {
 		return err
@@ -165,7 +169,14 @@ func (n *Node) assemble() error {
 func (n *Node) join() error {
 	ctx, cancel := context.WithTimeout(context.Background(), joinTimeout)
 	defer cancel()
-	session, err := n.cfg.Discovery.Join(ctx, member.Member{
+	discovery := n.cfg.Discovery
+	if n.cfg.addressed {
+		var err error
+		if discovery, err = n.cfg.fromSpec(n.remoting.Addr()); err != nil {
+			return err
+		}
+	}
+	session, err := discovery.Join(ctx, member.Member{
 		Name: n.cfg.Name, Addr: n.remoting.Addr(), Incarnation: n.core.Incarnation(),
 	})
 	if err != nil {

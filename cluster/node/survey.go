@@ -21,7 +21,7 @@ var _ assembly.Surveyor = surveying{}
 
 func (n *Node) surveying(l links) surveying {
 	n.remoting.Answer(surveyKind, n.core.Surveyed)
-	return surveying{l, remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Cluster, TLS: n.cfg.TLS}}
+	return surveying{l, remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Cluster, TLS: n.cfg.TLS, OpenType: n.core.OpenType}}
 }
 
 // Survey implements assembly.Surveyor.

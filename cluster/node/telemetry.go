@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/assembly"
-	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/telemetry"
 )
 
@@ -19,7 +18,7 @@ func (n *Node) startTelemetry() error {
 
 func (n *Node) clockOf(ctx context.Context, name string) (ahead, within time.Duration, ok bool) {
 	found, known := n.core.Found().Find(name)
-	asker, err := remoting.NewAsker(remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, TLS: n.cfg.TLS})
+	asker, err := n.asker()
 	if !known || err != nil {
 		return 0, 0, false
 	}

@@ -213,7 +213,7 @@ func (g *shell) step(name string, ev event) {
 		g.perform(name, l, fx)
 	}
 	g.hear(name)
-	if l.Phase == Down && l.Known == "" && l.Incarnation == 0 {
+	if l.Phase == Down && l.Known == "" && (l.Incarnation == 0 || !g.r.cfg.Known(name)) { // names that come and go must not add up
 		delete(g.links, name)
 	}
 }
@@ -241,6 +241,9 @@ func (g *shell) perform(name string, l *line, fx effect) {
 	case SendReplaced:
 		r.stats.refused.Add(1)
 		g.post(endpoint{name, fx.Addr}, fx.Incarnation, kindReplaced, refusalBody{Challenge: fx.Challenge}.encode())
+	case RefuseNamesake:
+		g.refuse(name, fx.Incarnation, helloBody{Addr: fx.Addr, Challenge: fx.Challenge}, "the member "+clipName(name)+" runs at "+l.Addr)
+		g.call("links", func() { r.onLink(Namesake{name, fx.Addr}) })
 	case TellReplaced:
 		g.call("links", func() { r.onLink(Replaced{model.Member{Name: name, Incarnation: fx.Incarnation}}) })
 	case Admit:

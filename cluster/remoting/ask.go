@@ -131,7 +131,9 @@ func (r *Remoting) admitQuestion(ctx context.Context, q *process.Envelope) (Answ
 		return nil, nil, status.Error(codes.InvalidArgument, "malformed")
 	}
 	if p, has := peer.FromContext(ctx); has {
-		if who, ours := p.AuthInfo.(identity); ours && who.names != nil && !slices.Contains(who.names, q.GetFrom()) {
+		who, ours := p.AuthInfo.(identity)
+		applies := r.forApplicants[q.GetKind()] && slices.ContainsFunc(who.names, isType)
+		if ours && who.names != nil && !applies && !speaksFor(who.names, q.GetFrom(), r.cfg.OpenType) {
 			r.stats.refused.Add(1)
 			return nil, nil, status.Errorf(codes.PermissionDenied, "it names %s, not %s", quoted(who.names), clipName(q.GetFrom()))
 		}
@@ -155,10 +157,10 @@ type Asker struct {
 	names *resolver
 }
 
-// NewAsker returns one that asks in the name of cfg.Name, a member of cfg.Cluster, with the certificate of cfg.TLS. It needs no more
-// of cfg. The error is a *ConfigError.
+// NewAsker returns one that asks in the name of cfg.Name, a member of cfg.Cluster, with the certificate of cfg.TLS. Of the rest it reads
+// only OpenType; without that it takes an answer with the certificate of an open type under any name. The error is a *ConfigError.
 func NewAsker(cfg Config) (*Asker, error) {
-	ring, err := openKeys(cfg.TLS, cfg.Name)
+	ring, err := openKeysAs(cfg.TLS, cfg.Name, func(string) bool { return true })
 	if err != nil {
 		return nil, err
 	}
@@ -183,7 +185,7 @@ func (a *Asker) Ask(ctx context.Context, addr, kind string, about []byte) (from 
 		}
 		return conn, err
 	}
-	conn, err := grpc.NewClient("passthrough:///"+addr, dialOptions(a.ring, "", dial)...)
+	conn, err := grpc.NewClient("passthrough:///"+addr, dialOptions(porterOf(a.ring, ""), dial)...)
 	if err != nil {
 		return "", nil, fmt.Errorf("%w: %s: %w", ErrNoAnswer, addr, err)
 	}
@@ -238,10 +240,11 @@ func (a *Asker) trusts(ctx context.Context, name string) error {
 	names := []string{}
 	if p, has := peer.FromContext(ctx); has {
 		if secured, is := p.AuthInfo.(credentials.TLSInfo); is {
-			names = keyring.Members(secured.State.PeerCertificates[0])
+			names = subjectsOf(secured.State.PeerCertificates[0])
 		}
 	}
-	if !slices.Contains(names, name) {
+	unchecked := a.cfg.OpenType == nil && slices.ContainsFunc(names, isType)
+	if !unchecked && !speaksFor(names, name, a.cfg.OpenType) {
 		return status.Errorf(codes.PermissionDenied, "it names %s, not %s", quoted(names), clipName(name))
 	}
 	return nil

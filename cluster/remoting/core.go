@@ -253,6 +253,9 @@ func (l linkState) hello(ev Hello) (linkState, []effect) {
 			return l, []effect{SendReplaced{ev.Addr, ev.Incarnation, ev.Challenge}}
 		}
 	}
+	if l.keepsName(ev) {
+		return l, []effect{RefuseNamesake{ev.Addr, ev.Incarnation, ev.Challenge}}
+	}
 	if l.Incarnation != 0 && (ev.Incarnation != l.Incarnation || ev.Session > l.Theirs) && !l.seenBy(ev) {
 		return l, []effect{l.probation(ev)}
 	}
@@ -293,6 +296,11 @@ func (l linkState) hello(ev Hello) (linkState, []effect) {
 }
 
 func (l *linkState) linked() bool { return l.Phase == Up || l.Phase == Checking }
+
+// keepsName reports whether a hello comes from a second process elsewhere, while the member is linked at the address that it is meant to have.
+func (l *linkState) keepsName(ev Hello) bool {
+	return l.linked() && l.Addr == l.Known && ev.Addr != l.Addr && ev.Incarnation != l.Incarnation
+}
 
 // seenBy says whether the sender of a hello has received one of ours where it says that it is.
 func (l *linkState) seenBy(ev Hello) bool {

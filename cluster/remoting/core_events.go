@@ -165,6 +165,11 @@ type (
 		Addr                   string
 		Incarnation, Challenge uint64
 	}
+	// RefuseNamesake turns away a process that has the name of a linked member, and calls the link handler.
+	RefuseNamesake struct {
+		Addr                   string
+		Incarnation, Challenge uint64
+	}
 	// TellReplaced calls the link handler: a peer of that incarnation has met another process under our name.
 	TellReplaced struct{ Incarnation uint64 }
 	// Admit lets Send through, to that address and incarnation.
@@ -185,18 +190,19 @@ type (
 	}
 )
 
-func (Dial) effect()         {}
-func (Arm) effect()          {}
-func (SendHello) effect()    {}
-func (SendPing) effect()     {}
-func (SendPong) effect()     {}
-func (SendReplaced) effect() {}
-func (TellReplaced) effect() {}
-func (Admit) effect()        {}
-func (Bar) effect()          {}
-func (Forget) effect()       {}
-func (TellUp) effect()       {}
-func (TellDown) effect()     {}
+func (Dial) effect()           {}
+func (Arm) effect()            {}
+func (SendHello) effect()      {}
+func (SendPing) effect()       {}
+func (SendPong) effect()       {}
+func (SendReplaced) effect()   {}
+func (TellReplaced) effect()   {}
+func (RefuseNamesake) effect() {}
+func (Admit) effect()          {}
+func (Bar) effect()            {}
+func (Forget) effect()         {}
+func (TellUp) effect()         {}
+func (TellDown) effect()       {}
 
 func (e Dial) String() string {
 	return fmt.Sprintf("dial addr=%s timeout=%s gen=%d", e.Addr, e.Timeout, e.Gen)
@@ -216,6 +222,10 @@ func (e SendPing) String() string {
 
 func (e SendPong) String() string {
 	return fmt.Sprintf("send-pong addr=%s to=%d nonce=%d", e.Addr, e.Incarnation, e.Nonce)
+}
+
+func (e RefuseNamesake) String() string {
+	return fmt.Sprintf("refuse-namesake addr=%s to=%d challenge=%d", e.Addr, e.Incarnation, e.Challenge)
 }
 
 func (e SendReplaced) String() string {

@@ -2,7 +2,6 @@ package remoting
 
 import (
 	"log/slog"
-	"slices"
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/model"
@@ -13,7 +12,7 @@ import (
 func (g *shell) envelope(in *inbound, env *process.Envelope) *inlet {
 	name := env.GetFrom()
 	switch to := env.GetToIncarnation(); {
-	case in.speaks != nil && !slices.Contains(in.speaks, name):
+	case in.speaks != nil && !speaksFor(in.speaks, name, g.r.cfg.OpenType):
 		g.r.stats.refused.Add(1)
 		if g.r.warn.allow("certificate " + name) {
 			g.r.log.Warn("a certificate speaks for another member", slog.String("member", name), slog.String("certificate", quoted(in.speaks)), slog.String("addr", in.addr))

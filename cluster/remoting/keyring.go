@@ -19,16 +19,21 @@ import (
 // TLS names the files for mutual TLS. Both ends present CertFile, and accept certificates signed by CAFile. A certificate
 // must be valid for client and server use, and name its member as a DNS name (subject alternative name); a name that is
 // not ASCII goes into a URI, "gendac:" and the name, percent-encoded. A certificate speaks for the members that it names
-// and for no others; the common name and addresses mean nothing. The files are read again when they change.
+// and for no others; one with the URI "gendac-type:TYPE" speaks for the admitted members of that open type alone. The common name and addresses mean nothing. The files are read again when they change.
 type TLS = keyring.Files
 
 // openKeys reads the files of a member, and checks all that peers will check. Without files it returns nil: plain TCP.
 func openKeys(files *TLS, name string) (*keyring.Ring, error) {
+	return openKeysAs(files, name, func(string) bool { return false })
+}
+
+// openKeysAs is openKeys for a member that may have the certificate of an open type.
+func openKeysAs(files *TLS, name string, ownType func(string) bool) (*keyring.Ring, error) {
 	if files == nil {
 		return nil, nil
 	}
 	ring, err := keyring.Open(*files, func(k *keyring.Keys) error {
-		if names := keyring.Members(k.Chain[0]); !slices.Contains(names, name) {
+		if names := subjectsOf(k.Chain[0]); !speaksFor(names, name, nil) && !slices.ContainsFunc(keyring.Types(k.Chain[0]), ownType) {
 			return &keyring.Error{Field: "CertFile", Path: files.CertFile, Problem: fmt.Sprintf(
 				"names %q and not member %q: put it into the subject alternative names, as DNS:%s", names, name, name)}
 		}
@@ -75,15 +80,16 @@ type identity struct {
 // porter are the transport credentials of one direction. They take the files as they are when a connection is made.
 type porter struct {
 	credentials.TransportCredentials
-	ring *keyring.Ring
-	peer string // the member that is dialled; empty: any
+	ring     *keyring.Ring
+	peer     string                   // the member that is dialled; empty: any
+	openType func(name string) string // see Config.OpenType
 }
 
 func porterOf(ring *keyring.Ring, peer string) porter {
 	if ring == nil {
-		return porter{insecure.NewCredentials(), nil, peer}
+		return porter{insecure.NewCredentials(), nil, peer, nil}
 	}
-	return porter{credentials.NewTLS(&tls.Config{MinVersion: tls.VersionTLS13}), ring, peer}
+	return porter{credentials.NewTLS(&tls.Config{MinVersion: tls.VersionTLS13}), ring, peer, nil}
 }
 
 // Clone returns p, which is never changed.
@@ -102,7 +108,7 @@ func (p porter) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, e
 	who := identity{AuthInfo: info}
 	who.conn, _ = raw.(*caller)
 	if secured, is := info.(credentials.TLSInfo); is {
-		who.names = keyring.Members(secured.State.PeerCertificates[0])
+		who.names = subjectsOf(secured.State.PeerCertificates[0])
 	}
 	return conn, who, nil
 }
@@ -118,7 +124,7 @@ func (p porter) ClientHandshake(ctx context.Context, authority string, raw net.C
 		if _, err := keyring.Verify(cfg.ClientCAs, s.PeerCertificates, x509.ExtKeyUsageServerAuth); err != nil {
 			return fmt.Errorf("tls: the certificate at this address: %w", err)
 		}
-		if names := keyring.Members(s.PeerCertificates[0]); p.peer != "" && !slices.Contains(names, p.peer) {
+		if names := subjectsOf(s.PeerCertificates[0]); p.peer != "" && !speaksFor(names, p.peer, p.openType) {
 			return fmt.Errorf("tls: the certificate at this address names %s, not member %q", quoted(names), p.peer)
 		}
 		return nil

@@ -78,15 +78,19 @@ type Config struct {
 	Beside bool
 	// Known says which names are members. Hellos from other names are refused, and answered with the reason. nil: every name is a
 	// member. It may change its mind: see Review.
-	Known  func(name string) bool
-	Logger *slog.Logger // nil: the actor system's
+	Known func(name string) bool
+	// Type is the open type of this member, if it has one. OpenType returns that under which another member is admitted; nothing for a named
+	// member. A certificate of a type speaks for just those. Nil: nobody is admitted.
+	Type     string
+	OpenType func(name string) string
+	Logger   *slog.Logger // nil: the actor system's
 
 	poll      time.Duration // between looks at the files of TLS
 	noControl bool          // for tests: behave as a version without control connections
 	noFrames  bool          // for tests: behave as a version without runs of frames
 }
 
-// A LinkEvent is LinkUp, LinkDown or Replaced.
+// A LinkEvent is LinkUp, LinkDown, Replaced or Namesake.
 type LinkEvent interface{ link() }
 
 type (
@@ -103,11 +107,14 @@ type (
 	// Replaced says that Peer has since linked with another process under our name, and will never link with this one
 	// again: this process has to end.
 	Replaced struct{ Peer model.Member }
+	// Namesake says that a process at Addr was refused, because the member of that name is linked at its own address.
+	Namesake struct{ Name, Addr string }
 )
 
 func (LinkUp) link()   {}
 func (LinkDown) link() {}
 func (Replaced) link() {}
+func (Namesake) link() {}
 
 // Remoting is one member's end of all its links. Its methods are safe for many goroutines.
 type Remoting struct {
@@ -118,14 +125,15 @@ type Remoting struct {
 	server *grpc.Server
 	pid    *actor.PID
 
-	port     *process.Port
-	handlers map[string]func(model.Member, []byte) // written before Open only
-	answers  map[string]AnswerFunc                 // likewise
-	asked    chan struct{}                         // one for each question that is being answered
-	onLink   func(LinkEvent)
-	opened   atomic.Bool
-	stopped  atomic.Bool
-	gate     chan struct{} // closed when the shell has handled Open
+	port          *process.Port
+	handlers      map[string]func(model.Member, []byte) // written before Open only
+	answers       map[string]AnswerFunc                 // likewise
+	forApplicants map[string]bool                       // likewise: see AnswerApplicants
+	asked         chan struct{}                         // one for each question that is being answered
+	onLink        func(LinkEvent)
+	opened        atomic.Bool
+	stopped       atomic.Bool
+	gate          chan struct{} // closed when the shell has handled Open
 
 	admitted atomic.Pointer[admissions] // replaced by the shell only
 	met      sync.Map                   // the addresses of all peers so far, as keys
@@ -151,7 +159,7 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 	if err := cfg.complete(system); err != nil {
 		return nil, err
 	}
-	ring, err := openKeys(cfg.TLS, cfg.Name)
+	ring, err := openKeysAs(cfg.TLS, cfg.Name, func(openType string) bool { return openType == cfg.Type })
 	if err != nil {
 		return nil, err
 	}
@@ -164,7 +172,8 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 	}
 	r := &Remoting{
 		cfg: cfg, log: cfg.Logger, ring: ring, system: system, handlers: map[string]func(model.Member, []byte){},
-		answers: map[string]AnswerFunc{}, asked: make(chan struct{}, maxQuestions),
+		answers: map[string]AnswerFunc{}, forApplicants: map[string]bool{},
+		asked:  make(chan struct{}, maxQuestions),
 		onLink: func(LinkEvent) {}, gate: make(chan struct{}), lost: make(chan struct{}), server: grpc.NewServer(serverOptions(ring)...),
 	}
 	r.admitted.Store(&admissions{})
@@ -173,7 +182,9 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 	r.out = &writers{
 		system: system.ID, self: cfg.Advertise, control: map[endpoint]*controlLane{}, current: map[endpoint]*writer{}, most: descriptors.Share(maxGreeted),
 		dial: func(peer string, control bool) []grpc.DialOption {
-			return dialOptions(ring, peer, func(ctx context.Context, addr string) (net.Conn, error) { return r.dialLink(ctx, addr, control) })
+			creds := porterOf(ring, peer)
+			creds.openType = cfg.OpenType
+			return dialOptions(creds, func(ctx context.Context, addr string) (net.Conn, error) { return r.dialLink(ctx, addr, control) })
 		},
 		lost: func(at endpoint) { r.tell(outLost{at}) },
 		failed: func(addr string, err error) {

@@ -39,9 +39,9 @@ func serverOptions(ring *keyring.Ring) []grpc.ServerOption {
 	}
 }
 
-func dialOptions(ring *keyring.Ring, peer string, dial func(context.Context, string) (net.Conn, error)) []grpc.DialOption {
+func dialOptions(creds porter, dial func(context.Context, string) (net.Conn, error)) []grpc.DialOption {
 	return []grpc.DialOption{
-		grpc.WithTransportCredentials(porterOf(ring, peer)),
+		grpc.WithTransportCredentials(creds),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxAnswer), grpc.MaxCallSendMsgSize(maxMessage), grpc.ForceCodecV2(newCodec())),
 		grpc.WithMaxHeaderListSize(maxHeaders), grpc.WithInitialWindowSize(maxAnswer), grpc.WithInitialConnWindowSize(maxAnswer),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{

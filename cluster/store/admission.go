@@ -1,6 +1,8 @@
 package store
 
 import (
+	"context"
+	"errors"
 	"maps"
 	"strings"
 
@@ -28,17 +30,15 @@ func (a Admission) Described() spec.Member {
 
 // Admissions are all admissions at one moment. Nobody may change them.
 type Admissions struct {
-	ByName map[string]Admission `json:"members,omitempty"`
-	Rev    uint64               `json:"rev,omitempty"` // of the latest change among them
+	ByName map[string]Admission
 }
 
 // after returns the admissions with some changes.
 func (all Admissions) after(changes []Admission) Admissions {
-	next := Admissions{ByName: make(map[string]Admission, len(all.ByName)+1), Rev: all.Rev}
+	next := Admissions{ByName: make(map[string]Admission, len(all.ByName)+1)}
 	maps.Copy(next.ByName, all.ByName)
 	for _, a := range changes {
 		put(next.ByName, a.Member.Name, a, !a.Erased)
-		next.Rev = max(next.Rev, a.Rev)
 	}
 	return next
 }
@@ -98,4 +98,17 @@ func (c *Cache) admit(changes *Changes) {
 		changes.Specification = changes.Specification.With(c.admissions)
 		changes.Specification.admissionsTaken = c.admissionsTaken
 	}
+}
+
+// ClaimGroup reports whether a process is the first to claim the founding of a user's group.
+func ClaimGroup(ctx context.Context, dict *gdict.Dict, group string, self model.Member) (won bool, err error) {
+	key, own := founderKeys+group, encode(self)
+	if held, has := dict.Find(key); has {
+		return string(held.Value) == own, nil
+	}
+	err = Write(ctx, dict, []Record{{Key: key, Value: own, Guarded: true}})[0].Err
+	if errors.Is(err, gdict.ErrConflict) {
+		return false, errors.New("store: the claim is not known here yet") // an earlier attempt of this process may have made it
+	}
+	return err == nil, err
 }

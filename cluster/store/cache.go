@@ -218,6 +218,13 @@ func (c *Cache) wakeAll() {
 	c.awaited = nil
 }
 
+// Membership returns what the leader has published last.
+func (c *Cache) Membership() Membership {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.membership.Membership
+}
+
 // Wishes returns all wishes, the first one first.
 func (c *Cache) Wishes() []Wish {
 	c.mu.Lock()

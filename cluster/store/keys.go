@@ -18,6 +18,7 @@ const (
 	reportKeys       = Reserved + "report/"
 	memberKeys       = Reserved + "member/"
 	admissionKeys    = Reserved + "admission/"
+	founderKeys      = Reserved + "founder/"
 	leavingKeys      = Reserved + "leaving/"
 	wishKeys         = Reserved + "wish/"
 	wishCounter      = Reserved + "wishes"

@@ -24,7 +24,8 @@ const Restorer = "gendac restore"
 func Restore(records map[string][]byte, s *spec.Spec, why string, now time.Time) (latest *Specification, epoch uint64, err error) {
 	var c Changes
 	for _, key := range slices.Sorted(maps.Keys(records)) {
-		if key == membershipKey || strings.HasPrefix(key, memberKeys) || strings.HasPrefix(key, leavingKeys) || strings.HasPrefix(key, admissionKeys) {
+		under := func(prefix string) bool { return strings.HasPrefix(key, prefix) }
+		if key == membershipKey || slices.ContainsFunc([]string{memberKeys, leavingKeys, admissionKeys, founderKeys}, under) {
 			delete(records, key)
 		} else if err := c.add(gdict.Event{Entry: gdict.Entry{Key: key, Value: records[key], Rev: 1}}); err != nil {
 			return nil, 0, err

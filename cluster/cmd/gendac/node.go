@@ -40,6 +40,7 @@ type nodeFlags struct {
 	telemetry                   telemetryFlags
 	data                        string
 	memory, unguarded, witness  bool
+	open                        openFlags
 	pod                         podFlags
 	logLevel, logFormat         string
 	guard                       string
@@ -48,7 +49,7 @@ type nodeFlags struct {
 func nodeCommand() *cobra.Command {
 	var f nodeFlags
 	cmd := &cobra.Command{
-		Use:   "node (-f FILE | --cluster NAME) --name MEMBER",
+		Use:   "node (-f FILE | --cluster NAME) (--name MEMBER | --type TYPE)",
 		Short: "Run one member",
 		Long: `node runs one member of the cluster that the specification describes. Its applications are OS processes: each needs a
 command in the specification. These variables tell the process why it runs: GENDAC_START (normal, failover, takeover, restart),
@@ -72,9 +73,14 @@ first waits until the others have everything. If they do not have it in time, th
 signal ends it at once. On SIGHUP it reads its certificate files again, as it also does by itself when they change.`,
 		Example: "  gendac node -f cluster.yaml --name a1\n" +
 			"  gendac node -f cluster.yaml --name a1 --discovery consul --bind 10.0.0.1:7100\n" +
-			"  gendac node --cluster demo --join 10.0.0.1:7100,10.0.0.2:7100 --name b1",
+			"  gendac node --cluster demo --join 10.0.0.1:7100,10.0.0.2:7100 --name b1\n" +
+			"  gendac node -f cluster.yaml --type worker --discovery consul --label zone=a",
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			f, err := f.named()
+			if err != nil {
+				return err
+			}
 			return runNode(cmd.Context(), f, verbatim(cmd.ErrOrStderr()))
 		},
 	}
@@ -82,11 +88,9 @@ signal ends it at once. On SIGHUP it reads its certificate files again, as it al
 	flags.StringVarP(&f.file, "file", "f", "", "the specification, YAML; once the cluster has one, that one counts")
 	flags.StringVar(&f.cluster, "cluster", "", "name of the cluster whose members are asked for the specification, without -f")
 	flags.StringSliceVar(&f.join, "join", nil, "HOST:PORT of members to ask, as in --bind or addr of theirs")
-	flags.StringVar(&f.name, "name", "", "this member's name in the specification (required)")
-	if err := cmd.MarkFlagRequired("name"); err != nil {
-		panic(err) // the flag is defined one line above
-	}
-	flags.StringVar(&f.bind, "bind", "", "HOST:PORT to listen on for the other members (default: addr in the specification)")
+	flags.StringVar(&f.name, "name", "", "this member's name in the specification; with --type any name (default: the host's)")
+	f.open.register(cmd)
+	flags.StringVar(&f.bind, "bind", "", "HOST:PORT to listen on for the other members (default: addr in the specification, or port 7100)")
 	flags.StringVar(&f.advertise, "advertise", "", "HOST:PORT at which the others reach this member (default: as --bind)")
 	flags.StringSliceVar(&f.admin, "admin", []string{ownSocket()}, `admin API, or several: unix:PATH, HOST:PORT (TLS if not loopback), or "" (default: see above)`)
 	flags.Lookup("admin").DefValue = "[]"
@@ -232,6 +236,7 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	}
 	cfg := node.Config{
 		Name: f.name, Cluster: f.cluster, Join: f.join, Bind: f.bind, Advertise: f.advertise, Logger: logger,
+		Type: f.open.openType, Labels: f.open.labels, Capacity: f.open.capacity, Found: f.open.found,
 		AdminHosts: f.adminHosts, AdminGroup: f.adminGroup, AdminTokens: f.adminTokens, Unguarded: f.unguarded, AgentCheck: f.agentCheck,
 	}
 	if cfg.AdminListeners, err = systemd.Listeners(); err != nil {
@@ -258,6 +263,9 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	}
 	if f.witness { // it needs no commands, so it also serves a cluster whose applications are written in Go
 		return cfg, f.checkWitness(cfg.Spec)
+	}
+	if cfg.Spec.FrontEnd(cfg.Type) && cfg.Spec.Registered(func(string) bool { return false }) != nil { // likewise
+		return cfg, f.checkAddresses(cfg.Spec)
 	}
 	if cfg.Publisher, err = f.consul.publisher(cfg.Spec, logger); err != nil {
 		return node.Config{}, err
@@ -301,8 +309,17 @@ func (f nodeFlags) logger(w io.Writer) (*slog.Logger, error) {
 }
 
 func (f nodeFlags) checkMember(s *spec.Spec) error {
+	if f.open.openType != "" {
+		if err := s.Admits(f.name, spec.Member{Type: f.open.openType, Labels: f.open.labels, Capacity: f.open.capacity}); err != nil {
+			return usage("node: %w", err)
+		}
+		return nil
+	}
 	if _, ok := s.Members[f.name]; ok {
 		return nil
+	}
+	if open := s.OpenTypes(); len(open) > 0 {
+		return usage("node: --name %q: not a named member of cluster %s: give --type, one of %s", f.name, s.Cluster, strings.Join(open, ", "))
 	}
 	return usage("node: --name %q: not a member of cluster %s, which has %s", f.name, s.Cluster, strings.Join(memberNames(s), ", "))
 }
@@ -317,7 +334,7 @@ func (f nodeFlags) checkWitness(s *spec.Spec) error {
 // checkAddresses is for what discovery does not know. With static discovery everybody must know where everybody is.
 func (f nodeFlags) checkAddresses(s *spec.Spec) error {
 	if f.discovery != "static" {
-		if f.bind == "" && s.Members[f.name].Addr == "" {
+		if f.bind == "" && f.open.openType == "" && s.Members[f.name].Addr == "" {
 			return usage("node: --bind: needed, the specification has no addr for member %q", f.name)
 		}
 		return nil

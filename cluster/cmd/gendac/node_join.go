@@ -21,7 +21,7 @@ func (f nodeFlags) specification(cfg *node.Config) error {
 		}
 		return nil
 	}
-	if len(f.join) > 0 {
+	if len(f.join) > 0 && f.open.openType == "" {
 		return usage("node: -f and --join: give one of the two; members are asked for the specification only if there is no file")
 	}
 	s, err := load(f.file, func(warning string) {

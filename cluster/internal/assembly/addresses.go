@@ -50,7 +50,7 @@ func (n *Member) reviewAddresses() {
 func (n *Member) addStoredAddresses(addrs map[string]string) {
 	leaderless, likely := n.group.View().Leader.Name == "", maps.Clone(addrs)
 	for name, m := range n.Specification().Spec.Members {
-		if m.Addr == "" || name == n.cfg.Name {
+		if m.Addr == "" || m.Admitted || name == n.cfg.Name {
 			continue
 		}
 		at, linked := n.transport.AddressOf(name)
@@ -69,10 +69,38 @@ func (n *Member) addStoredAddresses(addrs map[string]string) {
 	n.roster.located.Store(&view)
 }
 
+// addAdmittedAddresses adds where the admitted members are. An admission counts before discovery, except without a leader: then a member
+// that has moved could not renew its admission.
+func (n *Member) addAdmittedAddresses(addrs map[string]string) {
+	stored := map[string]string{}
+	for name, a := range n.Specification().Admissions.ByName {
+		stored[name] = a.Addr
+	}
+	if told := n.applied.told.Load(); told != nil {
+		for name, peer := range *told {
+			stored[name] = peer.Addr
+		}
+	}
+	led := n.group.View().Leader.Name != ""
+	for name, addr := range stored {
+		if addr != "" && (addrs[name] == "" || (led && n.OpenType(name) != "")) {
+			addrs[name] = addr
+		}
+	}
+}
+
+// AddressOf returns where a member is; nothing if that is not known.
+func (n *Member) AddressOf(name string) string {
+	listed := n.Specification().Spec.Members[name]
+	if found, there := n.Found().Find(name); there && !listed.Admitted {
+		return cmp.Or(found.Addr, listed.Addr)
+	}
+	return listed.Addr
+}
+
 // hostOf returns the host of a member's address; nothing if that is not known.
 func (n *Member) hostOf(name string) string {
-	found, _ := n.Found().Find(name)
-	host, _, _ := net.SplitHostPort(cmp.Or(found.Addr, n.Specification().Spec.Members[name].Addr))
+	host, _, _ := net.SplitHostPort(n.AddressOf(name))
 	return host
 }
 

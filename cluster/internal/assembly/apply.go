@@ -37,6 +37,7 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 		return admin.Applied{}, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
 	}
 	was := c.node.Specification()
+	next = next.With(was.Admissions)
 	applied := admin.Applied{Version: was.Version}
 	switch {
 	case was.Number == 0:
@@ -50,7 +51,10 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	if err := feature.Require(ctx, c.node.records, feature.OfChange(was.Spec, s)...); err != nil {
 		return applied, err
 	}
-	if err := c.node.checkRemoval(ctx, was.Spec, s); err != nil {
+	if err := checkAdmitted(was.Spec, next.Spec); err != nil {
+		return applied, err
+	}
+	if err := c.node.checkRemoval(ctx, was.Spec, next.Spec); err != nil {
 		return applied, err
 	}
 	if err := c.node.checkElection(ctx, was.Spec.Timing.Election, s.Timing.Election); err != nil {
@@ -158,7 +162,7 @@ func (c Control) Versions(context.Context) ([]spec.Version, error) {
 // Version implements node.Control.Version.
 func (c Control) Version(_ context.Context, number uint64) (spec.Version, *spec.Spec, error) {
 	if s := c.node.Specification(); s.Number > 0 && (number == 0 || s.Number == number) {
-		return s.Version, s.Spec, nil
+		return s.Version, s.Spec.Declared(), nil
 	}
 	s, known, err := store.OpenVersion(c.node.dict, number)
 	if err != nil {

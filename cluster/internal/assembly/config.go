@@ -23,6 +23,7 @@ import (
 type Config struct {
 	Name           string
 	Own            *store.Specification // that the member is started with
+	Open           *Applicant           // nil for a named member
 	Joined         bool                 // Own came from the cluster, not from the user
 	Addressed      bool                 // the specification says where the members are
 	Discovery      string               // its kind, for the status

@@ -1,6 +1,10 @@
 package assembly
 
 import (
+	"cmp"
+	"log/slog"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
@@ -14,7 +18,10 @@ const preferAfter = time.Minute
 func (n *Member) electorate(cfg *genleader.Config) {
 	s := n.Specification().Spec
 	e := s.Electorate
-	if len(cfg.Candidates) == 0 {
+	if len(cfg.Candidates) == 0 && s.Nameless() {
+		cfg.Open, cfg.Candidates = true, s.Candidates()
+		cfg.PreferAfter = cmp.Or(cfg.PreferAfter, -1) // names that come and go are no rank
+	} else if len(cfg.Candidates) == 0 {
 		cfg.Candidates = s.Candidates()
 		if n.Specification().Number == 0 && cfg.BootstrapAfter == 0 { // the candidates come from the file
 			cfg.BootstrapAfter = listenFor(s)
@@ -22,7 +29,7 @@ func (n *Member) electorate(cfg *genleader.Config) {
 		if cfg.Expect == 0 {
 			cfg.Expect = e.Expect
 			if n.cfg.Joined || n.Specification().Number > 0 { // a stored version may have the value of a smaller cluster
-				cfg.Expect = max(e.Expect, len(s.Members)/2+1)
+				cfg.Expect = max(e.Expect, len(cfg.Candidates)/2+1)
 			}
 		}
 	}
@@ -39,4 +46,22 @@ func (n *Member) electorate(cfg *genleader.Config) {
 		cfg.Cluster = s.Cluster
 	}
 	cfg.Witness = cfg.Witness || s.Members[n.cfg.Name].Witness
+}
+
+// nominate gives a group the members, candidates and failure domains of the specification.
+func (n *Member) nominate(group *genleader.Group, founds bool) {
+	stored := n.Specification()
+	s := stored.Spec
+	nomination := genleader.Nomination{Candidates: s.Candidates(), MaxVoters: s.Electorate.MaxVoters, Found: founds, Domains: map[string][]string{}}
+	if stored.Number > 0 { // a file may lack members
+		nomination.Members = slices.Collect(maps.Keys(s.Members))
+	}
+	for _, label := range s.FailureDomains() {
+		for _, name := range nomination.Candidates {
+			nomination.Domains[name] = append(nomination.Domains[name], s.Members[name].Labels[label])
+		}
+	}
+	if err := group.Nominate(nomination); err != nil {
+		n.cfg.Logger.Error("the group keeps its candidates", slog.Any("err", err))
+	}
 }

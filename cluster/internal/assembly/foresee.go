@@ -51,7 +51,7 @@ func supposition(s *store.Specification, what admin.Supposition, now time.Time) 
 		if err != nil {
 			return suppose, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
 		}
-		suppose.Specification = next
+		suppose.Specification = next.With(s.Admissions)
 	}
 	return suppose, nil
 }

@@ -36,7 +36,10 @@ func (n *Member) newHub() error {
 }
 
 // inherited says what a user's group takes from the specification, in every version of that.
-type inherited struct{ candidates, timing bool }
+type inherited struct {
+	candidates, timing bool
+	founds             bool // this member has the claim to found it: see foundGroup
+}
 
 // OpenGroup calls attach before the group starts.
 func (n *Member) OpenGroup(name string, cfg genleader.Config, attach func(*genleader.Group)) (*genleader.Group, error) {
@@ -60,7 +63,10 @@ func (n *Member) OpenGroup(name string, cfg genleader.Config, attach func(*genle
 	defer n.groupsMu.Unlock()
 	n.groups[name], n.roster.following[name] = group, follows
 	if follows.candidates {
-		n.nominate(group) // there may be another version by now
+		n.nominate(group, false) // there may be another version by now
+	}
+	if follows.candidates && group.Config().Open {
+		go n.foundGroup(name, group)
 	}
 	if follows.timing && n.roster.timing != (genleader.Timing{}) { // its log may have an earlier one
 		n.setTiming(group, n.roster.timing)

@@ -56,6 +56,10 @@ func (n *Member) happened(event genleader.Event) {
 			go n.keepNumber()
 		}
 		n.tell(&n.leaderPID, leader.Look{})
+		select {
+		case n.viewChanged <- struct{}{}:
+		default:
+		}
 	case genleader.LeaseEnded:
 		n.tell(&n.agentPID, agent.LeaseEnded{Term: e.Term})
 	case genleader.Renumbered:

@@ -66,6 +66,9 @@ type Member struct {
 	found       atomic.Pointer[member.View]
 	onsets      onsets
 	roster      roster
+	applied     application
+	registrar   registrar
+	viewChanged chan struct{} // holds a token while watchAdmitted has not seen the latest view
 	restarts    restarts
 	crashed     firstCrash // of the tree's actors
 
@@ -85,6 +88,7 @@ func New(cfg Config) *Member {
 		groups:    map[string]*genleader.Group{},
 		events:    events.NewLog(cfg.Now),
 		roster:    roster{following: map[string]inherited{}},
+		registrar: registrar{turn: make(chan struct{}, 1)}, viewChanged: make(chan struct{}, 1),
 		agentDone: make(chan struct{}), ended: make(chan struct{}),
 	}
 	n.roles = roles.NewSource(n.roleFor, n.unitsHere)
@@ -110,6 +114,13 @@ func (n *Member) Watch() {
 	go n.watchTiming()
 	go n.watchEvents()
 	go n.watchPeers()
+	go n.watchAdmitted()
+	if n.cfg.Open != nil {
+		go n.seekAdmission()
+	}
+	if n.hasArbiter() {
+		go n.keepClaim()
+	}
 }
 
 func (n *Member) newGroup() error {
@@ -135,6 +146,7 @@ func (n *Member) newGroup() error {
 		return err
 	}
 	n.group = group
+	n.nominate(group, false)
 	n.dict.Attach(group)
 	n.openNames()
 	return nil

@@ -40,7 +40,11 @@ func (n *Member) readyIn(ctx context.Context, name string, group *genleader.Grou
 	}
 	view := group.View()
 	votes := slices.ContainsFunc(view.Voters, func(m genleader.Member) bool { return m == group.Member() })
-	if !votes && slices.Contains(group.Config().Candidates, n.cfg.Name) && len(view.Voters) < min(group.Config().MaxVoters, len(group.Config().Candidates)) {
+	candidates := group.Config().Candidates
+	if name == ClusterGroup && group.Config().Open {
+		candidates = slices.DeleteFunc(n.Specification().Spec.Candidates(), func(name string) bool { return !named(slices.Concat(view.Voters, view.Learners), name) })
+	}
+	if !votes && slices.Contains(candidates, n.cfg.Name) && len(view.Voters) < min(group.Config().MaxVoters, len(candidates)) {
 		return fmt.Errorf("%w: group %s: this member does not vote yet", errNotReady, name)
 	}
 	if view.Changing {

@@ -3,6 +3,7 @@ package assembly
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -18,6 +19,19 @@ func (n *Member) checkRemoval(ctx context.Context, was, next *spec.Spec) error {
 		return nil
 	}
 	return majorityWithout(settled(ctx, n.Status), removed, next)
+}
+
+// checkAdmitted refuses a version that takes the name of an admitted member, or the votes of all members at once.
+func checkAdmitted(was, next *spec.Spec) error {
+	if was.Nameless() != next.Nameless() {
+		return fmt.Errorf("%w: members: either the named or the admitted members vote, and that is chosen when the cluster is founded", admin.ErrFixed)
+	}
+	for _, name := range slices.Sorted(maps.Keys(was.Members)) {
+		if m := was.Members[name]; m.Admitted && next.MemberTypes[m.Type].Open && !next.Members[name].Admitted {
+			return fmt.Errorf("%w: %q is the name of an admitted member: choose another, or stop that member first", admin.ErrBadRequest, name)
+		}
+	}
+	return nil
 }
 
 // majorityWithout returns nil if more than half of the voters that next lists are up, or if no voter that is up is removed.

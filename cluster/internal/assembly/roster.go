@@ -50,7 +50,7 @@ func (n *Member) IsMember(name string) bool {
 	if slices.ContainsFunc(view.Voters, is) || slices.ContainsFunc(view.Learners, is) {
 		return true
 	}
-	if n.roster.survey.addedAfter(n.Specification().Number, name) {
+	if _, told := n.applied.toldOf(name); told || n.roster.survey.addedAfter(n.Specification().Number, name) {
 		return true
 	}
 	_, own := n.cfg.Own.Spec.Members[name]
@@ -62,24 +62,16 @@ func (n *Member) IsMember(name string) bool {
 func (n *Member) follow(s *store.Specification) {
 	n.meet()
 	n.transport.Review()
-	n.nominate(n.group)
+	n.nominate(n.group, n.applied.founds.Load())
 	n.groupsMu.Lock()
 	for name, group := range n.groups {
-		if n.roster.following[name].candidates {
-			n.nominate(group)
+		if follows := n.roster.following[name]; follows.candidates {
+			n.nominate(group, follows.founds)
 		}
 	}
 	n.groupsMu.Unlock()
-	if _, listed := s.Spec.Members[n.cfg.Name]; !listed && n.roster.removed.CompareAndSwap(false, true) {
+	if _, listed := s.Spec.Members[n.cfg.Name]; !listed && n.cfg.Open == nil && n.roster.removed.CompareAndSwap(false, true) {
 		go n.leaveIfRemoved()
-	}
-}
-
-// nominate gives a group the candidates of the specification.
-func (n *Member) nominate(group *genleader.Group) {
-	s := n.Specification().Spec
-	if err := group.SetCandidates(s.Candidates(), s.Electorate.MaxVoters); err != nil {
-		n.cfg.Logger.Error("the group keeps its candidates", slog.Any("err", err))
 	}
 }
 
@@ -90,12 +82,16 @@ func (n *Member) meet() {
 	defer n.roster.meeting.Unlock()
 	addrs := map[string]string{}
 	for _, m := range n.found.Load().Members {
-		if n.Known(m.Name) {
+		if n.IsMember(m.Name) || (n.cfg.Open == nil && n.stateless()) {
 			addrs[m.Name] = m.Addr
 		}
 	}
+	n.addAdmittedAddresses(addrs)
 	if n.cfg.Addressed {
 		n.addStoredAddresses(addrs)
+	}
+	if n.cfg.Open != nil && n.stateless() && n.applied.told.Load() == nil {
+		clear(addrs) // they would refuse a process that is not admitted
 	}
 	n.transport.SetPeers(addrs)
 }

@@ -23,7 +23,8 @@ func (n *Member) watchSpecification() {
 	news := make(chan struct{}, 1)
 	feed := n.records.Feed(store.OnlySpecification, func() { news <- struct{}{} }) // it rings once for all that waits
 	defer feed.Close()
-	for first := true; ; {
+	var version uint64
+	for {
 		select {
 		case <-news:
 		case <-n.ended:
@@ -33,13 +34,17 @@ func (n *Member) watchSpecification() {
 		if s == nil {
 			continue
 		}
+		if s.Number == version { // only the admissions have changed
+			n.follow(s)
+			continue
+		}
 		attrs := []any{slog.String("version", s.String()), slog.String("by", s.By), slog.String("reason", s.Why)}
-		if first && !n.cfg.Joined && s.Spec.Digest() != n.cfg.Own.Digest {
+		if version == 0 && !n.cfg.Joined && s.Spec.Digest() != n.cfg.Own.Digest {
 			n.cfg.Logger.Warn("this member was started with another specification, and runs by the cluster's", append(attrs, slog.String("own", n.cfg.Own.Digest))...)
 		} else {
 			n.cfg.Logger.Info("specification", attrs...)
 		}
-		first = false
+		version = s.Number
 		n.roles.TouchAll() // a role may need other applications now
 		n.keepSpecification(s)
 		n.follow(s)

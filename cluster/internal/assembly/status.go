@@ -35,7 +35,12 @@ func (n *Member) look(what admin.Selection) sight {
 	s.status.Lease = n.leaseLeft()
 	found := *n.Found()
 	addDiscovery(&s.status, n.cfg.Discovery, found)
-	s.alarms = slices.Concat(s.versionAlarms(n.records.Wishes), s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.cfg.Hooks.Alarms())
+	for i, m := range s.status.Members {
+		if listed := s.listed[m.Name]; listed.Admitted {
+			s.status.Members[i].Addr = listed.Addr
+		}
+	}
+	s.alarms = slices.Concat(s.versionAlarms(n.records.Wishes), s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.applied.alarms(), n.cfg.Hooks.Alarms())
 	s.alarms = slices.Concat(n.roster.survey.alarms(s.view.Bootstrapped, s.now), s.alarms, dictionaryAlarms(n.dict.View().Bytes()))
 	s.status.Alarms = admin.Texts(s.alarms)
 	n.addProgress(&s.status)

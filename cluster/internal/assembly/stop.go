@@ -55,6 +55,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 				defer cancel()
 			}
 			n.cfg.Hooks.Leaving(ctx)
+			n.releaseClaim(ctx)
 			problems = append(problems, n.leaveGroups(ctx), n.group.Leave(ctx))
 		}
 		go n.end(reason)

@@ -59,13 +59,17 @@ func (j Job) Run(ctx context.Context) (r Result, err error) {
 	}
 	s := r.Spec.Spec
 	r.Expect = cmp.Or(j.Expect, s.Electorate.Expect)
-	switch _, known := s.Members[j.Member]; {
+	_, known := s.Members[j.Member]
+	if s.Nameless() { // the member is admitted when it starts, and goes on alone
+		known, r.Expect = s.Admits(j.Member, spec.Member{Type: s.OpenTypes()[0]}) == nil, cmp.Or(r.Expect, 1)
+	}
+	switch {
 	case s.Cluster != j.From.Cluster:
 		return r, fmt.Errorf("the specification is of cluster %q, and the source of cluster %q", s.Cluster, j.From.Cluster)
 	case !known:
 		return r, fmt.Errorf("name %q: not a member of cluster %s, which has %s", j.Member, s.Cluster, strings.Join(s.Candidates(), ", "))
-	case r.Expect < 1 || r.Expect > len(s.Members):
-		return r, fmt.Errorf("expect %d: want 1 to %d members", r.Expect, len(s.Members))
+	case r.Expect < 1 || r.Expect > max(1, len(s.Members)):
+		return r, fmt.Errorf("expect %d: want 1 to %d members", r.Expect, max(1, len(s.Members)))
 	}
 	if r.Began, err = j.floor(epoch); err != nil {
 		return r, err

@@ -30,5 +30,6 @@
 //
 // Token, TLS, datacenter and namespace are options. Settings without an option come from Consul's own variables
 // (CONSUL_HTTP_TOKEN_FILE, CONSUL_HTTP_TOKEN, CONSUL_CACERT and so on). With ACLs the token needs service:write for the
-// cluster's name and node:read for all nodes.
+// cluster's name and node:read for all nodes. A cluster without named members also needs key:write for
+// gendac/CLUSTER/founder: see member.Arbiter.
 package consul

@@ -9,6 +9,7 @@ package memory
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -21,7 +22,8 @@ type Board struct {
 	mu       sync.Mutex
 	members  map[string]member.Member
 	sessions map[*session]struct{}
-	outage   error // not nil: the board cannot be reached, and why
+	founder  member.Member // that has the claim; zero: nobody
+	outage   error         // not nil: the board cannot be reached, and why
 }
 
 // NewBoard returns an empty, reachable board.
@@ -106,6 +108,32 @@ func (d discovery) List(ctx context.Context) ([]member.Member, error) {
 	members := slices.Collect(maps.Values(b.members))
 	member.Sort(members)
 	return members, nil
+}
+
+// Claim implements member.Arbiter.
+func (d discovery) Claim(ctx context.Context, self member.Member) error {
+	b := d.board
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if err := cmp.Or(ctx.Err(), b.outage); err != nil {
+		return err
+	}
+	if b.founder = cmp.Or(b.founder, self); b.founder != self {
+		return fmt.Errorf("%w by %s", member.ErrFounded, b.founder.Name)
+	}
+	return nil
+}
+
+// Release implements member.Arbiter.
+func (d discovery) Release(ctx context.Context) error {
+	b := d.board
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if err := cmp.Or(ctx.Err(), b.outage); err != nil {
+		return err
+	}
+	b.founder = member.Member{}
+	return nil
 }
 
 type session struct {

@@ -1,0 +1,29 @@
+package admission
+
+import (
+	"time"
+
+	"github.com/gendac/gendac/cluster/store"
+)
+
+// Question is the kind of the question that has a Request, and is answered with an Answer. Both are JSON on the wire.
+const Question = "admission"
+
+// A Request asks for an admission.
+type Request struct {
+	store.Admission
+	Bootstrapped time.Time `json:"bootstrapped,omitzero"` // of the cluster whose state the process has; zero: it has none
+}
+
+// An Answer is a verdict, and what the process needs to go on.
+type Answer struct {
+	Verdict
+	Leader  string          `json:"leader,omitempty"`  // its address, if another member leads
+	Members map[string]Peer `json:"members,omitempty"` // by name; told to members only
+}
+
+// A Peer is a member as a process knows it whose own records are missing or old.
+type Peer struct {
+	Addr string `json:"addr,omitempty"`
+	Type string `json:"type,omitempty"` // empty for a named member
+}

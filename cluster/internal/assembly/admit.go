@@ -1,0 +1,221 @@
+package assembly
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
+)
+
+// admitWithin bounds one write of admissions, with the wait for its turn.
+const admitWithin = 2 * time.Second
+
+// A registrar is what a member needs to admit and forget others while it leads. See package admission.
+type registrar struct {
+	turn   chan struct{} // holds a token during a write; not a mutex, because waiting for one would stop virtual time
+	unsure bool          // a write has failed, and may yet be done; guarded by turn
+
+	mu        sync.Mutex
+	lostSince map[model.Member]time.Time // by the process of an admission
+}
+
+// OpenType returns the type under which a name is admitted; nothing for a named member, and for a stranger.
+func (n *Member) OpenType(name string) string {
+	s := n.Specification()
+	if m, listed := s.Spec.Members[name]; listed && !m.Admitted {
+		return ""
+	}
+	if peer, told := n.applied.toldOf(name); told {
+		return peer.Type
+	}
+	return s.Admissions.ByName[name].Type
+}
+
+// Petitioned answers a Petitioner. Allowed says whether the process has shown that it may ask for a type.
+func (n *Member) Petitioned(ctx context.Context, from string, text []byte, allowed func(openType string) bool) ([]byte, error) {
+	var request admission.Request
+	if err := json.Unmarshal(text, &request); err != nil {
+		return nil, err
+	}
+	var answer admission.Answer
+	switch {
+	case request.Member.Name != from:
+		answer.Verdict = admission.Verdict{Code: admission.Invalid, Reason: fmt.Sprintf("%.200q asks for %.200q", from, request.Member.Name)}
+	case !allowed(request.Type):
+		answer.Verdict = admission.Verdict{Code: admission.Invalid, Reason: fmt.Sprintf("the certificate does not speak for type %.200q", request.Type)}
+	default:
+		answer = n.answer(ctx, request)
+	}
+	return json.Marshal(answer)
+}
+
+func (n *Member) answer(ctx context.Context, request admission.Request) (answer admission.Answer) {
+	view, self := n.group.View(), n.cfg.Name
+	switch {
+	case view.Bootstrapped.IsZero() && !n.applied.founds.Load() && n.applied.told.Load() == nil:
+		answer.Verdict = admission.Verdict{Code: admission.Stateless, Reason: self + " is in no cluster yet"}
+		return answer
+	case !view.Bootstrapped.IsZero() && !request.Bootstrapped.IsZero() && !request.Bootstrapped.Equal(view.Bootstrapped):
+		answer.Verdict = admission.Verdict{Code: admission.Rival, Reason: self + " is in another cluster of this name: to join that one, start with an empty data directory"}
+		return answer
+	case view.Phase == genleader.Leading:
+		answer.Verdict = n.admit(ctx, view.Term, request.Admission)
+	case view.Leader.Name != "":
+		answer.Verdict = admission.Verdict{Code: admission.NotLeader, Reason: "the leader " + view.Leader.Name + " does not answer"}
+		answer.Leader = n.AddressOf(view.Leader.Name)
+	default:
+		answer.Verdict = admission.Verdict{Code: admission.NotLeader, Reason: self + " has no leader"}
+	}
+	// A member that was away needs the others' names also while there is no leader: they may need its vote.
+	s := n.Specification()
+	if was := s.Admissions.ByName[request.Member.Name]; was.Type == request.Type && (answer.Code == admission.Admitted || answer.Code == admission.NotLeader) {
+		answer.Members = map[string]admission.Peer{}
+		for name := range s.Spec.Members {
+			answer.Members[name] = admission.Peer{Addr: n.AddressOf(name), Type: n.OpenType(name)}
+		}
+	}
+	return answer
+}
+
+// admit judges a request, and stores the admission.
+func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) (verdict admission.Verdict) {
+	err := n.register(ctx, term, func(s *store.Specification) ([]store.Record, error) {
+		if s.Number == 0 || n.stopping.Load() {
+			return nil, fmt.Errorf("%s has just begun to lead, or is about to stop", n.cfg.Name)
+		}
+		was := s.Admissions.ByName[asked.Member.Name]
+		verdict = admission.Judge(s, asked, n.presences(s, time.Now())[asked.Member.Name])
+		if verdict.Code != admission.Admitted || (was.Member == asked.Member && was.Addr == asked.Addr) {
+			return nil, nil
+		}
+		n.cfg.Logger.Info("admits a member", slog.String("member", asked.Member.String()), slog.String("type", asked.Type), slog.String("addr", asked.Addr))
+		return []store.Record{store.AdmissionRecord(asked, was.Rev)}, nil
+	})
+	if err != nil {
+		return admission.Verdict{Code: admission.NotLeader, Reason: err.Error()}
+	}
+	return verdict
+}
+
+// register writes what decide makes of all admissions so far, in a term in which this member leads.
+func (n *Member) register(ctx context.Context, term uint64, decide func(*store.Specification) ([]store.Record, error)) error {
+	ctx, cancel := context.WithTimeout(ctx, admitWithin)
+	defer cancel()
+	r, writer := &n.registrar, n.dict.InTerm(term)
+	select {
+	case r.turn <- struct{}{}:
+		defer func() { <-r.turn }()
+	case <-ctx.Done():
+		return fmt.Errorf("the leader %s is busy", n.cfg.Name)
+	}
+	if r.unsure { // a later write of the same term comes after the one that failed, if that is done at all
+		if _, err := writer.Erase(ctx, store.Nothing); err != nil {
+			return err
+		}
+		r.unsure = false
+	}
+	n.records.CatchUp()
+	records, err := decide(n.Specification())
+	if err != nil || len(records) == 0 {
+		return err
+	}
+	for _, outcome := range store.Write(ctx, writer, records) {
+		err = cmp.Or(err, outcome.Err)
+	}
+	r.unsure = err != nil
+	n.records.CatchUp()
+	return err
+}
+
+// presences says what this leader knows of each admitted member, by name. Now must have been read before the call: see leader.lookAt.
+func (n *Member) presences(s *store.Specification, now time.Time) map[string]admission.Presence {
+	view, r := n.group.View(), &n.registrar
+	all := make(map[string]admission.Presence, len(s.Admissions.ByName))
+	for name := range s.Admissions.ByName {
+		all[name] = admission.Presence{Leased: view.ForeignSafeAt.IsZero() || now.Before(view.ForeignSafeAt), Votes: named(view.Voters, name)}
+	}
+	for _, m := range view.Members { // the later processes of a name come last
+		p, admitted := all[m.Name]
+		if !admitted {
+			continue
+		}
+		if m.Incarnation >= s.Admissions.ByName[m.Name].Member.Incarnation {
+			p.State = leader.StateOf(m.State)
+		}
+		p.Leased = p.Leased || m.SafeAt.IsZero() || now.Before(m.SafeAt)
+		all[m.Name] = p
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	lostSince := map[model.Member]time.Time{}
+	for name, p := range all {
+		if who := s.Admissions.ByName[name].Member; p.State != model.Up {
+			lostSince[who] = cmp.Or(r.lostSince[who], now)
+			p.LostFor = now.Sub(lostSince[who])
+			all[name] = p
+		}
+	}
+	r.lostSince = lostSince
+	return all
+}
+
+// watchAdmitted forgets the members that have left or are lost, while this member leads.
+func (n *Member) watchAdmitted() {
+	ctx, cancel := n.lifetime()
+	defer cancel()
+	for term := uint64(0); ; {
+		var again <-chan time.Time
+		changed := n.records.SpecificationChanged()
+		if s, view := n.Specification(), n.group.View(); len(s.Admissions.ByName) > 0 && view.Phase == genleader.Leading {
+			if view.Term != term {
+				term = view.Term
+				n.registrar.mu.Lock()
+				clear(n.registrar.lostSince) // another leader may have heard them since
+				n.registrar.mu.Unlock()
+			}
+			_ = n.register(ctx, term, n.forgettable) // it is tried again
+			again = time.After(n.timing().Election)
+		}
+		select {
+		case <-again:
+		case <-changed:
+		case <-n.viewChanged:
+		case <-n.ended:
+			return
+		}
+	}
+}
+
+// forgettable returns the records that erase the admissions which are of no use any more.
+func (n *Member) forgettable(s *store.Specification) (erased []store.Record, _ error) {
+	presences := n.presences(s, time.Now())
+	for _, m := range n.records.Membership().Members { // who has left under an earlier leader
+		if p, admitted := presences[m.Member.Name]; admitted && m.State == model.Left && m.Member == s.Admissions.ByName[m.Member.Name].Member {
+			p.State = model.Left
+			presences[m.Member.Name] = p
+		}
+	}
+	records := sync.OnceValue(func() store.View { return n.records.View() })
+	for _, name := range slices.Sorted(maps.Keys(presences)) {
+		a, p := s.Admissions.ByName[name], presences[name]
+		if len(erased) == store.MaxRecords/2 || !admission.Expired(s, a, p) { // an erasure is two operations
+			continue
+		}
+		if view := records(); !admission.Needed(s, name, p.State, &view) {
+			n.cfg.Logger.Info("forgets a member", slog.String("member", a.Member.String()), slog.String("reason", "it is "+p.State.String()))
+			erased = append(erased, store.ForgetAdmission(a))
+		}
+	}
+	return erased, nil
+}

@@ -1,0 +1,278 @@
+package assembly
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/store"
+)
+
+// ErrNotAdmitted is node.ErrNotAdmitted.
+var ErrNotAdmitted = errors.New("node: not admitted")
+
+const (
+	petitionWithin  = 3 * time.Second // for one member to answer
+	petitionsAtOnce = 3
+	firstPause      = 25 * time.Millisecond // between two rounds of petitions; it doubles
+	longestPause    = time.Second
+	leaderlessFor   = 4                // election times, after which a member may have been forgotten
+	remindAfter     = 10 * time.Second // the reason of a wait is logged again
+)
+
+// An Applicant describes a process of an open type.
+type Applicant struct {
+	Type     string
+	Labels   map[string]string
+	Capacity map[string]int
+	Join     []string       // addresses of members, beside those that discovery finds
+	Found    bool           // the user says that this process founds the cluster, if it finds none
+	Arbiter  member.Arbiter // chooses the founder otherwise; may be nil
+}
+
+// A Petitioner is a Transport that can ask for admission, which a process of an open type needs.
+type Petitioner interface {
+	// Petition returns what Member.Petitioned of the member at addr answers.
+	Petition(ctx context.Context, addr string, request []byte) ([]byte, error)
+}
+
+// An application is where a process of an open type stands with its admission.
+type application struct {
+	told    atomic.Pointer[map[string]admission.Peer] // the members, until the records here are up to date
+	founds  atomic.Bool
+	waiting atomic.Pointer[admin.Alarm] // why the process is not admitted yet
+
+	// The rest belongs to the goroutine of seekAdmission.
+	led, refusedSince, reminded time.Time
+}
+
+// toldOf returns what another member has said of a name.
+func (a *application) toldOf(name string) (admission.Peer, bool) {
+	if told := a.told.Load(); told != nil {
+		peer, has := (*told)[name]
+		return peer, has
+	}
+	return admission.Peer{}, false
+}
+
+func (a *application) alarms() []admin.Alarm {
+	if alarm := a.waiting.Load(); alarm != nil {
+		return []admin.Alarm{*alarm}
+	}
+	return nil
+}
+
+// seekAdmission keeps this process admitted until it stops, or is refused for good.
+func (n *Member) seekAdmission() {
+	ctx, cancel := n.lifetime()
+	defer cancel()
+	for pause := firstPause; !n.stopping.Load(); pause = min(2*pause, longestPause) {
+		wait := pause
+		if n.isAdmitted(ctx) {
+			n.applied.waiting.Store(nil)
+			pause, wait, n.applied.refusedSince = firstPause, n.timing().Election, time.Time{}
+		} else if refusal := n.heed(n.petition(ctx)); refusal != nil {
+			n.leaveRefused(refusal)
+			return
+		}
+		select {
+		case <-time.After(wait):
+		case <-n.ended:
+			return
+		}
+	}
+}
+
+// lifetime returns a context that ends with the member.
+func (n *Member) lifetime() (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() {
+		select {
+		case <-n.ended:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	return ctx, cancel
+}
+
+// isAdmitted reports whether there is no reason to ask: the records have this very process, and a leader was heard lately.
+func (n *Member) isAdmitted(ctx context.Context) bool {
+	a := &n.applied
+	if n.group.View().Leader.Name != "" {
+		a.led = time.Now()
+		if a.told.Load() != nil && n.UpToDate(ctx, petitionWithin) {
+			a.told.Store(nil)
+			n.meet()
+			n.transport.Review()
+		}
+	}
+	s := n.Specification()
+	listed := s.Spec.Members[n.cfg.Name].Admitted && s.Admissions.ByName[n.cfg.Name].Member == n.member()
+	return listed && time.Since(a.led) < leaderlessFor*n.timing().Election
+}
+
+func (n *Member) request() admission.Request {
+	addr, _ := n.transport.AddressOfProcess(n.cfg.Name, n.incarnation)
+	open := n.cfg.Open
+	return admission.Request{
+		Admission:    store.Admission{Member: n.member(), Addr: addr, Type: open.Type, Labels: open.Labels, Capacity: open.Capacity},
+		Bootstrapped: n.group.View().Bootstrapped,
+	}
+}
+
+// petition asks the members that this process knows of, a few at a time, until the leader has answered. If no process is in a cluster, this
+// one may found it.
+func (n *Member) petition(ctx context.Context) admission.Answer {
+	request := n.request()
+	if n.group.View().Phase == genleader.Leading {
+		return n.answer(ctx, request)
+	}
+	best := admission.Answer{Verdict: admission.Verdict{Code: admission.Stateless, Reason: "it knows of no member to ask"}}
+	doubt := false // a process that discovery calls alive has not answered
+	for contacts := range slices.Chunk(n.contacts(request.Addr), petitionsAtOnce) {
+		answers, errs := n.petitionAll(ctx, contacts, request)
+		for i, answer := range answers {
+			switch {
+			case errs[i] != nil:
+				doubt = doubt || contacts[i].Health == member.Passing
+				if best.Code == admission.Stateless {
+					best.Reason = errs[i].Error()
+				}
+			case answer.Code == admission.Stateless && best.Code != admission.Stateless:
+			case slices.Contains([]admission.Code{admission.Stateless, admission.NotLeader, admission.Rival}, answer.Code):
+				best = answer
+			default:
+				return answer
+			}
+		}
+	}
+	if best.Code == admission.Stateless && !doubt && n.stateless() {
+		best.Reason = cmp.Or(n.tryToFound(ctx, request), best.Reason)
+	}
+	return best
+}
+
+// petitionAll asks some members at once. It stops waiting for the others when one has admitted this process.
+func (n *Member) petitionAll(ctx context.Context, contacts []member.Member, request admission.Request) ([]admission.Answer, []error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	answers, errs := make([]admission.Answer, len(contacts)), make([]error, len(contacts))
+	var asked sync.WaitGroup
+	var redirected atomic.Bool // one request is enough for the leader
+	for i, contact := range contacts {
+		asked.Go(func() {
+			answers[i], errs[i] = n.petitionAt(ctx, contact.Addr, request)
+			leader := answers[i].Leader
+			isContact := slices.ContainsFunc(contacts, func(m member.Member) bool { return m.Addr == leader })
+			if leader != "" && !isContact && redirected.CompareAndSwap(false, true) {
+				if answer, err := n.petitionAt(ctx, leader, request); err == nil {
+					answers[i] = answer
+				}
+			}
+			if answers[i].Code == admission.Admitted {
+				cancel()
+			}
+		})
+	}
+	asked.Wait()
+	return answers, errs
+}
+
+func (n *Member) petitionAt(ctx context.Context, addr string, request admission.Request) (answer admission.Answer, err error) {
+	ctx, cancel := context.WithTimeout(ctx, petitionWithin)
+	defer cancel()
+	by, can := n.transport.(Petitioner)
+	if !can {
+		return answer, errors.New("the transport cannot ask for admission")
+	}
+	text, err := json.Marshal(request)
+	if err == nil {
+		text, err = by.Petition(ctx, addr, text)
+	}
+	if err == nil {
+		err = json.Unmarshal(text, &answer)
+	}
+	return answer, err
+}
+
+// contacts are the addresses at which a member may be, each once. Those of Join come first, and of those that discovery finds the oldest
+// living processes, because they are the most likely to be in the cluster.
+func (n *Member) contacts(own string) []member.Member {
+	var all []member.Member
+	for _, addr := range n.cfg.Open.Join {
+		all = append(all, member.Member{Addr: addr})
+	}
+	found := slices.Clone(n.found.Load().Members)
+	slices.SortStableFunc(found, func(a, b member.Member) int { return cmp.Compare(a.Incarnation, b.Incarnation) })
+	critical := func(m member.Member) bool { return m.Health == member.Critical }
+	all = append(all, slices.DeleteFunc(slices.Clone(found), critical)...)
+	listed := n.Specification().Spec.Members
+	for _, name := range slices.Sorted(maps.Keys(listed)) {
+		all = append(all, member.Member{Name: name, Addr: listed[name].Addr})
+	}
+	seen := map[string]bool{own: true, "": true}
+	return slices.DeleteFunc(append(all, found...), func(m member.Member) bool {
+		again := seen[m.Addr]
+		seen[m.Addr] = true
+		return again
+	})
+}
+
+// heed acts on an answer, and returns an error if the process is refused for good.
+func (n *Member) heed(answer admission.Answer) error {
+	a := &n.applied
+	if answer.Members != nil {
+		a.told.Store(&answer.Members)
+	}
+	n.meet()
+	switch answer.Code {
+	case admission.Admitted:
+		a.refusedSince = time.Time{}
+		return nil
+	case admission.Invalid:
+		return fmt.Errorf("%w: %s", ErrNotAdmitted, answer.Reason)
+	case admission.Taken, admission.Full:
+		a.refusedSince = cmp.Or(a.refusedSince, time.Now())
+		if time.Since(a.refusedSince) >= admission.Patience(n.Specification()) {
+			return fmt.Errorf("%w: %s", ErrNotAdmitted, answer.Reason)
+		}
+	default:
+	}
+	since := n.cfg.Now()
+	if was := a.waiting.Load(); was != nil {
+		since = was.Since
+	}
+	a.waiting.Store(&admin.Alarm{Severity: admin.Warning, Since: since, Text: "waits for admission: " + answer.Reason})
+	if n.cfg.Now().Sub(since) >= longestPause && time.Since(a.reminded) >= remindAfter {
+		a.reminded = time.Now()
+		n.cfg.Logger.Warn("waits for admission", slog.String("reason", answer.Reason))
+	}
+	return nil
+}
+
+// leaveRefused stops this member in order. Without a leader there is nobody to pass a vote to.
+func (n *Member) leaveRefused(reason error) {
+	n.cfg.Logger.Error("this member leaves", slog.Any("reason", reason))
+	for {
+		err := n.stop(context.Background(), n.group.View().Leader.Name == "", reason)
+		if !errors.Is(err, admin.ErrHeld) {
+			if err != nil {
+				n.cfg.Logger.Error("stop failed", slog.Any("err", err))
+			}
+			return
+		}
+	}
+}
