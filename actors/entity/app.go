@@ -18,17 +18,19 @@ type Config struct {
 	Idle     time.Duration // an entity that has had no call or cast for so long is passivated; default 2 minutes
 	Max      int           // entities of one unit: a further one passivates the least recently used; default 100,000
 	Queue    int           // messages that may wait for one entity; default 1,024
-	Timeout  time.Duration // an entity that takes longer for a message is stopped; default 30 seconds
-	Remember time.Duration // the reply to CallOnce is kept for so long at least, and usually up to twice as long; default 5 minutes
+	Timeout  time.Duration // an entity that takes longer for a message is replaced; default 30 seconds
+	Remember time.Duration // the reply to CallOnce is kept for so long at least, and usually up to half as long again; default 5 minutes
+	Store    Store         // keeps state, replies and durable messages; default the cluster's dictionary
 }
 
 func (c Config) filled() Config {
 	if c.Idle < 0 || c.Max < 0 || c.Queue < 0 || c.Timeout < 0 || c.Remember < 0 {
+		c.Store = nil // it may show a password
 		panic(fmt.Sprintf("entity: Config%+v: no field may be negative; leave it zero for its default", c))
 	}
 	return Config{
 		Idle: cmp.Or(c.Idle, 2*time.Minute), Max: cmp.Or(c.Max, 100_000), Queue: cmp.Or(c.Queue, 1024),
-		Timeout: cmp.Or(c.Timeout, 30*time.Second), Remember: cmp.Or(c.Remember, 5*time.Minute),
+		Timeout: cmp.Or(c.Timeout, 30*time.Second), Remember: cmp.Or(c.Remember, 5*time.Minute), Store: c.Store,
 	}
 }
 
@@ -37,8 +39,9 @@ func (c Config) filled() Config {
 //
 //	app.Registry{"account": entity.App(genserver.Props(newAccount), entity.Config{})}
 //
-// A genserver or genstatem gets calls and casts as such. A plain actor gets both as they were sent, and answers a call with ctx.Respond
-// before it returns; an error that it answers is the error of the call. From gives the actor its key. A panic ends that actor alone.
+// A genserver or genstatem gets calls and casts as such. A plain actor gets both as they were sent, and answers a call with ctx.Respond,
+// also after ReenterAfter or Forward; an error that it answers is the error of the call. From gives the actor its key. A panic ends that
+// actor alone. A dispatcher of props is not used.
 //
 // App panics if props is nil, or a field of c is negative.
 func App(props *actor.Props, c Config) func() app.App {
@@ -66,29 +69,38 @@ func (h *host) Start(ctx *app.Context, s app.Start) (err error) {
 
 // Stop implements app.App.
 func (h *host) Stop(*app.Context) ([]byte, error) {
-	u := h.unit
-	if h.unit = nil; u == nil {
-		return nil, nil
+	if u := h.unit; u != nil {
+		h.unit = nil
+		u.stop()
 	}
-	return nil, u.stop()
+	return nil, nil
 }
 
 var errNotActive = errors.New("entity: the unit is not active there")
 
-// Receive implements app.App.
+// Receive implements app.App. Most calls do not come this way: see unit.HandleEncoded.
 func (h *host) Receive(_ *app.Context, msg any) {
-	call, is := msg.(*process.Request)
-	if !is {
-		return
+	switch msg := msg.(type) {
+	case *process.Request:
+		h.called(msg)
+	case *wire.Nudge:
+		due := timeOf(uint64(max(0, msg.GetDue())))
+		if h.unit != nil && len(msg.GetKey()) <= maxKey && isNear(due) {
+			h.unit.nudged(string(msg.GetKey()), due, msg.GetRev())
+		}
 	}
+}
+
+func (h *host) called(call *process.Request) {
 	switch req, is := call.Body.(*wire.Request); {
 	case !is:
 		process.Respond(call.From, nil, fmt.Errorf("%w: call of %T to a unit of entities: use entity.Call", process.ErrUnsupported, call.Body))
 	case h.unit == nil:
-		process.Respond(call.From, away(errNotActive), nil)
+		respond(call.From, away(errNotActive).reply())
 	default:
-		if reply := h.unit.admit(&job{Request: req, from: call.From, came: time.Now()}); reply != nil {
-			process.Respond(call.From, reply, nil)
-		}
+		h.unit.take(call.From, &wire.LeanRequest[[]byte]{
+			Key: req.GetKey(), Type: []byte(req.GetType()), ID: req.GetId(), Body: req.GetBody(), Trace: req.GetTrace(),
+			Cast: req.GetCast(), Within: req.GetWithin(), Age: req.GetAge(),
+		})
 	}
 }

@@ -17,6 +17,10 @@ import (
 // entities of other keys have ended. It starts an entity only if no claim of another unit covers the key. Of two units that claim one key,
 // the later one sees the claim of the earlier, because a member has applied the log up to its own writes. A claim counts for as long as
 // the cluster lets its epoch act, so that of a member which is cut off ends as its unit does.
+//
+// An actor that is stuck in a callback would keep all keys of its unit waiting. So the unit abandons it, and stores a hold of that one key
+// before it replaces its claim. A hold counts as a claim does. Release 0.3 ignores holds, which loses no write: the abandoned actor stores
+// and answers nothing.
 
 // claims are those of one group, as one activation of one unit sees and writes them.
 type claims struct {
@@ -103,6 +107,44 @@ func (c *claims) obsolete(copies int) iter.Seq[[]gdict.Entry] {
 				records = append(records, own)
 			}
 			if !yield(records) {
+				return
+			}
+		}
+	}
+}
+
+func (c *claims) hold(ctx context.Context, key string) error {
+	_, err := c.dict.Store(ctx, c.keys.hold(key), fmt.Appendf(nil, "%d %d", c.number, c.epoch))
+	return err
+}
+
+func (c *claims) release(ctx context.Context, key string) error {
+	_, err := c.dict.Erase(ctx, c.keys.hold(key))
+	return err
+}
+
+// holder returns the unit that holds a key, if one does.
+func (c *claims) holder(key string) (unit string, is bool) {
+	e, has := c.dict.Find(c.keys.hold(key))
+	if !has {
+		return "", false
+	}
+	var (
+		number int
+		epoch  uint64
+	)
+	if _, err := fmt.Sscan(string(e.Value), &number, &epoch); err != nil {
+		return "", false
+	}
+	unit = unitName(c.group, number)
+	return unit, c.mayAct(unit, epoch)
+}
+
+// obsoleteHolds yields the holds of units that have ended.
+func (c *claims) obsoleteHolds() iter.Seq[[]gdict.Entry] {
+	return func(yield func([]gdict.Entry) bool) {
+		for e := range c.dict.View().Scan(gdict.Range{Prefix: c.keys.holds()}) {
+			if _, counts := c.holder(strings.TrimPrefix(e.Key, c.keys.holds())); !counts && !yield([]gdict.Entry{e}) {
 				return
 			}
 		}

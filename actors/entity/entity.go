@@ -1,11 +1,10 @@
 package entity
 
 import (
+	"bytes"
+	"context"
+	"errors"
 	"fmt"
-	"log/slog"
-	"runtime/debug"
-	"sync"
-	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/ctxext"
@@ -15,37 +14,37 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// An Entity is one life of the actor of a key.
+// An Entity is one life of the actor of a key. Key, Address, Role and Token are for any goroutine. Call its other methods only in the
+// actor's turn.
 type Entity struct {
 	slot  *slot
+	token uint64 // the revision of the dictionary at its start; the claim of any later unit is above it
+
 	pid   *actor.PID
-	ended chan struct{} // closed when the actor has
-	token uint64        // the revision of the dictionary at its start; the claim of any later unit is above it
+	proc  actor.Process
+	actor actor.Actor
 
-	// The record in the dictionary. The slot's goroutine changes them, and only after Keep has read them.
-	stored []byte
-	rev    uint64
+	// These are guarded by unit.mu.
+	mailbox  func() // has messages to handle
+	detached bool   // the slot runs the mailbox no more
 
-	state   *statecodec.Kept // of Keep; for the actor's turn
-	refused error            // why Keep has failed
-	last    *snapshot        // taken at its end; for others once ended is closed
+	// These belong to the goroutine of the slot.
+	stored   Record
+	state    *statecodec.Kept // of Keep
+	machine  *machine         // of Keep in a genstatem
+	outbox   outbox
+	current  *job  // the job of this message or continuation
+	refused  error // why Keep has failed
+	panicked any   // known once it has ended
+	burst    uint8 // messages since the mailbox began to run, up to 2
 
-	keeps    atomic.Bool
-	took     atomic.Bool // the latest request has reached the actor
-	plain    bool        // it does not know calls
-	wantCast bool        // it knows casts
+	plain     bool // it does not know calls
+	wantsCast bool // it knows casts
+	sawOther  bool // since the last settle it has handled something other than a job
+	stopping  bool // it was told to stop, or has begun to
+	ended     bool
+	discarded bool // nothing more of it is stored
 }
-
-// A snapshot is the encoded state, or why there is none.
-type snapshot struct {
-	data    []byte
-	err     error
-	final   bool // the actor has ended
-	crashed bool // by a panic
-}
-
-// takeSnapshot is a call that the actor does not see.
-type takeSnapshot struct{}
 
 type extension Entity
 
@@ -64,125 +63,144 @@ func From(c actor.Context) (e *Entity) {
 // Key returns the key of the entity.
 func (e *Entity) Key() string { return e.slot.key }
 
+// Address returns the group and the key of the entity.
+func (e *Entity) Address() Address { return e.slot.address() }
+
 // Role returns the context of its unit. Ask its Active before an act that only one may do, and send Token along.
 func (e *Entity) Role() *app.Context { return e.slot.unit.role }
 
-// Token returns the fencing token of the key. It never falls from one actor of the key to the next, and it rises when the key moves. Use it
-// in place of the epoch, which belongs to a unit: after a change of copies, a key may go on under a lower one.
+// Token returns the fencing token of the key. It never falls from one actor of the key to the next. It rises when the key moves, and when
+// an actor is abandoned in a callback. Use it in place of the epoch, which belongs to a unit: after a change of copies, a key may go on
+// under a lower one.
 func (e *Entity) Token() uint64 { return e.token }
 
-func (e *Entity) hasEnded() bool {
-	select {
-	case <-e.ended:
-		return true
-	default:
-		return false
+// callerKey finds the slot in the context of an entity's own call.
+type callerKey struct{}
+
+// Context returns the context of the message that is being handled. It has the trace of the sender and the deadline of a caller, and ends
+// when the message is answered or given up. For a timer, or in Init and Terminate, it ends with the unit.
+//
+// Give it to calls of other entities. While this entity has to move, such a call fails with active.ErrNobody instead of waiting for a
+// unit, so that the two do not wait for each other.
+func (e *Entity) Context() context.Context {
+	u, j := e.slot.unit, e.current
+	ctx := context.WithValue(u.life, callerKey{}, e.slot)
+	if j == nil {
+		return ctx
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if j.ctx != nil {
+		return j.ctx
+	}
+	deadline := j.began + u.Timeout
+	if j.kind == callJob {
+		deadline = j.came + min(j.within, deadline-j.came)
+	}
+	j.ctx, j.cancel = context.WithTimeout(withTrace(ctx, j.trace), deadline-u.clock())
+	if j.closed || e.slot.abandoned.Load() {
+		j.cancel()
+	}
+	return j.ctx
+}
+
+// Interleave lets other calls reach the actor while the call that is being handled waits for its answer. Without it only casts and
+// durable messages do, unless the call is postponed or goes on with ReenterAfter.
+func (e *Entity) Interleave() {
+	if e.current != nil {
+		e.current.interleaves = true
 	}
 }
 
-// adopt runs when the actor is spawned, before its first turn.
-func (e *Entity) adopt(c actor.Context) {
-	_, answerer := c.Actor().(process.Answerer)
-	e.pid, e.plain = c.Self(), !process.KnowsCalls(c.Actor())
-	e.wantCast = !e.plain && !answerer
-	c.Set((*extension)(e))
+func (e *Entity) isEnding() bool { return e.stopping || process.ExitReason(e.actor) != nil }
+
+func (e *Entity) endedAbnormally() bool {
+	return process.EndingOf(process.ExitReason(e.actor)) == process.Abnormal
 }
 
-// middleware stands before the actors of all entities.
-func middleware(next actor.ReceiverFunc) actor.ReceiverFunc {
-	return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-		(*Entity)(c.Get(extensionID).(*extension)).receive(next, c, envelope)
+// stop tells the actor to end before its next message.
+func (e *Entity) stop() {
+	if !e.isEnding() {
+		e.stopping = true
+		e.slot.backToUser()
+		e.slot.unit.system.Root.Stop(e.pid)
 	}
 }
 
-func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-	switch msg := envelope.Message.(type) {
-	case *actor.Stopping:
-		e.ending(next, c, envelope)
-		return
-	case *actor.Stopped:
-		e.ending(next, c, envelope)
-		e.end()
-		return
-	case *process.Request:
-		if _, is := msg.Body.(takeSnapshot); is {
-			e.slot.clean()
-			process.Respond(msg.From, e.snapshot(), nil)
-			return
-		}
-		if !e.Role().Active() {
-			process.Respond(msg.From, nil, &process.ExitError{Who: e.pid, Reason: process.ErrNoProc})
-			return
-		}
-		e.took.Store(true)
-		if e.plain {
-			envelope = &actor.MessageEnvelope{Message: msg.Body, Sender: envelope.Sender}
-		}
+// failure returns why nothing of the actor may be stored; nil if it may.
+func (e *Entity) failure() error {
+	switch {
+	case e.ended && e.refused != nil:
+		return fmt.Errorf("%w: %w", ErrCrashed, e.refused)
+	case e.panicked != nil:
+		return fmt.Errorf("%w: %v", ErrCrashed, e.panicked)
 	}
-	next(c, envelope)
-	if e.state != nil {
-		e.slot.touch()
-	}
+	return e.outbox.err
 }
 
-// ending delivers one of the last two messages. After a panic in one of them protoactor would never end the actor.
-func (e *Entity) ending(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+func (e *Entity) whyEnded() error {
+	if err := e.failure(); err != nil {
+		return err
+	}
+	reason := process.ExitReason(e.actor)
+	if reason == nil {
+		reason = process.ErrUnknown
+	}
+	return fmt.Errorf("%w: it has ended without an answer: %v", ErrCrashed, reason) //nolint:errorlint // the reason is not the caller's error
+}
+
+// record returns what is to be stored of the actor now.
+func (e *Entity) record() (Record, error) {
+	if err := e.failure(); err != nil || e.state == nil {
+		return e.stored, err
+	}
+	r, err := e.encode()
+	if err != nil {
+		return r, fmt.Errorf("%w: its state cannot be encoded: %w", ErrCrashed, err)
+	}
+	return r, nil
+}
+
+func (e *Entity) encode() (r Record, err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			guardian{}.note(c.ActorSystem(), e.pid, v)
+			err = fmt.Errorf("panic: %v", v)
 		}
 	}()
-	next(c, envelope)
+	r = e.stored
+	if r.State, err = e.state.Record(); err == nil && e.machine != nil {
+		r.Machine, err = e.encodeMachine(r.State)
+	}
+	return r, err
 }
 
-func (e *Entity) end() {
-	if reason, crashed := crashes.LoadAndDelete(e.pid); crashed {
-		e.last = &snapshot{err: fmt.Errorf("%w: %v", ErrCrashed, reason), crashed: true}
-	} else {
-		e.last = e.snapshot()
-	}
-	if e.refused != nil {
-		e.last.err = fmt.Errorf("%w: %w", ErrCrashed, e.refused)
-	}
-	e.last.final = true
-	close(e.ended)
-	e.slot.touch()
+func (e *Entity) differs(r Record) bool {
+	return !bytes.Equal(r.State, e.stored.State) || !bytes.Equal(r.Machine, e.stored.Machine)
 }
 
-func (e *Entity) snapshot() (s *snapshot) {
-	s = &snapshot{}
-	if e.state == nil {
-		return s
-	}
+var errForeignSpawn = errors.New("its Props have a spawn function or a mailbox that does not use actor.DefaultSpawner and the dispatcher")
+
+// spawn makes the actor. It starts when the slot runs its mailbox.
+func (e *Entity) spawn(name string) (err error) {
+	u := e.slot.unit
+	u.starting.Store(name, e)
 	defer func() {
+		u.starting.Delete(name)
 		if v := recover(); v != nil {
-			s.err = fmt.Errorf("panic: %v", v)
-		}
-		if s.err != nil {
-			s.err = fmt.Errorf("%w: its state cannot be encoded: %w", ErrCrashed, s.err)
+			err = fmt.Errorf("its producer has panicked: %v", v)
 		}
 	}()
-	s.data, s.err = e.state.Record()
-	return s
-}
-
-// crashes has the reason of each actor, by its *actor.PID, from its failure until its end.
-var crashes sync.Map
-
-// guardian supervises all entities. It restarts none: the next message does, with the stored state.
-type guardian struct{}
-
-// HandleFailure implements actor.SupervisorStrategy. It runs in the turn of the actor that has failed.
-func (g guardian) HandleFailure(system *actor.ActorSystem, s actor.Supervisor, child *actor.PID, _ *actor.RestartStatistics, reason, _ any) {
-	g.note(system, child, reason)
-	s.StopChildren(child)
-}
-
-func (guardian) note(system *actor.ActorSystem, pid *actor.PID, reason any) {
-	crashes.LoadOrStore(pid, reason)
-	stack := string(debug.Stack())
-	if failure, is := reason.(*process.PanicError); is {
-		reason, stack = failure.Value, failure.Stack.String()
+	props := *u.props
+	pid, err := u.system.Root.SpawnNamed(props.Configure(actor.WithDispatcher((*dispatcher)(e))), name)
+	if err != nil {
+		return err
 	}
-	system.Logger().Error("panic in an entity", slog.String("actor", pid.GetId()), slog.Any("panic", reason), slog.String("stack", stack))
+	u.mu.Lock()
+	isDispatched := e.mailbox != nil
+	u.mu.Unlock()
+	if e.pid == nil || !isDispatched {
+		u.system.Root.Stop(pid)
+		return errForeignSpawn
+	}
+	return nil
 }

@@ -72,7 +72,8 @@ func TestARequestWithAnIDTakesEffectOnce(t *testing.T) {
 		s.restart()
 		actorstest.Sleep(59 * time.Second)
 		s.says("a", "1", "add x", "x")
-		s.fails("a", "2", "add x", errRefused, "no")
+		s.fails("a", "2", "refuse", errRefused, "no")
+		s.fails("a", "2", "add x", entity.ErrReusedID, `"2"`)
 
 		s.member.Fail(genleader.ErrNoLeader)
 		s.fails("a", "", "add u", active.ErrUncertain, "may not be stored")

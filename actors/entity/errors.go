@@ -14,10 +14,13 @@ var (
 	ErrFull = errors.New("entity: the dictionary is full")
 	// ErrCrashed says that the actor did not start, or ended before its state was stored. The next message starts another.
 	ErrCrashed = errors.New("entity: the actor has failed")
+	// ErrReusedID says that CallOnce was given the id of an earlier request with another message.
+	ErrReusedID = errors.New("entity: the request id has been used for another request")
 )
 
 func init() {
 	process.RegisterError("gendac/entity/too-large", ErrTooLarge)
 	process.RegisterError("gendac/entity/full", ErrFull)
 	process.RegisterError("gendac/entity/crashed", ErrCrashed)
+	process.RegisterError("gendac/entity/reused-id", ErrReusedID)
 }

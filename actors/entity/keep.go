@@ -30,6 +30,10 @@ func init() {
 //
 // Without a record the variable stays as it is, and so does a field that is newer than the record, unless JSON may omit it. A map that
 // was made does not become nil. If the variable starts empty, the empty value erases the record.
+//
+// In the Init of a genstatem, Keep(&ctx.Data) also stores the machine's state, its timeouts and its postponed casts. A stored machine goes
+// on where it was: the state and the timeouts that Init returns count only at the first start, and so does the first state enter call.
+// A timeout starts its entity if need be, and fires once. Its content must be nil, a string, a number or a message.
 func (e *Entity) Keep(state any) error { return e.KeepVersion(state) }
 
 // KeepVersion is Keep for state whose type has changed by more than new fields. Give all migrations, the oldest first. The state of Keep
@@ -50,13 +54,15 @@ func (e *Entity) KeepVersion(state any, migrations ...Migration) error {
 	for i, m := range migrations {
 		steps[i] = m.step
 	}
-	kept, err := statecodec.Load(state, e.stored, steps)
+	kept, err := statecodec.Load(state, e.stored.State, steps)
+	if err == nil {
+		err = e.keepMachine()
+	}
 	if err != nil {
-		e.refused = fmt.Errorf("entity: Keep(%T) of the record %q: %w", state, e.slot.stateKey(), err)
+		e.refused = fmt.Errorf("entity: Keep(%T) of the record %q: %w", state, e.slot.unit.keys.state(e.Key()), err)
 		return e.refused
 	}
 	e.state, e.refused = kept, nil
-	e.keeps.Store(true)
 	return nil
 }
 

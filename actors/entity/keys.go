@@ -61,6 +61,8 @@ func copyOf(h uint64, copies int) int {
 //	entity/GROUP/request/LENGTH/KEY/ID   the reply to a request with an id; LENGTH is that of KEY
 //	entity/GROUP/claim/COPIES/COPY       the epoch in which that unit has the keys that are its own among so many copies
 //	entity/GROUP/unit/COPY               the COPIES of its claim
+//	entity/GROUP/hold/KEY                COPY and epoch of a unit that has given up the key, and still has an abandoned actor of it
+//	entity/GROUP/store                   where the group keeps its state: empty for the dictionary, or "store " and the name of its Store
 type prefix string
 
 func prefixOf(group string) prefix { return prefix("entity/" + group + "/") }
@@ -80,6 +82,12 @@ func (p prefix) claimsAmong(copies int) string { return p.claims() + fixed(copie
 func (p prefix) claim(copies, number int) string { return p.claimsAmong(copies) + fixed(number) }
 
 func (p prefix) unit(number int) string { return string(p) + "unit/" + fixed(number) }
+
+func (p prefix) holds() string { return string(p) + "hold/" }
+
+func (p prefix) hold(key string) string { return p.holds() + key }
+
+func (p prefix) store() string { return string(p) + "store" }
 
 func fixed(n int) string { return fmt.Sprintf("%010d", n) }
 

@@ -1,40 +1,90 @@
 package entity
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"slices"
+	"sync"
 
-	"google.golang.org/protobuf/proto"
-
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// answered is the reply with what an entity has said.
-func answered(value any, err error) *wire.Reply {
-	reply := &wire.Reply{}
-	switch v := value.(type) {
-	case nil:
-	case error:
-		err = v
-	case proto.Message:
-		if reply.Type, reply.Body, err = pack(nil, v); err != nil {
-			err = fmt.Errorf("%w: %T: %w", process.ErrBadReply, v, err)
-		}
-	default:
-		err = fmt.Errorf("%w: the entity has answered with %T, which is no protobuf message", process.ErrBadReply, v)
+// A reply is what a unit tells a caller. The zero value is an answer of nil.
+type reply = wire.LeanReply[string]
+
+// answered returns the reply with what an entity has said, and the error among that. The body is appended to buf.
+func answered(buf []byte, value any, err error) (reply, error) {
+	if asError, is := value.(error); is {
+		value, err = nil, asError
 	}
-	reply.Error = process.MarshalError(err)
-	return reply
+	var r reply
+	if err == nil {
+		if r.Type, r.Body, err = pack(buf, value); err == nil {
+			return r, nil
+		}
+		err = fmt.Errorf("%w: the entity has answered with %T: %w", process.ErrBadReply, value, err)
+	}
+	return reply{Error: process.MarshalError(err)}, err
 }
 
-func away(why error) *wire.Reply {
-	return &wire.Reply{Outcome: wire.Outcome_OUTCOME_AWAY, Error: process.MarshalError(why)}
+// A refusal says why a job has no answer of its entity, and what its caller may conclude.
+type refusal struct {
+	outcome wire.Outcome
+	why     error
 }
 
-func uncertain(why error) *wire.Reply {
-	return &wire.Reply{Outcome: wire.Outcome_OUTCOME_UNCERTAIN, Error: process.MarshalError(why)}
+func away(why error) *refusal      { return &refusal{wire.Outcome_OUTCOME_AWAY, why} }
+func uncertain(why error) *refusal { return &refusal{wire.Outcome_OUTCOME_UNCERTAIN, why} }
+func failed(why error) *refusal    { return &refusal{wire.Outcome_OUTCOME_FAILED, why} }
+
+func (r *refusal) reply() reply { return reply{Outcome: r.outcome, Error: process.MarshalError(r.why)} }
+
+var (
+	// unchangedErrors tell a caller that no state has changed.
+	unchangedErrors = []error{active.ErrNobody, process.ErrOverload, ErrUnavailable, ErrCrashed, ErrFull, ErrTooLarge}
+	// doubtfulErrors tell a caller that an outcome is unknown.
+	doubtfulErrors = []error{
+		active.ErrUncertain, process.ErrTimeout, process.ErrNodeDown, process.ErrNoProc, context.DeadlineExceeded, context.Canceled,
+	}
+)
+
+// voids reports whether an error that an entity answers must leave nothing stored. An error that it passes on from another entity has to
+// mean to its caller what it meant to the entity, and a request with an id has to stay open to another attempt.
+func voids(err error, hasID bool) bool {
+	if err == nil {
+		return false
+	}
+	is := func(sentinel error) bool { return errors.Is(err, sentinel) }
+	if hasID {
+		return slices.ContainsFunc(unchangedErrors, is) || slices.ContainsFunc(doubtfulErrors, is)
+	}
+	return slices.ContainsFunc(unchangedErrors, is) && !is(active.ErrUncertain)
 }
 
-func failed(why error) *wire.Reply {
-	return &wire.Reply{Outcome: wire.Outcome_OUTCOME_FAILED, Error: process.MarshalError(why)}
+// respond sends a reply.
+func respond(to process.From, r reply) {
+	buf := newBuffer()
+	buf.bytes = r.Append(buf.bytes)
+	process.RespondEncoded(to, process.Encoded{Type: wire.ReplyType, Data: buf.bytes})
+	buf.release()
+}
+
+// maxPooled is the capacity of the largest buffer that is kept for another message.
+const maxPooled = 64 << 10
+
+// A buffer holds the bytes of one call or one reply.
+type buffer struct{ bytes []byte }
+
+var buffers = sync.Pool{New: func() any { return &buffer{make([]byte, 0, 512)} }}
+
+func newBuffer() *buffer { return buffers.Get().(*buffer) }
+
+func (b *buffer) release() {
+	if cap(b.bytes) <= maxPooled {
+		b.bytes = b.bytes[:0]
+		buffers.Put(b)
+	}
 }

@@ -1,6 +1,7 @@
 package entity_test
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 	"sync"
@@ -30,6 +31,7 @@ type site struct {
 	member *gdicttest.Member
 	newApp func() app.App
 	stop   func() error
+	lease  time.Duration // of the next instance; zero: longer than any test
 
 	mu     sync.Mutex
 	epoch  uint64 // 0: nobody is active
@@ -60,7 +62,7 @@ func runProps(t *testing.T, props *actor.Props, c entity.Config, f func(*testing
 // start makes a new instance active.
 func (s *site) start() {
 	held := lease.New(func() time.Duration { return 0 }, time.Hour)
-	term := held.Extend(time.Now(), time.Now().Add(100*time.Hour))
+	term := held.Extend(time.Now(), time.Now().Add(cmp.Or(s.lease, 100*time.Hour)))
 	s.last++
 	ctx, leave := app.Enter(app.Entry{
 		Instance: "notes/note", Role: app.Active, Epoch: s.last, Lease: held, Term: term, System: s.system, Cluster: surroundings{s},

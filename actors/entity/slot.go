@@ -2,51 +2,69 @@ package entity
 
 import (
 	"container/list"
-	"errors"
-	"fmt"
-	"log/slog"
+	"slices"
+	"sync/atomic"
 	"time"
-
-	"github.com/asynkron/protoactor-go/actor"
-
-	"github.com/gendac/gendac/actors/entity/internal/wire"
-	"github.com/gendac/gendac/behaviours/process"
 )
 
-// A job is a request that waits for its entity.
-type job struct {
-	*wire.Request
-	from process.From
-	came time.Time
-}
-
 // A slot is a key that its unit holds: from the first message until the actor has ended and its last write is over. It has a goroutine only
-// while there is something to do, and that one waits for the actor and the dictionary.
+// while there is something to do. That goroutine also runs the actor's mailbox, so it reads the state between two turns without asking.
+//
+// Invariants:
+//
+//  1. At most one job is in the actor's mailbox. The others wait in the queue, and so outlive the actor.
+//  2. The role is checked when an actor starts, and again when a job reaches it.
+//  3. No answer leaves before every change that the actor has made is stored.
+//  4. An actor whose change was not stored gets no further job. The next one starts from the store.
+//  5. An abandoned slot has left its unit. It answers nothing, stores nothing, and only ends its actor.
+//
+// A call: admit queues it; next opens it; serve posts it to the mailbox; runMailbox has the actor handle it; settle commits and replies.
+//
+// A crash before the commit leaves nothing. A crash after it leaves the state, the reply of a request with an id, and the durable messages,
+// all or none.
 type slot struct {
-	unit      *unit
-	name, key string  // the first is that of the actor
-	live      *Entity // nil: there is none. It belongs to the goroutine
+	unit *unit
+	key  string
 
-	// These are guarded by unit.mu.
-	queue   []*job
-	place   *list.Element // in unit.used; nil: it is about to end
-	at      time.Time     // of its latest message
-	gone    chan struct{} // closed with it; nil if nobody waits
-	busy    bool          // the goroutine runs
-	dirty   bool          // the state may have changed, or the actor has ended
-	evicted bool          // the actor is to end, and another may follow
-	leaving bool          // the unit gives up the key
-	closed  bool
+	// These belong to the goroutine.
+	live   *Entity // nil: there is none
+	posted *job    // in the mailbox, or handled and not yet settled
+	inbox  *inbox  // nil unless durable messages are being delivered
+
+	// These are guarded by unit.mu. Only the goroutine changes open.
+	queue    []*job
+	open     []*job
+	place    *list.Element // in unit.used; nil: it is about to end
+	at       time.Duration // of its latest message
+	leftAt   time.Duration // when it was told to leave; 0: not yet
+	mailRev  uint64        // the revision of the dictionary that has its latest durable message
+	permit   uint64        // the pass of the scanner in whose limit it counts; 0: none
+	watchAt  int           // 1 + its index in unit.watched; 0: it is not there
+	busy     bool          // the goroutine runs
+	dirty    bool          // a call has been answered from outside of a turn, or is overdue
+	mail     bool          // a durable message may be due
+	evicted  bool          // the actor is to end, and another may follow
+	stopping bool          // the actor is ending
+	closed   bool
+
+	since     atomic.Int64 // when the present step of user code began, on the unit's clock; 0: there is none
+	running   atomic.Bool  // the mailbox runs, and settle will follow
+	leaving   atomic.Bool  // the unit gives up the key; set under unit.mu
+	abandoned atomic.Bool  // likewise
 }
 
-func (s *slot) stateKey() string { return s.unit.keys.state(s.key) }
+func (s *slot) address() Address { return Address{Group: s.unit.group, Key: s.key} }
 
 // wake, unlist and evict are called with unit.mu held.
 func (s *slot) wake() {
-	if !s.busy && !s.closed {
-		s.busy = true
-		go s.begin()
+	if s.busy || s.closed {
+		return
 	}
+	s.busy = true
+	if !s.abandoned.Load() {
+		s.unit.watch(s)
+	}
+	go s.begin()
 }
 
 func (s *slot) unlist() {
@@ -62,7 +80,7 @@ func (s *slot) evict() {
 	s.wake()
 }
 
-// touch and clean are called in the actor's turn.
+// touch has the slot settle.
 func (s *slot) touch() {
 	s.unit.mu.Lock()
 	defer s.unit.mu.Unlock()
@@ -70,143 +88,193 @@ func (s *slot) touch() {
 	s.wake()
 }
 
-func (s *slot) clean() {
-	s.unit.mu.Lock()
-	defer s.unit.mu.Unlock()
-	s.dirty = false
+// A task is what the goroutine of a slot does next.
+type task struct {
+	what    taskKind
+	job     *job   // to serve
+	mailbox func() // to run
 }
 
-// A task is what the goroutine of a slot does next.
-type task uint8
+type taskKind uint8
 
 const (
-	finish task = iota
+	rest taskKind = iota
+	runMailbox
+	settle
 	serve
-	save
-	passivate
+	fetch
+	stopActor
 )
 
 // begin grows the stack of a new goroutine while that is cheap. In the middle of a call, the runtime would have to move a dozen frames.
 func (s *slot) begin() {
 	grow(0)
-	s.work()
+	for s.perform(s.next()) {
+	}
 }
 
 //go:noinline
 func grow(i int) byte {
-	var frame [8 << 10]byte
+	var frame [4 << 10]byte
 	return frame[i]
 }
 
-func (s *slot) work() {
-	for {
-		switch what, j := s.next(); what {
-		case finish:
-			return
-		case serve:
-			s.serve(j)
-		case save:
-			s.report(s.commit(nil, nil))
-		case passivate:
-			s.stop()
-			s.report(s.commit(nil, nil))
-		}
+// perform returns false if there was nothing to do.
+func (s *slot) perform(t task) bool {
+	switch t.what {
+	case rest:
+		return false
+	case runMailbox:
+		s.live.burst = 0
+		s.running.Store(true)
+		t.mailbox()
+		s.running.Store(false)
+		s.settle()
+	case settle:
+		s.settle()
+	case serve:
+		s.serve(t.job)
+	case fetch:
+		s.fetch()
+	case stopActor:
+		s.live.stop()
+	}
+	return true
+}
+
+// between is called from within the mailbox, after a message. Without it, an actor that always has another message would never store its
+// state, get a job or end.
+func (s *slot) between() {
+	s.since.Store(int64(s.unit.clock()))
+	if j := s.posted; j != nil && !j.seen && !j.leaseLost && j.kind != wakeJob {
+		return
+	}
+	s.settle()
+	for goOn := true; goOn && s.posted == nil; {
+		s.unit.mu.Lock()
+		t := s.choose()
+		s.unit.mu.Unlock()
+		goOn = s.perform(t)
 	}
 }
 
-func (s *slot) next() (task, *job) {
+// next returns the next task. With rest, the goroutine ends.
+func (s *slot) next() task {
 	u := s.unit
 	u.mu.Lock()
-	defer u.mu.Unlock()
-	evicted, dirty := s.evicted, s.dirty
-	s.evicted = false
+	t, e := s.choose(), s.live
+	s.stopping = e != nil && e.isEnding()
+	if t.what == rest && e != nil && e.mailbox != nil {
+		t = task{what: runMailbox, mailbox: e.mailbox}
+		e.mailbox = nil
+	}
+	awaitsActor := s.posted != nil || s.stopping
 	switch {
-	case s.live != nil && (evicted || s.leaving && len(s.queue) == 0):
-		return passivate, nil
-	case len(s.queue) > 0:
-		j := s.queue[0]
-		if s.queue[0], s.queue = nil, s.queue[1:]; len(s.queue) == 0 {
-			s.queue = nil
-		}
-		if s.leaving && !j.GetCast() {
-			j.Request = nil // its caller can take it to the next unit
-		}
-		return serve, j
-	case s.live != nil && dirty:
-		s.dirty = false
-		return save, nil
-	case s.live == nil:
-		s.closed = true
-		s.unlist()
-		delete(u.slots, s.key)
-		if s.gone != nil {
-			close(s.gone)
-		}
+	case awaitsActor && s.since.Load() != 0: // the step goes on
+	case awaitsActor || t.what != rest:
+		s.since.Store(int64(u.clock()))
+	default:
+		s.since.Store(0)
+	}
+	if t.what != rest {
+		u.mu.Unlock()
+		return t
 	}
 	s.busy = false
-	return finish, nil
+	if !awaitsActor && len(s.open) == 0 {
+		u.unwatch(s)
+	}
+	if e == nil {
+		u.close(s)
+	}
+	u.mu.Unlock()
+	if e == nil && s.abandoned.Load() {
+		u.member.unstick(s)
+	}
+	return t
 }
 
-// serve handles one job, and answers it if it is a call.
-func (s *slot) serve(j *job) {
+// choose returns the next task other than running the mailbox. It is called with unit.mu held.
+func (s *slot) choose() task {
+	s.dropClosed()
+	e := s.live
 	switch {
-	case j.Request == nil:
-		process.Respond(j.from, away(errMoving), nil)
-	case j.GetCast():
-		s.report(s.handle(j))
-	case time.Since(j.came) >= time.Duration(j.GetWithin()):
-		process.Respond(j.from, away(errors.New("entity: the entity was busy with earlier messages")), nil)
-	default:
-		process.Respond(j.from, s.handle(j), nil)
+	case s.posted != nil, e != nil && e.isEnding():
+		return task{}
+	case s.abandoned.Load() && e != nil:
+		return task{what: stopActor}
+	case s.abandoned.Load():
+		return task{}
+	case s.dirty:
+		s.dirty = false
+		return task{what: settle}
+	case s.evicted && e != nil && len(s.open) == 0:
+		s.evicted = false
+		return task{what: stopActor}
+	case s.mayFetch():
+		return task{what: fetch}
 	}
+	s.evicted = s.evicted && e != nil
+	if j := s.openNext(); j != nil {
+		return task{what: serve, job: j}
+	}
+	awaitsAnswer := slices.ContainsFunc(s.open, func(j *job) bool { return !j.postponed })
+	if s.leaving.Load() && e != nil && !awaitsAnswer {
+		return task{what: stopActor}
+	}
+	return task{}
 }
 
-// report logs a failure that no caller hears of.
-func (s *slot) report(reply *wire.Reply) {
-	if reply.GetOutcome() != wire.Outcome_OUTCOME_ANSWERED {
-		s.unit.role.Logger().Warn("a message to an entity, or what it has changed, may be lost",
-			slog.String("actor", s.name), slog.Any("err", process.UnmarshalError(reply.GetError())))
+// openNext opens the first job that need not wait. It is called with unit.mu held.
+func (s *slot) openNext() *job {
+	i := 0
+	if slices.ContainsFunc(s.open, (*job).holdsCalls) {
+		i = slices.IndexFunc(s.queue, func(j *job) bool { return j.kind != callJob })
 	}
+	if i < 0 || i == len(s.queue) {
+		return nil
+	}
+	u, j := s.unit, s.queue[i]
+	if i == 0 && len(s.queue) > 1 {
+		s.queue[0], s.queue = nil, s.queue[1:]
+	} else {
+		s.queue = slices.Delete(s.queue, i, i+1) // a queue of one keeps its array
+	}
+	j.began = u.clock()
+	s.open = append(s.open, j)
+	return j
 }
 
-// spawn starts the actor with what this member has stored of it. That is the latest: see claims.
-func (s *slot) spawn() (refusal *wire.Reply) {
-	view := s.unit.dict.View()
-	if !s.unit.role.Active() { // after the view, or that might have the claim of a successor
-		return away(errNotActive)
-	}
-	record, _ := view.Find(s.stateKey())
-	s.live = &Entity{slot: s, ended: make(chan struct{}), token: view.Rev(), stored: record.Value, rev: record.Rev}
-	defer func() {
-		if v := recover(); v != nil {
-			refusal = failed(fmt.Errorf("%w: its producer has panicked: %v", ErrCrashed, v))
+// dropClosed takes closed jobs out of open. It is called with unit.mu held.
+func (s *slot) dropClosed() {
+	s.open = slices.DeleteFunc(s.open, func(j *job) bool {
+		if j.closed {
+			s.unit.forget(j)
 		}
-		if refusal != nil {
-			s.live = nil
-		}
-	}()
-	switch pid, err := s.unit.role.System().Root.SpawnNamed(s.unit.props, s.name); {
-	case errors.Is(err, actor.ErrNameExists):
-		return away(errors.New("entity: an earlier actor of the key has not ended yet"))
-	case err != nil:
-		return failed(fmt.Errorf("%w: %w", ErrCrashed, err))
-	case s.live.pid == nil:
-		s.unit.role.System().Root.Stop(pid)
-		return failed(fmt.Errorf("%w: its Props have a spawn function that does not call actor.DefaultSpawner", ErrCrashed))
-	}
-	return nil
+		return j.closed
+	})
 }
 
-// stop returns when the actor has ended. If that hangs, the key stays here, and only its own callers wait.
-func (s *slot) stop() {
-	if e := s.live; !e.hasEnded() {
-		s.unit.role.System().Root.Stop(e.pid)
-		<-e.ended
+// requeue closes a job that has had no effect, and puts its request first in the queue.
+func (s *slot) requeue(j *job) {
+	j.closed = true
+	if !j.replied.CompareAndSwap(false, true) {
+		return
+	}
+	again := &job{request: j.request, slot: s}
+	s.unit.mu.Lock()
+	isAbandoned := s.abandoned.Load()
+	if !isAbandoned {
+		s.queue = slices.Insert(s.queue, 0, again)
+		s.unit.use(s)
+	}
+	s.unit.mu.Unlock()
+	if isAbandoned {
+		again.reply(away(errStuck).reply())
 	}
 }
 
-// discard ends the actor, and stores nothing of it.
-func (s *slot) discard() {
-	s.stop()
-	s.live = nil
-}
+// awayFromUser stops the clock of the present step while the slot waits for the store, which has its own deadline.
+func (s *slot) awayFromUser() { s.since.Store(0) }
+
+func (s *slot) backToUser() { s.since.Store(int64(s.unit.clock())) }

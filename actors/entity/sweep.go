@@ -2,29 +2,57 @@ package entity
 
 import (
 	"context"
+	"errors"
 	"iter"
 	"log/slog"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
 )
 
-// sweep erases old replies and the claims of units that have ended. The first unit does it for the whole group. A reply is old if its
-// revision was there a whole Remember ago, so no two clocks are compared.
-func (u *unit) sweep() error {
-	for {
-		old := u.dict.View().Rev()
-		if !sleep(u.role, u.Remember) {
-			return nil
-		}
-		copies, _ := u.copies.Count()
-		for _, records := range []iter.Seq[[]gdict.Entry]{u.obsolete(copies), undatedReplies(u.dict.View(), u.keys, old)} {
-			if err := erase(u.role, u.dict, records); err != nil && u.role.Err() == nil {
+// sweep erases old replies, and the claims and holds of units that have ended. Every member with a unit of the group does so, first when
+// it gets one, so no order of restarts keeps a reply for ever.
+func (st *station) sweep(ctx context.Context, connected <-chan struct{}) {
+	select {
+	case <-connected:
+	case <-ctx.Done():
+		return
+	}
+	var mark revisionMark
+	for pause := time.Duration(0); sleep(ctx, pause); {
+		pause = scanEvery
+		if u := st.connected(); u != nil {
+			pause = max(u.Remember/4, time.Millisecond)
+			if err := u.eraseOld(&mark); err != nil && u.role.Err() == nil {
 				u.role.Logger().Warn("old records of entities are kept until the next sweep", slog.Any("err", err))
 			}
 		}
 	}
+}
+
+// A revisionMark dates the replies that have no time of their own.
+type revisionMark struct {
+	rev uint64
+	at  time.Time
+}
+
+// eraseOld keeps a reply a quarter longer than promised, because another member's clock has dated it.
+func (u *unit) eraseOld(mark *revisionMark) error {
+	ctx, cancel := context.WithTimeout(u.role, max(u.Remember, process.DefaultTimeout))
+	defer cancel()
+	copies, _ := u.copies.Count()
+	errs := []error{
+		erase(ctx, u.dict, u.obsolete(copies)),
+		erase(ctx, u.dict, u.obsoleteHolds()),
+		u.keeper().Forget(ctx, u.owner, wallClock().Add(-u.Remember).Add(-u.Remember/4).Truncate(time.Microsecond)),
+	}
+	if mark.at.IsZero() || time.Since(mark.at) >= u.Remember {
+		errs = append(errs, erase(ctx, u.dict, undatedReplies(u.dict.View(), u.keys, mark.rev)))
+		*mark = revisionMark{u.dict.View().Rev(), time.Now()}
+	}
+	return errors.Join(errs...)
 }
 
 // undatedReplies yields the replies of release 0.3 up to a revision.

@@ -6,11 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -21,34 +20,57 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-const (
-	atOnce     = 256                    // entities that are stopped together
-	claimAgain = 100 * time.Millisecond // after a claim that was not stored
-)
+// atOnce is how many entities are stopped together.
+const atOnce = 256
 
 // A unit has the entities of one activation of one copy.
 type unit struct {
 	Config
 	claims
-	role   *app.Context
-	copies active.Copies
-	props  *actor.Props
-	actors string // begins the names of its actors
+	role    *app.Context
+	system  *actor.ActorSystem
+	copies  active.Copies
+	props   *actor.Props
+	member  *member
+	station *station
+	born    time.Time
+	replyTo *actor.PID // of its replies
+	unserve func()
+
+	// The time that a key has to leave: for a callback or an answer, and for its queued casts and its Terminate.
+	grace, patience time.Duration
+
+	owner      Owner
+	dictStore  *dictStore                 // nil with Config.Store
+	connection atomic.Pointer[connection] // nil before the first attempt
+	tried      chan struct{}              // closed after that
 
 	// life outlasts the role, so that what is being handled at a switchover is stored and answered.
 	life context.Context
 	end  context.CancelFunc
 
-	mu      sync.Mutex
-	slots   map[string]*slot
-	used    list.List // of the slots that are not about to end, the least recently used first
-	claimed int       // the copies of its stored claim; 0: it has none
-	wanted  int       // those of the claim that it is about to store
-	waiting error     // why that is not stored yet
-	stopped bool
+	live     atomic.Int64  // actors
+	starting sync.Map      // each *Entity that is being spawned, by its name
+	reported sync.Map      // see reportOnce
+	left     chan struct{} // signalled when a leaving slot is gone
+
+	mu       sync.Mutex
+	slots    map[string]*slot
+	used     list.List       // of the slots that are not about to end, the least recently used first
+	watched  []*slot         // those that are busy, or wait for their actor or for an answer
+	calls    map[uint32]*job // the open calls that have been posted, by their number
+	lastCall uint32
+	claimed  int   // the copies of its stored claim; 0: it has none
+	wanted   int   // those of the claim that it is about to store
+	waiting  error // why that is not stored yet
+	stopped  bool
+	mailroom
 }
 
-var errNoClaim = errors.New("entity: the unit has yet to claim its keys")
+var (
+	errNoClaim = errors.New("entity: the unit has yet to claim its keys")
+	errMoving  = errors.New("entity: the key belongs to another unit")
+)
 
 func startUnit(role *app.Context, props *actor.Props, c Config) (*unit, error) {
 	names := strings.Split(role.Instance(), "/")
@@ -63,59 +85,105 @@ func startUnit(role *app.Context, props *actor.Props, c Config) (*unit, error) {
 		}
 	}
 	u := &unit{
-		Config: c, role: role, copies: copies, actors: "entity/" + group + "/", slots: map[string]*slot{}, waiting: errNoClaim,
+		Config: c, role: role, system: role.System(), copies: copies, born: time.Now(), waiting: errNoClaim,
 		claims: claims{dict: role.Dict(), keys: prefixOf(group), group: group, number: number, epoch: role.Epoch(), mayAct: copies.MayAct},
+		owner:  Owner{Group: group, Unit: unitName(group, number), Epoch: role.Epoch()},
+		tried:  make(chan struct{}), left: make(chan struct{}, 1),
+		slots: map[string]*slot{}, calls: map[uint32]*job{}, mailroom: mailroom{failures: map[string]map[messageID]*failure{}},
 	}
-	u.props = props.Clone(actor.WithGuardian(guardian{}), actor.WithOnInit(u.adopt), actor.WithReceiverMiddleware(middleware))
+	u.patience = u.stopWithin() / 2
+	u.grace = min(maxGrace, u.patience)
+	if c.Store == nil {
+		u.dictStore = newDictStore(role)
+	}
+	u.props = u.entityProps(props)
 	u.life, u.end = context.WithCancel(context.Background())
+	u.replyTo, _ = u.system.ProcessRegistry.Add((*replies)(u), "entity-replies/"+strconv.FormatUint(units.Add(1), 10))
+	u.join()
+	context.AfterFunc(role, u.quit)
+	u.unserve = active.Serve(u.system, role.Instance(), role.Epoch(), u)
 	role.Go(u.follow)
-	role.Go(u.passivate)
-	if number <= 1 {
-		role.Go(u.sweep)
-	}
+	role.Go(u.sweep)
 	return u, nil
 }
 
-func (u *unit) adopt(c actor.Context) {
-	u.mu.Lock()
-	s := u.slots[strings.TrimPrefix(c.Self().GetId(), u.actors)]
-	u.mu.Unlock()
-	s.live.adopt(c)
+// units numbers the units of this process.
+var units atomic.Uint64
+
+// clock returns the time since the unit has started. It is never zero.
+func (u *unit) clock() time.Duration { return time.Since(u.born) + 1 }
+
+// HandleEncoded implements active.Handler.
+func (u *unit) HandleEncoded(from process.From, req process.Encoded) bool {
+	if req.Type != wire.RequestType {
+		return false
+	}
+	r, err := wire.ParseRequest(req.Data)
+	if err != nil {
+		return false
+	}
+	u.take(from, &r)
+	return true
 }
 
-// admit queues a request for its entity. It returns the reply if there is one already.
-func (u *unit) admit(j *job) *wire.Reply {
+// take queues a request for its entity, or refuses it.
+func (u *unit) take(from process.From, r *wire.LeanRequest[[]byte]) {
+	j := newJob(from, r, u.clock())
+	switch refusal := u.admit(r.Key, j); {
+	case refusal != nil:
+		respond(from, refusal.reply())
+	case r.Cast:
+		respond(from, reply{})
+	}
+}
+
+func (u *unit) admit(key []byte, j *job) *refusal {
+	if len(key) > maxKey || len(j.id) > maxID {
+		return failed(checkKey(string(key), j.id))
+	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	s := u.slots[string(j.GetKey())]
-	if s == nil {
-		var refusal *wire.Reply
-		if s, refusal = u.open(string(j.GetKey())); refusal != nil {
-			return refusal
+	s := u.slots[string(key)]
+	if s == nil || s.leaving.Load() {
+		var r *refusal
+		if s, r = u.slotOf(string(key)); r != nil {
+			return r
 		}
 	}
+	// Calls that wait for a later answer count too, but never keep out the cast that may release them.
+	waiting := len(s.queue)
+	if j.kind == callJob {
+		waiting += max(0, len(s.open)-1)
+	}
+	if waiting >= u.Queue {
+		return failed(fmt.Errorf("%w: %d messages wait for the entity, which is Config.Queue", process.ErrOverload, waiting))
+	}
+	j.slot = s
+	s.queue, s.at = append(s.queue, j), j.came
+	u.use(s)
+	s.wake()
+	return nil
+}
+
+// use makes a slot the most recently used. Like the methods up to close, it is called with mu held.
+func (u *unit) use(s *slot) {
 	switch {
-	case s.leaving:
-		return away(errMoving)
-	case len(s.queue) >= u.Queue:
-		return failed(fmt.Errorf("%w: %d messages wait for the entity, which is Config.Queue", process.ErrOverload, len(s.queue)))
+	case s.leaving.Load() || s.abandoned.Load():
 	case s.place == nil:
 		s.place = u.used.PushBack(s)
 	default:
 		u.used.MoveToBack(s.place)
 	}
-	s.queue, s.at = append(s.queue, j), j.came
-	s.wake()
-	if j.GetCast() {
-		return &wire.Reply{}
-	}
-	return nil
 }
 
-var errMoving = errors.New("entity: the key belongs to another unit")
-
-// open makes the slot of a key, if this unit may have it.
-func (u *unit) open(key string) (*slot, *wire.Reply) {
+// slotOf finds or makes the slot of a key, if this unit may have it.
+func (u *unit) slotOf(key string) (*slot, *refusal) {
+	if s := u.slots[key]; s != nil {
+		if s.leaving.Load() {
+			return nil, away(errMoving)
+		}
+		return s, nil
+	}
 	h := hash(key)
 	switch {
 	case u.stopped:
@@ -128,18 +196,20 @@ func (u *unit) open(key string) (*slot, *wire.Reply) {
 	if rival, is := u.rival(h, u.claimed); is {
 		return nil, away(fmt.Errorf("entity: %s has yet to give up the key", rival))
 	}
+	if holder, is := u.holder(key); is { // after the claims, because a hold is stored before the claim that it outlasts
+		return nil, away(fmt.Errorf("entity: the key's actor in %s is still in a callback", holder))
+	}
 	if u.used.Len() >= u.Max && !u.makeRoom() {
 		return nil, failed(fmt.Errorf("%w: the unit has %d entities, which is Config.Max, and those unused for longest are busy", process.ErrOverload, u.Max))
 	}
-	name := u.actors + key
-	s := &slot{unit: u, name: name, key: name[len(u.actors):]}
-	u.slots[s.key] = s
+	s := &slot{unit: u, key: key}
+	u.slots[key] = s
 	return s, nil
 }
 
 func (u *unit) makeRoom() bool {
 	for place, i := u.used.Front(), 0; place != nil && i < atOnce; place, i = place.Next(), i+1 {
-		if s := place.Value.(*slot); !s.busy {
+		if s := place.Value.(*slot); s.watchAt == 0 {
 			s.evict()
 			return true
 		}
@@ -147,144 +217,45 @@ func (u *unit) makeRoom() bool {
 	return false
 }
 
-// follow keeps the claim as the specification says.
-func (u *unit) follow() error {
-	for {
-		copies, changed := u.copies.Count()
-		if err := u.claim(copies); err != nil {
-			return err
-		}
+// forget drops what the unit has of a job that is over.
+func (u *unit) forget(j *job) {
+	if number := j.sender.GetRequestId(); u.calls[number] == j {
+		delete(u.calls, number)
+	}
+	if j.cancel != nil {
+		j.cancel()
+	}
+}
+
+// remove takes a slot out of the unit.
+func (u *unit) remove(s *slot) {
+	s.unlist()
+	u.unwatch(s)
+	if u.slots[s.key] == s {
+		delete(u.slots, s.key)
+	}
+	if s.leaving.Load() {
 		select {
-		case <-changed:
-		case <-u.role.Done():
-			return nil
+		case u.left <- struct{}{}:
+		default:
 		}
 	}
 }
 
-// claim gives up the keys that are not this unit's among so many copies, and then claims those that are.
-func (u *unit) claim(copies int) error {
-	u.mu.Lock()
-	if copies == u.claimed {
-		u.mu.Unlock()
-		return nil
-	}
-	u.wanted, u.waiting = copies, errNoClaim
-	leaving := u.dismiss(func(s *slot) bool { return copyOf(hash(s.key), copies) != u.number })
-	u.mu.Unlock()
-	if err := u.retire(u.role, leaving); err != nil {
-		return err
-	}
-	for told := false; ; {
-		err := u.store(u.role, copies)
-		u.mu.Lock()
-		if u.waiting = err; err == nil {
-			u.claimed = copies
-		}
-		u.mu.Unlock()
-		if err == nil || u.role.Err() != nil {
-			return err
-		}
-		if !told && errors.Is(limitOf(err), ErrFull) {
-			told = true
-			u.role.Logger().Error("entities cannot start before the dictionary has room", slog.Any("err", err))
-		}
-		if !sleep(u.role, claimAgain) {
-			return nil
-		}
-	}
+// close ends a slot that has no actor and nothing to do.
+func (u *unit) close(s *slot) {
+	s.closed = true
+	u.remove(s)
+	u.returnPermit(s)
 }
 
-// dismiss lets some slots take no further message. It is called with mu held.
-func (u *unit) dismiss(leaves func(*slot) bool) (leaving []*slot) {
-	for _, s := range u.slots {
-		if leaves(s) {
-			s.leaving = true
-			s.unlist()
-			leaving = append(leaving, s)
-		}
-	}
-	return leaving
-}
-
-// retire returns when dismissed slots have handled what waits, and their actors have ended.
-func (u *unit) retire(ctx context.Context, leaving []*slot) error {
-	for some := range slices.Chunk(leaving, atOnce) {
-		if err := u.await(ctx, some); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (u *unit) await(ctx context.Context, slots []*slot) error {
-	ctx, cancel := context.WithTimeout(ctx, u.Timeout+process.DefaultTimeout)
-	defer cancel()
-	u.mu.Lock()
-	slots = slices.DeleteFunc(slices.Clone(slots), func(s *slot) bool { return s.closed })
-	for _, s := range slots {
-		if s.gone == nil {
-			s.gone = make(chan struct{})
-		}
-		s.wake()
-	}
-	u.mu.Unlock()
-	for _, s := range slots {
-		select {
-		case <-s.gone:
-		case <-ctx.Done():
-			return fmt.Errorf("entity: the actor of %q has not ended: it is busy with a message, or its children are", s.key)
-		}
-	}
-	return nil
-}
-
-// stop ends all entities. Calls and writes under way have half of the stop timeout, and none without a lease.
-func (u *unit) stop() error {
-	defer u.end()
-	within := cmp.Or(u.role.StopTimeout(), process.DefaultTimeout)
-	defer time.AfterFunc(min(within/2, max(0, time.Until(u.role.HeldUntil()))), u.end).Stop()
-	ctx, cancel := context.WithTimeout(context.Background(), within*9/10)
-	defer cancel()
-	u.mu.Lock()
-	u.stopped = true
-	leaving := u.dismiss(func(*slot) bool { return true })
-	u.mu.Unlock()
-	err := u.retire(ctx, leaving)
-	if err != nil { // no other actor is left behind for one that hangs
-		u.mu.Lock()
-		for _, s := range u.slots {
-			s.wake()
-		}
-		u.mu.Unlock()
-	}
-	return err
-}
-
-// passivate stops idle entities, at most an eighth of Idle late.
-func (u *unit) passivate() error {
-	for pause := u.Idle / 8; sleep(u.role, max(pause, time.Millisecond)); {
-		if pause = u.Idle / 8; u.evictIdle(time.Now().Add(-u.Idle)) == atOnce {
-			pause = 0
-		}
-	}
-	return nil
-}
-
-func (u *unit) evictIdle(since time.Time) (evicted int) {
+// expect lets the actor answer a call with Respond of protoactor.
+func (u *unit) expect(j *job) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	for place := u.used.Front(); place != nil && evicted < atOnce; {
-		s := place.Value.(*slot)
-		if s.at.After(since) {
-			break
-		}
-		if place = place.Next(); len(s.queue) == 0 {
-			s.evict()
-			evicted++
-		}
-	}
-	return evicted
+	u.lastCall++
+	j.sender.Address, j.sender.Id, j.sender.RequestId = u.replyTo.GetAddress(), u.replyTo.GetId(), u.lastCall
+	u.calls[u.lastCall] = j
 }
 
 // sleep returns false if ctx has ended.

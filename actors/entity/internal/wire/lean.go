@@ -66,6 +66,11 @@ func ParseReply(data []byte) (r LeanReply[[]byte], err error) {
 	return r, err
 }
 
+// AppendRemembered adds to an encoded reply the fields that only a remembered one has.
+func AppendRemembered(reply, request []byte, at int64) []byte {
+	return appendNumber(appendBytes(reply, 5, request), 6, at)
+}
+
 // StoredAt returns the field At of a remembered reply; 0 if it has none or is damaged.
 func StoredAt(reply []byte) int64 {
 	var f fields

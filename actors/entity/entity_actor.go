@@ -1,0 +1,228 @@
+package entity
+
+import (
+	"log/slog"
+	"reflect"
+	"runtime/debug"
+	"sync"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// This file has what stands between protoactor and the actor of an entity.
+
+// entityProps returns the Props that the entities of a unit share, but for the dispatcher.
+func (u *unit) entityProps(props *actor.Props) *actor.Props {
+	return props.Clone(
+		actor.WithGuardian(guardian{}), actor.WithOnInit(u.adopt), actor.WithReceiverMiddleware(middleware), actor.WithContextDecorator(decorate),
+	)
+}
+
+// adopt runs when an actor is spawned, before its first turn.
+func (u *unit) adopt(c actor.Context) {
+	starting, _ := u.starting.Load(c.Self().GetId())
+	e, is := starting.(*Entity)
+	if !is {
+		panic("its spawn function has changed its name")
+	}
+	e.pid, e.actor = c.Self(), c.Actor()
+	e.proc, _ = u.system.ProcessRegistry.GetLocal(e.pid.GetId())
+	_, answerer := e.actor.(process.Answerer)
+	e.plain = !process.KnowsCalls(e.actor)
+	e.wantsCast = !e.plain && !answerer
+	c.Set((*extension)(e))
+}
+
+// A dispatcher gives the mailbox of an entity to the goroutine of its slot.
+type dispatcher Entity
+
+var _ actor.Dispatcher = (*dispatcher)(nil)
+
+// Schedule implements actor.Dispatcher.
+func (d *dispatcher) Schedule(mailbox func()) {
+	u := d.slot.unit
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if d.detached {
+		go mailbox()
+		return
+	}
+	d.mailbox = mailbox
+	d.slot.wake()
+}
+
+// Throughput implements actor.Dispatcher, with protoactor's own number.
+func (*dispatcher) Throughput() int { return 300 }
+
+// detach leaves the mailbox of an actor that has ended to itself. It still has to refuse what comes late.
+func (e *Entity) detach() {
+	u := e.slot.unit
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	e.detached = true
+	if e.mailbox != nil {
+		go e.mailbox()
+		e.mailbox = nil
+	}
+}
+
+// middleware stands before the actors of all entities.
+func middleware(next actor.ReceiverFunc) actor.ReceiverFunc {
+	return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+		(*Entity)(c.Get(extensionID).(*extension)).receive(next, c, envelope)
+	}
+}
+
+func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+	switch envelope.Message.(type) {
+	case *actor.Started:
+		next(c, envelope)
+		return
+	case *actor.Stopping:
+		e.stopping = true
+		e.ending(next, c, envelope)
+		return
+	case *actor.Stopped:
+		e.ending(next, c, envelope)
+		e.panicked, _ = crashes.LoadAndDelete(e.pid)
+		e.ended = true
+		return
+	}
+	if !e.slot.running.Load() { // a mailbox that spawn has refused
+		return
+	}
+	if j := e.slot.posted; j != nil && j.isIn(envelope) {
+		e.deliver(j, next, c, envelope)
+	} else {
+		e.deliverOther(next, c, envelope)
+	}
+	e.handled()
+}
+
+// handled is called after each message and continuation. The slot settles when the mailbox is empty, which is mostly after the first.
+func (e *Entity) handled() {
+	e.current = nil
+	if e.burst > 0 && !e.isEnding() {
+		e.slot.between()
+	}
+	e.burst = 1
+}
+
+// isIn reports whether an envelope has a job that has not been seen yet. A user's middleware may have made a new envelope.
+func (j *job) isIn(envelope *actor.MessageEnvelope) bool {
+	switch {
+	case j.seen || j.leaseLost || j.kind == wakeJob:
+		return false
+	case envelope == &j.envelope:
+		return true
+	case j.kind == callJob:
+		return envelope.Sender == &j.sender || envelope.Message == any(&j.call)
+	}
+	return reflect.DeepEqual(envelope.Message, j.envelope.Message)
+}
+
+func (e *Entity) deliver(j *job, next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+	if e.isEnding() {
+		return
+	}
+	if !e.Role().Active() || e.slot.abandoned.Load() {
+		j.leaseLost = true
+		return
+	}
+	j.seen, e.current = true, j
+	if call, is := envelope.Message.(*process.Request); is && e.plain {
+		envelope.Message = call.Body
+	}
+	next(c, envelope)
+}
+
+// deliverOther delivers what has come to the actor's PID directly.
+func (e *Entity) deliverOther(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+	if call, is := envelope.Message.(*process.Request); is {
+		if !e.Role().Active() || e.slot.abandoned.Load() {
+			process.Respond(call.From, nil, &process.ExitError{Who: e.pid, Reason: process.ErrNoProc})
+			return
+		}
+		if e.plain {
+			envelope = &actor.MessageEnvelope{Message: call.Body, Sender: envelope.Sender}
+		}
+	}
+	e.sawOther = true
+	next(c, envelope)
+}
+
+// ending delivers one of the last two messages. After a panic in one of them protoactor would never end the actor.
+func (e *Entity) ending(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+	defer func() {
+		if v := recover(); v != nil {
+			guardian{}.note(c.ActorSystem(), e.pid, v)
+		}
+	}()
+	e.current = nil
+	next(c, envelope)
+}
+
+// An actorContext notices the ways in which protoactor lets an actor answer after its turn.
+type actorContext struct{ actor.Context }
+
+func decorate(next actor.ContextDecoratorFunc) actor.ContextDecoratorFunc {
+	return func(c actor.Context) actor.Context { return &actorContext{next(c)} }
+}
+
+// Sender implements actor.Context.
+func (c *actorContext) Sender() *actor.PID {
+	c.mayAnswer()
+	return c.Context.Sender()
+}
+
+// Forward implements actor.Context.
+func (c *actorContext) Forward(to *actor.PID) {
+	c.mayAnswer()
+	c.Context.Forward(to)
+}
+
+func (c *actorContext) mayAnswer() {
+	if e := From(c.Context); e != nil && e.plain && e.current != nil {
+		e.current.mayAnswer = true
+	}
+}
+
+// ReenterAfter implements actor.Context. The continuation is a turn of the same job.
+func (c *actorContext) ReenterAfter(f *actor.Future, then func(result any, err error)) {
+	e := From(c.Context)
+	j := e.current
+	if j != nil {
+		j.mayAnswer, j.interleaves = true, true
+	}
+	c.Context.ReenterAfter(f, func(result any, err error) {
+		if e.isEnding() {
+			return
+		}
+		e.current, e.sawOther = j, true
+		then(result, err)
+		e.handled()
+	})
+}
+
+// crashes has the reason of each actor, by its *actor.PID, from its failure until its end.
+var crashes sync.Map
+
+// guardian supervises all entities. It restarts none: the next message does, with the stored state.
+type guardian struct{}
+
+// HandleFailure implements actor.SupervisorStrategy. It runs in the turn of the actor that has failed.
+func (g guardian) HandleFailure(system *actor.ActorSystem, s actor.Supervisor, child *actor.PID, _ *actor.RestartStatistics, reason, _ any) {
+	g.note(system, child, reason)
+	s.StopChildren(child)
+}
+
+func (guardian) note(system *actor.ActorSystem, pid *actor.PID, reason any) {
+	crashes.LoadOrStore(pid, reason)
+	stack := string(debug.Stack())
+	if failure, is := reason.(*process.PanicError); is {
+		reason, stack = failure.Value, failure.Stack.String()
+	}
+	system.Logger().Error("panic in an entity", slog.String("actor", pid.GetId()), slog.Any("panic", reason), slog.String("stack", stack))
+}

@@ -1,0 +1,167 @@
+package entity
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"time"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+const (
+	maxWaiting = 16 << 10 // calls of one Group that wait for a unit
+
+	minPause = time.Millisecond // before the second attempt; it doubles
+	maxPause = 32 * time.Millisecond
+)
+
+// call is Call, or CallOnce if there is an id.
+func call[R any](ctx context.Context, g *Group, key, id string, msg any) (R, error) {
+	var none R
+	value, err := g.send(ctx, key, id, msg, false)
+	if err != nil {
+		return none, err
+	}
+	r, is := value.(R)
+	if !is && (value != nil || reflect.TypeFor[R]().Kind() != reflect.Interface) {
+		return none, fmt.Errorf("%w: from the entity %q: want %v, got %T", process.ErrBadReply, key, reflect.TypeFor[R](), value)
+	}
+	return r, nil
+}
+
+func (g *Group) cast(ctx context.Context, key string, msg any) error {
+	_, err := g.send(ctx, key, "", msg, true)
+	return err
+}
+
+// A sending is one call or cast, with all its attempts.
+type sending struct {
+	*Group
+	request  wire.LeanRequest[string]
+	buf      *buffer // has the body and the trace of the request; each attempt and its reply use the room behind them
+	deadline time.Time
+	doubtful time.Time // when the first attempt began that may have been handled
+}
+
+// send returns what the entity has answered.
+func (g *Group) send(ctx context.Context, key, id string, msg any, cast bool) (any, error) {
+	if err := checkKey(key, id); err != nil {
+		return nil, err
+	}
+	s := sending{Group: g, buf: newBuffer(), request: wire.LeanRequest[string]{Key: key, ID: id, Cast: cast}}
+	defer s.buf.release()
+	name, body, err := pack(s.buf.bytes, msg)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %T: %w", process.ErrUnsupported, msg, err)
+	}
+	s.buf.bytes = appendTrace(ctx, body)
+	s.request.Type, s.request.Body, s.request.Trace = name, body, s.buf.bytes[len(body):]
+	r, err := s.repeat(ctx)
+	switch {
+	case err != nil && s.doubtful.IsZero():
+		return nil, fmt.Errorf("entity %q of %s: %w", key, g.name, err)
+	case err != nil:
+		return nil, fmt.Errorf("entity %q of %s: %w: %v", key, g.name, active.ErrUncertain, err) //nolint:errorlint // its sentinel would say that nothing was changed
+	case len(r.Error) > 0:
+		return nil, process.UnmarshalError(r.Error)
+	}
+	value, err := unpack(process.TypeName(r.Type), r.Body)
+	if err != nil {
+		return nil, fmt.Errorf("%w: from the entity %q: %w", process.ErrBadReply, key, err)
+	}
+	return value, nil
+}
+
+var errCallerMoves = errors.New("the calling entity has to move, and cannot wait")
+
+// repeat makes attempts until the entity has answered, or another one is of no use.
+func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err error) {
+	if err := ctx.Err(); err != nil {
+		return r, fmt.Errorf("%w: %w", active.ErrNobody, err)
+	}
+	now := time.Now()
+	deadline, has := ctx.Deadline()
+	if s.deadline = deadline; !has {
+		s.deadline = now.Add(process.DefaultTimeout)
+	}
+	r, again, err := s.attempt(ctx, now)
+	if !again {
+		return r, err
+	}
+	defer s.waiting.Add(-1)
+	if s.waiting.Add(1) > maxWaiting {
+		return r, fmt.Errorf("%w: %d calls wait for their units already: %v", process.ErrOverload, maxWaiting, err) //nolint:errorlint // one sentinel
+	}
+	ctx, cancel := context.WithDeadline(ctx, s.deadline)
+	defer cancel()
+	caller, _ := ctx.Value(callerKey{}).(*slot)
+	for pause := minPause; again; pause = min(2*pause, maxPause) {
+		if caller != nil && caller.isMoving() {
+			return r, fmt.Errorf("%w: %v: %w", active.ErrNobody, err, errCallerMoves) //nolint:errorlint // one sentinel
+		}
+		if !sleep(ctx, pause) {
+			return r, fmt.Errorf("%w: %v: %w", active.ErrNobody, err, context.Cause(ctx)) //nolint:errorlint // one sentinel
+		}
+		r, again, err = s.attempt(ctx, time.Now())
+	}
+	return r, err
+}
+
+func (s *sending) attempt(ctx context.Context, began time.Time) (r wire.LeanReply[[]byte], again bool, err error) {
+	target, err := s.route(hash(s.request.Key))
+	if err != nil {
+		return r, false, err
+	}
+	if target == nil {
+		return r, true, errMoving
+	}
+	s.request.Within = int64(s.deadline.Sub(began))
+	if !s.doubtful.IsZero() {
+		s.request.Age = int64(began.Sub(s.doubtful))
+	}
+	data := s.request.Append(s.buf.bytes[len(s.buf.bytes):])
+	call := process.EncodedCall{Request: process.Encoded{Type: wire.RequestType, Data: data}, Deadline: s.deadline, Buffer: data}
+	isRepeatable := s.request.ID != ""
+	if isRepeatable { // a member that is cut off answers nothing, so look out for a failover
+		asked := target.Activation()
+		call.Abandon = func() bool { return target.Activation() != asked }
+	}
+	r, err = replyIn(target.CallEncoded(ctx, call))
+	outcome := r.Outcome
+	switch {
+	case err == nil && outcome == wire.Outcome_OUTCOME_ANSWERED:
+		return r, false, nil
+	case err == nil:
+		err = process.UnmarshalError(r.Error)
+	case errors.Is(err, active.ErrNobody):
+		outcome = wire.Outcome_OUTCOME_AWAY
+	case errors.Is(err, process.ErrUnsupported):
+		outcome = wire.Outcome_OUTCOME_FAILED
+	default:
+		outcome = wire.Outcome_OUTCOME_UNCERTAIN
+	}
+	if err == nil {
+		err = fmt.Errorf("%w: %v without a reason", process.ErrBadReply, outcome)
+	}
+	if outcome == wire.Outcome_OUTCOME_AWAY || outcome == wire.Outcome_OUTCOME_FAILED {
+		return r, outcome == wire.Outcome_OUTCOME_AWAY, err
+	}
+	if s.doubtful.IsZero() {
+		s.doubtful = began
+	}
+	return r, isRepeatable, err
+}
+
+func replyIn(encoded process.Encoded, err error) (wire.LeanReply[[]byte], error) {
+	if err == nil && encoded.Type != wire.ReplyType {
+		err = fmt.Errorf("%w: the unit has answered with %q", process.ErrBadReply, encoded.Type)
+	}
+	if err != nil {
+		return wire.LeanReply[[]byte]{}, err
+	}
+	return wire.ParseReply(encoded.Data)
+}

@@ -1,0 +1,158 @@
+package entity
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// A jobKind is where a job comes from.
+type jobKind uint8
+
+const (
+	callJob    jobKind = iota
+	castJob            // its sender has been told that it is queued
+	durableJob         // a durable message, which the actor gets as a cast
+	wakeJob            // the durable message that starts a genstatem for its timeouts; the actor does not see it
+)
+
+// A request is the part of a job that does not change when it is queued again.
+type request struct {
+	kind   jobKind
+	starts uint8 // actors that were started for it
+
+	from        process.From
+	id, name    string // name is the type of body
+	body, trace []byte
+	came        time.Duration // on the unit's clock
+	within, age time.Duration // as in wire.Request
+
+	stored *Handled // of a durable message
+}
+
+// A job is one attempt to have an actor handle a request. It is queued, then open from when its slot takes it, and closed when its
+// outcome is known. It has all that the attempt needs, so that a call costs one allocation.
+type job struct {
+	request
+	slot *slot
+
+	// These are guarded by unit.mu.
+	began  time.Duration      // when it was opened
+	ctx    context.Context    // nil until the actor asks for it
+	cancel context.CancelFunc // of ctx
+
+	// These belong to the goroutine of the slot.
+	entity      *Entity
+	digest      []byte // of a request with an id
+	isFirst     bool   // its actor was started for it
+	seen        bool   // it has reached the actor
+	leaseLost   bool   // it has not, because the role has ended
+	postponed   bool   // a genstatem keeps it for another state
+	interleaves bool   // other calls need not wait for its answer
+	mayAnswer   bool   // a plain actor has looked at its sender, and so may answer later
+	tainted     bool   // it may have caused a change that is not stored yet
+	exposed     bool   // a change that it may have caused is stored, without its answer
+	marked      bool   // the store says that the request has begun
+	closed      bool
+	standing    standing
+
+	progress  atomic.Uint32 // of the answer
+	replied   atomic.Bool   // the caller has been told something
+	answer    reply         // for others once progress is hasAnswer
+	answerErr error
+
+	call     process.Request
+	back     process.Return
+	envelope actor.MessageEnvelope
+	sender   actor.PID // for Respond of protoactor; RequestId is its number in unit.calls
+
+	bodyRoom, answerRoom [32]byte // most messages are small
+}
+
+// The values of job.progress.
+const (
+	noAnswer uint32 = iota
+	takingAnswer
+	hasAnswer
+)
+
+var _ process.Awaiter = (*job)(nil)
+
+// newJob copies what it needs of a request.
+func newJob(from process.From, r *wire.LeanRequest[[]byte], now time.Duration) *job {
+	j := &job{request: request{
+		from: from, id: string(r.ID), name: process.TypeName(r.Type), trace: append([]byte(nil), r.Trace...),
+		came: now, within: time.Duration(r.Within), age: time.Duration(r.Age),
+	}}
+	j.body = append(j.bodyRoom[:0], r.Body...)
+	if r.Cast {
+		j.kind, j.from, j.id = castJob, process.From{}, ""
+	}
+	return j
+}
+
+// Awaits implements process.Awaiter.
+func (j *job) Awaits() bool { return j.progress.Load() == noAnswer && !j.replied.Load() }
+
+// Answered implements process.Awaiter. It encodes the answer at once, because that may be part of the actor's state.
+func (j *job) Answered(value any, err error) bool {
+	if exit, is := err.(*process.ExitError); is && exit.Who.GetId() == j.entity.pid.GetId() { //nolint:errorlint // one that is wrapped is an answer
+		return false // the slot sees the actor's end by itself
+	}
+	if j.replied.Load() || !j.progress.CompareAndSwap(noAnswer, takingAnswer) {
+		return false
+	}
+	j.answer, j.answerErr = answered(j.answerRoom[:0], value, err)
+	j.progress.Store(hasAnswer)
+	if s := j.slot; !s.running.Load() {
+		s.touch()
+	}
+	return true
+}
+
+// reply tells the caller, unless that has been done.
+func (j *job) reply(r reply) {
+	if j.kind != callJob || !j.replied.CompareAndSwap(false, true) {
+		return
+	}
+	u := j.slot.unit
+	if o := u.member.observer.Load(); o != nil && o.Answered != nil {
+		o.Answered(u.group, u.clock()-j.came)
+	}
+	respond(j.from, r)
+}
+
+// holdsCalls reports whether other calls wait for the answer to this one.
+func (j *job) holdsCalls() bool { return j.kind == callJob && !j.postponed && !j.interleaves }
+
+// replies is the process to which an actor's Respond sends. Each unit has one.
+type replies unit
+
+var _ actor.Process = (*replies)(nil)
+
+// SendUserMessage implements actor.Process.
+func (r *replies) SendUserMessage(to *actor.PID, envelope any) {
+	r.mu.Lock()
+	j := r.calls[to.GetRequestId()]
+	r.mu.Unlock()
+	if j == nil {
+		return
+	}
+	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
+	case *actor.DeadLetterResponse: // the entity has forwarded the call to an actor that has ended
+		j.Answered(nil, process.ErrNoProc)
+	default:
+		j.Answered(msg, nil)
+	}
+}
+
+// SendSystemMessage implements actor.Process.
+func (*replies) SendSystemMessage(*actor.PID, any) {}
+
+// Stop implements actor.Process.
+func (*replies) Stop(*actor.PID) {}

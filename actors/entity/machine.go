@@ -1,0 +1,211 @@
+package entity
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"reflect"
+	"time"
+	"unicode/utf8"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/gendac/gendac/actors/entity/internal/statecodec"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/genstatem"
+)
+
+// A genstatem's state, timeouts and postponed casts are stored beside its data. A live machine runs its timeouts itself, and a resumed one
+// handles those that have passed at once. One durable message, due with the earliest timeout, starts the machine if it is not live.
+
+const wakeName = ownNames + "timeouts"
+
+// A machine is a genstatem that has called Keep in Init.
+type machine struct {
+	genstatem.Machine
+	// loaded is the stored machine as this program encodes it, which may differ from the record if another version has written that.
+	// It is nil once the machine has changed.
+	loaded []byte
+}
+
+// keepMachine resumes the actor if it is a genstatem in its Init.
+func (e *Entity) keepMachine() error {
+	m, is := genstatem.Of(e.actor)
+	if !is || m.Resume(nil) != nil {
+		return nil
+	}
+	if err := statecodec.Check(m.NewState()); err != nil {
+		e.slot.unit.reportOnce("the state of a genstatem cannot be stored, so Init decides it at each start", err)
+		return nil
+	}
+	e.machine = &machine{Machine: m}
+	if len(e.stored.Machine) == 0 {
+		return nil
+	}
+	var stored wire.Machine
+	if err := proto.Unmarshal(e.stored.Machine, &stored); err != nil {
+		return fmt.Errorf("its genstatem: %w", err)
+	}
+	if stored.GetData() != hash(string(e.stored.State)) {
+		e.Role().Logger().Warn("the data of a genstatem was stored without its state, so Init decides that", slog.String("key", e.Key()))
+		return nil
+	}
+	snapshot, err := decodeSnapshot(&stored, m.NewState())
+	if err == nil {
+		e.machine.loaded, err = e.encodeSnapshot(snapshot, e.stored.State)
+	}
+	if err != nil {
+		return fmt.Errorf("its genstatem: %w", err)
+	}
+	return m.Resume(&snapshot)
+}
+
+func (e *Entity) postpones(j *job) bool {
+	m, is := genstatem.Of(e.actor)
+	return is && m.Postpones(j.call.From)
+}
+
+// encodeMachine returns Record.Machine for a Record.State. A machine that is as Init has made it needs none without data.
+func (e *Entity) encodeMachine(data []byte) ([]byte, error) {
+	snapshot, started := e.machine.Snapshot()
+	if !started {
+		return e.stored.Machine, nil
+	}
+	isInitial := snapshot.Initial && len(snapshot.Timeouts) == 0 && len(snapshot.Postponed) == 0
+	isUntouched := len(e.stored.Machine) == 0 && bytes.Equal(data, e.stored.State)
+	if isInitial && (len(data) == 0 || isUntouched) {
+		e.machine.loaded = nil
+		return nil, nil
+	}
+	encoded, err := e.encodeSnapshot(snapshot, data)
+	if err == nil && bytes.Equal(encoded, e.machine.loaded) {
+		return e.stored.Machine, nil
+	}
+	e.machine.loaded = nil
+	return encoded, err
+}
+
+func (e *Entity) encodeSnapshot(s genstatem.Snapshot, data []byte) ([]byte, error) {
+	state, err := statecodec.Marshal(s.State)
+	if err != nil {
+		return nil, err
+	}
+	stored := &wire.Machine{State: state, Data: hash(string(data))}
+	for _, t := range s.Timeouts {
+		content, err := encodeContent(t.Event.Content)
+		if err != nil {
+			e.slot.unit.reportOnce("a timeout of a genstatem cannot be stored, and ends with its actor", err)
+			stored.Incomplete = true
+			continue
+		}
+		stored.Timeouts = append(stored.Timeouts, &wire.Timeout{
+			Kind: int32(t.Event.Kind), Name: []byte(t.Event.Name), Content: content, At: roundUp(t.At).UnixMicro(),
+		})
+	}
+	for _, msg := range s.Postponed {
+		// What cannot be encoded has not come from a caller or a durable message, but was sent to the actor's PID.
+		if value, err := encodeContent(msg); err == nil {
+			stored.Postponed = append(stored.Postponed, value)
+		}
+	}
+	return proto.MarshalOptions{Deterministic: true}.Marshal(stored)
+}
+
+func decodeSnapshot(stored *wire.Machine, state any) (genstatem.Snapshot, error) {
+	s := genstatem.Snapshot{State: state, Enter: stored.GetIncomplete()}
+	if len(stored.GetState()) > 0 {
+		if err := statecodec.Unmarshal(stored.GetState(), state); err != nil {
+			return s, fmt.Errorf("the state %.40q is no %T: %w", stored.GetState(), state, err)
+		}
+	}
+	for _, t := range stored.GetTimeouts() {
+		content, err := decodeContent(t.GetContent())
+		if err != nil {
+			return s, fmt.Errorf("a timeout: %w", err)
+		}
+		event := genstatem.Event{Kind: genstatem.Kind(t.GetKind()), Name: string(t.GetName()), Content: content}
+		s.Timeouts = append(s.Timeouts, genstatem.Timeout{Event: event, At: time.UnixMicro(t.GetAt())})
+	}
+	for _, value := range stored.GetPostponed() {
+		msg, err := decodeContent(value)
+		if err != nil {
+			return s, fmt.Errorf("a postponed cast: %w", err)
+		}
+		s.Postponed = append(s.Postponed, msg)
+	}
+	return s, nil
+}
+
+// plainTypes are the types that the content of a timeout may have besides those of messages. They are stored as JSON under these names.
+var plainTypes = map[string]reflect.Type{
+	"=string": reflect.TypeFor[string](), "=bool": reflect.TypeFor[bool](), "=int": reflect.TypeFor[int](),
+	"=int32": reflect.TypeFor[int32](), "=int64": reflect.TypeFor[int64](), "=uint": reflect.TypeFor[uint](),
+	"=uint32": reflect.TypeFor[uint32](), "=uint64": reflect.TypeFor[uint64](), "=float64": reflect.TypeFor[float64](),
+	"=time.Duration": reflect.TypeFor[time.Duration](), "=struct {}": reflect.TypeFor[struct{}](),
+}
+
+func encodeContent(content any) (*wire.Value, error) {
+	if text, is := content.(string); is && !utf8.ValidString(text) {
+		return nil, fmt.Errorf("the text %.40q is not UTF-8", text)
+	}
+	if t := reflect.TypeOf(content); t != nil && plainTypes["="+t.String()] == t {
+		body, err := json.Marshal(content)
+		return &wire.Value{Type: "=" + t.String(), Body: body}, err
+	}
+	name, body, err := pack(nil, content)
+	return &wire.Value{Type: name, Body: body}, err
+}
+
+func decodeContent(value *wire.Value) (any, error) {
+	t, isPlain := plainTypes[value.GetType()]
+	if !isPlain {
+		return unpack(value.GetType(), value.GetBody())
+	}
+	content := reflect.New(t)
+	err := json.Unmarshal(value.GetBody(), content.Interface())
+	return content.Elem().Interface(), err
+}
+
+// earliestTimeout returns the first timeout of a stored machine; zero if it has none.
+func earliestTimeout(record []byte) time.Time {
+	if len(record) == 0 {
+		return time.Time{}
+	}
+	var stored wire.Machine
+	if proto.Unmarshal(record, &stored) != nil || len(stored.GetTimeouts()) == 0 {
+		return time.Time{}
+	}
+	return time.UnixMicro(stored.GetTimeouts()[0].GetAt())
+}
+
+// planWake keeps the durable message of a machine due with its earliest timeout. The job, if not nil, has that message as it is stored.
+func (e *Entity) planWake(next Record, write bool, j *job) {
+	if j == nil && (!write || e.machine == nil) {
+		return
+	}
+	var was, due time.Time
+	if j != nil {
+		was = j.stored.Message.Due
+	} else {
+		was = earliestTimeout(e.stored.Machine)
+	}
+	if e.machine != nil {
+		due = earliestTimeout(next.Machine)
+	}
+	m := Message{From: e.Address(), To: e.Address(), Name: wakeName, Due: due}
+	switch {
+	case due.Equal(was):
+	case due.IsZero():
+		e.outbox.remove(m)
+	default:
+		e.outbox.add(m)
+	}
+}
+
+// reportOnce logs a mistake of the program that every entity of the unit would repeat.
+func (u *unit) reportOnce(what string, err error) {
+	if _, reported := u.reported.LoadOrStore(what, true); !reported {
+		u.role.Logger().Error("an entity stores less than all of its genstatem", slog.String("reason", what), slog.Any("err", err))
+	}
+}

@@ -1,0 +1,161 @@
+package entity_test
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/behaviours/genstatem"
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+)
+
+type (
+	orderContext = genstatem.Context[string, []string]
+	orderResult  = genstatem.Result[string]
+)
+
+// order is a machine whose data is its history. It expires after six minutes unless it is paid, and postpones "ship" until then.
+func order(content any) genstatem.Spec[string, []string] {
+	return genstatem.Spec[string, []string]{
+		Init: func(ctx *orderContext) orderResult {
+			if err := entity.From(ctx).Keep(&ctx.Data); err != nil {
+				return ctx.Exit(err)
+			}
+			if entity.From(ctx).Key() == "reminded" {
+				return ctx.Next("new", genstatem.NamedTimeout("once", time.Minute, 7))
+			}
+			return ctx.Next("new")
+		},
+		Any: genstatem.State[string, []string]{
+			Enter: func(ctx *orderContext, _ string) orderResult {
+				if ctx.State != "open" {
+					return ctx.Keep()
+				}
+				ctx.Data = append(ctx.Data, "entered")
+				return ctx.Keep(genstatem.StateTimeout(6*time.Minute, content))
+			},
+			On: onOrder,
+		},
+	}
+}
+
+func onOrder(ctx *orderContext, event genstatem.Event) orderResult {
+	msg, _ := event.Content.(*wrapperspb.StringValue)
+	next := ctx.State
+	switch verb := msg.GetValue(); {
+	case event.Kind == genstatem.StateTimeoutEvent:
+		next, ctx.Data = "expired", append(ctx.Data, verb)
+	case event.Kind == genstatem.NamedTimeoutEvent:
+		ctx.Data = append(ctx.Data, fmt.Sprintf("%s=%#v", event.Name, event.Content))
+	case verb == "ship" && ctx.State != "paid":
+		return ctx.Keep(genstatem.Postpone())
+	case verb == "ship":
+		ctx.Data = append(ctx.Data, "shipped")
+	case verb == "relay":
+		entity.From(ctx).Send(at("a"), text("ship"))
+	case verb != "read":
+		next = verb
+	}
+	return ctx.Next(next, genstatem.Reply(event.From, text(strings.Join(append([]string{next}, ctx.Data...), " "))))
+}
+
+func runOrders(t *testing.T, content any, f func(*testing.T, *site)) {
+	runProps(t, genstatem.Props(order(content)), entity.Config{}, f)
+}
+
+func TestAMachineGoesOnWhereItWas(t *testing.T) {
+	runOrders(t, text("late"), func(t *testing.T, s *site) {
+		s.says("a", "", "open", "open")
+		s.says("b", "", "open", "open")
+		s.says("c", "", "paid", "paid") // a state without data
+		s.says("reminded", "", "read", "new")
+		actorstest.Sleep(3 * time.Minute)
+		s.restart()
+		s.says("c", "", "read", "paid")
+		rev := s.member.Dict().View().Rev()
+		s.says("a", "", "read", "open entered")
+		s.says("reminded", "", "read", "new once=7")
+		if s.says("nobody", "", "read", "new"); s.member.Dict().View().Rev() != rev {
+			t.Error("a read has written")
+		}
+		s.says("b", "", "paid", "paid entered")
+		actorstest.Sleep(3*time.Minute - time.Second)
+		s.stored("a", `["entered"]`)
+		actorstest.Sleep(time.Second)
+		s.stored("a", `["entered","late"]`)
+		s.restart()
+		actorstest.Sleep(time.Minute)
+		s.says("a", "", "read", "expired entered late")
+		s.says("b", "", "read", "paid entered")
+		s.says("reminded", "", "read", "new once=7")
+		s.hasNoMessages()
+	})
+}
+
+func TestATimeoutThatHasPassedComesBeforeACall(t *testing.T) {
+	runOrders(t, text("late"), func(t *testing.T, s *site) {
+		s.says("a", "", "open", "open")
+		if err := s.stop(); err != nil {
+			t.Error(err)
+		}
+		actorstest.Sleep(7 * time.Minute)
+		s.start()
+		s.says("a", "", "read", "expired entered late")
+		s.hasNoMessages()
+	})
+}
+
+func TestAPostponedCallLetsOthersPassAndFollowsItsKey(t *testing.T) {
+	runOrders(t, nil, func(_ *testing.T, s *site) {
+		var calls sync.WaitGroup
+		s.says("a", "", "read", "new")
+		beside(&calls, func() { s.says("a", "", "ship", "paid entered shipped") })
+		beside(&calls, func() { s.says("b", "1", "ship", "paid shipped") })
+		s.says("a", "", "open", "open")
+		s.restart()
+		actorstest.Sleep(time.Second)
+		s.says("a", "", "paid", "paid entered")
+		s.casts("b", "paid")
+		calls.Wait()
+		s.says("b", "1", "ship", "paid shipped")
+	})
+}
+
+func TestAPostponedDurableMessageIsKept(t *testing.T) {
+	runOrders(t, nil, func(_ *testing.T, s *site) {
+		s.says("b", "", "relay", "new")
+		actorstest.Sleep(3 * time.Minute)
+		s.restart()
+		s.says("a", "", "paid", "paid")
+		s.restart()
+		s.says("a", "", "read", "paid shipped")
+		s.hasNoMessages()
+	})
+}
+
+// Programs of release 0.3 have such timeouts, and set them again at each start.
+func TestATimeoutThatCannotBeStoredIsSetByTheEnterCall(t *testing.T) {
+	runOrders(t, func() {}, func(_ *testing.T, s *site) {
+		s.says("a", "", "open", "open")
+		s.restart()
+		s.says("a", "", "read", "open entered entered")
+	})
+}
+
+// A member of release 0.3 writes the data alone. Its program has the state in the data.
+func TestInitDecidesTheStateAfterAForeignWrite(t *testing.T) {
+	runOrders(t, text("late"), func(t *testing.T, s *site) {
+		s.says("a", "", "open", "open")
+		if _, err := s.member.Dict().Store(t.Context(), "entity/notes/state/a", []byte(`["old"]`)); err != nil {
+			t.Error(err)
+		}
+		actorstest.Sleep(7 * time.Minute)
+		s.says("a", "", "read", "new old")
+		s.hasNoMessages()
+	})
+}

@@ -1,0 +1,185 @@
+package entity
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+)
+
+// A member has what the entities of one actor system share. It exists while it has a station, a stuck actor or an observer.
+type member struct {
+	system   *actor.ActorSystem
+	observer atomic.Pointer[Observer]
+
+	// These are guarded by members.mu.
+	stations map[string]*station // by group
+	stuck    map[Address][]stuckActor
+}
+
+// A stuckActor was abandoned in a callback, and has not ended.
+type stuckActor struct {
+	slot  *slot
+	since time.Time
+}
+
+var members = struct {
+	mu  sync.Mutex
+	all map[*actor.ActorSystem]*member
+}{all: map[*actor.ActorSystem]*member{}}
+
+// withMember calls f with the member of a system, under the lock of all members.
+func withMember(system *actor.ActorSystem, f func(*member)) {
+	members.mu.Lock()
+	defer members.mu.Unlock()
+	m := members.all[system]
+	if m == nil {
+		m = &member{system: system, stations: map[string]*station{}, stuck: map[Address][]stuckActor{}}
+		members.all[system] = m
+	}
+	f(m)
+	if len(m.stations) == 0 && len(m.stuck) == 0 && m.observer.Load() == nil {
+		delete(members.all, system)
+	}
+}
+
+// join gives a unit its member and its station.
+func (u *unit) join() {
+	withMember(u.system, func(m *member) {
+		if m.stations[u.group] == nil {
+			m.stations[u.group] = startStation(u.group)
+		}
+		u.member, u.station = m, m.stations[u.group]
+		u.station.mu.Lock()
+		defer u.station.mu.Unlock()
+		u.station.units[u.number] = u
+	})
+}
+
+// quit takes a unit from its station, which ends with its last unit.
+func (u *unit) quit() {
+	withMember(u.system, func(m *member) {
+		st := u.station
+		st.mu.Lock()
+		defer st.mu.Unlock()
+		if st.units[u.number] != u {
+			return
+		}
+		delete(st.units, u.number)
+		if len(st.units) == 0 {
+			st.end()
+			delete(m.stations, u.group)
+		}
+	})
+}
+
+// The methods for stuck actors look the member up again, because those outlive their unit, and its member may have been replaced.
+
+func (m *member) stick(s *slot) {
+	withMember(m.system, func(m *member) { m.stuck[s.address()] = append(m.stuck[s.address()], stuckActor{s, time.Now()}) })
+}
+
+func (m *member) unstick(s *slot) {
+	withMember(m.system, func(m *member) {
+		at := s.address()
+		m.stuck[at] = slices.DeleteFunc(m.stuck[at], func(a stuckActor) bool { return a.slot == s })
+		if len(m.stuck[at]) == 0 {
+			delete(m.stuck, at)
+		}
+	})
+}
+
+func (m *member) countStuck(at Address) (n int) {
+	withMember(m.system, func(m *member) { n = len(m.stuck[at]) })
+	return n
+}
+
+// An Observer is told what the entities of a member do. Its functions may be nil. They are called concurrently, and must not block.
+type Observer struct {
+	Activated func(group string)                     // an actor was started
+	Answered  func(group string, took time.Duration) // a call was answered or refused, so long after its unit had queued it
+}
+
+// Observe sets the observer of the entities in an actor system, until stop. A system has one at a time.
+func Observe(system *actor.ActorSystem, o Observer) (stop func()) {
+	withMember(system, func(m *member) { m.observer.Store(&o) })
+	return func() { withMember(system, func(m *member) { m.observer.CompareAndSwap(&o, nil) }) }
+}
+
+// GroupStats describe the entities of one group on one member.
+type GroupStats struct {
+	Group   string
+	Live    int // actors
+	Queued  int // messages that wait for an actor
+	Overdue int // durable messages that have no delay or are over a second late, as of the latest scan; those of one key and time count once
+	Failing int // durable messages that have failed five times or more
+	Stuck   int // actors that were abandoned in a callback, and have not ended
+
+	OldestFailing, OldestStuck Trouble // zero if there is none
+}
+
+// A Trouble is a failing message or a stuck actor.
+type Trouble struct {
+	Key   string
+	Since time.Time
+	Why   string // the sender and the latest error of a message
+}
+
+func (t *Trouble) keepOldest(other Trouble) {
+	if t.Since.IsZero() || cmp.Or(other.Since.Compare(t.Since), cmp.Compare(other.Key, t.Key)) < 0 {
+		*t = other
+	}
+}
+
+// Stats returns the groups that have an active unit or a stuck actor in an actor system, sorted by name.
+func Stats(system *actor.ActorSystem) []GroupStats {
+	groups := map[string]*GroupStats{}
+	of := func(group string) *GroupStats {
+		if groups[group] == nil {
+			groups[group] = &GroupStats{Group: group}
+		}
+		return groups[group]
+	}
+	var stations []*station
+	withMember(system, func(m *member) {
+		for _, st := range m.stations {
+			stations = append(stations, st)
+		}
+		for at, actors := range m.stuck {
+			of(at.Group).Stuck += len(actors)
+			of(at.Group).OldestStuck.keepOldest(Trouble{Key: at.Key, Since: actors[0].since})
+		}
+	})
+	for _, st := range stations {
+		of(st.group).Overdue = int(st.overdue.Load())
+		for _, u := range st.allUnits() {
+			u.addStats(of(st.group))
+		}
+	}
+	all := make([]GroupStats, 0, len(groups))
+	for _, g := range groups {
+		all = append(all, *g)
+	}
+	slices.SortFunc(all, func(a, b GroupStats) int { return cmp.Compare(a.Group, b.Group) })
+	return all
+}
+
+func (u *unit) addStats(g *GroupStats) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	g.Live += int(u.live.Load())
+	for _, s := range u.watched {
+		g.Queued += len(s.queue)
+	}
+	for key, failures := range u.failures {
+		for _, f := range failures {
+			if f.attempts >= alarmAttempts {
+				g.Failing++
+				g.OldestFailing.keepOldest(Trouble{Key: key, Since: f.since, Why: f.why})
+			}
+		}
+	}
+}

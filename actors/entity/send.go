@@ -1,0 +1,237 @@
+package entity
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+const (
+	maxName    = 128
+	maxMessage = 512 << 10
+	maxYear    = 9999
+
+	ownNames = "\x00" // begins the names of this package's own messages
+)
+
+// A SendOption says when a durable message is due, or names it.
+type SendOption func(*sendOptions)
+
+type sendOptions struct {
+	name     string
+	due      time.Time
+	every    time.Duration
+	isRepeat bool
+}
+
+// After makes a message due after d. If d is not positive, the message has no delay.
+func After(d time.Duration) SendOption {
+	return func(o *sendOptions) {
+		if o.due = (time.Time{}); d > 0 {
+			o.due = time.Now().Add(d)
+		}
+	}
+}
+
+// At makes a message due at a time, by the clock of the receiver's member. A time that has passed is After(0).
+func At(t time.Time) SendOption {
+	return func(o *sendOptions) {
+		if o.due = (time.Time{}); t.After(time.Now()) {
+			o.due = t
+		}
+	}
+}
+
+// Named gives a message a name of up to 128 bytes. It replaces the pending message of that name from the same sender to the same
+// receiver, and Cancel takes it back. A named message is not ordered with others, also without a delay.
+func Named(name string) SendOption { return func(o *sendOptions) { o.name = name } }
+
+// Every repeats a named message until it is cancelled or replaced. It is first due after d, unless After or At say otherwise. Repetitions
+// that were missed are delivered as one.
+func Every(d time.Duration) SendOption { return func(o *sendOptions) { o.every, o.isRepeat = d, true } }
+
+// Send sends a durable message to an entity, which may be this one. The message is stored in the same write as the state, so either both
+// count or neither does. When it is due it starts its receiver, which gets it as a cast, and it takes effect exactly once. Messages from
+// one sender to one receiver that have neither delay nor name arrive in order.
+//
+//	w.balance -= 50
+//	self.Send(entity.Address{Group: "wallets", Key: "bob"}, &Credit{Amount: 50})
+//
+// If the receiver panics, ends with an error, times out or cannot store its state, it gets the message again after a pause. So make
+// outside effects idempotent. Both groups must use the same Store.
+//
+// A message that cannot be sent fails the whole turn: nothing of it is stored, and the caller gets the error.
+func (e *Entity) Send(to Address, msg any, options ...SendOption) {
+	var o sendOptions
+	for _, option := range options {
+		option(&o)
+	}
+	m, err := e.compose(to, msg, o)
+	if err != nil {
+		e.outbox.fail(fmt.Errorf("entity: Send of %T to %.40q of %s: %w", msg, to.Key, to.Group, err))
+		return
+	}
+	e.outbox.add(m)
+}
+
+// Cancel takes back the pending message of a name that this entity has sent to a receiver, if there is one. Like Send, it counts when
+// the turn is stored. From then on that message takes no effect.
+func (e *Entity) Cancel(to Address, name string) {
+	err := errors.Join(e.slot.unit.checkReceiver(to), checkName(name))
+	if err == nil && name == "" {
+		err = errors.New("the name is empty")
+	}
+	if err != nil {
+		e.outbox.fail(fmt.Errorf("entity: Cancel of %.40q to %.40q of %s: %w", name, to.Key, to.Group, err))
+		return
+	}
+	e.outbox.remove(Message{From: e.Address(), To: to, Name: name})
+}
+
+func checkName(name string) error {
+	switch {
+	case len(name) > maxName:
+		return fmt.Errorf("%w: the name has %d bytes, and may have %d", ErrTooLarge, len(name), maxName)
+	case strings.HasPrefix(name, ownNames):
+		return errors.New("the name must not begin with a zero byte")
+	}
+	return nil
+}
+
+func (o sendOptions) check() error {
+	switch {
+	case o.isRepeat && o.every < time.Millisecond:
+		return fmt.Errorf("the period of Every is %v, and must be at least 1ms", o.every)
+	case o.isRepeat && o.name == "":
+		return errors.New("a message with Every must be Named, or nothing could cancel it")
+	case o.due.Year() > maxYear:
+		return fmt.Errorf("the time of At is in the year %d, and must be before %d", o.due.Year(), maxYear+1)
+	}
+	return checkName(o.name)
+}
+
+func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
+	if err := errors.Join(e.slot.unit.checkReceiver(to), o.check()); err != nil {
+		return Message{}, err
+	}
+	name, body, err := pack(nil, msg)
+	if err != nil {
+		return Message{}, fmt.Errorf("%w: %w", process.ErrUnsupported, err)
+	}
+	if len(body) > maxMessage {
+		return Message{}, fmt.Errorf("%w: the message has %d bytes, and may have %d", ErrTooLarge, len(body), maxMessage)
+	}
+	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every)}
+	if e.current != nil && !o.isRepeat { // a trace has to end
+		durable.Trace = e.current.trace
+	}
+	m := Message{From: e.Address(), To: to, Name: o.name}
+	switch {
+	case !o.due.IsZero():
+		m.Due = roundUp(o.due)
+	case o.isRepeat:
+		m.Due = roundUp(time.Now().Add(o.every))
+	case o.name != "":
+		m.Due = wallClock()
+	}
+	m.Body, err = proto.Marshal(durable)
+	return m, err
+}
+
+// roundUp returns the first time that a Store can keep and that is not before t.
+func roundUp(t time.Time) time.Time { return time.UnixMicro(t.Add(time.Microsecond - 1).UnixMicro()) }
+
+// checkReceiver refuses an address at which a message would never be read. A group that has not started yet gets the benefit of the doubt.
+func (u *unit) checkReceiver(to Address) error {
+	if err := checkKey(to.Key, ""); err != nil || to.Group == u.group {
+		return err
+	}
+	if _, err := u.station.groupOf(u, to.Group).route(hash(to.Key)); err != nil {
+		return err
+	}
+	theirs, known := u.dict.Find(prefixOf(to.Group).store())
+	if ours := u.connection.Load().place; known && string(theirs.Value) != ours {
+		return fmt.Errorf("%w: that group uses %s, and this one %s: durable messages need the same Store",
+			process.ErrUnsupported, describe(string(theirs.Value)), describe(ours))
+	}
+	return nil
+}
+
+// An outbox has what an actor has sent and cancelled since its last commit. A Store cancels first and puts then.
+type outbox struct {
+	put, cancel []Message
+	err         error // of the first Send or Cancel that has failed
+}
+
+func (o *outbox) isEmpty() bool { return len(o.put) == 0 && len(o.cancel) == 0 }
+
+func (o *outbox) fail(err error) {
+	if o.err == nil {
+		o.err = err
+	}
+}
+
+func (o *outbox) add(m Message) {
+	o.forget(m)
+	o.put = append(o.put, m)
+}
+
+func (o *outbox) remove(m Message) {
+	o.forget(m)
+	o.cancel = append(o.cancel, m)
+}
+
+// forget drops what the same turn has done under the name of a message.
+func (o *outbox) forget(m Message) {
+	if m.Name == "" {
+		return
+	}
+	same := func(other Message) bool { return other.To == m.To && other.Name == m.Name }
+	o.put, o.cancel = slices.DeleteFunc(o.put, same), slices.DeleteFunc(o.cancel, same)
+}
+
+// announce tells the receivers of the messages that a change has stored, unless a scanner will find them in time.
+func (s *slot) announce(c Change) {
+	u, self := s.unit, s.address()
+	isNamedToSelf := func(m Message) bool { return m.To == self && m.Name != "" }
+	if s.inbox != nil && (slices.ContainsFunc(c.Put, isNamedToSelf) || slices.ContainsFunc(c.Cancel, isNamedToSelf)) {
+		s.inbox.reread()
+	}
+	for _, done := range c.Done {
+		if !done.Again.IsZero() && isNear(done.Again) {
+			u.nudged(s.key, done.Again, 0)
+		}
+	}
+	for _, m := range c.Put {
+		switch {
+		case !isNear(m.Due):
+		case m.To == self:
+			u.nudged(s.key, m.Due, 0)
+		default:
+			u.nudge(m)
+		}
+	}
+}
+
+// nudge tells another entity's unit of a message. If that is lost, the scanner of the unit's member finds the message.
+func (u *unit) nudge(m Message) {
+	target, _ := u.station.groupOf(u, m.To.Group).route(hash(m.To.Key))
+	if target == nil {
+		return
+	}
+	nudge := &wire.Nudge{Key: []byte(m.To.Key)}
+	if !m.Due.IsZero() {
+		nudge.Due = m.Due.UnixMicro()
+	}
+	if u.dictStore != nil {
+		nudge.Rev = u.dict.View().Rev()
+	}
+	_ = target.Send(nudge)
+}

@@ -1,0 +1,116 @@
+package entity
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// A request with an id is normally stored once, with its answer. If its changes have to be stored before it is answered, a marker goes
+// with them, so that it is never handled again. The answer then follows under lateID.
+
+var (
+	errUnderWay = errors.New("entity: an earlier attempt is still being handled")
+	errBegun    = fmt.Errorf("%w: the request has changed the state, and its entity has ended before it answered", active.ErrUncertain)
+)
+
+// lateID is longer than any id of a caller.
+func lateID(id string) string {
+	return fmt.Sprintf("%s%s%03d", id, strings.Repeat("+", maxID-len(id)), len(id))
+}
+
+const digestHalf = 8
+
+// digestOf has two halves: one of the bytes as they came, and one of the message encoded anew. Two requests are the same if either half
+// is, because release 0.3 encodes maps in any order, and two versions of a type may encode one message differently.
+func digestOf(name string, body []byte, msg any) []byte {
+	half := func(body []byte) []byte {
+		sum := sha256.Sum256(slices.Concat([]byte(name), []byte{0}, body))
+		return sum[:digestHalf:digestHalf]
+	}
+	sent := half(body)
+	if _, again, err := pack(nil, msg); err == nil && !bytes.Equal(again, body) {
+		return append(sent, half(again)...)
+	}
+	return append(sent, sent...)
+}
+
+func sameRequest(a, b []byte) bool {
+	if len(a) != 2*digestHalf || len(b) != 2*digestHalf {
+		return true // a reply of release 0.3 has no digest
+	}
+	return bytes.Equal(a[:digestHalf], b[:digestHalf]) || bytes.Equal(a[digestHalf:], b[digestHalf:])
+}
+
+// recall keeps a request with an id from being handled twice. It closes the job if it has a remembered reply.
+func (s *slot) recall(j *job, msg any) *refusal {
+	j.digest = digestOf(j.name, j.body, msg)
+	reused := func() *refusal { return failed(fmt.Errorf("%w: %q", ErrReusedID, j.id)) }
+	if i := slices.IndexFunc(s.open, func(other *job) bool { return other != j && other.id == j.id }); i >= 0 {
+		if !sameRequest(s.open[i].digest, j.digest) {
+			return reused()
+		}
+		return uncertain(errUnderWay)
+	}
+	stored, r := s.remembered(j.id)
+	switch {
+	case r != nil:
+		return r
+	case stored == nil && j.age > 0 && j.age+s.unit.clock()-j.came >= s.unit.Remember:
+		return failed(fmt.Errorf("entity: the first attempt is older than Config.Remember, %v", s.unit.Remember))
+	case stored == nil:
+		return nil
+	case !sameRequest(stored.GetRequest(), j.digest):
+		return reused()
+	}
+	if stored.GetOutcome() == wire.Outcome_OUTCOME_UNCERTAIN {
+		if stored, r = s.remembered(lateID(j.id)); r != nil {
+			return r
+		}
+		if stored == nil {
+			return failed(errBegun)
+		}
+	}
+	j.closed = true
+	j.reply(reply{Type: stored.GetType(), Body: stored.GetBody(), Error: stored.GetError()})
+	return nil
+}
+
+// remembered returns nil if nothing is stored under an id.
+func (s *slot) remembered(id string) (*wire.Reply, *refusal) {
+	value, err := s.loadReply(id)
+	if err != nil {
+		return nil, failed(err)
+	}
+	if value == nil {
+		return nil, nil
+	}
+	stored := &wire.Reply{}
+	if err := proto.Unmarshal(value, stored); err != nil {
+		return nil, failed(fmt.Errorf("%w: the remembered reply to %q: %w", process.ErrBadReply, id, err))
+	}
+	return stored, nil
+}
+
+// toRemember returns the answer of a job, or its marker, as it is stored.
+func (j *job) toRemember(r reply) Reply {
+	now := wallClock()
+	stored := Reply{ID: j.id, At: now, Value: wire.AppendRemembered(r.Append(nil), j.digest, now.UnixMicro())}
+	if j.marked {
+		stored.ID = lateID(j.id)
+	}
+	return stored
+}
+
+// wallClock returns the time as precisely as a Store keeps it.
+func wallClock() time.Time { return time.UnixMicro(time.Now().UnixMicro()) }

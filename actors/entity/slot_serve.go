@@ -1,0 +1,174 @@
+package entity
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"strconv"
+	"strings"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+var (
+	errBusy          = errors.New("entity: the entity was busy with earlier messages")
+	errRecordChanged = errors.New("entity: the record has been changed by someone else")
+)
+
+// serve posts an open job to the actor, which it starts if need be, or closes the job.
+func (s *slot) serve(j *job) {
+	msg, r := s.prepare(j)
+	if r == nil && !j.closed && s.isOutdated() {
+		s.requeue(j)
+		s.discard(uncertain(errRecordChanged))
+	}
+	if r == nil && !j.closed && s.live == nil {
+		j.isFirst = true
+		j.starts++
+		r = s.spawn()
+	}
+	switch {
+	case r != nil:
+		s.refuse(j, r)
+	case j.closed:
+	case j.kind == wakeJob && !j.isFirst:
+		s.settle()
+	default:
+		s.post(j, msg)
+	}
+}
+
+// prepare returns the message of a job, or why the actor is not to get it. It closes a job whose reply is remembered.
+func (s *slot) prepare(j *job) (msg any, r *refusal) {
+	switch {
+	case s.leaving.Load() && j.kind != castJob:
+		return nil, away(errMoving) // its caller can take it to the next unit
+	case j.kind == callJob && j.began-j.came >= j.within:
+		return nil, away(errBusy)
+	case j.kind == wakeJob:
+		return nil, nil
+	}
+	msg, err := unpack(j.name, j.body)
+	if err != nil {
+		return nil, failed(fmt.Errorf("%w: %w", process.ErrUnsupported, err))
+	}
+	if j.id != "" {
+		r = s.recall(j, msg)
+	}
+	return msg, r
+}
+
+// isOutdated reports whether the record has changed behind the actor's back: by an operator, or by a write that its predecessor had given
+// up. Another store is not asked, and its condition refuses the actor's next write.
+func (s *slot) isOutdated() bool {
+	e, dict := s.live, s.unit.dictStore
+	return e != nil && e.state != nil && dict != nil && dict.version(s.address()) != e.stored.Version
+}
+
+// post puts a job into the actor's mailbox.
+func (s *slot) post(j *job, msg any) {
+	e, u := s.live, s.unit
+	j.entity, s.posted = e, j
+	switch {
+	case j.kind == wakeJob:
+		return // the start of the actor is all that it is for
+	case j.kind == callJob:
+		j.call = process.Request{From: j.back.Open(u.system, j), Body: msg}
+		j.envelope = actor.MessageEnvelope{Message: &j.call, Sender: &j.sender}
+		u.expect(j)
+	case e.wantsCast:
+		genserver.Cast(castInto{envelope: &j.envelope}, nil, msg)
+	default:
+		j.envelope.Message = msg
+	}
+	e.proc.SendUserMessage(e.pid, &j.envelope)
+}
+
+// castInto takes the message that genserver.Cast sends.
+type castInto struct {
+	actor.SenderContext
+	envelope *actor.MessageEnvelope
+}
+
+func (c castInto) Send(_ *actor.PID, msg any) { c.envelope.Message = msg }
+
+// refuse closes a job without an answer of its entity.
+func (s *slot) refuse(j *job, r *refusal) {
+	j.closed = true
+	switch j.kind {
+	case callJob:
+		if j.exposed {
+			r = uncertain(r.why)
+		}
+		j.reply(r.reply())
+	case castJob:
+		s.warn(r.why)
+	case durableJob, wakeJob:
+		s.undelivered(j, r.why)
+	}
+}
+
+// warn logs a failure that no caller hears of.
+func (s *slot) warn(why error) {
+	s.unit.role.Logger().Warn("a message to an entity, or what it has changed, may be lost", slog.String("actor", s.name()), slog.Any("err", why))
+}
+
+// nameEscaper keeps the name of an entity apart from those of other entities' children, and from those of its own successors.
+var nameEscaper = strings.NewReplacer("%", "%25", "/", "%2F", "#", "%23")
+
+func (s *slot) name() string { return string(s.unit.keys) + nameEscaper.Replace(s.key) }
+
+// spawn makes the actor, with what is stored of it. That is the latest: see claims.
+func (s *slot) spawn() *refusal {
+	u := s.unit
+	if r := s.outrankStuck(); r != nil {
+		return r
+	}
+	record, err := s.load()
+	if err != nil {
+		return failed(err)
+	}
+	token := u.dict.View().Rev()
+	if !u.role.Active() { // after the record and the token, or those might be a successor's
+		return away(errNotActive)
+	}
+	e := &Entity{slot: s, token: token, stored: record}
+	name := s.name()
+	err = e.spawn(name)
+	for n := 2; errors.Is(err, actor.ErrNameExists); n++ { // an abandoned actor has the name
+		err = e.spawn(name + "#" + strconv.Itoa(n))
+	}
+	if err != nil {
+		e.detach()
+		return failed(fmt.Errorf("%w: %w", ErrCrashed, err))
+	}
+	s.live = e
+	u.live.Add(1)
+	if o := u.member.observer.Load(); o != nil && o.Activated != nil {
+		o.Activated(u.group)
+	}
+	return nil
+}
+
+// maxStuck is how many abandoned actors a key may have on one member. Each holds a goroutine.
+const maxStuck = 3
+
+// outrankStuck prepares the start of an actor beside abandoned ones. It writes to the dictionary, which raises the token.
+func (s *slot) outrankStuck() *refusal {
+	u := s.unit
+	switch stuck := u.member.countStuck(s.address()); {
+	case stuck == 0:
+		return nil
+	case stuck >= maxStuck:
+		return failed(fmt.Errorf("%w: %d earlier actors of the key are still in a callback", ErrCrashed, stuck))
+	}
+	s.awayFromUser()
+	defer s.backToUser()
+	if err := u.release(u.life, s.key); err != nil { // the key has no hold, so this write changes nothing
+		return away(err)
+	}
+	return nil
+}

@@ -1,0 +1,38 @@
+package entity
+
+import (
+	"context"
+
+	"go.opentelemetry.io/otel/trace"
+)
+
+// The fixed part of the field trace of wire.Request.
+const (
+	spanAt  = len(trace.TraceID{})
+	flagsAt = spanAt + len(trace.SpanID{})
+	stateAt = flagsAt + 1
+)
+
+// appendTrace appends the span of a context, if it has one.
+func appendTrace(ctx context.Context, b []byte) []byte {
+	span := trace.SpanContextFromContext(ctx)
+	if !span.IsValid() {
+		return b
+	}
+	traceID, spanID := span.TraceID(), span.SpanID()
+	b = append(b, traceID[:]...)
+	b = append(b, spanID[:]...)
+	b = append(b, byte(span.TraceFlags()))
+	return append(b, span.TraceState().String()...)
+}
+
+// withTrace returns a context whose remote parent is the encoded span, if there is one.
+func withTrace(ctx context.Context, b []byte) context.Context {
+	if len(b) < stateAt {
+		return ctx
+	}
+	state, _ := trace.ParseTraceState(string(b[stateAt:])) // W3C Trace Context has a malformed state dropped
+	return trace.ContextWithRemoteSpanContext(ctx, trace.NewSpanContext(trace.SpanContextConfig{
+		TraceID: trace.TraceID(b[:spanAt]), SpanID: trace.SpanID(b[spanAt:flagsAt]), TraceFlags: trace.TraceFlags(b[flagsAt]), TraceState: state,
+	}))
+}

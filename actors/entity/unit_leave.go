@@ -1,0 +1,214 @@
+package entity
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+const (
+	maxGrace   = time.Second            // for which the keys of a unit wait for the callback of one of them
+	retireTick = 20 * time.Millisecond  // between two looks at the keys that are leaving
+	claimAgain = 100 * time.Millisecond // after a claim that was not stored
+)
+
+// follow keeps the claim as the specification says.
+func (u *unit) follow() error {
+	if u.dictStore != nil {
+		u.tryConnect() // before the claim, so that no call waits for it
+	}
+	u.role.Go(u.connect)
+	for {
+		copies, changed := u.copies.Count()
+		u.claim(copies)
+		select {
+		case <-changed:
+		case <-u.role.Done():
+			return nil
+		}
+	}
+}
+
+// claim gives up the keys that are not this unit's among so many copies, and then claims those that are. It returns early if the role ends.
+func (u *unit) claim(copies int) {
+	u.mu.Lock()
+	if copies == u.claimed {
+		u.mu.Unlock()
+		return
+	}
+	u.wanted, u.waiting = copies, errNoClaim
+	u.mu.Unlock()
+	leaving := u.dismiss(func(key string) bool { return copyOf(hash(key), copies) != u.number })
+	if len(u.retire(u.role, leaving)) > 0 {
+		return
+	}
+	stuck := slices.DeleteFunc(leaving, func(s *slot) bool { return !s.abandoned.Load() })
+	for told := false; ; {
+		var err error
+		if stuck, err = u.holdStuck(stuck); err == nil {
+			err = u.claims.store(u.role, copies)
+		}
+		u.mu.Lock()
+		if u.waiting = err; err == nil {
+			u.claimed = copies
+		}
+		u.mu.Unlock()
+		if err == nil {
+			u.station.poke()
+			return
+		}
+		if !told && errors.Is(storeError(err), ErrFull) {
+			told = true
+			u.role.Logger().Error("entities cannot start before the dictionary has room", slog.Any("err", err))
+		}
+		if !sleep(u.role, claimAgain) {
+			return
+		}
+	}
+}
+
+// holdStuck keeps each key whose actor was abandoned from its next unit, until that actor has ended or has had Config.Timeout. It returns
+// the keys that it has yet to hold.
+func (u *unit) holdStuck(stuck []*slot) ([]*slot, error) {
+	for ; len(stuck) > 0; stuck = stuck[1:] {
+		s := stuck[0]
+		if !u.mustHold(s) {
+			continue
+		}
+		if err := u.hold(u.role, s.key); err != nil {
+			return stuck, err
+		}
+		u.role.Go(func() error {
+			for sleep(u.role, claimAgain) && (u.mustHold(s) || u.release(u.role, s.key) != nil) {
+			}
+			return nil
+		})
+	}
+	return nil, nil
+}
+
+func (u *unit) mustHold(s *slot) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return !s.closed && u.clock()-s.leftAt < u.Timeout
+}
+
+// dismiss lets some keys take no further message. Their queued calls are sent away at once, so that they can go to the next unit.
+func (u *unit) dismiss(leaves func(key string) bool) (leaving []*slot) {
+	var refused []*job
+	u.mu.Lock()
+	for key, s := range u.slots {
+		if !leaves(key) {
+			continue
+		}
+		s.leaving.Store(true)
+		s.unlist()
+		s.queue = slices.DeleteFunc(s.queue, func(j *job) bool {
+			if j.kind == callJob {
+				refused = append(refused, j)
+			}
+			return j.kind != castJob
+		})
+		if s.watchAt != 0 && s.leftAt == 0 { // its time runs from now, wherever it is in the order
+			s.leftAt = u.clock()
+			s.wake()
+		}
+		leaving = append(leaving, s)
+	}
+	for key := range u.failures {
+		if leaves(key) {
+			delete(u.failures, key)
+		}
+	}
+	u.mu.Unlock()
+	for _, j := range refused {
+		j.reply(away(errMoving).reply())
+	}
+	return leaving
+}
+
+// retire returns when dismissed slots are gone or abandoned, or with the remaining ones when ctx ends. It wakes a window of them at a
+// time, and more with each tick, so that slow ones hold up no others.
+func (u *unit) retire(ctx context.Context, leaving []*slot) (remaining []*slot) {
+	tick := time.NewTicker(retireTick)
+	defer tick.Stop()
+	var window, slow []*slot
+	isGone := func(s *slot) bool { return s.closed || s.abandoned.Load() }
+	for {
+		u.mu.Lock()
+		window, slow = slices.DeleteFunc(window, isGone), slices.DeleteFunc(slow, isGone)
+		for ; len(leaving) > 0 && len(window) < atOnce; leaving = leaving[1:] {
+			if s := leaving[0]; !isGone(s) {
+				s.leftAt = cmp.Or(s.leftAt, u.clock())
+				s.wake()
+				window = append(window, s)
+			}
+		}
+		u.mu.Unlock()
+		if len(window) == 0 && len(slow) == 0 {
+			return nil
+		}
+		select {
+		case <-u.left:
+		case <-tick.C:
+			window, slow = nil, append(slow, window...)
+			u.hurry(slow)
+		case <-ctx.Done():
+			return slices.Concat(slow, window, leaving)
+		}
+	}
+}
+
+// hurry enforces the limits of slots that are leaving.
+func (u *unit) hurry(slow []*slot) {
+	if u.role.HeldUntil().IsZero() {
+		u.end() // no write can count any more
+	}
+	u.expire()
+	for _, s := range slow {
+		var dropped []*job
+		u.mu.Lock()
+		if u.clock()-s.leftAt >= u.patience {
+			dropped, s.queue = s.queue, nil
+		}
+		u.mu.Unlock()
+		s.dropQueued(dropped)
+	}
+}
+
+func (u *unit) stopWithin() time.Duration {
+	return cmp.Or(u.role.StopTimeout(), process.DefaultTimeout)
+}
+
+// stop ends all entities. One that does not end in time is abandoned: it can neither answer nor store, and its role is not active.
+func (u *unit) stop() {
+	defer u.end()
+	u.unserve()
+	u.quit()
+	if u.role.HeldUntil().IsZero() {
+		u.end()
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), u.stopWithin()*9/10)
+	defer cancel()
+	u.mu.Lock()
+	u.stopped = true
+	u.mu.Unlock()
+	var abandoned []abandonment
+	remaining := u.retire(ctx, u.dismiss(func(string) bool { return true }))
+	u.mu.Lock()
+	for _, s := range remaining {
+		if !s.closed && !s.abandoned.Load() {
+			abandoned = append(abandoned, u.abandon(s))
+		}
+	}
+	u.mu.Unlock()
+	for _, a := range abandoned {
+		a.tell()
+	}
+	u.system.ProcessRegistry.Remove(u.replyTo)
+}

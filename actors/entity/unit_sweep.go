@@ -1,0 +1,160 @@
+package entity
+
+import (
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+)
+
+// No message has a timer of its own. One goroutine of each unit looks at the slots that are busy, when the first of them can be overdue.
+
+var errStuck = errors.New("entity: the entity has not answered in time, and is abandoned in its callback")
+
+// sweep enforces Config.Timeout, and stops idle entities, at most an eighth of Idle late.
+func (u *unit) sweep() error {
+	for pause := min(u.Idle/8, u.Timeout); sleep(u.role, max(pause, time.Millisecond)); {
+		pause = min(u.Idle/8, u.expire())
+		if u.evictIdle() == atOnce {
+			pause = 0
+		}
+	}
+	return nil
+}
+
+// watch and unwatch are called with mu held.
+func (u *unit) watch(s *slot) {
+	if s.watchAt == 0 {
+		u.watched = append(u.watched, s)
+		s.watchAt = len(u.watched)
+	}
+}
+
+func (u *unit) unwatch(s *slot) {
+	if s.watchAt == 0 {
+		return
+	}
+	last := len(u.watched) - 1
+	moved := u.watched[last]
+	u.watched[s.watchAt-1], moved.watchAt = moved, s.watchAt
+	u.watched[last] = nil
+	u.watched, s.watchAt = u.watched[:last], 0
+}
+
+// deadline returns when something that began at a time is overdue. If the key has to leave, that is after a shorter time. It is called
+// with unit.mu held.
+func (s *slot) deadline(began, ifLeaving time.Duration) time.Duration {
+	within := s.unit.Timeout
+	if s.leftAt != 0 {
+		within = min(within, max(0, s.leftAt-began)+ifLeaving)
+	}
+	return began + min(within, 1<<62)
+}
+
+// expire abandons the slots whose user code is overdue, and wakes those with an overdue call. It returns how long it is until the next
+// can be.
+func (u *unit) expire() time.Duration {
+	var abandoned []abandonment
+	u.mu.Lock()
+	now, next := u.clock(), u.Timeout
+	for _, s := range slices.Clone(u.watched) {
+		limit := u.grace
+		if s.stopping {
+			limit = u.patience
+		}
+		if since := time.Duration(s.since.Load()); since != 0 {
+			left := s.deadline(since, limit) - now
+			if left <= 0 {
+				abandoned = append(abandoned, u.abandon(s))
+				continue
+			}
+			next = min(next, left)
+		}
+		for _, j := range s.open {
+			if left := s.deadline(j.began, u.grace) - now; left > 0 {
+				next = min(next, left)
+			} else {
+				s.dirty = true
+				s.wake()
+			}
+		}
+	}
+	u.mu.Unlock()
+	for _, a := range abandoned {
+		a.tell()
+	}
+	return next
+}
+
+// An abandonment has the jobs that a slot leaves behind.
+type abandonment struct {
+	slot         *slot
+	open, queued []*job
+}
+
+// abandon takes a slot out of the unit, because nothing can interrupt its goroutine. A new slot gets the key and the queue, unless the
+// key has to leave. It is called with mu held.
+func (u *unit) abandon(s *slot) abandonment {
+	a := abandonment{slot: s, open: slices.Clone(s.open)}
+	s.abandoned.Store(true)
+	u.member.stick(s)
+	u.remove(s)
+	for _, j := range s.open {
+		u.forget(j)
+	}
+	queue := slices.DeleteFunc(s.queue, func(j *job) bool { return j.stored != nil })
+	s.queue = nil
+	s.wake()
+	if s.leaving.Load() {
+		a.queued = queue
+		return a
+	}
+	successor := &slot{unit: u, key: s.key, queue: queue, at: s.at}
+	for _, j := range queue {
+		j.slot = successor
+	}
+	u.slots[s.key] = successor
+	u.use(successor)
+	successor.wake()
+	return a
+}
+
+// tell tells callers and operators of an abandoned slot.
+func (a abandonment) tell() {
+	s, u := a.slot, a.slot.unit
+	u.role.Logger().Error("an entity has not returned from a callback in time, and is abandoned", slog.String("actor", s.name()))
+	for _, j := range a.open {
+		j.reply(uncertain(errStuck).reply())
+		if j.stored != nil && !s.leaving.Load() {
+			u.backOff(s.key, j, errStuck)
+		}
+	}
+	s.dropQueued(a.queued)
+}
+
+// dropQueued refuses jobs that were queued for a key which has to leave.
+func (s *slot) dropQueued(jobs []*job) {
+	for _, j := range jobs {
+		j.reply(away(errMoving).reply())
+	}
+	if slices.ContainsFunc(jobs, func(j *job) bool { return j.kind == castJob }) {
+		s.warn(errMoving)
+	}
+}
+
+func (u *unit) evictIdle() (evicted int) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	since := u.clock() - u.Idle
+	for place := u.used.Front(); place != nil && evicted < atOnce; {
+		s := place.Value.(*slot)
+		if s.at > since {
+			break
+		}
+		if place = place.Next(); len(s.queue) == 0 && len(s.open) == 0 {
+			s.evict()
+			evicted++
+		}
+	}
+	return evicted
+}
