@@ -23,6 +23,9 @@ var _ app.Maintainer = (*application)(nil)
 // doorway is where the guard of an instance listens. Its definition covers what only a new process can change. Members of different versions
 // compare it, so what is not set must leave no trace.
 func (c Config) doorway(instance string) doorway {
+	if c.LaunchEnv != nil {
+		c.Env = c.LaunchEnv
+	}
 	text, err := json.Marshal(struct {
 		Command, EnvFrom, OnStart, OnStop, OnLost []string          `json:",omitempty"`
 		Dir, User, ReloadSignal                   string            `json:",omitempty"`
@@ -100,7 +103,10 @@ func (a *application) claim(until context.Context, ctx *app.Context, s app.Start
 		text, _ := os.ReadFile(a.file.path())
 		a.config = app.Config(strings.TrimSpace(string(text)))
 	}
-	return told, c.enter(ctx, a.cfg, roleEnvironment(ctx, s)) == nil && noUser == nil && told.Definition == way.Definition, nil
+	earlier := a.cfg
+	earlier.LaunchEnv = nil // earlier releases compare all of Env
+	same := told.Definition == way.Definition || told.Definition == earlier.doorway(ctx.Instance()).Definition
+	return told, c.enter(ctx, a.cfg, roleEnvironment(ctx, s)) == nil && noUser == nil && same, nil
 }
 
 // inherit adopts a detached process if it can serve this entry, and otherwise ends it. It returns what the probe says of it.

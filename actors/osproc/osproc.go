@@ -78,6 +78,8 @@ type Config struct {
 	VIP *VIP
 	// EnvFiles are variables whose values the member reads from these files at each start, without line ends at the end.
 	EnvFiles map[string]string
+	// LaunchEnv is Env without what a running process takes over in another way. A detached process is adopted if that is unchanged. Nil: Env.
+	LaunchEnv map[string]string
 
 	// Promote and Demote give the process roles. It then runs on standbys too, and has to start as one. Follow tells a standby who is active.
 	// The guard runs them one at a time and as the process runs, with GENDAC_UNIT, GENDAC_ADDR, GENDAC_ACTIVE and GENDAC_ACTIVE_ADDR besides.

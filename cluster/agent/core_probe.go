@@ -274,7 +274,7 @@ func (a *agent) begin(w *watch, deposes bool) {
 		watch: w, name: i.name, defined: w.defined, within: w.rules.Services.Probes[i.name.App].Timeout.Std(), deposes: deposes,
 		site: app.Site{
 			Instance: i.name.String(), Member: a.self.Name, Epoch: o.Epoch, Active: activeOf(o), Record: i.record(),
-			Config: a.told(spec.Unit{Name: i.name.Unit, Rules: w.rules}, i),
+			Config: cmp.Or(app.Config(w.defined.Reloaded()), a.told(spec.Unit{Name: i.name.Unit, Rules: w.rules}, i)),
 		},
 	}
 	if mark := serviceOf(o).Marks[i.name.App]; i.place.holds {

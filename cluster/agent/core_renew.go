@@ -13,7 +13,8 @@ import (
 // A place keeps the definition of its unit by which its controllers were started, as long as there are any. When an order has it start
 // anything after that has changed, those controllers end first. So an active goes on by a former definition until it gets another
 // activation. What stands by goes on until the leader has it start anew; and if it takes over before that, it does so as it is, because
-// that is quicker. Where only the configuration differs, the controllers are told that, and stay.
+// that is quicker. Where only the configuration differs, the controllers are told that, and stay. They also stay for settings that a
+// service reloads, which its probes carry.
 
 // renews has a place go on by the present definition of its unit, and says whether it waits for what runs by the former one.
 func (a *agent) renews(p *place, o *model.Order) bool {
@@ -27,7 +28,7 @@ func (a *agent) renews(p *place, o *model.Order) bool {
 	if unit.Definition != p.unit.Definition && p.standsBy() && !a.isRenewed(p, o, unit) {
 		return false
 	}
-	if unit.Definition.Starts() == p.unit.Definition.Starts() || !p.lives() {
+	if unit.StartsAs(p.unit.Rules) || !p.lives() {
 		a.redefine(p, unit)
 		return false
 	}

@@ -20,6 +20,7 @@ type roster struct {
 	united   map[[2]*Tier][]Tier // by the two lists, which are in found
 	text     []byte              // of the list that is looked up
 	defined  definitions         // nil: nobody has asked
+	launched definitions         // likewise
 }
 
 func (s *Spec) roster() *roster {

@@ -33,6 +33,7 @@ type Rules struct {
 	Config map[string]string // what each application of Run is told, as JSON; see Unit.ConfigOf
 
 	Definition model.Definition // of Run with its processes, Phases and Config
+	Launch     model.Definition // the same without Config, and without what a running service reloads; see StartsAs
 	MinHealthy Duration         // how long a changed Definition has to run before its rollout goes on
 
 	Exclusive bool           // a member is active for one unit of the group at most
@@ -161,6 +162,7 @@ func (s *Spec) rules(r *roster, g Group) *Rules {
 	rules.Services = s.services(g, rules.Run)
 	rules.Config = s.configsOf(g, rules.Run)
 	rules.Definition = r.definitionsOf(s).of(rules.Run, rules.Phases, rules.Config)
+	rules.Launch = r.launchesOf(s).of(rules.Run, rules.Phases, nil)
 	if len(g.StandbyOn) > 0 {
 		rules.StandbyOn, _ = r.tiers(g.StandbyOn)
 		rules.Tiers = r.union(on, rules.StandbyOn)

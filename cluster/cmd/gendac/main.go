@@ -207,7 +207,7 @@ These variables say which member is asked, and by whom:
 			traceCommand(), logCommand(), logsCommand(), bundleCommand(),
 		}},
 		{"Ask the cluster for something:", append(wishCommands(), switchoverCommand(), cancelCommand())},
-		{"Run a member:", []*cobra.Command{initCommand(), checkCommand(), sectioned(nodeCommand(), nodeSections), aliveCommand(), preStopCommand(), stopCommand(), drillCommand()}},
+		{"Run a member:", []*cobra.Command{initCommand(), checkCommand(), sectioned(nodeCommand(), nodeSections), aliveCommand(), preStopCommand(), stopCommand(), recloneCommand(), drillCommand()}},
 		{"The specification:", []*cobra.Command{applyCommand(), specCommand(), memberCommand()}},
 		{"Backup:", []*cobra.Command{backupCommand(), restoreCommand()}},
 		{"The dictionary, and who leads:", []*cobra.Command{dictCommand(), groupCommand(), tokenCommand()}},

@@ -36,7 +36,7 @@ func processes(cfg node.Config, guard string) (func(spec.Application) func() app
 	return func(a spec.Application) func() app.App {
 		probe := cmp.Or(a.Probe, &spec.Probe{})
 		return osproc.App(osproc.Config{
-			VIP: vip(a.VIP), Outputs: outputs, EnvFiles: a.EnvFiles,
+			VIP: vip(a.VIP), Outputs: outputs, EnvFiles: a.EnvFiles, LaunchEnv: a.LaunchEnv(),
 			Command: a.Command, Dir: a.Dir, Env: a.Env, EnvFrom: a.EnvFrom, User: a.User, Umask: umask(a), Limits: limits(a.Limits),
 			StopTimeout: a.StopTimeout.Std(), Guard: []string{guard, guardWord}, Check: check(a.Check), ReloadSignal: a.ReloadSignal, OnStart: a.OnStart, OnStop: a.OnStop, OnLost: a.OnLost, Ready: ready(a.Ready), Stop: stopBy(a.Stop),
 			Promote: a.Promote, Demote: a.Demote, Follow: a.Follow, Probe: probe.Command, ProbeTimeout: probe.Timeout.Std(), StateDir: sockets,

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -22,7 +23,7 @@ func init() { driver.Serve("postgres", run) }
 // A request goes from a hook to the keeper. After an upgrade in maintenance the two are of different releases: only add fields.
 type request struct {
 	Action string
-	Active recipe.Activation // for promote and follow
+	Active recipe.Activation // for promote, follow and reclone
 	Stored string            // for probe: the synchronous standby that the cluster has on record
 
 	Begun    bool   // for probe: the unit has had an active
@@ -32,7 +33,10 @@ type request struct {
 	From     string // for promote: the member that was active before
 }
 
-type reply struct{ Line, Error string }
+type reply struct {
+	Line, Error string
+	Reloads     bool // the keeper reads wantedFile
+}
 
 // errNoKeeper says that nobody listens at the keeper's socket.
 var errNoKeeper = errors.New("the keeper does not run")
@@ -53,45 +57,62 @@ func run(action string, a spec.Application) error {
 		ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 		defer stop()
 		return keep(ctx, s, a.StartTimeout.Std())
+	case "reclone":
+		r.Active = recipe.Own()
 	case "promote":
 		r.Active, r.Database, r.Forced = recipe.Own(), recipe.Database(), recipe.Forced()
 		r.Start, r.From = os.Getenv("GENDAC_START"), os.Getenv("GENDAC_FROM")
 	}
-	line, err := s.call(r)
-	if errors.Is(err, errNoKeeper) {
-		switch action {
-		case "probe":
-			var report recipe.Report
-			report, err = s.probeUnkept(ctx)
-			line = report.String()
-		case "demote":
-			if err = s.stopStray(ctx); err == nil && !recipe.Exists(s.path("run", "memory.json")) {
-				err = recipe.ConfirmEnded("postgres", s.path("data"))
-			}
-		}
+	if action == "probe" {
+		return s.printProbe(ctx, r)
 	}
-	if err == nil && line != "" {
-		fmt.Println(line)
+	_, err = s.call(r)
+	if action != "demote" || !errors.Is(err, errNoKeeper) {
+		return err
 	}
-	return err
+	if err := s.stopStray(ctx); err != nil {
+		return err
+	}
+	return recipe.ConfirmEnded("postgres", s.path("data"))
 }
 
-func (s site) call(r request) (string, error) {
+func (s site) printProbe(ctx context.Context, r request) error {
+	answer, err := s.call(r)
+	behind, unnoted := s.noteWanted(err == nil && !answer.Reloads)
+	if unnoted != nil { // a full disk must not hide the server's state
+		logf("%v", unnoted)
+	}
+	if errors.Is(err, errNoKeeper) {
+		var report recipe.Report
+		report, err = s.probeUnkept(ctx)
+		answer.Line = report.String()
+	}
+	if err != nil {
+		return err
+	}
+	if behind && !strings.Contains(answer.Line, " reason=") {
+		answer.Line += " reason=restart pending for the new settings, because an earlier release has started the server"
+	}
+	fmt.Println(answer.Line)
+	return nil
+}
+
+func (s site) call(r request) (reply, error) {
 	conn, err := net.Dial("unix", s.path("run", "keeper"))
 	if errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ECONNREFUSED) {
-		return "", errNoKeeper
+		return reply{}, errNoKeeper
 	} else if err != nil {
-		return "", err
+		return reply{}, err
 	}
 	defer conn.Close()
 	var answer reply
 	if err := errors.Join(json.NewEncoder(conn).Encode(r), json.NewDecoder(conn).Decode(&answer)); err != nil {
-		return "", fmt.Errorf("the keeper has not answered: %w", err)
+		return reply{}, fmt.Errorf("the keeper has not answered: %w", err)
 	}
 	if answer.Error != "" {
-		return "", errors.New(answer.Error)
+		return answer, errors.New(answer.Error)
 	}
-	return answer.Line, nil
+	return answer, nil
 }
 
 // answer serves one hook. What it has asked for ends with it, so a promotion does not outlive the order.
@@ -109,7 +130,7 @@ func (k *keeper) answer(ctx context.Context, conn net.Conn) {
 		_, _ = io.Copy(io.Discard, conn)
 		cancel()
 	}()
-	var answer reply
+	answer := reply{Reloads: true}
 	var err error
 	switch r.Action {
 	case "probe":
@@ -119,7 +140,7 @@ func (k *keeper) answer(ctx context.Context, conn net.Conn) {
 	case "check":
 		err = k.check(ctx)
 	case "reclone":
-		err = k.exclusively(ctx, func() error { return k.reclone(ctx) })
+		err = k.exclusively(ctx, func() error { return k.reclone(ctx, r.Active.Member) })
 	case "follow":
 		err = k.follow(r.Active)
 	case "promote":

@@ -56,7 +56,10 @@ func (s site) replaceable() error {
 }
 
 // reclone gives a standby's data up at an operator's request. The data stays in place until the new clone is whole.
-func (k *keeper) reclone(ctx context.Context) error {
+func (k *keeper) reclone(ctx context.Context, member string) error {
+	if own := recipe.Own().Member; member != own {
+		return fmt.Errorf("this machine has the database of %s, and the member that was asked is %s", own, member)
+	}
 	f := k.view()
 	if f.primary {
 		return errors.New("this server is the primary: only a standby can be cloned")

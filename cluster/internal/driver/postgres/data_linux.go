@@ -24,6 +24,7 @@ type memory struct {
 	Restored bool              // somebody has replaced the data by a copy, which has not yet caught up
 	Strayed  bool              // somebody has run the standby as a primary, perhaps on the active's timeline
 	Broken   string            // why the data must be cloned again, and may not be started
+	Intact   bool              // Broken data is whole all the same, and may be promoted by force
 	HasLed   bool              // the data may have replication slots from its time as a primary
 	Sync     synchrony         // of its own last epoch
 }

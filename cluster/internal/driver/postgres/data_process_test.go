@@ -3,12 +3,14 @@
 package postgres
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/cluster/internal/driver"
 	"github.com/gendac/gendac/cluster/internal/driver/recipe"
 	"github.com/gendac/gendac/cluster/internal/driver/recipe/recipetest"
 )
@@ -101,6 +103,16 @@ func TestAStandbyKeepsWhatItsPrimaryHasLostUntilItIsClonedAnew(t *testing.T) {
 		t.Error("the former data is gone")
 	}
 	b.Refuses("reclone", "remove .*data.old")
+
+	t.Log("the primary is lost before a clone is whole")
+	p.Must(os.RemoveAll(b.Path("data.old")))
+	a.Run("sh", "-c", `touch "$0" && chmod 0 "$0"`, a.Path("data", "unreadable"))
+	b.Do("reclone")
+	a.Kill()
+	b.Refuses("promote", "must be cloned again")
+	b.Env = []string{"GENDAC_FORCED=1"}
+	b.Promote()
+	p.awaitRows(b, "2")
 }
 
 func TestClonesOfTablespacesStandBesideEachOther(t *testing.T) {
@@ -152,9 +164,9 @@ func TestAPrimaryWhoseFilesAreGoneEndsOrFailsItsDemotion(t *testing.T) {
 	a := p.A
 	a.Start()
 	a.Promote()
-	p.Must(os.RemoveAll(a.Path("run")))
-	a.Do("demote")
-	if said := p.sql(a, "select 1"); said == "1" {
-		t.Error("the server still answers")
+	p.Must(errors.Join(os.Remove(a.Path("run", "keeper")), os.Remove(a.Path("data", "postmaster.pid"))))
+	if failure := a.Run(driver.Command("postgres", "demote")...); failure == "" && p.sql(a, "select 1") == "1" {
+		t.Error("the demotion has succeeded, and the server still answers")
 	}
+	p.awaitSQL(a, "select 1", "failed")
 }

@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/driver"
 	"github.com/gendac/gendac/cluster/internal/driver/recipe"
 )
 
@@ -36,8 +37,9 @@ type keeper struct {
 	prepared bool    // the primary is ready for its standbys
 	starved  stall
 	cloning  backoff
-	goal     lsn               // what a copy has to receive before it counts as joined; zero: not taken yet
-	settings map[string]string // the user's, as the server has them
+	goal     lsn            // what a copy has to receive before it counts as joined; zero: not taken yet
+	accepted driver.Reload  // the reloadable settings that the server has
+	refused  *driver.Reload // the wanted ones, if PostgreSQL has found a fault in them
 	audited  time.Time
 	remark   bool // an override was reset, so commits may not have waited for a standby that seemed to be awaited
 
@@ -57,6 +59,7 @@ type facts struct {
 	serving  bool              // a server runs
 	starts   int               // counts the servers
 	readAll  bool              // the running standby has come to the end of its own log
+	refusal  string            // of the wanted settings
 	notes    []string          // of the last audit
 	recorded string            // the claim that the cluster has on record
 	doing    string            // what a standby is busy with, or what it has last failed at
@@ -96,7 +99,7 @@ func (k *keeper) say(doing string) {
 
 // keep is the application's command. It returns when it is told to, or when the server has ended unasked.
 func keep(ctx context.Context, s site, startWithin time.Duration) error {
-	k := &keeper{site: s, startWithin: startWithin, settings: s.Settings, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), interrupt: func() {}}
+	k := &keeper{site: s, startWithin: startWithin, accepted: s.launchReload(), wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), interrupt: func() {}}
 	lock, err := k.occupy()
 	if err != nil {
 		return err
@@ -108,7 +111,10 @@ func keep(ctx context.Context, s site, startWithin time.Duration) error {
 	if k.memory, err = s.recall(); err != nil {
 		return err
 	}
-	if err := errors.Join(s.stopStray(ctx), s.admit(k.password)); err != nil {
+	if err := errors.Join(s.stopStray(ctx), s.storePassword(k.password)); err != nil {
+		return err
+	}
+	if err := k.recallAccepted(); err != nil {
 		return err
 	}
 	s.awaitReaping(ctx)
@@ -217,7 +223,7 @@ func (k *keeper) round(life context.Context) time.Duration {
 		k.audited = time.Now()
 		quick, cancel := context.WithTimeout(ctx, askWithin)
 		defer cancel()
-		if failed := k.audit(quick); settled { // otherwise the server may not answer yet
+		if failed := errors.Join(k.reload(quick), k.audit(quick)); settled { // otherwise the server may not answer yet
 			err = cmp.Or(err, failed)
 		}
 	}
@@ -316,7 +322,7 @@ func (k *keeper) standBy(ctx context.Context) error {
 }
 
 func (k *keeper) startStandby(ctx context.Context, c control) error {
-	if err := errors.Join(k.prepareStart(), k.markStandby()); err != nil {
+	if err := errors.Join(k.prepareStart(ctx), k.markStandby()); err != nil {
 		return err
 	}
 	raised, err := k.raisedLimits(ctx, c)
@@ -331,9 +337,12 @@ func (k *keeper) startStandby(ctx context.Context, c control) error {
 }
 
 // prepareStart writes the files that a server starts with. A restored copy keeps its broken seal until it has caught up.
-func (k *keeper) prepareStart() error {
+func (k *keeper) prepareStart(ctx context.Context) error {
+	if err := errors.Join(k.dropOverrides(), k.reload(ctx)); err != nil {
+		return err
+	}
 	f := k.view()
-	if err := errors.Join(k.dropOverrides(), k.configure(f.Upstream, f.Sync.Awaited)); err != nil || f.Restored {
+	if err := k.configure(f.Upstream, f.Sync.Awaited); err != nil || f.Restored {
 		return err
 	}
 	return k.seal()

@@ -19,6 +19,11 @@ import (
 
 // promote returns when the server accepts writes. Whether it should is the cluster's decision, but the data may have changed since that.
 func (k *keeper) promote(ctx context.Context, r request) error {
+	if r.Forced && k.view().Intact { // the primary that it was to clone may be lost
+		if err := k.change(func(f *facts) { f.Broken, f.Intact = "", false }); err != nil {
+			return err
+		}
+	}
 	if k.server == nil {
 		if err := k.review(); err != nil {
 			return err
@@ -90,7 +95,7 @@ func (k *keeper) startToLead(ctx context.Context, r request) error {
 	if err := k.begin(r); err != nil {
 		return err
 	}
-	if err := k.prepareStart(); err != nil {
+	if err := k.prepareStart(ctx); err != nil {
 		return err
 	}
 	return k.launch(nil)
@@ -166,7 +171,7 @@ func (k *keeper) begin(r request) error {
 			sync = synchrony{Awaited: nobody, Claimed: nobody}
 		}
 		m := memory{Heard: own, Joined: own, Sealed: f.Sealed, HasLed: true, Sync: sync}
-		*f = facts{memory: m, primary: true, serving: f.serving, starts: f.starts}
+		*f = facts{memory: m, primary: true, serving: f.serving, refusal: f.refusal, starts: f.starts}
 	})
 }
 

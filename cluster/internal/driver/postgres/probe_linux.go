@@ -104,7 +104,7 @@ func (k *keeper) probe(ctx context.Context, r request) (recipe.Report, error) {
 	if report.Unfit != "" && f.doing != "" {
 		report.Unfit += ": " + f.doing
 	}
-	report.Notes = append(report.Notes, f.notes...)
+	report.Notes = slices.Concat(report.Notes, []string{f.refusal}, f.notes)
 	return report, err
 }
 

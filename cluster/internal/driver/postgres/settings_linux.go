@@ -73,12 +73,12 @@ func (s site) configuration(users map[string]string, upstream, awaited string) [
 }
 
 func (k *keeper) configure(upstream, awaited string) error {
-	return recipe.Write(k.path("run", "postgresql.conf"), k.configuration(k.settings, upstream, awaited))
+	return recipe.Write(k.path("run", "postgresql.conf"), k.configuration(k.userSettings(k.accepted.Settings), upstream, awaited))
 }
 
 // setting returns the value that a server would start with. It fails if the file has a setting that the server refuses.
-func (s site) setting(ctx context.Context, file, name string) (string, error) {
-	out, err := s.tool(ctx, "postgres", "-C", name, "-D", s.path("data"), "-c", "config_file="+s.path("run", file))
+func (s site) setting(ctx context.Context, name string) (string, error) {
+	out, err := s.tool(ctx, "postgres", "-C", name, "-D", s.path("data"), "-c", "config_file="+s.path("run", "postgresql.conf"))
 	return lastLine(out), err
 }
 
@@ -89,7 +89,7 @@ func (s site) raisedLimits(ctx context.Context, c control) (map[string]uint64, e
 		if needed == 0 {
 			continue
 		}
-		text, err := s.setting(ctx, "postgresql.conf", name)
+		text, err := s.setting(ctx, name)
 		if err != nil {
 			return nil, err
 		}
@@ -147,7 +147,7 @@ func (k *keeper) audit(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	f := k.view()
+	f, users := k.view(), k.userSettings(k.accepted.Settings)
 	pending := slices.Sorted(maps.Keys(k.server.raised))
 	var overridden, lowered, resets []string
 	for _, row := range rows {
@@ -155,7 +155,7 @@ func (k *keeper) audit(ctx context.Context) error {
 			return err
 		}
 		kind, name, value := row[0], row[1], row[2]
-		_, given := k.settings[strings.ToLower(name)]
+		_, given := users[strings.ToLower(name)]
 		switch {
 		case kind == "pending" && !slices.Contains(pending, name):
 			pending = append(pending, name)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/driver/recipe/recipetest"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 func (p pair) awaitSQL(m *recipetest.Member, statement, pattern string) {
@@ -59,6 +60,42 @@ func TestAlterSystemDoesNotOverrideWhatTheRolesNeed(t *testing.T) {
 	a.Follow()
 	a.Await(replicating)
 	p.want(a, "show shared_buffers", "9MB")
+}
+
+func TestAServerReloadsWhatItsProbeIsToldAndRefusesMistakes(t *testing.T) {
+	p := newPair(t, false, "work_mem: 5MB")
+	a := p.A
+	tell := func(workMem string, hba ...string) {
+		told := spec.Application{Postgres: &spec.Postgres{Settings: map[string]string{"work_mem": workMem}, HBA: hba}}
+		a.Env = []string{"GENDAC_CONFIG=" + told.Reloaded()}
+		a.Probe()
+	}
+	a.Start()
+	a.Promote()
+	started := p.sql(a, "select pg_postmaster_start_time()")
+	tell("6MB", "host all all 10.0.0.0/8 reject")
+	p.awaitSQL(a, "show work_mem", "^6MB$")
+	p.want(a, "select pg_postmaster_start_time() from pg_hba_file_rules where address = '10.0.0.0'", started)
+
+	tell("7MB", "host all all 10.0.0.0/8 guess")
+	a.Await(`promotable=true reason=new settings refused: hba: .*"guess"`)
+	tell("much")
+	a.Await(`promotable=true reason=new settings refused: invalid value .*"much"`)
+	a.Kill()
+	a.Start()
+	a.Promote()
+	p.want(a, "show work_mem", "6MB")
+	tell("8MB")
+	a.Await("promotable=true$")
+	p.awaitSQL(a, "show work_mem", "^8MB$")
+
+	for name := range strings.FieldsSeq(p.sql(a, "select lower(name) from pg_settings where context = 'postmaster'")) {
+		given := spec.Application{Postgres: &spec.Postgres{Settings: map[string]string{name: "1"}}}
+		owned := site{}.owns(name) || name == "config_file" || strings.HasPrefix(name, "recovery_target")
+		if !owned && len(given.Launched().Postgres.Settings) == 0 {
+			t.Errorf("%s needs a restart, and a change would only be reloaded", name)
+		}
+	}
 }
 
 func TestACleanRestartKeepsUnloggedTablesAndLimitsCanBeLowered(t *testing.T) {

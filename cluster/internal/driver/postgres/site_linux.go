@@ -3,7 +3,6 @@ package postgres
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -84,9 +83,8 @@ func (s site) conninfo(host string) string {
 		escape(host), s.Port, peerRole, escape(s.path("run", "pgpass")))
 }
 
-// admit writes who may connect to this server, and how it connects to others.
-func (s site) admit(password string) error {
-	rules := s.HBA
+// admit writes who may connect to this server.
+func (s site) admit(rules []string) error {
 	if len(rules) == 0 {
 		rules = []string{"host all all all scram-sha-256"}
 	}
@@ -95,10 +93,13 @@ func (s site) admit(password string) error {
 		"host replication,postgres " + peerRole + " all scram-sha-256",
 		"host all " + peerRole + " all reject",
 	}, rules, []string{"local all all peer\n"})
-	return errors.Join(
-		recipe.Write(s.path("run", "pg_hba.conf"), []byte(strings.Join(rules, "\n"))),
-		recipe.Write(s.path("run", "pgpass"), []byte("*:*:*:"+peerRole+":"+strings.NewReplacer(`\`, `\\`, `:`, `\:`).Replace(password)+"\n")),
-	)
+	return recipe.Write(s.path("run", "pg_hba.conf"), []byte(strings.Join(rules, "\n")))
+}
+
+// storePassword writes the password with which this server connects to others.
+func (s site) storePassword(password string) error {
+	escaped := strings.NewReplacer(`\`, `\\`, `:`, `\:`).Replace(password)
+	return recipe.Write(s.path("run", "pgpass"), []byte("*:*:*:"+peerRole+":"+escaped+"\n"))
 }
 
 // lastLine returns a program's result. Its warnings come first.

@@ -143,17 +143,19 @@ func (k *keeper) stream(f facts, mine state, theirs peer) error {
 	return k.change(func(now *facts) { now.Joined, now.Source, now.Copied = f.active, f.active.Member, false })
 }
 
-// abandon gives the data up. The next round clones.
+// abandon gives whole data up. The next round clones.
 func (k *keeper) abandon(why string) error {
 	k.stopServer()
-	return k.change(func(f *facts) { f.Broken = "it must be cloned again: " + why })
+	return k.change(func(f *facts) { f.Broken, f.Intact = mustClone+why, true })
 }
+
+const mustClone = "it must be cloned again: "
 
 // rewind takes back what the primary never got. An interrupted pg_rewind leaves garbage, so only the keeper's end interrupts it.
 func (k *keeper) rewind(ctx context.Context, active recipe.Activation) error {
 	k.say("rewinding to " + active.Member)
 	k.stopServer()
-	if err := k.change(func(f *facts) { f.Broken = "a rewind has not finished" }); err != nil {
+	if err := k.change(func(f *facts) { f.Broken, f.Intact = "a rewind has not finished", false }); err != nil {
 		return err
 	}
 	out, err := k.tool(ctx, "pg_rewind", "--progress", "--no-ensure-shutdown", "--target-pgdata", k.path("data"), "--source-server", k.conninfo(active.Host))
@@ -165,7 +167,9 @@ func (k *keeper) rewind(ctx context.Context, active recipe.Activation) error {
 		return k.copiedFrom(active)
 	case err == nil:
 		return k.abandon("pg_rewind does not see that it has diverged")
-	case strings.Contains(out, "need to copy"), strings.Contains(out, "WAL record"): // it has begun to write, or lacks log for ever
+	case strings.Contains(out, "need to copy"): // it has begun to write
+		return errors.Join(err, k.change(func(f *facts) { f.Broken = mustClone + err.Error() }))
+	case strings.Contains(out, "WAL record"): // it lacks log for ever
 		return errors.Join(err, k.abandon(err.Error()))
 	}
 	return errors.Join(err, k.change(func(f *facts) { f.Broken = "" }))
