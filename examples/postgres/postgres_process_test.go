@@ -6,14 +6,40 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 )
 
 // roomy keeps leases on a busy machine.
 const roomy = "timing: {lease: 3s, start_after: 4s, settle: 1m}\n"
+
+func TestMain(m *testing.M) {
+	dir, err := os.MkdirTemp("", "gendac-")
+	if err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(dir) //nolint:errcheck // it is a temporary directory
+	program := filepath.Join(dir, "gendac")
+	once := sync.OnceValue(func() error { return build(context.Background(), program) })
+	install = func(_ context.Context, path string) error {
+		if err := once(); err != nil {
+			return err
+		}
+		return os.Link(program, path)
+	}
+	m.Run()
+}
+
+// redisSpecification is the guide's, with its application for Redis.
+func redisSpecification(t *testing.T) string {
+	t.Helper()
+	page, application := guide(t)
+	return page[:strings.Index(page, "  db:")] + application + page[strings.Index(page, "groups:"):]
+}
 
 // guide returns the YAML blocks of the page.
 func guide(t *testing.T) (postgres, redis string) {
@@ -55,8 +81,7 @@ func TestTheGuidesRedisSwitchesAndFailsOver(t *testing.T) {
 	_, err := exec.LookPath("redis-server")
 	need(t, err)
 	ctx := t.Context()
-	page, application := guide(t)
-	s, err := newSite(ctx, page[:strings.Index(page, "  db:")]+application+page[strings.Index(page, "groups:"):]+roomy, "redis", "bind")
+	s, err := newSite(ctx, redisSpecification(t)+roomy, "redis", "bind")
 	must := func(_ string, err error) {
 		t.Helper()
 		if err != nil {

@@ -45,13 +45,20 @@ func newSite(ctx context.Context, specification, server, listen string) (*site, 
 		"/var/lib/postgresql/shop", s.path("${member}"), "/var/lib/redis/shop", s.path("${member}"),
 		"/etc/gendac/db.password", fmt.Sprintf("%s\n      port: %s\n      settings: {%s: \"${host}\"}", s.path("password"), s.port, listen),
 	).Replace(specification)
-	_, err = run(ctx, nil, "go", "build", "-o", s.path("gendac"), "github.com/gendac/gendac/cluster/cmd/gendac")
-	if err := errors.Join(err, s.giveTo(server),
+	if err := errors.Join(install(ctx, s.path("gendac")), s.giveTo(server),
 		os.WriteFile(s.path("cluster.yaml"), []byte(specification), 0o600), os.WriteFile(s.path("password"), []byte(s.password), 0o600),
 	); err != nil {
 		return nil, s.close(err)
 	}
 	return s, nil
+}
+
+// install puts the program gendac at a path. Tests replace it, so that they build only once.
+var install = build
+
+func build(ctx context.Context, path string) error {
+	_, err := run(ctx, nil, "go", "build", "-o", path, "github.com/gendac/gendac/cluster/cmd/gendac")
+	return err
 }
 
 // giveTo gives the directory to the user as whom a member that is root runs the database.
@@ -152,5 +159,5 @@ func (s *site) close(failure error) error {
 
 // awaitSuccessor waits until "why" has no objection to a standby. Of the preferred member it then says how the unit came to leave it.
 func (s *site) awaitSuccessor(ctx context.Context, member string) (string, error) {
-	return s.awaitWhy(ctx, `(?m)^`+member+` +(`+member+` stands by, and takes over|the unit was moved to .*\[db: standby at \d+\])`)
+	return s.awaitWhy(ctx, `(?m)^`+member+` +(`+member+` stands by, and takes over|the unit was moved to .*\[db: standby at \d+[^(\]]*\])`)
 }
