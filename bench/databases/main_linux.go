@@ -17,6 +17,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -28,17 +29,22 @@ type options struct {
 	only, gendac           string
 	repeats, faults, lanes int
 	seed                   uint64
+	kinds                  *regexp.Regexp
 	within                 time.Duration
 }
 
 func main() {
-	var o options
+	o := options{kinds: regexp.MustCompile("")}
 	flag.StringVar(&o.only, "only", "postgres,patroni,redis,sentinel,random", "the parts to run")
 	flag.StringVar(&o.gendac, "gendac", "", "a built gendac; default: it is built now")
 	flag.IntVar(&o.repeats, "repeats", 5, "of each lost machine and switchover")
 	flag.IntVar(&o.faults, "faults", 200, "random faults in all")
 	flag.IntVar(&o.lanes, "lanes", 2, "clusters that share the random faults")
 	flag.Uint64Var(&o.seed, "seed", 1, "of the random faults")
+	flag.Func("kinds", "a regular expression for the names of the random faults; default: all", func(text string) (err error) {
+		o.kinds, err = regexp.Compile(text)
+		return err
+	})
 	flag.DurationVar(&o.within, "within", time.Hour, "after which no further random fault begins")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
@@ -97,7 +103,7 @@ func shakeAll(ctx context.Context, sys system, o options) (*shaken, error) {
 	for lane := range o.lanes {
 		lanes.Go(func() {
 			failures[lane] = withSite(ctx, fmt.Sprint("random", lane), sys, func(s *site) error {
-				return total.shake(ctx, s, (o.faults+lane)/o.lanes, o.seed, uint64(lane), until)
+				return total.shake(ctx, s, (o.faults+lane)/o.lanes, o, uint64(lane), until)
 			})
 		})
 	}

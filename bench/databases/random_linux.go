@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -20,6 +21,7 @@ type shaken struct {
 // A fault is done to a machine, and undone after a while.
 type fault struct {
 	name     string
+	ofServer bool // it cannot be done to the witness
 	do, undo func(machine string) error
 }
 
@@ -31,41 +33,46 @@ func faults(ctx context.Context, s *site) []fault {
 		return func(machine string) error { return s.members[machine].Signal(signal) }
 	}
 	return []fault{
-		{"machine lost", s.lose, s.restore},
-		{"member killed", signal(syscall.SIGKILL), func(m string) error { return g.restart(ctx, s, m, syscall.SIGKILL) }},
-		{"server killed", func(m string) error {
+		{name: "machine lost", do: s.lose, undo: s.restore},
+		{name: "member killed", do: signal(syscall.SIGKILL), undo: func(m string) error { return g.restart(ctx, s, m, syscall.SIGKILL) }},
+		{name: "server killed", ofServer: true, do: func(m string) error {
 			if pid := s.server(m); pid != 0 {
 				return syscall.Kill(pid, syscall.SIGKILL)
 			}
 			return nil
-		}, nothing},
-		{"machine paused", func(m string) error { s.freeze(m); return nil }, func(m string) error { s.signal(m, syscall.SIGCONT); return nil }},
-		{"member paused", signal(syscall.SIGSTOP), signal(syscall.SIGCONT)},
-		{"machine cut off", s.network.Isolate, heal},
-		{"machine deaf", s.network.Inbound, heal},
-		{"a and b cut", func(string) error { return errors.Join(s.network.Cut("a", "b"), s.network.Cut("b", "a")) }, heal},
-		{"switchover", func(m string) error {
+		}, undo: nothing},
+		{name: "machine paused", do: func(m string) error { s.freeze(m); return nil }, undo: func(m string) error { s.signal(m, syscall.SIGCONT); return nil }},
+		{name: "member paused", do: signal(syscall.SIGSTOP), undo: signal(syscall.SIGCONT)},
+		{name: "machine cut off", do: s.network.Isolate, undo: heal},
+		{name: "machine deaf", do: s.network.Inbound, undo: heal},
+		{name: "a and b cut", do: func(string) error { return errors.Join(s.network.Cut("a", "b"), s.network.Cut("b", "a")) }, undo: heal},
+		{name: "switchover", do: func(m string) error {
 			if err := s.switchover(ctx, s, m); err != nil { // it may be refused so soon after a fault
 				s.logf("%v", err)
 			}
 			return nil
-		}, nothing},
+		}, undo: nothing},
 	}
 }
 
 // shake begins each fault when the standby has a new write again, which may be before the cluster knows that. Nobody helps a rejoin.
-func (total *shaken) shake(ctx context.Context, s *site, count int, seed, lane uint64, until time.Time) error {
-	random := rand.New(rand.NewPCG(seed, lane))
+func (total *shaken) shake(ctx context.Context, s *site, count int, o options, lane uint64, until time.Time) error {
+	random := rand.New(rand.NewPCG(o.seed, lane))
 	upTo := func(d time.Duration) time.Duration { return time.Duration(random.Int64N(int64(d))) }
 	primary, err := s.settled(ctx)
 	if err != nil {
 		return err
 	}
-	all, lost := faults(ctx, s), 0
+	all := append(faults(ctx, s), accidents(ctx, s, random)...)
+	all = slices.DeleteFunc(all, func(f fault) bool { return !o.kinds.MatchString(f.name) })
+	if len(all) == 0 {
+		return fmt.Errorf("-kinds %q matches no fault", o.kinds)
+	}
+	lost := 0
 	for i := 0; i < count && err == nil && time.Now().Before(until); i++ {
 		f, before := all[random.IntN(len(all))], primary
 		machine := []string{primary, primary, primary, primary, other(primary), other(primary), "w"}[random.IntN(7)]
-		if f.name == "server killed" && machine == "w" {
+		if f.ofServer && machine == "w" {
 			machine = primary
 		}
 		lasts := upTo(4 * time.Second)

@@ -22,18 +22,23 @@ type gendac struct {
 func (g gendac) database() database { return g.db }
 
 func (g gendac) install(s *site) error {
+	return errors.Join(g.replaceProgram(s), s.write("password", password), s.write("cluster.yaml", "%s", g.specification(s, postgresSettings)))
+}
+
+// specification gives the settings to PostgreSQL only.
+func (g gendac) specification(s *site, settings string) string {
 	application := fmt.Sprintf(`{directory: "%s", password_file: %s`, s.path("${member}"), s.path("password"))
 	if g.db == (postgres{}) {
-		application += ", synchronous: true, initdb: [--wal-segsize=1], settings: {" + postgresSettings + "}"
+		application += ", synchronous: true, initdb: [--wal-segsize=1], settings: {" + settings + "}"
 	}
-	return errors.Join(g.replaceProgram(s), s.write("password", password), s.write("cluster.yaml", `cluster: bench
+	return fmt.Sprintf(`cluster: bench
 members: {a: {addr: "%s"}, b: {addr: "%s"}, w: {addr: "%s", witness: true}}
 applications:
   db:
     %s: %s}
 groups:
   - {name: db, members: [a, b], pair: {active: [db]}}
-`, s.network.Addr("a"), s.network.Addr("b"), s.network.Addr("w"), g.db.user(), application))
+`, s.network.Addr("a"), s.network.Addr("b"), s.network.Addr("w"), g.db.user(), application)
 }
 
 // replaceProgram puts a new file in place, as a package manager does.
@@ -54,7 +59,7 @@ func (g gendac) order(ctx context.Context, s *site, args ...string) (string, err
 
 func (g gendac) ready(ctx context.Context, s *site, standby string) error {
 	out, err := g.order(ctx, s, "why", "db")
-	if err == nil && !regexp.MustCompile(`(?m)^`+standby+` +(. stands by, and takes over|the unit was moved to ).*\[db: standby at \d+\]`).MatchString(out) {
+	if err == nil && !regexp.MustCompile(`(?m)^`+standby+` +(. stands by, and takes over|the unit was moved to ).*\[db: standby at \d+[^(\]]*\]`).MatchString(out) {
 		err = errors.New(out)
 	}
 	return err
