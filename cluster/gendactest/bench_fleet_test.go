@@ -1,0 +1,101 @@
+package gendactest
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// A fleetCost is in virtual time.
+type fleetCost struct {
+	start, replaced time.Duration // until all was well
+	idleFrames      float64       // each second, of all members together
+}
+
+// playFleet starts so many processes of an open type at once, lets them idle, and replaces a tenth of them at once: every other one is
+// lost, a voter among them, and the rest stop in order.
+func playFleet(t *testing.T, size, units int) (cost fleetCost) {
+	t.Helper()
+	declared := parse(t, fmt.Sprintf(`{cluster: many, member_types: {worker: {open: true, max: 1000, forget_after: 3s}},
+		applications: {idler: {}}, groups: [{name: units, copies: %d, run: [idler]}]}`, units))
+	fleet, joins := map[string]spec.Member{}, script{seed: 1}
+	for i := range size {
+		fleet[fmt.Sprintf("m%03d", i)] = described(declared, "worker", i)
+	}
+	for i := range size / 10 {
+		joins.faults = append(joins.faults, fault{what: "join", on: []string{fmt.Sprintf("new%03d", i)}})
+	}
+	synctest.Test(t, func(t *testing.T) {
+		r := newRun(defaults([]Option{InMemory()}), simulated(declared.With(fleet)), app.Registry{"idler": func() app.App { return idler{} }}, joins)
+		defer r.judge.forget()
+		defer r.end()
+		converge := func() time.Duration {
+			began := r.now()
+			for r.supervise(); r.missing() != "" || !r.complete(); actorstest.Sleep(missEvery) {
+				if r.judge.failed() || r.now()-began > time.Minute {
+					t.Fatalf("%s: %v", r.missing(), r.outcome().problems)
+				}
+			}
+			return r.now() - began
+		}
+		cost.start = converge()
+		actorstest.Sleep(3 * time.Second) // units are rebalanced
+		frames := r.net.sent.Load()
+		actorstest.Sleep(time.Second)
+		cost.idleFrames = float64(r.net.sent.Load() - frames)
+
+		going := []string{r.leader().Name()}
+		for _, m := range r.leader().view().Learners[:size/10-1] {
+			going = append(going, m.Name)
+		}
+		for i, name := range going {
+			if r.machines[name].retired = true; i%2 == 0 {
+				r.members[name].die(poweredOff)
+			} else {
+				r.members[name].leave()
+			}
+			delete(r.fleet, name)
+		}
+		for _, join := range joins.faults {
+			r.strike(join)
+		}
+		cost.replaced = converge()
+		if problems := r.outcome().problems; len(problems) > 0 || slices.ContainsFunc(going, func(name string) bool { return !r.members[name].dead.Load() }) {
+			t.Fatalf("%v; %q were to end", problems, going)
+		}
+	})
+	return cost
+}
+
+func TestIdleTrafficGrowsLinearlyWithTheFleet(t *testing.T) {
+	small, large := playFleet(t, 10, 10), playFleet(t, 30, 10)
+	if each, more := small.idleFrames/9, large.idleFrames/29; each == 0 || more > 1.1*each {
+		t.Errorf("each follower has %.1f frames a second among 10 members, and %.1f among 30", each, more)
+	}
+}
+
+// BenchmarkFleet reports what playFleet finds.
+//
+//	go test ./cluster/gendactest -run '^$' -bench 'Fleet/300$' -timeout 0
+func BenchmarkFleet(b *testing.B) {
+	for _, size := range []int{30, 100, 300} {
+		b.Run(fmt.Sprint(size), func(b *testing.B) {
+			var cost fleetCost
+			test := testing.InternalTest{Name: b.Name(), F: func(t *testing.T) { cost = playFleet(t, size, *manyUnits) }}
+			for b.Loop() {
+				if !testing.RunTests(func(string, string) (bool, error) { return true, nil }, []testing.InternalTest{test}) { // synctest wants a test
+					b.FailNow()
+				}
+			}
+			b.ReportMetric(float64(cost.start.Milliseconds()), "start-ms")
+			b.ReportMetric(float64(cost.replaced.Milliseconds()), "replaced-ms")
+			b.ReportMetric(cost.idleFrames/float64(size-1), "idle-frames/s/follower")
+		})
+	}
+}
