@@ -34,8 +34,8 @@ func (n *network) put(m *Member) {
 func (n *network) setPeers(m *Member, addrs map[string]string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	m.dials = addrs
-	n.dialIn(time.Microsecond)
+	m.dials, m.redials = addrs, true
+	n.dialSoon(time.Microsecond)
 }
 
 func (n *network) sorted() []*Member { return slices.SortedFunc(maps.Values(n.members), byName) }
@@ -45,25 +45,41 @@ func (n *network) between(a, b *Member) (there, back *route) {
 	return n.route(w), n.route(w.back())
 }
 
+// dialIn has all members dial after a time.
 func (n *network) dialIn(d time.Duration) {
+	for _, m := range n.members {
+		m.redials = true
+	}
+	n.dialSoon(d)
+}
+
+// dialSoon has those dial after a time that have a reason to: in a large cluster, it costs too much to try all pairs at each change.
+func (n *network) dialSoon(d time.Duration) {
 	if n.redial != nil {
 		n.redial.Stop()
 	}
-	n.redial = time.AfterFunc(d, n.dial)
+	n.redial = time.AfterFunc(d, func() { n.dialSome(false) })
 }
 
 // dial makes the missing links. As on sockets, one end has to dial the other, and both have to admit each other.
-func (n *network) dial() {
+func (n *network) dial() { n.dialSome(true) }
+
+func (n *network) dialSome(all bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	members := n.sorted()
-	for _, a := range members {
-		for _, b := range members {
-			if !n.canDial(a, b) {
+	due := make([]bool, len(members))
+	for i, m := range members {
+		due[i], m.redials = all || m.redials, false
+	}
+	for i, a := range members {
+		for j, b := range members {
+			if (!due[i] && !due[j]) || !n.canDial(a, b) {
 				continue
 			}
 			if !n.admits(b, a) || !n.admits(a, b) {
-				n.dialIn(dialEvery)
+				a.redials = true
+				n.dialSoon(dialEvery)
 			} else if n.canDial(a, b) {
 				there, back := n.between(a, b)
 				there.sender, there.receiver, back.sender, back.receiver = a, b, b, a

@@ -37,8 +37,9 @@ type Member struct {
 	drive     *drive     // nil in memory
 	receiving sync.Mutex // what arrives is taken one after the other
 
-	gone  bool              // guarded by the network
-	dials map[string]string // likewise
+	gone    bool              // guarded by the network
+	dials   map[string]string // likewise
+	redials bool              // likewise: its links are looked at in the next round
 
 	dead      atomic.Bool
 	proven    atomic.Bool // its guard or a fence has made sure that nothing of it runs

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"strings"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -140,6 +141,11 @@ func (c *Config) complete() error {
 	}
 	if c.Bind == "" {
 		return &Error{"Bind", "", fmt.Sprintf("the spec has no addr for member %s; give one", c.Name)}
+	}
+	if _, locates := c.Discovery.(member.Locator); locates && c.Type == "" && strings.HasPrefix(c.Bind, ":") {
+		if err := c.locate(); err != nil {
+			return err
+		}
 	}
 	if host, port, err := net.SplitHostPort(c.Bind); c.Advertise == "" && err == nil && dialable(host, port) {
 		c.Advertise = c.Bind // as it is written, because the others' lists of members have it so too

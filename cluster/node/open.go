@@ -65,6 +65,11 @@ func (c *Config) completeOpen() error {
 	if c.Found && !c.Spec.Nameless() {
 		return &Error{"Found", "true", "is for a specification without named members; here these found the cluster"}
 	}
+	return c.locate()
+}
+
+// locate fills in the host that Bind and Advertise leave open.
+func (c *Config) locate() error {
 	host, port, err := net.SplitHostPort(cmp.Or(c.Bind, ":"+openPort))
 	if err != nil {
 		return &Error{"Bind", c.Bind, "must be host:port"}

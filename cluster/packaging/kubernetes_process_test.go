@@ -25,8 +25,9 @@ import (
 
 // objects are those of the manifests that the tests read.
 type objects struct {
-	set    apps.StatefulSet
-	config core.ConfigMap
+	set     apps.StatefulSet
+	workers apps.Deployment
+	config  core.ConfigMap
 }
 
 // decode reads the manifests into the types of Kubernetes, with the strict decoder of its API server.
@@ -42,6 +43,7 @@ func decode(text string) (o objects, err error) {
 		}
 		into := map[string]any{
 			"v1 ConfigMap": &o.config, "v1 Service": new(core.Service), "v1 ServiceAccount": new(core.ServiceAccount), "apps/v1 StatefulSet": &o.set,
+			"apps/v1 Deployment":            &o.workers,
 			"policy/v1 PodDisruptionBudget": new(policy.PodDisruptionBudget), "networking.k8s.io/v1 NetworkPolicy": new(networking.NetworkPolicy),
 			"rbac.authorization.k8s.io/v1 Role": new(rbac.Role), "rbac.authorization.k8s.io/v1 RoleBinding": new(rbac.RoleBinding),
 		}[head.APIVersion+" "+head.Kind]

@@ -23,7 +23,10 @@ import (
 const top = "../.."
 
 // manifests are the files for orchestrators. They name the images with the tag dev, and their copies in a release with its version.
-var manifests = []string{"compose/compose.yaml", "compose/cluster.yaml", "kubernetes/gendac.yaml", "nomad/gendac.nomad.hcl", "nomad/cluster.yaml"}
+var manifests = []string{
+	"compose/compose.yaml", "compose/cluster.yaml", "kubernetes/gendac.yaml", "kubernetes/deployment.yaml",
+	"nomad/gendac.nomad.hcl", "nomad/cluster.yaml", "nomad/workers.nomad.hcl", "nomad/workers.yaml",
+}
 
 // artifacts are the contents of files, by their paths.
 type artifacts map[string][]byte

@@ -131,7 +131,10 @@ func (c *cluster) problem(member int, err error) error {
 
 // strike does a fault to a member, and notes that what it hosts is lost from now on.
 func (c *cluster) strike(member int, cause string, do func(*process) error) error {
-	p := c.running[member]
+	return c.strikeProcess(c.running[member], cause, do)
+}
+
+func (c *cluster) strikeProcess(p *process, cause string, do func(*process) error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	at := clock()

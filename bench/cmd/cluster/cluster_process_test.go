@@ -29,6 +29,7 @@ func TestSmallRunsMeasureTheirFaults(t *testing.T) {
 		{"-units 10 -mix pair,pool,each,partition -kill every=100ms", func() error { return nil }, "gendac", []string{"kill", "leader"}},
 		{"-units 10 -rtt 10ms -bandwidth 100Mbit -cut every=100ms", networks, "gendac", []string{"cut"}},
 		{"-units 10 -mix pool -peer consul -kill every=100ms", consul, "gendac Consul", []string{"kill", "leader"}},
+		{"-units 12 -mix pool -discovery consul -churn every=100ms", consul, "gendac", []string{"churn"}},
 	} {
 		t.Run(c.args, func(t *testing.T) {
 			if err := c.needs(); err != nil && os.Getenv("CI") != "true" {

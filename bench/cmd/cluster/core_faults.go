@@ -10,6 +10,7 @@ const (
 	causeCut     = "cut"     // the network drops whatever a member sends or is sent, for longer than a lease
 	causeDrain   = "drain"   // an orderly stop of one member after the other
 	causeRolling = "rolling" // an orderly stop and a new start of every member in turn
+	causeChurn   = "churn"   // every process is replaced by one of a new name, under load
 	causeFreeze  = "freeze"  // SIGSTOP of the leader for freezeFor
 	causeInbound = "inbound" // the network drops what is sent to the leader
 	causeStall   = "stall"   // the leader's fsync hangs
@@ -25,8 +26,8 @@ const (
 )
 
 var (
-	causes     = []string{causeKill, causeLeader, causePause, causeCut, causeDrain, causeRolling, causeFreeze, causeInbound, causeStall, causeBurst}
-	onlyGendac = []string{causeFreeze, causeInbound, causeStall, causeBurst}
+	causes     = []string{causeKill, causeLeader, causePause, causeCut, causeDrain, causeRolling, causeChurn, causeFreeze, causeInbound, causeStall, causeBurst}
+	onlyGendac = []string{causeChurn, causeFreeze, causeInbound, causeStall, causeBurst}
 )
 
 // A schedule says how often each cause is due.

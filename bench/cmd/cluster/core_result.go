@@ -29,6 +29,8 @@ type result struct {
 	Instances   int     `json:"instances"`                         // on all members together
 	Writes      float64 `json:"writes_per_moved_unit,omitzero"`
 
+	Churn *churned `json:"churn,omitempty"`
+
 	seen *activity // what the members said
 }
 

@@ -14,6 +14,7 @@
 //	go run ./bench/cmd/cluster -units 300 -mix partition,pool,pair,each
 //	go run ./bench/cmd/cluster -units 100,1000,10000 -members 3,9,31     # growth
 //	go run ./bench/cmd/cluster -rtt 70ms -bandwidth 100Mbit -freeze 5s -inbound 9s -burst 9s -stall 20s   # needless outages
+//	go run ./bench/cmd/cluster -units 300 -members 5 -discovery consul -churn every=5s -for 5s   # processes that come and go
 //	go run ./bench/cmd/cluster -units 1000 -mix pool -peer otp,etcd,consul
 //	go run ./bench/cmd/cluster -units 10000 -virtual -members 100,1000   # the leader alone, its members a table
 //

@@ -154,6 +154,8 @@ func (r result) broken() error {
 		return fmt.Errorf("%d times two members were active for one unit, for up to %.1f ms", r.Overlaps, r.Longest)
 	case r.Missing > 0:
 		return fmt.Errorf("%d units did not become active again", r.Missing)
+	case r.Churn != nil && r.Churn.Failed+r.Churn.Lost > 0:
+		return fmt.Errorf("while processes were replaced, %d calls failed and %d writes were lost", r.Churn.Failed, r.Churn.Lost)
 	case r.Uneven:
 		return fmt.Errorf("the first start was uneven: the members were active for %v units", r.Actives)
 	default:

@@ -5,17 +5,18 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"fmt"
 	"io"
 	"log/slog"
 	"os"
 	"runtime"
 	"runtime/pprof"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	discovery "github.com/gendac/gendac/cluster/member/consul"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -72,6 +73,7 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 	name := flags.String("name", "", "")
 	file, profile := flags.String("spec", "", ""), flags.String("profile", "", "")
 	data := flags.String("data", "", "")
+	agent, bind := flags.String("consul", "", ""), flags.String("bind", "", "")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -89,10 +91,15 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 	for name := range what.Applications {
 		apps[name] = func() app.App { return &unit{recorder: r, numbering: numbers} }
 	}
-	n, err := node.Start(node.Config{
+	cfg := node.Config{
 		Name: *name, Spec: what, Apps: apps, DataDir: *data, InMemory: *data == "",
 		Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})),
-	})
+	}
+	if *agent != "" {
+		cfg.Type, cfg.Bind = openType, *bind
+		cfg.Discovery = discovery.Discovery(*agent, discovery.WithCluster(what.Cluster), discovery.WithLogger(cfg.Logger))
+	}
+	n, err := node.Start(cfg)
 	if err != nil {
 		return err
 	}
@@ -105,9 +112,11 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 	}()
 	words := r.words(func() {
 		group := n.RaftGroups(ctx)[0] // the cluster's own; a status would cost time in the number of units
-		leader := slices.Index(numbers.members, group.Leader) + 1
+		var leader int
+		_, _ = fmt.Sscanf(group.Leader, "m%d", &leader) // zero: nobody leads
 		r.write(record{kind: looked, unit: uint32(leader), value: group.Commit, at: clock()})
 	})
+	loadWords(ctx, n.Dict(), r, words)
 	words[wordProfile] = profiler(*profile)
 	words[wordBurst] = func() { r.write(record{kind: wrote, value: writeAtOnce(ctx, n.Dict(), burstWrites, burstBytes)}) }
 	words[wordUnstall] = disk.Unlock

@@ -14,27 +14,36 @@ import (
 
 // options is what a run measures.
 type options struct {
-	disk     bool
-	members  []int
-	units    []int
-	repeat   int
-	virtual  bool
-	mix      []string
-	failover string
-	faults   schedule
-	span     time.Duration
-	idle     time.Duration
-	patience time.Duration
-	peers    []string
-	json     string
-	profile  string
-	title    string
+	disk      bool
+	discovery string
+	members   []int
+	units     []int
+	repeat    int
+	virtual   bool
+	mix       []string
+	failover  string
+	faults    schedule
+	span      time.Duration
+	idle      time.Duration
+	patience  time.Duration
+	peers     []string
+	json      string
+	profile   string
+	title     string
 
 	rtt       time.Duration
 	bandwidth int64 // bits per second; 0: no limit
 }
 
 func (o options) shaped() bool { return o.rtt > 0 || o.bandwidth > 0 }
+
+// needsWires says whether the members need a network that can be cut or slowed down.
+func (o options) needsWires() bool {
+	return o.faults[causeCut] > 0 || o.faults[causeInbound] > 0 || o.shaped()
+}
+
+// open says whether the members are of an open type.
+func (o options) open() bool { return o.discovery == "consul" }
 
 func parse(args []string, out io.Writer) (options, error) {
 	o := options{faults: schedule{}}
@@ -43,6 +52,7 @@ func parse(args []string, out io.Writer) (options, error) {
 	members := flags.String("members", "3", "how many members, from 3 to 31; several numbers with commas between them for a run each")
 	units := flags.String("units", "100", "how many units; several numbers as for -members")
 	flags.BoolVar(&o.disk, "disk", false, "members keep their state in a temporary directory, as real ones do by default, instead of in memory")
+	flags.StringVar(&o.discovery, "discovery", "static", "static: the members are named; consul: they are of an open type, and find each other through a real agent")
 	flags.BoolVar(&o.virtual, "virtual", false, "measure a leader alone, whose members are a table: -members goes up to 10000")
 	flags.IntVar(&o.repeat, "repeat", 1, "how often to start the members anew; the outages of all times count, and the costs of the last")
 	mix := flags.String("mix", "partition", "how units are placed, a group for each way, with commas between them: "+strings.Join(slices.Sorted(maps.Keys(mixes)), ", "))
@@ -118,6 +128,7 @@ var usageOf = map[string]string{
 	causeCut:     "one member after the other loses its network until its units are active elsewhere; needs root, on Linux",
 	causeDrain:   "an orderly stop of one member after the other",
 	causeRolling: "an orderly stop and a new start of every member in turn",
+	causeChurn:   "every process in turn is replaced by one of a new name, while all write; needs -discovery consul",
 	causeFreeze:  "SIGSTOP of the leader for 1.6 s",
 	causeInbound: "packets to the leader are dropped for 4 s; needs root, on Linux",
 	causeStall:   "the leader's fsync hangs for 8 s; all members then keep their state on disk; needs Linux",
@@ -130,6 +141,12 @@ func (o options) check() error {
 		return fmt.Errorf("-rtt %v: want a positive duration", o.rtt)
 	case (len(o.peers) > 0 || o.virtual) && (o.shaped() || slices.ContainsFunc(onlyGendac, func(c string) bool { return o.faults[c] > 0 })):
 		return fmt.Errorf("-peer and -virtual do not go with -rtt, -bandwidth, -%s", strings.Join(onlyGendac, ", -"))
+	case o.discovery != "static" && !o.open():
+		return fmt.Errorf("-discovery %q: want static or consul", o.discovery)
+	case o.faults[causeChurn] > 0 && !o.open():
+		return fmt.Errorf("-%s needs -discovery consul", causeChurn)
+	case o.open() && (o.virtual || o.needsWires() || slices.Contains(o.mix, "pair") || slices.Contains(o.mix, mixEach)):
+		return errors.New("-discovery consul does not go with -virtual, with a network of the members' own, or with a -mix that names members: pair, each")
 	case o.repeat < 1:
 		return fmt.Errorf("-repeat %d: want at least 1", o.repeat)
 	case o.failover != "fast" && o.failover != "safe":

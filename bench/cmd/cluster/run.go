@@ -72,6 +72,13 @@ func (r *run) firstStart(ctx context.Context) error {
 	r.FirstStart = milliseconds(r.activity.started() - r.began)
 	r.mu.Unlock()
 	r.say("all active after %.0f ms", r.FirstStart)
+	if _, ours := r.system.(*gendac); ours && r.open() { // the founder may have begun alone
+		even := func(a *activity) bool { return slices.Max(a.actives())-slices.Min(a.actives()) <= len(r.mix) }
+		if err := r.await(ctx, "the units were not shared out", even); err != nil {
+			return err
+		}
+		r.say("shared out")
+	}
 	if err := r.inPlace(ctx); err != nil {
 		return err
 	}
@@ -166,6 +173,8 @@ func (r *run) fault(ctx context.Context, cause string) error {
 	switch cause {
 	case causeFreeze, causeInbound, causeStall:
 		return r.disturb(ctx, cause, leader)
+	case causeChurn:
+		return r.churn(ctx)
 	case causeBurst:
 		return r.burst(ctx)
 	case causePause:

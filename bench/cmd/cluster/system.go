@@ -10,7 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/cluster/member/consul/consultest"
 	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // A system is what keeps units running: gendac, or a peer that it is compared with. Its members are processes that write
@@ -48,6 +50,9 @@ type gendac struct {
 	data    string // directory of the members' state; empty: in memory
 	units   int
 	wires   wires // nil: loopback
+
+	agent *consultest.Agent // nil: the members are named
+	addrs map[string]string // by name
 }
 
 // gendacName is how results name it.
@@ -60,7 +65,7 @@ func (g *gendac) prepare(_ context.Context, s size) error {
 	if s.disk || s.faults[causeStall] > 0 {
 		g.data = s.dir
 	}
-	addrs, err := g.addresses(s.faults[causeCut] > 0 || s.faults[causeInbound] > 0 || s.shaped())
+	addrs, err := g.addresses(s.needsWires())
 	if err == nil && s.shaped() {
 		err = g.wires.Shape(s.rtt, s.bandwidth)
 	}
@@ -71,6 +76,13 @@ func (g *gendac) prepare(_ context.Context, s size) error {
 	if err != nil {
 		return err
 	}
+	if g.addrs = addrs; s.open() {
+		what.Members, what.Electorate.Expect = nil, 0
+		what.MemberTypes = map[string]spec.MemberType{openType: {Open: true}}
+		if err := g.launchAgent(); err != nil {
+			return err
+		}
+	}
 	text, err := json.Marshal(what) // which is YAML too
 	if err != nil {
 		return err
@@ -78,11 +90,32 @@ func (g *gendac) prepare(_ context.Context, s size) error {
 	return os.WriteFile(g.file, text, 0o600)
 }
 
+// openType is that of the members with -discovery consul.
+const openType = "worker"
+
+func (g *gendac) launchAgent() error {
+	binary, err := consultest.Find()
+	if err == nil {
+		g.agent, err = consultest.Launch(binary)
+	}
+	return err
+}
+
+// rename gives the next process of a member a name and an address that no process has had. The name still begins with the member's.
+func (g *gendac) rename(member int) (err error) {
+	g.names[member] = fmt.Sprintf("m%d-%d", member+1, len(g.addrs))
+	g.addrs[g.names[member]], err = porttest.Addr()
+	return err
+}
+
 func (g *gendac) command(member int) (*exec.Cmd, error) {
 	profile := filepath.Join(g.profile, fmt.Sprintf("%s-%d.pprof", g.names[member], g.units))
 	cmd, err := selfAs("member", "-name", g.names[member], "-spec", g.file, "-profile", profile)
 	if err == nil && g.data != "" {
 		cmd.Args = append(cmd.Args, "-data", filepath.Join(g.data, g.names[member]))
+	}
+	if err == nil && g.agent != nil {
+		cmd.Args = append(cmd.Args, "-consul", g.agent.Addr(), "-bind", g.addrs[g.names[member]])
 	}
 	if err == nil && g.wires != nil {
 		argv := g.wires.Command(g.names[member], cmd.Args...)
@@ -123,6 +156,10 @@ type wires interface {
 func (g *gendac) beside() []*os.Process { return nil }
 
 func (g *gendac) close() {
+	if g.agent != nil {
+		g.agent.Stop()
+		g.agent = nil
+	}
 	if g.wires != nil {
 		_ = g.wires.Close() // what is left is removed by the next run
 		g.wires = nil

@@ -28,7 +28,8 @@ func initCommand() *cobra.Command {
 		Use:   "init DIR [flags] [-- COMMAND...]",
 		Short: "Set up a cluster with TLS, or add a member or an operator",
 		Long: `init writes a specification, a certificate authority and one folder for each member into DIR. The cluster is named after DIR,
-and runs COMMAND as an active/standby pair. With -f it uses your specification instead.
+and runs COMMAND as an active/standby pair. With -f it uses your specification instead; all members of an open type share
+one folder, and members without an address find each other in Consul.
 
 Copy each member's folder to its machine. There, its script "install" starts the member under systemd, and "run" in the
 foreground. An operator's folder has the script "ask", which runs gendac with that operator's certificate.
@@ -59,7 +60,7 @@ Run init again with the same DIR to add members or operators, or to renew certif
 	flags.StringSliceVar(&f.members, "member", nil, "NAME=HOST[:PORT] of a member to add; the default port is 7100")
 	flags.StringSliceVar(&f.witnesses, "witness", nil, "NAME=HOST[:PORT] of a witness to add, which votes and runs nothing")
 	flags.StringSliceVar(&f.operators, "operator", nil, "NAME[=ROLE] of a user to add: viewer, operator (the default) or admin")
-	flags.StringSliceVar(&f.renew, "renew", nil, "members and operators that get a new key and certificate")
+	flags.StringSliceVar(&f.renew, "renew", nil, "members, open types and operators that get a new key and certificate")
 	flags.DurationVar(&f.valid, "valid", 365*24*time.Hour, "how long new certificates are valid")
 	return cmd
 }

@@ -142,3 +142,33 @@ func TestARenewalFollowsANewAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestInitMakesOneCertificateForAnOpenTypeAndNeedsNoAddresses(t *testing.T) {
+	const file = "cluster: shop\nmembers: {a1: {}}\nmember_types: {worker: {open: true}}\n"
+	t.Chdir(t.TempDir())
+	mustInit(t, "dir", "-f", write(t, file))
+	before := filesBelow(t, "dir")
+	for path, want := range map[string]string{
+		"dir/types/worker/run": " --type worker --discovery consul ", "dir/types/worker/gendac.env": " --type worker --discovery consul",
+		"dir/members/a1/run": " --discovery consul --bind :7100 ", "dir/types/worker/cluster.yaml": file,
+	} {
+		if !strings.Contains(before[path], want) {
+			t.Errorf("%s lacks %q:\n%s", path, want, before[path])
+		}
+	}
+	for folder, want := range map[string][2][]string{"members/a1": {{"a1"}, nil}, "types/worker": {nil, {"worker"}}} {
+		pair, err := tls.LoadX509KeyPair("dir/"+folder+"/cert.pem", "dir/"+folder+"/key.pem")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if members, types := keyring.Members(pair.Leaf), keyring.Types(pair.Leaf); !slices.Equal(members, want[0]) || !slices.Equal(types, want[1]) {
+			t.Errorf("%s is valid for the members %q and the types %q", folder, members, types)
+		}
+	}
+	mustInit(t, "dir", "--renew", "worker")
+	for path, is := range filesBelow(t, "dir") {
+		if renewed := strings.HasSuffix(path, "worker/cert.pem") || strings.HasSuffix(path, "worker/key.pem"); renewed == (is == before[path]) {
+			t.Errorf("%s:\n%s", path, is)
+		}
+	}
+}

@@ -29,7 +29,12 @@ var templates embed.FS
 
 // render adds a template to a folder, with each placeholder replaced by the value that follows it.
 func (p *Plan) render(folder, name string, mode fs.FileMode, pairs ...string) error {
-	text, err := templates.ReadFile("templates/" + name)
+	return p.renderAs(folder, name, name, mode, pairs...)
+}
+
+// renderAs is render for a template of another name.
+func (p *Plan) renderAs(folder, name, template string, mode fs.FileMode, pairs ...string) error {
+	text, err := templates.ReadFile("templates/" + template)
 	p.add(folder, name, []byte(strings.NewReplacer(pairs...).Replace(string(text))), mode)
 	return err
 }
@@ -90,12 +95,14 @@ func (p *Plan) guardFlag(name string) string {
 func (p *Plan) memberScripts(name string) error {
 	m := p.Spec.Members[name]
 	host, _, err := splitAddr(m.Addr)
-	if err != nil {
+	flags, socket := p.discoveryFlag(), ""
+	if m.Addr == "" {
+		flags += " --bind :" + defaultPort
+	} else if err != nil {
 		return err
 	}
-	var flags, socket string
 	if m.Witness {
-		flags = " --witness"
+		flags += " --witness"
 	}
 	api := adminAddr(m.Addr)
 	if api != "" {
@@ -105,7 +112,7 @@ func (p *Plan) memberScripts(name string) error {
 		if api != "" && o.Addr == api {
 			return fmt.Errorf("its admin API would listen at %s, the address of %s: choose another port", api, other)
 		}
-		if at, _, _ := splitAddr(o.Addr); other != name && (at == host || api == "") {
+		if at, _, _ := splitAddr(o.Addr); other != name && m.Addr != "" && (at == host || api == "") {
 			socket = " --admin unix:admin.sock" // a machine has only one default socket
 		}
 	}
@@ -118,14 +125,15 @@ func (p *Plan) memberScripts(name string) error {
 
 // issueMember issues a certificate for the member's name and, for clients of its admin API, for its host.
 func (p *Plan) issueMember(r Request, ca *authority, name string) error {
-	host, _, err := splitAddr(p.Spec.Members[name].Addr)
-	if err != nil {
+	addr := p.Spec.Members[name].Addr
+	host, _, err := splitAddr(addr)
+	if err != nil && addr != "" {
 		return err
 	}
 	template := &x509.Certificate{DNSNames: []string{name}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
 	if ip := net.ParseIP(host); ip != nil {
 		template.IPAddresses = []net.IP{ip}
-	} else if _, isMember := p.Spec.Members[host]; !isMember { // the certificate would be valid for that member, too
+	} else if _, isMember := p.Spec.Members[host]; !isMember && host != "" { // the certificate would be valid for that member, too
 		template.DNSNames = append(template.DNSNames, host)
 	}
 	return p.issue(r, ca, filepath.Join(membersDir, name), template)
@@ -180,6 +188,9 @@ func (p *Plan) renew(r Request, ca *authority, name string) error {
 	folder := filepath.Join(operatorsDir, name)
 	_, isMember := p.Spec.Members[name]
 	isOperator := validName.MatchString(name) && p.has(folder, certFile)
+	if !isMember && !isOperator && p.Spec.MemberTypes[name].Open {
+		return nil // openType has renewed it
+	}
 	if !isMember && !isOperator {
 		return fmt.Errorf("%s has no member or operator of this name", p.dir)
 	}

@@ -1,5 +1,5 @@
-// Package setup writes the directory of "gendac init": a specification, a certificate authority, and one folder for each member and
-// each operator.
+// Package setup writes the directory of "gendac init": a specification, a certificate authority, and one folder for each member,
+// open type and operator.
 package setup
 
 import (
@@ -85,6 +85,11 @@ func Prepare(r Request) (*Plan, error) {
 	for _, name := range slices.Sorted(maps.Keys(p.Spec.Members)) {
 		if err := p.member(r, ca, name, text); err != nil {
 			return nil, fmt.Errorf("member %q: %w", name, err)
+		}
+	}
+	for _, name := range p.Spec.OpenTypes() {
+		if err := p.openType(r, ca, name, text); err != nil {
+			return nil, fmt.Errorf("type %q: %w", name, err)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Operators)) {
