@@ -108,6 +108,7 @@ func (c *core) nextChange() *raftpb.ConfChangeV2 {
 func (c *core) nominate(ev nominated) {
 	c.candidates, c.maxVoters = ev.candidates, ev.maxVoters
 	c.belong, c.domains, c.founds = ev.belong, ev.domains, ev.founds
+	c.forgetOutsiders()
 	if c.founds {
 		c.maybeBegin()
 	}

@@ -127,3 +127,29 @@ func (c *core) endJointChange() {
 		c.proposeChange(newChange())
 	}
 }
+
+// forgetOutsiders drops what is known of processes that are gone for good, so that names which come and go do not add up.
+func (c *core) forgetOutsiders() {
+	if c.belong == nil || c.node == nil {
+		return
+	}
+	kept := map[string]bool{}
+	for _, name := range c.members.names {
+		kept[name] = true
+	}
+	if c.rounds != nil {
+		for _, f := range c.rounds.former {
+			kept[f.Name] = true
+		}
+	}
+	gone := func(name string) bool {
+		_, belongs := slices.BinarySearch(c.belong, name)
+		_, linked := c.peers.links[name]
+		return !belongs && !linked && !kept[name]
+	}
+	maps.DeleteFunc(c.peers.presented, func(name string, _ presence) bool { return gone(name) })
+	maps.DeleteFunc(c.peers.stateful, func(name string, _ uint64) bool { return gone(name) })
+	for _, ends := range []map[Member]bool{c.peers.refused, c.peers.ended, c.peers.left} {
+		maps.DeleteFunc(ends, func(who Member, _ bool) bool { return gone(who.Name) })
+	}
+}

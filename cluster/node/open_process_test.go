@@ -3,6 +3,7 @@
 package node_test
 
 import (
+	"bytes"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -24,6 +25,7 @@ import (
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul"
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
@@ -287,6 +289,29 @@ func TestAdmittedMembersRestartWithTheirStateAndTheirGroups(t *testing.T) {
 	}
 	_, dicts = run("shop") // with neither a file nor an address
 	f.until("the apples are there", func() bool { e, _ := dicts[0].Find("apples"); return string(e.Value) == "3" })
+}
+
+func TestANamelessClusterIsRestoredUnderNewNames(t *testing.T) {
+	f, dir := newFleet(t, openShop), t.TempDir()
+	lost := f.start(node.Config{Name: "w1", Type: "worker", Bind: "127.0.0.1:0", Found: true})
+	f.has(lost, "w1")
+	var backup bytes.Buffer
+	_, err := lost.Dict().Store(t.Context(), "apples", []byte("3"))
+	if err := errors.Join(err, lost.Backup(t.Context(), &backup, false), os.WriteFile(dir+"/backup", backup.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	f.stop(lost)
+	if _, err := node.Restore(t.Context(), node.RestoreConfig{From: dir + "/backup", Name: "w2", DataDir: dir + "/w2"}); err != nil {
+		t.Fatal(err)
+	}
+	join := []string{f.addr()}
+	f.start(node.Config{Name: "w2", Type: "worker", Bind: join[0], DataDir: dir + "/w2"})
+	joined := f.start(node.Config{Name: "w3", Type: "worker", Bind: "127.0.0.1:0", Join: join})
+	f.until("the apples are there", func() bool { e, _ := joined.Dict().Find("apples"); return string(e.Value) == "3" })
+	f.until("the pause is ended", func() bool {
+		return joined.Ready(t.Context()) == nil && joined.Control().Resume(t.Context(), model.Unit{}) == nil
+	})
+	f.has(joined, "w2", "w3")
 }
 
 func TestAReplacedMachineThatBootsAgainIsRefused(t *testing.T) {

@@ -49,6 +49,7 @@ type shell struct {
 	inbounds map[uint64]*inbound // that have said something
 	up       map[string]*inlet   // by name, of each established link
 	peers    map[string]string   // what discovery said before Open
+	spent    uint64              // sessions of the links that were forgotten with their members
 	open     bool
 	leaving  map[uint64]bool // inbound connections whose end we await before leaving; nil unless leaving
 	flushed  chan struct{}
@@ -172,8 +173,10 @@ func (g *shell) line(name string) *line {
 }
 
 // firstSession is a number that only those learn whom we greet: a hello that repeats it has come from where ours was received.
-// A link that is begun again has the same.
-func (g *shell) firstSession(name string) uint64 { return 1 + maphash.String(g.seed, name)>>16 }
+// A link that is begun again has the same, or a higher one than any that its peer may remember.
+func (g *shell) firstSession(name string) uint64 {
+	return 1 + g.spent + maphash.String(g.seed, name)>>16
+}
 
 // hear admits the connection that a link reads from, and no other.
 func (g *shell) hear(name string) {
@@ -214,6 +217,9 @@ func (g *shell) step(name string, ev event) {
 	}
 	g.hear(name)
 	if l.Phase == Down && l.Known == "" && (l.Incarnation == 0 || !g.r.cfg.Known(name)) { // names that come and go must not add up
+		if l.Incarnation != 0 {
+			g.spent += l.Session - min(l.Session, g.firstSession(name)) + 1
+		}
 		delete(g.links, name)
 	}
 }

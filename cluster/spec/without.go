@@ -12,7 +12,9 @@ func (s *Spec) Without(member string) (*Spec, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, has := next.Members[member]; !has {
+	if _, has := next.Members[member]; !has && len(s.OpenTypes()) > 0 {
+		return nil, &Error{Field: "members." + member, Problem: "there is no such named member; to remove an admitted one, stop it"}
+	} else if !has {
 		return nil, &Error{Field: "members." + member, Problem: "there is no such member"}
 	}
 	delete(next.Members, member)

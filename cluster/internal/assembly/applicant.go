@@ -26,6 +26,7 @@ var ErrNotAdmitted = errors.New("node: not admitted")
 const (
 	petitionWithin  = 3 * time.Second // for one member to answer
 	petitionsAtOnce = 3
+	petitionsInVain = 6                     // in one round, once the cluster is found
 	firstPause      = 25 * time.Millisecond // between two rounds of petitions; it doubles
 	longestPause    = time.Second
 	leaderlessFor   = 4                // election times, after which a member may have been forgotten
@@ -56,6 +57,7 @@ type application struct {
 
 	// The rest belongs to the goroutine of seekAdmission.
 	led, refusedSince, reminded time.Time
+	resumeAt                    int // the contact with which the next round begins
 }
 
 // toldOf returns what another member has said of a name.
@@ -119,9 +121,12 @@ func (n *Member) isAdmitted(ctx context.Context) bool {
 			n.transport.Review()
 		}
 	}
+	return n.isListed() && time.Since(a.led) < leaderlessFor*n.timing().Election
+}
+
+func (n *Member) isListed() bool {
 	s := n.Specification()
-	listed := s.Spec.Members[n.cfg.Name].Admitted && s.Admissions.ByName[n.cfg.Name].Member == n.member()
-	return listed && time.Since(a.led) < leaderlessFor*n.timing().Election
+	return s.Spec.Members[n.cfg.Name].Admitted && s.Admissions.ByName[n.cfg.Name].Member == n.member()
 }
 
 func (n *Member) request() admission.Request {
@@ -142,7 +147,15 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 	}
 	best := admission.Answer{Verdict: admission.Verdict{Code: admission.Stateless, Reason: "it knows of no member to ask"}}
 	doubt := false // a process that discovery calls alive has not answered
-	for contacts := range slices.Chunk(n.contacts(request.Addr), petitionsAtOnce) {
+	all := n.contacts(request.Addr)
+	first, asked := n.applied.resumeAt%max(1, len(all)), 0
+	n.applied.resumeAt = 0
+	for contacts := range slices.Chunk(slices.Concat(all[first:], all[:first]), petitionsAtOnce) {
+		if best.Code != admission.Stateless && asked >= petitionsInVain { // a cluster without a leader has enough to do
+			n.applied.resumeAt = first + asked
+			break
+		}
+		asked += len(contacts)
 		answers, errs := n.petitionAll(ctx, contacts, request)
 		for i, answer := range answers {
 			switch {
@@ -250,6 +263,9 @@ func (n *Member) heed(answer admission.Answer) error {
 			return fmt.Errorf("%w: %s", ErrNotAdmitted, answer.Reason)
 		}
 	default:
+	}
+	if n.isListed() { // it only lacks a leader, which is an alarm of its own
+		return nil
 	}
 	since := n.cfg.Now()
 	if was := a.waiting.Load(); was != nil {
