@@ -3,6 +3,7 @@ package gdict
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -72,6 +73,8 @@ type Watch struct {
 	done   chan struct{} // closed when the pump has returned
 	once   sync.Once
 	left   atomic.Uint64 // events left out
+
+	busySince time.Time // when the pump last waited for changes, or let others run; only the pump uses it
 
 	mu      sync.Mutex
 	queue   queue
@@ -307,7 +310,20 @@ func (w *Watch) pump(begin state, changes []waiting) {
 			case <-w.stop:
 				return
 			}
+			w.busySince = time.Now()
 		}
+	}
+}
+
+// pumpSlice is how long a pump and its reader may keep a processor before other goroutines run.
+const pumpSlice = 2 * time.Millisecond
+
+// share lets other goroutines run once in a pumpSlice. A pump and its reader wake each other, and Go runs such a pair before goroutines that
+// the network has woken. During a long backlog heartbeats would wait behind the pair, and the member would lose its lease.
+func (w *Watch) share() {
+	if time.Since(w.busySince) >= pumpSlice {
+		runtime.Gosched()
+		w.busySince = time.Now()
 	}
 }
 
@@ -348,6 +364,7 @@ func (w *Watch) next() (event Event, found, over bool) {
 
 // send waits for the reader, and at most for lingers if the watch has ended.
 func (w *Watch) send(event Event) bool {
+	w.share()
 	ending := w.ending
 	var tooLate <-chan time.Time
 	for {

@@ -2,6 +2,7 @@ package gdict
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -54,7 +55,13 @@ func play(t *rapid.T, q queue, from map[string]uint64, strict bool) (view map[st
 	for key, rev := range from {
 		view[key] = rev
 	}
-	for _, w := range q.items[q.head:] {
+	all := slices.Clone(q.items[q.head:])
+	if q.backlog != nil {
+		for e := q.backlog.order.Front(); e != nil; e = e.Next() {
+			all = append(all, e.Value.(waiting))
+		}
+	}
+	for _, w := range all {
 		_, known := view[w.event.Key]
 		if strict && known == w.fresh {
 			t.Fatalf("%v: fresh %v, but known %v", w.event, w.fresh, known)
@@ -100,5 +107,27 @@ func TestAQueueStaysSmallHoweverMuchPassesThrough(t *testing.T) {
 				t.Fatalf("%d events wait", q.len())
 			}
 		})
+	}
+}
+
+func TestALargeStepIsFollowedByTheLatestOfLaterOnes(t *testing.T) {
+	var q queue
+	step := make([]waiting, 2*queueBound)
+	for i := range step {
+		step[i] = waiting{event: Event{Entry: Entry{Key: fmt.Sprint("key", i), Rev: 1}}, fresh: true, at: 1}
+	}
+	q.push(step...)
+	for rev := uint64(2); rev <= 100; rev++ {
+		q.push(waiting{event: Event{Entry: Entry{Key: "key0", Rev: rev}}, at: rev})
+	}
+	var through []uint64
+	shown := 0
+	for event, ok := q.pop(); ok; event, ok = q.pop() {
+		if shown++; event.Through > 0 {
+			through = append(through, event.Through)
+		}
+	}
+	if shown != 2*queueBound+1 || !slices.Equal(through, []uint64{1, 100}) || q.backlog != nil {
+		t.Errorf("%d events through %v; the backlog is %v", shown, through, q.backlog)
 	}
 }

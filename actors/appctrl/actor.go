@@ -228,7 +228,11 @@ func (h *shell) entry(ctx actor.Context, fx enterRole) app.Entry {
 
 func (h *shell) tell(r Report) {
 	level := slog.LevelInfo
-	if r.Err != "" {
+	switch r.Err {
+	case "":
+	case LeaseLost: // the member logs a lapse once, for all its instances
+		level = slog.LevelDebug
+	default:
 		level = slog.LevelWarn
 	}
 	h.cfg.Logger.LogAttrs(context.Background(), level, "instance changed",

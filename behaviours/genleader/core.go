@@ -219,6 +219,7 @@ type outbox struct {
 	packets      map[string][]*wire.Packet
 	bare         map[string]int // where in the outbox an append without entries is, by member
 	acknowledges bool           // what is to be said has entries of the leader's acknowledged
+	renews       bool           // it has a heartbeat or its answer, which must not wait until entries are applied
 }
 
 // A deadline is an instant at which a core has something to do, whatever event brings the time.
@@ -255,6 +256,7 @@ func (c *core) reportDown(who Member, reason error) {
 func (c *core) post(to string, p *wire.Packet) {
 	if _, up := c.peers.links[to]; up && to != c.self.Name {
 		c.outbox.packets[to] = append(c.outbox.packets[to], p)
+		c.outbox.renews = c.outbox.renews || p.GetHeartbeat() != nil || p.GetAck() != nil
 	}
 }
 
@@ -277,7 +279,7 @@ func (c *core) sendOutbox() {
 	}
 	clear(c.outbox.packets)
 	clear(c.outbox.bare)
-	c.outbox.acknowledges = false
+	c.outbox.acknowledges, c.outbox.renews = false, false
 }
 
 func (b *batching) touch() { b.dirty = true }

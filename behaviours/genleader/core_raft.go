@@ -109,7 +109,7 @@ func (c *core) takeReady() {
 
 // applyAll applies committed entries, all of which are stored here.
 func (c *core) applyAll(m *raftpb.Message) {
-	if c.outbox.acknowledges || len(c.book.calls) == 0 { // else they hear of it with what comes next: see drive
+	if c.outbox.renews || c.outbox.acknowledges || len(c.book.calls) == 0 { // else they hear of it with what comes next: see drive
 		c.sendOutbox() // the others need not wait until it is applied here
 	}
 	for _, entry := range m.GetEntries() {

@@ -1,21 +1,25 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"syscall"
 	"time"
 )
 
-const (
-	overloadLease = 500 * time.Millisecond
-	// overloadTiming is half of the default.
-	overloadTiming = "{heartbeat: 50ms, election: 250ms, lease: 500ms, start_after: 650ms, settle: 1s}"
-)
+// overloadLease is half of the default, unless -lease gives another.
+func overloadLease() time.Duration { return cmp.Or(*lease, 500*time.Millisecond) }
+
+// overloadTiming has the proportions of the default.
+func overloadTiming() string {
+	l := overloadLease()
+	return fmt.Sprintf("{heartbeat: %v, election: %v, lease: %v, start_after: %v, settle: %v}", l/10, l/2, l, l*13/10, 2*l)
+}
 
 // overload prints the leases that members lose, and the activations, while very many units start, are paused, and fail over. A pause of all
 // members has to cost each its lease, and every unit one activation.
 func overload(name, program string) error {
-	fmt.Printf("%d units with a standby each, timing halved: %s\n", *units, name)
+	fmt.Printf("%d units with a standby each, a lease of %v: %s\n", *units, overloadLease(), name)
 	began := time.Now()
 	c, err := launch(program, overloaded, 3)
 	if err != nil {
@@ -31,7 +35,7 @@ func overload(name, program string) error {
 		return err
 	}
 	c.signal(syscall.SIGSTOP)
-	time.Sleep(4 * overloadLease)
+	time.Sleep(4 * overloadLease())
 	c.signal(syscall.SIGCONT)
 	if err := c.settle("pause of all", time.Now(), before, len(c.members), float64(*units)); err != nil {
 		return err
@@ -71,7 +75,7 @@ func (c *cluster) settle(cause string, began time.Time, before result, lapses in
 			last, changed = now, time.Now()
 		}
 		whole := now.Active == float64(*units) && now.Standby == float64(*units) && now.Activations-before.Activations >= activations
-		settled := whole && time.Since(changed) > 4*overloadLease
+		settled := whole && time.Since(changed) > 4*overloadLease()
 		if settled || time.Since(began) > *settleWithin {
 			fmt.Printf("  %-14s %6.1f s; %.0f leases lost, %d due; %.0f activations, %.0f due; %.0f lines logged\n", cause, changed.Sub(began).Seconds(),
 				now.Lapses-before.Lapses, lapses, now.Activations-before.Activations, activations, now.Lines-before.Lines)
@@ -80,6 +84,6 @@ func (c *cluster) settle(cause string, began time.Time, before result, lapses in
 			}
 			return nil
 		}
-		time.Sleep(overloadLease / 2)
+		time.Sleep(overloadLease() / 2)
 	}
 }

@@ -69,7 +69,7 @@ func (l countingLog) Write(line []byte) (int, error) {
 
 func startOverloaded(number int, dir string, addrs []string) error {
 	what, err := spec.Parse(fmt.Appendf(nil, "cluster: bench\nmembers: %s\ntiming: %s\napplications: {idler: {}}\n"+
-		"groups: [{name: idlers, copies: %d, run: [idler], standby: 1}]\n", membersAt(addrs), overloadTiming, *units))
+		"groups: [{name: idlers, copies: %d, run: [idler], standby: 1}]\n", membersAt(addrs), overloadTiming(), *units))
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"runtime"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -111,6 +110,7 @@ type shell struct {
 	feed    *store.Feed
 	orders  []store.Order // taken from it, and not carried out yet
 	coming  bool          // a rest is on its way
+	pacer   pacer         // of all messages to controllers
 	pids    map[model.Instance]*actor.PID
 	names   map[string]model.Instance // by actor id
 	reasons map[string]error          // why a controller failed, by actor id
@@ -136,6 +136,12 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 		return h.learn(), true
 	case rest:
 		h.coming = false
+		return h.learn(), true
+	case waveAnswer:
+		h.pacer.answered(ctx)
+		return nil, false
+	case nextWave:
+		h.pacer.next(ctx, h.lives)
 		return h.learn(), true
 	case Renumbered:
 		return renumbered{msg.Self}, true
@@ -166,22 +172,28 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 // start at once would keep the group from its heartbeats, and the member would lose its lease.
 const maxOrders = 32
 
-// learn takes the next orders from the feed, and comes back for the rest once whatever is ready to run has run.
+// learn takes the next orders from the feed, and comes back for the rest once whatever is ready to run has run. It takes none while
+// the pacer is full, whose next wave comes back for them.
 func (h *shell) learn() learned {
 	changes := h.feed.Take()
 	if s := changes.Specification; s != nil {
 		h.checks = checksOf(s.Spec)
 	}
 	h.orders = append(h.orders, changes.Orders...)
+	if h.pacer.full() {
+		return learned{specification: changes.Specification}
+	}
 	next := h.orders[:min(len(h.orders), maxOrders)]
 	if h.orders = h.orders[len(next):]; len(h.orders) > 0 && !h.coming {
 		h.coming = true
-		go func() {
-			runtime.Gosched() // to the end of the queue
-			h.system.Root.Send(h.self, rest{})
-		}()
+		sendLater(h.system, h.self, rest{})
 	}
 	return learned{changes.Specification, next}
+}
+
+func (h *shell) lives(controller *actor.PID) bool {
+	_, known := h.names[controller.GetId()]
+	return known
 }
 
 func (h *shell) terminate(reason error) {
@@ -200,20 +212,20 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 	case spawn:
 		h.spawn(ctx, e)
 	case proceed:
-		ctx.Send(h.pids[e.instance], appctrl.Proceed{Gen: e.attempt, Step: e.steps})
+		h.pacer.send(ctx, h.pids[e.instance], appctrl.Proceed{Gen: e.attempt, Step: e.steps})
 	case configure:
-		ctx.Send(h.pids[e.instance], appctrl.Configure{Config: e.config})
+		h.pacer.send(ctx, h.pids[e.instance], appctrl.Configure{Config: e.config})
 	case tell:
 		if h.Logger.Enabled(context.Background(), slog.LevelDebug) {
 			h.Logger.Debug("ordered", slog.String("instance", e.instance.String()), slog.String("goal", e.goal.String()))
 		}
-		ctx.Send(h.pids[e.instance], e.goal)
+		h.pacer.send(ctx, h.pids[e.instance], e.goal)
 	case tellLapsed:
-		ctx.Send(h.pids[e.instance], appctrl.Lapsed{Term: e.term})
+		h.pacer.send(ctx, h.pids[e.instance], appctrl.Lapsed{Term: e.term})
 	case release:
-		ctx.Send(h.pids[e.instance], appctrl.Release{Epoch: e.epoch})
+		h.pacer.send(ctx, h.pids[e.instance], appctrl.Release{Epoch: e.epoch})
 	case shutDown:
-		ctx.Send(h.pids[e.instance], appctrl.Shutdown{})
+		h.pacer.send(ctx, h.pids[e.instance], appctrl.Shutdown{})
 	case show:
 		h.show(e)
 	case write:

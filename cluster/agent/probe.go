@@ -91,7 +91,7 @@ func (h *shell) serve(ctx actor.Context, e effect) {
 		if !e.runs {
 			e.active = app.Peer{}
 		}
-		ctx.Send(h.pids[e.instance], appctrl.Follow{Active: e.active})
+		h.pacer.send(ctx, h.pids[e.instance], appctrl.Follow{Active: e.active})
 	case tellRecord:
 		if s := h.subjects[e.instance]; s != nil {
 			s.store(e.record)
@@ -99,9 +99,9 @@ func (h *shell) serve(ctx actor.Context, e effect) {
 	case tellDeferred:
 		ctx.Send(h.pids[e.instance], e.deferred)
 	case tellMaintain:
-		ctx.Send(h.pids[e.instance], e.maintain)
+		h.pacer.send(ctx, h.pids[e.instance], e.maintain)
 	case detach:
-		ctx.Send(h.pids[e.instance], appctrl.Detach{})
+		h.pacer.send(ctx, h.pids[e.instance], appctrl.Detach{})
 	}
 }
 

@@ -19,10 +19,11 @@ const (
 
 // Field numbers of what an outbox writes by hand.
 const (
-	fieldBatch       = 1 // wire.RemoteMessage.message_batch
-	fieldEnvelopes   = 3 // wire.MessageBatch.envelopes
-	fieldMessageData = 2 // wire.MessageEnvelope.message_data
-	fieldBody        = 7 // process.Envelope.body
+	fieldBatch       = 1  // wire.RemoteMessage.message_batch
+	fieldEnvelopes   = 3  // wire.MessageBatch.envelopes
+	fieldPadding     = 15 // of wire.MessageBatch, which reserves it
+	fieldMessageData = 2  // wire.MessageEnvelope.message_data
+	fieldBody        = 7  // process.Envelope.body
 )
 
 // An outbox has what waits for one connection. Senders encode straight into the buffers that gRPC is given.
@@ -158,6 +159,15 @@ func (o *outbox) take() *batch {
 		}
 	}
 	return nil
+}
+
+// pad makes a batch that was taken at least so long, with a field that receivers ignore.
+func (b *batch) pad(size int) {
+	if missing := size - len(*b.data); missing > 0 {
+		data := protowire.AppendVarint(protowire.AppendTag(*b.data, fieldPadding, protowire.BytesType), uint64(missing))
+		*b.data = append(data, make([]byte, missing)...)
+		closeFields(*b.data, openBytes)
+	}
 }
 
 // openBytes is what openField appends: a tag, and a length that is padded to four bytes, as protobuf allows.

@@ -48,6 +48,10 @@ func TestBatchesDecodeToWhatWasQueued(t *testing.T) {
 			}
 		}
 		for b := box.take(); b != nil; b = box.take() {
+			size := rapid.SampledFrom([]int{0, unbatchedBytes}).Draw(t, "padded to")
+			if b.pad(size); len(*b.data) < size {
+				t.Fatalf("padded to %d bytes", len(*b.data))
+			}
 			var decoded wire.RemoteMessage
 			if err := newCodec().Unmarshal(mem.BufferSlice{mem.SliceBuffer(*b.data)}, &decoded); err != nil {
 				t.Fatal(err)

@@ -38,6 +38,8 @@ type writers struct {
 	most   int                          // connections that no link keeps
 	failed func(addr string, err error) // a connection could not be made
 
+	congestion congestion
+
 	mu      sync.Mutex
 	current map[endpoint]*writer
 	control map[endpoint]*controlLane
@@ -218,6 +220,9 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 		}
 		for b := w.box.take(); b != nil; b = w.box.take() {
 			pace.sent(b.messages)
+			if w.control && w.all.congestion.present() {
+				b.pad(unbatchedBytes)
+			}
 			if stream.SendMsg(b) != nil {
 				return
 			}

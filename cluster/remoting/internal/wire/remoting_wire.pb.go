@@ -462,12 +462,12 @@ const file_remoting_wire_proto_rawDesc = "" +
 	"\tsystem_id\x18\x01 \x01(\tR\bsystemId\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\"4\n" +
 	"\x0fConnectResponse\x12\x1b\n" +
-	"\tmember_id\x18\x02 \x01(\tR\bmemberIdJ\x04\b\x03\x10\x04\"\xac\x01\n" +
+	"\tmember_id\x18\x02 \x01(\tR\bmemberIdJ\x04\b\x03\x10\x04\"\xb2\x01\n" +
 	"\fMessageBatch\x12\x1d\n" +
 	"\n" +
 	"type_names\x18\x01 \x03(\tR\ttypeNames\x124\n" +
 	"\atargets\x18\x02 \x03(\v2\x1a.gendac.remoting.v1.TargetR\atargets\x12A\n" +
-	"\tenvelopes\x18\x03 \x03(\v2#.gendac.remoting.v1.MessageEnvelopeR\tenvelopesJ\x04\b\x04\x10\x05\"8\n" +
+	"\tenvelopes\x18\x03 \x03(\v2#.gendac.remoting.v1.MessageEnvelopeR\tenvelopesJ\x04\b\x04\x10\x05J\x04\b\x0f\x10\x10\"8\n" +
 	"\x06Target\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02idJ\x04\b\x03\x10\x04\"\x96\x01\n" +
