@@ -45,7 +45,7 @@ func (cfg Config) Props() *actor.Props {
 		h.feed = cfg.Records.Feed(store.Everything, func() { h.system.Root.Send(h.self, Look{}) })
 		cfg.Started(ctx.Self())
 		state := newLeader(cfg.Own)
-		state.places, h.state = cfg.Placement, state
+		state.places, h.state = placement.Bounded(cfg.Placement), state
 		return process.Machine[*leader, event, effect]{
 			State: state, Step: observed(cfg.Observe), Lift: h.lift, Perform: h.perform, Terminate: h.terminate,
 			Status: func() any {

@@ -15,7 +15,13 @@ import (
 // Explain says why a unit is where it is, on any member: a new planner is told what the member knows. False means that there is no such
 // unit. The changes must have every record. It costs time in the number of units and reports, so it is for people and not for loops.
 func Explain(s *store.Specification, view genleader.View, records store.Changes, unit model.Unit, now time.Time) (model.Explanation, bool) {
+	return ExplainWith(s, view, records, nil, unit, now)
+}
+
+// ExplainWith is Explain for a program that has placement functions.
+func ExplainWith(s *store.Specification, view genleader.View, records store.Changes, places map[string]placement.Func, unit model.Unit, now time.Time) (model.Explanation, bool) {
 	l, leads := informed(s, view, records, now), view.Phase == genleader.Leading
+	l.plan.Use(places)
 	if m := records.Membership; !leads && m != nil && !m.Seen.IsZero() {
 		l.assumeExpired(m.Seen.Add(s.Spec.Timing.StartAfter.Std()), now)
 	}

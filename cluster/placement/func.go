@@ -4,7 +4,7 @@ import "fmt"
 
 // A Func is a program's own way to place the units of a group. It returns the names of the candidates that may have the place, best
 // first; who is left out does not get it. It must be pure: equal requests have equal answers, and it waits for nothing, since all
-// planning waits for it. Its answer decides only where a unit goes, and never when.
+// planning waits for it: a member gives it up after Patience. Its answer decides only where a unit goes, and never when.
 type Func func(Request) []string
 
 // A Request asks who should get one place of a unit.
@@ -32,7 +32,11 @@ type Available struct {
 // error.
 func Ask(f Func, r Request) (names []string, err error) {
 	defer func() {
-		if why := recover(); why != nil {
+		switch why := recover(); why {
+		case nil:
+		case errHangs: //nolint:errorlint // the very value with which Bounded panics
+			names, err = nil, errHangs
+		default:
 			names, err = nil, fmt.Errorf("it panicked: %v", why)
 		}
 	}()

@@ -50,6 +50,8 @@ groups:
 - {name: pool, on: [[a1, b1, c1]], copies: 2, exclusive: true, spares: 1, run: [s2], priority: 5}
 - {name: full, on: [[a1, b1, c1]], copies: 4, run: [f1], uses: {cpu: 2}, priority: 7, preempt: true}
 - {name: low, on: [[a1, b1, c1]], copies: 2, run: [s4], uses: {cpu: 2}, priority: 2, preempt: true}
+- {name: packed, on: [[a1, b1]], copies: 2, standby: 1, standby_on: [c1], run: [s3]}
+- {name: zoned, copies: 3, spread: zone, rebalance_after: 2s, run: [s5]}
 - {name: waits, on: [a1, b1], failover_delay: never, run: [s3]}
 - {name: each, each_member: [s4], on: [[a1, b1]]}
 - {name: idle, at_spares: pool, run: [s5]}

@@ -157,6 +157,9 @@ func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
 	if v := t.choice.Judge(selection.Active, s.Up); v.Code != selection.Fit {
 		return t.say.obstacle(v, s.Up)
 	}
+	if v := t.choice.Accepts(selection.Active, s.Up); v.Code == selection.LeftOut && !slices.Contains(o.Standby, s.Up) {
+		return t.say.obstacle(v, s.Up)
+	}
 	if !t.qualifies(s.Up, true) && (t.choice.LacksActive() || slices.Contains(o.Standby, s.Up)) {
 		return say(model.NotPromotable, t.say.unpromotable(s.Up, true))
 	}

@@ -20,7 +20,9 @@ type losses struct {
 // watchLosses pauses the cluster when more members are lost than may be, and ends that when few enough are.
 func (p *Planner) watchLosses() {
 	l := &p.losses
-	if p.spec.MaxLost == 0 || !l.stale && (l.next.IsZero() || p.clock.Before(l.next)) {
+	watches := p.spec.MaxLost > 0 || l.pause.What == model.Pause
+	due := l.stale || (!l.next.IsZero() && !p.clock.Before(l.next))
+	if !watches || !due {
 		return
 	}
 	lost, silent, next := p.lostMembers()
@@ -30,6 +32,9 @@ func (p *Planner) watchLosses() {
 	case pacing.Unpause:
 		w := l.pause
 		w.State, w.Until, w.Reason = model.Withdrawn, p.now, fmt.Sprintf("%d members are lost now (resume_below: %d)", len(lost)+silent, p.spec.ResumeBelow)
+		if p.spec.MaxLost == 0 {
+			w.Reason = "the specification has no max_lost any more"
+		}
 		p.further(w)
 	case pacing.Pause:
 		p.further(model.Wish{ID: model.OwnPause, What: model.Pause, By: "the cluster", Why: tooMany(lost, p.spec.MaxLost), At: p.now, State: model.Done})

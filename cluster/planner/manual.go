@@ -6,16 +6,24 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// command begins the Move by which a unit goes on at a member that it would not go to by itself, and returns who asked for it, for a reason.
+// command begins the Move by which a unit without an active goes on at a member where it would not by itself, or not yet. It returns
+// who asked for that, for a reason.
 func (t *turn) command(to model.Member) string {
-	if !t.rules.Manual && !t.forces(to) || !t.choice.CalledTo(to.Name) {
+	needed := t.rules.Manual || t.rules.FailoverDelay > 0 || t.forces(to)
+	if !needed || !t.choice.CalledTo(to.Name) {
 		return ""
 	}
-	t.order.Wish = t.asked.Command.ID
-	if t.asked.Command.Force {
-		return ", and a move was forced" + asker(t.asked.Command)
+	w := t.asked.Command
+	t.order.Wish = w.ID
+	for s := range t.choice.Preferred(to.Name) {
+		if t.rules.Returns && t.choice.Fit(s.Up) { // the command overrules the tiers
+			t.order.Chosen = to.Name
+		}
 	}
-	return ", and a move was asked for" + asker(t.asked.Command)
+	if w.Force {
+		return ", and a move was forced" + asker(w)
+	}
+	return ", and a move was asked for" + asker(w)
 }
 
 // awaitsCommand returns the member to which a command could take a unit that has lost its active, if it needs one.

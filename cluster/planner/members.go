@@ -16,6 +16,7 @@ type census struct {
 	roster        *selection.Roster
 	members       map[model.Member]MemberFacts
 	unknownSafeAt time.Time
+	lastArrival   time.Time // on the monotonic clock: the latest Since of the members in contact
 }
 
 // state returns the state of a member; one that is not listed counts as dead, without its process being known to be gone.

@@ -21,7 +21,7 @@ func (t *turn) beginCommand() {
 			return
 		}
 		to = next
-		if t.choice.WouldReturnFrom(to.Name) || o.Chosen != "" && t.choice.Tier(to.Name) > 1 {
+		if t.choice.WouldReturnFrom(to.Name) || t.choice.IsReserve(to.Name) || (o.Chosen != "" && t.choice.Tier(to.Name) > 1) {
 			o.Chosen = to.Name
 		}
 	}

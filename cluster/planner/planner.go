@@ -111,10 +111,10 @@ func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []str
 	})
 	for i, u := range p.units {
 		u.index = i
-		if u.rules.units == 0 {
+		if u.rules.Units == 0 {
 			u.rules.first = i
 		}
-		u.rules.units++
+		u.rules.Units++
 		p.named[u.name] = u
 		p.lacking.put(i, true)
 		if u.removed {
@@ -127,6 +127,7 @@ func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []str
 		p.spans[u.name.Group] = span{of.first, i + 1}
 		p.limited.put(i, u.rules.Limited)
 	}
+	p.roster.Weigh(pools(p.groups))
 	p.connect()
 	p.couple()
 	p.auto = newAutoBalance(p.groups, len(p.roster.Seats), n)
@@ -154,9 +155,13 @@ func (p *Planner) Members(f Facts) {
 		members[m.Member] = m
 	}
 	was := p.members
+	p.lastArrival = time.Time{}
 	p.roster.States = make(map[model.Member]model.MemberState, len(members))
 	for member, m := range members {
 		p.roster.States[member] = m.State
+		if m.State == model.Up && m.Since.After(p.lastArrival) {
+			p.lastArrival = m.Since
+		}
 	}
 	p.members, p.epochsAbove, p.losses.stale = members, f.EpochsAbove, true
 	p.history.applied = f.Version > 1
@@ -178,6 +183,9 @@ func (p *Planner) Members(f Facts) {
 		if _, listed := members[member]; !listed {
 			p.note(news, member)
 		}
+	}
+	if slices.Contains(news, true) {
+		p.touched.add(p.settlers) // lastArrival may have changed
 	}
 	p.meet(news)
 	p.roster.Prune()

@@ -49,7 +49,7 @@ func planningAgainChangesNothing(s *spec.Spec, v planner.View, now time.Time, p 
 		return !has || a != nil && a.Definition != u.Definition
 	}
 	if slices.ContainsFunc(v.Orders, former) || len(v.Wishes) > 0 || s.MoveBudget != "" || slices.ContainsFunc(v.Reports, outdated) || slices.ContainsFunc(s.Groups, func(g spec.Group) bool {
-		return g.RebalanceAfter > 0 || g.Exclusive || g.OneRole || g.Spares.Max > 0 || g.AtStandby != "" || g.AtSpares != "" || g.Placement != "" || len(g.Uses) > 0
+		return g.RebalanceAfter > 0 || len(s.MemberTypes) > 0 || len(g.StandbyOn) > 0 || g.Exclusive || g.OneRole || g.Spares.Max > 0 || g.AtStandby != "" || g.AtSpares != "" || g.Placement != "" || len(g.Uses) > 0
 	}) {
 		for range 2 * len(p.Orders) {
 			v.Orders, v.Wishes = p.Orders, progressed(v.Wishes, p.Wishes)

@@ -9,7 +9,6 @@ import (
 	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/placement"
 )
 
 // movesAtOnce is how many units a Rebalance has under way at once: each stands still for a moment.
@@ -102,9 +101,9 @@ func (p *Planner) rebalance(w *model.Wish) (model.WishState, model.Refusal, stri
 	switch {
 	case w.Recall != "":
 		return model.Withdrawn, "", w.Recall + ", and " + moved
-	case len(b.returned) > 0 && !placement.Equal(b.counts):
+	case len(b.returned) > 0 && !p.roster.Weights.Equal(b.counts):
 		return model.Refused, model.Returned, moved + ". These could not become active elsewhere: " + listed(b.returned)
-	case len(s.refused) > 0 && !placement.Equal(s.places):
+	case len(s.refused) > 0 && !p.roster.Weights.Equal(s.places):
 		return model.Refused, model.Returned, moved + ". The new standbys of these have failed: " + listed(s.refused)
 	case len(b.returned) > 0:
 		return model.Done, "", moved + ". These could not become active elsewhere, and others went: " + listed(b.returned)
@@ -155,13 +154,56 @@ func (b *balance) atOnce() int { return min(cmp.Or(b.budget, movesAtOnce), moves
 
 // next chooses the next actives to move, and reports whether there are any.
 func (b *balance) next() bool {
-	moves := placement.Even(b.counts, b.edge)
+	moves := b.roster.Weights.Even(b.counts, b.edge)
 	for _, m := range moves {
 		u := b.movers[[2]int{m.From, m.To}]
 		u.evenTo = b.roster.Seats[m.To].Up
 		b.touched.put(u.index, true)
 	}
-	return len(moves) > 0
+	return len(moves) > 0 || b.respread()
+}
+
+// respread chooses a unit for a domain of its group's spread label that has none, and reports whether there is one. The busiest
+// member gives it.
+func (b *balance) respread() bool {
+	lopsided := map[*rules]bool{}
+	for _, r := range b.groups {
+		if r.Lopsided(b.roster) {
+			lopsided[r] = true
+		}
+	}
+	if len(lopsided) == 0 {
+		return false
+	}
+	busiestFirst := slices.SortedStableFunc(slices.Values(b.on), func(x, y []*unit) int { return len(y) - len(x) })
+	for _, u := range slices.Concat(busiestFirst...) {
+		if !lopsided[u.rules] {
+			continue
+		}
+		if to, found := b.emptyDomain(u); found {
+			u.evenTo = to
+			b.touched.put(u.index, true)
+			return true
+		}
+	}
+	return false
+}
+
+func (b *balance) emptyDomain(u *unit) (model.Member, bool) {
+	t := b.inspect(u)
+	t.listen()
+	if !t.movable(b.wish) {
+		return model.Member{}, false
+	}
+	b.roster.Account(&u.rules.Pool, &u.order, -1)
+	defer b.roster.Account(&u.rules.Pool, &u.order, 1)
+	for to := range t.choice.EmptyDomains() {
+		failed := b.wish == nil && b.failed[groupSeat{u.rules, b.roster.Seat(to.Name).Index}]
+		if !failed && t.mayGo(to) {
+			return to, true
+		}
+	}
+	return model.Member{}, false
 }
 
 func (p *Planner) balanceOf(w *model.Wish) *balance {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/placement"
 )
 
 // autoBalance decides when to search for moves of the groups that have rebalance_after. A search costs time in all units, so it runs only
@@ -62,22 +61,24 @@ func (p *Planner) autoRebalance() {
 	a.stale = b.storing || b.under < b.atOnce() && b.next() || b.under == 0 && b.standbys().next()
 }
 
-// evenlyLoaded reports whether no candidate has two actives or standbys more than another. It costs time in the number of members.
+// evenlyLoaded reports whether all candidates have their shares of actives and standbys, and no domain is left out. It costs time in
+// the number of members.
 func (p *Planner) evenlyLoaded() bool {
-	var actives, standbys []int
+	actives, standbys := slices.Repeat([]int{-1}, len(p.roster.Seats)), slices.Repeat([]int{-1}, len(p.roster.Seats))
 	for i := range p.roster.Seats {
 		s := &p.roster.Seats[i]
 		if s.Load == nil || s.Away() {
 			continue
 		}
 		if p.auto.actives[i] {
-			actives = append(actives, s.Load.Actives)
+			actives[i] = s.Load.Actives
 		}
 		if p.auto.standbys[i] {
-			standbys = append(standbys, s.Load.Standbys)
+			standbys[i] = s.Load.Standbys
 		}
 	}
-	return placement.Equal(actives) && placement.Equal(standbys)
+	lopsided := func(r *rules) bool { return r.RebalanceAfter > 0 && r.Lopsided(p.roster) }
+	return p.roster.Weights.Equal(actives) && p.roster.Weights.Equal(standbys) && !slices.ContainsFunc(p.groups, lopsided)
 }
 
 func (p *Planner) nextProven() (next time.Time) {

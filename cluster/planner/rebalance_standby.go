@@ -64,7 +64,7 @@ func (s *standbyBalance) next() bool {
 	if s.replacing >= s.atOnce() {
 		return false
 	}
-	shifts := placement.Even(s.places, s.edge)
+	shifts := s.roster.Weights.Even(s.places, s.edge)
 	for _, shift := range shifts {
 		u := s.shifters[shift]
 		u.shifts = append(u.shifts, standbyShift{s.roster.Seats[shift.From].Up, s.roster.Seats[shift.To].Up})
@@ -115,7 +115,7 @@ func (t *turn) standbysMovable() bool {
 // mayShift reports whether a rebalance may replace a standby of the unit by another.
 func (t *turn) mayShift(shift standbyShift) bool {
 	_, failed := t.failedStandby(shift.to)
-	return !failed && (t.asked.Rebalance != nil || t.proven(shift.to)) && t.choice.MayShift(shift.from, shift.to)
+	return !failed && (t.asked.Rebalance != nil || t.proven(shift.to)) && t.choice.MayShift(shift.from, shift.to, t.asked.Rebalance == nil)
 }
 
 // shiftStandbys starts the standbys that a rebalance has chosen in this plan.

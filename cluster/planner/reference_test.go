@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
@@ -56,6 +57,7 @@ func referenceExamples(t *testing.T) (examples []string) {
 }
 
 // TestEveryExampleOfTheReferenceLosesAMember, each member in turn. Its units go to their standbys, or else elsewhere, and other actives stay.
+// When the member has returned, every unit runs with as many standbys as before, and no alarm is left of the loss.
 func TestEveryExampleOfTheReferenceLosesAMember(t *testing.T) {
 	examples := referenceExamples(t)
 	if len(examples) < 50 {
@@ -63,6 +65,13 @@ func TestEveryExampleOfTheReferenceLosesAMember(t *testing.T) {
 	}
 	for _, example := range examples {
 		s := mustParse(strings.Replace(example, "copies: 1000", "copies: 20", 1))
+		workers := map[string]spec.Member{}
+		for _, open := range s.OpenTypes() {
+			for _, n := range []string{"-1", "-2", "-3"} {
+				workers[open+n] = spec.Member{Type: open, Capacity: map[string]int{"cpu": 64}}
+			}
+		}
+		s = s.With(workers)
 		names := slices.Sorted(maps.Keys(s.Members))
 		for _, lost := range names {
 			w := &world{spec: s, now: start, orders: map[model.Unit]model.Order{}}
@@ -70,7 +79,9 @@ func TestEveryExampleOfTheReferenceLosesAMember(t *testing.T) {
 				w.member(t, []string{name + "/1"})
 			}
 			w.rest()
-			before := maps.Clone(w.orders)
+			w.now = start.Add(pacing.Arrivals)
+			w.rest()
+			before, alarms := maps.Clone(w.orders), w.alarms()
 			w.member(t, []string{lost + "/1", "dead", "safe=1s", "fenced=" + s.Groups[0].Name})
 			w.rest()
 			w.now = start.Add(10 * time.Second)
@@ -80,9 +91,27 @@ func TestEveryExampleOfTheReferenceLosesAMember(t *testing.T) {
 					t.Errorf("%s is lost, and %s:\n%s%s%s", lost, wrong, show(before[u.Name]), show(w.orders[u.Name]), example)
 				}
 			}
+			w.member(t, []string{lost + "/2"})
+			for range 3 { // return_after and its like
+				w.rest()
+				w.now = w.now.Add(time.Hour)
+			}
+			w.rest()
+			for _, u := range s.Units().All {
+				was, is := before[u.Name], w.orders[u.Name]
+				runs := is.Active != nil && is.Active.Member != model.Member{Name: lost, Incarnation: 1}
+				if u.AtSpares == "" && (!runs || len(is.Standby) < len(was.Standby)) {
+					t.Errorf("%s is back, and the unit is worse off than before:\n%s%s%s", lost, show(was), show(is), example)
+				}
+			}
+			if left := w.alarms(); len(left) > len(alarms) {
+				t.Errorf("%s is back, and alarms are left: %v\n%s", lost, left, example)
+			}
 		}
 	}
 }
+
+func (w *world) alarms() []model.Alarm { return planner.Make(w.spec, w.view(), w.now).Alarms }
 
 // afterLoss says what is wrong with a unit after the loss of a member.
 func afterLoss(s *spec.Spec, u spec.Unit, lost string, was, is model.Order) string {

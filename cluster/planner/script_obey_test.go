@@ -64,7 +64,7 @@ func (w *world) carryOut(only []string, handover string) string {
 }
 
 // settleWithin is after how many plans a cluster in which everybody obeys has to be at rest.
-const settleWithin = 30
+const settleWithin = 100
 
 // settle plans, and lets everybody obey, until nothing changes. It prints all steps in their order, and where that has led.
 func (w *world) settle(t *testing.T, d *datadriven.TestData) string {

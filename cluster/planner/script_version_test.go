@@ -3,6 +3,9 @@ package planner_test
 import (
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
+	"testing"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/model"
@@ -30,6 +33,31 @@ func (w *world) follow(s *spec.Spec) {
 		return !has && order.Empty()
 	})
 	w.stages = stages
+}
+
+// admit adds members of open types to the specification, which makes no version of it.
+func (w *world) admit(t *testing.T, lines string) {
+	t.Helper()
+	admitted := maps.Clone(w.spec.Members)
+	for line := range strings.Lines(lines) {
+		words := strings.Fields(line)
+		m := spec.Member{Labels: map[string]string{}, Capacity: map[string]int{}}
+		for _, word := range words[1:] {
+			key, value, _ := strings.Cut(word, "=")
+			if n, err := strconv.Atoi(value); err == nil {
+				m.Capacity[key] = n
+			} else if key == "type" {
+				m.Type = value
+			} else {
+				m.Labels[key] = value
+			}
+		}
+		admitted[words[0]] = m
+	}
+	w.spec = w.spec.With(admitted)
+	if w.steady != nil {
+		w.steady.Follow(w.spec, w.spec.Units())
+	}
 }
 
 // units are those of the specification, and those of former ones that there are orders or reports of.

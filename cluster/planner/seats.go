@@ -15,8 +15,7 @@ import (
 // rules are those of a group with its members as seats.
 type rules struct {
 	selection.Pool
-	first int // the units that follow them come one after the other
-	units int
+	first int         // the units that follow them come one after the other
 	alarm model.Alarm // that there are too few spares; zero: there are enough
 
 	idle []int        // by seat: the unit that is there while the member has no place of this group; -1: none. Nil if nobody is
@@ -59,14 +58,14 @@ func (p *Planner) meet(news []bool) {
 		s := &p.roster.Seats[i]
 		p.roster.Meet(s, up[i])
 		_, s.Blocked = p.wishes.Block(s.Name)
-		s.Listed, s.Missing = listed[i], p.missing(s.Up)
+		s.Listed, s.Program, s.Missing = listed[i], p.members[s.Up].Program, p.missing(s.Up)
 		p.touched.add(p.naming[i])
 		p.recount = true
 		for _, r := range p.groups {
 			if r.ForActive.Of[i] == 0 && r.ForStandby.Of[i] == 0 {
 				continue
 			}
-			for n := r.first; n < r.first+r.units; n++ {
+			for n := r.first; n < r.first+r.Units; n++ {
 				if r.Returns || p.lacking.has(n) {
 					p.touched.put(n, true)
 				}
@@ -170,4 +169,12 @@ func names(o *model.Order) iter.Seq[string] {
 			}
 		}
 	}
+}
+
+func pools(groups []*rules) []*selection.Pool {
+	all := make([]*selection.Pool, len(groups))
+	for i, r := range groups {
+		all[i] = &r.Pool
+	}
+	return all
 }

@@ -3,7 +3,6 @@ package planner
 import (
 	"fmt"
 
-	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -14,11 +13,7 @@ func (p *Planner) countSpares() {
 		return
 	}
 	p.recount = false
-	pools := make([]*selection.Pool, len(p.sparing))
-	for i, r := range p.sparing {
-		pools[i] = &r.Pool
-	}
-	for i, got := range p.roster.Spares(pools) {
+	for i, got := range p.roster.Spares(pools(p.sparing)) {
 		r, alarm := p.sparing[i], model.Alarm{}
 		if got < r.Spares.Min {
 			alarm = model.Alarm{Unit: model.Unit{Group: r.Group}, Name: FewSpares, Why: fmt.Sprintf("%d of %d spares are left", got, r.Spares.Min)}

@@ -132,13 +132,20 @@ func (t *turn) reviewProgress(member model.Member) {
 // with each failure. The active quiesces first.
 func (t *turn) prefer() {
 	o := &t.order
-	if !t.choice.Returns() || t.asked.Forbids(pacing.Return) != pacing.Go || !t.settled() || t.choice.Tier(o.Active.Member.Name) == 1 {
+	returns := t.choice.Returns()
+	if !returns && !t.choice.BlocksReserve() {
+		return
+	}
+	if t.asked.Forbids(pacing.Return) != pacing.Go || !t.settled() || t.choice.Tier(o.Active.Member.Name) == 1 {
 		return
 	}
 	better := func(name string) bool { return t.choice.Better(name, o.Active.Member.Name) }
 	for member := range t.choice.Ranking(selection.Active) {
 		if !better(member.Name) {
 			break // the ranking goes from tier to tier
+		}
+		if !returns && (!t.choice.Underused(member) || !t.qualifies(member, false)) {
+			continue // the reserve is there to carry what the others cannot
 		}
 		if at := t.members[member].Since.Add(t.rules.ReturnAfter.Std()); t.clock.Before(at) {
 			t.wakeAt(t.wall(at))
@@ -157,7 +164,11 @@ func (t *turn) prefer() {
 		if !t.mayMove(pacing.Return) {
 			return
 		}
-		t.quiesce(member, "the group prefers "+member.Name)
+		why := "the group prefers " + member.Name
+		if !returns {
+			why = o.Active.Member.Name + " is needed as a standby"
+		}
+		t.quiesce(member, why)
 		return
 	}
 	t.wakeAt(t.choice.RetryAt(better))

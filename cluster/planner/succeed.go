@@ -100,9 +100,11 @@ func (t *turn) awaitReturn(last *model.Activation) (back model.Member, waits boo
 	back, unstarted := t.up(last.Member.Name), t.neverRan(last)
 	failure, _ := t.choice.Failure(last.Member.Name)
 	_, undone := t.choice.Predecessor()
+	called, commanded := t.choice.Called()
 	delay, until := pacing.FailoverDelay(pacing.Loss{
 		At: o.LostAt, Delay: t.rules.FailoverDelay, Chosen: o.Quiesce && t.choice.Fit(o.Target), SentAway: t.sentAway(last.Member),
-		Undone: undone && unstarted, Repeated: failure.Count > 1 && unstarted, Fit: t.choice.Fit(back), InContact: !t.gone(last.Member),
+		Commanded: commanded && called.Name != last.Member.Name && t.qualifies(called, true),
+		Undone:    undone && unstarted, Repeated: failure.Count > 1 && unstarted, Fit: t.choice.Fit(back), InContact: !t.gone(last.Member),
 	}, t.now)
 	switch delay {
 	case pacing.Resume:
@@ -125,6 +127,10 @@ func (t *turn) settling(choice model.Member) bool {
 	missing := t.choice.Awaited(choice, len(t.probed()) > 0) // any candidate may have data
 	if t.lead != nil && len(t.lead.order.Standby) < t.lead.rules.Standbys {
 		missing = append(missing, "a standby of "+t.lead.name.String())
+	}
+	if quiet := t.wall(t.lastArrival).Add(pacing.Arrivals); t.rules.Open && t.rules.Units > 1 && t.now.Before(quiet) {
+		missing = append(missing, "more members")
+		t.wakeAt(quiet)
 	}
 	if len(missing) == 0 {
 		return false

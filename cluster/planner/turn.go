@@ -283,7 +283,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	o.Epoch, o.Active, o.Previous, o.Renews = next.Epoch, next, nil, o.Renews && o.Quiesce
 	o.Quiesce, o.Target, o.LostAt, o.Cause, o.Last = false, model.Member{}, time.Time{}, "", ""
 	o.Standby = slices.DeleteFunc(o.Standby, func(s model.Member) bool { return s.Name == member.Name })
-	if quiesced && t.choice.Vacancies() > 0 && t.choice.FitStandby(last.Member) {
+	if quiesced && t.choice.Vacancies() > 0 && t.choice.Accepts(selection.Standby, last.Member).Code == selection.Fit {
 		o.Previous = bare(last)
 	}
 	t.step("activate "+next.String(), why+t.say.positions(member))

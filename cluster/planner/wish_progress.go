@@ -132,7 +132,9 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 	t := p.inspect(u)
 	t.listen()
 	t.order.Standby = t.usableFirst(t.choice.Staying())
-	switch o := &t.order; {
+	o := &t.order
+	delayed := t.rules.FailoverDelay > 0 && o.Active != nil && t.gone(o.Active.Member) // the command ends the delay
+	switch {
 	case o.Wish == w.ID && o.Active != nil: // it has begun, and somebody changed the wish before the dictionary had the name
 		w.Member = cmp.Or(o.Target, o.Active.Member).Name
 		return model.Open, "", ""
@@ -140,11 +142,11 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 		return model.Withdrawn, "", w.Recall
 	case t.rules.Standbys == 0:
 		return model.Refused, model.NoStandby, u.name.String() + " has no standby by its specification: say where it should go"
-	case !t.settled():
+	case !t.settled() && !delayed:
 		return model.Open, "", u.name.String() + " does not run yet"
 	case len(o.Standby) == 0:
 		return model.Refused, model.NoStandby, u.name.String() + " has no standby"
-	case t.choice.WouldReturnFrom(o.Standby[0].Name): // only a Move that names its member overrules the tiers
+	case !delayed && t.choice.WouldReturnFrom(o.Standby[0].Name): // only a Move that names its member overrules the tiers
 		return model.Refused, model.Preferred, t.say.preferred()
 	case !t.ready(o.Standby[0]):
 		return model.Open, "", o.Standby[0].Name + " does not stand by yet"

@@ -68,7 +68,9 @@ func (v *voice) obstacle(verdict selection.Verdict, member model.Member) model.E
 	case selection.TooSmall:
 		has, needs := s.Spec.Capacity[verdict.Subject], v.of.rules.Uses[verdict.Subject]
 		return say(model.NoRoom, fmt.Sprintf("%s could not take over: it has %s %d, and the unit needs %d", name, verdict.Subject, has, needs))
-	case selection.Fit:
+	case selection.LeftOut:
+		return say(model.NotCandidate, "the placement function "+v.of.rules.Placement+" refuses "+member.String())
+	case selection.Fit, selection.Unranked:
 	}
 	return say(model.NoObstacle, "")
 }
@@ -108,7 +110,7 @@ func (v *voice) nobody() string {
 		case s.Load == nil:
 			whys = append(whys, s.Name+" is not in contact")
 		case v.choice.Fit(s.Up):
-			whys = append(whys, "the placement function "+v.of.rules.Placement+" refuses "+s.Up.String())
+			whys = append(whys, v.obstacle(selection.Verdict{Code: selection.LeftOut}, s.Up).Why)
 		default:
 			whys = append(whys, v.unfit(selection.Active, s.Up))
 		}

@@ -8,7 +8,7 @@ import (
 // A Duration is a time.Duration that is written with its unit: "1s", "1300ms". Never is written "never".
 type Duration time.Duration
 
-// Never is a FailoverDelay that does not end. It is a hundred years, so that it can be added to a time and to itself.
+// Never is a FailoverDelay or RebalanceAfter that does not end. It is a hundred years, so that it can be added to a time and to itself.
 const Never = Duration(100 * 365 * 24 * time.Hour)
 
 // Std returns d as the standard library's type.

@@ -40,7 +40,8 @@ type Group struct {
 	Phases []string `yaml:"phases,omitempty,flow" json:"phases,omitempty"`
 	// MinHealthy is how long a changed definition has to run without a crash before its rollout goes on; 5s by default.
 	MinHealthy *Duration `yaml:"min_healthy,omitempty" json:"min_healthy,omitempty"`
-	// RebalanceAfter makes the group rebalance by itself, onto members that have been healthy for so long; 0: only on request.
+	// RebalanceAfter makes the group rebalance by itself, onto members that have been healthy for so long. Never: only on request,
+	// as with 0 unless the group is on an open type.
 	RebalanceAfter Duration `yaml:"rebalance_after,omitempty" json:"rebalance_after,omitempty"`
 	// Config is by application: its keys take the place of the application's own.
 	Config map[string]Config `yaml:"config,omitempty" json:"config,omitempty"`

@@ -108,7 +108,7 @@ func (c *groupCheck) group(g *Group) error {
 	if err := checkDuration("min_healthy", g.minHealthy()); err != nil {
 		return err
 	}
-	if err := checkDuration("rebalance_after", g.RebalanceAfter); err != nil {
+	if err := checkDuration("rebalance_after", g.RebalanceAfter); err != nil && g.RebalanceAfter != Never {
 		return err
 	}
 	if err := checkDuration("max_lag", g.MaxLag); err != nil {

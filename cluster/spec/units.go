@@ -149,10 +149,11 @@ func (s *Spec) rules(r *roster, g Group) *Rules {
 		Standbys: g.Standby, Standby: s.resolve(g.StandbyRun),
 		Exclusive: g.Exclusive, OneRole: g.OneRole, Spares: g.Spares, Priority: g.Priority, Preempt: g.Preempt, Spread: g.Spread, Uses: g.Uses,
 		FailoverDelay: g.FailoverDelay, ReturnAfter: g.ReturnAfter, MaxLag: g.MaxLag, Placement: g.Placement, AtStandby: g.AtStandby, AtSpares: g.AtSpares,
-		ReplaceAfter: g.ReplaceAfter, Floor: g.Floor, Needs: g.needs(), RebalanceAfter: g.RebalanceAfter,
+		ReplaceAfter: g.ReplaceAfter, Floor: g.Floor, Needs: g.needs(),
 	}
 	rules.Fast, rules.Modes = s.allFast(rules.Run), s.modesOf(g.Name, rules.Run)
 	rules.Open = r.onOpenType(&g)
+	rules.RebalanceAfter = g.rebalanceAfter(rules.Open)
 	rules.Phases, rules.MinHealthy = g.Phases, g.minHealthy()
 	for _, name := range rules.Run {
 		if s.Applications[name].OnFailure == StopMember {

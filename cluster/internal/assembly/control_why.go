@@ -27,7 +27,7 @@ func (c Control) Why(ctx context.Context, unit model.Unit) (model.Explanation, e
 	now, view := n.cfg.Now(), n.group.View()
 	feed := n.records.Feed(store.Everything, func() {})
 	defer feed.Close()
-	told, known := leader.Explain(n.Specification(), view, feed.Take(), unit, now)
+	told, known := leader.ExplainWith(n.Specification(), view, feed.Take(), n.places, unit, now)
 	if !known {
 		return told, fmt.Errorf("%w: %q", admin.ErrUnknownGroup, unit)
 	}

@@ -61,7 +61,7 @@ func (n *Member) foresee(what leader.Supposition) planner.Outlook {
 	n.records.CatchUp()
 	feed := n.records.Feed(store.Everything, func() {})
 	defer feed.Close()
-	return leader.Foresee(n.Specification(), n.group.View(), feed.Take(), n.cfg.Placement, n.cfg.Now(), what)
+	return leader.Foresee(n.Specification(), n.group.View(), feed.Take(), n.places, n.cfg.Now(), what)
 }
 
 // ForeseeSaved is Foresee for records that were saved at a given time.

@@ -20,6 +20,7 @@ import (
 	"github.com/gendac/gendac/cluster/events"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
@@ -39,6 +40,7 @@ var ErrFailed = errors.New("node: the member has ended; start it again")
 // A Member is one process of a cluster. Once it is assembled, its methods are safe for any goroutine.
 type Member struct {
 	cfg         Config
+	places      map[string]placement.Func // cfg.Placement for forecasts, which give up one that hangs
 	made        time.Time
 	incarnation uint64      // of this process, for its links
 	store       Storage     // nil in memory
@@ -84,6 +86,7 @@ type Member struct {
 func New(cfg Config) *Member {
 	n := &Member{
 		cfg:       cfg,
+		places:    placement.Bounded(cfg.Placement),
 		made:      time.Now(),
 		groups:    map[string]*genleader.Group{},
 		events:    events.NewLog(cfg.Now),

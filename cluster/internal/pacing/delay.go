@@ -14,6 +14,7 @@ type Loss struct {
 	Delay spec.Duration
 
 	Chosen    bool // a successor was chosen before the loss
+	Commanded bool // an operator wants the unit on another member, which may have it
 	SentAway  bool // the member would have to give the unit back anyway
 	Undone    bool // it was taking over, never ran, and the former active can go on
 	Repeated  bool // it was lost before, and again before the unit came to run
@@ -38,7 +39,7 @@ func FailoverDelay(l Loss, now time.Time) (Delay, time.Time) {
 	over := l.At.IsZero() || !now.Before(until) || l.At.After(now.Add(l.Delay.Std())) // the clock of a former leader may have been ahead
 	crashes := l.Repeated && l.Delay < spec.Never
 	switch {
-	case l.Delay == 0, over, l.Chosen, l.SentAway, l.Undone, crashes:
+	case l.Delay == 0, over, l.Chosen, l.Commanded, l.SentAway, l.Undone, crashes:
 		return FailOver, time.Time{}
 	case l.Fit:
 		return Resume, time.Time{}
@@ -48,6 +49,10 @@ func FailoverDelay(l Loss, now time.Time) (Delay, time.Time) {
 		return Await, until
 	}
 }
+
+// Arrivals is how long no member must have come before copies on an open type first start, within the time to settle. Nobody knows how
+// many members are starting together, and the first would get all copies only to give most of them away.
+const Arrivals = 500 * time.Millisecond
 
 // Within returns the end of a wait that began at a stored time, and whether it is yet to come.
 func Within(since time.Time, wait spec.Duration, now time.Time) (until time.Time, waits bool) {

@@ -29,11 +29,9 @@ func Respond(l Losses, pause model.Wish) Response {
 	// A pause that has ended by itself has an end. One that an operator has withdrawn has none, and is not made again before the members are back.
 	inForce := pause.What == model.Pause && (pause.Holds() || pause.Until.IsZero())
 	switch {
-	case l.MaxLost == 0:
-		return Stay
-	case inForce && l.Lost+l.Silent < l.ResumeBelow:
+	case inForce && (l.MaxLost == 0 || l.Lost+l.Silent < l.ResumeBelow):
 		return Unpause
-	case inForce:
+	case inForce, l.MaxLost == 0:
 		return Stay
 	case l.Lost > l.MaxLost:
 		return Pause

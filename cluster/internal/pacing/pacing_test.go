@@ -84,6 +84,7 @@ func TestWhenAUnitWaitsForItsLostMember(t *testing.T) {
 		"back in time":            {pacing.Loss{At: now, Delay: minute, Fit: true}, pacing.Resume},
 		"back too late":           {pacing.Loss{At: now.Add(-time.Minute), Delay: minute, Fit: true}, pacing.FailOver},
 		"a clock set back":        {pacing.Loss{At: now.Add(time.Hour), Delay: minute}, pacing.FailOver},
+		"commanded":               {pacing.Loss{At: now, Delay: spec.Never, Commanded: true}, pacing.FailOver},
 		"blocked":                 {pacing.Loss{At: now, Delay: minute, SentAway: true}, pacing.FailOver},
 		"dying in every start":    {pacing.Loss{At: now, Delay: minute, Repeated: true}, pacing.FailOver},
 		"the same, without end":   {pacing.Loss{At: now, Delay: spec.Never, Repeated: true}, pacing.Await},
@@ -102,11 +103,12 @@ func TestTheClusterPausesItselfOnce(t *testing.T) {
 		pause  model.Wish
 		want   pacing.Response
 	}{
-		"one too many":     {pacing.Losses{Lost: 2, MaxLost: 1, ResumeBelow: 1}, model.Wish{}, pacing.Pause},
-		"one is silent":    {pacing.Losses{Lost: 1, Silent: 1, MaxLost: 1, ResumeBelow: 1}, model.Wish{}, pacing.Watch},
-		"overruled":        {pacing.Losses{Lost: 3, MaxLost: 1, ResumeBelow: 1}, overruled, pacing.Stay},
-		"one is still out": {pacing.Losses{Lost: 1, MaxLost: 1, ResumeBelow: 1}, holds, pacing.Stay},
-		"all are back":     {pacing.Losses{MaxLost: 1, ResumeBelow: 1}, holds, pacing.Unpause},
+		"one too many":         {pacing.Losses{Lost: 2, MaxLost: 1, ResumeBelow: 1}, model.Wish{}, pacing.Pause},
+		"one is silent":        {pacing.Losses{Lost: 1, Silent: 1, MaxLost: 1, ResumeBelow: 1}, model.Wish{}, pacing.Watch},
+		"overruled":            {pacing.Losses{Lost: 3, MaxLost: 1, ResumeBelow: 1}, overruled, pacing.Stay},
+		"one is still out":     {pacing.Losses{Lost: 1, MaxLost: 1, ResumeBelow: 1}, holds, pacing.Stay},
+		"no max_lost any more": {pacing.Losses{Lost: 2}, holds, pacing.Unpause},
+		"all are back":         {pacing.Losses{MaxLost: 1, ResumeBelow: 1}, holds, pacing.Unpause},
 	} {
 		if got := pacing.Respond(c.losses, c.pause); got != c.want {
 			t.Errorf("%s: %d; want %d", name, got, c.want)

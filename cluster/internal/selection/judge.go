@@ -49,6 +49,8 @@ const (
 	StandbyForGroup             // it stands by for another unit of the group
 	NoRoom                      // it has too little left of the dimension Subject
 	TooSmall                    // it has too little of the dimension Subject ever to take over
+	LeftOut                     // the group's placement function does not name it
+	Unranked                    // that function has no usable answer
 )
 
 // A Verdict says whether a member may have a place.
@@ -69,6 +71,21 @@ func (u *Unit) Judge(place Place, member model.Member) Verdict {
 		return Verdict{Code: OutOfContact}
 	default:
 		return u.judge(place, s)
+	}
+}
+
+// Accepts is Judge for a member that gets a place without a ranking, as in a rebalance: the placement function has to name it, too.
+func (u *Unit) Accepts(place Place, member model.Member) Verdict {
+	if v := u.Judge(place, member); v.Code != Fit || u.Function == nil {
+		return v
+	}
+	switch named, usable := u.ask(place); {
+	case !usable:
+		return Verdict{Code: Unranked}
+	case !slices.Contains(named, member):
+		return Verdict{Code: LeftOut}
+	default:
+		return Verdict{}
 	}
 }
 

@@ -38,6 +38,7 @@ func (t *Tiers) Set(seats [][]int) {
 type Pool struct {
 	*spec.Rules
 	ForActive, ForStandby Tiers
+	Units                 int // how many follow these rules
 
 	Counts  bool  // loads count the group's places. It must be set before any order is accounted
 	Limited bool  // what other units hold can decide whether a member gets a place
@@ -49,7 +50,8 @@ type Pool struct {
 // Pool seats the candidates of a group. One that follows another group's standbys has none until they are Set.
 func (r *Roster) Pool(rules *spec.Rules) Pool {
 	p := Pool{Rules: rules, Counts: rules.Exclusive || rules.OneRole || rules.Spares.Max > 0, dimensions: slices.Sorted(maps.Keys(rules.Uses))}
-	p.Limited = p.Counts || len(rules.Uses) > 0 || rules.Placement != ""
+	p.Limited = p.Counts || len(rules.Uses) > 0 || rules.Placement != "" || rules.StandbyOn != nil
+	p.Counts = p.Counts || rules.Spread != "" || rules.StandbyOn != nil
 	if rules.AtStandby == "" {
 		p.ForActive = r.tiers(rules.Tiers)
 	} else {

@@ -2,6 +2,7 @@ package selection
 
 import (
 	"iter"
+	"maps"
 	"slices"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -16,7 +17,8 @@ func (u *Unit) Ranking(place Place) iter.Seq[model.Member] {
 			u.rank(place, yield)
 			return
 		}
-		for _, member := range u.ask(place) {
+		members, _ := u.ask(place)
+		for _, member := range members {
 			if !yield(member) {
 				return
 			}
@@ -33,7 +35,7 @@ func (u *Unit) rank(place Place, yield func(model.Member) bool) {
 		return placement.CompareActive(a, b)
 	}
 	sc := u.scale(place)
-	plain := place == Active && !sc.reserved && u.Pool.Spread == "" // then only loads and names count within a tier
+	plain := place == Active && !sc.reserved && u.Pool.Spread == "" && u.Roster.Weights == nil // then only loads and names count within a tier
 	for tier, seats := range u.Pool.tiers(place).Seats {
 		var last placement.Candidate
 		for first := true; ; first = false {
@@ -69,13 +71,17 @@ func busier(l *Load, best *placement.Candidate) bool {
 // A scale has what is the same for all candidates of one ranking.
 type scale struct {
 	*Unit
-	reserved bool  // unused members are to be left alone
-	together []int // for a standby place: Load.Together of the active
-	ring     int   // the seat from which equal standbys are counted
+	reserved bool           // unused members are to be left alone
+	crowds   map[string]int // for the active place: see Pool.crowds
+	together []int          // for a standby place: Load.Together of the active
+	ring     int            // the seat from which equal standbys are counted
 }
 
 func (u *Unit) scale(place Place) scale {
 	sc := scale{Unit: u, reserved: u.reserved()}
+	if place == Active && u.Pool.Spread != "" {
+		sc.crowds = u.Pool.crowds(u.Roster)
+	}
 	if a := u.Order.Active; place == Standby && a != nil {
 		sc.together = u.Roster.LoadOf(a.Member).Together
 		if s := u.Roster.Seat(a.Member.Name); s != nil && !s.Stranger {
@@ -87,13 +93,14 @@ func (u *Unit) scale(place Place) scale {
 
 // candidate is a seat as package placement compares it.
 func (sc *scale) candidate(tier int, s *Seat) placement.Candidate {
-	c := placement.Candidate{Tier: tier, Actives: s.Load.Actives, Standbys: s.Load.Standbys, Name: s.Index}
+	w := sc.Roster.Weights
+	c := placement.Candidate{Tier: tier, Actives: w.Cost(s.Index, s.Load.Actives), Standbys: w.Cost(s.Index, s.Load.Standbys), Name: s.Index}
 	if sc.together != nil {
 		n := sc.Roster.Named
-		c.Together, c.Ring = sc.together[s.Index], (s.Index-sc.ring+n)%n
+		c.Together, c.Ring = w.Cost(s.Index, sc.together[s.Index]), (s.Index-sc.ring+n)%n
 	}
 	if sc.Pool.Spread != "" {
-		c.Near = sc.near(s)
+		c.Near, c.Crowd = sc.near(s), sc.crowds[sc.Pool.domain(s)]
 	}
 	if sc.reserved && sc.unused(s) {
 		c.Spare = 1
@@ -120,12 +127,12 @@ func (u *Unit) standbysNear(s *Seat) (n int) {
 }
 
 func (u *Unit) isNear(member model.Member, s *Seat) bool {
-	other, label := u.Roster.Seat(member.Name), u.Pool.Spread
-	return other != nil && other != s && other.Spec.Labels[label] == s.Spec.Labels[label]
+	other := u.Roster.Seat(member.Name)
+	return other != nil && other != s && u.Pool.domain(other) == u.Pool.domain(s)
 }
 
 // ask returns the members that may get a place as the group's function ranks them, or without a usable answer as rank does.
-func (u *Unit) ask(place Place) (members []model.Member) {
+func (u *Unit) ask(place Place) (members []model.Member, usable bool) {
 	request := placement.Request{Group: u.Pool.Group, Unit: u.Name.String(), Standby: place == Standby}
 	if request.Standby && u.Order.Active != nil {
 		request.Active = u.Order.Active.Member.Name
@@ -136,22 +143,22 @@ func (u *Unit) ask(place Place) (members []model.Member) {
 		return true
 	})
 	if len(members) == 0 {
-		return nil
+		return nil, true
 	}
 	names, usable := u.Function(request)
 	if !usable {
-		return members
+		return members, false
 	}
 	members = slices.Grow(members[:0], len(names))
 	for _, name := range names {
 		members = append(members, u.Roster.Up(name))
 	}
-	return members
+	return members, true
 }
 
 // available tells a placement function what is known of a member.
 func (u *Unit) available(place Place, s *Seat) placement.Available {
-	member, used := s.Spec, s.Load.Used
+	member, used := s.Spec, maps.Clone(s.Load.Used) // a function that is given up may read on
 	a := placement.Available{
 		Name: s.Name, Type: member.Type, Tier: int(u.Pool.tiers(place).Of[s.Index]) - 1, Actives: s.Load.Actives, Standbys: s.Load.Standbys,
 		Label:    func(name string) string { return member.Labels[name] },

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -15,12 +16,13 @@ type Seat struct {
 	Spec     spec.Member
 	Stranger bool // an order names the member, and the specification does not
 
-	Up      model.Member // its latest process in contact; zero: none
-	Listed  bool         // the leader knows a process of it, in whatever state
-	Blocked bool         // a wish keeps all units from it
-	Leaving bool         // Up is about to leave
-	Missing []string     // applications of the specification that Up cannot run
-	Load    *Load        // of Up; nil without one
+	Up      model.Member   // its latest process in contact; zero: none
+	Listed  bool           // the leader knows a process of it, in whatever state
+	Blocked bool           // a wish keeps all units from it
+	Leaving bool           // Up is about to leave
+	Program *model.Program // of Up; nil: it has not said yet
+	Missing []string       // applications of the specification that Up cannot run
+	Load    *Load          // of Up; nil without one
 }
 
 // Away reports whether the member is being emptied.
@@ -61,6 +63,7 @@ type Roster struct {
 	Named   int    // how many are no strangers
 	States  map[model.Member]model.MemberState
 	Leavers map[model.Member]bool
+	Weights placement.Weights // by seat: see Weigh
 
 	index map[string]int
 	loads map[model.Member]*Load

@@ -124,3 +124,29 @@ func TestASharedSpareCountsOnce(t *testing.T) {
 		t.Errorf("the groups have %v spares", got)
 	}
 }
+
+func TestAnAutomaticRebalanceGoesToNoOlderBuild(t *testing.T) {
+	build := func(version string, features ...string) *model.Program {
+		return &model.Program{Version: version, Features: features}
+	}
+	for _, c := range []struct {
+		from, to *model.Program
+		goes     bool
+	}{
+		{build("v1.9.0"), build("v1.10.0"), true},
+		{build("1.10.0"), build("1.9.0"), false},
+		{build("v0.0.0-20260102000000-aaaaaaaaaaaa"), build("v0.0.0-20260101000000-bbbbbbbbbbbb"), false},
+		{build("blue"), build("green"), false},
+		{build("(devel)"), build("(devel)"), true},
+		{build("", "x"), build(""), false},
+		{build("v1.0.0"), nil, false},
+	} {
+		u := newUnit(spec.Rules{Standbys: 1})
+		u.Order = activeOn("a")
+		u.Order.Standby = []model.Member{up("c")}
+		u.Roster.Seat("a").Program, u.Roster.Seat("b").Program = c.from, c.to
+		if u.MayGo(up("b"), true) != c.goes || u.MayShift(up("c"), up("b"), true) != c.goes || !u.MayGo(up("b"), false) {
+			t.Errorf("from %+v to %+v: want %v by itself, and always by command", c.from, c.to, c.goes)
+		}
+	}
+}

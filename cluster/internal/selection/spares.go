@@ -26,8 +26,19 @@ func (u *Unit) unused(s *Seat) bool {
 	return !own && !s.Load.has(u.Pool)
 }
 
-// isSpare reports whether a member is to be left without a place of the group.
-func (u *Unit) isSpare(s *Seat) bool { return u.unused(s) && u.reserved() }
+// isSpare reports whether a rebalance has to leave a member without a place of the group. Absent members are no spares.
+func (u *Unit) isSpare(s *Seat) bool {
+	if u.Pool.Spares.Max == 0 || !u.unused(s) {
+		return false
+	}
+	spares := 0
+	for other := range u.Candidates() {
+		if other.Load != nil && !other.Away() && u.unused(other) {
+			spares++
+		}
+	}
+	return spares <= u.Pool.Spares.Max
+}
 
 // Spares returns how many spares each group has, up to the number that it wants. Groups can have members in common, and a member that
 // replaces a lost one for one group is gone for the others. So each spare counts once, for the first group if there are too few.

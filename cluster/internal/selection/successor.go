@@ -28,6 +28,11 @@ func (u *Unit) Successors(reserves []Reserve, unstarted bool) iter.Seq[model.Mem
 		if o.Quiesce && u.Fit(o.Target) && !yield(o.Target) {
 			return
 		}
+		if u.Pool.FailoverDelay > 0 && u.LacksActive() { // the command is why the unit does not wait
+			if called, fit := u.Called(); fit && !yield(called) {
+				return
+			}
+		}
 		for _, r := range leastBehind(reserves) {
 			if (u.Fit(r.Member) || u.standsIn(r, reserves)) && !yield(r.Member) {
 				return
@@ -107,4 +112,13 @@ func (u *Unit) MayFollow(member model.Member) bool {
 func (u *Unit) CalledTo(name string) bool {
 	w := u.Command
 	return w != nil && w.What == model.Move && w.Member == name && w.ID > u.Order.Wish
+}
+
+// Called returns the member of such a Move, and whether there is one that may become active.
+func (u *Unit) Called() (model.Member, bool) {
+	if u.Command == nil || !u.CalledTo(u.Command.Member) {
+		return model.Member{}, false
+	}
+	member := u.Roster.Up(u.Command.Member)
+	return member, u.Fit(member)
 }

@@ -120,3 +120,24 @@ func (u *Unit) EqualStandbyMayCome(choice model.Member) bool {
 	}
 	return false
 }
+
+// IsReserve reports whether standby_on names a member, and the unit prefers others for its active place.
+func (u *Unit) IsReserve(name string) bool {
+	return u.Pool.StandbyOn != nil && u.IsStandbyCandidate(name) && u.Tier(name) > 1
+}
+
+// BlocksReserve reports whether the unit lacks a standby because it is active on the reserve that would stand by. It then returns to a
+// better member even if the group is packed, unless a command has put it there or has to move it.
+func (u *Unit) BlocksReserve() bool {
+	o := u.Order
+	if o.Active == nil || !u.IsReserve(o.Active.Member.Name) || o.Chosen != "" || u.Pool.Manual {
+		return false
+	}
+	return u.Vacancies() > 0 && !u.StandbyMayCome()
+}
+
+// Underused reports whether a candidate is active for less than its tier's even share of the group's units.
+func (u *Unit) Underused(member model.Member) bool {
+	tier := u.Pool.ForActive.Seats[u.Tier(member.Name)-1]
+	return u.Roster.LoadOf(member).actives[u.Pool]*len(tier) < u.Pool.Units
+}

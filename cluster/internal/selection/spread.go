@@ -1,0 +1,75 @@
+package selection
+
+import (
+	"iter"
+
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/placement"
+)
+
+// A domain is the candidates with one value of a group's spread label. Each domain gets one of the group's actives first. Further ones
+// are shared by the weight of the domains, so that a small domain is not overloaded.
+
+func (p *Pool) domain(s *Seat) string { return s.Spec.Labels[p.Spread] }
+
+type domain struct {
+	actives int // of the group
+	weight  int // of the members that can get places
+}
+
+func (p *Pool) domains(r *Roster) map[string]domain {
+	all := map[string]domain{}
+	for _, tier := range p.ForActive.Seats {
+		for _, seat := range tier {
+			s := &r.Seats[seat]
+			if s.Load == nil || s.Away() {
+				continue
+			}
+			d := all[p.domain(s)]
+			all[p.domain(s)] = domain{d.actives + s.Load.actives[p], d.weight + r.weight(s)}
+		}
+	}
+	return all
+}
+
+// crowds returns what one more active costs in each domain that has any.
+func (p *Pool) crowds(r *Roster) map[string]int {
+	if p.Units < 2 {
+		return nil
+	}
+	crowds := map[string]int{}
+	for value, d := range p.domains(r) {
+		if d.actives > 0 {
+			crowds[value] = 1 + placement.Weights{d.weight}.Cost(0, d.actives)
+		}
+	}
+	return crowds
+}
+
+// Lopsided reports whether a domain has none of the group's actives while another has several.
+func (p *Pool) Lopsided(r *Roster) bool {
+	if p.Spread == "" || p.Units < 2 {
+		return false
+	}
+	empty, shared := false, false
+	for _, d := range p.domains(r) {
+		empty, shared = empty || d.actives == 0, shared || d.actives > 1
+	}
+	return empty && shared
+}
+
+// EmptyDomains yields the members, best first, of the domains without an active of the group, if the unit shares its own with another.
+func (u *Unit) EmptyDomains() iter.Seq[model.Member] {
+	return func(yield func(model.Member) bool) {
+		crowds := u.Pool.crowds(u.Roster)
+		crowd := func(member model.Member) int { return crowds[u.Pool.domain(u.Roster.Seat(member.Name))] }
+		if crowd(u.Order.Active.Member) == 0 {
+			return
+		}
+		for member := range u.Ranking(Active) {
+			if crowd(member) == 0 && !yield(member) {
+				return
+			}
+		}
+	}
+}
