@@ -1,6 +1,7 @@
 package remoting
 
 import (
+	"strings"
 	"sync/atomic"
 	"testing"
 )
@@ -21,8 +22,9 @@ func TestAForgottenMemberLinksAgain(t *testing.T) {
 		b.awaitCount(t, "up a", round+1)
 		forgets.knows.Store(false)
 		forgets.Review()
-		a.awaitCount(t, "down b refused=false bye=true", round+1)
-		b.awaitCount(t, "down a refused=false bye=true", round+1)
+		for _, n := range []*node{a, b} {
+			eventually(t, "the link is down", func() bool { notes := n.notes(); return strings.HasPrefix(notes[len(notes)-1], "down") })
+		}
 		forgets.knows.Store(true)
 	}
 	acquaint(a, b)

@@ -217,7 +217,7 @@ func TestEnvelopesOutsideASessionAreDropped(t *testing.T) {
 		stillTalks(t, a, b, what)
 	}
 	b.awaitStats(t, "all counted", func(s Stats) bool {
-		return s.Stale >= 6 && s.Unsupported == 1 && s.Refused == 1 && s.Foreign == 4
+		return s.Stale >= 6 && s.Unsupported == 1 && s.Refused == 2 && s.Foreign == 4
 	})
 	for _, note := range b.notes() {
 		if strings.HasPrefix(note, "replaced") || note == "x: boo" || note == "a: boo" || note == "b: boo" {
@@ -427,6 +427,9 @@ func TestAProcessWhoseNameHasMovedIsTold(t *testing.T) {
 	next := startNode(t, Config{Name: "b"})
 	next.SetPeers(map[string]string{"a": a.Addr()})
 	next.Open()
+	a.awaitStats(t, "the namesake", func(s Stats) bool { return s.Refused > 0 })
+	stillTalks(t, a, old, "a namesake")
+	a.SetPeers(map[string]string{"b": next.Addr()})
 	next.await(t, "up a")
 	a.await(t, "down b refused=false bye=false")
 	old.await(t, "replaced, says a")
