@@ -1,8 +1,6 @@
 package entity
 
 import (
-	"fmt"
-
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/process"
@@ -19,13 +17,16 @@ func pack(buf []byte, msg any) (name string, body []byte, err error) {
 		body, err = proto.MarshalOptions{Deterministic: true}.MarshalAppend(buf, m)
 		return string(proto.MessageName(m)), body, err
 	}
-	return "", nil, fmt.Errorf("%T is no protobuf message", msg)
+	return packGo(buf, msg)
 }
 
 // unpack returns a message that shares no memory with body.
 func unpack(name string, body []byte) (any, error) {
 	if name == "" {
 		return nil, nil
+	}
+	if isGo(name) {
+		return unpackGo(name, body)
 	}
 	return process.Encoded{Type: name, Data: body}.Decode()
 }

@@ -1,0 +1,113 @@
+package entity
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"sync"
+
+	"github.com/gendac/gendac/actors/entity/internal/statecodec"
+)
+
+// Register lets values of T be messages and replies of entities, beside protobuf messages. They travel and are stored as JSON under the
+// name, so keep the name when you rename the type. Call Register in an init function, on every member. T and *T are different types.
+// Strings, []byte, bool, int, int64, uint64 and float64 are registered already.
+//
+//	func init() { entity.Register[Deposit]("wallet.Deposit") }
+//
+// Register panics if the name is empty, if the name or T is registered otherwise, or if JSON would lose a field of T.
+func Register[T any](name string) {
+	t := reflect.TypeFor[T]()
+	if name == "" || len(name) > maxTypeName || t.Kind() == reflect.Interface {
+		panic(fmt.Sprintf("entity: Register[%v](%.40q): give a concrete type, and a name of 1 to %d bytes", t, name, maxTypeName))
+	}
+	if err := statecodec.Check(new(T)); err != nil {
+		panic(fmt.Sprintf("entity: Register[%v]: %v", t, err))
+	}
+	registry.add(&goType{
+		name: goPrefix + name,
+		t:    t,
+		encode: func(msg any) ([]byte, error) {
+			value := msg.(T)
+			return statecodec.Marshal(&value)
+		},
+		decode: func(body []byte) (any, error) {
+			var value T
+			err := statecodec.Unmarshal(body, &value)
+			return value, err
+		},
+	})
+}
+
+func init() {
+	Register[string]("string")
+	Register[[]byte]("bytes")
+	Register[bool]("bool")
+	Register[int]("int")
+	Register[int64]("int64")
+	Register[uint64]("uint64")
+	Register[float64]("float64")
+}
+
+const (
+	goPrefix    = "go:" // no name of a protobuf message has a colon
+	maxTypeName = 200
+)
+
+// A goType is a registered type.
+type goType struct {
+	name   string // with goPrefix
+	t      reflect.Type
+	encode func(msg any) ([]byte, error)
+	decode func(body []byte) (any, error)
+}
+
+type goTypes struct {
+	adding sync.Mutex
+	byType sync.Map // reflect.Type to *goType
+	byName sync.Map // string to *goType
+}
+
+var registry goTypes
+
+func (r *goTypes) add(next *goType) {
+	r.adding.Lock()
+	defer r.adding.Unlock()
+	sameType, _ := r.byType.Load(next.t)
+	sameName, _ := r.byName.Load(next.name)
+	for _, other := range []any{sameType, sameName} {
+		if other, is := other.(*goType); is && (other.t != next.t || other.name != next.name) {
+			panic(fmt.Sprintf("entity: Register[%v](%q): %v is registered as %q", next.t, next.name[len(goPrefix):], other.t, other.name[len(goPrefix):]))
+		}
+	}
+	r.byType.Store(next.t, next)
+	r.byName.Store(next.name, next)
+}
+
+func (r *goTypes) find(t reflect.Type) (*goType, error) {
+	known, is := r.byType.Load(t)
+	if !is {
+		return nil, fmt.Errorf("%v is no protobuf message, and was not given to entity.Register", t)
+	}
+	return known.(*goType), nil
+}
+
+// packGo is pack for a value that is no protobuf message.
+func packGo(buf []byte, msg any) (name string, body []byte, err error) {
+	known, err := registry.find(reflect.TypeOf(msg))
+	if err != nil {
+		return "", nil, err
+	}
+	body, err = known.encode(msg)
+	return known.name, append(buf, body...), err
+}
+
+func isGo(name string) bool { return strings.HasPrefix(name, goPrefix) }
+
+func unpackGo(name string, body []byte) (any, error) {
+	known, is := registry.byName.Load(name)
+	if !is {
+		return nil, fmt.Errorf("this member has not given a type %.200q to entity.Register", name[len(goPrefix):])
+	}
+	return known.(*goType).decode(body)
+}
