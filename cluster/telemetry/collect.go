@@ -39,6 +39,7 @@ func (r *Recorder) collect(report reporter) {
 	}
 	r.collectOwn(report)
 	r.collectNetwork(report)
+	r.collectEntities(report)
 }
 
 func oneIf(is bool) float64 {

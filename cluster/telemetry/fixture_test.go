@@ -15,6 +15,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/metric/metricdata"
 	"go.uber.org/goleak"
 
+	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/member"
@@ -40,6 +41,7 @@ type fixture struct {
 	spec               atomic.Pointer[store.Specification]
 	found              atomic.Pointer[member.View]
 	held               sync.Map // roles.State by unit
+	observer           entity.Observer
 	hangs, follows     atomic.Bool
 	looks, clocksAsked atomic.Int64
 }
@@ -71,6 +73,13 @@ func inFixture(t *testing.T, cfg Config, groups string, test func(*testing.T, *f
 			Published: func() error { return f.found.Load().Err },
 			Roles:     roles.NewSource(f.look, func() []model.Unit { return nil }),
 			Links:     func() remoting.Stats { return remoting.Stats{Stale: 3, Refused: 4} }, Severity: func(string) string { return "warning" },
+			Entities: func() []entity.GroupStats {
+				return []entity.GroupStats{{Group: "pair", Live: 5, Queued: 6, Overdue: 7}}
+			},
+			ObserveEntities: func(o entity.Observer) func() {
+				f.observer = o
+				return func() {}
+			},
 			Alarms: func(context.Context) (map[planner.AlarmKind]int, error) {
 				return map[planner.AlarmKind]int{{Group: "g200", Name: "held"}: 2, {Group: "g201", Name: "held"}: 3}, nil
 			},

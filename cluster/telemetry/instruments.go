@@ -39,6 +39,10 @@ var observed = map[string]string{
 	"restarts_total":                       "Instances that this member has started again in place.",
 	"unit_active":                          "1 if this member is active for a unit, 0 if it stands by.",
 	"unit_epoch":                           "The epoch under which this member holds its role for a unit.",
+	"entities_live":                        "Entities whose actor runs on this member.",
+	"entities_queued":                      "Messages that wait for an entity.",
+	"entities_overdue":                     "Durable messages that were over a second late, or without a delay and not handled, at the latest scan.",
+	"entity_activations_total":             "Actors of entities that this member has started.",
 	"admin_requests_total":                 "Requests that the admin API has answered.",
 	"discovery_last_contact_seconds":       "For how long discovery has not reached its source; 0 while it does.",
 	"certificate_expiry_timestamp_seconds": "When a certificate ends, in seconds since 1970.",
@@ -50,6 +54,7 @@ var observed = map[string]string{
 // The bounds of the buckets, in seconds.
 var (
 	writeBuckets    = []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, 1, 5}
+	callBuckets     = []float64{.0001, .0005, .001, .0025, .005, .01, .025, .1, .25, 1, 5}
 	failoverBuckets = []float64{.001, .0025, .005, .01, .025, .1, .25, 1, 1.5, 2.5, 10, 60}
 )
 
@@ -59,6 +64,7 @@ type instruments struct {
 	observed                     map[string]metric.Float64Observable
 	failovers                    metric.Int64Counter
 	commit, fsync, stage, outage metric.Float64Histogram
+	entityCall                   metric.Float64Histogram
 }
 
 func newInstruments(meter metric.Meter, cluster, member string) (*instruments, error) {
@@ -82,6 +88,7 @@ func newInstruments(meter metric.Meter, cluster, member string) (*instruments, e
 	in.fsync = histogram("fsync_seconds", "How long writes of the log to the disk took.", writeBuckets)
 	in.stage = histogram("failover_stage_seconds", "How long the stages of the failovers took that this member led.", failoverBuckets)
 	in.outage = histogram("outage_seconds", "For how long units stood still in the failovers that this member led.", failoverBuckets)
+	in.entityCall = histogram("entity_call_seconds", "How long calls to entities took on this member, from their queue to their answer.", callBuckets)
 	in.failovers, err = meter.Int64Counter(prefix+"failovers_total", metric.WithDescription("Units that ran again under a new epoch while this member led."))
 	if err := errors.Join(append(errs, err)...); err != nil {
 		return nil, err

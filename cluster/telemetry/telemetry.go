@@ -17,6 +17,7 @@ import (
 	"go.opentelemetry.io/otel/metric/noop"
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/keyring"
@@ -59,6 +60,9 @@ type Sources struct {
 	Certificates  map[string]*keyring.Ring // by their use; a ring may be nil
 	Alarms        func(context.Context) (map[planner.AlarmKind]int, error)
 	Severity      func(alarm string) string
+	// Entities and ObserveEntities are entity.Stats and entity.Observe of the member's actor system; nil: there are no entities.
+	Entities        func() []entity.GroupStats
+	ObserveEntities func(entity.Observer) (stop func())
 	// Clock asks another member how far its wall clock is ahead. The answer may be wrong by within.
 	Clock func(ctx context.Context, member string) (ahead, within time.Duration, ok bool)
 }
@@ -75,7 +79,8 @@ type Recorder struct {
 	notes           *notes // nil without a provider
 	renewals        renewals
 	instruments     *instruments
-	tracker         *tracker // belongs to the goroutine
+	tracker         *tracker  // belongs to the goroutine
+	entities        *entities // nil without metrics
 	from            Sources
 	stop            func()
 
@@ -113,8 +118,10 @@ func (r *Recorder) Start(from Sources) error {
 		return nil
 	}
 	r.from, r.units = from, newUnits(from)
+	unobserve := r.observeEntities()
 	registration, err := r.instruments.register(r.collect)
 	if err != nil {
+		unobserve()
 		r.units.close()
 		return fmt.Errorf("telemetry: MeterProvider: %w", err)
 	}
@@ -131,6 +138,7 @@ func (r *Recorder) Start(from Sources) error {
 		case <-time.After(sampleEvery): // a provider that blocks must not keep the member from ending
 		}
 		_ = registration.Unregister() // nobody could do anything about it
+		unobserve()
 		r.units.close()
 	}
 	return nil

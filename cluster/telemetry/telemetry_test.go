@@ -189,6 +189,7 @@ func TestDashboardAlertsAndDocumentNameMetricsThatExist(t *testing.T) {
 	inFixture(t, Config{}, onePair, func(_ *testing.T, f *fixture) {
 		f.failOver(1)
 		f.Hooks.Called(0)
+		f.observer.Answered("pair", 0)
 		_ = f.Storage(slowDisk{takes: time.Second}).Save(nil)
 		for name := range f.shows(nil) {
 			exist = append(exist, strings.Fields(name)[0])

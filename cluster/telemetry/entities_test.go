@@ -1,0 +1,22 @@
+package telemetry
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+func TestEntitiesHaveSeriesByGroup(t *testing.T) {
+	inFixture(t, Config{}, onePair, func(_ *testing.T, f *fixture) {
+		f.observer.Activated("pair")
+		f.observer.Activated("pair")
+		f.observer.Answered("pair", 3*time.Second)
+		for i := range maxGroups + 2 {
+			f.observer.Activated(fmt.Sprint("g", i))
+		}
+		f.shows(series{
+			"entities_live pair": 5, "entities_queued pair": 6, "entities_overdue pair": 7, "entity_activations_total pair": 2,
+			"entity_call_seconds pair": 3, "entities_live g0": 0, "entity_activations_total (other)": 3,
+		})
+	})
+}
