@@ -92,6 +92,10 @@ func (h *host) Receive(_ *app.Context, msg any) {
 }
 
 func (h *host) called(call *process.Request) {
+	if inspect, is := call.Body.(*wire.Inspect); is && h.unit != nil {
+		h.unit.inspect(call.From, string(inspect.GetKey()))
+		return
+	}
 	switch req, is := call.Body.(*wire.Request); {
 	case !is:
 		process.Respond(call.From, nil, fmt.Errorf("%w: call of %T to a unit of entities: use entity.Call", process.ErrUnsupported, call.Body))

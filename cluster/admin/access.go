@@ -46,7 +46,7 @@ var forOperators = map[string]bool{
 }
 
 // revealing are the questions whose answers are not for viewers.
-var revealing = map[string]bool{"Journal/Log": true, "Actors/Tree": true}
+var revealing = map[string]bool{"Journal/Log": true, "Actors/Tree": true, "Entities/Show": true}
 
 // needs is the least access for a path. A new procedure that could change something is for admins until it is decided otherwise.
 func needs(path string) Access {

@@ -30,7 +30,7 @@ var leastAccess = map[string]Access{
 	"Specification/AwaitVersion": Viewer, "Specification/Show": Viewer, "Specification/Versions": Viewer,
 	"Tokens/List": Viewer,
 
-	"Journal/Log": Operator, "Actors/Tree": Operator,
+	"Journal/Log": Operator, "Actors/Tree": Operator, "Entities/Show": Operator,
 
 	"Control/Ask": Operator, "Control/Switchover": Operator, "Control/Withdraw": Operator, "Member/Stop": Operator, "Raft/Transfer": Operator,
 	"Dictionary/Erase": Operator, "Dictionary/ErasePrefix": Operator, "Dictionary/Store": Operator, "Dictionary/StoreMany": Operator, "Dictionary/Write": Operator,

@@ -203,7 +203,7 @@ These variables say which member is asked, and by whom:
 	}{
 		{"Look:", []*cobra.Command{
 			statusCommand(), membersCommand(), unitsCommand(), whyCommand(), historyCommand(), wishesCommand(), eventsCommand(), auditCommand(), journalCommand(), replayCommand(), readyCommand(), okToStopCommand(),
-			planCommand(), doctorCommand(), uiCommand(),
+			entityCommand(), planCommand(), doctorCommand(), uiCommand(),
 			traceCommand(), logCommand(), logsCommand(), bundleCommand(),
 		}},
 		{"Ask the cluster for something:", append(wishCommands(), switchoverCommand(), cancelCommand())},
