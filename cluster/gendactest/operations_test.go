@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 var (
@@ -107,7 +108,7 @@ func services() app.Registry {
 func TestOperations(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
-	total, l := newTally(), &ledger{}
+	total, l, k := newTally(), &ledger{}, &teller{}
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
 		s := parse(t, sites[seed%uint64(len(sites))])
 		c := defaults([]Option{
@@ -115,24 +116,32 @@ func TestOperations(t *testing.T) {
 			Before(l.begin), Load(2*time.Second, l.store), Invariant("dictionaries", l.holds),
 		})
 		c.inMemory, c.total = seed/uint64(len(sites))%7 == 1, total
-		script := drawOperations(seed, c, s)
-		if *brief {
-			out := play(t, c, s, services(), script)
-			if total.add(out.tally); len(out.problems) > 0 {
-				t.Errorf("seed %d: %s: %s", seed, out.problems[0].kind, out.problems[0].text)
-			}
-		} else if f := search(t, c, s, services(), script); f != nil {
-			if *showLogs {
-				c.logs = t.Output()
-				play(t, c, s, services(), f.script)
-			}
-			t.Fatal(f)
-		}
+		playSeed(t, seed, c, s, services())
+		playWallets(t, seed, k, total)
 	}
-	t.Log(total)
+	t.Logf("%v; wallets: %+v", total, k.total)
+	if *seedCount >= 8 && k.total.Reminders == 0 {
+		t.Error("no seed has had a reminder fire")
+	}
 	for what, kind := range kinds {
 		if *seedCount >= 200 && !kind.undrawn && total.struck[what] == 0 {
 			t.Errorf("no seed has struck %s", what)
 		}
+	}
+}
+
+func playSeed(t *testing.T, seed uint64, c *settings, s *spec.Spec, apps app.Registry) {
+	script := drawOperations(seed, c, s)
+	if *brief {
+		out := play(t, c, s, apps, script)
+		if c.total.add(out.tally); len(out.problems) > 0 {
+			t.Errorf("seed %d of %s: %s: %s", seed, s.Cluster, out.problems[0].kind, out.problems[0].text)
+		}
+	} else if f := search(t, c, s, apps, script); f != nil {
+		if *showLogs {
+			c.logs = t.Output()
+			play(t, c, s, apps, f.script)
+		}
+		t.Fatal(f)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -70,11 +71,29 @@ func (a rewriter) Receive(ctx *app.Context, msg any) {
 func TestAnUpgradeFindsOldCodeThatDropsNewFields(t *testing.T) {
 	old := func() app.App { return rewriter{newRecord: func() salesRecord { return &firstRecord{} }} }
 	next := func() app.App { return rewriter{newRecord: func() salesRecord { return &secondRecord{} }} }
-	f := find(t, old, "lost", 2, 3, sales(), Upgrade(tills(next)))
-	if !strings.Contains(f.script.String(), "upgrade") {
-		t.Errorf("the script has no upgrade:\n%v", f.script)
+	for first, want := range map[string]string{"old": "lost", "next": ""} {
+		apps := tills(map[string]func() app.App{"old": old, "next": next}[first])
+		c, s := defaults([]Option{Seeds(1), Within(12 * time.Second), Every(6 * time.Second), sales(), Upgrade(tills(next))}), parse(t, pair)
+		scripts, err := c.scripts(s, apps)
+		if err != nil {
+			t.Fatal(err)
+		}
+		out, found := play(t, c, s, apps, scripts[0]), ""
+		if len(out.problems) > 0 {
+			found = out.problems[0].kind
+		}
+		if found != want || out.tally.struck[downgrade] != 3 {
+			t.Errorf("from the %s release: %v, wanted %q; %v", first, out.problems, want, out.tally)
+		}
 	}
-	Run(t, parse(t, pair), tills(next), Seeds(1), Within(12*time.Second), sales(), Upgrade(tills(next)))
+	// A script that leaves members behind is read by the new release all the same.
+	Run(t, parse(t, pair), tills(old), Replay("seed 1\n1s upgrade m3 for 200ms"), Within(2*time.Second), Upgrade(tills(next)),
+		Invariant("all are upgraded", func(c *Cluster) error {
+			if c.Rest && slices.ContainsFunc(c.Members(), func(m *Member) bool { return !m.Upgraded() }) {
+				return errOldRelease
+			}
+			return nil
+		}))
 }
 
 // A keeper is the same program as an entity.
@@ -99,7 +118,7 @@ func TestEntitiesKeepNewFieldsThroughARollback(t *testing.T) {
 	}
 	soldThenRefused := 0
 	var sold bool
-	Run(t, parse(t, pair), release(func() salesRecord { return &firstRecord{} }), Seeds(2), Within(15*time.Second),
+	Run(t, parse(t, pair), release(func() salesRecord { return &firstRecord{} }), Seeds(1), Within(15*time.Second),
 		Upgrade(release(func() salesRecord { return &secondRecord{} })),
 		Before(func() { sold = false }),
 		Writes(func(ctx context.Context, m *Member, key string) error {

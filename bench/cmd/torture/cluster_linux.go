@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/history"
+	"github.com/gendac/gendac/cluster/banktest"
 	"github.com/gendac/gendac/cluster/netnstest"
 )
 
@@ -47,6 +48,7 @@ type cluster struct {
 
 	mu       sync.Mutex
 	records  []history.Record
+	receipts map[string]banktest.Receipt // by the id of the transfer
 	problems []string
 }
 
@@ -65,6 +67,7 @@ type process struct {
 
 func newCluster(o options, out io.Writer) (*cluster, error) {
 	c := &cluster{dir: o.out, data: o.data, own: o.own, seed: o.seed, out: out, began: time.Now(), running: map[string]*process{}, ends: map[string]int64{}}
+	c.receipts = map[string]banktest.Receipt{}
 	for i := range o.members {
 		c.names = append(c.names, fmt.Sprintf("%c1", 'a'+i))
 	}
@@ -173,6 +176,9 @@ func (c *cluster) read(p *process, out io.Reader) {
 func (c *cluster) take(p *process, r history.Record) {
 	switch r.Kind {
 	case history.Status:
+		if c.takeReceipt(r.Problem) {
+			return
+		}
 		if did, ok := strings.CutPrefix(r.Problem, "did "); ok {
 			p.did <- did
 			return
@@ -304,6 +310,9 @@ func (c *cluster) rest() error {
 	}
 	if err := c.order(wordLast); err != nil {
 		return err
+	}
+	if c.services != nil {
+		c.auditWallets()
 	}
 	time.Sleep(ownersGo) // and the watches show it
 	c.settled = int64(clock() - ownersGo)

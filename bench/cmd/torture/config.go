@@ -3,13 +3,18 @@ package main
 import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/cluster/banktest"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// configOf is a member whose applications, if it has any, are processes.
+// walletGroup has the entities of a run with operations.
+const walletGroup = "wallets"
+
+// configOf is a member whose applications, if it has any, are processes and the wallets.
 func configOf(name string, what *spec.Spec, data string) node.Config {
-	return node.Config{Name: name, Spec: what, DataDir: data, InMemory: data == "", Process: func(a spec.Application) func() app.App {
+	apps := app.Registry{"wallet": banktest.App()}
+	return node.Config{Name: name, Spec: what, DataDir: data, InMemory: data == "", Apps: apps, Process: func(a spec.Application) func() app.App {
 		return osproc.App(osproc.Config{Command: a.Command, Env: a.Env, StopTimeout: a.StopTimeout.Std()})
 	}}
 }

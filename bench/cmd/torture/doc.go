@@ -5,7 +5,8 @@
 //
 // With -operations the members also run three services, each a tree of processes, and between the faults they are told to apply and roll back
 // specifications, to follow wishes, and to remove and add members. Each process appends to one file, which shows whether a service ever ran
-// twice, whether its epoch fell, and whether it runs again after the faults.
+// twice, whether its epoch fell, and whether it runs again after the faults. Clients also move money between entities by durable messages
+// and set reminders: no cent may be lost or made, and each reminder has to fire once.
 //
 // It needs root on Linux, and iproute2. It prints the seed and every fault with its time; the same seed chooses the same
 // faults, as far as the members are ready for them. When something was wrong it exits with status 1 and says where the

@@ -44,6 +44,7 @@ type tortured struct {
 	group   *genleader.Group // of the dictionary, if it is not the cluster's own
 	process string
 	seed    uint64
+	wallets bool // the cluster has them
 
 	mu  sync.Mutex
 	out io.Writer
@@ -86,6 +87,7 @@ func runMember(args []string, in io.Reader, out io.Writer) error {
 		return err
 	}
 	m := &tortured{node: n, dict: n.Dict(), process: *id, seed: *seed, out: out}
+	_, m.wallets = what.Applications["wallet"]
 	if *own {
 		if m.dict, m.group, err = n.OpenDict("torture"); err != nil {
 			return err
@@ -111,6 +113,9 @@ func (m *tortured) live(in io.Reader) error {
 			c.work(working)
 		})
 	}
+	if m.wallets {
+		busy.Go(func() { m.transfer(working) })
+	}
 	go m.watch(ctx)
 	go m.tellStatus(ctx)
 	words := make(chan string)
@@ -131,6 +136,10 @@ func (m *tortured) live(in io.Reader) error {
 		case word, more := <-words:
 			if strings.HasPrefix(word, "{") {
 				m.write(history.Record{Kind: history.Status, Problem: "did " + answer(ctx, m.node, word)})
+				continue
+			}
+			if word == wordBooks {
+				m.write(history.Record{Kind: history.Status, Problem: "did " + m.books(ctx)})
 				continue
 			}
 			if word == wordLead && m.group != nil {

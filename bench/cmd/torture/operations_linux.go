@@ -44,7 +44,7 @@ func (f *faults) chooseOperation(s *services) (string, request) {
 		*number++
 		return what, request{Apply: f.c.specOf(f.c.names)}
 	}
-	switch f.dice.IntN(10) {
+	switch f.dice.IntN(12) {
 	case 0:
 		return apply("rename an application", &s.layout.application)
 	case 1:
@@ -57,8 +57,10 @@ func (f *faults) chooseOperation(s *services) (string, request) {
 		return "roll back", request{Rollback: true}
 	case 5:
 		return "withdraw", request{Withdraw: true}
+	case 6:
+		return apply("change the copies of the wallets", &s.layout.copies)
 	default:
-		r := request{Wish: wishes[f.dice.IntN(len(wishes))], Unit: f.dice.IntN(2), Member: f.somebody()}
+		r := request{Wish: wishes[f.dice.IntN(len(wishes))], Unit: f.dice.IntN(3), Member: f.somebody()}
 		return "wish " + r.Wish.String(), r
 	}
 }

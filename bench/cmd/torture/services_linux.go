@@ -39,7 +39,7 @@ func runWorker(args []string) error {
 }
 
 // A layout is what applies change about the services. Each number only rises.
-type layout struct{ application, group, home, revision int }
+type layout struct{ application, group, home, revision, copies int }
 
 // services are the applications of a run with operations, and their judge.
 type services struct {
@@ -66,14 +66,15 @@ func newServices(dir string) (*services, error) {
 func (s *services) yaml(members int) string {
 	l := s.layout
 	names := map[string]string{"db": fmt.Sprint("db", l.application%3), "web": "web", "mail": "mail"}
-	text := "applications:\n"
+	text := "applications:\n  wallet: {}\n"
 	for _, r := range resources {
 		text += fmt.Sprintf("  %s: {command: [sh, -c, %q, %q, %q, \"%d\", %s], env: {REVISION: \"%d\"}, stop_timeout: 1s}\n",
 			names[r], tree, s.program, s.file.Name(), os.Getpid(), r, l.revision)
 	}
 	run := []string{names["db"], "web"}
 	run[l.home%2] += ", mail"
-	return text + fmt.Sprintf("groups:\n  - {name: pair, run: [%s], standby: %d}\n  - {name: single%d, run: [%s]}\n", run[0], min(1, members-1), l.group%3, run[1])
+	text += fmt.Sprintf("groups:\n  - {name: pair, run: [%s], standby: %d}\n  - {name: single%d, run: [%s]}\n", run[0], min(1, members-1), l.group%3, run[1])
+	return text + fmt.Sprintf("  - {name: %s, copies: %d, run: [wallet]}\n", walletGroup, 1+(3+2*l.copies)%5)
 }
 
 // silent returns a function that names a resource which has not been used since silent was called.

@@ -1,0 +1,218 @@
+// Package banktest is a load of entities and durable messages that can be judged, for simulations and for the torture.
+//
+// Each transfer debits a wallet, sends the credit to another, and sets a reminder; some cancel an earlier one. A wallet notes whatever
+// reaches it twice, early, out of order or after its cancellation. When the load has ended, Judge finds what has not arrived.
+package banktest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/behaviours/genserver"
+)
+
+const (
+	// Wallets is how many there are.
+	Wallets = 12
+	// LongestDelay is that of a reminder.
+	LongestDelay = 6 * time.Second
+)
+
+// App returns the application. Its entities are passivated sooner than most reminders fire.
+func App() func() app.App {
+	return entity.App(genserver.Props(func() genserver.Server { return &wallet{} }), entity.Config{Idle: 2 * time.Second, Remember: 30 * time.Second})
+}
+
+type (
+	transfer struct {
+		entity.Returns[int] // its number among those of the wallet, from 1
+		To                  int
+		Cents               int64
+		Delay               time.Duration
+	}
+	credit struct {
+		From, Number int // among the credits from that wallet to this one
+		Cents        int64
+	}
+	reminder struct {
+		Number int
+		Due    time.Time
+	}
+	showBooks struct{ entity.Returns[books] }
+)
+
+type books struct {
+	Cents, Transfers int64
+	Sent, Received   [Wallets]int
+	Pending          map[int]bool // reminders
+	Fired            int
+	Wrong            string // the first
+}
+
+func init() {
+	entity.Register[transfer]("bank.transfer")
+	entity.Register[credit]("bank.credit")
+	entity.Register[reminder]("bank.reminder")
+	entity.Register[showBooks]("bank.showBooks")
+	entity.Register[books]("bank.books")
+}
+
+type wallet struct {
+	genserver.Defaults
+	self  *entity.Entity
+	books books
+}
+
+func (w *wallet) Init(ctx *genserver.Context) error {
+	w.self, w.books.Pending = entity.From(ctx), map[int]bool{}
+	return w.self.Keep(&w.books)
+}
+
+func (w *wallet) HandleCall(_ *genserver.Context, _ genserver.From, req any) genserver.Return {
+	t, is := req.(transfer)
+	if !is {
+		return req.(showBooks).Reply(w.books)
+	}
+	b, self := &w.books, w.self.Address()
+	own, _ := strconv.Atoi(self.Key)
+	b.Transfers++
+	b.Cents -= t.Cents
+	b.Sent[t.To]++
+	w.self.Send(entity.Address{Group: self.Group, Key: strconv.Itoa(t.To)}, credit{From: own, Number: b.Sent[t.To], Cents: t.Cents})
+
+	number := int(b.Transfers)
+	b.Pending[number] = true
+	options := []entity.SendOption{entity.After(t.Delay)}
+	if number%2 == 1 {
+		options = append(options, entity.Named(strconv.Itoa(number)))
+	} else if number%4 == 0 {
+		delete(b.Pending, number-1)
+		w.self.Cancel(self, strconv.Itoa(number-1))
+	}
+	w.self.Send(self, reminder{Number: number, Due: time.Now().Add(t.Delay - time.Millisecond)}, options...)
+	return t.Reply(number)
+}
+
+func (w *wallet) HandleCast(_ *genserver.Context, msg any) genserver.Return {
+	b := &w.books
+	switch msg := msg.(type) {
+	case credit:
+		b.Cents += msg.Cents
+		b.Received[msg.From]++
+		if msg.Number != b.Received[msg.From] {
+			w.note("the credit %d from %d has come as number %d", msg.Number, msg.From, b.Received[msg.From])
+		}
+	case reminder:
+		if !b.Pending[msg.Number] {
+			w.note("the reminder %d has fired twice, or after its cancellation", msg.Number)
+		}
+		if early := time.Until(msg.Due); early > clockSteps {
+			w.note("the reminder %d has fired %v early", msg.Number, early)
+		}
+		delete(b.Pending, msg.Number)
+		b.Fired++
+	}
+	return genserver.NoReply()
+}
+
+// clockSteps is by how much the wall clock may be set back during a run.
+const clockSteps = 50 * time.Millisecond
+
+func (w *wallet) note(format string, args ...any) {
+	if w.books.Wrong == "" {
+		w.books.Wrong = fmt.Sprintf(format, args...)
+	}
+}
+
+// A Receipt is what a client knows of one transfer.
+type Receipt struct {
+	Wallet int
+	Number int // that the wallet has given it; 0: the call has failed
+}
+
+// Payer returns the wallet that Transfer debits with these dice.
+func Payer(dice uint64) int { return int(dice % Wallets) }
+
+// Transfer makes one transfer, which the dice decide. The id must be new.
+func Transfer(ctx context.Context, g *entity.Group, id string, dice uint64) Receipt {
+	from, rest := Payer(dice), dice/Wallets
+	roll := func(n uint64) uint64 {
+		value := rest % n
+		rest /= n
+		return value
+	}
+	t := transfer{To: int(roll(Wallets/3)) * 3, Cents: 1 + int64(roll(100)), Delay: LongestDelay * time.Duration(1+roll(60)) / 60}
+	number, _ := entity.AskOnce(ctx, g, strconv.Itoa(from), id, t)
+	return Receipt{Wallet: from, Number: number}
+}
+
+// A Statement has the books of all wallets. It can be sent as JSON.
+type Statement [Wallets]books
+
+// Read asks all wallets. Call it when the load has ended, and the messages have had the time to arrive.
+func Read(ctx context.Context, g *entity.Group) (s Statement, err error) {
+	for i := range s {
+		if s[i], err = entity.Ask(ctx, g, strconv.Itoa(i), showBooks{}); err != nil {
+			return s, err
+		}
+	}
+	return s, nil
+}
+
+// A Summary counts what Judge has seen.
+type Summary struct{ Transfers, Reminders int }
+
+// Judge compares the books with each other, and with the receipts of all transfers that were begun.
+func (s *Statement) Judge(receipts []Receipt) (sum Summary, err error) {
+	cents := int64(0)
+	for i := range s {
+		if err := errors.Join(judgeMessages(s, i), judgeReceipts(i, int(s[i].Transfers), receipts)); err != nil {
+			return sum, fmt.Errorf("wallet %d: %w", i, err)
+		}
+		cents += s[i].Cents
+		sum.Transfers += int(s[i].Transfers)
+		sum.Reminders += s[i].Fired
+	}
+	if cents != 0 {
+		return sum, fmt.Errorf("the wallets began with no money, and have %d cents", cents)
+	}
+	return sum, nil
+}
+
+func judgeMessages(all *Statement, i int) error {
+	if all[i].Wrong != "" {
+		return errors.New(all[i].Wrong)
+	}
+	if len(all[i].Pending) > 0 {
+		return fmt.Errorf("these reminders have not fired: %v", all[i].Pending)
+	}
+	for from, received := range all[i].Received {
+		if sent := all[from].Sent[i]; sent != received {
+			return fmt.Errorf("%d has sent %d credits, and %d have arrived", from, sent, received)
+		}
+	}
+	return nil
+}
+
+func judgeReceipts(wallet, transfers int, receipts []Receipt) error {
+	begun, acknowledged := 0, map[int]bool{}
+	for _, r := range receipts {
+		if r.Wallet != wallet {
+			continue
+		}
+		begun++
+		if r.Number > transfers || (r.Number > 0 && acknowledged[r.Number]) {
+			return fmt.Errorf("the acknowledged transfer %d is lost", r.Number)
+		}
+		acknowledged[r.Number] = true
+	}
+	if transfers > begun {
+		return fmt.Errorf("%d requests have made %d transfers", begun, transfers)
+	}
+	return nil
+}
