@@ -1,0 +1,273 @@
+// Command entities measures durable messages and the PostgreSQL store on three processes.
+//
+//	go run -C bench/entities . -pending 1000000 -due 10000
+//	go run -C bench/entities . -postgres "host=/run/postgresql dbname=bench" -stored 1000000,10000000
+//
+// It stores -pending reminders that are due tomorrow, and then reports the members' CPU while none is due, how late -due reminders fire
+// within one second, and how long after a kill -9 the reminders of that moment have fired. With -postgres it does so on that store, in a
+// new schema that it drops afterwards. With -stored it instead reports the members' heap with so many stored keys and -live entities.
+package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"log"
+	"maps"
+	"os"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/gendac/gendac/cluster/porttest"
+)
+
+var (
+	pending  = flag.Int("pending", 1_000_000, "reminders that are not due")
+	due      = flag.Int("due", 10_000, "reminders that are due within one second, each of another key")
+	copies   = flag.Int("copies", 24, "units of the group")
+	idle     = flag.Duration("idle", 10*time.Second, "for how long the idle CPU is measured")
+	postgres = flag.String("postgres", "", "connection string of a database; default: the dictionary")
+	stored   = flag.String("stored", "", "rising numbers of stored keys, with commas; needs -postgres")
+	live     = flag.Int("live", 10_000, "entities that are started with -stored")
+	asMember = flag.String("member", "", "internal: name, directory, schema and ports")
+)
+
+func main() {
+	flag.Parse()
+	run := measure
+	if *asMember != "" {
+		run = serve
+	}
+	if err := run(); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func measure() (err error) {
+	if *stored != "" && *postgres == "" {
+		return errors.New("-stored needs -postgres")
+	}
+	schema := fmt.Sprint("gendac_bench_", os.Getpid())
+	if *postgres != "" {
+		if err := execute(schema, "CREATE SCHEMA "+schema); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, execute(schema, "DROP SCHEMA "+schema+" CASCADE")) }()
+	}
+	dir, err := os.MkdirTemp("", "entities")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	c, err := launch(dir, schema)
+	defer c.stop()
+	switch {
+	case err != nil:
+		return err
+	case *stored != "":
+		return c.measureMemory(schema)
+	}
+	return c.measureReminders()
+}
+
+// A cluster is the members that live.
+type cluster []*member
+
+type member struct {
+	cmd *exec.Cmd
+	in  io.Writer
+	out *json.Decoder
+}
+
+func launch(dir, schema string) (c cluster, err error) {
+	program, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	ports, err := porttest.Free(3)
+	if err != nil {
+		return nil, err
+	}
+	for i := range ports {
+		as := fmt.Sprintf("-member=m%d %s %s %d %d %d", i+1, dir, schema, ports[0], ports[1], ports[2])
+		m := &member{cmd: exec.Command(program, append([]string{as}, os.Args[1:]...)...)}
+		m.cmd.Stderr = os.Stderr
+		in, err1 := m.cmd.StdinPipe()
+		out, err2 := m.cmd.StdoutPipe()
+		if err := errors.Join(err1, err2, m.cmd.Start()); err != nil {
+			return c, err
+		}
+		m.in, m.out = in, json.NewDecoder(bufio.NewReader(out))
+		c = append(c, m)
+	}
+	if _, err = c.all(order{}); err == nil {
+		_, err = c[:1].all(order{Spread: true})
+	}
+	return c, err
+}
+
+func (c cluster) stop() {
+	for _, m := range c {
+		_ = m.cmd.Process.Kill() // one may have been killed before
+		_ = m.cmd.Wait()
+	}
+}
+
+// all gives each member its share of an order.
+func (c cluster) all(o order) ([]report, error) {
+	var (
+		asking  sync.WaitGroup
+		reports = make([]report, len(c))
+		errs    = make([]error, len(c))
+	)
+	for i, m := range c {
+		o := o
+		o.Share, o.Shares = i, len(c)
+		asking.Go(func() {
+			errs[i] = errors.Join(json.NewEncoder(m.in).Encode(o), m.out.Decode(&reports[i]))
+			if reports[i].Err != "" {
+				errs[i] = errors.New(reports[i].Err)
+			}
+		})
+	}
+	asking.Wait()
+	return reports, errors.Join(errs...)
+}
+
+// each joins one figure of all members.
+func each(reports []report, figure func(i int, r report) string) string {
+	var all []string
+	for i, r := range reports {
+		all = append(all, figure(i, r))
+	}
+	return strings.Join(all, ", ")
+}
+
+func heaps(reports []report) string {
+	return each(reports, func(_ int, r report) string { return fmt.Sprintf("%.1f MB", float64(r.Heap)/1e6) })
+}
+
+// perKey is how many of the pending reminders one key has.
+const perKey = 20
+
+func (c cluster) measureReminders() error {
+	if err := c.measureIdle("no reminders"); err != nil {
+		return err
+	}
+	began := time.Now()
+	if _, err := c.all(order{Prefix: "pending", Keys: *pending / perKey, Each: perKey, From: began.Add(24 * time.Hour), Over: time.Hour}); err != nil {
+		return err
+	}
+	fmt.Printf("%d reminders stored in %v\n", *pending/perKey*perKey, time.Since(began).Round(time.Second))
+	if err := c.measureIdle("none due"); err != nil {
+		return err
+	}
+	began = time.Now()
+	if _, err := c.all(order{Prefix: "trial", Keys: *due, Each: 1, From: began.Add(24 * time.Hour)}); err != nil {
+		return err
+	}
+	lead := 2*time.Since(began) + 2*idleAfter // to store as many, and to have their entities passivated
+
+	from := time.Now().Add(lead)
+	if _, err := c.all(order{Prefix: "due", Keys: *due, Each: 1, From: from, Over: time.Second}); err != nil {
+		return err
+	}
+	late, err := c.collect(from, *due)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("%d due in one second: late by %v (median), %v (p99), %v (most)\n", *due, late[len(late)/2], late[len(late)*99/100], late[len(late)-1])
+
+	from = time.Now().Add(lead)
+	atKill := max(1, *due/10)
+	if _, err := c.all(order{Prefix: "kill", Keys: atKill, Each: 1, From: from}); err != nil {
+		return err
+	}
+	time.Sleep(time.Until(from) - 10*time.Millisecond)
+	if err := c[2].cmd.Process.Kill(); err != nil {
+		return err
+	}
+	if late, err = c[:2].collect(from, atKill); err == nil {
+		fmt.Printf("kill -9 just before %d are due: the last has fired after %v\n", atKill, late[len(late)-1])
+	}
+	return err
+}
+
+func (c cluster) measureIdle(when string) error {
+	time.Sleep(2 * idleAfter)
+	if _, err := c.all(order{Heap: true}); err != nil { // so that no collection is due while it is measured
+		return err
+	}
+	before, err := c.all(order{})
+	if err != nil {
+		return err
+	}
+	time.Sleep(*idle)
+	after, err := c.all(order{})
+	if err != nil {
+		return err
+	}
+	memory, err := c.all(order{Heap: true})
+	fmt.Printf("%s: of a core %s; heap %s; dictionary %.1f MB\n", when,
+		each(after, func(i int, r report) string { return fmt.Sprintf("%.2f %%", 100*(r.CPU-before[i].CPU).Seconds()/idle.Seconds()) }),
+		heaps(memory), float64(after[0].Dictionary)/1e6)
+	return err
+}
+
+// collect returns how late each of so many keys has had its reminder, sorted.
+func (c cluster) collect(from time.Time, keys int) ([]time.Duration, error) {
+	if time.Now().After(from) {
+		return nil, errors.New("the reminders were due before all were stored")
+	}
+	time.Sleep(time.Until(from))
+	fired := map[string]time.Duration{}
+	for len(fired) < keys {
+		if time.Sleep(time.Second); time.Since(from) > time.Minute {
+			return nil, fmt.Errorf("%d of %d reminders have fired within a minute", len(fired), keys)
+		}
+		reports, err := c.all(order{})
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range reports {
+			maps.Copy(fired, r.Late)
+		}
+	}
+	return slices.Sorted(maps.Values(fired)), nil
+}
+
+func (c cluster) measureMemory(schema string) error {
+	have := 0
+	for text := range strings.SplitSeq(*stored, ",") {
+		keys, err := strconv.Atoi(text)
+		if err != nil || keys <= have || keys < *live {
+			return fmt.Errorf("-stored %q: give rising numbers, none below -live", *stored)
+		}
+		if _, err := c.all(order{Prefix: "first", Keys: *copies}); err != nil { // the tables exist afterwards
+			return err
+		}
+		err = execute(schema, fmt.Sprintf(`INSERT INTO gendac_entity SELECT '%s', convert_to('stored' || n, 'UTF8'), convert_to('7', 'UTF8'), '',
+			nextval('gendac_entity_number') FROM generate_series(%d, %d) n`, group, have, keys-1))
+		if err != nil {
+			return err
+		}
+		have = keys
+		if _, err := c.all(order{Prefix: "stored", Keys: *live, Stride: keys / *live, Want: 7}); err != nil {
+			return err
+		}
+		reports, err := c.all(order{Heap: true})
+		if err != nil {
+			return err
+		}
+		fmt.Printf("%d stored keys: live entities %s; heap %s\n", keys, each(reports, func(_ int, r report) string { return fmt.Sprint(r.Live) }), heaps(reports))
+		time.Sleep(idleWithStored * 5 / 4)
+	}
+	return nil
+}
