@@ -36,6 +36,7 @@ type Entry struct {
 	Fail             func(error)         // called by Context.Fail while the role is held; nil ignores; must not block
 	Behind           func(time.Duration) // likewise by Context.Behind, of a standby
 	Cluster          Cluster             // nil: there is none
+	Order            *Order              // see Context.Order; nil: the unit is not ordered
 	Peer             func() Peer         // see Context.Peer; nil: nobody
 	Record           func() Record       // see Context.Record; nil: nothing is stored
 }

@@ -61,7 +61,7 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// Spawn starts the controller actor of one instance. It takes Goal, Configure, Proceed, Follow, Maintain, Release, Lapsed, Detach and Shutdown, by value. A stop from outside
+// Spawn starts the controller actor of one instance. It takes Goal, Configure, Proceed, Admit, Yield, Follow, Maintain, Release, Lapsed, Detach and Shutdown, by value. A stop from outside
 // is an orderly Shutdown too, a second one ends it at once: the Context is left and the instance gets its Stop on its own
 // time. The controller starts Idle and reports nothing before its first goal. Its parent is the root, or an actor of package process:
 // another one would restart a controller that panics. Spawn panics if cfg lacks Instance, App or Lease.
@@ -214,7 +214,7 @@ func (h *shell) entry(ctx actor.Context, fx enterRole) app.Entry {
 	return app.Entry{
 		Instance: h.cfg.Instance, Member: h.cfg.Member,
 		Role: fx.Start.Role, Epoch: fx.Start.Epoch,
-		Lease: h.cfg.Lease, Term: fx.Term, Config: fx.Config, StopTimeout: h.cfg.Limits.StopTimeout,
+		Lease: h.cfg.Lease, Term: fx.Term, Config: fx.Config, StopTimeout: h.cfg.Limits.StopTimeout, Order: h.cfg.Limits.Order,
 		Host: h.cfg.Host, Peer: h.cfg.Peer, Record: h.cfg.Record, Behind: h.cfg.Behind, Cluster: h.cfg.Cluster, Logger: h.cfg.Logger, Self: h.inst, System: h.system,
 		Fail: func(err error) {
 			ev := broke{Gen: gen, Reason: text(err), Ended: errors.Is(err, app.ErrEnded)}

@@ -12,6 +12,9 @@ func (t *turn) converge() {
 	if t.Role == app.Active && t.ended(t.Term) {
 		t.lose()
 	}
+	if t.Waits == ToStart { // the goal may have changed; if not, the wait begins again under its ticket
+		t.Waits = 0
+	}
 	for t.advance() {
 	}
 	t.call()
@@ -29,7 +32,11 @@ func (t *turn) lose() {
 		t.cutStart(LeaseLost)
 	case Running:
 		t.depart(t.afterLease(), LeaseLost)
-	case Idle, Quiescing, Quiesced, Stopping, Failed, Completed: // nothing is active
+	case Quiescing, Stopping:
+		if t.Waits == ToStop {
+			t.do(revoke{Gen: t.Gen})
+		}
+	case Idle, Quiesced, Failed, Completed: // nothing is active
 	}
 }
 
@@ -141,6 +148,9 @@ func (t *turn) start() app.Start {
 
 // enter begins the role that the goal asks for, on a fresh value when there is none. It ends the moves of this step.
 func (t *turn) enter() bool {
+	if !t.mayEnter() {
+		return false
+	}
 	t.Gen++
 	if t.Born == 0 {
 		t.Born = t.Gen
@@ -176,7 +186,7 @@ func (t *turn) cutStart(why string) {
 
 // depart leaves the role on purpose, because of why, and not to return under the same epoch.
 func (t *turn) depart(next Phase, why string) bool {
-	t.Err, t.Ran = why, entry{}
+	t.Err, t.Ran, t.planned = why, entry{}, why == ""
 	t.spend()
 	t.leave(next)
 	return false
@@ -187,15 +197,21 @@ func (t *turn) leave(next Phase) {
 	t.Gen++
 	by := t.exit(next)
 	t.Phase, t.Calling = next, false
-	t.do(leaveRole{Gen: t.Gen, By: by}, arm{Gen: t.Gen, What: stopDeadline, After: t.Limits.StopTimeout})
+	if t.mayLeave(by) {
+		t.callExit(by)
+	}
 	t.tell()
+}
+
+func (t *turn) callExit(by exit) {
+	t.do(leaveRole{Gen: t.Gen, By: by}, arm{Gen: t.Gen, What: stopDeadline, After: t.Limits.StopTimeout})
 }
 
 // discard forgets the value.
 func (t *turn) discard(abandon bool) {
 	t.do(killInstance{Gen: t.Born, Abandon: abandon})
 	t.Born, t.Entered, t.Cut, t.Broken, t.Handover, t.Calling = 0, false, false, "", nil, false
-	t.Phase, t.Then, t.Unstopped, t.Demotes = t.Then, Idle, nil, false
+	t.Phase, t.Then, t.Unstopped, t.Demotes, t.Waits = t.Then, Idle, nil, false, 0
 	if t.Phase == Idle {
 		t.Role = app.Standby
 	}
@@ -225,7 +241,13 @@ func (t *turn) tell() {
 	if t.Unstopped != nil {
 		r.StopFailed, r.Err = true, strings.TrimPrefix(t.Err+"; "+t.Unstopped.Err, "; ")
 	}
-	if t.Phase == Idle || t.Phase == Quiesced || t.Phase == Failed || t.Phase == Completed {
+	if t.Waits != 0 {
+		r.Waits, r.Ticket = t.Waits, t.Ticket
+	}
+	if t.Waits == ToStart {
+		r.Phase, r.Role, r.Epoch, r.Handover = Starting, t.Goal.start().Role, t.Goal.Epoch, nil
+	}
+	if r.Phase == Idle || r.Phase == Quiesced || r.Phase == Failed || r.Phase == Completed {
 		t.spend()
 	}
 	if t.Phase == Running && t.Step < len(t.Limits.Phases) {

@@ -22,6 +22,8 @@ type Limits struct {
 	// RetryStop makes a successful App.Stop the only end of an active role. Stop is then also called after a Start that failed, and again after
 	// an error, until it succeeds or a Release comes.
 	RetryStop bool
+	// Order makes the instance wait for Admit before it enters or leaves a role. Nil: it does not.
+	Order *app.Order `json:",omitempty"`
 }
 
 func (l *Limits) setDefaults() {
@@ -58,6 +60,10 @@ type state struct {
 	Deferred DeferRestarts `json:",omitzero"`
 	Crashed  bool          `json:",omitempty"` // it has crashed, or failed to start, in the role of its goal
 	Resumes  bool          `json:",omitempty"` // the next activation stands for a restart, and goes on counting
+
+	Waits  Wait   // for its turn
+	Exit   exit   // the callback that a wait to stop is for
+	Ticket uint32 // counts the waits
 
 	Unstarted int32 // starts that failed since the instance last ran for Within
 
@@ -108,6 +114,9 @@ type turn struct {
 	state
 	in input
 	fx []effect
+
+	admitted bool // the instance may enter the role of its goal in this step
+	planned  bool // the role is left in good order
 }
 
 // step absorbs one input and returns the next state and what to do about it, in order. The move it makes follows from the
@@ -141,6 +150,10 @@ func step(s state, in input) (state, []effect) {
 		t.release(ev)
 	case Proceed:
 		t.proceed(ev)
+	case Admit:
+		t.admit(ev)
+	case Yield:
+		t.yield(ev)
 	case phased:
 		t.phased(ev)
 	case Configure:
@@ -213,7 +226,11 @@ func (t *turn) startFailed(ev startFailed) {
 		return
 	}
 	t.do(disarm{})
-	t.startLost("start: "+ev.Err, ev.Ended)
+	if ev.Final {
+		t.startImpossible("start: " + ev.Err)
+	} else {
+		t.startLost("start: "+ev.Err, ev.Ended)
+	}
 	if t.Entered || t.mustStop() { // it was a standby before, or may have set something up
 		t.leave(Stopping)
 		return
@@ -350,6 +367,13 @@ func (t *turn) startLost(why string, ended bool) {
 	t.Unstarted = int32(min(int(t.Unstarted), t.Limits.MaxRestarts)) + 1
 	if int(t.Unstarted) > t.Limits.MaxRestarts {
 		t.giveUp(fmt.Sprintf("%d starts failed", t.Unstarted))
+	}
+}
+
+// startImpossible notes a start that no other attempt here would do better.
+func (t *turn) startImpossible(why string) {
+	if !t.Cut && !t.completes(why, false) {
+		t.Err, t.Then = why, Failed
 	}
 }
 

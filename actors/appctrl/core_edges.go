@@ -56,7 +56,7 @@ func undeclared(before state, in input, next state) (Edge, bool) {
 		return Edge{}, false
 	}
 	edge := Edge{before.Phase, reflect.TypeOf(in.Event).Name(), next.Phase}
-	if declared()[edge] {
+	if declared()[edge] || (next.Limits.Order != nil && followsTable(before, next, edge)) {
 		return edge, false
 	}
 	if before.Role != app.Active || before.Term == in.Held && before.Term > before.Lapsed {

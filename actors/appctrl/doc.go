@@ -94,6 +94,11 @@
 // the last report of Idle promises nothing about that service. After DeferRestarts, a crash leaves the instance Idle, so that others can judge
 // its data first. The next activation stands for the restart: its higher epoch does not reset the counts.
 //
+// # Order
+//
+// With Limits.Order an instance reports that it waits before it enters or leaves a role, and goes on at Admit. While it waits for a planned
+// stop, its Context is still active although it is reported as Quiescing or Stopping. Yield restarts it without counting a crash.
+//
 // # The journal
 //
 // A controller remembers its latest 32 steps: what it was told, when, and what came of that. Journal reads them, and Replay takes

@@ -77,6 +77,7 @@ type (
 		Gen   uint64
 		Err   string
 		Ended bool
+		Final bool `json:",omitempty"` // it was app.ErrCannotStart
 	}
 	// stopped says that App.Stop returned; Err is empty when it did so without an error or panic.
 	stopped struct {

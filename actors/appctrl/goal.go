@@ -146,6 +146,9 @@ type Report struct {
 	Crashed     bool   // it is Idle in place of a restart: see DeferRestarts
 	Follows     uint64 // the epoch of the latest active that it has followed since it came to stand by
 	Maintenance uint64 // the number of the latest Maintain that it has carried out in this role
+
+	Waits  Wait   // for its turn: see Limits.Order
+	Ticket uint32 // of that wait, for Admit
 }
 
 // String is the report without its handover bytes.
@@ -160,6 +163,9 @@ func (r Report) String() string {
 	}
 	if r.Step > 0 {
 		s += fmt.Sprintf(" #%d step=%d", r.Gen, r.Step)
+	}
+	if r.Waits != 0 {
+		s += fmt.Sprintf(" waits-to-%v=%d", r.Waits, r.Ticket)
 	}
 	if r.Follows > 0 {
 		s += fmt.Sprintf(" follows=e%d", r.Follows)
@@ -188,6 +194,8 @@ type told struct {
 	Role        app.Role
 	Outdated    bool
 	Crashed     bool `json:",omitempty"`
+	Waits       Wait
+	Ticket      uint32
 	Epoch       uint64
 	Follows     uint64
 	Maintenance uint64
@@ -198,5 +206,8 @@ type told struct {
 }
 
 func (r Report) told() told {
-	return told{Phase: r.Phase, Role: r.Role, Outdated: r.Outdated, Crashed: r.Crashed, Epoch: r.Epoch, Follows: r.Follows, Maintenance: r.Maintenance, Gen: r.Gen, Step: r.Step, Config: r.Config, Err: r.Err}
+	return told{
+		Phase: r.Phase, Role: r.Role, Outdated: r.Outdated, Crashed: r.Crashed, Waits: r.Waits, Ticket: r.Ticket, Epoch: r.Epoch,
+		Follows: r.Follows, Maintenance: r.Maintenance, Gen: r.Gen, Step: r.Step, Config: r.Config, Err: r.Err,
+	}
 }

@@ -122,7 +122,7 @@ func (i *instance) enter(c actor.Context, msg *enter) {
 		return i.app.Start(msg.ctx, msg.start)
 	})
 	if err != nil {
-		c.Send(i.control, startFailed{Gen: msg.gen, Err: err.Error(), Ended: errors.Is(err, app.ErrEnded)})
+		c.Send(i.control, startFailed{Gen: msg.gen, Err: err.Error(), Ended: errors.Is(err, app.ErrEnded), Final: errors.Is(err, app.ErrCannotStart)})
 		return
 	}
 	i.entered, i.serves = true, true

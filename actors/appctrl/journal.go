@@ -125,7 +125,7 @@ func (e Entry) String() string {
 
 // kinds are all events, by the names of their types.
 var kinds = byName(Goal{}, Lapsed{}, Shutdown{}, Release{}, started{}, startFailed{}, stopped{}, broke{}, exited{}, expired{}, Configure{}, configured{}, Proceed{}, phased{},
-	Follow{}, followed{}, Maintain{}, Detach{}, DeferRestarts{})
+	Follow{}, followed{}, Maintain{}, Detach{}, DeferRestarts{}, Admit{}, Yield{})
 
 func byName(events ...event) map[string]reflect.Type {
 	types := map[string]reflect.Type{}

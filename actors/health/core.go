@@ -8,7 +8,7 @@ import (
 // Rules say how often instances are checked, and when one counts as broken.
 type Rules struct {
 	Interval time.Duration // between two checks; 5 s
-	Timeout  time.Duration // for Health to answer; 2 s, and at most Interval
+	Timeout  time.Duration // for Health to answer; 2 s, or Interval if that is shorter. No check begins while another is within its timeout
 	Failures int           // in a row, until the instance is broken; 3
 	Grace    time.Duration // for a first success, before failures count; 10 s
 	// Always is for instances without Health too. Only their Receive is watched.
@@ -28,7 +28,7 @@ func (r Rules) filled() Rules {
 		r.Interval = DefaultInterval
 	}
 	if r.Timeout <= 0 {
-		r.Timeout = DefaultTimeout
+		r.Timeout = min(DefaultTimeout, r.Interval)
 	}
 	if r.Failures <= 0 {
 		r.Failures = DefaultFailures
@@ -36,7 +36,6 @@ func (r Rules) filled() Rules {
 	if r.Grace <= 0 {
 		r.Grace = DefaultGrace
 	}
-	r.Timeout = min(r.Timeout, r.Interval)
 	return r
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"math"
 	"sync/atomic"
 	"time"
 
@@ -24,6 +25,7 @@ type Watch struct {
 	seen   uint64    // calls at the last check
 	cancel func()    // ends the wait for an answer; nil: Health has returned
 	late   bool      // the next check found it so, and has counted that as a failure
+	spare  int32     // how many more checks may find it unanswered within its timeout
 	tally
 }
 
@@ -55,6 +57,9 @@ func (w *Watch) look(now time.Time) error {
 	switch {
 	case w.seen == before && before%2 == 1:
 		return w.judge(now, fmt.Errorf("it has been handling one message for %v or longer", w.check.rules.Interval))
+	case w.cancel != nil && w.spare > 0:
+		w.spare--
+		return nil
 	case w.cancel != nil:
 		w.late = true
 		return w.judge(now, fmt.Errorf("its Health has not returned for %v or longer", w.check.rules.Interval))
@@ -81,6 +86,7 @@ func (w *Watch) begin(now time.Time) {
 	// Below w.ctx it would cost that memory for as long as the role lasts.
 	ctx, cancel := context.WithTimeout(context.Background(), w.check.rules.Timeout)
 	w.cancel, w.late = cancel, false
+	w.spare = int32(min((w.check.rules.Timeout-1)/w.check.rules.Interval, math.MaxInt32))
 	go w.ask(ctx, now)
 }
 

@@ -3,6 +3,8 @@ package osproc
 import (
 	"encoding/json"
 	"net/netip"
+
+	"github.com/gendac/gendac/actors/app"
 )
 
 // A VIP is an address that moves with the active instance, for clients that know one address.
@@ -21,11 +23,18 @@ type around struct {
 	Lease  int64    `json:"lease,omitempty"`  // nanoseconds that were left of it at the start
 	Obeyed bool     `json:"obeyed,omitempty"` // for undo: the command ended when it was asked to
 	Roles  bool     `json:"roles,omitempty"`  // the command starts as a standby; the deadline and VIP come with its promotion
+	Order  *order   `json:"order,omitempty"`  // nil: the unit is not ordered
+}
+
+// order is an app.Order, and the unit that it is about.
+type order struct {
+	app.Order
+	Unit string // with the member's name: members can share a process
 }
 
 // none says whether nothing is left to do when the command has ended.
 func (a around) none() bool {
-	return len(a.Start) == 0 && len(a.Stop) == 0 && len(a.Lost) == 0 && a.VIP == nil && !a.Roles
+	return len(a.Start) == 0 && len(a.Stop) == 0 && len(a.Lost) == 0 && a.VIP == nil && !a.Roles && a.Order == nil
 }
 
 // last is what runs in the end, and its name in the specification.

@@ -29,7 +29,7 @@ func (g *guard) finish(a around, status io.Writer) {
 	if name, command := a.last(g.obeyed); len(command) > 0 {
 		switch err := g.runHook(command, "GENDAC_END="+end, time.Duration(a.Within)); {
 		case err == nil:
-		case g.notSetUp: // umount fails where mount has: that is no failed stop
+		case g.notSetUp: // there is nothing to take down
 			fmt.Fprintf(whoever{}, "%s: %s after a failed start: %v\n", guardTitle, name, err)
 		default:
 			left = append(left, fmt.Errorf("%s: %w", name, err))

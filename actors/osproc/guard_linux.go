@@ -35,6 +35,7 @@ import (
 //   - done and a reply.
 //   - lapsed, if it has demoted the command unasked.
 //   - because and why, if it has ended the command for a reason that the member does not know.
+//   - ending and why, if the command of an ordered unit has ended or has to, and the guard waits for the later applications.
 //   - obeyed, if the command has ended when it was asked to.
 //   - over, and what could not be done in the end. Without that word it was killed.
 const (
@@ -46,6 +47,7 @@ const (
 	lineOver   = "over"
 	lineObeyed = "obeyed"
 	lineWhy    = "because"
+	lineEnding = "ending"
 	lineDo     = "do"
 	lineDone   = "done"
 	lineLapsed = "lapsed"
@@ -140,6 +142,7 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 	if err := g.begin(d, own); err != nil {
 		fmt.Fprintln(status, "failed", err)
 		g.notSetUp = g.notSetUp || len(d.around.Start) == 0
+		g.tree.Release()
 		g.finish(d.around, status)
 		return 2
 	}
@@ -150,6 +153,8 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 	if code == 0 && !g.asked && g.tree.Runs(tree.Command) {
 		fmt.Fprintf(whoever{}, "%s: %s has exited, so its descendants are killed: run a daemon in the foreground\n", guardTitle, d.command[0])
 	}
+	g.tree.Release()
+	g.awaitTurnToKill(code)
 	g.tree.Kill(tree.Command)
 	if r := g.role; r != nil {
 		if r.active && code == killed { // on_start may have started the service
@@ -157,6 +162,7 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 		}
 		g.obeyed = g.obeyed && !r.abandoned
 	}
+	g.awaitTurnToCleanUp()
 	if g.why != nil {
 		fmt.Fprintln(g.status, lineWhy, g.why)
 	} else if g.status != status { // the member that has adopted it is not its parent
@@ -190,8 +196,9 @@ type guard struct {
 	address *held // nil: none
 	why     error // the address was lost, the timer failed, or a demote did
 
-	reserve  int64 // how long the lease lasts beyond until, at least, if there is a hook
-	notSetUp bool  // on_start has failed by itself, or the start has failed before anything ran
+	reserve   int64 // how long the lease lasts beyond until, at least, if there is a hook
+	notSetUp  bool  // the start has failed, and has set up nothing that a successor would have to wait for
+	dismissed bool  // the member has asked for the end of the command
 }
 
 // polled has the runtime's poller wait for a pipe. Each read that blocks a thread instead wakes the runtime's monitor some fifty times, which
@@ -320,7 +327,7 @@ func (g *guard) obey(line string) bool {
 		return g.request(arg)
 	case lineTerm:
 		number, err := strconv.Atoi(cmp.Or(arg, "15")) // members of an earlier version send none
-		g.asked = true
+		g.asked, g.dismissed = true, true
 		if number != 0 {
 			g.signal(syscall.Signal(number))
 		}
@@ -332,6 +339,7 @@ func (g *guard) obey(line string) bool {
 		}
 		return err == nil
 	}
+	g.dismissed = true
 	return false // lineKill, and anything unknown
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc/internal/tree"
 	"github.com/gendac/gendac/actors/osproc/internal/vip"
 )
@@ -27,6 +28,11 @@ type held struct {
 
 // begin sets up what the command needs, takes the address, and then starts the command.
 func (g *guard) begin(d duty, own []string) error {
+	if !d.around.Roles {
+		if err := g.occupy(); err != nil {
+			return err
+		}
+	}
 	if len(d.around.Start) > 0 {
 		if err := g.setUp(d.around.Start); err != nil {
 			return err
@@ -63,7 +69,11 @@ func (g *guard) setUp(command []string) error {
 	if g.asked {
 		return errors.New("on_start: it was told to stop")
 	}
-	g.notSetUp = status != killed
+	standby := g.until == 0 && !g.duty.around.Roles
+	g.notSetUp = status == CannotStartStatus || (standby && status != killed)
+	if status == CannotStartStatus {
+		return fmt.Errorf("on_start: %s ended: %w", nameOf(command), app.ErrCannotStart)
+	}
 	return fmt.Errorf("on_start: %s ended: exit status %d", nameOf(command), status)
 }
 

@@ -226,7 +226,11 @@ func (c *child) begin(ctx *app.Context) error {
 		return fmt.Errorf("osproc: guard of %s gave no answer: %w", c.name, err)
 	}
 	if why, failed := strings.CutPrefix(line, "failed "); failed {
-		return fmt.Errorf("osproc: start %s: %s", c.name, strings.TrimSpace(why))
+		why = strings.TrimSpace(why)
+		if before, final := strings.CutSuffix(why, app.ErrCannotStart.Error()); final {
+			return fmt.Errorf("osproc: start %s: %s%w", c.name, before, app.ErrCannotStart)
+		}
+		return fmt.Errorf("osproc: start %s: %s", c.name, why)
 	}
 	var pid int64
 	if _, err := fmt.Sscanf(line, "started %d", &pid); err != nil || pid == 1 {
@@ -263,6 +267,19 @@ func (c *child) wait() {
 		c.entry.Load().Logger().Error("what the process has set up may still be there", slog.String("command", c.name), slog.Any("err", c.left))
 	}
 	close(c.ended)
+	status := exitedWell
+	switch {
+	case c.outcome.why != "":
+		status = c.outcome.why
+	case err != nil:
+		status = err.Error()
+	}
+	c.crashed(status)
+	c.control.Close()
+}
+
+// crashed fails the instance, unless it is being stopped.
+func (c *child) crashed(status string) {
 	ctx := c.entry.Load()
 	if left := time.Until(ctx.HeldUntil()); left <= time.Duration(c.reserve.Load()) {
 		select { // wait for the lease to end, or the controller would take this for a crash and restart the process
@@ -273,16 +290,8 @@ func (c *child) wait() {
 	select {
 	case <-c.stopped:
 	default:
-		status := exitedWell
-		switch {
-		case c.outcome.why != "":
-			status = c.outcome.why
-		case err != nil:
-			status = err.Error()
-		}
 		ctx.Fail(&ExitError{Command: c.name, Status: status})
 	}
-	c.control.Close()
 }
 
 // killGroup sends SIGKILL to the command's group.

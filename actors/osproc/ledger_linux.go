@@ -16,3 +16,6 @@ func Ledger() (*os.File, error) { return tree.Ledger() }
 //
 // It is also safe while that process lives, but then its result proves nothing.
 func Sweep(ledger *os.File, deadline time.Time) bool { return tree.SweepAll(ledger, deadline) }
+
+// Releasing says whether a guard of a Ledger is cleaning up after its command. That ends by itself, within the command's timeouts.
+func Releasing(ledger *os.File) bool { return tree.Releasing(ledger) }

@@ -30,6 +30,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -37,6 +38,10 @@ import (
 
 // ErrUnsupported is returned by Start where no guard exists.
 var ErrUnsupported = errors.New("osproc: OS processes as applications need Linux")
+
+// CannotStartStatus is the exit status by which Config.OnStart says that it has set nothing up, and that another attempt would fail too.
+// It is EX_CONFIG of sysexits.h.
+const CannotStartStatus = 78
 
 // A ConfigError is a Config that cannot run.
 type ConfigError struct{ Field, Problem string }
@@ -69,8 +74,8 @@ type Config struct {
 	// tenth if it is cut off.
 	OnLost []string
 	// OnStart runs to its end before the process starts, and OnStop when it has ended, also in place of an OnLost that is not given. They run as
-	// OnLost does. OnStart may take as long as the start of the instance. If it fails, so does the start, and OnStop runs. What it
-	// leaves running is killed after OnStop, or at the end of the lease.
+	// OnLost does. OnStart may take as long as the start of the instance. If it fails, so does the start, and OnStop runs. With exit status 78
+	// it says that it has set nothing up and cannot succeed here: Start returns app.ErrCannotStart, and OnStop may fail. What it leaves running is killed after OnStop, or at the end of the lease.
 	OnStart, OnStop []string
 	// VIP is an address that this machine has while the instance is active. The guard takes it before it starts the process and takes it
 	// away when the process has ended, also if the member is dead, is paused, or has lost its lease. Only the guard needs the capabilities
@@ -197,7 +202,9 @@ func (c Config) timeouts(bound time.Duration, cleanup bool) (process, hook time.
 
 // stopTimeout is the time from SIGTERM to SIGKILL.
 func (c Config) stopTimeout(ctx *app.Context) time.Duration {
-	process, _ := c.timeouts(ctx.StopTimeout(), !c.around(ctx).none())
+	does := c.around(ctx)
+	does.Order = nil // which takes none of the controller's time
+	process, _ := c.timeouts(ctx.StopTimeout(), !does.none())
 	return process
 }
 
@@ -206,6 +213,9 @@ func (c Config) around(ctx *app.Context) around {
 	a := around{Start: c.OnStart, Stop: c.OnStop, Lost: c.OnLost, Roles: c.hasRoles()}
 	if ctx.Role() == app.Active || a.Roles {
 		a.VIP = c.VIP
+		if o := ctx.Order(); o.Rank > 0 {
+			a.Order = &order{o, ctx.Member() + " " + path.Dir(ctx.Instance())}
+		}
 	}
 	if !a.none() {
 		_, hook := c.timeouts(ctx.StopTimeout(), true)

@@ -22,6 +22,9 @@ func GuardMain([]string, io.Reader) int {
 // Ledger returns ErrUnsupported.
 func Ledger() (*os.File, error) { return nil, ErrUnsupported }
 
+// Releasing returns false.
+func Releasing(*os.File) bool { return false }
+
 // Sweep returns false.
 func Sweep(*os.File, time.Time) bool { return false }
 
@@ -63,3 +66,5 @@ func (*child) mayBeActive() bool                                     { return fa
 func (*child) lapses() <-chan struct{}                               { return nil }
 func (*child) part(*slog.Logger)                                     {}
 func (*child) kill()                                                 {}
+
+func (Config) canHold(bool) error { return ErrUnsupported }

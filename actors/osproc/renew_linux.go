@@ -89,7 +89,7 @@ func (c *child) renew(ctx *app.Context, quit <-chan struct{}) {
 		select {
 		case <-time.After(max((time.Until(until)-reserve)/4, time.Millisecond)):
 		case <-left:
-			left, giveUp = nil, time.After(c.stopTimeout+killGrace+time.Duration(c.around.Within))
+			left, giveUp = nil, time.After(c.stopTimeout+killGrace+time.Duration(c.around.Within)+ctx.Order().Later)
 		case <-giveUp:
 			return
 		case <-quit:

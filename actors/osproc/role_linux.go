@@ -120,6 +120,10 @@ func (g *guard) promote(req request) bool {
 		g.reply(req.ID, errors.New("no time left to run"))
 		return true
 	}
+	if err := g.occupy(); err != nil {
+		g.reply(req.ID, err)
+		return true
+	}
 	g.run(req.ID, verbPromote, r.hooks.Promote, 0)
 	return true
 }
@@ -151,6 +155,7 @@ func (g *guard) lapse() bool {
 		g.why = errors.New("killed, because it was not demoted before the end of the lease")
 		return false
 	}
+	g.awaitTurnToDemote()
 	g.demote()
 	return true
 }
@@ -189,6 +194,7 @@ func (g *guard) ended(told reply) {
 
 func (g *guard) demoted() {
 	r := g.role
+	g.tree.Vacate()
 	if len(r.waiting) == 0 {
 		fmt.Fprintln(g.status, lineLapsed)
 	}
@@ -232,6 +238,7 @@ func (g *guard) orphaned() bool {
 	default:
 		g.output.drain()
 		if r.abandoned = true; r.active || r.demoting {
+			g.awaitTurnToDemote()
 			g.demote()
 		} else {
 			g.retire()

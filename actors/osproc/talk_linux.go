@@ -31,6 +31,8 @@ func (c *child) hear() {
 	c.outcome = outcomeOf(c.answers, func(word, rest string) {
 		var told reply
 		switch {
+		case word == lineEnding:
+			go c.crashed(rest)
 		case word == lineLapsed:
 			select {
 			case t.lapsed <- struct{}{}:

@@ -66,8 +66,8 @@ func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 	found = append(found, tightTiming(heard)...)
 	found = append(found, inTransition(o)...)
 	for _, a := range o.Alarms {
-		mayPass := a.Name != "" && a.Severity != Critical && now.Sub(a.Since) < alarmAge // the leader's alarms have names, and most of them end by themselves
-		if a.Severity != Notice && !mayPass && a.Name != CertificateAlarm {              // that is among the findings of its member
+		mayPass := a.Name != "" && a.Severity != Critical && !model.AlarmKindOf(a.Name).NeedsOperator && now.Sub(a.Since) < alarmAge // the leader's alarms have names, and most of them end by themselves
+		if a.Severity != Notice && !mayPass && a.Name != CertificateAlarm {                                                          // that is among the findings of its member
 			found = append(found, a)
 		}
 	}

@@ -16,11 +16,12 @@ const (
 	LossOfMajority = "majority" // the cluster could decide nothing, and if its state is in memory, that would be gone
 	LossOfUnit     = "unit"     // a unit would be active nowhere
 	LossOfPlace    = "place"    // fewer places of a unit would run than its floor says
+	LossOfMember   = "member"   // the member could not start again
 )
 
 // A Loss is something that the cluster would lose if a member stopped now.
 type Loss struct {
-	Of   string `json:"of"`             // LossOfMajority, LossOfUnit or LossOfPlace
+	Of   string `json:"of"`             // LossOfMajority, LossOfUnit, LossOfPlace or LossOfMember
 	Unit string `json:"unit,omitempty"` // GROUP or GROUP/COPY
 	Why  string `json:"why"`            // one line
 }

@@ -51,6 +51,9 @@ type Config struct {
 	BeforeQuiesced func()
 	// Host returns the host of a member's address, or nothing. It must not block; nil knows none.
 	Host func(member string) string
+	// Preflight is given if Process is the member's default. It checks what Process would run, from time to time. Code in Apps then takes
+	// the place of a command of the same name.
+	Preflight Preflight
 }
 
 // ErrNotStopped is why an agent ended whose patience was over while instances were still starting or stopping. What they do is
@@ -79,12 +82,14 @@ func (cfg Config) Props() *actor.Props {
 			Config: cfg, self: ctx.Self(), system: ctx.ActorSystem(),
 			beyond: surroundings{cfg.Dict, cfg.Group, cfg.Names},
 			pids:   map[model.Instance]*actor.PID{}, names: map[string]model.Instance{}, reasons: map[string]error{},
-			subjects: map[model.Instance]*subject{},
+			born: time.Now(), subjects: map[model.Instance]*subject{},
 		}
 		h.probing, h.endProbes = context.WithCancel(context.Background())
+		h.endPreflights = func() {}
 		h.feed = cfg.Records.Feed(store.OnlyOrders, func() { h.system.Root.Send(h.self, changed{}) })
 		cfg.Started(ctx.Self())
 		state := newAgent(cfg.Self, cfg.Timing)
+		state.preflights = cfg.Preflight != nil
 		state.program = model.NewProgram(cfg.Apps, cfg.Process != nil)
 		return process.Machine[*agent, event, effect]{
 			State: state, Step: step, Lift: h.lift, Perform: h.perform, Failed: h.failed, Terminate: h.terminate,
@@ -105,6 +110,7 @@ type gone struct{ id string }
 type shell struct {
 	Config
 	self    *actor.PID
+	born    time.Time
 	system  *actor.ActorSystem
 	beyond  surroundings
 	feed    *store.Feed
@@ -119,6 +125,8 @@ type shell struct {
 	subjects  map[model.Instance]*subject // of services that have a controller
 	probing   context.Context             // ends with the agent
 	endProbes func()
+
+	endPreflights func() // of the latest specification
 
 	quiesced bool // an instance has quiesced since the last write began
 }
@@ -178,6 +186,7 @@ func (h *shell) learn() learned {
 	changes := h.feed.Take()
 	if s := changes.Specification; s != nil {
 		h.checks = checksOf(s.Spec)
+		h.inspect(s)
 	}
 	h.orders = append(h.orders, changes.Orders...)
 	if h.pacer.full() {
@@ -213,6 +222,10 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 		h.spawn(ctx, e)
 	case proceed:
 		h.pacer.send(ctx, h.pids[e.instance], appctrl.Proceed{Gen: e.attempt, Step: e.steps})
+	case admit:
+		h.pacer.send(ctx, h.pids[e.instance], appctrl.Admit{Ticket: e.ticket})
+	case yield:
+		h.pacer.send(ctx, h.pids[e.instance], appctrl.Yield{For: e.to})
 	case configure:
 		h.pacer.send(ctx, h.pids[e.instance], appctrl.Configure{Config: e.config})
 	case tell:
@@ -269,11 +282,14 @@ func (h *shell) spawn(ctx actor.Context, e spawn) {
 		Instance: who.String(), Member: h.Self.Name, App: h.application(who.App, rules), Lease: h.Lease, Settings: e.config,
 		Limits: appctrl.Limits{
 			StartTimeout: rules.StartTimeout.Std(), StopTimeout: rules.StopWithin(), RetryStop: rules.HoldsFailedStop(),
-			MaxRestarts: rules.MaxRestarts(), Within: rules.Within.Std(), Restart: restartOf(rules.Restart), Phases: e.phases,
+			MaxRestarts: rules.MaxRestarts(), Within: rules.Within.Std(), Restart: restartOf(rules.Restart), Phases: e.phases, Order: e.order,
 		},
-		Check: h.checks[who.App],
+		Check: h.checkOf(who.App, rules),
 		Report: func(r appctrl.Report) {
-			h.system.Root.Send(h.self, reported{report: reportOf(*who, r), config: r.Config, refuses: r.Outdated, at: time.Now(), attempt: r.Gen, steps: r.Step, follows: r.Follows})
+			h.system.Root.Send(h.self, reported{
+				report: reportOf(*who, r), config: r.Config, refuses: r.Outdated, at: time.Now(), attempt: r.Gen, steps: r.Step, follows: r.Follows,
+				waits: r.Waits, ticket: r.Ticket,
+			})
 		},
 		Behind:     func(lag time.Duration) { h.behind(*who, lag) },
 		Undeclared: func(edge appctrl.Edge) { h.system.Root.Send(h.self, undeclared{*who, edge}) },
@@ -307,7 +323,7 @@ func (s *surroundings) Names() *global.Names { return s.names }
 
 // application is the code of an application. One that this member does not have fails to start, and so the unit goes to another.
 func (h *shell) application(name string, definition spec.Application) func() app.App {
-	if h.Process != nil && definition.Guarded() {
+	if h.Process != nil && definition.Guarded() && !h.overridden(name) {
 		return h.Process(definition.Expanded())
 	}
 	if code := h.Apps[name]; code != nil {
@@ -315,6 +331,9 @@ func (h *shell) application(name string, definition spec.Application) func() app
 	}
 	return func() app.App { return missing{name: name} }
 }
+
+// overridden says whether registered code takes the place of a command.
+func (h *shell) overridden(name string) bool { return h.Preflight != nil && h.Apps[name] != nil }
 
 // missing is an application that nobody has registered on this member.
 type missing struct {

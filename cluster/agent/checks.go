@@ -9,11 +9,23 @@ import (
 func checksOf(s *spec.Spec) map[string]*health.Check {
 	schedule, checks := &health.Schedule{}, make(map[string]*health.Check, len(s.Applications))
 	for name, a := range s.Applications {
-		rules := health.Rules{}
-		if c := a.Expanded().Check; c != nil {
-			rules = health.Rules{Interval: c.Interval.Std(), Timeout: c.Timeout.Std(), Failures: c.Failures, Grace: c.Grace.Std(), Always: !a.Guarded()}
-		}
-		checks[name] = schedule.Check(rules)
+		checks[name] = schedule.Check(rulesOf(a))
 	}
 	return checks
+}
+
+func rulesOf(a spec.Application) health.Rules {
+	c := a.Expanded().Check
+	if c == nil {
+		return health.Rules{}
+	}
+	return health.Rules{Interval: c.Interval.Std(), Timeout: c.Timeout.Std(), Failures: c.Failures, Grace: c.Grace.Std(), Always: !a.Guarded()}
+}
+
+// checkOf is the check of an instance that starts by a definition. That of an OCF agent may have the agent's own timeout.
+func (h *shell) checkOf(name string, a spec.Application) *health.Check {
+	if a.Check != nil && a.Check.Timeout > a.Check.Interval {
+		return new(health.Schedule).Check(rulesOf(a))
+	}
+	return h.checks[name]
 }

@@ -48,6 +48,10 @@ type agent struct {
 	leave  slot
 	own    *slot // what this member says of itself
 
+	preflights bool                 // applications are checked before they start
+	inspected  *store.Specification // the latest whose preflights have ended
+	unadvised  map[model.Unit]bool  // whose orders wait for those
+
 	condemned bool // a condemn was given out
 
 	early map[model.Unit]store.Order // orders for a later version of the specification
@@ -94,9 +98,10 @@ type instance struct {
 	spent uint64 // up to this epoch its controllers have ended, and it is never active again
 	slot  slot   // its report
 
-	watch   *watch   // nil: it is not probed here
-	notices *notices // nil: its controller was told none
-	follows uint64   // the epoch of the active that it follows, as it said last
+	progress *progress // nil: its unit is not ordered, or its controller has reported nothing
+	watch    *watch    // nil: it is not probed here
+	notices  *notices  // nil: its controller was told none
+	follows  uint64    // the epoch of the active that it follows, as it said last
 }
 
 func newAgent(self model.Member, timing spec.Timing) *agent {
@@ -111,6 +116,7 @@ func step(a *agent, ev event) (*agent, []effect) {
 		for _, o := range ev.orders {
 			a.obey(o)
 			a.releaseConfirmed(a.places[o.Unit], o.Order)
+			a.giveTurns(a.places[o.Unit])
 		}
 	case reported:
 		i := a.instance(ev.report.Instance)
@@ -120,9 +126,13 @@ func step(a *agent, ev event) (*agent, []effect) {
 		a.review(i.watch)
 		a.reinform(i)
 		a.pace(i, ev)
+		i.noteProgress(ev)
+		a.giveTurns(i.place)
 		a.releaseConfirmed(i.place, i.place.order.Order)
 	case probed:
 		a.probed(ev)
+	case inspected:
+		a.takeFindings(ev)
 	case probeDue:
 		a.probeDue(ev)
 	case lagged:
@@ -249,6 +259,8 @@ func (a *agent) ended(i *instance, err error) {
 	goal, told := i.goal, i.told
 	i.spent = max(i.spent, goal.Epoch)
 	i.goal, i.told, i.notices, i.follows = appctrl.Goal{}, false, nil, 0
+	i.progress = nil
+	a.giveTurns(i.place)
 	if i.place.vacated {
 		a.leavePlace(i.place)
 		return

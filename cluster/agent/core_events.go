@@ -30,7 +30,9 @@ type (
 		at      time.Time
 		attempt uint64 // at starting, and how many steps of that it has done, if it waits for the others of its unit
 		steps   int
-		follows uint64 // the epoch of the active that it follows
+		follows uint64       // the epoch of the active that it follows
+		waits   appctrl.Wait // for its turn in an ordered unit
+		ticket  uint32
 	}
 	ended struct {
 		instance model.Instance
@@ -79,8 +81,9 @@ type (
 		instance model.Instance
 		rules    spec.Application
 		config   app.Config
-		phases   []string // of its start
-		service  bool     // its unit has probes or roles
+		phases   []string   // of its start
+		service  bool       // its unit has probes or roles
+		order    *app.Order // nil: its unit is not ordered
 	}
 	// proceed lets an instance go on with its start, in the attempt that has done so many steps.
 	proceed struct {

@@ -96,11 +96,13 @@ func (a *agent) direct(i *instance, goal appctrl.Goal) {
 		return // it is reported to have ended, and another may be active by now
 	case (goal.Want == appctrl.Active || goal.Want == appctrl.Standby) && i.watch != nil && i.watch.calling && i.watch.call.deposes:
 		return // see deposed
+	case !i.alive && a.awaitsAdvice(i):
+		return
 	}
 	if !i.alive {
 		i.alive = true
 		a.living++
-		a.do(spawn{i.name, i.place.defined[i.name.App], a.told(i.place.unit, i), i.place.unit.Phases, i.place.unit.Services != nil})
+		a.do(spawn{i.name, a.advised(i.place.defined[i.name.App]), a.told(i.place.unit, i), i.place.unit.Phases, i.place.unit.Services != nil, a.orderOf(i)})
 		a.inform(i)
 	}
 	i.goal, i.told, i.steps = goal, true, 0

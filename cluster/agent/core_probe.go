@@ -63,11 +63,12 @@ type call struct {
 type (
 	// probed is the end of a call; with pending, only that of its time.
 	probed struct {
-		watch   *watch
-		result  app.Probe
-		err     error
-		pending bool
-		at      time.Time
+		watch    *watch
+		result   app.Probe
+		err      error
+		pending  bool
+		unleased bool // the member holds no lease, and is not just starting
+		at       time.Time
 	}
 	probeDue struct {
 		watch *watch
@@ -271,7 +272,7 @@ func (a *agent) begin(w *watch, deposes bool) {
 	w.calling, w.call = true, call{w.question, deposes}
 	o := i.place.order.Order
 	e := probe{
-		watch: w, name: i.name, defined: w.defined, within: w.rules.Services.Probes[i.name.App].Timeout.Std(), deposes: deposes,
+		watch: w, name: i.name, defined: a.advised(w.defined), within: w.rules.Services.Probes[i.name.App].Timeout.Std(), deposes: deposes,
 		site: app.Site{
 			Instance: i.name.String(), Member: a.self.Name, Epoch: o.Epoch, Active: activeOf(o), Record: i.record(),
 			Config: cmp.Or(app.Config(w.defined.Reloaded()), a.told(spec.Unit{Name: i.name.Unit, Rules: w.rules}, i)),
@@ -284,7 +285,7 @@ func (a *agent) begin(w *watch, deposes bool) {
 		e.running = passing(r.Phase) || r.Phase == model.Running || r.Phase == model.Quiesced
 	}
 	if deposes {
-		e.within = w.defined.StopWithin()
+		e.within = e.defined.StopWithin()
 	}
 	a.do(e)
 }
@@ -301,7 +302,7 @@ func (a *agent) probed(ev probed) {
 		a.begin(w, false)
 	default:
 		a.take(w, ev)
-		if a.isStray(i) {
+		if a.isStray(i) || (ev.unleased && a.isUnleased(i)) {
 			i.follows, w.question.follows = 0, 0
 			a.begin(w, true)
 		}

@@ -158,6 +158,18 @@ func (a *agent) isStray(i *instance) bool {
 	return w.question.stray || i.runsAs(app.Standby)
 }
 
+// isUnleased says whether a member without a lease has to end a service, which socket activation or a boot may have started. No leader can
+// tell it so, and another member may be active. A unit that has never been given out, or is in maintenance here, is active nowhere else.
+func (a *agent) isUnleased(i *instance) bool {
+	o, r := i.place.order.Order, i.slot.report
+	controlled := i.runsAs(app.Active) || (r != nil && passing(r.Phase))
+	return i.watch.found.Role == app.FoundActive && !controlled && o.Epoch > 0 && !o.Maintenance.Covers(a.self.Name) && !a.leftUnguarded(o)
+}
+
+func (a *agent) leftUnguarded(o *model.Order) bool {
+	return o.Maintenance != nil && o.Maintenance.Unguarded == a.self.Name
+}
+
 // deposed goes on with the order that has waited. A standby starts again, since it has left the history that it followed.
 func (a *agent) deposed(w *watch, err error) {
 	i := w.of

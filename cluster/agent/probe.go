@@ -138,7 +138,7 @@ func (h *shell) probe(e probe) {
 
 func (h *shell) tellProbed(ev probed) {
 	if h.probing.Err() == nil {
-		ev.at = time.Now()
+		ev.at, ev.unleased = time.Now(), h.unleased()
 		h.system.Root.Send(h.self, ev)
 	}
 }

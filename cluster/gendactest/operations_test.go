@@ -34,7 +34,7 @@ timing: {election: 1250ms, heartbeat: 250ms, lease: 2500ms, start_after: 3250ms}
 members: {a1: {}, b1: {}, c1: {}}
 applications: {web: {vip: {address: 192.0.2.1}}, mail: {vip: {address: 192.0.2.2}}, db: {}}
 groups:
-  - {name: front, members: [a1, b1, c1], pair: {active: [web, db], standby: [db]}}
+  - {name: front, members: [a1, b1, c1], pair: {active: [web, db], standby: [db]}, ordered: true}
   - {name: back, on: [b1, [a1, c1]], run: [mail]}
 `, `
 cluster: decisions

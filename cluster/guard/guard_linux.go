@@ -43,6 +43,11 @@ type Guard struct {
 // Start starts the guard of a member of this process. What the member has started before is not guarded. A guard that is killed is
 // replaced.
 func Start(cfg Config) (*Guard, error) {
+	if cfg.Program != "" {
+		if err := sameVersion(cfg.Program); err != nil {
+			return nil, err
+		}
+	}
 	var ends [2]int
 	if err := unix.Pipe2(ends[:], unix.O_CLOEXEC); err != nil {
 		return nil, fmt.Errorf("guard: %w", err)

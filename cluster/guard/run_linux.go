@@ -36,8 +36,17 @@ func run() int {
 	go killOrphans(ledger)
 	who, peers, ended := obey(os.Stdin)
 	until := time.Now().Add(who.Within)
-	// The first sweep kills processes that have lost their own guard and would hold the pipe. The second one covers guards that were starting.
-	if !ended || !osproc.Sweep(ledger, until) || !awaitEnd(alive, who.PID, until) || !osproc.Sweep(ledger, until) {
+	// The first sweep kills processes that have lost their own guard and would hold the pipe. The others wait longer for a member
+	// whose hooks still take things down.
+	for ended && !osproc.Sweep(ledger, until) {
+		if !osproc.Releasing(ledger) {
+			return 0
+		}
+		until = time.Now().Add(who.Within)
+	}
+	until = time.Now().Add(who.Within)
+	// The second sweep covers guards that were starting.
+	if !ended || !awaitEnd(alive, who.PID, until) || !osproc.Sweep(ledger, until) {
 		return 0
 	}
 	ctx, cancel := context.WithDeadline(context.Background(), until)

@@ -27,6 +27,8 @@ type Config struct {
 	View    func() genleader.View // tests hold the actor up in it
 	// Withhold has the group give these members no leases, for as long as this member leads in that term; nil: it cannot.
 	Withhold func(term uint64, members []genleader.Member)
+	// FenceReadsGroup says whether a command depends on its group. Groups share the runs of any other; nil: of all.
+	FenceReadsGroup func(command []string) bool
 	// Fence runs a group's command against a lost member, and returns once nothing of it can act for the group. It has to end with ctx.
 	Fence     func(ctx context.Context, f planner.Fence, command []string) error
 	Placement map[string]placement.Func // that groups may name
@@ -162,7 +164,7 @@ func (h *shell) fence(ctx context.Context, f fence) {
 		h.Logger.Warn("fence", slog.String("group", f.Group), slog.String("member", f.Member.String()), slog.Any("command", f.command))
 		err = h.Fence(ctx, f.Fence, f.command)
 	}
-	end := fenced{fence: f.Fence, run: f.run}
+	end := fenced{fence: f.Fence, run: f.run, forGroup: h.FenceReadsGroup != nil && h.FenceReadsGroup(f.command)}
 	if err != nil {
 		end.why = err.Error()
 	}

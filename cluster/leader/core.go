@@ -53,8 +53,10 @@ type leader struct {
 
 	wake time.Time
 
-	fences map[planner.Fence]*fencing // that this leader has begun
-	runs   uint64                     // of fences
+	fences      map[planner.Fence]*fencing // that this leader has begun
+	fenceShared bool                       // a group has taken over the success of another in this step, which only the next look can count
+	groupFences map[string]bool            // the commands that read their group, by commandKey
+	runs        uint64                     // of fences
 
 	withheld   []model.Member
 	withheldIn uint64 // the term in which the group was told so
@@ -68,6 +70,7 @@ func newLeader(own *store.Specification) *leader {
 		plan: planner.New(own.Spec, own.Units), spec: own, contact: map[model.Member]time.Time{}, orders: map[model.Unit]store.Order{}, said: map[model.Member]store.MemberRecord{},
 		heard: map[model.Member]bool{}, queue: newQueue(), refused: map[string]refusal{}, parked: map[model.Unit]*change{},
 		episodes: map[cause]*episode{}, wishes: map[uint64]store.Wish{}, told: map[uint64]model.Wish{}, fences: map[planner.Fence]*fencing{},
+		groupFences: map[string]bool{},
 	}
 }
 
@@ -240,6 +243,9 @@ func (l *leader) decide(now time.Time) {
 	l.fence(plan.Fences, now)
 	if l.flying == nil && l.paused.IsZero() {
 		l.write(now)
+	}
+	if l.fenceShared {
+		l.fenceShared, plan.Wake = false, time.Millisecond
 	}
 	l.wakeAt(now, plan.Wake)
 }

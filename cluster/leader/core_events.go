@@ -31,9 +31,10 @@ type (
 	woken struct{}
 	// fenced is the end of that run of a fence; without a reason it has succeeded.
 	fenced struct {
-		fence planner.Fence
-		run   uint64
-		why   string
+		fence    planner.Fence
+		run      uint64
+		why      string
+		forGroup bool // the command reads its group, so it has done nothing for others
 	}
 )
 

@@ -33,9 +33,7 @@ func (l *leader) fence(wanted []planner.Fence, now time.Time) {
 		if l.fences[f] != nil || !known || len(group.Fence) == 0 || i < 0 || l.isUp(f.Member.Name) {
 			continue
 		}
-		l.runs++
-		l.fences[f] = &fencing{run: l.runs, command: group.Fence, until: l.facts.Members[i].SafeAt}
-		l.do(fence{Fence: f, run: l.runs, term: l.term, command: group.Fence, until: l.facts.Members[i].SafeAt})
+		l.beginFence(f, &fencing{command: group.Fence, until: l.facts.Members[i].SafeAt.Add(l.plan.Release(f))}, 0)
 	}
 }
 
@@ -64,23 +62,17 @@ func (l *leader) dropChangedFences() {
 
 // dropFence forgets a run, and kills its command if that still runs.
 func (l *leader) dropFence(f planner.Fence, why string) {
-	if run := l.fences[f]; !run.over {
+	run := l.fences[f]
+	delete(l.fences, f)
+	if !run.over && !l.shared(run.run) {
 		l.do(cancelFence{run: run.run, why: why})
 	}
-	delete(l.fences, f)
 	l.house = true
 }
 
 // isUp says whether any incarnation of a member is in contact.
 func (l *leader) isUp(name string) bool {
 	return slices.ContainsFunc(l.facts.Members, func(m planner.MemberFacts) bool { return m.Member.Name == name && m.State == model.Up })
-}
-
-// fenced takes the end of a run. One from before the member was up, or of an earlier term, says nothing.
-func (l *leader) fenced(end fenced) {
-	if f := l.fences[end.fence]; f != nil && f.run == end.run {
-		f.over, f.why, l.house = true, end.why, true
-	}
 }
 
 // fencedFor returns the groups for which a member was fenced since it was up last.

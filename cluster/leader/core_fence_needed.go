@@ -32,14 +32,12 @@ func (l *leader) fenceNeeded(plan *planner.Plan, now time.Time) {
 			continue
 		}
 		group, _ := l.spec.Spec.Group(f.Group)
-		l.runs++
-		run, pause := &fencing{run: l.runs, command: group.Fence, needed: true, live: slices.Contains(plan.Unstopped, f)}, time.Duration(0)
+		run, pause := &fencing{command: group.Fence, needed: true, live: slices.Contains(plan.Unstopped, f)}, time.Duration(0)
 		if was != nil {
 			run.why, pause = was.why, fencePause // the alarm stays
 		}
 		run.until = now.Add(pause + cmp.Or(group.FenceTimeout.Std(), defaultFenceTimeout))
-		l.fences[f] = run
-		l.do(fence{Fence: f, run: run.run, term: l.term, command: run.command, pause: pause, until: run.until})
+		l.beginFence(f, run, pause)
 	}
 }
 

@@ -21,7 +21,7 @@ func (l *leader) keepHouse(b *batch, now time.Time) {
 		return
 	}
 	l.house = false
-	alarms := append(l.untimely(), l.fenceAlarms()...)
+	alarms := slices.Concat(l.untimely(), l.fenceAlarms(), l.unableAlarms())
 	planned, more := l.plan.Alarms(store.MaxAlarms - len(alarms))
 	m := store.Membership{Alarms: append(alarms, planned...), More: more}
 	listed := map[model.Member]bool{}

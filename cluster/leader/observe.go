@@ -3,6 +3,7 @@ package leader
 import (
 	"context"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -72,7 +73,7 @@ func (l *leader) countAlarms() map[planner.AlarmKind]int {
 		return nil
 	}
 	counts := l.plan.CountAlarms()
-	for _, a := range append(l.untimely(), l.fenceAlarms()...) {
+	for _, a := range slices.Concat(l.untimely(), l.fenceAlarms(), l.unableAlarms()) {
 		counts[planner.AlarmKind{Group: a.Unit.Group, Name: a.Name}]++
 	}
 	return counts

@@ -40,7 +40,7 @@ var scriptStart = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 //	wish          UNIT: somebody asks for a move to its standby, and the leader looks; what=clear: for something else
 //	written       the write under way is done; or fails with an error; or, for refused=KEY, all but the record of that key, which is too
 //	              large; late: the dictionary has it, and the leader hears so from its feed first
-//	fenced        GROUP MEMBER RUN: that run of a fence has succeeded, or failed with err=
+//	fenced        GROUP MEMBER RUN: that run of a fence has succeeded, or failed with err=; for-group: its command reads its group
 //	keys          what is in the dictionary
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/leader", func(t *testing.T, path string) {
@@ -161,6 +161,7 @@ func (w *world) fenced(t *testing.T, d *datadriven.TestData) string {
 	}
 	end := fenced{fence: planner.Fence{Group: d.CmdArgs[0].Key, Member: scriptMember(t, d.CmdArgs[1].Key)}, run: run}
 	d.MaybeScanArgs(t, "err", &end.why)
+	end.forGroup = d.HasArg("for-group")
 	return w.step(t, end)
 }
 

@@ -25,6 +25,7 @@ const (
 	AlarmOverdue         = "overdue"
 	AlarmMassFailure     = "mass-failure"
 	AlarmRedundancyLost  = "redundancy-lost"
+	AlarmCannotStart     = "cannot-start"
 	AlarmFewSpares       = "few-spares"
 	AlarmOutdated        = "outdated"
 	AlarmFenceFailed     = "fence-failed"
@@ -53,6 +54,7 @@ const (
 	AlarmSilent         = "silent"
 	AlarmLink           = "link"
 	AlarmRestartLoop    = "restart-loop"
+	AlarmCannotRestart  = "cannot-restart"
 	AlarmClock          = "clock"
 	AlarmDisk           = "disk"
 	AlarmVersions       = "versions"
@@ -69,7 +71,7 @@ type AlarmKind struct {
 	Severity string
 	// UnitDown says that the alarm's unit has no running active, unless the alarm says Running. Ask Alarm.UnitDown.
 	UnitDown bool
-	// NeedsOperator says that a unit which is down stays so until members, specification or wishes change, or a backoff ends.
+	// NeedsOperator says that the alarm lasts until members, specification or wishes change, or a backoff ends.
 	NeedsOperator bool
 	// Remedy says what to do, with UNIT for the unit. It is empty if each alarm says that itself.
 	Remedy string
@@ -90,6 +92,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmOverdue, Severity: Critical, Remedy: "look at that member: is its process stopped, or its machine too busy?"},
 	{Name: AlarmMassFailure, Severity: Critical},
 	{Name: AlarmRedundancyLost, Severity: Warning, Remedy: "start a member that may stand by; for the reason: gendac why UNIT"},
+	{Name: AlarmCannotStart, Severity: Warning, NeedsOperator: true, Remedy: "install or repair it there: the member notices that within seconds"},
 	{Name: AlarmFewSpares, Severity: Warning, Remedy: "start more members of this group"},
 	{Name: AlarmOutdated, Severity: Warning},
 	{Name: AlarmFenceFailed, Severity: Warning, Remedy: "try the command by hand on the member that leads, and correct it"},
@@ -112,6 +115,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmSilent, Severity: Warning},
 	{Name: AlarmLink, Severity: Warning},
 	{Name: AlarmRestartLoop, Severity: Warning},
+	{Name: AlarmCannotRestart, Severity: Warning, NeedsOperator: true},
 	{Name: AlarmClock, Severity: Warning},
 	{Name: AlarmDisk, Severity: Warning},
 	{Name: AlarmVersions, Severity: Warning},

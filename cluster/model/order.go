@@ -113,6 +113,8 @@ type Activation struct {
 	Addresses []string `json:"addresses,omitempty"`
 	// Fast says that its applications were all fast when it was given out.
 	Fast bool `json:"fast,omitempty"`
+	// Release is how long after the end of its lease it may still hold something that outlives a kill, such as a mount.
+	Release time.Duration `json:"release_ns,omitempty"`
 	// Released says that it has ended, and that other units may take its applications and addresses.
 	Released bool `json:"released,omitempty"`
 }

@@ -7,13 +7,16 @@ import (
 	"github.com/gendac/gendac/actors/app"
 )
 
-// A Program is what the process of a member can run. It stays the same for as long as the process runs.
+// A Program is what the process of a member can run. Only Unable and Advice change while the process runs.
 type Program struct {
 	Version  string   `json:"version,omitempty"`  // as its build has it, for people
 	Apps     []string `json:"apps,omitempty"`     // the names under which applications are registered, sorted
 	More     bool     `json:"more,omitempty"`     // there are others that Apps has no room for
 	Commands bool     `json:"commands,omitempty"` // it runs every application that has a command
 	Features []string `json:"features,omitempty"` // what it knows beyond release 0969cec, such as fields of the specification
+
+	Unable map[string]string   `json:"unable,omitempty"` // why a start would fail, by application or group/application; see CannotStart
+	Advice map[string]Timeouts `json:"advice,omitempty"` // by provider:agent
 }
 
 // maxApps is how many applications a Program names: every leader keeps it for every member.

@@ -1,9 +1,11 @@
 package node
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"net"
+	"runtime"
 	"strings"
 	"time"
 
@@ -42,13 +44,17 @@ type Config struct {
 	// Found has this process found a cluster without named members, unless it has state or finds the cluster. Set it for one process, once.
 	// It is not needed with a Discovery that is a member.Arbiter, such as Consul.
 	Found bool
-	// Process makes the code of an application that has a command or a VIP. Nil: Apps has the code of these too, and a later version of the
-	// specification changes no commands.
+	// Process makes the code of an application that has a command, a VIP or a driver. Nil: the member runs these by itself, as gendac does,
+	// unless Apps has code of the same name.
 	Process func(definition spec.Application) func() app.App
-	Outputs *osproc.Outputs // what these have written, for who asks the admin API; nil: nobody can
-	Admin   string          // address of the admin API: host:port, or unix:PATH; empty for none. One that is not loopback has TLS
-	TLS     *remoting.TLS   // nil: the network is trusted
-	DataDir string          // keeps the state of all groups through restarts; default: StateDir. Made if it is not there
+	// CommandGuard is the osproc.Config.Guard with which it does so. Empty: this program.
+	CommandGuard []string
+	// CheckRestart says why the program could not start this member again, for the doctor and ok-to-stop. The member checks its certificates itself.
+	CheckRestart func(context.Context) error
+	Outputs      *osproc.Outputs // what Process has written, for who asks the admin API; nil with a Process: nobody can
+	Admin        string          // address of the admin API: host:port, or unix:PATH; empty for none. One that is not loopback has TLS
+	TLS          *remoting.TLS   // nil: the network is trusted
+	DataDir      string          // keeps the state of all groups through restarts; default: StateDir. Made if it is not there
 	// InMemory keeps nothing on disk. If a majority of the members ends at once, the state is lost: the dictionary, every
 	// acknowledged write and the epochs so far. A member that stops in order first waits until the others have
 	// everything: see Stop.
@@ -164,7 +170,7 @@ func (c *Config) complete() error {
 // upgrade have different programs.
 func (c *Config) hasSome() bool {
 	for name, a := range c.Spec.Applications {
-		if c.Apps[name] != nil || c.Process != nil && a.Guarded() {
+		if c.Apps[name] != nil || (a.Guarded() && (c.Process != nil || runtime.GOOS == "linux")) {
 			return true
 		}
 	}

@@ -19,10 +19,13 @@ import (
 //	w, err := control.Drain(ctx, "m1", time.Minute) // returns when nothing is at m1 any more
 //	...
 //	err = control.Undrain(ctx, "m1")
-type Control struct{ body assembly.Control }
+type Control struct {
+	body assembly.Control
+	node *Node
+}
 
 // Control returns the interface for operating the cluster. Its wishes carry this member's name; see Control.As.
-func (n *Node) Control() Control { return Control{n.core.Control()} }
+func (n *Node) Control() Control { return Control{n.core.Control(), n} }
 
 // Ask stores a wish and returns it with its ID. The leader starts on it at once; Await reports the outcome. If the error matches
 // admin.ErrNoLeader, the wish was not stored. If it matches admin.ErrUncertain, it may have been.
@@ -55,7 +58,7 @@ func (n *Node) Switchover(ctx context.Context, group string) error {
 }
 
 // As returns a Control whose wishes record who asked, and why.
-func (c Control) As(by, why string) Control { return Control{c.body.As(by, why)} }
+func (c Control) As(by, why string) Control { return Control{c.body.As(by, why), c.node} }
 
 // Do stores a wish and waits until it is done. If it ends otherwise, the error matches ErrNotDone. If ctx ends first, the wish stays in
 // force, and Do returns it for Await or Withdraw.
@@ -126,5 +129,8 @@ func (c Control) Foresee(ctx context.Context, what admin.Supposition) (admin.Out
 // remain. Every unit that is active on the member must have another one to go to. And of every unit that has standbys, as many places must run
 // elsewhere as its group has under floor, or one. The error matches admin.ErrNoLeader if nobody can tell now, and admin.ErrUnknownMember.
 func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Loss, err error) {
-	return c.body.OkToStop(ctx, member)
+	if losses, err = c.body.OkToStop(ctx, member); err != nil {
+		return nil, err
+	}
+	return append(losses, c.node.restartLosses(ctx, member)...), nil
 }

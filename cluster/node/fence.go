@@ -8,10 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // fenceEnds is how long a fence that was killed may hold its output open.
@@ -20,6 +23,9 @@ const fenceEnds = 100 * time.Millisecond
 // fence runs the command of a group's fence, while this member leads. With ctx it is killed, and what it has started too.
 func (n *Node) fence(ctx context.Context, f planner.Fence, command []string) error {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	for i, arg := range cmd.Args {
+		cmd.Args[i] = strings.ReplaceAll(arg, spec.FenceMember, f.Member.Name)
+	}
 	var said bytes.Buffer
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &said, &said, fenceEnds
 	inOwnGroup(cmd)
@@ -29,7 +35,7 @@ func (n *Node) fence(ctx context.Context, f planner.Fence, command []string) err
 		}
 	}
 	cmd.Env = append(
-		cmd.Env, "GENDAC_FENCE_GROUP="+f.Group, "GENDAC_FENCE_MEMBER="+f.Member.Name,
+		cmd.Env, groupVariable+"="+f.Group, "GENDAC_FENCE_MEMBER="+f.Member.Name,
 		fmt.Sprintf("GENDAC_FENCE_INCARNATION=%d", f.Member.Incarnation), "GENDAC_FENCE_ADDR="+n.addressOf(f.Member),
 	)
 	runtime.LockOSThread() // the signal at the death of its parent is bound to the thread
@@ -45,6 +51,26 @@ func (n *Node) fence(ctx context.Context, f planner.Fence, command []string) err
 		err = fmt.Errorf("%w: %s", err, text)
 	}
 	return fmt.Errorf("%s: %w", command[0], err) // viewers read this, and the arguments may have a password
+}
+
+const (
+	groupVariable = "GENDAC_FENCE_GROUP"
+	maxScript     = 32 << 20
+)
+
+// readsGroup says whether a fence command, or a file that it names, mentions the variable with its group.
+func readsGroup(command []string) bool {
+	program, _ := exec.LookPath(command[0]) // one that is not found has not run
+	return slices.ContainsFunc(append([]string{program}, command[1:]...), func(word string) bool {
+		if strings.Contains(word, groupVariable) {
+			return true
+		}
+		if info, err := os.Stat(word); err != nil || !info.Mode().IsRegular() || info.Size() > maxScript {
+			return false
+		}
+		text, _ := os.ReadFile(word)
+		return bytes.Contains(text, []byte(groupVariable))
+	})
 }
 
 // addressOf is where a member was found last; empty if that is not known.

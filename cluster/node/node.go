@@ -62,10 +62,12 @@ func Start(cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	given := cfg
 	if err := cfg.complete(); err != nil {
 		return nil, err
 	}
 	cfg.Spec = deep.Copy(cfg.Spec) // the caller may edit its own, and apply it
+	preflight := cfg.runCommands(given)
 	own, err := store.NewSpecification(cfg.Spec)
 	if err != nil {
 		return nil, &Error{"Spec", cfg.Spec.Cluster, err.Error()}
@@ -82,7 +84,7 @@ func Start(cfg Config) (*Node, error) {
 	n.audit = newAudit(n)
 	n.core = assembly.New(assembly.Config{
 		Name: cfg.Name, Open: cfg.applicant(), Own: own, Joined: cfg.joined, Addressed: cfg.addressed, Discovery: cfg.Discovery.String(), System: n.system,
-		Apps: cfg.Apps, Process: cfg.Process, Placement: cfg.Placement, Fence: n.fence,
+		Apps: cfg.Apps, Process: cfg.Process, Preflight: preflight, Placement: cfg.Placement, Fence: n.fence, FenceReadsGroup: readsGroup,
 		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memoryLimit()),
 		Now:           cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
 	})
@@ -176,11 +178,13 @@ func (n *Node) join() error {
 			return err
 		}
 	}
-	session, err := discovery.Join(ctx, member.Member{
-		Name: n.cfg.Name, Addr: n.remoting.Addr(), Incarnation: n.core.Incarnation(),
-	})
+	self := member.Member{Name: n.cfg.Name, Addr: n.remoting.Addr(), Incarnation: n.core.Incarnation()}
+	session, err := discovery.Join(ctx, self)
 	if err != nil {
-		return err
+		if !n.mayGoOnWithout(err) {
+			return err
+		}
+		session = joinLater(discovery, self, err)
 	}
 	n.session = session
 	go func() {

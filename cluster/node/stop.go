@@ -22,6 +22,9 @@ func Force() StopOption { return func(o *stopOptions) { o.force = true } }
 // StopTimeout is a deadline that leaves Stop enough time to wait for others and to stop this member's instances after that.
 func (n *Node) StopTimeout() time.Duration { return n.core.StopTimeout() }
 
+// Stopping says whether the member has begun to hand over and to stop its instances.
+func (n *Node) Stopping() bool { return n.core.Stopping() }
+
 // Stop hands over what is active here, then stops this member's instances, hands leadership over and leaves. ctx bounds it, or StopTimeout
 // if ctx has no deadline; the error says what could not be done in time. A second call waits for the first; with Force it
 // also ends the first call's wait for the others.

@@ -25,7 +25,7 @@ const (
 //   - A start has succeeded or failed after (restarts + 1) times (start_timeout + stop_timeout), and the margin. Each phase of a
 //     start may take start_timeout as well.
 //
-// The longest of the unit's applications counts.
+// The longest of the unit's applications counts, or their sum if the unit is ordered.
 
 // queueing is added to every deadline of a large cluster: an order may wait behind those of all other units, at the leader and at its
 // member. Taking that for silence would add more orders to the queue, and in the end withhold the lease of every member.
@@ -33,30 +33,26 @@ func queueing(units int) time.Duration { return time.Duration(units/1000) * 2 * 
 
 // answerWithin is how long a member may take to answer any order of a unit.
 func answerWithin(s *spec.Spec, r *spec.Rules) time.Duration {
-	var most time.Duration
-	for _, name := range r.Run {
+	return orderMargin + r.Together(func(name string) time.Duration {
 		a := s.Applications[name]
-		most = max(most, a.StartTimeout.Std()+a.StopWithin())
-	}
-	return min(most, longest) + orderMargin
+		return a.StartTimeout.Std() + a.StopWithin()
+	})
 }
 
 // startWithin is how long it may take to bring a unit's instances to run, or to fail.
 func startWithin(s *spec.Spec, r *spec.Rules) time.Duration {
-	var most time.Duration
-	for _, name := range r.Run {
+	return orderMargin + r.Together(func(name string) time.Duration {
 		a := s.Applications[name]
 		steps := time.Duration(1 + len(r.Phases))
 		if a.StartTimeout.Std() > longest/steps {
-			return longest + orderMargin
+			return longest
 		}
 		attempt, attempts := steps*a.StartTimeout.Std()+a.StopWithin(), time.Duration(a.MaxRestarts())+1
 		if attempt > 0 && attempts > longest/attempt {
-			return longest + orderMargin
+			return longest
 		}
-		most = max(most, attempt*attempts)
-	}
-	return most + orderMargin
+		return attempt * attempts
+	})
 }
 
 // A Stage is what a unit waits for, and since when the leader has seen it wait for just that. It is the leader's own
@@ -145,10 +141,10 @@ func (t *turn) keep() {
 
 // limit is how long a stage may last.
 func (t *turn) limit(stage Stage) time.Duration {
-	within := t.rules.answer
+	within := t.rules.answer + t.advisedDelay(t.unit)
 	switch stage.What {
 	case ToStart, ToStandBy, ToRecover:
-		within = t.rules.start
+		within = t.rules.start + t.advisedDelay(t.unit)
 	case ToFollow:
 		within = t.rules.ties.Follow
 	case ToOutlast:

@@ -20,6 +20,8 @@ func (t *turn) formerHolder(a *model.Activation) vacancy.Holder {
 		Confirmed:     t.confirmed(a),
 		Fast:          t.fast(a),
 		FenceRequired: t.rules.FenceRequired || (t.removed && a.FenceRequired),
+		SeenStopped:   t.seenStopped(t.unit, a),
+		Release:       t.releaseOf(t.unit, &t.order, a),
 	}
 }
 

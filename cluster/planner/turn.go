@@ -262,7 +262,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	}
 	next := &model.Activation{Member: member, Epoch: t.nextEpoch(last), Apps: t.works(t.rules.Run), Why: model.OneLine(cmp.Or(o.Cause, why)), Definition: t.rules.Definition}
 	next.Addresses = t.rules.addresses
-	next.Fast = t.startsFast(member, last)
+	next.Fast, next.Release = t.startsFast(member, last), t.nextRelease(t.unit, member, last)
 	switch {
 	case last == nil:
 	case last.Member.Name == member.Name: // where it was before, it starts anew: there is no other member to name

@@ -43,6 +43,9 @@ func (t *turn) doubts() (all []vacancy.Doubt) {
 		if h.LacksFence(t.clock) {
 			all = append(all, vacancy.Doubt{Kind: vacancy.FenceMissing, Epoch: h.Epoch, Process: h.Process})
 		}
+		if h.MayBeReleasing(t.clock) {
+			all = append(all, vacancy.Doubt{Kind: vacancy.Unreleased, Epoch: h.Epoch, Process: h.Process, Until: h.SafeAt.Add(h.Release)})
+		}
 		if vacancy.Abandoned(t.order.Maintenance, h) && !t.mayAdopt(t.up(t.unguarded())) {
 			all = append(all, vacancy.Doubt{Kind: vacancy.LeftActive, Epoch: h.Epoch, Process: h.Process})
 		}
@@ -71,7 +74,9 @@ func (t *turn) confirmStops() {
 func (t *turn) alarmDoubts() (holds bool) {
 	last := t.last()
 	for _, d := range t.doubts() {
-		alarm, why := t.sayDoubt(d, t.name)
+		until := t.wall(d.Until)
+		t.wakeAt(until)
+		alarm, why := t.sayDoubt(d, t.name, until)
 		t.raise(alarm, fmt.Sprintf("%s. Once it holds nothing there: gendac confirm-stopped %v %s", why, t.name, d.Member.Name))
 		if last != nil && last.Member == d.Member {
 			holds = true

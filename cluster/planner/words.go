@@ -47,6 +47,8 @@ func (p *Planner) sayVacancy(code vacancy.Code, holder model.Member, until time.
 		return p.call(holder) + " has yet to say that it has stopped, " + told(until)
 	case vacancy.LeaseRuns:
 		return p.describe(holder) + ": its lease may run on, " + told(until)
+	case vacancy.Releasing:
+		return p.describe(holder) + ": its stop may still be running, " + told(until)
 	case vacancy.Stopped:
 		return p.call(holder) + " has stopped"
 	case vacancy.DeadAndFast:
@@ -63,12 +65,14 @@ func (p *Planner) sayVacancy(code vacancy.Code, holder model.Member, until time.
 }
 
 // sayDoubt returns the alarm of a doubt, and its reason.
-func (p *Planner) sayDoubt(d vacancy.Doubt, unit model.Unit) (alarm, why string) {
+func (p *Planner) sayDoubt(d vacancy.Doubt, unit model.Unit, until time.Time) (alarm, why string) {
 	switch d.Kind {
 	case vacancy.FailedStop:
 		return StopFailed, fmt.Sprintf("%v has failed to stop at %s (%s)", d.Instance, d.Member.Name, model.OneLine(d.Err))
 	case vacancy.LeftActive:
 		return Unguarded, fmt.Sprintf("%v may still be active on %s, where it was left in maintenance", unit, d.Member.Name)
+	case vacancy.Unreleased:
+		return NotActive, p.sayVacancy(vacancy.Releasing, d.Member, until)
 	case vacancy.FenceMissing:
 	}
 	return FenceRequired, p.describe(d.Member) + ", and the group requires its fence"

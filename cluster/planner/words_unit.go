@@ -55,6 +55,8 @@ func (v *voice) obstacle(verdict selection.Verdict, member model.Member) model.E
 		return wished(model.IsPaused, v.asked.Paused, v.of.name.String()+" is paused"+asker(v.asked.Paused)+", and "+name+" has held no place of it")
 	case selection.Lacks:
 		return say(model.LacksIt, cannotRun(member, verdict.Subject))
+	case selection.CannotStart:
+		return say(model.LacksIt, name+" cannot start "+verdict.Subject+": "+s.Program.CannotStart(v.of.name.Group, verdict.Subject))
 	case selection.Failed:
 		f, _ := v.choice.Avoided(member)
 		return model.Elsewhere{Member: name, Code: model.HasFailed, Why: sayAvoided(f), Until: f.Until}

@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
+
+	"github.com/gendac/gendac/cluster/internal/driver"
 )
 
 // A Check is how an application is found out that runs and does not work. An OS process is asked by one of Command, Connect and
@@ -53,7 +56,7 @@ func (a Application) checkCheck(field string) error {
 			return err
 		}
 	}
-	if c.Timeout > c.Interval {
+	if c.Timeout > c.Interval && !slices.Equal(c.Command, driver.Command("ocf", "check")) { // agents advertise such monitors
 		return &Error{Field: field + ".timeout", Value: c.Timeout.String(), Problem: fmt.Sprintf("may be at most interval (%s)", c.Interval)}
 	}
 	if c.Failures < 1 || c.Failures > maxCheckFailures {

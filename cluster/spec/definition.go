@@ -29,8 +29,8 @@ func (s *Spec) definitions() definitions {
 }
 
 // of returns the digest for units that run these applications, start them in these phases, and tell them this. The order of applications
-// makes no difference, that of phases does.
-func (d definitions) of(run, phases []string, config map[string]string) model.Definition {
+// makes a difference only in an ordered unit, that of phases always.
+func (d definitions) of(run, phases []string, ordered bool, config map[string]string) model.Definition {
 	starts, told := sha256.New(), sha256.New()
 	for _, name := range slices.Sorted(slices.Values(run)) {
 		sum := d[name]
@@ -38,6 +38,9 @@ func (d definitions) of(run, phases []string, config map[string]string) model.De
 	}
 	for _, name := range phases {
 		fmt.Fprintf(starts, "phase %s\n", name)
+	}
+	if ordered {
+		fmt.Fprintf(starts, "ordered %q\n", run)
 	}
 	digest := hex.EncodeToString(starts.Sum(nil)[:digestBytes])
 	if len(config) > 0 {

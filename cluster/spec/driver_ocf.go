@@ -13,9 +13,6 @@ import (
 const (
 	defaultServiceTimeout  = Duration(20 * time.Second) // what agents are written for
 	defaultMonitorInterval = Duration(10 * time.Second)
-
-	// leastForAgents is how long Lint expects the stop of an agent to take. Many sleep for a second.
-	leastForAgents = Duration(2 * time.Second)
 )
 
 var (

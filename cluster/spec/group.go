@@ -38,6 +38,8 @@ type Group struct {
 	AtSpares      string         `yaml:"at_spares,omitempty" json:"at_spares,omitempty"`           // a group: runs on each of its candidates that has no place of it
 	// Phases are what a start goes through after App.Start: each begins when all applications of the unit have ended the one before.
 	Phases []string `yaml:"phases,omitempty,flow" json:"phases,omitempty"`
+	// Ordered starts each application of Run when the one before it is ready, and stops them in reverse. Nil is false, and Lint may warn.
+	Ordered *bool `yaml:"ordered,omitempty" json:"ordered,omitempty"`
 	// MinHealthy is how long a changed definition has to run without a crash before its rollout goes on; 5s by default.
 	MinHealthy *Duration `yaml:"min_healthy,omitempty" json:"min_healthy,omitempty"`
 	// RebalanceAfter makes the group rebalance by itself, onto members that have been healthy for so long. Never: only on request,

@@ -40,6 +40,9 @@ func (a Application) checkLife(field string) error {
 
 // phases checks the phases in which the applications of a group start together.
 func (c *groupCheck) phases(g *Group) error {
+	if err := g.checkOrdered(); err != nil {
+		return err
+	}
 	for i, name := range g.Phases {
 		field := fmt.Sprintf("phases[%d]", i)
 		if err := checkName(field, name); err != nil {

@@ -191,11 +191,6 @@ func (l *linter) groupEffects(g Group, r *Rules, u *usage) {
 		idle{"preempt", g.Preempt && !victims, "no group of a lower priority uses the same capacity"},
 		idle{"fence_timeout", g.FenceTimeout != 0 && !g.FenceRequired && !holds, "the fence is not required, and no failed stop holds the unit"},
 	)
-	margin := l.Timing.StartAfter - l.Timing.Lease
-	for _, name := range r.Run {
-		if l.Applications[name].OCF != "" && margin < leastForAgents && !g.FenceRequired && !g.Pinned {
-			l.warn("%sthe successor starts %v after the lease has ended, even if the agent of %s is still stopping: raise timing.start_after, or require a fence",
-				where, margin, name)
-		}
-	}
+	l.unorderedStack(g, r)
+	l.unexpandedFence(g)
 }

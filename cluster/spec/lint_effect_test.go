@@ -46,7 +46,6 @@ func TestAFieldWithoutEffectIsAWarning(t *testing.T) {
 			from: "groups: [", to: "groups: [{name: h, run: [x], uses: {cpu: 1}, priority: -1}, ",
 		},
 		{want: "g: fence_timeout has no effect", group: "fence: [f], fence_timeout: 9s", from: "9s", to: "9s, fence_required: true"},
-		{want: "the agent of x is still stopping", app: "ocf: a:b", from: "cluster: c", to: "cluster: c\n" + slow},
 	} {
 		text := fmt.Sprintf("cluster: c\n%s\nmembers: {a: {%s}, b: {}, c: {}, d: {}, e: {}}\napplications: {x: {%s}}\ngroups: [{name: g, run: [x], %s}]\n",
 			c.top, c.member, c.app, c.group)

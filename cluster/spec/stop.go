@@ -50,6 +50,9 @@ func (a Application) checkStopFailure(field string) error {
 	return &Error{Field: field + ".on_stop_failure", Value: string(a.OnStopFailure), Problem: problem}
 }
 
+// FenceMember stands for the member's name in the arguments of a fence command.
+const FenceMember = "${member}"
+
 func (g *Group) checkFenceOptions() error {
 	switch {
 	case g.FenceRequired && len(g.Fence) == 0:

@@ -32,7 +32,9 @@ type Rules struct {
 	Phases []string          // of a start
 	Config map[string]string // what each application of Run is told, as JSON; see Unit.ConfigOf
 
-	Definition model.Definition // of Run with its processes, Phases and Config
+	Ordered bool // the applications of Run start one after the other, and stop in reverse
+
+	Definition model.Definition // of Run with its processes, Phases, order and Config
 	Launch     model.Definition // the same without Config, and without what a running service reloads; see StartsAs
 	MinHealthy Duration         // how long a changed Definition has to run before its rollout goes on
 
@@ -154,7 +156,7 @@ func (s *Spec) rules(r *roster, g Group) *Rules {
 	rules.Fast, rules.Modes = s.allFast(rules.Run), s.modesOf(g.Name, rules.Run)
 	rules.Open = r.onOpenType(&g)
 	rules.RebalanceAfter = g.rebalanceAfter(rules.Open)
-	rules.Phases, rules.MinHealthy = g.Phases, g.minHealthy()
+	rules.Phases, rules.MinHealthy, rules.Ordered = g.Phases, g.minHealthy(), g.ordered()
 	for _, name := range rules.Run {
 		if s.Applications[name].OnFailure == StopMember {
 			rules.Vital = append(rules.Vital, name)
@@ -162,8 +164,8 @@ func (s *Spec) rules(r *roster, g Group) *Rules {
 	}
 	rules.Services = s.services(g, rules.Run)
 	rules.Config = s.configsOf(g, rules.Run)
-	rules.Definition = r.definitionsOf(s).of(rules.Run, rules.Phases, rules.Config)
-	rules.Launch = r.launchesOf(s).of(rules.Run, rules.Phases, nil)
+	rules.Definition = r.definitionsOf(s).of(rules.Run, rules.Phases, rules.Ordered, rules.Config)
+	rules.Launch = r.launchesOf(s).of(rules.Run, rules.Phases, rules.Ordered, nil)
 	if len(g.StandbyOn) > 0 {
 		rules.StandbyOn, _ = r.tiers(g.StandbyOn)
 		rules.Tiers = r.union(on, rules.StandbyOn)

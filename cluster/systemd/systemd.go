@@ -28,7 +28,8 @@ import (
 const (
 	feedsPerTimeout = 4
 	statusPause     = 250 * time.Millisecond // at least between two status lines
-	maxNamed        = 4                      // units that a status line names; it counts more
+	lookForStop     = time.Second
+	maxNamed        = 4 // units that a status line names; it counts more
 )
 
 // A Member is what Notify needs of a *node.Node.
@@ -36,6 +37,12 @@ type Member interface {
 	Alive(ctx context.Context) error
 	WatchRoles() *roles.Watch
 	Done() <-chan struct{}
+}
+
+// A stopper is a Member that tells of its stop, as a *node.Node does.
+type stopper interface {
+	Stopping() bool
+	StopTimeout() time.Duration
 }
 
 // Listeners returns the sockets that systemd has passed to this process, for node.Config.AdminListeners. It takes all of them, so a
@@ -60,7 +67,8 @@ func Listeners() ([]net.Listener, error) {
 //
 // It says READY=1 at once: the first member of a cluster must be able to start before there is a majority. It keeps the member's roles
 // and epochs in the status line. If the unit has WatchdogSec, it feeds the watchdog whenever the loop that renews the lease has
-// answered. That loop also answers without a majority, so systemd kills only a member that hangs.
+// answered. That loop also answers without a majority, so systemd kills only a member that hangs. When the member stops,
+// it extends TimeoutStopSec to what the applications may need.
 //
 // Problems go to log, which may be nil. If systemd has not asked for notifications, Notify returns at once.
 func Notify(m Member, log *slog.Logger) {
@@ -94,6 +102,9 @@ func (n notifier) run(timeout time.Duration) {
 	if timeout > 0 {
 		feeding.Go(func() { n.feed(timeout) })
 	}
+	if m, tells := n.member.(stopper); tells {
+		feeding.Go(func() { n.extendStop(m) })
+	}
 	n.showRoles()
 	n.send(daemon.SdNotifyStopping) // from here on TimeoutStopSec counts, and not the watchdog
 	feeding.Wait()
@@ -109,6 +120,17 @@ func (n notifier) feed(timeout time.Duration) {
 			continue
 		}
 		n.send(daemon.SdNotifyWatchdog)
+	}
+}
+
+// extendStop asks for the time that the applications' stops may take, which TimeoutStopSec cannot know: once for the handover, and once for
+// the units that found no successor.
+func (n notifier) extendStop(m stopper) {
+	for n.pause(lookForStop) {
+		if m.Stopping() {
+			n.send(fmt.Sprintf("EXTEND_TIMEOUT_USEC=%d", 2*m.StopTimeout().Microseconds()))
+			return
+		}
 	}
 }
 

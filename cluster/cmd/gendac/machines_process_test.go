@@ -205,11 +205,16 @@ func (r *rack) status(what string, holds func(admin.Status) bool) {
 func (r *rack) plays(name, role string, units ...string) {
 	r.t.Helper()
 	for _, unit := range units {
-		r.status(name+" is "+role+" for "+unit, func(s admin.Status) bool {
-			i, _ := s.Instance(unit+"/"+unit, name)
-			return i.Role == role && i.Phase == "running"
-		})
+		r.playsAs(name, role, unit, unit)
 	}
+}
+
+func (r *rack) playsAs(name, role, unit, application string) {
+	r.t.Helper()
+	r.status(name+" is "+role+" for "+unit, func(s admin.Status) bool {
+		i, _ := s.Instance(unit+"/"+application, name)
+		return i.Role == role && i.Phase == "running"
+	})
 }
 
 // complains waits until the status has an error with this text.
@@ -221,4 +226,14 @@ func (r *rack) complains(text string) {
 func (r *rack) switchOver(unit string) {
 	r.t.Helper()
 	r.sh("w1", fmt.Sprintf("/mnt/gendac switchover %s --admin unix:/mnt/w1.sock --wait %v", unit, rackPatience))
+}
+
+// confirmStops ends the release time of a member that is lost, once its lease is over.
+func (r *rack) confirmStops(name string, units ...string) {
+	r.t.Helper()
+	for _, unit := range units {
+		command := fmt.Sprintf("gendac confirm-stopped %s %s", unit, name)
+		r.complains(command)
+		r.sh("w1", "/mnt/"+command+" --admin unix:/mnt/w1.sock")
+	}
 }

@@ -16,7 +16,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -261,6 +260,8 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	if cfg, err = cfg.WithSpec(ctx); err != nil {
 		return node.Config{}, fmt.Errorf("node: %w", err)
 	}
+	installed, _ := os.Executable() // guardOf reports an error
+	cfg.CheckRestart = func(ctx context.Context) error { return f.checkRestart(ctx, installed) }
 	if f.witness { // it needs no commands, so it also serves a cluster whose applications are written in Go
 		return cfg, f.checkWitness(cfg.Spec)
 	}
@@ -270,8 +271,10 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	if cfg.Publisher, err = f.consul.publisher(cfg.Spec, logger); err != nil {
 		return node.Config{}, err
 	}
-	cfg.Outputs = &osproc.Outputs{}
-	if cfg.Process, err = processes(cfg, f.guard); err != nil {
+	if err := cfg.Spec.Registered(func(string) bool { return false }); err != nil { // this program has no Go code to run
+		return node.Config{}, err
+	}
+	if cfg.CommandGuard, err = guardOf(f.guard); err != nil {
 		return node.Config{}, err
 	}
 	return cfg, f.checkAddresses(cfg.Spec)

@@ -70,6 +70,7 @@ func TestDebiansAgentsRunUnchanged(t *testing.T) {
 	r.plays("a1", "standby", units...)
 	r.sh("b1", "kill -STOP $(cat /run/member)")
 	r.sees("b1", look, "^$")
+	r.confirmStops("b1", units...)
 	onlyOn("a1", "b1")
 }
 
@@ -96,6 +97,7 @@ groups: [{name: db, members: [a1, b1], pair: {active: [db]}}]
 	t.Log("the lease ends")
 	r.sees("w1", "/mnt/gendac plan --admin unix:/mnt/w1.sock --if 'kill b1'", `db +b1 +a1 +failover`)
 	r.sh("b1", "kill -STOP $(cat /run/member)")
+	r.confirmStops("b1", "db")
 	r.plays("a1", "active", "db")
 	if a, b := r.sh("a1", "cat /run/state"), r.sh("b1", "cat /run/state || true"); a != "master" || b == "master" {
 		t.Fatalf("a1 is %s, and b1 is %s", a, b)
@@ -127,8 +129,9 @@ func TestAnAgentsDaemonIsKilledWhenTheLeaseEnds(t *testing.T) {
 	r.plays("a1", "active", "d")
 	r.plays("b1", "standby", "d")
 	r.sh("a1", "pgrep -f '^sleep 4321'; kill -STOP $(cat /run/member)")
-	r.plays("b1", "active", "d")
+	r.complains("its stop may still be running")
 	r.sh("a1", "pgrep -f '^sleep 1000'; ! pgrep -f '^sleep 4321'")
+	r.sh("b1", "! pgrep -f '^sleep 4321'")
 }
 
 func TestTheStatusSaysWhyAnAgentCannotRun(t *testing.T) {

@@ -14,11 +14,16 @@ Restart=always
 RestartSec=0
 `
 
+func needSystemd(t *testing.T) {
+	t.Helper()
+	requires(t, "Debian's systemd", exec.Command("ls", "/usr/lib/systemd/systemd").Run())
+}
+
 func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
 	t.Parallel()
-	requires(t, "Debian's systemd", exec.Command("ls", "/usr/lib/systemd/systemd").Run())
+	needSystemd(t)
 	r := newRack(t, true, `applications:
-  till: {<<: *slow, systemd: till@1, probe: {interval: 2s}}
+  till: {<<: *slow, systemd: till@1, on_stop_failure: continue, probe: {interval: 2s}}
   broken: {<<: *slow, systemd: broken.service, restarts: 0}
   absent: {<<: *slow, systemd: absent.service, restarts: 0}
 `+pairsOf("till")+"  - {name: broken, on: [a1], run: [broken]}\n  - {name: absent, on: [a1], run: [absent]}\n")

@@ -21,22 +21,24 @@ import (
 
 // A Config describes a member. The host has validated it and filled in the defaults.
 type Config struct {
-	Name           string
-	Own            *store.Specification // that the member is started with
-	Open           *Applicant           // nil for a named member
-	Joined         bool                 // Own came from the cluster, not from the user
-	Addressed      bool                 // the specification says where the members are
-	Discovery      string               // its kind, for the status
-	System         *actor.ActorSystem
-	Apps           app.Registry
-	Process        func(spec.Application) func() app.App // may be nil: see agent.Config
-	Placement      map[string]placement.Func
-	Fence          func(ctx context.Context, f planner.Fence, command []string) error // see leader.Config
-	MaxDictionary  int                                                                // in bytes
-	Now            func() time.Time                                                   // the wall clock
-	NewIncarnation func(time.Time) uint64                                             // see genleader.NewIncarnation
-	Logger         *slog.Logger
-	Hooks          Hooks
+	Name            string
+	Own             *store.Specification // that the member is started with
+	Open            *Applicant           // nil for a named member
+	Joined          bool                 // Own came from the cluster, not from the user
+	Addressed       bool                 // the specification says where the members are
+	Discovery       string               // its kind, for the status
+	System          *actor.ActorSystem
+	Apps            app.Registry
+	Process         func(spec.Application) func() app.App // may be nil: see agent.Config
+	Placement       map[string]placement.Func
+	Fence           func(ctx context.Context, f planner.Fence, command []string) error // see leader.Config
+	FenceReadsGroup func(command []string) bool                                        // likewise
+	Preflight       agent.Preflight                                                    // see agent.Config
+	MaxDictionary   int                                                                // in bytes
+	Now             func() time.Time                                                   // the wall clock
+	NewIncarnation  func(time.Time) uint64                                             // see genleader.NewIncarnation
+	Logger          *slog.Logger
+	Hooks           Hooks
 }
 
 // Hooks let the host take part in the life of a member. All must be set.

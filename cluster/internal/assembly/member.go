@@ -166,14 +166,16 @@ func (n *Member) tell(pid *atomic.Pointer[actor.PID], msg any) {
 func (n *Member) Start() error {
 	own := agent.Config{
 		Self: n.member(), Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
-		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
+		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Preflight: n.cfg.Preflight,
+		Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },
 		Shown: n.roles.Touch, Host: n.hostOf,
 	}
 	planning := leader.Config{
 		Own: n.cfg.Own, Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.cfg.Fence,
-		Logger:  n.cfg.Logger,
-		Started: func(pid *actor.PID) { n.leaderPID.Store(pid) },
+		FenceReadsGroup: n.cfg.FenceReadsGroup,
+		Logger:          n.cfg.Logger,
+		Started:         func(pid *actor.PID) { n.leaderPID.Store(pid) },
 	}
 	n.cfg.Hooks.Agent(&own)
 	own.Restarted = n.countRestarts(own.Restarted)

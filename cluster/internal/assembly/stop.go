@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/model"
 )
 
 const (
@@ -185,8 +186,22 @@ func (n *Member) awaitStopped(ctx context.Context) error {
 // stopPatience is the time that instances may take to stop.
 func (n *Member) stopPatience() time.Duration {
 	var longest time.Duration
-	for _, a := range n.Specification().Spec.Applications {
-		longest = max(longest, a.StopWithin())
+	s := n.Specification()
+	var advice map[string]model.Timeouts
+	if said := n.records.View().Members[model.Member(n.Self())]; said.Program != nil {
+		advice = said.Program.Advice
+	}
+	stopWithin := func(name string) time.Duration {
+		a := s.Spec.Applications[name]
+		return a.Advised(advice[a.OCF]).StopWithin()
+	}
+	for name := range s.Spec.Applications {
+		longest = max(longest, stopWithin(name))
+	}
+	for _, u := range s.Units.All {
+		if u.Ordered {
+			longest = max(longest, u.Together(stopWithin))
+		}
 	}
 	return longest + stopMargin
 }

@@ -39,6 +39,9 @@ func Serve[T any](name string, run func(action string, settings T) error) {
 	}
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "%s: %s\n", name, strings.Join(strings.Fields(err.Error()), " "))
+		if IsFinal(err) {
+			os.Exit(cannotStartStatus)
+		}
 		os.Exit(1)
 	}
 	os.Exit(0)

@@ -53,6 +53,7 @@ func declared() set {
 func OfSpec(of *spec.Spec) []string {
 	s := set{}
 	s.addValue("", reflect.ValueOf(of))
+	s.addValues(of)
 	return s.features()
 }
 

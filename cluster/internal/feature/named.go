@@ -1,10 +1,35 @@
 package feature
 
+import (
+	"slices"
+	"strings"
+
+	"github.com/gendac/gendac/cluster/spec"
+)
+
 // Features that are neither a field nor a kind of wish. A name has no spaces, and never changes once it is released.
 const (
 	// LiveTiming is changing the timing of leases and elections with a new version of the specification.
 	LiveTiming = "live-timing"
+	// FenceMember is ${member} in a fence command. A leader without it would fence a machine of that very name.
+	FenceMember = "fence-member"
+	// SlowMonitor is a check whose timeout is longer than its interval.
+	SlowMonitor = "slow-monitor"
 )
 
 // named are those that this program announces.
-var named = []string{LiveTiming}
+var named = []string{LiveTiming, FenceMember, SlowMonitor}
+
+// addValues adds the features that show in the value of a field.
+func (s set) addValues(of *spec.Spec) {
+	for _, g := range of.Groups {
+		if slices.ContainsFunc(g.Fence, func(arg string) bool { return strings.Contains(arg, spec.FenceMember) }) {
+			s[FenceMember] = true
+		}
+	}
+	for _, a := range of.Applications {
+		if a.Check != nil && a.Check.Timeout > a.Check.Interval {
+			s[SlowMonitor] = true
+		}
+	}
+}

@@ -44,6 +44,7 @@ const (
 	Pinned                      // the unit is in maintenance on another member
 	Paused                      // the unit is paused, and the member has held no place of it
 	Lacks                       // its program lacks the application Subject
+	CannotStart                 // its preflight says that a start of the application Subject would fail
 	Failed                      // the unit has failed there lately
 	ActiveForGroup              // it is active for another unit of the group
 	StandbyForGroup             // it stands by for another unit of the group
@@ -117,10 +118,29 @@ func (u *Unit) eligible(place Place, s *Seat) Verdict {
 	if name, lacks := s.lacks(u.Pool.Run); lacks {
 		return Verdict{Lacks, name}
 	}
+	if name, cannot := u.cannotStart(s); cannot {
+		return Verdict{CannotStart, name}
+	}
 	if _, avoided := u.Avoided(s.Up); avoided {
 		return Verdict{Code: Failed}
 	}
 	return Verdict{}
+}
+
+// cannotStart returns the first application whose preflight has failed on a member. What runs there already needs no start: a replica must
+// not lose its place because an upgrade has taken its program away for a moment.
+func (u *Unit) cannotStart(s *Seat) (string, bool) {
+	if s.Program == nil || len(s.Program.Unable) == 0 || (u.Order.Active != nil && u.Order.Active.Member == s.Up) {
+		return "", false
+	}
+	replica := u.Pool.Services != nil && slices.Contains(u.Order.Standby, s.Up)
+	for _, name := range u.Pool.Run {
+		runs := replica && slices.Contains(u.Pool.Services.Roles, name)
+		if !runs && s.Program.CannotStart(u.Name.Group, name) != "" {
+			return name, true
+		}
+	}
+	return "", false
 }
 
 // Dismissal says by whose order a process has to give back what it holds; Fit if it may keep it.

@@ -55,8 +55,11 @@ func TestEveryMoveIsJudgedByOneFunction(t *testing.T) {
 		selection.Pinned:       func(u *unit) { u.Pinned = "a" },
 		selection.Paused:       func(u *unit) { u.Paused = true },
 		selection.Lacks:        func(u *unit) { u.Roster.Seat("b").Missing = []string{"web"} },
-		selection.Failed:       func(u *unit) { u.Order.Failures, _ = selection.Count(nil, model.Failure{Member: up("b")}, now) },
-		selection.NoRoom:       func(u *unit) { u.Roster.Account(u.Pool, activeOn("b"), 1) },
+		selection.CannotStart: func(u *unit) {
+			u.Roster.Seat("b").Program = &model.Program{Unable: map[string]string{"web": "not found"}}
+		},
+		selection.Failed: func(u *unit) { u.Order.Failures, _ = selection.Count(nil, model.Failure{Member: up("b")}, now) },
+		selection.NoRoom: func(u *unit) { u.Roster.Account(u.Pool, activeOn("b"), 1) },
 	} {
 		u := newUnit(spec.Rules{Uses: map[string]int{"cpu": 2}})
 		u.Order = activeOn("a")

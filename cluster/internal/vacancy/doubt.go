@@ -3,6 +3,7 @@ package vacancy
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -16,7 +17,8 @@ type DoubtKind uint8
 
 // The kinds of doubt.
 const (
-	FenceMissing DoubtKind = iota // the holder is lost, and the fence that its group requires has not succeeded
+	Unreleased   DoubtKind = iota // the holder is lost, and its stop may still be running. This doubt also ends with time
+	FenceMissing                  // the holder is lost, and the fence that its group requires has not succeeded
 	FailedStop                    // an instance has failed to stop
 	LeftActive                    // a service was left in a maintenance that is over, and its member cannot adopt it
 )
@@ -26,6 +28,7 @@ type Doubt struct {
 	Kind  DoubtKind
 	Epoch uint64
 	Process
+	Until         time.Time      // with Unreleased, on the monotonic clock
 	Instance      model.Instance // with FailedStop
 	Err           string         // with FailedStop
 	OnlyProcesses bool           // with FailedStop: the instance holds nothing once its processes have ended

@@ -29,6 +29,9 @@ type Holder struct {
 	Confirmed     bool // a fence, a guard or an operator has confirmed the end of Epoch
 	Fast          bool // nothing of the activation outlives its process
 	FenceRequired bool // the end of the lease is no substitute for the fence
+	SeenStopped   bool // a later process of the member has probed all that outlives a kill, and found it stopped
+
+	Release time.Duration // how long after the end of the lease its stop may still be giving up something that outlives a kill
 }
 
 // A Code says why a holder is gone, or what is missing.
@@ -39,11 +42,12 @@ const (
 	Unconfirmed Code = iota // its stop has failed, or its required fence has not succeeded
 	Stopping                // it is in contact and has not reported its stop
 	LeaseRuns               // it is out of contact and its lease may run on
+	Releasing               // its lease is over, and its stop may still be running
 )
 
 // The holder is gone.
 const (
-	Stopped     Code = iota + LeaseRuns + 1 // it has reported its stop
+	Stopped     Code = iota + Releasing + 1 // it has reported its stop
 	Left                                    // its member has said goodbye
 	DeadAndFast                             // its process is dead, and nothing of it outlives that
 	GuardProof                              // its guard has shown that nothing of it runs
@@ -54,7 +58,7 @@ const (
 // A Verdict answers whether a holder is gone.
 type Verdict struct {
 	Code  Code
-	Until time.Time // with LeaseRuns: when the verdict changes by itself; zero: unknown
+	Until time.Time // with LeaseRuns and Releasing: when the verdict changes by itself; zero: unknown
 }
 
 // Gone reports whether a successor may start.
@@ -77,6 +81,8 @@ func Judge(h Holder, now time.Time) Verdict {
 		return Verdict{Code: GuardProof}
 	case h.Fenced:
 		return Verdict{Code: Fenced}
+	case h.MayBeReleasing(now):
+		return Verdict{Code: Releasing, Until: h.SafeAt.Add(h.Release)}
 	case h.leaseOver(now):
 		return Verdict{Code: LeaseOver}
 	default:
@@ -90,6 +96,13 @@ func (h *Holder) LacksFence(now time.Time) bool {
 	lost := h.State != model.Up && h.State != model.Left
 	proven := h.Confirmed || h.Stopped || h.Ended || h.Latest != (model.Member{})
 	return h.FenceRequired && lost && !proven && h.leaseOver(now)
+}
+
+// MayBeReleasing reports whether nobody can be asked about a holder whose lease is over, and the time that its release may take has not passed.
+func (h *Holder) MayBeReleasing(now time.Time) bool {
+	lost := h.State != model.Up && h.State != model.Left
+	proven := h.Confirmed || h.Stopped || h.Ended || h.Fenced || h.SeenStopped
+	return lost && !proven && h.leaseOver(now) && now.Before(h.SafeAt.Add(h.Release))
 }
 
 // SuccessorKind tells a failover from a takeover. A holder that has reported its stop is not lost while a new leader waits for its

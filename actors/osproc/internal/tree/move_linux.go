@@ -26,6 +26,9 @@ func (t *Tree) Leave() {
 func (t *Tree) Move(ledger *os.File, at int64) error {
 	next := &Slot{file: ledger, at: at}
 	err := unix.FcntlFlock(ledger.Fd(), unix.F_SETLK, next.lock())
+	if err == nil && t.rank != 0 {
+		err = next.share(int64(t.rank), unix.F_RDLCK)
+	}
 	if err == nil {
 		err = next.write(t.record)
 	}

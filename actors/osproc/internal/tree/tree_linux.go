@@ -40,6 +40,7 @@ type Tree struct {
 	group  int  // of the latest part; zero once the number may have been reused
 	keeps  bool // Setup has left processes running
 	kept   []id
+	rank   Rank       // that it occupies; zero: none
 	former []*os.File // ledgers, which stay open: closing any descriptor of a file releases all locks on it
 }
 

@@ -9,7 +9,9 @@ const (
 	success          code = 0
 	invalidParameter code = 2
 	unimplemented    code = 3
+	notPermitted     code = 4
 	notInstalled     code = 5
+	notConfigured    code = 6
 	notRunning       code = 7
 	promoted         code = 8
 	failedPromoted   code = 9
@@ -18,8 +20,8 @@ const (
 )
 
 var meanings = map[code]string{
-	success: "success", 1: "failed", invalidParameter: "invalid parameter", unimplemented: "not implemented", 4: "insufficient privilege",
-	notInstalled: "not installed", 6: "not configured", notRunning: "not running", promoted: "promoted", failedPromoted: "promoted and failed",
+	success: "success", 1: "failed", invalidParameter: "invalid parameter", unimplemented: "not implemented", notPermitted: "insufficient privilege",
+	notInstalled: "not installed", notConfigured: "not configured", notRunning: "not running", promoted: "promoted", failedPromoted: "promoted and failed",
 	degraded: "degraded", degradedPromoted: "promoted and degraded",
 }
 
@@ -27,6 +29,12 @@ var meanings = map[code]string{
 func (c code) stopped() bool    { return c == notRunning || c == notInstalled || c == invalidParameter }
 func (c code) unpromoted() bool { return c == success || c == degraded }
 func (c code) promoted() bool   { return c == promoted || c == failedPromoted || c == degradedPromoted }
+
+// hard says that the same action would fail again on this machine.
+func (c code) hard() bool { return c >= invalidParameter && c <= notConfigured }
+
+// failed says that a monitor has found the resource neither running nor cleanly stopped.
+func (c code) failed() bool { return !c.hard() && c != notRunning && !c.unpromoted() && !c.promoted() }
 
 // A result is how an action has ended. It is an error to whoever has expected another.
 type result struct {

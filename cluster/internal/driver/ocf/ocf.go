@@ -12,6 +12,7 @@ package ocf
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -21,6 +22,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/driver"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -30,26 +32,31 @@ func init() {
 }
 
 func run(action string, a spec.Application) error {
-	if action == "hold" {
-		ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
-		defer stop()
-		<-ctx.Done()
-		return nil
-	}
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // the member, which reads the output, may be dead
 	r, err := newResource(a, os.Environ())
-	if err != nil {
+	preflight := strings.HasPrefix(action, "preflight")
+	switch {
+	case err != nil && preflight:
+		return json.NewEncoder(os.Stdout).Encode(model.Preflight{Problem: err.Error()})
+	case err != nil && action == "start":
+		return driver.Final(err)
+	case err != nil:
 		return err
+	case preflight:
+		return json.NewEncoder(os.Stdout).Encode(r.preflight(action == "preflight-prepared"))
 	}
+	a = a.Advised(r.advice())
 	switch action {
+	case "hold":
+		return r.hold()
 	case "start":
-		return r.change(a.StartTimeout, r.start)
+		return r.change(a.StartTimeout, r.startOrGiveUp)
 	case "promote":
 		return r.change(a.StartTimeout, r.promote)
 	case "demote":
-		return r.change(a.StopTimeout, func(ctx context.Context) error { return r.must(ctx, "demote") })
+		return r.change(a.StopTimeout, r.demote)
 	case "stop":
-		return r.change(a.StopTimeout, r.stop)
+		return r.change(a.StopTimeout, r.release)
 	case "check":
 		return r.check(a.Check.Timeout)
 	case "probe":
@@ -69,7 +76,13 @@ func within(timeout spec.Duration) (context.Context, context.CancelFunc) {
 
 // start begins from a stopped resource: a daemon that was running before would be out of the guard's reach.
 func (r *resource) start(ctx context.Context) error {
+	if err := r.state.reach(untouched); err != nil {
+		return driver.Final(err)
+	}
 	if err := r.validate(ctx); err != nil {
+		return err
+	}
+	if err := r.state.reach(starting); err != nil {
 		return err
 	}
 	if found, err := r.monitor(ctx, changing, 0); err != nil || !found.Code.stopped() {
@@ -84,10 +97,13 @@ func (r *resource) start(ctx context.Context) error {
 		return err
 	}
 	found, err := r.monitor(ctx, changing, r.interval)
-	if err == nil && !found.Code.unpromoted() {
-		err = fmt.Errorf("after its start, %w", found)
+	switch {
+	case err != nil:
+		return err
+	case !found.Code.unpromoted():
+		return fmt.Errorf("after its start, %w", found)
 	}
-	return err
+	return r.state.reach(started)
 }
 
 // promote waits for the score of a resource that was started for this activation: many agents set it only in a later monitor action.
@@ -171,7 +187,7 @@ func (r *resource) probe(timeout spec.Duration) (string, error) {
 	case code.promoted(), code.unpromoted() && !r.promotable:
 		return report("active", code != failedPromoted, reason), nil
 	case !code.unpromoted():
-		return "", found
+		return r.reportFailed(found)
 	}
 	if why := r.objection(); why != "" {
 		return report("standby", false, why), nil

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/driver"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -96,7 +98,9 @@ func TestWhatTheCodesOfMonitorMean(t *testing.T) {
 		{false, "exit 190", "role=active promotable=true reason=acme:thing monitor: exit status 190 (degraded)", ""},
 		{false, "exit 7", "role=stopped promotable=true", "not running"},
 		{false, "exit 5", "role=stopped", "not installed"},
-		{false, "exit 1", "", "exit status 1"},
+		{false, "exit 1", "role=active promotable=true reason=acme:thing monitor: exit status 1", "exit status 1"},
+		{true, "exit 1", "role=active promotable=false", "exit status 1"},
+		{false, "exit 6", "", "not configured"},
 		{false, "kill -9 $$", "", "killed"},
 		{false, "crm_mon; exit 0", "", "needs Pacemaker's crm_mon"},
 		{true, "exit 0", "role=standby promotable=false reason=the agent has set no promotion score", ""},
@@ -155,5 +159,60 @@ func TestAStopDoesNotWaitForAMonitorThatHangs(t *testing.T) {
 	wantError(t, r.change(patience, r.stop), "")
 	if line := <-probed; !strings.HasPrefix(line, "role=stopped") || wrote(r, "calls") != "monitor stop monitor" {
 		t.Errorf("got %q after %s", line, wrote(r, "calls"))
+	}
+}
+
+func TestAFailingMonitorCountsAsActiveUntilAStopHasSucceeded(t *testing.T) {
+	r := scripted(t, true, "monitor) exit 1 ;;")
+	held, err := r.state.take(t.Context(), holding)
+	wantError(t, err, "")
+	_, err = r.probe(patience)
+	wantError(t, err, "exit status 1") // the check of the instance decides
+	held.Close()
+	wantError(t, r.change(patience, r.demote), "")
+	if line, _ := r.probe(patience); !strings.HasPrefix(line, "role=stopped") || strings.Contains(wrote(r, "calls"), "demote") {
+		t.Errorf("got %q after %s", line, wrote(r, "calls"))
+	}
+}
+
+func TestWhatFollowsAFailedStart(t *testing.T) {
+	for cases, want := range map[string]struct{ final, holds bool }{
+		"start) echo 0 >code; exit 1 ;; stop) exit 1 ;;":             {holds: true},
+		"start) echo 1 >code; exit 6 ;; stop) exit 1 ;;":             {holds: true},
+		"start) exit 1 ;; stop) exit 1 ;;":                           {},
+		"start) exit 2 ;;":                                           {final: true},
+		"start) exit 5 ;; stop) exit 5 ;;":                           {final: true},
+		"validate-all|stop|monitor) exit 6 ;;":                       {final: true},
+		"validate-all) exit 1 ;; stop|monitor) exit 1 ;;":            {},
+		"validate-all) exit 1 ;; stop) exit 1 ;; monitor) exit 0 ;;": {holds: true},
+	} {
+		r := scripted(t, false, cases)
+		if err := r.change(patience, r.startOrGiveUp); err == nil || driver.IsFinal(err) != want.final {
+			t.Errorf("%s: the start says %v, final: %v", cases, err, driver.IsFinal(err))
+		}
+		if err := r.change(patience, r.release); (err != nil) != want.holds {
+			t.Errorf("%s: the stop says %v", cases, err)
+		}
+	}
+}
+
+// nfsnotify looks for sm-notify so.
+func TestAnAgentFindsOtherProgramsBesideTheTools(t *testing.T) {
+	sbin := t.TempDir()
+	wantError(t, os.WriteFile(filepath.Join(sbin, "sm-notify"), []byte("#!/bin/sh\necho 0 >code\n"), 0o700), "")
+	r := scripted(t, false, "start) dir=$HA_SBIN_DIR; $dir/sm-notify && $dir/crm_master -v 1 ;;", "HA_SBIN_DIR="+sbin)
+	wantError(t, r.change(patience, r.start), "")
+}
+
+func TestAPreflightTellsTimeoutsAndWhatWouldFailAStart(t *testing.T) {
+	const meta = `meta-data) echo '<resource-agent><actions><action name="start" timeout="2min"/><action name="stop" timeout="60s"/>
+		<action name="monitor" timeout="40"/><action name="monitor" timeout="soon"/><action name="validate-all"/></actions></resource-agent>' ;;`
+	want := model.Timeouts{Start: 2 * time.Minute, Stop: time.Minute, Monitor: 40 * time.Second}
+	r := scripted(t, false, meta+"validate-all) echo no binary >&2; exit 5 ;;")
+	if found := r.preflight(false); found.Timeouts != want || r.advice() != want || !strings.Contains(found.Problem, "no binary") {
+		t.Errorf("got %+v", found)
+	}
+	if found := r.preflight(true); found.Problem != "" {
+		t.Errorf("beneath another application: %s", found.Problem)
 	}
 }

@@ -12,3 +12,5 @@ import (
 func inGroup(*exec.Cmd) {}
 
 func tryLock(*os.File) bool { return false }
+
+func tryShare(*os.File) bool { return false }

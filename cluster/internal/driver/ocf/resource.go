@@ -34,6 +34,7 @@ var errNotInstalled = errors.New("the agent is not installed")
 type resource struct {
 	name       string // provider:agent
 	path       string
+	sbin       string   // the real HA_SBIN_DIR
 	parameters []string // their names
 	env        []string
 	promotable bool
@@ -80,6 +81,7 @@ func newResource(a spec.Application, environ []string) (*resource, error) {
 	}
 	r := &resource{
 		name: a.OCF, path: filepath.Join(env["OCF_ROOT"], "resource.d", provider, agent), parameters: slices.Sorted(maps.Keys(config)),
+		sbin:       cmp.Or(env["HA_SBIN_DIR"], "/usr/sbin"),
 		promotable: a.Promotable, epoch: env["GENDAC_EPOCH"], interval: a.Check.Interval.Std(), state: state(filepath.Join(env["HA_RSCTMP"], "gendac", instance)),
 	}
 	for name, value := range env {
@@ -110,11 +112,15 @@ func (r *resource) exec(ctx context.Context, by lock, action string, stdout, std
 	if err != nil {
 		return did, err
 	}
+	sbin, err := tools.sbin(r.path, r.sbin)
+	if err != nil {
+		return did, err
+	}
 	end, _ := ctx.Deadline()
 	left := time.Until(end)
 	var said output
 	cmd := exec.CommandContext(ctx, r.path, action)
-	cmd.Env = slices.Concat(r.env, tools.env(r.env), []string{
+	cmd.Env = slices.Concat(r.env, tools.env(r.env, sbin), []string{
 		fmt.Sprintf("%stimeout=%d", meta, left.Milliseconds()), meta + "name=" + action, meta + "interval=0",
 	}, env)
 	cmd.Stdout, cmd.Stderr = stdout, io.MultiWriter(&said, stderr)

@@ -21,8 +21,10 @@ type state string
 type lock string
 
 const (
-	changing  lock = "change"  // has a new text for each change
-	observing lock = "monitor" // has the latest observation
+	changing   lock = "change"  // has a new text for each change
+	observing  lock = "monitor" // has the latest observation
+	inspecting lock = "preflight"
+	holding    lock = "hold" // for as long as an instance has the resource
 )
 
 // startedIn is the file with the epoch of the latest start.

@@ -1,6 +1,7 @@
 package ocf
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -35,9 +36,33 @@ func (s state) tools(by lock) (tools, error) {
 	return tools(dir), err
 }
 
-func (t tools) env(others []string) []string {
+func (t tools) env(others []string, sbin string) []string {
 	path := others[slices.IndexFunc(others, func(v string) bool { return strings.HasPrefix(v, "PATH=") })]
-	return []string{toolsVariable + "=" + string(t), "HA_SBIN_DIR=" + string(t), "PATH=" + string(t) + ":" + strings.TrimPrefix(path, "PATH=")}
+	return []string{toolsVariable + "=" + string(t), "HA_SBIN_DIR=" + sbin, "PATH=" + string(t) + ":" + strings.TrimPrefix(path, "PATH=")}
+}
+
+// sbin returns the agent's HA_SBIN_DIR. Agents look there for Pacemaker's tools, and some for other programs of the real directory too.
+func (t tools) sbin(agent, system string) (string, error) {
+	script, _ := os.ReadFile(agent) // an agent that cannot be read gets the tools alone
+	if !bytes.Contains(script, []byte("HA_SBIN_DIR")) {
+		return string(t), nil
+	}
+	targets := map[string]string{}
+	programs, _ := os.ReadDir(system) // the agent tells what it misses
+	for _, program := range programs {
+		if name := program.Name(); bytes.Contains(script, []byte(name)) {
+			targets[name] = filepath.Join(system, name)
+		}
+	}
+	for _, name := range toolNames {
+		targets[name] = filepath.Join(string(t), name)
+	}
+	dir := filepath.Join(string(t), "sbin")
+	err := os.Mkdir(dir, 0o700)
+	for name, target := range targets {
+		err = errors.Join(err, os.Symlink(target, filepath.Join(dir, name)))
+	}
+	return dir, err
 }
 
 // refused names the tools that the action has called in vain.

@@ -27,12 +27,15 @@ func command(name string, args ...string) (string, error) {
 // A status has the properties of a unit.
 type status map[string]string
 
+const properties = "Id,LoadState,ActiveState,SubState,Result,NRestarts,Job,UnitFileState,ControlGroup,Type,ConsistsOf,TriggeredBy,ExecStop,ExecStopPost," +
+	"InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,ExecMainExitTimestampMonotonic"
+
 func (u unit) show() (status, error) {
-	out, err := systemctl("show", "--property=Id,LoadState,ActiveState,SubState,Result,NRestarts,Job,UnitFileState,ControlGroup", "--", string(u))
+	out, err := systemctl("show", "--property="+properties, "--", string(u))
 	s := status{}
 	for line := range strings.Lines(out) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		s[name] = value
+		s[name] += value // each command has a line
 	}
 	if err == nil && s["ActiveState"] == "" { // as in a chroot, where systemctl ignores commands
 		err = fmt.Errorf("systemctl does not tell the state of %s", u)
@@ -65,13 +68,10 @@ func (s status) String() string {
 	return text
 }
 
-// report is the line of a probe.
-func (s status) report() string {
-	switch {
-	case !s.stopped():
-		return "role=active"
-	case s.unusable() != "":
-		return "role=stopped promotable=false reason=" + s.unusable()
-	}
-	return "role=stopped promotable=true"
+// isDaemon says whether systemd may restart the unit's process. A mount has none, and a oneshot service is not restarted.
+func (s status) isDaemon() bool {
+	return !strings.HasSuffix(s["Id"], ".mount") && !strings.HasSuffix(s["Id"], ".swap") && s["Type"] != "oneshot"
 }
+
+// escape is for a name within a property of systemd-run.
+func escape(name string) string { return strings.ReplaceAll(name, `\`, `\\`) }

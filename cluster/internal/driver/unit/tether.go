@@ -12,12 +12,14 @@ import (
 )
 
 // tether is the transient unit that kills u at its own end.
-func (u unit) tether() unit {
-	return unit("gendac-lease-" + strings.ReplaceAll(strings.TrimSuffix(string(u), ".service"), "@", ":") + ".service")
+func (u unit) tether() unit { return u.transient("lease") }
+
+func (u unit) transient(kind string) unit {
+	return unit("gendac-" + kind + "-" + strings.ReplaceAll(strings.TrimSuffix(string(u), ".service"), "@", ":") + ".service")
 }
 
 // tie starts the tether, which runs until the returned file is closed.
-func (u unit) tie(ctx context.Context) (*os.File, error) {
+func (u unit) tie(ctx context.Context, f family) (*os.File, error) {
 	if os.Geteuid() != 0 {
 		return nil, errors.New("the member must run as root to control units")
 	}
@@ -38,11 +40,17 @@ func (u unit) tie(ctx context.Context) (*os.File, error) {
 		"--quiet", "--collect", "--unit=" + string(u.tether()), "--description=Lease of " + string(u),
 		"--property=DefaultDependencies=no", "--property=IgnoreOnIsolate=yes", // a shutdown stops the unit in order
 	}
+	names := strings.Join(f.names(), " ")
 	// The stop job keeps Restart= from undoing the kill, and the second kill is for a restart that came between. It spares ExecStop=.
 	for _, verb := range []string{"kill --signal=KILL", "stop --no-block", "kill --signal=KILL --kill-who=main"} {
-		args = append(args, fmt.Sprintf("--property=ExecStopPost=-%s --quiet %s -- %s", program, verb, strings.ReplaceAll(string(u), `\`, `\\`)))
+		args = append(args, fmt.Sprintf("--property=ExecStopPost=-%s --quiet %s -- %s", program, verb, escape(names)))
 	}
-	if _, err := command("systemd-run", append(args, "--", "cat", fifo)...); err != nil {
+	wait := []string{"--", "cat", fifo}
+	if f.find(status.isDaemon) == nil { // the guard stops such a unit in its turn, as the last of a stack. The tether stands in for a guard that is killed
+		script := "cat '%s'; %s --quiet kill --signal=KILL -- '%s'; while kill -0 %d; do sleep 0.2; done 2>/dev/null"
+		wait = []string{"--", "sh", "-c", fmt.Sprintf(script, fifo, program, strings.Join(f.names(), "' '"), os.Getppid())}
+	}
+	if _, err := command("systemd-run", append(args, wait...)...); err != nil {
 		return nil, err
 	}
 	for {

@@ -37,9 +37,9 @@ func run(action string, a spec.Application) error {
 	case "stop":
 		return u.end()
 	case "probe":
-		s, err := u.show()
+		f, err := u.family()
 		if err == nil {
-			_, err = fmt.Println(s.report())
+			_, err = fmt.Println(f.report())
 		}
 		return err
 	}
@@ -50,29 +50,39 @@ func run(action string, a spec.Application) error {
 func (u unit) run() error {
 	asked, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer cancel()
-	s, err := u.show()
+	f, err := u.family()
 	if err != nil {
 		return err
 	}
+	_ = f.systemctl("reset-failed") // gendac counts the restarts; this fails for a unit that is not loaded
+	s := f[0]
 	if why := s.unusable(); why != "" {
 		return errors.New(why)
 	}
 	if s["UnitFileState"] == "enabled" {
 		fmt.Fprintf(os.Stderr, "%s is enabled, so it starts at boot without a lease: run systemctl disable %[1]s\n", u)
 	}
-	tether, err := u.tie(asked)
+	if s["TriggeredBy"] != "" {
+		fmt.Fprintf(os.Stderr, "%s can start %s without a lease: disable it\n", s["TriggeredBy"], u)
+	}
+	tether, err := u.tie(asked, f)
 	if err != nil {
 		return err
 	}
 	defer tether.Close()
-	_, _ = systemctl("reset-failed", "--", string(u)) // gendac counts the restarts; this fails for a unit that is not loaded
+	if err := u.orderShutdown(f); err != nil {
+		fmt.Fprintf(os.Stderr, "a shutdown may stop %s before it is handed over: %v\n", u, err)
+	}
 	if _, err = systemctl("start", "--", string(u)); err == nil {
 		err = u.watch(asked)
 	} else if s, unknown := u.show(); unknown == nil && s.stopped() {
 		err = fmt.Errorf("%v: see journalctl -u %s", s, u)
 	}
 	if asked.Err() != nil {
-		_, err = systemctl("stop", "--", string(u))
+		if now, unknown := u.family(); unknown == nil { // the start may have loaded more parts
+			f = now
+		}
+		err = f.systemctl("stop")
 	}
 	return err
 }
@@ -81,8 +91,10 @@ func (u unit) run() error {
 // systemctl restart, as after the upgrade of a package, does not.
 func (u unit) watch(asked context.Context) error {
 	for {
-		if s, err := u.show(); err == nil { // systemd does not answer during daemon-reexec, and that is no failure of the unit
-			switch {
+		if f, err := u.family(); err == nil { // systemd does not answer during daemon-reexec, and that is no failure of the unit
+			switch s := f[0]; {
+			case f.brokenPart() != nil:
+				return f.brokenPart()
 			case s["SubState"] == "auto-restart" || s["NRestarts"] != "" && s["NRestarts"] != "0":
 				return fmt.Errorf("%s has ended, and systemd has restarted it", u)
 			case !s.stopped() || s["Job"] != "":
@@ -111,34 +123,48 @@ func (u unit) ready() error {
 }
 
 func (u unit) runs() error {
-	s, err := u.show()
-	if err == nil && !s.running() {
-		err = errors.New(s.String())
+	f, err := u.family()
+	if err != nil {
+		return err
 	}
-	return err
+	if !f[0].running() {
+		return errors.New(f[0].String())
+	}
+	if s := f.find(func(s status) bool { return s["ActiveState"] == "activating" || (s.stopped() && s["Job"] != "") }); s != nil {
+		return errors.New(s.String())
+	}
+	return f.brokenPart()
 }
 
-// end succeeds when nothing of the unit runs. After a stop in order there is nothing left to do.
+// end succeeds when nothing of the unit and its parts runs, and their stop commands have succeeded.
 func (u unit) end() error {
 	if err := u.untie(); err != nil {
 		return err
 	}
-	s, err := u.show()
-	if err == nil && !s.stopped() {
-		_, _ = systemctl("stop", "--", string(u)) // the state tells whether it has worked
-		s, err = u.show()
+	f, err := u.family()
+	if err == nil && f.unstopped() != nil {
+		_ = f.systemctl("stop") // the state tells whether it has worked
+		f, err = u.family()
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case !s.stopped():
+	}
+	if s := f.unstopped(); s != nil {
 		return errors.New(s.String())
-	case s.hasProcesses(): // as with KillMode=process
-		_, _ = systemctl("kill", "--signal=KILL", "--", string(u))
-		for s.hasProcesses() && err == nil {
-			time.Sleep(25 * time.Millisecond)
-			s, err = u.show()
+	}
+	if f.find(status.hasProcesses) != nil { // as with KillMode=process
+		_ = f.systemctl("kill", "--signal=KILL")
+	}
+	for f.find(status.hasProcesses) != nil {
+		time.Sleep(25 * time.Millisecond)
+		if f, err = u.family(); err != nil {
+			return err
 		}
 	}
-	return err
+	for _, s := range f {
+		if why := s.failedStop(); why != "" {
+			return fmt.Errorf("%s: %s: clean up, then run systemctl reset-failed", s["Id"], why)
+		}
+	}
+	return nil
 }

@@ -1,0 +1,81 @@
+package planner
+
+import (
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// advised returns an application with the longest timeouts that its agent advertises on any member.
+func (p *Planner) advised(name string) spec.Application {
+	a := p.spec.Applications[name]
+	if a.OCF == "" {
+		return a
+	}
+	var advice model.Timeouts
+	for _, m := range p.members {
+		if m.Program != nil {
+			advice = advice.Longest(m.Program.Advice[a.OCF])
+		}
+	}
+	return a.Advised(advice)
+}
+
+// advisedDelay is how much longer than by the specification an order may take, because agents advertise longer timeouts.
+func (p *Planner) advisedDelay(u *unit) time.Duration {
+	return u.rules.Together(func(name string) time.Duration {
+		written := p.spec.Applications[name]
+		if written.OCF == "" {
+			return 0
+		}
+		a := p.advised(name)
+		attempt := a.StartTimeout.Std() - written.StartTimeout.Std() + 3*(a.StopTimeout.Std()-written.StopTimeout.Std())
+		return attempt * time.Duration(min(a.MaxRestarts(), 1000)+1)
+	})
+}
+
+// releaseOf is how long after its lease an activation may hold something that outlives a kill. An earlier release of gendac has not noted that.
+// A service that was left in maintenance is adopted, and not released.
+func (p *Planner) releaseOf(u *unit, o *model.Order, a *model.Activation) time.Duration {
+	if o.Maintenance != nil && o.Maintenance.Unguarded == a.Member.Name {
+		return 0
+	}
+	return max(a.Release, u.rules.Release(p.advised))
+}
+
+// nextRelease is that time for the activation after last. A standby takes over by the definition that it has.
+func (p *Planner) nextRelease(u *unit, member model.Member, last *model.Activation) time.Duration {
+	release := u.rules.Release(p.advised)
+	if last != nil && last.Release > release && u.standsByFormer(member) {
+		return last.Release
+	}
+	return release
+}
+
+// seenStopped says whether a later process of an activation's member has probed all that could outlive the activation, and found it stopped.
+func (p *Planner) seenStopped(u *unit, a *model.Activation) bool {
+	latest := p.up(a.Member.Name)
+	if latest == (model.Member{}) || latest == a.Member || u.startedOtherwise(a) {
+		return false
+	}
+	return !slices.ContainsFunc(u.rules.Run, func(name string) bool {
+		found := u.probe(latest, name).Role
+		return p.spec.Applications[name].OutlivesKill() && found != app.FoundStopped && found != app.FoundStandby
+	})
+}
+
+// Release returns how long after the member's lease the units that want a fence would wait without it.
+func (p *Planner) Release(f Fence) (longest time.Duration) {
+	for i := p.fencing.from(0); i >= 0; i = p.fencing.from(i + 1) {
+		u := p.units[i]
+		for _, a := range []*model.Activation{u.order.Active, u.order.Previous} {
+			if a != nil && u.name.Group == f.Group && a.Member == f.Member {
+				longest = max(longest, p.releaseOf(u, &u.order, a))
+			}
+		}
+	}
+	return longest
+}
