@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/ctxext"
@@ -29,14 +30,15 @@ type Entity struct {
 	detached bool   // the slot runs the mailbox no more
 
 	// These belong to the goroutine of the slot.
-	stored   Record
-	state    *statecodec.Kept // of Keep
-	machine  *machine         // of Keep in a genstatem
-	outbox   outbox
-	current  *job  // the job of this message or continuation
-	refused  error // why Keep has failed
-	panicked any   // known once it has ended
-	burst    uint8 // messages since the mailbox began to run, up to 2
+	stored     Record
+	verifiedAt time.Duration    // when the store was last known to have that
+	state      *statecodec.Kept // of Keep
+	machine    *machine         // of Keep in a genstatem
+	outbox     outbox
+	current    *job  // the job of this message or continuation
+	refused    error // why Keep has failed
+	panicked   any   // known once it has ended
+	burst      uint8 // messages since the mailbox began to run, up to 2
 
 	plain     bool // it does not know calls
 	wantsCast bool // it knows casts
@@ -80,8 +82,8 @@ type callerKey struct{}
 // Context returns the context of the message that is being handled. It has the trace of the sender and the deadline of a caller, and ends
 // when the message is answered or given up. For a timer, or in Init and Terminate, it ends with the unit.
 //
-// Give it to calls of other entities. While this entity has to move, such a call fails with active.ErrNobody instead of waiting for a
-// unit, so that the two do not wait for each other.
+// Give it to calls of other entities. While this entity has to move, such a call waits only 100 ms for a unit and then fails with
+// active.ErrNobody, so that two units do not wait for each other.
 func (e *Entity) Context() context.Context {
 	u, j := e.slot.unit, e.current
 	ctx := context.WithValue(u.life, callerKey{}, e.slot)
@@ -122,7 +124,7 @@ func (e *Entity) endedAbnormally() bool {
 func (e *Entity) stop() {
 	if !e.isEnding() {
 		e.stopping = true
-		e.slot.backToUser()
+		e.slot.startClock()
 		e.slot.unit.system.Root.Stop(e.pid)
 	}
 }

@@ -17,6 +17,9 @@ const (
 
 	minPause = time.Millisecond // before the second attempt; it doubles
 	maxPause = 32 * time.Millisecond
+
+	// movingPatience is how long the call of an entity that has to move waits for a unit. That unit may be waiting for the entity.
+	movingPatience = 100 * time.Millisecond
 )
 
 // call is Call, or CallOnce if there is an id.
@@ -100,7 +103,7 @@ func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err err
 	defer cancel()
 	caller, _ := ctx.Value(callerKey{}).(*slot)
 	for pause := minPause; again; pause = min(2*pause, maxPause) {
-		if caller != nil && caller.isMoving() {
+		if caller != nil && caller.isMoving() && time.Since(now) >= movingPatience {
 			return r, fmt.Errorf("%w: %v: %w", active.ErrNobody, err, errCallerMoves) //nolint:errorlint // one sentinel
 		}
 		if !sleep(ctx, pause) {

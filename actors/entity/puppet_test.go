@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/entity"
@@ -49,7 +50,8 @@ func (j *journal) count(line string) int {
 
 type stage struct {
 	*site
-	seen *journal
+	seen  *journal
+	props *actor.Props
 }
 
 func (s stage) saw(line string, times int) {
@@ -61,8 +63,8 @@ func (s stage) saw(line string, times int) {
 
 func perform(t *testing.T, c entity.Config, verbs play, f func(*testing.T, stage)) {
 	st := stage{seen: &journal{}}
-	props := genserver.Props(func() genserver.Server { return &puppet{site: st.site, play: verbs, seen: st.seen} })
-	runProps(t, props, c, func(t *testing.T, s *site) {
+	st.props = genserver.Props(func() genserver.Server { return &puppet{site: st.site, play: verbs, seen: st.seen} })
+	runProps(t, st.props, c, func(t *testing.T, s *site) {
 		st.site = s
 		f(t, st)
 	})

@@ -77,7 +77,9 @@ func TestANamedMessageIsReplacedCancelledAndRepeated(t *testing.T) {
 	verbs := play{
 		"later":  does(func(p *puppet) { p.Send(at("b"), text("add "+p.arg), entity.Named("n"), entity.After(10*time.Second)) }),
 		"cancel": does(func(p *puppet) { p.Cancel(at("b"), "n") }),
-		"every":  does(func(p *puppet) { p.Send(p.Address(), text("tick ."), entity.Named("n"), entity.Every(300*time.Millisecond)) }),
+		"every": does(func(p *puppet) {
+			p.Send(p.Address(), text("tick ."), entity.Named("n"), entity.Every(300*time.Millisecond))
+		}),
 		"tick": does(func(p *puppet) {
 			if len(p.text) == 6 {
 				p.Cancel(p.Address(), "n")

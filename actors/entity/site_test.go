@@ -123,7 +123,7 @@ func (s surroundings) Count() (int, <-chan struct{}) { return 1, nil }
 func (s surroundings) MayAct(string, uint64) bool    { return true }
 
 func (s surroundings) Group(name string) (*active.Target, error) {
-	if name != "notes" {
+	if name != "notes" && name != "others" {
 		return nil, errors.New("no such unit")
 	}
 	return active.New(s.system, "notes/note", s, nil), nil

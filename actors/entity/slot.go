@@ -145,7 +145,7 @@ func (s *slot) perform(t task) bool {
 // between is called from within the mailbox, after a message. Without it, an actor that always has another message would never store its
 // state, get a job or end.
 func (s *slot) between() {
-	s.since.Store(int64(s.unit.clock()))
+	s.startClock()
 	if j := s.posted; j != nil && !j.seen && !j.leaseLost && j.kind != wakeJob {
 		return
 	}
@@ -274,7 +274,8 @@ func (s *slot) requeue(j *job) {
 	}
 }
 
-// awayFromUser stops the clock of the present step while the slot waits for the store, which has its own deadline.
-func (s *slot) awayFromUser() { s.since.Store(0) }
+// stopClock stops the clock of the present step while the slot waits for the store, which has its own deadline.
+func (s *slot) stopClock() { s.since.Store(0) }
 
-func (s *slot) backToUser() { s.since.Store(int64(s.unit.clock())) }
+// startClock begins a step.
+func (s *slot) startClock() { s.since.Store(int64(s.unit.clock())) }

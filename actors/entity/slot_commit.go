@@ -48,28 +48,34 @@ func (s *slot) commit(record Record, write bool) *refusal {
 	return nil
 }
 
-var errLeaseEnded = errors.New("the unit's lease has ended meanwhile")
+var errLeaseEnded = errors.New("the unit's lease has ended")
 
 func (s *slot) store(change Change) (version uint64, err error) {
 	u := s.unit
-	s.awayFromUser()
-	defer s.backToUser()
+	s.stopClock()
+	defer s.startClock()
 	if s.abandoned.Load() {
 		return 0, errStuck
 	}
 	if u.dictStore != nil {
 		return u.dictStore.Commit(u.life, u.owner, change)
 	}
+	// After a change of copies the key's next unit is another, whose Open does not fence this one. So a write begins and counts only
+	// within the lease.
+	if !u.holdsLease() {
+		return 0, errLeaseEnded
+	}
 	ctx, cancel := u.storeContext()
 	defer cancel()
 	version, err = u.Store.Commit(ctx, u.owner, change)
-	// After a change of copies the key's next unit is another, whose Open does not fence this one. It may have loaded the record before
-	// this write, and answers reads without it.
-	if err == nil && (u.role.HeldUntil().IsZero() || u.life.Err() != nil) {
+	if err == nil && !u.holdsLease() {
 		return 0, errLeaseEnded
 	}
 	return version, err
 }
+
+// holdsLease reports whether no other unit can have taken over yet. Unlike the role, that lasts through the unit's stop.
+func (u *unit) holdsLease() bool { return !u.role.HeldUntil().IsZero() && u.life.Err() == nil }
 
 // refusalOf says what a failed commit means to callers. An uncertain outcome makes CallOnce try again, which is right after a conflict,
 // and while the cluster elects a leader.
@@ -81,6 +87,7 @@ func (u *unit) refusalOf(err error) *refusal {
 	if slices.ContainsFunc(final, func(sentinel error) bool { return errors.Is(err, sentinel) }) {
 		return failed(err)
 	}
+	u.doubt()
 	return uncertain(fmt.Errorf("entity: the state may not be stored: %w", err))
 }
 

@@ -96,11 +96,11 @@ func (s *slot) beginPass() {
 	s.mail = false
 	u.mu.Unlock()
 	if u.dict.View().Rev() < rev {
-		s.awayFromUser()
+		s.stopClock()
 		ctx, cancel := context.WithTimeout(u.life, scanEvery)
 		_, _ = u.dict.Read(ctx, gdict.AtLeast(rev)) // if this member is that far behind, its scanner finds the message
 		cancel()
-		s.backToUser()
+		s.startClock()
 	}
 	s.inbox = &inbox{until: wallClock(), more: true}
 }

@@ -81,6 +81,9 @@ func (s *slot) recall(j *job, msg any) *refusal {
 			return failed(errBegun)
 		}
 	}
+	if s.live != nil { // the write of that reply may have come after the actor's start
+		s.live.verifiedAt = 0
+	}
 	j.closed = true
 	j.reply(reply{Type: stored.GetType(), Body: stored.GetBody(), Error: stored.GetError()})
 	return nil

@@ -21,9 +21,8 @@ var (
 // serve posts an open job to the actor, which it starts if need be, or closes the job.
 func (s *slot) serve(j *job) {
 	msg, r := s.prepare(j)
-	if r == nil && !j.closed && s.isOutdated() {
-		s.requeue(j)
-		s.discard(uncertain(errRecordChanged))
+	if r == nil && !j.closed {
+		r = s.verify(j)
 	}
 	if r == nil && !j.closed && s.live == nil {
 		j.isFirst = true
@@ -61,11 +60,29 @@ func (s *slot) prepare(j *job) (msg any, r *refusal) {
 	return msg, r
 }
 
-// isOutdated reports whether the record has changed behind the actor's back: by an operator, or by a write that its predecessor had given
-// up. Another store is not asked, and its condition refuses the actor's next write.
-func (s *slot) isOutdated() bool {
-	e, dict := s.live, s.unit.dictStore
-	return e != nil && e.state != nil && dict != nil && dict.version(s.address()) != e.stored.Version
+// verify drops an actor whose record has changed behind its back: by an operator, or by a write that a predecessor had given up. The job
+// then waits for the next actor. The dictionary is asked each time. Another store is asked only until such a write can no longer be
+// under way; apart from that, its condition refuses the actor's next write.
+func (s *slot) verify(j *job) *refusal {
+	e, u := s.live, s.unit
+	if e == nil || e.state == nil {
+		return nil
+	}
+	version := e.stored.Version
+	if u.dictStore != nil {
+		version = u.dictStore.version(s.address())
+	} else if int64(e.verifiedAt) < u.doubtUntil.Load() {
+		record, err := s.load()
+		if err != nil {
+			return failed(err)
+		}
+		version, e.verifiedAt = record.Version, j.began
+	}
+	if version != e.stored.Version {
+		s.requeue(j)
+		s.discard(uncertain(errRecordChanged))
+	}
+	return nil
 }
 
 // post puts a job into the actor's mailbox.
@@ -127,6 +144,7 @@ func (s *slot) spawn() *refusal {
 	if r := s.outrankStuck(); r != nil {
 		return r
 	}
+	loadedAt := u.clock()
 	record, err := s.load()
 	if err != nil {
 		return failed(err)
@@ -135,7 +153,7 @@ func (s *slot) spawn() *refusal {
 	if !u.role.Active() { // after the record and the token, or those might be a successor's
 		return away(errNotActive)
 	}
-	e := &Entity{slot: s, token: token, stored: record}
+	e := &Entity{slot: s, token: token, stored: record, verifiedAt: loadedAt}
 	name := s.name()
 	err = e.spawn(name)
 	for n := 2; errors.Is(err, actor.ErrNameExists); n++ { // an abandoned actor has the name
@@ -165,8 +183,8 @@ func (s *slot) outrankStuck() *refusal {
 	case stuck >= maxStuck:
 		return failed(fmt.Errorf("%w: %d earlier actors of the key are still in a callback", ErrCrashed, stuck))
 	}
-	s.awayFromUser()
-	defer s.backToUser()
+	s.stopClock()
+	defer s.startClock()
 	if err := u.release(u.life, s.key); err != nil { // the key has no hold, so this write changes nothing
 		return away(err)
 	}

@@ -16,7 +16,9 @@ type DictStores struct {
 	owners sync.Map // Owner to *dictStore
 }
 
-func NewDictStores(dict *gdict.Dict) *DictStores { return &DictStores{dictStore: dictStore{dict: dict}} }
+func NewDictStores(dict *gdict.Dict) *DictStores {
+	return &DictStores{dictStore: dictStore{dict: dict}}
+}
 
 func (s *DictStores) Open(ctx context.Context, owner Owner) (string, error) {
 	key := "epoch/" + owner.Unit

@@ -48,6 +48,10 @@ func TestNothingBeginsAfterTheLease(t *testing.T) {
 			actorstest.Sleep(time.Second / 4)
 			s.fails("a", "", "add x", active.ErrNobody, "")
 			calls.Wait()
+			pid := s.system.NewLocalPID("entity/notes/a")
+			if _, err := process.Call[any](actorstest.Context(s.t), s.system, pid, text("add x")); !errors.Is(err, process.ErrNoProc) {
+				s.t.Errorf("a call to the PID: %v", err)
+			}
 			s.saw("a:add x", 0)
 			s.saw("a:init", 1)
 		})
@@ -104,7 +108,7 @@ func TestAnErrorMeansTheSameAfterAHop(t *testing.T) {
 
 func TestANestedCallDoesNotStallAMove(t *testing.T) {
 	for within, ctxOf := range map[time.Duration]func(*puppet) context.Context{
-		100 * time.Millisecond:  (*puppet).Context,
+		200 * time.Millisecond:  (*puppet).Context,
 		1100 * time.Millisecond: func(*puppet) context.Context { return context.Background() },
 	} {
 		verbs := play{"outer": func(p *puppet) genserver.Return {

@@ -44,6 +44,7 @@ type unit struct {
 	dictStore  *dictStore                 // nil with Config.Store
 	connection atomic.Pointer[connection] // nil before the first attempt
 	tried      chan struct{}              // closed after that
+	doubtUntil atomic.Int64               // until then, on its clock, a write that was given up may yet take effect
 
 	// life outlasts the role, so that what is being handled at a switchover is stored and answered.
 	life context.Context

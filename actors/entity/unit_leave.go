@@ -56,6 +56,7 @@ func (u *unit) claim(copies int) {
 		u.mu.Lock()
 		if u.waiting = err; err == nil {
 			u.claimed = copies
+			u.doubt() // of the writes of the keys' former units
 		}
 		u.mu.Unlock()
 		if err == nil {
@@ -141,7 +142,10 @@ func (u *unit) retire(ctx context.Context, leaving []*slot) (remaining []*slot) 
 	isGone := func(s *slot) bool { return s.closed || s.abandoned.Load() }
 	for {
 		u.mu.Lock()
-		window, slow = slices.DeleteFunc(window, isGone), slices.DeleteFunc(slow, isGone)
+		window = slices.DeleteFunc(window, isGone)
+		for len(slow) > 0 && isGone(slow[0]) {
+			slow = slow[1:]
+		}
 		for ; len(leaving) > 0 && len(window) < atOnce; leaving = leaving[1:] {
 			if s := leaving[0]; !isGone(s) {
 				s.leftAt = cmp.Or(s.leftAt, u.clock())
@@ -207,6 +211,10 @@ func (u *unit) stop() {
 		}
 	}
 	u.mu.Unlock()
+	if len(abandoned) > 0 {
+		u.role.Logger().Error("entities have not ended within the stop timeout, and are abandoned",
+			slog.Int("items", len(abandoned)), slog.String("actor", abandoned[0].slot.name()))
+	}
 	for _, a := range abandoned {
 		a.tell()
 	}

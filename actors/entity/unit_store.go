@@ -29,6 +29,9 @@ func (u *unit) storeContext() (context.Context, context.CancelFunc) {
 	return context.WithTimeout(u.life, storeWithin(u.Config))
 }
 
+// doubt notes that a write for some of the unit's keys may be under way, of which no actor knows.
+func (u *unit) doubt() { u.doubtUntil.Store(int64(u.clock() + min(u.Timeout, u.Remember))) }
+
 // keeper returns the store that the unit uses.
 func (u *unit) keeper() Store {
 	if u.dictStore != nil {
@@ -124,8 +127,8 @@ func read[T any](s *slot, f func(reading) (T, error)) (value T, err error) {
 	if u.dictStore != nil && u.isConnected() {
 		return f(reading{u.dictStore, u.life})
 	}
-	s.awayFromUser()
-	defer s.backToUser()
+	s.stopClock()
+	defer s.startClock()
 	ctx, cancel := u.storeContext()
 	defer cancel()
 	select {

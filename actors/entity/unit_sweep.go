@@ -81,6 +81,7 @@ func (u *unit) expire() time.Duration {
 	}
 	u.mu.Unlock()
 	for _, a := range abandoned {
+		u.role.Logger().Error("an entity has not returned from a callback in time, and is abandoned", slog.String("actor", a.slot.name()))
 		a.tell()
 	}
 	return next
@@ -119,10 +120,9 @@ func (u *unit) abandon(s *slot) abandonment {
 	return a
 }
 
-// tell tells callers and operators of an abandoned slot.
+// tell refuses the jobs of an abandoned slot.
 func (a abandonment) tell() {
 	s, u := a.slot, a.slot.unit
-	u.role.Logger().Error("an entity has not returned from a callback in time, and is abandoned", slog.String("actor", s.name()))
 	for _, j := range a.open {
 		j.reply(uncertain(errStuck).reply())
 		if j.stored != nil && !s.leaving.Load() {

@@ -1,0 +1,193 @@
+package entity_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/gdict/gdicttest"
+)
+
+// A database is a store outside of the cluster, which can fail.
+type database struct {
+	entity.Store
+	name  string
+	down  atomic.Bool
+	slow  atomic.Bool  // a commit takes a second
+	late  atomic.Int64 // the next commit fails, and is done after so long
+	lossy atomic.Int32 // so many commits are done, and their answers lost
+}
+
+var errDown = fmt.Errorf("%w: connection refused", entity.ErrUnavailable)
+
+func (d *database) Open(ctx context.Context, owner entity.Owner) (string, error) {
+	if d.down.Load() {
+		return "", errDown
+	}
+	_, err := d.Store.Open(ctx, owner)
+	return d.name, err
+}
+
+func (d *database) Load(ctx context.Context, of entity.Address) (entity.Record, error) {
+	if d.down.Load() {
+		return entity.Record{}, errors.New("connection refused")
+	}
+	return d.Store.Load(ctx, of)
+}
+
+func (d *database) Inbox(ctx context.Context, q entity.InboxQuery) ([]entity.Message, error) {
+	if d.down.Load() {
+		return nil, errDown
+	}
+	return d.Store.Inbox(ctx, q)
+}
+
+func (d *database) Commit(ctx context.Context, owner entity.Owner, c entity.Change) (uint64, error) {
+	if d.down.Load() {
+		return 0, errDown
+	}
+	if late := time.Duration(d.late.Swap(0)); late > 0 {
+		time.AfterFunc(late, func() { _, _ = d.Store.Commit(context.WithoutCancel(ctx), owner, c) })
+		return 0, context.DeadlineExceeded
+	}
+	if d.slow.Load() {
+		time.Sleep(time.Second)
+	}
+	version, err := d.Store.Commit(ctx, owner, c)
+	if d.lossy.Add(-1) >= 0 {
+		return 0, errors.New("connection reset")
+	}
+	return version, err
+}
+
+func newDatabase(t *testing.T, name string) *database {
+	return &database{Store: entity.NewDictStores(gdicttest.Start(t).Dict()), name: name}
+}
+
+// use restarts the unit with a store.
+func (s stage) use(store entity.Store) {
+	s.newApp = entity.App(s.props, entity.Config{Store: store})
+	s.restart()
+}
+
+var reminds = play{"remind": does(func(p *puppet) { p.Send(at("b"), text("add r"), entity.After(time.Second)) })}
+
+func TestAStoreThatIsDownLosesNothing(t *testing.T) {
+	perform(t, entity.Config{}, reminds, func(t *testing.T, s stage) {
+		db := newDatabase(t, "one")
+		s.use(db)
+		s.says("a", "1", "remind x", "x")
+		db.down.Store(true)
+		s.fails("a", "2", "add y", entity.ErrUnavailable, "refused")
+		s.fails("a", "", "read", entity.ErrUnavailable, "refused")
+		actorstest.Sleep(10 * time.Second)
+		s.restart()
+		s.fails("a", "", "read", entity.ErrUnavailable, "refused")
+		db.down.Store(false)
+		actorstest.Sleep(time.Second + time.Second/10)
+		s.says("a", "2", "add y", "xy")
+		s.says("b", "", "read", "r")
+		s.stored("a", "")
+	})
+}
+
+func TestALostAnswerOfTheStoreDoublesNothing(t *testing.T) {
+	perform(t, entity.Config{}, reminds, func(t *testing.T, s stage) {
+		db := newDatabase(t, "one")
+		s.use(db)
+		db.lossy.Store(2) // the call's, and the reminder's
+		s.says("a", "1", "remind x", "x")
+		actorstest.Sleep(10 * time.Second)
+		s.says("b", "", "read", "r")
+		s.saw("b:init", 2)
+	})
+}
+
+func TestAWriteThatOutlastsTheLeaseIsNotAcknowledged(t *testing.T) {
+	perform(t, entity.Config{}, nil, func(t *testing.T, s stage) {
+		db := newDatabase(t, "one")
+		s.lease = time.Second / 2
+		s.use(db)
+		db.slow.Store(true)
+		s.fails("a", "", "add x", active.ErrUncertain, "lease")
+	})
+}
+
+func TestNoWriteBeginsAfterTheLease(t *testing.T) {
+	perform(t, entity.Config{}, play{"slow": sleeps(time.Second)}, func(t *testing.T, s stage) {
+		db := newDatabase(t, "one")
+		s.lease = time.Second / 2
+		s.use(db)
+		s.fails("a", "", "slow x", active.ErrUncertain, "lease")
+		if record, err := db.Load(t.Context(), at("a")); record.Version != 0 || err != nil {
+			t.Errorf("%+v, %v", record, err)
+		}
+	})
+}
+
+// A write is given up, the next actor starts without it, and then it takes effect.
+func TestAnActorLearnsOfALateWrite(t *testing.T) {
+	perform(t, entity.Config{Timeout: 10 * time.Second}, nil, func(t *testing.T, s stage) {
+		db := newDatabase(t, "one")
+		s.use(db)
+		actorstest.Sleep(time.Minute)
+		db.late.Store(int64(time.Second))
+		s.fails("a", "", "add x", active.ErrUncertain, "")
+		s.says("a", "", "read", "")
+		actorstest.Sleep(time.Minute)
+		s.says("a", "", "read", "x")
+
+		// However late the write is, no read misses it once its reply has been seen.
+		db.late.Store(int64(time.Minute))
+		ctx, cancel := context.WithTimeout(t.Context(), time.Microsecond)
+		defer cancel()
+		if _, err := entity.CallOnce[any](ctx, s.Group, "a", "1", text("add y")); !errors.Is(err, active.ErrUncertain) {
+			t.Error(err)
+		}
+		actorstest.Sleep(30 * time.Second)
+		s.says("a", "", "read", "x")
+		actorstest.Sleep(40 * time.Second)
+		s.says("a", "1", "add y", "xy")
+		s.says("a", "", "read", "xy")
+	})
+}
+
+func TestAMessageToAnotherStoreIsRefused(t *testing.T) {
+	verbs := play{"send": does(func(p *puppet) { p.Send(entity.Address{Group: "others", Key: "b"}, nil) })}
+	perform(t, entity.Config{}, verbs, func(t *testing.T, s stage) {
+		if _, err := s.member.Dict().Store(t.Context(), "entity/others/store", []byte("store one")); err != nil {
+			t.Error(err)
+		}
+		s.fails("a", "", "send x", process.ErrUnsupported, "that group uses store one, and this one the dictionary")
+		s.stored("a", "")
+	})
+}
+
+func TestAGroupRefusesAnotherStore(t *testing.T) {
+	perform(t, entity.Config{}, nil, func(t *testing.T, s stage) {
+		erase := func(key string) {
+			if _, err := s.member.Dict().Erase(t.Context(), key); err != nil {
+				t.Error(err)
+			}
+			actorstest.Sleep(2 * time.Second)
+		}
+		s.says("a", "", "add x", "x")
+		s.use(newDatabase(t, "one"))
+		s.fails("a", "", "read", entity.ErrUnavailable, "has state in the dictionary")
+		erase("entity/notes/state/a")
+		s.says("a", "", "add y", "y")
+		s.use(newDatabase(t, "two"))
+		s.fails("a", "", "read", entity.ErrUnavailable, "has used store one, and Config.Store is store two")
+		s.use(nil)
+		s.fails("a", "", "read", entity.ErrUnavailable, "is the dictionary")
+		erase("entity/notes/store")
+		s.says("a", "", "read", "")
+	})
+}
