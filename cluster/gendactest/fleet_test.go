@@ -1,10 +1,14 @@
 package gendactest
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/cluster/member"
 )
 
 const slowTiming = "timing: {election: 1250ms, heartbeat: 250ms, lease: 2500ms, start_after: 3250ms}\n"
@@ -62,6 +66,33 @@ func TestAForgottenMemberIsAdmittedAgain(t *testing.T) {
 			t.Errorf("%s: the member was never forgotten", fault)
 		}
 	}
+}
+
+func TestTheLeaderRenewsAClaimThatTheArbiterHasLost(t *testing.T) {
+	passes(t, nameless, "1s hide leader: for 62s", Operations(), Invariant("claim", func(c *Cluster) error {
+		if c.Now() < 10*time.Second {
+			return c.run.arbiter.Release(context.Background())
+		}
+		if c.Rest && c.run.arbiter.Claim(context.Background(), member.Member{Name: "late"}) == nil {
+			return errors.New("a process that reaches nobody could found a second cluster")
+		}
+		return nil
+	}))
+}
+
+func TestALostVoterIsReplacedWithinSeconds(t *testing.T) {
+	passes(t, nameless, "1s pause leader: for 11s", Operations(), Invariant("voters", func(c *Cluster) error {
+		leader := c.run.leader()
+		if since := c.Now() - c.run.opened; leader == nil || since < 9*time.Second { // an election, and four election times of silence
+			return nil
+		}
+		for _, v := range leader.view().Voters {
+			if !c.run.member(v.Name).well() {
+				return fmt.Errorf("%s still votes", v.Name)
+			}
+		}
+		return nil
+	}))
 }
 
 func TestAdmittedMembersWorkBesideNamedVoters(t *testing.T) {

@@ -36,7 +36,7 @@ func independent(u spec.Unit) bool {
 
 // mayReturn says whether a unit that is healthy on a member may move to a better tier, or to a member with fewer units.
 func mayReturn(u spec.Unit, from string) bool {
-	return u.RebalanceAfter > 0 || (u.Open && !u.Manual && len(slices.Concat(u.Tiers...)) > 1) || u.Returns && !slices.Contains(u.Tiers[0], from)
+	return u.RebalanceAfter > 0 || u.Returns && !slices.Contains(u.Tiers[0], from)
 }
 
 // majorityAtRisk says whether faults may have cost the cluster its majority in a period. It has to bear trouble of any one member, unless

@@ -146,9 +146,10 @@ func TestProcessesAreAdmittedRefusedAndForgotten(t *testing.T) {
 	if m := front.Specification().Spec.Members["w2"]; m.Labels["zone"] != "b" || !strings.HasPrefix(m.Addr, "127.0.0.1:") {
 		t.Errorf("w2 is %+v", m)
 	}
-	if slices.ContainsFunc(w1.Status().Members, func(m admin.Member) bool { return m.Voter == (m.Name == front.Name()) }) {
-		t.Errorf("all but the front end should vote: %+v", w1.Status().Members)
+	onlyWorkersVote := func() bool {
+		return !slices.ContainsFunc(w1.Status().Members, func(m admin.Member) bool { return m.Voter == (m.Name == front.Name()) })
 	}
+	f.until("the workers vote", onlyWorkersVote)
 
 	var refusals sync.WaitGroup
 	refusals.Go(func() {
@@ -156,6 +157,7 @@ func TestProcessesAreAdmittedRefusedAndForgotten(t *testing.T) {
 	})
 	f.refused(node.Config{Name: "w2", Type: "worker", Bind: "127.0.0.1:0", Join: join}, "w2 is the name of the member at")
 	refusals.Wait()
+	f.until("still only the workers vote", onlyWorkersVote)
 	if _, err := f.try(node.Config{Name: "x", Type: "batch", Cluster: "shop", Join: join}); err == nil || !strings.Contains(err.Error(), `no open type "batch"`) {
 		t.Errorf("a process of an unknown type: %v", err)
 	}

@@ -4,4 +4,4 @@ member_types:
   teller: {open: true} # no group uses this type: a front end, which only calls
 applications: {account: {}}
 groups:
-  - {name: accounts, types: [worker], copies: 32, run: [account], rebalance_after: 500ms}
+  - {name: accounts, types: [worker], copies: 32, run: [account]}
