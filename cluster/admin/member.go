@@ -83,7 +83,7 @@ func instancesOut(all []Instance) (out []*adminv1.InstanceStatus) {
 	for _, i := range all {
 		out = append(out, &adminv1.InstanceStatus{
 			Name: i.Name, Member: i.Member, Role: i.Role, Phase: i.Phase, Last: i.Last, Epoch: i.Epoch, Start: i.Start, Error: i.Err, Lag: millisOut(i.Lag),
-			Found: i.Found, Position: i.Position, Objection: i.Objection,
+			Found: i.Found, Position: i.Position, Objection: i.Objection, Replayed: i.Replayed, Sync: i.Sync, Note: i.Note,
 		})
 	}
 	return out
@@ -125,7 +125,7 @@ func instancesIn(all []*adminv1.InstanceStatus) []Instance {
 		in = append(in, Instance{
 			Name: i.GetName(), Member: i.GetMember(), Role: i.GetRole(), Phase: i.GetPhase(), Last: i.GetLast(),
 			Epoch: i.GetEpoch(), Start: i.GetStart(), Err: i.GetError(), Lag: i.GetLag().AsDuration().Milliseconds(),
-			Found: i.GetFound(), Position: i.GetPosition(), Objection: i.GetObjection(),
+			Found: i.GetFound(), Position: i.GetPosition(), Objection: i.GetObjection(), Replayed: i.GetReplayed(), Sync: i.GetSync(), Note: i.GetNote(),
 		})
 	}
 	return in

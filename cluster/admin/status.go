@@ -94,6 +94,9 @@ type Instance struct {
 	Found     string `json:"found,omitempty"`     // by its probe: stopped, standby, active, unknown; empty without a probe
 	Position  string `json:"position,omitempty"`  // in decimal, up to 10 s old; empty if the probe tells none
 	Objection string `json:"objection,omitempty"` // why it is unknown, or must not be promoted
+	Replayed  string `json:"replayed,omitempty"`  // of a standby that has yet to apply some of its log: up to where it has
+	Sync      string `json:"sync,omitempty"`      // of a synchronous active: the members with all its writes, joined by commas, or "-"
+	Note      string `json:"note,omitempty"`      // what else its probe says, such as a pending restart
 }
 
 // Group finds a group by its name.

@@ -794,7 +794,13 @@ type InstanceStatus struct {
 	// In decimal; empty if the probe tells none.
 	Position string `protobuf:"bytes,11,opt,name=position,proto3" json:"position,omitempty"`
 	// Why it is unknown, or must not be promoted.
-	Objection     string `protobuf:"bytes,12,opt,name=objection,proto3" json:"objection,omitempty"`
+	Objection string `protobuf:"bytes,12,opt,name=objection,proto3" json:"objection,omitempty"`
+	// Of a standby that has yet to apply some of its log: the position up to which it has. In decimal.
+	Replayed string `protobuf:"bytes,13,opt,name=replayed,proto3" json:"replayed,omitempty"`
+	// Of a synchronous active: the members that have all its acknowledged writes, with commas between them, or "-".
+	Sync string `protobuf:"bytes,14,opt,name=sync,proto3" json:"sync,omitempty"`
+	// What else its probe says, such as a pending restart.
+	Note          string `protobuf:"bytes,15,opt,name=note,proto3" json:"note,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -909,6 +915,27 @@ func (x *InstanceStatus) GetPosition() string {
 func (x *InstanceStatus) GetObjection() string {
 	if x != nil {
 		return x.Objection
+	}
+	return ""
+}
+
+func (x *InstanceStatus) GetReplayed() string {
+	if x != nil {
+		return x.Replayed
+	}
+	return ""
+}
+
+func (x *InstanceStatus) GetSync() string {
+	if x != nil {
+		return x.Sync
+	}
+	return ""
+}
+
+func (x *InstanceStatus) GetNote() string {
+	if x != nil {
+		return x.Note
 	}
 	return ""
 }
@@ -1970,7 +1997,7 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\x05epoch\x18\x05 \x01(\x04R\x05epoch\x12\x14\n" +
 	"\x05start\x18\x06 \x01(\tR\x05start\x12\x18\n" +
 	"\astandby\x18\a \x03(\tR\astandby\x12\x14\n" +
-	"\x05phase\x18\b \x01(\tR\x05phase\"\xb9\x02\n" +
+	"\x05phase\x18\b \x01(\tR\x05phase\"\xfd\x02\n" +
 	"\x0eInstanceStatus\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\tR\x06member\x12\x12\n" +
@@ -1984,7 +2011,10 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\x05found\x18\n" +
 	" \x01(\tR\x05found\x12\x1a\n" +
 	"\bposition\x18\v \x01(\tR\bposition\x12\x1c\n" +
-	"\tobjection\x18\f \x01(\tR\tobjection\"\x95\x01\n" +
+	"\tobjection\x18\f \x01(\tR\tobjection\x12\x1a\n" +
+	"\breplayed\x18\r \x01(\tR\breplayed\x12\x12\n" +
+	"\x04sync\x18\x0e \x01(\tR\x04sync\x12\x12\n" +
+	"\x04note\x18\x0f \x01(\tR\x04note\"\x95\x01\n" +
 	"\x0fOverviewRequest\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\tR\x06member\x12\x14\n" +

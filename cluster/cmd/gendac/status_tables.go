@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
 )
@@ -77,7 +78,7 @@ func printMatrix(w io.Writer, s admin.Status) error {
 		return err
 	}
 	for _, i := range s.Instances {
-		text := strings.Join(slices.DeleteFunc([]string{i.Err, i.Objection}, func(s string) bool { return s == "" }), "; ")
+		text := strings.Join(slices.DeleteFunc([]string{i.Err, i.Objection, i.Note}, func(s string) bool { return s == "" }), "; ")
 		if text == "" {
 			continue
 		}
@@ -88,13 +89,24 @@ func printMatrix(w io.Writer, s admin.Status) error {
 	return nil
 }
 
-// probed is what a probe adds to the role of an instance: the role that it has found, if that is another, and the position.
+// probed is what a probe adds to the role of an instance: the role that it has found, if that is another, the position, and how it replicates.
 func probed(i admin.Instance) (text string) {
 	if i.Found != "" && (i.Phase != "running" || i.Found != i.Role) {
 		text = " (" + orDash(i.Found) + ")"
 	}
 	if i.Position != "" {
 		text += " at " + orDash(i.Position)
+	}
+	if i.Replayed != "" {
+		text += ", replayed to " + orDash(i.Replayed)
+	}
+	if i.Found != "" && i.Lag > 0 {
+		text += fmt.Sprintf(", %v behind", time.Duration(i.Lag)*time.Millisecond)
+	}
+	if i.Sync == "-" {
+		text += ", in sync with nobody"
+	} else if i.Sync != "" {
+		text += ", in sync with " + orDash(i.Sync)
 	}
 	return text
 }

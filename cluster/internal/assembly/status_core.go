@@ -174,6 +174,14 @@ func (k knowledge) instance(i *model.Report) admin.Instance {
 		}
 		if p.Role == "" || p.Unpromotable {
 			shown.Objection = cmp.Or(p.Reason, "not promotable")
+		} else {
+			shown.Note = p.Reason
+		}
+		if p.HasReplayed && p.Replayed < p.Position {
+			shown.Replayed = strconv.FormatUint(p.Replayed, 10)
+		}
+		if p.HasSync {
+			shown.Sync = cmp.Or(strings.Join(p.Sync, ","), "-")
 		}
 	}
 	if !k.led() && i.Member != k.self {
