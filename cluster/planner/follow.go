@@ -40,6 +40,9 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 		}
 		if was.rules != nil {
 			u.former = was.rules.Definition
+			if was.rules.Definition.Starts() != u.rules.Definition.Starts() && u.rules.StartsAs(was.rules.Rules) { // a service reloads the difference
+				u.former = u.rules.Definition
+			}
 		}
 		u.order, u.storing, u.before, u.again, u.reports = was.order, was.storing, was.before, was.again, was.reports
 		u.stages, u.alarms, u.overdue, u.down, u.downSince = was.stages, was.alarms, was.overdue, was.down, was.downSince
