@@ -18,6 +18,9 @@ import (
 	"time"
 )
 
+// reported is longer than the default max_lag, within which the cluster learns of a position or raises an alarm.
+const reported = 8 * time.Second
+
 // A trial is a site whose failures end a test.
 type trial struct {
 	*story
@@ -107,48 +110,95 @@ func (s trial) empty(member string) {
 	s.must(os.Rename(s.path(member), s.path(member+".gone")))
 }
 
-// refusesA1 starts a1 alone, which must not be promoted, and then b1, which must have every order.
-func (s trial) refusesA1() {
+// returnsWith has both machines lose power. The primary returns first, with other data, and must not be promoted. The standby must then
+// have every order.
+func (s trial) returnsWith(data, primary, standby string) {
 	s.t.Helper()
-	s.must(s.start("a1"))
-	s.awaitOrder("alarm: db: not-promotable: .*db at a1 ", "status")
+	s.cutPower()
+	s.must(errors.Join(os.RemoveAll(s.path(primary+"/data")), os.Rename(s.path(data), s.path(primary+"/data"))))
+	s.must(s.start(primary))
+	s.awaitOrder("alarm: db: not-promotable: .*db at "+primary+" is (too far behind|not promotable: its data was replaced)", "status")
 	if out, err := s.sql(s.t.Context(), "select count(*) from orders"); err == nil {
-		s.t.Fatalf("a1 serves %s of %d orders", out, s.orders)
+		s.t.Fatalf("%s serves %s of %d orders", primary, out, s.orders)
 	}
-	s.must(s.start("b1"))
-	s.takes("b1", "a1")
+	s.must(s.start(standby))
+	s.takes(standby, primary)
 }
 
-func TestARestoredBackupAndAnEmptiedDirectoryLoseNoOrder(t *testing.T) {
+// local runs a statement on one member's server.
+func (s trial) local(ctx context.Context, member, statement string) (string, error) {
+	return run(ctx, s.owner, s.psql, "-XAtq", "-h", s.path(member), "-p", s.port, "-d", "postgres", "-c", statement)
+}
+
+func (s trial) program(name string) string { return filepath.Join(filepath.Dir(s.psql), name) }
+
+func TestABackupARollbackAndAnEmptiedDirectoryLoseNoOrder(t *testing.T) {
 	s := newShop(t)
-	s.as(filepath.Join(filepath.Dir(s.psql), "pg_basebackup"), "-h", hosts["a1"], "-p", s.port, "-U", "gendac", "-d", "passfile="+s.path("a1/run/pgpass"),
+	t.Log("a base backup")
+	s.as(s.program("pg_basebackup"), "-h", hosts["a1"], "-p", s.port, "-U", "gendac", "-d", "passfile="+s.path("a1/run/pgpass"),
 		"--checkpoint=fast", "--no-sync", "--write-recovery-conf", "-D", s.path("backup"))
 	s.takes("a1", "b1")
+	s.returnsWith("backup", "a1", "b1")
 
-	t.Log("both machines lose power, and a1 returns first, with the backup")
-	s.cutPower()
-	s.must(errors.Join(os.RemoveAll(s.path("a1/data")), os.Rename(s.path("backup"), s.path("a1/data"))))
-	s.refusesA1()
+	t.Log("a snapshot of the disk, which passes for the original: only the cluster can tell")
+	_, err := s.local(t.Context(), "b1", "checkpoint")
+	s.must(err)
+	s.as("cp", "-a", s.path("b1/data"), s.path("snapshot"))
+	s.as("ln", "-f", s.path("b1/data/gendac.seal"), s.path("snapshot/gendac.seal"))
+	s.takes("b1", "a1")
+	time.Sleep(reported)
+	s.returnsWith("snapshot", "b1", "a1")
 
 	t.Log("the primary's directory is emptied, and its server dies")
-	pid, err := s.postmaster("b1")
+	pid, err := s.postmaster("a1")
 	s.must(err)
-	s.empty("b1")
+	s.empty("a1")
 	_ = syscall.Kill(pid, syscall.SIGKILL) // its keeper may have ended it
-	s.takes("a1", "b1")
+	s.must(s.sell(t.Context(), "b1", time.Now()))
 }
 
-// A link to the seal makes the copy pass for the original, as a snapshot of the disk would. So only the cluster can tell.
-func TestADiskThatIsRolledBackLosesNoOrder(t *testing.T) {
-	s := newShop(t)
-	s.as(s.psql, "-X", "-h", s.path("a1"), "-p", s.port, "-d", "postgres", "-c", "checkpoint")
-	s.as("cp", "-a", s.path("a1/data"), s.path("snapshot"))
-	s.as("ln", "-f", s.path("a1/data/gendac.seal"), s.path("snapshot/gendac.seal"))
-	s.takes("a1", "b1")
-	time.Sleep(12 * time.Second) // max_lag, within which the cluster learns of a position
-	s.cutPower()
-	s.must(errors.Join(os.RemoveAll(s.path("a1/data")), os.Rename(s.path("snapshot"), s.path("a1/data"))))
-	s.refusesA1()
+func TestTwoStandbysAStopByHandAndAStartThatHangs(t *testing.T) {
+	t.Parallel()
+	psql, err := findPsql()
+	need(t, err)
+	three := strings.NewReplacer(", witness: true", "", "members: [a1, b1], pair: {active: [db]}", "on: [[a1], [b1, w1]], standby: 2, run: [db]",
+		"    postgres:", "    start_timeout: 15s\n    postgres:", "synchronous: true", "synchronous: true\n      initdb: [--no-sync]")
+	s := newTrial(t, three.Replace(specification), "postgres", "listen_addresses")
+	s.psql = psql
+	s.must(s.start("a1", "b1", "w1"))
+	s.awaitOrder(`active at \d+, in sync with (b1|w1) +standby at \d+.* standby at \d+`, "status")
+	_, err = s.local(t.Context(), "a1", "create table t as select 7 as n")
+	s.must(err)
+	time.Sleep(reported)
+	s.awaitOrder(`(?s)\[db: standby at \d+ of 1\].*\[db: standby at \d+ of 1\]`, "why", "db")
+	if status, err := s.order(t.Context(), "status"); err != nil || strings.Contains(status, "not-promotable") {
+		t.Errorf("%v:\n%s", err, status)
+	}
+
+	_, err = s.order(t.Context(), "maintain", "db")
+	s.must(err)
+	s.as(s.program("pg_ctl"), "stop", "--mode=immediate", "-D", s.path("a1/data"))
+	s.awaitOrder(`(?m)^a1 .*\[db: stopped`, "why", "db")
+	time.Sleep(2 * time.Second)
+	if pid, err := s.postmaster("a1"); err == nil {
+		t.Errorf("the server runs again in maintenance, as process %d", pid)
+	}
+
+	s.as("sh", "-c", `rm "$0" && mkfifo "$0"`, s.path("a1/data/postgresql.conf"))
+	began := time.Now()
+	_, err = s.order(t.Context(), "unmaintain", "db")
+	s.must(err)
+	_, err = await(t.Context(), "^7$", func(ctx context.Context) (string, error) {
+		const write = "update t set n = n returning n"
+		if out, err := s.local(ctx, "b1", write); err == nil {
+			return out, nil
+		}
+		return s.local(ctx, "w1", write)
+	})
+	s.must(err)
+	if took := time.Since(began); took > 45*time.Second {
+		t.Errorf("the failover took %v, which is time for three starts", took)
+	}
 }
 
 // change applies the specification with further settings.
@@ -165,10 +215,15 @@ func (s trial) awaitSetting(name, value string) {
 	s.t.Helper()
 	for _, member := range []string{"a1", "b1"} {
 		_, err := await(s.t.Context(), "^"+value+"$", func(ctx context.Context) (string, error) {
-			return run(ctx, s.owner, s.psql, "-XAt", "-h", s.path(member), "-p", s.port, "-d", "postgres", "-c", "show "+name)
+			return s.local(ctx, member, "show "+name)
 		})
 		s.must(err)
 	}
+}
+
+func (s trial) reclone(member string) error {
+	_, err := run(s.t.Context(), nil, s.path("gendac"), "reclone", "db", "--admin", "unix:"+s.path(member+".sock"))
+	return err
 }
 
 func TestSettingsChangeAndAStandbyIsClonedAnew(t *testing.T) {
@@ -189,17 +244,18 @@ func TestSettingsChangeAndAStandbyIsClonedAnew(t *testing.T) {
 		t.Errorf("the servers were %s, and are %s", before, after)
 	}
 
-	reclone := func(member string) error {
-		_, err := run(t.Context(), nil, s.path("gendac"), "reclone", "db", "--admin", "unix:"+s.path(member+".sock"))
-		return err
-	}
-	if err := reclone("a1"); err == nil || !strings.Contains(err.Error(), "only a standby") {
+	t.Log("the standby's data is another database")
+	if err := s.reclone("a1"); err == nil || !strings.Contains(err.Error(), "only a standby") {
 		t.Errorf("reclone on the primary: %v", err)
 	}
-	s.must(reclone("b1"))
-	_, err := await(t.Context(), "", func(context.Context) (string, error) { _, err := os.Stat(s.path("b1/data.old")); return "", err })
-	s.must(err)
+	s.must(s.end("b1", syscall.SIGKILL))
+	s.as("flock", s.path("b1/run"), "rm", "-r", s.path("b1"))
+	s.as(s.program("initdb"), "--no-sync", s.path("b1/data"))
+	s.must(s.start("b1"))
+	s.awaitOrder(`(?m)^b1 .*(another|holds the) database.*\[db: standby`, "why", "db")
+	s.must(s.reclone("b1"))
 	s.takes("a1", "b1")
+	s.as("test", "-e", s.path("b1/data.old/PG_VERSION"))
 
 	s.change("work_mem: 9MB, max_connections: '40'")
 	s.awaitSetting("max_connections", "40")
@@ -253,7 +309,7 @@ func TestRedisLosesNoWriteToACrashOrAnEmptiedDirectory(t *testing.T) {
 	t.Log("a crash, after which Redis counts from zero, and later the loss of that machine")
 	_, err = ask(t.Context(), primary, "set", "ballast", strings.Repeat("x", 100_000))
 	s.must(err)
-	time.Sleep(12 * time.Second) // max_lag, within which the cluster learns of a position
+	time.Sleep(reported)
 	s.must(syscall.Kill(server(primary), syscall.SIGKILL))
 	primary, _ = write()
 	s.must(s.end(primary, syscall.SIGKILL))

@@ -145,7 +145,9 @@ func (s *site) awaitWhy(ctx context.Context, pattern string) (string, error) {
 // close ends the members, and so the servers. After a failure it keeps the directory, and adds its name to the error.
 func (s *site) close(failure error) error {
 	if failure != nil && s.members["w1"] != nil { // servers outlive members in maintenance
-		_, _ = s.order(context.Background(), "unmaintain", "db", "--wait", "5s")
+		if _, err := s.order(context.Background(), "unmaintain", "db"); err == nil {
+			time.Sleep(2 * time.Second) // for the members to hear of it
+		}
 	}
 	for member := range s.members {
 		failure = errors.Join(failure, s.end(member, syscall.SIGKILL))

@@ -66,15 +66,19 @@ func reclone(ctx context.Context, c admin.Client, unit string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	host := ""
-	if at := slices.IndexFunc(status.Members, func(m admin.Member) bool { return m.Name == status.Member }); at >= 0 {
-		host, _, _ = net.SplitHostPort(status.Members[at].Addr) // only a directory with ${host} needs it
+	host := func(member string) (host string) {
+		if at := slices.IndexFunc(status.Members, func(m admin.Member) bool { return m.Name == member }); at >= 0 {
+			host, _, _ = net.SplitHostPort(status.Members[at].Addr) // without a host, the driver cannot reach the primary and says so
+		}
+		return host
 	}
+	group, _ := status.Group(unit) // without it, there is no active
 	argv := driver.Command("postgres", "reclone")
 	action := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	action.Env = []string{
 		driver.Settings + "=" + database.Expanded().Env[driver.Settings],
-		"GENDAC_MEMBER=" + status.Member, "GENDAC_ADDR=" + host, "GENDAC_UNIT=" + unit,
+		"GENDAC_MEMBER=" + status.Member, "GENDAC_ADDR=" + host(status.Member), "GENDAC_UNIT=" + unit,
+		"GENDAC_ACTIVE=" + group.Active, "GENDAC_ACTIVE_ADDR=" + host(group.Active), fmt.Sprint("GENDAC_EPOCH=", group.Epoch),
 	}
 	if out, err := action.CombinedOutput(); err != nil && len(out) > 0 {
 		return "", errors.New(strings.TrimSpace(string(out)))

@@ -26,6 +26,7 @@ type request struct {
 	Active recipe.Activation // for promote, follow and reclone
 	Stored string            // for probe: the synchronous standby that the cluster has on record
 
+	Member   string // for reclone: whose database is meant
 	Begun    bool   // for probe: the unit has had an active
 	Database string // for promote: see recipe.Database
 	Forced   bool   // for promote
@@ -58,7 +59,7 @@ func run(action string, a spec.Application) error {
 		defer stop()
 		return keep(ctx, s, a.StartTimeout.Std())
 	case "reclone":
-		r.Active = recipe.Own()
+		r.Member = recipe.Own().Member
 	case "promote":
 		r.Active, r.Database, r.Forced = recipe.Own(), recipe.Database(), recipe.Forced()
 		r.Start, r.From = os.Getenv("GENDAC_START"), os.Getenv("GENDAC_FROM")
@@ -140,7 +141,7 @@ func (k *keeper) answer(ctx context.Context, conn net.Conn) {
 	case "check":
 		err = k.check(ctx)
 	case "reclone":
-		err = k.exclusively(ctx, func() error { return k.reclone(ctx, r.Active.Member) })
+		err = k.exclusively(ctx, func() error { return k.reclone(ctx, r) })
 	case "follow":
 		err = k.follow(r.Active)
 	case "promote":

@@ -55,26 +55,28 @@ func (s site) replaceable() error {
 	return nil
 }
 
-// reclone gives a standby's data up at an operator's request. The data stays in place until the new clone is whole.
-func (k *keeper) reclone(ctx context.Context, member string) error {
-	if own := recipe.Own().Member; member != own {
-		return fmt.Errorf("this machine has the database of %s, and the member that was asked is %s", own, member)
-	}
-	f := k.view()
-	if f.primary {
+// reclone gives a standby's data up at an operator's request. The data stays in place until the new clone is whole. The request names the
+// active, because a member does not tell a standby to follow that would lose data by it.
+func (k *keeper) reclone(ctx context.Context, r request) error {
+	switch own := recipe.Own().Member; {
+	case r.Member != own:
+		return fmt.Errorf("this machine has the database of %s, and the member that was asked is %s", own, r.Member)
+	case k.view().primary:
 		return errors.New("this server is the primary: only a standby can be cloned")
-	}
-	if !f.active.Elsewhere() {
+	case !r.Active.Elsewhere():
 		return errors.New("there is no primary to clone")
 	}
 	if err := k.replaceable(); err != nil {
 		return err
 	}
-	if _, err := k.lookAt(ctx, f.active.Host); err != nil {
-		return fmt.Errorf("asking %s: %w", f.active.Member, err)
+	if _, err := k.lookAt(ctx, r.Active.Host); err != nil {
+		return fmt.Errorf("asking %s: %w", r.Active.Member, err)
 	}
 	k.cloning = backoff{}
-	return k.abandon("an operator has asked for it")
+	if err := k.abandon("an operator has asked for it"); err != nil {
+		return err
+	}
+	return k.follow(r.Active)
 }
 
 // clone copies the primary. Data that is here becomes data.old, of which there is only one.

@@ -65,7 +65,10 @@ func (s site) configuration(users map[string]string, upstream, awaited string) [
 	settings["unix_socket_directories"] = strings.TrimSuffix(`"`+s.Directory+`",`+settings["unix_socket_directories"], ",")
 	maps.Copy(settings, s.roleSettings(upstream, awaited))
 	escape := strings.NewReplacer(`\`, `\\`, `'`, `''`).Replace
-	text := fmt.Appendf(nil, "# Written by gendac. Change the specification instead.\ninclude_if_exists '%s'\n", escape(s.path("data", "postgresql.conf")))
+	text := []byte("# Written by gendac. Change the specification instead.\n")
+	if s.has("postgresql.conf") { // Debian keeps it elsewhere
+		text = fmt.Appendf(text, "include_if_exists '%s'\n", escape(s.path("data", "postgresql.conf")))
+	}
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		text = fmt.Appendf(text, "%s = '%s'\n", name, escape(settings[name]))
 	}
@@ -106,35 +109,46 @@ func (s site) raisedLimits(ctx context.Context, c control) (map[string]uint64, e
 
 var leadingName = regexp.MustCompile(`^\s*([\w.]*)`)
 
+// settingOf returns the name that a line of a configuration file sets; empty if none.
+func settingOf(line string) string { return strings.ToLower(leadingName.FindStringSubmatch(line)[1]) }
+
+const autoFile = "postgresql.auto.conf"
+
+// overrides returns the lines that ALTER SYSTEM has written.
+func (s site) overrides() ([]string, error) {
+	text, err := os.ReadFile(s.path("data", autoFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return slices.Collect(strings.Lines(string(text))), err
+}
+
 // dropOverrides takes what the roles need out of the postgresql.auto.conf of a stopped server.
 func (s site) dropOverrides() error {
-	path := s.path("data", "postgresql.auto.conf")
-	text, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	} else if err != nil {
+	lines, err := s.overrides()
+	if err != nil {
 		return err
 	}
-	var kept []byte
-	for line := range strings.Lines(string(text)) {
-		if name := strings.ToLower(leadingName.FindStringSubmatch(line)[1]); s.owns(name) {
-			logf("removing %s from postgresql.auto.conf: the roles depend on it", name)
+	var kept []string
+	for _, line := range lines {
+		if name := settingOf(line); s.owns(name) {
+			logf("removing %s from %s: the roles depend on it", name, autoFile)
 		} else {
-			kept = append(kept, line...)
+			kept = append(kept, line)
 		}
 	}
-	if len(kept) == len(text) {
+	if len(kept) == len(lines) {
 		return nil
 	}
-	return recipe.Write(path, kept)
+	return recipe.Write(s.path("data", autoFile), []byte(strings.Join(kept, "")))
 }
 
 // lowersCommit matches a row of pg_db_role_setting with which commits do not wait for the standby's disk.
 const lowersCommit = `exists (select from unnest(setconfig) c where c ~* '^synchronous_commit=' and c !~* '=(on|true|yes|1|remote_apply)$')`
 
-// auditQuery returns a kind of finding, a name, and for an override the value in effect.
+// auditQuery returns a kind of finding, a name, and for an override the value in effect. NAMES are those in postgresql.auto.conf.
 const auditQuery = `select 'override', name, setting from pg_settings where sourcefile like '%/postgresql.auto.conf'
-	or lower(name) in (select lower(name) from pg_file_settings where sourcefile like '%/postgresql.auto.conf')
+	or lower(name) in ('NAMES')
 union all select 'pending', name, '' from pg_settings where pending_restart
 union all select 'lowered', coalesce('role ' || (select rolname from pg_roles where oid = setrole),
 		'database ' || (select datname from pg_database where oid = setdatabase), 'all roles'), ''
@@ -143,7 +157,15 @@ order by 1, 2 limit 200`
 
 // audit reads back the settings that are in effect. It resets those that override the roles' needs, and notes other differences.
 func (k *keeper) audit(ctx context.Context) error {
-	rows, err := k.ask(ctx, auditQuery)
+	lines, err := k.overrides()
+	if err != nil {
+		return err
+	}
+	var names []string
+	for _, line := range lines {
+		names = append(names, settingOf(line))
+	}
+	rows, err := k.ask(ctx, strings.Replace(auditQuery, "NAMES", strings.Join(names, "', '"), 1))
 	if err != nil {
 		return err
 	}
