@@ -74,7 +74,13 @@ func run(action string, a spec.Application) error {
 	if err := s.stopStray(ctx); err != nil {
 		return err
 	}
-	return recipe.ConfirmEnded("postgres", s.path("data"))
+	ctx, cancel := context.WithTimeout(ctx, shutdownGrace) // a server removes its lock file before it exits
+	defer cancel()
+	_ = poll(ctx, func() (bool, error) {
+		err = recipe.ConfirmEnded("postgres", s.path("data"))
+		return err == nil, nil
+	})
+	return err
 }
 
 func (s site) printProbe(ctx context.Context, r request) error {
