@@ -43,7 +43,8 @@ func TestDataThatIsRestoredOrGoneIsPromotedOnlyByForce(t *testing.T) {
 	a.Refuses("promote", "is gone")
 	a.Kill()
 
-	t.Log("a base backup takes its place")
+	t.Log("a base backup from before there were seals takes its place")
+	p.Must(os.Remove(filepath.Join(backup, "gendac.seal")))
 	p.Must(os.Rename(backup, a.Path("data")))
 	a.Await("^role=stopped .*promotable=false reason=its data was replaced")
 	a.Start()
