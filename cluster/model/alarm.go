@@ -44,6 +44,8 @@ const (
 	AlarmMemberOutdated   = "member-outdated"
 	AlarmDictionaryFull   = "dictionary-full"
 	AlarmCertificate      = "certificate"
+	AlarmMessageFailing   = "message-failing"
+	AlarmEntityStuck      = "entity-stuck"
 	AlarmPaused           = "paused"
 )
 
@@ -108,6 +110,8 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmMemberOutdated, Severity: Critical},
 	{Name: AlarmDictionaryFull, Severity: Warning},
 	{Name: AlarmCertificate, Severity: Warning},
+	{Name: AlarmMessageFailing, Severity: Warning},
+	{Name: AlarmEntityStuck, Severity: Warning},
 	{Name: AlarmPaused, Severity: Notice, Remedy: "when the reason is over: gendac resume"},
 
 	{Name: AlarmNoLeader, Severity: Critical},

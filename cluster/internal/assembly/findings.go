@@ -22,6 +22,7 @@ func (n *Member) Findings() []admin.Alarm {
 	view, now := n.group.View(), n.cfg.Now()
 	found := slices.Concat(
 		n.roster.survey.alarms(view.Bootstrapped, now), n.restarts.loops(n.epochOf, now), discoveryAlarms(*n.Found(), n.onsets.discovery.since()), n.cfg.Hooks.Alarms(),
+		n.entityAlarms(),
 	)
 	if view.Problem != "" && !view.LogLoss.Any() { // every member has the alarm of a loss
 		found = append(found, admin.Alarm{Severity: admin.Warning, Since: n.onsets.group.since(), Text: view.Problem})
