@@ -128,7 +128,7 @@ func (sc *scanner) await(ctx context.Context, t time.Time) bool {
 	return true
 }
 
-// pass hands on each message that is due until a time, when it is due. It returns false if it was interrupted.
+// pass wakes the key of each message that is due until a time, when it is due. It returns false if it was interrupted.
 func (sc *scanner) pass(ctx context.Context, through *unit, until time.Time) bool {
 	began := time.Now()
 	isFull := !began.Before(sc.nextFull)
