@@ -60,7 +60,7 @@ func startShop(t *testing.T, program string, env ...string) (members []*shopMemb
 	const example = "../../examples/shop"
 	dir := t.TempDir()
 	binary, file := filepath.Join(dir, "shop"), filepath.Join(dir, "cluster.yaml")
-	if out, err := exec.Command("go", "build", "-C", filepath.Join(example, program), "-o", binary, ".").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-C", filepath.Join(example, program), "-mod=mod", "-o", binary, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	text, err1 := os.ReadFile(filepath.Join(example, "cluster.yaml"))
