@@ -21,7 +21,9 @@ type (
 	countItems struct {
 		entity.Returns[*wrapperspb.Int64Value]
 	}
-	unanswerable  struct{ entity.Returns[struct{ N int }] }
+	unanswerable struct {
+		entity.Returns[struct{ N int }]
+	}
 	basketContent struct{ Items []string }
 )
 

@@ -91,6 +91,14 @@ func (u *unit) refusalOf(err error) *refusal {
 	return uncertain(fmt.Errorf("entity: the state may not be stored: %w", err))
 }
 
+// refusalOfRead sends the caller on to the next unit if this one has ended, which cancels its reads.
+func (u *unit) refusalOfRead(err error) *refusal {
+	if !u.role.Active() {
+		return away(errNotActive)
+	}
+	return failed(err)
+}
+
 func (s *slot) load() (Record, error) {
 	return read(s, func(r reading) (Record, error) { return r.Load(r.ctx, s.address()) })
 }

@@ -93,7 +93,7 @@ func (s *slot) recall(j *job, msg any) *refusal {
 func (s *slot) remembered(id string) (*wire.Reply, *refusal) {
 	value, err := s.loadReply(id)
 	if err != nil {
-		return nil, failed(err)
+		return nil, s.unit.refusalOfRead(err)
 	}
 	if value == nil {
 		return nil, nil

@@ -74,7 +74,7 @@ func (s *slot) verify(j *job) *refusal {
 	} else if int64(e.verifiedAt) < u.doubtUntil.Load() {
 		record, err := s.load()
 		if err != nil {
-			return failed(err)
+			return s.unit.refusalOfRead(err)
 		}
 		version, e.verifiedAt = record.Version, j.began
 	}
@@ -147,7 +147,7 @@ func (s *slot) spawn() *refusal {
 	loadedAt := u.clock()
 	record, err := s.load()
 	if err != nil {
-		return failed(err)
+		return u.refusalOfRead(err)
 	}
 	token := u.dict.View().Rev()
 	if !u.role.Active() { // after the record and the token, or those might be a successor's

@@ -21,6 +21,7 @@ type database struct {
 	name  string
 	down  atomic.Bool
 	slow  atomic.Bool  // a commit takes a second
+	hangs atomic.Bool  // the next Load lasts until its context ends
 	late  atomic.Int64 // the next commit fails, and is done after so long
 	lossy atomic.Int32 // so many commits are done, and their answers lost
 }
@@ -36,6 +37,10 @@ func (d *database) Open(ctx context.Context, owner entity.Owner) (string, error)
 }
 
 func (d *database) Load(ctx context.Context, of entity.Address) (entity.Record, error) {
+	if d.hangs.Swap(false) {
+		<-ctx.Done()
+		return entity.Record{}, ctx.Err()
+	}
 	if d.down.Load() {
 		return entity.Record{}, errors.New("connection refused")
 	}
@@ -95,6 +100,30 @@ func TestAStoreThatIsDownLosesNothing(t *testing.T) {
 		s.says("a", "2", "add y", "xy")
 		s.says("b", "", "read", "r")
 		s.stored("a", "")
+	})
+}
+
+func TestAReadThatEndsWithTheLeaseGoesOnAtTheNextUnit(t *testing.T) {
+	perform(t, entity.Config{}, nil, func(t *testing.T, s stage) {
+		db := newDatabase(t, "one")
+		usual := s.lease
+		s.lease = time.Second / 20
+		s.use(db)
+		s.lease = usual
+		db.hangs.Store(true)
+		done := make(chan struct{})
+		go func() {
+			defer close(done)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			if _, err := entity.Call[any](ctx, s.Group, "a", text("add x")); err != nil {
+				t.Error(err)
+			}
+		}()
+		actorstest.Sleep(time.Second / 10)
+		s.restart()
+		<-done
+		s.says("a", "", "read", "x")
 	})
 }
 

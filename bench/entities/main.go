@@ -216,7 +216,9 @@ func (c cluster) measureIdle(when string) error {
 	}
 	memory, err := c.all(order{Heap: true})
 	fmt.Printf("%s: of a core %s; heap %s; dictionary %.1f MB\n", when,
-		each(after, func(i int, r report) string { return fmt.Sprintf("%.2f %%", 100*(r.CPU-before[i].CPU).Seconds()/idle.Seconds()) }),
+		each(after, func(i int, r report) string {
+			return fmt.Sprintf("%.2f %%", 100*(r.CPU-before[i].CPU).Seconds()/idle.Seconds())
+		}),
 		heaps(memory), float64(after[0].Dictionary)/1e6)
 	return err
 }
