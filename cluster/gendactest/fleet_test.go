@@ -143,7 +143,7 @@ groups: [{name: till, on: [m3], run: [till]}]
 `
 	passes(t, four, "1s remove m4\n5s leave m1 for 1s\n10s leave m2 for 1s\n15s leave m3 for 1s", Operations(), Invariant("status", func(c *Cluster) error {
 		for _, m := range c.Members() {
-			if listed := m.core.Members(); c.Now() > 6*time.Second && m.core.Specification().Number == 2 && len(listed) != 3 {
+			if listed := m.core.Status().Members; c.Now() > 6*time.Second && m.core.Specification().Number == 2 && len(listed) != 3 {
 				return fmt.Errorf("%s lists %+v", m.Name(), listed)
 			}
 		}
