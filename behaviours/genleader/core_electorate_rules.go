@@ -25,6 +25,7 @@ import (
 //     then from the least crowded failure domain, then by rank. If a voter is lost it takes its place, in one change.
 //   - Such a learner also gets the vote of a member that stops, or is away from an open group, and of any voter but the leader
 //     if that spreads the voters further or seats a witness: see passOn and betterSeat.
+//   - In an open group a voter that is away loses its vote if another cannot leave otherwise: see inTheWay.
 //   - Without anybody to take its place a lost voter is removed if a majority of those that remain is healthy, if no
 //     fewer remain than a majority of the whole electorate, and if the group can then bear one more loss: the number of
 //     voters was even, or a second lost voter can be removed next. The whole electorate is that of the last time when a
@@ -93,6 +94,9 @@ func (c *core) nextChange() *raftpb.ConfChangeV2 {
 		return newChange(leaves(lost[0]))
 	}
 	if id := c.releasable(); id != 0 {
+		return newChange(learns(id))
+	}
+	if id := c.inTheWay(voters); id != 0 {
 		return newChange(learns(id))
 	}
 	if id := c.outsider(); id != 0 {

@@ -87,6 +87,21 @@ func (c *core) away(id uint64) bool {
 	return c.peers.knownEnd(c.members.memberOf(id)) != nil || silence >= forgetLeast*c.timing.Election
 }
 
+// inTheWay returns a voter of an Open group that is away while another waits to be released; zero if there is none. The one that leaves does not
+// come back, so without this change the group would end with it.
+func (c *core) inTheWay(voters []uint64) uint64 {
+	waits := func(id uint64) bool { return c.seatOf(id).leaving != 0 && c.healthy(id) }
+	if !c.open || !slices.ContainsFunc(voters, waits) {
+		return 0
+	}
+	for _, id := range voters {
+		if c.vacates(id) && c.withheld(id) == "" {
+			return id
+		}
+	}
+	return 0
+}
+
 // betterSeat returns a change that gives a witness its vote back, or spreads the voters further; nil if none does.
 func (c *core) betterSeat(ready, voters []uint64) *raftpb.ConfChangeV2 {
 	if c.domains == nil && !c.members.witnesses[ready[0]] {

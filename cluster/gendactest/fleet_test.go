@@ -95,6 +95,16 @@ func TestALostVoterIsReplacedWithinSeconds(t *testing.T) {
 	}))
 }
 
+func TestAVoterLeavesWhileAnotherIsLost(t *testing.T) {
+	three := strings.Replace(nameless, "forget_after: 10s", "max: 3", 1)
+	passes(t, three, "1s kill worker1 for 25s\n2s leave worker2 for 24s", Operations(), Invariant("majority", func(c *Cluster) error {
+		if since := c.Now() - c.run.opened; since > 15*time.Second && since < 25*time.Second && c.run.leader() == nil {
+			return errors.New("the member that has left has taken the majority with it")
+		}
+		return nil
+	}))
+}
+
 func TestAdmittedMembersWorkBesideNamedVoters(t *testing.T) {
 	passes(t, nameless+"members: {a1: {}, b1: {}, c1: {}}", "1s join joined1\n2s vanish worker1\n3s kill leader: for 2s", Operations(), voting("a1 b1 c1"))
 }
