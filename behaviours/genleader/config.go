@@ -73,7 +73,7 @@ type Config struct {
 	// of them, and then stays until the next election. Group.SetCandidates changes the list while the group runs.
 	Candidates []string
 	// Open is for members that come and go for good. Candidates may be empty and Expect is ignored: only a member that is told so
-	// bootstraps, see Nomination.Found. A voter that is away for four election times passes its vote to a learner. A member with a Storage
+	// bootstraps, see Nomination.Bootstrap. A voter that is away for four election times passes its vote to a learner. A member with a Storage
 	// gives up its vote like one in memory.
 	Open bool
 	// Expect is how many candidates must be present and without state for the first of them to begin the group; default

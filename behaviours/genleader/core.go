@@ -71,7 +71,7 @@ type settings struct {
 	belong       []string // sorted: see Nomination.Members
 	domains      domains
 	open         bool // see Config.Open
-	founds       bool // see Nomination.Found
+	founds       bool // see Nomination.Bootstrap
 	expect       int
 	maxVoters    int
 	listenFor    time.Duration // before a bootstrap

@@ -101,7 +101,7 @@ func (c *core) maybeBegin() {
 	c.at[campaignAt] = c.now
 }
 
-// firstVoters fills the seats that remain beside some voters, each from the least crowded domain.
+// firstVoters fills the seats that remain beside some voters, each from the least represented domain.
 func (c *core) firstVoters(voters, others []*wire.Identity) []*wire.Identity {
 	names := func(ids []*wire.Identity) (names []string) {
 		for _, id := range ids {
@@ -110,7 +110,7 @@ func (c *core) firstVoters(voters, others []*wire.Identity) []*wire.Identity {
 		return names
 	}
 	for len(voters) < c.maxVoters && len(others) > 0 {
-		next := c.domains.leastCrowded(names(others), names(voters))
+		next := c.domains.leastRepresented(names(others), names(voters))
 		voters = append(voters, others[next])
 		others = slices.Delete(others, next, next+1)
 	}

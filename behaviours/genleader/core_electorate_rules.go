@@ -22,7 +22,7 @@ import (
 //   - A process that joins takes the seat of its name if there is one, in one change: the old id leaves and the new one
 //     enters. Under a new name it becomes a learner.
 //   - A learner that is a candidate and ready is promoted while there are fewer than maxVoters voters, witnesses first,
-//     then from the least crowded failure domain, then by rank. If a voter is lost it takes its place, in one change.
+//     then from the least represented failure domain, then by rank. If a voter is lost it takes its place, in one change.
 //   - Such a learner also gets the vote of a member that stops, or is away from an open group, and of any voter but the leader
 //     if that spreads the voters further or seats a witness: see passOn and betterSeat.
 //   - In an open group a voter that is away loses its vote if another cannot leave otherwise: see inTheWay.

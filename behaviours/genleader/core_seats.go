@@ -16,8 +16,8 @@ type domains map[string][]string
 
 func (d domains) equal(other domains) bool { return maps.EqualFunc(d, other, slices.Equal) }
 
-// crowding counts, for each domain of a member, the voters that are in that domain too. Less is better, compared from the widest domain on.
-func (d domains) crowding(name string, voters []string) []int {
+// sharing counts, for each domain of a member, the voters that are in that domain too. Less is better, compared from the widest domain on.
+func (d domains) sharing(name string, voters []string) []int {
 	counts := make([]int, len(d[name]))
 	for _, voter := range voters {
 		for level, domain := range d[voter][:min(len(d[voter]), len(counts))] {
@@ -29,15 +29,15 @@ func (d domains) crowding(name string, voters []string) []int {
 	return counts
 }
 
-// leastCrowded returns the index of the first of the names that shares its domains with the fewest voters.
-func (d domains) leastCrowded(names, voters []string) (best int) {
+// leastRepresented returns the index of the first of the names that shares its domains with the fewest voters.
+func (d domains) leastRepresented(names, voters []string) (best int) {
 	if d == nil {
 		return 0
 	}
-	least := d.crowding(names[0], voters)
+	least := d.sharing(names[0], voters)
 	for i, name := range names {
-		if crowding := d.crowding(name, voters); slices.Compare(crowding, least) < 0 {
-			best, least = i, crowding
+		if sharing := d.sharing(name, voters); slices.Compare(sharing, least) < 0 {
+			best, least = i, sharing
 		}
 	}
 	return best
@@ -55,12 +55,12 @@ func without(ids []uint64, id uint64) []uint64 {
 	return slices.DeleteFunc(slices.Clone(ids), func(other uint64) bool { return other == id })
 }
 
-// nextVoter returns the promotable learner that is to vote beside some voters: a witness, or else the first of the least crowded domain.
+// nextVoter returns the promotable learner that is to vote beside some voters: a witness, or else the first of the least represented domain.
 func (c *core) nextVoter(ready, voters []uint64) uint64 {
 	if c.domains == nil || c.members.witnesses[ready[0]] {
 		return ready[0]
 	}
-	return ready[c.domains.leastCrowded(c.members.namesOf(ready), c.members.namesOf(voters))]
+	return ready[c.domains.leastRepresented(c.members.namesOf(ready), c.members.namesOf(voters))]
 }
 
 // passOn returns the change that gives the vote of a member that is gone or leaving to a ready learner; nil if there is no such member.
@@ -112,7 +112,7 @@ func (c *core) betterSeat(ready, voters []uint64) *raftpb.ConfChangeV2 {
 	for _, out := range yielding {
 		rest := without(voters, out)
 		in, names := c.nextVoter(ready, rest), c.members.namesOf(rest)
-		spreads := slices.Compare(c.domains.crowding(c.members.names[in], names), c.domains.crowding(c.members.names[out], names)) < 0
+		spreads := slices.Compare(c.domains.sharing(c.members.names[in], names), c.domains.sharing(c.members.names[out], names)) < 0
 		if spreads || c.members.witnesses[in] {
 			return newChange(enters(in), learns(out))
 		}

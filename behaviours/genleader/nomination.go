@@ -16,9 +16,9 @@ type Nomination struct {
 	Members []string
 	// Domains has, by name, the failure domains of a candidate, the widest first: its region, its zone. The voters are spread over them.
 	Domains map[string][]string
-	// Found makes this member bootstrap an Open group alone, unless it has state or is linked to a member that has. Tell only one member, once
+	// Bootstrap makes this member bootstrap an Open group alone, unless it has state or is linked to a member that has. Tell only one member, once
 	// in the life of the group.
-	Found bool
+	Bootstrap bool
 }
 
 // Nominate is SetCandidates with more to say. It may be called before the group starts.
@@ -31,10 +31,10 @@ func (g *Group) Nominate(n Nomination) error {
 	if n.MaxVoters < 0 {
 		return fmt.Errorf("genleader: MaxVoters: %d: must be at least 1, or zero for the default", n.MaxVoters)
 	}
-	if n.Found && !g.cfg.Open {
-		return fmt.Errorf("genleader: Found: %v: only for an Open group; any other is bootstrapped by its first candidate", n.Found)
+	if n.Bootstrap && !g.cfg.Open {
+		return fmt.Errorf("genleader: Bootstrap: %v: only for an Open group; any other is bootstrapped by its first candidate", n.Bootstrap)
 	}
-	next := &nominated{candidates: slices.Clone(n.Candidates), maxVoters: cmp.Or(n.MaxVoters, defaultMaxVoters), founds: n.Found}
+	next := &nominated{candidates: slices.Clone(n.Candidates), maxVoters: cmp.Or(n.MaxVoters, defaultMaxVoters), founds: n.Bootstrap}
 	if len(n.Domains) > 0 {
 		next.domains = maps.Clone(n.Domains)
 	}

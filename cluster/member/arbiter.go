@@ -5,7 +5,7 @@ import (
 	"errors"
 )
 
-// ErrFounded means that another process has claimed the founding of the cluster.
+// ErrFounded means that another process has claimed the bootstrap of the cluster.
 var ErrFounded = errors.New("member: the cluster has been founded")
 
 // An Arbiter is a Discovery that can choose the one process which founds a cluster without named members.

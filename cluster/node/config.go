@@ -41,9 +41,9 @@ type Config struct {
 	Type     string
 	Labels   map[string]string
 	Capacity map[string]int
-	// Found has this process found a cluster without named members, unless it has state or finds the cluster. Set it for one process, once.
+	// Bootstrap has this process found a cluster without named members, unless it has state or finds the cluster. Set it for one process, once.
 	// It is not needed with a Discovery that is a member.Arbiter, such as Consul.
-	Found bool
+	Bootstrap bool
 	// Process makes the code of an application that has a command, a VIP or a driver. Nil: the member runs these by itself, as gendac does,
 	// unless Apps has code of the same name.
 	Process func(definition spec.Application) func() app.App

@@ -51,8 +51,8 @@ func (c *Config) checkOpen() (err error) {
 	switch {
 	case c.Type != "" && c.Name == "":
 		c.Name, err = DefaultName(c.Bind)
-	case c.Type == "" && (len(c.Labels) > 0 || len(c.Capacity) > 0 || c.Found):
-		err = &Error{"Type", "", "must be given with Labels, Capacity and Found: a named member has its own in the specification"}
+	case c.Type == "" && (len(c.Labels) > 0 || len(c.Capacity) > 0 || c.Bootstrap):
+		err = &Error{"Type", "", "must be given with Labels, Capacity and Bootstrap: a named member has its own in the specification"}
 	}
 	return err
 }
@@ -62,8 +62,8 @@ func (c *Config) completeOpen() error {
 	if err := c.Spec.Admits(c.Name, spec.Member{Type: c.Type, Labels: c.Labels, Capacity: c.Capacity}); err != nil {
 		return err
 	}
-	if c.Found && !c.Spec.Nameless() {
-		return &Error{"Found", "true", "is for a specification without named members; here these found the cluster"}
+	if c.Bootstrap && !c.Spec.Nameless() {
+		return &Error{"Bootstrap", "true", "is for a specification without named members; here these found the cluster"}
 	}
 	return c.locate()
 }
@@ -138,7 +138,7 @@ func (c *Config) applicant() *assembly.Applicant {
 		return nil
 	}
 	arbiter, _ := c.Discovery.(member.Arbiter)
-	return &assembly.Applicant{Type: c.Type, Labels: c.Labels, Capacity: c.Capacity, Join: c.Join, Found: c.Found, Arbiter: arbiter}
+	return &assembly.Applicant{Type: c.Type, Labels: c.Labels, Capacity: c.Capacity, Join: c.Join, Bootstrap: c.Bootstrap, Arbiter: arbiter}
 }
 
 // asker puts questions to other members. It is made anew each time, because certificates are replaced.

@@ -138,7 +138,7 @@ func (f *fleet) stop(n *node.Node) {
 func TestProcessesAreAdmittedRefusedAndForgotten(t *testing.T) {
 	f := newFleet(t, openShop)
 	join := []string{f.addr()}
-	w1 := f.start(node.Config{Name: "w1", Type: "worker", Bind: join[0], Found: true})
+	w1 := f.start(node.Config{Name: "w1", Type: "worker", Bind: join[0], Bootstrap: true})
 	f.start(node.Config{Name: "w2", Type: "worker", Cluster: "shop", Bind: "127.0.0.1:0", Join: join, Labels: map[string]string{"zone": "b"}})
 	front := f.start(node.Config{Type: "web", Cluster: "shop", Bind: ":0", Join: join})
 	all := slices.Sorted(slices.Values([]string{"w1", "w2", front.Name()}))
@@ -268,7 +268,7 @@ func TestAdmittedMembersRestartWithTheirStateAndTheirGroups(t *testing.T) {
 		for i, name := range all {
 			cfg := node.Config{Name: name, Type: "worker", Cluster: cluster, Bind: addrs[i], DataDir: filepath.Join(dir, name)}
 			if cluster == "" {
-				cfg.Join, cfg.Found = addrs, i == 0
+				cfg.Join, cfg.Bootstrap = addrs, i == 0
 			}
 			n := f.start(cfg)
 			dict, _, err := n.OpenDict("stock")
@@ -295,7 +295,7 @@ func TestAdmittedMembersRestartWithTheirStateAndTheirGroups(t *testing.T) {
 
 func TestANamelessClusterIsRestoredUnderNewNames(t *testing.T) {
 	f, dir := newFleet(t, openShop), t.TempDir()
-	lost := f.start(node.Config{Name: "w1", Type: "worker", Bind: "127.0.0.1:0", Found: true})
+	lost := f.start(node.Config{Name: "w1", Type: "worker", Bind: "127.0.0.1:0", Bootstrap: true})
 	f.has(lost, "w1")
 	var backup bytes.Buffer
 	_, err := lost.Dict().Store(t.Context(), "apples", []byte("3"))

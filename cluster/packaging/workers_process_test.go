@@ -12,12 +12,12 @@ import (
 	"testing"
 )
 
-// replacesItsFounder runs two containers of an open type, and stops the first. These containers have no Consul, so --found and --join take
+// replacesItsFounder runs two containers of an open type, and stops the first. These containers have no Consul, so --bootstrap and --join take
 // its place.
 func replacesItsFounder(t *testing.T, network int, worker func(name, ip string) container) {
 	t.Helper()
 	var workers []*space
-	for i, how := range []string{"--found", "--join=" + address(network, 0) + ":7100"} {
+	for i, how := range []string{"--bootstrap", "--join=" + address(network, 0) + ":7100"} {
 		c := worker(fmt.Sprintf("w%d", i), address(network, i))
 		c.args = slices.Concat(c.args, []string{"--discovery=static", how})
 		workers = append(workers, c.unpack(t, "")())

@@ -100,7 +100,7 @@ func (c *Cache) admit(changes *Changes) {
 	}
 }
 
-// ClaimGroup reports whether a process is the first to claim the founding of a user's group.
+// ClaimGroup reports whether a process is the first to claim the bootstrap of a user's group.
 func ClaimGroup(ctx context.Context, dict *gdict.Dict, group string, self model.Member) (won bool, err error) {
 	key, own := founderKeys+group, encode(self)
 	if held, has := dict.Find(key); has {

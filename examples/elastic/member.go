@@ -49,7 +49,7 @@ func start(openType string, how options, log io.Writer) (*node.Node, error) {
 	what.Cluster = how.cluster
 	props := genserver.Props(func() genserver.Server { return &account{} })
 	cfg := node.Config{
-		Spec: what, Type: openType, Name: how.name, Bind: how.bind, Found: how.found, InMemory: true,
+		Spec: what, Type: openType, Name: how.name, Bind: how.bind, Bootstrap: how.found, InMemory: true,
 		Apps: app.Registry{"account": entity.App(props, entity.Config{})}, Logger: slog.New(slog.NewTextHandler(log, nil)),
 	}
 	if how.join != "" {

@@ -106,7 +106,7 @@ func TestWhatTheUserDidWrongIsOneLineAndStatus2(t *testing.T) {
 		"half a certificate":        {[]string{"node", "-f", good, "--name", "a1", "--discovery", "consul", "--consul-cert", good}, `node: --consul-cert and --consul-key go together`},
 		"unknown field": {
 			[]string{"check", "-f", change("members:", "timings: {}\nmembers:")},
-			`FILE: spec: timings: unknown field: here may stand cluster, timing, electorate, members, applications, roles, groups, move_budget, max_lost, resume_below, modes, trust_refusals (line 2)`,
+			`FILE: spec: timings: unknown field: here may stand cluster, timing, electorate, members, applications, roles, groups, member_types, move_budget, max_lost, resume_below, modes, trust_refusals (line 2)`,
 		},
 		"duplicate slot": {
 			[]string{"check", "-f", change("active: [daemon]", "active: [daemon, daemon]")},

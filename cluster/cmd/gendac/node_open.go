@@ -19,7 +19,7 @@ func (f *openFlags) register(cmd *cobra.Command) {
 	flags.StringVar(&f.openType, "type", "", "an open type under member_types: the leader admits this process, which the file need not name")
 	flags.StringToStringVar(&f.labels, "label", nil, "NAME=VALUE: a label of this process, such as zone=a; with --type")
 	flags.StringToIntVar(&f.capacity, "capacity", nil, "NAME=NUMBER: what units may use of this process, such as cpu=8; with --type")
-	flags.BoolVar(&f.found, "found", false, "found a cluster without named members; give it to one process, once. Not needed with Consul")
+	flags.BoolVar(&f.found, "bootstrap", false, "begin a cluster without named members; give it to one process, once. Not needed with Consul")
 }
 
 // named returns the flags with the name of the member, which only a process of an open type may leave out.
@@ -28,7 +28,7 @@ func (f nodeFlags) named() (_ nodeFlags, err error) {
 	case open.openType == "" && f.name == "":
 		err = usage(`node: required flag(s) "name" not set; a process of an open type has --type instead`)
 	case open.openType == "" && (len(open.labels) > 0 || len(open.capacity) > 0 || open.found):
-		err = usage("node: --label, --capacity and --found need --type; a named member has its labels and capacity in the specification")
+		err = usage("node: --label, --capacity and --bootstrap need --type; a named member has its labels and capacity in the specification")
 	case f.name == "":
 		f.name, err = node.DefaultName(f.bind)
 	}

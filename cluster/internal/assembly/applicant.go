@@ -35,12 +35,12 @@ const (
 
 // An Applicant describes a process of an open type.
 type Applicant struct {
-	Type     string
-	Labels   map[string]string
-	Capacity map[string]int
-	Join     []string       // addresses of members, beside those that discovery finds
-	Found    bool           // the user says that this process founds the cluster, if it finds none
-	Arbiter  member.Arbiter // chooses the founder otherwise; may be nil
+	Type      string
+	Labels    map[string]string
+	Capacity  map[string]int
+	Join      []string       // addresses of members, beside those that discovery finds
+	Bootstrap bool           // the user says that this process founds the cluster, if it finds none
+	Arbiter   member.Arbiter // chooses the founder otherwise; may be nil
 }
 
 // A Petitioner is a Transport that can ask for admission, which a process of an open type needs.

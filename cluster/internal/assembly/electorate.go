@@ -52,7 +52,7 @@ func (n *Member) electorate(cfg *genleader.Config) {
 func (n *Member) nominate(group *genleader.Group, founds bool) {
 	stored := n.Specification()
 	s := stored.Spec
-	nomination := genleader.Nomination{Candidates: s.Candidates(), MaxVoters: s.Electorate.MaxVoters, Found: founds, Domains: map[string][]string{}}
+	nomination := genleader.Nomination{Candidates: s.Candidates(), MaxVoters: s.Electorate.MaxVoters, Bootstrap: founds, Domains: map[string][]string{}}
 	if stored.Number > 0 { // a file may lack members
 		nomination.Members = slices.Collect(maps.Keys(s.Members))
 	}

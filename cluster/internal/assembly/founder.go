@@ -23,7 +23,7 @@ import (
 // reclaimEvery is how often the leader makes sure that the arbiter has a claim.
 const reclaimEvery = time.Minute
 
-// tryToFound founds the cluster if this process may. It returns why not, or nothing if founding is not its business.
+// tryToFound founds the cluster if this process may. It returns why not, or nothing if that is not its business.
 func (n *Member) tryToFound(ctx context.Context, self admission.Request) (reason string) {
 	s, open := n.Specification().Spec, n.cfg.Open
 	switch {
@@ -31,9 +31,9 @@ func (n *Member) tryToFound(ctx context.Context, self admission.Request) (reason
 		return ""
 	case s.FrontEnd(open.Type) && !s.FrontEnd(s.VotingTypes()[0]):
 		return "there is no cluster yet, and a front end founds none"
-	case open.Found:
+	case open.Bootstrap:
 	case open.Arbiter == nil:
-		return "there is no cluster yet: tell one process to found it, or use Consul"
+		return "there is no cluster yet: start one process with --bootstrap (Bootstrap in Go), or use Consul"
 	case n.found.Load().Source != member.Connected:
 		return "there may be no cluster yet, and discovery does not answer"
 	default:
