@@ -146,7 +146,7 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 		h.coming = false
 		return h.learn(), true
 	case waveAnswer:
-		h.pacer.answered(ctx)
+		h.pacer.answered(ctx, h.wavePause)
 		return nil, false
 	case nextWave:
 		h.pacer.next(ctx, h.lives)

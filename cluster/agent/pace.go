@@ -64,10 +64,37 @@ func (p *pacer) deliver(ctx actor.Context, l letter) {
 	}
 }
 
-func (p *pacer) answered(ctx actor.Context) {
-	if p.unanswered--; p.unanswered == 0 {
-		sendLater(ctx.ActorSystem(), ctx.Self(), nextWave{})
+// answered takes one answer of a full wave. After the last one it asks for the next wave, at the earliest after a pause.
+func (p *pacer) answered(ctx actor.Context, pause func() time.Duration) {
+	if p.unanswered--; p.unanswered > 0 {
+		return
 	}
+	if wait := pause(); wait > 0 {
+		process.After(ctx, wait, nextWave{})
+		return
+	}
+	sendLater(ctx.ActorSystem(), ctx.Self(), nextWave{})
+}
+
+// pauseForRenewal is how long the next wave waits so that the processor is free for a renewal that is late. A lease that is renewed in time
+// has at least seven tenths of its length left. A lease that has ended delays nothing, since instances have to hear of that.
+func pauseForRenewal(left, length time.Duration) time.Duration {
+	if late := left > 0 && left < length*6/10; late {
+		return min(left, length/10)
+	}
+	return 0
+}
+
+func (h *shell) wavePause() time.Duration {
+	s := h.Records.Specification()
+	if s == nil {
+		return 0
+	}
+	term, until := h.Lease.Current()
+	if !h.Lease.Holds(term) {
+		return 0
+	}
+	return pauseForRenewal(time.Until(until), s.Spec.Timing.Lease.Std())
 }
 
 // next begins another wave with what waits for controllers that live.

@@ -23,7 +23,7 @@ func spawnLifting(system *actor.ActorSystem, lift func(actor.Context)) *actor.PI
 // Controllers that are slow get one wave at a time. One that hangs, or has ended, costs the others a bounded time.
 func TestAFanOutGoesInWavesAndKeepsItsOrder(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		const hanging, gone, slow = 0, 1, time.Millisecond
+		const hanging, gone, slow, pause = 0, 1, time.Millisecond, time.Second
 		var (
 			mu         sync.Mutex
 			busy, most int
@@ -60,12 +60,18 @@ func TestAFanOutGoesInWavesAndKeepsItsOrder(t *testing.T) {
 					}
 				}
 			case waveAnswer:
-				p.answered(ctx)
+				p.answered(ctx, func() time.Duration { return pause })
 			case nextWave:
 				p.next(ctx, func(*actor.PID) bool { return true })
 			}
 		})
-		time.Sleep(2*wavePatience + 20*slow)
+		time.Sleep(pause)
+		mu.Lock()
+		if len(got[waveSize]) > 0 {
+			t.Error("the second wave has not waited for its pause")
+		}
+		mu.Unlock()
+		time.Sleep(2*wavePatience + 20*slow + 18*pause)
 		mu.Lock()
 		for i := gone + 1; i < len(got); i++ {
 			if !slices.Equal(got[i], []int{1, 2}) {
@@ -81,4 +87,13 @@ func TestAFanOutGoesInWavesAndKeepsItsOrder(t *testing.T) {
 			system.Root.Stop(pid)
 		}
 	})
+}
+
+func TestWavesPauseOnlyForALateRenewal(t *testing.T) {
+	const ms = time.Millisecond
+	for left, want := range map[time.Duration]time.Duration{900 * ms: 0, 700 * ms: 0, 500 * ms: 100 * ms, 30 * ms: 30 * ms, 0: 0, -ms: 0} {
+		if got := pauseForRenewal(left, time.Second); got != want {
+			t.Errorf("with %v left: %v, want %v", left, got, want)
+		}
+	}
 }

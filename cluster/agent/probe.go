@@ -97,7 +97,7 @@ func (h *shell) serve(ctx actor.Context, e effect) {
 			s.store(e.record)
 		}
 	case tellDeferred:
-		ctx.Send(h.pids[e.instance], e.deferred)
+		h.pacer.send(ctx, h.pids[e.instance], e.deferred)
 	case tellMaintain:
 		h.pacer.send(ctx, h.pids[e.instance], e.maintain)
 	case detach:

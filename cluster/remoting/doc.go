@@ -1,7 +1,7 @@
 // Package remoting carries envelopes between the named members of one cluster, and reports which members are linked.
 //
 // On the wire it is gRPC streams with the messages of internal/wire, which do not depend on the version of protoactor. Both
-// ends of the stream are ours. A reader lets nothing but our one envelope type reach our one shell actor, where
+// ends of the stream are ours. A reader lets nothing but our one envelope type reach our one shell, where
 // protoactor's would look up, spawn, stop and panic as a stranger asks; a writer has a bounded queue, never sleeps, and
 // tells exactly when its connection ended, where protoactor's retries for seconds and may announce the end of its
 // successor. Above them is one link per peer, a small pure state machine in core.go:
@@ -19,8 +19,9 @@
 //
 // A link has two connections in each direction. The main one carries hellos, goodbyes and what is given to Send. The control connection
 // (control.go) carries what is given to SendControl, and a copy of each ping and pong. It is made only to a peer whose hello offers it.
+// So are runs of frames (outbox.go), which carry many calls and messages of actors in one envelope.
 //
-// Promised: handlers and link events are called one after the other, from one actor. Nothing from a peer is handled
+// Promised: handlers and link events are called one after the other. Nothing from a peer is handled
 // before its LinkUp, nor after its LinkDown until the next LinkUp. Messages of one Send-ing goroutine to one peer are
 // handled in the order sent. No bytes that a stranger writes to the port end the process or its links.
 //
