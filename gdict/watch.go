@@ -74,7 +74,7 @@ type Watch struct {
 	once   sync.Once
 	left   atomic.Uint64 // events left out
 
-	busySince time.Time // when the pump last waited for changes, or let others run; only the pump uses it
+	yieldAt time.Time // when the pump lets other goroutines run; only the pump uses it
 
 	mu      sync.Mutex
 	queue   queue
@@ -310,21 +310,25 @@ func (w *Watch) pump(begin state, changes []waiting) {
 			case <-w.stop:
 				return
 			}
-			w.busySince = time.Now()
+			w.yieldAt = time.Now().Add(minPumpSlice)
 		}
 	}
 }
 
-// pumpSlice is how long a pump and its reader may keep a processor before other goroutines run.
-const pumpSlice = 2 * time.Millisecond
+// A pump and its reader keep a processor for a slice between these bounds before other goroutines run. The longer one is Go's own.
+const minPumpSlice, maxPumpSlice = 2 * time.Millisecond, 10 * time.Millisecond
 
-// share lets other goroutines run once in a pumpSlice. A pump and its reader wake each other, and Go runs such a pair before goroutines that
-// the network has woken. During a long backlog heartbeats would wait behind the pair, and the member would lose its lease.
+// share lets other goroutines run after each slice. A pump and its reader wake each other, and Go runs such a pair before goroutines that
+// the network has woken. During a long backlog heartbeats would wait behind the pair, and the member would lose its lease. Beside goroutines
+// that take their full time the slice grows, so that the reader does not starve.
 func (w *Watch) share() {
-	if time.Since(w.busySince) >= pumpSlice {
-		runtime.Gosched()
-		w.busySince = time.Now()
+	now := time.Now()
+	if now.Before(w.yieldAt) {
+		return
 	}
+	runtime.Gosched()
+	waited := time.Since(now)
+	w.yieldAt = now.Add(waited + min(max(waited/4, minPumpSlice), maxPumpSlice))
 }
 
 // catchUp waits until this member has applied the revision after which the watch goes on. It returns false if the watch
