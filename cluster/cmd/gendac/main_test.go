@@ -88,7 +88,7 @@ func TestWhatTheUserDidWrongIsOneLineAndStatus2(t *testing.T) {
 		"stop of whom":              {[]string{"ok-to-stop"}, `ok-to-stop: missing MEMBER; usage: gendac ok-to-stop MEMBER [flags]`},
 		"no specification":          {[]string{"check"}, `check: required flag(s) "file" not set; usage: gendac check -f FILE [flags]`},
 		"no such file":              {[]string{"check", "-f", "/nowhere/cluster.yaml"}, `spec: open FILE: no such file or directory`},
-		"no name":                   {[]string{"node", "-f", good}, `node: required flag(s) "name" not set; usage: gendac node (-f FILE | --cluster NAME) --name MEMBER [flags]`},
+		"no name":                   {[]string{"node", "-f", good}, `node: required flag(s) "name" not set; a process of an open type has --type instead`},
 		"nothing to start with":     {[]string{"node", "--name", "a1"}, `node: -f FILE is missing; without it, give --cluster NAME, and --join or --discovery consul to ask the others for the specification`},
 		"a file and others":         {[]string{"node", "-f", good, "--name", "a1", "--join", "b1:7100"}, `node: -f and --join: give one of the two; members are asked for the specification only if there is no file`},
 		"no address to ask":         {[]string{"node", "--cluster", "demo", "--name", "a1", "--join", "b1"}, `node: --join "b1": want HOST:PORT of a member`},
