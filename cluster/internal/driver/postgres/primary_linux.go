@@ -191,7 +191,7 @@ func (k *keeper) demote(ctx context.Context) error {
 		_, _ = k.ask(ctx, "checkpoint") // while clients are still served; it shortens the shutdown
 		k.stopServer()
 	}
-	return k.change(func(f *facts) { f.primary = false })
+	return k.change(func(f *facts) { f.primary, f.doing = false, "" })
 }
 
 // leadQuery returns the end of the log, whom commits wait for, and whether all sessions are told not to wait.
