@@ -12,10 +12,12 @@ const Ahead = time.Hour
 
 // A Supposition is what may happen to the cluster, all at once.
 type Supposition struct {
-	Lost   []string     // members whose machines are lost
+	Lost   []string     // members whose machines are lost; LABEL=VALUE stands for all with that label
 	Killed []string     // members whose processes are killed
 	Wishes []model.Wish // that somebody asks for
 	Spec   *spec.Spec   // that is applied; nil: none is
+	// Survival asks for Outlook.Survival in place of everything else. It goes only with Spec.
+	Survival bool
 }
 
 // An Outlook is what becomes of the cluster if something happens, and everybody in contact does what the leader says.
@@ -28,6 +30,16 @@ type Outlook struct {
 	// MoreSteps and MoreMoved are how many a Client has not been told: it hears of the first MostForeseen.
 	MoreSteps int `json:"more_steps,omitempty"`
 	MoreMoved int `json:"more_moved,omitempty"`
+	// Survival has each value of a failure-domain label, and then each member that is up, if it was asked for. Release 0.3 gives none.
+	Survival []Survival `json:"survival,omitempty"`
+}
+
+// NoMajority reports whether too few voters would be left to have a leader, and how many. Then nothing moves, and every unit stops.
+func (o Outlook) NoMajority() (why string, is bool) {
+	if len(o.Alarms) == 0 || o.Alarms[0].Name != model.AlarmNoLeader {
+		return "", false
+	}
+	return o.Alarms[0].Why, true
 }
 
 // MostForeseen is how many steps, and how many units that move, a member tells a Client. Its answer has every alarm: one may matter to who asks.

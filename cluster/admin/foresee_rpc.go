@@ -15,7 +15,7 @@ type planningAPI struct{ backend Backend }
 
 // Foresee implements the procedure of that name.
 func (a *planningAPI) Foresee(ctx context.Context, r *adminv1.ForeseeRequest) (*adminv1.Outlook, error) {
-	what := Supposition{Lost: r.GetLost(), Killed: r.GetKilled()}
+	what := Supposition{Lost: r.GetLost(), Killed: r.GetKilled(), Survival: r.GetSurvival()}
 	for _, w := range r.GetWishes() {
 		wish, err := wishIn(w)
 		if err != nil {
@@ -39,7 +39,7 @@ func (a *planningAPI) Foresee(ctx context.Context, r *adminv1.ForeseeRequest) (*
 
 // Foresee implements Specifications.
 func (r remoteSpecifications) Foresee(ctx context.Context, what Supposition) (Outlook, error) {
-	request := &adminv1.ForeseeRequest{Lost: what.Lost, Killed: what.Killed}
+	request := &adminv1.ForeseeRequest{Lost: what.Lost, Killed: what.Killed, Survival: what.Survival}
 	for _, w := range what.Wishes {
 		request.Wishes = append(request.Wishes, wishOut(w))
 	}
@@ -60,7 +60,7 @@ func (r remoteSpecifications) Foresee(ctx context.Context, what Supposition) (Ou
 func outlookOut(o Outlook) *adminv1.Outlook {
 	steps, moved := o.Steps[:min(MostForeseen, len(o.Steps))], o.Moved[:min(MostForeseen, len(o.Moved))]
 	out := &adminv1.Outlook{
-		Rest: o.Rest, Steps: stepsOut(steps), Alarms: alarmsOut(o.Alarms),
+		Rest: o.Rest, Steps: stepsOut(steps), Alarms: alarmsOut(o.Alarms), Survival: survivalOut(o.Survival),
 		MoreSteps: uint32(o.MoreSteps + len(o.Steps) - len(steps)), MoreMoved: uint32(o.MoreMoved + len(o.Moved) - len(moved)),
 	}
 	for _, m := range moved {
@@ -73,6 +73,7 @@ func outlookOut(o Outlook) *adminv1.Outlook {
 
 func outlookIn(o *adminv1.Outlook) (in Outlook, err error) {
 	in = Outlook{Rest: o.GetRest(), Moved: []model.Moved{}, MoreSteps: int(o.GetMoreSteps()), MoreMoved: int(o.GetMoreMoved())}
+	in.Survival = survivalIn(o.GetSurvival())
 	if in.Steps, err = stepsIn(o.GetSteps()); err != nil {
 		return in, err
 	}

@@ -55,4 +55,6 @@ type Applied struct {
 	Changes []spec.Change `json:"changes"` // none: nothing differs, and nothing was stored
 	Steps   []model.Step  `json:"steps"`   // what the leader does, in this order
 	Alarms  []model.Alarm `json:"alarms"`  // that are left, and that there are not now
+	// GivesUp are the losses that the cluster survives now, and would not by the new version. Only a dry run has them.
+	GivesUp []Survival `json:"gives_up,omitempty"`
 }

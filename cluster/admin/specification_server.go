@@ -88,7 +88,7 @@ func versionIn(v *adminv1.Version) spec.Version {
 }
 
 func appliedOut(a Applied) *adminv1.Applied {
-	out := &adminv1.Applied{Version: versionOut(a.Version), Steps: stepsOut(a.Steps), Alarms: alarmsOut(a.Alarms)}
+	out := &adminv1.Applied{Version: versionOut(a.Version), Steps: stepsOut(a.Steps), Alarms: alarmsOut(a.Alarms), GivesUp: survivalOut(a.GivesUp)}
 	for _, c := range a.Changes {
 		out.Changes = append(out.Changes, &adminv1.Difference{Kind: c.Kind, Name: c.Name, Field: c.Field, From: c.From, To: c.To, Like: c.Like})
 	}
@@ -96,7 +96,7 @@ func appliedOut(a Applied) *adminv1.Applied {
 }
 
 func appliedIn(a *adminv1.Applied) (in Applied, err error) {
-	in = Applied{Version: versionIn(a.GetVersion()), Changes: []spec.Change{}}
+	in = Applied{Version: versionIn(a.GetVersion()), Changes: []spec.Change{}, GivesUp: survivalIn(a.GetGivesUp())}
 	for _, c := range a.GetChanges() {
 		in.Changes = append(in.Changes, spec.Change{
 			Kind: c.GetKind(), Name: c.GetName(), Field: c.GetField(), From: c.GetFrom(), To: c.GetTo(), Like: c.GetLike(),

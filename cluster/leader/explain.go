@@ -1,6 +1,7 @@
 package leader
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -48,32 +49,44 @@ type Supposition struct {
 	Killed        []string             // members whose processes are killed
 	Wishes        []model.Wish         // that somebody asks for; their IDs do not matter
 	Within        time.Duration        // how far to look ahead; zero: what happens at once
+	// Afterwards has the members lost only when the specification has been carried out. The outlook is then of the loss alone.
+	Afterwards bool
 }
 
-// Foresee says what becomes of the cluster if something happens now and everybody does what the leader says. Like Explain it is for any
-// member, needs every record, and changes nothing. It costs time in the number of all units.
+// Foresee says what becomes of the cluster if something happens now and everybody does what the leader says. If no majority of the
+// voters is left, nothing moves, and the first alarm is model.AlarmNoLeader. Like Explain it is for any member, needs every record, and
+// changes nothing. It costs time in the number of all units.
 func Foresee(s *store.Specification, view genleader.View, records store.Changes, places map[string]placement.Func, now time.Time, what Supposition) planner.Outlook {
 	l := informed(s, view, records, now)
-	for i, m := range l.facts.Members {
-		if lost := slices.Contains(what.Lost, m.Member.Name); m.State == model.Up && (lost || slices.Contains(what.Killed, m.Member.Name)) {
-			l.facts.Members[i].State, l.facts.Members[i].SafeAt = model.Dead, now.Add(l.spec.Spec.Timing.StartAfter.Std())
-			if lost {
-				l.facts.Members[i].State = model.Suspect
-			}
-		}
+	l.plan.Use(places)
+	next := cmp.Or(what.Specification, s)
+	gone := slices.Concat(what.Lost, what.Killed)
+	if m := MajorityOf(s, view, records, what.Specification).Without(gone); len(gone) > 0 && m.Lost() {
+		return m.outlook(next.Units)
 	}
 	if what.Specification != nil {
 		l.facts.Version++
+		l.plan.Members(l.facts)
+		l.plan.Follow(next.Spec, next.Units)
+		if what.Afterwards {
+			l.plan.Foresee(now, what.Within)
+			now = now.Add(what.Within)
+		}
+	}
+	for i, m := range l.facts.Members {
+		if m.State != model.Up || !slices.Contains(gone, m.Member.Name) {
+			continue
+		}
+		l.facts.Members[i].State, l.facts.Members[i].SafeAt = model.Dead, now.Add(l.spec.Spec.Timing.StartAfter.Std())
+		if slices.Contains(what.Lost, m.Member.Name) {
+			l.facts.Members[i].State = model.Suspect
+		}
 	}
 	l.plan.Members(l.facts)
-	if what.Specification != nil {
-		l.plan.Follow(what.Specification.Spec, what.Specification.Units)
-	}
 	for i, w := range what.Wishes {
 		w.ID, w.At, w.State = math.MaxUint64-uint64(len(what.Wishes)-i), now, model.Open
 		l.plan.Wish(w)
 	}
-	l.plan.Use(places)
 	return l.plan.Foresee(now, what.Within)
 }
 

@@ -53,6 +53,7 @@ const (
 const (
 	AlarmNoLeader       = "no-leader"
 	AlarmThinMajority   = "thin-majority"
+	AlarmSinglePoint    = "single-point"
 	AlarmSilent         = "silent"
 	AlarmLink           = "link"
 	AlarmRestartLoop    = "restart-loop"
@@ -116,6 +117,7 @@ var alarmKinds = []AlarmKind{
 
 	{Name: AlarmNoLeader, Severity: Critical},
 	{Name: AlarmThinMajority, Severity: Warning},
+	{Name: AlarmSinglePoint, Severity: Warning},
 	{Name: AlarmSilent, Severity: Warning},
 	{Name: AlarmLink, Severity: Warning},
 	{Name: AlarmRestartLoop, Severity: Warning},

@@ -190,11 +190,11 @@ func verdict(o admin.Overview) (tone, text string) {
 // A quorum is how many voters there are, and how many of them are up.
 type quorum struct{ Voters, Up int }
 
-func quorumOf(s admin.Status, without ...string) (q quorum) {
+func quorumOf(s admin.Status) (q quorum) {
 	for _, m := range s.Members {
 		if m.Voter {
 			q.Voters++
-			if m.State == model.Up.String() && !slices.Contains(without, m.Name) {
+			if m.State == model.Up.String() {
 				q.Up++
 			}
 		}

@@ -200,6 +200,7 @@ func TestASpecificationIsShownAndThenApplied(t *testing.T) {
 	b.asks("plan", form("mistake: 1"), 400, "mistake: 1</textarea>")
 	back := form("  - {name: back, run: [till]}")
 	b.asks("plan", back, 200, "gendac apply -f FILE --expect 1")
+	b.asks("plan", "", 200, "Which losses the cluster survives")
 	b.asks("unit?name=back", "", 404, "unknown group")
 	b.asks("plan", back+"&apply=", 200, "")
 	b.awaits("overview", "2 of 2 units running")

@@ -21,18 +21,18 @@ type forecast struct {
 	MoreAlarms    int
 }
 
-// foresee asks the planner, unless no majority would be left: the planner takes for granted that there is a leader.
+// foresee asks the planner, unless there is no leader.
 func (v *visit) foresee(ctx context.Context, s admin.Status, what admin.Supposition) (*forecast, error) {
 	gone := slices.Concat(what.Lost, what.Killed)
 	if s.Leader == "" {
 		return &forecast{Tone: "warn", Summary: "Nobody can tell while there is no leader."}, nil
 	}
-	if q := quorumOf(s, gone...); len(gone) > 0 && q.Spare() < 0 {
-		return &forecast{Tone: "bad", Summary: fmt.Sprintf("Everything stops: %d of %s is no majority.", q.Up, count(q.Voters, "voter"))}, nil
-	}
 	o, err := v.Client.Specifications().Foresee(ctx, what)
 	if err != nil {
 		return nil, err
+	}
+	if why, lost := o.NoMajority(); lost {
+		return &forecast{Tone: "bad", Summary: "Everything stops without a majority: " + why + "."}, nil
 	}
 	f := summarize(o)
 	if slices.Contains(gone, s.Leader) {
@@ -42,6 +42,15 @@ func (v *visit) foresee(ctx context.Context, s admin.Status, what admin.Supposit
 		f.Tone = "plain" // an order that stops a unit, or that is refused, raises no alarm
 	}
 	return f, nil
+}
+
+// survival says which losses the cluster survives, now or by a specification; nothing without a leader.
+func (v *visit) survival(ctx context.Context, s admin.Status, next *spec.Spec) ([]admin.Survival, error) {
+	if s.Leader == "" {
+		return nil, nil
+	}
+	o, err := v.Client.Specifications().Foresee(ctx, admin.Supposition{Spec: next, Survival: true})
+	return o.Survival, err
 }
 
 // ifLost foresees the loss of a member's machine; nothing if the member is not up.
@@ -118,6 +127,8 @@ type plan struct {
 	Command  string
 	Changes  []spec.Change
 	Forecast *forecast
+	Survival []admin.Survival // as the cluster is
+	GivesUp  []admin.Survival // by the changes
 }
 
 // loadPlan returns the form with its errors, too: a mistake must not cost the visitor the text.
@@ -137,6 +148,16 @@ func loadPlan(ctx context.Context, v *visit) (any, error) {
 			return p, err
 		}
 		return redirect("history"), nil
+	}
+	if p.Survival, err = v.survival(ctx, o.Status, nil); err != nil {
+		return p, err
+	}
+	if what.Spec != nil {
+		then, err := v.survival(ctx, o.Status, what.Spec)
+		if err != nil {
+			return p, err
+		}
+		p.GivesUp = admin.GivenUp(p.Survival, then)
 	}
 	for _, member := range v.Query["block"] {
 		what.Wishes = append(what.Wishes, model.Wish{What: model.Block, Member: member, By: v.Client.By})

@@ -25,7 +25,7 @@ type Outlook struct {
 // maxRounds bounds how many plans an outlook takes, whatever it finds. A loss of many members takes about ten.
 const maxRounds = 1000
 
-// Foresee plans on from what the planner knows, for a time that does not pass. Afterwards the planner is of no other use. It costs what
+// Foresee plans on from what the planner knows, for a time that does not pass. Afterwards the planner is of use only for a later outlook. It costs what
 // Plan costs for everything once, and then for each unit that moves.
 func (p *Planner) Foresee(now time.Time, ahead time.Duration) (o Outlook) {
 	end := now.Add(ahead)
@@ -81,6 +81,7 @@ func (p *Planner) pretendFormer() {
 				p.Report(r)
 			}
 		}
+		u.former = "" // a later outlook goes on from here
 	}
 }
 

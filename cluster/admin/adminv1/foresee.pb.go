@@ -185,14 +185,16 @@ func (x *Loss) GetWhy() string {
 
 type ForeseeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Members whose machines are lost.
+	// Members whose machines are lost. LABEL=VALUE stands for all members with that label.
 	Lost []string `protobuf:"bytes,1,rep,name=lost,proto3" json:"lost,omitempty"`
 	// Members whose processes are killed.
 	Killed []string `protobuf:"bytes,2,rep,name=killed,proto3" json:"killed,omitempty"`
 	// What somebody asks for.
 	Wishes []*Wish `protobuf:"bytes,3,rep,name=wishes,proto3" json:"wishes,omitempty"`
 	// A specification that is applied, as YAML or JSON. Empty: none is.
-	Text          string `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
+	Text string `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
+	// Answer with the survival of each loss, and nothing else. It goes only with text.
+	Survival      bool `protobuf:"varint,5,opt,name=survival,proto3" json:"survival,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -255,6 +257,13 @@ func (x *ForeseeRequest) GetText() string {
 	return ""
 }
 
+func (x *ForeseeRequest) GetSurvival() bool {
+	if x != nil {
+		return x.Survival
+	}
+	return false
+}
+
 // An Outlook is what becomes of the cluster.
 type Outlook struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -262,13 +271,15 @@ type Outlook struct {
 	Steps []*Step `protobuf:"bytes,1,rep,name=steps,proto3" json:"steps,omitempty"`
 	// Units that move or start again: the first 1000.
 	Moved []*Moved `protobuf:"bytes,2,rep,name=moved,proto3" json:"moved,omitempty"`
-	// Alarms that are left.
+	// Alarms that are left. Without a majority the first is no-leader.
 	Alarms []*Alarm `protobuf:"bytes,3,rep,name=alarms,proto3" json:"alarms,omitempty"`
 	// Nothing more happens within an hour.
 	Rest bool `protobuf:"varint,4,opt,name=rest,proto3" json:"rest,omitempty"`
 	// How many more steps and units there are.
-	MoreSteps     uint32 `protobuf:"varint,5,opt,name=more_steps,json=moreSteps,proto3" json:"more_steps,omitempty"`
-	MoreMoved     uint32 `protobuf:"varint,6,opt,name=more_moved,json=moreMoved,proto3" json:"more_moved,omitempty"`
+	MoreSteps uint32 `protobuf:"varint,5,opt,name=more_steps,json=moreSteps,proto3" json:"more_steps,omitempty"`
+	MoreMoved uint32 `protobuf:"varint,6,opt,name=more_moved,json=moreMoved,proto3" json:"more_moved,omitempty"`
+	// Each value of a failure-domain label, and then each member that is up.
+	Survival      []*Survival `protobuf:"bytes,7,rep,name=survival,proto3" json:"survival,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -343,6 +354,13 @@ func (x *Outlook) GetMoreMoved() uint32 {
 		return x.MoreMoved
 	}
 	return 0
+}
+
+func (x *Outlook) GetSurvival() []*Survival {
+	if x != nil {
+		return x.Survival
+	}
+	return nil
 }
 
 // A Moved is a unit that has moved, or has started again where it was.
@@ -445,12 +463,13 @@ const file_cluster_admin_adminv1_foresee_proto_rawDesc = "" +
 	"\x04Loss\x12\x0e\n" +
 	"\x02of\x18\x01 \x01(\tR\x02of\x12\x12\n" +
 	"\x04unit\x18\x02 \x01(\tR\x04unit\x12\x10\n" +
-	"\x03why\x18\x03 \x01(\tR\x03why\"\x7f\n" +
+	"\x03why\x18\x03 \x01(\tR\x03why\"\x9b\x01\n" +
 	"\x0eForeseeRequest\x12\x12\n" +
 	"\x04lost\x18\x01 \x03(\tR\x04lost\x12\x16\n" +
 	"\x06killed\x18\x02 \x03(\tR\x06killed\x12-\n" +
 	"\x06wishes\x18\x03 \x03(\v2\x15.gendac.admin.v1.WishR\x06wishes\x12\x12\n" +
-	"\x04text\x18\x04 \x01(\tR\x04text\"\xe6\x01\n" +
+	"\x04text\x18\x04 \x01(\tR\x04text\x12\x1a\n" +
+	"\bsurvival\x18\x05 \x01(\bR\bsurvival\"\x9d\x02\n" +
 	"\aOutlook\x12+\n" +
 	"\x05steps\x18\x01 \x03(\v2\x15.gendac.admin.v1.StepR\x05steps\x12,\n" +
 	"\x05moved\x18\x02 \x03(\v2\x16.gendac.admin.v1.MovedR\x05moved\x12.\n" +
@@ -459,7 +478,8 @@ const file_cluster_admin_adminv1_foresee_proto_rawDesc = "" +
 	"\n" +
 	"more_steps\x18\x05 \x01(\rR\tmoreSteps\x12\x1d\n" +
 	"\n" +
-	"more_moved\x18\x06 \x01(\rR\tmoreMoved\"\xd0\x01\n" +
+	"more_moved\x18\x06 \x01(\rR\tmoreMoved\x125\n" +
+	"\bsurvival\x18\a \x03(\v2\x19.gendac.admin.v1.SurvivalR\bsurvival\"\xd0\x01\n" +
 	"\x05Moved\x12\x12\n" +
 	"\x04unit\x18\x01 \x01(\tR\x04unit\x12,\n" +
 	"\x04from\x18\x02 \x01(\v2\x18.gendac.admin.v1.ProcessR\x04from\x12(\n" +
@@ -494,8 +514,9 @@ var file_cluster_admin_adminv1_foresee_proto_goTypes = []any{
 	(*Wish)(nil),                // 6: gendac.admin.v1.Wish
 	(*Step)(nil),                // 7: gendac.admin.v1.Step
 	(*Alarm)(nil),               // 8: gendac.admin.v1.Alarm
-	(*Process)(nil),             // 9: gendac.admin.v1.Process
-	(*durationpb.Duration)(nil), // 10: google.protobuf.Duration
+	(*Survival)(nil),            // 9: gendac.admin.v1.Survival
+	(*Process)(nil),             // 10: gendac.admin.v1.Process
+	(*durationpb.Duration)(nil), // 11: google.protobuf.Duration
 }
 var file_cluster_admin_adminv1_foresee_proto_depIdxs = []int32{
 	2,  // 0: gendac.admin.v1.OkToStopResponse.losses:type_name -> gendac.admin.v1.Loss
@@ -503,18 +524,19 @@ var file_cluster_admin_adminv1_foresee_proto_depIdxs = []int32{
 	7,  // 2: gendac.admin.v1.Outlook.steps:type_name -> gendac.admin.v1.Step
 	5,  // 3: gendac.admin.v1.Outlook.moved:type_name -> gendac.admin.v1.Moved
 	8,  // 4: gendac.admin.v1.Outlook.alarms:type_name -> gendac.admin.v1.Alarm
-	9,  // 5: gendac.admin.v1.Moved.from:type_name -> gendac.admin.v1.Process
-	9,  // 6: gendac.admin.v1.Moved.to:type_name -> gendac.admin.v1.Process
-	10, // 7: gendac.admin.v1.Moved.lasted:type_name -> google.protobuf.Duration
-	3,  // 8: gendac.admin.v1.Planning.Foresee:input_type -> gendac.admin.v1.ForeseeRequest
-	0,  // 9: gendac.admin.v1.Planning.OkToStop:input_type -> gendac.admin.v1.OkToStopRequest
-	4,  // 10: gendac.admin.v1.Planning.Foresee:output_type -> gendac.admin.v1.Outlook
-	1,  // 11: gendac.admin.v1.Planning.OkToStop:output_type -> gendac.admin.v1.OkToStopResponse
-	10, // [10:12] is the sub-list for method output_type
-	8,  // [8:10] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	9,  // 5: gendac.admin.v1.Outlook.survival:type_name -> gendac.admin.v1.Survival
+	10, // 6: gendac.admin.v1.Moved.from:type_name -> gendac.admin.v1.Process
+	10, // 7: gendac.admin.v1.Moved.to:type_name -> gendac.admin.v1.Process
+	11, // 8: gendac.admin.v1.Moved.lasted:type_name -> google.protobuf.Duration
+	3,  // 9: gendac.admin.v1.Planning.Foresee:input_type -> gendac.admin.v1.ForeseeRequest
+	0,  // 10: gendac.admin.v1.Planning.OkToStop:input_type -> gendac.admin.v1.OkToStopRequest
+	4,  // 11: gendac.admin.v1.Planning.Foresee:output_type -> gendac.admin.v1.Outlook
+	1,  // 12: gendac.admin.v1.Planning.OkToStop:output_type -> gendac.admin.v1.OkToStopResponse
+	11, // [11:13] is the sub-list for method output_type
+	9,  // [9:11] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_cluster_admin_adminv1_foresee_proto_init() }

@@ -307,7 +307,9 @@ type Applied struct {
 	// What the leader does, in this order.
 	Steps []*Step `protobuf:"bytes,3,rep,name=steps,proto3" json:"steps,omitempty"`
 	// Alarms that are left, and that there are not now.
-	Alarms        []*Alarm `protobuf:"bytes,4,rep,name=alarms,proto3" json:"alarms,omitempty"`
+	Alarms []*Alarm `protobuf:"bytes,4,rep,name=alarms,proto3" json:"alarms,omitempty"`
+	// In a dry run: the losses that the cluster survives now, and would not then.
+	GivesUp       []*Survival `protobuf:"bytes,5,rep,name=gives_up,json=givesUp,proto3" json:"gives_up,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -370,6 +372,118 @@ func (x *Applied) GetAlarms() []*Alarm {
 	return nil
 }
 
+func (x *Applied) GetGivesUp() []*Survival {
+	if x != nil {
+		return x.GivesUp
+	}
+	return nil
+}
+
+// A Survival says whether the cluster survives the loss of a member, or of all members with a value of a label.
+type Survival struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Member string                 `protobuf:"bytes,1,opt,name=member,proto3" json:"member,omitempty"`
+	Label  string                 `protobuf:"bytes,2,opt,name=label,proto3" json:"label,omitempty"`
+	Value  string                 `protobuf:"bytes,3,opt,name=value,proto3" json:"value,omitempty"`
+	// majority, unit, or empty.
+	Loses string `protobuf:"bytes,4,opt,name=loses,proto3" json:"loses,omitempty"`
+	// How many more units would be active nowhere.
+	Units uint32 `protobuf:"varint,5,opt,name=units,proto3" json:"units,omitempty"`
+	Why   string `protobuf:"bytes,6,opt,name=why,proto3" json:"why,omitempty"`
+	// The specification does not try to survive it.
+	Planned bool `protobuf:"varint,7,opt,name=planned,proto3" json:"planned,omitempty"`
+	// A majority would be left, and there are too many units to examine them.
+	Unknown       bool `protobuf:"varint,8,opt,name=unknown,proto3" json:"unknown,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Survival) Reset() {
+	*x = Survival{}
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Survival) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Survival) ProtoMessage() {}
+
+func (x *Survival) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Survival.ProtoReflect.Descriptor instead.
+func (*Survival) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Survival) GetMember() string {
+	if x != nil {
+		return x.Member
+	}
+	return ""
+}
+
+func (x *Survival) GetLabel() string {
+	if x != nil {
+		return x.Label
+	}
+	return ""
+}
+
+func (x *Survival) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
+func (x *Survival) GetLoses() string {
+	if x != nil {
+		return x.Loses
+	}
+	return ""
+}
+
+func (x *Survival) GetUnits() uint32 {
+	if x != nil {
+		return x.Units
+	}
+	return 0
+}
+
+func (x *Survival) GetWhy() string {
+	if x != nil {
+		return x.Why
+	}
+	return ""
+}
+
+func (x *Survival) GetPlanned() bool {
+	if x != nil {
+		return x.Planned
+	}
+	return false
+}
+
+func (x *Survival) GetUnknown() bool {
+	if x != nil {
+		return x.Unknown
+	}
+	return false
+}
+
 type AwaitVersionRequest struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Version uint64                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
@@ -381,7 +495,7 @@ type AwaitVersionRequest struct {
 
 func (x *AwaitVersionRequest) Reset() {
 	*x = AwaitVersionRequest{}
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[6]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -393,7 +507,7 @@ func (x *AwaitVersionRequest) String() string {
 func (*AwaitVersionRequest) ProtoMessage() {}
 
 func (x *AwaitVersionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[6]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -406,7 +520,7 @@ func (x *AwaitVersionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AwaitVersionRequest.ProtoReflect.Descriptor instead.
 func (*AwaitVersionRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{6}
+	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *AwaitVersionRequest) GetVersion() uint64 {
@@ -435,7 +549,7 @@ type AwaitVersionResponse struct {
 
 func (x *AwaitVersionResponse) Reset() {
 	*x = AwaitVersionResponse{}
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[7]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -447,7 +561,7 @@ func (x *AwaitVersionResponse) String() string {
 func (*AwaitVersionResponse) ProtoMessage() {}
 
 func (x *AwaitVersionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[7]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -460,7 +574,7 @@ func (x *AwaitVersionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AwaitVersionResponse.ProtoReflect.Descriptor instead.
 func (*AwaitVersionResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{7}
+	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *AwaitVersionResponse) GetMissing() string {
@@ -494,7 +608,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[8]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -506,7 +620,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[8]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -519,7 +633,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{8}
+	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Version) GetNumber() uint64 {
@@ -584,7 +698,7 @@ type Difference struct {
 
 func (x *Difference) Reset() {
 	*x = Difference{}
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[9]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -596,7 +710,7 @@ func (x *Difference) String() string {
 func (*Difference) ProtoMessage() {}
 
 func (x *Difference) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[9]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -609,7 +723,7 @@ func (x *Difference) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Difference.ProtoReflect.Descriptor instead.
 func (*Difference) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{9}
+	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Difference) GetKind() string {
@@ -666,7 +780,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[10]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -678,7 +792,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[10]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -691,7 +805,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{10}
+	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Step) GetUnit() string {
@@ -730,7 +844,7 @@ type Alarm struct {
 
 func (x *Alarm) Reset() {
 	*x = Alarm{}
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[11]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -742,7 +856,7 @@ func (x *Alarm) String() string {
 func (*Alarm) ProtoMessage() {}
 
 func (x *Alarm) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[11]
+	mi := &file_cluster_admin_adminv1_specification_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -755,7 +869,7 @@ func (x *Alarm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Alarm.ProtoReflect.Descriptor instead.
 func (*Alarm) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{11}
+	return file_cluster_admin_adminv1_specification_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Alarm) GetUnit() string {
@@ -806,12 +920,22 @@ const file_cluster_admin_adminv1_specification_proto_rawDesc = "" +
 	"\x03why\x18\x04 \x01(\tR\x03why\x12\x17\n" +
 	"\adry_run\x18\x05 \x01(\bR\x06dryRun\x12!\n" +
 	"\fstop_removed\x18\x06 \x01(\bR\vstopRemoved\x12\x14\n" +
-	"\x05ahead\x18\a \x01(\bR\x05ahead\"\xd1\x01\n" +
+	"\x05ahead\x18\a \x01(\bR\x05ahead\"\x87\x02\n" +
 	"\aApplied\x122\n" +
 	"\aversion\x18\x01 \x01(\v2\x18.gendac.admin.v1.VersionR\aversion\x125\n" +
 	"\achanges\x18\x02 \x03(\v2\x1b.gendac.admin.v1.DifferenceR\achanges\x12+\n" +
 	"\x05steps\x18\x03 \x03(\v2\x15.gendac.admin.v1.StepR\x05steps\x12.\n" +
-	"\x06alarms\x18\x04 \x03(\v2\x16.gendac.admin.v1.AlarmR\x06alarms\"L\n" +
+	"\x06alarms\x18\x04 \x03(\v2\x16.gendac.admin.v1.AlarmR\x06alarms\x124\n" +
+	"\bgives_up\x18\x05 \x03(\v2\x19.gendac.admin.v1.SurvivalR\agivesUp\"\xc0\x01\n" +
+	"\bSurvival\x12\x16\n" +
+	"\x06member\x18\x01 \x01(\tR\x06member\x12\x14\n" +
+	"\x05label\x18\x02 \x01(\tR\x05label\x12\x14\n" +
+	"\x05value\x18\x03 \x01(\tR\x05value\x12\x14\n" +
+	"\x05loses\x18\x04 \x01(\tR\x05loses\x12\x14\n" +
+	"\x05units\x18\x05 \x01(\rR\x05units\x12\x10\n" +
+	"\x03why\x18\x06 \x01(\tR\x03why\x12\x18\n" +
+	"\aplanned\x18\a \x01(\bR\aplanned\x12\x18\n" +
+	"\aunknown\x18\b \x01(\bR\aunknown\"L\n" +
 	"\x13AwaitVersionRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x1b\n" +
 	"\tfail_fast\x18\x02 \x01(\bR\bfailFast\"H\n" +
@@ -860,7 +984,7 @@ func file_cluster_admin_adminv1_specification_proto_rawDescGZIP() []byte {
 	return file_cluster_admin_adminv1_specification_proto_rawDescData
 }
 
-var file_cluster_admin_adminv1_specification_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_cluster_admin_adminv1_specification_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_cluster_admin_adminv1_specification_proto_goTypes = []any{
 	(*VersionsRequest)(nil),       // 0: gendac.admin.v1.VersionsRequest
 	(*VersionsResponse)(nil),      // 1: gendac.admin.v1.VersionsResponse
@@ -868,37 +992,39 @@ var file_cluster_admin_adminv1_specification_proto_goTypes = []any{
 	(*ShowResponse)(nil),          // 3: gendac.admin.v1.ShowResponse
 	(*ApplyRequest)(nil),          // 4: gendac.admin.v1.ApplyRequest
 	(*Applied)(nil),               // 5: gendac.admin.v1.Applied
-	(*AwaitVersionRequest)(nil),   // 6: gendac.admin.v1.AwaitVersionRequest
-	(*AwaitVersionResponse)(nil),  // 7: gendac.admin.v1.AwaitVersionResponse
-	(*Version)(nil),               // 8: gendac.admin.v1.Version
-	(*Difference)(nil),            // 9: gendac.admin.v1.Difference
-	(*Step)(nil),                  // 10: gendac.admin.v1.Step
-	(*Alarm)(nil),                 // 11: gendac.admin.v1.Alarm
-	(*timestamppb.Timestamp)(nil), // 12: google.protobuf.Timestamp
-	(*Caller)(nil),                // 13: gendac.admin.v1.Caller
+	(*Survival)(nil),              // 6: gendac.admin.v1.Survival
+	(*AwaitVersionRequest)(nil),   // 7: gendac.admin.v1.AwaitVersionRequest
+	(*AwaitVersionResponse)(nil),  // 8: gendac.admin.v1.AwaitVersionResponse
+	(*Version)(nil),               // 9: gendac.admin.v1.Version
+	(*Difference)(nil),            // 10: gendac.admin.v1.Difference
+	(*Step)(nil),                  // 11: gendac.admin.v1.Step
+	(*Alarm)(nil),                 // 12: gendac.admin.v1.Alarm
+	(*timestamppb.Timestamp)(nil), // 13: google.protobuf.Timestamp
+	(*Caller)(nil),                // 14: gendac.admin.v1.Caller
 }
 var file_cluster_admin_adminv1_specification_proto_depIdxs = []int32{
-	8,  // 0: gendac.admin.v1.VersionsResponse.versions:type_name -> gendac.admin.v1.Version
-	8,  // 1: gendac.admin.v1.ShowResponse.version:type_name -> gendac.admin.v1.Version
-	8,  // 2: gendac.admin.v1.Applied.version:type_name -> gendac.admin.v1.Version
-	9,  // 3: gendac.admin.v1.Applied.changes:type_name -> gendac.admin.v1.Difference
-	10, // 4: gendac.admin.v1.Applied.steps:type_name -> gendac.admin.v1.Step
-	11, // 5: gendac.admin.v1.Applied.alarms:type_name -> gendac.admin.v1.Alarm
-	12, // 6: gendac.admin.v1.Version.at:type_name -> google.protobuf.Timestamp
-	13, // 7: gendac.admin.v1.Version.caller:type_name -> gendac.admin.v1.Caller
-	0,  // 8: gendac.admin.v1.Specification.Versions:input_type -> gendac.admin.v1.VersionsRequest
-	2,  // 9: gendac.admin.v1.Specification.Show:input_type -> gendac.admin.v1.ShowRequest
-	4,  // 10: gendac.admin.v1.Specification.Apply:input_type -> gendac.admin.v1.ApplyRequest
-	6,  // 11: gendac.admin.v1.Specification.AwaitVersion:input_type -> gendac.admin.v1.AwaitVersionRequest
-	1,  // 12: gendac.admin.v1.Specification.Versions:output_type -> gendac.admin.v1.VersionsResponse
-	3,  // 13: gendac.admin.v1.Specification.Show:output_type -> gendac.admin.v1.ShowResponse
-	5,  // 14: gendac.admin.v1.Specification.Apply:output_type -> gendac.admin.v1.Applied
-	7,  // 15: gendac.admin.v1.Specification.AwaitVersion:output_type -> gendac.admin.v1.AwaitVersionResponse
-	12, // [12:16] is the sub-list for method output_type
-	8,  // [8:12] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	9,  // 0: gendac.admin.v1.VersionsResponse.versions:type_name -> gendac.admin.v1.Version
+	9,  // 1: gendac.admin.v1.ShowResponse.version:type_name -> gendac.admin.v1.Version
+	9,  // 2: gendac.admin.v1.Applied.version:type_name -> gendac.admin.v1.Version
+	10, // 3: gendac.admin.v1.Applied.changes:type_name -> gendac.admin.v1.Difference
+	11, // 4: gendac.admin.v1.Applied.steps:type_name -> gendac.admin.v1.Step
+	12, // 5: gendac.admin.v1.Applied.alarms:type_name -> gendac.admin.v1.Alarm
+	6,  // 6: gendac.admin.v1.Applied.gives_up:type_name -> gendac.admin.v1.Survival
+	13, // 7: gendac.admin.v1.Version.at:type_name -> google.protobuf.Timestamp
+	14, // 8: gendac.admin.v1.Version.caller:type_name -> gendac.admin.v1.Caller
+	0,  // 9: gendac.admin.v1.Specification.Versions:input_type -> gendac.admin.v1.VersionsRequest
+	2,  // 10: gendac.admin.v1.Specification.Show:input_type -> gendac.admin.v1.ShowRequest
+	4,  // 11: gendac.admin.v1.Specification.Apply:input_type -> gendac.admin.v1.ApplyRequest
+	7,  // 12: gendac.admin.v1.Specification.AwaitVersion:input_type -> gendac.admin.v1.AwaitVersionRequest
+	1,  // 13: gendac.admin.v1.Specification.Versions:output_type -> gendac.admin.v1.VersionsResponse
+	3,  // 14: gendac.admin.v1.Specification.Show:output_type -> gendac.admin.v1.ShowResponse
+	5,  // 15: gendac.admin.v1.Specification.Apply:output_type -> gendac.admin.v1.Applied
+	8,  // 16: gendac.admin.v1.Specification.AwaitVersion:output_type -> gendac.admin.v1.AwaitVersionResponse
+	13, // [13:17] is the sub-list for method output_type
+	9,  // [9:13] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_cluster_admin_adminv1_specification_proto_init() }
@@ -913,7 +1039,7 @@ func file_cluster_admin_adminv1_specification_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_admin_adminv1_specification_proto_rawDesc), len(file_cluster_admin_adminv1_specification_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   12,
+			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

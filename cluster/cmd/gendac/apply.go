@@ -157,6 +157,7 @@ func printApplied(out io.Writer, a admin.Applied) {
 	}
 	printFirst(out, "then: ", a.Steps)
 	printFirst(out, "alarm: ", a.Alarms)
+	printFirst(out, "new risk: ", a.GivesUp)
 }
 
 // printFirst prints the first of many.

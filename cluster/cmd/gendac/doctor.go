@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -20,6 +21,7 @@ func doctorCommand() *cobra.Command {
 that do not answer or have no link to each other, clocks that differ, disks that are nearly full, certificates that end soon,
 members with another program, specification or lease timing than the others, units that are down or keep restarting, a full
 dictionary, labels or services that cannot be written, critical alarms, and others that last for more than 5 minutes.
+It also says whether the cluster survives the loss of each member, and of each region, zone, rack or value of a spread label.
 
 Each finding comes with what to do. The exit status is 0 if nothing has to be done, and 1 otherwise.`,
 		Example: "  gendac doctor\n  gendac doctor --json --admin 127.0.0.1:7401",
@@ -36,6 +38,7 @@ Each finding comes with what to do. The exit status is 0 if nothing has to be do
 type examined struct {
 	heard, members int
 	found          []admin.Alarm
+	survival       []admin.Survival
 }
 
 func examine(ctx context.Context, c admin.Client) (e examined, err error) {
@@ -53,7 +56,41 @@ func examine(ctx context.Context, c admin.Client) (e examined, err error) {
 		}
 	}
 	e.members, e.found = len(members), admin.Diagnose(o, members, time.Now())
+	if o.Status.Leader == "" {
+		return e, nil
+	}
+	seen, err := c.Specifications().Foresee(ctx, admin.Supposition{Survival: true})
+	if err != nil {
+		return e, err
+	}
+	e.survival = seen.Survival
+	for _, s := range e.survival {
+		if a, found := s.Finding(); found {
+			e.found = append(e.found, a)
+		}
+	}
 	return e, nil
+}
+
+// printSurvival says what each loss would mean, unless a finding does.
+func printSurvival(w io.Writer, all []admin.Survival) {
+	var survived, unknown []string
+	for _, s := range all {
+		switch _, found := s.Finding(); {
+		case s.Survives():
+			survived = append(survived, s.Subject())
+		case s.Unknown:
+			unknown = append(unknown, s.Subject())
+		case !found:
+			fmt.Fprintln(w, s)
+		}
+	}
+	if len(survived) > 0 {
+		fmt.Fprintf(w, "the cluster survives the loss of any one of: %s\n", strings.Join(survived, ", "))
+	}
+	if len(unknown) > 0 {
+		fmt.Fprintf(w, "a majority survives the loss of any one of these; for the units, ask gendac plan: %s\n", strings.Join(unknown, ", "))
+	}
 }
 
 // print returns an error if something has to be done.
@@ -73,6 +110,7 @@ func (e examined) print(w io.Writer, f form) error {
 		if err := printAlarms(w, e.found); err != nil {
 			return err
 		}
+		printSurvival(w, e.survival)
 		if len(e.found) == 0 {
 			fmt.Fprint(w, "all is well: ")
 		}

@@ -19,14 +19,30 @@ import (
 type patient struct {
 	window
 	members []admin.Checkup
+	losses  forecasts
 }
+
+// forecasts answers only about survival.
+type forecasts struct {
+	admin.Specifications
+	survival []admin.Survival
+}
+
+func (f forecasts) Foresee(_ context.Context, what admin.Supposition) (o admin.Outlook, _ error) {
+	if what.Survival {
+		o.Survival = f.survival
+	}
+	return o, nil
+}
+
+func (p *patient) Specifications() admin.Specifications { return p.losses }
 
 func (p *patient) Examine(context.Context, []string) []admin.Checkup { return p.members }
 
 // reset makes it the first of three members that are well.
 func (p *patient) reset() {
 	p.status = admin.Status{Cluster: "demo", Member: "a1", Leader: "a1"}
-	p.alarms, p.members = []admin.Alarm{}, nil
+	p.alarms, p.members, p.losses = []admin.Alarm{}, nil, forecasts{}
 	for _, name := range []string{"a1", "b1", "c1"} {
 		p.status.Members = append(p.status.Members, admin.Member{Name: name, State: "up", Voter: true})
 		p.members = append(p.members, admin.Checkup{Member: name, Program: "v1.2.0", Spec: 4, Timing: "lease 4s", DiskFree: 50 << 30, DiskSize: 100 << 30})
@@ -56,6 +72,10 @@ func TestDoctor(t *testing.T) {
 				}
 				if _, is := td.Arg("leaderless"); is {
 					p.status.Leader = ""
+				}
+			case "survival": // a list, as JSON
+				if err := json.Unmarshal([]byte(td.Input), &p.losses.survival); err != nil {
+					td.Fatalf(t, "%v", err)
 				}
 			case "alarm":
 				a := admin.Alarm{Severity: admin.Warning, Name: "redundancy-lost", Unit: "pair", Text: "pair: redundancy-lost: no standby for a1", Remedy: "gendac why pair"}

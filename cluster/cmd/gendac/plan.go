@@ -24,7 +24,7 @@ func planCommand() *cobra.Command {
 		Short: "Say what would happen, and change nothing",
 		Long: `plan says where units would go, and which alarms would be left, if something happened now. An EVENT is one of
 
-  down MEMBER    its machine or its network is lost
+  down MEMBER    its machine or its network is lost; LABEL=VALUE stands for all members with that label
   kill MEMBER    its process is killed
   or what can be asked of the cluster: "block MEMBER", "move UNIT MEMBER", "halt UNIT" and so on
 
@@ -113,6 +113,10 @@ func dryRun(cmd *cobra.Command, addr string, f form, w model.Wish) error {
 }
 
 func printOutlook(out io.Writer, o admin.Outlook, steps bool) error {
+	if why, lost := o.NoMajority(); lost {
+		_, err := fmt.Fprintf(out, "everything stops, and nothing fails over: %s\n", why)
+		return err
+	}
 	if len(o.Moved) == 0 {
 		fmt.Fprintln(out, "no unit moves")
 	} else {

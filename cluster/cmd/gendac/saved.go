@@ -33,6 +33,15 @@ func saveView(cmd *cobra.Command, f askFlags, name string) error {
 	if err != nil {
 		return failed(cmd, err)
 	}
+	o, err := order(f.addr, "").Overview(ctx, admin.Selection{})
+	if err != nil {
+		return failed(cmd, err)
+	}
+	for _, m := range o.Status.Members {
+		if m.Voter {
+			view.Voters = append(view.Voters, m.Name)
+		}
+	}
 	return putWhole(name, func(part *os.File) error { return json.NewEncoder(part).Encode(view) })
 }
 

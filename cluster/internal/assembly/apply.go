@@ -61,6 +61,10 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 		return applied, err
 	}
 	c.node.foretell(&applied, next)
+	if o.DryRun {
+		f := c.node.forecaster()
+		applied.GivesUp = admin.GivenUp(f.survival(ctx, nil), f.survival(ctx, next))
+	}
 	if err := c.node.check(was.Spec, next, o); err != nil || o.DryRun {
 		return applied, err
 	}

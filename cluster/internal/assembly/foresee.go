@@ -3,23 +3,27 @@ package assembly
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/planner"
+	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
 )
 
 // Foresee implements node.Control.Foresee.
-func (c Control) Foresee(_ context.Context, what admin.Supposition) (admin.Outlook, error) {
+func (c Control) Foresee(ctx context.Context, what admin.Supposition) (admin.Outlook, error) {
 	suppose, err := supposition(c.node.Specification(), what, c.node.cfg.Now())
 	if err != nil {
 		return admin.Outlook{}, err
 	}
-	return outlook(c.node.foresee(suppose)), nil
+	return c.node.forecaster().answer(ctx, suppose, what.Survival), nil
 }
 
 func outlook(seen planner.Outlook) admin.Outlook {
@@ -28,11 +32,16 @@ func outlook(seen planner.Outlook) admin.Outlook {
 
 // supposition is what the planner is told of what may happen.
 func supposition(s *store.Specification, what admin.Supposition, now time.Time) (leader.Supposition, error) {
-	suppose := leader.Supposition{Lost: what.Lost, Killed: what.Killed, Wishes: slices.Clone(what.Wishes), Within: admin.Ahead}
-	for _, name := range slices.Concat(what.Lost, what.Killed) {
-		if _, known := s.Spec.Members[name]; !known {
-			return suppose, fmt.Errorf("%w: %q", admin.ErrUnknownMember, name)
-		}
+	suppose := leader.Supposition{Wishes: slices.Clone(what.Wishes), Within: admin.Ahead}
+	if what.Survival && len(what.Lost)+len(what.Killed)+len(what.Wishes) > 0 {
+		return suppose, fmt.Errorf("%w: survival goes with a specification, and not with lost members or wishes", admin.ErrBadRequest)
+	}
+	var err error
+	if suppose.Lost, err = membersNamed(s.Spec, what.Lost); err != nil {
+		return suppose, err
+	}
+	if suppose.Killed, err = membersNamed(s.Spec, what.Killed); err != nil {
+		return suppose, err
 	}
 	for i, w := range what.Wishes {
 		if w.At = now; w.By == "" {
@@ -56,16 +65,61 @@ func supposition(s *store.Specification, what admin.Supposition, now time.Time) 
 	return suppose, nil
 }
 
-// foresee says what becomes of the cluster, from what this member knows.
-func (n *Member) foresee(what leader.Supposition) planner.Outlook {
+// membersNamed checks the names of members, and replaces each LABEL=VALUE by the members that have it.
+func membersNamed(s *spec.Spec, names []string) (members []string, err error) {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		named := []string{name}
+		if _, known := s.Members[name]; !known {
+			label, value, _ := strings.Cut(name, "=")
+			named = labelled(s, label, value)
+		}
+		if len(named) == 0 {
+			return nil, fmt.Errorf("%w: %q", admin.ErrUnknownMember, name)
+		}
+		members = append(members, named...)
+	}
+	return members, nil
+}
+
+// labelled returns the members with a value of a label, sorted. An empty value is none.
+func labelled(s *spec.Spec, label, value string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.Members)), func(name string) bool { return value == "" || s.Members[name].Labels[label] != value })
+}
+
+// A forecaster is what a member knows at one moment.
+type forecaster struct {
+	spec    *store.Specification
+	view    genleader.View
+	records store.Changes
+	places  map[string]placement.Func
+	now     time.Time
+}
+
+func (n *Member) forecaster() *forecaster {
 	n.records.CatchUp()
 	feed := n.records.Feed(store.Everything, func() {})
 	defer feed.Close()
-	return leader.Foresee(n.Specification(), n.group.View(), feed.Take(), n.places, n.cfg.Now(), what)
+	return &forecaster{spec: n.Specification(), view: n.group.View(), records: feed.Take(), places: n.places, now: n.cfg.Now()}
 }
 
-// ForeseeSaved is Foresee for records that were saved at a given time.
-func ForeseeSaved(saved map[string][]byte, at time.Time, what admin.Supposition) (admin.Outlook, error) {
+func (f *forecaster) foresee(what leader.Supposition) planner.Outlook {
+	return leader.Foresee(f.spec, f.view, f.records, f.places, f.now, what)
+}
+
+func (f *forecaster) answer(ctx context.Context, what leader.Supposition, survival bool) admin.Outlook {
+	if survival {
+		return admin.Outlook{Rest: true, Survival: f.survival(ctx, what.Specification)}
+	}
+	return outlook(f.foresee(what))
+}
+
+// foresee says what becomes of the cluster, from what this member knows.
+func (n *Member) foresee(what leader.Supposition) planner.Outlook {
+	return n.forecaster().foresee(what)
+}
+
+// ForeseeSaved is Foresee for records that were saved at a given time. The voters may be unknown.
+func ForeseeSaved(saved map[string][]byte, voters []string, at time.Time, what admin.Supposition) (admin.Outlook, error) {
 	records, err := store.Read(saved)
 	if err != nil {
 		return admin.Outlook{}, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
@@ -79,5 +133,9 @@ func ForeseeSaved(saved map[string][]byte, at time.Time, what admin.Supposition)
 	if err != nil {
 		return admin.Outlook{}, err
 	}
-	return outlook(leader.Foresee(records.Specification, genleader.View{}, records, nil, at, suppose)), nil
+	f := forecaster{spec: records.Specification, records: records, now: at}
+	for _, name := range voters {
+		f.view.Voters = append(f.view.Voters, genleader.Member{Name: name})
+	}
+	return f.answer(context.Background(), suppose, what.Survival), nil
 }
