@@ -11,8 +11,7 @@ import (
 
 // able yields the members that could be activated, best first, whatever their probes and the group's way of failing over say.
 func (t *turn) able() iter.Seq[model.Member] {
-	a := t.order.Active
-	return t.choice.Successors(t.reserves(), a != nil && t.neverRan(a))
+	return t.choice.Successors(t.reserves(), t.unstarted())
 }
 
 // allowed yields those to which the unit may go without a further command.
@@ -48,8 +47,16 @@ func (t *turn) another(than model.Member) bool {
 
 // instead returns the first who could be active in the place of a member.
 func (t *turn) instead(of model.Member) (model.Member, bool) {
-	for member := range t.successors() {
-		if member.Name != of.Name {
+	if len(t.probed()) > 0 {
+		return firstBut(t.successors(), of.Name)
+	}
+	return t.choice.Successor(t.reserves(), t.unstarted(), of.Name)
+}
+
+// firstBut returns the first of some members that does not have a name.
+func firstBut(members iter.Seq[model.Member], name string) (model.Member, bool) {
+	for member := range members {
+		if member.Name != name {
 			return member, true
 		}
 	}

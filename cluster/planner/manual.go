@@ -32,12 +32,10 @@ func (t *turn) awaitsCommand() (model.Member, bool) {
 	if !t.rules.Manual || !started || t.asked.Halted != nil {
 		return model.Member{}, false
 	}
-	if _, found := t.successor(); !found {
-		for member := range t.promotable(t.able()) {
-			return member, true
-		}
+	if _, found := t.successor(); found {
+		return model.Member{}, false
 	}
-	return model.Member{}, false
+	return firstBut(t.promotable(t.able()), "")
 }
 
 // inheritMember ties a new manual unit to the member of the unit that it replaces: renaming a group is no command to fail over.

@@ -34,7 +34,8 @@ func (c *census) up(name string) model.Member { return c.roster.Up(name) }
 
 // offers says whether the program of a member has an application.
 func (c *census) offers(member model.Member, application string) bool {
-	return c.members[member].Program.Runs(application, c.spec.Applications[application].Guarded())
+	program := c.members[member].Program
+	return program.Runs(application, false) || (program.Commands && c.spec.Applications[application].Guarded())
 }
 
 // missing returns the applications of the specification that the program of a member lacks.

@@ -190,3 +190,6 @@ func (p progress) ended(a *model.Activation) bool {
 
 // last is the activation that acts, or did so last; nil after a stop.
 func (p progress) last() *model.Activation { return cmp.Or(p.by.Active, p.by.Previous) }
+
+// unstarted says whether the unit has an active that has not come past its first start.
+func (p progress) unstarted() bool { return p.by.Active != nil && p.neverRan(p.by.Active) }

@@ -116,7 +116,7 @@ func (cs *copies) shares(name string) bool {
 // reviewService notes what the probes have found.
 func (t *turn) reviewService() {
 	if t.rules.Services == nil {
-		if !t.removed {
+		if !t.removed && t.order.Service != nil {
 			t.keepService(model.Service{}, "forget its positions", "no application has a probe or roles")
 		}
 		return

@@ -2,7 +2,6 @@ package planner
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -58,8 +57,7 @@ func (t *turn) reviewTrial() {
 func (p progress) crash(a *model.Activation) string {
 	for _, name := range p.works(p.of.runOf(a)) {
 		r, answered := p.of.report(a.Member, name, a.Epoch)
-		restarts := r.Phase == model.Starting && (strings.HasPrefix(r.Err, "crashed: ") || strings.HasPrefix(r.Err, "exited: "))
-		if answered && !p.of.differs(r.Definition) && (r.Phase == model.Failed || r.Crashed || restarts) {
+		if answered && !p.of.differs(r.Definition) && (r.Phase == model.Failed || r.Crashed || r.RestartsInPlace()) {
 			return r.Instance.String() + " at " + a.Member.Name + ": " + model.OneLine(r.Err)
 		}
 	}

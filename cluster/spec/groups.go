@@ -108,7 +108,8 @@ func (c *groupCheck) group(g *Group) error {
 	if err := checkDuration("min_healthy", g.minHealthy()); err != nil {
 		return err
 	}
-	if err := checkDuration("rebalance_after", g.RebalanceAfter); err != nil && g.RebalanceAfter != Never {
+	optsOut := g.RebalanceAfter == Never && len(c.MemberTypes) > 0 // elsewhere members of 0.3 may run, which would refuse it
+	if err := checkDuration("rebalance_after", g.RebalanceAfter); err != nil && !optsOut {
 		return err
 	}
 	if err := checkDuration("max_lag", g.MaxLag); err != nil {

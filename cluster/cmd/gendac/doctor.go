@@ -39,6 +39,7 @@ type examined struct {
 	heard, members int
 	found          []admin.Alarm
 	survival       []admin.Survival
+	unforeseen     error // why there is no survival
 }
 
 func examine(ctx context.Context, c admin.Client) (e examined, err error) {
@@ -60,10 +61,7 @@ func examine(ctx context.Context, c admin.Client) (e examined, err error) {
 		return e, nil
 	}
 	seen, err := c.Specifications().Foresee(ctx, admin.Supposition{Survival: true})
-	if err != nil {
-		return e, err
-	}
-	e.survival = seen.Survival
+	e.survival, e.unforeseen = seen.Survival, err // the other findings stand without it
 	for _, s := range e.survival {
 		if a, found := s.Finding(); found {
 			e.found = append(e.found, a)
@@ -111,6 +109,9 @@ func (e examined) print(w io.Writer, f form) error {
 			return err
 		}
 		printSurvival(w, e.survival)
+		if e.unforeseen != nil {
+			fmt.Fprintf(w, "it is not known which losses the cluster survives: %v\n", e.unforeseen)
+		}
 		if len(e.found) == 0 {
 			fmt.Fprint(w, "all is well: ")
 		}

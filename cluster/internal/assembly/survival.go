@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/leader"
@@ -51,6 +52,11 @@ func failures(s *spec.Spec, up []string) (all []failure) {
 
 // survival says of each failure whether the cluster survives it: now, or once next has been carried out.
 func (f *forecaster) survival(ctx context.Context, next *store.Specification) (all []admin.Survival) {
+	if deadline, has := ctx.Deadline(); has { // the caller is to get what is known by then, also of two surveys
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/3)
+		defer cancel()
+	}
 	by := cmp.Or(next, f.spec)
 	majority := leader.MajorityOf(f.spec, f.view, f.records, next)
 	what := leader.Supposition{Specification: next, Afterwards: true, Within: admin.Ahead}

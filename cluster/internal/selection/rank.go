@@ -12,16 +12,19 @@ import (
 // Ranking yields the members that may get a place, best first. It costs time in the number of members of a tier, once for each member
 // that is asked for.
 func (u *Unit) Ranking(place Place) iter.Seq[model.Member] {
-	return func(yield func(model.Member) bool) {
-		if u.Function == nil {
-			u.rank(place, yield)
+	return func(yield func(model.Member) bool) { u.eachRanked(place, yield) }
+}
+
+// eachRanked is Ranking without the allocations of an iterator.
+func (u *Unit) eachRanked(place Place, yield func(model.Member) bool) {
+	if u.Function == nil {
+		u.rank(place, yield)
+		return
+	}
+	members, _ := u.ask(place)
+	for _, member := range members {
+		if !yield(member) {
 			return
-		}
-		members, _ := u.ask(place)
-		for _, member := range members {
-			if !yield(member) {
-				return
-			}
 		}
 	}
 }

@@ -33,13 +33,14 @@ func (u *Unit) Holds(name string) bool {
 }
 
 // NextStandby returns the best member for a free standby place, leaving out those that have failed in the present epoch.
-func (u *Unit) NextStandby(failed []model.Member) (model.Member, bool) {
-	for member := range u.Ranking(Standby) {
+func (u *Unit) NextStandby(failed []model.Member) (next model.Member, found bool) {
+	u.eachRanked(Standby, func(member model.Member) bool {
 		if !u.Holds(member.Name) && !slices.Contains(failed, member) {
-			return member, true
+			next, found = member, true
 		}
-	}
-	return model.Member{}, false
+		return !found
+	})
+	return next, found
 }
 
 // StandbyMayCome reports whether a standby place is free, and a member could fill it.

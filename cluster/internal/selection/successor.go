@@ -23,31 +23,50 @@ type Reserve struct {
 // Successors yields the members that could be activated, best first. reserves are the unit's standbys, and unstarted says that its
 // active has not come past its first start.
 func (u *Unit) Successors(reserves []Reserve, unstarted bool) iter.Seq[model.Member] {
-	return func(yield func(model.Member) bool) {
-		o := u.Order
-		if o.Quiesce && u.Fit(o.Target) && !yield(o.Target) {
+	return func(yield func(model.Member) bool) { u.eachSuccessor(reserves, unstarted, yield) }
+}
+
+// Successor returns the first of the Successors that MayFollow, leaving one member out.
+func (u *Unit) Successor(reserves []Reserve, unstarted bool, except string) (next model.Member, found bool) {
+	u.eachSuccessor(reserves, unstarted, func(member model.Member) bool {
+		if member.Name != except && u.MayFollow(member) {
+			next, found = member, true
+		}
+		return !found
+	})
+	return next, found
+}
+
+func (u *Unit) eachSuccessor(reserves []Reserve, unstarted bool, yield func(model.Member) bool) {
+	o := u.Order
+	if o.Quiesce && u.Fit(o.Target) && !yield(o.Target) {
+		return
+	}
+	if u.Pool.FailoverDelay > 0 && u.LacksActive() { // the command is why the unit does not wait
+		if called, fit := u.Called(); fit && !yield(called) {
 			return
 		}
-		if u.Pool.FailoverDelay > 0 && u.LacksActive() { // the command is why the unit does not wait
-			if called, fit := u.Called(); fit && !yield(called) {
-				return
-			}
-		}
-		for _, r := range leastBehind(reserves) {
-			if (u.Fit(r.Member) || u.standsIn(r, reserves)) && !yield(r.Member) {
-				return
-			}
-		}
-		if former, can := u.Predecessor(); unstarted && can && !yield(former) {
+	}
+	for _, r := range leastBehind(reserves) {
+		if (u.Fit(r.Member) || u.standsIn(r, reserves)) && !yield(r.Member) {
 			return
 		}
-		for _, last := range []bool{false, true} {
-			for member := range u.Ranking(Active) {
-				if _, shunned := u.Shunned(member); shunned == last && !yield(member) {
-					return
-				}
-			}
+	}
+	if former, can := u.Predecessor(); unstarted && can && !yield(former) {
+		return
+	}
+	more := true
+	var last []model.Member
+	u.eachRanked(Active, func(member model.Member) bool {
+		if _, shunned := u.Shunned(member); shunned {
+			last = append(last, member)
+		} else {
+			more = yield(member)
 		}
+		return more
+	})
+	for i := 0; more && i < len(last); i++ {
+		more = yield(last[i])
 	}
 }
 

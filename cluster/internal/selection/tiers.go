@@ -90,22 +90,25 @@ func (u *Unit) StaysAway() bool {
 }
 
 // Awaited returns the absent candidates that would be better than choice for the unit's first start. With all, any candidate may be.
-func (u *Unit) Awaited(choice model.Member, all bool) (names []string) {
-	absent := func(seats iter.Seq[*Seat]) {
-		for s := range seats {
-			if s.Load == nil {
+func (u *Unit) Awaited(choice model.Member, all bool) []string {
+	tiers, tier := u.Pool.ForActive.Seats, u.Tier(choice.Name)
+	if all || u.Pool.Placement != "" || tier == noTier { // the function may prefer any of them
+		return u.absent(tiers)
+	}
+	names := u.absent(tiers[:tier-1])
+	if len(names) == 0 && u.Roster.Seat(choice.Name).Load.Actives > 0 { // an idle equal would be better
+		return u.absent(tiers[tier-1 : tier])
+	}
+	return names
+}
+
+func (u *Unit) absent(tiers [][]int) (names []string) {
+	for _, tier := range tiers {
+		for _, seat := range tier {
+			if s := &u.Roster.Seats[seat]; s.Load == nil {
 				names = append(names, s.Name)
 			}
 		}
-	}
-	if all || u.Pool.Placement != "" { // the function may prefer any of them
-		absent(u.Candidates())
-		return names
-	}
-	absent(u.Preferred(choice.Name))
-	if len(names) == 0 && u.Roster.Seat(choice.Name).Load.Actives > 0 { // an idle equal would be better
-		tier := u.Tier(choice.Name)
-		absent(u.seats(u.Pool.ForActive.Seats[tier-1 : tier]))
 	}
 	return names
 }
