@@ -7,7 +7,7 @@ type Candidate struct {
 	Tier     int // of the unit's tiers; the lowest is the best
 	Near     int // other places of this unit that are on members with the same value of the spread label
 	Spare    int // 1: it has no place of the group, and is to be left so
-	Crowd    int // how crowded the members with its value of the spread label are with other actives of the group
+	Copies   int // rises with the other actives of the group on members with the same value of the spread label
 	Actives  int // other units that are active there, or about to be
 	Standbys int // standby places of other units there
 	Together int // those of them that stand by for the member which is active for this unit
@@ -26,8 +26,8 @@ func CompareActive(a, b *Candidate) int {
 	if a.Spare != b.Spare {
 		return a.Spare - b.Spare
 	}
-	if a.Crowd != b.Crowd {
-		return a.Crowd - b.Crowd
+	if a.Copies != b.Copies {
+		return a.Copies - b.Copies
 	}
 	if a.Actives != b.Actives {
 		return a.Actives - b.Actives

@@ -69,6 +69,9 @@ func (s *Spec) With(admitted map[string]Member) *Spec {
 
 // Declared returns the specification as the user wrote it, without admitted members. The result may be s itself.
 func (s *Spec) Declared() *Spec {
+	if s == nil {
+		return nil
+	}
 	for _, m := range s.Members {
 		if m.Admitted {
 			return s.With(nil)

@@ -74,16 +74,16 @@ func busier(l *Load, best *placement.Candidate) bool {
 // A scale has what is the same for all candidates of one ranking.
 type scale struct {
 	*Unit
-	reserved bool           // unused members are to be left alone
-	crowds   map[string]int // for the active place: see Pool.crowds
-	together []int          // for a standby place: Load.Together of the active
-	ring     int            // the seat from which equal standbys are counted
+	reserved    bool           // unused members are to be left alone
+	spreadCosts map[string]int // for the active place: see Pool.spreadCosts
+	together    []int          // for a standby place: Load.Together of the active
+	ring        int            // the seat from which equal standbys are counted
 }
 
 func (u *Unit) scale(place Place) scale {
 	sc := scale{Unit: u, reserved: u.reserved()}
 	if place == Active && u.Pool.Spread != "" {
-		sc.crowds = u.Pool.crowds(u.Roster)
+		sc.spreadCosts = u.Pool.spreadCosts(u.Roster)
 	}
 	if a := u.Order.Active; place == Standby && a != nil {
 		sc.together = u.Roster.LoadOf(a.Member).Together
@@ -103,7 +103,7 @@ func (sc *scale) candidate(tier int, s *Seat) placement.Candidate {
 		c.Together, c.Ring = w.Cost(s.Index, sc.together[s.Index]), (s.Index-sc.ring+n)%n
 	}
 	if sc.Pool.Spread != "" {
-		c.Near, c.Crowd = sc.near(s), sc.crowds[sc.Pool.domain(s)]
+		c.Near, c.Copies = sc.near(s), sc.spreadCosts[sc.Pool.domain(s)]
 	}
 	if sc.reserved && sc.unused(s) {
 		c.Spare = 1

@@ -21,8 +21,8 @@ func (u *Unit) MayGo(to model.Member, automatic bool) bool {
 		return false
 	}
 	if u.Pool.Spread != "" {
-		crowds := u.Pool.crowds(u.Roster)
-		if u.standbysNear(s) > u.standbysNear(was) || crowds[u.Pool.domain(s)] > crowds[u.Pool.domain(was)] {
+		spreadCosts := u.Pool.spreadCosts(u.Roster)
+		if u.standbysNear(s) > u.standbysNear(was) || spreadCosts[u.Pool.domain(s)] > spreadCosts[u.Pool.domain(was)] {
 			return false
 		}
 	}

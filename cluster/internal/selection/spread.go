@@ -32,18 +32,18 @@ func (p *Pool) domains(r *Roster) map[string]domain {
 	return all
 }
 
-// crowds returns what one more active costs in each domain that has any.
-func (p *Pool) crowds(r *Roster) map[string]int {
+// spreadCosts returns what one more active costs in each domain that has any.
+func (p *Pool) spreadCosts(r *Roster) map[string]int {
 	if p.Units < 2 {
 		return nil
 	}
-	crowds := map[string]int{}
+	spreadCosts := map[string]int{}
 	for value, d := range p.domains(r) {
 		if d.actives > 0 {
-			crowds[value] = 1 + placement.Weights{d.weight}.Cost(0, d.actives)
+			spreadCosts[value] = 1 + placement.Weights{d.weight}.Cost(0, d.actives)
 		}
 	}
-	return crowds
+	return spreadCosts
 }
 
 // Lopsided reports whether a domain has none of the group's actives while another has several.
@@ -61,13 +61,13 @@ func (p *Pool) Lopsided(r *Roster) bool {
 // EmptyDomains yields the members, best first, of the domains without an active of the group, if the unit shares its own with another.
 func (u *Unit) EmptyDomains() iter.Seq[model.Member] {
 	return func(yield func(model.Member) bool) {
-		crowds := u.Pool.crowds(u.Roster)
-		crowd := func(member model.Member) int { return crowds[u.Pool.domain(u.Roster.Seat(member.Name))] }
-		if crowd(u.Order.Active.Member) == 0 {
+		spreadCosts := u.Pool.spreadCosts(u.Roster)
+		cost := func(member model.Member) int { return spreadCosts[u.Pool.domain(u.Roster.Seat(member.Name))] }
+		if cost(u.Order.Active.Member) == 0 {
 			return
 		}
 		for member := range u.Ranking(Active) {
-			if crowd(member) == 0 && !yield(member) {
+			if cost(member) == 0 && !yield(member) {
 				return
 			}
 		}
