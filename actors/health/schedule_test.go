@@ -102,6 +102,23 @@ func TestAHealthThatHangsIsFoundAndHoldsUpNobody(t *testing.T) {
 }
 
 // TestALateAnswerIsOneFailure: Health ends some time after its deadline, when the next check was due already.
+func TestACheckMayTakeLongerThanItsInterval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		check, release := new(health.Schedule).Check(health.Rules{Timeout: 12 * time.Second, Failures: 1, Grace: time.Second}), make(chan struct{})
+		slow := admit(check, &patient{health: func(ctx context.Context) error { time.Sleep(11 * time.Second); return ctx.Err() }})
+		time.Sleep(time.Minute)
+		slow.want(t, "")
+		slow.leave()
+		rude := admit(check, &patient{health: func(context.Context) error { <-release; return nil }})
+		time.Sleep(21 * time.Second)
+		if synctest.Wait(); len(rude.found) != 1 {
+			t.Errorf("a Health that hangs: %v", rude.found)
+		}
+		close(release)
+		time.Sleep(time.Minute)
+	})
+}
+
 func TestALateAnswerIsOneFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for failures, found := range map[int]string{2: "13s", 4: "23s"} {

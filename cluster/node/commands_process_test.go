@@ -3,18 +3,25 @@
 package node
 
 import (
+	"context"
+	"crypto/x509"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-func TestAGoMemberRunsCommandsByItself(t *testing.T) {
-	ran := filepath.Join(t.TempDir(), "ran")
+// startWithCommand starts the only member of a cluster, which has no code and one command.
+func startWithCommand(t *testing.T, script string, tls *remoting.TLS) *Node {
+	t.Helper()
 	addr, err := porttest.Addr()
 	if err != nil {
 		t.Fatal(err)
@@ -22,16 +29,42 @@ func TestAGoMemberRunsCommandsByItself(t *testing.T) {
 	s, err := spec.Parse(fmt.Appendf(nil, `
 cluster: commands
 members: {a1: {addr: %q}}
-applications: {daemon: {command: [sh, -c, 'touch %s; exec sleep 1000']}}
-groups: [{name: daemon, singleton: [daemon]}]`, addr, ran))
+applications: {daemon: {command: [sh, -c, %q]}}
+groups: [{name: daemon, singleton: [daemon]}]`, addr, script))
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, err := Start(Config{Name: "a1", Spec: s, InMemory: true})
+	n, err := Start(Config{Name: "a1", Spec: s, InMemory: true, TLS: tls})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = n.Stop(t.Context()) }()
+	t.Cleanup(func() { _ = n.Stop(context.Background()) })
+	return n
+}
+
+func TestAMemberWithAnExpiredCertificateMayNotStop(t *testing.T) {
+	authority := keyringtest.New(t)
+	files := authority.Issue(t, "a1")
+	control := startWithCommand(t, "exec sleep 1000", files).Control()
+	losses, err := control.OkToStop(t.Context(), "a1")
+	for end := time.Now().Add(time.Minute); err != nil && time.Now().Before(end); time.Sleep(20 * time.Millisecond) { // until it leads
+		losses, err = control.OkToStop(t.Context(), "a1")
+	}
+	if err != nil || len(losses) > 0 {
+		t.Fatalf("with a good certificate: %v, %v", losses, err)
+	}
+	expired := authority.Issue(t, "a1", func(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Hour) })
+	if err := errors.Join(os.Rename(expired.CertFile, files.CertFile), os.Rename(expired.KeyFile, files.KeyFile)); err != nil {
+		t.Fatal(err)
+	}
+	if losses, err = control.OkToStop(t.Context(), "a1"); err != nil || len(losses) != 1 || !strings.Contains(losses[0].Why, "expired") {
+		t.Errorf("got %v, %v", losses, err)
+	}
+}
+
+func TestAGoMemberRunsCommandsByItself(t *testing.T) {
+	ran := filepath.Join(t.TempDir(), "ran")
+	startWithCommand(t, "touch "+ran+"; exec sleep 1000", nil)
 	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		if _, err := os.Stat(ran); err == nil {
 			return

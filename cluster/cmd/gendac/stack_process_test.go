@@ -21,7 +21,8 @@ note starts
 sleep 1000 & wait
 `
 
-// guidesStack is the specification of the guide, with a directory for the disk. The agent must not take every user of its device for one of the mount.
+// guidesStack is the specification of the guide, with a directory for the disk. The agent kills nobody, so that the test says
+// when the mount is free.
 func guidesStack(t *testing.T) (page, applications string) {
 	t.Helper()
 	text, err := os.ReadFile("../../../docs/stack.md")
@@ -30,7 +31,7 @@ func guidesStack(t *testing.T) (page, applications string) {
 	}
 	block := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(string(text))[1]
 	return string(text), strings.NewReplacer(
-		"/dev/disk/by-label/data", "/mnt/disk", "fstype: ext4", "fstype: none, options: bind, force_unmount: safe", "/srv/data", "/run/data",
+		"/dev/disk/by-label/data", "/mnt/disk", "fstype: ext4", "fstype: none, options: bind, force_unmount: false", "/srv/data", "/run/data",
 		"/usr/local/bin/", "/mnt/", "10.0.0.7", "10.77.0.7",
 		"]}\n  ip:", "], ready: {command: [sh, -c, 'tail -1 /run/data/acts | grep -q \"^$(hostname) starts\"']}}\n  ip:",
 	).Replace(block)
@@ -89,6 +90,17 @@ func (r *rack) serves(name, instance string) {
 	r.playsAs(name, "active", unit, application)
 }
 
+// sitsInMount keeps a machine's mount busy until the file is closed.
+func (r *rack) sitsInMount(name string) *os.File {
+	r.t.Helper()
+	file, err := os.Open(fmt.Sprintf("/proc/%d/root/run/data", r.first[name].Process.Pid))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.t.Cleanup(func() { file.Close() })
+	return file
+}
+
 func TestTheGuidesStackNeverHasTwoHolders(t *testing.T) {
 	t.Parallel()
 	needAgents(t)
@@ -117,25 +129,25 @@ func TestTheGuidesStackNeverHasTwoHolders(t *testing.T) {
 	r.start("b1")
 	r.serves("a1", "stack/ip")
 
-	t.Log("a partition, while a shell that ignores SIGTERM sits in the mount")
+	t.Log("a partition, while a shell sits in the mount until after start_after")
 	r.playsAs("b1", "standby", "stack", "ip")
-	r.sh("a1", `cd /run/data; setsid sh -c 'trap "" TERM; exec sleep 1000' >/dev/null 2>&1 &`)
+	shell := r.sitsInMount("a1")
 	if err := r.network.Isolate("a1"); err != nil {
 		t.Fatal(err)
 	}
 	r.complains("its stop may still be running")
+	if !m.on("a1") {
+		t.Error("the mount was free all along")
+	}
+	shell.Close()
 	r.serves("b1", "stack/ip")
 	if err := r.network.Heal(); err != nil {
 		t.Fatal(err)
 	}
 
-	t.Log("a busy mount, which the agent cannot free")
+	t.Log("a busy mount")
 	r.playsAs("a1", "standby", "stack", "ip")
-	busy, err := os.Open(fmt.Sprintf("/proc/%d/root/run/data/acts", r.first["b1"].Process.Pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer busy.Close()
+	busy := r.sitsInMount("b1")
 	r.sh("w1", "/mnt/gendac move stack a1 --admin unix:/mnt/w1.sock --wait 1s || true")
 	r.complains("stop-failed")
 	if !m.on("b1") || m.on("a1") {
