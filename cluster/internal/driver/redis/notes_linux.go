@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 
 	"github.com/gendac/gendac/cluster/internal/driver/recipe"
 )
@@ -20,6 +21,20 @@ func (s site) note(name string) (string, error) {
 		return "", nil
 	}
 	return string(text), err
+}
+
+// lock keeps the probe and the hooks, which run at the same time, from seeing each other's half-made changes to the server and the notes.
+func (s site) lock() (unlock func(), err error) {
+	dir, err := os.Open(s.path("run"))
+	if errors.Is(err, fs.ErrNotExist) {
+		return func() {}, nil // there are no notes
+	} else if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX); err != nil {
+		return nil, errors.Join(err, dir.Close())
+	}
+	return func() { dir.Close() }, nil
 }
 
 // write leaves a note alone that already has the text.

@@ -12,6 +12,11 @@ import (
 
 // probe also keeps the notes that only it can know to be true.
 func (s site) probe() (recipe.Report, error) {
+	unlock, err := s.lock()
+	if err != nil {
+		return recipe.Report{}, err
+	}
+	defer unlock()
 	n, err := s.recall()
 	if err != nil {
 		return recipe.Report{}, err
@@ -40,7 +45,9 @@ func (s site) probe() (recipe.Report, error) {
 	case i["master_link_status"] == "up" && strings.HasSuffix(n.heard, " "+i["master_host"]):
 		report.Lag = new(time.Duration(max(1, i.number("master_last_io_seconds_ago"))-1) * time.Second) // an idle primary pings each second
 		report.Unfit, live = recipe.WhyUnwritable(s.Directory), true
-		err = s.join(n, n.heard)
+		if n.joined != n.heard {
+			err = s.join(n, n.heard)
+		}
 	case n.origin == restored && recipe.Begun():
 		report.Unfit = recipe.Replaced
 	case n.heard == "":

@@ -151,6 +151,11 @@ func (s site) promote() error {
 	if err != nil {
 		return err
 	}
+	unlock, err := s.lock()
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	n, err := s.recall()
 	if err != nil {
 		return err
@@ -164,10 +169,12 @@ func (s site) promote() error {
 	case n.joined == "" && !i.hasKeys():
 		return fmt.Errorf("the data in %s is gone", s.Directory)
 	}
-	if _, err := s.ask("REPLICAOF", "NO", "ONE"); err != nil {
+	// The notes come first: a probe that finds a primary without them takes it for one that was promoted by hand.
+	if err := errors.Join(s.join(n, own), s.write("heard", own)); err != nil {
 		return err
 	}
-	return errors.Join(s.join(n, own), s.write("heard", own))
+	_, err = s.ask("REPLICAOF", "NO", "ONE")
+	return err
 }
 
 // follow makes the server a replica of the active, whose data then replaces its own. So it refuses data that was never the unit's.
@@ -186,6 +193,11 @@ func (s site) follow(active recipe.Activation) error {
 			return fmt.Errorf("the data of %s would replace other data in %s: move that away, or make this member active", active.Member, s.Directory)
 		}
 	}
+	unlock, err := s.lock()
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	if err := errors.Join(s.write("heard", key(active)), s.write("offset", "")); err != nil {
 		return err
 	}

@@ -193,3 +193,20 @@ func TestADemotionFailsIfTheServerCannotBeReached(t *testing.T) {
 	a.Kill()
 	a.Demote()
 }
+
+func TestProbesBesideAPromotionLeaveItsNotesAlone(t *testing.T) {
+	a, b, want := newPair(t)
+	for range 4 {
+		stop := a.KeepProbing()
+		a.Promote()
+		stop()
+		b.Follow()
+		b.Await(replicating)
+		want(a, "set k 1", "OK")
+		a.Demote()
+		if line := a.Probe(); !strings.Contains(line, "promotable=true") {
+			t.Fatalf("%s, demoted: %s", a.Name, line)
+		}
+		a, b = b, a
+	}
+}

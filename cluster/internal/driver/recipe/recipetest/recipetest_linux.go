@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -261,6 +262,23 @@ func (m *Member) Follow() {
 
 // Probe returns the probe's line.
 func (m *Member) Probe() string { return m.Run(m.pair.application.Probe.Command...) }
+
+// KeepProbing runs one probe after the other until the function that it returns is called.
+func (m *Member) KeepProbing() (stop func()) {
+	ctx, cancel := context.WithCancel(m.pair.t.Context())
+	model := m.prepare(ctx, m.pair.application.Probe.Command)
+	var probes sync.WaitGroup
+	probes.Go(func() {
+		for ctx.Err() == nil {
+			cmd := &exec.Cmd{Path: model.Path, Args: model.Args, Env: model.Env, Dir: model.Dir, SysProcAttr: model.SysProcAttr}
+			_ = cmd.Run() // only what it writes to the directory matters
+		}
+	})
+	return func() {
+		cancel()
+		probes.Wait()
+	}
+}
 
 // Await returns the first line of the probe that matches.
 func (m *Member) Await(pattern string) string {
