@@ -43,12 +43,20 @@ func (p *Planner) releaseOf(u *unit, o *model.Order, a *model.Activation) time.D
 	if o.Maintenance != nil && o.Maintenance.Unguarded == a.Member.Name {
 		return 0
 	}
-	return max(a.Release, u.rules.Release(p.advised))
+	return max(a.Release, p.releaseBy(u.rules))
+}
+
+// releaseBy is that time by the present specification. Most groups have none, and looking their applications up would slow each turn.
+func (p *Planner) releaseBy(r *rules) time.Duration {
+	if !r.outlives {
+		return 0
+	}
+	return r.Release(p.advised)
 }
 
 // nextRelease is that time for the activation after last. A standby takes over by the definition that it has.
 func (p *Planner) nextRelease(u *unit, member model.Member, last *model.Activation) time.Duration {
-	release := u.rules.Release(p.advised)
+	release := p.releaseBy(u.rules)
 	if last != nil && last.Release > release && u.standsByFormer(member) {
 		return last.Release
 	}

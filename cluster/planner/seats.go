@@ -22,6 +22,7 @@ type rules struct {
 	ties *pacing.Ties // to other groups; nil: none
 
 	addresses []string // the virtual IP addresses of Run
+	outlives  bool     // an application of Run may hold something after it was killed
 
 	answer, start time.Duration // see answerWithin and startWithin
 }
@@ -30,7 +31,8 @@ func (p *Planner) compile(r *spec.Rules) *rules {
 	queued := queueing(len(p.wanted.All))
 	return &rules{
 		Pool: p.roster.Pool(r), addresses: vacancy.Addresses(p.spec, r.Run),
-		answer: answerWithin(p.spec, r) + queued, start: startWithin(p.spec, r) + queued,
+		outlives: slices.ContainsFunc(r.Run, func(name string) bool { return p.spec.Applications[name].OutlivesKill() }),
+		answer:   answerWithin(p.spec, r) + queued, start: startWithin(p.spec, r) + queued,
 	}
 }
 
