@@ -151,8 +151,7 @@ func (r *runner) walk(visit func(path string) error) error {
 			return err
 		}
 		hidden := strings.HasPrefix(d.Name(), ".") && p != r.root
-		module := p == r.path(databases) || p == r.path(browser) || p == r.path(packaging)
-		if d.IsDir() && (hidden || module || d.Name() == "testdata") {
+		if d.IsDir() && (hidden || r.isOtherModule(p) || d.Name() == "testdata") {
 			return fs.SkipDir
 		}
 		if d.IsDir() || hidden {
@@ -164,6 +163,11 @@ func (r *runner) walk(visit func(path string) error) error {
 		}
 		return visit(filepath.ToSlash(rel))
 	})
+}
+
+func (r *runner) isOtherModule(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, "go.mod"))
+	return err == nil && dir != r.root
 }
 
 func differing(before, after map[string][]byte) []string {

@@ -33,7 +33,7 @@ func (n *Member) tryToFound(ctx context.Context, self admission.Request) (reason
 		return "there is no cluster yet, and a front end founds none"
 	case open.Bootstrap:
 	case open.Arbiter == nil:
-		return "there is no cluster yet: start one process with --bootstrap (Bootstrap in Go), or use Consul"
+		return "no member of a cluster has answered. Only if there has never been one: start one process with --bootstrap (Bootstrap in Go), or use Consul"
 	case n.found.Load().Source != member.Connected:
 		return "there may be no cluster yet, and discovery does not answer"
 	default:
