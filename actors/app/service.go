@@ -41,7 +41,7 @@ type Probe struct {
 	Unpromotable bool
 	Reason       string
 	// Sync, of an active that replicates synchronously, are the members that hold every write which it has acknowledged. Only they
-	// can succeed it when it is lost. It has to keep waiting for a member until that is gone from Site.Sync.
+	// can succeed it when it is lost. It has to keep waiting for a member until that is gone from Site.Sync, also after a start of kind Restart.
 	Sync    []string
 	HasSync bool
 	// Synced, of such an active, is a position that its own disk and every member of Sync have confirmed. A successor with less has lost data.

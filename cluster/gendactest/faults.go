@@ -48,6 +48,9 @@ func (r *run) strike(f fault) {
 
 // inflict begins a fault, and returns what ends it if it lasts.
 func (r *run) inflict(f fault) (end func(), err error) {
+	if own := r.ownFaults[f.what]; own != nil {
+		return nil, own(r, f)
+	}
 	switch f.what {
 	case "crash":
 		s := r.place(f.on[0])

@@ -29,8 +29,9 @@ type settings struct {
 	logs       io.Writer
 	placement  map[string]placement.Func
 	links      condition
-	next       app.Registry // of Upgrade
-	total      tally        // of all runs
+	next       app.Registry                       // of Upgrade
+	ownFaults  map[string]func(*run, fault) error // those that a test carries out itself, by their verbs
+	total      tally                              // of all runs
 }
 
 type load struct {

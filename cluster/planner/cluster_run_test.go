@@ -152,6 +152,23 @@ func TestAtMostOneActiveWhateverHappens(t *testing.T) {
 	})
 }
 
+// TestServicesKeepTheirDataWhateverHappens is the same for services, whose directories may also be emptied or restored.
+func TestServicesKeepTheirDataWhateverHappens(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m := newCluster(statefulSpec)
+		actions := m.actions()
+		maps.Copy(actions, m.serviceActions())
+		actions["bootall"](t)
+		for range 3 {
+			actions["settle"](t)
+		}
+		t.Repeat(actions)
+		if rapid.IntRange(0, 3).Draw(t, "recovers") == 3 { // most of the time goes into that
+			m.recover(t)
+		}
+	})
+}
+
 // recover ends all trouble and gives the groups the time they may need: the longest back-off and more. What was asked for and has
 // an end comes to it by itself.
 func (m *cluster) recover(t *rapid.T) {
@@ -189,6 +206,7 @@ func (m *cluster) recover(t *rapid.T) {
 			t.Fatal(err)
 		}
 		plan := m.planNow(t)
+		m.rescue(plan.Alarms)
 		m.pass(200 * time.Millisecond)
 		if quiet++; len(plan.Steps) > 0 {
 			quiet = 0

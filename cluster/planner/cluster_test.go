@@ -95,6 +95,7 @@ type instance struct {
 
 // A process is one incarnation of a member.
 type process struct {
+	prober
 	member        model.Member
 	program       *model.Program
 	alive, paused bool
@@ -161,6 +162,7 @@ func (m *cluster) boot(name string) {
 	for _, order := range slices.SortedFunc(maps.Keys(m.orders), model.Unit.Compare) {
 		p.inbox = append(p.inbox, m.orders[order])
 	}
+	m.equip(p)
 	m.processes = append(m.processes, p)
 }
 
@@ -253,6 +255,7 @@ func (p *process) holds(now time.Duration, term uint64) bool {
 
 // apply hands each instance of the order's group its goal.
 func (m *cluster) apply(p *process, o model.Order) {
+	p.orders[o.Unit] = o
 	all := m.units()
 	u := all[slices.IndexFunc(all, func(u spec.Unit) bool { return u.Name == o.Unit })]
 	for _, want := range obedient(u, o, p.member, []byte("h")) {
@@ -340,6 +343,7 @@ func (m *cluster) progress(p *process, fails func() bool) {
 			p.say(i)
 		}
 	}
+	m.serve(p)
 }
 
 // planNow plans with what the leader knows, and sends the orders to everyone.
@@ -356,6 +360,7 @@ func (m *cluster) planNow(t rapid.TB) planner.Whole {
 	before := maps.Clone(m.orders)
 	plan := m.plan(t)
 	m.completedStays(t, before)
+	m.activatesOnlyData(t, before)
 	m.renewsOneAtATime(t, plan.Steps)
 	m.keepsStandbysWarm(t, plan.Steps)
 	m.withdrawn = plan.Withdraw

@@ -15,6 +15,7 @@ import (
 // laterVersions are what these specifications may change to and back: groups are renamed, removed, and have fewer copies, other
 // candidates and other definitions.
 var laterVersions = map[*spec.Spec]*spec.Spec{
+	statefulSpec: statefulSpec,
 	modelSpec: mustParse(`
 cluster: model
 members: {a1: {}, b1: {}, c1: {}, w1: {witness: true}}
@@ -110,7 +111,7 @@ func (p *process) say(i *instance) {
 	case r.Phase == model.Failed, r.Phase == model.Running && (r.Role == app.Standby || is != "" && i.runs != is):
 		r.Definition = i.runs
 	}
-	p.outbox = append(p.outbox, r)
+	p.outbox = append(p.outbox, p.withProbe(r))
 }
 
 // renewsOneAtATime fails if a unit that runs is stopped for a changed definition while another one of its group is on its way, or does not run.

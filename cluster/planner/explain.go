@@ -104,6 +104,9 @@ func (t *turn) awaits() (what string, until time.Time) {
 		}
 		return "", until
 	}
+	if (last == nil || t.ended(last)) && t.service().Restart.Epoch != 0 && t.asked.Halted == nil {
+		return t.say.restart(), until
+	}
 	if last == nil {
 		return "", until
 	}

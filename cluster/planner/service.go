@@ -232,13 +232,14 @@ func (t *turn) noteSuccession(next, last *model.Activation) {
 	}
 	s, member := t.service(), next.Member
 	crash := s.Restart
-	how := promotion.Succession{Moves: s.Holder != member.Name, Forced: t.wasForced(member)}
+	how := promotion.Succession{Forced: t.wasForced(member)}
+	moves := s.Holder != member.Name
 	how.Restarts = crash.Member == member && (crash.Ran || crash.Again) && !crash.Planned && !how.Forced
 	marks := maps.Clone(s.Marks)
 	for name, m := range marks {
 		marks[name] = promotion.Succeed(m, t.probe(member, name), how)
 	}
-	if how.Moves {
+	if moves {
 		s.Followers = t.followersOf(member, last)
 	}
 	if how.Forced {
@@ -246,7 +247,7 @@ func (t *turn) noteSuccession(next, last *model.Activation) {
 	}
 	if how.Restarts {
 		next.Kind, next.From = app.Restart, ""
-	} else if last == nil && how.Moves && crash.Epoch != 0 {
+	} else if last == nil && moves && crash.Epoch != 0 {
 		next.Kind, next.From = app.Takeover, crash.Member.Name
 	}
 	if last == nil && crash.Epoch != 0 {

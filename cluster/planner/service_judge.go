@@ -94,7 +94,7 @@ func (cs *copies) copyAt(member model.Member, application string) promotion.Copy
 }
 
 // promotable yields those of the members whom the probes allow: who is forced, who restarts in place with all that it had, then the
-// furthest. Equals keep their order.
+// furthest, then who wrote last. Equals keep their order.
 func (cs *copies) promotable(members iter.Seq[model.Member]) iter.Seq[model.Member] {
 	var all []model.Member
 	for member := range members {
@@ -103,9 +103,22 @@ func (cs *copies) promotable(members iter.Seq[model.Member]) iter.Seq[model.Memb
 		}
 	}
 	slices.SortStableFunc(all, func(a, b model.Member) int {
-		return cmp.Or(first(cs.forces(b))-first(cs.forces(a)), first(cs.restartsIntact(b))-first(cs.restartsIntact(a)), cs.compareData(a, b))
+		return cmp.Or(
+			first(cs.forces(b))-first(cs.forces(a)),
+			first(cs.restartsIntact(b))-first(cs.restartsIntact(a)),
+			cs.compareData(a, b),
+			first(cs.wroteLast(b))-first(cs.wroteLast(a)),
+		)
 	})
 	return slices.Values(all)
+}
+
+// wroteLast says whether a member has written the named history of a unit that is stopped. A start there keeps what is not replicated.
+func (cs *copies) wroteLast(member model.Member) bool {
+	return cs.last() == nil && slices.ContainsFunc(cs.probed(), func(name string) bool {
+		m := cs.mark(name)
+		return m.History != "" && m.Writer == member.Name
+	})
 }
 
 // compareData is negative if the data of the first member has come further.
@@ -160,7 +173,9 @@ func (t *turn) alarmService() {
 		if !t.ready(member) || t.qualifies(member, true) || t.isReserve(member) {
 			continue
 		}
-		if stage := (Stage{What: ToQualify, Member: member}); t.outlasted(stage) {
+		code := t.judge(member, promotion.Failover).Code
+		keptApart := code == promotion.OtherData || code == promotion.Ahead // it does not follow, so waiting is of no use
+		if stage := (Stage{What: ToQualify, Member: member}); t.outlasted(stage) || keptApart {
 			t.raise(NotPromotable, t.say.unpromotable(member, true)+", so it would not take over. "+t.say.forceCommand(member.Name))
 		}
 	}

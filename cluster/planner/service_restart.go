@@ -15,7 +15,7 @@ import (
 // noteCrash remembers that the active asks to be restarted in place. Its report says so only until the activation is taken back.
 func (t *turn) noteCrash() {
 	a, s := t.order.Active, t.service()
-	if a == nil || t.order.Quiesce || s.Restart.Epoch == a.Epoch {
+	if a == nil || t.gone(a.Member) || t.order.Quiesce || s.Restart.Epoch == a.Epoch {
 		return
 	}
 	for _, name := range t.probed() {
@@ -38,7 +38,8 @@ func (t *turn) awaitsRestart() bool {
 		return false
 	}
 	if t.maintained(member.Name) != nil && !crash.Planned {
-		t.waits = crash.App + " has ended on " + member.Name + " (" + crash.Err + "), and is not restarted before the maintenance ends"
+		t.waits = t.say.restart()
+		t.probes = true
 		return true
 	}
 	if !t.choice.Fit(member) {
@@ -159,8 +160,21 @@ func (cs *copies) stoppedInMaintenance(member model.Member) bool {
 	return cs.by.Maintenance.Covers(member.Name) && slices.ContainsFunc(cs.of.reports, func(r model.Report) bool { return r.Member == member && r.Crashed })
 }
 
-// foundStopped says whether an activation has ended, and the probes at its member show that no service is left in its role.
+// foundStopped says whether the probes at the member of the last activation show that its services have left their role. A later process
+// of that member can say so only of services with probes, and is asked only when the unit cannot go on there.
 func (cs *copies) foundStopped(a *model.Activation) bool {
-	return cs.by.Active == nil && cs.service().Restart.Epoch == a.Epoch && cs.ended(a) && cs.who.up(a.Member.Name) == a.Member &&
-		!slices.ContainsFunc(cs.probed(), func(name string) bool { return !promotion.Final(cs.of.probe(a.Member, name)) })
+	member := cs.who.up(a.Member.Name)
+	inRole := func(name string) bool { return !promotion.Final(cs.of.probe(member, name)) }
+	if !cs.choice.LacksActive() || len(cs.probed()) == 0 || slices.ContainsFunc(cs.probed(), inRole) {
+		return false
+	}
+	if member == a.Member {
+		return cs.service().Restart.Epoch == a.Epoch && cs.ended(a)
+	}
+	unprobed := func(name string) bool {
+		return cs.who.spec.Applications[name].Guarded() && !slices.Contains(cs.probed(), name)
+	}
+	v := cs.judge(member, promotion.Failover)
+	refused := !v.eligible() && !promotion.MayYetTell(v.Verdict, cs.of.probe(member, v.app))
+	return refused && !slices.ContainsFunc(cs.of.rules.Run, unprobed)
 }

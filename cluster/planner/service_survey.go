@@ -39,6 +39,9 @@ func (t *turn) openSurvey(kind model.SurveyKind, why string) {
 
 // closeSurvey ends one for which nothing has waited in this turn.
 func (t *turn) closeSurvey() {
+	if len(t.probed()) > 0 && !t.settled() { // the active may have been told to leave its role in this turn
+		t.noteMarks()
+	}
 	if s := t.service(); s.Survey.For != "" && !t.surveys && !t.order.Quiesce {
 		s.Survey.For = ""
 		t.keepService(s, "end the survey", "nothing waits for it")
@@ -219,11 +222,6 @@ func (t *turn) awaitsProbes() bool {
 		return true
 	}
 	next, found = t.successor()
-	if last := t.last(); !found {
-		if t.wakeStopped(); t.last() != last {
-			return true
-		}
-	}
 	if len(t.service().Strays) > 0 {
 		t.waits = t.say.strayService()
 		if found {
@@ -242,7 +240,17 @@ func (t *turn) awaitsProbes() bool {
 			return true
 		}
 	}
-	return false
+	return !found && t.wakeStopped()
+}
+
+// hasYetToTell says whether a member will say more about its data: in answer to the survey, or when it is started as a standby.
+func (cs *copies) hasYetToTell(member model.Member) bool {
+	return cs.asleep(member) || !cs.answered(member)
+}
+
+func (cs *copies) asleep(member model.Member) bool {
+	v := cs.judge(member, promotion.Failover)
+	return v.Code == promotion.NoPosition && cs.of.probe(member, v.app).Role == app.FoundStopped && cs.mayWake(member)
 }
 
 // mayWake says whether a member could be started as a standby while the unit has no active.
@@ -253,11 +261,17 @@ func (cs *copies) mayWake(member model.Member) bool {
 	return cs.of.rules.Standbys > 0 && slices.ContainsFunc(cs.probed(), runs) && cs.choice.FitStandby(member)
 }
 
-// wakeStopped starts the stopped services as standbys when nobody can be promoted: one that runs knows its position.
-func (t *turn) wakeStopped() {
+// wakeStopped starts the stopped services as standbys when nobody can be promoted: one that runs knows its position. It says whether
+// the turn has to end with that.
+func (t *turn) wakeStopped() bool {
+	last := t.last()
 	for _, member := range t.contenders() {
 		t.wake(member)
+		if t.asleep(member) {
+			t.waits, t.probes = member.Name+" has to start as a standby to tell its position", true
+		}
 	}
+	return t.probes || t.last() != last
 }
 
 // wake starts the service of a member as a standby, if it is stopped.

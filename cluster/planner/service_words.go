@@ -134,9 +134,22 @@ func (v *voice) refused(members []model.Member) string {
 	best := slices.MinFunc(members, func(a, b model.Member) int {
 		return cmp.Or(first(v.isForeign(a))-first(v.isForeign(b)), first(v.shares(b.Name))-first(v.shares(a.Name)), v.compareData(a, b))
 	})
+	if pinned := v.choice.Pinned; pinned != "" {
+		whys = append(whys, fmt.Sprintf("no other member is promoted before the maintenance has ended, and nothing is left on %s: gendac confirm-stopped %v %[1]s", pinned, v.of.name))
+	}
 	if v.isForeign(best) {
 		return fmt.Sprintf("%s. Bring a member with the data back, or restore it. To give all of it up: gendac move %v %s --force",
 			strings.Join(whys, "; "), v.of.name, best.Name)
 	}
 	return fmt.Sprintf("%s. To promote %s anyway, and lose what it lacks: gendac move %v %[2]s --force", strings.Join(whys, "; "), best.Name, v.of.name)
+}
+
+// restart says what a unit waits for whose service has ended, and is to start again on the same member.
+func (v *voice) restart() string {
+	crash := v.service().Restart
+	text := crash.App + " has ended on " + crash.Member.Name + " (" + crash.Err + "), and "
+	if v.by.Maintenance.Covers(crash.Member.Name) {
+		return text + "is not restarted before the maintenance ends"
+	}
+	return text + "its data there is judged before the next start" + v.positions(crash.Member)
 }

@@ -23,7 +23,7 @@ func (t *turn) succeed() {
 		if !gone {
 			t.waits = safe
 			t.surveyLoss(false)
-			t.probes = slices.ContainsFunc(t.contenders(), func(m model.Member) bool { return !t.answered(m) })
+			t.probes = slices.ContainsFunc(t.contenders(), t.hasYetToTell)
 			t.fenceLost(last)
 			return
 		}

@@ -50,7 +50,7 @@ type Record struct {
 	// Synchronous are the probes of the members of Mark.Sync.
 	Synchronous []*model.Probe
 	MaxLag      time.Duration
-	NeedsLag    bool // the specification sets max_lag
+	NeedsLag    bool // the specification sets max_lag, and the application replicates
 }
 
 // A Copy is the data of one member.
@@ -132,7 +132,7 @@ func judgeSynchronousHolder(r Record, p *model.Probe) Verdict {
 	m := r.Mark
 	needs := []app.Point{floor(m), m.Synced}
 	for _, other := range r.Synchronous {
-		witness := other.HasPosition && !other.Unpromotable && other.Role != app.FoundActive && identify(m, other) == Eligible
+		witness := !other.Unpromotable && other.Role != app.FoundActive && identify(m, other) == Eligible
 		if witness && other.History == m.Peak.History {
 			needs = append(needs, app.Point{History: other.History, Position: Applied(other).Position})
 		}
@@ -158,7 +158,7 @@ func judgeFollower(r Record, c Copy, occasion Occasion) Verdict {
 		return Verdict{}
 	case p.HasLag && c.Lag > r.MaxLag:
 		return Verdict{Code: Lags}
-	case r.NeedsLag && r.Replicated && !p.HasLag && !m.HasPosition:
+	case r.NeedsLag && !p.HasLag && !m.HasPosition:
 		return Verdict{Code: NoLag}
 	}
 	return Verdict{}
@@ -181,7 +181,7 @@ func (r Record) descends(c Copy) Verdict {
 
 // LosesNothing says whether a copy that is eligible has every write that the Holder has acknowledged.
 func (r Record) LosesNothing(c Copy) bool {
-	if r.Mark.HasSync && slices.Contains(r.Mark.Sync, c.Member) {
+	if slices.Contains(r.Mark.Sync, c.Member) {
 		return true
 	}
 	former := r.Unstarted
@@ -219,7 +219,7 @@ func exceeds(m model.Mark, p *model.Probe) Verdict {
 		return Verdict{}
 	}
 	for _, end := range m.Ends {
-		if position, known := Reach(Applied(p), end.History); known && position > end.Position {
+		if position, _ := Reach(Applied(p), end.History); position > end.Position {
 			return Verdict{Code: Ahead, Has: position, Needs: end}
 		}
 	}

@@ -107,7 +107,6 @@ func raise(m model.Mark, epoch uint64, to app.Point) model.Mark {
 
 // A Succession is how an activation follows the last one.
 type Succession struct {
-	Moves    bool // to another member
 	Restarts bool // in place: the service goes on waiting for its synchronous members
 	Forced   bool
 }
@@ -117,10 +116,10 @@ func Succeed(m model.Mark, p *model.Probe, how Succession) model.Mark {
 	if !how.Restarts {
 		m.Sync, m.SyncNumber = nil, 0
 	}
-	if how.Forced && (p.Empty || p.Role == "" || p.Database != m.Database) {
+	if how.Forced {
 		m.Database = p.Database
 	}
-	if !p.HasPosition && !how.Moves && !how.Forced {
+	if !p.HasPosition && !how.Forced {
 		return m
 	}
 	if reaches(m, p, floor(m)).Code != Eligible {

@@ -62,7 +62,7 @@ func Compare(m model.Mark, a, b *model.Probe) int {
 		positionA, knownA := Reach(a, history)
 		positionB, knownB := Reach(b, history)
 		order = cmp.Or(order, before(knownA, knownB), cmp.Compare(positionB, positionA))
-		if knownA && knownB { // a copy that has gone on from there may have writes that nobody has reported
+		if knownA { // a copy that has gone on from there may have writes that nobody has reported
 			return cmp.Or(order, before(hasLeft(a, history), hasLeft(b, history)))
 		}
 	}
