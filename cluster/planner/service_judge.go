@@ -89,7 +89,7 @@ func (cs *copies) copyAt(member model.Member, application string) promotion.Copy
 	c := promotion.Copy{Member: member.Name, Probe: cs.of.probe(member, application), Lag: r.Lag}
 	holds := cs.service().Holder == member.Name
 	c.Serves = cs.unguarded() == member.Name || (holds && !cs.choice.LacksActive())
-	c.Wakes = holds && cs.mayWake(member)
+	c.Wakes = holds && (cs.mayWake(member) || !cs.choice.Fit(member)) // an unfit member is activated only to adopt what runs
 	return c
 }
 

@@ -176,5 +176,5 @@ func (cs *copies) foundStopped(a *model.Activation) bool {
 	}
 	v := cs.judge(member, promotion.Failover)
 	refused := !v.eligible() && !promotion.MayYetTell(v.Verdict, cs.of.probe(member, v.app))
-	return refused && !slices.ContainsFunc(cs.of.rules.Run, unprobed)
+	return (refused || !cs.choice.Fit(member)) && !slices.ContainsFunc(cs.of.rules.Run, unprobed)
 }
