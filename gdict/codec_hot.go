@@ -86,8 +86,9 @@ func (s *scan) hotOp() (op, bool) {
 		return erase{key: key}, true
 	case hotUpdateCounter:
 		return updateCounter{key: key, delta: protowire.DecodeZigZag(number)}, true
+	default:
+		return compareAndStore{key: key, rev: number, value: value}, true
 	}
-	return compareAndStore{key: key, rev: number, value: value}, true
 }
 
 func (s *scan) hotTxn() (op, bool) {

@@ -16,8 +16,13 @@ func TestABatchEqualsItsCommandsOneByOne(t *testing.T) {
 	part := rapid.Custom(func(t *rapid.T) op {
 		k := key.Draw(t, "key")
 		return rapid.SampledFrom([]op{
-			store{key: k, value: []byte("text")}, store{key: k, value: []byte("1")}, erase{key: k}, erasePrefix{prefix: k},
-			updateCounter{key: k, delta: 1}, compareAndStore{key: k, value: []byte("new")}, appendBytes{key: k, data: []byte("0")},
+			store{key: k, value: []byte("text")},
+			store{key: k, value: []byte("1")},
+			erase{key: k},
+			erasePrefix{prefix: k},
+			updateCounter{key: k, delta: 1},
+			compareAndStore{key: k, value: []byte("new")},
+			appendBytes{key: k, data: []byte("0")},
 		}).Draw(t, "op")
 	})
 	rapid.Check(t, func(t *rapid.T) {

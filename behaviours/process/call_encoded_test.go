@@ -22,7 +22,8 @@ type handler struct {
 }
 
 func (h handler) HandleEncoded(from process.From, req process.Encoded) bool { return h.take(from, req) }
-func (h handler) SendUserMessage(_ *actor.PID, msg any)                     { h.Process.SendUserMessage(h.next, msg) }
+
+func (h handler) SendUserMessage(_ *actor.PID, msg any) { h.Process.SendUserMessage(h.next, msg) }
 
 func handle(system *actor.ActorSystem, take func(process.From, process.Encoded) bool) *actor.PID {
 	next := system.Root.Spawn(farServer())
@@ -73,8 +74,13 @@ func TestAHandlerTakesACallOrLeavesItToTheMailbox(t *testing.T) {
 			req, reply string
 			err        error
 		}{
-			{"twice", "first", nil}, {"later", "decoded", nil}, {"refuse", "", errOurs},
-			{"echo", "echo", nil}, {"nil", "", nil}, {"overload", "", process.ErrOverload}, {"go value", "", process.ErrBadReply},
+			{"twice", "first", nil},
+			{"later", "decoded", nil},
+			{"refuse", "", errOurs},
+			{"echo", "echo", nil},
+			{"nil", "", nil},
+			{"overload", "", process.ErrOverload},
+			{"go value", "", process.ErrBadReply},
 		} {
 			req := encoded(c.req)
 			reply, err := process.CallEncoded(t.Context(), a, pid, process.EncodedCall{Request: req, Buffer: req.Data})

@@ -34,7 +34,7 @@ func Ask(f Func, r Request) (names []string, err error) {
 	defer func() {
 		switch why := recover(); why {
 		case nil:
-		case errHangs: //nolint:errorlint // the very value with which Bounded panics
+		case errHangs: // the very value with which Bounded panics
 			names, err = nil, errHangs
 		default:
 			names, err = nil, fmt.Errorf("it panicked: %v", why)

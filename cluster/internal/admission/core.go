@@ -16,7 +16,6 @@ package admission
 
 import (
 	"fmt"
-	"net"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -65,7 +64,7 @@ func Judge(s *store.Specification, asked store.Admission, holder Presence) Verdi
 	if err := s.Spec.Admits(name, asked.Described()); err != nil {
 		return Verdict{Invalid, err.Error()}
 	}
-	if host, port, err := net.SplitHostPort(asked.Addr); err != nil || host == "" || port == "" {
+	if !isHostPort(asked.Addr) {
 		return Verdict{Invalid, fmt.Sprintf("addr: %q: want host:port", asked.Addr)}
 	}
 	if was, known := s.Admissions.ByName[name]; known {
