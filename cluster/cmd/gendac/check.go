@@ -46,7 +46,7 @@ singleton, a pool or each_member is short for.`,
 				fmt.Fprintf(out, "warning: %s\n", warning)
 			}
 			fmt.Fprintf(out, "%s: cluster %s is right: %s, %s, %s\n", file, s.Cluster,
-				count(len(s.Members), "member"), count(len(s.Groups), "group"), count(len(s.Applications), "application"))
+				membersSummary(s), count(len(s.Groups), "group"), count(len(s.Applications), "application"))
 			return nil
 		},
 	}
@@ -54,6 +54,19 @@ singleton, a pool or each_member is short for.`,
 	formFlags(cmd, &f)
 	cmd.Flags().BoolVar(&expand, "expand", false, "print the specification with all defaults, and its groups in the general form")
 	return cmd
+}
+
+// membersSummary counts the named members and the open types.
+func membersSummary(s *spec.Spec) string {
+	named, open := count(len(s.Members), "member"), len(s.OpenTypes())
+	switch {
+	case open == 0:
+		return named
+	case len(s.Members) == 0:
+		return count(open, "open member type")
+	default:
+		return named + ", " + count(open, "open member type")
+	}
 }
 
 // printExpanded prints a specification that can be read again.
