@@ -26,12 +26,12 @@ func Verify(authorities *x509.CertPool, chain []*x509.Certificate, use x509.ExtK
 }
 
 // Members are those for which a certificate speaks: exactly as written, without wildcards. A user's certificate speaks for none, and
-// neither does that of an open type.
+// neither does that of an open type. The result is never nil.
 func Members(c *x509.Certificate) []string {
 	if Access(c) != nil || opaque(c, typeScheme) != nil {
 		return []string{}
 	}
-	return slices.Concat([]string{}, c.DNSNames, opaque(c, memberScheme))
+	return append([]string{}, slices.Concat(c.DNSNames, opaque(c, memberScheme))...)
 }
 
 // Types are the open types for whose admitted members a certificate speaks, as "URI:gendac-type:worker" among its subject alternative names.
