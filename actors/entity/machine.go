@@ -70,7 +70,7 @@ func (e *Entity) postpones(j *job) bool {
 func (e *Entity) encodeMachine(data []byte) ([]byte, error) {
 	snapshot, started := e.machine.Snapshot()
 	if !started {
-		return e.stored.Machine, nil
+		return e.unstartedMachine(data)
 	}
 	isInitial := snapshot.Initial && len(snapshot.Timeouts) == 0 && len(snapshot.Postponed) == 0
 	isUntouched := len(e.stored.Machine) == 0 && bytes.Equal(data, e.stored.State)
@@ -84,6 +84,20 @@ func (e *Entity) encodeMachine(data []byte) ([]byte, error) {
 	}
 	e.machine.loaded = nil
 	return encoded, err
+}
+
+// unstartedMachine returns the stored machine of an actor whose Init has failed. If Init has changed the data, the machine gets the new
+// hash, or the next start would take the change for a foreign write and drop the machine.
+func (e *Entity) unstartedMachine(data []byte) ([]byte, error) {
+	if e.machine.loaded == nil || bytes.Equal(data, e.stored.State) {
+		return e.stored.Machine, nil
+	}
+	var stored wire.Machine
+	if err := proto.Unmarshal(e.stored.Machine, &stored); err != nil {
+		return nil, err
+	}
+	stored.Data = hash(string(data))
+	return proto.MarshalOptions{Deterministic: true}.Marshal(&stored)
 }
 
 func (e *Entity) encodeSnapshot(s genstatem.Snapshot, data []byte) ([]byte, error) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -157,5 +158,29 @@ func TestInitDecidesTheStateAfterAForeignWrite(t *testing.T) {
 		actorstest.Sleep(7 * time.Minute)
 		s.says("a", "", "read", "new old")
 		s.hasNoMessages()
+	})
+}
+
+func TestAnInitThatChangesTheDataAndFailsKeepsTheMachine(t *testing.T) {
+	var broken atomic.Bool
+	spec := order(text("late"))
+	start := spec.Init
+	spec.Init = func(ctx *orderContext) orderResult {
+		result := start(ctx)
+		if broken.Load() {
+			ctx.Data = append(ctx.Data, "tried")
+			return ctx.Exit(errRefused)
+		}
+		return result
+	}
+	runProps(t, genstatem.Props(spec), entity.Config{}, func(_ *testing.T, s *site) {
+		s.says("a", "", "open", "open")
+		s.restart()
+		broken.Store(true)
+		s.fails("a", "", "read", entity.ErrCrashed, "")
+		broken.Store(false)
+		s.says("a", "", "read", "open entered tried")
+		actorstest.Sleep(7 * time.Minute)
+		s.stored("a", `["entered","tried","late"]`)
 	})
 }
