@@ -203,6 +203,7 @@ func (s *slot) announce(c Change) {
 	isNamedToSelf := func(m Message) bool { return m.To == self && m.Name != "" }
 	if s.inbox != nil && (slices.ContainsFunc(c.Put, isNamedToSelf) || slices.ContainsFunc(c.Cancel, isNamedToSelf)) {
 		s.inbox.reread()
+		s.dropSuperseded(slices.Concat(c.Cancel, c.Put))
 	}
 	for _, done := range c.Done {
 		if !done.Again.IsZero() && isNear(done.Again) {

@@ -139,6 +139,32 @@ func TestAMessageThatIsCancelledWhileItIsHandledTakesNoEffect(t *testing.T) {
 	})
 }
 
+// The reminder falls due during a slow call, and is queued behind the call that takes it back.
+func TestAnEntityDoesNotGetAReminderThatItHasTakenBack(t *testing.T) {
+	remind := func(p *puppet, msg string) {
+		p.Send(p.Address(), text(msg), entity.Named("n"), entity.After(time.Second))
+	}
+	verbs := play{
+		"remind":  does(func(p *puppet) { remind(p, "add old") }),
+		"replace": does(func(p *puppet) { remind(p, "add new") }),
+		"cancel":  does(func(p *puppet) { p.Cancel(p.Address(), "n") }),
+		"other":   does(func(p *puppet) { p.Cancel(p.Address(), "other") }),
+		"slow":    sleeps(2 * time.Second),
+	}
+	for verb, want := range map[string]string{"cancel": "", "replace": "new", "other": "old"} {
+		perform(t, entity.Config{}, verbs, func(_ *testing.T, s stage) {
+			s.says("a", "", "remind", "")
+			s.casts("a", "slow")
+			s.says("a", "", verb, "")
+			actorstest.Sleep(5 * time.Second)
+			s.says("a", "", "read", want)
+			s.saw("a:add old", strings.Count(want, "old"))
+			s.saw("a:init", 1)
+			s.hasNoMessages()
+		})
+	}
+}
+
 func TestAFailingMessageBacksOffAndKeepsItsPlace(t *testing.T) {
 	for how, fail := range map[string]func(*puppet) genserver.Return{
 		"spilt":     func(*puppet) genserver.Return { panic("spilt") },

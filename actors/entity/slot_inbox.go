@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -56,6 +57,23 @@ type failure struct {
 
 // reread drops the rest of the page, which may have messages that are replaced or cancelled.
 func (in *inbox) reread() { in.page, in.last, in.more = nil, nil, true }
+
+// dropSuperseded takes a named message out of the queue if it is among those that a commit has cancelled or replaced.
+func (s *slot) dropSuperseded(changed []Message) {
+	isSuperseded := func(j *job) bool {
+		if j.stored == nil || j.stored.Message.Name == "" {
+			return false
+		}
+		queued := j.stored.Message
+		return slices.ContainsFunc(changed, func(m Message) bool { return m.From == queued.From && m.To == queued.To && m.Name == queued.Name })
+	}
+	s.unit.mu.Lock()
+	defer s.unit.mu.Unlock()
+	if i := slices.IndexFunc(s.queue, isSuperseded); i >= 0 {
+		s.queue = slices.Delete(s.queue, i, i+1)
+		s.inbox.inFlight = false
+	}
+}
 
 // mayFetch is called with unit.mu held.
 func (s *slot) mayFetch() bool {
