@@ -37,7 +37,8 @@ type cluster struct {
 	out     io.Writer
 	began   time.Time
 
-	services *services // nil without operations
+	services  *services  // nil without operations
+	databases *databases // nil without -services
 
 	running map[string]*process
 	starts  int
@@ -80,6 +81,9 @@ func newCluster(o options, out io.Writer) (*cluster, error) {
 			return nil, errors.Join(err, c.end())
 		}
 	}
+	if o.serve {
+		c.databases = &databases{tampered: map[string]bool{}, events: map[string][]event{}}
+	}
 	if err := os.WriteFile(c.spec(), []byte(c.specOf(c.names)), 0o600); err != nil {
 		return nil, errors.Join(err, c.end())
 	}
@@ -101,7 +105,11 @@ func (c *cluster) specOf(names []string) string {
 		text += fmt.Sprintf("  %s: {addr: %q}\n", name, c.network.Addr(name))
 	}
 	if c.services != nil {
-		text += c.services.yaml(len(names))
+		var applications, groups string
+		if c.databases != nil {
+			applications, groups = databasesYAML(len(names))
+		}
+		text += "applications:\n" + applications + c.services.yaml(len(names)) + groups
 	}
 	return text
 }
@@ -130,6 +138,9 @@ func (c *cluster) startWith(name, file string) error {
 	}
 	if c.data {
 		argv = append(argv, "-data", c.dataOf(name))
+	}
+	if c.databases != nil {
+		argv = append(argv, "-logs", c.dir)
 	}
 	p := &process{id: id, cmd: exec.Command(argv[0], argv[1:]...), exited: make(chan struct{}), did: make(chan string, 10)}
 	log, err := os.OpenFile(filepath.Join(c.dir, name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
@@ -176,7 +187,7 @@ func (c *cluster) read(p *process, out io.Reader) {
 func (c *cluster) take(p *process, r history.Record) {
 	switch r.Kind {
 	case history.Status:
-		if c.takeReceipt(r.Problem) {
+		if c.takeReceipt(r.Problem) || c.takeEvent(r.Problem) {
 			return
 		}
 		if did, ok := strings.CutPrefix(r.Problem, "did "); ok {

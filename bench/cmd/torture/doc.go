@@ -8,6 +8,10 @@
 // twice, whether its epoch fell, and whether it runs again after the faults. Clients also move money between entities by durable messages
 // and set reminders: no cent may be lost or made, and each reminder has to fire once.
 //
+// With -services as well, they run a synchronous and an asynchronous database, whose log is a file for each member. Servers crash in place,
+// logs are emptied or replaced by older copies, and there are maintenance and forced promotions in place of changes of membership. There may be
+// one writer at a time, and a new one may lack only the acknowledged writes that docs/services.md allows. After the faults all copies have to be in step.
+//
 // It needs root on Linux, and iproute2. It prints the seed and every fault with its time; the same seed chooses the same
 // faults, as far as the members are ready for them. When something was wrong it exits with status 1 and says where the
 // history and the pictures of what is not linearizable are.

@@ -62,7 +62,12 @@ func newFaults(c *cluster, o options) *faults {
 	if o.data {
 		f.known = slices.Concat(f.known, durable)
 	}
-	if o.operate {
+	if o.serve && o.data {
+		f.known = append(f.known, powerLoss, powerLoss)
+	}
+	if o.serve { // a member that is removed would take a copy with it
+		f.known = slices.Concat(f.known, accidents, accidents, accidents)
+	} else if o.operate {
 		f.known = slices.Concat(f.known, membership)
 	}
 	if o.own {
@@ -73,6 +78,11 @@ func newFaults(c *cluster, o options) *faults {
 
 // run does one thing after the other, and sometimes two at once, until there was enough of it, and then lets all be well.
 func (f *faults) run(o options) error {
+	if o.serve { // the faults are to strike databases that exist
+		if err := f.recover(); err != nil {
+			return err
+		}
+	}
 	began := time.Now()
 	for step := 0; o.steps == 0 || step < o.steps; step++ {
 		if o.minutes > 0 && time.Since(began).Minutes() >= o.minutes {
@@ -143,6 +153,11 @@ func (f *faults) recover() error {
 			err = errors.Join(err, fmt.Errorf("%s: %s", s.file.Name(), strings.Join(s.acts.Problems, "; ")))
 		}
 		if err != nil {
+			return err
+		}
+	}
+	if f.c.databases != nil {
+		if err := f.c.recoverDatabases(); err != nil {
 			return err
 		}
 	}

@@ -32,6 +32,9 @@ func judge(c *cluster, f *faults, tortured time.Duration, out io.Writer) error {
 		fmt.Fprintln(out, summary)
 		problems = append(problems, more...)
 	}
+	if c.databases != nil {
+		problems = append(problems, c.judgeDatabases(out)...)
+	}
 
 	outcomes := map[history.Outcome]int{}
 	watches := 0

@@ -19,6 +19,7 @@ type options struct {
 	data    bool
 	own     bool
 	operate bool
+	serve   bool
 	out     string
 }
 
@@ -48,6 +49,7 @@ func parse(args []string, out io.Writer) (options, error) {
 	flags.BoolVar(&o.data, "data", false, "members keep what they have on disk, and may all die at once")
 	flags.BoolVar(&o.own, "own", false, "the dictionary is one of the users' own, whose leadership is also moved by command, not the cluster's")
 	flags.BoolVar(&o.operate, "operations", false, "members run process trees, and get applies, rollbacks, wishes and changes of membership")
+	flags.BoolVar(&o.serve, "services", false, "with -operations: members also run a synchronous and an asynchronous database, and membership does not change")
 	flags.StringVar(&o.out, "out", "", "an existing directory for the history, logs and pictures; default: a new one below the system's for temporary files")
 	if err := flags.Parse(args); err != nil {
 		return o, err
@@ -59,6 +61,8 @@ func parse(args []string, out io.Writer) (options, error) {
 		return o, fmt.Errorf("-steps %d, -minutes %v: give one that is positive", o.steps, o.minutes)
 	case o.own && o.operate:
 		return o, errors.New("-own does not go with -operations, which have to see the cluster's own group")
+	case o.serve && !o.operate:
+		return o, errors.New("-services needs -operations")
 	case flags.NArg() > 0:
 		return o, fmt.Errorf("unexpected argument %q", flags.Arg(0))
 	}
@@ -79,7 +83,8 @@ func runAll(args []string, out io.Writer) (err error) {
 			return err
 		}
 	}
-	fmt.Fprintf(out, "torture: -seed %d -members %d -data=%t -own=%t -operations=%t, results in %s\n", o.seed, o.members, o.data, o.own, o.operate, o.out)
+	fmt.Fprintf(out, "torture: -seed %d -members %d -data=%t -own=%t -operations=%t -services=%t, results in %s\n",
+		o.seed, o.members, o.data, o.own, o.operate, o.serve, o.out)
 	c, err := newCluster(o, out)
 	if err != nil {
 		return err
@@ -88,6 +93,11 @@ func runAll(args []string, out io.Writer) (err error) {
 	began := time.Now()
 	f := newFaults(c, o)
 	if err := f.run(o); err != nil {
+		if c.databases != nil { // a loss may be the cause
+			for _, problem := range c.judgeDatabases(out) {
+				fmt.Fprintln(out, "!!", problem)
+			}
+		}
 		return err
 	}
 	if err := c.rest(); err != nil {

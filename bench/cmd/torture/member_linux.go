@@ -39,12 +39,13 @@ const (
 
 // A tortured is one process under torture. Whatever it does it writes down on stdout, one record a line.
 type tortured struct {
-	node    *node.Node
-	dict    *gdict.Dict
-	group   *genleader.Group // of the dictionary, if it is not the cluster's own
-	process string
-	seed    uint64
-	wallets bool // the cluster has them
+	node     *node.Node
+	dict     *gdict.Dict
+	group    *genleader.Group // of the dictionary, if it is not the cluster's own
+	process  string
+	seed     uint64
+	wallets  bool // the cluster has them
+	replicas replicas
 
 	mu  sync.Mutex
 	out io.Writer
@@ -67,6 +68,7 @@ func runMember(args []string, in io.Reader, out io.Writer) error {
 	id := flags.String("process", "", "")
 	file := flags.String("spec", "", "")
 	data := flags.String("data", "", "")
+	logs := flags.String("logs", "", "")
 	own := flags.Bool("own", false, "")
 	seed := flags.Uint64("seed", 0, "")
 	if err := flags.Parse(args); err != nil {
@@ -82,11 +84,17 @@ func runMember(args []string, in io.Reader, out io.Writer) error {
 	}
 	cfg := configOf(*name, what, *data)
 	cfg.Logger = slog.New(slog.NewTextHandler(os.Stderr, nil))
+	m := &tortured{process: *id, seed: *seed, out: out, replicas: replicas{}}
+	if *logs != "" {
+		if err := m.replicas.host(cfg, *logs, m.tell); err != nil {
+			return err
+		}
+	}
 	n, err := node.Start(cfg)
 	if err != nil {
 		return err
 	}
-	m := &tortured{node: n, dict: n.Dict(), process: *id, seed: *seed, out: out}
+	m.node, m.dict = n, n.Dict()
 	_, m.wallets = what.Applications["wallet"]
 	if *own {
 		if m.dict, m.group, err = n.OpenDict("torture"); err != nil {
@@ -135,7 +143,7 @@ func (m *tortured) live(in io.Reader) error {
 			return m.node.Err()
 		case word, more := <-words:
 			if strings.HasPrefix(word, "{") {
-				m.write(history.Record{Kind: history.Status, Problem: "did " + answer(ctx, m.node, word)})
+				m.write(history.Record{Kind: history.Status, Problem: "did " + answer(ctx, m.node, m.replicas, word)})
 				continue
 			}
 			if word == wordBooks {

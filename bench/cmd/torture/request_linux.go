@@ -24,7 +24,7 @@ const (
 	invalid  = "invalid: "  // a mistake of this program
 )
 
-// A request is an operation for a member, as a line of JSON on its stdin. One of Apply, Rollback, Withdraw and Wish is set.
+// A request is an operation for a member, as a line of JSON on its stdin. One of Apply, Rollback, Withdraw, Wish and Database is set.
 type request struct {
 	Apply    string      `json:",omitempty"`
 	Rollback bool        `json:",omitempty"`
@@ -32,17 +32,18 @@ type request struct {
 	Wish     model.Asked `json:",omitempty"`
 	Unit     int         `json:",omitempty"` // of the wish, by its place in the specification
 	Member   string      `json:",omitempty"` // of the wish
+	Database *order      `json:",omitempty"`
 }
 
 // answer carries out a request on a member.
-func answer(ctx context.Context, n *node.Node, line string) string {
+func answer(ctx context.Context, n *node.Node, rs replicas, line string) string {
 	var r request
 	if err := json.Unmarshal([]byte(line), &r); err != nil {
 		return invalid + err.Error()
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestWithin)
 	defer cancel()
-	switch err := r.do(ctx, n); {
+	switch err := r.do(ctx, n, rs); {
 	case err == nil:
 		return accepted
 	case errors.Is(err, admin.ErrBadRequest), errors.As(err, new(*spec.Error)):
@@ -52,10 +53,12 @@ func answer(ctx context.Context, n *node.Node, line string) string {
 	}
 }
 
-func (r request) do(ctx context.Context, n *node.Node) (err error) {
+func (r request) do(ctx context.Context, n *node.Node, rs replicas) (err error) {
 	control, current := n.Control().As("torture", "at random"), n.Specification()
 	var next *spec.Spec
 	switch {
+	case r.Database != nil:
+		return r.Database.do(ctx, n, rs)
 	case r.Apply != "":
 		next, err = spec.Parse([]byte(r.Apply))
 	case r.Rollback:

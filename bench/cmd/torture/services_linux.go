@@ -62,11 +62,11 @@ func newServices(dir string) (*services, error) {
 	return &services{program: program, file: file, acts: history.NewActs(file)}, err
 }
 
-// yaml is their part of the specification.
+// yaml is their part of the specification: the last applications, and the first groups.
 func (s *services) yaml(members int) string {
 	l := s.layout
 	names := map[string]string{"db": fmt.Sprint("db", l.application%3), "web": "web", "mail": "mail"}
-	text := "applications:\n  wallet: {}\n"
+	text := "  wallet: {}\n"
 	for _, r := range resources {
 		text += fmt.Sprintf("  %s: {command: [sh, -c, %q, %q, %q, \"%d\", %s], env: {REVISION: \"%d\"}, stop_timeout: 1s}\n",
 			names[r], tree, s.program, s.file.Name(), os.Getpid(), r, l.revision)
