@@ -153,7 +153,7 @@ func (p *pair) whatIf(t *testing.T) {
 		t.Error("the specification has changed on its way through the form")
 	}
 	b.do(chromedp.Click("[name=kill][value=w1]"), chromedp.Click("#foresee"))
-	b.sees("#forecast", "Everything stops: 1 of 3 voters")
+	b.sees("#forecast", "Everything stops without a majority: 1 of 3 voters")
 }
 
 func (p *pair) views(t *testing.T) {

@@ -99,11 +99,11 @@ func TestRecordsAreStoredWhole(t *testing.T) {
 			Maintenance: &model.Maintenance{Number: 4, Members: []string{"a1"}, Unguarded: "a1"},
 		},
 		&model.Report{
-			Member: a1, Instance: instance, Phase: model.Running, Role: app.Active, Epoch: 3, Handover: []byte{1}, Lag: time.Second, Err: "x", StopFailed: true, Start: "normal", Since: at, Definition: "1f",
+			Member: a1, Instance: instance, Phase: model.Running, Role: app.Active, Epoch: 3, Handover: []byte{1}, Lag: time.Second, Err: "x", StopFailed: true, Crashed: true, Start: "normal", Since: at, Definition: "1f",
 			Probe: &model.Probe{Role: app.FoundActive, Position: 1<<63 + 1, HasPosition: true, Floor: 5, FloorEpoch: 3}, Maintenance: 4,
 		},
 		&model.MemberStatus{Member: a1, State: model.Suspect},
-		&model.Alarm{Unit: pair, Name: "not-active", Why: "nobody"},
+		&model.Alarm{Unit: pair, Name: "not-active", Why: "nobody", Running: true},
 		&model.Wish{
 			ID: 7, What: model.Move, Unit: pair, Member: "b1", By: "ann", Why: "new disk", At: at, Until: at, Caller: model.Caller{Who: "root", From: "process 7", Member: "a1"},
 			State: model.Refused, Begun: true, Force: true, Mode: "night", Recall: "ann took it back", Moved: 2, Reason: "b1 is away", Code: model.Unfit,

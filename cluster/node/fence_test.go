@@ -14,11 +14,12 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 // TestAFenceCommandIsKilledWithItsChildren: the child holds a pipe open that is closed when it is gone.
 func TestAFenceCommandIsKilledWithItsChildren(t *testing.T) {
-	n := &Node{cfg: Config{Spec: &spec.Spec{}}, core: assembly.New(assembly.Config{Now: time.Now})}
+	n := &Node{cfg: Config{Spec: &spec.Spec{}}, core: assembly.New(assembly.Config{Now: time.Now, Own: &store.Specification{Spec: &spec.Spec{}}})}
 	fifo := filepath.Join(t.TempDir(), "alive")
 	if err := n.fence(t.Context(), planner.Fence{}, []string{"mkfifo", fifo}); err != nil {
 		t.Fatal(err)
