@@ -81,8 +81,8 @@ func TestATypedViewWritesAndReads(t *testing.T) {
 
 // TestATypedViewHasWhatADictHas: an operation that is added to one is added to the other.
 func TestATypedViewHasWhatADictHas(t *testing.T) {
-	// These are of the whole dictionary; Txn takes typed operations.
-	elsewhere := []string{"Attach", "Behaviour", "KeepHistory", "OwnActor", "Disown", "BeginLease", "RenewLease", "EndLease", "Txn", "Size", "Bytes", "InTerm", "Guarded", "Relay"}
+	// These are of the whole dictionary; Txn and Combine take typed operations.
+	elsewhere := []string{"Attach", "Behaviour", "KeepHistory", "OwnActor", "Disown", "BeginLease", "RenewLease", "EndLease", "Txn", "Combine", "Size", "Bytes", "InTerm", "Guarded", "Relay"}
 	elsewhere = append(elsewhere, "Protected", "IsOwned", "Dict", "Export") // the last two are deprecated
 	for whole, part := range map[reflect.Type]reflect.Type{
 		reflect.TypeFor[*gdict.Dict](): reflect.TypeFor[*Lists[string, int]](),
