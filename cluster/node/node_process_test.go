@@ -52,7 +52,7 @@ func TestPairStartsSwitchesOverAndMovesWhenItsMemberLeaves(t *testing.T) {
 	began := c.nodes["w1"].Status()
 	pair, _ := began.Group("pair")
 	first := pair.Epoch
-	if least := uint64(c.nodes["w1"].core.Group().View().Bootstrapped.UnixMilli()); first != least+1 || !strings.Contains(strings.Join(began.Alarms, ""), "empty or from a restore") {
+	if least := uint64(c.nodes["w1"].core.Group().View().Bootstrapped.UnixMilli()); first != least+1 || !strings.Contains(strings.Join(began.Alarms, ""), "new and empty") {
 		t.Errorf("the first epoch is %d, the cluster began at %d, and the alarms are %q", first, least, began.Alarms)
 	}
 	if err := c.nodes["w1"].Switchover(amply(t), "pair"); err != nil {
