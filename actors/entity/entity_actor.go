@@ -164,39 +164,48 @@ func (e *Entity) ending(next actor.ReceiverFunc, c actor.ReceiverContext, envelo
 	next(c, envelope)
 }
 
-// An actorContext notices the ways in which protoactor lets an actor answer after its turn.
-type actorContext struct{ actor.Context }
+// An actorContext notices the ways in which protoactor lets an actor answer after its turn. Future is the parameter of ReenterAfter: a
+// pointer in older versions of Proto.Actor, and an interface in newer ones.
+type actorContext[Future any] struct {
+	actor.Context
+	reenterAfter func(actor.Context, Future, func(any, error))
+}
+
+// newActorContext lets the compiler infer Future.
+func newActorContext[Future any](c actor.Context, reenterAfter func(actor.Context, Future, func(any, error))) *actorContext[Future] {
+	return &actorContext[Future]{c, reenterAfter}
+}
 
 func decorate(next actor.ContextDecoratorFunc) actor.ContextDecoratorFunc {
-	return func(c actor.Context) actor.Context { return &actorContext{next(c)} }
+	return func(c actor.Context) actor.Context { return newActorContext(next(c), actor.Context.ReenterAfter) }
 }
 
 // Sender implements actor.Context.
-func (c *actorContext) Sender() *actor.PID {
+func (c *actorContext[Future]) Sender() *actor.PID {
 	c.mayAnswer()
 	return c.Context.Sender()
 }
 
 // Forward implements actor.Context.
-func (c *actorContext) Forward(to *actor.PID) {
+func (c *actorContext[Future]) Forward(to *actor.PID) {
 	c.mayAnswer()
 	c.Context.Forward(to)
 }
 
-func (c *actorContext) mayAnswer() {
+func (c *actorContext[Future]) mayAnswer() {
 	if e := From(c.Context); e != nil && e.plain && e.current != nil {
 		e.current.mayAnswer = true
 	}
 }
 
 // ReenterAfter implements actor.Context. The continuation is a turn of the same job.
-func (c *actorContext) ReenterAfter(f *actor.Future, then func(result any, err error)) {
+func (c *actorContext[Future]) ReenterAfter(f Future, then func(result any, err error)) {
 	e := From(c.Context)
 	j := e.current
 	if j != nil {
 		j.mayAnswer, j.interleaves = true, true
 	}
-	c.Context.ReenterAfter(f, func(result any, err error) {
+	c.reenterAfter(c.Context, f, func(result any, err error) {
 		if e.isEnding() {
 			return
 		}
