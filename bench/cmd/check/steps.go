@@ -47,14 +47,15 @@ const (
 
 func (r *runner) install() error { return r.build(consul) }
 
-// build builds a tool that is missing, or older than the go.mod that pins it.
+// build builds a tool that is missing, or older than the go.mod that pins it. Its flags are the same in CI and elsewhere, so both share
+// what is compiled.
 func (r *runner) build(t tool) error {
 	binary := r.path(".tools", t.name)
 	if current(binary, r.path(t.module, "go.mod")) {
 		return nil
 	}
 	fmt.Fprintf(r.out, "   building %s; this can take some minutes, once\n", t.name)
-	return r.do("env", roomy, "go", "build", "-C", r.path(t.module), "-gcflags=all=-dwarf=false "+t.gcflags, "-ldflags=-s -w", "-o", binary, t.pkg)
+	return r.do("env", roomy, "go", "build", "-C", r.path(t.module), "-trimpath=false", "-gcflags=all=-dwarf=false "+t.gcflags, "-ldflags=-s -w", "-o", binary, t.pkg)
 }
 
 func (r *runner) use(t tool, args ...string) error {
