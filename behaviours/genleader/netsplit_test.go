@@ -41,7 +41,7 @@ func splitsOfTen(t *testing.T, seed uint64) *world {
 	w.run(500 * time.Millisecond)
 	calls := 0
 	for range 25 {
-		w.calamity(w.mayLose)
+		w.calamity(w.mayLoseDuringAChange)
 		for range w.random(5) {
 			if h := w.hosts[w.names[w.random(len(w.names))]]; !h.gone && !h.paused {
 				calls++
@@ -107,7 +107,18 @@ func (w *world) split(groups int) {
 
 // mayLose says whether the rest can go on when a member loses its memory: it is a majority of every electorate that any
 // of them believes in.
-func (w *world) mayLose(victim string) bool {
+func (w *world) mayLose(victim string) bool { return w.mayLoseWithout(victim, 0) }
+
+// mayLoseDuringAChange also counts with a change in a log that is not applied yet, and may take a healthy member's vote.
+func (w *world) mayLoseDuringAChange(victim string) bool {
+	if w.changing() {
+		return w.mayLoseWithout(victim, 1)
+	}
+	return w.mayLose(victim)
+}
+
+// mayLoseWithout is mayLose after so many healthy members have given up their votes.
+func (w *world) mayLoseWithout(victim string, leaving int) bool {
 	if w.hosts[victim].gone {
 		return false
 	}
@@ -123,7 +134,7 @@ func (w *world) mayLose(victim string) bool {
 					remain++
 				}
 			}
-			if len(voters) > 0 && 2*remain <= len(voters) {
+			if len(voters) > 0 && 2*(remain-leaving) <= len(voters)-leaving {
 				return false
 			}
 		}

@@ -73,7 +73,7 @@ func (w *world) trouble() {
 	case 0, 1:
 		w.heal()
 	case 2:
-		if w.well() {
+		if w.well() && !w.leader().core.rounds.governs.underway { // a change in the log may leave two voters
 			w.kill(w.names[w.random(len(w.names))])
 		}
 	default:
