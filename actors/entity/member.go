@@ -14,6 +14,7 @@ import (
 type member struct {
 	system   *actor.ActorSystem
 	observer atomic.Pointer[Observer]
+	runnable runQueue
 
 	// These are guarded by members.mu.
 	stations map[string]*station // by group

@@ -26,6 +26,8 @@ type slot struct {
 	unit *unit
 	key  string
 
+	behind *slot // the next one in the run queue, which guards this field
+
 	// These belong to the goroutine.
 	live   *Entity // nil: there is none
 	posted *job    // in the mailbox, or handled and not yet settled
@@ -40,7 +42,7 @@ type slot struct {
 	mailRev  uint64        // the revision of the dictionary that has its latest durable message
 	permit   uint64        // the pass of the scanner in whose limit it counts; 0: none
 	watchAt  int           // 1 + its index in unit.watched; 0: it is not there
-	busy     bool          // the goroutine runs
+	busy     bool          // it runs, or is in the run queue
 	dirty    bool          // a call has been answered from outside of a turn, or is overdue
 	mail     bool          // a durable message may be due
 	evicted  bool          // the actor is to end, and another may follow
@@ -64,7 +66,7 @@ func (s *slot) wake() {
 	if !s.abandoned.Load() {
 		s.unit.watch(s)
 	}
-	go s.begin()
+	s.unit.member.runnable.add(s)
 }
 
 func (s *slot) unlist() {
@@ -106,17 +108,10 @@ const (
 	stopActor
 )
 
-// begin grows the stack of a new goroutine while that is cheap. In the middle of a call, the runtime would have to move a dozen frames.
-func (s *slot) begin() {
-	grow(0)
+// run performs tasks until there is none. Meanwhile the calling goroutine is that of the slot.
+func (s *slot) run() {
 	for s.perform(s.next()) {
 	}
-}
-
-//go:noinline
-func grow(i int) byte {
-	var frame [4 << 10]byte
-	return frame[i]
 }
 
 // perform returns false if there was nothing to do.
@@ -158,7 +153,7 @@ func (s *slot) between() {
 	}
 }
 
-// next returns the next task. With rest, the goroutine ends.
+// next returns the next task. With rest, the goroutine leaves the slot.
 func (s *slot) next() task {
 	u := s.unit
 	u.mu.Lock()

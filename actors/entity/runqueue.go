@@ -1,0 +1,74 @@
+package entity
+
+import "sync"
+
+// A runQueue runs the slots of a member that have work. One goroutine takes slot after slot, which costs much less than a new goroutine
+// for each. The zero value is ready.
+//
+// Invariant: while a slot waits in the queue, a spare goroutine has been started that has not taken one yet. So a slot that blocks holds
+// up no other, and idle processors join in. A goroutine ends when it finds the queue empty.
+type runQueue struct {
+	mu          sync.Mutex
+	first, last *slot // linked by slot.behind
+	hasSpare    bool
+}
+
+// add queues a slot that is neither queued nor running.
+func (q *runQueue) add(s *slot) {
+	q.mu.Lock()
+	if q.last == nil {
+		q.first = s
+	} else {
+		q.last.behind = s
+	}
+	q.last = s
+	q.unlockWithSpare()
+}
+
+// take returns the next slot, or nil. isSpare says that the goroutine asks for the first time.
+func (q *runQueue) take(isSpare bool) *slot {
+	q.mu.Lock()
+	if isSpare {
+		q.hasSpare = false
+	}
+	s := q.first
+	if s != nil {
+		q.first, s.behind = s.behind, nil
+	}
+	if q.first == nil {
+		q.last = nil
+	}
+	q.unlockWithSpare()
+	return s
+}
+
+// unlockWithSpare restores the invariant, and releases mu.
+func (q *runQueue) unlockWithSpare() {
+	needsSpare := q.first != nil && !q.hasSpare
+	if needsSpare {
+		q.hasSpare = true
+	}
+	q.mu.Unlock()
+	if needsSpare {
+		go q.work()
+	}
+}
+
+func (q *runQueue) work() {
+	s := q.take(true)
+	if s == nil {
+		return
+	}
+	grow(0)
+	for ; s != nil; s = q.take(false) {
+		s.run()
+	}
+}
+
+// grow enlarges the stack of a new goroutine while that is cheap. In the middle of a call, the runtime would have to move a dozen frames.
+//
+//go:noinline
+func grow(i int) byte {
+	var frame [4 << 10]byte
+	return frame[i]
+}
