@@ -40,6 +40,7 @@ type outcome struct {
 	value   any
 	err     error
 	encoded bool // the reply is not in value, but in the slot of the call
+	expired bool // there is no answer: the deadline has come
 }
 
 // Ref returns the reference of the call, zero for nobody.

@@ -115,8 +115,8 @@ const abandonEvery = 100 * time.Millisecond
 
 // patience is how long a call waits.
 type patience struct {
-	within    time.Duration
-	byContext bool // the context ends after within, so the call needs no timer for that
+	deadline  time.Time
+	byContext bool // the context ends at the deadline, so the call needs no timer for that
 	abandon   func() bool
 }
 
@@ -124,9 +124,9 @@ func patienceOf(ctx context.Context, call EncodedCall) patience {
 	deadline, has := ctx.Deadline()
 	switch {
 	case has && (call.Deadline.IsZero() || !call.Deadline.Before(deadline)):
-		return patience{within: time.Until(deadline), byContext: true, abandon: call.Abandon}
+		return patience{deadline: deadline, byContext: true, abandon: call.Abandon}
 	case call.Deadline.IsZero():
-		return patience{within: DefaultTimeout, abandon: call.Abandon}
+		return patience{deadline: time.Now().Add(DefaultTimeout), abandon: call.Abandon}
 	}
-	return patience{within: time.Until(call.Deadline), abandon: call.Abandon}
+	return patience{deadline: call.Deadline, abandon: call.Abandon}
 }

@@ -27,6 +27,7 @@ type slot struct {
 	use     atomic.Uint64 // the call that waits; 0 is none
 	done    chan outcome  // has room for the one that turns use to 0
 	timer   *time.Timer
+	expiry  expiry
 	watched atomic.Pointer[message] // the call that last watched its target
 
 	wantsPayload atomic.Bool // the call that waits decodes its reply itself
@@ -137,38 +138,38 @@ func (s *slot) wait(ctx context.Context, m *message) (outcome, error) {
 
 // waitFor is wait without the watch, for a call to a Handler or to another member.
 func (s *slot) waitFor(ctx context.Context, seq uint64, wait patience) (outcome, error) {
-	if wait.byContext && wait.abandon == nil {
-		select {
-		case out := <-s.done:
-			return out, nil
-		case <-ctx.Done():
-			return s.giveUp(seq, ctx.Err())
-		}
+	if !wait.byContext {
+		s.expireAt(seq, wait.deadline)
 	}
-	defer s.timer.Stop()
-	var deadline time.Time
+	if ctx.Done() == nil && wait.abandon == nil {
+		return (<-s.done).unlessExpired()
+	}
+	var ask <-chan time.Time
 	if wait.abandon != nil {
-		deadline = time.Now().Add(wait.within)
-		wait.within = min(wait.within, abandonEvery)
+		ask = s.timer.C
+		s.timer.Reset(abandonEvery)
+		defer s.timer.Stop()
 	}
 	for {
-		s.timer.Reset(wait.within)
 		select {
 		case out := <-s.done:
-			return out, nil
+			return out.unlessExpired()
 		case <-ctx.Done():
 			return s.giveUp(seq, ctx.Err())
-		case <-s.timer.C:
-		}
-		left := time.Until(deadline)
-		if left <= 0 {
-			return s.giveUp(seq, context.DeadlineExceeded)
+		case <-ask:
 		}
 		if wait.abandon() {
 			return s.giveUp(seq, context.Canceled)
 		}
-		wait.within = min(left, abandonEvery)
+		s.timer.Reset(abandonEvery)
 	}
+}
+
+func (out outcome) unlessExpired() (outcome, error) {
+	if out.expired {
+		return outcome{}, context.DeadlineExceeded
+	}
+	return out, nil
 }
 
 // giveUp ends the wait with err, unless an answer was taken at the same moment.
@@ -176,7 +177,7 @@ func (s *slot) giveUp(seq uint64, err error) (outcome, error) {
 	if s.use.CompareAndSwap(seq, 0) {
 		return outcome{}, err
 	}
-	return <-s.done, nil
+	return (<-s.done).unlessExpired()
 }
 
 // SendUserMessage takes the reply of a plain actor that answers with ctx.Respond.
@@ -236,7 +237,7 @@ func (all *slots) drop() {
 	all.idle = nil
 	all.mu.Unlock()
 	for _, s := range idle {
-		all.plane.system.ProcessRegistry.Remove(actor.NewPID("", s.id))
+		s.retire()
 	}
 }
 
@@ -251,6 +252,12 @@ func (all *slots) put(s *slot) {
 	}
 	all.mu.Unlock()
 	if s != nil {
-		all.plane.system.ProcessRegistry.Remove(actor.NewPID("", s.id))
+		s.retire()
 	}
+}
+
+// retire ends a slot that no call uses.
+func (s *slot) retire() {
+	s.expiry.stop()
+	s.plane.system.ProcessRegistry.Remove(actor.NewPID("", s.id))
 }

@@ -50,7 +50,7 @@ func (p *plane) exchangeFar(ctx context.Context, s *slot, to *actor.PID, req pay
 	}
 	seq := s.openEncoded()
 	t.await(seq, farCall{s, to})
-	t.sendCall(From{s, seq}, to, req, wait.within)
+	t.sendCall(From{s, seq}, to, req, time.Until(wait.deadline))
 	out, err := s.waitFor(ctx, seq, wait)
 	if err != nil || !out.encoded { // a reply has removed its call itself
 		t.takeCall(seq)

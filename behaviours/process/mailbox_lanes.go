@@ -35,8 +35,8 @@ func lend(array []any) []any {
 	if cap(array) <= keptSlots {
 		return array[:0]
 	}
-	array = array[:0]
-	spare.Put(&array)
+	box := array[:0] // the address of the parameter would cost an allocation for small arrays too
+	spare.Put(&box)
 	return nil
 }
 
