@@ -33,12 +33,15 @@ func (c boundedCodec) Marshal(v any) (mem.BufferSlice, error) {
 
 // Unmarshal decodes data into v.
 func (boundedCodec) Unmarshal(data mem.BufferSlice, v any) error {
+	buf := data.MaterializeToBuffer(mem.DefaultBufferPool())
+	defer buf.Free()
+	if a, is := v.(*arrival); is {
+		return a.decode(buf.ReadOnlyData())
+	}
 	m, is := v.(proto.Message)
 	if !is {
 		return fmt.Errorf("remoting: %T is no protobuf message", v)
 	}
-	buf := data.MaterializeToBuffer(mem.DefaultBufferPool())
-	defer buf.Free()
 	left := maxFields
 	if err := countFields(buf.ReadOnlyData(), m.ProtoReflect().Descriptor(), &left); err != nil {
 		return err

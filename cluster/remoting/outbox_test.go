@@ -56,7 +56,7 @@ func TestBatchesDecodeToWhatWasQueued(t *testing.T) {
 			if err := newCodec().Unmarshal(mem.BufferSlice{mem.SliceBuffer(*b.data)}, &decoded); err != nil {
 				t.Fatal(err)
 			}
-			envelopes, foreign := sift(decoded.GetMessageBatch())
+			envelopes, foreign := sift(&decoded)
 			if foreign > 0 || len(envelopes) > batchLength {
 				t.Fatalf("%d envelopes, %d foreign", len(envelopes), foreign)
 			}

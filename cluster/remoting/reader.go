@@ -9,9 +9,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
-	"google.golang.org/protobuf/proto"
 
-	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/remoting/internal/wire"
 )
 
@@ -93,21 +91,21 @@ func (rd *reader) Receive(stream wire.Server) (err error) {
 	defer sending.Wait()
 	defer close(stop)
 	defer r.tell(inLost{in.id})
+	var got arrival
 	for first := true; ; first = false {
-		m, err := stream.Recv()
-		if err != nil {
+		if err := stream.RecvMsg(&got); err != nil {
 			return err
 		}
-		envelopes := r.screen(m, in.addr)
-		if len(envelopes) == 0 {
-			continue
+		if got.foreign > 0 {
+			r.countForeign(got.foreign, in.addr)
 		}
-		if first {
-			in.control = envelopes[0].GetKind() == kindControl
+		if first && len(got.envelopes) > 0 {
+			in.control = got.envelopes[0].GetKind() == kindControl
 		}
-		for _, env := range envelopes {
+		for _, env := range got.envelopes {
 			r.shell.arrived(in, env)
 		}
+		got.reset()
 	}
 }
 
@@ -133,44 +131,10 @@ func (rd *reader) greet(stream wire.Server) (*inbound, error) {
 	}})
 }
 
-// screen returns the envelopes in m that are for the shell; the rest is counted, and logged once in a while.
-func (r *Remoting) screen(m *wire.RemoteMessage, addr string) []*process.Envelope {
-	kept, foreign := sift(m.GetMessageBatch())
-	if m.GetMessageBatch() == nil {
-		foreign++
+// countForeign counts what has come that is not for the shell, and logs it once in a while.
+func (r *Remoting) countForeign(items int, addr string) {
+	r.stats.foreign.Add(uint64(items))
+	if r.warn.allow("foreign") {
+		r.log.Warn("dropped what is not for us", slog.String("addr", addr), slog.Int("items", items))
 	}
-	r.stats.foreign.Add(uint64(foreign))
-	if foreign > 0 && r.warn.allow("foreign") {
-		r.log.Warn("dropped what is not for us", slog.String("addr", addr), slog.Int("items", foreign))
-	}
-	return kept
-}
-
-// sift keeps the well-formed envelopes for the shell and counts the rest. It trusts no index, no type and no length.
-func sift(b *wire.MessageBatch) (kept []*process.Envelope, foreign int) {
-	for _, e := range b.GetEnvelopes() {
-		if env := sifted(b, e); env != nil {
-			kept = append(kept, env)
-		} else {
-			foreign++
-		}
-	}
-	return kept, foreign
-}
-
-func sifted(b *wire.MessageBatch, e *wire.MessageEnvelope) *process.Envelope {
-	typ, target := int(e.GetTypeId()), int(e.GetTarget())
-	switch {
-	case typ < 0 || typ >= len(b.GetTypeNames()) || b.GetTypeNames()[typ] != envelopeType,
-		target < 0 || target >= len(b.GetTargets()) || b.GetTargets()[target].GetId() != ShellName,
-		e.GetSerializerId() != 0:
-		return nil
-	}
-	env := &process.Envelope{}
-	if proto.Unmarshal(e.GetMessageData(), env) != nil ||
-		env.GetFrom() == "" || len(env.GetFrom()) > maxName || env.GetFromIncarnation() == 0 ||
-		env.GetKind() == "" || len(env.GetKind()) > maxName {
-		return nil
-	}
-	return env
 }

@@ -313,33 +313,6 @@ func TestHandlerPanicCostsOneMessage(t *testing.T) {
 	stillTalks(t, a, b, "a panic")
 }
 
-// FuzzSift: whatever a peer sends, what is kept is well-formed, and nothing panics.
-func FuzzSift(f *testing.F) {
-	good, _ := proto.Marshal(envelopeFrom("x", nil))
-	for _, m := range []*wire.RemoteMessage{
-		batchOf(envelopeType, ShellName, good, nil), batchOf("actor.Stop", ShellName, good, nil), connectRequest("h:1"),
-		batchOf(envelopeType, ShellName, good, func(b *wire.MessageBatch) { b.Envelopes[0].TypeId, b.Envelopes[0].Target = -1, 9 }),
-	} {
-		b, _ := proto.Marshal(m)
-		f.Add(b)
-	}
-	f.Fuzz(func(t *testing.T, data []byte) {
-		m := &wire.RemoteMessage{}
-		if proto.Unmarshal(data, m) != nil {
-			return
-		}
-		kept, foreign := sift(m.GetMessageBatch())
-		if len(kept)+foreign != len(m.GetMessageBatch().GetEnvelopes()) {
-			t.Fatal("an envelope is neither kept nor counted")
-		}
-		for _, e := range kept {
-			if e.GetFrom() == "" || e.GetKind() == "" || e.GetFromIncarnation() == 0 {
-				t.Fatalf("kept %v", e)
-			}
-		}
-	})
-}
-
 func FuzzDecodeHello(f *testing.F) {
 	f.Add(helloBody{Cluster: "c", Addr: "h:1", Session: 1, Up: true}.encode())
 	f.Add([]byte(`{"addr":":"}`))
