@@ -3,7 +3,8 @@
 // It promises:
 //
 //  1. While the variable is unchanged, its record is unchanged, byte for byte.
-//  2. A changed record keeps the fields that the variable's type does not have.
+//  2. A changed record keeps the fields that the variable's type does not have. A change of a list that does not show which element
+//     keeps such a field gets no record.
 //  3. A value that would not come back equal gets no record. Nil and empty maps and slices count as equal.
 //  4. A record of an older version is migrated in memory. A record of a newer version is refused.
 //
@@ -93,7 +94,10 @@ func (k *Kept) Record() ([]byte, error) {
 	if err := verify(encoded, k.state); err != nil {
 		return nil, err
 	}
-	payload, hasUnknown := k.withUnknown(encoded)
+	payload, hasUnknown, err := k.withUnknown(encoded)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %v%w", ErrLossy, reflect.TypeOf(k.state).Elem(), err)
+	}
 	k.encoded = encoded
 	if !hasUnknown && k.isBlank() {
 		k.record, k.payload = nil, nil
@@ -109,16 +113,19 @@ func (k *Kept) isBlank() bool {
 }
 
 // withUnknown adds to the encoded variable the fields that only the record has. A protobuf message carries those itself.
-func (k *Kept) withUnknown(encoded []byte) (payload []byte, hasUnknown bool) {
+func (k *Kept) withUnknown(encoded []byte) (payload []byte, hasUnknown bool, err error) {
 	if _, is := k.state.(proto.Message); is || len(k.payload) == 0 || bytes.Equal(k.payload, k.encoded) {
-		return encoded, false
+		return encoded, false, nil
 	}
-	merged, hasUnknown := merge(k.payload, k.encoded, encoded)
+	merged, hasUnknown, err := merge(k.payload, k.encoded, encoded)
+	if err != nil {
+		return nil, false, err
+	}
 	// An UnmarshalJSON method may read a field under a former name. That field is not unknown, and would undo the change.
 	if !hasUnknown || roundTrip(merged, k.state) != nil {
-		return encoded, false
+		return encoded, false, nil
 	}
-	return merged, true
+	return merged, true, nil
 }
 
 // Marshal encodes the value that p points to as Record would, and refuses it likewise.

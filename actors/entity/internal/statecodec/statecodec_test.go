@@ -68,22 +68,20 @@ func TestAWriteKeepsUnknownFields(t *testing.T) {
 		change func(*order)
 		want   string
 	}{
-		"top":         {`{"Balance":1,"Frozen":true}`, func(o *order) { o.Balance++ }, `{"Balance":2,"Frozen":true}`},
-		"to zero":     {`{"Balance":1,"Frozen":true}`, func(o *order) { o.Balance-- }, `{"Frozen":true}`},
-		"other case":  {`{"balance":1,"Frozen":true}`, func(o *order) { o.Balance++ }, `{"Balance":2,"Frozen":true}`},
-		"nested":      {`{"Owner":` + a + `}`, func(o *order) { o.Owner.Qty++ }, `{"Owner":` + a2 + `}`},
-		"nested gone": {`{"Balance":1,"Owner":` + a + `}`, func(o *order) { o.Owner = nil }, `{"Balance":1}`},
-		"map":         {`{"ByName":{"a":` + a + `,"A":` + b + `}}`, func(o *order) { o.ByName = map[string]line{"a": {"a", 2}} }, `{"ByName":{"a":` + a2 + `}}`},
-		"append":      {both, func(o *order) { o.Lines = append(o.Lines, line{"c", 1}) }, `{"Lines":[` + a + `,` + b + `,` + c + `]}`},
-		"remove":      {both, func(o *order) { o.Lines = o.Lines[1:] }, `{"Lines":[` + b + `]}`},
-		"window":      {both, func(o *order) { o.Lines = append(o.Lines[1:], line{"c", 1}) }, `{"Lines":[` + b + `,` + c + `]}`},
-		"replace":     {both, func(o *order) { o.Lines[0] = line{"c", 7} }, `{"Lines":[{"SKU":"c","Qty":7},` + b + `]}`},
-		"edit, move":  {both, func(o *order) { o.Lines[0].Qty++; slices.Reverse(o.Lines) }, `{"Lines":[` + b + `,` + a2 + `]}`},
-		"edit first field": {
-			`{"Counts":[{"N":1,"M":1,"X":1},{"N":1,"M":2,"X":2}]}`,
-			func(o *order) { o.Counts = o.Counts[1:]; o.Counts[0].N++ },
-			`{"Counts":[{"N":2,"M":2,"X":2}]}`,
-		},
+		"top":          {`{"Balance":1,"Frozen":true}`, func(o *order) { o.Balance++ }, `{"Balance":2,"Frozen":true}`},
+		"to zero":      {`{"Balance":1,"Frozen":true}`, func(o *order) { o.Balance-- }, `{"Frozen":true}`},
+		"other case":   {`{"balance":1,"Frozen":true}`, func(o *order) { o.Balance++ }, `{"Balance":2,"Frozen":true}`},
+		"nested":       {`{"Owner":` + a + `}`, func(o *order) { o.Owner.Qty++ }, `{"Owner":` + a2 + `}`},
+		"nested gone":  {`{"Balance":1,"Owner":` + a + `}`, func(o *order) { o.Owner = nil }, `{"Balance":1}`},
+		"map":          {`{"ByName":{"a":` + a + `,"A":` + b + `}}`, func(o *order) { o.ByName = map[string]line{"a": {"a", 2}} }, `{"ByName":{"a":` + a2 + `}}`},
+		"append":       {both, func(o *order) { o.Lines = append(o.Lines, line{"c", 1}) }, `{"Lines":[` + a + `,` + b + `,` + c + `]}`},
+		"remove":       {both, func(o *order) { o.Lines = o.Lines[1:] }, `{"Lines":[` + b + `]}`},
+		"window":       {both, func(o *order) { o.Lines = append(o.Lines[1:], line{"c", 1}) }, `{"Lines":[` + b + `,` + c + `]}`},
+		"replace":      {both, func(o *order) { o.Lines[0] = line{"c", 7} }, `{"Lines":[{"SKU":"c","Qty":7},` + b + `]}`},
+		"move":         {both, func(o *order) { slices.Reverse(o.Lines) }, `{"Lines":[` + b + `,` + a + `]}`},
+		"edit":         {both, func(o *order) { o.Lines[0].Qty++ }, `{"Lines":[` + a2 + `,` + b + `]}`},
+		"edit, remove": {both, func(o *order) { o.Lines = o.Lines[:1]; o.Lines[0].Qty++ }, `{"Lines":[` + a2 + `]}`},
+		"zero value":   {`{"Lines":[{"SKU":"a","Qty":1,"Gift":""}]}`, func(o *order) { o.Lines[0].SKU = "c" }, `{"Lines":[` + c + `]}`},
 	} {
 		var o order
 		if got := change(t, &o, test.stored, func() { test.change(&o) }); !sameJSON(got, test.want) {
