@@ -3,9 +3,12 @@
 //	go run -C bench/entities . -pending 1000000 -due 10000
 //	go run -C bench/entities . -postgres "host=/run/postgresql dbname=bench" -stored 1000000,10000000
 //
-// It stores -pending reminders that are due tomorrow, and then reports the members' CPU while none is due, how late -due reminders fire
-// within one second, and how long after a kill -9 the reminders of that moment have fired. With -postgres it does so on that store, in a
-// new schema that it drops afterwards. With -stored it instead reports the members' heap with so many stored keys and -live entities.
+// It reports the members' idle CPU without reminders, and with -pending reminders that are due tomorrow. Then it reports how late -due
+// reminders fire within one second, and how long after a kill -9 the reminders of that moment have fired. With -postgres it does so on
+// that store, in a new schema that it drops afterwards.
+//
+// With -stored it instead reports the members' heap with so many stored keys and -live entities, also after a kill -9, and how many
+// records PostgreSQL has read for that.
 package main
 
 import (
@@ -20,7 +23,6 @@ import (
 	"os"
 	"os/exec"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -158,7 +160,8 @@ func heaps(reports []report) string {
 const perKey = 20
 
 func (c cluster) measureReminders() error {
-	if err := c.measureIdle("no reminders"); err != nil {
+	baseline, err := c.measureIdle("no reminders")
+	if err != nil {
 		return err
 	}
 	began := time.Now()
@@ -166,9 +169,11 @@ func (c cluster) measureReminders() error {
 		return err
 	}
 	fmt.Printf("%d reminders stored in %v\n", *pending/perKey*perKey, time.Since(began).Round(time.Second))
-	if err := c.measureIdle("none due"); err != nil {
+	loaded, err := c.measureIdle("none due")
+	if err != nil {
 		return err
 	}
+	fmt.Printf("the reminders add %.2f %% of a core between collections, and %.2f %% in all\n", loaded.between-baseline.between, loaded.whole()-baseline.whole())
 	began = time.Now()
 	if _, err := c.all(order{Prefix: "trial", Keys: *due, Each: 1, From: began.Add(24 * time.Hour)}); err != nil {
 		return err
@@ -200,29 +205,6 @@ func (c cluster) measureReminders() error {
 	return err
 }
 
-func (c cluster) measureIdle(when string) error {
-	time.Sleep(2 * idleAfter)
-	if _, err := c.all(order{Heap: true}); err != nil { // so that no collection is due while it is measured
-		return err
-	}
-	before, err := c.all(order{})
-	if err != nil {
-		return err
-	}
-	time.Sleep(*idle)
-	after, err := c.all(order{})
-	if err != nil {
-		return err
-	}
-	memory, err := c.all(order{Heap: true})
-	fmt.Printf("%s: of a core %s; heap %s; dictionary %.1f MB\n", when,
-		each(after, func(i int, r report) string {
-			return fmt.Sprintf("%.2f %%", 100*(r.CPU-before[i].CPU).Seconds()/idle.Seconds())
-		}),
-		heaps(memory), float64(after[0].Dictionary)/1e6)
-	return err
-}
-
 // collect returns how late each of so many keys has had its reminder, sorted.
 func (c cluster) collect(from time.Time, keys int) ([]time.Duration, error) {
 	if time.Now().After(from) {
@@ -243,33 +225,4 @@ func (c cluster) collect(from time.Time, keys int) ([]time.Duration, error) {
 		}
 	}
 	return slices.Sorted(maps.Values(fired)), nil
-}
-
-func (c cluster) measureMemory(schema string) error {
-	have := 0
-	for text := range strings.SplitSeq(*stored, ",") {
-		keys, err := strconv.Atoi(text)
-		if err != nil || keys <= have || keys < *live {
-			return fmt.Errorf("-stored %q: give rising numbers, none below -live", *stored)
-		}
-		if _, err := c.all(order{Prefix: "first", Keys: *copies}); err != nil { // the tables exist afterwards
-			return err
-		}
-		err = execute(schema, fmt.Sprintf(`INSERT INTO gendac_entity SELECT '%s', convert_to('stored' || n, 'UTF8'), convert_to('7', 'UTF8'), '',
-			nextval('gendac_entity_number') FROM generate_series(%d, %d) n`, group, have, keys-1))
-		if err != nil {
-			return err
-		}
-		have = keys
-		if _, err := c.all(order{Prefix: "stored", Keys: *live, Stride: keys / *live, Want: 7}); err != nil {
-			return err
-		}
-		reports, err := c.all(order{Heap: true})
-		if err != nil {
-			return err
-		}
-		fmt.Printf("%d stored keys: live entities %s; heap %s\n", keys, each(reports, func(_ int, r report) string { return fmt.Sprint(r.Live) }), heaps(reports))
-		time.Sleep(idleWithStored * 5 / 4)
-	}
-	return nil
 }

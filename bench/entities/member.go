@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -10,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -18,6 +20,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/pgstore"
@@ -31,6 +34,8 @@ const (
 	group   = "clocks"
 	callers = 32 // of each member
 
+	keyDigits = 9
+
 	idleAfter      = 2 * time.Second
 	idleWithStored = 15 * time.Second // so that all stay until the heap is read
 )
@@ -38,7 +43,7 @@ const (
 // An order is a line to a member.
 type order struct {
 	Spread bool // the units over the members
-	Heap   bool // collect the garbage, and measure the heap
+	Heap   bool // collect the garbage, measure the heap, and return free memory to the system
 
 	// Of so many keys the member calls its share. Each sets so many reminders, which are spread over a time.
 	Prefix        string
@@ -52,7 +57,8 @@ type order struct {
 
 // A report is the member's answer.
 type report struct {
-	CPU              time.Duration
+	CPU              time.Duration // since its start
+	Collection       time.Duration // the CPU of one collection
 	Heap, Dictionary uint64
 	Live             int64
 	Late             map[string]time.Duration // of the reminders that have fired since the last report, by key
@@ -200,20 +206,28 @@ func carryOut(n *node.Node, clocks *entity.Group, o order) (r report) {
 	}
 	if o.Heap {
 		var memory runtime.MemStats
+		before := usedCPU()
 		runtime.GC()
+		r.Collection = usedCPU() - before
 		runtime.ReadMemStats(&memory)
 		r.Heap = memory.HeapAlloc
+		debug.FreeOSMemory()
 	}
-	var usage syscall.Rusage
-	if err = errors.Join(err, syscall.Getrusage(syscall.RUSAGE_SELF, &usage)); err != nil {
+	if err != nil {
 		r.Err = err.Error()
 	}
-	r.CPU, r.Live = time.Duration(usage.Utime.Nano()+usage.Stime.Nano()), seen.live.Load()
+	r.CPU, r.Live = usedCPU(), seen.live.Load()
 	r.Dictionary, _ = n.Dict().View().Bytes()
 	seen.mu.Lock()
 	defer seen.mu.Unlock()
 	r.Late, seen.late = seen.late, map[string]time.Duration{}
 	return r
+}
+
+func usedCPU() time.Duration {
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // it fails only for bad arguments
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
 func callKeys(clocks *entity.Group, o order) error {
@@ -229,14 +243,19 @@ func callKeys(clocks *entity.Group, o order) error {
 		})
 	}
 	calling.Wait()
-	return errors.Join(errs[:]...)
+	return cmp.Or(errs[:]...)
 }
 
 func callKey(clocks *entity.Group, o order, i int) error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	key, at := fmt.Sprint(o.Prefix, i*max(1, o.Stride)), o.From.Add(o.Over/time.Duration(o.Keys)*time.Duration(i))
+	key := fmt.Sprintf("%s%0*d", o.Prefix, keyDigits, i*max(1, o.Stride))
+	at := o.From.Add(o.Over / time.Duration(o.Keys) * time.Duration(i))
 	state, err := entity.Ask(ctx, clocks, key, remind{Count: o.Each, At: at})
+	for o.Each == 0 && errors.Is(err, active.ErrUncertain) && ctx.Err() == nil { // a read that has gone to a killed member
+		time.Sleep(100 * time.Millisecond)
+		state, err = entity.Ask(ctx, clocks, key, remind{})
+	}
 	if err == nil && state != o.Want {
 		err = fmt.Errorf("%s has the state %d, not %d", key, state, o.Want)
 	}
