@@ -1,11 +1,21 @@
-// Package entity runs one actor for each key, on one member at a time, with its state. The copies of a group share the keys.
+// Package entity runs one actor for each key, on one member at a time, with its state.
+//
+// Write a genserver, a genstatem or a plain actor that calls [Entity.Keep] when it starts. Register it with [App] as the only application
+// of a group, whose copies share the keys. On any member, get the group with [In] and send to a key with [Ask], [AskOnce] or [Group.Tell],
+// or with [Call], [CallOnce] or [Group.Cast] for protobuf messages. Within an entity, [Entity.Send] sends durable messages and reminders.
+//
+//	apps := app.Registry{"wallet": entity.App(genserver.Props(newWallet), entity.Config{})}
+//	wallets := entity.In("wallets", n.Active)
+//	balance, err := entity.AskOnce(ctx, wallets, "ann", paymentID, Deposit{Cents: 50})
+//
+// A call takes this way:
 //
 //	Call(key) --> unit of the key --> queue of the key --> actor --> one write: state, reply, durable messages --> reply
 //	   ^               |                     ^                                                   |
 //	   +--- not here --+                     +------------------- when due ----------------------+
 //
-// App makes the application of such a group, and In returns the way to it from any member. An entity is started by its first message, and
-// passivated when it is idle or its unit has too many. It gets one message at a time, and the next when what that has changed is stored.
+// An entity is started by its first message, and passivated when it is idle or its unit has too many. It gets one message at a time, and
+// the next when what that has changed is stored.
 //
 // Promised: a key has at most one actor that gets messages, answers and stores, also while the number of copies changes. What an entity
 // keeps with Keep is stored before its reply is sent. Call is handled at most once. CallOnce changes the state once, however often it is
@@ -13,5 +23,5 @@
 //
 // Not promised: a cast that waits for its entity is lost with its unit. An entity that calls itself, also through others, waits until that
 // call times out. Go cannot interrupt a callback, so an actor that has been abandoned in one may still run beside its successor, whose
-// Token is higher.
+// Token is higher. Its state, replies, durable messages and calls with Entity.Context are refused; its other effects are not.
 package entity

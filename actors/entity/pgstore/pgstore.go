@@ -1,4 +1,5 @@
-// Package pgstore keeps the state, the remembered replies and the durable messages of entities in PostgreSQL.
+// Package pgstore keeps the state, the remembered replies and the durable messages of entities in PostgreSQL. Give the result of
+// [New] to every group that is to use it, on all members:
 //
 //	db, err := sql.Open("pgx", source)
 //	...

@@ -1,6 +1,10 @@
-// Package storetest is the suite that every implementation of entity.Store passes.
+// Package storetest is the suite that every implementation of entity.Store passes. Call [Test] from a test of your store, with a
+// function that returns an empty store each time:
 //
 //	func TestMyStore(t *testing.T) { storetest.Test(t, func(t *testing.T) entity.Store { return newEmptyStore(t) }) }
+//
+// The suite checks the guarantees of [entity.Store], also under concurrent calls. It does not crash your database, so test durability
+// yourself.
 package storetest
 
 import (
