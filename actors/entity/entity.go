@@ -83,7 +83,7 @@ type callerKey struct{}
 // when the message is answered or given up. For a timer, or in Init and Terminate, it ends with the unit.
 //
 // Give it to calls of other entities. While this entity has to move, such a call waits only 100 ms for a unit and then fails with
-// active.ErrNobody, so that two units do not wait for each other.
+// active.ErrNobody, so that two units do not wait for each other. It also fails so once this actor has been abandoned.
 func (e *Entity) Context() context.Context {
 	u, j := e.slot.unit, e.current
 	ctx := context.WithValue(u.life, callerKey{}, e.slot)

@@ -149,6 +149,9 @@ func (e *Entity) deliverOther(next actor.ReceiverFunc, c actor.ReceiverContext, 
 			envelope = &actor.MessageEnvelope{Message: call.Body, Sender: envelope.Sender}
 		}
 	}
+	if e.slot.abandoned.Load() {
+		return
+	}
 	e.sawOther = true
 	next(c, envelope)
 }
@@ -206,7 +209,7 @@ func (c *actorContext[Future]) ReenterAfter(f Future, then func(result any, err 
 		j.mayAnswer, j.interleaves = true, true
 	}
 	c.reenterAfter(c.Context, f, func(result any, err error) {
-		if e.isEnding() {
+		if e.isEnding() || e.slot.abandoned.Load() {
 			return
 		}
 		e.current, e.sawOther = j, true

@@ -79,12 +79,19 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, cast bool) (a
 	return value, nil
 }
 
-var errCallerMoves = errors.New("the calling entity has to move, and cannot wait")
+var (
+	errCallerMoves     = errors.New("the calling entity has to move, and cannot wait")
+	errCallerAbandoned = errors.New("the calling actor has been abandoned")
+)
 
 // repeat makes attempts until the entity has answered, or another one is of no use.
 func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err error) {
 	if err := ctx.Err(); err != nil {
 		return r, fmt.Errorf("%w: %w", active.ErrNobody, err)
+	}
+	caller, _ := ctx.Value(callerKey{}).(*slot)
+	if caller != nil && caller.abandoned.Load() {
+		return r, fmt.Errorf("%w: %w", active.ErrNobody, errCallerAbandoned)
 	}
 	now := time.Now()
 	deadline, has := ctx.Deadline()
@@ -101,13 +108,15 @@ func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err err
 	}
 	ctx, cancel := context.WithDeadline(ctx, s.deadline)
 	defer cancel()
-	caller, _ := ctx.Value(callerKey{}).(*slot)
 	for pause := minPause; again; pause = min(2*pause, maxPause) {
 		if caller != nil && caller.isMoving() && time.Since(now) >= movingPatience {
 			return r, fmt.Errorf("%w: %v: %w", active.ErrNobody, err, errCallerMoves) //nolint:errorlint // one sentinel
 		}
 		if !sleep(ctx, pause) {
 			return r, fmt.Errorf("%w: %v: %w", active.ErrNobody, err, context.Cause(ctx)) //nolint:errorlint // one sentinel
+		}
+		if caller != nil && caller.abandoned.Load() {
+			return r, fmt.Errorf("%w: %w", active.ErrNobody, errCallerAbandoned)
 		}
 		r, again, err = s.attempt(ctx, time.Now())
 	}

@@ -82,7 +82,7 @@ func (e *Entity) Send(to Address, msg any, options ...SendOption) {
 }
 
 // Cancel takes back the pending message of a name that this entity has sent to a receiver, if there is one. Like Send, it counts when
-// the turn is stored. From then on that message takes no effect.
+// the turn is stored. From then on that message takes no effect. A receiver that is already handling it loses that turn, and starts anew.
 func (e *Entity) Cancel(to Address, name string) {
 	err := errors.Join(e.slot.unit.checkReceiver(to), checkName(name))
 	if err == nil && name == "" {
@@ -148,7 +148,7 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 // roundUp returns the first time that a Store can keep and that is not before t.
 func roundUp(t time.Time) time.Time { return time.UnixMicro(t.Add(time.Microsecond - 1).UnixMicro()) }
 
-// checkReceiver refuses an address at which a message would never be read. A group that has not started yet gets the benefit of the doubt.
+// checkReceiver refuses an address at which a message would never be read. The commit deals with a group whose store is not known yet.
 func (u *unit) checkReceiver(to Address) error {
 	if err := checkKey(to.Key, ""); err != nil || to.Group == u.group {
 		return err
@@ -156,12 +156,8 @@ func (u *unit) checkReceiver(to Address) error {
 	if _, err := u.station.groupOf(u, to.Group).route(hash(to.Key)); err != nil {
 		return err
 	}
-	theirs, known := u.dict.Find(prefixOf(to.Group).store())
-	if ours := u.connection.Load().place; known && string(theirs.Value) != ours {
-		return fmt.Errorf("%w: that group uses %s, and this one %s: durable messages need the same Store",
-			process.ErrUnsupported, describe(string(theirs.Value)), describe(ours))
-	}
-	return nil
+	_, err := u.compareStores(to.Group)
+	return err
 }
 
 // An outbox has what an actor has sent and cancelled since its last commit. A Store cancels first and puts then.
@@ -200,11 +196,6 @@ func (o *outbox) forget(m Message) {
 // announce tells the receivers of the messages that a change has stored, unless a scanner will find them in time.
 func (s *slot) announce(c Change) {
 	u, self := s.unit, s.address()
-	isNamedToSelf := func(m Message) bool { return m.To == self && m.Name != "" }
-	if s.inbox != nil && (slices.ContainsFunc(c.Put, isNamedToSelf) || slices.ContainsFunc(c.Cancel, isNamedToSelf)) {
-		s.inbox.reread()
-		s.dropSuperseded(slices.Concat(c.Cancel, c.Put))
-	}
 	for _, done := range c.Done {
 		if !done.Again.IsZero() && isNear(done.Again) {
 			u.nudged(s.key, done.Again, 0)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/global"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/lease"
@@ -32,6 +34,8 @@ type site struct {
 	newApp func() app.App
 	stop   func() error
 	lease  time.Duration // of the next instance; zero: longer than any test
+
+	losesNudges atomic.Bool
 
 	mu     sync.Mutex
 	epoch  uint64 // 0: nobody is active
@@ -71,7 +75,7 @@ func (s *site) start() {
 	if err := a.Start(ctx, app.Start{Role: app.Active, Epoch: s.last}); err != nil {
 		s.t.Fatal(err)
 	}
-	pid := s.system.Root.Spawn(actor.PropsFromProducer(func() actor.Actor { return instance{a, ctx} }))
+	pid := s.system.Root.Spawn(actor.PropsFromProducer(func() actor.Actor { return instance{s, a, ctx} }))
 	shut := active.Open(s.system, "notes/note", s.last, ctx, pid)
 	s.activate(s.last)
 	s.stop = func() error {
@@ -99,15 +103,19 @@ func (s *site) restart() {
 }
 
 type instance struct {
-	app app.App
-	ctx *app.Context
+	site *site
+	app  app.App
+	ctx  *app.Context
 }
 
 func (instance) AnswersCalls() {}
 
 func (i instance) Receive(c actor.Context) {
 	if through, is := c.Message().(*active.Message); is {
-		if msg, ok := through.Take(); ok {
+		msg, ok := through.Take()
+		_, isNudge := msg.(*wire.Nudge)
+		isLost := isNudge && i.site.losesNudges.Load()
+		if ok && !isLost {
 			i.app.Receive(i.ctx, msg)
 		}
 	}

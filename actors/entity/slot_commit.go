@@ -31,6 +31,9 @@ func (s *slot) commit(record Record, write bool) *refusal {
 	if !write && len(change.Replies) == 0 && len(change.Done) == 0 && e.outbox.isEmpty() {
 		return nil
 	}
+	if err := s.awaitReceivers(change.Put); err != nil {
+		return failed(err)
+	}
 	version, err := s.store(change)
 	if err != nil {
 		return u.refusalOf(err)
@@ -54,7 +57,10 @@ func (s *slot) store(change Change) (version uint64, err error) {
 	u := s.unit
 	s.stopClock()
 	defer s.startClock()
-	if s.abandoned.Load() {
+	u.mu.Lock() // the unit may have read the clock before it was stopped, and be about to abandon the slot
+	isAbandoned := s.abandoned.Load()
+	u.mu.Unlock()
+	if isAbandoned {
 		return 0, errStuck
 	}
 	if u.dictStore != nil {

@@ -23,6 +23,11 @@ const (
 	minRetry = 100 * time.Millisecond // after a message has failed; it doubles
 	maxRetry = time.Minute
 
+	// The scanner cannot tell a message that backs off from a new one with the same Due, so it has the inbox read again. These pauses
+	// bound the reads of a unit with many failing keys, and of a key with many waiting messages.
+	lookPausePerKey     = 50 * time.Millisecond
+	lookPausePerMessage = 200 * time.Microsecond
+
 	alarmAttempts = 5 // failures of one message until it counts as failing
 )
 
@@ -33,6 +38,10 @@ type inbox struct {
 	last  *Message  // of the page, if that was full
 	after *Message  // nil while pages begin with the first message
 	more  bool      // another page is to be read
+
+	isFresh           bool     // the actor has not run since the page was read
+	current, previous *Message // the latest two that were taken from the page
+	read              int      // messages of all pages
 
 	skipped  int                // messages of the page that stay in the store
 	blocked  map[Address]bool   // senders whose ordered messages wait behind one that has failed
@@ -52,27 +61,48 @@ type failure struct {
 	attempts int
 	since    time.Time
 	retryAt  time.Duration // on the unit's clock
+	lookAt   time.Duration // until then the scanner does not wake the key for the Due of this message
 	why      string
 }
 
-// reread drops the rest of the page, which may have messages that are replaced or cancelled.
-func (in *inbox) reread() { in.page, in.last, in.more = nil, nil, true }
+// dropIfWithdrawn closes the job of a named message that was cancelled or replaced after its page was read.
+func (s *slot) dropIfWithdrawn(j *job) *refusal {
+	in := s.inbox
+	if j.stored == nil || j.stored.Message.Name == "" || in.isFresh {
+		return nil
+	}
+	isStored, err := s.isStored(j.stored.Message, in.previous)
+	if err != nil {
+		return s.unit.refusalOfRead(err)
+	}
+	if !isStored {
+		j.closed, in.inFlight = true, false
+		delete(in.failing, idOf(j.stored.Message))
+	}
+	return nil
+}
 
-// dropSuperseded takes a named message out of the queue if it is among those that a commit has cancelled or replaced.
-func (s *slot) dropSuperseded(changed []Message) {
-	isSuperseded := func(j *job) bool {
-		if j.stored == nil || j.stored.Message.Name == "" {
-			return false
+// isStored looks for a message in the inbox. After is a message that has come before it, or nil.
+func (s *slot) isStored(m Message, after *Message) (bool, error) {
+	if store := s.unit.dictStore; store != nil {
+		return store.has(m), nil
+	}
+	isSame := func(other Message) bool { return idOf(other) == idOf(m) }
+	for limit := 1; ; limit = inboxPage {
+		page, err := s.loadInbox(InboxQuery{To: m.To, Until: m.Due, After: after, Limit: limit})
+		found := slices.ContainsFunc(page, isSame)
+		if err != nil || found || len(page) < limit {
+			return found, err
 		}
-		queued := j.stored.Message
-		return slices.ContainsFunc(changed, func(m Message) bool { return m.From == queued.From && m.To == queued.To && m.Name == queued.Name })
+		after = &page[len(page)-1]
 	}
-	s.unit.mu.Lock()
-	defer s.unit.mu.Unlock()
-	if i := slices.IndexFunc(s.queue, isSuperseded); i >= 0 {
-		s.queue = slices.Delete(s.queue, i, i+1)
-		s.inbox.inFlight = false
-	}
+}
+
+// has reports whether a message that Inbox has returned is still stored, and has not been replaced.
+func (s *dictStore) has(m Message) bool {
+	id := idOfRef(m.Ref)
+	e, has := s.dict.Find(prefixOf(m.To.Group).inbox(m.To.Key) + id)
+	return has && decodeStored(m.To, id, e).Ref == m.Ref
 }
 
 // mayFetch is called with unit.mu held.
@@ -97,7 +127,7 @@ func (s *slot) fetch() {
 			continue
 		}
 		m := in.page[0]
-		in.page = in.page[1:]
+		in.previous, in.current, in.page = in.current, &in.page[0], in.page[1:]
 		if s.mustWait(m) {
 			in.skip(m)
 		} else if s.enqueue(m) {
@@ -135,6 +165,8 @@ func (s *slot) readPage() (err error) {
 	}
 	limit := min(inboxPage+2*in.skipped, maxInboxPage)
 	in.page, err = s.loadInbox(InboxQuery{To: s.address(), Until: in.until, After: in.after, Limit: limit})
+	in.isFresh, in.current = true, in.after
+	in.read += len(in.page)
 	in.skipped, in.last, in.more = 0, nil, len(in.page) >= limit
 	if in.more {
 		in.last = &in.page[len(in.page)-1]
@@ -261,7 +293,9 @@ func (s *slot) endPass(isComplete bool) {
 	s.inbox = nil
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	for id := range u.failures[s.key] {
+	pause := time.Duration(len(u.failures))*lookPausePerKey + time.Duration(in.read)*lookPausePerMessage
+	for id, f := range u.failures[s.key] {
+		f.lookAt = u.clock() + pause
 		if isComplete && !in.failing[id] && !s.abandoned.Load() {
 			u.dropFailure(s.key, id)
 		}

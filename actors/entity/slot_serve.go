@@ -24,6 +24,9 @@ func (s *slot) serve(j *job) {
 	if r == nil && !j.closed {
 		r = s.verify(j)
 	}
+	if r == nil && !j.closed {
+		r = s.dropIfWithdrawn(j)
+	}
 	if r == nil && !j.closed && s.live == nil {
 		j.isFirst = true
 		j.starts++

@@ -58,6 +58,9 @@ func judge(t tally) verdict {
 
 // settle stores what the actor has changed, and closes the jobs whose outcome is known then. It runs between two messages.
 func (s *slot) settle() {
+	if s.inbox != nil {
+		s.inbox.isFresh = false
+	}
 	e := s.live
 	if e == nil || e.isEnding() && !e.ended {
 		return

@@ -117,6 +117,11 @@ func (s *dictStore) addMessages(t *dictTxn, owner Owner, c Change) error {
 		t.ops = append(t.ops, gdict.Erase(prefixOf(m.To.Group).inbox(m.To.Key)+id))
 	}
 	for i, m := range c.Put {
+		if m.To.Group != owner.Group {
+			if err := t.expectDictionary(m.To.Group); err != nil {
+				return err
+			}
+		}
 		if m.Name != "" {
 			id := idOfName(m)
 			t.unindex(m.To, id)
@@ -126,6 +131,22 @@ func (s *dictStore) addMessages(t *dictTxn, owner Owner, c Change) error {
 		unique := hash(fmt.Sprint(owner.Unit, " ", owner.Epoch, " ", s.puts.Add(1)))
 		t.put(m, unnamedID+hexOf(microsOf(m.Due))+hexOf(t.nextNumber(m)+uint64(i))+hexOf(unique))
 	}
+	return nil
+}
+
+// expectDictionary declares the dictionary for a receiving group that has declared no store. If that group is declaring another at this
+// moment, one of the two writes fails, and its writer sees the other.
+func (t *dictTxn) expectDictionary(group string) error {
+	key := prefixOf(group).store()
+	declared, has := t.view.Find(key)
+	if len(declared.Value) > 0 {
+		return fmt.Errorf("%w: the group %s has begun to use %s", ErrConflict, group, declared.Value)
+	}
+	if has || slices.ContainsFunc(t.guessed, func(e gdict.Entry) bool { return e.Key == key }) {
+		return nil
+	}
+	t.conds, t.ops = append(t.conds, gdict.RevIs(key, 0)), append(t.ops, gdict.Store(key, nil))
+	t.guessed = append(t.guessed, gdict.Entry{Key: key})
 	return nil
 }
 

@@ -56,8 +56,8 @@ func (u *unit) found(w Wake) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for id, f := range u.failures[w.Key] {
-		if id.due == w.Due.UnixMicro() && u.clock() < f.retryAt {
-			return // its own timer wakes the key
+		if id.due == w.Due.UnixMicro() && u.clock() < min(f.retryAt, f.lookAt) {
+			return
 		}
 	}
 	if len(u.backlog) < maxBacklog {

@@ -90,6 +90,9 @@ func (u *unit) declare(ctx context.Context, place string) error {
 		return fmt.Errorf("the group has used %s, and Config.Store is %s; to change that, erase the key %s", was.Value, describe(place), key)
 	case place != "" && hasAny(view, u.keys.state("")):
 		return fmt.Errorf("the group has state in the dictionary, and Config.Store is %s; to change that, erase the keys %s*", place, u.keys.state(""))
+	case place != "" && hasAny(view, u.keys.index()):
+		return fmt.Errorf("a group that uses the dictionary has sent durable messages to this one, and Config.Store is %s: "+
+			"use the same Store, or erase the keys %sinbox/* and %s*", place, u.keys, u.keys.index())
 	}
 	_, err := u.dict.CompareAndStore(ctx, key, was.Rev, []byte(place))
 	switch {
@@ -99,6 +102,48 @@ func (u *unit) declare(ctx context.Context, place string) error {
 		return nil
 	}
 	return err
+}
+
+// compareStores refuses a group that has declared another store than this unit's.
+func (u *unit) compareStores(group string) (isDeclared bool, err error) {
+	theirs, isDeclared := u.dict.Find(prefixOf(group).store())
+	if ours := u.connection.Load().place; isDeclared && string(theirs.Value) != ours {
+		return true, fmt.Errorf("%w: that group uses %s, and this one %s: durable messages need the same Store",
+			process.ErrUnsupported, describe(string(theirs.Value)), describe(ours))
+	}
+	return isDeclared, nil
+}
+
+// awaitReceivers keeps messages out of a database that their receivers may never read: it waits until their groups have declared the same
+// store. Messages in the dictionary need not wait, because a group that has some refuses another store: see dictTxn.expectDictionary.
+func (s *slot) awaitReceivers(messages []Message) error {
+	if s.unit.dictStore != nil {
+		return nil
+	}
+	for _, m := range messages {
+		if m.To.Group == s.unit.group {
+			continue
+		}
+		if err := s.awaitStoreOf(m.To.Group); err != nil {
+			return fmt.Errorf("entity: Send to %.40q of %s: %w", m.To.Key, m.To.Group, err)
+		}
+	}
+	return nil
+}
+
+func (s *slot) awaitStoreOf(group string) error {
+	u := s.unit
+	s.stopClock()
+	defer s.startClock()
+	for giveUp := u.clock() + storeWithin(u.Config)/2; ; {
+		isDeclared, err := u.compareStores(group)
+		if isDeclared {
+			return err
+		}
+		if u.clock() >= giveUp || !sleep(u.role, minConnectPause) {
+			return fmt.Errorf("%w: that group has never opened its store, which has to be the same as this one's", ErrUnavailable)
+		}
+	}
 }
 
 func hasAny(view gdict.View, prefix string) bool {

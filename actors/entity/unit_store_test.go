@@ -189,13 +189,78 @@ func TestAnActorLearnsOfALateWrite(t *testing.T) {
 }
 
 func TestAMessageToAnotherStoreIsRefused(t *testing.T) {
-	verbs := play{"send": does(func(p *puppet) { p.Send(entity.Address{Group: "others", Key: "b"}, nil) })}
-	perform(t, entity.Config{}, verbs, func(t *testing.T, s stage) {
+	perform(t, entity.Config{}, sendsToOthers, func(t *testing.T, s stage) {
 		if _, err := s.member.Dict().Store(t.Context(), "entity/others/store", []byte("store one")); err != nil {
 			t.Error(err)
 		}
 		s.fails("a", "", "send x", process.ErrUnsupported, "that group uses store one, and this one the dictionary")
 		s.stored("a", "")
+	})
+}
+
+var sendsToOthers = play{"send": does(func(p *puppet) { p.Send(entity.Address{Group: "others", Key: "b"}, nil) })}
+
+func TestAMessageInADatabaseWaitsUntilItsReceiversStoreIsKnown(t *testing.T) {
+	for declared, want := range map[string]error{"store one": nil, "store two": process.ErrUnsupported, "": process.ErrUnsupported} {
+		perform(t, entity.Config{}, sendsToOthers, func(t *testing.T, s stage) {
+			s.use(newDatabase(t, "one"))
+			s.fails("a", "1", "send x", entity.ErrUnavailable, "of others: entity: the store is unavailable: that group has never opened")
+			s.says("a", "", "read", "")
+			time.AfterFunc(time.Second, func() {
+				if _, err := s.member.Dict().Store(t.Context(), "entity/others/store", []byte(declared)); err != nil {
+					t.Error(err)
+				}
+			})
+			if want == nil {
+				s.says("a", "1", "send x", "x")
+				return
+			}
+			s.fails("a", "1", "send x", want, "need the same Store")
+			s.says("a", "", "read", "")
+		})
+	}
+}
+
+// sendFromOthers stores a message to "notes" as a group that uses the dictionary does.
+func sendFromOthers(t *testing.T, s stage) error {
+	stores, owner := entity.NewDictStores(s.member.Dict()), entity.Owner{Group: "others", Unit: "others", Epoch: 1}
+	if _, err := stores.Open(t.Context(), owner); err != nil {
+		t.Fatal(err)
+	}
+	m := entity.Message{From: entity.Address{Group: "others", Key: "a"}, To: at("b")}
+	_, err := stores.Commit(t.Context(), owner, entity.Change{Key: "a", Put: []entity.Message{m, m}})
+	return err
+}
+
+func TestAGroupWithMessagesInTheDictionaryRefusesAnotherStore(t *testing.T) {
+	perform(t, entity.Config{}, nil, func(t *testing.T, s stage) {
+		db := newDatabase(t, "one")
+		db.down.Store(true)
+		s.use(db)
+		if _, err := s.member.Dict().Erase(t.Context(), "entity/notes/store"); err != nil {
+			t.Error(err)
+		}
+		if err := sendFromOthers(t, s); err != nil {
+			t.Error(err)
+		}
+		if _, has := s.member.Dict().Find("entity/notes/store"); !has {
+			t.Error("the send would not conflict with a declaration that is under way")
+		}
+		db.down.Store(false)
+		actorstest.Sleep(2 * time.Second)
+		s.fails("b", "", "read", entity.ErrUnavailable, "a group that uses the dictionary has sent durable messages")
+	})
+}
+
+// The receiver has declared its store between the Send and the commit.
+func TestTheDictionaryTakesNoMessageForAnotherStore(t *testing.T) {
+	perform(t, entity.Config{}, nil, func(t *testing.T, s stage) {
+		s.use(newDatabase(t, "one"))
+		s.says("b", "", "read", "")
+		if err := sendFromOthers(t, s); !errors.Is(err, entity.ErrConflict) {
+			t.Error(err)
+		}
+		s.hasNoMessages()
 	})
 }
 
