@@ -252,9 +252,9 @@ func callKey(clocks *entity.Group, o order, i int) error {
 	key := fmt.Sprintf("%s%0*d", o.Prefix, keyDigits, i*max(1, o.Stride))
 	at := o.From.Add(o.Over / time.Duration(o.Keys) * time.Duration(i))
 	state, err := entity.Ask(ctx, clocks, key, remind{Count: o.Each, At: at})
-	for o.Each == 0 && errors.Is(err, active.ErrUncertain) && ctx.Err() == nil { // a read that has gone to a killed member
+	for errors.Is(err, active.ErrUncertain) && ctx.Err() == nil { // after a failover; a few reminders too many do no harm
 		time.Sleep(100 * time.Millisecond)
-		state, err = entity.Ask(ctx, clocks, key, remind{})
+		state, err = entity.Ask(ctx, clocks, key, remind{Count: o.Each, At: at})
 	}
 	if err == nil && state != o.Want {
 		err = fmt.Errorf("%s has the state %d, not %d", key, state, o.Want)
