@@ -42,7 +42,7 @@ users: [{name: c, user: {token: test}}]`)
 	roots.AppendCertsFromPEM([]byte(read(t, "cert")))
 	k := &controlPlane{t, http.Client{Timeout: time.Minute, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}}
 	k.await("^200", "/readyz")
-	serve(t, "kube-controller-manager", "--kubeconfig=kubeconfig", "--controllers=statefulset", "--leader-elect=false", "--secure-port=0")
+	serve(t, "kube-controller-manager", "--kubeconfig=kubeconfig", "--controllers=statefulset,deployment,replicaset,serviceaccount", "--leader-elect=false", "--secure-port=0")
 	return k
 }
 
@@ -76,15 +76,19 @@ func (k *controlPlane) await(pattern, path string) string {
 	return await(k.t, pattern, func() string { return k.try("GET", path, "") })
 }
 
-func TestKubernetes(t *testing.T) {
-	manifests := read(t, "../../cluster/packaging/kubernetes/gendac.yaml")
-	t.Chdir(t.TempDir())
-	k := startKubernetes(t)
+func (k *controlPlane) create(manifests string) {
 	for document := range strings.SplitSeq(manifests, "\n---\n") {
 		head := regexp.MustCompile(`apiVersion: (.*)\nkind: (.*)`).FindStringSubmatch(document)
 		path := "/apis/" + head[1] + "/namespaces/default/" + strings.ToLower(head[2]) + "s?fieldValidation=Strict"
 		k.do("POST", strings.NewReplacer("/apis/v1", "/api/v1", "policys", "policies").Replace(path), document, nil)
 	}
+}
+
+func TestKubernetes(t *testing.T) {
+	manifests := read(t, "../../cluster/packaging/kubernetes/gendac.yaml")
+	t.Chdir(t.TempDir())
+	k := startKubernetes(t)
+	k.create(manifests)
 	k.await(`"currentReplicas":3`, set)
 	deadMemberLosesItsLabel(t, k)
 	rolloutKeepsTheMajority(t, k)

@@ -68,20 +68,31 @@ func withoutDocker(job, dir string) string {
 	return strings.ReplaceAll(job, "/run/gendac/admin.sock", dir+"/${meta.gendac_member}/admin.sock")
 }
 
-func TestNomad(t *testing.T) {
-	const nobody = 65534
+const nobody = 65534
+
+func nomadDir(t *testing.T) string {
 	dir, err := os.MkdirTemp("", "nomad") // the test's own directory is closed to other users
 	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) }) // members write there until the namespace ends
 	must(t, os.Chown(dir, nobody, nobody))
+	return dir
+}
+
+// startNomad runs agent number i, and waits until it is ready. The first one is the server too.
+func startNomad(t *testing.T, dir string, i int, name string) {
+	write(t, name+".hcl", fmt.Sprintf(nomadAgent, name, i+1, dir, i == 0))
+	serve(t, "setpriv", fmt.Sprint("--reuid=", nobody), fmt.Sprint("--regid=", nobody), "--clear-groups", "nomad", "agent", "-config", name+".hcl")
+	await(t, fmt.Sprintf(`(\{ready\} ?){%d}`, i+1), nomadGet[[]struct{ Status string }]("nodes"))
+}
+
+func TestNomad(t *testing.T) {
+	dir := nomadDir(t)
 	job := withoutDocker(read(t, "../../cluster/packaging/nomad/gendac.nomad.hcl"), dir)
 	specification := read(t, "../../cluster/packaging/nomad/cluster.yaml")
 	t.Chdir(dir)
 	for i, name := range []string{"a1", "b1", "w1"} {
 		specification = strings.Replace(specification, name+".example.net", fmt.Sprint("127.0.0.", i+1), 1)
-		write(t, name+".hcl", fmt.Sprintf(nomadAgent, name, i+1, dir, i == 0))
-		serve(t, "setpriv", fmt.Sprint("--reuid=", nobody), fmt.Sprint("--regid=", nobody), "--clear-groups", "nomad", "agent", "-config", name+".hcl")
-		await(t, fmt.Sprintf(`(\{ready\} ?){%d}`, i+1), nomadGet[[]struct{ Status string }]("nodes"))
+		startNomad(t, dir, i, name)
 	}
 	write(t, "cluster.yaml", specification)
 	deployments := nomadGet[[]struct {
