@@ -19,6 +19,8 @@ type leader struct {
 	spec   *store.Specification      // that it plans by: the dictionary's, or this member's own as long as there is none
 	term   uint64                    // in which this member leads; zero: it does not
 
+	unplanned bool // spec has admissions that plan has not been told of
+
 	facts     planner.Facts
 	contact   map[model.Member]time.Time // since when this leader has been in contact with who is up
 	roll      rollCall
@@ -76,6 +78,7 @@ func newLeader(own *store.Specification) *leader {
 
 func step(l *leader, ev event) (*leader, []effect) {
 	l.effects, l.decided = nil, planner.Plan{}
+	l.deferAdmissions(ev.changes.Specification, ev.term != 0)
 	l.learn(&ev.changes)
 	if ev.term != l.term {
 		l.stepAside()
