@@ -42,6 +42,7 @@ type Config struct {
 	Labels   map[string]string
 	Capacity map[string]int
 	// Bootstrap has this process found a cluster without named members, unless it has state or finds the cluster. Set it for one process, once.
+	// It waits until every address of Join has answered.
 	// It is not needed with a Discovery that is a member.Arbiter, such as Consul.
 	Bootstrap bool
 	// Process makes the code of an application that has a command, a VIP or a driver. Nil: the member runs these by itself, as gendac does,

@@ -297,6 +297,8 @@ func TestANamelessClusterIsRestoredUnderNewNames(t *testing.T) {
 	f, dir := newFleet(t, openShop), t.TempDir()
 	lost := f.start(node.Config{Name: "w1", Type: "worker", Bind: "127.0.0.1:0", Bootstrap: true})
 	f.has(lost, "w1")
+	stock := f.openStock(lost)
+	f.until("the pears are stored", func() bool { _, err := stock.Store(t.Context(), "pears", []byte("4")); return err == nil })
 	var backup bytes.Buffer
 	_, err := lost.Dict().Store(t.Context(), "apples", []byte("3"))
 	if err := errors.Join(err, lost.Backup(t.Context(), &backup, false), os.WriteFile(dir+"/backup", backup.Bytes(), 0o600)); err != nil {
@@ -307,13 +309,18 @@ func TestANamelessClusterIsRestoredUnderNewNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	join := []string{f.addr()}
-	f.start(node.Config{Name: "w2", Type: "worker", Bind: join[0], DataDir: dir + "/w2"})
+	restored := f.start(node.Config{Name: "w2", Type: "worker", Bind: join[0], DataDir: dir + "/w2"})
 	joined := f.start(node.Config{Name: "w3", Type: "worker", Bind: "127.0.0.1:0", Join: join})
 	f.until("the apples are there", func() bool { e, _ := joined.Dict().Find("apples"); return string(e.Value) == "3" })
 	f.until("the pause is ended", func() bool {
 		return joined.Ready(t.Context()) == nil && joined.Control().Resume(t.Context(), model.Unit{}) == nil
 	})
 	f.has(joined, "w2", "w3")
+
+	stock = f.openStock(joined) // before the member that has it
+	f.logged("w2 may have stored it, and has not opened it")
+	f.openStock(restored)
+	f.until("the pears are there", func() bool { e, _ := stock.Find("pears"); return string(e.Value) == "4" })
 }
 
 func TestAReplacedMachineThatBootsAgainIsRefused(t *testing.T) {

@@ -32,7 +32,7 @@ func (n *Node) restartAlarms(ctx context.Context) []admin.Alarm {
 
 // checkRestart reads the files again that a start reads.
 func (n *Node) checkRestart(ctx context.Context) error {
-	if _, err := remoting.NewAsker(remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, TLS: n.cfg.TLS}); err != nil {
+	if err := (remoting.Config{Name: n.cfg.Name, Type: n.cfg.Type, TLS: n.cfg.TLS}).CheckTLS(); err != nil {
 		return err
 	}
 	if _, err := n.cfg.adminKeys(); err != nil {

@@ -146,10 +146,14 @@ func (g *shell) setPeers(addrs map[string]string) {
 	for name, addr := range addrs {
 		if name != g.r.cfg.Name && addr != "" {
 			g.line(name)
-			g.r.met.Store(addr, nil)
+			g.r.met.add(addr)
 			g.step(name, Named{addr})
 		}
 	}
+	for _, linked := range g.up {
+		g.r.met.add(linked.addr)
+	}
+	g.r.met.trim()
 }
 
 // review takes leave of linked peers that are no members any more. What they say next is refused.

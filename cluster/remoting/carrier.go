@@ -54,12 +54,9 @@ func (r *Remoting) connect() {
 	r.port = process.Connect(r.system, carrier{r})
 }
 
-// hasMet says whether an address is or was that of a peer. What is sent to one that is gone must not go to another remote, which would
+// hasMet says whether an address is or lately was that of a peer. What is sent to one that is gone must not go to another remote, which would
 // dial it for long.
-func (r *Remoting) hasMet(address string) bool {
-	_, has := r.met.Load(address)
-	return has
-}
+func (r *Remoting) hasMet(address string) bool { return r.met.has(address) }
 
 // An inlet takes the frames of one established link to package process. Frames are handed over without the shell's lock, so that they
 // hold up neither control messages nor other peers.
@@ -92,7 +89,7 @@ func (g *shell) carried(from *inlet, env *process.Envelope) {
 // rose remembers under which address a peer is linked, so that its end is told of the same.
 func (g *shell) rose(name, addr string) {
 	g.up[name] = &inlet{addr: addr}
-	g.r.met.Store(addr, nil)
+	g.r.met.add(addr)
 }
 
 // fell ends what actors have under way to a peer.

@@ -53,6 +53,16 @@ func openKeysAs(files *TLS, name string, ownType func(string) bool) (*keyring.Ri
 	return ring, inConfig(err)
 }
 
+func (cfg Config) ownKeys() (*keyring.Ring, error) {
+	return openKeysAs(cfg.TLS, cfg.Name, func(openType string) bool { return openType == cfg.Type })
+}
+
+// CheckTLS returns the *ConfigError with which Start would refuse the files of TLS for a member of this Name and Type.
+func (cfg Config) CheckTLS() error {
+	_, err := cfg.ownKeys()
+	return err
+}
+
 // inConfig names the field of Config that has the file.
 func inConfig(err error) error {
 	if bad := (*keyring.Error)(nil); errors.As(err, &bad) {

@@ -136,7 +136,7 @@ type Remoting struct {
 	gate          chan struct{} // closed when the shell has handled Open
 
 	admitted atomic.Pointer[admissions] // replaced by the shell only
-	met      sync.Map                   // the addresses of all peers so far, as keys
+	met      addressSet                 // of present and recent peers
 	seq      atomic.Uint64
 	out      *writers
 	shell    *shell
@@ -159,7 +159,7 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 	if err := cfg.complete(system); err != nil {
 		return nil, err
 	}
-	ring, err := openKeysAs(cfg.TLS, cfg.Name, func(openType string) bool { return openType == cfg.Type })
+	ring, err := cfg.ownKeys()
 	if err != nil {
 		return nil, err
 	}

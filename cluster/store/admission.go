@@ -1,8 +1,6 @@
 package store
 
 import (
-	"context"
-	"errors"
 	"maps"
 	"strings"
 
@@ -98,19 +96,4 @@ func (c *Cache) admit(changes *Changes) {
 		changes.Specification = changes.Specification.With(c.admissions)
 		changes.Specification.admissionsTaken = c.admissionsTaken
 	}
-}
-
-// ClaimGroup reports whether a process is the first to claim the bootstrap of a user's group. A process that opens the group again
-// writes its claim again: while it is cut off, it cannot see that others still have the group.
-func ClaimGroup(ctx context.Context, dict *gdict.Dict, group string, self model.Member) (won bool, err error) {
-	key, own := founderKeys+group, encode(self)
-	held, has := dict.Find(key)
-	if has && string(held.Value) != own {
-		return false, nil
-	}
-	err = Write(ctx, dict, []Record{{Key: key, Value: own, Guarded: true, Rev: held.Rev}})[0].Err
-	if errors.Is(err, gdict.ErrConflict) {
-		return false, errors.New("store: the claim is not known here yet") // an earlier attempt of this process may have made it
-	}
-	return err == nil, err
 }

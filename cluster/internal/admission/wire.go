@@ -13,6 +13,8 @@ const Question = "admission"
 type Request struct {
 	store.Admission
 	Bootstrapped time.Time `json:"bootstrapped,omitzero"` // of the cluster whose state the process has; zero: it has none
+	// Group makes the request a question for the Holding of a user's group. A release that does not know the field answers with none.
+	Group string `json:"group,omitempty"`
 }
 
 // An Answer is a verdict, and what the process needs to go on.
@@ -20,6 +22,7 @@ type Answer struct {
 	Verdict
 	Leader  string          `json:"leader,omitempty"`  // its address, if another member leads
 	Members map[string]Peer `json:"members,omitempty"` // by name; told to members only
+	Holding Holding         `json:"holding,omitzero"`
 }
 
 // A Peer is a member as a process knows it whose own records are missing or old.

@@ -54,6 +54,8 @@ func (n *Member) Petitioned(ctx context.Context, from string, text []byte, allow
 		answer.Verdict = admission.Verdict{Code: admission.Invalid, Reason: fmt.Sprintf("%.200q asks for %.200q", from, request.Member.Name)}
 	case !allowed(request.Type):
 		answer.Verdict = admission.Verdict{Code: admission.Invalid, Reason: fmt.Sprintf("the certificate does not speak for type %.200q", request.Type)}
+	case request.Group != "":
+		answer.Holding = n.holding(ctx, request.Group)
 	default:
 		answer = n.answer(ctx, request)
 	}
@@ -209,12 +211,15 @@ func (n *Member) forgettable(s *store.Specification) (erased []store.Record, _ e
 	records := sync.OnceValue(func() store.View { return n.records.View() })
 	for _, name := range slices.Sorted(maps.Keys(presences)) {
 		a, p := s.Admissions.ByName[name], presences[name]
-		if len(erased) == store.MaxRecords/2 || !admission.Expired(s, a, p) { // an erasure is two operations
+		if len(erased) >= store.MaxRecords/2 || !admission.Expired(s, a, p) { // an erasure is two operations
 			continue
 		}
 		if view := records(); !admission.Needed(s, name, p.State, &view) {
 			n.cfg.Logger.Info("forgets a member", slog.String("member", a.Member.String()), slog.String("reason", "it is "+p.State.String()))
 			erased = append(erased, store.ForgetAdmission(a))
+			if p.State == model.Dead || p.State == model.Left {
+				erased = append(erased, n.claimsEndedWith(a.Member)...)
+			}
 		}
 	}
 	return erased, nil

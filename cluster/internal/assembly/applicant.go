@@ -147,6 +147,7 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 	}
 	best := admission.Answer{Verdict: admission.Verdict{Code: admission.Stateless, Reason: "it knows of no member to ask"}}
 	doubt := false // a process that discovery calls alive has not answered
+	silent := ""   // an address of Join that has not answered
 	all := n.contacts(request.Addr)
 	first, asked := n.applied.resumeAt%max(1, len(all)), 0
 	n.applied.resumeAt = 0
@@ -161,6 +162,9 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 			switch {
 			case errs[i] != nil:
 				doubt = doubt || contacts[i].Health == member.Passing
+				if slices.Contains(n.cfg.Open.Join, contacts[i].Addr) {
+					silent = contacts[i].Addr
+				}
 				if best.Code == admission.Stateless {
 					best.Reason = errs[i].Error()
 				}
@@ -173,7 +177,7 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 		}
 	}
 	if best.Code == admission.Stateless && !doubt && n.stateless() {
-		best.Reason = cmp.Or(n.tryToFound(ctx, request), best.Reason)
+		best.Reason = cmp.Or(n.tryToFound(ctx, request, silent), best.Reason)
 	}
 	return best
 }

@@ -2,42 +2,49 @@ package assembly
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/admission"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // A cluster without named members is founded by one process, alone; all others are admitted to it.
 //
 //  1. A process founds only if it has no state, and no process that it knows of is in a cluster.
-//  2. It also needs the claim of the arbiter, which is given once, or the word of the user.
+//  2. It also needs the claim of the arbiter, which is given once, or the word of the user. That word may be left over from the first start,
+//     so it does not count against another's claim, or while an address of Join is silent, and the process first listens for members.
 //  3. The claim outlives the founder. So a process that reaches nobody waits, whether the others are cut off or dead: it cannot tell.
 //  4. The leader renews a claim that the arbiter has lost. The last member of a cluster in memory releases it when it stops in order.
 //
-// A founder that dies between its claim and its first write leaves a claim without a cluster, which an operator has to release.
+// A founder that dies before its first write gets the claim again when it restarts with its directory. If that is gone too, nobody can tell
+// that it has acknowledged nothing, and an operator has to release the claim.
 
 // reclaimEvery is how often the leader makes sure that the arbiter has a claim.
 const reclaimEvery = time.Minute
 
-// tryToFound founds the cluster if this process may. It returns why not, or nothing if that is not its business.
-func (n *Member) tryToFound(ctx context.Context, self admission.Request) (reason string) {
+// tryToFound founds the cluster if this process may. It returns why not, or nothing if that is not its business. Silent is an address of
+// Join that has not answered, if there is one.
+func (n *Member) tryToFound(ctx context.Context, self admission.Request, silent string) (reason string) {
 	s, open := n.Specification().Spec, n.cfg.Open
 	switch {
 	case !s.Nameless():
 		return ""
 	case s.FrontEnd(open.Type) && !s.FrontEnd(s.VotingTypes()[0]):
 		return "there is no cluster yet, and a front end founds none"
-	case open.Bootstrap:
+	case open.Bootstrap && silent != "":
+		return "it bootstraps only when all addresses of --join answer that they are in no cluster, and " + silent + " does not answer"
+	case open.Arbiter == nil && open.Bootstrap:
 	case open.Arbiter == nil:
 		return "no member of a cluster has answered. Only if there has never been one: start one process with --bootstrap (Bootstrap in Go), or use Consul"
 	case n.found.Load().Source != member.Connected:
 		return "there may be no cluster yet, and discovery does not answer"
 	default:
-		if err := n.claim(ctx, self); err != nil {
+		err := n.claim(ctx, self)
+		overruled := open.Bootstrap && !errors.Is(err, member.ErrFounded) // the process may lack the right to claim
+		if err != nil && !overruled {
 			return err.Error()
 		}
 	}
@@ -51,7 +58,11 @@ func (n *Member) tryToFound(ctx context.Context, self admission.Request) (reason
 func (n *Member) claim(ctx context.Context, self admission.Request) error {
 	ctx, cancel := context.WithTimeout(ctx, petitionWithin)
 	defer cancel()
-	return n.cfg.Open.Arbiter.Claim(ctx, member.Member{Name: n.cfg.Name, Addr: self.Addr, Incarnation: n.incarnation})
+	claimant := member.Member{Name: n.cfg.Name, Addr: self.Addr, Incarnation: n.incarnation}
+	if n.store != nil { // the id lasts as long as the directory: if that has no state, no earlier process with it has founded anything
+		claimant.Incarnation = n.store.Log().ID()
+	}
+	return n.cfg.Open.Arbiter.Claim(ctx, claimant)
 }
 
 func (n *Member) hasArbiter() bool {
@@ -85,34 +96,5 @@ func (n *Member) releaseClaim(ctx context.Context) {
 	defer cancel()
 	if err := n.cfg.Open.Arbiter.Release(ctx); err != nil {
 		n.cfg.Logger.Warn("the claim to the cluster is not released", slog.Any("err", err))
-	}
-}
-
-// foundGroup has the first voting member that opens a user's group found it. The cluster's dictionary is the arbiter.
-func (n *Member) foundGroup(name string, group *genleader.Group) {
-	ctx, cancel := n.lifetime()
-	defer cancel()
-	for {
-		if named(n.group.View().Voters, n.cfg.Name) {
-			attempt, done := context.WithTimeout(ctx, petitionWithin)
-			won, err := store.ClaimGroup(attempt, n.dict, name, n.member())
-			done()
-			if err == nil {
-				n.groupsMu.Lock()
-				defer n.groupsMu.Unlock()
-				if won && n.groups[name] == group {
-					follows := n.roster.following[name]
-					follows.founds = true
-					n.roster.following[name] = follows
-					n.nominate(group, true)
-				}
-				return
-			}
-		}
-		select {
-		case <-time.After(n.timing().Election):
-		case <-group.Done():
-			return
-		}
 	}
 }

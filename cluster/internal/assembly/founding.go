@@ -12,10 +12,12 @@ import (
 // listenFor is how long the founder waits. One that needs nobody else waits longer: for it, a single lost directory is enough.
 func listenFor(s *spec.Spec) time.Duration {
 	if s.Electorate.Expect == 1 {
-		return time.Second
+		return listenAlone
 	}
-	return time.Second / 2
+	return listenAlone / 2
 }
+
+const listenAlone = time.Second
 
 // Known says whether the transport may link with a process of that name.
 func (n *Member) Known(name string) bool { return n.IsMember(name) || n.stateless() }

@@ -38,7 +38,7 @@ func (n *Member) newHub() error {
 // inherited says what a user's group takes from the specification, in every version of that.
 type inherited struct {
 	candidates, timing bool
-	founds             bool // this member has the claim to found it: see foundGroup
+	claiming, founds   bool // this member is writing the claim to found it, or has it: see group_founder.go
 }
 
 // OpenGroup calls attach before the group starts.
@@ -47,7 +47,13 @@ func (n *Member) OpenGroup(name string, cfg genleader.Config, attach func(*genle
 		return nil, ErrStopping
 	}
 	follows := inherited{candidates: len(cfg.Candidates) == 0, timing: cfg.Timing == genleader.Timing{}}
-	group, err := n.storedGroup(name, n.completed(cfg))
+	cfg = n.completed(cfg)
+	claimed := follows.candidates && cfg.Open
+	var changed <-chan struct{}
+	if claimed {
+		changed = signalViews(&cfg)
+	}
+	group, err := n.storedGroup(name, cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -65,8 +71,8 @@ func (n *Member) OpenGroup(name string, cfg genleader.Config, attach func(*genle
 	if follows.candidates {
 		n.nominate(group, false) // there may be another version by now
 	}
-	if follows.candidates && group.Config().Open {
-		go n.foundGroup(name, group)
+	if claimed {
+		go n.tendClaim(name, group, changed)
 	}
 	if follows.timing && n.roster.timing != (genleader.Timing{}) { // its log may have an earlier one
 		n.setTiming(group, n.roster.timing)

@@ -143,6 +143,9 @@ func (n *Member) newGroup() error {
 		cfg.Storage = n.store.Log()
 	}
 	n.electorate(&cfg)
+	if open := n.cfg.Open; open != nil && open.Bootstrap { // members of an existing cluster may be dialling this address
+		cfg.BootstrapAfter = listenAlone
+	}
 	n.cfg.Hooks.Group(&cfg)
 	group, err := n.hub.Group(ClusterGroup, cfg)
 	if err != nil {

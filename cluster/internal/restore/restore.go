@@ -63,6 +63,12 @@ func (j Job) Run(ctx context.Context) (r Result, err error) {
 	if s.Nameless() { // the member is admitted when it starts, and goes on alone
 		known, r.Expect = s.Admits(j.Member, spec.Member{Type: s.OpenTypes()[0]}) == nil, cmp.Or(r.Expect, 1)
 	}
+	for _, d := range j.From.Dicts[1:] {
+		if s.Nameless() { // or a member that opens the dictionary before this one would found an empty one
+			claim := store.GroupClaim{Group: d.Name, Voters: []string{j.Member}, Kept: true}.Record()
+			records[claim.Key] = []byte(claim.Value)
+		}
+	}
 	switch {
 	case s.Cluster != j.From.Cluster:
 		return r, fmt.Errorf("the specification is of cluster %q, and the source of cluster %q", s.Cluster, j.From.Cluster)
