@@ -111,6 +111,9 @@ func NewSystem(options ...actor.ConfigOption) *actor.ActorSystem {
 	all := table.LocalPIDs
 	table.LocalPIDs = slices.Clone(all[:tables])
 	for _, part := range all { // an actor's place depends on the number of parts
+		if part.IsEmpty() { // Items starts 64 goroutines
+			continue
+		}
 		for id, process := range part.Items() {
 			part.Remove(id)
 			table.GetBucket(id).Set(id, process)
