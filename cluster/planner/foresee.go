@@ -99,7 +99,7 @@ func (p *Planner) pretend(u *unit) {
 			continue
 		}
 		former := u.standsByFormer(member) && !u.isRenewed(member)
-		for _, r := range slices.Clone(u.reports) {
+		for _, r := range slices.Backward(u.reports) { // taking one back shifts those after it
 			if r.Member == member && r.Role == app.Standby && !former && !slices.Contains(u.rules.Run, r.Instance.App) {
 				p.Report(model.Report{Member: member, Instance: r.Instance})
 			}

@@ -105,8 +105,9 @@ func (u *unit) noteRestart(was, is *model.Report) {
 func (p *Planner) assumeTrials(o *Outlook) {
 	p.trials = newTrials(len(p.units))
 	p.trials.assumed = true
+	t := &turn{}
 	for _, u := range p.units[:p.kept] {
-		t := p.inspect(u)
+		t.begin(p, u, u.order)
 		t.noteRenewal()
 		if t.failedTrial() {
 			o.Failed = append(o.Failed, model.Alarm{Unit: u.name, Name: Outdated, Why: "its new definition has failed: " + u.order.Trial.Err})

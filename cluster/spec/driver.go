@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/gendac/gendac/cluster/internal/driver"
 )
@@ -22,9 +23,9 @@ type builtin struct {
 }
 
 // builtins are all drivers.
-func builtins() []builtin {
+var builtins = sync.OnceValue(func() []builtin {
 	return []builtin{ocfDriver(), systemdDriver(), postgresDriver(), redisDriver()}
-}
+})
 
 // builtin returns the application's driver, if it has one.
 func (a Application) builtin() (builtin, bool) {
@@ -43,6 +44,11 @@ func (a Application) Expanded() Application {
 	if !has {
 		return a
 	}
+	return b.expanded(a)
+}
+
+// expanded is apart from Expanded because its argument moves to the heap, and most applications have no driver.
+func (b builtin) expanded(a Application) Application {
 	told := a
 	told.Config, told.Env = nil, nil // the process has them anyway
 	settings, err := json.Marshal(told)

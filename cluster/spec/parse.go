@@ -70,7 +70,7 @@ func parseYAML(text []byte) (*yaml.Node, error) {
 		return nil, err
 	}
 	limits := loaderlimits.New(loaderlimits.DepthFunc(func(depth int, _ *loaderlimits.DepthContext) error { return checkDepth(depth) }))
-	loader, err := yaml.NewLoader(bytes.NewReader(text), yaml.WithV3Defaults(), yaml.WithPlugin(limits))
+	loader, err := yaml.NewLoader(withDocumentStart(text), yaml.WithV3Defaults(), yaml.WithPlugin(limits))
 	if err != nil {
 		return nil, syntaxError(err)
 	}
@@ -87,6 +87,17 @@ func parseYAML(text []byte) (*yaml.Node, error) {
 		return nil, &Error{Problem: "the document is empty"}
 	}
 	return doc.Content[0], nil
+}
+
+// withDocumentStart puts --- before a document that begins with a brace, as JSON does, and keeps the line numbers. Without the marker the
+// whole document might be the key of a mapping, so the scanner would hold all its tokens in memory.
+func withDocumentStart(text []byte) io.Reader {
+	body := bytes.TrimLeft(text, " \r\n")
+	if !bytes.HasPrefix(body, []byte("{")) {
+		return bytes.NewReader(text)
+	}
+	blankLines := text[:bytes.LastIndexAny(text[:len(text)-len(body)], "\r\n")+1]
+	return io.MultiReader(bytes.NewReader(blankLines), strings.NewReader("--- "), bytes.NewReader(body))
 }
 
 // onlyEmptyDocuments reads the rest of the text. A trailing --- begins a document with nothing in it.
