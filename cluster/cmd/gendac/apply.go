@@ -26,11 +26,11 @@ func (f *applyFlags) register(cmd *cobra.Command) {
 	adminFlag(cmd, &f.addr)
 	formFlags(cmd, &f.form)
 	flags := cmd.Flags()
-	flags.StringVar(&f.reason, "reason", "", "why, for those who read the history")
-	flags.DurationVar(&f.wait, "wait", time.Minute, "how long to wait until the cluster is as the new version says; 0s: do not")
-	flags.BoolVar(&f.options.DryRun, "dry-run", false, "say what would change, and change nothing")
-	flags.Uint64Var(&f.options.Expect, "expect", 0, "the version that the change was made from; 0: whichever is the latest")
-	flags.BoolVar(&f.options.StopRemoved, "stop-removed", false, "stop groups that are active and that the new version does not have")
+	flags.StringVar(&f.reason, "reason", "", "reason to record in the history")
+	flags.DurationVar(&f.wait, "wait", time.Minute, "how long to wait for the rollout; 0s: do not")
+	flags.BoolVar(&f.options.DryRun, "dry-run", false, "show the changes without applying them")
+	flags.Uint64Var(&f.options.Expect, "expect", 0, "fail unless this is the current version; 0: do not check")
+	flags.BoolVar(&f.options.StopRemoved, "stop-removed", false, "allow the removal of active groups, which stops them")
 	flags.BoolVar(&f.options.Ahead, "ahead", false, "allow applications that no member can run yet")
 }
 
@@ -40,10 +40,10 @@ func applyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "apply -f FILE",
 		Short: "Change the specification of the running cluster",
-		Long: `apply makes a file the next version of the specification, and waits until the cluster is as it says. It prints each difference, what
-the leader does then, and which alarms are left. With --dry-run it stops there.
+		Long: `apply stores a file as the next version of the specification, and waits for the rollout. It first prints the differences,
+the steps that the leader will take, and the alarms that will remain. With --dry-run it stops there.
 
-What the file has no more is stopped before anything takes its place. "gendac spec rollback" goes back.`,
+Removed applications stop before anything replaces them. "gendac spec rollback" returns to an earlier version.`,
 		Example: "  gendac apply -f cluster.yaml --dry-run\n  gendac apply -f cluster.yaml --reason \"a third copy\"",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -22,7 +22,7 @@ func order(addr, reason string) admin.Client {
 
 // auditReasonFlag adds the reason of a command for which only the audit asks.
 func auditReasonFlag(cmd *cobra.Command, reason *string) {
-	cmd.Flags().StringVar(reason, "reason", "", "why, for those who read \"gendac audit\"")
+	cmd.Flags().StringVar(reason, "reason", "", "reason to record for \"gendac audit\"")
 }
 
 func auditCommand() *cobra.Command {
@@ -30,10 +30,10 @@ func auditCommand() *cobra.Command {
 	var last int
 	cmd := &cobra.Command{
 		Use:   "audit",
-		Short: "Show who has given orders, and what came of them",
-		Long: `audit lists the latest calls that could change something, through any member. WHO is what the member that took the call has seen: the user
-at the other end of a Unix socket, a token, a certificate, or an address. BY is what the caller said. RESULT is ok, or the reason of the
-refusal in one word. Of many calls of one kind, one stands for the others.`,
+		Short: "Show who has changed what, and the result",
+		Long: `audit lists the latest calls that could change the cluster, through any member. WHO is the caller as the member identified
+it: a Unix user, a token, a certificate or an address. BY is the name that the caller gave. RESULT is ok, or the code of the
+refusal. A burst of similar calls is shown as one.`,
 		Example: "  gendac audit\n  gendac audit --last 5 --json",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

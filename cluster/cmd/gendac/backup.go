@@ -56,7 +56,7 @@ The backup has every write that was acknowledged before. That needs a majority; 
 	adminFlag(cmd, &f.addr)
 	auditReasonFlag(cmd, &f.reason)
 	formFlags(cmd, &f.form)
-	cmd.Flags().BoolVar(&local, "local", false, "save what the member has, which may be old, without asking a majority")
+	cmd.Flags().BoolVar(&local, "local", false, "save the member's own copy, which may be stale; needs no majority")
 	return cmd
 }
 

@@ -35,7 +35,7 @@ func bundleCommand() *cobra.Command {
 	var addr string
 	cmd := &cobra.Command{
 		Use:   "bundle [FILE.tar.gz]",
-		Short: "Collect what a colleague needs to help, without secrets",
+		Short: "Collect diagnostics into a file, without secrets",
 		Long: `bundle writes a file with the specification, what each member knows, the history, wishes, the audit, the latest events, what "gendac
 doctor" finds, the latest log lines of each member, and the journals of units with alarms. Its README.txt says what is missing, and why: a
 member that does not answer, or a log that you may not see.

@@ -19,8 +19,8 @@ func checkCommand() *cobra.Command {
 		Long: `check reads a specification and reports the first mistake in it, with field, value and line. It warns of
 what is allowed but probably a mistake; warnings do not change the exit status.
 
-With --expand it prints the specification instead, with every default, and each group in the general form: what a pair, a
-singleton, a pool or each_member is short for.`,
+With --expand it prints the specification instead, with all defaults filled in, and with pair, singleton, pool and
+each_member written out in the general form.`,
 		Example: "  gendac check -f cluster.yaml\n" +
 			"  gendac check -f cluster.yaml --expand",
 		Args: noArgs,

@@ -23,7 +23,7 @@ type dictFlags struct {
 
 func (f *dictFlags) register(cmd *cobra.Command) {
 	f.askFlags.register(cmd)
-	cmd.Flags().StringVar(&f.name, "dict", "", "a dictionary that programs have opened under this name; without it the cluster's own")
+	cmd.Flags().StringVar(&f.name, "dict", "", "name of a dictionary that a program has opened (default: the cluster's own)")
 }
 
 func dictCommand() *cobra.Command {

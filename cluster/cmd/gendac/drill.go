@@ -32,17 +32,17 @@ func drillCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "drill UNIT (--kill | --pause | --switchover) --reason WHY",
 		Short: "Make the active of a unit fail on purpose, and measure the outage",
-		Long: `drill makes the member fail that is active for a group or one of its copies (GROUP/COPY), and says how long the unit stood still:
+		Long: `drill causes a fault on the active member of a group, or of one of its copies (GROUP/COPY), and measures the outage:
 
   --kill        its process ends as by "kill -9", with everything that is active there; whoever supervises it has to start it again
   --pause       its process stands still as by SIGSTOP, for as long as --for says, and then goes on
   --switchover  it hands over to its standby, in order
 
-Nothing is done unless the cluster can do without the member: a majority must remain, a standby must be ready, and whatever is active
-there must have somewhere to go. --force skips these questions.
+drill first checks that the cluster can lose the member: a majority must remain, a standby must be ready, and each of its
+active units must have another member to go to. --force skips these checks.
 
-The judge asks every member again and again whether it has the role and its lease holds, as load balancers do. It does not see whether the
-application does its work. Because it asks by way of a member, that one must not be the one that fails: name others with --also.`,
+drill polls the role and lease of every member, as a load balancer does. It does not check that the application works. It
+polls through the member of --admin, so name others with --also if that member may be the one that fails.`,
 		Example: "  gendac drill billing --kill --reason \"drill of May\"\n  gendac drill billing/3 --pause --for 5s --yes --reason drill --also 127.0.0.1:7401",
 		Args:    named("UNIT", cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -54,15 +54,15 @@ application does its work. Because it asks by way of a member, that one must not
 	}
 	adminFlag(cmd, &f.addr)
 	flags := cmd.Flags()
-	flags.StringVar(&f.reason, "reason", "", "why, for those who read \"gendac audit\" (required)")
-	flags.StringSliceVar(&f.also, "also", nil, "admin API of further members, to ask if that of --admin is the one that fails")
+	flags.StringVar(&f.reason, "reason", "", "reason to record for \"gendac audit\" (required)")
+	flags.StringSliceVar(&f.also, "also", nil, "admin addresses to use if the member of --admin is the one that fails")
 	flags.BoolVar(&f.kill, "kill", false, "kill the active member")
 	flags.BoolVar(&f.pause, "pause", false, "stop the active member for a while")
 	flags.BoolVar(&f.switchover, "switchover", false, "make the standby take over")
 	flags.DurationVar(&f.pauseFor, "for", 2*time.Second, "how long --pause lasts, at most 1m")
 	flags.DurationVar(&f.wait, "wait", 30*time.Second, "how long to wait for another active, after a pause has ended")
 	flags.BoolVar(&f.yes, "yes", false, "do not ask on the terminal")
-	flags.BoolVar(&f.force, "force", false, "also if the cluster cannot do without the member")
+	flags.BoolVar(&f.force, "force", false, "skip the safety checks")
 	formFlags(cmd, &f.form)
 	return cmd
 }

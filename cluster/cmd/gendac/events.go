@@ -19,11 +19,11 @@ func eventsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "events",
 		Short: "Show what happens: members, units, failovers with their outage, wishes, alarms",
-		Long: `events prints what has happened as the member has seen it since its start, one line each, with the reason. A line of the kind "move" says
-for how long units stood still. With --follow it goes on until it is interrupted.
+		Long: `events prints the events that the member has seen since it started, one per line, with their reasons. A line of the kind
+"move" includes the outage. With --follow it keeps printing until it is interrupted.
 
-The member keeps the latest occurrences. If something is missing, because the member has not kept it or because this program was too slow,
-a line says so. If the member is lost, the error says how to go on at any other one without missing anything.`,
+The member keeps only the latest events, and a line marks any gap. If the member is lost, the error says how to continue at
+another one without a gap.`,
 		Example: "  gendac events --since 10m\n  gendac events --follow --unit billing/3\n  gendac events --json --since 2026-01-02T15:04:05Z",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -42,8 +42,8 @@ a line says so. If the member is lost, the error says how to go on at any other 
 		},
 	}
 	adminFlag(cmd, &addr)
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "go on with what happens")
-	cmd.Flags().StringVar(&since, "since", "", "only what has happened for so long, since that time, or after that position")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new events")
+	cmd.Flags().StringVar(&since, "since", "", "start at this age (10m), time or position")
 	cmd.Flags().StringVar(&unit, "unit", "", "only what concerns this group, or one of its copies (GROUP/COPY)")
 	formFlags(cmd, &f)
 	return cmd

@@ -17,8 +17,7 @@ func groupCommand() *cobra.Command {
 		Long: `group shows the groups of members that elect a leader and keep one log, and moves their leaders: the cluster's own group,
 gendac.cluster, and the groups and dictionaries that programs open.
 
-The groups of the specification are others: they say what runs where. "gendac status" shows these, and "gendac switchover"
-moves them.
+These are Raft groups. For the groups of the specification, use "gendac status" and "gendac switchover".
 
 Exit status: 0 done, 1 anything else, 2 usage, 3 no such group is open there or it has no such member, 4 the member cannot
 lead now, 5 not known whether it was done, 6 no leader.`,

@@ -20,9 +20,9 @@ func journalCommand() *cobra.Command {
 	var f form
 	cmd := &cobra.Command{
 		Use:   "journal [UNIT]",
-		Short: "Show what the member's instances were told lately, and what they did",
-		Long: `journal prints the latest 32 steps of each instance of the member that is asked: what it was told, and from which phase to which
-that led. With --json it prints a file that "gendac replay" reads: send it with a report of a fault.`,
+		Short: "Show the recent state transitions of a member's instances",
+		Long: `journal prints the latest 32 steps of each instance on the member: the event, and the phases before and after it. With
+--json it prints a file for "gendac replay". Attach that to a bug report.`,
 		Example: "  gendac journal billing/3\n  gendac journal --json > journal.json",
 		Args:    named("UNIT", cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -66,9 +66,9 @@ func printEntry(out io.Writer, line []byte, f form) error {
 func replayCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "replay FILE",
-		Short: "Take the steps of a journal again",
-		Long: `replay reads what "gendac journal --json" has printed, and finds out whether this version of gendac takes the same steps. If not, it
-names the first one that has another outcome now. FILE may be -, for the standard input.`,
+		Short: "Check that this version repeats the steps of a journal",
+		Long: `replay reads the output of "gendac journal --json", and checks that this version of gendac takes the same steps. If not, it
+names the first step that differs. FILE may be - for the standard input.`,
 		Args: named("FILE", cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			in := cmd.InOrStdin()

@@ -18,8 +18,8 @@ func logCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "log [MEMBER]",
 		Short: "Show what a member has logged lately",
-		Long: `log prints the latest lines of a member's log: of the one that is asked, or by way of it of another one. A member keeps 512 KiB since its
-start, whatever becomes of its stderr. It needs operator access.`,
+		Long: `log prints the latest lines of the log of the member that you ask, or of MEMBER. Each member keeps 512 KiB in memory,
+wherever its stderr goes. It needs operator access.`,
 		Example: "  gendac log\n  gendac log b1 --follow --latest 20",
 		Args:    named("MEMBER", cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -47,8 +47,8 @@ start, whatever becomes of its stderr. It needs operator access.`,
 		},
 	}
 	adminFlag(cmd, &addr)
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "go on with what is logged")
-	cmd.Flags().IntVarP(&latest, "latest", "n", 0, "only so many of the latest lines (default: all)")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new lines")
+	cmd.Flags().IntVarP(&latest, "latest", "n", 0, "number of lines to print (default: all)")
 	formFlags(cmd, &f)
 	return cmd
 }

@@ -56,9 +56,9 @@ operator access.`,
 		},
 	}
 	adminFlag(cmd, &addr)
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "go on with what is written")
-	cmd.Flags().IntVarP(&latest, "latest", "n", 0, "only so many of the latest lines (default: all)")
-	cmd.Flags().StringVar(&member, "member", "", "what was written on this member, wherever the unit is active now")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new lines")
+	cmd.Flags().IntVarP(&latest, "latest", "n", 0, "number of lines to print (default: all)")
+	cmd.Flags().StringVar(&member, "member", "", "print the lines of this member, even if the unit has moved")
 	cmd.MarkFlagsMutuallyExclusive("member", "follow")
 	formFlags(cmd, &f)
 	return cmd

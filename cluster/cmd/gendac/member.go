@@ -20,9 +20,8 @@ func memberRemoveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove MEMBER",
 		Short: "Take a member out of the specification, and apply that",
-		Long: `remove makes the specification without that member the next version, as "gendac apply" does with a file. The member hands over what
-it has, loses its vote, and ends by itself. A member that is lost can be removed, too. If a file has the specification, take the
-member out of that as well, or the next apply brings it back.`,
+		Long: `remove applies a version of the specification without the member. The member hands over its units, loses its vote, and
+exits. A lost member can be removed too. Remove the member from your own file as well, or the next apply brings it back.`,
 		Example: "  gendac ok-to-stop d1 && gendac member remove d1 --reason \"the machine is sold\"",
 		Args:    named("MEMBER", cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -17,11 +17,10 @@ func membersCommand() *cobra.Command {
 	var f askFlags
 	cmd := &cobra.Command{
 		Use:   "members",
-		Short: "Show members: since when they are up, what they run, and what is asked of them",
-		Long: `members lists the members of the cluster as one running member sees them: the state and since when, who leads and who votes, for
-how many units a member is active and stands by, the version of its program, and the wishes about it that hold, such as a block.
-With -o wide it also says which address a member has, whether there is a link to it from the member that is asked, how far it
-has the log, and which specification it runs by.
+		Short: "List members with their state, load and wishes",
+		Long: `members lists each member as one running member sees it: its state and since when, whether it leads or votes, its numbers of
+actives and standbys, its version, and wishes such as a block.
+With -o wide it adds the address, the link from the member that you ask, the log position, and the version of the specification.
 
 If the member that is asked knows no leader, members prints what it knows, and exits with 6.`,
 		Example: "  gendac members\n  gendac members -w\n  gendac members -o wide --admin 127.0.0.1:7401",

@@ -57,8 +57,9 @@ predecessor), GENDAC_ROLE, GENDAC_INSTANCE and GENDAC_MEMBER. GENDAC_CONFIG is i
 reload_signal, GENDAC_CONFIG_FILE is a file that has the latest. The process runs on the active member only; a standby is ready to start
 it. It is killed when its member dies, is paused, or loses its lease.
 
-Without -f the member asks others for the specification: those at the addresses of --join, those that --discovery finds, and those that
-it knew when it last ran. If nobody answers, it starts with what it has kept. Once it is in the cluster, the cluster's counts.
+Without -f the member fetches the specification from the members of --join, from those that --discovery finds, and from
+those of its last run. If none answers, it uses its stored copy. Once it has joined, it follows the specification of the
+cluster.
 
 The member keeps its state (the dictionary and the epochs of all groups) in a directory: --data, else CLUSTER/MEMBER below
 $STATE_DIRECTORY, which systemd sets, else gendac/CLUSTER/MEMBER below $XDG_STATE_HOME, else below ~/.local/state. With --memory
@@ -67,9 +68,9 @@ it keeps nothing.
 Its admin API listens at the socket gendac/admin.sock below /run, or below $XDG_RUNTIME_DIR for another user than root. Only
 that user and root may use it. A second member of the same user needs an --admin of its own.
 
-The member stops in order on SIGINT and SIGTERM: its applications first, then it leaves the cluster. A member in memory
-first waits until the others have everything. If they do not have it in time, the member says so and goes on running. A second
-signal ends it at once. On SIGHUP it reads its certificate files again, as it also does by itself when they change.`,
+On SIGINT or SIGTERM the member stops its applications, and then leaves the cluster. With --memory it first waits until the
+others have all state; if that takes too long, it logs why and keeps running. A second signal ends it at once. It reloads
+its certificate files when they change, and on SIGHUP.`,
 		Example: "  gendac node -f cluster.yaml --name a1\n" +
 			"  gendac node -f cluster.yaml --name a1 --discovery consul --bind 10.0.0.1:7100\n" +
 			"  gendac node --cluster demo --join 10.0.0.1:7100,10.0.0.2:7100 --name b1\n" +
@@ -84,9 +85,9 @@ signal ends it at once. On SIGHUP it reads its certificate files again, as it al
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVarP(&f.file, "file", "f", "", "the specification, YAML; once the cluster has one, that one counts")
+	flags.StringVarP(&f.file, "file", "f", "", "the specification, YAML; the cluster's stored one takes precedence")
 	flags.StringVar(&f.cluster, "cluster", "", "name of the cluster whose members are asked for the specification, without -f")
-	flags.StringSliceVar(&f.join, "join", nil, "HOST:PORT of members to ask, as in --bind or addr of theirs")
+	flags.StringSliceVar(&f.join, "join", nil, "HOST:PORT of members to ask for the specification and for admission")
 	flags.StringVar(&f.name, "name", "", "this member's name in the specification; with --type any name (default: the host's)")
 	f.open.register(cmd)
 	flags.StringVar(&f.bind, "bind", "", "HOST:PORT to listen on for the other members (default: addr in the specification, or port 7100)")
@@ -106,8 +107,8 @@ signal ends it at once. On SIGHUP it reads its certificate files again, as it al
 	flags.StringVar(&f.agentCheck, "agent-check", "", "HOST:PORT at which HAProxy's agent-check may ask for this member's roles")
 	flags.StringVar(&f.data, "data", "", "directory that keeps this member's state through restarts (default: see above)")
 	flags.BoolVar(&f.memory, "memory", false, "keep no state on disk: if a majority of members ends at once, the dictionary and all epochs are lost")
-	flags.StringVar(&f.guard, "guard", "", "file of the gendac that stands beside each process and address, if it has other rights than this one")
-	flags.BoolVar(&f.unguarded, "no-member-guard", false, "start no guard beside this member: when it is killed, safe units wait for its lease")
+	flags.StringVar(&f.guard, "guard", "", "gendac executable for the guards of processes and addresses, if they need other rights")
+	flags.BoolVar(&f.unguarded, "no-member-guard", false, "run without a guard: after a kill, safe units wait for the lease to expire")
 	flags.BoolVar(&f.witness, "witness", false, "start only if the specification makes this member a witness")
 	f.pod.register(cmd)
 	flags.StringVar(&f.tls.cert, "tls-cert", "", "file with this member's certificate; with all three, members prove who they are")

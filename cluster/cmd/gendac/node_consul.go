@@ -34,8 +34,8 @@ func (f *consulFlags) register(cmd *cobra.Command) {
 	flags.StringVar(&f.datacenter, "consul-datacenter", "", "datacenter of the Consul agent (default: its own)")
 	flags.StringVar(&f.namespace, "consul-namespace", "", "namespace of Consul Enterprise to register in")
 	flags.BoolVar(&f.publish, "consul-services", false, "show each group in Consul as a service, with the tags active and standby")
-	flags.StringToStringVar(&f.services.Addrs, "consul-at", nil, "GROUP=[HOST]:PORT: where clients of that service reach this member")
-	flags.StringVar(&f.services.Prefix, "consul-prefix", "", "what the names of those services begin with")
+	flags.StringToStringVar(&f.services.Addrs, "consul-at", nil, "GROUP=[HOST]:PORT: address to publish for that group's service")
+	flags.StringVar(&f.services.Prefix, "consul-prefix", "", "prefix for the names of --consul-services")
 }
 
 // check refuses files that cannot be used before anything is started.

@@ -20,10 +20,10 @@ func okToStopCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ok-to-stop MEMBER",
 		Short: "Check whether a member may stop without a loss, or wait until it may",
-		Long: `ok-to-stop asks any member whether MEMBER may stop now without a loss. A majority of the voters, which has the state, must remain. Every
-unit that is active on MEMBER must have a member to go to. And of every unit that has standbys, as many places must run elsewhere as its
-group has under "floor", or one. If not, it says what would be lost and exits with 1; --json lists all of it. With --wait it asks again
-until the answer is yes or the time is over, and says on stderr what it waits for. It changes nothing.`,
+		Long: `ok-to-stop checks whether MEMBER may stop now. An up-to-date majority of the voters must remain. Each of its active units
+needs another member to go to. Each unit with standbys needs "floor" places on other members, or one by default. If a check
+fails, ok-to-stop says what would be lost and exits with 1; --json has the full list. With --wait it retries until the
+checks pass or the time is over, and reports on stderr what it waits for. It changes nothing.`,
 		Example: "  gendac ok-to-stop c1 --wait 5m && gendac drain c1 --deadline 5m",
 		Args:    named("MEMBER", cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

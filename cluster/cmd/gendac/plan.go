@@ -21,7 +21,7 @@ func planCommand() *cobra.Command {
 	var steps bool
 	cmd := &cobra.Command{
 		Use:   "plan --if EVENT [-f FILE]",
-		Short: "Say what would happen, and change nothing",
+		Short: "Predict the effect of a failure or a change",
 		Long: `plan says where units would go, and which alarms would be left, if something happened now. An EVENT is one of
 
   down MEMBER    its machine or its network is lost; LABEL=VALUE stands for all members with that label

@@ -17,7 +17,7 @@ func specCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "spec",
 		Short: "The versions of the specification: show, diff, history, rollback",
-		Long:  `spec shows what the cluster runs by, and what it ran by before. The latest version and ten former ones are kept.`,
+		Long:  `spec shows the present and former versions of the specification. The latest version and ten former ones are kept.`,
 	}
 	cmd.AddCommand(specShowCommand(), specDiffCommand(), specHistoryCommand(), specRollbackCommand())
 	return cmd

@@ -18,12 +18,12 @@ func statusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show members, leader, groups and instances",
-		Long: `status shows the cluster as one running member sees it: the members and voters, the leader, where every group is active and
-stands by, since when, under which epoch and why, for how long it stood still when it moved last, and what each member has of it.
+		Long: `status shows the cluster as one running member sees it: the members, the voters and the leader. For each unit it shows the
+active and the standbys, the epoch, the kind and time of the last start, the last outage, and the state of each instance.
 
-If there are more than 100 units, it shows how many each member has, how many are in each state, and the most urgent alarms
-with what to do. --group, --member and --state choose units. "gendac units" lists them, however many they are. JSON never has
-them, so that its size does not depend on their number.
+Above 100 units it shows counts by member and by state instead, and the most urgent alarms with their remedies. --group,
+--member and --state select units. "gendac units" lists any number of them. JSON output never lists units, so its size is
+bounded.
 
 If that member knows no leader, status still prints what it knows, and exits with 6.`,
 		Example: "  gendac status\n  gendac status --member m7 --state failed\n  gendac status --alarms\n  gendac status --admin 127.0.0.1:7401 --json",

@@ -33,9 +33,9 @@ func (f *statusFlags) register(cmd *cobra.Command) {
 	selectionFlags(cmd, &f.what)
 	flags := cmd.Flags()
 	flags.StringVar(&f.what.Group, "group", "", "only this group, or one of its copies (GROUP/COPY)")
-	flags.BoolVar(&f.summary, "summary", false, "list no units, however few there are")
-	flags.StringVar(&f.save, "save", "", "write all that the member knows into this file, for \"gendac plan --saved\"")
-	flags.BoolVar(&f.alarms, "alarms", false, "show only alarms: how urgent they are, and what to do")
+	flags.BoolVar(&f.summary, "summary", false, "show counts instead of units")
+	flags.StringVar(&f.save, "save", "", "save the member's view of the cluster to this file, for \"gendac plan --saved\"")
+	flags.BoolVar(&f.alarms, "alarms", false, "show only alarms, with severity and remedy")
 }
 
 // selection is what the member is asked for. It lists units only for people, and only if they are few.

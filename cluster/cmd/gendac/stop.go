@@ -23,11 +23,10 @@ func stopCommand() *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
 		Use:   "stop [MEMBER]",
-		Short: "Stop a member in order",
-		Long: `stop ends the member whose admin API is asked, and waits until it has ended. If you name MEMBER and
-another member answers there, it stops nothing. A member that keeps its state in memory waits until the others have everything. If
-they do not within --wait, the member goes on running, and the exit status is 4. --force ends it without waiting: the state that
-only this member has is lost.`,
+		Short: "Stop a member gracefully",
+		Long: `stop gracefully stops the member that you ask, and waits until it has ended. If you give MEMBER and another member answers,
+nothing is stopped. A member without a data directory first waits until the others have all state. If that takes longer than
+--wait, it keeps running, and the exit status is 4. --force skips the wait, and loses the state that only this member has.`,
 		Example: "  gendac stop\n  gendac stop c1 --admin 127.0.0.1:7402 --wait 1m\n  gendac stop --force",
 		Args:    named("MEMBER", cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -17,8 +17,8 @@ func tokenCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "token",
 		Short: "Make and revoke tokens for the admin API",
-		Long: `token makes tokens for callers that a member cannot tell apart by itself. Who comes from another machine needs one, or a certificate.
-"gendac node --admin-tokens" asks everybody for one on a loopback address, too. This program takes its own from $GENDAC_TOKEN.`,
+		Long: `token manages tokens for the admin API. A caller on another machine needs a token or a certificate. With
+"gendac node --admin-tokens", callers on loopback need one too. gendac reads its own token from $GENDAC_TOKEN.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}

@@ -25,11 +25,11 @@ func traceCommand() *cobra.Command {
 	show := map[string]func(io.Writer, trace) error{"text": printTrace, "dot": drawDot, "mermaid": drawMermaid}
 	cmd := &cobra.Command{
 		Use:   "trace UNIT",
-		Short: "Show the phases that the instances of a unit can be in, where they are, and how they came there",
-		Long: `trace asks every member for its journal of a group, or of one of its copies (GROUP/COPY), and counts how often its instances went from
-one phase to another, and by what. A journal has the latest 32 steps of each instance.
+		Short: "Count or draw the phase transitions of a unit's instances",
+		Long: `trace collects the journals of a group, or of one of its copies (GROUP/COPY), from all members, and counts the phase
+transitions of its instances by cause. A journal has the latest 32 steps of each instance.
 
-As text it prints the ways that were taken. "-o dot" is a picture of all ways for Graphviz, and "-o mermaid" one for web pages.`,
+As text it prints the transitions that occurred. "-o dot" (Graphviz) and "-o mermaid" draw all possible ones.`,
 		Example: "  gendac trace billing/3\n  gendac trace billing -o dot | dot -Tsvg > billing.svg",
 		Args:    named("UNIT", cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

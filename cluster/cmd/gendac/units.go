@@ -18,10 +18,9 @@ func unitsCommand() *cobra.Command {
 	var what admin.Selection
 	cmd := &cobra.Command{
 		Use:   "units [GROUP]",
-		Short: "List units: where each is active and stands by, in which state, since when",
-		Long: `units lists the units of the cluster, or of a group, as one running member sees them, however many they are. With -o wide it also
-lists the epoch, why the active was started, how far a standby is behind, what has failed, and for how long the unit stood still
-when it moved last, as far as the history names it. JSON has every instance, too.
+		Short: "List units with their active, standbys and state",
+		Long: `units lists the units of the cluster, or of a group, as one running member sees them. With -o wide it adds the epoch, the
+kind of start, the lag of standbys, failures, and the last outage if the history has it. JSON also has every instance.
 
 While the member that is asked knows no leader, states are unknown.`,
 		Example: "  gendac units\n  gendac units billing --state failed -o wide\n  gendac units --member m7 --role active\n  gendac units --json | jq -r .name",

@@ -17,9 +17,9 @@ func whyCommand() *cobra.Command {
 	var f askFlags
 	cmd := &cobra.Command{
 		Use:   "why UNIT",
-		Short: "Say why a unit is where it is, and why it is nowhere else",
-		Long: `why explains where a group, or one of its copies (GROUP/COPY), is active: why there, for every other member why not there, and what is
-awaited until when.`,
+		Short: "Explain the placement of a unit",
+		Long: `why explains why a group, or one of its copies (GROUP/COPY), is active on its member, why each other member was not chosen,
+and what the unit is waiting for.`,
 		Example: "  gendac why billing\n  gendac why billing/3",
 		Args:    named("UNIT", cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

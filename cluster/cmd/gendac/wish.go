@@ -29,15 +29,15 @@ type verb struct {
 
 var verbs = []verb{
 	{
-		use: "block MEMBER", what: model.Block, short: "Move everything away from a member, and give it nothing",
-		long: `block empties a member, for example before an upgrade. What is active there moves to a standby or to another member, in order. The
-member gets nothing until "gendac unblock", also when it restarts. With --until the block ends by itself.`,
+		use: "block MEMBER", what: model.Block, short: "Move all units off a member, and keep it empty",
+		long: `block empties a member, for example before an upgrade. Its active units move gracefully to a standby or another member. The
+member stays empty until "gendac unblock" or --until, even if it restarts.`,
 	},
 	{use: "unblock MEMBER", what: model.Block, back: true, short: "Let a blocked member have units again"},
 	{
 		use: "drain MEMBER", what: model.Drain, short: "Empty a member by a deadline",
-		long: `drain empties a member as block does, until "gendac undrain". If units are left there at the --deadline, it says which, and the member may
-have units again: nobody waits for ever, and no machine stays half empty.`,
+		long: `drain empties a member as block does, until "gendac undrain". If units remain at the --deadline, the drain fails and names
+them, and the member may take units again.`,
 	},
 	{use: "undrain MEMBER", what: model.Drain, back: true, short: "Let a drained member have units again"},
 	{
@@ -46,14 +46,15 @@ have units again: nobody waits for ever, and no machine stays half empty.`,
 	},
 	{use: "permit UNIT MEMBER", what: model.Bar, back: true, short: "Let a group or unit run on a member again"},
 	{
-		use: "pause [UNIT]", what: model.Pause, short: "Place nothing anew",
-		long: `pause stops new placements, of one group or of all: only a standby, or who was active last, may become active. What runs goes on
-running. Use it while you work on several members, and "gendac resume" afterwards, or give --until.`,
+		use: "pause [UNIT]", what: model.Pause, short: "Stop new placements",
+		long: `pause stops new placements, for one group or for all. Running units continue, standbys may still take over, and the last
+active may resume. Use it while you work on several members, and end it with "gendac resume" or --until.`,
 	},
 	{use: "resume [UNIT]", what: model.Pause, back: true, short: "End a pause"},
 	{
 		use: "halt UNIT", what: model.Halt, short: "Stop a group or unit everywhere",
-		long: `halt stops a group, or one of its copies (GROUP/COPY), in order. It stays stopped until "gendac start", whoever restarts.`,
+		long: `halt gracefully stops a group, or one of its copies (GROUP/COPY). It stays stopped until "gendac start", even if members
+restart.`,
 	},
 	{use: "start UNIT", what: model.Halt, back: true, short: "Start a group or unit that was halted"},
 	{
@@ -63,18 +64,18 @@ active, the unit goes back. With a probe, MEMBER has to be promotable and to cat
 	},
 	{
 		use: "lock UNIT", what: model.Lock, short: "Keep a group or unit where it is",
-		long: `lock keeps a group, or one of its copies (GROUP/COPY), on its member as long as that is well. If the member is lost or the unit fails
-there, it fails over as always.`,
+		long: `lock keeps a group, or one of its copies (GROUP/COPY), on its present member. It still fails over if the member is lost or
+the unit fails there.`,
 	},
 	{use: "unlock UNIT", what: model.Lock, back: true, short: "Let a locked group or unit move again"},
 	{
 		use: "rebalance [UNIT]", what: model.Rebalance, short: "Spread actives and standbys evenly over the members",
-		long: `rebalance moves as few actives as can be until all members have about as many, of one group or of all. Then it spreads the
-standbys, and starts each new one before it stops the old one. Use it when a member has returned, or was added. A group with
+		long: `rebalance evens out the actives of one group, or of all, with as few moves as possible. Then it spreads the standbys, and
+starts each new one before it stops the old one. Use it after a member has returned or was added. A group with
 rebalance_after does this by itself.`,
 	},
 	{
-		use: "mode MODE", what: model.Mode, short: "Run only what the specification names for a mode",
+		use: "mode MODE", what: model.Mode, short: "Run only the groups of a mode",
 		long: `mode stops all groups that the specification does not name for MODE (modes: {night: [billing]}), until "gendac leave-mode".`,
 	},
 	{use: "leave-mode", what: model.Mode, back: true, short: "Run all groups again"},
@@ -84,14 +85,15 @@ rebalance_after does this by itself.`,
 		long: `clear forgets that a group or unit has failed, on MEMBER or everywhere. A member where it has failed lately is avoided for a while.`,
 	},
 	{
-		use: "confirm-stopped UNIT MEMBER", what: model.ConfirmStopped, short: "Confirm that a member holds nothing of a unit any more",
+		use: "confirm-stopped UNIT MEMBER", what: model.ConfirmStopped, short: "Confirm that a member has released a unit's resources",
 		long: `confirm-stopped ends the alarms stop-failed and fence-required, and lets the unit go on. First make sure that MEMBER has no process,
 mount or address of it left: the cluster does not check.`,
 	},
 	{
-		use: "maintain [UNIT]", what: model.Maintain, short: "Let members restart while their services go on",
-		long: `maintain puts a group, one of its copies, or all units into maintenance; with --member only there. No other member becomes active for
-them, even if theirs is lost. A member that stops leaves their processes running, and its next process adopts them.`,
+		use: "maintain [UNIT]", what: model.Maintain, short: "Let members restart while their services keep running",
+		long: `maintain puts a group, one of its copies, or all units into maintenance, on all members or only on --member. These units do
+not fail over, even if their member is lost. A member that stops leaves their processes running, and adopts them when it
+starts again.`,
 	},
 	{use: "unmaintain [UNIT]", what: model.Maintain, back: true, short: "End a maintenance"},
 }
@@ -143,19 +145,19 @@ func (v verb) command() *cobra.Command {
 		cmd.Flags().StringVar(&f.member, "member", "", "only on this member")
 	}
 	if v.what == model.Move {
-		cmd.Flags().BoolVar(&f.force, "force", false, "promote MEMBER whatever the probes say; what it lacks is lost")
+		cmd.Flags().BoolVar(&f.force, "force", false, "promote MEMBER despite the probes; writes that it lacks are lost")
 	}
 	if v.back {
 		auditReasonFlag(cmd, &f.reason)
 		return cmd
 	}
-	cmd.Flags().StringVar(&f.reason, "reason", "", "why, for those who find it in force")
+	cmd.Flags().StringVar(&f.reason, "reason", "", "reason to record with the wish")
 	cmd.Flags().DurationVar(&f.wait, "wait", time.Minute, "how long to wait until it is done; 0s: do not")
 	dryRunFlag(cmd, &f.dry)
 	if v.what == model.Drain {
 		cmd.Flags().DurationVar(&f.until, "deadline", 0, "how long it may take; 0s: as long as it takes")
 	} else if v.what.Stands() {
-		cmd.Flags().DurationVar(&f.until, "until", 0, "how long it holds; 0s: until it is taken back")
+		cmd.Flags().DurationVar(&f.until, "until", 0, "when it expires; 0s: never")
 	}
 	return cmd
 }

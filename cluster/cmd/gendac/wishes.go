@@ -20,9 +20,9 @@ func wishesCommand() *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "wishes",
-		Short: "Show what has been asked of the cluster",
-		Long: `wishes lists what holds or is being carried out: who asked for it, when and why, and what it waits for. With --all it also
-lists the latest that have ended.`,
+		Short: "List operators' requests, such as moves and blocks",
+		Long: `wishes lists the requests that are in force or under way: who made each, when and why, and what it waits for. With --all it
+also lists the latest ended ones.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return askMember(cmd, f, func(ctx context.Context, c admin.Client) (wishes []model.Wish, err error) {
@@ -37,7 +37,7 @@ lists the latest that have ended.`,
 		},
 	}
 	f.register(cmd)
-	cmd.Flags().BoolVar(&all, "all", false, "those that have ended, too")
+	cmd.Flags().BoolVar(&all, "all", false, "include wishes that have ended")
 	return cmd
 }
 
@@ -58,8 +58,8 @@ func cancelCommand() *cobra.Command {
 	var f askFlags
 	cmd := &cobra.Command{
 		Use:   "cancel WISH",
-		Short: "Take back what was asked, by its number",
-		Long:  `cancel takes a wish back. What it has done stays done: a unit that has moved does not move back.`,
+		Short: "Withdraw a wish, by its number",
+		Long:  `cancel withdraws a wish. It does not undo its effects: a unit that has moved stays where it is.`,
 		Args:  named("WISH", cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			id, err := strconv.ParseUint(args[0], 10, 64)
@@ -84,9 +84,9 @@ func historyCommand() *cobra.Command {
 	var f askFlags
 	cmd := &cobra.Command{
 		Use:   "history [UNIT]",
-		Short: "Show what has moved units, and for how long they stood still",
-		Long: `history lists the latest events that made units start elsewhere or anew: when, from which member, why, how many units there were,
-and for how long they stood still. UNIT is a group or one of its copies; an event names only the first of many units.`,
+		Short: "Show recent failovers and moves, with their outages",
+		Long: `history lists the latest failovers, moves and restarts, with their time, former member, reason, number of units and outage.
+UNIT is a group or one of its copies. An event with many units names only the first.`,
 		Example: "  gendac history\n  gendac history billing/3",
 		Args:    named("UNIT", cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
