@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"syscall"
 	"time"
 )
@@ -27,7 +28,7 @@ func accidents(ctx context.Context, s *site, random *rand.Rand) []fault {
 	}
 	// replace has a machine, and the others that are named, lose power. Then the machine has a backup in place of its data.
 	replace := func(machine string, others ...string) error {
-		_, err := s.run(ctx, machine, as("postgres", "pg_basebackup", "--host", s.host(machine), "--username", "gendac",
+		_, err := s.run(ctx, machine, as("postgres", filepath.Join(g.bin, "pg_basebackup"), "--host", s.host(machine), "--username", "gendac",
 			"--dbname", "passfile="+s.path(machine+"/run/pgpass"), "--checkpoint=fast", "--pgdata", s.path("backup"))...)
 		if err != nil {
 			return err

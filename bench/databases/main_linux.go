@@ -26,7 +26,7 @@ import (
 )
 
 type options struct {
-	only, gendac           string
+	only, gendac, bin      string
 	repeats, faults, lanes int
 	seed                   uint64
 	kinds                  *regexp.Regexp
@@ -37,6 +37,7 @@ func main() {
 	o := options{kinds: regexp.MustCompile("")}
 	flag.StringVar(&o.only, "only", "postgres,patroni,redis,sentinel,random", "the parts to run")
 	flag.StringVar(&o.gendac, "gendac", "", "a built gendac; default: it is built now")
+	flag.StringVar(&o.bin, "bin", "", "the directory of PostgreSQL's programs; default: Debian's newest")
 	flag.IntVar(&o.repeats, "repeats", 5, "of each lost machine and switchover")
 	flag.IntVar(&o.faults, "faults", 200, "random faults in all")
 	flag.IntVar(&o.lanes, "lanes", 2, "clusters that share the random faults")
@@ -60,7 +61,7 @@ func run(ctx context.Context, o options) error {
 	if o.repeats < 1 || o.faults < 1 || o.lanes < 1 {
 		return errors.New("-repeats, -faults and -lanes must be at least 1")
 	}
-	bin, err := postgresPrograms()
+	bin, err := postgresPrograms(o.bin)
 	if err != nil {
 		return err
 	}
@@ -76,7 +77,8 @@ func run(ctx context.Context, o options) error {
 		}
 	}
 	systems := map[string]system{
-		"postgres": gendac{o.gendac, postgres{}}, "patroni": patroni{bin}, "redis": gendac{o.gendac, redis{}}, "sentinel": sentinel{},
+		"postgres": gendac{o.gendac, bin, postgres{}}, "patroni": patroni{bin},
+		"redis": gendac{o.gendac, "", redis{}}, "sentinel": sentinel{},
 	}
 	parts := strings.Split(o.only, ",")
 	if at := slices.IndexFunc(parts, func(p string) bool { return p != "random" && systems[p] == nil }); at >= 0 {
@@ -111,7 +113,13 @@ func shakeAll(ctx context.Context, sys system, o options) (*shaken, error) {
 	return total, errors.Join(failures...)
 }
 
-func postgresPrograms() (string, error) {
+func postgresPrograms(given string) (string, error) {
+	if given != "" {
+		if _, err := exec.LookPath(filepath.Join(given, "postgres")); err != nil {
+			return "", fmt.Errorf("-bin: %w", err)
+		}
+		return filepath.Abs(given)
+	}
 	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/postgres")
 	if len(found) == 0 {
 		return "", errors.New("install the package postgresql")
