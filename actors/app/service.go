@@ -46,11 +46,25 @@ type Probe struct {
 	HasSync bool
 	// Synced, of such an active, is a position that its own disk and every member of Sync have confirmed. A successor with less has lost data.
 	Synced uint64
+	// Restarted says that a standby has not caught up with an active since it was started. Its disk may have been rolled back meanwhile, so it
+	// succeeds a synchronous active only after that member's copy has been compared with it.
+	Restarted bool
 	// Unwritable says that an active cannot take writes, and Reason why. If that lasts, the unit moves to a standby that qualifies.
 	Unwritable bool
 	// Undemotable says that an active could not be demoted promptly now, and Reason why. A switchover is put off meanwhile.
 	Undemotable bool
+	// Reload is what a built-in driver has made of the settings that its server takes over while it runs. Empty: they are in effect.
+	Reload Reload
 }
+
+// A Reload says why a running server does not have the latest settings.
+type Reload string
+
+// The reasons. An apply waits for the first, and fails by the second.
+const (
+	ReloadPending Reload = "pending"
+	ReloadRefused Reload = "refused" // Probe.Reason says why
+)
 
 // A Point is a position in one history.
 type Point struct {

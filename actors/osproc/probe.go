@@ -81,6 +81,10 @@ func setFinding(p *app.Probe, key, value string) (problem string) {
 		p.Synced, problem = parsePosition(value)
 	case "empty":
 		p.Empty, problem = parseTruth(value)
+	case "restarted":
+		p.Restarted, problem = parseTruth(value)
+	case "reload":
+		p.Reload = app.Reload(value)
 	case "promotable":
 		yes, problem = parseTruth(value)
 		p.Unpromotable = !yes

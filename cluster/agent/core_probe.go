@@ -58,6 +58,7 @@ type question struct {
 type call struct {
 	question
 	deposes bool
+	told    model.Definition // see model.Probe
 }
 
 type (
@@ -269,13 +270,17 @@ func (a *agent) begin(w *watch, deposes bool) {
 		return
 	}
 	w.timer++
-	w.calling, w.call = true, call{w.question, deposes}
+	w.calling, w.call = true, call{question: w.question, deposes: deposes}
+	reloaded := app.Config(w.defined.Reloaded())
+	if reloaded != "" {
+		w.call.told = w.rules.Definition
+	}
 	o := i.place.order.Order
 	e := probe{
 		watch: w, name: i.name, defined: a.advised(w.defined), within: w.rules.Services.Probes[i.name.App].Timeout.Std(), deposes: deposes,
 		site: app.Site{
 			Instance: i.name.String(), Member: a.self.Name, Epoch: o.Epoch, Active: activeOf(o), Record: i.record(),
-			Config: cmp.Or(app.Config(w.defined.Reloaded()), a.told(spec.Unit{Name: i.name.Unit, Rules: w.rules}, i)),
+			Config: cmp.Or(reloaded, a.told(spec.Unit{Name: i.name.Unit, Rules: w.rules}, i)),
 		},
 	}
 	if mark := serviceOf(o).Marks[i.name.App]; i.place.holds {

@@ -38,7 +38,7 @@ func (f *floor) trail(peak model.Peak, at time.Time, step time.Duration) {
 // take keeps an answer, and reports it if it is news.
 func (a *agent) take(w *watch, ev probed) {
 	i, found := w.of, probeOf(ev.result, ev.err)
-	found.Survey, found.Follows = w.call.survey, w.call.follows
+	found.Survey, found.Follows, found.Told = w.call.survey, w.call.follows, w.call.told
 	if ev.pending { // it will not answer any question before this call has returned
 		found.Survey = w.question.survey
 	}
@@ -115,6 +115,11 @@ func probeOf(p app.Probe, err error) model.Probe {
 	}
 	if p.Role == app.FoundActive {
 		found.Unwritable, found.Undemotable = p.Unwritable, p.Undemotable
+	} else {
+		found.Restarted = p.Restarted
+	}
+	if p.Reload == app.ReloadPending || p.Reload == app.ReloadRefused {
+		found.Reload = p.Reload
 	}
 	if found.HasSync = p.HasSync && p.Role == app.FoundActive; found.HasSync {
 		names := slices.Compact(slices.Sorted(slices.Values(p.Sync)))

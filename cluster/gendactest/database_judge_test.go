@@ -42,12 +42,16 @@ type orphan struct {
 // promotes judges a copy that is about to take writes.
 func (a *audit) promotes(d *database, c *copyOfData) {
 	r := d.run
+	former := c
+	if len(a.actives) > 0 {
+		former = d.at(a.actives[len(a.actives)-1])
+	}
 	a.actives, a.orphan = append(a.actives, c.member), orphan{}
 	missing := slices.DeleteFunc(slices.Clone(a.acknowledged), c.has)
 	a.acknowledged = slices.DeleteFunc(a.acknowledged, func(key string) bool { return slices.Contains(missing, key) })
 	a.lost += len(missing)
 	allowed := mayLose
-	if d.synchronous && !c.restored {
+	if d.synchronous && (!c.restored || slices.ContainsFunc(missing, former.has)) {
 		allowed = 0
 	}
 	switch {

@@ -60,6 +60,7 @@ type copyOfData struct {
 	unguarded bool
 	clean     bool // it was demoted before it stopped
 	rebooted  bool // it has not streamed since it started
+	caughtUp  bool // it has had all of an active since it started
 	upstream  *copyOfData
 	waitsFor  []string
 	inStep    time.Duration // since when it has had all of its upstream; zero: it has not
@@ -73,6 +74,7 @@ func (c *copyOfData) has(key string) bool {
 
 func (c *copyOfData) halt() {
 	c.role, c.upstream, c.ctx, c.unguarded, c.inStep = app.FoundStopped, nil, nil, false, 0
+	c.caughtUp = false
 }
 
 func (d *database) begin() {
@@ -157,6 +159,7 @@ func (d *database) stream(c, up *copyOfData) {
 	}
 	c.name, c.log = up.name, append(c.log, up.log[len(c.log):]...)
 	c.rebooted, c.restored = false, c.restored && up.restored
+	c.caughtUp = c.caughtUp || up.role == app.FoundActive
 	if c.inStep == 0 {
 		c.inStep = d.run.now()
 	}
@@ -326,6 +329,7 @@ func (d *database) describe(c *copyOfData, p *app.Probe) {
 	if !d.volatile {
 		p.Database, p.Replayed, p.HasReplayed = c.name, c.log[max(c.replayed, 1)-1].position, true
 	}
+	p.Restarted = !c.caughtUp
 	trouble := d.ailment(c.member)
 	p.Undemotable, p.Unwritable = trouble == archiverHangs, trouble == diskIsFull
 }

@@ -43,8 +43,8 @@ func (d *database) settings(more ...Option) *settings {
 	return c
 }
 
-// unsuited are the operations after which the cluster knows the database by another name, or has lost a copy for good.
-var unsuited = []string{"rename-app", "rename-group", "move-app", "drop-group", "remove", "add", "rollback"}
+// unsuited are the operations after which the cluster has no database, or has lost a copy for good.
+var unsuited = []string{"drop-group", "remove", "add", "rollback"}
 
 // drawForDatabase adds to the faults and operations of a seed those that concern data.
 func drawForDatabase(seed uint64, c *settings, what *spec.Spec) script {
@@ -92,6 +92,13 @@ func drawForDatabase(seed uint64, c *settings, what *spec.Spec) script {
 			fault{at: 500 * time.Millisecond, what: "old-data", on: members[:1], by: 15 * time.Second},
 		)
 	}
+	if seed%10 == 8 { // or the first standby does, from a copy that is as new as the last report
+		s.faults = append(s.faults,
+			fault{what: "kill", on: members[1:2], last: time.Second},
+			fault{what: "kill", on: members[:1], last: 12 * time.Second},
+			fault{at: 500 * time.Millisecond, what: "old-data", on: members[1:2], by: writeEvery},
+		)
+	}
 	slices.SortStableFunc(s.faults, byTime)
 	return s
 }
@@ -133,6 +140,8 @@ func TestOperationsOnDatabases(t *testing.T) {
 // TestWhatBecomesOfADatabase has one script for each accident that must not lose data, or take a database down.
 func TestWhatBecomesOfADatabase(t *testing.T) {
 	const powerLoss = "5s kill a1 for 1s\n5s kill b1 for 12s\n"
+	const standbyFirst = "5s kill b1 for 1s\n5s kill a1 for 12s\n"
+	seldomReported := strings.Replace(pairOfDatabases, "max_lag: 1s", "max_lag: 8s", 1)
 	during := func(member string, from, to time.Duration, trouble ailment) func(string, time.Duration) ailment {
 		return func(m string, at time.Duration) ailment {
 			if m == member && at >= from && at < to {
@@ -155,10 +164,22 @@ func TestWhatBecomesOfADatabase(t *testing.T) {
 		{name: "an intact primary returns first", d: &database{synchronous: true}, script: powerLoss, actives: "a1 a1"},
 		{
 			name: "a primary that lacks only its last write returns first", d: &database{synchronous: true}, script: powerLoss + "5.5s old-data a1 by 200ms",
-			site:    strings.Replace(pairOfDatabases, "max_lag: 1s", "max_lag: 8s", 1),
+			site:    seldomReported,
 			actives: "a1 a1", alarm: "db at b1 has writes that the active has lost", loses: true,
 		},
-		{name: "a restored synchronous standby returns first", d: &database{synchronous: true}, script: "5s kill b1 for 1s\n5s kill a1 for 12s\n5.5s old-data b1 by 15s", actives: "a1 a1", alarm: "db at b1 is too far behind"},
+		{name: "a restored synchronous standby returns first", d: &database{synchronous: true}, script: standbyFirst + "5.5s old-data b1 by 15s", actives: "a1 a1", alarm: "db at b1 is too far behind"},
+		{
+			name: "a synchronous standby that lacks only its last write returns first", d: &database{synchronous: true}, site: seldomReported,
+			script: standbyFirst + "5.5s old-data b1 by 200ms", actives: "a1 a1", alarm: "db at b1 has restarted since it was in sync",
+		},
+		{
+			name: "a synchronous standby returns first, and then an emptied primary", d: &database{synchronous: true},
+			script: standbyFirst + "5.5s empty-data a1", actives: "a1 b1", alarm: "db at b1 has restarted since it was in sync",
+		},
+		{
+			name: "a synchronous standby has caught up since its restart", d: &database{synchronous: true},
+			script: "2s crash standby:db\n9s kill a1 for 20s", actives: "a1 b1", down: 6 * time.Second,
+		},
 		{name: "the primary is emptied", d: &database{}, script: "5s empty-data a1", actives: "a1 b1", down: time.Second},
 		{name: "a volatile primary is emptied", d: &database{volatile: true}, script: "5s empty-data a1", actives: "a1 b1", down: time.Second},
 		{name: "a volatile primary gets an older file", d: &database{volatile: true}, script: "5s old-data a1 by 600ms", actives: "a1 b1", down: time.Second},
@@ -174,6 +195,8 @@ func TestWhatBecomesOfADatabase(t *testing.T) {
 		{name: "replay is held up", d: &database{ails: during("b1", 2*time.Second, 8*time.Second, replayIsHeld)}, script: "3s switchover db", actives: "a1 b1", alarm: "has replayed up to", down: time.Second / 2},
 		{name: "the archiver hangs", d: &database{ails: during("a1", 2*time.Second, 20*time.Second, archiverHangs)}, script: "3s switchover db", actives: "a1", alarm: "cannot be demoted promptly", down: time.Nanosecond},
 		{name: "the disk is full", d: &database{ails: during("a1", 2*time.Second, 20*time.Second, diskIsFull)}, script: "9s clear db", actives: "a1 b1", down: 2 * time.Second},
+		{name: "the group is renamed while the primary is away", d: &database{}, script: "3s kill b1 for 6s\n8s kill a1 for 15s\n12s rename-group db", actives: "a1 a1", alarm: "db at b1 is too far behind"},
+		{name: "the application is renamed while the primary is away", d: &database{}, script: "3s kill b1 for 6s\n8s kill a1 for 15s\n12s rename-app db", actives: "a1 a1", alarm: "db at b1 is too far behind"},
 		{name: "two standbys are healthy", d: &database{synchronous: true}, site: trioOfDatabases, script: "9s clear db", actives: "a1"},
 		{name: "a primary is stopped in maintenance", d: &database{}, script: "1s maintain db for 8s\n3s crash active:db", actives: "a1 a1", alarm: "is not restarted before the maintenance ends"},
 		{name: "a primary is restored while its member restarts", d: &database{synchronous: true}, script: "1s maintain db for 5s\n2s old-data a1 by 15s\n3s leave a1 for 1s", actives: "a1 b1", alarm: "not-active"},

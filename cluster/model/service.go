@@ -30,6 +30,11 @@ type Probe struct {
 	HasReplayed bool        `json:"has_replayed,omitempty"`
 	Unwritable  bool        `json:"unwritable,omitempty"`
 	Undemotable bool        `json:"undemotable,omitempty"`
+	Restarted   bool        `json:"restarted,omitempty"`
+
+	// Reload is about the reloadable settings of the definition Told. Told is empty for an application that reloads nothing.
+	Reload app.Reload `json:"reload,omitempty"`
+	Told   Definition `json:"told,omitempty"`
 
 	Stale   bool   `json:"stale,omitempty"`   // it began before the instance came to the phase of its report
 	Survey  uint64 `json:"survey,omitempty"`  // the number of the latest Survey that the member knew when it began

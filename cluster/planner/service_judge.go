@@ -71,6 +71,11 @@ func (cs *copies) record(application string) promotion.Record {
 		Holder: s.Holder, Followers: s.Followers, Mark: cs.mark(application), Replicated: slices.ContainsFunc(cs.probed(), cs.replicates),
 		MaxLag: cs.of.rules.Services.MaxLag, NeedsLag: cs.of.rules.MaxLag > 0 && cs.replicates(application),
 	}
+	r.Own = cs.of.probe(cs.who.up(s.Holder), application)
+	r.Withheld = slices.ContainsFunc(cs.of.reports, func(report model.Report) bool {
+		p := report.Probe
+		return p != nil && report.Instance.App == application && p.Unpromotable && !p.Empty
+	})
 	for _, name := range r.Mark.Sync {
 		r.Synchronous = append(r.Synchronous, cs.of.probe(cs.who.up(name), application))
 	}

@@ -32,6 +32,9 @@ func describeVerdict(v promotion.Verdict, r promotion.Record, c promotion.Copy) 
 	case promotion.Stray:
 		return "is active without an order"
 	case promotion.Empty:
+		if !r.Mark.HasData() {
+			return "is empty, and another member has data"
+		}
 		return "is empty, and " + r.Holder + " had data when it was active"
 	case promotion.OtherData:
 		return "holds the database " + p.Database + ", and the unit's is " + r.Mark.Database
@@ -50,6 +53,8 @@ func describeVerdict(v promotion.Verdict, r promotion.Record, c promotion.Copy) 
 		return fmt.Sprintf("is too far behind: at %d, and %s had %d in epoch %d", v.Has, r.Holder, v.Needs.Position, max(r.Mark.Epoch, r.Mark.Peak.Epoch))
 	case promotion.NotInSync:
 		return "is not in sync with " + r.Holder + ", which may have acknowledged writes without it"
+	case promotion.Restarted:
+		return "has restarted since it was in sync, so it may be an older copy: it waits to be compared with that of " + r.Holder
 	case promotion.Lags:
 		return fmt.Sprintf("is %v behind, and max_lag is %v", spec.Duration(c.Lag), spec.Duration(r.MaxLag))
 	case promotion.NoLag:

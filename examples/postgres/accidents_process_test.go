@@ -204,11 +204,17 @@ func TestTwoStandbysAStopByHandAndAStartThatHangs(t *testing.T) {
 // change applies the specification with further settings.
 func (s trial) change(settings string) {
 	s.t.Helper()
+	s.must(s.edit("settings: {", "settings: {"+settings+", "))
+}
+
+// edit applies the specification with one replacement.
+func (s trial) edit(old, replacement string) error {
+	s.t.Helper()
 	text, err := os.ReadFile(s.path("cluster.yaml"))
 	s.must(err)
-	s.must(os.WriteFile(s.path("changed.yaml"), []byte(strings.Replace(string(text), "settings: {", "settings: {"+settings+", ", 1)), 0o600))
+	s.must(os.WriteFile(s.path("changed.yaml"), []byte(strings.Replace(string(text), old, replacement, 1)), 0o600))
 	_, err = s.order(s.t.Context(), "apply", "-f", s.path("changed.yaml"), "--wait", patience.String())
-	s.must(err)
+	return err
 }
 
 func (s trial) awaitSetting(name, value string) {
@@ -235,8 +241,18 @@ func TestSettingsChangeAndAStandbyIsClonedAnew(t *testing.T) {
 		return fmt.Sprint(a, b)
 	}
 	before := servers()
+	if err := s.edit("settings: {", "settings: {work_mem: much, "); err == nil || !strings.Contains(err.Error(), "new settings refused") {
+		t.Errorf("a value that PostgreSQL refuses: %v", err)
+	}
+	if err := s.edit("name: db", "name: orders"); err == nil || !strings.Contains(err.Error(), "orders/db may have the data of db/db") {
+		t.Errorf("a new name for the group: %v", err)
+	}
 	s.change("work_mem: 9MB")
-	s.awaitSetting("work_mem", "9MB")
+	for _, member := range []string{"a1", "b1"} {
+		if value, err := s.local(t.Context(), member, "show work_mem"); value != "9MB" {
+			t.Errorf("after the apply, %s has %q: %v", member, value, err)
+		}
+	}
 
 	t.Log("a member that is replaced in maintenance adopts the server")
 	s.must(s.upgrade(t.Context()))

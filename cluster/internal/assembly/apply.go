@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,7 +66,7 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 		f := c.node.forecaster()
 		applied.GivesUp = admin.GivenUp(f.survival(ctx, nil), f.survival(ctx, next))
 	}
-	if err := c.node.check(was.Spec, next, o); err != nil || o.DryRun {
+	if err := c.node.check(was, next, o); err != nil || o.DryRun {
 		return applied, err
 	}
 	next.Caller = o.Caller
@@ -98,12 +99,15 @@ func changes(was, is *spec.Spec) []spec.Change {
 
 // check says why the cluster should not, or cannot, go from one specification to the next. Who only wants to know what would change hears
 // only of what is impossible.
-func (n *Member) check(was *spec.Spec, next *store.Specification, o admin.ApplyOptions) error {
-	if was.Cluster != next.Spec.Cluster {
-		return fmt.Errorf("%w: the cluster is called %s, and the specification is of %s", admin.ErrFixed, was.Cluster, next.Spec.Cluster)
+func (n *Member) check(was, next *store.Specification, o admin.ApplyOptions) error {
+	if was.Spec.Cluster != next.Spec.Cluster {
+		return fmt.Errorf("%w: the cluster is called %s, and the specification is of %s", admin.ErrFixed, was.Spec.Cluster, next.Spec.Cluster)
 	}
 	records := n.records.View()
-	if lack := unheard(was, next.Spec, &records); len(lack) > 0 && !o.Ahead && !o.DryRun {
+	if err := checkRecords(was, next, records.Orders); err != nil {
+		return err
+	}
+	if lack := unheard(was.Spec, next.Spec, &records); len(lack) > 0 && !o.Ahead && !o.DryRun {
 		return fmt.Errorf("%w: %s. Start members with a program that has them, or allow it: Ahead, or --ahead", admin.ErrNoProgram, strings.Join(lack, ", "))
 	}
 	if stops := stopped(next.Units, records.Orders); len(stops) > 0 && !o.StopRemoved && !o.DryRun {
@@ -214,7 +218,11 @@ func (n *Member) differs(version uint64) (missing string, failed bool) {
 	if why := n.failedRollout(version, plan.Failed); why != "" {
 		return why, true
 	}
-	return unitsDiffer(plan), false
+	waits, refusal := n.reloads(version)
+	if refusal != "" {
+		return refusal, true
+	}
+	return cmp.Or(unitsDiffer(plan), waits), false
 }
 
 // failedRollout returns the first failure of a definition that came with this version; empty if there is none.
@@ -223,17 +231,21 @@ func (n *Member) failedRollout(version uint64, failures []model.Alarm) string {
 	if len(failures) == 0 || s.Number != version {
 		return ""
 	}
-	was := map[string]model.Definition{}
-	if previous, known, err := store.OpenVersion(n.dict, version-1); known && err == nil {
-		was = definitions(previous.Units)
-	}
-	is := definitions(s.Units)
+	was, is := n.definitionsBefore(version), definitions(s.Units)
 	for _, f := range failures {
 		if was[f.Unit.Group] != is[f.Unit.Group] {
 			return f.String()
 		}
 	}
 	return ""
+}
+
+// definitionsBefore returns those of the version before, by group; none if that is not kept.
+func (n *Member) definitionsBefore(version uint64) map[string]model.Definition {
+	if previous, known, err := store.OpenVersion(n.dict, version-1); known && err == nil {
+		return definitions(previous.Units)
+	}
+	return nil
 }
 
 func definitions(units *spec.Units) map[string]model.Definition {

@@ -16,7 +16,7 @@ const (
 	Eligible     Code = iota
 	NotProbed         // no probe has told its state
 	Stray             // it is active without an order
-	Empty             // it has no database, and the unit has had one
+	Empty             // it has no database, and the unit has had one, or another candidate has one
 	OtherData         // it is another database
 	Refuses           // its probe says that it must not be promoted
 	NoPosition        // it does not tell its position
@@ -27,6 +27,7 @@ const (
 	NotInSync         // the active may have acknowledged writes without it
 	Lags              // its lag exceeds max_lag
 	NoLag             // it tells neither a position nor a lag, and max_lag needs one
+	Restarted         // it was synchronous before its latest start, and the last active's copy may have more
 )
 
 // A Verdict says whether a copy may be promoted, or follow.
@@ -47,6 +48,10 @@ type Record struct {
 	Replicated bool
 	// Unstarted is the probe of the Holder, if its activation has ended before it ran.
 	Unstarted *model.Probe
+	// Own is the latest probe of the Holder's copy.
+	Own *model.Probe
+	// Withheld says that a candidate has data which its probe does not let be promoted.
+	Withheld bool
 	// Synchronous are the probes of the members of Mark.Sync.
 	Synchronous []*model.Probe
 	MaxLag      time.Duration
@@ -90,6 +95,8 @@ func Judge(r Record, c Copy, occasion Occasion) Verdict {
 		return Verdict{Code: Stray}
 	case p.Unpromotable:
 		return Verdict{Code: Refuses}
+	case p.Empty && r.Withheld: // a new database would hide that data, or replace it
+		return Verdict{Code: Empty}
 	case r.Holder == "":
 		return Verdict{}
 	case c.Member == r.Holder && p.Role == app.FoundStopped && !p.HasPosition && !c.Wakes:
@@ -114,17 +121,29 @@ func identify(m model.Mark, p *model.Probe) Code {
 }
 
 func judgeSynchronous(r Record, c Copy) Verdict {
-	p, m := c.Probe, r.Mark
-	switch {
+	switch p := c.Probe; {
 	case c.Member == r.Holder:
 		return judgeSynchronousHolder(r, p)
 	case r.LosesNothing(c):
-		return reaches(m, p, m.Synced)
+		return judgeSynchronousStandby(r, p)
 	}
 	if v := r.descends(c); v.Code != Eligible {
 		return v
 	}
 	return Verdict{Code: NotInSync}
+}
+
+// judgeSynchronousStandby finds out whether a standby that had every acknowledged write still has them. The mark is older than the last
+// writes, so after a restart only the Holder's copy can show that.
+func judgeSynchronousStandby(r Record, p *model.Probe) Verdict {
+	if v := reaches(r.Mark, p, r.Mark.Synced); v.Code != Eligible || !p.Restarted {
+		return v
+	}
+	ownIsGone := identify(r.Mark, r.Own) != Eligible
+	if Final(r.Own) && (ownIsGone || Includes(p, Applied(r.Own))) {
+		return Verdict{}
+	}
+	return Verdict{Code: Restarted}
 }
 
 // judgeSynchronousHolder finds out whether the member that was active still has what it had.

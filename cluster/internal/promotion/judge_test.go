@@ -20,7 +20,7 @@ func TestJudge(t *testing.T) {
 	for _, c := range []struct {
 		mark, member, probe string
 		with                string // what else is so
-		other               string // the probe of the synchronous member, or of a1 if it is unstarted
+		other               string // the probe of the synchronous member, or of a1 if it is unstarted or own
 		want                promotion.Code
 	}{
 		{async, "b1", "standby db=x at=h1@50", "", "", promotion.Eligible},
@@ -82,6 +82,23 @@ func TestJudge(t *testing.T) {
 		{"floor=1:@50 sync=1:b1", "a1", "standby at=h1@60", "", "standby at=h9@1", promotion.Eligible},
 		{"sync=1:b1", "b1", "standby", "", "", promotion.Eligible},
 
+		{synced, "b1", "standby restarted at=h1@60", "own", "stale", promotion.Restarted},
+		{synced, "b1", "standby restarted at=h1@60", "own", "stopped", promotion.Restarted},
+		{synced, "b1", "standby restarted at=h1@60", "own", "standby at=h1@61", promotion.Restarted},
+		{synced, "b1", "standby restarted at=h1@60", "own", "standby at=h2@0 fork=h1@60", promotion.Restarted},
+		{synced, "b1", "standby restarted at=h1@60", "own", "standby stale at=h1@60", promotion.Restarted},
+		{synced, "b1", "standby restarted at=h1@60", "own", "active at=h1@60", promotion.Restarted},
+		{synced, "b1", "standby restarted at=h1@60", "own", "standby at=h1@60", promotion.Eligible},
+		{synced, "b1", "standby restarted at=h1@60", "own", "standby at=h1@61 replayed=60", promotion.Eligible},
+		{synced, "b1", "standby restarted at=h1@60", "own", "standby refuses at=h1@9", promotion.Eligible},
+		{synced, "b1", "standby restarted at=h1@60", "own", "stopped empty", promotion.Eligible},
+		{synced, "b1", "standby restarted at=h1@60", "own", "stopped db=y", promotion.Eligible},
+		{synced, "b1", "standby restarted at=h1@54", "own", "stopped empty", promotion.Behind},
+		{synced, "b1", "standby restarted at=h1@60", "own switchover", "active at=h1@60", promotion.Eligible},
+		{async, "b1", "standby restarted at=h1@60", "own", "stale", promotion.Eligible},
+		{"", "a1", "stopped empty", "first withheld", "", promotion.Empty},
+		{"", "a1", "stopped at=h1@1", "first withheld", "", promotion.Eligible},
+
 		{synced, "c1", "standby at=h1@60", "unstarted", "stopped at=h1@60", promotion.Eligible},
 		{synced, "c1", "standby at=h1@60", "unstarted", "standby at=h1@60", promotion.Eligible},
 		{synced, "c1", "standby at=h1@59", "unstarted", "stopped at=h1@60", promotion.NotInSync},
@@ -117,9 +134,13 @@ func TestJudge(t *testing.T) {
 		if with("late") {
 			candidate.Lag = 2 * time.Second
 		}
-		if with("unstarted") {
+		r.Withheld = with("withheld")
+		switch {
+		case with("unstarted"):
 			r.Unstarted = probe(t, c.other)
-		} else {
+		case with("own"):
+			r.Own = probe(t, c.other)
+		default:
 			r.Synchronous = []*model.Probe{probe(t, c.other)}
 		}
 		if got := promotion.Judge(r, candidate, occasion); got.Code != c.want {

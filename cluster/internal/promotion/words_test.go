@@ -41,6 +41,8 @@ func probe(t *testing.T, text string) *model.Probe {
 			p.Empty = true
 		case "refuses":
 			p.Unpromotable = true
+		case "restarted":
+			p.Restarted = true
 		case "lag":
 			p.HasLag = true
 		case "db":

@@ -26,12 +26,14 @@ type request struct {
 	Active recipe.Activation // for promote, follow and reclone
 	Stored string            // for probe: the synchronous standby that the cluster has on record
 
-	Member   string // for reclone: whose database is meant
-	Begun    bool   // for probe: the unit has had an active
-	Database string // for promote: see recipe.Database
-	Forced   bool   // for promote
-	Start    string // for promote: the kind of start
-	From     string // for promote: the member that was active before
+	Member     string         // for reclone: whose database is meant
+	Begun      bool           // for probe: the unit has had an active
+	Unrecorded bool           // for probe: the cluster has no record of any data
+	Told       *driver.Reload // for probe: the latest reloadable settings; nil: this probe is told none
+	Database   string         // for promote: see recipe.Database
+	Forced     bool           // for promote
+	Start      string         // for promote: the kind of start
+	From       string         // for promote: the member that was active before
 }
 
 type reply struct {
@@ -65,6 +67,7 @@ func run(action string, a spec.Application) error {
 		r.Start, r.From = os.Getenv("GENDAC_START"), os.Getenv("GENDAC_FROM")
 	}
 	if action == "probe" {
+		r.Unrecorded, r.Told = recipe.Database() == "", readReload(os.Getenv("GENDAC_CONFIG"))
 		return s.printProbe(ctx, r)
 	}
 	_, err = s.call(r)
@@ -85,13 +88,13 @@ func run(action string, a spec.Application) error {
 
 func (s site) printProbe(ctx context.Context, r request) error {
 	answer, err := s.call(r)
-	behind, unnoted := s.noteWanted(err == nil && !answer.Reloads)
+	behind, unnoted := s.noteWanted(r.Told, err == nil && !answer.Reloads)
 	if unnoted != nil { // a full disk must not hide the server's state
 		logf("%v", unnoted)
 	}
 	if errors.Is(err, errNoKeeper) {
 		var report recipe.Report
-		report, err = s.probeUnkept(ctx)
+		report, err = s.probeUnkept(ctx, r)
 		answer.Line = report.String()
 	}
 	if err != nil {

@@ -109,7 +109,6 @@ func (k *keeper) clone(ctx context.Context, active recipe.Activation) error {
 
 // copiedFrom notes that a clone or a rewind has made the data the active's.
 func (k *keeper) copiedFrom(active recipe.Activation) error {
-	k.goal = 0
 	return k.change(func(f *facts) { f.memory = memory{Heard: f.Heard, Upstream: active.Host, Copied: true, Sealed: true} })
 }
 

@@ -18,4 +18,6 @@
 //  4. A standby is not rewound past log that it got from the member which is now the primary, unless that promotion was forced.
 //  5. No data directory on which a server has run is deleted.
 //  6. A standby that the cluster may have on record has every acknowledged commit: see synchrony.
+//  7. A standby says that it has restarted until it has all that the primary had after that start: the rollback of a disk leaves no trace.
+//  8. A former standby is promoted only by force if the cluster has no record of the database.
 package postgres

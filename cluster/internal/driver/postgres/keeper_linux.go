@@ -37,7 +37,7 @@ type keeper struct {
 	prepared bool    // the primary is ready for its standbys
 	starved  stall
 	cloning  backoff
-	goal     lsn            // what a copy has to receive before it counts as joined; zero: not taken yet
+	goal     lsn            // what the running standby has to receive to have caught up; zero: not taken yet
 	accepted driver.Reload  // the reloadable settings that the server has
 	refused  *driver.Reload // the wanted ones, if PostgreSQL has found a fault in them
 	audited  time.Time
@@ -59,7 +59,9 @@ type facts struct {
 	serving  bool              // a server runs
 	starts   int               // counts the servers
 	readAll  bool              // the running standby has come to the end of its own log
-	refusal  string            // of the wanted settings
+	caughtUp bool              // the running standby has had all that the primary had at some time after its start
+	judged   *driver.Reload    // the latest wanted settings that were taken over or refused
+	refusal  string            // of those
 	notes    []string          // of the last audit
 	recorded string            // the claim that the cluster has on record
 	doing    string            // what a standby is busy with, or what it has last failed at
@@ -360,7 +362,8 @@ func (k *keeper) launch(raised map[string]uint64) (err error) {
 	if k.server, err = k.start(raised); err != nil {
 		return err
 	}
-	return k.change(func(f *facts) { f.serving, f.starts, f.readAll = true, f.starts+1, false })
+	k.goal = 0
+	return k.change(func(f *facts) { f.serving, f.starts, f.readAll, f.caughtUp = true, f.starts+1, false, false })
 }
 
 func (k *keeper) stopServer() {

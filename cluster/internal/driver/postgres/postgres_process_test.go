@@ -173,13 +173,34 @@ func TestCommitsWaitForAStandbyAsLongAsTheClusterMayPromoteIt(t *testing.T) {
 		t.Fatal(out)
 	}
 
+	t.Log("a standby says that it has restarted until it has caught up")
 	b.Start()
+	b.Await(`restarted=true .*position=`)
 	b.Follow()
 	a.Await("sync=b")
+	b.Await(`database=\d+ history=`)
+	b.Kill()
+	b.Start()
+	b.Await(`restarted=true .*position=`)
+	b.Follow()
+	b.Await(`database=\d+ history=`)
 	a.Kill()
 	b.Promote()
 	p.want(b, "select n from t", "1")
 	b.Await("^role=active .*sync=-")
+
+	t.Log("without a record in the cluster, only the last primary is promotable")
+	a.Start()
+	a.Follow()
+	a.Await(replicating)
+	a.Env, b.Env = []string{"GENDAC_DATABASE="}, []string{"GENDAC_DATABASE="}
+	a.Await(replicating)
+	a.Kill()
+	b.Kill()
+	b.Await("^role=stopped .*promotable=true")
+	a.Await("^role=stopped .*promotable=false reason=it was a standby of b")
+	a.Start()
+	a.Await("position=.* promotable=false reason=it was a standby of b")
 }
 
 func TestAStandbyLeavesAnotherDatabaseAloneAndNeedsThePassword(t *testing.T) {

@@ -171,7 +171,7 @@ func (k *keeper) begin(r request) error {
 			sync = synchrony{Awaited: nobody, Claimed: nobody}
 		}
 		m := memory{Heard: own, Joined: own, Sealed: f.Sealed, HasLed: true, Sync: sync}
-		*f = facts{memory: m, primary: true, serving: f.serving, refusal: f.refusal, starts: f.starts}
+		*f = facts{memory: m, primary: true, serving: f.serving, judged: f.judged, refusal: f.refusal, starts: f.starts}
 	})
 }
 

@@ -104,12 +104,16 @@ func (k *keeper) probe(ctx context.Context, r request) (recipe.Report, error) {
 	if report.Unfit != "" && f.doing != "" {
 		report.Unfit += ": " + f.doing
 	}
+	if r.Unrecorded && f.Heard.Elsewhere() && !f.active.Elsewhere() {
+		report.RefuseUnrecorded(f.Heard.Member)
+	}
+	report.Reload = f.reloadOf(r.Told)
 	report.Notes = slices.Concat(report.Notes, []string{f.refusal}, f.notes)
 	return report, err
 }
 
 func (k *keeper) probeStandby(at state, f facts, begun bool) (recipe.Report, error) {
-	report := recipe.Report{Role: recipe.Standby, Database: at.system, Unfit: f.unfit(begun)}
+	report := recipe.Report{Role: recipe.Standby, Database: at.system, Restarted: !f.caughtUp, Unfit: f.unfit(begun)}
 	if !at.idle && !at.asked && !f.readAll {
 		report.Unfit = cmp.Or(report.Unfit, "it is still reading its log")
 		return report, nil
@@ -200,7 +204,7 @@ func (s site) probeFiles(ctx context.Context, m memory, begun bool) (recipe.Repo
 	if err != nil {
 		return report, err
 	}
-	report.Database = c.system
+	report.Database, report.Restarted = c.system, true
 	switch {
 	case s.atRest(c):
 		end, err := s.logEnd(c)
@@ -216,7 +220,7 @@ func (s site) probeFiles(ctx context.Context, m memory, begun bool) (recipe.Repo
 }
 
 // probeUnkept answers where no keeper runs. Somebody may have started the server by hand.
-func (s site) probeUnkept(ctx context.Context) (recipe.Report, error) {
+func (s site) probeUnkept(ctx context.Context, r request) (recipe.Report, error) {
 	if s.running() != 0 && !s.has("standby.signal") {
 		return recipe.Report{Role: recipe.Primary}, nil
 	}
@@ -224,7 +228,11 @@ func (s site) probeUnkept(ctx context.Context) (recipe.Report, error) {
 	if err != nil {
 		return recipe.Report{}, err
 	}
-	return s.probeFiles(ctx, m, recipe.Begun())
+	report, err := s.probeFiles(ctx, m, r.Begun)
+	if r.Unrecorded && m.Heard.Elsewhere() {
+		report.RefuseUnrecorded(m.Heard.Member)
+	}
+	return report, err
 }
 
 // check fails if a primary does not answer. One that recovers from the crash of a backend has as long for that as for a start.

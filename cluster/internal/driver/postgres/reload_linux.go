@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
-	"os"
 	"os/exec"
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/driver"
 	"github.com/gendac/gendac/cluster/internal/driver/recipe"
 	"github.com/gendac/gendac/cluster/spec"
@@ -36,8 +36,7 @@ func sameReload(a, b driver.Reload) bool {
 
 // noteWanted stores what the probe was told, if anything, once a keeper has made the directory. A keeper of an earlier release reloads
 // nothing, so the result says whether such a one is behind.
-func (s site) noteWanted(earlierKeeper bool) (behind bool, err error) {
-	told := readReload(os.Getenv("GENDAC_CONFIG"))
+func (s site) noteWanted(told *driver.Reload, earlierKeeper bool) (behind bool, err error) {
 	if told == nil || !recipe.Exists(s.path("run")) {
 		return false, nil
 	}
@@ -97,7 +96,7 @@ func (k *keeper) reload(ctx context.Context) error {
 		if k.server != nil && !recipe.Exists(k.path("run", acceptedFile)) && k.answers(ctx) {
 			return k.writeJSON(acceptedFile, k.accepted)
 		}
-		return k.change(func(f *facts) { f.refusal = "" })
+		return k.change(func(f *facts) { f.judged, f.refusal = &wanted, "" })
 	}
 	if k.refused != nil && sameReload(wanted, *k.refused) {
 		return nil
@@ -114,7 +113,7 @@ func (k *keeper) reload(ctx context.Context) error {
 	if fault != "" {
 		logf("the new settings are refused, and the former stay: %s", fault)
 		k.refused = &wanted
-		return k.change(func(f *facts) { f.refusal = "new settings refused: " + fault })
+		return k.change(func(f *facts) { f.judged, f.refusal = &wanted, "new settings refused: "+fault })
 	}
 	if err := k.writeJSON(acceptedFile, next); err != nil {
 		return err
@@ -125,6 +124,19 @@ func (k *keeper) reload(ctx context.Context) error {
 	}
 	f := k.view()
 	return k.reconfigure(f.Upstream, f.Sync.Awaited)
+}
+
+// reloadOf says what has become of the settings that a probe is told. A server that does not run gets them at its start.
+func (f facts) reloadOf(told *driver.Reload) app.Reload {
+	switch {
+	case told == nil || !f.serving:
+		return ""
+	case f.judged == nil || !sameReload(*f.judged, *told):
+		return app.ReloadPending
+	case f.refusal != "":
+		return app.ReloadRefused
+	}
+	return ""
 }
 
 func (k *keeper) answers(ctx context.Context) bool {

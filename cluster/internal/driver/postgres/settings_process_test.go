@@ -65,29 +65,31 @@ func TestAlterSystemDoesNotOverrideWhatTheRolesNeed(t *testing.T) {
 func TestAServerReloadsWhatItsProbeIsToldAndRefusesMistakes(t *testing.T) {
 	p := newPair(t, false, "work_mem: 5MB")
 	a := p.A
-	tell := func(workMem string, hba ...string) {
+	tell := func(workMem string, hba ...string) string {
 		told := spec.Application{Postgres: &spec.Postgres{Settings: map[string]string{"work_mem": workMem}, HBA: hba}}
 		a.Env = []string{"GENDAC_CONFIG=" + told.Reloaded()}
-		a.Probe()
+		return a.Probe()
 	}
 	a.Start()
 	a.Promote()
 	started := p.sql(a, "select pg_postmaster_start_time()")
-	tell("6MB", "host all all 10.0.0.0/8 reject")
+	if line := tell("6MB", "host all all 10.0.0.0/8 reject"); !strings.Contains(line, "reload=pending") {
+		t.Errorf("before the reload: %s", line)
+	}
 	p.awaitSQL(a, "show work_mem", "^6MB$")
 	p.want(a, "select pg_postmaster_start_time() from pg_hba_file_rules where address = '10.0.0.0'", started)
 
 	tell("7MB", "host all all 10.0.0.0/8 guess")
 	a.Await(`promotable=true reason=new settings refused: hba: .*"guess"`)
 	tell("much")
-	a.Await(`promotable=true reason=new settings refused: invalid value .*"much"`)
+	a.Await(`reload=refused .*promotable=true reason=new settings refused: invalid value .*"much"`)
 	a.Kill()
 	a.Start()
 	a.Promote()
 	p.want(a, "show work_mem", "6MB")
 	tell("8MB")
-	a.Await("promotable=true$")
-	p.awaitSQL(a, "show work_mem", "^8MB$")
+	a.Await(`database=\d+ history=.* promotable=true$`)
+	p.want(a, "show work_mem", "8MB")
 
 	for name := range strings.FieldsSeq(p.sql(a, "select lower(name) from pg_settings where context = 'postmaster'")) {
 		given := spec.Application{Postgres: &spec.Postgres{Settings: map[string]string{name: "1"}}}

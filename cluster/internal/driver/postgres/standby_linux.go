@@ -44,7 +44,8 @@ func (k *keeper) join(ctx, life context.Context, f facts) (settled bool, err err
 		return true, nil // the probe tells of it, and a demotion follows
 	case mine.streams != 0 && f.Joined == f.active && !f.Restored && f.Upstream == f.active.Host:
 		k.say("")
-		return true, k.tend(quick, f, mine)
+		err = errors.Join(k.catchUp(quick, f, mine), k.tend(quick, f, mine))
+		return f.caughtUp, err
 	case f.Upstream != f.active.Host && f.Upstream != "":
 		return false, k.reconfigure("", nobody) // stand still for the comparison
 	}
@@ -84,6 +85,21 @@ func (k *keeper) join(ctx, life context.Context, f facts) (settled bool, err err
 
 // choice is what an operator can do about a standby with data that the primary lacks.
 const choice = "Keep it with gendac move --force, or give it up with gendac reclone"
+
+// catchUp notes when a standby that streams has all that its primary had at some time after the standby's start.
+func (k *keeper) catchUp(ctx context.Context, f facts, mine state) error {
+	if f.caughtUp {
+		return nil
+	}
+	if k.goal == 0 {
+		theirs, err := k.lookAt(ctx, f.active.Host)
+		if err != nil {
+			return fmt.Errorf("asking %s: %w", f.active.Member, err)
+		}
+		k.goal = theirs.end
+	}
+	return k.change(func(f *facts) { f.caughtUp = mine.flushed >= k.goal })
+}
 
 // dropSlotsQuery drops the replication slots that nobody uses. Their consumers have moved to the new primary.
 const dropSlotsQuery = `select slot_name, pg_drop_replication_slot(slot_name) from pg_replication_slots where not active`

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/gendac/gendac/actors/app"
 )
 
 // The roles that a probe reports.
@@ -22,20 +24,30 @@ type Fork struct {
 
 // A Report is the answer of a probe.
 type Report struct {
-	Role     string
-	Empty    bool           // there is no database at all
-	Database string         // which database the copy is of; empty: not known
-	History  string         // on which Position lies; empty: not known
-	Forks    []Fork         // latest first
-	Position *uint64        // nil: not known
-	Replayed *uint64        // of a standby: a promotion first has to apply the log from here to Position
-	Lag      *time.Duration // nil: it does not replicate
-	Sync     string         // of a synchronous primary: the standby that has every acknowledged write, or "-"
-	Synced   *uint64        // what the disks of the primary and of that standby both have
-	Unfit    string         // why it may not be promoted; empty: it may
-	Refuses  string         // why a primary takes no writes; empty: it does
-	Holds    string         // why a primary should not be demoted now; empty: it may
-	Notes    []string       // for operators
+	Role      string
+	Empty     bool           // there is no database at all
+	Database  string         // which database the copy is of; empty: not known
+	History   string         // on which Position lies; empty: not known
+	Forks     []Fork         // latest first
+	Position  *uint64        // nil: not known
+	Replayed  *uint64        // of a standby: a promotion first has to apply the log from here to Position
+	Lag       *time.Duration // nil: it does not replicate
+	Sync      string         // of a synchronous primary: the standby that has every acknowledged write, or "-"
+	Synced    *uint64        // what the disks of the primary and of that standby both have
+	Restarted bool           // a standby has not caught up with a primary since its start
+	Reload    app.Reload     // why the server does not have the settings that the probe was told; empty: it has
+	Unfit     string         // why it may not be promoted; empty: it may
+	Refuses   string         // why a primary takes no writes; empty: it does
+	Holds     string         // why a primary should not be demoted now; empty: it may
+	Notes     []string       // for operators
+}
+
+// RefuseUnrecorded keeps the data of a former standby from being promoted, for a cluster that has no record to judge it by: the database
+// was removed from the specification and added again, or the cluster was founded anew.
+func (r *Report) RefuseUnrecorded(primary string) {
+	if r.Role != Primary && r.Unfit == "" && !r.Empty {
+		r.Unfit = "it was a standby of " + primary + ", and the cluster has no record of how far that had come"
+	}
 }
 
 // maxForks is how many earlier histories the cluster uses.
@@ -59,6 +71,8 @@ func (r Report) String() string {
 	}
 	add(r.Empty, "empty", true)
 	add(r.Database != "", "database", r.Database)
+	add(r.Restarted, "restarted", true)
+	add(r.Reload != "", "reload", r.Reload)
 	add(r.History != "", "history", r.History)
 	add(len(forks) > 0, "forks", strings.Join(forks, ","))
 	addPosition("replayed", r.Replayed)

@@ -66,6 +66,9 @@ func (s site) probe() (recipe.Report, error) {
 	default:
 		report.Unfit = "it has restarted, and does not know how far it had come"
 	}
+	if recipe.Database() == "" && report.Lag == nil && member != "" && member != recipe.Own().Member {
+		report.RefuseUnrecorded(member)
+	}
 	if !live {
 		return report, nil
 	}

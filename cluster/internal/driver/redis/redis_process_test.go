@@ -61,6 +61,9 @@ func TestRolesChangeAndOnlyKnownDataIsPromotable(t *testing.T) {
 	b.Await("promotable=true")
 	b.Reach(position)
 	want(b, "get k", "^3$")
+	a.Env, b.Env = []string{"GENDAC_DATABASE="}, []string{"GENDAC_DATABASE="}
+	a.Await("promotable=false reason=it was a standby of b")
+	b.Await("promotable=true")
 
 	b.Kill()
 	if err := errors.Join(os.RemoveAll(b.Path("appendonlydir")), os.RemoveAll(b.Path("dump.rdb"))); err != nil {

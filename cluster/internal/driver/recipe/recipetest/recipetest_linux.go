@@ -162,6 +162,9 @@ func (m *Member) prepare(ctx context.Context, argv []string) *exec.Cmd {
 	if p.active != nil {
 		cmd.Env = append(cmd.Env, "GENDAC_ACTIVE="+p.active.Name, "GENDAC_ACTIVE_ADDR="+p.active.Host)
 	}
+	if p.active != nil && slices.Equal(argv, p.application.Probe.Command) {
+		cmd.Env = append(cmd.Env, "GENDAC_DATABASE=-")
+	}
 	cmd.Env = append(cmd.Env, m.Env...)
 	return cmd
 }
