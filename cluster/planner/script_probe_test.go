@@ -10,7 +10,7 @@ import (
 )
 
 // parseProbe reads a word of a report that concerns its service: found=standby, and after that at=7, survey=1, follows=1, floor=5, sync=1:b1,
-// refuses=why and stale; or maintenance=2, in milliseconds since the start.
+// refuses=why, has-lag, empty and stale; or restarts, after a crash; or maintenance=2, in milliseconds since the start.
 func parseProbe(t *testing.T, r *model.Report, key, value string) {
 	t.Helper()
 	n, _ := strconv.ParseUint(value, 10, 64)
@@ -33,6 +33,12 @@ func parseProbe(t *testing.T, r *model.Report, key, value string) {
 		p.Sync, p.HasSync = strings.Fields(names), true
 	case "refuses":
 		p.Unpromotable, p.Reason = true, value
+	case "restarts":
+		r.Crashed = true
+	case "has-lag":
+		p.HasLag = true
+	case "empty":
+		p.Empty = true
 	case "stale":
 		p.Stale = true
 	default:

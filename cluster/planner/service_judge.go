@@ -83,8 +83,8 @@ func (cs *copies) record(application string) promotion.Record {
 	case s.Runs == cs.by.Epoch:
 	case last != nil && cs.ended(last):
 		r.Unstarted = cs.of.probe(last.Member, application)
-	case last == nil && s.Restart.Epoch != 0:
-		r.Unstarted = cs.of.probe(s.Restart.Member, application)
+	case last == nil: // also when the restart has been given up because of this very successor
+		r.Unstarted = r.Own
 	}
 	return r
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/promotion"
+	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -109,6 +110,10 @@ func (t *turn) giveUpRestart(crash model.Crash, failure, why string) {
 	instance := model.Instance{Unit: t.name, App: crash.App}
 	t.avoid(model.Failure{Member: crash.Member, Epoch: crash.Epoch, Instance: instance, Err: failure, Active: true, Definition: t.rules.Definition}, why)
 	t.dropRestart(failure)
+	if slices.Contains(t.order.Standby, crash.Member) && !t.choice.FitStandby(crash.Member) { // it was started to tell its position
+		t.dropStandby(crash.Member, t.say.unfit(selection.Standby, crash.Member))
+		t.keepPlace(crash.Member, t.now)
+	}
 }
 
 func (t *turn) dropRestart(why string) {

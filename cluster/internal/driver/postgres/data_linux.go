@@ -62,7 +62,7 @@ func (m memory) unfit(begun bool) string {
 		return recipe.Replaced
 	case m.Strayed:
 		return "it was run as a primary by hand"
-	case m.Heard != m.Joined:
+	case m.Heard.Member != m.Joined.Member: // a primary that restarts may count on its standby before that has compared their logs
 		return "it has not yet replicated from " + m.Heard.Member
 	}
 	return ""

@@ -14,7 +14,8 @@
 //  1. The server accepts writes only between promote and demote. It starts as a standby, except that the data of a primary that was shut
 //     down cleanly stays at rest until promote or follow says what it is to be.
 //  2. Data that is gone, restored from a copy, or of another database is promoted only by force.
-//  3. A standby is not promotable from when it hears of an active until it streams on that active's timeline.
+//  3. A standby is not promotable from when it hears of an active on another member than before, or finds that their logs differ, until it
+//     streams on that active's timeline.
 //  4. A standby is not rewound past log that it got from the member which is now the primary, unless that promotion was forced.
 //  5. No data directory on which a server has run is deleted.
 //  6. A standby that the cluster may have on record has every acknowledged commit: see synchrony.

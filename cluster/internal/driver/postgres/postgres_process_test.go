@@ -184,7 +184,16 @@ func TestCommitsWaitForAStandbyAsLongAsTheClusterMayPromoteIt(t *testing.T) {
 	b.Await(`restarted=true .*position=`)
 	b.Follow()
 	b.Await(`database=\d+ history=`)
+
+	t.Log("the primary restarts, and is lost before the standby can ask it")
 	a.Kill()
+	a.Start()
+	a.Promote()
+	a.Kill()
+	b.Follow()
+	if line := b.Probe(); !strings.Contains(line, "promotable=true") {
+		t.Errorf("the synchronous standby: %s", line)
+	}
 	b.Promote()
 	p.want(b, "select n from t", "1")
 	b.Await("^role=active .*sync=-")
