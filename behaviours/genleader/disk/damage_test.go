@@ -40,14 +40,16 @@ func TestATornEndIsCutOff(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := os.WriteFile(path, tearIt(data, acknowledged), 0o600); err != nil {
+			data = tearIt(data, acknowledged)
+			leftAnything := !allZero(data[acknowledged:])
+			if err := os.WriteFile(path, data, 0o600); err != nil {
 				t.Fatal(err)
 			}
 			s, err = Open(dir, owner, 1)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := load(t, s).Entries; len(got) != 30 || !strings.Contains(s.Repaired(), path) {
+			if got := load(t, s).Entries; len(got) != 30 || strings.Contains(s.Repaired(), path) != leftAnything {
 				t.Errorf("%d entries; repaired: %q", len(got), s.Repaired())
 			}
 			mustSave(t, s, genleader.Write{Entries: entries(2, 31, 31), State: state(2, 7)})

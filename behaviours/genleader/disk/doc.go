@@ -8,4 +8,5 @@
 // A segment is a row of batches. A batch is what one Save wrote: it is written whole, and the next one is not begun before
 // the disk has confirmed it. So only the very last batch can be torn by a crash, and nobody was promised anything for it:
 // it is cut off. Everything else that does not fit is damage, and the directory is refused with file and offset.
+// While the directory is open, zeros follow the last batch.
 package disk

@@ -32,8 +32,8 @@ func TestStoreAgainstModel(t *testing.T) {
 			}
 			return model.Snapshot.GetMetadata().GetIndex()
 		}
-		reopen := func() {
-			mustClose(t, s)
+		reopen := func(end func(testing.TB, *Store)) {
+			end(t, s)
 			s = mustOpen(t, dir)
 			stored := load(t, s)
 			got := ""
@@ -93,7 +93,8 @@ func TestStoreAgainstModel(t *testing.T) {
 				}
 				save(genleader.Write{Snapshot: snapshotAt(term, index), Image: imageOf(image)})
 			},
-			"reopen": func(*rapid.T) { reopen() },
+			"reopen": func(*rapid.T) { reopen(mustClose) },
+			"kill":   func(*rapid.T) { reopen(kill) },
 			"crash": func(rt *rapid.T) {
 				w := genleader.Write{Entries: entries(term, last()+1, last()+20), State: state(term, 0)}
 				before, seg := s.end, s.segments[len(s.segments)-1].number
@@ -105,18 +106,23 @@ func TestStoreAgainstModel(t *testing.T) {
 					return
 				}
 				cut := rapid.Int64Range(before, s.end).Draw(rt, "cut")
-				if cut == s.end {
-					if err := model.Add(w); err != nil {
-						rt.Fatal(err)
-					}
+				var err error
+				switch {
+				case cut == s.end:
+					err = model.Add(w)
+				case rapid.Bool().Draw(rt, "the file ends there"):
+					err = os.Truncate(s.segmentPath(seg), cut)
+				default: // that sector has not reached the disk, and later ones have
+					from := max(before, cut/sector*sector)
+					_, err = s.file.WriteAt(make([]byte, sector-from%sector), from)
 				}
-				if err := os.Truncate(s.segmentPath(seg), cut); err != nil {
+				if err != nil {
 					rt.Fatal(err)
 				}
-				reopen()
+				reopen(kill)
 			},
 		})
-		reopen()
+		reopen(mustClose)
 		mustClose(t, s)
 	})
 }

@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -50,7 +51,7 @@ func (s *Store) readSegment(number uint64, last bool, take func(records []record
 			if why := s.judge(data, at, h, ok); why != "" {
 				return damaged(why)
 			}
-			return s.cutOff(path, at, len(data))
+			return s.cutOff(path, at, rest)
 		}
 		if s.number != 0 && h.number != s.number+1 {
 			return damaged(fmt.Sprintf("batch %d follows batch %d", h.number, s.number))
@@ -76,7 +77,7 @@ func (s *Store) judge(data []byte, at int, h header, headed bool) string {
 	rest := data[at:]
 	torn := len(rest) < headerSize || (headed && h.size() > len(rest))
 	if !torn {
-		region := len(data)
+		region := at + headerSize // zeros also follow a whole batch: see writeZeros
 		if headed {
 			region = at + h.size()
 		}
@@ -114,7 +115,7 @@ func allZero(data []byte) bool {
 	return true
 }
 
-func (s *Store) cutOff(path string, at, size int) error {
+func (s *Store) cutOff(path string, at int, rest []byte) error {
 	if s.readOnly {
 		return nil
 	}
@@ -126,7 +127,9 @@ func (s *Store) cutOff(path string, at, size int) error {
 		return fmt.Errorf("disk: %s: cutting off a torn end at byte %d: %w", path, at, err)
 	}
 	s.end = int64(at)
-	s.repaired = fmt.Sprintf("%s: cut off %d bytes at byte %d that a crash had left unfinished; nothing in them was acknowledged", path, size-at, at)
+	if written := len(bytes.TrimRight(rest, "\x00")); written > 0 {
+		s.repaired = fmt.Sprintf("%s: cut off %d bytes at byte %d that a crash had left unfinished; nothing in them was acknowledged", path, written, at)
+	}
 	return nil
 }
 

@@ -36,13 +36,14 @@ type Store struct {
 	segments  []segment  // the last one is written to
 	snapshots []uint64   // indexes, rising
 
-	file    *os.File // of the last segment
-	end     int64
-	number  uint64 // of the latest batch
-	state   *raftpb.HardState
-	encoder encoder
-	failed  error
-	roll    int64 // segmentBytes, but for tests
+	file     *os.File // of the last segment
+	end      int64
+	zerosEnd int64  // of the zeros behind end; no more than end if there are none
+	number   uint64 // of the latest batch
+	state    *raftpb.HardState
+	encoder  encoder
+	failed   error
+	roll     int64 // segmentBytes, but for tests
 
 	openFile func(name string, flag int, perm os.FileMode) (*os.File, error) // os.OpenFile, but for tests
 
@@ -154,6 +155,7 @@ func (s *Store) flush() error {
 	if _, err := s.file.WriteAt(batch, s.end); err != nil {
 		return err
 	}
+	s.writeZeros(len(batch))
 	if err := syncData(s.file); err != nil {
 		return err
 	}
@@ -196,7 +198,7 @@ func (s *Store) nextSegment() error {
 	}
 	old := s.file
 	s.number++
-	s.file, s.end = next.File, int64(len(batch))
+	s.file, s.end, s.zerosEnd = next.File, int64(len(batch)), 0
 	s.segments = append(s.segments, segment{number: number})
 	s.encoder.begin()
 	return old.Close()
@@ -242,10 +244,12 @@ func (s *Store) superseded(index uint64) error {
 // Close lets another process open the directory.
 func (s *Store) Close() error {
 	s.endHolds()
+	var err error
 	if s.failed == nil {
 		s.failed = ErrClosed
+		err = s.cutZeros()
 	}
-	return s.closeFiles()
+	return errors.Join(err, s.closeFiles())
 }
 
 func (s *Store) closeFiles() error {
