@@ -24,38 +24,32 @@ func (d *Dict) Combine(ctx context.Context, conditions []Cond, operations []Op) 
 	if p.err != nil {
 		return TxnResult{}, p.err
 	}
-	if _, bounded := ctx.Deadline(); !bounded {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, DefaultTimeout)
-		defer cancel()
-	}
-	s, combinable := d.shareOf(ctx, p.txn)
+	end := deadline(ctx)
+	s, combinable := d.shareOf(ctx, end, p.txn)
 	if !combinable {
-		return d.alone(ctx, p.txn)
+		return d.alone(ctx, end, p.txn)
 	}
 	if d.combiner.enter(s) {
 		defer d.combiner.leave()
-		return d.alone(ctx, p.txn)
+		return d.alone(ctx, end, p.txn)
 	}
-	select {
-	case <-s.decided:
-	case <-ctx.Done():
+	if cause := s.await(ctx); cause != nil {
 		if d.combiner.withdraw(s) {
-			return TxnResult{}, fmt.Errorf("gdict: %v: it has waited for earlier writes, and nothing was done: %w", p.txn, context.Cause(ctx))
+			return TxnResult{}, fmt.Errorf("gdict: %v: it has waited for earlier writes, and nothing was done: %w", p.txn, cause)
 		}
-		return TxnResult{}, fmt.Errorf("gdict: %v: %w: %w", p.txn, genleader.ErrUncertain, context.Cause(ctx))
+		return TxnResult{}, fmt.Errorf("gdict: %v: %w: %w", p.txn, genleader.ErrUncertain, cause)
 	}
 	switch {
 	case s.again:
-		return d.alone(ctx, p.txn)
+		return d.alone(ctx, end, p.txn)
 	case s.err != nil:
 		return TxnResult{}, s.err
 	}
 	return TxnResult{Succeeded: true, Rev: s.rev}, nil
 }
 
-func (d *Dict) alone(ctx context.Context, o txn) (TxnResult, error) {
-	done, err := d.write(ctx, o)
+func (d *Dict) alone(ctx context.Context, end time.Time, o txn) (TxnResult, error) {
+	done, err := d.writeUntil(ctx, end, 0, o)
 	if err != nil {
 		return TxnResult{}, withoutRetry(err)
 	}
@@ -85,11 +79,11 @@ type share struct {
 }
 
 // shareOf returns false for a transaction that is invalid, or whose keys are not known beforehand.
-func (d *Dict) shareOf(ctx context.Context, o txn) (*share, bool) {
+func (d *Dict) shareOf(ctx context.Context, end time.Time, o txn) (*share, bool) {
 	if ctx.Err() != nil || d.limits.check(o) != nil || d.checkProtected(o) != nil {
 		return nil, false
 	}
-	s := &share{txn: o, dict: d, end: deadline(ctx), keys: make([]string, 0, len(o.ifs)+len(o.then))}
+	s := &share{txn: o, dict: d, end: end, keys: make([]string, 0, len(o.ifs)+len(o.then))}
 	for _, c := range o.ifs {
 		key, value := c.about()
 		s.keys = append(s.keys, string(key))
@@ -109,6 +103,24 @@ func (d *Dict) shareOf(ctx context.Context, o txn) (*share, bool) {
 		s.bytes += bytesOf(part)
 	}
 	return s, true
+}
+
+// await returns nil when the share is decided, or what has ended the wait before.
+func (s *share) await(ctx context.Context) error {
+	var timeout <-chan time.Time
+	if _, bounded := ctx.Deadline(); !bounded { // a timer costs much less than a derived context
+		timer := time.NewTimer(time.Until(s.end))
+		defer timer.Stop()
+		timeout = timer.C
+	}
+	select {
+	case <-s.decided:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-timeout:
+		return context.DeadlineExceeded
+	}
 }
 
 // underWay is how many transactions a combiner sends before the first is answered, unless a further one is full.
@@ -203,7 +215,7 @@ func (c *combiner) dispatch() {
 func (c *combiner) take(bounds limits) []*share {
 	var (
 		keys        = make(map[string]bool, min(c.parts, DefaultMaxOps))
-		guarded     = map[*Dict]bool{}
+		guarded     = make(map[*Dict]bool, min(len(c.waiting), DefaultMaxOps))
 		parts, size uint64
 		n           int
 	)
@@ -233,9 +245,10 @@ func (c *combiner) take(bounds limits) []*share {
 // send decides all shares.
 func (all *combined) send(ctx context.Context) {
 	var (
-		o       txn
-		shares  []*share
-		allowed = map[*Dict]bool{}
+		n       = len(all.shares)
+		o       = txn{ifs: make([]cond, 0, n), then: make([]op, 0, n)}
+		shares  = make([]*share, 0, n)
+		allowed = make(map[*Dict]bool, n)
 	)
 	for _, s := range all.shares {
 		if _, asked := allowed[s.dict]; !asked {
@@ -253,7 +266,7 @@ func (all *combined) send(ctx context.Context) {
 	if len(shares) == 0 {
 		return
 	}
-	done, err := (&Dict{dictionary: shares[0].dict.dictionary}).alone(ctx, o)
+	done, err := (&Dict{dictionary: shares[0].dict.dictionary}).alone(ctx, deadline(ctx), o)
 	for _, s := range shares {
 		if errors.Is(err, genleader.ErrUncertain) {
 			s.err = err

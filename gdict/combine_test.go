@@ -16,13 +16,19 @@ import (
 
 // occupy keeps the combiner of a dictionary busy for a second, so that further transactions wait together.
 func occupy(t *testing.T, d *gdict.Dict, writes *sync.WaitGroup) {
+	occupyFor(t, d, writes, time.Second)
+}
+
+func occupyFor(t *testing.T, d *gdict.Dict, writes *sync.WaitGroup, span time.Duration) {
 	slow := d.Guarded(func() (string, uint64, error) {
-		time.Sleep(time.Second)
+		time.Sleep(span)
 		return "none", 0, nil
 	})
 	for i := range 2 {
 		writes.Go(func() {
-			if _, err := slow.Combine(t.Context(), nil, []gdict.Op{gdict.Store(fmt.Sprint("slow", i), nil)}); err != nil {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+			defer cancel()
+			if _, err := slow.Combine(ctx, nil, []gdict.Op{gdict.Store(fmt.Sprint("slow", i), nil)}); err != nil {
 				t.Error(err)
 			}
 		})
@@ -126,6 +132,22 @@ func TestOneOfTwoCombinedClaimsOfAKeyWins(t *testing.T) {
 		}
 		if writes.Wait(); won[0] == won[1] {
 			t.Errorf("won: %v", won)
+		}
+	})
+}
+
+func TestACombinedTransactionWithoutADeadlineHasTheDefaultTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := gdicttest.Start(t).Dict()
+		var writes sync.WaitGroup
+		occupyFor(t, d, &writes, time.Minute)
+		began := time.Now()
+		_, err := d.Combine(t.Context(), nil, []gdict.Op{gdict.Store("k", nil)})
+		took := time.Since(began)
+		writes.Wait()
+		notDone := errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, genleader.ErrUncertain)
+		if !notDone || took != gdict.DefaultTimeout || d.View().IsKey("k") {
+			t.Errorf("after %v: %v; the keys are %v", took, err, d.View().FetchKeys(""))
 		}
 	})
 }
