@@ -2,7 +2,7 @@
 //
 // Invariants:
 //
-//  1. Only the leader writes admissions, one at a time, and only in the term in which it has judged them.
+//  1. Only the leader writes admissions, one write at a time, and only in the term in which it has judged them.
 //  2. A name has one admission. While its holder lives, no other process gets it, and it never changes its type.
 //  3. An open type has no more admissions than its max allowed when the last was made.
 //  4. A member is forgotten only when it has said goodbye, or can hold no lease. Discovery has no part in that.
@@ -16,6 +16,7 @@ package admission
 
 import (
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -80,6 +81,25 @@ func Judge(s *store.Specification, asked store.Admission, holder Presence) Verdi
 		return Verdict{Full, fmt.Sprintf("type %s has %d members, and member_types.%[1]s.max is %[3]d; a lost member counts for %[4]v", asked.Type, count, t.Limit(), t.Forgets())}
 	}
 	return Verdict{Code: Admitted}
+}
+
+// mostTogether is how many admissions one write has at most.
+const mostTogether = 64
+
+// Together returns an admission that has been granted, and those of the waiting requests for new names that can be granted with it.
+func Together(s *store.Specification, granted store.Admission, waiting []store.Admission) []store.Admission {
+	after, all := *s, []store.Admission{granted}
+	after.Admissions.ByName = map[string]store.Admission{}
+	maps.Copy(after.Admissions.ByName, s.Admissions.ByName)
+	after.Admissions.ByName[granted.Member.Name] = granted
+	for _, asked := range waiting {
+		_, known := after.Admissions.ByName[asked.Member.Name]
+		if !known && len(all) < mostTogether && Judge(&after, asked, Presence{}).Code == Admitted {
+			after.Admissions.ByName[asked.Member.Name] = asked
+			all = append(all, asked)
+		}
+	}
+	return all
 }
 
 func judgeRenewal(was, asked store.Admission, holder Presence, election time.Duration) Verdict {

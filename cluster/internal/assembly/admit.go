@@ -28,6 +28,26 @@ type registrar struct {
 
 	mu        sync.Mutex
 	lostSince map[model.Member]time.Time // by the process of an admission
+	waiting   map[string]store.Admission // by name: the requests that wait for their turn
+}
+
+// await lists a request as waiting until done is called.
+func (r *registrar) await(asked store.Admission) (done func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.waiting[asked.Member.Name] = asked
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.waiting, asked.Member.Name)
+	}
+}
+
+// awaiting returns the waiting requests, by name.
+func (r *registrar) awaiting() []store.Admission {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.SortedFunc(maps.Values(r.waiting), func(a, b store.Admission) int { return cmp.Compare(a.Member.Name, b.Member.Name) })
 }
 
 // OpenType returns the type under which a name is admitted; nothing for a named member, and for a stranger.
@@ -90,8 +110,10 @@ func (n *Member) answer(ctx context.Context, request admission.Request) (answer 
 	return answer
 }
 
-// admit judges a request, and stores the admission.
+// admit judges a request, and stores the admission. Each write makes work for all members, so the newcomers that wait are admitted in the
+// same one. They find their admissions when their turn comes.
 func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) (verdict admission.Verdict) {
+	defer n.registrar.await(asked)()
 	err := n.register(ctx, term, func(s *store.Specification) ([]store.Record, error) {
 		if s.Number == 0 || n.stopping.Load() {
 			return nil, fmt.Errorf("%s has just begun to lead, or is about to stop", n.cfg.Name)
@@ -101,8 +123,12 @@ func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) 
 		if verdict.Code != admission.Admitted || (was.Member == asked.Member && was.Addr == asked.Addr) {
 			return nil, nil
 		}
-		n.cfg.Logger.Info("admits a member", slog.String("member", asked.Member.String()), slog.String("type", asked.Type), slog.String("addr", asked.Addr))
-		return []store.Record{store.AdmissionRecord(asked, was.Rev)}, nil
+		var records []store.Record
+		for _, a := range admission.Together(s, asked, n.registrar.awaiting()) {
+			n.cfg.Logger.Info("admits a member", slog.String("member", a.Member.String()), slog.String("type", a.Type), slog.String("addr", a.Addr))
+			records = append(records, store.AdmissionRecord(a, s.Admissions.ByName[a.Member.Name].Rev))
+		}
+		return records, nil
 	})
 	if err != nil {
 		return admission.Verdict{Code: admission.NotLeader, Reason: err.Error()}

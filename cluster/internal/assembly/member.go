@@ -91,7 +91,7 @@ func New(cfg Config) *Member {
 		groups:    map[string]*genleader.Group{},
 		events:    events.NewLog(cfg.Now),
 		roster:    roster{following: map[string]inherited{}},
-		registrar: registrar{turn: make(chan struct{}, 1)}, viewChanged: make(chan struct{}, 1),
+		registrar: registrar{turn: make(chan struct{}, 1), waiting: map[string]store.Admission{}}, viewChanged: make(chan struct{}, 1),
 		agentDone: make(chan struct{}), ended: make(chan struct{}),
 	}
 	n.roles = roles.NewSource(n.roleFor, n.unitsHere)
