@@ -14,7 +14,7 @@ type Holding struct {
 	Disk   bool   `json:"disk,omitempty"`  // it has a data directory
 }
 
-// Obstacle returns why a member stands in the way of founding a claimed group anew; nothing if it does not.
+// Obstacle returns why a member stands in the way of bootstrapping a claimed group anew; nothing if it does not.
 func Obstacle(claim store.GroupClaim, name string, h Holding) string {
 	mayHaveStored := slices.Contains(claim.Voters, name) && (claim.Kept || h.Disk)
 	switch {

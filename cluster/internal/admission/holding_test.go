@@ -6,7 +6,7 @@ import (
 	"github.com/gendac/gendac/cluster/store"
 )
 
-func TestWhoStandsInTheWayOfFoundingAGroupAnew(t *testing.T) {
+func TestWhoStandsInTheWayOfBootstrappingAGroupAnew(t *testing.T) {
 	for _, c := range []struct {
 		name     string
 		kept     bool

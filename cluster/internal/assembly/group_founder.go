@@ -95,7 +95,7 @@ func (n *Member) foundGroup(name string, group *genleader.Group, changed <-chan 
 	}
 }
 
-// census asks who has a claimed group, and returns the first obstacle to founding it anew.
+// census asks who has a claimed group, and returns the first obstacle to bootstrapping it anew.
 func (n *Member) census(ctx context.Context, claim store.GroupClaim) (obstacle string) {
 	if !n.UpToDate(ctx, petitionWithin) {
 		return "the cluster has no leader"
