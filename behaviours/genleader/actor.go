@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"errors"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -31,8 +33,9 @@ func (s *shell) machine() process.Machine[*core, input, effect] {
 	if s.group.hub != nil {
 		settings.grid = s.group.hub.core.began
 	}
+	s.core = newCore(settings, time.Now(), s.group.cfg.Seed)
 	return process.Machine[*core, input, effect]{
-		State: newCore(settings, time.Now(), s.group.cfg.Seed), Step: step,
+		State: s.core, Step: step,
 		Lift: s.lift, Perform: s.perform, Terminate: s.terminate,
 	}
 }
@@ -69,10 +72,14 @@ func (s *shell) lift(ctx actor.Context) (input, bool) {
 		in.event = inspecting{ask: msg.ask}
 	case frameMessage:
 		s.group.inbox.give(len(msg.frame))
+		renewed := msg.taken != nil && msg.taken.Swap(true)
 		frame := &wire.Frame{}
 		if err := proto.Unmarshal(msg.frame, frame); err != nil {
 			s.group.cfg.Logger.Warn("dropped a frame that is not readable", slog.String("peer", msg.from.Name), slog.Any("err", err))
 			return in, false
+		}
+		if renewed {
+			frame.Packets = slices.DeleteFunc(frame.GetPackets(), isRenewal)
 		}
 		in.event = received{from: msg.from, packets: frame.GetPackets()}
 	case refusedFrame:
@@ -257,6 +264,8 @@ func (s *shell) leaderCall(e *ask) Answer {
 			panic(failure)
 		}
 	}()
+	s.lend()
+	defer s.reclaim()
 	return s.group.cfg.Behaviour.HandleLeaderCall(&Election{shell: s, term: e.term}, e.from, e.request)
 }
 
@@ -267,7 +276,10 @@ func (s *shell) lastWord(e *ask, reason error) {
 	}
 }
 
-func (s *shell) applyMany(broadcasts []apply) {
+// fromLeader has the behaviour apply broadcasts, and returns its replies.
+func (s *shell) fromLeader(broadcasts []apply) [][]byte {
+	s.lend()
+	defer s.reclaim()
 	replies := make([][]byte, len(broadcasts))
 	all := func() {
 		election := s.election(0)
@@ -281,6 +293,11 @@ func (s *shell) applyMany(broadcasts []apply) {
 	} else {
 		all()
 	}
+	return replies
+}
+
+func (s *shell) applyMany(broadcasts []apply) {
+	replies := s.fromLeader(broadcasts)
 	s.group.progress.advance(broadcasts[len(broadcasts)-1].index) // before the callers hear of it
 	for i, b := range broadcasts {
 		if b.seq == 0 {
@@ -295,13 +312,27 @@ func (s *shell) applyMany(broadcasts []apply) {
 
 // extendLease also notices a term that ended after the core had decided to extend it.
 func (s *shell) extendLease(e extendLease) {
+	was, _ := s.group.lease.Current()
+	left, ended := s.grantLease(e)
+	s.leaseEnded(ended)
+	if was != 0 {
+		s.renewed(left)
+	}
+}
+
+// grantLease returns how much was left of the lease, and its term if that had ended.
+func (s *shell) grantLease(e extendLease) (left time.Duration, ended lease.Term) {
 	was, until := s.group.lease.Current()
 	now := time.Now()
-	if s.group.lease.GrantAllowing(now, e.until, e.slept, e.allowed) != was && was != 0 {
-		s.leaseEnded(was)
+	if s.group.lease.GrantAllowing(now, e.until, e.slept, e.allowed) != was {
+		ended = was
 	}
-	if renewed := s.group.cfg.Renewed; renewed != nil && was != 0 {
-		renewed(until.Sub(now))
+	return until.Sub(now), ended
+}
+
+func (s *shell) renewed(left time.Duration) {
+	if hook := s.group.cfg.Renewed; hook != nil {
+		hook(left)
 	}
 }
 
@@ -323,6 +354,7 @@ func (s *shell) terminate(reason error) {
 		s.resolve(seq, outcome{err: errLost})
 	}
 	close(s.group.gone) // nobody waits for the storage
+	s.group.renewals.removeAll()
 	if s.group.hub != nil {
 		defer s.group.hub.ended(s.group)
 	}

@@ -104,7 +104,8 @@ type Config struct {
 
 	Behaviour Behaviour
 	// Send hands a frame to the transport. It must not block and may lose frames, but must keep their order per peer. An
-	// error says that this one is lost for certain: there is no link, or the peer takes its frames too slowly.
+	// error says that this one is lost for certain: there is no link, or the peer takes its frames too slowly. With Leases, it may
+	// be called while a callback of the Behaviour runs.
 	Send func(to string, frame []byte) error
 	// Event is told what happens to the group, in the group's own turn; it must not block. It may be nil.
 	Event func(Event)

@@ -40,6 +40,8 @@ type core struct {
 	timings     timings
 	rounds      *rounds // on a leader
 	hibernation hibernation
+	before      settled
+	beside      bool // renewBeside runs
 
 	// What local callers wait for.
 	book       callBook
@@ -116,10 +118,8 @@ func newCore(s settings, now time.Time, seed uint64) *core {
 		moves:      transfers{asked: map[uint64]*transferWait{}},
 		gatherings: map[uint64]*gathering{},
 		book:       callBook{calls: map[uint64]*pendingCall{}},
-		outbox: outbox{
-			packets: map[string][]*wire.Packet{}, bare: map[string]int{},
-		},
-		snapshots: snapshots{streams: map[uint64]*stream{}},
+		outbox:     newOutbox(),
+		snapshots:  snapshots{streams: map[uint64]*stream{}},
 	}
 }
 
@@ -222,6 +222,8 @@ type outbox struct {
 	renews       bool           // it has a heartbeat or its answer, which must not wait until entries are applied
 }
 
+func newOutbox() outbox { return outbox{packets: map[string][]*wire.Packet{}, bare: map[string]int{}} }
+
 // A deadline is an instant at which a core has something to do, whatever event brings the time.
 type deadline int
 
@@ -256,9 +258,12 @@ func (c *core) reportDown(who Member, reason error) {
 func (c *core) post(to string, p *wire.Packet) {
 	if _, up := c.peers.links[to]; up && to != c.self.Name {
 		c.outbox.packets[to] = append(c.outbox.packets[to], p)
-		c.outbox.renews = c.outbox.renews || p.GetHeartbeat() != nil || p.GetAck() != nil
+		c.outbox.renews = c.outbox.renews || isRenewal(p)
 	}
 }
+
+// isRenewal says whether a packet is a heartbeat or its answer.
+func isRenewal(p *wire.Packet) bool { return p.GetHeartbeat() != nil || p.GetAck() != nil }
 
 // postTo is post for one process, and not for a later one of its name.
 func (c *core) postTo(who Member, p *wire.Packet) {

@@ -14,7 +14,7 @@ const (
 
 const slowLinkRounds = 4 // for each heartbeat
 
-// heartbeat begins a round. It reaches everybody of the electorate and carries the grants that are confirmed by now.
+// heartbeat governs, and begins a round. It reaches everybody of the electorate and carries the grants that are confirmed by now.
 func (c *core) heartbeat() {
 	if c.rounds == nil {
 		return
@@ -34,6 +34,10 @@ func (c *core) heartbeat() {
 		c.govern()
 	}
 	c.admitNext()
+	c.beginRound()
+}
+
+func (c *core) beginRound() {
 	r := c.rounds
 	if r.tickAt.IsZero() {
 		r.tickAt = onGrid(c.grid, c.now, c.timing.Heartbeat)
@@ -112,10 +116,12 @@ func (c *core) ackHeard(from Member, a *wire.Ack) {
 	}
 	c.shown.stale = c.shown.stale || h.leased != a.GetLeased()
 	c.answeredHeartbeat(id, a.GetApplied())
-	c.noteLeaving(id, a.GetGivingUp())
+	if !c.beside { // every answer repeats it
+		c.noteLeaving(id, a.GetGivingUp())
+	}
 	c.measure(h, a.GetRound())
 	// The answer may be to an old round, but its stamp is new: only a round that begins after now confirms it.
-	h.ack(min(a.GetRound(), c.rounds.round), mark{round: c.rounds.round, stamp: a.GetStamp(), at: c.now}, a.GetLeased())
+	h.ack(min(a.GetRound(), c.rounds.round), mark{round: c.rounds.round, stamp: a.GetStamp(), at: c.now, answers: a.GetRound() > 0}, a.GetLeased())
 	c.settleFence()
 	c.agreed(id, a.GetHibernates())
 }

@@ -10,7 +10,7 @@ import (
 
 // acknowledge answers the leader of a term that this member supports. Round zero answers no heartbeat.
 func (c *core) acknowledge(leader string, term, round, hibernates uint64) {
-	ack := &wire.Ack{Term: term, Round: round, Stamp: int64(c.now.Sub(c.began)), Leased: c.content(), Applied: c.state.applied}
+	ack := &wire.Ack{Term: term, Round: round, Stamp: int64(c.now.Sub(c.began)), Leased: c.content(), Applied: c.appliedHere()}
 	ack.Hibernates, ack.GivingUp, ack.Stalled = hibernates, c.giveUp.told(), c.stalls.own()
 	if !c.held.older.at.IsZero() {
 		ack.AckedOlder, ack.SinceOlder = true, int64(c.now.Sub(c.held.older.at))
@@ -36,15 +36,18 @@ func (c *core) extend(b *wire.Heartbeat) {
 }
 
 func (c *core) useGrants() {
+	if c.beside && !c.now.Before(c.before.granted) {
+		return
+	}
 	c.held.grants = slices.DeleteFunc(c.held.grants, func(g grant) bool {
 		switch {
 		case !c.began.Add(time.Duration(g.stamp)).After(c.held.awake):
 			return true // it is older than it looks
-		case g.reached <= c.state.applied:
+		case g.reached <= c.appliedHere():
 			c.freshen(g.stamp)
 			c.hold(g)
 			return true
-		case g.renews <= c.state.applied && c.now.Before(c.held.granted):
+		case g.renews <= c.appliedHere() && c.now.Before(c.held.granted):
 			c.hold(g)
 		}
 		return false
@@ -62,12 +65,19 @@ func (c *core) hold(g grant) {
 		c.emit(leaseEnded{})
 	}
 	c.held.granted, c.at[leaseEnds], c.held.length = until, until, g.length
+	if c.beside {
+		c.before.granted = until
+	}
 	c.emit(extendLease{until: until, slept: c.held.slept, allowed: g.length / suspendShare})
 }
 
 // suspendShare is the part of a lease for which the machine may be suspended before the lease ends. It is the part that
 // StartAfter must exceed the lease by at least.
 const suspendShare = 5
+
+func (c *core) wasSuspended(slept time.Duration) bool {
+	return slept-c.held.slept > cmp.Or(c.held.length, c.timing.Lease)/suspendShare
+}
 
 // noticeSuspend compares for how long the machine has been suspended in all with what it was when it was noticed last. The
 // clock of c.now stood still meanwhile, so every stamp from before is older than it looks: what is or will be granted for
@@ -76,10 +86,10 @@ const suspendShare = 5
 // What a leader counts needs nothing of the kind. It counts how long it waits before it lets another act, and a clock that
 // stood still makes it wait for longer; and what it grants others are their own stamps, which their own clocks judge.
 func (c *core) noticeSuspend(slept time.Duration) {
-	grown := slept - c.held.slept
-	if grown <= cmp.Or(c.held.length, c.timing.Lease)/suspendShare {
+	if !c.wasSuspended(slept) {
 		return
 	}
+	grown := slept - c.held.slept
 	c.held.slept, c.held.awake = slept, c.now
 	if !c.held.freshAsOf.IsZero() {
 		c.held.freshAsOf = c.held.freshAsOf.Add(-grown)

@@ -8,8 +8,8 @@ const keepMarks = 16 // acknowledgements remembered per member until their round
 
 // rounds is a leader's account of its heartbeats: who answered when, and whose lease may still run.
 //
-// A member stamps each acknowledgement with its own clock. A stamp is granted only after a majority has acknowledged a
-// heartbeat that was sent later, in the same term. So every granted stamp is older than the election of any later
+// A member stamps each acknowledgement with its own clock. A stamp is granted only after a majority has supported this
+// leader, in the same term, at the stamp or later. So every granted stamp is older than the election of any later
 // leader, and a lease that counts from it ends, on anybody's clock, before that election plus the lease's length.
 type rounds struct {
 	round   uint64
@@ -25,6 +25,8 @@ type rounds struct {
 	pace    pace
 	offers  map[string]stampOffer // stamps that came before the first round
 	timing  termTiming
+
+	promptUntil time.Time // see grantsPromptly
 
 	handover *handover // under way
 	withheld []Member  // get no leases
@@ -56,9 +58,10 @@ type heard struct {
 }
 
 type mark struct {
-	round uint64 // of the leader, when the stamp arrived
-	stamp int64
-	at    time.Time
+	round   uint64 // of the leader, when the stamp arrived
+	stamp   int64
+	at      time.Time
+	answers bool // it came with the answer to a heartbeat, so its member supported this leader at the stamp
 }
 
 type former struct {

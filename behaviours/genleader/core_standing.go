@@ -53,13 +53,43 @@ func (c *core) grant(who Member, b *wire.Heartbeat) {
 	if h.stalled && c.majorityIsUp() || c.seatOf(h.id).applied < c.rounds.lag.committedBefore(maxLag) {
 		return // each grant would put off its SafeAt
 	}
-	for len(h.marks) > 0 && h.marks[0].round < confirmed {
+	if c.beside && !c.shownUp(who) {
+		return
+	}
+	prompt := c.grantsPromptly(h)
+	for len(h.marks) > 0 && (h.marks[0].round < confirmed || prompt && c.supportedSince(h, h.marks[0])) {
 		b.Stamp, b.Granted, b.Lease = h.marks[0].stamp, true, c.timings.logged.GetLease()
 		b.RenewsAt = c.renewsAt(h)
 		h.granted = h.marks[0].at
 		h.safeAt = laterOf(h.safeAt, h.granted.Add(c.timing.StartAfter))
 		h.marks = slices.Delete(h.marks, 0, 1)
 	}
+}
+
+// grantsPromptly says whether stamps are granted as early as is safe, which they are for a while after any renewal was late. Otherwise
+// they wait for a later round: an older stamp lets the successor of a silent member start a heartbeat sooner.
+func (c *core) grantsPromptly(h *heard) bool {
+	const lateAfter, promptLeases = 4, 10 // a stamp is replaced after three heartbeats
+	age := c.now.Sub(h.granted)
+	if c.leases && len(h.marks) > 0 && age >= lateAfter*c.timing.Heartbeat && age < c.timing.Lease {
+		c.rounds.promptUntil = c.now.Add(promptLeases * c.timing.Lease)
+	}
+	return c.now.Before(c.rounds.promptUntil)
+}
+
+// supportedSince says whether a majority has supported this leader at a stamp or later. The leader does so now, and a member did so when
+// it answered a heartbeat with that stamp. The leader takes its own stamp before it sends the round.
+func (c *core) supportedSince(h *heard, m mark) bool {
+	after := m.round
+	if h.id == c.id {
+		after--
+	}
+	supports := map[uint64]bool{}
+	for id := range c.members.names {
+		acked, _ := ackedRounds{c}.AckedIndex(id)
+		supports[id] = id == c.id || uint64(acked) > after || (id == h.id && m.answers)
+	}
+	return c.members.quorum().VoteResult(supports) == quorum.VoteWon
 }
 
 func laterOf(a, b time.Time) time.Time {

@@ -13,6 +13,7 @@ func step(c *core, in input) (*core, []effect) {
 		c.shown.stale = true
 	}
 	c.noticeSuspend(in.slept)
+	c.beginStep()
 	c.wakeOn(in.event)
 	c.take(in.event)
 	c.alarms()

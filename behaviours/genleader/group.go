@@ -35,6 +35,7 @@ type Group struct {
 	seq      atomic.Uint64
 	inbox    inbox
 	arrivals arrivals
+	renewals renewalFrames
 	waiters  sync.Pool // at whose channels nobody sends any more
 
 	questions atomic.Int64 // that the actor has not taken: see ask
@@ -130,7 +131,14 @@ func (g *Group) Err() error {
 // Deliver takes a frame that a peer's Send sent. Frames of one peer must come in order. It drops the frame while 64 MiB
 // wait for the group's turn.
 func (g *Group) Deliver(from Member, frame []byte) {
-	if g.inbox.take(len(frame)) && !g.tell(frameMessage{from: from, frame: frame}) {
+	if g.pid.Load() == nil || g.hasGone() || !g.inbox.take(len(frame)) {
+		return
+	}
+	m := frameMessage{from: from, frame: frame}
+	if g.cfg.Leases {
+		m = g.renewals.add(m)
+	}
+	if !g.tell(m) {
 		g.inbox.give(len(frame))
 	}
 }
@@ -184,6 +192,7 @@ type (
 	frameMessage struct {
 		from  Member
 		frame []byte
+		taken *atomic.Bool // its heartbeats and answers; nil if the renewer does not know the frame
 	}
 	localCall struct {
 		request any

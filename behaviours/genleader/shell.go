@@ -16,6 +16,7 @@ import (
 // shell acts for one core: it calls the behaviour, holds the timer and the callers that wait.
 type shell struct {
 	group   *Group
+	core    *core
 	self    *actor.PID
 	waiting map[uint64]chan outcome
 	asking  map[uint64]chan Inspection
@@ -30,6 +31,7 @@ type shell struct {
 	calls   []called
 	writer  *writer // nil in memory
 	suspend suspendWatch
+	renewer renewer
 }
 
 // reading is an image that a goroutine's Restore reads. What that has returned waits until the core wants it installed.

@@ -41,6 +41,8 @@ type world struct {
 	lanes       bool          // control packets keep no order with the others
 	apart       uint64        // what raft ids exceed incarnations by
 
+	applyTakes func(*host) time.Duration // nil: no time
+
 	durable bool // members keep their logs on disks
 	tosses  bool // what a crash finds under way to a disk may get there
 	disks   map[string]*modelDisk
@@ -97,6 +99,8 @@ type host struct {
 	hung    bool                    // the group's actor is; the process lives
 	hub     *hubCore                // in a world that hibernates
 	parts   map[string][]*wire.Part // what the hub is about to say
+
+	callback *callback // under way
 
 	upTo      uint64               // the log is applied up to here
 	reads     map[uint64]string    // what became of each read
@@ -386,13 +390,15 @@ func (h *host) step(ev event) {
 	if h.hung {
 		return
 	}
+	if h.callback != nil {
+		h.callback.waiting = append(h.callback.waiting, ev)
+		return
+	}
 	var effects []effect
 	was := h.core.phase
 	h.core, effects = step(h.core, input{at: h.w.now, event: ev})
 	h.w.moves[[2]Phase{was, h.core.phase}] = true
-	for _, e := range effects {
-		h.perform(e)
-	}
+	h.performAll(effects)
 }
 
 // checkGrants holds what this member grants now against its view: whoever plans by the view may look between any two
@@ -502,8 +508,8 @@ func (h *host) perform(e effect) {
 			w.after(0, func() { h.take(handled{term: e.term, answer: Broadcast([]byte(e.who.Name + "-is-down"))}) })
 		}
 	case extendLease:
-		h.until = e.until
-		w.held[h.self] = e.until
+		h.until = laterOf(h.until, e.until)
+		w.held[h.self] = laterOf(w.held[h.self], e.until)
 		h.lease.Extend(w.now, e.until)
 	case leaseEnded:
 		h.told = append(h.told, "lease ended")
