@@ -95,6 +95,8 @@ func carryOut(o order, operations map[string]operation) result {
 	switch o.Verb {
 	case "instances":
 		return countInstances()
+	case "oldest":
+		return takeOldest()
 	case "usage":
 		var used syscall.Rusage
 		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &used); err != nil {

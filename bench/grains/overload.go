@@ -55,6 +55,24 @@ func overload(name, program string) error {
 	return survivors.settle("kill -9 of m1", time.Now(), before, 0, leader.Active)
 }
 
+// printStrain prints how close the members came to a lapse, and how much of the machine they had.
+func (c *cluster) printStrain(cpuBefore float64, since time.Time) error {
+	var oldest float64
+	for _, m := range c.members {
+		r, err := m.ask("oldest", 0)
+		if err != nil {
+			return err
+		}
+		oldest = max(oldest, r.Seconds)
+	}
+	cpu, err := c.total("usage")
+	if err != nil {
+		return err
+	}
+	fmt.Printf("  %14s the oldest lease that was renewed had run %.0f ms; %.2f cores used\n", "", oldest*1000, (cpu.Seconds-cpuBefore)/time.Since(since).Seconds())
+	return nil
+}
+
 func (c *cluster) signal(signal syscall.Signal) {
 	for _, m := range c.members {
 		_ = m.cmd.Process.Signal(signal) // the next order shows a member that has ended
@@ -65,6 +83,11 @@ func (c *cluster) signal(signal syscall.Signal) {
 // before, beside what the cause accounts for.
 func (c *cluster) settle(cause string, began time.Time, before result, lapses int, activations float64) error {
 	var last result
+	cpuBefore, err := c.total("usage")
+	if err != nil {
+		return err
+	}
+	measured := time.Now()
 	changed := time.Now()
 	for {
 		now, err := c.total("instances")
@@ -79,6 +102,9 @@ func (c *cluster) settle(cause string, began time.Time, before result, lapses in
 		if settled || time.Since(began) > *settleWithin {
 			fmt.Printf("  %-14s %6.1f s; %.0f leases lost, %d due; %.0f activations, %.0f due; %.0f lines logged\n", cause, changed.Sub(began).Seconds(),
 				now.Lapses-before.Lapses, lapses, now.Activations-before.Activations, activations, now.Lines-before.Lines)
+			if err := c.printStrain(cpuBefore.Seconds, measured); err != nil {
+				return err
+			}
 			if !settled {
 				return fmt.Errorf("%s: not settled within %v: %.0f active, %.0f standing by", cause, *settleWithin, now.Active, now.Standby)
 			}

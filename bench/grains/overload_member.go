@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync/atomic"
+	"time"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/node"
@@ -18,7 +19,7 @@ import (
 )
 
 // instances counts what the idlers of this process do, and what its member logs.
-var instances struct{ active, standby, activations, lapses, lines atomic.Int64 }
+var instances struct{ active, standby, activations, lapses, lines, oldest atomic.Int64 }
 
 func countInstances() result {
 	return result{
@@ -26,6 +27,9 @@ func countInstances() result {
 		Lapses: float64(instances.lapses.Load()), Lines: float64(instances.lines.Load()),
 	}
 }
+
+// takeOldest returns the greatest age of the lease at a renewal since the last time.
+func takeOldest() result { return result{Seconds: time.Duration(instances.oldest.Swap(0)).Seconds()} }
 
 // An idler does nothing in either role.
 type idler struct {
@@ -57,12 +61,15 @@ func (i *idler) leave() {
 }
 
 // A countingLog gets one line with each write.
-type countingLog struct{ io.Writer }
+type countingLog struct {
+	io.Writer
+	lapsed func(n int64)
+}
 
 func (l countingLog) Write(line []byte) (int, error) {
 	instances.lines.Add(1)
 	if bytes.Contains(line, []byte(`msg="lease ended"`)) {
-		instances.lapses.Add(1)
+		l.lapsed(instances.lapses.Add(1))
 	}
 	return l.Writer.Write(line)
 }
@@ -78,14 +85,38 @@ func startOverloaded(number int, dir string, addrs []string) error {
 	if err != nil {
 		return err
 	}
+	lapsed := func(int64) {}
+	if *profile != "" {
+		if lapsed, err = traceLapses(filepath.Join(*profile, name)); err != nil {
+			return err
+		}
+	}
 	if number == 1 && *busy > 0 {
 		keepBusy(*busy << 20)
 	}
-	_, err = node.Start(node.Config{
-		Name: name, Spec: what, DataDir: filepath.Join(dir, name), Logger: slog.New(slog.NewTextHandler(countingLog{log}, nil)),
+	n, err := node.Start(node.Config{
+		Name: name, Spec: what, DataDir: filepath.Join(dir, name), Logger: slog.New(slog.NewTextHandler(countingLog{log, lapsed}, nil)),
 		Apps: app.Registry{"idler": func() app.App { return &idler{} }},
 	})
-	return err
+	if err != nil {
+		return err
+	}
+	go watchRenewals(n)
+	return nil
+}
+
+// watchRenewals notes how old the lease gets. It sees a renewal after the fact, so it may overstate that.
+func watchRenewals(n *node.Node) {
+	term, until := n.Lease().Current()
+	for range time.Tick(overloadLease() / 20) {
+		nextTerm, nextUntil := n.Lease().Current()
+		renewed := term != 0 && nextTerm == term && nextUntil.After(until)
+		if renewed && n.Lease().Holds(term) { // otherwise the process was paused since
+			age := overloadLease() - time.Until(until)
+			instances.oldest.Store(max(instances.oldest.Load(), int64(age)))
+		}
+		term, until = nextTerm, nextUntil
+	}
 }
 
 // A cell is a piece of the heap that the collector has to scan.
