@@ -7,11 +7,44 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/dictclient"
+	"github.com/gendac/gendac/cluster/member/memory"
+	"github.com/gendac/gendac/cluster/node"
+	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
 )
 
-// A program that is no member takes one apple from the stock, if there is one, and then follows the orders.
+// A client counts in the cluster's dictionary. It needs only an admin address, so it could as well be in another program.
 func Example() {
+	what, err := spec.Parse([]byte(`{cluster: demo, members: {solo: {}}}`))
+	if err != nil {
+		log.Fatal(err)
+	}
+	n, err := node.Start(node.Config{
+		Name: "solo", Spec: what, InMemory: true, Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(), Admin: "127.0.0.1:0",
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	client, err := dictclient.New(dictclient.Config{Members: []string{n.Admin()}})
+	if err != nil {
+		log.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	for range 2 {
+		fmt.Println(client.UpdateCounter(ctx, "visits", 5))
+	}
+	client.Close()
+	if err := n.Stop(ctx, node.Force()); err != nil {
+		log.Fatal(err)
+	}
+	// Output:
+	// 5 <nil>
+	// 10 <nil>
+}
+
+// A program that is no member takes one apple from the stock, if there is one, and then follows the orders.
+func ExampleClient_Watch() {
 	shop, err := dictclient.New(dictclient.Config{Members: []string{"unix:/run/gendac/a1.sock", "unix:/run/gendac/b1.sock"}, Dict: "shop"})
 	if err != nil {
 		log.Fatal(err)
