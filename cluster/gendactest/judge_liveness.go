@@ -11,12 +11,8 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-const (
-	// startWithin is how long a unit that can run may stay down, beyond the aftermath of a fault.
-	startWithin = 5 * time.Second
-	// longestBackoff is how long a member may be avoided after an application has failed there.
-	longestBackoff = 5 * time.Minute
-)
+// startWithin is how long a unit that can run may stay down, beyond the aftermath of a fault.
+const startWithin = 5 * time.Second
 
 // startAfter is the longest start_after that the run may have.
 func (r *run) startAfter() time.Duration {
@@ -31,12 +27,13 @@ func (r *run) aftermath() time.Duration { return longestStall + 2*r.startAfter()
 
 // independent says that a unit needs nothing but one of its candidates, and yields to no other unit.
 func independent(u spec.Unit) bool {
-	return len(u.Needs) == 0 && len(u.After) == 0 && len(u.Uses) == 0 && !u.Exclusive && !u.OneRole && u.AtStandby+u.AtSpares == ""
+	return len(prerequisites(u)) == 0 && !competes(u)
 }
 
 // mayReturn says whether a unit that is healthy on a member may move to a better tier, or to a member with fewer units.
 func mayReturn(u spec.Unit, from string) bool {
-	return u.RebalanceAfter > 0 || u.Returns && !slices.Contains(u.Tiers[0], from)
+	rebalances := u.RebalanceAfter > 0 && !pinned(u)
+	return rebalances || (u.Returns && !slices.Contains(u.Tiers[0], from))
 }
 
 // majorityAtRisk says whether faults may have cost the cluster its majority in a period. It has to bear trouble of any one member, unless
@@ -58,11 +55,12 @@ func (j *judge) judgeStops() {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	r := j.run
+	byVersions := map[model.Instance]int{} // stops that only an apply explains
 	for _, s := range j.stopped {
-		name, group, from := s.member.Name(), s.name.Unit.Group, s.left-r.aftermath()
-		if s.unit.Rules == nil || !independent(s.unit) || mayReturn(s.unit, name) || r.majorityAtRisk(from, s.left) ||
-			r.causes.has(cause{troubled | sentAway | moved | halted | redefined | replaced, name, group, from, s.left}) ||
-			r.causes.has(cause{failed, name, group, from, s.left + s.ctx.StopTimeout()}) {
+		if r.hasCauseToStop(s) {
+			continue
+		}
+		if byVersions[s.name]++; byVersions[s.name] <= stopsPerVersion*r.versionsBefore(s) {
 			continue
 		}
 		j.blameAt(s.left, "needless stop", fmt.Sprintf("%v is stopped, although it is healthy, a majority is well and nobody has asked for it", s))
@@ -79,44 +77,43 @@ func (r *run) fewVoters() bool {
 	return grows && !slices.ContainsFunc(r.everybody, func(m *Member) bool { return m.well() && len(m.view().Voters) >= 3 })
 }
 
+// starts says whether the Start of a stay has yet to return.
+func (j *judge) starts(s *stay) bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return !s.runs
+}
+
 // judgeOutages finds a unit that stays down although it could run. It is called once a second.
 func (r *run) judgeOutages() {
 	if r.fewVoters() || r.spec.Voters() < 3 {
 		r.causes.add(cause{kind: fragile}, lookEvery)
 	}
+	r.countLosses()
 	running := map[model.Unit]bool{}
+	incomplete := map[string]bool{} // groups with a unit that does not run yet
 	for _, s := range r.judge.present() {
-		running[s.name.Unit] = running[s.name.Unit] || s.start.Role == app.Active && s.heldFor() > 0
+		if s.start.Role == app.Active && s.heldFor() > 0 {
+			running[s.name.Unit] = true
+			incomplete[s.name.Unit.Group] = incomplete[s.name.Unit.Group] || r.judge.starts(s)
+		}
+	}
+	for _, u := range r.units.All {
+		incomplete[u.Group] = incomplete[u.Group] || !running[u.Name]
 	}
 	downSince := map[model.Unit]time.Duration{}
 	for _, u := range r.units.All {
-		if running[u.Name] {
+		if running[u.Name] || slices.ContainsFunc(prerequisites(u), func(group string) bool { return incomplete[group] }) {
 			continue
 		}
 		if able := r.couldRun(u); able != "" {
 			downSince[u.Name] = cmp.Or(r.downSince[u.Name], r.now())
-			if d := r.now() - downSince[u.Name]; d > r.aftermath()+startWithin+r.spec.Timing.Settle.Std() {
+			if d := r.now() - downSince[u.Name]; d > r.allowedOutage(u) {
 				r.judge.find("outage", "%v has been down for %v, although %s could run it", u.Name, d, able)
 			}
 		}
 	}
 	r.downSince = downSince
-}
-
-// couldRun returns a member that nothing has kept from running a unit in the last second; empty if there is none.
-func (r *run) couldRun(u spec.Unit) string {
-	from, now := r.now()-lookEvery, r.now()
-	waits := u.Manual || u.FailoverDelay > 0 || u.FenceRequired || u.Placement != "" || r.spec.MaxLost > 0
-	if waits || !independent(u) || r.majorityAtRisk(from, now) || r.causes.has(cause{halted, "", u.Group, from, now}) ||
-		r.causes.has(cause{kind: held, from: from, to: now}) || r.causes.has(cause{failed, "", u.Group, now - longestBackoff, now}) {
-		return ""
-	}
-	for _, name := range slices.Concat(u.Tiers...) {
-		if !r.causes.has(cause{troubled | sentAway, name, u.Group, from, now}) {
-			return name
-		}
-	}
-	return ""
 }
 
 // succeeds finds a unit that goes to another member although it has to wait for a command, or for failover_delay. A rollout is a

@@ -35,7 +35,7 @@ members: {a1: {}, b1: {}, c1: {}}
 applications: {web: {vip: {address: 192.0.2.1}}, mail: {vip: {address: 192.0.2.2}}, db: {}}
 groups:
   - {name: front, members: [a1, b1, c1], pair: {active: [web, db], standby: [db]}, ordered: true}
-  - {name: back, on: [b1, [a1, c1]], run: [mail]}
+  - {name: back, on: [b1, [a1, c1]], run: [mail], failover_delay: 4s}
 `, `
 cluster: decisions
 timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
@@ -54,6 +54,7 @@ groups:
   - {name: db, singleton: [db]}
 `, `
 cluster: copies
+max_lost: 1
 timing: {election: 1250ms, heartbeat: 250ms, lease: 2500ms, start_after: 3250ms}
 electorate: {max_voters: 3}
 members: {a1: {}, b1: {}, c1: {}, d1: {}}

@@ -40,12 +40,13 @@ type run struct {
 
 	site
 	progress
-	net       *network
-	judge     *judge
-	causes    causes
-	founded   time.Time                    // when the cluster was
-	downSince map[model.Unit]time.Duration // of the units that could run and do not
-	kept      account
+	net         *network
+	judge       *judge
+	causes      causes
+	founded     time.Time                    // when the cluster was
+	downSince   map[model.Unit]time.Duration // of the units that could run and do not
+	mayBePaused bool                         // by max_lost
+	kept        account
 }
 
 // A site is the machines of a run, and the latest version of their specification. It belongs to the driver.

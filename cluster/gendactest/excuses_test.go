@@ -1,0 +1,64 @@
+package gendactest
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/cluster/model"
+)
+
+var (
+	pairAndReport = strings.Replace(pair, "till: {}", "till: {}, report: {}", 1) + "  - {name: report, on: [m3], run: [report]}\n"
+	needsReport   = strings.Replace(pairAndReport, "name: till,", "name: till, needs: [report],", 1)
+)
+
+// TestAnOutageIsExcusedOnlyByItsCause halts the till behind the judge's back, beside settings and events that cannot explain that.
+func TestAnOutageIsExcusedOnlyByItsCause(t *testing.T) {
+	for name, c := range map[string]struct{ spec, script string }{
+		"a finite delay":            {pairWith("failover_delay: 2s"), "0s kill m1 for 30s"},
+		"no failover, and no fault": {pairWith("failover_delay: never"), ""},
+		"manual, and no fault":      {pairWith("failover: manual"), ""},
+		"fewer lost than max_lost":  {pair + "max_lost: 1\n", "0s kill m3 for 30s"},
+		"a need that is met":        {needsReport, ""},
+		"a lock of another group":   {pairAndReport, "0s lock report for 30s"},
+		"a crash on one member":     {pair, "0s crash active:till"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			out := replay(t, c.spec, c.script, Operations(), Within(20*time.Second), unscriptedWish(model.Halt))
+			if len(out.problems) == 0 || out.problems[0].kind != "outage" {
+				t.Errorf("%v, want an outage", out.problems)
+			}
+		})
+	}
+}
+
+func TestAnOutageThatTheSpecificationAsksForIsExcused(t *testing.T) {
+	five := strings.Replace(pair, "m3: {}", "m3: {}, m4: {}, m5: {}", 1)
+	for name, c := range map[string]struct{ spec, script string }{
+		"a finite delay":  {pairWith("failover_delay: 15s"), "0s kill m1 for 20s"},
+		"no failover":     {pairWith("failover_delay: never"), "0s kill m1 for 15s"},
+		"a need is down":  {needsReport, "0s halt report for 15s"},
+		"below the pause": {strings.Replace(five, "members: [m1, m2], pair: {active: [till]}", "on: [m1, m2], run: [till]", 1) + "max_lost: 1\n", "0s kill m5 for 5s\n2s kill m1 for 25s"},
+	} {
+		t.Run(name, func(t *testing.T) { passes(t, c.spec, c.script, Operations(), Within(2*time.Second)) })
+	}
+}
+
+func TestAnApplyExcusesOnlySoManyStops(t *testing.T) {
+	var looks int
+	restarts := Invariant("unscripted restarts", func(c *Cluster) error {
+		if looks++; looks%3 != 0 || looks > 3*(stopsPerVersion+1) {
+			return nil
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), callTime)
+		defer cancel()
+		_, err := c.run.leader().core.Control().Ask(ctx, model.Wish{What: model.Restart, Unit: model.Unit{Group: "till"}})
+		return err
+	})
+	out := replay(t, pair, "0s redefine till", Operations(), Within(12*time.Second), restarts)
+	if len(out.problems) == 0 || out.problems[0].kind != "needless stop" {
+		t.Errorf("%v, want a needless stop\n%s", out.problems, out.timeline())
+	}
+}
