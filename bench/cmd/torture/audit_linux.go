@@ -124,10 +124,11 @@ func (a *audit) succeed(e event) {
 	a.writers++
 }
 
-// allowance is how many writes a member may lack. A restored copy that is as new as the last report passes for the original.
+// allowance is how many writes a member may lack. A synchronous active's own copy passes for the original if it is as new as the last
+// report. A restored standby may lack only what that copy has lost too.
 func (a *audit) allowance(member string, missing []event) int {
-	restoredSince := a.restoredAt[member] > missing[0].At
-	if a.synchronous && !restoredSince {
+	restoredSince := func(member string) bool { return a.restoredAt[member] > missing[0].At }
+	if a.synchronous && (!restoredSince(member) || !restoredSince(a.last.Member)) {
 		return 0
 	}
 	return mayLose

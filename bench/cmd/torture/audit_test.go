@@ -20,6 +20,7 @@ func TestTheAuditKnowsWhichLossesAreAllowed(t *testing.T) {
 		return event{Kind: wrote, At: later, Member: member, Epoch: 2, History: "h2", Position: has + 1, Log: map[string]int{"h1": has}}
 	}
 	restore := event{Kind: restored, At: later, Member: "a1"}
+	restoreStandby := event{Kind: restored, At: later, Member: "b1"}
 	rewind := event{Kind: rewound, At: later, Member: "b1", Position: 98, Log: map[string]int{"h1": 100}}
 	unconfirmed := event{Kind: wrote, At: later, Member: "a1", Epoch: 1, History: "h1", Position: 101, Acknowledged: 100}
 	for _, c := range []struct {
@@ -37,6 +38,8 @@ func TestTheAuditKnowsWhichLossesAreAllowed(t *testing.T) {
 		{"a recent copy", true, []event{restore, promoted("a1", 98)}, ""},
 		{"an old copy", true, []event{restore, promoted("a1", 50)}, "without 50 acknowledged"},
 		{"another member's copy was restored", true, []event{restore, promoted("b1", 98)}, "without 2 acknowledged"},
+		{"a restored standby", true, []event{restoreStandby, promoted("b1", 98)}, "without 2 acknowledged"},
+		{"both copies were restored", true, []event{restore, restoreStandby, promoted("b1", 98)}, ""},
 		{"the last copy is rewound", true, []event{restore, promoted("a1", 98), rewind}, "b1 is rewound"},
 		{"the former writer goes on", false, []event{promoted("b1", 100), unconfirmed}, "two writers"},
 	} {

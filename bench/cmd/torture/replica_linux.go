@@ -29,6 +29,8 @@ type replica struct {
 	role   app.Found
 	server *server    // nil while it is stopped
 	term   activation // the latest, until the replica follows another
+
+	caughtUp *server // the latest that has fetched all of an upstream
 }
 
 // An activation is what an active knows of its standbys.
@@ -121,6 +123,7 @@ func (r *replica) probe(at app.Site) app.Probe {
 	}
 	p.Database, p.History = r.log[0], r.log[len(r.log)-1]
 	p.Position, p.HasPosition = uint64(len(r.log)), true
+	p.Restarted = r.server == nil || r.server != r.caughtUp
 	for i := len(r.log) - 1; i > 0; i-- {
 		if r.log[i-1] != r.log[i] {
 			p.Forks = append(p.Forks, app.Point{History: r.log[i-1], Position: uint64(i)})

@@ -109,7 +109,7 @@ func (s *server) fetch(ctx context.Context, mayRewind bool) error {
 			return err
 		}
 	}
-	r.term = activation{}
+	r.term, r.caughtUp = activation{}, s
 	return r.append(reply.Entries...)
 }
 
