@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/driver"
 	"github.com/gendac/gendac/cluster/internal/driver/recipe"
 	"github.com/gendac/gendac/cluster/spec"
@@ -127,14 +126,14 @@ func (k *keeper) reload(ctx context.Context) error {
 }
 
 // reloadOf says what has become of the settings that a probe is told. A server that does not run gets them at its start.
-func (f facts) reloadOf(told *driver.Reload) app.Reload {
+func (f facts) reloadOf(told *driver.Reload) string {
 	switch {
 	case told == nil || !f.serving:
 		return ""
 	case f.judged == nil || !sameReload(*f.judged, *told):
-		return app.ReloadPending
+		return recipe.ReloadPending
 	case f.refusal != "":
-		return app.ReloadRefused
+		return recipe.ReloadRefused
 	}
 	return ""
 }

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/gendac/gendac/actors/app"
 )
 
 // The roles that a probe reports.
@@ -14,6 +12,12 @@ const (
 	Stopped = "stopped"
 	Standby = "standby"
 	Primary = "active"
+)
+
+// Why a running server does not have the latest settings.
+const (
+	ReloadPending = "pending"
+	ReloadRefused = "refused"
 )
 
 // A Fork is where a copy has left an earlier history.
@@ -35,7 +39,7 @@ type Report struct {
 	Sync      string         // of a synchronous primary: the standby that has every acknowledged write, or "-"
 	Synced    *uint64        // what the disks of the primary and of that standby both have
 	Restarted bool           // a standby has not caught up with a primary since its start
-	Reload    app.Reload     // why the server does not have the settings that the probe was told; empty: it has
+	Reload    string         // why the server does not have the settings that the probe was told; empty: it has
 	Unfit     string         // why it may not be promoted; empty: it may
 	Refuses   string         // why a primary takes no writes; empty: it does
 	Holds     string         // why a primary should not be demoted now; empty: it may
