@@ -1,5 +1,8 @@
-// Package gdict is a dictionary that every member of a group holds whole: writes go through the group's leader and its
-// log, reads and watches are local.
+// Package gdict is a replicated dictionary. Every member of a group holds all of it: writes go through the leader's log, and reads
+// and watches are local.
+//
+// Get a [Dict] from Context.Dict in an application, or from Node.Dict or Node.OpenDict. Write with [Dict.Store] or [Dict.Txn], read
+// with [Dict.Find] or [Dict.Read], and follow changes with [Dict.Watch].
 //
 //	Store, Erase, ...  -> group -> leader: admit -> log -> every member: apply --> state (an immutable tree)
 //	   ^                                                      |                      |        |

@@ -16,5 +16,5 @@ func (t *Target) Copies() Copies {
 	return copies
 }
 
-// Activation returns the present one, as Follow would yield it first.
+// Activation returns the current activation, which Follow would yield first.
 func (t *Target) Activation() Activation { return t.source.Activation() }

@@ -12,7 +12,7 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// ID is the id of the door of one activation. With the address of its member it is the PID.
+// ID returns the actor id of one activation. Together with its member's address it forms the PID.
 func ID(instance string, epoch uint64) string {
 	return "active/" + instance + "/" + strconv.FormatUint(epoch, 10)
 }

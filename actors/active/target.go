@@ -42,7 +42,7 @@ type Source interface {
 	Changed() <-chan struct{}
 }
 
-// A Target is the active instance of an application, wherever it is. It is for any goroutine, and never ends.
+// A Target addresses the active instance of an application, wherever it runs. It is safe for concurrent use, and needs no closing.
 type Target struct {
 	system   *actor.ActorSystem
 	source   Source
@@ -62,7 +62,7 @@ func New(system *actor.ActorSystem, instance string, source Source, routers *Rou
 	return &Target{system: system, instance: instance, source: source, routers: routers, latest: new(atomic.Pointer[locatedDoor])}
 }
 
-// AtOnce returns the same target, whose calls fail with ErrNobody at once if nobody is active, where others wait until somebody is.
+// AtOnce returns a copy of the target whose calls fail with ErrNobody at once if no instance is active, instead of waiting.
 func (t *Target) AtOnce() *Target {
 	now := *t
 	now.atOnce = true
@@ -72,7 +72,7 @@ func (t *Target) AtOnce() *Target {
 // String returns the name of the instance.
 func (t *Target) String() string { return t.instance }
 
-// PID returns the address of the present activation, false if there is none. It reaches no later one.
+// PID returns the address of the current activation, or false if there is none. The PID does not follow a failover; Router does.
 func (t *Target) PID() (*actor.PID, bool) {
 	at, ok := t.locate()
 	if !ok {

@@ -8,7 +8,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// A Cluster is what an instance reaches beyond its member. The member gives it; a test of an application may give its own.
+// A Cluster gives an instance access to the rest of the cluster. The member supplies it; a test may supply its own.
 type Cluster interface {
 	// Dict returns the dictionary as it is for one entry into a role: see Context.Dict.
 	Dict(e Entry) *gdict.Dict
@@ -18,16 +18,16 @@ type Cluster interface {
 	Names() *global.Names
 }
 
-// ErrNotActive is why an instance that is not the active one changes nothing in the dictionary.
+// ErrNotActive is the error of a write to the dictionary by an instance that is not active. Nothing was changed.
 var ErrNotActive = errors.New("app: only the active instance may write: it stands by, or another one was made active")
 
-// Dict returns the dictionary of the cluster, for what has to outlive this member. Any instance may read and watch it.
+// Dict returns the cluster's dictionary, for state that has to outlive this member. Any instance may read and watch it.
 //
-// Only the active instance may write. The write and the check of its epoch are one: once the cluster has made another instance active, a
-// write fails with ErrNotActive and has changed nothing, also if this member does not know of the other one yet. Until then App.Stop may
-// still write what its successor is to find. It needs another context than c for that, because c is done by then.
+// Only the active instance may write, and the cluster checks its epoch atomically with each write. Once another instance has been
+// activated, a write fails with ErrNotActive and changes nothing, even if this member has not learned of that yet. Until then
+// App.Stop may still write state for its successor, with a context of its own, because c is cancelled by then.
 //
-// Dict is nil in a test that gave none.
+// Dict is nil in a test without Entry.Cluster.
 func (c *Context) Dict() *gdict.Dict {
 	if dict := c.dict.Load(); dict != nil || c.entry.Cluster == nil {
 		return dict
@@ -36,11 +36,12 @@ func (c *Context) Dict() *gdict.Dict {
 	return c.dict.Load()
 }
 
-// ErrNoCluster is why a test that gave none reaches nobody by Context.Group.
+// ErrNoCluster is the error of Context.Group in a test without Entry.Cluster.
 var ErrNoCluster = errors.New("app: this context belongs to no cluster")
 
-// Group returns the way to the active instance of a unit of the cluster, on whatever member it is: GROUP, GROUP/COPY, or GROUP/COPY/APPLICATION
-// if the unit runs several. See package active for how to call it. The error says that there is no such unit now.
+// Group returns a target for calls to the active instance of a unit, on whatever member it runs: see package active. The name is
+// GROUP, GROUP/COPY, or GROUP/COPY/APPLICATION if the unit runs several applications. It fails if the specification has no such
+// unit.
 func (c *Context) Group(name string) (*active.Target, error) {
 	if c.entry.Cluster == nil {
 		return nil, ErrNoCluster
@@ -48,7 +49,7 @@ func (c *Context) Group(name string) (*active.Target, error) {
 	return c.entry.Cluster.Group(name)
 }
 
-// Names returns the names that actors have in the whole cluster: see package global. It is nil in a test that gave none.
+// Names returns the registry of cluster-wide actor names: see package global. It is nil in a test without Entry.Cluster.
 func (c *Context) Names() *global.Names {
 	if c.entry.Cluster == nil {
 		return nil

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// A Config is what the specification says to one instance, as a JSON object in text. It does not change: a later
-// configuration is another Config. The empty one has no keys. A test of an application writes it down:
+// A Config is the configuration of one instance from the specification, as the text of a JSON object. It is immutable, and the empty
+// one has no keys. A test can write it as a literal:
 //
 //	ctx, leave := app.Enter(app.Entry{Config: `{"limit": 5}`})
 type Config string
@@ -24,8 +24,8 @@ func (c Config) String() string {
 	return string(c)
 }
 
-// Decode stores the configuration in the value that v points to, as encoding/json does. What the configuration does not name
-// stays as it is, so defaults are set before. A key that v has no field for is an error, because it may be a misspelled one.
+// Decode stores the configuration in the value that v points to, as encoding/json does. Fields that it does not name keep their
+// values, so set your defaults first. An unknown key is an error, since it may be misspelled.
 func (c Config) Decode(v any) error {
 	d := json.NewDecoder(strings.NewReader(c.String()))
 	d.DisallowUnknownFields()
@@ -38,19 +38,19 @@ func (c Config) Decode(v any) error {
 	return nil
 }
 
-// ErrRestart is what ConfigChanged returns if the instance has to start again for its new configuration. A standby does at once. An
-// active one goes on as it is until the cluster has it start anew, one unit of its group at a time. It is no failure.
+// ErrRestart is returned by ConfigChanged to ask for a restart with the new configuration. It is no failure. A standby restarts at
+// once. An active keeps running until its turn in the group's rolling restart.
 var ErrRestart = errors.New("app: the instance has to start again")
 
-// A Reconfigurer is an App that is told when its configuration changes while it is active or stands by. An App that is none starts
-// again for that, as after ErrRestart.
+// A Reconfigurer is an App that takes a new configuration while it runs, in either role. Any other App is restarted instead, as
+// after ErrRestart.
 type Reconfigurer interface {
-	// ConfigChanged is called after Context.Config has the new configuration. After an error it has the former one again, and the instance
-	// starts again as after ErrRestart: then Start says what is wrong with the new one. A panic is a crash. It may take as long as Start.
+	// ConfigChanged is called once Context.Config returns the new configuration. After an error the former one is restored, and the
+	// instance restarts as after ErrRestart, so that Start can report what is wrong. A panic is a crash. It may take as long as Start.
 	ConfigChanged(ctx *Context, c ConfigChange) error
 }
 
-// A ConfigChange names the keys of the configuration in which it differs from the one before, each list in order.
+// A ConfigChange lists the keys in which a configuration differs from the previous one. Each list is sorted.
 type ConfigChange struct {
 	Changed, New, Removed []string
 }

@@ -17,10 +17,10 @@ import (
 // ErrLeft is the cause (context.Cause) of a Context whose role was left.
 var ErrLeft = errors.New("app: the role was left")
 
-// ErrEnded is why an application ends that has done its work.
+// ErrEnded is the reason of an application that has finished its work: see Context.End.
 var ErrEnded = errors.New("app: the application has done its work")
 
-// An Entry is one entry into a role: what Enter needs to make its Context.
+// An Entry has the arguments of Enter. It describes one period in a role.
 type Entry struct {
 	Instance, Member string
 	Host             string // see Context.Host
@@ -83,8 +83,7 @@ func (c *Context) Active() bool {
 	return c.acting.Load() && c.entry.Lease.Holds(c.entry.Term)
 }
 
-// ActiveUntil returns when Active ends as far as is known now, on the monotonic clock; a later call may return a later
-// time because the lease is renewed while the leader is in touch. It is zero when Active is false.
+// ActiveUntil returns when Active will end unless the lease is renewed, on the monotonic clock. It is zero when Active is false.
 func (c *Context) ActiveUntil() time.Time {
 	if !c.acting.Load() {
 		return time.Time{}
@@ -125,9 +124,8 @@ func (c *Context) Fail(reason error) {
 	c.entry.Fail(reason)
 }
 
-// End says that the application has done its work. What that means its restart rule says: transient and temporary applications
-// have completed, and are not started again; for a permanent one it is a failure like any other. Start may return ErrEnded
-// instead. Only the end of an active application counts as one.
+// End reports that the application has finished its work. A transient or temporary application then counts as completed, and is not
+// started again. For a permanent one it is a failure. Start may return ErrEnded instead. Only an active application can complete.
 func (c *Context) End() { c.Fail(ErrEnded) }
 
 // Epoch returns the fencing token of this entry.
@@ -136,8 +134,7 @@ func (c *Context) Epoch() uint64 { return c.entry.Epoch }
 // Role returns the role that was entered. It does not change when the role is left; Active and Err do.
 func (c *Context) Role() Role { return c.entry.Role }
 
-// Config returns what the specification says to this instance now. A later call may return another one, if the specification
-// has changed meanwhile: see Reconfigurer.
+// Config returns this instance's current configuration. It changes with the specification: see Reconfigurer.
 func (c *Context) Config() Config {
 	if later := c.config.Load(); later != nil {
 		return *later

@@ -5,21 +5,20 @@ import (
 	"time"
 )
 
-// Checked is an App that can be asked whether it is well. It is asked again and again while it runs, in either role.
+// Checked is an App with a health check. The check runs periodically in either role.
 type Checked interface {
 	App
-	// Health returns nil if the instance does what it is there for, and else what is wrong. It is called beside the other
-	// callbacks, so that one that hangs is found, and never twice at once. Ctx ends when the answer is late or the role is
-	// left. An instance that has failed so many checks in a row is treated as one that has crashed.
+	// Health returns nil if the instance works, and otherwise the problem. It runs concurrently with the other callbacks, so that it can
+	// detect a hung one, but never twice at once. Ctx ends at the check's timeout, or when the role is left. The configured number of
+	// failures in a row counts as a crash.
 	Health(ctx context.Context) error
 }
 
 // Lagging is an App whose standby follows the active, and knows how far it is behind.
 type Lagging interface {
 	App
-	// Lag returns how much of the active's latest work a standby lacks, as time: had it become active so long ago, it would lack
-	// nothing. Zero means that it has everything. It is called on a standby after Start, and then with each check, beside the
-	// other callbacks. It must not block.
+	// Lag returns the standby's replication lag; zero means that it has everything. It is called on a standby after Start, and then with
+	// each check, concurrently with the other callbacks. It must not block.
 	Lag() time.Duration
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// A Relay is an App in whose place another actor handles messages.
+// A Relay is an App that passes its messages on to another actor.
 type Relay interface {
 	App
 	// Relay is called instead of Receive, and gets the message with its sender and its header.
@@ -46,7 +46,8 @@ func Props(name string, props *actor.Props) func() App {
 	return func() App { return &actorApp{name: name, props: props} }
 }
 
-// From returns the Context of the role for which Props has spawned an actor. It is nil for any other actor: give it to children yourself.
+// From returns the Context of the role in an actor that Props has spawned. It is nil in any other actor, so pass it to children
+// yourself.
 func From(c actor.Context) *Context {
 	if g := guardOf(c); g != nil {
 		return g.role

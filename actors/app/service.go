@@ -89,7 +89,7 @@ type Peer struct {
 	Epoch  uint64 // of its activation
 }
 
-// A Site says which service a call is about that may come while no role is entered.
+// A Site identifies the service for calls that may come outside of any role, such as Probe.
 type Site struct {
 	Instance, Member string
 	Host             string // of the address of this member
@@ -112,7 +112,7 @@ type Prober interface {
 	Probe(ctx context.Context, at Site) (Probe, error)
 }
 
-// A Deposer is a Prober that can take the active role from a service to which the cluster has not given it.
+// A Deposer is a Prober that can demote a service which is active without the cluster's order.
 type Deposer interface {
 	Prober
 	// Depose demotes or stops the service. It is called in place of a Probe, on the same value, and no role is entered meanwhile. The next

@@ -12,13 +12,13 @@ import (
 	"github.com/gendac/gendac/actors/app"
 )
 
-// A Check is how a process is asked whether it is well, while it runs. One of the fields is set.
+// A Check is a health check of a running process. Set one of its fields.
 type Check struct {
-	// Command exits with status 0 if it is. It runs as the process does: in its directory, with its environment, user and
-	// limits, and under a guard of its own, which ends it when its time is over. So each check costs two processes.
+	// Command exits with status 0 if the process is healthy. It runs with the directory, environment, user and limits of the process,
+	// under its own guard, which enforces the timeout. So each check costs two processes.
 	Command []string
-	// Connect is a host:port that takes a TCP connection. The kernel takes it in place of a process that hangs, until its queue
-	// is full: Connect finds that nobody listens, and Get that nobody answers.
+	// Connect is a host:port that must accept a TCP connection. The kernel accepts connections for a hung process until its queue is
+	// full, so use Get to detect a hang.
 	Connect string
 	// Get is the URL of a page that is answered with a status from 200 to 399. Redirects are not followed.
 	Get string

@@ -1,5 +1,8 @@
 // Package osproc runs an operating system process as an application.
 //
+// A member does this by itself for an application with a command in the specification. To define the process in Go instead, register
+// [App] with a [Config] in node.Config.Apps.
+//
 //	member process                       guard process                     the command
 //	App.Start --- spawns ------------->  waits for a first deadline
 //	          --- until T -------------> starts, in a group of its own --> runs
@@ -10,7 +13,7 @@
 // A process cannot be asked to check Context.Active before it acts, and it outlives a parent that is killed or paused. So
 // a guard stands between: it holds a pipe from the member. If the pipe closes (the member died) or no later deadline came
 // in time (the member is paused, or its lease was not renewed), the guard kills the command and all its descendants with SIGKILL.
-// Deadlines are instants of CLOCK_MONOTONIC, which all processes of a machine share, so a delay on the way cannot
+// Deadlines are instants of CLOCK_BOOTTIME, which all processes of a machine share, so a delay on the way cannot
 // prolong them.
 //
 // The guard shows itself as osproc-guard, so that a signal to every process of the member's name (pkill) does not end both.
@@ -52,26 +55,27 @@ func (e *ConfigError) Error() string { return "osproc: " + e.Field + ": " + e.Pr
 type Config struct {
 	Command     []string          // program, looked up in PATH, and arguments
 	Dir         string            // working directory; empty is the member's
-	Env         map[string]string // variables, besides those inherited; the GENDAC_ variables come last
+	Env         map[string]string // variables in addition to the inherited ones; the GENDAC_ variables override them
 	EnvFrom     []string          // inherited from the member besides PATH, HOME, TZ and LANG: NAME, PREFIX*, or * for all
-	User        string            // name or id of whom it runs as, with that user's groups; empty is the member's
+	User        string            // user name or id to run as, with that user's groups; default: the member's
 	Umask       *int              // nil is the member's
 	Limits      Limits            // zero is the member's
 	StopTimeout time.Duration     // from SIGTERM to SIGKILL; default 5 s, and at most 4/5 of the controller's own
 	Guard       []string          // command line of a program that calls GuardMain with the arguments that follow; empty: this program, before main
 	RunStandby  bool              // also run as a standby, with GENDAC_ROLE=standby; a promotion restarts the process
-	Outputs     *Outputs          // keeps what it writes, beside the log; nil: nothing does
-	Check       *Check            // how it is asked whether it is well; nil: only its end is noticed
+	Outputs     *Outputs          // keeps the latest output for "gendac logs"; nil: output is only logged
+	Check       *Check            // the health check; nil: only an exit is noticed
 	Ready       *Check            // Start returns when this succeeds; nil: when the process exists
-	Stop        Stop              // how it is asked to end; zero: by SIGTERM
-	// ReloadSignal is the name of a signal, such as HUP, on which the process reads its configuration again. Empty: it starts anew.
+	Stop        Stop              // how to stop the process; default: SIGTERM
+	// ReloadSignal names the signal, such as HUP, that makes the process reload its configuration. If it is empty, the process is
+	// restarted.
 	ReloadSignal string
-	// OnLost is a command that the guard runs when the process has ended, unless it did so when it was asked to: the process was killed or has
-	// crashed, or the member is dead, is paused, or has lost its lease. It takes down what the process has set up, such as an address or
-	// a mount. It runs as the member does, and the end of the process is told when it has ended. It may take StopTimeout, as far as
-	// the controller's timeout has room for that, and at least a fifth of the latter.
-	// The process ends early, so that OnLost has the end of the lease: a quarter of what was left if the member is paused, and a
-	// tenth if it is cut off.
+	// OnLost is a command that releases what the process has set up, such as a mount. The guard runs it after any end but a requested
+	// stop: when the process was killed or has crashed, or the member has died, is paused or has lost its lease. It runs as the member's
+	// user, and the end of the process is reported only after it.
+	//
+	// It may take StopTimeout if the controller's timeout allows, and at least a fifth of that timeout. To leave it time within the
+	// lease, the process is ended early: by a quarter of the remaining lease if the member is paused, and by a tenth if it is cut off.
 	OnLost []string
 	// OnStart runs to its end before the process starts, and OnStop when it has ended, also in place of an OnLost that is not given. They run as
 	// OnLost does. OnStart may take as long as the start of the instance. If it fails, so does the start, and OnStop runs. With exit status 78
@@ -83,7 +87,7 @@ type Config struct {
 	VIP *VIP
 	// EnvFiles are variables whose values the member reads from these files at each start, without line ends at the end.
 	EnvFiles map[string]string
-	// LaunchEnv is Env without what a running process takes over in another way. A detached process is adopted if that is unchanged. Nil: Env.
+	// LaunchEnv is the part of Env that needs a restart to change. A detached process is adopted only if it is unchanged. Default: Env.
 	LaunchEnv map[string]string
 
 	// Promote and Demote give the process roles. It then runs on standbys too, and has to start as one. Follow tells a standby who is active.
@@ -114,8 +118,8 @@ func (c Config) name() string {
 
 // A Stop says how a process is asked to end.
 type Stop struct {
-	Signal  string   // its name, such as INT, to the whole process group; empty: TERM
-	Command []string // runs in place of that, as the process does. If it fails, the signal is sent
+	Signal  string   // signal for the whole process group, such as INT; default: TERM
+	Command []string // runs instead of the signal, in the environment of the process. If it fails, the signal is sent
 }
 
 // Limits are resource limits of each process of the command, soft and hard; a nil field is as the member has it.
@@ -224,7 +228,7 @@ func (c Config) around(ctx *app.Context) around {
 	return a
 }
 
-// An ExitError says how a process that should have run on has ended.
+// An ExitError reports how a process has ended that was not asked to stop.
 type ExitError struct {
 	Command string
 	Status  string // as the guard saw it: "exit status 3", "signal: killed"

@@ -13,8 +13,8 @@ const (
 	maxOutputs = 256       // units; of more, those are forgotten that have written nothing for longest
 )
 
-// Outputs are the latest lines that the processes of each unit have written on this member, whatever the log makes of them. The zero value is
-// ready. It is for any goroutine.
+// Outputs keeps the latest output lines of each unit's processes on this member, whatever the log level. The zero value is ready,
+// and it is safe for concurrent use.
 type Outputs struct {
 	mu   sync.Mutex
 	of   map[string]*output // by unit
@@ -27,8 +27,8 @@ type output struct {
 	at     time.Time // of the latest line
 }
 
-// Of returns the lines of a unit, each with the application before it, and a number that is another one when the numbers of the lines have begun
-// anew. It is 0 while there are none.
+// Of returns the lines of a unit, each prefixed with its application. The number changes whenever the numbering of the lines
+// restarts, and is 0 while there are no lines.
 func (o *Outputs) Of(unit string) (lines *tail.Lines, number uint64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -382,9 +382,9 @@ func (s *shell) renumber(self Member) {
 	s.group.hub.renumbered(s.group, former)
 }
 
-// Props spawns the group's one actor. It must not be spawned twice: its state is this incarnation's, so a member whose
-// group ends has to end as a whole. A second one, also one that a supervisor starts in the place of one that has failed, ends
-// at once: it would speak for this incarnation and not know what that has promised.
+// Props returns the props of the group's actor. Start it with process.StartWait, since calls fail with ErrStopped until it runs.
+// Spawn it only once: a second actor, also one restarted by a supervisor, ends at once, because it would not know what the first has
+// promised. If the group fails, end the whole member.
 func (g *Group) Props() *actor.Props {
 	return process.Props(func(ctx actor.Context) process.Machine[*core, input, effect] {
 		if !g.spawned.CompareAndSwap(false, true) {

@@ -6,7 +6,7 @@ type From struct {
 	Seq    uint64
 }
 
-// An Answer says what becomes of a call to the leader. Make one with Reply, Broadcast, ReplyAfter, NoReply or Stop.
+// An Answer is the leader's decision about a call. Make one with Reply, Broadcast, ReplyAfter, NoReply or Stop.
 type Answer struct {
 	reply     []byte
 	replies   bool
@@ -32,7 +32,7 @@ func NoReply() Answer { return Answer{} }
 // Stop ends the local instance with reason.
 func Stop(reason error) Answer { return Answer{stop: reason} }
 
-// Answers are what the candidates said: each of them is in one of the two maps.
+// Answers are the results of AskCandidates. Each candidate is in one of the two maps.
 type Answers struct {
 	Good   map[Member][]byte
 	Failed map[Member]error // ErrUnreachable, ErrNoAnswer, or what HandleCall returned, whose text alone crosses the wire

@@ -11,14 +11,13 @@ import (
 // A Behaviour is the callback side of a group: one instance runs on every member. Callbacks run one at a time in the
 // group's own actor and must not block.
 type Behaviour interface {
-	// Elected runs on the leader: with a nil joiner when it has won and has applied every earlier entry, and again with
-	// the joiner each time a member joins. What it returns reaches Surrendered, on all others or on that joiner only.
-	// A joiner may have applied broadcasts by then that are later than its sync: replicated state comes with Restore, and
-	// has no place in a sync.
+	// Elected runs on the leader: with a nil joiner once it has won and applied all earlier entries, and again for each member that
+	// joins. Its result is passed to Surrendered, on all other members or only on the joiner. The joiner may have applied later
+	// broadcasts by then, so do not put replicated state into the result; Restore delivers that.
 	Elected(e *Election, joiner *Member) (sync []byte)
 	// Surrendered runs on every other member when it accepts a leader, before any FromLeader of that leader.
 	Surrendered(e *Election, sync []byte)
-	// HandleLeaderCall runs on the leader only and says what becomes of a call.
+	// HandleLeaderCall runs on the leader, and decides whether to answer a call directly or to broadcast.
 	HandleLeaderCall(e *Election, from From, req []byte) Answer
 	// HandleLeaderCast is HandleLeaderCall without a caller: a reply in its answer goes nowhere.
 	HandleLeaderCast(e *Election, req []byte) Answer
@@ -39,17 +38,16 @@ type Behaviour interface {
 	// Snapshot captures all replicated state as of now. It runs in the group's turn and must be quick: the image is
 	// written later and elsewhere, while further callbacks run.
 	Snapshot() (Image, error)
-	// Restore reads what an image wrote, to its end, and returns what puts it in the place of the replicated state. It runs
-	// beside other callbacks and changes nothing; install runs in the group's turn, before every FromLeader that follows
-	// the snapshot, or never. An error refuses the snapshot whole.
+	// Restore reads a whole snapshot, and returns a function that installs it as the replicated state. Restore runs concurrently with
+	// other callbacks, so it must change nothing. Install runs in the group's actor before any later FromLeader, or never. An error
+	// rejects the whole snapshot.
 	Restore(r io.Reader) (install func(), err error)
 	// Terminate runs last, also after a panic of another callback.
 	Terminate(reason error)
 }
 
-// A Batcher is a Behaviour that gains by applying many broadcasts at a time: Batch calls apply, which calls FromLeader for
-// some that follow each other. Nobody hears of any of them before Batch returns, neither callers nor who waits for an
-// index, so it may make them visible all at once.
+// A Batcher is a Behaviour that applies several broadcasts at a time. Batch must call apply, which calls FromLeader for consecutive
+// broadcasts. No caller or waiter is notified before Batch returns, so it may publish them all at once.
 type Batcher interface {
 	Behaviour
 	Batch(apply func())
@@ -91,7 +89,7 @@ func (e *Election) Leader() (Member, bool) {
 // Candidates are the members that vote now or may be promoted, by name; Workers are all others.
 func (e *Election) Candidates() []Member { return e.members(true) }
 
-// Workers is described at Candidates.
+// Workers returns the names of the members that are not candidates.
 func (e *Election) Workers() []Member { return e.members(false) }
 
 func (e *Election) members(candidates bool) []Member {
@@ -109,10 +107,10 @@ func (e *Election) members(candidates bool) []Member {
 	return found
 }
 
-// Alive and Down are the members that the leader hears and those it does not. Both are empty on other members.
+// Alive returns the members that the leader is in contact with. It is empty on other members.
 func (e *Election) Alive() []Member { return e.inState(func(s State) bool { return s == Up }) }
 
-// Down is the opposite of Alive.
+// Down returns the members that the leader has lost contact with. It is empty on other members.
 func (e *Election) Down() []Member { return e.inState(func(s State) bool { return s != Up }) }
 
 func (e *Election) inState(wanted func(State) bool) []Member {
@@ -131,7 +129,7 @@ func (e *Election) LeaseTerm() lease.Term {
 	return term
 }
 
-// Reply answers a caller that an earlier HandleLeaderCall left waiting. It has no effect when this member leads no more.
+// Reply answers a caller that an earlier HandleLeaderCall left waiting. It does nothing if this member is no longer the leader.
 func (e *Election) Reply(to From, reply []byte) {
 	e.shell.said(handled{term: e.term, from: to, answer: Reply(reply)})
 }
@@ -141,7 +139,7 @@ func (e *Election) Broadcast(msg []byte) {
 	e.shell.said(handled{term: e.term, answer: Broadcast(msg)})
 }
 
-// An Election is what a callback may know and ask of its group. It is good during that callback only.
+// An Election gives a callback access to its group. It is valid only during that callback.
 type Election struct {
 	shell *shell
 	index uint64

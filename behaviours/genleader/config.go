@@ -72,30 +72,30 @@ type Config struct {
 	// leader's list says who may be promoted. If two members each list the other first, leadership moves once to each
 	// of them, and then stays until the next election. Group.SetCandidates changes the list while the group runs.
 	Candidates []string
-	// Open is for members that come and go for good. Candidates may be empty and Expect is ignored: only a member that is told so
-	// bootstraps, see Nomination.Bootstrap. A voter that is away for four election times passes its vote to a learner. A member with a Storage
+	// Open allows members to join and leave permanently. Candidates may be empty, and Expect is ignored: the group is bootstrapped only
+	// through Nomination.Bootstrap. A voter that is away for four election timeouts loses its vote to a learner. A member with a Storage
 	// gives up its vote like one in memory.
 	Open bool
-	// Expect is how many candidates must be present and without state for the first of them to begin the group; default
-	// all. With fewer, a part of them that has lost its memory can begin a second group while others still hold the first.
+	// Expect is how many candidates must be present, and without state, before the first of them bootstraps the group; default all. With
+	// fewer, members that have lost their state can bootstrap a second group while the first still exists.
 	Expect int
 	// BootstrapAfter is how long after its start the first candidate waits before it bootstraps, so that members of an existing
 	// group that Candidates does not name can reach it first. It joins their group then. Zero: it does not wait.
 	BootstrapAfter time.Duration
-	// MaxVoters is up to how many members vote; default 5. The other candidates are learners, and take over lost seats.
+	// MaxVoters is the most members that vote; default 5. The other candidates are learners, and replace lost voters.
 	MaxVoters int
-	// ForgetAfter is how long a member may be away before it loses its seat; zero: for ever. See the package about when.
+	// ForgetAfter is how long a member may be away before it loses its vote; zero: for ever. The package comment has the conditions.
 	ForgetAfter time.Duration
-	// PreferAfter is how long a candidate of a higher rank than the leader's must have been well, without a break, before
-	// leadership is handed to it; default 20 election times (10 s). Negative: leadership stays where it is.
+	// PreferAfter is how long a candidate that outranks the leader must be continuously healthy before it is given leadership; default
+	// 20 election timeouts (10 s). If it is negative, leadership does not move by rank.
 	PreferAfter time.Duration
-	// Witness members vote, and lead only while nobody else can.
+	// Witness makes this member a voter that leads only while no other member can.
 	Witness bool
 	// Cluster keeps groups apart: only members that give the same name here speak with each other.
 	Cluster string
 
-	// Leases lets the leader grant every member a lease for as long as it is heard: see Group.Lease. A group without leases
-	// that is one of a Hub hibernates when it has nothing to do: then nobody of it sends anything or keeps a timer.
+	// Leases makes the leader grant a lease to every member that it is in contact with: see Group.Lease. Without leases, an idle group
+	// of a Hub hibernates: its members send nothing and keep no timers.
 	Leases bool
 
 	// Suspended tells for how long this machine has been suspended in all; default lease.Suspended. A lease ends when it was
@@ -107,7 +107,7 @@ type Config struct {
 	// error says that this one is lost for certain: there is no link, or the peer takes its frames too slowly. With Leases, it may
 	// be called while a callback of the Behaviour runs.
 	Send func(to string, frame []byte) error
-	// Event is told what happens to the group, in the group's own turn; it must not block. It may be nil.
+	// Event is called for each event of the group, in the group's actor. It must not block, and may be nil.
 	Event func(Event)
 	// Called is told how long each leader call of this member took, whatever its result, in the caller's goroutine. Renewed is told how much
 	// was left of the lease at each renewal, in the group's turn; negative if it had ended. Both must not block, and may be nil.
@@ -126,8 +126,8 @@ type Config struct {
 	ClockSkew float64
 	Logger    *slog.Logger
 
-	// Storage keeps what must survive the end of this process; nil keeps everything in memory, and a process that starts
-	// again then is a new voter. The group closes it.
+	// Storage persists votes, log and snapshots, and is closed by the group. With nil all state is in memory, and a restarted process
+	// joins as a new voter.
 	Storage Storage
 	// SnapshotBytes is how much log the storage keeps behind a snapshot before another one is stored there; default 64 MiB.
 	// It is no less than the size of a snapshot.

@@ -2,7 +2,7 @@ package genleader
 
 import "time"
 
-// Delays are what a member has measured of the things that its Timing must leave room for.
+// Delays are the measured latencies that a member's Timing must allow for.
 type Delays struct {
 	RoundTrip time.Duration // between the leader and its slowest voter, without peaks
 	Write     time.Duration // to this member's storage: a moving average

@@ -4,10 +4,10 @@ package genleader
 type Phase int
 
 const (
-	Gathering  Phase = iota // no state yet: looks for its group, or for all voters to begin one
+	Gathering  Phase = iota // has no state yet: looks for its group, or waits for all voters to bootstrap it
 	Leaderless              // in the group, no leader known
 	Following               // follows a leader
-	Electing                // has won, and applies what earlier leaders left
+	Electing                // has won the election, and is applying the entries of earlier terms
 	Leading                 // leads, and has applied everything of earlier leaders
 	Departed                // has left, or failed
 )

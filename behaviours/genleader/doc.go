@@ -1,4 +1,7 @@
-// Package genleader runs a behaviour on every member of a group and lets one of them lead.
+// Package genleader replicates a state machine on the members of a group, one of which leads.
+//
+// Embed [Defaults], and write HandleLeaderCall, FromLeader, Snapshot and Restore of [Behaviour]. Open the group on every member with
+// Node.Group of package node, and call it with [Group.LeaderCall]. If keys and values are enough, use package gdict instead.
 //
 // It is gen_leader's contract on Raft. A call to the leader may answer at once or broadcast; a broadcast goes into
 // the log, and once a majority has it FromLeader applies it on every member, in one order.

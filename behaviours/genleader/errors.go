@@ -14,11 +14,10 @@ var (
 	ErrNotAsked = errors.New("genleader: the context had ended before anything was asked; nothing was done")
 	// ErrBehind is a wait for an entry of the log that this member has not applied in time.
 	ErrBehind = errors.New("genleader: this member has not applied the log so far yet")
-	// ErrOverloaded is a call refused because too much is waiting: on the caller's own member for answers, on the leader to be
-	// committed. Nothing was done.
+	// ErrOverloaded means that too many calls are waiting, on this member or on the leader. Nothing was done.
 	ErrOverloaded = errors.New("genleader: too much is waiting; nothing was done, try again later")
-	// ErrLeaderStopped is a call over which the leader's behaviour stopped or panicked. Nothing was broadcast for it, and no
-	// other leader is asked.
+	// ErrLeaderStopped means that the leader's behaviour stopped or panicked while it handled the call. Nothing was broadcast, and the
+	// call is not retried.
 	ErrLeaderStopped = errors.New("genleader: the leader has stopped over this call; nothing was broadcast for it")
 	// ErrStopped is a call to a group that has stopped on this member.
 	ErrStopped = errors.New("genleader: the group has stopped on this member")
@@ -26,10 +25,9 @@ var (
 	ErrUnsupported = errors.New("genleader: the behaviour does not handle this call")
 	// ErrSuperseded ends a member whose name a newer process has taken.
 	ErrSuperseded = errors.New("genleader: a newer process has taken this member's name")
-	// ErrStorage ends a member whose storage failed: its disk is full, broken, or holds what cannot be right. Nothing that
-	// was acknowledged is lost by that.
+	// ErrStorage ends a member whose disk is full, broken or corrupt. No acknowledged write is lost.
 	ErrStorage = errors.New("genleader: the storage failed")
-	// ErrReplaced and ErrRemoved are the reasons of MemberLeft: another process has its place, or nobody has.
+	// ErrReplaced and ErrRemoved are the reasons of MemberLeft: another process has replaced the member, or it was removed.
 	ErrReplaced = errors.New("genleader: another process took the member's place")
 	ErrRemoved  = errors.New("genleader: the member was removed from the group")
 	// ErrUnknownMember, ErrNotVoter, ErrWitness and ErrNotReady refuse a transfer of leadership; nothing has changed.

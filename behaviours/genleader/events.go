@@ -7,8 +7,8 @@ import (
 	"github.com/gendac/gendac/behaviours/lease"
 )
 
-// An Event is something that has happened to the group on this member, in the order in which it did here. Other members
-// may see it earlier, later, or not at all: each tells of what it knows. String is one line for a log.
+// An Event is a change of the group as this member sees it. Events arrive in local order; other members may see them earlier, later
+// or not at all. String returns one line for a log.
 type Event interface {
 	happened()
 	String() string
@@ -22,8 +22,8 @@ type (
 		Leader Member
 		Term   uint64
 	}
-	// LeaderLost says that the leader of that term, which may be this member, leads no more as far as is known here. It
-	// comes before the Elected or Surrendered of a later term.
+	// LeaderLost says that this member no longer accepts the leader of that term, which may be itself. It precedes the Elected or
+	// Surrendered of a later term.
 	LeaderLost struct {
 		Leader Member
 		Term   uint64
@@ -38,8 +38,7 @@ type (
 		Member
 		Reason error
 	}
-	// MemberLeft says that a process belongs to the group no more: because another one took its place (ErrReplaced), or
-	// because the group went on without it (ErrRemoved).
+	// MemberLeft says that a process is no longer in the group: it was replaced (ErrReplaced) or removed (ErrRemoved).
 	MemberLeft struct {
 		Member
 		Reason error
@@ -54,17 +53,17 @@ type (
 	}
 	// SnapshotReceived says that this member's state was replaced by the snapshot at that index.
 	SnapshotReceived struct{ Index uint64 }
-	// ViewChanged says that Group.View returns this from now on.
+	// ViewChanged carries the new result of Group.View.
 	ViewChanged struct{ View View }
-	// LeaseEnded says that the term of Group.Lease is over, each once; only with Config.Leases.
+	// LeaseEnded says that a term of Group.Lease has ended. It comes once for each term, and only with Config.Leases.
 	LeaseEnded struct{ Term lease.Term }
-	// Renumbered says that this process has taken the number after that of a former one of its name, as Group.Member.
+	// Renumbered says that this process has raised its incarnation above its predecessor's: see Group.Member.
 	Renumbered struct{ Self, Former Member }
 	// Hibernating says that this member has nothing to do, and neither sends nor waits for anything.
 	Hibernating struct{}
-	// Awake says that this member hibernates no more.
+	// Awake says that this member has left hibernation.
 	Awake struct{}
-	// ProblemSeen says what keeps the group from working as it should, as in View.Problem; empty means that it is over.
+	// ProblemSeen carries a new View.Problem. It is empty when the problem is over.
 	ProblemSeen struct{ Problem string }
 )
 
@@ -128,7 +127,7 @@ func (e ProblemSeen) String() string {
 	return "problem: " + e.Problem
 }
 
-// A Loss is why a leader is one no more, as far as the member that tells knows.
+// A Loss is the reason of a LeaderLost, as far as this member knows it.
 type Loss int
 
 const (

@@ -69,9 +69,9 @@ func New(system *actor.ActorSystem, cfg Config) (*Group, error) {
 	return g, nil
 }
 
-// Member is this process as the group knows it. It is Config.Self, unless that number was too low: a process that starts
-// under a clock that is behind takes the number after that of its predecessor. That happens before the group has taken it
-// up, so from the first leader on that grants it leases, or that it calls, this is final.
+// Member returns this process as the group knows it. That is Config.Self, unless the clock was behind at the start: the incarnation
+// is then raised above the predecessor's. The result is final once a leader has granted this member a lease or has taken a call from
+// it.
 func (g *Group) Member() Member { return *g.member.Load() }
 
 // load reads what an earlier process of this member kept.
@@ -143,10 +143,10 @@ func (g *Group) Deliver(from Member, frame []byte) {
 	}
 }
 
-// LinkUp and LinkDown are the transport's word on a peer; refused says that its process is known to be gone.
+// LinkUp tells the group that the transport has a link to a peer.
 func (g *Group) LinkUp(who Member) { g.tell(linkUp{who}) }
 
-// LinkDown is described at LinkUp.
+// LinkDown tells the group that the link to a peer is lost. Refused means that the peer's process is known to be gone.
 func (g *Group) LinkDown(who Member, refused bool) { g.tell(linkDown{who, refused}) }
 
 // Leave hands leadership over, says goodbye and ends the group on this member.

@@ -67,14 +67,12 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 	}
 }
 
-// Applied is the index of the last that this member has applied of the log, of any kind; whatever FromLeader did with it
-// and with everything before has been done. It never falls. Indexes count each broadcast, and everything else that is in
-// the log; they are no less than raft's own, which Inspect tells.
+// Applied returns the index of the last log entry that this member has fully applied. It never decreases. Indexes count each
+// broadcast and every other entry, so they are at least as high as Raft's own, which Inspect shows.
 func (g *Group) Applied() uint64 { return g.progress.applied.Load() }
 
-// FreshAsOf is an instant of this process's clock: everything that was acknowledged to anybody before it is applied
-// here. It moves with the leader's heartbeats and stands still without a leader that has a majority. It is zero if
-// nothing is known yet.
+// FreshAsOf returns a local time before which every acknowledged broadcast has been applied here. It advances with the leader's
+// heartbeats, and stands still without a leader that has a majority. It is zero if nothing is known yet.
 func (g *Group) FreshAsOf() time.Time {
 	if asOf := g.progress.fresh.Load(); asOf != nil {
 		return *asOf
@@ -135,10 +133,9 @@ func (g *Group) TransferLeadership(ctx context.Context, name string) error {
 	}
 }
 
-// Withhold makes this leader extend no lease of these members while it leads in that term, and those of all others again. It
-// is how somebody is succeeded who is in contact and does not do what it was told: its lease ends, it is Suspect, and its
-// SafeAt says from when on it holds none. A later leader gives leases to all until it is told so itself. In another term, or
-// while this member does not lead, it does nothing.
+// Withhold makes this leader stop renewing the leases of these members, and resume all others. Use it to replace a member that is in
+// contact but does not follow its orders: its lease ends, it becomes Suspect, and its SafeAt says when it certainly holds none. The
+// list holds only for that term. Withhold does nothing in another term, or if this member does not lead.
 func (g *Group) Withhold(term uint64, members []Member) {
 	g.tell(withheld{term: term, members: slices.Clone(members)})
 }

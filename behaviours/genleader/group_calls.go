@@ -9,13 +9,12 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// Bounds narrow a leader call. The zero Bounds leave it as it is.
+// Bounds restrict a leader call. The zero value restricts nothing.
 type Bounds struct {
 	// Until is how long the call may take. Zero: until the context's deadline, or five seconds if it has none.
 	Until time.Time
-	// Term, if it is not zero, is one in which this member leads. The call is done while it does, or not at all, and then
-	// fails with ErrNoLeader. Whoever decides on what only a leader can know needs it, so that a decision of a leader that
-	// has been replaced is not carried out by its successor.
+	// Term, if it is not zero, restricts the call to this member's leadership in that term. Otherwise the call is not done, and fails
+	// with ErrNoLeader. Use it for decisions that rest on what only the leader knows, so that a successor does not carry them out.
 	Term uint64
 }
 
@@ -29,14 +28,13 @@ func (b Bounds) deadline(ctx context.Context) time.Time {
 	return time.Now().Add(patience)
 }
 
-// LeaderCall asks the leader and waits for its answer, which is this member's FromLeader's if the leader broadcast. A
-// context without a deadline gets one of five seconds. Calls of one goroutine are handled in their order. The request must
-// not be modified any more: it may be sent after an early return.
+// LeaderCall sends a request to the leader and waits for the answer. After a broadcast, the answer is the result of this member's
+// FromLeader. A context without a deadline gets one of five seconds. Calls of one goroutine are handled in order. Do not modify the
+// request afterwards: it may still be sent after an early return.
 //
-// ErrUncertain means that it is not known whether the call was done, also if ErrStopped is wrapped beside it, or if a
-// callback here kept the group from saying so at the deadline. Without it ErrNotAsked, ErrNoLeader, which is also that
-// such a callback kept the call from having its turn, ErrOverloaded and ErrStopped mean that nothing was done. What ended
-// ctx is wrapped too.
+// If the error matches ErrUncertain, the call may have been done, even if it also matches ErrStopped. Otherwise ErrNotAsked,
+// ErrNoLeader, ErrOverloaded and ErrStopped mean that nothing was done. A callback that blocks on this member can cause ErrUncertain
+// or ErrNoLeader too. The error also wraps the cause of ctx.
 func (g *Group) LeaderCall(ctx context.Context, request []byte) ([]byte, error) {
 	return g.LeaderCallWithin(ctx, Bounds{}, request)
 }

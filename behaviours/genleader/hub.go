@@ -152,7 +152,7 @@ func (h *Hub) configured(name string, cfg Config) (Config, error) {
 	return cfg, nil
 }
 
-// Abandon gives the name of a group back whose actor could not be spawned.
+// Abandon frees the name of a group whose actor could not be spawned.
 func (g *Group) Abandon() {
 	if g.hub != nil && g.pid.Load() == nil {
 		g.hub.ended(g)
@@ -209,7 +209,8 @@ func (h *Hub) LinkUp(who Member) { h.take(peerUp{who}) }
 // LinkDown is described at LinkUp.
 func (h *Hub) LinkDown(who Member, refused bool) { h.take(peerDown{who, refused}) }
 
-// ProvenEnd says that nothing of a process runs any more that acted for it. Its lease need not be waited for: MemberStatus says so.
+// ProvenEnd reports that a process and everything that acted for it have ended. MemberStatus then shows that its lease need not be
+// waited for.
 func (h *Hub) ProvenEnd(who Member) { h.take(peerEnded{who}) }
 
 // Close ends the hub. Groups that have not ended hear nothing any more.

@@ -21,7 +21,7 @@ type Nomination struct {
 	Bootstrap bool
 }
 
-// Nominate is SetCandidates with more to say. It may be called before the group starts.
+// Nominate is SetCandidates with membership, failure domains and bootstrap. It may be called before the group starts.
 func (g *Group) Nominate(n Nomination) error {
 	if len(n.Candidates) > 0 || !g.cfg.Open {
 		if err := checkCandidates(n.Candidates); err != nil {

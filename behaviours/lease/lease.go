@@ -1,4 +1,7 @@
-// Package lease holds the one fact that keeps two members from acting at once: until when this member may act.
+// Package lease records until when this member may act. That keeps two members from acting at once.
+//
+// Applications use it through app.Context.Active. Other code takes the member's lease from Node.Lease, notes its Term with
+// [Lease.Current] when it is given work, and calls [Lease.Holds] with that term before each act.
 //
 // The code that talks to the leader extends the lease. Applications read it before every act, from any goroutine, without
 // a lock and without a message. An unbroken stretch of holding is a Term. A lease that ran out and was granted again is a
@@ -17,7 +20,7 @@ import (
 	"time"
 )
 
-// A Term counts unbroken holdings of one lease. It never decreases; zero is held by nobody.
+// A Term numbers the unbroken periods in which a lease is held. It never decreases, and zero is never held.
 type Term uint64
 
 type holding struct {
@@ -36,13 +39,13 @@ type Lease struct {
 	allowed   time.Duration
 }
 
-// New returns a lease that was never granted. Suspended tells for how long the machine has been suspended in all, as
-// Suspended of this package does. A lease ends when this has grown by more than allowed since the member asked for it.
+// New returns a lease that has not been granted. The function suspended returns the machine's total time in suspend, as Suspended
+// does. The lease ends if that total has grown by more than allowed since the member asked for the grant.
 func New(suspended func() time.Duration, allowed time.Duration) *Lease {
 	return &Lease{suspended: suspended, allowed: allowed}
 }
 
-// Extend is Grant to a member that asks now.
+// Extend is Grant for a request that was made just now.
 func (l *Lease) Extend(now, until time.Time) Term {
 	var slept time.Duration
 	if l.suspended != nil {
@@ -51,9 +54,9 @@ func (l *Lease) Extend(now, until time.Time) Term {
 	return l.Grant(now, until, slept)
 }
 
-// Grant moves the end of the lease to until, never backwards within a term, and returns the term that is held then. It begins a new
-// term when the earlier one had ended by now, or when somebody has seen its end. An end that has passed grants nothing.
-// Slept is how long the machine had been suspended when the member asked for this, or less.
+// Grant moves the end of the lease to until, and returns the term that is then held. Within a term the end never moves back. A new
+// term begins if the last one had ended by now, or if a reader has seen it end. An until in the past grants nothing. Slept is the
+// machine's total time in suspend when the member asked for this grant, or a lower bound of it.
 func (l *Lease) Grant(now, until time.Time, slept time.Duration) Term {
 	return l.GrantAllowing(now, until, slept, l.allowed)
 }
@@ -88,8 +91,8 @@ func (l *Lease) Current() (Term, time.Time) {
 	return held.term, held.until
 }
 
-// Holds says whether what was activated under term may still act at this instant. Once it has said no to a term that
-// was granted it never says yes to it again.
+// Holds reports whether work that began under term may act at this instant. Once it has returned false for a granted term, it never
+// returns true for that term again.
 func (l *Lease) Holds(term Term) bool { return l.holds(term, time.Now) }
 
 // holds reads the clock last. So if the goroutine is paused between the two reads, the answer is still right.

@@ -1,6 +1,8 @@
-// Package process gives protoactor actors what OTP processes have: reasons for ending, monitors that report them,
-// links that carry them, names, calls that never hang, timers that can really be cancelled, and one interpreter for pure
-// cores.
+// Package process gives Proto.Actor's actors what OTP processes have: exit reasons, monitors, links, names, calls that never hang,
+// and timers that can be cancelled reliably.
+//
+// Ask an actor with [Call], answer with [Respond], and learn of its end with [Monitor]. To write an actor that has all of this, use
+// package genserver or genstatem, or give a pure state machine to [Props].
 //
 //	            Lift              Step               Perform
 //	mailbox ----------> event ----------> effects ----------> sends, spawns, timers, Exit

@@ -52,7 +52,7 @@ func (r *relay) probe() {
 	r.proc.SendUserMessage(r.to, &actor.MessageEnvelope{Message: touch, Sender: r.me})
 }
 
-// Carried makes what crosses members of an Info: a State that is no protobuf message becomes its text.
+// Carried returns the Info in the form that can cross members: a State that is no protobuf message becomes its text.
 func (i Info) Carried() (as string, body any) {
 	out := &wire.Info{
 		Id: i.PID.GetId(), Behaviour: i.Behaviour, Phase: i.Phase, Mailbox: int64(i.Mailbox), LastMessage: i.LastMessage,

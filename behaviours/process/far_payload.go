@@ -90,8 +90,8 @@ func RegisterError(code string, sentinel error) {
 	w.errs = errs
 }
 
-// CarryAs registers how to put the envelope named as round a body that came from another member; see Carried. Call it in
-// an init function. It panics if the name is empty or taken.
+// CarryAs registers how to rebuild the envelope of this name around a body from another member; see Carried. Call it in an init
+// function. It panics if the name is empty or taken.
 func CarryAs(as string, wrap func(body any) any) {
 	w := vocabulary
 	w.mu.Lock()

@@ -83,8 +83,8 @@ func WhereIs(system *actor.ActorSystem, name string) (*actor.PID, bool) {
 	return had.pid, ok
 }
 
-// AlsoNamed has WhereIs find names that this system does not have itself, such as those of a cluster. A later call replaces the function; nil
-// removes it.
+// AlsoNamed gives WhereIs a fallback for names that this system does not have, such as those of a cluster. A later call replaces the
+// function; nil removes it.
 func AlsoNamed(system *actor.ActorSystem, whereIs func(name string) (*actor.PID, bool)) {
 	p := planeOf(system)
 	p.mu.Lock()

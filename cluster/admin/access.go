@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// An Access is what a user may do with the admin API. Each may do what the former ones may.
+// An Access is a level of rights on the admin API. Each level includes the lower ones.
 type Access uint8
 
 // What can be given. Zero is nothing.
 const (
-	// Viewer may ask whatever changes nothing, and read the dictionary.
+	// Viewer may make all calls that change nothing, and read the dictionary.
 	Viewer Access = iota + 1
 	// Operator may also move, stop and start what the specification has, stop members, read their logs, and write the dictionary.
 	Operator

@@ -14,7 +14,7 @@ type Actor struct {
 
 	Behaviour   string
 	Phase       string
-	Status      string // what it says of itself, if that is a text
+	Status      string // the actor's own description of its state, if that is a text
 	Mailbox     int    // messages that wait
 	Handled     uint64
 	LastMessage string // its type

@@ -21,11 +21,11 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// An Audit keeps who has given orders. Its methods are called from many goroutines at once.
+// An Audit records who has changed the cluster. Its methods are called concurrently.
 type Audit interface {
-	// Record keeps a call. It returns at once: what becomes of the record changes nothing for the caller.
+	// Record stores a call. It returns at once, and a failure to store does not affect the caller.
 	Record(c model.Call)
-	// Calls are the latest ones that any member has taken, the first one first, as this member knows them.
+	// Calls returns the latest calls through any member, oldest first, from this member's local copy.
 	Calls(ctx context.Context) ([]model.Call, error)
 }
 
@@ -56,8 +56,7 @@ func pendingOf(ctx context.Context) *pending {
 	return p
 }
 
-// CallOf returns the call that is answered under ctx, for a Backend that wants to know who gives the order. It is empty if nothing could
-// change by the call.
+// CallOf returns the call that ctx belongs to, so that a Backend can identify the caller. It is empty for calls that change nothing.
 func CallOf(ctx context.Context) model.Call {
 	if p := pendingOf(ctx); p != nil {
 		return p.Call
@@ -65,7 +64,7 @@ func CallOf(ctx context.Context) model.Call {
 	return model.Call{}
 }
 
-// RecordNow keeps the call of ctx as accepted before it is answered. It is for a Backend that ends by the call, and could not keep it later.
+// RecordNow records the call of ctx as accepted before it is answered. A Backend uses it for a call that ends the member.
 func RecordNow(ctx context.Context) {
 	if p := pendingOf(ctx); p != nil && !p.kept {
 		p.kept, p.Result = true, model.Accepted

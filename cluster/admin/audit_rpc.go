@@ -22,7 +22,7 @@ func (a *auditAPI) Calls(ctx context.Context, _ *adminv1.CallsRequest) (*adminv1
 	return all, err
 }
 
-// Calls returns the latest calls that could change something, through any member, the first one first.
+// Calls returns the audit: the latest calls that could change something, through any member, oldest first.
 func (c Client) Calls(ctx context.Context) ([]model.Call, error) {
 	all, err := question(ctx, c, adminv1.NewAuditClient(c.rpc()).Calls, &adminv1.CallsRequest{})
 	if err != nil {

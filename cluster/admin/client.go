@@ -23,13 +23,14 @@ const maxReply = 16 << 20 // bytes of one message
 // requests, unless Keeping has made it, and is safe for many goroutines. A context without a deadline gets RequestTimeout.
 type Client struct {
 	Addr string
-	// By and Why say who gives orders with this client, and why, for those who read the audit. Requests that say it themselves come first.
+	// By and Why are the caller's name and reason for the audit. A request's own values take precedence.
 	By, Why string
 	// Token is the secret of a token, if the member wants one.
 	Token string
 	// TLS is for an Addr that begins with https://.
 	TLS TLS
-	// Member answers instead of the one at Addr, which asks it in turn. It does so for Status, Overview, Journal, Log, Actors and Holds.
+	// Member names another member that is to answer; the one at Addr forwards the request. It applies to Status, Overview, Journal, Log,
+	// Actors and Holds.
 	Member string
 
 	kept   *connection // nil: one for each request
@@ -45,8 +46,8 @@ type connection struct {
 // keptConnections is how many connections a client keeps at most. A member has places for 64 of all its clients.
 const keptConnections = 8
 
-// Keeping returns the same client for many requests: it keeps its connections open between them, and has at most eight at once. What its
-// fields say stays as it is. Call release when you are done.
+// Keeping returns a copy of the client that keeps up to eight connections open between requests. Do not change its fields. Call
+// release when you are done.
 func (c Client) Keeping() (kept Client, release func()) {
 	if c.direct != nil {
 		return c, func() {}

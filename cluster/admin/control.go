@@ -13,26 +13,24 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// Controls is what can be asked of the cluster. A member has it (node.Control), and so has a Client, by way of a member.
+// Controls operates the cluster. node.Control implements it, and Client.Controls returns one.
 type Controls interface {
-	// Ask stores a wish and returns it with its number. With an error that matches ErrNoLeader nothing was asked; with one that
-	// matches ErrUncertain it may have been.
+	// Ask stores a wish and returns it with its number. After ErrNoLeader the wish was not stored; after ErrUncertain it may have been.
 	Ask(ctx context.Context, w model.Wish) (model.Wish, error)
-	// Await returns a wish once it is not open any more. When ctx ends first it returns the wish as it is, with an error.
+	// Await waits until a wish is no longer open, and returns it. If ctx ends first, it returns the open wish and an error.
 	Await(ctx context.Context, id uint64) (model.Wish, error)
-	// Withdraw takes a wish back. What it has done stays done.
+	// Withdraw cancels a wish without undoing its effects.
 	Withdraw(ctx context.Context, id uint64, by string) error
-	// Why says why a unit is where it is and, for every other member, why it is not there.
+	// Why explains why a unit is on its member, and why it is on no other.
 	Why(ctx context.Context, unit model.Unit) (model.Explanation, error)
-	// OkToStop says what the cluster would lose if a member stopped now: nothing if it may.
+	// OkToStop returns what the cluster would lose if a member stopped now. The result is empty if the stop is safe.
 	OkToStop(ctx context.Context, member string) ([]Loss, error)
-	// Wishes are those that hold and the latest that have ended, the first one first.
+	// Wishes returns the wishes in force and the latest ended ones, oldest first.
 	Wishes(ctx context.Context) ([]model.Wish, error)
-	// History is what has moved units lately, the first event first.
+	// History returns the recent moves of units, oldest first.
 	History(ctx context.Context) ([]model.Event, error)
-	// Events gives what happens in the cluster, the first occurrence first, until the latest or, to follow it, until ctx ends. An error is
-	// the last that it gives: go on after the Position of the latest occurrence, at any member. A slow reader holds up nobody; it hears
-	// what it has missed.
+	// Events yields the cluster's events, oldest first; when following, until ctx ends. An error ends the sequence: continue at any
+	// member from the Position of the last event. A slow reader delays nobody, and is told what it has missed.
 	Events(ctx context.Context, since model.Since) iter.Seq2[model.Occurrence, error]
 }
 

@@ -15,7 +15,7 @@ func (c Client) Switchover(ctx context.Context, unit string) error {
 	return err
 }
 
-// Controls asks the cluster for things by way of the member.
+// Controls returns the interface for operating the cluster through this client.
 func (c Client) Controls() Controls { return remoteControls{c} }
 
 type remoteControls struct{ client Client }

@@ -8,8 +8,8 @@ import (
 // A counter is told of each request once it is answered.
 type counter func(procedure string, status int)
 
-// Counted has the server tell count of each request that it has answered, with the HTTP status. The procedure is SERVICE/METHOD, the
-// name of a probe, "events", "ui", or "other": a caller cannot make up more. With nil nothing is counted.
+// Counted makes the server call count for each answered request, with its HTTP status. The procedure is SERVICE/METHOD, the name of
+// a probe, "events", "ui" or "other", so callers cannot add label values. With nil nothing is counted.
 func Counted(count func(procedure string, status int)) Option {
 	return func(o *options) { o.count = count }
 }

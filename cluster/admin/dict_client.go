@@ -25,7 +25,7 @@ type Dict struct {
 	others bool // without the cluster's own keys
 }
 
-// Dict returns the dictionary of the member that all members share.
+// Dict returns the cluster's shared dictionary, as this client's member serves it.
 func (c Client) Dict() Dict { return Dict{client: c, begin: RequestTimeout} }
 
 // Named returns the dictionary that a program has opened under that name on the same member; empty: the cluster's own. If there is none,
@@ -105,8 +105,8 @@ func (d Dict) ErasePrefix(ctx context.Context, prefix string) (erased int, err e
 	return int(done.GetCount()), err
 }
 
-// List gives the entries within r, read at level, to each, in order; with keysOnly their values are empty. It returns the
-// revision that all of them are of. An error of each ends the list and is returned.
+// List calls each for the entries within r, in order, read at level. With keysOnly their values are empty. It returns the revision
+// at which all were read. An error of each ends the listing and is returned.
 func (d Dict) List(ctx context.Context, r gdict.Range, level gdict.Level, keysOnly bool, each func(gdict.Entry) error) (rev uint64, err error) {
 	err = follow(ctx, d, streamStall, func(ctx context.Context) (receiver[*adminv1.ListResponse], error) {
 		return d.api().List(ctx, &adminv1.ListRequest{
@@ -125,8 +125,7 @@ func (d Dict) List(ctx context.Context, r gdict.Range, level gdict.Level, keysOn
 	return rev, err
 }
 
-// Write has a member carry out one write of gdict, and returns the reply: it is what a Caller of gdict does. See package dictclient, which
-// is for programs.
+// Write sends one encoded write of gdict to the member, and returns the encoded reply. Programs use package dictclient instead.
 func (d Dict) Write(ctx context.Context, request []byte) (reply []byte, err error) {
 	done, err := order(ctx, d.client, d.api().Write, &adminv1.WriteRequest{Dict: d.name, Request: request})
 	return done.GetReply(), err
@@ -147,9 +146,9 @@ func (d Dict) Watch(ctx context.Context, prefix string, from *uint64, every bool
 	})
 }
 
-// WatchThrough is Watch, and gives to each all events that came at once, and the revision up to which everything has been shown with them;
-// zero: more of the same step follows. Every few seconds it calls each without an event, while nothing changes. It ends with ErrTimeout if
-// the member is silent for longer.
+// WatchThrough is Watch in batches. Each call of each gets the events that arrived together, and the revision up to which the watch
+// is now complete, or zero if more events of that step follow. While nothing changes, each is called without events every few
+// seconds. If the member is silent for longer, the watch ends with ErrTimeout.
 func (d Dict) WatchThrough(ctx context.Context, prefix string, from *uint64, every bool, each func(events []gdict.Event, through uint64) error) error {
 	err := follow(ctx, d, streamStall, func(ctx context.Context) (receiver[*adminv1.WatchResponse], error) {
 		return d.api().Watch(ctx, &adminv1.WatchRequest{

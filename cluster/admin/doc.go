@@ -1,4 +1,8 @@
-// Package admin is a member's admin API: the server, and the client that the command line and other programs use.
+// Package admin is the client and the server of a member's admin API.
+//
+// To operate a cluster from another Go program, make a [Client] with the address that a member has as node.Config.Admin.
+// [Client.Status] shows the cluster, [Client.Controls] moves units, and [Client.Specifications] applies changes. Test errors with
+// errors.Is against the sentinels here. Package node starts the server.
 //
 //	gendac, Go --Client--> \
 //	curl, others ----------> gendac.admin.v1 --Server--> Backend (node), its dictionary (gdict), its groups (genleader)

@@ -11,18 +11,18 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// A Checkup is what one member says of itself.
+// A Checkup is one member's report on its own health.
 type Checkup struct {
 	Member string `json:"member"`
-	Err    string `json:"error,omitempty"` // why it has not answered; then nothing else is known
+	Err    string `json:"error,omitempty"` // why the member has not answered; the other fields are empty then
 
-	// Ahead is by how much its clock is ahead of that of the member that asked, and Within how far this may be wrong.
+	// Ahead is how far its clock is ahead of the asking member's, and Within the error of that measurement.
 	Ahead  time.Duration `json:"ahead_ns"`
 	Within time.Duration `json:"within_ns"`
 
 	Program     string   `json:"program,omitempty"`     // the version of its build
 	Spec        uint64   `json:"spec,omitempty"`        // the number of its specification
-	Timing      string   `json:"timing,omitempty"`      // the leases that it runs by
+	Timing      string   `json:"timing,omitempty"`      // the lease timing that it uses
 	DiskFree    uint64   `json:"disk_free,omitempty"`   // bytes of the file system of its state; zero if that is in memory
 	DiskSize    uint64   `json:"disk_size,omitempty"`   //
 	Certificate string   `json:"certificate,omitempty"` // what is wrong with it

@@ -22,7 +22,7 @@ func (a *memberAPI) Examine(ctx context.Context, r *adminv1.ExamineRequest) (*ad
 	return out, nil
 }
 
-// Examine has the member ask every other one how it is, or only those that are named. See Diagnose. It fails as Status does.
+// Examine collects a Checkup from every member, or from the named ones, for Diagnose. It fails as Status does.
 func (c Client) Examine(ctx context.Context, only ...string) ([]Checkup, error) {
 	r, err := question(ctx, c, adminv1.NewMemberClient(c.rpc()).Examine, &adminv1.ExamineRequest{Only: only})
 	all := []Checkup{}

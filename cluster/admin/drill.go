@@ -14,11 +14,11 @@ import (
 // MaxPause is for how long a member can be stopped on purpose.
 const MaxPause = time.Minute
 
-// A Failure is one that somebody orders, to find out what happens then.
+// A Failure is a fault that is injected on purpose, for a drill.
 type Failure struct {
 	Member string        `json:"member"`
-	Unit   string        `json:"unit"`               // for which the member has to be active,
-	Epoch  uint64        `json:"epoch"`              // under this epoch: else it does not fail
+	Unit   string        `json:"unit"`               // the member fails only if it is active for this unit
+	Epoch  uint64        `json:"epoch"`              // and only under this epoch
 	Pause  time.Duration `json:"pause_ns,omitempty"` // for how long its process stands still; zero: it is killed
 }
 
@@ -53,7 +53,7 @@ func failureIn(r *adminv1.FailRequest) Failure {
 	return Failure{Member: r.GetMember(), Unit: r.GetUnit(), Epoch: r.GetEpoch(), Pause: r.GetPause().AsDuration()}
 }
 
-// Fail makes another member than the one at Addr fail. A nil error means that it does in a moment.
+// Fail injects a fault into a member other than the one at Addr. After a nil error the fault follows in a moment.
 func (c Client) Fail(ctx context.Context, f Failure) error {
 	r := &adminv1.FailRequest{Member: f.Member, Unit: f.Unit, Epoch: f.Epoch}
 	if f.Pause != 0 {

@@ -20,7 +20,7 @@ var (
 	ErrNoActive = errors.New("admin: the group has no active member")
 	// ErrNoStandby means that the group has no standby to take over.
 	ErrNoStandby = errors.New("admin: the group has no standby")
-	// ErrInTransition means that the group is on the move already; ask again when it has settled.
+	// ErrInTransition means that the group is already moving. Ask again when it has settled.
 	ErrInTransition = errors.New("admin: the group is in transition")
 	// ErrTargetNotReady means that the standby is not in a state to take over.
 	ErrTargetNotReady = errors.New("admin: the standby is not ready")
@@ -28,23 +28,23 @@ var (
 	ErrPreferred = errors.New("admin: the group prefers its present active")
 	// ErrNotHeld means that the member does not have that role now, or may not act in it.
 	ErrNotHeld = errors.New("admin: the member does not have this role")
-	// ErrSilent means that another member, which the one that was asked has asked in turn, does not answer.
+	// ErrSilent means that the request was forwarded to another member, which did not answer.
 	ErrSilent = errors.New("admin: the other member does not answer")
-	// ErrNotAlive means that the member runs, and does not come to do its work.
+	// ErrNotAlive means that the member's process runs, but hangs.
 	ErrNotAlive = errors.New("admin: the member does not answer itself")
 	// ErrUnknownWish means that there is no wish of that number: it may have ended long ago.
 	ErrUnknownWish = errors.New("admin: there is no such wish")
-	// ErrOtherVersion means that the cluster runs by another version than the change was made from. Look at that one first.
+	// ErrOtherVersion means that the specification has changed since the caller read it. Redo the change on the new version.
 	ErrOtherVersion = errors.New("admin: the cluster has another version of the specification")
-	// ErrUnknownVersion means that a version is not kept, or never was there.
+	// ErrUnknownVersion means that no version of that number is stored.
 	ErrUnknownVersion = errors.New("admin: there is no such version of the specification")
 	// ErrFixed means that something cannot change while the cluster runs.
 	ErrFixed = errors.New("admin: this cannot change while the cluster runs")
 	// ErrLosesMajority means that the new specification removes members that the others need for a majority. Nothing was stored.
 	ErrLosesMajority = errors.New("admin: this would leave the cluster without a majority")
-	// ErrStopsActive means that groups are active that the new specification does not have.
+	// ErrStopsActive means that the new specification removes active groups. ApplyOptions.StopRemoved allows that.
 	ErrStopsActive = errors.New("admin: this stops groups that are active")
-	// ErrNoProgram means that no member's program has an application that is new in the specification.
+	// ErrNoProgram means that the new specification adds an application that no member can run. ApplyOptions.Ahead allows that.
 	ErrNoProgram = errors.New("admin: no member can run an application")
 	// ErrUnsupported means that the request uses a feature that some member's program does not have. Nothing was changed.
 	ErrUnsupported = feature.ErrUnsupported
@@ -99,11 +99,11 @@ var (
 	ErrHost = errors.New("admin: refused for its Host header")
 	// ErrPeer means that the process at the other end of the Unix socket runs as a user that may not use it: see SocketGroup.
 	ErrPeer = errors.New("admin: this user may not use the admin API")
-	// ErrAccess means that the process at the other end of the Unix socket may use the API, and not for this: see SocketAccess.
+	// ErrAccess means that the caller's access level is too low for this call: see SocketAccess.
 	ErrAccess = errors.New("admin: this user may not do this")
 	// ErrToken means that the request has no token that is valid: see Tokens.
 	ErrToken = errors.New("admin: a token is needed")
-	// ErrCertificate means that the request came from another machine, or by TLS, and has neither a certificate that is accepted nor a token: see
+	// ErrCertificate means that a request from another machine, or over TLS, has neither an accepted certificate nor a token: see
 	// Secured.
 	ErrCertificate = errors.New("admin: a certificate or a token is needed")
 	// ErrInternal means a bug in the member; its log says more.
@@ -120,7 +120,7 @@ type Code string
 
 // Exit statuses of a command that was refused. Zero is success.
 const (
-	ExitOther     = 1 // what no other status is for
+	ExitOther     = 1 // any other error
 	ExitUsage     = 2 // the request was wrong
 	ExitNotFound  = 3 // there is no such thing
 	ExitConflict  = 4 // a precondition failed
@@ -222,7 +222,7 @@ func outOfTime(err error) bool {
 // CodeOf returns the code of an error: that of a member's refusal, or the one with which this member would refuse.
 func CodeOf(err error) Code { return refusals[find(err)].code }
 
-// IsForbidden says whether a member refuses whoever asks, and not what is asked. Another try has the same answer.
+// IsForbidden reports whether the member has refused the caller rather than the request. A retry gets the same answer.
 func IsForbidden(err error) bool { return strings.HasPrefix(string(CodeOf(err)), "forbidden") }
 
 // Exit is the exit status of a command that was refused with this code.
@@ -257,7 +257,7 @@ func (r *Refusal) Unwrap() error {
 	return ErrBadReply
 }
 
-// Is says whether target is what the floors below have for the same code: a member's gdict.ErrConflict is one at the client, too.
+// Is also matches the equivalent errors of lower packages, so that errors.Is(err, gdict.ErrConflict) works at the client.
 func (r *Refusal) Is(target error) bool {
 	return slices.ContainsFunc(refusals, func(known refusal) bool { return known.code == r.Code && slices.Contains(known.also, target) })
 }

@@ -94,8 +94,8 @@ func occurrenceIn(o *adminv1.Occurrence) (model.Occurrence, error) {
 	return read, nil
 }
 
-// ParseSince reads from when on somebody wants to hear what has happened: the position of an occurrence, for how long (10m), or since which
-// moment (2026-01-02T15:04:05Z). An empty text is everything.
+// ParseSince parses the start of a stream of events: the position of an event, an age (10m), or a time (2026-01-02T15:04:05Z). An
+// empty text means all events.
 func ParseSince(text string, now time.Time) (since model.Since, err error) {
 	if text == "" {
 		return since, nil

@@ -7,27 +7,27 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// Ahead is how far Foresee looks ahead. A loss has its last consequences when the delays of its groups are over.
+// Ahead is how far Foresee looks into the future. It has to cover the groups' delays, after which a loss has its last effects.
 const Ahead = time.Hour
 
-// A Supposition is what may happen to the cluster, all at once.
+// A Supposition is a set of simultaneous events for Foresee.
 type Supposition struct {
 	Lost   []string     // members whose machines are lost; LABEL=VALUE stands for all with that label
 	Killed []string     // members whose processes are killed
-	Wishes []model.Wish // that somebody asks for
-	Spec   *spec.Spec   // that is applied; nil: none is
+	Wishes []model.Wish // requests that are made
+	Spec   *spec.Spec   // a specification that is applied; nil for none
 	// Survival asks for Outlook.Survival in place of everything else. It goes only with Spec.
 	Survival bool
 }
 
-// An Outlook is what becomes of the cluster if something happens, and everybody in contact does what the leader says.
+// An Outlook is the forecast for a Supposition. It assumes that all members in contact carry out their orders.
 type Outlook struct {
-	Steps []model.Step `json:"steps"` // of the leader, in this order
+	Steps []model.Step `json:"steps"` // the leader's steps, in order
 	// Moved are the units that move or start again. How long they stand still does not include the time of their own stop and start.
 	Moved  []model.Moved `json:"moved"`
-	Alarms []model.Alarm `json:"alarms"` // that are left
+	Alarms []model.Alarm `json:"alarms"` // the alarms that remain
 	Rest   bool          `json:"rest"`   // nothing more happens within Ahead
-	// MoreSteps and MoreMoved are how many a Client has not been told: it hears of the first MostForeseen.
+	// MoreSteps and MoreMoved count the entries beyond MostForeseen, which a Client does not receive.
 	MoreSteps int `json:"more_steps,omitempty"`
 	MoreMoved int `json:"more_moved,omitempty"`
 	// Survival has each value of a failure-domain label, and then each member that is up, if it was asked for. Release 0.3 gives none.
@@ -42,5 +42,5 @@ func (o Outlook) NoMajority() (why string, is bool) {
 	return o.Alarms[0].Why, true
 }
 
-// MostForeseen is how many steps, and how many units that move, a member tells a Client. Its answer has every alarm: one may matter to who asks.
+// MostForeseen is the most steps, and the most moved units, that a Client receives. It receives all alarms.
 const MostForeseen = 1000

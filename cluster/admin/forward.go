@@ -94,7 +94,7 @@ func canForward(path string) bool {
 	return is && slices.Contains(forwardable, procedure) || !is && !strings.HasPrefix(path, "/v1/") && !isUI(path)
 }
 
-// Forwarded returns what answers the questions that other members forward: backend's own answers, to those that cannot change anything.
+// Forwarded returns the handler for requests that other members forward. It serves only calls that change nothing.
 func Forwarded(backend Backend) func(ctx context.Context, question []byte) ([]byte, error) {
 	h := Handler(backend)
 	return func(ctx context.Context, question []byte) ([]byte, error) {
@@ -139,7 +139,7 @@ func (p *page) Write(b []byte) (int, error) {
 	return p.body.Write(b)
 }
 
-// Holds asks whether the member has a role for a unit, as balancers do. If it has not, the error matches ErrNotHeld.
+// Holds asks whether the member has a role for a unit, as a load balancer does. If not, the error matches ErrNotHeld.
 func (c Client) Holds(ctx context.Context, unit string, role app.Role) (held Held, err error) {
 	err = c.probe(ctx, "/"+role.String()+"/"+unit, &held)
 	return held, err

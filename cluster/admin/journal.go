@@ -36,8 +36,8 @@ func (a *journalAPI) Read(ctx context.Context, r *adminv1.JournalRequest, to adm
 	return nil
 }
 
-// Journal yields what the member's instances were told lately and what they did about it, each as one line of JSON: of all, or of a group or
-// unit. It ends with an error if the member is lost.
+// Journal yields the latest steps of the member's instances, one line of JSON each: of all instances, or of a group or unit. It ends
+// with an error if the member is lost.
 func (c Client) Journal(ctx context.Context, unit model.Unit) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
 		err := follow(ctx, c.Dict(), streamStall, func(ctx context.Context) (receiver[*adminv1.JournalEntry], error) {

@@ -36,7 +36,7 @@ type options struct {
 	ui      UI
 }
 
-// Also has the server listen on further addresses.
+// Also makes the server listen on further addresses.
 func Also(addrs ...string) Option { return func(o *options) { o.also = append(o.also, addrs...) } }
 
 // Inherited gives the server sockets that are open already, such as those of systemd. If the server is to listen on the address of one of
@@ -77,8 +77,8 @@ func Hosts(hosts ...string) Option { return func(o *options) { o.hosts = append(
 // that the process runs as, and root, may.
 func SocketGroup(group string) Option { return func(o *options) { o.group = group } }
 
-// SocketAccess lets the members of another group use a Unix socket for what their access allows. Who is in several groups has the highest
-// of them. Every user can then connect, and the kernel's word about a user decides: so it needs Linux.
+// SocketAccess gives the users of another group limited access to a Unix socket. A user in several groups gets the highest access.
+// Any user can then connect, and the peer's credentials decide, so it needs Linux.
 func SocketAccess(group string, access Access) Option {
 	return func(o *options) {
 		if o.further == nil {
@@ -88,7 +88,7 @@ func SocketAccess(group string, access Access) Option {
 	}
 }
 
-// WantTokens has the server ask callers on a loopback address for a token. Probes need none, and neither do users of a Unix socket.
+// WantTokens requires a token from callers on a loopback address. Probes and users of a Unix socket need none.
 func WantTokens() Option { return func(o *options) { o.tokens = true } }
 
 // Secured lets the server listen on addresses that other machines reach. It speaks TLS there, and whoever calls needs a token, or a certificate

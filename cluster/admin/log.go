@@ -46,9 +46,9 @@ func (a *journalAPI) Log(ctx context.Context, r *adminv1.LogRequest) (*adminv1.L
 	return answer, nil
 }
 
-// Log yields the latest lines of the member's log, at most so many; zero: all that it has kept. With follow it goes on with new ones until ctx
-// ends. The numbers of the lines tell what is missing, and begin anew when the member has been started again. It ends with an error if the
-// member does not answer.
+// Log yields the latest lines of the member's log, or with zero all that it has kept. With follow it continues until ctx ends. A gap
+// in the line numbers means missing lines, and the numbers start again when the member restarts. It ends with an error if the member
+// does not answer.
 func (c Client) Log(ctx context.Context, latest int, follow bool) iter.Seq2[tail.Line, error] {
 	return func(yield func(tail.Line, error) bool) {
 		q := &adminv1.LogRequest{Latest: uint32(max(latest, 0))}

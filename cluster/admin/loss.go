@@ -13,7 +13,7 @@ import (
 
 // What a Loss is of.
 const (
-	LossOfMajority = "majority" // the cluster could decide nothing, and if its state is in memory, that would be gone
+	LossOfMajority = "majority" // no leader could be elected, and state in memory would be lost
 	LossOfUnit     = "unit"     // a unit would be active nowhere
 	LossOfPlace    = "place"    // fewer places of a unit would run than its floor says
 	LossOfMember   = "member"   // the member could not start again
@@ -29,11 +29,11 @@ type Loss struct {
 // Error is the line.
 func (l *Loss) Error() string { return l.Why }
 
-// MostLosses is how many a member tells a Client.
+// MostLosses is the most losses that a Client receives.
 const MostLosses = 1000
 
-// Without returns nil if a majority of all voters that is up, and so has the state, would remain without a member. Else the error is a *Loss. It
-// matches ErrNoLeader if nobody can tell, and ErrUnknownMember. Without says nothing about units.
+// Without returns nil if a majority of the voters would still be up without this member, and otherwise a *Loss. The error matches
+// ErrNoLeader if that cannot be judged, or ErrUnknownMember. Without does not consider units.
 func (s Status) Without(member string) error {
 	known := slices.ContainsFunc(s.Members, func(m Member) bool { return m.Name == member })
 	switch {

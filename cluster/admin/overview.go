@@ -12,12 +12,12 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// A Selection says which units an Overview is about. The zero value is all of them, and lists none.
+// A Selection filters the units of an Overview. The zero value counts all units, and lists none.
 type Selection struct {
 	Group  string // only this group, or one of its units (group/copy)
 	Member string // only units that are active on this member or stand by there
 	Phase  string // only units in this phase, by its name
-	Role   string // active or standby: only units that somebody has this role for; with Member, only if that is the member
+	Role   string // active or standby: only units with this role filled; with Member, filled by that member
 	Prefix string // only units whose names begin with it
 	List   int    // how many units may be listed; if more match, none is
 }
@@ -55,12 +55,12 @@ func (s Selection) places(g Group) bool {
 // An Overview is a status whose size does not depend on how many units there are.
 type Overview struct {
 	Status  Status  `json:"status"`  // without groups, instances and alarms, unless Listed
-	Units   int     `json:"units"`   // how many are selected
-	Listed  bool    `json:"listed"`  // all of them are in the status
-	Members []Load  `json:"members"` // how many of them each member has, in the order of the status
-	Phases  []Count `json:"phases"`  // how many of them are in each phase, by its name
+	Units   int     `json:"units"`   // how many units are selected
+	Listed  bool    `json:"listed"`  // whether Status lists all selected units
+	Members []Load  `json:"members"` // selected units by member, in the order of Status
+	Phases  []Count `json:"phases"`  // selected units by phase
 	Alarms  []Alarm `json:"alarms"`  // the most urgent one first
-	// Groups says how many of them the first MostGroups groups have, unless Listed.
+	// Groups counts the selected units of the first MostGroups groups. It is empty if Listed is true.
 	Groups []GroupCount `json:"groups,omitempty"`
 }
 
@@ -118,8 +118,8 @@ func (a Alarm) Declared() Alarm {
 	return a
 }
 
-// Overlook makes an overview of a status and its alarms. The error matches ErrUnknownGroup or ErrUnknownMember if the selection names what the
-// status does not have, and ErrBadRequest for a phase that there is not. Its time grows with the number of all units, its result does not.
+// Overlook summarizes a status and its alarms. The error matches ErrUnknownGroup, ErrUnknownMember or ErrBadRequest if the selection
+// names an unknown group, member or phase. Its time grows with the number of units, but the size of its result does not.
 func Overlook(s Status, alarms []Alarm, what Selection) (Overview, error) {
 	if err := what.check(s); err != nil {
 		return Overview{}, err

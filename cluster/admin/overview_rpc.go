@@ -26,8 +26,8 @@ func (a *memberAPI) Overview(_ context.Context, r *adminv1.OverviewRequest) (*ad
 	return out, nil
 }
 
-// Overview asks for the member's status in few words. The error matches ErrUnknownGroup, ErrUnknownMember or ErrBadRequest if the selection
-// names what there is not, and is otherwise as that of Status. The lists of the answer are never nil, except Groups.
+// Overview returns a summary of the member's status. The error matches ErrUnknownGroup, ErrUnknownMember or ErrBadRequest for a
+// selection with an unknown name; otherwise it fails as Status does. The lists of the answer are never nil, except Groups.
 func (c Client) Overview(ctx context.Context, what Selection) (Overview, error) {
 	r, err := question(ctx, c, adminv1.NewMemberClient(c.rpc()).Overview, &adminv1.OverviewRequest{
 		Group: what.Group, Member: what.Member, Phase: what.Phase, Role: what.Role, Prefix: what.Prefix, List: uint32(max(0, what.List)),

@@ -1,10 +1,10 @@
 package admin
 
-// A RaftGroup is one member's view of one group that elects a leader and keeps one log: the cluster's own, or one that a
-// program has opened. The groups of a Status are others: those of the specification, which say what runs where.
+// A RaftGroup is one member's view of a Raft group: the cluster's own, or one that a program has opened. It is unrelated to the
+// groups of the specification.
 type RaftGroup struct {
 	Name   string `json:"name"`
-	Member string `json:"member"` // who answers
+	Member string `json:"member"` // the member that answers
 	Role   string `json:"role"`   // of the member that answers: leader, follower, leaderless, gathering, departed, failed
 	Leader string `json:"leader"` // empty while the member that answers knows none
 	Term   uint64 `json:"term"`   // of the election; it never decreases
@@ -15,19 +15,19 @@ type RaftGroup struct {
 	Last        uint64 `json:"last"`        // latest entry of its log; what is later than Commit may still be replaced
 	LogEntries  int    `json:"log_entries"` // that it holds in memory
 	LogBytes    int    `json:"log_bytes"`   // of these
-	Snapshot    uint64 `json:"snapshot"`    // a member that does not have the log up to here is sent a snapshot
-	Hibernating bool   `json:"hibernating"` // nothing is sent or waited for, and nobody has been heard since
+	Snapshot    uint64 `json:"snapshot"`    // members whose log ends before this entry are sent a snapshot
+	Hibernating bool   `json:"hibernating"` // the group is idle, and sends no heartbeats
 	Calls       int    `json:"calls"`       // of callers on the member that answers, under way
 	Dropped     uint64 `json:"dropped"`     // frames and casts for which it had no room, since the start
-	Kept        bool   `json:"kept"`        // the log is kept through restarts of the member that answers
+	Kept        bool   `json:"kept"`        // the answering member keeps the log on disk
 	Leases      bool   `json:"leases"`      // the group grants leases
-	Lease       int64  `json:"lease_ms"`    // what is left of that of the member that answers
+	Lease       int64  `json:"lease_ms"`    // time left of the answering member's lease
 
 	// LeaderHeard is how many milliseconds ago a leader was heard; absent on the leader, and if there was none.
 	LeaderHeard *int64 `json:"leader_heard_ms,omitempty"`
 
 	Members  []RaftMember `json:"members"`  // by name, the one that answers among them
-	Problems []string     `json:"problems"` // one line each; empty is well
+	Problems []string     `json:"problems"` // one line each; empty if there are none
 
 	// Deprecated: Use Hibernating.
 	Resting bool `json:"resting"`

@@ -34,7 +34,7 @@ type Backend interface {
 	Name() string
 	// Status describes the member now. It waits for nothing but the member itself, and not long for that.
 	Status() Status
-	// Overview is the same in few words. The error is that of Overlook.
+	// Overview summarizes the status. The error is that of Overlook.
 	Overview(what Selection) (Overview, error)
 	// Units is a page of the units that are selected, after the one that is named. The error is that of PageOf.
 	Units(what Selection, after string) (Page, error)
@@ -43,7 +43,7 @@ type Backend interface {
 	// Forward puts a question of a caller to another member, which answers it with Forwarded. If that does not answer, the error matches
 	// ErrSilent.
 	Forward(ctx context.Context, member string, question []byte) ([]byte, error)
-	// Drill makes another member fail, and returns nil when that is about to.
+	// Drill injects a fault into another member, and returns nil just before it takes effect.
 	Drill(ctx context.Context, f Failure) error
 	// Ready returns nil if the member has joined, has the state, and votes if it should; else what is missing.
 	Ready(ctx context.Context) error
@@ -58,16 +58,17 @@ type Backend interface {
 
 	// Switchover orders the unit's standby to take over from its active, and returns when that has begun.
 	Switchover(ctx context.Context, unit string) error
-	// Controls is what else can be asked of the cluster.
+	// Controls returns the interface for operating the cluster.
 	Controls() Controls
 	Specifications() Specifications
-	// Audit is who has given orders. Every call that could change something is told to it.
+	// Audit returns the audit, which records every call that could change something.
 	Audit() Audit
 	// Journal yields what the member's instances were told lately, each as one line of JSON: of all, or of a group or unit.
 	Journal(ctx context.Context, unit model.Unit) iter.Seq2[[]byte, error]
 	// Log is what the member has logged lately, and its incarnation.
 	Log() (lines *tail.Lines, incarnation uint64)
-	// Output is what the processes of a unit have written here lately, and a number that changes when those of the lines begin anew.
+	// Output returns the latest lines that a unit's processes have written here, and a number that changes when their numbering
+	// restarts.
 	Output(unit model.Unit) (lines *tail.Lines, incarnation uint64)
 	// Actors are those of the member's process whose ids contain match.
 	Actors(ctx context.Context, match string) ActorTree

@@ -8,7 +8,7 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// An Unsettled error says what is not yet as a version of the specification says. The cluster goes on with it, unless it has Failed.
+// An Unsettled error says which part of a version is not rolled out yet. The rollout continues, unless it has Failed.
 type Unsettled struct {
 	Version uint64
 	Missing string
@@ -23,19 +23,18 @@ func (u *Unsettled) Error() string {
 	return fmt.Sprintf("admin: version %d is stored, and not carried out yet: %s", u.Version, u.Missing)
 }
 
-// Specifications is how the specification of the cluster is read and changed. A member has it (node.Control), and so has a Client, by way
-// of a member.
+// Specifications reads and changes the cluster's specification. node.Control implements it, and Client.Specifications returns one.
 type Specifications interface {
-	// Versions are the latest one and the former ones that are kept, the latest first.
+	// Versions lists the stored versions, newest first.
 	Versions(ctx context.Context) ([]spec.Version, error)
-	// Version returns one of them with what it says; zero is the latest. It may match ErrUnknownVersion.
+	// Version returns a stored version and its content; zero is the latest. The error may match ErrUnknownVersion.
 	Version(ctx context.Context, number uint64) (spec.Version, *spec.Spec, error)
 	// Apply makes a specification the next version, and returns when that is stored. With an error that matches ErrUncertain it may have
 	// been; with any other it was not.
 	Apply(ctx context.Context, s *spec.Spec, o ApplyOptions) (Applied, error)
-	// AwaitVersion returns nil when the cluster is as a version says. When its rollout fails, or ctx ends first, the error is an *Unsettled.
+	// AwaitVersion waits until a version is rolled out. If the rollout fails, or ctx ends first, the error is an *Unsettled.
 	AwaitVersion(ctx context.Context, number uint64) error
-	// Foresee says what becomes of the cluster if something happens now.
+	// Foresee predicts what the cluster would do if something happened now.
 	Foresee(ctx context.Context, what Supposition) (Outlook, error)
 }
 
@@ -43,18 +42,18 @@ type Specifications interface {
 type ApplyOptions struct {
 	By, Why     string       // who applies it, and the reason
 	Caller      model.Caller // who applies it, if it is by the admin API
-	Expect      uint64       // the version that the change was made from; zero: whichever is the latest
+	Expect      uint64       // fail unless this is the current version; zero: do not check
 	DryRun      bool         // say what would change, and store nothing
-	StopRemoved bool         // groups that are active may be removed
-	Ahead       bool         // applications may be new that no member can run yet: the next version of its program has them
+	StopRemoved bool         // allow the removal of active groups
+	Ahead       bool         // allow new applications that no member can run yet
 }
 
 // An Applied says what a new version changes.
 type Applied struct {
-	Version spec.Version  `json:"version"` // that is the latest now
+	Version spec.Version  `json:"version"` // the latest version after the call
 	Changes []spec.Change `json:"changes"` // none: nothing differs, and nothing was stored
-	Steps   []model.Step  `json:"steps"`   // what the leader does, in this order
-	Alarms  []model.Alarm `json:"alarms"`  // that are left, and that there are not now
+	Steps   []model.Step  `json:"steps"`   // the leader's steps, in order
+	Alarms  []model.Alarm `json:"alarms"`  // new alarms that remain afterwards
 	// GivesUp are the losses that the cluster survives now, and would not by the new version. Only a dry run has them.
 	GivesUp []Survival `json:"gives_up,omitempty"`
 }

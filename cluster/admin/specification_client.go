@@ -8,7 +8,7 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// Specifications reads and changes the specification by way of the member.
+// Specifications returns the interface for reading and changing the specification through this client.
 func (c Client) Specifications() Specifications { return remoteSpecifications{c} }
 
 type remoteSpecifications struct{ client Client }

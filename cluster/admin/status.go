@@ -9,7 +9,7 @@ import "time"
 type Status struct {
 	Cluster     string `json:"cluster"`
 	Spec        string `json:"spec,omitempty"` // digest of the specification of the member that answers
-	Member      string `json:"member"`         // who answers
+	Member      string `json:"member"`         // the member that answers
 	Incarnation uint64 `json:"incarnation"`    // of the member that answers; every process start has its own
 
 	Leader string `json:"leader"` // empty while nobody leads
@@ -30,7 +30,7 @@ type Status struct {
 	Members   []Member   `json:"members"`
 	Groups    []Group    `json:"groups"`
 	Instances []Instance `json:"instances"`
-	Alarms    []string   `json:"alarms"` // one line each; empty is well
+	Alarms    []string   `json:"alarms"` // one line each; empty if there are none
 }
 
 // A Discovery says where the member's list of addresses comes from and whether it is up to date.

@@ -1,6 +1,7 @@
-// Package gendactest runs a user's own specification and applications on a whole cluster in one Go test, while its members fail.
+// Package gendactest tests your specification and applications on a simulated cluster whose members fail, inside one Go test.
 //
-// Call [Run] in a test, with the specification and the registry that your program gives to node.Start. docs/testing.md has a whole test.
+// Call [Run] with the specification and the registry that your program gives to node.Start. [Writes] checks that no acknowledged
+// write is lost, [Load] adds your own clients, and [Upgrade] rehearses a new release. See the example, and docs/testing.md.
 //
 //	seed --> script: kill, pause, cut, slow disk, ...          Load, Writes: clients
 //	            |                                                 |
@@ -8,16 +9,15 @@
 //	            |                                                                        |
 //	         network, disks, discovery                         something is wrong: shorter scripts, until none is left
 //
-// Every member runs the code of a real one, without sockets and the admin API. All live in one bubble of testing/synctest, so an
-// hour of a cluster takes seconds.
+// Every member runs the production code, without sockets and the admin API. All run in one bubble of testing/synctest, so an hour of
+// cluster time takes seconds.
 //
-// Run fails the test if two instances may act at once, if epochs do not rise, if something acts after its role has ended, if a write is lost
-// that was acknowledged, if an application does not stop in time or leaves a goroutine behind, if an Invariant does not hold, or if the
-// cluster does not come to its specified state after the last fault. With Operations, scripts also do what operators do, and the run fails
-// for a needless stop or outage.
+// Run fails the test if two instances can act at once, an epoch does not rise, something acts after its role has ended, an
+// acknowledged write is lost, an application does not stop in time or leaks a goroutine, an Invariant fails, or the cluster does not
+// recover after the last fault. With [Operations], scripts include operator actions, and a needless stop or outage fails the test
+// too.
 //
-// A seed fixes the faults, their times and the latencies. What happens at one instant the Go scheduler orders, and hardly ever does that change
-// what comes later: see TestASeedRepeatsItsRun.
+// A seed fixes the faults, their times and the latencies. The Go scheduler orders simultaneous events, which rarely changes a run.
 //
-// Not shown: what sockets, files and processes do, because they take real time; and wall clocks that differ.
+// Sockets, files, OS processes and differing wall clocks are not simulated.
 package gendactest

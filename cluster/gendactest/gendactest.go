@@ -26,13 +26,14 @@ const (
 // turns has runs of one process take place one after the other.
 var turns sync.Mutex
 
-// Run plays random faults to a cluster of the members of s that runs apps, once for each seed, and fails the test at the first run in which
-// something is wrong: see the documentation of the package. It then prints what was wrong, what had happened, and the shortest script that it
-// has found to show it again. It logs how many faults of each kind were struck.
+// Run runs apps on a simulated cluster under random faults, once for each seed. It fails the test at the first run that breaks a
+// rule of the package documentation, and prints the problem, a timeline and the shortest script that reproduces it. It also logs how
+// many faults of each kind were injected ("struck"), and how many were skipped, for example because their member was down.
 //
-// S needs no addresses. An open type gets five processes in three zones; for others, pass s.With(them).
-// An application with a command needs code in apps too, which takes its place. Runs of one process take turns, each on
-// one processor, so t.Parallel is of no use. Run must not be called in a bubble of testing/synctest.
+// The specification needs no addresses. An open type gets five processes in three zones; to choose your own, pass s.With(members).
+// An application with a command needs a stand-in in apps.
+//
+// The runs of one process take turns on one processor, so t.Parallel gains nothing. Do not call Run in a bubble of testing/synctest.
 func Run(t *testing.T, s *spec.Spec, apps app.Registry, options ...Option) {
 	t.Helper()
 	c := defaults(options)

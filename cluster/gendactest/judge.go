@@ -235,11 +235,9 @@ func (j *judge) leaves(s *stay, handover []byte) {
 // acting has the stay of each *app.Context of the runs under way.
 var acting sync.Map
 
-// Act says that the instance with this context acts now: it does something outside of the cluster that only the active one may do. Call it
-// where a test stands for the world outside, such as in the place of a printer or a payment service, before anything else happens there.
-//
-// The run fails if another instance may act too, or if this one's role has ended. On a member that was killed Act does not return, because
-// nothing of a dead process acts: the goroutine ends, so hold no lock. Outside of a run it does nothing.
+// Act records that the instance of ctx does something now that only the active may do. Call it first thing in your mocks of the
+// outside world, such as a printer or a payment service. The run fails if another instance may act too, or if this one's role has
+// ended. On a killed member Act ends the calling goroutine, so hold no lock. Outside of a run it does nothing.
 func Act(ctx *app.Context) {
 	known, is := acting.Load(ctx)
 	if !is {

@@ -12,17 +12,17 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// A Cluster is what an invariant can look at. Nothing happens while it looks.
+// A Cluster is the state that an Invariant can inspect. The simulation stands still meanwhile.
 type Cluster struct {
 	run *run
-	// Rest says that all faults are over and all is well again. Before that, much is allowed that is not for good.
+	// Rest is true once all faults are over and the cluster has recovered. Check then what only has to hold eventually.
 	Rest bool
 }
 
 // Now returns the time since the run has begun.
 func (c *Cluster) Now() time.Duration { return c.run.now() }
 
-// Members returns the members whose processes live, in the order of their names.
+// Members returns the members whose processes are running, sorted by name.
 func (c *Cluster) Members() []*Member {
 	c.run.membersMu.Lock()
 	members := slices.SortedFunc(maps.Values(c.run.members), byName)
@@ -35,11 +35,11 @@ type Instance struct {
 	Name, Member string
 	Role         app.Role
 	Epoch        uint64
-	Active       bool    // it may act now
+	Active       bool    // whether it may act now
 	App          app.App // the value that the Registry has made
 }
 
-// Instances returns all instances on members that live, in the order in which they have taken up their roles.
+// Instances returns the instances on all running members, in the order in which they entered their roles.
 func (c *Cluster) Instances() []Instance {
 	var all []Instance
 	for _, s := range c.run.judge.present() {

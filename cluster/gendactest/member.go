@@ -54,10 +54,10 @@ func byName(a, b *Member) int { return strings.Compare(a.self.Name, b.self.Name)
 // Name returns the name of the member.
 func (m *Member) Name() string { return m.self.Name }
 
-// Dict returns the dictionary of the cluster as this member has it.
+// Dict returns this member's copy of the cluster's dictionary.
 func (m *Member) Dict() *gdict.Dict { return m.core.Dict() }
 
-// Active returns the way to the active instance of a unit, as Node.Active does.
+// Active returns a target for calls to the active instance of a unit, as Node.Active does.
 func (m *Member) Active(name string) (*active.Target, error) { return m.core.Active(name) }
 
 func (m *Member) view() genleader.View { return m.core.Group().View() }

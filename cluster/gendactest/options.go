@@ -49,7 +49,7 @@ type invariant struct {
 	holds func(*Cluster) error
 }
 
-// Seeds is how many runs there are, each with other faults; default 20.
+// Seeds sets the number of runs, each with other faults; default 20.
 func Seeds(n int) Option { return func(c *settings) { c.seeds = n } }
 
 // First is the seed of the first run; default 1. The others follow.
@@ -58,40 +58,42 @@ func First(seed uint64) Option { return func(c *settings) { c.first = seed } }
 // Replay makes one run, with the script that a failed one has printed. The run fails if a line of it cannot be carried out.
 func Replay(script string) Option { return func(c *settings) { c.replay = &script } }
 
-// Within is for how long faults begin, in virtual time; default 30s.
+// Within sets the period of virtual time in which faults begin; default 30s.
 func Within(d time.Duration) Option { return func(c *settings) { c.within = d } }
 
-// Every is how often a fault begins, on average and in virtual time; default 3s.
+// Every sets the average virtual time between two faults; default 3s.
 func Every(d time.Duration) Option { return func(c *settings) { c.every = max(d, time.Millisecond) } }
 
-// Patience is how long the cluster may take to be well after the last fault, in virtual time; default 3m. That includes the time for which a
-// member gets no unit that has failed there.
+// Patience sets how long the cluster may take to recover after the last fault, in virtual time; default 3m. That includes the
+// backoff of a unit that has failed on a member.
 func Patience(d time.Duration) Option { return func(c *settings) { c.patience = d } }
 
-// InMemory has members that keep nothing on disk, as InMemory of node.Config. Then no member is killed before all others have its state.
+// InMemory runs members without disks, as node.Config.InMemory does. A kill then waits until all other members have the victim's
+// state.
 func InMemory() Option { return func(c *settings) { c.inMemory = true } }
 
-// Before is called at the start of each run. Make anew there what stands for the world outside: what one run leaves behind is not for the next.
+// Before calls f at the start of each run. Create your mocks there, so that no state carries over from the last run.
 func Before(f func()) Option { return func(c *settings) { c.before = f } }
 
-// Load has a client call the cluster again and again, in virtual time, until all is well after the faults. Each call goes through a member
-// that lives, drawn anew, and has five seconds. It may still be under way when the next one begins.
+// Load adds a client that calls the cluster at this interval of virtual time, until it has recovered from the faults. Each call goes
+// through a random running member, and has five seconds. Calls may overlap.
 func Load(every time.Duration, call func(ctx context.Context, m *Member)) Option {
 	return func(c *settings) { c.loads = append(c.loads, load{every, call}) }
 }
 
-// Writes has clients write through an application, five times a second, and looks for all that was acknowledged when all is well again.
-// Write stores a new key each time, and returns nil only if the application has said that it is stored. Read says whether a key is there.
+// Writes checks that no acknowledged write is lost. It calls write with a new key five times a second; write must return nil only if
+// the application has acknowledged the key. A failed write is no failure of the test. After the recovery, read must find every
+// acknowledged key.
 func Writes(write func(ctx context.Context, m *Member, key string) error, read func(ctx context.Context, m *Member, key string) (bool, error)) Option {
 	return func(c *settings) { c.writes = &writes{write, read} }
 }
 
-// Invariant has something hold that is yours. It is asked each second of virtual time, and when all is well after the faults.
+// Invariant adds a check of your own. It runs each second of virtual time, and once after the recovery. An error fails the run.
 func Invariant(name string, holds func(*Cluster) error) Option {
 	return func(c *settings) { c.invariants = append(c.invariants, invariant{name, holds}) }
 }
 
-// Logs has the members of all runs write their logs there, with virtual time. W has to be for several goroutines.
+// Logs writes the logs of all members to w, with virtual time. The writer must be safe for concurrent use.
 func Logs(w io.Writer) Option { return func(c *settings) { c.logs = w } }
 
 // Placement gives every member the functions that groups name under placement, as Placement of node.Config does.
@@ -115,7 +117,7 @@ func Bandwidth(bitsPerSecond int64) Option {
 	return func(c *settings) { c.links.perKB = 8000 * time.Second / time.Duration(bitsPerSecond) }
 }
 
-// Operations has seeds draw from all faults and from what operators do: every wish, changed specifications and their rollback, adding and
-// removing members, restarts with a wrong file or an empty directory. It also has the run judge liveness: no healthy active stops without a
-// cause of its own, and no unit stays down that could run. See docs/testing.md.
+// Operations adds operator actions to the faults that seeds draw: wishes, changed specifications and rollbacks, added and removed
+// members, and restarts with a wrong file or an empty directory. It also judges liveness: a healthy active must not stop without a
+// cause, and a unit that could run must not stay down. docs/testing.md lists the excuses.
 func Operations() Option { return func(c *settings) { c.operations = true } }

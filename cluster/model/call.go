@@ -2,7 +2,7 @@ package model
 
 import "time"
 
-// A Caller is who has called the admin API, as the member that took the call could see for itself.
+// A Caller identifies a client of the admin API, as the member that took the call has verified it.
 type Caller struct {
 	Who    string `json:"who"`            // the user at the other end of a Unix socket, the name in a certificate, or else an address
 	From   string `json:"from,omitempty"` // the process at the other end of the socket, or the address with its port
@@ -18,7 +18,7 @@ type Call struct {
 	By        string    `json:"by,omitempty"` // who gave the order, as the caller says
 	Why       string    `json:"why,omitempty"`
 	Result    string    `json:"result"`         // Accepted, or the code of the refusal
-	More      int       `json:"more,omitempty"` // how many further calls of the same kind it stands for
+	More      int       `json:"more,omitempty"` // number of further similar calls that this record stands for
 }
 
 // Accepted is the Result of a call that was not refused.

@@ -2,11 +2,11 @@ package model
 
 import "strings"
 
-// A Definition is a digest of all that the instances of a unit are given: first of what only a new start changes, and after a dot of
-// their configuration, if they have any. The empty one is not known.
+// A Definition is a digest of how a unit's instances are run. Its first part covers what needs a restart to change. If they have a
+// configuration, a dot and its digest follow. The empty Definition is unknown.
 type Definition string
 
-// Starts returns the part of which only a new start changes anything.
+// Starts returns the part that needs a restart to change.
 func (d Definition) Starts() string {
 	starts, _, _ := strings.Cut(string(d), ".")
 	return starts

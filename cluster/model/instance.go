@@ -9,8 +9,8 @@ import (
 	"github.com/gendac/gendac/actors/app"
 )
 
-// A Unit is the name of one copy of a group: what is active in one place and fails over as a whole. Copy is empty if the group
-// has no copies. Neither part contains a slash.
+// A Unit names one copy of a group, which is active on one member and fails over as a whole. Copy is empty if the group has only
+// one. Neither part contains a slash.
 type Unit struct{ Group, Copy string }
 
 // String returns the group, or group/copy.

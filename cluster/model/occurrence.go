@@ -2,20 +2,20 @@ package model
 
 import "time"
 
-// An Occurrence is one thing that has happened in the cluster, in a form for people and for programs that watch it.
+// An Occurrence is an entry of the live stream of events in the cluster.
 type Occurrence struct {
-	// Position is where a reader goes on that has had everything up to here, at any member. It never falls. If the reader goes on in the
-	// middle of what happened at once, some of that comes again.
+	// Position is where a reader resumes after this occurrence, at any member. It never decreases. Occurrences that happened together
+	// share it, so a reader that resumes among them gets some again.
 	Position uint64    `json:"position,string"`
-	At       time.Time `json:"at"` // by the clock of the member that tells it; of a move and a wish, by that of who did it
+	At       time.Time `json:"at"` // by the answering member's clock; for a move or a wish, by the clock of its author
 	Kind     Happened  `json:"kind"`
-	Units    []Unit    `json:"units,omitempty"` // that it is about: the first ones
-	Count    int       `json:"count,omitempty"` // of all of them; Missed: of the occurrences that were left out, if that is known
+	Units    []Unit    `json:"units,omitempty"` // the first of the units concerned
+	Count    int       `json:"count,omitempty"` // the number of all units; for Missed, of the missed occurrences if known
 	Member   string    `json:"member,omitempty"`
 	Wish     uint64    `json:"wish,omitempty,string"`
 	What     string    `json:"what"`
 	Why      string    `json:"why,omitempty"`
-	// Outage is for how many milliseconds the units of a move stood still: the longest of them, and half of them no longer than Median.
+	// Outage is the longest downtime among the units of a move, in milliseconds, and Median their median.
 	Outage int64 `json:"outage_ms,omitempty"`
 	Median int64 `json:"median_ms,omitempty"`
 }
@@ -35,8 +35,8 @@ const (
 	Missed               Happened = "missed"        // occurrences are left out here: the reader was too slow, or the member has not kept them
 )
 
-// Concerns says whether it is about a unit, or about one of a group; zero: about anything. Whoever asks about a unit has to know of what he
-// has missed, too.
+// Concerns reports whether the occurrence is about a unit, or about any unit of a group. The zero unit matches everything, and a
+// Missed occurrence concerns every unit.
 func (o *Occurrence) Concerns(unit Unit) bool {
 	if unit == (Unit{}) || o.Kind == Missed {
 		return true
@@ -54,5 +54,5 @@ type Since struct {
 	Position uint64    // only later ones; zero: all that are kept
 	At       time.Time // only what happened since; zero: all
 	Unit     Unit      // only what concerns it, or one of its group; zero: all
-	Follow   bool      // go on with what happens; else that is the end
+	Follow   bool      // keep yielding new occurrences
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 )
 
-// An Order is what one unit has been told.
+// An Order is the leader's stored decision for one unit.
 type Order struct {
 	Unit  Unit   `json:"unit"`
 	Epoch uint64 `json:"epoch"` // the highest ever given; it only rises
@@ -78,7 +78,7 @@ type Absence struct {
 	Since  time.Time `json:"since"`
 }
 
-// Empty says whether the order says nothing: that is as if there was none.
+// Empty reports whether the order has no content, which is the same as no order.
 func (o *Order) Empty() bool {
 	return o.Epoch == 0 && o.Active == nil && o.Previous == nil && o.Target == (Member{}) && o.LostAt.IsZero() && o.Wish == 0 && o.Last == "" &&
 		o.Service == nil && o.Maintenance == nil && len(o.Standby)+len(o.Failures)+len(o.Completed)+len(o.Absent) == 0
@@ -153,7 +153,7 @@ func (f Failure) String() string {
 // maxReason is how many bytes of an error are told in a reason.
 const maxReason = 200
 
-// OneLine is an error as it is told in a reason: in one line, and at most 200 bytes of it.
+// OneLine shortens an error's text for use in a reason: to one line of at most 200 bytes.
 func OneLine(err string) string {
 	why := strings.Join(strings.Fields(err), " ")
 	if len(why) > maxReason {

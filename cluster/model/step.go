@@ -16,12 +16,12 @@ type Step struct {
 // String returns the step in one line.
 func (s Step) String() string { return s.Unit.String() + ": " + s.What + ": " + s.Why }
 
-// A Moved is a unit that has moved, or has started again where it was, and for how long it stood still.
+// A Moved records that a unit has moved or restarted, and its outage.
 type Moved struct {
 	Unit   Unit          `json:"unit"`
 	From   Member        `json:"from"`
 	To     Member        `json:"to"`
 	Kind   app.Kind      `json:"kind"`
 	Cause  string        `json:"cause"`
-	Lasted time.Duration `json:"lasted"` // from when its end, or the order to leave the role, was noticed, until it was heard to run
+	Lasted time.Duration `json:"lasted"` // from when the leader noticed the end or ordered the stop, until it heard that the unit ran
 }

@@ -2,12 +2,12 @@ package model
 
 import "time"
 
-// An Explanation is why a unit is where it is, and why it is nowhere else.
+// An Explanation says why a unit is on its member, and why it is on no other.
 type Explanation struct {
 	Unit   Unit   `json:"unit"`
 	Active string `json:"active,omitempty"` // the member that is active for it, or is to become so; empty: nobody
 	Why    string `json:"why"`              // why it is there, or why it is nowhere
-	// Awaits is what happens next, and Until the latest moment for it. Zero: nothing is awaited, or nobody can say for how long.
+	// Awaits is what the unit waits for, and Until the latest time of that. They are zero if nothing is awaited, or the time is unknown.
 	Awaits string    `json:"awaits,omitempty"`
 	Until  time.Time `json:"until,omitzero"`
 	// Others are all other members of the specification, in the order of their names.

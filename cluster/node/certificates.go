@@ -45,8 +45,8 @@ func (n *Node) openAdmin(until <-chan struct{}) error {
 	return err
 }
 
-// Reload reads the certificate files again, which happens by itself within seconds of a change. The error names a file that cannot be
-// used; what was read before stays in use then.
+// Reload reads the certificate files again. The member also does so by itself, within seconds of a change. If a file is unusable,
+// the error names it, and the former certificates stay in use.
 func (n *Node) Reload() error {
 	links := n.remoting.Reload()
 	if n.admin == nil {

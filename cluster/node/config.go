@@ -24,44 +24,44 @@ import (
 	"github.com/gendac/gendac/cluster/telemetry"
 )
 
-// A Config describes this member. Name is needed, and either Spec or Cluster: see WithSpec.
+// A Config describes this member. It needs a Name or a Type, and a Spec or a Cluster; [Config.WithSpec] explains the latter.
 type Config struct {
-	Name      string                    // a member of the spec; with Type any name, default: DefaultName
-	Cluster   string                    // the cluster's name; if Spec is given, that has to have the same one
-	Join      []string                  // host:port of members, which are asked for the specification if Spec is nil, and with Type for admission
-	JoinFor   time.Duration             // how long they are asked if this member has kept none; default 1 min
+	Name      string                    // this member's name in the specification; with Type any unique name, default: DefaultName
+	Cluster   string                    // the cluster's name; must match Spec if both are given
+	Join      []string                  // host:port of members to ask for the specification if Spec is nil, and with Type for admission
+	JoinFor   time.Duration             // how long to ask for the specification if none is stored here; default 1 min
 	Bind      string                    // host:port to listen on for the other members; default: the spec's address of this member
-	Advertise string                    // host:port under which they reach it; default: Bind
-	Discovery member.Discovery          // default: the spec's addresses, and then each member needs one
-	Spec      *spec.Spec                // it is validated. Once the cluster has one, that one counts, and of this the addresses
-	Apps      app.Registry              // the code of the spec's applications, or of some of them; a witness needs none
-	Placement map[string]placement.Func // the functions that groups of the spec name under placement; who leads without one places by the default
+	Advertise string                    // host:port at which the other members reach this one; default: Bind
+	Discovery member.Discovery          // finds the other members, see consul.Discovery; default: the addresses in Spec
+	Spec      *spec.Spec                // the first specification; once the cluster has stored one, only the addresses are used
+	Apps      app.Registry              // constructors by application name; may omit applications that do not run here
+	Placement map[string]placement.Func // placement functions by name; give them to every member, since any may lead
 	// Type is an open type of the spec. The leader admits this process under its Name, with these Labels and this Capacity; if it refuses,
 	// the member ends with ErrNotAdmitted. Bind defaults to port 7100 of this machine. See docs/open-membership.md.
 	Type     string
 	Labels   map[string]string
 	Capacity map[string]int
-	// Bootstrap has this process found a cluster without named members, unless it has state or finds the cluster. Set it for one process, once.
-	// It waits until every address of Join has answered.
-	// It is not needed with a Discovery that is a member.Arbiter, such as Consul.
+	// Bootstrap makes this process found a cluster that has no named members. It does nothing if the process has state or finds the
+	// cluster. Set it for one process, once. It waits until every address of Join has answered. It is not needed with a Discovery that
+	// is a member.Arbiter, such as Consul.
 	Bootstrap bool
-	// Process makes the code of an application that has a command, a VIP or a driver. Nil: the member runs these by itself, as gendac does,
-	// unless Apps has code of the same name.
+	// Process returns the constructor for an application that has a command, a VIP or a driver. If it is nil, the member runs such
+	// applications as "gendac node" does, unless Apps has an entry of the same name.
 	Process func(definition spec.Application) func() app.App
-	// CommandGuard is the osproc.Config.Guard with which it does so. Empty: this program.
+	// CommandGuard is the osproc.Config.Guard of those applications. Default: this program.
 	CommandGuard []string
-	// CheckRestart says why the program could not start this member again, for the doctor and ok-to-stop. The member checks its certificates itself.
+	// CheckRestart returns an error if the program could not start this member again. The doctor and ok-to-stop report it. The member
+	// checks its certificates itself.
 	CheckRestart func(context.Context) error
-	Outputs      *osproc.Outputs // what Process has written, for who asks the admin API; nil with a Process: nobody can
-	Admin        string          // address of the admin API: host:port, or unix:PATH; empty for none. One that is not loopback has TLS
-	TLS          *remoting.TLS   // nil: the network is trusted
-	DataDir      string          // keeps the state of all groups through restarts; default: StateDir. Made if it is not there
-	// InMemory keeps nothing on disk. If a majority of the members ends at once, the state is lost: the dictionary, every
-	// acknowledged write and the epochs so far. A member that stops in order first waits until the others have
-	// everything: see Stop.
+	Outputs      *osproc.Outputs // where the applications of Process keep their output, for "gendac logs"
+	Admin        string          // address of the admin API: host:port or unix:PATH; empty for none. Beyond loopback it needs TLS
+	TLS          *remoting.TLS   // certificates for the links between members; nil: no TLS, and the network must be trusted
+	DataDir      string          // directory for the member's state, created if necessary; default: StateDir
+	// InMemory keeps nothing on disk. If a majority of the members ends at once, the dictionary and the epochs are lost, with every
+	// acknowledged write. So Stop first waits until the other members have all state.
 	InMemory bool
-	// System is an actor system that the member lives in. Its address and its remote stay as they are, and it goes on after Stop. If it has a
-	// remote, start that first. Nil: the member has one of its own. See docs/guide-system.md.
+	// System is an existing actor system for the member to run in. It keeps its address and its remote, and outlives Stop. If it has a
+	// remote, start that first. Default: a new system. See docs/guide-system.md.
 	System *actor.ActorSystem
 	// MaxDictionary bounds the dictionary, in bytes as gdict.MaxTotal counts them, while this member leads; default 1 GiB,
 	// or a quarter of GOMEMLIMIT if that is less.
@@ -74,16 +74,16 @@ type Config struct {
 	AdminHosts []string
 	// AdminGroup is a group of the operating system that may use the admin API's Unix socket: see admin.SocketGroup.
 	AdminGroup string
-	// AdminAccess are further groups of the operating system, and what their users may do by the Unix socket: see admin.SocketAccess.
+	// AdminAccess gives further groups of the operating system limited access to the Unix socket: see admin.SocketAccess.
 	AdminAccess map[string]admin.Access
-	// AdminTokens has callers on a loopback address need a token: see admin.WantTokens.
+	// AdminTokens requires a token from callers on a loopback address: see admin.WantTokens.
 	AdminTokens bool
 	// AdminAlso are further addresses of the admin API: see admin.Also.
 	AdminAlso []string
 	// AdminListeners are further sockets of the admin API that a service manager holds open: see systemd.Listeners. With them the API
 	// refuses to stop the member, because the next request would start it again.
 	AdminListeners []net.Listener
-	// AdminTLS are the files of those addresses that other machines reach: see admin.Secured. Default: those of TLS.
+	// AdminTLS has the certificates for admin addresses beyond loopback: see admin.Secured. Default: TLS.
 	AdminTLS *remoting.TLS
 	// Telemetry has the providers that get this member's metrics and traces. Without any, nothing is measured. See docs/observability.md.
 	Telemetry telemetry.Config
@@ -93,7 +93,7 @@ type Config struct {
 	// GuardProgram is the executable of that guard, such as gendac of the same version. Empty: this program, so init functions of packages
 	// that do not import package guard may run in the guard too.
 	GuardProgram string
-	Logger       *slog.Logger // default: discards
+	Logger       *slog.Logger // default: nothing is logged
 
 	now       func() time.Time // the wall clock; tests replace it
 	addressed bool             // the specification says where the members are

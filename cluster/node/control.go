@@ -12,8 +12,8 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// Control is what operators and programs can ask of the cluster, through any member. A wish is a record of the dictionary: it
-// survives every leader, and whoever leads carries it out.
+// Control operates the cluster, through any member. Its requests are called wishes. They are stored in the dictionary, so they
+// survive a change of leader.
 //
 //	control := n.Control().As("ann", "new disk")
 //	w, err := control.Drain(ctx, "m1", time.Minute) // returns when nothing is at m1 any more
@@ -50,9 +50,9 @@ func (c Control) Withdraw(ctx context.Context, id uint64, by string) error {
 	return c.body.Withdraw(ctx, id, by)
 }
 
-// Switchover orders the standby of a group, or of one of its copies (group/3), to take over from its active, whoever leads, and
-// returns when that has begun: the change itself follows, and Status shows it. While the unit or its standby does not run yet it
-// waits. When ctx ends first the order is taken back. Its errors are those of package admin; with ErrUncertain the order may stand.
+// Switchover makes the standby of a group, or of one of its copies (group/3), take over. It returns when the switchover has begun;
+// Status shows its progress. It waits while the unit or its standby is still starting, and withdraws the request if ctx ends first.
+// Its errors are those of package admin. After ErrUncertain the request may still be carried out.
 func (n *Node) Switchover(ctx context.Context, group string) error {
 	return n.core.Switchover(ctx, group)
 }
@@ -70,15 +70,16 @@ func (c Control) Drain(ctx context.Context, member string, within time.Duration)
 	return c.body.Drain(ctx, member, within)
 }
 
-// Apply makes a specification the cluster's next version, and returns when that is stored. Units move, stop and start by the ordinary rules;
-// AwaitVersion waits for them. It fills the defaults into s, and keeps no reference to it. If the options do not say who applies it, the control does (see As).
+// Apply makes a specification the cluster's next version, and returns when that is stored. AwaitVersion waits for the rollout. It
+// fills the defaults into s, and keeps no reference to it. The options' By and Why default to those of As.
 //
 //	applied, err := n.Control().As("ann", "a third copy").Apply(ctx, s, admin.ApplyOptions{})
 //	...
 //	err = n.Control().AwaitVersion(ctx, applied.Version.Number)
 //
-// Besides the errors of a specification, and those of Ask, it returns admin.ErrOtherVersion, ErrFixed, ErrLosesMajority, ErrStopsActive and ErrNoProgram.
-// Then nothing was stored, and the result says what would change as far as that is known. It costs time in the number of all units.
+// Besides the errors of a specification, and those of Ask, it returns admin.ErrOtherVersion, ErrFixed, ErrLosesMajority,
+// ErrStopsActive and ErrNoProgram. Then nothing was stored, and the result says what would change as far as that is known. It costs
+// time in the number of all units.
 func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) (admin.Applied, error) {
 	return c.body.Apply(ctx, s, o)
 }
@@ -86,16 +87,16 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 // Versions lists the stored versions of the specification, newest first.
 func (c Control) Versions(ctx context.Context) ([]spec.Version, error) { return c.body.Versions(ctx) }
 
-// Version returns one of the Versions with what it says; zero is the latest. To go back to a former one, apply it again. The error may match
-// admin.ErrUnknownVersion. The result is a copy: edit it and pass it to Apply to change the cluster.
+// Version returns a stored version of the specification; zero is the latest. The result is a copy: edit it and pass it to Apply to
+// change the cluster, or apply it unchanged to roll back. The error may match admin.ErrUnknownVersion.
 func (c Control) Version(ctx context.Context, number uint64) (spec.Version, *spec.Spec, error) {
 	version, s, err := c.body.Version(ctx, number)
 	return version, deep.Copy(s), err
 }
 
-// AwaitVersion returns nil once all members in contact run by a version, every unit runs as it says, and nothing is left of what it has no
-// more. If its rollout fails, or ctx ends first, the error is an *admin.Unsettled; if a later version comes it matches
-// admin.ErrOtherVersion. Each look costs time in the number of all units.
+// AwaitVersion waits until a version is rolled out: all members in contact have it, every unit runs as specified, and removed units
+// have stopped. If the rollout fails, or ctx ends first, the error is an *admin.Unsettled. If a later version is applied, it matches
+// admin.ErrOtherVersion. Each poll costs time in the number of units.
 func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
 	return c.body.AwaitVersion(ctx, version)
 }
@@ -125,9 +126,10 @@ func (c Control) Foresee(ctx context.Context, what admin.Supposition) (admin.Out
 	return c.body.Foresee(ctx, what)
 }
 
-// OkToStop says what the cluster would lose if a member stopped now: nothing if it may. A majority of the voters, which has the state, must
-// remain. Every unit that is active on the member must have another one to go to. And of every unit that has standbys, as many places must run
-// elsewhere as its group has under floor, or one. The error matches admin.ErrNoLeader if nobody can tell now, and admin.ErrUnknownMember.
+// OkToStop returns what the cluster would lose if a member stopped now. The result is empty if the stop is safe: an up-to-date
+// majority of the voters remains, each active unit of the member has another member to go to, and each unit with standbys keeps its
+// floor of places (one by default) on other members. The error matches admin.ErrNoLeader if that cannot be judged now, or
+// admin.ErrUnknownMember.
 func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Loss, err error) {
 	if losses, err = c.body.OkToStop(ctx, member); err != nil {
 		return nil, err

@@ -7,7 +7,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly"
 )
 
-// A SavedView is what a cluster knew of itself at a moment: the records under store.Reserved. As JSON it is a file of "gendac status --save".
+// A SavedView is a snapshot of the cluster's own records, those under store.Reserved. "gendac status --save" writes one as JSON.
 type SavedView struct {
 	At      time.Time         `json:"at"`
 	Records map[string][]byte `json:"records"`

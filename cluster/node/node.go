@@ -32,8 +32,8 @@ const (
 // ErrFailed is what Err wraps when a member ended by itself.
 var ErrFailed = assembly.ErrFailed
 
-// ErrRemoved is what Err wraps when a member has ended in order because the specification does not have it any more. Starting it
-// again does not help.
+// ErrRemoved is what Err wraps when the member has stopped because it was removed from the specification. Starting it again does not
+// help.
 var ErrRemoved = assembly.ErrRemoved
 
 // A Node is this member while it runs. Its methods are safe for any goroutine.

@@ -23,8 +23,8 @@ var ErrNotAdmitted = assembly.ErrNotAdmitted
 // openPort is where a process of an open type listens by default.
 const openPort = "7100"
 
-// DefaultName is the name of a process of an open type that is given none: that of its host. If bind has another port than 7100, the port
-// follows, so that one host can have several members; for port 0, the process id does.
+// DefaultName returns the name of a process of an open type that has no Config.Name: the host name. If bind has another port than
+// 7100, the port is appended, so that one host can run several members. For port 0, the process id is appended.
 func DefaultName(bind string) (string, error) {
 	host, err := os.Hostname()
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader/disk"
 )
 
-// ErrNoStateDir means that nothing says where this member's state may be kept.
+// ErrNoStateDir means that no data directory was given, and that the environment has no default for it.
 var ErrNoStateDir = errors.New("node: no directory for the state: STATE_DIRECTORY, XDG_STATE_HOME and HOME are not set")
 
 // StateDir is the directory in which a member keeps its state unless it is told another one: CLUSTER/MEMBER below the

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Ready is how an OS process says that it has started. One of the fields is set, with the meaning that it has in a Check.
+// Ready is the readiness check of an OS process. Set one field; they mean the same as in a Check.
 type Ready struct {
 	Command []string `yaml:"command,omitempty,flow" json:"command,omitempty"`
 	Connect string   `yaml:"connect,omitempty" json:"connect,omitempty"`
@@ -15,7 +15,7 @@ type Ready struct {
 // A Stop says how an OS process is asked to end.
 type Stop struct {
 	Signal  string   `yaml:"signal,omitempty" json:"signal,omitempty"`        // TERM by default
-	Command []string `yaml:"command,omitempty,flow" json:"command,omitempty"` // in its place; if it fails, the signal is sent
+	Command []string `yaml:"command,omitempty,flow" json:"command,omitempty"` // runs instead of the signal, which is the fallback
 }
 
 var stopSignals = []string{"TERM", "INT", "QUIT", "HUP", "USR1", "USR2", "WINCH"}

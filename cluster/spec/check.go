@@ -11,16 +11,16 @@ import (
 	"github.com/gendac/gendac/cluster/internal/driver"
 )
 
-// A Check is how an application is found out that runs and does not work. An OS process is asked by one of Command, Connect and
-// Get; Go code by its method Health, if it has one. A zero duration or number means the default named beside it.
+// A Check is a health check, which detects an application that runs but does not work. An OS process is checked by one of Command,
+// Connect and Get, and Go code by its Health method. A zero duration or number means the default at the end of its comment.
 type Check struct {
 	Command  []string `yaml:"command,omitempty,flow" json:"command,omitempty"` // succeeds if the process is well
 	Connect  string   `yaml:"connect,omitempty" json:"connect,omitempty"`      // host:port takes a connection
-	Get      string   `yaml:"get,omitempty" json:"get,omitempty"`              // the address of a page that is there
+	Get      string   `yaml:"get,omitempty" json:"get,omitempty"`              // a URL that must answer with 200 to 399
 	Interval Duration `yaml:"interval,omitempty" json:"interval,omitempty"`    // between two checks; 5s
 	Timeout  Duration `yaml:"timeout,omitempty" json:"timeout,omitempty"`      // for an answer; 2s, or Interval if that is shorter
-	Failures int      `yaml:"failures,omitempty" json:"failures,omitempty"`    // in a row that are a crash; 3
-	Grace    Duration `yaml:"grace,omitempty" json:"grace,omitempty"`          // after a start, for the first success; 10s
+	Failures int      `yaml:"failures,omitempty" json:"failures,omitempty"`    // consecutive failures that count as a crash; 3
+	Grace    Duration `yaml:"grace,omitempty" json:"grace,omitempty"`          // time after a start in which failures are ignored, until the first success; 10s
 }
 
 const (

@@ -17,13 +17,13 @@ type Change struct {
 	Field string `json:"field,omitempty"` // as it is written in YAML; empty: the whole was added or removed
 	From  string `json:"from,omitempty"`
 	To    string `json:"to,omitempty"`   // both as JSON; empty: it was not there, or is there no more
-	Like  string `json:"like,omitempty"` // of an added group: a removed one that says the same, so it was probably renamed
+	Like  string `json:"like,omitempty"` // for an added group: a removed one with the same content, which suggests a rename
 }
 
-// Added and Removed say whether the whole came or went.
+// Added reports whether the whole member, application, role or group is new.
 func (c Change) Added() bool { return c.Field == "" && c.From == "" }
 
-// Removed is the opposite of Added.
+// Removed reports whether the whole member, application, role or group is gone.
 func (c Change) Removed() bool { return c.Field == "" && c.To == "" }
 
 // String is the change in words: "group till: copies: 3 -> 2".
@@ -51,8 +51,8 @@ func (c Change) String() string {
 // tree is what a specification says, part by part: a kind, a name, the fields.
 type tree map[string]map[string]map[string]any
 
-// Compare returns what differs between two validated specifications, by kind and name. That groups only stand in another order is no
-// difference. It costs time in the size of both.
+// Compare returns the differences between two validated specifications, sorted by kind and name. It ignores the order of the groups.
+// It costs time in the size of both.
 func Compare(from, to *Spec) []Change {
 	was, is := from.tree(), to.tree()
 	var changes []Change

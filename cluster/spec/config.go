@@ -13,8 +13,8 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// A Config is what an application is told, by key: single values, lists and mappings, of everything that JSON can say. Validate
-// gives values made in Go, such as a []string, the form that they are read back in.
+// A Config is an application's configuration, by key. Its values are anything that JSON can hold. Validate converts values made in
+// Go, such as a []string, to the form that decoding gives them.
 type Config map[string]any
 
 // maxConfig is how many bytes the configuration of an application may have as JSON. A process gets it as one variable, which the
@@ -100,7 +100,7 @@ func (c Config) over(own Config) string {
 	return string(text)
 }
 
-// ConfigOf is what an application of a unit is told on a member, as a JSON object; empty if that is nothing.
+// ConfigOf returns the configuration of one of a unit's applications on a member, as a JSON object. It is empty if there is none.
 func (u Unit) ConfigOf(application, member string) string {
 	text, _ := substitute(u.Config[application], map[string]string{"unit": u.Name.String(), "copy": u.Name.Copy, "member": member})
 	return text

@@ -24,8 +24,8 @@ var needsRestart = regexp.MustCompile(`^(archive_mode|autovacuum_(freeze_max_age
 	`synchronous_commit|trace_connection_negotiation|track_(activity_query_size|commit_timestamp)|unix_socket_.*|wal_(decode_buffer_size|level)|` +
 	`pg_stat_statements\.max|pg_prewarm\.autoprewarm)$`)
 
-// Launched returns the application without what its running service takes over by itself. Two applications that are equal in this need no
-// restart to get from one to the other.
+// Launched returns the application without the settings that its running service can reload. If two applications are equal in this,
+// changing from one to the other needs no restart.
 func (a Application) Launched() Application {
 	if a.Postgres == nil {
 		return a
@@ -37,8 +37,8 @@ func (a Application) Launched() Application {
 	return a
 }
 
-// Reloaded returns what Launched leaves out, as the configuration that the application's probe is told. It is empty for an application that
-// reloads nothing.
+// Reloaded returns the settings that Launched leaves out, as the configuration that the application's probe gets. It is empty for an
+// application that reloads nothing.
 func (a Application) Reloaded() string {
 	if a.Postgres == nil {
 		return ""
@@ -79,7 +79,7 @@ func (r *roster) launchesOf(s *Spec) definitions {
 	return r.launched
 }
 
-// StartsAs says whether instances that were started by other rules can go on by these without a new start.
+// StartsAs reports whether instances that were started under other rules can continue under these without a restart.
 func (r *Rules) StartsAs(other *Rules) bool {
 	return r.Definition.Starts() == other.Definition.Starts() || (r.Launch != "" && r.Launch == other.Launch)
 }

@@ -16,7 +16,7 @@ func (s *Spec) Candidates() []string {
 	})
 }
 
-// Voters is how many members vote when all are there.
+// Voters returns the number of voters when all members are present.
 func (s *Spec) Voters() int { return min(len(s.Candidates()), s.Electorate.MaxVoters) }
 
 func (s *Spec) checkElectorate() error {

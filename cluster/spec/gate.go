@@ -184,7 +184,7 @@ func (s *Spec) checkGate() error {
 	return nil
 }
 
-// Moves returns how many of so many units may move at once without need; 0: any number.
+// Moves returns the move budget for a cluster of so many units; 0 means no limit.
 func (s *Spec) Moves(units int) int {
 	most, _ := parseShare(s.MoveBudget, units)
 	return most

@@ -11,9 +11,9 @@ type Restart string
 const (
 	// Permanent applications are started again after any end.
 	Permanent Restart = "permanent"
-	// Transient ones are not, after an end that is in order.
+	// Transient applications are restarted after a crash, but not after they have finished.
 	Transient Restart = "transient"
-	// Temporary ones never are.
+	// Temporary applications are never restarted.
 	Temporary Restart = "temporary"
 )
 
@@ -21,9 +21,9 @@ const (
 type OnFailure string
 
 const (
-	// MoveUnit has its unit move, and the member goes on without it.
+	// MoveUnit moves the application's unit to another member.
 	MoveUnit OnFailure = "move"
-	// StopMember has the member hand over everything, leave, and end its process.
+	// StopMember makes the member hand over all units and exit.
 	StopMember OnFailure = "stop_member"
 )
 

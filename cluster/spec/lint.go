@@ -7,7 +7,8 @@ import (
 	"slices"
 )
 
-// Lint returns what is allowed and yet probably not meant, one line each, in a fixed order; nil when there is nothing.
+// Lint returns warnings about settings that are valid but probably mistakes, one line each, in a fixed order. It returns nil if
+// there are none.
 func (s *Spec) Lint() []string {
 	l := linter{Spec: s, roster: s.roster(), warnings: s.lintElectorate(), beyond: s.beyondLoopback(), used: map[string]int{}}
 	running := map[string]bool{}

@@ -13,19 +13,19 @@ type Spec struct {
 	Groups       []Group                `yaml:"groups,omitempty" json:"groups,omitempty"`             // planned in this order
 	// MemberTypes are by name. An open one admits members that Members does not name.
 	MemberTypes map[string]MemberType `yaml:"member_types,omitempty" json:"member_types,omitempty"`
-	// MoveBudget is how many units may move at once without need: a number, or a part of all units such as 10%. Empty: no limit.
+	// MoveBudget limits how many units move voluntarily at once: a number, or a share of all units such as 10%. Empty: no limit.
 	MoveBudget string `yaml:"move_budget,omitempty" json:"move_budget,omitempty"`
-	// MaxLost is how many members may be lost at once; with one more, nothing is placed anew until fewer than ResumeBelow are. 0: any number.
+	// MaxLost pauses placement when more members than this are lost, until fewer than ResumeBelow are. 0: no limit.
 	MaxLost int `yaml:"max_lost,omitempty" json:"max_lost,omitempty"`
-	// ResumeBelow ends what MaxLost has begun; MaxLost by default.
+	// ResumeBelow is the number of lost members below which that pause ends; default: MaxLost.
 	ResumeBelow int                 `yaml:"resume_below,omitempty" json:"resume_below,omitempty"`
-	Modes       map[string][]string `yaml:"modes,omitempty" json:"modes,omitempty"` // by name: the groups or roles that alone run while somebody wants the mode
+	Modes       map[string][]string `yaml:"modes,omitempty" json:"modes,omitempty"` // for each mode, the only groups or roles that run in it
 	// TrustRefusals acknowledges what fast groups rely on: if the address of a lost member refuses a connection, its
 	// process is gone. It silences a warning of Lint and changes nothing else.
 	TrustRefusals bool `yaml:"trust_refusals,omitempty" json:"trust_refusals,omitempty"`
 }
 
-// Timing is how fast the cluster notices and how long it waits to be sure. A zero field means the default named beside it.
+// Timing sets the times of failure detection and leases. A zero field means the default that its comment names.
 type Timing struct {
 	// Heartbeat is the time between two signs of life of the leader; the least of 100ms, Election/5 and Lease/10. At most a quarter of
 	// Election and of Lease.
@@ -51,10 +51,11 @@ func (t Timing) OfLeases() string {
 
 // Electorate is who votes for the leader, out of all members. A zero field means the default named beside it.
 type Electorate struct {
-	// Expect is how many members must be there for the cluster to begin, once; all. With fewer, some that have lost their
-	// memory can begin a second cluster while others still are the first.
+	// Expect is how many members must be present for the first start; default all. With fewer, members that have lost their state can
+	// bootstrap a second cluster while the first still exists.
 	Expect int `yaml:"expect,omitempty" json:"expect,omitempty"`
-	// MaxVoters is up to how many members vote; 5. They are spread over the FailureDomains, witnesses first, then by name; the others take over.
+	// MaxVoters is the most members that vote; default 5. Witnesses come first, then members are spread over the FailureDomains, then
+	// taken by name. The others replace lost voters.
 	MaxVoters int `yaml:"max_voters,omitempty" json:"max_voters,omitempty"`
 	// ForgetAfter is how long a member may be away before its seat is given to another; 1h. At least four times Election.
 	ForgetAfter Duration `yaml:"forget_after,omitempty" json:"forget_after,omitempty"`
@@ -64,9 +65,9 @@ type Electorate struct {
 type Member struct {
 	Addr     string            `yaml:"addr,omitempty" json:"addr,omitempty"`              // host:port, needed with static discovery only
 	Witness  bool              `yaml:"witness,omitempty" json:"witness,omitempty"`        // votes and runs nothing
-	Type     string            `yaml:"type,omitempty" json:"type,omitempty"`              // a name for all members of this kind, which groups may use for them
-	Labels   map[string]string `yaml:"labels,omitempty,flow" json:"labels,omitempty"`     // what it has in common with others, such as its zone
-	Capacity map[string]int    `yaml:"capacity,omitempty,flow" json:"capacity,omitempty"` // what units may use of it; what is not here, it has none of
+	Type     string            `yaml:"type,omitempty" json:"type,omitempty"`              // a class of members that groups can name
+	Labels   map[string]string `yaml:"labels,omitempty,flow" json:"labels,omitempty"`     // attributes such as its zone, for Group.Spread
+	Capacity map[string]int    `yaml:"capacity,omitempty,flow" json:"capacity,omitempty"` // resources for Group.Uses; unlisted ones are zero
 	// Admitted marks a member of an open type in an effective specification: see Spec.With. No text of a specification has such a member.
 	Admitted bool `yaml:"-" json:"-"`
 }

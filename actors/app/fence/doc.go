@@ -1,4 +1,5 @@
-// Package fence refuses the acts of a former active at the resource that they would harm.
+// Package fence refuses the acts of a former active at the resource that they would harm. Pass app.Context.Epoch with each act: to
+// [SQL.Tx] for a database, [Sign] for HTTP, and [ReplaceFile] or [OpenLog] for files.
 //
 // An active application asks app.Context.Active before it acts. An act that passed this check can still arrive late: its
 // process was paused, or the network held it up. By then a successor may be active, under a higher epoch. So the act

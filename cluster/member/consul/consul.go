@@ -24,24 +24,24 @@ const (
 // An Option changes one setting of [Discovery]. A value that cannot work is reported by Join.
 type Option func(*config)
 
-// WithCluster names the Consul service that the members share; the default is "gendac". Members of different clusters
-// do not see each other. The same characters are allowed as in a member's name.
+// WithCluster names the Consul service that the members share. Pass the cluster's name, as "gendac node" does. The default is
+// "gendac", whatever the specification says: two clusters that both use it share one service and one founder, and the second does
+// not start. The name may have the same characters as a member's.
 func WithCluster(name string) Option { return func(c *config) { c.cluster = name } }
 
-// WithTTL sets after how long without a refresh a member turns Critical; it refreshes three times as often. The default
-// is 3 s, at least 300 ms is wanted.
+// WithTTL sets how long after its last refresh a member turns Critical. It refreshes three times in that period. The default is 3 s,
+// and the minimum 300 ms.
 func WithTTL(d time.Duration) Option { return func(c *config) { c.ttl = d } }
 
 // WithWait sets how long one query waits at the agent for news; the default is 10 s, which is also the longest allowed.
 // It bounds how late a silently cut connection is noticed.
 func WithWait(d time.Duration) Option { return func(c *config) { c.wait = d } }
 
-// WithGrace sets how long the members that are missing stay listed after Consul may have forgotten them; the default
-// is 10 s. It should be longer than all members need to register again: the TTL and 2 s.
+// WithGrace sets how long missing members stay listed when Consul may have lost its catalogue; the default is 10 s. Make it longer
+// than the TTL plus 2 s, which members need to register again.
 func WithGrace(d time.Duration) Option { return func(c *config) { c.grace = d } }
 
-// WithForget sets after how long in the critical state Consul drops a member; the default is one minute, which is also
-// the shortest that Consul allows.
+// WithForget sets how long a member may be critical before Consul drops it. The default is Consul's minimum, one minute.
 func WithForget(d time.Duration) Option { return func(c *config) { c.forget = d } }
 
 // WithLogger sets where transitions (unreachable, connected, registered again, displaced) are logged; the default is

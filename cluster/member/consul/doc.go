@@ -1,4 +1,8 @@
-// Package consul discovers members through a Consul agent. It also shows their roles there as services: see [Publisher].
+// Package consul discovers members through a Consul agent. Give its [Discovery] to a member, with the name of your cluster:
+//
+//	cfg.Discovery = consul.Discovery("127.0.0.1:8500", consul.WithCluster(cfg.Spec.Cluster))
+//
+// [Publisher] also shows the members' roles in Consul, as services.
 //
 // The cluster is one Consul service; every member registers an instance of it with a TTL check, refreshes the check
 // three times per TTL and watches the service with blocking queries.

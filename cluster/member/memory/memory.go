@@ -1,4 +1,5 @@
-// Package memory lets many members of one process discover each other, for tests.
+// Package memory lets members in one process discover each other, for tests and examples. Make one board with [NewBoard], and set
+// node.Config.Discovery of each member to [Board.Discovery].
 //
 // A [Board] plays the part of the registry. Besides joining and leaving, a test can make it say what a real registry
 // says on a bad day: that a member is critical, that the registry cannot be reached, that a member vanished.

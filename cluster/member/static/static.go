@@ -1,4 +1,5 @@
-// Package static discovers members from a list that was written down beforehand.
+// Package static discovers members from a fixed list. A node does this by default, with the addresses of its specification. To use
+// other addresses, set node.Config.Discovery to [Discovery].
 //
 // Every member of the list is in every view, whether it runs or not, so liveness is left entirely to the code that talks
 // to the members. The list never changes while a process runs, and the source is always Connected. Incarnation and Health
