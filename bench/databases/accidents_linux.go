@@ -29,6 +29,9 @@ func accidents(ctx context.Context, s *site, random *rand.Rand) []fault {
 	// replace has a machine, and the others that are named, lose power. Then the machine has a backup in place of its data.
 	replace := func(machine string, others ...string) error {
 		err := await(ctx, "a backup", func() error { // after the previous fault, the server may still have a restart before it
+			if err := os.RemoveAll(s.path("backup")); err != nil {
+				return err
+			}
 			_, err := s.run(ctx, machine, as("postgres", filepath.Join(g.bin, "pg_basebackup"), "--host", s.host(machine), "--username", "gendac",
 				"--dbname", "passfile="+s.path(machine+"/run/pgpass"), "--checkpoint=fast", "--pgdata", s.path("backup"))...)
 			return err

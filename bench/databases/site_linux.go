@@ -228,11 +228,17 @@ func (s *site) rejoined(ctx context.Context) (primary string, err error) {
 
 // settled waits until the pair could fail over, and returns the primary.
 func (s *site) settled(ctx context.Context) (string, error) {
+	began := time.Now()
 	primary, err := s.rejoined(ctx)
 	if err != nil {
 		return "", err
 	}
-	return primary, await(ctx, "a standby that may take over", func() error { return s.ready(ctx, s, other(primary)) })
+	err = await(ctx, "a standby that may take over", func() error {
+		acks := s.client.since(began) // the primary may change meanwhile
+		primary = acks[len(acks)-1].server
+		return s.ready(ctx, s, other(primary))
+	})
+	return primary, err
 }
 
 func await(ctx context.Context, what string, try func() error) error {
