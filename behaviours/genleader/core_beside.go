@@ -12,7 +12,7 @@ import (
 //
 //  1. It handles heartbeats and their answers only, by the usual rules. No term, role or electorate changes.
 //  2. Entries of the unfinished step do not count as applied.
-//  3. It extends a lease that the shell holds already, and begins none.
+//  3. It extends only a lease that the shell holds already. As in any step, that lease may end before the shell has extended it.
 //  4. A leader grants only to members that are up in the views before and after the step, so no SafeAt that is shown has to move.
 //  5. It ends after besideLeases. A callback that hangs then costs the lease and the lead, and the member's work can move.
 
