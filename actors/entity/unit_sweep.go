@@ -14,12 +14,22 @@ var errStuck = errors.New("entity: the entity has not answered in time, and is a
 // sweep enforces Config.Timeout, and stops idle entities, at most an eighth of Idle late.
 func (u *unit) sweep() error {
 	for pause := min(u.Idle/8, u.Timeout); sleep(u.role, max(pause, time.Millisecond)); {
-		pause = min(u.Idle/8, u.expire())
+		pause = min(u.untilIdleCheck(), u.expire())
 		if u.evictIdle() == atOnce {
 			pause = 0
 		}
 	}
 	return nil
+}
+
+// untilIdleCheck lets a unit without entities sleep until one that starts now can be idle.
+func (u *unit) untilIdleCheck() time.Duration {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if len(u.slots) == 0 {
+		return u.Idle
+	}
+	return u.Idle / 8
 }
 
 // watch and unwatch are called with mu held.
