@@ -49,11 +49,12 @@ func TestKubernetesDeployment(t *testing.T) {
 		kubelet := strings.NewReplacer(
 			"$(POD_NAME)", name, "$(POD_IP)", fmt.Sprint("127.0.2.1", i), "$(NODE_NAME)", fmt.Sprint("node", i), "$(HOST_IP)", "127.0.0.1", "/etc/gendac/", "")
 		args := strings.Fields(kubelet.Replace(strings.Join(pod.Spec.Containers[0].Args, " ")))
-		t.Setenv("GENDAC_ADMIN", fmt.Sprint("unix:", i, ".sock"))
-		serve(t, append(append([]string{"gendac"}, args...), "--data", name, "--admin", os.Getenv("GENDAC_ADMIN"))...)
+		must(t, os.Mkdir(name, 0o700))
+		serve(t, append([]string{"unshare", "--mount", "sh", "-c", `mount --bind "$0" /run && exec gendac "$@" --data /run/state`, name}, args...)...)
 	}
-	await(t, threeAreUp, output("gendac", "status", "-o", "json"))
-	await(t, `"phase": ?"running"`, output("gendac", "status", "-o", "json"))
+	status := output("gendac", "status", "-o", "json", "--admin", "unix:"+pods.Items[0].Metadata.Name+"/gendac/admin.sock")
+	await(t, threeAreUp, status)
+	await(t, `"phase": ?"running"`, status)
 }
 
 func TestNomadWorkers(t *testing.T) {
