@@ -120,6 +120,7 @@ type balance struct {
 	counts   []int              // by seat; -1: it can have none
 	on       [][]*unit
 	movers   map[[2]int]*unit // who can go from one seat to another
+	fixed    map[*unit]bool   // cannot move now, to whatever seat
 	moved    int              // by this wish
 	under    int              // being moved by it
 	storing  bool             // an order of a unit is being stored
@@ -208,6 +209,7 @@ func (b *balance) emptyDomain(u *unit) (model.Member, bool) {
 
 func (p *Planner) balanceOf(w *model.Wish) *balance {
 	b := &balance{Planner: p, wish: w, counts: p.emptyCounts(), on: make([][]*unit, len(p.roster.Seats)), movers: map[[2]int]*unit{}, failed: map[groupSeat]bool{}}
+	b.fixed = map[*unit]bool{}
 	for _, u := range p.units {
 		for _, f := range u.order.Failures {
 			if s := p.roster.Seat(f.Member.Name); s != nil && !f.Lost {
@@ -262,12 +264,13 @@ func (b *balance) edge(from, to int) bool {
 	b.movers[key] = nil
 	member := b.roster.Seats[to].Up
 	for _, u := range b.on[from] {
-		if u.rules.ForActive.Of[to] == 0 || b.wish == nil && b.failed[groupSeat{u.rules, to}] {
+		if b.fixed[u] || u.rules.ForActive.Of[to] == 0 || b.wish == nil && b.failed[groupSeat{u.rules, to}] {
 			continue
 		}
 		t := b.Planner.inspect(u)
 		t.listen()
 		if !t.movable(b.wish) {
+			b.fixed[u] = true
 			continue
 		}
 		b.account(u, -1)
