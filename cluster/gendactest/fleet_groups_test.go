@@ -58,7 +58,7 @@ func inSecond(t *testing.T, second time.Duration, do func(context.Context, *Clus
 func TestAGroupIsFoundedAlthoughItsClaimantHasDied(t *testing.T) {
 	for script, kept := range map[string]bool{
 		"2s kill worker5 for 1s\n31s crash active:till": true, // it returns without the group
-		"2s kill-proven worker5 for 35s":                  false,
+		"2s kill-proven worker5 for 35s":                false,
 	} {
 		s := newStock()
 		passes(t, allVote, script, Operations(), InMemory(),

@@ -131,7 +131,7 @@ func TestOperationsOnDatabases(t *testing.T) {
 	}
 	t.Log(total)
 	for _, what := range []string{"empty-data", "old-data", "crash", "maintain", "force"} {
-		if seeds >= 50 && total.struck[what] == 0 {
+		if total.lacks(what, *firstSeed, seeds, 50) {
 			t.Errorf("no seed has struck %s", what)
 		}
 	}

@@ -125,7 +125,7 @@ func TestOperations(t *testing.T) {
 		t.Error("no seed has had a reminder fire")
 	}
 	for what, kind := range kinds {
-		if *seedCount >= 200 && !kind.undrawn && total.struck[what] == 0 {
+		if !kind.undrawn && total.lacks(what, *firstSeed, *seedCount, 200) {
 			t.Errorf("no seed has struck %s", what)
 		}
 	}
