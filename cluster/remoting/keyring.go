@@ -53,13 +53,13 @@ func openKeysAs(files *TLS, name string, ownType func(string) bool) (*keyring.Ri
 	return ring, inConfig(err)
 }
 
-func (cfg Config) ownKeys() (*keyring.Ring, error) {
-	return openKeysAs(cfg.TLS, cfg.Name, func(openType string) bool { return openType == cfg.Type })
+func (c Config) ownKeys() (*keyring.Ring, error) {
+	return openKeysAs(c.TLS, c.Name, func(openType string) bool { return openType == c.Type })
 }
 
 // CheckTLS returns the *ConfigError with which Start would refuse the files of TLS for a member of this Name and Type.
-func (cfg Config) CheckTLS() error {
-	_, err := cfg.ownKeys()
+func (c Config) CheckTLS() error {
+	_, err := c.ownKeys()
 	return err
 }
 
