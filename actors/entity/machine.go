@@ -27,6 +27,18 @@ type machine struct {
 	// loaded is the stored machine as this program encodes it, which may differ from the record if another version has written that.
 	// It is nil once the machine has changed.
 	loaded []byte
+	// loadedState is the same for the state alone, and storedState is that state in the record. Both are nil once it has been left.
+	loadedState, storedState []byte
+}
+
+// stateRecord returns what is stored for an encoded state. Until the machine leaves the state that it was loaded in, that keeps the fields
+// which this program does not know.
+func (m *machine) stateRecord(state []byte) []byte {
+	if len(m.storedState) > 0 && bytes.Equal(state, m.loadedState) {
+		return m.storedState
+	}
+	m.loadedState, m.storedState = nil, nil
+	return state
 }
 
 // keepMachine resumes the actor if it is a genstatem in its Init.
@@ -52,6 +64,10 @@ func (e *Entity) keepMachine() error {
 		return nil
 	}
 	snapshot, err := decodeSnapshot(&stored, m.NewState())
+	if err == nil {
+		e.machine.storedState = stored.GetState()
+		e.machine.loadedState, err = statecodec.Marshal(snapshot.State)
+	}
 	if err == nil {
 		e.machine.loaded, err = e.encodeSnapshot(snapshot, e.stored.State)
 	}
@@ -105,7 +121,7 @@ func (e *Entity) encodeSnapshot(s genstatem.Snapshot, data []byte) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	stored := &wire.Machine{State: state, Data: hash(string(data))}
+	stored := &wire.Machine{State: e.machine.stateRecord(state), Data: hash(string(data))}
 	for _, t := range s.Timeouts {
 		content, err := encodeContent(t.Event.Content)
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/entity"
@@ -182,5 +183,50 @@ func TestAnInitThatChangesTheDataAndFailsKeepsTheMachine(t *testing.T) {
 		s.says("a", "", "read", "open entered tried")
 		actorstest.Sleep(7 * time.Minute)
 		s.stored("a", `["entered","tried","late"]`)
+	})
+}
+
+// stepper is a machine with a struct as its state. Its data counts the calls that name no state, and every call shows the state.
+func stepper[S comparable](states map[string]S) *actor.Props {
+	return genstatem.Props(genstatem.Spec[S, int]{
+		Init: func(ctx *genstatem.Context[S, int]) genstatem.Result[S] {
+			if err := entity.From(ctx).Keep(&ctx.Data); err != nil {
+				return ctx.Exit(err)
+			}
+			return ctx.Next(states["first"])
+		},
+		Any: genstatem.State[S, int]{On: func(ctx *genstatem.Context[S, int], event genstatem.Event) genstatem.Result[S] {
+			next, moves := states[event.Content.(*wrapperspb.StringValue).GetValue()]
+			if !moves {
+				next = ctx.State
+				ctx.Data++
+			}
+			return ctx.Next(next, genstatem.Reply(event.From, text(fmt.Sprint(next, " ", ctx.Data))))
+		}},
+	})
+}
+
+func TestAMachinesStateKeepsUnknownFieldsUntilItIsLeft(t *testing.T) {
+	type older struct{ Step int }
+	type newer struct {
+		Step   int
+		Frozen bool
+	}
+	oldProps := stepper(map[string]older{"second": {2}, "third": {3}})
+	newProps := stepper(map[string]newer{"freeze": {2, true}})
+	runProps(t, newProps, entity.Config{}, func(_ *testing.T, s *site) {
+		change := func(props *actor.Props) {
+			s.newApp = entity.App(props, entity.Config{})
+			s.restart()
+		}
+		s.says("stays", "", "freeze", "{2 true} 0")
+		s.says("returns", "", "freeze", "{2 true} 0")
+		change(oldProps)
+		s.says("stays", "", "count", "{2} 1")
+		s.says("returns", "", "third", "{3} 0")
+		s.says("returns", "", "second", "{2} 0")
+		change(newProps)
+		s.says("stays", "", "count", "{2 true} 2")
+		s.says("returns", "", "count", "{2 false} 1")
 	})
 }
