@@ -51,7 +51,7 @@ func tell(s *stage.Stage) error {
 			s.Say("%s works on %s, %s, after %.1f ms", unit, now.Member, now.Start, float64(now.Outage.Microseconds())/1000)
 		}
 	}
-	alarm, err := s.AwaitAlarm("few-spares")
+	alarm, err := s.AwaitAlarm("few-spares: 0 of") // between the two failovers it says that one is left
 	if err != nil {
 		return err
 	}
