@@ -97,6 +97,9 @@ func (r *run) couldRun(u spec.Unit) string {
 	if r.isHalted(u, from, now) || r.isHeld(u, from, now) || r.awaitsItsMember(u, from, now) || r.isFailing(u, from, now) {
 		return ""
 	}
+	if r.mayBeUnguarded(u, from, now) {
+		return ""
+	}
 	for _, name := range slices.Concat(u.Tiers...) {
 		avoided := r.causes.has(cause{failed, name, u.Group, now - longestBackoff, now})
 		if !avoided && !r.causes.has(cause{troubled | sentAway, name, u.Group, from, now}) {
@@ -114,6 +117,16 @@ func (r *run) isHeld(u spec.Unit, from, to time.Duration) bool {
 		group = ""
 	}
 	return r.causes.has(cause{held, "", group, from, to})
+}
+
+// mayBeUnguarded says whether a service may be active on a member that has been away since a maintenance, in a period.
+func (r *run) mayBeUnguarded(u spec.Unit, from, to time.Duration) bool {
+	if u.Services == nil {
+		return false
+	}
+	return slices.ContainsFunc(r.causes.like(cause{kind: troubled, from: from, to: to}), func(fault cause) bool {
+		return r.causes.has(cause{held, "", u.Group, fault.from, to})
+	})
 }
 
 // awaitsItsMember says whether a unit that does not fail over by itself may be waiting for a member, in a period.

@@ -249,3 +249,12 @@ func (d *database) play(t *testing.T, site, text string, more ...Option) (out ou
 	out = play(t, d.settings(append(more, look)...), parse(t, site), d.apps(), script)
 	return out, alarms
 }
+
+// The unit waits for its member, whose service may still be active.
+func TestAServiceThatIsLeftInMaintenanceMayStayDown(t *testing.T) {
+	d := &database{synchronous: true}
+	Run(t, parse(t, pairOfDatabases), d.apps(), Operations(), Before(d.begin), Replay(`
+		seed 1
+		8s maintain db for 3s
+		9s kill active:db for 25s`))
+}
