@@ -27,12 +27,13 @@ type machine struct {
 	// loaded is the stored machine as this program encodes it, which may differ from the record if another version has written that.
 	// It is nil once the machine has changed.
 	loaded []byte
-	// loadedState is the same for the state alone, and storedState is that state in the record. Both are nil once it has been left.
+	// storedState is the machine's state in the record, and loadedState is that state as this program encodes it.
+	// Both are nil once the machine has left that state.
 	loadedState, storedState []byte
 }
 
-// stateRecord returns what is stored for an encoded state. Until the machine leaves the state that it was loaded in, that keeps the fields
-// which this program does not know.
+// stateRecord returns the bytes to store for an encoded state. While the machine stays in the state that it was loaded in, those are the
+// stored bytes, which keep the fields that this program does not know.
 func (m *machine) stateRecord(state []byte) []byte {
 	if len(m.storedState) > 0 && bytes.Equal(state, m.loadedState) {
 		return m.storedState

@@ -15,7 +15,7 @@ type expiry struct {
 	firesAt  time.Time // zero: the timer is not set
 }
 
-// expireAt has a call ended at its deadline, with an outcome that is expired.
+// expireAt makes call seq time out at its deadline, unless it is answered before.
 func (s *slot) expireAt(seq uint64, deadline time.Time) {
 	e := &s.expiry
 	e.mu.Lock()
@@ -47,7 +47,7 @@ func (s *slot) checkExpiry() {
 	}
 }
 
-// stop lets go of a slot that serves no further call.
+// stop stops the timer, so that an unused slot can be collected.
 func (e *expiry) stop() {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -119,7 +119,8 @@ func (r *run) isHeld(u spec.Unit, from, to time.Duration) bool {
 	return r.causes.has(cause{held, "", group, from, to})
 }
 
-// mayBeUnguarded says whether a service may be active on a member that has been away since a maintenance, in a period.
+// mayBeUnguarded says whether a service may still be active on a member that is away in a period. That is so if the group was in
+// maintenance during the member's absence. The causes do not tell maintenance from a lock or a pause, so those count too.
 func (r *run) mayBeUnguarded(u spec.Unit, from, to time.Duration) bool {
 	if u.Services == nil {
 		return false

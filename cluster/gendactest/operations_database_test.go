@@ -29,7 +29,8 @@ func (d *database) apps() app.Registry {
 }
 
 func (d *database) settings(more ...Option) *settings {
-	// A unit may have to stay down for its data. The audit judges outages in place of the general judge.
+	// A unit may have to stay down for its data. The audit judges outages, and so does the general judge until an apply changes a group:
+	// from then on this cause excuses them there.
 	audited := Invariant("audit", func(c *Cluster) error {
 		if !c.run.causes.has(cause{held, "", "audited", 0, forever}) {
 			c.run.causes.open(cause{kind: held, group: "audited"})
