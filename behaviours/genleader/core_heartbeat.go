@@ -116,7 +116,9 @@ func (c *core) ackHeard(from Member, a *wire.Ack) {
 	}
 	c.shown.stale = c.shown.stale || h.leased != a.GetLeased()
 	c.answeredHeartbeat(id, a.GetApplied())
-	if !c.beside { // every answer repeats it
+	overtaken := a.GetStamp() < h.newestStamp // then its word on the vote may have been taken back, and acted on
+	h.newestStamp = max(h.newestStamp, a.GetStamp())
+	if !c.beside && !overtaken { // every answer repeats it
 		c.noteLeaving(id, a.GetGivingUp())
 	}
 	c.measure(h, a.GetRound())

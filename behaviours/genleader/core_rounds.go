@@ -45,6 +45,7 @@ type heard struct {
 	id          uint64
 	at          time.Time // latest acknowledgement
 	acked       uint64    // its round
+	newestStamp int64     // of all its acknowledgements, which may come out of order
 	marks       []mark    // stamps that are not confirmed yet
 	granted     time.Time // when the acknowledgement came whose stamp was granted last
 	safeAt      time.Time // when all leases that this leader granted it have ended
