@@ -218,6 +218,7 @@ type doubt struct {
 type outbox struct {
 	packets      map[string][]*wire.Packet
 	bare         map[string]int // where in the outbox an append without entries is, by member
+	bytes        int            // of the Raft messages among them
 	acknowledges bool           // what is to be said has entries of the leader's acknowledged
 	renews       bool           // it has a heartbeat or its answer, which must not wait until entries are applied
 }
@@ -279,12 +280,31 @@ func (c *core) sendOutbox() {
 		names = append(names, name)
 	}
 	slices.Sort(names)
+	if c.outbox.renews && c.outbox.bytes >= bulkBytes {
+		c.sendControlFirst(names)
+	}
 	for _, name := range names {
-		c.emit(send{to: name, packets: c.outbox.packets[name]})
+		if packets := c.outbox.packets[name]; len(packets) > 0 {
+			c.emit(send{to: name, packets: packets})
+		}
 	}
 	clear(c.outbox.packets)
 	clear(c.outbox.bare)
-	c.outbox.acknowledges, c.outbox.renews = false, false
+	c.outbox.acknowledges, c.outbox.renews, c.outbox.bytes = false, false, 0
+}
+
+// bulkBytes is from how many bytes of Raft's messages on it takes noticeable time to send an outbox.
+const bulkBytes = 256 << 10
+
+// sendControlFirst sends the heartbeats of all members before the entries of any.
+func (c *core) sendControlFirst(names []string) {
+	for _, name := range names {
+		control, rest := splitControl(c.outbox.packets[name])
+		if len(control) > 0 {
+			c.emit(send{to: name, packets: control})
+		}
+		c.outbox.packets[name] = rest
+	}
 }
 
 func (b *batching) touch() { b.dirty = true }

@@ -2,6 +2,7 @@ package genleader
 
 import (
 	"errors"
+	"time"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
@@ -39,6 +40,7 @@ const (
 // proposals wait to be added to the log in that term.
 type proposals struct {
 	term    uint64
+	since   time.Time // when the first broadcast came
 	count   int
 	bytes   int
 	entries []proposal
@@ -65,6 +67,9 @@ func (c *core) propose(from From, a Answer) {
 		return
 	}
 	c.openBatch(size).add(from, a.message, a.reply, a.replies)
+	if c.turn.waiting.count == 0 {
+		c.turn.waiting.since = c.now
+	}
 	c.turn.waiting.count++
 	c.turn.waiting.bytes += size
 	if !c.mustWait() { // else what settles those before it submits it
@@ -94,12 +99,15 @@ func (c *core) waitingNow() *proposals {
 	return &c.turn.waiting
 }
 
-// mustWait says whether what is proposed waits for others of this term that are on their way, or for a slow member.
+// mustWait says whether what is proposed waits for others of this term that are on their way, or for slow members.
 func (c *core) mustWait() bool {
 	if c.turn.uncommitted && c.node.BasicStatus().GetCommit() >= c.store.logEnd {
 		c.turn.uncommitted = false // a majority has them all, be this member's own disk as slow as it likes
 	}
 	w := c.turn.waiting
+	if w.term == c.term && c.yieldsToHeartbeats(w) {
+		return true
+	}
 	if w.count >= fullBatch || w.bytes >= fullBatchBytes {
 		return w.term == c.term && c.throttled()
 	}

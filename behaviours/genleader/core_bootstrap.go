@@ -20,22 +20,38 @@ func (c *core) askToJoin() {
 	if c.phase != Gathering && c.phase != Leaderless && c.number.newer == (Member{}) {
 		return
 	}
-	// In a large group it asks less often, so that the questions of all members grow with their number, and not with its square.
-	c.at[joinAt] = c.now.Add(joinEvery * time.Duration(max(1, len(c.peers.links)/askedAtOnce)))
-	if c.node != nil && c.number.newer == (Member{}) {
-		c.at[joinAt] = c.now.Add(c.timing.Election)
-	}
+	c.at[joinAt] = c.now.Add(c.joinPause())
 	for _, name := range slices.Sorted(maps.Keys(c.peers.links)) {
 		c.askOne(name)
 	}
 	c.maybeBegin()
 }
 
-// askedAtOnce is how many peers a member without state asks in each joinEvery, on average.
-const askedAtOnce = 4
+// In a large group a member without state asks each peer once when their link comes up, and then rarely: the questions of all members would
+// grow with the square of their number. A new leader recalls them: see recallJoiners.
+const (
+	largeGroup   = 8               // peers
+	maxJoinPause = 8 * time.Second // between two questions to one peer
+)
 
-// asksRarely reports whether the group is so large that a member without state asks less often than each joinEvery.
-func (c *core) asksRarely() bool { return len(c.peers.links) >= 2*askedAtOnce }
+// peerCount is how many peers this member has, or expects.
+func (c *core) peerCount() int { return max(len(c.peers.links), len(c.candidates)-1, len(c.belong)-1) }
+
+func (c *core) asksRarely() bool { return c.peerCount() >= largeGroup }
+
+// joinPause is the time between two questions to the same peer.
+func (c *core) joinPause() time.Duration {
+	switch {
+	case c.number.newer != (Member{}):
+		return joinEvery
+	case c.node != nil:
+		return c.timing.Election
+	case c.asksRarely():
+		return min(joinEvery*time.Duration(c.peerCount()), maxJoinPause)
+	default:
+		return joinEvery
+	}
+}
 
 func (c *core) askOne(name string) {
 	c.post(name, &wire.Packet{What: &wire.Packet_Join{Join: &wire.Join{Hello: c.introduction()}}})
@@ -66,7 +82,11 @@ func (c *core) mayBootstrap() bool {
 // the first candidate does: two that begin would begin two groups. The first voters are those present, witnesses first,
 // then spread over the failure domains, then by rank. An open group begins with one.
 func (c *core) maybeBegin() {
-	if c.node != nil || !c.mayBootstrap() || c.now.Sub(c.began) < c.listenFor || c.existingAt() != "" {
+	if c.node != nil || !c.mayBootstrap() || c.existingAt() != "" {
+		return
+	}
+	if listensUntil := c.began.Add(c.listenFor); c.now.Before(listensUntil) {
+		c.sooner(joinAt, listensUntil)
 		return
 	}
 	for name, incarnation := range c.peers.links {

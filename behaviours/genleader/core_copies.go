@@ -14,6 +14,7 @@ import (
 type snapshots struct {
 	generation uint64 // of streams, in both directions
 	streams    map[uint64]*stream
+	waiting    []waitingStream // for room among the streams, the first one first
 	incoming   *incoming
 	installing *incoming // raft has been told of it
 	installed  streamName
@@ -35,6 +36,12 @@ type stream struct {
 	ended   bool // the last chunk has been read
 	heardAt time.Time
 	askAt   time.Time
+}
+
+// A waitingStream is a snapshot that raft wants sent. The state is captured when its stream starts.
+type waitingStream struct {
+	peer    Member
+	message *raftpb.Message
 }
 
 // flying is a chunk that its receiver has not used yet.

@@ -37,6 +37,8 @@ func (e *electorate) enrolled(id uint64) bool {
 	return false
 }
 
+func (e *electorate) isLearner(id uint64) bool { return slices.Contains(e.conf.GetLearners(), id) }
+
 func (e *electorate) voterIDs() []uint64 { return sortedCopy(e.conf.GetVoters()) }
 
 func (e *electorate) learnerIDs() []uint64 { return sortedCopy(e.conf.GetLearners()) }

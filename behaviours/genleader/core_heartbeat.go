@@ -1,20 +1,15 @@
 package genleader
 
 import (
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
-// While somebody waits for a lease, heartbeats go faster.
-const (
-	hurry        = 10                   // times
-	hurriedPause = 5 * time.Millisecond // at most
-)
-
 const slowLinkRounds = 4 // for each heartbeat
 
-// heartbeat governs, and begins a round. It reaches everybody of the electorate and carries the grants that are confirmed by now.
+// heartbeat governs, and begins a round, which carries the grants that are confirmed by now.
 func (c *core) heartbeat() {
 	if c.rounds == nil {
 		return
@@ -26,17 +21,20 @@ func (c *core) heartbeat() {
 		for due := c.ticksDue(); due > 0 && c.node.BasicStatus().Lead == c.id; due-- {
 			c.node.Tick()
 		}
+		c.rounds.governs.ticked()
 		c.doubtQuorum()
 		c.turn.touch()
 		if c.observeRole(); c.rounds == nil {
 			return
 		}
 		c.govern()
+		c.rounds.regularAt = c.now
 	}
 	c.admitNext()
 	c.beginRound()
 }
 
+// beginRound sends a regular round to everybody of the electorate, and a hurried one to those who need it: see core_hurry.go.
 func (c *core) beginRound() {
 	r := c.rounds
 	if r.tickAt.IsZero() {
@@ -48,44 +46,44 @@ func (c *core) beginRound() {
 	c.noteHeartbeat(c.term)
 	c.noteStalls(c.reportedStalls())
 	offered := c.offerHibernation()
+	regular, skipped := !c.now.Before(r.regularAt), false
 	for _, id := range c.members.memberIDs() {
 		name := c.members.names[id]
 		if id == c.id || !c.peers.reaches(name, id) {
 			continue
 		}
 		heartbeat := &wire.Heartbeat{Term: c.term, Round: r.round, Reached: c.store.logEnd, HibernateAt: offered, Stalled: c.stalls.told}
-		c.grant(Member{name, c.peers.links[name]}, heartbeat)
+		owed := regular || !c.members.isLearner(id)
+		if owed || c.awaitsLease(id) {
+			c.grant(Member{name, c.peers.links[name]}, heartbeat)
+		}
+		greeting := &c.seatOf(id).greeting
+		greets := r.members[name] == nil && greeting.due(c.now)
+		if !owed && !greets && !heartbeat.GetGranted() {
+			skipped = true
+			continue
+		}
+		greeting.send(c.now, c.timing.hurriedPause())
 		c.watch.tell(heartbeat)
 		heartbeat.Released, heartbeat.Withheld = c.releases(id)
 		c.post(name, &wire.Packet{What: &wire.Packet_Heartbeat{Heartbeat: heartbeat}})
 	}
-	c.at[heartbeatAt] = onGrid(c.grid, c.now, c.timing.Heartbeat)
-	if c.somebodyWaits() {
+	if !skipped {
+		r.regularAt = onGrid(c.grid, c.now, c.regularPause())
+	}
+	c.at[heartbeatAt] = r.regularAt
+	if slices.ContainsFunc(c.members.memberIDs(), c.gainsByHurry) {
 		c.at[heartbeatAt] = c.hurried()
-	} else if c.leases && c.watch.roundTrip > c.timing.Heartbeat/2 {
+	}
+}
+
+// regularPause is the time between two rounds that reach every member.
+func (c *core) regularPause() time.Duration {
+	if c.leases && c.watch.roundTrip > c.timing.Heartbeat/2 {
 		// Otherwise an answer that just misses a round would age the leases by a whole heartbeat, twice.
-		c.at[heartbeatAt] = onGrid(c.grid, c.now, c.timing.Heartbeat/slowLinkRounds)
+		return c.timing.Heartbeat / slowLinkRounds
 	}
-}
-
-func (c *core) hurried() time.Time { return c.now.Add(min(c.timing.Heartbeat/hurry, hurriedPause)) }
-
-// hurryFor speeds the rounds up if a member speaks again whose lease is about to end.
-func (c *core) hurryFor(who Member) {
-	if c.rounds == nil || !c.leases {
-		return
-	}
-	if h := c.rounds.members[who.Name]; h != nil && h.incarnation == who.Incarnation {
-		if silence := c.now.Sub(h.at); silence > c.timing.Lease/3 && silence < c.timing.Lease {
-			h.returned = c.now
-			c.sooner(heartbeatAt, c.hurried())
-		}
-	}
-}
-
-// awaitsRenewal says whether a member has just returned, and has got no grant for a new stamp yet.
-func (c *core) awaitsRenewal(h *heard) bool {
-	return h.granted.Before(h.returned) && c.now.Sub(h.returned) < c.timing.Lease/3
+	return c.timing.Heartbeat
 }
 
 // ackOwn acknowledges the leader's own heartbeat and takes what it is granted, by the same rules as everybody.
@@ -124,6 +122,12 @@ func (c *core) ackHeard(from Member, a *wire.Ack) {
 	c.measure(h, a.GetRound())
 	// The answer may be to an old round, but its stamp is new: only a round that begins after now confirms it.
 	h.ack(min(a.GetRound(), c.rounds.round), mark{round: c.rounds.round, stamp: a.GetStamp(), at: c.now, answers: a.GetRound() > 0}, a.GetLeased())
+	if c.members.isLearner(id) && c.awaitsLease(id) {
+		c.sooner(heartbeatAt, c.hurried())
+	}
+	if !c.beside && len(c.turn.waiting.entries) > 0 && !c.mustWait() {
+		c.turn.touch()
+	}
 	c.settleFence()
 	c.agreed(id, a.GetHibernates())
 }

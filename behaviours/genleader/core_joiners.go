@@ -6,8 +6,8 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
-// joiners have asked to join while the electorate was changing, the first one first. They ask again with each of their heartbeats, but all
-// at about the same moment, so a large group would grow by one member a heartbeat.
+// joiners have asked to join while the electorate was changing, the first one first. Each is admitted as soon as the change before it
+// is applied, and need not ask again.
 type joiners []waitingJoiner
 
 type waitingJoiner struct {
@@ -34,4 +34,9 @@ func (c *core) admitNext() {
 			c.admit(who, next.hello)
 		}
 	}
+}
+
+// admitsJoiners says whether a change of the electorate is under way, and further joiners wait for its end.
+func (c *core) admitsJoiners() bool {
+	return c.rounds != nil && c.rounds.governs.underway && len(c.rounds.governs.joiners) > 0
 }

@@ -68,6 +68,8 @@ func (c *core) drive() {
 		c.submit()
 	}
 	c.takeReady()
+	c.admitNext()
+	c.startStreams()
 	if c.turn.served && !c.turn.holding {
 		c.turn.served, c.turn.holding = false, true
 		return

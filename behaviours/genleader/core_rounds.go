@@ -26,6 +26,7 @@ type rounds struct {
 	offers  map[string]stampOffer // stamps that came before the first round
 	timing  termTiming
 
+	regularAt   time.Time // from when on a round reaches every learner
 	promptUntil time.Time // see grantsPromptly
 
 	handover *handover // under way
@@ -82,11 +83,14 @@ func (h *heard) ack(round uint64, m mark, leased bool) {
 // A seat is the leader's account of one member of the electorate, in heartbeats.
 type seat struct {
 	probe    probe
+	greeting greeting
 	missed   int       // heartbeats since it answered last
 	steady   int       // heartbeats for which it has been ready
 	applied  uint64    // how far it has applied the log
 	advanced time.Time // when that last rose
 	leaving  uint64    // the number under which it gives up its vote; zero: it does not
+
+	raftHeartbeat bool // it was sent a heartbeat of Raft since the last tick
 }
 
 // candidacy is what a leader needs to govern the electorate.
@@ -103,6 +107,13 @@ type candidacy struct {
 	appointed bool     // this member leads by command
 	passed    []Member // who have handed over by rank, one after the other, until this member led
 	failed    int      // hand-overs of this term that failed
+}
+
+// ticked lets each learner be sent another heartbeat of Raft.
+func (g *candidacy) ticked() {
+	for _, s := range g.seats {
+		s.raftHeartbeat = false
+	}
 }
 
 // A handover is under way from this leader.

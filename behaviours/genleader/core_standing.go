@@ -117,19 +117,6 @@ func (a ackedRounds) AckedIndex(id uint64) (quorum.Index, bool) {
 // withholds says whether a member is to get no lease.
 func (c *core) withholds(who Member) bool { return slices.Contains(c.rounds.withheld, who) }
 
-func (c *core) somebodyWaits() bool {
-	for _, id := range c.members.memberIDs() {
-		name := c.members.names[id]
-		if c.withholds(c.members.memberOf(id)) || slices.Contains(c.stalls.told, name) {
-			continue
-		}
-		if h := c.rounds.members[name]; (id == c.id || c.peers.reaches(name, id)) && (h == nil || !h.leased || c.awaitsRenewal(h)) {
-			return true
-		}
-	}
-	return false
-}
-
 // settleFence replaces the moment of the election by what a majority says about the earlier leaders. An earlier leader
 // needed a majority too, so one of this majority answered it: no earlier lease was confirmed after the latest such answer. Once the electorate has changed
 // in this term that does not hold any more, since who has entered may have answered nobody: then the fence stays at the

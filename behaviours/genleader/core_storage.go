@@ -166,12 +166,13 @@ func (c *core) sendRaft(m *raftpb.Message) {
 	snapshot := m.GetType() == raftpb.MsgSnap
 	switch {
 	case snapshot && linked:
-		c.startStream(name, m)
+		c.queueStream(name, m)
 	case snapshot:
 		c.reportSnapshot(m.GetTo(), raft.SnapshotFailure)
-	case linked && c.repeatsProbe(m):
+	case linked && (c.repeatsProbe(m) || c.repeatsHeartbeat(m)):
 	case linked: // else that id is gone; who has its name now must not hear its messages
 		if data, err := proto.Marshal(m); err == nil {
+			c.outbox.bytes += len(data)
 			c.postRaft(name, m, &wire.Packet{What: &wire.Packet_Raft{Raft: data}})
 		}
 	}

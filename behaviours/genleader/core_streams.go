@@ -27,7 +27,7 @@ const (
 // imageNow gives raft the metadata of a snapshot of the present state. startStream captures the state.
 func (c *core) imageNow() (*raftpb.Snapshot, error) {
 	term, err := c.log.Term(c.state.applied)
-	if err != nil || c.members.conf == nil || len(c.snapshots.streams) >= maxStreams {
+	if err != nil || c.members.conf == nil {
 		return nil, raft.ErrSnapshotTemporarilyUnavailable // raft asks again with the member's next answer
 	}
 	return &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{
@@ -51,9 +51,37 @@ func (c *core) image() *wire.Image {
 	return image
 }
 
+// queueStream lets the stream for a MsgSnap wait for its turn: see startStreams.
+func (c *core) queueStream(name string, m *raftpb.Message) {
+	c.abandonTo(m.GetTo())
+	waiting := slices.DeleteFunc(c.snapshots.waiting, func(w waitingStream) bool { return w.message.GetTo() == m.GetTo() })
+	c.snapshots.waiting = append(waiting, waitingStream{Member{name, c.peers.links[name]}, m})
+	c.turn.touch()
+}
+
+// startStreams starts waiting streams while there is room. Those to learners also wait while a queue of joiners is being admitted: a learner
+// that has its snapshot is sent every further admission.
+func (c *core) startStreams() {
+	due := func(w waitingStream) bool { return !c.admitsJoiners() || !c.members.isLearner(w.message.GetTo()) }
+	for len(c.snapshots.streams) < maxStreams {
+		i := slices.IndexFunc(c.snapshots.waiting, due)
+		if i < 0 {
+			return
+		}
+		next := c.snapshots.waiting[i]
+		c.snapshots.waiting = slices.Delete(c.snapshots.waiting, i, i+1)
+		switch {
+		case c.rounds == nil || next.message.GetTerm() != c.term || !c.members.enrolled(next.message.GetTo()): // raft has forgotten it
+		case c.peers.links[next.peer.Name] != next.peer.Incarnation:
+			c.reportSnapshot(next.message.GetTo(), raft.SnapshotFailure)
+		default:
+			c.startStream(next.peer.Name, next.message)
+		}
+	}
+}
+
 // startStream captures the state and offers it to the member that a MsgSnap is for.
 func (c *core) startStream(name string, m *raftpb.Message) {
-	c.abandonTo(m.GetTo())
 	snapshot, err := c.imageNow()
 	if err == nil {
 		snapshot.Data, err = proto.Marshal(c.image())
