@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"runtime/debug"
 	"time"
@@ -143,12 +144,13 @@ func (g *shell) setPeers(addrs map[string]string) {
 			g.step(name, Named{})
 		}
 	}
+	maps.DeleteFunc(addrs, func(name, addr string) bool { return name == g.r.cfg.Name || addr == "" }) // SetPeers has made a copy
+	for name := range addrs {                                                                          // all first, so that each link knows how many are down
+		g.line(name)
+	}
 	for name, addr := range addrs {
-		if name != g.r.cfg.Name && addr != "" {
-			g.line(name)
-			g.r.met.add(addr)
-			g.step(name, Named{addr})
-		}
+		g.r.met.add(addr)
+		g.step(name, Named{addr})
 	}
 	for _, linked := range g.up {
 		g.r.met.add(linked.addr)
@@ -211,6 +213,7 @@ func (g *shell) step(name string, ev event) {
 		return
 	}
 	before := l.Phase
+	l.Unlinked = len(g.links) - len(g.up)
 	next, effects := step(l.linkState, ev)
 	l.linkState = next
 	if before != next.Phase {
@@ -262,7 +265,7 @@ func (g *shell) perform(name string, l *line, fx effect) {
 			r.tell(outLost{to})
 		}
 		if l.Control && !r.cfg.noControl {
-			r.out.addControl(to, r.envelope(kindControl, fx.Incarnation, encodeNonce(l.Session)))
+			r.out.allowControl(to, r.envelope(kindControl, fx.Incarnation, encodeNonce(l.Session)))
 		}
 		g.admit(name, &admission{endpoint: to, incarnation: fx.Incarnation, frames: l.Frames && !r.cfg.noFrames})
 	case Bar:

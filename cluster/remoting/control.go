@@ -35,14 +35,27 @@ type controlLane struct {
 	retryAt time.Time
 }
 
-// addControl gives a link a control connection until drop.
-func (ws *writers) addControl(to endpoint, opening *process.Envelope) {
+// allowControl lets a link have a control connection until drop. Most pairs of a large cluster need none, so the connection is made for
+// the first control message, or when the main connection begins to carry enough to delay one (bulkMeter).
+func (ws *writers) allowControl(to endpoint, opening *process.Envelope) {
 	ws.mu.Lock()
+	defer ws.mu.Unlock()
 	if ws.control[to] == nil && !ws.closed {
 		ws.control[to] = &controlLane{opening: opening}
 	}
-	ws.mu.Unlock()
-	ws.controlWriter(to)
+}
+
+// A bulkMeter counts the bytes of a main connection.
+type bulkMeter struct{ bytes int }
+
+// add counts a batch, and reports whether maxControlBody bytes have passed since it last said so.
+func (m *bulkMeter) add(bytes int) (bulk bool) {
+	m.bytes += bytes
+	if m.bytes < maxControlBody {
+		return false
+	}
+	m.bytes = 0
+	return true
 }
 
 // controlWriter returns the link's control connection, and dials it if that is due. It is nil if there is none.

@@ -144,3 +144,26 @@ func TestAControlConnectionOfAnotherSessionIsClosed(t *testing.T) {
 		t.Error("the member's own connection was replaced")
 	}
 }
+
+func hasControl(from, to *node) bool {
+	from.out.mu.Lock()
+	defer from.out.mu.Unlock()
+	lane := from.out.control[endpoint{to.cfg.Name, to.Addr()}]
+	return lane != nil && lane.writer != nil
+}
+
+func TestAControlConnectionIsMadeWhenItIsNeeded(t *testing.T) {
+	a, b := pair(t)
+	say(t, a, "b", "small")
+	b.await(t, "a: small")
+	if hasControl(a, b) || hasControl(b, a) {
+		t.Fatal("there is one without a control message or bulk data")
+	}
+	sayControl(t, a, "b", "first")
+	b.await(t, "a: first")
+	if !hasControl(a, b) {
+		t.Error("a control message has made none")
+	}
+	say(t, b, "a", string(make([]byte, maxControlBody)))
+	eventually(t, "bulk data has made one", func() bool { return hasControl(b, a) })
+}

@@ -26,6 +26,8 @@ const (
 	probeMin        = 100 * time.Millisecond // between probes of a peer that is down, jittered
 	probeMax        = 250 * time.Millisecond
 	earlyTries      = 2 // the most early dials of one check, and the number of its first pauses that allow them
+	unlinkedAtOnce  = 4 // peers that are probed at the usual pace
+	maxPatience     = 8 // times the usual timeouts and pauses
 	keptRetired     = 8 // incarnations remembered as replaced, per name
 )
 
@@ -43,6 +45,8 @@ type linkState struct {
 	Gen     uint64 // counts asynchronous steps; answers to an earlier one are stale
 	Session uint64 // ours; rises with each LinkDown
 	Seed    uint64 // of the jitter and of challenges
+	// Unlinked is how many peers of this member have no link: see patient.
+	Unlinked int
 	// Challenge went with our last hello, if that went to the address which discovery names; otherwise it is 0. Who answers
 	// that hello with a refusal has to repeat it: nobody else may turn us away or end us.
 	Challenge uint64
@@ -141,7 +145,13 @@ func (l linkState) named(ev Named) (linkState, []effect) {
 func (l linkState) dial() (linkState, []effect) {
 	l.Phase = Dialling
 	l.Gen++
-	return l, []effect{Dial{l.Known, dialTimeout, l.Gen}}
+	return l, []effect{Dial{l.Known, l.patient(dialTimeout), l.Gen}}
+}
+
+// patient stretches a timeout or a pause of a link that is not up while many are not. Links that are made at once are each made slowly, and
+// to begin them again would add to the load. A peer that starts or returns dials this member by itself.
+func (l *linkState) patient(d time.Duration) time.Duration {
+	return d * time.Duration(min(max(1, l.Unlinked/unlinkedAtOnce), maxPatience))
 }
 
 // rest waits for the next probe, if there is anything to probe.
@@ -156,7 +166,7 @@ func (l linkState) pause(d time.Duration) (linkState, []effect) {
 
 // pauseJittered waits for the next probe at a moment that differs between members.
 func (l linkState) pauseJittered() (linkState, []effect) {
-	return l.pause(probeMin + time.Duration(l.draw()%uint64(probeMax-probeMin)))
+	return l.pause(l.patient(probeMin + time.Duration(l.draw()%uint64(probeMax-probeMin))))
 }
 
 // draw returns the next number of the link's own.
@@ -218,7 +228,7 @@ func (l linkState) greet(addr string) (linkState, []effect) {
 	}
 	hello := l.greeting(addr)
 	hello.Challenge = l.Challenge
-	return l, []effect{hello, Arm{greetingTimeout, l.Gen}}
+	return l, []effect{hello, Arm{l.patient(greetingTimeout), l.Gen}}
 }
 
 func (l linkState) greeting(addr string) SendHello {

@@ -268,3 +268,17 @@ func TestCheckIsBounded(t *testing.T) {
 		t.Fatalf("a check waits %s in all, documented are 300ms", sum)
 	}
 }
+
+func TestLinksThatAreMadeAtOnceAreGivenMoreTime(t *testing.T) {
+	for unlinked, times := range map[int]time.Duration{1: 1, 7: 1, 8: 2, 30: 7, 300: 8} {
+		l, fx := step(linkState{Self: 1, Session: 1, Unlinked: unlinked}, Named{"b:1"})
+		dial := fx[0].(Dial)
+		_, fx = step(l, Dialled{l.Gen, accepted})
+		greeting := fx[1].(Arm).After
+		_, fx = step(l, Dialled{l.Gen, refusedDial})
+		pause := fx[0].(Arm).After
+		if dial.Timeout != times*dialTimeout || greeting != times*greetingTimeout || pause < times*probeMin || pause > times*probeMax {
+			t.Errorf("with %d peers unlinked: dial %v, greeting %v, pause %v", unlinked, dial.Timeout, greeting, pause)
+		}
+	}
+}

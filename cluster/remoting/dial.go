@@ -52,6 +52,8 @@ func (r *Remoting) dialLink(ctx context.Context, addr string, control bool) (net
 	if err != nil {
 		return nil, err
 	}
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
 	conn, err := connect(ctx, addrs)
 	if err == nil && control {
 		prioritize(conn)

@@ -17,9 +17,9 @@
 // more, so death of a process costs milliseconds; an accepted dial followed by a pong means that only a connection died,
 // and nobody is told.
 //
-// A link has two connections in each direction. The main one carries hellos, goodbyes and what is given to Send. The control connection
-// (control.go) carries what is given to SendControl, and a copy of each ping and pong. It is made only to a peer whose hello offers it.
-// So are runs of frames (outbox.go), which carry many calls and messages of actors in one envelope.
+// A link has up to two connections in each direction. The main one carries hellos, goodbyes and what is given to Send. The control connection
+// (control.go) carries what is given to SendControl, and a copy of each ping and pong. It is made when it is first needed, and only to a
+// peer whose hello offers it. Runs of frames (outbox.go), which carry many calls and messages of actors in one envelope, need an offer too.
 //
 // Promised: handlers and link events are called one after the other. Nothing from a peer is handled
 // before its LinkUp, nor after its LinkDown until the next LinkUp. Messages of one Send-ing goroutine to one peer are

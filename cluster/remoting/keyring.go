@@ -107,6 +107,11 @@ func (p porter) Clone() credentials.TransportCredentials { return p }
 
 // ServerHandshake reads from the certificate for which members the other end may speak.
 func (p porter) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	if c, is := raw.(*caller); is {
+		if err := c.awaitFirstByte(); err != nil {
+			return nil, nil, err
+		}
+	}
 	of := p.TransportCredentials
 	if p.ring != nil {
 		of = credentials.NewTLS(tlsConfig(p.ring))

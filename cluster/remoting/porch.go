@@ -1,6 +1,7 @@
 package remoting
 
 import (
+	"io"
 	"net"
 	"slices"
 	"sync"
@@ -38,6 +39,8 @@ type caller struct {
 	net.Conn
 	porch *porch
 	host  string
+
+	unread []byte // what awaitFirstByte has taken; belongs to the reader
 
 	mu    sync.Mutex // taken after porch.mu
 	moved sync.Cond  // the fields below have changed
@@ -134,8 +137,23 @@ func (c *caller) dismiss() {
 	}
 }
 
+// awaitFirstByte fails for a connection that ends without a byte, as every probe does. So a probe costs no transport of gRPC.
+func (c *caller) awaitFirstByte() error {
+	first := make([]byte, 1)
+	if _, err := io.ReadFull(c, first); err != nil {
+		return err
+	}
+	c.unread = first
+	return nil
+}
+
 // Read waits for an admission once a stranger has sent as much as it may.
 func (c *caller) Read(b []byte) (int, error) {
+	if len(c.unread) > 0 {
+		n := copy(b, c.unread)
+		c.unread = c.unread[n:]
+		return n, nil
+	}
 	c.mu.Lock()
 	for c.links == 0 && c.left <= 0 && !c.ended {
 		c.moved.Wait()

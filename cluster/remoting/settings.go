@@ -22,7 +22,7 @@ const (
 	inNetwork      = 1 << 20 // bytes of a connection in sockets and routers, whose queues control messages may share
 	maxStreams     = 1       // per connection; a member uses one
 
-	handshakeTimeout = 5 * time.Second // for a connection that does not speak the protocol
+	handshakeTimeout = 5 * time.Second // for the other end to speak the protocol: a busy peer answers late
 )
 
 // serverOptions and dialOptions are set on both ends alike. gRPC's defaults refuse messages over 4 MiB and notice no
@@ -51,7 +51,7 @@ func dialOptions(creds porter, dial func(context.Context, string) (net.Conn, err
 			Backoff: backoff.Config{
 				BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second,
 			},
-			MinConnectTimeout: connectTimeout,
+			MinConnectTimeout: handshakeTimeout,
 		}),
 		grpc.WithIdleTimeout(0),
 		grpc.WithContextDialer(dial),

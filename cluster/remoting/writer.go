@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	connectTimeout = time.Second // from dialling to the peer's ConnectResponse
+	connectTimeout = time.Second // for the peer's host to accept; the peer itself has handshakeTimeout to answer
 	maxQueued      = 64 << 20    // bytes that wait for one peer
 	unbounded      = math.MaxInt
 
@@ -209,6 +209,7 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 		}
 	})
 	var pace gathering
+	var bulk bulkMeter
 	for {
 		select {
 		case <-w.wake:
@@ -220,6 +221,9 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 		}
 		for b := w.box.take(); b != nil; b = w.box.take() {
 			pace.sent(b.messages)
+			if !w.control && bulk.add(b.bytes) {
+				w.all.controlWriter(w.to)
+			}
 			if w.control && w.all.congestion.present() {
 				b.pad(unbatchedBytes)
 			}
@@ -250,7 +254,7 @@ func (g *gathering) sent(messages int) {
 
 // connect opens the stream and exchanges greetings.
 func (w *writer) connect(conn *grpc.ClientConn) (wire.Client, error) {
-	limit := time.AfterFunc(connectTimeout, w.cancel)
+	limit := time.AfterFunc(handshakeTimeout, w.cancel)
 	stream, err := wire.Open(w.ctx, conn)
 	if err != nil {
 		return nil, err
