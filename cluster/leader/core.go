@@ -24,6 +24,7 @@ type leader struct {
 	facts     planner.Facts
 	contact   map[model.Member]time.Time // since when this leader has been in contact with who is up
 	roll      rollCall
+	arrivals  arrivals
 	orders    map[model.Unit]store.Order // that the dictionary has, or had last
 	said      map[model.Member]store.MemberRecord
 	heard     map[model.Member]bool // incarnations that the dictionary has records of
@@ -232,8 +233,7 @@ func (l *leader) decide(now time.Time) {
 		return
 	}
 	l.requeue(now)
-	l.plan.Use(l.places)
-	plan := l.plan.Plan(now)
+	plan := l.nextPlan(now)
 	l.decided = plan
 	for _, w := range plan.Wishes {
 		l.told[w.ID] = w

@@ -23,10 +23,17 @@ func (b *batch) has(unit model.Unit) bool {
 	return b != nil && slices.ContainsFunc(b.changes, func(c *change) bool { return c.Order.Unit == unit })
 }
 
+// ordersPerWrite is how many orders are stored at once. The leader sends each write to every member, and no heartbeat meanwhile, so a large
+// cluster gets smaller writes.
+func ordersPerWrite(members int) int {
+	return max(store.MaxRecords*largeCluster/max(members, largeCluster), store.MaxRecords/4)
+}
+
 // write begins the next write, if there is anything to store.
 func (l *leader) write(now time.Time) {
 	b := &batch{}
-	for size := 0; len(b.records) < store.MaxRecords && size < store.MaxBytes; {
+	most := ordersPerWrite(len(l.facts.Members))
+	for size := 0; len(b.records) < most && size < store.MaxBytes; {
 		c := l.queue.take()
 		if c == nil {
 			break
