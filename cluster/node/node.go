@@ -169,8 +169,6 @@ func (n *Node) assemble() error {
 }
 
 func (n *Node) join() error {
-	ctx, cancel := context.WithTimeout(context.Background(), joinTimeout)
-	defer cancel()
 	discovery := n.cfg.Discovery
 	if n.cfg.addressed {
 		var err error
@@ -179,7 +177,7 @@ func (n *Node) join() error {
 		}
 	}
 	self := member.Member{Name: n.cfg.Name, Addr: n.remoting.Addr(), Incarnation: n.core.Incarnation()}
-	session, err := discovery.Join(ctx, self)
+	session, err := joinPatiently(discovery, self, n.mayGoOnWithout)
 	if err != nil {
 		if !n.mayGoOnWithout(err) {
 			return err

@@ -12,6 +12,22 @@ import (
 
 const rejoinPause = time.Second
 
+// slowJoins is how often a member tries to join a discovery that does not answer in time, before it fails to start.
+const slowJoins = 5
+
+// joinPatiently tries again while a discovery is only slow, as an agent is when many members start at once. It does not if the member can
+// go on without.
+func joinPatiently(discovery member.Discovery, self member.Member, mayGoOn func(error) bool) (member.Session, error) {
+	for tries := 1; ; tries++ {
+		ctx, cancel := context.WithTimeout(context.Background(), joinTimeout)
+		session, err := discovery.Join(ctx, self)
+		cancel()
+		if tries == slowJoins || !errors.Is(err, context.DeadlineExceeded) || mayGoOn(err) {
+			return session, err
+		}
+	}
+}
+
 // mayGoOnWithout says whether a member can start although it could not join its discovery. One that has been in the cluster can: the
 // others keep its address, and link to it.
 func (n *Node) mayGoOnWithout(failed error) bool {
