@@ -16,7 +16,7 @@ const (
 )
 
 var (
-	agentName     = regexp.MustCompile(`^\w[\w.+-]{0,99}:\w[\w.+-]{0,99}$`)
+	agentName     = lazyPattern(`^\w[\w.+-]{0,99}:\w[\w.+-]{0,99}$`)
 	parameterName = regexp.MustCompile(`^\w+$`)
 )
 
@@ -42,7 +42,7 @@ func fillOCF(a *Application) {
 }
 
 func checkOCF(field string, a Application) error {
-	if !agentName.MatchString(a.OCF) {
+	if !agentName().MatchString(a.OCF) {
 		return &Error{Field: field + ".ocf", Value: a.OCF, Problem: "not provider:agent, such as heartbeat:IPaddr2"}
 	}
 	const instead = "the agent's monitor action takes its place"

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 
 	"github.com/gendac/gendac/cluster/internal/driver"
 )
@@ -14,7 +13,7 @@ import (
 
 // needsRestart matches the settings that PostgreSQL 13 to 18 and its common modules read only at a start, and synchronous_commit, which the
 // driver may put on the command line.
-var needsRestart = regexp.MustCompile(`^(archive_mode|autovacuum_(freeze_max_age|max_workers|multixact_freeze_max_age|worker_slots)|bonjour(_name)?|` +
+var needsRestart = lazyPattern(`^(archive_mode|autovacuum_(freeze_max_age|max_workers|multixact_freeze_max_age|worker_slots)|bonjour(_name)?|` +
 	`cluster_name|data_sync_retry|debug_io_direct|dynamic_shared_memory_type|event_source|external_pid_file|huge_page(s|_size)|ignore_invalid_pages|` +
 	`io_(max_combine_limit|max_concurrency|method)|jit_provider|listen_addresses|logging_collector|` +
 	`max_(active_replication_origins|connections|files_per_process|(pred_)?locks_per_transaction|logical_replication_workers|notify_queue_pages|` +
@@ -32,7 +31,7 @@ func (a Application) Launched() Application {
 	}
 	p := *a.Postgres
 	p.Settings, p.HBA = maps.Clone(p.Settings), nil
-	maps.DeleteFunc(p.Settings, func(name, _ string) bool { return !needsRestart.MatchString(name) })
+	maps.DeleteFunc(p.Settings, func(name, _ string) bool { return !needsRestart().MatchString(name) })
 	a.Postgres = &p
 	return a
 }
@@ -45,7 +44,7 @@ func (a Application) Reloaded() string {
 	}
 	reload := driver.Reload{Settings: map[string]string{}, HBA: a.Postgres.HBA}
 	for name, value := range a.Postgres.Settings {
-		if !needsRestart.MatchString(name) {
+		if !needsRestart().MatchString(name) {
 			reload.Settings[name] = value
 		}
 	}

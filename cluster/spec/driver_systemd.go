@@ -1,14 +1,13 @@
 package spec
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/driver"
 )
 
 // unitName leaves room within systemd's 255 bytes for a name that is derived from it.
-var unitName = regexp.MustCompile(`^\w[\w:.@\\-]{0,199}$`)
+var unitName = lazyPattern(`^\w[\w:.@\\-]{0,199}$`)
 
 func systemdDriver() builtin {
 	return builtin{
@@ -29,7 +28,7 @@ func fillSystemd(a *Application) {
 }
 
 func checkSystemd(field string, a Application) error {
-	if !unitName.MatchString(a.Systemd) || strings.HasSuffix(strings.TrimSuffix(a.Systemd, ".service"), "@") {
+	if !unitName().MatchString(a.Systemd) || strings.HasSuffix(strings.TrimSuffix(a.Systemd, ".service"), "@") {
 		return &Error{Field: field + ".systemd", Value: a.Systemd, Problem: "not the name of a unit, such as nginx.service or postgresql@15-main"}
 	}
 	for _, kind := range []string{".target", ".slice", ".scope", ".device"} {
