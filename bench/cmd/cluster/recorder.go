@@ -36,6 +36,7 @@ type claim interface{ Active() bool }
 type recorder struct {
 	out    io.Writer
 	seldom chan bool
+	begun  chan struct{} // holds a token once the member has hosted anything
 
 	mu        sync.Mutex
 	acting    map[uint32]*acting
@@ -50,7 +51,7 @@ type acting struct {
 }
 
 func newRecorder(out io.Writer) *recorder {
-	return &recorder{out: out, seldom: make(chan bool), acting: map[uint32]*acting{}}
+	return &recorder{out: out, seldom: make(chan bool), begun: make(chan struct{}, 1), acting: map[uint32]*acting{}}
 }
 
 func (r *recorder) write(rec record) {
@@ -73,6 +74,7 @@ func (r *recorder) begin(unit uint32, epoch uint64, c claim) {
 	}
 	r.acting[unit] = &acting{claim: c, epoch: epoch, seen: at}
 	r.write(record{kind: began, unit: unit, value: epoch, at: at})
+	r.wake()
 }
 
 // end notes that a unit has been told to stop. Entitled says whether it could have acted until now.
@@ -106,6 +108,14 @@ func (r *recorder) host(change int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.instances += change
+	r.wake()
+}
+
+func (r *recorder) wake() {
+	select {
+	case r.begun <- struct{}{}:
+	default:
+	}
 }
 
 // sweep asks every unit whether it is active, and says so of all at once. The clock is read before they are asked. It returns
@@ -127,16 +137,19 @@ func (r *recorder) sweep() int {
 	return len(r.acting)
 }
 
-// run sweeps until the process ends.
+// run sweeps until the process ends. Before the member has hosted anything it sweeps seldom: the sweeps of many members would slow their start.
 func (r *recorder) run() {
+	begun := r.begun
 	for seldom := false; ; {
 		next := sweepEvery * time.Duration(max(1, r.sweep()/sweepUnits))
-		if seldom {
+		if seldom || begun != nil {
 			next = seldomEvery
 		}
 		select {
 		case <-time.After(next):
 		case seldom = <-r.seldom:
+		case <-begun:
+			begun = nil
 		}
 	}
 }
