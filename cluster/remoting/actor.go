@@ -144,8 +144,8 @@ func (g *shell) setPeers(addrs map[string]string) {
 			g.step(name, Named{})
 		}
 	}
-	maps.DeleteFunc(addrs, func(name, addr string) bool { return name == g.r.cfg.Name || addr == "" }) // SetPeers has made a copy
-	for name := range addrs {                                                                          // all first, so that each link knows how many are down
+	maps.DeleteFunc(addrs, func(name, addr string) bool { return name == g.r.cfg.Name || addr == "" })
+	for name := range addrs { // all first, so that each link knows how many are down
 		g.line(name)
 	}
 	for name, addr := range addrs {
