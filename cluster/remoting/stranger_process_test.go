@@ -77,6 +77,15 @@ func flood(t *testing.T, addr string, streams int, taken *atomic.Int64, m *wire.
 	}
 }
 
+// encodedOnce returns a message with the bytes of m, which costs its sender only a copy. The flood comes from the process of the other member,
+// and to encode it again and again would keep that member from answering its keepalives.
+func encodedOnce(t *testing.T, m *wire.RemoteMessage) *wire.RemoteMessage {
+	t.Helper()
+	same := &wire.RemoteMessage{}
+	same.ProtoReflect().SetUnknown(marshal(t, m))
+	return same
+}
+
 // TestAStrangerPinsLittleMemory: one connection with 16 streams of messages as large as a member may send, then 200 connections
 // with as many empty envelopes as they can. The member's link stays.
 func TestAStrangerPinsLittleMemory(t *testing.T) {
@@ -94,9 +103,9 @@ func TestAStrangerPinsLittleMemory(t *testing.T) {
 	flood(t, addr, 16, &taken, batchOf(envelopeType, ShellName, large, nil))
 	time.Sleep(6 * time.Second) // for it to flood
 	one := peak(t, b.Process.Pid)
-	empty := &wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{
+	empty := encodedOnce(t, &wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{
 		MessageBatch: &wire.MessageBatch{Envelopes: slices.Repeat([]*wire.MessageEnvelope{{}}, 20000)},
-	}}
+	}})
 	for range 200 {
 		flood(t, addr, 1, &taken, empty)
 	}
