@@ -293,7 +293,7 @@ func (c *core) sendOutbox() {
 	c.outbox.acknowledges, c.outbox.renews, c.outbox.bytes = false, false, 0
 }
 
-// bulkBytes is from how many bytes of Raft's messages on it takes noticeable time to send an outbox.
+// bulkBytes is the total size of Raft messages at which sending them begins to delay heartbeats.
 const bulkBytes = 256 << 10
 
 // sendControlFirst sends the heartbeats of all members before the entries of any.

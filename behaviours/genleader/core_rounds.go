@@ -26,7 +26,7 @@ type rounds struct {
 	offers  map[string]stampOffer // stamps that came before the first round
 	timing  termTiming
 
-	regularAt   time.Time // from when on a round reaches every learner
+	regularAt   time.Time // when the next round for every learner is due
 	promptUntil time.Time // see grantsPromptly
 
 	handover *handover // under way

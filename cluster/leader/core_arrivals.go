@@ -8,17 +8,17 @@ import (
 	"github.com/gendac/gendac/cluster/store"
 )
 
-// largeCluster is the number of members from which on the first plan waits for arrivals, and writes are smaller.
+// largeCluster is the smallest number of members for which the first plan waits for arrivals. Larger clusters also get smaller writes.
 const largeCluster = 8
 
-// arrivals is how the members of a new, large cluster come. Its first plan waits while they keep coming: each arrival would have every
+// arrivals tracks the members of a new, large cluster. Its first plan waits while they keep coming: each arrival would have every
 // unit planned again, and the units would store that they wait, which every member reads.
 type arrivals struct {
 	count  int       // the most members that were up at once
 	latest time.Time // when that last rose
 }
 
-// wait returns for how long the first plan is put off; zero once all have come, or none for half the time to settle.
+// wait returns for how long the first plan is put off. It is zero once all members are up, or none has arrived for half of timing.settle.
 func (a *arrivals) wait(s *store.Specification, members []planner.MemberFacts, now time.Time) time.Duration {
 	listed := len(s.Spec.Members)
 	if s.Number != 1 || listed < largeCluster {

@@ -15,8 +15,8 @@ const rejoinPause = time.Second
 // slowJoins is how often a member tries to join a discovery that does not answer in time, before it fails to start.
 const slowJoins = 5
 
-// joinPatiently tries again while a discovery is only slow, as an agent is when many members start at once. It does not if the member can
-// go on without.
+// joinPatiently tries again while a discovery is only slow, as an agent is when many members start at once. A member that can start without
+// its discovery tries only once.
 func joinPatiently(discovery member.Discovery, self member.Member, mayGoOn func(error) bool) (member.Session, error) {
 	for tries := 1; ; tries++ {
 		ctx, cancel := context.WithTimeout(context.Background(), joinTimeout)
