@@ -11,22 +11,19 @@ import (
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
-// A fragile server says when it starts, and crashes at any cast.
-type fragile struct {
-	genserver.Defaults
-	started chan<- *actor.PID
-}
-
-func (f fragile) Init(ctx *genserver.Context) error {
-	f.started <- ctx.Self()
-	return nil
-}
+// A fragile server crashes at any cast.
+type fragile struct{ genserver.Defaults }
 
 func (fragile) HandleCast(*genserver.Context, any) genserver.Return { panic("a bug") }
 
 func Example() {
 	system, started := actor.NewActorSystem(), make(chan *actor.PID, 2)
-	worker := genserver.Props(func() genserver.Server { return fragile{started: started} })
+	defer supervisor.Subscribe(system, func(e supervisor.Event) {
+		if e.What == supervisor.Started {
+			started <- e.PID
+		}
+	})()
+	worker := genserver.Props(func() genserver.Server { return fragile{} })
 	pid, err := supervisor.StartWait(context.Background(), system.Root, supervisor.Spec{
 		Strategy: supervisor.OneForOne,
 		Children: []supervisor.Child{{ID: "worker", Props: worker}},
