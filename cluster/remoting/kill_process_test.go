@@ -17,12 +17,18 @@ import (
 // spawn starts a member as a process and returns it with its address.
 func spawn(t *testing.T, name, bind string, peer *node) (*exec.Cmd, string) {
 	t.Helper()
+	return startSelf(t, fmt.Sprintf("%s=%s %s %s=%s", childVariable, name, bind, peer.cfg.Name, peer.Addr()))
+}
+
+// startSelf starts this test binary with one more variable in its environment, and returns it with the first line it prints.
+func startSelf(t *testing.T, variable string) (*exec.Cmd, string) {
+	t.Helper()
 	exe, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(exe)
-	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%s %s %s=%s", childVariable, name, bind, peer.cfg.Name, peer.Addr()))
+	cmd.Env = append(os.Environ(), variable)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -34,7 +40,7 @@ func spawn(t *testing.T, name, bind string, peer *node) (*exec.Cmd, string) {
 	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
 	line, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil {
-		t.Fatalf("%s said nothing: %v", name, err)
+		t.Fatalf("%s said nothing: %v", variable, err)
 	}
 	return cmd, strings.TrimSpace(line)
 }

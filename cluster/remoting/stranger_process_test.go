@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -50,10 +51,49 @@ func (c counted) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// flood opens streams on one connection, and sends m on each for a while. It adds to taken what the other end, and the kernels
+// strangerVariable makes this test binary a stranger that floods a member: "kind addr".
+const strangerVariable = "GENDAC_REMOTING_STRANGER"
+
+func init() {
+	if kind, addr, isStranger := strings.Cut(os.Getenv(strangerVariable), " "); isStranger {
+		strangerMain(kind, addr)
+	}
+}
+
+// strangerMain floods addr until it is killed. After some seconds it prints how many bytes were taken from it.
+func strangerMain(kind, addr string) {
+	var taken atomic.Int64
+	switch kind {
+	case "large":
+		large := encode(envelopeFrom("x", func(e *process.Envelope) { e.Body = make([]byte, 31<<20) }))
+		flood(addr, 16, &taken, batchOf(envelopeType, ShellName, large, nil))
+		time.Sleep(6 * time.Second)
+	case "empty":
+		empty := &wire.RemoteMessage{} // encoded once, so that the stranger's time goes into sending
+		empty.ProtoReflect().SetUnknown(encode(&wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{
+			MessageBatch: &wire.MessageBatch{Envelopes: slices.Repeat([]*wire.MessageEnvelope{{}}, 20000)},
+		}}))
+		for range 200 {
+			flood(addr, 1, &taken, empty)
+		}
+		time.Sleep(4 * time.Second)
+	}
+	fmt.Println(taken.Load()) // read by the parent
+	time.Sleep(time.Minute)
+	os.Exit(1)
+}
+
+func encode(m proto.Message) []byte {
+	b, err := proto.Marshal(m)
+	if err != nil {
+		panic(err)
+	}
+	return b
+}
+
+// flood opens streams on one connection, and keeps sending m on each. It adds to taken what the other end, and the kernels
 // in between, have taken.
-func flood(t *testing.T, addr string, streams int, taken *atomic.Int64, m *wire.RemoteMessage) {
-	t.Helper()
+func flood(addr string, streams int, taken *atomic.Int64, m *wire.RemoteMessage) {
 	conn, err := grpc.NewClient("passthrough:///"+addr, grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(1<<30)),
 		grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
@@ -61,12 +101,11 @@ func flood(t *testing.T, addr string, streams int, taken *atomic.Int64, m *wire.
 			return counted{c, taken}, err
 		}))
 	if err != nil {
-		t.Fatal(err)
+		panic(err)
 	}
-	t.Cleanup(func() { conn.Close() })
 	for range streams {
 		go func() {
-			s, err := wire.Open(t.Context(), conn)
+			s, err := wire.Open(context.Background(), conn)
 			if err != nil {
 				return
 			}
@@ -77,13 +116,16 @@ func flood(t *testing.T, addr string, streams int, taken *atomic.Int64, m *wire.
 	}
 }
 
-// encodedOnce returns a message with the bytes of m, which costs its sender only a copy. The flood comes from the process of the other member,
-// and to encode it again and again would keep that member from answering its keepalives.
-func encodedOnce(t *testing.T, m *wire.RemoteMessage) *wire.RemoteMessage {
+// floodFromElsewhere starts a stranger, and returns how many bytes were taken from it in its first seconds. The stranger is a process of
+// its own: in the test's process its goroutines would keep the member there from answering its keepalives.
+func floodFromElsewhere(t *testing.T, kind, addr string) (taken int) {
 	t.Helper()
-	same := &wire.RemoteMessage{}
-	same.ProtoReflect().SetUnknown(marshal(t, m))
-	return same
+	_, line := startSelf(t, strangerVariable+"="+kind+" "+addr)
+	taken, err := strconv.Atoi(line)
+	if err != nil || taken == 0 {
+		t.Fatalf("the stranger sent nothing: %q", line)
+	}
+	return taken
 }
 
 // TestAStrangerPinsLittleMemory: one connection with 16 streams of messages as large as a member may send, then 200 connections
@@ -95,23 +137,11 @@ func TestAStrangerPinsLittleMemory(t *testing.T) {
 	a.SetPeers(map[string]string{"b": addr})
 	a.await(t, "up b")
 	before := peak(t, b.Process.Pid)
-	var taken atomic.Int64
-	large, err := proto.Marshal(envelopeFrom("x", func(e *process.Envelope) { e.Body = make([]byte, 31<<20) }))
-	if err != nil {
-		t.Fatal(err)
-	}
-	flood(t, addr, 16, &taken, batchOf(envelopeType, ShellName, large, nil))
-	time.Sleep(6 * time.Second) // for it to flood
+	taken := floodFromElsewhere(t, "large", addr)
 	one := peak(t, b.Process.Pid)
-	empty := encodedOnce(t, &wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{
-		MessageBatch: &wire.MessageBatch{Envelopes: slices.Repeat([]*wire.MessageEnvelope{{}}, 20000)},
-	}})
-	for range 200 {
-		flood(t, addr, 1, &taken, empty)
-	}
-	time.Sleep(4 * time.Second)
+	taken += floodFromElsewhere(t, "empty", addr)
 	many := peak(t, b.Process.Pid)
-	t.Logf("%d MiB were taken; memory in use, at most: %d MiB before, %d MiB after one connection, %d MiB after 200 more", taken.Load()>>20, before, one, many)
+	t.Logf("%d MiB were taken; memory in use, at most: %d MiB before, %d MiB after one connection, %d MiB after 200 more", taken>>20, before, one, many)
 	if one > before+32 || many > before+96 {
 		t.Errorf("memory grew from %d MiB to %d MiB by one connection, to %d MiB by 200", before, one, many)
 	}
