@@ -232,7 +232,7 @@ func (s state) answered(ev answered) (state, []effect) {
 		s, claim = s.register(ev.now, 0)
 	}
 	fx = append(append(fx, s.publish()), claim...)
-	return s, append(fx, query{index: s.index, after: pace})
+	return s, append(fx, query{index: s.index, after: pace(len(ev.members))})
 }
 
 // errUnlisted says what may be wrong when an agent accepts our registration and no answer lists it.

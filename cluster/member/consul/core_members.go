@@ -52,8 +52,18 @@ func find(members []member.Member, name string) (member.Member, bool) {
 	return member.Member{}, false
 }
 
-// pace is the pause before the next query: a service that changes all the time costs 50 queries a second at most.
-const pace = 20 * time.Millisecond
+const (
+	minPace      = 20 * time.Millisecond
+	maxPace      = 2 * time.Second
+	pacePerEntry = time.Millisecond
+)
+
+// pace is the pause between an answer and the next query. One change makes Consul send every member an entry for every member, so the
+// pause grows with the square of their number. An overloaded agent misses refreshes, and each check that expires is one more change.
+func pace(members int) time.Duration {
+	entries := time.Duration(members * members)
+	return min(max(entries*pacePerEntry, minPace), maxPace)
+}
 
 const (
 	firstBackoff = 100 * time.Millisecond

@@ -120,6 +120,20 @@ func TestBackoffDoublesToItsCapAndNeverVanishes(t *testing.T) {
 	})
 }
 
+func TestAMemberOfALargerClusterAsksLessOften(t *testing.T) {
+	for size, want := range map[int]time.Duration{3: 20 * time.Millisecond, 10: 100 * time.Millisecond, 30: 900 * time.Millisecond, 300: 2 * time.Second} {
+		var members []member.Member
+		for i := range size {
+			members = append(members, member.Member{Name: fmt.Sprint("m", i), Addr: fmt.Sprint("host:", i+1), Incarnation: 1, Health: member.Passing})
+		}
+		s, _ := step(state{self: members[0], heartbeat: time.Second}, opened{members: members})
+		_, effects := step(s, answered{index: 7, members: members})
+		if got := effects[len(effects)-1]; got != (query{index: 7, after: want}) {
+			t.Errorf("%d members: %v, want a pause of %v", size, got, want)
+		}
+	}
+}
+
 // wellFormedState names what holds in every state, whatever happened.
 func wellFormedState(s state) error {
 	for i := 1; i < len(s.known); i++ {

@@ -43,7 +43,8 @@ func dial(c config, self member.Member) (*agent, error) {
 		return nil, &member.Error{Field: "TokenFile", Value: string(token), Problem: err.Error()}
 	}
 	transport := conf.Transport
-	transport.Proxy = nil // the agent is this machine's, or near
+	transport.Proxy = nil               // the agent is this machine's, or near
+	transport.DisableCompression = true // so compression would only cost the agent time
 	dialer := &net.Dialer{Timeout: requestTimeout}
 	transport.DialContext = dialer.DialContext
 	if path, ok := strings.CutPrefix(c.addr, "unix://"); ok {

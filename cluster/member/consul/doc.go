@@ -27,7 +27,8 @@
 //     later, this session stops announcing itself until the name is free again, and View.Err says so.
 //
 // Promised: after Join the session survives any outage of the agent and needs no help to come back. Not promised: a view
-// may be old, by Consul's own delay, and by up to one query's wait if a connection is cut silently.
+// may be old, by Consul's own delay, and by up to one query's wait if a connection is cut silently. After each answer a member pauses, so
+// that many members do not overload Consul: for 20 ms in a small cluster, 0.9 s with 30 members, and 2 s at most.
 //
 // A member is found by its metadata (member, incarnation); other instances of the same service are ignored, and so are
 // services whose names differ from the cluster's in case only, which Consul takes for the same.
