@@ -2,7 +2,9 @@ package gendactest
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -77,6 +79,59 @@ func TestIdleTrafficGrowsLinearlyWithTheFleet(t *testing.T) {
 	small, large := playFleet(t, 10, 10), playFleet(t, 30, 10)
 	if each, more := small.idleFrames/9, large.idleFrames/29; each == 0 || more > 1.1*each {
 		t.Errorf("each follower has %.1f frames a second among 10 members, and %.1f among 30", each, more)
+	}
+}
+
+// An activator counts how often units become active.
+type activator struct {
+	app.Defaults
+	activations *atomic.Int64
+}
+
+func (a activator) Start(*app.Context, app.Start) error {
+	a.activations.Add(1)
+	return nil
+}
+
+// TestAFleetThatArrivesPiecemealStartsEachUnitOnce lets processes come at random moments, for longer than timing.settle. In every other seed
+// the leader is lost meanwhile, and its successor takes over the wait.
+func TestAFleetThatArrivesPiecemealStartsEachUnitOnce(t *testing.T) {
+	const size, units = 12, 200
+	declared := parse(t, fmt.Sprintf(`{cluster: many, member_types: {worker: {open: true}},
+		applications: {idler: {}}, groups: [{name: units, copies: %d, run: [idler]}]}`, units))
+	for seed := range uint64(4) {
+		joins, random, losesLeader := script{seed: seed + 1}, rand.New(rand.NewPCG(seed, 0)), seed%2 == 1
+		for i := range size - 1 {
+			joins.faults = append(joins.faults, fault{what: "join", on: []string{fmt.Sprintf("new%03d", i)}})
+		}
+		var activations atomic.Int64
+		apps := app.Registry{"idler": func() app.App { return activator{activations: &activations} }}
+		synctest.Test(t, func(t *testing.T) {
+			first := map[string]spec.Member{"first": described(declared, "worker", 0)}
+			r := newRun(defaults([]Option{InMemory()}), simulated(declared.With(first)), apps, joins)
+			defer r.judge.forget()
+			defer r.end()
+			r.supervise()
+			for i, join := range joins.faults {
+				actorstest.Sleep(time.Duration(200+random.IntN(200)) * time.Millisecond)
+				r.strike(join)
+				if losesLeader && i == size-3 {
+					r.leader().die(poweredOff)
+				}
+			}
+			for r.supervise(); r.missing() != "" || !r.complete(); actorstest.Sleep(missEvery) {
+				if r.judge.failed() || r.now() > time.Minute {
+					t.Fatalf("seed %d: %s: %v", seed, r.missing(), r.outcome().problems)
+				}
+			}
+			actorstest.Sleep(2 * time.Second) // units would be rebalanced
+			if problems := r.outcome().problems; len(problems) > 0 {
+				t.Errorf("seed %d: %v", seed, problems)
+			}
+			if got := activations.Load(); got != units && !losesLeader {
+				t.Errorf("seed %d: %d units became active %d times", seed, units, got)
+			}
+		})
 	}
 }
 

@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/planner"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 // newCluster is the leader of so many members, of which none is up yet, and of 1,000 units.
@@ -80,5 +83,47 @@ func TestTheFirstPlanDoesNotWaitForAMemberThatStaysAway(t *testing.T) {
 func TestTheFirstPlanOfASmallClusterDoesNotWait(t *testing.T) {
 	if orders := newCluster(t, largeCluster-1).arrive(0); orders != 512 {
 		t.Errorf("the first write has %d orders", orders)
+	}
+}
+
+func TestHowLongTheFirstPlanWaitsForAnOpenType(t *testing.T) {
+	const ms = time.Millisecond
+	for _, c := range []struct {
+		name            string
+		units, members  int
+		gap, linkedLate time.Duration // between two admissions, and from each until its member is up
+		want            time.Duration // from the first admission until the first plan
+	}{
+		{"few units", 199, 3, 100 * ms, 0, 0},
+		{"alone", 200, 1, 0, 0, 500 * ms},
+		{"few members", 200, 3, 400 * ms, 0, 1300 * ms},
+		{"slow members", 200, 3, 600 * ms, 0, 500 * ms},
+		{"many members", 200, 10, 400 * ms, 0, 4600 * ms},
+		{"admitted, but not yet up", 200, 5, 400 * ms, 2000 * ms, 4100 * ms},
+		{"no end of members", 200, 50, 400 * ms, 0, 10000 * ms},
+	} {
+		text := fmt.Sprintf("member_types: {worker: {open: true, max: 100}}\ngroups: [{name: a, copies: %d, run: [quick]}]", c.units)
+		declared := specified(t, parseSpec(t, text))
+		var a arrivals
+		var waited time.Duration
+		for began := time.Now(); ; waited += 100 * ms {
+			admitted := store.Admissions{ByName: map[string]store.Admission{}}
+			var members []planner.MemberFacts
+			for i := range c.members {
+				who, at := model.Member{Name: fmt.Sprint("m", i), Incarnation: 1}, time.Duration(i)*c.gap
+				if at <= waited {
+					admitted.ByName[who.Name] = store.Admission{Member: who, Type: "worker"}
+				}
+				if at+c.linkedLate <= waited {
+					members = append(members, planner.MemberFacts{Member: who, State: model.Up})
+				}
+			}
+			if a.wait(declared.With(admitted), members, began.Add(waited)) == 0 {
+				break
+			}
+		}
+		if waited != c.want {
+			t.Errorf("%s: it waits %v, want %v", c.name, waited, c.want)
+		}
 	}
 }

@@ -1,42 +1,64 @@
 package leader
 
 import (
+	"cmp"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/store"
 )
 
-// largeCluster is the smallest number of members for which the first plan waits for arrivals. Larger clusters also get smaller writes.
-const largeCluster = 8
+const (
+	// largeCluster is the smallest number of named members for which the first plan waits for arrivals. Larger clusters also get smaller
+	// writes.
+	largeCluster = 8
+	// manyUnits is the smallest number of units for which the first plan waits for the members of open types.
+	manyUnits = 200
+	// openSettles bounds that wait, in multiples of timing.settle: members of open types may keep coming for ever.
+	openSettles = 5
+)
 
 // arrivals tracks the members of a new, large cluster. Its first plan waits while they keep coming: each arrival would have every
 // unit planned again, and the units would store that they wait, which every member reads.
 type arrivals struct {
-	count  int       // the most members that were up at once
-	latest time.Time // when that last rose
+	up, listed    int       // the most members that were up, and that the specification had, at once
+	first, latest time.Time // when they were counted first, and when either number last rose
 }
 
 // wait returns for how long the first plan is put off. It is zero once all members are up, or none has arrived for half of timing.settle.
 func (a *arrivals) wait(s *store.Specification, members []planner.MemberFacts, now time.Time) time.Duration {
-	listed := len(s.Spec.Members)
-	if s.Number != 1 || listed < largeCluster {
+	listed, settle := len(s.Spec.Members), s.Spec.Timing.Settle.Std()
+	open := len(s.Units.All) >= manyUnits && len(s.Spec.OpenTypes()) > 0
+	if s.Number != 1 || (listed < largeCluster && !open) {
 		return 0
 	}
+	a.count(members, listed, now)
+	until := a.latest.Add(settle / 2)
+	switch {
+	case open && listed < largeCluster:
+		until = a.latest.Add(min(pacing.Arrivals, settle/2))
+	case !open && a.up >= listed:
+		return 0
+	}
+	if open {
+		until = earlier(until, a.first.Add(openSettles*settle))
+	}
+	return max(0, until.Sub(now))
+}
+
+func (a *arrivals) count(members []planner.MemberFacts, listed int, now time.Time) {
 	up := 0
 	for _, m := range members {
 		if m.State == model.Up {
 			up++
 		}
 	}
-	if up > a.count || a.latest.IsZero() {
-		a.count, a.latest = up, now
+	if up > a.up || listed > a.listed || a.latest.IsZero() {
+		a.up, a.listed = max(a.up, up), max(a.listed, listed)
+		a.first, a.latest = cmp.Or(a.first, now), now
 	}
-	if a.count >= listed {
-		return 0
-	}
-	return max(0, a.latest.Add(s.Spec.Timing.Settle.Std()/2).Sub(now))
 }
 
 // nextPlan plans what the facts and the time have touched, unless the first plan waits for arrivals.
