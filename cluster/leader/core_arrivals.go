@@ -11,8 +11,7 @@ import (
 )
 
 const (
-	// largeCluster is the smallest number of named members for which the first plan waits for arrivals. Larger clusters also get smaller
-	// writes.
+	// largeCluster is the smallest number of members for which the first plan waits for arrivals. Larger clusters also get smaller writes.
 	largeCluster = 8
 	// manyUnits is the smallest number of units for which the first plan waits for the members of open types.
 	manyUnits = 200
@@ -28,6 +27,7 @@ type arrivals struct {
 }
 
 // wait returns for how long the first plan is put off. It is zero once all members are up, or none has arrived for half of timing.settle.
+// Nobody knows how many members of an open type will come, so only a pause ends that wait: a shorter one while the members are few.
 func (a *arrivals) wait(s *store.Specification, members []planner.MemberFacts, now time.Time) time.Duration {
 	listed, settle := len(s.Spec.Members), s.Spec.Timing.Settle.Std()
 	open := len(s.Units.All) >= manyUnits && len(s.Spec.OpenTypes()) > 0
