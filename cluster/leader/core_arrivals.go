@@ -15,7 +15,7 @@ const (
 	largeCluster = 8
 	// manyUnits is the smallest number of units for which the first plan waits for the members of open types.
 	manyUnits = 200
-	// openSettles bounds that wait, in multiples of timing.settle: members of open types may keep coming for ever.
+	// openSettles bounds the wait for members of open types, in multiples of timing.settle: they may keep arriving for ever.
 	openSettles = 5
 )
 

@@ -44,7 +44,7 @@ func dial(c config, self member.Member) (*agent, error) {
 	}
 	transport := conf.Transport
 	transport.Proxy = nil               // the agent is this machine's, or near
-	transport.DisableCompression = true // on so short a way it would only cost the agent time
+	transport.DisableCompression = true // compressing for a nearby client only costs the agent CPU
 	dialer := &net.Dialer{Timeout: requestTimeout}
 	transport.DialContext = dialer.DialContext
 	if path, ok := strings.CutPrefix(c.addr, "unix://"); ok {
