@@ -20,7 +20,10 @@ type behaviour struct {
 	dict *Dict
 }
 
-var _ genleader.Batcher = (*behaviour)(nil)
+var (
+	_ genleader.Batcher   = (*behaviour)(nil)
+	_ genleader.Pipelined = (*behaviour)(nil)
+)
 
 // DictOf returns the dictionary whose callbacks these are, if they are one's.
 func DictOf(callbacks genleader.Behaviour) (d *Dict, is bool) {
@@ -38,6 +41,8 @@ func (b *behaviour) HandleLeaderCall(_ *genleader.Election, _ genleader.From, re
 	}
 	return genleader.Broadcast(cmd)
 }
+
+func (*behaviour) DecidesInFromLeader() {}
 
 func (b *behaviour) Batch(apply func()) { b.dict.batch(apply) }
 

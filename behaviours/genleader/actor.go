@@ -30,6 +30,7 @@ func (s *shell) machine() process.Machine[*core, input, effect] {
 		forgetAfter: s.group.cfg.ForgetAfter, preferAfter: s.group.cfg.PreferAfter, isWitness: s.group.cfg.Witness,
 		repeatable: s.group.cfg.Repeatable, awaitsTiming: s.group.cfg.AwaitTiming, skew: s.group.cfg.ClockSkew,
 	}
+	settings.queuesCallbacks = s.callbacks.enabled
 	if s.group.hub != nil {
 		settings.grid = s.group.hub.core.began
 	}
@@ -91,7 +92,7 @@ func (s *shell) lift(ctx actor.Context) (input, bool) {
 	case actor.SystemMessage, actor.AutoReceiveMessage:
 		return in, false
 	default:
-		s.serve(msg)
+		s.queueLocal(msg)
 		return in, false
 	}
 	return in, true
@@ -129,7 +130,9 @@ func (s *shell) perform(ctx actor.Context, e effect) {
 		s.setTimer(e.at)
 		s.suspend.postpone(e.at)
 	case *ask:
-		s.ask(e)
+		s.queueAsk(e)
+	case runCallbacks:
+		s.runCallbacks()
 	case *applyMany:
 		s.applyMany(e.broadcasts)
 	case advanced:
@@ -151,7 +154,9 @@ func (s *shell) perform(ctx actor.Context, e effect) {
 		s.tell(e.what)
 	case announce:
 		s.announce(e.view)
-	case elected, surrender, memberDown, askLocal:
+	case elected, memberDown, askLocal:
+		s.queueCallBack(e)
+	case surrender:
 		s.callBack(e)
 	case resolve, readable, gathered, transferred, released, inspected:
 		s.answer(e)
@@ -245,7 +250,7 @@ func weight(p *wire.Packet) int {
 func (s *shell) ask(e *ask) {
 	if e.cast {
 		answer := s.group.cfg.Behaviour.HandleLeaderCast(&Election{shell: s, term: e.term}, e.request)
-		answer.replies = false
+		answer.replies, answer.refusal = false, nil
 		s.said(handled{term: e.term, answer: answer})
 		return
 	}
@@ -287,6 +292,9 @@ func (s *shell) fromLeader(broadcasts []apply) [][]byte {
 			election.index = b.index
 			replies[i] = s.group.cfg.Behaviour.FromLeader(election, b.message)
 		}
+		if election.ignored < len(broadcasts) {
+			s.gap.Latest = election.index
+		}
 	}
 	if batcher, ok := s.group.cfg.Behaviour.(Batcher); ok {
 		batcher.Batch(all)
@@ -297,7 +305,7 @@ func (s *shell) fromLeader(broadcasts []apply) [][]byte {
 }
 
 func (s *shell) applyMany(broadcasts []apply) {
-	replies := s.fromLeader(broadcasts)
+	replies := s.fromLeaderWatched(broadcasts)
 	s.group.progress.advance(broadcasts[len(broadcasts)-1].index) // before the callers hear of it
 	for i, b := range broadcasts {
 		if b.seq == 0 {

@@ -13,12 +13,13 @@ type Answer struct {
 	message   []byte
 	broadcast bool
 	stop      error
+	refusal   error // ErrOverloaded or ErrUnsupported
 }
 
 // Reply answers the caller at once and changes nothing.
 func Reply(reply []byte) Answer { return Answer{reply: reply, replies: true} }
 
-// Broadcast sends msg to every member; the caller gets what the leader's own FromLeader returns.
+// Broadcast sends msg to every member; the caller gets what FromLeader returns on the caller's member.
 func Broadcast(msg []byte) Answer { return Answer{message: msg, broadcast: true} }
 
 // ReplyAfter sends msg to every member and answers the caller with reply once a majority has it.

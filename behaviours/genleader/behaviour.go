@@ -9,7 +9,8 @@ import (
 )
 
 // A Behaviour is the callback side of a group: one instance runs on every member. Callbacks run one at a time in the
-// group's own actor and must not block.
+// group's own actor and must not block. On the leader, each sees the effect of every earlier broadcast, unless the behaviour is
+// [Pipelined].
 type Behaviour interface {
 	// Elected runs on the leader: with a nil joiner once it has won and applied all earlier entries, and again for each member that
 	// joins. Its result is passed to Surrendered, on all other members or only on the joiner. The joiner may have applied later
@@ -53,21 +54,31 @@ type Batcher interface {
 	Batch(apply func())
 }
 
-// Defaults answers nothing, keeps nothing and does nothing; embed it and override what the behaviour needs.
+// Defaults refuses calls with ErrUnsupported, keeps nothing and does nothing; embed it and override what the behaviour needs. A behaviour
+// with its own FromLeader needs its own Snapshot and Restore too, or embeds [Stateless]. Otherwise a member that would skip broadcasts
+// ends, or reports a View.Problem if FromLeader was not seen to change the behaviour.
 type Defaults struct{}
 
-func (Defaults) Elected(*Election, *Member) []byte               { return nil }
-func (Defaults) Surrendered(*Election, []byte)                   {}
-func (Defaults) HandleLeaderCall(*Election, From, []byte) Answer { return NoReply() }
-func (Defaults) HandleLeaderCast(*Election, []byte) Answer       { return NoReply() }
-func (Defaults) FromLeader(*Election, []byte) []byte             { return nil }
-func (Defaults) HandleDown(*Election, Member, error) Answer      { return NoReply() }
-func (Defaults) HandleCall(*Election, any) (any, error)          { return nil, ErrUnsupported }
-func (Defaults) HandleCast(*Election, any)                       {}
-func (Defaults) HandleInfo(*Election, any)                       {}
-func (Defaults) Snapshot() (Image, error)                        { return nothing{}, nil }
-func (Defaults) Restore(io.Reader) (func(), error)               { return func() {}, nil }
-func (Defaults) Terminate(error)                                 {}
+func (Defaults) Elected(*Election, *Member) []byte { return nil }
+func (Defaults) Surrendered(*Election, []byte)     {}
+func (Defaults) HandleLeaderCall(*Election, From, []byte) Answer {
+	return Answer{refusal: ErrUnsupported}
+}
+func (Defaults) HandleLeaderCast(*Election, []byte) Answer  { return NoReply() }
+func (Defaults) HandleDown(*Election, Member, error) Answer { return NoReply() }
+func (Defaults) HandleCall(*Election, any) (any, error)     { return nil, ErrUnsupported }
+func (Defaults) HandleCast(*Election, any)                  {}
+func (Defaults) HandleInfo(*Election, any)                  {}
+func (Defaults) Snapshot() (Image, error)                   { return nothing{}, nil }
+func (Defaults) Restore(r io.Reader) (func(), error)        { return restoreNothing(r) }
+func (Defaults) Terminate(error)                            {}
+
+func (Defaults) FromLeader(e *Election, _ []byte) []byte {
+	if e != nil {
+		e.ignored++
+	}
+	return nil
+}
 
 type nothing struct{}
 
@@ -144,4 +155,6 @@ type Election struct {
 	shell *shell
 	index uint64
 	term  uint64
+
+	ignored int // broadcasts that were left to Defaults
 }

@@ -92,6 +92,7 @@ type settings struct {
 	renumbers            bool    // the links of this member may take another incarnation
 	keepEvery            uint64  // bytes of log between two snapshots that are stored
 	kept                 *Stored // by an earlier process of this member, if anything
+	queuesCallbacks      bool    // the behaviour is not Pipelined
 	repeatable           bool    // chance follows from the moment: see Config.Repeatable
 }
 

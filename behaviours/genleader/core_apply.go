@@ -95,6 +95,9 @@ func (c *core) applyBatch(batch []broadcast) {
 		many.broadcasts = append(many.broadcasts, do)
 	}
 	c.state.extra += uint64(len(batch) - 1)
+	if c.rounds != nil && c.rounds.opened { // else the batch is an earlier leader's
+		c.settleBroadcasts(len(batch))
+	}
 }
 
 // applying is the effect that broadcasts which follow each other are put into.

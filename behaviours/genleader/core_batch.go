@@ -71,6 +71,7 @@ func (c *core) propose(from From, a Answer) {
 		c.turn.waiting.since = c.now
 	}
 	c.turn.waiting.count++
+	c.rounds.unapplied++
 	c.turn.waiting.bytes += size
 	if !c.mustWait() { // else what settles those before it submits it
 		c.turn.touch()
@@ -166,6 +167,7 @@ func (b *batching) reuse(w proposals) {
 // overload tells the callers that there was no room for what they want. A sync waits for room: nobody would ask for it
 // again.
 func (c *core) overload(w proposals) {
+	c.settleBroadcasts(w.count)
 	for _, e := range w.entries {
 		if e.sync != nil {
 			c.waitWith(e.sync)

@@ -154,6 +154,8 @@ func (c *core) answered(a *wire.Answered) {
 	switch {
 	case a.GetOverloaded():
 		c.emit(resolve{seq: a.GetSeq(), err: ErrOverloaded})
+	case a.GetStopped() == noLeaderCall:
+		c.emit(resolve{seq: a.GetSeq(), err: fmt.Errorf("%w: %s", ErrUnsupported, noLeaderCall)})
 	case a.GetStopped() != "":
 		c.emit(resolve{seq: a.GetSeq(), err: fmt.Errorf("%w: %s", ErrLeaderStopped, a.GetStopped())})
 	default:

@@ -29,6 +29,8 @@ type rounds struct {
 	regularAt   time.Time // when the next round for every learner is due
 	promptUntil time.Time // see grantsPromptly
 
+	unapplied int // broadcasts of this term that were proposed, and neither applied nor refused
+
 	handover *handover // under way
 	withheld []Member  // get no leases
 }

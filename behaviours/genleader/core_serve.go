@@ -1,6 +1,10 @@
 package genleader
 
-import "github.com/gendac/gendac/behaviours/genleader/internal/wire"
+import (
+	"errors"
+
+	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+)
 
 // callFrom is another member's call. A call for another term means nothing here: its sender will see that and repeat it.
 func (c *core) callFrom(from Member, call *wire.Call) {
@@ -41,6 +45,10 @@ func (c *core) handled(ev handled) {
 		return
 	}
 	if c.rounds == nil || ev.term != c.term {
+		return
+	}
+	if refusal := ev.answer.refusal; refusal != nil {
+		c.answer(ev.from, refusing(ev.from.Seq, refusal))
 		return
 	}
 	if !ev.answer.broadcast {
@@ -87,3 +95,15 @@ func (c *core) synced(ev synced) {
 func lastWord(a *ask, reason error) *wire.Packet {
 	return &wire.Packet{What: &wire.Packet_Answered{Answered: &wire.Answered{Seq: a.from.Seq, Term: a.term, Stopped: reason.Error()}}}
 }
+
+// refusing is the answer to a call that was not handled: ErrOverloaded or ErrUnsupported. Older releases take the latter for
+// ErrLeaderStopped, which also says that nothing was done.
+func refusing(seq uint64, why error) *wire.Answered {
+	if errors.Is(why, ErrOverloaded) {
+		return &wire.Answered{Seq: seq, Overloaded: true}
+	}
+	return &wire.Answered{Seq: seq, Stopped: noLeaderCall}
+}
+
+// noLeaderCall is sent between members, and must not change.
+const noLeaderCall = "HandleLeaderCall is left to Defaults"

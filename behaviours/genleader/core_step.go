@@ -172,6 +172,9 @@ func (c *core) finish(ev event) {
 		c.wakeAt = next
 		c.emit(setTimer{at: next})
 	}
+	if c.queuesCallbacks {
+		c.emit(runCallbacks{})
+	}
 }
 
 // gathers says whether more like this event is likely to come at once. An answer to another member waits for nothing.

@@ -21,7 +21,7 @@ var (
 	ErrLeaderStopped = errors.New("genleader: the leader has stopped over this call; nothing was broadcast for it")
 	// ErrStopped is a call to a group that has stopped on this member.
 	ErrStopped = errors.New("genleader: the group has stopped on this member")
-	// ErrUnsupported is a local call that the behaviour does not handle.
+	// ErrUnsupported is a call that the behaviour does not handle. Nothing was done.
 	ErrUnsupported = errors.New("genleader: the behaviour does not handle this call")
 	// ErrSuperseded ends a member whose name a newer process has taken.
 	ErrSuperseded = errors.New("genleader: a newer process has taken this member's name")

@@ -222,7 +222,7 @@ func TestARestoreMayReadTooLittle(t *testing.T) {
 	for _, data := range []string{"one", "two", ""} {
 		r.Feed([]byte(data), data == "")
 	}
-	if _, err := restoreAll(r, Defaults{}); err != nil || used != 3 {
+	if _, err := restoreAll(r, Stateless{}, 0); err != nil || used != 3 {
 		t.Errorf("%d used, %v", used, err)
 	}
 }

@@ -26,7 +26,7 @@ type Group struct {
 	name     string                 // on the hub
 	raftID   uint64
 	kept     *Stored
-	install  func() // puts the state of what was kept in place
+	restored restored // the state of what was kept
 	lease    *lease.Lease
 	view     atomic.Pointer[View]
 	system   *actor.ActorSystem
@@ -87,7 +87,8 @@ func (g *Group) load() error {
 		err = kept.Settle()
 	}
 	if err == nil && kept.Snapshot != nil {
-		g.install, err = restoreFrom(kept.OpenImage, g.cfg.Behaviour)
+		g.restored, err = restoreFrom(kept.OpenImage, g.cfg.Behaviour)
+		g.restored.unnoted = g.restored.unnoted && kept.base() >= seedIndex // the first snapshot is from before any broadcast
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrStorage, err)
@@ -98,14 +99,13 @@ func (g *Group) load() error {
 	return nil
 }
 
-func restoreFrom(open func() (io.ReadCloser, error), b Behaviour) (install func(), err error) {
+func restoreFrom(open func() (io.ReadCloser, error), b Behaviour) (_ restored, err error) {
 	image, err := open()
 	if err != nil {
-		return nil, err
+		return restored{}, err
 	}
 	defer func() { err = errors.Join(err, image.Close()) }()
-	defer recoverInto(&err)
-	return b.Restore(image)
+	return restoreAll(image, b, 0)
 }
 
 // View is what this member knows of the group now.

@@ -52,7 +52,7 @@ func (g *Group) LeaderCallWithin(ctx context.Context, bounds Bounds, request []b
 	call := called{seq: g.seq.Add(1), only: bounds.term(ctx), request: request, deadline: deadline}
 	if !g.arrive(arrival{call, w.answer}) {
 		w.timer.Stop()
-		return nil, ErrStopped
+		return nil, g.stopped()
 	}
 	out := g.await(ctx, call.seq, w, outcome{err: ErrUncertain})
 	w.timer.Stop()
@@ -88,13 +88,13 @@ func (g *Group) arrive(one arrival) bool {
 func (g *Group) Call(ctx context.Context, request any) (any, error) {
 	call := localCall{request: request, answer: make(chan localAnswer, 1)}
 	if !g.tell(call) {
-		return nil, ErrStopped
+		return nil, g.stopped()
 	}
 	select {
 	case out := <-call.answer:
 		return out.reply, out.err
 	case <-g.gone:
-		return nil, ErrStopped
+		return nil, g.stopped()
 	case <-ctx.Done():
 		return nil, fmt.Errorf("%w: %w", process.ErrTimeout, context.Cause(ctx))
 	}
@@ -102,3 +102,11 @@ func (g *Group) Call(ctx context.Context, request any) (any, error) {
 
 // Cast sends the local instance a message.
 func (g *Group) Cast(msg any) { g.tell(localCast{msg}) }
+
+// stopped is ErrStopped, with the reason if the group has failed.
+func (g *Group) stopped() error {
+	if reason := g.Err(); reason != nil {
+		return fmt.Errorf("%w: %v", ErrStopped, reason) //nolint:errorlint // the reason's sentinel would be taken for the outcome of this call
+	}
+	return ErrStopped
+}

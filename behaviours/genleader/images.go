@@ -2,7 +2,6 @@ package genleader
 
 import (
 	"errors"
-	"io"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/pieces"
 	"github.com/gendac/gendac/behaviours/process"
@@ -10,9 +9,9 @@ import (
 
 // imageDone brings what Restore has returned into the shell's turn.
 type imageDone struct {
-	id      uint64
-	install func()
-	err     error
+	id       uint64
+	restored restored
+	err      error
 }
 
 // copyState carries out what concerns copies of the state: those on their way to other members, and the stored one.
@@ -35,13 +34,13 @@ func (s *shell) copyState(e effect) {
 	case keepImage:
 		s.keepImage(e)
 	case restoreKept:
-		s.group.install()
+		s.install(s.group.restored)
 	}
 }
 
 // takeImage captures the state now, and has it written piece by piece as it is asked for.
 func (s *shell) takeImage(e takeImage) {
-	image, err := s.group.cfg.Behaviour.Snapshot()
+	image, err := s.snapshot()
 	if err != nil {
 		s.again(imageFailed{stream: e.stream, err: err})
 		return
@@ -76,22 +75,13 @@ func (s *shell) readImage(e readImage) {
 func (s *shell) receiveImage(e receiveImage) {
 	r := pieces.NewReader(maxWindow, func() { s.again(chunkUsed{id: e.id}) })
 	s.reading[e.id] = &reading{Reader: r}
+	applied := s.gap.Latest
 	go func() {
-		install, err := restoreAll(r, s.group.cfg.Behaviour)
+		read, err := restoreAll(r, s.group.cfg.Behaviour, applied)
 		if !r.Abandoned() {
-			s.group.system.Root.Send(s.self, imageDone{id: e.id, install: install, err: err})
+			s.group.system.Root.Send(s.self, imageDone{id: e.id, restored: read, err: err})
 		}
 	}()
-}
-
-// restoreAll also reads what Restore leaves, or the stream would never end.
-func restoreAll(r io.Reader, b Behaviour) (install func(), err error) {
-	defer recoverInto(&err)
-	if install, err = b.Restore(r); err != nil {
-		return nil, err
-	}
-	_, err = io.Copy(io.Discard, r)
-	return install, err
 }
 
 func (s *shell) feedImage(e feedImage) {
@@ -106,15 +96,15 @@ func (s *shell) imageRead(done imageDone) (imageRead, bool) {
 	if r == nil {
 		return imageRead{}, false
 	}
-	r.install = done.install
+	r.restored = done.restored
 	return imageRead{id: done.id, err: done.err}, true
 }
 
 func (s *shell) restore(e restore) {
 	r := s.reading[e.id]
 	s.dropImage(dropImage{id: e.id})
-	if r != nil && r.install != nil {
-		r.install()
+	if r != nil {
+		s.install(r.restored)
 	}
 }
 
@@ -132,7 +122,7 @@ func (s *shell) dropImage(e dropImage) {
 // save hands a write to the writer. With a snapshot goes the state that this member has now.
 func (s *shell) save(e save) {
 	if e.write.Snapshot != nil {
-		image, err := s.group.cfg.Behaviour.Snapshot()
+		image, err := s.snapshot()
 		if err != nil {
 			s.again(saved{seq: e.seq, err: err})
 			return
@@ -143,7 +133,7 @@ func (s *shell) save(e save) {
 }
 
 func (s *shell) keepImage(e keepImage) {
-	image, err := s.group.cfg.Behaviour.Snapshot()
+	image, err := s.snapshotForStorage()
 	if err != nil {
 		s.again(imageKept{index: e.snapshot.GetMetadata().GetIndex(), err: err})
 		return

@@ -18,6 +18,8 @@ type sink struct {
 	takes time.Duration
 }
 
+func (sink) DecidesInFromLeader() {}
+
 func (sink) HandleLeaderCall(_ *Election, _ From, req []byte) Answer { return Broadcast(req) }
 
 func (s sink) FromLeader(*Election, []byte) []byte {

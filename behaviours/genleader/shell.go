@@ -32,16 +32,26 @@ type shell struct {
 	writer  *writer // nil in memory
 	suspend suspendWatch
 	renewer renewer
+
+	callbacks callbackQueue
+
+	// See snapshot_missing.go.
+	gap        gapNote
+	batches    uint64 // that FromLeader has applied
+	noSnapshot bool   // the behaviour leaves Snapshot to Defaults
+	skipped    bool   // this member may have skipped broadcasts
 }
 
 // reading is an image that a goroutine's Restore reads. What that has returned waits until the core wants it installed.
 type reading struct {
 	*pieces.Reader
-	install func()
+	restored restored
 }
 
 func newShell(g *Group, ctx actor.Context) *shell {
 	s := &shell{suspend: suspendWatch{group: g}, group: g, self: ctx.Self(), waiting: map[uint64]chan outcome{}, asking: map[uint64]chan Inspection{}, writing: map[uint64]*pieces.Writer{}, reading: map[uint64]*reading{}}
+	_, pipelined := g.cfg.Behaviour.(Pipelined)
+	s.callbacks.enabled = !pipelined
 	g.pid.Store(ctx.Self())
 	if g.cfg.Storage != nil {
 		s.writer = newWriter(g.cfg.Storage, s.again)
@@ -91,11 +101,15 @@ func (s *shell) said(e event) {
 		s.group.system.Root.Send(s.self, sayings{})
 	}
 	s.sayings = append(s.sayings, e)
+	if h, ok := e.(handled); ok && (h.answer.broadcast || h.answer.stop != nil) {
+		s.callbacks.unheard = true
+	}
 }
 
 // takeSayings returns what the behaviour has said. It is good until the next time.
 func (s *shell) takeSayings() []event {
 	clear(s.heard)
+	s.callbacks.unheard = false
 	s.heard, s.sayings = s.sayings, s.heard[:0]
 	return s.heard
 }
@@ -177,6 +191,9 @@ func (s *shell) leaseEnded(term lease.Term) {
 
 // announce lets others see a changed view.
 func (s *shell) announce(v View) {
+	if s.skipped && v.Problem == "" && v.Phase != Departed {
+		v.Problem = errMaybeNoSnapshot.Error()
+	}
 	if v.Phase != s.current.Phase || v.Leader != s.current.Leader {
 		s.group.cfg.Logger.Info("phase changed", slog.String("member", s.group.cfg.Self.Name), slog.String("from", s.current.Phase.String()),
 			slog.String("to", v.Phase.String()), slog.Uint64("term", v.Term), slog.String("leader", v.Leader.Name))

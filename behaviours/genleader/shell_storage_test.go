@@ -179,7 +179,7 @@ func TestAMemberGoesOnFromItsStorage(t *testing.T) {
 
 // TestOneWaitForTheDiskServesEverybody: calls that come while the disk writes are written together afterwards.
 func TestOneWaitForTheDiskServesEverybody(t *testing.T) {
-	inDurableNet(t, func(t *testing.T, n *net, storages map[string]*heldStorage) {
+	inDurableNetWith(t, pipeline, func(t *testing.T, n *net, storages map[string]*heldStorage) {
 		leader, _ := n.roles()
 		for _, s := range storages {
 			s.set(func(s *heldStorage) { s.takes = 10 * time.Millisecond })
@@ -266,7 +266,7 @@ func TestASnapshotThatIsNotKeptEndsNobody(t *testing.T) {
 // TestADiskThatHangsHoldsUpNobody: the leader's own disk does not answer, and the others are a majority without it. The end
 // of the group does not wait for it for ever either.
 func TestADiskThatHangsHoldsUpNobody(t *testing.T) {
-	inDurableNet(t, func(t *testing.T, n *net, storages map[string]*heldStorage) {
+	inDurableNetWith(t, pipeline, func(t *testing.T, n *net, storages map[string]*heldStorage) {
 		leader, follower := n.roles()
 		storages[leader.group.cfg.Self.Name].set(func(s *heldStorage) { s.takes = 20 * time.Second })
 		for range 3 {

@@ -1,0 +1,128 @@
+package genleader
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+)
+
+type forwarding struct{ Defaults }
+
+func (forwarding) HandleLeaderCall(_ *Election, _ From, req []byte) Answer { return Broadcast(req) }
+
+// applying has a state of any type, and no Snapshot.
+type applying[S any] struct {
+	forwarding
+	state S
+	apply func(*S)
+}
+
+func (b *applying[S]) FromLeader(*Election, []byte) []byte { b.apply(&b.state); return nil }
+
+func applies[S any](apply func(*S)) func() Behaviour {
+	return func() Behaviour { return &applying[S]{apply: apply} }
+}
+
+type onlySnapshot struct{ forwarding }
+
+func (onlySnapshot) Snapshot() (Image, error) { return strings.NewReader("state"), nil }
+
+type onlyRestore struct{ forwarding }
+
+func (onlyRestore) Restore(r io.Reader) (func(), error) {
+	_, err := io.ReadFull(r, make([]byte, 8))
+	return func() {}, err
+}
+
+type declaredStateless struct {
+	Stateless
+	seen int
+}
+
+func (*declaredStateless) HandleLeaderCall(_ *Election, _ From, req []byte) Answer {
+	return Broadcast(req)
+}
+func (b *declaredStateless) FromLeader(*Election, []byte) []byte { b.seen++; return nil }
+
+func TestNoMemberSkipsBroadcastsInSilence(t *testing.T) {
+	type inner struct{ sold int }
+	type guarded struct {
+		mu   sync.Mutex
+		sold int
+	}
+	const ends, warns, works = "ends", "warns", "works"
+	for name, c := range map[string]struct {
+		behaviour  func() Behaviour
+		broadcasts int
+		want       string
+	}{
+		"a number":       {applies(func(n *int) { *n++ }), 10, ends},
+		"a slice":        {applies(func(s *[]int) { *s = append(*s, 1) }), 10, ends},
+		"a map":          {applies(func(m *map[int]int) { *m = map[int]int{1: 1} }), 10, ends},
+		"a pointer":      {applies(func(p **inner) { *p = &inner{1} }), 10, ends},
+		"behind a mutex": {applies(func(g *guarded) { g.mu.Lock(); g.sold++; g.mu.Unlock() }), 10, warns},
+		"no state":       {applies(func(*int) {}), 10, warns},
+		"no broadcast":   {applies(func(n *int) { *n++ }), 0, works},
+		"no FromLeader":  {func() Behaviour { return forwarding{} }, 10, works},
+		"Stateless":      {func() Behaviour { return &declaredStateless{} }, 10, works},
+		"only Snapshot":  {func() Behaviour { return onlySnapshot{} }, 10, ends},
+		"only Restore":   {func() Behaviour { return onlyRestore{} }, 10, ends},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inGroupOf(t, c.behaviour, func(t *testing.T, n *net) {
+				leader, _ := n.roles()
+				for range c.broadcasts {
+					if _, err := leader.call("sell"); err != nil {
+						t.Fatal(err)
+					}
+				}
+				joiner := n.startWith("w1", 9, nil, func(cfg *Config) { cfg.Behaviour = c.behaviour() })
+				actorstest.Sleep(2 * time.Second)
+				_, err := joiner.call("sell")
+				problem := joiner.group.View().Problem
+				got := fmt.Sprintf("error %v, problem %q", err, problem)
+				switch named := strings.Contains(problem, "Snapshot"); {
+				case named && errors.Is(err, ErrStopped) && strings.Contains(err.Error(), "Snapshot"):
+					got = ends
+				case named && err == nil:
+					got = warns
+				case problem == "" && err == nil:
+					got = works
+				}
+				if got != c.want {
+					t.Errorf("got %s, want: it %s", got, c.want)
+				}
+				if _, err := leader.call("sell"); err != nil {
+					t.Errorf("the leader: %v", err)
+				}
+			})
+		})
+	}
+}
+
+func TestAStoredLogIsNotReplacedByAMissingSnapshot(t *testing.T) {
+	s := &shell{group: &Group{cfg: Config{Behaviour: applies(func(n *int) { *n++ })()}}}
+	if _, err := s.snapshotForStorage(); err != nil {
+		t.Errorf("before any broadcast: %v", err)
+	}
+	s.applyMany([]apply{{index: 5}})
+	if _, err := s.snapshotForStorage(); !errors.Is(err, errNoSnapshot) {
+		t.Errorf("after a broadcast: %v", err)
+	}
+}
+
+func TestAnEmptyImageOfAnOlderReleaseIsReported(t *testing.T) {
+	if read, err := restoreAll(&bytes.Buffer{}, forwarding{}, 0); err != nil || !read.unnoted {
+		t.Errorf("Defaults: %+v, %v", read, err)
+	}
+	if read, err := restoreAll(&bytes.Buffer{}, Stateless{}, 0); err != nil || read.unnoted {
+		t.Errorf("Stateless: %+v, %v", read, err)
+	}
+}
