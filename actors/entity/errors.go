@@ -8,7 +8,7 @@ import (
 
 // None of these errors leaves a change of the state behind.
 var (
-	// ErrTooLarge says that a key, a request id, a state or a remembered reply has too many bytes.
+	// ErrTooLarge says that a key, a request id, a header, a state or a remembered reply has too many bytes.
 	ErrTooLarge = errors.New("entity: too large")
 	// ErrFull says that the dictionary has no room for the state.
 	ErrFull = errors.New("entity: the dictionary is full")

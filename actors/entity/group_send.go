@@ -61,7 +61,9 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, cast bool) (a
 	if err != nil {
 		return nil, fmt.Errorf("%w: %T: %w", process.ErrUnsupported, msg, err)
 	}
-	s.buf.bytes = appendTrace(ctx, body)
+	if s.buf.bytes, err = appendMetadata(ctx, body); err != nil {
+		return nil, err
+	}
 	s.request.Type, s.request.Body, s.request.Trace = name, body, s.buf.bytes[len(body):]
 	r, err := s.repeat(ctx)
 	switch {

@@ -130,7 +130,7 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	}
 	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every)}
 	if e.current != nil && !o.isRepeat { // a trace has to end
-		durable.Trace = e.current.trace
+		durable.Trace = withoutHeader(e.current.trace)
 	}
 	m := Message{From: e.Address(), To: to, Name: o.name}
 	switch {

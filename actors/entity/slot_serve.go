@@ -104,6 +104,7 @@ func (s *slot) post(j *job, msg any) {
 	default:
 		j.envelope.Message = msg
 	}
+	j.envelope.Header = headerIn(j.trace)
 	e.proc.SendUserMessage(e.pid, &j.envelope)
 }
 

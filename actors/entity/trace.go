@@ -27,8 +27,11 @@ func appendTrace(ctx context.Context, b []byte) []byte {
 }
 
 // withTrace returns a context whose remote parent is the encoded span, if there is one.
+// It also has the baggage.
 func withTrace(ctx context.Context, b []byte) context.Context {
-	if len(b) < stateAt {
+	b, bags, _ := splitTrace(b)
+	ctx = withBaggage(ctx, bags)
+	if len(b) < stateAt || !trace.TraceID(b[:spanAt]).IsValid() {
 		return ctx
 	}
 	state, _ := trace.ParseTraceState(string(b[stateAt:])) // W3C Trace Context has a malformed state dropped
