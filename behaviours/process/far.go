@@ -173,6 +173,8 @@ func (t *Port) readFrame(address string, data []byte) error {
 		t.unlinked(address, what.Unlink)
 	case *wire.Frame_Exited:
 		t.exited(address, what.Exited)
+	case *wire.Frame_Stop:
+		t.plane.system.Root.Stop(actor.NewPID(t.plane.system.Address(), what.Stop))
 	}
 	return nil
 }
@@ -228,10 +230,10 @@ func (t *Port) sayAgain() {
 	defer t.mu.Unlock()
 	t.resend = nil
 	t.sayLinks() // exits come before Downs
-	for ref, w := range t.watching {
+	for _, w := range t.watching {
 		if !w.seen {
 			t.again()
-			t.say(w.target.GetAddress(), watchFrame(ref, w.target))
+			t.say(w.target.GetAddress(), watchFrame(w.watcher, w.target))
 		}
 	}
 	for key, target := range t.watched {

@@ -17,8 +17,8 @@ type farWatch struct {
 	reports int  // of its end that were held back; only Arrived uses it
 }
 
-func watchFrame(ref Ref, target *actor.PID) *wire.Frame {
-	return &wire.Frame{What: &wire.Frame_Watch{Watch: &wire.Watch{Ref: wireRef(ref), Target: target.GetId()}}}
+func watchFrame(w watcher, target *actor.PID) *wire.Frame {
+	return &wire.Frame{What: &wire.Frame_Watch{Watch: &wire.Watch{Ref: wireRef(w.ref), Target: target.GetId(), OutlastsRestart: w.outlastsRestart}}}
 }
 
 func (p *plane) monitorFar(w watcher, target *actor.PID) {
@@ -31,7 +31,7 @@ func (p *plane) monitorFar(w watcher, target *actor.PID) {
 	t.watching[w.ref] = &farWatch{watcher: w, target: target}
 	t.again()
 	t.mu.Unlock()
-	if err := t.send(target.GetAddress(), watchFrame(w.ref, target)); err != nil && t.takeWatch(w.ref) != nil {
+	if err := t.send(target.GetAddress(), watchFrame(w, target)); err != nil && t.takeWatch(w.ref) != nil {
 		w.tell(target, 0, ErrNodeDown)
 	}
 }
@@ -136,7 +136,7 @@ func (t *Port) watch(address string, w *wire.Watch) {
 	t.watched[key] = target
 	t.mu.Unlock()
 	pid := actor.NewPID(t.plane.system.Address(), w.GetTarget())
-	t.plane.monitor(watcher{ref: target.local, pid: pid, proc: target}, pid)
+	t.plane.monitor(watcher{ref: target.local, pid: pid, proc: target, outlastsRestart: w.GetOutlastsRestart()}, pid)
 }
 
 func (t *Port) unwatch(key farRef) {

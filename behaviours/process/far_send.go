@@ -2,6 +2,7 @@ package process
 
 import (
 	"log/slog"
+	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -24,7 +25,9 @@ func (f *farProcess) SendUserMessage(pid *actor.PID, envelope any) {
 	buf := newBuffer()
 	defer buf.release()
 	body, err := buf.encode(msg)
-	if err == nil {
+	if err != nil {
+		f.unsendable(pid, err)
+	} else {
 		note := &wire.Note{To: pid.GetId(), ToRequest: pid.GetRequestId(), Body: body.wire()}
 		if header != nil && header.Length() > 0 {
 			note.Header = header.ToMap()
@@ -42,17 +45,13 @@ func (f *farProcess) SendUserMessage(pid *actor.PID, envelope any) {
 	}
 }
 
-// SendSystemMessage turns protoactor's own messages into dead letters, because they do not cross members.
-func (f *farProcess) SendSystemMessage(pid *actor.PID, msg any) {
-	if w, ok := msg.(*actor.Watch); ok {
-		f.system.Logger().Error("Watch does not reach other members; use process.Monitor",
-			slog.String("actor", pid.String()), slog.String("watcher", w.GetWatcher().String()))
+// unsendable reports a message that cannot cross members, which is a mistake of the program. A future that waits for the message fails.
+func (f *farProcess) unsendable(pid *actor.PID, why error) {
+	f.system.Logger().Error("message not sent", slog.String("actor", pid.String()), slog.Any("err", why))
+	if strings.HasPrefix(pid.GetId(), "future") {
+		f.SendUserMessage(pid, &actor.DeadLetterResponse{})
 	}
-	f.system.DeadLetter.SendSystemMessage(pid, msg)
 }
-
-// Stop makes a dead letter, too.
-func (f *farProcess) Stop(pid *actor.PID) { f.SendSystemMessage(pid, &actor.Stop{}) }
 
 // noted hands a message from another member to its target.
 func (t *Port) noted(address string, n *wire.Note) {
@@ -70,6 +69,9 @@ func (t *Port) noted(address string, n *wire.Note) {
 	msg, err := payloadOf(n.GetBody()).decode()
 	if err != nil {
 		system.Logger().Warn("dropped a message that is not readable", slog.String("actor", to.GetId()), slog.String("addr", address), slog.Any("err", err))
+		if sender != nil {
+			system.Root.Send(sender, &actor.DeadLetterResponse{Target: to})
+		}
 		return
 	}
 	proc, _ := system.ProcessRegistry.Get(to) // or the dead letters

@@ -79,6 +79,8 @@ type watcher struct {
 	ref  Ref
 	pid  *actor.PID
 	proc actor.Process
+
+	outlastsRestart bool // it is told only when protoactor reports the end of the process
 }
 
 // newWatcher makes a monitor for the calling actor, unless it has ended.
@@ -183,7 +185,7 @@ func (p *plane) fire(proc actor.Process, reason error) {
 	var due []watcher
 	pt, ok := p.points[proc]
 	if ok {
-		due = pt.takeAll()
+		due = pt.takeIncarnation()
 	}
 	links := p.takeLinks(proc)
 	p.mu.Unlock()
@@ -207,6 +209,16 @@ func (pt *point) takeAll() []watcher {
 	clear(pt.watchers)
 	slices.SortFunc(due, func(a, b watcher) int { return cmp.Compare(a.ref.Seq, b.ref.Seq) })
 	return due
+}
+
+// takeIncarnation is takeAll, but leaves the monitors that outlast a restart.
+func (pt *point) takeIncarnation() []watcher {
+	return slices.DeleteFunc(pt.takeAll(), func(w watcher) bool {
+		if w.outlastsRestart {
+			pt.watchers[w.ref], pt.plane.refs[w.ref] = w, pt
+		}
+		return w.outlastsRestart
+	})
 }
 
 func (pt *point) tellAll(due []watcher, reason error) {

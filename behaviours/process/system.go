@@ -40,6 +40,8 @@ type plane struct {
 	names     map[string]named
 	elsewhere func(name string) (*actor.PID, bool) // see AlsoNamed
 	links     map[actor.Process]map[*link]struct{}
+
+	plain plainWatches
 }
 
 var (

@@ -38,6 +38,7 @@ type Frame struct {
 	//	*Frame_Link
 	//	*Frame_Unlink
 	//	*Frame_Exited
+	//	*Frame_Stop
 	What          isFrame_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -170,6 +171,15 @@ func (x *Frame) GetExited() *Exited {
 	return nil
 }
 
+func (x *Frame) GetStop() string {
+	if x != nil {
+		if x, ok := x.What.(*Frame_Stop); ok {
+			return x.Stop
+		}
+	}
+	return ""
+}
+
 type isFrame_What interface {
 	isFrame_What()
 }
@@ -214,6 +224,11 @@ type Frame_Exited struct {
 	Exited *Exited `protobuf:"bytes,10,opt,name=exited,proto3,oneof"`
 }
 
+type Frame_Stop struct {
+	// stop is the id of an actor that is to be stopped.
+	Stop string `protobuf:"bytes,11,opt,name=stop,proto3,oneof"`
+}
+
 func (*Frame_Ask) isFrame_What() {}
 
 func (*Frame_Answer) isFrame_What() {}
@@ -233,6 +248,8 @@ func (*Frame_Link) isFrame_What() {}
 func (*Frame_Unlink) isFrame_What() {}
 
 func (*Frame_Exited) isFrame_What() {}
+
+func (*Frame_Stop) isFrame_What() {}
 
 // Ref names a call, a monitor or a link of the member that made it.
 type Ref struct {
@@ -473,11 +490,13 @@ func (x *Answer) GetFailure() *Failure {
 
 // Watch is a monitor. It is repeated until Seen.
 type Watch struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Ref           *Ref                   `protobuf:"bytes,1,opt,name=ref,proto3" json:"ref,omitempty"`
-	Target        string                 `protobuf:"bytes,2,opt,name=target,proto3" json:"target,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Ref    *Ref                   `protobuf:"bytes,1,opt,name=ref,proto3" json:"ref,omitempty"`
+	Target string                 `protobuf:"bytes,2,opt,name=target,proto3" json:"target,omitempty"`
+	// outlasts_restart is set for a Watch of protoactor, to which a restart is no end.
+	OutlastsRestart bool `protobuf:"varint,3,opt,name=outlasts_restart,json=outlastsRestart,proto3" json:"outlasts_restart,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Watch) Reset() {
@@ -522,6 +541,13 @@ func (x *Watch) GetTarget() string {
 		return x.Target
 	}
 	return ""
+}
+
+func (x *Watch) GetOutlastsRestart() bool {
+	if x != nil {
+		return x.OutlastsRestart
+	}
+	return false
 }
 
 type Unwatch struct {
@@ -1295,7 +1321,7 @@ var File_process_wire_proto protoreflect.FileDescriptor
 
 const file_process_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x12process_wire.proto\x12\x16gendac.process.wire.v1\x1a\x19google/protobuf/any.proto\"\xb5\x04\n" +
+	"\x12process_wire.proto\x12\x16gendac.process.wire.v1\x1a\x19google/protobuf/any.proto\"\xcb\x04\n" +
 	"\x05Frame\x12/\n" +
 	"\x03ask\x18\x01 \x01(\v2\x1b.gendac.process.wire.v1.AskH\x00R\x03ask\x128\n" +
 	"\x06answer\x18\x02 \x01(\v2\x1e.gendac.process.wire.v1.AnswerH\x00R\x06answer\x125\n" +
@@ -1307,7 +1333,8 @@ const file_process_wire_proto_rawDesc = "" +
 	"\x04link\x18\b \x01(\v2\x1c.gendac.process.wire.v1.LinkH\x00R\x04link\x128\n" +
 	"\x06unlink\x18\t \x01(\v2\x1e.gendac.process.wire.v1.UnlinkH\x00R\x06unlink\x128\n" +
 	"\x06exited\x18\n" +
-	" \x01(\v2\x1e.gendac.process.wire.v1.ExitedH\x00R\x06exitedB\x06\n" +
+	" \x01(\v2\x1e.gendac.process.wire.v1.ExitedH\x00R\x06exited\x12\x14\n" +
+	"\x04stop\x18\v \x01(\tH\x00R\x04stopB\x06\n" +
 	"\x04what\"9\n" +
 	"\x03Ref\x12 \n" +
 	"\vincarnation\x18\x01 \x01(\x04R\vincarnation\x12\x10\n" +
@@ -1323,10 +1350,11 @@ const file_process_wire_proto_rawDesc = "" +
 	"\x06Answer\x12-\n" +
 	"\x03ref\x18\x01 \x01(\v2\x1b.gendac.process.wire.v1.RefR\x03ref\x123\n" +
 	"\x04body\x18\x02 \x01(\v2\x1f.gendac.process.wire.v1.PayloadR\x04body\x129\n" +
-	"\afailure\x18\x03 \x01(\v2\x1f.gendac.process.wire.v1.FailureR\afailure\"N\n" +
+	"\afailure\x18\x03 \x01(\v2\x1f.gendac.process.wire.v1.FailureR\afailure\"y\n" +
 	"\x05Watch\x12-\n" +
 	"\x03ref\x18\x01 \x01(\v2\x1b.gendac.process.wire.v1.RefR\x03ref\x12\x16\n" +
-	"\x06target\x18\x02 \x01(\tR\x06target\"8\n" +
+	"\x06target\x18\x02 \x01(\tR\x06target\x12)\n" +
+	"\x10outlasts_restart\x18\x03 \x01(\bR\x0foutlastsRestart\"8\n" +
 	"\aUnwatch\x12-\n" +
 	"\x03ref\x18\x01 \x01(\v2\x1b.gendac.process.wire.v1.RefR\x03ref\"\x91\x01\n" +
 	"\x05Ended\x12-\n" +
@@ -1479,6 +1507,7 @@ func file_process_wire_proto_init() {
 		(*Frame_Link)(nil),
 		(*Frame_Unlink)(nil),
 		(*Frame_Exited)(nil),
+		(*Frame_Stop)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
