@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -27,8 +26,8 @@ type Relay interface {
 //
 //	app.Registry{"billing": app.Props("billing", actor.PropsFromProducer(newBilling))}
 //
-// If the unit has a copy, the actor's name is NAME/COPY. An empty name makes a fresh one each time. A producer gives each activation a fresh
-// state; a function of actor.PropsFromFunc keeps what it has closed over.
+// If the unit has a copy, the actor's name is NAME/COPY. If another group has that name on the member, @GROUP is appended. An empty name
+// makes a fresh one each time. A producer gives each activation a fresh state; a function of actor.PropsFromFunc keeps what it has closed over.
 //
 // The actor gets what is sent to the active instance, by its name or through a router, as it was sent, and answers with ctx.Respond. An
 // actor of package process gets calls as calls. From gives it the Context of its role.
@@ -79,7 +78,8 @@ func (a *actorApp) Start(ctx *Context, s Start) error {
 	guard := &mailGuard{role: ctx}
 	within, cancel := context.WithTimeout(ctx, startAtMost)
 	defer cancel()
-	pid, err := process.StartWait(within, ctx.System().Root, a.props.Clone(guard.options()...), a.idIn(ctx.Instance()))
+	pid, err := process.StartWait(within, ctx.System().Root, a.props.Clone(guard.options()...), guard.takeName(a.name))
+	guard.spawned(err)
 	if failure := guard.failure(); failure != nil {
 		err = failure
 	}
@@ -93,15 +93,6 @@ func (a *actorApp) Start(ctx *Context, s Start) error {
 	a.now.Store(guard)
 	ctx.Go(guard.watch)
 	return nil
-}
-
-// idIn keeps the copies of a group apart that run on one member.
-func (a *actorApp) idIn(instance string) string {
-	parts := strings.Split(instance, "/")
-	if a.name == "" || len(parts) < 3 {
-		return a.name
-	}
-	return a.name + "/" + parts[1]
 }
 
 // Stop ends the actor after what it has been sent so far, none of which reaches it.

@@ -14,6 +14,7 @@ import (
 // A mailGuard stands before an actor of Props for one role.
 type mailGuard struct {
 	role   *Context
+	name   actorName             // that it has asked for
 	pid    *actor.PID            // of the actor, once it has started
 	broken atomic.Pointer[error] // why the actor has failed
 	late   atomic.Uint64         // messages after the role
@@ -49,6 +50,8 @@ func (g *mailGuard) receive(next actor.ReceiverFunc, c actor.ReceiverContext, en
 		if g.failure() != nil {
 			return // this is the restart, and a stop follows
 		}
+	case *actor.Stopped:
+		g.releaseName()
 	case actor.SystemMessage, actor.AutoReceiveMessage, actor.AutoRespond:
 	case *process.Request:
 		if !g.admits(c, envelope) {
