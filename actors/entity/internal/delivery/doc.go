@@ -1,0 +1,12 @@
+// Package delivery decides which durable message an entity gets next, and what becomes of one that fails. It is pure.
+//
+// A message lies in the store under its receiver's key, until the write that stores its effect erases it. Nudges, retries and the scanner
+// only say when to look, and all take one path: the key passes the Gate, and makes a Pass over its inbox.
+//
+// Invariants:
+//
+//  1. An undelayed message is not delivered while an earlier one of its sender is stored.
+//  2. Undelayed messages and those with a time take turns by the page, so neither kind starves the other.
+//  3. No more keys are in a pass than the Gate allows, and a busy key makes way for those that wait.
+//  4. A message that fails is never dropped. After a limit it is parked: it keeps its place, and is not tried until an operator asks.
+package delivery
