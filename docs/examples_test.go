@@ -21,7 +21,7 @@ var withoutExample = map[string][]string{
 	},
 	"it works only with a server, so its package comment has the calls": {"actors/entity/pgstore", "cluster/kubernetes", "cluster/systemd"},
 	"a fixture or a conformance suite for tests": {
-		"behaviours/process/actorstest", "gdict/gdicttest", "actors/app/fence/fencetest", "actors/entity/storetest", "cluster/banktest",
+		"behaviours/process/actorstest", "gdict/gdicttest", "actors/app/fence/fencetest", "cluster/banktest",
 		"cluster/keyring/keyringtest", "cluster/member/consul/consultest", "cluster/member/membertest", "cluster/netnstest", "cluster/porttest",
 	},
 }

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"runtime"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -21,16 +24,20 @@ type Config struct {
 	Timeout  time.Duration // an entity that takes longer for a message is replaced; default 30 seconds
 	Remember time.Duration // the reply to CallOnce is kept for so long at least, and usually up to half as long again; default 5 minutes
 	Store    Store         // keeps state, replies and durable messages; default the cluster's dictionary
+
+	Attempts   int // a durable message that its receiver has failed to handle so often is parked; default 25, which take about 15 minutes
+	Deliveries int // keys that handle durable messages at once on one member; default 1,024
 }
 
 func (c Config) filled() Config {
-	if c.Idle < 0 || c.Max < 0 || c.Queue < 0 || c.Timeout < 0 || c.Remember < 0 {
+	if c.Idle < 0 || c.Max < 0 || c.Queue < 0 || c.Timeout < 0 || c.Remember < 0 || c.Attempts < 0 || c.Deliveries < 0 {
 		c.Store = nil // it may show a password
 		panic(fmt.Sprintf("entity: Config%+v: no field may be negative; leave it zero for its default", c))
 	}
 	return Config{
 		Idle: cmp.Or(c.Idle, 2*time.Minute), Max: cmp.Or(c.Max, 100_000), Queue: cmp.Or(c.Queue, 1024),
 		Timeout: cmp.Or(c.Timeout, 30*time.Second), Remember: cmp.Or(c.Remember, 5*time.Minute), Store: c.Store,
+		Attempts: cmp.Or(c.Attempts, 25), Deliveries: cmp.Or(c.Deliveries, 1024),
 	}
 }
 
@@ -48,24 +55,62 @@ func App(props *actor.Props, c Config) func() app.App {
 	if props == nil {
 		panic("entity: App(nil, ...): give the Props of one entity")
 	}
-	c = c.filled()
-	return func() app.App { return &host{props: props, config: c} }
+	a := &application{props: props, config: c.filled(), release: callingPackage()}
+	return func() app.App { return &host{application: a} }
 }
 
-// A host is one instance of such an application. A standby runs nothing.
+// callingPackage returns the import path of the package that has called its caller.
+func callingPackage() string {
+	var pcs [1]uintptr
+	runtime.Callers(3, pcs[:])
+	frame, _ := runtime.CallersFrames(pcs[:]).Next()
+	name, _, _ := strings.Cut(frame.Function, "[")
+	folders := strings.LastIndexByte(name, '/') + 1
+	last, _, _ := strings.Cut(name[folders:], ".")
+	return name[:folders] + last
+}
+
+// An application is what all instances of one App share.
+type application struct {
+	props   *actor.Props
+	config  Config
+	release string   // the import path of the package that has called App
+	givenUp sync.Map // a departure for each activeOn whose unit was given up for want of its store
+}
+
+// activeOn names an instance on one member.
+type activeOn struct {
+	system   *actor.ActorSystem
+	instance string
+}
+
+// A departure keeps a unit from being restarted in place.
+type departure struct {
+	at  time.Time
+	why error
+}
+
+// A host is one instance of an application. A standby runs nothing.
 type host struct {
-	props  *actor.Props
-	config Config
-	unit   *unit // nil unless it is active
+	*application
+	unit *unit // nil unless it is active
 }
 
 // Start implements app.App.
 func (h *host) Start(ctx *app.Context, s app.Start) (err error) {
-	if s.Role == app.Active {
-		h.unit, err = startUnit(ctx, h.props, h.config)
+	if s.Role != app.Active {
+		return nil
 	}
+	left, _ := h.givenUp.LoadAndDelete(activeOn{ctx.System(), ctx.Instance()})
+	if left, has := left.(departure); has && s.Kind == app.Restart && time.Since(left.at) < restartWithin {
+		return fmt.Errorf("%w: %w", left.why, app.ErrCannotStart)
+	}
+	h.unit, err = startUnit(ctx, s, h.application)
 	return err
 }
+
+// restartWithin is how soon after a failure the restart of an instance follows.
+const restartWithin = 20 * time.Second
 
 // Stop implements app.App.
 func (h *host) Stop(*app.Context) ([]byte, error) {

@@ -52,7 +52,10 @@ func (c *claims) counts(held claim) bool {
 var errClaimChanged = errors.New("entity: an earlier write of the claim has come between")
 
 // store replaces the claim of this unit. Its condition keeps a write that was given up from undoing a later one.
-func (c *claims) store(ctx context.Context, copies int) error {
+//
+// A unit that uses the dictionary also writes the record of the group's store again. So either that write fails, or the declaration of
+// another store by a unit that has not seen this claim does.
+func (c *claims) store(ctx context.Context, copies int, usesDictionary bool) error {
 	own := c.keys.unit(c.number)
 	was, _ := c.dict.Find(own)
 	var ops []gdict.Op
@@ -60,7 +63,11 @@ func (c *claims) store(ctx context.Context, copies int) error {
 		ops = append(ops, gdict.Erase(c.keys.claim(former, c.number)))
 	}
 	ops = append(ops, gdict.Store(own, []byte(fixed(copies))), gdict.Store(c.keys.claim(copies, c.number), fmt.Appendf(nil, "%020d", c.epoch)))
-	done, err := c.dict.Txn(ctx, gdict.If(gdict.RevIs(own, was.Rev)), gdict.Then(ops...))
+	conds := []gdict.Cond{gdict.RevIs(own, was.Rev)}
+	if declared := c.keys.store(); usesDictionary && c.dict.View().IsKey(declared) {
+		conds, ops = append(conds, gdict.ValueIs(declared, nil)), append(ops, gdict.Store(declared, nil))
+	}
+	done, err := c.dict.Txn(ctx, gdict.If(conds...), gdict.Then(ops...))
 	if err == nil && !done.Succeeded {
 		return errClaimChanged
 	}
@@ -91,6 +98,16 @@ func (c *claims) rival(h uint64, copies int) (unit string, is bool) {
 		}
 	}
 	return "", false
+}
+
+// isServed reports whether a unit of the group has a claim that counts. The unit with the number except is left out.
+func (c *claims) isServed(view gdict.View, except int) bool {
+	for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {
+		if held, ok := c.parse(e); ok && held.number != except && c.counts(held) {
+			return true
+		}
+	}
+	return false
 }
 
 // obsolete yields the records of units that have ended, and whose claim is not that of one of so many copies.

@@ -20,13 +20,13 @@ func pack(buf []byte, msg any) (name string, body []byte, err error) {
 	return packGo(buf, msg)
 }
 
-// unpack returns a message that shares no memory with body.
-func unpack(name string, body []byte) (any, error) {
+// unpack returns a message that shares no memory with body. Release is the import path of a package that is to get the message: see Register.
+func unpack(name string, body []byte, release string) (any, error) {
 	if name == "" {
 		return nil, nil
 	}
 	if isGo(name) {
-		return unpackGo(name, body)
+		return unpackGo(name, body, release)
 	}
 	return process.Encoded{Type: name, Data: body}.Decode()
 }

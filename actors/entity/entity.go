@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -28,6 +29,8 @@ type Entity struct {
 	// These are guarded by unit.mu.
 	mailbox  func() // has messages to handle
 	detached bool   // the slot runs the mailbox no more
+
+	held heldReplies
 
 	// These belong to the goroutine of the slot.
 	stored     Record
@@ -46,6 +49,8 @@ type Entity struct {
 	stopping  bool // it was told to stop, or has begun to
 	ended     bool
 	discarded bool // nothing more of it is stored
+	deletes   bool // it has called Delete
+	isDeleted bool // that is stored
 }
 
 type extension Entity
@@ -96,11 +101,11 @@ func (e *Entity) Context() context.Context {
 		return j.ctx
 	}
 	deadline := j.began + u.Timeout
-	if j.kind == callJob {
+	if j.kind == turn.Call {
 		deadline = j.came + min(j.within, deadline-j.came)
 	}
 	j.ctx, j.cancel = context.WithTimeout(withTrace(ctx, j.trace), deadline-u.clock())
-	if j.closed || e.slot.abandoned.Load() {
+	if j.Closed || e.slot.abandoned.Load() {
 		j.cancel()
 	}
 	return j.ctx
@@ -110,9 +115,12 @@ func (e *Entity) Context() context.Context {
 // durable messages do, unless the call is postponed or goes on with ReenterAfter.
 func (e *Entity) Interleave() {
 	if e.current != nil {
-		e.current.interleaves = true
+		e.current.Interleaves = true
 	}
 }
+
+// isUrgent reports whether the turn has to be stored before the actor gets another message.
+func (e *Entity) isUrgent() bool { return e.deletes || e.held.isActive.Load() }
 
 func (e *Entity) isEnding() bool { return e.stopping || process.ExitReason(e.actor) != nil }
 
@@ -153,7 +161,10 @@ func (e *Entity) whyEnded() error {
 
 // record returns what is to be stored of the actor now.
 func (e *Entity) record() (Record, error) {
-	if err := e.failure(); err != nil || e.state == nil {
+	switch err := e.failure(); {
+	case err == nil && e.deletes:
+		return Record{}, nil
+	case err != nil || e.state == nil:
 		return e.stored, err
 	}
 	r, err := e.encode()

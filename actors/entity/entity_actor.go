@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -16,17 +17,23 @@ import (
 // entityProps returns the Props that the entities of a unit share, but for the dispatcher.
 func (u *unit) entityProps(props *actor.Props) *actor.Props {
 	return props.Clone(
-		actor.WithGuardian(guardian{}), actor.WithOnInit(u.adopt), actor.WithReceiverMiddleware(middleware), actor.WithContextDecorator(decorate),
+		actor.WithGuardian(guardian{}), actor.WithOnInit(u.adopt), actor.WithReceiverMiddleware(middleware), actor.WithContextDecorator(u.decorate),
 	)
 }
 
-// adopt runs when an actor is spawned, before its first turn.
-func (u *unit) adopt(c actor.Context) {
-	starting, _ := u.starting.Load(c.Self().GetId())
+// startingAs returns the entity that is being spawned under a PID.
+func (u *unit) startingAs(pid *actor.PID) *Entity {
+	starting, _ := u.starting.Load(pid.GetId())
 	e, is := starting.(*Entity)
 	if !is {
 		panic("its spawn function has changed its name")
 	}
+	return e
+}
+
+// adopt runs when an actor is spawned, before its first turn.
+func (u *unit) adopt(c actor.Context) {
+	e := u.startingAs(c.Self())
 	e.pid, e.actor = c.Self(), c.Actor()
 	e.proc, _ = u.system.ProcessRegistry.GetLocal(e.pid.GetId())
 	_, answerer := e.actor.(process.Answerer)
@@ -85,9 +92,11 @@ func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envel
 		e.ending(next, c, envelope)
 		return
 	case *actor.Stopped:
+		if !e.plain { // its last callback has run, and the next message tells its callers that it has ended
+			e.end()
+		}
 		e.ending(next, c, envelope)
-		e.panicked, _ = crashes.LoadAndDelete(e.pid)
-		e.ended = true
+		e.end()
 		return
 	}
 	if !e.slot.running.Load() { // a mailbox that spawn has refused
@@ -101,10 +110,22 @@ func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envel
 	e.handled()
 }
 
+// end notes that the actor has run its last callback. Its answers to calls by PID leave before the news of its end.
+func (e *Entity) end() {
+	if reason, hasCrashed := crashes.LoadAndDelete(e.pid); hasCrashed {
+		e.panicked = reason
+	}
+	e.ended = true
+	if e.slot.running.Load() && e.slot.live == e && e.held.isActive.Load() {
+		e.slot.conclude()
+	}
+}
+
 // handled is called after each message and continuation. The slot settles when the mailbox is empty, which is mostly after the first.
 func (e *Entity) handled() {
 	e.current = nil
-	if e.burst > 0 && !e.isEnding() {
+	e.held.expect(nil, process.From{})
+	if (e.burst > 0 || e.isUrgent()) && !e.isEnding() {
 		e.slot.between()
 	}
 	e.burst = 1
@@ -113,11 +134,11 @@ func (e *Entity) handled() {
 // isIn reports whether an envelope has a job that has not been seen yet. A user's middleware may have made a new envelope.
 func (j *job) isIn(envelope *actor.MessageEnvelope) bool {
 	switch {
-	case j.seen || j.leaseLost || j.kind == wakeJob:
+	case j.seen || j.leaseLost || j.kind == turn.Wake:
 		return false
 	case envelope == &j.envelope:
 		return true
-	case j.kind == callJob:
+	case j.kind == turn.Call:
 		return envelope.Sender == &j.sender || envelope.Message == any(&j.call)
 	}
 	return reflect.DeepEqual(envelope.Message, j.envelope.Message)
@@ -131,16 +152,27 @@ func (e *Entity) deliver(j *job, next actor.ReceiverFunc, c actor.ReceiverContex
 		j.leaseLost = true
 		return
 	}
-	j.seen, e.current = true, j
+	j.seen, j.Waiting, j.Ran, e.current = true, false, true, j
 	if call, is := envelope.Message.(*process.Request); is && e.plain {
 		envelope.Message = call.Body
 	}
 	next(c, envelope)
+	if j.kind == turn.Call {
+		return
+	}
+	if server, is := process.HostOf(e.actor).(castFailer); is && server.CastError() != nil {
+		j.fail(server.CastError())
+	}
 }
+
+// A castFailer is a genserver. CastError returns the error with which it has answered the latest message, if that was a cast.
+type castFailer interface{ CastError() error }
 
 // deliverOther delivers what has come to the actor's PID directly.
 func (e *Entity) deliverOther(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+	var caller process.From
 	if call, is := envelope.Message.(*process.Request); is {
+		caller = call.From
 		if !e.Role().Active() || e.slot.abandoned.Load() {
 			process.Respond(call.From, nil, &process.ExitError{Who: e.pid, Reason: process.ErrNoProc})
 			return
@@ -153,6 +185,7 @@ func (e *Entity) deliverOther(next actor.ReceiverFunc, c actor.ReceiverContext, 
 		return
 	}
 	e.sawOther = true
+	e.held.expect(envelope.Sender, caller)
 	next(c, envelope)
 }
 
@@ -165,57 +198,6 @@ func (e *Entity) ending(next actor.ReceiverFunc, c actor.ReceiverContext, envelo
 	}()
 	e.current = nil
 	next(c, envelope)
-}
-
-// An actorContext notices the ways in which protoactor lets an actor answer after its turn. Future is the parameter of ReenterAfter: a
-// pointer in older versions of Proto.Actor, and an interface in newer ones.
-type actorContext[Future any] struct {
-	actor.Context
-	reenterAfter func(actor.Context, Future, func(any, error))
-}
-
-// newActorContext lets the compiler infer Future.
-func newActorContext[Future any](c actor.Context, reenterAfter func(actor.Context, Future, func(any, error))) *actorContext[Future] {
-	return &actorContext[Future]{c, reenterAfter}
-}
-
-func decorate(next actor.ContextDecoratorFunc) actor.ContextDecoratorFunc {
-	return func(c actor.Context) actor.Context { return newActorContext(next(c), actor.Context.ReenterAfter) }
-}
-
-// Sender implements actor.Context.
-func (c *actorContext[Future]) Sender() *actor.PID {
-	c.mayAnswer()
-	return c.Context.Sender()
-}
-
-// Forward implements actor.Context.
-func (c *actorContext[Future]) Forward(to *actor.PID) {
-	c.mayAnswer()
-	c.Context.Forward(to)
-}
-
-func (c *actorContext[Future]) mayAnswer() {
-	if e := From(c.Context); e != nil && e.plain && e.current != nil {
-		e.current.mayAnswer = true
-	}
-}
-
-// ReenterAfter implements actor.Context. The continuation is a turn of the same job.
-func (c *actorContext[Future]) ReenterAfter(f Future, then func(result any, err error)) {
-	e := From(c.Context)
-	j := e.current
-	if j != nil {
-		j.mayAnswer, j.interleaves = true, true
-	}
-	c.reenterAfter(c.Context, f, func(result any, err error) {
-		if e.isEnding() || e.slot.abandoned.Load() {
-			return
-		}
-		e.current, e.sawOther = j, true
-		then(result, err)
-		e.handled()
-	})
 }
 
 // crashes has the reason of each actor, by its *actor.PID, from its failure until its end.

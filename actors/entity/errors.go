@@ -8,7 +8,7 @@ import (
 
 // None of these errors leaves a change of the state behind.
 var (
-	// ErrTooLarge says that a key, a request id, a header, a state or a remembered reply has too many bytes.
+	// ErrTooLarge says that a key, a request, its id or header, a state or a remembered reply has too many bytes.
 	ErrTooLarge = errors.New("entity: too large")
 	// ErrFull says that the dictionary has no room for the state.
 	ErrFull = errors.New("entity: the dictionary is full")
@@ -18,7 +18,11 @@ var (
 	ErrReusedID = errors.New("entity: the request id has been used for another request")
 )
 
+// ErrDeleted answers a repetition of CallOnce whose reply Entity.Delete has erased. The request has been handled, and is not handled again.
+var ErrDeleted = errors.New("entity: the request has been handled, and its reply was deleted with the key")
+
 func init() {
+	process.RegisterError("gendac/entity/deleted", ErrDeleted)
 	process.RegisterError("gendac/entity/too-large", ErrTooLarge)
 	process.RegisterError("gendac/entity/full", ErrFull)
 	process.RegisterError("gendac/entity/crashed", ErrCrashed)

@@ -15,6 +15,9 @@ import (
 const (
 	maxWaiting = 16 << 10 // calls of one Group that wait for a unit
 
+	// maxRequest is what a link between members carries, less room for the key, the id, the trace and the header.
+	maxRequest = 32<<20 - 64<<10
+
 	minPause = time.Millisecond // before the second attempt; it doubles
 	maxPause = 32 * time.Millisecond
 
@@ -61,6 +64,9 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, cast bool) (a
 	if err != nil {
 		return nil, fmt.Errorf("%w: %T: %w", process.ErrUnsupported, msg, err)
 	}
+	if len(body) > maxRequest {
+		return nil, fmt.Errorf("%w: the %T has %d bytes, and may have %d", ErrTooLarge, msg, len(body), maxRequest)
+	}
 	if s.buf.bytes, err = appendMetadata(ctx, body); err != nil {
 		return nil, err
 	}
@@ -74,11 +80,19 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, cast bool) (a
 	case len(r.Error) > 0:
 		return nil, process.UnmarshalError(r.Error)
 	}
-	value, err := unpack(process.TypeName(r.Type), r.Body)
+	value, err := unpack(process.TypeName(r.Type), r.Body, releaseOf(r.Type, msg))
 	if err != nil {
 		return nil, fmt.Errorf("%w: from the entity %q: %w", process.ErrBadReply, key, err)
 	}
 	return value, nil
+}
+
+// releaseOf returns the package that decides the Go type of a reply, if two releases have one of that name: that of the request.
+func releaseOf(replyType []byte, request any) string {
+	if !isGo(process.TypeName(replyType)) {
+		return ""
+	}
+	return packageOf(reflect.TypeOf(request))
 }
 
 var (

@@ -3,7 +3,6 @@ package entity
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -35,6 +34,9 @@ type Pending struct {
 }
 
 const maxPending = 20
+
+// endOfTime is after every durable message.
+var endOfTime = time.Date(maxYear+1, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // Inspect asks the unit of a key what its store has. It does not start the entity. If the unit cannot answer, the result still says where
 // it is.
@@ -92,17 +94,13 @@ func (u *unit) inspect(from process.From, key string) {
 }
 
 func (u *unit) readInto(found *wire.Inspection, at Address) error {
-	if c := u.connection.Load(); c != nil && c.err != nil {
-		return fmt.Errorf("the store is not open: %w", c.err)
-	}
-	ctx, cancel := u.storeContext()
-	defer cancel()
-	record, err := u.keeper().Load(ctx, at)
+	ctx := u.life
+	record, err := u.keeper.Load(ctx, at)
 	if err != nil {
 		return err
 	}
 	found.State, found.Machine = record.State, record.Machine
-	messages, err := u.keeper().Inbox(ctx, InboxQuery{To: at, Until: time.Date(maxYear+1, 1, 1, 0, 0, 0, 0, time.UTC), Limit: maxPending})
+	messages, err := u.keeper.Inbox(ctx, InboxQuery{To: at, Until: endOfTime, Limit: maxPending})
 	for _, m := range messages {
 		var body wire.Durable
 		_ = proto.Unmarshal(m.Body, &body) // a damaged message is shown without a type

@@ -2,28 +2,20 @@ package entity
 
 import (
 	"context"
+	"log/slog"
 	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// A jobKind is where a job comes from.
-type jobKind uint8
-
-const (
-	callJob    jobKind = iota
-	castJob            // its sender has been told that it is queued
-	durableJob         // a durable message, which the actor gets as a cast
-	wakeJob            // the durable message that starts a genstatem for its timeouts; the actor does not see it
-)
-
 // A request is the part of a job that does not change when it is queued again.
 type request struct {
-	kind   jobKind
+	kind   turn.Way
 	starts uint8 // actors that were started for it
 
 	from        process.From
@@ -32,14 +24,15 @@ type request struct {
 	came        time.Duration // on the unit's clock
 	within, age time.Duration // as in wire.Request
 
-	stored *Handled // of a durable message
+	letter *letter // of a durable message
 }
 
 // A job is one attempt to have an actor handle a request. It is queued, then open from when its slot takes it, and closed when its
 // outcome is known. It has all that the attempt needs, so that a call costs one allocation.
 type job struct {
 	request
-	slot *slot
+	turn.Job // belongs to the goroutine of the slot
+	slot     *slot
 
 	// These are guarded by unit.mu.
 	began  time.Duration      // when it was opened
@@ -47,19 +40,11 @@ type job struct {
 	cancel context.CancelFunc // of ctx
 
 	// These belong to the goroutine of the slot.
-	entity      *Entity
-	digest      []byte // of a request with an id
-	isFirst     bool   // its actor was started for it
-	seen        bool   // it has reached the actor
-	leaseLost   bool   // it has not, because the role has ended
-	postponed   bool   // a genstatem keeps it for another state
-	interleaves bool   // other calls need not wait for its answer
-	mayAnswer   bool   // a plain actor has looked at its sender, and so may answer later
-	tainted     bool   // it may have caused a change that is not stored yet
-	exposed     bool   // a change that it may have caused is stored, without its answer
-	marked      bool   // the store says that the request has begun
-	closed      bool
-	standing    standing
+	entity    *Entity
+	digest    []byte // of a request with an id
+	isFirst   bool   // its actor was started for it
+	seen      bool   // it has reached the actor
+	leaseLost bool   // it has not, because the role has ended
 
 	progress  atomic.Uint32 // of the answer
 	replied   atomic.Bool   // the caller has been told something
@@ -83,6 +68,11 @@ const (
 
 var _ process.Awaiter = (*job)(nil)
 
+// jobOf returns a new attempt at a request.
+func jobOf(r request, s *slot) *job {
+	return &job{request: r, slot: s, Job: turn.Job{Way: r.kind, HasID: r.id != ""}}
+}
+
 // newJob copies what it needs of a request.
 func newJob(from process.From, r *wire.LeanRequest[[]byte], now time.Duration) *job {
 	j := &job{request: request{
@@ -91,8 +81,9 @@ func newJob(from process.From, r *wire.LeanRequest[[]byte], now time.Duration) *
 	}}
 	j.body = append(j.bodyRoom[:0], r.Body...)
 	if r.Cast {
-		j.kind, j.from, j.id = castJob, process.From{}, ""
+		j.kind, j.from, j.id = turn.Cast, process.From{}, ""
 	}
+	j.Way, j.HasID = j.kind, j.id != ""
 	return j
 }
 
@@ -101,7 +92,7 @@ func (j *job) Awaits() bool { return j.progress.Load() == noAnswer && !j.replied
 
 // Answered implements process.Awaiter. It encodes the answer at once, because that may be part of the actor's state.
 func (j *job) Answered(value any, err error) bool {
-	if exit, is := err.(*process.ExitError); is && exit.Who.GetId() == j.entity.pid.GetId() { //nolint:errorlint // one that is wrapped is an answer
+	if j.entity.isOwnEnd(err) {
 		return false // the slot sees the actor's end by itself
 	}
 	if j.replied.Load() || !j.progress.CompareAndSwap(noAnswer, takingAnswer) {
@@ -117,7 +108,7 @@ func (j *job) Answered(value any, err error) bool {
 
 // reply tells the caller, unless that has been done.
 func (j *job) reply(r reply) {
-	if j.kind != callJob || !j.replied.CompareAndSwap(false, true) {
+	if j.kind != turn.Call || !j.replied.CompareAndSwap(false, true) {
 		return
 	}
 	u := j.slot.unit
@@ -127,8 +118,17 @@ func (j *job) reply(r reply) {
 	respond(j.from, r)
 }
 
-// holdsCalls reports whether other calls wait for the answer to this one.
-func (j *job) holdsCalls() bool { return j.kind == callJob && !j.postponed && !j.interleaves }
+// fail notes that the actor has answered a cast or a durable message with an error.
+func (j *job) fail(err error) {
+	switch j.kind {
+	case turn.Durable:
+		j.Answer, j.answerErr = turn.Voids, err
+	case turn.Cast:
+		j.slot.unit.role.Logger().Warn("an entity has failed to handle a cast",
+			slog.String("actor", j.slot.name()), slog.String("type", j.name), slog.Any("err", err))
+	case turn.Call, turn.Wake:
+	}
+}
 
 // replies is the process to which an actor's Respond sends. Each unit has one.
 type replies unit

@@ -63,9 +63,22 @@ func copyOf(h uint64, copies int) int {
 //	entity/GROUP/unit/COPY               the COPIES of its claim
 //	entity/GROUP/hold/KEY                COPY and epoch of a unit that has given up the key, and still has an abandoned actor of it
 //	entity/GROUP/store                   where the group keeps its state: empty for the dictionary, or "store " and the name of its Store
+//	entity/GROUP/failed/ID               the attempts to deliver a durable message, as JSON
+//	entity/GROUP/lost                    when and how its Store was found to have lost a write
+//
+// The prefix of no group, entity//, begins the keys that all groups share.
+//
+//	entity//cluster                      Tenant.Cluster
+//	entity//asked/STORE                  a member that cannot open that Store
+//	entity//reached/STORE                a member that has written to it since
 type prefix string
 
-func prefixOf(group string) prefix { return prefix("entity/" + group + "/") }
+const (
+	allGroups = "entity/"
+	shared    = allGroups + "/"
+)
+
+func prefixOf(group string) prefix { return prefix(allGroups + group + "/") }
 
 func (p prefix) state(key string) string { return string(p) + "state/" + key }
 
@@ -88,6 +101,10 @@ func (p prefix) holds() string { return string(p) + "hold/" }
 func (p prefix) hold(key string) string { return p.holds() + key }
 
 func (p prefix) store() string { return string(p) + "store" }
+
+func (p prefix) notes() string { return string(p) + "failed/" }
+
+func (p prefix) lost() string { return string(p) + "lost" }
 
 func fixed(n int) string { return fmt.Sprintf("%010d", n) }
 

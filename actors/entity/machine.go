@@ -64,7 +64,7 @@ func (e *Entity) keepMachine() error {
 		e.Role().Logger().Warn("the data of a genstatem was stored without its state, so Init decides that", slog.String("key", e.Key()))
 		return nil
 	}
-	snapshot, err := decodeSnapshot(&stored, m.NewState())
+	snapshot, err := decodeSnapshot(&stored, m.NewState(), e.slot.unit.app.release)
 	if err == nil {
 		e.machine.storedState = stored.GetState()
 		e.machine.loadedState, err = statecodec.Marshal(snapshot.State)
@@ -143,7 +143,7 @@ func (e *Entity) encodeSnapshot(s genstatem.Snapshot, data []byte) ([]byte, erro
 	return proto.MarshalOptions{Deterministic: true}.Marshal(stored)
 }
 
-func decodeSnapshot(stored *wire.Machine, state any) (genstatem.Snapshot, error) {
+func decodeSnapshot(stored *wire.Machine, state any, release string) (genstatem.Snapshot, error) {
 	s := genstatem.Snapshot{State: state, Enter: stored.GetIncomplete()}
 	if len(stored.GetState()) > 0 {
 		if err := statecodec.Unmarshal(stored.GetState(), state); err != nil {
@@ -151,7 +151,7 @@ func decodeSnapshot(stored *wire.Machine, state any) (genstatem.Snapshot, error)
 		}
 	}
 	for _, t := range stored.GetTimeouts() {
-		content, err := decodeContent(t.GetContent())
+		content, err := decodeContent(t.GetContent(), release)
 		if err != nil {
 			return s, fmt.Errorf("a timeout: %w", err)
 		}
@@ -159,7 +159,7 @@ func decodeSnapshot(stored *wire.Machine, state any) (genstatem.Snapshot, error)
 		s.Timeouts = append(s.Timeouts, genstatem.Timeout{Event: event, At: time.UnixMicro(t.GetAt())})
 	}
 	for _, value := range stored.GetPostponed() {
-		msg, err := decodeContent(value)
+		msg, err := decodeContent(value, release)
 		if err != nil {
 			return s, fmt.Errorf("a postponed cast: %w", err)
 		}
@@ -188,10 +188,10 @@ func encodeContent(content any) (*wire.Value, error) {
 	return &wire.Value{Type: name, Body: body}, err
 }
 
-func decodeContent(value *wire.Value) (any, error) {
+func decodeContent(value *wire.Value, release string) (any, error) {
 	t, isPlain := plainTypes[value.GetType()]
 	if !isPlain {
-		return unpack(value.GetType(), value.GetBody())
+		return unpack(value.GetType(), value.GetBody(), release)
 	}
 	content := reflect.New(t)
 	err := json.Unmarshal(value.GetBody(), content.Interface())
@@ -217,7 +217,7 @@ func (e *Entity) planWake(next Record, write bool, j *job) {
 	}
 	var was, due time.Time
 	if j != nil {
-		was = j.stored.Message.Due
+		was = j.letter.Due
 	} else {
 		was = earliestTimeout(e.stored.Machine)
 	}

@@ -15,6 +15,7 @@ type member struct {
 	system   *actor.ActorSystem
 	observer atomic.Pointer[Observer]
 	runnable runQueue
+	suspect  soloist
 
 	// These are guarded by members.mu.
 	stations map[string]*station // by group
@@ -51,7 +52,7 @@ func withMember(system *actor.ActorSystem, f func(*member)) {
 func (u *unit) join() {
 	withMember(u.system, func(m *member) {
 		if m.stations[u.group] == nil {
-			m.stations[u.group] = startStation(u.group)
+			m.stations[u.group] = startStation(u.group, u.Config)
 		}
 		u.member, u.station = m, m.stations[u.group]
 		u.station.mu.Lock()
@@ -117,16 +118,22 @@ type GroupStats struct {
 	Queued  int // messages that wait for an actor
 	Overdue int // durable messages that have no delay or are over a second late, as of the latest scan; those of one key and time count once
 	Failing int // durable messages that have failed five times or more
+	Parked  int // durable messages that are not tried any more; they do not count as Failing
 	Stuck   int // actors that were abandoned in a callback, and have not ended
 
-	OldestFailing, OldestStuck Trouble // zero if there is none
+	// Each of these is zero if there is no such trouble.
+	OldestFailing, OldestParked, OldestStuck Trouble
+	StoreFailing                             Trouble // requests to the store keep failing, or the group may not use it
+	LostWrites                               Trouble // the store lacks writes that were acknowledged
+	Stranded                                 Trouble // durable messages to the group are due, and none of its units serves entities
 }
 
-// A Trouble is a failing message or a stuck actor.
+// A Trouble is something that an operator should know of.
 type Trouble struct {
-	Key   string
-	Since time.Time
-	Why   string // the sender and the latest error of a message
+	Key    string // of the entity, if it is about one
+	Since  time.Time
+	Why    string // the latest error; for a message also its sender
+	Record string // the key of the dictionary that an operator erases to end the trouble, if there is one
 }
 
 func (t *Trouble) keepOldest(other Trouble) {
@@ -135,7 +142,8 @@ func (t *Trouble) keepOldest(other Trouble) {
 	}
 }
 
-// Stats returns the groups that have an active unit or a stuck actor in an actor system, sorted by name.
+// Stats returns the groups that have an active unit or a stuck actor in an actor system, and those whose messages it has found stranded,
+// sorted by name.
 func Stats(system *actor.ActorSystem) []GroupStats {
 	groups := map[string]*GroupStats{}
 	of := func(group string) *GroupStats {
@@ -159,6 +167,7 @@ func Stats(system *actor.ActorSystem) []GroupStats {
 		for _, u := range st.allUnits() {
 			u.addStats(of(st.group))
 		}
+		st.addTroubles(of)
 	}
 	all := make([]GroupStats, 0, len(groups))
 	for _, g := range groups {
@@ -175,12 +184,5 @@ func (u *unit) addStats(g *GroupStats) {
 	for _, s := range u.watched {
 		g.Queued += len(s.queue)
 	}
-	for key, failures := range u.failures {
-		for _, f := range failures {
-			if f.attempts >= alarmAttempts {
-				g.Failing++
-				g.OldestFailing.keepOldest(Trouble{Key: key, Since: f.since, Why: f.why})
-			}
-		}
-	}
+	u.failures.addStats(g, u.keys, u.Attempts)
 }

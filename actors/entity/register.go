@@ -3,8 +3,10 @@ package entity
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
+	"testing"
 
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 )
@@ -14,6 +16,9 @@ import (
 // Strings, []byte, bool, int, int64, uint64 and float64 are registered already.
 //
 //	func init() { entity.Register[Deposit]("wallet.Deposit") }
+//
+// In a test, the packages of two releases may each register a type under one name: see gendactest.Upgrade. An entity then gets the type
+// whose import path is nearest to that of the package which has called App.
 //
 // Register panics if the name is empty, if the name or T is registered otherwise, or if JSON would lose a field of T.
 func Register[T any](name string) {
@@ -65,7 +70,7 @@ type goType struct {
 type goTypes struct {
 	adding sync.Mutex
 	byType sync.Map // reflect.Type to *goType
-	byName sync.Map // string to *goType
+	byName sync.Map // string to []*goType; only in a test are there several
 }
 
 var registry goTypes
@@ -73,15 +78,57 @@ var registry goTypes
 func (r *goTypes) add(next *goType) {
 	r.adding.Lock()
 	defer r.adding.Unlock()
-	sameType, _ := r.byType.Load(next.t)
-	sameName, _ := r.byName.Load(next.name)
-	for _, other := range []any{sameType, sameName} {
-		if other, is := other.(*goType); is && (other.t != next.t || other.name != next.name) {
+	others := r.named(next.name)
+	if sameType, has := r.byType.Load(next.t); has {
+		others = []*goType{sameType.(*goType)}
+	}
+	for _, other := range others {
+		if other.t == next.t && other.name == next.name {
+			return
+		}
+		theirs, ours := packageOf(other.t), packageOf(next.t)
+		isOtherRelease := testing.Testing() && theirs != ours && theirs != "" && ours != ""
+		if !isOtherRelease {
 			panic(fmt.Sprintf("entity: Register[%v](%q): %v is registered as %q", next.t, next.name[len(goPrefix):], other.t, other.name[len(goPrefix):]))
 		}
 	}
 	r.byType.Store(next.t, next)
-	r.byName.Store(next.name, next)
+	r.byName.Store(next.name, append(slices.Clone(others), next))
+}
+
+func (r *goTypes) named(name string) []*goType {
+	found, _ := r.byName.Load(name)
+	types, _ := found.([]*goType)
+	return types
+}
+
+// packageOf returns the import path of a named type or of a pointer to one, and otherwise nothing.
+func packageOf(t reflect.Type) string {
+	switch {
+	case t == nil:
+		return ""
+	case t.Kind() == reflect.Pointer:
+		return t.Elem().PkgPath()
+	}
+	return t.PkgPath()
+}
+
+// nearest returns the type whose import path shares the most elements with that of a release; nil if there are two.
+func nearest(types []*goType, release string) (best *goType) {
+	want, most := strings.Split(release+"/", "/"), -1
+	for _, known := range types {
+		path, n := strings.Split(packageOf(known.t)+"/", "/"), 0
+		for n < min(len(path), len(want)) && path[n] == want[n] {
+			n++
+		}
+		switch {
+		case n > most:
+			best, most = known, n
+		case n == most:
+			best = nil
+		}
+	}
+	return best
 }
 
 func (r *goTypes) find(t reflect.Type) (*goType, error) {
@@ -104,10 +151,17 @@ func packGo(buf []byte, msg any) (name string, body []byte, err error) {
 
 func isGo(name string) bool { return strings.HasPrefix(name, goPrefix) }
 
-func unpackGo(name string, body []byte) (any, error) {
-	known, is := registry.byName.Load(name)
-	if !is {
+func unpackGo(name string, body []byte, release string) (any, error) {
+	switch types := registry.named(name); len(types) {
+	case 0:
 		return nil, fmt.Errorf("this member has not given a type %.200q to entity.Register", name[len(goPrefix):])
+	case 1:
+		return types[0].decode(body)
+	default:
+		if known := nearest(types, release); known != nil {
+			return known.decode(body)
+		}
+		return nil, fmt.Errorf("%s and %s both register %q, and %s belongs to neither: call entity.App in a package of each release",
+			packageOf(types[0].t), packageOf(types[1].t), name[len(goPrefix):], release)
 	}
-	return known.(*goType).decode(body)
 }

@@ -1,6 +1,7 @@
 package entity
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
@@ -26,31 +27,29 @@ type SendOption func(*sendOptions)
 
 type sendOptions struct {
 	name     string
-	due      time.Time
+	due      time.Time // zero: without a delay
+	hasDue   bool      // After or At was given
 	every    time.Duration
 	isRepeat bool
 }
 
 // After makes a message due after d. If d is not positive, the message has no delay.
 func After(d time.Duration) SendOption {
-	return func(o *sendOptions) {
-		if o.due = (time.Time{}); d > 0 {
-			o.due = time.Now().Add(d)
-		}
-	}
+	return func(o *sendOptions) { At(time.Now().Add(d))(o) }
 }
 
 // At makes a message due at a time, by the clock of the receiver's member. A time that has passed is After(0).
 func At(t time.Time) SendOption {
 	return func(o *sendOptions) {
-		if o.due = (time.Time{}); t.After(time.Now()) {
+		o.due, o.hasDue = time.Time{}, true
+		if t.After(time.Now()) {
 			o.due = t
 		}
 	}
 }
 
 // Named gives a message a name of up to 128 bytes. It replaces the pending message of that name from the same sender to the same
-// receiver, and Cancel takes it back. A named message is not ordered with others, also without a delay.
+// receiver, and Cancel takes it back. If the receiver is handling that message, and the new one is due, both take effect. A named message is not ordered with others, also without a delay.
 func Named(name string) SendOption { return func(o *sendOptions) { o.name = name } }
 
 // Every repeats a named message until it is cancelled or replaced. It is first due after d, unless After or At say otherwise. Repetitions
@@ -64,8 +63,10 @@ func Every(d time.Duration) SendOption { return func(o *sendOptions) { o.every, 
 //	w.balance -= 50
 //	self.Send(entity.Address{Group: "wallets", Key: "bob"}, &Credit{Amount: 50})
 //
-// If the receiver panics, ends with an error, times out or cannot store its state, it gets the message again after a pause. So make
-// outside effects idempotent. Both groups must use the same Store.
+// The message is done when the receiver's callback, and every continuation of ReenterAfter that it has begun, has succeeded. If the
+// receiver answers with an error, panics, ends with an error, times out or cannot store its state, its changes are undone, and it gets the
+// message again after a pause. So make outside effects idempotent, with Delivery.ID. After Config.Attempts failures the message is parked.
+// Both groups must use the same Store.
 //
 // A message that cannot be sent fails the whole turn: nothing of it is stored, and the caller gets the error.
 func (e *Entity) Send(to Address, msg any, options ...SendOption) {
@@ -128,7 +129,7 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	if len(body) > maxMessage {
 		return Message{}, fmt.Errorf("%w: the message has %d bytes, and may have %d", ErrTooLarge, len(body), maxMessage)
 	}
-	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every)}
+	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: newMessageID()}
 	if e.current != nil && !o.isRepeat { // a trace has to end
 		durable.Trace = withoutHeader(e.current.trace)
 	}
@@ -136,13 +137,19 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	switch {
 	case !o.due.IsZero():
 		m.Due = roundUp(o.due)
-	case o.isRepeat:
+	case o.isRepeat && !o.hasDue:
 		m.Due = roundUp(time.Now().Add(o.every))
 	case o.name != "":
 		m.Due = wallClock()
 	}
 	m.Body, err = proto.Marshal(durable)
 	return m, err
+}
+
+func newMessageID() []byte {
+	id := make([]byte, idBytes)
+	_, _ = rand.Read(id) // it never fails
+	return id
 }
 
 // roundUp returns the first time that a Store can keep and that is not before t.
@@ -222,8 +229,6 @@ func (u *unit) nudge(m Message) {
 	if !m.Due.IsZero() {
 		nudge.Due = m.Due.UnixMicro()
 	}
-	if u.dictStore != nil {
-		nudge.Rev = u.dict.View().Rev()
-	}
+	nudge.Rev = u.keeper.revision()
 	_ = target.Send(nudge)
 }

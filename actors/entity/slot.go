@@ -5,23 +5,19 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 )
 
 // A slot is a key that its unit holds: from the first message until the actor has ended and its last write is over. It has a goroutine only
 // while there is something to do. That goroutine also runs the actor's mailbox, so it reads the state between two turns without asking.
 //
-// Invariants:
+// Package turn has the rules and their invariants. The slot adds two:
 //
-//  1. At most one job is in the actor's mailbox. The others wait in the queue, and so outlive the actor.
-//  2. The role is checked when an actor starts, and again when a job reaches it.
-//  3. No answer leaves before every change that the actor has made is stored.
-//  4. An actor whose change was not stored gets no further job. The next one starts from the store.
-//  5. An abandoned slot has left its unit. It answers nothing, stores nothing, and only ends its actor.
+//  1. The role is checked when an actor starts, and again when a job reaches it.
+//  2. An abandoned slot has left its unit. It answers nothing, stores nothing, and only ends its actor.
 //
 // A call: admit queues it; next opens it; serve posts it to the mailbox; runMailbox has the actor handle it; settle commits and replies.
-//
-// A crash before the commit leaves nothing. A crash after it leaves the state, the reply of a request with an id, and the durable messages,
-// all or none.
 type slot struct {
 	unit *unit
 	key  string
@@ -39,12 +35,11 @@ type slot struct {
 	place    *list.Element // in unit.used; nil: it is about to end
 	at       time.Duration // of its latest message
 	leftAt   time.Duration // when it was told to leave; 0: not yet
-	mailRev  uint64        // the revision of the dictionary that has its latest durable message
-	permit   uint64        // the pass of the scanner in whose limit it counts; 0: none
 	watchAt  int           // 1 + its index in unit.watched; 0: it is not there
 	busy     bool          // it runs, or is in the run queue
 	dirty    bool          // a call has been answered from outside of a turn, or is overdue
 	mail     bool          // a durable message may be due
+	permit   bool          // of its station's gate
 	evicted  bool          // the actor is to end, and another may follow
 	stopping bool          // the actor is ending
 	closed   bool
@@ -90,23 +85,14 @@ func (s *slot) touch() {
 	s.wake()
 }
 
-// A task is what the goroutine of a slot does next.
+// A task is what the goroutine of a slot does next. The zero value is nothing.
 type task struct {
-	what    taskKind
+	what    turn.Task
 	job     *job   // to serve
-	mailbox func() // to run
+	mailbox func() // to run, if there is no other task
 }
 
-type taskKind uint8
-
-const (
-	rest taskKind = iota
-	runMailbox
-	settle
-	serve
-	fetch
-	stopActor
-)
+func (t task) isNone() bool { return t.what == turn.Rest && t.mailbox == nil }
 
 // run performs tasks until there is none. Meanwhile the calling goroutine is that of the slot.
 func (s *slot) run() {
@@ -117,21 +103,22 @@ func (s *slot) run() {
 // perform returns false if there was nothing to do.
 func (s *slot) perform(t task) bool {
 	switch t.what {
-	case rest:
-		return false
-	case runMailbox:
+	case turn.Rest:
+		if t.mailbox == nil {
+			return false
+		}
 		s.live.burst = 0
 		s.running.Store(true)
 		t.mailbox()
 		s.running.Store(false)
 		s.settle()
-	case settle:
+	case turn.Resettle:
 		s.settle()
-	case serve:
+	case turn.Serve:
 		s.serve(t.job)
-	case fetch:
+	case turn.Fetch:
 		s.fetch()
-	case stopActor:
+	case turn.StopActor:
 		s.live.stop()
 	}
 	return true
@@ -141,7 +128,10 @@ func (s *slot) perform(t task) bool {
 // state, get a job or end.
 func (s *slot) between() {
 	s.startClock()
-	if j := s.posted; j != nil && !j.seen && !j.leaseLost && j.kind != wakeJob {
+	if j := s.posted; j != nil && !j.seen && !j.leaseLost && j.kind != turn.Wake {
+		if s.live.isUrgent() {
+			s.conclude()
+		}
 		return
 	}
 	s.settle()
@@ -153,25 +143,24 @@ func (s *slot) between() {
 	}
 }
 
-// next returns the next task. With rest, the goroutine leaves the slot.
+// next returns the next task. If there is none, the goroutine leaves the slot.
 func (s *slot) next() task {
 	u := s.unit
 	u.mu.Lock()
 	t, e := s.choose(), s.live
 	s.stopping = e != nil && e.isEnding()
-	if t.what == rest && e != nil && e.mailbox != nil {
-		t = task{what: runMailbox, mailbox: e.mailbox}
-		e.mailbox = nil
+	if t.isNone() && e != nil && e.mailbox != nil {
+		t.mailbox, e.mailbox = e.mailbox, nil
 	}
 	awaitsActor := s.posted != nil || s.stopping
 	switch {
 	case awaitsActor && s.since.Load() != 0: // the step goes on
-	case awaitsActor || t.what != rest:
+	case awaitsActor || !t.isNone():
 		s.since.Store(int64(u.clock()))
 	default:
 		s.since.Store(0)
 	}
-	if t.what != rest {
+	if !t.isNone() {
 		u.mu.Unlock()
 		return t
 	}
@@ -193,42 +182,20 @@ func (s *slot) next() task {
 func (s *slot) choose() task {
 	s.dropClosed()
 	e := s.live
-	switch {
-	case s.posted != nil, e != nil && e.isEnding():
-		return task{}
-	case s.abandoned.Load() && e != nil:
-		return task{what: stopActor}
-	case s.abandoned.Load():
-		return task{}
-	case s.dirty:
-		s.dirty = false
-		return task{what: settle}
-	case s.evicted && e != nil && len(s.open) == 0:
-		s.evicted = false
-		return task{what: stopActor}
-	case s.mayFetch():
-		return task{what: fetch}
+	what, i := turn.Next(turn.Key{
+		Live: e != nil, Busy: s.posted != nil || (e != nil && e.isEnding()), Abandoned: s.abandoned.Load(), Leaving: s.leaving.Load(),
+		Evicted: s.evicted, Unsettled: s.dirty, HasMail: s.hasMail(),
+	}, s.open, s.queue)
+	s.dirty = s.dirty && what != turn.Resettle
+	s.evicted = s.evicted && e != nil && what != turn.StopActor
+	if what == turn.Serve {
+		return task{what: what, job: s.openQueued(i)}
 	}
-	s.evicted = s.evicted && e != nil
-	if j := s.openNext(); j != nil {
-		return task{what: serve, job: j}
-	}
-	awaitsAnswer := slices.ContainsFunc(s.open, func(j *job) bool { return !j.postponed })
-	if s.leaving.Load() && e != nil && !awaitsAnswer {
-		return task{what: stopActor}
-	}
-	return task{}
+	return task{what: what}
 }
 
-// openNext opens the first job that need not wait. It is called with unit.mu held.
-func (s *slot) openNext() *job {
-	i := 0
-	if slices.ContainsFunc(s.open, (*job).holdsCalls) {
-		i = slices.IndexFunc(s.queue, func(j *job) bool { return j.kind != callJob })
-	}
-	if i < 0 || i == len(s.queue) {
-		return nil
-	}
+// openQueued opens a job of the queue. It is called with unit.mu held.
+func (s *slot) openQueued(i int) *job {
 	u, j := s.unit, s.queue[i]
 	if i == 0 && len(s.queue) > 1 {
 		s.queue[0], s.queue = nil, s.queue[1:]
@@ -243,20 +210,20 @@ func (s *slot) openNext() *job {
 // dropClosed takes closed jobs out of open. It is called with unit.mu held.
 func (s *slot) dropClosed() {
 	s.open = slices.DeleteFunc(s.open, func(j *job) bool {
-		if j.closed {
+		if j.Closed {
 			s.unit.forget(j)
 		}
-		return j.closed
+		return j.Closed
 	})
 }
 
 // requeue closes a job that has had no effect, and puts its request first in the queue.
 func (s *slot) requeue(j *job) {
-	j.closed = true
+	j.Closed = true
 	if !j.replied.CompareAndSwap(false, true) {
 		return
 	}
-	again := &job{request: j.request, slot: s}
+	again := jobOf(j.request, s)
 	s.unit.mu.Lock()
 	isAbandoned := s.abandoned.Load()
 	if !isAbandoned {

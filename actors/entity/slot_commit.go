@@ -1,100 +1,92 @@
 package entity
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"slices"
+
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 )
 
 // commit stores a turn in one transaction, if there is anything to store. It returns why the turn does not count.
-func (s *slot) commit(record Record, write bool) *refusal {
-	e, u := s.live, s.unit
-	change := Change{Key: s.key, Record: record, Write: write}
+func (s *slot) commit(record Record, a turn.Actor) *refusal {
+	e := s.live
+	change := Change{Key: s.key, Record: record, Write: a.Writes}
 	change.Record.Version = e.stored.Version
-	changed := write || !e.outbox.isEmpty()
-	var wake *job
+	var wake, handled *job
 	for _, j := range s.open {
-		switch {
-		case j.closed:
-		case j.kind == wakeJob:
+		if j.kind == turn.Wake && j.IsUnderWay() {
 			wake = j
-		case j.kind == durableJob:
-			change.Done = append(change.Done, *j.stored)
-		case j.id != "" && j.standing == concluded:
+		}
+		switch j.Entry() {
+		case turn.Erasure:
+			handled, change.Done = j, []Handled{{Message: j.letter.Message, Again: j.letter.again}}
+		case turn.Reply:
 			change.Replies = append(change.Replies, j.toRemember(j.answer))
-		case j.id != "" && j.tainted && !j.marked:
+		case turn.Marker:
 			change.Replies = append(change.Replies, j.toRemember(uncertain(errBegun).reply()))
+		case turn.Nothing:
 		}
 	}
-	e.planWake(record, write, wake)
+	e.planWake(record, a.Writes, wake)
 	change.Cancel, change.Put = e.outbox.cancel, e.outbox.put
-	if !write && len(change.Replies) == 0 && len(change.Done) == 0 && e.outbox.isEmpty() {
+	if !a.Writes && !a.Deletes && len(change.Replies) == 0 && len(change.Done) == 0 && e.outbox.isEmpty() {
 		return nil
 	}
-	if err := s.awaitReceivers(change.Put); err != nil {
+	s.stopClock()
+	defer s.startClock()
+	if err := s.unit.keeper.awaitReceivers(change.Put); err != nil {
 		return failed(err)
 	}
-	version, err := s.store(change)
-	if err != nil {
-		return u.refusalOf(err)
-	}
-	record.Version = version
-	e.stored, e.outbox = record, outbox{}
-	for _, j := range s.open {
-		if j.kind == callJob && j.standing != concluded && !j.postponed {
-			j.marked = j.marked || j.tainted
-			j.exposed = j.exposed || changed
-			j.tainted = false
+	if a.Deletes {
+		if r := s.prepareDeletion(&change); r != nil {
+			return r
 		}
 	}
+	version, err := s.store(change)
+	if handled != nil && errors.Is(err, ErrConflict) && s.wasReplaced(handled.letter) {
+		change.Done = change.Done[1:]
+		version, err = s.store(change)
+	}
+	if err != nil {
+		return s.unit.refusalOf(err)
+	}
+	record.Version = version
+	e.stored, e.outbox, e.isDeleted = record, outbox{}, e.deletes
+	turn.Committed(a, s.open)
 	s.announce(change)
 	return nil
 }
 
-var errLeaseEnded = errors.New("the unit's lease has ended")
-
+// store is called while the slot's clock is stopped.
 func (s *slot) store(change Change) (version uint64, err error) {
 	u := s.unit
-	s.stopClock()
-	defer s.startClock()
 	u.mu.Lock() // the unit may have read the clock before it was stopped, and be about to abandon the slot
 	isAbandoned := s.abandoned.Load()
 	u.mu.Unlock()
 	if isAbandoned {
 		return 0, errStuck
 	}
-	if u.dictStore != nil {
-		return u.dictStore.Commit(u.life, u.owner, change)
-	}
-	// After a change of copies the key's next unit is another, whose Open does not fence this one. So a write begins and counts only
-	// within the lease.
-	if !u.holdsLease() {
-		return 0, errLeaseEnded
-	}
-	ctx, cancel := u.storeContext()
-	defer cancel()
-	version, err = u.Store.Commit(ctx, u.owner, change)
-	if err == nil && !u.holdsLease() {
-		return 0, errLeaseEnded
-	}
-	return version, err
+	return u.keeper.Commit(s.storeContext(), u.owner, change)
 }
 
-// holdsLease reports whether no other unit can have taken over yet. Unlike the role, that lasts through the unit's stop.
-func (u *unit) holdsLease() bool { return !u.role.HeldUntil().IsZero() && u.life.Err() == nil }
-
-// refusalOf says what a failed commit means to callers. An uncertain outcome makes CallOnce try again, which is right after a conflict,
-// and while the cluster elects a leader.
-func (u *unit) refusalOf(err error) *refusal {
-	final := []error{ErrTooLarge, ErrFull}
-	if u.dictStore == nil {
-		final = append(final, ErrUnavailable)
+// storeContext says on whose behalf the slot uses the store. The keeper adds the deadline.
+func (s *slot) storeContext() context.Context {
+	if s.inbox != nil {
+		return s.unit.deliveries
 	}
-	if slices.ContainsFunc(final, func(sentinel error) bool { return errors.Is(err, sentinel) }) {
+	return s.unit.life
+}
+
+var errMayNotBeStored = errors.New("entity: the state may not be stored")
+
+// refusalOf says what a failed commit means to callers. An uncertain outcome makes CallOnce try again, which is right after a conflict.
+func (u *unit) refusalOf(err error) *refusal {
+	if errors.Is(err, ErrTooLarge) || errors.Is(err, ErrFull) || errors.Is(err, ErrUnavailable) {
 		return failed(err)
 	}
 	u.doubt()
-	return uncertain(fmt.Errorf("entity: the state may not be stored: %w", err))
+	return uncertain(fmt.Errorf("%w: %w", errMayNotBeStored, err))
 }
 
 // refusalOfRead sends the caller on to the next unit if this one has ended, which cancels its reads.
@@ -106,13 +98,13 @@ func (u *unit) refusalOfRead(err error) *refusal {
 }
 
 func (s *slot) load() (Record, error) {
-	return read(s, func(r reading) (Record, error) { return r.Load(r.ctx, s.address()) })
+	s.stopClock()
+	defer s.startClock()
+	return s.unit.keeper.Load(s.storeContext(), s.address())
 }
 
 func (s *slot) loadReply(id string) ([]byte, error) {
-	return read(s, func(r reading) ([]byte, error) { return r.Reply(r.ctx, s.address(), id) })
-}
-
-func (s *slot) loadInbox(q InboxQuery) ([]Message, error) {
-	return read(s, func(r reading) ([]Message, error) { return r.Inbox(r.ctx, q) })
+	s.stopClock()
+	defer s.startClock()
+	return s.unit.keeper.Reply(s.storeContext(), s.address(), id)
 }

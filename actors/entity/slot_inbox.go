@@ -2,115 +2,87 @@ package entity
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
-	"log/slog"
-	"slices"
+	"strconv"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/gdict"
 )
 
-// A durable message lies in the store under its receiver's key. The commit that stores its effect also erases it, on the condition that
-// it is still there. So it takes effect once, whichever actors have seen it. Nudges and the scanner only say when to look.
-
-const (
-	inboxPage    = 64
-	maxInboxPage = 4096
-
-	minRetry = 100 * time.Millisecond // after a message has failed; it doubles
-	maxRetry = time.Minute
-
-	// The scanner cannot tell a message that backs off from a new one with the same Due, so it has the inbox read again. These pauses
-	// bound the reads of a unit with many failing keys, and of a key with many waiting messages.
-	lookPausePerKey     = 50 * time.Millisecond
-	lookPausePerMessage = 200 * time.Microsecond
-
-	alarmAttempts = 5 // failures of one message until it counts as failing
-)
+// This file carries out the passes of package delivery. The commit that stores the effect of a message also erases it, on the condition
+// that it is still there. So it takes effect once, whichever actors have seen it.
 
 // An inbox is one pass over the due messages of a key.
 type inbox struct {
-	until time.Time
-	page  []Message // the rest of it
-	last  *Message  // of the page, if that was full
-	after *Message  // nil while pages begin with the first message
-	more  bool      // another page is to be read
-
-	isFresh           bool     // the actor has not run since the page was read
-	current, previous *Message // the latest two that were taken from the page
-	read              int      // messages of all pages
-
-	skipped  int                // messages of the page that stay in the store
-	blocked  map[Address]bool   // senders whose ordered messages wait behind one that has failed
-	failing  map[messageID]bool // the failed messages that are still stored
-	inFlight bool               // a job has been queued
+	delivery.Pass[Message]
+	current  *delivery.Letter[Message] // of the job that is queued or open; nil: there is none
+	isFresh  bool                      // the actor has not run since the page was read
+	read     int                       // messages of all pages
+	anyRef   Message                   // one of them
+	stillSet map[messageID]bool        // the failed messages that are still stored
 }
 
-type messageID struct {
-	ref string
-	due int64
+// A messageID names one stored message of a group. A replacement or a repetition has another.
+type messageID string
+
+const idBytes = 12
+
+func idOf(m Message) messageID {
+	sum := sha256.Sum256(appendTexts(nil, m.To.Key, m.Ref, strconv.FormatUint(microsOf(m.Due), 16)))
+	return messageID(hex.EncodeToString(sum[:idBytes]))
 }
 
-func idOf(m Message) messageID { return messageID{m.Ref, m.Due.UnixMicro()} }
-
-// A failure is the history of a message that could not be delivered. A unit that starts anew tries it at once.
-type failure struct {
-	attempts int
-	since    time.Time
-	retryAt  time.Duration // on the unit's clock
-	lookAt   time.Duration // until then the scanner does not wake the key for the Due of this message
-	why      string
+// A letter is a stored message, opened for one attempt.
+type letter struct {
+	Message
+	id       messageID
+	typeName string
+	sentID   []byte    // as its sender has chosen it
+	every    bool      // it is repeated
+	again    time.Time // its next repetition
+	attempt  int
 }
 
-// dropIfWithdrawn closes the job of a named message that was cancelled or replaced after its page was read.
-func (s *slot) dropIfWithdrawn(j *job) *refusal {
-	in := s.inbox
-	if j.stored == nil || j.stored.Message.Name == "" || in.isFresh {
-		return nil
+// A Delivery describes the durable message that an entity is handling.
+type Delivery struct {
+	// ID is the same in each attempt, on every member. Each repetition has its own. Use it to make an outside effect idempotent.
+	ID      string
+	From    Address
+	Name    string    // of Named
+	Due     time.Time // zero: it was sent without a delay and without a name
+	Attempt int       // from 1. It may be too low after a crash of the member, so never take 1 for proof that nothing was done
+}
+
+// Delivery returns the durable message that the actor is handling. It is false for any other message.
+func (e *Entity) Delivery() (Delivery, bool) {
+	j := e.current
+	if j == nil || j.kind != turn.Durable {
+		return Delivery{}, false
 	}
-	isStored, err := s.isStored(j.stored.Message, in.previous)
-	if err != nil {
-		return s.unit.refusalOfRead(err)
+	l := j.letter
+	id := hex.EncodeToString(l.sentID)
+	switch {
+	case id == "":
+		id = string(l.id)
+	case l.every:
+		id += "-" + hexOf(microsOf(l.Due))
 	}
-	if !isStored {
-		j.closed, in.inFlight = true, false
-		delete(in.failing, idOf(j.stored.Message))
-	}
-	return nil
+	return Delivery{ID: id, From: l.From, Name: l.Name, Due: l.Due, Attempt: l.attempt}, true
 }
 
-// isStored looks for a message in the inbox. After is a message that has come before it, or nil.
-func (s *slot) isStored(m Message, after *Message) (bool, error) {
-	if store := s.unit.dictStore; store != nil {
-		return store.has(m), nil
-	}
-	isSame := func(other Message) bool { return idOf(other) == idOf(m) }
-	for limit := 1; ; limit = inboxPage {
-		page, err := s.loadInbox(InboxQuery{To: m.To, Until: m.Due, After: after, Limit: limit})
-		found := slices.ContainsFunc(page, isSame)
-		if err != nil || found || len(page) < limit {
-			return found, err
-		}
-		after = &page[len(page)-1]
-	}
-}
-
-// has reports whether a message that Inbox has returned is still stored, and has not been replaced.
-func (s *dictStore) has(m Message) bool {
-	id := idOfRef(m.Ref)
-	e, has := s.dict.Find(prefixOf(m.To.Group).inbox(m.To.Key) + id)
-	return has && decodeStored(m.To, id, e).Ref == m.Ref
-}
-
-// mayFetch is called with unit.mu held.
-func (s *slot) mayFetch() bool {
+// hasMail is called with unit.mu held.
+func (s *slot) hasMail() bool {
 	if s.inbox != nil {
-		return !s.inbox.inFlight && !s.leaving.Load()
+		return s.inbox.current == nil
 	}
-	return s.mail && !s.leaving.Load()
+	return s.mail
 }
 
 // fetch queues the next due message, or ends the pass.
@@ -118,29 +90,27 @@ func (s *slot) fetch() {
 	if s.inbox == nil {
 		s.beginPass()
 	}
-	for in := s.inbox; len(in.page) > 0 || in.more; {
-		if len(in.page) == 0 {
-			if err := s.readPage(); err != nil {
-				s.endPass(false) // the scanner reports the store, and wakes the key again
+	for {
+		switch step := s.inbox.Next(s.mustWait, s.unit.station.gate.isAwaited()); step.Action {
+		case delivery.ReadAll, delivery.ReadTimed:
+			if err := s.readPage(step); err != nil {
+				s.endPass(delivery.GiveUp) // the scanner wakes the key again
 				return
 			}
-			continue
-		}
-		m := in.page[0]
-		in.previous, in.current, in.page = in.current, &in.page[0], in.page[1:]
-		if s.mustWait(m) {
-			in.skip(m)
-		} else if s.enqueue(m) {
+		case delivery.Deliver:
+			s.enqueue(step.Letter)
+			return
+		case delivery.Finish, delivery.GiveUp, delivery.Yield:
+			s.endPass(step.Action)
 			return
 		}
 	}
-	s.endPass(true)
 }
 
 func (s *slot) beginPass() {
 	u := s.unit
 	u.mu.Lock()
-	rev := s.mailRev
+	rev := u.mailRev
 	s.mail = false
 	u.mu.Unlock()
 	if u.dict.View().Rev() < rev {
@@ -150,80 +120,86 @@ func (s *slot) beginPass() {
 		cancel()
 		s.startClock()
 	}
-	s.inbox = &inbox{until: wallClock(), more: true}
+	s.inbox = &inbox{}
 }
 
-// readPage begins with the first message each time, because only one read shows the ordered messages of a sender without a gap. Behind a
-// largest page of messages that all wait, only those with a time are delivered.
-func (s *slot) readPage() (err error) {
+// beforeTimed returns the position in an inbox that precedes the messages with a time. The message is any of that inbox.
+func beforeTimed(m Message) *Message {
+	m.Due = timeOf(1)
+	return &m
+}
+
+func (s *slot) readPage(step delivery.Step[Message]) error {
 	in := s.inbox
-	if in.last != nil && (in.after != nil || in.skipped >= maxInboxPage) {
-		in.after = in.last
+	q := InboxQuery{To: s.address(), Until: wallClock(), Limit: step.Limit}
+	switch {
+	case step.Letter != nil:
+		q.After = &step.Letter.Message
+	case step.Action == delivery.ReadTimed:
+		q.After = beforeTimed(in.anyRef)
 	}
-	if in.after == nil {
-		in.blocked, in.failing = nil, nil
+	s.stopClock()
+	defer s.startClock()
+	page, err := s.unit.keeper.Inbox(s.storeContext(), q)
+	if err != nil {
+		return err
 	}
-	limit := min(inboxPage+2*in.skipped, maxInboxPage)
-	in.page, err = s.loadInbox(InboxQuery{To: s.address(), Until: in.until, After: in.after, Limit: limit})
-	in.isFresh, in.current = true, in.after
-	in.read += len(in.page)
-	in.skipped, in.last, in.more = 0, nil, len(in.page) >= limit
-	if in.more {
-		in.last = &in.page[len(in.page)-1]
+	letters := make([]delivery.Letter[Message], len(page))
+	for i, m := range page {
+		letters[i], in.anyRef = delivery.Letter[Message]{Message: m, From: delivery.Sender(m.From), Timed: !m.Due.IsZero()}, m
 	}
-	return err
+	in.Read(letters)
+	in.isFresh, in.read = true, in.read+len(page)
+	return nil
 }
 
-func (s *slot) mustWait(m Message) bool {
-	u, in := s.unit, s.inbox
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	f := u.failures[s.key][idOf(m)]
-	if f != nil {
-		in.noteFailing(m)
+func (s *slot) mustWait(l *delivery.Letter[Message]) bool {
+	id, waits := s.unit.holdsBack(l.Message)
+	if id != "" {
+		s.inbox.noteStillSet(id)
 	}
-	outOfOrder := m.Due.IsZero() && (in.blocked[m.From] || in.after != nil)
-	return outOfOrder || (f != nil && u.clock() < f.retryAt)
+	return waits
 }
 
-func (in *inbox) noteFailing(m Message) {
-	if in.failing == nil {
-		in.failing = map[messageID]bool{}
+func (in *inbox) noteStillSet(id messageID) {
+	if in.stillSet == nil {
+		in.stillSet = map[messageID]bool{}
 	}
-	in.failing[idOf(m)] = true
+	in.stillSet[id] = true
 }
 
-func (in *inbox) skip(m Message) {
-	in.skipped++
-	if !m.Due.IsZero() {
+func (s *slot) enqueue(l *delivery.Letter[Message]) {
+	u := s.unit
+	s.inbox.current = l
+	j := &job{slot: s}
+	if err := j.open(l.Message); err != nil {
+		s.undelivered(j, failed(err))
 		return
 	}
-	if in.blocked == nil {
-		in.blocked = map[Address]bool{}
-	}
-	in.blocked[m.From] = true
-}
-
-// enqueue returns false if the message is damaged.
-func (s *slot) enqueue(m Message) bool {
-	u := s.unit
-	j := &job{slot: s, request: request{kind: wakeJob, stored: &Handled{Message: m}}}
-	if m.Name != wakeName {
-		var durable wire.Durable
-		if err := proto.Unmarshal(m.Body, &durable); err != nil || durable.GetMessage() == nil {
-			s.undelivered(j, fmt.Errorf("entity: the stored message is damaged: %.40q", m.Body))
-			return false
-		}
-		j.kind, j.name, j.body, j.trace = durableJob, durable.GetMessage().GetType(), durable.GetMessage().GetBody(), durable.GetTrace()
-		j.stored.Again = nextDue(m.Due, time.Duration(durable.GetEvery()), time.Now())
-	}
-	s.inbox.inFlight = true
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	j.came = u.clock()
 	s.at, s.queue = j.came, append(s.queue, j)
 	u.use(s)
-	return true
+}
+
+// open makes a job that of a stored message.
+func (j *job) open(m Message) error {
+	j.letter = &letter{Message: m, id: idOf(m), typeName: "timeout"}
+	j.kind, j.Way = turn.Wake, turn.Wake
+	if m.Name == wakeName {
+		return nil
+	}
+	var durable wire.Durable
+	if err := proto.Unmarshal(m.Body, &durable); err != nil || durable.GetMessage() == nil {
+		j.letter.typeName = "damaged"
+		return fmt.Errorf("entity: the stored message is damaged: %.40q", m.Body)
+	}
+	j.kind, j.Way = turn.Durable, turn.Durable
+	j.name, j.body, j.trace = durable.GetMessage().GetType(), durable.GetMessage().GetBody(), durable.GetTrace()
+	j.letter.typeName, j.letter.sentID, j.letter.every = j.name, durable.GetId(), durable.GetEvery() > 0
+	j.letter.again = nextDue(m.Due, time.Duration(durable.GetEvery()), time.Now())
+	return nil
 }
 
 // nextDue returns the first repetition after now; zero for a message that is not repeated.
@@ -235,70 +211,89 @@ func nextDue(due time.Time, every time.Duration, now time.Time) time.Time {
 	return roundUp(due.Add(missed * every).Add(every))
 }
 
-func (s *slot) delivered(j *job) {
-	s.inbox.inFlight = false
-	if j.kind == wakeJob {
-		s.inbox.skip(j.stored.Message) // it stays if its timeout is only about to fire
+// refresh looks at a named message again that may have changed since its page was read. If it was replaced by one that is due, the job
+// takes that one. If it was cancelled or put off, the job is closed.
+func (s *slot) refresh(j *job) *refusal {
+	in := s.inbox
+	if j.letter == nil || j.letter.Name == "" || in.isFresh || s.leaving.Load() {
+		return nil
 	}
-	s.unit.mu.Lock()
+	s.stopClock()
+	defer s.startClock()
+	now, isDue, err := s.unit.keeper.named(s.storeContext(), j.letter.Message)
+	switch {
+	case err != nil:
+		return s.unit.refusalOfRead(err)
+	case isDue && idOf(now) == j.letter.id:
+		return nil
+	}
+	s.unit.forgetFailure(s.key, j.letter.id)
+	if !isDue {
+		j.Closed, in.current = true, nil
+		return nil
+	}
+	if _, waits := s.unit.holdsBack(now); waits {
+		j.Closed, in.current = true, nil
+		in.noteStillSet(idOf(now))
+		return nil
+	}
+	s.unit.mu.Lock() // the unit reads the open jobs when it abandons the slot
 	defer s.unit.mu.Unlock()
-	s.unit.dropFailure(s.key, idOf(j.stored.Message))
+	if err := j.open(now); err != nil {
+		return failed(err)
+	}
+	return nil
 }
 
-func (s *slot) undelivered(j *job, why error) {
-	m := j.stored.Message
-	s.inbox.inFlight = false
-	s.inbox.skip(m)
-	s.inbox.noteFailing(m)
-	if !s.abandoned.Load() && !s.isMoving() {
-		s.unit.backOff(s.key, j, why)
+// wasReplaced reports whether the commit of a named message has failed only because a replacement is due. Then the message counts as
+// handled before its replacement was sent, or one that is replaced faster than it is handled would never take effect. That needs the
+// certainty that no earlier attempt has erased it.
+func (s *slot) wasReplaced(l *letter) bool {
+	if l.Name == "" || s.unit.mayHaveDelivered(l) {
+		return false
+	}
+	now, isDue, err := s.unit.keeper.named(s.storeContext(), l.Message)
+	return err == nil && isDue && idOf(now) != l.id
+}
+
+// beginAttempt runs before the actor is started for a message, or gets it.
+func (s *slot) beginAttempt(j *job) {
+	if written := s.unit.beginAttempt(j.letter); written != nil {
+		s.stopClock()
+		defer s.startClock()
+		s.unit.awaitNotes(written)
 	}
 }
 
-// backOff notes that a message has failed, and plans its next attempt.
-func (u *unit) backOff(key string, j *job, why error) {
-	m := j.stored.Message
-	u.mu.Lock()
-	f := u.failures[key][idOf(m)]
-	if f == nil {
-		f = &failure{since: time.Now()}
-		if u.failures[key] == nil {
-			u.failures[key] = map[messageID]*failure{}
-		}
-		u.failures[key][idOf(m)] = f
-	}
-	pause := min(minRetry<<min(f.attempts, 16), maxRetry)
-	f.attempts++
-	f.retryAt, f.why = u.clock()+pause, fmt.Sprintf("from %.64q of %s: %.300v", m.From.Key, m.From.Group, why)
-	attempts := f.attempts
-	u.mu.Unlock()
-	if attempts == 1 || attempts == alarmAttempts {
-		u.role.Logger().Warn("a durable message has failed, and is tried again",
-			slog.String("key", key), slog.String("type", j.name), slog.Any("err", why))
-	}
-	time.AfterFunc(pause, func() { u.nudged(key, time.Time{}, 0) })
+func (s *slot) delivered(j *job) {
+	s.inbox.current = nil
+	s.unit.endAttempt(s, j.letter, nil)
 }
 
-// dropFailure is called with mu held.
-func (u *unit) dropFailure(key string, id messageID) {
-	delete(u.failures[key], id)
-	if len(u.failures[key]) == 0 {
-		delete(u.failures, key)
+func (s *slot) undelivered(j *job, r *refusal) {
+	in := s.inbox
+	in.Keep(in.current)
+	in.current = nil
+	in.noteStillSet(j.letter.id)
+	if !s.abandoned.Load() {
+		s.unit.endAttempt(s, j.letter, r)
 	}
 }
 
-// endPass forgets the failures of messages that a complete pass has not found any more.
-func (s *slot) endPass(isComplete bool) {
+// endPass forgets the failures of messages that a whole pass has not found any more, and makes way for the keys that wait at the gate.
+func (s *slot) endPass(how delivery.Action) {
 	u, in := s.unit, s.inbox
 	s.inbox = nil
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	pause := time.Duration(len(u.failures))*lookPausePerKey + time.Duration(in.read)*lookPausePerMessage
-	for id, f := range u.failures[s.key] {
-		f.lookAt = u.clock() + pause
-		if isComplete && !in.failing[id] && !s.abandoned.Load() {
-			u.dropFailure(s.key, id)
-		}
+	u.passEnded(s.key, in, how == delivery.Finish && !s.abandoned.Load())
+	s.mail = s.mail || how == delivery.Yield
+	if s.mail && !u.station.gate.isAwaited() {
+		return
 	}
+	hasMore := s.mail
 	u.returnPermit(s)
+	if hasMore {
+		go u.offer(s.key)
+	}
 }

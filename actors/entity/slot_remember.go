@@ -1,8 +1,6 @@
 package entity
 
 import (
-	"bytes"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
@@ -21,35 +19,15 @@ import (
 
 var (
 	errUnderWay = errors.New("entity: an earlier attempt is still being handled")
-	errBegun    = fmt.Errorf("%w: the request has changed the state, and its entity has ended before it answered", active.ErrUncertain)
+
+	errUncomparable = fmt.Errorf("%w: a member of release 0.4 has handled a request with this id and other bytes", active.ErrUncertain)
+
+	errBegun = fmt.Errorf("%w: the request has changed the state, and its entity has ended before it answered", active.ErrUncertain)
 )
 
 // lateID is longer than any id of a caller.
 func lateID(id string) string {
 	return fmt.Sprintf("%s%s%03d", id, strings.Repeat("+", maxID-len(id)), len(id))
-}
-
-const digestHalf = 8
-
-// digestOf has two halves: one of the bytes as they came, and one of the message encoded anew. Two requests are the same if either half
-// is, because release 0.3 encodes maps in any order, and two versions of a type may encode one message differently.
-func digestOf(name string, body []byte, msg any) []byte {
-	half := func(body []byte) []byte {
-		sum := sha256.Sum256(slices.Concat([]byte(name), []byte{0}, body))
-		return sum[:digestHalf:digestHalf]
-	}
-	sent := half(body)
-	if _, again, err := pack(nil, msg); err == nil && !bytes.Equal(again, body) {
-		return append(sent, half(again)...)
-	}
-	return append(sent, sent...)
-}
-
-func sameRequest(a, b []byte) bool {
-	if len(a) != 2*digestHalf || len(b) != 2*digestHalf {
-		return true // a reply of release 0.3 has no digest
-	}
-	return bytes.Equal(a[:digestHalf], b[:digestHalf]) || bytes.Equal(a[digestHalf:], b[digestHalf:])
 }
 
 // recall keeps a request with an id from being handled twice. It closes the job if it has a remembered reply.
@@ -70,6 +48,8 @@ func (s *slot) recall(j *job, msg any) *refusal {
 		return failed(fmt.Errorf("entity: the first attempt is older than Config.Remember, %v", s.unit.Remember))
 	case stored == nil:
 		return nil
+	case mayBeSameRequest(stored.GetRequest(), j.digest):
+		return failed(errUncomparable)
 	case !sameRequest(stored.GetRequest(), j.digest):
 		return reused()
 	}
@@ -84,7 +64,7 @@ func (s *slot) recall(j *job, msg any) *refusal {
 	if s.live != nil { // the write of that reply may have come after the actor's start
 		s.live.verifiedAt = 0
 	}
-	j.closed = true
+	j.Closed = true
 	j.reply(reply{Type: stored.GetType(), Body: stored.GetBody(), Error: stored.GetError()})
 	return nil
 }
@@ -109,7 +89,7 @@ func (s *slot) remembered(id string) (*wire.Reply, *refusal) {
 func (j *job) toRemember(r reply) Reply {
 	now := wallClock()
 	stored := Reply{ID: j.id, At: now, Value: wire.AppendRemembered(r.Append(nil), j.digest, now.UnixMicro())}
-	if j.marked {
+	if j.IsMarked() {
 		stored.ID = lateID(j.id)
 	}
 	return stored

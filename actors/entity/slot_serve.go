@@ -9,6 +9,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -20,14 +21,18 @@ var (
 
 // serve posts an open job to the actor, which it starts if need be, or closes the job.
 func (s *slot) serve(j *job) {
-	msg, r := s.prepare(j)
-	if r == nil && !j.closed {
+	var msg any
+	r := s.refresh(j)
+	if r == nil && !j.Closed {
+		msg, r = s.prepare(j)
+	}
+	if r == nil && !j.Closed {
 		r = s.verify(j)
 	}
-	if r == nil && !j.closed {
-		r = s.dropIfWithdrawn(j)
+	if r == nil && !j.Closed && j.letter != nil {
+		s.beginAttempt(j)
 	}
-	if r == nil && !j.closed && s.live == nil {
+	if r == nil && !j.Closed && s.live == nil {
 		j.isFirst = true
 		j.starts++
 		r = s.spawn()
@@ -35,8 +40,8 @@ func (s *slot) serve(j *job) {
 	switch {
 	case r != nil:
 		s.refuse(j, r)
-	case j.closed:
-	case j.kind == wakeJob && !j.isFirst:
+	case j.Closed:
+	case j.kind == turn.Wake && !j.isFirst:
 		s.settle()
 	default:
 		s.post(j, msg)
@@ -46,14 +51,14 @@ func (s *slot) serve(j *job) {
 // prepare returns the message of a job, or why the actor is not to get it. It closes a job whose reply is remembered.
 func (s *slot) prepare(j *job) (msg any, r *refusal) {
 	switch {
-	case s.leaving.Load() && j.kind != castJob:
+	case s.leaving.Load() && j.kind != turn.Cast:
 		return nil, away(errMoving) // its caller can take it to the next unit
-	case j.kind == callJob && j.began-j.came >= j.within:
+	case j.kind == turn.Call && j.began-j.came >= j.within:
 		return nil, away(errBusy)
-	case j.kind == wakeJob:
+	case j.kind == turn.Wake:
 		return nil, nil
 	}
-	msg, err := unpack(j.name, j.body)
+	msg, err := unpack(j.name, j.body, s.unit.app.release)
 	if err != nil {
 		return nil, failed(fmt.Errorf("%w: %w", process.ErrUnsupported, err))
 	}
@@ -63,21 +68,22 @@ func (s *slot) prepare(j *job) (msg any, r *refusal) {
 	return msg, r
 }
 
-// verify drops an actor whose record has changed behind its back: by an operator, or by a write that a predecessor had given up. The job
-// then waits for the next actor. The dictionary is asked each time. Another store is asked only until such a write can no longer be
-// under way; apart from that, its condition refuses the actor's next write.
+// verify drops an actor whose record has changed behind its back: by an operator, by a restore, or by a write that a predecessor had given
+// up. The job then waits for the next actor. A store that knows the version at no cost is asked each time. Another one is asked only while
+// the unit has a doubt; apart from that, the store's condition refuses the actor's next write.
 func (s *slot) verify(j *job) *refusal {
 	e, u := s.live, s.unit
 	if e == nil || e.state == nil {
 		return nil
 	}
-	version := e.stored.Version
-	if u.dictStore != nil {
-		version = u.dictStore.version(s.address())
-	} else if int64(e.verifiedAt) < u.doubtUntil.Load() {
+	version, isKnown := u.keeper.version(s.address())
+	if !isKnown && int64(e.verifiedAt) >= u.doubtUntil.Load() {
+		return nil
+	}
+	if !isKnown {
 		record, err := s.load()
 		if err != nil {
-			return s.unit.refusalOfRead(err)
+			return u.refusalOfRead(err)
 		}
 		version, e.verifiedAt = record.Version, j.began
 	}
@@ -91,11 +97,11 @@ func (s *slot) verify(j *job) *refusal {
 // post puts a job into the actor's mailbox.
 func (s *slot) post(j *job, msg any) {
 	e, u := s.live, s.unit
-	j.entity, s.posted = e, j
+	j.entity, j.Waiting, s.posted = e, true, j
 	switch {
-	case j.kind == wakeJob:
+	case j.kind == turn.Wake:
 		return // the start of the actor is all that it is for
-	case j.kind == callJob:
+	case j.kind == turn.Call:
 		j.call = process.Request{From: j.back.Open(u.system, j), Body: msg}
 		j.envelope = actor.MessageEnvelope{Message: &j.call, Sender: &j.sender}
 		u.expect(j)
@@ -118,17 +124,17 @@ func (c castInto) Send(_ *actor.PID, msg any) { c.envelope.Message = msg }
 
 // refuse closes a job without an answer of its entity.
 func (s *slot) refuse(j *job, r *refusal) {
-	j.closed = true
+	j.Closed = true
 	switch j.kind {
-	case callJob:
-		if j.exposed {
+	case turn.Call:
+		if j.IsExposed() {
 			r = uncertain(r.why)
 		}
 		j.reply(r.reply())
-	case castJob:
+	case turn.Cast:
 		s.warn(r.why)
-	case durableJob, wakeJob:
-		s.undelivered(j, r.why)
+	case turn.Durable, turn.Wake:
+		s.undelivered(j, r)
 	}
 }
 

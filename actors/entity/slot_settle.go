@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -13,48 +14,8 @@ const maxStarts = 3
 
 var (
 	errTimeout = errors.New("entity: the entity has not answered in time")
-	errUndone  = fmt.Errorf("%w: it was stopped to undo another call", ErrCrashed)
+	errUndone  = fmt.Errorf("%w: it was stopped to undo another message", ErrCrashed)
 )
-
-// A standing is what has become of an open job.
-type standing uint8
-
-const (
-	pending   standing = iota // a call that may yet be answered
-	concluded                 // it counts once the turn is stored
-	void                      // a call without an answer that counts: nothing should be stored for it
-)
-
-// A tally sums up the open jobs of a slot after a turn.
-type tally struct {
-	concluded      bool // some job is
-	void           bool
-	taintedVoid    bool
-	taintedPending bool
-	mustStore      bool // the actor has ended, or has sent durable messages, which an answer may depend on
-}
-
-// A verdict is what to do with the changes of a turn.
-type verdict uint8
-
-const (
-	commitTurn verdict = iota
-	deferTurn          // until a call is answered
-	dropTurn           // and the actor with them
-)
-
-// judge stores the changes of a call together with its answer or not at all, as long as no other job depends on them.
-func judge(t tally) verdict {
-	switch {
-	case t.concluded:
-		return commitTurn
-	case t.taintedVoid:
-		return dropTurn
-	case t.taintedPending && !t.mustStore:
-		return deferTurn
-	}
-	return commitTurn
-}
 
 // settle stores what the actor has changed, and closes the jobs whose outcome is known then. It runs between two messages.
 func (s *slot) settle() {
@@ -65,32 +26,30 @@ func (s *slot) settle() {
 	if e == nil || e.isEnding() && !e.ended {
 		return
 	}
-	latest := s.posted
-	s.posted = nil
-	if s.abandoned.Load() {
-		e.discarded = true
+	if latest := s.posted; latest != nil {
+		s.posted = nil
+		if !latest.seen && !s.abandoned.Load() {
+			s.unseen(latest)
+		}
+		latest.Ran = latest.Ran || latest.Waiting
+		latest.Waiting = false
 	}
-	if latest != nil && !latest.seen && !s.abandoned.Load() {
-		s.unseen(latest)
-	}
-	if !e.discarded {
-		s.conclude(latest)
-	}
-	e.sawOther = false
+	s.conclude()
 	if e.ended {
 		s.live = nil
 		s.unit.live.Add(-1)
+		e.held.close(nil)
 		e.detach()
 	}
 }
 
-// unseen deals with a job that was posted and has not reached the actor. If neither case applies, a middleware has taken it.
+// unseen deals with a job that was posted and has not reached the actor. If no case applies, a middleware has taken it.
 func (s *slot) unseen(j *job) {
 	e := s.live
 	switch {
 	case j.leaseLost:
 		s.refuse(j, away(errNotActive))
-	case !e.ended || j.kind == wakeJob:
+	case !e.ended || (j.kind == turn.Wake && !e.discarded):
 	case j.isFirst && (e.failure() != nil || e.endedAbnormally() || j.starts >= maxStarts):
 		s.refuse(j, failed(e.whyEnded()))
 	default:
@@ -98,79 +57,64 @@ func (s *slot) unseen(j *job) {
 	}
 }
 
-func (s *slot) conclude(latest *job) {
+// conclude gathers the facts of a turn, and carries out the verdict.
+func (s *slot) conclude() {
 	e := s.live
-	record, err := e.record()
-	write := err == nil && e.differs(record)
-	if err == nil && s.failsDurable(write) {
-		err = e.whyEnded()
+	if s.abandoned.Load() {
+		e.discarded = true
+		e.held.close(errStuck)
 	}
+	if e.discarded {
+		return
+	}
+	owed := e.held.count() // before the record, because an answer may come from any goroutine
+	record, err := e.record()
 	if err != nil {
 		s.discard(failed(err))
 		return
 	}
-	changed := write || !e.outbox.isEmpty()
-	t := tally{mustStore: e.ended || !e.outbox.isEmpty()}
-	for _, j := range s.open {
-		if j.closed {
-			continue
-		}
-		s.assess(j, j == latest, changed)
-		t.concluded = t.concluded || j.standing == concluded
-		t.void = t.void || j.standing == void
-		t.taintedVoid = t.taintedVoid || j.standing == void && j.tainted
-		t.taintedPending = t.taintedPending || j.standing == pending && j.tainted
+	a := turn.Actor{
+		Writes: e.differs(record), Sends: !e.outbox.isEmpty(), Deletes: e.deletes && !e.isDeleted, OwesReplies: owed > 0,
+		SawOther: e.sawOther, Plain: e.plain, Ended: e.ended, Failed: e.ended && e.endedAbnormally(),
 	}
-	switch judge(t) {
-	case deferTurn:
-		s.closeVoid()
-	case dropTurn:
-		s.closeVoid()
+	e.sawOther = false
+	for _, j := range s.open {
+		s.observe(j)
+	}
+	switch turn.Settle(a, s.open) {
+	case turn.Defer:
+		s.closeVoid(a)
+	case turn.Drop:
+		s.closeVoid(a)
 		s.discard(failed(errUndone))
-	case commitTurn:
-		if r := s.commit(record, write); r != nil {
+	case turn.Commit:
+		if r := s.commit(record, a); r != nil {
 			s.discard(r)
 			return
 		}
 		s.closeConcluded()
-		if t.void {
-			s.closeVoid()
-		}
+		e.held.release(owed)
+		s.closeVoid(a)
 		if e.ended {
 			s.requeuePostponed()
+		} else if e.deletes {
+			e.stop()
 		}
 	}
 }
 
-// failsDurable reports whether the actor has ended with an error while it had a durable message, which then does not count as handled.
-// A timeout that ends a genstatem has been handled, like any other message that is not durable.
-func (s *slot) failsDurable(write bool) bool {
-	isFailed := func(j *job) bool { return !j.closed && (j.kind == durableJob || j.kind == wakeJob && !write) }
-	return s.live.ended && s.live.endedAbnormally() && slices.ContainsFunc(s.open, isFailed)
-}
-
-// assess sets the standing of an open job, and notes whether it may have caused a change. Only another job can be told apart from it as
-// a cause: a timer or a continuation may be working for any open call.
-func (s *slot) assess(j *job, isLatest, changed bool) {
-	if j.kind != callJob {
-		j.standing = concluded
-		return
-	}
-	e := s.live
-	isAnswered, wasPostponed := j.progress.Load() == hasAnswer, j.postponed
-	j.postponed = !isAnswered && e.postpones(j)
-	mayBeCause := isLatest || isAnswered || wasPostponed || e.sawOther
-	if changed && mayBeCause && !j.postponed {
-		j.tainted = true
-	}
-	cannotAnswer := (e.ended && !j.postponed) || (e.plain && !j.mayAnswer)
+// observe notes what has happened to an open job outside of the slot's goroutine.
+func (s *slot) observe(j *job) {
 	switch {
-	case isAnswered && !voids(j.answerErr, j.id != ""):
-		j.standing = concluded
-	case isAnswered || cannotAnswer || s.isOverdue(j):
-		j.standing = void
+	case !j.IsUnderWay():
+	case j.kind != turn.Call:
+		j.Overdue = j.Continuations > 0 && s.isOverdue(j)
+	case j.progress.Load() != hasAnswer:
+		j.Postponed, j.Overdue = s.live.postpones(j), s.isOverdue(j)
+	case voids(j.answerErr, j.HasID):
+		j.Postponed, j.Answer = false, turn.Voids
 	default:
-		j.standing = pending
+		j.Postponed, j.Answer = false, turn.Counts
 	}
 }
 
@@ -182,45 +126,46 @@ func (s *slot) isOverdue(j *job) bool {
 
 func (s *slot) closeConcluded() {
 	for _, j := range s.open {
-		if j.closed || j.standing != concluded {
+		if !j.IsUnderWay() || j.Standing != turn.Concluded {
 			continue
 		}
-		j.closed = true
+		j.Closed = true
 		j.reply(j.answer)
-		if j.stored != nil {
+		if j.letter != nil {
 			s.delivered(j)
 		}
 	}
 }
 
-func (s *slot) closeVoid() {
+func (s *slot) closeVoid(a turn.Actor) {
 	for _, j := range s.open {
-		if !j.closed && j.standing == void {
-			s.refuse(j, s.voided(j))
+		if j.IsUnderWay() && j.Standing == turn.Void {
+			s.refuse(j, s.voided(j, a))
 		}
 	}
 }
 
-// voided says why a call is void. It stops the actor if that must not go on with the call.
-func (s *slot) voided(j *job) *refusal {
+// voided says why a job is void. It stops the actor if that must not go on with the job.
+func (s *slot) voided(j *job, a turn.Actor) *refusal {
 	e := s.live
-	isAnswered := j.progress.Load() == hasAnswer && j.answerErr != nil
-	switch {
-	case isAnswered && j.id != "" && s.isMoving():
-		return away(j.answerErr) // the next unit may have more luck
-	case isAnswered:
-		return failed(j.answerErr)
-	case e.ended:
-		return failed(e.whyEnded())
-	case e.plain && !j.mayAnswer:
-		return failed(fmt.Errorf("%w: the entity has handled the call, and has not answered", process.ErrUnsupported))
-	case j.id == "" && !j.holdsCalls():
-		return uncertain(errTimeout)
+	why, mustStop := j.Voided(a)
+	if mustStop {
+		e.stop()
 	}
-	if !j.postponed {
+	switch {
+	case why == turn.Refused && j.HasID && s.isMoving():
+		return away(j.answerErr) // the next unit may have more luck
+	case why == turn.Refused:
+		return failed(j.answerErr)
+	case why == turn.ActorEnded:
+		return failed(e.whyEnded())
+	case why == turn.Ignored:
+		return failed(fmt.Errorf("%w: the entity has handled the call, and has not answered", process.ErrUnsupported))
+	case !mustStop:
+		return uncertain(errTimeout)
+	case j.kind == turn.Call && !j.Postponed:
 		s.warn(errTimeout)
 	}
-	e.stop()
 	return uncertain(fmt.Errorf("%w, and is stopped", errTimeout))
 }
 
@@ -230,22 +175,22 @@ func (s *slot) isMoving() bool { return s.leaving.Load() || s.unit.role.Err() !=
 // requeuePostponed keeps the calls that an actor has left postponed for its successor, in their order.
 func (s *slot) requeuePostponed() {
 	for _, j := range slices.Backward(s.open) {
-		if !j.closed && j.postponed {
+		if !j.Closed && j.Postponed {
 			s.requeue(j)
 		}
 	}
 }
 
-// discard ends the actor and stores nothing more of it. Its open jobs are refused.
+// discard ends the actor and stores nothing more of it. The jobs that it has got are refused.
 func (s *slot) discard(r *refusal) {
 	e := s.live
 	told := e.panicked != nil // the guardian has logged that
 	for _, j := range s.open {
-		if j.closed {
+		if !j.IsUnderWay() {
 			continue
 		}
-		if j.kind == castJob && e.panicked != nil {
-			j.closed = true
+		if j.kind == turn.Cast && e.panicked != nil {
+			j.Closed = true
 			continue
 		}
 		s.refuse(j, r)
@@ -255,5 +200,6 @@ func (s *slot) discard(r *refusal) {
 		s.warn(r.why)
 	}
 	e.discarded = true
+	e.held.close(r.why)
 	e.stop()
 }

@@ -20,8 +20,8 @@ const (
 	minRest     = 10 * time.Millisecond
 )
 
-// A station does for all units of one group on one member what would be wasted on each: it looks for due messages, and erases old
-// records. No unit has that work for the others, so it goes on wherever the group runs.
+// A station does for all units of one group on one member what would be wasted on each: it looks for due messages, watches the
+// store, and erases old records. No unit has that work for the others, so it goes on wherever the group runs.
 type station struct {
 	group string
 	end   context.CancelFunc
@@ -30,17 +30,23 @@ type station struct {
 	groups  sync.Map     // the *Group of each receiver of durable messages, by its name
 	overdue atomic.Int64 // as of the latest full pass
 
+	gate  gate
+	lanes chan struct{} // one for each request to an outside store that is under way for a durable message
+	watch storeWatch
+
 	mu    sync.Mutex
 	units map[int]*unit // by copy
 }
 
-func startStation(group string) *station {
-	st := &station{group: group, poked: make(chan struct{}, 1), units: map[int]*unit{}}
+func startStation(group string, c Config) *station {
+	st := &station{group: group, poked: make(chan struct{}, 1), lanes: make(chan struct{}, deliveryLanes), units: map[int]*unit{}}
+	st.gate.Limit = c.Deliveries
 	ctx, end := context.WithCancel(context.Background())
 	st.end = end
 	connected := make(chan struct{})
 	go st.scan(ctx, sync.OnceFunc(func() { close(connected) }))
 	go st.sweep(ctx, connected)
+	go st.watchStore(ctx)
 	return st
 }
 
@@ -62,13 +68,20 @@ func (st *station) allUnits() []*unit {
 	return slices.Collect(maps.Values(st.units))
 }
 
+// unitOf returns nil if the station has no such copy.
+func (st *station) unitOf(number int) *unit {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	return st.units[number]
+}
+
 // connected returns a unit whose store is open, or nil.
 func (st *station) connected() *unit {
 	st.mu.Lock()
 	defer st.mu.Unlock()
 	var first *unit
 	for _, u := range st.units {
-		if u.isConnected() && u.role.Err() == nil && (first == nil || u.number < first.number) {
+		if u.link.isOpen() && u.role.Err() == nil && (first == nil || u.number < first.number) {
 			first = u
 		}
 	}
@@ -76,12 +89,7 @@ func (st *station) connected() *unit {
 }
 
 // poke has the scanner look at all due messages soon, because a unit has gained keys.
-func (st *station) poke() {
-	select {
-	case st.poked <- struct{}{}:
-	default:
-	}
-}
+func (st *station) poke() { signal(st.poked) }
 
 // isNear reports whether a scanner may have passed a time already, on a member whose clock is a little ahead.
 func isNear(due time.Time) bool { return time.Until(due) < 2*scanEvery }
@@ -138,7 +146,6 @@ func (sc *scanner) pass(ctx context.Context, through *unit, until time.Time) boo
 	units := map[int]*unit{}
 	for _, u := range sc.allUnits() {
 		units[u.number] = u
-		u.beginScan(isFull)
 	}
 	copies, _ := through.copies.Count()
 	var found, overdue int64
@@ -170,9 +177,7 @@ func (sc *scanner) pass(ctx context.Context, through *unit, until time.Time) boo
 
 // read returns the page after the cursor; none if the store fails.
 func (sc *scanner) read(ctx context.Context, through *unit, until time.Time) []Wake {
-	bounded, cancel := context.WithTimeout(ctx, storeWithin(through.Config))
-	defer cancel()
-	page, err := through.keeper().Due(bounded, DueQuery{Group: sc.group, Until: roundUp(until), After: sc.cursor, Limit: scanPage})
+	page, err := through.keeper.Due(ctx, DueQuery{Group: sc.group, Until: roundUp(until), After: sc.cursor, Limit: scanPage})
 	if err != nil && !sc.failing && ctx.Err() == nil {
 		through.role.Logger().Error("durable messages wait for their store", slog.Any("err", err))
 	}

@@ -18,6 +18,9 @@ import (
 //  3. Once Open has returned for an epoch, no Commit of the same unit under a lower epoch takes effect.
 //  4. Of two commits that write the record of a key at the same version, or store the same reply, or are done with the same message, at
 //     most one takes effect.
+//  5. Open is a write. When it returns nil, every Commit of the unit that a read has shown is durable, also one that has returned an error.
+//
+// A store whose versions rise with each write of a record gets an alarm when it goes back in time.
 //
 // Keys, ids and names are arbitrary bytes, also if they are not UTF-8. All byte slices are opaque, and belong to the caller, who does not
 // change them. Times must be kept to the microsecond; callers pass no finer ones.
@@ -25,6 +28,9 @@ type Store interface {
 	// Open prepares the store for one activation of a unit, and fences its earlier epochs. It fails with ErrConflict if a higher epoch has
 	// opened the store, and may be repeated. The name that it returns identifies the database: it never changes, and is the same on every
 	// member. Groups exchange durable messages only if their stores have the same name.
+	//
+	// TenantOf(ctx) names the cluster. A unit opens its store again after each failed request. A store that finds an earlier Open
+	// undone then may fail once with ErrWentBack.
 	Open(ctx context.Context, owner Owner) (name string, err error)
 
 	// Load returns the record of a key, or the zero Record if there is none.
@@ -52,12 +58,21 @@ type Store interface {
 	Forget(ctx context.Context, owner Owner, before time.Time) error
 }
 
+// A Redactor is a Store that supports Entity.Delete.
+type Redactor interface {
+	Store
+	// Redact replaces the values of all replies that are remembered for a key of the owner's group. They are forgotten as before.
+	Redact(ctx context.Context, owner Owner, key string, value []byte) error
+}
+
 // Errors of a Store. None of them leaves a change behind.
 var (
 	// ErrConflict says that a condition of a Change does not hold, or that its Owner has been fenced.
 	ErrConflict = errors.New("entity: another write has come between")
 	// ErrUnavailable says that the store cannot be reached. Try again later.
 	ErrUnavailable = errors.New("entity: the store is unavailable")
+	// ErrWentBack says that the store has lost a write that it had acknowledged.
+	ErrWentBack = errors.New("entity: the store has gone back in time")
 )
 
 func init() { process.RegisterError("gendac/entity/unavailable", ErrUnavailable) }
@@ -122,8 +137,10 @@ type Handled struct {
 type InboxQuery struct {
 	To    Address
 	Until time.Time
-	After *Message // the last message of the previous page, which may have been erased since; nil for the first page
-	Limit int      // positive; a shorter page is the last
+	// After is the last message of the previous page, which may have been erased since; nil for the first page. To pass over the messages
+	// without a Due, it is a message of the inbox whose Due has been set to the first microsecond of 1970.
+	After *Message
+	Limit int // positive; a shorter page is the last
 }
 
 // A Wake says that a key has a message with that Due.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -24,8 +25,6 @@ type dictStore struct {
 	puts atomic.Uint64 // makes the keys of its messages unique
 }
 
-func newDictStore(role *app.Context) *dictStore { return &dictStore{dict: role.Dict()} }
-
 // Open implements Store.
 func (*dictStore) Open(context.Context, Owner) (string, error) { return "", nil }
 
@@ -38,12 +37,6 @@ func (s *dictStore) Load(_ context.Context, of Address) (Record, error) {
 	}
 	machine, _ := view.Find(keys.machine(of.Key))
 	return Record{State: state.Value, Machine: machine.Value, Version: state.Rev}, nil
-}
-
-// version returns the Version that Load would.
-func (s *dictStore) version(of Address) uint64 {
-	state, _ := s.dict.Find("entity/" + of.Group + "/state/" + of.Key)
-	return state.Rev
 }
 
 // emptyReply is what release 0.3 has stored as no bytes: an answer of nil.
@@ -63,11 +56,30 @@ func (s *dictStore) Forget(ctx context.Context, owner Owner, before time.Time) e
 	return forgetReplies(ctx, s.dict, prefixOf(owner.Group), before)
 }
 
+// Redact implements Redactor.
+func (s *dictStore) Redact(ctx context.Context, owner Owner, key string, value []byte) error {
+	var ops []gdict.Op
+	for e := range s.dict.View().Scan(gdict.Range{Prefix: prefixOf(owner.Group).request(key, "")}) {
+		ops = append(ops, gdict.Store(e.Key, value))
+	}
+	for batch := range slices.Chunk(ops, gdict.DefaultMaxOps) {
+		if _, err := s.dict.Txn(ctx, gdict.If(), gdict.Then(batch...)); err != nil {
+			return storeError(err)
+		}
+	}
+	return nil
+}
+
 // Commit implements Store. To replace a named message it must know the stored one, which its receiver may change meanwhile. So it tries
 // again while only such a guess was wrong.
 func (s *dictStore) Commit(ctx context.Context, owner Owner, change Change) (uint64, error) {
 	for {
 		t := dictTxn{view: s.dict.View()}
+		for _, done := range change.Done { // first, so that a full dictionary has their room for the rest
+			if err := t.handled(done); err != nil {
+				return 0, err
+			}
+		}
 		t.record(prefixOf(owner.Group), change)
 		if err := s.addMessages(&t, owner, change); err != nil {
 			return 0, err

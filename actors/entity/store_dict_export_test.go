@@ -45,6 +45,10 @@ func (s *DictStores) Commit(ctx context.Context, owner Owner, change Change) (ui
 	return s.of(owner).Commit(ctx, owner, change)
 }
 
+func (s *DictStores) Redact(ctx context.Context, owner Owner, key string, value []byte) error {
+	return s.of(owner).Redact(ctx, owner, key, value)
+}
+
 func (s *DictStores) Forget(ctx context.Context, owner Owner, before time.Time) error {
 	return s.of(owner).Forget(ctx, owner, before)
 }

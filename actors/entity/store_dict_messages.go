@@ -104,13 +104,8 @@ func idOfRef(ref string) string {
 	return id
 }
 
-// addMessages adds what a change does to messages.
+// addMessages adds the messages that a change cancels and puts.
 func (s *dictStore) addMessages(t *dictTxn, owner Owner, c Change) error {
-	for _, done := range c.Done {
-		if err := t.handled(done); err != nil {
-			return err
-		}
-	}
 	for _, m := range c.Cancel {
 		id := idOfName(m)
 		t.unindex(m.To, id)
@@ -231,7 +226,10 @@ func (s *dictStore) Inbox(_ context.Context, q InboxQuery) ([]Message, error) {
 	view, inbox, until := s.dict.View(), prefixOf(q.To.Group).inbox(q.To.Key), microsOf(q.Until)
 	unnamed := gdict.Range{Prefix: inbox + unnamedID, To: inbox + unnamedID + hexOf(until+1), Limit: q.Limit}
 	if q.After != nil {
-		unnamed.From = max(inbox+unnamedID+hexOf(microsOf(q.After.Due)), inbox+idOfRef(q.After.Ref)+"\x00")
+		unnamed.From = inbox + unnamedID + hexOf(microsOf(q.After.Due))
+		if key := inbox + idOfRef(q.After.Ref); strings.HasPrefix(key, unnamed.From) {
+			unnamed.From = key + "\x00"
+		}
 	}
 	var page []Message
 	for _, r := range []gdict.Range{unnamed, {Prefix: inbox + namedID}} {

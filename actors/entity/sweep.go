@@ -46,7 +46,7 @@ func (u *unit) eraseOld(mark *revisionMark) error {
 	errs := []error{
 		erase(ctx, u.dict, u.obsolete(copies)),
 		erase(ctx, u.dict, u.obsoleteHolds()),
-		u.keeper().Forget(ctx, u.owner, wallClock().Add(-u.Remember).Add(-u.Remember/4).Truncate(time.Microsecond)),
+		u.keeper.Forget(ctx, u.owner, wallClock().Add(-u.Remember).Add(-u.Remember/4).Truncate(time.Microsecond)),
 	}
 	if mark.at.IsZero() || time.Since(mark.at) >= u.Remember {
 		errs = append(errs, erase(ctx, u.dict, undatedReplies(u.dict.View(), u.keys, mark.rev)))

@@ -16,6 +16,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -27,6 +28,7 @@ const atOnce = 256
 type unit struct {
 	Config
 	claims
+	app     *application
 	role    *app.Context
 	system  *actor.ActorSystem
 	copies  active.Copies
@@ -41,14 +43,15 @@ type unit struct {
 	grace, patience time.Duration
 
 	owner      Owner
-	dictStore  *dictStore                 // nil with Config.Store
-	connection atomic.Pointer[connection] // nil before the first attempt
-	tried      chan struct{}              // closed after that
-	doubtUntil atomic.Int64               // until then, on its clock, a write that was given up may yet take effect
+	keeper     keeper
+	link       link
+	notes      notebook
+	doubtUntil atomic.Int64 // until then, on its clock, a write that was given up may yet take effect
 
 	// life outlasts the role, so that what is being handled at a switchover is stored and answered.
-	life context.Context
-	end  context.CancelFunc
+	life       context.Context
+	end        context.CancelFunc
+	deliveries context.Context // life, for the requests to the store that deliver durable messages
 
 	live     atomic.Int64  // actors
 	starting sync.Map      // each *Entity that is being spawned, by its name
@@ -65,7 +68,8 @@ type unit struct {
 	wanted   int   // those of the claim that it is about to store
 	waiting  error // why that is not stored yet
 	stopped  bool
-	mailroom
+	mailRev  uint64 // the revision of the dictionary that has the latest durable message of which it was told
+	failures failures
 }
 
 var (
@@ -73,7 +77,7 @@ var (
 	errMoving  = errors.New("entity: the key belongs to another unit")
 )
 
-func startUnit(role *app.Context, props *actor.Props, c Config) (*unit, error) {
+func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	names := strings.Split(role.Instance(), "/")
 	group, number := names[0], onlyCopy
 	copies, err := copiesOf(role.Group, group)
@@ -86,24 +90,27 @@ func startUnit(role *app.Context, props *actor.Props, c Config) (*unit, error) {
 		}
 	}
 	u := &unit{
-		Config: c, role: role, system: role.System(), copies: copies, born: time.Now(), waiting: errNoClaim,
+		Config: a.config, app: a, role: role, system: role.System(), copies: copies, born: time.Now(), waiting: errNoClaim,
 		claims: claims{dict: role.Dict(), keys: prefixOf(group), group: group, number: number, epoch: role.Epoch(), mayAct: copies.MayAct},
 		owner:  Owner{Group: group, Unit: unitName(group, number), Epoch: role.Epoch()},
-		tried:  make(chan struct{}), left: make(chan struct{}, 1),
-		slots: map[string]*slot{}, calls: map[uint32]*job{}, mailroom: mailroom{failures: map[string]map[messageID]*failure{}},
+		left:   make(chan struct{}, 1), slots: map[string]*slot{}, calls: map[uint32]*job{},
 	}
+	u.link.init()
+	u.notes.init()
+	u.failures.mayFollowDeath = s.Kind != app.Takeover && u.dict.View().IsKey(u.keys.unit(number))
 	u.patience = u.stopWithin() / 2
 	u.grace = min(maxGrace, u.patience)
-	if c.Store == nil {
-		u.dictStore = newDictStore(role)
-	}
-	u.props = u.entityProps(props)
+	u.keeper = newKeeper(u)
+	u.props = u.entityProps(a.props)
 	u.life, u.end = context.WithCancel(context.Background())
+	u.deliveries = context.WithValue(u.life, forDelivery{}, true)
 	u.replyTo, _ = u.system.ProcessRegistry.Add((*replies)(u), "entity-replies/"+strconv.FormatUint(units.Add(1), 10))
 	u.join()
 	context.AfterFunc(role, u.quit)
 	u.unserve = active.Serve(u.system, role.Instance(), role.Epoch(), u)
+	role.Go(u.connect)
 	role.Go(u.follow)
+	role.Go(u.keepNotes)
 	role.Go(u.sweep)
 	return u, nil
 }
@@ -153,7 +160,7 @@ func (u *unit) admit(key []byte, j *job) *refusal {
 	}
 	// Calls that wait for a later answer count too, but never keep out the cast that may release them.
 	waiting := len(s.queue)
-	if j.kind == callJob {
+	if j.kind == turn.Call {
 		waiting += max(0, len(s.open)-1)
 	}
 	if waiting >= u.Queue {
@@ -189,6 +196,8 @@ func (u *unit) slotOf(key string) (*slot, *refusal) {
 	switch {
 	case u.stopped:
 		return nil, away(errNotActive)
+	case u.claimed == 0 && u.link.failure() != nil:
+		return nil, failed(u.link.failure())
 	case copyOf(h, u.wanted) != u.number && u.wanted != 0:
 		return nil, away(errMoving)
 	case u.wanted != u.claimed && copyOf(h, u.claimed) != u.number, u.wanted == 0:
@@ -232,14 +241,12 @@ func (u *unit) forget(j *job) {
 func (u *unit) remove(s *slot) {
 	s.unlist()
 	u.unwatch(s)
+	u.returnPermit(s)
 	if u.slots[s.key] == s {
 		delete(u.slots, s.key)
 	}
 	if s.leaving.Load() {
-		select {
-		case u.left <- struct{}{}:
-		default:
-		}
+		signal(u.left)
 	}
 }
 
@@ -247,7 +254,6 @@ func (u *unit) remove(s *slot) {
 func (u *unit) close(s *slot) {
 	s.closed = true
 	u.remove(s)
-	u.returnPermit(s)
 }
 
 // expect lets the actor answer a call with Respond of protoactor.

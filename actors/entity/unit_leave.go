@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -17,12 +18,11 @@ const (
 	claimAgain = 100 * time.Millisecond // after a claim that was not stored
 )
 
-// follow keeps the claim as the specification says.
+// follow keeps the claim as the specification says. The first claim waits for the store: see storewatch.Rule.
 func (u *unit) follow() error {
-	if u.dictStore != nil {
-		u.tryConnect() // before the claim, so that no call waits for it
+	if !u.link.awaitOpen(u.role) {
+		return nil
 	}
-	u.role.Go(u.connect)
 	for {
 		copies, changed := u.copies.Count()
 		u.claim(copies)
@@ -37,32 +37,32 @@ func (u *unit) follow() error {
 // claim gives up the keys that are not this unit's among so many copies, and then claims those that are. It returns early if the role ends.
 func (u *unit) claim(copies int) {
 	u.mu.Lock()
-	if copies == u.claimed {
+	claimed := u.claimed
+	if copies == claimed {
 		u.mu.Unlock()
 		return
 	}
 	u.wanted, u.waiting = copies, errNoClaim
 	u.mu.Unlock()
-	leaving := u.dismiss(func(key string) bool { return copyOf(hash(key), copies) != u.number })
+	isOthers := func(key string) bool { return copyOf(hash(key), copies) != u.number }
+	leaving := u.dismiss(isOthers)
 	if len(u.retire(u.role, leaving)) > 0 {
 		return
 	}
+	u.station.forgetWrites(func(key string) bool { return copyOf(hash(key), claimed) == u.number && isOthers(key) })
 	stuck := slices.DeleteFunc(leaving, func(s *slot) bool { return !s.abandoned.Load() })
 	for told := false; ; {
 		var err error
 		if stuck, err = u.holdStuck(stuck); err == nil {
-			err = u.claims.store(u.role, copies)
+			err = u.claims.store(u.role, copies, u.Store == nil)
 		}
-		u.mu.Lock()
-		if u.waiting = err; err == nil {
-			u.claimed = copies
-			u.doubt() // of the writes of the keys' former units
-		}
-		u.mu.Unlock()
 		if err == nil {
-			u.station.poke()
+			u.takeKeys(copies)
 			return
 		}
+		u.mu.Lock()
+		u.waiting = err
+		u.mu.Unlock()
 		if !told && errors.Is(storeError(err), ErrFull) {
 			told = true
 			u.role.Logger().Error("entities cannot start before the dictionary has room", slog.Any("err", err))
@@ -71,6 +71,31 @@ func (u *unit) claim(copies int) {
 			return
 		}
 	}
+}
+
+// takeKeys begins to serve the keys of a claim that is stored.
+func (u *unit) takeKeys(copies int) {
+	inherited := u.readNotes(func(key string) bool { return copyOf(hash(key), copies) == u.number && !u.hasClaimed(key) })
+	u.mu.Lock()
+	u.failures.retain(func(key string) bool { return copyOf(hash(key), copies) == u.number })
+	if u.claimed != 0 {
+		u.link.request() // to confirm what the keys' former units have left
+	}
+	u.doubt() // of the writes of those units
+	u.inherit(inherited)
+	u.claimed, u.waiting = copies, nil
+	u.mu.Unlock()
+	for _, f := range inherited { // the message of a note may be gone, and then the scanner would not wake its key
+		u.offer(f.key)
+	}
+	u.station.poke()
+}
+
+// hasClaimed reports whether the unit's stored claim covers a key.
+func (u *unit) hasClaimed(key string) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return copyOf(hash(key), u.claimed) == u.number
 }
 
 // holdStuck keeps each key whose actor was abandoned from its next unit, until that actor has ended or has had Config.Timeout. It returns
@@ -110,21 +135,16 @@ func (u *unit) dismiss(leaves func(key string) bool) (leaving []*slot) {
 		s.leaving.Store(true)
 		s.unlist()
 		s.queue = slices.DeleteFunc(s.queue, func(j *job) bool {
-			if j.kind == callJob {
+			if j.kind == turn.Call {
 				refused = append(refused, j)
 			}
-			return j.kind != castJob
+			return j.kind != turn.Cast
 		})
 		if s.watchAt != 0 && s.leftAt == 0 { // its time runs from now, wherever it is in the order
 			s.leftAt = u.clock()
 			s.wake()
 		}
 		leaving = append(leaving, s)
-	}
-	for key := range u.failures {
-		if leaves(key) {
-			delete(u.failures, key)
-		}
 	}
 	u.mu.Unlock()
 	for _, j := range refused {
@@ -201,6 +221,7 @@ func (u *unit) stop() {
 	defer cancel()
 	u.mu.Lock()
 	u.stopped = true
+	claimed := u.claimed
 	u.mu.Unlock()
 	var abandoned []abandonment
 	remaining := u.retire(ctx, u.dismiss(func(string) bool { return true }))
@@ -218,5 +239,7 @@ func (u *unit) stop() {
 	for _, a := range abandoned {
 		a.tell()
 	}
+	u.station.forgetWrites(func(key string) bool { return copyOf(hash(key), claimed) == u.number })
+	u.flushNotes(ctx)
 	u.system.ProcessRegistry.Remove(u.replyTo)
 }

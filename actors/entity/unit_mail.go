@@ -1,20 +1,46 @@
 package entity
 
 import (
+	"sync"
 	"time"
+
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 )
 
-const (
-	maxFetching = 256       // keys of a unit that the scanner has woken in one pass, and that are not done
-	maxBacklog  = 256 << 10 // keys that wait for that; a later pass finds the others again
-)
+// A gate bounds the keys of a station that are in a pass over their inbox. Its lock is taken after unit.mu.
+type gate struct {
+	mu sync.Mutex
+	delivery.Gate[unitKey]
+}
 
-// mailroom is the part of a unit that paces the keys which the scanner finds. It is guarded by unit.mu.
-type mailroom struct {
-	pass     uint64 // of the scanner. Keys that are still busy from an earlier one do not count, so slow keys hold up no others
-	fetching int
-	backlog  []string
-	failures map[string]map[messageID]*failure // by key
+type unitKey struct {
+	unit *unit
+	key  string
+}
+
+func (g *gate) enter(k unitKey) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.Enter(k)
+}
+
+func (g *gate) leave() (next unitKey, has bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.Leave()
+}
+
+func (g *gate) isAwaited() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.IsAwaited()
+}
+
+// grant gives a permit to a key, or to the next one that can use it.
+func (g *gate) grant(k unitKey) {
+	for has := true; has && !k.unit.takePermit(k.key); {
+		k, has = g.leave()
+	}
 }
 
 // nudged wakes a key when a message is due. The message is in the dictionary at rev, if that is not zero.
@@ -24,67 +50,56 @@ func (u *unit) nudged(key string, due time.Time, rev uint64) {
 		return
 	}
 	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.wakeForMail(key, rev)
-}
-
-// wakeForMail returns nil if the unit cannot have the key now. It is called with mu held.
-func (u *unit) wakeForMail(key string, rev uint64) *slot {
-	s, r := u.slotOf(key)
-	if r != nil {
-		return nil
-	}
-	s.mail, s.mailRev = true, max(s.mailRev, rev)
-	s.wake()
-	return s
-}
-
-// beginScan starts a pass of the scanner. A full one finds the whole backlog again.
-func (u *unit) beginScan(isFull bool) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.pass++
-	u.fetching = 0
-	if isFull {
-		u.backlog = nil
-	}
-	u.workBacklog()
+	u.mailRev = max(u.mailRev, rev)
+	u.mu.Unlock()
+	u.offer(key)
 }
 
 // found takes a key with a due message from the scanner.
 func (u *unit) found(w Wake) {
 	u.mu.Lock()
+	isResting := u.failures.isResting(w, u.clock())
+	u.mu.Unlock()
+	if !isResting {
+		u.offer(w.Key)
+	}
+}
+
+// offer is the one way to a pass over the inbox of a key.
+func (u *unit) offer(key string) {
+	u.mu.Lock()
+	s := u.slots[key]
+	isInPass := s != nil && s.permit
+	if isInPass {
+		s.mail = true
+	}
+	u.mu.Unlock()
+	if k := (unitKey{u, key}); !isInPass && u.station.gate.enter(k) {
+		u.station.gate.grant(k)
+	}
+}
+
+// takePermit returns false if the key has a permit already, or the unit cannot have the key now.
+func (u *unit) takePermit(key string) bool {
+	u.mu.Lock()
 	defer u.mu.Unlock()
-	for id, f := range u.failures[w.Key] {
-		if id.due == w.Due.UnixMicro() && u.clock() < min(f.retryAt, f.lookAt) {
-			return
-		}
+	s, r := u.slotOf(key)
+	if r != nil {
+		return false
 	}
-	if len(u.backlog) < maxBacklog {
-		u.backlog = append(u.backlog, w.Key)
-	}
-	u.workBacklog()
+	hadPermit := s.permit
+	s.permit, s.mail = true, true
+	s.wake()
+	return !hadPermit
 }
 
-// workBacklog and returnPermit are called with mu held.
-func (u *unit) workBacklog() {
-	for len(u.backlog) > 0 && u.fetching < maxFetching {
-		key := u.backlog[0]
-		if u.backlog = u.backlog[1:]; len(u.backlog) == 0 {
-			u.backlog = nil
-		}
-		if s := u.wakeForMail(key, 0); s != nil && s.permit == 0 {
-			s.permit = u.pass
-			u.fetching++
-		}
-	}
-}
-
+// returnPermit is called with mu held.
 func (u *unit) returnPermit(s *slot) {
-	counts := s.permit != 0 && s.permit == u.pass
-	s.permit = 0
-	if counts {
-		u.fetching--
-		u.workBacklog()
+	if !s.permit {
+		return
+	}
+	s.permit, s.mail = false, false
+	if next, has := u.station.gate.leave(); has {
+		go u.station.gate.grant(next)
 	}
 }

@@ -4,9 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"log/slog"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
 )
@@ -16,134 +23,172 @@ const (
 	maxConnectPause = time.Second
 )
 
-// A connection is the outcome of a unit's latest attempt to open its store.
-type connection struct {
-	place string // as the record "store" of the group has it
-	err   error
-}
-
-// storeWithin bounds one request to the store.
-func storeWithin(c Config) time.Duration { return min(c.Timeout, process.DefaultTimeout) }
-
-func (u *unit) storeContext() (context.Context, context.CancelFunc) {
-	return context.WithTimeout(u.life, storeWithin(u.Config))
-}
-
 // doubt notes that a write for some of the unit's keys may be under way, of which no actor knows.
 func (u *unit) doubt() { u.doubtUntil.Store(int64(u.clock() + min(u.Timeout, u.Remember))) }
 
-// keeper returns the store that the unit uses.
-func (u *unit) keeper() Store {
-	if u.dictStore != nil {
-		return u.dictStore
-	}
-	return u.Store
-}
-
-func (u *unit) isConnected() bool {
-	c := u.connection.Load()
-	return c != nil && c.err == nil
-}
-
-// connect opens the store, for as long as that takes. The unit has its keys meanwhile, and tells their callers what is wrong.
+// connect opens the store whenever that is requested, for as long as it takes. Meanwhile the unit tells its callers what is wrong.
 func (u *unit) connect() error {
-	for pause := minConnectPause; !u.isConnected(); pause = min(2*pause, maxConnectPause) {
-		if u.connection.Load() != nil && !sleep(u.role, pause) {
-			break
+	for {
+		select {
+		case <-u.link.wanted:
+		case <-u.role.Done():
+			return nil
 		}
-		u.tryConnect()
+		for pause := minConnectPause; !u.tryConnect() && sleep(u.role, pause); {
+			pause = min(2*pause, maxConnectPause)
+		}
 	}
-	return nil
 }
 
-func (u *unit) tryConnect() {
+func (u *unit) tryConnect() (isOpen bool) {
+	was, requested := u.link.state.Load(), u.link.requested.Load()
+	if was.err == nil && was.confirmed >= requested {
+		return true
+	}
 	ctx, cancel := context.WithTimeout(u.role, storeWithin(u.Config))
 	defer cancel()
-	c := &connection{}
-	if u.dictStore == nil {
-		c.place, c.err = u.Store.Open(ctx, u.owner)
-		c.place = "store " + c.place
+	next := linkState{confirmed: was.confirmed, place: was.place, began: time.Now()}
+	place, err := u.keeper.Open(ctx, u.owner)
+	if err == nil {
+		err = u.declare(ctx, place, was.confirmed > 0)
 	}
-	if c.err == nil {
-		c.err = u.declare(ctx, c.place)
+	if u.role.Err() != nil { // the last commits of a stop are not refused for an attempt that it has cut short
+		return false
 	}
-	isFirst := u.connection.Swap(c) == nil
-	if isFirst {
-		close(u.tried)
+	if err == nil {
+		next.confirmed, next.place = requested, place
+	} else {
+		next.err = unavailable(err)
+		u.doubt() // the store may come back older
 	}
+	u.link.replace(next)
 	switch {
-	case c.err == nil:
-		u.station.poke()
-	case isFirst && u.role.Err() == nil:
-		u.role.Logger().Error("entities cannot start before their store is open", slog.Any("err", c.err))
+	case err != nil && was.err == nil:
+		u.role.Logger().Error("entities wait for their store", slog.Any("err", err))
+	case err == nil && was.err != nil:
+		u.role.Logger().Info("the store of the entities is open")
 	}
+	u.station.watch.noteOpen(u, next.began, err)
+	if err == nil && was.err != nil {
+		u.station.poke()
+	}
+	return err == nil
 }
 
-// declare records where the group keeps its state. It refuses another place than the one in use, where all entities would seem new.
-func (u *unit) declare(ctx context.Context, place string) error {
+// declare records where the group keeps its state, or refuses the place.
+func (u *unit) declare(ctx context.Context, place string, isInUse bool) error {
 	view, key := u.dict.View(), u.keys.store()
 	was, has := view.Find(key)
-	switch {
-	case has && string(was.Value) == place:
+	places := storewatch.Places{Wanted: place, Declared: string(was.Value), IsDeclared: has, IsInUse: isInUse}
+	if place != places.Declared {
+		places.DictionaryHasState = hasAny(view, u.keys.state(""))
+		places.DictionaryHasMessages = hasAny(view, u.keys.index())
+		places.OthersHaveClaims = u.isServed(view, u.number)
+	}
+	switch storewatch.Rule(places) {
+	case storewatch.Use:
 		return nil
-	case len(was.Value) > 0:
+	case storewatch.OtherStore:
 		return fmt.Errorf("the group has used %s, and Config.Store is %s; to change that, erase the key %s", was.Value, describe(place), key)
-	case place != "" && hasAny(view, u.keys.state("")):
+	case storewatch.StateInDictionary:
 		return fmt.Errorf("the group has state in the dictionary, and Config.Store is %s; to change that, erase the keys %s*", place, u.keys.state(""))
-	case place != "" && hasAny(view, u.keys.index()):
+	case storewatch.MessagesInDictionary:
 		return fmt.Errorf("a group that uses the dictionary has sent durable messages to this one, and Config.Store is %s: "+
 			"use the same Store, or erase the keys %sinbox/* and %s*", place, u.keys, u.keys.index())
+	case storewatch.DictionaryInUse:
+		return fmt.Errorf("other units of the group still use the dictionary, and Config.Store is %s: give all members that Store, or none", place)
+	case storewatch.Declare:
 	}
 	_, err := u.dict.CompareAndStore(ctx, key, was.Rev, []byte(place))
 	switch {
 	case errors.Is(err, gdict.ErrConflict): // another unit has started too
-		return u.declare(ctx, place)
-	case place == "": // a full dictionary must not keep a unit from its keys
+		return u.declare(ctx, place, isInUse)
+	case place == storewatch.Dictionary: // a full dictionary must not keep a unit from its keys
 		return nil
 	}
 	return err
 }
 
+// A Tenant is the cluster for which a Store is opened.
+type Tenant struct {
+	// Cluster tells clusters apart, also those of one name. It is positive and random, and lasts as long as the cluster's dictionary. A
+	// store should refuse another cluster than its own.
+	Cluster int64
+	// Expects is the name that Open has returned to this group before; empty if it has not. A store that is empty then has lost its data,
+	// and should not begin anew.
+	Expects string
+	// Knows has the names that Open has returned to any group of the cluster.
+	Knows []string
+}
+
+type tenantKey struct{}
+
+// WithTenant returns a context for Store.Open. A unit gives each Open one.
+func WithTenant(ctx context.Context, t Tenant) context.Context {
+	return context.WithValue(ctx, tenantKey{}, t)
+}
+
+// TenantOf returns the Tenant of the context of Store.Open, if it has one.
+func TenantOf(ctx context.Context) (Tenant, bool) {
+	t, has := ctx.Value(tenantKey{}).(Tenant)
+	return t, has
+}
+
+// tenant gives the cluster its number if it has none.
+func (u *unit) tenant(ctx context.Context) (t Tenant, err error) {
+	const key = shared + "cluster"
+	if !u.dict.View().IsKey(key) {
+		_, err := u.dict.CompareAndStore(ctx, key, 0, strconv.AppendInt(nil, 1+rand.Int64N(math.MaxInt64), 10))
+		if err != nil && !errors.Is(err, gdict.ErrConflict) {
+			return t, fmt.Errorf("the key %s cannot be stored: %w", key, err)
+		}
+	}
+	view := u.dict.View()
+	number, _ := view.Find(key)
+	if t.Cluster, err = strconv.ParseInt(string(number.Value), 10, 64); err != nil || t.Cluster <= 0 {
+		return t, fmt.Errorf("the key %s has %.40q, and must have a positive number", key, number.Value)
+	}
+	for group := range groupsIn(view) {
+		declared, _ := view.Find(prefixOf(group).store())
+		name, isStore := strings.CutPrefix(string(declared.Value), storePlace)
+		if isStore && group == u.group {
+			t.Expects = name
+		}
+		if isStore && !slices.Contains(t.Knows, name) {
+			t.Knows = append(t.Knows, name)
+		}
+	}
+	return t, nil
+}
+
+// groupsIn yields the groups that have keys in the dictionary. It costs one search for each.
+func groupsIn(view gdict.View) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		rest := gdict.Range{Prefix: allGroups, Limit: 1}
+		for found := true; found; {
+			found = false
+			for e := range view.Scan(rest) {
+				group, _, isGroups := strings.Cut(e.Key[len(allGroups):], "/")
+				found, rest.From = true, e.Key+"\x00"
+				if isGroups {
+					rest.From = after(string(prefixOf(group)))
+				}
+				if isGroups && group != "" && !yield(group) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // compareStores refuses a group that has declared another store than this unit's.
 func (u *unit) compareStores(group string) (isDeclared bool, err error) {
 	theirs, isDeclared := u.dict.Find(prefixOf(group).store())
-	if ours := u.connection.Load().place; isDeclared && string(theirs.Value) != ours {
+	if ours := u.link.state.Load().place; isDeclared && string(theirs.Value) != ours {
 		return true, fmt.Errorf("%w: that group uses %s, and this one %s: durable messages need the same Store",
 			process.ErrUnsupported, describe(string(theirs.Value)), describe(ours))
 	}
 	return isDeclared, nil
-}
-
-// awaitReceivers keeps messages out of a database that their receivers may never read: it waits until their groups have declared the same
-// store. Messages in the dictionary need not wait, because a group that has some refuses another store: see dictTxn.expectDictionary.
-func (s *slot) awaitReceivers(messages []Message) error {
-	if s.unit.dictStore != nil {
-		return nil
-	}
-	for _, m := range messages {
-		if m.To.Group == s.unit.group {
-			continue
-		}
-		if err := s.awaitStoreOf(m.To.Group); err != nil {
-			return fmt.Errorf("entity: Send to %.40q of %s: %w", m.To.Key, m.To.Group, err)
-		}
-	}
-	return nil
-}
-
-func (s *slot) awaitStoreOf(group string) error {
-	u := s.unit
-	s.stopClock()
-	defer s.startClock()
-	for giveUp := u.clock() + storeWithin(u.Config)/2; ; {
-		isDeclared, err := u.compareStores(group)
-		if isDeclared {
-			return err
-		}
-		if u.clock() >= giveUp || !sleep(u.role, minConnectPause) {
-			return fmt.Errorf("%w: that group has never opened its store, which has to be the same as this one's", ErrUnavailable)
-		}
-	}
 }
 
 func hasAny(view gdict.View, prefix string) bool {
@@ -154,39 +199,8 @@ func hasAny(view gdict.View, prefix string) bool {
 }
 
 func describe(place string) string {
-	if place == "" {
+	if place == storewatch.Dictionary {
 		return "the dictionary"
 	}
 	return place
-}
-
-// A reading is a store with the context for one read.
-type reading struct {
-	Store
-	ctx context.Context
-}
-
-// read reads from the store for a slot. Its error is ErrUnavailable.
-func read[T any](s *slot, f func(reading) (T, error)) (value T, err error) {
-	u := s.unit
-	if u.dictStore != nil && u.isConnected() {
-		return f(reading{u.dictStore, u.life})
-	}
-	s.stopClock()
-	defer s.startClock()
-	ctx, cancel := u.storeContext()
-	defer cancel()
-	select {
-	case <-u.tried:
-		err = u.connection.Load().err
-	case <-ctx.Done():
-		err = ctx.Err()
-	}
-	if err == nil {
-		value, err = f(reading{u.keeper(), ctx})
-	}
-	if err != nil && !errors.Is(err, ErrUnavailable) {
-		err = fmt.Errorf("%w: %v", ErrUnavailable, err) //nolint:errorlint // a timeout of the read is not one of the call
-	}
-	return value, err
 }

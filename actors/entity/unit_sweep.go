@@ -5,6 +5,8 @@ import (
 	"log/slog"
 	"slices"
 	"time"
+
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 )
 
 // No message has a timer of its own. One goroutine of each unit looks at the slots that are busy, when the first of them can be overdue.
@@ -113,7 +115,7 @@ func (u *unit) abandon(s *slot) abandonment {
 	for _, j := range s.open {
 		u.forget(j)
 	}
-	queue := slices.DeleteFunc(s.queue, func(j *job) bool { return j.stored != nil })
+	queue := slices.DeleteFunc(s.queue, func(j *job) bool { return j.letter != nil })
 	s.queue = nil
 	s.wake()
 	if s.leaving.Load() {
@@ -135,8 +137,8 @@ func (a abandonment) tell() {
 	s, u := a.slot, a.slot.unit
 	for _, j := range a.open {
 		j.reply(uncertain(errStuck).reply())
-		if j.stored != nil && !s.leaving.Load() {
-			u.backOff(s.key, j, errStuck)
+		if j.letter != nil {
+			u.endAttempt(s, j.letter, uncertain(errStuck))
 		}
 	}
 	s.dropQueued(a.queued)
@@ -147,7 +149,7 @@ func (s *slot) dropQueued(jobs []*job) {
 	for _, j := range jobs {
 		j.reply(away(errMoving).reply())
 	}
-	if slices.ContainsFunc(jobs, func(j *job) bool { return j.kind == castJob }) {
+	if slices.ContainsFunc(jobs, func(j *job) bool { return j.kind == turn.Cast }) {
 		s.warn(errMoving)
 	}
 }

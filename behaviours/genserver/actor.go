@@ -68,12 +68,13 @@ type host struct {
 	effects [1]*event // now
 	disarm  func()    // of the timeout that runs
 	waiting uint64    // generation of the timeout that runs
+	castErr error     // see CastError
 }
 
 // machine has a core that decides nothing: it turns each message into one effect, the callback.
 func (h *host) machine() process.Machine[struct{}, *event, *event] {
 	return process.Machine[struct{}, *event, *event]{
-		Name: "genserver", Futures: true,
+		Name: "genserver", Futures: true, Host: h,
 		Status: h.status,
 		Lift:   h.lift,
 		Step: func(s struct{}, ev *event) (struct{}, []*event) {
@@ -117,6 +118,7 @@ func (h *host) run(ev *event) {
 		*ev = event{kind: info, msg: Timeout{}}
 	}
 	h.quiet()
+	h.castErr = nil
 	goesOn := h.handle(ev)
 	for goesOn && h.ctx.continues {
 		goesOn = h.goOn(h.ctx.then)
@@ -179,11 +181,18 @@ func (h *host) conclude(from From, r Return) bool {
 	if r.replies {
 		process.Respond(from, r.reply, r.err)
 	}
+	if r.err != nil && h.now.kind == casted {
+		h.castErr = r.err
+	}
 	if r.stop != nil {
 		process.Exit(h.ctx, r.stop)
 	}
 	return r.stop == nil
 }
+
+// CastError returns the error that HandleCast, or a HandleContinue after it, has returned for the latest message. Package entity finds this
+// method through process.HostOf.
+func (h *host) CastError() error { return h.castErr }
 
 // listen sets the timeout that the last callback asked for.
 func (h *host) listen() {

@@ -37,7 +37,8 @@ type Server interface {
 	Init(ctx *Context) error
 	// HandleCall handles a call. The message of a protoactor RequestFuture is one, too.
 	HandleCall(ctx *Context, from From, req any) Return
-	// HandleCast handles a message without an answer. A reply in its Return is ignored.
+	// HandleCast handles a message without an answer. A reply in its Return is ignored, except that in an entity, ReplyError says that the
+	// message has failed.
 	HandleCast(ctx *Context, msg any) Return
 	// HandleInfo takes any other message: timers of process.After, *process.Down, Timeout, *actor.Terminated and so on. A
 	// reply in its Return is ignored.
@@ -146,7 +147,10 @@ func (Defaults) HandleCall(_ *Context, _ From, req any) Return {
 }
 
 // HandleCast logs.
-func (Defaults) HandleCast(ctx *Context, msg any) Return { return unexpected(ctx, "cast", msg) }
+func (Defaults) HandleCast(ctx *Context, msg any) Return {
+	unexpected(ctx, "cast", msg)
+	return ReplyError(fmt.Errorf("%w: the server has no HandleCast for %T", process.ErrUnsupported, msg))
+}
 
 // HandleInfo logs.
 func (Defaults) HandleInfo(ctx *Context, msg any) Return { return unexpected(ctx, "info", msg) }

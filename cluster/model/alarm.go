@@ -45,7 +45,11 @@ const (
 	AlarmDictionaryFull   = "dictionary-full"
 	AlarmCertificate      = "certificate"
 	AlarmMessageFailing   = "message-failing"
+	AlarmMessageParked    = "message-parked"
+	AlarmMessageStranded  = "message-stranded"
 	AlarmEntityStuck      = "entity-stuck"
+	AlarmStoreFailing     = "store-failing"
+	AlarmStoreLostWrites  = "store-lost-writes"
 	AlarmPaused           = "paused"
 )
 
@@ -112,7 +116,11 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmDictionaryFull, Severity: Warning},
 	{Name: AlarmCertificate, Severity: Warning},
 	{Name: AlarmMessageFailing, Severity: Warning},
+	{Name: AlarmMessageParked, Severity: Critical, NeedsOperator: true},
+	{Name: AlarmMessageStranded, Severity: Warning},
 	{Name: AlarmEntityStuck, Severity: Warning},
+	{Name: AlarmStoreFailing, Severity: Critical},
+	{Name: AlarmStoreLostWrites, Severity: Critical, NeedsOperator: true},
 	{Name: AlarmPaused, Severity: Notice, Remedy: "when the reason is over: gendac resume"},
 
 	{Name: AlarmNoLeader, Severity: Critical},

@@ -84,7 +84,9 @@ const (
 	serializationFailure = "40001"
 	completionUnknown    = "40003"
 	deadlock             = "40P01"
-	undefinedFunction    = "42883"
+	undefinedTable       = "42P01"
+	divisionByZero       = "22012"
+	readOnlyTransaction  = "25006"
 	limitExceeded        = "54000"
 )
 

@@ -5,8 +5,9 @@
 //	...
 //	entity.App(props, entity.Config{Store: pgstore.New(db)})
 //
-// Bring your own driver of database/sql. Its errors need the method SQLState, as those of pgx and lib/pq have. All connections must go to
-// the primary. The tables are made in the first schema of the search path, so give each cluster its own.
+// Bring your own driver of database/sql. Its errors need the method SQLState, as those of pgx and lib/pq have. The tables are made in the
+// first schema of the search path. A schema belongs to the first cluster that opens it, and refuses others. With several hosts, set
+// target_session_attrs=read-write and connect_timeout=2. The store refuses a standby, and drops its connections to one.
 //
 // A commit is one statement, which calls a function in the database. So it takes one round trip, and a paused member holds no lock. The
 // function takes a shared lock of its unit and then compares the epoch. Open takes that lock exclusively to raise the epoch: it waits
@@ -17,9 +18,10 @@ import (
 	"context"
 	"database/sql"
 	_ "embed"
-	"errors"
 	"fmt"
 	"strconv"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
@@ -38,10 +40,13 @@ const defaultConnections = 16
 // A Store is an entity.Store in one PostgreSQL database.
 type Store struct {
 	db    *sql.DB
-	slots chan struct{} // one for each connection in use
+	slots chan struct{} // one for each connection that is in use or being dialled
+
+	opened                       sync.Map // the int64 epoch of each unit's latest Open, by its name
+	isDiallingLong, isInspecting atomic.Bool
 }
 
-var _ entity.Store = (*Store)(nil)
+var _ entity.Redactor = (*Store)(nil)
 
 // New returns a store that uses as many connections of db at once as SetMaxOpenConns has allowed, or else 16. Let as many be idle, with
 // SetMaxIdleConns. New sends nothing, so the database need not be up. It panics if db is nil.
@@ -56,35 +61,17 @@ func New(db *sql.DB) *Store {
 	return &Store{db: db, slots: make(chan struct{}, connections)}
 }
 
-// Open implements entity.Store.
-func (s *Store) Open(ctx context.Context, owner entity.Owner) (name string, err error) {
-	open := func(conn *sql.Conn) error {
-		return conn.QueryRowContext(ctx, `SELECT gendac_entity_open_v1($1, $2)`, owner.Unit, int64(owner.Epoch)).Scan(&name)
-	}
-	err = s.use(ctx, open)
-	if sqlState(err) == undefinedFunction {
-		created := s.use(ctx, func(conn *sql.Conn) error {
-			_, err := conn.ExecContext(ctx, schema)
-			return err
-		})
-		if err = s.use(ctx, open); err != nil && created != nil {
-			err = fmt.Errorf("cannot create the tables; run pgstore.Schema as a role that may: %w", created)
-		}
-	}
-	return name, harmless(err)
-}
-
 // Load implements entity.Store.
 func (s *Store) Load(ctx context.Context, of entity.Address) (r entity.Record, err error) {
 	err = s.query(ctx, func(rows *sql.Rows) error { return rows.Scan(&r.State, &r.Machine, &r.Version) },
-		`SELECT state, machine, version FROM gendac_entity WHERE grp = $1 AND key = $2`, of.Group, bytesOf(of.Key))
+		`SELECT state, machine, version FROM gendac_entity WHERE grp = $1 AND key = $2 AND `+onPrimary, of.Group, bytesOf(of.Key))
 	return r, err
 }
 
 // Reply implements entity.Store.
 func (s *Store) Reply(ctx context.Context, of entity.Address, id string) (value []byte, err error) {
 	err = s.query(ctx, func(rows *sql.Rows) error { return rows.Scan(&value) },
-		`SELECT value FROM gendac_entity_reply WHERE grp = $1 AND key = $2 AND id = $3`, of.Group, bytesOf(of.Key), bytesOf(id))
+		`SELECT value FROM gendac_entity_reply WHERE grp = $1 AND key = $2 AND id = $3 AND `+onPrimary, of.Group, bytesOf(of.Key), bytesOf(id))
 	return value, err
 }
 
@@ -103,7 +90,7 @@ func (s *Store) Inbox(ctx context.Context, q entity.InboxQuery) (page []entity.M
 		return err
 	}
 	err = s.query(ctx, scan, `SELECT due, ref, from_grp, from_key, name, body FROM gendac_entity_message
-		WHERE grp = $1 AND key = $2 AND due <= $3 AND (due, ref) > ($4, $5) ORDER BY due, ref LIMIT $6`,
+		WHERE grp = $1 AND key = $2 AND due <= $3 AND (due, ref) > ($4, $5) AND `+onPrimary+` ORDER BY due, ref LIMIT $6`,
 		q.To.Group, bytesOf(q.To.Key), microsOf(q.Until), afterDue, afterRef, q.Limit)
 	return page, err
 }
@@ -124,7 +111,7 @@ func (s *Store) Due(ctx context.Context, q entity.DueQuery) (page []entity.Wake,
 		return err
 	}
 	err = s.query(ctx, scan, `SELECT DISTINCT due, key FROM gendac_entity_message
-		WHERE grp = $1 AND due <= $2 AND (due, key) > ($3, $4) ORDER BY due, key LIMIT $5`,
+		WHERE grp = $1 AND due <= $2 AND (due, key) > ($3, $4) AND `+onPrimary+` ORDER BY due, key LIMIT $5`,
 		q.Group, microsOf(q.Until), afterDue, bytesOf(afterKey), q.Limit)
 	return page, err
 }
@@ -151,6 +138,16 @@ func (s *Store) Forget(ctx context.Context, owner entity.Owner, before time.Time
 	return nil
 }
 
+// Redact implements entity.Redactor.
+func (s *Store) Redact(ctx context.Context, owner entity.Owner, key string, value []byte) error {
+	return harmless(s.use(ctx, func(conn *sql.Conn) error {
+		_, err := conn.ExecContext(ctx, `UPDATE gendac_entity_reply SET value = $3 WHERE grp = $1 AND key = $2
+			AND EXISTS (SELECT FROM gendac_entity_unit WHERE unit = $4 AND epoch = $5 FOR SHARE)`,
+			owner.Group, bytesOf(key), value, owner.Unit, int64(owner.Epoch))
+		return err
+	}))
+}
+
 func (s *Store) query(ctx context.Context, scan func(*sql.Rows) error, query string, args ...any) error {
 	return harmless(s.use(ctx, func(conn *sql.Conn) error {
 		rows, err := conn.QueryContext(ctx, query, args...)
@@ -165,30 +162,6 @@ func (s *Store) query(ctx context.Context, scan func(*sql.Rows) error, query str
 		}
 		return rows.Err()
 	}))
-}
-
-// errNotSent marks a failure before any statement has left this process.
-var errNotSent = errors.New("no connection")
-
-// use runs f on a connection. It runs f again if the server has rolled it back in favour of another transaction.
-func (s *Store) use(ctx context.Context, f func(*sql.Conn) error) error {
-	select {
-	case s.slots <- struct{}{}:
-		defer func() { <-s.slots }()
-	case <-ctx.Done():
-		return fmt.Errorf("%w: all %d are busy: %w", errNotSent, cap(s.slots), context.Cause(ctx))
-	}
-	conn, err := s.db.Conn(ctx)
-	if err != nil {
-		return fmt.Errorf("%w: %w", errNotSent, err)
-	}
-	defer func() { _ = conn.Close() }() // it is closed already if it was broken
-	for {
-		err := f(conn)
-		if state := sqlState(err); ctx.Err() != nil || (state != serializationFailure && state != deadlock) {
-			return err
-		}
-	}
 }
 
 // bytesOf is never nil, which would be NULL.

@@ -3,6 +3,8 @@
 //
 //	func TestMyStore(t *testing.T) { storetest.Test(t, func(t *testing.T) entity.Store { return newEmptyStore(t) }) }
 //
+// To test entities against a store that fails, use [Memory].
+//
 // The suite checks the guarantees of [entity.Store], also under concurrent calls. It does not crash your database, so test durability
 // yourself.
 package storetest
@@ -38,6 +40,8 @@ func Test(t *testing.T, open func(*testing.T) entity.Store) {
 		{"messages come in order and in pages", order},
 		{"named messages", named},
 		{"a replacement meets its receiver", replaceWhileHandled},
+		{"a page may begin with the first message that has a time", timedPage},
+		{"a Redactor replaces the replies of one key", redaction},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -421,5 +425,32 @@ func replaceWhileHandled(f *fixture) {
 		f.check(err)
 		f.holds(bob, never, "new")
 		f.wakes(never, entity.Wake{Due: at(3), Key: bob.Key})
+	}
+}
+
+func timedPage(f *fixture) {
+	undelayed, timed := entity.Message{From: ann, To: bob, Body: []byte("now")}, entity.Message{From: ann, To: bob, Due: at(1), Body: []byte("later")}
+	f.commit(entity.Change{Key: ann.Key, Put: []entity.Message{timed, undelayed, undelayed}})
+	for _, after := range f.inbox(bob, never) {
+		after.Due = time.UnixMicro(1)
+		page, err := f.store.Inbox(f.ctx, entity.InboxQuery{To: bob, Until: never, After: &after, Limit: 3})
+		if err != nil || len(page) != 1 || string(page[0].Body) != "later" {
+			f.Errorf("%+v, %v; wanted the message with a time", page, err)
+		}
+	}
+}
+
+func redaction(f *fixture) {
+	store, is := f.store.(entity.Redactor)
+	if !is {
+		return
+	}
+	first, second, blank := reply("1", 1), reply("2", 2), reply("", 3)
+	f.commit(entity.Change{Key: ann.Key, Replies: []entity.Reply{first, second}})
+	f.commit(entity.Change{Key: ann.Key + "/1", Replies: []entity.Reply{first}})
+	f.check(store.Redact(f.ctx, f.owner, ann.Key, blank.Value))
+	f.remembers(entity.Address{Group: group, Key: ann.Key + "/1"}, first, true)
+	for _, blank.ID = range []string{first.ID, second.ID} {
+		f.remembers(ann, blank, true)
 	}
 }

@@ -11,22 +11,47 @@ import (
 // entityAlarms are about the entities of this member: at most one of each kind for a group, which names its oldest case.
 func (n *Member) entityAlarms() (alarms []admin.Alarm) {
 	for _, g := range entity.Stats(n.cfg.System) {
-		if oldest := g.OldestFailing; g.Failing > 0 {
-			alarms = append(alarms, admin.Alarm{
-				Name: model.AlarmMessageFailing, Unit: g.Group, Since: oldest.Since,
-				Text: fmt.Sprintf("%s: %s: %d durable messages keep failing; the oldest is to %.64q %s",
-					g.Group, model.AlarmMessageFailing, g.Failing, oldest.Key, oldest.Why),
-				Remedy: "correct the receiver or its store; the message is tried again at least once a minute",
-			}.Declared())
-		}
-		if oldest := g.OldestStuck; g.Stuck > 0 {
-			alarms = append(alarms, admin.Alarm{
-				Name: model.AlarmEntityStuck, Unit: g.Group, Since: oldest.Since,
-				Text: fmt.Sprintf("%s: %s: %d abandoned actors are still in a callback; the oldest has the key %.64q",
-					g.Group, model.AlarmEntityStuck, g.Stuck, oldest.Key),
-				Remedy: "find what the callback waits for, and give that a deadline; a restart of the member ends it",
-			}.Declared())
-		}
+		alarms = append(alarms, alarmsOfEntities(g)...)
 	}
 	return alarms
+}
+
+func alarmsOfEntities(g entity.GroupStats) (alarms []admin.Alarm) {
+	add := func(name string, t entity.Trouble, text, remedy string) {
+		if !t.Since.IsZero() {
+			alarm := admin.Alarm{Name: name, Unit: g.Group, Since: t.Since, Text: g.Group + ": " + name + ": " + text, Remedy: remedy}
+			alarms = append(alarms, alarm.Declared())
+		}
+	}
+	add(model.AlarmStoreFailing, g.StoreFailing, g.StoreFailing.Why,
+		"repair the store, or this member's way to it; the group then recovers by itself")
+	add(model.AlarmStoreLostWrites, g.LostWrites, g.LostWrites.Why, remedyOfLoss(g.LostWrites))
+	add(model.AlarmMessageParked, g.OldestParked,
+		fmt.Sprintf("%s parked; the oldest is to %.64q %s", subject(g.Parked, "durable message is", "durable messages are"), g.OldestParked.Key, g.OldestParked.Why),
+		"correct the receiver, and then have the message tried again: gendac dict del "+g.OldestParked.Record)
+	add(model.AlarmMessageFailing, g.OldestFailing,
+		fmt.Sprintf("%s failing; the oldest is to %.64q %s", subject(g.Failing, "durable message keeps", "durable messages keep"), g.OldestFailing.Key, g.OldestFailing.Why),
+		"correct the receiver or its store; the message is tried again at least once a minute, until it is parked")
+	add(model.AlarmMessageStranded, g.Stranded,
+		fmt.Sprintf("durable messages are due, the first to %.64q, and no unit of the group runs entities", g.Stranded.Key),
+		"start the group with an application of entity.App, or correct the address in the sender")
+	add(model.AlarmEntityStuck, g.OldestStuck,
+		fmt.Sprintf("%s still in a callback; the oldest has the key %.64q", subject(g.Stuck, "abandoned actor is", "abandoned actors are"), g.OldestStuck.Key),
+		"find what the callback waits for, and give that a deadline; a restart of the member ends it")
+	return alarms
+}
+
+func remedyOfLoss(t entity.Trouble) string {
+	if t.Record == "" {
+		return "find out which writes are missing, and repeat them"
+	}
+	return "the entities go on from what the store has; repeat the missing writes, and then: gendac dict del " + t.Record
+}
+
+// subject returns a number with the words that agree with it.
+func subject(n int, one, several string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprint(n, " ", several)
 }

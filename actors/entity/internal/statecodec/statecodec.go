@@ -3,7 +3,7 @@
 // It promises:
 //
 //  1. While the variable is unchanged, its record is unchanged, byte for byte.
-//  2. A changed record keeps the fields that the variable's type does not have. A change of a list that does not show which element
+//  2. A changed record keeps the fields that the variable's type does not have, unless the variable was emptied. A change of a list that does not show which element
 //     keeps such a field gets no record.
 //  3. A value that would not come back equal gets no record. Nil and empty maps and slices count as equal.
 //  4. A record of an older version is migrated in memory. A record of a newer version is refused.
@@ -94,38 +94,40 @@ func (k *Kept) Record() ([]byte, error) {
 	if err := verify(encoded, k.state); err != nil {
 		return nil, err
 	}
-	payload, hasUnknown, err := k.withUnknown(encoded)
+	if k.isBlank(encoded) {
+		k.encoded, k.record, k.payload = encoded, nil, nil
+		return nil, nil
+	}
+	payload, err := k.withUnknown(encoded)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v%w", ErrLossy, reflect.TypeOf(k.state).Elem(), err)
 	}
-	k.encoded = encoded
-	if !hasUnknown && k.isBlank() {
-		k.record, k.payload = nil, nil
-		return nil, nil
-	}
-	k.record, k.payload = withHeader(k.version, payload), payload
+	k.encoded, k.record, k.payload = encoded, withHeader(k.version, payload), payload
 	return k.record, nil
 }
 
 // isBlank reports whether the next Load gives the present value without a record.
-func (k *Kept) isBlank() bool {
-	return k.initialEmpty && (bytes.Equal(k.encoded, k.initial) || reflect.ValueOf(k.state).Elem().IsZero())
+func (k *Kept) isBlank(encoded []byte) bool {
+	return k.initialEmpty && (bytes.Equal(encoded, k.initial) || k.isZero())
 }
 
+func (k *Kept) isZero() bool { return reflect.ValueOf(k.state).Elem().IsZero() }
+
 // withUnknown adds to the encoded variable the fields that only the record has. A protobuf message carries those itself.
-func (k *Kept) withUnknown(encoded []byte) (payload []byte, hasUnknown bool, err error) {
-	if _, is := k.state.(proto.Message); is || len(k.payload) == 0 || bytes.Equal(k.payload, k.encoded) {
-		return encoded, false, nil
+func (k *Kept) withUnknown(encoded []byte) (payload []byte, err error) {
+	_, isProto := k.state.(proto.Message)
+	if isProto || len(k.payload) == 0 || bytes.Equal(k.payload, k.encoded) || k.isZero() {
+		return encoded, nil
 	}
 	merged, hasUnknown, err := merge(k.payload, k.encoded, encoded)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	// An UnmarshalJSON method may read a field under a former name. That field is not unknown, and would undo the change.
 	if !hasUnknown || roundTrip(merged, k.state) != nil {
-		return encoded, false, nil
+		return encoded, nil
 	}
-	return merged, true, nil
+	return merged, nil
 }
 
 // Marshal encodes the value that p points to as Record would, and refuses it likewise.

@@ -69,7 +69,7 @@ func TestAWriteKeepsUnknownFields(t *testing.T) {
 		want   string
 	}{
 		"top":          {`{"Balance":1,"Frozen":true}`, func(o *order) { o.Balance++ }, `{"Balance":2,"Frozen":true}`},
-		"to zero":      {`{"Balance":1,"Frozen":true}`, func(o *order) { o.Balance-- }, `{"Frozen":true}`},
+		"to zero":      {`{"Balance":1,"Owner":` + a + `,"Frozen":true}`, func(o *order) { o.Balance-- }, `{"Frozen":true,"Owner":` + a + `}`},
 		"other case":   {`{"balance":1,"Frozen":true}`, func(o *order) { o.Balance++ }, `{"Balance":2,"Frozen":true}`},
 		"nested":       {`{"Owner":` + a + `}`, func(o *order) { o.Owner.Qty++ }, `{"Owner":` + a2 + `}`},
 		"nested gone":  {`{"Balance":1,"Owner":` + a + `}`, func(o *order) { o.Owner = nil }, `{"Balance":1}`},
@@ -299,4 +299,64 @@ func FuzzRecord(f *testing.F) {
 			t.Errorf("%+v has come back as %+v", s, back)
 		}
 	})
+}
+
+func TestAnEmptiedStateKeepsNoUnknownField(t *testing.T) {
+	type customer struct{ Name string }
+	for initial, want := range map[string]string{"": "", "anonymous": `{"Name":""}`} {
+		c := customer{initial}
+		k, err := statecodec.Load(&c, []byte(`{"Name":"Ann","Phone":"555"}`), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c = customer{}
+		if record, err := k.Record(); string(record) != want || err != nil {
+			t.Errorf("from %q: %s, %v", initial, record, err)
+		}
+	}
+}
+
+func TestTheEssenceIgnoresEmptyFieldsAndTheirOrder(t *testing.T) {
+	type (
+		oldLine struct{ SKU string }
+		newLine struct {
+			Gift bool
+			SKU  string
+		}
+		embedded struct{ Cents int }
+		before   struct {
+			Cents int
+			Lines []oldLine
+			By    map[string]*oldLine
+			Gone  string
+		}
+		after struct {
+			By    map[string]*newLine
+			Items []newLine `json:"Lines"`
+			embedded
+			Note string
+			At   time.Time
+			ID   [16]byte
+			Tags []string
+			Ref  *int
+		}
+	)
+	request := func(change func(*after)) string {
+		a := after{embedded: embedded{5}, Items: []newLine{{SKU: "a"}}, By: map[string]*newLine{"k": {SKU: "b"}}, Tags: []string{}}
+		change(&a)
+		return string(statecodec.Essence(a))
+	}
+	first := string(statecodec.Essence(before{Cents: 5, Lines: []oldLine{{"a"}}, By: map[string]*oldLine{"k": {"b"}}}))
+	if again := request(func(*after) {}); again != first {
+		t.Errorf("%s and %s", first, again)
+	}
+	for i, change := range []func(*after){
+		func(a *after) { a.Cents++ }, func(a *after) { a.Note = "x" }, func(a *after) { a.Items[0].Gift = true },
+		func(a *after) { a.At = time.Unix(1, 0) }, func(a *after) { a.ID[3] = 1 }, func(a *after) { a.Ref = new(0) },
+		func(a *after) { a.By["l"] = nil }, func(a *after) { a.Tags = []string{""} },
+	} {
+		if request(change) == first {
+			t.Errorf("the change %d does not show", i)
+		}
+	}
 }

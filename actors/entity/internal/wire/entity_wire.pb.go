@@ -380,6 +380,7 @@ type Durable struct {
 	Message       *Value                 `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
 	Every         int64                  `protobuf:"varint,2,opt,name=every,proto3" json:"every,omitempty"` // nanoseconds between repetitions; 0: it is not repeated
 	Trace         []byte                 `protobuf:"bytes,3,opt,name=trace,proto3" json:"trace,omitempty"`  // as in Request
+	Id            []byte                 `protobuf:"bytes,8,opt,name=id,proto3" json:"id,omitempty"`        // random; empty if release 0.4 has sent the message
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -431,6 +432,13 @@ func (x *Durable) GetEvery() int64 {
 func (x *Durable) GetTrace() []byte {
 	if x != nil {
 		return x.Trace
+	}
+	return nil
+}
+
+func (x *Durable) GetId() []byte {
+	if x != nil {
+		return x.Id
 	}
 	return nil
 }
@@ -607,11 +615,12 @@ const file_entity_wire_proto_rawDesc = "" +
 	"\x03rev\x18\x03 \x01(\x04R\x03rev\"/\n" +
 	"\x05Value\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x12\n" +
-	"\x04body\x18\x02 \x01(\fR\x04body\"h\n" +
+	"\x04body\x18\x02 \x01(\fR\x04body\"x\n" +
 	"\aDurable\x121\n" +
 	"\amessage\x18\x01 \x01(\v2\x17.gendac.entity.v1.ValueR\amessage\x12\x14\n" +
 	"\x05every\x18\x02 \x01(\x03R\x05every\x12\x14\n" +
-	"\x05trace\x18\x03 \x01(\fR\x05trace\"\xc1\x01\n" +
+	"\x05trace\x18\x03 \x01(\fR\x05trace\x12\x0e\n" +
+	"\x02id\x18\b \x01(\fR\x02id\"\xc1\x01\n" +
 	"\aMachine\x12\x14\n" +
 	"\x05state\x18\x01 \x01(\fR\x05state\x125\n" +
 	"\btimeouts\x18\x02 \x03(\v2\x19.gendac.entity.v1.TimeoutR\btimeouts\x125\n" +

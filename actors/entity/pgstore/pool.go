@@ -1,0 +1,164 @@
+package pgstore
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+)
+
+// A pool of database/sql keeps a connection to a server that has gone silent or has become a standby, and gives a new connection only the
+// time of the request that has asked for it. This file makes up for both.
+
+const (
+	dialWithin    = 30 * time.Second
+	longDial      = 3 * time.Minute // outlasts the attempts of TCP at one host. One dial at a time gets so long
+	inspectWithin = time.Second     // for an idle connection to show that it reaches a primary
+
+	// onPrimary is a condition that fails with divisionByZero on a standby, whose reads would be stale.
+	onPrimary = `(SELECT 1 / (NOT pg_is_in_recovery())::int) = 1`
+)
+
+// errNotSent marks a failure before any statement has left this process.
+var errNotSent = errors.New("no connection")
+
+// use runs f on a connection. It runs f again if the server has rolled it back in favour of another transaction, and on another connection
+// if the server takes no writes.
+func (s *Store) use(ctx context.Context, f func(*sql.Conn) error) (err error) {
+	for range cap(s.slots) + 1 {
+		if err = s.useOne(ctx, f); !isReadOnly(err) {
+			return err
+		}
+	}
+	return fmt.Errorf("the server is a standby or read-only; with several hosts, set target_session_attrs=read-write: %w", err)
+}
+
+func isReadOnly(err error) bool {
+	state := sqlState(err)
+	return state == readOnlyTransaction || state == divisionByZero
+}
+
+func (s *Store) useOne(ctx context.Context, f func(*sql.Conn) error) error {
+	conn, err := s.connect(ctx)
+	if err != nil {
+		s.inspectIdle()
+		return fmt.Errorf("%w: %w", errNotSent, err)
+	}
+	defer s.giveBack(conn)
+	for {
+		err := f(conn)
+		state := sqlState(err)
+		isBroken := err != nil && state == "" && !errors.Is(err, sql.ErrNoRows)
+		if isBroken || isReadOnly(err) {
+			discard(conn)
+			s.inspectIdle()
+		}
+		if ctx.Err() != nil || (state != serializationFailure && state != deadlock) {
+			return err
+		}
+	}
+}
+
+func (s *Store) giveBack(conn *sql.Conn) {
+	if conn != nil {
+		_ = conn.Close() // it is closed already if it was discarded
+	}
+	<-s.slots
+}
+
+// discard keeps a connection from going back into the pool.
+func discard(conn *sql.Conn) { _ = conn.Raw(func(any) error { return driver.ErrBadConn }) }
+
+// connect takes a slot and a connection. A dial goes on when its request has given up, and leaves its connection in the pool. Otherwise a
+// first host that is silent would use up the time of every request, and none would reach the second.
+func (s *Store) connect(ctx context.Context) (*sql.Conn, error) {
+	select {
+	case s.slots <- struct{}{}:
+	case <-ctx.Done():
+		return nil, fmt.Errorf("all %d are busy or dialling: %w", cap(s.slots), context.Cause(ctx))
+	}
+	if s.db.Stats().Idle > 0 {
+		conn, err := s.db.Conn(ctx)
+		if err != nil {
+			s.giveBack(nil)
+		}
+		return conn, err
+	}
+	result := make(chan dialled)
+	go s.dial(ctx, result)
+	select {
+	case d := <-result:
+		return d.conn, d.err
+	case <-ctx.Done():
+		return nil, fmt.Errorf("the server has not answered; with several hosts, set connect_timeout=2: %w", context.Cause(ctx))
+	}
+}
+
+type dialled struct {
+	conn *sql.Conn
+	err  error
+}
+
+// dial has a slot, which goes with the connection.
+func (s *Store) dial(request context.Context, result chan<- dialled) {
+	within := dialWithin
+	if s.isDiallingLong.CompareAndSwap(false, true) {
+		within = longDial
+		defer s.isDiallingLong.Store(false)
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(request), within)
+	defer cancel()
+	conn, err := s.db.Conn(ctx)
+	if err != nil {
+		s.giveBack(nil)
+	}
+	select {
+	case result <- dialled{conn, err}:
+	case <-request.Done():
+		if err == nil {
+			s.giveBack(conn)
+		}
+	}
+}
+
+// inspectIdle discards the idle connections that do not reach a primary, all at once and in the background. Found one by one, each would
+// cost a request its whole time.
+func (s *Store) inspectIdle() {
+	idle := s.db.Stats().Idle
+	if idle == 0 || !s.isInspecting.CompareAndSwap(false, true) {
+		return
+	}
+	go func() {
+		defer s.isInspecting.Store(false)
+		ctx, cancel := context.WithTimeout(context.Background(), inspectWithin)
+		defer cancel()
+		var all sync.WaitGroup
+		conns := make([]*sql.Conn, idle) // all are held, or one would be inspected several times
+		for i := range conns {
+			all.Go(func() { conns[i] = s.inspect(ctx) })
+		}
+		all.Wait()
+		for _, conn := range conns {
+			if conn != nil {
+				_ = conn.Close() // back into the pool
+			}
+		}
+	}()
+}
+
+// inspect returns a connection of the pool if that takes writes.
+func (s *Store) inspect(ctx context.Context) *sql.Conn {
+	conn, err := s.db.Conn(ctx)
+	if err != nil {
+		return nil
+	}
+	var readOnly string
+	if err := conn.QueryRowContext(ctx, `SHOW transaction_read_only`).Scan(&readOnly); err != nil || readOnly != "off" {
+		discard(conn)
+		return nil
+	}
+	return conn
+}

@@ -1,0 +1,76 @@
+package entity
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// Delete erases what is stored of the key when this turn is stored, and then stops the actor. Answer the call in the same callback.
+//
+// It erases the state with all fields, also those that this program does not know, a genstatem's state and timeouts, and the messages that
+// the entity has sent to itself. Remembered replies lose their contents: a repetition of their request gets ErrDeleted. Messages to and
+// from other entities stay, and the next message starts the key without state.
+//
+// If the turn fails, replies and some reminders may be gone while the state is not: repeat it. A Store must be a Redactor.
+func (e *Entity) Delete() { e.deletes = true }
+
+// erasuresAtOnce is how many messages one commit erases. The dictionary takes no more beside a turn's own.
+const erasuresAtOnce = 16
+
+// prepareDeletion redacts the replies of the key, and adds its reminders to a change. It erases those that do not fit beforehand.
+func (s *slot) prepareDeletion(change *Change) *refusal {
+	u, self := s.unit, s.address()
+	redacted := reply{Error: process.MarshalError(ErrDeleted)}
+	err := u.keeper.Redact(s.storeContext(), u.owner, s.key, wire.AppendRemembered(redacted.Append(nil), nil, wallClock().UnixMicro()))
+	if errors.Is(err, process.ErrUnsupported) {
+		return failed(err)
+	}
+	var reminders []Handled
+	if err == nil {
+		reminders, err = s.thinReminders(*change)
+	}
+	if err != nil {
+		return uncertain(fmt.Errorf("%w: the deletion has begun: %v", errMayNotBeStored, err)) //nolint:errorlint // its sentinel would say that nothing was changed
+	}
+	for i, done := range change.Done {
+		if done.Message.From == self {
+			change.Done[i].Again = timeOf(0)
+		}
+	}
+	change.Done = append(change.Done, reminders...)
+	change.Put = slices.DeleteFunc(change.Put, func(m Message) bool { return m.To == self })
+	return nil
+}
+
+// thinReminders erases the messages that the key has sent to itself, except the last few, which it returns. It leaves out the message that
+// the change is done with.
+func (s *slot) thinReminders(change Change) (rest []Handled, err error) {
+	q := InboxQuery{To: s.address(), Until: endOfTime, Limit: delivery.MaxPage}
+	for more := true; more; {
+		page, err := s.unit.keeper.Inbox(s.storeContext(), q)
+		if err != nil {
+			return nil, err
+		}
+		for i, m := range page {
+			q.After = &page[i]
+			isDone := len(change.Done) > 0 && change.Done[0].Message.Ref == m.Ref
+			if m.From != q.To || isDone {
+				continue
+			}
+			if len(rest) == erasuresAtOnce {
+				if _, err := s.store(Change{Key: s.key, Record: Record{Version: change.Record.Version}, Done: rest}); err != nil {
+					return nil, err
+				}
+				rest = nil
+			}
+			rest = append(rest, Handled{Message: m})
+		}
+		more = len(page) >= q.Limit
+	}
+	return rest, nil
+}
