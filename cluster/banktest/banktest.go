@@ -2,6 +2,7 @@
 //
 // Each transfer debits a wallet, sends the credit to another, and sets a reminder; some cancel an earlier one. A wallet notes whatever
 // reaches it twice, early, out of order or after its cancellation. When the load has ended, Judge finds what has not arrived.
+// Some credits are booked in a continuation, and some fail at their first attempt.
 package banktest
 
 import (
@@ -10,6 +11,8 @@ import (
 	"fmt"
 	"strconv"
 	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
@@ -24,9 +27,30 @@ const (
 )
 
 // App returns the application. Its entities are passivated sooner than most reminders fire.
-func App() func() app.App {
-	return entity.App(genserver.Props(func() genserver.Server { return &wallet{} }), entity.Config{Idle: 2 * time.Second, Remember: 30 * time.Second})
+func App() func() app.App { return AppWith(entity.Config{}, nil) }
+
+// AppWith is App with a Store or a Timeout. If beforeCredit is not nil, a wallet calls it whenever it gets a credit.
+func AppWith(c entity.Config, beforeCredit func(*entity.Entity)) func() app.App {
+	c.Idle, c.Remember = 2*time.Second, 30*time.Second
+	return entity.App(genserver.Props(func() genserver.Server { return &wallet{beforeCredit: beforeCredit} }), c)
 }
+
+// A way is how a credit is booked.
+type way int
+
+const (
+	atOnce        way = iota
+	later             // in a continuation
+	inHalves          // the cents at once, and the number in a continuation
+	afterAnError      // its first attempt books it, and then fails
+	afterAFailure     // likewise, and ends the actor
+	ways
+)
+
+// continuationTime is how long a wallet waits for a continuation.
+const continuationTime = 300 * time.Millisecond
+
+var errFirstAttempt = errors.New("banktest: this credit fails at first")
 
 type (
 	transfer struct {
@@ -34,10 +58,12 @@ type (
 		To                  int
 		Cents               int64
 		Delay               time.Duration
+		Way                 way
 	}
 	credit struct {
 		From, Number int // among the credits from that wallet to this one
 		Cents        int64
+		Way          way
 	}
 	reminder struct {
 		Number int
@@ -66,6 +92,8 @@ type wallet struct {
 	genserver.Defaults
 	self  *entity.Entity
 	books books
+
+	beforeCredit func(*entity.Entity)
 }
 
 func (w *wallet) Init(ctx *genserver.Context) error {
@@ -83,7 +111,7 @@ func (w *wallet) HandleCall(_ *genserver.Context, _ genserver.From, req any) gen
 	b.Transfers++
 	b.Cents -= t.Cents
 	b.Sent[t.To]++
-	w.self.Send(entity.Address{Group: self.Group, Key: strconv.Itoa(t.To)}, credit{From: own, Number: b.Sent[t.To], Cents: t.Cents})
+	w.self.Send(entity.Address{Group: self.Group, Key: strconv.Itoa(t.To)}, credit{From: own, Number: b.Sent[t.To], Cents: t.Cents, Way: t.Way})
 
 	number := int(b.Transfers)
 	b.Pending[number] = true
@@ -98,15 +126,11 @@ func (w *wallet) HandleCall(_ *genserver.Context, _ genserver.From, req any) gen
 	return t.Reply(number)
 }
 
-func (w *wallet) HandleCast(_ *genserver.Context, msg any) genserver.Return {
+func (w *wallet) HandleCast(ctx *genserver.Context, msg any) genserver.Return {
 	b := &w.books
 	switch msg := msg.(type) {
 	case credit:
-		b.Cents += msg.Cents
-		b.Received[msg.From]++
-		if msg.Number != b.Received[msg.From] {
-			w.note("the credit %d from %d has come as number %d", msg.Number, msg.From, b.Received[msg.From])
-		}
+		return w.book(ctx, msg)
 	case reminder:
 		if !b.Pending[msg.Number] {
 			w.note("the reminder %d has fired twice, or after its cancellation", msg.Number)
@@ -118,6 +142,38 @@ func (w *wallet) HandleCast(_ *genserver.Context, msg any) genserver.Return {
 		b.Fired++
 	}
 	return genserver.NoReply()
+}
+
+func (w *wallet) book(ctx *genserver.Context, c credit) genserver.Return {
+	if w.beforeCredit != nil {
+		w.beforeCredit(w.self)
+	}
+	halves := []func(){func() { w.books.Cents += c.Cents }, func() { w.count(c) }}
+	now := map[way]int{atOnce: 2, later: 0, inHalves: 1, afterAnError: 2, afterAFailure: 2}[c.Way]
+	for _, half := range halves[:now] {
+		half()
+	}
+	if now < len(halves) {
+		ctx.ReenterAfter(actor.NewFuture(ctx.ActorSystem(), continuationTime), func(any, error) {
+			for _, half := range halves[now:] {
+				half()
+			}
+		})
+	}
+	switch d, _ := w.self.Delivery(); {
+	case d.Attempt == 1 && c.Way == afterAnError:
+		return genserver.ReplyError(errFirstAttempt)
+	case d.Attempt == 1 && c.Way == afterAFailure:
+		return genserver.Stop(errFirstAttempt)
+	}
+	return genserver.NoReply()
+}
+
+func (w *wallet) count(c credit) {
+	w.books.Received[c.From]++
+	if received := w.books.Received[c.From]; c.Number != received {
+		w.note("the credit %d from %d has come as number %d", c.Number, c.From, received)
+	}
 }
 
 // clockSteps is by how much the wall clock may be set back during a run.
@@ -147,6 +203,9 @@ func Transfer(ctx context.Context, g *entity.Group, id string, dice uint64) Rece
 		return value
 	}
 	t := transfer{To: int(roll(Wallets/3)) * 3, Cents: 1 + int64(roll(100)), Delay: LongestDelay * time.Duration(1+roll(60)) / 60}
+	if drawn := way(roll(2 * uint64(ways))); drawn < ways {
+		t.Way = drawn
+	}
 	number, _ := entity.AskOnce(ctx, g, strconv.Itoa(from), id, t)
 	return Receipt{Wallet: from, Number: number}
 }

@@ -124,6 +124,11 @@ func TestOperations(t *testing.T) {
 	if *seedCount >= 8 && k.total.Reminders == 0 {
 		t.Error("no seed has had a reminder fire")
 	}
+	for _, what := range mishapVerbs {
+		if *seedCount >= 200 && total.struck[what] == 0 {
+			t.Errorf("no seed has struck %s", what)
+		}
+	}
 	for what, kind := range kinds {
 		if !kind.undrawn && total.lacks(what, *firstSeed, *seedCount, 200) {
 			t.Errorf("no seed has struck %s", what)
@@ -132,8 +137,11 @@ func TestOperations(t *testing.T) {
 }
 
 func playSeed(t *testing.T, seed uint64, c *settings, s *spec.Spec, apps app.Registry) {
-	script := drawOperations(seed, c, s)
-	if *brief {
+	playScript(t, drawOperations(seed, c, s), c, s, apps)
+}
+
+func playScript(t *testing.T, script script, c *settings, s *spec.Spec, apps app.Registry) {
+	if seed := script.seed; *brief {
 		out := play(t, c, s, apps, script)
 		if c.total.add(out.tally); len(out.problems) > 0 {
 			t.Errorf("seed %d of %s: %s: %s", seed, s.Cluster, out.problems[0].kind, out.problems[0].text)

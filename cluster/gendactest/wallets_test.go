@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/banktest"
 )
@@ -22,16 +21,18 @@ groups:
   - {name: wallets, copies: 3, run: [wallet]}
 `
 
-func walletApps() app.Registry { return app.Registry{"wallet": banktest.App()} }
-
-// playWallets plays the seed of TestOperations on walletSite too, if it is one in four.
+// playWallets plays the seed of TestOperations on walletSite too: one in four with the dictionary, and one in four with a store that fails.
 func playWallets(t *testing.T, seed uint64, k *teller, total tally) {
-	if seed%4 != 0 {
+	if seed%16 == 7 {
+		playChangeOfStore(t, seed)
+	}
+	if seed%2 != 0 {
 		return
 	}
 	c := defaults(append(k.options(), Operations(), Within(12*time.Second), Every(1500*time.Millisecond)))
 	c.inMemory, c.total = seed%7 == 0, total
-	playSeed(t, seed, c, parse(t, walletSite), walletApps())
+	k.hasStore = seed%4 == 2
+	k.playMishaps(t, seed, c)
 }
 
 // A teller makes the transfers of the runs, and audits each run.
@@ -40,10 +41,16 @@ type teller struct {
 	begun    uint64
 	receipts []banktest.Receipt
 	total    banktest.Summary // of all runs
+	mishaps
 }
 
 func (k *teller) options() []Option {
-	return []Option{Before(func() { k.begun, k.receipts = 0, nil }), Load(300*time.Millisecond, k.transfer), Invariant("wallets", k.audit)}
+	return []Option{Before(k.begin), Load(300*time.Millisecond, k.transfer), Invariant("wallets", k.audit)}
+}
+
+func (k *teller) begin() {
+	k.begun, k.receipts = 0, nil
+	k.mishaps.begin()
 }
 
 func (k *teller) transfer(ctx context.Context, m *Member) {
@@ -55,6 +62,9 @@ func (k *teller) transfer(ctx context.Context, m *Member) {
 	receipt := banktest.Transfer(ctx, entity.In("wallets", m.Active), fmt.Sprint(n), uint64(d.roll(1<<30)))
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	if n <= k.forgivenUpTo {
+		receipt.Number = 0
+	}
 	k.receipts = append(k.receipts, receipt)
 }
 
@@ -64,11 +74,13 @@ func (k *teller) audit(c *Cluster) error {
 		return nil
 	}
 	m := c.Members()[0]
-	pending := func() []string { return m.Dict().View().FetchKeys("entity/wallets/due/") }
-	for end := c.Now() + banktest.LongestDelay + time.Minute; len(pending()) > 0; time.Sleep(250 * time.Millisecond) {
+	for end := c.Now() + banktest.LongestDelay + 2*time.Minute; k.pending(m) != ""; time.Sleep(250 * time.Millisecond) {
 		if c.Now() > end {
-			return fmt.Errorf("all is well, and these messages stay: %q", pending())
+			return fmt.Errorf("all is well, and these messages stay: %s", k.pending(m))
 		}
+	}
+	if err := k.judgeAlarms(c); err != nil {
+		return err
 	}
 	statement, err := banktest.Read(context.Background(), entity.In("wallets", m.Active))
 	if err != nil {
