@@ -102,8 +102,8 @@ func (fs *failures) retain(keeps func(key string) bool) {
 	}
 }
 
-// isResting reports whether the scanner has found a message that waits, and whose inbox has just been read.
-func (fs *failures) isResting(w Wake, now time.Duration) bool {
+// isBackingOff reports whether the scanner has found a message that waits, and whose inbox has just been read.
+func (fs *failures) isBackingOff(w Wake, now time.Duration) bool {
 	for _, f := range fs.byKey[w.Key] {
 		if f.due.Equal(w.Due) && now < min(f.retryAt, f.lookAt) {
 			return true

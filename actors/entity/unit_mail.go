@@ -58,9 +58,9 @@ func (u *unit) nudged(key string, due time.Time, rev uint64) {
 // found takes a key with a due message from the scanner.
 func (u *unit) found(w Wake) {
 	u.mu.Lock()
-	isResting := u.failures.isResting(w, u.clock())
+	isBackingOff := u.failures.isBackingOff(w, u.clock())
 	u.mu.Unlock()
-	if !isResting {
+	if !isBackingOff {
 		u.offer(w.Key)
 	}
 }

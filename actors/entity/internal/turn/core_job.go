@@ -24,7 +24,7 @@ const (
 // A Standing is what has become of an open job.
 type Standing uint8
 
-// The standings.
+// The kinds of Standing.
 const (
 	Pending   Standing = iota // it may yet be finished
 	Concluded                 // it counts once the turn is stored
