@@ -13,7 +13,7 @@ import (
 )
 
 // releases are the commits whose interfaces may only grow. Add each new release here.
-var releases = []string{"0969cec", "55c4398"}
+var releases = []string{"0969cec", "55c4398", "f69c6eb"}
 
 // compatible fails if the work tree has lost or changed anything that a release offered.
 func (r *runner) compatible() error {

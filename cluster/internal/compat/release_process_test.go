@@ -18,6 +18,7 @@ const (
 	first  = "6af77ee"
 	second = "0969cec"
 	third  = "55c4398"
+	fourth = "f69c6eb"
 	head   = "work-tree"
 
 	root     = "../../.."

@@ -32,6 +32,21 @@ func TestEntitiesOfARelease(t *testing.T) {
 	deposit(root, dir, "third", 30)
 }
 
+// TestMessagesOfARelease opens the directory of an admitted member, with durable messages, reminders and the reply to a Go type.
+func TestMessagesOfARelease(t *testing.T) {
+	t.Parallel()
+	archive, program := abs(t, "testdata", fourth+"-messages.tar.gz"), abs(t, "testdata", "messages", "main.go")
+	if *record == fourth {
+		dir := t.TempDir()
+		contains(t, run(t, source(t, fourth), "go", "run", program, abs(t, dir, "a"), "send"), "posts: 1")
+		run(t, dir, "tar", "--owner=0", "--group=0", "-czf", archive, "a")
+	}
+	dir := t.TempDir()
+	run(t, dir, "tar", "-xzf", archive)
+	contains(t, run(t, root, "go", "run", program, abs(t, dir, "a"), "receive"),
+		"posts: 1", "bob: one two three, and 0 pending", "delayed: late, and 0 pending", "repeated: daily, and 1 pending")
+}
+
 // database is a service with roles. Its position is the content of the file position-MEMBER.
 const database = `
 applications:
