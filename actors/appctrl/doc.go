@@ -109,4 +109,6 @@
 // This package does not keep two members from running the same instance: epochs, leases and the leader's plan do. The
 // controller leaves an active role when it learns, by Lapsed or any other message, that the lease term has ended. Until
 // then the instance is Running but not Active.
+//
+// Users do not need this package: package node puts a member together. It stays public for programs of earlier releases.
 package appctrl

@@ -15,15 +15,15 @@ import (
 // releases are the commits whose interfaces may only grow. Add each new release here.
 var releases = []string{"0969cec", "55c4398", "f69c6eb"}
 
-// compatible fails if the work tree has lost or changed anything that a release offered.
+// compatible fails if the work tree has lost or changed anything that a release offered, or offers more than users need.
 func (r *runner) compatible() error {
 	now, err := loadOffer(r.root)
 	if err != nil {
 		return err
 	}
+	var was *offer
 	for _, release := range releases {
-		was, err := r.offerOf(release)
-		if err != nil {
+		if was, err = r.offerOf(release); err != nil {
 			return err
 		}
 		if kind := was.surface.emptyKind(); kind != "" {
@@ -34,7 +34,7 @@ func (r *runner) compatible() error {
 		}
 		fmt.Fprintf(r.out, "   kept from %s: %d packages, %s\n", release, len(was.api.Packages), was.surface)
 	}
-	return nil
+	return checkGrowth(was, now, needed)
 }
 
 // An offer is everything in one version that a program or a script can depend on.

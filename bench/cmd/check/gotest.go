@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
 
 // slowTest is the number of seconds from which a test's time is printed.
@@ -20,6 +21,7 @@ func (r *runner) goTest(env []string, args ...string) error {
 	cmd := r.command("env", slices.Concat(env, []string{"go", "test"}, args, []string{"-json"})...)
 	var stderr strings.Builder
 	cmd.Dir, cmd.Stderr = r.root, &stderr
+	defer r.account(cmd, time.Now())
 	events, err := cmd.StdoutPipe()
 	if err != nil {
 		return err

@@ -37,7 +37,7 @@ var steps = []step{
 	{"format", "every file is formatted", (*runner).format},
 	{"platforms", "all types are right for the platforms of the README and for 32 bits", (*runner).platforms},
 	{"lint", "go vet, and the other linters of .golangci.yml", (*runner).lint},
-	{"compatible", "nothing that a release offered is removed or changed", (*runner).compatible},
+	{"compatible", "nothing that a release offered is removed or changed, and the plumbing exports nothing new", (*runner).compatible},
 	{"generated", "generated files are current", (*runner).generated},
 	{"install", "build Consul, if it is missing", (*runner).install},
 	{"test", "go test ./..., and again under the race detector", (*runner).test},
@@ -59,7 +59,8 @@ type runner struct {
 	ci       bool   // nothing may be skipped
 	nice     bool   // its commands have the lowest priority
 	out      io.Writer
-	fuzzTime string // as go test takes it
+	fuzzTime string        // as go test takes it
+	cpu      time.Duration // of the commands of the present step, and of the processes that they have waited for
 }
 
 func main() { os.Exit(run(os.Args[1:], os.Stdout)) }
@@ -156,14 +157,31 @@ func (r *runner) runAll(chosen []step) int {
 func (r *runner) runStep(s step) (held bool) {
 	fmt.Fprintf(r.out, "\n== %s: %s\n", s.name, s.what)
 	start := time.Now()
+	r.cpu = 0
 	err := s.run(r)
-	took := time.Since(start).Round(100 * time.Millisecond)
+	took := times(time.Since(start), r.cpu)
 	if err != nil {
 		fmt.Fprintf(r.out, "== %s: FAILED after %v: %v\n   only this step: go run ./bench/cmd/check -only %s\n", s.name, took, err, s.name)
 		return false
 	}
 	fmt.Fprintf(r.out, "== %s: ok, %v\n", s.name, took)
 	return true
+}
+
+func times(wall, cpu time.Duration) string {
+	return fmt.Sprintf("%v, CPU %v", wall.Round(100*time.Millisecond), cpu.Round(100*time.Millisecond))
+}
+
+// account adds the CPU time of a command that has ended to that of its step. It prints the times of a long one.
+func (r *runner) account(cmd *exec.Cmd, began time.Time) {
+	if cmd.ProcessState == nil {
+		return
+	}
+	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	r.cpu += cpu
+	if wall := time.Since(began); wall >= slowTest*time.Second {
+		fmt.Fprintf(r.out, "   took %s\n", times(wall, cpu))
+	}
 }
 
 // command gives a program the runner's priority.
@@ -191,6 +209,7 @@ func (r *runner) doIn(dir, name string, args ...string) error {
 	fmt.Fprintf(r.out, "   $ %s %.200s\n", filepath.Base(name), strings.Join(args, " "))
 	cmd := r.command(name, args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, r.out, r.out
+	defer r.account(cmd, time.Now())
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("%s: %w", filepath.Base(name), err)
 	}
@@ -202,6 +221,7 @@ func (r *runner) read(name string, args ...string) (string, error) {
 	cmd := exec.Command(name, args...)
 	var stderr bytes.Buffer
 	cmd.Dir, cmd.Stderr = r.root, &stderr
+	defer r.account(cmd, time.Now())
 	out, err := cmd.Output()
 	if err != nil {
 		return "", fmt.Errorf("%s %s: %w\n%s%s", name, strings.Join(args, " "), err, out, stderr.String())
