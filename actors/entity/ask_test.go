@@ -5,10 +5,14 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -100,4 +104,17 @@ func TestRegisterRefusesWhatWouldGoWrongLater(t *testing.T) {
 			register()
 		}()
 	}
+}
+
+// The digest of release 0.4 cannot tell another request from the same one with a new empty field.
+func TestAReplyOfRelease04DoesNotCallARequestReused(t *testing.T) {
+	runProps(t, genserver.Props(func() genserver.Server { return &basket{} }), entity.Config{}, func(t *testing.T, s *site) {
+		stored, _ := proto.Marshal(&wire.Reply{Request: make([]byte, 16), At: time.Now().UnixMicro()})
+		if _, err := s.member.Dict().Store(t.Context(), "entity/notes/request/1/a/1", stored); err != nil {
+			t.Error(err)
+		}
+		if _, err := entity.AskOnce(t.Context(), s.Group, "a", "1", addItem{Name: "jam"}); !errors.Is(err, active.ErrUncertain) || errors.Is(err, entity.ErrReusedID) {
+			t.Error(err)
+		}
+	})
 }

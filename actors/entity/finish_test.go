@@ -203,6 +203,17 @@ func TestAnAnswerByPIDWaitsForTheStore(t *testing.T) {
 			c.Respond(msg)
 		}
 	})
+	// A caller that has waited for some time watches the actor, and asks a plain one whether it has handled the call.
+	slowly := plain(func(c actor.Context, msg any) {
+		time.Sleep(time.Second)
+		c.Respond(msg)
+	})
+	quitsSlowly := genserver.Props(func() genserver.Server {
+		return &puppet{seen: &journal{}, play: play{"quit": func(p *puppet) genserver.Return {
+			time.Sleep(time.Second)
+			return genserver.StopReply(nil, text(p.text))
+		}}}
+	})
 	for name, way := range map[string]struct {
 		props *actor.Props
 		ask   func(*site, *actor.PID) (any, error)
@@ -211,6 +222,7 @@ func TestAnAnswerByPIDWaitsForTheStore(t *testing.T) {
 		"Respond, Call": {responds, call("add")}, "Respond, RequestFuture": {responds, future}, "Respond, Request": {responds, request},
 		"Send, Request": {sends, request}, "Send, RequestFuture": {sends, future}, "continuation, Request": {later, request},
 		"Request, Request": {requests, request}, "later Send, RequestFuture": {saves, future},
+		"slow Respond, Call": {slowly, call("add")}, "slow StopReply": {quitsSlowly, call("quit")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			db := &database{Store: storetest.NewMemory()}

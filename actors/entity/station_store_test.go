@@ -273,3 +273,30 @@ func TestABurstOfMessagesLeavesRoomForCalls(t *testing.T) {
 		s.says(fmt.Sprint(burst-1), "", "read", "x")
 	})
 }
+
+// A unit that has not seen the claim would declare its store on the condition that the record is unchanged.
+func TestAClaimOnTheDictionaryChangesTheRecordOfTheStore(t *testing.T) {
+	perform(t, entity.Config{}, nil, func(t *testing.T, s stage) {
+		s.says("a", "", "read", "")
+		claim, _ := s.member.Dict().Find("entity/notes/unit/0000000000")
+		if declared, _ := s.member.Dict().Find("entity/notes/store"); declared.Rev != claim.Rev {
+			t.Errorf("the claim has the revision %d, and the record %d", claim.Rev, declared.Rev)
+		}
+	})
+}
+
+// Another member has found the loss.
+func TestAnActorDoesNotAnswerFromLostState(t *testing.T) {
+	onMemory(t, nil, func(t *testing.T, s stage, db *storetest.Memory) {
+		s.says("a", "", "add x", "x")
+		actorstest.Sleep(time.Minute)
+		restore := db.Backup()
+		s.says("a", "", "add y", "xy")
+		restore()
+		if _, err := s.member.Dict().Store(t.Context(), "entity/notes/lost", []byte("elsewhere")); err != nil {
+			t.Error(err)
+		}
+		actorstest.Sleep(watch)
+		s.says("a", "", "read", "x")
+	})
+}

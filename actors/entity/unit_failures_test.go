@@ -70,16 +70,11 @@ func TestAMessageIsParkedAndKeepsItsPlace(t *testing.T) {
 }
 
 func TestAStoreThatIsDownParksNothing(t *testing.T) {
-	db := &database{Store: storetest.NewMemory()}
-	verbs := play{"pay": pays, "risk": func(p *puppet) genserver.Return {
-		if p.seen.count("b:risk x") < 5 {
-			db.late.Store(int64(time.Hour))
-		}
-		return p.say()
-	}}
+	db := &pickyStore{Store: storetest.NewMemory()}
+	verbs := play{"pay": pays, "risk": does(func(p *puppet) { db.refusesCommits.Store(p.seen.count("b:risk x") < 5) })}
 	perform(t, entity.Config{Store: db, Attempts: 2}, verbs, func(_ *testing.T, s stage) {
 		s.says("a", "", "pay risk_x", "")
-		actorstest.Sleep(2 * time.Hour)
+		actorstest.Sleep(time.Minute)
 		s.says("b", "", "read", "x")
 	})
 }
@@ -222,6 +217,66 @@ func TestDeliveriesAreBoundedAndTakeTurns(t *testing.T) {
 		}
 		if most != 3 {
 			t.Errorf("%d handlers have run at once", most)
+		}
+	})
+}
+
+// The first commit of the message is given up. It takes effect during the second attempt, and then the sender uses the name again.
+func TestAMessageThatMayBeDoneDoesNotCountAsReplaced(t *testing.T) {
+	db := &database{Store: storetest.NewMemory()}
+	verbs := play{
+		"set": does(func(p *puppet) { p.Send(at("b"), text([]string{"pass", "read"}[len(p.text)]), entity.Named("n")) }),
+		"pass": does(func(p *puppet) {
+			p.Send(at("c"), text("add x"))
+			if p.seen.count("b:pass") == 1 {
+				db.late.Store(int64(time.Second))
+			} else {
+				time.Sleep(2 * time.Second)
+			}
+		}),
+	}
+	perform(t, entity.Config{Store: db}, verbs, func(_ *testing.T, s stage) {
+		s.says("a", "", "set", "")
+		actorstest.Sleep(1500 * time.Millisecond)
+		s.says("a", "", "set .", ".")
+		actorstest.Sleep(10 * time.Second)
+		s.saw("b:pass", 2)
+		s.says("c", "", "read", "x")
+	})
+}
+
+// Two members have died while they handled all of these messages. The next death must be that of one message.
+func TestSuspectsRunOneAtATime(t *testing.T) {
+	var running, most atomic.Int32
+	var mended atomic.Bool
+	verbs := play{"poison": poisons["poison"], "risk": func(p *puppet) genserver.Return {
+		if !mended.Load() {
+			return genserver.ReplyError(errRefused)
+		}
+		most.Store(max(most.Load(), running.Add(1)))
+		defer running.Add(-1)
+		return sleeps(time.Second)(p)
+	}}
+	perform(t, entity.Config{}, verbs, func(t *testing.T, s stage) {
+		for i := range 3 {
+			s.says(fmt.Sprint(i), "", "poison", "")
+		}
+		actorstest.Sleep(time.Second)
+		if err := s.stop(); err != nil {
+			t.Error(err)
+		}
+		for e := range s.member.Dict().View().Scan(gdict.Range{Prefix: "entity/notes/failed/"}) {
+			if _, err := s.member.Dict().Store(t.Context(), e.Key, []byte(`{"deaths":1,"begun":true,`+string(e.Value[1:]))); err != nil {
+				t.Error(err)
+			}
+		}
+		mended.Store(true)
+		s.start()
+		actorstest.Sleep(5 * time.Second)
+		s.hasNoMessages()
+		s.hasNotes(0)
+		if most.Load() != 1 {
+			t.Errorf("%d have run at once", most.Load())
 		}
 	})
 }
