@@ -89,6 +89,9 @@ func (s *shell) lift(ctx actor.Context) (input, bool) {
 			return in, false // it is this group's own
 		}
 		in.event = unsent{to: msg.to, packets: frame.GetPackets()}
+	case snapshotAsked:
+		s.answerSnapshot(msg)
+		return in, false
 	case actor.SystemMessage, actor.AutoReceiveMessage:
 		return in, false
 	default:

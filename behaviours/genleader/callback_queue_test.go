@@ -43,12 +43,18 @@ type numberer struct {
 
 func (b *numberer) next() []byte { return fmt.Append(nil, b.last+1) }
 
-func (b *numberer) HandleLeaderCall(*Election, From, []byte) Answer { return Broadcast(b.next()) }
-func (b *numberer) HandleLeaderCast(*Election, []byte) Answer       { return Broadcast(b.next()) }
-func (b *numberer) HandleDown(*Election, Member, error) Answer      { return Broadcast(b.next()) }
-func (b *numberer) HandleCast(e *Election, _ any)                   { e.Broadcast(b.next()) }
-func (b *numberer) HandleInfo(e *Election, _ any)                   { e.Broadcast(b.next()) }
-func (b *numberer) Snapshot() (Image, error)                        { return strings.NewReader(fmt.Sprint(b.last)), nil }
+func (b *numberer) HandleLeaderCast(*Election, []byte) Answer  { return Broadcast(b.next()) }
+func (b *numberer) HandleDown(*Election, Member, error) Answer { return Broadcast(b.next()) }
+func (b *numberer) HandleCast(e *Election, _ any)              { e.Broadcast(b.next()) }
+func (b *numberer) HandleInfo(e *Election, _ any)              { e.Broadcast(b.next()) }
+func (b *numberer) Snapshot() (Image, error)                   { return strings.NewReader(fmt.Sprint(b.last)), nil }
+
+func (b *numberer) HandleLeaderCall(e *Election, _ From, _ []byte) Answer {
+	if leader, _ := e.Leader(); leader != e.Self() { // a former leader's state is old too
+		b.doubles.Add(1)
+	}
+	return Broadcast(b.next())
+}
 
 func (b *numberer) HandleCall(e *Election, _ any) (any, error) {
 	e.Broadcast(b.next())

@@ -1,6 +1,7 @@
 package genleader
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -105,7 +106,14 @@ func restoreFrom(open func() (io.ReadCloser, error), b Behaviour) (_ restored, e
 		return restored{}, err
 	}
 	defer func() { err = errors.Join(err, image.Close()) }()
-	return restoreAll(image, b, 0)
+	from := bufio.NewReader(image)
+	broadcasts, err := readBroadcasts(from)
+	if err != nil {
+		return restored{}, err
+	}
+	read, err := restoreAll(from, b, 0)
+	read.broadcasts = broadcasts
+	return read, err
 }
 
 // View is what this member knows of the group now.

@@ -35,6 +35,7 @@ func (s *shell) copyState(e effect) {
 		s.keepImage(e)
 	case restoreKept:
 		s.install(s.group.restored)
+		s.group.restored = restored{}
 	}
 }
 

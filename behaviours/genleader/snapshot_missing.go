@@ -107,9 +107,10 @@ func (r *imageReader) readNote() error {
 
 // restored is an image that Restore has read.
 type restored struct {
-	install func()
-	note    gapNote
-	unnoted bool // Defaults has restored an empty image of a release that wrote no gapNote
+	install    func()
+	broadcasts []apply // to apply after install: see stored_image.go
+	note       gapNote
+	unnoted    bool // Defaults has restored an empty image of a release that wrote no gapNote
 }
 
 // restoreAll has the behaviour read an image, on a member that has applied the broadcasts up to an index. It also reads what Restore
@@ -139,6 +140,9 @@ func restoreAll(from io.Reader, b Behaviour, applied uint64) (_ restored, err er
 func (s *shell) install(r restored) {
 	if r.install != nil {
 		r.install()
+	}
+	if len(r.broadcasts) > 0 {
+		s.fromLeaderWatched(r.broadcasts)
 	}
 	if r.unnoted || r.note.Latest > s.gap.Latest {
 		s.skipped = true

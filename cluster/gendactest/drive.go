@@ -2,7 +2,7 @@ package gendactest
 
 import (
 	"bytes"
-	"fmt"
+	"cmp"
 	"io"
 	"os"
 	"slices"
@@ -18,15 +18,17 @@ import (
 
 // A drive is the disk of one name. It outlives the processes of that name.
 type drive struct {
-	id uint64
+	id     uint64
+	parent *drive // of the folder of a user's group: the disk that it is on
 
 	mu      sync.Mutex
 	kept    genleader.Stored
 	image   []byte
 	number  disk.Number
-	stalled time.Time     // until when no write ends
-	slow    time.Duration // what each write takes; zero unless a fault slows it down
-	owner   *storage      // the latest process
+	stalled time.Time         // until when no write ends
+	slow    time.Duration     // what each write takes; zero unless a fault slows it down
+	owner   *storage          // the latest process
+	groups  map[string]*drive // the folders of users' groups
 }
 
 // open gives the disk to a process. What an earlier one still writes is lost.
@@ -52,7 +54,7 @@ func (d *drive) stall(last time.Duration) {
 // driveOf returns the disk of a member, which is empty at first; nil in memory.
 func (r *run) driveOf(name string) *drive {
 	if r.drives[name] == nil && !r.inMemory {
-		r.drives[name] = &drive{id: uint64(len(r.everybody) + 1)}
+		r.drives[name] = &drive{id: uint64(len(r.everybody) + 1), groups: map[string]*drive{}}
 	}
 	return r.drives[name]
 }
@@ -68,7 +70,16 @@ var _ genleader.Storage = (*storage)(nil)
 func (s *storage) Log() genleader.Storage { return s }
 
 func (s *storage) Open(group string) (genleader.Storage, error) {
-	return nil, fmt.Errorf("gendactest: group %s: only the cluster's own group has a disk", group)
+	d := s.drive
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.owner != s {
+		return nil, errKilled
+	}
+	if d.groups[group] == nil {
+		d.groups[group] = &drive{id: d.id, parent: d}
+	}
+	return d.groups[group].open(), nil
 }
 
 func (s *storage) Number() (disk.Number, error) {
@@ -105,10 +116,10 @@ func (s *storage) Load() (*genleader.Stored, error) {
 
 // write waits for the disk, and then keeps what a process writes, if that has not been killed meanwhile.
 func (s *storage) write(keep func(d *drive) error) error {
-	d := s.drive
-	d.mu.Lock()
-	takes := max(d.slow, time.Until(d.stalled))
-	d.mu.Unlock()
+	d, device := s.drive, cmp.Or(s.drive.parent, s.drive)
+	device.mu.Lock()
+	takes := max(device.slow, time.Until(device.stalled))
+	device.mu.Unlock()
 	if takes > 0 {
 		select {
 		case <-time.After(takes):
@@ -166,6 +177,12 @@ func (s *storage) Close() error { return nil }
 func (d *drive) lose() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if d.owner == nil { // a folder that the process has not opened
+		return
+	}
 	close(d.owner.lost)
 	d.owner = nil
+	for _, folder := range d.groups {
+		folder.lose()
+	}
 }

@@ -119,6 +119,7 @@ func TestOperations(t *testing.T) {
 		c.inMemory, c.total = seed/uint64(len(sites))%7 == 1, total
 		playSeed(t, seed, c, s, services())
 		playWallets(t, seed, k, total)
+		playTickets(t, seed, total)
 	}
 	t.Logf("%v; wallets: %+v", total, k.total)
 	if *seedCount >= 8 && k.total.Reminders == 0 {

@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/replicated"
 	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -24,51 +24,23 @@ cluster: tickets
 members: {a1: {}, b1: {}, c1: {}}
 `
 
-// tickets is one member's part of the group. The group calls it in one goroutine, so it needs no lock.
-type tickets struct {
-	genleader.Defaults
-	sold uint64
-}
+// A Roll is the state that every member has.
+type Roll struct{ Sold int }
 
-// HandleLeaderCall runs on the leader only. It is where a request is refused; what it broadcasts will happen.
-func (t *tickets) HandleLeaderCall(_ *genleader.Election, _ genleader.From, buyer []byte) genleader.Answer {
-	if len(buyer) == 0 {
-		return genleader.Reply([]byte("who buys?"))
+// sell runs on every member, in one order, once a majority has the request. So it must come to the same everywhere: no clock, no chance.
+func sell(roll *Roll, buyer string) (number int, err error) {
+	if buyer == "" {
+		return 0, errors.New("who buys?")
 	}
-	return genleader.Broadcast(buyer)
-}
-
-// FromLeader runs on every member, in one order, once a majority has the broadcast. So it must come to the same everywhere:
-// no clock, no chance, nothing but what it is given and what it has. The buyer's own member answers him.
-func (t *tickets) FromLeader(_ *genleader.Election, buyer []byte) []byte {
-	t.sold++
-	return fmt.Appendf(nil, "ticket %d for %s", t.sold, buyer)
-}
-
-// Snapshot is for members that come later or were away for long: they get the state and not its whole history.
-func (t *tickets) Snapshot() (genleader.Image, error) { return image(t.sold), nil }
-
-// Restore runs beside other callbacks: only what it returns may touch the state.
-func (t *tickets) Restore(r io.Reader) (install func(), err error) {
-	var sold uint64
-	if err := binary.Read(r, binary.BigEndian, &sold); err != nil {
-		return nil, fmt.Errorf("the number of tickets sold: %w", err)
-	}
-	return func() { t.sold = sold }, nil
-}
-
-type image uint64
-
-func (i image) WriteTo(w io.Writer) (int64, error) {
-	n, err := w.Write(binary.BigEndian.AppendUint64(nil, uint64(i)))
-	return int64(n), err
+	roll.Sold++
+	return roll.Sold, nil
 }
 
 // An office is one member. A real program has only one.
 type office struct {
-	name  string
-	node  *node.Node
-	group *genleader.Group
+	name    string
+	node    *node.Node
+	tickets *replicated.State[Roll, string, int]
 }
 
 func open(name string, what *spec.Spec, board *memory.Board) (*office, error) {
@@ -76,25 +48,25 @@ func open(name string, what *spec.Spec, board *memory.Board) (*office, error) {
 	if err != nil {
 		return nil, err
 	}
-	group, err := n.Group("tickets", genleader.Config{Behaviour: &tickets{}})
+	tickets, err := replicated.Open(n.Group, "tickets", sell)
 	if err != nil {
 		return nil, errors.Join(err, n.Stop(context.Background()))
 	}
-	return &office{name, n, group}, nil
+	return &office{name, n, tickets}, nil
 }
 
 // sell asks the leader, wherever it is, and waits for one if there is none.
 func (o *office) sell(out io.Writer, buyer string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	reply, err := o.group.LeaderCall(ctx, []byte(buyer))
+	number, err := o.tickets.Call(ctx, buyer)
 	switch {
 	case errors.Is(err, genleader.ErrUncertain):
 		return fmt.Errorf("%s may have a ticket or not, look before you sell another: %w", buyer, err)
 	case err != nil:
 		return fmt.Errorf("%s has no ticket, and may ask again: %w", buyer, err)
 	}
-	fmt.Fprintf(out, "%s sells %s\n", o.name, reply)
+	fmt.Fprintf(out, "%s sells ticket %d for %s\n", o.name, number, buyer)
 	return nil
 }
 
@@ -124,7 +96,7 @@ func run(out io.Writer) (err error) {
 		}
 	}
 	for i, o := range offices {
-		if o.group.View().Phase != genleader.Leading {
+		if o.tickets.Group().View().Phase != genleader.Leading {
 			continue
 		}
 		fmt.Fprintln(out, "the office that leads closes, and another one goes on with its count")

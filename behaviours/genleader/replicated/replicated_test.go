@@ -1,0 +1,161 @@
+package replicated_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/replicated"
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+)
+
+// A net links members in memory. Only a votes.
+type net struct {
+	system *actor.ActorSystem
+	groups sync.Map
+	pids   []*actor.PID
+}
+
+func inNet(t *testing.T, f func(*testing.T, *net)) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		n := &net{system: system}
+		defer func() {
+			for _, pid := range n.pids {
+				system.Root.Stop(pid)
+			}
+		}()
+		f(t, n)
+	})
+}
+
+// open takes the name of the group for that of the member.
+func (n *net) open(name string, cfg genleader.Config) (*genleader.Group, error) {
+	cfg.Self, cfg.Candidates = genleader.Member{Name: name, Incarnation: uint64(len(n.pids) + 1)}, []string{"a"}
+	cfg.Send = func(to string, frame []byte) error {
+		peer, _ := n.groups.Load(to)
+		peer.(*genleader.Group).Deliver(cfg.Self, frame)
+		return nil
+	}
+	group, err := genleader.New(n.system, cfg)
+	if err != nil {
+		return nil, err
+	}
+	n.groups.Store(name, group)
+	n.pids = append(n.pids, n.system.Root.Spawn(group.Props()))
+	actorstest.Sleep(0)
+	for other, peer := range n.groups.Range {
+		if peer := peer.(*genleader.Group); other != name {
+			peer.LinkUp(cfg.Self)
+			group.LinkUp(peer.Member())
+		}
+	}
+	actorstest.Sleep(2 * time.Second)
+	return group, nil
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func TestAMemberThatJoinsGoesOnWithTheState(t *testing.T) {
+	inNet(t, func(t *testing.T, n *net) {
+		a := must(replicated.Open(n.open, "a", book))
+		must(a.Call(t.Context(), "ann"))
+		b := must(replicated.Open(n.open, "b", book))
+		if seat, err := b.Call(t.Context(), `\ufffd`); seat != 2 || err != nil {
+			t.Errorf("seat %d: %v", seat, err)
+		}
+		if _, err := b.Call(t.Context(), "cy"); !errors.Is(err, errSoldOut) {
+			t.Errorf("the error of apply: %v", err)
+		}
+		if _, err := b.Call(t.Context(), "\xff"); err == nil || !strings.Contains(err.Error(), "UTF-8") {
+			t.Errorf("a string that JSON changes: %v", err)
+		}
+		var guests []string
+		if err := a.Read(t.Context(), func(s *Show) { guests = slices.Clone(s.Guests) }); !slices.Equal(guests, []string{"ann", `\ufffd`}) {
+			t.Errorf("%q, %v", guests, err)
+		}
+	})
+}
+
+func TestAPanicOfApplyFailsOnlyItsCall(t *testing.T) {
+	inNet(t, func(t *testing.T, n *net) {
+		a := must(replicated.Open(n.open, "a", func(_ *struct{}, by int) (int, error) { return 6 / by, nil }))
+		if _, err := a.Call(t.Context(), 0); !errors.As(err, new(*process.PanicError)) {
+			t.Error(err)
+		}
+		if got, err := a.Call(t.Context(), 2); got != 3 {
+			t.Error(got, err)
+		}
+	})
+}
+
+func TestNoMemberIgnoresAFieldThatItDoesNotKnow(t *testing.T) {
+	type older struct{ Add int }
+	type newer struct {
+		Add   int
+		Times int `json:",omitzero"`
+	}
+	applyOlder := func(*older, older) (int, error) { return 0, nil }
+	applyNewer := func(s *newer, r newer) (int, error) { *s = r; return 0, nil }
+	namesField := func(what string, err error) {
+		if err == nil || !strings.Contains(err.Error(), "Times") {
+			t.Errorf("%s: %v", what, err)
+		}
+	}
+	inNet(t, func(t *testing.T, n *net) {
+		must(replicated.Open(n.open, "a", applyOlder))
+		_, err := must(replicated.Open(n.open, "b", applyNewer)).Call(t.Context(), newer{Times: 2})
+		namesField("an older leader", err)
+	})
+	inNet(t, func(t *testing.T, n *net) {
+		a, b := must(replicated.Open(n.open, "a", applyNewer)), must(replicated.Open(n.open, "b", applyOlder))
+		must(a.Call(t.Context(), newer{Add: 1}))
+		must(b.Call(t.Context(), older{Add: 1}))
+		must(a.Call(t.Context(), newer{Times: 2}))
+		c := must(replicated.Open(n.open, "c", applyOlder))
+		namesField("an older follower", b.Group().Err())
+		namesField("an older joiner", c.Group().Err())
+	})
+}
+
+func refusalOf[S any]() error {
+	opened := func(string, genleader.Config) (*genleader.Group, error) { return nil, nil }
+	_, err := replicated.Open(opened, "g", func(*S, int) (int, error) { return 0, nil })
+	return err
+}
+
+func TestTypesThatJSONWouldLoseAreRefused(t *testing.T) {
+	type hidden struct{ sold int }
+	type tree struct {
+		At    time.Time
+		Below map[int][]*tree
+	}
+	for want, err := range map[string]error{
+		"field sold is not exported":               refusalOf[hidden](),
+		"field Rolls's field sold is not exported": refusalOf[struct{ Rolls map[string][]*hidden }](),
+		"field V has the type interface {}":        refusalOf[struct{ V any }](),
+		"has the type func()":                      refusalOf[[]func()](),
+		"keys of type [2]int":                      refusalOf[map[[2]int]int](),
+		`field N has the JSON name "-"`: refusalOf[struct {
+			N int `json:"-"`
+		}](),
+	} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+	if err := refusalOf[tree](); err != nil {
+		t.Error(err)
+	}
+}
