@@ -12,7 +12,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// Backup writes a file for Restore: the cluster's records, and every dictionary that is open on this member, each at one revision. Keys that have
+// Backup writes a file for Restore: the cluster's records, and every dictionary and other group that is open on this member, each at one revision. Keys that have
 // an owner are left out. The file holds the specification's secrets. Writes go on meanwhile, and no dictionary is copied in memory.
 //
 // The backup has every write that was acknowledged before the call, which needs a majority. With local it has what this member knows, which may be old.
@@ -28,7 +28,9 @@ func (n *Node) Backup(ctx context.Context, w io.Writer, local bool) error {
 		if name == clusterGroup {
 			dict, joined = n.Dict(), n.Joined
 		} else if err != nil {
-			a.LeftOut = append(a.LeftOut, name)
+			if err := addBehaviour(ctx, a, name, group, local); err != nil {
+				return err
+			}
 			continue
 		}
 		if err = joined(); err == nil && !local {

@@ -69,12 +69,15 @@ func printArchive(cmd *cobra.Command, as form, name string, a *archive.Archive) 
 	for _, d := range a.Dicts {
 		text += fmt.Sprintf("dictionary %s: %s, term %d, revision %d\n", d.Name, count(d.Keys, "key"), d.Term, d.Rev)
 	}
+	for _, g := range a.Groups {
+		text += fmt.Sprintf("group %s: %s, term %d\n", g.Name, count(int(g.Bytes), "byte"), g.Term)
+	}
 	_, err := fmt.Fprint(cmd.OutOrStdout(), text)
 	return err
 }
 
 func warnLeftOut(cmd *cobra.Command, groups []string) {
 	for _, name := range groups {
-		fmt.Fprintf(cmd.ErrOrStderr(), "warning: group %q is left out: it is no dictionary, or was not open\n", name)
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: group %q is left out: it was not open, had no state, or has no Snapshot\n", name)
 	}
 }

@@ -22,7 +22,7 @@ func TestARefusedRestoreChangesNothing(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{
 		"good": good, "torn": good[:len(good)-1], "empty": "", "export": "gendac dictionary backup, format 1\n",
-		"newer": strings.Replace(good, "format 1", "format 2", 1),
+		"newer": strings.Replace(good, "format 1", "format 3", 1),
 	} {
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -45,7 +45,7 @@ func TestARefusedRestoreChangesNothing(t *testing.T) {
 		"torn":                              "incomplete or damaged",
 		"empty":                             "not a file of gendac backup",
 		"export":                            "gendac dict import",
-		"newer":                             `format "2"`,
+		"newer":                             `format "3"`,
 		"missing":                           "no such file",
 		".":                                 "not usable as a member's data directory",
 		"damaged":                           "damaged data",

@@ -23,6 +23,7 @@ type Archive struct {
 	Member  string    `json:"member"` // that it was taken from
 	Taken   time.Time `json:"taken"`
 	Dicts   []Dict    `json:"dictionaries"`       // the cluster's own comes first
+	Groups  []Group   `json:"groups,omitempty"`   // that are no dictionaries
 	LeftOut []string  `json:"left_out,omitempty"` // groups that are not in it
 
 	file *os.File

@@ -61,8 +61,7 @@ func (a *Archive) addGroup(dir string) error {
 	}
 	view, err := gdict.Recover(stored)
 	if err != nil && len(a.Dicts) > 0 { // its checksums are right, so it holds something else than a dictionary
-		a.LeftOut = append(a.LeftOut, owner.Group)
-		return nil
+		return a.addBehaviour(owner.Group, stored)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", dir, err)

@@ -16,14 +16,16 @@ import (
 
 // A backup file has, in this order:
 //
-//	firstLine
+//	firstLine, or groupsLine if it has a Group
 //	one section for each dictionary, in the format of package gdict/backup
+//	one section for each Group, with its image
 //	the manifest, as JSON
 //	the length of the manifest, in 4 bytes, big-endian
 //	the SHA-256 of all of the above
 const (
 	formatPrefix = "gendac cluster backup, format "
 	firstLine    = formatPrefix + "1\n"
+	groupsLine   = formatPrefix + "2\n"
 
 	trailerSize = 4 + sha256.Size
 	maxManifest = 16 << 20
@@ -35,7 +37,11 @@ var errDamaged = errors.New("the backup is incomplete or damaged")
 func (a *Archive) Write(ctx context.Context, w io.Writer) (err error) {
 	sum := sha256.New()
 	out := &Meter{To: io.MultiWriter(w, sum), Wrote: func(int64) error { return context.Cause(ctx) }}
-	if _, err := io.WriteString(out, firstLine); err != nil {
+	line := firstLine
+	if len(a.Groups) > 0 {
+		line = groupsLine
+	}
+	if _, err := io.WriteString(out, line); err != nil {
 		return err
 	}
 	for i := range a.Dicts {
@@ -44,6 +50,13 @@ func (a *Archive) Write(ctx context.Context, w io.Writer) (err error) {
 			return err
 		}
 		d.Rev, d.Bytes = d.View.Rev(), out.total-start
+	}
+	for i := range a.Groups {
+		g, start := &a.Groups[i], out.total
+		if _, err := g.Image.WriteTo(out); err != nil {
+			return fmt.Errorf("group %s: %w", g.Name, err)
+		}
+		g.Bytes = out.total - start
 	}
 	manifest, err := json.Marshal(a)
 	if err != nil {
@@ -106,10 +119,10 @@ func checkFormat(r io.ReaderAt) error {
 	head, err := io.ReadAll(io.NewSectionReader(r, 0, 64))
 	line, _, whole := strings.Cut(string(head), "\n")
 	switch {
-	case err != nil, bytes.HasPrefix(head, []byte(firstLine)):
+	case err != nil, bytes.HasPrefix(head, []byte(firstLine)), bytes.HasPrefix(head, []byte(groupsLine)):
 		return err
 	case whole && strings.HasPrefix(line, formatPrefix):
-		return fmt.Errorf("the backup has format %q, and this program reads format 1: use a newer gendac", line[len(formatPrefix):])
+		return fmt.Errorf("the backup has format %q, and this program reads formats 1 and 2: use a newer gendac", line[len(formatPrefix):])
 	case strings.HasPrefix(line, "gendac dictionary backup"):
 		return errors.New("this is the export of one dictionary: use gendac dict import")
 	default:
@@ -135,6 +148,15 @@ func readManifest(r io.ReaderAt, offset, length int64) (*Archive, error) {
 		}
 		seen[d.Name], d.section = true, io.NewSectionReader(r, at, d.Bytes)
 		at += d.Bytes
+	}
+	for i := range a.Groups {
+		g := &a.Groups[i]
+		isTaken := seen[g.Name] || strings.HasPrefix(g.Name, "gendac.")
+		if isTaken || g.Bytes < 0 || g.Bytes > offset-at {
+			return nil, fmt.Errorf("group %.64q of %d bytes", g.Name, g.Bytes)
+		}
+		seen[g.Name], g.Image = true, sectionImage{io.NewSectionReader(r, at, g.Bytes)}
+		at += g.Bytes
 	}
 	if at != offset || len(a.Dicts) == 0 || a.Dicts[0].Name != ClusterDict {
 		return nil, errors.New("a dictionary is missing")

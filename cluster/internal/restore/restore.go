@@ -63,9 +63,9 @@ func (j Job) Run(ctx context.Context) (r Result, err error) {
 	if s.Nameless() { // the member is admitted when it starts, and goes on alone
 		known, r.Expect = s.Admits(j.Member, spec.Member{Type: s.OpenTypes()[0]}) == nil, cmp.Or(r.Expect, 1)
 	}
-	for _, d := range j.From.Dicts[1:] {
-		if s.Nameless() { // or a member that opens the dictionary before this one would found an empty one
-			claim := store.GroupClaim{Group: d.Name, Voters: []string{j.Member}, Kept: true}.Record()
+	for _, name := range userGroups(j.From) {
+		if s.Nameless() { // or a member that opens the group before this one would found an empty one
+			claim := store.GroupClaim{Group: name, Voters: []string{j.Member}, Kept: true}.Record()
 			records[claim.Key] = []byte(claim.Value)
 		}
 	}
@@ -89,13 +89,30 @@ func (j Job) Run(ctx context.Context) (r Result, err error) {
 				expect = max(1, min(expect, d.Voters)) // not every member has to open it
 			}
 			cfg := genleader.Config{Self: genleader.Member{Name: j.Member}, Witness: s.Members[j.Member].Witness, Expect: expect}
-			if err := j.seed(stage, d.Name, cfg, r.Began, entries); err != nil {
+			if err := j.seed(stage, d.Name, cfg, r.Began, gdict.ImageOf(entries, uint64(r.Began.UnixMicro()))); err != nil {
+				return err
+			}
+		}
+		for _, g := range j.From.Groups {
+			cfg := genleader.Config{Self: genleader.Member{Name: j.Member}, Witness: s.Members[j.Member].Witness, Expect: max(1, min(r.Expect, g.Voters))}
+			if err := errors.Join(j.seed(stage, g.Name, cfg, r.Began, g.Image), context.Cause(ctx)); err != nil {
 				return err
 			}
 		}
 		return join.Keep(filepath.Join(stage, j.SpecFile), r.Spec)
 	})
 	return r, err
+}
+
+// userGroups names the groups of an archive, but for the cluster's own.
+func userGroups(a *archive.Archive) (names []string) {
+	for _, d := range a.Dicts[1:] {
+		names = append(names, d.Name)
+	}
+	for _, g := range a.Groups {
+		names = append(names, g.Name)
+	}
+	return names
 }
 
 const (
@@ -115,6 +132,9 @@ func (j Job) floor(epoch uint64) (time.Time, error) {
 	for _, d := range j.From.Dicts {
 		highest = max(highest, d.Term, d.Rev/1000)
 	}
+	for _, g := range j.From.Groups {
+		highest = max(highest, g.Term, g.Index/1000)
+	}
 	above := max(min(highest, maxEpoch)+uint64(max(0, elapsed.Milliseconds())), uint64(max(0, j.Now.UnixMilli())), j.EpochsAbove)
 	if above >= maxEpoch-1 {
 		return time.Time{}, fmt.Errorf("epochs above %d: want less than %d", above, uint64(maxEpoch-1))
@@ -124,14 +144,14 @@ func (j Job) floor(epoch uint64) (time.Time, error) {
 
 type entrySeq = iter.Seq2[gdict.Entry, error]
 
-func (j Job) seed(stage, group string, cfg genleader.Config, began time.Time, entries entrySeq) error {
+func (j Job) seed(stage, group string, cfg genleader.Config, began time.Time, image genleader.Image) error {
 	owner := disk.Owner{Cluster: j.From.Cluster, Group: group, Member: j.Member}
 	storage, err := disk.Open(filepath.Join(stage, j.GroupDir(group)), owner, 1+rand.Uint64N(math.MaxInt64))
 	if err != nil {
 		return err
 	}
 	cfg.Storage = storage
-	return errors.Join(genleader.Seed(cfg, began, gdict.ImageOf(entries, uint64(began.UnixMicro()))), storage.Close())
+	return errors.Join(genleader.Seed(cfg, began, image), storage.Close())
 }
 
 // metered yields the entries of d, reports progress, and fails when ctx ends.
