@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 	"unicode"
 
@@ -33,6 +34,8 @@ type agent struct {
 	self   member.Member
 	client *api.Client
 	idle   func() // closes the connections that nobody uses
+
+	sharesName atomic.Bool // with Proto.Actor's cluster, as of the latest list
 }
 
 func (a *agent) close() { a.idle() }
@@ -79,6 +82,7 @@ func (a *agent) list(ctx context.Context, index uint64, wait time.Duration) ([]m
 	case !meta.KnownLeader && meta.QueryBackend != api.QueryBackendStreaming:
 		return parse(a.cluster, entries), 0, errLeaderless
 	}
+	a.noteProtoActor(entries)
 	return parse(a.cluster, entries), meta.LastIndex, nil
 }
 

@@ -174,7 +174,7 @@ func (a *agent) join(ctx context.Context) ([]member.Member, error) {
 		switch {
 		case err == nil:
 			return members, nil
-		case errors.As(err, &conflict):
+		case errors.As(err, &conflict), errors.As(err, new(*sharedNameError)):
 			return nil, err
 		case cause == nil || !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled):
 			cause = err
@@ -194,6 +194,9 @@ func (a *agent) tryJoin(ctx context.Context) ([]member.Member, error) {
 	members, _, err := a.list(ctx, 0, 0)
 	if err != nil {
 		return nil, err
+	}
+	if len(members) == 0 && a.sharesName.Load() {
+		return nil, &sharedNameError{a.cluster}
 	}
 	if m, ok := find(members, a.self.Name); ok && foreign(a.self, m) {
 		return nil, &member.ConflictError{Name: a.self.Name, Ours: a.self.Addr, Theirs: m.Addr}
