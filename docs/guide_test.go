@@ -15,7 +15,7 @@ var goBlock = regexp.MustCompile("(?ms)^```go\n(.*?)^```$")
 
 // TestEverySectionOfTheGuidesIsAProgram compiles the code of each section, as somebody would who pastes its blocks.
 func TestEverySectionOfTheGuidesIsAProgram(t *testing.T) {
-	for guide, sections := range map[string]int{"guide-behaviours.md": 4, "guide-cluster.md": 3, "guide-system.md": 2, "fencing.md": 1, "testing.md": 2} {
+	for guide, sections := range map[string]int{"guide-behaviours.md": 4, "guide-cluster.md": 3, "guide-system.md": 2, "guide-leader.md": 2, "from-protoactor.md": 1, "fencing.md": 1, "testing.md": 2} {
 		t.Run(guide, func(t *testing.T) { compileSections(t, readFile(t, guide), sections) })
 	}
 }

@@ -32,6 +32,9 @@ var otp = map[string]string{
 	"application": `distributed sync_nodes_mandatory sync_nodes_timeout start/1,2 stop/1 load/1,2 unload/1 takeover/2 permit/2
 		which_applications/0 get_env set_env config_change/3 ensure_all_started permanent transient temporary normal {failover
 		{takeover start_phase/3 prep_stop/1`,
+	"gen_leader": `start_link init/1 elected/3 surrendered/3 handle_leader_call/4 handle_leader_cast/3 from_leader/3 handle_DOWN/3
+		handle_call/4 handle_cast/3 handle_info/2 terminate/2 code_change/4 leader_call/2,3 leader_cast/2 call/2,3 cast/2 reply/2
+		broadcast/3 leader_node/1 candidates/1 workers/1 alive/1 down/1 ask_candidates/2`,
 	"process": `spawn spawn_link spawn_monitor link/1 unlink/1 process_flag(trap_exit exit/1 exit(Pid normal shutdown killed
 		noproc noconnection monitor(process demonitor/1 demonitor(Ref monitor_node register/2 unregister/1 whereis/1
 		registered/0 erlang:send_after start_timer cancel_timer process_info/1,2 sys:get_status hibernate group_leader`,
@@ -55,7 +58,7 @@ func TestTheOTPMapHasEveryFunctionAndOption(t *testing.T) {
 }
 
 func TestWhatTheOTPMapNamesExists(t *testing.T) {
-	names := regexp.MustCompile("`(process|genserver|genstatem|supervisor)\\.([A-Z]\\w*)")
+	names := regexp.MustCompile("`(process|genserver|genstatem|supervisor|genleader)\\.([A-Z]\\w*)")
 	known := map[string]map[string]bool{}
 	for _, m := range names.FindAllStringSubmatch(otpMap(t), -1) {
 		pkg, name := m[1], m[2]
@@ -66,7 +69,7 @@ func TestWhatTheOTPMapNamesExists(t *testing.T) {
 			t.Errorf("there is no %s.%s", pkg, name)
 		}
 	}
-	if len(known) != 4 {
+	if len(known) != 5 {
 		t.Errorf("it names only %d packages", len(known))
 	}
 }
