@@ -98,6 +98,9 @@ linters:
         linters: [revive]
       - path: _test\.go$
         linters: [errorlint, forbidigo, sloglint] # a test may well want the very value, and the clock, and log as it likes
+      - path: ^(actors/grain|cluster/internal/grainmove)/ # they move grains out of that cluster
+        text: protoactor-go/cluster
+        linters: [depguard]
       - text: "exported (const|var)|exported method Defaults\\." # explained beside the name, or by the interface
         linters: [revive]
 

@@ -106,12 +106,14 @@ func TestEveryCallbackOfTheLeaderSeesTheBroadcastsBeforeIt(t *testing.T) {
 		"HandleLeaderCall": func(scene) {},
 		"FromLeader":       func(scene) {},
 		"HandleLeaderCast": func(s scene) { s.leader.group.LeaderCast(nil) },
-		"HandleCall":       func(s scene) { go s.leader.group.Call(within(s.t, time.Second), "") },
-		"AskCandidates":    func(s scene) { go s.leader.group.AskCandidates(within(s.t, time.Second), []byte("?")) },
-		"HandleCast":       func(s scene) { s.leader.group.Cast("") },
-		"HandleInfo":       func(s scene) { s.leader.system.Root.Send(s.leader.pid, "") },
-		"HandleDown":       func(s scene) { s.follower.stop(); s.leader.group.LinkDown(s.follower.group.Member(), true) },
-		"Elected":          func(s scene) { s.startWith("w1", 9, nil, func(cfg *Config) { cfg.Behaviour = s.new() }) },
+		"HandleCall":       func(s scene) { go func() { _, _ = s.leader.group.Call(within(s.t, time.Second), "") }() },
+		"AskCandidates": func(s scene) {
+			go func() { _, _ = s.leader.group.AskCandidates(within(s.t, time.Second), []byte("?")) }()
+		},
+		"HandleCast": func(s scene) { s.leader.group.Cast("") },
+		"HandleInfo": func(s scene) { s.leader.system.Root.Send(s.leader.pid, "") },
+		"HandleDown": func(s scene) { s.follower.stop(); s.leader.group.LinkDown(s.follower.group.Member(), true) },
+		"Elected":    func(s scene) { s.startWith("w1", 9, nil, func(cfg *Config) { cfg.Behaviour = s.new() }) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			var doubles atomic.Int32
@@ -175,6 +177,7 @@ func TestQueuedCallsGoToTheNextLeader(t *testing.T) {
 type slowStateless struct{ Stateless }
 
 func (slowStateless) HandleLeaderCall(_ *Election, _ From, req []byte) Answer { return Broadcast(req) }
+
 func (slowStateless) FromLeader(*Election, []byte) []byte {
 	time.Sleep(100 * time.Millisecond)
 	return nil

@@ -136,7 +136,7 @@ func refusalOf[S any]() error {
 }
 
 func TestTypesThatJSONWouldLoseAreRefused(t *testing.T) {
-	type hidden struct{ sold int }
+	type hidden struct{ sold int } //nolint:unused // Open finds it by reflection
 	type tree struct {
 		At    time.Time
 		Below map[int][]*tree
