@@ -109,11 +109,38 @@ func (o *boxOffice) audit(c *Cluster) error {
 	}
 	o.openEverywhere(c)
 	for _, m := range c.Members() {
-		if err := o.auditMember(m); err != nil {
+		err := o.auditMember(m)
+		if errors.Is(err, genleader.ErrNoLeader) && o.hasLostMajority(c) {
+			return nil
+		}
+		if err != nil {
 			return fmt.Errorf("%s: %w", m.Name(), err)
 		}
 	}
 	return nil
+}
+
+// hasLostMajority says whether half of the group's voters have lost their disks. Faults spare only the majority of the cluster's own group.
+func (o *boxOffice) hasLostMajority(c *Cluster) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	hasDisk := map[genleader.Member]bool{}
+	for opener, roll := range o.rolls {
+		if roll != nil {
+			hasDisk[roll.Group().Member()] = slices.ContainsFunc(c.Members(), func(m *Member) bool { return m.drive == opener.drive })
+		}
+	}
+	for _, m := range c.Members() {
+		if o.rolls[m] == nil {
+			continue
+		}
+		voters := o.rolls[m].Group().View().Voters
+		left := slices.DeleteFunc(slices.Clone(voters), func(v genleader.Member) bool { return !hasDisk[v] })
+		if len(voters) > 0 && 2*len(left) <= len(voters) {
+			return true
+		}
+	}
+	return false
 }
 
 func (o *boxOffice) auditMember(m *Member) error {
