@@ -42,7 +42,7 @@ const (
 	atOnce        way = iota
 	later             // in a continuation
 	inHalves          // the cents at once, and the number in a continuation
-	afterAnError      // its first attempt books it, and then fails
+	afterAnError      // its first attempt books the cents, and then fails
 	afterAFailure     // likewise, and ends the actor
 	ways
 )
@@ -148,24 +148,29 @@ func (w *wallet) book(ctx *genserver.Context, c credit) genserver.Return {
 	if w.beforeCredit != nil {
 		w.beforeCredit(w.self)
 	}
-	halves := []func(){func() { w.books.Cents += c.Cents }, func() { w.count(c) }}
-	now := map[way]int{atOnce: 2, later: 0, inHalves: 1, afterAnError: 2, afterAFailure: 2}[c.Way]
-	for _, half := range halves[:now] {
-		half()
-	}
-	if now < len(halves) {
+	d, _ := w.self.Delivery()
+	add := func() { w.books.Cents += c.Cents }
+	goOn := func(rest ...func()) genserver.Return {
 		ctx.ReenterAfter(actor.NewFuture(ctx.ActorSystem(), continuationTime), func(any, error) {
-			for _, half := range halves[now:] {
-				half()
+			for _, step := range rest {
+				step()
 			}
 		})
+		return genserver.NoReply()
 	}
-	switch d, _ := w.self.Delivery(); {
-	case d.Attempt == 1 && c.Way == afterAnError:
+	if c.Way == later {
+		return goOn(add, func() { w.count(c) })
+	}
+	add()
+	switch {
+	case c.Way == inHalves:
+		return goOn(func() { w.count(c) })
+	case c.Way == afterAnError && d.Attempt == 1:
 		return genserver.ReplyError(errFirstAttempt)
-	case d.Attempt == 1 && c.Way == afterAFailure:
+	case c.Way == afterAFailure && d.Attempt == 1:
 		return genserver.Stop(errFirstAttempt)
 	}
+	w.count(c)
 	return genserver.NoReply()
 }
 
