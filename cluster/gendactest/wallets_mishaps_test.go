@@ -115,6 +115,9 @@ func (k *teller) playMishaps(t *testing.T, seed uint64, c *settings) {
 		if f.what == "poison" {
 			f.by = time.Duration(1+d.roll(2)) * time.Second
 		}
+		if f.what == "store-restore" { // so that the backup has older epochs
+			s.faults = append(s.faults, fault{at: at + 100*time.Millisecond, what: "leave", on: []string{pick(&d, []string{"a1", "b1", "c1"})}, last: restartTime})
+		}
 		s.faults, at = append(s.faults, f), at+f.last
 	}
 	slices.SortStableFunc(s.faults, byTime)

@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"sync/atomic"
 	"syscall"
@@ -66,14 +67,14 @@ func (c *cable) pass(from, to net.Conn) {
 // A till is one process of examples/shop/postgres.
 type till struct {
 	trial
-	source string
-	in     io.WriteCloser
-	out    *bufio.Scanner
-	cmd    *exec.Cmd
+	binary, source string
+	in             io.WriteCloser
+	out            *bufio.Scanner
+	cmd            *exec.Cmd
 }
 
 func (m *till) open() {
-	m.cmd = exec.CommandContext(m.t.Context(), m.path("shop"), "-data", m.path("shop.state"), m.path("shop.yaml"), "m1")
+	m.cmd = exec.CommandContext(m.t.Context(), m.binary, "-data", m.path("shop.state"), m.path("shop.yaml"), "m1")
 	m.cmd.Env = []string{"DATABASE_URL=" + m.source}
 	m.in, _ = m.cmd.StdinPipe()
 	out, _ := m.cmd.StdoutPipe()
@@ -106,10 +107,12 @@ func (m *till) adds(balance int) {
 }
 
 func TestEntitiesOutliveASilentPrimaryASwitchoverAndARestore(t *testing.T) {
+	ctx, program := t.Context(), filepath.Join(t.TempDir(), "shop")
+	if _, err := run(ctx, nil, "go", "build", "-C", "../shop/postgres", "-mod=mod", "-o", program, "."); err != nil {
+		t.Fatal(err)
+	}
 	s := newShop(t)
-	ctx, first := t.Context(), newCable(t, net.JoinHostPort(hosts["a1"], s.port))
-	_, err := run(ctx, nil, "go", "build", "-C", "../shop/postgres", "-mod=mod", "-o", s.path("shop"), ".")
-	s.must(err)
+	first := newCable(t, net.JoinHostPort(hosts["a1"], s.port))
 	ports, err := porttest.Free(1)
 	s.must(err)
 	s.must(os.WriteFile(s.path("shop.yaml"), fmt.Appendf(nil, `cluster: shop
@@ -120,7 +123,7 @@ timing: {lease: 3s, start_after: 4s}
 `, ports[0]), 0o600))
 	_, err = s.local(ctx, "a1", "create schema production authorization shop")
 	s.must(err)
-	m := &till{trial: s, source: fmt.Sprintf(
+	m := &till{trial: s, binary: program, source: fmt.Sprintf(
 		"host=127.0.0.1,%s port=%d,%s target_session_attrs=read-write connect_timeout=2 user=shop password=%s dbname=postgres search_path=production",
 		hosts["b1"], first.port, s.port, s.password)}
 	m.open()
