@@ -88,6 +88,8 @@ func (a *agent) inform(i *instance) {
 	if w := i.watch; w != nil {
 		mark, maintained := serviceOf(o).Marks[i.name.App], o.Maintenance.Covers(a.self.Name)
 		now.runs = now.runs && promotion.MayFollow(mark, w.found).Code == promotion.Eligible
+		standing := promotion.StandingOf(serviceOf(o), a.self.Name)
+		now.runs = now.runs && promotion.KeepsHistory(mark, w.found, standing).Code == promotion.Eligible
 		now.deferred = appctrl.DeferRestarts{Active: maintained || mark.HasData() || w.floor.peak.Epoch != 0, Standby: maintained}
 	}
 	if o.Maintenance != nil {

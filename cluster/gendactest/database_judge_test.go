@@ -26,6 +26,8 @@ type audit struct {
 	forced   map[string]time.Duration // until when the operator wants a member active, whatever it lacks
 	tampered bool                     // a directory was changed, or a promotion forced
 	orphan   orphan
+	// deceived says that an old record was put back unmarked while a copy was away. Nothing then shows that the next primary is stale.
+	deceived bool
 	alarmed  time.Duration // since when the operator has seen an alarm that needs one
 
 	actives         []string // the members that were promoted, in their order
@@ -57,6 +59,8 @@ func (a *audit) promotes(d *database, c *copyOfData) {
 	switch {
 	case a.isForced(r, c.member):
 		a.hidden = nil
+	case a.deceived:
+		a.hidden, a.deceived, a.tampered = append(a.hidden, missing...), false, true
 	case len(missing) > allowed:
 		r.judge.find("lost", "%s is promoted without %d acknowledged writes, from %s on", c.member, len(missing), missing[0])
 	case len(missing) > 0 && d.synchronous && wroteLong(c):

@@ -27,6 +27,7 @@ type database struct {
 	machines map[string]*copyOfData
 	names    int // of databases and histories so far
 	audit    audit
+	backup   *backupOfRecord // nil: none was taken
 }
 
 type ailment uint8
@@ -79,6 +80,7 @@ func (c *copyOfData) halt() {
 
 func (d *database) begin() {
 	d.run, d.machines, d.names, d.audit = nil, map[string]*copyOfData{}, 0, audit{}
+	d.backup = nil
 }
 
 func (d *database) newName(kind string) string {

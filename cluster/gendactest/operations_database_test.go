@@ -41,6 +41,9 @@ func (d *database) settings(more ...Option) *settings {
 		Operations(), Within(12 * time.Second), Every(3 * time.Second), Before(d.begin), audited, Load(writeEvery, d.write), Load(time.Second, d.operate),
 	}, more...))
 	c.ownFaults = map[string]func(*run, fault) error{"empty-data": d.strike, "old-data": d.strike}
+	for what := range recordFaults {
+		c.ownFaults[what] = d.strikeRecord
+	}
 	return c
 }
 
@@ -113,28 +116,33 @@ func TestOperationsOnDatabases(t *testing.T) {
 		d := &database{synchronous: seed%2 == 0, volatile: seed%4 == 1}
 		s, c := parse(t, []string{pairOfDatabases, pairOfDatabases, trioOfDatabases}[seed%3]), d.settings()
 		c.total = total
-		script := drawForDatabase(seed, c, s)
-		if *brief {
-			out := play(t, c, s, d.apps(), script)
-			if total.add(out.tally); len(out.problems) > 0 {
-				t.Errorf("seed %d: %s: %s", seed, out.problems[0].kind, out.problems[0].text)
-				if *showLogs {
-					t.Logf("%v\n%s", script, out.timeline())
-				}
-			}
-		} else if f := search(t, c, s, d.apps(), script); f != nil {
-			if *showLogs {
-				c.logs = t.Output()
-				play(t, c, s, d.apps(), f.script)
-			}
-			t.Fatal(f)
-		}
+		d.playSeed(t, c, s, drawForDatabase(seed, c, s))
 	}
 	t.Log(total)
 	for _, what := range []string{"empty-data", "old-data", "crash", "maintain", "force"} {
 		if total.lacks(what, *firstSeed, seeds, 50) {
 			t.Errorf("no seed has struck %s", what)
 		}
+	}
+}
+
+// playSeed plays the script of a seed. Unless the output is to be brief, it shrinks a failure and ends the test.
+func (d *database) playSeed(t *testing.T, c *settings, s *spec.Spec, script script) {
+	t.Helper()
+	if *brief {
+		out := play(t, c, s, d.apps(), script)
+		if c.total.add(out.tally); len(out.problems) > 0 {
+			t.Errorf("seed %d: %s: %s", script.seed, out.problems[0].kind, out.problems[0].text)
+			if *showLogs {
+				t.Logf("%v\n%s", script, out.timeline())
+			}
+		}
+	} else if f := search(t, c, s, d.apps(), script); f != nil {
+		if *showLogs {
+			c.logs = t.Output()
+			play(t, c, s, d.apps(), f.script)
+		}
+		t.Fatal(f)
 	}
 }
 

@@ -99,6 +99,10 @@ type Service struct {
 	Forced uint64 `json:"forced,omitempty"`
 	// Restart is the crash after which the unit is to start again on the same member, if the data there allows it.
 	Restart Crash `json:"restart,omitzero"`
+	// Restored says that this record is from a backup, and that nobody has been activated since. The copies may be newer than it knows.
+	Restored bool `json:"restored,omitempty"`
+	// Unseen are the members that were away when the record began, and have not followed since. Their data may be the unit's real data.
+	Unseen []string `json:"unseen,omitempty"`
 }
 
 // A Crash is the end of an activation whose service may be restarted in place.
@@ -129,6 +133,8 @@ type Mark struct {
 	// Peak is the latest that is known of the last active which has run; Writer is its member. Its history is History or a later one.
 	Peak   Peak   `json:"peak,omitzero"`
 	Writer string `json:"writer,omitempty"`
+	// Forks are the histories from which that of Peak descends: see app.Probe.
+	Forks []app.Point `json:"forks,omitempty"`
 	// Synced is the latest position that a synchronous active and its synchronous members have all confirmed.
 	Synced app.Point `json:"synced,omitzero"`
 	// Ends are histories that a synchronous active has itself written and left, with where it left them, the latest first. A copy that has

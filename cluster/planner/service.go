@@ -41,7 +41,7 @@ func (t *turn) keepService(s model.Service, what, why string) {
 }
 
 func (t *turn) setService(s model.Service) (changed bool) {
-	s.Followers, s.Strays = orNil(s.Followers), orNil(s.Strays)
+	s.Followers, s.Strays, s.Unseen = orNil(s.Followers), orNil(s.Strays), orNil(s.Unseen)
 	if len(s.Marks) == 0 {
 		s.Marks = nil
 	}
@@ -176,6 +176,7 @@ func (t *turn) noteFollowers() {
 		}
 		if !t.shares(member.Name) && !slices.ContainsFunc(t.probed(), lags) {
 			s.Followers = slices.Sorted(slices.Values(append(slices.Clone(s.Followers), member.Name)))
+			s.Unseen = slices.DeleteFunc(slices.Clone(s.Unseen), func(name string) bool { return name == member.Name })
 			t.keepService(s, "count on the data of "+member.String(), "it follows "+s.Holder)
 		}
 	}
@@ -242,8 +243,10 @@ func (t *turn) noteSuccession(next, last *model.Activation) {
 	if moves {
 		s.Followers = t.followersOf(member, last)
 	}
-	if how.Forced {
-		s.Forced = next.Epoch
+	s.Unseen, s.Restored = t.unseenAt(member), false
+	if how.Forced { // the operator gives up every history that the member lacks
+		s.Forced, s.Unseen = next.Epoch, nil
+		s.Followers = slices.DeleteFunc(slices.Clone(s.Followers), func(name string) bool { return !t.isPartOf(t.up(name), member) })
 	}
 	if how.Restarts {
 		next.Kind, next.From = app.Restart, ""

@@ -49,6 +49,9 @@ func (cs *copies) judge(member model.Member, occasion promotion.Occasion) dataVe
 		return dataVerdict{}
 	}
 	for _, name := range cs.probed() {
+		if cs.keepsHistory(member, name) {
+			return dataVerdict{promotion.Verdict{Code: promotion.Unrecorded}, name}
+		}
 		if v := promotion.Judge(cs.record(name), cs.copyAt(member, name), occasion); v.Code != promotion.Eligible {
 			return dataVerdict{v, name}
 		}
@@ -71,6 +74,7 @@ func (cs *copies) record(application string) promotion.Record {
 		Holder: s.Holder, Followers: s.Followers, Mark: cs.mark(application), Replicated: slices.ContainsFunc(cs.probed(), cs.replicates),
 		MaxLag: cs.of.rules.Services.MaxLag, NeedsLag: cs.of.rules.MaxLag > 0 && cs.replicates(application),
 	}
+	r.Doubted, r.Copies = cs.doubted(), cs.copiesOf(application)
 	r.Own = cs.of.probe(cs.who.up(s.Holder), application)
 	r.Withheld = slices.ContainsFunc(cs.of.reports, func(report model.Report) bool {
 		p := report.Probe
@@ -95,6 +99,7 @@ func (cs *copies) copyAt(member model.Member, application string) promotion.Copy
 	holds := cs.service().Holder == member.Name
 	c.Serves = cs.unguarded() == member.Name || (holds && !cs.choice.LacksActive())
 	c.Wakes = holds && (cs.mayWake(member) || !cs.choice.Fit(member)) // an unfit member is activated only to adopt what runs
+	c.Wakes = c.Wakes || (cs.doubted() && cs.mayWake(member))
 	return c
 }
 
@@ -120,7 +125,7 @@ func (cs *copies) promotable(members iter.Seq[model.Member]) iter.Seq[model.Memb
 
 // wroteLast says whether a member has written the named history of a unit that is stopped. A start there keeps what is not replicated.
 func (cs *copies) wroteLast(member model.Member) bool {
-	return cs.last() == nil && slices.ContainsFunc(cs.probed(), func(name string) bool {
+	return (cs.last() == nil || cs.doubted()) && slices.ContainsFunc(cs.probed(), func(name string) bool {
 		m := cs.mark(name)
 		return m.History != "" && m.Writer == member.Name
 	})
@@ -179,7 +184,7 @@ func (t *turn) alarmService() {
 			continue
 		}
 		code := t.judge(member, promotion.Failover).Code
-		keptApart := code == promotion.OtherData || code == promotion.Ahead // it does not follow, so waiting is of no use
+		keptApart := code == promotion.OtherData || code == promotion.Ahead || code == promotion.Unrecorded // it does not follow, so waiting is of no use
 		if stage := (Stage{What: ToQualify, Member: member}); t.outlasted(stage) || keptApart {
 			t.raise(NotPromotable, t.say.unpromotable(member, true)+", so it would not take over. "+t.say.forceCommand(member.Name))
 		}

@@ -188,7 +188,7 @@ func (cs *copies) contenders() (members []model.Member) {
 	for seat := range cs.choice.Candidates() {
 		name := seat.Name
 		listed := func(application string) bool { return slices.Contains(cs.mark(application).Sync, name) }
-		if member := cs.who.up(name); member != (model.Member{}) && (cs.shares(name) || slices.ContainsFunc(cs.probed(), listed)) {
+		if member := cs.who.up(name); member != (model.Member{}) && (cs.shares(name) || cs.doubted() || slices.ContainsFunc(cs.probed(), listed)) {
 			members = append(members, member)
 		}
 	}
@@ -282,7 +282,8 @@ func (t *turn) wake(member model.Member) {
 		return p.Role == app.FoundStopped && !p.Stale
 	})
 	_, failed := t.failedStandby(member)
-	if !stopped || failed || o.Epoch == 0 || !t.mayWake(member) || slices.Contains(o.Standby, member) {
+	firstStart := o.Epoch == 0 && !t.comparesCopies()
+	if !stopped || failed || firstStart || !t.mayWake(member) || slices.Contains(o.Standby, member) {
 		return
 	}
 	if last := t.last(); last != nil && last.Member == member { // as a standby it would no longer say that it has ended

@@ -55,6 +55,12 @@ func describeVerdict(v promotion.Verdict, r promotion.Record, c promotion.Copy) 
 		return "is not in sync with " + r.Holder + ", which may have acknowledged writes without it"
 	case promotion.Restarted:
 		return "has restarted since it was in sync, so it may be an older copy: it waits to be compared with that of " + r.Holder
+	case promotion.Uncompared:
+		return "waits for " + v.Rival + " to tell its history, because the cluster's record of the data is missing or may be old"
+	case promotion.Superseded:
+		return "lacks writes that " + v.Rival + " has, of which the cluster has no record"
+	case promotion.Unrecorded:
+		return "has the history " + p.History + ", which the active lacks and the cluster has no record of, and does not follow before its data is removed"
 	case promotion.Lags:
 		return fmt.Sprintf("is %v behind, and max_lag is %v", spec.Duration(c.Lag), spec.Duration(r.MaxLag))
 	case promotion.NoLag:
@@ -137,7 +143,12 @@ func (v *voice) refused(members []model.Member) string {
 		whys = append(whys, v.unpromotable(member, true))
 	}
 	best := slices.MinFunc(members, func(a, b model.Member) int {
-		return cmp.Or(first(v.isForeign(a))-first(v.isForeign(b)), first(v.shares(b.Name))-first(v.shares(a.Name)), v.compareData(a, b))
+		return cmp.Or(
+			first(v.isForeign(a))-first(v.isForeign(b)),
+			first(v.isSuperseded(a))-first(v.isSuperseded(b)),
+			first(v.shares(b.Name))-first(v.shares(a.Name)),
+			v.compareData(a, b),
+		)
 	})
 	if pinned := v.choice.Pinned; pinned != "" {
 		whys = append(whys, fmt.Sprintf("no other member is promoted before the maintenance has ended, and nothing is left on %s: gendac confirm-stopped %v %[1]s", pinned, v.of.name))

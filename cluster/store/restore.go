@@ -61,15 +61,23 @@ func Restore(records map[string][]byte, s *spec.Spec, why string, now time.Time)
 }
 
 // restoredOrder keeps the last active as Previous, so that its end does not count as a failure. It has no standbys, because a
-// pause would let them take over.
+// pause would let them take over. What it says about data is marked as possibly old.
 func restoredOrder(o model.Order) model.Order {
 	if o.Active, o.Previous = nil, cmp.Or(o.Active, o.Previous); o.Previous != nil {
 		o.Previous.Handover, o.Cause = nil, "the cluster was restored"
+	}
+	if o.Service != nil && slices.ContainsFunc(slices.Collect(maps.Values(o.Service.Marks)), namesData) {
+		s := *o.Service
+		s.Restored, s.Restart = true, model.Crash{}
+		o.Service = &s
 	}
 	o.Standby, o.Absent, o.Renewal, o.Renews = nil, nil, model.Renewal{}, false
 	o.Quiesce, o.Target, o.MoveTo, o.LostAt = false, model.Member{}, model.Member{}, time.Time{}
 	return o
 }
+
+// namesData says whether the copies of an application can be compared without the record.
+func namesData(m model.Mark) bool { return m.Database != "" || m.Peak.History != "" }
 
 func restoreWishes(records map[string][]byte, wishes []Wish, why string, now time.Time) error {
 	for _, w := range wishes {

@@ -17,9 +17,13 @@
 //  7. A mark never falls within an epoch. Across epochs it falls only to the position of the copy that is activated.
 //  8. A standby follows, and so may be rewound or replaced, only if MayFollow allows it: not with another database, and not with writes that a
 //     synchronous active had made and has lost.
+//  9. While the record is missing or from a backup, a copy that names its data is eligible only when every candidate has told its history,
+//     and none has a later or a diverging one, or more of the same.
+//  10. A history that no activation has given up is not rewound: see KeepsHistory. The Holder is not eligible beside a follower with such a
+//     history, which shows a record that was put back unnoticed.
 //
 // The planner calls Observe and Advance while an active runs or ends, Judge and Compare to choose the next, and Succeed when it activates
-// that. Each member calls MayFollow for its standbys, and Continues for its active.
+// that. Each member calls MayFollow and KeepsHistory for its standbys, and Continues for its active.
 //
 // The cluster learns positions from periodic reports. A copy that is replaced by one as new as the latest report cannot be told from the
 // original by its position. Invariants 6 and 8 then keep the other copy.

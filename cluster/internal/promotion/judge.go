@@ -28,6 +28,9 @@ const (
 	Lags              // its lag exceeds max_lag
 	NoLag             // it tells neither a position nor a lag, and max_lag needs one
 	Restarted         // it was synchronous before its latest start, and the last active's copy may have more
+	Uncompared        // the record is missing or may be old, and another copy has yet to tell its history
+	Superseded        // another copy has writes that it lacks, of which the record does not know
+	Unrecorded        // it is on a history of which the record does not know, and which the active lacks
 )
 
 // A Verdict says whether a copy may be promoted, or follow.
@@ -37,6 +40,8 @@ type Verdict struct {
 	// that history if it is Ahead.
 	Has   uint64
 	Needs app.Point
+	// Rival is the member of the other copy, if it is Uncompared or Superseded.
+	Rival string
 }
 
 // A Record is what the cluster knows about the data of one application in one unit.
@@ -46,6 +51,10 @@ type Record struct {
 	Mark      model.Mark
 	// Replicated says that each member has a copy of its own. Otherwise they share their storage, or have no data.
 	Replicated bool
+	// Doubted says that the record of replicated data is missing, or is from a backup.
+	Doubted bool
+	// Copies are those of all candidates if the record is Doubted, in contact or not. Otherwise they are those of the Followers.
+	Copies []Copy
 	// Unstarted is the probe of the Holder, if its activation has ended before it ran.
 	Unstarted *model.Probe
 	// Own is the latest probe of the Holder's copy.
@@ -97,7 +106,23 @@ func Judge(r Record, c Copy, occasion Occasion) Verdict {
 		return Verdict{Code: Refuses}
 	case p.Empty && r.Withheld: // a new database would hide that data, or replace it
 		return Verdict{Code: Empty}
-	case r.Holder == "":
+	}
+	if r.Compares() {
+		if v := judgeAmongCopies(r, c); v.Code != Eligible {
+			return v
+		}
+	}
+	return judgeByRecord(r, c, occasion)
+}
+
+// judgeByRecord compares a copy of the unit's database with what the last active is known to have had.
+func judgeByRecord(r Record, c Copy, occasion Occasion) Verdict {
+	p, m := c.Probe, r.Mark
+	if rival, found := supersedingFollower(r, p); found && c.Member == r.Holder {
+		return Verdict{Code: Superseded, Rival: rival}
+	}
+	switch {
+	case r.Holder == "", r.Doubted && outlivesRecord(m, p):
 		return Verdict{}
 	case c.Member == r.Holder && p.Role == app.FoundStopped && !p.HasPosition && !c.Wakes:
 		return Verdict{} // only its start can tell, and no other copy has had more

@@ -89,6 +89,9 @@ func withPeak(m model.Mark, a Active) model.Mark {
 	if was.Epoch == peak.Epoch && was.History == peak.History {
 		peak.Position = max(peak.Position, was.Position)
 	}
+	if peak.History == a.Probe.History {
+		m.Forks = a.Probe.Forks
+	}
 	m.Peak, m.Writer = peak, a.Member
 	return m
 }

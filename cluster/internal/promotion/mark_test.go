@@ -19,10 +19,10 @@ func TestObserve(t *testing.T) {
 		{"a new epoch", own, "active at=h1@61 peak=2:h1@61", "db=x floor=1:h1@50 peak=2:h1@61 writer=a1"},
 		{"a new history in one epoch", "floor=2:h1@5 peak=2:h1@7", "active at=h2@0 peak=2:h2@0", "floor=2:h1@5 peak=2:h2@0 writer=a1"},
 		{"a peak of an earlier epoch", "floor=1:h1@5", "active at=h1@9 peak=1:h1@9", "floor=1:h1@5"},
-		{"its own history ends", own + " sync=1:", "active at=h2@58 fork=h1@58 peak=2:h2@58", "db=x floor=1:h1@50 peak=2:h2@58 writer=a1 sync=1: end=h1@58"},
+		{"its own history ends", own + " sync=1:", "active at=h2@58 fork=h1@58 peak=2:h2@58", "db=x floor=1:h1@50 peak=2:h2@58 writer=a1 fork=h1@58 sync=1: end=h1@58"},
 		{"without a fork", own + " sync=1:", "active at=h2@58 peak=2:h2@58", "db=x floor=1:h1@50 peak=2:h2@58 writer=a1 sync=1:"},
-		{"asynchronous", own, "active at=h2@58 fork=h1@58 peak=2:h2@58", "db=x floor=1:h1@50 peak=2:h2@58 writer=a1"},
-		{"another's history", own + " sync=1: writer=b1", "active at=h2@58 fork=h1@58 peak=2:h2@58", "db=x floor=1:h1@50 peak=2:h2@58 writer=a1 sync=1:"},
+		{"asynchronous", own, "active at=h2@58 fork=h1@58 peak=2:h2@58", "db=x floor=1:h1@50 peak=2:h2@58 writer=a1 fork=h1@58"},
+		{"another's history", own + " sync=1: writer=b1", "active at=h2@58 fork=h1@58 peak=2:h2@58", "db=x floor=1:h1@50 peak=2:h2@58 writer=a1 fork=h1@58 sync=1:"},
 	} {
 		got, observed := promotion.Observe(mark(t, c.mark), promotion.Active{Member: "a1", Epoch: 2, Probe: probe(t, c.probe)})
 		if wantMark(t, c.name, got, c.want); !observed {

@@ -86,6 +86,8 @@ func mark(t *testing.T, text string) (m model.Mark) {
 			m.Writer = value
 		case "synced":
 			m.Synced = point(value)
+		case "fork":
+			m.Forks = append(m.Forks, point(value))
 		case "end":
 			m.Ends = append(m.Ends, point(value))
 		case "sync":

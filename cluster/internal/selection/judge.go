@@ -112,7 +112,7 @@ func (u *Unit) eligible(place Place, s *Seat) Verdict {
 	if place == Active && u.Pinned != "" && s.Name != u.Pinned {
 		return Verdict{Code: Pinned}
 	}
-	if u.Paused && !u.hasHeld(s.Name) {
+	if u.Paused && !u.hasHeld(s.Name) && !(place == Standby && isRestored(u.Order)) {
 		return Verdict{Code: Paused}
 	}
 	if name, lacks := s.lacks(u.Pool.Run); lacks {
@@ -186,6 +186,9 @@ func (u *Unit) hasHeld(name string) bool {
 	commanded := u.Command != nil && u.Command.Member == name
 	return commanded || u.Order.Last == name || Tried(u.Order, name)
 }
+
+// isRestored says whether the record of a unit's data is from a backup. Its copies then have to run, so that they can be compared.
+func isRestored(o *model.Order) bool { return o.Service != nil && o.Service.Restored }
 
 // room judges what a member holds already.
 func (u *Unit) room(place Place, s *Seat) Verdict {

@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/driver/recipe"
 )
@@ -119,6 +121,19 @@ func (s site) logEnd(c control) (lsn, error) {
 
 func (s site) historyFile(timeline uint32) string {
 	return s.path("data", "pg_wal", fmt.Sprintf("%08X.history", timeline))
+}
+
+// latestTimeline returns the highest timeline that has a history file.
+func (s site) latestTimeline() uint32 {
+	latest := uint32(1)
+	entries, _ := os.ReadDir(s.path("data", "pg_wal")) // without a log there is no history
+	for _, entry := range entries {
+		name, isHistory := strings.CutSuffix(entry.Name(), ".history")
+		if timeline, err := strconv.ParseUint(name, 16, 32); isHistory && err == nil {
+			latest = max(latest, uint32(timeline))
+		}
+	}
+	return latest
 }
 
 func (s site) lineage(system string, timeline uint32, end lsn) (lineage, error) {

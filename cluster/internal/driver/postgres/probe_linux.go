@@ -67,13 +67,31 @@ func (s site) locate(report *recipe.Report, system string, timeline uint32, end 
 		return err
 	}
 	report.Database, report.Position = system, new(uint64(end))
+	tellHistory(report, l.forks)
+	return nil
+}
+
+func tellHistory(report *recipe.Report, forks []fork) {
 	report.History = firstHistory
-	for _, f := range l.forks {
+	for _, f := range forks {
 		report.Forks = append(report.Forks, recipe.Fork{History: report.History, Position: uint64(f.at)})
 		report.History = f.history()
 	}
 	slices.Reverse(report.Forks)
-	return nil
+}
+
+// tellOwnHistory names the timeline of a former primary that has yet to read its log. A cluster with an old record learns from that alone
+// that this copy has been promoted since.
+func (s site) tellOwnHistory(report *recipe.Report, m memory) error {
+	wasPrimary := m.HasLed && !m.Heard.Elsewhere() && m.Broken == ""
+	if !wasPrimary || report.Empty || report.Position != nil {
+		return nil
+	}
+	l, err := s.lineage("", s.latestTimeline(), 0)
+	if err == nil && len(l.forks) > 0 {
+		tellHistory(report, l.forks)
+	}
+	return err
 }
 
 // probe answers from the server's present state, and takes note of what the cluster has stored.
@@ -100,6 +118,9 @@ func (k *keeper) probe(ctx context.Context, r request) (recipe.Report, error) {
 	default:
 		report, err = k.probeFiles(ctx, f.memory, r.Begun)
 		report.Role = recipe.Standby
+	}
+	if err == nil {
+		err = k.tellOwnHistory(&report, f.memory)
 	}
 	if report.Unfit != "" && f.doing != "" {
 		report.Unfit += ": " + f.doing
@@ -229,6 +250,9 @@ func (s site) probeUnkept(ctx context.Context, r request) (recipe.Report, error)
 		return recipe.Report{}, err
 	}
 	report, err := s.probeFiles(ctx, m, r.Begun)
+	if err == nil {
+		err = s.tellOwnHistory(&report, m)
+	}
 	if r.Unrecorded && m.Heard.Elsewhere() {
 		report.RefuseUnrecorded(m.Heard.Member)
 	}
