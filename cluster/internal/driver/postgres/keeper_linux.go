@@ -32,16 +32,17 @@ type keeper struct {
 	wake        chan struct{}
 
 	// turn is held by whoever changes the server or its files: the keeper's round, promote or demote. It guards the next fields.
-	turn     chan struct{}
-	server   *server // nil: none runs
-	prepared bool    // the primary is ready for its standbys
-	starved  stall
-	cloning  backoff
-	goal     lsn            // what the running standby has to receive to have caught up; zero: not taken yet
-	accepted driver.Reload  // the reloadable settings that the server has
-	refused  *driver.Reload // the wanted ones, if PostgreSQL has found a fault in them
-	audited  time.Time
-	remark   bool // an override was reset, so commits may not have waited for a standby that seemed to be awaited
+	turn       chan struct{}
+	server     *server // nil: none runs
+	prepared   bool    // the primary is ready for its standbys
+	peerAccess string  // what accessQuery returned when the standbys were last let in
+	starved    stall
+	cloning    backoff
+	goal       lsn            // what the running standby has to receive to have caught up; zero: not taken yet
+	accepted   driver.Reload  // the reloadable settings that the server has
+	refused    *driver.Reload // the wanted ones, if PostgreSQL has found a fault in them
+	audited    time.Time
+	remark     bool // an override was reset, so commits may not have waited for a standby that seemed to be awaited
 
 	mu sync.Mutex
 	facts
@@ -225,7 +226,11 @@ func (k *keeper) round(life context.Context) time.Duration {
 		k.audited = time.Now()
 		quick, cancel := context.WithTimeout(ctx, askWithin)
 		defer cancel()
-		if failed := errors.Join(k.reload(quick), k.audit(quick)); settled { // otherwise the server may not answer yet
+		failed := errors.Join(k.reload(quick), k.audit(quick))
+		if f.primary && k.prepared {
+			err = cmp.Or(err, k.admitPeers(quick))
+		}
+		if settled { // otherwise the server may not answer yet
 			err = cmp.Or(err, failed)
 		}
 	}

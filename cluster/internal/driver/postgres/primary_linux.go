@@ -281,16 +281,11 @@ func (k *keeper) await(ctx context.Context, member string) error {
 
 // prepare lets the standbys in. The checkpoint puts the new timeline into the control file, where pg_rewind looks for it.
 func (k *keeper) prepare(ctx context.Context) error {
-	secret, err := verifier(k.password)
-	if err != nil {
+	k.peerAccess = ""
+	if err := k.admitPeers(ctx); err != nil {
 		return err
 	}
-	_, err = k.ask(ctx, strings.NewReplacer("ROLE", peerRole, "SECRET", secret).Replace(`
-		do $$ begin create role ROLE; exception when duplicate_object then null; end $$;
-		alter role ROLE login replication password 'SECRET';
-		alter role ROLE set synchronous_commit = local;
-		grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
-			pg_read_binary_file(text, bigint, bigint, boolean) to ROLE`), "checkpoint")
+	_, err := k.ask(ctx, "checkpoint")
 	return err
 }
 

@@ -26,6 +26,7 @@ type state struct {
 	idle       bool           // replay waits for more log
 	asked      bool           // it has asked a primary for log, which it does only at the end of its own
 	paused     bool           // replay is paused
+	crowded    bool           // all its WAL senders are in use
 }
 
 // stateQuery counts silence as lag only beyond the time within which an idle primary answers a ping.
@@ -38,7 +39,7 @@ left join pg_stat_wal_receiver on status = 'streaming'`
 
 // look asks a server. The timeline is read after the replayed location, so that it is never older.
 func (s site) look(ctx context.Context) (state, error) {
-	rows, err := s.ask(ctx, stateQuery, "IDENTIFY_SYSTEM")
+	rows, crowded, err := s.askState(ctx)
 	if err == nil {
 		err = shaped(rows, 7, 3)
 	}
@@ -52,7 +53,7 @@ func (s site) look(ctx context.Context) (state, error) {
 	flushed, err5 := parseLSN(rows[1][2])
 	at := state{
 		recovering: rows[0][0] == "t", system: rows[1][0], timeline: uint32(timeline), flushed: flushed, replayed: replayed, streams: uint32(streams),
-		idle: rows[0][4] == "t", asked: rows[0][5] == "t", paused: rows[0][6] == "t",
+		idle: rows[0][4] == "t", asked: rows[0][5] == "t", paused: rows[0][6] == "t", crowded: crowded,
 	}
 	if streams != 0 {
 		at.lag = &lag
@@ -127,6 +128,9 @@ func (k *keeper) probe(ctx context.Context, r request) (recipe.Report, error) {
 	}
 	if r.Unrecorded && f.Heard.Elsewhere() && !f.active.Elsewhere() {
 		report.RefuseUnrecorded(f.Heard.Member)
+	}
+	if at.crowded {
+		report.Notes = append(report.Notes, "max_wal_senders is used up, so no further standby can connect")
 	}
 	report.Reload = f.reloadOf(r.Told)
 	report.Notes = slices.Concat(report.Notes, []string{f.refusal}, f.notes)
@@ -265,8 +269,10 @@ func (k *keeper) check(ctx context.Context) error {
 		return nil
 	}
 	_, err := k.ask(ctx, "select 1")
-	refused, answered := errors.AsType[*serverError](err)
-	recovers := answered && refused.code == cannotConnectNow && !k.stopping()
+	if turnsAway(err) {
+		err = nil
+	}
+	recovers := refusedWith(err, cannotConnectNow) && !k.stopping()
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if !recovers {

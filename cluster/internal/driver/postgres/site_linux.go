@@ -41,10 +41,6 @@ func (s site) path(names ...string) string {
 
 func (s site) socket() string { return s.path(".s.PGSQL." + strconv.Itoa(s.Port)) }
 
-func (s site) ask(ctx context.Context, statements ...string) ([][]string, error) {
-	return ask(ctx, s.socket(), s.user, statements...)
-}
-
 func (s site) hasData() bool { return recipe.Exists(s.path("data", "PG_VERSION")) }
 
 // program finds one of PostgreSQL's programs: under bin, else in Debian's directory of the data's version or of the newest, else in PATH.

@@ -211,7 +211,15 @@ from wal, pg_control_system()`
 func (s site) askPeer(ctx context.Context, host, query string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
-	out, err := s.tool(ctx, "psql", "--no-psqlrc", "--no-password", "--no-align", "--tuples-only", "--dbname", s.conninfo(host), "--command", query)
+	psql := func(conninfo string) (string, error) {
+		return s.tool(ctx, "psql", "--no-psqlrc", "--no-password", "--no-align", "--tuples-only", "--dbname", conninfo, "--command", query)
+	}
+	out, err := psql(s.conninfo(host))
+	if err != nil && ctx.Err() == nil { // clients may have all of max_connections
+		if out, err := psql(s.conninfo(host) + " replication=database"); err == nil {
+			return lastLine(out), nil
+		}
+	}
 	return lastLine(out), err
 }
 

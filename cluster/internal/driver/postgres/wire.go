@@ -8,25 +8,35 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 )
 
 // maxMessage bounds what the server may send at once. The driver's queries have short answers.
 const maxMessage = 1 << 20
 
-// ask runs statements on the server of this machine, one by one, and returns the rows of all. NULL is empty. It connects as a WAL
-// sender, which may run both SQL and IDENTIFY_SYSTEM, and gets in when clients have taken all of max_connections.
+// A session is a way into the server of this machine.
+type session struct {
+	socket, user, database string
+	walSender              bool   // it may also run IDENTIFY_SYSTEM, and counts against max_wal_senders in place of max_connections
+	options                string // as on the server's command line
+}
+
+// ask runs statements one by one, and returns the rows of all. NULL is empty.
 // It knows peer authentication only. Other machines are asked through psql, which has SCRAM and TLS.
-func ask(ctx context.Context, socket, user string, statements ...string) ([][]string, error) {
-	conn, err := new(net.Dialer).DialContext(ctx, "unix", socket)
+func (s session) ask(ctx context.Context, statements ...string) ([][]string, error) {
+	conn, err := new(net.Dialer).DialContext(ctx, "unix", s.socket)
 	if err != nil {
 		return nil, err
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	const version = "\x00\x03\x00\x00"
-	messages := [][]byte{message("", version+"user\x00"+user+"\x00database\x00postgres\x00replication\x00database\x00application_name\x00gendac-keeper\x00"+
-		"options\x00-c synchronous_commit=local -c statement_timeout=0 -c default_transaction_read_only=off -c search_path=pg_catalog\x00\x00")}
+	parameters := []string{"user", s.user, "database", s.database, "application_name", "gendac-keeper", "options", s.options}
+	if s.walSender {
+		parameters = append(parameters, "replication", "database")
+	}
+	messages := [][]byte{message("", version+strings.Join(parameters, "\x00")+"\x00\x00")}
 	for _, statement := range statements {
 		messages = append(messages, message("Q", statement+"\x00"))
 	}
@@ -46,11 +56,27 @@ func ask(ctx context.Context, socket, user string, statements ...string) ([][]st
 	return all, nil
 }
 
-// cannotConnectNow is the code of a server that starts, recovers or shuts down.
-const cannotConnectNow = "57P03"
+// The codes with which a server refuses a session.
+const (
+	cannotConnectNow      = "57P03" // it starts, recovers or shuts down
+	tooManyConnections    = "53300"
+	notAuthorized         = "28000"
+	insufficientPrivilege = "42501"
+	noSuchDatabase        = "3D000"
+	databaseClosed        = "55000"
+)
+
+// refusedWith says whether the server has ended a session with one of these codes. The failure of a single statement does not count.
+func refusedWith(err error, codes ...string) bool {
+	refusal, answered := errors.AsType[*serverError](err)
+	return answered && refusal.fatal && slices.Contains(codes, refusal.code)
+}
 
 // A serverError is an error that the server has sent.
-type serverError struct{ code, text string }
+type serverError struct {
+	code, text string
+	fatal      bool // it ends the session
+}
 
 func (e *serverError) Error() string { return "the server says: " + e.text }
 
@@ -87,7 +113,7 @@ func readAnswer(in io.Reader) (rows [][]string, err error) {
 				return nil, errors.New("the server wants a password on its local socket")
 			}
 		case 'E':
-			return nil, &serverError{code: errorField(body, "C"), text: errorField(body, "M")}
+			return nil, &serverError{code: errorField(body, "C"), text: errorField(body, "M"), fatal: errorField(body, "V") == "FATAL"}
 		case 'D':
 			row, whole := parseRow(body)
 			if !whole {
