@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
@@ -92,8 +93,15 @@ func (s site) inspect(m memory) (memory, error) {
 // has says whether the data directory has a file.
 func (s site) has(name string) bool { return recipe.Exists(s.path("data", name)) }
 
+// errDamaged says that no server can start on the data.
+var errDamaged = errors.New("its control file is damaged, or of another release: repair it, or give the data up with gendac reclone")
+
 func (s site) control(ctx context.Context) (control, error) {
 	out, err := s.tool(ctx, "pg_controldata", s.path("data"))
+	exit, ended := errors.AsType[*exec.ExitError](err)
+	if unreadable := ended && exit.ExitCode() == 1; unreadable || strings.Contains(out, "CRC checksum does not match") {
+		return control{}, errors.Join(errDamaged, err)
+	}
 	if err != nil {
 		return control{}, err
 	}

@@ -48,6 +48,7 @@ type keeper struct {
 	facts
 	interrupt context.CancelFunc // of the round under way
 	waiting   int                // hooks that want the turn
+	durable   durableEnd         // of the running primary
 	recovery  time.Time          // since when checks have found the primary in crash recovery
 }
 
@@ -121,7 +122,7 @@ func keep(ctx context.Context, s site, startWithin time.Duration) error {
 		return err
 	}
 	s.awaitReaping(ctx)
-	if err := k.standBy(ctx); err != nil {
+	if err := k.standBy(ctx); err != nil && !errors.Is(err, errDamaged) { // reclone needs a keeper
 		return err
 	}
 	defer func() {
@@ -364,6 +365,12 @@ func (k *keeper) seal() error {
 }
 
 func (k *keeper) launch(raised map[string]uint64) (err error) {
+	if err := k.claimStaleLocks(); err != nil {
+		return err
+	}
+	k.mu.Lock()
+	k.durable = durableEnd{}
+	k.mu.Unlock()
 	if k.server, err = k.start(raised); err != nil {
 		return err
 	}

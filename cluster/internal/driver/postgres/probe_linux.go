@@ -21,6 +21,8 @@ type state struct {
 	timeline   uint32
 	flushed    lsn            // what its disk has, and a promotion would replay
 	replayed   lsn            // of a standby
+	insert     lsn            // of a primary: where its next record will begin
+	checkpoint lsn            // of a primary: where its latest checkpoint begins
 	streams    uint32         // the timeline that it receives; zero: none
 	lag        *time.Duration // while it streams
 	idle       bool           // replay waits for more log
@@ -33,7 +35,8 @@ type state struct {
 const stateQuery = `select pg_is_in_recovery(), coalesce(pg_last_wal_replay_lsn(), '0/0'), coalesce(received_tli, 0), (1000 * extract(epoch from greatest(interval '0',
 	now() - last_msg_receipt_time - current_setting('wal_receiver_timeout')::interval / 2,
 	case when pg_last_wal_replay_lsn() < latest_end_lsn and not idle then now() - pg_last_xact_replay_timestamp() end)))::bigint,
-	idle, pg_last_wal_receive_lsn() is not null, case when pg_is_in_recovery() then pg_is_wal_replay_paused() end
+	idle, pg_last_wal_receive_lsn() is not null, case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
+	case when pg_is_in_recovery() then '0/0' else pg_current_wal_insert_lsn() end, (select checkpoint_lsn from pg_control_checkpoint())
 from (select exists (select from pg_stat_activity where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')) as idle) replay
 left join pg_stat_wal_receiver on status = 'streaming'`
 
@@ -41,7 +44,7 @@ left join pg_stat_wal_receiver on status = 'streaming'`
 func (s site) look(ctx context.Context) (state, error) {
 	rows, crowded, err := s.askState(ctx)
 	if err == nil {
-		err = shaped(rows, 7, 3)
+		err = shaped(rows, 9, 3)
 	}
 	if err != nil {
 		return state{}, err
@@ -51,14 +54,16 @@ func (s site) look(ctx context.Context) (state, error) {
 	lag, err3 := time.ParseDuration(rows[0][3] + "ms")
 	timeline, err4 := strconv.ParseUint(rows[1][1], 10, 32)
 	flushed, err5 := parseLSN(rows[1][2])
+	insert, err6 := parseLSN(rows[0][7])
+	checkpoint, err7 := parseLSN(rows[0][8])
 	at := state{
 		recovering: rows[0][0] == "t", system: rows[1][0], timeline: uint32(timeline), flushed: flushed, replayed: replayed, streams: uint32(streams),
-		idle: rows[0][4] == "t", asked: rows[0][5] == "t", paused: rows[0][6] == "t", crowded: crowded,
+		idle: rows[0][4] == "t", asked: rows[0][5] == "t", paused: rows[0][6] == "t", crowded: crowded, insert: insert, checkpoint: checkpoint,
 	}
 	if streams != 0 {
 		at.lag = &lag
 	}
-	return at, errors.Join(err1, err2, err3, err4, err5)
+	return at, errors.Join(err1, err2, err3, err4, err5, err6, err7)
 }
 
 // locate puts the database, the history and the position of a log into a report.
@@ -123,7 +128,7 @@ func (k *keeper) probe(ctx context.Context, r request) (recipe.Report, error) {
 	if err == nil {
 		err = k.tellOwnHistory(&report, f.memory)
 	}
-	if report.Unfit != "" && f.doing != "" {
+	if report.Unfit != "" && f.doing != "" && !strings.HasPrefix(f.doing, report.Unfit) {
 		report.Unfit += ": " + f.doing
 	}
 	if r.Unrecorded && f.Heard.Elsewhere() && !f.active.Elsewhere() {
@@ -167,7 +172,12 @@ func (k *keeper) probePrimary(ctx context.Context, at state, f facts) (recipe.Re
 		report.Sync = cmp.Or(f.Sync.Claimed, nobody)
 		report.Synced = k.synced(ctx, report.Sync, at.flushed)
 	}
-	err := k.locate(&report, at.system, at.timeline, at.flushed)
+	k.mu.Lock()
+	k.durable.position = max(k.durable.position, at.replayed, at.checkpoint)
+	k.durable = k.durable.step(at.flushed, at.insert)
+	end := k.durable.position
+	k.mu.Unlock()
+	err := k.locate(&report, at.system, at.timeline, end)
 	return report, err
 }
 
@@ -184,8 +194,7 @@ func (s site) synced(ctx context.Context, claimed string, flushed lsn) *uint64 {
 		}
 		flushed = min(flushed, theirs)
 	}
-	const smallestPage = 1024
-	if flushed%smallestPage == 0 { // a flush that ends with a page may end within a record, which recovery discards
+	if mayEndInRecord(flushed) {
 		return nil
 	}
 	return new(uint64(flushed))
@@ -226,6 +235,10 @@ func (s site) probeFiles(ctx context.Context, m memory, begun bool) (recipe.Repo
 		return report, err
 	}
 	c, err := s.control(ctx)
+	if errors.Is(err, errDamaged) {
+		report.Unfit = errDamaged.Error()
+		return report, nil
+	}
 	if err != nil {
 		return report, err
 	}

@@ -103,7 +103,11 @@ func (s site) awaitReaping(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
 	pid := s.locker()
-	_ = poll(ctx, func() (bool, error) { return pid == 0 || syscall.Kill(pid, 0) != nil, nil }) // then the server says what is wrong
+	_ = poll(ctx, func() (bool, error) { // after the deadline, the server says what is wrong
+		_, err := os.Stat(fmt.Sprintf("/proc/%d/cwd", pid))
+		isZombie := pid != 0 && syscall.Kill(pid, 0) == nil && err != nil
+		return !isZombie, nil
+	})
 }
 
 // running returns the postmaster of the data directory, whoever has started it, or zero.
