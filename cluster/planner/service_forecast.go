@@ -60,11 +60,22 @@ func (p *Planner) pretendProbes(u *unit) {
 			found.Role = app.FoundStandby
 		case follows && promotion.Judge(t.record(name), t.copyAt(r.Member, name), promotion.Switchover).Code == promotion.Eligible:
 			found = caughtUp(t.probe(a.Member, name), a.Epoch)
+		default:
+			found = withConfirmed(found, r.Member.Name, t.mark(name))
 		}
 		found.Stale, found.Survey = false, t.service().Survey.Number
 		r.Probe = &found
 		p.Report(r)
 	}
+}
+
+// withConfirmed gives a synchronous standby the position that its active has seen it confirm. Its own last report may be older than that.
+func withConfirmed(found model.Probe, member string, m model.Mark) model.Probe {
+	streams := found.Role == app.FoundStandby && found.HasPosition && !found.Restarted && slices.Contains(m.Sync, member)
+	if streams && found.History == m.Synced.History {
+		found.Position = max(found.Position, m.Synced.Position)
+	}
+	return found
 }
 
 // pretendSynchronous has a synchronous service that has just been activated name its standbys.
