@@ -16,19 +16,19 @@ import (
 
 // A state is what the server of this machine says of itself.
 type state struct {
-	recovering bool
-	system     string
-	timeline   uint32
-	flushed    lsn            // what its disk has, and a promotion would replay
-	replayed   lsn            // of a standby
-	insert     lsn            // of a primary: where its next record will begin
-	checkpoint lsn            // of a primary: where its latest checkpoint begins
-	streams    uint32         // the timeline that it receives; zero: none
-	lag        *time.Duration // while it streams
-	idle       bool           // replay waits for more log
-	asked      bool           // it has asked a primary for log, which it does only at the end of its own
-	paused     bool           // replay is paused
-	crowded    bool           // all its WAL senders are in use
+	recovering  bool
+	system      string
+	timeline    uint32
+	flushed     lsn            // what its disk has, and a promotion would replay
+	replayed    lsn            // of a standby
+	insert      lsn            // of a primary: where its next record will begin
+	checkpoint  lsn            // of a primary: where its latest checkpoint begins
+	streams     uint32         // the timeline that it receives; zero: none
+	lag         *time.Duration // while it streams
+	idle        bool           // replay waits for more log
+	asked       bool           // it has asked a primary for log, which it does only at the end of its own
+	paused      bool           // replay is paused
+	sendersFull bool           // all its WAL senders are in use
 }
 
 // stateQuery counts silence as lag only beyond the time within which an idle primary answers a ping.
@@ -42,7 +42,7 @@ left join pg_stat_wal_receiver on status = 'streaming'`
 
 // look asks a server. The timeline is read after the replayed location, so that it is never older.
 func (s site) look(ctx context.Context) (state, error) {
-	rows, crowded, err := s.askState(ctx)
+	rows, sendersFull, err := s.askState(ctx)
 	if err == nil {
 		err = shaped(rows, 9, 3)
 	}
@@ -58,7 +58,7 @@ func (s site) look(ctx context.Context) (state, error) {
 	checkpoint, err7 := parseLSN(rows[0][8])
 	at := state{
 		recovering: rows[0][0] == "t", system: rows[1][0], timeline: uint32(timeline), flushed: flushed, replayed: replayed, streams: uint32(streams),
-		idle: rows[0][4] == "t", asked: rows[0][5] == "t", paused: rows[0][6] == "t", crowded: crowded, insert: insert, checkpoint: checkpoint,
+		idle: rows[0][4] == "t", asked: rows[0][5] == "t", paused: rows[0][6] == "t", sendersFull: sendersFull, insert: insert, checkpoint: checkpoint,
 	}
 	if streams != 0 {
 		at.lag = &lag
@@ -134,7 +134,7 @@ func (k *keeper) probe(ctx context.Context, r request) (recipe.Report, error) {
 	if r.Unrecorded && f.Heard.Elsewhere() && !f.active.Elsewhere() {
 		report.RefuseUnrecorded(f.Heard.Member)
 	}
-	if at.crowded {
+	if at.sendersFull {
 		report.Notes = append(report.Notes, "max_wal_senders is used up, so no further standby can connect")
 	}
 	report.Reload = f.reloadOf(r.Told)

@@ -92,7 +92,7 @@ const identifyQuery = `select system_identifier,
 from pg_control_system(), pg_control_checkpoint(), pg_control_recovery()`
 
 // askState returns the rows of stateQuery and of IDENTIFY_SYSTEM, and whether all WAL senders are in use.
-func (s site) askState(ctx context.Context) (rows [][]string, crowded bool, err error) {
+func (s site) askState(ctx context.Context) (rows [][]string, sendersFull bool, err error) {
 	rows, err = s.askAs(ctx, true, stateQuery, "IDENTIFY_SYSTEM")
 	if !refusedWith(err, tooManyConnections) {
 		return rows, false, err

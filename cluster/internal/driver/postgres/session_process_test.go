@@ -103,12 +103,12 @@ func TestAStandbyGetsBackThePrivilegesThatItNeeds(t *testing.T) {
 // occupy opens sessions until the server refuses one. They end with the server, or by the function that it returns.
 func (p pair) occupy(m *recipetest.Member, walSenders bool) (release func()) {
 	p.t.Helper()
-	conninfo := fmt.Sprintf("host=%s port=%d dbname=postgres application_name=crowd", m.Path(), p.Port)
+	conninfo := fmt.Sprintf("host=%s port=%d dbname=postgres application_name=occupant", m.Path(), p.Port)
 	if walSenders {
 		conninfo += " replication=database"
 	}
 	const hold = `for i in 1 2 3 4 5 6; do (while [ -e "$2" ]; do "$0" -XAtq -d "$1" -c 'select pg_sleep(600)'; sleep 0.3; done) >/dev/null 2>&1 & done`
-	flag := m.Path(fmt.Sprint("crowd-", walSenders))
+	flag := m.Path(fmt.Sprint("occupant-", walSenders))
 	m.Run("touch", flag)
 	m.Run("sh", "-c", hold, program("psql"), conninfo, flag)
 	p.Await("too many clients|exceeds max_wal_senders", func() string { return m.Run(program("psql"), "-XAtq", "-d", conninfo, "-c", "select 1") })
