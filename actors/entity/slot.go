@@ -96,8 +96,15 @@ func (t task) isNone() bool { return t.what == turn.Rest && t.mailbox == nil }
 
 // run performs tasks until there is none. Meanwhile the calling goroutine is that of the slot.
 func (s *slot) run() {
+	hasReturned := false
+	defer func() {
+		if !hasReturned {
+			s.exited()
+		}
+	}()
 	for s.perform(s.next()) {
 	}
+	hasReturned = true
 }
 
 // perform returns false if there was nothing to do.

@@ -25,8 +25,15 @@ type storeWatch struct {
 	health   storewatch.Health
 	opens    map[*unit]*storewatch.Health // of the units whose latest Open has failed
 	ledger   storewatch.Ledger
+	reply    rememberedAt       // the latest that a commit has stored; it stands for the commits that change no record
 	loss     Trouble            // one that is not in the dictionary yet
 	stranded map[string]Trouble // by group, as of the latest look
+}
+
+// rememberedAt names a remembered reply.
+type rememberedAt struct {
+	key, id string
+	at      time.Time
 }
 
 func (w *storeWatch) locked(f func()) {
@@ -76,6 +83,9 @@ func (w *storeWatch) endCommit(c Change, version uint64, err error) {
 	switch mayHaveErased := c.Write && isErased(c.Record); {
 	case err == nil:
 		w.ledger.Stored(was, version)
+		for _, r := range c.Replies {
+			w.reply = rememberedAt{c.Key, r.ID, r.At}
+		}
 	case mayHaveErased:
 		w.ledger.Doubt(storewatch.Write{})
 	default:
@@ -96,7 +106,7 @@ func (w *storeWatch) loaded(expected storewatch.Write, version uint64) {
 	var isLost bool
 	w.locked(func() { isLost = w.ledger.Loaded(expected, version) })
 	if isLost {
-		w.wentBack(fmt.Errorf("%w: it had acknowledged version %d of the key %.64q, and has version %d", ErrWentBack, expected.Version, expected.Key, version))
+		w.wentBack(fmt.Errorf("%w: it had acknowledged a write of the key %.64q, and has an older record", ErrWentBack, expected.Key))
 	}
 }
 
@@ -134,6 +144,7 @@ func (st *station) watchStore(ctx context.Context) {
 		w.shareLoss(units)
 		if through := st.connected(); through != nil {
 			w.lookForWrites(through)
+			w.lookForReply(through)
 			w.vouch(through)
 			w.lookForStranded(through)
 		}
@@ -176,6 +187,22 @@ func (w *watcher) lookForWrites(through *unit) {
 	w.watch.locked(func() { w.watch.ledger.Doubt(storewatch.Write{}) })
 }
 
+// lookForReply looks for the latest reply, for as long as the store must remember that.
+func (w *watcher) lookForReply(through *unit) {
+	var r rememberedAt
+	w.watch.locked(func() { r = w.watch.reply })
+	isKept := func() bool { return time.Since(r.at) < through.Remember }
+	if !isKept() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(through.role, storeWithin(through.Config))
+	defer cancel()
+	value, err := through.Store.Reply(ctx, Address{Group: w.group, Key: r.key}, r.id)
+	if err == nil && value == nil && isKept() {
+		w.watch.wentBack(fmt.Errorf("%w: it had acknowledged a request to the key %.64q, and lacks its reply", ErrWentBack, r.key))
+	}
+}
+
 // shareLoss records a loss for all members and for the operator, and makes this member's actors look at their records again after any.
 func (w *watcher) shareLoss(units []*unit) {
 	var loss Trouble
@@ -190,7 +217,10 @@ func (w *watcher) shareLoss(units []*unit) {
 	record, _ := u.dict.Find(u.keys.lost())
 	if record.Rev > w.lossRev || !loss.Since.IsZero() {
 		w.lossRev = record.Rev
-		w.watch.locked(w.watch.ledger.Clear)
+		w.watch.locked(func() {
+			w.watch.ledger.Clear()
+			w.watch.reply = rememberedAt{}
+		})
 		for _, u := range units {
 			u.doubt()
 		}

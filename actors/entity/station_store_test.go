@@ -300,3 +300,23 @@ func TestAnActorDoesNotAnswerFromLostState(t *testing.T) {
 		s.says("a", "", "read", "x")
 	})
 }
+
+func TestALostDeletionOrReminderIsALostWrite(t *testing.T) {
+	verbs := play{"delete": does((*puppet).Delete), "remind": does(func(p *puppet) { p.Send(p.Address(), text("read"), entity.After(time.Hour)) })}
+	for verb, id := range map[string]string{"delete": "", "remind": "1"} {
+		for _, isRestored := range []bool{false, true} {
+			onMemory(t, verbs, func(t *testing.T, s stage, db *storetest.Memory) {
+				s.says("a", "", "add x", "x")
+				restore := db.Backup()
+				s.says("a", id, verb, "x")
+				if actorstest.Sleep(time.Minute); isRestored {
+					restore()
+				}
+				actorstest.Sleep(10 * time.Minute)
+				if loss := s.stats().LostWrites; strings.Contains(loss.Why, `"a"`) != isRestored {
+					t.Errorf("%s, restored: %v: %+v", verb, isRestored, loss)
+				}
+			})
+		}
+	}
+}

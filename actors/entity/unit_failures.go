@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"math"
 	"slices"
 	"sync"
 	"time"
@@ -30,6 +29,9 @@ const (
 	lookPausePerMessage = 200 * time.Microsecond
 
 	soloPause = 250 * time.Millisecond // until a message that must run alone asks again
+
+	// parkedPause is the time between two looks at a parked message. Once its sender has taken it back, the scanner does not wake its key.
+	parkedPause = 30 * time.Second
 )
 
 // A failure is what a unit knows of a message that has failed, or that it is wary of.
@@ -146,7 +148,6 @@ func (u *unit) holdsBack(m Message) (id messageID, waits bool) {
 		u.failures.add(&failure{History: delivery.History{Since: time.Now()}, id: f.id, key: f.key, due: f.due, what: f.what, uncertain: f.uncertain})
 		return f.id, false
 	case f.isParked(u.Attempts):
-		f.retryAt = math.MaxInt64
 		return f.id, true
 	case u.clock() < f.retryAt:
 		return f.id, true
@@ -176,6 +177,8 @@ func (u *unit) passEnded(key string, in *inbox, isWhole bool) {
 		f.lookAt = u.clock() + pause
 		if isWhole && !in.stillSet[f.id] {
 			u.drop(f)
+		} else if f.isParked(u.Attempts) && u.clock() >= f.retryAt {
+			u.retryAfter(f, parkedPause)
 		}
 	}
 }

@@ -3,12 +3,14 @@ package entity_test
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
@@ -277,6 +279,35 @@ func TestSuspectsRunOneAtATime(t *testing.T) {
 		s.hasNotes(0)
 		if most.Load() != 1 {
 			t.Errorf("%d have run at once", most.Load())
+		}
+	})
+}
+
+func TestAParkedMessageThatIsTakenBackIsForgotten(t *testing.T) {
+	verbs := play{
+		"send":   does(func(p *puppet) { p.Send(at("b"), text("risk"), entity.Named("n")) }),
+		"cancel": does(func(p *puppet) { p.Cancel(at("b"), "n") }),
+		"risk":   poisons["risk"],
+	}
+	onEachStore(t, entity.Config{Attempts: 2}, verbs, func(t *testing.T, s stage) {
+		s.says("a", "", "send", "")
+		actorstest.Sleep(5 * time.Minute)
+		before := s.stats().Parked
+		s.says("a", "", "cancel", "")
+		actorstest.Sleep(31 * time.Second)
+		if s.hasNotes(0); before != 1 || s.stats().Parked != 0 || s.seen.count("b:risk") != 2 {
+			t.Errorf("%d were parked; %+v", before, s.stats())
+		}
+	})
+}
+
+func TestACallbackThatEndsItsGoroutineLeavesItsKeyUsable(t *testing.T) {
+	perform(t, entity.Config{}, play{"exit": does(func(*puppet) { runtime.Goexit() })}, func(t *testing.T, s stage) {
+		for range 5 {
+			s.fails("a", "", "exit x", active.ErrUncertain, "abandoned")
+		}
+		if s.says("a", "", "add y", "y"); s.stats() != (entity.GroupStats{Group: "notes", Live: 1}) {
+			t.Errorf("%+v", s.stats())
 		}
 	})
 }

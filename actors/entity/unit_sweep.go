@@ -132,6 +132,25 @@ func (u *unit) abandon(s *slot) abandonment {
 	return a
 }
 
+// exited ends a slot whose goroutine has called runtime.Goexit in a callback. Its actor will never run again.
+func (s *slot) exited() {
+	u, a := s.unit, abandonment{slot: s}
+	u.mu.Lock()
+	if !s.abandoned.Load() {
+		a = u.abandon(s)
+	}
+	s.closed = true
+	u.mu.Unlock()
+	u.role.Logger().Error("an entity has ended its goroutine in a callback", slog.String("actor", s.name()))
+	if e := s.live; e != nil {
+		u.live.Add(-1)
+		u.system.ProcessRegistry.Remove(e.pid)
+		e.held.close(errStuck)
+	}
+	u.member.unstick(s)
+	a.tell()
+}
+
 // tell refuses the jobs of an abandoned slot.
 func (a abandonment) tell() {
 	s, u := a.slot, a.slot.unit

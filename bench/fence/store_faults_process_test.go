@@ -205,7 +205,7 @@ func newSchemaThrough(t *testing.T, source, through string) *sql.DB {
 }
 
 func stalledReplication(t *testing.T, source string) {
-	admin, store := connect(t, source), pgstore.New(newSchema(t, source))
+	admin, store := connect(t, source), pgstore.New(newSchema(t, source+" synchronous_commit=off")) // which the store overrides
 	_, err := store.Open(t.Context(), firstOwner)
 	wantError(t, err, nil, "")
 	within := func(d time.Duration, f func(context.Context) error) error {

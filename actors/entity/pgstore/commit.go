@@ -55,6 +55,10 @@ func stepsOf(group string, c entity.Change) []step {
 	return steps
 }
 
+// durably is a condition that always holds. It makes its transaction wait for the disk and for a synchronous standby, whatever the
+// database's or the role's default is.
+const durably = `CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN set_config('synchronous_commit', 'on', true) <> '' ELSE true END`
+
 // Commit implements entity.Store.
 func (s *Store) Commit(ctx context.Context, owner entity.Owner, c entity.Change) (version uint64, err error) {
 	steps, err := json.Marshal(stepsOf(owner.Group, c))
@@ -65,7 +69,7 @@ func (s *Store) Commit(ctx context.Context, owner entity.Owner, c entity.Change)
 		c.Record.State, c.Record.Machine = nil, nil
 	}
 	err = s.use(ctx, func(conn *sql.Conn) error {
-		return conn.QueryRowContext(ctx, `SELECT gendac_entity_commit_v1($1, $2, $3, $4, $5, $6, $7, $8, $9::text::jsonb)`,
+		return conn.QueryRowContext(ctx, `SELECT gendac_entity_commit_v1($1, $2, $3, $4, $5, $6, $7, $8, $9::text::jsonb) WHERE `+durably,
 			owner.Unit, int64(owner.Epoch), owner.Group, bytesOf(c.Key), int64(c.Record.Version), c.Write,
 			bytesOf(c.Record.State), bytesOf(c.Record.Machine), string(steps)).Scan(&version)
 	})

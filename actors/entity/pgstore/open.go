@@ -48,7 +48,7 @@ func (s *Store) Open(ctx context.Context, owner entity.Owner) (name string, err 
 	}
 	err = s.use(ctx, func(conn *sql.Conn) error {
 		return conn.QueryRowContext(ctx, `SELECT gendac_entity_open_v1($1, $2)
-			WHERE $3::bigint = 0 OR EXISTS (SELECT FROM gendac_entity_unit WHERE unit = $4 AND epoch = $3::bigint FOR KEY SHARE)`,
+			WHERE ($3::bigint = 0 OR EXISTS (SELECT FROM gendac_entity_unit WHERE unit = $4 AND epoch = $3::bigint FOR KEY SHARE)) AND `+durably,
 			owner.Unit, int64(owner.Epoch), tenant.Cluster, clusterRow).Scan(&name)
 	})
 	if err == nil {

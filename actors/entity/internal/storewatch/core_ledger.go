@@ -8,18 +8,26 @@ import (
 // maxDoubted bounds the writes that wait to be looked for.
 const maxDoubted = 16
 
-// A Write is an acknowledged version of a key's record.
+// A Write is an acknowledged version of a key's record, or the erasure of that version.
 type Write struct {
 	Key     string
 	Version uint64
+	Erases  bool
+}
+
+func (w Write) isLackedBy(version uint64) bool {
+	if w.Erases {
+		return version != 0 && version <= w.Version
+	}
+	return version < w.Version
 }
 
 // A Ledger finds out that a store has gone back in time. It remembers a few acknowledged writes, among them the latest, which is the
-// first that a restore or a failover loses. A record with a lower version has lost such a write. The zero value is ready.
+// first that a restore or a failover loses. An older record has lost such a write. The zero value is ready.
 type Ledger struct {
 	latest    Write
-	doubted   map[string]uint64 // the versions to look for, by key
-	unordered bool              // the store's versions do not rise, so they prove nothing
+	doubted   map[string]Write // to look for, by key
+	unordered bool             // the store's versions do not rise, so they prove nothing
 }
 
 // Begin notes that a commit may change the record of a key.
@@ -33,8 +41,11 @@ func (l *Ledger) Begin(key string) {
 // Stored notes that a commit has turned a version into another one, or has kept it.
 func (l *Ledger) Stored(was Write, version uint64) {
 	l.unordered = l.unordered || (version != 0 && version < was.Version)
-	if version != 0 {
-		l.latest = Write{was.Key, version}
+	switch {
+	case version != 0:
+		l.latest = Write{Key: was.Key, Version: version}
+	case was.Version != 0:
+		l.latest = Write{Key: was.Key, Version: was.Version, Erases: true}
 	}
 }
 
@@ -45,9 +56,9 @@ func (l *Ledger) Doubt(w Write) {
 			continue
 		}
 		if l.doubted == nil {
-			l.doubted = map[string]uint64{}
+			l.doubted = map[string]Write{}
 		}
-		l.doubted[w.Key] = w.Version
+		l.doubted[w.Key] = w
 	}
 }
 
@@ -55,7 +66,7 @@ func (l *Ledger) Doubt(w Write) {
 func (l *Ledger) Doubted() []string { return slices.Sorted(maps.Keys(l.doubted)) }
 
 // Expect returns the write that a load of a key should find; its version is zero if there is none to look for.
-func (l *Ledger) Expect(key string) Write { return Write{key, l.doubted[key]} }
+func (l *Ledger) Expect(key string) Write { return l.doubted[key] }
 
 // Loaded takes the version that a load has found, and what Expect has returned before that load. It reports whether the write is lost.
 func (l *Ledger) Loaded(expected Write, version uint64) (isLost bool) {
@@ -63,7 +74,7 @@ func (l *Ledger) Loaded(expected Write, version uint64) (isLost bool) {
 		return false
 	}
 	delete(l.doubted, expected.Key)
-	isLost = version < expected.Version && !l.unordered
+	isLost = expected.isLackedBy(version) && !l.unordered
 	if isLost {
 		l.Clear()
 	}
@@ -75,7 +86,7 @@ func (l *Ledger) Clear() { l.latest, l.doubted = Write{}, nil }
 
 // Forget drops the writes of the keys that others may change from now on.
 func (l *Ledger) Forget(leaves func(key string) bool) {
-	maps.DeleteFunc(l.doubted, func(key string, _ uint64) bool { return leaves(key) })
+	maps.DeleteFunc(l.doubted, func(key string, _ Write) bool { return leaves(key) })
 	if leaves(l.latest.Key) {
 		l.latest = Write{}
 	}

@@ -75,14 +75,14 @@ func TestLedger(t *testing.T) {
 		"a commit erases it":      {func(l *Ledger) { l.Begin("a") }, 0, false},
 		"a later write is doubted": {func(l *Ledger) {
 			l.Begin("a")
-			l.Stored(Write{"a", 7}, 8)
+			l.Stored(Write{Key: "a", Version: 7}, 8)
 			l.Doubt(Write{})
 		}, 7, false},
 		"the key has moved":    {func(l *Ledger) { l.Forget(func(key string) bool { return key == "a" }) }, 0, false},
-		"versions do not rise": {func(l *Ledger) { l.Stored(Write{"b", 4}, 3) }, 5, false},
+		"versions do not rise": {func(l *Ledger) { l.Stored(Write{Key: "b", Version: 4}, 3) }, 5, false},
 	} {
 		var l Ledger
-		l.Stored(Write{"a", 5}, 7)
+		l.Stored(Write{Key: "a", Version: 5}, 7)
 		l.Doubt(Write{})
 		expected := l.Expect(l.Doubted()[0])
 		c.meanwhile(&l)
