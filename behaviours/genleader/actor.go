@@ -26,7 +26,8 @@ func (s *shell) machine() process.Machine[*core, input, effect] {
 		id: s.group.raftID, durable: s.group.cfg.Storage != nil, kept: s.group.kept,
 		keepEvery: uint64(s.group.cfg.SnapshotBytes),
 		cluster:   s.group.cfg.Cluster, founders: s.group.cfg.Candidates, expect: s.group.cfg.Expect, listenFor: s.group.cfg.BootstrapAfter,
-		candidates: now.candidates, maxVoters: now.maxVoters, belong: now.belong, domains: now.domains, founds: now.founds, open: s.group.cfg.Open,
+		candidates: now.candidates, maxVoters: now.maxVoters, belong: now.belong, domains: now.domains, founds: now.founds,
+		lasting: now.lasting, open: s.group.cfg.Open,
 		forgetAfter: s.group.cfg.ForgetAfter, preferAfter: s.group.cfg.PreferAfter, isWitness: s.group.cfg.Witness,
 		repeatable: s.group.cfg.Repeatable, awaitsTiming: s.group.cfg.AwaitTiming, skew: s.group.cfg.ClockSkew,
 	}

@@ -73,8 +73,9 @@ type Config struct {
 	// of them, and then stays until the next election. Group.SetCandidates changes the list while the group runs.
 	Candidates []string
 	// Open allows members to join and leave permanently. Candidates may be empty, and Expect is ignored: the group is bootstrapped only
-	// through Nomination.Bootstrap. A voter that is away for four election timeouts loses its vote to a learner. A member with a Storage
-	// gives up its vote like one in memory.
+	// through Nomination.Bootstrap. The number of voters is kept odd, and a newcomer votes only after Timing.Probation. A voter that is
+	// away for four election timeouts loses its vote to a learner, or to nobody if three voters remain. A member with a Storage gives up its
+	// vote like one in memory, unless all members stop together.
 	Open bool
 	// Expect is how many candidates must be present, and without state, before the first of them bootstraps the group; default all. With
 	// fewer, members that have lost their state can bootstrap a second group while the first still exists.

@@ -73,6 +73,7 @@ type settings struct {
 	belong       []string // sorted: see Nomination.Members
 	domains      domains
 	open         bool // see Config.Open
+	lasting      bool // see Nomination.Lasting
 	founds       bool // see Nomination.Bootstrap
 	expect       int
 	maxVoters    int
@@ -107,7 +108,8 @@ func newCore(s settings, now time.Time, seed uint64) *core {
 		settings: s, now: now, began: now, dice: seed,
 		timings: timings{wanted: wanted, known: !s.awaitsTiming, ticks: s.timing.heartbeats()},
 		peers: peers{
-			links: map[string]uint64{}, refused: map[Member]bool{}, ended: map[Member]bool{}, left: map[Member]bool{},
+			links: map[string]uint64{}, linkedAt: map[string]time.Time{},
+			refused: map[Member]bool{}, ended: map[Member]bool{}, left: map[Member]bool{},
 			joining: map[string]*joiner{}, stranded: map[string]LogLoss{}, strangers: map[string]stranger{},
 			stateful: map[string]uint64{}, presented: map[string]presence{}, unheard: map[string]time.Duration{},
 		},

@@ -115,6 +115,7 @@ func (c *core) maybeBegin() {
 	bootstrap := &wire.Bootstrap{Voters: c.firstVoters(append([]*wire.Identity{self}, witnesses...), others), Cluster: c.cluster}
 	bootstrap.Began = bootstrapMoment(bootstrap.GetVoters())
 	c.openGroup(bootstrap)
+	c.members.foundedAt = c.now
 	for _, id := range bootstrap.GetVoters()[1:] {
 		c.post(id.GetName(), &wire.Packet{What: &wire.Packet_Bootstrap{Bootstrap: bootstrap}})
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"go.etcd.io/raft/v3/quorum"
 	"go.etcd.io/raft/v3/raftpb"
@@ -22,8 +23,9 @@ type electorate struct {
 	groupID     uint64            // the beginning of the group that the state goes back to; zero without state
 	whole       int               // voters there were when one was added last
 	first       *wire.Bootstrap
-	bootstrapAt uint64 // when the group began, in milliseconds since 1970; zero: it is not known
-	changed     uint64 // so much of the log was committed when the electorate changed last
+	bootstrapAt uint64    // when the group began, in milliseconds since 1970; zero: it is not known
+	foundedAt   time.Time // when this process began the group; zero: it did not
+	changed     uint64    // so much of the log was committed when the electorate changed last
 	takeback    takeback
 }
 

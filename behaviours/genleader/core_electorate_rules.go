@@ -17,15 +17,14 @@ import (
 // Who votes changes by itself, one change at a time, by these rules of the leader. A healthy member is linked, answers and
 // holds a lease; a ready one has also applied what the leader had applied half an election time ago. A lost one has
 // answered nothing for forgetAfter, counted in the leader's own heartbeats, so that a pause of the leader makes nobody
-// lost.
+// lost. Where members come and go, only the first rule holds, and package seating has the others.
 //
 //   - A process that joins takes the seat of its name if there is one, in one change: the old id leaves and the new one
 //     enters. Under a new name it becomes a learner.
 //   - A learner that is a candidate and ready is promoted while there are fewer than maxVoters voters, witnesses first,
 //     then from the least represented failure domain, then by rank. If a voter is lost it takes its place, in one change.
-//   - Such a learner also gets the vote of a member that stops, or is away from an open group, and of any voter but the leader
+//   - Such a learner also gets the vote of a member that stops, and of any voter but the leader
 //     if that spreads the voters further or seats a witness: see passOn and betterSeat.
-//   - In an open group a voter that is away loses its vote if another cannot leave otherwise: see inTheWay.
 //   - Without anybody to take its place a lost voter is removed if a majority of those that remain is healthy, if no
 //     fewer remain than a majority of the whole electorate, and if the group can then bear one more loss: the number of
 //     voters was even, or a second lost voter can be removed next. The whole electorate is that of the last time when a
@@ -65,6 +64,9 @@ func (c *core) nextChange() *raftpb.ConfChangeV2 {
 	if c.members.takeback.counts { // this leader was elected by it
 		return newChange(enters(c.members.takeback.id))
 	}
+	if c.comesAndGoes() {
+		return c.nextSeating()
+	}
 	voters := c.members.voterIDs()
 	if id := c.unlisted(voters); id != 0 {
 		if !c.healthy(id) {
@@ -96,9 +98,6 @@ func (c *core) nextChange() *raftpb.ConfChangeV2 {
 	if id := c.releasable(); id != 0 {
 		return newChange(learns(id))
 	}
-	if id := c.inTheWay(voters); id != 0 {
-		return newChange(learns(id))
-	}
 	if id := c.outsider(); id != 0 {
 		return newChange(leaves(id))
 	}
@@ -111,7 +110,7 @@ func (c *core) nextChange() *raftpb.ConfChangeV2 {
 // nominate takes a new list of candidates. A leader acts on it at once.
 func (c *core) nominate(ev nominated) {
 	c.candidates, c.maxVoters = ev.candidates, ev.maxVoters
-	c.belong, c.domains, c.founds = ev.belong, ev.domains, ev.founds
+	c.belong, c.domains, c.founds, c.lasting = ev.belong, ev.domains, ev.founds, ev.lasting
 	c.forgetOutsiders()
 	if c.founds {
 		c.maybeBegin()
@@ -221,7 +220,7 @@ func (c *core) admit(joiner Member, hello *wire.Hello) {
 // releasable is a voter that gives up its vote and may, or zero.
 func (c *core) releasable() uint64 {
 	for _, id := range c.members.voterIDs() {
-		returns := c.peers.presented[c.members.names[id]].durable && !c.open // then only a learner may take its vote
+		returns := c.peers.presented[c.members.names[id]].durable // then only a learner may take its vote
 		if id != c.id && c.seatOf(id).leaving != 0 && !returns && c.withheld(id) == "" {
 			return id
 		}
@@ -275,6 +274,8 @@ func (c *core) releases(id uint64) (number uint64, withheld string) {
 	switch {
 	case s.leaving == 0:
 		return 0, ""
+	case slices.Contains(c.members.conf.GetVoters(), id) && c.closing():
+		return s.leaving, ""
 	case slices.Contains(c.members.conf.GetVoters(), id):
 		return 0, c.withheld(id)
 	case !c.rounds.opened || c.rounds.governs.underway || len(c.members.conf.GetVotersOutgoing()) > 0:

@@ -84,6 +84,7 @@ type (
 		belong     []string // sorted; nil: anybody
 		domains    domains
 		founds     bool
+		lasting    bool
 	}
 	// inspecting asks for an inspection under that number.
 	inspecting struct{ ask uint64 }

@@ -164,7 +164,7 @@ func (c *core) heard(from Member, b *wire.Heartbeat) {
 // noteLeaving notes, on a leader, whether a member gives up its vote.
 func (c *core) noteLeaving(id, number uint64) {
 	if s := c.seatOf(id); s.leaving != number {
-		s.leaving = number
+		s.leaving, s.leavingSince = number, c.now
 		c.changeNow()
 	}
 }
@@ -183,6 +183,7 @@ func (c *core) govern() {
 		g.before, g.lately = g.lately, c.state.applied
 	}
 	c.answeredHeartbeat(c.id, c.state.applied)
+	heardAll := time.Duration(g.heartbeats)*c.timing.Heartbeat > c.timing.Election // before, silence may be due to the election
 	for _, id := range c.members.memberIDs() {
 		s := c.seatOf(id)
 		if id != c.id {
@@ -190,6 +191,9 @@ func (c *core) govern() {
 		}
 		if s.steady++; !c.ready(id) {
 			s.steady = 0
+		}
+		if heardAll && !c.healthy(id) {
+			s.unwell = c.now
 		}
 	}
 	c.endJointChange()

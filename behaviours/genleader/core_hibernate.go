@@ -233,6 +233,9 @@ func (c *core) governing() bool {
 	if c.preferAfter >= 0 && !c.rounds.governs.appointed && c.successor() != 0 {
 		return true
 	}
+	if c.comesAndGoes() {
+		return c.seatingFacts().OnProbation()
+	}
 	if c.unlisted(c.members.voterIDs()) != 0 {
 		return true
 	}

@@ -14,6 +14,7 @@ func (c *core) linkUp(who Member) {
 	if c.peers.links[who.Name] != who.Incarnation { // what waits to be sent, such as a grant, may be for an earlier process
 		delete(c.outbox.packets, who.Name)
 		delete(c.outbox.bare, who.Name)
+		c.peers.linkedAt[who.Name] = c.now
 	}
 	c.peers.links[who.Name] = who.Incarnation
 	delete(c.peers.refused, who) // it lives after all
@@ -44,6 +45,7 @@ func (c *core) forgetGone(name string) {
 func (c *core) linkDown(who Member, refused bool) {
 	if c.peers.links[who.Name] == who.Incarnation {
 		delete(c.peers.links, who.Name)
+		delete(c.peers.linkedAt, who.Name)
 	}
 	c.loseStreams(who)
 	c.loseAsked(who)

@@ -88,9 +88,10 @@ func (c *core) noteEndOf(who Member, h *wire.Hello) {
 		return
 	}
 	if end := (logTail{h.GetLastTerm(), h.GetLastIndex()}); p.end != end || p.durable != h.GetDurable() {
-		p.durable, p.end = h.GetDurable(), end
-		c.peers.presented[who.Name], c.shown.stale = p, true
+		p.durable, p.end, c.shown.stale = h.GetDurable(), end, true
 	}
+	p.wantsVote = !h.GetOddSeats()
+	c.peers.presented[who.Name] = p
 }
 
 // loss is what this member knows of a loss of the log: by itself if it has the log, else from one that has it.

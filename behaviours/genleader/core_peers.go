@@ -10,6 +10,7 @@ import (
 // peers is what this member knows of the processes that it meets, whether they belong to its group or not.
 type peers struct {
 	links     map[string]uint64        // incarnation at the other end of each link that is up
+	linkedAt  map[string]time.Time     // since when each of these links is up
 	presented map[string]presence      // what the latest process of each name said of itself
 	refused   map[Member]bool          // incarnations whose process is known to be gone
 	ended     map[Member]bool          // of these, who is known to run nothing any more
@@ -28,6 +29,7 @@ type presence struct {
 	lost        time.Time // when the link to it was lost; zero: it was not
 	gone        bool      // and it was seen to have ended
 	durable     bool      // it keeps its state through restarts
+	wantsVote   bool      // see seating.Member.WantsVote
 	end         logTail   // where its log ended when it said so last
 }
 

@@ -20,13 +20,21 @@ import (
 // is judged by the voters that remain then. The last voter is not released.
 //
 // A member with a storage asks in the same way, but is never held, and gives its vote only to a learner that takes its seat. In an open
-// group it is not expected back, so it is released like one in memory.
+// group it is not expected back, so it is released like one in memory, unless all members stop together.
 //
 // Nobody promotes a member that gives up its vote. If it keeps the vote after all it says so, and is promoted again. The
 // number that it gives up under rises each time, so a word that was meant for an earlier time is not taken for a later one.
 
 // passElections is how many election times a member with a storage waits for its vote to be passed on.
 const passElections = 6
+
+// passWithin is how long a member with a storage waits. Its heir may have to end its probation first.
+func (c *core) passWithin() time.Duration {
+	if c.comesAndGoes() {
+		return c.timing.Probation() + passElections*c.timing.Election
+	}
+	return passElections * c.timing.Election
+}
 
 // A HeldError says why a member has not been released from its vote in time. It keeps the vote, and nothing has changed.
 type HeldError struct{ Reason string }
@@ -47,13 +55,13 @@ func (c *core) askRelease(ev releaseAsked) {
 	r := &c.giveUp
 	r.seqs = append(r.seqs, ev.seq)
 	if c.durable {
-		c.sooner(passBy, c.now.Add(passElections*c.timing.Election))
+		c.sooner(passBy, c.now.Add(c.passWithin()))
 	}
 	if r.wanted {
 		return
 	}
 	r.wanted, r.done, r.why = true, false, ""
-	r.number++
+	r.number, r.since = r.number+1, c.now
 	c.tellLeader()
 	c.handOverToLeave()
 }
@@ -101,7 +109,7 @@ func (c *core) pumpRelease() {
 	case !r.wanted || len(r.seqs) == 0:
 	case c.phase == Departed:
 		c.endRelease(ErrStopped)
-	case r.done, c.needsNoRelease():
+	case r.done, c.needsNoRelease(), c.closed():
 		c.endRelease(nil)
 	}
 }
@@ -128,8 +136,8 @@ func (c *core) needsNoRelease() bool {
 	couldVote := func(id uint64) bool { return id != c.id && !c.dropped(c.members.names[id]) && c.stillRuns(id) }
 	switch {
 	case !c.durable:
-		return c.open && c.isAlone()
-	case c.open:
+		return c.comesAndGoes() && c.isAlone()
+	case c.stopsForGood():
 		return !slices.ContainsFunc(c.members.memberIDs(), couldVote)
 	case len(c.members.conf.GetVotersOutgoing()) > 0:
 		return !c.votes()

@@ -92,6 +92,9 @@ type seat struct {
 	advanced time.Time // when that last rose
 	leaving  uint64    // the number under which it gives up its vote; zero: it does not
 
+	leavingSince time.Time
+	unwell       time.Time // when it was last seen not healthy
+
 	raftHeartbeat bool // it was sent a heartbeat of Raft since the last tick
 }
 

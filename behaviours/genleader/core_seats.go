@@ -76,30 +76,15 @@ func (c *core) passOn(ready, voters []uint64) *raftpb.ConfChangeV2 {
 	return newChange(enters(c.nextVoter(ready, without(voters, voters[at]))), learns(voters[at]))
 }
 
-// vacates reports whether a voter is not expected back soon: it has said goodbye, or it is away from an Open group.
+// vacates reports whether a voter is not expected back soon: it has said goodbye.
 func (c *core) vacates(id uint64) bool {
-	return id != c.id && (c.peers.left[c.members.memberOf(id)] || (c.open && c.away(id)))
+	return id != c.id && c.peers.left[c.members.memberOf(id)]
 }
 
 // away reports whether a member has ended, or has been silent for longer than any election takes.
 func (c *core) away(id uint64) bool {
 	silence := time.Duration(c.seatOf(id).missed) * c.timing.Heartbeat
 	return c.peers.knownEnd(c.members.memberOf(id)) != nil || silence >= forgetLeast*c.timing.Election
-}
-
-// inTheWay returns a voter of an Open group that is away while another waits to be released; zero if there is none. The one that leaves does not
-// come back, so without this change the group would end with it.
-func (c *core) inTheWay(voters []uint64) uint64 {
-	waits := func(id uint64) bool { return c.seatOf(id).leaving != 0 && c.healthy(id) }
-	if !c.open || !slices.ContainsFunc(voters, waits) {
-		return 0
-	}
-	for _, id := range voters {
-		if c.vacates(id) && c.withheld(id) == "" {
-			return id
-		}
-	}
-	return 0
 }
 
 // betterSeat returns a change that gives a witness its vote back, or spreads the voters further; nil if none does.

@@ -125,7 +125,8 @@ type transferWait struct {
 // giveUp is where this member stands in giving up its vote.
 type giveUp struct {
 	wanted bool
-	number uint64 // of the time
+	number uint64    // of the time
+	since  time.Time // when the time began
 	done   bool
 	seqs   []uint64 // callers who wait
 	why    string   // it is not done, as the leader says

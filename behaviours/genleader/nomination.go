@@ -19,6 +19,9 @@ type Nomination struct {
 	// Bootstrap makes this member bootstrap an Open group alone, unless it has state or is linked to a member that has. Tell only one member, once
 	// in the life of the group.
 	Bootstrap bool
+	// Lasting says that the candidates are servers: they come and go as in an Open group, but those with a Storage keep their votes
+	// through a stop. A voter that is no candidate keeps its vote until a candidate can take it.
+	Lasting bool
 }
 
 // Nominate is SetCandidates with membership, failure domains and bootstrap. It may be called before the group starts.
@@ -34,7 +37,7 @@ func (g *Group) Nominate(n Nomination) error {
 	if n.Bootstrap && !g.cfg.Open {
 		return fmt.Errorf("genleader: Bootstrap: %v: only for an Open group; any other is bootstrapped by its first candidate", n.Bootstrap)
 	}
-	next := &nominated{candidates: slices.Clone(n.Candidates), maxVoters: cmp.Or(n.MaxVoters, defaultMaxVoters), founds: n.Bootstrap}
+	next := &nominated{candidates: slices.Clone(n.Candidates), maxVoters: cmp.Or(n.MaxVoters, defaultMaxVoters), founds: n.Bootstrap, lasting: n.Lasting}
 	if len(n.Domains) > 0 {
 		next.domains = maps.Clone(n.Domains)
 	}

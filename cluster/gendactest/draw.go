@@ -39,7 +39,7 @@ func drawOperations(seed uint64, c *settings, what *spec.Spec) script {
 	possible = append(possible, slices.Repeat(favourites, 2)...)
 	palette := []string{"kill"}
 	if len(words[aJoiner]) > 0 {
-		palette = append(palette, "join", pick(&d, []string{"depart", "vanish"}))
+		palette = append(palette, pick(&d, joining), pick(&d, []string{"depart", "vanish"}))
 	}
 	if len(words[aZone]) > 0 && d.roll(3) == 0 {
 		palette = append(palette, "lose-zone")
@@ -81,6 +81,8 @@ func measured(d *dice, f fault) fault {
 		if d.roll(8) == 0 { // longer than any wait of the other members
 			f.last += 15 * time.Second
 		}
+	case forgetDiscovery: // often longer than a process listens before it founds
+		f.last += 3 * time.Second
 	case "slow-disk":
 		f.by = d.between(step, 500*time.Millisecond, step)
 	case "latency", "throttle":

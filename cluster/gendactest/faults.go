@@ -69,6 +69,10 @@ func (r *run) inflict(f fault) (end func(), err error) {
 		return r.changeRelease(f)
 	case "join":
 		return nil, r.join(f.on[0])
+	case crashRollout:
+		return r.crashRollout(f.on[0])
+	case forgetDiscovery:
+		return r.forgetDiscovery(f.on[0])
 	case "lose-zone":
 		return r.loseZone(f.on[0])
 	case "fail-stop":

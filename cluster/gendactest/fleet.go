@@ -232,7 +232,11 @@ func (r *run) announce(begun *Member) {
 	}
 	for _, m := range living {
 		if _, admitted := r.fleet[m.Name()]; admitted && (m == begun || m.core.Joined() != nil) {
-			m.core.Discovered(view)
+			shown := view
+			if r.forgotten > 0 {
+				shown.Members = slices.DeleteFunc(slices.Clone(view.Members), func(other member.Member) bool { return other.Name != m.Name() })
+			}
+			m.core.Discovered(shown)
 		}
 	}
 }

@@ -69,7 +69,7 @@ func TestAForgottenMemberIsAdmittedAgain(t *testing.T) {
 }
 
 func TestTheLeaderRenewsAClaimThatTheArbiterHasLost(t *testing.T) {
-	passes(t, nameless, "1s hide leader: for 62s", Operations(), Invariant("claim", func(c *Cluster) error {
+	passes(t, nameless, "1s hide leader: for 12s", Operations(), Invariant("claim", func(c *Cluster) error {
 		if c.Now() < 10*time.Second {
 			return c.run.arbiter.Release(context.Background())
 		}

@@ -69,6 +69,9 @@ var kinds = map[string]kind{
 	"vanish":    {on: []noun{anAdmitted}},
 	"lose-zone": {on: []noun{aZone}, lasts: true},
 
+	crashRollout:    {on: []noun{aJoiner}, lasts: true},
+	forgetDiscovery: {on: []noun{aJoiner}, lasts: true},
+
 	"wipe":        {on: oneMember, lasts: true},
 	"old-file":    {on: oneMember, lasts: true},
 	"reinstall":   {on: oneMember, lasts: true},
@@ -132,7 +135,7 @@ func (s script) vocabulary(what *spec.Spec) map[noun][]string {
 	words := map[noun][]string{aMember: slices.Sorted(maps.Keys(what.Members)), anApp: slices.Sorted(maps.Keys(what.Applications)), aMode: slices.Sorted(maps.Keys(what.Modes))}
 	words[aZone], words[anAdmitted] = slices.Sorted(maps.Keys(zonesOf(what, words[aMember]))), slices.Sorted(maps.Keys(fleetOf(what)))
 	for _, f := range s.faults {
-		if f.what == "join" && len(what.OpenTypes()) > 0 && !slices.Contains(words[aMember], f.on[0]) {
+		if slices.Contains(joining, f.what) && len(what.OpenTypes()) > 0 && !slices.Contains(words[aMember], f.on[0]) {
 			words[aMember], words[anAdmitted], words[aJoiner] = append(words[aMember], f.on[0]), append(words[anAdmitted], f.on[0]), append(words[aJoiner], f.on[0])
 		}
 		if f.what == "add" && !slices.Contains(words[aMember], f.on[0]) {

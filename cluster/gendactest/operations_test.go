@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 var (
 	firstSeed = flag.Uint64("first", 1, "the first seed of TestOperations")
 	seedCount = flag.Uint64("seeds", defaultSeeds, "how many seeds TestOperations plays")
+	onlySite  = flag.String("site", "", "TestOperations plays only the seeds of the site with this cluster name")
 	brief     = flag.Bool("brief", false, "TestOperations prints one line for each seed that fails, and goes on")
 	showLogs  = flag.Bool("logs", false, "TestOperations prints the members' logs of the shortest failing script")
 )
@@ -85,6 +87,15 @@ groups:
 `,
 }
 
+// siteOf returns the site of a seed. Every other time, the elastic site has more seats than members to fill them.
+func siteOf(seed uint64) string {
+	site, turn := sites[seed%uint64(len(sites))], seed/uint64(len(sites))
+	if strings.Contains(site, "cluster: elastic") && turn%2 == 1 {
+		return strings.Replace(site, "max_voters: 3", "max_voters: 5", 1)
+	}
+	return site
+}
+
 // A service holds its resources from its start to the end of its stop, which sometimes takes seconds.
 type service struct{ app.Defaults }
 
@@ -111,7 +122,10 @@ func TestOperations(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	total, l, k := newTally(), &ledger{}, &teller{}
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
-		s := parse(t, sites[seed%uint64(len(sites))])
+		s := parse(t, siteOf(seed))
+		if *onlySite != "" && s.Cluster != *onlySite {
+			continue
+		}
 		c := defaults([]Option{
 			Operations(), Within(12 * time.Second), Every(1500 * time.Millisecond),
 			Before(l.begin), Load(2*time.Second, l.store), Invariant("dictionaries", l.holds),
@@ -122,6 +136,9 @@ func TestOperations(t *testing.T) {
 		playTickets(t, seed, total)
 	}
 	t.Logf("%v; wallets: %+v", total, k.total)
+	if *onlySite != "" {
+		return
+	}
 	if *seedCount >= 8 && k.total.Reminders == 0 {
 		t.Error("no seed has had a reminder fire")
 	}

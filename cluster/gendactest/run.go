@@ -57,6 +57,7 @@ type site struct {
 
 	fleet       map[string]spec.Member // see fleet.go
 	arbiter     arbiter
+	forgotten   int      // by how many faults discovery shows each process only itself
 	names       []string // of all members that the run may have
 	machines    map[string]*machine
 	drives      map[string]*drive

@@ -17,7 +17,20 @@ func (s *Spec) Candidates() []string {
 }
 
 // Voters returns the number of voters when all members are present.
-func (s *Spec) Voters() int { return min(len(s.Candidates()), s.Electorate.MaxVoters) }
+func (s *Spec) Voters() int {
+	if len(s.VotingTypes()) > 0 {
+		return s.Electorate.Seats(len(s.Candidates()))
+	}
+	return min(len(s.Candidates()), s.Electorate.MaxVoters)
+}
+
+// Seats returns how many of so many admitted candidates vote: MaxVoters, or else an odd number.
+func (e Electorate) Seats(candidates int) int {
+	if candidates < e.MaxVoters && candidates%2 == 0 {
+		return max(0, candidates-1)
+	}
+	return min(candidates, e.MaxVoters)
+}
 
 func (s *Spec) checkElectorate() error {
 	e := s.Electorate

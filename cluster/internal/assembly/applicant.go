@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/internal/founding"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/store"
 )
@@ -51,12 +52,15 @@ type Petitioner interface {
 
 // An application is where a process of an open type stands with its admission.
 type application struct {
-	told    atomic.Pointer[map[string]admission.Peer] // the members, until the records here are up to date
-	founds  atomic.Bool
-	waiting atomic.Pointer[admin.Alarm] // why the process is not admitted yet
+	told        atomic.Pointer[map[string]admission.Peer] // the members, until the records here are up to date
+	founds      atomic.Bool
+	joined      atomic.Pointer[time.Time]   // when the process first had a leader
+	waiting     atomic.Pointer[admin.Alarm] // why the process is not admitted yet
+	arbiterTurn chan struct{}               // holds a token during a request; not a mutex, because waiting for one would stop virtual time
 
 	// The rest belongs to the goroutine of seekAdmission.
 	led, refusedSince, reminded time.Time
+	founder                     founding.Founder
 	resumeAt                    int // the contact with which the next round begins
 }
 
@@ -67,6 +71,14 @@ func (a *application) toldOf(name string) (admission.Peer, bool) {
 		return peer, has
 	}
 	return admission.Peer{}, false
+}
+
+// memberFor returns for how long the process has been in the cluster.
+func (a *application) memberFor() time.Duration {
+	if joined := a.joined.Load(); joined != nil {
+		return time.Since(*joined)
+	}
+	return 0
 }
 
 func (a *application) alarms() []admin.Alarm {
@@ -115,6 +127,7 @@ func (n *Member) isAdmitted(ctx context.Context) bool {
 	a := &n.applied
 	if n.group.View().Leader.Name != "" {
 		a.led = time.Now()
+		a.joined.CompareAndSwap(nil, new(a.led))
 		if a.told.Load() != nil && n.UpToDate(ctx, petitionWithin) {
 			a.told.Store(nil)
 			n.meet()
@@ -146,9 +159,9 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 		return n.answer(ctx, request)
 	}
 	best := admission.Answer{Verdict: admission.Verdict{Code: admission.Stateless, Reason: "it knows of no member to ask"}}
-	doubt := false // a process that discovery calls alive has not answered
-	silent := ""   // an address of Join that has not answered
-	all := n.contacts(request.Addr)
+	var facts founding.Facts
+	found := n.found.Load().Members
+	all := n.contacts(request.Addr, found)
 	first, asked := n.applied.resumeAt%max(1, len(all)), 0
 	n.applied.resumeAt = 0
 	for contacts := range slices.Chunk(slices.Concat(all[first:], all[:first]), petitionsAtOnce) {
@@ -161,9 +174,11 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 		for i, answer := range answers {
 			switch {
 			case errs[i] != nil:
-				doubt = doubt || contacts[i].Health == member.Passing
+				if listed := slices.IndexFunc(found, func(m member.Member) bool { return m.Addr == contacts[i].Addr }); listed >= 0 {
+					facts.Listed = found[listed].Name + " at " + contacts[i].Addr
+				}
 				if slices.Contains(n.cfg.Open.Join, contacts[i].Addr) {
-					silent = contacts[i].Addr
+					facts.Join = contacts[i].Addr
 				}
 				if best.Code == admission.Stateless {
 					best.Reason = errs[i].Error()
@@ -172,12 +187,14 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 			case slices.Contains([]admission.Code{admission.Stateless, admission.NotLeader, admission.Rival}, answer.Code):
 				best = answer
 			default:
+				n.applied.founder, _ = n.applied.founder.Judge(founding.Facts{Cluster: true})
 				return answer
 			}
 		}
 	}
-	if best.Code == admission.Stateless && !doubt && n.stateless() {
-		best.Reason = cmp.Or(n.tryToFound(ctx, request, silent), best.Reason)
+	if n.stateless() {
+		facts.Cluster = best.Code != admission.Stateless || n.applied.told.Load() != nil
+		best.Reason = cmp.Or(n.tryToFound(ctx, request, facts), best.Reason)
 	}
 	return best
 }
@@ -227,12 +244,12 @@ func (n *Member) petitionAt(ctx context.Context, addr string, request admission.
 
 // contacts are the addresses at which a member may be, each once. Those of Join come first, and of those that discovery finds the oldest
 // living processes, because they are the most likely to be in the cluster.
-func (n *Member) contacts(own string) []member.Member {
+func (n *Member) contacts(own string, found []member.Member) []member.Member {
 	var all []member.Member
 	for _, addr := range n.cfg.Open.Join {
 		all = append(all, member.Member{Addr: addr})
 	}
-	found := slices.Clone(n.found.Load().Members)
+	found = slices.Clone(found)
 	slices.SortStableFunc(found, func(a, b member.Member) int { return cmp.Compare(a.Incarnation, b.Incarnation) })
 	critical := func(m member.Member) bool { return m.Health == member.Critical }
 	all = append(all, slices.DeleteFunc(slices.Clone(found), critical)...)

@@ -8,78 +8,85 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/internal/founding"
 	"github.com/gendac/gendac/cluster/member"
 )
 
-// A cluster without named members is founded by one process, alone; all others are admitted to it.
-//
-//  1. A process founds only if it has no state, and no process that it knows of is in a cluster.
-//  2. It also needs the claim of the arbiter, which is given once, or the word of the user. That word may be left over from the first start,
-//     so it does not count against another's claim, or while an address of Join is silent, and the process first listens for members.
-//  3. The claim outlives the founder. So a process that reaches nobody waits, whether the others are cut off or dead: it cannot tell.
-//  4. The leader renews a claim that the arbiter has lost. The last member of a cluster in memory releases it when it stops in order.
-//
-// A founder that dies before its first write gets the claim again when it restarts with its directory. If that is gone too, nobody can tell
-// that it has acknowledged nothing, and an operator has to release the claim.
+// Package founding has the rules by which a cluster without named members begins. This file carries them out.
 
-// reclaimEvery is how often the leader makes sure that the arbiter has a claim.
-const reclaimEvery = time.Minute
-
-// tryToFound founds the cluster if this process may. It returns why not, or nothing if that is not its business. Silent is an address of
-// Join that has not answered, if there is one.
-func (n *Member) tryToFound(ctx context.Context, self admission.Request, silent string) (reason string) {
-	s, open := n.Specification().Spec, n.cfg.Open
-	switch {
-	case !s.Nameless():
+// tryToFound founds the cluster if this process may. It returns why not, or nothing if the answers of the others say that.
+func (n *Member) tryToFound(ctx context.Context, self admission.Request, facts founding.Facts) (reason string) {
+	s, open, a := n.Specification().Spec, n.cfg.Open, &n.applied
+	if !s.Nameless() {
 		return ""
-	case s.FrontEnd(open.Type) && !s.FrontEnd(s.VotingTypes()[0]):
-		return "there is no cluster yet, and a front end founds none"
-	case open.Bootstrap && silent != "":
-		return "it bootstraps only when all addresses of --join answer that they are in no cluster, and " + silent + " does not answer"
-	case open.Arbiter == nil && open.Bootstrap:
-	case open.Arbiter == nil:
-		return "no member of a cluster has answered. Only if there has never been one: start one process with --bootstrap (Bootstrap in Go), or use Consul"
-	case n.found.Load().Source != member.Connected:
-		return "there may be no cluster yet, and discovery does not answer"
-	default:
-		err := n.claim(ctx, self)
-		overruled := open.Bootstrap && !errors.Is(err, member.ErrFounded) // the process may lack the right to claim
-		if err != nil && !overruled {
-			return err.Error()
-		}
 	}
-	if n.applied.founds.CompareAndSwap(false, true) {
+	facts.Now, facts.Ineligible = time.Now(), ineligible(s, open.Type)
+	facts.Bootstrap, facts.Arbiter, facts.Discovery = open.Bootstrap, open.Arbiter != nil, n.found.Load().Source == member.Connected
+	var verdict founding.Verdict
+	a.founder, verdict = a.founder.Judge(facts)
+	if verdict.Step == founding.Claim {
+		outcome, text := outcomeOf(n.claim(ctx, self))
+		a.founder, verdict = a.founder.Claimed(facts, outcome, text)
+	}
+	if verdict.Step == founding.Found && a.founds.CompareAndSwap(false, true) {
 		n.cfg.Logger.Info("this member founds the cluster")
 		n.nominate(n.group, true)
 	}
-	return "it founds the cluster"
+	return verdict.Reason
+}
+
+func outcomeOf(claim error) (_ founding.Outcome, reason string) {
+	switch {
+	case claim == nil:
+		return founding.Won, ""
+	case errors.Is(claim, member.ErrFounded):
+		return founding.Refused, claim.Error()
+	default:
+		return founding.Failed, claim.Error()
+	}
 }
 
 func (n *Member) claim(ctx context.Context, self admission.Request) error {
-	ctx, cancel := context.WithTimeout(ctx, petitionWithin)
-	defer cancel()
 	claimant := member.Member{Name: n.cfg.Name, Addr: self.Addr, Incarnation: n.incarnation}
 	if n.store != nil { // the id lasts as long as the directory: if that has no state, no earlier process with it has founded anything
 		claimant.Incarnation = n.store.Log().ID()
 	}
-	return n.cfg.Open.Arbiter.Claim(ctx, claimant)
+	return n.applied.askArbiter(ctx, func(ctx context.Context) error {
+		if n.stopping.Load() { // it may have released the claim
+			return ErrStopping
+		}
+		return n.cfg.Open.Arbiter.Claim(ctx, claimant)
+	})
 }
 
-func (n *Member) hasArbiter() bool {
-	return n.cfg.Open != nil && n.cfg.Open.Arbiter != nil && n.Specification().Spec.Nameless()
+// askArbiter makes one request at a time, so that no claim overtakes a release.
+func (a *application) askArbiter(ctx context.Context, ask func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, petitionWithin)
+	defer cancel()
+	select {
+	case a.arbiterTurn <- struct{}{}:
+		defer func() { <-a.arbiterTurn }()
+		return ask(ctx)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
-// keepClaim renews the claim while this member leads, until it ends.
+func (n *Member) hasArbiter() bool { return n.cfg.Open != nil && n.cfg.Open.Arbiter != nil }
+
+// keepClaim repairs a claim that the arbiter has lost, until this member ends. That is the leader's task, and without one every voter's.
 func (n *Member) keepClaim() {
 	ctx, cancel := n.lifetime()
 	defer cancel()
 	for {
 		select {
-		case <-time.After(reclaimEvery):
+		case <-time.After(founding.RepairEvery):
 		case <-n.ended:
 			return
 		}
-		if n.group.View().Phase == genleader.Leading && !n.stopping.Load() {
+		view := n.group.View()
+		responsible := view.Phase == genleader.Leading || (view.Leader.Name == "" && named(view.Voters, n.cfg.Name))
+		if responsible && n.Specification().Spec.Nameless() {
 			_ = n.claim(ctx, n.request()) // mostly the founder has it; an outage is an alarm of discovery
 		}
 	}
@@ -89,12 +96,10 @@ func (n *Member) keepClaim() {
 func (n *Member) releaseClaim(ctx context.Context) {
 	view := n.group.View()
 	last := view.Phase == genleader.Leading && len(view.Voters) == 1 && len(view.Learners) == 0
-	if !last || n.store != nil || !n.hasArbiter() {
+	if !last || n.store != nil || !n.hasArbiter() || !n.Specification().Spec.Nameless() {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, petitionWithin)
-	defer cancel()
-	if err := n.cfg.Open.Arbiter.Release(ctx); err != nil {
+	if err := n.applied.askArbiter(ctx, n.cfg.Open.Arbiter.Release); err != nil {
 		n.cfg.Logger.Warn("the claim to the cluster is not released", slog.Any("err", err))
 	}
 }

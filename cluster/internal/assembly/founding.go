@@ -3,21 +3,28 @@ package assembly
 import (
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/founding"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
 // A member without state cannot tell whether its file is out of date, and whether the cluster exists already among members that the file does
-// not name. Those dial it at least four times a second. So it accepts links from any name, and listens for a while before it bootstraps.
+// not name. So it accepts links from any name, and listens for a while before it bootstraps: see package founding.
 
-// listenFor is how long the founder waits. One that needs nobody else waits longer: for it, a single lost directory is enough.
+// listenFor is how long the first named member waits. One that needs nobody else waits longer: for it, a single lost directory is enough.
 func listenFor(s *spec.Spec) time.Duration {
 	if s.Electorate.Expect == 1 {
-		return listenAlone
+		return founding.Listen(founding.Alone)
 	}
-	return listenAlone / 2
+	return founding.Listen(founding.Quorum)
 }
 
-const listenAlone = time.Second
+// ineligible says why a process of an open type founds no cluster; nothing if it may.
+func ineligible(s *spec.Spec, openType string) string {
+	if s.FrontEnd(openType) && !s.FrontEnd(s.VotingTypes()[0]) {
+		return "a front end founds none"
+	}
+	return ""
+}
 
 // Known says whether the transport may link with a process of that name.
 func (n *Member) Known(name string) bool { return n.IsMember(name) || n.stateless() }

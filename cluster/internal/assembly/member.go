@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/behaviours/supervisor"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/events"
+	"github.com/gendac/gendac/cluster/internal/founding"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/placement"
@@ -92,6 +93,7 @@ func New(cfg Config) *Member {
 		events:    events.NewLog(cfg.Now),
 		roster:    roster{following: map[string]inherited{}},
 		registrar: registrar{turn: make(chan struct{}, 1), waiting: map[string]store.Admission{}}, viewChanged: make(chan struct{}, 1),
+		applied:   application{arbiterTurn: make(chan struct{}, 1)},
 		agentDone: make(chan struct{}), ended: make(chan struct{}),
 	}
 	n.roles = roles.NewSource(n.roleFor, n.unitsHere)
@@ -144,7 +146,7 @@ func (n *Member) newGroup() error {
 	}
 	n.electorate(&cfg)
 	if open := n.cfg.Open; open != nil && open.Bootstrap { // members of an existing cluster may be dialling this address
-		cfg.BootstrapAfter = listenAlone
+		cfg.BootstrapAfter = founding.Listen(founding.Alone)
 	}
 	n.cfg.Hooks.Group(&cfg)
 	group, err := n.hub.Group(ClusterGroup, cfg)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // readyTimeout bounds one look at whether a member is ready.
@@ -40,17 +41,32 @@ func (n *Member) readyIn(ctx context.Context, name string, group *genleader.Grou
 	}
 	view := group.View()
 	votes := slices.ContainsFunc(view.Voters, func(m genleader.Member) bool { return m == group.Member() })
-	candidates := group.Config().Candidates
-	if name == ClusterGroup && group.Config().Open {
-		candidates = slices.DeleteFunc(n.Specification().Spec.Candidates(), func(name string) bool { return !named(slices.Concat(view.Voters, view.Learners), name) })
+	n.groupsMu.Lock()
+	follows := name == ClusterGroup || n.roster.following[name].candidates
+	n.groupsMu.Unlock()
+	cfg := group.Config()
+	awaited := slices.Contains(cfg.Candidates, n.cfg.Name) && len(view.Voters) < min(cfg.MaxVoters, len(cfg.Candidates))
+	if s := n.Specification().Spec; follows && len(s.VotingTypes()) > 0 {
+		awaited = awaitsSeat(s, view, n.cfg.Name, n.applied.memberFor() < n.timing().Probation())
 	}
-	if !votes && slices.Contains(candidates, n.cfg.Name) && len(view.Voters) < min(group.Config().MaxVoters, len(candidates)) {
+	if !votes && awaited {
 		return fmt.Errorf("%w: group %s: this member does not vote yet", errNotReady, name)
 	}
 	if view.Changing {
 		return fmt.Errorf("%w: group %s: the voters are being changed, and until that is done, a majority of the former voters is needed too", errNotReady, name)
 	}
 	return nil
+}
+
+// awaitsSeat reports whether a learner is about to vote, where admitted members do. A newcomer may be: a platform stops an old process as soon
+// as a new one is ready, and the old one has to pass its vote on then.
+func awaitsSeat(s *spec.Spec, view genleader.View, learner string, newcomer bool) bool {
+	const quorate = 3
+	present := slices.Concat(view.Voters, view.Learners)
+	candidates := slices.DeleteFunc(s.Candidates(), func(name string) bool { return !named(present, name) })
+	vacant := len(view.Voters) < s.Electorate.Seats(len(candidates))
+	couldBeHeir := newcomer && len(view.Voters) < max(s.Electorate.MaxVoters, quorate)
+	return slices.Contains(candidates, learner) && (vacant || couldBeHeir)
 }
 
 var errNotReady = errors.New("node: the member is not ready")

@@ -23,6 +23,7 @@ const requestTimeout = 2 * time.Second
 const (
 	metaMember      = "gendac-member"
 	metaIncarnation = "gendac-incarnation"
+	metaRegistered  = "gendac-registered"
 )
 
 // errLost says that the agent does not know our check, or has forgotten it.
@@ -105,7 +106,10 @@ func (a *agent) announce(ctx context.Context) error {
 	return plain(a.client.Agent().ServiceRegisterOpts(a.registration(), opts))
 }
 
+// registration differs each time. An agent passes on only what has changed, and finds out by itself that its servers have lost something
+// only after a minute or more.
 func (a *agent) registration() *api.AgentServiceRegistration {
+	now := time.Now().UTC().Format(time.RFC3339Nano)
 	host, port, _ := net.SplitHostPort(a.self.Addr) // Join has validated it
 	n, _ := strconv.Atoi(port)
 	return &api.AgentServiceRegistration{
@@ -116,10 +120,12 @@ func (a *agent) registration() *api.AgentServiceRegistration {
 		Meta: map[string]string{
 			metaMember:      a.self.Name,
 			metaIncarnation: strconv.FormatUint(a.self.Incarnation, 10),
+			metaRegistered:  now,
 		},
 		Check: &api.AgentServiceCheck{
 			CheckID:                        a.checkID(),
 			Name:                           "gendac member " + a.self.Name,
+			Notes:                          "registered at " + now,
 			TTL:                            a.ttl.String(),
 			Status:                         api.HealthPassing,
 			DeregisterCriticalServiceAfter: a.forget.String(),

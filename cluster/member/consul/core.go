@@ -203,8 +203,11 @@ func (s state) answered(ev answered) (state, []effect) {
 	mine, listed := find(ev.members, s.self.Name)
 	// A registration takes a moment to get from the agent to the catalogue; being missing for a heartbeat is another
 	// matter.
-	absent := !listed && s.phase != waiting && ev.now.Sub(s.registered) >= s.heartbeat
+	due := s.phase != waiting && ev.now.Sub(s.registered) >= s.heartbeat
+	absent := !listed && due
 	backwards := ev.index < s.index
+	// A catalogue that was restored may have an earlier process in our place, or a check that has recovered since.
+	outdated := listed && due && (mine.Incarnation != s.self.Incarnation || (mine.Health == member.Critical && backwards))
 	var fx []effect
 	switch {
 	case listed && s.source == member.Unreachable && s.failures == 0: // we were missing for long
@@ -228,7 +231,7 @@ func (s state) answered(ev answered) (state, []effect) {
 	switch theirs := listed && foreign(s.self, mine); {
 	case theirs:
 		s, claim = s.yield(mine.Addr)
-	case s.phase == waiting, absent && s.phase == refreshing:
+	case s.phase == waiting, (absent || outdated) && s.phase == refreshing:
 		s, claim = s.register(ev.now, 0)
 	}
 	fx = append(append(fx, s.publish()), claim...)

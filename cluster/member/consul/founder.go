@@ -16,15 +16,21 @@ var _ member.Arbiter = config{}
 // founderKey has the process that has founded the cluster.
 func (c config) founderKey() string { return "gendac/" + c.cluster + "/founder" }
 
-// Claim implements member.Arbiter by a check-and-set of one key.
+// Claim implements member.Arbiter by a check-and-set of one key. It reads first, because the leader calls it every second, and even
+// a check-and-set that fails is a write to Consul's log.
 func (c config) Claim(ctx context.Context, self member.Member) error {
 	own := fmt.Sprintf("%s/%d at %s", self.Name, self.Incarnation, self.Addr)
 	return c.withKeys(func(kv *api.KV) error {
-		won, _, err := kv.CAS(&api.KVPair{Key: c.founderKey(), Value: []byte(own)}, (&api.WriteOptions{}).WithContext(ctx))
-		if err != nil || won {
-			return err
+		read := (&api.QueryOptions{RequireConsistent: true}).WithContext(ctx)
+		held, _, err := kv.Get(c.founderKey(), read)
+		if err == nil && held == nil {
+			var won bool
+			won, _, err = kv.CAS(&api.KVPair{Key: c.founderKey(), Value: []byte(own)}, (&api.WriteOptions{}).WithContext(ctx))
+			if err != nil || won {
+				return err
+			}
+			held, _, err = kv.Get(c.founderKey(), read)
 		}
-		held, _, err := kv.Get(c.founderKey(), (&api.QueryOptions{RequireConsistent: true}).WithContext(ctx))
 		switch {
 		case err != nil:
 			return err

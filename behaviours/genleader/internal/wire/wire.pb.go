@@ -653,6 +653,7 @@ type Hello struct {
 	Durable       bool                   `protobuf:"varint,6,opt,name=durable,proto3" json:"durable,omitempty"`                   // it keeps its state through restarts
 	LastTerm      uint64                 `protobuf:"varint,7,opt,name=last_term,json=lastTerm,proto3" json:"last_term,omitempty"` // of the last entry of its log
 	LastIndex     uint64                 `protobuf:"varint,8,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
+	OddSeats      bool                   `protobuf:"varint,9,opt,name=odd_seats,json=oddSeats,proto3" json:"odd_seats,omitempty"` // it knows that an open group keeps its voters odd, and counts as ready without a vote
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -741,6 +742,13 @@ func (x *Hello) GetLastIndex() uint64 {
 		return x.LastIndex
 	}
 	return 0
+}
+
+func (x *Hello) GetOddSeats() bool {
+	if x != nil {
+		return x.OddSeats
+	}
+	return false
 }
 
 // Join says who the sender is, and that it looks for its group: it has no state, or it has and finds no leader.
@@ -2822,7 +2830,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x0e\n" +
 	"\x02id\x18\x03 \x01(\x04R\x02id\x12\x18\n" +
-	"\awitness\x18\x04 \x01(\bR\awitness\"\xd8\x01\n" +
+	"\awitness\x18\x04 \x01(\bR\awitness\"\xf5\x01\n" +
 	"\x05Hello\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x19\n" +
@@ -2832,7 +2840,8 @@ const file_wire_proto_rawDesc = "" +
 	"\adurable\x18\x06 \x01(\bR\adurable\x12\x1b\n" +
 	"\tlast_term\x18\a \x01(\x04R\blastTerm\x12\x1d\n" +
 	"\n" +
-	"last_index\x18\b \x01(\x04R\tlastIndex\"8\n" +
+	"last_index\x18\b \x01(\x04R\tlastIndex\x12\x1b\n" +
+	"\todd_seats\x18\t \x01(\bR\boddSeats\"8\n" +
 	"\x04Join\x120\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1a.gendac.genleader.v1.HelloR\x05hello\"\x97\x01\n" +
 	"\bStranded\x12\x16\n" +

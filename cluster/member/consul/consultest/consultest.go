@@ -1,7 +1,7 @@
 // Package consultest runs a real Consul agent on loopback for tests and measurements.
 //
 // The agent is `consul agent -dev`: one server, all state in memory, on free ports. A restart therefore always begins
-// with empty state, so every registration is lost.
+// with empty state, so every registration is lost. [StartWithServer] runs a server and a client instead.
 //
 // The binary is $GENDAC_CONSUL, or .tools/consul at the top of the repository, or consul on the PATH, in this order.
 package consultest
@@ -78,6 +78,7 @@ func moduleRoot() (string, bool) {
 type Agent struct {
 	binary string
 	ports  []int    // http, server, serf lan, serf wan, https, dns
+	mode   []string // the arguments that make it a server or a client
 	config []string // besides, in HCL
 	token  string   // that may do everything, with ACLs
 	secure bool     // https too
@@ -131,7 +132,7 @@ func Start(t testing.TB, opts ...Option) *Agent {
 func Launch(binary string, opts ...Option) (*Agent, error) {
 	var err error
 	for range startTries {
-		a := &Agent{binary: binary}
+		a := &Agent{binary: binary, mode: []string{"-dev", "-node", "consultest"}}
 		for _, o := range opts {
 			o(a)
 		}
@@ -202,9 +203,10 @@ func (a *Agent) start() error {
 	ports := fmt.Sprintf("ports { http = %d, server = %d, serf_lan = %d, serf_wan = %d, https = %d, dns = %d, grpc = -1, grpc_tls = -1 }",
 		a.ports[0], a.ports[1], a.ports[2], a.ports[3], https, a.ports[5])
 	args := []string{
-		"agent", "-dev", "-bind", "127.0.0.1", "-client", "127.0.0.1", "-node", "consultest",
+		"agent", "-bind", "127.0.0.1", "-client", "127.0.0.1",
 		"-log-level", "warn", "-hcl", ports, "-hcl", "disable_update_check = true",
 	}
+	args = append(args, a.mode...)
 	for _, c := range a.config {
 		args = append(args, "-hcl", c)
 	}
