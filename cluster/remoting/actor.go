@@ -243,7 +243,7 @@ func (g *shell) perform(name string, l *line, fx effect) {
 		l.timer = time.AfterFunc(fx.After, func() { r.tell(expired{name, fx.Gen}) })
 	case SendHello:
 		g.post(endpoint{name, fx.Addr}, 0, kindHello, helloBody{
-			Cluster: r.cfg.Cluster, Addr: r.Addr(), Session: fx.Session,
+			Cluster: r.cfg.Cluster, To: name, Addr: r.Addr(), Session: fx.Session,
 			SeenIncarnation: fx.SeenIncarnation, SeenSession: fx.SeenSession, Up: fx.Up,
 			Challenge: fx.Challenge, Seal: r.cfg.Seal, Control: !r.cfg.noControl, Frames: !r.cfg.noFrames,
 		}.encode())
@@ -260,6 +260,9 @@ func (g *shell) perform(name string, l *line, fx effect) {
 	case TellReplaced:
 		g.call("links", func() { r.onLink(Replaced{model.Member{Name: name, Incarnation: fx.Incarnation}}) })
 	case Admit:
+		if fx.Addr == l.Known {
+			g.supplant(name, fx.Addr)
+		}
 		to := endpoint{name, fx.Addr}
 		if !r.out.keep(to) { // it ended while the link was not up
 			r.tell(outLost{to})
@@ -284,6 +287,15 @@ func (g *shell) perform(name string, l *line, fx effect) {
 		down := LinkDown{model.Member{Name: name, Incarnation: fx.Incarnation}, fx.Why == loseRefused || ended, fx.Why == loseBye, ended}
 		g.fell(name)
 		g.call("links", func() { r.onLink(down) })
+	}
+}
+
+// supplant ends the links to other names at the address of a peer. Actors are reached by address, so two links must not share one.
+func (g *shell) supplant(name, addr string) {
+	for other, linked := range g.up {
+		if other != name && linked.addr == addr {
+			g.step(other, supplanted{})
+		}
 	}
 }
 

@@ -103,6 +103,10 @@ func step(l linkState, ev event) (linkState, []effect) {
 		if l.challenged(ev.Challenge) {
 			return l, []effect{TellReplaced{ev.Incarnation}}
 		}
+	case supplanted:
+		if l.linked() {
+			return l.lose(loseSilent)
+		}
 	case OutLost:
 		return l.outLost(ev)
 	case InLost:

@@ -240,3 +240,9 @@ func (e TellUp) String() string       { return fmt.Sprintf("tell-up incarnation=
 func (e TellDown) String() string {
 	return fmt.Sprintf("tell-down incarnation=%d why=%s", e.Incarnation, e.Why)
 }
+
+// supplanted says that a member of another name is linked at the address of the peer.
+type supplanted struct{}
+
+func (supplanted) event()         {}
+func (supplanted) String() string { return "supplanted" }

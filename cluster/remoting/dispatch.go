@@ -135,6 +135,10 @@ func (g *shell) hello(in *inbound, name string, inc uint64, body []byte) {
 		g.refuse(name, inc, h, "this is cluster "+clipName(g.r.cfg.Cluster)+", not "+clipName(h.Cluster))
 		return
 	}
+	if h.To != "" && h.To != g.r.cfg.Name { // its session is that of the link to a former owner of this address
+		g.r.stats.stale.Add(1)
+		return
+	}
 	if _, known := g.links[name]; !known && len(g.links) >= maxUnnamed && g.unnamed() >= maxUnnamed {
 		g.r.stats.refused.Add(1)
 		return

@@ -35,6 +35,7 @@ func reserved(kind string) bool { return strings.HasPrefix(kind, "link.") || kin
 // helloBody is JSON on the wire: a later version may add fields, and an older reader ignores them.
 type helloBody struct {
 	Cluster         string `json:"cluster"`
+	To              string `json:"to,omitempty"` // the name of the addressee; empty from an older release
 	Addr            string `json:"addr"`
 	Session         uint64 `json:"session"`
 	SeenIncarnation uint64 `json:"seen_incarnation"`

@@ -49,6 +49,7 @@ type Presence struct {
 	LostFor time.Duration // for how long this leader has not seen it up
 	Leased  bool          // some process of its name may still hold a lease
 	Votes   bool
+	Process uint64 // the incarnation that State is about: a later one than the admission has, if the group has taken that in already
 }
 
 // silentElections is for how many election times the holder of a name must be silent before another process may have the name.
@@ -106,10 +107,11 @@ func judgeRenewal(was, asked store.Admission, holder Presence, election time.Dur
 	ended := holder.State == model.Dead || holder.State == model.Left
 	lives := !ended && holder.LostFor < silentElections*election
 	restarted := was.Addr == asked.Addr && was.Member.Incarnation <= asked.Member.Incarnation // two processes cannot listen at one address
+	moved := holder.Process == asked.Member.Incarnation && holder.Process != 0                // with its disk: it is the asker itself that lives
 	switch {
 	case was.Type != asked.Type:
 		return Verdict{Taken, fmt.Sprintf("%s is the name of a member of type %s", was.Member.Name, was.Type)}
-	case lives && !restarted && was.Member != asked.Member:
+	case lives && !restarted && !moved && was.Member != asked.Member:
 		return Verdict{Taken, fmt.Sprintf("%s is the name of the member at %s: stop that one, or give this one another name", was.Member.Name, was.Addr)}
 	default:
 		return Verdict{Code: Admitted}

@@ -179,7 +179,7 @@ func (n *Member) presences(s *store.Specification, now time.Time) map[string]adm
 			continue
 		}
 		if m.Incarnation >= s.Admissions.ByName[m.Name].Member.Incarnation {
-			p.State = leader.StateOf(m.State)
+			p.State, p.Process = leader.StateOf(m.State), m.Incarnation
 		}
 		p.Leased = p.Leased || m.SafeAt.IsZero() || now.Before(m.SafeAt)
 		all[m.Name] = p
