@@ -62,7 +62,7 @@ func statusOut(s Status) *adminv1.Status {
 		out.Members = append(out.Members, &adminv1.MemberStatus{
 			Name: m.Name, Addr: m.Addr, Incarnation: m.Incarnation, State: m.State, Last: m.Last, Voter: m.Voter, Learner: m.Learner,
 			Witness: m.Witness, Unlisted: m.Unlisted, Spec: m.Spec, Log: m.Log, Sending: m.Sending, Heard: millisOut(m.Heard),
-			Program: m.Program, Since: moment(m.Since), Linked: m.Linked,
+			Program: m.Program, Since: moment(m.Since), Linked: m.Linked, Type: m.Type, Labels: m.Labels,
 		})
 	}
 	for _, g := range s.Groups {
@@ -103,7 +103,7 @@ func statusIn(s *adminv1.Status) Status {
 			Name: m.GetName(), Addr: m.GetAddr(), Incarnation: m.GetIncarnation(), State: m.GetState(), Last: m.GetLast(),
 			Voter: m.GetVoter(), Learner: m.GetLearner(), Witness: m.GetWitness(), Unlisted: m.GetUnlisted(), Spec: m.GetSpec(),
 			Log: m.GetLog(), Sending: m.GetSending(), Heard: m.GetHeard().AsDuration().Milliseconds(),
-			Program: m.GetProgram(), Since: timeOf(m.GetSince()), Linked: m.GetLinked(),
+			Program: m.GetProgram(), Since: timeOf(m.GetSince()), Linked: m.GetLinked(), Type: m.GetType(), Labels: m.GetLabels(),
 		})
 	}
 	for _, g := range s.GetGroups() {

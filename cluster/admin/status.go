@@ -65,6 +65,9 @@ type Member struct {
 	// Since is when it came to be in its State or, if that was before the member that answers has seen it, when the process started that is up.
 	Since  time.Time `json:"since,omitzero"`
 	Linked bool      `json:"linked,omitempty"` // there is a link to it from the member that answers
+
+	Type   string `json:"type,omitempty"`
+	Labels string `json:"labels,omitempty"` // NAME=VALUE, sorted, with commas between them
 }
 
 // A Group is where one group of the spec is meant to run.

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
@@ -41,10 +42,8 @@ func (c Config) WithSpec(ctx context.Context) (Config, error) {
 	case c.Name == "":
 		return c, &Error{"Name", "", "must be given"}
 	}
-	for _, addr := range c.Join {
-		if host, port, err := net.SplitHostPort(addr); err != nil || !dialable(host, port) {
-			return c, &Error{"Join", addr, "must be host:port of a member"}
-		}
+	if err := c.checkJoin(); err != nil {
+		return c, err
 	}
 	if err := c.keepState(); err != nil {
 		return c, err
@@ -84,4 +83,14 @@ func (n *Node) tellSpecification(ctx context.Context, from string, _ []byte) ([]
 	s := n.core.Specification()
 	n.cfg.Logger.Info("a member asks for the specification", slog.String("member", from), slog.String("version", s.String()))
 	return join.Reply(s, from, confirmed && s.Number > 0), nil
+}
+
+// checkJoin refuses an address at which no member can be.
+func (c *Config) checkJoin() error {
+	for _, addr := range c.Join {
+		if host, port, err := net.SplitHostPort(addr); err != nil || !dialable(host, port) || strings.ContainsAny(addr, " \t,") {
+			return &Error{"Join", addr, "must be host:port of a member"}
+		}
+	}
+	return nil
 }

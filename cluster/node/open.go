@@ -62,6 +62,9 @@ func (c *Config) completeOpen() error {
 	if err := c.Spec.Admits(c.Name, spec.Member{Type: c.Type, Labels: c.Labels, Capacity: c.Capacity}); err != nil {
 		return err
 	}
+	if err := c.checkJoin(); err != nil {
+		return err
+	}
 	if c.Bootstrap && !c.Spec.Nameless() {
 		return &Error{"Bootstrap", "true", "is for a specification without named members; here these found the cluster"}
 	}
@@ -97,14 +100,21 @@ func (c *Config) ownHost() (string, error) {
 			return host, nil
 		}
 	}
-	if locator, can := c.Discovery.(member.Locator); can {
-		ctx, cancel := context.WithTimeout(context.Background(), joinTimeout)
-		defer cancel()
-		if host, err := locator.Host(ctx); err == nil {
-			return host, nil
-		}
+	locator, can := c.Discovery.(member.Locator)
+	if !can {
+		return onlyAddress()
 	}
-	return onlyAddress()
+	ctx, cancel := context.WithTimeout(context.Background(), joinTimeout)
+	defer cancel()
+	host, unlocated := locator.Host(ctx)
+	if unlocated == nil {
+		return host, nil
+	}
+	host, err := onlyAddress()
+	if err != nil {
+		return "", fmt.Errorf("%w, and %w", err, unlocated)
+	}
+	return host, nil
 }
 
 // onlyAddress returns the one address of this machine that others could reach, of IPv4 if it has any. It does not guess among several.

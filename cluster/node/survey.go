@@ -14,19 +14,24 @@ const surveyKind = "survey"
 // surveying adds questions without a link to a transport.
 type surveying struct {
 	links
-	self remoting.Config
+	self     remoting.Config
+	isMember func(name string) bool
 }
 
 var _ assembly.Surveyor = surveying{}
 
 func (n *Node) surveying(l links) surveying {
-	n.remoting.Answer(surveyKind, n.core.Surveyed)
-	return surveying{l, remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Cluster, TLS: n.cfg.TLS, OpenType: n.core.OpenType}}
+	n.remoting.AnswerApplicants(surveyKind, n.core.Surveyed)
+	return surveying{l, remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Cluster, TLS: n.cfg.TLS, OpenType: n.core.OpenType}, n.core.IsMember}
 }
 
 // Survey implements assembly.Surveyor.
 func (s surveying) Survey(ctx context.Context, name, addr string, question []byte) ([]byte, error) {
-	asker, err := remoting.NewAsker(s.self) // anew, as certificates are replaced
+	self := s.self
+	if !s.isMember(name) { // nothing here has the type of a member of a second cluster, and its answer can only raise an alarm
+		self.OpenType = nil
+	}
+	asker, err := remoting.NewAsker(self) // anew, as certificates are replaced
 	if err != nil {
 		return nil, err
 	}

@@ -135,11 +135,8 @@ func (s *Spec) VotingTypes() []string {
 	return s.OpenTypes()
 }
 
-// wellKnownDomains are the labels that stand for a failure domain in every specification, the widest first.
-var wellKnownDomains = []string{"region", "zone", "rack"}
-
 // FailureDomains returns the labels of which each value stands for members that may be lost together, as far as some member has them:
-// region, zone and rack, and then those that groups name under spread.
+// region, zone and rack, their names in Kubernetes, and then those that groups name under spread.
 func (s *Spec) FailureDomains() []string {
 	labels := slices.Clone(wellKnownDomains)
 	for _, g := range s.Groups {

@@ -213,7 +213,7 @@ func (s *Spec) checkKind(field string, m Member) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.Labels)) {
 		at := join(field+".labels", name)
-		if err := checkName(at, name); err != nil {
+		if err := checkLabel(at, name); err != nil {
 			return err
 		}
 		if m.Labels[name] == "" {

@@ -521,7 +521,10 @@ type MemberStatus struct {
 	// When it came to be in its state or, if that was before the member that answers has seen it, when the process started that is up.
 	Since *timestamppb.Timestamp `protobuf:"bytes,15,opt,name=since,proto3" json:"since,omitempty"`
 	// There is a link to it from the member that answers.
-	Linked        bool `protobuf:"varint,16,opt,name=linked,proto3" json:"linked,omitempty"`
+	Linked bool   `protobuf:"varint,16,opt,name=linked,proto3" json:"linked,omitempty"`
+	Type   string `protobuf:"bytes,17,opt,name=type,proto3" json:"type,omitempty"`
+	// NAME=VALUE, sorted, with commas between them.
+	Labels        string `protobuf:"bytes,18,opt,name=labels,proto3" json:"labels,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -666,6 +669,20 @@ func (x *MemberStatus) GetLinked() bool {
 		return x.Linked
 	}
 	return false
+}
+
+func (x *MemberStatus) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *MemberStatus) GetLabels() string {
+	if x != nil {
+		return x.Labels
+	}
+	return ""
 }
 
 // A GroupStatus is where one unit is meant to run.
@@ -1970,7 +1987,7 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\x0fDiscoveryStatus\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
 	"\x06source\x18\x02 \x01(\tR\x06source\x12\x14\n" +
-	"\x05error\x18\x03 \x01(\tR\x05error\"\xbd\x03\n" +
+	"\x05error\x18\x03 \x01(\tR\x05error\"\xe9\x03\n" +
 	"\fMemberStatus\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04addr\x18\x02 \x01(\tR\x04addr\x12 \n" +
@@ -1988,7 +2005,9 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\x05heard\x18\r \x01(\v2\x19.google.protobuf.DurationR\x05heard\x12\x18\n" +
 	"\aprogram\x18\x0e \x01(\tR\aprogram\x120\n" +
 	"\x05since\x18\x0f \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x12\x16\n" +
-	"\x06linked\x18\x10 \x01(\bR\x06linked\"\xe8\x01\n" +
+	"\x06linked\x18\x10 \x01(\bR\x06linked\x12\x12\n" +
+	"\x04type\x18\x11 \x01(\tR\x04type\x12\x16\n" +
+	"\x06labels\x18\x12 \x01(\tR\x06labels\"\xe8\x01\n" +
 	"\vGroupStatus\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06active\x18\x02 \x01(\tR\x06active\x12\x12\n" +

@@ -3,6 +3,9 @@ package main
 import (
 	"fmt"
 	"io"
+	"maps"
+	"net"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -34,6 +37,9 @@ each_member written out in the general form.`,
 			if err != nil {
 				return err
 			}
+			if err := checkDialable(s); err != nil {
+				return usage("%s: %w", file, err)
+			}
 			out := cmd.OutOrStdout()
 			if expand {
 				return printExpanded(out, s, f)
@@ -57,6 +63,17 @@ each_member written out in the general form.`,
 }
 
 // membersSummary counts the named members and the open types.
+// checkDialable refuses a member at an address that stands for all interfaces. Parse allows it, because --advertise can make up for it.
+func checkDialable(s *spec.Spec) error {
+	for _, name := range slices.Sorted(maps.Keys(s.Members)) {
+		addr := s.Members[name].Addr
+		if host, _, _ := net.SplitHostPort(addr); net.ParseIP(host).IsUnspecified() {
+			return &spec.Error{Field: "members." + name + ".addr", Value: addr, Problem: "the others cannot dial it: write the member's address here, and give this one to --bind"}
+		}
+	}
+	return nil
+}
+
 func membersSummary(s *spec.Spec) string {
 	named, open := count(len(s.Members), "member"), len(s.OpenTypes())
 	switch {

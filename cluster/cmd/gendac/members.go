@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -19,7 +20,7 @@ func membersCommand() *cobra.Command {
 		Use:   "members",
 		Short: "List members with their state, load and wishes",
 		Long: `members lists each member as one running member sees it: its state and since when, whether it leads or votes, its numbers of
-actives and standbys, its version, and wishes such as a block.
+actives and standbys, its version, wishes such as a block, and its type and labels if any member has some.
 With -o wide it adds the address, the link from the member that you ask, the log position, and the version of the specification.
 
 If the member that is asked knows no leader, members prints what it knows, and exits with 6.`,
@@ -79,7 +80,12 @@ func membersOf(o admin.Overview, wishes []model.Wish) []memberJSON {
 
 func printMembers(out io.Writer, f form, asked string, all []memberJSON) error {
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	columns(t, f, []string{"MEMBER", "STATE", "SINCE", "PART", "ACTIVE", "STANDBY", "VERSION", "WISHES"}, "ADDRESS", "LINK", "LOG", "SPEC", "INCARNATION")
+	described := slices.ContainsFunc(all, func(m memberJSON) bool { return m.Type != "" || m.Labels != "" })
+	header := []string{"MEMBER", "STATE", "SINCE", "PART", "ACTIVE", "STANDBY", "VERSION", "WISHES"}
+	if described {
+		header = append(header, "TYPE", "LABELS")
+	}
+	columns(t, f, header, "ADDRESS", "LINK", "LOG", "SPEC", "INCARNATION")
 	for _, m := range all {
 		leader, link := "", "down"
 		if m.Leads {
@@ -94,10 +100,14 @@ func printMembers(out io.Writer, f form, asked string, all []memberJSON) error {
 		for _, w := range m.Wishes {
 			wishes = append(wishes, fmt.Sprintf("%v (%d)", w.What, w.ID))
 		}
-		columns(t, f, []string{
+		cells := []string{
 			m.Name, was(m.State, m.Last), clock(m.Since), part(m.Member, leader), fmt.Sprint(m.Active), fmt.Sprint(m.Standby), orDash(m.Program),
 			orDash(strings.Join(wishes, ", ")),
-		}, orDash(m.Addr), link, progress(m.Member), orDash(m.Spec), incarnation(m.Incarnation))
+		}
+		if described {
+			cells = append(cells, shownOrDash(m.Type), shownOrDash(m.Labels))
+		}
+		columns(t, f, cells, orDash(m.Addr), link, progress(m.Member), orDash(m.Spec), incarnation(m.Incarnation))
 	}
 	return t.Flush()
 }

@@ -77,7 +77,7 @@ its certificate files when they change, and on SIGHUP.`,
 			"  gendac node -f cluster.yaml --type worker --discovery consul --label zone=a",
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			f, err := f.named()
+			f, err := f.trimmed().named()
 			if err != nil {
 				return err
 			}

@@ -3,6 +3,7 @@ package main
 import (
 	"log/slog"
 	"net"
+	"strings"
 
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/node"
@@ -10,12 +11,12 @@ import (
 
 // specification reads the file into cfg, or checks that the cluster can be asked for what would be in it.
 func (f nodeFlags) specification(cfg *node.Config) error {
-	if f.file == "" {
-		for _, addr := range f.join {
-			if host, port, err := net.SplitHostPort(addr); err != nil || host == "" || port == "" {
-				return usage("node: --join %q: want HOST:PORT of a member", addr)
-			}
+	for _, addr := range f.join {
+		if host, port, err := net.SplitHostPort(addr); err != nil || host == "" || port == "" || strings.Contains(addr, " ") {
+			return usage("node: --join %q: want HOST:PORT of a member", addr)
 		}
+	}
+	if f.file == "" {
 		if f.cluster == "" {
 			return usage("node: -f FILE is missing; without it, give --cluster NAME, and --join or --discovery consul to ask the others for the specification")
 		}

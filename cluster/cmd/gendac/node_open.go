@@ -10,7 +10,7 @@ import (
 type openFlags struct {
 	openType string
 	labels   map[string]string
-	capacity map[string]int
+	capacity capacityFlag
 	found    bool
 }
 
@@ -18,7 +18,7 @@ func (f *openFlags) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.openType, "type", "", "an open type under member_types: the leader admits this process, which the file need not name")
 	flags.StringToStringVar(&f.labels, "label", nil, "NAME=VALUE: a label of this process, such as zone=a; with --type")
-	flags.StringToIntVar(&f.capacity, "capacity", nil, "NAME=NUMBER: what units may use of this process, such as cpu=8; with --type")
+	flags.Var(&f.capacity, "capacity", "NAME=AMOUNT that units may use, such as cpu=8 or mem=32Gi, rounded down to cores and GiB; with --type")
 	flags.BoolVar(&f.found, "bootstrap", false, "begin a cluster without named members; give it to one process, once. Not needed with Consul")
 }
 

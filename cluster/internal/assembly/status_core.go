@@ -222,6 +222,7 @@ func (k knowledge) members() []admin.Member {
 		m := admin.Member{
 			Name: name, Incarnation: known.Member.Incarnation, State: known.State.String(), Witness: k.listed[name].Witness,
 			Voter: named(k.view.Voters, name), Learner: named(k.view.Learners, name), Unlisted: !listed, Spec: k.records.Members[known.Member].Digest,
+			Type: k.listed[name].Type, Labels: labelsText(k.listed[name].Labels),
 		}
 		if p := k.records.Members[known.Member].Program; p != nil {
 			m.Program = p.Version

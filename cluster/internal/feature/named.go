@@ -15,16 +15,25 @@ const (
 	FenceMember = "fence-member"
 	// SlowMonitor is a check whose timeout is longer than its interval.
 	SlowMonitor = "slow-monitor"
+	// LabelPrefix is a label of a named member with a prefix, such as topology.kubernetes.io/zone.
+	LabelPrefix = "label-prefix"
 )
 
 // named are those that this program announces.
-var named = []string{LiveTiming, FenceMember, SlowMonitor}
+var named = []string{LiveTiming, FenceMember, SlowMonitor, LabelPrefix}
 
 // addValues adds the features that show in the value of a field.
 func (s set) addValues(of *spec.Spec) {
 	for _, g := range of.Groups {
 		if slices.ContainsFunc(g.Fence, func(arg string) bool { return strings.Contains(arg, spec.FenceMember) }) {
 			s[FenceMember] = true
+		}
+	}
+	for _, m := range of.Members {
+		for label := range m.Labels {
+			if !m.Admitted && strings.Contains(label, "/") {
+				s[LabelPrefix] = true
+			}
 		}
 	}
 	for _, a := range of.Applications {

@@ -9,7 +9,7 @@ func (u *Unit) reserved() bool {
 	}
 	unused := 0
 	for s := range u.Candidates() {
-		if u.unused(s) {
+		if u.unused(s) || s.Away() { // a spare replaces a member that is emptied, as it does one that is lost
 			unused++
 		}
 	}

@@ -36,5 +36,5 @@
 // Token, TLS, datacenter and namespace are options. Settings without an option come from Consul's own variables
 // (CONSUL_HTTP_TOKEN_FILE, CONSUL_HTTP_TOKEN, CONSUL_CACERT and so on). With ACLs the token needs service:write for the
 // cluster's name and node:read for all nodes. A cluster without named members also needs key:write for
-// gendac/CLUSTER/founder: see member.Arbiter.
+// gendac/CLUSTER/founder: see member.Arbiter. A member that takes its address from the agent needs agent:read.
 package consul

@@ -2,8 +2,10 @@ package consul
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"strings"
 
 	"github.com/hashicorp/consul/api"
@@ -33,6 +35,9 @@ func (c config) Host(ctx context.Context) (string, error) {
 	defer a.close()
 	var self struct{ Member struct{ Addr string } }
 	if _, err := a.client.Raw().Query("/v1/agent/self", &self, (&api.QueryOptions{}).WithContext(ctx)); err != nil {
+		if refusal, is := errors.AsType[*AnswerError](err); is && refusal.Status == http.StatusForbidden {
+			return "", fmt.Errorf("consul: %s: give the token agent:read, so that the agent tells its address: %s", c.addr, refusal.Text)
+		}
 		return "", fmt.Errorf("consul: cannot ask the agent at %s for its address: %w", c.addr, plain(err))
 	}
 	if net.ParseIP(self.Member.Addr) == nil {
