@@ -65,6 +65,7 @@ func (c *core) memberFacts(id uint64) seating.Member {
 	if c.belong == nil {
 		belongs = !c.dropped(name)
 	}
+	m.Removed = c.lasting && !belongs // elsewhere it is only forgotten, and is admitted again
 	m.Gone = m.Away && (!belongs || (c.lost(id) && !c.lasting))
 	return m
 }

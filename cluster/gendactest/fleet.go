@@ -1,6 +1,7 @@
 package gendactest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,7 +37,9 @@ func staffed(s *spec.Spec) *spec.Spec {
 	fleet := map[string]spec.Member{}
 	for _, openType := range s.OpenTypes() {
 		size := firstFleet
-		if s.FrontEnd(openType) {
+		if openType == s.ServerType() {
+			size = leastFleet
+		} else if s.FrontEnd(openType) {
 			size = 1
 		}
 		for i := range min(size, s.MemberTypes[openType].Limit()) {
@@ -92,7 +95,10 @@ func (r *run) join(name string) error {
 		return fmt.Errorf("%s has been started before", name)
 	}
 	types := r.spec.OpenTypes()
-	openType := types[max(0, slices.IndexFunc(types, func(t string) bool { return !r.spec.FrontEnd(t) }))]
+	openType := types[max(0, slices.IndexFunc(types, func(t string) bool { return !r.spec.FrontEnd(t) && t != r.spec.ServerType() }))]
+	if name == joiners[len(joiners)-1] {
+		openType = cmp.Or(r.spec.ServerType(), openType)
+	}
 	if r.fleetSize(openType) >= r.spec.MemberTypes[openType].Limit() {
 		return fmt.Errorf("type %s is full", openType)
 	}

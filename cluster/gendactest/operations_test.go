@@ -87,11 +87,18 @@ groups:
 `,
 }
 
-// siteOf returns the site of a seed. Every other time, the elastic site has more seats than members to fill them.
+// elasticVariants take turns at the elastic site: as it is, with more seats than members to fill them, and with servers.
+var elasticVariants = []*strings.Replacer{
+	strings.NewReplacer(),
+	strings.NewReplacer("max_voters: 3", "max_voters: 5"),
+	strings.NewReplacer("max_voters: 3", "max_voters: 5", "{worker: {open: true, max: 7,", "{server: {open: true, votes: true, forget_after: 7s}, worker: {open: true, max: 4,"),
+}
+
+// siteOf returns the site of a seed.
 func siteOf(seed uint64) string {
 	site, turn := sites[seed%uint64(len(sites))], seed/uint64(len(sites))
-	if strings.Contains(site, "cluster: elastic") && turn%2 == 1 {
-		return strings.Replace(site, "max_voters: 3", "max_voters: 5", 1)
+	if strings.Contains(site, "cluster: elastic") {
+		return elasticVariants[turn%uint64(len(elasticVariants))].Replace(site)
 	}
 	return site
 }

@@ -7,12 +7,15 @@ import (
 	"strconv"
 )
 
-// Candidates are the members that may vote, by rank for leadership: in the order of their names. They are the named members, or in a
-// Nameless specification the admitted members of the VotingTypes.
+// Candidates are the members that may vote, by rank for leadership: in the order of their names. They are the members of the
+// VotingTypes, or the named members if there is no such type.
 func (s *Spec) Candidates() []string {
 	voting := s.VotingTypes()
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.Members)), func(name string) bool {
-		return s.Members[name].Admitted && !slices.Contains(voting, s.Members[name].Type)
+		if len(voting) == 0 {
+			return s.Members[name].Admitted
+		}
+		return !slices.Contains(voting, s.Members[name].Type)
 	})
 }
 

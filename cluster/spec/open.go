@@ -19,6 +19,8 @@ const (
 type MemberType struct {
 	// Open admits any process of this type, under a name of its own.
 	Open bool `yaml:"open,omitempty" json:"open,omitempty"`
+	// Votes makes the members of this open type the servers: only they found the cluster and vote, and they keep their votes through a stop.
+	Votes bool `yaml:"votes,omitempty" json:"votes,omitempty"`
 	// Max is how many members are admitted at most; 100. Named members of the type do not count.
 	Max int `yaml:"max,omitempty" json:"max,omitempty"`
 	// ForgetAfter is how long an admitted member may be lost before it is forgotten; 1m.
@@ -124,8 +126,12 @@ func (s *Spec) FrontEnd(openType string) bool {
 	return s.MemberTypes[openType].Open
 }
 
-// VotingTypes returns the open types whose members may vote: none beside named members, and front ends only if there is no other type.
+// VotingTypes returns the open types whose members may vote. That is the ServerType, if it has members. Otherwise there are none beside named
+// members, and front ends count only if there is no other type.
 func (s *Spec) VotingTypes() []string {
+	if s.HasServers() {
+		return []string{s.ServerType()}
+	}
 	if !s.Nameless() {
 		return nil
 	}
@@ -155,6 +161,9 @@ func (s *Spec) FailureDomains() []string {
 }
 
 func (s *Spec) checkMemberTypes() error {
+	if err := s.checkServerType(); err != nil {
+		return err
+	}
 	for _, name := range slices.Sorted(maps.Keys(s.MemberTypes)) {
 		field, t := join("member_types", name), s.MemberTypes[name]
 		if err := checkName(field, name); err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// A GroupClaim says that a user's Raft group may exist, and who votes in it. Only a cluster without named members has claims.
+// A GroupClaim says that a user's Raft group may exist, and who votes in it. Only a cluster without named members, or with servers, has claims.
 type GroupClaim struct {
 	Group  string       `json:"-"`
 	Voters []string     `json:"voters"`         // at first the founder; none once the group is known to be gone

@@ -6,6 +6,7 @@
 //  2. A name has one admission. While its holder lives, no other process gets it, and it never changes its type.
 //  3. An open type has no more admissions than its max allowed when the last was made.
 //  4. A member is forgotten only when it has said goodbye, or can hold no lease. Discovery has no part in that.
+//  5. A server is not forgotten while the cluster needs its vote.
 //
 // A process asks any member that it knows of, is sent on to the leader, and is told who the members are. It then joins the group like a named
 // member. It asks again after each restart, when it finds itself forgotten, and when it has been without a leader for long.
@@ -49,6 +50,7 @@ type Presence struct {
 	LostFor time.Duration // for how long this leader has not seen it up
 	Leased  bool          // some process of its name may still hold a lease
 	Votes   bool
+	Voters  int    // how many members vote
 	Process uint64 // the incarnation that State is about: a later one than the admission has, if the group has taken that in already
 }
 
@@ -121,6 +123,8 @@ func judgeRenewal(was, asked store.Admission, holder Presence, election time.Dur
 // Expired reports whether an admission has outlived its member. It may still be Needed.
 func Expired(s *store.Specification, a store.Admission, p Presence) bool {
 	switch {
+	case keepsSeat(s, a, p):
+		return false
 	case p.State == model.Left:
 		return true
 	case p.State == model.Up || p.Leased:

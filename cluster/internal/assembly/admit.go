@@ -119,7 +119,11 @@ func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) 
 			return nil, fmt.Errorf("%s has just begun to lead, or is about to stop", n.cfg.Name)
 		}
 		was := s.Admissions.ByName[asked.Member.Name]
-		verdict = admission.Judge(s, asked, n.presences(s, time.Now())[asked.Member.Name])
+		if n.applied.founds.Load() && asked.Member.Name != n.cfg.Name && len(s.Admissions.ByName) == 0 && s.Spec.ServerType() != "" {
+			return nil, fmt.Errorf("%s has yet to admit itself", n.cfg.Name) // until there is a server, workers would get votes
+		}
+		presences := n.presences(s, time.Now())
+		verdict = admission.Judge(admission.Counted(s, asked.Member.Name, presences), asked, presences[asked.Member.Name])
 		if verdict.Code != admission.Admitted || (was.Member == asked.Member && was.Addr == asked.Addr) {
 			return nil, nil
 		}
@@ -171,7 +175,7 @@ func (n *Member) presences(s *store.Specification, now time.Time) map[string]adm
 	view, r := n.group.View(), &n.registrar
 	all := make(map[string]admission.Presence, len(s.Admissions.ByName))
 	for name := range s.Admissions.ByName {
-		all[name] = admission.Presence{Leased: view.ForeignSafeAt.IsZero() || now.Before(view.ForeignSafeAt), Votes: named(view.Voters, name)}
+		all[name] = admission.Presence{Leased: view.ForeignSafeAt.IsZero() || now.Before(view.ForeignSafeAt), Votes: named(view.Voters, name), Voters: len(view.Voters)}
 	}
 	for _, m := range view.Members { // the later processes of a name come last
 		p, admitted := all[m.Name]
@@ -227,6 +231,9 @@ func (n *Member) watchAdmitted() {
 
 // forgettable returns the records that erase the admissions which are of no use any more.
 func (n *Member) forgettable(s *store.Specification) (erased []store.Record, _ error) {
+	if n.stopping.Load() { // all may be stopping, and then they keep their votes
+		return nil, nil
+	}
 	presences := n.presences(s, time.Now())
 	for _, m := range n.records.Membership().Members { // who has left under an earlier leader
 		if p, admitted := presences[m.Member.Name]; admitted && m.State == model.Left && m.Member == s.Admissions.ByName[m.Member.Name].Member {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // preferAfter is how long a member of a higher rank must have been well before it is handed leadership. It makes no
@@ -22,7 +23,7 @@ func (n *Member) electorate(cfg *genleader.Config) {
 		cfg.Open, cfg.Candidates = true, s.Candidates()
 		cfg.PreferAfter = cmp.Or(cfg.PreferAfter, -1) // names that come and go are no rank
 	} else if len(cfg.Candidates) == 0 {
-		cfg.Candidates = s.Candidates()
+		cfg.Candidates = namedMembers(s)                              // they found the group, also beside servers: see nominate for who votes
 		if n.Specification().Number == 0 && cfg.BootstrapAfter == 0 { // the candidates come from the file
 			cfg.BootstrapAfter = listenFor(s)
 		}
@@ -48,11 +49,14 @@ func (n *Member) electorate(cfg *genleader.Config) {
 	cfg.Witness = cfg.Witness || s.Members[n.cfg.Name].Witness
 }
 
+func namedMembers(s *spec.Spec) []string { return slices.Sorted(maps.Keys(s.Declared().Members)) }
+
 // nominate gives a group the members, candidates and failure domains of the specification.
 func (n *Member) nominate(group *genleader.Group, founds bool) {
 	stored := n.Specification()
 	s := stored.Spec
 	nomination := genleader.Nomination{Candidates: s.Candidates(), MaxVoters: s.Electorate.MaxVoters, Bootstrap: founds, Domains: map[string][]string{}}
+	nomination.Lasting = s.HasServers()
 	if stored.Number > 0 { // a file may lack members
 		nomination.Members = slices.Collect(maps.Keys(s.Members))
 	}

@@ -20,10 +20,14 @@ func listenFor(s *spec.Spec) time.Duration {
 
 // ineligible says why a process of an open type founds no cluster; nothing if it may.
 func ineligible(s *spec.Spec, openType string) string {
-	if s.FrontEnd(openType) && !s.FrontEnd(s.VotingTypes()[0]) {
+	switch serverType := s.ServerType(); {
+	case serverType != "" && serverType != openType:
+		return "only a process of type " + serverType + " founds one"
+	case serverType == "" && s.FrontEnd(openType) && !s.FrontEnd(s.VotingTypes()[0]):
 		return "a front end founds none"
+	default:
+		return ""
 	}
-	return ""
 }
 
 // Known says whether the transport may link with a process of that name.

@@ -47,14 +47,20 @@ func signalViews(cfg *genleader.Config) <-chan struct{} {
 
 // tendClaim founds a user's group if this member may, and records its voters while this member leads it. It ends with the group.
 func (n *Member) tendClaim(name string, group *genleader.Group, changed <-chan struct{}) {
-	n.foundGroup(name, group, changed)
+	if group.Config().Open {
+		n.foundGroup(name, group, changed)
+	}
 	for {
 		var again <-chan time.Time
-		if view := group.View(); view.Phase == genleader.Leading && n.recordVoters(name, group, view) != nil {
+		applied := n.records.SpecificationChanged()
+		s, view := n.Specification().Spec, group.View()
+		claims := s.Nameless() || s.ServerType() != "" // the named members may be about to go, and a group without a claim would be founded again
+		if claims && view.Phase == genleader.Leading && n.recordVoters(name, group, view) != nil {
 			again = time.After(n.timing().Election)
 		}
 		select {
 		case <-again:
+		case <-applied:
 		case <-changed:
 		case <-group.Done():
 			return

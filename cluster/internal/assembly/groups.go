@@ -48,9 +48,8 @@ func (n *Member) OpenGroup(name string, cfg genleader.Config, attach func(*genle
 	}
 	follows := inherited{candidates: len(cfg.Candidates) == 0, timing: cfg.Timing == genleader.Timing{}}
 	cfg = n.completed(cfg)
-	claimed := follows.candidates && cfg.Open
 	var changed <-chan struct{}
-	if claimed {
+	if follows.candidates {
 		changed = signalViews(&cfg)
 	}
 	group, err := n.storedGroup(name, cfg)
@@ -70,8 +69,6 @@ func (n *Member) OpenGroup(name string, cfg genleader.Config, attach func(*genle
 	n.groups[name], n.roster.following[name] = group, follows
 	if follows.candidates {
 		n.nominate(group, false) // there may be another version by now
-	}
-	if claimed {
 		go n.tendClaim(name, group, changed)
 	}
 	if follows.timing && n.roster.timing != (genleader.Timing{}) { // its log may have an earlier one

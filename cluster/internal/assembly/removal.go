@@ -23,8 +23,14 @@ func (n *Member) checkRemoval(ctx context.Context, was, next *spec.Spec) error {
 
 // checkAdmitted refuses a version that takes the name of an admitted member, or the votes of all members at once.
 func checkAdmitted(was, next *spec.Spec) error {
-	if was.Nameless() != next.Nameless() {
-		return fmt.Errorf("%w: members: either the named or the admitted members vote, and that is chosen when the cluster is founded", admin.ErrFixed)
+	switch {
+	case was.HasServers() && !next.HasServers():
+		return fmt.Errorf("%w: member_types.%s.votes: a cluster that has servers keeps them", admin.ErrFixed, was.ServerType())
+	case was.Nameless() && !next.Nameless():
+		return fmt.Errorf("%w: members: a cluster without named members gets none; to have lasting voters, give a member type votes: true", admin.ErrFixed)
+	case !was.Nameless() && next.Nameless() && !was.HasServers():
+		return fmt.Errorf("%w: members: the named members vote. First apply a version that has them and a member type with votes: true, "+
+			"and start its servers; then remove the named members", admin.ErrFixed)
 	}
 	for _, name := range slices.Sorted(maps.Keys(was.Members)) {
 		if m := was.Members[name]; m.Admitted && next.MemberTypes[m.Type].Open && !next.Members[name].Admitted {

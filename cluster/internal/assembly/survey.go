@@ -112,7 +112,7 @@ func (n *Member) Surveyed(_ context.Context, from string, question []byte) ([]by
 		return nil, err
 	}
 	if n.sameCluster(from, ours, theirs) && theirs.Version < ours.Version && n.IsMember(from) {
-		ours.Members = n.Specification().Spec.Declared().Candidates()
+		ours.Members = namedMembers(n.Specification().Spec)
 	}
 	return json.Marshal(ours)
 }

@@ -26,6 +26,7 @@ type Member struct {
 
 	Leads, Votes bool
 	Candidate    bool // it may get a vote
+	Removed      bool // the user has taken it out of the group
 	Durable      bool // it has a storage
 	WantsVote    bool // its release counts as ready only with a vote, while fewer than MaxVoters have one
 
@@ -133,7 +134,8 @@ func release(g Group) Change {
 	seated := len(g.where(keepsVote))
 	standInsNeeded := g.OnProbation() || (seated < Quorate && !g.isEven(len(g.voters())))
 	for _, m := range g.where(yields) {
-		if (g.awaitsRelease(m) || (!m.Leaving && !standInsNeeded)) && g.canSpare(m) {
+		dismissed := !m.Leaving && (!standInsNeeded || (m.Removed && !g.OnProbation()))
+		if (g.awaitsRelease(m) || dismissed) && g.canSpare(m) {
 			return Change{Demote: m.ID}
 		}
 	}

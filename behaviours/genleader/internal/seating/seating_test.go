@@ -8,7 +8,7 @@ import (
 )
 
 // groupOf reads one word for each member: V votes or l learns, and then any of * leads, n newcomer, a away, g gone, s stops, S has just
-// begun to stop, x no candidate, m in memory, b behind, o of an older release, and a digit for its zone.
+// begun to stop, x no candidate, r removed, m in memory, b behind, o of an older release, and a digit for its zone.
 func groupOf(text string) Group {
 	g := Group{MaxVoters: 5, Probation: 5 * time.Second, Together: time.Second}
 	for _, word := range strings.Fields(text) {
@@ -18,8 +18,8 @@ func groupOf(text string) Group {
 		}
 		has := func(letters string) bool { return strings.ContainsAny(word, letters) }
 		m := Member{
-			ID: uint64(len(g.Members) + 1), Votes: has("V"), Leads: has("*"), Candidate: !has("xg"), Durable: !has("m"), WantsVote: has("o"),
-			CaughtUp: !has("agb"), Away: has("ag"), Gone: has("g"), Leaving: has("sS"),
+			ID: uint64(len(g.Members) + 1), Votes: has("V"), Leads: has("*"), Candidate: !has("xgr"), Durable: !has("m"), WantsVote: has("o"),
+			CaughtUp: !has("agb"), Away: has("ag"), Gone: has("g"), Removed: has("r"), Leaving: has("sS"),
 		}
 		if !has("n") {
 			m.WellFor = time.Minute
@@ -92,6 +92,7 @@ func TestWhoVotesAtRest(t *testing.T) {
 		"lasting V* V V Va Va":     "VVVVV",
 		"lasting V* V Vs l":        "VV-V",
 		"lasting V* Vx Vx":         "VVV",
+		"lasting V* Vr Vr":         "V--",
 		"lasting V* Vx Vx l":       "V-VV",
 		"lasting V* V V Vx Vx":     "VVV--",
 		"lasting V*x l":            "VV",
@@ -115,7 +116,9 @@ func TestNoChangeCostsTheMajority(t *testing.T) {
 		}
 		for _, mode := range []string{"", "lasting "} {
 			g := groupOf(mode + strings.Join(words, " "))
-			majority := func() bool { return 2*len(g.where(func(m Member) bool { return m.Votes && m.CaughtUp })) > len(g.voters()) }
+			majority := func() bool {
+				return 2*len(g.where(func(m Member) bool { return m.Votes && m.CaughtUp })) > len(g.voters())
+			}
 			if had := majority(); atRest(t, g) != "" && had && !majority() {
 				t.Fatalf("%s%s loses its majority", mode, words)
 			}
