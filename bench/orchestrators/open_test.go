@@ -24,7 +24,7 @@ func output(argv ...string) func() string {
 	}
 }
 
-const threeAreUp = `(?s)("state": ?"up".*){3}`
+const sixAreUp = `(?s)("state": ?"up".*){6}`
 
 func TestKubernetesDeployment(t *testing.T) {
 	manifests := read(t, "../../cluster/packaging/kubernetes/deployment.yaml")
@@ -42,18 +42,20 @@ func TestKubernetesDeployment(t *testing.T) {
 			Spec     struct{ Containers []struct{ Args []string } }
 		}
 	}
+	k.await(`"updatedReplicas":3`, "/apis/apps/v1/namespaces/default/statefulsets/gendac-servers")
 	k.do("GET", core+"pods", "", &pods)
 	startConsul(t)
 	for i, pod := range pods.Items {
 		name := pod.Metadata.Name
 		kubelet := strings.NewReplacer(
-			"$(POD_NAME)", name, "$(POD_IP)", fmt.Sprint("127.0.2.1", i), "$(NODE_NAME)", fmt.Sprint("node", i), "$(HOST_IP)", "127.0.0.1", "/etc/gendac/", "")
+			"$(POD_NAME)", name, "$(POD_IP)", fmt.Sprint("127.0.2.1", i), "$(NODE_NAME)", fmt.Sprint("node", i), "$(HOST_IP)", "127.0.0.1",
+			"$(REVISION)", "first", "/etc/gendac/", "")
 		args := strings.Fields(kubelet.Replace(strings.Join(pod.Spec.Containers[0].Args, " ")))
 		must(t, os.Mkdir(name, 0o700))
 		serve(t, append([]string{"unshare", "--mount", "sh", "-c", `mount --bind "$0" /run && exec gendac "$@" --data /run/state`, name}, args...)...)
 	}
 	status := output("gendac", "status", "-o", "json", "--admin", "unix:"+pods.Items[0].Metadata.Name+"/gendac/admin.sock")
-	await(t, threeAreUp, status)
+	await(t, sixAreUp, status)
 	await(t, `"phase": ?"running"`, status)
 }
 
@@ -61,6 +63,9 @@ func TestNomadWorkers(t *testing.T) {
 	dir := nomadDir(t)
 	job := read(t, "../../cluster/packaging/nomad/workers.nomad.hcl")
 	job = strings.NewReplacer(`"/local/`, `"local/`, "/alloc/data", "${NOMAD_ALLOC_DIR}/data", "/run/gendac/admin", dir+"/${NOMAD_SHORT_ALLOC_ID}").Replace(job)
+	// The three servers share the one client.
+	job = strings.NewReplacer("distinct_hosts = true", "distinct_hosts = false", "server-${node.unique.id}", "server-${NOMAD_ALLOC_INDEX}",
+		`"/var/lib/gendac", `, `"`+dir+`/server-${NOMAD_ALLOC_INDEX}", `).Replace(job)
 	job = withoutDocker(job, dir)
 	specification := read(t, "../../cluster/packaging/nomad/workers.yaml")
 	t.Chdir(dir)
@@ -72,11 +77,11 @@ func TestNomadWorkers(t *testing.T) {
 		Status     string
 	}]("job/gendac-workers/deployments")
 	for version, args := range []string{``, `"--log-format=json",`} { // the second replaces every member
-		write(t, "job.hcl", strings.Replace(job, `["node",`, `["node",`+args, 1))
+		write(t, "job.hcl", strings.ReplaceAll(job, `["node",`, `["node",`+args))
 		run(t, "nomad", "job", "run", "-address=http://127.0.0.1:4646", "-detach", "job.hcl")
 		if got := await(t, fmt.Sprintf(`\{%d (successful|failed)\}`, version), deployments); got != "successful" {
 			t.Fatalf("deployment %d is %s", version, got)
 		}
 	}
-	await(t, threeAreUp, output("sh", "-c", `for s in *.sock; do gendac status -o json --admin "unix:$s" && break; done`))
+	await(t, sixAreUp, output("sh", "-c", `for s in *.sock; do gendac status -o json --admin "unix:$s" && break; done`))
 }

@@ -18,8 +18,8 @@ func (a *memberAPI) Status(context.Context, *adminv1.StatusRequest) (*adminv1.St
 }
 
 // Ready implements the procedure of that name.
-func (a *memberAPI) Ready(ctx context.Context, _ *adminv1.ReadyRequest) (*adminv1.Readiness, error) {
-	if err := a.backend.Ready(ctx); err != nil {
+func (a *memberAPI) Ready(ctx context.Context, r *adminv1.ReadyRequest) (*adminv1.Readiness, error) {
+	if err := readiness(ctx, a.backend, r.GetProven()); err != nil {
 		return &adminv1.Readiness{Member: a.backend.Name(), Reason: err.Error()}, nil
 	}
 	return &adminv1.Readiness{Member: a.backend.Name(), Ready: true}, nil

@@ -57,7 +57,7 @@ func (p *probes) register(mux *http.ServeMux) {
 		return http.StatusOK, Liveness{Alive: true}, p.backend.Alive(r.Context())
 	}))
 	mux.HandleFunc("/readyz", probe(func(r *http.Request) (int, any, error) {
-		if err := p.backend.Ready(r.Context()); err != nil {
+		if err := readiness(r.Context(), p.backend, r.URL.Query().Has("proven")); err != nil {
 			return http.StatusServiceUnavailable, Readiness{Member: p.backend.Name(), Reason: err.Error()}, nil
 		}
 		return http.StatusOK, Readiness{Member: p.backend.Name(), Ready: true}, nil

@@ -30,6 +30,7 @@ const writeTimeout = time.Second
 type Config struct {
 	Self    model.Member
 	Timing  spec.Timing  // that the member is fixed to; zero if it follows the specification
+	File    string       // see store.MemberRecord.File
 	Dict    *gdict.Dict  // for writes, and for applications
 	Records *store.Cache // of Dict
 	Lease   *lease.Lease
@@ -89,6 +90,7 @@ func (cfg Config) Props() *actor.Props {
 		h.feed = cfg.Records.Feed(store.OnlyOrders, func() { h.system.Root.Send(h.self, changed{}) })
 		cfg.Started(ctx.Self())
 		state := newAgent(cfg.Self, cfg.Timing)
+		state.file = &cfg.File
 		state.preflights = cfg.Preflight != nil
 		state.program = model.NewProgram(cfg.Apps, cfg.Process != nil)
 		return process.Machine[*agent, event, effect]{

@@ -33,6 +33,8 @@ const tellPatience = 500 * time.Millisecond
 // agent carries out the orders that name this member, and keeps what it says in the dictionary up to date.
 type agent struct {
 	spec     *store.Specification // that the dictionary has; nil: none, and there are no orders to carry out yet
+	file     *string              // see store.MemberRecord.File; nil: the member does not tell
+	joinedAt uint64               // likewise
 	timing   spec.Timing          // that this member was started with
 	program  *model.Program       // of this member
 	self     model.Member

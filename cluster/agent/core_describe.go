@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -12,6 +13,10 @@ import (
 func (a *agent) describe() {
 	a.news = false
 	record := store.MemberRecord{Member: a.self, Digest: a.spec.Digest, Version: a.spec.Number, Odd: a.odd, Program: a.program}
+	if a.file != nil {
+		a.joinedAt = cmp.Or(a.joinedAt, a.spec.Number)
+		record.File, record.JoinedAt = *a.file, a.joinedAt
+	}
 	if a.program != nil {
 		record.Program = new(*a.program)
 		record.Program.Features = feature.Known()

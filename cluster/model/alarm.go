@@ -42,6 +42,7 @@ const (
 	AlarmDiskStalled      = "disk-stalled"
 	AlarmRecordUnreadable = "record-unreadable"
 	AlarmMemberOutdated   = "member-outdated"
+	AlarmFileNotApplied   = "file-not-applied"
 	AlarmDictionaryFull   = "dictionary-full"
 	AlarmCertificate      = "certificate"
 	AlarmMessageFailing   = "message-failing"
@@ -113,6 +114,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmDiskStalled, Severity: Critical},
 	{Name: AlarmRecordUnreadable, Severity: Critical},
 	{Name: AlarmMemberOutdated, Severity: Critical},
+	{Name: AlarmFileNotApplied, Severity: Warning, Remedy: "if that file is right: gendac apply -f FILE; else start the members with the right one"},
 	{Name: AlarmDictionaryFull, Severity: Warning},
 	{Name: AlarmCertificate, Severity: Warning},
 	{Name: AlarmMessageFailing, Severity: Warning},

@@ -15,6 +15,9 @@ import (
 // backend is the member behind the admin API.
 type backend struct{ *Node }
 
+// Proven implements admin.Prover.
+func (b backend) Proven() error { return b.core.Proven() }
+
 // Controls implements admin.Backend.
 func (b backend) Controls() admin.Controls { return controls{b.Control()} }
 

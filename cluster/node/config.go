@@ -45,6 +45,9 @@ type Config struct {
 	// cluster. Set it for one process, once. It waits until every address of Join has answered. It is not needed with a Discovery that
 	// is a member.Arbiter, such as Consul.
 	Bootstrap bool
+	// ApplyFile makes this member apply Spec once all running members that have one were started with the same new one, as after a
+	// rollout. A version that was applied during the rollout or after it stays.
+	ApplyFile bool
 	// Process returns the constructor for an application that has a command, a VIP or a driver. If it is nil, the member runs such
 	// applications as "gendac node" does, unless Apps has an entry of the same name.
 	Process func(definition spec.Application) func() app.App

@@ -146,10 +146,10 @@ func TestProcessesAreAdmittedRefusedAndForgotten(t *testing.T) {
 	if m := front.Specification().Spec.Members["w2"]; m.Labels["zone"] != "b" || !strings.HasPrefix(m.Addr, "127.0.0.1:") {
 		t.Errorf("w2 is %+v", m)
 	}
-	onlyWorkersVote := func() bool {
-		return !slices.ContainsFunc(w1.Status().Members, func(m admin.Member) bool { return m.Voter == (m.Name == front.Name()) })
+	oneWorkerVotes := func() bool {
+		return !slices.ContainsFunc(w1.Status().Members, func(m admin.Member) bool { return m.Voter != (m.Name == "w1") })
 	}
-	f.until("the workers vote", onlyWorkersVote)
+	f.until("one of two workers votes", oneWorkerVotes)
 
 	var refusals sync.WaitGroup
 	refusals.Go(func() {
@@ -157,7 +157,7 @@ func TestProcessesAreAdmittedRefusedAndForgotten(t *testing.T) {
 	})
 	f.refused(node.Config{Name: "w2", Type: "worker", Bind: "127.0.0.1:0", Join: join}, "w2 is the name of the member at")
 	refusals.Wait()
-	f.until("still only the workers vote", onlyWorkersVote)
+	f.until("still only that worker votes", oneWorkerVotes)
 	if _, err := f.try(node.Config{Name: "x", Type: "batch", Cluster: "shop", Join: join}); err == nil || !strings.Contains(err.Error(), `no open type "batch"`) {
 		t.Errorf("a process of an unknown type: %v", err)
 	}

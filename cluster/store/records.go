@@ -36,6 +36,9 @@ type MemberRecord struct {
 	Timing  string         `json:"timing,omitempty"`  // that it was started with, if the specification has another
 	Odd     []string       `json:"odd,omitempty"`     // changes that its controllers made and should not know: a bug
 	Program *model.Program `json:"program,omitempty"`
+
+	File     string `json:"file,omitempty"`      // the digest of the specification that it was started with; empty if it had none
+	JoinedAt uint64 `json:"joined_at,omitempty"` // the first version that it ran by; zero from a release that does not tell its file
 }
 
 // A Record is one entry of the dictionary as it shall be: without a Value there shall be none.

@@ -60,7 +60,9 @@ func (*StatusRequest) Descriptor() ([]byte, []int) {
 }
 
 type ReadyRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The revision of the member must also have passed its trial.
+	Proven        bool `protobuf:"varint,1,opt,name=proven,proto3" json:"proven,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -93,6 +95,13 @@ func (x *ReadyRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ReadyRequest.ProtoReflect.Descriptor instead.
 func (*ReadyRequest) Descriptor() ([]byte, []int) {
 	return file_cluster_admin_adminv1_member_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *ReadyRequest) GetProven() bool {
+	if x != nil {
+		return x.Proven
+	}
+	return false
 }
 
 type StopRequest struct {
@@ -1955,8 +1964,9 @@ var File_cluster_admin_adminv1_member_proto protoreflect.FileDescriptor
 const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\n" +
 	"\"cluster/admin/adminv1/member.proto\x12\x0fgendac.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x0f\n" +
-	"\rStatusRequest\"\x0e\n" +
-	"\fReadyRequest\"#\n" +
+	"\rStatusRequest\"&\n" +
+	"\fReadyRequest\x12\x16\n" +
+	"\x06proven\x18\x01 \x01(\bR\x06proven\"#\n" +
 	"\vStopRequest\x12\x14\n" +
 	"\x05force\x18\x01 \x01(\bR\x05force\"\"\n" +
 	"\bStopping\x12\x16\n" +

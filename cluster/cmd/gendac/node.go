@@ -24,6 +24,7 @@ import (
 
 // nodeFlags are what the command line says about one member.
 type nodeFlags struct {
+	applyFile                   bool
 	file, name, bind, advertise string
 	admin, adminAlso            []string
 	cluster                     string
@@ -106,6 +107,7 @@ its certificate files when they change, and on SIGHUP.`,
 	f.consul.register(cmd)
 	flags.StringVar(&f.agentCheck, "agent-check", "", "HOST:PORT at which HAProxy's agent-check may ask for this member's roles")
 	flags.StringVar(&f.data, "data", "", "directory that keeps this member's state through restarts (default: see above)")
+	flags.BoolVar(&f.applyFile, "apply-file", false, "apply the file of -f once all members were started with it, unless a later apply has come")
 	flags.BoolVar(&f.memory, "memory", false, "keep no state on disk: if a majority of members ends at once, the dictionary and all epochs are lost")
 	flags.StringVar(&f.guard, "guard", "", "gendac executable for the guards of processes and addresses, if they need other rights")
 	flags.BoolVar(&f.unguarded, "no-member-guard", false, "run without a guard: after a kill, safe units wait for the lease to expire")
@@ -236,7 +238,7 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	}
 	cfg := node.Config{
 		Name: f.name, Cluster: f.cluster, Join: f.join, Bind: f.bind, Advertise: f.advertise, Logger: logger,
-		Type: f.open.openType, Labels: f.open.labels, Capacity: f.open.capacity, Bootstrap: f.open.found,
+		Type: f.open.openType, Labels: f.open.labels, Capacity: f.open.capacity, Bootstrap: f.open.found, ApplyFile: f.applyFile,
 		AdminHosts: f.adminHosts, AdminGroup: f.adminGroup, AdminTokens: f.adminTokens, Unguarded: f.unguarded, AgentCheck: f.agentCheck,
 	}
 	if cfg.AdminListeners, err = systemd.Listeners(); err != nil {

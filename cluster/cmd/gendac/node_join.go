@@ -17,6 +17,9 @@ func (f nodeFlags) specification(cfg *node.Config) error {
 		}
 	}
 	if f.file == "" {
+		if f.applyFile {
+			return usage("node: --apply-file needs -f FILE")
+		}
 		if f.cluster == "" {
 			return usage("node: -f FILE is missing; without it, give --cluster NAME, and --join or --discovery consul to ask the others for the specification")
 		}

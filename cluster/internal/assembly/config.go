@@ -25,6 +25,7 @@ type Config struct {
 	Own             *store.Specification // that the member is started with
 	Open            *Applicant           // nil for a named member
 	Joined          bool                 // Own came from the cluster, not from the user
+	ApplyFile       bool                 // see node.Config.ApplyFile
 	Addressed       bool                 // the specification says where the members are
 	Discovery       string               // its kind, for the status
 	System          *actor.ActorSystem

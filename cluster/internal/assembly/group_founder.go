@@ -10,10 +10,11 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/admission"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
 )
 
-// In a cluster without named members, a user's group is founded by one voter of the cluster, alone. The cluster's dictionary is the arbiter.
+// In a cluster without named members, a user's group is founded by one candidate of the cluster, alone. The cluster's dictionary is the arbiter.
 //
 //  1. A process founds only after it has written the group's claim over the revision that it has judged.
 //  2. If there was a claim, every member and every voter that the claim names must first have said that it has nothing of the group.
@@ -78,7 +79,7 @@ func (n *Member) foundGroup(name string, group *genleader.Group, changed <-chan 
 	for !n.holding(ctx, name).State {
 		claim, err := store.FindGroupClaim(n.dict, name)
 		switch {
-		case err != nil || !named(n.group.View().Voters, n.cfg.Name):
+		case err != nil || !foundsGroups(n.Specification().Spec, n.group.View(), n.cfg.Name):
 		case claim.Rev == 0:
 			n.claimGroup(ctx, group, claim)
 		case !time.Now().Before(censusAt):
@@ -99,6 +100,13 @@ func (n *Member) foundGroup(name string, group *genleader.Group, changed <-chan 
 			return
 		}
 	}
+}
+
+// foundsGroups reports whether a member may found a user's group: it votes, or lacks a vote only because the voters are kept odd. That bounds
+// how many members take a census.
+func foundsGroups(s *spec.Spec, cluster genleader.View, name string) bool {
+	seatIsFree := len(cluster.Voters) < s.Electorate.MaxVoters
+	return named(cluster.Voters, name) || (seatIsFree && named(cluster.Learners, name) && slices.Contains(s.Candidates(), name))
 }
 
 // census asks who has a claimed group, and returns the first obstacle to bootstrapping it anew.

@@ -71,6 +71,8 @@ type Member struct {
 	roster      roster
 	applied     application
 	registrar   registrar
+	files       fileKeeper
+	trial       trial
 	viewChanged chan struct{} // holds a token while watchAdmitted has not seen the latest view
 	restarts    restarts
 	crashed     firstCrash // of the tree's actors
@@ -96,6 +98,7 @@ func New(cfg Config) *Member {
 		applied:   application{arbiterTurn: make(chan struct{}, 1)},
 		agentDone: make(chan struct{}), ended: make(chan struct{}),
 	}
+	n.files.member, n.trial.member = n, n
 	n.roles = roles.NewSource(n.roleFor, n.unitsHere)
 	n.roles.Term = n.heldTerm
 	n.roles.Lease = n.leaseLength
@@ -120,6 +123,8 @@ func (n *Member) Watch() {
 	go n.watchEvents()
 	go n.watchPeers()
 	go n.watchAdmitted()
+	go n.files.watch()
+	n.trial.begin()
 	if n.cfg.Open != nil {
 		go n.seekAdmission()
 	}
@@ -170,7 +175,7 @@ func (n *Member) tell(pid *atomic.Pointer[actor.PID], msg any) {
 // Start spawns the agent and the leader before the group: they hear of everything from its first entry on.
 func (n *Member) Start() error {
 	own := agent.Config{
-		Self: n.member(), Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
+		Self: n.member(), File: ownFile(n.cfg), Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
 		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Preflight: n.cfg.Preflight,
 		Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },

@@ -90,6 +90,8 @@ func judge(r *http.Request, resp *http.Response) error {
 		}
 	}
 	switch {
+	case resp.StatusCode == http.StatusNotFound && strings.HasPrefix(r.URL.Path, "/v1/kv/") && resp.Header.Get("X-Consul-Index") != "":
+		return nil // no such key
 	case resp.StatusCode != http.StatusOK:
 		return refusal(resp)
 	case r.Method == http.MethodPut && resp.ContentLength > 0 && !isJSON, r.Method == http.MethodGet && !isJSON:

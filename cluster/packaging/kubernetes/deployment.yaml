@@ -1,29 +1,103 @@
-# Members that come and go: scale this Deployment as you like. It needs a Consul agent on each node, at port 8500.
+# Three servers keep the state and vote. The workers come and go: scale their Deployment as you like, also to zero.
+# It needs a Consul agent on each node, at port 8500. If Consul has ACLs, give it a token with the rights of docs/operating.md:
+#   kubectl create secret generic gendac-consul --from-literal=token=TOKEN
 # Name your registry in "image", then: kubectl apply -f deployment.yaml
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: gendac-workers}
 data:
-  # The cluster starts with this specification. "gendac apply" changes it later.
+  # A change takes effect when all pods have it: kubectl rollout restart statefulset/gendac-servers deployment/gendac-workers
   cluster.yaml: |
     cluster: demo
     member_types:
+      server: {open: true, votes: true, max: 5}
       worker: {open: true, max: 50}
     applications:
       # Put your own program here. This one logs the cluster's events, on one member at a time.
       events: {command: [gendac, events, --follow]}
     groups:
-      - {name: events, pair: {active: [events]}}
+      - {name: events, types: [worker], pair: {active: [events]}}
 ---
 # Without TLS the leader admits whoever reaches port 7100.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: gendac-workers}
 spec:
-  podSelector: {matchLabels: {app: gendac-workers}}
+  podSelector: {matchExpressions: [{key: app, operator: In, values: [gendac-servers, gendac-workers]}]}
   ingress:
     - ports: [{port: 7100}]
-      from: [{podSelector: {matchLabels: {app: gendac-workers}}}]
+      from: [{podSelector: {matchExpressions: [{key: app, operator: In, values: [gendac-servers, gendac-workers]}]}}]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: gendac-servers}
+spec:
+  maxUnavailable: 1
+  selector: {matchLabels: {app: gendac-servers}}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: gendac-servers}
+spec:
+  replicas: 3 # or 5
+  serviceName: gendac-servers
+  podManagementPolicy: Parallel # after an outage, none is ready until a majority runs
+  selector: {matchLabels: {app: gendac-servers}}
+  template:
+    metadata: {labels: {app: gendac-servers}}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false # they would be variables that begin with GENDAC_
+      terminationGracePeriodSeconds: 90 # at SIGTERM a member passes leadership on
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 65532
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: gendac-servers}}}
+      containers:
+        - name: gendac
+          image: gendac:dev
+          args:
+            - node
+            - --file=/etc/gendac/cluster.yaml
+            - --apply-file
+            - --type=server
+            - --name=$(POD_NAME)
+            - --bind=[$(POD_IP)]:7100
+            - --label=rack=$(NODE_NAME) # so that the voters are on different nodes
+            - --discovery=consul
+            - --consul=$(HOST_IP):8500
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
+            - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            - {name: CONSUL_HTTP_TOKEN, valueFrom: {secretKeyRef: {name: gendac-consul, key: token, optional: true}}}
+          ports: [{name: members, containerPort: 7100}]
+          startupProbe: {exec: {command: [gendac, alive]}, periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 150}
+          livenessProbe: {exec: {command: [gendac, alive]}, periodSeconds: 5, timeoutSeconds: 3, terminationGracePeriodSeconds: 5}
+          readinessProbe: {exec: {command: [gendac, ready]}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2}
+          resources:
+            requests: {cpu: 100m, memory: 128Mi} # no limit of CPU: a throttled member may lose its lease
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: specification, mountPath: /etc/gendac}
+            - {name: state, mountPath: /var/lib/gendac}
+            - {name: run, mountPath: /run/gendac}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: specification, configMap: {name: gendac-workers}}
+        - {name: run, emptyDir: {}}
+        - {name: tmp, emptyDir: {}}
+  volumeClaimTemplates:
+    - metadata: {name: state}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: 4Gi}}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -36,7 +110,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: gendac-workers}
 spec:
-  replicas: 3 # the state lives in the pods: never scale to 0, and take backups
+  replicas: 3
   strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
   selector: {matchLabels: {app: gendac-workers}}
   template:
@@ -44,7 +118,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false # they would be variables that begin with GENDAC_
-      terminationGracePeriodSeconds: 90 # at SIGTERM a member passes its vote and its units on
+      terminationGracePeriodSeconds: 90 # at SIGTERM a member passes its units on
       securityContext:
         runAsNonRoot: true
         fsGroup: 65532
@@ -57,10 +131,12 @@ spec:
           args:
             - node
             - --file=/etc/gendac/cluster.yaml
+            - --apply-file
             - --type=worker
             - --name=$(POD_NAME)
             - --bind=[$(POD_IP)]:7100
-            - --label=rack=$(NODE_NAME) # so that the voters are on different nodes
+            - --label=rack=$(NODE_NAME)
+            - --label=gendac/revision=$(REVISION) # a new revision has to run the applications before the rollout goes on
             - --discovery=consul
             - --consul=$(HOST_IP):8500
           env:
@@ -68,10 +144,12 @@ spec:
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
             - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            - {name: REVISION, valueFrom: {fieldRef: {fieldPath: "metadata.labels['pod-template-hash']"}}}
+            - {name: CONSUL_HTTP_TOKEN, valueFrom: {secretKeyRef: {name: gendac-consul, key: token, optional: true}}}
           ports: [{name: members, containerPort: 7100}]
           startupProbe: {exec: {command: [gendac, alive]}, periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 150}
           livenessProbe: {exec: {command: [gendac, alive]}, periodSeconds: 5, timeoutSeconds: 3, terminationGracePeriodSeconds: 5}
-          readinessProbe: {exec: {command: [gendac, ready]}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2}
+          readinessProbe: {exec: {command: [gendac, ready, --proven]}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2}
           resources:
             requests: {cpu: 100m, memory: 128Mi} # no limit of CPU: a throttled member may lose its lease
           securityContext:

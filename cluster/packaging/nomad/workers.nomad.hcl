@@ -1,7 +1,17 @@
-# Members that come and go: scale this job as you like. It needs a Consul agent on each Nomad client.
+# Three servers keep the state and vote, on clients with the host volume "gendac". Scale the group "worker" as you like, also to zero.
+# It needs a Consul agent on each Nomad client. If Consul has ACLs, give it a token with the rights of docs/operating.md:
+#   nomad var put nomad/jobs/gendac-workers consul_token=TOKEN
 # In this directory: nomad job run -var image=REGISTRY/gendac:VERSION workers.nomad.hcl
 variable "image" {
   default = "gendac:dev"
+}
+
+locals {
+  consul_token = <<-EOT
+    {{ if nomadVarExists "nomad/jobs/gendac-workers" }}{{ with nomadVar "nomad/jobs/gendac-workers" }}
+    CONSUL_HTTP_TOKEN={{ .consul_token }}
+    {{ end }}{{ end }}
+  EOT
 }
 
 job "gendac-workers" {
@@ -14,8 +24,78 @@ job "gendac-workers" {
     auto_revert      = true
   }
 
+  group "server" {
+    count = 3
+
+    # A server belongs to the client that has its state.
+    constraint {
+      distinct_hosts = true
+    }
+
+    ephemeral_disk {
+      sticky = true
+    }
+
+    volume "state" {
+      type   = "host"
+      source = "gendac"
+    }
+
+    # The members listen on the hosts' network. Without TLS the leader admits whoever reaches them.
+    network {
+      port "members" {}
+      port "admin" {}
+    }
+
+    # The admin API listens on loopback for this check. Everything but its probes needs a token there.
+    service {
+      name     = "gendac-servers"
+      provider = "nomad"
+      address  = "127.0.0.1"
+      port     = "admin"
+
+      check {
+        type     = "http"
+        path     = "/readyz"
+        interval = "2s"
+        timeout  = "2s"
+      }
+    }
+
+    task "gendac" {
+      driver       = "docker"
+      kill_timeout = "30s"
+
+      config {
+        image        = var.image
+        network_mode = "host"
+        args         = ["node", "--file", "/local/cluster.yaml", "--apply-file", "--type", "server", "--name", "server-${node.unique.id}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--data", "/var/lib/gendac", "--discovery", "consul", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
+      }
+
+      volume_mount {
+        volume      = "state"
+        destination = "/var/lib/gendac"
+      }
+
+      template {
+        data        = file("workers.yaml")
+        destination = "local/cluster.yaml"
+      }
+
+      template {
+        data        = local.consul_token
+        destination = "secrets/consul.env"
+        env         = true
+      }
+
+      resources {
+        cpu    = 200
+        memory = 256
+      }
+    }
+  }
+
   group "worker" {
-    # The state lives in the allocations: never scale to 0, and take backups.
     count = 3
 
     spread {
@@ -37,7 +117,7 @@ job "gendac-workers" {
 
       check {
         type     = "http"
-        path     = "/readyz"
+        path     = "/readyz?proven"
         interval = "2s"
         timeout  = "2s"
       }
@@ -50,12 +130,18 @@ job "gendac-workers" {
       config {
         image        = var.image
         network_mode = "host"
-        args         = ["node", "--file", "/local/cluster.yaml", "--type", "worker", "--name", "${NOMAD_SHORT_ALLOC_ID}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--data", "/alloc/data/gendac", "--discovery", "consul", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
+        args         = ["node", "--file", "/local/cluster.yaml", "--apply-file", "--type", "worker", "--name", "${NOMAD_SHORT_ALLOC_ID}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--label", "gendac/revision=${var.image}", "--data", "/alloc/data/gendac", "--discovery", "consul", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
       }
 
       template {
         data        = file("workers.yaml")
         destination = "local/cluster.yaml"
+      }
+
+      template {
+        data        = local.consul_token
+        destination = "secrets/consul.env"
+        env         = true
       }
 
       resources {

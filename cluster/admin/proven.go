@@ -1,0 +1,30 @@
+package admin
+
+import (
+	"context"
+
+	"github.com/gendac/gendac/cluster/admin/adminv1"
+)
+
+// A Prover is a Backend whose member may have to prove its revision in a rollout: see docs/open-membership.md.
+type Prover interface {
+	// Proven returns nil once the member's revision has run a unit of each group that another revision could run, and else why not.
+	Proven() error
+}
+
+// readiness is Backend.Ready, and if asked also Prover.Proven.
+func readiness(ctx context.Context, backend Backend, proven bool) error {
+	if err := backend.Ready(ctx); err != nil {
+		return err
+	}
+	if p, can := backend.(Prover); can && proven {
+		return p.Proven()
+	}
+	return nil
+}
+
+// Proven is Ready for the probe of a rollout: the member's revision must also have passed its trial.
+func (c Client) Proven(ctx context.Context) (Readiness, error) {
+	r, err := question(ctx, c, adminv1.NewMemberClient(c.rpc()).Ready, &adminv1.ReadyRequest{Proven: true})
+	return Readiness{Member: r.GetMember(), Ready: r.GetReady(), Reason: r.GetReason()}, err
+}

@@ -1,0 +1,117 @@
+package assembly
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/rollout"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/gdict"
+)
+
+// settledFileKey has rollout.Files.Settled.
+const settledFileKey = store.Reserved + "file"
+
+// A fileKeeper acts on the files that the members were started with, by the rules of package rollout.
+type fileKeeper struct {
+	member  *Member
+	refusal atomic.Pointer[error] // of the latest attempt to apply this member's file
+}
+
+// ownFile returns the digest of the member's file; nothing if the specification came from the cluster.
+func ownFile(cfg Config) string {
+	if cfg.Joined {
+		return ""
+	}
+	return cfg.Own.Digest
+}
+
+// judgeFiles gathers the files of the members that are up. One that has yet to describe itself may have any.
+func judgeFiles(s *store.Specification, records *store.View, dict *gdict.Dict) rollout.FileVerdict {
+	settled, _ := dict.Find(settledFileKey)
+	files, unsettled := rollout.Files{Settled: string(settled.Value)}, false
+	for _, m := range records.Membership.Members {
+		said, described := records.Members[m.Member]
+		present := m.State == model.Up || m.State == model.Suspect
+		fileless := described && said.File == "" && said.JoinedAt != 0
+		if present && !fileless {
+			files.Carriers = append(files.Carriers, rollout.Carrier{
+				Name: m.Member.Name, Admitted: s.Spec.Members[m.Member.Name].Admitted, Digest: said.File, Since: said.JoinedAt,
+			})
+			unsettled = unsettled || (said.File != "" && said.File != files.Settled)
+		}
+	}
+	if !unsettled { // the versions cost much to read
+		return rollout.FileVerdict{}
+	}
+	if files.Versions = store.Versions(dict); len(files.Versions) == 0 || files.Versions[0].Number != s.Number {
+		return rollout.FileVerdict{}
+	}
+	return rollout.JudgeFiles(files)
+}
+
+// watch settles files while the member leads, and applies its own if it is told to, until the member ends.
+func (k *fileKeeper) watch() {
+	n := k.member
+	ctx, cancel := n.lifetime()
+	defer cancel()
+	for {
+		select {
+		case <-time.After(surveyEvery):
+		case <-n.ended:
+			return
+		}
+		if leads := n.group.View().Phase == genleader.Leading; leads || n.cfg.ApplyFile {
+			k.act(ctx, leads)
+		}
+	}
+}
+
+func (k *fileKeeper) act(ctx context.Context, leads bool) {
+	ctx, cancel := context.WithTimeout(ctx, confirmWithin)
+	defer cancel()
+	n := k.member
+	s, records := n.Specification(), n.records.View(model.Unit{})
+	switch v := judgeFiles(s, &records, n.dict); {
+	case v.Code == rollout.Settle && leads:
+		_, _ = n.dict.Store(ctx, settledFileKey, []byte(v.Digest)) // it is tried again
+	case v.Code == rollout.Apply && n.cfg.ApplyFile && v.Digest == ownFile(n.cfg):
+		options := admin.ApplyOptions{By: n.cfg.Name, Why: "all members were started with this file", Expect: s.Number}
+		applied, err := n.Control().Apply(ctx, n.cfg.Own.Spec, options)
+		if err == nil && len(applied.Changes) == 0 { // it says the same in other words
+			_, err = n.dict.Store(ctx, settledFileKey, []byte(v.Digest))
+		}
+		if err == nil {
+			k.refusal.Store(nil)
+		} else if k.refusal.Swap(&err) == nil {
+			n.cfg.Logger.Warn("the file is not applied", slog.Any("err", err))
+		}
+	}
+}
+
+// alarms tell of a file that members carry, and that the cluster does not run by.
+func (k *fileKeeper) alarms(s *store.Specification, records *store.View) []admin.Alarm {
+	const mostNamed = 3
+	v, who := judgeFiles(s, records, k.member.dict), "all members"
+	switch v.Code {
+	case rollout.Nothing, rollout.Settle:
+		return nil
+	case rollout.Partial:
+		if who = strings.Join(v.Carriers[:min(len(v.Carriers), mostNamed)], ", "); len(v.Carriers) > mostNamed {
+			who += fmt.Sprintf(" and %d more", len(v.Carriers)-mostNamed)
+		}
+	case rollout.Apply, rollout.Unknown:
+	}
+	text := fmt.Sprintf("%s: the file of %s (%s) is not applied: the cluster runs by %v", model.AlarmFileNotApplied, who, v.Digest, s)
+	if err := k.refusal.Load(); err != nil && v.Code == rollout.Apply {
+		text += ": " + model.OneLine((*err).Error())
+	}
+	return []admin.Alarm{admin.Alarm{Name: model.AlarmFileNotApplied, Text: text}.Declared()}
+}
