@@ -16,7 +16,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/admission"
-	"github.com/gendac/gendac/cluster/internal/founding"
+	"github.com/gendac/gendac/cluster/internal/bootstrap"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/store"
 )
@@ -60,7 +60,7 @@ type application struct {
 
 	// The rest belongs to the goroutine of seekAdmission.
 	led, refusedSince, reminded time.Time
-	founder                     founding.Founder
+	founder                     bootstrap.Founder
 	resumeAt                    int // the contact with which the next round begins
 }
 
@@ -159,7 +159,7 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 		return n.answer(ctx, request)
 	}
 	best := admission.Answer{Verdict: admission.Verdict{Code: admission.Stateless, Reason: "it knows of no member to ask"}}
-	var facts founding.Facts
+	var facts bootstrap.Facts
 	found := n.found.Load().Members
 	all := n.contacts(request.Addr, found)
 	first, asked := n.applied.resumeAt%max(1, len(all)), 0
@@ -187,7 +187,7 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 			case slices.Contains([]admission.Code{admission.Stateless, admission.NotLeader, admission.Rival}, answer.Code):
 				best = answer
 			default:
-				n.applied.founder, _ = n.applied.founder.Judge(founding.Facts{Cluster: true})
+				n.applied.founder, _ = n.applied.founder.Judge(bootstrap.Facts{Cluster: true})
 				return answer
 			}
 		}

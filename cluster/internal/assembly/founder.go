@@ -8,41 +8,41 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/admission"
-	"github.com/gendac/gendac/cluster/internal/founding"
+	"github.com/gendac/gendac/cluster/internal/bootstrap"
 	"github.com/gendac/gendac/cluster/member"
 )
 
-// Package founding has the rules by which a cluster without named members begins. This file carries them out.
+// Package bootstrap has the rules by which a cluster without named members begins. This file carries them out.
 
 // tryToFound founds the cluster if this process may. It returns why not, or nothing if the answers of the others say that.
-func (n *Member) tryToFound(ctx context.Context, self admission.Request, facts founding.Facts) (reason string) {
+func (n *Member) tryToFound(ctx context.Context, self admission.Request, facts bootstrap.Facts) (reason string) {
 	s, open, a := n.Specification().Spec, n.cfg.Open, &n.applied
 	if !s.Nameless() {
 		return ""
 	}
 	facts.Now, facts.Ineligible = time.Now(), ineligible(s, open.Type)
 	facts.Bootstrap, facts.Arbiter, facts.Discovery = open.Bootstrap, open.Arbiter != nil, n.found.Load().Source == member.Connected
-	var verdict founding.Verdict
+	var verdict bootstrap.Verdict
 	a.founder, verdict = a.founder.Judge(facts)
-	if verdict.Step == founding.Claim {
+	if verdict.Step == bootstrap.Claim {
 		outcome, text := outcomeOf(n.claim(ctx, self))
 		a.founder, verdict = a.founder.Claimed(facts, outcome, text)
 	}
-	if verdict.Step == founding.Found && a.founds.CompareAndSwap(false, true) {
+	if verdict.Step == bootstrap.Found && a.founds.CompareAndSwap(false, true) {
 		n.cfg.Logger.Info("this member founds the cluster")
 		n.nominate(n.group, true)
 	}
 	return verdict.Reason
 }
 
-func outcomeOf(claim error) (_ founding.Outcome, reason string) {
+func outcomeOf(claim error) (_ bootstrap.Outcome, reason string) {
 	switch {
 	case claim == nil:
-		return founding.Won, ""
+		return bootstrap.Won, ""
 	case errors.Is(claim, member.ErrFounded):
-		return founding.Refused, claim.Error()
+		return bootstrap.Refused, claim.Error()
 	default:
-		return founding.Failed, claim.Error()
+		return bootstrap.Failed, claim.Error()
 	}
 }
 
@@ -80,7 +80,7 @@ func (n *Member) keepClaim() {
 	defer cancel()
 	for {
 		select {
-		case <-time.After(founding.RepairEvery):
+		case <-time.After(bootstrap.RepairEvery):
 		case <-n.ended:
 			return
 		}

@@ -3,19 +3,19 @@ package assembly
 import (
 	"time"
 
-	"github.com/gendac/gendac/cluster/internal/founding"
+	"github.com/gendac/gendac/cluster/internal/bootstrap"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
 // A member without state cannot tell whether its file is out of date, and whether the cluster exists already among members that the file does
-// not name. So it accepts links from any name, and listens for a while before it bootstraps: see package founding.
+// not name. So it accepts links from any name, and listens for a while before it bootstraps: see package bootstrap.
 
 // listenFor is how long the first named member waits. One that needs nobody else waits longer: for it, a single lost directory is enough.
 func listenFor(s *spec.Spec) time.Duration {
 	if s.Electorate.Expect == 1 {
-		return founding.Listen(founding.Alone)
+		return bootstrap.Listen(bootstrap.Alone)
 	}
-	return founding.Listen(founding.Quorum)
+	return bootstrap.Listen(bootstrap.Quorum)
 }
 
 // ineligible says why a process of an open type founds no cluster; nothing if it may.

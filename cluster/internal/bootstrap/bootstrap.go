@@ -1,4 +1,4 @@
-// Package founding decides when a process without state begins a cluster.
+// Package bootstrap decides when a process without state begins a cluster.
 //
 // Such a process cannot tell a first start from a cluster that it does not reach, and whatever it asks may have forgotten: its file may be
 // old, and discovery may have been restored from a backup. So there is one rule. Before it founds, a process listens for as long as the
@@ -16,7 +16,7 @@
 //
 // A founder that dies before its first write gets the claim again when it restarts with its directory. If that is gone too, nobody can tell
 // that it has acknowledged nothing, and an operator has to release the claim.
-package founding
+package bootstrap
 
 import "time"
 
@@ -124,7 +124,7 @@ func (f Founder) Claimed(facts Facts, outcome Outcome, reason string) (Founder, 
 	}
 }
 
-// obstacle says what forbids founding, however long the process listens.
+// obstacle says what forbids a bootstrap, however long the process listens.
 func obstacle(f Facts) (reason string, blocked bool) {
 	switch {
 	case f.Cluster:
