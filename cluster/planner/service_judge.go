@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/promotion"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -209,7 +210,8 @@ func (t *turn) leaveUnwritable() {
 	}
 	why := name + " at " + holder.Name + " cannot take writes: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so")
 	next, found := t.instead(holder)
-	if !found || t.asked.Locked != nil || !t.warm(next, why+", and its successor has to stand by first") {
+	allowed := found && t.asked.Forbids(pacing.Unwritable) == pacing.Go
+	if !allowed || !t.warm(next, why+", and its successor has to stand by first") || !t.mayMove(pacing.Unwritable) {
 		t.raise(NotActive, why)
 		return
 	}

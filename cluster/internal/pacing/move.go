@@ -7,12 +7,13 @@ type Reason uint8
 
 // The reasons.
 const (
-	Command   Reason = iota // an operator's Move or Restart
-	Shutdown                // its member is about to leave
-	Drain                   // its member has to give it back, and stays
-	Return                  // a better member is there
-	Rebalance               // members are unevenly loaded
-	Rollout                 // its definition has changed
+	Command    Reason = iota // an operator's Move or Restart
+	Shutdown                 // its member is about to leave
+	Drain                    // its member has to give it back, and stays
+	Return                   // a better member is there
+	Rebalance                // members are unevenly loaded
+	Rollout                  // its definition has changed
+	Unwritable               // its active cannot take writes
 )
 
 // A Code says what holds a move up.
@@ -33,12 +34,13 @@ const (
 // gates has what holds up a move of each reason, in the order in which it is told. A command that meets a halt or a lock is refused
 // rather than held, and a rollout draws on the budget for a whole group: see Renewal.
 var gates = [...][]Code{
-	Command:   {Needs, Claim},
-	Shutdown:  {Needs},
-	Drain:     {Needs, Claim, Floor, Budget},
-	Return:    {Halted, Locked, Paused, Needs, Claim, Floor, Budget},
-	Rebalance: {Halted, Locked, Paused, Needs, Claim, Floor, Budget},
-	Rollout:   {Halted, Locked, Paused, Needs, Claim},
+	Command:    {Needs, Claim},
+	Shutdown:   {Needs},
+	Drain:      {Needs, Claim, Floor, Budget},
+	Return:     {Halted, Locked, Paused, Needs, Claim, Floor, Budget},
+	Rebalance:  {Halted, Locked, Paused, Needs, Claim, Floor, Budget},
+	Rollout:    {Halted, Locked, Paused, Needs, Claim},
+	Unwritable: {Halted, Locked, Needs, Claim},
 }
 
 // Heeds reports whether something can hold up a move of this reason. A fact that is not heeded need not be gathered.

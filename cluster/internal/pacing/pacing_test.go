@@ -124,3 +124,15 @@ func TestAFailedDefinitionStopsItsRollout(t *testing.T) {
 		t.Errorf("%+v: room for %d standbys, an active: %v", r, r.StandbyRoom(), r.MayRenewActive())
 	}
 }
+
+func TestAnUnwritableActiveWaitsOnlyForWhatItsSuccessorNeeds(t *testing.T) {
+	for want, m := range map[pacing.Code]pacing.Move{
+		pacing.Go:    {NoBudget: true, BelowFloor: true},
+		pacing.Claim: {Claimed: true},
+		pacing.Needs: {Need: pacing.Need{Unit: db, Down: true}},
+	} {
+		if m.Reason = pacing.Unwritable; pacing.Judge(m) != want {
+			t.Errorf("%+v: code %d, want %d", m, pacing.Judge(m), want)
+		}
+	}
+}
