@@ -11,7 +11,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader/replicated"
 )
 
-// TestARestoreBringsBackAUsersGroup from a file, then twice from a directory whose log no snapshot has replaced.
+// TestARestoreBringsBackAUsersGroup from a file into an empty directory, then twice from a directory whose log no snapshot has replaced.
 func TestARestoreBringsBackAUsersGroup(t *testing.T) {
 	t.Parallel()
 	c, ctx := newRestorable(t), amply(t)
@@ -38,6 +38,9 @@ func TestARestoreBringsBackAUsersGroup(t *testing.T) {
 	c.ok(nil, os.WriteFile(backup, file.Bytes(), 0o600))
 	for _, from := range []string{backup, dir, dir} {
 		c.killAll()
+		if from == backup {
+			c.ok(nil, os.RemoveAll(dir))
+		}
 		done, err := Restore(ctx, RestoreConfig{From: from, Name: "b1", DataDir: dir})
 		if err != nil || len(done.LeftOut) > 0 {
 			t.Fatalf("%+v, %v", done, err)

@@ -46,15 +46,17 @@ func (j Job) replace(write func(stage string) error) (replaced string, err error
 	return j.swap(stage)
 }
 
-// swap moves the staged groups in and all former ones out. The cluster's own group is last, so a restored cluster has all its dictionaries.
+// swap moves the staged groups in and all former ones out. The cluster's own group is last, so a restored cluster has all its groups.
 func (j Job) swap(stage string) (replaced string, err error) {
 	names, err := archive.GroupDirs(j.Dir)
 	if err != nil {
 		return "", err
 	}
-	for _, d := range j.From.Dicts {
-		names = append(names, j.GroupDir(d.Name))
+	staged, err := archive.GroupDirs(stage)
+	if err != nil {
+		return "", err
 	}
+	names = append(names, staged...)
 	slices.Sort(names)
 	names = slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == archive.ClusterDict })
 	if replaced, err = os.MkdirTemp(j.Dir, replacedPrefix+j.Now.UTC().Format("20060102-150405-")); err != nil {
