@@ -51,6 +51,7 @@ const (
 	AlarmEntityStuck      = "entity-stuck"
 	AlarmStoreFailing     = "store-failing"
 	AlarmStoreLostWrites  = "store-lost-writes"
+	AlarmGroupFailing     = "group-failing"
 	AlarmPaused           = "paused"
 )
 
@@ -123,6 +124,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmEntityStuck, Severity: Warning},
 	{Name: AlarmStoreFailing, Severity: Critical},
 	{Name: AlarmStoreLostWrites, Severity: Critical, NeedsOperator: true},
+	{Name: AlarmGroupFailing, Severity: Critical, Remedy: "correct the group's behaviour or its storage; a group that has ended needs a restart of the member"},
 	{Name: AlarmPaused, Severity: Notice, Remedy: "when the reason is over: gendac resume"},
 
 	{Name: AlarmNoLeader, Severity: Critical},
