@@ -55,6 +55,8 @@ func TestWhoIsAdmitted(t *testing.T) {
 		"a restart in place":             {process("w1", 6, "h:1", "worker"), up, admission.Admitted},
 		"a late request of the former":   {process("w1", 4, "h:1", "worker"), up, admission.Taken},
 		"a namesake":                     {process("w1", 6, "h:9", "worker"), up, admission.Taken},
+		"itself at a new address":        {process("w1", 6, "h:9", "worker"), admission.Presence{State: model.Up, Process: 6}, admission.Admitted},
+		"a namesake of that one":         {process("w1", 7, "h:8", "worker"), admission.Presence{State: model.Up, Process: 6}, admission.Taken},
 		"a namesake of one that joins":   {process("w1", 6, "h:9", "worker"), admission.Presence{LostFor: time.Second}, admission.Taken},
 		"the successor of a silent one":  {process("w1", 6, "h:9", "worker"), admission.Presence{State: model.Suspect, LostFor: 2 * time.Second}, admission.Admitted},
 		"the successor of a dead one":    {process("w1", 6, "h:9", "worker"), admission.Presence{State: model.Dead}, admission.Admitted},
