@@ -84,7 +84,8 @@ func (g *Group) arrive(one arrival) bool {
 	return !g.arrivals.add(one) || g.tell(arrivalsWait{}) // whoever was first tells; if the group ends now, await hears of it
 }
 
-// Call asks the local instance. It waits until ctx ends.
+// Call asks the local instance. It waits until ctx ends. The local state may be old, and is empty until this member has joined: call
+// ReadIndex and WaitApplied first, or use LeaderCall, if the answer must reflect every acknowledged broadcast.
 func (g *Group) Call(ctx context.Context, request any) (any, error) {
 	call := localCall{request: request, answer: make(chan localAnswer, 1)}
 	if !g.tell(call) {

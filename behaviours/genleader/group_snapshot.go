@@ -34,8 +34,24 @@ func (g *Group) Snapshot(ctx context.Context) (Image, error) {
 	}
 }
 
+// showSnapshotProblem sets what the view says if the group has no other problem. An empty text ends it.
+func (s *shell) showSnapshotProblem(problem string) {
+	if problem == s.snapshotProblem {
+		return
+	}
+	v := s.current
+	if v.Problem == s.snapshotProblem {
+		v.Problem = ""
+	}
+	s.snapshotProblem = problem
+	s.announce(v)
+}
+
 func (s *shell) answerSnapshot(asked snapshotAsked) {
 	image, err := s.snapshot()
+	if err != nil {
+		s.showSnapshotProblem("no snapshot for a backup: " + err.Error())
+	}
 	if _, missing := image.(gapNote); missing {
 		image, err = nil, errNoState
 	}

@@ -39,7 +39,10 @@ type shell struct {
 	gap        gapNote
 	batches    uint64 // that FromLeader has applied
 	noSnapshot bool   // the behaviour leaves Snapshot to Defaults
-	skipped    bool   // this member may have skipped broadcasts
+
+	guarded         guardedWatch
+	snapshotProblem string // why the latest backup got no image, until Snapshot succeeds
+	skipped         bool   // this member may have skipped broadcasts
 }
 
 // reading is an image that a goroutine's Restore reads. What that has returned waits until the core wants it installed.
@@ -191,6 +194,9 @@ func (s *shell) leaseEnded(term lease.Term) {
 
 // announce lets others see a changed view.
 func (s *shell) announce(v View) {
+	if v.Problem == "" && v.Phase != Departed {
+		v.Problem = s.snapshotProblem
+	}
 	if s.skipped && v.Problem == "" && v.Phase != Departed {
 		v.Problem = errMaybeNoSnapshot.Error()
 	}

@@ -156,8 +156,11 @@ func (s *shell) install(r restored) {
 // snapshot captures the behaviour's state, or a gapNote.
 func (s *shell) snapshot() (Image, error) {
 	image, err := s.group.cfg.Behaviour.Snapshot()
+	if err == nil {
+		s.showSnapshotProblem("")
+	}
 	if _, missing := image.(nothing); missing {
-		return s.gap, err
+		return gapNote{Latest: s.gap.Latest, Changed: s.gap.Changed || s.guarded.changedByFromLeader()}, err
 	}
 	return image, err
 }
@@ -178,6 +181,10 @@ func (s *shell) fromLeaderWatched(broadcasts []apply) [][]byte {
 	sampled := s.batches <= always || s.batches%sample == 0
 	if s.gap.Changed || !s.lacksSnapshot() || !sampled {
 		return s.fromLeader(broadcasts)
+	}
+	if s.batches <= always { // a sample cannot tell what has changed between two batches
+		s.guarded.beforeFromLeader(s.group.cfg.Behaviour)
+		defer s.guarded.afterFromLeader(s.group.cfg.Behaviour)
 	}
 	before := fingerprint(s.group.cfg.Behaviour)
 	replies := s.fromLeader(broadcasts)

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
+	"runtime/debug"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
@@ -63,6 +65,9 @@ func (s *State[S, Req, Reply]) applyOne(request Req) (reply Reply, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = &process.PanicError{Value: v, Stack: process.TakeStack()}
+			if s.group != nil { // nil while Open replays the log
+				s.group.Config().Logger.Error("apply panicked", slog.Any("reason", v), slog.String("stack", string(debug.Stack())))
+			}
 		}
 	}()
 	return s.apply(s.value, request)
@@ -70,6 +75,9 @@ func (s *State[S, Req, Reply]) applyOne(request Req) (reply Reply, err error) {
 
 func (b behaviour[S, Req, Reply]) Snapshot() (genleader.Image, error) {
 	data, err := encode(b.state.value)
+	if err == nil {
+		err = checkSharing(b.state.value)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("replicated: the state: %w", err)
 	}

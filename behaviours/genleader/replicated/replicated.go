@@ -29,6 +29,9 @@ type State[S, Req, Reply any] struct {
 	callers sync.Map // by callID, the chan error of a call of this member that waits
 }
 
+// maxRequest bounds the JSON of a request, since a large entry of the log holds up the leader's heartbeats.
+const maxRequest = 4 << 20
+
 // A callID begins each broadcast, and lets the caller's own member hand over an error as it is.
 type callID [16]byte
 
@@ -36,6 +39,9 @@ type callID [16]byte
 //
 // Apply must be deterministic: no clock, no random numbers, no dependence on the order of a map. Put such values into the request. It
 // must not block. What it has changed before it returns an error, or panics, stays changed on every member.
+//
+// The state must hold no NaN, no infinity, no string that is not UTF-8, and no pointer, map or slice in two places. Such a state has no
+// snapshot: backups fail and no member can join, with the cause in View.Problem, until a request repairs it.
 //
 // Open fails if JSON would lose a part of one of the three types, such as an unexported field or an interface.
 func Open[S, Req, Reply any](
@@ -52,18 +58,23 @@ func Open[S, Req, Reply any](
 	if err != nil {
 		return nil, err
 	}
+	s.mu.Lock() // applyOne may run already
+	defer s.mu.Unlock()
 	s.group = group
 	return s, nil
 }
 
 // Call has every member apply a request, and returns the result of apply on this member. By then a majority has the request. A panic
-// of apply is returned as a *process.PanicError.
+// of apply is returned as a *process.PanicError, and logged. A request of more than 4 MiB as JSON is refused.
 //
 // Other errors are those of genleader.Group.LeaderCall: after genleader.ErrUncertain the request may have been applied, or may still be.
 func (s *State[S, Req, Reply]) Call(ctx context.Context, request Req) (reply Reply, err error) {
 	body, err := encode(&request)
 	if err != nil {
 		return reply, fmt.Errorf("replicated: the request: %w", err)
+	}
+	if len(body) > maxRequest {
+		return reply, fmt.Errorf("replicated: the request has %d bytes as JSON, and the limit is %d; nothing was done", len(body), maxRequest)
 	}
 	var id callID
 	rand.Read(id[:])
