@@ -42,7 +42,7 @@ type Store struct {
 	db    *sql.DB
 	slots chan struct{} // one for each connection that is in use or being dialled
 
-	opened                       sync.Map // the int64 epoch of each unit's latest Open, by its name
+	opened                       *sync.Map // the int64 epoch of each unit's latest Open, by its name
 	isDiallingLong, isInspecting atomic.Bool
 }
 
@@ -58,7 +58,7 @@ func New(db *sql.DB) *Store {
 	if connections == 0 {
 		connections = defaultConnections
 	}
-	return &Store{db: db, slots: make(chan struct{}, connections)}
+	return &Store{db: db, slots: make(chan struct{}, connections), opened: &sync.Map{}}
 }
 
 // Load implements entity.Store.
