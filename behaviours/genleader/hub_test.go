@@ -37,7 +37,7 @@ type hubHost struct {
 
 // tenant is one member of one group.
 type tenant struct {
-	Stateless
+	Defaults
 	group *Group
 	pid   *actor.PID
 	host  *hubHost

@@ -40,7 +40,6 @@ type shell struct {
 	batches    uint64 // that FromLeader has applied
 	noSnapshot bool   // the behaviour leaves Snapshot to Defaults
 
-	guarded         guardedWatch
 	snapshotProblem string // why the latest backup got no image, until Snapshot succeeds
 	skipped         bool   // this member may have skipped broadcasts
 }

@@ -160,7 +160,7 @@ func (s *shell) snapshot() (Image, error) {
 		s.showSnapshotProblem("")
 	}
 	if _, missing := image.(nothing); missing {
-		return gapNote{Latest: s.gap.Latest, Changed: s.gap.Changed || s.guarded.changedByFromLeader()}, err
+		return s.gap, err
 	}
 	return image, err
 }
@@ -181,10 +181,6 @@ func (s *shell) fromLeaderWatched(broadcasts []apply) [][]byte {
 	sampled := s.batches <= always || s.batches%sample == 0
 	if s.gap.Changed || !s.lacksSnapshot() || !sampled {
 		return s.fromLeader(broadcasts)
-	}
-	if s.batches <= always { // a sample cannot tell what has changed between two batches
-		s.guarded.beforeFromLeader(s.group.cfg.Behaviour)
-		defer s.guarded.afterFromLeader(s.group.cfg.Behaviour)
 	}
 	before := fingerprint(s.group.cfg.Behaviour)
 	replies := s.fromLeader(broadcasts)
