@@ -111,7 +111,11 @@ func TestAFleetThatArrivesPiecemealStartsEachUnitOnce(t *testing.T) {
 			r := newRun(defaults([]Option{InMemory()}), simulated(declared.With(first)), apps, joins)
 			defer r.judge.forget()
 			defer r.end()
-			r.supervise()
+			for r.supervise(); r.leader() == nil; actorstest.Sleep(missEvery) { // the founder listens first
+				if r.now() > time.Minute {
+					t.Fatalf("seed %d: nobody has founded the cluster", seed)
+				}
+			}
 			for i, join := range joins.faults {
 				actorstest.Sleep(time.Duration(200+random.IntN(200)) * time.Millisecond)
 				r.strike(join)
