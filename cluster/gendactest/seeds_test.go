@@ -2,4 +2,5 @@
 
 package gendactest
 
-const defaultSeeds = 300
+// defaultSeeds keeps go test short. The check plays 300.
+const defaultSeeds = 40

@@ -7,7 +7,7 @@ import (
 )
 
 // fillers are the steps that only compute. They measure no time, so they can run at the lowest priority.
-var fillers = []string{"platforms", "compatible", "splits", "compile"}
+var fillers = []string{"platforms", "compatible", "splits", "operations", "compile"}
 
 // waiting is the step whose tests mostly wait.
 const waiting = "process"

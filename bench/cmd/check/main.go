@@ -42,6 +42,7 @@ var steps = []step{
 	{"install", "build Consul, if it is missing", (*runner).install},
 	{"test", "go test ./..., and again under the race detector", (*runner).test},
 	{"splits", "1,000 seeds of random splits", (*runner).splits},
+	{"operations", "300 seeds of random faults and operations", (*runner).operations},
 	{"process", "the examples, and tests that need real processes, sockets, a real Consul or databases", (*runner).process},
 	{"protoactor", "gendac works with the newest supported Proto.Actor, also beside members with the oldest", (*runner).protoActor},
 	{"compile", "everything compiles without cgo, and the fuzz targets build", (*runner).compile},

@@ -225,6 +225,11 @@ func (r *runner) splits() error {
 	return r.do("go", "test", "-vet=off", "-timeout=45m", "-run", "^TestRandomSplits", "./behaviours/genleader", "-seeds", "1000")
 }
 
+// operations plays more seeds of the simulations than go test does.
+func (r *runner) operations() error {
+	return r.do("go", "test", "-vet=off", "-timeout=45m", "-run", "^TestOperations", "./cluster/gendactest", "-seeds", "300")
+}
+
 // declared returns the functions whose names begin with prefix, in the files whose names end with suffix, by the directory of their package.
 // It reads the source: go test -list would link the tests of every package.
 func (r *runner) declared(prefix, suffix string) (map[string][]string, error) {
