@@ -35,8 +35,11 @@ func ownFile(cfg Config) string {
 
 // judgeFiles gathers the files of the members that are up. One that has yet to describe itself may have any.
 func judgeFiles(s *store.Specification, records *store.View, dict *gdict.Dict) rollout.FileVerdict {
-	settled, _ := dict.Find(settledFileKey)
+	settled, isRecorded := dict.Find(settledFileKey)
 	files, unsettled := rollout.Files{Settled: string(settled.Value)}, false
+	if !isRecorded && s.Number == 1 { // the first file needs no record, so a new cluster at rest writes nothing
+		files.Settled = s.Digest
+	}
 	for _, m := range records.Membership.Members {
 		said, described := records.Members[m.Member]
 		present := m.State == model.Up || m.State == model.Suspect
