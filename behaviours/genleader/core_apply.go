@@ -170,6 +170,7 @@ func (c *core) changeElectorate(cc *raftpb.ConfChangeV2) {
 		c.giveUp.done = false // it votes again, so it is not released any more
 	}
 	c.members.changed = c.node.BasicStatus().GetCommit() // by the electorate before
+	c.saveCommit()
 	if c.rounds != nil {
 		c.rounds.fenced = true // see settleFence
 		c.rounds.governs.underway = false

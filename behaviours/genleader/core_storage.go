@@ -45,6 +45,16 @@ func (c *core) save(m *raftpb.Message) {
 	c.write(write, m)
 }
 
+// saveCommit stores how far the log is committed, after a change of the electorate. If no entry followed that change, a member would
+// start again without it, and a majority of the new voters would wait for the former ones.
+func (c *core) saveCommit() {
+	if !c.durable || c.store.latest == c.store.asked {
+		return
+	}
+	c.store.asked = c.store.latest
+	c.write(Write{State: c.store.latest}, &raftpb.Message{})
+}
+
 // write asks for a write, and holds back a storage message until it is done, or, if there is nothing to write, until all
 // that was asked for before is.
 func (c *core) write(write Write, m *raftpb.Message) {
