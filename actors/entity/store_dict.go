@@ -23,6 +23,8 @@ import (
 type dictStore struct {
 	dict *gdict.Dict
 	puts atomic.Uint64 // makes the keys of its messages unique
+
+	fence []gdict.Cond // further conditions of Import and Purge
 }
 
 // Open implements Store.

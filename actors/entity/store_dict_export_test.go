@@ -52,3 +52,11 @@ func (s *DictStores) Redact(ctx context.Context, owner Owner, key string, value 
 func (s *DictStores) Forget(ctx context.Context, owner Owner, before time.Time) error {
 	return s.of(owner).Forget(ctx, owner, before)
 }
+
+func (s *DictStores) Import(ctx context.Context, owner Owner, items []Item) error {
+	return s.of(owner).Import(ctx, owner, items)
+}
+
+func (s *DictStores) Purge(ctx context.Context, owner Owner, group string) error {
+	return s.of(owner).Purge(ctx, owner, group)
+}

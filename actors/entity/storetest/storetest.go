@@ -42,6 +42,8 @@ func Test(t *testing.T, open func(*testing.T) entity.Store) {
 		{"a replacement meets its receiver", replaceWhileHandled},
 		{"a page may begin with the first message that has a time", timedPage},
 		{"a Redactor replaces the replies of one key", redaction},
+		{"a BulkStore lists keys and messages", listing},
+		{"a BulkStore imports, exports and purges", importing},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
