@@ -66,13 +66,18 @@ func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 	found = append(found, tightTiming(heard)...)
 	found = append(found, inTransition(o)...)
 	for _, a := range o.Alarms {
-		mayPass := a.Name != "" && a.Severity != Critical && !model.AlarmKindOf(a.Name).NeedsOperator && now.Sub(a.Since) < alarmAge // the leader's alarms have names, and most of them end by themselves
-		if a.Severity != Notice && !mayPass && a.Name != CertificateAlarm {                                                          // that is among the findings of its member
+		isRepeated := a.Name == CertificateAlarm || slices.ContainsFunc(heard, func(c Checkup) bool { return c.Member == a.Member })
+		if a.Severity != Notice && !isRepeated && !mayPass(a, now) { // a member that has answered has told its own alarms
 			found = append(found, a)
 		}
 	}
 	slices.SortStableFunc(found, func(a, b Alarm) int { return cmp.Compare(urgency[a.Severity], urgency[b.Severity]) })
 	return found
+}
+
+// mayPass reports whether an alarm is young and of a kind that mostly ends by itself.
+func mayPass(a Alarm, now time.Time) bool {
+	return model.AlarmKindOf(a.Name).Passing && a.Severity != Critical && now.Sub(a.Since) < alarmAge
 }
 
 // ownAlarms are the alarms of a member that the overview does not have.

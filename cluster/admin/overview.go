@@ -108,6 +108,7 @@ type Alarm struct {
 	Unit     string `json:"unit,omitempty"`   // a unit or a group; empty if it is about the whole cluster
 	Text     string `json:"text"`             // one line, as in the status
 	Remedy   string `json:"remedy,omitempty"` // what to do; empty if the text says it
+	Member   string `json:"member,omitempty"` // on which it has arisen, if that is not the member that answers; the first, if several have it
 	// Since is when it began. It is absent if that was before the member that answers has seen it.
 	Since time.Time `json:"since,omitzero"`
 }

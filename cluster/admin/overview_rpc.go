@@ -51,14 +51,14 @@ func (c Client) Overview(ctx context.Context, what Selection) (Overview, error) 
 
 func alarmStatusesOut(alarms []Alarm) (out []*adminv1.AlarmStatus) {
 	for _, a := range alarms {
-		out = append(out, &adminv1.AlarmStatus{Severity: a.Severity, Unit: a.Unit, Text: a.Text, Remedy: a.Remedy, Name: a.Name, Since: moment(a.Since)})
+		out = append(out, &adminv1.AlarmStatus{Severity: a.Severity, Unit: a.Unit, Text: a.Text, Remedy: a.Remedy, Name: a.Name, Since: moment(a.Since), Member: a.Member})
 	}
 	return out
 }
 
 func alarmStatusesIn(alarms []*adminv1.AlarmStatus) (in []Alarm) {
 	for _, a := range alarms {
-		in = append(in, Alarm{Severity: a.GetSeverity(), Unit: a.GetUnit(), Text: a.GetText(), Remedy: a.GetRemedy(), Name: a.GetName(), Since: timeOf(a.GetSince())})
+		in = append(in, Alarm{Severity: a.GetSeverity(), Unit: a.GetUnit(), Text: a.GetText(), Remedy: a.GetRemedy(), Name: a.GetName(), Since: timeOf(a.GetSince()), Member: a.GetMember()})
 	}
 	return in
 }

@@ -53,6 +53,11 @@ const (
 	AlarmStoreLostWrites  = "store-lost-writes"
 	AlarmGroupFailing     = "group-failing"
 	AlarmPaused           = "paused"
+	AlarmMemberProblem    = "member-problem"
+	AlarmDiscovery        = "discovery"
+	AlarmServices         = "services"
+	AlarmLabels           = "labels"
+	AlarmRestartLoop      = "restart-loop"
 )
 
 // The names of the doctor's findings.
@@ -62,7 +67,6 @@ const (
 	AlarmSinglePoint    = "single-point"
 	AlarmSilent         = "silent"
 	AlarmLink           = "link"
-	AlarmRestartLoop    = "restart-loop"
 	AlarmCannotRestart  = "cannot-restart"
 	AlarmClock          = "clock"
 	AlarmDisk           = "disk"
@@ -82,6 +86,8 @@ type AlarmKind struct {
 	UnitDown bool
 	// NeedsOperator says that the alarm lasts until members, specification or wishes change, or a backoff ends.
 	NeedsOperator bool
+	// Passing says that the warning mostly ends by itself, so the doctor reports it only after some minutes.
+	Passing bool
 	// Remedy says what to do, with UNIT for the unit. It is empty if each alarm says that itself.
 	Remedy string
 }
@@ -100,12 +106,12 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmUnguarded, Severity: Critical, UnitDown: true},
 	{Name: AlarmOverdue, Severity: Critical, Remedy: "look at that member: is its process stopped, or its machine too busy?"},
 	{Name: AlarmMassFailure, Severity: Critical},
-	{Name: AlarmRedundancyLost, Severity: Warning, Remedy: "start a member that may stand by; for the reason: gendac why UNIT"},
+	{Name: AlarmRedundancyLost, Severity: Warning, Passing: true, Remedy: "start a member that may stand by; for the reason: gendac why UNIT"},
 	{Name: AlarmCannotStart, Severity: Warning, NeedsOperator: true, Remedy: "install or repair it there: the member notices that within seconds"},
-	{Name: AlarmFewSpares, Severity: Warning, Remedy: "start more members of this group"},
-	{Name: AlarmOutdated, Severity: Warning},
-	{Name: AlarmFenceFailed, Severity: Warning, Remedy: "try the command by hand on the member that leads, and correct it"},
-	{Name: AlarmTimingDiffers, Severity: Warning},
+	{Name: AlarmFewSpares, Severity: Warning, Passing: true, Remedy: "start more members of this group"},
+	{Name: AlarmOutdated, Severity: Warning, Passing: true},
+	{Name: AlarmFenceFailed, Severity: Warning, Passing: true, Remedy: "try the command by hand on the member that leads, and correct it"},
+	{Name: AlarmTimingDiffers, Severity: Warning, Passing: true},
 	{Name: AlarmNotPreferred, Severity: Notice, Remedy: "correct what has failed there, and then: gendac clear UNIT"},
 	{Name: AlarmMisplaced, Severity: Notice, Remedy: "correct the placement function of the program"},
 	{Name: AlarmHeld, Severity: Notice, Remedy: "wait; for the reason: gendac wishes"},
@@ -126,13 +132,17 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmStoreLostWrites, Severity: Critical, NeedsOperator: true},
 	{Name: AlarmGroupFailing, Severity: Critical, Remedy: "correct the group's behaviour or its storage; a group that has ended needs a restart of the member"},
 	{Name: AlarmPaused, Severity: Notice, Remedy: "when the reason is over: gendac resume"},
+	{Name: AlarmMemberProblem, Severity: Warning},
+	{Name: AlarmDiscovery, Severity: Warning},
+	{Name: AlarmServices, Severity: Warning},
+	{Name: AlarmLabels, Severity: Warning},
+	{Name: AlarmRestartLoop, Severity: Warning},
 
 	{Name: AlarmNoLeader, Severity: Critical},
 	{Name: AlarmThinMajority, Severity: Warning},
 	{Name: AlarmSinglePoint, Severity: Warning},
 	{Name: AlarmSilent, Severity: Warning},
 	{Name: AlarmLink, Severity: Warning},
-	{Name: AlarmRestartLoop, Severity: Warning},
 	{Name: AlarmCannotRestart, Severity: Warning, NeedsOperator: true},
 	{Name: AlarmClock, Severity: Warning},
 	{Name: AlarmDisk, Severity: Warning},

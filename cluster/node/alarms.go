@@ -7,8 +7,8 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 )
 
-// AddAlarms adds what source returns to the alarms of this member's status, and to the findings of every member's doctor. Source is called
-// from any goroutine, and must not block.
+// AddAlarms adds what source returns to the cluster's alarms: in the status, the metrics and the doctor of every member. Source is called
+// from any goroutine, at least once a second, and must not block.
 func (n *Node) AddAlarms(source func() []admin.Alarm) {
 	n.added.mu.Lock()
 	defer n.added.mu.Unlock()

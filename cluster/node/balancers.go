@@ -66,10 +66,10 @@ func (b *balancers) alarms() []admin.Alarm {
 	if stale, is := errors.AsType[*roles.StaleError](err); is {
 		since = stale.Since.UTC()
 	}
-	return []admin.Alarm{{
-		Severity: admin.Warning, Since: since, Text: "services: " + err.Error(),
+	return []admin.Alarm{admin.Alarm{
+		Name: model.AlarmServices, Since: since, Text: "services: " + err.Error(),
 		Remedy: "repair the catalogue: units run and fail over without it, but clients that ask it may not find them",
-	}}
+	}.Declared()}
 }
 
 func (b *balancers) close(ctx context.Context) {

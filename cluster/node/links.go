@@ -35,6 +35,7 @@ func (l links) SetPeers(addrs map[string]string) {
 // listen connects remoting to the group, then opens it.
 func (n *Node) listen() {
 	n.remoting.Handle(groupKind, func(from model.Member, body []byte) { n.core.Hub().Deliver(genleader.Member(from), body) })
+	n.remoting.Handle(alarmsKind, func(_ model.Member, body []byte) { n.core.HearAlarms(body) })
 	n.remoting.Answer(join.Question, n.tellSpecification)
 	n.answerApplicants()
 	n.remoting.Answer(checkupKind, n.tellCheckup)

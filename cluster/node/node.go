@@ -143,7 +143,7 @@ func (n *Node) assemble() error {
 		return err
 	}
 	n.cfg.Logger.Info("state kept", slog.String("directory", cmp.Or(n.cfg.DataDir, "none: in memory")))
-	if err := n.core.Connect(n.surveying(links{n.remoting, n.guard})); err != nil {
+	if err := n.core.Connect(alarming{n.surveying(links{n.remoting, n.guard}), n}); err != nil {
 		return err
 	}
 	if err := n.join(); err != nil {

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
@@ -13,10 +14,18 @@ func (n *Node) startTelemetry() error {
 	return n.telemetry.Start(telemetry.Sources{
 		Group: n.core.Group(), Dict: n.core.OwnDict(), Records: n.core.Records(), Roles: n.core.Roles(), Specification: n.core.Specification,
 		Links: n.remoting.Stats, Discovery: n.core.Found, Certificates: n.keyrings(), Clock: n.clockOf, Published: n.balancers.err,
-		Severity: assembly.Severity, Alarms: n.core.CountAlarms,
+		Severity: assembly.Severity, Alarms: n.core.CountAlarms, MemberAlarms: n.memberAlarms,
 		Entities:        func() []entity.GroupStats { return entity.Stats(n.system) },
 		ObserveEntities: func(o entity.Observer) func() { return entity.Observe(n.system, o) },
 	})
+}
+
+func (n *Node) memberAlarms() (alarms []telemetry.Alarm) {
+	for _, a := range n.core.MemberAlarms() {
+		group, _, _ := strings.Cut(a.Unit, "/")
+		alarms = append(alarms, telemetry.Alarm{Group: group, Name: a.Name, Severity: a.Severity})
+	}
+	return alarms
 }
 
 func (n *Node) clockOf(ctx context.Context, name string) (ahead, within time.Duration, ok bool) {

@@ -47,7 +47,7 @@ type view struct {
 }
 
 var views = map[string]view{
-	"overview":   {"Overview", loadOverview, 30 * time.Second},
+	"overview":   {"Overview", loadOverview, 5 * time.Second}, // the alarms of members change no record
 	"unit":       {"Unit", loadUnit, 30 * time.Second},
 	"member":     {"Member", loadMember, 30 * time.Second},
 	"history":    {"History", loadHistory, 30 * time.Second},

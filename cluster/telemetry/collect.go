@@ -7,14 +7,6 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/planner"
-)
-
-// Alarms that each member has of itself. All others are the leader's.
-const (
-	alarmProblem   = "member-problem"
-	alarmDiscovery = "discovery"
-	alarmServices  = "services"
 )
 
 // collect reports all observed metrics. It costs time in the number of series, and of the units that have changed.
@@ -34,9 +26,7 @@ func (r *Recorder) collect(report reporter) {
 			r.collectSampled(report)
 		}
 	}
-	if view.Problem != "" && view.Leader.Name != "" { // without a leader, that is the problem
-		r.alarm(report, planner.AlarmKind{Name: alarmProblem}, 1)
-	}
+	r.collectAlarms(report, &view)
 	r.collectOwn(report)
 	r.collectNetwork(report)
 	r.collectEntities(report)
@@ -47,14 +37,6 @@ func oneIf(is bool) float64 {
 		return 1
 	}
 	return 0
-}
-
-func (r *Recorder) alarm(report reporter, kind planner.AlarmKind, count int) {
-	labels := []string{"group", kind.Group, "name", kind.Name, "severity", r.from.Severity(kind.Name)}
-	if kind.Running {
-		labels = append(labels, "running", "true")
-	}
-	report("alarm", float64(count), labels...)
 }
 
 func (r *Recorder) collectCluster(report reporter, view *genleader.View) {
@@ -96,14 +78,6 @@ func (r *Recorder) collectSampled(report reporter) {
 			report("peer_clock_skew_seconds", c.skew.Seconds(), "peer", peer.Name)
 		}
 	}
-	alarms := map[planner.AlarmKind]int{}
-	for kind, count := range r.sampled.alarms {
-		kind.Group = r.units.label(kind.Group)
-		alarms[kind] += count
-	}
-	for kind, count := range alarms {
-		r.alarm(report, kind, count)
-	}
 }
 
 func (r *Recorder) collectOwn(report reporter) {
@@ -127,12 +101,6 @@ func (r *Recorder) collectOwn(report reporter) {
 func (r *Recorder) collectNetwork(report reporter) {
 	found := r.from.Discovery()
 	report("discovery_last_contact_seconds", oneIf(found.Source != member.Connected)*time.Since(r.sampled.discovered).Seconds())
-	if found.Err != nil {
-		r.alarm(report, planner.AlarmKind{Name: alarmDiscovery}, 1)
-	}
-	if r.from.Published() != nil {
-		r.alarm(report, planner.AlarmKind{Name: alarmServices}, 1)
-	}
 	for use, ring := range r.from.Certificates {
 		if ring != nil {
 			report("certificate_expiry_timestamp_seconds", float64(ring.Keys().End.Unix()), "use", use)

@@ -60,6 +60,8 @@ type Sources struct {
 	Certificates  map[string]*keyring.Ring // by their use; a ring may be nil
 	Alarms        func(context.Context) (map[planner.AlarmKind]int, error)
 	Severity      func(alarm string) string
+	// MemberAlarms are those of the whole cluster that are not the leader's; nil: there are none.
+	MemberAlarms func() []Alarm
 	// Entities and ObserveEntities are entity.Stats and entity.Observe of the member's actor system; nil: there are no entities.
 	Entities        func() []entity.GroupStats
 	ObserveEntities func(entity.Observer) (stop func())

@@ -110,10 +110,10 @@ groups:
           summary: "Member {{ or $labels.peer $labels.instance }} of {{ or $labels.cluster $labels.job }} is down."
           description: Start it. If it is gone for good, use gendac member remove.
 
-      # For the alarms that have no rule of their own. The severity is that of the alarm.
+      # For the alarms that have no rule of their own. The severity is that of the alarm. Every member reports those of all members.
       - alert: GendacAlarmRaised
         expr: |
-          sum by (cluster, group, name, severity) (
+          max by (cluster, group, name, severity) (
             gendac_alarm{severity!="notice", name!~"no-candidate|not-active|awaits-command|stop-failed|fence-required|not-promotable|unguarded|redundancy-lost"}
               or gendac_alarm{running="true"}
           ) > 0
@@ -121,6 +121,22 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }} has the alarm {{ $labels.name }}."
           description: gendac status has the reason and the remedy.
+
+      - alert: GendacMessagesLate
+        expr: sum by (cluster, group) (gendac_entities_overdue) > 100
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }}: {{ $value }} durable messages to {{ $labels.group }} are late."
+          description: Their receivers are too slow, or messages wait behind one that fails. gendac hot names the busiest keys.
+
+      - alert: GendacEntitiesSlow
+        expr: histogram_quantile(0.9, sum by (cluster, group, le) (rate(gendac_entity_call_seconds_bucket[5m]))) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }}: a tenth of the calls to {{ $labels.group }} take over a second."
+          description: gendac hot names the keys with the longest queues, and gendac_entity_stage_seconds says where the time goes.
 
       - alert: GendacClockSkew
         expr: max by (cluster, peer) (abs(gendac_peer_clock_skew_seconds)) > 1

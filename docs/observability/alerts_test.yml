@@ -208,6 +208,35 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="GendacAlarmRaised", severity="critical", cluster="c", group="pair", name="overdue"}'}
 
+  - name: "MessagesLate: a few do not count"
+    interval: 30s
+    input_series:
+      - {series: 'gendac_entities_overdue{cluster="c", member="a1", group="wallets"}', values: '60x40'}
+      - {series: 'gendac_entities_overdue{cluster="c", member="b1", group="wallets"}', values: '60x40'}
+      - {series: 'gendac_entities_overdue{cluster="c", member="a1", group="orders"}', values: '60x40'}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 10m
+        expr: sum without (alertstate) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {value: 1, labels: '{alertname="GendacMessagesLate", severity="warning", cluster="c", group="wallets"}'}
+
+  - name: "EntitiesSlow: one call in twenty does not count"
+    interval: 30s
+    input_series:
+      - {series: 'gendac_entity_call_seconds_bucket{cluster="c", member="a1", group="wallets", le="1"}', values: '0+50x40'}
+      - {series: 'gendac_entity_call_seconds_bucket{cluster="c", member="a1", group="wallets", le="5"}', values: '0+100x40'}
+      - {series: 'gendac_entity_call_seconds_bucket{cluster="c", member="a1", group="wallets", le="+Inf"}', values: '0+100x40'}
+      - {series: 'gendac_entity_call_seconds_bucket{cluster="c", member="a1", group="orders", le="1"}', values: '0+95x40'}
+      - {series: 'gendac_entity_call_seconds_bucket{cluster="c", member="a1", group="orders", le="5"}', values: '0+100x40'}
+      - {series: 'gendac_entity_call_seconds_bucket{cluster="c", member="a1", group="orders", le="+Inf"}', values: '0+100x40'}
+    promql_expr_test:
+      - {eval_time: 4m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 6m
+        expr: sum without (alertstate) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {value: 1, labels: '{alertname="GendacEntitiesSlow", severity="warning", cluster="c", group="wallets"}'}
+
   - name: "ClockSkew: behind counts too"
     interval: 30s
     input_series:

@@ -1353,7 +1353,9 @@ type AlarmStatus struct {
 	// One word, such as redundancy-lost.
 	Name string `protobuf:"bytes,5,opt,name=name,proto3" json:"name,omitempty"`
 	// When it began. Absent if that was before the member that answers has seen it.
-	Since         *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=since,proto3" json:"since,omitempty"`
+	Since *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=since,proto3" json:"since,omitempty"`
+	// The member on which it has arisen, if that is not the member that answers.
+	Member        string `protobuf:"bytes,7,opt,name=member,proto3" json:"member,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1428,6 +1430,13 @@ func (x *AlarmStatus) GetSince() *timestamppb.Timestamp {
 		return x.Since
 	}
 	return nil
+}
+
+func (x *AlarmStatus) GetMember() string {
+	if x != nil {
+		return x.Member
+	}
+	return ""
 }
 
 type UnitsRequest struct {
@@ -2073,14 +2082,15 @@ const file_cluster_admin_adminv1_member_proto_rawDesc = "" +
 	"\n" +
 	"PhaseCount\x12\x14\n" +
 	"\x05phase\x18\x01 \x01(\tR\x05phase\x12\x14\n" +
-	"\x05units\x18\x02 \x01(\rR\x05units\"\xaf\x01\n" +
+	"\x05units\x18\x02 \x01(\rR\x05units\"\xc7\x01\n" +
 	"\vAlarmStatus\x12\x1a\n" +
 	"\bseverity\x18\x01 \x01(\tR\bseverity\x12\x12\n" +
 	"\x04unit\x18\x02 \x01(\tR\x04unit\x12\x12\n" +
 	"\x04text\x18\x03 \x01(\tR\x04text\x12\x16\n" +
 	"\x06remedy\x18\x04 \x01(\tR\x06remedy\x12\x12\n" +
 	"\x04name\x18\x05 \x01(\tR\x04name\x120\n" +
-	"\x05since\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\"\x94\x01\n" +
+	"\x05since\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x12\x16\n" +
+	"\x06member\x18\a \x01(\tR\x06member\"\x94\x01\n" +
 	"\fUnitsRequest\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\tR\x06member\x12\x14\n" +

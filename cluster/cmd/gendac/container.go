@@ -72,7 +72,9 @@ func label(n *node.Node, pod *kubernetes.Pod, units map[string]model.Unit, log *
 	}
 	n.AddAlarms(func() []admin.Alarm {
 		if err := pod.Err(); err != nil {
-			return []admin.Alarm{{Severity: admin.Warning, Text: "labels: " + err.Error(), Remedy: "let the service account patch this pod: until then, Services may select the wrong one"}}
+			return []admin.Alarm{admin.Alarm{
+				Name: model.AlarmLabels, Text: "labels: " + err.Error(), Remedy: "let the service account patch this pod: until then, Services may select the wrong one",
+			}.Declared()}
 		}
 		return nil
 	})

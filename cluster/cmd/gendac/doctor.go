@@ -20,7 +20,8 @@ func doctorCommand() *cobra.Command {
 		Long: `doctor asks one member, which asks all others. It looks for a majority that is lost or would be after one more loss, members
 that do not answer or have no link to each other, clocks that differ, disks that are nearly full, certificates that end soon,
 members with another program, specification or lease timing than the others, units that are down or keep restarting, a full
-dictionary, labels or services that cannot be written, critical alarms, and others that last for more than 5 minutes.
+dictionary, labels or services that cannot be written, the alarms of each member, and those of the leader that are critical
+or last for more than 5 minutes.
 It also says whether the cluster survives the loss of each member, and of each region, zone, rack or value of a spread label.
 
 Each finding comes with what to do. The exit status is 0 if nothing has to be done, and 1 otherwise.`,
@@ -70,8 +71,8 @@ func examine(ctx context.Context, c admin.Client) (e examined, err error) {
 	return e, nil
 }
 
-// printSurvival says what each loss would mean, unless a finding does.
-func printSurvival(w io.Writer, all []admin.Survival) {
+// printSurvival says what each loss would mean, unless a finding does. It reports whether it has named a loss that would stop something.
+func printSurvival(w io.Writer, all []admin.Survival) (hasWarned bool) {
 	var survived, unknown []string
 	for _, s := range all {
 		switch _, found := s.Finding(); {
@@ -81,6 +82,7 @@ func printSurvival(w io.Writer, all []admin.Survival) {
 			unknown = append(unknown, s.Subject())
 		case !found:
 			fmt.Fprintln(w, s)
+			hasWarned = true
 		}
 	}
 	if len(survived) > 0 {
@@ -89,6 +91,7 @@ func printSurvival(w io.Writer, all []admin.Survival) {
 	if len(unknown) > 0 {
 		fmt.Fprintf(w, "a majority survives the loss of any one of these; for the units, ask gendac plan: %s\n", strings.Join(unknown, ", "))
 	}
+	return hasWarned
 }
 
 // print returns an error if something has to be done.
@@ -108,11 +111,11 @@ func (e examined) print(w io.Writer, f form) error {
 		if err := printAlarms(w, e.found); err != nil {
 			return err
 		}
-		printSurvival(w, e.survival)
+		hasWarned := printSurvival(w, e.survival)
 		if e.unforeseen != nil {
 			fmt.Fprintf(w, "it is not known which losses the cluster survives: %v\n", e.unforeseen)
 		}
-		if len(e.found) == 0 {
+		if len(e.found) == 0 && !hasWarned && e.unforeseen == nil {
 			fmt.Fprint(w, "all is well: ")
 		}
 		fmt.Fprintf(w, "%d of %d members have answered\n", e.heard, e.members)

@@ -42,8 +42,8 @@ func TestPromtoolPassesEveryAlertRule(t *testing.T) {
 		t.Errorf("%v\n%s", err, out)
 	}
 	rules := regexp.MustCompile(`alert: (\w+)`).FindAllStringSubmatch(readShipped(t, "alerts.yml"), -1)
-	if len(rules) != 15 {
-		t.Errorf("%d rules, and the documents say 15", len(rules))
+	if len(rules) != 17 {
+		t.Errorf("%d rules, and the documents say 17", len(rules))
 	}
 	for _, rule := range rules {
 		if !strings.Contains(readShipped(t, "alerts_test.yml"), `alertname="`+rule[1]+`"`) || !strings.Contains(readShipped(t, "../observability.md"), rule[1]) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -17,15 +18,23 @@ const (
 	loopsShown = 10
 )
 
-// Findings are the alarms that only this member knows of, for the doctor of any member.
+// Findings are the alarms that arise on this member, for its reports and for the doctor of any member.
 func (n *Member) Findings() []admin.Alarm {
+	records := n.records.View(model.Unit{})
+	return n.findings(&records)
+}
+
+func (n *Member) findings(records *store.View) []admin.Alarm {
 	view, now := n.group.View(), n.cfg.Now()
 	found := slices.Concat(
 		n.roster.survey.alarms(view.Bootstrapped, now), n.restarts.loops(n.epochOf, now), discoveryAlarms(*n.Found(), n.onsets.discovery.since()), n.cfg.Hooks.Alarms(),
-		n.entityAlarms(),
+		n.entityAlarms(), n.groupAlarms(), unreadableAlarms(n.cfg.Name, records),
 	)
+	if n.files.refusal.Load() != nil { // every member sees that a file is not applied, but only this one knows why
+		found = append(found, n.files.alarms(n.Specification(), records)...)
+	}
 	if view.Problem != "" && !view.LogLoss.Any() { // every member has the alarm of a loss
-		found = append(found, admin.Alarm{Severity: admin.Warning, Since: n.onsets.group.since(), Text: view.Problem})
+		found = append(found, problemAlarm(view, n.onsets.group.since()))
 	}
 	return found
 }

@@ -75,6 +75,7 @@ type Member struct {
 	trial       trial
 	viewChanged chan struct{} // holds a token while watchAdmitted has not seen the latest view
 	restarts    restarts
+	heard       heardAlarms
 	crashed     firstCrash // of the tree's actors
 
 	stopping  atomic.Bool
@@ -122,6 +123,7 @@ func (n *Member) Watch() {
 	go n.watchTiming()
 	go n.watchEvents()
 	go n.watchPeers()
+	go n.shareAlarms()
 	go n.watchAdmitted()
 	go n.files.watch()
 	n.trial.begin()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
@@ -29,7 +30,7 @@ func (k knowledge) alarms() []admin.Alarm {
 		alarms = append(alarms, admin.Alarm{Severity: admin.Critical, Since: k.problemSince, Text: lossAlarm(k.view.LogLoss)})
 	}
 	if k.view.Problem != "" && k.view.Problem != k.view.LogLoss.String() {
-		problem := admin.Alarm{Severity: admin.Warning, Since: k.problemSince, Text: k.view.Problem, Remedy: "repair what it names: the disk, or a member that does not belong here"}
+		problem := problemAlarm(k.view, k.problemSince)
 		if !k.led() {
 			problem.Severity, problem.Remedy = admin.Critical, "start the members that are lost, or repair the network between them"
 		}
@@ -51,6 +52,16 @@ func (k knowledge) alarms() []admin.Alarm {
 		alarms = append(alarms, admin.Alarm{Severity: admin.Notice, Text: fmt.Sprintf("and %d more alarms", k.records.Membership.More)})
 	}
 	return alarms
+}
+
+// problemAlarm is the problem of the cluster's own group on this member. It has a name only while there is a leader.
+func problemAlarm(view genleader.View, since time.Time) admin.Alarm {
+	if view.Leader.Name == "" {
+		return admin.Alarm{Severity: admin.Warning, Since: since, Text: view.Problem}
+	}
+	return admin.Alarm{
+		Name: model.AlarmMemberProblem, Since: since, Text: view.Problem, Remedy: "repair what it names: the disk, or a member that does not belong here",
+	}.Declared()
 }
 
 // advised is an alarm of the leader, with what to do.
@@ -87,10 +98,10 @@ func discoveryAlarms(found member.View, since time.Time) []admin.Alarm {
 	if found.Err == nil {
 		return nil
 	}
-	return []admin.Alarm{{
-		Severity: admin.Warning, Since: since, Text: "discovery: " + found.Err.Error(),
+	return []admin.Alarm{admin.Alarm{
+		Name: model.AlarmDiscovery, Since: since, Text: "discovery: " + found.Err.Error(),
 		Remedy: "repair discovery: until then, a member that moves to another address is not found",
-	}}
+	}.Declared()}
 }
 
 // Severity returns the severity of an alarm of the leader.

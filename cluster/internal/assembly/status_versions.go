@@ -13,19 +13,29 @@ import (
 
 // versionAlarms report records that this member cannot read, and members that lack a feature in use. Each member computes them itself,
 // because the leader may be the one that is too old.
-func (k knowledge) versionAlarms(wishes func() []store.Wish) (alarms []admin.Alarm) {
-	raise := func(name, text, remedy string) {
-		alarms = append(alarms, admin.Alarm{Name: name, Text: name + ": " + text, Remedy: remedy}.Declared())
+func (k knowledge) versionAlarms(wishes func() []store.Wish) []admin.Alarm {
+	return append(unreadableAlarms(k.self.Name, &k.records), k.outdatedAlarms(wishes)...)
+}
+
+func unreadableAlarms(self string, records *store.View) []admin.Alarm {
+	bad := records.Unreadable
+	if len(bad) == 0 {
+		return nil
 	}
-	if bad := k.records.Unreadable; len(bad) > 0 {
-		text := k.self.Name + ": " + model.OneLine(bad[slices.Min(slices.Collect(maps.Keys(bad)))].Error())
-		if len(bad) > 1 {
-			text += fmt.Sprintf("; and %d more, see its log", len(bad)-1)
-		}
-		raise(model.AlarmRecordUnreadable, text, "upgrade this member if a newer release wrote the record; otherwise restore a backup")
+	text := self + ": " + model.OneLine(bad[slices.Min(slices.Collect(maps.Keys(bad)))].Error())
+	if len(bad) > 1 {
+		text += fmt.Sprintf("; and %d more, see its log", len(bad)-1)
 	}
+	return []admin.Alarm{versionAlarm(model.AlarmRecordUnreadable, text, "upgrade this member if a newer release wrote the record; otherwise restore a backup")}
+}
+
+func (k knowledge) outdatedAlarms(wishes func() []store.Wish) (alarms []admin.Alarm) {
 	for _, gap := range feature.Outdated(k.specification.Spec, &k.records, wishes) {
-		raise(model.AlarmMemberOutdated, gap.String()+", which the cluster uses", "upgrade that member, or stop using the feature")
+		alarms = append(alarms, versionAlarm(model.AlarmMemberOutdated, gap.String()+", which the cluster uses", "upgrade that member, or stop using the feature"))
 	}
 	return alarms
+}
+
+func versionAlarm(name, text, remedy string) admin.Alarm {
+	return admin.Alarm{Name: name, Text: name + ": " + text, Remedy: remedy}.Declared()
 }

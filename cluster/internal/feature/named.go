@@ -17,10 +17,12 @@ const (
 	SlowMonitor = "slow-monitor"
 	// LabelPrefix is a label of a named member with a prefix, such as topology.kubernetes.io/zone.
 	LabelPrefix = "label-prefix"
+	// AlarmReports is sending a member's own alarms to the others, and showing theirs.
+	AlarmReports = "alarm-reports"
 )
 
 // named are those that this program announces.
-var named = []string{LiveTiming, FenceMember, SlowMonitor, LabelPrefix}
+var named = []string{LiveTiming, FenceMember, SlowMonitor, LabelPrefix, AlarmReports}
 
 // addValues adds the features that show in the value of a field.
 func (s set) addValues(of *spec.Spec) {

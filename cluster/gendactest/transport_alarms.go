@@ -1,0 +1,32 @@
+package gendactest
+
+import (
+	"context"
+
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly"
+)
+
+var _ assembly.AlarmCarrier = transport{}
+
+// SendAlarms implements assembly.AlarmCarrier. A report takes no time, so alarms change no other message's delay.
+func (t transport) SendAlarms(to string, report []byte) error {
+	peer := t.from.run.net.peer(t.from, to)
+	if peer == nil {
+		return process.ErrNodeDown
+	}
+	if t.from.run.net.reachable(t.from, to) == peer {
+		peer.core.HearAlarms(report)
+	}
+	return nil
+}
+
+// AskAlarms implements assembly.AlarmCarrier.
+func (t transport) AskAlarms(_ context.Context, member string) ([]admin.Alarm, error) {
+	peer := t.from.run.net.reachable(t.from, member)
+	if peer == nil {
+		return nil, process.ErrNodeDown
+	}
+	return peer.core.Findings(), nil
+}

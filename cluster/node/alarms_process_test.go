@@ -1,0 +1,130 @@
+//go:build process
+
+package node
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/telemetry/export"
+	"github.com/gendac/gendac/gdict"
+)
+
+func fetch(t *testing.T, address string) string {
+	t.Helper()
+	answer, err := (&http.Client{Timeout: 30 * time.Second}).Get(address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	if err != nil || answer.StatusCode != http.StatusOK {
+		t.Fatalf("%s: %s, %v: %s", address, answer.Status, err, body)
+	}
+	return string(body)
+}
+
+// One member raises every kind while the dictionary is full. Another shows each, and its metrics fire the shipped rules.
+func TestEveryKindOfAlarmReachesStatusPageMetricAndAlert(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t)
+	exporter, err := export.Start(export.Config{Listen: "127.0.0.1:0"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer exporter.Close(context.Background())
+	for _, name := range []string{"a1", "b1", "w1"} {
+		cfg := c.config(name)
+		cfg.Admin, cfg.MaxDictionary = "127.0.0.1:0", leastDictionary
+		if name == "w1" {
+			cfg.Telemetry = exporter.Providers()
+		}
+		if c.nodes[name], err = Start(cfg); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.eventually("the pair is complete", c.settled("w1", "a1", "b1"))
+	var full error
+	for i := 0; full == nil; i++ {
+		_, full = c.nodes["b1"].Dict().Store(amply(t), fmt.Sprint(i), make([]byte, gdict.DefaultMaxValue))
+	}
+	var isOver atomic.Bool
+	textOf := func(kind model.AlarmKind) string { return kind.Name + ": raised for a test" }
+	c.nodes["a1"].AddAlarms(func() (alarms []admin.Alarm) {
+		for _, kind := range model.AlarmKinds() {
+			if !isOver.Load() {
+				alarms = append(alarms, admin.Alarm{Name: kind.Name, Unit: "pair", Text: textOf(kind)}.Declared())
+			}
+		}
+		return alarms
+	})
+	w1 := c.nodes["w1"]
+	isShown := func() bool { return strings.Contains(strings.Join(w1.Status().Alarms, "\n"), "raised for a test") }
+	c.eventually("w1 hears of them", isShown)
+
+	status, page := w1.Status().Alarms, fetch(t, "http://"+w1.Admin()+admin.UIPath+"?alarms=all")
+	metrics := fetch(t, "http://"+exporter.Addr()+"/metrics")
+	var scraped []string
+	for _, kind := range model.AlarmKinds() {
+		text := textOf(kind) + " (on a1)"
+		series := regexp.MustCompile(`gendac_alarm\{[^}]*group="pair"[^}]*name="` + kind.Name + `"[^}]*severity="` + kind.Severity + `"[^}]*\}`).FindString(metrics)
+		if !slices.Contains(status, text) || !strings.Contains(page, text) || series == "" {
+			t.Errorf("%s: in the status: %t, on the page: %t, as a metric: %q", kind.Name, slices.Contains(status, text), strings.Contains(page, text), series)
+		}
+		scraped = append(scraped, series)
+	}
+	if strings.Contains(page, "No alarm needs you") {
+		t.Error("the page says that no alarm needs anybody")
+	}
+	firesShippedRules(t, scraped)
+
+	if told, err := admin.AlarmsAt(amply(t), backend{w1}, "a1"); err != nil || !slices.Contains(admin.Texts(told), model.AlarmRecordUnreadable+": raised for a test") {
+		t.Errorf("the overview of a1 has %v, %v", told, err)
+	}
+	isOver.Store(true)
+	c.eventually("they end on w1", func() bool { return !isShown() })
+}
+
+// firesShippedRules has promtool judge one series for each kind of alarm, alone: it fires an alert of its severity, unless it is a notice.
+func firesShippedRules(t *testing.T, series []string) {
+	t.Helper()
+	if _, err := exec.LookPath("promtool"); err != nil && os.Getenv("CI") != "true" {
+		t.Skipf("%v; on Debian: apt-get install prometheus", err)
+	}
+	rules, err := filepath.Abs("../../docs/observability/alerts.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := fmt.Sprintf("rule_files: [%q]\ntests:\n", rules)
+	for i, kind := range model.AlarmKinds() {
+		want := fmt.Sprintf(`[{value: 1, labels: '{severity="%s"}'}]`, kind.Severity)
+		if kind.Severity == model.Notice {
+			want = "[]"
+		}
+		text += fmt.Sprintf(`  - name: %s
+    interval: 1m
+    input_series: [{series: '%s', values: 1x6}]
+    promql_expr_test: [{eval_time: 6m, expr: 'count by (severity) (ALERTS{alertstate="firing"})', exp_samples: %s}]
+`, kind.Name, series[i], want)
+	}
+	file := filepath.Join(t.TempDir(), "kinds.yml")
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.Command("promtool", "test", "rules", file).CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
