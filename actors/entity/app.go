@@ -24,6 +24,7 @@ type Config struct {
 	Timeout  time.Duration // an entity that takes longer for a message is replaced; default 30 seconds
 	Remember time.Duration // the reply to CallOnce is kept for so long at least, and usually up to half as long again; default 5 minutes
 	Store    Store         // keeps state, replies and durable messages; default the cluster's dictionary
+	Movable  bool          // a group that has run stays in the dictionary or in Store until a Move; a new one begins in Store
 
 	Attempts   int // a durable message that its receiver has failed to handle so often is parked; default 25, which take about 15 minutes
 	Deliveries int // keys that handle durable messages at once on one member; default 1,024
@@ -36,7 +37,7 @@ func (c Config) filled() Config {
 	}
 	return Config{
 		Idle: cmp.Or(c.Idle, 2*time.Minute), Max: cmp.Or(c.Max, 100_000), Queue: cmp.Or(c.Queue, 1024),
-		Timeout: cmp.Or(c.Timeout, 30*time.Second), Remember: cmp.Or(c.Remember, 5*time.Minute), Store: c.Store,
+		Timeout: cmp.Or(c.Timeout, 30*time.Second), Remember: cmp.Or(c.Remember, 5*time.Minute), Store: c.Store, Movable: c.Movable,
 		Attempts: cmp.Or(c.Attempts, 25), Deliveries: cmp.Or(c.Deliveries, 1024),
 	}
 }

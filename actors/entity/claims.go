@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -55,7 +56,7 @@ var errClaimChanged = errors.New("entity: an earlier write of the claim has come
 //
 // A unit that uses the dictionary also writes the record of the group's store again. So either that write fails, or the declaration of
 // another store by a unit that has not seen this claim does.
-func (c *claims) store(ctx context.Context, copies int, usesDictionary bool) error {
+func (c *claims) store(ctx context.Context, copies int, usesDictionary bool, also gdict.Cond) error {
 	own := c.keys.unit(c.number)
 	was, _ := c.dict.Find(own)
 	var ops []gdict.Op
@@ -63,7 +64,7 @@ func (c *claims) store(ctx context.Context, copies int, usesDictionary bool) err
 		ops = append(ops, gdict.Erase(c.keys.claim(former, c.number)))
 	}
 	ops = append(ops, gdict.Store(own, []byte(fixed(copies))), gdict.Store(c.keys.claim(copies, c.number), fmt.Appendf(nil, "%020d", c.epoch)))
-	conds := []gdict.Cond{gdict.RevIs(own, was.Rev)}
+	conds := []gdict.Cond{gdict.RevIs(own, was.Rev), also}
 	if declared := c.keys.store(); usesDictionary && c.dict.View().IsKey(declared) {
 		conds, ops = append(conds, gdict.ValueIs(declared, nil)), append(ops, gdict.Store(declared, nil))
 	}
@@ -108,6 +109,20 @@ func (c *claims) isServed(view gdict.View, except int) bool {
 		}
 	}
 	return false
+}
+
+// count takes a claim among no copies for that of a unit which has paused.
+func (c *claims) count(view gdict.View) (n moving.Claims) {
+	for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {
+		switch held, ok := c.parse(e); {
+		case !ok || !c.counts(held):
+		case held.copies == 0:
+			n.Paused++
+		default:
+			n.Serving++
+		}
+	}
+	return n
 }
 
 // obsolete yields the records of units that have ended, and whose claim is not that of one of so many copies.

@@ -21,10 +21,14 @@ type keeper interface {
 }
 
 func newKeeper(u *unit) keeper {
-	if u.Store == nil {
-		return &dictKeeper{dictStore: dictStore{dict: u.dict}, link: &u.link}
+	inside, outside := &dictKeeper{dictStore: dictStore{dict: u.dict}, link: &u.link}, &outsideKeeper{unit: u}
+	switch {
+	case u.Store == nil:
+		return inside
+	case u.Movable:
+		return &movableKeeper{inside: inside, outside: outside}
 	}
-	return &outsideKeeper{unit: u}
+	return outside
 }
 
 // A dictKeeper keeps entities in the dictionary, whose reads are local and show only what is durable.

@@ -69,6 +69,7 @@ func copyOf(h uint64, copies int) int {
 // The prefix of no group, entity//, begins the keys that all groups share.
 //
 //	entity//cluster                      Tenant.Cluster
+//	entity//move                         the latest move between stores, as JSON
 //	entity//asked/STORE                  a member that cannot open that Store
 //	entity//reached/STORE                a member that has written to it since
 type prefix string

@@ -63,15 +63,3 @@ func (l *link) await(ctx, role context.Context) error {
 		}
 	}
 }
-
-// awaitOpen returns false if ctx ends before the store has been open.
-func (l *link) awaitOpen(ctx context.Context) bool {
-	for s := l.state.Load(); s.confirmed == 0; s = l.state.Load() {
-		select {
-		case <-s.replaced:
-		case <-ctx.Done():
-			return false
-		}
-	}
-	return true
-}

@@ -52,7 +52,7 @@ func withMember(system *actor.ActorSystem, f func(*member)) {
 func (u *unit) join() {
 	withMember(u.system, func(m *member) {
 		if m.stations[u.group] == nil {
-			m.stations[u.group] = startStation(u.group, u.Config)
+			m.stations[u.group] = startStation(u.group, u.Config, u.dict)
 		}
 		u.member, u.station = m, m.stations[u.group]
 		u.station.mu.Lock()

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/gendac/gendac/gdict"
 )
 
 const (
@@ -34,11 +36,15 @@ type station struct {
 	lanes chan struct{} // one for each request to an outside store that is under way for a durable message
 	watch storeWatch
 
+	moveNews    bell         // rings when the record of the move changes, or this member has checked it
+	checkedMove atomic.Int64 // when the move began that this member can follow
+	isChecking  atomic.Bool
+
 	mu    sync.Mutex
 	units map[int]*unit // by copy
 }
 
-func startStation(group string, c Config) *station {
+func startStation(group string, c Config, dict *gdict.Dict) *station {
 	st := &station{group: group, poked: make(chan struct{}, 1), lanes: make(chan struct{}, deliveryLanes), units: map[int]*unit{}}
 	st.gate.Limit = c.Deliveries
 	ctx, end := context.WithCancel(context.Background())
@@ -47,6 +53,7 @@ func startStation(group string, c Config) *station {
 	go st.scan(ctx, sync.OnceFunc(func() { close(connected) }))
 	go st.sweep(ctx, connected)
 	go st.watchStore(ctx)
+	go st.escortMoves(ctx, dict)
 	return st
 }
 

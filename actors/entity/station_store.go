@@ -123,6 +123,11 @@ func (st *station) forgetWrites(leaves func(key string) bool) {
 	st.watch.locked(func() { st.watch.ledger.Forget(leaves) })
 }
 
+// forgetReply is called before the replies may leave the store.
+func (st *station) forgetReply() {
+	st.watch.locked(func() { st.watch.reply = rememberedAt{} })
+}
+
 // A watcher is the goroutine of a station that looks after the store.
 type watcher struct {
 	*station
@@ -198,7 +203,9 @@ func (w *watcher) lookForReply(through *unit) {
 	ctx, cancel := context.WithTimeout(through.role, storeWithin(through.Config))
 	defer cancel()
 	value, err := through.Store.Reply(ctx, Address{Group: w.group, Key: r.key}, r.id)
-	if err == nil && value == nil && isKept() {
+	var isForgotten bool
+	w.watch.locked(func() { isForgotten = w.watch.reply.at.IsZero() })
+	if err == nil && value == nil && isKept() && !isForgotten {
 		w.watch.wentBack(fmt.Errorf("%w: it had acknowledged a request to the key %.64q, and lacks its reply", ErrWentBack, r.key))
 	}
 }
@@ -333,13 +340,18 @@ func (st *station) addTroubles(of func(group string) *GroupStats) {
 			of(group).Stranded = t
 		}
 	})
-	if units := st.allUnits(); len(units) > 0 && g.LostWrites.Since.IsZero() {
-		g.LostWrites = recordedLoss(units[0].dict.View(), units[0].keys, units[0].born)
+	units := st.allUnits()
+	if len(units) > 0 && g.LostWrites.Since.IsZero() {
+		g.LostWrites = recordedLoss(units[0].dict.View(), st.group, units[0].born)
+	}
+	if len(units) > 0 && g.StoreFailing.Since.IsZero() {
+		g.StoreFailing = stalledMove(units[0].dict.View(), st.group)
 	}
 }
 
 // recordedLoss returns a loss that the dictionary shows. One whose time is not known counts from since.
-func recordedLoss(view gdict.View, keys prefix, since time.Time) Trouble {
+func recordedLoss(view gdict.View, group string, since time.Time) Trouble {
+	keys := prefixOf(group)
 	if record, has := view.Find(keys.lost()); has {
 		when, why, _ := strings.Cut(string(record.Value), " ")
 		if at, err := time.Parse(time.RFC3339, when); err == nil {
@@ -347,7 +359,8 @@ func recordedLoss(view gdict.View, keys prefix, since time.Time) Trouble {
 		}
 		return Trouble{Since: since, Why: why, Record: keys.lost()}
 	}
-	if declared, _ := view.Find(keys.store()); len(declared.Value) > 0 && hasAny(view, keys.state("")) {
+	declared, _ := view.Find(keys.store())
+	if len(declared.Value) > 0 && hasAny(view, keys.state("")) && !readMove(view).Moves(group) {
 		return Trouble{Since: since, Why: fmt.Sprintf("members without Config.Store have written the keys %s*, which its entities do not see", keys.state(""))}
 	}
 	return Trouble{}

@@ -53,6 +53,7 @@ type unit struct {
 	end        context.CancelFunc
 	deliveries context.Context // life, for the requests to the store that deliver durable messages
 
+	isMoving atomic.Bool   // its mover runs
 	live     atomic.Int64  // actors
 	starting sync.Map      // each *Entity that is being spawned, by its name
 	reported sync.Map      // see reportOnce
@@ -67,6 +68,7 @@ type unit struct {
 	claimed  int   // the copies of its stored claim; 0: it has none
 	wanted   int   // those of the claim that it is about to store
 	waiting  error // why that is not stored yet
+	isPaused bool  // it has given up its keys for a move, and has not taken them again
 	stopped  bool
 	mailRev  uint64 // the revision of the dictionary that has the latest durable message of which it was told
 	failures failures
@@ -75,6 +77,7 @@ type unit struct {
 var (
 	errNoClaim = errors.New("entity: the unit has yet to claim its keys")
 	errMoving  = errors.New("entity: the key belongs to another unit")
+	errPaused  = errors.New("entity: calls wait while groups move to another store")
 )
 
 func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
@@ -101,6 +104,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	u.patience = u.stopWithin() / 2
 	u.grace = min(maxGrace, u.patience)
 	u.keeper = newKeeper(u)
+	u.chooseSide()
 	u.props = u.entityProps(a.props)
 	u.life, u.end = context.WithCancel(context.Background())
 	u.deliveries = context.WithValue(u.life, forDelivery{}, true)
@@ -196,6 +200,8 @@ func (u *unit) slotOf(key string) (*slot, *refusal) {
 	switch {
 	case u.stopped:
 		return nil, away(errNotActive)
+	case u.isPaused:
+		return nil, away(cmp.Or(u.link.failure(), errPaused))
 	case u.claimed == 0 && u.link.failure() != nil:
 		return nil, failed(u.link.failure())
 	case copyOf(h, u.wanted) != u.number && u.wanted != 0:

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/moving"
+	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -18,31 +20,62 @@ const (
 	claimAgain = 100 * time.Millisecond // after a claim that was not stored
 )
 
-// follow keeps the claim as the specification says. The first claim waits for the store: see storewatch.Rule.
+// follow keeps the claim as the specification and a move say. The first claim waits for the store: see storewatch.Rule.
 func (u *unit) follow() error {
-	if !u.link.awaitOpen(u.role) {
-		return nil
-	}
 	for {
+		news := u.station.moveNews.next()
 		copies, changed := u.copies.Count()
-		u.claim(copies)
+		move := readMove(u.dict.View()) // before the place is looked at, so that a claim fails if that has changed since
+		if !u.hasKeys() && u.chooseSide() {
+			u.link.request()
+		}
+		opened := u.link.state.Load()
+		duty := moving.DutyOf(move.Record, moving.Unit{
+			Group: u.group, Place: opened.place, IsSettled: u.hasKeys() || u.isInPlace(opened), IsChecked: u.station.hasChecked(move.Record),
+		})
+		var reopened <-chan struct{}
+		switch duty {
+		case moving.Serve:
+			u.claim(copies, move)
+		case moving.Pause:
+			u.claim(0, move)
+		case moving.Wait:
+			reopened = opened.replaced
+		}
 		select {
 		case <-changed:
+		case <-news:
+		case <-reopened:
 		case <-u.role.Done():
 			return nil
 		}
 	}
 }
 
-// claim gives up the keys that are not this unit's among so many copies, and then claims those that are. It returns early if the role ends.
-func (u *unit) claim(copies int) {
+func (u *unit) hasKeys() bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.claimed != 0
+}
+
+// isInPlace reports whether the unit has opened the place that it uses, and its group has declared no other.
+func (u *unit) isInPlace(opened *linkState) bool {
+	declared, has := u.dict.Find(u.keys.store())
+	isOpen := opened.confirmed > 0 && (opened.place == storewatch.Dictionary) == u.usesDictionary()
+	return isOpen && (!has || string(declared.Value) == opened.place)
+}
+
+// claim gives up the keys that are not this unit's among so many copies, and then claims those that are. It returns early if the role ends,
+// or the record of the move changes.
+func (u *unit) claim(copies int, move storedMove) {
+	isPause := copies == 0 && move.Phase == moving.Paused
 	u.mu.Lock()
 	claimed := u.claimed
-	if copies == claimed {
+	if copies == claimed && u.waiting == nil {
 		u.mu.Unlock()
 		return
 	}
-	u.wanted, u.waiting = copies, errNoClaim
+	u.wanted, u.waiting, u.isPaused = copies, errNoClaim, u.isPaused || isPause
 	u.mu.Unlock()
 	isOthers := func(key string) bool { return copyOf(hash(key), copies) != u.number }
 	leaving := u.dismiss(isOthers)
@@ -50,11 +83,15 @@ func (u *unit) claim(copies int) {
 		return
 	}
 	u.station.forgetWrites(func(key string) bool { return copyOf(hash(key), claimed) == u.number && isOthers(key) })
+	if isPause {
+		u.station.forgetReply()
+		u.flushNotes(u.role)
+	}
 	stuck := slices.DeleteFunc(leaving, func(s *slot) bool { return !s.abandoned.Load() })
 	for told := false; ; {
 		var err error
 		if stuck, err = u.holdStuck(stuck); err == nil {
-			err = u.claims.store(u.role, copies, u.Store == nil)
+			err = u.claims.store(u.role, copies, u.usesDictionary(), move.unchanged())
 		}
 		if err == nil {
 			u.takeKeys(copies)
@@ -67,7 +104,7 @@ func (u *unit) claim(copies int) {
 			told = true
 			u.role.Logger().Error("entities cannot start before the dictionary has room", slog.Any("err", err))
 		}
-		if !sleep(u.role, claimAgain) {
+		if readMove(u.dict.View()).rev != move.rev || !sleep(u.role, claimAgain) {
 			return
 		}
 	}
@@ -78,12 +115,12 @@ func (u *unit) takeKeys(copies int) {
 	inherited := u.readNotes(func(key string) bool { return copyOf(hash(key), copies) == u.number && !u.hasClaimed(key) })
 	u.mu.Lock()
 	u.failures.retain(func(key string) bool { return copyOf(hash(key), copies) == u.number })
-	if u.claimed != 0 {
+	if u.claimed != 0 || u.isPaused {
 		u.link.request() // to confirm what the keys' former units have left
 	}
 	u.doubt() // of the writes of those units
 	u.inherit(inherited)
-	u.claimed, u.waiting = copies, nil
+	u.claimed, u.waiting, u.isPaused = copies, nil, u.isPaused && copies == 0
 	u.mu.Unlock()
 	for _, f := range inherited { // the message of a note may be gone, and then the scanner would not wake its key
 		u.offer(f.key)

@@ -87,16 +87,20 @@ func (u *unit) inherit(all []*failure) {
 // readNotes returns the stored failures of some keys.
 func (u *unit) readNotes(isOurs func(key string) bool) (all []*failure) {
 	for e := range u.dict.View().Scan(gdict.Range{Prefix: u.keys.notes()}) {
-		var n storedNote
-		if json.Unmarshal(e.Value, &n) != nil {
-			continue
-		}
-		if key, err := strconv.Unquote(n.Key); err == nil && isOurs(key) {
+		if n, key, ok := parseNote(e.Value); ok && isOurs(key) {
 			id := messageID(strings.TrimPrefix(e.Key, u.keys.notes()))
 			all = append(all, &failure{History: n.History, id: id, key: key, due: n.Due, what: n.What, hasNote: true, isNoted: true})
 		}
 	}
 	return all
+}
+
+func parseNote(value []byte) (n storedNote, key string, ok bool) {
+	if json.Unmarshal(value, &n) != nil {
+		return n, "", false
+	}
+	key, err := strconv.Unquote(n.Key)
+	return n, key, err == nil
 }
 
 // awaitNotes goes on without a note that cannot be written: a full dictionary needs its messages delivered.

@@ -79,7 +79,7 @@ func (u *unit) tryConnect() (isOpen bool) {
 func (u *unit) declare(ctx context.Context, place string, isInUse bool) error {
 	view, key := u.dict.View(), u.keys.store()
 	was, has := view.Find(key)
-	places := storewatch.Places{Wanted: place, Declared: string(was.Value), IsDeclared: has, IsInUse: isInUse}
+	places := storewatch.Places{Wanted: place, Declared: string(was.Value), IsDeclared: has, IsInUse: isInUse, IsMovable: u.Movable}
 	if place != places.Declared {
 		places.DictionaryHasState = hasAny(view, u.keys.state(""))
 		places.DictionaryHasMessages = hasAny(view, u.keys.index())
@@ -89,9 +89,10 @@ func (u *unit) declare(ctx context.Context, place string, isInUse bool) error {
 	case storewatch.Use:
 		return nil
 	case storewatch.OtherStore:
-		return fmt.Errorf("the group has used %s, and Config.Store is %s; to change that, erase the key %s", was.Value, describe(place), key)
+		return fmt.Errorf("the group has used %s, and Config.Store is %s; to begin anew there, erase the key %s", describe(places.Declared), describe(place), key)
 	case storewatch.StateInDictionary:
-		return fmt.Errorf("the group has state in the dictionary, and Config.Store is %s; to change that, erase the keys %s*", place, u.keys.state(""))
+		return fmt.Errorf("the group has state in the dictionary, and Config.Store is %s; "+
+			"set Config.Movable and run gendac move, or erase the keys %s*", place, u.keys.state(""))
 	case storewatch.MessagesInDictionary:
 		return fmt.Errorf("a group that uses the dictionary has sent durable messages to this one, and Config.Store is %s: "+
 			"use the same Store, or erase the keys %sinbox/* and %s*", place, u.keys, u.keys.index())

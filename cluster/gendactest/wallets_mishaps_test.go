@@ -28,6 +28,7 @@ var mishapVerbs = []string{"poison", "store-down", "store-silent", "store-unrepl
 // mishaps are the state of those faults in one run.
 type mishaps struct {
 	hasStore     bool
+	isMovable    bool // the wallets move between the dictionary and the store
 	store        *switchedStore
 	forgivenUpTo uint64 // the transfers that a restore may have lost
 	wasRestored  bool
@@ -106,6 +107,10 @@ func (k *teller) playMishaps(t *testing.T, seed uint64, c *settings) {
 		config = entity.Config{Store: k.store, Timeout: 2 * time.Second} // so that a call outlasts a request to the store
 	}
 	c.ownFaults = map[string]func(*run, fault) error{"poison": k.poison.strike}
+	if k.isMovable { // a restore would lose what a move has brought, however old that is
+		config.Store, config.Movable = slowStore{k.store}, true
+		verbs = slices.DeleteFunc(slices.Clone(verbs), func(verb string) bool { return verb == "store-restore" })
+	}
 	for _, verb := range verbs[1:] {
 		c.ownFaults[verb] = k.strikeStore
 	}
@@ -119,6 +124,10 @@ func (k *teller) playMishaps(t *testing.T, seed uint64, c *settings) {
 			s.faults = append(s.faults, fault{at: at + 100*time.Millisecond, what: "leave", on: []string{pick(&d, []string{"a1", "b1", "c1"})}, last: restartTime})
 		}
 		s.faults, at = append(s.faults, f), at+f.last
+	}
+	if k.isMovable {
+		c.ownFaults["store-move"] = strikeMove
+		s.faults = append(s.faults, drawMoves(&d, c.within)...)
 	}
 	slices.SortStableFunc(s.faults, byTime)
 	playScript(t, s, c, what, app.Registry{"wallet": banktest.AppWith(config, k.poison.swallow)})
@@ -170,6 +179,9 @@ func (m *mishaps) pending(through *Member) string {
 		}
 	}
 	left := view.FetchKeys("entity/wallets/due/")
+	if move := entity.LatestMove(view); !move.Ended {
+		left = append(left, fmt.Sprintf("those of the move %+v", move))
+	}
 	if m.hasStore {
 		due, _ := m.store.Due(context.Background(), entity.DueQuery{Group: "wallets", Until: time.Now().Add(time.Hour), Limit: 10})
 		for _, w := range due {
@@ -183,6 +195,9 @@ func (m *mishaps) pending(through *Member) string {
 func (m *mishaps) judgeAlarms(c *Cluster) error {
 	if loss, has := c.Find("entity/wallets/lost"); has && !m.wasRestored {
 		return fmt.Errorf("a false alarm: %s", loss.Value)
+	}
+	if m.isMovable {
+		return m.judgeLeftovers(c.Members()[0].Dict().View())
 	}
 	return nil
 }

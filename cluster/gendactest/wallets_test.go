@@ -21,17 +21,18 @@ groups:
   - {name: wallets, copies: 3, run: [wallet]}
 `
 
-// playWallets plays the seed of TestOperations on walletSite too: one in four with the dictionary, and one in four with a store that fails.
+// playWallets plays the seed of TestOperations on walletSite too: one in four with the dictionary, one in four with a store that fails,
+// and one in eight with moves between the two.
 func playWallets(t *testing.T, seed uint64, k *teller, total tally) {
 	if seed%16 == 7 {
 		playChangeOfStore(t, seed)
 	}
-	if seed%2 != 0 {
+	if k.isMovable = seed%8 == 5; seed%2 != 0 && !k.isMovable {
 		return
 	}
 	c := defaults(append(k.options(), Operations(), Within(12*time.Second), Every(1500*time.Millisecond)))
 	c.inMemory, c.total = seed%7 == 0, total
-	k.hasStore = seed%4 == 2
+	k.hasStore = seed%4 == 2 || k.isMovable
 	k.playMishaps(t, seed, c)
 }
 

@@ -9,6 +9,7 @@ type Places struct {
 	Declared   string // in the record of the group
 	IsDeclared bool   // that record exists
 	IsInUse    bool   // the unit has had its store open before
+	IsMovable  bool   // only a move changes the place of its group
 
 	DictionaryHasState    bool
 	DictionaryHasMessages bool
@@ -34,7 +35,7 @@ func Rule(p Places) Ruling {
 	switch {
 	case p.IsDeclared && p.Declared == p.Wanted:
 		return Use
-	case p.Declared != Dictionary:
+	case p.Declared != Dictionary, p.IsDeclared && p.IsMovable:
 		return OtherStore
 	case p.Wanted == Dictionary:
 		return Declare

@@ -1,0 +1,227 @@
+package entity
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/gdict"
+)
+
+const (
+	importItems = 1024    // of one Import
+	importBytes = 4 << 20 // about as many of their values
+)
+
+// An itemID names an item within a store.
+type itemID struct {
+	of    Address
+	reply string
+	kind  ItemKind
+}
+
+func idOfItem(item Item) itemID { return itemID{of: item.Of, reply: item.Reply.ID, kind: item.Kind} }
+
+// A fingerprint is the same for equal items of any two stores.
+type fingerprint [16]byte
+
+// A fingerprinter keeps its buffer from one item to the next.
+type fingerprinter struct{ buf []byte }
+
+// of returns the size of the item too.
+func (f *fingerprinter) of(item Item) (fingerprint, int) {
+	b := f.buf[:0]
+	for _, field := range [][]byte{item.Record.State, item.Record.Machine, item.Reply.Value} {
+		b = append(binary.AppendUvarint(b, uint64(len(field))), field...)
+	}
+	var timed []string // stores order those of one time as they like
+	for _, m := range item.Inbox {
+		if m.Due.IsZero() {
+			b = appendTexts(b, string(encodeStored(m)))
+		} else {
+			timed = append(timed, string(encodeStored(m)))
+		}
+	}
+	slices.Sort(timed)
+	f.buf = appendTexts(b, timed...)
+	sum := sha256.Sum256(f.buf)
+	return fingerprint(sum[:16]), len(f.buf)
+}
+
+// A pass makes the groups in a target equal to those in a source. It holds a fingerprint for each item of the target, and one batch.
+type pass struct {
+	source, target BulkStore
+	owner          Owner
+	groups         []string
+	advanced       func() // called whenever a store has answered
+
+	unmatched map[itemID]fingerprint // the items of the target that the source has not shown so far
+	batch     []Item
+	bytes     int
+}
+
+func (p *pass) readTarget(ctx context.Context) error {
+	var f fingerprinter
+	p.unmatched = map[itemID]fingerprint{}
+	return p.target.Export(ctx, p.groups, func(item Item) error {
+		p.advanced()
+		p.unmatched[idOfItem(item)], _ = f.of(item)
+		return nil
+	})
+}
+
+// copy follows readTarget. It returns how many items the source has.
+func (p *pass) copy(ctx context.Context) (items int, err error) {
+	var f fingerprinter
+	err = p.source.Export(ctx, p.groups, func(item Item) error {
+		p.advanced()
+		items++
+		id := idOfItem(item)
+		had, has := p.unmatched[id]
+		delete(p.unmatched, id)
+		sum, size := f.of(item)
+		if has && had == sum {
+			return nil
+		}
+		return p.add(ctx, item, size)
+	})
+	for id := range p.unmatched {
+		if err != nil {
+			break
+		}
+		err = p.add(ctx, Item{Of: id.of, Kind: id.kind, Reply: Reply{ID: id.reply}}, 0)
+	}
+	if err != nil {
+		return 0, err
+	}
+	return items, p.flush(ctx)
+}
+
+func (p *pass) add(ctx context.Context, item Item, size int) error {
+	p.batch, p.bytes = append(p.batch, item), p.bytes+size
+	if len(p.batch) < importItems && p.bytes < importBytes {
+		return nil
+	}
+	return p.flush(ctx)
+}
+
+func (p *pass) flush(ctx context.Context) error {
+	if len(p.batch) == 0 {
+		return nil
+	}
+	err := p.target.Import(ctx, p.owner, p.batch)
+	p.batch, p.bytes = nil, 0
+	p.advanced()
+	return err
+}
+
+var errFound = errors.New("found")
+
+// anyInTarget describes one item of the target, if it has any.
+func (p *pass) anyInTarget(ctx context.Context) (found string, err error) {
+	err = p.target.Export(ctx, p.groups, func(item Item) error {
+		found = fmt.Sprintf("data of the key %.64q of %s", item.Of.Key, item.Of.Group)
+		return errFound
+	})
+	if found != "" {
+		return found, nil
+	}
+	return "", err
+}
+
+// carryNotes gives the copies of failed messages the notes of their originals, so that a parked message stays parked. A unit erases the
+// notes whose messages it does not find.
+func (p *pass) carryNotes(ctx context.Context, dict *dictStore) error {
+	view, batch := dict.dict.View(), dictBatch{store: dict}
+	for _, group := range p.groups {
+		notes := prefixOf(group).notes()
+		for _, key := range notedKeys(view, notes) {
+			copies, err := p.copiesOf(ctx, Address{Group: group, Key: key})
+			if err != nil {
+				return err
+			}
+			for original, copied := range copies {
+				note, has := view.Find(notes + string(original))
+				if !has {
+					continue
+				}
+				if err := batch.add(ctx, dictPair{[]gdict.Op{gdict.Store(notes+string(copied), note.Value)}, len(note.Value)}); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return batch.flush(ctx)
+}
+
+func notedKeys(view gdict.View, notes string) []string {
+	keys := map[string]bool{}
+	for e := range view.Scan(gdict.Range{Prefix: notes}) {
+		if _, key, ok := parseNote(e.Value); ok {
+			keys[key] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(keys))
+}
+
+// copiesOf returns the id that each message of a key has in the target. Equal messages are paired in their order.
+func (p *pass) copiesOf(ctx context.Context, to Address) (map[messageID]messageID, error) {
+	originals, err := wholeInbox(ctx, p.source, to)
+	if err != nil {
+		return nil, err
+	}
+	copied, err := wholeInbox(ctx, p.target, to)
+	if err != nil {
+		return nil, err
+	}
+	p.advanced()
+	if len(copied) != len(originals) {
+		return nil, fmt.Errorf("the messages of %.64q have changed during the pause", to.Key)
+	}
+	ids := make(map[messageID]messageID, len(originals))
+	for i, m := range originals {
+		ids[idOf(m)] = idOf(copied[i])
+	}
+	return ids, nil
+}
+
+// wholeInbox returns the messages in an order that is the same for all stores.
+func wholeInbox(ctx context.Context, store Store, to Address) (all []Message, err error) {
+	for q := (InboxQuery{To: to, Until: endOfTime, Limit: importItems}); ; q.After = &all[len(all)-1] {
+		page, err := store.Inbox(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		if all = append(all, page...); len(page) < q.Limit {
+			break
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Message) int {
+		if a.Due.IsZero() && b.Due.IsZero() {
+			return 0
+		}
+		return strings.Compare(string(encodeStored(a)), string(encodeStored(b)))
+	})
+	return all, nil
+}
+
+// stallAfter is for how long the stores of a move may be silent.
+const stallAfter = 30 * time.Second
+
+var errStalled = fmt.Errorf("the store has not answered for %v", stallAfter)
+
+// untilStalled returns a context that ends unless advanced is called again and again.
+func untilStalled(ctx context.Context) (_ context.Context, advanced, end func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	timer := time.AfterFunc(stallAfter, func() { cancel(errStalled) })
+	return ctx, func() { timer.Reset(stallAfter) }, func() {
+		timer.Stop()
+		cancel(nil)
+	}
+}

@@ -1,0 +1,258 @@
+package entity
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/actors/entity/internal/moving"
+	"github.com/gendac/gendac/gdict"
+)
+
+// moveUnit is the name under which the steps of a move open the store. No unit has that name.
+const moveUnit = "/move"
+
+// A mover carries out the steps of a move. The first unit of the move's first group has one.
+type mover struct {
+	unit  *unit
+	store BulkStore
+	at    storedMove // as the present step has stored it
+}
+
+// isMover reports whether a unit has to carry out a move.
+func (u *unit) isMover(r moving.Record) bool {
+	return r.IsOn() && r.Groups[0] == u.group && u.number <= 1
+}
+
+// move makes steps until the move or the unit's role ends.
+func (u *unit) move() {
+	for {
+		m := mover{unit: u, at: readMove(u.dict.View())}
+		if !u.isMover(m.at.Record) || u.role.Err() != nil {
+			return
+		}
+		next, err := m.step(u.role)
+		isOvertaken := errors.Is(err, errMoveChanged)
+		if err != nil {
+			next = m.failed(err)
+		}
+		if !isOvertaken {
+			m.end(next)
+		}
+		if err != nil {
+			sleep(u.role, pauseAfter(isOvertaken))
+		}
+	}
+}
+
+func pauseAfter(isOvertaken bool) time.Duration {
+	if isOvertaken {
+		return minConnectPause
+	}
+	return maxConnectPause
+}
+
+func (m *mover) failed(err error) moving.Record {
+	isHopeless := errors.Is(err, ErrFull) || errors.Is(err, ErrTooLarge) || errors.Is(err, errImmovable)
+	if isHopeless && m.at.IsUndecided() {
+		return m.at.Undone(fmt.Sprintf("%.500v", err))
+	}
+	return m.at.Stumbled(time.Now(), err)
+}
+
+// end stores the outcome of a step. If that fails, the step is made again.
+func (m *mover) end(next moving.Record) {
+	was := m.at.Phase
+	if m.record(m.unit.role, next) == nil && next.Phase != was {
+		m.unit.role.Logger().Info("the move of entities goes on",
+			slog.String("from", string(was)), slog.String("to", string(next.Phase)), slog.Int("items", next.Items), slog.String("reason", next.Why))
+	}
+}
+
+func (m *mover) record(ctx context.Context, next moving.Record) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, storeWithin(m.unit.Config))
+	defer cancel()
+	m.at, err = m.at.replace(ctx, m.unit.dict, next)
+	return err
+}
+
+// step returns the record that follows its work.
+func (m *mover) step(ctx context.Context) (next moving.Record, err error) {
+	if m.store, err = m.unit.bulkStore(); err != nil {
+		return next, err
+	}
+	if m.at.Phase == moving.Paused { // the store may be slow, and must not prolong the pause of an earlier step
+		return m.at.Fenced(time.Now()), nil
+	}
+	if m.at.Epoch != 0 {
+		if _, err := m.open(ctx); errors.Is(err, ErrConflict) {
+			return m.at.Outdated(), nil
+		} else if err != nil {
+			return next, err
+		}
+	}
+	if err := m.record(ctx, m.at.Fenced(time.Now())); err != nil {
+		return next, err
+	}
+	if m.at.Store, err = m.open(ctx); err != nil {
+		return next, err
+	}
+	ctx, advanced, end := untilStalled(ctx)
+	defer end()
+	next, err = m.work(ctx, advanced)
+	if err != nil && ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	return next, err
+}
+
+// open returns the place that the record has, unless that has none yet.
+func (m *mover) open(ctx context.Context) (place string, err error) {
+	place, err = m.unit.openForMove(ctx, m.owner(), m.at.Store)
+	return cmp.Or(m.at.Store, place), err
+}
+
+func (m *mover) owner() Owner { return Owner{Group: m.unit.group, Unit: moveUnit, Epoch: m.at.Epoch} }
+
+// dictionary returns the dictionary as a store that the next change of the record fences.
+func (m *mover) dictionary() *dictStore {
+	return &dictStore{dict: m.unit.dict, fence: []gdict.Cond{m.at.unchanged()}}
+}
+
+// aim gives a pass the stores of the present record.
+func (m *mover) aim(p *pass) {
+	p.source, p.target = m.store, m.dictionary()
+	if m.at.ToStore {
+		p.source, p.target = p.target, p.source
+	}
+}
+
+func (m *mover) work(ctx context.Context, advanced func()) (moving.Record, error) {
+	p := &pass{owner: m.owner(), groups: m.at.Groups, advanced: advanced}
+	m.aim(p)
+	switch m.at.Phase {
+	case moving.Checking:
+		found, err := p.anyInTarget(ctx)
+		return m.at.Checked(found), err
+	case moving.Cleaning:
+		return m.at.Erased(), m.purge(ctx, p.source, advanced)
+	case moving.Undoing:
+		return m.at.Erased(), m.purge(ctx, p.target, advanced)
+	default:
+	}
+	if err := m.whileUnchanged(ctx, p.readTarget); err != nil {
+		return moving.Record{}, err
+	}
+	began, items := time.Now(), 0
+	if m.at.IsLastPassDue() {
+		paused := m.at.Record
+		paused.Phase = moving.Paused
+		if err := m.record(ctx, paused); err != nil {
+			return paused, err
+		}
+		m.aim(p)
+	}
+	err := m.whileUnchanged(ctx, func(ctx context.Context) (err error) {
+		items, err = m.copy(ctx, p)
+		return err
+	})
+	return m.at.Copied(items, time.Since(began)), err
+}
+
+func (m *mover) copy(ctx context.Context, p *pass) (items int, err error) {
+	if m.at.Phase != moving.Paused {
+		return p.copy(ctx)
+	}
+	for m.unit.awaitedBy(m.at.Record) != "" {
+		if p.advanced(); !sleep(ctx, minRest) {
+			return 0, context.Cause(ctx)
+		}
+	}
+	if items, err = p.copy(ctx); err != nil {
+		return 0, err
+	}
+	return items, p.carryNotes(ctx, m.dictionary())
+}
+
+func (m *mover) purge(ctx context.Context, store BulkStore, advanced func()) error {
+	for _, group := range m.at.Groups {
+		if err := store.Purge(ctx, m.owner(), group); err != nil {
+			return err
+		}
+		advanced()
+	}
+	return nil
+}
+
+// whileUnchanged cuts some work short when somebody else changes the record.
+func (m *mover) whileUnchanged(ctx context.Context, work func(context.Context) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go func(rev uint64) {
+		for ctx.Err() == nil {
+			news := m.unit.station.moveNews.next()
+			if readMove(m.unit.dict.View()).rev != rev {
+				cancel(errMoveChanged)
+			}
+			select {
+			case <-news:
+			case <-ctx.Done():
+			}
+		}
+	}(m.at.rev)
+	err := work(ctx)
+	if err != nil && ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return err
+}
+
+// awaitedBy returns a group that keeps the last pass of a move from beginning; none if it may.
+func (u *unit) awaitedBy(r moving.Record) (group string) {
+	view := u.dict.View()
+	for group := range groupsIn(view) {
+		theirs := claims{keys: prefixOf(group), group: group, mayAct: u.mayAct}
+		declared, _ := view.Find(theirs.keys.store())
+		if string(declared.Value) == r.Source() && !r.IsStill(group, theirs.count(view)) {
+			return group
+		}
+	}
+	return ""
+}
+
+var errImmovable = errors.New("the group cannot move")
+
+// bulkStore returns the store of a unit that may move.
+func (u *unit) bulkStore() (BulkStore, error) {
+	store, is := u.Store.(BulkStore)
+	switch {
+	case u.Store == nil || !u.Movable:
+		return nil, fmt.Errorf("%w: on %s, %s needs Config.Store and Config.Movable", errImmovable, u.role.Member(), u.group)
+	case !is:
+		return nil, fmt.Errorf("%w: the Config.Store of %s is a %T, which is no entity.BulkStore", errImmovable, u.group, u.Store)
+	}
+	return store, nil
+}
+
+// openForMove opens Config.Store, whichever place the unit uses. It must be the expected place, unless that is empty.
+func (u *unit) openForMove(ctx context.Context, owner Owner, expected string) (place string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, storeWithin(u.Config))
+	defer cancel()
+	tenant, err := u.tenant(ctx)
+	if err != nil {
+		return "", err
+	}
+	tenant.Expects = strings.TrimPrefix(expected, storePlace)
+	name, err := u.Store.Open(WithTenant(ctx, tenant), owner)
+	switch place = storePlace + name; {
+	case err != nil:
+		return "", err
+	case expected != "" && place != expected:
+		return "", fmt.Errorf("%w: on %s, %s has %s, and the move has %s", errImmovable, u.role.Member(), u.group, place, expected)
+	}
+	return place, nil
+}

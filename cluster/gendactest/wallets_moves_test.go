@@ -1,0 +1,112 @@
+package gendactest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/cluster/banktest"
+	"github.com/gendac/gendac/gdict"
+)
+
+func drawMoves(d *dice, within time.Duration) (moves []fault) {
+	for at := time.Second; at < within; at += d.between(200*time.Millisecond, 2*time.Second, 10*time.Millisecond) {
+		moves = append(moves, fault{at: at, what: "store-move", last: time.Second})
+	}
+	return moves
+}
+
+// strikeMove moves the wallets to where they are not. If a move is on, it aborts every other time.
+func strikeMove(r *run, f fault) error {
+	members := (&Cluster{run: r}).Members()
+	if len(members) == 0 {
+		return errNotYet
+	}
+	turn := int(f.at / (10 * time.Millisecond))
+	dict := members[turn%len(members)].Dict()
+	r.judge.note("store-move")
+	go func() {
+		ctx, cancel := context.WithTimeout(context.Background(), f.last)
+		defer cancel()
+		if !entity.LatestMove(dict.View()).Ended && turn%2 == 0 {
+			_, _ = entity.AbortMove(ctx, dict)
+			return
+		}
+		_, _ = entity.StartMove(ctx, dict, entity.Move{Groups: []string{"wallets"}, ToStore: !usesStore(dict.View())})
+	}()
+	return nil
+}
+
+func usesStore(view gdict.View) bool {
+	declared, _ := view.Find("entity/wallets/store")
+	return len(declared.Value) > 0
+}
+
+// judgeLeftovers fails for anything in the place that the wallets do not use.
+func (m *mishaps) judgeLeftovers(view gdict.View) error {
+	if !usesStore(view) {
+		return m.store.Export(context.Background(), []string{"wallets"}, func(item entity.Item) error {
+			return fmt.Errorf("the wallets use the dictionary, and the store has %+v", item)
+		})
+	}
+	for _, kind := range []string{"state/", "machine/", "request/", "inbox/", "due/"} {
+		if left := view.FetchKeys("entity/wallets/" + kind); len(left) > 0 {
+			return fmt.Errorf("the wallets use the store, and the dictionary has %q", left)
+		}
+	}
+	return nil
+}
+
+// A slowStore takes some time for each export and import, so that calls meet every phase of a move.
+type slowStore struct{ *switchedStore }
+
+func (s slowStore) Export(ctx context.Context, groups []string, yield func(entity.Item) error) error {
+	defer time.Sleep(100 * time.Millisecond)
+	return s.switchedStore.Export(ctx, groups, yield)
+}
+
+func (s slowStore) Import(ctx context.Context, owner entity.Owner, items []entity.Item) error {
+	time.Sleep(100 * time.Millisecond)
+	return s.switchedStore.Import(ctx, owner, items)
+}
+
+func TestNoCallFailsWhileWalletsMoveBackAndForth(t *testing.T) {
+	var (
+		k             = &teller{mishaps: mishaps{hasStore: true, isMovable: true, store: &switchedStore{storetest.NewMemory()}}}
+		failed, moves atomic.Int32
+		was           bool
+	)
+	transfer := func(ctx context.Context, m *Member) {
+		if _, err := banktest.Read(ctx, entity.In("wallets", m.Active)); err != nil && ctx.Err() == nil {
+			t.Log(err)
+			failed.Add(1)
+		}
+		k.transfer(ctx, m)
+	}
+	counts := Invariant("moves", func(c *Cluster) error {
+		if is := usesStore(c.Members()[0].Dict().View()); is != was {
+			moves.Add(1)
+			was = is
+		}
+		if c.Rest && (moves.Load() < 5 || failed.Load() > 0) {
+			return errors.New("too few moves, or calls have failed")
+		}
+		return nil
+	})
+	c := defaults([]Option{Before(k.begin), Load(100*time.Millisecond, transfer), counts, Invariant("wallets", k.audit)})
+	c.ownFaults = map[string]func(*run, fault) error{"store-move": strikeMove}
+	s := script{seed: 1}
+	for i := range 5 {
+		s.faults = append(s.faults, fault{at: time.Duration(1+3*i) * time.Second, what: "store-move", last: time.Second})
+	}
+	config := entity.Config{Store: slowStore{k.store}, Movable: true}
+	if out := play(t, c, parse(t, walletSite), app.Registry{"wallet": banktest.AppWith(config, k.poison.swallow)}, s); len(out.problems) > 0 {
+		t.Errorf("%v after %d moves and %d failed calls", out.problems, moves.Load(), failed.Load())
+	}
+}
