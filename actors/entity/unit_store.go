@@ -92,7 +92,7 @@ func (u *unit) declare(ctx context.Context, place string, isInUse bool) error {
 		return fmt.Errorf("the group has used %s, and Config.Store is %s; to begin anew there, erase the key %s", describe(places.Declared), describe(place), key)
 	case storewatch.StateInDictionary:
 		return fmt.Errorf("the group has state in the dictionary, and Config.Store is %s; "+
-			"set Config.Movable and run gendac move, or erase the keys %s*", place, u.keys.state(""))
+			"set Config.Movable and run gendac migrate, or erase the keys %s*", place, u.keys.state(""))
 	case storewatch.MessagesInDictionary:
 		return fmt.Errorf("a group that uses the dictionary has sent durable messages to this one, and Config.Store is %s: "+
 			"use the same Store, or erase the keys %sinbox/* and %s*", place, u.keys, u.keys.index())

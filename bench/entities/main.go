@@ -9,6 +9,8 @@
 //
 // With -stored it instead reports the members' heap with so many stored keys and -live entities, also after a kill -9, and how many
 // records PostgreSQL has read for that.
+//
+// With -migrate it instead moves so many keys from PostgreSQL to the dictionary and back, and reports the longest call.
 package main
 
 import (
@@ -53,8 +55,8 @@ func main() {
 }
 
 func measure() (err error) {
-	if *stored != "" && *postgres == "" {
-		return errors.New("-stored needs -postgres")
+	if (*stored != "" || *migrated > 0) && *postgres == "" {
+		return errors.New("-stored and -migrate need -postgres")
 	}
 	schema := fmt.Sprint("gendac_bench_", os.Getpid())
 	if *postgres != "" {
@@ -73,6 +75,8 @@ func measure() (err error) {
 	switch {
 	case err != nil:
 		return err
+	case *migrated > 0:
+		return c.measureMigration(schema)
 	case *stored != "":
 		return c.measureMemory(schema)
 	}

@@ -45,6 +45,8 @@ type order struct {
 	Spread bool // the units over the members
 	Heap   bool // collect the garbage, measure the heap, and return free memory to the system
 
+	MigrateTo string // store or dictionary
+
 	// Of so many keys the member calls its share. Each sets so many reminders, which are spread over a time.
 	Prefix        string
 	Keys, Stride  int
@@ -62,6 +64,7 @@ type report struct {
 	Heap, Dictionary uint64
 	Live             int64
 	Late             map[string]time.Duration // of the reminders that have fired since the last report, by key
+	Migration        migration
 	Err              string
 }
 
@@ -102,6 +105,10 @@ func (c *clock) Init(ctx *genserver.Context) error {
 func (c *clock) Terminate(*genserver.Context, error) { seen.live.Add(-1) }
 
 func (c *clock) HandleCall(_ *genserver.Context, _ genserver.From, req any) genserver.Return {
+	if b, is := req.(bump); is {
+		c.rung++
+		return b.Reply(c.rung)
+	}
 	r := req.(remind)
 	for i := range r.Count {
 		at := r.At.Add(time.Duration(i) * time.Minute)
@@ -158,6 +165,9 @@ groups: [{name: %s, copies: %d, run: [clock]}]`, ports[0], ports[1], ports[2], g
 	if *stored != "" {
 		config.Idle = idleWithStored
 	}
+	if *migrated > 0 {
+		config.Idle, config.Movable = 0, true
+	}
 	if *postgres != "" {
 		db, err := open(schema)
 		if err != nil {
@@ -198,6 +208,9 @@ func serve() error {
 
 func carryOut(n *node.Node, clocks *entity.Group, o order) (r report) {
 	err := callKeys(clocks, o)
+	if o.MigrateTo != "" {
+		r.Migration, err = migrate(n, clocks, o)
+	}
 	if o.Spread {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()

@@ -35,6 +35,8 @@ var leastAccess = map[string]Access{
 	"Control/Ask": Operator, "Control/Switchover": Operator, "Control/Withdraw": Operator, "Member/Stop": Operator, "Raft/Transfer": Operator,
 	"Dictionary/Erase": Operator, "Dictionary/ErasePrefix": Operator, "Dictionary/Store": Operator, "Dictionary/StoreMany": Operator, "Dictionary/Write": Operator,
 
+	"Migrations/Latest": Viewer, "Migrations/Start": Admin, "Migrations/Abort": Admin,
+
 	"Backups/Create": Admin, "Drill/Fail": Admin, "Specification/Apply": Admin, "Tokens/Create": Admin, "Tokens/Revoke": Admin,
 }
 

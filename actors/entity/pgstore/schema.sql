@@ -139,4 +139,31 @@ BEGIN
     END LOOP;
     RETURN v_version;
 END $commit$;
+
+-- For people: bytes as text, with octal escapes if they are not UTF-8.
+CREATE OR REPLACE FUNCTION gendac_entity_text_v1(p bytea) RETURNS text LANGUAGE plpgsql STABLE AS $text$
+BEGIN
+    RETURN convert_from(p, 'UTF8');
+EXCEPTION WHEN data_exception THEN
+    RETURN encode(p, 'escape');
+END $text$;
+
+-- For people: a state without the header that has its version; NULL if it is not JSON.
+CREATE OR REPLACE FUNCTION gendac_entity_json_v1(p bytea) RETURNS json LANGUAGE plpgsql STABLE AS $json$
+BEGIN
+    IF substr(p, 1, 2) = decode('0076', 'hex') THEN
+        p := substr(p, position(decode('0a', 'hex') IN p) + 1);
+    END IF;
+    RETURN convert_from(p, 'UTF8')::json;
+EXCEPTION WHEN data_exception THEN
+    RETURN NULL;
+END $json$;
+
+CREATE OR REPLACE VIEW gendac_entity_states AS
+    SELECT grp, gendac_entity_text_v1(key) AS key, gendac_entity_json_v1(state) AS state, key AS key_bytes FROM gendac_entity;
+
+CREATE OR REPLACE VIEW gendac_entity_messages AS
+    SELECT grp, gendac_entity_text_v1(key) AS key, from_grp, gendac_entity_text_v1(from_key) AS from_key, gendac_entity_text_v1(name) AS name,
+        to_timestamp(nullif(due, 0) / 1e6) AS due, key AS key_bytes
+    FROM gendac_entity_message;
 END $schema$

@@ -209,7 +209,7 @@ These variables say which member is asked, and by whom:
 		{"Ask the cluster for something:", append(wishCommands(), switchoverCommand(), cancelCommand())},
 		{"Run a member:", []*cobra.Command{initCommand(), checkCommand(), sectioned(nodeCommand(), nodeSections), aliveCommand(), preStopCommand(), stopCommand(), recloneCommand(), drillCommand()}},
 		{"The specification:", []*cobra.Command{applyCommand(), specCommand(), memberCommand()}},
-		{"Backup:", []*cobra.Command{backupCommand(), restoreCommand()}},
+		{"Backup and migration:", []*cobra.Command{backupCommand(), restoreCommand(), migrateCommand()}},
 		{"The dictionary, and who leads:", []*cobra.Command{dictCommand(), groupCommand(), tokenCommand()}},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})

@@ -9,6 +9,8 @@ import (
 
 // Features that are neither a field nor a kind of wish. A name has no spaces, and never changes once it is released.
 const (
+	// Migration is a move of entities between stores. A unit without it would neither pause nor follow.
+	Migration = "entity-migration"
 	// LiveTiming is changing the timing of leases and elections with a new version of the specification.
 	LiveTiming = "live-timing"
 	// FenceMember is ${member} in a fence command. A leader without it would fence a machine of that very name.
@@ -22,7 +24,7 @@ const (
 )
 
 // named are those that this program announces.
-var named = []string{LiveTiming, FenceMember, SlowMonitor, LabelPrefix, AlarmReports}
+var named = []string{Migration, LiveTiming, FenceMember, SlowMonitor, LabelPrefix, AlarmReports}
 
 // addValues adds the features that show in the value of a field.
 func (s set) addValues(of *spec.Spec) {

@@ -111,7 +111,7 @@ func (r Record) Fenced(now time.Time) Record {
 // Checked returns the record after a look at the target. The argument describes something that is there; it is empty if nothing is.
 func (r Record) Checked(found string) Record {
 	if found != "" && !r.Replace {
-		return r.Undone("the target already has " + found + "; to erase what it has of these groups, move with --replace")
+		return r.Undone("the target already has " + found + "; to erase what it has of these groups, add --replace")
 	}
 	return r.next(Copying)
 }

@@ -1,0 +1,50 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/feature"
+)
+
+// StartMigration answers Migrations/Start of the admin API.
+func (b backend) StartMigration(ctx context.Context, m entity.Move) (entity.MoveStatus, error) {
+	what, view := b.core.Specification().Spec, b.Dict().View()
+	for _, group := range m.Groups {
+		if _, known := what.Group(group); !known {
+			return entity.MoveStatus{}, fmt.Errorf("%w: %.200q", admin.ErrUnknownGroup, group)
+		}
+	}
+	if len(m.Groups) == 0 {
+		for _, g := range what.Groups {
+			if view.IsKey("entity/" + g.Name + "/store") {
+				m.Groups = append(m.Groups, g.Name)
+			}
+		}
+	}
+	if err := feature.Require(ctx, b.core.Records(), feature.Migration); err != nil {
+		return entity.MoveStatus{}, err
+	}
+	return migrationOrdered(entity.StartMove(ctx, b.Dict(), m))
+}
+
+// AbortMigration answers Migrations/Abort of the admin API.
+func (b backend) AbortMigration(ctx context.Context) (entity.MoveStatus, error) {
+	return migrationOrdered(entity.AbortMove(ctx, b.Dict()))
+}
+
+// LatestMigration answers Migrations/Latest of the admin API.
+func (b backend) LatestMigration(context.Context) (entity.MoveStatus, error) {
+	return entity.LatestMove(b.Dict().View()), nil
+}
+
+func migrationOrdered(s entity.MoveStatus, err error) (entity.MoveStatus, error) {
+	if errors.Is(err, entity.ErrMoveRefused) {
+		return s, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
+	}
+	return s, assembly.OrderError(err)
+}
