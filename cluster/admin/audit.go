@@ -194,6 +194,8 @@ func about(msg any) string {
 	case *adminv1.AskRequest:
 		w := m.GetWish()
 		return strings.Join([]string{w.GetWhat(), w.GetUnit(), w.GetMember(), w.GetMode()}, " ")
+	case *adminv1.AbortMigrationRequest:
+		return "the move of entities"
 	case *adminv1.MigrationRequest:
 		return strings.Join(m.GetGroups(), " ") + " to " + m.GetTo()
 	case *adminv1.WithdrawRequest:

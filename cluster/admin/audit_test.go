@@ -46,6 +46,8 @@ func fill(m protoreflect.Message) {
 			text = secret
 		}
 		switch {
+		case field.IsList() && field.Kind() == protoreflect.StringKind:
+			m.Mutable(field).List().Append(protoreflect.ValueOfString(text))
 		case field.IsList():
 			fill(m.Mutable(field).List().AppendMutable().Message())
 		case field.Message() != nil:
