@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	importItems = 1024    // of one Import
+	importItems = 4000    // of one Import
 	importBytes = 4 << 20 // about as many of their values
 )
 

@@ -1,11 +1,13 @@
 package entity
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/gdict"
@@ -181,24 +183,33 @@ func storeOrErase(key string, value []byte) gdict.Op {
 	return gdict.Store(key, value)
 }
 
+// inboxPairs changes no key twice, because the transactions of a batch may come in any order.
 func (s *dictStore) inboxPairs(view gdict.View, owner Owner, item Item, yield func(dictPair) bool) {
 	keys, key := prefixOf(item.Of.Group), item.Of.Key
-	for e := range view.Scan(gdict.Range{Prefix: keys.inbox(key)}) {
-		id := e.Key[len(keys.inbox(key)):]
-		wake := keys.wake(decodeStored(item.Of, id, e).Due, key) + id
-		if !yield(dictPair{ops: []gdict.Op{gdict.Erase(e.Key), gdict.Erase(wake)}}) {
-			return
-		}
-	}
+	stored := map[string]bool{}
 	for i, m := range item.Inbox {
 		id := idOfName(m)
 		if m.Name == "" {
 			unique := hash(fmt.Sprint(owner.Unit, " ", owner.Epoch, " ", s.puts.Add(1)))
 			id = unnamedID + hexOf(microsOf(m.Due)) + hexOf(uint64(i)) + hexOf(unique)
+		} else {
+			stored[keys.inbox(key)+id], stored[keys.wake(m.Due, key)+id] = true, true
 		}
 		var t dictTxn
 		t.put(m, id)
 		if !yield(dictPair{t.ops, len(m.Body)}) {
+			return
+		}
+	}
+	for e := range view.Scan(gdict.Range{Prefix: keys.inbox(key)}) {
+		id := e.Key[len(keys.inbox(key)):]
+		var erasures dictPair
+		for _, former := range []string{e.Key, keys.wake(decodeStored(item.Of, id, e).Due, key) + id} {
+			if !stored[former] {
+				erasures.ops = append(erasures.ops, gdict.Erase(former))
+			}
+		}
+		if !yield(erasures) {
 			return
 		}
 	}
@@ -221,32 +232,59 @@ func (s *dictStore) Purge(ctx context.Context, _ Owner, group string) error {
 	return nil
 }
 
-// A dictBatch gathers operations into transactions that are within the dictionary's limits.
+// A dictBatch gathers operations into transactions that are within the dictionary's limits, and sends several of those at once.
 type dictBatch struct {
 	store *dictStore
-	dictPair
+	txns  []dictPair
+	bytes int
 }
 
-// batchBytes leaves a transaction room for its keys, and for one pair beyond it.
-const batchBytes = gdict.DefaultMaxValue
+const (
+	txnBytes   = gdict.DefaultMaxValue // leaves a transaction room for its keys, and for one pair beyond it
+	batchTxns  = 32
+	batchBytes = 4 << 20
+)
 
 func (b *dictBatch) add(ctx context.Context, p dictPair) error {
-	isFull := len(b.store.fence)+len(b.ops)+len(p.ops) > gdict.DefaultMaxOps || b.bytes > batchBytes
-	if isFull {
-		if err := b.flush(ctx); err != nil {
-			return err
+	if !b.hasRoomFor(p) {
+		if len(b.txns) >= batchTxns || b.bytes >= batchBytes {
+			if err := b.flush(ctx); err != nil {
+				return err
+			}
 		}
+		b.txns = append(b.txns, dictPair{})
 	}
-	b.ops, b.bytes = append(b.ops, p.ops...), b.bytes+p.bytes
+	last := &b.txns[len(b.txns)-1]
+	last.ops, last.bytes = append(last.ops, p.ops...), last.bytes+p.bytes
+	b.bytes += p.bytes
 	return nil
 }
 
+// hasRoomFor reports whether the last transaction can take a pair.
+func (b *dictBatch) hasRoomFor(p dictPair) bool {
+	if len(b.txns) == 0 {
+		return false
+	}
+	last := b.txns[len(b.txns)-1]
+	return len(b.store.fence)+len(last.ops)+len(p.ops) <= gdict.DefaultMaxOps && last.bytes <= txnBytes
+}
+
 func (b *dictBatch) flush(ctx context.Context) error {
-	if len(b.ops) == 0 {
+	var sending sync.WaitGroup
+	errs := make([]error, len(b.txns))
+	for i, txn := range b.txns {
+		sending.Go(func() { errs[i] = b.send(ctx, txn.ops) })
+	}
+	sending.Wait()
+	b.txns, b.bytes = nil, 0
+	return cmp.Or(errs...)
+}
+
+func (b *dictBatch) send(ctx context.Context, ops []gdict.Op) error {
+	if len(ops) == 0 {
 		return nil
 	}
-	done, err := b.store.dict.Txn(ctx, gdict.If(b.store.fence...), gdict.Then(b.ops...))
-	b.dictPair = dictPair{}
+	done, err := b.store.dict.Txn(ctx, gdict.If(b.store.fence...), gdict.Then(ops...))
 	switch {
 	case err != nil:
 		return storeError(err)
