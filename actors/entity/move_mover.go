@@ -37,6 +37,9 @@ func (u *unit) move() {
 		}
 		next, err := m.step(u.role)
 		isOvertaken := errors.Is(err, errMoveChanged)
+		if err != nil && !isOvertaken && u.role.Err() == nil {
+			u.role.Logger().Warn("a step of the move of entities has failed", slog.Any("err", err))
+		}
 		if err != nil {
 			next = m.failed(err)
 		}
