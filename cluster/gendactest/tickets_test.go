@@ -36,8 +36,16 @@ func playTickets(t *testing.T, seed uint64, total tally) {
 		Before(o.begin), Load(500*time.Millisecond, o.sell), Invariant("tickets", o.audit),
 	})
 	c.total = total
-	playSeed(t, seed, c, parse(t, ticketSite), services())
+	what := parse(t, ticketSite)
+	s := drawOperations(seed, c, what)
+	for i := range s.faults {
+		s.faults[i].at += formsWithin
+	}
+	playScript(t, s, c, what, services())
 }
+
+// formsWithin is the time that the group gets to seat three voters. Like the cluster's own, it begins with one, and gets no fault before.
+const formsWithin = 4 * time.Second
 
 // A ticketRoll has the buyer of each number.
 type ticketRoll = replicated.State[[]int, int, int]
