@@ -5,6 +5,7 @@
 //
 //	heard    the last activation that this member knows of, which may be its own
 //	joined   the last one whose history the data is known to be on
+//	left     the history that the running server had when it was told to follow that activation
 //	offset   a position that the append-only file has; Redis forgets its own when it restarts from that
 //	origin   whether the files are those that a server last ran on, or a restored copy
 //	busy     since when checks have found a script running

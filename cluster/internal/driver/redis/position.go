@@ -38,7 +38,7 @@ func (p position) next(i info) position {
 		next.Forks = p.Forks
 	case parent.History == p.History:
 		next.Forks = slices.Concat([]recipe.Fork{parent}, p.Forks)
-	case i["role"] == "master" && p.History != "" && (restarted || p.Offset == 0): // its first replica also changes the id
+	case i["role"] == "master" && p.History != "" && (restarted || p.Offset == 0): // see settleHistory
 		next.Forks = slices.Concat([]recipe.Fork{{History: p.History, Position: p.Offset}}, p.Forks)
 	case strings.Trim(parent.History, "0") != "":
 		next.Forks = []recipe.Fork{parent}

@@ -34,6 +34,12 @@ func (s site) probe() (recipe.Report, error) {
 	now := saved.next(i)
 	member, _, _ := strings.Cut(n.heard, " ")
 	hasData := i.hasKeys() || i["loading"] == "1" || (report.Role == recipe.Stopped && s.hasData())
+	if n.heard != n.joined && s.hasSynchronized(n.heard, i) {
+		if err := s.join(n, n.heard); err != nil {
+			return report, err
+		}
+		n.joined, n.origin = n.heard, sealed
+	}
 	live := false // the server knows its position
 	switch {
 	case i["role"] == "master":

@@ -173,8 +173,13 @@ func (s site) promote() error {
 	if err := errors.Join(s.join(n, own), s.write("heard", own)); err != nil {
 		return err
 	}
-	_, err = s.ask("REPLICAOF", "NO", "ONE")
-	return err
+	if _, err = s.ask("REPLICAOF", "NO", "ONE"); err != nil {
+		return err
+	}
+	if err := s.settleHistory(); err != nil { // the primary serves all the same
+		fmt.Fprintf(os.Stderr, "redis: the first replica will begin another history: %v\n", err)
+	}
+	return nil
 }
 
 // follow makes the server a replica of the active, whose data then replaces its own. So it refuses data that was never the unit's.
@@ -201,6 +206,8 @@ func (s site) follow(active recipe.Activation) error {
 	if err := errors.Join(s.write("heard", key(active)), s.write("offset", "")); err != nil {
 		return err
 	}
-	_, err = s.ask("REPLICAOF", active.Host, strconv.Itoa(s.Port))
-	return err
+	if _, err = s.ask("REPLICAOF", active.Host, strconv.Itoa(s.Port)); err != nil {
+		return err
+	}
+	return s.noteDeparture(key(active))
 }

@@ -156,6 +156,74 @@ func TestARestartBeginsAHistoryThatTheReplicaJoins(t *testing.T) {
 	}
 }
 
+// The cluster has stored what the primary's first probe says, and no other probe runs before the primary is lost.
+func TestAReplicaSucceedsAPrimaryThatIsLostBetweenTwoProbes(t *testing.T) {
+	t.Parallel()
+	for name, before := range map[string]func(a, b *recipetest.Member){
+		"at the first start": func(_, _ *recipetest.Member) {},
+		"after a restart in place": func(a, b *recipetest.Member) {
+			a.Promote()
+			b.Follow()
+			b.Await(replicating)
+			a.Kill()
+			a.Start()
+		},
+		"after a restart of both": func(a, b *recipetest.Member) {
+			a.Promote()
+			b.Follow()
+			b.Await(replicating)
+			a.Kill()
+			b.Kill()
+			a.Start()
+			b.Start()
+		},
+		"after a switchover": func(a, b *recipetest.Member) {
+			b.Promote()
+			a.Follow()
+			a.Await(replicating)
+			b.Demote()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a, b, want := newPair(t)
+			before(a, b)
+			want(b, "config set masterauth later", "OK") // so that the replica cannot synchronize yet
+			a.Promote()
+			stored := regexp.MustCompile(`history=\w+`).FindString(a.Await("^role=active history="))
+			want(a, "set k 1", "OK")
+			b.Follow()
+			if line := b.Probe(); !strings.Contains(line, "not yet replicated") {
+				t.Errorf("before the synchronization: %s", line)
+			}
+			want(a, "config set requirepass later", "OK")
+			want(b, "get k", "^1$")
+			a.Kill()
+			want(b, "info replication", "master_link_status:down")
+			if line := b.Probe(); !strings.Contains(line, stored+" ") || !strings.Contains(line, "promotable=true") {
+				t.Errorf("the cluster has %s, and the replica says %s", stored, line)
+			}
+		})
+	}
+}
+
+func TestAReplicaThatConnectsBeforeItsHookIsPromotable(t *testing.T) {
+	a, b, want := newPair(t)
+	a.Promote()
+	b.Follow()
+	b.Await(replicating)
+	a.Kill()
+	a.Start()
+	a.Promote()
+	want(a, "set k 1", "OK")
+	want(b, "get k", "^1$")
+	b.Follow()
+	a.Kill()
+	want(b, "info replication", "master_link_status:down")
+	if line := b.Probe(); !strings.Contains(line, "promotable=true") {
+		t.Error(line)
+	}
+}
+
 func TestABusyServerIsWellAndAFullDiskIsNot(t *testing.T) {
 	a, _, want := newPair(t)
 	a.Kill()
