@@ -3,7 +3,6 @@ package unit
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,28 +11,66 @@ import (
 // maxFamily bounds the units that one unit stands for.
 const maxFamily = 64
 
-// A family is the status of a unit, and then those of the units that are PartOf= it. Debian's postgresql.service, for one, runs nothing itself.
+// A family is the status of a unit, and then those of all units that systemd stops with it. Its parts are the unit and those that are PartOf=
+// it: Debian's postgresql.service, for one, runs nothing itself. The others only depend on it, so their failures are not the unit's.
 type family []status
 
+// partOf is the property that names the units which are PartOf= another.
+const partOf = "ConsistsOf"
+
 func (u unit) family() (family, error) {
-	var all family
-	for next := []unit{u}; len(next) > 0; next = next[1:] {
-		if slices.Contains(all.names(), string(next[0])) {
-			continue
+	parts, err := u.parts()
+	if err != nil {
+		return nil, err
+	}
+	return parts.with(partOf, "BoundBy", "RequiredBy", "RequisiteOf", "PropagatesStopTo")
+}
+
+func (u unit) parts() (family, error) {
+	s, err := u.show()
+	if err != nil {
+		return nil, err
+	}
+	return family{s}.with(partOf)
+}
+
+// with adds the units that these properties lead to, directly or through others.
+func (f family) with(properties ...string) (family, error) {
+	for next := f.related(properties...); len(next) > 0; next = f.related(properties...) {
+		if len(f)+len(next) > maxFamily {
+			return nil, fmt.Errorf("more than %d units stop with %s", maxFamily, f[0]["Id"])
 		}
-		if len(all) == maxFamily {
-			return nil, fmt.Errorf("more than %d units are part of %s", maxFamily, u)
-		}
-		s, err := next[0].show()
+		found, err := show(next...)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, s)
-		for name := range strings.FieldsSeq(s["ConsistsOf"]) {
-			next = append(next, unit(unquote(name)))
+		f = append(f, found...)
+	}
+	return f, nil
+}
+
+// related returns the units outside of the family that these properties name.
+func (f family) related(properties ...string) (units []unit) {
+	known := f.names()
+	for _, s := range f {
+		for _, property := range properties {
+			for name := range strings.FieldsSeq(s[property]) {
+				if name = unquote(name); !slices.Contains(known, name) {
+					known, units = append(known, name), append(units, unit(name))
+				}
+			}
 		}
 	}
-	return all, nil
+	return units
+}
+
+// split returns the parts, which come first, and the units that only depend on them.
+func (f family) split() (parts, dependents family) {
+	n := 1
+	for n < len(f) && slices.Contains(f[:n].related(partOf), unit(f[n]["Id"])) {
+		n++
+	}
+	return f[:n], f[n:]
 }
 
 // unquote undoes what systemctl does to a name with a backslash in a list.
@@ -70,11 +107,8 @@ func (f family) brokenPart() error {
 	return nil
 }
 
-// systemctl runs a verb on all units. A shutdown has queued their stops behind that of the member, which would wait for them in turn.
+// systemctl runs a verb on all units.
 func (f family) systemctl(args ...string) error {
-	if args[0] == "stop" && shuttingDown() {
-		args = append(args, "--job-mode=ignore-dependencies")
-	}
 	_, err := systemctl(slices.Concat(args, []string{"--"}, f.names())...)
 	return err
 }
@@ -84,46 +118,14 @@ func shuttingDown() bool {
 	return strings.TrimSpace(out) == "stopping"
 }
 
-// report is the line of a probe.
+// report is the line of a probe. A unit that only depends on a stopped one counts until its own stop is over.
 func (f family) report() string {
+	parts, dependents := f.split()
 	switch {
-	case f.unstopped() != nil:
+	case parts.unstopped() != nil, dependents.find(status.stopping) != nil:
 		return "role=active"
 	case f[0].unusable() != "":
 		return "role=stopped promotable=false reason=" + f[0].unusable()
 	}
 	return "role=stopped promotable=true"
-}
-
-// commandEnd finds how the commands of a property have ended whose failure systemd does not ignore.
-var commandEnd = regexp.MustCompile(`; ignore_errors=no ; start_time=[^;]*; stop_time=[^;]*; pid=\d+ ; code=(\S+) ; status=(\S+) }`)
-
-// failedStop says which stop command of a stopped unit has failed, so that the unit may still hold a mount or the like; empty if none has.
-// ExecStop= does not count after the main process has ended by itself or by the kill: it usually asks that process to end.
-func (s status) failedStop() string {
-	if s["ActiveState"] != "failed" {
-		return ""
-	}
-	began, entered, left := s.moment("InactiveExit"), s.moment("ActiveEnter"), s.moment("ActiveExit")
-	mainEnded := s.moment("ExecMainExit")
-	wasAsked := entered >= began && entered > 0 && (mainEnded <= entered || mainEnded > left)
-	for _, property := range []string{"ExecStop", "ExecStopPost"} {
-		if property == "ExecStop" && !wasAsked {
-			continue
-		}
-		for _, end := range commandEnd.FindAllStringSubmatch(s[property], -1) {
-			switch code, status := end[1], end[2]; {
-			case code == "(null)" && wasAsked: // a daemon-reload forgets how commands have ended
-				return property + "= has not succeeded"
-			case code != "(null)" && (code != "exited" || status != "0"):
-				return fmt.Sprintf("%s= has %s with status %s", property, code, status)
-			}
-		}
-	}
-	return ""
-}
-
-func (s status) moment(name string) uint64 {
-	at, _ := strconv.ParseUint(s[name+"TimestampMonotonic"], 10, 64) // zero is never
-	return at
 }

@@ -27,20 +27,50 @@ func command(name string, args ...string) (string, error) {
 // A status has the properties of a unit.
 type status map[string]string
 
-const properties = "Id,LoadState,ActiveState,SubState,Result,NRestarts,Job,UnitFileState,ControlGroup,Type,ConsistsOf,TriggeredBy,ExecStop,ExecStopPost," +
-	"InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,ExecMainExitTimestampMonotonic"
+const properties = "Id,LoadState,ActiveState,SubState,Result,NRestarts,Job,UnitFileState,ControlGroup,Type,TriggeredBy,ExecStop,ExecStopPost," +
+	"ConsistsOf,BoundBy,RequiredBy,RequisiteOf,PropagatesStopTo,Requires,Wants,BindsTo,Upholds,StopWhenUnneeded,TimeoutStopUSec," +
+	"InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,ExecMainExitTimestampMonotonic,ExecMainCode,ExecMainStatus"
 
 func (u unit) show() (status, error) {
-	out, err := systemctl("show", "--property="+properties, "--", string(u))
-	s := status{}
-	for line := range strings.Lines(out) {
-		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		s[name] += value // each command has a line
+	all, err := show(u)
+	if err != nil {
+		return nil, err
 	}
-	if err == nil && s["ActiveState"] == "" { // as in a chroot, where systemctl ignores commands
-		err = fmt.Errorf("systemctl does not tell the state of %s", u)
+	return all[0], nil
+}
+
+// show returns the status of each unit.
+func show(units ...unit) (all []status, err error) {
+	if len(units) == 0 {
+		return nil, nil
 	}
-	return s, err
+	args := []string{"show", "--property=" + properties, "--"}
+	for _, u := range units {
+		args = append(args, string(u))
+	}
+	out, err := systemctl(args...)
+	if err != nil {
+		return nil, err
+	}
+	for block := range strings.SplitSeq(out, "\n\n") {
+		s := status{}
+		for line := range strings.Lines(block) {
+			name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+			s[name] += value // each command has a line
+		}
+		if s["ActiveState"] != "" {
+			all = append(all, s)
+		}
+	}
+	if len(all) != len(units) { // as in a chroot, where systemctl ignores commands
+		return nil, fmt.Errorf("systemctl does not tell the state of %s", strings.Join(args[3:], ", "))
+	}
+	return all, nil
+}
+
+// stopping says whether a unit that runs is being stopped, or has a job that waits for its turn.
+func (s status) stopping() bool {
+	return s["ActiveState"] == "deactivating" || (s["ActiveState"] == "active" && s["Job"] != "")
 }
 
 func (s status) stopped() bool { return s["ActiveState"] == "inactive" || s["ActiveState"] == "failed" }

@@ -40,15 +40,19 @@ func (u unit) tie(ctx context.Context, f family) (*os.File, error) {
 		"--quiet", "--collect", "--unit=" + string(u.tether()), "--description=Lease of " + string(u),
 		"--property=DefaultDependencies=no", "--property=IgnoreOnIsolate=yes", // a shutdown stops the unit in order
 	}
-	names := strings.Join(f.names(), " ")
-	// The stop job keeps Restart= from undoing the kill, and the second kill is for a restart that came between. It spares ExecStop=.
-	for _, verb := range []string{"kill --signal=KILL", "stop --no-block", "kill --signal=KILL --kill-who=main"} {
-		args = append(args, fmt.Sprintf("--property=ExecStopPost=-%s --quiet %s -- %s", program, verb, escape(names)))
+	parts, _ := f.split()
+	atEnd := func(verb string, units family) {
+		args = append(args, fmt.Sprintf("--property=ExecStopPost=-%s --quiet %s -- %s", program, verb, escape(strings.Join(units.names(), " "))))
 	}
+	// The stop job keeps Restart= from undoing the kill, and the second kill is for a restart that came between. It spares ExecStop=, which a
+	// dependent unit may be running since the crash of a part.
+	atEnd("kill --signal=KILL", parts)
+	atEnd("stop --no-block", parts)
+	atEnd("kill --signal=KILL --kill-who=main", f)
 	wait := []string{"--", "cat", fifo}
-	if f.find(status.isDaemon) == nil { // the guard stops such a unit in its turn, as the last of a stack. The tether stands in for a guard that is killed
+	if parts.find(status.isDaemon) == nil { // the guard stops such a unit in its turn, as the last of a stack. The tether stands in for a guard that is killed
 		script := "cat '%s'; %s --quiet kill --signal=KILL -- '%s'; while kill -0 %d; do sleep 0.2; done 2>/dev/null"
-		wait = []string{"--", "sh", "-c", fmt.Sprintf(script, fifo, program, strings.Join(f.names(), "' '"), os.Getppid())}
+		wait = []string{"--", "sh", "-c", fmt.Sprintf(script, fifo, program, strings.Join(parts.names(), "' '"), os.Getppid())}
 	}
 	if _, err := command("systemd-run", append(args, wait...)...); err != nil {
 		return nil, err

@@ -70,7 +70,8 @@ func (u unit) run() error {
 		return err
 	}
 	defer tether.Close()
-	if err := u.orderShutdown(f); err != nil {
+	parts, _ := f.split()
+	if err := u.orderShutdown(parts); err != nil {
 		fmt.Fprintf(os.Stderr, "a shutdown may stop %s before it is handed over: %v\n", u, err)
 	}
 	if _, err = systemctl("start", "--", string(u)); err == nil {
@@ -79,10 +80,7 @@ func (u unit) run() error {
 		err = fmt.Errorf("%v: see journalctl -u %s", s, u)
 	}
 	if asked.Err() != nil {
-		if now, unknown := u.family(); unknown == nil { // the start may have loaded more parts
-			f = now
-		}
-		err = f.systemctl("stop")
+		_, err = u.stop() // end judges what has come of it
 	}
 	return err
 }
@@ -91,7 +89,7 @@ func (u unit) run() error {
 // systemctl restart, as after the upgrade of a package, does not.
 func (u unit) watch(asked context.Context) error {
 	for {
-		if f, err := u.family(); err == nil { // systemd does not answer during daemon-reexec, and that is no failure of the unit
+		if f, err := u.parts(); err == nil { // systemd does not answer during daemon-reexec, and that is no failure of the unit
 			switch s := f[0]; {
 			case f.brokenPart() != nil:
 				return f.brokenPart()
@@ -123,7 +121,7 @@ func (u unit) ready() error {
 }
 
 func (u unit) runs() error {
-	f, err := u.family()
+	f, err := u.parts()
 	if err != nil {
 		return err
 	}
@@ -136,35 +134,10 @@ func (u unit) runs() error {
 	return f.brokenPart()
 }
 
-// end succeeds when nothing of the unit and its parts runs, and their stop commands have succeeded.
+// end succeeds when nothing runs that stops with the unit, and all their stop commands have succeeded.
 func (u unit) end() error {
 	if err := u.untie(); err != nil {
 		return err
 	}
-	f, err := u.family()
-	if err == nil && f.unstopped() != nil {
-		_ = f.systemctl("stop") // the state tells whether it has worked
-		f, err = u.family()
-	}
-	if err != nil {
-		return err
-	}
-	if s := f.unstopped(); s != nil {
-		return errors.New(s.String())
-	}
-	if f.find(status.hasProcesses) != nil { // as with KillMode=process
-		_ = f.systemctl("kill", "--signal=KILL")
-	}
-	for f.find(status.hasProcesses) != nil {
-		time.Sleep(25 * time.Millisecond)
-		if f, err = u.family(); err != nil {
-			return err
-		}
-	}
-	for _, s := range f {
-		if why := s.failedStop(); why != "" {
-			return fmt.Errorf("%s: %s: clean up, then run systemctl reset-failed", s["Id"], why)
-		}
-	}
-	return nil
+	return u.finish(map[string]bool{})
 }

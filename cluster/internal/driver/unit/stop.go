@@ -1,0 +1,143 @@
+package unit
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// pollEvery is how often a unit that stops is looked at. The guard bounds every such wait.
+const pollEvery = 25 * time.Millisecond
+
+// stop stops the unit in order, and returns when the stops that this has caused are over too. The family then shows what has come of them.
+func (u unit) stop() (family, error) {
+	f, err := u.family()
+	if err != nil {
+		return nil, err
+	}
+	if f.unstopped() == nil && f[0]["Job"] == "" {
+		return f, nil
+	}
+	if shuttingDown() { // the stops are queued behind that of the member, which would wait for them in turn
+		for _, s := range slices.Backward(f) {
+			_ = family{s}.systemctl("stop", "--job-mode=ignore-dependencies") // the state tells whether it has worked
+		}
+	} else {
+		parts, _ := f.split()
+		_ = parts.systemctl("stop") // likewise; it waits only for the units that it names
+	}
+	for ; ; time.Sleep(pollEvery) {
+		if f, err = u.family(); err != nil || f.find(status.stopping) == nil {
+			return f, err
+		}
+	}
+}
+
+// finish succeeds when nothing is left of a family, or of the units that stop once it no longer needs them. Seen are those already finished.
+func (u unit) finish(seen map[string]bool) error {
+	f, err := u.stop()
+	if err != nil {
+		return err
+	}
+	if s := f.unstopped(); s != nil {
+		return errors.New(s.String())
+	}
+	if f.find(status.hasProcesses) != nil { // as with KillMode=process
+		_ = f.systemctl("kill", "--signal=KILL")
+	}
+	for f.find(status.hasProcesses) != nil {
+		time.Sleep(pollEvery)
+		if f, err = u.family(); err != nil {
+			return err
+		}
+	}
+	for _, s := range f {
+		seen[s["Id"]] = true
+		if why := s.failedStop(); why != "" {
+			return fmt.Errorf("%s: %s: clean up, then run systemctl reset-failed", s["Id"], why)
+		}
+	}
+	return f.finishUnneeded(seen)
+}
+
+// finishUnneeded waits for the units with StopWhenUnneeded= that a stopped family has needed. One that another unit needs keeps running.
+func (f family) finishUnneeded(seen map[string]bool) error {
+	needed, err := show(f.related("Requires", "Wants", "BindsTo", "Upholds")...)
+	if err != nil {
+		return err
+	}
+	for _, s := range needed {
+		u := unit(s["Id"])
+		if s["StopWhenUnneeded"] != "yes" || seen[s["Id"]] {
+			continue
+		}
+		for s.stopping() && !shuttingDown() {
+			time.Sleep(pollEvery)
+			if s, err = u.show(); err != nil {
+				return err
+			}
+		}
+		if s.running() && s["Result"] != "success" { // a mount stays active when its unmount fails
+			return errors.New(s.String())
+		}
+		if !s.stopped() && !s.stopping() {
+			continue
+		}
+		seen[s["Id"]] = true
+		if err := u.finish(seen); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// commandEnd finds how the commands of a property have ended whose failure systemd does not ignore.
+var commandEnd = regexp.MustCompile(`; ignore_errors=no ; start_time=[^;]*; stop_time=[^;]*; pid=\d+ ; code=(\S+) ; status=(\S+) }`)
+
+// failedStop says which stop command of a stopped unit has failed, so that the unit may still hold a mount or the like; empty if none has.
+// ExecStop= does not count after the main process has crashed or hung: it usually asks that process to end.
+func (s status) failedStop() string {
+	if s["ActiveState"] != "failed" {
+		return ""
+	}
+	began, entered, left := s.moment("InactiveExit"), s.moment("ActiveEnter"), s.moment("ActiveExit")
+	mainEnded := s.moment("ExecMainExit")
+	wasAsked := entered >= began && entered > 0 && (mainEnded <= entered || mainEnded > left)
+	for _, property := range []string{"ExecStop", "ExecStopPost"} {
+		if property == "ExecStop" && (!wasAsked || s.hasHung()) {
+			continue
+		}
+		for _, end := range commandEnd.FindAllStringSubmatch(s[property], -1) {
+			switch code, status := end[1], end[2]; {
+			case code == "(null)" && wasAsked: // a daemon-reload forgets how commands have ended
+				return property + "= has not succeeded"
+			case code != "(null)" && (code != "exited" || status != "0"):
+				return fmt.Sprintf("%s= has %s with status %s", property, code, status)
+			}
+		}
+	}
+	return ""
+}
+
+// hasHung says whether the main process has not ended when it was asked to, so that systemd or the tether had to end it.
+func (s status) hasHung() bool {
+	left, mainEnded := s.moment("ActiveExit"), s.moment("ExecMainExit")
+	if s["Type"] == "oneshot" || mainEnded <= left {
+		return false
+	}
+	timeout, err := time.ParseDuration(strings.NewReplacer("min", "m", " ", "").Replace(s["TimeoutStopUSec"]))
+	outlasted := err == nil && mainEnded-left >= uint64(timeout.Microseconds())
+	killed := s["ExecMainCode"] == "2" && s["ExecMainStatus"] == "9" // CLD_KILLED, SIGKILL
+	// Result names the first failure. If that is the kill, and ExecStop= has survived it, then ExecStop= may have sent it and gone on.
+	killedByOthers := killed && (s["Result"] != "signal" || strings.Contains(s["ExecStop"], "status=9/KILL"))
+	return s["Result"] == "watchdog" || outlasted || killedByOthers
+}
+
+func (s status) moment(name string) uint64 {
+	at, _ := strconv.ParseUint(s[name+"TimestampMonotonic"], 10, 64) // zero is never
+	return at
+}
