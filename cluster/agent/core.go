@@ -54,7 +54,8 @@ type agent struct {
 	inspected  *store.Specification // the latest whose preflights have ended
 	unadvised  map[model.Unit]bool  // whose orders wait for those
 
-	condemned bool // a condemn was given out
+	condemned bool       // a condemn was given out
+	lapsed    lease.Term // the latest that has ended
 
 	early map[model.Unit]store.Order // orders for a later version of the specification
 	news  bool                       // own is out of date
@@ -96,6 +97,8 @@ type instance struct {
 	asked   bool             // it is counted in agent.asked
 	refuses bool             // to go on by the one that it was told: it has to start again for that
 	runs    model.Definition // of the unit, by which it runs
+
+	quiesced bool // its latest report says so
 
 	spent uint64 // up to this epoch its controllers have ended, and it is never active again
 	slot  slot   // its report
@@ -142,7 +145,9 @@ func step(a *agent, ev event) (*agent, []effect) {
 	case ended:
 		a.ended(a.instance(ev.instance), ev.err)
 	case lapsed:
+		a.lapsed = max(a.lapsed, ev.term)
 		for _, i := range a.instances {
+			a.count(i)
 			if i.alive {
 				a.do(tellLapsed{i.name, ev.term})
 			}
@@ -205,7 +210,8 @@ func (a *agent) instance(name model.Instance) *instance {
 
 // count keeps the number of instances that act, after something has changed of one of them.
 func (a *agent) count(i *instance) {
-	if acts := i.alive && i.place.holds && !i.quiet && !i.place.detached; acts != i.acts {
+	stranded := i.quiesced && i.place.term <= a.lapsed // without a lease, no leader may be left to name a successor
+	if acts := i.alive && i.place.holds && !i.quiet && !stranded && !i.place.detached; acts != i.acts {
 		i.acts = acts
 		if acts {
 			a.acting++
@@ -219,6 +225,7 @@ func (a *agent) count(i *instance) {
 // waits for it.
 func (a *agent) report(i *instance, r model.Report, at time.Time) {
 	i.quiet = r.Phase == model.Idle || r.Phase == model.Failed || r.Phase == model.Completed
+	i.quiesced = r.Phase == model.Quiesced
 	a.count(i)
 	if r.Phase == model.Failed && !a.condemned && a.phase == serving && slices.Contains(i.place.unit.Vital, i.name.App) {
 		a.condemned = true

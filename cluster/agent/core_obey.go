@@ -107,7 +107,7 @@ func (a *agent) direct(i *instance, goal appctrl.Goal) {
 	}
 	i.goal, i.told, i.steps = goal, true, 0
 	if goal.Want == appctrl.Active {
-		i.quiet = false
+		i.quiet, i.quiesced = false, false
 	}
 	a.do(tell{i.name, goal})
 }
