@@ -215,8 +215,9 @@ func (t *turn) awaitsProbes() bool {
 	}
 	t.surveyLoss(true)
 	next, found := t.successor()
-	if found && t.forces(next) {
-		return false
+	if found && t.forces(next) { // the forced copy names the unit's database from now on, and may have been put there a moment ago
+		named := slices.ContainsFunc(t.probed(), func(name string) bool { return t.mark(name).Database != "" })
+		return named && t.awaitsAnswer(next)
 	}
 	if t.awaitsRestart() {
 		return true
@@ -233,14 +234,21 @@ func (t *turn) awaitsProbes() bool {
 		t.waits = "a standby has yet to answer the new leader"
 		return true
 	}
-	for _, member := range t.contenders() {
-		if stage := (Stage{What: ToAnswer, Epoch: t.service().Survey.Number, Member: member}); !t.answered(member) && !t.outlasted(stage) {
-			t.waits = "the probe at " + member.Name + " has yet to answer, " + told(t.deadline(stage))
-			t.probes = true
-			return true
-		}
+	if slices.ContainsFunc(t.contenders(), t.awaitsAnswer) {
+		return true
 	}
 	return !found && t.wakeStopped()
+}
+
+// awaitsAnswer says whether a member has yet to answer the survey, and still has time for that.
+func (t *turn) awaitsAnswer(member model.Member) bool {
+	stage := Stage{What: ToAnswer, Epoch: t.service().Survey.Number, Member: member}
+	if t.answered(member) || t.outlasted(stage) {
+		return false
+	}
+	t.waits = "the probe at " + member.Name + " has yet to answer, " + told(t.deadline(stage))
+	t.probes = true
+	return true
 }
 
 // hasYetToTell says whether a member will say more about its data: in answer to the survey, or when it is started as a standby.

@@ -102,13 +102,22 @@ func (p progress) holds(name string) bool {
 		slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == name })
 }
 
+// serviceRuns says whether a member in contact still runs a service of the unit, in any role. After a halt, an operator may work on its files.
+func (t *turn) serviceRuns() bool {
+	return slices.ContainsFunc(t.reports, func(r model.Report) bool {
+		runs := r.Phase == model.Quiesced || (r.Phase != model.Unreported && !r.Phase.Over())
+		return runs && r.Probe != nil && t.up(r.Member.Name) == r.Member
+	})
+}
+
 // waitsFor says what a Halt, a Mode, a Maintain or a Clear has yet to do for the unit.
 func (t *turn) waitsFor(w *model.Wish) (waits bool, why string) {
 	o := &t.order
 	switch w.What {
 	case model.Halt, model.Mode:
 		stops := w.What == model.Halt || !t.rules.RunsIn(w.Mode)
-		return stops && (o.Active != nil || o.Previous != nil), t.name.String() + " has yet to stop" + t.held.suffix()
+		lingers := w.What == model.Halt && t.serviceRuns()
+		return stops && (o.Active != nil || o.Previous != nil || lingers), t.name.String() + " has yet to stop" + t.held.suffix()
 	case model.Maintain:
 		return t.awaitsMaintenance(w)
 	case model.Clear:
