@@ -72,6 +72,9 @@ func (k *keeper) reclone(ctx context.Context, r request) error {
 	if _, err := k.lookAt(ctx, r.Active.Host); err != nil {
 		return fmt.Errorf("asking %s: %w", r.Active.Member, err)
 	}
+	if _, err := k.matching(ctx, r.Active.Host); err != nil {
+		return err
+	}
 	k.cloning = backoff{}
 	if err := k.abandon("an operator has asked for it"); err != nil {
 		return err
@@ -90,11 +93,15 @@ func (k *keeper) clone(ctx context.Context, active recipe.Activation) error {
 	if _, err := k.lookAt(ctx, active.Host); err != nil {
 		return fmt.Errorf("asking %s: %w", active.Member, err)
 	}
+	cloner, err := k.matching(ctx, active.Host)
+	if err != nil {
+		return err
+	}
 	k.say("cloning " + active.Member)
 	mappings, err := k.mapTablespaces(ctx, active.Host)
 	if err == nil {
 		args := []string{"--checkpoint=fast", "--wal-method=stream", "--no-password", "--no-manifest", "--dbname", k.conninfo(active.Host)}
-		err = k.create(ctx, "pg_basebackup", append(args, mappings...)...)
+		err = cloner.create(ctx, "pg_basebackup", append(args, mappings...)...)
 	}
 	if err != nil && ctx.Err() == nil {
 		pause := min(max(2*k.cloning.pause, firstClonePause), maxClonePause)

@@ -79,3 +79,17 @@ func TestAStandbyWithADamagedControlFileIsClonedOnRequest(t *testing.T) {
 		}
 	}
 }
+
+func TestAStandbyOfAReleaseThatIsGoneIsClonedOnRequest(t *testing.T) {
+	p := newPair(t, false)
+	a, b := p.begin()
+	p.want(a, "insert into t values (1)", "")
+	b.Kill()
+	p.Must(os.WriteFile(b.Path("data", "PG_VERSION"), []byte("10\n"), 0o600))
+	b.Start()
+	b.Follow()
+	b.Await("promotable=false reason=.*of another release.*gendac reclone")
+	b.Do("reclone")
+	b.Await(replicating)
+	p.awaitRows(b, "1")
+}

@@ -97,6 +97,9 @@ func (s site) has(name string) bool { return recipe.Exists(s.path("data", name))
 var errDamaged = errors.New("its control file is damaged, or of another release: repair it, or give the data up with gendac reclone")
 
 func (s site) control(ctx context.Context) (control, error) {
+	if err := s.checkRelease(ctx); err != nil {
+		return control{}, err
+	}
 	out, err := s.tool(ctx, "pg_controldata", s.path("data"))
 	exit, ended := errors.AsType[*exec.ExitError](err)
 	if unreadable := ended && exit.ExitCode() == 1; unreadable || strings.Contains(out, "CRC checksum does not match") {

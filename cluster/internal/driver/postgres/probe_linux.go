@@ -259,6 +259,9 @@ func (s site) probeFiles(ctx context.Context, m memory, begun bool) (recipe.Repo
 
 // probeUnkept answers where no keeper runs. Somebody may have started the server by hand.
 func (s site) probeUnkept(ctx context.Context, r request) (recipe.Report, error) {
+	if s.runsOffline() {
+		return recipe.Report{Role: recipe.Stopped, Unfit: "a server without TCP works on its data, such as that of pg_upgrade"}, nil
+	}
 	if s.running() != 0 && !s.has("standby.signal") {
 		return recipe.Report{Role: recipe.Primary}, nil
 	}

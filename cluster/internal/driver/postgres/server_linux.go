@@ -121,6 +121,14 @@ func (s site) running() int {
 	return pid
 }
 
+// runsOffline says whether a server runs that no client of another machine can reach. Tools such as pg_upgrade start one.
+func (s site) runsOffline() bool {
+	const listenLine = 5                                     // of the lock file: the first TCP address, or empty
+	text, _ := os.ReadFile(s.path("data", "postmaster.pid")) // no file, no server
+	lines := strings.Split(string(text), "\n")
+	return s.running() != 0 && (len(lines) <= listenLine || lines[listenLine] == "")
+}
+
 // stopStray shuts down a server that no keeper has started.
 func (s site) stopStray(ctx context.Context) error {
 	pid := s.running()

@@ -129,8 +129,12 @@ func (s site) peerGrants(secret string) string {
 		"grant execute on function " + strings.Join(peerFunctions, ", ") + " to " + peerRole,
 	}
 	for _, setting := range s.settingsOfSessions() {
-		statements = append(statements, "alter role "+peerRole+" set "+setting.name+" from current")
+		if setting.value != "" { // pg_dumpall, and so pg_upgrade, writes an empty list as a statement that fails
+			statements = append(statements, "alter role "+peerRole+" set "+setting.name+" from current")
+		}
 	}
+	// Every installation has this library. The other list needs no privilege, so conninfo empties it.
+	statements = append(statements, "alter role "+peerRole+" set session_preload_libraries = plpgsql")
 	return strings.Join(statements, ";")
 }
 

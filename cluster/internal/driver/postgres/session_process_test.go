@@ -4,6 +4,7 @@ package postgres
 
 import (
 	"fmt"
+	"regexp"
 	"testing"
 
 	"github.com/gendac/gendac/cluster/internal/driver/recipe"
@@ -41,6 +42,16 @@ func (p pair) administer(m *recipetest.Member, statements ...string) {
 	if out := m.Run(argv...); out != "" {
 		p.t.Fatalf("%q on %s: %s", statements, m.Name, out)
 	}
+}
+
+func TestADumpOfTheDriversRoleCanBeRestored(t *testing.T) {
+	p := newPair(t, false)
+	a := p.A
+	a.Start()
+	a.Promote()
+	at := fmt.Sprintf("host=%s port=%d dbname=postgres", a.Path(), p.Port)
+	dump := p.Await("ALTER ROLE gendac SET", func() string { return a.Run(program("pg_dumpall"), "--roles-only", "-d", at) })
+	p.administer(a, regexp.MustCompile(`(?m)^ALTER ROLE gendac .*`).FindAllString(dump, -1)...)
 }
 
 // Each default would end or spoil a session of the driver by itself.

@@ -43,23 +43,6 @@ func (s site) socket() string { return s.path(".s.PGSQL." + strconv.Itoa(s.Port)
 
 func (s site) hasData() bool { return recipe.Exists(s.path("data", "PG_VERSION")) }
 
-// program finds one of PostgreSQL's programs: under bin, else in Debian's directory of the data's version or of the newest, else in PATH.
-func (s site) program(name string) string {
-	if s.Bin != "" {
-		return filepath.Join(s.Bin, name)
-	}
-	version := "*"
-	if text, err := os.ReadFile(s.path("data", "PG_VERSION")); err == nil {
-		version = strings.TrimSpace(string(text))
-	}
-	found, _ := filepath.Glob("/usr/lib/postgresql/" + version + "/bin/postgres") // a bad pattern finds nothing
-	if len(found) == 0 {
-		return name
-	}
-	newest := slices.MaxFunc(found, func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) })
-	return filepath.Join(filepath.Dir(newest), name)
-}
-
 // tool runs a program to its end, and returns what it has printed, in English. An error has the end of that.
 func (s site) tool(ctx context.Context, name string, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, s.program(name), args...)
@@ -75,7 +58,8 @@ func (s site) tool(ctx context.Context, name string, args ...string) (string, er
 // conninfo is how to reach the server on another member. A silent peer ends the connection within seconds.
 func (s site) conninfo(host string) string {
 	escape := strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace
-	return fmt.Sprintf("host='%s' port=%d user=%s dbname=postgres passfile='%s' connect_timeout=3 keepalives_idle=3 keepalives_interval=1 tcp_user_timeout=10000",
+	return fmt.Sprintf("host='%s' port=%d user=%s dbname=postgres passfile='%s' options=--local_preload_libraries= "+
+		"connect_timeout=3 keepalives_idle=3 keepalives_interval=1 tcp_user_timeout=10000",
 		escape(host), s.Port, peerRole, escape(s.path("run", "pgpass")))
 }
 
