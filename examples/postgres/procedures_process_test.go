@@ -74,18 +74,18 @@ func TestAServerWithoutTCPIsNoActive(t *testing.T) {
 	for _, member := range []string{"a1", "b1"} {
 		s.as("flock", "--nonblock", s.path(member+"/run"), "true") // the keeper has ended
 	}
-	byHand := func(address string) {
+	byHand := func(address, port string) {
 		s.as(s.program("pg_ctl"), "start", "--no-wait", "-D", s.path("a1/data"), "-l", s.path("by-hand.log"),
-			"-o", "-p "+s.port+" -k "+s.path("a1")+" -c listen_addresses="+address)
+			"-o", "-p "+port+" -k "+s.path("a1")+" -c listen_addresses="+address)
 	}
-	byHand("")
+	byHand("", "50432") // as pg_upgrade does
 	s.awaitOrder(`(?m)^a1 .*a server without TCP`, "why", "db")
 	time.Sleep(3 * time.Second) // several probes
-	s.awaitOrders("a1", "1")
+	s.as(s.psql, "-X", "-h", s.path("a1"), "-p", "50432", "-d", "postgres", "-c", "select from orders")
 	s.as(s.program("pg_ctl"), "stop", "-D", s.path("a1/data"))
 
 	s.must(os.Remove(s.path("by-hand.log")))
-	byHand(hosts["a1"])
+	byHand(hosts["a1"], s.port)
 	_, err = await(t.Context(), "database system is shut down", func(context.Context) (string, error) {
 		log, err := os.ReadFile(s.path("by-hand.log"))
 		return string(log), err

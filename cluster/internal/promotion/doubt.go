@@ -123,7 +123,7 @@ func KeepsHistory(m model.Mark, p *model.Probe, standing Standing) Verdict {
 		return Verdict{}
 	case p == nil || p.Stale || p.Role == "":
 		return Verdict{Code: NotProbed}
-	case p.History == "":
+	case p.History == "", identify(m, p) == OtherData: // MayFollow refuses another database, whose histories only seem to compare
 		return Verdict{}
 	case active.isLeftBy(p), standing == Unseen && !active.has(p.History):
 		return Verdict{Code: Unrecorded}

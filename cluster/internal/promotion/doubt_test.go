@@ -53,7 +53,7 @@ func TestJudgeWithoutATrustedRecord(t *testing.T) {
 }
 
 func TestKeepsHistory(t *testing.T) {
-	const active = "peak=3:h3@90 fork=h1@50"
+	const active = "db=shop peak=3:h3@90 fork=h1@50"
 	for _, c := range []struct {
 		probe    string
 		standing promotion.Standing
@@ -67,6 +67,7 @@ func TestKeepsHistory(t *testing.T) {
 		{"standby at=h0@60", promotion.Following, promotion.Eligible}, // older than the forks that the active tells
 		{"standby at=h0@60", promotion.Unseen, promotion.Unrecorded},
 		{"standby at=h1@40", promotion.Unseen, promotion.Eligible},
+		{"standby db=other at=h2@60 fork=h1@50", promotion.Following, promotion.Eligible}, // MayFollow refuses it
 		{"standby empty", promotion.Unseen, promotion.Eligible},
 		{"standby stale empty", promotion.Unseen, promotion.NotProbed},
 	} {

@@ -33,7 +33,7 @@ func (s site) programsOf(release string) string {
 	if dir := newestOfDebian(cmp.Or(release, "*")); dir != "" {
 		return dir
 	}
-	if _, err := exec.LookPath("postgres"); err == nil {
+	if _, err := exec.LookPath("pg_controldata"); err == nil {
 		return ""
 	}
 	return newestOfDebian("*") // they can clone anew in place of data whose release has been removed

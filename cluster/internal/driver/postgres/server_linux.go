@@ -121,12 +121,17 @@ func (s site) running() int {
 	return pid
 }
 
-// runsOffline says whether a server runs that no client of another machine can reach. Tools such as pg_upgrade start one.
+// runsOffline says whether a server runs that the unit's clients cannot reach: without TCP, and with the socket of another port. Tools such
+// as pg_upgrade start one.
 func (s site) runsOffline() bool {
-	const listenLine = 5                                     // of the lock file: the first TCP address, or empty
+	const portLine, addressLine = 3, 5                       // of the lock file
 	text, _ := os.ReadFile(s.path("data", "postmaster.pid")) // no file, no server
 	lines := strings.Split(string(text), "\n")
-	return s.running() != 0 && (len(lines) <= listenLine || lines[listenLine] == "")
+	if s.running() == 0 || len(lines) <= portLine {
+		return false
+	}
+	hasTCP := len(lines) > addressLine && lines[addressLine] != ""
+	return !hasTCP && lines[portLine] != strconv.Itoa(s.Port)
 }
 
 // stopStray shuts down a server that no keeper has started.
