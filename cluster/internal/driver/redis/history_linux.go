@@ -59,14 +59,11 @@ func (s site) noteDeparture(activation string) error {
 	if err != nil {
 		return err
 	}
+	left := i["master_replid"]
 	if i["master_link_status"] == "up" {
-		n, err := s.recall()
-		if err != nil {
-			return err
-		}
-		return s.join(n, activation)
+		left = "" // it has the primary's already
 	}
-	return s.write("left", strings.Join([]string{activation, i["run_id"], i["master_replid"]}, "\n"))
+	return s.write("left", strings.Join([]string{activation, i["run_id"], left}, "\n"))
 }
 
 // hasSynchronized says whether a replica has got the data of an activation, even if its link is down again. Only a synchronization that has

@@ -34,7 +34,8 @@ func (s site) probe() (recipe.Report, error) {
 	now := saved.next(i)
 	member, _, _ := strings.Cut(n.heard, " ")
 	hasData := i.hasKeys() || i["loading"] == "1" || (report.Role == recipe.Stopped && s.hasData())
-	if n.heard != n.joined && s.hasSynchronized(n.heard, i) {
+	synchronized := s.hasSynchronized(n.heard, i)
+	if synchronized && n.heard != n.joined {
 		if err := s.join(n, n.heard); err != nil {
 			return report, err
 		}
@@ -65,7 +66,7 @@ func (s site) probe() (recipe.Report, error) {
 		report.Unfit = "it has not yet replicated from " + member
 	case i["loading"] == "1":
 		report.Unfit = "it is loading its data"
-	case now.Offset > 0:
+	case now.Offset > 0, synchronized:
 		live = true
 	case n.saved != nil:
 		saved.tell(&report)

@@ -190,13 +190,13 @@ func TestAReplicaSucceedsAPrimaryThatIsLostBetweenTwoProbes(t *testing.T) {
 			want(b, "config set masterauth later", "OK") // so that the replica cannot synchronize yet
 			a.Promote()
 			stored := regexp.MustCompile(`history=\w+`).FindString(a.Await("^role=active history="))
-			want(a, "set k 1", "OK")
+			want(a, "config set repl-ping-replica-period 60", "OK") // a new history stays at position zero
 			b.Follow()
 			if line := b.Probe(); !strings.Contains(line, "not yet replicated") {
 				t.Errorf("before the synchronization: %s", line)
 			}
 			want(a, "config set requirepass later", "OK")
-			want(b, "get k", "^1$")
+			want(b, "info replication", "master_link_status:up")
 			a.Kill()
 			want(b, "info replication", "master_link_status:down")
 			if line := b.Probe(); !strings.Contains(line, stored+" ") || !strings.Contains(line, "promotable=true") {
