@@ -28,6 +28,8 @@ type Config struct {
 
 	Attempts   int // a durable message that its receiver has failed to handle so often is parked; default 25, which take about 15 minutes
 	Deliveries int // keys that handle durable messages at once on one member; default 1,024
+
+	Exposed *Exposure // the requests that callers over HTTP may make, from Expose; default none
 }
 
 func (c Config) filled() Config {
@@ -38,7 +40,7 @@ func (c Config) filled() Config {
 	return Config{
 		Idle: cmp.Or(c.Idle, 2*time.Minute), Max: cmp.Or(c.Max, 100_000), Queue: cmp.Or(c.Queue, 1024),
 		Timeout: cmp.Or(c.Timeout, 30*time.Second), Remember: cmp.Or(c.Remember, 5*time.Minute), Store: c.Store, Movable: c.Movable,
-		Attempts: cmp.Or(c.Attempts, 25), Deliveries: cmp.Or(c.Deliveries, 1024),
+		Attempts: cmp.Or(c.Attempts, 25), Deliveries: cmp.Or(c.Deliveries, 1024), Exposed: c.Exposed,
 	}
 }
 
@@ -140,6 +142,10 @@ func (h *host) Receive(_ *app.Context, msg any) {
 func (h *host) called(call *process.Request) {
 	if inspect, is := call.Body.(*wire.Inspect); is && h.unit != nil {
 		h.unit.inspect(call.From, string(inspect.GetKey()))
+		return
+	}
+	if survey, is := call.Body.(*wire.Survey); is && h.unit != nil {
+		h.unit.survey(call.From, survey)
 		return
 	}
 	switch req, is := call.Body.(*wire.Request); {

@@ -1,6 +1,8 @@
 package entity
 
 import (
+	"bytes"
+
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/process"
@@ -13,6 +15,8 @@ func pack(buf []byte, msg any) (name string, body []byte, err error) {
 	switch m := msg.(type) {
 	case nil:
 		return "", buf, nil
+	case jsonMessage:
+		return m.name, append(buf, m.body...), nil
 	case proto.Message:
 		body, err = proto.MarshalOptions{Deterministic: true}.MarshalAppend(buf, m)
 		return string(proto.MessageName(m)), body, err
@@ -27,6 +31,9 @@ func unpack(name string, body []byte, release string) (any, error) {
 	}
 	if isGo(name) {
 		return unpackGo(name, body, release)
+	}
+	if isJSON(name) {
+		return jsonMessage{name: name, body: bytes.Clone(body)}, nil
 	}
 	return process.Encoded{Type: name, Data: body}.Decode()
 }

@@ -17,6 +17,9 @@ import (
 const digestPart = 8
 
 func digestOf(name string, body []byte, msg any) []byte {
+	if isJSON(name) { // the same request as from Go, however it was spelled
+		name, body, _ = pack(nil, msg) // Exposure.decode has tried that
+	}
 	part := func(body []byte) []byte {
 		sum := sha256.Sum256(slices.Concat([]byte(name), []byte{0}, body))
 		return sum[:digestPart:digestPart]

@@ -115,6 +115,9 @@ func (j *job) reply(r reply) {
 	if o := u.member.observer.Load(); o != nil && o.Answered != nil {
 		o.Answered(u.group, u.clock()-j.came)
 	}
+	if isJSON(j.name) {
+		r = replyInJSON(r)
+	}
 	respond(j.from, r)
 }
 

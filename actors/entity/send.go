@@ -129,7 +129,7 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	if len(body) > maxMessage {
 		return Message{}, fmt.Errorf("%w: the message has %d bytes, and may have %d", ErrTooLarge, len(body), maxMessage)
 	}
-	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: newMessageID()}
+	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: newMessageID(), Sent: microsOf(time.Now())}
 	if e.current != nil && !o.isRepeat { // a trace has to end
 		durable.Trace = withoutHeader(e.current.trace)
 	}

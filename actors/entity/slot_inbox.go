@@ -23,6 +23,7 @@ import (
 type inbox struct {
 	delivery.Pass[Message]
 	current  *delivery.Letter[Message] // of the job that is queued or open; nil: there is none
+	began    time.Duration             // on the unit's clock
 	isFresh  bool                      // the actor has not run since the page was read
 	read     int                       // messages of all pages
 	anyRef   Message                   // one of them
@@ -120,7 +121,7 @@ func (s *slot) beginPass() {
 		cancel()
 		s.startClock()
 	}
-	s.inbox = &inbox{}
+	s.inbox = &inbox{began: u.clock()}
 }
 
 // beforeTimed returns the position in an inbox that precedes the messages with a time. The message is any of that inbox.

@@ -10,6 +10,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -58,9 +59,12 @@ func (s *slot) prepare(j *job) (msg any, r *refusal) {
 	case j.kind == turn.Wake:
 		return nil, nil
 	}
-	msg, err := unpack(j.name, j.body, s.unit.app.release)
+	msg, err := s.unit.app.decode(j.name, j.body)
 	if err != nil {
-		return nil, failed(fmt.Errorf("%w: %w", process.ErrUnsupported, err))
+		return nil, failed(err)
+	}
+	if op, is := msg.(*wire.Operation); is && j.kind == turn.Call {
+		return nil, s.operate(j, op)
 	}
 	if j.id != "" {
 		r = s.recall(j, msg)

@@ -43,6 +43,7 @@ type failure struct {
 	what      string        // its type and sender
 	retryAt   time.Duration // on the unit's clock
 	lookAt    time.Duration // until then the scanner does not wake the key for the Due of this message
+	heldAt    time.Duration // when an operator has parked it; a pass that began earlier may not have noted it
 	hasNote   bool          // a note of it is stored, or about to be
 	isNoted   bool          // the dictionary is known to have that note
 	uncertain bool          // the commit of an earlier attempt may have taken effect
@@ -86,11 +87,15 @@ func (fs *failures) remove(f *failure) {
 func (fs *failures) of(l *letter) *failure {
 	f := fs.byKey[l.To.Key][l.id]
 	if f == nil {
-		f = &failure{id: l.id, key: l.To.Key, due: l.Due, what: fmt.Sprintf("from %.64q of %s, a %s", l.From.Key, l.From.Group, l.typeName)}
+		f = &failure{id: l.id, key: l.To.Key, due: l.Due, what: describeMessage(l.Message, l.typeName)}
 		f.Since = time.Now()
 		fs.add(f)
 	}
 	return f
+}
+
+func describeMessage(m Message, typeName string) string {
+	return fmt.Sprintf("from %.64q of %s, a %s", m.From.Key, m.From.Group, typeName)
 }
 
 // retain forgets the failures of other keys. Their notes stay for those keys' next unit.
@@ -145,7 +150,7 @@ func (u *unit) holdsBack(m Message) (id messageID, waits bool) {
 		return "", false
 	case f.isNoted && !u.dict.View().IsKey(u.keys.notes()+string(f.id)): // an operator has erased the note
 		u.failures.remove(f)
-		u.failures.add(&failure{History: delivery.History{Since: time.Now()}, id: f.id, key: f.key, due: f.due, what: f.what, uncertain: f.uncertain})
+		u.failures.add(f.anew())
 		return f.id, false
 	case f.isParked(u.Attempts):
 		return f.id, true
@@ -175,7 +180,7 @@ func (u *unit) passEnded(key string, in *inbox, isWhole bool) {
 	pause := time.Duration(len(u.failures.byKey))*lookPausePerKey + time.Duration(in.read)*lookPausePerMessage
 	for _, f := range slices.Collect(maps.Values(u.failures.byKey[key])) {
 		f.lookAt = u.clock() + pause
-		if isWhole && !in.stillSet[f.id] {
+		if isWhole && !in.stillSet[f.id] && f.heldAt < in.began {
 			u.drop(f)
 		} else if f.isParked(u.Attempts) && u.clock() >= f.retryAt {
 			u.retryAfter(f, parkedPause)

@@ -13,7 +13,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// A storedNote is a failure as the dictionary has it. It is a stored format, which operators read.
+// A storedNote is a failure as the dictionary has it. It is a stored format.
 type storedNote struct {
 	Key    string    `json:"key"` // quoted as in Go, because it may have any bytes
 	What   string    `json:"what"`
@@ -32,6 +32,8 @@ type notebook struct {
 type pendingNote struct {
 	of    *failure
 	value []byte // nil: the note is to be erased
+
+	hasFailed bool // an attempt to write it
 }
 
 func (n *notebook) init() {
@@ -61,7 +63,7 @@ func (u *unit) note(f *failure) (written <-chan struct{}) {
 	value, _ := json.Marshal(storedNote{ // its times come from a Store or the clock, and have valid years
 		Key: strconv.Quote(f.key), What: f.what, Due: f.due, Parked: f.IsExhausted(u.Attempts), History: f.History,
 	})
-	return u.notes.add(pendingNote{f, value})
+	return u.notes.add(pendingNote{of: f, value: value})
 }
 
 func (u *unit) eraseNote(f *failure) { u.notes.add(pendingNote{of: f}) }
@@ -141,6 +143,7 @@ func (u *unit) flushNotes(ctx context.Context) {
 			if err == nil {
 				p.of.isNoted = p.value != nil
 			} else if !isOutdated {
+				p.hasFailed = true
 				u.notes.pending[p.of.id] = p
 			}
 		}

@@ -11,6 +11,7 @@
 // records PostgreSQL has read for that.
 //
 // With -migrate it instead moves so many keys from PostgreSQL to the dictionary and back, and reports the longest call.
+// With -calls it instead compares calls over HTTP with calls from Go.
 package main
 
 import (
@@ -77,6 +78,8 @@ func measure() (err error) {
 		return err
 	case *migrated > 0:
 		return c.measureMigration(schema)
+	case *calls > 0:
+		return c.measureCalls()
 	case *stored != "":
 		return c.measureMemory(schema)
 	}

@@ -42,8 +42,9 @@ const (
 
 // An order is a line to a member.
 type order struct {
-	Spread bool // the units over the members
-	Heap   bool // collect the garbage, measure the heap, and return free memory to the system
+	Spread bool          // the units over the members
+	Calls  time.Duration // for so long, measure the rate of calls from Go
+	Heap   bool          // collect the garbage, measure the heap, and return free memory to the system
 
 	MigrateTo string // store or dictionary
 
@@ -65,6 +66,8 @@ type report struct {
 	Live             int64
 	Late             map[string]time.Duration // of the reminders that have fired since the last report, by key
 	Migration        migration
+	Rate             float64 // calls in a second
+	Admin            string  // the TCP address of the admin API
 	Err              string
 }
 
@@ -108,6 +111,10 @@ func (c *clock) HandleCall(_ *genserver.Context, _ genserver.From, req any) gens
 	if b, is := req.(bump); is {
 		c.rung++
 		return b.Reply(c.rung)
+	}
+	if a, is := req.(add); is {
+		c.rung += a.N
+		return a.Reply(c.rung)
 	}
 	r := req.(remind)
 	for i := range r.Count {
@@ -161,7 +168,7 @@ groups: [{name: %s, copies: %d, run: [clock]}]`, ports[0], ports[1], ports[2], g
 	if err != nil {
 		return nil, err
 	}
-	config := entity.Config{Idle: idleAfter}
+	config := entity.Config{Idle: idleAfter, Exposed: entity.Expose(add{})}
 	if *stored != "" {
 		config.Idle = idleWithStored
 	}
@@ -177,7 +184,8 @@ groups: [{name: %s, copies: %d, run: [clock]}]`, ports[0], ports[1], ports[2], g
 	}
 	return node.Start(node.Config{
 		Name: name, Spec: what, DataDir: filepath.Join(dir, name), Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})),
-		Apps: app.Registry{"clock": entity.App(genserver.Props(func() genserver.Server { return &clock{} }), config)},
+		Admin: "127.0.0.1:0",
+		Apps:  app.Registry{"clock": entity.App(genserver.Props(func() genserver.Server { return &clock{} }), config)},
 	})
 }
 
@@ -216,6 +224,10 @@ func carryOut(n *node.Node, clocks *entity.Group, o order) (r report) {
 		defer cancel()
 		_, err = n.Control().Rebalance(ctx, model.Unit{})
 		err = errors.Join(err, n.Control().AwaitActive(ctx, model.Unit{}))
+	}
+	if o.Calls > 0 {
+		r.Admin = n.Admin()
+		r.Rate, err = rateFromGo(clocks, o.Calls)
 	}
 	if o.Heap {
 		var memory runtime.MemStats

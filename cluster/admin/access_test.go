@@ -31,6 +31,8 @@ var leastAccess = map[string]Access{
 	"Tokens/List": Viewer,
 
 	"Journal/Log": Operator, "Actors/Tree": Operator, "Entities/Show": Operator,
+	"Entities/Keys": Operator, "Entities/Messages": Operator, "Entities/Treat": Operator, "Entities/Delete": Operator,
+	"Entities/Remains": Viewer, "Entities/Purge": Admin,
 
 	"Control/Ask": Operator, "Control/Switchover": Operator, "Control/Withdraw": Operator, "Member/Stop": Operator, "Raft/Transfer": Operator,
 	"Dictionary/Erase": Operator, "Dictionary/ErasePrefix": Operator, "Dictionary/Store": Operator, "Dictionary/StoreMany": Operator, "Dictionary/Write": Operator,

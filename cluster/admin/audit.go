@@ -82,8 +82,8 @@ func keptElsewhere(ctx context.Context) {
 // audited records those requests to h that could change something, once they are answered.
 func audited(backend Backend, h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		procedure, is := strings.CutPrefix(r.URL.Path, rpcPath)
-		if !is || !orders()[procedure] {
+		procedure, is := auditedAs(r)
+		if !is {
 			h.ServeHTTP(w, r)
 			return
 		}
@@ -97,6 +97,23 @@ func audited(backend Backend, h http.Handler) http.Handler {
 			p.audit.Record(p.Call)
 		}
 	})
+}
+
+// auditedAs returns the procedure under which a request is recorded, if it is. The calls of those who have caller access are an
+// application's traffic, and no orders.
+func auditedAs(r *http.Request) (procedure string, is bool) {
+	if isCall(r.URL.Path) {
+		return callProcedure, !identityOf(r.Context()).isCaller
+	}
+	procedure, is = strings.CutPrefix(r.URL.Path, rpcPath)
+	return procedure, is && orders()[procedure]
+}
+
+// noteAccepted notes the success of a request that is no procedure of gendac.admin.v1.
+func noteAccepted(ctx context.Context) {
+	if p := pendingOf(ctx); p != nil {
+		p.Result = model.Accepted
+	}
 }
 
 // orders are the procedures that could change something: all that the definition does not declare to be without side effects.
@@ -222,6 +239,12 @@ func about(msg any) string {
 		return m.GetName() + " for " + m.GetAccess()
 	case *adminv1.RevokeTokenRequest:
 		return m.GetName()
+	case *adminv1.TreatRequest:
+		return aboutTreatment(m)
+	case *adminv1.DeleteKeyRequest:
+		return m.GetGroup() + " " + m.GetKey()
+	case *adminv1.PurgeRequest:
+		return m.GetGroup()
 	case *adminv1.StoreRequest:
 		return string(m.GetKey())
 	case *adminv1.StoreManyRequest:

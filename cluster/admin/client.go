@@ -48,7 +48,10 @@ const keptConnections = 8
 
 // Keeping returns a copy of the client that keeps up to eight connections open between requests. Do not change its fields. Call
 // release when you are done.
-func (c Client) Keeping() (kept Client, release func()) {
+func (c Client) Keeping() (kept Client, release func()) { return c.KeepingUpTo(keptConnections) }
+
+// KeepingUpTo is Keeping with another number of connections, for calls of entities. A member has 512 further places for those.
+func (c Client) KeepingUpTo(connections int) (kept Client, release func()) {
 	if c.direct != nil {
 		return c, func() {}
 	}
@@ -56,7 +59,7 @@ func (c Client) Keeping() (kept Client, release func()) {
 	client, base := c.http()
 	way := client.Transport.(*stated).RoundTripper.(*http.Transport)
 	way.DisableKeepAlives, way.IdleConnTimeout = false, RequestTimeout/2 // before the member ends them
-	way.MaxConnsPerHost, way.MaxIdleConnsPerHost = keptConnections, keptConnections
+	way.MaxConnsPerHost, way.MaxIdleConnsPerHost = connections, connections
 	c.kept = &connection{client, base}
 	return c, way.CloseIdleConnections
 }

@@ -30,6 +30,9 @@ func procedureOf(path string) string {
 	if _, known := orders()[procedure]; known {
 		return procedure
 	}
+	if isCall(path) {
+		return callProcedure
+	}
 	if path == "/v1/events" {
 		return "events"
 	}

@@ -25,6 +25,8 @@ type door struct {
 	most int
 	tls  bool // is spoken on the connections
 
+	further func() int // places beyond most, for callers of entities; nil: none
+
 	mu     sync.Mutex
 	guests []*guest // in the order in which they came
 }
@@ -71,7 +73,7 @@ func (d *door) Accept() (net.Conn, error) {
 func (d *door) place(g *guest) (leaves *guest, ok bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if len(d.guests) >= d.most {
+	if d.isFull() {
 		i := slices.IndexFunc(d.guests, func(g *guest) bool { return !g.busy })
 		if i < 0 {
 			return nil, false
@@ -81,6 +83,11 @@ func (d *door) place(g *guest) (leaves *guest, ok bool) {
 	}
 	d.guests = append(d.guests, g)
 	return leaves, true
+}
+
+func (d *door) isFull() bool {
+	beyond := len(d.guests) - d.most
+	return beyond >= 0 && (d.further == nil || beyond >= d.further())
 }
 
 // Close gives the place back.
@@ -136,8 +143,8 @@ func (g gate) guarded(h http.Handler) http.Handler {
 		}
 		who, _ := r.Context().Value(identityKey{}).(identity)
 		err := cmp.Or(who.err, g.checkHost(r))
-		if need := needs(r.URL.Path); err == nil && who.access < need {
-			err = fmt.Errorf("%w: %s has %v access, and this needs %v access", ErrAccess, callerOf(r).Who, who.access, need)
+		if need := needs(r.URL.Path); err == nil && !who.may(need) {
+			err = fmt.Errorf("%w: %s has %v access, and this needs %v access", ErrAccess, callerOf(r).Who, who.shownAccess(), need)
 		}
 		if err != nil {
 			deny(w, r, err)

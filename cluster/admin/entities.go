@@ -2,7 +2,12 @@ package admin
 
 import (
 	"context"
+	"encoding/base64"
+	"encoding/json"
+	"strconv"
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	"connectrpc.com/connect/v2"
 
@@ -30,16 +35,20 @@ func (a *entitiesAPI) Show(ctx context.Context, r *adminv1.EntityRequest) (*admi
 	if !can {
 		return nil, connect.Errorf(connect.CodeUnimplemented, "this member shows no entities")
 	}
-	e, err := b.Entity(ctx, r.GetGroup(), string(r.GetKey()))
+	key, e, err := findEntity(ctx, b, r)
 	if err != nil {
 		return nil, err
 	}
 	out := &adminv1.EntityResponse{
 		Unit: e.Unit, Member: e.Member, Epoch: e.Epoch, Problem: short(e.Problem, maxWhy),
-		Live: e.Live, Version: uint32(e.Version), State: e.State, Machine: e.Machine,
+		Live: e.Live, Version: uint32(e.Version), State: e.State, Machine: e.Machine, Key: KeyText(key),
+	}
+	if isJSONState(e.State) {
+		out.StateJson = string(e.State)
 	}
 	for _, m := range e.Pending {
 		shown := &adminv1.EntityMessage{FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: m.Type}
+		shown.FromKeyText, shown.NameText = KeyText(m.From.Key), KeyText(m.Name)
 		if !m.Due.IsZero() {
 			shown.Due = m.Due.UnixMicro()
 		}
@@ -47,6 +56,56 @@ func (a *entitiesAPI) Show(ctx context.Context, r *adminv1.EntityRequest) (*admi
 	}
 	return out, nil
 }
+
+// findEntity returns the key that a request means. Release 0.4 took the field "key" of JSON for base64, so such a key is tried second.
+func findEntity(ctx context.Context, b entitiesBackend, r *adminv1.EntityRequest) (key string, e Entity, err error) {
+	key = string(r.GetKey())
+	if r.KeyText != nil {
+		key = keyOfText(r.GetKeyText())
+	}
+	e, err = b.Entity(ctx, r.GetGroup(), key)
+	decoded, isBase64 := fromBase64(r.GetKeyText())
+	if !isBase64 || e.exists() {
+		return key, e, err
+	}
+	if other, otherErr := b.Entity(ctx, r.GetGroup(), decoded); otherErr == nil && e.Problem == "" && other.exists() {
+		return decoded, other, nil
+	}
+	return key, e, err
+}
+
+func (e Entity) exists() bool {
+	return e.Live || e.Version != 0 || len(e.Machine) > 0 || len(e.Pending) > 0
+}
+
+// fromBase64 takes the four forms that protobuf's JSON does, unless the last character has bits that no encoder sets.
+func fromBase64(text string) (string, bool) {
+	for _, form := range []*base64.Encoding{base64.StdEncoding, base64.URLEncoding, base64.RawStdEncoding, base64.RawURLEncoding} {
+		if decoded, err := form.Strict().DecodeString(text); err == nil {
+			return string(decoded), text != ""
+		}
+	}
+	return "", false
+}
+
+// KeyText returns a key as the API writes it: as it is, or in Go's double quotes if it is not UTF-8 or begins with such a quote.
+func KeyText(key string) string {
+	if utf8.ValidString(key) && !strings.HasPrefix(key, `"`) {
+		return key
+	}
+	return strconv.Quote(key)
+}
+
+// keyOfText is the inverse of KeyText.
+func keyOfText(text string) string {
+	if key, err := strconv.Unquote(text); err == nil && text[0] == '"' {
+		return key
+	}
+	return text
+}
+
+// isJSONState tells JSON from protobuf, which may begin with white space and happen to be JSON too.
+func isJSONState(state []byte) bool { return json.Valid(state) && state[0] > ' ' && utf8.Valid(state) }
 
 // Entity says where a key of a group of entities lives, and what is stored of it. It needs operator access, and fails as Status does, or
 // with ErrUnknownGroup.

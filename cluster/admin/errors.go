@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/feature"
 	"github.com/gendac/gendac/gdict"
@@ -184,6 +185,11 @@ var refusals = []refusal{
 	{"forbidden_access", ErrAccess, http.StatusForbidden, ExitOther, nil},
 	{"forbidden_token", ErrToken, http.StatusForbidden, ExitOther, nil},
 	{"forbidden_certificate", ErrCertificate, http.StatusForbidden, ExitOther, nil},
+	{"not_done", ErrNotDone, http.StatusServiceUnavailable, ExitOther, nil},
+	{"not_exposed", entity.ErrNotExposed, http.StatusNotFound, ExitNotFound, nil},
+	{"reused_id", entity.ErrReusedID, http.StatusConflict, ExitConflict, nil},
+	{"rejected", entity.ErrRejected, http.StatusUnprocessableEntity, ExitConflict, nil},
+	{"deleted", entity.ErrDeleted, http.StatusGone, ExitOther, nil},
 	{"timeout", ErrTimeout, http.StatusGatewayTimeout, ExitOther, []error{genleader.ErrNotAsked}},
 	{"internal", ErrInternal, http.StatusInternalServerError, ExitOther, nil},
 }

@@ -29,6 +29,8 @@ type identity struct {
 	access Access
 	err    error // why nothing is allowed
 
+	isCaller bool // has Caller, which is no part of access
+
 	// again checks the token or certificate as of now; nil if there is none. quick: that is cheap enough for each message.
 	again func() identity
 	quick bool
@@ -51,7 +53,8 @@ func (g gate) identify(backend Backend, r *http.Request) identity {
 		who.access = access
 	}
 	if guest := guestOf(r.Context()); guest != nil {
-		who.access, who.err = guest.access, guest.refused
+		who = granted("", guest.access)
+		who.err = guest.refused
 	}
 	if who.err != nil || isProbe(r.URL.Path) {
 		return who
@@ -88,14 +91,15 @@ func byCertificate(authorities *x509.CertPool, conn *tls.ConnectionState) identi
 	if _, err := keyring.Verify(authorities, conn.PeerCertificates, x509.ExtKeyUsageClientAuth); err != nil {
 		return identity{err: fmt.Errorf("%w: %s: %s", ErrCertificate, name, whyNot(err))}
 	}
-	who := identity{name: name}
+	var all Access
 	for _, text := range keyring.Access(shown) {
 		if access, err := ParseAccess(text); err == nil {
-			who.access = max(who.access, access)
+			all = all.with(access)
 		}
 	}
-	if who.access == 0 {
-		who.err = fmt.Errorf("%w: %s gives no access: have one issued with URI:gendac-access:viewer, operator or admin in its subject alternative names", ErrAccess, name)
+	who := granted(name, all)
+	if all == 0 {
+		who.err = fmt.Errorf("%w: %s gives no access: have one issued with URI:gendac-access:viewer, caller, operator or admin in its subject alternative names", ErrAccess, name)
 	}
 	return who
 }

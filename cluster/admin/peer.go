@@ -48,7 +48,7 @@ func (p peerRule) judge(who credentials) (access Access, err error) {
 		if p.gid >= 0 && gid == p.gid {
 			return Admin, nil
 		}
-		access = max(access, p.further[gid])
+		access = access.with(p.further[gid])
 	}
 	if access == 0 {
 		err = fmt.Errorf("%w: user %d is neither root, nor user %d, nor in a group of the socket", ErrPeer, who.uid, p.uid)

@@ -173,6 +173,7 @@ func (s *Server) Serve(backend Backend) {
 	s.http.Handler = newHandler(s.streams, backend, s.gate)
 	s.serving = true
 	for _, d := range s.doors {
+		d.further = placesForCalls(backend)
 		listener := net.Listener(d)
 		if d.tls {
 			listener = tls.NewListener(listener, s.gate.tlsConfig())
@@ -240,7 +241,7 @@ func newHandler(ending context.Context, backend Backend, g gate) http.Handler {
 	})
 	sites := http.NewCrossOriginProtection()
 	sites.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { deny(w, r, ErrForbidden) }))
-	api := g.identified(backend, audited(backend, g.guarded(sites.Handler(new(bodies).metered(forwarding(backend, mux))))))
+	api := g.identified(backend, audited(backend, g.guarded(sites.Handler(withCalls(backend, new(bodies).metered(forwarding(backend, mux)))))))
 	api = g.count.around(api)
 	if g.ui != nil {
 		mux.Handle(UIPath, visited(g.ui, backend, api))

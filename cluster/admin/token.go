@@ -70,5 +70,5 @@ func byToken(backend Backend, secret string) identity {
 	case !time.Now().Before(t.Until):
 		return identity{name: "token " + name, err: fmt.Errorf("%w: %s has ended at %s", ErrToken, name, t.Until.Format(time.RFC3339))}
 	}
-	return identity{name: "token " + name, access: access}
+	return granted("token "+name, access)
 }

@@ -38,10 +38,10 @@ func newAudit(n *Node) *audit {
 // Audit implements admin.Backend.
 func (b backend) Audit() admin.Audit { return b.audit }
 
-// Record implements admin.Audit. Writes of the dictionary may be many, so the log has them as details.
+// Record implements admin.Audit. Writes of the dictionary and calls of entities may be many, so the log has them as details.
 func (a *audit) Record(c model.Call) {
 	level := slog.LevelInfo
-	if strings.HasPrefix(c.Procedure, "Dictionary/") {
+	if strings.HasPrefix(c.Procedure, "Dictionary/") || c.Procedure == "Entities/Call" {
 		level = slog.LevelDebug
 	}
 	a.node.cfg.Logger.Log(context.Background(), level, "order", slog.String("what", strings.TrimSpace(c.Procedure+" "+c.Of)),

@@ -2,27 +2,32 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
 )
 
-// Entity answers Entities/Show of the admin API. It asks only a group whose units have claimed keys: another application would get a
-// message that it does not expect.
+// Entities returns the way to a group for the service Entities of the admin API.
+func (b backend) Entities(group string) (*entity.Group, error) {
+	entities, err := b.entitiesOf(group)
+	if errors.Is(err, errNoEntities) {
+		err = fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
+	}
+	return entities, err
+}
+
+// Entity answers Entities/Show of the admin API.
 func (b backend) Entity(ctx context.Context, group, key string) (admin.Entity, error) {
-	if _, known := b.core.Specification().Spec.Group(group); !known {
-		return admin.Entity{}, fmt.Errorf("%w: %.200q", admin.ErrUnknownGroup, group)
+	entities, err := b.Entities(group)
+	if err != nil {
+		return admin.Entity{}, err
 	}
-	claimed := false
-	for range b.Dict().View().Scan(gdict.Range{Prefix: "entity/" + group + "/claim/", Limit: 1}) {
-		claimed = true
-	}
-	if !claimed {
-		return admin.Entity{}, fmt.Errorf("%w: no unit of %s has run entities", admin.ErrBadRequest, group)
-	}
-	found, err := entity.In(group, b.Active).Inspect(ctx, key)
+	found, err := entities.Inspect(ctx, key)
 	switch {
 	case err == nil:
 		return admin.Entity{Inspection: found}, nil
@@ -30,4 +35,28 @@ func (b backend) Entity(ctx context.Context, group, key string) (admin.Entity, e
 		return admin.Entity{}, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
 	}
 	return admin.Entity{Inspection: found, Problem: err.Error()}, nil
+}
+
+// Remains answers Entities/Remains of the admin API.
+func (b backend) Remains(ctx context.Context, group string) (entity.Remains, error) {
+	if err := b.Joined(); err != nil {
+		return entity.Remains{}, err
+	}
+	return entity.RemainsOf(ctx, b.Dict(), b.Active, group)
+}
+
+// Purge answers Entities/Purge of the admin API.
+func (b backend) Purge(ctx context.Context, group string) (isDone bool, err error) {
+	if err := b.Joined(); err != nil {
+		return false, err
+	}
+	mayAct := func(name string, epoch uint64) bool {
+		var unit model.Unit
+		return unit.UnmarshalText([]byte(name)) == nil && store.MayAct(b.core.OwnDict(), unit, epoch)
+	}
+	find := func(unit string) (*active.Target, error) {
+		b.core.Records().CatchUp() // Purge has just brought the dictionary up to date
+		return b.Active(unit)
+	}
+	return entity.Purge(ctx, b.Dict(), find, mayAct, group)
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -51,6 +52,7 @@ type Node struct {
 	balancers balancers
 	added     addedAlarms
 	namesakes namesakes
+	entities  sync.Map // an *entity.Group for each name that the admin API has used
 }
 
 // Start runs this member until Stop, or until it fails. It returns once the member can be reached by the others, not once

@@ -25,6 +25,18 @@ const (
 const (
 	// EntitiesShowProcedure is the procedure name of the Entities's Show RPC.
 	EntitiesShowProcedure = "/gendac.admin.v1.Entities/Show"
+	// EntitiesKeysProcedure is the procedure name of the Entities's Keys RPC.
+	EntitiesKeysProcedure = "/gendac.admin.v1.Entities/Keys"
+	// EntitiesMessagesProcedure is the procedure name of the Entities's Messages RPC.
+	EntitiesMessagesProcedure = "/gendac.admin.v1.Entities/Messages"
+	// EntitiesTreatProcedure is the procedure name of the Entities's Treat RPC.
+	EntitiesTreatProcedure = "/gendac.admin.v1.Entities/Treat"
+	// EntitiesDeleteProcedure is the procedure name of the Entities's Delete RPC.
+	EntitiesDeleteProcedure = "/gendac.admin.v1.Entities/Delete"
+	// EntitiesRemainsProcedure is the procedure name of the Entities's Remains RPC.
+	EntitiesRemainsProcedure = "/gendac.admin.v1.Entities/Remains"
+	// EntitiesPurgeProcedure is the procedure name of the Entities's Purge RPC.
+	EntitiesPurgeProcedure = "/gendac.admin.v1.Entities/Purge"
 )
 
 var (
@@ -36,6 +48,51 @@ var (
 			IdempotencyLevel: connect.IdempotencyNoSideEffects,
 		}
 	})
+	entitiesKeysSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Keys"),
+			Procedure:        EntitiesKeysProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	entitiesMessagesSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Messages"),
+			Procedure:        EntitiesMessagesProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	entitiesTreatSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Treat"),
+			Procedure:  EntitiesTreatProcedure,
+		}
+	})
+	entitiesDeleteSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Delete"),
+			Procedure:  EntitiesDeleteProcedure,
+		}
+	})
+	entitiesRemainsSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Remains"),
+			Procedure:        EntitiesRemainsProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	entitiesPurgeSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Purge"),
+			Procedure:  EntitiesPurgeProcedure,
+		}
+	})
 )
 
 // EntitiesClient is a client for the gendac.admin.v1.Entities service.
@@ -43,6 +100,19 @@ type EntitiesClient interface {
 	// Show says where a key lives and what is stored of it, without starting its entity. It needs operator access: the state may be from
 	// a database that viewers cannot read.
 	Show(context.Context, *EntityRequest) (*EntityResponse, error)
+	// Keys lists the keys that have state, in the order of their bytes. It needs operator access.
+	Keys(context.Context, *KeysRequest) (*KeysResponse, error)
+	// Messages lists the durable messages to a group that have not taken effect yet. It needs operator access.
+	Messages(context.Context, *MessagesRequest) (*MessagesResponse, error)
+	// Treat retries, parks or drops the messages of one page, and answers with those that it has changed, as they were before. Messages
+	// is its preview.
+	Treat(context.Context, *TreatRequest) (*MessagesResponse, error)
+	// Delete erases the state and the reminders of a key.
+	Delete(context.Context, *DeleteKeyRequest) (*DeleteKeyResponse, error)
+	// Remains counts what is stored of a group, which may have been removed from the specification.
+	Remains(context.Context, *RemainsRequest) (*RemainsResponse, error)
+	// Purge erases what a removed group has left, for a few seconds. Repeat it until it is done. It needs admin access.
+	Purge(context.Context, *PurgeRequest) (*PurgeResponse, error)
 }
 
 // NewEntitiesClient constructs a client for the gendac.admin.v1.Entities service. Multiple service
@@ -56,6 +126,19 @@ type EntitiesHandler interface {
 	// Show says where a key lives and what is stored of it, without starting its entity. It needs operator access: the state may be from
 	// a database that viewers cannot read.
 	Show(context.Context, *EntityRequest) (*EntityResponse, error)
+	// Keys lists the keys that have state, in the order of their bytes. It needs operator access.
+	Keys(context.Context, *KeysRequest) (*KeysResponse, error)
+	// Messages lists the durable messages to a group that have not taken effect yet. It needs operator access.
+	Messages(context.Context, *MessagesRequest) (*MessagesResponse, error)
+	// Treat retries, parks or drops the messages of one page, and answers with those that it has changed, as they were before. Messages
+	// is its preview.
+	Treat(context.Context, *TreatRequest) (*MessagesResponse, error)
+	// Delete erases the state and the reminders of a key.
+	Delete(context.Context, *DeleteKeyRequest) (*DeleteKeyResponse, error)
+	// Remains counts what is stored of a group, which may have been removed from the specification.
+	Remains(context.Context, *RemainsRequest) (*RemainsResponse, error)
+	// Purge erases what a removed group has left, for a few seconds. Repeat it until it is done. It needs admin access.
+	Purge(context.Context, *PurgeRequest) (*PurgeResponse, error)
 }
 
 // RegisterEntitiesHandler registers svc as the gendac.admin.v1.Entities implementation on server.
@@ -63,6 +146,12 @@ func RegisterEntitiesHandler(server *connect.Server, svc EntitiesHandler) {
 	adapter := entitiesHandler{svc: svc}
 	server.Register(
 		connect.Method{Spec: entitiesShowSpec(), Handler: adapter.show},
+		connect.Method{Spec: entitiesKeysSpec(), Handler: adapter.keys},
+		connect.Method{Spec: entitiesMessagesSpec(), Handler: adapter.messages},
+		connect.Method{Spec: entitiesTreatSpec(), Handler: adapter.treat},
+		connect.Method{Spec: entitiesDeleteSpec(), Handler: adapter.delete},
+		connect.Method{Spec: entitiesRemainsSpec(), Handler: adapter.remains},
+		connect.Method{Spec: entitiesPurgeSpec(), Handler: adapter.purge},
 	)
 }
 
@@ -71,6 +160,30 @@ type UnimplementedEntitiesHandler struct{}
 
 func (UnimplementedEntitiesHandler) Show(context.Context, *EntityRequest) (*EntityResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Show is not implemented")
+}
+
+func (UnimplementedEntitiesHandler) Keys(context.Context, *KeysRequest) (*KeysResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Keys is not implemented")
+}
+
+func (UnimplementedEntitiesHandler) Messages(context.Context, *MessagesRequest) (*MessagesResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Messages is not implemented")
+}
+
+func (UnimplementedEntitiesHandler) Treat(context.Context, *TreatRequest) (*MessagesResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Treat is not implemented")
+}
+
+func (UnimplementedEntitiesHandler) Delete(context.Context, *DeleteKeyRequest) (*DeleteKeyResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Delete is not implemented")
+}
+
+func (UnimplementedEntitiesHandler) Remains(context.Context, *RemainsRequest) (*RemainsResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Remains is not implemented")
+}
+
+func (UnimplementedEntitiesHandler) Purge(context.Context, *PurgeRequest) (*PurgeResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Purge is not implemented")
 }
 
 type entitiesClient struct {
@@ -85,6 +198,54 @@ func (c *entitiesClient) Show(ctx context.Context, req *EntityRequest) (*EntityR
 	return &res, nil
 }
 
+func (c *entitiesClient) Keys(ctx context.Context, req *KeysRequest) (*KeysResponse, error) {
+	var res KeysResponse
+	if err := c.client.CallUnary(ctx, entitiesKeysSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *entitiesClient) Messages(ctx context.Context, req *MessagesRequest) (*MessagesResponse, error) {
+	var res MessagesResponse
+	if err := c.client.CallUnary(ctx, entitiesMessagesSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *entitiesClient) Treat(ctx context.Context, req *TreatRequest) (*MessagesResponse, error) {
+	var res MessagesResponse
+	if err := c.client.CallUnary(ctx, entitiesTreatSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *entitiesClient) Delete(ctx context.Context, req *DeleteKeyRequest) (*DeleteKeyResponse, error) {
+	var res DeleteKeyResponse
+	if err := c.client.CallUnary(ctx, entitiesDeleteSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *entitiesClient) Remains(ctx context.Context, req *RemainsRequest) (*RemainsResponse, error) {
+	var res RemainsResponse
+	if err := c.client.CallUnary(ctx, entitiesRemainsSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *entitiesClient) Purge(ctx context.Context, req *PurgeRequest) (*PurgeResponse, error) {
+	var res PurgeResponse
+	if err := c.client.CallUnary(ctx, entitiesPurgeSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
 type entitiesHandler struct{ svc EntitiesHandler }
 
 func (h entitiesHandler) show(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
@@ -93,6 +254,78 @@ func (h entitiesHandler) show(ctx context.Context, _ connect.Spec, stream connec
 		return err
 	}
 	res, err := h.svc.Show(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h entitiesHandler) keys(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req KeysRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Keys(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h entitiesHandler) messages(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req MessagesRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Messages(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h entitiesHandler) treat(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req TreatRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Treat(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h entitiesHandler) delete(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req DeleteKeyRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Delete(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h entitiesHandler) remains(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req RemainsRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Remains(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h entitiesHandler) purge(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req PurgeRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Purge(ctx, &req)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,8 @@ package adminv1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	durationpb "google.golang.org/protobuf/types/known/durationpb"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -22,9 +24,12 @@ const (
 )
 
 type EntityRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Group         string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
-	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Group string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	// The key as bytes, for a key that is not text.
+	Key []byte `protobuf:"bytes,2,opt,name=key,json=key_base64,proto3" json:"key,omitempty"`
+	// The key as text. Release 0.4 took base64 here: if nothing is stored of the key, and something of its decoding, that key is shown.
+	KeyText       *string `protobuf:"bytes,3,opt,name=key_text,json=key,proto3,oneof" json:"key_text,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -73,6 +78,13 @@ func (x *EntityRequest) GetKey() []byte {
 	return nil
 }
 
+func (x *EntityRequest) GetKeyText() string {
+	if x != nil && x.KeyText != nil {
+		return *x.KeyText
+	}
+	return ""
+}
+
 type EntityResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Unit  string                 `protobuf:"bytes,1,opt,name=unit,proto3" json:"unit,omitempty"`
@@ -90,7 +102,11 @@ type EntityResponse struct {
 	// The state of a genstatem, as JSON.
 	Machine []byte `protobuf:"bytes,8,opt,name=machine,proto3" json:"machine,omitempty"`
 	// The first 20 durable messages to the key.
-	Pending       []*EntityMessage `protobuf:"bytes,9,rep,name=pending,proto3" json:"pending,omitempty"`
+	Pending []*EntityMessage `protobuf:"bytes,9,rep,name=pending,proto3" json:"pending,omitempty"`
+	// The key that is shown, as text.
+	Key string `protobuf:"bytes,10,opt,name=key,proto3" json:"key,omitempty"`
+	// The state as text, if it is JSON.
+	StateJson     string `protobuf:"bytes,11,opt,name=state_json,json=stateJson,proto3" json:"state_json,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -188,6 +204,20 @@ func (x *EntityResponse) GetPending() []*EntityMessage {
 	return nil
 }
 
+func (x *EntityResponse) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *EntityResponse) GetStateJson() string {
+	if x != nil {
+		return x.StateJson
+	}
+	return ""
+}
+
 // An EntityMessage is a durable message that has not taken effect yet.
 type EntityMessage struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
@@ -196,7 +226,10 @@ type EntityMessage struct {
 	Name      []byte                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
 	Type      string                 `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`
 	// In microseconds of Unix time; 0 if it has no delay.
-	Due           int64 `protobuf:"varint,5,opt,name=due,proto3" json:"due,omitempty"`
+	Due int64 `protobuf:"varint,5,opt,name=due,proto3" json:"due,omitempty"`
+	// The sender's key and the name as text.
+	FromKeyText   string `protobuf:"bytes,6,opt,name=from_key_text,json=fromKeyText,proto3" json:"from_key_text,omitempty"`
+	NameText      string `protobuf:"bytes,7,opt,name=name_text,json=nameText,proto3" json:"name_text,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -266,14 +299,853 @@ func (x *EntityMessage) GetDue() int64 {
 	return 0
 }
 
+func (x *EntityMessage) GetFromKeyText() string {
+	if x != nil {
+		return x.FromKeyText
+	}
+	return ""
+}
+
+func (x *EntityMessage) GetNameText() string {
+	if x != nil {
+		return x.NameText
+	}
+	return ""
+}
+
+type KeysRequest struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Group  string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	Prefix string                 `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// The field next of the previous page.
+	Cursor string `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	// Default 100, at most 1,000.
+	Limit         uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeysRequest) Reset() {
+	*x = KeysRequest{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeysRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeysRequest) ProtoMessage() {}
+
+func (x *KeysRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeysRequest.ProtoReflect.Descriptor instead.
+func (*KeysRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *KeysRequest) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *KeysRequest) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *KeysRequest) GetCursor() string {
+	if x != nil {
+		return x.Cursor
+	}
+	return ""
+}
+
+func (x *KeysRequest) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+type KeysResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Keys  []string               `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
+	// Empty on the last page.
+	Next          string `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeysResponse) Reset() {
+	*x = KeysResponse{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeysResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeysResponse) ProtoMessage() {}
+
+func (x *KeysResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeysResponse.ProtoReflect.Descriptor instead.
+func (*KeysResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *KeysResponse) GetKeys() []string {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *KeysResponse) GetNext() string {
+	if x != nil {
+		return x.Next
+	}
+	return ""
+}
+
+type MessagesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Group string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	// The key of the receiver, or its beginning.
+	Key    *string `protobuf:"bytes,2,opt,name=key,proto3,oneof" json:"key,omitempty"`
+	Prefix string  `protobuf:"bytes,3,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Id     string  `protobuf:"bytes,4,opt,name=id,proto3" json:"id,omitempty"`
+	// The registered name, or its part after the last dot.
+	Type      string `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`
+	FromGroup string `protobuf:"bytes,6,opt,name=from_group,json=fromGroup,proto3" json:"from_group,omitempty"`
+	// failing selects the failing and the parked ones, and parked only those.
+	AtLeast string `protobuf:"bytes,7,opt,name=at_least,json=atLeast,proto3" json:"at_least,omitempty"`
+	// The field next of the previous page.
+	Cursor string `protobuf:"bytes,8,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	// Default 100, at most 1,000.
+	Limit         uint32 `protobuf:"varint,9,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MessagesRequest) Reset() {
+	*x = MessagesRequest{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MessagesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MessagesRequest) ProtoMessage() {}
+
+func (x *MessagesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MessagesRequest.ProtoReflect.Descriptor instead.
+func (*MessagesRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *MessagesRequest) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *MessagesRequest) GetKey() string {
+	if x != nil && x.Key != nil {
+		return *x.Key
+	}
+	return ""
+}
+
+func (x *MessagesRequest) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *MessagesRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *MessagesRequest) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *MessagesRequest) GetFromGroup() string {
+	if x != nil {
+		return x.FromGroup
+	}
+	return ""
+}
+
+func (x *MessagesRequest) GetAtLeast() string {
+	if x != nil {
+		return x.AtLeast
+	}
+	return ""
+}
+
+func (x *MessagesRequest) GetCursor() string {
+	if x != nil {
+		return x.Cursor
+	}
+	return ""
+}
+
+func (x *MessagesRequest) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+type MessagesResponse struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Messages []*ListedMessage       `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
+	// Empty on the last page. An earlier page may be short or empty.
+	Next          string `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MessagesResponse) Reset() {
+	*x = MessagesResponse{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MessagesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MessagesResponse) ProtoMessage() {}
+
+func (x *MessagesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MessagesResponse.ProtoReflect.Descriptor instead.
+func (*MessagesResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *MessagesResponse) GetMessages() []*ListedMessage {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+func (x *MessagesResponse) GetNext() string {
+	if x != nil {
+		return x.Next
+	}
+	return ""
+}
+
+// A ListedMessage is a durable message, and how its delivery goes.
+type ListedMessage struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Id        string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Key       string                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	FromGroup string                 `protobuf:"bytes,3,opt,name=from_group,json=fromGroup,proto3" json:"from_group,omitempty"`
+	FromKey   string                 `protobuf:"bytes,4,opt,name=from_key,json=fromKey,proto3" json:"from_key,omitempty"`
+	Name      string                 `protobuf:"bytes,5,opt,name=name,proto3" json:"name,omitempty"`
+	// timeout for the next timeout of a genstatem.
+	Type string `protobuf:"bytes,6,opt,name=type,proto3" json:"type,omitempty"`
+	// Absent for a timeout, and for a message of release 0.4.
+	Sent *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=sent,proto3" json:"sent,omitempty"`
+	// Absent if it has no delay.
+	Due   *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=due,proto3" json:"due,omitempty"`
+	Every *durationpb.Duration   `protobuf:"bytes,9,opt,name=every,proto3" json:"every,omitempty"`
+	// JSON. It is cut at 4 KiB unless the request has an id; body_size counts all of it.
+	Body     string `protobuf:"bytes,10,opt,name=body,proto3" json:"body,omitempty"`
+	BodySize uint32 `protobuf:"varint,11,opt,name=body_size,json=bodySize,proto3" json:"body_size,omitempty"`
+	// waiting, failing or parked.
+	State string `protobuf:"bytes,12,opt,name=state,proto3" json:"state,omitempty"`
+	// Those that have failed.
+	Attempts      uint32                 `protobuf:"varint,13,opt,name=attempts,proto3" json:"attempts,omitempty"`
+	FailingSince  *timestamppb.Timestamp `protobuf:"bytes,14,opt,name=failing_since,json=failingSince,proto3" json:"failing_since,omitempty"`
+	LastError     string                 `protobuf:"bytes,15,opt,name=last_error,json=lastError,proto3" json:"last_error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListedMessage) Reset() {
+	*x = ListedMessage{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListedMessage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListedMessage) ProtoMessage() {}
+
+func (x *ListedMessage) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListedMessage.ProtoReflect.Descriptor instead.
+func (*ListedMessage) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *ListedMessage) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *ListedMessage) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *ListedMessage) GetFromGroup() string {
+	if x != nil {
+		return x.FromGroup
+	}
+	return ""
+}
+
+func (x *ListedMessage) GetFromKey() string {
+	if x != nil {
+		return x.FromKey
+	}
+	return ""
+}
+
+func (x *ListedMessage) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ListedMessage) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *ListedMessage) GetSent() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Sent
+	}
+	return nil
+}
+
+func (x *ListedMessage) GetDue() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Due
+	}
+	return nil
+}
+
+func (x *ListedMessage) GetEvery() *durationpb.Duration {
+	if x != nil {
+		return x.Every
+	}
+	return nil
+}
+
+func (x *ListedMessage) GetBody() string {
+	if x != nil {
+		return x.Body
+	}
+	return ""
+}
+
+func (x *ListedMessage) GetBodySize() uint32 {
+	if x != nil {
+		return x.BodySize
+	}
+	return 0
+}
+
+func (x *ListedMessage) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *ListedMessage) GetAttempts() uint32 {
+	if x != nil {
+		return x.Attempts
+	}
+	return 0
+}
+
+func (x *ListedMessage) GetFailingSince() *timestamppb.Timestamp {
+	if x != nil {
+		return x.FailingSince
+	}
+	return nil
+}
+
+func (x *ListedMessage) GetLastError() string {
+	if x != nil {
+		return x.LastError
+	}
+	return ""
+}
+
+type TreatRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// retry, park or drop.
+	Action   string           `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
+	Messages *MessagesRequest `protobuf:"bytes,2,opt,name=messages,proto3" json:"messages,omitempty"`
+	// Must be set unless messages has an id.
+	All           bool `protobuf:"varint,3,opt,name=all,proto3" json:"all,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TreatRequest) Reset() {
+	*x = TreatRequest{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TreatRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TreatRequest) ProtoMessage() {}
+
+func (x *TreatRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TreatRequest.ProtoReflect.Descriptor instead.
+func (*TreatRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *TreatRequest) GetAction() string {
+	if x != nil {
+		return x.Action
+	}
+	return ""
+}
+
+func (x *TreatRequest) GetMessages() *MessagesRequest {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+func (x *TreatRequest) GetAll() bool {
+	if x != nil {
+		return x.All
+	}
+	return false
+}
+
+type DeleteKeyRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Group         string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	Key           *string                `protobuf:"bytes,2,opt,name=key,proto3,oneof" json:"key,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteKeyRequest) Reset() {
+	*x = DeleteKeyRequest{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteKeyRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteKeyRequest) ProtoMessage() {}
+
+func (x *DeleteKeyRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteKeyRequest.ProtoReflect.Descriptor instead.
+func (*DeleteKeyRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *DeleteKeyRequest) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *DeleteKeyRequest) GetKey() string {
+	if x != nil && x.Key != nil {
+		return *x.Key
+	}
+	return ""
+}
+
+type DeleteKeyResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Whether the key had state or reminders.
+	Existed       bool `protobuf:"varint,1,opt,name=existed,proto3" json:"existed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteKeyResponse) Reset() {
+	*x = DeleteKeyResponse{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteKeyResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteKeyResponse) ProtoMessage() {}
+
+func (x *DeleteKeyResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteKeyResponse.ProtoReflect.Descriptor instead.
+func (*DeleteKeyResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *DeleteKeyResponse) GetExisted() bool {
+	if x != nil {
+		return x.Existed
+	}
+	return false
+}
+
+type RemainsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Group         string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RemainsRequest) Reset() {
+	*x = RemainsRequest{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RemainsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RemainsRequest) ProtoMessage() {}
+
+func (x *RemainsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RemainsRequest.ProtoReflect.Descriptor instead.
+func (*RemainsRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *RemainsRequest) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+type RemainsResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Whether anything is stored of the group.
+	HasRun bool `protobuf:"varint,1,opt,name=has_run,json=hasRun,proto3" json:"has_run,omitempty"`
+	// The name of its store; empty for the dictionary.
+	Store    string `protobuf:"bytes,2,opt,name=store,proto3" json:"store,omitempty"`
+	Keys     uint64 `protobuf:"varint,3,opt,name=keys,proto3" json:"keys,omitempty"`
+	Messages uint64 `protobuf:"varint,4,opt,name=messages,proto3" json:"messages,omitempty"`
+	// There are more than could be counted in a second.
+	AtLeast       bool `protobuf:"varint,5,opt,name=at_least,json=atLeast,proto3" json:"at_least,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RemainsResponse) Reset() {
+	*x = RemainsResponse{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RemainsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RemainsResponse) ProtoMessage() {}
+
+func (x *RemainsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RemainsResponse.ProtoReflect.Descriptor instead.
+func (*RemainsResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *RemainsResponse) GetHasRun() bool {
+	if x != nil {
+		return x.HasRun
+	}
+	return false
+}
+
+func (x *RemainsResponse) GetStore() string {
+	if x != nil {
+		return x.Store
+	}
+	return ""
+}
+
+func (x *RemainsResponse) GetKeys() uint64 {
+	if x != nil {
+		return x.Keys
+	}
+	return 0
+}
+
+func (x *RemainsResponse) GetMessages() uint64 {
+	if x != nil {
+		return x.Messages
+	}
+	return 0
+}
+
+func (x *RemainsResponse) GetAtLeast() bool {
+	if x != nil {
+		return x.AtLeast
+	}
+	return false
+}
+
+type PurgeRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Group         string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PurgeRequest) Reset() {
+	*x = PurgeRequest{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PurgeRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PurgeRequest) ProtoMessage() {}
+
+func (x *PurgeRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PurgeRequest.ProtoReflect.Descriptor instead.
+func (*PurgeRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *PurgeRequest) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+type PurgeResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Done          bool                   `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PurgeResponse) Reset() {
+	*x = PurgeResponse{}
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PurgeResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PurgeResponse) ProtoMessage() {}
+
+func (x *PurgeResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_entities_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PurgeResponse.ProtoReflect.Descriptor instead.
+func (*PurgeResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_entities_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *PurgeResponse) GetDone() bool {
+	if x != nil {
+		return x.Done
+	}
+	return false
+}
+
 var File_cluster_admin_adminv1_entities_proto protoreflect.FileDescriptor
 
 const file_cluster_admin_adminv1_entities_proto_rawDesc = "" +
 	"\n" +
-	"$cluster/admin/adminv1/entities.proto\x12\x0fgendac.admin.v1\"7\n" +
+	"$cluster/admin/adminv1/entities.proto\x12\x0fgendac.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"g\n" +
 	"\rEntityRequest\x12\x14\n" +
-	"\x05group\x18\x01 \x01(\tR\x05group\x12\x10\n" +
-	"\x03key\x18\x02 \x01(\fR\x03key\"\x84\x02\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\x12\x17\n" +
+	"\x03key\x18\x02 \x01(\fR\n" +
+	"key_base64\x12\x1a\n" +
+	"\bkey_text\x18\x03 \x01(\tH\x00R\x03key\x88\x01\x01B\v\n" +
+	"\t_key_text\"\xb5\x02\n" +
 	"\x0eEntityResponse\x12\x12\n" +
 	"\x04unit\x18\x01 \x01(\tR\x04unit\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\tR\x06member\x12\x14\n" +
@@ -283,16 +1155,92 @@ const file_cluster_admin_adminv1_entities_proto_rawDesc = "" +
 	"\aversion\x18\x06 \x01(\rR\aversion\x12\x14\n" +
 	"\x05state\x18\a \x01(\fR\x05state\x12\x18\n" +
 	"\amachine\x18\b \x01(\fR\amachine\x128\n" +
-	"\apending\x18\t \x03(\v2\x1e.gendac.admin.v1.EntityMessageR\apending\"\x83\x01\n" +
+	"\apending\x18\t \x03(\v2\x1e.gendac.admin.v1.EntityMessageR\apending\x12\x10\n" +
+	"\x03key\x18\n" +
+	" \x01(\tR\x03key\x12\x1d\n" +
+	"\n" +
+	"state_json\x18\v \x01(\tR\tstateJson\"\xc4\x01\n" +
 	"\rEntityMessage\x12\x1d\n" +
 	"\n" +
 	"from_group\x18\x01 \x01(\tR\tfromGroup\x12\x19\n" +
 	"\bfrom_key\x18\x02 \x01(\fR\afromKey\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\fR\x04name\x12\x12\n" +
 	"\x04type\x18\x04 \x01(\tR\x04type\x12\x10\n" +
-	"\x03due\x18\x05 \x01(\x03R\x03due2X\n" +
+	"\x03due\x18\x05 \x01(\x03R\x03due\x12\"\n" +
+	"\rfrom_key_text\x18\x06 \x01(\tR\vfromKeyText\x12\x1b\n" +
+	"\tname_text\x18\a \x01(\tR\bnameText\"i\n" +
+	"\vKeysRequest\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x16\n" +
+	"\x06cursor\x18\x03 \x01(\tR\x06cursor\x12\x14\n" +
+	"\x05limit\x18\x04 \x01(\rR\x05limit\"6\n" +
+	"\fKeysResponse\x12\x12\n" +
+	"\x04keys\x18\x01 \x03(\tR\x04keys\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"\xea\x01\n" +
+	"\x0fMessagesRequest\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\x12\x15\n" +
+	"\x03key\x18\x02 \x01(\tH\x00R\x03key\x88\x01\x01\x12\x16\n" +
+	"\x06prefix\x18\x03 \x01(\tR\x06prefix\x12\x0e\n" +
+	"\x02id\x18\x04 \x01(\tR\x02id\x12\x12\n" +
+	"\x04type\x18\x05 \x01(\tR\x04type\x12\x1d\n" +
+	"\n" +
+	"from_group\x18\x06 \x01(\tR\tfromGroup\x12\x19\n" +
+	"\bat_least\x18\a \x01(\tR\aatLeast\x12\x16\n" +
+	"\x06cursor\x18\b \x01(\tR\x06cursor\x12\x14\n" +
+	"\x05limit\x18\t \x01(\rR\x05limitB\x06\n" +
+	"\x04_key\"b\n" +
+	"\x10MessagesResponse\x12:\n" +
+	"\bmessages\x18\x01 \x03(\v2\x1e.gendac.admin.v1.ListedMessageR\bmessages\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"\xe5\x03\n" +
+	"\rListedMessage\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\tR\x03key\x12\x1d\n" +
+	"\n" +
+	"from_group\x18\x03 \x01(\tR\tfromGroup\x12\x19\n" +
+	"\bfrom_key\x18\x04 \x01(\tR\afromKey\x12\x12\n" +
+	"\x04name\x18\x05 \x01(\tR\x04name\x12\x12\n" +
+	"\x04type\x18\x06 \x01(\tR\x04type\x12.\n" +
+	"\x04sent\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\x04sent\x12,\n" +
+	"\x03due\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x03due\x12/\n" +
+	"\x05every\x18\t \x01(\v2\x19.google.protobuf.DurationR\x05every\x12\x12\n" +
+	"\x04body\x18\n" +
+	" \x01(\tR\x04body\x12\x1b\n" +
+	"\tbody_size\x18\v \x01(\rR\bbodySize\x12\x14\n" +
+	"\x05state\x18\f \x01(\tR\x05state\x12\x1a\n" +
+	"\battempts\x18\r \x01(\rR\battempts\x12?\n" +
+	"\rfailing_since\x18\x0e \x01(\v2\x1a.google.protobuf.TimestampR\ffailingSince\x12\x1d\n" +
+	"\n" +
+	"last_error\x18\x0f \x01(\tR\tlastError\"v\n" +
+	"\fTreatRequest\x12\x16\n" +
+	"\x06action\x18\x01 \x01(\tR\x06action\x12<\n" +
+	"\bmessages\x18\x02 \x01(\v2 .gendac.admin.v1.MessagesRequestR\bmessages\x12\x10\n" +
+	"\x03all\x18\x03 \x01(\bR\x03all\"G\n" +
+	"\x10DeleteKeyRequest\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\x12\x15\n" +
+	"\x03key\x18\x02 \x01(\tH\x00R\x03key\x88\x01\x01B\x06\n" +
+	"\x04_key\"-\n" +
+	"\x11DeleteKeyResponse\x12\x18\n" +
+	"\aexisted\x18\x01 \x01(\bR\aexisted\"&\n" +
+	"\x0eRemainsRequest\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\"\x8b\x01\n" +
+	"\x0fRemainsResponse\x12\x17\n" +
+	"\ahas_run\x18\x01 \x01(\bR\x06hasRun\x12\x14\n" +
+	"\x05store\x18\x02 \x01(\tR\x05store\x12\x12\n" +
+	"\x04keys\x18\x03 \x01(\x04R\x04keys\x12\x1a\n" +
+	"\bmessages\x18\x04 \x01(\x04R\bmessages\x12\x19\n" +
+	"\bat_least\x18\x05 \x01(\bR\aatLeast\"$\n" +
+	"\fPurgeRequest\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\"#\n" +
+	"\rPurgeResponse\x12\x12\n" +
+	"\x04done\x18\x01 \x01(\bR\x04done2\xaf\x04\n" +
 	"\bEntities\x12L\n" +
-	"\x04Show\x12\x1e.gendac.admin.v1.EntityRequest\x1a\x1f.gendac.admin.v1.EntityResponse\"\x03\x90\x02\x01B0Z.github.com/gendac/gendac/cluster/admin/adminv1b\x06proto3"
+	"\x04Show\x12\x1e.gendac.admin.v1.EntityRequest\x1a\x1f.gendac.admin.v1.EntityResponse\"\x03\x90\x02\x01\x12H\n" +
+	"\x04Keys\x12\x1c.gendac.admin.v1.KeysRequest\x1a\x1d.gendac.admin.v1.KeysResponse\"\x03\x90\x02\x01\x12T\n" +
+	"\bMessages\x12 .gendac.admin.v1.MessagesRequest\x1a!.gendac.admin.v1.MessagesResponse\"\x03\x90\x02\x01\x12I\n" +
+	"\x05Treat\x12\x1d.gendac.admin.v1.TreatRequest\x1a!.gendac.admin.v1.MessagesResponse\x12O\n" +
+	"\x06Delete\x12!.gendac.admin.v1.DeleteKeyRequest\x1a\".gendac.admin.v1.DeleteKeyResponse\x12Q\n" +
+	"\aRemains\x12\x1f.gendac.admin.v1.RemainsRequest\x1a .gendac.admin.v1.RemainsResponse\"\x03\x90\x02\x01\x12F\n" +
+	"\x05Purge\x12\x1d.gendac.admin.v1.PurgeRequest\x1a\x1e.gendac.admin.v1.PurgeResponseB0Z.github.com/gendac/gendac/cluster/admin/adminv1b\x06proto3"
 
 var (
 	file_cluster_admin_adminv1_entities_proto_rawDescOnce sync.Once
@@ -306,21 +1254,53 @@ func file_cluster_admin_adminv1_entities_proto_rawDescGZIP() []byte {
 	return file_cluster_admin_adminv1_entities_proto_rawDescData
 }
 
-var file_cluster_admin_adminv1_entities_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_cluster_admin_adminv1_entities_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_cluster_admin_adminv1_entities_proto_goTypes = []any{
-	(*EntityRequest)(nil),  // 0: gendac.admin.v1.EntityRequest
-	(*EntityResponse)(nil), // 1: gendac.admin.v1.EntityResponse
-	(*EntityMessage)(nil),  // 2: gendac.admin.v1.EntityMessage
+	(*EntityRequest)(nil),         // 0: gendac.admin.v1.EntityRequest
+	(*EntityResponse)(nil),        // 1: gendac.admin.v1.EntityResponse
+	(*EntityMessage)(nil),         // 2: gendac.admin.v1.EntityMessage
+	(*KeysRequest)(nil),           // 3: gendac.admin.v1.KeysRequest
+	(*KeysResponse)(nil),          // 4: gendac.admin.v1.KeysResponse
+	(*MessagesRequest)(nil),       // 5: gendac.admin.v1.MessagesRequest
+	(*MessagesResponse)(nil),      // 6: gendac.admin.v1.MessagesResponse
+	(*ListedMessage)(nil),         // 7: gendac.admin.v1.ListedMessage
+	(*TreatRequest)(nil),          // 8: gendac.admin.v1.TreatRequest
+	(*DeleteKeyRequest)(nil),      // 9: gendac.admin.v1.DeleteKeyRequest
+	(*DeleteKeyResponse)(nil),     // 10: gendac.admin.v1.DeleteKeyResponse
+	(*RemainsRequest)(nil),        // 11: gendac.admin.v1.RemainsRequest
+	(*RemainsResponse)(nil),       // 12: gendac.admin.v1.RemainsResponse
+	(*PurgeRequest)(nil),          // 13: gendac.admin.v1.PurgeRequest
+	(*PurgeResponse)(nil),         // 14: gendac.admin.v1.PurgeResponse
+	(*timestamppb.Timestamp)(nil), // 15: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),   // 16: google.protobuf.Duration
 }
 var file_cluster_admin_adminv1_entities_proto_depIdxs = []int32{
-	2, // 0: gendac.admin.v1.EntityResponse.pending:type_name -> gendac.admin.v1.EntityMessage
-	0, // 1: gendac.admin.v1.Entities.Show:input_type -> gendac.admin.v1.EntityRequest
-	1, // 2: gendac.admin.v1.Entities.Show:output_type -> gendac.admin.v1.EntityResponse
-	2, // [2:3] is the sub-list for method output_type
-	1, // [1:2] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	2,  // 0: gendac.admin.v1.EntityResponse.pending:type_name -> gendac.admin.v1.EntityMessage
+	7,  // 1: gendac.admin.v1.MessagesResponse.messages:type_name -> gendac.admin.v1.ListedMessage
+	15, // 2: gendac.admin.v1.ListedMessage.sent:type_name -> google.protobuf.Timestamp
+	15, // 3: gendac.admin.v1.ListedMessage.due:type_name -> google.protobuf.Timestamp
+	16, // 4: gendac.admin.v1.ListedMessage.every:type_name -> google.protobuf.Duration
+	15, // 5: gendac.admin.v1.ListedMessage.failing_since:type_name -> google.protobuf.Timestamp
+	5,  // 6: gendac.admin.v1.TreatRequest.messages:type_name -> gendac.admin.v1.MessagesRequest
+	0,  // 7: gendac.admin.v1.Entities.Show:input_type -> gendac.admin.v1.EntityRequest
+	3,  // 8: gendac.admin.v1.Entities.Keys:input_type -> gendac.admin.v1.KeysRequest
+	5,  // 9: gendac.admin.v1.Entities.Messages:input_type -> gendac.admin.v1.MessagesRequest
+	8,  // 10: gendac.admin.v1.Entities.Treat:input_type -> gendac.admin.v1.TreatRequest
+	9,  // 11: gendac.admin.v1.Entities.Delete:input_type -> gendac.admin.v1.DeleteKeyRequest
+	11, // 12: gendac.admin.v1.Entities.Remains:input_type -> gendac.admin.v1.RemainsRequest
+	13, // 13: gendac.admin.v1.Entities.Purge:input_type -> gendac.admin.v1.PurgeRequest
+	1,  // 14: gendac.admin.v1.Entities.Show:output_type -> gendac.admin.v1.EntityResponse
+	4,  // 15: gendac.admin.v1.Entities.Keys:output_type -> gendac.admin.v1.KeysResponse
+	6,  // 16: gendac.admin.v1.Entities.Messages:output_type -> gendac.admin.v1.MessagesResponse
+	6,  // 17: gendac.admin.v1.Entities.Treat:output_type -> gendac.admin.v1.MessagesResponse
+	10, // 18: gendac.admin.v1.Entities.Delete:output_type -> gendac.admin.v1.DeleteKeyResponse
+	12, // 19: gendac.admin.v1.Entities.Remains:output_type -> gendac.admin.v1.RemainsResponse
+	14, // 20: gendac.admin.v1.Entities.Purge:output_type -> gendac.admin.v1.PurgeResponse
+	14, // [14:21] is the sub-list for method output_type
+	7,  // [7:14] is the sub-list for method input_type
+	7,  // [7:7] is the sub-list for extension type_name
+	7,  // [7:7] is the sub-list for extension extendee
+	0,  // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_cluster_admin_adminv1_entities_proto_init() }
@@ -328,13 +1308,16 @@ func file_cluster_admin_adminv1_entities_proto_init() {
 	if File_cluster_admin_adminv1_entities_proto != nil {
 		return
 	}
+	file_cluster_admin_adminv1_entities_proto_msgTypes[0].OneofWrappers = []any{}
+	file_cluster_admin_adminv1_entities_proto_msgTypes[5].OneofWrappers = []any{}
+	file_cluster_admin_adminv1_entities_proto_msgTypes[9].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_admin_adminv1_entities_proto_rawDesc), len(file_cluster_admin_adminv1_entities_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   3,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

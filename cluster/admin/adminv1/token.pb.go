@@ -27,7 +27,7 @@ type CreateTokenRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Up to 64 letters, digits, - and _.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// viewer, operator or admin.
+	// caller, viewer, operator or admin.
 	Access string `protobuf:"bytes,2,opt,name=access,proto3" json:"access,omitempty"`
 	// For how long, at most a year.
 	Valid         *durationpb.Duration `protobuf:"bytes,3,opt,name=valid,proto3" json:"valid,omitempty"`

@@ -77,8 +77,11 @@ func (f *applyFlags) run(cmd *cobra.Command, s *spec.Spec) error {
 	if err != nil {
 		return failed(cmd, err)
 	}
-	if !f.form.data() {
+	if f.form.data() {
+		printRemains(cmd.Context(), order(f.addr, ""), cmd.ErrOrStderr(), applied.Changes)
+	} else {
 		printApplied(out, applied)
+		printRemains(cmd.Context(), order(f.addr, ""), out, applied.Changes)
 	}
 	if f.options.DryRun || len(applied.Changes) == 0 {
 		return f.finish(out, applied, "")

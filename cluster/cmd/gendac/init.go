@@ -59,7 +59,7 @@ Run init again with the same DIR to add members or operators, or to renew certif
 	flags.StringVarP(&f.file, "file", "f", "", "specification to use instead of a generated one")
 	flags.StringSliceVar(&f.members, "member", nil, "NAME=HOST[:PORT] of a member to add; the default port is 7100")
 	flags.StringSliceVar(&f.witnesses, "witness", nil, "NAME=HOST[:PORT] of a witness to add, which votes and runs nothing")
-	flags.StringSliceVar(&f.operators, "operator", nil, "NAME[=ROLE] of a user to add: viewer, operator (the default) or admin")
+	flags.StringSliceVar(&f.operators, "operator", nil, "NAME[=ROLE] of a user to add: caller, viewer, operator (the default) or admin")
 	flags.StringSliceVar(&f.renew, "renew", nil, "members, open types and operators that get a new key and certificate")
 	flags.DurationVar(&f.valid, "valid", 365*24*time.Hour, "how long new certificates are valid")
 	return cmd

@@ -26,6 +26,9 @@
 //	gendac log b1 --follow                       what a member logs
 //	gendac group list                            groups that elect a leader, as the local member sees them: list, show, transfer
 //	gendac dict get orders/pair                  the shared dictionary: get, put, del, cas, list, watch, export, import
+//	gendac call wallets ann Deposit '{}'         call the entity of a key
+//	gendac messages list wallets --failed        durable messages: list, retry, park, drop
+//	gendac keys list wallets                     the keys of entities: list, delete
 //	gendac token create ci --access operator     tokens for the admin API: create, list, revoke
 //	gendac version
 //
@@ -203,10 +206,11 @@ These variables say which member is asked, and by whom:
 	}{
 		{"Look:", []*cobra.Command{
 			statusCommand(), membersCommand(), unitsCommand(), whyCommand(), historyCommand(), wishesCommand(), eventsCommand(), auditCommand(), journalCommand(), replayCommand(), readyCommand(), okToStopCommand(),
-			entityCommand(), planCommand(), doctorCommand(), uiCommand(),
+			planCommand(), doctorCommand(), uiCommand(),
 			traceCommand(), logCommand(), logsCommand(), bundleCommand(),
 		}},
 		{"Ask the cluster for something:", append(wishCommands(), switchoverCommand(), cancelCommand())},
+		{"Entities:", []*cobra.Command{callCommand(), entityCommand(), keysCommand(), messagesCommand(), purgeCommand()}},
 		{"Run a member:", []*cobra.Command{initCommand(), checkCommand(), sectioned(nodeCommand(), nodeSections), aliveCommand(), preStopCommand(), stopCommand(), recloneCommand(), drillCommand()}},
 		{"The specification:", []*cobra.Command{applyCommand(), specCommand(), memberCommand()}},
 		{"Backup and migration:", []*cobra.Command{backupCommand(), restoreCommand(), migrateCommand()}},

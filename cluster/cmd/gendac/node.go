@@ -98,7 +98,7 @@ its certificate files when they change, and on SIGHUP.`,
 	flags.StringSliceVar(&f.adminAlso, "admin-also", nil, "further addresses of the admin API; unlike --admin, it keeps the default socket")
 	flags.StringSliceVar(&f.adminHosts, "admin-host", nil, "HOST:PORT that the admin API also answers to, as of a forwarded port")
 	flags.StringVar(&f.adminGroup, "admin-group", "", "group that may use the socket of --admin unix:PATH, too")
-	flags.StringToStringVar(&f.adminAccess, "admin-access", nil, "GROUP=ACCESS: what a group may do by that socket, as viewer, operator or admin")
+	flags.StringToStringVar(&f.adminAccess, "admin-access", nil, "GROUP=ACCESS: what a group may do by that socket, as caller, viewer, operator or admin")
 	flags.BoolVar(&f.adminTokens, "admin-tokens", false, "ask callers on a loopback address for a token; \"gendac token\" makes them")
 	flags.StringVar(&f.adminTLS.cert, "admin-cert", "", "file with the certificate of the admin API (if not loopback, default: the files of --tls)")
 	flags.StringVar(&f.adminTLS.key, "admin-key", "", "file with the key of that certificate")

@@ -31,7 +31,7 @@ func tokenCreate() *cobra.Command {
 	var name string
 	var valid time.Duration
 	cmd := &cobra.Command{
-		Use:     "create NAME --access viewer|operator|admin",
+		Use:     "create NAME --access caller|viewer|operator|admin",
 		Short:   "Make a token, and print its secret",
 		Long:    `create prints the secret of a new token. The cluster keeps only a hash of it, so nobody can print it again.`,
 		Example: "  gendac token create dashboard --access viewer --valid 720h",
@@ -52,7 +52,7 @@ func tokenCreate() *cobra.Command {
 	adminFlag(cmd, &f.addr)
 	f.timeout = admin.RequestTimeout / 2
 	auditReasonFlag(cmd, &f.reason)
-	cmd.Flags().StringVar(&name, "access", "", "what it allows: viewer, operator or admin (required)")
+	cmd.Flags().StringVar(&name, "access", "", "what it allows: caller, viewer, operator or admin (required)")
 	cmd.Flags().DurationVar(&valid, "valid", 30*24*time.Hour, "for how long, at most a year")
 	return cmd
 }

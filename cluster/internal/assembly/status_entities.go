@@ -28,10 +28,10 @@ func alarmsOfEntities(g entity.GroupStats) (alarms []admin.Alarm) {
 	add(model.AlarmStoreLostWrites, g.LostWrites, g.LostWrites.Why, remedyOfLoss(g.LostWrites))
 	add(model.AlarmMessageParked, g.OldestParked,
 		fmt.Sprintf("%s parked; the oldest is to %.64q %s", subject(g.Parked, "durable message is", "durable messages are"), g.OldestParked.Key, g.OldestParked.Why),
-		"correct the receiver, and then have the message tried again: gendac dict del "+g.OldestParked.Record)
+		fmt.Sprintf("see why with \"gendac messages list %[1]s --parked\", correct the receiver, and then: gendac messages retry %[1]s --parked --all", g.Group))
 	add(model.AlarmMessageFailing, g.OldestFailing,
 		fmt.Sprintf("%s failing; the oldest is to %.64q %s", subject(g.Failing, "durable message keeps", "durable messages keep"), g.OldestFailing.Key, g.OldestFailing.Why),
-		"correct the receiver or its store; the message is tried again at least once a minute, until it is parked")
+		"correct the receiver or its store; the message is tried again at least once a minute, until it is parked: gendac messages list "+g.Group+" --failed")
 	add(model.AlarmMessageStranded, g.Stranded,
 		fmt.Sprintf("durable messages are due, the first to %.64q, and no unit of the group runs entities", g.Stranded.Key),
 		"start the group with an application of entity.App, or correct the address in the sender")

@@ -21,16 +21,17 @@ import (
 func Main(store entity.Store) error {
 	data := flag.String("data", "", "the `directory` below which each member has its own")
 	expire := flag.Duration("expire", 30*time.Second, "how long an order waits for its payment")
+	admin := flag.String("admin", "", "the `address` of the admin API, for gendac and for calls over HTTP")
 	flag.Parse()
 	if flag.NArg() != 2 || *data == "" {
-		return errors.New("usage: shop -data DIRECTORY [-expire DURATION] SPECIFICATION MEMBER")
+		return errors.New("usage: shop -data DIRECTORY [-admin ADDRESS] [-expire DURATION] SPECIFICATION MEMBER")
 	}
 	what, err := spec.Load(flag.Arg(0))
 	if err != nil {
 		return err
 	}
 	name := flag.Arg(1)
-	n, err := node.Start(node.Config{Name: name, Spec: what, DataDir: filepath.Join(*data, name), Apps: Apps(store, *expire)})
+	n, err := node.Start(node.Config{Name: name, Spec: what, Admin: *admin, DataDir: filepath.Join(*data, name), Apps: Apps(store, *expire)})
 	if err != nil {
 		return err
 	}

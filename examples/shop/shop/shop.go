@@ -25,11 +25,13 @@ const (
 
 // Apps returns the applications of the shop. A nil store is the dictionary. An order expires if it is not paid in time.
 func Apps(store entity.Store, expire time.Duration) app.Registry {
-	config := entity.Config{Store: store}
+	exposing := func(requests ...any) entity.Config { // these can be called over HTTP
+		return entity.Config{Store: store, Exposed: entity.Expose(requests...)}
+	}
 	return app.Registry{
-		"order":  entity.App(genstatem.Props(orderSpec(expire)), config),
-		"wallet": entity.App(genserver.Props(func() genserver.Server { return &wallet{} }), config),
-		"stock":  entity.App(genserver.Props(func() genserver.Server { return &item{} }), config),
+		"order":  entity.App(genstatem.Props(orderSpec(expire)), exposing(Place{}, Pay{}, Look{})),
+		"wallet": entity.App(genserver.Props(func() genserver.Server { return &wallet{} }), exposing(Deposit{})),
+		"stock":  entity.App(genserver.Props(func() genserver.Server { return &item{} }), exposing(Restock{})),
 	}
 }
 

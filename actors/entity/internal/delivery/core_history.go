@@ -18,6 +18,7 @@ type History struct {
 	Failures int       `json:"failures"`         // those of them that the receiver has caused
 	Deaths   int       `json:"deaths,omitempty"` // those of them whose process has ended meanwhile
 	Begun    bool      `json:"begun,omitempty"`  // an attempt is under way
+	Held     bool      `json:"held,omitempty"`   // an operator has parked the message
 	Since    time.Time `json:"since"`
 	Why      string    `json:"why,omitempty"` // the latest error
 }
@@ -53,7 +54,9 @@ func (h History) Inherited() History {
 }
 
 // IsExhausted reports whether the message is to be parked, if so many failures are allowed.
-func (h History) IsExhausted(limit int) bool { return h.Failures >= limit || h.Deaths >= MaxDeaths }
+func (h History) IsExhausted(limit int) bool {
+	return h.Held || h.Failures >= limit || h.Deaths >= MaxDeaths
+}
 
 // MustRunAlone reports whether the next death would park the message. Of several such messages a member handles one at a time, so that
 // the one which kills it takes no other along.

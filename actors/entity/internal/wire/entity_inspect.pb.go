@@ -21,6 +21,61 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type Operation_Verb int32
+
+const (
+	Operation_VERB_UNSPECIFIED Operation_Verb = 0
+	Operation_VERB_RETRY       Operation_Verb = 1
+	Operation_VERB_PARK        Operation_Verb = 2
+	Operation_VERB_DROP        Operation_Verb = 3
+	Operation_VERB_DELETE      Operation_Verb = 4
+)
+
+// Enum value maps for Operation_Verb.
+var (
+	Operation_Verb_name = map[int32]string{
+		0: "VERB_UNSPECIFIED",
+		1: "VERB_RETRY",
+		2: "VERB_PARK",
+		3: "VERB_DROP",
+		4: "VERB_DELETE",
+	}
+	Operation_Verb_value = map[string]int32{
+		"VERB_UNSPECIFIED": 0,
+		"VERB_RETRY":       1,
+		"VERB_PARK":        2,
+		"VERB_DROP":        3,
+		"VERB_DELETE":      4,
+	}
+)
+
+func (x Operation_Verb) Enum() *Operation_Verb {
+	p := new(Operation_Verb)
+	*p = x
+	return p
+}
+
+func (x Operation_Verb) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Operation_Verb) Descriptor() protoreflect.EnumDescriptor {
+	return file_entity_inspect_proto_enumTypes[0].Descriptor()
+}
+
+func (Operation_Verb) Type() protoreflect.EnumType {
+	return &file_entity_inspect_proto_enumTypes[0]
+}
+
+func (x Operation_Verb) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Operation_Verb.Descriptor instead.
+func (Operation_Verb) EnumDescriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{9, 0}
+}
+
 // Inspect asks a unit what is stored of a key.
 type Inspect struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -212,6 +267,652 @@ func (x *Pending) GetDue() uint64 {
 	return 0
 }
 
+// Survey asks any unit for a page of its group's keys or messages, or about a removed group that has used the same store.
+type Survey struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Types that are valid to be assigned to Of:
+	//
+	//	*Survey_Keys
+	//	*Survey_Messages
+	//	*Survey_Count
+	//	*Survey_Purge
+	Of            isSurvey_Of `protobuf_oneof:"of"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Survey) Reset() {
+	*x = Survey{}
+	mi := &file_entity_inspect_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Survey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Survey) ProtoMessage() {}
+
+func (x *Survey) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_inspect_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Survey.ProtoReflect.Descriptor instead.
+func (*Survey) Descriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Survey) GetOf() isSurvey_Of {
+	if x != nil {
+		return x.Of
+	}
+	return nil
+}
+
+func (x *Survey) GetKeys() *KeySurvey {
+	if x != nil {
+		if x, ok := x.Of.(*Survey_Keys); ok {
+			return x.Keys
+		}
+	}
+	return nil
+}
+
+func (x *Survey) GetMessages() *MessageSurvey {
+	if x != nil {
+		if x, ok := x.Of.(*Survey_Messages); ok {
+			return x.Messages
+		}
+	}
+	return nil
+}
+
+func (x *Survey) GetCount() string {
+	if x != nil {
+		if x, ok := x.Of.(*Survey_Count); ok {
+			return x.Count
+		}
+	}
+	return ""
+}
+
+func (x *Survey) GetPurge() string {
+	if x != nil {
+		if x, ok := x.Of.(*Survey_Purge); ok {
+			return x.Purge
+		}
+	}
+	return ""
+}
+
+type isSurvey_Of interface {
+	isSurvey_Of()
+}
+
+type Survey_Keys struct {
+	Keys *KeySurvey `protobuf:"bytes,1,opt,name=keys,proto3,oneof"`
+}
+
+type Survey_Messages struct {
+	Messages *MessageSurvey `protobuf:"bytes,2,opt,name=messages,proto3,oneof"`
+}
+
+type Survey_Count struct {
+	Count string `protobuf:"bytes,3,opt,name=count,proto3,oneof"` // the name of a group
+}
+
+type Survey_Purge struct {
+	Purge string `protobuf:"bytes,4,opt,name=purge,proto3,oneof"` // likewise
+}
+
+func (*Survey_Keys) isSurvey_Of() {}
+
+func (*Survey_Messages) isSurvey_Of() {}
+
+func (*Survey_Count) isSurvey_Of() {}
+
+func (*Survey_Purge) isSurvey_Of() {}
+
+// KeySurvey is entity.KeyQuery.
+type KeySurvey struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Prefix        []byte                 `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	From          []byte                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
+	Limit         uint32                 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeySurvey) Reset() {
+	*x = KeySurvey{}
+	mi := &file_entity_inspect_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeySurvey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeySurvey) ProtoMessage() {}
+
+func (x *KeySurvey) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_inspect_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeySurvey.ProtoReflect.Descriptor instead.
+func (*KeySurvey) Descriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *KeySurvey) GetPrefix() []byte {
+	if x != nil {
+		return x.Prefix
+	}
+	return nil
+}
+
+func (x *KeySurvey) GetFrom() []byte {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
+func (x *KeySurvey) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+// MessageSurvey is entity.MessageFilter, with a page.
+type MessageSurvey struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3,oneof" json:"key,omitempty"`
+	Prefix        []byte                 `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Id            string                 `protobuf:"bytes,3,opt,name=id,proto3" json:"id,omitempty"`
+	Type          string                 `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`
+	FromGroup     string                 `protobuf:"bytes,5,opt,name=from_group,json=fromGroup,proto3" json:"from_group,omitempty"`
+	Least         uint32                 `protobuf:"varint,6,opt,name=least,proto3" json:"least,omitempty"` // an entity.MessageState
+	After         *Position              `protobuf:"bytes,7,opt,name=after,proto3" json:"after,omitempty"`
+	Limit         uint32                 `protobuf:"varint,8,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MessageSurvey) Reset() {
+	*x = MessageSurvey{}
+	mi := &file_entity_inspect_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MessageSurvey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MessageSurvey) ProtoMessage() {}
+
+func (x *MessageSurvey) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_inspect_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MessageSurvey.ProtoReflect.Descriptor instead.
+func (*MessageSurvey) Descriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *MessageSurvey) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *MessageSurvey) GetPrefix() []byte {
+	if x != nil {
+		return x.Prefix
+	}
+	return nil
+}
+
+func (x *MessageSurvey) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *MessageSurvey) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *MessageSurvey) GetFromGroup() string {
+	if x != nil {
+		return x.FromGroup
+	}
+	return ""
+}
+
+func (x *MessageSurvey) GetLeast() uint32 {
+	if x != nil {
+		return x.Least
+	}
+	return 0
+}
+
+func (x *MessageSurvey) GetAfter() *Position {
+	if x != nil {
+		return x.After
+	}
+	return nil
+}
+
+func (x *MessageSurvey) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+// A Position names a stored message.
+type Position struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Due           uint64                 `protobuf:"varint,2,opt,name=due,proto3" json:"due,omitempty"` // as in Pending
+	Ref           []byte                 `protobuf:"bytes,3,opt,name=ref,proto3" json:"ref,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Position) Reset() {
+	*x = Position{}
+	mi := &file_entity_inspect_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Position) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Position) ProtoMessage() {}
+
+func (x *Position) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_inspect_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Position.ProtoReflect.Descriptor instead.
+func (*Position) Descriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Position) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *Position) GetDue() uint64 {
+	if x != nil {
+		return x.Due
+	}
+	return 0
+}
+
+func (x *Position) GetRef() []byte {
+	if x != nil {
+		return x.Ref
+	}
+	return nil
+}
+
+// Surveyed is the answer to Survey.
+type Surveyed struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Keys          [][]byte               `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
+	Messages      []*Listed              `protobuf:"bytes,2,rep,name=messages,proto3" json:"messages,omitempty"`
+	Next          *Position              `protobuf:"bytes,3,opt,name=next,proto3" json:"next,omitempty"` // absent: there are no further messages
+	KeyCount      uint32                 `protobuf:"varint,4,opt,name=key_count,json=keyCount,proto3" json:"key_count,omitempty"`
+	MessageCount  uint32                 `protobuf:"varint,5,opt,name=message_count,json=messageCount,proto3" json:"message_count,omitempty"`
+	Unfinished    bool                   `protobuf:"varint,6,opt,name=unfinished,proto3" json:"unfinished,omitempty"` // the counts are too low, or the purge has to go on
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Surveyed) Reset() {
+	*x = Surveyed{}
+	mi := &file_entity_inspect_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Surveyed) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Surveyed) ProtoMessage() {}
+
+func (x *Surveyed) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_inspect_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Surveyed.ProtoReflect.Descriptor instead.
+func (*Surveyed) Descriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Surveyed) GetKeys() [][]byte {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *Surveyed) GetMessages() []*Listed {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+func (x *Surveyed) GetNext() *Position {
+	if x != nil {
+		return x.Next
+	}
+	return nil
+}
+
+func (x *Surveyed) GetKeyCount() uint32 {
+	if x != nil {
+		return x.KeyCount
+	}
+	return 0
+}
+
+func (x *Surveyed) GetMessageCount() uint32 {
+	if x != nil {
+		return x.MessageCount
+	}
+	return 0
+}
+
+func (x *Surveyed) GetUnfinished() bool {
+	if x != nil {
+		return x.Unfinished
+	}
+	return false
+}
+
+// Listed is entity.ListedMessage.
+type Listed struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	At            *Position              `protobuf:"bytes,1,opt,name=at,proto3" json:"at,omitempty"`
+	Pending       *Pending               `protobuf:"bytes,2,opt,name=pending,proto3" json:"pending,omitempty"`
+	Sent          uint64                 `protobuf:"varint,3,opt,name=sent,proto3" json:"sent,omitempty"` // times are as in Pending
+	Every         int64                  `protobuf:"varint,4,opt,name=every,proto3" json:"every,omitempty"`
+	Body          []byte                 `protobuf:"bytes,5,opt,name=body,proto3" json:"body,omitempty"`
+	Size          uint32                 `protobuf:"varint,6,opt,name=size,proto3" json:"size,omitempty"`
+	State         uint32                 `protobuf:"varint,7,opt,name=state,proto3" json:"state,omitempty"`
+	Attempts      uint32                 `protobuf:"varint,8,opt,name=attempts,proto3" json:"attempts,omitempty"`
+	FailingSince  uint64                 `protobuf:"varint,9,opt,name=failing_since,json=failingSince,proto3" json:"failing_since,omitempty"`
+	Why           []byte                 `protobuf:"bytes,10,opt,name=why,proto3" json:"why,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Listed) Reset() {
+	*x = Listed{}
+	mi := &file_entity_inspect_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Listed) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Listed) ProtoMessage() {}
+
+func (x *Listed) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_inspect_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Listed.ProtoReflect.Descriptor instead.
+func (*Listed) Descriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Listed) GetAt() *Position {
+	if x != nil {
+		return x.At
+	}
+	return nil
+}
+
+func (x *Listed) GetPending() *Pending {
+	if x != nil {
+		return x.Pending
+	}
+	return nil
+}
+
+func (x *Listed) GetSent() uint64 {
+	if x != nil {
+		return x.Sent
+	}
+	return 0
+}
+
+func (x *Listed) GetEvery() int64 {
+	if x != nil {
+		return x.Every
+	}
+	return 0
+}
+
+func (x *Listed) GetBody() []byte {
+	if x != nil {
+		return x.Body
+	}
+	return nil
+}
+
+func (x *Listed) GetSize() uint32 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *Listed) GetState() uint32 {
+	if x != nil {
+		return x.State
+	}
+	return 0
+}
+
+func (x *Listed) GetAttempts() uint32 {
+	if x != nil {
+		return x.Attempts
+	}
+	return 0
+}
+
+func (x *Listed) GetFailingSince() uint64 {
+	if x != nil {
+		return x.FailingSince
+	}
+	return 0
+}
+
+func (x *Listed) GetWhy() []byte {
+	if x != nil {
+		return x.Why
+	}
+	return nil
+}
+
+// An Operation is an operator's call to a key. Its slot carries it out, without the actor.
+type Operation struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Verb          Operation_Verb         `protobuf:"varint,1,opt,name=verb,proto3,enum=gendac.entity.v1.Operation_Verb" json:"verb,omitempty"`
+	Messages      []*Listed              `protobuf:"bytes,2,rep,name=messages,proto3" json:"messages,omitempty"` // at and pending
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Operation) Reset() {
+	*x = Operation{}
+	mi := &file_entity_inspect_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Operation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Operation) ProtoMessage() {}
+
+func (x *Operation) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_inspect_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Operation.ProtoReflect.Descriptor instead.
+func (*Operation) Descriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *Operation) GetVerb() Operation_Verb {
+	if x != nil {
+		return x.Verb
+	}
+	return Operation_VERB_UNSPECIFIED
+}
+
+func (x *Operation) GetMessages() []*Listed {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+// Operated is the answer to an Operation.
+type Operated struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Changed       []uint32               `protobuf:"varint,1,rep,packed,name=changed,proto3" json:"changed,omitempty"` // indexes of messages
+	Existed       bool                   `protobuf:"varint,2,opt,name=existed,proto3" json:"existed,omitempty"`        // the deleted key had state or reminders
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Operated) Reset() {
+	*x = Operated{}
+	mi := &file_entity_inspect_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Operated) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Operated) ProtoMessage() {}
+
+func (x *Operated) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_inspect_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Operated.ProtoReflect.Descriptor instead.
+func (*Operated) Descriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Operated) GetChanged() []uint32 {
+	if x != nil {
+		return x.Changed
+	}
+	return nil
+}
+
+func (x *Operated) GetExisted() bool {
+	if x != nil {
+		return x.Existed
+	}
+	return false
+}
+
 var File_entity_inspect_proto protoreflect.FileDescriptor
 
 const file_entity_inspect_proto_rawDesc = "" +
@@ -231,7 +932,66 @@ const file_entity_inspect_proto_rawDesc = "" +
 	"\bfrom_key\x18\x02 \x01(\fR\afromKey\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\fR\x04name\x12\x12\n" +
 	"\x04type\x18\x04 \x01(\tR\x04type\x12\x10\n" +
-	"\x03due\x18\x05 \x01(\x04R\x03dueB6Z4github.com/gendac/gendac/actors/entity/internal/wireb\x06proto3"
+	"\x03due\x18\x05 \x01(\x04R\x03due\"\xb0\x01\n" +
+	"\x06Survey\x121\n" +
+	"\x04keys\x18\x01 \x01(\v2\x1b.gendac.entity.v1.KeySurveyH\x00R\x04keys\x12=\n" +
+	"\bmessages\x18\x02 \x01(\v2\x1f.gendac.entity.v1.MessageSurveyH\x00R\bmessages\x12\x16\n" +
+	"\x05count\x18\x03 \x01(\tH\x00R\x05count\x12\x16\n" +
+	"\x05purge\x18\x04 \x01(\tH\x00R\x05purgeB\x04\n" +
+	"\x02of\"M\n" +
+	"\tKeySurvey\x12\x16\n" +
+	"\x06prefix\x18\x01 \x01(\fR\x06prefix\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\fR\x04from\x12\x14\n" +
+	"\x05limit\x18\x03 \x01(\rR\x05limit\"\xe7\x01\n" +
+	"\rMessageSurvey\x12\x15\n" +
+	"\x03key\x18\x01 \x01(\fH\x00R\x03key\x88\x01\x01\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x0e\n" +
+	"\x02id\x18\x03 \x01(\tR\x02id\x12\x12\n" +
+	"\x04type\x18\x04 \x01(\tR\x04type\x12\x1d\n" +
+	"\n" +
+	"from_group\x18\x05 \x01(\tR\tfromGroup\x12\x14\n" +
+	"\x05least\x18\x06 \x01(\rR\x05least\x120\n" +
+	"\x05after\x18\a \x01(\v2\x1a.gendac.entity.v1.PositionR\x05after\x12\x14\n" +
+	"\x05limit\x18\b \x01(\rR\x05limitB\x06\n" +
+	"\x04_key\"@\n" +
+	"\bPosition\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\fR\x03key\x12\x10\n" +
+	"\x03due\x18\x02 \x01(\x04R\x03due\x12\x10\n" +
+	"\x03ref\x18\x03 \x01(\fR\x03ref\"\xe6\x01\n" +
+	"\bSurveyed\x12\x12\n" +
+	"\x04keys\x18\x01 \x03(\fR\x04keys\x124\n" +
+	"\bmessages\x18\x02 \x03(\v2\x18.gendac.entity.v1.ListedR\bmessages\x12.\n" +
+	"\x04next\x18\x03 \x01(\v2\x1a.gendac.entity.v1.PositionR\x04next\x12\x1b\n" +
+	"\tkey_count\x18\x04 \x01(\rR\bkeyCount\x12#\n" +
+	"\rmessage_count\x18\x05 \x01(\rR\fmessageCount\x12\x1e\n" +
+	"\n" +
+	"unfinished\x18\x06 \x01(\bR\n" +
+	"unfinished\"\xa4\x02\n" +
+	"\x06Listed\x12*\n" +
+	"\x02at\x18\x01 \x01(\v2\x1a.gendac.entity.v1.PositionR\x02at\x123\n" +
+	"\apending\x18\x02 \x01(\v2\x19.gendac.entity.v1.PendingR\apending\x12\x12\n" +
+	"\x04sent\x18\x03 \x01(\x04R\x04sent\x12\x14\n" +
+	"\x05every\x18\x04 \x01(\x03R\x05every\x12\x12\n" +
+	"\x04body\x18\x05 \x01(\fR\x04body\x12\x12\n" +
+	"\x04size\x18\x06 \x01(\rR\x04size\x12\x14\n" +
+	"\x05state\x18\a \x01(\rR\x05state\x12\x1a\n" +
+	"\battempts\x18\b \x01(\rR\battempts\x12#\n" +
+	"\rfailing_since\x18\t \x01(\x04R\ffailingSince\x12\x10\n" +
+	"\x03why\x18\n" +
+	" \x01(\fR\x03why\"\xd4\x01\n" +
+	"\tOperation\x124\n" +
+	"\x04verb\x18\x01 \x01(\x0e2 .gendac.entity.v1.Operation.VerbR\x04verb\x124\n" +
+	"\bmessages\x18\x02 \x03(\v2\x18.gendac.entity.v1.ListedR\bmessages\"[\n" +
+	"\x04Verb\x12\x14\n" +
+	"\x10VERB_UNSPECIFIED\x10\x00\x12\x0e\n" +
+	"\n" +
+	"VERB_RETRY\x10\x01\x12\r\n" +
+	"\tVERB_PARK\x10\x02\x12\r\n" +
+	"\tVERB_DROP\x10\x03\x12\x0f\n" +
+	"\vVERB_DELETE\x10\x04\">\n" +
+	"\bOperated\x12\x18\n" +
+	"\achanged\x18\x01 \x03(\rR\achanged\x12\x18\n" +
+	"\aexisted\x18\x02 \x01(\bR\aexistedB6Z4github.com/gendac/gendac/actors/entity/internal/wireb\x06proto3"
 
 var (
 	file_entity_inspect_proto_rawDescOnce sync.Once
@@ -245,19 +1005,38 @@ func file_entity_inspect_proto_rawDescGZIP() []byte {
 	return file_entity_inspect_proto_rawDescData
 }
 
-var file_entity_inspect_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_entity_inspect_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_entity_inspect_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_entity_inspect_proto_goTypes = []any{
-	(*Inspect)(nil),    // 0: gendac.entity.v1.Inspect
-	(*Inspection)(nil), // 1: gendac.entity.v1.Inspection
-	(*Pending)(nil),    // 2: gendac.entity.v1.Pending
+	(Operation_Verb)(0),   // 0: gendac.entity.v1.Operation.Verb
+	(*Inspect)(nil),       // 1: gendac.entity.v1.Inspect
+	(*Inspection)(nil),    // 2: gendac.entity.v1.Inspection
+	(*Pending)(nil),       // 3: gendac.entity.v1.Pending
+	(*Survey)(nil),        // 4: gendac.entity.v1.Survey
+	(*KeySurvey)(nil),     // 5: gendac.entity.v1.KeySurvey
+	(*MessageSurvey)(nil), // 6: gendac.entity.v1.MessageSurvey
+	(*Position)(nil),      // 7: gendac.entity.v1.Position
+	(*Surveyed)(nil),      // 8: gendac.entity.v1.Surveyed
+	(*Listed)(nil),        // 9: gendac.entity.v1.Listed
+	(*Operation)(nil),     // 10: gendac.entity.v1.Operation
+	(*Operated)(nil),      // 11: gendac.entity.v1.Operated
 }
 var file_entity_inspect_proto_depIdxs = []int32{
-	2, // 0: gendac.entity.v1.Inspection.pending:type_name -> gendac.entity.v1.Pending
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	3,  // 0: gendac.entity.v1.Inspection.pending:type_name -> gendac.entity.v1.Pending
+	5,  // 1: gendac.entity.v1.Survey.keys:type_name -> gendac.entity.v1.KeySurvey
+	6,  // 2: gendac.entity.v1.Survey.messages:type_name -> gendac.entity.v1.MessageSurvey
+	7,  // 3: gendac.entity.v1.MessageSurvey.after:type_name -> gendac.entity.v1.Position
+	9,  // 4: gendac.entity.v1.Surveyed.messages:type_name -> gendac.entity.v1.Listed
+	7,  // 5: gendac.entity.v1.Surveyed.next:type_name -> gendac.entity.v1.Position
+	7,  // 6: gendac.entity.v1.Listed.at:type_name -> gendac.entity.v1.Position
+	3,  // 7: gendac.entity.v1.Listed.pending:type_name -> gendac.entity.v1.Pending
+	0,  // 8: gendac.entity.v1.Operation.verb:type_name -> gendac.entity.v1.Operation.Verb
+	9,  // 9: gendac.entity.v1.Operation.messages:type_name -> gendac.entity.v1.Listed
+	10, // [10:10] is the sub-list for method output_type
+	10, // [10:10] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_entity_inspect_proto_init() }
@@ -265,18 +1044,26 @@ func file_entity_inspect_proto_init() {
 	if File_entity_inspect_proto != nil {
 		return
 	}
+	file_entity_inspect_proto_msgTypes[3].OneofWrappers = []any{
+		(*Survey_Keys)(nil),
+		(*Survey_Messages)(nil),
+		(*Survey_Count)(nil),
+		(*Survey_Purge)(nil),
+	}
+	file_entity_inspect_proto_msgTypes[5].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_entity_inspect_proto_rawDesc), len(file_entity_inspect_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   3,
+			NumEnums:      1,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
 		GoTypes:           file_entity_inspect_proto_goTypes,
 		DependencyIndexes: file_entity_inspect_proto_depIdxs,
+		EnumInfos:         file_entity_inspect_proto_enumTypes,
 		MessageInfos:      file_entity_inspect_proto_msgTypes,
 	}.Build()
 	File_entity_inspect_proto = out.File

@@ -60,7 +60,7 @@ func message(page *protogen.GeneratedFile, m *protogen.Message) {
 	}
 	page.P("\n| field | type | |\n|---|---|---|")
 	for _, f := range m.Fields {
-		page.P("| `", f.Desc.Name(), "` | ", kind(f), " | ", text(f.Comments.Leading), " |")
+		page.P("| `", fieldName(f), "` | ", kind(f), " | ", text(f.Comments.Leading), " |")
 	}
 }
 
@@ -92,3 +92,12 @@ func kind(f *protogen.Field) string {
 
 // text is a comment on one line.
 func text(c protogen.Comments) string { return strings.Join(strings.Fields(string(c)), " ") }
+
+// fieldName is the name of a field in the definition, unless the field has a json_name of its own.
+func fieldName(f *protogen.Field) string {
+	name := string(f.Desc.Name())
+	if strings.EqualFold(f.Desc.JSONName(), strings.ReplaceAll(name, "_", "")) {
+		return name
+	}
+	return f.Desc.JSONName()
+}

@@ -1,0 +1,225 @@
+package entity
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"iter"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// MaxPage is how many keys or messages one page has at most.
+const MaxPage = 1000
+
+// ErrBadQuery says that a limit or a cursor is not valid.
+var ErrBadQuery = errors.New("entity: bad query")
+
+// Keys yields the keys that begin with a prefix and have stored state, in the order of their bytes. It starts no entity, and reads a page
+// at a time: a key that is stored or deleted meanwhile may or may not be among them. A Store must be a BulkStore.
+func (g *Group) Keys(ctx context.Context, prefix string) iter.Seq2[string, error] {
+	return func(yield func(string, error) bool) {
+		for from := ""; ; {
+			page, err := g.KeyPage(ctx, prefix, from, MaxPage)
+			if err != nil {
+				yield("", err)
+				return
+			}
+			for _, key := range page {
+				if !yield(key, nil) {
+					return
+				}
+			}
+			if len(page) < MaxPage {
+				return
+			}
+			from = page[len(page)-1] + "\x00"
+		}
+	}
+}
+
+// KeyPage is one page of Keys, which begins at the key from. A page of less than limit keys is the last.
+func (g *Group) KeyPage(ctx context.Context, prefix, from string, limit int) ([]string, error) {
+	if err := errors.Join(checkLimit(limit), checkKey(prefix, "")); err != nil {
+		return nil, err
+	}
+	from = from[:min(len(from), maxKey+1)]
+	keys := &wire.KeySurvey{Prefix: []byte(prefix), From: []byte(from), Limit: uint32(limit)}
+	found, err := g.survey(ctx, 0, &wire.Survey{Of: &wire.Survey_Keys{Keys: keys}})
+	var page []string
+	for _, key := range found.GetKeys() {
+		page = append(page, string(key))
+	}
+	return page, err
+}
+
+func checkLimit(limit int) error {
+	if limit < 1 || limit > MaxPage {
+		return fmt.Errorf("%w: limit %d: want 1 to %d", ErrBadQuery, limit, MaxPage)
+	}
+	return nil
+}
+
+// A MessageState says how the delivery of a durable message goes.
+type MessageState uint8
+
+// The states, from good to bad.
+const (
+	Waiting MessageState = iota // for its time or its turn
+	Failing                     // an attempt has failed, and another follows
+	Parked                      // no attempt follows until it is retried
+)
+
+// String is the state in one word.
+func (s MessageState) String() string {
+	return [...]string{"waiting", "failing", "parked"}[min(s, Parked)]
+}
+
+// A MessageFilter selects durable messages to a group. The zero value selects all.
+type MessageFilter struct {
+	Key       *string // of the receiver
+	Prefix    string  // of that key
+	ID        string
+	Type      string // the registered name, or its part after the last dot
+	FromGroup string
+	AtLeast   MessageState
+}
+
+// A ListedMessage is a durable message that has not taken effect yet.
+type ListedMessage struct {
+	ID       string // changes when the message is replaced or repeated, or its group moves to another store
+	Key      string // of the receiver
+	From     Address
+	Name     string
+	Type     string        // "timeout" for the next timeout of a genstatem, and "damaged" for what cannot be read
+	Sent     time.Time     // zero for a timeout, and for a message of release 0.4
+	Due      time.Time     // zero: at once
+	Every    time.Duration // between repetitions
+	Body     string        // JSON, or base64 for protobuf that the unit does not know; cut at 4 KiB unless the filter has an ID
+	BodySize int           // before it was cut
+
+	State        MessageState
+	Attempts     int // that have failed
+	FailingSince time.Time
+	LastError    string
+
+	ref string
+}
+
+// A MessagePage has some of the messages that a filter selects. It may be short or empty although more follow.
+type MessagePage struct {
+	Messages []ListedMessage
+	Next     string // the cursor of the next page; empty: this is the last
+}
+
+// Messages returns one page of the durable messages to the group. The cursor of the first page is empty. It starts no entity, and takes
+// bounded time however many messages there are. Without a key, an id of a failed message or AtLeast, a Store must be a BulkStore.
+func (g *Group) Messages(ctx context.Context, f MessageFilter, cursor string, limit int) (MessagePage, error) {
+	q := &wire.MessageSurvey{
+		Prefix: []byte(f.Prefix), Id: f.ID, Type: f.Type, FromGroup: f.FromGroup, Least: uint32(f.AtLeast), Limit: uint32(limit),
+	}
+	var (
+		first uint64
+		err   error
+	)
+	if f.Key != nil { // its own unit also knows the failures that have no note
+		q.Key, first = append([]byte{}, *f.Key...), hash(*f.Key)
+	}
+	q.After, err = parseCursor(cursor)
+	if err := errors.Join(err, checkLimit(limit), checkKey(string(q.GetKey()), ""), checkKey(f.Prefix, "")); err != nil {
+		return MessagePage{}, err
+	}
+	found, err := g.survey(ctx, first, &wire.Survey{Of: &wire.Survey_Messages{Messages: q}})
+	page := MessagePage{Next: cursorOf(found.GetNext())}
+	for _, m := range found.GetMessages() {
+		page.Messages = append(page.Messages, listedOf(m))
+	}
+	return page, err
+}
+
+// A cursor begins with a letter, because the position of the empty key may have no bytes.
+const cursorStart = "m"
+
+func cursorOf(p *wire.Position) string {
+	if p == nil {
+		return ""
+	}
+	data, _ := proto.Marshal(p) // it has no text that could be invalid
+	return cursorStart + base64.RawURLEncoding.EncodeToString(data)
+}
+
+func parseCursor(cursor string) (*wire.Position, error) {
+	if cursor == "" {
+		return nil, nil
+	}
+	p := &wire.Position{}
+	data, err := base64.RawURLEncoding.DecodeString(cursor[1:])
+	if err != nil || cursor[:1] != cursorStart || proto.Unmarshal(data, p) != nil || len(p.GetKey()) > maxKey {
+		return nil, fmt.Errorf("%w: cursor %.40q: want that of the previous page", ErrBadQuery, cursor)
+	}
+	return p, nil
+}
+
+func listedOf(m *wire.Listed) ListedMessage {
+	stored := storedOf("", m)
+	return ListedMessage{
+		ID: string(idOf(stored)), Key: stored.To.Key, From: stored.From, Name: stored.Name, Due: stored.Due, ref: stored.Ref,
+		Type: m.GetPending().GetType(), Sent: timeOf(m.GetSent()), Every: time.Duration(m.GetEvery()),
+		Body: string(m.GetBody()), BodySize: int(m.GetSize()),
+		State: MessageState(m.GetState()), Attempts: int(m.GetAttempts()), FailingSince: timeOf(m.GetFailingSince()), LastError: string(m.GetWhy()),
+	}
+}
+
+// storedOf returns a listed message as its store has it, without the body.
+func storedOf(group string, m *wire.Listed) Message {
+	stored, p := messageAt(group, m.GetAt()), m.GetPending()
+	stored.From, stored.Name = Address{Group: p.GetFromGroup(), Key: string(p.GetFromKey())}, string(p.GetName())
+	return stored
+}
+
+func messageAt(group string, p *wire.Position) Message {
+	return Message{To: Address{Group: group, Key: string(p.GetKey())}, Due: timeOf(p.GetDue()), Ref: string(p.GetRef())}
+}
+
+func positionOf(m Message) *wire.Position {
+	return &wire.Position{Key: []byte(m.To.Key), Due: microsOf(m.Due), Ref: []byte(m.Ref)}
+}
+
+// survey asks one unit on each member in turn until one answers, beginning with the unit of a key's hash.
+func (g *Group) survey(ctx context.Context, first uint64, q *wire.Survey) (*wire.Surveyed, error) {
+	copies, err := copiesOf(g.find, g.name)
+	if err != nil {
+		return nil, err
+	}
+	count, _ := copies.Count()
+	err = fmt.Errorf("%w: no unit of %s", active.ErrNobody, g.name)
+	asked := map[string]bool{"": true} // a unit that is active nowhere has no member
+	for i, start := 0, copyOf(first, count); i < count && ctx.Err() == nil; i++ {
+		number := onlyCopy
+		if count > 1 {
+			number = (start-1+i)%count + 1
+		}
+		target, unknown := g.find(unitName(g.name, number))
+		if unknown != nil || asked[target.Activation().Member] {
+			continue
+		}
+		asked[target.Activation().Member] = true
+		var found *wire.Surveyed
+		if found, err = askUnit(ctx, target, q); err == nil {
+			return found, nil
+		}
+	}
+	return nil, err
+}
+
+func askUnit(ctx context.Context, target *active.Target, q *wire.Survey) (*wire.Surveyed, error) {
+	ctx, cancel := context.WithTimeout(ctx, process.DefaultTimeout)
+	defer cancel()
+	return active.Call[*wire.Surveyed](ctx, target.AtOnce(), q)
+}

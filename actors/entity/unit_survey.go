@@ -1,0 +1,317 @@
+package entity
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/gdict"
+)
+
+const (
+	// A survey returns what it has after surveyFor, and fails after surveyWithin.
+	surveyFor    = time.Second
+	surveyWithin = 4 * time.Second
+
+	surveyPage = 64   // messages of one read; each may have 512 KiB
+	maxScanned = 8192 // messages that one survey looks at
+
+	maxListedBody = 4 << 10
+)
+
+// survey answers in a goroutine, because the store may be slow. It reads past the keeper: an operator's slow question is no failure of
+// the store.
+func (u *unit) survey(from process.From, q *wire.Survey) {
+	go func() {
+		ctx, cancel := context.WithTimeout(u.life, surveyWithin)
+		defer cancel()
+		found, err := u.answerSurvey(ctx, q)
+		if err != nil {
+			process.Respond(from, nil, err)
+			return
+		}
+		process.Respond(from, found, nil)
+	}()
+}
+
+func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed, error) {
+	if err := u.link.await(ctx, u.role); err != nil {
+		return nil, err
+	}
+	if _, err := u.dict.Read(ctx, gdict.Linearizable); err != nil { // for the writes of units on other members
+		return nil, err
+	}
+	store, place := u.Store, u.link.state.Load().place
+	if place == storewatch.Dictionary {
+		store = &dictStore{dict: u.dict}
+	}
+	if messages := q.GetMessages(); messages != nil {
+		return u.listMessages(ctx, store, messages)
+	}
+	bulk, err := asBulk(store)
+	if err != nil {
+		return nil, err
+	}
+	switch of := q.GetOf().(type) {
+	case *wire.Survey_Keys:
+		limit := min(max(1, int(of.Keys.GetLimit())), MaxPage)
+		keys, err := bulk.Keys(ctx, KeyQuery{Group: u.group, Prefix: string(of.Keys.GetPrefix()), From: string(of.Keys.GetFrom()), Limit: limit})
+		found := &wire.Surveyed{}
+		for _, key := range keys {
+			found.Keys = append(found.Keys, []byte(key))
+		}
+		return found, err
+	case *wire.Survey_Count:
+		return countIn(ctx, bulk, of.Count)
+	case *wire.Survey_Purge:
+		return u.purgeOther(ctx, bulk, place, of.Purge)
+	}
+	return nil, fmt.Errorf("%w: a survey of a later release", process.ErrUnsupported)
+}
+
+func asBulk(store Store) (BulkStore, error) {
+	bulk, is := store.(BulkStore)
+	if !is {
+		return nil, fmt.Errorf("%w: this needs a Store that is an entity.BulkStore, and %T is none", process.ErrUnsupported, store)
+	}
+	return bulk, nil
+}
+
+// A listing is one page of messages in the making.
+type listing struct {
+	*wire.MessageSurvey
+	group   string
+	failed  map[messageID]failedMessage
+	until   time.Time
+	scanned int
+	found   wire.Surveyed
+}
+
+// A failedMessage is what a listing knows of a failure.
+type failedMessage struct {
+	delivery.History
+	key   string
+	state MessageState
+}
+
+// listMessages reads the inboxes of single keys where the filter allows that, so that a million reminders do not hide a parked message.
+func (u *unit) listMessages(ctx context.Context, store Store, q *wire.MessageSurvey) (*wire.Surveyed, error) {
+	l := &listing{MessageSurvey: q, group: u.group, failed: u.failedMessages(q), until: time.Now().Add(surveyFor)}
+	var err error
+	switch byID, hasFailed := l.failed[messageID(q.GetId())]; {
+	case q.GetLeast() > uint32(Waiting):
+		err = l.scanFailed(ctx, store)
+	case q.Key != nil:
+		err = l.scanInbox(ctx, store, string(q.GetKey()), nil)
+	case hasFailed:
+		err = l.scanInbox(ctx, store, byID.key, nil)
+	default:
+		err = l.scanGroup(ctx, store)
+	}
+	return &l.found, err
+}
+
+// failedMessages returns the notes of all units. For one key it adds the failures that this unit has in memory only.
+func (u *unit) failedMessages(q *wire.MessageSurvey) map[messageID]failedMessage {
+	all := map[messageID]failedMessage{}
+	add := func(f *failure) {
+		switch {
+		case f.isParked(u.Attempts):
+			all[f.id] = failedMessage{History: f.History, key: f.key, state: Parked}
+		case f.Attempts > 0:
+			all[f.id] = failedMessage{History: f.History, key: f.key, state: Failing}
+		}
+	}
+	for _, f := range u.readNotes(func(key string) bool { return selectsKey(q, key) }) {
+		add(f)
+	}
+	if q.Key != nil {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		for _, f := range u.failures.byKey[string(q.GetKey())] {
+			add(f)
+		}
+	}
+	return all
+}
+
+func selectsKey(q *wire.MessageSurvey, key string) bool {
+	return strings.HasPrefix(key, string(q.GetPrefix())) && (q.Key == nil || key == string(q.GetKey()))
+}
+
+func (l *listing) scanGroup(ctx context.Context, store Store) error {
+	bulk, err := asBulk(store)
+	if err != nil {
+		return err
+	}
+	q := MessageQuery{Group: l.group, Limit: surveyPage}
+	if l.GetAfter() != nil {
+		q.After = new(messageAt(l.group, l.GetAfter()))
+	}
+	for {
+		page, err := bulk.Messages(ctx, q)
+		if err != nil || slices.ContainsFunc(page, l.endsWith) || len(page) < q.Limit {
+			return err
+		}
+		q.After = &page[len(page)-1]
+	}
+}
+
+// scanFailed reads the inboxes of the keys that have failed messages, in the order of the keys.
+func (l *listing) scanFailed(ctx context.Context, store Store) error {
+	wanted := map[string]map[messageID]bool{}
+	for id, f := range l.failed {
+		isWanted := uint32(f.state) >= l.GetLeast() && (l.GetId() == "" || l.GetId() == string(id))
+		if !isWanted || f.key < string(l.GetAfter().GetKey()) {
+			continue
+		}
+		if wanted[f.key] == nil {
+			wanted[f.key] = map[messageID]bool{}
+		}
+		wanted[f.key][id] = true
+	}
+	for _, key := range slices.Sorted(maps.Keys(wanted)) {
+		if err := l.scanInbox(ctx, store, key, wanted[key]); err != nil || l.found.GetNext() != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// scanInbox ends early once it has seen the wanted messages, if there are any.
+func (l *listing) scanInbox(ctx context.Context, store Store, key string, wanted map[messageID]bool) error {
+	q := InboxQuery{To: Address{Group: l.group, Key: key}, Until: endOfTime, Limit: surveyPage}
+	if after := l.GetAfter(); after != nil && string(after.GetKey()) == key {
+		q.After = new(messageAt(l.group, after))
+	}
+	for {
+		page, err := store.Inbox(ctx, q)
+		if err != nil || slices.ContainsFunc(page, l.endsWith) || len(page) < q.Limit {
+			return err
+		}
+		for _, m := range page {
+			delete(wanted, idOf(m))
+		}
+		if wanted != nil && len(wanted) == 0 {
+			return nil
+		}
+		q.After = &page[len(page)-1]
+	}
+}
+
+// endsWith adds a message if the filter selects it, and reports whether the page is complete.
+func (l *listing) endsWith(m Message) bool {
+	l.scanned++
+	if listed := l.selected(m); listed != nil {
+		l.found.Messages = append(l.found.Messages, listed)
+		if l.GetId() != "" {
+			return true
+		}
+	}
+	isFull := len(l.found.GetMessages()) >= min(int(l.GetLimit()), MaxPage)
+	if isFull || l.scanned >= maxScanned || time.Now().After(l.until) {
+		l.found.Next = positionOf(m)
+	}
+	return l.found.GetNext() != nil
+}
+
+// selected returns nil for a message that the filter does not select.
+func (l *listing) selected(m Message) *wire.Listed {
+	id := idOf(m)
+	f := l.failed[id]
+	isOther := (l.GetId() != "" && l.GetId() != string(id)) || (l.GetFromGroup() != "" && l.GetFromGroup() != m.From.Group)
+	if isOther || uint32(f.state) < l.GetLeast() || !selectsKey(l.MessageSurvey, m.To.Key) {
+		return nil
+	}
+	durable, typeName := openStored(m)
+	if want := l.GetType(); want != "" && want != typeName && want != shortName(typeName) {
+		return nil
+	}
+	body := bodyOf(durable.GetMessage())
+	listed := &wire.Listed{
+		At: positionOf(m), Pending: &wire.Pending{FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: typeName},
+		Sent: durable.GetSent(), Every: durable.GetEvery(), Body: body, Size: uint32(len(body)),
+		State: uint32(f.state), Attempts: uint32(f.Attempts), FailingSince: microsOf(f.Since), Why: []byte(f.Why),
+	}
+	if l.GetId() == "" && len(body) > maxListedBody {
+		listed.Body = slices.Clone(body[:maxListedBody])
+	}
+	if m.Name == wakeName {
+		listed.Pending.Name = nil
+	}
+	return listed
+}
+
+// The types of messages that have none.
+const (
+	timeoutType = "timeout"
+	damagedType = "damaged"
+)
+
+// openStored returns a message's content and the name of its type, as operators see it.
+func openStored(m Message) (durable *wire.Durable, typeName string) {
+	durable = &wire.Durable{}
+	switch {
+	case m.Name == wakeName:
+		return nil, timeoutType
+	case proto.Unmarshal(m.Body, durable) != nil || durable.GetMessage() == nil:
+		return nil, damagedType
+	}
+	return durable, strings.TrimPrefix(durable.GetMessage().GetType(), goPrefix)
+}
+
+// bodyOf returns a message as JSON. That of an unknown protobuf type is a string in base64.
+func bodyOf(v *wire.Value) []byte {
+	if v == nil {
+		return nil
+	}
+	body, err := jsonOf(v.GetType(), v.GetBody())
+	if err != nil || !json.Valid(body) {
+		return strconv.AppendQuote(nil, base64.StdEncoding.EncodeToString(v.GetBody()))
+	}
+	return body
+}
+
+// countIn counts the keys and the messages of a group, each for half of surveyFor at most.
+func countIn(ctx context.Context, store BulkStore, group string) (*wire.Surveyed, error) {
+	keys, messages := KeyQuery{Group: group, Limit: MaxPage}, MessageQuery{Group: group, Limit: surveyPage}
+	keyCount, allKeys, err1 := countPages(keys.Limit, func() (int, error) {
+		page, err := store.Keys(ctx, keys)
+		if len(page) > 0 {
+			keys.From = page[len(page)-1] + "\x00"
+		}
+		return len(page), err
+	})
+	messageCount, allMessages, err2 := countPages(messages.Limit, func() (int, error) {
+		page, err := store.Messages(ctx, messages)
+		if len(page) > 0 {
+			messages.After = &page[len(page)-1]
+		}
+		return len(page), err
+	})
+	return &wire.Surveyed{KeyCount: keyCount, MessageCount: messageCount, Unfinished: !allKeys || !allMessages}, errors.Join(err1, err2)
+}
+
+func countPages(limit int, next func() (int, error)) (count uint32, isAll bool, err error) {
+	for until := time.Now().Add(surveyFor / 2); time.Now().Before(until); {
+		n, err := next()
+		count += uint32(n)
+		if err != nil || n < limit {
+			return count, true, err
+		}
+	}
+	return count, false, nil
+}
