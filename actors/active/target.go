@@ -69,6 +69,9 @@ func (t *Target) AtOnce() *Target {
 	return &now
 }
 
+// System returns the actor system from which the target is reached.
+func (t *Target) System() *actor.ActorSystem { return t.system }
+
 // String returns the name of the instance.
 func (t *Target) String() string { return t.instance }
 

@@ -104,7 +104,7 @@ func (e *Entity) Context() context.Context {
 	if j.kind == turn.Call {
 		deadline = j.came + min(j.within, deadline-j.came)
 	}
-	j.ctx, j.cancel = context.WithTimeout(withTrace(ctx, j.trace), deadline-u.clock())
+	j.ctx, j.cancel = context.WithTimeout(withTrace(ctx, j.cause()), deadline-u.clock())
 	if j.Closed || e.slot.abandoned.Load() {
 		j.cancel()
 	}

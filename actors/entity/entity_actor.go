@@ -153,6 +153,7 @@ func (e *Entity) deliver(j *job, next actor.ReceiverFunc, c actor.ReceiverContex
 		return
 	}
 	j.seen, j.Waiting, j.Ran, e.current = true, false, true, j
+	j.reach()
 	if call, is := envelope.Message.(*process.Request); is && e.plain {
 		envelope.Message = call.Body
 	}

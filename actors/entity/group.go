@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/active"
@@ -17,6 +18,7 @@ type Group struct {
 	find    func(unit string) (*active.Target, error)
 	routes  atomic.Pointer[routes]
 	waiting atomic.Int32
+	system  atomic.Pointer[actor.ActorSystem] // of its targets; nil until an observer is looked for
 }
 
 // routes are the units of one version of the specification.

@@ -47,10 +47,11 @@ func (g *Group) cast(ctx context.Context, key string, msg any) error {
 // A sending is one call or cast, with all its attempts.
 type sending struct {
 	*Group
-	request  wire.LeanRequest[string]
-	buf      *buffer // has the body and the trace of the request; each attempt and its reply use the room behind them
-	deadline time.Time
-	doubtful time.Time // when the first attempt began that may have been handled
+	request   wire.LeanRequest[string]
+	buf       *buffer // has the body and the trace of the request; each attempt and its reply use the room behind them
+	deadline  time.Time
+	attempted time.Time // when the latest attempt began
+	doubtful  time.Time // when the first attempt began that may have been handled
 }
 
 // send returns what the entity has answered.
@@ -67,11 +68,14 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, cast bool) (a
 	if len(body) > maxRequest {
 		return nil, fmt.Errorf("%w: the %T has %d bytes, and may have %d", ErrTooLarge, msg, len(body), maxRequest)
 	}
+	ctx, way := g.beginRoute(ctx, key, cast)
 	if s.buf.bytes, err = appendMetadata(ctx, body); err != nil {
+		way.end(&s, wire.LeanReply[[]byte]{}, err)
 		return nil, err
 	}
 	s.request.Type, s.request.Body, s.request.Trace = name, body, s.buf.bytes[len(body):]
 	r, err := s.repeat(ctx)
+	way.end(&s, r, err)
 	switch {
 	case err != nil && s.doubtful.IsZero():
 		return nil, fmt.Errorf("entity %q of %s: %w", key, g.name, err)
@@ -140,6 +144,7 @@ func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err err
 }
 
 func (s *sending) attempt(ctx context.Context, began time.Time) (r wire.LeanReply[[]byte], again bool, err error) {
+	s.attempted = began
 	target, err := s.route(hash(s.request.Key))
 	if err != nil {
 		return r, false, err

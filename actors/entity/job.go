@@ -46,6 +46,8 @@ type job struct {
 	seen      bool   // it has reached the actor
 	leaseLost bool   // it has not, because the role has ended
 
+	watch stopwatch
+
 	progress  atomic.Uint32 // of the answer
 	replied   atomic.Bool   // the caller has been told something
 	answer    reply         // for others once progress is hasAnswer
@@ -108,16 +110,18 @@ func (j *job) Answered(value any, err error) bool {
 
 // reply tells the caller, unless that has been done.
 func (j *job) reply(r reply) {
+	took := j.finish(r.Error)
 	if j.kind != turn.Call || !j.replied.CompareAndSwap(false, true) {
 		return
 	}
 	u := j.slot.unit
 	if o := u.member.observer.Load(); o != nil && o.Answered != nil {
-		o.Answered(u.group, u.clock()-j.came)
+		o.Answered(u.group, took)
 	}
 	if isJSON(j.name) {
 		r = replyInJSON(r)
 	}
+	r.Took = int64(took)
 	respond(j.from, r)
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"go.opentelemetry.io/otel/trace"
 )
 
 // A member has what the entities of one actor system share. It exists while it has a station, a stuck actor or an observer.
@@ -103,12 +104,42 @@ func (m *member) countStuck(at Address) (n int) {
 type Observer struct {
 	Activated func(group string)                     // an actor was started
 	Answered  func(group string, took time.Duration) // a call was answered or refused, so long after its unit had queued it
+	// Staged gets each stage that a call, a cast or an attempt at a durable message has gone through.
+	Staged func(group string, stage Stage, took time.Duration)
+	// Tracer makes spans of the messages whose sender has a sampled span, and of their stages. It may be nil.
+	Tracer trace.Tracer
 }
 
 // Observe sets the observer of the entities in an actor system, until stop. A system has one at a time.
 func Observe(system *actor.ActorSystem, o Observer) (stop func()) {
-	withMember(system, func(m *member) { m.observer.Store(&o) })
-	return func() { withMember(system, func(m *member) { m.observer.CompareAndSwap(&o, nil) }) }
+	withMember(system, func(m *member) {
+		m.observer.Store(&o)
+		listObservers()
+	})
+	return func() {
+		withMember(system, func(m *member) {
+			m.observer.CompareAndSwap(&o, nil)
+			listObservers()
+		})
+	}
+}
+
+// observers lets a sender find the observer of its system without a lock. It is nil while no system has one.
+var observers atomic.Pointer[map[*actor.ActorSystem]*Observer]
+
+// listObservers is called with members.mu held.
+func listObservers() {
+	all := map[*actor.ActorSystem]*Observer{}
+	for system, m := range members.all {
+		if o := m.observer.Load(); o != nil {
+			all[system] = o
+		}
+	}
+	if len(all) == 0 {
+		observers.Store(nil)
+		return
+	}
+	observers.Store(&all)
 }
 
 // GroupStats describe the entities of one group on one member.

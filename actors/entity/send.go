@@ -131,7 +131,7 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	}
 	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: newMessageID(), Sent: microsOf(time.Now())}
 	if e.current != nil && !o.isRepeat { // a trace has to end
-		durable.Trace = withoutHeader(e.current.trace)
+		durable.Trace = withoutHeader(e.current.cause())
 	}
 	m := Message{From: e.Address(), To: to, Name: o.name}
 	switch {

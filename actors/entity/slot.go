@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/busiest"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 )
 
@@ -30,6 +31,7 @@ type slot struct {
 	inbox  *inbox  // nil unless durable messages are being delivered
 
 	// These are guarded by unit.mu. Only the goroutine changes open.
+	messages busiest.Counter
 	queue    []*job
 	open     []*job
 	place    *list.Element // in unit.used; nil: it is about to end
@@ -227,6 +229,7 @@ func (s *slot) dropClosed() {
 // requeue closes a job that has had no effect, and puts its request first in the queue.
 func (s *slot) requeue(j *job) {
 	j.Closed = true
+	j.finish(nil)
 	if !j.replied.CompareAndSwap(false, true) {
 		return
 	}

@@ -35,6 +35,7 @@ func (s *slot) commit(record Record, a turn.Actor) *refusal {
 	}
 	s.stopClock()
 	defer s.startClock()
+	defer s.usedStore(s.storeClock())
 	if err := s.unit.keeper.awaitReceivers(change.Put); err != nil {
 		return failed(err)
 	}
@@ -100,11 +101,13 @@ func (u *unit) refusalOfRead(err error) *refusal {
 func (s *slot) load() (Record, error) {
 	s.stopClock()
 	defer s.startClock()
+	defer s.usedStore(s.storeClock())
 	return s.unit.keeper.Load(s.storeContext(), s.address())
 }
 
 func (s *slot) loadReply(id string) ([]byte, error) {
 	s.stopClock()
 	defer s.startClock()
+	defer s.usedStore(s.storeClock())
 	return s.unit.keeper.Reply(s.storeContext(), s.address(), id)
 }

@@ -180,6 +180,7 @@ func (s *slot) enqueue(l *delivery.Letter[Message]) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	j.came = u.clock()
+	u.busiest.Add(s.key, &s.messages, j.came)
 	s.at, s.queue = j.came, append(s.queue, j)
 	u.use(s)
 }

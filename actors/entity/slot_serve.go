@@ -24,6 +24,9 @@ var (
 func (s *slot) serve(j *job) {
 	var msg any
 	r := s.refresh(j)
+	if !j.Closed {
+		s.beginStages(j)
+	}
 	if r == nil && !j.Closed {
 		msg, r = s.prepare(j)
 	}
@@ -36,6 +39,7 @@ func (s *slot) serve(j *job) {
 	if r == nil && !j.Closed && s.live == nil {
 		j.isFirst = true
 		j.starts++
+		j.watch.hasSpawn.Store(true)
 		r = s.spawn()
 	}
 	switch {
@@ -136,8 +140,10 @@ func (s *slot) refuse(j *job, r *refusal) {
 		}
 		j.reply(r.reply())
 	case turn.Cast:
+		j.finish(process.MarshalError(r.why))
 		s.warn(r.why)
 	case turn.Durable, turn.Wake:
+		j.finish(process.MarshalError(r.why))
 		s.undelivered(j, r)
 	}
 }

@@ -191,6 +191,7 @@ func (s *slot) discard(r *refusal) {
 		}
 		if j.kind == turn.Cast && e.panicked != nil {
 			j.Closed = true
+			j.finish(process.MarshalError(r.why))
 			continue
 		}
 		s.refuse(j, r)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity/internal/busiest"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -72,6 +73,7 @@ type unit struct {
 	stopped  bool
 	mailRev  uint64 // the revision of the dictionary that has the latest durable message of which it was told
 	failures failures
+	busiest  busiest.List
 }
 
 var (
@@ -162,6 +164,7 @@ func (u *unit) admit(key []byte, j *job) *refusal {
 			return r
 		}
 	}
+	u.busiest.Add(s.key, &s.messages, j.came)
 	// Calls that wait for a later answer count too, but never keep out the cast that may release them.
 	waiting := len(s.queue)
 	if j.kind == turn.Call {
@@ -218,7 +221,7 @@ func (u *unit) slotOf(key string) (*slot, *refusal) {
 	if u.used.Len() >= u.Max && !u.makeRoom() {
 		return nil, failed(fmt.Errorf("%w: the unit has %d entities, which is Config.Max, and those unused for longest are busy", process.ErrOverload, u.Max))
 	}
-	s := &slot{unit: u, key: key}
+	s := &slot{unit: u, key: key, messages: u.busiest.CounterOf(key)}
 	u.slots[key] = s
 	return s, nil
 }

@@ -122,7 +122,7 @@ func (u *unit) abandon(s *slot) abandonment {
 		a.queued = queue
 		return a
 	}
-	successor := &slot{unit: u, key: s.key, queue: queue, at: s.at}
+	successor := &slot{unit: u, key: s.key, queue: queue, at: s.at, messages: s.messages}
 	for _, j := range queue {
 		j.slot = successor
 	}

@@ -28,7 +28,7 @@ var leastAccess = map[string]Access{
 	"Journal/Read": Viewer, "Member/Examine": Viewer, "Member/Overview": Viewer, "Member/Ready": Viewer, "Member/Status": Viewer, "Member/Units": Viewer,
 	"Planning/Foresee": Viewer, "Planning/OkToStop": Viewer, "Raft/Group": Viewer, "Raft/Groups": Viewer,
 	"Specification/AwaitVersion": Viewer, "Specification/Show": Viewer, "Specification/Versions": Viewer,
-	"Tokens/List": Viewer,
+	"Tokens/List": Viewer, "Activity/Groups": Viewer,
 
 	"Journal/Log": Operator, "Actors/Tree": Operator, "Entities/Show": Operator,
 	"Entities/Keys": Operator, "Entities/Messages": Operator, "Entities/Treat": Operator, "Entities/Delete": Operator,

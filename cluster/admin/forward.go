@@ -18,7 +18,7 @@ import (
 const headerMember = "Gendac-Member"
 
 // forwardable are the questions that members put to each other for a caller, besides the probes. None of them changes anything.
-var forwardable = []string{"Member/Status", "Member/Overview", "Journal/Read", "Journal/Log", "Actors/Tree"}
+var forwardable = []string{"Member/Status", "Member/Overview", "Journal/Read", "Journal/Log", "Actors/Tree", "Activity/Groups"}
 
 // A letter is a question that one member puts to another for a caller.
 type letter struct {

@@ -36,6 +36,7 @@ func mountRPC(running *streams, mux *http.ServeMux, backend Backend) {
 	adminv1.RegisterActorsHandler(server, &actorsAPI{backend})
 	adminv1.RegisterEntitiesHandler(server, &entitiesAPI{backend})
 	adminv1.RegisterMigrationsHandler(server, &migrationsAPI{backend})
+	adminv1.RegisterActivityHandler(server, &activityAPI{backend})
 	adminv1.RegisterRaftHandler(server, &raftAPI{backend})
 	adminv1.RegisterDictionaryHandler(server, &dictAPI{backend})
 	connecthttp.Mount(steadyMux{mux}, server, connecthttp.WithReadMaxBytes(maxMessage), connecthttp.WithCodecs(codecs()...),

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"go.opentelemetry.io/otel/metric"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/gendac/gendac/actors/entity"
 )
@@ -21,13 +22,21 @@ type entities struct {
 
 type entitySeries struct {
 	labels      []metric.RecordOption
+	stages      map[entity.Stage][]metric.RecordOption
 	activations atomic.Int64
 }
 
 // observeEntities returns the function that ends it.
 func (r *Recorder) observeEntities() (stop func()) {
-	if r.from.Entities == nil || r.cfg.MeterProvider == nil {
+	if r.from.Entities == nil {
 		return func() {}
+	}
+	var tracer trace.Tracer
+	if r.cfg.TracerProvider != nil {
+		tracer = r.cfg.TracerProvider.Tracer(scope)
+	}
+	if r.cfg.MeterProvider == nil {
+		return r.from.ObserveEntities(entity.Observer{Tracer: tracer})
 	}
 	e := &entities{in: r.instruments}
 	e.groups.Store(&map[string]*entitySeries{})
@@ -37,6 +46,10 @@ func (r *Recorder) observeEntities() (stop func()) {
 		Answered: func(group string, took time.Duration) {
 			e.in.entityCall.Record(context.Background(), took.Seconds(), e.of(group).labels...)
 		},
+		Staged: func(group string, stage entity.Stage, took time.Duration) {
+			e.in.entityStage.Record(context.Background(), took.Seconds(), e.of(group).stages[stage]...)
+		},
+		Tracer: tracer,
 	})
 }
 
@@ -56,10 +69,18 @@ func (e *entities) of(group string) *entitySeries {
 		group = otherGroups
 	}
 	if next[group] == nil {
-		next[group] = &entitySeries{labels: []metric.RecordOption{e.in.labels("group", group)}}
+		next[group] = e.newSeries(group)
 		e.groups.Store(&next)
 	}
 	return next[group]
+}
+
+func (e *entities) newSeries(group string) *entitySeries {
+	series := &entitySeries{labels: []metric.RecordOption{e.in.labels("group", group)}, stages: map[entity.Stage][]metric.RecordOption{}}
+	for _, stage := range []entity.Stage{entity.StageRouting, entity.StageQueue, entity.StageStart, entity.StageHandler, entity.StageStore} {
+		series.stages[stage] = []metric.RecordOption{e.in.labels("group", group, "stage", string(stage))}
+	}
+	return series
 }
 
 func (r *Recorder) collectEntities(report reporter) {

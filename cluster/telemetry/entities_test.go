@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/actors/entity"
 )
 
 func TestEntitiesHaveSeriesByGroup(t *testing.T) {
@@ -11,12 +13,13 @@ func TestEntitiesHaveSeriesByGroup(t *testing.T) {
 		f.observer.Activated("pair")
 		f.observer.Activated("pair")
 		f.observer.Answered("pair", 3*time.Second)
+		f.observer.Staged("pair", entity.StageQueue, 2*time.Second)
 		for i := range maxGroups + 2 {
 			f.observer.Activated(fmt.Sprint("g", i))
 		}
 		f.shows(series{
 			"entities_live pair": 5, "entities_queued pair": 6, "entities_overdue pair": 7, "entity_activations_total pair": 2,
-			"entity_call_seconds pair": 3, "entities_live g0": 0, "entity_activations_total (other)": 3,
+			"entity_call_seconds pair": 3, "entity_stage_seconds pair queue": 2, "entities_live g0": 0, "entity_activations_total (other)": 3,
 		})
 	})
 }

@@ -64,7 +64,7 @@ type instruments struct {
 	observed                     map[string]metric.Float64Observable
 	failovers                    metric.Int64Counter
 	commit, fsync, stage, outage metric.Float64Histogram
-	entityCall                   metric.Float64Histogram
+	entityCall, entityStage      metric.Float64Histogram
 }
 
 func newInstruments(meter metric.Meter, cluster, member string) (*instruments, error) {
@@ -89,6 +89,7 @@ func newInstruments(meter metric.Meter, cluster, member string) (*instruments, e
 	in.stage = histogram("failover_stage_seconds", "How long the stages of the failovers took that this member led.", failoverBuckets)
 	in.outage = histogram("outage_seconds", "For how long units stood still in the failovers that this member led.", failoverBuckets)
 	in.entityCall = histogram("entity_call_seconds", "How long calls to entities took on this member, from their queue to their answer.", callBuckets)
+	in.entityStage = histogram("entity_stage_seconds", "How long the stages of messages to entities took on this member.", callBuckets)
 	in.failovers, err = meter.Int64Counter(prefix+"failovers_total", metric.WithDescription("Units that ran again under a new epoch while this member led."))
 	if err := errors.Join(append(errs, err)...); err != nil {
 		return nil, err

@@ -190,6 +190,7 @@ func TestDashboardAlertsAndDocumentNameMetricsThatExist(t *testing.T) {
 		f.failOver(1)
 		f.Hooks.Called(0)
 		f.observer.Answered("pair", 0)
+		f.observer.Staged("pair", "queue", 0)
 		_ = f.Storage(slowDisk{takes: time.Second}).Save(nil)
 		for name := range f.shows(nil) {
 			exist = append(exist, strings.Fields(name)[0])

@@ -29,6 +29,7 @@
 //	gendac call wallets ann Deposit '{}'         call the entity of a key
 //	gendac messages list wallets --failed        durable messages: list, retry, park, drop
 //	gendac keys list wallets                     the keys of entities: list, delete
+//	gendac hot wallets                           the busiest keys, and those with the longest queues
 //	gendac token create ci --access operator     tokens for the admin API: create, list, revoke
 //	gendac version
 //
@@ -210,7 +211,7 @@ These variables say which member is asked, and by whom:
 			traceCommand(), logCommand(), logsCommand(), bundleCommand(),
 		}},
 		{"Ask the cluster for something:", append(wishCommands(), switchoverCommand(), cancelCommand())},
-		{"Entities:", []*cobra.Command{callCommand(), entityCommand(), keysCommand(), messagesCommand(), purgeCommand()}},
+		{"Entities:", []*cobra.Command{callCommand(), hotCommand(), entityCommand(), keysCommand(), messagesCommand(), purgeCommand()}},
 		{"Run a member:", []*cobra.Command{initCommand(), checkCommand(), sectioned(nodeCommand(), nodeSections), aliveCommand(), preStopCommand(), stopCommand(), recloneCommand(), drillCommand()}},
 		{"The specification:", []*cobra.Command{applyCommand(), specCommand(), memberCommand()}},
 		{"Backup and migration:", []*cobra.Command{backupCommand(), restoreCommand(), migrateCommand()}},

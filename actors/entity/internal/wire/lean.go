@@ -48,6 +48,7 @@ type LeanReply[T string | []byte] struct {
 	Outcome     Outcome
 	Type        T
 	Body, Error []byte
+	Took        int64
 }
 
 // Append appends the reply to b.
@@ -55,7 +56,8 @@ func (r *LeanReply[T]) Append(b []byte) []byte {
 	b = appendNumber(b, 1, int64(r.Outcome))
 	b = appendBytes(b, 2, r.Type)
 	b = appendBytes(b, 3, r.Body)
-	return appendBytes(b, 4, r.Error)
+	b = appendBytes(b, 4, r.Error)
+	return appendNumber(b, 7, r.Took)
 }
 
 // ParseReply decodes a reply. The result shares memory with data.
@@ -63,6 +65,7 @@ func ParseReply(data []byte) (r LeanReply[[]byte], err error) {
 	var f fields
 	err = f.parse(data)
 	r.Outcome, r.Type, r.Body, r.Error = Outcome(f.numbers[1]), f.bytes[2], f.bytes[3], f.bytes[4]
+	r.Took = f.numbers[7]
 	return r, err
 }
 

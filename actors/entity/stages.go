@@ -1,0 +1,249 @@
+package entity
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/codes"
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// A Stage is a part of the time that a message takes.
+type Stage string
+
+// The stages, in their order.
+const (
+	StageRouting Stage = "routing" // to the unit and back, with the wait for a unit that moves; measured on the sender's member
+	StageQueue   Stage = "queue"   // behind earlier messages to the key
+	StageStart   Stage = "start"   // loading the state and running Init, if the message has started its actor
+	StageHandler Stage = "handler" // in the actor, until its answer
+	StageStore   Stage = "store"   // looking for a remembered reply, and writing the turn
+)
+
+// A stopwatch has the times of a job, on the unit's clock. It runs only while the member has an Observer. Its fields are atomic because
+// the unit finishes the jobs of an abandoned slot.
+type stopwatch struct {
+	opened   atomic.Int64 // zero: the watch does not run
+	reached  atomic.Int64 // the actor
+	read     atomic.Int64 // time in the store before that
+	written  atomic.Int64 // and after that
+	hasSpawn atomic.Bool  // an actor was started for the job
+	traced   atomic.Pointer[jobSpan]
+}
+
+// A jobSpan is the span of a job whose sender's trace is sampled.
+type jobSpan struct {
+	trace.Span
+	tracer  trace.Tracer
+	encoded []byte // replaces the job's trace for what the actor calls and sends
+}
+
+func entityAttributes(group, key string) trace.SpanStartEventOption {
+	return trace.WithAttributes(attribute.String("gendac.group", group), attribute.String("gendac.key", strings.ToValidUTF8(key, "\uFFFD")))
+}
+
+// childSpan records a stage that is over.
+func childSpan(tracer trace.Tracer, parent trace.Span, stage Stage, from time.Time, took time.Duration) {
+	_, span := tracer.Start(trace.ContextWithSpan(context.Background(), parent), string(stage), trace.WithTimestamp(from))
+	span.End(trace.WithTimestamp(from.Add(took)))
+}
+
+// beginStages starts the watch of a job that has left the queue.
+func (s *slot) beginStages(j *job) {
+	u := s.unit
+	o := u.member.observer.Load()
+	if o == nil {
+		return
+	}
+	j.watch.opened.Store(int64(j.began))
+	if o.Tracer == nil || !isSampled(j.trace) {
+		return
+	}
+	name, kind := "handle ", trace.SpanKindServer
+	if j.kind == turn.Durable {
+		name, kind = "deliver ", trace.SpanKindConsumer
+	}
+	ctx, span := o.Tracer.Start(withTrace(context.Background(), j.trace), name+u.group,
+		trace.WithSpanKind(kind), trace.WithTimestamp(u.born.Add(j.came)), entityAttributes(u.group, s.key),
+		trace.WithAttributes(attribute.String("gendac.message", j.name), attribute.String("gendac.unit", u.owner.Unit)))
+	own, _, _ := splitTrace(j.trace)
+	j.watch.traced.Store(&jobSpan{span, o.Tracer, append(appendTrace(ctx, nil), j.trace[len(own):]...)})
+}
+
+func isSampled(encoded []byte) bool {
+	return len(encoded) >= stateAt && trace.TraceFlags(encoded[flagsAt]).IsSampled()
+}
+
+// cause returns the encoded trace that the actor's own calls and messages continue.
+func (j *job) cause() []byte {
+	if span := j.watch.traced.Load(); span != nil && span.SpanContext().IsValid() {
+		return span.encoded
+	}
+	return j.trace
+}
+
+// reach notes that the actor gets the job now.
+func (j *job) reach() {
+	if j.watch.opened.Load() != 0 {
+		j.watch.reached.Store(int64(j.slot.unit.clock()))
+	}
+}
+
+// storeClock returns the argument of usedStore; zero if nobody measures.
+func (s *slot) storeClock() time.Duration {
+	if s.unit.member.observer.Load() == nil {
+		return 0
+	}
+	return s.unit.clock()
+}
+
+// usedStore adds a request to the store to the jobs that have waited for it. The reads for a job that starts its actor are part of that start.
+func (s *slot) usedStore(began time.Duration) {
+	if began == 0 {
+		return
+	}
+	took := s.unit.clock() - began
+	for _, j := range s.open {
+		switch {
+		case j.Closed || j.watch.opened.Load() == 0:
+			continue
+		case j.watch.reached.Load() != 0:
+			j.watch.written.Add(int64(took))
+		case j.watch.hasSpawn.Load():
+			continue
+		default:
+			j.watch.read.Add(int64(took))
+		}
+		if span := j.watch.traced.Load(); span != nil {
+			childSpan(span.tracer, span, StageStore, s.unit.born.Add(began), took)
+		}
+	}
+}
+
+// endStages reports the stages of a job once. The encoded error is empty if the job has succeeded.
+func (j *job) endStages(o *Observer, now time.Duration, failure []byte) {
+	u, w := j.slot.unit, &j.watch
+	opened := time.Duration(w.opened.Swap(0))
+	if opened == 0 {
+		return
+	}
+	span := w.traced.Load()
+	report := func(stage Stage, from, took time.Duration) {
+		if o.Staged != nil {
+			o.Staged(u.group, stage, took)
+		}
+		if span != nil && stage != StageStore { // usedStore has made a span of each request
+			childSpan(span.tracer, span, stage, u.born.Add(from), took)
+		}
+	}
+	reached, read, written := time.Duration(w.reached.Load()), time.Duration(w.read.Load()), time.Duration(w.written.Load())
+	report(StageQueue, j.came, opened-j.came)
+	if w.hasSpawn.Load() {
+		report(StageStart, opened+read, cmp.Or(reached, now)-opened-read)
+	}
+	if reached != 0 {
+		report(StageHandler, reached, now-reached-written)
+	}
+	if read+written > 0 {
+		report(StageStore, 0, read+written)
+	}
+	if span == nil {
+		return
+	}
+	if len(failure) > 0 {
+		span.SetStatus(codes.Error, process.UnmarshalError(failure).Error())
+	}
+	span.End(trace.WithTimestamp(u.born.Add(now)))
+}
+
+// finish tells the observer that a job is over. It returns how long the unit has had the job; zero if nobody measures.
+func (j *job) finish(failure []byte) time.Duration {
+	u := j.slot.unit
+	o := u.member.observer.Load()
+	if o == nil {
+		return 0
+	}
+	now := u.clock()
+	j.endStages(o, now, failure)
+	return now - j.came
+}
+
+// A route measures a call or a cast on the member of its sender. The zero value measures nothing.
+type route struct {
+	observer *Observer
+	began    time.Time
+	span     trace.Span // nil unless the sender's trace is sampled
+}
+
+// beginRoute returns the context whose span the request carries.
+func (g *Group) beginRoute(ctx context.Context, key string, isCast bool) (context.Context, route) {
+	o := g.observer(key)
+	if o == nil {
+		return ctx, route{}
+	}
+	r := route{observer: o, began: time.Now()}
+	if o.Tracer != nil && trace.SpanContextFromContext(ctx).IsSampled() {
+		name := "call "
+		if isCast {
+			name = "cast "
+		}
+		ctx, r.span = o.Tracer.Start(ctx, name+g.name, trace.WithSpanKind(trace.SpanKindClient), entityAttributes(g.name, key))
+	}
+	return ctx, r
+}
+
+// observer returns that of the member from which the group is used; nil if there is none.
+func (g *Group) observer(key string) *Observer {
+	all := observers.Load()
+	if all == nil {
+		return nil
+	}
+	system := g.system.Load()
+	if system == nil {
+		target, _ := g.route(hash(key))
+		if target == nil {
+			return nil
+		}
+		system = target.System()
+		g.system.Store(system)
+	}
+	return (*all)[system]
+}
+
+// end reports all time as routing that the unit has not accounted for. If a unit has taken a call and does not say for how long, only the
+// time before the last attempt counts.
+func (r route) end(s *sending, answer wire.LeanReply[[]byte], err error) {
+	if r.observer == nil {
+		return
+	}
+	took := time.Since(r.began) - time.Duration(answer.Took)
+	isUnaccounted := answer.Took == 0 && !s.request.Cast && !errors.Is(err, active.ErrNobody)
+	if isUnaccounted {
+		took = s.attempted.Sub(r.began)
+	}
+	took = max(took, 0)
+	if r.observer.Staged != nil {
+		r.observer.Staged(s.name, StageRouting, took)
+	}
+	if r.span == nil {
+		return
+	}
+	childSpan(r.observer.Tracer, r.span, StageRouting, r.began, took)
+	if err == nil && len(answer.Error) > 0 {
+		err = process.UnmarshalError(answer.Error)
+	}
+	if err != nil {
+		r.span.SetStatus(codes.Error, err.Error())
+	}
+	r.span.End()
+}
