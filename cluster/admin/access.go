@@ -76,8 +76,8 @@ var forOperators = map[string]bool{
 	"Entities/Treat": true, "Entities/Delete": true,
 }
 
-// revealing are the questions whose answers are not for viewers.
-var revealing = map[string]bool{"Journal/Log": true, "Actors/Tree": true, "Entities/Show": true, "Entities/Keys": true, "Entities/Messages": true}
+// revealing are the questions whose answers are not for viewers. For entities, hidesState decides that by the group.
+var revealing = map[string]bool{"Journal/Log": true, "Actors/Tree": true}
 
 // needs is the least access for a path. A new procedure that could change something is for admins until it is decided otherwise.
 func needs(path string) Access {

@@ -30,9 +30,9 @@ var leastAccess = map[string]Access{
 	"Specification/AwaitVersion": Viewer, "Specification/Show": Viewer, "Specification/Versions": Viewer,
 	"Tokens/List": Viewer, "Activity/Groups": Viewer,
 
-	"Journal/Log": Operator, "Actors/Tree": Operator, "Entities/Show": Operator,
-	"Entities/Keys": Operator, "Entities/Messages": Operator, "Entities/Treat": Operator, "Entities/Delete": Operator,
-	"Entities/Remains": Viewer, "Entities/Purge": Admin,
+	"Journal/Log": Operator, "Actors/Tree": Operator,
+	"Entities/Treat": Operator, "Entities/Delete": Operator,
+	"Entities/Show": Viewer, "Entities/Keys": Viewer, "Entities/Messages": Viewer, "Entities/Remains": Viewer, "Entities/Purge": Admin,
 
 	"Control/Ask": Operator, "Control/Switchover": Operator, "Control/Withdraw": Operator, "Member/Stop": Operator, "Raft/Transfer": Operator,
 	"Dictionary/Erase": Operator, "Dictionary/ErasePrefix": Operator, "Dictionary/Store": Operator, "Dictionary/StoreMany": Operator, "Dictionary/Write": Operator,

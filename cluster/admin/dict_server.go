@@ -65,7 +65,7 @@ func (d *dictAPI) Get(ctx context.Context, r *adminv1.GetRequest) (*adminv1.Entr
 		return nil, err
 	}
 	e, err := view.Fetch(string(r.GetKey()))
-	return entryOut(shownEntry(ctx, r.GetDict(), e)), err
+	return entryOut(d.shown(ctx, r.GetDict(), e)), err
 }
 
 // read returns the dictionary, as fresh as a level says.
@@ -213,7 +213,7 @@ func (d *dictAPI) List(ctx context.Context, r *adminv1.ListRequest, to adminv1.D
 		if r.GetKeysOnly() {
 			e.Value = nil
 		}
-		e = shownEntry(ctx, r.GetDict(), e)
+		e = d.shown(ctx, r.GetDict(), e)
 		piece.Entries, size = append(piece.Entries, entryOut(e)), size+len(e.Key)+len(e.Value)
 		if size < pieceBytes && len(piece.Entries) < pieceEntries {
 			continue

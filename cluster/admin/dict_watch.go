@@ -31,7 +31,7 @@ func (d *dictAPI) Watch(ctx context.Context, r *adminv1.WatchRequest, to adminv1
 			if !open {
 				return watch.Err()
 			}
-			if piece = ready(ctx, watch, event, r); len(piece.GetChanges()) == 0 {
+			if piece = d.ready(ctx, watch, event, r); len(piece.GetChanges()) == 0 {
 				continue
 			}
 		case <-news.C:
@@ -68,12 +68,12 @@ func (d *dictAPI) watch(ctx context.Context, r *adminv1.WatchRequest) (*gdict.Wa
 }
 
 // ready returns a change and those that wait behind it, if they fit into one message.
-func ready(ctx context.Context, watch *gdict.Watch, event gdict.Event, r *adminv1.WatchRequest) *adminv1.WatchResponse {
+func (d *dictAPI) ready(ctx context.Context, watch *gdict.Watch, event gdict.Event, r *adminv1.WatchRequest) *adminv1.WatchResponse {
 	piece := &adminv1.WatchResponse{}
 	for open, size := true, 0; open; {
 		if event.Synced || !r.GetWithoutOwn() || !strings.HasPrefix(event.Key, ReservedKeys) {
 			piece.Changes = append(piece.Changes, &adminv1.Change{
-				Entry: entryOut(shownEntry(ctx, r.GetDict(), event.Entry)), Erased: event.Erased, Synced: event.Synced, Through: event.Through,
+				Entry: entryOut(d.shown(ctx, r.GetDict(), event.Entry)), Erased: event.Erased, Synced: event.Synced, Through: event.Through,
 			})
 			size += len(event.Key) + len(event.Value)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -31,6 +32,9 @@ type entitiesAPI struct{ backend Backend }
 
 // Show implements the procedure of that name.
 func (a *entitiesAPI) Show(ctx context.Context, r *adminv1.EntityRequest) (*adminv1.EntityResponse, error) {
+	if hidesState(ctx, a.backend, r.GetGroup()) {
+		return nil, fmt.Errorf("%w: this needs operator access, unless the group %.200q has viewable: true", ErrAccess, r.GetGroup())
+	}
 	b, can := a.backend.(entitiesBackend)
 	if !can {
 		return nil, connect.Errorf(connect.CodeUnimplemented, "this member shows no entities")
@@ -107,8 +111,8 @@ func keyOfText(text string) string {
 // isJSONState tells JSON from protobuf, which may begin with white space and happen to be JSON too.
 func isJSONState(state []byte) bool { return json.Valid(state) && state[0] > ' ' && utf8.Valid(state) }
 
-// Entity says where a key of a group of entities lives, and what is stored of it. It needs operator access, and fails as Status does, or
-// with ErrUnknownGroup.
+// Entity says where a key of a group of entities lives, and what is stored of it. It needs operator access unless the group is
+// viewable, and fails as Status does, or with ErrUnknownGroup.
 func (c Client) Entity(ctx context.Context, group, key string) (Entity, error) {
 	r, err := question(ctx, c, adminv1.NewEntitiesClient(c.rpc()).Show, &adminv1.EntityRequest{Group: group, Key: []byte(key)})
 	e := Entity{Problem: r.GetProblem(), Inspection: entity.Inspection{

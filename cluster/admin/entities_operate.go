@@ -79,6 +79,11 @@ func (a *entitiesAPI) Keys(ctx context.Context, r *adminv1.KeysRequest) (*adminv
 // Messages implements the procedure of that name.
 func (a *entitiesAPI) Messages(ctx context.Context, r *adminv1.MessagesRequest) (*adminv1.MessagesResponse, error) {
 	_, page, err := a.messages(ctx, r)
+	if hidesState(ctx, a.backend, r.GetGroup()) {
+		for i := range page.Messages {
+			page.Messages[i].Body = ""
+		}
+	}
 	return pageOut(page), err
 }
 
@@ -197,7 +202,7 @@ func (a *entitiesAPI) Purge(ctx context.Context, r *adminv1.PurgeRequest) (*admi
 }
 
 // EntityKeys returns up to limit keys of a group that have state and begin with a prefix, and the cursor of the next page. The cursor of
-// the first page is empty, and so is the one after the last. It needs operator access.
+// the first page is empty, and so is the one after the last.
 func (c Client) EntityKeys(ctx context.Context, group, prefix, cursor string, limit int) (keys []string, next string, err error) {
 	request := &adminv1.KeysRequest{Group: group, Prefix: KeyText(prefix), Cursor: cursor, Limit: uint32(limit)}
 	page, err := question(ctx, c, adminv1.NewEntitiesClient(c.rpc()).Keys, request)
@@ -207,7 +212,7 @@ func (c Client) EntityKeys(ctx context.Context, group, prefix, cursor string, li
 	return keys, page.GetNext(), err
 }
 
-// EntityMessages is entity.Group.Messages. It needs operator access.
+// EntityMessages is entity.Group.Messages. A viewer gets no bodies unless the group is viewable.
 func (c Client) EntityMessages(ctx context.Context, group string, f entity.MessageFilter, cursor string, limit int) (entity.MessagePage, error) {
 	page, err := question(ctx, c, adminv1.NewEntitiesClient(c.rpc()).Messages, messagesRequest(group, f, cursor, limit))
 	return pageIn(page), err

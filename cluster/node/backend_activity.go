@@ -24,3 +24,9 @@ func (b backend) Activities(group string) (own []entity.Activity, others []strin
 	own = slices.DeleteFunc(entity.Activities(b.system), func(a entity.Activity) bool { return group != "" && a.Group != group })
 	return own, others, nil
 }
+
+// Viewable reports whether viewers of the admin API may see the state of a group's entities.
+func (b backend) Viewable(group string) bool {
+	g, known := b.core.Specification().Spec.Group(group)
+	return known && g.Viewable
+}

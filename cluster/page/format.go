@@ -14,6 +14,7 @@ import (
 func functions() template.FuncMap {
 	return template.FuncMap{
 		"span": span, "count": count, "tone": tone, "join": strings.Join, "has": slices.Contains[[]string], "words": strings.Fields, "sparkline": sparkline,
+		"key": keyText, "stateText": stateText,
 		"ms":  func(n int64) string { return span(time.Duration(n) * time.Millisecond) },
 		"gib": func(n uint64) string { return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30)) },
 	}
@@ -45,9 +46,9 @@ func tone(state string) string {
 	switch state {
 	case "up", "running", "active", "done", "ok":
 		return "good"
-	case "dead", "lost", "failed", "critical", "refused", "timed-out":
+	case "dead", "lost", "parked", "failed", "critical", "refused", "timed-out":
 		return "bad"
-	case "suspect", "unknown", "warning", "starting", "stopping", "quiescing", "open":
+	case "suspect", "failing", "unknown", "warning", "starting", "stopping", "quiescing", "open":
 		return "warn"
 	default:
 		return "plain"
@@ -64,6 +65,15 @@ func excerpt(value []byte, most int) string {
 		head = strings.ToValidUTF8(head, "") + "…"
 	}
 	return head
+}
+
+// keyText is the key of an entity. It is quoted if it would be invisible or misleading otherwise.
+func keyText(key string) string {
+	quotedKey := strconv.Quote(key)
+	if key == "" || key != strings.TrimSpace(key) || quotedKey != `"`+key+`"` {
+		return quotedKey
+	}
+	return key
 }
 
 // quoted is a word as a shell reads it.

@@ -50,6 +50,8 @@ var views = map[string]view{
 	"overview":   {"Overview", loadOverview, 5 * time.Second}, // the alarms of members change no record
 	"unit":       {"Unit", loadUnit, 30 * time.Second},
 	"member":     {"Member", loadMember, 30 * time.Second},
+	"entities":   {"Entities", loadEntities, 5 * time.Second},
+	"entity":     {"Entity", loadEntity, 5 * time.Second},
 	"history":    {"History", loadHistory, 30 * time.Second},
 	"audit":      {"Audit", loadAudit, 30 * time.Second},
 	"dictionary": {"Dictionary", loadDictionary, 30 * time.Second},

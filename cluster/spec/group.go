@@ -45,6 +45,8 @@ type Group struct {
 	// RebalanceAfter makes the group rebalance by itself, onto members that have been healthy for so long. Never: only on request,
 	// as with 0 unless the group is on an open type.
 	RebalanceAfter Duration `yaml:"rebalance_after,omitempty" json:"rebalance_after,omitempty"`
+	// Viewable lets viewers of the admin API see the state, replies and message bodies of the group's entities.
+	Viewable bool `yaml:"viewable,omitempty" json:"viewable,omitempty"`
 	// Config replaces top-level keys of an application's own configuration, by application name.
 	Config map[string]Config `yaml:"config,omitempty" json:"config,omitempty"`
 

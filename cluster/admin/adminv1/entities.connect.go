@@ -97,12 +97,13 @@ var (
 
 // EntitiesClient is a client for the gendac.admin.v1.Entities service.
 type EntitiesClient interface {
-	// Show says where a key lives and what is stored of it, without starting its entity. It needs operator access: the state may be from
-	// a database that viewers cannot read.
+	// Show says where a key lives and what is stored of it, without starting its entity. It needs operator access, unless the group
+	// has viewable: true.
 	Show(context.Context, *EntityRequest) (*EntityResponse, error)
-	// Keys lists the keys that have state, in the order of their bytes. It needs operator access.
+	// Keys lists the keys that have state, in the order of their bytes.
 	Keys(context.Context, *KeysRequest) (*KeysResponse, error)
-	// Messages lists the durable messages to a group that have not taken effect yet. It needs operator access.
+	// Messages lists the durable messages to a group that have not taken effect yet. A viewer gets their bodies only if the group
+	// has viewable: true.
 	Messages(context.Context, *MessagesRequest) (*MessagesResponse, error)
 	// Treat retries, parks or drops the messages of one page, and answers with those that it has changed, as they were before. Messages
 	// is its preview.
@@ -123,12 +124,13 @@ func NewEntitiesClient(client *connect.Client) EntitiesClient {
 
 // EntitiesHandler is an implementation of the gendac.admin.v1.Entities service.
 type EntitiesHandler interface {
-	// Show says where a key lives and what is stored of it, without starting its entity. It needs operator access: the state may be from
-	// a database that viewers cannot read.
+	// Show says where a key lives and what is stored of it, without starting its entity. It needs operator access, unless the group
+	// has viewable: true.
 	Show(context.Context, *EntityRequest) (*EntityResponse, error)
-	// Keys lists the keys that have state, in the order of their bytes. It needs operator access.
+	// Keys lists the keys that have state, in the order of their bytes.
 	Keys(context.Context, *KeysRequest) (*KeysResponse, error)
-	// Messages lists the durable messages to a group that have not taken effect yet. It needs operator access.
+	// Messages lists the durable messages to a group that have not taken effect yet. A viewer gets their bodies only if the group
+	// has viewable: true.
 	Messages(context.Context, *MessagesRequest) (*MessagesResponse, error)
 	// Treat retries, parks or drops the messages of one page, and answers with those that it has changed, as they were before. Messages
 	// is its preview.
