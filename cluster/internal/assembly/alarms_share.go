@@ -71,8 +71,11 @@ func (n *Member) shareAlarms() {
 
 // shared returns the findings that other members show. That a member is without a leader is left out: every election causes it for a moment.
 func (n *Member) shared(records *store.View) []admin.Alarm {
-	problem := n.group.View().Problem
-	return slices.DeleteFunc(n.findings(records), func(a admin.Alarm) bool { return a.Name == "" && a.Text == problem })
+	view := n.group.View()
+	if view.Leader.Name == "" {
+		view.Problem = ""
+	}
+	return n.findings(records, view)
 }
 
 // olderMembers returns the members that are up and send no reports, each with the member that asks it.

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
@@ -21,11 +22,11 @@ const (
 // Findings are the alarms that arise on this member, for its reports and for the doctor of any member.
 func (n *Member) Findings() []admin.Alarm {
 	records := n.records.View(model.Unit{})
-	return n.findings(&records)
+	return n.findings(&records, n.group.View())
 }
 
-func (n *Member) findings(records *store.View) []admin.Alarm {
-	view, now := n.group.View(), n.cfg.Now()
+func (n *Member) findings(records *store.View, view genleader.View) []admin.Alarm {
+	now := n.cfg.Now()
 	found := slices.Concat(
 		n.roster.survey.alarms(view.Bootstrapped, now), n.restarts.loops(n.epochOf, now), discoveryAlarms(*n.Found(), n.onsets.discovery.since()), n.cfg.Hooks.Alarms(),
 		n.entityAlarms(), n.groupAlarms(), unreadableAlarms(n.cfg.Name, records),
