@@ -111,6 +111,16 @@ func (c *claims) isServed(view gdict.View, except int) bool {
 	return false
 }
 
+// hasFirstUnit reports whether the only copy of the group, or its first, has a claim that counts.
+func (c *claims) hasFirstUnit(view gdict.View) bool {
+	for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {
+		if held, ok := c.parse(e); ok && held.number <= 1 && c.counts(held) {
+			return true
+		}
+	}
+	return false
+}
+
 // count takes a claim among no copies for that of a unit which has paused.
 func (c *claims) count(view gdict.View) (n moving.Claims) {
 	for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {

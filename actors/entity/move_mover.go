@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,16 +17,26 @@ import (
 // moveUnit is the name under which the steps of a move open the store. No unit has that name.
 const moveUnit = "/move"
 
-// A mover carries out the steps of a move. The first unit of the move's first group has one.
+// A mover carries out the steps of a move.
 type mover struct {
 	unit  *unit
 	store BulkStore
 	at    storedMove // as the present step has stored it
 }
 
-// isMover reports whether a unit has to carry out a move.
+// isMover reports whether a unit has to carry out a move: it is the first of the first group whose first unit is active. If two take
+// themselves for that, each step of one fences the other.
 func (u *unit) isMover(r moving.Record) bool {
-	return r.IsOn() && r.Groups[0] == u.group && u.number <= 1
+	if !r.Moves(u.group) || u.number > 1 {
+		return false
+	}
+	for _, group := range r.Groups[:slices.Index(r.Groups, u.group)] {
+		theirs := claims{keys: prefixOf(group), group: group, mayAct: u.mayAct}
+		if theirs.hasFirstUnit(u.dict.View()) {
+			return false
+		}
+	}
+	return true
 }
 
 // move makes steps until the move or the unit's role ends.

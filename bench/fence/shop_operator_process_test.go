@@ -1,0 +1,246 @@
+//go:build process && linux
+
+package fence
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/actors/entity/pgstore"
+	"github.com/gendac/gendac/cluster/porttest"
+)
+
+// A desk is what an operator of the shop has: the command line, curl, and the members' processes.
+type desk struct {
+	t       *testing.T
+	dir     string
+	source  string
+	admin   [3]string
+	members [3]*shopMember
+}
+
+func (d *desk) build(name, dir string, flags ...string) {
+	args := append([]string{"build", "-C", dir, "-o", filepath.Join(d.dir, name)}, flags...)
+	if out, err := exec.Command("go", append(args, ".")...).CombinedOutput(); err != nil {
+		d.t.Fatalf("%v\n%s", err, out)
+	}
+}
+
+// badRelease returns the flag that builds a shop whose till refuses every credit.
+func (d *desk) badRelease() string {
+	wallet, err1 := filepath.Abs("../../examples/shop/shop/wallet.go")
+	text, err2 := os.ReadFile(wallet)
+	bad := strings.Replace(string(text), "case credit:\n\t\tw.cents += msg.Cents", `case credit: return genserver.ReplyError(errors.New("the till is jammed"))`, 1)
+	changed, overlay := filepath.Join(d.dir, "wallet.go"), filepath.Join(d.dir, "overlay.json")
+	replace, err3 := json.Marshal(map[string]any{"Replace": map[string]string{wallet: changed}})
+	if err := errors.Join(err1, err2, err3, os.WriteFile(changed, []byte(bad), 0o600), os.WriteFile(overlay, replace, 0o600)); err != nil {
+		d.t.Fatal(err)
+	}
+	return "-overlay=" + overlay
+}
+
+func newDesk(t *testing.T) *desk {
+	d := &desk{t: t, dir: t.TempDir(), source: startPostgres(t)}
+	d.build("gendac", "../../cluster/cmd/gendac")
+	d.build("bad", "../../examples/shop", d.badRelease())
+	d.build("mended", "../../examples/shop/postgres", "-mod=mod")
+	text, err1 := os.ReadFile("../../examples/shop/cluster.yaml")
+	ports, err2 := porttest.Free(6)
+	if err := errors.Join(err1, err2); err != nil {
+		t.Fatal(err)
+	}
+	what := string(text)
+	for i := range d.admin {
+		what = strings.Replace(what, fmt.Sprintf(`:715%d"`, i+1), fmt.Sprintf(`:%d"`, ports[i]), 1)
+		d.admin[i] = fmt.Sprint("127.0.0.1:", ports[3+i])
+	}
+	if err := os.WriteFile(filepath.Join(d.dir, "cluster.yaml"), []byte(what), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return d
+}
+
+func (d *desk) start(i int, release string) {
+	m := &shopMember{t: d.t, cmd: exec.CommandContext(d.t.Context(), filepath.Join(d.dir, release),
+		"-data", d.dir, "-expire", "1h", "-admin", d.admin[i], filepath.Join(d.dir, "cluster.yaml"), fmt.Sprint("m", i+1))}
+	m.cmd.Env, m.cmd.Stderr = []string{"DATABASE_URL=" + d.source}, d.t.Output()
+	m.in, _ = m.cmd.StdinPipe()
+	if err := m.cmd.Start(); err != nil {
+		d.t.Fatal(err)
+	}
+	d.t.Cleanup(func() { _ = m.cmd.Wait() }) // it is killed
+	d.members[i] = m
+}
+
+func (d *desk) kill(i int) {
+	_ = d.members[i].cmd.Process.Kill()
+	_ = d.members[i].cmd.Wait()
+}
+
+func (d *desk) gendac(through int, line string) *exec.Cmd {
+	return exec.CommandContext(d.t.Context(), filepath.Join(d.dir, "gendac"), append(strings.Fields(line), "--admin", d.admin[through])...)
+}
+
+// until repeats a command until its output matches, and returns the last submatch.
+func (d *desk) until(want string, command func() *exec.Cmd) string {
+	d.t.Helper()
+	for began := time.Now(); ; time.Sleep(200 * time.Millisecond) {
+		cmd := command()
+		out, _ := cmd.CombinedOutput()
+		if found := regexp.MustCompile(want).FindStringSubmatch(string(out)); found != nil {
+			return found[len(found)-1]
+		}
+		if time.Since(began) > 90*time.Second {
+			d.t.Fatalf("%v prints\n%s\nwanted %s", cmd.Args, out, want)
+		}
+	}
+}
+
+func (d *desk) shows(through int, line, want string) string {
+	d.t.Helper()
+	return d.until(want, func() *exec.Cmd { return d.gendac(through, line) })
+}
+
+func (d *desk) curl(path, id, body, want string) {
+	d.t.Helper()
+	d.until(want, func() *exec.Cmd {
+		return exec.Command("curl", "-s", "--noproxy", "*", "-H", "Idempotency-Key: "+id, "-d", body, "http://"+d.admin[0]+"/v1/call/"+path)
+	})
+}
+
+// memberOf returns the index of the member that has a key.
+func (d *desk) memberOf(groupAndKey string) int {
+	number, _ := strconv.Atoi(d.shows(0, "entity --json "+groupAndKey, `"member":"m(\d)"`))
+	return number - 1
+}
+
+// post repeats a request at one member after another, as a client does, and returns the reply.
+func (d *desk) post(path, id, body string) string {
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	for attempt, began := 0, time.Now(); time.Since(began) < 90*time.Second && d.t.Context().Err() == nil; attempt++ {
+		req, _ := http.NewRequestWithContext(d.t.Context(), http.MethodPost, "http://"+d.admin[attempt%3]+"/v1/call/"+path, strings.NewReader(body))
+		if id != "" {
+			req.Header.Set("Idempotency-Key", id)
+		}
+		if answer, err := client.Do(req); err == nil {
+			reply, err := io.ReadAll(answer.Body)
+			if errors.Join(err, answer.Body.Close()) == nil && answer.StatusCode == http.StatusOK {
+				return strings.TrimSpace(string(reply))
+			}
+		}
+		time.Sleep(50 * time.Millisecond)
+	}
+	d.t.Errorf("%s has never been answered", path)
+	return ""
+}
+
+// customers each pay in 120 cents to one wallet and buy tea for 100, again and again. stop returns how often they have.
+func (d *desk) customers() (stop func() int64) {
+	var (
+		buying sync.WaitGroup
+		orders atomic.Int64
+		closed atomic.Bool
+	)
+	for range 3 {
+		buying.Go(func() {
+			for ; !closed.Load() && !d.t.Failed(); time.Sleep(50 * time.Millisecond) {
+				order := fmt.Sprint("c", orders.Add(1))
+				for i := range 4 {
+					d.post("wallets/club/Deposit", fmt.Sprint(order, "-", i), `{"Cents": 30}`)
+				}
+				d.post("orders/"+order+"/Place", "place", `{"Wallet": "club", "Item": "tea", "Pieces": 1}`)
+				d.post("orders/"+order+"/Pay", "pay", "")
+			}
+		})
+	}
+	stop = func() int64 {
+		closed.Store(true)
+		buying.Wait()
+		return orders.Load()
+	}
+	d.t.Cleanup(func() { stop() })
+	return stop
+}
+
+// TestAnOperatorMendsAndMovesTheShop is the story of docs/entity-runbook.md.
+func TestAnOperatorMendsAndMovesTheShop(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	for i := range d.members {
+		d.start(i, "bad")
+	}
+	d.curl("wallets/ann/Deposit", "d1", `{"Cents": 500}`, `^500\s*$`)
+	d.curl("stock/tea/Restock", "r1", `{"Pieces": 1000000, "Price": 100}`, `^1000000\s*$`)
+	d.curl("orders/o1/Place", "place", `{"Wallet": "ann", "Item": "tea", "Pieces": 2}`, "reserving")
+	d.curl("orders/o1/Pay", "pay", "", "paying")
+
+	other := (d.memberOf("wallets shop") + 1) % 3
+	d.shows(other, "doctor", "message-failing")
+	id := d.shows(other, "messages list wallets --failed", `(\w{24}) +failing +wallet.credit to shop`)
+	d.shows(other, "messages list wallets "+id, `(?s)the till is jammed.*"Cents":200`)
+	d.shows(other, "messages park wallets "+id, id)
+	d.shows(other, "doctor", "message-parked")
+
+	for i := range d.members {
+		d.shows(i, fmt.Sprint("ok-to-stop --json m", i+1), `"ok":true`)
+		d.kill(i)
+		d.start(i, "mended")
+		d.shows(i, "ready", `m\d: ready`)
+	}
+	d.shows(other, "messages list wallets --parked", id)
+	d.shows(other, "messages retry wallets "+id, id)
+	d.shows(other, "call wallets shop Deposit", `^200\s*$`)
+
+	stop := d.customers()
+	d.shows(other, "hot wallets --top 1", `BUSIEST KEY.*\nclub `)
+	d.moveThroughACrash()
+	orders := stop()
+
+	d.shows(other, "call wallets shop Deposit", fmt.Sprintf(`^%d\s*$`, 200+100*orders))
+	d.shows(other, "call wallets club Deposit", fmt.Sprintf(`^%d\s*$`, 20*orders))
+	d.shows(other, "entity --json stock tea", fmt.Sprint(1_000_000-2-orders))
+	var sum int64
+	err := connect(t, d.source).QueryRowContext(t.Context(), `SELECT sum(state::text::bigint) FROM gendac_entity_states WHERE grp = 'wallets'`).Scan(&sum)
+	if err != nil || sum != 500+120*orders {
+		t.Errorf("PostgreSQL has %d cents after %d orders; %v", sum, orders, err)
+	}
+}
+
+// moveThroughACrash holds the move up between its records and its replies, and kills the member that copies.
+func (d *desk) moveThroughACrash() {
+	db := connect(d.t, d.source)
+	execute(d.t, db, pgstore.Schema())
+	hold, err := db.BeginTx(d.t.Context(), nil)
+	if err == nil {
+		_, err = hold.ExecContext(d.t.Context(), "LOCK TABLE gendac_entity_reply IN EXCLUSIVE MODE")
+	}
+	wantError(d.t, err, nil, "")
+	d.shows(0, "migrate --to store --no-wait", "orders, stock, wallets to the store")
+	for copied, began := false, time.Now(); !copied; time.Sleep(50 * time.Millisecond) {
+		if err := db.QueryRowContext(d.t.Context(), "SELECT EXISTS (SELECT FROM gendac_entity)").Scan(&copied); err != nil || time.Since(began) > time.Minute {
+			d.t.Fatal("no record is copied: ", err)
+		}
+	}
+	key := 0
+	for d.shows(0, fmt.Sprint("entity --json orders k", key), `"unit":"([^"]*)"`) != "orders/1" {
+		key++
+	}
+	copier := d.memberOf(fmt.Sprint("orders k", key))
+	d.kill(copier)
+	wantError(d.t, hold.Rollback(), nil, "")
+	d.shows((copier+1)%3, "migrate", "to the store: done")
+	d.start(copier, "mended")
+}
