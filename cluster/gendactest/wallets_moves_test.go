@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -108,5 +109,46 @@ func TestNoCallFailsWhileWalletsMoveBackAndForth(t *testing.T) {
 	config := entity.Config{Store: slowStore{k.store}, Movable: true}
 	if out := play(t, c, parse(t, walletSite), app.Registry{"wallet": banktest.AppWith(config, k.poison.swallow)}, s); len(out.problems) > 0 {
 		t.Errorf("%v after %d moves and %d failed calls", out.problems, moves.Load(), failed.Load())
+	}
+}
+
+// playMove plays faults to the wallets, and returns the problems. Each member has a release of its own.
+func playMove(t *testing.T, k *teller, configOf func(member string) entity.Config, faults []fault, atRest func(entity.MoveStatus) error) []problem {
+	c := defaults([]Option{Before(k.begin), Load(100*time.Millisecond, k.transfer), Invariant("wallets", k.audit), Invariant("move", func(c *Cluster) error {
+		if !c.Rest {
+			return nil
+		}
+		return atRest(entity.LatestMove(c.Members()[0].Dict().View()))
+	})})
+	c.ownFaults = map[string]func(*run, fault) error{"store-move": strikeMove}
+	newApp := func() app.App { return &configuredByMember{configOf: configOf, k: k} }
+	return play(t, c, parse(t, walletSite), app.Registry{"wallet": newApp}, script{seed: 1, faults: faults}).problems
+}
+
+// A configuredByMember is the application of the wallets with the Config of its member.
+type configuredByMember struct {
+	app.App
+	configOf func(member string) entity.Config
+	k        *teller
+}
+
+func (b *configuredByMember) Start(ctx *app.Context, s app.Start) error {
+	b.App = banktest.AppWith(b.configOf(ctx.Member()), b.k.poison.swallow)()
+	return b.App.Start(ctx, s)
+}
+
+func TestAMoveFailsIfAMemberCannotFollow(t *testing.T) {
+	for _, behind := range []string{"a1", "b1", "c1"} {
+		k := &teller{mishaps: mishaps{hasStore: true, store: &switchedStore{}}}
+		configOf := func(member string) entity.Config { return entity.Config{Store: k.store, Movable: member != behind} }
+		problems := playMove(t, k, configOf, []fault{{at: time.Second, what: "store-move", last: time.Second}}, func(s entity.MoveStatus) error {
+			if !strings.Contains(s.Why, "on "+behind+", wallets needs") {
+				return fmt.Errorf("%+v", s)
+			}
+			return nil
+		})
+		if len(problems) > 0 {
+			t.Errorf("%s lacks Movable: %v", behind, problems)
+		}
 	}
 }
