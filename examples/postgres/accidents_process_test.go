@@ -328,6 +328,7 @@ func TestRedisLosesNoWriteToACrashOrAnEmptiedDirectory(t *testing.T) {
 	time.Sleep(reported)
 	s.must(syscall.Kill(server(primary), syscall.SIGKILL))
 	primary, _ = write()
+	time.Sleep(reported) // until then the cluster does not know the new history, and would promote the replica only by force
 	s.must(s.end(primary, syscall.SIGKILL))
 	write()
 }
