@@ -23,10 +23,11 @@ const (
 	Stock   = "stock"
 )
 
-// Apps returns the applications of the shop. A nil store is the dictionary. An order expires if it is not paid in time.
+// Apps returns the applications of the shop. A nil store is the dictionary. A shop that has begun there stays until gendac migrate moves it.
+// An order expires if it is not paid in time.
 func Apps(store entity.Store, expire time.Duration) app.Registry {
 	exposing := func(requests ...any) entity.Config { // these can be called over HTTP
-		return entity.Config{Store: store, Exposed: entity.Expose(requests...)}
+		return entity.Config{Store: store, Movable: true, Exposed: entity.Expose(requests...)}
 	}
 	return app.Registry{
 		"order":  entity.App(genstatem.Props(orderSpec(expire)), exposing(Place{}, Pay{}, Look{})),
