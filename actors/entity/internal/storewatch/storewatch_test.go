@@ -16,6 +16,7 @@ func TestRule(t *testing.T) {
 		"the dictionary, undeclared":    {Places{DictionaryHasState: true, OthersHaveClaims: true}, Declare},
 		"another store":                 {Places{Wanted: "a", Declared: "b", IsDeclared: true}, OtherStore},
 		"back to the dictionary":        {Places{Declared: "b", IsDeclared: true}, OtherStore},
+		"an empty group that has moved": {Places{Wanted: "a", IsDeclared: true, IsMovable: true}, OtherStore},
 		"state would be hidden":         {Places{Wanted: "a", IsDeclared: true, DictionaryHasState: true}, StateInDictionary},
 		"messages would be hidden":      {Places{Wanted: "a", IsDeclared: true, DictionaryHasMessages: true}, MessagesInDictionary},
 		"a rolling deploy":              {Places{Wanted: "a", IsDeclared: true, OthersHaveClaims: true}, DictionaryInUse},
