@@ -34,7 +34,10 @@ func (s trial) follow(heading string) {
 			continue
 		}
 		for member := range strings.SplitSeq(where[2], " and ") {
-			s.as("sh", "-ec", strings.NewReplacer("/var/lib/postgresql/shop", s.path(member), "/backups/shop", s.path("backup")).Replace(step))
+			s.as("sh", "-ec", strings.NewReplacer(
+				"/var/lib/postgresql/shop", s.path(member), "/backups/shop", s.path("backup"),
+				"/usr/lib/postgresql/15/bin/pg_verifybackup", s.program("pg_verifybackup"),
+			).Replace(step))
 		}
 	}
 }
@@ -54,8 +57,7 @@ func TestTheGuideGoesBackToABackup(t *testing.T) {
 			_, err := s.sql(t.Context(), "insert into orders select generate_series(2, 1000)")
 			s.must(err)
 			s.orders = 1000
-			s.as(s.program("pg_basebackup"), "-h", hosts["a1"], "-p", s.port, "-U", "gendac", "-d", "passfile="+s.path("a1/run/pgpass"),
-				"--checkpoint=fast", "--no-sync", "-D", s.path("backup"))
+			s.as(s.program("pg_basebackup"), "-h", s.path("a1"), "-p", s.port, "--checkpoint=fast", "--no-sync", "-D", s.path("backup"))
 			_, err = s.order(t.Context(), "move", "db", active, "--wait", patience.String())
 			s.must(err)
 			_, err = s.sql(t.Context(), "delete from orders")

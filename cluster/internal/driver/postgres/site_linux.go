@@ -69,7 +69,7 @@ func (s site) admit(rules []string) error {
 		rules = []string{"host all all all scram-sha-256"}
 	}
 	rules = slices.Concat([]string{
-		`local all "` + s.user + `" peer`,
+		`local all,replication "` + s.user + `" peer`,
 		"host replication,postgres " + peerRole + " all scram-sha-256",
 		"host all " + peerRole + " all reject",
 	}, rules, []string{"local all all peer\n"})
