@@ -43,7 +43,7 @@ var ErrMoveRefused = errors.New("entity: the move is refused")
 // StartMove returns once a move is recorded, or the same one is on already. It leaves out the groups that are in the target. All members
 // must run release 0.5 or later; the admin API checks that.
 func StartMove(ctx context.Context, dict *gdict.Dict, m Move) (MoveStatus, error) {
-	return changeMove(ctx, dict, func(view gdict.View, latest moving.Record) (moving.Record, error) {
+	status, err := changeMove(ctx, dict, func(view gdict.View, latest moving.Record) (moving.Record, error) {
 		wanted, err := recordOf(view, m)
 		isRepeated := latest.IsOn() && latest.Phase != moving.Undoing && latest.ToStore == m.ToStore && len(wanted.Groups) == 0
 		switch {
@@ -51,10 +51,18 @@ func StartMove(ctx context.Context, dict *gdict.Dict, m Move) (MoveStatus, error
 			return latest, err
 		case isRepeated:
 			return latest, nil
+		case len(m.Groups) > 0 && len(wanted.Groups) == 0 && !latest.IsOn():
+			return latest, errArrived
 		}
 		return moving.Start(latest, wanted)
 	})
+	if errors.Is(err, errArrived) {
+		return MoveStatus{Move: m, Phase: string(moving.Done), Ended: true, Began: time.Now()}, nil
+	}
+	return status, err
 }
+
+var errArrived = errors.New("all groups are in the target")
 
 // recordOf leaves out the groups that are in the target.
 func recordOf(view gdict.View, m Move) (moving.Record, error) {

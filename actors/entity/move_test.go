@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/gdict"
 )
@@ -245,5 +246,43 @@ func TestAMoveWhoseStoreIsDownRaisesAnAlarmAndGoesOn(t *testing.T) {
 		db.Heal()
 		s.moves(toStore, "done", "")
 		s.says("a", "", "read", "xy")
+	})
+}
+
+func TestARestoreToBeforeAMoveRaisesAnAlarm(t *testing.T) {
+	perform(t, entity.Config{}, nil, func(t *testing.T, s stage) {
+		db := newTampered()
+		s.says("a", "", "add x", "x")
+		s.configure(entity.Config{Store: db, Movable: true})
+		s.moves(toStore, "done", "")
+		s.moves(toDictionary, "done", "")
+		restore := db.Backup()
+		s.moves(toStore, "done", "")
+		s.moves(toStore, "done", "") // which has nothing to do
+		restore()
+		actorstest.Sleep(5 * time.Second)
+		if lost := s.stats().LostWrites; !strings.Contains(lost.Why, `"a"`) {
+			t.Errorf("%+v", lost)
+		}
+	})
+}
+
+func TestAMessageToAGroupInAnotherStoreRaisesAnAlarm(t *testing.T) {
+	sends := play{"send": does(func(p *puppet) { p.Send(entity.Address{Group: "others", Key: "b"}, text("add x")) })}
+	onEachStore(t, entity.Config{}, sends, func(t *testing.T, s stage) {
+		declare := func(place []byte) {
+			if _, err := s.member.Dict().Store(actorstest.Context(t), "entity/others/store", place); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s.says("a", "", "read", "")
+		declare([]byte("store elsewhere"))
+		s.fails("a", "", "send x", process.ErrUnsupported, "need the same Store")
+		during := s.stats().StoreFailing
+		ours, _ := s.member.Dict().Find("entity/notes/store")
+		declare(ours.Value)
+		if after := s.stats().StoreFailing; !strings.Contains(during.Why, "gendac migrate") || after.Why != "" {
+			t.Errorf("the alarm says %q, and then %q", during.Why, after.Why)
+		}
 	})
 }

@@ -1,6 +1,8 @@
 package entity
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -28,6 +30,36 @@ type storeWatch struct {
 	reply    rememberedAt       // the latest that a commit has stored; it stands for the commits that change no record
 	loss     Trouble            // one that is not in the dictionary yet
 	stranded map[string]Trouble // by group, as of the latest look
+	split    split
+}
+
+// A split is the latest refusal of a durable message to a group in another store.
+type split struct {
+	Trouble
+	receiver string
+	at       time.Time
+}
+
+// splitLasts is for how long a split counts without a further refusal.
+const splitLasts = 10 * time.Minute
+
+func (w *storeWatch) noteSplit(receiver, why string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.split.receiver != receiver || time.Since(w.split.at) >= splitLasts {
+		w.split = split{Trouble: Trouble{Since: time.Now()}, receiver: receiver}
+	}
+	w.split.Why, w.split.at = why, time.Now()
+}
+
+// trouble is zero once the two groups use one store.
+func (s split) trouble(view gdict.View, sender string) Trouble {
+	theirs, _ := view.Find(prefixOf(s.receiver).store())
+	ours, _ := view.Find(prefixOf(sender).store())
+	if time.Since(s.at) >= splitLasts || bytes.Equal(theirs.Value, ours.Value) {
+		return Trouble{}
+	}
+	return s.Trouble
 }
 
 // rememberedAt names a remembered reply.
@@ -345,7 +377,8 @@ func (st *station) addTroubles(of func(group string) *GroupStats) {
 		g.LostWrites = recordedLoss(units[0].dict.View(), st.group, units[0].born)
 	}
 	if len(units) > 0 && g.StoreFailing.Since.IsZero() {
-		g.StoreFailing = stalledMove(units[0].dict.View(), st.group)
+		view := units[0].dict.View()
+		w.locked(func() { g.StoreFailing = cmp.Or(w.split.trouble(view, st.group), stalledMove(view, st.group)) })
 	}
 }
 

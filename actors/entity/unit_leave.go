@@ -94,6 +94,7 @@ func (u *unit) claim(copies int, move storedMove) {
 			err = u.claims.store(u.role, copies, u.usesDictionary(), move.unchanged())
 		}
 		if err == nil {
+			u.watchMoved(move.Record, isOthers)
 			u.takeKeys(copies)
 			return
 		}

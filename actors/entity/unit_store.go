@@ -186,8 +186,10 @@ func groupsIn(view gdict.View) iter.Seq[string] {
 func (u *unit) compareStores(group string) (isDeclared bool, err error) {
 	theirs, isDeclared := u.dict.Find(prefixOf(group).store())
 	if ours := u.link.state.Load().place; isDeclared && string(theirs.Value) != ours {
-		return true, fmt.Errorf("%w: that group uses %s, and this one %s: durable messages need the same Store",
-			process.ErrUnsupported, describe(string(theirs.Value)), describe(ours))
+		why := fmt.Sprintf("%s uses %s, and %s uses %s: durable messages need the same Store; gendac migrate moves groups",
+			group, describe(string(theirs.Value)), u.group, describe(ours))
+		u.station.watch.noteSplit(group, why)
+		return true, fmt.Errorf("%w: %s", process.ErrUnsupported, why)
 	}
 	return isDeclared, nil
 }

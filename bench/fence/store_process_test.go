@@ -124,7 +124,7 @@ func TestViewsShowKeysAndStateAsText(t *testing.T) {
 	db := newSchema(t, startPostgres(t))
 	store, owner := pgstore.New(db), entity.Owner{Group: "wallets", Unit: "wallets", Epoch: 1}
 	_, err := store.Open(t.Context(), owner)
-	for key, state := range map[string]string{"ann": `{"Cents":5}`, "bø": "\x00v2\n[1]", "c\xff": "\x08\x01"} {
+	for key, state := range map[string]string{"ann": `{"Cents":5,"Note":"\u0000\u0000\\u0000"}`, "bø": "\x00v2\n[1]", "c\xff": "\x08\x01"} {
 		reminder := entity.Message{To: entity.Address{Group: "orders", Key: key}, Name: "n", Due: time.Unix(1e9, 0)}
 		_, committed := store.Commit(t.Context(), owner, entity.Change{Key: key, Write: true, Record: entity.Record{State: []byte(state)}, Put: []entity.Message{reminder}})
 		err = errors.Join(err, committed)
@@ -132,7 +132,7 @@ func TestViewsShowKeysAndStateAsText(t *testing.T) {
 	wantError(t, err, nil, "")
 	execute(t, db, "DROP VIEW gendac_entity_states", pgstore.Schema())
 	for query, want := range map[string]string{
-		`SELECT string_agg(concat(key, '=', state), ' ' ORDER BY key_bytes) FROM gendac_entity_states`:        `ann={"Cents":5} bø=[1] c\377=`,
+		`SELECT string_agg(concat(key, '=', state), ' ' ORDER BY key_bytes) FROM gendac_entity_states`:        `ann={"Cents":5,"Note":"\ufffd\ufffd\\u0000"} bø=[1] c\377=`,
 		`SELECT state->>'Cents' FROM gendac_entity_states WHERE grp = 'wallets' AND key_bytes = 'ann'`:        "5",
 		`SELECT concat(name, ' ', extract(epoch FROM due)::int) FROM gendac_entity_messages WHERE key = 'bø'`: "n 1000000000",
 	} {

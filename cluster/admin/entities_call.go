@@ -207,7 +207,8 @@ func refusalOfCall(err error) error {
 			return &Refusal{Code: CodeOf(e.refusal), Text: text}
 		}
 	}
-	if errors.Is(err, process.ErrUnsupported) {
+	isUnknownType := errors.Is(err, process.ErrUnsupported) && strings.Contains(text, "json:") // the prefix of the type on its way
+	if isUnknownType {
 		text += "; the key's member may run a release that takes no calls in JSON"
 	}
 	return &Refusal{Code: CodeOf(ErrNotDone), Text: text}

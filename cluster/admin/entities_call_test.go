@@ -69,11 +69,18 @@ func TestTheStatusOfACallTellsWhatWasDone(t *testing.T) {
 	}{
 		{errors.Join(active.ErrNobody, active.ErrUncertain), 504, "uncertain"},
 		{errors.Join(active.ErrNobody, context.DeadlineExceeded), 503, "not_done"},
-		{entity.ErrCrashed, 503, "not_done"}, {entity.ErrUnavailable, 503, "not_done"}, {entity.ErrFull, 503, "not_done"},
-		{process.ErrUnsupported, 503, "not_done"}, {process.ErrOverload, 503, "overloaded"},
-		{entity.ErrTooLarge, 413, "too_big"}, {entity.ErrBadJSON, 400, "bad_request"},
-		{entity.ErrNotExposed, 404, "not_exposed"}, {ErrUnknownGroup, 404, "unknown_group"},
-		{entity.ErrReusedID, 409, "reused_id"}, {entity.ErrDeleted, 410, "deleted"}, {entity.ErrRejected, 422, "rejected"},
+		{entity.ErrCrashed, 503, "not_done"},
+		{entity.ErrUnavailable, 503, "not_done"},
+		{entity.ErrFull, 503, "not_done"},
+		{process.ErrUnsupported, 503, "not_done"},
+		{process.ErrOverload, 503, "overloaded"},
+		{entity.ErrTooLarge, 413, "too_big"},
+		{entity.ErrBadJSON, 400, "bad_request"},
+		{entity.ErrNotExposed, 404, "not_exposed"},
+		{ErrUnknownGroup, 404, "unknown_group"},
+		{entity.ErrReusedID, 409, "reused_id"},
+		{entity.ErrDeleted, 410, "deleted"},
+		{entity.ErrRejected, 422, "rejected"},
 	} {
 		b := &callee{answer: func(context.Context, EntityCall) ([]byte, error) { return nil, c.err }}
 		answer, body := request(t, b, "POST", "/v1/call/g/k/T", "{}")

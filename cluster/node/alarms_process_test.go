@@ -45,7 +45,7 @@ func TestEveryKindOfAlarmReachesStatusPageMetricAndAlert(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer exporter.Close(context.Background())
+	defer func() { _ = exporter.Close(context.Background()) }()
 	for _, name := range []string{"a1", "b1", "w1"} {
 		cfg := c.config(name)
 		cfg.Admin, cfg.MaxDictionary = "127.0.0.1:0", leastDictionary

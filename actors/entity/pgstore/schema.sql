@@ -148,13 +148,13 @@ EXCEPTION WHEN data_exception THEN
     RETURN encode(p, 'escape');
 END $text$;
 
--- For people: a state without the header that has its version; NULL if it is not JSON.
+-- For people: a state without the header that has its version; NULL if it is not JSON. A zero character, which text cannot hold, becomes U+FFFD.
 CREATE OR REPLACE FUNCTION gendac_entity_json_v1(p bytea) RETURNS json LANGUAGE plpgsql STABLE AS $json$
 BEGIN
     IF substr(p, 1, 2) = decode('0076', 'hex') THEN
         p := substr(p, position(decode('0a', 'hex') IN p) + 1);
     END IF;
-    RETURN convert_from(p, 'UTF8')::json;
+    RETURN regexp_replace(convert_from(p, 'UTF8'), $zero$(?<!\\)((?:\\\\)*\\u)0000$zero$, $by$\1fffd$by$, 'g')::json;
 EXCEPTION WHEN data_exception THEN
     RETURN NULL;
 END $json$;

@@ -104,7 +104,8 @@ func importing(f *fixture) {
 		{recordItem(ann, "1", "m"), recordItem(odd, "", "m"), replyOf(ann, reply("a/b", 1)), replyOf(odd, reply("", 2)), inboxItem(ann, "z"), inboxItem(odd)},
 		{
 			recordItem(ann, "2", ""), recordItem(odd, "", ""), replyOf(ann, reply("a/b", 3)), replyOf(odd, entity.Reply{}),
-			inboxItem(ann, "c", "b", "a"), {Of: odd, Kind: entity.InboxItem},
+			inboxItem(ann, "c", "b", "a"),
+			{Of: odd, Kind: entity.InboxItem},
 		},
 	} {
 		f.check(store.Import(f.ctx, f.owner, items))

@@ -95,7 +95,7 @@ func TestWhatTheUserDidWrongIsOneLineAndStatus2(t *testing.T) {
 		"a file of another cluster": {[]string{"node", "-f", good, "--name", "a1", "--cluster", "shop"}, `node: --cluster "shop": the specification is of cluster "demo"`},
 		"unknown member":            {[]string{"node", "-f", good, "--name", "c1"}, `node: --name "c1": not a member of cluster demo, which has a1, b1, w1`},
 		"bad discovery":             {[]string{"node", "-f", good, "--name", "a1", "--discovery", "dns"}, `node: --discovery "dns": want static or consul`},
-		"bad access":                {[]string{"node", "-f", good, "--name", "a1", "--admin-access", "staff=guest"}, `node: --admin-access staff=guest: access "guest": want viewer, operator or admin`},
+		"bad access":                {[]string{"node", "-f", good, "--name", "a1", "--admin-access", "staff=guest"}, `node: --admin-access staff=guest: access "guest": want caller, viewer, operator or admin`},
 		"bad level":                 {[]string{"node", "-f", good, "--name", "a1", "--log-level", "loud"}, `node: --log-level "loud": want debug, info, warn or error`},
 		"bad format":                {[]string{"node", "-f", good, "--name", "a1", "--log-format", "xml"}, `node: --log-format "xml": want text or json`},
 		"half of the admin's TLS":   {[]string{"node", "-f", good, "--name", "a1", "--admin-ca", good}, `node: --admin-cert: missing; --admin-cert and --admin-key go together`},

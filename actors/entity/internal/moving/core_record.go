@@ -89,7 +89,7 @@ func Start(latest, wanted Record) (Record, error) {
 	case latest.IsOn():
 		return latest, fmt.Errorf("the move of %v is still %s", latest.Groups, latest.Phase)
 	case len(wanted.Groups) == 0:
-		return latest, errors.New("no group of entities is left to move there")
+		return latest, errors.New("no group of entities is named")
 	case len(wanted.Groups) > MaxGroups:
 		return latest, fmt.Errorf("%d groups are to move, and one move takes %d", len(wanted.Groups), MaxGroups)
 	case wanted.MaxPause < 0:

@@ -49,6 +49,13 @@ func (l *Ledger) Stored(was Write, version uint64) {
 	}
 }
 
+// Found notes a record that somebody else has stored, unless there is a later write to look for.
+func (l *Ledger) Found(w Write) {
+	if l.latest.Version == 0 {
+		l.latest = w
+	}
+}
+
 // Doubt has a write looked for, with the latest one.
 func (l *Ledger) Doubt(w Write) {
 	for _, w := range []Write{l.latest, w} {
