@@ -193,7 +193,7 @@ func TestAMessageToAnotherStoreIsRefused(t *testing.T) {
 		if _, err := s.member.Dict().Store(t.Context(), "entity/others/store", []byte("store one")); err != nil {
 			t.Error(err)
 		}
-		s.fails("a", "", "send x", process.ErrUnsupported, "others uses store one, and this one the dictionary")
+		s.fails("a", "", "send x", process.ErrUnsupported, "others uses store one, and notes uses the dictionary")
 		s.stored("a", "")
 	})
 }
