@@ -73,7 +73,7 @@ func ParseAccess(text string) (Access, error) {
 var forOperators = map[string]bool{
 	"Control/Ask": true, "Control/Withdraw": true, "Control/Switchover": true, "Member/Stop": true, "Raft/Transfer": true,
 	"Dictionary/Store": true, "Dictionary/StoreMany": true, "Dictionary/Erase": true, "Dictionary/ErasePrefix": true, "Dictionary/Write": true,
-	"Entities/Treat": true, "Entities/Delete": true,
+	"Records/Treat": true, "Records/Delete": true,
 }
 
 // revealing are the questions whose answers are not for viewers. For entities, hidesState decides that by the group.

@@ -31,8 +31,8 @@ var leastAccess = map[string]Access{
 	"Tokens/List": Viewer, "Activity/Groups": Viewer,
 
 	"Journal/Log": Operator, "Actors/Tree": Operator,
-	"Entities/Treat": Operator, "Entities/Delete": Operator,
-	"Entities/Show": Viewer, "Entities/Keys": Viewer, "Entities/Messages": Viewer, "Entities/Remains": Viewer, "Entities/Purge": Admin,
+	"Records/Treat": Operator, "Records/Delete": Operator,
+	"Entities/Show": Viewer, "Records/Keys": Viewer, "Records/Messages": Viewer, "Records/Remains": Viewer, "Records/Purge": Admin,
 
 	"Control/Ask": Operator, "Control/Switchover": Operator, "Control/Withdraw": Operator, "Member/Stop": Operator, "Raft/Transfer": Operator,
 	"Dictionary/Erase": Operator, "Dictionary/ErasePrefix": Operator, "Dictionary/Store": Operator, "Dictionary/StoreMany": Operator, "Dictionary/Write": Operator,

@@ -27,7 +27,7 @@ type entitiesBackend interface {
 	Entity(ctx context.Context, group, key string) (Entity, error)
 }
 
-// entitiesAPI answers gendac.admin.v1.Entities.
+// entitiesAPI answers gendac.admin.v1.Entities and Records.
 type entitiesAPI struct{ backend Backend }
 
 // Show implements the procedure of that name.

@@ -205,7 +205,7 @@ func (a *entitiesAPI) Purge(ctx context.Context, r *adminv1.PurgeRequest) (*admi
 // the first page is empty, and so is the one after the last.
 func (c Client) EntityKeys(ctx context.Context, group, prefix, cursor string, limit int) (keys []string, next string, err error) {
 	request := &adminv1.KeysRequest{Group: group, Prefix: KeyText(prefix), Cursor: cursor, Limit: uint32(limit)}
-	page, err := question(ctx, c, adminv1.NewEntitiesClient(c.rpc()).Keys, request)
+	page, err := question(ctx, c, adminv1.NewRecordsClient(c.rpc()).Keys, request)
 	for _, key := range page.GetKeys() {
 		keys = append(keys, keyOfText(key))
 	}
@@ -214,7 +214,7 @@ func (c Client) EntityKeys(ctx context.Context, group, prefix, cursor string, li
 
 // EntityMessages is entity.Group.Messages. A viewer gets no bodies unless the group is viewable.
 func (c Client) EntityMessages(ctx context.Context, group string, f entity.MessageFilter, cursor string, limit int) (entity.MessagePage, error) {
-	page, err := question(ctx, c, adminv1.NewEntitiesClient(c.rpc()).Messages, messagesRequest(group, f, cursor, limit))
+	page, err := question(ctx, c, adminv1.NewRecordsClient(c.rpc()).Messages, messagesRequest(group, f, cursor, limit))
 	return pageIn(page), err
 }
 
@@ -227,7 +227,7 @@ func (c Client) TreatMessages(ctx context.Context, t entity.Treatment, group str
 			request.Action = action
 		}
 	}
-	page, err := order(ctx, c, adminv1.NewEntitiesClient(c.rpc()).Treat, request)
+	page, err := order(ctx, c, adminv1.NewRecordsClient(c.rpc()).Treat, request)
 	return pageIn(page), err
 }
 
@@ -259,13 +259,13 @@ func pageIn(in *adminv1.MessagesResponse) entity.MessagePage {
 
 // DeleteEntity is entity.Group.Delete. It needs operator access.
 func (c Client) DeleteEntity(ctx context.Context, group, key string) (existed bool, err error) {
-	r, err := order(ctx, c, adminv1.NewEntitiesClient(c.rpc()).Delete, &adminv1.DeleteKeyRequest{Group: group, Key: new(KeyText(key))})
+	r, err := order(ctx, c, adminv1.NewRecordsClient(c.rpc()).Delete, &adminv1.DeleteKeyRequest{Group: group, Key: new(KeyText(key))})
 	return r.GetExisted(), err
 }
 
 // Remains is entity.RemainsOf.
 func (c Client) Remains(ctx context.Context, group string) (entity.Remains, error) {
-	r, err := question(ctx, c, adminv1.NewEntitiesClient(c.rpc()).Remains, &adminv1.RemainsRequest{Group: group})
+	r, err := question(ctx, c, adminv1.NewRecordsClient(c.rpc()).Remains, &adminv1.RemainsRequest{Group: group})
 	return entity.Remains{
 		HasRun: r.GetHasRun(), Store: r.GetStore(), Keys: int(r.GetKeys()), Messages: int(r.GetMessages()), AtLeast: r.GetAtLeast(),
 	}, err
@@ -274,6 +274,6 @@ func (c Client) Remains(ctx context.Context, group string) (entity.Remains, erro
 // Purge makes one step of entity.Purge: call it until it is done. It needs admin access, and fails with ErrConflict while the
 // specification has the group.
 func (c Client) Purge(ctx context.Context, group string) (isDone bool, err error) {
-	r, err := order(ctx, c, adminv1.NewEntitiesClient(c.rpc()).Purge, &adminv1.PurgeRequest{Group: group})
+	r, err := order(ctx, c, adminv1.NewRecordsClient(c.rpc()).Purge, &adminv1.PurgeRequest{Group: group})
 	return r.GetDone(), err
 }

@@ -3,6 +3,7 @@ package admin
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 
@@ -47,9 +48,32 @@ func (c countedBinary) UnmarshalRead(_ context.Context, src io.Reader, msg any) 
 
 // UnmarshalRead implements connect.Codec.
 func (c countedJSON) UnmarshalRead(_ context.Context, src io.Reader, msg any) error {
-	return decodeCounted(src, msg, c.UnmarshalOptions.Unmarshal, func(data []byte) int {
+	decode := c.UnmarshalOptions.Unmarshal
+	if _, is := msg.(*adminv1.EntityRequest); is {
+		decode = func(data []byte, m proto.Message) error { return c.UnmarshalOptions.Unmarshal(withKeyAsText(data), m) }
+	}
+	return decodeCounted(src, msg, decode, func(data []byte) int {
 		return bytes.Count(data, []byte("{")) - 1 // keys and values are in base64, which has none
 	})
+}
+
+// withKeyAsText gives the keys in the JSON of an EntityRequest the names of their fields. It leaves JSON that is wrong to the decoder.
+func withKeyAsText(data []byte) []byte {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(data, &fields) != nil {
+		return data
+	}
+	for _, rename := range [][2]string{{"key", "key_text"}, {"key_base64", "key"}} {
+		if value, has := fields[rename[0]]; has {
+			delete(fields, rename[0])
+			fields[rename[1]] = value
+		}
+	}
+	renamed, err := json.Marshal(fields)
+	if err != nil {
+		return data
+	}
+	return renamed
 }
 
 func decodeCounted(src io.Reader, msg any, decode func([]byte, proto.Message) error, count func([]byte) int) error {

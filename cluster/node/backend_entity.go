@@ -37,7 +37,7 @@ func (b backend) Entity(ctx context.Context, group, key string) (admin.Entity, e
 	return admin.Entity{Inspection: found, Problem: err.Error()}, nil
 }
 
-// Remains answers Entities/Remains of the admin API.
+// Remains answers Records/Remains of the admin API.
 func (b backend) Remains(ctx context.Context, group string) (entity.Remains, error) {
 	if err := b.Joined(); err != nil {
 		return entity.Remains{}, err
@@ -45,7 +45,7 @@ func (b backend) Remains(ctx context.Context, group string) (entity.Remains, err
 	return entity.RemainsOf(ctx, b.Dict(), b.Active, group)
 }
 
-// Purge answers Entities/Purge of the admin API.
+// Purge answers Records/Purge of the admin API.
 func (b backend) Purge(ctx context.Context, group string) (isDone bool, err error) {
 	if err := b.Joined(); err != nil {
 		return false, err

@@ -13,6 +13,8 @@ import (
 const (
 	// EntitiesName is the fully-qualified name of the Entities service.
 	EntitiesName = "gendac.admin.v1.Entities"
+	// RecordsName is the fully-qualified name of the Records service.
+	RecordsName = "gendac.admin.v1.Records"
 )
 
 // These constants are the procedure names of the RPCs defined in this package. They're exposed at
@@ -25,18 +27,18 @@ const (
 const (
 	// EntitiesShowProcedure is the procedure name of the Entities's Show RPC.
 	EntitiesShowProcedure = "/gendac.admin.v1.Entities/Show"
-	// EntitiesKeysProcedure is the procedure name of the Entities's Keys RPC.
-	EntitiesKeysProcedure = "/gendac.admin.v1.Entities/Keys"
-	// EntitiesMessagesProcedure is the procedure name of the Entities's Messages RPC.
-	EntitiesMessagesProcedure = "/gendac.admin.v1.Entities/Messages"
-	// EntitiesTreatProcedure is the procedure name of the Entities's Treat RPC.
-	EntitiesTreatProcedure = "/gendac.admin.v1.Entities/Treat"
-	// EntitiesDeleteProcedure is the procedure name of the Entities's Delete RPC.
-	EntitiesDeleteProcedure = "/gendac.admin.v1.Entities/Delete"
-	// EntitiesRemainsProcedure is the procedure name of the Entities's Remains RPC.
-	EntitiesRemainsProcedure = "/gendac.admin.v1.Entities/Remains"
-	// EntitiesPurgeProcedure is the procedure name of the Entities's Purge RPC.
-	EntitiesPurgeProcedure = "/gendac.admin.v1.Entities/Purge"
+	// RecordsKeysProcedure is the procedure name of the Records's Keys RPC.
+	RecordsKeysProcedure = "/gendac.admin.v1.Records/Keys"
+	// RecordsMessagesProcedure is the procedure name of the Records's Messages RPC.
+	RecordsMessagesProcedure = "/gendac.admin.v1.Records/Messages"
+	// RecordsTreatProcedure is the procedure name of the Records's Treat RPC.
+	RecordsTreatProcedure = "/gendac.admin.v1.Records/Treat"
+	// RecordsDeleteProcedure is the procedure name of the Records's Delete RPC.
+	RecordsDeleteProcedure = "/gendac.admin.v1.Records/Delete"
+	// RecordsRemainsProcedure is the procedure name of the Records's Remains RPC.
+	RecordsRemainsProcedure = "/gendac.admin.v1.Records/Remains"
+	// RecordsPurgeProcedure is the procedure name of the Records's Purge RPC.
+	RecordsPurgeProcedure = "/gendac.admin.v1.Records/Purge"
 )
 
 var (
@@ -48,51 +50,6 @@ var (
 			IdempotencyLevel: connect.IdempotencyNoSideEffects,
 		}
 	})
-	entitiesKeysSpec = sync.OnceValue(func() connect.Spec {
-		return connect.Spec{
-			StreamType:       connect.StreamTypeUnary,
-			Schema:           File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Keys"),
-			Procedure:        EntitiesKeysProcedure,
-			IdempotencyLevel: connect.IdempotencyNoSideEffects,
-		}
-	})
-	entitiesMessagesSpec = sync.OnceValue(func() connect.Spec {
-		return connect.Spec{
-			StreamType:       connect.StreamTypeUnary,
-			Schema:           File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Messages"),
-			Procedure:        EntitiesMessagesProcedure,
-			IdempotencyLevel: connect.IdempotencyNoSideEffects,
-		}
-	})
-	entitiesTreatSpec = sync.OnceValue(func() connect.Spec {
-		return connect.Spec{
-			StreamType: connect.StreamTypeUnary,
-			Schema:     File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Treat"),
-			Procedure:  EntitiesTreatProcedure,
-		}
-	})
-	entitiesDeleteSpec = sync.OnceValue(func() connect.Spec {
-		return connect.Spec{
-			StreamType: connect.StreamTypeUnary,
-			Schema:     File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Delete"),
-			Procedure:  EntitiesDeleteProcedure,
-		}
-	})
-	entitiesRemainsSpec = sync.OnceValue(func() connect.Spec {
-		return connect.Spec{
-			StreamType:       connect.StreamTypeUnary,
-			Schema:           File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Remains"),
-			Procedure:        EntitiesRemainsProcedure,
-			IdempotencyLevel: connect.IdempotencyNoSideEffects,
-		}
-	})
-	entitiesPurgeSpec = sync.OnceValue(func() connect.Spec {
-		return connect.Spec{
-			StreamType: connect.StreamTypeUnary,
-			Schema:     File_cluster_admin_adminv1_entities_proto.Services().ByName("Entities").Methods().ByName("Purge"),
-			Procedure:  EntitiesPurgeProcedure,
-		}
-	})
 )
 
 // EntitiesClient is a client for the gendac.admin.v1.Entities service.
@@ -100,20 +57,6 @@ type EntitiesClient interface {
 	// Show says where a key lives and what is stored of it, without starting its entity. It needs operator access, unless the group
 	// has viewable: true.
 	Show(context.Context, *EntityRequest) (*EntityResponse, error)
-	// Keys lists the keys that have state, in the order of their bytes.
-	Keys(context.Context, *KeysRequest) (*KeysResponse, error)
-	// Messages lists the durable messages to a group that have not taken effect yet. A viewer gets their bodies only if the group
-	// has viewable: true.
-	Messages(context.Context, *MessagesRequest) (*MessagesResponse, error)
-	// Treat retries, parks or drops the messages of one page, and answers with those that it has changed, as they were before. Messages
-	// is its preview.
-	Treat(context.Context, *TreatRequest) (*MessagesResponse, error)
-	// Delete erases the state and the reminders of a key.
-	Delete(context.Context, *DeleteKeyRequest) (*DeleteKeyResponse, error)
-	// Remains counts what is stored of a group, which may have been removed from the specification.
-	Remains(context.Context, *RemainsRequest) (*RemainsResponse, error)
-	// Purge erases what a removed group has left, for a few seconds. Repeat it until it is done. It needs admin access.
-	Purge(context.Context, *PurgeRequest) (*PurgeResponse, error)
 }
 
 // NewEntitiesClient constructs a client for the gendac.admin.v1.Entities service. Multiple service
@@ -127,20 +70,6 @@ type EntitiesHandler interface {
 	// Show says where a key lives and what is stored of it, without starting its entity. It needs operator access, unless the group
 	// has viewable: true.
 	Show(context.Context, *EntityRequest) (*EntityResponse, error)
-	// Keys lists the keys that have state, in the order of their bytes.
-	Keys(context.Context, *KeysRequest) (*KeysResponse, error)
-	// Messages lists the durable messages to a group that have not taken effect yet. A viewer gets their bodies only if the group
-	// has viewable: true.
-	Messages(context.Context, *MessagesRequest) (*MessagesResponse, error)
-	// Treat retries, parks or drops the messages of one page, and answers with those that it has changed, as they were before. Messages
-	// is its preview.
-	Treat(context.Context, *TreatRequest) (*MessagesResponse, error)
-	// Delete erases the state and the reminders of a key.
-	Delete(context.Context, *DeleteKeyRequest) (*DeleteKeyResponse, error)
-	// Remains counts what is stored of a group, which may have been removed from the specification.
-	Remains(context.Context, *RemainsRequest) (*RemainsResponse, error)
-	// Purge erases what a removed group has left, for a few seconds. Repeat it until it is done. It needs admin access.
-	Purge(context.Context, *PurgeRequest) (*PurgeResponse, error)
 }
 
 // RegisterEntitiesHandler registers svc as the gendac.admin.v1.Entities implementation on server.
@@ -148,12 +77,6 @@ func RegisterEntitiesHandler(server *connect.Server, svc EntitiesHandler) {
 	adapter := entitiesHandler{svc: svc}
 	server.Register(
 		connect.Method{Spec: entitiesShowSpec(), Handler: adapter.show},
-		connect.Method{Spec: entitiesKeysSpec(), Handler: adapter.keys},
-		connect.Method{Spec: entitiesMessagesSpec(), Handler: adapter.messages},
-		connect.Method{Spec: entitiesTreatSpec(), Handler: adapter.treat},
-		connect.Method{Spec: entitiesDeleteSpec(), Handler: adapter.delete},
-		connect.Method{Spec: entitiesRemainsSpec(), Handler: adapter.remains},
-		connect.Method{Spec: entitiesPurgeSpec(), Handler: adapter.purge},
 	)
 }
 
@@ -164,30 +87,6 @@ func (UnimplementedEntitiesHandler) Show(context.Context, *EntityRequest) (*Enti
 	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Show is not implemented")
 }
 
-func (UnimplementedEntitiesHandler) Keys(context.Context, *KeysRequest) (*KeysResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Keys is not implemented")
-}
-
-func (UnimplementedEntitiesHandler) Messages(context.Context, *MessagesRequest) (*MessagesResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Messages is not implemented")
-}
-
-func (UnimplementedEntitiesHandler) Treat(context.Context, *TreatRequest) (*MessagesResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Treat is not implemented")
-}
-
-func (UnimplementedEntitiesHandler) Delete(context.Context, *DeleteKeyRequest) (*DeleteKeyResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Delete is not implemented")
-}
-
-func (UnimplementedEntitiesHandler) Remains(context.Context, *RemainsRequest) (*RemainsResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Remains is not implemented")
-}
-
-func (UnimplementedEntitiesHandler) Purge(context.Context, *PurgeRequest) (*PurgeResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Entities.Purge is not implemented")
-}
-
 type entitiesClient struct {
 	client *connect.Client
 }
@@ -195,54 +94,6 @@ type entitiesClient struct {
 func (c *entitiesClient) Show(ctx context.Context, req *EntityRequest) (*EntityResponse, error) {
 	var res EntityResponse
 	if err := c.client.CallUnary(ctx, entitiesShowSpec(), req, &res); err != nil {
-		return nil, err
-	}
-	return &res, nil
-}
-
-func (c *entitiesClient) Keys(ctx context.Context, req *KeysRequest) (*KeysResponse, error) {
-	var res KeysResponse
-	if err := c.client.CallUnary(ctx, entitiesKeysSpec(), req, &res); err != nil {
-		return nil, err
-	}
-	return &res, nil
-}
-
-func (c *entitiesClient) Messages(ctx context.Context, req *MessagesRequest) (*MessagesResponse, error) {
-	var res MessagesResponse
-	if err := c.client.CallUnary(ctx, entitiesMessagesSpec(), req, &res); err != nil {
-		return nil, err
-	}
-	return &res, nil
-}
-
-func (c *entitiesClient) Treat(ctx context.Context, req *TreatRequest) (*MessagesResponse, error) {
-	var res MessagesResponse
-	if err := c.client.CallUnary(ctx, entitiesTreatSpec(), req, &res); err != nil {
-		return nil, err
-	}
-	return &res, nil
-}
-
-func (c *entitiesClient) Delete(ctx context.Context, req *DeleteKeyRequest) (*DeleteKeyResponse, error) {
-	var res DeleteKeyResponse
-	if err := c.client.CallUnary(ctx, entitiesDeleteSpec(), req, &res); err != nil {
-		return nil, err
-	}
-	return &res, nil
-}
-
-func (c *entitiesClient) Remains(ctx context.Context, req *RemainsRequest) (*RemainsResponse, error) {
-	var res RemainsResponse
-	if err := c.client.CallUnary(ctx, entitiesRemainsSpec(), req, &res); err != nil {
-		return nil, err
-	}
-	return &res, nil
-}
-
-func (c *entitiesClient) Purge(ctx context.Context, req *PurgeRequest) (*PurgeResponse, error) {
-	var res PurgeResponse
-	if err := c.client.CallUnary(ctx, entitiesPurgeSpec(), req, &res); err != nil {
 		return nil, err
 	}
 	return &res, nil
@@ -262,7 +113,191 @@ func (h entitiesHandler) show(ctx context.Context, _ connect.Spec, stream connec
 	return stream.Send(res)
 }
 
-func (h entitiesHandler) keys(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+var (
+	recordsKeysSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           File_cluster_admin_adminv1_entities_proto.Services().ByName("Records").Methods().ByName("Keys"),
+			Procedure:        RecordsKeysProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	recordsMessagesSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           File_cluster_admin_adminv1_entities_proto.Services().ByName("Records").Methods().ByName("Messages"),
+			Procedure:        RecordsMessagesProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	recordsTreatSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     File_cluster_admin_adminv1_entities_proto.Services().ByName("Records").Methods().ByName("Treat"),
+			Procedure:  RecordsTreatProcedure,
+		}
+	})
+	recordsDeleteSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     File_cluster_admin_adminv1_entities_proto.Services().ByName("Records").Methods().ByName("Delete"),
+			Procedure:  RecordsDeleteProcedure,
+		}
+	})
+	recordsRemainsSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           File_cluster_admin_adminv1_entities_proto.Services().ByName("Records").Methods().ByName("Remains"),
+			Procedure:        RecordsRemainsProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	recordsPurgeSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     File_cluster_admin_adminv1_entities_proto.Services().ByName("Records").Methods().ByName("Purge"),
+			Procedure:  RecordsPurgeProcedure,
+		}
+	})
+)
+
+// RecordsClient is a client for the gendac.admin.v1.Records service.
+type RecordsClient interface {
+	// Keys lists the keys that have state, in the order of their bytes.
+	Keys(context.Context, *KeysRequest) (*KeysResponse, error)
+	// Messages lists the durable messages to a group that have not taken effect yet. A viewer gets their bodies only if the group
+	// has viewable: true.
+	Messages(context.Context, *MessagesRequest) (*MessagesResponse, error)
+	// Treat retries, parks or drops the messages of one page, and answers with those that it has changed, as they were before. Messages
+	// is its preview.
+	Treat(context.Context, *TreatRequest) (*MessagesResponse, error)
+	// Delete erases the state and the reminders of a key.
+	Delete(context.Context, *DeleteKeyRequest) (*DeleteKeyResponse, error)
+	// Remains counts what is stored of a group, which may have been removed from the specification.
+	Remains(context.Context, *RemainsRequest) (*RemainsResponse, error)
+	// Purge erases what a removed group has left, for a few seconds. Repeat it until it is done. It needs admin access.
+	Purge(context.Context, *PurgeRequest) (*PurgeResponse, error)
+}
+
+// NewRecordsClient constructs a client for the gendac.admin.v1.Records service. Multiple service
+// clients may share a single connect.Client.
+func NewRecordsClient(client *connect.Client) RecordsClient {
+	return &recordsClient{client: client}
+}
+
+// RecordsHandler is an implementation of the gendac.admin.v1.Records service.
+type RecordsHandler interface {
+	// Keys lists the keys that have state, in the order of their bytes.
+	Keys(context.Context, *KeysRequest) (*KeysResponse, error)
+	// Messages lists the durable messages to a group that have not taken effect yet. A viewer gets their bodies only if the group
+	// has viewable: true.
+	Messages(context.Context, *MessagesRequest) (*MessagesResponse, error)
+	// Treat retries, parks or drops the messages of one page, and answers with those that it has changed, as they were before. Messages
+	// is its preview.
+	Treat(context.Context, *TreatRequest) (*MessagesResponse, error)
+	// Delete erases the state and the reminders of a key.
+	Delete(context.Context, *DeleteKeyRequest) (*DeleteKeyResponse, error)
+	// Remains counts what is stored of a group, which may have been removed from the specification.
+	Remains(context.Context, *RemainsRequest) (*RemainsResponse, error)
+	// Purge erases what a removed group has left, for a few seconds. Repeat it until it is done. It needs admin access.
+	Purge(context.Context, *PurgeRequest) (*PurgeResponse, error)
+}
+
+// RegisterRecordsHandler registers svc as the gendac.admin.v1.Records implementation on server.
+func RegisterRecordsHandler(server *connect.Server, svc RecordsHandler) {
+	adapter := recordsHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: recordsKeysSpec(), Handler: adapter.keys},
+		connect.Method{Spec: recordsMessagesSpec(), Handler: adapter.messages},
+		connect.Method{Spec: recordsTreatSpec(), Handler: adapter.treat},
+		connect.Method{Spec: recordsDeleteSpec(), Handler: adapter.delete},
+		connect.Method{Spec: recordsRemainsSpec(), Handler: adapter.remains},
+		connect.Method{Spec: recordsPurgeSpec(), Handler: adapter.purge},
+	)
+}
+
+// UnimplementedRecordsHandler returns CodeUnimplemented from all methods.
+type UnimplementedRecordsHandler struct{}
+
+func (UnimplementedRecordsHandler) Keys(context.Context, *KeysRequest) (*KeysResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Records.Keys is not implemented")
+}
+
+func (UnimplementedRecordsHandler) Messages(context.Context, *MessagesRequest) (*MessagesResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Records.Messages is not implemented")
+}
+
+func (UnimplementedRecordsHandler) Treat(context.Context, *TreatRequest) (*MessagesResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Records.Treat is not implemented")
+}
+
+func (UnimplementedRecordsHandler) Delete(context.Context, *DeleteKeyRequest) (*DeleteKeyResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Records.Delete is not implemented")
+}
+
+func (UnimplementedRecordsHandler) Remains(context.Context, *RemainsRequest) (*RemainsResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Records.Remains is not implemented")
+}
+
+func (UnimplementedRecordsHandler) Purge(context.Context, *PurgeRequest) (*PurgeResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.Records.Purge is not implemented")
+}
+
+type recordsClient struct {
+	client *connect.Client
+}
+
+func (c *recordsClient) Keys(ctx context.Context, req *KeysRequest) (*KeysResponse, error) {
+	var res KeysResponse
+	if err := c.client.CallUnary(ctx, recordsKeysSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *recordsClient) Messages(ctx context.Context, req *MessagesRequest) (*MessagesResponse, error) {
+	var res MessagesResponse
+	if err := c.client.CallUnary(ctx, recordsMessagesSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *recordsClient) Treat(ctx context.Context, req *TreatRequest) (*MessagesResponse, error) {
+	var res MessagesResponse
+	if err := c.client.CallUnary(ctx, recordsTreatSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *recordsClient) Delete(ctx context.Context, req *DeleteKeyRequest) (*DeleteKeyResponse, error) {
+	var res DeleteKeyResponse
+	if err := c.client.CallUnary(ctx, recordsDeleteSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *recordsClient) Remains(ctx context.Context, req *RemainsRequest) (*RemainsResponse, error) {
+	var res RemainsResponse
+	if err := c.client.CallUnary(ctx, recordsRemainsSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *recordsClient) Purge(ctx context.Context, req *PurgeRequest) (*PurgeResponse, error) {
+	var res PurgeResponse
+	if err := c.client.CallUnary(ctx, recordsPurgeSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type recordsHandler struct{ svc RecordsHandler }
+
+func (h recordsHandler) keys(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
 	var req KeysRequest
 	if err := stream.Receive(&req); err != nil {
 		return err
@@ -274,7 +309,7 @@ func (h entitiesHandler) keys(ctx context.Context, _ connect.Spec, stream connec
 	return stream.Send(res)
 }
 
-func (h entitiesHandler) messages(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+func (h recordsHandler) messages(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
 	var req MessagesRequest
 	if err := stream.Receive(&req); err != nil {
 		return err
@@ -286,7 +321,7 @@ func (h entitiesHandler) messages(ctx context.Context, _ connect.Spec, stream co
 	return stream.Send(res)
 }
 
-func (h entitiesHandler) treat(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+func (h recordsHandler) treat(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
 	var req TreatRequest
 	if err := stream.Receive(&req); err != nil {
 		return err
@@ -298,7 +333,7 @@ func (h entitiesHandler) treat(ctx context.Context, _ connect.Spec, stream conne
 	return stream.Send(res)
 }
 
-func (h entitiesHandler) delete(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+func (h recordsHandler) delete(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
 	var req DeleteKeyRequest
 	if err := stream.Receive(&req); err != nil {
 		return err
@@ -310,7 +345,7 @@ func (h entitiesHandler) delete(ctx context.Context, _ connect.Spec, stream conn
 	return stream.Send(res)
 }
 
-func (h entitiesHandler) remains(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+func (h recordsHandler) remains(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
 	var req RemainsRequest
 	if err := stream.Receive(&req); err != nil {
 		return err
@@ -322,7 +357,7 @@ func (h entitiesHandler) remains(ctx context.Context, _ connect.Spec, stream con
 	return stream.Send(res)
 }
 
-func (h entitiesHandler) purge(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+func (h recordsHandler) purge(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
 	var req PurgeRequest
 	if err := stream.Receive(&req); err != nil {
 		return err

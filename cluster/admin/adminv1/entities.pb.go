@@ -26,10 +26,10 @@ const (
 type EntityRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Group string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
-	// The key as bytes, for a key that is not text.
-	Key []byte `protobuf:"bytes,2,opt,name=key,json=key_base64,proto3" json:"key,omitempty"`
-	// The key as text. Release 0.4 took base64 here: if nothing is stored of the key, and something of its decoding, that key is shown.
-	KeyText       *string `protobuf:"bytes,3,opt,name=key_text,json=key,proto3,oneof" json:"key_text,omitempty"`
+	// The key as bytes. In JSON, "key" stands for key_text, and "key_base64" for this field.
+	Key []byte `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	// The key as text. If nothing is stored of that key, and something of its decoding as base64, that one is shown.
+	KeyText       *string `protobuf:"bytes,3,opt,name=key_text,json=keyText,proto3,oneof" json:"key_text,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1139,12 +1139,11 @@ var File_cluster_admin_adminv1_entities_proto protoreflect.FileDescriptor
 
 const file_cluster_admin_adminv1_entities_proto_rawDesc = "" +
 	"\n" +
-	"$cluster/admin/adminv1/entities.proto\x12\x0fgendac.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"g\n" +
+	"$cluster/admin/adminv1/entities.proto\x12\x0fgendac.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"d\n" +
 	"\rEntityRequest\x12\x14\n" +
-	"\x05group\x18\x01 \x01(\tR\x05group\x12\x17\n" +
-	"\x03key\x18\x02 \x01(\fR\n" +
-	"key_base64\x12\x1a\n" +
-	"\bkey_text\x18\x03 \x01(\tH\x00R\x03key\x88\x01\x01B\v\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x12\x1e\n" +
+	"\bkey_text\x18\x03 \x01(\tH\x00R\akeyText\x88\x01\x01B\v\n" +
 	"\t_key_text\"\xb5\x02\n" +
 	"\x0eEntityResponse\x12\x12\n" +
 	"\x04unit\x18\x01 \x01(\tR\x04unit\x12\x16\n" +
@@ -1232,9 +1231,10 @@ const file_cluster_admin_adminv1_entities_proto_rawDesc = "" +
 	"\fPurgeRequest\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\"#\n" +
 	"\rPurgeResponse\x12\x12\n" +
-	"\x04done\x18\x01 \x01(\bR\x04done2\xaf\x04\n" +
+	"\x04done\x18\x01 \x01(\bR\x04done2X\n" +
 	"\bEntities\x12L\n" +
-	"\x04Show\x12\x1e.gendac.admin.v1.EntityRequest\x1a\x1f.gendac.admin.v1.EntityResponse\"\x03\x90\x02\x01\x12H\n" +
+	"\x04Show\x12\x1e.gendac.admin.v1.EntityRequest\x1a\x1f.gendac.admin.v1.EntityResponse\"\x03\x90\x02\x012\xe0\x03\n" +
+	"\aRecords\x12H\n" +
 	"\x04Keys\x12\x1c.gendac.admin.v1.KeysRequest\x1a\x1d.gendac.admin.v1.KeysResponse\"\x03\x90\x02\x01\x12T\n" +
 	"\bMessages\x12 .gendac.admin.v1.MessagesRequest\x1a!.gendac.admin.v1.MessagesResponse\"\x03\x90\x02\x01\x12I\n" +
 	"\x05Treat\x12\x1d.gendac.admin.v1.TreatRequest\x1a!.gendac.admin.v1.MessagesResponse\x12O\n" +
@@ -1283,19 +1283,19 @@ var file_cluster_admin_adminv1_entities_proto_depIdxs = []int32{
 	15, // 5: gendac.admin.v1.ListedMessage.failing_since:type_name -> google.protobuf.Timestamp
 	5,  // 6: gendac.admin.v1.TreatRequest.messages:type_name -> gendac.admin.v1.MessagesRequest
 	0,  // 7: gendac.admin.v1.Entities.Show:input_type -> gendac.admin.v1.EntityRequest
-	3,  // 8: gendac.admin.v1.Entities.Keys:input_type -> gendac.admin.v1.KeysRequest
-	5,  // 9: gendac.admin.v1.Entities.Messages:input_type -> gendac.admin.v1.MessagesRequest
-	8,  // 10: gendac.admin.v1.Entities.Treat:input_type -> gendac.admin.v1.TreatRequest
-	9,  // 11: gendac.admin.v1.Entities.Delete:input_type -> gendac.admin.v1.DeleteKeyRequest
-	11, // 12: gendac.admin.v1.Entities.Remains:input_type -> gendac.admin.v1.RemainsRequest
-	13, // 13: gendac.admin.v1.Entities.Purge:input_type -> gendac.admin.v1.PurgeRequest
+	3,  // 8: gendac.admin.v1.Records.Keys:input_type -> gendac.admin.v1.KeysRequest
+	5,  // 9: gendac.admin.v1.Records.Messages:input_type -> gendac.admin.v1.MessagesRequest
+	8,  // 10: gendac.admin.v1.Records.Treat:input_type -> gendac.admin.v1.TreatRequest
+	9,  // 11: gendac.admin.v1.Records.Delete:input_type -> gendac.admin.v1.DeleteKeyRequest
+	11, // 12: gendac.admin.v1.Records.Remains:input_type -> gendac.admin.v1.RemainsRequest
+	13, // 13: gendac.admin.v1.Records.Purge:input_type -> gendac.admin.v1.PurgeRequest
 	1,  // 14: gendac.admin.v1.Entities.Show:output_type -> gendac.admin.v1.EntityResponse
-	4,  // 15: gendac.admin.v1.Entities.Keys:output_type -> gendac.admin.v1.KeysResponse
-	6,  // 16: gendac.admin.v1.Entities.Messages:output_type -> gendac.admin.v1.MessagesResponse
-	6,  // 17: gendac.admin.v1.Entities.Treat:output_type -> gendac.admin.v1.MessagesResponse
-	10, // 18: gendac.admin.v1.Entities.Delete:output_type -> gendac.admin.v1.DeleteKeyResponse
-	12, // 19: gendac.admin.v1.Entities.Remains:output_type -> gendac.admin.v1.RemainsResponse
-	14, // 20: gendac.admin.v1.Entities.Purge:output_type -> gendac.admin.v1.PurgeResponse
+	4,  // 15: gendac.admin.v1.Records.Keys:output_type -> gendac.admin.v1.KeysResponse
+	6,  // 16: gendac.admin.v1.Records.Messages:output_type -> gendac.admin.v1.MessagesResponse
+	6,  // 17: gendac.admin.v1.Records.Treat:output_type -> gendac.admin.v1.MessagesResponse
+	10, // 18: gendac.admin.v1.Records.Delete:output_type -> gendac.admin.v1.DeleteKeyResponse
+	12, // 19: gendac.admin.v1.Records.Remains:output_type -> gendac.admin.v1.RemainsResponse
+	14, // 20: gendac.admin.v1.Records.Purge:output_type -> gendac.admin.v1.PurgeResponse
 	14, // [14:21] is the sub-list for method output_type
 	7,  // [7:14] is the sub-list for method input_type
 	7,  // [7:7] is the sub-list for extension type_name
@@ -1319,7 +1319,7 @@ func file_cluster_admin_adminv1_entities_proto_init() {
 			NumEnums:      0,
 			NumMessages:   15,
 			NumExtensions: 0,
-			NumServices:   1,
+			NumServices:   2,
 		},
 		GoTypes:           file_cluster_admin_adminv1_entities_proto_goTypes,
 		DependencyIndexes: file_cluster_admin_adminv1_entities_proto_depIdxs,
