@@ -128,6 +128,7 @@ func TestUnitsMoveWithoutConsulAndTheMemberSaysSo(t *testing.T) {
 			t.Fatal(err)
 		}
 		d.resolves(t, "active.pair", "b1")
+		d.resolves(t, "standby.pair", "a1")
 		d.await(t, "b1", "no alarm", func(s admin.Status) bool { return !alarmed(s) })
 	}
 	d.signal(t, "b1", syscall.SIGTERM)
