@@ -208,8 +208,8 @@ func TestConsulChoosesOneFounderOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	arbiter := worker("").Discovery.(member.Arbiter)
-	if err := arbiter.Claim(t.Context(), member.Member{Name: "w1"}); err != nil {
-		t.Fatal(err)
+	if err := arbiter.Claim(t.Context(), member.Member{Name: "w1"}); err != nil && !strings.Contains(err.Error(), `founded by "w1/`) {
+		t.Fatal(err) // w1 may have put its claim back first
 	}
 	f.has(nodes[0], "w1")
 	f.stop(nodes[0]) // the last member in memory releases the claim

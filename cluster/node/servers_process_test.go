@@ -94,8 +94,10 @@ func TestARunningClusterIsGivenServers(t *testing.T) {
 			if err := f.apply(old[0], shopWithServers); (form == "named") != errors.Is(err, admin.ErrFixed) {
 				t.Fatalf("a version with a type of servers alone, before any has started: %v", err)
 			}
-			if err := f.apply(old[0], shopWithServers+named); err != nil {
-				t.Fatal(err)
+			if form == "named" { // the other form has this version now
+				if err := f.apply(old[0], shopWithServers+named); err != nil {
+					t.Fatal(err)
+				}
 			}
 
 			var servers []*node.Node
