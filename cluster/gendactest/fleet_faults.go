@@ -28,7 +28,7 @@ func (r *run) crashRollout(name string) (end func(), err error) {
 	began := r.now()
 	return func() {
 		m, box := r.members[name], r.machines[name]
-		if m == nil || m.dead.Load() || box.down > 0 || r.fleetSize(r.fleet[name].Type) <= r.leastOf(r.fleet[name].Type) {
+		if m == nil || m.dead.Load() || box.down > 0 || r.standing(r.fleet[name].Type) <= r.leastOf(r.fleet[name].Type) {
 			return
 		}
 		if r.votes(m) { // to lose a voter is the fault vanish, which waits until the others can bear it
@@ -44,6 +44,16 @@ func (r *run) crashRollout(name string) (end func(), err error) {
 		box.down++
 		r.awaitDismissed(m, r.causes.open(cause{kind: down, member: name}), r.now()+r.patience)
 	}, nil
+}
+
+// standing counts the processes of a type that are neither down nor on their way out.
+func (r *run) standing(openType string) (n int) {
+	for name, m := range r.fleet {
+		if m.Type == openType && r.machines[name].down == 0 {
+			n++
+		}
+	}
+	return n
 }
 
 // leastOf is how many processes of a type must remain.
