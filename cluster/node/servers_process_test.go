@@ -67,10 +67,11 @@ func TestServersRememberWhileWorkersScaleToZero(t *testing.T) {
 	f.has(s1, "s1", "s2", "s3", "w2")
 }
 
+// The forms run alone: under the race detector, six members with two groups each keep a core busy, and one that starves never ends its
+// probation.
 func TestARunningClusterIsGivenServers(t *testing.T) {
 	for _, form := range []string{"named", "nameless"} {
 		t.Run(form, func(t *testing.T) {
-			t.Parallel()
 			f, addrs, named := newFleet(t, openShop), []string{}, ""
 			for range 3 {
 				addrs = append(addrs, f.addr())
