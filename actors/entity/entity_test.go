@@ -115,6 +115,7 @@ func TestEntitiesArePassivated(t *testing.T) {
 		for _, key := range []string{"a", "b", "a", "c"} {
 			s.says(key, "", "clear", "")
 			s.says(key, "", "add "+key, key)
+			actorstest.Sleep(0) // an entity is busy for a moment after its reply, and a busy one makes no room
 		}
 		actorstest.Sleep(7 * time.Second)
 		s.lives("a", true, 1)
