@@ -75,7 +75,7 @@ func TestAnAlarmOutlivesItsMemberOnlyWithItsCause(t *testing.T) {
 	inOffice(t, func(o office) {
 		origin, _ := o.followers()
 		o.failOn(origin.Name())
-		time.Sleep(3 * time.Second)
+		time.Sleep(3*time.Second + 7*time.Millisecond) // between two steps of the run, whose state this goroutine changes
 		end, err := o.run.takeDown(fault{what: "kill"}, origin)
 		if err != nil {
 			t.Error(err)
