@@ -72,7 +72,8 @@ func checkOurs(packages []goPackage, rules []rule) (problems []string) {
 			}
 		}
 		for _, path := range slices.Concat(p.Imports, p.TestImports, p.XTestImports) {
-			if inModule(path) && floor(path) > floor(p.ImportPath) && !p.onlyInExample(path) && path != "bench/seeded" { // which imports nothing of ours
+			forTests := path == "bench/seeded" || path == "bench/rig"
+			if inModule(path) && floor(path) > floor(p.ImportPath) && !p.onlyInExample(path) && !forTests {
 				problems = append(problems, fmt.Sprintf("%s imports %s: imports point down only", p.ImportPath, path))
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/porttest"
 )
 
@@ -19,10 +20,7 @@ import (
 func TestBalancesSurviveAKill(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	binary, file := filepath.Join(dir, "accounts"), filepath.Join(dir, "cluster.yaml")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	binary, file := rig.Program(t, "."), filepath.Join(dir, "cluster.yaml")
 	text, err := os.ReadFile("cluster.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -6,10 +6,11 @@ import (
 	"bufio"
 	"fmt"
 	"os/exec"
-	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // A run is a report that a member has written.
@@ -20,10 +21,7 @@ type run struct {
 
 // TestAJobRunsOnceInTheCluster kills the member that runs it as the program's comment says.
 func TestAJobRunsOnceInTheCluster(t *testing.T) {
-	binary := filepath.Join(t.TempDir(), "cron")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	binary := rig.Program(t, ".")
 	runs := make(chan run, 100)
 	for _, name := range []string{"a1", "b1", "w1"} {
 		member := exec.CommandContext(t.Context(), binary, name)

@@ -5,19 +5,17 @@ package main
 import (
 	"context"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestTheStoryEndsWell runs the program as a reader would.
 func TestTheStoryEndsWell(t *testing.T) {
-	binary := filepath.Join(t.TempDir(), "dictionary")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	binary := rig.Program(t, ".")
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, binary).CombinedOutput()

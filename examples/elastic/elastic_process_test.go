@@ -5,11 +5,11 @@ package main
 import (
 	"context"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
 )
 
@@ -23,10 +23,7 @@ var wholeStory = regexp.MustCompile(`^.* three processes start: w1 has 1[0-2], w
 $`)
 
 func TestTheBankGrowsShrinksAndIsReplaced(t *testing.T) {
-	binary := filepath.Join(t.TempDir(), "elastic")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	binary := rig.Program(t, ".")
 	run := func(t *testing.T, args ...string) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 		defer cancel()

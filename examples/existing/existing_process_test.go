@@ -6,7 +6,6 @@ import (
 	"bufio"
 	"fmt"
 	"os/exec"
-	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
@@ -14,15 +13,14 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/remote"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestAnExistingProgramGainsACluster runs it as its comment says. A client that is no member and knows only protoactor's remote pays at a
 // member that does not have the till, before and after the one that has it is killed.
 func TestAnExistingProgramGainsACluster(t *testing.T) {
-	binary := filepath.Join(t.TempDir(), "existing")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	binary := rig.Program(t, ".")
 	tills := make(chan int, 10) // the processes that have the till
 	for name, port := range map[string]string{"a1": "8121", "b1": "8122", "w1": "8123"} {
 		member := exec.CommandContext(t.Context(), binary, name, port)

@@ -5,11 +5,12 @@ package main
 import (
 	"bufio"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // epochless is an epoch, which counts from the moment at which the cluster began.
@@ -17,10 +18,7 @@ var epochless = regexp.MustCompile(`epoch \d{13}$`)
 
 // TestTheFirstProgramStartsActsAndStops runs the program as a reader of the README would, and ends it with a signal.
 func TestTheFirstProgramStartsActsAndStops(t *testing.T) {
-	binary := filepath.Join(t.TempDir(), "hello")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	binary := rig.Program(t, ".")
 	hello := exec.Command(binary)
 	stdout, err := hello.StdoutPipe()
 	if err != nil {

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
 )
 
@@ -28,17 +29,11 @@ const oneRun = 3 * time.Minute // more than any run here takes on a slow machine
 var binary string
 
 func TestMain(m *testing.M) {
-	dir, err := os.MkdirTemp("", "pair-test-")
-	if err != nil {
+	var err error
+	if binary, err = rig.Build(".", "."); err != nil {
 		panic(err)
 	}
-	binary = filepath.Join(dir, "pair")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		panic(fmt.Sprintf("%v\n%s", err, out))
-	}
-	status := m.Run()
-	_ = os.RemoveAll(dir)
-	os.Exit(status)
+	m.Run()
 }
 
 func command(t *testing.T, args ...string) *exec.Cmd {

@@ -6,27 +6,21 @@ import (
 	"context"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // roomy keeps leases on a busy machine.
 const roomy = "timing: {lease: 3s, start_after: 4s, settle: 1m}\n"
 
 func TestMain(m *testing.M) {
-	dir, err := os.MkdirTemp("", "gendac-")
-	if err != nil {
-		panic(err)
-	}
-	defer os.RemoveAll(dir) //nolint:errcheck // it is a temporary directory
-	program := filepath.Join(dir, "gendac")
-	once := sync.OnceValue(func() error { return build(context.Background(), program) })
 	install = func(_ context.Context, path string) error {
-		if err := once(); err != nil {
+		program, err := rig.Build(".", rig.Command)
+		if err != nil {
 			return err
 		}
 		return os.Link(program, path)

@@ -6,18 +6,16 @@ import (
 	"bufio"
 	"fmt"
 	"os/exec"
-	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestTheStandbyGoesOnWithWhatItHasGot kills the member that writes, as the program's comment says.
 func TestTheStandbyGoesOnWithWhatItHasGot(t *testing.T) {
-	binary := filepath.Join(t.TempDir(), "stream")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	binary := rig.Program(t, ".")
 	type start struct{ pid, lines int }
 	starts := make(chan start, 10)
 	for _, name := range []string{"a1", "b1", "w1"} {

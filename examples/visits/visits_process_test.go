@@ -6,19 +6,17 @@ import (
 	"bufio"
 	"fmt"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestTheCountSurvivesTheMemberThatCounts kills the active as the program's comment says, and reads how the other one goes on.
 func TestTheCountSurvivesTheMemberThatCounts(t *testing.T) {
-	binary := filepath.Join(t.TempDir(), "visits")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	binary := rig.Program(t, ".")
 	visits := exec.Command(binary)
 	stdout, err := visits.StdoutPipe()
 	if err != nil {

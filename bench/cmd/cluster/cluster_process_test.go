@@ -10,16 +10,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
 	"github.com/gendac/gendac/cluster/netnstest"
 )
 
 // TestSmallRunsMeasureTheirFaults builds the command and does a fault to one member of three. What it costs is not checked.
 func TestSmallRunsMeasureTheirFaults(t *testing.T) {
-	binary := t.TempDir() + "/cluster"
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	binary := rig.Program(t, ".")
 	for _, c := range []struct {
 		args    string
 		needs   func() error

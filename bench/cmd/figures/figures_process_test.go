@@ -6,14 +6,13 @@ import (
 	"os/exec"
 	"regexp"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestAShortRunMeasuresSomething builds the command and takes every figure once.
 func TestAShortRunMeasuresSomething(t *testing.T) {
-	binary := t.TempDir() + "/figures"
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	binary := rig.Program(t, ".")
 	out, err := exec.Command(binary, "-etcd", "", "-for", "300ms", "-callers", "16", "-elections", "1", "-keys", "1000").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v:\n%s", err, out)

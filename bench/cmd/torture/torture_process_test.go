@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/netnstest"
 )
 
@@ -25,10 +26,7 @@ func TestWhatClientsSeeUnderTortureFitsOneOrder(t *testing.T) {
 	if err := network.Close(); err != nil {
 		t.Fatal(err)
 	}
-	binary := t.TempDir() + "/torture"
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	binary := rig.Program(t, ".")
 	for _, args := range []string{"-members 3 -steps 40", "-members 5 -steps 20 -data", "-members 3 -steps 40 -own", "-members 3 -steps 6 -data -operations"} {
 		t.Run(args, func(t *testing.T) {
 			t.Parallel()

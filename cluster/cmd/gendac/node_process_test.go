@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -36,17 +37,11 @@ func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == "answer" {
 		os.Exit(answer(os.Args[2]))
 	}
-	dir, err := os.MkdirTemp("", "gendac-test-")
-	if err != nil {
+	var err error
+	if binary, err = rig.Build(".", "."); err != nil {
 		panic(err)
 	}
-	binary = filepath.Join(dir, "gendac")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		panic(fmt.Sprintf("%v\n%s", err, out))
-	}
-	status := m.Run()
-	_ = os.RemoveAll(dir)
-	os.Exit(status)
+	m.Run()
 }
 
 // A started member.
