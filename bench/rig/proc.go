@@ -1,0 +1,68 @@
+package rig
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// proc returns a file of /proc/PID. It is empty if the process is gone, and on a system without /proc.
+func proc(pid int, file string) string {
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/%s", pid, file))
+	return string(text)
+}
+
+// status returns the first word of a field of /proc/PID/status.
+func status(pid int, field string) (word string) {
+	_, rest, _ := strings.Cut("\n"+proc(pid, "status"), "\n"+field+":")
+	_, _ = fmt.Sscan(rest, &word)
+	return word
+}
+
+func processes(wanted func(pid int) bool) (pids []int) {
+	entries, _ := os.ReadDir("/proc")
+	for _, entry := range entries {
+		if pid, err := strconv.Atoi(entry.Name()); err == nil && wanted(pid) {
+			pids = append(pids, pid)
+		}
+	}
+	return pids
+}
+
+// Alive says whether a process runs. A zombie does not.
+func Alive(pid int) bool { return !slices.Contains([]string{"", "Z", "X"}, status(pid, "State")) }
+
+// Children returns the ids of the children of the process.
+func (p *Process) Children() []int {
+	return processes(func(pid int) bool { return status(pid, "PPid") == strconv.Itoa(p.Process.Pid) })
+}
+
+// Peak is the most memory that the process has had in use so far, in MiB.
+func (p *Process) Peak(t testing.TB) int {
+	t.Helper()
+	kib, err := strconv.Atoi(status(p.Process.Pid, "VmHWM"))
+	Check(t, err)
+	return kib >> 10
+}
+
+func standsStill(pid int) bool {
+	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", pid))
+	return !slices.ContainsFunc(threads, func(thread string) bool {
+		id, _ := strconv.Atoi(filepath.Base(thread))
+		return Alive(id) && status(id, "State") != "T"
+	})
+}
+
+// marked finds processes by a variable, which they keep when they leave their parent, group and session.
+func marked(variable string) []int {
+	return processes(func(pid int) bool { return strings.Contains(proc(pid, "environ"), variable) })
+}
+
+// onlyMemberGuards says that no process has anything left to take down. A member's guard would go on calling the other members.
+func onlyMemberGuards(pids []int) bool {
+	return !slices.ContainsFunc(pids, func(pid int) bool { return status(pid, "Name") != "member-guard" })
+}

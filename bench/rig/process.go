@@ -1,0 +1,200 @@
+package rig
+
+import (
+	"bufio"
+	"crypto/rand"
+	"errors"
+	"io"
+	"iter"
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+const (
+	hang  = 3 * time.Minute // bounds a wait whose length does not matter to the test
+	grace = 5 * time.Second // for guards to take down what their member has left
+)
+
+// A Process is a command that runs until the end of its test at the latest.
+type Process struct {
+	*exec.Cmd
+	Log   Log            // the output for which the command had no other destination
+	In    io.WriteCloser // set by [Talk]
+	Ended chan struct{}  // closed when the process has ended and its output has been copied
+
+	t     testing.TB
+	mark  string // a variable in the environment of the process and of its descendants
+	err   error
+	out   *os.File
+	lines *bufio.Reader
+}
+
+// Self is the test binary as a command, with further variables. An init or TestMain has to look for them.
+func Self(env ...string) *exec.Cmd {
+	cmd := exec.Command(Must(os.Executable()))
+	cmd.Env = append(os.Environ(), env...)
+	return cmd
+}
+
+// Start starts cmd in a process group of its own. When the test ends, the process and all its descendants end before the test's
+// directories are removed. A failed test shows the log.
+func Start(t testing.TB, cmd *exec.Cmd) *Process {
+	t.Helper()
+	p := &Process{Cmd: cmd, Ended: make(chan struct{}), t: t, mark: "RIG_" + rand.Text() + "=1"}
+	cmd.Env = append(cmd.Environ(), p.mark)
+	if cmd.Stdout == nil {
+		cmd.Stdout = &p.Log
+	}
+	if cmd.Stderr == nil {
+		cmd.Stderr = &p.Log
+	}
+	if cmd.SysProcAttr == nil {
+		cmd.SysProcAttr = &syscall.SysProcAttr{}
+	}
+	cmd.SysProcAttr.Setpgid = true
+	endWithParent(cmd.SysProcAttr)
+	t.TempDir() // the first call registers the removal of all of them, which has to follow the cleanup below
+	started := make(chan error)
+	go p.run(started)
+	Check(t, <-started)
+	t.Cleanup(p.end)
+	return p
+}
+
+// run keeps its thread, because the kernel takes the thread for the parent.
+func (p *Process) run(started chan<- error) {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	started <- p.Cmd.Start()
+	p.err = p.Cmd.Wait()
+	close(p.Ended)
+}
+
+func (p *Process) end() {
+	select {
+	case <-p.Ended: // the id of its group may be another's by now
+	default:
+		_ = syscall.Kill(-p.Process.Pid, syscall.SIGKILL)
+	}
+	defer func() {
+		if log := p.Log.String(); p.t.Failed() && log != "" {
+			p.t.Logf("%.300s wrote:\n%s", strings.Join(p.Args, " "), log)
+		}
+	}()
+	began := time.Now()
+	Patience{Within: hang, Every: 20 * time.Millisecond}.Await(p.t, "the end of all descendants", func() (any, bool) {
+		left := marked(p.mark)
+		if time.Since(began) > grace || onlyMemberGuards(left) {
+			for _, pid := range left {
+				_ = syscall.Kill(pid, syscall.SIGKILL)
+			}
+		}
+		return left, len(left) == 0
+	})
+	_ = p.Wait() // killed, mostly
+}
+
+// Talk is [Start] for a program that reads [Process.In]. Unless cmd has a Stdout, the test reads that with [Process.Lines].
+func Talk(t testing.TB, cmd *exec.Cmd) *Process {
+	t.Helper()
+	in, err := cmd.StdinPipe()
+	Check(t, err)
+	out, written, err := os.Pipe()
+	Check(t, err)
+	defer written.Close()
+	t.Cleanup(func() { out.Close() })
+	if cmd.Stdout == nil {
+		cmd.Stdout = written
+	}
+	p := Start(t, cmd)
+	p.In, p.out, p.lines = in, out, bufio.NewReader(out)
+	return p
+}
+
+// Lines yields the next lines of the output until it ends. The test fails if the loop still waits for one after that time.
+func (p *Process) Lines(within time.Duration) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		p.t.Helper()
+		Check(p.t, p.out.SetReadDeadline(time.Now().Add(within)))
+		for {
+			line, err := p.lines.ReadString('\n')
+			if errors.Is(err, os.ErrDeadlineExceeded) {
+				p.t.Fatalf("%s has printed no further line within %v", p.Path, within)
+			}
+			if line == "" || !yield(strings.TrimSuffix(line, "\n")) {
+				return
+			}
+		}
+	}
+}
+
+// Line returns the next line of the output. The test fails if there is none.
+func (p *Process) Line(within time.Duration) string {
+	p.t.Helper()
+	for line := range p.Lines(within) {
+		return line
+	}
+	p.t.Fatalf("the output of %s has ended", p.Path)
+	return ""
+}
+
+// Signal sends a signal to the process alone.
+func (p *Process) Signal(signal syscall.Signal) {
+	p.t.Helper()
+	Check(p.t, p.Process.Signal(signal))
+}
+
+// Pause returns when the process stands still. Its threads go on for a moment after SIGSTOP.
+func (p *Process) Pause() {
+	p.t.Helper()
+	p.Signal(syscall.SIGSTOP)
+	Patience{Within: hang, Every: time.Millisecond}.Until(p.t, "the process stands still", func() bool { return standsStill(p.Process.Pid) })
+}
+
+// Resume ends a pause.
+func (p *Process) Resume() {
+	p.t.Helper()
+	p.Signal(syscall.SIGCONT)
+}
+
+// Kill kills the process alone, if it still runs, and waits for its end.
+func (p *Process) Kill() {
+	p.t.Helper()
+	_ = p.Process.Kill()
+	_ = p.Wait()
+}
+
+// Exit waits for the end of the process, and returns its exit status.
+func (p *Process) Exit(within time.Duration) int {
+	p.t.Helper()
+	Receive(p.t, p.Ended, within, "the end of "+p.Path)
+	return p.ProcessState.ExitCode()
+}
+
+// Wait is [exec.Cmd.Wait] with a deadline. It may be called more than once.
+func (p *Process) Wait() error {
+	p.t.Helper()
+	p.Exit(hang)
+	return p.err
+}
+
+// Run runs a program to its end, as [Output] does.
+func Run(t testing.TB, argv ...string) string {
+	t.Helper()
+	return Output(t, exec.CommandContext(t.Context(), argv[0], argv[1:]...))
+}
+
+// Output runs cmd to its end, and returns all that it has written. The test fails if cmd does.
+func Output(t testing.TB, cmd *exec.Cmd) string {
+	t.Helper()
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", cmd, err, out)
+	}
+	return string(out)
+}
