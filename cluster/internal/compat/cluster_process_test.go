@@ -5,16 +5,14 @@ package compat
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/porttest"
 )
 
 var names = []string{"a", "b", "c"}
@@ -32,58 +30,34 @@ type cluster struct {
 	dir     string
 	admin   map[string]string
 	release map[string]string
-	running map[string]*exec.Cmd
-}
-
-func freeAddr(t *testing.T) string {
-	t.Helper()
-	addr, err := porttest.Addr()
-	check(t, err)
-	return addr
+	running map[string]*rig.Process
+	started []*rig.Process
 }
 
 func newCluster(t *testing.T) *cluster {
-	c := &cluster{t: t, dir: t.TempDir(), admin: map[string]string{}, release: map[string]string{}, running: map[string]*exec.Cmd{}}
+	c := &cluster{t: t, dir: t.TempDir(), admin: map[string]string{}, release: map[string]string{}, running: map[string]*rig.Process{}}
 	for _, name := range names {
-		c.admin[name] = freeAddr(t)
-		c.write(name+".log", "")
+		c.admin[name] = rig.Addr(t)
 	}
 	c.write("starts", "")
-	t.Cleanup(func() {
-		for _, cmd := range c.running {
-			_ = cmd.Wait() // the end of the test's context has killed it
-		}
-		for _, name := range names {
-			if log := read(t, c.dir, name+".log"); t.Failed() {
-				t.Logf("%s:\n%s", name, log[max(0, len(log)-4000):])
-			}
-		}
-	})
 	return c
 }
 
-func (c *cluster) write(name, text string) {
-	check(c.t, os.WriteFile(filepath.Join(c.dir, name), []byte(text), 0o600))
-}
+func (c *cluster) write(name, text string) { rig.Write(c.t, c.dir, name, text, 0o600) }
 
 func (c *cluster) start(release string, members ...string) {
 	for _, name := range members {
-		log, err := os.OpenFile(filepath.Join(c.dir, name+".log"), os.O_WRONLY|os.O_APPEND, 0)
-		check(c.t, err)
-		cmd := command(c.t, c.dir, gendac(c.t, release), "node", "-f", "cluster.yaml", "--name", name, "--data", name, "--admin", c.admin[name])
-		cmd.Stderr = log
-		check(c.t, cmd.Start())
-		log.Close()
-		c.running[name], c.release[name] = cmd, release
+		p := rig.Start(c.t, command(c.t, c.dir, gendac(c.t, release), "node", "-f", "cluster.yaml", "--name", name, "--data", name, "--admin", c.admin[name]))
+		c.running[name], c.release[name], c.started = p, release, append(c.started, p)
 	}
 }
 
 func (c *cluster) stop(signal syscall.Signal, members ...string) {
 	c.t.Helper()
 	for _, name := range members {
-		check(c.t, c.running[name].Process.Signal(signal))
+		c.running[name].Signal(signal)
 		if err := c.running[name].Wait(); signal != syscall.SIGKILL {
-			check(c.t, err)
+			rig.Check(c.t, err)
 		}
 		delete(c.running, name)
 	}
@@ -119,15 +93,10 @@ func (c *cluster) status(member string) (s status, err error) {
 
 func (c *cluster) await(member, what string, holds func(status) bool) {
 	c.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+	rig.Patience{Within: patience, Every: 50 * time.Millisecond}.Await(c.t, member+" sees "+what, func() (any, bool) {
 		s, err := c.status(member)
-		if err == nil && holds(s) {
-			return
-		}
-		if time.Now().After(end) {
-			c.t.Fatalf("%s does not see %s: %v\n%+v\n%s", member, what, err, s, read(c.t, c.dir, "starts"))
-		}
-	}
+		return []any{err, s, rig.Read(c.t, c.dir, "starts")}, err == nil && holds(s)
+	})
 }
 
 // settled waits until each running member holds a lease and sees the others, a standby, and an active above an epoch that really runs.
@@ -145,7 +114,7 @@ func (c *cluster) settled(above uint64) (active string, epoch uint64) {
 			}
 			active, epoch = s.Groups[0].Active, s.Groups[0].Epoch
 			return epoch > above && s.Groups[0].Phase == "running" && strings.Contains(fmt.Sprint(s.Instances), "standby running") &&
-				strings.HasSuffix(read(c.t, c.dir, "starts"), fmt.Sprintln(active, epoch))
+				strings.HasSuffix(rig.Read(c.t, c.dir, "starts"), fmt.Sprintln(active, epoch))
 		})
 	}
 	return active, epoch
@@ -154,7 +123,7 @@ func (c *cluster) settled(above uint64) (active string, epoch uint64) {
 // judge fails for an overlap, an epoch that did not rise, or a record that a member could not read. It returns the last epoch.
 func (c *cluster) judge() (last uint64) {
 	c.t.Helper()
-	starts := read(c.t, c.dir, "starts")
+	starts := rig.Read(c.t, c.dir, "starts")
 	for line := range strings.Lines(starts) {
 		var member string
 		var epoch uint64
@@ -163,10 +132,10 @@ func (c *cluster) judge() (last uint64) {
 		}
 		last = epoch
 	}
-	for _, name := range names {
-		for line := range strings.Lines(read(c.t, c.dir, name+".log")) {
+	for _, p := range c.started {
+		for line := range strings.Lines(p.Log.String()) {
 			if strings.Contains(line, "not readable") {
-				c.t.Errorf("%s: %s", name, line)
+				c.t.Errorf("%s: %s", p, line)
 			}
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 var record = flag.String("record", "", "make testdata/RELEASE.tar.gz with the command of this release")
@@ -34,7 +36,7 @@ func TestDataOfEachReleaseOpens(t *testing.T) {
 			_, epoch := c.settled(before)
 			c.ask(head, "a", "dict import backup --under restored/", 0)
 			for _, name := range names {
-				if got, want := c.ask(head, name, "dict list key/ --json --read linearizable", 0), read(t, c.dir, "entries"); got != want || !strings.Contains(got, "value-2") {
+				if got, want := c.ask(head, name, "dict list key/ --json --read linearizable", 0), rig.Read(t, c.dir, "entries"); got != want || !strings.Contains(got, "value-2") {
 					t.Errorf("%s has\n%swant\n%s", name, got, want)
 				}
 			}

@@ -3,12 +3,12 @@
 package compat
 
 import (
-	"bufio"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 const loadFile = `
@@ -31,44 +31,35 @@ func TestMembersOfThreeReleasesWorkTogetherUnderLoad(t *testing.T) {
 	const each = 32 * 50 // rounds of all callers of a member
 	dir := t.TempDir()
 	file := filepath.Join(dir, "cluster.yaml")
-	check(t, os.WriteFile(file, fmt.Appendf(nil, loadFile, freeAddr(t), freeAddr(t), freeAddr(t)), 0o600))
+	rig.Check(t, os.WriteFile(file, fmt.Appendf(nil, loadFile, rig.Addr(t), rig.Addr(t), rig.Addr(t)), 0o600))
 	common, entities := abs(t, "testdata", "load", "main.go"), abs(t, "testdata", "load", "entities.go")
 	deposited := fmt.Sprint(2 * 2 * 2 * each) // by two members, into two groups, with Call and CallOnce
 	members := []struct {
 		name, module, balance string
 		files                 []string
-		input                 io.Writer
-		output                *bufio.Scanner
+		process               *rig.Process
 	}{
 		{name: "a", module: source(t, second), balance: "none", files: []string{common}},
 		{name: "b", module: source(t, third), balance: deposited, files: []string{common, entities}},
 		{name: "c", module: root, balance: deposited, files: []string{common, entities}},
 	}
 	for _, m := range members {
-		run(t, m.module, "go", append([]string{"build", "-buildvcs=false", "-o", filepath.Join(dir, "load-"+m.name)}, m.files...)...)
+		run(t, m.module, "go", append([]string{"build", "-buildvcs=false", "-ldflags=-s -w", "-o", filepath.Join(dir, "load-"+m.name)}, m.files...)...)
 	}
 	for i, m := range members {
-		cmd := command(t, dir, filepath.Join(dir, "load-"+m.name), file, m.name)
-		cmd.Stderr = t.Output()
-		input, err := cmd.StdinPipe()
-		check(t, err)
-		output, err := cmd.StdoutPipe()
-		check(t, err)
-		check(t, cmd.Start())
-		t.Cleanup(func() { _ = cmd.Wait() }) // the end of the test's context has killed it
-		members[i].input, members[i].output = input, bufio.NewScanner(output)
+		members[i].process = rig.Talk(t, command(t, dir, filepath.Join(dir, "load-"+m.name), file, m.name))
 	}
 	for _, m := range members {
-		if m.output.Scan(); m.output.Text() != "loaded" {
-			t.Fatalf("%s says %q", m.name, m.output.Text())
+		if said := m.process.Line(hang); said != "loaded" {
+			t.Fatalf("%s says %q", m.name, said)
 		}
 	}
 	for _, m := range members {
-		_, err := fmt.Fprintln(m.input)
-		check(t, err)
+		_, err := fmt.Fprintln(m.process.In)
+		rig.Check(t, err)
 		want := fmt.Sprintf("total %d, keys %d, balance %s", 3*each, 3*each, m.balance)
-		if m.output.Scan(); m.output.Text() != want {
-			t.Errorf("%s has %q, want %q", m.name, m.output.Text(), want)
+		if said := m.process.Line(hang); said != want {
+			t.Errorf("%s has %q, want %q", m.name, said, want)
 		}
 	}
 }

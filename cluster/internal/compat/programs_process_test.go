@@ -3,17 +3,15 @@
 package compat
 
 import (
-	"bufio"
 	"encoding/json"
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestProgramsOfTheFirstReleaseRun builds that release's examples and guide against the work tree, and runs them.
@@ -34,25 +32,12 @@ func TestProgramsOfTheFirstReleaseRun(t *testing.T) {
 		})
 	}
 	t.Run("hello", func(t *testing.T) {
-		hello := command(t, bin, "./hello")
-		next := follow(t, hello)
-		contains(t, next(), "solo is active: normal, epoch ")
-		check(t, hello.Process.Signal(syscall.SIGINT))
-		contains(t, next(), "solo stops, epoch ")
-		check(t, hello.Wait())
+		hello := rig.Talk(t, command(t, bin, "./hello"))
+		contains(t, hello.Line(patience), "solo is active: normal, epoch ")
+		hello.Signal(syscall.SIGINT)
+		contains(t, hello.Line(patience), "solo stops, epoch ")
+		rig.Check(t, hello.Wait())
 	})
-}
-
-// follow starts a command, and returns a function that reads its next line.
-func follow(t *testing.T, cmd *exec.Cmd) (next func() string) {
-	t.Helper()
-	out, err := cmd.StdoutPipe()
-	check(t, err)
-	check(t, cmd.Start())
-	late := time.AfterFunc(patience, func() { _ = cmd.Process.Kill() })
-	t.Cleanup(func() { late.Stop(); _ = cmd.Wait() })
-	lines := bufio.NewScanner(out)
-	return func() string { lines.Scan(); return lines.Text() }
 }
 
 var goBlock = regexp.MustCompile("(?ms)^```go\n(.*?)^```$")
@@ -61,24 +46,22 @@ var goBlock = regexp.MustCompile("(?ms)^```go\n(.*?)^```$")
 func buildPrograms(t *testing.T, release string) string {
 	dir, overlay := t.TempDir(), map[string]string{}
 	add := func(name, text string) {
-		file := filepath.Join(dir, fmt.Sprint(len(overlay), ".go"))
-		check(t, os.WriteFile(file, []byte(text), 0o600))
-		overlay[abs(t, "old", name)] = file
+		overlay[abs(t, "old", name)] = rig.Write(t, dir, fmt.Sprint(len(overlay), ".go"), text, 0o600)
 	}
 	edits := strings.NewReplacer(
-		"127.0.0.1:7101", freeAddr(t), // today's hello uses that port
+		"127.0.0.1:7101", rig.Addr(t), // today's hello uses that port
 		// Two examples rely on behaviour that 0969cec changed. They are edited as docs/compatibility.md says.
 		"first.Epoch != 1", "first.Epoch < 1", // pair
 		`system.Root, props, ""`, `system.Root.Copy().WithGuardian(actor.DefaultSupervisorStrategy()), props, ""`, // counter
 	)
 	examples, err := filepath.Glob(filepath.Join(release, "examples", "*", "*.go"))
-	check(t, err)
+	rig.Check(t, err)
 	for _, file := range examples {
 		if !strings.HasSuffix(file, "_test.go") {
-			add(strings.TrimPrefix(file, release+"/examples/"), edits.Replace(read(t, file)))
+			add(strings.TrimPrefix(file, release+"/examples/"), edits.Replace(rig.Read(t, file)))
 		}
 	}
-	for i, section := range strings.Split(read(t, release, "docs", "guide-behaviours.md"), "\n## ") {
+	for i, section := range strings.Split(rig.Read(t, release, "docs", "guide-behaviours.md"), "\n## ") {
 		var code string
 		for _, block := range goBlock.FindAllStringSubmatch(section, -1) {
 			code += block[1]
@@ -89,11 +72,8 @@ func buildPrograms(t *testing.T, release string) string {
 			add(fmt.Sprintf("guide%d/main_test.go", i), code)
 		}
 	}
-	add("gdict/example_test.go", read(t, release, "gdict", "example_test.go"))
-	text, err := json.Marshal(map[string]any{"Replace": overlay})
-	check(t, err)
-	list := filepath.Join(dir, "overlay.json")
-	check(t, os.WriteFile(list, text, 0o600))
+	add("gdict/example_test.go", rig.Read(t, release, "gdict", "example_test.go"))
+	list := rig.Write(t, dir, "overlay.json", string(rig.Must(json.Marshal(map[string]any{"Replace": overlay}))), 0o600)
 	run(t, ".", "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-overlay", list, "-o", dir, "./old/...")
 	run(t, ".", "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay", list, "-o", dir, "./old/guide7", "./old/gdict")
 	return dir
@@ -104,11 +84,11 @@ func TestTheFirstCommandLineControlsTodaysMembers(t *testing.T) {
 	t.Parallel()
 	gendac(t, first) // not while members run
 	c := newCluster(t)
-	c.write("cluster.yaml", fmt.Sprintf("cluster: routes\nmembers: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}", freeAddr(t), freeAddr(t), freeAddr(t))+pairOfAB)
+	c.write("cluster.yaml", fmt.Sprintf("cluster: routes\nmembers: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}", rig.Addr(t), rig.Addr(t), rig.Addr(t))+pairOfAB)
 	c.start(head, names...)
 	_, epoch := c.settled(0)
-	watched := follow(t, c.client(first, "a", "dict watch k/ --every --json"))
-	contains(t, watched(), "synced")
+	watched := rig.Talk(t, c.client(first, "a", "dict watch k/ --every --json"))
+	contains(t, watched.Line(patience), "synced")
 	for _, step := range []struct {
 		line   string
 		status int
@@ -139,7 +119,7 @@ func TestTheFirstCommandLineControlsTodaysMembers(t *testing.T) {
 			t.Errorf("%s does not print %s:\n%s", step.line, step.want, out)
 		}
 	}
-	contains(t, watched(), "k/1", "one")
+	contains(t, watched.Line(patience), "k/1", "one")
 	c.settled(epoch)
 }
 

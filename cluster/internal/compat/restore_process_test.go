@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestDataOfEachReleaseIsRestored takes the directory of the witness, which stopped last, as the only survivor.
@@ -19,10 +21,10 @@ func TestDataOfEachReleaseIsRestored(t *testing.T) {
 			c := newCluster(t)
 			run(t, c.dir, "tar", "-xzf", abs(t, "testdata", release+".tar.gz"))
 			before := c.judge()
-			check(t, os.RemoveAll(filepath.Join(c.dir, "a")))
-			check(t, os.RemoveAll(filepath.Join(c.dir, "b")))
+			rig.Check(t, os.RemoveAll(filepath.Join(c.dir, "a")))
+			rig.Check(t, os.RemoveAll(filepath.Join(c.dir, "b")))
 			c.write("cluster.yaml", fmt.Sprintf("cluster: kept\nmembers: {a: {addr: '%s'}, b: {addr: '%s'}, c: {addr: '%s', witness: true}}",
-				freeAddr(t), freeAddr(t), freeAddr(t))+pairOfAB)
+				rig.Addr(t), rig.Addr(t), rig.Addr(t))+pairOfAB)
 			run(t, c.dir, gendac(t, head), "restore", "c", "--data", "c", "-f", "cluster.yaml")
 			c.start(head, names...)
 			c.await("a", "a lease", func(s status) bool { return s.Leader != "" && s.Lease > 0 })
@@ -35,8 +37,8 @@ func TestDataOfEachReleaseIsRestored(t *testing.T) {
 			}
 			c.await("a", "the pair while it is paused", func(s status) bool { return len(s.Groups) > 0 && s.Groups[0].Phase == "running" })
 			c.ask(head, "a", "resume", 0)
-			if active, _ := c.settled(before); !strings.Contains(read(t, c.dir, "starts"), fmt.Sprintln(active, before)) {
-				t.Errorf("%s was not the last active:\n%s", active, read(t, c.dir, "starts"))
+			if active, _ := c.settled(before); !strings.Contains(rig.Read(t, c.dir, "starts"), fmt.Sprintln(active, before)) {
+				t.Errorf("%s was not the last active:\n%s", active, rig.Read(t, c.dir, "starts"))
 			}
 			c.judge()
 		})

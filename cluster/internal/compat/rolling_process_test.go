@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/gdict"
 )
@@ -21,7 +22,7 @@ func TestARollingUpgradeLosesNothing(t *testing.T) {
 	t.Parallel()
 	gendac(t, head) // not while members run
 	c := newCluster(t)
-	file := fmt.Sprintf("cluster: rolling\nmembers: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}\n", freeAddr(t), freeAddr(t), freeAddr(t)) +
+	file := fmt.Sprintf("cluster: rolling\nmembers: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}\n", rig.Addr(t), rig.Addr(t), rig.Addr(t)) +
 		"timing: {election: 1s, lease: 3s, start_after: 3600ms}" + application + "groups: [{name: pair, run: [service], standby: 1}]\n"
 	c.write("cluster.yaml", file)
 	c.write("field.yaml", strings.Replace(file, "  service:\n", "  service:\n    on_stop_failure: continue\n", 1))
@@ -136,7 +137,7 @@ func (w *writers) verify() {
 			has[e.Key] = string(e.Value)
 			return nil
 		})
-		check(w.t, err)
+		rig.Check(w.t, err)
 		for _, keys := range w.acknowledged {
 			for _, key := range keys {
 				if has[key] != key {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // The archives of this file are made as those of TestDataOfEachReleaseOpens are: with -run NAME -record RELEASE.
@@ -71,7 +73,7 @@ func TestPositionsOfARelease(t *testing.T) {
 		t.Run(from, func(t *testing.T) {
 			c := newCluster(t)
 			run(t, c.dir, "tar", "-xzf", archive)
-			before, starts := c.judge(), read(t, c.dir, "starts")
+			before, starts := c.judge(), rig.Read(t, c.dir, "starts")
 			if from == "backup" {
 				run(t, c.dir, "rm", "-r", "a", "b", "c")
 				run(t, c.dir, gendac(t, head), "restore", "backup", "--name", "c", "--data", "c", "--expect", "2")
@@ -82,7 +84,7 @@ func TestPositionsOfARelease(t *testing.T) {
 				c.ask(head, "b", "resume", 0)
 			}
 			c.await("b", "that it is behind", func(s status) bool { return strings.Contains(fmt.Sprint(s.Alarms), "not-promotable") })
-			if now := read(t, c.dir, "starts"); now != starts {
+			if now := rig.Read(t, c.dir, "starts"); now != starts {
 				t.Fatalf("a standby that is behind was promoted:\n%s", now)
 			}
 			c.start(head, "a")
