@@ -1,5 +1,5 @@
-// Package members adds to the rig what needs the admin API. It is apart, so that the tests of the packages below that API can use the rig.
-package members
+// Package noderig adds to the rig what needs the admin API. It is apart, so that the tests of the packages below that API can use the rig.
+package noderig
 
 import (
 	"os/exec"
