@@ -3,10 +3,14 @@
 package main
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestTheAuditOutlivesTheMemberThatTookTheCall, whether that is killed or has been told to stop.
@@ -25,15 +29,13 @@ func TestTheAuditOutlivesTheMemberThatTookTheCall(t *testing.T) {
 	// The wish has its caller at once. What was only a call is seen elsewhere a little later.
 	s.told(t, "a1", "Control/Ask pause", "ok", "upgrade", whoAsks())
 	s.told(t, "a1", "Dictionary/Store eur", "ok", "a new price", whoAsks())
-	if err := s.running["b1"].Process.Signal(syscall.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
-	s.ends(t, "b1")
+	s.running["b1"].Signal(syscall.SIGKILL)
+	s.running["b1"].Exit(2 * time.Minute)
 	s.told(t, "a1", "b1 ", "Dictionary/Store eur", "ok", "a new price", whoAsks())
 	s.start(t, "b1")
 	s.ready(t, "b1")
 	s.must(t, "w1", "stop", "--reason", "a new kernel")
-	s.ends(t, "w1")
+	s.running["w1"].Exit(2 * time.Minute)
 	s.told(t, "b1", "w1 ", "Member/Stop in order", "ok", "a new kernel", whoAsks())
 	if all := s.must(t, "a1", "audit", "--json"); strings.Contains(all, "secret") {
 		t.Errorf("the audit has values: %s", all)
@@ -43,20 +45,12 @@ func TestTheAuditOutlivesTheMemberThatTookTheCall(t *testing.T) {
 // told waits until the audit of a member has a line with all these words.
 func (s *site) told(t *testing.T, name string, words ...string) {
 	t.Helper()
-	all := ""
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		all = s.must(t, name, "audit")
-		for line := range strings.Lines(all) {
-			found := 0
-			for _, word := range words {
-				if strings.Contains(line, word) {
-					found++
-				}
-			}
-			if found == len(words) {
-				return
-			}
-		}
-	}
-	t.Fatalf("%s has no call with %q:\n%s", name, words, all)
+	rig.Patience{Within: 30 * time.Second, Every: 50 * time.Millisecond}.Await(t, fmt.Sprintf("%s has a call with %q", name, words), func() (any, bool) {
+		all := s.must(t, name, "audit")
+		return all, slices.ContainsFunc(strings.Split(all, "\n"), func(line string) bool { return hasAll(line, words) })
+	})
+}
+
+func hasAll(text string, words []string) bool {
+	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) })
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/tail"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -153,7 +154,7 @@ func TestABundleIsMadeWithoutALeader(t *testing.T) {
 		t.Errorf("%d %q %q", status, out, stderr)
 	}
 	for want, args := range map[int][]string{
-		exitRun: {"bundle", filepath.Join(dir, "c"), "--admin", closed(t)}, exitUsage: {"bundle", filepath.Join(dir, "none", "c"), "--admin", addr},
+		exitRun: {"bundle", filepath.Join(dir, "c"), "--admin", rig.Addr(t)}, exitUsage: {"bundle", filepath.Join(dir, "none", "c"), "--admin", addr},
 	} {
 		if status, _, stderr := gendac(t, args...); status != want {
 			t.Errorf("%v: %d %q, want %d", args, status, stderr, want)

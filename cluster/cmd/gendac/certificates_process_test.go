@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -30,7 +31,7 @@ func TestTheDocumentedCertificatesWork(t *testing.T) {
 		return []string{"--tls-cert", at(name + ".pem"), "--tls-key", at(name + ".key"), "--tls-ca", at("ca.pem")}
 	}
 	s.start(t, "a1", keys("a1")...)
-	_, port, _ := strings.Cut(closed(t), ":")
+	_, port, _ := strings.Cut(rig.Addr(t), ":")
 	s.start(t, "w1", append(keys("w1"), "--admin", "0.0.0.0:"+port)...)
 	s.join(t, "b1", dir, append(keys("b1"), "--join", s.addrs["a1"])...) // which asks for the specification
 	s.await(t, s.leader(t, "a1"), "a1 active, normal", pair("a1", "b1", "normal"))
@@ -60,9 +61,7 @@ func TestTheDocumentedCertificatesWork(t *testing.T) {
 	if err := os.WriteFile(at("b1.pem"), []byte("half a fi"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.running["b1"].Process.Signal(syscall.SIGHUP); err != nil {
-		t.Fatal(err)
-	}
+	s.running["b1"].Signal(syscall.SIGHUP)
 	s.await(t, "b1", "still linked", func(st admin.Status) bool {
 		a, _ := st.Instance("pair/daemon", "a1")
 		return st.Leader != "" && a.Role == "active"

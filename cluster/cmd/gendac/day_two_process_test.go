@@ -3,19 +3,17 @@
 package main
 
 import (
-	"bufio"
+	"cmp"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 const dayTwo = "../../../docs/day-two.md"
@@ -40,10 +38,7 @@ func TestTheDayTwoChapterPrintsWhatItSays(t *testing.T) {
 			ports := newPortMap()
 			sh := startShell(t)
 			for _, s := range steps {
-				command, err := ports.replace(s.command)
-				if err != nil {
-					t.Fatal(err)
-				}
+				command := ports.replace(t, s.command)
 				got := waits.ReplaceAllString(ports.restore(sh.run(t, command)), "")
 				if !s.expects.MatchString(got) {
 					t.Fatalf("$ %s\nprinted:\n%s\nthe page says:\n%s", s.command, got, s.output)
@@ -66,37 +61,24 @@ var waits = regexp.MustCompile(`(?m)^\w+: waits: .*\n`)
 
 var loopback = regexp.MustCompile(`127\.0\.0\.1:\d+`)
 
-func (p *portMap) replace(command string) (string, error) {
-	var failed error
-	out := loopback.ReplaceAllStringFunc(command, func(addr string) string {
-		if free, known := p.there[addr]; known {
-			return free
+func (p *portMap) replace(t *testing.T, command string) string {
+	return loopback.ReplaceAllStringFunc(command, func(addr string) string {
+		if p.there[addr] == "" {
+			free := rig.Addr(t)
+			p.there[addr], p.back[free] = free, addr
 		}
-		free, err := porttest.Addr()
-		if err != nil {
-			failed = err
-			return addr
-		}
-		p.there[addr], p.back[free] = free, addr
-		return free
+		return p.there[addr]
 	})
-	return out, failed
 }
 
 func (p *portMap) restore(output string) string {
-	return loopback.ReplaceAllStringFunc(output, func(addr string) string {
-		if of, known := p.back[addr]; known {
-			return of
-		}
-		return addr
-	})
+	return loopback.ReplaceAllStringFunc(output, func(addr string) string { return cmp.Or(p.back[addr], addr) })
 }
 
 // A shell runs one command after the other, as somebody would who types them.
 type shell struct {
+	*rig.Process
 	dir string // where it began
-	in  io.Writer
-	out *bufio.Reader
 }
 
 const stepTimeout = 2 * time.Minute
@@ -104,102 +86,37 @@ const stepTimeout = 2 * time.Minute
 func startShell(t *testing.T) *shell {
 	t.Helper()
 	dir := t.TempDir()
-	cmd := exec.Command("bash", "--norc")
-	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "PATH="+filepath.Dir(binary)+":"+os.Getenv("PATH"), "HOME="+dir, "STATE_DIRECTORY=", "XDG_STATE_HOME=")
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	in, err := cmd.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd.Stdout, cmd.Stderr = w, w
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	_ = w.Close()
 	t.Cleanup(func() {
-		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // members that the page left running, too
-		_ = cmd.Wait()                                      // killed
-		_ = r.Close()
 		if t.Failed() {
-			showLogs(t, dir)
+			for _, file := range rig.Must(filepath.Glob(filepath.Join(dir, "*.log"))) {
+				t.Logf("%s:\n%s", filepath.Base(file), rig.Read(t, file))
+			}
 		}
 	})
-	return &shell{dir: dir, in: in, out: bufio.NewReader(r)}
+	cmd := exec.Command("sh", "-c", "exec bash --norc 2>&1")
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "PATH="+filepath.Dir(binary)+":"+os.Getenv("PATH"), "HOME="+dir, "STATE_DIRECTORY=", "XDG_STATE_HOME=")
+	return &shell{rig.Talk(t, cmd), dir}
 }
 
 // run returns what one command prints, with the last line that the pages use for an exit status that is not 0.
 func (s *shell) run(t *testing.T, command string) string {
 	t.Helper()
 	const mark = "=end-of-step="
-	if _, err := fmt.Fprintf(s.in, "%s\nprintf '\\n%s%%s\\n' \"$?\"\n", command, mark); err != nil {
-		t.Fatal(err)
-	}
-	type result struct {
-		text string
-		err  error
-	}
-	read := make(chan result, 1)
-	go func() {
-		var b strings.Builder
-		for {
-			line, err := s.out.ReadString('\n')
-			if status, done := strings.CutPrefix(line, mark); done {
-				text := strings.TrimSuffix(b.String(), "\n") // the one that printf begins with
-				if status = strings.TrimSpace(status); status != "0" {
-					text += "[exit status " + status + "]\n"
-				}
-				read <- result{text, nil}
-				return
-			}
-			if b.WriteString(line); err != nil {
-				read <- result{b.String(), err}
-				return
-			}
+	t.Log("$ " + command)
+	_, err := fmt.Fprintf(s.In, "%s\nprintf '\\n%s%%s\\n' \"$?\"\n", command, mark)
+	rig.Check(t, err)
+	var lines []string
+	for line := range s.Lines(stepTimeout) {
+		switch status, done := strings.CutPrefix(line, mark); {
+		case !done:
+			lines = append(lines, line)
+		case status == "0":
+			return strings.Join(lines, "\n") // without the newline that printf begins with
+		default:
+			return strings.Join(lines, "\n") + "[exit status " + status + "]\n"
 		}
-	}()
-	select {
-	case r := <-read:
-		if r.err != nil {
-			t.Fatalf("$ %s\n%s\n%v", command, r.text, r.err)
-		}
-		return r.text
-	case <-time.After(stepTimeout):
-		t.Fatalf("$ %s\nhas not ended after %v", command, stepTimeout)
-		return ""
 	}
-}
-
-// write makes a file in the shell's directory, and the directories that it is in.
-func (s *shell) write(t *testing.T, name, text string) {
-	t.Helper()
-	file := filepath.Join(s.dir, name)
-	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func (s *shell) read(t *testing.T, name string) string {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join(s.dir, name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
-func showLogs(t *testing.T, dir string) {
-	t.Helper()
-	logs, _ := filepath.Glob(filepath.Join(dir, "*.log"))
-	for _, file := range logs {
-		text, _ := os.ReadFile(file)
-		t.Logf("%s:\n%s", filepath.Base(file), text)
-	}
+	t.Fatalf("the shell has ended after %q", lines)
+	return ""
 }

@@ -11,13 +11,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
 // on runs "gendac dict" at a member of the site.
 func (s *site) on(t *testing.T, member string, args ...string) (status int, stdout, stderr string) {
 	t.Helper()
-	return gendac(t, append([]string{"dict", args[0], "--admin", s.running[member].admin}, args[1:]...)...)
+	return gendac(t, append([]string{"dict", args[0], "--admin", s.running[member].Admin}, args[1:]...)...)
 }
 
 func (s *site) works(t *testing.T, member string, args ...string) string {
@@ -55,8 +56,7 @@ func TestTheDictionaryOutlivesAMember(t *testing.T) {
 		t.Errorf("cas at a wrong revision: %d %q", status, stderr)
 	}
 
-	_ = s.running[leader].Process.Kill()
-	_ = s.running[leader].Wait() // killed
+	s.running[leader].Kill()
 	delete(s.running, leader)
 	left := "b1"
 	if leader == left {
@@ -65,7 +65,7 @@ func TestTheDictionaryOutlivesAMember(t *testing.T) {
 	s.putUntilDone(t, left, "orders/2", "open")
 	file := filepath.Join(t.TempDir(), "backup")
 	s.works(t, left, "export", file)
-	cmd := exec.Command(binary, "dict", "watch", "orders/", "--rev", through, "--json", "--admin", s.running[left].admin)
+	cmd := exec.Command(binary, "dict", "watch", "orders/", "--rev", through, "--json", "--admin", s.running[left].Admin)
 	if next := firstEvents(t, cmd, 1); next[0].Key != "orders/2" {
 		t.Errorf("after %s the watch goes on with %+v", through, next)
 	}
@@ -83,23 +83,19 @@ func TestTheDictionaryOutlivesAMember(t *testing.T) {
 // putUntilDone stores while a new leader is elected. The status says whether to try again.
 func (s *site) putUntilDone(t *testing.T, member, key, value string) {
 	t.Helper()
-	deadline := time.Now().Add(20 * time.Second)
-	for {
+	usual.Await(t, "put succeeds", func() (any, bool) {
 		status, _, stderr := s.on(t, member, "put", key, value)
-		if status == exitOK {
-			return
-		}
-		if status != exitNoLeader && status != exitUncertain || time.Now().After(deadline) {
+		if status != exitOK && status != exitNoLeader && status != exitUncertain {
 			t.Fatalf("put: %d %q", status, stderr)
 		}
-		time.Sleep(20 * time.Millisecond)
-	}
+		return stderr, status == exitOK
+	})
 }
 
 // follow watches at a member for some events and returns the revision to go on after.
 func (s *site) follow(t *testing.T, member string, n int) (through string) {
 	t.Helper()
-	events := firstEvents(t, exec.Command(binary, "dict", "watch", "orders/", "--json", "--admin", s.running[member].admin), n)
+	events := firstEvents(t, exec.Command(binary, "dict", "watch", "orders/", "--json", "--admin", s.running[member].Admin), n)
 	last := events[n-1]
 	if last.Event != "synced" || last.Through == 0 {
 		t.Fatalf("the watch shows %+v", events)
@@ -115,23 +111,11 @@ type watchEvent struct {
 // firstEvents runs a watch, reads n events and ends it.
 func firstEvents(t *testing.T, cmd *exec.Cmd, n int) []watchEvent {
 	t.Helper()
-	stdout, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
+	watch, events := rig.Talk(t, cmd), make([]watchEvent, n)
+	defer watch.Kill()
+	deadline := time.Now().Add(usual.Within)
+	for i := range events {
+		rig.Check(t, json.Unmarshal([]byte(watch.Line(time.Until(deadline))), &events[i]))
 	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	late := time.AfterFunc(20*time.Second, func() { _ = cmd.Process.Kill() })
-	defer late.Stop()
-	events := make([]watchEvent, n)
-	for decoder, i := json.NewDecoder(stdout), 0; i < n; i++ {
-		if err := decoder.Decode(&events[i]); err != nil {
-			t.Errorf("event %d of %d: %v", i, n, err)
-			break
-		}
-	}
-	_ = cmd.Process.Kill()
-	_ = cmd.Wait() // killed
 	return events
 }

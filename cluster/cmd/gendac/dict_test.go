@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/gdicttest"
@@ -183,7 +184,7 @@ func TestDictExitStatusSaysWhatWentWrong(t *testing.T) {
 	if status, _, stderr := gendac(t, "dict", "fly"); status != exitUsage || stderr != "gendac: unknown command \"fly\" for \"gendac dict\"; see gendac dict --help\n" {
 		t.Errorf("an unknown command: %d %q", status, stderr)
 	}
-	if status, _, _ := gendac(t, "dict", "get", "k", "--admin", closed(t)); status != exitRun {
+	if status, _, _ := gendac(t, "dict", "get", "k", "--admin", rig.Addr(t)); status != exitRun {
 		t.Errorf("nobody there: %d", status)
 	}
 }

@@ -36,7 +36,7 @@ func TestClientsAreLinearizableThoughTheLeaderIsKilled(t *testing.T) {
 	var members []string
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.start(t, name)
-		members = append(members, s.running[name].admin)
+		members = append(members, s.running[name].Admin)
 	}
 	leader := ""
 	s.await(t, "w1", "led", func(st admin.Status) bool {
@@ -76,8 +76,7 @@ func TestClientsAreLinearizableThoughTheLeaderIsKilled(t *testing.T) {
 		})
 	}
 	time.Sleep(100 * time.Millisecond) // so that calls are under way
-	_ = s.running[leader].Process.Kill()
-	_ = s.running[leader].Wait() // killed
+	s.running[leader].Kill()
 	delete(s.running, leader)
 	close(killed)
 	all.Wait()

@@ -8,6 +8,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestADrillFailsTheActiveAndMeasuresIt three times on real members: one that stands still and goes on, one that hands over, and one that is
@@ -26,7 +29,7 @@ func TestADrillFailsTheActiveAndMeasuresIt(t *testing.T) {
 	s.drilled(t, "a1", "--switchover")
 	s.await(t, "w1", "redundant again", pair("a1", "b1", "takeover(b1)"))
 	s.drilled(t, "b1", "--kill")
-	s.ends(t, "a1")
+	s.running["a1"].Exit(2 * time.Minute)
 	s.collected(t)
 }
 
@@ -40,9 +43,7 @@ func (s *site) collected(t *testing.T) {
 	t.Log(s.must(t, "w1", "bundle", filepath.Join(dir, "bundle")))
 	files := unpacked(t, filepath.Join(dir, "bundle"))
 	journal := filepath.Join(dir, "journal")
-	if err := os.WriteFile(journal, []byte(files["members/b1/journal.json"]), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, os.WriteFile(journal, []byte(files["members/b1/journal.json"]), 0o600))
 	if status, out, stderr := gendac(t, "replay", journal); status != exitOK || strings.HasPrefix(out, "0 ") {
 		t.Errorf("replay of what was collected: %d %s%s", status, out, stderr)
 	}
@@ -54,7 +55,7 @@ func (s *site) collected(t *testing.T) {
 // drilled makes the active of the pair fail in a way, and wants another member to become active, after some outage and without an overlap.
 func (s *site) drilled(t *testing.T, then string, how ...string) {
 	t.Helper()
-	args := append([]string{"drill", "pair", "--yes", "--json", "--reason", "test", "--admin", s.running["a1"].admin, "--also", s.running["w1"].admin}, how...)
+	args := append([]string{"drill", "pair", "--yes", "--json", "--reason", "test", "--admin", s.running["a1"].Admin, "--also", s.running["w1"].Admin}, how...)
 	status, out, stderr := gendac(t, args...)
 	t.Logf("%s%s", out, stderr)
 	var d drilled

@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -77,12 +78,10 @@ members: {m1: {addr: %q}, m2: {addr: %q}}
 applications: {purse: {}}
 groups:
   - {name: spare, run: [purse], on: [m1]}
-`, closed(t), closed(t))
+`, rig.Addr(t), rig.Addr(t))
 	without = filepath.Join(t.TempDir(), "cluster.yaml")
 	what, err := spec.Parse([]byte(text + "  - {name: purses, copies: 3, run: [purse], on: [m1]}\n"))
-	if err := errors.Join(err, os.WriteFile(without, []byte(text), 0o600)); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, errors.Join(err, os.WriteFile(without, []byte(text), 0o600)))
 	props := genserver.Props(func() genserver.Server { return &purseActor{mended: mended} })
 	var n *node.Node
 	for _, cfg := range []node.Config{
@@ -91,17 +90,13 @@ groups:
 	} {
 		cfg.Spec, cfg.InMemory = what, true
 		started, err := node.Start(cfg)
-		if err != nil {
-			t.Fatal(err)
-		}
+		rig.Check(t, err)
 		n = started
 		t.Cleanup(func() { _ = started.Stop(context.Background(), node.Force()) }) // the test has what it needs
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if err := errors.Join(n.Control().AwaitVersion(ctx, 1), n.Control().AwaitActive(ctx, model.Unit{})); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, errors.Join(n.Control().AwaitVersion(ctx, 1), n.Control().AwaitActive(ctx, model.Unit{})))
 	return n.Admin(), without
 }
 

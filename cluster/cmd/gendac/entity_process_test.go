@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genstatem"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -39,11 +40,11 @@ func TestEntityShowsWhereAKeyLivesAndItsState(t *testing.T) {
 cluster: house
 members: {m1: {addr: %q}}
 applications: {door: {}, other: {}}
-groups: [{name: doors, copies: 3, run: [door]}, {name: other, run: [other]}]`, closed(t)))
+groups: [{name: doors, copies: 3, run: [door]}, {name: other, run: [other]}]`, rig.Addr(t)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	addr := closed(t)
+	addr := rig.Addr(t)
 	apps := app.Registry{"door": entity.App(props, entity.Config{}), "other": func() app.App { return idle{} }}
 	n, err := node.Start(node.Config{Name: "m1", Admin: addr, Spec: what, InMemory: true, Apps: apps})
 	if err != nil {

@@ -25,9 +25,9 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	out, errs := &awaited{want: "stood still for", end: cancel}, &bytes.Buffer{}
-	dies := time.AfterFunc(200*time.Millisecond, func() { _ = s.running["a1"].Process.Kill() }) // somebody listens by then, or reads it later
+	dies := time.AfterFunc(200*time.Millisecond, func() { _ = s.running["a1"].Cmd.Process.Kill() }) // somebody listens by then, or reads it later
 	defer dies.Stop()
-	if status := run(ctx, []string{"events", "--follow", "--admin", s.running["b1"].admin}, strings.NewReader(""), out, errs); status != exitOK {
+	if status := run(ctx, []string{"events", "--follow", "--admin", s.running["b1"].Admin}, strings.NewReader(""), out, errs); status != exitOK {
 		t.Errorf("exit status %d: %s", status, errs)
 	}
 	text := out.String()
@@ -45,7 +45,7 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 	}
 	var position string
 	for _, name := range []string{"b1", "w1"} {
-		status, stdout, stderr := gendac(t, "events", "--json", "--unit", "pair", "--since", position, "--admin", s.running[name].admin)
+		status, stdout, stderr := gendac(t, "events", "--json", "--unit", "pair", "--since", position, "--admin", s.running[name].Admin)
 		var whats []string
 		for line := range strings.Lines(stdout) {
 			var o model.Occurrence

@@ -5,7 +5,6 @@ package main
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/netnstest"
 )
@@ -59,14 +59,9 @@ func (s *segment) fence(t *testing.T, name string, unplug bool) {
 		return err == nil
 	})
 	if unplug {
-		argv := s.Command(name, "ip", "link", "set", netnstest.SegmentDevice, "down")
-		if out, err := exec.Command(argv[0], argv[1:]...).CombinedOutput(); err != nil {
-			t.Fatalf("%v %s", err, out)
-		}
+		rig.Run(t, s.Command(name, "ip", "link", "set", netnstest.SegmentDevice, "down")...)
 	}
-	if err := os.WriteFile(filepath.Join(s.dir, "fenced"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	rig.Write(t, s.dir, "fenced", "", 0o600)
 }
 
 // The guard takes down what the lost member has set up, and the command in the alarm is all that the operator needs.
@@ -90,7 +85,7 @@ func TestAManualFailoverTakesTheOneCommandOfItsAlarm(t *testing.T) {
 	if diary, err := os.ReadFile(s.diary); !strings.HasSuffix(string(diary), "\nlost a1\n") {
 		t.Fatalf("want on_lost, and no start after it: %v\n%s", err, diary)
 	}
-	if status, _, stderr := gendac(t, append(strings.Fields(command[1]), "--admin", s.running["w1"].admin)...); status != exitOK {
+	if status, _, stderr := gendac(t, append(strings.Fields(command[1]), "--admin", s.running["w1"].Admin)...); status != exitOK {
 		t.Fatal(stderr)
 	}
 	s.acts(t, "the successor", "failover a1 ")
@@ -137,9 +132,5 @@ func fromPage(t *testing.T, page, pattern string) string {
 // edit changes the specification before the members start.
 func (s *site) edit(t *testing.T, from, to string) {
 	t.Helper()
-	text, err := os.ReadFile(s.file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.file = write(t, strings.Replace(string(text), from, to, 1))
+	s.file = write(t, strings.Replace(rig.Read(t, s.file), from, to, 1))
 }

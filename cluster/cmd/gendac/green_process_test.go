@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
 )
@@ -19,30 +20,21 @@ import (
 // redefine replaces the applications and groups of the site's file.
 func (s *site) redefine(t *testing.T, text string) {
 	t.Helper()
-	was, err := os.ReadFile(s.file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	members, _, _ := strings.Cut(string(was), "applications:")
-	writeProgram(t, s.file, members+text)
+	head, _, _ := strings.Cut(rig.Read(t, s.file), "applications:")
+	writeProgram(t, s.file, head+text)
 }
 
 func writeProgram(t *testing.T, path, text string) {
 	t.Helper()
-	if err := os.WriteFile(path, []byte(text), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, os.WriteFile(path, []byte(text), 0o700))
 }
 
 // says waits until a command at w1 ends with a status, and prints a text.
 func (s *site) says(t *testing.T, status int, text string, args ...string) {
 	t.Helper()
-	until(t, func() string {
-		got, stdout, stderr := gendac(t, append(args, "--admin", s.running["w1"].admin)...)
-		if got != status || !strings.Contains(stdout+stderr, text) {
-			return fmt.Sprintf("gendac %v: status %d, want %d and %q in:\n%s%s", args, got, status, text, stdout, stderr)
-		}
-		return ""
+	ample.Await(t, fmt.Sprintf("gendac %v ends with %d and %q", args, status, text), func() (any, bool) {
+		got, stdout, stderr := gendac(t, append(args, "--admin", s.running["w1"].Admin)...)
+		return []any{got, stdout, stderr}, got == status && strings.Contains(stdout+stderr, text)
 	})
 }
 
@@ -87,7 +79,7 @@ func TestAnApplyFailsIfNobodyMayBePromoted(t *testing.T) {
 groups:
   - {name: db, members: [a1, b1], pair: {active: [db]}}
 `, 1))
-	status, stdout, stderr := gendac(t, "apply", "-f", next, "--wait", "5s", "--admin", s.running["w1"].admin)
+	status, stdout, stderr := gendac(t, "apply", "-f", next, "--wait", "5s", "--admin", s.running["w1"].Admin)
 	if status == exitOK || strings.Contains(stdout, "is carried out") {
 		t.Errorf("status %d:\n%s%s", status, stdout, stderr)
 	}
@@ -96,7 +88,7 @@ groups:
 
 func TestTwentyGroupsFenceAMachineOnce(t *testing.T) {
 	t.Parallel()
-	requires(t, "Debian's fence-agents", exec.Command("ls", "/usr/sbin/fence_dummy").Run())
+	rig.Need(t, "Debian's fence-agents", exec.Command("ls", "/usr/sbin/fence_dummy").Run())
 	s, dir := newSite(t, "safe"), t.TempDir()
 	text := "applications: {daemon: {command: [sleep, '1000']}}\ngroups:\n"
 	for i := range 20 {
@@ -118,9 +110,9 @@ func TestTwentyGroupsFenceAMachineOnce(t *testing.T) {
 		}
 	}
 	s.await(t, "w1", "all on a1", allOn("a1"))
-	_ = s.running["a1"].Process.Kill()
+	s.running["a1"].Kill()
 	s.await(t, "w1", "all on b1", allOn("b1"))
-	runs := strings.Count(s.running["b1"].log.String()+s.running["w1"].log.String(), "msg=fence ")
+	runs := strings.Count(s.running["b1"].Log.String()+s.running["w1"].Log.String(), "msg=fence ")
 	if power, _ := os.ReadFile(filepath.Join(dir, "a1")); string(power) != "off" || runs != 1 {
 		t.Errorf("a1 is %q after %d runs of the fence", power, runs)
 	}
@@ -131,7 +123,7 @@ func TestAGuardOfAnotherVersionIsRefused(t *testing.T) {
 	s, stale := newSite(t, "safe"), filepath.Join(t.TempDir(), "guard")
 	for script, want := range map[string]string{"exit 2": "it is an earlier version", "echo gendac v0.1.0": "it is gendac v0.1.0, and this program is"} {
 		writeProgram(t, stale, "#!/bin/sh\n"+script+"\n")
-		out, err := exec.Command(binary, "node", "-f", s.file, "--name", "a1", "--admin", closed(t), "--memory", "--guard", stale).CombinedOutput()
+		out, err := exec.Command(binary, "node", "-f", s.file, "--name", "a1", "--admin", rig.Addr(t), "--memory", "--guard", stale).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), want) {
 			t.Errorf("%s: %v: %s", script, err, out)
 		}
@@ -149,7 +141,7 @@ func TestAMemberWithItsStateStartsWhileConsulIsDown(t *testing.T) {
 	}
 	s.await(t, "b1", "a pair", pair("a1", "b1", "normal"))
 	agent.Kill()
-	_ = s.running["b1"].Process.Signal(syscall.SIGTERM)
+	s.running["b1"].Signal(syscall.SIGTERM)
 	_ = s.running["b1"].Wait()
 	start("b1")
 	s.await(t, "b1", "a pair again", pair("a1", "b1", "normal"))

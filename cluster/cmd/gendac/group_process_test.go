@@ -6,15 +6,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/node"
 )
@@ -57,35 +57,25 @@ func runProgram(args []string) error {
 // startProgram starts a member that opens the dictionary "orders".
 func (s *site) startProgram(t *testing.T, name string) {
 	t.Helper()
-	p := &process{admin: closed(t)}
-	p.Cmd = exec.Command(os.Args[0])
-	p.Env = append(os.Environ(), programVariable+"="+strings.Join([]string{name, p.admin, s.file}, " "))
-	p.Stderr = &p.log
-	if err := p.Start(); err != nil {
-		t.Fatal(err)
-	}
-	s.running[name] = p
+	addr := rig.Addr(t)
+	s.running[name] = &noderig.Member{Process: rig.Start(t, rig.Self(programVariable+"="+name+" "+addr+" "+s.file)), Admin: addr}
 }
 
 // group runs "gendac group" at a member of the site.
 func (s *site) group(t *testing.T, member string, args ...string) (status int, stdout, stderr string) {
 	t.Helper()
-	return gendac(t, append([]string{"group", args[0], "--admin", s.running[member].admin}, args[1:]...)...)
+	return gendac(t, append([]string{"group", args[0], "--admin", s.running[member].Admin}, args[1:]...)...)
 }
 
 // awaitOrders asks a member until it shows the dictionary as wanted.
-func (s *site) awaitOrders(t *testing.T, member, want string, check func(admin.RaftGroup) bool) admin.RaftGroup {
+func (s *site) awaitOrders(t *testing.T, member, want string, check func(admin.RaftGroup) bool) (g admin.RaftGroup) {
 	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		var g admin.RaftGroup
+	usual.Await(t, member+" shows "+want, func() (any, bool) {
+		g = admin.RaftGroup{}
 		status, stdout, stderr := s.group(t, member, "show", "orders", "--json")
-		if status == exitOK && json.Unmarshal([]byte(stdout), &g) == nil && check(g) {
-			return g
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s never shows %s: %d %s%s", member, want, status, stdout, stderr)
-		}
-	}
+		return stdout + stderr, status == exitOK && json.Unmarshal([]byte(stdout), &g) == nil && check(g)
+	})
+	return g
 }
 
 // TestLeadersAreSeenAndMovedFromTheCommandLine: three programs have a dictionary of their own. Each lists it; its leader shows
@@ -146,12 +136,7 @@ func (s *site) cutOff(t *testing.T, left, leader string) {
 	t.Helper()
 	for name, p := range s.running {
 		if name != left {
-			if err := p.Process.Signal(syscall.SIGSTOP); err != nil {
-				t.Fatal(err)
-			}
-			if _, err := syscall.Wait4(p.Process.Pid, nil, syscall.WUNTRACED, nil); err != nil { // its threads do not stop at once
-				t.Fatal(err)
-			}
+			p.Pause()
 		}
 	}
 	if status, stdout, stderr := s.group(t, left, "transfer", "orders", "--to", leader, "--timeout", "1s"); status != exitUncertain && status != exitNoLeader {

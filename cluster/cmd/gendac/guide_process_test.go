@@ -4,7 +4,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -13,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -26,9 +26,7 @@ http {
 // newGuideSegment has the daemon of the guide, and the long lease of the guide's next section.
 func newGuideSegment(t *testing.T) *segment {
 	t.Helper()
-	if _, err := exec.LookPath("/usr/sbin/nginx"); err != nil && os.Getenv("CI") != "true" {
-		t.Skip("install the package nginx: ", err)
-	}
+	rig.Tool(t, "/usr/sbin/nginx", "nginx")
 	guide, err := os.ReadFile("../../../docs/guide-cluster.md")
 	found := regexp.MustCompile("(?s)(applications:\n  nginx:.*?)```.*?`(timing: .*?)`").FindStringSubmatch(string(guide))
 	if found == nil {
@@ -36,9 +34,7 @@ func newGuideSegment(t *testing.T) *segment {
 	}
 	here := strings.NewReplacer(`10.0.0.7/"`, `10.77.0.7:8080/"`, "10.0.0.7", "10.77.0.7", "nginx, -g", "nginx, -p, ., -c, nginx.conf, -g")
 	s := newSegment(t, here.Replace(found[1]+found[2]))
-	if err := os.WriteFile(filepath.Join(s.dir, "nginx.conf"), []byte(unprivilegedNginx), 0o644); err != nil { //nolint:gosec // the user nobody reads it
-		t.Fatal(err)
-	}
+	rig.Write(t, s.dir, "nginx.conf", unprivilegedNginx, 0o644)
 	return s
 }
 
@@ -60,7 +56,7 @@ func TestTheDaemonOfTheGuideRuns(t *testing.T) {
 	}
 	runsAnew("a1")
 	killed := time.Now()
-	s.kill("a1")
+	s.running["a1"].Kill()
 	if runsAnew("b1"); time.Since(killed) > 8*time.Second || s.has(t, "a1", "10.77.0.7") {
 		t.Errorf("after %v: the successor has waited for the lease, or the address has stayed behind", time.Since(killed))
 	}

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 	"io"
 	"net"
@@ -19,38 +18,29 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/keyring/keyringtest"
 )
 
 // fetch returns the body of an answer with status 200, and else nothing.
-func fetch(t *testing.T, url string, within time.Duration) string {
-	t.Helper()
-	client := http.Client{Timeout: within, Transport: &http.Transport{DisableKeepAlives: true}}
-	resp, err := client.Get(url)
-	if err != nil {
-		return ""
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil || resp.StatusCode != http.StatusOK {
-		return ""
-	}
-	return string(body)
+func fetch(url string, within time.Duration) string {
+	body, _ := rig.Get(url, within)
+	return body
 }
 
 // startBehindHAProxy starts a member and its service, and returns what replaces their addresses in the page. The service answers in every
 // role, so only HAProxy keeps clients away from it. Its health is that of the member's process, as for an application in Go.
 func (s *site) startBehindHAProxy(t *testing.T, ca *keyringtest.Authority, name, host, socket string) []string {
 	t.Helper()
-	_, agentPort, _ := net.SplitHostPort(closed(t))
-	_, tlsPort, _ := net.SplitHostPort(closed(t))
+	_, agentPort, _ := net.SplitHostPort(rig.Addr(t))
+	_, tlsPort, _ := net.SplitHostPort(rig.Addr(t))
 	files := ca.Issue(t, name)
 	s.start(t, name, "--agent-check", "127.0.0.1:"+agentPort, "--admin", "unix:"+socket,
 		"--admin", "0.0.0.0:"+tlsPort, "--admin-cert", files.CertFile, "--admin-key", files.KeyFile)
-	alive := "http://" + s.running[name].admin + "/livez"
+	alive := "http://" + s.running[name].Admin + "/livez"
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/health" && fetch(t, alive, 2*time.Second) == "" {
+		if r.URL.Path == "/health" && fetch(alive, 2*time.Second) == "" {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 		_, _ = io.WriteString(w, name)
@@ -67,32 +57,18 @@ func (s *site) startBehindHAProxy(t *testing.T, ca *keyringtest.Authority, name,
 // startHAProxy runs the configurations of the page, and returns the address of each by its name.
 func startHAProxy(t *testing.T, replace []string) map[string]string {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/balancers.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	config, fronts := "", map[string]string{}
-	for _, block := range regexp.MustCompile("(?s)```haproxy\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
+	for _, block := range regexp.MustCompile("(?s)```haproxy\n(.*?)```").FindAllStringSubmatch(rig.Read(t, "../../../docs/balancers.md"), -1) {
 		config += block[1]
 	}
 	for _, front := range regexp.MustCompile(`listen (\S+)\s+(bind \S+)`).FindAllStringSubmatch(config, -1) {
-		fronts[front[1]] = closed(t)
+		fronts[front[1]] = rig.Addr(t)
 		replace = append(replace, front[2], "bind "+fronts[front[1]])
 	}
 	if config = strings.NewReplacer(replace...).Replace(config); len(fronts) != 3 || strings.Contains(config, "10.0.0.") {
 		t.Fatalf("want three configurations on loopback:\n%s", config)
 	}
-	var log bytes.Buffer
-	cmd := exec.CommandContext(t.Context(), "haproxy", "-db", "-n", "100", "-f", write(t, config))
-	cmd.Stderr = &log
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if _ = cmd.Wait(); t.Failed() {
-			t.Logf("haproxy:\n%s", &log)
-		}
-	})
+	rig.Start(t, exec.Command("haproxy", "-db", "-n", "100", "-f", write(t, config)))
 	return fronts
 }
 
@@ -101,7 +77,7 @@ func settles(t *testing.T, front, member string) (first, other time.Time) {
 	t.Helper()
 	for row, began := 0, time.Now(); row < 10; time.Sleep(10 * time.Millisecond) {
 		asked := time.Now()
-		switch fetch(t, "http://"+front, time.Second) {
+		switch fetch("http://"+front, time.Second) {
 		case member:
 			if row++; row == 1 {
 				first = asked
@@ -121,9 +97,7 @@ func settles(t *testing.T, front, member string) (first, other time.Time) {
 
 func TestHAProxyFollowsTheActive(t *testing.T) {
 	const bound = 1200 * time.Millisecond // the lease and one check interval
-	if _, err := exec.LookPath("haproxy"); err != nil && os.Getenv("CI") != "true" {
-		t.Skip("install the package haproxy: ", err)
-	}
+	rig.Tool(t, "haproxy", "haproxy")
 	s, ca, dir := newSite(t, "safe"), keyringtest.New(t), t.TempDir()
 	replace := []string{"/etc/gendac/ca.pem", ca.File, "/run/gendac/admin.sock", filepath.Join(dir, "a1")}
 	for name, host := range map[string]string{"a1": "10.0.0.1", "b1": "10.0.0.2"} {
@@ -142,7 +116,7 @@ func TestHAProxyFollowsTheActive(t *testing.T) {
 			asking.Go(func() {
 				first, former := settles(t, front, successor)
 				var held admin.Held
-				_ = json.Unmarshal([]byte(fetch(t, "http://"+s.running[successor].admin+"/active/pair", 20*time.Second)), &held)
+				_ = json.Unmarshal([]byte(fetch("http://"+s.running[successor].Admin+"/active/pair", 20*time.Second)), &held)
 				t.Logf("%s, %s: to the former active for %v, to its successor after %v", fault, name, max(0, former.Sub(began)), first.Sub(began))
 				if former.Sub(began) > bound || !held.Since.IsZero() && first.Sub(held.Since) > bound { // a backup gets clients before it is active
 					t.Errorf("%s, %s: HAProxy lags by more than %v; the successor was active after %v", fault, name, bound, held.Since.Sub(began))

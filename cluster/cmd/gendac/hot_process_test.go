@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -32,7 +33,7 @@ func (s turnstile) HandleCast(*genserver.Context, any) genserver.Return {
 func TestAnyMemberNamesTheHotKey(t *testing.T) {
 	t.Parallel()
 	s, err := spec.Parse(fmt.Appendf(nil, `{cluster: hot, timing: {election: 2s, lease: 20s, start_after: 25s}, members: {a1: {addr: %q}, b1: {addr: %q}},
-applications: {gate: {}}, groups: [{name: gates, copies: 2, on: [b1], run: [gate]}]}`, closed(t), closed(t)))
+applications: {gate: {}}, groups: [{name: gates, copies: 2, on: [b1], run: [gate]}]}`, rig.Addr(t), rig.Addr(t)))
 	if err != nil {
 		t.Fatal(err)
 	}

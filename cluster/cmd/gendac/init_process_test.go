@@ -5,6 +5,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 const securityPage = "../../../docs/security.md"
@@ -22,10 +24,7 @@ func (p pageRun) follow(t *testing.T, page string) {
 		t.Fatal("the page has no commands")
 	}
 	for _, s := range steps {
-		command, err := p.ports.replace(s.command)
-		if err != nil {
-			t.Fatal(err)
-		}
+		command := p.ports.replace(t, s.command)
 		if got := waits.ReplaceAllString(p.ports.restore(p.run(t, command)), ""); !s.expects.MatchString(got) {
 			t.Fatalf("$ %s\nprinted:\n%s\nwant:\n%s", s.command, got, s.output)
 		}
@@ -39,8 +38,8 @@ func TestTheSecurityPagePrintsWhatItSays(t *testing.T) {
 	p := pageRun{startShell(t), newPortMap()}
 	p.follow(t, readPage(t, securityPage))
 
-	p.write(t, "bin/systemctl", "#!/bin/sh\necho systemctl \"$@\"\n")
-	p.write(t, "bin/install", "#!/bin/sh\n[ \"$1 $2\" = '-o gendac' ] && shift 2\nexec /usr/bin/install \"$@\"\n")
+	rig.Write(t, p.dir, "bin/systemctl", "#!/bin/sh\necho systemctl \"$@\"\n", 0o600)
+	rig.Write(t, p.dir, "bin/install", "#!/bin/sh\n[ \"$1 $2\" = '-o gendac' ] && shift 2\nexec /usr/bin/install \"$@\"\n", 0o600)
 	p.follow(t, "```console"+strings.ReplaceAll(`
 		$ chmod +x bin/*; export PATH=$PWD/bin:$PATH DESTDIR=$PWD/root; api=127.0.0.1:7402
 		$ gendac stop b1 --admin unix:shop/members/b1/admin.sock; flock .local/state/gendac/shop/b1/gendac.cluster.lock true
@@ -67,10 +66,10 @@ func TestTheSecurityPagePrintsWhatItSays(t *testing.T) {
 func TestTheScriptsOfInitFollowTheSpecification(t *testing.T) {
 	t.Parallel()
 	p := pageRun{startShell(t), newPortMap()}
-	p.write(t, "bin/systemctl", "#!/bin/sh\n")
-	p.write(t, "bin/setcap", "#!/bin/sh\necho setcap \"$@\"\n")
-	p.write(t, "bin/install", "#!/bin/sh\nexec /usr/bin/install $(echo \"$@\" | sed 's/-[og] gendac//')\n")
-	p.write(t, "mock/gendac", "#!/bin/sh\ncase $1$GENDAC_ADMIN in alive*beta*) ;; alive*) exit 1 ;; *) echo $1 at $GENDAC_ADMIN ;; esac\n")
+	rig.Write(t, p.dir, "bin/systemctl", "#!/bin/sh\n", 0o600)
+	rig.Write(t, p.dir, "bin/setcap", "#!/bin/sh\necho setcap \"$@\"\n", 0o600)
+	rig.Write(t, p.dir, "bin/install", "#!/bin/sh\nexec /usr/bin/install $(echo \"$@\" | sed 's/-[og] gendac//')\n", 0o600)
+	rig.Write(t, p.dir, "mock/gendac", "#!/bin/sh\ncase $1$GENDAC_ADMIN in alive*beta*) ;; alive*) exit 1 ;; *) echo $1 at $GENDAC_ADMIN ;; esac\n", 0o600)
 	p.follow(t, "```console"+strings.ReplaceAll(`
 		$ chmod +x bin/* mock/*; export PATH=$PWD/bin:$PATH DESTDIR=$PWD/root
 		$ gendac init shop --member a1=alpha,b1=beta --witness w1=gamma --operator ann -- true > /dev/null; shop/members/a1/install

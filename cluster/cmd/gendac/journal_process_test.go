@@ -32,7 +32,7 @@ func TestAJournalIsReadAndTakenAgain(t *testing.T) {
 	if status, _, stderr := gendac(t, "replay", file); status != exitRun || !strings.Contains(stderr, "now it leads from") {
 		t.Errorf("replay of another outcome: %d %s", status, stderr)
 	}
-	if status, _, stderr := gendac(t, "journal", "pear", "--admin", s.running["a1"].admin); status != exitNotFound {
+	if status, _, stderr := gendac(t, "journal", "pear", "--admin", s.running["a1"].Admin); status != exitNotFound {
 		t.Errorf("the journal of an unknown group: %d %s", status, stderr)
 	}
 	if status, _, stderr := gendac(t, "replay", write(t, "")); status != exitUsage || !strings.Contains(stderr, "has no step") {

@@ -5,13 +5,12 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/dictclient"
 	"github.com/gendac/gendac/gdict"
@@ -54,21 +53,9 @@ func TestAClientsKeysGoWithItsProcess(t *testing.T) {
 		return s.running[leader] != nil
 	})
 	names := slices.DeleteFunc([]string{"a1", "b1", "w1"}, func(name string) bool { return name == leader })
-	asked := []string{s.running[leader].admin, s.running[names[0]].admin, s.running[names[1]].admin}
-	holder := exec.Command(os.Args[0])
-	holder.Env = append(os.Environ(), holderOf+"="+strings.Join(asked, ","))
-	out, err := holder.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	holder.Stderr = os.Stderr
-	if err := holder.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = holder.Process.Kill() }()
-	if _, err := fmt.Fscan(out, new(string)); err != nil {
-		t.Fatalf("the holder: %v", err)
-	}
+	asked := []string{s.running[leader].Admin, s.running[names[0]].Admin, s.running[names[1]].Admin}
+	holder := rig.Talk(t, rig.Self(holderOf+"="+strings.Join(asked, ",")))
+	holder.Line(ample.Within)
 	c, err := dictclient.New(dictclient.Config{Members: asked[1:]})
 	if err != nil {
 		t.Fatal(err)
@@ -77,8 +64,7 @@ func TestAClientsKeysGoWithItsProcess(t *testing.T) {
 	w := c.Watch(holderKey)
 	defer w.Close()
 
-	_ = s.running[leader].Process.Kill() // the leader, which the holder asks
-	_ = s.running[leader].Wait()
+	s.running[leader].Kill() // the leader, which the holder asks
 	delete(s.running, leader)
 	for end := time.After(holderTTL * 3 / 2); ; {
 		select {
@@ -92,8 +78,7 @@ func TestAClientsKeysGoWithItsProcess(t *testing.T) {
 		break
 	}
 	killed := time.Now()
-	_ = holder.Process.Kill()
-	_ = holder.Wait() // killed
+	holder.Kill()
 	defer time.AfterFunc(10*holderTTL, w.Close).Stop()
 	for e := range w.Events() {
 		if e.Erased {

@@ -3,13 +3,12 @@
 package main
 
 import (
-	"bufio"
 	"os"
 	"os/exec"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -29,35 +28,15 @@ func TestWhatAProcessWritesIsFollowedToItsNextMember(t *testing.T) {
 		s.start(t, name)
 	}
 	s.await(t, s.leader(t, "w1"), "a1 active", pair("a1", "b1", "normal"))
-	follow := exec.Command(binary, "logs", "pair", "--follow", "--admin", s.running["w1"].admin)
-	out, err := follow.StdoutPipe()
-	if err == nil {
-		err = follow.Start()
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = follow.Process.Kill(); _ = follow.Wait() })
-	lines := make(chan string, 10)
-	go func() {
-		for in := bufio.NewScanner(out); in.Scan(); {
-			lines <- in.Text()
-		}
-		close(lines)
-	}()
+	follow := rig.Talk(t, exec.Command(binary, "logs", "pair", "--follow", "--admin", s.running["w1"].Admin))
 	for _, name := range []string{"a1", "b1"} {
 		for _, want := range []string{"on " + name + ":", "daemon: hello from " + name} {
-			select {
-			case line := <-lines:
-				if !strings.HasSuffix(line, want) {
-					t.Fatalf("it prints %q, want %q", line, want)
-				}
-			case <-time.After(20 * time.Second):
-				t.Fatalf("it does not print %q", want)
+			if line := follow.Line(usual.Within); !strings.HasSuffix(line, want) {
+				t.Fatalf("it prints %q, want %q", line, want)
 			}
 		}
 		if name == "a1" {
-			if status, _, stderr := gendac(t, "switchover", "pair", "--admin", s.running["w1"].admin); status != exitOK {
+			if status, _, stderr := gendac(t, "switchover", "pair", "--admin", s.running["w1"].Admin); status != exitOK {
 				t.Fatal(stderr)
 			}
 		}
@@ -75,7 +54,7 @@ func TestTheLastLinesOfACrashedUnitAreShown(t *testing.T) {
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.start(t, name)
 	}
-	at := s.running["w1"].admin
+	at := s.running["w1"].Admin
 	s.await(t, s.leader(t, "w1"), "the crash on b1", func(admin.Status) bool {
 		_, out, _ := gendac(t, "logs", "pair", "--member", "b1", "--admin", at)
 		return strings.Contains(out, "no disk on b1")

@@ -3,20 +3,19 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/netnstest"
 )
@@ -28,34 +27,24 @@ type rack struct {
 	t       *testing.T
 	network *netnstest.Network
 	dir     string
-	first   map[string]*exec.Cmd // process 1
+	first   map[string]*rig.Process // process 1
 }
 
 // rackPatience is for many shell scripts on a busy machine.
 const rackPatience = 90 * time.Second
 
-var rackEnv = []string{"PATH=/usr/sbin:/usr/bin", "GENDAC_CGROUP=off"}
+var rackWait = rig.Patience{Within: rackPatience, Every: 100 * time.Millisecond}
 
-func requires(t *testing.T, what string, err error) {
-	t.Helper()
-	if err != nil && os.Getenv("CI") == "true" {
-		t.Fatalf("this test needs %s: %v", what, err)
-	} else if err != nil {
-		t.Skipf("this test needs %s: %v", what, err)
-	}
-}
+var rackEnv = []string{"PATH=/usr/sbin:/usr/bin", "GENDAC_CGROUP=off"}
 
 // newRack takes the applications and groups of the specification, which may merge *slow. With systemd, that is process 1 of a1 and b1.
 func newRack(t *testing.T, systemd bool, applications string) *rack {
 	t.Helper()
 	names := []string{"a1", "b1", "w1"}
-	n, err := netnstest.New(names...)
-	requires(t, "network namespaces", err)
-	t.Cleanup(func() { _ = n.Close() })
-	r := &rack{site: site{running: map[string]*process{}}, t: t, network: n, dir: t.TempDir(), first: map[string]*exec.Cmd{}}
-	if err := errors.Join(n.Segment(), exec.Command("cp", binary, r.dir).Run()); err != nil {
-		t.Fatal(err)
-	}
+	n := rig.Network(t, names...)
+	r := &rack{site: site{running: map[string]*noderig.Member{}}, t: t, network: n, dir: t.TempDir(), first: map[string]*rig.Process{}}
+	rig.Check(t, n.Segment())
+	rig.Run(t, "cp", binary, r.dir)
 	r.write("cluster.yaml", fmt.Sprintf("cluster: demo\ntiming: {election: 2s, lease: 8s, start_after: 12s, settle: 1m}\n"+
 		"x-slow: &slow {start_timeout: 80s, stop_timeout: 80s}\n"+
 		"members: {a1: {addr: %q}, b1: {addr: %q}, w1: {addr: %q, witness: true}}\n%s", n.Addr("a1"), n.Addr("b1"), n.Addr("w1"), applications))
@@ -65,41 +54,21 @@ func newRack(t *testing.T, systemd bool, applications string) *rack {
 	return r
 }
 
-func (r *rack) write(name, text string) {
-	r.t.Helper()
-	path := filepath.Join(r.dir, name)
-	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o755)); err != nil {
-		r.t.Fatal(err)
-	}
-}
+func (r *rack) write(name, text string) { rig.Write(r.t, r.dir, name, text, 0o755) }
 
 func (r *rack) boot(name string, systemd bool) {
 	r.t.Helper()
 	argv := []string{"unshare", "--mount-proc", "--uts", "sh", "-ec", `hostname $0; mount --bind "$1" /mnt; mount -t tmpfs run /run; mkdir /run/up
 		while :; do sleep 1000 & wait; done`, name, r.dir}
-	attr, up := &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID, Pdeathsig: syscall.SIGKILL}, "/run/up"
+	attr, up := &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID}, "/run/up"
 	if systemd {
 		argv, up = []string{"unshare", "--cgroup", "--uts", "--ipc", "sh", "../../packaging/testdata/boot", r.t.TempDir(), r.dir}, "/.upper"
-		attr.UseCgroupFD, attr.CgroupFD = true, int(r.controlGroup().Fd())
+		attr.UseCgroupFD, attr.CgroupFD = true, rig.ControlGroup(r.t)
 	}
 	argv = r.network.Command(name, argv...)
-	var log strings.Builder
 	first := exec.Command(argv[0], argv[1:]...)
-	first.SysProcAttr, first.Env, first.Stdout, first.Stderr = attr, rackEnv, &log, &log
-	if err := first.Start(); err != nil {
-		r.t.Fatal(err)
-	}
-	r.first[name] = first
-	r.t.Cleanup(func() {
-		_ = first.Process.Kill() // and with it everything on the machine
-		if p := r.running[name]; p != nil {
-			_ = p.Wait()
-			log.WriteString(p.log.String())
-		}
-		if _ = first.Wait(); r.t.Failed() {
-			r.t.Logf("%s:\n%s", name, &log)
-		}
-	})
+	first.SysProcAttr, first.Env = attr, rackEnv
+	r.first[name] = rig.Start(r.t, first)
 	r.until(name+" has its own files", func() error { // before that, a command would act on the real machine
 		_, err := os.Stat(fmt.Sprintf("/proc/%d/root%s", first.Process.Pid, up))
 		return err
@@ -107,32 +76,6 @@ func (r *rack) boot(name string, systemd bool) {
 	if systemd {
 		r.sees(name, "systemctl is-system-running", "running")
 	}
-}
-
-// controlGroup makes one below that of the test.
-func (r *rack) controlGroup() *os.File {
-	own, err := exec.Command("sh", "-ec", `at=$(findmnt -nf -t cgroup2 -o TARGET); printf %s "$at$(sed -n 's/^0:://p' /proc/self/cgroup)"`).Output()
-	requires(r.t, "cgroup v2", err)
-	dir, err := os.MkdirTemp(string(own), "gendac-test")
-	requires(r.t, "a control group of its own", err)
-	group, err := os.Open(dir)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	r.t.Cleanup(func() {
-		group.Close()
-		var groups []string
-		_ = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && d.IsDir() {
-				groups = append(groups, path)
-			}
-			return nil
-		})
-		for _, path := range slices.Backward(groups) {
-			r.until("the control group is removed", func() error { return os.Remove(path) })
-		}
-	})
-	return group
 }
 
 func (r *rack) command(name, script string) *exec.Cmd {
@@ -144,61 +87,36 @@ func (r *rack) command(name, script string) *exec.Cmd {
 // sh runs a script on a machine.
 func (r *rack) sh(name, script string) string {
 	r.t.Helper()
-	out, err := r.command(name, script).CombinedOutput()
-	if err != nil {
-		r.t.Fatalf("%s: %s: %v\n%s", name, script, err, out)
-	}
-	return strings.TrimSpace(string(out))
+	return strings.TrimSpace(rig.Output(r.t, r.command(name, script)))
 }
 
 // sees waits until the output of a script matches a regular expression.
 func (r *rack) sees(name, script, want string) {
 	r.t.Helper()
-	r.until(name+": "+script, func() error {
-		if out, _ := r.command(name, script).CombinedOutput(); !regexp.MustCompile(want).MatchString(strings.TrimSpace(string(out))) {
-			return fmt.Errorf("got %q, want %q", out, want)
-		}
-		return nil
+	rackWait.Await(r.t, name+": "+script+" prints "+want, func() (any, bool) {
+		out, _ := r.command(name, script).CombinedOutput()
+		return string(out), regexp.MustCompile(want).MatchString(strings.TrimSpace(string(out)))
 	})
 }
 
 func (r *rack) until(what string, try func() error) {
 	r.t.Helper()
-	for deadline := time.Now().Add(rackPatience); ; time.Sleep(100 * time.Millisecond) {
-		err := try()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			r.t.Fatalf("%s: %v", what, err)
-		}
-	}
+	rackWait.Succeeds(r.t, what, try)
 }
 
 // start starts members. The process id of each is in its /run/member. A shell stays between, since nsenter stops when its child does.
 func (r *rack) start(names ...string) {
 	r.t.Helper()
 	for _, name := range names {
-		p := &process{admin: "unix:" + filepath.Join(r.dir, name+".sock")}
-		p.Cmd = r.command(name, fmt.Sprintf(
-			"/mnt/gendac node -f /mnt/cluster.yaml --name %s --admin unix:/mnt/%[1]s.sock --memory & echo $! >/run/member; wait", name))
-		p.Stderr = &p.log
-		if err := p.Start(); err != nil {
-			r.t.Fatal(err)
-		}
-		r.running[name] = p
+		script := fmt.Sprintf("/mnt/gendac node -f /mnt/cluster.yaml --name %s --admin unix:/mnt/%[1]s.sock --memory & echo $! >/run/member; wait", name)
+		r.running[name] = &noderig.Member{Process: rig.Start(r.t, r.command(name, script)), Admin: "unix:" + filepath.Join(r.dir, name+".sock")}
+		r.t.Cleanup(r.first[name].Kill) // the machine first: it cannot end unless nsenter is there to collect its shell
 	}
 }
 
 func (r *rack) status(what string, holds func(admin.Status) bool) {
 	r.t.Helper()
-	r.until(what, func() error {
-		s, err := admin.Client{Addr: r.running["w1"].admin}.Status(r.t.Context())
-		if err == nil && !holds(s) {
-			err = fmt.Errorf("%+v", s)
-		}
-		return err
-	})
+	r.running["w1"].Await(r.t, rackWait, what, holds)
 }
 
 // plays waits until a member runs a unit in a role.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 const goodSpec = `cluster: demo
@@ -238,19 +238,9 @@ func taken(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// closed returns an address where nobody listens, nor comes to listen by chance.
-func closed(t *testing.T) string {
-	t.Helper()
-	addr, err := porttest.Addr()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return addr
-}
-
 // Whoever reads JSON from stdout finds errors as JSON on stderr, with the exit status.
 func TestErrorsAreJSONWhereJSONWasAskedFor(t *testing.T) {
-	nobody := closed(t)
+	nobody := rig.Addr(t)
 	for want, args := range map[string][]string{
 		`"status":2}`: {"status", "--json", "--timeout", "1m"},
 		`"error":"status: unknown flag: --colour; usage: gendac status [flags]","status":2}`: {"status", "--colour", "--json"},

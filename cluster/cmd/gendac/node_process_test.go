@@ -4,7 +4,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -20,6 +19,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -44,25 +44,23 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// A started member.
-type process struct {
-	*exec.Cmd
-	admin string
-	log   logBuffer
-}
+var (
+	usual = rig.Patience{Within: 20 * time.Second, Every: 50 * time.Millisecond} // with a member that has the default timing
+	ample = rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}
+)
 
 // A site is a cluster of three members on this machine, whose application writes down why it runs and then sleeps.
 type site struct {
 	file, diary string
 	addrs       map[string]string
-	running     map[string]*process
+	running     map[string]*noderig.Member
 }
 
 func newSite(t *testing.T, failover string) *site {
 	t.Helper()
-	s := &site{diary: filepath.Join(t.TempDir(), "diary"), addrs: map[string]string{}, running: map[string]*process{}}
+	s := &site{diary: filepath.Join(t.TempDir(), "diary"), addrs: map[string]string{}, running: map[string]*noderig.Member{}}
 	for _, name := range []string{"a1", "b1", "w1"} {
-		s.addrs[name] = closed(t)
+		s.addrs[name] = rig.Addr(t)
 	}
 	s.file = write(t, fmt.Sprintf(`cluster: demo
 members:
@@ -77,47 +75,18 @@ applications:
 groups:
   - {name: pair, members: [a1, b1], pair: {active: [daemon], standby: [daemon]}}
 `, s.addrs["a1"], s.addrs["b1"], s.addrs["w1"], failover, s.diary))
-	t.Cleanup(func() {
-		for _, p := range s.running {
-			_ = p.Process.Kill()
-			_ = p.Wait()
-		}
-		if t.Failed() {
-			for name, p := range s.running {
-				t.Logf("%s:\n%s", name, p.log.String())
-			}
-		}
-	})
 	return s
 }
 
 func (s *site) start(t *testing.T, name string, flags ...string) {
 	t.Helper()
-	p := &process{admin: closed(t)}
-	args := []string{"node", "-f", s.file, "--name", name, "--admin", p.admin, "--memory"}
-	p.Cmd = exec.Command(binary, append(args, flags...)...)
-	p.Stderr = &p.log
-	if err := p.Start(); err != nil {
-		t.Fatal(err)
-	}
-	s.running[name] = p
+	s.running[name] = noderig.Start(t, name, append([]string{"-f", s.file, "--memory"}, flags...)...)
 }
 
 // await asks a member until its status is as wanted.
 func (s *site) await(t *testing.T, asked, want string, check func(admin.Status) bool) {
 	t.Helper()
-	deadline := time.Now().Add(20 * time.Second)
-	for {
-		st, err := (admin.Client{Addr: s.running[asked].admin}).Status(t.Context())
-		if err == nil && check(st) {
-			return
-		}
-		if time.Now().After(deadline) {
-			text, _ := json.MarshalIndent(st, "", "  ")
-			t.Fatalf("never %s: %v %s", want, err, text)
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
+	s.running[asked].Await(t, usual, want, check)
 }
 
 // pair says that one member acts for a given reason and the other one stands by.
@@ -144,15 +113,12 @@ func (s *site) leader(t *testing.T, ask string) string {
 // process counts as running once it is there, which may be before it has written a word.
 func (s *site) acts(t *testing.T, who, why string) (pid int) {
 	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(10 * time.Millisecond) {
-		found, pid := s.lastActive(t)
-		if strings.HasPrefix(found+" ", why) {
-			return pid
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s found %q in its environment, want %s", who, found, why)
-		}
-	}
+	usual.Await(t, who+" finds "+why+" in its environment", func() (any, bool) {
+		var found string
+		found, pid = s.lastActive(t)
+		return found, strings.HasPrefix(found+" ", why)
+	})
+	return pid
 }
 
 // lastActive returns the diary's last line of an active process: why it started, and its process id.
@@ -187,8 +153,7 @@ func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
 	if above, below := begin.UnixMilli(), time.Now().UnixMilli()+1; first <= above || first > below {
 		t.Errorf("the first epoch is %d, want one that counts from the bootstrap, between %d and %d", first, above, below)
 	}
-	_ = s.running["a1"].Process.Kill()
-	_ = s.running["a1"].Wait() // killed
+	s.running["a1"].Kill()
 	delete(s.running, "a1")
 	s.start(t, "a1")
 	s.await(t, s.leader(t, "w1"), "b1 active, failover(a1)", pair("b1", "a1", "failover(a1)"))
@@ -199,17 +164,17 @@ func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
 	}
 	gone(t, orphan, "the process of a member that was killed")
 
-	status, stdout, stderr := gendac(t, "switchover", "pair", "--admin", s.running["w1"].admin)
+	status, stdout, stderr := gendac(t, "switchover", "pair", "--admin", s.running["w1"].Admin)
 	if status != exitOK || !strings.HasPrefix(stdout, "pair: a1 is active, takeover(b1), epoch ") {
 		t.Fatalf("switchover: %d %q %q", status, stdout, stderr)
 	}
 	s.await(t, s.leader(t, "w1"), "a1 active, takeover(b1)", pair("a1", "b1", "takeover(b1)"))
-	status, stdout, _ = gendac(t, "status", "--admin", s.running["w1"].admin)
+	status, stdout, _ = gendac(t, "status", "--admin", s.running["w1"].Admin)
 	if status != exitOK || !strings.Contains(stdout, "pair/daemon") || !strings.Contains(stdout, "takeover(b1)") {
 		t.Errorf("status: %d\n%s", status, stdout)
 	}
 	view := filepath.Join(t.TempDir(), "view.json")
-	if status, _, stderr = gendac(t, "status", "--save", view, "--admin", s.running["w1"].admin); status != exitOK {
+	if status, _, stderr = gendac(t, "status", "--save", view, "--admin", s.running["w1"].Admin); status != exitOK {
 		t.Errorf("status --save: %d %s", status, stderr)
 	}
 	status, stdout, stderr = gendac(t, "plan", "--saved", view, "--if", "kill a1")
@@ -222,24 +187,22 @@ func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
 		t.Errorf("epoch %d of the one that took over is not higher than %d", third, second)
 	}
 	for _, name := range []string{"a1", "b1"} {
-		if err := s.running[name].Process.Signal(syscall.SIGTERM); err != nil {
-			t.Fatal(err)
-		}
+		s.running[name].Signal(syscall.SIGTERM)
 	}
 	for _, name := range []string{"a1", "b1"} {
 		if err := s.running[name].Wait(); err != nil {
-			t.Errorf("%s after SIGTERM: %v\n%s", name, err, s.running[name].log.String())
+			t.Errorf("%s after SIGTERM: %v\n%s", name, err, s.running[name].Log.String())
 		}
 		delete(s.running, name)
 	}
 	gone(t, last, "the process of a member that stopped")
 
 	// w1 is the last with the state, in memory: only a stop by force ends it.
-	if status, stdout, stderr := gendac(t, "stop", "--force", "--admin", s.running["w1"].admin); status != exitOK {
+	if status, stdout, stderr := gendac(t, "stop", "--force", "--admin", s.running["w1"].Admin); status != exitOK {
 		t.Errorf("stop --force of the last: %d %q %q", status, stdout, stderr)
 	}
 	if err := s.running["w1"].Wait(); err != nil {
-		t.Errorf("w1 after stop --force: %v\n%s", err, s.running["w1"].log.String())
+		t.Errorf("w1 after stop --force: %v\n%s", err, s.running["w1"].Log.String())
 	}
 	delete(s.running, "w1")
 }
@@ -259,20 +222,13 @@ func (s *site) foundEpoch(t *testing.T) (epoch int64) {
 // gone waits until a process has ended.
 func gone(t *testing.T, pid int, which string) {
 	t.Helper()
-	deadline := time.Now().Add(10 * time.Second)
-	for syscall.Kill(pid, 0) == nil {
-		if time.Now().After(deadline) {
-			t.Errorf("%s (pid %d) still runs", which, pid)
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
+	rig.Patience{Within: 10 * time.Second, Every: 10 * time.Millisecond}.Until(t, "the end of "+which, func() bool { return syscall.Kill(pid, 0) != nil })
 }
 
 func TestAStartThatCannotWorkIsOneLineAndStatus1(t *testing.T) {
 	s := newSite(t, "fast")
 	used := taken(t)
-	nobody := closed(t)
+	nobody := rig.Addr(t)
 	_, port, err := net.SplitHostPort(used)
 	if err != nil {
 		t.Fatal(err)

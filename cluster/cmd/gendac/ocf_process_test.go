@@ -6,11 +6,13 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 func needAgents(t *testing.T) {
 	t.Helper()
-	requires(t, "Debian's resource-agents, kmod and nginx", exec.Command("ls", "/sbin/modprobe", "/usr/lib/ocf/resource.d/heartbeat/Stateful", "/usr/sbin/nginx").Run())
+	rig.Need(t, "Debian's resource-agents, kmod and nginx", exec.Command("ls", "/sbin/modprobe", "/usr/lib/ocf/resource.d/heartbeat/Stateful", "/usr/sbin/nginx").Run())
 }
 
 // pairsOf is for applications without roles. Their max_lag is how long a switchover waits for the probes.

@@ -37,16 +37,15 @@ func TestAPauseEndsByItself(t *testing.T) {
 	}
 	s.must(t, "b1", "group", "transfer", "gendac.cluster", "--to", "a1")
 	s.must(t, "b1", "pause", "--until", "8s", "--reason", "rewiring")
-	wishes, err := (admin.Client{Addr: s.running["b1"].admin}).Controls().Wishes(t.Context())
+	wishes, err := (admin.Client{Addr: s.running["b1"].Admin}).Controls().Wishes(t.Context())
 	if err != nil || len(wishes) != 1 || wishes[0].Until.IsZero() {
 		t.Fatalf("%+v, %v", wishes, err)
 	}
-	_ = s.running["a1"].Process.Kill()
-	_ = s.running["a1"].Wait() // killed
+	s.running["a1"].Kill()
 	delete(s.running, "a1")
 	paused := ""
 	s.await(t, "b1", "active on b1", func(st admin.Status) bool {
-		if _, why, _ := gendac(t, "why", "solo", "--admin", s.running["b1"].admin); strings.Contains(why, "rewiring") {
+		if _, why, _ := gendac(t, "why", "solo", "--admin", s.running["b1"].Admin); strings.Contains(why, "rewiring") {
 			paused = why
 		}
 		return on("b1")(st)

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -24,11 +25,7 @@ func newTwins(t *testing.T) twins {
 	t.Helper()
 	t.Parallel()
 	w := twins{site: newSite(t, "safe"), dir: t.TempDir()}
-	text, err := os.ReadFile(w.file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	w.edit(t, regexp.MustCompile(`    command: .*`).FindString(string(text)), `    dir: `+w.dir+`
+	w.edit(t, regexp.MustCompile(`    command: .*`).FindString(rig.Read(t, w.file)), `    dir: `+w.dir+`
     command: [sh, -c, 'echo standby > $GENDAC_MEMBER.role; echo $$ > $GENDAC_MEMBER.pid; exec sleep 1000']
     promote: [sh, -c, 'if grep -l active *.role | grep -v $GENDAC_MEMBER; then touch twice; fi; echo active > $GENDAC_MEMBER.role; echo promote >> $GENDAC_MEMBER.hooks']
     demote: [sh, -c, 'echo standby > $GENDAC_MEMBER.role; echo demote >> $GENDAC_MEMBER.hooks']
@@ -43,17 +40,11 @@ func newTwins(t *testing.T) twins {
 			t.Error("a service was promoted beside an active one")
 		}
 		for _, name := range []string{"a1", "b1"} {
-			_ = w.running[name].Process.Kill()
+			w.running[name].Kill()
 			if pid := w.pid(name); pid > 1 { // it may be in maintenance
 				_ = syscall.Kill(pid, syscall.SIGKILL)
 			}
 		}
-		until(t, func() string { // guards may still write to it
-			if err := os.RemoveAll(w.dir); err != nil {
-				return err.Error()
-			}
-			return ""
-		})
 	})
 	w.paired(t, "a1", "b1")
 	return w
@@ -71,12 +62,7 @@ func (w twins) pid(member string) int {
 
 func (w twins) says(t *testing.T, name, want string) {
 	t.Helper()
-	until(t, func() string {
-		if got := w.read(name); got != want {
-			return name + " is " + got + ", want " + want
-		}
-		return ""
-	})
+	ample.Await(t, name+" is "+want, func() (any, bool) { return w.read(name), w.read(name) == want })
 }
 
 func (w twins) paired(t *testing.T, active, standby string) {
@@ -93,19 +79,12 @@ func (w twins) paired(t *testing.T, active, standby string) {
 func (w twins) trusts(t *testing.T, standby string) {
 	t.Helper()
 	before := len(w.read(standby + ".probes"))
-	until(t, func() string {
-		if len(w.read(standby+".probes")) < before+3 {
-			return "too few probes of " + standby
-		}
-		return ""
-	})
+	ample.Until(t, "three probes of "+standby, func() bool { return len(w.read(standby+".probes")) >= before+3 })
 }
 
 func (w twins) do(t *testing.T, command string) {
 	t.Helper()
-	if status, stdout, stderr := gendac(t, append(strings.Fields(command), "--admin", w.running["w1"].admin)...); status != exitOK {
-		t.Fatalf("%s: %s%s", command, stdout, stderr)
-	}
+	w.must(t, "w1", strings.Fields(command)...)
 }
 
 func (w twins) keeps(t *testing.T, member string, pid int) {
@@ -175,7 +154,7 @@ func TestAServiceInMaintenanceOutlivesItsMember(t *testing.T) {
 		_ = w.running[end.member].Wait()
 		w.start(t, end.member)
 		until(t, func() string {
-			if !strings.Contains(w.running[end.member].log.String(), "process adopted") {
+			if !strings.Contains(w.running[end.member].Log.String(), "process adopted") {
 				return end.member + " has adopted nothing"
 			}
 			return ""

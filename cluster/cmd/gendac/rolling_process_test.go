@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -29,7 +30,7 @@ func runningInMemory(t *testing.T) (*site, uint64) {
 // must runs a command at a member, and wants it to succeed.
 func (s *site) must(t *testing.T, name string, args ...string) string {
 	t.Helper()
-	status, stdout, stderr := gendac(t, append(args, "--admin", s.running[name].admin)...)
+	status, stdout, stderr := gendac(t, append(args, "--admin", s.running[name].Admin)...)
 	if status != exitOK {
 		t.Fatalf("gendac %s at %s: %d %s%s", strings.Join(args, " "), name, status, stdout, stderr)
 	}
@@ -45,28 +46,10 @@ func (s *site) ready(t *testing.T, name string) {
 
 func (s *site) epoch(t *testing.T, name string) uint64 {
 	t.Helper()
-	st, err := (admin.Client{Addr: s.running[name].admin}).Status(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	st, err := s.running[name].Status(t)
+	rig.Check(t, err)
 	g, _ := st.Group("pair")
 	return g.Epoch
-}
-
-// ends waits until a member's process is over, and returns its exit status.
-func (s *site) ends(t *testing.T, name string) int {
-	t.Helper()
-	p, over := s.running[name], make(chan struct{})
-	go func() {
-		_ = p.Wait()
-		close(over)
-	}()
-	select {
-	case <-over:
-	case <-time.After(2 * time.Minute):
-		t.Fatalf("%s does not end:\n%s", name, p.log.String())
-	}
-	return p.ProcessState.ExitCode()
 }
 
 // kept wants the dictionary and the epochs of before.
@@ -88,11 +71,9 @@ func TestARollingRestartInMemoryThatDoesNotWaitIsHeldUpAndLosesNothing(t *testin
 	s, before := runningInMemory(t)
 	for range 2 {
 		for _, name := range []string{"a1", "b1", "w1"} {
-			if err := s.running[name].Process.Signal(syscall.SIGTERM); err != nil {
-				t.Fatal(err)
-			}
-			if status := s.ends(t, name); status != 0 {
-				t.Fatalf("%s ended with %d:\n%s", name, status, s.running[name].log.String())
+			s.running[name].Signal(syscall.SIGTERM)
+			if status := s.running[name].Exit(2 * time.Minute); status != 0 {
+				t.Fatalf("%s ended with %d:\n%s", name, status, s.running[name].Log.String())
 			}
 			s.start(t, name)
 			time.Sleep(200 * time.Millisecond) // the script's; it waits for nothing
@@ -106,13 +87,13 @@ func TestTheLastMemberInMemoryIsToldAndEndsWhenForced(t *testing.T) {
 	s, _ := runningInMemory(t)
 	for _, name := range []string{"w1", "b1"} {
 		s.must(t, name, "stop")
-		s.ends(t, name)
+		s.running[name].Exit(2 * time.Minute)
 	}
-	status, _, stderr := gendac(t, "stop", "--wait", "1s", "--admin", s.running["a1"].admin)
+	status, _, stderr := gendac(t, "stop", "--wait", "1s", "--admin", s.running["a1"].Admin)
 	if status != exitConflict || !strings.Contains(stderr, "goes on running") || !strings.Contains(stderr, "b1 is away") {
 		t.Errorf("stop of the last one: %d %s", status, stderr)
 	}
-	if status, _, stderr := gendac(t, "ok-to-stop", "a1", "--admin", s.running["a1"].admin); status != exitRun || !strings.Contains(stderr, "the majority") {
+	if status, _, stderr := gendac(t, "ok-to-stop", "a1", "--admin", s.running["a1"].Admin); status != exitRun || !strings.Contains(stderr, "the majority") {
 		t.Errorf("ok-to-stop: %d %s", status, stderr)
 	}
 	if value := s.must(t, "a1", "dict", "get", "eur"); strings.TrimSpace(value) != "kept" {
@@ -124,12 +105,10 @@ func TestTheLastMemberInMemoryIsToldAndEndsWhenForced(t *testing.T) {
 	})
 	p := s.running["a1"]
 	for range 2 {
-		if err := p.Process.Signal(syscall.SIGTERM); err != nil {
-			t.Fatal(err)
-		}
+		p.Signal(syscall.SIGTERM)
 		time.Sleep(100 * time.Millisecond) // two signals at one moment are one
 	}
-	if status := s.ends(t, "a1"); status != exitRun || !strings.Contains(p.log.String(), "a second signal (terminated): ended at once") {
-		t.Errorf("a second signal: %d\n%s", status, p.log.String())
+	if status := s.running["a1"].Exit(2 * time.Minute); status != exitRun || !strings.Contains(p.Log.String(), "a second signal (terminated): ended at once") {
+		t.Errorf("a second signal: %d\n%s", status, p.Log.String())
 	}
 }

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -11,19 +12,17 @@ import (
 // apply applies the file of the site, and returns the exit status and all output.
 func (s *site) apply(t *testing.T, flags ...string) (int, string) {
 	t.Helper()
-	status, stdout, stderr := gendac(t, append([]string{"apply", "-f", s.file, "--admin", s.running["w1"].admin}, flags...)...)
+	status, stdout, stderr := gendac(t, append([]string{"apply", "-f", s.file, "--admin", s.running["w1"].Admin}, flags...)...)
 	return status, stdout + stderr
 }
 
 // awaitDiary waits until the diary has a text so many times, and returns it.
 func (s *site) awaitDiary(t *testing.T, text string, times int) (diary string) {
 	t.Helper()
-	until(t, func() string {
+	ample.Await(t, fmt.Sprint(times, " times ", text), func() (any, bool) {
 		read, _ := os.ReadFile(s.diary)
-		if diary = string(read); strings.Count(diary, text) < times {
-			return "too few of " + text + " in " + diary
-		}
-		return ""
+		diary = string(read)
+		return diary, strings.Count(diary, text) >= times
 	})
 	return diary
 }

@@ -71,7 +71,7 @@ func (d directory) activeEpoch(t *testing.T) string {
 	var entries []struct {
 		Service struct{ Meta map[string]string }
 	}
-	text := fetch(t, "http://"+d.consul.Addr()+"/v1/health/service/pair?passing&tag=active", 20*time.Second)
+	text := fetch("http://"+d.consul.Addr()+"/v1/health/service/pair?passing&tag=active", 20*time.Second)
 	if err := json.Unmarshal([]byte(text), &entries); err != nil || len(entries) != 1 {
 		t.Fatalf("%v: %s", err, text)
 	}
@@ -117,7 +117,7 @@ func TestUnitsMoveWithoutConsulAndTheMemberSaysSo(t *testing.T) {
 	d.consul.Kill()
 	d.startAll(t, d.consul.Addr())
 	d.await(t, "b1", "an alarm", alarmed)
-	o, err := admin.Client{Addr: d.running["b1"].admin}.Overview(t.Context(), admin.Selection{})
+	o, err := admin.Client{Addr: d.running["b1"].Admin}.Overview(t.Context(), admin.Selection{})
 	if err != nil || slices.ContainsFunc(o.Alarms, func(a admin.Alarm) bool { return a.Name == "" && a.Since.IsZero() }) {
 		t.Errorf("an alarm does not say since when: %+v, %v", o.Alarms, err)
 	}
@@ -135,7 +135,7 @@ func TestUnitsMoveWithoutConsulAndTheMemberSaysSo(t *testing.T) {
 	if err := d.running["b1"].Wait(); err != nil {
 		t.Fatal(err)
 	}
-	if left := fetch(t, "http://"+d.consul.Addr()+"/v1/agent/services", 20*time.Second); strings.Contains(left, ":b1:") || !strings.Contains(left, ":a1:") {
+	if left := fetch("http://"+d.consul.Addr()+"/v1/agent/services", 20*time.Second); strings.Contains(left, ":b1:") || !strings.Contains(left, ":a1:") {
 		t.Errorf("after b1 has stopped: %s", left)
 	}
 }

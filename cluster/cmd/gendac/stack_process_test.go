@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // ledgerd notes its start and its end on the disk, and whether the address was there.
@@ -25,12 +27,9 @@ sleep 1000 & wait
 // when the mount is free.
 func guidesStack(t *testing.T) (page, applications string) {
 	t.Helper()
-	text, err := os.ReadFile("../../../docs/stack.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	block := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(string(text))[1]
-	return string(text), strings.NewReplacer(
+	page = rig.Read(t, "../../../docs/stack.md")
+	block := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(page)[1]
+	return page, strings.NewReplacer(
 		"/dev/disk/by-label/data", "/mnt/disk", "fstype: ext4", "fstype: none, options: bind, force_unmount: false", "/srv/data", "/run/data",
 		"/usr/local/bin/", "/mnt/", "10.0.0.7", "10.77.0.7",
 		"]}\n  ip:", "], ready: {command: [sh, -c, 'tail -1 /run/data/acts | grep -q \"^$(hostname) starts\"']}}\n  ip:",
@@ -77,9 +76,8 @@ func neverBoth(r *rack) *mounts {
 // powerCycle ends everything on a machine without systemd, and boots it again.
 func (r *rack) powerCycle(name string) {
 	r.t.Helper()
-	_ = r.first[name].Process.Kill()
+	r.first[name].Kill()
 	_ = r.running[name].Wait()
-	_ = r.first[name].Wait()
 	r.boot(name, false)
 }
 
@@ -94,9 +92,7 @@ func (r *rack) serves(name, instance string) {
 func (r *rack) sitsInMount(name string) *os.File {
 	r.t.Helper()
 	file, err := os.Open(fmt.Sprintf("/proc/%d/root/run/data", r.first[name].Process.Pid))
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	rig.Check(r.t, err)
 	r.t.Cleanup(func() { file.Close() })
 	return file
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -284,7 +285,7 @@ func TestASwitchoverSucceedsOnlyIfItsTargetActs(t *testing.T) {
 }
 
 func TestWhatFailsAtRunTimeIsOneLine(t *testing.T) {
-	nobody := closed(t)
+	nobody := rig.Addr(t)
 	for name, c := range map[string]struct {
 		args   []string
 		status int

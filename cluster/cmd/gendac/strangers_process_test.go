@@ -18,19 +18,21 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
 // A hermit is a member that needs nobody.
 type hermit struct {
-	process
+	*noderig.Member
 	addr string
 }
 
 // settle starts a cluster of one member, under a shell's limits if any are given, and waits until it leads itself.
 func settle(t *testing.T, limits string, args ...string) *hermit {
 	t.Helper()
-	h := &hermit{process: process{admin: closed(t)}, addr: closed(t)}
+	h := &hermit{Member: &noderig.Member{Admin: rig.Addr(t)}, addr: rig.Addr(t)}
 	file := write(t, fmt.Sprintf(`cluster: demo
 members:
   a1: {addr: %q}
@@ -39,53 +41,19 @@ applications:
 groups:
   - {name: one, on: [a1], run: [daemon]}
 `, h.addr))
-	line := []string{"-c", limits + ` exec "$0" "$@"`, binary, "node", "-f", file, "--name", "a1", "--admin", h.admin}
+	line := []string{"-c", limits + ` exec "$0" "$@"`, binary, "node", "-f", file, "--name", "a1", "--admin", h.Admin}
 	if !slices.Contains(args, "--data") {
 		line = append(line, "--memory")
 	}
-	h.Cmd = exec.Command("/bin/sh", append(line, args...)...)
-	h.Stderr = &h.log
-	if err := h.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = h.Process.Kill()
-		_ = h.Wait()
-		if t.Failed() {
-			t.Logf("a1:\n%s", h.log.String())
-		}
-	})
-	h.await(t, "active", func(st admin.Status) bool { i, _ := st.Instance("one/daemon", "a1"); return i.Phase == "running" })
+	h.Process = rig.Start(t, exec.Command("/bin/sh", append(line, args...)...))
+	h.Await(t, usual, "active", func(st admin.Status) bool { i, _ := st.Instance("one/daemon", "a1"); return i.Phase == "running" })
 	return h
-}
-
-func (h *hermit) await(t *testing.T, want string, check func(admin.Status) bool) {
-	t.Helper()
-	site := site{running: map[string]*process{"a1": &h.process}}
-	site.await(t, "a1", want, check)
-}
-
-// peak is the most memory that the process has had in use so far, in MiB.
-func (h *hermit) peak(t *testing.T) int {
-	t.Helper()
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", h.Process.Pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(text)) {
-		var kib int
-		if _, err := fmt.Sscanf(line, "VmHWM: %d kB", &kib); err == nil {
-			return kib >> 10
-		}
-	}
-	t.Fatalf("no VmHWM in %s", text)
-	return 0
 }
 
 // acted is the epoch under which the member is active: it rises if the member has lost its lease in between.
 func (h *hermit) acted(t *testing.T) (epoch uint64) {
 	t.Helper()
-	h.await(t, "active", func(st admin.Status) bool {
+	h.Await(t, usual, "active", func(st admin.Status) bool {
 		i, _ := st.Instance("one/daemon", "a1")
 		epoch = i.Epoch
 		return i.Role == "active" && i.Phase == "running"
@@ -96,12 +64,12 @@ func (h *hermit) acted(t *testing.T) (epoch uint64) {
 // TestManyLargeRequestsCostLittle: eight requests of 16 MiB at once, of entries that are empty.
 func TestManyLargeRequestsCostLittle(t *testing.T) {
 	h := settle(t, "")
-	before, epoch := h.peak(t), h.acted(t)
+	before, epoch := h.Peak(t), h.acted(t)
 	body := []byte(`{"entries":[` + strings.Repeat("{},", 16<<20/3-8) + "{}]}")
 	var all sync.WaitGroup
 	for range 8 {
 		all.Go(func() {
-			resp, err := http.Post("http://"+h.admin+"/gendac.admin.v1.Dictionary/StoreMany", "application/json", bytes.NewReader(body))
+			resp, err := http.Post("http://"+h.Admin+"/gendac.admin.v1.Dictionary/StoreMany", "application/json", bytes.NewReader(body))
 			if err != nil {
 				return // cut off in the middle of its body
 			}
@@ -112,7 +80,7 @@ func TestManyLargeRequestsCostLittle(t *testing.T) {
 		})
 	}
 	all.Wait()
-	after := h.peak(t)
+	after := h.Peak(t)
 	t.Logf("memory in use, at most: %d MiB before, %d MiB after", before, after)
 	if after > before+64 {
 		t.Errorf("eight requests took %d MiB", after-before)
@@ -125,7 +93,7 @@ func TestManyLargeRequestsCostLittle(t *testing.T) {
 // TestTheSoftLimitOfDescriptorsIsRaised: to the hard one, when a member starts.
 func TestTheSoftLimitOfDescriptorsIsRaised(t *testing.T) {
 	h := settle(t, "ulimit -Sn 64; ulimit -Hn 512;")
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/limits", h.Process.Pid))
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/limits", h.Cmd.Process.Pid))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +111,7 @@ func TestIdleConnectionsLeaveTheDiskItsDescriptors(t *testing.T) {
 	h := settle(t, "ulimit -n 64;", "--data", filepath.Join(t.TempDir(), "data"))
 	epoch := h.acted(t)
 	for i := range 400 {
-		addr := h.admin
+		addr := h.Admin
 		if i%2 == 0 {
 			addr = h.addr
 		}
@@ -153,14 +121,14 @@ func TestIdleConnectionsLeaveTheDiskItsDescriptors(t *testing.T) {
 		}
 		defer conn.Close()
 	}
-	client := admin.Client{Addr: h.admin}.Dict()
+	client := admin.Client{Addr: h.Admin}.Dict()
 	value := bytes.Repeat([]byte("x"), 1<<19)
 	for i := range 200 { // enough for new segments and snapshots
 		if _, err := client.Store(t.Context(), fmt.Sprintf("k%d", i%20), value); err != nil {
 			t.Fatalf("write %d: %v", i, err)
 		}
 	}
-	entries, err := os.ReadDir(fmt.Sprintf("/proc/%d/fd", h.Process.Pid))
+	entries, err := os.ReadDir(fmt.Sprintf("/proc/%d/fd", h.Cmd.Process.Pid))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -175,9 +143,7 @@ func TestHangUpIsNotTheEnd(t *testing.T) {
 	h := settle(t, "")
 	epoch := h.acted(t)
 	for range 3 {
-		if err := h.Process.Signal(syscall.SIGHUP); err != nil {
-			t.Fatal(err)
-		}
+		h.Signal(syscall.SIGHUP)
 		time.Sleep(100 * time.Millisecond) // a default action would come sooner
 	}
 	if now := h.acted(t); now != epoch {

@@ -21,30 +21,22 @@ import (
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/telemetry"
 )
 
-// orders runs a command at the witness.
-func (s *site) orders(t *testing.T, args ...string) {
-	t.Helper()
-	if status, stdout, stderr := gendac(t, append(args, "--admin", s.running["w1"].admin)...); status != exitOK {
-		t.Fatalf("%v: %d %s%s", args, status, stdout, stderr)
-	}
-}
-
 // killForLog kills a member, and returns its log.
 func (s *site) killForLog(name string) string {
 	p := s.running[name]
-	_ = p.Process.Kill()
-	_ = p.Wait() // the signal is its error
+	p.Kill()
 	delete(s.running, name)
-	return p.log.String()
+	return p.Log.String()
 }
 
 func TestAlertsFireInARealPrometheus(t *testing.T) {
-	addrs := map[string]string{"a1": closed(t), "b1": closed(t), "w1": closed(t), "twin": closed(t)}
+	addrs := map[string]string{"a1": rig.Addr(t), "b1": rig.Addr(t), "w1": rig.Addr(t), "twin": rig.Addr(t)}
 	p, s, authority := startPrometheus(t, slices.Collect(maps.Values(addrs))), newSite(t, "safe"), keyringtest.New(t)
 	start := func(s *site, name string, days int, flags ...string) {
 		files := authority.Issue(t, name, func(c *x509.Certificate) { c.NotAfter = time.Now().AddDate(0, 0, days) })
@@ -60,18 +52,18 @@ func TestAlertsFireInARealPrometheus(t *testing.T) {
 	p.finds(t, `sum(gendac_restarts_total{group="pair"}) == 1`)
 
 	twin := newSite(t, "safe") // a second cluster of the same name
-	twin.file = write(t, fmt.Sprintf("cluster: demo\nmembers: {twin: {addr: %q}}\napplications: {d: {command: [sleep, '1000']}}\ngroups: [{name: pair, run: [d]}]", closed(t)))
-	start(twin, "twin", 3, "--consul", closed(t), "--consul-services")
+	twin.file = write(t, fmt.Sprintf("cluster: demo\nmembers: {twin: {addr: %q}}\napplications: {d: {command: [sleep, '1000']}}\ngroups: [{name: pair, run: [d]}]", rig.Addr(t)))
+	start(twin, "twin", 3, "--consul", rig.Addr(t), "--consul-services")
 	p.fires(t, "ActiveTwice AlarmRaised CertificateExpires")
-	_ = twin.running["twin"].Process.Signal(syscall.SIGSTOP)
+	twin.running["twin"].Signal(syscall.SIGSTOP)
 	time.Sleep(600 * time.Millisecond) // more than half of the lease
-	_ = twin.running["twin"].Process.Signal(syscall.SIGCONT)
+	twin.running["twin"].Signal(syscall.SIGCONT)
 	p.finds(t, `ALERTS{alertname="GendacLeaseMarginLow", alertstate="firing", member="twin"}`)
 	twin.killForLog("twin")
 	p.fires(t, "")
 
 	for i, to := range []string{"a1", "b1", "a1", "b1", "a1", "b1", "a1"} {
-		s.orders(t, "move", "pair", to)
+		s.must(t, "w1", "move", "pair", to)
 		p.finds(t, fmt.Sprint(`changes(gendac_group_epoch{member="w1"}[15m]) >= `, i)) // moves between two scrapes would count as one
 	}
 	p.finds(t, `ALERTS{alertname="GendacFlapping", alertstate="firing"}`)
@@ -82,8 +74,8 @@ func TestAlertsFireInARealPrometheus(t *testing.T) {
 	p.fillsDashboard(t)
 	lintMetrics(t, addrs["b1"])
 
-	s.orders(t, "block", "b1")
-	s.orders(t, "pause")
+	s.must(t, "w1", "block", "b1")
+	s.must(t, "w1", "pause")
 	p.fires(t, "GroupNotActive MemberDown PausedTooLong QuorumAtRisk")
 	s.killForLog("b1")
 	p.finds(t, `ALERTS{alertname="GendacNoLeader", alertstate="firing", member="w1"}`)
@@ -92,15 +84,11 @@ func TestAlertsFireInARealPrometheus(t *testing.T) {
 
 func lintMetrics(t *testing.T, addr string) {
 	t.Helper()
-	body, err := download("http://" + addr + "/metrics")
-	if err != nil {
-		t.Fatal(err)
-	}
+	body, err := rig.Get("http://"+addr+"/metrics", 30*time.Second)
+	rig.Check(t, err)
 	lint := prometheusTool(t, "promtool", "check", "metrics")
-	lint.Stdin = bytes.NewReader(body)
-	if out, err := lint.CombinedOutput(); err != nil {
-		t.Errorf("promtool check metrics: %v\n%s", err, out)
-	}
+	lint.Stdin = strings.NewReader(body)
+	rig.Output(t, lint)
 }
 
 // A collector receives OTLP.
@@ -164,14 +152,14 @@ func TestEachFailoverIsATraceWhoseIDIsInTheLog(t *testing.T) {
 		s.start(t, name, "--otlp-traces", server.URL, "--otlp-metrics", server.URL)
 	}
 	s.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
-	s.orders(t, "switchover", "pair")
+	s.must(t, "w1", "switchover", "pair")
 	c.traced(t, s, "b1", "quiesce")
 
-	_ = s.running["b1"].Process.Signal(syscall.SIGSTOP)
+	s.running["b1"].Signal(syscall.SIGSTOP)
 	if _, lasted := c.traced(t, s, "a1", "detect( elect)?( wait_lease)?"); lasted < 1300*time.Millisecond {
 		t.Errorf("the trace of a pause lasts %v, which is less than start_after", lasted)
 	}
-	_ = s.running["b1"].Process.Signal(syscall.SIGCONT)
+	s.running["b1"].Signal(syscall.SIGCONT)
 	s.await(t, "b1", "b1 standby", pair("a1", "b1", "failover(b1)"))
 
 	stages := "detect( wait_lease)?"

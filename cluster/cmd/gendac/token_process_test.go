@@ -22,7 +22,7 @@ func TestATokenIsGoodAtEveryMember(t *testing.T) {
 	}
 	t.Setenv("GENDAC_TOKEN", secret)
 	s.must(t, "a1", "status")
-	if status, _, stderr := gendac(t, "pause", "--admin", s.running["a1"].admin); status != exitRun || !strings.Contains(stderr, "token screen has viewer access") {
+	if status, _, stderr := gendac(t, "pause", "--admin", s.running["a1"].Admin); status != exitRun || !strings.Contains(stderr, "token screen has viewer access") {
 		t.Errorf("an order of a viewer: %d %s", status, stderr)
 	}
 	t.Setenv("GENDAC_TOKEN", "")
@@ -31,7 +31,7 @@ func TestATokenIsGoodAtEveryMember(t *testing.T) {
 	}
 	s.told(t, "a1", "b1 ", "Tokens/Revoke screen", "ok") // a1 has heard of everything before, too
 	t.Setenv("GENDAC_TOKEN", secret)
-	if status, _, stderr := gendac(t, "status", "--admin", s.running["a1"].admin); status != exitRun || !strings.Contains(stderr, "a token is needed") {
+	if status, _, stderr := gendac(t, "status", "--admin", s.running["a1"].Admin); status != exitRun || !strings.Contains(stderr, "a token is needed") {
 		t.Errorf("after it was revoked: %d %s", status, stderr)
 	}
 }

@@ -4,7 +4,6 @@ package main
 
 import (
 	"bufio"
-	"context"
 	"io"
 	"net/http"
 	"net/http/cookiejar"
@@ -13,39 +12,29 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestTheLinkLeadsToWhatAProcessHasWritten, by way of a member that runs nothing.
 func TestTheLinkLeadsToWhatAProcessHasWritten(t *testing.T) {
 	t.Parallel()
-	check := func(err error) {
-		if t.Helper(); err != nil {
-			t.Fatal(err)
-		}
-	}
 	s := newSite(t, "safe")
 	text, err := os.ReadFile(s.file)
-	check(err)
-	check(os.WriteFile(s.file, []byte(strings.Replace(string(text), "exec sleep", `echo "<b>$GENDAC_MEMBER"; exec sleep`, 1)), 0o600))
+	rig.Check(t, err)
+	rig.Check(t, os.WriteFile(s.file, []byte(strings.Replace(string(text), "exec sleep", `echo "<b>$GENDAC_MEMBER"; exec sleep`, 1)), 0o600))
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.start(t, name)
 	}
 	s.await(t, s.leader(t, "w1"), "a1 active", pair("a1", "b1", "normal"))
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	ui := exec.CommandContext(ctx, binary, "ui", "--admin", s.running["w1"].admin)
-	defer func() { cancel(); _ = ui.Wait() }()
-	out, err := ui.StdoutPipe()
-	check(err)
-	check(ui.Start())
-	link, err := bufio.NewReader(out).ReadString('\n')
-	check(err)
+	link := rig.Talk(t, exec.Command(binary, "ui", "--admin", s.running["w1"].Admin)).Line(time.Minute)
 	jar, _ := cookiejar.New(nil)
-	browser := &http.Client{Jar: jar, Transport: &http.Transport{DisableKeepAlives: true}}
+	browser := &http.Client{Jar: jar, Timeout: time.Minute, Transport: &http.Transport{DisableKeepAlives: true}}
 	first, err := browser.Get(strings.TrimSpace(link))
-	check(err)
+	rig.Check(t, err)
 	first.Body.Close()
 	stream, err := browser.Get(first.Request.URL.String() + "logs?unit=pair&live=1")
-	check(err)
+	rig.Check(t, err)
 	defer stream.Body.Close()
 	var all strings.Builder
 	for lines := bufio.NewScanner(io.TeeReader(stream.Body, &all)); lines.Scan(); {

@@ -5,6 +5,8 @@ package main
 import (
 	"os/exec"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // The unit is restarted at once by systemd, and notes each stop in order.
@@ -16,7 +18,7 @@ RestartSec=0
 
 func needSystemd(t *testing.T) {
 	t.Helper()
-	requires(t, "Debian's systemd", exec.Command("ls", "/usr/lib/systemd/systemd").Run())
+	rig.Need(t, "Debian's systemd", exec.Command("ls", "/usr/lib/systemd/systemd").Run())
 }
 
 func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {

@@ -4,7 +4,6 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -40,9 +40,7 @@ func newMounted(t *testing.T, application, group string) mounted {
 
 func (m mounted) free(t *testing.T, seconds string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(m.dir, "free"), []byte(seconds), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	rig.Write(t, m.dir, "free", seconds, 0o600)
 }
 
 func (m mounted) want(t *testing.T, members string) {
@@ -55,7 +53,7 @@ func (m mounted) want(t *testing.T, members string) {
 
 func (m mounted) do(t *testing.T, command string) (status int, said string) {
 	t.Helper()
-	status, stdout, stderr := gendac(t, append(strings.Fields(command), "--admin", m.running["w1"].admin)...)
+	status, stdout, stderr := gendac(t, append(strings.Fields(command), "--admin", m.running["w1"].Admin)...)
 	return status, stdout + stderr
 }
 

@@ -5,12 +5,12 @@ package main
 import (
 	"context"
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/gdict"
 )
@@ -38,14 +38,14 @@ var machines = map[string]string{
 func TestTheDocumentedUpgradeLosesNothing(t *testing.T) {
 	sh := startShell(t)
 	members := startShops(t, sh)
-	loyalty := strings.NewReplacer("{till: {}}", "{till: {}, loyalty: {}}").Replace(sh.read(t, "shop.yaml")) + "  - {name: loyalty, singleton: [loyalty]}\n"
-	sh.write(t, "next.yaml", loyalty)
+	loyalty := strings.NewReplacer("{till: {}}", "{till: {}, loyalty: {}}").Replace(rig.Read(t, sh.dir, "shop.yaml")) + "  - {name: loyalty, singleton: [loyalty]}\n"
+	rig.Write(t, sh.dir, "next.yaml", loyalty, 0o600)
 	if said := sh.run(t, "gendac apply -f next.yaml --wait 1s"); !strings.Contains(said, "[exit status 4]") {
 		t.Errorf("an application that no member has was accepted: %s", said)
 	}
 	stored := keepStoring(t, members)
 
-	sh.write(t, "upgrade.sh", documented(t, operating, "## Upgrading"))
+	rig.Write(t, sh.dir, "upgrade.sh", documented(t, operating, "## Upgrading"), 0o600)
 	begin := time.Now()
 	if said := sh.run(t, "bash upgrade.sh"); strings.Contains(said, "exit status") {
 		t.Fatalf("the script has failed:\n%s\n%s", said, sh.run(t, "gendac status"))
@@ -70,29 +70,26 @@ func TestTheDocumentedUpgradeLosesNothing(t *testing.T) {
 			}
 		}
 	}
-	judgePlaces(t, sh.read(t, "diary"))
+	judgePlaces(t, rig.Read(t, sh.dir, "diary"))
 }
 
 // startShops builds both versions of the program, and starts the first one on five machines.
 func startShops(t *testing.T, sh *shell) map[string]admin.Client {
 	t.Helper()
 	for _, version := range []string{"1.0", "2.0"} {
-		build := exec.Command("go", "build", "-ldflags", "-X main.version="+version, "-o", filepath.Join(sh.dir, "shop-"+version), "./testdata/shop")
-		if out, err := build.CombinedOutput(); err != nil {
-			t.Fatalf("%v\n%s", err, out)
-		}
+		rig.Run(t, "cp", rig.Program(t, "./testdata/shop", "-ldflags=-s -w -X main.version="+version), filepath.Join(sh.dir, "shop-"+version))
 	}
 	for name, text := range machines {
-		sh.write(t, "bin/"+name, "#!/bin/bash\n"+text+"\n")
+		rig.Write(t, sh.dir, "bin/"+name, "#!/bin/bash\n"+text+"\n", 0o600)
 	}
 	members, addrs := map[string]admin.Client{}, []string{}
 	for i := range 5 {
 		name := fmt.Sprintf("m%d", i+1)
-		members[name] = admin.Client{Addr: closed(t)}
-		addrs = append(addrs, fmt.Sprintf("%s: {addr: %q}", name, closed(t)))
-		sh.write(t, name+"/env", fmt.Sprintf("export MEMBER=%s GENDAC_ADMIN=%s\n", name, members[name].Addr))
+		members[name] = admin.Client{Addr: rig.Addr(t)}
+		addrs = append(addrs, fmt.Sprintf("%s: {addr: %q}", name, rig.Addr(t)))
+		rig.Write(t, sh.dir, name+"/env", fmt.Sprintf("export MEMBER=%s GENDAC_ADMIN=%s\n", name, members[name].Addr), 0o600)
 	}
-	sh.write(t, "shop.yaml", fmt.Sprintf(shopSpec, strings.Join(addrs, ", ")))
+	rig.Write(t, sh.dir, "shop.yaml", fmt.Sprintf(shopSpec, strings.Join(addrs, ", ")), 0o600)
 	said := sh.run(t, `chmod +x bin/* && PATH=$PWD/bin:$PATH && . m1/env
 for m in m1 m2 m3 m4 m5; do scp shop-1.0 $m:shop && ssh $m systemctl restart shop; done
 for m in m1 m2 m3 m4 m5; do ssh $m gendac ready --wait 60s && gendac ok-to-stop $m --wait 60s || break; done`)

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/netnstest"
 )
 
@@ -135,28 +136,19 @@ func claimed(socket int, wanted [4]byte) (owners []string) {
 }
 
 // await waits until a member answers at all addresses, and returns the longest outage since the last time.
-func (c *client) await(t *testing.T, member string) time.Duration {
+func (c *client) await(t *testing.T, member string) (outage time.Duration) {
 	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(5 * time.Millisecond) {
+	rig.Patience{Within: 30 * time.Second, Every: 5 * time.Millisecond}.Await(t, member+" is reached", func() (any, bool) {
 		c.mu.Lock()
-		reached := 0
+		defer c.mu.Unlock()
+		rig.Check(t, c.err)
 		for _, at := range c.at {
-			if so := c.reached[at]; len(so) > 0 && so[len(so)-1] == member {
-				reached++
+			if so := c.reached[at]; len(so) == 0 || so[len(so)-1] != member {
+				return fmt.Sprint(c.reached), false
 			}
 		}
-		outage, seen, err := c.outage, fmt.Sprint(c.reached), c.err
-		if reached == len(c.at) {
-			c.outage = 0
-		}
-		c.mu.Unlock()
-		switch {
-		case reached == len(c.at):
-			return outage
-		case err != nil:
-			t.Fatal(err)
-		case time.Now().After(deadline):
-			t.Fatalf("nobody reaches %s: %s", member, seen)
-		}
-	}
+		outage, c.outage = c.outage, 0
+		return nil, true
+	})
+	return outage
 }

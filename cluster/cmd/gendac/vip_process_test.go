@@ -3,18 +3,17 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/netnstest"
 )
@@ -29,111 +28,51 @@ type segment struct {
 func newSegment(t *testing.T, applications string) *segment {
 	t.Helper()
 	names := []string{"a1", "b1", "w1"}
-	n, err := netnstest.New(names...)
-	if errors.Is(err, netnstest.ErrNotPermitted) && os.Getenv("CI") != "true" {
-		t.Skip(err)
-	}
-	if err == nil {
-		t.Cleanup(func() { _ = n.Close() })
-		err = n.Segment()
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &segment{site: site{running: map[string]*process{}}, Network: n, dir: t.TempDir()}
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	n := rig.Network(t, names...)
+	rig.Check(t, n.Segment())
+	s := &segment{site: site{running: map[string]*noderig.Member{}}, Network: n, dir: t.TempDir()}
 	for _, command := range [][]string{ // nobody can get to where these are
 		{"cp", binary, filepath.Join(s.dir, "gendac")},
 		{"cp", binary, filepath.Join(s.dir, "guard")},
-		{"cp", self, filepath.Join(s.dir, "answer")},
+		{"cp", rig.Self().Path, filepath.Join(s.dir, "answer")},
 		{"setcap", "cap_net_admin,cap_net_raw+ep", filepath.Join(s.dir, "guard")},
 		{"chmod", "755", filepath.Dir(s.dir)},
 		{"chmod", "777", s.dir},
 	} {
-		if out, err := exec.Command(command[0], command[1:]...).CombinedOutput(); err != nil {
-			t.Fatalf("%q: %v %s", command, err, out)
-		}
+		rig.Run(t, command...)
 	}
-	s.file = filepath.Join(s.dir, "cluster.yaml")
 	text := fmt.Sprintf("cluster: demo\nmembers: {a1: {addr: %q}, b1: {addr: %q}, w1: {addr: %q, witness: true}}\n%s",
 		n.Addr("a1"), n.Addr("b1"), n.Addr("w1"), applications)
-	if err := os.WriteFile(s.file, []byte(text), 0o644); err != nil { //nolint:gosec // nobody reads it
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		for name, p := range s.running {
-			s.kill(name)
-			if t.Failed() {
-				t.Logf("%s:\n%s", name, p.log.String())
-			}
-		}
-	})
+	s.file = rig.Write(t, s.dir, "cluster.yaml", text, 0o644)
 	return s
 }
 
 func (s *segment) start(t *testing.T, names ...string) {
 	t.Helper()
 	for _, name := range names {
-		p := &process{admin: "unix:" + filepath.Join(s.dir, name+".sock")}
+		socket := "unix:" + filepath.Join(s.dir, name+".sock")
 		argv := s.Command(name, "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", filepath.Join(s.dir, "gendac"),
-			"node", "-f", s.file, "--name", name, "--admin", p.admin, "--memory", "--guard", filepath.Join(s.dir, "guard"))
-		p.Cmd = exec.Command(argv[0], argv[1:]...)
-		p.Dir, p.Stderr = s.dir, &p.log
-		if err := p.Start(); err != nil {
-			t.Fatal(err)
-		}
-		s.running[name] = p
+			"node", "-f", s.file, "--name", name, "--admin", socket, "--memory", "--guard", filepath.Join(s.dir, "guard"))
+		cmd := exec.Command(argv[0], argv[1:]...)
+		cmd.Dir = s.dir
+		s.running[name] = &noderig.Member{Process: rig.Start(t, cmd), Admin: socket}
 	}
-}
-
-func (s *segment) kill(name string) {
-	_ = s.running[name].Process.Kill()
-	_ = s.running[name].Wait()
 }
 
 func (s *site) switchOver(t *testing.T, unit string) {
 	t.Helper()
-	if status, _, stderr := gendac(t, "switchover", unit, "--admin", s.running["w1"].admin); status != exitOK {
-		t.Fatal(stderr)
-	}
+	s.must(t, "w1", "switchover", unit)
 }
 
 func (s *site) signal(t *testing.T, name string, signal syscall.Signal) {
 	t.Helper()
-	if err := s.running[name].Process.Signal(signal); err != nil {
-		t.Fatal(err)
-	}
+	s.running[name].Signal(signal)
 }
 
 // has says whether a member's machine has an address.
 func (s *segment) has(t *testing.T, name, address string) bool {
 	t.Helper()
-	argv := s.Command(name, "ip", "-o", "addr", "show", "dev", netnstest.SegmentDevice)
-	out, err := exec.Command(argv[0], argv[1:]...).Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strings.Contains(string(out), " "+address+"/")
-}
-
-// guards returns the process ids of a member's guards.
-func (s *segment) guards(t *testing.T, name string) (pids []int) {
-	t.Helper()
-	out, err := exec.Command("pgrep", "-P", strconv.Itoa(s.running[name].Process.Pid)).Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for field := range strings.FieldsSeq(string(out)) {
-		pid, err := strconv.Atoi(field)
-		if err != nil {
-			t.Fatal(err)
-		}
-		pids = append(pids, pid)
-	}
-	return pids
+	return strings.Contains(rig.Run(t, s.Command(name, "ip", "-o", "addr", "show", "dev", netnstest.SegmentDevice)...), " "+address+"/")
 }
 
 // standsBy says that a member is the standby of an active one.
@@ -165,7 +104,7 @@ groups:
 	t.Logf("switchover: nobody answered for %v", c.await(t, "a1"))
 	s.await(t, "w1", "b1 standing by", standsBy("b1"))
 
-	s.kill("a1")
+	s.running["a1"].Kill()
 	t.Logf("a1 killed: nobody answered for %v", c.await(t, "b1"))
 
 	c.mu.Lock()
@@ -186,19 +125,18 @@ groups:
 // killAll kills a member and its guards at once, and waits until the kernel has taken the addresses away.
 func (s *segment) killAll(t *testing.T, name string) {
 	t.Helper()
-	guards := s.guards(t, name)
+	guards := s.running[name].Children()
+	if len(guards) == 0 {
+		t.Fatalf("%s has no guards", name)
+	}
 	s.signal(t, name, syscall.SIGKILL)
 	for _, pid := range guards {
 		_ = syscall.Kill(pid, syscall.SIGKILL)
 	}
 	began := time.Now()
 	for _, address := range []string{"10.77.0.7", "fd77::7"} {
-		for s.has(t, name, address) {
-			if time.Since(began) > 10*time.Second {
-				t.Fatalf("nobody takes %s away when member and guard are dead", address)
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
+		left := rig.Patience{Within: 10*time.Second - time.Since(began), Every: 10 * time.Millisecond}
+		left.Until(t, address+" goes when member and guard are dead", func() bool { return !s.has(t, name, address) })
 		t.Logf("%s was taken away by the kernel %v after member and guard were killed", address, time.Since(began))
 	}
 }
@@ -207,20 +145,11 @@ func (s *segment) killAll(t *testing.T, name string) {
 func (s *segment) judgeIsAwake(t *testing.T, c *client) {
 	t.Helper()
 	for _, name := range []string{"a1", "b1"} {
-		argv := s.Command(name, "ip", "addr", "add", "10.77.0.7/24", "dev", netnstest.SegmentDevice)
-		if out, err := exec.Command(argv[0], argv[1:]...).CombinedOutput(); err != nil {
-			t.Fatalf("%v %s", err, out)
-		}
+		rig.Run(t, s.Command(name, "ip", "addr", "add", "10.77.0.7/24", "dev", netnstest.SegmentDevice)...)
 	}
-	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(5 * time.Millisecond) {
+	rig.Patience{Within: 10 * time.Second, Every: 5 * time.Millisecond}.Until(t, "the client notices two machines with the address", func() bool {
 		c.mu.Lock()
-		noticed := len(c.both) > 0
-		c.mu.Unlock()
-		if noticed {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal("two machines have the address, and the client does not notice")
-		}
-	}
+		defer c.mu.Unlock()
+		return len(c.both) > 0
+	})
 }
