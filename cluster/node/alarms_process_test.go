@@ -5,10 +5,6 @@ package node
 import (
 	"context"
 	"fmt"
-	"io"
-	"net/http"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/telemetry/export"
@@ -25,16 +22,9 @@ import (
 
 func fetch(t *testing.T, address string) string {
 	t.Helper()
-	answer, err := (&http.Client{Timeout: 30 * time.Second}).Get(address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer answer.Body.Close()
-	body, err := io.ReadAll(answer.Body)
-	if err != nil || answer.StatusCode != http.StatusOK {
-		t.Fatalf("%s: %s, %v: %s", address, answer.Status, err, body)
-	}
-	return string(body)
+	body, err := rig.Get(address, 30*time.Second)
+	rig.Check(t, err)
+	return body
 }
 
 // One member raises every kind while the dictionary is full. Another shows each, and its metrics fire the shipped rules.
@@ -101,13 +91,7 @@ func TestEveryKindOfAlarmReachesStatusPageMetricAndAlert(t *testing.T) {
 // firesShippedRules has promtool judge one series for each kind of alarm, alone: it fires an alert of its severity, unless it is a notice.
 func firesShippedRules(t *testing.T, series []string) {
 	t.Helper()
-	if _, err := exec.LookPath("promtool"); err != nil && os.Getenv("CI") != "true" {
-		t.Skipf("%v; on Debian: apt-get install prometheus", err)
-	}
-	rules, err := filepath.Abs("../../docs/observability/alerts.yml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	promtool, rules := rig.Tool(t, "promtool", "prometheus"), rig.Must(filepath.Abs("../../docs/observability/alerts.yml"))
 	text := fmt.Sprintf("rule_files: [%q]\ntests:\n", rules)
 	for i, kind := range model.AlarmKinds() {
 		want := fmt.Sprintf(`[{value: 1, labels: '{severity="%s"}'}]`, kind.Severity)
@@ -120,11 +104,5 @@ func firesShippedRules(t *testing.T, series []string) {
     promql_expr_test: [{eval_time: 6m, expr: 'count by (severity) (ALERTS{alertstate="firing"})', exp_samples: %s}]
 `, kind.Name, series[i], want)
 	}
-	file := filepath.Join(t.TempDir(), "kinds.yml")
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if out, err := exec.Command("promtool", "test", "rules", file).CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
+	rig.Run(t, promtool, "test", "rules", rig.Write(t, t.TempDir(), "kinds.yml", text, 0o600))
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
@@ -21,9 +22,7 @@ import (
 func (c *cluster) changed(at string, change func(s *spec.Spec)) *spec.Spec {
 	c.t.Helper()
 	s, err := spec.ParseJSON(c.nodes[at].Specification().Spec.JSON())
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	rig.Check(c.t, err)
 	change(s)
 	return s
 }
@@ -33,9 +32,7 @@ func (c *cluster) apply(at string, change func(s *spec.Spec)) admin.Applied {
 	c.t.Helper()
 	c.spec = c.changed(at, change)
 	applied, err := c.nodes[at].Control().As("ann", "test").Apply(amply(c.t), c.spec, admin.ApplyOptions{StopRemoved: true})
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	rig.Check(c.t, err)
 	return applied
 }
 

@@ -3,24 +3,19 @@
 package node_test
 
 import (
-	"bufio"
-	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/porttest"
 )
 
 // The timing that all clusters here use: the defaults.
@@ -54,16 +49,10 @@ type loopback struct {
 func newLoopback(t *testing.T) *loopback {
 	l := &loopback{t: t, addrs: map[string]string{}}
 	for _, name := range names {
-		addr, err := porttest.Addr()
-		if err != nil {
-			t.Fatal(err)
-		}
-		l.addrs[name] = addr
+		l.addrs[name] = rig.Addr(t)
 	}
 	conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	l.conn = conn
 	return l
 }
@@ -75,29 +64,8 @@ func (l *loopback) command(_ string, argv ...string) []string { return argv }
 
 // A process is one incarnation of a member.
 type process struct {
-	*exec.Cmd
-	stdin  io.Writer
-	log    *logBuffer
+	*rig.Process
 	status atomic.Pointer[admin.Status] // the latest it said
-	exited chan struct{}
-}
-
-// A logBuffer keeps what all incarnations of a member wrote.
-type logBuffer struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (b *logBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.Write(p)
-}
-
-func (b *logBuffer) String() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.String()
 }
 
 // A cluster is three members as processes, and the judge.
@@ -106,7 +74,7 @@ type cluster struct {
 	network network
 	judge   *judge
 	spec    string
-	logs    map[string]*logBuffer
+	logs    map[string]*rig.Log // what all incarnations of a member wrote
 	running map[string]*process
 	data    string // directory of the members' directories; empty: in memory
 
@@ -127,7 +95,7 @@ func newClusterWith(t *testing.T, n network, failover, data string) *cluster {
 // newClusterOf is newCluster with further fields of the group, and the rest of the specification.
 func newClusterOf(t *testing.T, n network, data, group, rest string) *cluster {
 	t.Helper()
-	c := &cluster{t: t, network: n, data: data, logs: map[string]*logBuffer{}, running: map[string]*process{}}
+	c := &cluster{t: t, network: n, data: data, logs: map[string]*rig.Log{}, running: map[string]*process{}}
 	c.judge = newJudge(t, n.listen())
 	c.spec = fmt.Sprintf(`cluster: test
 members:
@@ -177,60 +145,32 @@ func (c *cluster) start(members ...string) {
 // spawn runs this test binary as a member.
 func (c *cluster) spawn(cfg memberConfig) *process {
 	c.t.Helper()
-	text, err := json.Marshal(cfg)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	self, err := os.Executable()
-	if err != nil {
-		c.t.Fatal(err)
-	}
 	if c.logs[cfg.Name] == nil {
-		c.logs[cfg.Name] = &logBuffer{}
+		c.logs[cfg.Name] = &rig.Log{}
 	}
-	argv := c.network.command(cfg.Name, self)
-	p := &process{Cmd: exec.Command(argv[0], argv[1:]...), log: c.logs[cfg.Name], exited: make(chan struct{})}
-	p.Env = append(os.Environ(), memberVariable+"="+string(text))
-	p.Stderr = p.log
-	p.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if p.stdin, err = p.StdinPipe(); err != nil {
-		c.t.Fatal(err)
-	}
-	out, err := p.StdoutPipe()
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	if err := p.Start(); err != nil {
-		c.t.Fatal(err)
-	}
-	go p.read(out)
-	return p
-}
-
-// read keeps the latest status until the process ends.
-func (p *process) read(out io.Reader) {
-	defer close(p.exited)
-	lines := bufio.NewScanner(out)
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		s := &admin.Status{}
-		if json.Unmarshal(lines.Bytes(), s) == nil { // the last line of a process that was killed may be half a line
+	argv := c.network.command(cfg.Name, rig.Self().Path)
+	p, cmd := &process{}, exec.Command(argv[0], argv[1:]...)
+	cmd.Env = append(os.Environ(), memberVariable+"="+string(rig.Must(json.Marshal(cfg))))
+	cmd.Stderr = c.logs[cfg.Name]
+	cmd.Stdout = rig.EachLine(func(line string) {
+		if s := new(admin.Status); json.Unmarshal([]byte(line), s) == nil {
 			p.status.Store(s)
 		}
-	}
-	_ = p.Wait() // killed, mostly
+	})
+	p.Process = rig.Talk(c.t, cmd)
+	return p
 }
 
 // kill ends a member without a goodbye and returns when the process is gone.
 func (c *cluster) kill(members ...string) {
 	for _, name := range members {
 		if p := c.running[name]; p != nil {
-			_ = p.Process.Kill() // fails only when it has ended
+			_ = p.Cmd.Process.Kill() // fails only when it has ended
 		}
 	}
 	for _, name := range members {
 		if p := c.running[name]; p != nil {
-			<-p.exited
+			<-p.Ended
 			delete(c.running, name)
 		}
 	}
@@ -311,24 +251,18 @@ func (c *cluster) settle(active string) {
 // await waits until nothing is missing any more.
 func (c *cluster) await(what string, missing func() string) {
 	c.t.Helper()
-	deadline := time.Now().Add(patience)
-	for {
+	rig.Patience{Within: patience, Every: 5 * time.Millisecond}.Await(c.t, what, func() (any, bool) {
 		m := missing()
-		if m == "" {
-			return
-		}
-		if time.Now().After(deadline) {
-			c.t.Fatalf("not %s after %v: missing: %s\n%s", what, patience, m, c.describe())
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
+		return []any{"missing:", m, c}, m == ""
+	})
 }
 
-func (c *cluster) describe() string {
+// String has the latest status of each member.
+func (c *cluster) String() string {
 	var b strings.Builder
 	for _, name := range names {
-		text, err := json.Marshal(c.says(name))
-		fmt.Fprintln(&b, name, string(text), err)
+		text := rig.Must(json.Marshal(c.says(name)))
+		fmt.Fprintf(&b, "\n%s %s", name, text)
 	}
 	return b.String()
 }
@@ -359,7 +293,7 @@ func (c *cluster) leads(active bool) {
 func (c *cluster) switchover(from string) {
 	c.t.Helper()
 	c.await("switched over", func() string {
-		fmt.Fprintln(c.running["w1"].stdin, wordSwitchover)
+		fmt.Fprintln(c.running["w1"].In, wordSwitchover)
 		for begin := time.Now(); time.Since(begin) < 2*time.Second; time.Sleep(5 * time.Millisecond) {
 			if c.judge.holds().Member == other(from) {
 				return ""

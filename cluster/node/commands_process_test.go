@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/keyring/keyringtest"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -22,22 +22,14 @@ import (
 // startWithCommand starts the only member of a cluster, which has no code and one command.
 func startWithCommand(t *testing.T, script string, tls *remoting.TLS) *Node {
 	t.Helper()
-	addr, err := porttest.Addr()
-	if err != nil {
-		t.Fatal(err)
-	}
 	s, err := spec.Parse(fmt.Appendf(nil, `
 cluster: commands
 members: {a1: {addr: %q}}
 applications: {daemon: {command: [sh, -c, %q]}}
-groups: [{name: daemon, singleton: [daemon]}]`, addr, script))
-	if err != nil {
-		t.Fatal(err)
-	}
+groups: [{name: daemon, singleton: [daemon]}]`, rig.Addr(t), script))
+	rig.Check(t, err)
 	n, err := Start(Config{Name: "a1", Spec: s, InMemory: true, TLS: tls})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	t.Cleanup(func() { _ = n.Stop(context.Background()) })
 	return n
 }

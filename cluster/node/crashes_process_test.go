@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 func TestTheDeathOfWhoeverIsNotActiveMovesNothing(t *testing.T) {
@@ -184,15 +186,14 @@ func TestADuplicateIsRefusedAndTheFirstDoesNotNotice(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			d.config.Name, d.config.Spec, d.config.Judge = "a1", c.spec, n.judgeAddr("a1")
 			first := c.logs["a1"]
-			c.logs["a1"] = &logBuffer{}
+			c.logs["a1"] = &rig.Log{}
 			p := c.spawn(d.config)
 			said := c.logs["a1"]
 			c.logs["a1"] = first
 			select {
-			case <-p.exited:
+			case <-p.Ended:
 			case <-time.After(10 * time.Second):
-				_ = p.Process.Kill()
-				<-p.exited
+				p.Kill()
 				t.Error("it runs")
 			}
 			var lines []string
@@ -227,8 +228,7 @@ func TestADuplicateBehindTheSameAddressNeverActsWithTheFirst(t *testing.T) {
 		Name: "a1", Bind: elsewhere.addr("a1"), Advertise: n.addr("a1"), Spec: c.spec, Judge: n.judgeAddr("a1"),
 	})
 	end := func() {
-		_ = duplicate.Process.Kill() // fails only when it has ended
-		<-duplicate.exited
+		duplicate.Kill()
 	}
 	t.Cleanup(end)
 	time.Sleep(stillFor)
@@ -260,17 +260,13 @@ func TestANameOfASilentMemberIsFreeWhenItsLeaseIsOver(t *testing.T) {
 	}
 	c.tell("b1", wordName+" ledger")
 	c.await("named", says("b1", "named ledger: <nil>"))
-	if err := c.running["b1"].Process.Signal(syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	c.running["b1"].Signal(syscall.SIGSTOP)
 	stopped := now()
 	c.tell("a1", wordName+" ledger") // once, as the Start of a successor does
 	c.await("free", says("a1", "named ledger: <nil>"))
 	if took := now() - stopped; took < leaseLength/2 {
 		t.Errorf("the name was free %v after its member had fallen silent, with a lease of %v", took, leaseLength)
 	}
-	if err := c.running["b1"].Process.Signal(syscall.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
+	c.running["b1"].Signal(syscall.SIGCONT)
 	c.await("told", says("b1", "lost ledger"))
 }

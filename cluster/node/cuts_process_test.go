@@ -203,8 +203,7 @@ func TestAReplacementWaitsForTheLeaseOfTheCutOff(t *testing.T) {
 			name := before.Member
 			first := s.running[name]
 			t.Cleanup(func() {
-				_ = first.Process.Kill() // it never learns that it was replaced
-				<-first.exited
+				first.Kill()
 			})
 			from := now()
 			s.replace(name)
@@ -236,8 +235,7 @@ func TestADeceivedFastGroupOverlapsForALeaseAtMost(t *testing.T) {
 	before := s.judge.holds()
 	first := s.running[before.Member]
 	t.Cleanup(func() {
-		_ = first.Process.Kill() // it never learns that it was replaced
-		<-first.exited
+		first.Kill()
 	})
 	from := now()
 	s.replace(before.Member)

@@ -3,7 +3,6 @@
 package node_test
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -15,12 +14,14 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // tell writes a line to a member's stdin. One that is gone does not hear it.
 func (c *cluster) tell(name, line string) {
 	if p := c.running[name]; p != nil {
-		_, _ = io.WriteString(p.stdin, line+"\n")
+		_, _ = io.WriteString(p.In, line+"\n")
 	}
 }
 
@@ -140,7 +141,7 @@ func TestADataDirectoryServesOneProcess(t *testing.T) {
 	second := c.spawn(memberConfig{
 		Name: "a1", Bind: elsewhere.addr("a1"), Judge: c.network.judgeAddr("a1"), Spec: c.spec, Data: filepath.Join(c.data, "a1"),
 	})
-	<-second.exited
+	<-second.Ended
 	if log := c.logs["a1"].String(); !strings.Contains(log, "in use by another process") || !strings.Contains(log, c.data) {
 		t.Errorf("the second process wrote:\n%s", log)
 	}
@@ -156,12 +157,7 @@ func TestAFullDiskStopsOneMember(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := unix.Mount("tmpfs", small, "tmpfs", 0, "size=4m")
-	if errors.Is(err, unix.EPERM) && os.Getenv("CI") != "true" {
-		t.Skip("needs to mount a small file system: run it as root")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Need(t, "root, to mount a small file system", err)
 	t.Cleanup(func() { _ = unix.Unmount(small, unix.MNT_DETACH) })
 	c := newClusterWith(t, newLoopback(t), "fast", data)
 	victim := c.running["b1"]
@@ -169,12 +165,8 @@ func TestAFullDiskStopsOneMember(t *testing.T) {
 	for i := range 120 {
 		c.tell("w1", fmt.Sprintf("%s k%d %s", wordStore, i, value))
 	}
-	select {
-	case <-victim.exited:
-		delete(c.running, "b1")
-	case <-time.After(patience):
-		t.Fatal("6 MB were written to a disk of 4 MB, and the member runs")
-	}
+	victim.Exit(patience) // 6 MB are written to a disk of 4 MB
+	delete(c.running, "b1")
 	if log := c.logs["b1"].String(); !strings.Contains(log, "the storage failed") || !strings.Contains(log, "no space left on device") {
 		t.Errorf("b1 wrote:\n%s", log)
 	}

@@ -20,7 +20,7 @@ func TestAFenceCommandEndsWithItsLeader(t *testing.T) {
 	c := newClusterOf(t, newLoopback(t), "", ", fence: ["+script+"], fence_required: true", "applications: {switch: {}}\ntiming: {lease: 3s, start_after: 4s}")
 	c.leads(false)
 	leader, active := c.leader(), c.judge.holds().Member
-	c.signalMember(active, syscall.SIGSTOP)
+	c.running[active].Signal(syscall.SIGSTOP)
 	var pid []byte
 	c.await("fenced", func() string {
 		if pid, _ = os.ReadFile(filepath.Join(dir, "pid")); len(pid) == 0 {

@@ -21,7 +21,7 @@ func TestAFenceSavesTheRestOfTheLease(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := newClusterOf(t, newLoopback(t), "", ", fence: ["+script+"]", "applications: {switch: {}}\ntiming: {lease: 6s, start_after: 8s}")
-	pid := c.running["a1"].Process.Pid
+	pid := c.running["a1"].Cmd.Process.Pid
 	if err := os.WriteFile(filepath.Join(dir, "a1"), []byte(strconv.Itoa(pid)), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul"
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
@@ -25,15 +26,13 @@ func (f *fleet) logged(text string) {
 func (f *fleet) openStock(n *node.Node) *gdict.Dict {
 	f.Helper()
 	dict, _, err := n.OpenDict("stock")
-	if err != nil {
-		f.Fatal(err)
-	}
+	rig.Check(f, err)
 	return dict
 }
 
 func TestBootstrapWaitsForTheAddressesOfJoin(t *testing.T) {
 	f := newFleet(t, openShop)
-	join := []string{f.addr(), f.addr()}
+	join := []string{rig.Addr(f), rig.Addr(f)}
 	first := f.start(node.Config{Name: "w1", Type: "worker", Bind: join[0], Join: join, Bootstrap: true})
 	f.alarm(first, join[1]+" does not answer")
 	f.start(node.Config{Name: "w2", Type: "worker", Bind: join[1], Join: join})
@@ -50,7 +49,7 @@ func TestBootstrapYieldsToTheClaimOfAnother(t *testing.T) {
 
 func TestAWipedFounderRejoinsDespiteBootstrap(t *testing.T) {
 	f := newFleet(t, openShop)
-	founder := node.Config{Name: "w1", Type: "worker", Bind: f.addr(), Bootstrap: true}
+	founder := node.Config{Name: "w1", Type: "worker", Bind: rig.Addr(f), Bootstrap: true}
 	w1 := f.start(founder)
 	w2 := f.start(node.Config{Name: "w2", Type: "worker", Bind: "127.0.0.1:0", Join: []string{founder.Bind}})
 	w3 := f.start(node.Config{Name: "w3", Type: "worker", Bind: "127.0.0.1:0", Join: []string{founder.Bind}})
@@ -84,7 +83,7 @@ func (d deafClaimant) Claim(ctx context.Context, self member.Member) error {
 func TestAFounderThatEndsAfterItsClaimFoundsAtItsRestart(t *testing.T) {
 	f, agent := newFleet(t, openShop), consultest.Start(t)
 	found := consul.Discovery(agent.Addr(), consul.WithCluster("shop"), consul.WithLogger(slog.New(slog.DiscardHandler)))
-	founder := node.Config{Name: "w1", Type: "worker", Bind: f.addr(), DataDir: t.TempDir(), Discovery: deafClaimant{found, found.(member.Arbiter)}}
+	founder := node.Config{Name: "w1", Type: "worker", Bind: rig.Addr(f), DataDir: t.TempDir(), Discovery: deafClaimant{found, found.(member.Arbiter)}}
 	first := f.start(founder)
 	f.alarm(first, "the answer is lost")
 	f.stop(first)

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -44,18 +44,12 @@ func (s *site) file(members ...string) *spec.Spec {
 	text := "cluster: test\napplications: {switch: {}}\ngroups: [{name: one, run: [switch]}]\nmembers:\n"
 	for _, name := range members {
 		if s.addrs[name] == "" {
-			addr, err := porttest.Addr()
-			if err != nil {
-				s.t.Fatal(err)
-			}
-			s.addrs[name] = addr
+			s.addrs[name] = rig.Addr(s.t)
 		}
 		text += fmt.Sprintf("  %s: {addr: %q}\n", name, s.addrs[name])
 	}
 	file, err := spec.Parse([]byte(text))
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	rig.Check(s.t, err)
 	return file
 }
 
@@ -66,9 +60,7 @@ func (s *site) run(listed []string, members ...string) {
 		cfg := s.config(name)
 		cfg.Spec, cfg.Bind, cfg.Discovery = s.file(listed...), "", nil
 		n, err := Start(cfg)
-		if err != nil {
-			s.t.Fatal(err)
-		}
+		rig.Check(s.t, err)
 		s.nodes[name] = n
 	}
 }

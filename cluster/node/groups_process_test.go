@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -29,9 +30,7 @@ func amply(t *testing.T) context.Context {
 func (c *cluster) dict(at, name string) (*gdict.Dict, *genleader.Group) {
 	c.t.Helper()
 	dict, group, err := c.nodes[at].OpenDict(name)
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	rig.Check(c.t, err)
 	return dict, group
 }
 

@@ -29,7 +29,7 @@ func TestAnActiveThatIgnoresItsOrderIsSucceededWhenItsLeaseIsOver(t *testing.T) 
 
 	before := c.judge.holds()
 	ordered := now()
-	fmt.Fprintln(c.running["w1"].stdin, wordHurry)
+	fmt.Fprintln(c.running["w1"].In, wordHurry)
 	c.await("an alarm", func() string {
 		for _, alarm := range c.says("w1").Alarms {
 			if strings.Contains(alarm, "a1 has not said") && strings.Contains(alarm, "it gets no more leases") {
@@ -57,7 +57,7 @@ func TestAnActiveThatIgnoresItsOrderIsSucceededWhenItsLeaseIsOver(t *testing.T) 
 		t.Errorf("%v, although the lease of %v had not ended", next, last)
 	}
 	select {
-	case <-c.running["a1"].exited:
+	case <-c.running["a1"].Ended:
 		t.Error("a1 has ended: it shows nothing")
 	default:
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -108,9 +109,7 @@ func (c *cluster) refusals(leader string, groups map[string]*genleader.Group) {
 		if name == leader || name == "w1" {
 			continue
 		}
-		if err := group.Leave(amply(c.t)); err != nil {
-			c.t.Fatal(err)
-		}
+		rig.Check(c.t, group.Leave(amply(c.t)))
 		if got := c.names(name); got != clusterGroup {
 			c.t.Errorf("%s has left, and shows %q", name, got)
 		}

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 )
 
 // TestAnActiveThatIsToldToStopHandsOver, seven times of seven: whoever is active gets SIGTERM, ends with status 0, and the
@@ -19,15 +18,8 @@ func TestAnActiveThatIsToldToStopHandsOver(t *testing.T) {
 	for round := range 7 {
 		was, epoch := active, c.judge.holds().Epoch
 		p := c.running[was]
-		if err := p.Process.Signal(syscall.SIGTERM); err != nil {
-			t.Fatal(err)
-		}
-		select {
-		case <-p.exited:
-		case <-time.After(patience):
-			t.Fatalf("round %d: %s does not end", round, was)
-		}
-		if code := p.ProcessState.ExitCode(); code != 0 {
+		p.Signal(syscall.SIGTERM)
+		if code := p.Exit(patience); code != 0 {
 			t.Fatalf("round %d: %s ends with %d\n%s", round, was, code, c.logs[was])
 		}
 		delete(c.running, was)

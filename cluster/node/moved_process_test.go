@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/keyring"
 	"github.com/gendac/gendac/cluster/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/member/memory"
@@ -31,10 +32,10 @@ func TestMembersMoveAndAddressesAreReused(t *testing.T) {
 	worker := func(name, addr string) *node.Node {
 		return f.start(node.Config{Name: name, Type: "worker", Bind: addr, DataDir: filepath.Join(dir, name), Discovery: board.Discovery(), Bootstrap: name == "w1"})
 	}
-	reused := f.addr()
-	w1 := worker("w1", f.addr())
+	reused := rig.Addr(f)
+	w1 := worker("w1", rig.Addr(f))
 	f.has(w1, "w1")
-	w2, w3 := worker("w2", f.addr()), worker("w3", reused)
+	w2, w3 := worker("w2", rig.Addr(f)), worker("w3", reused)
 	f.has(w2, "w1", "w2", "w3")
 	f.has(w3, "w1", "w2", "w3")
 
@@ -51,7 +52,7 @@ func TestMembersMoveAndAddressesAreReused(t *testing.T) {
 		t.Errorf("the links of the member at the reused address have changed %d times", n)
 	}
 
-	moved := f.addr()
+	moved := rig.Addr(f)
 	w3 = worker("w3", moved)
 	f.until("w3 is admitted at its new address", func() bool { return w1.Specification().Spec.Members["w3"].Addr == moved })
 	f.has(w3, "w1", "w2", "w3", "w4")
@@ -65,7 +66,7 @@ func TestTwoClustersWithTheCertificateOfATypeFindEachOther(t *testing.T) {
 		cfg.TLS = ca.Issue(t, "any", func(c *x509.Certificate) { c.URIs = []*url.URL{keyring.TypeURI("worker")} })
 		return f.start(cfg)
 	}
-	dir, addrs := t.TempDir(), map[string]string{"w1": f.addr(), "w2": f.addr()}
+	dir, addrs := t.TempDir(), map[string]string{"w1": rig.Addr(f), "w2": rig.Addr(f)}
 	for name, addr := range addrs {
 		alone := worker(name, addr, node.Config{DataDir: dir, Bootstrap: true})
 		f.has(alone, name)

@@ -3,11 +3,10 @@
 package node_test
 
 import (
-	"errors"
 	"net"
-	"os"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/netnstest"
 )
 
@@ -21,15 +20,7 @@ type namespaces struct {
 // or fails when CI=true.
 func newNamespaces(t *testing.T) *namespaces {
 	t.Helper()
-	n, err := netnstest.New(names...)
-	if errors.Is(err, netnstest.ErrNotPermitted) && os.Getenv("CI") != "true" {
-		t.Skip(err)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = n.Close() })
-	return &namespaces{n, t}
+	return &namespaces{rig.Network(t, names...), t}
 }
 
 func (n *namespaces) addr(member string) string      { return n.Addr(member) }
@@ -39,16 +30,9 @@ func (n *namespaces) command(member string, argv ...string) []string {
 	return n.Command(member, argv...)
 }
 
-func (n *namespaces) must(err error) {
-	n.t.Helper()
-	if err != nil {
-		n.t.Fatal(err)
-	}
-}
-
-func (n *namespaces) cut(from, to string)    { n.t.Helper(); n.must(n.Cut(from, to)) }
-func (n *namespaces) isolate(member string)  { n.t.Helper(); n.must(n.Isolate(member)) }
-func (n *namespaces) outbound(member string) { n.t.Helper(); n.must(n.Outbound(member)) }
-func (n *namespaces) inbound(member string)  { n.t.Helper(); n.must(n.Inbound(member)) }
-func (n *namespaces) replace(member string)  { n.t.Helper(); n.must(n.Replace(member)) }
-func (n *namespaces) heal()                  { n.t.Helper(); n.must(n.Heal()) }
+func (n *namespaces) cut(from, to string)    { n.t.Helper(); rig.Check(n.t, n.Cut(from, to)) }
+func (n *namespaces) isolate(member string)  { n.t.Helper(); rig.Check(n.t, n.Isolate(member)) }
+func (n *namespaces) outbound(member string) { n.t.Helper(); rig.Check(n.t, n.Outbound(member)) }
+func (n *namespaces) inbound(member string)  { n.t.Helper(); rig.Check(n.t, n.Inbound(member)) }
+func (n *namespaces) replace(member string)  { n.t.Helper(); rig.Check(n.t, n.Replace(member)) }
+func (n *namespaces) heal()                  { n.t.Helper(); rig.Check(n.t, n.Heal()) }

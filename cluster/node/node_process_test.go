@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
@@ -140,9 +141,7 @@ func (c *cluster) start(names ...string) {
 	c.t.Helper()
 	for _, name := range names {
 		n, err := Start(c.config(name))
-		if err != nil {
-			c.t.Fatal(err)
-		}
+		rig.Check(c.t, err)
 		c.nodes[name] = n
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/keyring"
 	"github.com/gendac/gendac/cluster/keyring/keyringtest"
@@ -27,7 +28,6 @@ import (
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
 )
@@ -47,7 +47,7 @@ func (quietTill) Start(*app.Context, app.Start) error { return nil }
 type fleet struct {
 	*testing.T
 	file string
-	logs logBuffer
+	logs rig.Log
 }
 
 func newFleet(t *testing.T, file string) *fleet {
@@ -59,14 +59,6 @@ func newFleet(t *testing.T, file string) *fleet {
 		}
 	})
 	return f
-}
-
-func (f *fleet) addr() string {
-	addr, err := porttest.Addr()
-	if err != nil {
-		f.Fatal(err)
-	}
-	return addr
 }
 
 // try starts a member. It gets the file unless it has the name of the cluster, and is in memory unless it has a directory.
@@ -89,19 +81,13 @@ func (f *fleet) try(cfg node.Config) (n *node.Node, err error) {
 func (f *fleet) start(cfg node.Config) *node.Node {
 	f.Helper()
 	n, err := f.try(cfg)
-	if err != nil {
-		f.Fatal(err)
-	}
+	rig.Check(f, err)
 	return n
 }
 
 func (f *fleet) until(what string, holds func() bool) {
 	f.Helper()
-	for deadline := time.Now().Add(patience); !holds(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			f.Fatalf("not within %v: %s", patience, what)
-		}
-	}
+	rig.Patience{Within: patience, Every: 20 * time.Millisecond}.Until(f, what, holds)
 }
 
 // has waits until a member is ready, lists just these members, all of them up, and the unit runs.
@@ -130,14 +116,12 @@ func (f *fleet) alarm(n *node.Node, text string) {
 
 func (f *fleet) stop(n *node.Node) {
 	f.Helper()
-	if err := n.Stop(f.Context()); err != nil {
-		f.Fatal(err)
-	}
+	rig.Check(f, n.Stop(f.Context()))
 }
 
 func TestProcessesAreAdmittedRefusedAndForgotten(t *testing.T) {
 	f := newFleet(t, openShop)
-	join := []string{f.addr()}
+	join := []string{rig.Addr(f)}
 	w1 := f.start(node.Config{Name: "w1", Type: "worker", Bind: join[0], Bootstrap: true})
 	f.start(node.Config{Name: "w2", Type: "worker", Cluster: "shop", Bind: "127.0.0.1:0", Join: join, Labels: map[string]string{"zone": "b"}})
 	front := f.start(node.Config{Type: "web", Cluster: "shop", Bind: ":0", Join: join})
@@ -230,7 +214,7 @@ func TestConsulChoosesOneFounderOnce(t *testing.T) {
 
 func TestACertificateSpeaksForItsOpenTypeAlone(t *testing.T) {
 	f, ca := newFleet(t, ""), keyringtest.New(t)
-	a1, b1 := f.addr(), f.addr()
+	a1, b1 := rig.Addr(f), rig.Addr(f)
 	f.file = openShop + fmt.Sprintf("members: {a1: {addr: %q}}", a1)
 	ofType := func(openType string) *keyring.Files {
 		return ca.Issue(t, "b1", func(c *x509.Certificate) { c.URIs = []*url.URL{keyring.TypeURI(openType)} }) // the DNS name does not count
@@ -263,7 +247,7 @@ func TestACertificateSpeaksForItsOpenTypeAlone(t *testing.T) {
 
 func TestAdmittedMembersRestartWithTheirStateAndTheirGroups(t *testing.T) {
 	f, dir := newFleet(t, openShop), t.TempDir()
-	all, addrs := []string{"w1", "w2", "w3"}, []string{f.addr(), f.addr(), f.addr()}
+	all, addrs := []string{"w1", "w2", "w3"}, []string{rig.Addr(f), rig.Addr(f), rig.Addr(f)}
 	run := func(cluster string) (nodes []*node.Node, dicts []*gdict.Dict) {
 		for i, name := range all {
 			cfg := node.Config{Name: name, Type: "worker", Cluster: cluster, Bind: addrs[i], DataDir: filepath.Join(dir, name)}
@@ -308,7 +292,7 @@ func TestANamelessClusterIsRestoredUnderNewNames(t *testing.T) {
 	if _, err := node.Restore(t.Context(), node.RestoreConfig{From: dir + "/backup", Name: "w2", DataDir: dir + "/w2"}); err != nil {
 		t.Fatal(err)
 	}
-	join := []string{f.addr()}
+	join := []string{rig.Addr(f)}
 	restored := f.start(node.Config{Name: "w2", Type: "worker", Bind: join[0], DataDir: dir + "/w2"})
 	joined := f.start(node.Config{Name: "w3", Type: "worker", Bind: "127.0.0.1:0", Join: join})
 	f.until("the apples are there", func() bool { e, _ := joined.Dict().Find("apples"); return string(e.Value) == "3" })
@@ -325,7 +309,7 @@ func TestANamelessClusterIsRestoredUnderNewNames(t *testing.T) {
 
 func TestAReplacedMachineThatBootsAgainIsRefused(t *testing.T) {
 	f := newFleet(t, "")
-	a1, b1, c1, old := f.addr(), f.addr(), f.addr(), f.addr()
+	a1, b1, c1, old := rig.Addr(f), rig.Addr(f), rig.Addr(f), rig.Addr(f)
 	const file = "cluster: shop\nmembers: {a1: {addr: %q}, b1: {addr: %q}, c1: {addr: %q}}\napplications: {till: {}}\ngroups: [{name: till, on: [c1], run: [till]}]"
 	f.file = fmt.Sprintf(file, a1, b1, c1)
 	first := f.start(node.Config{Name: "a1"})

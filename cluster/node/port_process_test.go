@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/roles"
@@ -84,13 +85,9 @@ func TestAMemberThatFailsStopsItsApplicationsWhileConsulHangs(t *testing.T) {
 func closePort(t *testing.T, addr string) {
 	t.Helper()
 	entries, err := os.ReadDir("/proc/self/fd")
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	want, err := net.ResolveTCPAddr("tcp", addr)
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	for _, e := range entries {
 		fd, err := strconv.Atoi(e.Name())
 		if err != nil {
@@ -102,9 +99,7 @@ func closePort(t *testing.T, addr string) {
 		}
 		at, err := syscall.Getsockname(fd)
 		if in, ok := at.(*syscall.SockaddrInet4); err == nil && ok && in.Port == want.Port {
-			if err := syscall.Shutdown(fd, syscall.SHUT_RDWR); err != nil {
-				t.Fatal(err)
-			}
+			rig.Check(t, syscall.Shutdown(fd, syscall.SHUT_RDWR))
 			return
 		}
 	}

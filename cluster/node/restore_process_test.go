@@ -17,6 +17,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -40,9 +41,7 @@ func newRestorable(t *testing.T) *restorable {
 
 func (c *restorable) ok(_ any, err error) {
 	c.t.Helper()
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	rig.Check(c.t, err)
 }
 
 func (c *restorable) run(names ...string) {

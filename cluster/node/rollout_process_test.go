@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -34,7 +35,7 @@ func TestARevisionWhoseApplicationExitsIsNotProven(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	first := f.addr()
+	first := rig.Addr(f)
 	start := func(name, revision string, till app.App) (*node.Node, func() admin.Readiness) {
 		s, err := spec.Parse([]byte(openShop))
 		if err != nil {
@@ -85,7 +86,7 @@ func TestARevisionWhoseApplicationExitsIsNotProven(t *testing.T) {
 func TestTheFileOfARolloutIsAppliedOnce(t *testing.T) {
 	t.Parallel()
 	f, dir := newFleet(t, openShop), t.TempDir()
-	addr := f.addr()
+	addr := rig.Addr(f)
 	start := func(apply bool) *node.Node {
 		n := f.start(node.Config{Name: "w1", Type: "worker", Bind: addr, DataDir: dir, Bootstrap: true, ApplyFile: apply})
 		f.has(n, "w1")

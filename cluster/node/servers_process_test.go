@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/node"
@@ -31,9 +32,7 @@ func (f *fleet) vote(at *node.Node, names ...string) {
 func (f *fleet) apply(at *node.Node, file string) error {
 	f.Helper()
 	next, err := spec.Parse([]byte(file))
-	if err != nil {
-		f.Fatal(err)
-	}
+	rig.Check(f, err)
 	_, err = at.Control().Apply(f.Context(), next, admin.ApplyOptions{})
 	return err
 }
@@ -74,7 +73,7 @@ func TestARunningClusterIsGivenServers(t *testing.T) {
 		t.Run(form, func(t *testing.T) {
 			f, addrs, named := newFleet(t, openShop), []string{}, ""
 			for range 3 {
-				addrs = append(addrs, f.addr())
+				addrs = append(addrs, rig.Addr(f))
 			}
 			if form == "named" {
 				named = fmt.Sprintf("members: {a1: {addr: %q, type: worker}, a2: {addr: %q, type: worker}, a3: {addr: %q, type: worker}}", addrs[0], addrs[1], addrs[2])

@@ -10,31 +10,21 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
 // startAlone starts a cluster of one member, and returns when its group runs.
 func startAlone(t *testing.T) (*Node, *spec.Spec) {
 	t.Helper()
-	addr, err := porttest.Addr()
-	if err != nil {
-		t.Fatal(err)
-	}
-	given, err := spec.Parse([]byte("{cluster: c, members: {a: {addr: '" + addr + "'}}, applications: {d: {config: {k: [v]}}}, groups: [{name: g, copies: 2, run: [d]}]}"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	given, err := spec.Parse([]byte("{cluster: c, members: {a: {addr: '" + rig.Addr(t) + "'}}, applications: {d: {config: {k: [v]}}}, groups: [{name: g, copies: 2, run: [d]}]}"))
+	rig.Check(t, err)
 	n, err := Start(Config{Name: "a", Spec: given, InMemory: true, Apps: app.Registry{"d": func() app.App { return &recorder{log: &journal{}} }}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	t.Cleanup(func() { _ = n.Shutdown(amply(t), true) })
-	if err := n.Control().AwaitVersion(amply(t), 1); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, n.Control().AwaitVersion(amply(t), 1))
 	return n, given
 }
 

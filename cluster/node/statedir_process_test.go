@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -18,9 +19,7 @@ import (
 func alone(t *testing.T) *spec.Spec {
 	t.Helper()
 	what, err := spec.Parse([]byte(`{cluster: alone, members: {solo: {}}}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	return what
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/spec"
@@ -155,15 +156,11 @@ func startHoldouts(t *testing.T, in string) (*cluster, *holdoutLog) {
 	for _, name := range []string{"a1", "b1", "w1"} {
 		cfg := c.config(name)
 		s, err := spec.Parse([]byte(text))
-		if err != nil {
-			t.Fatal(err)
-		}
+		rig.Check(t, err)
 		cfg.Spec, cfg.Discovery = s, slowToLeave{cfg.Discovery}
 		cfg.Apps = app.Registry{"switch": func() app.App { return &holdout{member: name, in: in, log: log} }}
 		n, err := Start(cfg)
-		if err != nil {
-			t.Fatal(err)
-		}
+		rig.Check(t, err)
 		c.nodes[name] = n
 	}
 	return c, log

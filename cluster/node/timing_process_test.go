@@ -15,13 +15,6 @@ import (
 
 var leaderFaults = flag.Int("leader-faults", 0, "how many rounds TestAnActiveOutlastsItsLeaderOnSlowLinks makes with the default timing")
 
-func (c *cluster) signalMember(name string, s syscall.Signal) {
-	c.t.Helper()
-	if err := c.running[name].Process.Signal(s); err != nil {
-		c.t.Fatal(err)
-	}
-}
-
 func TestAMemberRestartedWithALongerLeaseDoesNotOverlap(t *testing.T) {
 	t.Parallel()
 	c := newClusterWith(t, newLoopback(t), "safe", t.TempDir())
@@ -30,7 +23,7 @@ func TestAMemberRestartedWithALongerLeaseDoesNotOverlap(t *testing.T) {
 	c.start("b1")
 	c.settle("a1")
 	c.switchover("a1")
-	c.signalMember("b1", syscall.SIGSTOP)
+	c.running["b1"].Signal(syscall.SIGSTOP)
 	before := c.judge.holds()
 	c.await("active at a1", func() string {
 		if c.judge.holds().Member == "a1" {
@@ -126,12 +119,12 @@ func TestAnActiveOutlastsItsLeaderOnSlowLinks(t *testing.T) {
 		time.Sleep(scale * 1500 * time.Millisecond) // until the leader has measured it
 		leader, before := c.leader(), c.judge.holds()
 		if round%2 == 0 {
-			c.signalMember(leader, syscall.SIGSTOP)
+			c.running[leader].Signal(syscall.SIGSTOP)
 		}
 		ports[leader].deaf.Store(round%2 == 1)
 		time.Sleep(scale * 1600 * time.Millisecond)
 		ports[leader].deaf.Store(false)
-		c.signalMember(leader, syscall.SIGCONT)
+		c.running[leader].Signal(syscall.SIGCONT)
 		c.await("led by another", func() string {
 			if now := c.leader(); now == "" || now == leader {
 				return "another leader than " + leader
