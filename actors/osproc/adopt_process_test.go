@@ -15,6 +15,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // detached leaves an active service behind, and returns its process id.
@@ -24,9 +25,9 @@ func detached(t *testing.T, cfg osproc.Config) int {
 	s.start(app.Active, 1)
 	pid := pidOf(t, cfg.Dir)
 	s.quit()
-	succeeds(t, s.app.(app.Detacher).Detach(s.ctx))
+	rig.Check(t, s.app.(app.Detacher).Detach(s.ctx))
 	t.Cleanup(func() {
-		if alive(pid) {
+		if rig.Alive(pid) {
 			_ = unix.Kill(pid, unix.SIGKILL)
 		}
 	})
@@ -51,10 +52,10 @@ func TestADetachedProcessIsAdoptedAndGuardedAgain(t *testing.T) {
 			time.Sleep(roleLease) // it writes meanwhile
 			s := newSite(t, cfg)
 			s.start(app.Active, 2)
-			if !alive(pid) || pidOf(t, s.dir) != pid {
+			if !rig.Alive(pid) || pidOf(t, s.dir) != pid {
 				t.Fatal("the process has not lived on")
 			}
-			if got := next(t, s.lines, "output"); got != "tick" {
+			if got := rig.Receive(t, s.lines, soon, "output"); got != "tick" {
 				t.Errorf("its output is %q", got)
 			}
 			s.cut.Store(true)
@@ -62,7 +63,7 @@ func TestADetachedProcessIsAdoptedAndGuardedAgain(t *testing.T) {
 				gone(t, []int{pid}, 30*time.Second)
 				return
 			}
-			comesTrue(t, "a demote or a kill", func() bool { return contents(s.dir, "role") == "standby" || !alive(pid) })
+			eventually(t, "a demote or a kill", func() bool { return contents(s.dir, "role") == "standby" || !rig.Alive(pid) })
 			if n := strings.Count(contents(s.dir, "hooks"), "promote"); n != 1 {
 				t.Errorf("%d promotes", n)
 			}
@@ -75,13 +76,13 @@ func TestAMemberThatIsKilledInMaintenanceLeavesItsService(t *testing.T) {
 	dir := t.TempDir()
 	member := startServiceMember(t, dir, "maintained")
 	pid := pidOf(t, dir)
-	succeeds(t, member.Kill())
+	rig.Check(t, member.Kill())
 	time.Sleep(roleLease)
 	s := newSite(t, database(dir))
 	s.start(app.Active, 2)
 	wantHooks(t, dir, "promote pair 1 b1")
-	succeeds(t, unix.Kill(pid, unix.SIGKILL))
-	if err := next(t, s.failed, "crash"); !strings.Contains(err.Error(), "exit status 137") {
+	rig.Check(t, unix.Kill(pid, unix.SIGKILL))
+	if err := rig.Receive(t, s.failed, soon, "crash"); !strings.Contains(err.Error(), "exit status 137") {
 		t.Errorf("its crash is told as %v", err)
 	}
 }
@@ -104,11 +105,11 @@ func TestADetachedActiveDoesNotStayActiveUnasked(t *testing.T) {
 			if s.try(app.Active, 2) == nil {
 				t.Error("it started")
 			}
-			succeeds(t, s.stop())
+			rig.Check(t, s.stop())
 			return false
 		},
 		"deposed": func(t *testing.T, cfg osproc.Config) bool {
-			succeeds(t, osproc.App(cfg)().(app.Deposer).Depose(context.Background(), app.Site{Instance: "pair/db", Member: "b1"}))
+			rig.Check(t, osproc.App(cfg)().(app.Deposer).Depose(context.Background(), app.Site{Instance: "pair/db", Member: "b1"}))
 			return false
 		},
 	} {
@@ -116,8 +117,8 @@ func TestADetachedActiveDoesNotStayActiveUnasked(t *testing.T) {
 			t.Parallel()
 			cfg := database(t.TempDir())
 			pid := detached(t, cfg)
-			if runsOn := then(t, cfg); alive(pid) != runsOn || !strings.Contains(contents(cfg.Dir, "hooks"), "demote") {
-				t.Errorf("it runs: %t, want %t; hooks: %q", alive(pid), runsOn, contents(cfg.Dir, "hooks"))
+			if runsOn := then(t, cfg); rig.Alive(pid) != runsOn || !strings.Contains(contents(cfg.Dir, "hooks"), "demote") {
+				t.Errorf("it runs: %t, want %t; hooks: %q", rig.Alive(pid), runsOn, contents(cfg.Dir, "hooks"))
 			}
 		})
 	}
@@ -131,8 +132,8 @@ func TestTheKilledGuardOfAnAdoptedProcessLeavesNothing(t *testing.T) {
 	s := newSite(t, cfg)
 	s.start(app.Active, 2)
 	all := pids(t, contents(s.dir, "pid"))
-	succeeds(t, unix.Kill(all[2], unix.SIGKILL))
-	if err := next(t, s.failed, "crash"); alive(all[0]) || alive(all[1]) {
+	rig.Check(t, unix.Kill(all[2], unix.SIGKILL))
+	if err := rig.Receive(t, s.failed, soon, "crash"); rig.Alive(all[0]) || rig.Alive(all[1]) {
 		t.Errorf("something runs after %v", err)
 	}
 }
@@ -155,12 +156,12 @@ func TestAnAddressGoesWithTheRoleAndOutlivesMaintenance(t *testing.T) {
 	s := newSite(t, cfg)
 	s.start(app.Active, 2)
 	want("after the adoption", true)
-	succeeds(t, s.demote())
+	rig.Check(t, s.demote())
 	s.start(app.Standby, 3)
 	want("as a standby", false)
 	s.start(app.Active, 4)
 	want("after promote", true)
-	succeeds(t, s.stop())
+	rig.Check(t, s.stop())
 	want("after the stop", false)
-	comesTrue(t, "no socket is left", func() bool { left, _ := os.ReadDir(cfg.StateDir); return len(left) == 0 })
+	eventually(t, "no socket is left", func() bool { left, _ := os.ReadDir(cfg.StateDir); return len(left) == 0 })
 }

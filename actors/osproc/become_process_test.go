@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 func TestOnlyWhatIsNamedIsInherited(t *testing.T) {
@@ -101,7 +102,7 @@ func TestACommandOfAnotherUserEndsWithItsGuard(t *testing.T) {
 	if err := unix.Kill(ids[1], unix.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	_ = next(t, b.failed, "failure")
+	_ = rig.Receive(t, b.failed, soon, "failure")
 	gone(t, ids, time.Second)
 }
 

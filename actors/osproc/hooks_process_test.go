@@ -14,6 +14,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // noted returns what the commands of a test have written into its file.
@@ -50,7 +51,7 @@ func TestWhatIsSetUpAroundAProcess(t *testing.T) {
 	if err := unix.Kill(pids(t, b.line(t))[0], unix.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	_ = next(t, b.failed, "failure")
+	_ = rig.Receive(t, b.failed, soon, "failure")
 	if got := noted(t, notes); got != "start:takeover:a1 runs lost" {
 		t.Errorf("it was killed: %s", got)
 	}
@@ -71,7 +72,7 @@ func TestAStartFailsWithWhatComesBeforeIt(t *testing.T) {
 // TestASlowPreparationKeepsTheLease: it takes longer than the lease, which is renewed meanwhile.
 func TestASlowPreparationKeepsTheLease(t *testing.T) {
 	cmd, ids := startMember(t, "ON_START=sleep 2")
-	if !alive(ids[0]) {
+	if !rig.Alive(ids[0]) {
 		t.Error("it does not run")
 	}
 	_ = cmd.Process.Kill()

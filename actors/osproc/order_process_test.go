@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // A pile is three ordered applications. The later the application, the slower its hook.
@@ -37,7 +38,7 @@ func startPile(t *testing.T, leaseFor time.Duration) *pile {
 			Fail: func(err error) { p.failed <- err },
 		})
 		a := osproc.App(cfg)()
-		succeeds(t, a.Start(ctx, app.Start{Role: app.Active}))
+		rig.Check(t, a.Start(ctx, app.Start{Role: app.Active}))
 		t.Cleanup(func() {
 			leave()
 			_, _ = a.Stop(ctx)
@@ -60,8 +61,8 @@ func TestTheCleanupOfACrashWaitsForTheLaterApplications(t *testing.T) {
 	t.Parallel()
 	p := startPile(t, time.Hour)
 	eventually(t, "a process id", func() bool { return noted(t, p.notes+".fs") != "" })
-	succeeds(t, unix.Kill(pids(t, noted(t, p.notes+".fs"))[0], unix.SIGKILL))
-	if err := next(t, p.failed, "the crash"); !strings.Contains(err.Error(), "exit status 137") {
+	rig.Check(t, unix.Kill(pids(t, noted(t, p.notes+".fs"))[0], unix.SIGKILL))
+	if err := rig.Receive(t, p.failed, soon, "the crash"); !strings.Contains(err.Error(), "exit status 137") {
 		t.Error(err)
 	}
 	time.Sleep(300 * time.Millisecond)

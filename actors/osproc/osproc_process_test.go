@@ -3,18 +3,14 @@
 package osproc_test
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -23,6 +19,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestMain is also the guard, and the member that the tests kill or pause.
@@ -41,6 +38,9 @@ func TestMain(m *testing.M) {
 
 // leaseTime is far more than a renewal or the start of a process takes on a busy machine.
 const leaseTime = time.Second
+
+// soon bounds the wait for a line or a failure.
+const soon = 10 * time.Second
 
 // member runs a process under a lease that it renews, until it is killed.
 func member(script string) {
@@ -71,12 +71,8 @@ func member(script string) {
 }
 
 func config(script string) osproc.Config {
-	self, err := os.Executable()
-	if err != nil {
-		panic(err)
-	}
 	return osproc.Config{
-		Command: []string{"sh", "-c", script}, Guard: []string{self, "guard"},
+		Command: []string{"sh", "-c", script}, Guard: []string{rig.Self().Path, "guard"},
 		// A program under the race detector sleeps for a second before it exits; this one is also the guard.
 		Env: map[string]string{"COLOUR": "blue", "GORACE": "atexit_sleep_ms=0"}, StopTimeout: 300 * time.Millisecond,
 	}
@@ -133,18 +129,7 @@ func (l *lines) Handle(_ context.Context, r slog.Record) error {
 
 func (b *bench) line(t *testing.T) string {
 	t.Helper()
-	return next(t, b.lines, "a line of output")
-}
-
-func next[T any](t *testing.T, from <-chan T, what string) T {
-	t.Helper()
-	select {
-	case v := <-from:
-		return v
-	case <-time.After(10 * time.Second):
-		t.Fatalf("no %s within 10s", what)
-		panic("unreachable")
-	}
+	return rig.Receive(t, b.lines, soon, "a line of output")
 }
 
 // pids reads the process ids that a script printed on its first line.
@@ -161,21 +146,11 @@ func pids(t *testing.T, line string) []int {
 	return ids
 }
 
-// alive says whether a process runs; a zombie does not.
-func alive(pid int) bool {
-	stat, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "stat"))
-	if err != nil {
-		return false
-	}
-	_, after, _ := strings.Cut(string(stat), ") ")
-	return !strings.HasPrefix(after, "Z") && !strings.HasPrefix(after, "X")
-}
-
 func gone(t *testing.T, ids []int, within time.Duration) time.Duration {
 	t.Helper()
 	began := time.Now()
 	for _, id := range ids {
-		for alive(id) {
+		for rig.Alive(id) {
 			if time.Since(began) > within {
 				t.Fatalf("process %d still runs after %v", id, within)
 			}
@@ -253,7 +228,7 @@ func TestAProcessReadsItsNewConfigurationOnASignal(t *testing.T) {
 	if err := app.Reconfigure(deaf.app, deaf.ctx, `{"limit":5}`); !errors.Is(err, app.ErrRestart) || !strings.Contains(err.Error(), "sh does not handle SIGHUP") {
 		t.Errorf("one that does not handle the signal: %v", err)
 	}
-	if !alive(ids[0]) {
+	if !rig.Alive(ids[0]) {
 		t.Error("it was ended by the signal")
 	}
 }
@@ -268,7 +243,7 @@ func TestTermIsHonoured(t *testing.T) {
 	if _, err := b.app.Stop(b.ctx); err != nil {
 		t.Fatal(err)
 	}
-	if alive(ids[0]) {
+	if rig.Alive(ids[0]) {
 		t.Error("the process runs after Stop")
 	}
 	if got := b.line(t); got != "bye" {
@@ -287,7 +262,7 @@ func TestTermIsHonoured(t *testing.T) {
 func TestIgnoredTermEndsInKillOfTheWholeGroup(t *testing.T) {
 	b := put(t, config(stubborn), app.Start{Role: app.Active, Epoch: 1})
 	ids := pids(t, b.line(t))
-	if len(ids) != 2 || !alive(ids[0]) || !alive(ids[1]) {
+	if len(ids) != 2 || !rig.Alive(ids[0]) || !rig.Alive(ids[1]) {
 		t.Fatalf("processes %v do not run", ids)
 	}
 	b.leave()
@@ -305,7 +280,7 @@ func TestAnEndByItselfIsACrashAndTakesTheGroupAlong(t *testing.T) {
 	b := put(t, config(`sleep 1000 & echo $!; exit 3`), app.Start{Role: app.Active, Epoch: 1})
 	ids := pids(t, b.line(t))
 	var exit *osproc.ExitError
-	if err := next(t, b.failed, "failure"); !errors.As(err, &exit) || exit.Status != "exit status 3" {
+	if err := rig.Receive(t, b.failed, soon, "failure"); !errors.As(err, &exit) || exit.Status != "exit status 3" {
 		t.Errorf("failure %v, want exit status 3", err)
 	}
 	gone(t, ids, 0)
@@ -323,7 +298,7 @@ func TestALeaseThatIsNotRenewedEndsTheGroup(t *testing.T) {
 		t.Fatal(err)
 	}
 	ids := pids(t, b.line(t))
-	_ = next(t, b.failed, "failure") // whatever it says, the group must be gone
+	_ = rig.Receive(t, b.failed, soon, "failure") // whatever it says, the group must be gone
 	gone(t, ids, 0)
 	t.Logf("gone %v after the end of the lease", time.Since(until))
 	if time.Now().Before(until) {
@@ -378,60 +353,36 @@ func TestStandbyRunsOnlyWhenAskedAndIsRestartedOnPromotion(t *testing.T) {
 }
 
 // startMember runs a member process of its own and returns it with the ids its application printed.
-func startMember(t *testing.T, env ...string) (*exec.Cmd, []int) {
+func startMember(t *testing.T, env ...string) (*rig.Process, []int) {
 	t.Helper()
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
+	cmd := rig.Self(env...)
+	cmd.Args = append(cmd.Args, "member", stubborn)
+	p := rig.Talk(t, cmd)
+	if line := p.Line(time.Minute); !strings.Contains(line, `msg="process started"`) || !strings.Contains(line, " command=sh pid=") {
+		t.Fatalf("the member printed %q, want the process id of its application", line)
 	}
-	cmd := exec.Command(self, "member", stubborn)
-	cmd.Env = append(os.Environ(), env...)
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	var once sync.Once
-	reap := func() { once.Do(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() }) }
-	t.Cleanup(reap)
-	text := bufio.NewReader(out)
-	if line, err := text.ReadString('\n'); err != nil || !strings.Contains(line, `msg="process started"`) || !strings.Contains(line, " command=sh pid=") {
-		t.Fatalf("the member printed %q %v, want the process id of its application", line, err)
-	}
-	line, err := text.ReadString('\n')
-	if err != nil {
-		t.Fatal(err)
-	}
-	go io.Copy(io.Discard, out) //nolint:errcheck // ends with the member
+	line := p.Line(time.Minute)
 	_, msg, found := strings.Cut(line, `line="`)
 	if !found {
 		t.Fatalf("the member printed %q", line)
 	}
 	msg, _, _ = strings.Cut(msg, `"`)
-	return cmd, pids(t, msg)
+	return p, pids(t, msg)
 }
 
 func TestAKilledMemberTakesTheGroupAlongWithinASecond(t *testing.T) {
 	cmd, ids := startMember(t)
 	time.Sleep(3 * leaseTime)
-	if !alive(ids[0]) || !alive(ids[1]) {
+	if !rig.Alive(ids[0]) || !rig.Alive(ids[1]) {
 		t.Fatal("the process did not outlive its first lease: renewals do not arrive")
 	}
-	if err := cmd.Process.Signal(unix.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
+	cmd.Signal(unix.SIGKILL)
 	t.Logf("gone after %v", gone(t, ids, time.Second))
 }
 
 func TestAPausedMemberLosesTheGroupBeforeItGoesOn(t *testing.T) {
 	cmd, ids := startMember(t)
-	if err := cmd.Process.Signal(unix.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	cmd.Signal(unix.SIGSTOP)
 	t.Logf("gone after %v of a lease of %v", gone(t, ids, 5*leaseTime), leaseTime)
-	if err := cmd.Process.Signal(unix.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
+	cmd.Signal(unix.SIGCONT)
 }

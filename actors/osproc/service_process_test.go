@@ -3,7 +3,6 @@
 package osproc_test
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"log/slog"
@@ -21,6 +20,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // roleLease leaves a demote a second if the member is paused.
@@ -90,7 +90,7 @@ func (s *site) try(role app.Role, epoch uint64) error {
 
 func (s *site) start(role app.Role, epoch uint64) {
 	s.t.Helper()
-	succeeds(s.t, s.try(role, epoch))
+	rig.Check(s.t, s.try(role, epoch))
 }
 
 func (s *site) demote() error {
@@ -106,35 +106,14 @@ func (s *site) stop() error {
 	return err
 }
 
-func succeeds(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func contents(dir, name string) string {
 	text, _ := os.ReadFile(filepath.Join(dir, name))
 	return strings.TrimSpace(string(text))
 }
 
-func place(t *testing.T, dir, name, text string) {
-	t.Helper()
-	succeeds(t, os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o644))
-}
-
-func comesTrue(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for began := time.Now(); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Since(began) > 30*time.Second {
-			t.Fatalf("not within 30s: %s", what)
-		}
-	}
-}
-
 func pidOf(t *testing.T, dir string) int {
 	t.Helper()
-	comesTrue(t, "a process id", func() bool { return contents(dir, "pid") != "" })
+	eventually(t, "a process id", func() bool { return contents(dir, "pid") != "" })
 	return pids(t, contents(dir, "pid"))[0]
 }
 
@@ -150,17 +129,17 @@ func TestOneProcessGoesThroughAllRoles(t *testing.T) {
 	s := newSite(t, database(t.TempDir()))
 	s.start(app.Standby, 1)
 	pid := pidOf(t, s.dir)
-	succeeds(t, s.app.(app.Follower).Follow(s.ctx, app.Peer{Member: "a1", Host: "10.0.0.1", Epoch: 1}))
+	rig.Check(t, s.app.(app.Follower).Follow(s.ctx, app.Peer{Member: "a1", Host: "10.0.0.1", Epoch: 1}))
 	s.start(app.Active, 2)
-	succeeds(t, s.demote())
+	rig.Check(t, s.demote())
 	s.start(app.Standby, 3)
 	s.start(app.Active, 4)
-	if pidOf(t, s.dir) != pid || !alive(pid) {
+	if pidOf(t, s.dir) != pid || !rig.Alive(pid) {
 		t.Error("the process was started again")
 	}
-	succeeds(t, s.stop())
+	rig.Check(t, s.stop())
 	wantHooks(t, s.dir, "follow pair 1 a1 10.0.0.1", "promote pair 2 b1 10.0.0.2", "demote pair 2", "promote pair 4 b1 10.0.0.2", "demote pair 4")
-	if alive(pid) {
+	if rig.Alive(pid) {
 		t.Error("the process runs after Stop")
 	}
 }
@@ -173,19 +152,19 @@ func TestAFailedDemoteKills(t *testing.T) {
 			cfg := database(t.TempDir())
 			cfg.StopTimeout, cfg.OnLost = 2*time.Second, []string{"touch", "lost"}
 			s := newSite(t, cfg)
-			place(t, s.dir, "promote.sh", "setsid sleep 1000 & echo $! > daemon")
+			rig.Write(t, s.dir, "promote.sh", "setsid sleep 1000 & echo $! > daemon", 0o644)
 			s.start(app.Active, 1)
 			pid, daemon := pidOf(t, s.dir), pids(t, contents(s.dir, "daemon"))[0]
-			if !alive(daemon) {
+			if !rig.Alive(daemon) {
 				t.Error("what promote has started does not run")
 			}
-			place(t, s.dir, "demote.sh", script)
-			succeeds(t, s.demote())
-			if _, err := os.Stat(filepath.Join(s.dir, "lost")); err != nil || alive(pid) || alive(daemon) {
-				t.Errorf("after Demote: on_lost %v, the process runs %t, the daemon %t", err, alive(pid), alive(daemon))
+			rig.Write(t, s.dir, "demote.sh", script, 0o644)
+			rig.Check(t, s.demote())
+			if _, err := os.Stat(filepath.Join(s.dir, "lost")); err != nil || rig.Alive(pid) || rig.Alive(daemon) {
+				t.Errorf("after Demote: on_lost %v, the process runs %t, the daemon %t", err, rig.Alive(pid), rig.Alive(daemon))
 			}
 			s.start(app.Standby, 2)
-			if !alive(pidOf(t, s.dir)) {
+			if !rig.Alive(pidOf(t, s.dir)) {
 				t.Error("no other process was started")
 			}
 		})
@@ -198,20 +177,20 @@ func TestAServiceThatStaysActiveAfterTheKillIsAFailedStop(t *testing.T) {
 	cfg.Probe = []string{"sh", "-c", "echo role=$(cat role)"} // as if the service was elsewhere
 	s := newSite(t, cfg)
 	s.start(app.Active, 1)
-	place(t, s.dir, "demote.sh", "echo busy >&2; exit 1")
+	rig.Write(t, s.dir, "demote.sh", "echo busy >&2; exit 1", 0o644)
 	for _, err := range []error{s.demote(), s.stop()} {
 		if err == nil || !strings.Contains(err.Error(), "its service is active") || !strings.Contains(err.Error(), "busy") {
 			t.Errorf("got %v", err)
 		}
 	}
-	place(t, s.dir, "demote.sh", "")
-	succeeds(t, s.stop())
+	rig.Write(t, s.dir, "demote.sh", "", 0o644)
+	rig.Check(t, s.stop())
 }
 
 func TestAFailedPromoteIsDemoted(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, database(t.TempDir()))
-	place(t, s.dir, "promote.sh", "echo active > role; echo half done; exit 3")
+	rig.Write(t, s.dir, "promote.sh", "echo active > role; echo half done; exit 3", 0o644)
 	if err := s.try(app.Active, 1); err == nil || !strings.Contains(err.Error(), "promote: sh ended: exit status 3: half done") {
 		t.Errorf("got %v", err)
 	}
@@ -226,12 +205,12 @@ func TestTheEndOfTheLeaseDemotes(t *testing.T) {
 	s.lease.Extend(time.Now(), time.Now().Add(2*roleLease))
 	s.start(app.Active, 1)
 	pid := pidOf(t, s.dir)
-	comesTrue(t, "a demote", func() bool { return strings.Contains(contents(s.dir, "hooks"), "demote") })
-	comesTrue(t, "the end of the lease", func() bool { return !s.ctx.Active() })
-	succeeds(t, s.demote())
+	eventually(t, "a demote", func() bool { return strings.Contains(contents(s.dir, "hooks"), "demote") })
+	eventually(t, "the end of the lease", func() bool { return !s.ctx.Active() })
+	rig.Check(t, s.demote())
 	wantHooks(t, s.dir, "promote pair 1 b1 10.0.0.2", "demote pair 1")
-	if !alive(pid) || len(s.failed) > 0 {
-		t.Errorf("the process runs: %t; %d crashes", alive(pid), len(s.failed))
+	if !rig.Alive(pid) || len(s.failed) > 0 {
+		t.Errorf("the process runs: %t; %d crashes", rig.Alive(pid), len(s.failed))
 	}
 }
 
@@ -240,12 +219,12 @@ func TestALeaseThatIsRenewedAfterAllPromotesAgain(t *testing.T) {
 	s := newSite(t, database(t.TempDir()))
 	s.cut.Store(true)
 	s.lease.Extend(time.Now(), time.Now().Add(2*roleLease))
-	place(t, s.dir, "demote.sh", "touch demoting")
+	rig.Write(t, s.dir, "demote.sh", "touch demoting", 0o644)
 	s.start(app.Active, 1)
-	comesTrue(t, "a demote", func() bool { _, err := os.Stat(filepath.Join(s.dir, "demoting")); return err == nil })
+	eventually(t, "a demote", func() bool { _, err := os.Stat(filepath.Join(s.dir, "demoting")); return err == nil })
 	s.renew()
 	s.cut.Store(false)
-	comesTrue(t, "a second promote", func() bool { return strings.Count(contents(s.dir, "hooks"), "promote") == 2 })
+	eventually(t, "a second promote", func() bool { return strings.Count(contents(s.dir, "hooks"), "promote") == 2 })
 	if len(s.failed) > 0 {
 		t.Error(<-s.failed)
 	}
@@ -276,14 +255,11 @@ func startServiceMember(t *testing.T, dir, mode string) *os.Process {
 
 func awaitPromoted(t *testing.T, cmd *exec.Cmd) *os.Process {
 	t.Helper()
-	out, err := cmd.StdoutPipe()
-	succeeds(t, err)
-	succeeds(t, cmd.Start())
-	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
-	if line, _ := bufio.NewReader(out).ReadString('\n'); line != "<nil>\n" {
+	p := rig.Talk(t, cmd)
+	if line := p.Line(time.Minute); line != "<nil>" {
 		t.Fatalf("the member says %q", line)
 	}
-	return cmd.Process
+	return p.Process
 }
 
 func TestTheGuardDemotesWithoutItsMember(t *testing.T) {
@@ -296,19 +272,19 @@ func TestTheGuardDemotesWithoutItsMember(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
-			place(t, dir, "demote.sh", c.demote)
+			rig.Write(t, dir, "demote.sh", c.demote, 0o644)
 			member := startServiceMember(t, dir, "guarded")
 			pid := pidOf(t, dir)
-			succeeds(t, member.Signal(c.signal))
+			rig.Check(t, member.Signal(c.signal))
 			if c.demote == "" {
-				comesTrue(t, "a demote", func() bool { return strings.Contains(contents(dir, "hooks"), "demote") })
+				eventually(t, "a demote", func() bool { return strings.Contains(contents(dir, "hooks"), "demote") })
 			}
 			if c.runsOn {
 				time.Sleep(roleLease / 2)
-				if !alive(pid) {
+				if !rig.Alive(pid) {
 					t.Error("the standby was killed")
 				}
-				succeeds(t, member.Kill())
+				rig.Check(t, member.Kill())
 			}
 			gone(t, []int{pid}, 15*time.Second) // less than StopTimeout
 		})
@@ -322,22 +298,22 @@ func TestAProbeNeedsNoInstanceAndAStrayActiveIsDemoted(t *testing.T) {
 	probe := func() app.Probe {
 		t.Helper()
 		found, err := a.Probe(context.Background(), at)
-		succeeds(t, err)
+		rig.Check(t, err)
 		return found
 	}
 	if got := probe(); got.Role != app.FoundStopped || got.Reason != "b1 -" {
 		t.Errorf("where nothing runs: %+v", got)
 	}
-	place(t, dir, "pid", fmt.Sprint(os.Getpid()))
-	place(t, dir, "role", "active")
+	rig.Write(t, dir, "pid", fmt.Sprint(os.Getpid()), 0o644)
+	rig.Write(t, dir, "role", "active", 0o644)
 	if got := probe(); got.Role != app.FoundActive || got.Position != 7 {
 		t.Errorf("started by hand: %+v", got)
 	}
-	place(t, dir, "demote.sh", "exit 0")
+	rig.Write(t, dir, "demote.sh", "exit 0", 0o644)
 	if err := a.Depose(context.Background(), at); err == nil {
 		t.Error("a demote without effect was taken for one")
 	}
-	place(t, dir, "demote.sh", "")
-	succeeds(t, a.Depose(context.Background(), at))
+	rig.Write(t, dir, "demote.sh", "", 0o644)
+	rig.Check(t, a.Depose(context.Background(), at))
 	wantHooks(t, dir, "demote pair 5 a1 h", "follow pair 5 a1 h")
 }

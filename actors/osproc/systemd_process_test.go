@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // The unit of a member kills what that has left in its cgroup.
@@ -21,9 +22,9 @@ func TestTheUnitOfAMemberSparesWhatIsDetached(t *testing.T) {
 			t.Parallel()
 			asRoot(t)
 			unit, dir := filepath.Join(delegate(t, &syscall.Credential{}), "member.service"), t.TempDir()
-			succeeds(t, os.Mkdir(unit, 0o755))
+			rig.Check(t, os.Mkdir(unit, 0o755))
 			t.Cleanup(func() { eventually(t, "an empty unit", func() bool { return os.Remove(unit) == nil }) })
-			opened := must(os.Open(unit))
+			opened := rig.Must(os.Open(unit))
 			defer opened.Close()
 			inUnit := func(cmd *exec.Cmd) *exec.Cmd {
 				cmd.SysProcAttr = &syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: int(opened.Fd())}
@@ -31,10 +32,10 @@ func TestTheUnitOfAMemberSparesWhatIsDetached(t *testing.T) {
 				return cmd
 			}
 			member, left := awaitPromoted(t, inUnit(exec.Command(os.Args[0], "service", dir, "maintained"))), inUnit(exec.CommandContext(t.Context(), "sleep", "1000"))
-			succeeds(t, left.Start())
+			rig.Check(t, left.Start())
 			go func() { _ = left.Wait() }()
 			pid := pidOf(t, dir)
-			succeeds(t, member.Kill())
+			rig.Check(t, member.Kill())
 			if out, err := inUnit(exec.Command("sh", "../../cluster/systemd/units/await-guards")).CombinedOutput(); err != nil {
 				t.Errorf("%v: %s", err, out)
 			}

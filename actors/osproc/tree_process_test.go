@@ -3,7 +3,6 @@
 package osproc_test
 
 import (
-	"bufio"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -21,6 +20,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // A host is a member process for one application. It says the descriptor of its ledger, and "ended" after a crash, or after the stop that a
@@ -61,35 +61,26 @@ type setting struct{ root, cgroup bool }
 func (s setting) String() string { return fmt.Sprintf("root=%t,cgroup=%t", s.root, s.cgroup) }
 
 type host struct {
-	cmd    *exec.Cmd
-	stop   func()
-	lines  chan string
+	*rig.Process
 	ledger *os.File
 	cgroup string
 }
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
 func nobody(t *testing.T) *syscall.Credential {
 	u := asRoot(t)
-	return &syscall.Credential{Uid: uint32(must(strconv.Atoi(u.Uid))), Gid: uint32(must(strconv.Atoi(u.Gid)))}
+	return &syscall.Credential{Uid: uint32(rig.Must(strconv.Atoi(u.Uid))), Gid: uint32(rig.Must(strconv.Atoi(u.Gid)))}
 }
 
 // openDir is a directory for all users.
 func openDir(t *testing.T) string {
-	dir := must(os.MkdirTemp("", "osproc-"))
+	dir := rig.Must(os.MkdirTemp("", "osproc-"))
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	return must(dir, os.Chmod(dir, 0o777))
+	return rig.Must(dir, os.Chmod(dir, 0o777))
 }
 
 // delegate creates a cgroup below that of the test, for a user.
 func delegate(t *testing.T, to *syscall.Credential) string {
-	_, own, _ := strings.Cut("\n"+string(must(os.ReadFile("/proc/self/cgroup"))), "\n0::")
+	_, own, _ := strings.Cut("\n"+string(rig.Must(os.ReadFile("/proc/self/cgroup"))), "\n0::")
 	for _, mount := range []string{"/sys/fs/cgroup", "/sys/fs/cgroup/unified"} {
 		parent := mount + strings.TrimSpace(own)
 		if _, err := os.Stat(parent + "/cgroup.controllers"); err != nil {
@@ -103,7 +94,7 @@ func delegate(t *testing.T, to *syscall.Credential) string {
 			eventually(t, "an empty cgroup without children", func() bool { return os.Remove(dir) == nil })
 		})
 		for _, path := range []string{dir, dir + "/cgroup.procs"} {
-			must(0, os.Chown(path, int(to.Uid), int(to.Gid)))
+			rig.Check(t, os.Chown(path, int(to.Uid), int(to.Gid)))
 		}
 		return dir
 	}
@@ -113,39 +104,27 @@ func delegate(t *testing.T, to *syscall.Credential) string {
 
 func eventually(t *testing.T, what string, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); !holds(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited in vain for %s", what)
-		}
-	}
+	rig.Patience{Within: 30 * time.Second, Every: 10 * time.Millisecond}.Until(t, what, holds)
 }
 
 func (s setting) start(t *testing.T, cfg osproc.Config) *host {
 	t.Helper()
 	cfg.Guard = nil
-	h, user := &host{cmd: exec.Command("/proc/self/exe", "host", string(must(json.Marshal(cfg)))), lines: make(chan string, 3)}, nobody(t)
-	h.cmd.Dir, h.cmd.Stderr, h.cmd.SysProcAttr = "/", t.Output(), &syscall.SysProcAttr{}
+	h, cmd, user := &host{}, exec.Command("/proc/self/exe", "host", string(rig.Must(json.Marshal(cfg)))), nobody(t)
+	cmd.Dir, cmd.SysProcAttr = "/", &syscall.SysProcAttr{}
 	if !s.root {
-		h.cmd.SysProcAttr.Credential = user
+		cmd.SysProcAttr.Credential = user
 	}
 	if s.cgroup {
 		h.cgroup = delegate(t, user)
-		dir := must(os.Open(h.cgroup))
+		dir := rig.Must(os.Open(h.cgroup))
 		defer dir.Close()
-		h.cmd.SysProcAttr.UseCgroupFD, h.cmd.SysProcAttr.CgroupFD = true, int(dir.Fd())
+		cmd.SysProcAttr.UseCgroupFD, cmd.SysProcAttr.CgroupFD = true, int(dir.Fd())
 	} else if s.root {
-		h.cmd.Env = append(os.Environ(), "GENDAC_CGROUP=off")
+		cmd.Env = append(os.Environ(), "GENDAC_CGROUP=off")
 	}
-	in, out := must(h.cmd.StdinPipe()), must(h.cmd.StdoutPipe())
-	h.stop = func() { fmt.Fprintln(in) }
-	must(0, h.cmd.Start())
-	t.Cleanup(func() { _ = h.cmd.Process.Kill(); _ = h.cmd.Wait() })
-	go func() {
-		for lines := bufio.NewScanner(out); lines.Scan(); {
-			h.lines <- lines.Text()
-		}
-	}()
-	h.ledger = must(os.Open(fmt.Sprintf("/proc/%d/fd/%s", h.cmd.Process.Pid, next(t, h.lines, "start"))))
+	h.Process = rig.Talk(t, cmd)
+	h.ledger = rig.Must(os.Open(fmt.Sprintf("/proc/%d/fd/%s", h.Cmd.Process.Pid, h.Line(soon))))
 	t.Cleanup(func() { h.ledger.Close() })
 	return h
 }
@@ -155,24 +134,23 @@ func (h *host) end(t *testing.T, how string, guard, command int) {
 	t.Helper()
 	switch how {
 	case "stop":
-		h.stop()
+		fmt.Fprintln(h.In)
 	case "crash":
-		must(0, unix.Kill(command, unix.SIGKILL))
+		rig.Check(t, unix.Kill(command, unix.SIGKILL))
 	case "guard killed":
-		must(0, unix.Kill(guard, unix.SIGKILL))
+		rig.Check(t, unix.Kill(guard, unix.SIGKILL))
 	case "both killed":
-		must(0, h.cmd.Process.Signal(unix.SIGSTOP))
-		must(0, unix.Waitid(unix.P_PID, h.cmd.Process.Pid, new(unix.Siginfo), unix.WSTOPPED, nil))
-		must(0, unix.Kill(guard, unix.SIGKILL))
+		h.Pause()
+		rig.Check(t, unix.Kill(guard, unix.SIGKILL))
 		fallthrough
 	case "member killed":
-		must(0, h.cmd.Process.Kill())
+		rig.Check(t, h.Cmd.Process.Kill())
 		if got, want := osproc.Sweep(h.ledger, time.Now().Add(30*time.Second)), how == "member killed" || h.cgroup != ""; got != want {
 			t.Errorf("the end counts as proven: %v, want %v", got, want)
 		}
 		return
 	}
-	next(t, h.lines, "end")
+	h.Line(soon)
 }
 
 // awaitPIDs waits until a file has so many process ids.
@@ -232,9 +210,9 @@ func TestPostgresCommitsNothingAfterItsEnd(t *testing.T) {
 				client := tool("psql", "-c", `DO $$ DECLARE until timestamptz := now() + '30s'; BEGIN
 					COPY (SELECT pg_backend_pid()) TO '`+notes+`/backend';
 					WHILE clock_timestamp() < until LOOP INSERT INTO t VALUES (1); COMMIT; END LOOP; END $$`)
-				must(0, client.Start())
+				rig.Check(t, client.Start())
 				server, backend := awaitPIDs(t, notes+"/server", 2), awaitPIDs(t, notes+"/backend", 1)
-				if !alive(backend[0]) {
+				if !rig.Alive(backend[0]) {
 					t.Fatal("the loop has ended by itself")
 				}
 				h.end(t, how, server[0], server[1])
@@ -255,7 +233,7 @@ func TestADaemonThatForksIsKilledWithAHint(t *testing.T) {
 	cfg := config(daemon + `; until [ -s "$NOTES" ]; do sleep 0.01; done`)
 	cfg.Env["NOTES"] = filepath.Join(t.TempDir(), "notes")
 	b := put(t, cfg, app.Start{Role: app.Active, Epoch: 1})
-	_ = next(t, b.failed, "failure")
+	_ = rig.Receive(t, b.failed, soon, "failure")
 	gone(t, awaitPIDs(t, cfg.Env["NOTES"], 1), 0)
 	if line := b.line(t); !strings.Contains(line, "run a daemon in the foreground") {
 		t.Error(line)
@@ -289,7 +267,7 @@ func TestWhatOnStartForksEndsWithTheLeaseThoughOnLostGoesOn(t *testing.T) {
 	cfg.OnStart, cfg.OnLost = []string{"sh", "-c", daemon}, []string{"sh", "-c", `while kill -0 $(cat helper); do sleep 0.05; done`}
 	_, failed := startUntil(t, cfg, time.Now().Add(2*leaseTime))
 	ids := awaitPIDs(t, cfg.Dir+"/helper", 1)
-	_ = next(t, failed, "end of on_lost")
+	_ = rig.Receive(t, failed, soon, "end of on_lost")
 	gone(t, ids, 0)
 }
 
@@ -299,9 +277,7 @@ func startUntil(t *testing.T, cfg osproc.Config, until time.Time) (*lease.Lease,
 	l, failed, a := &lease.Lease{}, make(chan error, 1), osproc.App(cfg)()
 	ctx, leave := app.Enter(app.Entry{Role: app.Active, Lease: l, Term: l.Extend(time.Now(), until), Fail: func(err error) { failed <- err }})
 	t.Cleanup(func() { leave(); _, _ = a.Stop(ctx) })
-	if err := a.Start(ctx, app.Start{Role: app.Active}); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, a.Start(ctx, app.Start{Role: app.Active}))
 	return l, failed
 }
 
@@ -309,7 +285,7 @@ func TestAFailedOnLostProvesNoEnd(t *testing.T) {
 	cfg := config("exec sleep 100")
 	cfg.OnLost = []string{"false"}
 	h := setting{}.start(t, cfg)
-	must(0, h.cmd.Process.Kill())
+	rig.Check(t, h.Cmd.Process.Kill())
 	if osproc.Sweep(h.ledger, time.Now().Add(30*time.Second)) {
 		t.Error("the end counts as proven")
 	}

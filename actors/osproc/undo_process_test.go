@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // setsUp sets something up, and says its process id and its guard's. lost takes that down, if nothing of the process runs any more, and
@@ -56,7 +57,7 @@ func TestWhatAProcessHasSetUpIsTakenDownBeforeItsEndIsTold(t *testing.T) {
 				if err := test.end(b, ids); err != nil {
 					t.Fatal(err)
 				}
-				_ = next(t, b.failed, "failure")
+				_ = rig.Receive(t, b.failed, soon, "failure")
 			} else if _, err := b.app.Stop(b.ctx); err != nil {
 				t.Fatal(err)
 			}
@@ -87,9 +88,7 @@ func TestWhatAProcessHasSetUpIsTakenDownWithoutItsMember(t *testing.T) {
 				t.Fatal(err)
 			}
 			cmd, ids := startMember(t, "ON_LOST="+strings.ReplaceAll(lost, "$PLACE", place))
-			if err := cmd.Process.Signal(signal); err != nil {
-				t.Fatal(err)
-			}
+			cmd.Signal(signal)
 			ends := time.Now().Add(leaseTime)
 			for standing(place) {
 				if time.Since(ends) > 0 {
@@ -115,7 +114,7 @@ func TestAMemberThatIsCutOffTakesThingsDownWithinItsLease(t *testing.T) {
 		t.Fatal(err)
 	}
 	time.Sleep(time.Until(ends))
-	if early := ends.Sub(next(t, failed, "failure")); early > 0 {
+	if early := ends.Sub(rig.Receive(t, failed, soon, "failure")); early > 0 {
 		t.Errorf("it failed %v before the end of the lease", early)
 	}
 	down, err := os.Stat(filepath.Join(place, "down"))

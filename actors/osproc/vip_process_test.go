@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // inItsOwnNetwork gives this test, and all that it starts, a network with one interface.
@@ -27,28 +28,17 @@ func inItsOwnNetwork(t *testing.T, device string) {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		t.Skip(err)
 	}
-	ip(t, "link", "add", device, "type", "bridge")
-	ip(t, "addr", "add", "10.0.0.1/24", "dev", device)
-	ip(t, "link", "set", device, "up")
-}
-
-func ip(t *testing.T, args ...string) {
-	t.Helper()
-	if out, err := exec.Command("ip", args...).CombinedOutput(); err != nil {
-		t.Fatalf("ip %q: %v %s", args, err, out)
-	}
+	rig.Run(t, "ip", "link", "add", device, "type", "bridge")
+	rig.Run(t, "ip", "addr", "add", "10.0.0.1/24", "dev", device)
+	rig.Run(t, "ip", "link", "set", device, "up")
 }
 
 func has(t *testing.T, device, address string) bool {
 	t.Helper()
 	i, err := net.InterfaceByName(device)
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	all, err := i.Addrs()
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	for _, a := range all {
 		if a.String() == address {
 			return true
@@ -80,8 +70,8 @@ func TestAnAddressAloneIsTakenGivenBackAndLostWithItsInterface(t *testing.T) {
 	if err := b.app.Start(ctx, app.Start{Role: app.Active, Epoch: 1}); err != nil {
 		t.Fatal(err)
 	}
-	ip(t, "link", "del", "lan0") // which it notices when the lease is renewed, and so before that has ended
-	if err := next(t, failed, "failure"); !strings.Contains(err.Error(), "vip 10.0.0.7/24: no such device") {
+	rig.Run(t, "ip", "link", "del", "lan0") // which it notices when the lease is renewed, and so before that has ended
+	if err := rig.Receive(t, failed, soon, "failure"); !strings.Contains(err.Error(), "vip 10.0.0.7/24: no such device") {
 		t.Errorf("without its interface: %v", err)
 	}
 	cfg.VIP.Interface = "lan1"
@@ -102,17 +92,17 @@ func addressAlone(address, device string) osproc.Config {
 
 func TestAVIPIsNotTheSourceOfTheMachinesConnections(t *testing.T) {
 	inItsOwnNetwork(t, "lan0")
-	ip(t, "link", "set", "lo", "up")
-	ip(t, "addr", "add", "fd00::1/64", "dev", "lan0", "nodad")
+	rig.Run(t, "ip", "link", "set", "lo", "up")
+	rig.Run(t, "ip", "addr", "add", "fd00::1/64", "dev", "lan0", "nodad")
 	for _, c := range []struct{ vip, peer, own string }{
 		{"fd00::7/64", "fd00::6", "fd00::1"}, {"fd00::9/128", "fd00::8", "fd00::1"}, {"10.0.0.7/24", "10.0.0.6", "10.0.0.1"}, {"10.0.0.9/28", "10.0.0.8", "10.0.0.1"},
 	} {
 		cfg := addressAlone(c.vip, "")
 		put(t, cfg, app.Start{Role: app.Active, Epoch: 1})
-		if route := string(must(exec.Command("ip", "route", "get", c.peer).Output())); !strings.Contains(route, "src "+c.own+" ") {
+		if route := string(rig.Must(exec.Command("ip", "route", "get", c.peer).Output())); !strings.Contains(route, "src "+c.own+" ") {
 			t.Errorf("with %s: %s", c.vip, route)
 		}
-		server := must(net.Listen("tcp", netip.AddrPortFrom(cfg.VIP.Address.Addr(), 0).String()))
+		server := rig.Must(net.Listen("tcp", netip.AddrPortFrom(cfg.VIP.Address.Addr(), 0).String()))
 		server.Close()
 	}
 }
@@ -120,11 +110,11 @@ func TestAVIPIsNotTheSourceOfTheMachinesConnections(t *testing.T) {
 func TestAVIPTakesNoAddressOfTheMachineAlong(t *testing.T) {
 	inItsOwnNetwork(t, "lan0")
 	for _, device := range []string{"all", "lan0"} { // of this thread's namespace
-		must(0, os.WriteFile("/proc/sys/net/ipv4/conf/"+device+"/promote_secondaries", []byte("0"), 0))
+		rig.Check(t, os.WriteFile("/proc/sys/net/ipv4/conf/"+device+"/promote_secondaries", []byte("0"), 0))
 	}
 	b := put(t, addressAlone("10.0.1.7/24", "lan0"), app.Start{Role: app.Active, Epoch: 1})
-	ip(t, "addr", "add", "10.0.1.1/24", "dev", "lan0", "valid_lft", "3600", "preferred_lft", "3600") // as by DHCP, after the VIP
-	must(b.app.Stop(b.ctx))
+	rig.Run(t, "ip", "addr", "add", "10.0.1.1/24", "dev", "lan0", "valid_lft", "3600", "preferred_lft", "3600") // as by DHCP, after the VIP
+	rig.Must(b.app.Stop(b.ctx))
 	for _, own := range []string{"10.0.0.1/24", "10.0.1.1/24"} {
 		if got := refused(t, addressAlone(own, "lan0")); !strings.Contains(got, "this machine has "+own+" as an address of its own") {
 			t.Error(got)
@@ -138,12 +128,12 @@ func TestAVIPTakesNoAddressOfTheMachineAlong(t *testing.T) {
 func TestAVIPFailsWithoutACarrier(t *testing.T) {
 	t.Parallel()
 	inItsOwnNetwork(t, "lan0")
-	ip(t, "link", "add", "front", "up", "type", "veth", "peer", "name", "switch")
+	rig.Run(t, "ip", "link", "add", "front", "up", "type", "veth", "peer", "name", "switch")
 	cfg := addressAlone("10.0.1.7/24", "front")
 	if got := refused(t, cfg); !strings.Contains(got, "interface front has no carrier") {
 		t.Errorf("a start without a carrier: %s", got)
 	}
-	ip(t, "link", "set", "switch", "up")
+	rig.Run(t, "ip", "link", "set", "switch", "up")
 	l, failed := startUntil(t, cfg, time.Now().Add(2*leaseTime))
 	go func() {
 		for ; t.Context().Err() == nil; time.Sleep(leaseTime / 10) {
@@ -151,8 +141,8 @@ func TestAVIPFailsWithoutACarrier(t *testing.T) {
 		}
 	}()
 	cut := time.Now()
-	ip(t, "link", "set", "switch", "down")
-	if err := next(t, failed, "failure"); !strings.Contains(err.Error(), "interface front has no carrier") || has(t, "front", "10.0.1.7/24") {
+	rig.Run(t, "ip", "link", "set", "switch", "down")
+	if err := rig.Receive(t, failed, soon, "failure"); !strings.Contains(err.Error(), "interface front has no carrier") || has(t, "front", "10.0.1.7/24") {
 		t.Errorf("after the loss of the carrier: %v", err)
 	}
 	if took := time.Since(cut); took < 2*time.Second {

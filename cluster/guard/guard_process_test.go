@@ -3,7 +3,6 @@
 package guard_test
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/model"
@@ -26,6 +26,8 @@ import (
 
 // memberVariable makes this test binary a member with a guard. It holds a memberConfig.
 const memberVariable = "GENDAC_GUARD_TEST_MEMBER"
+
+var patience = rig.Patience{Within: 30 * time.Second, Every: 10 * time.Millisecond}
 
 type memberConfig struct {
 	Peer string // its address
@@ -85,32 +87,11 @@ func TestAGuardSpeaksWhenNothingRunsAnyMore(t *testing.T) {
 		}
 	})
 
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, err := json.Marshal(memberConfig{b.Addr(), authority.Issue(t, "a")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command(self)
-	cmd.Env, cmd.Stderr = append(os.Environ(), memberVariable+"="+string(text)), os.Stderr
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	cmd := rig.Talk(t, rig.Self(memberVariable+"="+string(rig.Must(json.Marshal(memberConfig{b.Addr(), authority.Issue(t, "a")})))))
 	var children [2]int
-	lines := bufio.NewScanner(out)
 	for i := range children {
-		if !lines.Scan() {
-			t.Fatal(lines.Err())
-		}
-		if children[i], err = strconv.Atoi(lines.Text()); err != nil {
-			t.Fatal(err)
-		}
+		children[i], err = strconv.Atoi(cmd.Line(patience.Within))
+		rig.Check(t, err)
 	}
 	if ev, up := next(t, events).(remoting.LinkUp); !up || ev.Peer.Name != "a" {
 		t.Fatalf("%v", ev)
@@ -140,31 +121,21 @@ func TestAGuardSpeaksWhenNothingRunsAnyMore(t *testing.T) {
 
 func next(t *testing.T, events <-chan remoting.LinkEvent) remoting.LinkEvent {
 	t.Helper()
-	select {
-	case ev := <-events:
-		return ev
-	case <-time.After(30 * time.Second):
-		t.Fatal("nothing has happened")
-		return nil
-	}
+	return rig.Receive(t, events, patience.Within, "an event")
 }
 
 func kill(t *testing.T, pid int) {
 	t.Helper()
-	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
-		t.Fatalf("%d: %v", pid, err)
-	}
+	rig.Check(t, syscall.Kill(pid, syscall.SIGKILL))
 }
 
 // guardOf waits for a guard of a member that is not a former one, and has its orders.
-func guardOf(t *testing.T, member, former int) int {
+func guardOf(t *testing.T, member, former int) (pid int) {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-		all, err := exec.Command("pgrep", "-x", "member-guard", "-P", strconv.Itoa(member)).Output()
-		if pid, _ := strconv.Atoi(strings.TrimSpace(string(all))); err == nil && pid > 0 && pid != former {
-			return pid
-		}
-	}
-	t.Fatal("no guard")
-	return 0
+	patience.Until(t, "a guard", func() bool {
+		all, _ := exec.Command("pgrep", "-x", "member-guard", "-P", strconv.Itoa(member)).Output()
+		pid, _ = strconv.Atoi(strings.TrimSpace(string(all)))
+		return pid > 0 && pid != former
+	})
+	return pid
 }

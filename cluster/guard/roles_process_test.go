@@ -3,7 +3,6 @@
 package guard_test
 
 import (
-	"bufio"
 	"fmt"
 	"log/slog"
 	"net"
@@ -16,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -54,28 +54,26 @@ func TestADeathIsProvenWhenNothingIsActive(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer func() { _ = peer.Close() }()
-			cmd := exec.CommandContext(t.Context(), "/proc/self/exe")
+			cmd := exec.Command("/proc/self/exe")
 			cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GENDAC_GUARD_TEST_SERVICE="+peer.Addr().String())
 			read := func(name string) string { text, _ := os.ReadFile(filepath.Join(cmd.Dir, name)); return string(text) }
-			out, err := cmd.StdoutPipe()
-			if err != nil || os.WriteFile(filepath.Join(cmd.Dir, "demote.sh"), []byte(demote), 0o600) != nil || cmd.Start() != nil {
-				t.Fatal("no member", err)
-			}
-			if line, _ := bufio.NewReader(out).ReadString('\n'); line != "<nil>\n" {
+			rig.Write(t, cmd.Dir, "demote.sh", demote, 0o600)
+			p := rig.Talk(t, cmd)
+			if line := p.Line(patience.Within); line != "<nil>" {
 				t.Fatalf("the member says %q", line)
 			}
 			var service int
 			_, _ = fmt.Sscan(read("pid"), &service)
 			defer func() {
 				_ = os.WriteFile(filepath.Join(cmd.Dir, "end"), nil, 0o600)
-				await(t, "the service to end", func() bool { return state(service) == "Z" })
+				patience.Until(t, "the service to end", func() bool { return !rig.Alive(service) })
 			}()
 			memberGuard := guardOf(t, cmd.Process.Pid, 0)
 			kill(t, cmd.Process.Pid)
-			_ = cmd.Wait()
+			_ = p.Wait()
 			spoke := false
-			await(t, "the guard to speak or end", func() bool {
-				ended := state(memberGuard) == "Z"
+			patience.Until(t, "the guard to speak or end", func() bool {
+				ended := !rig.Alive(memberGuard)
 				_ = peer.SetDeadline(time.Now().Add(10 * time.Millisecond))
 				conn, err := peer.Accept()
 				if spoke = err == nil; spoke {
@@ -84,8 +82,8 @@ func TestADeathIsProvenWhenNothingIsActive(t *testing.T) {
 				}
 				return spoke || ended
 			})
-			if role := read("role"); spoke != proven || spoke && (role != "standby\n" || state(service) == "Z") {
-				t.Errorf("the guard spoke: %t; the role is %q, and the process is in the state %s", spoke, role, state(service))
+			if role := read("role"); spoke != proven || spoke && (role != "standby\n" || !rig.Alive(service)) {
+				t.Errorf("the guard spoke: %t; the role is %q, and the process runs: %t", spoke, role, rig.Alive(service))
 			}
 		})
 	}

@@ -3,7 +3,6 @@
 package guard_test
 
 import (
-	"bufio"
 	"fmt"
 	"log/slog"
 	"net"
@@ -11,12 +10,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -43,22 +42,6 @@ func init() {
 	os.Exit(1)
 }
 
-// state returns the letter that ps shows for a process; Z also if it is gone.
-func state(pid int) string {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	_, after, _ := strings.Cut(string(text), ") ")
-	return (after + "Z")[:1]
-}
-
-func await(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(30 * time.Second); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited in vain for %s", what)
-		}
-	}
-}
-
 func TestOrphansAreKilledAndOnlyACgroupProvesTheirEnd(t *testing.T) {
 	for _, test := range []struct {
 		cgroups string
@@ -71,18 +54,12 @@ func TestOrphansAreKilledAndOnlyACgroupProvesTheirEnd(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer func() { _ = peer.Close() }()
-			cmd := exec.CommandContext(t.Context(), "/proc/self/exe")
+			cmd := exec.Command("/proc/self/exe")
 			cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GENDAC_GUARD_TEST_PEER="+peer.Addr().String(), "GENDAC_CGROUP="+test.cgroups)
-			out, err := cmd.StdoutPipe()
-			if err != nil || cmd.Start() != nil {
-				t.Fatal("no member", err)
-			}
+			p := rig.Talk(t, cmd)
 			var ownGuard, daemon int
-			for lines := bufio.NewScanner(out); daemon == 0; {
-				if !lines.Scan() {
-					t.Fatal("no daemon")
-				}
-				_, ids, _ := strings.Cut(lines.Text(), "pids ")
+			for daemon == 0 {
+				_, ids, _ := strings.Cut(p.Line(patience.Within), "pids ")
 				_, _ = fmt.Sscanf(ids, "%d %d", &ownGuard, &daemon)
 			}
 			member := cmd.Process.Pid
@@ -91,20 +68,19 @@ func TestOrphansAreKilledAndOnlyACgroupProvesTheirEnd(t *testing.T) {
 				t.Errorf("the pid file has %s, want %d: a guard has run the init of a package that imports it", pid, member)
 			}
 			in, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", daemon))
-			_ = cmd.Process.Signal(syscall.SIGSTOP)
-			await(t, "the member to stop", func() bool { return state(member) == "T" })
+			p.Pause()
 			time.Sleep(300 * time.Millisecond) // some sweeps
-			if state(daemon) == "Z" {
+			if !rig.Alive(daemon) {
 				t.Error("the daemon was killed though its guard runs")
 			}
 			if kill(t, ownGuard); test.paused {
-				await(t, "the daemon of a paused member to end", func() bool { return state(daemon) == "Z" })
+				patience.Until(t, "the daemon of a paused member to end", func() bool { return !rig.Alive(daemon) })
 			}
 			kill(t, member)
-			_ = cmd.Wait()
+			_ = p.Wait()
 			spoke := false
-			await(t, "the guard to speak or end", func() bool {
-				ended := state(memberGuard) == "Z"
+			patience.Until(t, "the guard to speak or end", func() bool {
+				ended := !rig.Alive(memberGuard)
 				_ = peer.SetDeadline(time.Now().Add(10 * time.Millisecond))
 				conn, err := peer.Accept()
 				if spoke = err == nil; spoke {
@@ -113,7 +89,7 @@ func TestOrphansAreKilledAndOnlyACgroupProvesTheirEnd(t *testing.T) {
 				}
 				return spoke || ended
 			})
-			if state(daemon) != "Z" {
+			if rig.Alive(daemon) {
 				t.Error("the daemon runs on")
 			}
 			if spoke != strings.Contains(string(in), "/gendac-") {
@@ -133,7 +109,7 @@ func TestAnotherProgramCanBeTheGuard(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer g.Close()
-	await(t, "its orders", func() bool {
+	patience.Until(t, "its orders", func() bool {
 		orders, _ := os.ReadFile(program + ".orders")
 		return strings.Contains(string(orders), "elsewhere")
 	})

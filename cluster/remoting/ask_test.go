@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/keyring/keyringtest"
 )
 
@@ -55,11 +55,7 @@ func TestAQuestionThatNothingAnswers(t *testing.T) {
 	a.Answer("unable", func(context.Context, string, []byte) ([]byte, error) { return nil, errors.New("not today") })
 	a.Answer("large", func(context.Context, string, []byte) ([]byte, error) { return make([]byte, MaxAnswer+1), nil })
 	a.Open()
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	free.Close()
+	free := rig.Addr(t)
 	over, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, c := range []struct {
@@ -73,7 +69,7 @@ func TestAQuestionThatNothingAnswers(t *testing.T) {
 		{patiently(t), a.Addr(), "test", "large", "more than 8388608 bytes", ErrNoAnswer},
 		{patiently(t), a.Addr(), strings.Repeat("x", maxWord), "unable", "malformed", ErrNoAnswer},
 		{patiently(t), a.Addr(), "test", "other", `this version does not answer "other"`, ErrNoAnswer},
-		{patiently(t), free.Addr().String(), "test", "unable", free.Addr().String() + ": connect: connection refused", ErrNoAnswer},
+		{patiently(t), free, "test", "unable", free + ": connect: connection refused", ErrNoAnswer},
 		{over, a.Addr(), "test", "unable", "canceled", ErrNoAnswer},
 	} {
 		_, _, err := asker(t, Config{Name: "new", Cluster: c.cluster}).Ask(c.ctx, c.addr, c.kind, nil)

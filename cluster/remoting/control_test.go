@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -23,7 +24,7 @@ func congested(t *testing.T, cfg Config) *node {
 	}
 	var running sync.WaitGroup
 	t.Cleanup(func() { proxy.Close(); running.Wait() })
-	cfg.Bind, cfg.Advertise = freeAddr(t), proxy.Addr().String()
+	cfg.Bind, cfg.Advertise = rig.Addr(t), proxy.Addr().String()
 	forward := func(from net.Conn) {
 		defer from.Close()
 		to, err := net.Dial("tcp", cfg.Bind)

@@ -13,19 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 var localhost = []netip.Addr{netip.MustParseAddr("127.0.0.1")}
-
-func freeAddr(t *testing.T) string {
-	t.Helper()
-	addr, err := porttest.Addr()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return addr
-}
 
 // Write makes a node the destination of a log.
 func (n *node) Write(line []byte) (int, error) {
@@ -36,7 +27,7 @@ func (n *node) Write(line []byte) (int, error) {
 func TestMembersLinkThroughSlowDNS(t *testing.T) {
 	t.Parallel()
 	start := func(name string) *node {
-		bind := freeAddr(t)
+		bind := rig.Addr(t)
 		_, port, _ := net.SplitHostPort(bind)
 		n := startNode(t, Config{Name: name, Bind: bind, Advertise: name + ".test:" + port})
 		n.names.lookup = func(ctx context.Context, _ string) ([]netip.Addr, error) {
@@ -86,7 +77,7 @@ func TestAnAddressOutlastsAFailureOfDNSButNotItsRemoval(t *testing.T) {
 }
 
 func TestEachAddressOfAHostIsTried(t *testing.T) {
-	closed, open := freeAddr(t), startNode(t, Config{Name: "a"}).Addr()
+	closed, open := rig.Addr(t), startNode(t, Config{Name: "a"}).Addr()
 	conn, err := connect(within(t), []string{closed, open})
 	if err != nil {
 		t.Fatal(err)

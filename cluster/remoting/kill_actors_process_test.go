@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
 	"slices"
 	"strconv"
 	"sync"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // ear is an actor of ours that monitors target and is linked to it, and what it hears: numbers, "down" and "exit".
@@ -101,9 +101,7 @@ func killInMidStream(t *testing.T) {
 	eventually(t, "numbers come", func() bool { return len(e.heard()) > 1000 })
 
 	start := time.Now()
-	if err := b.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, b.Process.Kill())
 	if err := <-failed; !errors.Is(err, process.ErrNodeDown) {
 		t.Errorf("the call got %v", err)
 	}
@@ -138,7 +136,7 @@ func TestAMultiCallSurvivesTheKillOfOneOfItsMembers(t *testing.T) {
 	a := startNode(t, Config{Name: "a"})
 	a.Open()
 	peers := map[string]string{}
-	members := map[string]*exec.Cmd{}
+	members := map[string]*rig.Process{}
 	var servers []*actor.PID
 	for _, name := range []string{"b", "c", "d"} {
 		members[name], peers[name] = spawn(t, name, "127.0.0.1:0", a)

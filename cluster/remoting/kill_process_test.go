@@ -3,46 +3,27 @@
 package remoting
 
 import (
-	"bufio"
 	"fmt"
-	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // spawn starts a member as a process and returns it with its address.
-func spawn(t *testing.T, name, bind string, peer *node) (*exec.Cmd, string) {
+func spawn(t *testing.T, name, bind string, peer *node) (*rig.Process, string) {
 	t.Helper()
 	return startSelf(t, fmt.Sprintf("%s=%s %s %s=%s", childVariable, name, bind, peer.cfg.Name, peer.Addr()))
 }
 
 // startSelf starts this test binary with one more variable in its environment, and returns it with the first line it prints.
-func startSelf(t *testing.T, variable string) (*exec.Cmd, string) {
+func startSelf(t *testing.T, variable string) (*rig.Process, string) {
 	t.Helper()
-	exe, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command(exe)
-	cmd.Env = append(os.Environ(), variable)
-	cmd.Stderr = os.Stderr
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
-	line, err := bufio.NewReader(out).ReadString('\n')
-	if err != nil {
-		t.Fatalf("%s said nothing: %v", variable, err)
-	}
-	return cmd, strings.TrimSpace(line)
+	p := rig.Talk(t, rig.Self(variable))
+	return p, strings.TrimSpace(p.Line(time.Minute))
 }
 
 // TestKillIsRefusedAtOnce kills a process again and again, each time restarted at the same address.
@@ -52,7 +33,7 @@ func TestKillIsRefusedAtOnce(t *testing.T) {
 	addr := "127.0.0.1:0"
 	var took []time.Duration
 	for round := 1; round <= 10; round++ {
-		var b *exec.Cmd
+		var b *rig.Process
 		b, addr = spawn(t, "b", addr, a)
 		a.SetPeers(map[string]string{"b": addr})
 		a.awaitCount(t, "up b", round)
@@ -75,29 +56,17 @@ func TestPauseIsNotDeath(t *testing.T) {
 	b, addr := spawn(t, "b", "127.0.0.1:0", a)
 	a.SetPeers(map[string]string{"b": addr})
 	a.await(t, "up b")
-	if err := b.Process.Signal(syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, "b stands still", func() bool { return standsStill(b.Process.Pid) })
+	b.Pause()
 	say(t, a, "b", "are you there?")
 	time.Sleep(2 * time.Second) // the claim is about real silence on a real socket
 	if got := a.notes(); len(got) != 1 {
 		t.Fatalf("told during the pause: %q", got)
 	}
-	if err := b.Process.Signal(syscall.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
+	b.Signal(syscall.SIGCONT)
 	a.await(t, "b: are you there?")
 	if got := a.notes(); len(got) != 2 {
 		t.Fatalf("told: %q", got)
 	}
-}
-
-// standsStill says whether a process has stopped for a signal: on a busy machine it goes on for a moment after SIGSTOP was sent.
-// Where there is no /proc nobody can tell.
-func standsStill(pid int) bool {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	return err != nil || strings.Contains(string(stat), ") T ")
 }
 
 // TestLongPauseIsSilenceAndHeals: keepalive notices, the port still answers, so nobody is declared dead; then the link
@@ -113,17 +82,13 @@ func TestLongPauseIsSilenceAndHeals(t *testing.T) {
 	a.SetPeers(map[string]string{"b": addr})
 	a.await(t, "up b")
 	start := time.Now()
-	if err := b.Process.Signal(syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	b.Signal(syscall.SIGSTOP)
 	eventuallyWithin(t, 30*time.Second, "link down", func() bool { return len(a.notes()) > 1 })
 	t.Logf("SIGSTOP to LinkDown: %s", time.Since(start))
 	if got := a.notes()[1]; got != "down b refused=false bye=false" {
 		t.Fatalf("told %q", got)
 	}
-	if err := b.Process.Signal(syscall.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
+	b.Signal(syscall.SIGCONT)
 	start = time.Now()
 	a.awaitCount(t, "up b", 2)
 	t.Logf("SIGCONT to LinkUp: %s", time.Since(start))

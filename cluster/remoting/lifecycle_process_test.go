@@ -7,6 +7,8 @@ import (
 	"net"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 func TestStopDoesNotWaitForTheDead(t *testing.T) {
@@ -23,9 +25,7 @@ func TestStopDoesNotWaitForTheDead(t *testing.T) {
 // muteListener accepts connections and never says a word, as a stopped process does.
 func muteListener(t *testing.T) string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	t.Cleanup(func() { l.Close() })
 	return l.Addr().String()
 }

@@ -22,23 +22,6 @@ import (
 	"github.com/gendac/gendac/cluster/remoting/internal/wire"
 )
 
-// peak is the most memory that a process has had in use so far, in MiB.
-func peak(t *testing.T, pid int) int {
-	t.Helper()
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(text)) {
-		var kib int
-		if _, err := fmt.Sscanf(line, "VmHWM: %d kB", &kib); err == nil {
-			return kib >> 10
-		}
-	}
-	t.Fatalf("no VmHWM in %s", text)
-	return 0
-}
-
 // counted counts what is written to a connection.
 type counted struct {
 	net.Conn
@@ -136,11 +119,11 @@ func TestAStrangerPinsLittleMemory(t *testing.T) {
 	b, addr := spawn(t, "b", "127.0.0.1:0", a)
 	a.SetPeers(map[string]string{"b": addr})
 	a.await(t, "up b")
-	before := peak(t, b.Process.Pid)
+	before := b.Peak(t)
 	taken := floodFromElsewhere(t, "large", addr)
-	one := peak(t, b.Process.Pid)
+	one := b.Peak(t)
 	taken += floodFromElsewhere(t, "empty", addr)
-	many := peak(t, b.Process.Pid)
+	many := b.Peak(t)
 	t.Logf("%d MiB were taken; memory in use, at most: %d MiB before, %d MiB after one connection, %d MiB after 200 more", taken>>20, before, one, many)
 	if one > before+32 || many > before+96 {
 		t.Errorf("memory grew from %d MiB to %d MiB by one connection, to %d MiB by 200", before, one, many)

@@ -3,13 +3,12 @@
 package fence_test
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app/fence"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // formerActive is set in the process of a former active, to the directory of its files.
@@ -59,58 +59,39 @@ func TestAPausedProcessChangesNothingLater(t *testing.T) {
 }
 
 func pausedOnce(t *testing.T, dir string, pause int) {
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	former := exec.CommandContext(t.Context(), self)
-	former.Env, former.Stderr = append(os.Environ(), formerActive+"="+dir), os.Stderr
-	out, err := former.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := former.Start(); err != nil {
-		t.Fatal(err)
-	}
-	lines := bufio.NewScanner(out)
+	former := rig.Talk(t, rig.Self(formerActive+"="+dir))
 	var log []string
 	file, end := "", ""
-	next := func() bool {
-		if !lines.Scan() {
-			return false
+	// follow reads what has been acknowledged, until the former active ends or the log has more records than that.
+	follow := func(records int) {
+		for line := range former.Lines(time.Minute) {
+			switch what, value, _ := strings.Cut(line, " "); what {
+			case "log":
+				log = append(log, "7 "+value)
+			case "file":
+				file = value
+			case "end":
+				end = value
+			}
+			if len(log) > records {
+				return
+			}
 		}
-		switch what, value, _ := strings.Cut(lines.Text(), " "); what {
-		case "log":
-			log = append(log, "7 "+value)
-		case "file":
-			file = value
-		case "end":
-			end = value
-		}
-		return true
 	}
-	for len(log) <= pause && next() { // it is at work
-	}
-	if err := former.Process.Signal(syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	follow(pause) // it is at work
+	former.Signal(syscall.SIGSTOP)
 	successor, err := fence.OpenLog(filepath.Join(dir, "log"), 8)
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	defer func() { _ = successor.Close() }()
 	read := records(t, filepath.Join(dir, "log"))
 	short, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	content, fileErr := fence.ReadFile(short, filepath.Join(dir, "file"), 8)
-	if err := former.Process.Signal(syscall.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
+	former.Signal(syscall.SIGCONT)
 	if errors.Is(fileErr, context.DeadlineExceeded) { // it was stopped while it held the lock
 		content, fileErr = fence.ReadFile(t.Context(), filepath.Join(dir, "file"), 8)
 	}
-	for next() { // it finds out
-	}
+	follow(math.MaxInt) // it finds out
 	if err := former.Wait(); err != nil || end != "true true" {
 		t.Fatalf("the former active ended with %q, %v", end, err)
 	}
