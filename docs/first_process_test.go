@@ -4,7 +4,6 @@ package docs
 
 import (
 	"bufio"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestTheFirstApplicationKeepsItsState follows first-application.md: it kills the active, and then all members.
@@ -46,21 +45,17 @@ func TestTheFirstApplicationKeepsItsState(t *testing.T) {
 		return ""
 	}
 	for range 2 {
-		kill := map[string]func(){}
+		running := map[string]*rig.Process{}
 		for _, name := range []string{"a1", "b1", "w1"} {
 			member := exec.Command(program, name)
-			member.Dir, member.Stdout, member.Stderr = filepath.Dir(program), out, os.Stderr
-			if err := member.Start(); err != nil {
-				t.Fatal(err)
-			}
-			kill[name] = func() { _, _ = member.Process.Kill(), member.Wait() }
-			t.Cleanup(kill[name])
+			member.Dir, member.Stdout = filepath.Dir(program), out
+			running[name] = rig.Start(t, member)
 		}
 		first := issuer("", latest+1)
-		kill[first]()
+		running[first].Kill()
 		issuer(first, latest)
-		for _, each := range kill {
-			each()
+		for _, each := range running {
+			each.Kill()
 		}
 	}
 }
@@ -70,19 +65,10 @@ func buildProgram(t *testing.T, code, cluster string) string {
 	t.Helper()
 	dir := t.TempDir()
 	cluster = regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllStringFunc(cluster, func(string) string {
-		addr, err := porttest.Addr()
-		if err != nil {
-			t.Fatal(err)
-		}
-		return addr
+		return rig.Addr(t)
 	})
-	source, program := filepath.Join(dir, "main.go"), filepath.Join(dir, "program")
-	err := errors.Join(os.WriteFile(source, []byte(code), 0o600), os.WriteFile(filepath.Join(dir, "cluster.yaml"), []byte(cluster), 0o600))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if out, err := exec.Command("go", "build", "-o", program, source).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	program := filepath.Join(dir, "program")
+	rig.Write(t, dir, "cluster.yaml", cluster, 0o600)
+	rig.Run(t, "go", "build", "-ldflags=-s -w", "-o", program, rig.Write(t, dir, "main.go", code, 0o600))
 	return program
 }

@@ -5,13 +5,14 @@ package docs
 import (
 	"errors"
 	"net"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 func TestTheProgramForSystemdRuns(t *testing.T) {
@@ -23,12 +24,11 @@ func TestTheProgramForSystemdRuns(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = notices.Close() }()
-	member := exec.CommandContext(t.Context(), program, "cluster.yaml", "a1")
-	member.Dir, member.Stderr = dir, os.Stderr
-	member.Env = []string{"NOTIFY_SOCKET=" + notices.LocalAddr().String(), "WATCHDOG_USEC=1000000", "STATE_DIRECTORY=" + t.TempDir()}
-	if err := errors.Join(member.Start(), notices.SetReadDeadline(time.Now().Add(time.Minute))); err != nil {
-		t.Fatal(err)
-	}
+	cmd := exec.Command(program, "cluster.yaml", "a1")
+	cmd.Dir = dir
+	cmd.Env = []string{"NOTIFY_SOCKET=" + notices.LocalAddr().String(), "WATCHDOG_USEC=1000000", "STATE_DIRECTORY=" + t.TempDir()}
+	member := rig.Start(t, cmd)
+	rig.Check(t, notices.SetReadDeadline(time.Now().Add(time.Minute)))
 	heard, notice := "", make([]byte, 1024)
 	for _, want := range []string{"READY=1", "STATUS=till active, epoch ", "WATCHDOG=1"} {
 		for !strings.Contains(heard, want) {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -14,6 +13,8 @@ import (
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 const patience = time.Minute
@@ -25,19 +26,8 @@ type browser struct {
 	base string // of the page
 }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func newBrowser(t testing.TB) *browser {
-	path, err := exec.LookPath("chromium")
-	if err != nil && os.Getenv("CI") == "" {
-		t.Skip("chromium is not on the PATH. Debian: apt-get install chromium")
-	}
-	must(t, err)
+	path := rig.Tool(t, "chromium", "chromium")
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.DisableGPU, chromedp.WSURLReadTimeout(patience),
 		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("no-sandbox", os.Geteuid() == 0),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"))
@@ -61,13 +51,13 @@ func newBrowser(t testing.TB) *browser {
 
 func (b *browser) do(steps ...chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	must(b.t, chromedp.Do(b.ctx, steps...))
+	rig.Check(b.t, chromedp.Do(b.ctx, steps...))
 }
 
 func eval[T any](b *browser, script string) T {
 	b.t.Helper()
 	v, err := chromedp.Run(b.ctx, chromedp.Evaluate[T](script, chromedp.EvalAwaitPromise))
-	must(b.t, err)
+	rig.Check(b.t, err)
 	return v
 }
 
@@ -116,14 +106,14 @@ func (b *browser) look(width int64, scheme string) {
 	_, err := chromedp.Call(b.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 		Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}},
 	})
-	must(b.t, err)
+	rig.Check(b.t, err)
 }
 
 func (b *browser) shoot(file string) {
 	picture, err := chromedp.Run(b.ctx, chromedp.FullScreenshot(100))
-	must(b.t, err)
-	must(b.t, os.MkdirAll(filepath.Dir(file), 0o755))
-	must(b.t, os.WriteFile(file, picture, 0o644))
+	rig.Check(b.t, err)
+	rig.Check(b.t, os.MkdirAll(filepath.Dir(file), 0o755))
+	rig.Check(b.t, os.WriteFile(file, picture, 0o644))
 }
 
 const findings = `axe.run({resultTypes: ["violations"]}).then(r => r.violations.map(v => v.id + ": " + v.nodes[0].html + " " + v.nodes[0].failureSummary))`
@@ -131,9 +121,7 @@ const findings = `axe.run({resultTypes: ["violations"]}).then(r => r.violations.
 // examine runs axe-core and takes screenshots: dark on a phone, and light on a desk.
 func (b *browser) examine(name string) {
 	b.t.Helper()
-	axe, err := os.ReadFile("testdata/axe.min.js")
-	must(b.t, err)
-	eval[bool](b, string(axe)+";true")
+	eval[bool](b, rig.Read(b.t, "testdata/axe.min.js")+";true")
 	for _, screen := range []struct {
 		width  int64
 		scheme string

@@ -15,8 +15,8 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -69,19 +69,13 @@ func (w *wallet) HandleCast(*genserver.Context, any) genserver.Return {
 
 // openBank has a parked message to bob, and 40 callers of ann. It returns the address of a1's page.
 func openBank(t *testing.T) string {
-	var addrs []any
-	for range 2 {
-		addr, err := porttest.Addr()
-		must(t, err)
-		addrs = append(addrs, addr)
-	}
-	s, err := spec.Parse(fmt.Appendf(nil, bank, addrs...))
-	must(t, err)
+	s, err := spec.Parse(fmt.Appendf(nil, bank, rig.Addr(t), rig.Addr(t)))
+	rig.Check(t, err)
 	var n *node.Node
 	for _, name := range []string{"b1", "a1"} {
 		apps := app.Registry{"wallet": entity.App(genserver.Props(func() genserver.Server { return &wallet{} }), entity.Config{Attempts: 3})}
 		started, err := node.Start(node.Config{Name: name, Spec: s, Apps: apps, InMemory: true, Admin: "127.0.0.1:0"})
-		must(t, err)
+		rig.Check(t, err)
 		t.Cleanup(func() { _ = started.Stop(context.Background(), node.Force()) }) // the last of two has no majority
 		n = started
 	}
@@ -89,7 +83,7 @@ func openBank(t *testing.T) string {
 	wallets := entity.In("wallets", n.Active)
 	for key, d := range map[string]deposit{"ann": {Cents: 50, Share: "bob"}, "bob": {Cents: 700}, "bobby": {Cents: 1}} {
 		_, err := entity.AskOnce(ctx, wallets, key, "first", d)
-		must(t, err)
+		rig.Check(t, err)
 	}
 	var callers sync.WaitGroup
 	t.Cleanup(func() { cancel(); callers.Wait() })

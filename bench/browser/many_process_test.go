@@ -10,8 +10,8 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -31,15 +31,13 @@ func (account) Stop(*app.Context) ([]byte, error)   { return nil, nil }
 // onManyUnits returns a browser that shows a member with 10,000 running units.
 func onManyUnits(t testing.TB) *browser {
 	b := newBrowser(t)
-	addr, err := porttest.Addr()
-	must(t, err)
-	s, err := spec.Parse(fmt.Appendf(nil, many, addr))
-	must(t, err)
+	s, err := spec.Parse(fmt.Appendf(nil, many, rig.Addr(t)))
+	rig.Check(t, err)
 	n, err := node.Start(node.Config{
 		Name: "solo", Spec: s, Apps: app.Registry{"account": func() app.App { return account{} }}, InMemory: true, Admin: "127.0.0.1:0",
 	})
-	must(t, err)
-	t.Cleanup(func() { must(t, n.Stop(context.Background(), node.Force())) })
+	rig.Check(t, err)
+	t.Cleanup(func() { rig.Check(t, n.Stop(context.Background(), node.Force())) })
 	b.enter("http://" + n.Admin() + "/ui/")
 	b.sees("#summary", "10000 of 10000 units running")
 	b.sees("#groups", "cards1000 1000")

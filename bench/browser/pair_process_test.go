@@ -3,13 +3,9 @@
 package browser
 
 import (
-	"bufio"
 	"flag"
 	"fmt"
-	"io"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
@@ -18,50 +14,39 @@ import (
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 var readme = flag.Bool("readme", false, "write the screenshot of the README")
 
 // A pair is "go run ./examples/pair -ui" with two browsers.
 type pair struct {
-	process  *os.Process
-	keyboard io.Writer
-	output   *os.File
-	lines    *bufio.Scanner
+	*rig.Process
 	one, two *browser
 }
 
 func startPair(t *testing.T) *pair {
 	p := &pair{one: newBrowser(t), two: newBrowser(t)}
-	program := filepath.Join(t.TempDir(), "pair")
-	if out, err := exec.Command("go", "build", "-C", "../..", "-o", program, "./examples/pair").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	cmd := exec.Command(program, "-ui")
-	out, err := cmd.StdoutPipe()
-	must(t, err)
-	p.keyboard, err = cmd.StdinPipe()
-	must(t, err)
-	cmd.Stderr = os.Stderr
-	must(t, cmd.Start())
-	p.process, p.output, p.lines = cmd.Process, out.(*os.File), bufio.NewScanner(out)
+	program, err := rig.Build("../..", "./examples/pair")
+	rig.Check(t, err)
+	p.Process = rig.Talk(t, exec.Command(program, "-ui"))
 	t.Cleanup(func() {
-		must(t, p.process.Signal(syscall.SIGCONT))
-		must(t, p.process.Signal(os.Interrupt))
-		must(t, cmd.Wait())
+		p.Resume()
+		p.Signal(syscall.SIGINT)
+		rig.Check(t, p.Wait())
 	})
 	return p
 }
 
 // link is the next one that the program prints.
 func (p *pair) link(t *testing.T) string {
-	must(t, p.output.SetReadDeadline(time.Now().Add(patience)))
-	for p.lines.Scan() {
-		if link := regexp.MustCompile(`http://\S+`).FindString(p.lines.Text()); link != "" {
+	for line := range p.Lines(patience) {
+		if link := regexp.MustCompile(`http://\S+`).FindString(line); link != "" {
 			return link
 		}
 	}
-	t.Fatal("no link: ", p.lines.Err())
+	t.Fatal("no link")
 	return ""
 }
 
@@ -103,7 +88,7 @@ func (p *pair) failover(t *testing.T) {
 	p.two.open("unit?name=pair")
 	p.two.sees("#connection", "live")
 	killed := time.Now()
-	fmt.Fprintln(p.keyboard)
+	fmt.Fprintln(p.In)
 	p.one.sees("#unit-pair", "b1 active")
 	t.Logf("the page showed the new active %v after the key", time.Since(killed))
 	if time.Since(killed) > 10*time.Second {
@@ -118,7 +103,7 @@ func (p *pair) failover(t *testing.T) {
 		t.Error("the update has taken the focus")
 	}
 	p.one.examine("failover")
-	fmt.Fprintln(p.keyboard)
+	fmt.Fprintln(p.In)
 	p.one.sees("#unit-pair", "a1 standby")
 	p.one.sees("#member-b1", "pair starts on a1")
 	if p.one.open("overview"); *readme {
@@ -144,7 +129,7 @@ func (p *pair) switchover(*testing.T) {
 func (p *pair) whatIf(t *testing.T) {
 	b := p.two
 	_, err := chromedp.Call(b.ctx, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
-	must(t, err)
+	rig.Check(t, err)
 	b.open("plan")
 	b.do(chromedp.Click("[name=down][value=a1]"), chromedp.Click("#foresee"))
 	b.sees("#forecast", "pair starts on b1 after")
@@ -173,15 +158,15 @@ func (p *pair) views(t *testing.T) {
 }
 
 // lostConnection stops the relay, so that the connection is silent and stays open.
-func (p *pair) lostConnection(t *testing.T) {
+func (p *pair) lostConnection(*testing.T) {
 	p.one.open("overview")
 	p.one.sees("#connection", "live")
-	must(t, p.process.Signal(syscall.SIGSTOP))
+	p.Pause()
 	p.one.sees("#connection", "Connection lost")
 	p.one.look(1200, "dark")
 	p.one.shoot("../results/page/lost-dark.png")
-	fmt.Fprintln(p.keyboard)
-	must(t, p.process.Signal(syscall.SIGCONT))
+	fmt.Fprintln(p.In)
+	p.Resume()
 	p.one.sees("#connection", "live")
 	p.one.sees("#unit-pair", "b1 active")
 }

@@ -4,11 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"strings"
 	"time"
+
+	"github.com/gendac/gendac/cluster/porttest"
 )
 
 const (
@@ -83,15 +84,11 @@ func launch(program, system string, members int) (_ *cluster, err error) {
 }
 
 func freeAddresses(n int) (addrs []string, err error) {
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, err
-		}
-		defer l.Close()
-		addrs = append(addrs, l.Addr().String())
+	ports, err := porttest.Free(n)
+	for _, port := range ports {
+		addrs = append(addrs, fmt.Sprint("127.0.0.1:", port))
 	}
-	return addrs, nil
+	return addrs, err
 }
 
 func (m *member) ask(verb string, keys int) (result, error) {

@@ -11,11 +11,12 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // longLease outlasts the patience of the tests, so only a proven death lets a safe group fail over in time.
@@ -24,31 +25,17 @@ const longLease = "timing: {lease: 60s, start_after: 75s}\n"
 // A space is a set of namespaces with its own process 1.
 type space struct {
 	t     *testing.T
-	first *exec.Cmd
-	ended chan struct{}
+	first *rig.Process
 	as    []string // flags of nsenter and unshare that choose the user
 }
 
 // newSpace starts cmd as process 1. The kernel ends everything in the space when the test kills that one.
 func newSpace(t *testing.T, cmd *exec.Cmd, attr syscall.SysProcAttr, as ...string) *space {
 	t.Helper()
-	var log strings.Builder
 	attr.Cloneflags |= syscall.CLONE_NEWPID
 	attr.Unshareflags |= syscall.CLONE_NEWNS // this also makes all mounts private
-	cmd.SysProcAttr, cmd.Stdout, cmd.Stderr = &attr, &log, &log
-	must(t, cmd.Start())
-	s := &space{t: t, first: cmd, ended: make(chan struct{}), as: as}
-	go func() {
-		_ = cmd.Wait()
-		close(s.ended)
-	}()
-	t.Cleanup(func() {
-		_ = cmd.Process.Kill()
-		if s.exit(); t.Failed() {
-			t.Logf("%v:\n%s", cmd.Args, &log)
-		}
-	})
-	return s
+	cmd.SysProcAttr = &attr
+	return &space{t: t, first: rig.Start(t, cmd), as: as}
 }
 
 // exec runs a command inside. It refuses until process 1 has its own root: the command would otherwise act on this machine.
@@ -64,24 +51,13 @@ func (s *space) exec(argv ...string) (string, error) {
 func (s *space) run(argv ...string) string {
 	s.t.Helper()
 	out, err := s.exec(argv...)
-	must(s.t, err)
+	rig.Check(s.t, err)
 	return out
 }
 
 func (s *space) await(want string, argv ...string) string {
 	s.t.Helper()
 	return await(s.t, want, func() (string, error) { return s.exec(argv...) })
-}
-
-// exit waits for the end of process 1, and returns its exit status.
-func (s *space) exit() int {
-	s.t.Helper()
-	select {
-	case <-s.ended:
-	case <-time.After(patience):
-		s.t.Fatal("process 1 has not ended")
-	}
-	return s.first.ProcessState.ExitCode()
 }
 
 // A container is what a manifest says about one. The tests run it without an engine: in the files of its image, as the image's user,
@@ -97,19 +73,19 @@ func (c container) unpack(t *testing.T, hosts string) (start func() *space) {
 	t.Helper()
 	needNamespaces(t)
 	tag, err := name.NewTag(c.image)
-	must(t, err)
+	rig.Check(t, err)
 	repository, _, _ := strings.Cut(c.image, ":")
 	image, err := tarball.Image(opener(built(t)[repository+suffix+".image.tar"]), &tag)
-	must(t, err)
+	rig.Check(t, err)
 	file, err := image.ConfigFile()
-	must(t, err)
+	rig.Check(t, err)
 	root := t.TempDir()
 	untar := exec.Command("sh", "-c", "tar x --numeric-owner && mkdir proc dev && touch dev/null")
 	untar.Dir, untar.Stdin = root, mutate.Extract(image)
-	must(t, untar.Run())
+	rig.Check(t, untar.Run())
 	files := artifacts{"etc/hosts": []byte(hosts)}
 	maps.Copy(files, c.files)
-	must(t, files.write(root))
+	rig.Check(t, files.write(root))
 	user, group, _ := strings.Cut(file.Config.User, ":")
 	as := []string{"--setuid", user, "--setgid", group}
 	const enter = `mount -t proc proc proc && mount --bind /dev/null dev/null && exec unshare --root . "$@"`

@@ -3,15 +3,15 @@
 package main
 
 import (
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // The command leaves a process behind that no guard finds. Its on_stop is slow, so a guard that systemd kills never finishes it.
@@ -30,39 +30,14 @@ groups:
   - {name: till, members: [a1, b1], pair: {active: [till]}}
 `
 
-// controlGroup makes one below that of the test.
-func controlGroup(t *testing.T) *os.File {
-	own, err := output("", nil, "sh", "-ec", `at=$(findmnt -nf -t cgroup2 -o TARGET); echo "$at$(sed -n 's/^0:://p' /proc/self/cgroup)"`)
-	need(t, "cgroup v2", err)
-	dir, err := os.MkdirTemp(own, "gendac-test")
-	need(t, "a control group of its own", err)
-	t.Cleanup(func() {
-		var groups []string
-		_ = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && d.IsDir() {
-				groups = append(groups, path)
-			}
-			return nil
-		})
-		for _, group := range slices.Backward(groups) {
-			await(t, "", func() (string, error) { return "", os.Remove(group) })
-		}
-	})
-	must(t, os.Chmod(dir, 0o755))
-	group, err := os.Open(dir)
-	must(t, err)
-	t.Cleanup(func() { group.Close() })
-	return group
-}
-
 // A machine is a test root in which a real systemd runs. Its host name is a1.
 type machine struct{ *space }
 
 func boot(t *testing.T) machine {
 	needNamespaces(t)
-	need(t, "Debian with its package systemd", exec.Command("ls", "/usr/lib/systemd/systemd", "/usr/bin/dpkg").Run())
+	rig.Need(t, "Debian with its package systemd", exec.Command("ls", "/usr/lib/systemd/systemd", "/usr/bin/dpkg").Run())
 	shared := t.TempDir()
-	must(t, artifacts{"gendac.deb": built(t)["gendac"+suffix+".deb"], "cluster.yaml": []byte(served)}.write(shared))
+	rig.Check(t, artifacts{"gendac.deb": built(t)["gendac"+suffix+".deb"], "cluster.yaml": []byte(served)}.write(shared))
 	t.Cleanup(func() {
 		if log, _ := os.ReadFile(filepath.Join(shared, "log")); t.Failed() {
 			t.Logf("the services wrote:\n%s", log)
@@ -70,7 +45,7 @@ func boot(t *testing.T) machine {
 	})
 	cmd := exec.Command("unshare", "--cgroup", "--net", "--uts", "--ipc", "sh", "testdata/boot", t.TempDir(), shared)
 	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin", "TMPDIR=/tmp"}
-	m := machine{newSpace(t, cmd, syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: int(controlGroup(t).Fd())})}
+	m := machine{newSpace(t, cmd, syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: rig.ControlGroup(t)})}
 	m.await("running", "systemctl", "is-system-running")
 	return m
 }

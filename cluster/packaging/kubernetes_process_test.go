@@ -21,6 +21,8 @@ import (
 	rbac "k8s.io/api/rbac/v1"
 	strict "sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // objects are those of the manifests that the tests read.
@@ -57,7 +59,7 @@ func decode(text string) (o objects, err error) {
 func TestTheManifestsFitTheSchemaOfKubernetes(t *testing.T) {
 	text := string(built(t)["kubernetes/gendac.yaml"])
 	_, err := decode(text)
-	must(t, err)
+	rig.Check(t, err)
 	for right, wrong := range map[string]string{"preStop:": "prestop:", "replicas: 3": "replicas: three", "policy/v1": "policy/v2"} {
 		if _, err := decode(strings.Replace(text, right, wrong, 1)); err == nil {
 			t.Errorf("%q is accepted", wrong)
@@ -114,7 +116,7 @@ func (o objects) pod(name, ip string, server *httptest.Server) container {
 func TestAPodIsLabelledDrainedAndTakenBack(t *testing.T) {
 	t.Parallel()
 	o, err := decode(string(built(t)["kubernetes/gendac.yaml"]))
-	must(t, err)
+	rig.Check(t, err)
 	server, roles := apiServer(t)
 	template := o.set.Spec.Template.Spec.Containers[0]
 	hosts := hostsFile(3, "gendac-0."+o.set.Spec.ServiceName, "gendac-1."+o.set.Spec.ServiceName, "gendac-2."+o.set.Spec.ServiceName)
@@ -134,8 +136,8 @@ func TestAPodIsLabelledDrainedAndTakenBack(t *testing.T) {
 
 	pods[0].run(template.Lifecycle.PreStop.Exec.Command...)
 	await(t, "gendac-0: .*active", roles)
-	must(t, pods[0].first.Process.Signal(syscall.SIGTERM))
-	if status := pods[0].exit(); status != 0 {
+	pods[0].first.Signal(syscall.SIGTERM)
+	if status := pods[0].first.Exit(patience); status != 0 {
 		t.Errorf("exit status %d after SIGTERM", status)
 	}
 	if _, err := pods[1].exec("gendac", "alive", "--admin", "unix:/nobody"); err == nil {

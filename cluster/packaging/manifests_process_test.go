@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // awaitActive waits until the group of the manifests runs on a member whose name matches, and returns that name.
@@ -29,7 +31,7 @@ func TestTheComposeFileRunsAndAGuardOutlivesItsMember(t *testing.T) {
 			Healthcheck      struct{ Test []string }
 		}
 	}
-	must(t, yaml.Unmarshal(built(t)["compose/compose.yaml"], &file))
+	rig.Check(t, yaml.Unmarshal(built(t)["compose/compose.yaml"], &file))
 	members := map[string]*space{}
 	for name, s := range file.Services {
 		mount := strings.Split(s.Volumes[0], ":")
@@ -43,9 +45,9 @@ func TestTheComposeFileRunsAndAGuardOutlivesItsMember(t *testing.T) {
 	awaitActive(members["w1"], "a1")
 
 	_, err := output("", nil, "sh", "-c", fmt.Sprintf(`kill -KILL $(grep -ls '^PPid:.%d$' /proc/[0-9]*/status | cut -d/ -f3)`, members["a1"].first.Process.Pid))
-	must(t, err)
+	rig.Check(t, err)
 	awaitActive(members["w1"], "b1")
-	if status := members["a1"].exit(); status != 128+9 {
+	if status := members["a1"].first.Exit(patience); status != 128+9 {
 		t.Errorf("the container of a killed member has the exit status %d", status)
 	}
 
@@ -67,7 +69,7 @@ func TestTheCommandLineOfTheNomadJobMakesACluster(t *testing.T) {
 	var last *space
 	for _, name := range []string{"a1", "b1", "w1"} {
 		c := container{image: field(`default = "(.*)"`), files: artifacts{field(`destination = "(local.*)"`): built(t)["nomad/"+field(`file\("(.*)"\)`)]}}
-		must(t, json.Unmarshal([]byte(strings.NewReplacer("${meta.gendac_member}", name, "${NOMAD_PORT_admin}", "0").Replace(field(`args += (.*)`))), &c.args))
+		rig.Check(t, json.Unmarshal([]byte(strings.NewReplacer("${meta.gendac_member}", name, "${NOMAD_PORT_admin}", "0").Replace(field(`args += (.*)`))), &c.args))
 		last = c.unpack(t, hostsFile(2, "a1.example.net", "b1.example.net", "w1.example.net"))()
 	}
 	awaitActive(last, "a1|b1")

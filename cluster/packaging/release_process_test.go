@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"debug/elf"
 	"encoding/json"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -18,6 +17,8 @@ import (
 	"time"
 
 	cdx "github.com/CycloneDX/cyclonedx-go"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 const (
@@ -33,44 +34,25 @@ var (
 func built(t *testing.T) artifacts {
 	t.Helper()
 	all, err := buildOnce()
-	must(t, err)
+	rig.Check(t, err)
 	return all
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// need ends a test that cannot run on this machine. In CI that is a failure.
-func need(t *testing.T, what string, err error) {
-	t.Helper()
-	if err != nil && os.Getenv("CI") == "true" {
-		t.Fatalf("this test needs %s: %v", what, err)
-	} else if err != nil {
-		t.Skipf("this test needs %s: %v", what, err)
-	}
 }
 
 func needNamespaces(t *testing.T) {
 	t.Helper()
-	need(t, "root, and unshare of util-linux", exec.Command("unshare", "--mount", "--pid", "--fork", "true").Run())
+	rig.Need(t, "root, and unshare of util-linux", exec.Command("unshare", "--mount", "--pid", "--fork", "true").Run())
 }
 
 // await looks until the answer matches a regular expression, and returns the last group of the match.
 func await(t *testing.T, want string, look func() (string, error)) string {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+	var match []string
+	rig.Patience{Within: patience, Every: 100 * time.Millisecond}.Await(t, want, func() (any, bool) {
 		got, err := look()
-		if match := regexp.MustCompile(want).FindStringSubmatch(got); err == nil && match != nil {
-			return match[len(match)-1]
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("got %q (%v), want %q", got, err, want)
-		}
-	}
+		match = regexp.MustCompile(want).FindStringSubmatch(got)
+		return []any{got, err}, err == nil && match != nil
+	})
+	return match[len(match)-1]
 }
 
 func TestASecondBuildHasTheSameBytes(t *testing.T) {
@@ -79,12 +61,12 @@ func TestASecondBuildHasTheSameBytes(t *testing.T) {
 	t.Setenv("GOAMD64", "v3")
 	t.Setenv("GOFLAGS", "-tags=other")
 	second, err := tested.build([]string{runtime.GOARCH})
-	must(t, err)
+	rig.Check(t, err)
 	if a, b := first["SHA256SUMS"], second["SHA256SUMS"]; !bytes.Equal(a, b) {
 		t.Errorf("first:\n%ssecond:\n%s", a, b)
 	}
 	checkout, err := filepath.Abs(top)
-	must(t, err)
+	rig.Check(t, err)
 	if bytes.Contains(first["gendac"+suffix], []byte("\x00"+checkout+"/cluster/")) {
 		t.Errorf("the binary has the path of the checkout, %s", checkout)
 	}
@@ -92,9 +74,9 @@ func TestASecondBuildHasTheSameBytes(t *testing.T) {
 
 func TestTheBinaryIsStaticAndSaysWhatItIsMadeOf(t *testing.T) {
 	all, dir := built(t), t.TempDir()
-	must(t, all.write(dir))
+	rig.Check(t, all.write(dir))
 	binary, err := elf.NewFile(bytes.NewReader(all["gendac"+suffix]))
-	must(t, err)
+	rig.Check(t, err)
 	if binary.Section(".interp") != nil {
 		t.Error("the binary needs a dynamic linker")
 	}
@@ -103,7 +85,7 @@ func TestTheBinaryIsStaticAndSaysWhatItIsMadeOf(t *testing.T) {
 		t.Errorf("version: %q, %v", said, err)
 	}
 	var bom cdx.BOM
-	must(t, json.Unmarshal(all["gendac"+suffix+".cdx.json"], &bom))
+	rig.Check(t, json.Unmarshal(all["gendac"+suffix+".cdx.json"], &bom))
 	if !slices.ContainsFunc(*bom.Components, func(c cdx.Component) bool {
 		return strings.HasPrefix(c.PackageURL, "pkg:golang/go.etcd.io/raft/v3@v3.")
 	}) {
@@ -125,7 +107,7 @@ func TestTheVersionComesFromTheCommit(t *testing.T) {
 		{"touch new.go", `^0.0.0-.*\.dirty$`},
 	} {
 		_, err := output(dir, env, "sh", "-c", step[0])
-		must(t, err)
+		rig.Check(t, err)
 		if r, err := describe(dir, ""); err != nil || !regexp.MustCompile(step[1]).MatchString(r.version) {
 			t.Errorf("after %s: %q, %v", step[0], r.version, err)
 		}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // replacesItsWorker runs a server and a worker, and replaces the worker by one of another revision. These containers have no Consul, so
@@ -28,8 +30,8 @@ func replacesItsWorker(t *testing.T, network int, containerOf func(openType, nam
 	awaitActive(server, "w1")
 	start(2, "worker", join)
 	awaitActive(server, "w2") // by its trial
-	must(t, old.first.Process.Signal(syscall.SIGTERM))
-	if status := old.exit(); status != 0 {
+	old.first.Signal(syscall.SIGTERM)
+	if status := old.first.Exit(patience); status != 0 {
 		t.Errorf("exit status %d after SIGTERM", status)
 	}
 	awaitActive(server, "w2")
@@ -38,7 +40,7 @@ func replacesItsWorker(t *testing.T, network int, containerOf func(openType, nam
 func TestThePodsOfTheDeploymentAreAdmitted(t *testing.T) {
 	t.Parallel()
 	o, err := decode(string(built(t)["kubernetes/deployment.yaml"]))
-	must(t, err)
+	rig.Check(t, err)
 	replacesItsWorker(t, 8, func(openType, name, ip string) container {
 		template := o.workers.Spec.Template.Spec.Containers[0]
 		if openType == "server" {
@@ -73,7 +75,7 @@ func TestTheAllocationsOfTheNomadJobAreAdmitted(t *testing.T) {
 			"${NOMAD_SHORT_ALLOC_ID}", name, "${NOMAD_ADDR_members}", ip+":7100", "${node.unique.id}", name, "${NOMAD_PORT_admin}", "0", "${var.image}", name,
 			"/alloc/data", "/var/lib/gendac", // which Nomad mounts
 		)
-		must(t, json.Unmarshal([]byte(values.Replace(field(`args += (.*"--type", "`+openType+`".*)`))), &c.args))
+		rig.Check(t, json.Unmarshal([]byte(values.Replace(field(`args += (.*"--type", "`+openType+`".*)`))), &c.args))
 		return c
 	})
 }

@@ -16,9 +16,9 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
 )
@@ -46,10 +46,10 @@ func TestViewersSeeStateAndBodiesOnlyOfAViewableGroup(t *testing.T) {
 	t.Parallel()
 	const diaries = `{cluster: shop, members: {solo: {addr: %q}}, applications: {diary: {}},
 groups: [{name: closed, run: [diary]}, {name: open, run: [diary], viewable: true}]}`
-	dir, port := must(os.MkdirTemp("", "page")), must(porttest.Addr())
+	dir, port := rig.Must(os.MkdirTemp("", "page")), rig.Addr(t)
 	owner := admin.Client{Addr: "unix:" + dir + "/s"}
-	n := must(node.Start(node.Config{
-		Name: "solo", Spec: must(spec.Parse(fmt.Appendf(nil, diaries, must(porttest.Addr())))), InMemory: true, Admin: owner.Addr, AdminAlso: []string{port}, AdminTokens: true,
+	n := rig.Must(node.Start(node.Config{
+		Name: "solo", Spec: rig.Must(spec.Parse(fmt.Appendf(nil, diaries, rig.Addr(t)))), InMemory: true, Admin: owner.Addr, AdminAlso: []string{port}, AdminTokens: true,
 		Apps: app.Registry{"diary": entity.App(genserver.Props(func() genserver.Server { return &diary{} }), entity.Config{Attempts: 2})},
 	}))
 	t.Cleanup(func() { _, _ = n.Stop(context.Background(), node.Force()), os.RemoveAll(dir) })
@@ -57,9 +57,9 @@ groups: [{name: closed, run: [diary]}, {name: open, run: [diary], viewable: true
 	defer cancel()
 	const key = "a&b <\xff>"
 	for _, group := range []string{"closed", "open"} {
-		must(entity.CallOnce[any](ctx, entity.In(group, n.Active), key, "id", wrapperspb.String("secret-of-"+group)))
+		rig.Must(entity.CallOnce[any](ctx, entity.In(group, n.Active), key, "id", wrapperspb.String("secret-of-"+group)))
 	}
-	viewer := admin.Client{Addr: port, Token: must(owner.CreateToken(ctx, "eve", admin.Viewer, time.Hour))}
+	viewer := admin.Client{Addr: port, Token: rig.Must(owner.CreateToken(ctx, "eve", admin.Viewer, time.Hour))}
 	for _, c := range []struct {
 		who   admin.Client
 		group string
@@ -75,9 +75,9 @@ groups: [{name: closed, run: [diary]}, {name: open, run: [diary], viewable: true
 		}
 		b.asks("entities?prefix=a&group="+c.group, "", 200, link)
 		for _, record := range []string{"state", "request", "inbox"} {
-			must(c.who.Dict().List(ctx, gdict.Range{Prefix: "entity/" + c.group + "/" + record + "/"}, gdict.Local, false, func(e gdict.Entry) error {
+			rig.Must(c.who.Dict().List(ctx, gdict.Range{Prefix: "entity/" + c.group + "/" + record + "/"}, gdict.Local, false, func(e gdict.Entry) error {
 				ways["a list of "+record] += string(e.Value)
-				ways["a read of "+record] += string(must(c.who.Dict().Get(ctx, e.Key, gdict.Local)).Value)
+				ways["a read of "+record] += string(rig.Must(c.who.Dict().Get(ctx, e.Key, gdict.Local)).Value)
 				return nil
 			}))
 		}

@@ -16,11 +16,11 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/page/relay"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -36,13 +36,6 @@ type till struct{ app.Defaults }
 func (till) Start(*app.Context, app.Start) error { return nil }
 func (till) Stop(*app.Context) ([]byte, error)   { return nil, nil }
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
 // A site is a member with a socket, and with a port that wants tokens.
 type site struct {
 	owner      admin.Client
@@ -50,10 +43,10 @@ type site struct {
 }
 
 func start(t *testing.T) site {
-	dir := must(os.MkdirTemp("", "page")) // the path of a socket is short
-	s := site{admin.Client{Addr: "unix:" + dir + "/s", By: "ann"}, must(porttest.Addr()), fmt.Sprintf(shop, must(porttest.Addr()))}
-	n := must(node.Start(node.Config{
-		Name: "solo", Spec: must(spec.Parse([]byte(s.spec))), Apps: app.Registry{"till": func() app.App { return till{} }}, InMemory: true,
+	dir := rig.Must(os.MkdirTemp("", "page")) // the path of a socket is short
+	s := site{admin.Client{Addr: "unix:" + dir + "/s", By: "ann"}, rig.Addr(t), fmt.Sprintf(shop, rig.Addr(t))}
+	n := rig.Must(node.Start(node.Config{
+		Name: "solo", Spec: rig.Must(spec.Parse([]byte(s.spec))), Apps: app.Registry{"till": func() app.App { return till{} }}, InMemory: true,
 		Admin: s.owner.Addr, AdminAlso: []string{s.port}, AdminTokens: true,
 	}))
 	t.Cleanup(func() { _, _ = n.Stop(context.Background(), node.Force()), os.RemoveAll(dir) })
@@ -70,9 +63,9 @@ type browser struct {
 // visit opens a one-time link.
 func visit(t *testing.T, as admin.Client) browser {
 	links := make(chan string, 2)
-	go func() { must(0, relay.Serve(t.Context(), "127.0.0.1:0", as, func(link string) { links <- link })) }()
-	c := &http.Client{Jar: must(cookiejar.New(nil)), Timeout: 25 * time.Second} // less than the time between two regular loads
-	first := must(c.Get(<-links))
+	go func() { rig.Must(0, relay.Serve(t.Context(), "127.0.0.1:0", as, func(link string) { links <- link })) }()
+	c := &http.Client{Jar: rig.Must(cookiejar.New(nil)), Timeout: 25 * time.Second} // less than the time between two regular loads
+	first := rig.Must(c.Get(<-links))
 	first.Body.Close()
 	return browser{c, t, first.Request.URL.String()}
 }
@@ -80,7 +73,7 @@ func visit(t *testing.T, as admin.Client) browser {
 // asks posts a form, or gets a view if there is none, and checks the answer.
 func (b browser) asks(view, form string, status int, want string, header ...string) string {
 	b.t.Helper()
-	r := must(http.NewRequest(http.MethodGet, b.base+view, strings.NewReader(form)))
+	r := rig.Must(http.NewRequest(http.MethodGet, b.base+view, strings.NewReader(form)))
 	if form != "" {
 		r.Method = http.MethodPost
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
@@ -88,9 +81,9 @@ func (b browser) asks(view, form string, status int, want string, header ...stri
 	if header != nil {
 		r.Header.Set(header[0], header[1])
 	}
-	answer := must(b.Do(r))
+	answer := rig.Must(b.Do(r))
 	defer answer.Body.Close()
-	text := string(must(io.ReadAll(answer.Body)))
+	text := string(rig.Must(io.ReadAll(answer.Body)))
 	if answer.StatusCode != status || !strings.Contains(text, want) {
 		b.t.Fatalf("%s %s: want %d and %q, got %d:\n%s", view, form, status, want, answer.StatusCode, text)
 	}
@@ -100,8 +93,8 @@ func (b browser) asks(view, form string, status int, want string, header ...stri
 func (b browser) awaits(view, want string) {
 	b.t.Helper()
 	for until := time.Now().Add(30 * time.Second); time.Now().Before(until); time.Sleep(20 * time.Millisecond) {
-		answer := must(b.Get(b.base + view))
-		text := must(io.ReadAll(answer.Body))
+		answer := rig.Must(b.Get(b.base + view))
+		text := rig.Must(io.ReadAll(answer.Body))
 		if answer.Body.Close(); strings.Contains(string(text), want) {
 			return
 		}
@@ -111,7 +104,7 @@ func (b browser) awaits(view, want string) {
 
 // follows opens the stream of a view. What it returns reads up to a text, and gives all that came before.
 func (b browser) follows(view string) (until func(want string) string, rest io.Reader) {
-	stream := must(b.Get(b.base + view + "?live=1")).Body
+	stream := rig.Must(b.Get(b.base + view + "?live=1")).Body
 	b.t.Cleanup(func() { stream.Close() })
 	lines := bufio.NewReader(stream)
 	return func(want string) (text string) {
@@ -128,7 +121,7 @@ func (b browser) follows(view string) (until func(want string) string, rest io.R
 func TestThePageMayDoWhatItsVisitorMay(t *testing.T) {
 	t.Parallel()
 	s := start(t)
-	secret := must(s.owner.CreateToken(t.Context(), "eve", admin.Viewer, time.Hour))
+	secret := rig.Must(s.owner.CreateToken(t.Context(), "eve", admin.Viewer, time.Hour))
 	owner, viewer := visit(t, s.owner), visit(t, admin.Client{Addr: s.port, Token: secret})
 	stranger := browser{owner.Client, t, "http://" + s.port + admin.UIPath}
 	stranger.asks("", "", 403, "a token is needed")
@@ -142,7 +135,7 @@ func TestThePageMayDoWhatItsVisitorMay(t *testing.T) {
 
 	until, rest := viewer.follows("overview")
 	until("event: pulse")
-	must(0, s.owner.RevokeToken(t.Context(), "eve"))
+	rig.Must(0, s.owner.RevokeToken(t.Context(), "eve"))
 	if _, err := io.ReadAll(rest); err != nil {
 		t.Errorf("the stream has outlasted the token: %v", err)
 	}
@@ -161,14 +154,14 @@ func TestAnOrderNeedsAPostOfThePageAndAReason(t *testing.T) {
 	b.asks("%2e%2e/v1/events", "", 403, "")
 	way, base := s.owner.Transport()
 	browser{&http.Client{Transport: way}, t, base + admin.UIPath}.asks("act", halt, 403, "cross-origin", "Origin", "http://example.com")
-	if wishes := must(s.owner.Controls().Wishes(t.Context())); len(wishes) > 0 {
+	if wishes := rig.Must(s.owner.Controls().Wishes(t.Context())); len(wishes) > 0 {
 		t.Fatalf("ordered: %v", wishes)
 	}
 
 	b.asks("act", halt, 200, "halt front")
 	b.awaits("overview", "0 of 1 unit running")
 	b.asks("unit?name=front", "", 200, "halt front")
-	w := must(s.owner.Controls().Wishes(t.Context()))[0]
+	w := rig.Must(s.owner.Controls().Wishes(t.Context()))[0]
 	if w.By != "ann" || w.Why != "audit" || w.Caller.From != fmt.Sprint("process ", os.Getpid()) {
 		t.Errorf("the order is %+v", w)
 	}
@@ -216,7 +209,7 @@ func TestTheDictionaryIsLiveAndSilentWhileNothingChanges(t *testing.T) {
 	b := visit(t, s.owner)
 	until, _ := b.follows("dictionary")
 	until("No key")
-	must(s.owner.Dict().Store(t.Context(), "note", []byte("<script>\revent: x")))
+	rig.Must(s.owner.Dict().Store(t.Context(), "note", []byte("<script>\revent: x")))
 	until("&lt;script&gt;&#13;event: x")
 	until("event: pulse")
 	if text := until("event: pulse"); strings.Contains(text, "<") {
@@ -226,7 +219,7 @@ func TestTheDictionaryIsLiveAndSilentWhileNothingChanges(t *testing.T) {
 	for i := range 51 {
 		keys[fmt.Sprintf("k%02d", i)] = []byte{0xff}
 	}
-	must(s.owner.Dict().StoreMany(t.Context(), keys))
+	rig.Must(s.owner.Dict().StoreMany(t.Context(), keys))
 	b.asks("dictionary", "", 200, "dictionary?from=k50")
 	b.asks("dictionary?from=k50", "", 200, "<code>k50")
 }
@@ -234,10 +227,10 @@ func TestTheDictionaryIsLiveAndSilentWhileNothingChanges(t *testing.T) {
 // TestThePageAnswersWithoutALeader: no record changes when the majority is lost.
 func TestThePageAnswersWithoutALeader(t *testing.T) {
 	t.Parallel()
-	text := strings.Replace(fmt.Sprintf(shop, must(porttest.Addr())), "{solo", fmt.Sprintf("{twin: {addr: %q}, solo", must(porttest.Addr())), 1)
+	text := strings.Replace(fmt.Sprintf(shop, rig.Addr(t)), "{solo", fmt.Sprintf("{twin: {addr: %q}, solo", rig.Addr(t)), 1)
 	member := func(name string) *node.Node {
-		n := must(node.Start(node.Config{
-			Name: name, Spec: must(spec.Parse([]byte(text))), Apps: app.Registry{"till": func() app.App { return till{} }}, InMemory: true, Admin: "127.0.0.1:0",
+		n := rig.Must(node.Start(node.Config{
+			Name: name, Spec: rig.Must(spec.Parse([]byte(text))), Apps: app.Registry{"till": func() app.App { return till{} }}, InMemory: true, Admin: "127.0.0.1:0",
 		}))
 		t.Cleanup(func() { _ = n.Stop(context.Background(), node.Force()) })
 		return n
@@ -253,7 +246,7 @@ func TestThePageAnswersWithoutALeader(t *testing.T) {
 	b.awaits("overview", "front is active on")
 	until, _ := b.follows("overview")
 	until("2 of 2 voters up")
-	must(0, twin.Stop(t.Context(), node.Force()))
+	rig.Must(0, twin.Stop(t.Context(), node.Force()))
 	until("No leader")
 	b.awaits("overview", "nothing runs on solo")
 	b.asks("plan?down=solo", "", 200, "Nobody can tell")
@@ -273,11 +266,11 @@ func TestOpenPagesLeaveTheAPIItsStreams(t *testing.T) {
 
 func TestUnitsInTroubleComeFirstAndTextCannotTurnALine(t *testing.T) {
 	s := start(t)
-	next := must(spec.Parse([]byte(s.spec + "  - {name: many, copies: 80, run: [till]}\n")))
-	must(s.owner.Specifications().Apply(t.Context(), next, admin.ApplyOptions{}))
+	next := rig.Must(spec.Parse([]byte(s.spec + "  - {name: many, copies: 80, run: [till]}\n")))
+	rig.Must(s.owner.Specifications().Apply(t.Context(), next, admin.ApplyOptions{}))
 	b := visit(t, s.owner)
 	b.awaits("overview", "81 of 81 units running")
-	must(s.owner.Controls().Ask(t.Context(), model.Wish{What: model.Halt, Unit: model.Unit{Group: "many", Copy: "77"}, Why: "new \u202ediks"}))
+	rig.Must(s.owner.Controls().Ask(t.Context(), model.Wish{What: model.Halt, Unit: model.Unit{Group: "many", Copy: "77"}, Why: "new \u202ediks"}))
 	b.awaits("overview", "80 of 81 units running")
 	text := b.asks("overview", "", 200, `new \u202ediks`)
 	_, table, _ := strings.Cut(text, "<h2>Units</h2>")

@@ -3,59 +3,31 @@
 package main
 
 import (
-	"bufio"
 	"fmt"
-	"io"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/porttest"
 )
 
 // TestBalancesSurviveAKill types into one member, kills it, and goes on at another.
 func TestBalancesSurviveAKill(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	binary, file := rig.Program(t, "."), filepath.Join(dir, "cluster.yaml")
-	text, err := os.ReadFile("cluster.yaml")
-	if err != nil {
-		t.Fatal(err)
+	binary := rig.Program(t, ".")
+	what := rig.Read(t, "cluster.yaml")
+	for i := range 3 {
+		what = strings.Replace(what, fmt.Sprint("127.0.0.1:714", i+1), rig.Addr(t), 1)
 	}
-	ports, err := porttest.Free(3)
-	if err != nil {
-		t.Fatal(err)
-	}
-	what := string(text)
-	for i, port := range ports {
-		what = strings.Replace(what, fmt.Sprintf(`:714%d"`, i+1), fmt.Sprintf(`:%d"`, port), 1)
-	}
-	if err := os.WriteFile(file, []byte(what), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	var members [3]struct {
-		*exec.Cmd
-		in  io.Writer
-		out *bufio.Scanner
-	}
+	file := rig.Write(t, t.TempDir(), "cluster.yaml", what, 0o600)
+	var members [3]*rig.Process
 	for i := range members {
-		m := &members[i]
-		m.Cmd = exec.CommandContext(t.Context(), binary, file, fmt.Sprint("m", i+1))
-		m.in, _ = m.StdinPipe()
-		out, _ := m.StdoutPipe()
-		if err := m.Start(); err != nil {
-			t.Fatal(err)
-		}
-		m.out = bufio.NewScanner(out)
-		t.Cleanup(func() { _ = m.Wait() }) // it is killed
+		members[i] = rig.Talk(t, exec.Command(binary, file, fmt.Sprint("m", i+1)))
 	}
 	ask := func(member int, line string) string {
-		fmt.Fprintln(members[member].in, line)
-		members[member].out.Scan()
-		return members[member].out.Text()
+		fmt.Fprintln(members[member].In, line)
+		return members[member].Line(time.Minute)
 	}
 	// A call of the example waits for five seconds. A cluster on a busy machine may need longer, so each account is read until it answers.
 	balance := func(member int, name string) (said string) {
@@ -75,9 +47,7 @@ func TestBalancesSurviveAKill(t *testing.T) {
 	if said := ask(1, "ann0 -51"); !strings.Contains(said, "out of range") {
 		t.Errorf("an overdraft: %q", said)
 	}
-	if err := members[0].Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	members[0].Kill()
 	for i := range accounts {
 		if name := fmt.Sprint("ann", i); balance(1, name) != name+" has 50" {
 			t.Errorf("after the kill: %q", balance(1, name))

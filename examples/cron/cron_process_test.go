@@ -3,7 +3,6 @@
 package main
 
 import (
-	"bufio"
 	"fmt"
 	"os/exec"
 	"syscall"
@@ -24,26 +23,15 @@ func TestAJobRunsOnceInTheCluster(t *testing.T) {
 	binary := rig.Program(t, ".")
 	runs := make(chan run, 100)
 	for _, name := range []string{"a1", "b1", "w1"} {
-		member := exec.CommandContext(t.Context(), binary, name)
-		stdout, err := member.StdoutPipe()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := member.Start(); err != nil {
-			t.Fatal(err)
-		}
-		read := make(chan struct{})
-		go func() {
-			defer close(read)
-			for lines := bufio.NewScanner(stdout); lines.Scan(); {
-				r := run{}
-				if _, err := fmt.Sscanf(lines.Text(), "%s in process %d writes the report of %s", &r.member, &r.pid, &r.due); err != nil {
-					t.Errorf("said %q", lines.Text())
-				}
-				runs <- r
+		member := exec.Command(binary, name)
+		member.Stdout = rig.EachLine(func(line string) {
+			r := run{}
+			if _, err := fmt.Sscanf(line, "%s in process %d writes the report of %s", &r.member, &r.pid, &r.due); err != nil {
+				t.Errorf("said %q", line)
 			}
-		}()
-		t.Cleanup(func() { <-read; _ = member.Wait() }) // the test's context has killed it
+			runs <- r
+		})
+		rig.Start(t, member)
 	}
 	var before run
 	for done := map[string]bool{}; len(done) < 3; {

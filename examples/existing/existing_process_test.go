@@ -3,7 +3,6 @@
 package main
 
 import (
-	"bufio"
 	"fmt"
 	"os/exec"
 	"syscall"
@@ -23,25 +22,14 @@ func TestAnExistingProgramGainsACluster(t *testing.T) {
 	binary := rig.Program(t, ".")
 	tills := make(chan int, 10) // the processes that have the till
 	for name, port := range map[string]string{"a1": "8121", "b1": "8122", "w1": "8123"} {
-		member := exec.CommandContext(t.Context(), binary, name, port)
-		stdout, err := member.StdoutPipe()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := member.Start(); err != nil {
-			t.Fatal(err)
-		}
-		read := make(chan struct{})
-		go func() {
-			defer close(read)
-			for lines := bufio.NewScanner(stdout); lines.Scan(); {
-				pid := 0
-				if _, err := fmt.Sscanf(lines.Text(), "the till is here, in process %d", &pid); err == nil {
-					tills <- pid
-				}
+		member := exec.Command(binary, name, port)
+		member.Stdout = rig.EachLine(func(line string) {
+			pid := 0
+			if _, err := fmt.Sscanf(line, "the till is here, in process %d", &pid); err == nil {
+				tills <- pid
 			}
-		}()
-		t.Cleanup(func() { <-read; _ = member.Wait() }) // the test's context has killed it
+		})
+		rig.Start(t, member)
 	}
 	client := actor.NewActorSystem()
 	remote.NewRemote(client, remote.Configure("127.0.0.1", 0)).Start()
@@ -56,26 +44,15 @@ func TestAnExistingProgramGainsACluster(t *testing.T) {
 		t.Fatal("nobody answers")
 		return 0
 	}
-	first := await(t, tills)
+	first := rig.Receive(t, tills, time.Minute, "somebody has the till")
 	if once, again := pay(), pay(); again <= once {
 		t.Errorf("paid twice: %d, %d", once, again)
 	}
 	if err := syscall.Kill(first, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	if second := await(t, tills); second == first {
+	if second := rig.Receive(t, tills, time.Minute, "somebody has the till"); second == first {
 		t.Error("the till is in the process that was killed")
 	}
 	pay()
-}
-
-func await(t *testing.T, tills chan int) int {
-	t.Helper()
-	select {
-	case pid := <-tills:
-		return pid
-	case <-time.After(time.Minute):
-		t.Fatal("nobody has the till")
-		return 0
-	}
 }

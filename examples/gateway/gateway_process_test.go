@@ -3,16 +3,17 @@
 package main
 
 import (
-	"os"
 	"os/exec"
 	"regexp"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 func TestAClientIsServedAfterAKillAPauseASwitchoverAndADrain(t *testing.T) {
-	out, err := exec.CommandContext(t.Context(), "go", "run", ".").CombinedOutput()
-	if err != nil && os.Getenv("CI") != "true" && regexp.MustCompile("install the package|needs network namespaces").Match(out) {
-		t.Skipf("%s", out)
+	out, err := exec.CommandContext(t.Context(), rig.Program(t, ".")).CombinedOutput()
+	if regexp.MustCompile("install the package|needs network namespaces").Match(out) {
+		rig.Need(t, "what it names: "+string(out), err)
 	}
 	t.Logf("\n%s", out)
 	want := regexp.MustCompile(`

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"bufio"
 	"os/exec"
 	"regexp"
 	"syscall"
@@ -18,32 +17,19 @@ var epochless = regexp.MustCompile(`epoch \d{13}$`)
 
 // TestTheFirstProgramStartsActsAndStops runs the program as a reader of the README would, and ends it with a signal.
 func TestTheFirstProgramStartsActsAndStops(t *testing.T) {
-	binary := rig.Program(t, ".")
-	hello := exec.Command(binary)
-	stdout, err := hello.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := hello.Start(); err != nil {
-		t.Fatal(err)
-	}
-	late := time.AfterFunc(20*time.Second, func() { _ = hello.Process.Kill() })
-	defer late.Stop()
-
-	lines := bufio.NewScanner(stdout)
+	hello := rig.Talk(t, exec.Command(rig.Program(t, ".")))
+	deadline := time.Now().Add(20 * time.Second)
 	says := func(want string) {
 		t.Helper()
-		if !lines.Scan() || epochless.ReplaceAllString(lines.Text(), "epoch N") != want {
-			t.Errorf("said %q, want %q (%v)", lines.Text(), want, lines.Err())
+		if line := hello.Line(time.Until(deadline)); epochless.ReplaceAllString(line, "epoch N") != want {
+			t.Errorf("said %q, want %q", line, want)
 		}
 	}
 	says("solo is active: normal, epoch N")
-	if err := hello.Process.Signal(syscall.SIGINT); err != nil {
-		t.Error(err)
-	}
+	hello.Signal(syscall.SIGINT)
 	says("solo stops, epoch N")
-	for lines.Scan() {
-		t.Errorf("said %q beyond that", lines.Text())
+	for line := range hello.Lines(time.Until(deadline)) {
+		t.Errorf("said %q beyond that", line)
 	}
 	if err := hello.Wait(); err != nil {
 		t.Error(err)

@@ -3,17 +3,13 @@
 package main
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -91,26 +87,17 @@ func TestOneRoundOfEachMode(t *testing.T) {
 
 func TestConsulStoppedFor20sAndStartedEmptyMovesNothing(t *testing.T) {
 	agent := consultest.Start(t)
-	cmd := command(t, "-discovery", "consul", "-consul", agent.Addr(), "-rounds", "2", "-hold", "32s")
-	stdout, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	cmd := rig.Talk(t, command(t, "-discovery", "consul", "-consul", agent.Addr(), "-rounds", "2", "-hold", "32s"))
 	held := false
-	for lines := bufio.NewScanner(stdout); lines.Scan(); {
-		t.Log(lines.Text())
-		held = held || strings.Contains(lines.Text(), "held still")
-		if strings.Contains(lines.Text(), "holding still") {
+	for line := range cmd.Lines(oneRun) {
+		t.Log(line)
+		held = held || strings.Contains(line, "held still")
+		if strings.Contains(line, "holding still") {
 			outage(t, agent)
 		}
 	}
 	if err := cmd.Wait(); err != nil || !held {
-		t.Fatalf("%v, held still: %t\n%s", err, held, stderr.String())
+		t.Fatalf("%v, held still: %t", err, held)
 	}
 }
 
@@ -137,74 +124,24 @@ func outage(t *testing.T, agent *consultest.Agent) {
 // passing counts the healthy members that Consul knows.
 func passing(t *testing.T, agent *consultest.Agent) int {
 	t.Helper()
-	resp, err := http.Get("http://" + agent.Addr() + "/v1/health/service/pair-example?passing")
-	if err != nil {
-		return 0
-	}
-	defer func() { _ = resp.Body.Close() }()
+	body, _ := rig.Get("http://"+agent.Addr()+"/v1/health/service/pair-example?passing", oneRun)
 	var services []any
-	if err := json.NewDecoder(resp.Body).Decode(&services); err != nil {
-		return 0
-	}
+	_ = json.Unmarshal([]byte(body), &services) // without an answer there are none
 	return len(services)
 }
 
 func TestNoChildOutlivesADriverThatWasKilled(t *testing.T) {
 	cmd := command(t, "-rounds", "100")
 	cmd.Env = append(os.Environ(), "TMPDIR="+t.TempDir()) // whoever is killed leaves its directory behind
-	stdout, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
+	driver := rig.Talk(t, cmd)
+	for !strings.Contains(driver.Line(oneRun), "started [") {
 	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	lines := bufio.NewScanner(stdout)
-	for lines.Scan() && !strings.Contains(lines.Text(), "started [") {
-	}
-	children := childrenOf(t, cmd.Process.Pid)
+	children := driver.Children()
 	if len(children) != len(names)+1 {
 		t.Errorf("the driver has children %v, want %d", children, len(names)+1)
 	}
-	if err := cmd.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
-	_ = cmd.Wait() // killed, as it should be
-	deadline := time.Now().Add(5 * time.Second)
-	for _, pid := range children {
-		for syscall.Kill(pid, 0) == nil && !zombie(pid) {
-			if time.Now().After(deadline) {
-				t.Fatalf("process %d outlived the driver", pid)
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
-	}
-}
-
-// stat returns the fields of /proc/PID/stat after the name: state, parent, ...
-func stat(pid string) []string {
-	text, err := os.ReadFile(filepath.Join("/proc", pid, "stat"))
-	if err != nil {
-		return []string{"X", "0"} // gone
-	}
-	_, after, _ := strings.Cut(string(text), ") ")
-	return strings.Fields(after)
-}
-
-func zombie(pid int) bool { return stat(strconv.Itoa(pid))[0] == "Z" }
-
-func childrenOf(t *testing.T, parent int) []int {
-	t.Helper()
-	all, err := os.ReadDir("/proc")
-	if err != nil {
-		t.Skip("needs /proc")
-	}
-	var children []int
-	for _, entry := range all {
-		pid, err := strconv.Atoi(entry.Name())
-		if err == nil && stat(entry.Name())[1] == strconv.Itoa(parent) {
-			children = append(children, pid)
-		}
-	}
-	return children
+	driver.Signal(syscall.SIGKILL)
+	rig.Patience{Within: 5 * time.Second, Every: 10 * time.Millisecond}.Await(t, "the children end with the driver", func() (any, bool) {
+		return children, !slices.ContainsFunc(children, rig.Alive)
+	})
 }

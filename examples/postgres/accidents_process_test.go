@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // reported is longer than the default max_lag, within which the cluster learns of a position or raises an alarm.
@@ -31,9 +33,7 @@ type trial struct {
 func newTrial(t *testing.T, specification, server, listen string) trial {
 	t.Helper()
 	s, err := newSite(t.Context(), specification+roomy, server, listen)
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	t.Cleanup(func() {
 		var failure error
 		if t.Failed() {
@@ -52,7 +52,7 @@ func newShop(t *testing.T) trial {
 	t.Helper()
 	t.Parallel()
 	psql, err := findPsql()
-	need(t, err)
+	rig.Need(t, "its database", err)
 	s := newTrial(t, specification, "postgres", "listen_addresses")
 	s.psql = psql
 	s.must(s.begin(t.Context()))
@@ -61,9 +61,7 @@ func newShop(t *testing.T) trial {
 
 func (s trial) must(err error) {
 	s.t.Helper()
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	rig.Check(s.t, err)
 }
 
 // as runs a program as the database's user.
@@ -160,7 +158,7 @@ func TestABackupARollbackAndAnEmptiedDirectoryLoseNoOrder(t *testing.T) {
 func TestTwoStandbysAStopByHandAndAStartThatHangs(t *testing.T) {
 	t.Parallel()
 	psql, err := findPsql()
-	need(t, err)
+	rig.Need(t, "its database", err)
 	three := strings.NewReplacer(", witness: true", "", "members: [a1, b1], pair: {active: [db]}", "on: [[a1], [b1, w1]], standby: 2, run: [db]",
 		"    postgres:", "    start_timeout: 15s\n    postgres:", "synchronous: true", "synchronous: true\n      initdb: [--no-sync]")
 	s := newTrial(t, three.Replace(specification), "postgres", "listen_addresses")
@@ -210,10 +208,9 @@ func (s trial) change(settings string) {
 // edit applies the specification with one replacement.
 func (s trial) edit(old, replacement string) error {
 	s.t.Helper()
-	text, err := os.ReadFile(s.path("cluster.yaml"))
-	s.must(err)
-	s.must(os.WriteFile(s.path("changed.yaml"), []byte(strings.Replace(string(text), old, replacement, 1)), 0o600))
-	_, err = s.order(s.t.Context(), "apply", "-f", s.path("changed.yaml"), "--wait", patience.String())
+	text := rig.Read(s.t, s.path("cluster.yaml"))
+	s.must(os.WriteFile(s.path("changed.yaml"), []byte(strings.Replace(text, old, replacement, 1)), 0o600))
+	_, err := s.order(s.t.Context(), "apply", "-f", s.path("changed.yaml"), "--wait", patience.String())
 	return err
 }
 
@@ -281,7 +278,7 @@ func TestSettingsChangeAndAStandbyIsClonedAnew(t *testing.T) {
 func TestRedisLosesNoWriteToACrashOrAnEmptiedDirectory(t *testing.T) {
 	t.Parallel()
 	_, err := exec.LookPath("redis-server")
-	need(t, err)
+	rig.Need(t, "its database", err)
 	s := newTrial(t, redisSpecification(t), "redis", "bind")
 	ask := func(ctx context.Context, member string, command ...string) (string, error) {
 		return run(ctx, nil, "redis-cli", append([]string{"-h", hosts[member], "-p", s.port, "--no-auth-warning", "-a", s.password}, command...)...)

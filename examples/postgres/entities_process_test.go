@@ -3,20 +3,17 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"sync/atomic"
 	"syscall"
 	"testing"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // A cable leads to a server. While it is pulled, it accepts connections and passes nothing on.
@@ -27,9 +24,7 @@ type cable struct {
 
 func newCable(t *testing.T, to string) *cable {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	context.AfterFunc(t.Context(), func() { listener.Close() })
 	c := &cable{port: listener.Addr().(*net.TCPAddr).Port}
 	go func() {
@@ -68,30 +63,24 @@ func (c *cable) pass(from, to net.Conn) {
 type till struct {
 	trial
 	binary, source string
-	in             io.WriteCloser
-	out            *bufio.Scanner
-	cmd            *exec.Cmd
+	process        *rig.Process
 }
 
 func (m *till) open() {
-	m.cmd = exec.CommandContext(m.t.Context(), m.binary, "-data", m.path("shop.state"), m.path("shop.yaml"), "m1")
-	m.cmd.Env = []string{"DATABASE_URL=" + m.source}
-	m.in, _ = m.cmd.StdinPipe()
-	out, _ := m.cmd.StdoutPipe()
-	m.out = bufio.NewScanner(out)
-	m.must(m.cmd.Start())
+	cmd := exec.Command(m.binary, "-data", m.path("shop.state"), m.path("shop.yaml"), "m1")
+	cmd.Env = []string{"DATABASE_URL=" + m.source}
+	m.process = rig.Talk(m.t, cmd)
 }
 
 func (m *till) shut() {
-	m.in.Close()
-	_ = m.cmd.Wait() // after a failure of the test it has been killed
+	m.process.In.Close()
+	_ = m.process.Wait()
 }
 
 func (m *till) deposit(wallet string, cents int) (string, error) {
-	if _, err := fmt.Fprintln(m.in, "deposit", wallet, cents); err != nil || !m.out.Scan() {
-		m.t.Fatalf("the shop has ended: %v", err)
-	}
-	return m.out.Text(), nil
+	_, err := fmt.Fprintln(m.process.In, "deposit", wallet, cents)
+	m.must(err)
+	return m.process.Line(patience), nil
 }
 
 // adds waits until each wallet takes a write and has a balance, and then adds 1.
@@ -107,20 +96,17 @@ func (m *till) adds(balance int) {
 }
 
 func TestEntitiesOutliveASilentPrimaryASwitchoverAndARestore(t *testing.T) {
-	ctx, program := t.Context(), filepath.Join(t.TempDir(), "shop")
-	if _, err := run(ctx, nil, "go", "build", "-C", "../shop/postgres", "-mod=mod", "-o", program, "."); err != nil {
-		t.Fatal(err)
-	}
+	ctx := t.Context()
+	program, err := rig.Build("../shop/postgres", ".", "-mod=mod")
+	rig.Check(t, err)
 	s := newShop(t)
 	first := newCable(t, net.JoinHostPort(hosts["a1"], s.port))
-	ports, err := porttest.Free(1)
-	s.must(err)
 	s.must(os.WriteFile(s.path("shop.yaml"), fmt.Appendf(nil, `cluster: shop
-members: {m1: {addr: "127.0.0.1:%d"}}
+members: {m1: {addr: %q}}
 applications: {wallet: {}}
 groups: [{name: wallets, copies: 3, run: [wallet]}]
 timing: {lease: 3s, start_after: 4s}
-`, ports[0]), 0o600))
+`, rig.Addr(t)), 0o600))
 	_, err = s.local(ctx, "a1", "create schema production authorization shop")
 	s.must(err)
 	m := &till{trial: s, binary: program, source: fmt.Sprintf(

@@ -46,22 +46,13 @@ func guide(t *testing.T) (postgres, redis string) {
 	return blocks[0][1], blocks[1][1]
 }
 
-func need(t *testing.T, missing error) {
-	t.Helper()
-	if missing != nil && os.Getenv("CI") == "true" {
-		t.Fatal(missing)
-	} else if missing != nil {
-		t.Skip(missing)
-	}
-}
-
 func TestTheGuidesPostgresLosesNoOrder(t *testing.T) {
 	t.Parallel()
 	if page, _ := guide(t); page != specification || strings.Count(page, "\n") > 15 {
 		t.Errorf("the page has another specification than cluster.yaml, or more than 15 lines:\n%s", page)
 	}
 	_, err := findPsql()
-	need(t, err)
+	rig.Need(t, "its database", err)
 	var out strings.Builder
 	err = play(t.Context(), &out, specification+roomy)
 	t.Log(out.String())
@@ -73,7 +64,7 @@ func TestTheGuidesPostgresLosesNoOrder(t *testing.T) {
 func TestTheGuidesRedisSwitchesAndFailsOver(t *testing.T) {
 	t.Parallel()
 	_, err := exec.LookPath("redis-server")
-	need(t, err)
+	rig.Need(t, "its database", err)
 	ctx := t.Context()
 	s, err := newSite(ctx, redisSpecification(t)+roomy, "redis", "bind")
 	must := func(_ string, err error) {

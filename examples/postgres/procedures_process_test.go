@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // follow runs the commands under a heading of the guide. A comment begins each step, and says as whom and where it runs.
@@ -122,7 +124,7 @@ func TestAllMembersEndPromptlyWhenAllAreToldTo(t *testing.T) {
 	t.Run("redis", func(t *testing.T) {
 		t.Parallel()
 		_, err := exec.LookPath("redis-server")
-		need(t, err)
+		rig.Need(t, "its database", err)
 		s := newTrial(t, redisSpecification(t), "redis", "bind")
 		s.must(s.start(everybody...))
 		s.must(s.awaitStandby(t.Context(), "b1"))

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // debian has a directory for each release.
@@ -36,16 +38,12 @@ func ownReleases(t *testing.T) (install18 func() error) {
 	t.Helper()
 	stage := t.TempDir()
 	old, next := filepath.Join(stage, "15"), filepath.Join(debian, "18")
-	if err := errors.Join(os.Mkdir(old, 0o755), syscall.Mount(filepath.Join(debian, "15"), old, "", syscall.MS_BIND, "")); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, errors.Join(os.Mkdir(old, 0o755), syscall.Mount(filepath.Join(debian, "15"), old, "", syscall.MS_BIND, "")))
 	if err := syscall.Mount("tmpfs", debian, "tmpfs", 0, "mode=755"); err != nil {
 		t.Fatal(errors.Join(err, syscall.Unmount(old, 0)))
 	}
 	shown := filepath.Join(debian, "15")
-	if err := errors.Join(os.Mkdir(shown, 0o755), syscall.Mount(old, shown, "", syscall.MS_BIND, ""), syscall.Unmount(old, 0)); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, errors.Join(os.Mkdir(shown, 0o755), syscall.Mount(old, shown, "", syscall.MS_BIND, ""), syscall.Unmount(old, 0)))
 	return func() error {
 		return errors.Join(os.Mkdir(next, 0o755), syscall.Mount(os.Getenv("GENDAC_POSTGRES_18"), next, "", syscall.MS_BIND, ""))
 	}
@@ -71,9 +69,8 @@ func upgradeByTheGuide(t *testing.T, specification string) {
 	s.must(s.switchover(t.Context()))
 
 	s.must(install18())
-	text, err := os.ReadFile(s.path("cluster.yaml"))
-	s.must(err)
-	s.must(os.WriteFile(s.path("cluster.yaml"), []byte(strings.Replace(string(text), "/15/bin", "/18/bin", 1)), 0o600))
+	text := rig.Read(s.t, s.path("cluster.yaml"))
+	s.must(os.WriteFile(s.path("cluster.yaml"), []byte(strings.Replace(text, "/15/bin", "/18/bin", 1)), 0o600))
 	s.follow("Upgrading to a new major release")
 	s.takes("a1", "b1")
 	s.awaitSetting("server_version_num", `18\d+`)

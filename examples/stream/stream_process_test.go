@@ -3,7 +3,6 @@
 package main
 
 import (
-	"bufio"
 	"fmt"
 	"os/exec"
 	"syscall"
@@ -19,42 +18,22 @@ func TestTheStandbyGoesOnWithWhatItHasGot(t *testing.T) {
 	type start struct{ pid, lines int }
 	starts := make(chan start, 10)
 	for _, name := range []string{"a1", "b1", "w1"} {
-		member := exec.CommandContext(t.Context(), binary, name)
-		stdout, err := member.StdoutPipe()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := member.Start(); err != nil {
-			t.Fatal(err)
-		}
-		read := make(chan struct{})
-		go func() {
-			defer close(read)
-			for lines := bufio.NewScanner(stdout); lines.Scan(); {
-				s, who := start{}, ""
-				if _, err := fmt.Sscanf(lines.Text(), "%s in process %d writes after line %d", &who, &s.pid, &s.lines); err != nil {
-					t.Errorf("said %q", lines.Text())
-				}
-				starts <- s
+		member := exec.Command(binary, name)
+		member.Stdout = rig.EachLine(func(line string) {
+			s, who := start{}, ""
+			if _, err := fmt.Sscanf(line, "%s in process %d writes after line %d", &who, &s.pid, &s.lines); err != nil {
+				t.Errorf("said %q", line)
 			}
-		}()
-		t.Cleanup(func() { <-read; _ = member.Wait() }) // the test's context has killed it
+			starts <- s
+		})
+		rig.Start(t, member)
 	}
-	await := func() start {
-		select {
-		case s := <-starts:
-			return s
-		case <-time.After(time.Minute):
-			t.Fatal("nobody writes")
-			return start{}
-		}
-	}
-	first := await()
+	first := rig.Receive(t, starts, time.Minute, "somebody writes")
 	time.Sleep(3 * time.Second) // it writes some 30 lines
 	if err := syscall.Kill(first.pid, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	if second := await(); first.lines != 0 || second.lines == 0 {
+	if second := rig.Receive(t, starts, time.Minute, "somebody writes"); first.lines != 0 || second.lines == 0 {
 		t.Errorf("the first began after line %d, and its successor after line %d", first.lines, second.lines)
 	}
 }

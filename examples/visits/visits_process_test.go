@@ -3,7 +3,6 @@
 package main
 
 import (
-	"bufio"
 	"fmt"
 	"os/exec"
 	"strings"
@@ -16,31 +15,23 @@ import (
 
 // TestTheCountSurvivesTheMemberThatCounts kills the active as the program's comment says, and reads how the other one goes on.
 func TestTheCountSurvivesTheMemberThatCounts(t *testing.T) {
-	binary := rig.Program(t, ".")
-	visits := exec.Command(binary)
-	stdout, err := visits.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := visits.Start(); err != nil {
-		t.Fatal(err)
-	}
+	visits := rig.Talk(t, exec.Command(rig.Program(t, ".")))
 	late := time.AfterFunc(30*time.Second, func() { _ = visits.Process.Signal(syscall.SIGINT) })
 	defer late.Stop()
 
 	counted, first, last := 0, "", ""
-	for lines := bufio.NewScanner(stdout); lines.Scan(); {
-		member, _, _ := strings.Cut(strings.Fields(lines.Text())[0], ":")
+	for line := range visits.Lines(2 * time.Minute) {
+		member, _, _ := strings.Cut(strings.Fields(line)[0], ":")
 		n, pid := 0, 0
-		if _, err := fmt.Sscanf(lines.Text(), member+" counts, as process %d:", &pid); err == nil {
+		if _, err := fmt.Sscanf(line, member+" counts, as process %d:", &pid); err == nil {
 			if first == "" {
 				first = member
 				defer time.AfterFunc(1500*time.Millisecond, func() { _ = syscall.Kill(pid, syscall.SIGKILL) }).Stop()
 			}
 			continue
 		}
-		if _, err := fmt.Sscanf(lines.Text(), member+": visit %d", &n); err != nil {
-			t.Errorf("said %q", lines.Text())
+		if _, err := fmt.Sscanf(line, member+": visit %d", &n); err != nil {
+			t.Errorf("said %q", line)
 			continue
 		}
 		if n != counted+1 && n != counted+2 { // the last visit may have been counted and not told

@@ -30,9 +30,7 @@ func TestSmallRunsMeasureTheirFaults(t *testing.T) {
 		{"-units 12 -mix pool -discovery consul -churn every=100ms", consul, "gendac", []string{"churn"}},
 	} {
 		t.Run(c.args, func(t *testing.T) {
-			if err := c.needs(); err != nil && os.Getenv("CI") != "true" {
-				t.Skip(err)
-			}
+			rig.Need(t, "root or Consul", c.needs())
 			judge(t, binary, strings.Fields(c.args), strings.Fields(c.systems), c.causes)
 		})
 	}
@@ -54,10 +52,7 @@ func consul() error {
 func judge(t *testing.T, binary string, args, systems, causes []string) {
 	t.Helper()
 	file := t.TempDir() + "/results.json"
-	out, err := exec.Command(binary, append(args, "-for", "150ms", "-idle", "100ms", "-json", file)...).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v:\n%s", err, out)
-	}
+	out := rig.Output(t, exec.Command(binary, append(args, "-for", "150ms", "-idle", "100ms", "-json", file)...))
 	text, err := os.ReadFile(file)
 	var got struct {
 		Results []struct {

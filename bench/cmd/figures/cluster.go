@@ -8,13 +8,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/gendac/gendac/cluster/porttest"
 )
 
 var names = []string{"a1", "b1", "c1"}
@@ -183,20 +184,11 @@ func (c *cluster) stop() {
 	}
 }
 
-// freePorts picks ports on loopback below the range of outgoing connections, so that a killed member finds its own free.
-func freePorts(n int) ([]string, error) {
-	var picked []string
-	for port := 21000 + os.Getpid()%4000; port < 32000 && len(picked) < n; port++ {
-		addr := fmt.Sprintf("127.0.0.1:%d", port)
-		l, err := net.Listen("tcp", addr)
-		if err != nil {
-			continue
-		}
-		_ = l.Close()
-		picked = append(picked, addr)
+// freePorts picks addresses on loopback that a killed member finds free again.
+func freePorts(n int) (addrs []string, err error) {
+	ports, err := porttest.Free(n)
+	for _, port := range ports {
+		addrs = append(addrs, fmt.Sprint("127.0.0.1:", port))
 	}
-	if len(picked) < n {
-		return nil, fmt.Errorf("no %d free ports on 127.0.0.1", n)
-	}
-	return picked, nil
+	return addrs, err
 }

@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -37,22 +38,16 @@ timing: {election: 2s, lease: 20s, start_after: 25s, settle: 1ms}
 members: {a1: {}}
 applications: {x: {}, y: {restarts: 0}}
 groups: [{name: g, copies: %d, run: [x]}, {name: h, copies: 150, run: [y]}]`, units))
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	e, err := Start(Config{Listen: listen})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	providers := e.Providers()
 	providers.PerUnit = perUnit
 	n, err := node.Start(node.Config{
 		Name: "a1", Spec: s, Bind: "127.0.0.1:0", Admin: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(), InMemory: true, Unguarded: true,
 		Apps: app.Registry{"x": func() app.App { return idle{} }}, Telemetry: providers,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	t.Cleanup(func() {
 		if err := errors.Join(n.Stop(context.Background(), node.Force()), e.Close(context.Background())); err != nil {
 			t.Error(err)
@@ -64,27 +59,20 @@ groups: [{name: g, copies: %d, run: [x]}, {name: h, copies: 150, run: [y]}]`, un
 func get(t testing.TB, address string) string {
 	t.Helper()
 	answer, err := (&http.Client{Timeout: time.Minute}).Get("http://" + address)
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	defer answer.Body.Close()
 	body, err := io.ReadAll(answer.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	return string(body)
 }
 
 // shows waits until /metrics has a line.
 func shows(t testing.TB, e *Exporter, line string) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		if text := get(t, e.Addr()+"/metrics"); strings.Contains(text, line+"\n") {
-			return
-		} else if time.Now().After(deadline) {
-			t.Fatalf("no %s in\n%s", line, text)
-		}
-	}
+	rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}.Await(t, line, func() (any, bool) {
+		text := get(t, e.Addr()+"/metrics")
+		return text, strings.Contains(text, line+"\n")
+	})
 }
 
 func TestAProgramGetsMetrics(t *testing.T) {
