@@ -1,4 +1,6 @@
-//go:build process && linux
+//go:build process && linux && !race
+
+// With so much data, the race detector would need gigabytes and minutes.
 
 package node
 
@@ -23,6 +25,8 @@ const (
 
 // TestAMemberThatStartsAgainGets200MiBWhileOthersGoOn, over real connections: the leader and the third member keep their
 // leases and their leader all the time, and every write of theirs is done.
+//
+//check:alone it keeps both cores busy, and no lease may end meanwhile
 func TestAMemberThatStartsAgainGets200MiBWhileOthersGoOn(t *testing.T) {
 	c := newCluster(t)
 	c.start("a1", "b1", "w1")

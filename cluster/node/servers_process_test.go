@@ -66,8 +66,7 @@ func TestServersRememberWhileWorkersScaleToZero(t *testing.T) {
 	f.has(s1, "s1", "s2", "s3", "w2")
 }
 
-// The forms run alone: under the race detector, six members with two groups each keep a core busy, and one that starves never ends its
-// probation.
+//check:alone under the race detector six members keep a core busy, and one that starves never ends its probation
 func TestARunningClusterIsGivenServers(t *testing.T) {
 	for _, form := range []string{"named", "nameless"} {
 		t.Run(form, func(t *testing.T) {

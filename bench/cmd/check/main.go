@@ -21,6 +21,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -61,8 +62,10 @@ type runner struct {
 	ci       bool   // nothing may be skipped
 	nice     bool   // its commands have the lowest priority
 	out      io.Writer
-	fuzzTime string        // as go test takes it
-	cpu      time.Duration // of the commands of the present step, and of the processes that they have waited for
+	fuzzTime string         // as go test takes it
+	match    *regexp.Regexp // chooses process tests
+	verbose  bool           // the times of quick process tests are printed too
+	cpu      time.Duration  // of the commands of the present step, and of the processes that they have waited for
 }
 
 func main() { os.Exit(run(os.Args[1:], os.Stdout)) }
@@ -75,6 +78,12 @@ func run(args []string, out io.Writer) int {
 	release := flags.Bool("release", false, "also run the steps that a release needs: "+strings.Join(releaseOnly, ", "))
 	list := flags.Bool("list", false, "name the steps and exit")
 	fuzzTime := flags.String("fuzztime", "2000x", "how often (2000x) or how long (1m) each fuzz target runs; with a time, Go may take its own deadline for a failure")
+	verbose := flags.Bool("v", false, "print the times of every process test")
+	match := regexp.MustCompile("")
+	flags.Func("run", "run only the process tests whose directory and name, with a space between, match this `regexp`", func(text string) (err error) {
+		match, err = regexp.Compile(text)
+		return err
+	})
 	if err := flags.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
 			return 0
@@ -104,7 +113,7 @@ func run(args []string, out io.Writer) int {
 		fmt.Fprintln(out, err)
 		return 1
 	}
-	r := &runner{root: root, ci: os.Getenv("CI") == "true", out: out, fuzzTime: *fuzzTime}
+	r := &runner{root: root, ci: os.Getenv("CI") == "true", out: out, fuzzTime: *fuzzTime, match: match, verbose: *verbose}
 	return r.runAll(chosen)
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -307,35 +306,4 @@ func (r *runner) fuzz() error {
 		}
 		return nil
 	})
-}
-
-// heaviest runs whole clusters inside its test process, which keeps a core busy under the race detector. It has the machine to itself.
-const heaviest = "./cluster/node"
-
-// bulky moves so much data that the race detector would need gigabytes and minutes.
-const bulky = "^TestAMemberThatStartsAgainGets200MiB"
-
-// process runs the packages that have tests behind the build tag "process". Such tests mostly wait, but they measure real time, so at most
-// two packages run at once.
-func (r *runner) process() error {
-	tests, err := r.declared("Test", "_process_test.go")
-	if err != nil {
-		return err
-	}
-	race, err := r.race()
-	if err != nil {
-		return err
-	}
-	// The step test has run the other tests of these packages.
-	only := "-run=^(" + strings.Join(slices.Concat(slices.Collect(maps.Values(tests))...), "|") + ")$"
-	others := slices.DeleteFunc(slices.Sorted(maps.Keys(tests)), func(dir string) bool { return dir == heaviest })
-	flags := []string{"-vet=off", "-count=1", "-timeout=30m", "-tags", "process"}
-	return errors.Join(
-		r.goTest(nil, slices.Concat(flags, race, []string{"-p=2", only}, others)...),
-		r.goTest(nil, "-C", browser, "-mod=mod", "-count=1", "-tags", "process", "./..."),
-		// With -mod=mod its go.mod follows ours. The race detector would see nothing: what is shared there is in a database.
-		r.goTest(nil, "-C", databases, "-mod=mod", "-count=1", "-tags", "process", "./..."),
-		r.goTest(nil, slices.Concat(flags, race, []string{"-skip=" + bulky, only, heaviest})...),
-		r.goTest(nil, slices.Concat(flags, []string{"-run=" + bulky, heaviest})...),
-	)
 }

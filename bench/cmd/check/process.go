@@ -1,0 +1,261 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/build"
+	"go/parser"
+	"go/token"
+	"maps"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/gendac/gendac/bench/rig"
+)
+
+// aloneMark begins a line in the comment of a process test that must have the machine to itself. The reason follows it.
+const aloneMark = "//check:alone"
+
+// A suite is the tests of one package, built in one way.
+type suite struct {
+	dir   string // from the top of the repository
+	raced bool
+}
+
+// A processTest runs in a process of its own.
+type processTest struct {
+	suite
+	name  string
+	alone bool
+}
+
+// runsProduct says whether the tests of a directory run gendac's code in their own process. The others only drive programs, in which
+// the race detector of the test would see nothing.
+func runsProduct(dir string) bool {
+	top, _, _ := strings.Cut(dir, "/")
+	return !slices.Contains([]string{"bench", "docs", "examples"}, top) && dir != "cluster/internal/compat"
+}
+
+// process runs the tests in the files *_process_test.go, and all tests of the modules for databases and browsers.
+func (r *runner) process() error {
+	race, err := r.race()
+	if err != nil {
+		return err
+	}
+	tests, err := r.processTests(race != nil)
+	if err != nil {
+		return err
+	}
+	tests = slices.DeleteFunc(tests, func(t processTest) bool { return !r.match.MatchString(t.dir + " " + t.name) })
+	if len(tests) == 0 {
+		return fmt.Errorf("no process test matches %q", r.match)
+	}
+	scratch, err := os.MkdirTemp("", "check")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch) //nolint:errcheck // it is a temporary directory
+
+	if err := os.Chmod(scratch, 0o755); err != nil { // some tests run programs as another user
+		return err
+	}
+	if err := r.buildSuites(scratch, tests); err != nil {
+		return err
+	}
+	return r.runProcessTests(scratch, tests)
+}
+
+// processTests reads the tests from the source. A test in a file with the constraint !race is built without the race detector.
+func (r *runner) processTests(canRace bool) ([]processTest, error) {
+	var files []string
+	err := r.walk(func(p string) error {
+		if strings.HasSuffix(p, "_process_test.go") {
+			files = append(files, r.path(p))
+		}
+		return nil
+	})
+	for _, module := range []string{browser, databases} {
+		found, bad := filepath.Glob(r.path(module, "*_test.go"))
+		files, err = append(files, found...), errors.Join(err, bad)
+	}
+	var tests []processTest
+	for _, file := range files {
+		found, bad := r.testsOf(file, canRace)
+		tests, err = append(tests, found...), errors.Join(err, bad)
+	}
+	return tests, err
+}
+
+func (r *runner) testsOf(file string, canRace bool) ([]processTest, error) {
+	plain, errPlain := isBuilt(file, "process")
+	raced, errRaced := isBuilt(file, "process", "race")
+	dir, errDir := filepath.Rel(r.root, filepath.Dir(file))
+	source, errSource := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments|parser.SkipObjectResolution)
+	if err := errors.Join(errPlain, errRaced, errDir, errSource); err != nil || !plain {
+		return nil, err
+	}
+	in := suite{dir: filepath.ToSlash(dir)}
+	in.raced = canRace && raced && runsProduct(in.dir)
+	var tests []processTest
+	for _, d := range source.Decls {
+		f, is := d.(*ast.FuncDecl)
+		if !is || f.Recv != nil || !strings.HasPrefix(f.Name.Name, "Test") || f.Name.Name == "TestMain" {
+			continue
+		}
+		reason, alone := whyAlone(f.Doc)
+		if alone && reason == "" {
+			return nil, fmt.Errorf("%s: %s does not say why it must run alone", file, f.Name.Name)
+		}
+		tests = append(tests, processTest{suite: in, name: f.Name.Name, alone: alone})
+	}
+	return tests, nil
+}
+
+func isBuilt(file string, tags ...string) (bool, error) {
+	with := build.Default
+	with.BuildTags = tags
+	return with.MatchFile(filepath.Split(file))
+}
+
+func whyAlone(doc *ast.CommentGroup) (reason string, alone bool) {
+	if doc == nil {
+		return "", false
+	}
+	for _, line := range doc.List {
+		if reason, alone = strings.CutPrefix(line.Text, aloneMark); alone {
+			return strings.TrimSpace(reason), true
+		}
+	}
+	return "", false
+}
+
+// program returns where the suite's test program is. It has the name that go test would give it.
+func (s suite) program(scratch string) string {
+	return filepath.Join(scratch, "tests", fmt.Sprint("raced-", s.raced), s.dir, path.Base(s.dir)+".test")
+}
+
+// buildSuites builds two test programs at a time, since a link keeps only one core busy.
+func (r *runner) buildSuites(scratch string, tests []processTest) error {
+	began := time.Now()
+	suites := map[suite]bool{}
+	for _, t := range tests {
+		suites[t.suite] = true
+	}
+	todo := slices.Collect(maps.Keys(suites))
+	outcomes := inPool(todo, func(running int) bool { return running < 2 }, func(s suite) outcome {
+		args := []string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-tags", "process", "-o", s.program(scratch)}
+		if s.raced {
+			args = append(args, "-race")
+		}
+		if r.isOtherModule(r.path(s.dir)) {
+			args = append(args, "-mod=mod") // its go.mod follows ours
+		}
+		cmd := exec.Command("go", args...)
+		cmd.Dir, cmd.Env = r.path(s.dir), append(os.Environ(), roomy)
+		return execute(scratch, cmd)
+	})
+	var failures error
+	for i, o := range outcomes {
+		r.cpu += o.cpu
+		if o.err != nil {
+			failures = errors.Join(failures, fmt.Errorf("the tests of %s do not build: %w\n%s", todo[i].dir, o.err, o.output))
+		}
+	}
+	fmt.Fprintf(r.out, "   built %d test programs in %s\n", len(todo), times(time.Since(began), r.cpu))
+	return failures
+}
+
+// runProcessTests runs the pool, and then the tests that need the machine to themselves.
+func (r *runner) runProcessTests(scratch string, tests []processTest) error {
+	var printing sync.Mutex
+	run := func(t processTest) outcome {
+		cmd := exec.Command(t.program(scratch), "-test.run=^"+t.name+"$", "-test.v", "-test.timeout=10m", "-test.paniconexit0")
+		cmd.Dir = r.path(t.dir)
+		cmd.Env = append(cmd.Environ(), rig.Programs+"="+filepath.Join(scratch, "programs"), promptExit)
+		o := execute(scratch, cmd)
+		o.err = verdict(t.name, o)
+		printing.Lock()
+		defer printing.Unlock()
+		r.tell(t, o)
+		return o
+	}
+	together := spread(slices.DeleteFunc(slices.Clone(tests), func(t processTest) bool { return t.alone }))
+	alone := slices.DeleteFunc(slices.Clone(tests), func(t processTest) bool { return !t.alone })
+	fmt.Fprintf(r.out, "   %d tests run together\n", len(together))
+	outcomes := inPool(together, newGauge().hasRoom, run)
+	fmt.Fprintf(r.out, "   %d tests run alone\n", len(alone))
+	outcomes = append(outcomes, inPool(alone, func(running int) bool { return running == 0 }, run)...)
+
+	var failed, skipped []string
+	for i, t := range slices.Concat(together, alone) {
+		r.cpu += outcomes[i].cpu
+		switch err := outcomes[i].err; {
+		case errors.Is(err, errSkipped):
+			skipped = append(skipped, t.dir+" "+t.name)
+		case err != nil:
+			failed = append(failed, t.dir+" "+t.name)
+		}
+	}
+	if len(failed) > 0 {
+		return fmt.Errorf("failed tests: %s", strings.Join(failed, ", "))
+	}
+	if len(skipped) > 0 {
+		return r.skip("skipped tests: %s", strings.Join(skipped, ", "))
+	}
+	return nil
+}
+
+// promptExit keeps a program with the race detector from sleeping for a second at its end.
+const promptExit = "GORACE=atexit_sleep_ms=0"
+
+var (
+	errSkipped = errors.New("skipped")
+	skipLine   = regexp.MustCompile(`(?m)^\s*--- SKIP: `)
+)
+
+// verdict returns nil only for a test that has run whole and passed.
+func verdict(name string, o outcome) error {
+	switch {
+	case o.err != nil:
+		return o.err
+	case skipLine.MatchString(o.output):
+		return errSkipped
+	case !strings.Contains(o.output, "--- PASS: "+name+" "):
+		return errors.New("it did not run")
+	}
+	return nil
+}
+
+// tell prints the output of a test that did not pass, and the times of a slow one.
+func (r *runner) tell(t processTest, o outcome) {
+	if o.err != nil {
+		fmt.Fprintf(r.out, "   !! %s %s: %v\n%s", t.dir, t.name, o.err, o.output)
+	}
+	if o.wall >= slowTest*time.Second || r.verbose {
+		fmt.Fprintf(r.out, "   %4.0fs, CPU %4.1fs  %s %s\n", o.wall.Seconds(), o.cpu.Seconds(), t.dir, t.name)
+	}
+}
+
+// spread orders tests so that those of each package lie evenly over the run. Tests of one package load the machine alike, and a
+// package's only test, which tends to be long, comes early.
+func spread(tests []processTest) []processTest {
+	all, before := map[string]int{}, map[string]int{}
+	for _, t := range tests {
+		all[t.dir]++
+	}
+	place := map[processTest]float64{}
+	for _, t := range tests {
+		place[t] = float64(before[t.dir]) / float64(all[t.dir])
+		before[t.dir]++
+	}
+	return slices.SortedStableFunc(slices.Values(tests), func(a, b processTest) int { return cmp.Compare(place[a], place[b]) })
+}
