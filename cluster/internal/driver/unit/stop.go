@@ -123,6 +123,10 @@ func (s status) failedStop() string {
 	return ""
 }
 
+// timerLead is how much earlier than ActiveExit the stop's timeout may have begun: systemd sets the timer, starts ExecStop=, and only then
+// notes the time.
+const timerLead = time.Second
+
 // hasHung says whether the main process has not ended when it was asked to, so that systemd or the tether had to end it.
 func (s status) hasHung() bool {
 	left, mainEnded := s.moment("ActiveExit"), s.moment("ExecMainExit")
@@ -130,6 +134,9 @@ func (s status) hasHung() bool {
 		return false
 	}
 	timeout, err := time.ParseDuration(strings.NewReplacer("min", "m", " ", "").Replace(s["TimeoutStopUSec"]))
+	if s["Result"] == "timeout" {
+		timeout -= min(timerLead, timeout/2)
+	}
 	outlasted := err == nil && mainEnded-left >= uint64(timeout.Microseconds())
 	killed := s["ExecMainCode"] == "2" && s["ExecMainStatus"] == "9" // CLD_KILLED, SIGKILL
 	// Result names the first failure. If that is the kill, and ExecStop= has survived it, then ExecStop= may have sent it and gone on.
