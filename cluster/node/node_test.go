@@ -18,7 +18,18 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(untilGuardsEnd{m}) }
+
+// untilGuardsEnd waits after the last test: a member that has not stopped in order keeps its guard for start_after.
+type untilGuardsEnd struct{ *testing.M }
+
+func (m untilGuardsEnd) Run() int {
+	status := m.M.Run()
+	for end := time.Now().Add(20 * time.Second); status == 0 && goleak.Find() != nil && time.Now().Before(end); {
+		time.Sleep(10 * time.Millisecond)
+	}
+	return status
+}
 
 // pairSpec has a long lease: none of these tests is about one that ends, and the machine may be busy.
 const pairSpec = `
