@@ -38,6 +38,9 @@ type claim struct {
 	copies, number int
 }
 
+// isPaused reports whether the unit has given up all keys. It says so by a claim among zero copies.
+func (held claim) isPaused() bool { return held.copies == 0 }
+
 func (c *claims) parse(e gdict.Entry) (claim, bool) {
 	among, which, _ := strings.Cut(strings.TrimPrefix(e.Key, c.keys.claims()), "/")
 	copies, err1 := strconv.Atoi(among)
@@ -101,32 +104,47 @@ func (c *claims) rival(h uint64, copies int) (unit string, is bool) {
 	return "", false
 }
 
-// isServed reports whether a unit of the group has a claim that counts. The unit with the number except is left out.
-func (c *claims) isServed(view gdict.View, except int) bool {
-	for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {
-		if held, ok := c.parse(e); ok && held.number != except && c.counts(held) {
+// all yields the claims of the group, whether they count or not.
+func (c *claims) all(view gdict.View) iter.Seq[claim] {
+	return func(yield func(claim) bool) {
+		for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {
+			if held, ok := c.parse(e); ok && !yield(held) {
+				return
+			}
+		}
+	}
+}
+
+func (c *claims) some(view gdict.View, is func(claim) bool) bool {
+	for held := range c.all(view) {
+		if is(held) {
 			return true
 		}
 	}
 	return false
+}
+
+// isServed reports whether a unit of the group has a claim that counts. The unit with the number except is left out.
+func (c *claims) isServed(view gdict.View, except int) bool {
+	return c.some(view, func(held claim) bool { return held.number != except && c.counts(held) })
 }
 
 // hasFirstUnit reports whether the only copy of the group, or its first, has a claim that counts.
 func (c *claims) hasFirstUnit(view gdict.View) bool {
-	for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {
-		if held, ok := c.parse(e); ok && held.number <= 1 && c.counts(held) {
-			return true
-		}
-	}
-	return false
+	return c.some(view, func(held claim) bool { return held.number <= 1 && c.counts(held) })
 }
 
-// count takes a claim among no copies for that of a unit which has paused.
+// isClaimedAfter reports whether a unit has claimed keys after a revision, even if it has ended since.
+func (c *claims) isClaimedAfter(view gdict.View, rev uint64) bool {
+	return c.some(view, func(held claim) bool { return !held.isPaused() && held.Rev > rev })
+}
+
+// count counts the units that serve keys, and those that have paused for a move.
 func (c *claims) count(view gdict.View) (n moving.Claims) {
-	for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {
-		switch held, ok := c.parse(e); {
-		case !ok || !c.counts(held):
-		case held.copies == 0:
+	for held := range c.all(view) {
+		switch {
+		case !c.counts(held):
+		case held.isPaused():
 			n.Paused++
 		default:
 			n.Serving++
@@ -139,12 +157,11 @@ func (c *claims) count(view gdict.View) (n moving.Claims) {
 func (c *claims) obsolete(copies int) iter.Seq[[]gdict.Entry] {
 	return func(yield func([]gdict.Entry) bool) {
 		view := c.dict.View()
-		for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {
-			held, ok := c.parse(e)
-			if !ok || held.copies == copies && held.number <= copies || c.counts(held) {
+		for held := range c.all(view) {
+			if held.copies == copies && held.number <= copies || c.counts(held) {
 				continue
 			}
-			records := []gdict.Entry{e}
+			records := []gdict.Entry{held.Entry}
 			if own, has := view.Find(c.keys.unit(held.number)); has {
 				records = append(records, own)
 			}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"log/slog"
 	"slices"
 	"strings"
@@ -24,8 +25,8 @@ type mover struct {
 	at    storedMove // as the present step has stored it
 }
 
-// isMover reports whether a unit has to carry out a move: it is the first of the first group whose first unit is active. If two take
-// themselves for that, each step of one fences the other.
+// isMover reports whether a unit has to carry out a move. Each group's first unit is a candidate, and the active candidate whose group
+// sorts first does the work. Two units may briefly both believe that; then each step of one fences the other.
 func (u *unit) isMover(r moving.Record) bool {
 	if !r.Moves(u.group) || u.number > 1 {
 		return false
@@ -181,7 +182,8 @@ func (m *mover) copy(ctx context.Context, p *pass) (items int, err error) {
 	if m.at.Phase != moving.Paused {
 		return p.copy(ctx)
 	}
-	for m.unit.awaitedBy(m.at.Record) != "" {
+	still := m.unit.dict.View()
+	for ; m.unit.awaitedBy(still, m.at.Record) != ""; still = m.unit.dict.View() {
 		if p.advanced(); !sleep(ctx, minRest) {
 			return 0, context.Cause(ctx)
 		}
@@ -189,7 +191,25 @@ func (m *mover) copy(ctx context.Context, p *pass) (items int, err error) {
 	if items, err = p.copy(ctx); err != nil {
 		return 0, err
 	}
-	return items, p.carryNotes(ctx, m.dictionary())
+	if err := p.carryNotes(ctx, m.dictionary()); err != nil {
+		return 0, err
+	}
+	return items, m.confirmStill(ctx, still.Rev())
+}
+
+// confirmStill fails if a unit in the source has claimed keys after a revision. A member of release 0.4 knows of no pause, so it may have
+// written behind the last pass.
+func (m *mover) confirmStill(ctx context.Context, since uint64) error {
+	view, err := m.unit.dict.Read(ctx, gdict.Linearizable)
+	if err != nil {
+		return err
+	}
+	for theirs := range m.unit.claimsIn(view, m.at.Source()) {
+		if theirs.isClaimedAfter(view, since) {
+			return fmt.Errorf("a unit of %s has started during the pause; all members need release 0.5", theirs.group)
+		}
+	}
+	return nil
 }
 
 func (m *mover) purge(ctx context.Context, store BulkStore, advanced func()) error {
@@ -226,16 +246,26 @@ func (m *mover) whileUnchanged(ctx context.Context, work func(context.Context) e
 }
 
 // awaitedBy returns a group that keeps the last pass of a move from beginning; none if it may.
-func (u *unit) awaitedBy(r moving.Record) (group string) {
-	view := u.dict.View()
-	for group := range groupsIn(view) {
-		theirs := claims{keys: prefixOf(group), group: group, mayAct: u.mayAct}
-		declared, _ := view.Find(theirs.keys.store())
-		if string(declared.Value) == r.Source() && !r.IsStill(group, theirs.count(view)) {
-			return group
+func (u *unit) awaitedBy(view gdict.View, r moving.Record) (group string) {
+	for theirs := range u.claimsIn(view, r.Source()) {
+		if !r.IsStill(theirs.group, theirs.count(view)) {
+			return theirs.group
 		}
 	}
 	return ""
+}
+
+// claimsIn yields the claims of each group that uses a place.
+func (u *unit) claimsIn(view gdict.View, place string) iter.Seq[*claims] {
+	return func(yield func(*claims) bool) {
+		for group := range groupsIn(view) {
+			theirs := &claims{keys: prefixOf(group), group: group, mayAct: u.mayAct}
+			declared, _ := view.Find(theirs.keys.store())
+			if string(declared.Value) == place && !yield(theirs) {
+				return
+			}
+		}
+	}
 }
 
 var errImmovable = errors.New("the group cannot move")

@@ -96,7 +96,7 @@ func (e *escort) act(at storedMove) time.Duration {
 		return min(left, claimAgain)
 	}
 	awaited := "the last pass"
-	if group := units[0].awaitedBy(at.Record); group != "" {
+	if group := units[0].awaitedBy(units[0].dict.View(), at.Record); group != "" {
 		awaited = "the units of " + group + ", which must be active and give up their keys"
 	}
 	units[0].tryMoveChange(at, at.Overrun(awaited))

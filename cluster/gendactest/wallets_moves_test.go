@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/cluster/banktest"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -150,5 +151,37 @@ func TestAMoveFailsIfAMemberCannotFollow(t *testing.T) {
 		if len(problems) > 0 {
 			t.Errorf("%s lacks Movable: %v", behind, problems)
 		}
+	}
+}
+
+func TestAMoveWithoutARunningGroupRaisesAnAlarmAndGoesOn(t *testing.T) {
+	config := entity.Config{Store: storetest.NewMemory(), Movable: true}
+	apps := app.Registry{"wallet": banktest.AppWith(config, (&teller{}).poison.swallow)}
+	var done atomic.Bool
+	Run(t, parse(t, walletSite), apps, Replay("seed 1"), Within(time.Minute), oneClient(func(m *Member) {
+		ctx, halt := context.Background(), model.Wish{What: model.Halt, Unit: model.Unit{Group: "wallets"}}
+		after := func(err error) (alarms string) {
+			if err != nil {
+				t.Error(err)
+			}
+			time.Sleep(10 * time.Second)
+			return strings.Join(m.core.Status().Alarms, "\n")
+		}
+		_, err := m.core.Control().Do(ctx, halt)
+		if alarms := after(err); strings.Contains(alarms, "store-failing") {
+			t.Errorf("without a move: %s", alarms)
+		}
+		_, err = entity.StartMove(ctx, m.Dict(), entity.Move{Groups: []string{"wallets"}})
+		if alarms := after(err); !strings.Contains(alarms, "store-failing: the move of wallets is still checking") {
+			t.Errorf("while the group is halted: %s", alarms)
+		}
+		alarms := after(m.core.Control().End(ctx, halt))
+		if move := entity.LatestMove(m.Dict().View()); move.Phase != "done" || strings.Contains(alarms, "store-failing") {
+			t.Errorf("after its start: %+v: %s", move, alarms)
+		}
+		done.Store(true)
+	}))
+	if !done.Load() {
+		t.Error("the client has not finished")
 	}
 }

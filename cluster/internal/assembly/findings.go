@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
@@ -31,6 +32,9 @@ func (n *Member) findings(records *store.View, view genleader.View) []admin.Alar
 		n.roster.survey.alarms(view.Bootstrapped, now), n.restarts.loops(n.epochOf, now), discoveryAlarms(*n.Found(), n.onsets.discovery.since()), n.cfg.Hooks.Alarms(),
 		n.entityAlarms(), n.groupAlarms(), unreadableAlarms(n.cfg.Name, records),
 	)
+	if view.Leader.Name == n.cfg.Name {
+		found = append(found, moveAlarms(entity.LatestMove(n.usersDict.View()), n.runsFirstUnit)...)
+	}
 	if n.files.refusal.Load() != nil { // every member sees that a file is not applied, but only this one knows why
 		found = append(found, n.files.alarms(n.Specification(), records)...)
 	}
