@@ -72,21 +72,13 @@ func TestEveryMemberShowsTheAlarmOfOneUntilItEnds(t *testing.T) {
 }
 
 func TestAnAlarmOutlivesItsMemberOnlyWithItsCause(t *testing.T) {
-	inOffice(t, func(o office) {
-		origin, _ := o.followers()
-		o.failOn(origin.Name())
-		time.Sleep(3*time.Second + 7*time.Millisecond) // between two steps of the run, whose state this goroutine changes
-		end, err := o.run.takeDown(fault{what: "kill"}, origin)
-		if err != nil {
-			t.Error(err)
-			return
-		}
-		defer end()
-		time.Sleep(11 * time.Second)
+	inOfficeWith(t, "3s kill m3 for 16s", func(o office) {
+		o.failOn("m3")
+		time.Sleep(14 * time.Second)
 		if without := o.lacking(model.AlarmMessageFailing); len(without) > 0 {
 			t.Errorf("%v lack the alarm of the successor", without)
 		}
-		if alarms := strings.Join(o.core.Status().Alarms, "\n"); strings.Contains(alarms, "(on "+origin.Name()) {
+		if alarms := strings.Join(o.core.Status().Alarms, "\n"); strings.Contains(alarms, "(on m3") {
 			t.Errorf("a dead member's alarm stays:\n%s", alarms)
 		}
 	})

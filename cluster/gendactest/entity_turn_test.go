@@ -72,6 +72,12 @@ type office struct {
 
 func inOffice(t *testing.T, f func(office)) {
 	t.Helper()
+	inOfficeWith(t, "", f)
+}
+
+// inOfficeWith plays faults meanwhile. The client is on m1.
+func inOfficeWith(t *testing.T, faults string, f func(office)) {
+	t.Helper()
 	s, err := spec.Parse([]byte(`
 cluster: office
 members: {m1: {}, m2: {}, m3: {}}
@@ -81,11 +87,13 @@ groups: [{name: clerks, copies: 4, run: [clerk], standby: 1}, {name: others, cop
 	if err != nil {
 		t.Fatal(err)
 	}
-	var mended, done atomic.Bool
+	var mended, begun, done atomic.Bool
 	apps := app.Registry{"clerk": entity.App(genserver.Props(func() genserver.Server { return &officeClerk{mended: &mended} }), entity.Config{})}
-	Run(t, s, apps, Replay("seed 1"), Within(20*time.Second), oneClient(func(m *Member) {
-		f(office{m, t, &mended})
-		done.Store(true)
+	Run(t, s, apps, Replay("seed 1\n"+faults), Within(20*time.Second), Load(100*time.Millisecond, func(_ context.Context, m *Member) {
+		if m.Name() == "m1" && !begun.Swap(true) {
+			f(office{m, t, &mended})
+			done.Store(true)
+		}
 	}))
 	if !done.Load() {
 		t.Error("the client has not finished")

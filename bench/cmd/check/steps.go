@@ -204,7 +204,6 @@ func (r *runner) race() ([]string, error) {
 // ten times slower and find nothing new.
 const unraced = "^Test(Scripts$|TheDiagramIsWhatTheMachineDoes|TheGateFinds|AtMostOneActiveWhateverHappens|TwoWishesEnd|" +
 	"ASleeperIsNeverLeftBehind|ALateAnswerIsNotConfirmed|ALeaderHoldsOnOver|Random(Splits|Electorates|OrderlyLeaves|TimingChanges|Crashes|Candidates)|" +
-	"AnAlarmOutlivesItsMember|" + // it restarts a member while the run sleeps, an order that only virtual time gives
 	"LeasesOutlastTheLeader|ATimingChangeCostsNoLease|WhatEntriesCountCovers|AVirtualLeaderGivesOut|AWishIsNeverHalfDone|ASpecificationIsNeverHalfApplied)"
 
 // test runs the README's test command, whose results are cached if it has just run. Under the race detector, properties get a fifth of
