@@ -3,6 +3,8 @@
 //	go run ./bench/cmd/check                  what CI checks; stops at the first step that fails
 //	go run ./bench/cmd/check -release         also what rarely changes, and the random tests with fresh seeds
 //	go run ./bench/cmd/check -only lint,test  only these steps
+//	go run ./bench/cmd/check -only process -run 'node.*Cut' -v
+//	                                          only some process tests, with their times
 //	go run ./bench/cmd/check -install         only build Consul, into .tools/
 //	go run ./bench/cmd/check -list            name the steps
 //

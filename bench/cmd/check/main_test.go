@@ -6,12 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
-	"time"
 )
 
 func TestFuzzTargetsAreFoundInTheirPackages(t *testing.T) {
@@ -82,25 +80,26 @@ func TestWhatMayBeSkippedAtHomeFailsInCI(t *testing.T) {
 }
 
 func TestAToolOlderThanItsPinIsBuiltAgain(t *testing.T) {
-	dir := t.TempDir()
-	binary, mod := filepath.Join(dir, "tool"), filepath.Join(dir, "go.mod")
-	now := time.Now()
-	touch := func(path string, at time.Time) {
-		if err := errors.Join(os.WriteFile(path, nil, 0o600), os.Chtimes(path, at, at)); err != nil {
-			t.Fatal(err)
+	compiled, err := (&runner{}).read("go", "env", "GOCACHE")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("GOCACHE", strings.TrimSpace(compiled))
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("HOME", t.TempDir())
+	for _, clone := range []struct {
+		pin    string
+		builds bool
+	}{{"module m", true}, {"module m", false}, {"module m // newer", true}} {
+		var out bytes.Buffer
+		r := &runner{root: t.TempDir(), out: &out}
+		err := os.CopyFS(r.root, fstest.MapFS{"m/go.mod": {Data: []byte(clone.pin)}, "m/m.go": {Data: []byte("package main; func main() {}")}})
+		if err := errors.Join(err, r.use(tool{name: "nothing", module: "m", pkg: "."})); err != nil {
+			t.Fatalf("%v\n%s", err, &out)
 		}
-	}
-	touch(mod, now)
-	if current(binary, mod) {
-		t.Error("a missing binary is current")
-	}
-	touch(binary, now.Add(time.Second))
-	if !current(binary, mod) {
-		t.Error("a newer binary is not current")
-	}
-	touch(mod, now.Add(time.Minute))
-	if current(binary, mod) {
-		t.Error("a binary older than its go.mod is current")
+		if strings.Contains(out.String(), "building") != clone.builds {
+			t.Errorf("%+v:\n%s", clone, &out)
+		}
 	}
 }
 

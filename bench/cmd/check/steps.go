@@ -17,25 +17,8 @@ import (
 	"strings"
 )
 
-// A tool is a program that the checks need. Each has a module of its own under bench/tools, so that what it depends on
-// never mixes with what gendac depends on.
-type tool struct {
-	name    string
-	module  string
-	pkg     string
-	gcflags string
-}
-
-// unoptimised makes the compiler faster. It is for code that runs little.
-const unoptimised = "-N -l"
-
 // roomy spares the compiler most of its garbage collections. The steps test and process do not use it: some of their tests measure memory.
 const roomy = "GOGC=300"
-
-var (
-	linter = tool{"golangci-lint", "bench/tools/lint", "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", ""}
-	consul = tool{"consul", "bench/tools/consul", "github.com/hashicorp/consul", unoptimised}
-)
 
 // These are modules of their own, so that gendac does not depend on their libraries.
 const (
@@ -43,35 +26,6 @@ const (
 	browser   = "bench/browser"     // tests of the web page in Chromium
 	packaging = "cluster/packaging" // builds the packages
 )
-
-func (r *runner) install() error { return r.build(consul) }
-
-// build builds a tool that is missing, or older than the go.mod that pins it. Its flags are the same in CI and elsewhere, so both share
-// what is compiled.
-func (r *runner) build(t tool) error {
-	binary := r.path(".tools", t.name)
-	if current(binary, r.path(t.module, "go.mod")) {
-		return nil
-	}
-	fmt.Fprintf(r.out, "   building %s; this can take some minutes, once\n", t.name)
-	return r.do("env", roomy, "go", "build", "-C", r.path(t.module), "-trimpath=false", "-gcflags=all=-dwarf=false "+t.gcflags, "-ldflags=-s -w", "-o", binary, t.pkg)
-}
-
-func (r *runner) use(t tool, args ...string) error {
-	if err := r.build(t); err != nil {
-		return err
-	}
-	return r.do(r.path(".tools", t.name), args...)
-}
-
-func current(binary, mod string) bool {
-	b, err := os.Stat(binary)
-	if err != nil {
-		return false
-	}
-	m, err := os.Stat(mod)
-	return err == nil && !b.ModTime().Before(m.ModTime())
-}
 
 func (r *runner) format() error { return r.use(linter, "fmt", "--diff") }
 

@@ -60,13 +60,13 @@ func contains(t *testing.T, text string, parts ...string) {
 	}
 }
 
-// source returns the directory with a release's files. Its path is stable, so that the build cache helps.
+// source returns the directory with a release's files. Its path is the same for all clones, so that the build cache helps.
 func source(t *testing.T, release string) string {
 	t.Helper()
-	all := abs(t, root, ".tools", "releases")
-	rig.Check(t, os.MkdirAll(all, 0o755))
-	all, err := filepath.EvalSymlinks(all)
+	cache, err := os.UserCacheDir()
 	rig.Check(t, err)
+	all := filepath.Join(cache, "gendac", "releases")
+	rig.Check(t, os.MkdirAll(all, 0o755))
 	dir := filepath.Join(all, release)
 	if _, err := os.Stat(dir); err == nil {
 		return dir

@@ -1,0 +1,88 @@
+package main
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"testing/synctest"
+	"time"
+)
+
+func repository(t *testing.T, files map[string]string) string {
+	t.Helper()
+	root, all := t.TempDir(), fstest.MapFS{"go.mod": {Data: []byte("module m")}}
+	for name, text := range files {
+		all[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	if err := os.CopyFS(root, all); err != nil {
+		t.Fatal(err)
+	}
+	return root
+}
+
+func TestProcessTestsAreReadFromTheSource(t *testing.T) {
+	r := &runner{root: repository(t, map[string]string{
+		"cluster/a/a_process_test.go":  "//go:build process\npackage a\nfunc TestMain() {}\nfunc TestA() {}\n//check:alone it is heavy\nfunc TestB() {}",
+		"cluster/a/b_process_test.go":  "//go:build process && !race\npackage a\nfunc TestC() {}",
+		"cluster/a/c_process_test.go":  "//go:build process && upgrade\npackage a\nfunc TestOfARelease() {}",
+		"cluster/a/a_test.go":          "package a\nfunc TestUnit() {}",
+		"examples/e/e_process_test.go": "//go:build process\npackage e\nfunc TestE() {}",
+		"bench/fence/go.mod":           "module f",
+		"bench/fence/f_test.go":        "package f\nfunc TestF() {}",
+	})}
+	want := []processTest{
+		{suite{"cluster/a", true}, "TestA", false}, {suite{"cluster/a", true}, "TestB", true}, {suite{"cluster/a", false}, "TestC", false},
+		{suite{"examples/e", false}, "TestE", false}, {suite{"bench/fence", false}, "TestF", false},
+	}
+	if got, err := r.processTests(true); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v, %v", got, err)
+	}
+	r.root = repository(t, map[string]string{"a/a_process_test.go": "package a\n//check:alone\nfunc TestA() {}"})
+	if _, err := r.processTests(true); err == nil || !strings.Contains(err.Error(), "TestA does not say why") {
+		t.Errorf("without a reason: %v", err)
+	}
+}
+
+func TestOnlyAProcessTestThatHasRunWholeCounts(t *testing.T) {
+	root := repository(t, map[string]string{"docs/a_process_test.go": `package a; import ("os"; "testing")
+		func TestMain(m *testing.M) { if os.Args[1] != "-test.run=^TestLost$" { m.Run() } }
+		func TestPass(t *testing.T) { t.Log("noise") }
+		func TestSkip(t *testing.T) { t.Run("part", func(t *testing.T) { t.Skip("needs root") }) }
+		func TestFail(t *testing.T) { t.Error("wrong sum") }
+		func TestLost(t *testing.T) {}`})
+	for _, c := range []struct {
+		run, says string
+		ci, fails bool
+	}{
+		{"Pass|Skip", "!! skipped tests: docs TestSkip", false, false},
+		{"Skip", "needs root", true, true},
+		{"Fail", "wrong sum", false, true},
+		{"Lost", "it did not run", false, true},
+		{"Misspelt", "", false, true},
+	} {
+		var out strings.Builder
+		err := (&runner{root: root, ci: c.ci, out: &out, match: regexp.MustCompile(c.run)}).process()
+		if (err != nil) != c.fails || !strings.Contains(out.String(), c.says) || strings.Contains(out.String(), "noise") {
+			t.Errorf("%+v: %v\n%s", c, err, &out)
+		}
+	}
+}
+
+func TestAPoolRunsAsManyJobsAsThereIsRoomFor(t *testing.T) {
+	for busy, together := range map[float64]int{0.1: 2 * testsPerCore, 0.9: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			jobs, began := strings.Split(strings.Repeat("ab", 2*testsPerCore), ""), time.Now()
+			outcomes := inPool(jobs, func(running int) bool { return hasRoom(running, 2, busy) }, func(job string) outcome {
+				time.Sleep(time.Minute)
+				return outcome{output: job}
+			})
+			rounds := int(time.Since(began) / time.Minute)
+			if rounds != len(jobs)/together || !slices.EqualFunc(jobs, outcomes, func(job string, o outcome) bool { return job == o.output }) {
+				t.Errorf("at a load of %v: %d rounds, %v", busy, rounds, outcomes)
+			}
+		})
+	}
+}
