@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	splitSeeds = flag.Int("seeds", defaultSeeds, "how many random runs each TestRandomSplits makes")
+	splitSeeds = flag.Int("seeds", 10, "how many runs each random test makes; the full check asks for more")
 	splitSize  = flag.Int("size", 5, "how many members the one run of TestRandomSplits to repeat has")
 	splitSeed  = flag.Uint64("seed", 0, "the one run to repeat; 0 makes -seeds of them")
 )

@@ -15,7 +15,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("first", 1, "the first seed of TestOperations")
-	seedCount = flag.Uint64("seeds", defaultSeeds, "how many seeds TestOperations plays")
+	seedCount = flag.Uint64("seeds", 15, "how many seeds TestOperations plays; the full check asks for more")
 	onlySite  = flag.String("site", "", "TestOperations plays only the seeds of the site with this cluster name")
 	brief     = flag.Bool("brief", false, "TestOperations prints one line for each seed that fails, and goes on")
 	showLogs  = flag.Bool("logs", false, "TestOperations prints the members' logs of the shortest failing script")

@@ -28,7 +28,8 @@ import (
 // memberVariable makes this test binary a member. It holds a memberConfig.
 const memberVariable = "GENDAC_NODE_TEST_MEMBER"
 
-const statusEvery = 10 * time.Millisecond
+// statusEvery is long, because a status under the race detector is most of what a member costs. No test measures time by it.
+const statusEvery = 40 * time.Millisecond
 
 // A memberConfig is what a test tells a member that it starts as a process.
 type memberConfig struct {

@@ -2,12 +2,14 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 )
 
 // fillers are the steps that only compute. They measure no time, so they can run at the lowest priority.
-var fillers = []string{"platforms", "compatible", "splits", "operations", "compile"}
+var fillers = []string{"platforms", "compatible", "simulator", "splits", "operations", "compile"}
 
 // waiting is the step whose tests mostly wait.
 const waiting = "process"
@@ -25,15 +27,30 @@ func divide(chosen []step) (inTurn, beside []step) {
 	return inTurn, beside
 }
 
-// runBeside runs steps at the lowest priority. Wait shows their output when they have ended, and says whether all have held.
+// runBeside runs steps at the lowest priority, one on each core. Wait shows their output when they have ended, and says whether all have held.
 func (r *runner) runBeside(steps []step) (wait func() bool) {
-	var out bytes.Buffer
-	low, held := *r, make(chan bool, 1)
-	low.out, low.nice = &out, true
-	go func() { held <- !slices.ContainsFunc(steps, func(s step) bool { return !low.runStep(s) }) }()
+	low, ended := *r, make(chan []outcome, 1)
+	low.nice = true
+	go func() {
+		ended <- inPool(steps, func(running int) bool { return running < runtime.NumCPU() }, low.runAside)
+	}()
 	return func() bool {
-		all := <-held
-		fmt.Fprint(r.out, &out)
-		return all
+		held := true
+		for _, o := range <-ended {
+			fmt.Fprint(r.out, o.output)
+			held = held && o.err == nil
+		}
+		return held
 	}
+}
+
+// runAside runs a step, and keeps its output for later.
+func (r *runner) runAside(s step) outcome {
+	var out bytes.Buffer
+	own := *r
+	own.out = &out
+	if !own.runStep(s) {
+		return outcome{output: out.String(), err: errors.New("the step has failed")}
+	}
+	return outcome{output: out.String()}
 }

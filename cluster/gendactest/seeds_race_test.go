@@ -1,5 +1,0 @@
-//go:build race
-
-package gendactest
-
-const defaultSeeds = 15
