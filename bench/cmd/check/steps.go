@@ -156,7 +156,7 @@ func (r *runner) race() ([]string, error) {
 
 // unraced are long tests of pure cores, of the source's text and of this command, and sweeps of what shorter tests run too. The race detector would make them
 // ten times slower and find nothing new.
-const unraced = "^Test(Scripts$|Transcripts$|EveryAlarmIsDeclaredOnce|RetiredWordsAreGone|" +
+const unraced = "^Test(Scripts$|EveryAlarmIsDeclaredOnce|RetiredWordsAreGone|" +
 	"TheDiagramIsWhatTheMachineDoes|TheGateFinds|AtMostOneActiveWhateverHappens|TwoWishesEnd|" +
 	"ASleeperIsNeverLeftBehind|ALateAnswerIsNotConfirmed|ALeaderHoldsOnOver|Random(Splits|Electorates|OrderlyLeaves|TimingChanges|Crashes|Candidates)|" +
 	"LeasesOutlastTheLeader|ATimingChangeCostsNoLease|WhatEntriesCountCovers|AVirtualLeaderGivesOut|AWishIsNeverHalfDone|ASpecificationIsNeverHalfApplied)"
