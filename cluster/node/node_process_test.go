@@ -159,16 +159,15 @@ const patience = time.Minute
 // eventually waits until something is so, and says what is so instead if it never is.
 func (c *cluster) eventually(what string, ok func() bool) {
 	c.t.Helper()
-	deadline := time.Now().Add(patience)
-	for !ok() {
-		if time.Now().After(deadline) {
-			for name, n := range c.nodes {
-				c.t.Logf("%s: %+v", name, n.Status())
-			}
-			c.t.Fatalf("%s: not so after %v; the application saw %q", what, patience, c.log.all())
-		}
-		time.Sleep(time.Millisecond)
+	rig.Patience{Within: patience, Every: 5 * time.Millisecond}.Await(c.t, what, func() (any, bool) { return c, ok() })
+}
+
+// String has the status of each member, and what the application has seen.
+func (c *cluster) String() (text string) {
+	for name, n := range c.nodes {
+		text += fmt.Sprintf("%s: %+v\n", name, n.Status())
 	}
+	return text + fmt.Sprintf("the application saw %q", c.log.all())
 }
 
 // settled says whether a member sees the group running on active with that standby.
