@@ -92,14 +92,12 @@ func (b browser) asks(view, form string, status int, want string, header ...stri
 
 func (b browser) awaits(view, want string) {
 	b.t.Helper()
-	for until := time.Now().Add(30 * time.Second); time.Now().Before(until); time.Sleep(20 * time.Millisecond) {
+	rig.Patience{Within: 30 * time.Second, Every: 50 * time.Millisecond}.Await(b.t, view+" has "+want, func() (any, bool) {
 		answer := rig.Must(b.Get(b.base + view))
-		text := rig.Must(io.ReadAll(answer.Body))
-		if answer.Body.Close(); strings.Contains(string(text), want) {
-			return
-		}
-	}
-	b.asks(view, "", 200, want)
+		defer answer.Body.Close()
+		text := string(rig.Must(io.ReadAll(answer.Body)))
+		return text, strings.Contains(text, want)
+	})
 }
 
 // follows opens the stream of a view. What it returns reads up to a text, and gives all that came before.

@@ -17,9 +17,7 @@ import (
 func TestTheAuditOutlivesTheMemberThatTookTheCall(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "fast")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.await(t, "a1", "acting", pair("a1", "b1", "normal"))
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.ready(t, name)

@@ -35,15 +35,7 @@ func TestTheDayTwoChapterPrintsWhatItSays(t *testing.T) {
 		ran++
 		t.Run(title, func(t *testing.T) {
 			t.Parallel()
-			ports := newPortMap()
-			sh := startShell(t)
-			for _, s := range steps {
-				command := ports.replace(t, s.command)
-				got := waits.ReplaceAllString(ports.restore(sh.run(t, command)), "")
-				if !s.expects.MatchString(got) {
-					t.Fatalf("$ %s\nprinted:\n%s\nthe page says:\n%s", s.command, got, s.output)
-				}
-			}
+			pageRun{startShell(t), newPortMap()}.take(t, steps)
 		})
 	}
 	if ran < 5 {

@@ -34,9 +34,7 @@ func (s *site) works(t *testing.T, member string, args ...string) string {
 // own has been killed; and a backup is restored.
 func TestTheDictionaryOutlivesAMember(t *testing.T) {
 	s := newSite(t, "fast")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	leader := ""
 	s.await(t, "w1", "led", func(st admin.Status) bool {
 		leader = st.Leader

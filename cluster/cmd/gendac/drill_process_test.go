@@ -17,9 +17,7 @@ import (
 // killed, which is the one that the command asks first.
 func TestADrillFailsTheActiveAndMeasuresIt(t *testing.T) {
 	s := newSite(t, "fast")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.await(t, "w1", "acting", pair("a1", "b1", "normal"))
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.ready(t, name)

@@ -18,9 +18,7 @@ import (
 // from the middle, and reads the same.
 func TestAFailoverIsToldAsItHappens(t *testing.T) {
 	s := newSite(t, "fast")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.await(t, s.leader(t, "w1"), "a1 active, normal", pair("a1", "b1", "normal"))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

@@ -70,9 +70,7 @@ func TestAManualFailoverTakesTheOneCommandOfItsAlarm(t *testing.T) {
 	s := newSite(t, "safe")
 	s.edit(t, plainPair, fromPage(t, "spec.md", `({name: pair, .*failover: manual})`))
 	s.edit(t, "    env:", `    on_lost: [/bin/sh, -c, 'echo "$GENDAC_END $GENDAC_MEMBER" >> "$DIARY"']`+"\n    env:")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
 	s.acts(t, "the first process", "normal ")
 	s.signal(t, "a1", syscall.SIGKILL)
@@ -107,9 +105,7 @@ func TestTheFenceScriptOfTheReferenceRuns(t *testing.T) {
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
 	s.edit(t, plainPair, strings.Replace(fromPage(t, "spec.md", `({name: pair, .*fence: .*})`), "/usr/local/bin", dir, 1))
 	s.edit(t, "members:\n", "timing: {lease: 2m, start_after: 3m}\nmembers:\n")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
 	s.signal(t, "a1", syscall.SIGSTOP)
 	s.acts(t, "the successor", "failover a1 ")

@@ -67,9 +67,7 @@ func TestAStandbyThatLacksItsProgramIsNotGreen(t *testing.T) {
 func TestAnApplyFailsIfNobodyMayBePromoted(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "safe")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.await(t, "w1", "a pair", pair("a1", "b1", "normal"))
 	was, err := os.ReadFile(s.file)
 	if err != nil {

@@ -33,9 +33,7 @@ func TestAProcessThatHangsLosesItsUnit(t *testing.T) {
 	if err := os.WriteFile(s.file, []byte(spec), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.await(t, s.leader(t, "w1"), "a1 active", pair("a1", "b1", "normal"))
 	hung := s.acts(t, "the first process", "normal ")
 	if err := syscall.Kill(hung, syscall.SIGSTOP); err != nil {

@@ -19,7 +19,11 @@ type pageRun struct {
 
 func (p pageRun) follow(t *testing.T, page string) {
 	t.Helper()
-	steps := consoleSteps(page)
+	p.take(t, consoleSteps(page))
+}
+
+func (p pageRun) take(t *testing.T, steps []consoleStep) {
+	t.Helper()
 	if len(steps) == 0 {
 		t.Fatal("the page has no commands")
 	}

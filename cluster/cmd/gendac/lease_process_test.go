@@ -44,9 +44,7 @@ func holdLease(members string) error {
 func TestAClientsKeysGoWithItsProcess(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "fast")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	leader := ""
 	s.await(t, "w1", "led", func(st admin.Status) bool {
 		leader = st.Leader

@@ -24,9 +24,7 @@ func TestWhatAProcessWritesIsFollowedToItsNextMember(t *testing.T) {
 	if err := os.WriteFile(s.file, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.await(t, s.leader(t, "w1"), "a1 active", pair("a1", "b1", "normal"))
 	follow := rig.Talk(t, exec.Command(binary, "logs", "pair", "--follow", "--admin", s.running["w1"].Admin))
 	for _, name := range []string{"a1", "b1"} {
@@ -51,9 +49,7 @@ func TestTheLastLinesOfACrashedUnitAreShown(t *testing.T) {
 	if err := os.WriteFile(s.file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	at := s.running["w1"].Admin
 	s.await(t, s.leader(t, "w1"), "the crash on b1", func(admin.Status) bool {
 		_, out, _ := gendac(t, "logs", "pair", "--member", "b1", "--admin", at)

@@ -78,6 +78,14 @@ groups:
 	return s
 }
 
+// startPair starts the pair and its witness.
+func (s *site) startPair(t *testing.T) {
+	t.Helper()
+	for _, name := range []string{"a1", "b1", "w1"} {
+		s.start(t, name)
+	}
+}
+
 func (s *site) start(t *testing.T, name string, flags ...string) {
 	t.Helper()
 	s.running[name] = noderig.Start(t, name, append([]string{"-f", s.file, "--memory"}, flags...)...)

@@ -22,9 +22,7 @@ func TestAPauseEndsByItself(t *testing.T) {
 	if err := os.WriteFile(s.file, []byte(string(text)+"  - {name: solo, on: [a1, b1], run: [daemon]}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	on := func(member string) func(admin.Status) bool {
 		return func(st admin.Status) bool {
 			g, _ := st.Group("solo")

@@ -32,9 +32,7 @@ func newTwins(t *testing.T) twins {
     follow: [sh, -c, 'echo $GENDAC_ACTIVE $GENDAC_ACTIVE_ADDR > $GENDAC_MEMBER.follows']
     probe: {command: [sh, -c, 'printf . >> $GENDAC_MEMBER.probes; if kill -0 $(cat $GENDAC_MEMBER.pid); then echo role=$(cat $GENDAC_MEMBER.role) position=1; else echo role=stopped position=1; fi']}`)
 	w.edit(t, "members:\n", "timing: {lease: 5s, start_after: 6s, settle: 20s}\nmembers:\n")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		w.start(t, name)
-	}
+	w.startPair(t)
 	t.Cleanup(func() {
 		if _, err := os.Stat(filepath.Join(w.dir, "twice")); err == nil {
 			t.Error("a service was promoted beside an active one")

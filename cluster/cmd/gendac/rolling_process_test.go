@@ -16,9 +16,7 @@ import (
 func runningInMemory(t *testing.T) (*site, uint64) {
 	t.Helper()
 	s := newSite(t, "safe")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.await(t, "a1", "acting", pair("a1", "b1", "normal"))
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.ready(t, name)

@@ -31,9 +31,7 @@ func TestARolloutStopsAtTheFirstCrashAndIsRolledBack(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "safe")
 	s.edit(t, plainPair, "{name: four, copies: 4, run: [daemon]}")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.awaitDiary(t, "active ", 4)
 	s.edit(t, `echo "$GENDAC_ROLE`, `sleep 1; exit 1; echo "$GENDAC_ROLE`)
 	status, said := s.apply(t, "--rollback")
@@ -52,9 +50,7 @@ func TestARenamedApplicationStartsAfterItsStop(t *testing.T) {
 	s.edit(t, plainPair, group+"\n  - "+other)
 	s.edit(t, "groups:", "  idle: {command: [/bin/sleep, '1000']}\ngroups:")
 	s.edit(t, "exec sleep 1000", `trap "sleep 0.5; echo ended as $GENDAC_ROLE >> $DIARY; exit" TERM; echo ready as $GENDAC_ROLE >> $DIARY; sleep 1000 & wait`)
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.awaitDiary(t, "ready as active", 1)
 	for _, edits := range [][]string{
 		{"groups:", "move_budget: 1\ngroups:"},

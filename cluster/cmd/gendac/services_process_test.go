@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
 )
@@ -48,7 +49,8 @@ func (d directory) startAll(t *testing.T, agent string) {
 // resolves waits until DNS has exactly these members for a name, and returns how long that took.
 func (d directory) resolves(t *testing.T, name string, want ...string) time.Duration {
 	t.Helper()
-	for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
+	began := time.Now()
+	rig.Patience{Within: 20 * time.Second, Every: 10 * time.Millisecond}.Await(t, fmt.Sprint(name, " is ", want), func() (any, bool) {
 		_, records, err := d.consul.Resolver().LookupSRV(t.Context(), "", "", name+".service.consul.")
 		if dns, is := errors.AsType[*net.DNSError](err); is && dns.IsNotFound {
 			err = nil
@@ -57,13 +59,9 @@ func (d directory) resolves(t *testing.T, name string, want ...string) time.Dura
 		for _, r := range records {
 			got = append(got, memberAtPort[r.Port])
 		}
-		if err == nil && slices.Equal(got, want) {
-			return time.Since(began)
-		}
-		if time.Since(began) > 20*time.Second {
-			t.Fatalf("%s is %v (%v), want %v", name, got, err, want)
-		}
-	}
+		return []any{got, err}, err == nil && slices.Equal(got, want)
+	})
+	return time.Since(began)
 }
 
 func (d directory) activeEpoch(t *testing.T) string {

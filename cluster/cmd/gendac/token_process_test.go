@@ -10,9 +10,7 @@ import (
 // TestATokenIsGoodAtEveryMember, and nowhere once it is revoked.
 func TestATokenIsGoodAtEveryMember(t *testing.T) {
 	s := newSite(t, "fast")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.ready(t, name)
 	}

@@ -23,9 +23,7 @@ func TestTheLinkLeadsToWhatAProcessHasWritten(t *testing.T) {
 	text, err := os.ReadFile(s.file)
 	rig.Check(t, err)
 	rig.Check(t, os.WriteFile(s.file, []byte(strings.Replace(string(text), "exec sleep", `echo "<b>$GENDAC_MEMBER"; exec sleep`, 1)), 0o600))
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.start(t, name)
-	}
+	s.startPair(t)
 	s.await(t, s.leader(t, "w1"), "a1 active", pair("a1", "b1", "normal"))
 	link := rig.Talk(t, exec.Command(binary, "ui", "--admin", s.running["w1"].Admin)).Line(time.Minute)
 	jar, _ := cookiejar.New(nil)

@@ -31,9 +31,7 @@ func newMounted(t *testing.T, application, group string) mounted {
     `+application+"\n    env:")
 	m.edit(t, "standby: [daemon]}", "standby: [daemon]}"+strings.ReplaceAll(group, "DIR", m.dir))
 	m.edit(t, "members:\n", "timing: {lease: 2s, start_after: 2500ms, settle: 20s}\nmembers:\n")
-	for _, name := range []string{"a1", "b1", "w1"} {
-		m.start(t, name)
-	}
+	m.startPair(t)
 	m.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
 	return m
 }

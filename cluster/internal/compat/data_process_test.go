@@ -82,6 +82,6 @@ func recordData(c *cluster, release, host, archive string) {
 
 // increment runs testdata/snapshot against a module, for the nth time on this directory.
 func (c *cluster) increment(module, n string) {
-	out := run(c.t, module, "go", "run", abs(c.t, "testdata", "snapshot", "main.go"), abs(c.t, c.dir, "counters"), n)
+	out := run(c.t, module, build(c.t, module, abs(c.t, "testdata", "snapshot", "main.go")), abs(c.t, c.dir, "counters"), n)
 	contains(c.t, out, strings.Repeat(n, 50))
 }

@@ -36,18 +36,18 @@ func TestMembersOfThreeReleasesWorkTogetherUnderLoad(t *testing.T) {
 	deposited := fmt.Sprint(2 * 2 * 2 * each) // by two members, into two groups, with Call and CallOnce
 	members := []struct {
 		name, module, balance string
-		files                 []string
+		files                 []string // beside the common one
 		process               *rig.Process
 	}{
-		{name: "a", module: source(t, second), balance: "none", files: []string{common}},
-		{name: "b", module: source(t, third), balance: deposited, files: []string{common, entities}},
-		{name: "c", module: root, balance: deposited, files: []string{common, entities}},
+		{name: "a", module: source(t, second), balance: "none"},
+		{name: "b", module: source(t, third), balance: deposited, files: []string{entities}},
+		{name: "c", module: root, balance: deposited, files: []string{entities}},
 	}
 	for _, m := range members {
-		run(t, m.module, "go", append([]string{"build", "-buildvcs=false", "-ldflags=-s -w", "-o", filepath.Join(dir, "load-"+m.name)}, m.files...)...)
+		build(t, m.module, common, m.files...) // not while members run
 	}
 	for i, m := range members {
-		members[i].process = rig.Talk(t, command(t, dir, filepath.Join(dir, "load-"+m.name), file, m.name))
+		members[i].process = rig.Talk(t, command(t, dir, build(t, m.module, common, m.files...), file, m.name))
 	}
 	for _, m := range members {
 		if said := m.process.Line(hang); said != "loaded" {

@@ -89,7 +89,13 @@ func gendac(t *testing.T, release string) string {
 	if release == head {
 		return rig.Program(t, rig.Command)
 	}
-	program, err := rig.Build(source(t, release), rig.Command)
+	return build(t, source(t, release), rig.Command)
+}
+
+// build returns the program that a package, or some files, make in a module.
+func build(t *testing.T, module, pkg string, moreFiles ...string) string {
+	t.Helper()
+	program, err := rig.Build(module, pkg, moreFiles...)
 	rig.Check(t, err)
 	return program
 }

@@ -19,7 +19,7 @@ func TestEntitiesOfARelease(t *testing.T) {
 	archive := abs(t, "testdata", third+"-entities.tar.gz")
 	deposit := func(module, dir, request string, balance int) {
 		t.Helper()
-		out := run(t, module, "go", "run", abs(t, "testdata", "entities", "main.go"), abs(t, dir, "a"), request)
+		out := run(t, module, build(t, module, abs(t, "testdata", "entities", "main.go")), abs(t, dir, "a"), request)
 		contains(t, out, strings.Repeat(fmt.Sprintf("[%d]", balance), 40))
 	}
 	if *record == third {
@@ -40,12 +40,12 @@ func TestMessagesOfARelease(t *testing.T) {
 	archive, program := abs(t, "testdata", fourth+"-messages.tar.gz"), abs(t, "testdata", "messages", "main.go")
 	if *record == fourth {
 		dir := t.TempDir()
-		contains(t, run(t, source(t, fourth), "go", "run", program, abs(t, dir, "a"), "send"), "posts: 1")
+		contains(t, run(t, ".", build(t, source(t, fourth), program), abs(t, dir, "a"), "send"), "posts: 1")
 		run(t, dir, "tar", "--owner=0", "--group=0", "-czf", archive, "a")
 	}
 	dir := t.TempDir()
 	run(t, dir, "tar", "-xzf", archive)
-	contains(t, run(t, root, "go", "run", program, abs(t, dir, "a"), "receive"),
+	contains(t, run(t, root, build(t, root, program), abs(t, dir, "a"), "receive"),
 		"posts: 1", "bob: one two three, and 0 pending", "delayed: late, and 0 pending", "repeated: daily, and 1 pending")
 }
 
