@@ -85,6 +85,8 @@ func (p *slowPort) forward(to io.WriteCloser, from io.Reader) {
 
 // The leader is frozen or deaf in turn, at a round trip of 80 ms. Without -leader-faults all times are three times as long,
 // so that the result does not depend on the speed of the machine.
+//
+//check:alone an election over slow links must end within the lease
 func TestAnActiveOutlastsItsLeaderOnSlowLinks(t *testing.T) {
 	t.Parallel()
 	rounds, scale, timing := *leaderFaults, time.Duration(1), ""
