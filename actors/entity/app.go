@@ -30,6 +30,11 @@ type Config struct {
 	Deliveries int // keys that handle durable messages at once on one member; default 1,024
 
 	Exposed *Exposure // the requests that callers over HTTP may make, from Expose; default none
+
+	// Batch lets an entity handle its waiting messages before the earlier ones are stored, and stores them in one commit. Replies and
+	// durable messages still wait for that commit. But a callback may see state that is never stored, and runs again if the store refuses
+	// an earlier turn, also for Call and Cast. So leave it off if callbacks have outside effects that are not idempotent.
+	Batch bool
 }
 
 func (c Config) filled() Config {
@@ -40,7 +45,7 @@ func (c Config) filled() Config {
 	return Config{
 		Idle: cmp.Or(c.Idle, 2*time.Minute), Max: cmp.Or(c.Max, 100_000), Queue: cmp.Or(c.Queue, 1024),
 		Timeout: cmp.Or(c.Timeout, 30*time.Second), Remember: cmp.Or(c.Remember, 5*time.Minute), Store: c.Store, Movable: c.Movable,
-		Attempts: cmp.Or(c.Attempts, 25), Deliveries: cmp.Or(c.Deliveries, 1024), Exposed: c.Exposed,
+		Attempts: cmp.Or(c.Attempts, 25), Deliveries: cmp.Or(c.Deliveries, 1024), Exposed: c.Exposed, Batch: c.Batch,
 	}
 }
 

@@ -30,10 +30,11 @@ type slot struct {
 	posted *job    // in the mailbox, or handled and not yet settled
 	inbox  *inbox  // nil unless durable messages are being delivered
 
-	// These are guarded by unit.mu. Only the goroutine changes open.
+	// These are guarded by unit.mu. Only the goroutine changes open and batch.
 	messages busiest.Counter
 	queue    []*job
 	open     []*job
+	batch    *batch        // nil: no finished turn waits for its write
 	place    *list.Element // in unit.used; nil: it is about to end
 	at       time.Duration // of its latest message
 	leftAt   time.Duration // when it was told to leave; 0: not yet
@@ -129,6 +130,8 @@ func (s *slot) perform(t task) bool {
 		s.fetch()
 	case turn.StopActor:
 		s.live.stop()
+	case turn.StoreBatch:
+		s.endBatch()
 	}
 	return true
 }
@@ -193,7 +196,7 @@ func (s *slot) choose() task {
 	e := s.live
 	what, i := turn.Next(turn.Key{
 		Live: e != nil, Busy: s.posted != nil || (e != nil && e.isEnding()), Abandoned: s.abandoned.Load(), Leaving: s.leaving.Load(),
-		Evicted: s.evicted, Unsettled: s.dirty, HasMail: s.hasMail(),
+		Evicted: s.evicted, Unsettled: s.dirty, HasMail: s.hasMail(), HasBatch: s.batch != nil,
 	}, s.open, s.queue)
 	s.dirty = s.dirty && what != turn.Resettle
 	s.evicted = s.evicted && e != nil && what != turn.StopActor

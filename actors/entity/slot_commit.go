@@ -8,12 +8,12 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 )
 
-// commit stores a turn in one transaction, if there is anything to store. It returns why the turn does not count.
-func (s *slot) commit(record Record, a turn.Actor) *refusal {
+// changeOf returns the write of a turn, and the job whose durable message that erases, if there is one.
+func (s *slot) changeOf(record Record, a turn.Actor) (change Change, handled *job) {
 	e := s.live
-	change := Change{Key: s.key, Record: record, Write: a.Writes}
+	change = Change{Key: s.key, Record: record, Write: a.Writes}
 	change.Record.Version = e.stored.Version
-	var wake, handled *job
+	var wake *job
 	for _, j := range s.open {
 		if j.kind == turn.Wake && j.IsUnderWay() {
 			wake = j
@@ -30,7 +30,18 @@ func (s *slot) commit(record Record, a turn.Actor) *refusal {
 	}
 	e.planWake(record, a.Writes, wake)
 	change.Cancel, change.Put = e.outbox.cancel, e.outbox.put
-	if !a.Writes && !a.Deletes && len(change.Replies) == 0 && len(change.Done) == 0 && e.outbox.isEmpty() {
+	return change, handled
+}
+
+func isEmpty(c Change) bool {
+	return !c.Write && len(c.Replies)+len(c.Done)+len(c.Cancel)+len(c.Put) == 0
+}
+
+// commit stores a turn in one transaction, if there is anything to store. It returns why the turn does not count.
+func (s *slot) commit(record Record, a turn.Actor) *refusal {
+	e := s.live
+	change, handled := s.changeOf(record, a)
+	if isEmpty(change) && !a.Deletes {
 		return nil
 	}
 	s.stopClock()
@@ -61,6 +72,11 @@ func (s *slot) commit(record Record, a turn.Actor) *refusal {
 
 // store is called while the slot's clock is stopped.
 func (s *slot) store(change Change) (version uint64, err error) {
+	return s.storeWith(s.storeContext(), change)
+}
+
+// storeWith is store for any goroutine.
+func (s *slot) storeWith(ctx context.Context, change Change) (version uint64, err error) {
 	u := s.unit
 	u.mu.Lock() // the unit may have read the clock before it was stopped, and be about to abandon the slot
 	isAbandoned := s.abandoned.Load()
@@ -68,7 +84,7 @@ func (s *slot) store(change Change) (version uint64, err error) {
 	if isAbandoned {
 		return 0, errStuck
 	}
-	return u.keeper.Commit(s.storeContext(), u.owner, change)
+	return u.keeper.Commit(ctx, u.owner, change)
 }
 
 // storeContext says on whose behalf the slot uses the store. The keeper adds the deadline.

@@ -92,7 +92,11 @@ func (s *slot) fetch() {
 		s.beginPass()
 	}
 	for {
-		switch step := s.inbox.Next(s.mustWait, s.unit.station.gate.isAwaited()); step.Action {
+		step := s.inbox.Next(s.mustWait, s.unit.station.gate.isAwaited())
+		if step.Action != delivery.Deliver && !s.endBatch() { // or a read would show the messages of the batch again
+			return
+		}
+		switch step.Action {
 		case delivery.ReadAll, delivery.ReadTimed:
 			if err := s.readPage(step); err != nil {
 				s.endPass(delivery.GiveUp) // the scanner wakes the key again
@@ -261,6 +265,7 @@ func (s *slot) wasReplaced(l *letter) bool {
 // beginAttempt runs before the actor is started for a message, or gets it.
 func (s *slot) beginAttempt(j *job) {
 	if written := s.unit.beginAttempt(j.letter); written != nil {
+		j.Alone = true // its note would blame it for a death in a later turn of the batch
 		s.stopClock()
 		defer s.startClock()
 		s.unit.awaitNotes(written)

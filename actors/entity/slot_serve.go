@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -20,9 +21,15 @@ var (
 	errRecordChanged = errors.New("entity: the record has been changed by someone else")
 )
 
+var operationType = string(proto.MessageName(&wire.Operation{}))
+
 // serve posts an open job to the actor, which it starts if need be, or closes the job.
 func (s *slot) serve(j *job) {
 	var msg any
+	j.Alone = j.name == operationType || (j.letter != nil && j.letter.Name != "") // these read the store, which has to have the earlier turns
+	if s.followsBatch(j) && !s.endBatch() {
+		return
+	}
 	r := s.refresh(j)
 	if !j.Closed {
 		s.beginStages(j)
@@ -78,10 +85,10 @@ func (s *slot) prepare(j *job) (msg any, r *refusal) {
 
 // verify drops an actor whose record has changed behind its back: by an operator, by a restore, or by a write that a predecessor had given
 // up. The job then waits for the next actor. A store that knows the version at no cost is asked each time. Another one is asked only while
-// the unit has a doubt; apart from that, the store's condition refuses the actor's next write.
+// the unit has a doubt; apart from that, the store's condition refuses the actor's next write, and so a batch.
 func (s *slot) verify(j *job) *refusal {
 	e, u := s.live, s.unit
-	if e == nil || e.state == nil {
+	if e == nil || e.state == nil || s.batch != nil {
 		return nil
 	}
 	version, isKnown := u.keeper.version(s.address())

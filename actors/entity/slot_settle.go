@@ -28,7 +28,7 @@ func (s *slot) settle() {
 	}
 	if latest := s.posted; latest != nil {
 		s.posted = nil
-		if !latest.seen && !s.abandoned.Load() {
+		if !latest.seen && !latest.Closed && !s.abandoned.Load() {
 			s.unseen(latest)
 		}
 		latest.Ran = latest.Ran || latest.Waiting
@@ -70,7 +70,9 @@ func (s *slot) conclude() {
 	owed := e.held.count() // before the record, because an answer may come from any goroutine
 	record, err := e.record()
 	if err != nil {
-		s.discard(failed(err))
+		if s.endBatch() {
+			s.discard(failed(err))
+		}
 		return
 	}
 	a := turn.Actor{
@@ -81,7 +83,14 @@ func (s *slot) conclude() {
 	for _, j := range s.open {
 		s.observe(j)
 	}
-	switch turn.Settle(a, s.open) {
+	verdict := turn.Settle(a, s.open)
+	if verdict == turn.Commit && s.unit.Batch && s.addToBatch(record, a) {
+		return
+	}
+	if !s.endBatch() {
+		return
+	}
+	switch verdict {
 	case turn.Defer:
 		s.closeVoid(a)
 	case turn.Drop:

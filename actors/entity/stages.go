@@ -130,6 +130,19 @@ func (s *slot) usedStore(began time.Duration) {
 	}
 }
 
+// waitedForStore adds the time since a job's turn has joined a batch. The argument is that of usedStore.
+func (j *job) waitedForStore(since time.Duration) {
+	if since == 0 || j.watch.opened.Load() == 0 {
+		return
+	}
+	u := j.slot.unit
+	took := u.clock() - since
+	j.watch.written.Add(int64(took))
+	if span := j.watch.traced.Load(); span != nil {
+		childSpan(span.tracer, span, StageStore, u.born.Add(since), took)
+	}
+}
+
 // endStages reports the stages of a job once. The encoded error is empty if the job has succeeded.
 func (j *job) endStages(o *Observer, now time.Duration, failure []byte) {
 	u, w := j.slot.unit, &j.watch

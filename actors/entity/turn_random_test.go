@@ -54,8 +54,8 @@ func answersLater(p *puppet) genserver.Return {
 func TestEveryWayOfATurnKeepsThePromises(t *testing.T) {
 	keys := []string{"a", "b", "c"}
 	verbs := strings.Fields("add add add send send send send quit die panic nobody slow hang never later later share share tick")
-	for seed := range uint64(12) {
-		c := entity.Config{Timeout: 200 * time.Millisecond, Idle: 40 * time.Millisecond, Max: 3 + int(seed%2)}
+	for seed := range uint64(24) {
+		c := entity.Config{Timeout: 200 * time.Millisecond, Idle: 40 * time.Millisecond, Max: 3 + int(seed%2), Batch: seed >= 12}
 		perform(t, c, ways, func(t *testing.T, s stage) {
 			var (
 				clients  sync.WaitGroup

@@ -236,7 +236,7 @@ func (u *unit) endAttempt(s *slot, l *letter, r *refusal) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	f := u.failures.of(l)
-	f.uncertain = f.uncertain || (errors.Is(r.why, errMayNotBeStored) && !errors.Is(r.why, ErrConflict))
+	f.uncertain = f.uncertain || mayBeStored(r)
 	if s.isMoving() { // the next unit tries it
 		f.Begun = false
 		if f.hasNote {

@@ -76,6 +76,9 @@ func (u *unit) expire() time.Duration {
 		}
 		if since := time.Duration(s.since.Load()); since != 0 {
 			left := s.deadline(since, limit) - now
+			if left <= 0 && s.batch.isPending() { // its successor would load the record while that is written
+				left = batchWithin
+			}
 			if left <= 0 {
 				abandoned = append(abandoned, u.abandon(s))
 				continue
@@ -115,6 +118,7 @@ func (u *unit) abandon(s *slot) abandonment {
 	for _, j := range s.open {
 		u.forget(j)
 	}
+	s.requeueUndone()
 	queue := slices.DeleteFunc(s.queue, func(j *job) bool { return j.letter != nil })
 	s.queue = nil
 	s.wake()
@@ -135,6 +139,10 @@ func (u *unit) abandon(s *slot) abandonment {
 // exited ends a slot whose goroutine has called runtime.Goexit in a callback. Its actor will never run again.
 func (s *slot) exited() {
 	u, a := s.unit, abandonment{slot: s}
+	if s.batch != nil {
+		s.stopClock()
+		s.batch.await()
+	}
 	u.mu.Lock()
 	if !s.abandoned.Load() {
 		a = u.abandon(s)

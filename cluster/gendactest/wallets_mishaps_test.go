@@ -106,6 +106,8 @@ func (k *teller) playMishaps(t *testing.T, seed uint64, c *settings) {
 		k.store, verbs = &switchedStore{}, mishapVerbs
 		config = entity.Config{Store: k.store, Timeout: 2 * time.Second} // so that a call outlasts a request to the store
 	}
+	batches := chance(seed, 7, 1)
+	config.Batch = batches.roll(2) == 0
 	c.ownFaults = map[string]func(*run, fault) error{"poison": k.poison.strike}
 	if k.isMovable { // a restore would lose what a move has brought, however old that is
 		config.Store, config.Movable = slowStore{k.store}, true

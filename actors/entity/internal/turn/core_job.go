@@ -45,6 +45,7 @@ type Job struct {
 	Postponed     bool // a genstatem keeps the call for another state
 	Interleaves   bool // other calls need not wait for its answer
 	MayAnswer     bool // a plain actor has looked at its sender, and so may answer later
+	Alone         bool // its turn waits in no batch
 	Closed        bool
 
 	// Settle and Committed set these.

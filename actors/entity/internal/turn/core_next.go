@@ -9,6 +9,7 @@ type Key struct {
 	Evicted   bool // its actor is to end, and another may follow
 	Unsettled bool // something was answered from outside of a turn, or is overdue
 	HasMail   bool // a durable message may be due, and none is queued or open
+	HasBatch  bool // finished turns wait for their write
 }
 
 // A Task is what to do next for a key.
@@ -21,10 +22,19 @@ const (
 	Fetch // the next durable message
 	Serve // a queued job
 	StopActor
+	StoreBatch
 )
 
 // Next returns the next task, and for Serve the index of the job in the queue. No job of open is closed.
 func Next[J Open](k Key, open, queue []J) (task Task, index int) {
+	task, index = nextWork(k, open, queue)
+	if k.HasBatch && !k.Busy && !k.Abandoned && (task == Rest || task == StopActor) {
+		return StoreBatch, 0
+	}
+	return task, index
+}
+
+func nextWork[J Open](k Key, open, queue []J) (task Task, index int) {
 	switch {
 	case k.Busy:
 		return Rest, 0

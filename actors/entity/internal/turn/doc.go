@@ -25,5 +25,8 @@
 // The sequence: Next says Serve, and the shell posts a job. The actor handles it. Settle gives a Verdict. For Commit, the shell writes
 // what Job.Entry says, calls Committed, and closes the jobs that are not Pending.
 //
+// With batches, the write of a Batchable turn is put off until Next says StoreBatch, the Load is full, or another kind of turn follows.
+// Its job is acknowledged after that write.
+//
 // A crash before the write leaves nothing. A crash after it leaves the state, the replies and the durable messages, all or none.
 package turn

@@ -113,10 +113,10 @@ func playNext(d *datadriven.TestData, open []*namedJob) string {
 	}
 	task, i := Next(Key{
 		Live: !d.HasArg("cold"), Busy: d.HasArg("busy"), Abandoned: d.HasArg("abandoned"), Leaving: d.HasArg("leaving"),
-		Evicted: d.HasArg("evicted"), Unsettled: d.HasArg("unsettled"), HasMail: d.HasArg("mail"),
+		Evicted: d.HasArg("evicted"), Unsettled: d.HasArg("unsettled"), HasMail: d.HasArg("mail"), HasBatch: d.HasArg("batch"),
 	}, open, queue)
 	if task == Serve {
 		return "serve " + queue[i].name
 	}
-	return map[Task]string{Rest: "rest", Resettle: "settle", Fetch: "fetch", StopActor: "stop the actor"}[task]
+	return map[Task]string{Rest: "rest", Resettle: "settle", Fetch: "fetch", StopActor: "stop the actor", StoreBatch: "store the batch"}[task]
 }
