@@ -2,8 +2,6 @@ package pgstore
 
 import (
 	"context"
-	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,8 +9,9 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 )
 
-// A step is a part of a change beside its record, as gendac_entity_commit_v1 reads it.
+// A step is a part of a change beside its record, as the schema's functions read it.
 type step struct {
+	Turn      int    `json:"turn"` // from 1
 	Do        string `json:"do"`
 	Group     string `json:"group"`
 	Key       []byte `json:"key"`
@@ -61,25 +60,22 @@ const durably = `CASE WHEN current_setting('synchronous_commit') IN ('off', 'loc
 
 // Commit implements entity.Store.
 func (s *Store) Commit(ctx context.Context, owner entity.Owner, c entity.Change) (version uint64, err error) {
-	steps, err := json.Marshal(stepsOf(owner.Group, c))
-	if err != nil {
-		return 0, harmless(err)
-	}
 	if !c.Write {
 		c.Record.State, c.Record.Machine = nil, nil
 	}
-	err = s.use(ctx, func(conn *sql.Conn) error {
-		return conn.QueryRowContext(ctx, `SELECT gendac_entity_commit_v1($1, $2, $3, $4, $5, $6, $7, $8, $9::text::jsonb) WHERE `+durably,
-			owner.Unit, int64(owner.Epoch), owner.Group, bytesOf(c.Key), int64(c.Record.Version), c.Write,
-			bytesOf(c.Record.State), bytesOf(c.Record.Machine), string(steps)).Scan(&version)
-	})
+	t := &turn{owner: owner, change: c}
+	err = s.commits.do(ctx, t, t.size())
 	switch {
-	case err == nil:
-		return version, nil
 	case errors.Is(err, errNotSent) || isRolledBack(sqlState(err)):
 		return 0, harmless(err)
+	case err != nil:
+		return 0, fmt.Errorf("pgstore: PostgreSQL has not answered the commit: %w", err)
+	case t.version == isFenced:
+		return 0, fmt.Errorf("%w: PostgreSQL: %s does not have the epoch %d", entity.ErrConflict, owner.Unit, owner.Epoch)
+	case t.version < 0:
+		return 0, fmt.Errorf("%w: PostgreSQL: the record no longer has the version %d", entity.ErrConflict, c.Record.Version)
 	}
-	return 0, fmt.Errorf("pgstore: PostgreSQL has not answered the commit: %w", err)
+	return uint64(t.version), nil
 }
 
 // Codes of SQLSTATE.

@@ -23,8 +23,6 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	db.SetMaxOpenConns(16)
-	db.SetMaxIdleConns(16)
 	config := entity.Config{Store: pgstore.New(db)}
 	apps["order"] = entity.App(orders, config)
 	apps["wallet"] = entity.App(wallets, config)

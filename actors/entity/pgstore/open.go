@@ -21,6 +21,8 @@ type schemaState struct {
 	cluster sql.Null[int64]
 	isUsed  bool            // a unit has opened it
 	epoch   sql.Null[int64] // of the unit that asks
+
+	isCurrent bool // it has the functions that the schema of release 0.4 lacks
 }
 
 // Open implements entity.Store. With an entity.Tenant, it refuses a schema of another cluster.
@@ -42,6 +44,7 @@ func (s *Store) Open(ctx context.Context, owner entity.Owner) (name string, err 
 	case hasTenant && state.cluster.V != tenant.Cluster:
 		return "", state.refusal(tenant)
 	}
+	s.isCurrent.Store(state.isCurrent)
 	if epoch, has := s.opened.Load(owner.Unit); has && state.epoch.V < epoch.(int64) {
 		s.opened.Delete(owner.Unit)
 		return "", fmt.Errorf("%w: the unit %s had opened it under the epoch %d, and it has the epoch %d", entity.ErrWentBack, owner.Unit, epoch, state.epoch.V)
@@ -67,9 +70,11 @@ func (s *Store) look(ctx context.Context, owner entity.Owner) (state schemaState
 				(SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = 'gendac_entity_store'::regclass),
 				(SELECT epoch FROM gendac_entity_unit WHERE unit = $1),
 				EXISTS (SELECT FROM gendac_entity_unit),
-				(SELECT epoch FROM gendac_entity_unit WHERE unit = $2)
+				(SELECT epoch FROM gendac_entity_unit WHERE unit = $2),
+				coalesce(has_function_privilege(to_regproc('gendac_entity_commit_v2'), 'EXECUTE')
+					AND has_function_privilege(to_regproc('gendac_entity_read_v1'), 'EXECUTE'), false)
 			FROM gendac_entity_store WHERE `+onPrimary,
-			clusterRow, owner.Unit).Scan(&state.name, &state.schema, &state.cluster, &state.isUsed, &state.epoch)
+			clusterRow, owner.Unit).Scan(&state.name, &state.schema, &state.cluster, &state.isUsed, &state.epoch, &state.isCurrent)
 	})
 	return state, err
 }

@@ -9,12 +9,15 @@
 // first schema of the search path. A schema belongs to the first cluster that opens it, and refuses others. With several hosts, set
 // target_session_attrs=read-write and connect_timeout=2. The store refuses a standby, and drops its connections to one.
 //
-// A commit is one statement, which calls a function in the database. So it takes one round trip, and a paused member holds no lock. The
-// function takes a shared lock of its unit and then compares the epoch. Open takes that lock exclusively to raise the epoch: it waits
-// for the commits under way, and every later one sees the new epoch.
+// The commits that wait at the same time are one statement, which calls a function in the database. So they take one round trip, and a
+// paused member holds no lock. Each has its own conditions and outcome. Reads share a statement likewise.
+//
+// For each commit the function takes a shared lock of its unit and then compares the epoch. Open takes that lock exclusively to raise the
+// epoch: it waits for the commits under way, and every later one sees the new epoch.
 package pgstore
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	_ "embed"
@@ -34,86 +37,35 @@ var schema string
 // migrations if the members' database role may not.
 func Schema() string { return schema }
 
-// defaultConnections bounds a pool without a bound of its own, which would open a connection for each busy entity.
-const defaultConnections = 16
+// maxConnections is how many connections a Store uses at once.
+const maxConnections = 4
 
 // A Store is an entity.Store in one PostgreSQL database.
 type Store struct {
 	db    *sql.DB
 	slots chan struct{} // one for each connection that is in use or being dialled
+	held  *heldConns
 
-	opened                       *sync.Map // the int64 epoch of each unit's latest Open, by its name
+	commits *batcher[*turn]
+	reads   *batcher[*read]
+
+	opened                       *sync.Map   // the int64 epoch of each unit's latest Open, by its name
+	isCurrent                    atomic.Bool // the latest Open has found the functions that the schema of release 0.4 lacks
 	isDiallingLong, isInspecting atomic.Bool
 }
 
 var _ entity.Redactor = (*Store)(nil)
 
-// New returns a store that uses as many connections of db at once as SetMaxOpenConns has allowed, or else 16. Let as many be idle, with
-// SetMaxIdleConns. New sends nothing, so the database need not be up. It panics if db is nil.
+// New returns a store that uses four connections of db, or fewer if SetMaxOpenConns says so. It holds them while it is busy, so db needs
+// no settings. New sends nothing, so the database need not be up. It panics if db is nil.
 func New(db *sql.DB) *Store {
 	if db == nil {
 		panic("pgstore: New(nil): give the result of sql.Open")
 	}
-	connections := db.Stats().MaxOpenConnections
-	if connections == 0 {
-		connections = defaultConnections
-	}
-	return &Store{db: db, slots: make(chan struct{}, connections), opened: &sync.Map{}}
-}
-
-// Load implements entity.Store.
-func (s *Store) Load(ctx context.Context, of entity.Address) (r entity.Record, err error) {
-	err = s.query(ctx, func(rows *sql.Rows) error { return rows.Scan(&r.State, &r.Machine, &r.Version) },
-		`SELECT state, machine, version FROM gendac_entity WHERE grp = $1 AND key = $2 AND `+onPrimary, of.Group, bytesOf(of.Key))
-	return r, err
-}
-
-// Reply implements entity.Store.
-func (s *Store) Reply(ctx context.Context, of entity.Address, id string) (value []byte, err error) {
-	err = s.query(ctx, func(rows *sql.Rows) error { return rows.Scan(&value) },
-		`SELECT value FROM gendac_entity_reply WHERE grp = $1 AND key = $2 AND id = $3 AND `+onPrimary, of.Group, bytesOf(of.Key), bytesOf(id))
-	return value, err
-}
-
-// Inbox implements entity.Store.
-func (s *Store) Inbox(ctx context.Context, q entity.InboxQuery) (page []entity.Message, err error) {
-	afterDue, afterRef := int64(-1), int64(0)
-	if q.After != nil {
-		afterDue, afterRef = microsOf(q.After.Due), numberOf(q.After.Ref)
-	}
-	scan := func(rows *sql.Rows) error {
-		var due, ref int64
-		m := entity.Message{To: q.To}
-		err := rows.Scan(&due, &ref, &m.From.Group, &m.From.Key, &m.Name, &m.Body)
-		m.Due, m.Ref = timeOf(due), strconv.FormatInt(ref, 10)
-		page = append(page, m)
-		return err
-	}
-	err = s.query(ctx, scan, `SELECT due, ref, from_grp, from_key, name, body FROM gendac_entity_message
-		WHERE grp = $1 AND key = $2 AND due <= $3 AND (due, ref) > ($4, $5) AND `+onPrimary+` ORDER BY due, ref LIMIT $6`,
-		q.To.Group, bytesOf(q.To.Key), microsOf(q.Until), afterDue, afterRef, q.Limit)
-	return page, err
-}
-
-// Due implements entity.Store.
-func (s *Store) Due(ctx context.Context, q entity.DueQuery) (page []entity.Wake, err error) {
-	afterDue, afterKey := int64(-1), ""
-	if q.After != nil {
-		afterDue, afterKey = microsOf(q.After.Due), q.After.Key
-	}
-	scan := func(rows *sql.Rows) error {
-		var (
-			due int64
-			key string
-		)
-		err := rows.Scan(&due, &key)
-		page = append(page, entity.Wake{Due: timeOf(due), Key: key})
-		return err
-	}
-	err = s.query(ctx, scan, `SELECT DISTINCT due, key FROM gendac_entity_message
-		WHERE grp = $1 AND due <= $2 AND (due, key) > ($3, $4) AND `+onPrimary+` ORDER BY due, key LIMIT $5`,
-		q.Group, microsOf(q.Until), afterDue, bytesOf(afterKey), q.Limit)
-	return page, err
+	connections := min(maxConnections, cmp.Or(db.Stats().MaxOpenConnections, maxConnections))
+	s := &Store{db: db, slots: make(chan struct{}, connections), held: &heldConns{}, opened: &sync.Map{}}
+	s.commits, s.reads = newBatcher(s.use, s.commitAll), newBatcher(s.use, readAll)
+	return s
 }
 
 // forgetAtOnce bounds the replies that one statement erases.

@@ -28,7 +28,7 @@ var errNotSent = errors.New("no connection")
 // use runs f on a connection. It runs f again if the server has rolled it back in favour of another transaction, and on another connection
 // if the server takes no writes.
 func (s *Store) use(ctx context.Context, f func(*sql.Conn) error) (err error) {
-	for range cap(s.slots) + 1 {
+	for range cap(s.slots) + s.db.Stats().OpenConnections + 1 {
 		if err = s.useOne(ctx, f); !isReadOnly(err) {
 			return err
 		}
@@ -47,13 +47,14 @@ func (s *Store) useOne(ctx context.Context, f func(*sql.Conn) error) error {
 		s.inspectIdle()
 		return fmt.Errorf("%w: %w", errNotSent, err)
 	}
-	defer s.giveBack(conn)
+	defer func() { s.giveBack(conn) }()
 	for {
-		err := f(conn)
+		err := f(conn.Conn)
 		state := sqlState(err)
 		isBroken := err != nil && state == "" && !errors.Is(err, sql.ErrNoRows)
 		if isBroken || isReadOnly(err) {
-			discard(conn)
+			discard(conn.Conn)
+			conn = heldConn{}
 			s.inspectIdle()
 		}
 		if ctx.Err() != nil || (state != serializationFailure && state != deadlock) {
@@ -62,9 +63,15 @@ func (s *Store) useOne(ctx context.Context, f func(*sql.Conn) error) error {
 	}
 }
 
-func (s *Store) giveBack(conn *sql.Conn) {
-	if conn != nil {
-		_ = conn.Close() // it is closed already if it was discarded
+// giveBack frees a slot. It holds on to the connection, if there is one, unless others may be waiting for the pool.
+func (s *Store) giveBack(conn heldConn) {
+	pool := s.db.Stats()
+	switch isExhausted := pool.MaxOpenConnections > 0 && pool.InUse >= pool.MaxOpenConnections; {
+	case conn.Conn == nil:
+	case isExhausted:
+		_ = conn.Close() // back into the pool
+	default:
+		s.held.put(conn)
 	}
 	<-s.slots
 }
@@ -72,20 +79,19 @@ func (s *Store) giveBack(conn *sql.Conn) {
 // discard keeps a connection from going back into the pool.
 func discard(conn *sql.Conn) { _ = conn.Raw(func(any) error { return driver.ErrBadConn }) }
 
-// connect takes a slot and a connection. A dial goes on when its request has given up, and leaves its connection in the pool. Otherwise a
+// connect takes a slot and a connection. A dial goes on when its request has given up, and leaves its connection to the next. Otherwise a
 // first host that is silent would use up the time of every request, and none would reach the second.
-func (s *Store) connect(ctx context.Context) (*sql.Conn, error) {
+func (s *Store) connect(ctx context.Context) (heldConn, error) {
 	select {
 	case s.slots <- struct{}{}:
 	case <-ctx.Done():
-		return nil, fmt.Errorf("all %d are busy or dialling: %w", cap(s.slots), context.Cause(ctx))
+		return heldConn{}, fmt.Errorf("all %d are busy or dialling: %w", cap(s.slots), context.Cause(ctx))
+	}
+	if conn, has := s.held.take(); has {
+		return conn, nil
 	}
 	if s.db.Stats().Idle > 0 {
-		conn, err := s.db.Conn(ctx)
-		if err != nil {
-			s.giveBack(nil)
-		}
-		return conn, err
+		return s.fromPool(ctx)
 	}
 	result := make(chan dialled)
 	go s.dial(ctx, result)
@@ -93,12 +99,21 @@ func (s *Store) connect(ctx context.Context) (*sql.Conn, error) {
 	case d := <-result:
 		return d.conn, d.err
 	case <-ctx.Done():
-		return nil, fmt.Errorf("the server has not answered; with several hosts, set connect_timeout=2: %w", context.Cause(ctx))
+		return heldConn{}, fmt.Errorf("the server has not answered; with several hosts, set connect_timeout=2: %w", context.Cause(ctx))
 	}
 }
 
+// fromPool has a slot, which goes with the connection.
+func (s *Store) fromPool(ctx context.Context) (heldConn, error) {
+	conn, err := s.db.Conn(ctx)
+	if err != nil {
+		s.giveBack(heldConn{})
+	}
+	return heldConn{Conn: conn, since: time.Now()}, err
+}
+
 type dialled struct {
-	conn *sql.Conn
+	conn heldConn
 	err  error
 }
 
@@ -111,10 +126,7 @@ func (s *Store) dial(request context.Context, result chan<- dialled) {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(request), within)
 	defer cancel()
-	conn, err := s.db.Conn(ctx)
-	if err != nil {
-		s.giveBack(nil)
-	}
+	conn, err := s.fromPool(ctx)
 	select {
 	case result <- dialled{conn, err}:
 	case <-request.Done():
@@ -127,6 +139,7 @@ func (s *Store) dial(request context.Context, result chan<- dialled) {
 // inspectIdle discards the idle connections that do not reach a primary, all at once and in the background. Found one by one, each would
 // cost a request its whole time.
 func (s *Store) inspectIdle() {
+	s.held.release(0)
 	idle := s.db.Stats().Idle
 	if idle == 0 || !s.isInspecting.CompareAndSwap(false, true) {
 		return

@@ -1,4 +1,6 @@
-DO $schema$ BEGIN
+DO $schema$ DECLARE
+    v_setting text;
+BEGIN
 PERFORM pg_advisory_xact_lock(hashtext('gendac_entity'), 0); -- members start at the same time
 
 -- Versions of records and references of messages. None is used twice.
@@ -139,6 +141,133 @@ BEGIN
     END LOOP;
     RETURN v_version;
 END $commit$;
+
+-- Carries out the changes of many turns, which are sorted by unit. The state and the machine of each are a part of p_records. It returns
+-- the versions of the records, with -1 for a turn whose unit is fenced, and -2 for one whose record has another version. Those turns are
+-- passed over. A step that fails raises an error.
+CREATE OR REPLACE FUNCTION gendac_entity_commit_v2(p_turns json, p_records bytea, p_steps json) RETURNS text LANGUAGE plpgsql AS $commit$
+DECLARE
+    v_unit text;
+    v_epoch bigint;
+    v_version bigint;
+    v_versions bigint[] := '{}';
+    v_row tid;
+    t record;
+    s record;
+BEGIN
+    FOR t IN SELECT unit, epoch, "group" AS grp, decode(key, 'base64') AS key, version, write,
+            substr(p_records, at, state) AS state, substr(p_records, at + state, machine) AS machine
+        FROM json_to_recordset(p_turns) AS given (unit text, epoch bigint, "group" text, key text, version bigint, write boolean, at int, state int, machine int)
+    LOOP
+        IF t.unit IS DISTINCT FROM v_unit THEN
+            v_unit := t.unit;
+            PERFORM pg_advisory_xact_lock_shared('gendac_entity_unit'::regclass::oid::int, hashtext(v_unit));
+            IF current_setting('transaction_isolation') = 'read committed' THEN
+                SELECT epoch INTO v_epoch FROM gendac_entity_unit WHERE unit = v_unit;
+            ELSE -- the snapshot is older than the lock; a row lock fails if the epoch has changed since
+                SELECT epoch INTO v_epoch FROM gendac_entity_unit WHERE unit = v_unit FOR SHARE;
+            END IF;
+        END IF;
+        IF v_epoch IS DISTINCT FROM t.epoch THEN
+            v_version := -1;
+        ELSIF t.write AND length(t.state) + length(t.machine) > 0 THEN
+            v_version := nextval('gendac_entity_number');
+            IF t.version = 0 THEN
+                INSERT INTO gendac_entity VALUES (t.grp, t.key, t.state, t.machine, v_version) ON CONFLICT DO NOTHING;
+            ELSE
+                UPDATE gendac_entity SET state = t.state, machine = t.machine, version = v_version
+                    WHERE grp = t.grp AND key = t.key AND version = t.version;
+            END IF;
+            v_version := CASE WHEN FOUND THEN v_version ELSE -2 END;
+        ELSIF t.version = 0 THEN
+            PERFORM FROM gendac_entity WHERE grp = t.grp AND key = t.key;
+            v_version := CASE WHEN FOUND THEN -2 ELSE 0 END;
+        ELSIF t.write THEN
+            DELETE FROM gendac_entity WHERE grp = t.grp AND key = t.key AND version = t.version;
+            v_version := CASE WHEN FOUND THEN 0 ELSE -2 END;
+        ELSE
+            PERFORM FROM gendac_entity WHERE grp = t.grp AND key = t.key AND version = t.version FOR SHARE;
+            v_version := CASE WHEN FOUND THEN t.version ELSE -2 END;
+        END IF;
+        v_versions := array_append(v_versions, v_version);
+    END LOOP;
+
+    IF p_steps IS NULL THEN
+        RETURN array_to_string(v_versions, ',');
+    END IF;
+    FOR s IN SELECT turn, "do", "group" AS grp, decode(key, 'base64') AS key, "fromGroup" AS from_grp, decode("fromKey", 'base64') AS from_key,
+            decode(name, 'base64') AS name, decode(body, 'base64') AS body, at, ref, again
+        FROM json_to_recordset(p_steps)
+            AS given (turn int, "do" text, "group" text, key text, "fromGroup" text, "fromKey" text, name text, body text, at bigint, ref bigint, again bigint)
+    LOOP
+        CONTINUE WHEN v_versions[s.turn] < 0;
+        CASE s."do"
+        WHEN 'remember' THEN
+            INSERT INTO gendac_entity_reply VALUES (s.grp, s.key, s.name, s.body, s.at) ON CONFLICT DO NOTHING;
+        WHEN 'erase' THEN
+            DELETE FROM gendac_entity_message WHERE ref + 0 = s.ref AND ctid = (SELECT ctid FROM gendac_entity_message
+                WHERE grp = s.grp AND key = s.key AND due = s.at AND ref BETWEEN s.ref AND s.ref ORDER BY ref LIMIT 1);
+        WHEN 'move' THEN
+            UPDATE gendac_entity_message SET due = s.again, ref = nextval('gendac_entity_number')
+                WHERE ref + 0 = s.ref AND ctid = (SELECT ctid FROM gendac_entity_message
+                    WHERE grp = s.grp AND key = s.key AND due = s.at AND ref BETWEEN s.ref AND s.ref ORDER BY ref LIMIT 1);
+        WHEN 'cancel' THEN -- in two statements, so that the second sees a row that its receiver has just moved
+            SELECT ctid INTO v_row FROM gendac_entity_message
+                WHERE grp = s.grp AND key = s.key AND from_grp = s.from_grp AND from_key = s.from_key AND name BETWEEN s.name AND s.name AND name <> ''
+                ORDER BY name LIMIT 1 FOR UPDATE;
+            DELETE FROM gendac_entity_message WHERE ctid = v_row;
+            CONTINUE;
+        WHEN 'put' THEN
+            IF s.name = '' THEN
+                INSERT INTO gendac_entity_message VALUES (s.grp, s.key, s.at, nextval('gendac_entity_number'), s.from_grp, s.from_key, s.name, s.body);
+            ELSE
+                INSERT INTO gendac_entity_message VALUES (s.grp, s.key, s.at, nextval('gendac_entity_number'), s.from_grp, s.from_key, s.name, s.body)
+                    ON CONFLICT (grp, key, from_grp, from_key, name) WHERE name <> ''
+                    DO UPDATE SET due = excluded.due, ref = excluded.ref, body = excluded.body;
+            END IF;
+        END CASE;
+        IF NOT FOUND THEN
+            RAISE 'the step "%" was done before, or its message has changed', s."do" USING ERRCODE = 'GD001';
+        END IF;
+    END LOOP;
+    RETURN array_to_string(v_versions, ',');
+END $commit$;
+
+-- Answers many reads. Each row has the number of its read, and the columns of a message as far as that kind of read needs them.
+CREATE OR REPLACE FUNCTION gendac_entity_read_v1(p_reads json)
+    RETURNS TABLE (o_read int, o_due bigint, o_ref bigint, o_from_grp text, o_from_key bytea, o_name bytea, o_body bytea) STABLE LANGUAGE plpgsql AS $read$
+DECLARE
+    r record;
+BEGIN
+    FOR r IN SELECT n, "of", "group" AS grp, decode(key, 'base64') AS key, decode(id, 'base64') AS id, until, due, ref, "limit"
+        FROM json_to_recordset(p_reads) AS given (n int, "of" text, "group" text, key text, id text, until bigint, due bigint, ref bigint, "limit" int)
+    LOOP
+        CASE r."of"
+        WHEN 'record' THEN
+            RETURN QUERY SELECT r.n, 0::bigint, version, '', ''::bytea, machine, state FROM gendac_entity WHERE grp = r.grp AND key = r.key;
+        WHEN 'reply' THEN
+            RETURN QUERY SELECT r.n, 0::bigint, 0::bigint, '', ''::bytea, ''::bytea, value FROM gendac_entity_reply
+                WHERE grp = r.grp AND key = r.key AND id BETWEEN r.id AND r.id ORDER BY id LIMIT 1;
+        WHEN 'inbox' THEN
+            RETURN QUERY SELECT r.n, due, ref, from_grp, from_key, name, body FROM gendac_entity_message
+                WHERE grp = r.grp AND key = r.key AND due <= r.until AND (due, ref) > (r.due, r.ref) ORDER BY due, ref LIMIT r."limit";
+        WHEN 'due' THEN
+            RETURN QUERY SELECT DISTINCT ON (due, key) r.n, due, 0::bigint, '', key, ''::bytea, ''::bytea FROM gendac_entity_message
+                WHERE grp = r.grp AND due <= r.until AND (due, key) > (r.due, r.key) ORDER BY due, key LIMIT r."limit";
+        END CASE;
+    END LOOP;
+END $read$;
+
+-- A plan that is made while a table is empty is still used in the next burst. So these two functions may neither scan a table nor sort,
+-- and each of their statements has an order that only the right index gives. That is also why they write BETWEEN for an equality.
+FOR v_setting IN SELECT format('%s = %s', name, value) FROM (VALUES
+        ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('enable_sort', 'off'), ('enable_incremental_sort', 'off'),
+        ('jit', 'off'), ('plan_cache_mode', 'force_generic_plan')
+    ) AS wanted (name, value) WHERE current_setting(name, true) IS NOT NULL
+LOOP
+    EXECUTE 'ALTER FUNCTION gendac_entity_commit_v2(json, bytea, json) SET ' || v_setting;
+    EXECUTE 'ALTER FUNCTION gendac_entity_read_v1(json) SET ' || v_setting;
+END LOOP;
 
 -- For people: bytes as text, with octal escapes if they are not UTF-8.
 CREATE OR REPLACE FUNCTION gendac_entity_text_v1(p bytea) RETURNS text LANGUAGE plpgsql STABLE AS $text$

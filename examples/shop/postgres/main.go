@@ -20,8 +20,6 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	db.SetMaxOpenConns(16)
-	db.SetMaxIdleConns(16)
 	if err := shop.Main(pgstore.New(db)); err != nil {
 		log.Fatal(err)
 	}
