@@ -51,6 +51,11 @@ type Entity struct {
 	discarded bool // nothing more of it is stored
 	deletes   bool // it has called Delete
 	isDeleted bool // that is stored
+
+	isReading bool   // the present callback has called ReadOnly
+	hasRead   bool   // one has, since the state was last encoded
+	mayWrite  bool   // one has not
+	encoded   []byte // the state as of then
 }
 
 type extension Entity
@@ -119,6 +124,16 @@ func (e *Entity) Interleave() {
 	}
 }
 
+// ReadOnly promises that the present message leaves the variable of Keep as it is. Without that, the whole variable is encoded after
+// each message, to find out whether it has changed. If the promise is broken, the reply does not wait for the change to be stored.
+func (e *Entity) ReadOnly() { e.isReading = true }
+
+// endCallback notes whether the callback that has just returned may have changed the state.
+func (e *Entity) endCallback() {
+	e.hasRead, e.mayWrite = e.hasRead || e.isReading, e.mayWrite || !e.isReading
+	e.isReading = false
+}
+
 // isUrgent reports whether the turn has to be stored before the actor gets another message.
 func (e *Entity) isUrgent() bool { return e.deletes || e.held.isActive.Load() }
 
@@ -181,7 +196,11 @@ func (e *Entity) encode() (r Record, err error) {
 		}
 	}()
 	r = e.stored
-	if r.State, err = e.state.Record(); err == nil && e.machine != nil {
+	if !e.hasRead || e.mayWrite {
+		e.encoded, err = e.state.Record()
+	}
+	e.hasRead, e.mayWrite = false, err != nil
+	if r.State = e.encoded; err == nil && e.machine != nil {
 		r.Machine, err = e.encodeMachine(r.State)
 	}
 	return r, err

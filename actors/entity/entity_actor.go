@@ -86,6 +86,7 @@ func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envel
 	switch envelope.Message.(type) {
 	case *actor.Started:
 		next(c, envelope)
+		e.isReading = false
 		return
 	case *actor.Stopping:
 		e.stopping = true
@@ -124,6 +125,7 @@ func (e *Entity) end() {
 // handled is called after each message and continuation. The slot settles when the mailbox is empty, which is mostly after the first.
 func (e *Entity) handled() {
 	e.current = nil
+	e.endCallback()
 	e.held.expect(nil, process.From{})
 	if (e.burst > 0 || e.isUrgent()) && !e.isEnding() {
 		e.slot.between()
@@ -197,7 +199,7 @@ func (e *Entity) ending(next actor.ReceiverFunc, c actor.ReceiverContext, envelo
 			guardian{}.note(c.ActorSystem(), e.pid, v)
 		}
 	}()
-	e.current = nil
+	e.current, e.mayWrite = nil, true
 	next(c, envelope)
 }
 

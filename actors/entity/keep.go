@@ -63,7 +63,7 @@ func (e *Entity) KeepVersion(state any, migrations ...Migration) error {
 		e.refused = fmt.Errorf("entity: Keep(%T) of the record %q: %w", state, e.slot.unit.keys.state(e.Key()), err)
 		return e.refused
 	}
-	e.state, e.refused = kept, nil
+	e.state, e.refused, e.mayWrite = kept, nil, true
 	return nil
 }
 

@@ -170,7 +170,13 @@ func (u *unit) checkReceiver(to Address) error {
 // An outbox has what an actor has sent and cancelled since its last commit. A Store cancels first and puts then.
 type outbox struct {
 	put, cancel []Message
-	err         error // of the first Send or Cancel that has failed
+	names       map[sentName]bool // of those
+	err         error             // of the first Send or Cancel that has failed
+}
+
+type sentName struct {
+	to   Address
+	name string
 }
 
 func (o *outbox) isEmpty() bool { return len(o.put) == 0 && len(o.cancel) == 0 }
@@ -196,6 +202,13 @@ func (o *outbox) forget(m Message) {
 	if m.Name == "" {
 		return
 	}
+	if name := (sentName{m.To, m.Name}); !o.names[name] {
+		if o.names == nil {
+			o.names = map[sentName]bool{}
+		}
+		o.names[name] = true
+		return
+	}
 	same := func(other Message) bool { return other.To == m.To && other.Name == m.Name }
 	o.put, o.cancel = slices.DeleteFunc(o.put, same), slices.DeleteFunc(o.cancel, same)
 }
@@ -208,9 +221,10 @@ func (s *slot) announce(c Change) {
 			u.nudged(s.key, done.Again, 0)
 		}
 	}
-	for _, m := range c.Put {
+	for i, m := range c.Put {
+		isTold := i > 0 && c.Put[i-1].To == m.To && c.Put[i-1].Due.Equal(m.Due)
 		switch {
-		case !isNear(m.Due):
+		case isTold || !isNear(m.Due):
 		case m.To == self:
 			u.nudged(s.key, m.Due, 0)
 		default:

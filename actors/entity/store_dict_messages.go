@@ -1,7 +1,6 @@
 package entity
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -219,35 +218,6 @@ func (t *dictTxn) unindex(to Address, id string) {
 		t.ops = append(t.ops, gdict.Erase(wake))
 	}
 	t.setIndexed(key, id, "")
-}
-
-// Inbox implements Store. It reads all named messages of the key, and only a page of the others.
-func (s *dictStore) Inbox(_ context.Context, q InboxQuery) ([]Message, error) {
-	view, inbox, until := s.dict.View(), prefixOf(q.To.Group).inbox(q.To.Key), microsOf(q.Until)
-	unnamed := gdict.Range{Prefix: inbox + unnamedID, To: inbox + unnamedID + hexOf(until+1), Limit: q.Limit}
-	if q.After != nil {
-		unnamed.From = inbox + unnamedID + hexOf(microsOf(q.After.Due))
-		if key := inbox + idOfRef(q.After.Ref); strings.HasPrefix(key, unnamed.From) {
-			unnamed.From = key + "\x00"
-		}
-	}
-	var page []Message
-	for _, r := range []gdict.Range{unnamed, {Prefix: inbox + namedID}} {
-		for e := range view.Scan(r) {
-			if due, _ := binary.Uvarint(e.Value); due > until {
-				continue
-			}
-			if m := decodeStored(q.To, e.Key[len(inbox):], e); q.After == nil || inboxOrder(*q.After, m) < 0 {
-				page = append(page, m)
-			}
-		}
-	}
-	slices.SortFunc(page, inboxOrder)
-	return page[:min(len(page), q.Limit)], nil
-}
-
-func inboxOrder(a, b Message) int {
-	return cmp.Or(cmp.Compare(microsOf(a.Due), microsOf(b.Due)), strings.Compare(idOfRef(a.Ref), idOfRef(b.Ref)))
 }
 
 // Due implements Store. It skips the further messages of a Wake by a new search.
