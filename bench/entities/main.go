@@ -11,7 +11,7 @@
 // records PostgreSQL has read for that.
 //
 // With -migrate it instead moves so many keys from PostgreSQL to the dictionary and back, and reports the longest call.
-// With -calls it instead compares calls over HTTP with calls from Go.
+// With -calls it instead compares calls over HTTP with calls from Go. The command in ./rates measures the rates of stored calls.
 package main
 
 import (

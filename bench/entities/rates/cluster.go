@@ -1,0 +1,119 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/gendac/gendac/cluster/porttest"
+)
+
+// A cluster is the members of one version.
+type cluster struct {
+	version
+	pg      *postgres
+	schema  string
+	members []*member
+}
+
+type member struct {
+	cmd *exec.Cmd
+	in  io.Writer
+	out *json.Decoder
+}
+
+// launch returns a cluster to stop, also with an error.
+func launch(dir string, v version, pg *postgres, size int, groups []string) (*cluster, error) {
+	c := &cluster{version: v, pg: pg, schema: fmt.Sprint("s", time.Now().UnixNano())}
+	ports, err := porttest.Free(size)
+	if err := errors.Join(err, pg.execute("CREATE SCHEMA "+c.schema)); err != nil {
+		return c, err
+	}
+	for i := range ports {
+		name := fmt.Sprint("m", i+1)
+		s, _ := json.Marshal(settings{ // texts and numbers cannot fail
+			Name: name, Dir: filepath.Join(dir, c.schema+name), Source: pg.source + " search_path=" + c.schema, Ports: ports, Groups: groups,
+		})
+		m := &member{cmd: exec.Command(v.program, "-member", string(s))}
+		m.cmd.Stderr = os.Stderr
+		in, err1 := m.cmd.StdinPipe()
+		out, err2 := m.cmd.StdoutPipe()
+		if err := errors.Join(err1, err2, m.cmd.Start()); err != nil {
+			return c, err
+		}
+		m.in, m.out = in, json.NewDecoder(out)
+		c.members = append(c.members, m)
+	}
+	if _, err = c.all(order{}); err == nil {
+		_, err = c.members[0].ask(order{Spread: true})
+	}
+	return c, err
+}
+
+func (c *cluster) stop() {
+	for _, m := range c.members {
+		_ = m.cmd.Process.Kill() // it may have ended by itself
+		_ = m.cmd.Wait()
+	}
+}
+
+func (m *member) ask(o order) (r report, err error) {
+	err = errors.Join(json.NewEncoder(m.in).Encode(o), m.out.Decode(&r))
+	return r, err
+}
+
+// all gives each member its share of an order, and returns the sum of their reports.
+func (c *cluster) all(o order) (sum report, err error) {
+	var (
+		asking sync.WaitGroup
+		mu     sync.Mutex
+	)
+	for i, m := range c.members {
+		o := o
+		o.Share, o.Shares = i, len(c.members)
+		asking.Go(func() {
+			r, failure := m.ask(o)
+			mu.Lock()
+			defer mu.Unlock()
+			sum = report{Done: sum.Done + r.Done, Failed: sum.Failed + r.Failed, Credits: sum.Credits + r.Credits, Err: cmp.Or(sum.Err, r.Err)}
+			err = errors.Join(err, failure)
+		})
+	}
+	asking.Wait()
+	return sum, err
+}
+
+// run carries out an order, and waits until the credits that it has sent are handled. Its operations are those, or else the calls.
+func (c *cluster) run(o order) (sample, error) {
+	before, err := c.all(order{})
+	if err != nil {
+		return sample{}, err
+	}
+	var pids []int
+	for _, m := range c.members {
+		pids = append(pids, m.cmd.Process.Pid)
+	}
+	end := c.pg.startMeter(pids...)
+	r, err := c.all(o)
+	if err != nil || r.Failed > 0 {
+		return sample{failure: r.Err}, err
+	}
+	if o.Request.Send == 0 || o.Request.Remind {
+		return end(r.Done), nil
+	}
+	sent := r.Done * int64(o.Request.Send)
+	for giveUp := time.Now().Add(2 * time.Minute); err == nil && r.Credits < before.Credits+sent; r, err = c.all(order{}) {
+		if time.Now().After(giveUp) {
+			return sample{}, fmt.Errorf("%d of %d credits have arrived", r.Credits-before.Credits, sent)
+		}
+		time.Sleep(5 * time.Millisecond)
+	}
+	return end(sent), err
+}

@@ -1,0 +1,145 @@
+// Command rates compares stored calls of entities with those of a former commit, and with UPDATE statements that are written by hand.
+//
+//	go run -C bench/entities ./rates
+//
+// It starts a PostgreSQL of its own, with fsync, and three members for each version. It measures in shuffled rounds, and prints the median
+// rate of each system, the CPU of an operation in all its processes, and the ratios between them. At last eight members use a PostgreSQL
+// with its default limit of connections. It needs Linux, git and Debian's PostgreSQL.
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"log"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"time"
+)
+
+var (
+	former   = flag.String("former", "f69c6eb", "the commit to compare with; empty: none")
+	rounds   = flag.Int("rounds", 5, "rounds of each measure; bursts have fewer")
+	lasts    = flag.Duration("for", 700*time.Millisecond, "length of a round")
+	only     = flag.String("only", "", "regular expression for the cells to measure, as in '64 callers/pgstore$'")
+	profile  = flag.String("profile", "", "directory for a CPU profile of each member in each round")
+	asMember = flag.String("member", "", "internal: the member's settings")
+)
+
+func main() {
+	flag.Parse()
+	run := compare
+	if *asMember != "" {
+		run = serve
+	}
+	if err := run(); err != nil {
+		log.Fatal(err)
+	}
+}
+
+// A version is this program, built with one commit of gendac.
+type version struct {
+	suffix  string // of the names of its systems
+	program string
+}
+
+func compare() (err error) {
+	wanted, err := regexp.Compile(*only)
+	if err != nil || *rounds < 1 || *lasts <= 0 {
+		return errors.Join(fmt.Errorf("-only %q -rounds %d -for %v: give a regular expression, and positive numbers", *only, *rounds, *lasts), err)
+	}
+	versions, err := buildVersions()
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "rates")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	all, err := measureCells(dir, versions, wanted)
+	if err != nil {
+		return err
+	}
+	all.print()
+	for _, v := range versions {
+		if wanted.MatchString("eight workers/pgstore" + v.suffix) {
+			err = errors.Join(err, eightWorkers(dir, v))
+		}
+	}
+	return err
+}
+
+func buildVersions() ([]version, error) {
+	own, err := os.Executable()
+	if err != nil || *former == "" {
+		return []version{{"", own}}, err
+	}
+	dir, err := filepath.Abs(filepath.Join("..", "..", ".tools", "rates-"+*former))
+	if err != nil {
+		return nil, err
+	}
+	const script = `set -e
+		[ -d "$1" ] || { mkdir -p "$1.part" && git -C ../.. archive -o "$1.tar" "$2" && tar -xf "$1.tar" -C "$1.part" && rm "$1.tar" && mv "$1.part" "$1"; }
+		rm -rf "$1/bench/entities/rates" && cp -r rates "$1/bench/entities"
+		go build -C "$1/bench/entities" -buildvcs=false -o "$1/rates" ./rates`
+	build := exec.Command("sh", "-c", script, "sh", dir, *former)
+	build.Stderr = os.Stderr
+	if err := build.Run(); err != nil {
+		return nil, fmt.Errorf("-former %q: it needs the repository, and bench/entities as the working directory: %w", *former, err)
+	}
+	return []version{{"", own}, {" " + *former, filepath.Join(dir, "rates")}}, nil
+}
+
+func measureCells(dir string, versions []version, wanted *regexp.Regexp) (all table, err error) {
+	pg, err := startPostgres("max_connections=300") // for all systems at once
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, pg.stop()) }()
+	for _, v := range versions {
+		c, err := launch(dir, v, pg, 3, []string{onDictionary, onPostgres, onBarePool})
+		defer c.stop()
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, c.cells()...)
+	}
+	byHand, err := updateCells(pg)
+	if err != nil {
+		return nil, err
+	}
+	all = append(all, byHand...).matching(wanted)
+	for round := range *rounds {
+		log.Printf("round %d of %d", round+1, *rounds)
+		for _, i := range rand.Perm(len(all)) {
+			if err := all[i].play(); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return all, nil
+}
+
+// eightWorkers gives each member the pool that the example of release 0.4 has.
+func eightWorkers(dir string, v version) (err error) {
+	pg, err := startPostgres()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, pg.stop()) }()
+	c, err := launch(dir, v, pg, 8, []string{onPostgres})
+	defer c.stop()
+	if err != nil {
+		return err
+	}
+	r, err := c.all(order{Group: onPostgres, Callers: 512, For: 3 * time.Second, Keys: keys, Request: request{Add: 1}})
+	if err != nil {
+		return err
+	}
+	fmt.Printf("eight workers on a default PostgreSQL, pgstore%s: %d of %d calls have failed %.200s\n", v.suffix, r.Failed, r.Failed+r.Done, r.Err)
+	return nil
+}

@@ -1,0 +1,151 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+)
+
+// The measures.
+const (
+	lone         = "a lone caller"
+	callers64    = "64 callers"
+	callers256   = "256 callers"
+	hotKey       = "64 callers of one key"
+	hotInbox     = "durable messages to one key"
+	transfers    = "transfers by 64 callers"
+	withoutState = "calls without state"
+	largeReads   = "reads of a state of 100 KB"
+	fewNamed     = "a message beside 1,000 named"
+	manyNamed    = "a message beside 10,000 named"
+	smallBurst   = "bursts of 1,000 to many keys"
+	largeBurst   = "a burst of 10,000 to many keys"
+	smallPile    = "bursts of 1,000 to one key"
+	largePile    = "a burst of 10,000 to one key"
+)
+
+// callOrders are the measures that UPDATE statements have too.
+func callOrders() []measure {
+	add := request{Add: 1}
+	return []measure{
+		{name: lone, order: order{Callers: 1, For: *lasts, Keys: keys, Request: add}},
+		{name: callers64, order: order{Callers: 64, For: *lasts, Keys: keys, Request: add}},
+		{name: callers256, order: order{Callers: 256, For: *lasts, Keys: keys, Request: add}},
+		{name: hotKey, order: order{Callers: 64, For: *lasts, Keys: 1, Request: add}},
+	}
+}
+
+// A measure is an order, with one that prepares for it.
+type measure struct {
+	name         string
+	order, setUp order
+	bursts       int // it is so many bursts, each after a vacuum
+}
+
+func measures() []measure {
+	const atOnce = 25 // named messages that fit into one turn of any version
+	named := func(name string, count int) measure {
+		to := fmt.Sprint("named", count)
+		return measure{
+			name:  name,
+			order: order{Callers: 1, For: *lasts / 2, Keys: 1, Request: request{Send: 1, To: to}},
+			setUp: order{Callers: 8, Calls: count / atOnce, Keys: 8, Request: request{Send: atOnce, To: to, Remind: true}},
+		}
+	}
+	burst := func(name string, size int, to string) measure {
+		return measure{name: name, order: order{Callers: 1, Calls: 1, Keys: 1, Request: request{Send: size, To: to}}, bursts: max(1, 3000/size)}
+	}
+	return append(callOrders(),
+		measure{name: hotInbox, order: order{Callers: 8, Calls: 40, Keys: 40, Request: request{Send: atOnce, To: "inbox"}}},
+		measure{name: transfers, order: order{Callers: 64, For: *lasts, Keys: keys, Request: request{Add: -1, Send: 1}}},
+		measure{
+			name:  withoutState,
+			order: order{Callers: 64, For: *lasts, Prefix: stateless, Keys: keys, Request: request{Add: 1}},
+			setUp: order{Callers: 64, Calls: keys, Prefix: stateless, Keys: keys},
+		},
+		measure{
+			name:  largeReads,
+			order: order{Callers: 8, For: *lasts / 2, Prefix: "large", Keys: 8},
+			setUp: order{Callers: 8, Calls: 8, Prefix: "large", Keys: 8, Request: request{Grow: 5000}},
+		},
+		named(fewNamed, 1000), named(manyNamed, 10_000),
+		burst(smallBurst, 1000, ""), burst(largeBurst, 10_000, ""), burst(smallPile, 1000, "inbox"), burst(largePile, 10_000, "inbox"),
+	)
+}
+
+func (m measure) appliesTo(group string) bool {
+	switch {
+	case group == onBarePool:
+		return m.name == callers64
+	case m.name == withoutState || m.name == largeReads:
+		return group == onDictionary
+	}
+	return true
+}
+
+func (c *cluster) cells() (all table) {
+	for _, group := range []string{onDictionary, onPostgres, onBarePool} {
+		warmUp := sync.OnceValue(func() error {
+			return c.prepare(order{Group: group, Callers: 16, Calls: keys, Keys: keys, Request: request{Add: 1}})
+		})
+		for _, m := range measures() {
+			if m.appliesTo(group) {
+				all = append(all, c.cellOf(m, group, warmUp))
+			}
+		}
+	}
+	return all
+}
+
+func (c *cluster) prepare(o order) error {
+	s, err := c.run(o)
+	if s.failure != "" {
+		return errors.New(s.failure)
+	}
+	return err
+}
+
+func (c *cluster) cellOf(m measure, group string, warmUp func() error) *cell {
+	m.order.Group, m.setUp.Group = group, group
+	setUp := sync.OnceValue(func() error { return errors.Join(warmUp(), c.prepare(m.setUp)) })
+	result := &cell{measure: m.name, system: group + c.suffix, rounds: *rounds}
+	switch {
+	case m.bursts > 0 && c.suffix != "": // it takes too long
+		result.rounds = 1
+	case m.bursts > 0:
+		result.rounds = min(*rounds, 3)
+	}
+	result.run = func() (sample, error) {
+		if err := setUp(); err != nil {
+			return sample{}, err
+		}
+		if *profile != "" {
+			m.order.Profile = filepath.Join(*profile, strings.ReplaceAll(fmt.Sprint(m.name, " ", result.system, " ", len(result.samples)), " ", "-"))
+		}
+		if m.bursts > 0 {
+			return c.runBursts(m)
+		}
+		return c.run(m.order)
+	}
+	return result
+}
+
+// runBursts has PostgreSQL make its plans for a table that the vacuum has left without due messages.
+func (c *cluster) runBursts(m measure) (sum sample, err error) {
+	quiet := order{Group: m.order.Group, Callers: 8, Calls: 200, Keys: keys, Request: request{Send: 1}}
+	for range m.bursts {
+		if err := errors.Join(c.pg.execute("VACUUM ANALYZE "+c.schema+".gendac_entity_message"), c.prepare(quiet)); err != nil {
+			return sum, err
+		}
+		s, err := c.run(m.order)
+		if err != nil || s.failure != "" {
+			return s, err
+		}
+		sum.operations, sum.took, sum.cpu, sum.server = sum.operations+s.operations, sum.took+s.took, sum.cpu+s.cpu, sum.server+s.server
+		time.Sleep(50 * time.Millisecond) // for the last commits
+	}
+	return sum, nil
+}
