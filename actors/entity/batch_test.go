@@ -71,7 +71,11 @@ var batchVerbs = play{
 	"cancel":  does(func(p *puppet) { p.Cancel(at("b"), "n") }),
 	"spread": does(func(p *puppet) {
 		for _, letter := range p.arg {
-			p.Send(at("a"), text("add "+string(letter)))
+			verb := "add "
+			if letter == 'S' {
+				verb = "slow "
+			}
+			p.Send(at("a"), text(verb+string(letter)))
 		}
 	}),
 }
@@ -236,10 +240,12 @@ func TestDurableMessagesShareACommit(t *testing.T) {
 }
 
 func TestARefusedMessageOfABatchKeepsItsPlace(t *testing.T) {
-	for _, rest := range []string{"cd", strings.Repeat("c", 100)} {
+	for _, rest := range []string{"cd", "cSd", strings.Repeat("c", 100)} {
 		db := newBatchStore()
 		perform(t, entity.Config{Batch: true, Store: db}, batchVerbs, func(t *testing.T, s stage) {
 			s.says("c", "", "spread abX"+rest, "abX"+rest)
+			actorstest.Sleep(50 * time.Millisecond)
+			s.casts("a", "read") // keeps the key in memory when the batch fails
 			s.says("d", "", "spread z", "z")
 			actorstest.Sleep(10 * time.Second)
 			if got := db.textOf("a"); strings.Replace(got, "z", "", 1) != "ab" || len(got) != 3 {
@@ -293,6 +299,22 @@ func TestABatchOnTheDictionary(t *testing.T) {
 		actorstest.Sleep(time.Second)
 		s.stored("a", `"`+letters+`"`)
 		s.saw("a:init", 1)
+		s.hasNoMessages()
+	})
+}
+
+// Somebody else writes the record while the first two messages are in a batch.
+func TestAForeignWriteUnderABatchIsKept(t *testing.T) {
+	var meddle sync.Once
+	verbs := play{"spread": batchVerbs["spread"], "add": does(func(p *puppet) {
+		if p.arg == "b" {
+			meddle.Do(func() { _, _ = p.site.member.Dict().Store(context.Background(), "entity/notes/state/a", []byte(`"0"`)) })
+		}
+	})}
+	perform(t, entity.Config{Batch: true}, verbs, func(_ *testing.T, s stage) {
+		s.says("c", "", "spread abcd", "abcd")
+		actorstest.Sleep(10 * time.Second)
+		s.stored("a", `"0abcd"`)
 		s.hasNoMessages()
 	})
 }

@@ -51,6 +51,9 @@ func (r *reader) HandleCall(ctx *genserver.Context, _ genserver.From, req any) g
 		entity.From(ctx).ReadOnly()
 	case "read":
 		entity.From(ctx).ReadOnly()
+	case "quit":
+		entity.From(ctx).ReadOnly()
+		return genserver.StopReply(nil, text(string(r.text)))
 	default:
 		r.text += countedText(msg)
 	}
@@ -79,8 +82,8 @@ func TestAReadOnlyTurnEncodesNothing(t *testing.T) {
 			s.stored("a", `"^x"`)
 			actorstest.Sleep(2 * time.Second)
 			s.stored("a", `"^x!"`)
-			s.says("a", "", "read", "^x!")
-			s.restart()
+			s.says("a", "", "quit", "^x!")
+			actorstest.Sleep(0)
 			s.stored("a", `"^x!$"`)
 		})
 	}

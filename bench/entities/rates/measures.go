@@ -89,7 +89,8 @@ func (m measure) appliesTo(group string) bool {
 func (c *cluster) cells() (all table) {
 	for _, group := range []string{onDictionary, onPostgres, onBarePool} {
 		warmUp := sync.OnceValue(func() error {
-			return c.prepare(order{Group: group, Callers: 16, Calls: keys, Keys: keys, Request: request{Add: 1}})
+			_, err := c.all(order{Group: group, Callers: 32, Calls: keys, Keys: keys, Request: request{Add: 1}}) // a failed call only leaves a key cold
+			return err
 		})
 		for _, m := range measures() {
 			if m.appliesTo(group) {

@@ -21,7 +21,8 @@ type sample struct {
 func (s sample) rate() float64 { return float64(s.operations) / s.took.Seconds() }
 
 // cost and serverCost return the microseconds of CPU for an operation.
-func (s sample) cost() float64       { return float64(s.cpu.Microseconds()) / float64(s.operations) }
+func (s sample) cost() float64 { return float64(s.cpu.Microseconds()) / float64(s.operations) }
+
 func (s sample) serverCost() float64 { return float64(s.server.Microseconds()) / float64(s.operations) }
 
 // A cell is one measure of one system.
