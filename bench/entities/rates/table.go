@@ -76,7 +76,7 @@ func (t table) median(measure, system string, figure func(sample) float64) float
 
 func (t table) print() {
 	out := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-	defer out.Flush()
+	defer func() { _ = out.Flush() }() // nothing is left to tell of a closed output
 	fmt.Fprintln(out, "measure\tsystem\ta second\tµs of CPU\tof that in PostgreSQL")
 	for _, m := range measures() {
 		for _, c := range t {
