@@ -18,9 +18,12 @@ const (
 	maxRefused = 16
 )
 
+// maxOps lets one turn of an entity send 10,000 messages, each of which takes up to four operations.
+const maxOps = 1 << 16
+
 // Room is what a dictionary needs that has the records of a cluster. It keeps so many bytes for them alone.
 func Room(bytes int) []gdict.Option {
-	return []gdict.Option{gdict.Reserve(Reserved, bytes), gdict.MaxOps(MaxRecords)}
+	return []gdict.Option{gdict.Reserve(Reserved, bytes), gdict.MaxOps(maxOps)}
 }
 
 // Size is how many bytes a record counts for in a transaction.
