@@ -34,8 +34,11 @@ func TestProcessTestsAreReadFromTheSource(t *testing.T) {
 		"bench/fence/f_test.go":        "package f\nfunc TestF() {}",
 	})}
 	want := []processTest{
-		{suite{"cluster/a", true}, "TestA", false}, {suite{"cluster/a", true}, "TestB", true}, {suite{"cluster/a", false}, "TestC", false},
-		{suite{"examples/e", false}, "TestE", false}, {suite{"bench/fence", false}, "TestF", false},
+		{suite{"cluster/a", true}, "TestA", false},
+		{suite{"cluster/a", true}, "TestB", true},
+		{suite{"cluster/a", false}, "TestC", false},
+		{suite{"examples/e", false}, "TestE", false},
+		{suite{"bench/fence", false}, "TestF", false},
 	}
 	if got, err := r.processTests(true); err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v", got, err)
