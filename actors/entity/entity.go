@@ -125,7 +125,7 @@ func (e *Entity) Interleave() {
 }
 
 // ReadOnly promises that the present message leaves the variable of Keep as it is. Without that, the whole variable is encoded after
-// each message, to find out whether it has changed. If the promise is broken, the reply does not wait for the change to be stored.
+// each message, to find out whether it has changed. A change that breaks the promise is lost unless a later turn stores it.
 func (e *Entity) ReadOnly() { e.isReading = true }
 
 // endCallback notes whether the callback that has just returned may have changed the state.

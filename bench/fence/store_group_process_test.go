@@ -112,11 +112,12 @@ func ownOutcomes(t *testing.T, db *sql.DB) {
 	}
 }
 
+// lockedRow locks more rows than the store has connections.
 func lockedRow(t *testing.T, db *sql.DB) {
 	store := openedBy(t, db, firstOwner)
 	obstacle, err := db.BeginTx(t.Context(), nil)
 	if err == nil {
-		_, err = obstacle.ExecContext(t.Context(), "INSERT INTO gendac_entity VALUES ('wallets', '25', '', '', 1)")
+		_, err = obstacle.ExecContext(t.Context(), "INSERT INTO gendac_entity SELECT 'wallets', n::text::bytea, '', '', 1 FROM generate_series(0, 49, 5) n")
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -126,12 +127,14 @@ func lockedRow(t *testing.T, db *sql.DB) {
 	var locked sync.WaitGroup
 	atOnce(50, func(i int) {
 		commit := func() { wantError(t, put(ctx, store, firstOwner, strconv.Itoa(i)), nil, "") }
-		if i == 25 {
+		if i%5 == 0 {
 			locked.Go(commit)
 		} else {
 			commit()
 		}
 	})
+	time.Sleep(time.Second) // until the locked ones have taken what they can
+	wantError(t, put(ctx, store, firstOwner, "later"), nil, "")
 	wantError(t, obstacle.Rollback(), nil, "")
 	locked.Wait()
 }

@@ -65,6 +65,10 @@ func (s *Store) Commit(ctx context.Context, owner entity.Owner, c entity.Change)
 	}
 	t := &turn{owner: owner, change: c}
 	err = s.commits.do(ctx, t, t.size())
+	err = s.locks.retry(ctx, err, func() error {
+		t.hasMetLock = true
+		return s.commits.alone(ctx, t)
+	})
 	switch {
 	case errors.Is(err, errNotSent) || isRolledBack(sqlState(err)):
 		return 0, harmless(err)
@@ -88,6 +92,7 @@ const (
 	divisionByZero       = "22012"
 	readOnlyTransaction  = "25006"
 	limitExceeded        = "54000"
+	lockNotAvailable     = "55P03"
 )
 
 // refusals are the classes of SQLSTATE with which a server refuses a statement. Others, such as a shutdown, may come after its commit.

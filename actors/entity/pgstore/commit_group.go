@@ -19,6 +19,8 @@ type turn struct {
 	owner   entity.Owner
 	change  entity.Change
 	version int64 // the result; negative if a condition does not hold
+
+	hasMetLock bool // and is being repeated for that
 }
 
 // isFenced is the version of a turn whose owner does not have its unit's epoch.
@@ -80,8 +82,10 @@ func (s *Store) commitAll(ctx context.Context, conn *sql.Conn, turns []*turn) er
 	}
 	rowsText, _ := json.Marshal(rows) // texts, bytes and numbers cannot fail
 	stepsText, _ := json.Marshal(steps)
+	isPatient, end := s.locks.admit(turns)
+	defer end()
 	var versions string
-	if err := conn.QueryRowContext(ctx, statement, string(rowsText), records, string(stepsText), len(turns) > 1).Scan(&versions); err != nil {
+	if err := conn.QueryRowContext(ctx, statement, string(rowsText), records, string(stepsText), !isPatient).Scan(&versions); err != nil {
 		return err
 	}
 	return noteVersions(turns, strings.Split(versions, ","))

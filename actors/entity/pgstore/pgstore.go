@@ -48,6 +48,7 @@ type Store struct {
 
 	commits *batcher[*turn]
 	reads   *batcher[*read]
+	locks   *lockWaits
 
 	opened                       *sync.Map   // the int64 epoch of each unit's latest Open, by its name
 	isCurrent                    atomic.Bool // the latest Open has found the functions that the schema of release 0.4 lacks
@@ -63,7 +64,7 @@ func New(db *sql.DB) *Store {
 		panic("pgstore: New(nil): give the result of sql.Open")
 	}
 	connections := min(maxConnections, cmp.Or(db.Stats().MaxOpenConnections, maxConnections))
-	s := &Store{db: db, slots: make(chan struct{}, connections), held: &heldConns{}, opened: &sync.Map{}}
+	s := &Store{db: db, slots: make(chan struct{}, connections), held: &heldConns{}, locks: newLockWaits(), opened: &sync.Map{}}
 	s.commits, s.reads = newBatcher(s.use, s.commitAll), newBatcher(s.use, readAll)
 	return s
 }
