@@ -35,6 +35,9 @@ func DictOf(callbacks genleader.Behaviour) (d *Dict, is bool) {
 }
 
 func (b *behaviour) HandleLeaderCall(_ *genleader.Election, _ genleader.From, req []byte) genleader.Answer {
+	if isQuery(req) {
+		return b.dict.answerQuery(req)
+	}
 	cmd, refusal := b.dict.admit(req)
 	if refusal != nil {
 		return genleader.Reply(refusal)

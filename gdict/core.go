@@ -11,8 +11,9 @@ type state struct {
 	// editing says that no reader has this tree yet, so that edits may change it in place.
 	editing bool
 
-	owned  owned
-	limits *limits // in force: those that came with the last command that brought any; nil before the first
+	owned   owned
+	partial *partial // nil unless the dictionary is thin
+	limits  *limits  // in force: those that came with the last command that brought any; nil before the first
 }
 
 func emptyState() state { return state{tree: emptyTree(), owned: emptyOwned()} }

@@ -277,7 +277,7 @@ func overdue(v genleader.View, owners []genleader.Member, leases bool, now time.
 	for _, who := range owners {
 		member, at, state := who == v.Leader, v.ForeignSafeAt, genleader.Suspect
 		later := false // than the process of its name that this leader has met: it kept its log, and is silent since
-		for _, list := range [][]genleader.Member{v.Voters, v.Learners} {
+		for _, list := range [][]genleader.Member{v.Voters, v.Learners, v.Thin} {
 			for _, m := range list {
 				member = member || m == who
 				later = later || m.Name == who.Name && m.Incarnation < who.Incarnation
@@ -304,7 +304,7 @@ func overdue(v genleader.View, owners []genleader.Member, leases bool, now time.
 
 // endOf tells whether a former member was replaced, so that its process is gone, or removed, so that it may come back.
 func endOf(v genleader.View, who genleader.Member) howEnded {
-	for _, list := range [][]genleader.Member{v.Voters, v.Learners} {
+	for _, list := range [][]genleader.Member{v.Voters, v.Learners, v.Thin} {
 		for _, m := range list {
 			if m.Name == who.Name && m.Incarnation > who.Incarnation {
 				return ended
@@ -334,7 +334,7 @@ func mayBegin(v genleader.View, o Owner, leases bool, now time.Time) error {
 			return &OwnerError{Owner: o, Problem: "it holds no lease now"}
 		}
 	}
-	for _, list := range [][]genleader.Member{v.Voters, v.Learners, {v.Leader}} {
+	for _, list := range [][]genleader.Member{v.Voters, v.Learners, v.Thin, {v.Leader}} {
 		for _, m := range list {
 			if m == o.Member {
 				return nil

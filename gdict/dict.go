@@ -58,6 +58,7 @@ type dictionary struct {
 	ahead  speculativeValues // for updates that this member admits
 
 	combiner combiner
+	thin     *follower // nil: this copy is whole
 
 	mu      sync.Mutex // orders new states and watches; never held while waiting
 	log     replica    // what the log has come to; now is its state, for readers
@@ -74,6 +75,9 @@ func New(options ...Option) *Dict {
 	s := settingsOf(options)
 	d := &Dict{dictionary: &dictionary{limits: s.limits, functions: s.functions, watches: make(map[*Watch]struct{}), past: newHistory()}}
 	d.log.state = emptyState()
+	if s.thin {
+		d.beginThin(s.parts)
+	}
 	d.show()
 	return d
 }
@@ -86,8 +90,8 @@ func (d *Dict) Attach(caller Caller) {
 	d.reaper.attach(caller)
 }
 
-// Find returns the local entry of key. It takes no lock and sends nothing.
-func (d *Dict) Find(key string) (Entry, bool) { return d.now.Load().tree.Find(key) }
+// Find returns the local entry of key. It takes no lock and sends nothing, except for a key that a [Thin] member does not follow.
+func (d *Dict) Find(key string) (Entry, bool) { return d.View().Find(key) }
 
 // Fetch is Find with an error, wrapping ErrNotFound, that names the missing key.
 func (d *Dict) Fetch(key string) (Entry, error) { return d.View().Fetch(key) }

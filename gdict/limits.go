@@ -56,6 +56,8 @@ type Option func(*settings)
 type settings struct {
 	limits
 	functions map[functionID]func(old, arg []byte) ([]byte, error)
+	thin      bool
+	parts     []Part // of a thin dictionary
 }
 
 // limits are part of the log: all members must decide about a command by the same limits.

@@ -41,7 +41,7 @@ func ownerFrom(options []StoreOption) (owner *Owner) {
 
 // OwnerOf returns the owner of a local entry, if it has one.
 func (d *Dict) OwnerOf(key string) (Owner, bool) {
-	if o := d.now.Load().ownerOf(key); o != nil {
+	if o := d.View().ownerOf(key); o != nil {
 		return *o, true
 	}
 	return Owner{}, false

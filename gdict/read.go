@@ -141,6 +141,9 @@ func (d *Dict) Read(ctx context.Context, level Level) (View, error) {
 	case bounded:
 		return d.readBounded(ctx, group, level.bound)
 	case atLeast:
+		if d.thin != nil { // it would get the revision only with the next heartbeat
+			_ = d.waitForLeader(ctx, group)
+		}
 		err = d.waitApplied(ctx, group, level.rev)
 	default:
 		err = d.waitForLeader(ctx, group)

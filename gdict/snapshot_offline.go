@@ -13,7 +13,7 @@ import (
 )
 
 // IsOwned tells whether key is erased when an Owner ends.
-func (v View) IsOwned(key string) bool { return v.s != nil && v.s.ownerOf(key) != nil }
+func (v View) IsOwned(key string) bool { return v.ownerOf(key) != nil }
 
 // Recover returns the dictionary that a member has stored, with every write in its log. It needs no group.
 func Recover(stored *genleader.Stored) (View, error) {

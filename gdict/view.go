@@ -26,6 +26,9 @@ func (v View) Size() int {
 	if v.s == nil {
 		return 0
 	}
+	if v.s.partial != nil {
+		return v.s.partial.count
+	}
 	return v.s.tree.Len()
 }
 
@@ -43,12 +46,19 @@ func (v View) Find(key string) (Entry, bool) {
 	if v.s == nil {
 		return Entry{}, false
 	}
+	if !v.Follows(key) {
+		found := v.s.partial.find(key)
+		return entryIn(found), found != nil
+	}
 	return v.s.tree.Find(key)
 }
 
-// Fetch is Find with an error, wrapping ErrNotFound, that names the missing key.
+// Fetch is Find with an error, wrapping ErrNotFound, that names the missing key. On a [Thin] member it may also fail with ErrNotFollowed.
 func (v View) Fetch(key string) (Entry, error) {
-	entry, found := v.Find(key)
+	entry, found, err := v.fetch(key)
+	if err != nil {
+		return Entry{}, err
+	}
 	if !found {
 		return Entry{}, fmt.Errorf("%w: %s", ErrNotFound, quoted(key))
 	}
@@ -150,6 +160,9 @@ func following(prefix string) string {
 func (v View) Scan(r Range) iter.Seq[Entry] {
 	if v.s == nil {
 		return func(func(Entry) bool) {}
+	}
+	if !v.has(r) {
+		return func(yield func(Entry) bool) { _ = scanRemotely(r, v.s.partial.mustQuery, yield) }
 	}
 	if r.Limit <= 0 {
 		return v.within(r)

@@ -65,6 +65,9 @@ type Watch struct {
 	every  int    // events that may wait; more end the watch. Zero: coalesce
 	since  uint64 // changes up to this revision are known to the reader already
 	dict   *Dict
+
+	onlyFollowed bool // see OnlyFollowed
+
 	events chan Event
 	wake   chan struct{} // holds at most one token: there may be something in the queue
 	settle chan struct{} // taken by the pump where it waits: it has written down what the reader was given
@@ -106,6 +109,10 @@ func (d *Dict) Watch(prefix string, options ...WatchOption) *Watch {
 	w := d.newWatch(prefix, options)
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if d.thin != nil && !w.onlyFollowed {
+		d.watchThin(w)
+		return w
+	}
 	d.admitWatch(w)
 	go w.pump(*d.now.Load(), nil)
 	return w
@@ -127,12 +134,16 @@ func (d *Dict) WatchFrom(prefix string, rev uint64, options ...WatchOption) (*Wa
 	if err != nil {
 		return nil, err
 	}
+	release, err := d.pinFrom(prefix, rev)
+	if err != nil {
+		return nil, err
+	}
 	d.admitWatch(w)
 	now := d.log.state.rev
 	if w.behind = now < rev; w.behind && d.ended == nil {
 		d.behind = append(d.behind, w)
 	}
-	go w.pump(state{rev: max(rev, now)}, known)
+	go w.pumpAnd(release, state{rev: max(rev, now)}, known)
 	return w, nil
 }
 
@@ -191,6 +202,9 @@ func (w *Watch) Through() uint64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.advanceThrough()
+	if waits := !w.idle || w.queue.len() > 0; waits && w.onlyFollowed && w.dict.thin != nil { // entries of a new part come without a new revision
+		return min(w.through, max(w.dict.log.state.rev, 1)-1)
+	}
 	return w.through
 }
 

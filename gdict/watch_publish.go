@@ -92,5 +92,8 @@ func (d *Dict) end(reason error) {
 		w.finish(d.ended)
 	}
 	clear(d.watches)
+	if d.thin != nil && !isClosed(d.thin.ended) {
+		close(d.thin.ended)
+	}
 	d.behind = nil
 }

@@ -27,7 +27,7 @@ func (s *shell) machine() process.Machine[*core, input, effect] {
 		keepEvery: uint64(s.group.cfg.SnapshotBytes),
 		cluster:   s.group.cfg.Cluster, founders: s.group.cfg.Candidates, expect: s.group.cfg.Expect, listenFor: s.group.cfg.BootstrapAfter,
 		candidates: now.candidates, maxVoters: now.maxVoters, belong: now.belong, domains: now.domains, founds: now.founds,
-		lasting: now.lasting, open: s.group.cfg.Open,
+		lasting: now.lasting, open: s.group.cfg.Open, thinMembers: now.thin, isThin: s.group.cfg.Thin,
 		forgetAfter: s.group.cfg.ForgetAfter, preferAfter: s.group.cfg.PreferAfter, isWitness: s.group.cfg.Witness,
 		repeatable: s.group.cfg.Repeatable, awaitsTiming: s.group.cfg.AwaitTiming, skew: s.group.cfg.ClockSkew,
 	}
@@ -164,6 +164,8 @@ func (s *shell) perform(ctx actor.Context, e effect) {
 		s.callBack(e)
 	case resolve, readable, gathered, transferred, released, inspected:
 		s.answer(e)
+	case thinEffect:
+		s.performThin(ctx, e)
 	case departed:
 		process.Exit(ctx, process.ErrNormal)
 	case fail:
@@ -317,6 +319,10 @@ func (s *shell) applyMany(broadcasts []apply) {
 		}
 		if b.hasReply {
 			replies[i] = bytes.Clone(b.reply) // it is part of the log, and the caller may do with it what it likes
+		}
+		if b.thinCaller != "" {
+			s.feeds.reply(b.thinCaller, b.seq, replies[i])
+			continue
 		}
 		s.resolve(b.seq, outcome{reply: replies[i]})
 	}

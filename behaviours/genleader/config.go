@@ -92,6 +92,9 @@ type Config struct {
 	PreferAfter time.Duration
 	// Witness makes this member a voter that leads only while no other member can.
 	Witness bool
+	// Thin keeps this member outside Raft. It has no log, and only that part of the state which its Behaviour wants: see Divisible. It holds
+	// leases, reads and calls, once the leader has its process in Nomination.Thin. A call that loses its leader fails with ErrUncertain.
+	Thin bool
 	// Cluster keeps groups apart: only members that give the same name here speak with each other.
 	Cluster string
 
@@ -159,6 +162,9 @@ func (cfg *Config) complete() error {
 		if !field.given {
 			return fmt.Errorf("genleader: %s must be given", field.name)
 		}
+	}
+	if err := cfg.checkThin(); err != nil {
+		return err
 	}
 	if cfg.LeaseEnded != nil && !cfg.Leases {
 		return errors.New("genleader: LeaseEnded: is given, and without Leases there are none; set Leases")

@@ -40,6 +40,7 @@ type core struct {
 	timings     timings
 	rounds      *rounds // on a leader
 	hibernation hibernation
+	thin        thinState // on a thin member
 	before      settled
 	beside      bool // renewBeside runs
 
@@ -71,6 +72,7 @@ type settings struct {
 	founders     []string // the candidates that may begin the group: those that the process started with
 	candidates   []string // rank order; empty only in an open group
 	belong       []string // sorted: see Nomination.Members
+	thinMembers  []Member // by name: see Nomination.Thin
 	domains      domains
 	open         bool // see Config.Open
 	lasting      bool // see Nomination.Lasting
@@ -81,6 +83,7 @@ type settings struct {
 	forgetAfter  time.Duration // zero: never
 	preferAfter  time.Duration // negative: never
 	isWitness    bool
+	isThin       bool // see Config.Thin
 	timing       Timing
 	awaitsTiming bool      // see Config.AwaitTiming
 	skew         float64   // see Config.ClockSkew
@@ -246,6 +249,7 @@ const (
 	aloneAt                     // has had no leader for long
 	diskAt                      // checks whether the disk has stalled
 	passBy                      // a member with a storage waits no longer for its vote to be passed on
+	pullAt                      // a thin member repeats its pull
 	deadlines
 )
 

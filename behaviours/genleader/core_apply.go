@@ -91,6 +91,8 @@ func (c *core) applyBatch(batch []broadcast) {
 		if b.origin == c.self && c.book.forgetCall(b.seq) {
 			do.seq = b.seq
 			c.turn.served = true
+		} else if c.phase == Leading && c.isThinMember(b.origin) {
+			do.seq, do.thinCaller = b.seq, b.origin.Name
 		}
 		many.broadcasts = append(many.broadcasts, do)
 	}

@@ -54,6 +54,10 @@ func (c *core) joinPause() time.Duration {
 }
 
 func (c *core) askOne(name string) {
+	if c.isThin { // a join would make it a learner
+		c.post(name, &wire.Packet{What: &wire.Packet_Hello{Hello: c.introduction()}})
+		return
+	}
 	c.post(name, &wire.Packet{What: &wire.Packet_Join{Join: &wire.Join{Hello: c.introduction()}}})
 }
 
@@ -82,7 +86,7 @@ func (c *core) mayBootstrap() bool {
 // the first candidate does: two that begin would begin two groups. The first voters are those present, witnesses first,
 // then spread over the failure domains, then by rank. An open group begins with one.
 func (c *core) maybeBegin() {
-	if c.node != nil || !c.mayBootstrap() || c.existingAt() != "" {
+	if c.node != nil || c.isThin || !c.mayBootstrap() || c.existingAt() != "" {
 		return
 	}
 	if listensUntil := c.began.Add(c.listenFor); c.now.Before(listensUntil) {

@@ -18,7 +18,7 @@ func (c *core) yieldsToHeartbeats(w proposals) bool {
 	}
 	late := 0
 	for _, h := range c.rounds.members {
-		if c.now.Sub(h.at) < c.timing.Lease && c.answerAge(h) > h.roundTrip+c.timing.Heartbeat*3/2 {
+		if !h.thin && c.now.Sub(h.at) < c.timing.Lease && c.answerAge(h) > h.roundTrip+c.timing.Heartbeat*3/2 {
 			late++
 		}
 	}

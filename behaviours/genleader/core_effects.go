@@ -39,6 +39,8 @@ type (
 		seq      uint64
 		reply    []byte
 		hasReply bool
+
+		thinCaller string // the name of the thin member whose call seq is; empty: a local caller's
 	}
 	// applyMany applies broadcasts that follow each other.
 	applyMany struct{ broadcasts []apply }

@@ -111,6 +111,7 @@ func (c *core) nextChange() *raftpb.ConfChangeV2 {
 func (c *core) nominate(ev nominated) {
 	c.candidates, c.maxVoters = ev.candidates, ev.maxVoters
 	c.belong, c.domains, c.founds, c.lasting = ev.belong, ev.domains, ev.founds, ev.lasting
+	c.nominateThin(ev.thin)
 	c.forgetOutsiders()
 	if c.founds {
 		c.maybeBegin()

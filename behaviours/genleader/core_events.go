@@ -85,6 +85,7 @@ type (
 		domains    domains
 		founds     bool
 		lasting    bool
+		thin       []Member // by name
 	}
 	// inspecting asks for an inspection under that number.
 	inspecting struct{ ask uint64 }

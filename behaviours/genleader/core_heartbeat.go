@@ -68,11 +68,12 @@ func (c *core) beginRound() {
 		heartbeat.Released, heartbeat.Withheld = c.releases(id)
 		c.post(name, &wire.Packet{What: &wire.Packet_Heartbeat{Heartbeat: heartbeat}})
 	}
-	if !skipped {
+	skipsThin, hurriesThin := c.heartbeatThin(regular)
+	if !skipped && !skipsThin {
 		r.regularAt = onGrid(c.grid, c.now, c.regularPause())
 	}
 	c.at[heartbeatAt] = r.regularAt
-	if slices.ContainsFunc(c.members.memberIDs(), c.gainsByHurry) {
+	if hurriesThin || slices.ContainsFunc(c.members.memberIDs(), c.gainsByHurry) {
 		c.at[heartbeatAt] = c.hurried()
 	}
 }
@@ -101,6 +102,10 @@ func (c *core) ackOwn() {
 
 // ackHeard takes a member's answer to a heartbeat of this very term.
 func (c *core) ackHeard(from Member, a *wire.Ack) {
+	if c.isThinMember(from) {
+		c.thinAckHeard(from, a)
+		return
+	}
 	id := c.idOf(from)
 	if c.rounds == nil || a.GetTerm() != c.term && !a.GetStalled() || c.members.names[id] != from.Name || c.members.carriers[id] > from.Incarnation {
 		return

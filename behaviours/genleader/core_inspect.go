@@ -21,6 +21,7 @@ func (c *core) inspect() Inspection {
 		in.LeaderHeard = c.shown.leaderHeard
 	}
 	if c.node == nil {
+		in.Peers = c.inspectOutline()
 		return in
 	}
 	status := c.node.Status()
@@ -35,6 +36,11 @@ func (c *core) inspect() Inspection {
 		c.inspectContact(&p)
 		in.Peers = append(in.Peers, p)
 	}
+	for _, who := range c.thinMembers {
+		p := Peer{Member: who, Linked: c.peers.links[who.Name] == who.Incarnation}
+		c.inspectContact(&p)
+		in.Peers = append(in.Peers, p)
+	}
 	return in
 }
 
@@ -45,6 +51,16 @@ func (c *core) inspectLog(in *Inspection) {
 	}
 	in.LastIndex, in.Snapshot = last, c.log.First()-1
 	in.LogEntries, in.LogBytes = c.log.Len(), int(c.log.Bytes())
+}
+
+// inspectOutline lists the electorate as a thin member knows it.
+func (c *core) inspectOutline() (peers []Peer) {
+	for _, id := range c.members.memberIDs() {
+		p := Peer{Member: c.members.memberOf(id), Linked: c.peers.reaches(c.members.names[id], id)}
+		c.inspectContact(&p)
+		peers = append(peers, p)
+	}
+	return peers
 }
 
 // inspectProgress adds what only a leader knows.
@@ -112,6 +128,7 @@ func (c *core) look() View {
 	v.Changing = len(c.members.conf.GetVotersOutgoing()) > 0
 	if c.phase == Leading {
 		v.Members, v.ForeignSafeAt = c.memberStatuses()
+		v.Thin = c.thinMembers
 	}
 	return v
 }

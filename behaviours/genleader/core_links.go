@@ -22,7 +22,7 @@ func (c *core) linkUp(who Member) {
 	c.post(who.Name, &wire.Packet{What: &wire.Packet_Hello{Hello: c.introduction()}})
 	c.forgetGone(who.Name)
 	switch {
-	case c.node != nil:
+	case c.node != nil, c.isThin:
 	case c.asksRarely():
 		c.askOne(who.Name)
 		c.maybeBegin()
@@ -35,7 +35,7 @@ func (c *core) linkUp(who Member) {
 func (c *core) forgetGone(name string) {
 	forget := func(who Member, _ bool) bool {
 		listed := c.rounds != nil && slices.ContainsFunc(c.rounds.former, func(f former) bool { return f.Member == who })
-		return who.Name == name && !c.members.isMember(who) && !listed
+		return who.Name == name && !c.members.isMember(who) && !c.isThinMember(who) && !listed
 	}
 	maps.DeleteFunc(c.peers.refused, forget)
 	maps.DeleteFunc(c.peers.ended, forget)
@@ -86,7 +86,12 @@ func (c *core) receive(from Member, p *wire.Packet) {
 	if c.peers.isStranger(from) && p.GetJoin() == nil && p.GetHello() == nil && p.GetRefused() == nil {
 		return
 	}
+	if c.isThin && c.receiveThin(from, p) {
+		return
+	}
 	switch what := p.GetWhat().(type) {
+	case *wire.Packet_Pull:
+		c.pulled(from, what.Pull)
 	case *wire.Packet_Join:
 		c.takeJoin(from, what.Join.GetHello())
 	case *wire.Packet_Hello:

@@ -33,7 +33,7 @@ func (c *core) noLeaderReason() string {
 	if !c.shown.alone {
 		return ""
 	}
-	if c.phase == Gathering && c.open {
+	if c.phase == Gathering && (c.open || c.isThin) {
 		return "waits for its group: no leader has taken this member in"
 	}
 	if c.phase == Gathering {
@@ -90,7 +90,7 @@ func (c *core) noteEndOf(who Member, h *wire.Hello) {
 	if end := (logTail{h.GetLastTerm(), h.GetLastIndex()}); p.end != end || p.durable != h.GetDurable() {
 		p.durable, p.end, c.shown.stale = h.GetDurable(), end, true
 	}
-	p.wantsVote = !h.GetOddSeats()
+	p.wantsVote, p.thin = !h.GetOddSeats(), h.GetThin()
 	c.peers.presented[who.Name] = p
 }
 

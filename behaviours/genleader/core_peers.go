@@ -29,6 +29,7 @@ type presence struct {
 	lost        time.Time // when the link to it was lost; zero: it was not
 	gone        bool      // and it was seen to have ended
 	durable     bool      // it keeps its state through restarts
+	thin        bool      // see Config.Thin
 	wantsVote   bool      // see seating.Member.WantsVote
 	end         logTail   // where its log ended when it said so last
 }

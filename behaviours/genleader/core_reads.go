@@ -141,6 +141,7 @@ func (c *core) answerRead(a readAsk, index uint64) {
 	if a.from == c.self {
 		c.readAnswered(a.ask, index)
 	} else {
+		c.owe(a.from, index)
 		c.postTo(a.from, &wire.Packet{What: &wire.Packet_ReadAnswer{ReadAnswer: &wire.ReadAnswer{Ask: a.ask, Index: index}}})
 	}
 }

@@ -33,6 +33,9 @@ type rounds struct {
 
 	handover *handover // under way
 	withheld []Member  // get no leases
+
+	fed     uint64 // what was applied here when the thin members were last fed
+	feedDue bool   // a thin member has pulled, or is owed something, since
 }
 
 // foreignSafeAt is when all leases of earlier leaders have ended; zero: not known yet.
@@ -54,6 +57,7 @@ type heard struct {
 	safeAt      time.Time // when all leases that this leader granted it have ended
 	returned    time.Time // when it spoke again after a silence that its lease has outlasted
 	leased      bool
+	thin        bool      // see Config.Thin
 	stalled     bool      // its disk
 	doubted     time.Time // when a view last showed it as not up
 	renewsAt    uint64    // see renewsAt

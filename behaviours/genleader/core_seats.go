@@ -130,10 +130,13 @@ func (c *core) endJointChange() {
 
 // forgetOutsiders drops what is known of processes that are gone for good, so that names which come and go do not add up.
 func (c *core) forgetOutsiders() {
-	if c.belong == nil || c.node == nil {
+	if c.belong == nil || (c.node == nil && !c.isThin) {
 		return
 	}
 	kept := map[string]bool{}
+	for _, who := range c.thinMembers {
+		kept[who.Name] = true
+	}
 	for _, name := range c.members.names {
 		kept[name] = true
 	}

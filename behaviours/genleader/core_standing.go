@@ -169,12 +169,15 @@ func (c *core) safeAt(who Member) time.Time {
 func (c *core) memberStatuses() ([]MemberStatus, time.Time) {
 	r := c.rounds
 	foreign := r.foreignSafeAt()
-	all := make([]MemberStatus, 0, len(c.members.names))
+	listed := c.listedThin()
 	for _, id := range c.members.memberIDs() {
-		who := c.members.memberOf(id)
+		listed = append(listed, c.members.memberOf(id))
+	}
+	all := make([]MemberStatus, 0, len(listed))
+	for _, who := range listed {
 		h := r.members[who.Name]
 		if h == nil || h.incarnation != who.Incarnation {
-			h = &heard{incarnation: who.Incarnation, id: id}
+			h = &heard{incarnation: who.Incarnation}
 		}
 		s := MemberStatus{Member: who, State: c.stateOf(who, h), Ended: c.peers.ended[who]}
 		if s.State != Up {
@@ -186,7 +189,7 @@ func (c *core) memberStatuses() ([]MemberStatus, time.Time) {
 		return !foreign.IsZero() && c.now.Sub(laterOf(foreign, f.safeAt)) > formerKept*c.timing.StartAfter
 	})
 	for _, f := range r.former {
-		if !c.members.isMember(f.Member) {
+		if !slices.Contains(listed, f.Member) {
 			all = append(all, MemberStatus{Member: f.Member, State: c.stateOf(f.Member, &heard{}), SafeAt: c.safeAt(f.Member), Ended: c.peers.ended[f.Member]})
 		}
 	}

@@ -7,7 +7,7 @@ func step(c *core, in input) (*core, []effect) {
 	c.recycle()
 	c.now = in.at
 	switch in.event.(type) {
-	case called, arrived, abandoned, readAsked, handled, behaved, flushed, received, inspecting, saved, chunkRead, chunkUsed, unsent:
+	case called, arrived, abandoned, readAsked, handled, behaved, flushed, received, inspecting, saved, chunkRead, chunkUsed, unsent, absorbed:
 		// These come by the thousand. What they change in the view says so itself: a role, an electorate, a heartbeat.
 	default:
 		c.shown.stale = true
@@ -69,6 +69,10 @@ func (c *core) take(ev event) {
 		c.saved(ev)
 	case imageKept:
 		c.store.imageKept(ev)
+	case absorbed:
+		c.absorbed(ev)
+	case wantsChanged:
+		c.pull()
 	case linkSilent, woke:
 	default:
 		c.asked(ev)
@@ -154,6 +158,7 @@ func (c *core) alarms() {
 // the mailbox has been stepped, the timer. The view comes before the packets: what a member is granted must show in the
 // view of whoever plans here before that member can have it.
 func (c *core) finish(ev event) {
+	c.tendThin()
 	c.pump()
 	c.pumpReads()
 	c.pumpTransfers()
@@ -161,6 +166,7 @@ func (c *core) finish(ev event) {
 	c.tellApplied()
 	c.missLeader()
 	c.publish()
+	c.feedThin()
 	if _, turnEnds := ev.(flushed); turnEnds && !c.turn.holding || c.phase == Departed {
 		c.sendOutbox()
 	}

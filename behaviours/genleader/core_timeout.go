@@ -116,7 +116,7 @@ func (c *core) offerStamp() {
 }
 
 func (c *core) stampOffered(from Member, stamp int64) {
-	if c.rounds != nil || !c.members.isMember(from) {
+	if c.rounds != nil || (!c.members.isMember(from) && !c.isThinMember(from)) {
 		return // a round that has begun before cannot confirm it
 	}
 	if c.ballot.stamps == nil {

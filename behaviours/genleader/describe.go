@@ -48,6 +48,10 @@ func describe(p *wire.Packet) string {
 		return fmt.Sprintf("transfer-answer(%d %v)", what.TransferAnswer.GetSeq(), what.TransferAnswer.GetWhy())
 	case *wire.Packet_Refused:
 		return fmt.Sprintf("refused(%q superseded by %d)", what.Refused.GetCluster(), what.Refused.GetSuperseded())
+	case *wire.Packet_Pull:
+		return fmt.Sprintf("pull(%d after %d)", what.Pull.GetSeq(), what.Pull.GetApplied())
+	case *wire.Packet_Excerpt:
+		return fmt.Sprintf("excerpt(%d at %d)", what.Excerpt.GetSeq(), what.Excerpt.GetApplied())
 	case *wire.Packet_Stamp:
 		return "stamp"
 	case *wire.Packet_Woke:

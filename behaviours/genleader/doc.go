@@ -38,6 +38,9 @@
 // as a majority of the whole electorate remains, to nobody. The rules are in core_electorate_rules.go, and
 // those of an Open group in internal/seating.
 //
+// A member with Config.Thin is outside Raft. The leader grants it leases by the same rules, and sends it only the part of the state that it
+// wants: see [Divisible].
+//
 // Without Config.Storage state is in memory: a process that restarts is a new incarnation, gets a new Raft id and takes the
 // place of the old one by a change of the electorate, so it can never contradict votes or entries that it has forgotten.
 // If a majority of the voters restart at once the log is gone, and View.Problem says so. With a storage, such as package

@@ -22,6 +22,8 @@ type Nomination struct {
 	// Lasting says that the candidates are servers: they come and go as in an Open group, but those with a Storage keep their votes
 	// through a stop. A voter that is no candidate keeps its vote until a candidate can take it.
 	Lasting bool
+	// Thin are the processes with Config.Thin that belong to the group, one for each name. Leave their names out of Members.
+	Thin []Member
 }
 
 // Nominate is SetCandidates with membership, failure domains and bootstrap. It may be called before the group starts.
@@ -44,6 +46,7 @@ func (g *Group) Nominate(n Nomination) error {
 	if n.Members != nil {
 		next.belong = slices.Sorted(slices.Values(n.Members))
 	}
+	next.thin = slices.SortedFunc(slices.Values(n.Thin), byName)
 	g.nominated.Store(next)
 	g.tell(nominated{}) // the actor looks at the latest, as it does when it starts
 	return nil

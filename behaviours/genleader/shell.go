@@ -32,6 +32,7 @@ type shell struct {
 	writer  *writer // nil in memory
 	suspend suspendWatch
 	renewer renewer
+	feeds   thinFeeds
 
 	callbacks callbackQueue
 
@@ -210,6 +211,7 @@ func (s *shell) announce(v View) {
 		}
 		s.group.cfg.Logger.Log(context.Background(), level, "group has a problem", slog.String("reason", v.Problem))
 	}
+	s.feeds.follow(v)
 	v = v.withDeprecated()
 	s.current = v
 	s.group.view.Store(&v)

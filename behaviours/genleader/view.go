@@ -45,6 +45,8 @@ type View struct {
 	ForeignSafeAt time.Time
 	Problem       string
 	LogLoss       LogLoss // of the log; only without a leader
+	// Thin are the members outside Raft, in order of their names: see Config.Thin. Only the leader shows them.
+	Thin []Member
 	// Stalled names the members whose storage has finished no write for two leases, sorted. They count for no majority.
 	Stalled []string
 	// Bootstrapped is when this group began: when the latest of its first voters was started, by the clock of that one. Terms,
@@ -58,7 +60,7 @@ type View struct {
 func (v View) equal(o View) bool {
 	return v.Phase == o.Phase && v.Term == o.Term && v.Leader == o.Leader && v.Problem == o.Problem && v.Changing == o.Changing && v.Bootstrapped.Equal(o.Bootstrapped) &&
 		v.ForeignSafeAt.Equal(o.ForeignSafeAt) && v.LogLoss.equal(o.LogLoss) && slices.Equal(v.Voters, o.Voters) && slices.Equal(v.Learners, o.Learners) &&
-		slices.Equal(v.Stalled, o.Stalled) &&
+		slices.Equal(v.Stalled, o.Stalled) && slices.Equal(v.Thin, o.Thin) &&
 		slices.EqualFunc(v.Members, o.Members, func(a, b MemberStatus) bool {
 			return a.Member == b.Member && a.State == b.State && a.SafeAt.Equal(b.SafeAt) && a.Ended == b.Ended
 		})
@@ -142,7 +144,7 @@ type Inspection struct {
 	Leases       bool   // this member holds a lease
 	LeaseUntil   time.Time
 	LeaderHeard  time.Time // when a leader was heard last; zero on a leader
-	Peers        []Peer    // everybody else of the electorate, by raft id
+	Peers        []Peer    // everybody else of the electorate, by raft id, and then the thin members
 	Delays       Delays
 
 	// Deprecated: Use Hibernating.

@@ -2965,6 +2965,426 @@ func (x *Entry) GetOwner() *Owner {
 	return nil
 }
 
+// Wants is what a thin member has and follows.
+type Wants struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Rev           uint64                 `protobuf:"varint,1,opt,name=rev,proto3" json:"rev,omitempty"` // as of which it has its parts
+	Parts         []*Followed            `protobuf:"bytes,2,rep,name=parts,proto3" json:"parts,omitempty"`
+	Held          [][]byte               `protobuf:"bytes,3,rep,name=held,proto3" json:"held,omitempty"`       // sorted: the keys that parts have selected by their values
+	Watched       [][]byte               `protobuf:"bytes,4,rep,name=watched,proto3" json:"watched,omitempty"` // prefixes whose changes are sent at once
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Wants) Reset() {
+	*x = Wants{}
+	mi := &file_op_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Wants) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Wants) ProtoMessage() {}
+
+func (x *Wants) ProtoReflect() protoreflect.Message {
+	mi := &file_op_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Wants.ProtoReflect.Descriptor instead.
+func (*Wants) Descriptor() ([]byte, []int) {
+	return file_op_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *Wants) GetRev() uint64 {
+	if x != nil {
+		return x.Rev
+	}
+	return 0
+}
+
+func (x *Wants) GetParts() []*Followed {
+	if x != nil {
+		return x.Parts
+	}
+	return nil
+}
+
+func (x *Wants) GetHeld() [][]byte {
+	if x != nil {
+		return x.Held
+	}
+	return nil
+}
+
+func (x *Wants) GetWatched() [][]byte {
+	if x != nil {
+		return x.Watched
+	}
+	return nil
+}
+
+type Followed struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Prefix        []byte                 `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Containing    []byte                 `protobuf:"bytes,3,opt,name=containing,proto3" json:"containing,omitempty"`
+	Next          []byte                 `protobuf:"bytes,4,opt,name=next,proto3" json:"next,omitempty"`
+	Loaded        bool                   `protobuf:"varint,5,opt,name=loaded,proto3" json:"loaded,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Followed) Reset() {
+	*x = Followed{}
+	mi := &file_op_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Followed) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Followed) ProtoMessage() {}
+
+func (x *Followed) ProtoReflect() protoreflect.Message {
+	mi := &file_op_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Followed.ProtoReflect.Descriptor instead.
+func (*Followed) Descriptor() ([]byte, []int) {
+	return file_op_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *Followed) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Followed) GetPrefix() []byte {
+	if x != nil {
+		return x.Prefix
+	}
+	return nil
+}
+
+func (x *Followed) GetContaining() []byte {
+	if x != nil {
+		return x.Containing
+	}
+	return nil
+}
+
+func (x *Followed) GetNext() []byte {
+	if x != nil {
+		return x.Next
+	}
+	return nil
+}
+
+func (x *Followed) GetLoaded() bool {
+	if x != nil {
+		return x.Loaded
+	}
+	return false
+}
+
+// Excerpt leads from what a Wants describes to the dictionary as of rev.
+type Excerpt struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Rev           uint64                 `protobuf:"varint,1,opt,name=rev,proto3" json:"rev,omitempty"`
+	Restart       bool                   `protobuf:"varint,2,opt,name=restart,proto3" json:"restart,omitempty"` // the changes are not known any more: all parts are loaded anew
+	Changes       []*Change              `protobuf:"bytes,3,rep,name=changes,proto3" json:"changes,omitempty"`  // in the order of the log
+	Pages         []*Page                `protobuf:"bytes,4,rep,name=pages,proto3" json:"pages,omitempty"`
+	Count         uint64                 `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"` // of all entries of the dictionary
+	Size          uint64                 `protobuf:"varint,6,opt,name=size,proto3" json:"size,omitempty"`
+	Limits        *Limits                `protobuf:"bytes,7,opt,name=limits,proto3" json:"limits,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Excerpt) Reset() {
+	*x = Excerpt{}
+	mi := &file_op_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Excerpt) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Excerpt) ProtoMessage() {}
+
+func (x *Excerpt) ProtoReflect() protoreflect.Message {
+	mi := &file_op_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Excerpt.ProtoReflect.Descriptor instead.
+func (*Excerpt) Descriptor() ([]byte, []int) {
+	return file_op_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *Excerpt) GetRev() uint64 {
+	if x != nil {
+		return x.Rev
+	}
+	return 0
+}
+
+func (x *Excerpt) GetRestart() bool {
+	if x != nil {
+		return x.Restart
+	}
+	return false
+}
+
+func (x *Excerpt) GetChanges() []*Change {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
+}
+
+func (x *Excerpt) GetPages() []*Page {
+	if x != nil {
+		return x.Pages
+	}
+	return nil
+}
+
+func (x *Excerpt) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *Excerpt) GetSize() uint64 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *Excerpt) GetLimits() *Limits {
+	if x != nil {
+		return x.Limits
+	}
+	return nil
+}
+
+type Change struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Entry         *Entry                 `protobuf:"bytes,1,opt,name=entry,proto3" json:"entry,omitempty"`
+	Erased        bool                   `protobuf:"varint,2,opt,name=erased,proto3" json:"erased,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Change) Reset() {
+	*x = Change{}
+	mi := &file_op_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Change) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Change) ProtoMessage() {}
+
+func (x *Change) ProtoReflect() protoreflect.Message {
+	mi := &file_op_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Change.ProtoReflect.Descriptor instead.
+func (*Change) Descriptor() ([]byte, []int) {
+	return file_op_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *Change) GetEntry() *Entry {
+	if x != nil {
+		return x.Entry
+	}
+	return nil
+}
+
+func (x *Change) GetErased() bool {
+	if x != nil {
+		return x.Erased
+	}
+	return false
+}
+
+// Page is the next entries of a part, or those that a Query asks for.
+type Page struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Part          uint64                 `protobuf:"varint,1,opt,name=part,proto3" json:"part,omitempty"`
+	Entries       []*Entry               `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
+	Next          []byte                 `protobuf:"bytes,3,opt,name=next,proto3" json:"next,omitempty"` // the key at which the next page begins; empty: there is none
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Page) Reset() {
+	*x = Page{}
+	mi := &file_op_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Page) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Page) ProtoMessage() {}
+
+func (x *Page) ProtoReflect() protoreflect.Message {
+	mi := &file_op_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Page.ProtoReflect.Descriptor instead.
+func (*Page) Descriptor() ([]byte, []int) {
+	return file_op_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *Page) GetPart() uint64 {
+	if x != nil {
+		return x.Part
+	}
+	return 0
+}
+
+func (x *Page) GetEntries() []*Entry {
+	if x != nil {
+		return x.Entries
+	}
+	return nil
+}
+
+func (x *Page) GetNext() []byte {
+	if x != nil {
+		return x.Next
+	}
+	return nil
+}
+
+// Query asks the leader for entries. It is no operation, and is sent behind a zero byte, with which no Op begins.
+type Query struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          []byte                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	To            []byte                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"` // empty: no end
+	Limit         uint64                 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	Reverse       bool                   `protobuf:"varint,4,opt,name=reverse,proto3" json:"reverse,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Query) Reset() {
+	*x = Query{}
+	mi := &file_op_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Query) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Query) ProtoMessage() {}
+
+func (x *Query) ProtoReflect() protoreflect.Message {
+	mi := &file_op_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Query.ProtoReflect.Descriptor instead.
+func (*Query) Descriptor() ([]byte, []int) {
+	return file_op_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *Query) GetFrom() []byte {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
+func (x *Query) GetTo() []byte {
+	if x != nil {
+		return x.To
+	}
+	return nil
+}
+
+func (x *Query) GetLimit() uint64 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *Query) GetReverse() bool {
+	if x != nil {
+		return x.Reverse
+	}
+	return false
+}
+
 var File_op_proto protoreflect.FileDescriptor
 
 const file_op_proto_rawDesc = "" +
@@ -3170,7 +3590,40 @@ const file_op_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\x12\x10\n" +
 	"\x03rev\x18\x03 \x01(\x04R\x03rev\x12,\n" +
-	"\x05owner\x18\x04 \x01(\v2\x16.gendac.gdict.v1.OwnerR\x05ownerB.Z,github.com/gendac/gendac/gdict/internal/wireb\x06proto3"
+	"\x05owner\x18\x04 \x01(\v2\x16.gendac.gdict.v1.OwnerR\x05owner\"x\n" +
+	"\x05Wants\x12\x10\n" +
+	"\x03rev\x18\x01 \x01(\x04R\x03rev\x12/\n" +
+	"\x05parts\x18\x02 \x03(\v2\x19.gendac.gdict.v1.FollowedR\x05parts\x12\x12\n" +
+	"\x04held\x18\x03 \x03(\fR\x04held\x12\x18\n" +
+	"\awatched\x18\x04 \x03(\fR\awatched\"~\n" +
+	"\bFollowed\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x1e\n" +
+	"\n" +
+	"containing\x18\x03 \x01(\fR\n" +
+	"containing\x12\x12\n" +
+	"\x04next\x18\x04 \x01(\fR\x04next\x12\x16\n" +
+	"\x06loaded\x18\x05 \x01(\bR\x06loaded\"\xf0\x01\n" +
+	"\aExcerpt\x12\x10\n" +
+	"\x03rev\x18\x01 \x01(\x04R\x03rev\x12\x18\n" +
+	"\arestart\x18\x02 \x01(\bR\arestart\x121\n" +
+	"\achanges\x18\x03 \x03(\v2\x17.gendac.gdict.v1.ChangeR\achanges\x12+\n" +
+	"\x05pages\x18\x04 \x03(\v2\x15.gendac.gdict.v1.PageR\x05pages\x12\x14\n" +
+	"\x05count\x18\x05 \x01(\x04R\x05count\x12\x12\n" +
+	"\x04size\x18\x06 \x01(\x04R\x04size\x12/\n" +
+	"\x06limits\x18\a \x01(\v2\x17.gendac.gdict.v1.LimitsR\x06limits\"N\n" +
+	"\x06Change\x12,\n" +
+	"\x05entry\x18\x01 \x01(\v2\x16.gendac.gdict.v1.EntryR\x05entry\x12\x16\n" +
+	"\x06erased\x18\x02 \x01(\bR\x06erased\"`\n" +
+	"\x04Page\x12\x12\n" +
+	"\x04part\x18\x01 \x01(\x04R\x04part\x120\n" +
+	"\aentries\x18\x02 \x03(\v2\x16.gendac.gdict.v1.EntryR\aentries\x12\x12\n" +
+	"\x04next\x18\x03 \x01(\fR\x04next\"[\n" +
+	"\x05Query\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\fR\x02to\x12\x14\n" +
+	"\x05limit\x18\x03 \x01(\x04R\x05limit\x12\x18\n" +
+	"\areverse\x18\x04 \x01(\bR\areverseB.Z,github.com/gendac/gendac/gdict/internal/wireb\x06proto3"
 
 var (
 	file_op_proto_rawDescOnce sync.Once
@@ -3184,7 +3637,7 @@ func file_op_proto_rawDescGZIP() []byte {
 	return file_op_proto_rawDescData
 }
 
-var file_op_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
+var file_op_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
 var file_op_proto_goTypes = []any{
 	(*Op)(nil),              // 0: gendac.gdict.v1.Op
 	(*Guard)(nil),           // 1: gendac.gdict.v1.Guard
@@ -3226,6 +3679,12 @@ var file_op_proto_goTypes = []any{
 	(*Kept)(nil),            // 37: gendac.gdict.v1.Kept
 	(*SnapshotTail)(nil),    // 38: gendac.gdict.v1.SnapshotTail
 	(*Entry)(nil),           // 39: gendac.gdict.v1.Entry
+	(*Wants)(nil),           // 40: gendac.gdict.v1.Wants
+	(*Followed)(nil),        // 41: gendac.gdict.v1.Followed
+	(*Excerpt)(nil),         // 42: gendac.gdict.v1.Excerpt
+	(*Change)(nil),          // 43: gendac.gdict.v1.Change
+	(*Page)(nil),            // 44: gendac.gdict.v1.Page
+	(*Query)(nil),           // 45: gendac.gdict.v1.Query
 }
 var file_op_proto_depIdxs = []int32{
 	2,  // 0: gendac.gdict.v1.Op.store:type_name -> gendac.gdict.v1.Store
@@ -3275,11 +3734,17 @@ var file_op_proto_depIdxs = []int32{
 	35, // 44: gendac.gdict.v1.Ledger.leases:type_name -> gendac.gdict.v1.Lease
 	37, // 45: gendac.gdict.v1.Session.kept:type_name -> gendac.gdict.v1.Kept
 	3,  // 46: gendac.gdict.v1.Entry.owner:type_name -> gendac.gdict.v1.Owner
-	47, // [47:47] is the sub-list for method output_type
-	47, // [47:47] is the sub-list for method input_type
-	47, // [47:47] is the sub-list for extension type_name
-	47, // [47:47] is the sub-list for extension extendee
-	0,  // [0:47] is the sub-list for field type_name
+	41, // 47: gendac.gdict.v1.Wants.parts:type_name -> gendac.gdict.v1.Followed
+	43, // 48: gendac.gdict.v1.Excerpt.changes:type_name -> gendac.gdict.v1.Change
+	44, // 49: gendac.gdict.v1.Excerpt.pages:type_name -> gendac.gdict.v1.Page
+	20, // 50: gendac.gdict.v1.Excerpt.limits:type_name -> gendac.gdict.v1.Limits
+	39, // 51: gendac.gdict.v1.Change.entry:type_name -> gendac.gdict.v1.Entry
+	39, // 52: gendac.gdict.v1.Page.entries:type_name -> gendac.gdict.v1.Entry
+	53, // [53:53] is the sub-list for method output_type
+	53, // [53:53] is the sub-list for method input_type
+	53, // [53:53] is the sub-list for extension type_name
+	53, // [53:53] is the sub-list for extension extendee
+	0,  // [0:53] is the sub-list for field type_name
 }
 
 func init() { file_op_proto_init() }
@@ -3337,7 +3802,7 @@ func file_op_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_op_proto_rawDesc), len(file_op_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   40,
+			NumMessages:   46,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

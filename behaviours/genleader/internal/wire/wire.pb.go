@@ -73,7 +73,7 @@ func (x TransferAnswer_Why) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TransferAnswer_Why.Descriptor instead.
 func (TransferAnswer_Why) EnumDescriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20, 0}
+	return file_wire_proto_rawDescGZIP(), []int{23, 0}
 }
 
 type Progress_State int32
@@ -122,7 +122,7 @@ func (x Progress_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Progress_State.Descriptor instead.
 func (Progress_State) EnumDescriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{32, 0}
+	return file_wire_proto_rawDescGZIP(), []int{35, 0}
 }
 
 // Frame is everything one member says to another in one turn, in order.
@@ -196,6 +196,8 @@ type Packet struct {
 	//	*Packet_Response
 	//	*Packet_Stranded
 	//	*Packet_Stamp
+	//	*Packet_Pull
+	//	*Packet_Excerpt
 	What          isPacket_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -436,6 +438,24 @@ func (x *Packet) GetStamp() int64 {
 	return 0
 }
 
+func (x *Packet) GetPull() *Pull {
+	if x != nil {
+		if x, ok := x.What.(*Packet_Pull); ok {
+			return x.Pull
+		}
+	}
+	return nil
+}
+
+func (x *Packet) GetExcerpt() *Excerpt {
+	if x != nil {
+		if x, ok := x.What.(*Packet_Excerpt); ok {
+			return x.Excerpt
+		}
+	}
+	return nil
+}
+
 type isPacket_What interface {
 	isPacket_What()
 }
@@ -528,6 +548,14 @@ type Packet_Stamp struct {
 	Stamp int64 `protobuf:"varint,30,opt,name=stamp,proto3,oneof"` // of a member without a leader, for the receiver to grant if it is elected
 }
 
+type Packet_Pull struct {
+	Pull *Pull `protobuf:"bytes,31,opt,name=pull,proto3,oneof"`
+}
+
+type Packet_Excerpt struct {
+	Excerpt *Excerpt `protobuf:"bytes,32,opt,name=excerpt,proto3,oneof"`
+}
+
 func (*Packet_Join) isPacket_What() {}
 
 func (*Packet_Bootstrap) isPacket_What() {}
@@ -571,6 +599,10 @@ func (*Packet_Response) isPacket_What() {}
 func (*Packet_Stranded) isPacket_What() {}
 
 func (*Packet_Stamp) isPacket_What() {}
+
+func (*Packet_Pull) isPacket_What() {}
+
+func (*Packet_Excerpt) isPacket_What() {}
 
 // Identity is a process, and with an id the member of the electorate that it is for raft.
 type Identity struct {
@@ -654,6 +686,7 @@ type Hello struct {
 	LastTerm      uint64                 `protobuf:"varint,7,opt,name=last_term,json=lastTerm,proto3" json:"last_term,omitempty"` // of the last entry of its log
 	LastIndex     uint64                 `protobuf:"varint,8,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
 	OddSeats      bool                   `protobuf:"varint,9,opt,name=odd_seats,json=oddSeats,proto3" json:"odd_seats,omitempty"` // it knows that an open group keeps its voters odd, and counts as ready without a vote
+	Thin          bool                   `protobuf:"varint,10,opt,name=thin,proto3" json:"thin,omitempty"`                        // it is outside Raft
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -747,6 +780,13 @@ func (x *Hello) GetLastIndex() uint64 {
 func (x *Hello) GetOddSeats() bool {
 	if x != nil {
 		return x.OddSeats
+	}
+	return false
+}
+
+func (x *Hello) GetThin() bool {
+	if x != nil {
+		return x.Thin
 	}
 	return false
 }
@@ -1076,6 +1116,7 @@ type Heartbeat struct {
 	Unanswered    int64    `protobuf:"varint,33,opt,name=unanswered,proto3" json:"unanswered,omitempty"`                // for how long no majority has answered the leader
 	RoundTrip     int64    `protobuf:"varint,34,opt,name=round_trip,json=roundTrip,proto3" json:"round_trip,omitempty"` // between the leader and its slowest voter
 	Stalled       []string `protobuf:"bytes,35,rep,name=stalled,proto3" json:"stalled,omitempty"`                       // members whose disks are stalled
+	Outline       *Outline `protobuf:"bytes,40,opt,name=outline,proto3" json:"outline,omitempty"`                       // only for a thin member
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1208,6 +1249,252 @@ func (x *Heartbeat) GetStalled() []string {
 	return nil
 }
 
+func (x *Heartbeat) GetOutline() *Outline {
+	if x != nil {
+		return x.Outline
+	}
+	return nil
+}
+
+// Outline is what a thin member knows of its group in place of a log.
+type Outline struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Members       []*Identity            `protobuf:"bytes,1,rep,name=members,proto3" json:"members,omitempty"`
+	Voters        []uint64               `protobuf:"varint,2,rep,packed,name=voters,proto3" json:"voters,omitempty"` // ids of members, as are the next two
+	Outgoing      []uint64               `protobuf:"varint,3,rep,packed,name=outgoing,proto3" json:"outgoing,omitempty"`
+	Learners      []uint64               `protobuf:"varint,4,rep,packed,name=learners,proto3" json:"learners,omitempty"`
+	GroupId       uint64                 `protobuf:"varint,5,opt,name=group_id,json=groupId,proto3" json:"group_id,omitempty"`
+	Began         uint64                 `protobuf:"varint,6,opt,name=began,proto3" json:"began,omitempty"`
+	Timing        *Timing                `protobuf:"bytes,7,opt,name=timing,proto3" json:"timing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Outline) Reset() {
+	*x = Outline{}
+	mi := &file_wire_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Outline) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Outline) ProtoMessage() {}
+
+func (x *Outline) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Outline.ProtoReflect.Descriptor instead.
+func (*Outline) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Outline) GetMembers() []*Identity {
+	if x != nil {
+		return x.Members
+	}
+	return nil
+}
+
+func (x *Outline) GetVoters() []uint64 {
+	if x != nil {
+		return x.Voters
+	}
+	return nil
+}
+
+func (x *Outline) GetOutgoing() []uint64 {
+	if x != nil {
+		return x.Outgoing
+	}
+	return nil
+}
+
+func (x *Outline) GetLearners() []uint64 {
+	if x != nil {
+		return x.Learners
+	}
+	return nil
+}
+
+func (x *Outline) GetGroupId() uint64 {
+	if x != nil {
+		return x.GroupId
+	}
+	return 0
+}
+
+func (x *Outline) GetBegan() uint64 {
+	if x != nil {
+		return x.Began
+	}
+	return 0
+}
+
+func (x *Outline) GetTiming() *Timing {
+	if x != nil {
+		return x.Timing
+	}
+	return nil
+}
+
+// Pull asks the leader for the next excerpt. The leader keeps it until there is something to send. Pulls with one seq have one state behind them.
+type Pull struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`
+	Applied       uint64                 `protobuf:"varint,3,opt,name=applied,proto3" json:"applied,omitempty"` // the entry of the log as of which the sender has its state
+	Wants         []byte                 `protobuf:"bytes,4,opt,name=wants,proto3" json:"wants,omitempty"`      // the behaviour's
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Pull) Reset() {
+	*x = Pull{}
+	mi := &file_wire_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pull) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pull) ProtoMessage() {}
+
+func (x *Pull) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Pull.ProtoReflect.Descriptor instead.
+func (*Pull) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *Pull) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *Pull) GetSeq() uint64 {
+	if x != nil {
+		return x.Seq
+	}
+	return 0
+}
+
+func (x *Pull) GetApplied() uint64 {
+	if x != nil {
+		return x.Applied
+	}
+	return 0
+}
+
+func (x *Pull) GetWants() []byte {
+	if x != nil {
+		return x.Wants
+	}
+	return nil
+}
+
+// Excerpt answers a Pull with the sender's state as of an entry of the log.
+type Excerpt struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`
+	Applied       uint64                 `protobuf:"varint,3,opt,name=applied,proto3" json:"applied,omitempty"`
+	Extra         uint64                 `protobuf:"varint,4,opt,name=extra,proto3" json:"extra,omitempty"` // broadcasts up to there beyond one for each entry
+	Data          []byte                 `protobuf:"bytes,5,opt,name=data,proto3" json:"data,omitempty"`    // the behaviour's
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Excerpt) Reset() {
+	*x = Excerpt{}
+	mi := &file_wire_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Excerpt) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Excerpt) ProtoMessage() {}
+
+func (x *Excerpt) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Excerpt.ProtoReflect.Descriptor instead.
+func (*Excerpt) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Excerpt) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *Excerpt) GetSeq() uint64 {
+	if x != nil {
+		return x.Seq
+	}
+	return 0
+}
+
+func (x *Excerpt) GetApplied() uint64 {
+	if x != nil {
+		return x.Applied
+	}
+	return 0
+}
+
+func (x *Excerpt) GetExtra() uint64 {
+	if x != nil {
+		return x.Extra
+	}
+	return 0
+}
+
+func (x *Excerpt) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
 // Woke says that the sender follows in that term and hibernates no more: whoever hears it wakes, and the leader sends heartbeats.
 type Woke struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1218,7 +1505,7 @@ type Woke struct {
 
 func (x *Woke) Reset() {
 	*x = Woke{}
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1230,7 +1517,7 @@ func (x *Woke) String() string {
 func (*Woke) ProtoMessage() {}
 
 func (x *Woke) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1243,7 +1530,7 @@ func (x *Woke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Woke.ProtoReflect.Descriptor instead.
 func (*Woke) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{10}
+	return file_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Woke) GetTerm() uint64 {
@@ -1273,7 +1560,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1285,7 +1572,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1298,7 +1585,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{11}
+	return file_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Ack) GetTerm() uint64 {
@@ -1383,7 +1670,7 @@ type Call struct {
 
 func (x *Call) Reset() {
 	*x = Call{}
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1395,7 +1682,7 @@ func (x *Call) String() string {
 func (*Call) ProtoMessage() {}
 
 func (x *Call) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1408,7 +1695,7 @@ func (x *Call) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Call.ProtoReflect.Descriptor instead.
 func (*Call) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{12}
+	return file_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Call) GetTerm() uint64 {
@@ -1440,13 +1727,14 @@ type Answered struct {
 	Overloaded    bool                   `protobuf:"varint,3,opt,name=overloaded,proto3" json:"overloaded,omitempty"` // nothing was done
 	Term          uint64                 `protobuf:"varint,4,opt,name=term,proto3" json:"term,omitempty"`             // in which the leader was asked
 	Stopped       string                 `protobuf:"bytes,5,opt,name=stopped,proto3" json:"stopped,omitempty"`        // why the behaviour ended over this call; nothing was broadcast for it
+	Applied       uint64                 `protobuf:"varint,6,opt,name=applied,proto3" json:"applied,omitempty"`       // for a thin member: the call was broadcast, and its caller waits for the state as of this entry
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Answered) Reset() {
 	*x = Answered{}
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1458,7 +1746,7 @@ func (x *Answered) String() string {
 func (*Answered) ProtoMessage() {}
 
 func (x *Answered) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1471,7 +1759,7 @@ func (x *Answered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answered.ProtoReflect.Descriptor instead.
 func (*Answered) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{13}
+	return file_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Answered) GetSeq() uint64 {
@@ -1509,6 +1797,13 @@ func (x *Answered) GetStopped() string {
 	return ""
 }
 
+func (x *Answered) GetApplied() uint64 {
+	if x != nil {
+		return x.Applied
+	}
+	return 0
+}
+
 type Cast struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
@@ -1519,7 +1814,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1531,7 +1826,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1544,7 +1839,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{14}
+	return file_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Cast) GetTerm() uint64 {
@@ -1570,7 +1865,7 @@ type Bye struct {
 
 func (x *Bye) Reset() {
 	*x = Bye{}
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1582,7 +1877,7 @@ func (x *Bye) String() string {
 func (*Bye) ProtoMessage() {}
 
 func (x *Bye) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1595,7 +1890,7 @@ func (x *Bye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bye.ProtoReflect.Descriptor instead.
 func (*Bye) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{15}
+	return file_wire_proto_rawDescGZIP(), []int{18}
 }
 
 // ReadAsk asks the leader for an index to read from. Asks of one process are numbered.
@@ -1608,7 +1903,7 @@ type ReadAsk struct {
 
 func (x *ReadAsk) Reset() {
 	*x = ReadAsk{}
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1620,7 +1915,7 @@ func (x *ReadAsk) String() string {
 func (*ReadAsk) ProtoMessage() {}
 
 func (x *ReadAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1633,7 +1928,7 @@ func (x *ReadAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadAsk.ProtoReflect.Descriptor instead.
 func (*ReadAsk) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{16}
+	return file_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ReadAsk) GetAsk() uint64 {
@@ -1654,7 +1949,7 @@ type ReadAnswer struct {
 
 func (x *ReadAnswer) Reset() {
 	*x = ReadAnswer{}
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1666,7 +1961,7 @@ func (x *ReadAnswer) String() string {
 func (*ReadAnswer) ProtoMessage() {}
 
 func (x *ReadAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1679,7 +1974,7 @@ func (x *ReadAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadAnswer.ProtoReflect.Descriptor instead.
 func (*ReadAnswer) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{17}
+	return file_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ReadAnswer) GetAsk() uint64 {
@@ -1708,7 +2003,7 @@ type Appoint struct {
 
 func (x *Appoint) Reset() {
 	*x = Appoint{}
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1720,7 +2015,7 @@ func (x *Appoint) String() string {
 func (*Appoint) ProtoMessage() {}
 
 func (x *Appoint) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1733,7 +2028,7 @@ func (x *Appoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appoint.ProtoReflect.Descriptor instead.
 func (*Appoint) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{18}
+	return file_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Appoint) GetTerm() uint64 {
@@ -1761,7 +2056,7 @@ type TransferAsk struct {
 
 func (x *TransferAsk) Reset() {
 	*x = TransferAsk{}
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1773,7 +2068,7 @@ func (x *TransferAsk) String() string {
 func (*TransferAsk) ProtoMessage() {}
 
 func (x *TransferAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1786,7 +2081,7 @@ func (x *TransferAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferAsk.ProtoReflect.Descriptor instead.
 func (*TransferAsk) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{19}
+	return file_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *TransferAsk) GetSeq() uint64 {
@@ -1814,7 +2109,7 @@ type TransferAnswer struct {
 
 func (x *TransferAnswer) Reset() {
 	*x = TransferAnswer{}
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1826,7 +2121,7 @@ func (x *TransferAnswer) String() string {
 func (*TransferAnswer) ProtoMessage() {}
 
 func (x *TransferAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1839,7 +2134,7 @@ func (x *TransferAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferAnswer.ProtoReflect.Descriptor instead.
 func (*TransferAnswer) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20}
+	return file_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *TransferAnswer) GetSeq() uint64 {
@@ -1867,7 +2162,7 @@ type Question struct {
 
 func (x *Question) Reset() {
 	*x = Question{}
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1879,7 +2174,7 @@ func (x *Question) String() string {
 func (*Question) ProtoMessage() {}
 
 func (x *Question) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1892,7 +2187,7 @@ func (x *Question) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Question.ProtoReflect.Descriptor instead.
 func (*Question) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{21}
+	return file_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Question) GetSeq() uint64 {
@@ -1922,7 +2217,7 @@ type Response struct {
 
 func (x *Response) Reset() {
 	*x = Response{}
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1934,7 +2229,7 @@ func (x *Response) String() string {
 func (*Response) ProtoMessage() {}
 
 func (x *Response) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1947,7 +2242,7 @@ func (x *Response) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Response.ProtoReflect.Descriptor instead.
 func (*Response) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{22}
+	return file_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Response) GetSeq() uint64 {
@@ -1993,7 +2288,7 @@ type Record struct {
 
 func (x *Record) Reset() {
 	*x = Record{}
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2005,7 +2300,7 @@ func (x *Record) String() string {
 func (*Record) ProtoMessage() {}
 
 func (x *Record) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2018,7 +2313,7 @@ func (x *Record) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Record.ProtoReflect.Descriptor instead.
 func (*Record) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{23}
+	return file_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Record) GetWhat() isRecord_What {
@@ -2091,7 +2386,7 @@ type Timing struct {
 
 func (x *Timing) Reset() {
 	*x = Timing{}
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2103,7 +2398,7 @@ func (x *Timing) String() string {
 func (*Timing) ProtoMessage() {}
 
 func (x *Timing) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2116,7 +2411,7 @@ func (x *Timing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timing.ProtoReflect.Descriptor instead.
 func (*Timing) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{24}
+	return file_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Timing) GetHeartbeat() int64 {
@@ -2165,7 +2460,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2177,7 +2472,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2190,7 +2485,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{25}
+	return file_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Batch) GetOrigins() []*Identity {
@@ -2220,7 +2515,7 @@ type Broadcast struct {
 
 func (x *Broadcast) Reset() {
 	*x = Broadcast{}
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2232,7 +2527,7 @@ func (x *Broadcast) String() string {
 func (*Broadcast) ProtoMessage() {}
 
 func (x *Broadcast) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2245,7 +2540,7 @@ func (x *Broadcast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Broadcast.ProtoReflect.Descriptor instead.
 func (*Broadcast) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{26}
+	return file_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Broadcast) GetOrigin() uint32 {
@@ -2297,7 +2592,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2309,7 +2604,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2322,7 +2617,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{27}
+	return file_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Sync) GetLeader() *Identity {
@@ -2370,7 +2665,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2382,7 +2677,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2395,7 +2690,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{28}
+	return file_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Change) GetJoins() *Identity {
@@ -2423,7 +2718,7 @@ type Image struct {
 
 func (x *Image) Reset() {
 	*x = Image{}
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2435,7 +2730,7 @@ func (x *Image) String() string {
 func (*Image) ProtoMessage() {}
 
 func (x *Image) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2448,7 +2743,7 @@ func (x *Image) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Image.ProtoReflect.Descriptor instead.
 func (*Image) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{29}
+	return file_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Image) GetElectorate() []*Identity {
@@ -2532,7 +2827,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_wire_proto_msgTypes[30]
+	mi := &file_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2544,7 +2839,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[30]
+	mi := &file_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2557,7 +2852,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{30}
+	return file_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Stream) GetId() uint64 {
@@ -2666,7 +2961,7 @@ type Chunk struct {
 
 func (x *Chunk) Reset() {
 	*x = Chunk{}
-	mi := &file_wire_proto_msgTypes[31]
+	mi := &file_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2678,7 +2973,7 @@ func (x *Chunk) String() string {
 func (*Chunk) ProtoMessage() {}
 
 func (x *Chunk) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[31]
+	mi := &file_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2691,7 +2986,7 @@ func (x *Chunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chunk.ProtoReflect.Descriptor instead.
 func (*Chunk) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{31}
+	return file_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Chunk) GetNumber() uint64 {
@@ -2736,7 +3031,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_wire_proto_msgTypes[32]
+	mi := &file_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2748,7 +3043,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[32]
+	mi := &file_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2761,7 +3056,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{32}
+	return file_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Progress) GetState() Progress_State {
@@ -2799,7 +3094,8 @@ const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"wire.proto\x12\x13gendac.genleader.v1\">\n" +
 	"\x05Frame\x125\n" +
-	"\apackets\x18\x01 \x03(\v2\x1b.gendac.genleader.v1.PacketR\apackets\"\xc7\t\n" +
+	"\apackets\x18\x01 \x03(\v2\x1b.gendac.genleader.v1.PacketR\apackets\"\xb2\n" +
+	"\n" +
 	"\x06Packet\x12/\n" +
 	"\x04join\x18\x01 \x01(\v2\x19.gendac.genleader.v1.JoinH\x00R\x04join\x12>\n" +
 	"\tbootstrap\x18\x02 \x01(\v2\x1e.gendac.genleader.v1.BootstrapH\x00R\tbootstrap\x12\x14\n" +
@@ -2824,13 +3120,15 @@ const file_wire_proto_rawDesc = "" +
 	"\bquestion\x18\x15 \x01(\v2\x1d.gendac.genleader.v1.QuestionH\x00R\bquestion\x12;\n" +
 	"\bresponse\x18\x16 \x01(\v2\x1d.gendac.genleader.v1.ResponseH\x00R\bresponse\x12;\n" +
 	"\bstranded\x18\x17 \x01(\v2\x1d.gendac.genleader.v1.StrandedH\x00R\bstranded\x12\x16\n" +
-	"\x05stamp\x18\x1e \x01(\x03H\x00R\x05stampB\x06\n" +
+	"\x05stamp\x18\x1e \x01(\x03H\x00R\x05stamp\x12/\n" +
+	"\x04pull\x18\x1f \x01(\v2\x19.gendac.genleader.v1.PullH\x00R\x04pull\x128\n" +
+	"\aexcerpt\x18  \x01(\v2\x1c.gendac.genleader.v1.ExcerptH\x00R\aexcerptB\x06\n" +
 	"\x04what\"j\n" +
 	"\bIdentity\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x0e\n" +
 	"\x02id\x18\x03 \x01(\x04R\x02id\x12\x18\n" +
-	"\awitness\x18\x04 \x01(\bR\awitness\"\xf5\x01\n" +
+	"\awitness\x18\x04 \x01(\bR\awitness\"\x89\x02\n" +
 	"\x05Hello\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x19\n" +
@@ -2841,7 +3139,9 @@ const file_wire_proto_rawDesc = "" +
 	"\tlast_term\x18\a \x01(\x04R\blastTerm\x12\x1d\n" +
 	"\n" +
 	"last_index\x18\b \x01(\x04R\tlastIndex\x12\x1b\n" +
-	"\todd_seats\x18\t \x01(\bR\boddSeats\"8\n" +
+	"\todd_seats\x18\t \x01(\bR\boddSeats\x12\x12\n" +
+	"\x04thin\x18\n" +
+	" \x01(\bR\x04thin\"8\n" +
 	"\x04Join\x120\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1a.gendac.genleader.v1.HelloR\x05hello\"\x97\x01\n" +
 	"\bStranded\x12\x16\n" +
@@ -2863,7 +3163,7 @@ const file_wire_proto_rawDesc = "" +
 	"\tBootstrap\x125\n" +
 	"\x06voters\x18\x01 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x06voters\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x14\n" +
-	"\x05began\x18\x03 \x01(\x04R\x05began\"\x80\x03\n" +
+	"\x05began\x18\x03 \x01(\x04R\x05began\"\xb8\x03\n" +
 	"\tHeartbeat\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05round\x18\x02 \x01(\x04R\x05round\x12\x18\n" +
@@ -2881,7 +3181,27 @@ const file_wire_proto_rawDesc = "" +
 	"unanswered\x12\x1d\n" +
 	"\n" +
 	"round_trip\x18\" \x01(\x03R\troundTrip\x12\x18\n" +
-	"\astalled\x18# \x03(\tR\astalled\"\x1a\n" +
+	"\astalled\x18# \x03(\tR\astalled\x126\n" +
+	"\aoutline\x18( \x01(\v2\x1c.gendac.genleader.v1.OutlineR\aoutline\"\xf8\x01\n" +
+	"\aOutline\x127\n" +
+	"\amembers\x18\x01 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\amembers\x12\x16\n" +
+	"\x06voters\x18\x02 \x03(\x04R\x06voters\x12\x1a\n" +
+	"\boutgoing\x18\x03 \x03(\x04R\boutgoing\x12\x1a\n" +
+	"\blearners\x18\x04 \x03(\x04R\blearners\x12\x19\n" +
+	"\bgroup_id\x18\x05 \x01(\x04R\agroupId\x12\x14\n" +
+	"\x05began\x18\x06 \x01(\x04R\x05began\x123\n" +
+	"\x06timing\x18\a \x01(\v2\x1b.gendac.genleader.v1.TimingR\x06timing\"\\\n" +
+	"\x04Pull\x12\x12\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x10\n" +
+	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x18\n" +
+	"\aapplied\x18\x03 \x01(\x04R\aapplied\x12\x14\n" +
+	"\x05wants\x18\x04 \x01(\fR\x05wants\"s\n" +
+	"\aExcerpt\x12\x12\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x10\n" +
+	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x18\n" +
+	"\aapplied\x18\x03 \x01(\x04R\aapplied\x12\x14\n" +
+	"\x05extra\x18\x04 \x01(\x04R\x05extra\x12\x12\n" +
+	"\x04data\x18\x05 \x01(\fR\x04data\"\x1a\n" +
 	"\x04Woke\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\"\x90\x02\n" +
 	"\x03Ack\x12\x12\n" +
@@ -2902,7 +3222,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04Call\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x18\n" +
-	"\arequest\x18\x03 \x01(\fR\arequest\"\x80\x01\n" +
+	"\arequest\x18\x03 \x01(\fR\arequest\"\x9a\x01\n" +
 	"\bAnswered\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
 	"\x05reply\x18\x02 \x01(\fR\x05reply\x12\x1e\n" +
@@ -2910,7 +3230,8 @@ const file_wire_proto_rawDesc = "" +
 	"overloaded\x18\x03 \x01(\bR\n" +
 	"overloaded\x12\x12\n" +
 	"\x04term\x18\x04 \x01(\x04R\x04term\x12\x18\n" +
-	"\astopped\x18\x05 \x01(\tR\astopped\"4\n" +
+	"\astopped\x18\x05 \x01(\tR\astopped\x12\x18\n" +
+	"\aapplied\x18\x06 \x01(\x04R\aapplied\"4\n" +
 	"\x04Cast\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x18\n" +
 	"\arequest\x18\x02 \x01(\fR\arequest\"\x05\n" +
@@ -3024,7 +3345,7 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 36)
 var file_wire_proto_goTypes = []any{
 	(TransferAnswer_Why)(0), // 0: gendac.genleader.v1.TransferAnswer.Why
 	(Progress_State)(0),     // 1: gendac.genleader.v1.Progress.State
@@ -3038,79 +3359,87 @@ var file_wire_proto_goTypes = []any{
 	(*Refused)(nil),         // 9: gendac.genleader.v1.Refused
 	(*Bootstrap)(nil),       // 10: gendac.genleader.v1.Bootstrap
 	(*Heartbeat)(nil),       // 11: gendac.genleader.v1.Heartbeat
-	(*Woke)(nil),            // 12: gendac.genleader.v1.Woke
-	(*Ack)(nil),             // 13: gendac.genleader.v1.Ack
-	(*Call)(nil),            // 14: gendac.genleader.v1.Call
-	(*Answered)(nil),        // 15: gendac.genleader.v1.Answered
-	(*Cast)(nil),            // 16: gendac.genleader.v1.Cast
-	(*Bye)(nil),             // 17: gendac.genleader.v1.Bye
-	(*ReadAsk)(nil),         // 18: gendac.genleader.v1.ReadAsk
-	(*ReadAnswer)(nil),      // 19: gendac.genleader.v1.ReadAnswer
-	(*Appoint)(nil),         // 20: gendac.genleader.v1.Appoint
-	(*TransferAsk)(nil),     // 21: gendac.genleader.v1.TransferAsk
-	(*TransferAnswer)(nil),  // 22: gendac.genleader.v1.TransferAnswer
-	(*Question)(nil),        // 23: gendac.genleader.v1.Question
-	(*Response)(nil),        // 24: gendac.genleader.v1.Response
-	(*Record)(nil),          // 25: gendac.genleader.v1.Record
-	(*Timing)(nil),          // 26: gendac.genleader.v1.Timing
-	(*Batch)(nil),           // 27: gendac.genleader.v1.Batch
-	(*Broadcast)(nil),       // 28: gendac.genleader.v1.Broadcast
-	(*Sync)(nil),            // 29: gendac.genleader.v1.Sync
-	(*Change)(nil),          // 30: gendac.genleader.v1.Change
-	(*Image)(nil),           // 31: gendac.genleader.v1.Image
-	(*Stream)(nil),          // 32: gendac.genleader.v1.Stream
-	(*Chunk)(nil),           // 33: gendac.genleader.v1.Chunk
-	(*Progress)(nil),        // 34: gendac.genleader.v1.Progress
+	(*Outline)(nil),         // 12: gendac.genleader.v1.Outline
+	(*Pull)(nil),            // 13: gendac.genleader.v1.Pull
+	(*Excerpt)(nil),         // 14: gendac.genleader.v1.Excerpt
+	(*Woke)(nil),            // 15: gendac.genleader.v1.Woke
+	(*Ack)(nil),             // 16: gendac.genleader.v1.Ack
+	(*Call)(nil),            // 17: gendac.genleader.v1.Call
+	(*Answered)(nil),        // 18: gendac.genleader.v1.Answered
+	(*Cast)(nil),            // 19: gendac.genleader.v1.Cast
+	(*Bye)(nil),             // 20: gendac.genleader.v1.Bye
+	(*ReadAsk)(nil),         // 21: gendac.genleader.v1.ReadAsk
+	(*ReadAnswer)(nil),      // 22: gendac.genleader.v1.ReadAnswer
+	(*Appoint)(nil),         // 23: gendac.genleader.v1.Appoint
+	(*TransferAsk)(nil),     // 24: gendac.genleader.v1.TransferAsk
+	(*TransferAnswer)(nil),  // 25: gendac.genleader.v1.TransferAnswer
+	(*Question)(nil),        // 26: gendac.genleader.v1.Question
+	(*Response)(nil),        // 27: gendac.genleader.v1.Response
+	(*Record)(nil),          // 28: gendac.genleader.v1.Record
+	(*Timing)(nil),          // 29: gendac.genleader.v1.Timing
+	(*Batch)(nil),           // 30: gendac.genleader.v1.Batch
+	(*Broadcast)(nil),       // 31: gendac.genleader.v1.Broadcast
+	(*Sync)(nil),            // 32: gendac.genleader.v1.Sync
+	(*Change)(nil),          // 33: gendac.genleader.v1.Change
+	(*Image)(nil),           // 34: gendac.genleader.v1.Image
+	(*Stream)(nil),          // 35: gendac.genleader.v1.Stream
+	(*Chunk)(nil),           // 36: gendac.genleader.v1.Chunk
+	(*Progress)(nil),        // 37: gendac.genleader.v1.Progress
 }
 var file_wire_proto_depIdxs = []int32{
 	3,  // 0: gendac.genleader.v1.Frame.packets:type_name -> gendac.genleader.v1.Packet
 	6,  // 1: gendac.genleader.v1.Packet.join:type_name -> gendac.genleader.v1.Join
 	10, // 2: gendac.genleader.v1.Packet.bootstrap:type_name -> gendac.genleader.v1.Bootstrap
 	11, // 3: gendac.genleader.v1.Packet.heartbeat:type_name -> gendac.genleader.v1.Heartbeat
-	13, // 4: gendac.genleader.v1.Packet.ack:type_name -> gendac.genleader.v1.Ack
-	14, // 5: gendac.genleader.v1.Packet.call:type_name -> gendac.genleader.v1.Call
-	15, // 6: gendac.genleader.v1.Packet.answered:type_name -> gendac.genleader.v1.Answered
-	16, // 7: gendac.genleader.v1.Packet.cast:type_name -> gendac.genleader.v1.Cast
-	17, // 8: gendac.genleader.v1.Packet.bye:type_name -> gendac.genleader.v1.Bye
+	16, // 4: gendac.genleader.v1.Packet.ack:type_name -> gendac.genleader.v1.Ack
+	17, // 5: gendac.genleader.v1.Packet.call:type_name -> gendac.genleader.v1.Call
+	18, // 6: gendac.genleader.v1.Packet.answered:type_name -> gendac.genleader.v1.Answered
+	19, // 7: gendac.genleader.v1.Packet.cast:type_name -> gendac.genleader.v1.Cast
+	20, // 8: gendac.genleader.v1.Packet.bye:type_name -> gendac.genleader.v1.Bye
 	5,  // 9: gendac.genleader.v1.Packet.hello:type_name -> gendac.genleader.v1.Hello
-	18, // 10: gendac.genleader.v1.Packet.read_ask:type_name -> gendac.genleader.v1.ReadAsk
-	19, // 11: gendac.genleader.v1.Packet.read_answer:type_name -> gendac.genleader.v1.ReadAnswer
-	12, // 12: gendac.genleader.v1.Packet.woke:type_name -> gendac.genleader.v1.Woke
-	32, // 13: gendac.genleader.v1.Packet.stream:type_name -> gendac.genleader.v1.Stream
+	21, // 10: gendac.genleader.v1.Packet.read_ask:type_name -> gendac.genleader.v1.ReadAsk
+	22, // 11: gendac.genleader.v1.Packet.read_answer:type_name -> gendac.genleader.v1.ReadAnswer
+	15, // 12: gendac.genleader.v1.Packet.woke:type_name -> gendac.genleader.v1.Woke
+	35, // 13: gendac.genleader.v1.Packet.stream:type_name -> gendac.genleader.v1.Stream
 	9,  // 14: gendac.genleader.v1.Packet.refused:type_name -> gendac.genleader.v1.Refused
-	20, // 15: gendac.genleader.v1.Packet.appoint:type_name -> gendac.genleader.v1.Appoint
-	21, // 16: gendac.genleader.v1.Packet.transfer_ask:type_name -> gendac.genleader.v1.TransferAsk
-	22, // 17: gendac.genleader.v1.Packet.transfer_answer:type_name -> gendac.genleader.v1.TransferAnswer
-	23, // 18: gendac.genleader.v1.Packet.question:type_name -> gendac.genleader.v1.Question
-	24, // 19: gendac.genleader.v1.Packet.response:type_name -> gendac.genleader.v1.Response
+	23, // 15: gendac.genleader.v1.Packet.appoint:type_name -> gendac.genleader.v1.Appoint
+	24, // 16: gendac.genleader.v1.Packet.transfer_ask:type_name -> gendac.genleader.v1.TransferAsk
+	25, // 17: gendac.genleader.v1.Packet.transfer_answer:type_name -> gendac.genleader.v1.TransferAnswer
+	26, // 18: gendac.genleader.v1.Packet.question:type_name -> gendac.genleader.v1.Question
+	27, // 19: gendac.genleader.v1.Packet.response:type_name -> gendac.genleader.v1.Response
 	7,  // 20: gendac.genleader.v1.Packet.stranded:type_name -> gendac.genleader.v1.Stranded
-	5,  // 21: gendac.genleader.v1.Join.hello:type_name -> gendac.genleader.v1.Hello
-	8,  // 22: gendac.genleader.v1.Stranded.survivors:type_name -> gendac.genleader.v1.Survivor
-	4,  // 23: gendac.genleader.v1.Bootstrap.voters:type_name -> gendac.genleader.v1.Identity
-	4,  // 24: gendac.genleader.v1.Appoint.before:type_name -> gendac.genleader.v1.Identity
-	0,  // 25: gendac.genleader.v1.TransferAnswer.why:type_name -> gendac.genleader.v1.TransferAnswer.Why
-	27, // 26: gendac.genleader.v1.Record.batch:type_name -> gendac.genleader.v1.Batch
-	29, // 27: gendac.genleader.v1.Record.sync:type_name -> gendac.genleader.v1.Sync
-	26, // 28: gendac.genleader.v1.Record.timing:type_name -> gendac.genleader.v1.Timing
-	4,  // 29: gendac.genleader.v1.Batch.origins:type_name -> gendac.genleader.v1.Identity
-	28, // 30: gendac.genleader.v1.Batch.broadcasts:type_name -> gendac.genleader.v1.Broadcast
-	4,  // 31: gendac.genleader.v1.Sync.leader:type_name -> gendac.genleader.v1.Identity
-	4,  // 32: gendac.genleader.v1.Sync.to:type_name -> gendac.genleader.v1.Identity
-	26, // 33: gendac.genleader.v1.Sync.timing:type_name -> gendac.genleader.v1.Timing
-	4,  // 34: gendac.genleader.v1.Change.joins:type_name -> gendac.genleader.v1.Identity
-	4,  // 35: gendac.genleader.v1.Image.electorate:type_name -> gendac.genleader.v1.Identity
-	29, // 36: gendac.genleader.v1.Image.sync:type_name -> gendac.genleader.v1.Sync
-	29, // 37: gendac.genleader.v1.Image.welcomes:type_name -> gendac.genleader.v1.Sync
-	4,  // 38: gendac.genleader.v1.Image.former:type_name -> gendac.genleader.v1.Identity
-	26, // 39: gendac.genleader.v1.Image.timing:type_name -> gendac.genleader.v1.Timing
-	33, // 40: gendac.genleader.v1.Stream.chunk:type_name -> gendac.genleader.v1.Chunk
-	34, // 41: gendac.genleader.v1.Stream.progress:type_name -> gendac.genleader.v1.Progress
-	1,  // 42: gendac.genleader.v1.Progress.state:type_name -> gendac.genleader.v1.Progress.State
-	43, // [43:43] is the sub-list for method output_type
-	43, // [43:43] is the sub-list for method input_type
-	43, // [43:43] is the sub-list for extension type_name
-	43, // [43:43] is the sub-list for extension extendee
-	0,  // [0:43] is the sub-list for field type_name
+	13, // 21: gendac.genleader.v1.Packet.pull:type_name -> gendac.genleader.v1.Pull
+	14, // 22: gendac.genleader.v1.Packet.excerpt:type_name -> gendac.genleader.v1.Excerpt
+	5,  // 23: gendac.genleader.v1.Join.hello:type_name -> gendac.genleader.v1.Hello
+	8,  // 24: gendac.genleader.v1.Stranded.survivors:type_name -> gendac.genleader.v1.Survivor
+	4,  // 25: gendac.genleader.v1.Bootstrap.voters:type_name -> gendac.genleader.v1.Identity
+	12, // 26: gendac.genleader.v1.Heartbeat.outline:type_name -> gendac.genleader.v1.Outline
+	4,  // 27: gendac.genleader.v1.Outline.members:type_name -> gendac.genleader.v1.Identity
+	29, // 28: gendac.genleader.v1.Outline.timing:type_name -> gendac.genleader.v1.Timing
+	4,  // 29: gendac.genleader.v1.Appoint.before:type_name -> gendac.genleader.v1.Identity
+	0,  // 30: gendac.genleader.v1.TransferAnswer.why:type_name -> gendac.genleader.v1.TransferAnswer.Why
+	30, // 31: gendac.genleader.v1.Record.batch:type_name -> gendac.genleader.v1.Batch
+	32, // 32: gendac.genleader.v1.Record.sync:type_name -> gendac.genleader.v1.Sync
+	29, // 33: gendac.genleader.v1.Record.timing:type_name -> gendac.genleader.v1.Timing
+	4,  // 34: gendac.genleader.v1.Batch.origins:type_name -> gendac.genleader.v1.Identity
+	31, // 35: gendac.genleader.v1.Batch.broadcasts:type_name -> gendac.genleader.v1.Broadcast
+	4,  // 36: gendac.genleader.v1.Sync.leader:type_name -> gendac.genleader.v1.Identity
+	4,  // 37: gendac.genleader.v1.Sync.to:type_name -> gendac.genleader.v1.Identity
+	29, // 38: gendac.genleader.v1.Sync.timing:type_name -> gendac.genleader.v1.Timing
+	4,  // 39: gendac.genleader.v1.Change.joins:type_name -> gendac.genleader.v1.Identity
+	4,  // 40: gendac.genleader.v1.Image.electorate:type_name -> gendac.genleader.v1.Identity
+	32, // 41: gendac.genleader.v1.Image.sync:type_name -> gendac.genleader.v1.Sync
+	32, // 42: gendac.genleader.v1.Image.welcomes:type_name -> gendac.genleader.v1.Sync
+	4,  // 43: gendac.genleader.v1.Image.former:type_name -> gendac.genleader.v1.Identity
+	29, // 44: gendac.genleader.v1.Image.timing:type_name -> gendac.genleader.v1.Timing
+	36, // 45: gendac.genleader.v1.Stream.chunk:type_name -> gendac.genleader.v1.Chunk
+	37, // 46: gendac.genleader.v1.Stream.progress:type_name -> gendac.genleader.v1.Progress
+	1,  // 47: gendac.genleader.v1.Progress.state:type_name -> gendac.genleader.v1.Progress.State
+	48, // [48:48] is the sub-list for method output_type
+	48, // [48:48] is the sub-list for method input_type
+	48, // [48:48] is the sub-list for extension type_name
+	48, // [48:48] is the sub-list for extension extendee
+	0,  // [0:48] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -3141,13 +3470,15 @@ func file_wire_proto_init() {
 		(*Packet_Response)(nil),
 		(*Packet_Stranded)(nil),
 		(*Packet_Stamp)(nil),
+		(*Packet_Pull)(nil),
+		(*Packet_Excerpt)(nil),
 	}
-	file_wire_proto_msgTypes[23].OneofWrappers = []any{
+	file_wire_proto_msgTypes[26].OneofWrappers = []any{
 		(*Record_Batch)(nil),
 		(*Record_Sync)(nil),
 		(*Record_Timing)(nil),
 	}
-	file_wire_proto_msgTypes[30].OneofWrappers = []any{
+	file_wire_proto_msgTypes[33].OneofWrappers = []any{
 		(*Stream_Offer)(nil),
 		(*Stream_Chunk)(nil),
 		(*Stream_Ask)(nil),
@@ -3160,7 +3491,7 @@ func file_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   33,
+			NumMessages:   36,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,184 @@
+package gdict
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/gendac/gendac/gdict/internal/coverage"
+)
+
+// A Part is the keys that begin with Prefix. With Containing, it is only those of them whose value has had that text.
+type Part struct{ Prefix, Containing string }
+
+// Thin makes a dictionary for a member with genleader.Config.Thin. It has only these parts, the prefixes of its open watches, and those
+// of [Dict.Follow]. Reads within these are local, as in any dictionary. Changes that a watch waits for arrive at once, and others within
+// a heartbeat or with the next write of this member.
+//
+// Any other read asks the leader. It shows the leader's entries at that moment, which may be newer than the View, and a long scan sees
+// several moments. Fetch and ScanContext fail if no leader answers in time. The methods that return no error never say "absent" for
+// lack of an answer: they wait for a leader, and panic if the group ends on this member first.
+func Thin(parts ...Part) Option {
+	return func(s *settings) { s.thin, s.parts = true, append(s.parts, parts...) }
+}
+
+// A follower is what a thin dictionary follows. It is guarded by the dictionary's mu.
+type follower struct {
+	set    coverage.Set // of staged, or else of the dictionary's state
+	staged *state       // while all parts are loaded anew, readers keep the former state
+	pins   map[uint64]*pin
+	lastID uint64
+	ended  chan struct{}
+}
+
+// A pin keeps a part followed.
+type pin struct {
+	loaded   chan struct{} // closed when readers have the part
+	released bool
+}
+
+// partial is what the state of a thin dictionary knows about the keys that it lacks.
+type partial struct {
+	coverage.Set
+	count int // of the entries of the whole dictionary
+	dict  *Dict
+}
+
+// beginThin makes a new dictionary thin. Like any other, it is empty until its member has joined.
+func (d *Dict) beginThin(parts []Part) {
+	f := &follower{staged: new(emptyState()), pins: map[uint64]*pin{}, ended: make(chan struct{})}
+	for _, p := range parts {
+		f.lastID++
+		f.set.Parts = append(f.set.Parts, coverage.Part{ID: f.lastID, Prefix: p.Prefix, Containing: []byte(p.Containing), Loaded: true})
+	}
+	d.log.state.partial = &partial{Set: f.set, dict: d}
+	f.set = f.set.Restarted()
+	d.thin = f
+}
+
+// Follow makes the keys under prefix local on a thin member, until stop is called: see [Thin]. It returns when they are, or with an error
+// when ctx or the group ends first. On any other member it does nothing.
+func (d *Dict) Follow(ctx context.Context, prefix string) (stop func(), err error) {
+	if d.thin == nil {
+		return func() {}, nil
+	}
+	d.mu.Lock()
+	loaded, stop := d.pin(prefix)
+	d.mu.Unlock()
+	select {
+	case <-loaded:
+		return stop, nil
+	case <-d.thin.ended:
+		err = ErrEnded
+	case <-ctx.Done():
+		err = context.Cause(ctx)
+	}
+	stop()
+	return nil, fmt.Errorf("gdict: follow %s: %w", quoted(prefix), err)
+}
+
+// Follows reports whether reads of a key are local. That is always so, except on a thin member.
+func (v View) Follows(key string) bool {
+	return v.s == nil || v.s.partial == nil || v.s.partial.Has(key)
+}
+
+// OnlyFollowed makes a watch on a thin member show what the member follows under the prefix, and follow nothing further. Entries that
+// it begins to follow show as changes, and those that it ceases to follow as erased. On any other member it changes nothing.
+func OnlyFollowed() WatchOption { return func(w *Watch) { w.onlyFollowed = true } }
+
+// pin follows a prefix until release is called. d.mu is held.
+func (d *Dict) pin(prefix string) (loaded <-chan struct{}, release func()) {
+	f, p := d.thin, &pin{loaded: make(chan struct{})}
+	f.lastID++
+	f.set, f.pins[f.lastID] = f.set.With(f.lastID, prefix), p
+	if _, isShown := d.log.state.partial.Covering(prefix); isShown {
+		close(p.loaded)
+	}
+	d.wantsChanged()
+	return p.loaded, sync.OnceFunc(func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		p.released = true
+		d.wantsChanged()
+	})
+}
+
+func (d *Dict) wantsChanged() {
+	if group, _ := d.reaper.attached(); group != nil {
+		group.WantsChanged()
+	}
+}
+
+// watchThin begins a watch when its prefix is loaded, and follows the prefix for as long as the watch lasts. d.mu is held.
+func (d *Dict) watchThin(w *Watch) {
+	loaded, release := d.pin(w.prefix)
+	if isClosed(loaded) {
+		d.admitWatch(w)
+		go w.pumpAnd(release, d.log.state, nil)
+		return
+	}
+	go func() {
+		w.await(loaded)
+		d.mu.Lock()
+		w.mu.Lock()
+		isWanted := !w.over
+		if isWanted {
+			d.admitWatch(w)
+			d.wantsChanged()
+		}
+		begin := d.log.state
+		w.mu.Unlock()
+		d.mu.Unlock()
+		if isWanted && isClosed(loaded) {
+			w.pumpAnd(release, begin, nil)
+			return
+		}
+		release()
+		close(w.events) // without Synced, which would say that the prefix has no keys
+		close(w.done)
+	}()
+}
+
+// await returns when a prefix is loaded, or when the watch or the dictionary has ended.
+func (w *Watch) await(loaded <-chan struct{}) {
+	for {
+		select {
+		case <-w.settle:
+			continue
+		case <-loaded:
+		case <-w.stop:
+		case <-w.dict.thin.ended:
+		}
+		return
+	}
+}
+
+func (w *Watch) pumpAnd(release func(), begin state, changes []waiting) {
+	defer release()
+	w.pump(begin, changes)
+}
+
+// pinFrom follows the prefix of a watch that goes on after a revision. A thin member must have followed it since then. d.mu is held.
+func (d *Dict) pinFrom(prefix string, rev uint64) (release func(), err error) {
+	if d.thin == nil {
+		return func() {}, nil
+	}
+	part, isShown := d.log.state.partial.Covering(prefix)
+	switch {
+	case !isShown:
+		return nil, &CompactedError{Rev: rev, Oldest: max(rev, d.log.state.rev) + 1}
+	case rev < part.Since:
+		return nil, &CompactedError{Rev: rev, Oldest: part.Since}
+	}
+	_, release = d.pin(prefix)
+	return release, nil
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}

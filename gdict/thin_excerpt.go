@@ -1,0 +1,119 @@
+package gdict
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/gendac/gendac/gdict/internal/coverage"
+	"github.com/gendac/gendac/gdict/internal/wire"
+)
+
+// pageBytes is how much of the dictionary the leader reads for the pages of one excerpt, or for one query. The last entry may go beyond it.
+const pageBytes = 1 << 20
+
+// An excerpter gathers, on the leader, what one pull of a thin member is to be answered with.
+type excerpter struct {
+	dict    *Dict
+	set     coverage.Set
+	watched []string
+	rev     uint64 // up to which the history has been gone through
+
+	changes []Event
+	size    uint64 // of the changes
+	urgent  bool
+	restart bool
+}
+
+// Excerpts implements genleader.Divisible.
+func (b *behaviour) Excerpts(data []byte) func(force bool) []byte {
+	wants := &wire.Wants{}
+	if proto.Unmarshal(data, wants) != nil {
+		return func(bool) []byte { return nil } // the member gets no lease
+	}
+	x := &excerpter{dict: b.dict, rev: wants.GetRev()}
+	for _, p := range wants.GetParts() {
+		x.set.Parts = append(x.set.Parts, coverage.Part{
+			ID: p.GetId(), Prefix: string(p.GetPrefix()), Containing: p.GetContaining(), Next: string(p.GetNext()), Loaded: p.GetLoaded(),
+		})
+	}
+	for _, key := range wants.GetHeld() {
+		x.set.Held = append(x.set.Held, string(key))
+	}
+	for _, prefix := range wants.GetWatched() {
+		x.watched = append(x.watched, string(prefix))
+	}
+	return x.next
+}
+
+func (x *excerpter) next(force bool) []byte {
+	s := x.gather()
+	loading := x.set.Loading()
+	if !force && !x.urgent && loading == 0 && x.size < pageBytes {
+		return nil
+	}
+	e := &wire.Excerpt{Rev: s.rev, Restart: x.restart, Count: uint64(s.tree.Len()), Size: s.size}
+	if s.limits != nil {
+		e.Limits = encodeLimits(*s.limits)
+	}
+	for _, c := range x.changes {
+		e.Changes = append(e.Changes, &wire.Change{Entry: s.entryOut(c.Entry), Erased: c.Erased})
+	}
+	for _, p := range x.set.Parts {
+		if p.Loaded {
+			continue
+		}
+		rest := View{s}.Scan(Range{Prefix: p.Prefix, From: p.Next})
+		page := s.page(rest, pageBytes/uint64(loading), func(e Entry) bool { return x.set.Lists(p, e.Key, e.Value) })
+		page.Part = p.ID
+		e.Pages = append(e.Pages, page)
+	}
+	return marshal(e) // never nil, even if it is empty
+}
+
+// gather takes the changes since the former call from the history, and returns the state to which they lead.
+func (x *excerpter) gather() *state {
+	d := x.dict
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	s := d.now.Load()
+	if _, err := d.past.after(x.rev, x.consider); err != nil {
+		x.set, x.changes, x.restart = x.set.Restarted(), nil, true
+	}
+	x.rev = s.rev
+	return s
+}
+
+// consider keeps a change that the member needs. It picks none for the history.
+func (x *excerpter) consider(change Event) (picked bool) {
+	if x.set.Selects(change.Key, change.Value) {
+		x.set = x.set.After(change.Key, change.Value)
+		x.changes = append(x.changes, change)
+		x.size += cost(len(change.Key), len(change.Value))
+		x.urgent = x.urgent || slices.ContainsFunc(x.watched, func(prefix string) bool { return strings.HasPrefix(change.Key, prefix) })
+	}
+	return false
+}
+
+// page reads entries until they have cost a budget, and returns those that are listed.
+func (s *state) page(entries iter.Seq[Entry], budget uint64, lists func(Entry) bool) *wire.Page {
+	page, read := &wire.Page{}, uint64(0)
+	for e := range entries {
+		if read > budget && e.Key != "" {
+			page.Next = []byte(e.Key)
+			break
+		}
+		read += cost(len(e.Key), len(e.Value))
+		if lists(e) {
+			page.Entries = append(page.Entries, s.entryOut(e))
+		}
+	}
+	return page
+}
+
+// entryOut gives an entry the owner that its key has now. Of several changes of one key, readers see only the last one's.
+func (s *state) entryOut(e Entry) *wire.Entry {
+	return &wire.Entry{Key: []byte(e.Key), Value: e.Value, Rev: e.Rev, Owner: ownerMessage(s.ownerOf(e.Key))}
+}
