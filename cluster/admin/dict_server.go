@@ -209,7 +209,10 @@ func (d *dictAPI) List(ctx context.Context, r *adminv1.ListRequest, to adminv1.D
 		return err
 	}
 	piece, size := &adminv1.ListResponse{Rev: view.Rev()}, 0
-	for e := range scan(view, r) {
+	for e, err := range scan(ctx, view, r) {
+		if err != nil {
+			return err
+		}
 		if r.GetKeysOnly() {
 			e.Value = nil
 		}
@@ -227,15 +230,15 @@ func (d *dictAPI) List(ctx context.Context, r *adminv1.ListRequest, to adminv1.D
 }
 
 // scan gives the entries that a list shows, and of these no more than the limit.
-func scan(view gdict.View, r *adminv1.ListRequest) iter.Seq[gdict.Entry] {
+func scan(ctx context.Context, view gdict.View, r *adminv1.ListRequest) iter.Seq2[gdict.Entry, error] {
 	bounds := gdict.Range{Prefix: string(r.GetPrefix()), From: string(r.GetFrom()), To: string(r.GetTo()), Reverse: r.GetReverse()}
-	return func(yield func(gdict.Entry) bool) {
+	return func(yield func(gdict.Entry, error) bool) {
 		left := int(r.GetLimit())
-		for e := range view.Scan(bounds) {
+		for e, err := range view.ScanContext(ctx, bounds) {
 			if r.GetWithoutOwn() && strings.HasPrefix(e.Key, ReservedKeys) {
 				continue
 			}
-			if left--; !yield(e) || left == 0 {
+			if left--; !yield(e, err) || left == 0 {
 				return
 			}
 		}

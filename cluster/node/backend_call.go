@@ -1,12 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -20,13 +22,27 @@ func (b backend) CallEntity(ctx context.Context, call admin.EntityCall) ([]byte,
 }
 
 // HasEntities tells the admin API whether to keep places for callers.
-func (b backend) HasEntities() bool { return b.hasKeyUnder("entity/") }
-
-func (b backend) hasKeyUnder(prefix string) bool {
-	for range b.Dict().View().Scan(gdict.Range{Prefix: prefix, Limit: 1}) {
+func (b backend) HasEntities() bool {
+	if !b.Dict().View().Follows(assembly.EntityKeys) { // a thin front end would have to ask
 		return true
 	}
-	return false
+	has, _ := b.hasKeyUnder(assembly.EntityKeys)
+	return has
+}
+
+func (b backend) hasKeyUnder(prefix string) (bool, error) {
+	for _, err := range b.Dict().View().ScanContext(context.Background(), gdict.Range{Prefix: prefix, Limit: 1}) {
+		return err == nil, err
+	}
+	return false, nil
+}
+
+// followEntities gives a thin member the keys of the entities and the orders of their units, until stop is called.
+func (b backend) followEntities(ctx context.Context) (stop func(), err error) {
+	if err := b.core.Observe(ctx); err != nil {
+		return nil, err
+	}
+	return b.Dict().Follow(ctx, assembly.EntityKeys)
 }
 
 var errNoEntities = errors.New("has run entities")
@@ -39,10 +55,14 @@ func (b backend) entitiesOf(name string) (*entity.Group, error) {
 	if _, known := b.core.Specification().Spec.Group(name); !known {
 		return nil, fmt.Errorf("%w: %.200q", admin.ErrUnknownGroup, name)
 	}
-	if !b.hasKeyUnder("entity/" + name + "/claim/") {
-		return nil, fmt.Errorf("no unit of %s %w", name, errNoEntities)
-	}
 	group, has := b.entities.Load(name)
+	claims := assembly.EntityKeys + name + "/claim/"
+	if has && !b.Dict().View().Follows(claims) { // a thin front end does not ask the leader for each call
+		return group.(*entity.Group), nil
+	}
+	if claimed, err := b.hasKeyUnder(claims); !claimed {
+		return nil, cmp.Or(err, fmt.Errorf("no unit of %s %w", name, errNoEntities))
+	}
 	if !has {
 		group, _ = b.entities.LoadOrStore(name, entity.In(name, b.Active))
 	}

@@ -42,6 +42,11 @@ func (b backend) Remains(ctx context.Context, group string) (entity.Remains, err
 	if err := b.Joined(); err != nil {
 		return entity.Remains{}, err
 	}
+	stop, err := b.followEntities(ctx)
+	if err != nil {
+		return entity.Remains{}, err
+	}
+	defer stop()
 	return entity.RemainsOf(ctx, b.Dict(), b.Active, group)
 }
 
@@ -50,6 +55,11 @@ func (b backend) Purge(ctx context.Context, group string) (isDone bool, err erro
 	if err := b.Joined(); err != nil {
 		return false, err
 	}
+	stop, err := b.followEntities(ctx)
+	if err != nil {
+		return false, err
+	}
+	defer stop()
 	mayAct := func(name string, epoch uint64) bool {
 		var unit model.Unit
 		return unit.UnmarshalText([]byte(name)) == nil && store.MayAct(b.core.OwnDict(), unit, epoch)

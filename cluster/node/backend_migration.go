@@ -13,6 +13,11 @@ import (
 
 // StartMigration answers Migrations/Start of the admin API.
 func (b backend) StartMigration(ctx context.Context, m entity.Move) (entity.MoveStatus, error) {
+	stop, err := b.followEntities(ctx)
+	if err != nil {
+		return entity.MoveStatus{}, err
+	}
+	defer stop()
 	what, view := b.core.Specification().Spec, b.Dict().View()
 	for _, group := range m.Groups {
 		if _, known := what.Group(group); !known {
@@ -49,11 +54,21 @@ func (b backend) hasFirstUnit(group string) bool {
 
 // AbortMigration answers Migrations/Abort of the admin API.
 func (b backend) AbortMigration(ctx context.Context) (entity.MoveStatus, error) {
+	stop, err := b.followEntities(ctx)
+	if err != nil {
+		return entity.MoveStatus{}, err
+	}
+	defer stop()
 	return migrationOrdered(entity.AbortMove(ctx, b.Dict()))
 }
 
 // LatestMigration answers Migrations/Latest of the admin API.
-func (b backend) LatestMigration(context.Context) (entity.MoveStatus, error) {
+func (b backend) LatestMigration(ctx context.Context) (entity.MoveStatus, error) {
+	stop, err := b.followEntities(ctx)
+	if err != nil {
+		return entity.MoveStatus{}, err
+	}
+	defer stop()
 	return entity.LatestMove(b.Dict().View()), nil
 }
 

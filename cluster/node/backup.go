@@ -17,6 +17,9 @@ import (
 //
 // The backup has every write that was acknowledged before the call, which needs a majority. With local it has what this member knows, which may be old.
 func (n *Node) Backup(ctx context.Context, w io.Writer, local bool) error {
+	if err := n.core.RequireReplica("a backup"); err != nil {
+		return err
+	}
 	a := &archive.Archive{Cluster: n.cfg.Spec.Cluster, Member: n.cfg.Name}
 	var dicts []*gdict.Dict
 	open := map[string]bool{}

@@ -21,6 +21,8 @@ type MemberType struct {
 	Open bool `yaml:"open,omitempty" json:"open,omitempty"`
 	// Votes makes the members of this open type the servers: only they found the cluster and vote, and they keep their votes through a stop.
 	Votes bool `yaml:"votes,omitempty" json:"votes,omitempty"`
+	// Thin keeps the admitted members of this open type outside Raft: they hold no replica of the dictionary, and follow only what they need.
+	Thin bool `yaml:"thin,omitempty" json:"thin,omitempty"`
 	// Max is how many members are admitted at most; 100. Named members of the type do not count.
 	Max int `yaml:"max,omitempty" json:"max,omitempty"`
 	// ForgetAfter is how long an admitted member may be lost before it is forgotten; 1m.
@@ -135,10 +137,11 @@ func (s *Spec) VotingTypes() []string {
 	if !s.Nameless() {
 		return nil
 	}
-	if working := slices.DeleteFunc(s.OpenTypes(), s.FrontEnd); len(working) > 0 {
+	replicas := slices.DeleteFunc(s.OpenTypes(), func(name string) bool { return s.MemberTypes[name].Thin })
+	if working := slices.DeleteFunc(slices.Clone(replicas), s.FrontEnd); len(working) > 0 {
 		return working
 	}
-	return s.OpenTypes()
+	return replicas
 }
 
 // FailureDomains returns the labels of which each value stands for members that may be lost together, as far as some member has them:
@@ -171,6 +174,9 @@ func (s *Spec) checkMemberTypes() error {
 		}
 		if _, clash := s.Members[name]; clash {
 			return &Error{Field: field, Problem: "a member has this name: rename one of them"}
+		}
+		if err := s.checkThin(field, t); err != nil {
+			return err
 		}
 		if !t.Open && t != (MemberType{}) {
 			return &Error{Field: field + ".open", Value: "false", Problem: "max and forget_after are for an open type: say open: true, or leave them out"}

@@ -73,13 +73,21 @@ type Unit struct {
 // Units are the units of a specification, in its order. They do not change.
 type Units struct {
 	All []Unit
-	at  map[model.Unit]int
+
+	first  map[string]int     // by group with copies: where they begin in All
+	pinned map[model.Unit]int // where the units of the other groups are
 }
 
 // Find returns the unit of that name, and whether there is one.
 func (u *Units) Find(name model.Unit) (Unit, bool) {
-	i, ok := u.at[name]
+	i, ok := u.first[name.Group]
 	if !ok {
+		i, ok = u.pinned[name]
+	} else if name.Copy != "" {
+		number, _ := strconv.Atoi(name.Copy) // the name is compared below
+		i += number - 1
+	}
+	if !ok || i < 0 || i >= len(u.All) || u.All[i].Name != name {
 		return Unit{}, false
 	}
 	return u.All[i], true
@@ -106,21 +114,34 @@ func (u *Units) Instance(name string) (model.Instance, error) {
 }
 
 // Units returns all units of a validated specification. It costs time in their number: keep the result.
-func (s *Spec) Units() *Units {
+func (s *Spec) Units() *Units { return (&Units{}).For(s) }
+
+// For returns the units of a specification that differs from that of u only in its admitted members. It makes the rules of each group
+// anew, and copies the names of the units.
+func (u *Units) For(s *Spec) *Units {
+	was := u
 	r, n, after := s.roster(), 0, s.startAfter()
 	for _, g := range s.Groups {
 		n += max(g.Copies, 1)
 	}
-	u := &Units{All: make([]Unit, 0, n), at: make(map[model.Unit]int, n)}
+	u = &Units{All: make([]Unit, 0, n), first: make(map[string]int, len(s.Groups)), pinned: map[model.Unit]int{}}
 	for _, g := range s.Groups {
 		rules := s.rules(r, g)
 		rules.After = after[g.Name]
-		switch {
+		if !g.Pinned {
+			u.first[g.Name] = len(u.All)
+		}
+		switch first, known := was.first[g.Name]; {
+		case known:
+			for _, unit := range was.All[first : first+g.Copies] {
+				u.add(unit.Name, rules)
+			}
 		case g.Pinned:
 			for _, tier := range rules.Tiers {
 				for i, name := range tier {
 					own := *rules
 					own.Tiers = []Tier{tier[i : i+1 : i+1]}
+					u.pinned[model.Unit{Group: g.Name, Copy: name}] = len(u.All)
 					u.add(model.Unit{Group: g.Name, Copy: name}, &own)
 				}
 			}
@@ -136,7 +157,6 @@ func (s *Spec) Units() *Units {
 }
 
 func (u *Units) add(name model.Unit, rules *Rules) {
-	u.at[name] = len(u.All)
 	u.All = append(u.All, Unit{Name: name, Rules: rules})
 }
 

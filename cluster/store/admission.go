@@ -16,6 +16,7 @@ type Admission struct {
 	Type     string            `json:"type"`
 	Labels   map[string]string `json:"labels,omitempty"`
 	Capacity map[string]int    `json:"capacity,omitempty"`
+	Thin     bool              `json:"thin,omitempty"` // the process is outside Raft
 
 	Rev    uint64 `json:"-"` // of its last change
 	Erased bool   `json:"-"` // only in Changes
@@ -42,7 +43,7 @@ func (all Admissions) after(changes []Admission) Admissions {
 }
 
 // With returns the same version with other admissions: its Spec and its Units have the admitted members. It costs time in the number of
-// members and of units.
+// members and of groups, and a copy of the list of units.
 func (s *Specification) With(all Admissions) *Specification {
 	effective := *s
 	effective.Admissions = all
@@ -54,7 +55,7 @@ func (s *Specification) With(all Admissions) *Specification {
 		admitted[name] = a.Described()
 	}
 	effective.Spec = s.Spec.With(admitted)
-	effective.Units = effective.Spec.Units()
+	effective.Units = s.Units.For(effective.Spec)
 	return &effective
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// A Cache has the cluster's records as this member knows them. Its methods are for any goroutine.
+// A Cache has the cluster's records as this member knows them: on a thin member, those that it follows. Its methods are for any goroutine.
 type Cache struct {
 	dict   *gdict.Dict
 	watch  *gdict.Watch
@@ -48,7 +48,7 @@ const most = 512
 // the lease term that the member held. Close releases it.
 func Open(dict *gdict.Dict, logger *slog.Logger) *Cache {
 	c := &Cache{
-		dict: dict, watch: dict.Watch(Reserved), logger: logger, asked: make(chan chan struct{}), done: make(chan struct{}),
+		dict: dict, watch: dict.Watch(Reserved, gdict.OnlyFollowed()), logger: logger, asked: make(chan chan struct{}), done: make(chan struct{}),
 		orders: map[model.Unit]Order{}, reports: map[model.Unit][]*model.Report{}, awaited: map[model.Unit]chan struct{}{},
 		members: map[model.Member]MemberRecord{}, leaving: map[model.Member]bool{}, wishes: map[uint64]Wish{}, events: map[uint64]model.Event{},
 	}

@@ -13,7 +13,11 @@ func (c *Cache) SpecificationChanged() <-chan struct{} { return c.OrderChanged(m
 // MayAct says whether the order of a unit has an activation of that epoch which is not known to have ended. It reads the dictionary,
 // because the cache may be behind other keys.
 func MayAct(dict *gdict.Dict, unit model.Unit, epoch uint64) bool {
-	entry, has := dict.Find(orderKey(unit))
+	view := dict.View()
+	if !view.Follows(orderKey(unit)) { // a thin member does not know
+		return true
+	}
+	entry, has := view.Find(orderKey(unit))
 	if !has {
 		return false
 	}

@@ -97,7 +97,8 @@ func Together(s *store.Specification, granted store.Admission, waiting []store.A
 	after.Admissions.ByName[granted.Member.Name] = granted
 	for _, asked := range waiting {
 		_, known := after.Admissions.ByName[asked.Member.Name]
-		if !known && len(all) < mostTogether && Judge(&after, asked, Presence{}).Code == Admitted {
+		isJudgedThin := !asked.Thin || (granted.Thin && asked.Type == granted.Type) // see JudgeThin
+		if !known && isJudgedThin && len(all) < mostTogether && Judge(&after, asked, Presence{}).Code == Admitted {
 			after.Admissions.ByName[asked.Member.Name] = asked
 			all = append(all, asked)
 		}

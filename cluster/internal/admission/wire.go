@@ -23,6 +23,8 @@ type Answer struct {
 	Leader  string          `json:"leader,omitempty"`  // its address, if another member leads
 	Members map[string]Peer `json:"members,omitempty"` // by name; told to members only
 	Holding Holding         `json:"holding,omitzero"`
+
+	KnowsThin bool `json:"knows_thin,omitempty"` // the request was judged with its field Thin
 }
 
 // A Peer is a member as a process knows it whose own records are missing or old.

@@ -14,6 +14,7 @@ func (n *Member) Active(name string) (*active.Target, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", admin.ErrUnknownGroup, err)
 	}
+	n.thin.route(instance.Unit.Group)
 	from := &source{agent.Source{Records: n.records, Unit: instance.Unit, Locate: n.transport.AddressOf}, n}
 	return active.New(n.cfg.System, instance.String(), from, &n.routers), nil
 }

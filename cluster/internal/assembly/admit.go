@@ -92,7 +92,7 @@ func (n *Member) answer(ctx context.Context, request admission.Request) (answer 
 		answer.Verdict = admission.Verdict{Code: admission.Rival, Reason: self + " is in another cluster of this name: to join that one, start with an empty data directory"}
 		return answer
 	case view.Phase == genleader.Leading:
-		answer.Verdict = n.admit(ctx, view.Term, request.Admission)
+		answer.Verdict, answer.KnowsThin = n.admit(ctx, view.Term, request.Admission), request.Thin
 	case view.Leader.Name != "":
 		answer.Verdict = admission.Verdict{Code: admission.NotLeader, Reason: "the leader " + view.Leader.Name + " does not answer"}
 		answer.Leader = n.AddressOf(view.Leader.Name)
@@ -121,6 +121,11 @@ func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) 
 		was := s.Admissions.ByName[asked.Member.Name]
 		if n.applied.founds.Load() && asked.Member.Name != n.cfg.Name && len(s.Admissions.ByName) == 0 && s.Spec.ServerType() != "" {
 			return nil, fmt.Errorf("%s has yet to admit itself", n.cfg.Name) // until there is a server, workers would get votes
+		}
+		if asked.Thin && was.Member != asked.Member { // one that runs already is not ended for it
+			if verdict = admission.JudgeThin(s, asked, unfitForThin(s, n.records, n.group.View().Voters)); verdict.Code != admission.Admitted {
+				return nil, nil
+			}
 		}
 		presences := n.presences(s, time.Now())
 		verdict = admission.Judge(admission.Counted(s, asked.Member.Name, presences), asked, presences[asked.Member.Name])

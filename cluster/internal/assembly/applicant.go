@@ -146,7 +146,7 @@ func (n *Member) request() admission.Request {
 	addr, _ := n.transport.AddressOfProcess(n.cfg.Name, n.incarnation)
 	open := n.cfg.Open
 	return admission.Request{
-		Admission:    store.Admission{Member: n.member(), Addr: addr, Type: open.Type, Labels: open.Labels, Capacity: open.Capacity},
+		Admission:    store.Admission{Member: n.member(), Addr: addr, Type: open.Type, Labels: open.Labels, Capacity: open.Capacity, Thin: n.thin != nil},
 		Bootstrapped: n.group.View().Bootstrapped,
 	}
 }
@@ -239,7 +239,7 @@ func (n *Member) petitionAt(ctx context.Context, addr string, request admission.
 	if err == nil {
 		err = json.Unmarshal(text, &answer)
 	}
-	return answer, err
+	return admission.Heard(request, answer), err
 }
 
 // contacts are the addresses at which a member may be, each once. Those of Join come first, and of those that discovery finds the oldest

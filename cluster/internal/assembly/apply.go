@@ -37,6 +37,9 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	if err != nil {
 		return admin.Applied{}, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
 	}
+	if err := c.node.thin.observe(ctx); err != nil {
+		return admin.Applied{}, err
+	}
 	was := c.node.Specification()
 	next = next.With(was.Admissions)
 	applied := admin.Applied{Version: was.Version}
@@ -184,6 +187,9 @@ func (c Control) Version(_ context.Context, number uint64) (spec.Version, *spec.
 
 // AwaitVersion implements node.Control.AwaitVersion.
 func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
+	if err := c.node.thin.observe(ctx); err != nil {
+		return err
+	}
 	for {
 		began := time.Now()
 		missing, failed := c.node.differs(version)

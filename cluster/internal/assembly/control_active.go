@@ -21,6 +21,9 @@ func (c Control) AwaitActive(ctx context.Context, unit model.Unit) error {
 	n, missing := c.node, "nothing is known of it yet"
 	for {
 		_, err := n.dict.Read(ctx, gdict.Linearizable) // a member that is cut off would take the past for the present
+		if err == nil {
+			err = n.thin.observe(ctx)
+		}
 		pause := lookAgain
 		if err != nil && ctx.Err() == nil {
 			missing = "this member reaches no leader"

@@ -19,6 +19,9 @@ const askLeaderFor = time.Second
 // Why implements node.Control.Why.
 func (c Control) Why(ctx context.Context, unit model.Unit) (model.Explanation, error) {
 	n := c.node
+	if err := n.thin.observe(ctx); err != nil {
+		return model.Explanation{}, err
+	}
 	asking, cancel := context.WithTimeout(ctx, askLeaderFor)
 	defer cancel()
 	_, _ = n.dict.Read(asking, gdict.Linearizable) // without a leader AsOf tells

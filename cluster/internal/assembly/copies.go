@@ -29,5 +29,11 @@ func (s *source) Count() (int, <-chan struct{}) {
 // MayAct implements active.Copies.
 func (s *source) MayAct(name string, epoch uint64) bool {
 	var unit model.Unit
-	return unit.UnmarshalText([]byte(name)) == nil && store.MayAct(s.member.dict, unit, epoch)
+	if unit.UnmarshalText([]byte(name)) != nil {
+		return false
+	}
+	if thin := s.member.thin; thin != nil {
+		thin.keep(store.OrderKeys(unit.Group))
+	}
+	return store.MayAct(s.member.dict, unit, epoch)
 }

@@ -58,7 +58,12 @@ func (n *Member) nominate(group *genleader.Group, founds bool) {
 	nomination := genleader.Nomination{Candidates: s.Candidates(), MaxVoters: s.Electorate.MaxVoters, Bootstrap: founds, Domains: map[string][]string{}}
 	nomination.Lasting = s.HasServers()
 	if stored.Number > 0 { // a file may lack members
-		nomination.Members = slices.Collect(maps.Keys(s.Members))
+		nomination.Members = slices.DeleteFunc(slices.Collect(maps.Keys(s.Members)), func(name string) bool {
+			return s.Members[name].Admitted && stored.Admissions.ByName[name].Thin
+		})
+	}
+	if group == n.group {
+		nomination.Thin = thinMembers(stored)
 	}
 	for _, label := range s.FailureDomains() {
 		for _, name := range nomination.Candidates {

@@ -94,11 +94,11 @@ func (n *Member) instancesStopped() bool {
 	}
 }
 
-// closeStorage waits until the cluster's group has closed its storage. One that never started does not close it.
+// closeStorage waits until the cluster's group has closed its storage. One that never started does not close it, nor does a thin one.
 func (n *Member) closeStorage(ctx context.Context) {
 	switch {
 	case n.store == nil:
-	case n.tree == nil:
+	case n.tree == nil || n.thin != nil:
 		_ = n.store.Log().Close() // nothing was written
 	default:
 		select {

@@ -11,6 +11,7 @@ import (
 
 // Events implements node.Control.Events.
 func (c Control) Events(ctx context.Context, since model.Since) iter.Seq[model.Occurrence] {
+	_ = c.node.thin.observe(ctx) // the events begin when it has the records
 	return c.node.events.Read(ctx, since)
 }
 
@@ -25,6 +26,12 @@ func (n *Member) watchEvents() {
 		<-n.ended
 		cancel()
 	}()
+	if n.thin != nil {
+		select {
+		case <-n.thin.observed:
+		case <-ctx.Done():
+		}
+	}
 	for ctx.Err() == nil {
 		within, cancel := context.WithTimeout(ctx, readyTimeout)
 		_, err := n.dict.Read(within, gdict.Linearizable)

@@ -19,6 +19,9 @@ import (
 
 // Foresee implements node.Control.Foresee.
 func (c Control) Foresee(ctx context.Context, what admin.Supposition) (admin.Outlook, error) {
+	if err := c.node.thin.observe(ctx); err != nil {
+		return admin.Outlook{}, err
+	}
 	suppose, err := supposition(c.node.Specification(), what, c.node.cfg.Now())
 	if err != nil {
 		return admin.Outlook{}, err

@@ -46,6 +46,9 @@ func (n *Member) OpenGroup(name string, cfg genleader.Config, attach func(*genle
 	if n.stopping.Load() {
 		return nil, ErrStopping
 	}
+	if err := n.RequireReplica("a Raft group"); err != nil {
+		return nil, err
+	}
 	follows := inherited{candidates: len(cfg.Candidates) == 0, timing: cfg.Timing == genleader.Timing{}}
 	cfg = n.completed(cfg)
 	var changed <-chan struct{}

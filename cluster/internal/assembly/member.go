@@ -52,6 +52,7 @@ type Member struct {
 	dict        *gdict.Dict
 	usersDict   *gdict.Dict  // dict without write access to the cluster's own keys
 	records     *store.Cache // of dict
+	thin        *following   // nil unless the member is thin
 	names       *global.Names
 	namesClosed func()
 	events      *events.Log
@@ -136,19 +137,19 @@ func (n *Member) Watch() {
 }
 
 func (n *Member) newGroup() error {
-	// Failover needs the dictionary too: users must not be able to fill it to the last byte.
-	n.dict = gdict.New(append(store.Room(ownDictionary), gdict.MaxTotal(n.cfg.MaxDictionary))...)
+	n.dict = gdict.New(n.cfg.dictionaryOptions()...)
 	n.usersDict = n.dict.Protected(store.Reserved)
 	n.records = store.Open(n.dict, n.cfg.Logger) // before the group begins: see store.Open
 	cfg := genleader.Config{
 		Timing:      n.timing(),
 		AwaitTiming: true,
 		Leases:      true,
+		Thin:        n.cfg.isThin(),
 		Behaviour:   n.dict.Behaviour(),
 		Event:       n.happened,
 		Logger:      n.cfg.Logger,
 	}
-	if n.store != nil {
+	if n.store != nil && !cfg.Thin {
 		cfg.Storage = n.store.Log()
 	}
 	n.electorate(&cfg)
@@ -161,6 +162,9 @@ func (n *Member) newGroup() error {
 		return err
 	}
 	n.group = group
+	if cfg.Thin {
+		n.thin = &following{dict: n.dict, records: n.records, view: group.View, observed: make(chan struct{}), loaded: map[string]chan struct{}{}}
+	}
 	n.nominate(group, false)
 	n.dict.Attach(group)
 	n.openNames()

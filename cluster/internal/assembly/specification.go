@@ -46,6 +46,7 @@ func (n *Member) watchSpecification() {
 		}
 		version = s.Number
 		n.roles.TouchAll() // a role may need other applications now
+		n.thin.serve(n.cfg, s)
 		n.keepSpecification(s)
 		n.follow(s)
 	}

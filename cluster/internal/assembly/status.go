@@ -31,7 +31,11 @@ func (n *Member) look(what admin.Selection) sight {
 		all := n.Specification().Units.All
 		units, _ = selected(all, what, len(all))
 	}
+	unobserved := n.thin.glance()
 	s := n.knowledge(units...).look()
+	if unobserved != nil {
+		s.unobserved(unobserved)
+	}
 	s.status.Lease = n.leaseLeft()
 	found := *n.Found()
 	addDiscovery(&s.status, n.cfg.Discovery, found)

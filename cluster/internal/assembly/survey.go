@@ -77,7 +77,11 @@ func (n *Member) surveyPeers(ctx context.Context, by Surveyor) {
 		return
 	}
 	var asked sync.WaitGroup
+	admitted := n.Specification().Admissions.ByName
 	for _, m := range n.Found().Members {
+		if n.thin != nil && admitted[m.Name].Thin { // the servers look after it
+			continue
+		}
 		linked := slices.ContainsFunc(in.Peers, func(p genleader.Peer) bool { return p.Name == m.Name && p.Linked })
 		if m.Name != n.cfg.Name && (!linked || in.Leader.Name == "") {
 			asked.Go(func() { _ = n.surveyPeer(ctx, by, m.Name, m.Addr) }) // most are simply down, which the status says

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/rollout"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 // trialMoveFor is how long the move of a trial may wait to begin.
@@ -31,6 +32,11 @@ func (t *trial) run() {
 	n := t.member
 	ctx, cancel := n.lifetime()
 	defer cancel()
+	stop, err := n.dict.Follow(ctx, store.Reserved) // a trial looks at all units, and then a thin member is thin again
+	if err != nil {
+		return
+	}
+	defer stop()
 	asked := map[string]model.Wish{} // by group
 	for t.pending.Load() != nil {
 		select {

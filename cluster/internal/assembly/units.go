@@ -25,6 +25,9 @@ func selected(units []spec.Unit, what admin.Selection, most int) (first []spec.U
 
 // Units implements admin.Backend. It costs time in the number of units of one page, and some for each name before them.
 func (n *Member) Units(what admin.Selection, after string) (admin.Page, error) {
+	if err := n.thin.glance(); err != nil {
+		return admin.Page{}, err
+	}
 	all := n.Specification().Units.All
 	if after != "" {
 		i := slices.IndexFunc(all, func(u spec.Unit) bool { return u.Name.String() == after })

@@ -23,6 +23,9 @@ const (
 	AlarmReports = "alarm-reports"
 )
 
+// Thin is the field that makes a type thin. A leader without it grants such members no lease.
+const Thin = "member_types.thin"
+
 // named are those that this program announces.
 var named = []string{Migration, LiveTiming, FenceMember, SlowMonitor, LabelPrefix, AlarmReports}
 

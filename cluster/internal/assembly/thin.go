@@ -1,0 +1,184 @@
+package assembly
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/feature"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/gdict"
+)
+
+// A thin member runs the same agent on the same cache as any other, and its dictionary has only these keys:
+//
+//  1. From its start: store.ThinParts, and the entities' keys if it may host any. No lease term begins before these are current.
+//  2. From their first use on: the orders of the groups that it calls or probes.
+//  3. From the first question about all units on, such as a status: all orders and reports.
+//
+// So whatever reads orders or reports of other members from the cache must call observe first.
+
+const (
+	// EntityKeys are those of package entity, whose units read them under locks and cannot wait for a leader.
+	EntityKeys = "entity/"
+	// followWithin is how long a first use waits for its keys, if it cannot return an error.
+	followWithin = time.Second
+)
+
+// A following is what a thin member has come to follow for the rest of its life. It is nil on any other member.
+type following struct {
+	dict     *gdict.Dict
+	records  *store.Cache
+	view     func() genleader.View
+	observed chan struct{} // closed when the cache has all records
+
+	mu     sync.Mutex
+	loaded map[string]chan struct{} // by prefix; closed when the dictionary and the cache have it
+}
+
+// isThin reports whether the process holds no replica. Its own file decides, and the leader admits it only if the cluster agrees.
+func (cfg Config) isThin() bool {
+	return cfg.Open != nil && cfg.Own.Spec.MemberTypes[cfg.Open.Type].Thin
+}
+
+// mayHostEntities reports whether some group may run code of the program on this member.
+func (cfg Config) mayHostEntities(s *spec.Spec) bool {
+	return len(cfg.Apps) > 0 && !s.FrontEnd(cfg.Open.Type)
+}
+
+// dictionaryOptions keep room for the cluster's own keys: failover needs the dictionary too, so users must not be able to fill it.
+func (cfg Config) dictionaryOptions() []gdict.Option {
+	options := append(store.Room(ownDictionary), gdict.MaxTotal(cfg.MaxDictionary))
+	if !cfg.isThin() {
+		return options
+	}
+	parts := append(store.ThinParts(cfg.Name), gdict.Part{Prefix: settledFileKey})
+	if cfg.mayHostEntities(cfg.Own.Spec) {
+		parts = append(parts, gdict.Part{Prefix: EntityKeys})
+	}
+	return append(options, gdict.Thin(parts...))
+}
+
+// keep begins to follow a prefix, and returns a channel that is closed when it is there.
+func (f *following) keep(prefix string) <-chan struct{} {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if loaded := f.loaded[prefix]; loaded != nil {
+		return loaded
+	}
+	loaded := make(chan struct{})
+	if prefix == store.Reserved {
+		loaded = f.observed
+	}
+	f.loaded[prefix] = loaded
+	go func() {
+		if _, err := f.dict.Follow(context.Background(), prefix); err == nil { // else the member has ended
+			f.records.CatchUp()
+			close(loaded)
+		}
+	}()
+	return loaded
+}
+
+// await follows a prefix, and waits until it is there. It does not wait without a leader.
+func (f *following) await(ctx context.Context, prefix string, within time.Duration) error {
+	if f == nil {
+		return nil
+	}
+	loaded := f.keep(prefix)
+	select {
+	case <-loaded:
+		return nil
+	default:
+	}
+	if f.view().Leader.Name != "" {
+		ctx, cancel := context.WithTimeout(ctx, within)
+		defer cancel()
+		select {
+		case <-loaded:
+			return nil
+		case <-ctx.Done():
+		}
+	}
+	return fmt.Errorf("%w: this thin member has yet to get the records of the other members: try again, or ask a server", admin.ErrNoLeader)
+}
+
+// observe returns nil once the cache has the orders and reports of all members.
+func (f *following) observe(ctx context.Context) error {
+	return f.await(ctx, store.Reserved, gdict.DefaultTimeout)
+}
+
+// glance is observe for a status, which must not take long.
+func (f *following) glance() error {
+	return f.await(context.Background(), store.Reserved, followWithin)
+}
+
+// route follows the orders of a group. Until they are there, its calls wait as they do while nobody is active.
+func (f *following) route(group string) {
+	_ = f.await(context.Background(), store.OrderKeys(group), followWithin)
+}
+
+// serve follows what a version of the specification may ask of this member without an order that names it.
+func (f *following) serve(cfg Config, s *store.Specification) {
+	if f == nil {
+		return
+	}
+	if cfg.mayHostEntities(s.Spec) {
+		f.keep(EntityKeys)
+	}
+	for _, u := range s.Units.All {
+		if u.Services != nil { // every candidate probes them
+			f.keep(store.OrderKeys(u.Group))
+		}
+	}
+}
+
+// Observe makes a thin member follow the records of all members, and returns when it has them.
+func (n *Member) Observe(ctx context.Context) error { return n.thin.observe(ctx) }
+
+// RequireReplica refuses, on a thin member, what only a member with the whole dictionary can do.
+func (n *Member) RequireReplica(what string) error {
+	if n.thin == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: %s is a thin member, which holds no replica: %s needs a member of another type", admin.ErrBadRequest, n.cfg.Name, what)
+}
+
+// unobserved takes back what a status says of units whose orders a thin member may lack.
+func (s *sight) unobserved(why error) {
+	for i := range s.status.Groups {
+		if g := &s.status.Groups[i]; g.Active != s.self.Name {
+			g.Phase = model.Unreported.String()
+		}
+	}
+	if s.led() { // else there is an alarm of that
+		s.alarms = append(s.alarms, admin.Alarm{Severity: admin.Warning, Text: why.Error()})
+	}
+}
+
+// thinMembers returns the admitted processes that are outside Raft.
+func thinMembers(s *store.Specification) (thin []genleader.Member) {
+	for name, a := range s.Admissions.ByName {
+		if a.Thin && s.Spec.Members[name].Admitted {
+			thin = append(thin, genleader.Member(a.Member))
+		}
+	}
+	return thin
+}
+
+// unfitForThin returns the members that may lead, and whose release is known to lack thin members.
+func unfitForThin(s *store.Specification, records *store.Cache, voters []genleader.Member) (names []string) {
+	view, candidates := records.View(model.Unit{}), s.Spec.Candidates()
+	for _, gap := range feature.Gaps(s.Spec, &view, []string{feature.Thin}) {
+		if !gap.Silent && (slices.Contains(candidates, gap.Member) || named(voters, gap.Member)) {
+			names = append(names, gap.Member)
+		}
+	}
+	return names
+}

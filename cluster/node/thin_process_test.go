@@ -1,0 +1,72 @@
+//go:build process
+
+package node_test
+
+import (
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/node"
+	"github.com/gendac/gendac/gdict"
+)
+
+const thinShop = `
+cluster: shop
+timing: {election: 2s, lease: 4s, start_after: 5s}
+member_types: {server: {open: true, votes: true}, worker: {open: true, thin: true}, web: {open: true, thin: true}}
+applications: {till: {}}
+groups: [{name: till, types: [worker], run: [till]}]
+`
+
+func TestTheAdminAPIWorksOnAThinMember(t *testing.T) {
+	t.Parallel()
+	f, ctx := newFleet(t, thinShop), t.Context()
+	join := []string{f.addr()}
+	server := f.start(node.Config{Name: "s1", Type: "server", Bind: join[0], Bootstrap: true})
+	worker := node.Config{Name: "w1", Type: "worker", Bind: f.addr(), Join: join, DataDir: t.TempDir()}
+	first := f.start(worker)
+	f.until("the server is ready", func() bool { return server.Ready(ctx) == nil && server.Specification().Number > 0 })
+	front := f.start(node.Config{Name: "f1", Type: "web", Cluster: "shop", Bind: "127.0.0.1:0", Join: join, Admin: "127.0.0.1:0"})
+	f.has(front, "f1", "s1", "w1")
+	f.stop(first)
+	f.has(f.start(worker), "f1", "s1", "w1") // its directory is free again
+
+	client := admin.Client{Addr: front.Admin()}
+	status, err := client.Status(ctx)
+	if err != nil || status.Leader != "s1" || slices.ContainsFunc(status.Members, func(m admin.Member) bool { return m.Learner }) {
+		t.Errorf("status: %+v, %v", status, err)
+	}
+	if _, err := client.Dict().Store(ctx, "shop/1", []byte("one")); err != nil {
+		t.Fatal(err)
+	}
+	if entry, err := client.Dict().Get(ctx, "shop/1", gdict.Local); err != nil || string(entry.Value) != "one" || front.Dict().View().Follows("shop/1") {
+		t.Errorf("get: %v, %v", entry, err)
+	}
+	var keys []string
+	_, err = client.Dict().List(ctx, gdict.Range{Prefix: "shop/"}, gdict.Linearizable, true, func(e gdict.Entry) error {
+		keys = append(keys, e.Key)
+		return nil
+	})
+	if err != nil || !slices.Equal(keys, []string{"shop/1"}) {
+		t.Errorf("list: %q, %v", keys, err)
+	}
+	seen := errors.New("seen")
+	err = client.Dict().Watch(ctx, "shop/", nil, false, func(e gdict.Event) error {
+		if e.Key != "shop/1" {
+			return errors.New("the first event is " + e.String())
+		}
+		return seen
+	})
+	if !errors.Is(err, seen) {
+		t.Errorf("watch: %v", err)
+	}
+	for what, err := range map[string]error{"backup": client.Backup(ctx, io.Discard, false), "export": client.Dict().Export(ctx, "", gdict.Local, io.Discard)} {
+		if err == nil || !strings.Contains(err.Error(), "thin member") {
+			t.Errorf("%s: %v", what, err)
+		}
+	}
+}
