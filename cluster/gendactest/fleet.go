@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -103,6 +102,7 @@ func (r *run) join(name string) error {
 		return fmt.Errorf("type %s is full", openType)
 	}
 	r.fleet[name] = described(r.spec, openType, len(r.machines))
+	r.reuseAddress(name)
 	r.staff(r.spec)
 	r.causes.add(cause{kind: resized}, 0)
 	r.supervise()
@@ -148,6 +148,7 @@ func (r *run) awaitDismissed(m *Member, over func(), by time.Duration) {
 	m.leave() // again, if it was held
 	if m.dead.Load() && !box.retired {
 		delete(r.fleet, m.Name())
+		r.net.addresses.release(m.Name())
 		box.retired = true
 		r.staff(r.spec)
 		r.follow()
@@ -234,7 +235,7 @@ func (r *run) applicant(name string) *assembly.Applicant {
 func (r *run) announce(begun *Member) {
 	view, living := member.View{Source: member.Connected}, (&Cluster{run: r}).Members()
 	for _, m := range living {
-		view.Members = append(view.Members, member.Member{Name: m.Name(), Addr: addressOf(m.Name()), Incarnation: m.self.Incarnation, Health: member.Passing})
+		view.Members = append(view.Members, member.Member{Name: m.Name(), Addr: r.net.addresses.of(m.Name()), Incarnation: m.self.Incarnation, Health: member.Passing})
 	}
 	for _, m := range living {
 		if _, admitted := r.fleet[m.Name()]; admitted && (m == begun || m.core.Joined() != nil) {
@@ -249,7 +250,7 @@ func (r *run) announce(begun *Member) {
 
 // Petition implements assembly.Petitioner.
 func (t transport) Petition(ctx context.Context, addr string, request []byte) ([]byte, error) {
-	peer := t.from.run.net.reachable(t.from, strings.TrimSuffix(addr, memberPort))
+	peer := t.from.run.net.reachable(t.from, t.from.run.net.addresses.holder(addr))
 	if peer == nil {
 		return nil, process.ErrNodeDown
 	}

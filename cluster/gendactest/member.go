@@ -75,7 +75,7 @@ func (r *run) start(name string, file *spec.Spec) error {
 	}
 	m := &Member{run: r, self: genleader.Member{Name: name}, before: r.members[name], file: file, system: newSystem(), drive: r.driveOf(name)}
 	m.upgraded = r.machines[name].upgraded
-	m.system.ProcessRegistry.Address = addressOf(name)
+	m.system.ProcessRegistry.Address = r.net.addresses.of(name)
 	m.port = process.Connect(m.system, m)
 	number := uint64(len(r.everybody))
 	cfg := assembly.Config{

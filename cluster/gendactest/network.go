@@ -26,6 +26,8 @@ type network struct {
 	timer   *time.Timer    // of the first
 	redial  *time.Timer    // of the next attempt to make missing links
 	hidden  map[string]int // whom discovery does not name, and who finds nobody: by how many faults
+
+	addresses addressPlan
 }
 
 // A way is one direction between two members.

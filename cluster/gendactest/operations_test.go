@@ -129,6 +129,7 @@ func TestOperations(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	total, l, k := newTally(), &ledger{}, &teller{}
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
+		playThin(t, seed, k, total)
 		s := parse(t, siteOf(seed))
 		if *onlySite != "" && s.Cluster != *onlySite {
 			continue
@@ -149,7 +150,7 @@ func TestOperations(t *testing.T) {
 	if *seedCount >= 8 && k.total.Reminders == 0 {
 		t.Error("no seed has had a reminder fire")
 	}
-	for _, what := range append([]string{"store-move"}, mishapVerbs...) {
+	for _, what := range append([]string{"store-move", reusedAddress}, mishapVerbs...) {
 		if *seedCount >= 200 && total.struck[what] == 0 {
 			t.Errorf("no seed has struck %s", what)
 		}

@@ -3,7 +3,6 @@ package gendactest
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/assembly"
@@ -32,12 +31,12 @@ func (t transport) SetPeers(addrs map[string]string) { t.from.run.net.setPeers(t
 func (t transport) Review() { t.from.run.net.review(t.from) }
 
 func (t transport) AddressOf(name string) (string, bool) {
-	return addressOf(name), t.from.run.net.peer(t.from, name) != nil
+	return t.from.run.net.addresses.of(name), t.from.run.net.peer(t.from, name) != nil
 }
 
 func (t transport) AddressOfProcess(name string, incarnation uint64) (string, bool) {
 	peer := t.from.run.net.peer(t.from, name)
-	return addressOf(name), peer != nil && peer.self.Incarnation == incarnation
+	return t.from.run.net.addresses.of(name), peer != nil && peer.self.Incarnation == incarnation
 }
 
 // Survey implements assembly.Surveyor.
@@ -52,7 +51,7 @@ func (t transport) Survey(ctx context.Context, name, _ string, question []byte) 
 // Carry implements process.Carrier.
 func (m *Member) Carry(address string, frame []byte) error {
 	frame = slices.Clone(frame)
-	return m.run.net.send(m, strings.TrimSuffix(address, memberPort), bulk, len(frame), func(to *Member) { to.port.Arrived(m.system.Address(), frame) })
+	return m.run.net.send(m, m.run.net.addresses.holder(address), bulk, len(frame), func(to *Member) { to.port.Arrived(m.system.Address(), frame) })
 }
 
 func (m *Member) receive(do func(*Member)) {

@@ -101,7 +101,11 @@ func (p *poison) strike(r *run, f fault) error {
 }
 
 func (k *teller) playMishaps(t *testing.T, seed uint64, c *settings) {
-	what, config, verbs := parse(t, walletSite), entity.Config{}, mishapVerbs[:1]
+	k.playMishapsOn(t, walletSite, seed, c)
+}
+
+func (k *teller) playMishapsOn(t *testing.T, site string, seed uint64, c *settings) {
+	what, config, verbs := parse(t, site), entity.Config{}, mishapVerbs[:1]
 	if k.hasStore {
 		k.store, verbs = &switchedStore{}, mishapVerbs
 		config = entity.Config{Store: k.store, Timeout: 2 * time.Second} // so that a call outlasts a request to the store

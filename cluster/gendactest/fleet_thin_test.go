@@ -1,0 +1,276 @@
+package gendactest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/deep"
+	"github.com/gendac/gendac/cluster/internal/feature"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
+)
+
+// thinSites take turns in TestOperations: thin workers beside servers, and beside named voters that run units too.
+var thinSites = []string{`
+cluster: thin
+timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
+member_types: {server: {open: true, votes: true, forget_after: 7s}, worker: {open: true, thin: true, max: 7, forget_after: 7s}}
+applications: {db: {}, web: {}}
+groups:
+  - {name: db, types: [worker], copies: 2, run: [db], standby: 1, spread: zone}
+  - {name: web, each_member: [web]}
+`, `
+cluster: thin
+timing: {election: 1250ms, heartbeat: 250ms, lease: 2500ms, start_after: 3250ms}
+members: {a1: {}, b1: {}, c1: {}}
+member_types: {worker: {open: true, thin: true, max: 2, forget_after: 7s}}
+applications: {db: {}, cache: {failover: fast}}
+groups:
+  - {name: db, on: [worker, b1], run: [db], standby: 1}
+  - {name: cache, on: [worker, c1], run: [cache]}
+`}
+
+const thinWalletSite = `
+cluster: thin
+timing: {election: 1250ms, heartbeat: 250ms, lease: 2500ms, start_after: 3250ms}
+members: {a1: {}, b1: {}, c1: {}}
+member_types: {worker: {open: true, thin: true, max: 4, forget_after: 7s}}
+applications: {wallet: {}}
+groups:
+  - {name: wallets, on: [worker], copies: 3, run: [wallet]}
+`
+
+// playThin plays one seed in eight of TestOperations with thin members too, and with -site thin every seed. A third of them have entities.
+func playThin(t *testing.T, seed uint64, k *teller, total tally) {
+	if *onlySite != "thin" && (*onlySite != "" || seed%8 != 3) {
+		return
+	}
+	options, l := []Option{Operations(), Within(12 * time.Second), Every(1500 * time.Millisecond)}, &ledger{}
+	if site := seed % 3; site < 2 {
+		c := defaults(append(options, Before(l.begin), Load(2*time.Second, l.store), Invariant("dictionaries", l.holds), outsideRaft))
+		c.inMemory, c.total = seed%7 == 1, total
+		playSeed(t, seed, c, parse(t, thinSites[site]), services())
+		return
+	}
+	k.isMovable, k.hasStore = false, seed%5 == 0
+	c := defaults(append(k.options(), append(options, outsideRaft)...))
+	c.total = total
+	k.playMishapsOn(t, thinWalletSite, seed, c)
+}
+
+// outsideRaft fails if a member of a thin type is in the electorate.
+var outsideRaft = Invariant("thin", func(c *Cluster) error {
+	leader := c.run.leader()
+	if leader == nil {
+		return nil
+	}
+	for _, m := range slices.Concat(leader.view().Voters, leader.view().Learners) {
+		if c.run.spec.MemberTypes[c.run.fleet[m.Name].Type].Thin {
+			return fmt.Errorf("%v has the log", m)
+		}
+	}
+	return nil
+})
+
+const thinShop = slowTiming + `
+cluster: shop
+member_types: {server: {open: true, votes: true}, worker: {open: true, thin: true, max: 3}, web: {open: true, thin: true}}
+applications: {till: {}}
+groups:
+  - {name: till, types: [worker], run: [till]}
+  - {name: lanes, types: [worker], copies: 6, run: [till]}
+`
+
+func TestThinMembersServeThroughFaults(t *testing.T) {
+	for _, script := range []string{
+		"1s isolate active:till for 12s",
+		"1s kill active:till for 3s\n1s kill leader: for 3s",
+		"1s kill worker1 for 9s\n1s kill worker2 for 9s\n1s kill worker3 for 9s",
+		"1s kill server1 for 9s\n1s kill server2 for 9s\n1s kill server3 for 9s",
+	} {
+		passes(t, thinShop, script, Operations(), sales(), outsideRaft, voting("server1 server2 server3"))
+	}
+}
+
+func TestANewProcessGetsTheAddressOfALostThinMember(t *testing.T) {
+	site := strings.Replace(thinShop, "max: 3", "max: 6, forget_after: 20s", 1)
+	if out := passes(t, site, "1s vanish worker1\n3s join joined1", Operations(), sales()); out.tally.struck[reusedAddress] != 1 {
+		t.Errorf("no address was used again: %v", out.tally)
+	}
+}
+
+func TestAThinMemberHasOnlyItsOwnOrdersAndItsRoutes(t *testing.T) {
+	passes(t, thinShop, "", atRest(func(c *Cluster) error {
+		worker, web := c.named("worker1"), c.named("web1")
+		records := worker.core.Records().View()
+		if len(records.Orders) == 0 || len(records.Orders) > 4 || len(records.Reports) > 0 {
+			return fmt.Errorf("of 7 units, worker1 has %d orders and %d reports", len(records.Orders), len(records.Reports))
+		}
+		till, err := web.Active("till")
+		if orders := web.core.Records().View().Orders; err != nil || len(orders) != 1 || till.Activation().Member == "" {
+			return fmt.Errorf("after its first look at till, web1 has the orders %v: %w", orders, err)
+		}
+		lane := model.Unit{Group: "lanes", Copy: "1"}
+		if !store.MayAct(web.core.OwnDict(), lane, 1) {
+			return errors.New("web1 takes an epoch for ended, and does not follow its order")
+		}
+		return nil
+	}))
+}
+
+// TestAThinMemberAnswersLikeAServer asks each question first of all, in a run of its own.
+func TestAThinMemberAnswersLikeAServer(t *testing.T) {
+	ctx, lane := context.Background(), model.Unit{Group: "lanes", Copy: "2"}
+	for name, ask := range map[string]func(*assembly.Member) (any, error){
+		"status": func(m *assembly.Member) (any, error) { s := m.Status(); return []any{s.Groups, s.Instances}, nil },
+		"units": func(m *assembly.Member) (any, error) {
+			page, err := m.Units(admin.Selection{}, "")
+			return page.Units, err
+		},
+		"why": func(m *assembly.Member) (any, error) {
+			why, err := m.Control().Why(ctx, lane)
+			why.Member, why.AsOf = "", time.Time{}
+			return why, err
+		},
+		"foresee": func(m *assembly.Member) (any, error) { return m.Control().Foresee(ctx, admin.Supposition{}) },
+		"await": func(m *assembly.Member) (any, error) {
+			within, cancel := context.WithTimeout(ctx, time.Second)
+			defer cancel()
+			return nil, m.Control().AwaitActive(within, lane)
+		},
+		"a removal of active units": func(m *assembly.Member) (any, error) {
+			next := deep.Copy(m.Specification().Spec.Declared())
+			next.Groups = next.Groups[:1]
+			_, err := m.Control().Apply(ctx, next, admin.ApplyOptions{})
+			return errors.Is(err, admin.ErrStopsActive), nil
+		},
+	} {
+		passes(t, thinShop, "", atRest(func(c *Cluster) error {
+			server := c.named("server1")
+			if server == c.run.leader() {
+				server = c.named("server2")
+			}
+			got, err := ask(c.named("web1").core)
+			if want, _ := ask(server.core); err != nil || !reflect.DeepEqual(got, want) {
+				return fmt.Errorf("%s: a thin member says\n%+v, and a server\n%+v: %w", name, got, want, err)
+			}
+			return nil
+		}))
+	}
+}
+
+func TestAThinMemberThatIsCutOffTellsNothingOfUnitsThatItLacks(t *testing.T) {
+	passes(t, thinShop, "", atRest(func(c *Cluster) error {
+		web := c.named("web1")
+		var ways []way
+		for _, m := range c.Members() {
+			ways = append(ways, way{m.Name(), web.Name()})
+		}
+		defer c.run.net.impair(condition{stalls: 1}, ways...)()
+		for _, g := range web.core.Status().Groups { // it still believes in its leader
+			if g.Phase != model.Unreported.String() {
+				return fmt.Errorf("%s is %s", g.Name, g.Phase)
+			}
+		}
+		if _, err := web.core.Control().Why(context.Background(), model.Unit{Group: "till"}); !errors.Is(err, admin.ErrNoLeader) {
+			return fmt.Errorf("why: %w", err)
+		}
+		return nil
+	}))
+}
+
+func TestNamesAndMonitorsWorkBetweenThinMembers(t *testing.T) {
+	passes(t, thinShop, "", atRest(func(c *Cluster) error {
+		ctx, worker, web := context.Background(), c.named("worker1"), c.named("web1")
+		pid := worker.system.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {}))
+		if err := worker.core.Names().Register(ctx, "ledger", pid); err != nil {
+			return err
+		}
+		actorstest.Sleep(20 * time.Millisecond)
+		found, known := web.core.Names().WhereIs("ledger")
+		if !known {
+			return errors.New("web1 does not find the name")
+		}
+		down := make(chan struct{})
+		watcher := web.system.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
+			switch ctx.Message().(type) {
+			case *actor.Started:
+				process.Monitor(ctx, found)
+			case *process.Down:
+				close(down)
+			}
+		}))
+		defer web.system.Root.Stop(watcher)
+		if err := web.core.Names().Register(ctx, "ledger", watcher); !errors.Is(err, process.ErrNameTaken) {
+			return fmt.Errorf("a second actor for the name: %w", err)
+		}
+		select {
+		case <-down:
+			return errors.New("the monitor has fired for a living actor")
+		default:
+		}
+		worker.system.Root.Stop(pid)
+		select {
+		case <-down:
+		case <-time.After(time.Second):
+			return errors.New("the monitor has not fired")
+		}
+		if err := web.core.Names().Register(ctx, "ledger", watcher); err != nil {
+			return err
+		}
+		actorstest.Sleep(20 * time.Millisecond)
+		if err := worker.core.Names().Unregister(ctx, "ledger"); err != nil {
+			return err
+		}
+		if _, known := worker.core.Names().WhereIs("ledger"); known {
+			return errors.New("the name is still there")
+		}
+		return nil
+	}))
+}
+
+func TestAThinMemberOpensNoRaftGroup(t *testing.T) {
+	passes(t, thinShop, "", atRest(func(c *Cluster) error {
+		_, err := c.named("worker1").core.OpenGroup("own", genleader.Config{Behaviour: genleader.Defaults{}}, func(*genleader.Group) {})
+		if err == nil || !strings.Contains(err.Error(), "worker1 is a thin member") {
+			return fmt.Errorf("opening a group: %w", err)
+		}
+		return nil
+	}))
+}
+
+func TestThinMembersAreRefusedBesideAnOlderServer(t *testing.T) {
+	passes(t, strings.Replace(thinShop, "web: {open: true, thin: true}", "web: {open: true}", 1), "", atRest(func(c *Cluster) error {
+		ctx, leader := context.Background(), c.run.leader()
+		petition := func(openType string) string {
+			request := fmt.Sprintf(`{"member": "new/1", "addr": "new:1", "type": %q, "thin": true}`, openType)
+			answer, _ := leader.core.Petitioned(ctx, "new", []byte(request), func(string) bool { return true })
+			return string(answer)
+		}
+		if answer := petition("web"); !strings.Contains(answer, "apply the file first") {
+			return fmt.Errorf("a thin process of a type that is not thin: %s", answer)
+		}
+		said := deep.Copy(leader.core.Records().View().Members[model.Member(c.named("server2").self)])
+		said.Program.Features = slices.DeleteFunc(said.Program.Features, func(name string) bool { return name == feature.Thin })
+		if err := store.Write(ctx, leader.core.OwnDict(), []store.Record{store.SelfRecord(said)})[0].Err; err != nil {
+			return err
+		}
+		if answer := petition("worker"); !strings.Contains(answer, "an older release runs on server2") {
+			return fmt.Errorf("a thin process beside an older server: %s", answer)
+		}
+		return nil
+	}))
+}
