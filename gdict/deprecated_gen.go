@@ -1085,6 +1085,9 @@ func (e *BackupError) Unwrap() []error {
 }
 
 func backup_Export(w io.Writer, v View, keep func(Entry) bool) (entries int, err error) {
+	if !v.Follows("") {
+		return 0, &RefusedError{Problem: "an export on a thin member, which holds no replica: ask a server"}
+	}
 	b := backup_writer{to: bufio.NewWriterSize(w, backup_bufferSize)}
 	b.put([]byte(backup_firstLine))
 	b.record(backup_recordHead, binary.AppendUvarint(nil, v.Rev()))

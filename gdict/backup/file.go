@@ -56,8 +56,11 @@ func (e *Error) Unwrap() []error {
 }
 
 // Export writes the entries of v for which keep is true, or all if keep is nil, and returns how many it wrote. It holds one
-// record in memory and does not delay writes to the dictionary.
+// record in memory and does not delay writes to the dictionary. It refuses the view of a thin member, which is not all of one revision.
 func Export(w io.Writer, v gdict.View, keep func(gdict.Entry) bool) (entries int, err error) {
+	if !v.Follows("") { // only a member that follows every key follows the empty one
+		return 0, &gdict.RefusedError{Problem: "an export on a thin member, which holds no replica: ask a server"}
+	}
 	b := writer{to: bufio.NewWriterSize(w, bufferSize)}
 	b.put([]byte(firstLine))
 	b.record(recordHead, binary.AppendUvarint(nil, v.Rev()))
