@@ -13,12 +13,15 @@ import (
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
 )
 
-var wholeStory = regexp.MustCompile(`^.* three processes start: w1 has 1[0-2], w2 has 1[0-2], w3 has 1[0-2], and 3 vote
-.* five more start: (w\d has 4, ){8}and 5 vote
+var wholeStory = regexp.MustCompile(`^.* three servers start: no worker runs, and 3 vote
+.* three workers start: w1 has 1[0-2], w2 has 1[0-2], w3 has 1[0-2], and 3 vote
+.* five more start: (w\d has 4, ){8}and 3 vote
 .* the five oldest stop at once: (w[678] has 1[0-2], ){3}and 3 vote
 .* w6 is replaced: .*
 .* w7 is replaced: .*
 .* w8 is replaced: (w(9|10|11) has 1[0-2], ){3}and 3 vote
+.* all workers stop: no worker runs, and 3 vote
+.* one starts for the audit: w12 has 32, and 3 vote
 .* [1-9]\d+ deposits, none failed and none is lost; .*
 $`)
 

@@ -1,5 +1,6 @@
-// Elastic keeps accounts as entities on processes that come and go. While a front end makes deposits, the cluster grows from 3 to 8
-// processes and shrinks again, and then every process is replaced. No file names a member, and nothing is kept on disk.
+// Elastic keeps accounts as entities on processes that come and go. Three servers remember. While a front end makes deposits, thin workers
+// grow from none to 8, shrink to 3, and are replaced. Then all workers stop, and a new one finds every balance. No file names a member,
+// and nothing is kept on disk.
 //
 //	go run ./examples/elastic                           # the first process founds the cluster, and the others join it
 //	go run ./examples/elastic -consul 127.0.0.1:8500    # they find each other in Consul, which also chooses the founder
@@ -21,10 +22,11 @@ func main() {
 	var how options
 	flag.StringVar(&how.consul, "consul", "", "address of a Consul agent")
 	flag.StringVar(&how.cluster, "cluster", fmt.Sprintf("bank-%d", os.Getpid()), "name of the cluster")
-	flag.StringVar(&how.name, "worker", "", "be one worker of this name, as the story starts them")
+	flag.StringVar(&how.name, "worker", "", "be one process of this name, as the story starts them")
+	flag.StringVar(&how.openType, "type", "worker", "with -worker: its type, worker or server")
 	flag.StringVar(&how.bind, "bind", "127.0.0.1:0", "with -worker: where it listens")
 	flag.StringVar(&how.join, "join", "", "with -worker: addresses of members, with commas")
-	flag.BoolVar(&how.found, "found", false, "with -worker: found the cluster")
+	flag.BoolVar(&how.found, "found", false, "with -type server: found the cluster")
 	flag.Parse()
 	runtime.LockOSThread() // Linux kills the workers when the thread that started them ends
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)

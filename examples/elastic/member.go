@@ -36,12 +36,13 @@ func (a *account) HandleCall(_ *genserver.Context, _ genserver.From, deposit any
 // options say how one process finds its cluster.
 type options struct {
 	cluster, name, bind string
+	openType            string
 	consul, join        string // one of the two
 	found               bool
 }
 
 // start runs a member of an open type in this process.
-func start(openType string, how options, log io.Writer) (*node.Node, error) {
+func start(how options, log io.Writer) (*node.Node, error) {
 	what, err := spec.Parse(specification)
 	if err != nil {
 		return nil, err
@@ -49,7 +50,7 @@ func start(openType string, how options, log io.Writer) (*node.Node, error) {
 	what.Cluster = how.cluster
 	props := genserver.Props(func() genserver.Server { return &account{} })
 	cfg := node.Config{
-		Spec: what, Type: openType, Name: how.name, Bind: how.bind, Bootstrap: how.found, InMemory: true,
+		Spec: what, Type: how.openType, Name: how.name, Bind: how.bind, Bootstrap: how.found, InMemory: true,
 		Apps: app.Registry{"account": entity.App(props, entity.Config{})}, Logger: slog.New(slog.NewTextHandler(log, nil)),
 	}
 	if how.join != "" {
@@ -61,9 +62,9 @@ func start(openType string, how options, log io.Writer) (*node.Node, error) {
 	return node.Start(cfg)
 }
 
-// work is a worker, which stops in order at a signal.
+// work is a server or a worker, which stops in order at a signal.
 func work(ctx context.Context, how options) error {
-	n, err := start("worker", how, os.Stderr)
+	n, err := start(how, os.Stderr)
 	if err != nil {
 		return err
 	}

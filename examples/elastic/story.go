@@ -16,7 +16,11 @@ import (
 	"github.com/gendac/gendac/examples/stage"
 )
 
-const patience = 40 * time.Second // for whatever should happen soon
+const (
+	patience  = 40 * time.Second // for whatever should happen soon
+	servers   = 3
+	processes = servers + 12 // that the story starts
+)
 
 // A story starts and stops workers, and watches the cluster from a front end in its own process.
 type story struct {
@@ -24,6 +28,8 @@ type story struct {
 	dir     string // of the logs
 	began   time.Time
 	started int
+	ports   []string // free addresses
+	servers []worker
 	workers []worker // that run, the oldest first
 	teller  *node.Node
 }
@@ -41,7 +47,7 @@ func tell(ctx context.Context, how options) error {
 	}
 	s := &story{how: how, dir: dir, began: time.Now()}
 	defer func() {
-		for _, w := range s.workers {
+		for _, w := range slices.Concat(s.workers, s.servers) {
 			w.Kill()
 		}
 	}()
@@ -57,14 +63,23 @@ func (s *story) play(ctx context.Context) error {
 		return err
 	}
 	defer log.Close()
-	if err := s.grow(3); err != nil {
+	if s.ports, err = stage.FreePorts(processes); err != nil {
 		return err
 	}
-	if s.teller, err = start("teller", options{cluster: s.how.cluster, bind: "127.0.0.1:0", consul: s.how.consul, join: s.addrs()}, log); err != nil {
+	for i := range servers {
+		if err := s.spawn(&s.servers, "server", fmt.Sprintf("s%d", i+1)); err != nil {
+			return err
+		}
+	}
+	teller := options{cluster: s.how.cluster, openType: "teller", bind: "127.0.0.1:0", consul: s.how.consul, join: s.addrs()}
+	if s.teller, err = start(teller, log); err != nil {
 		return err
 	}
 	defer func() { _ = s.teller.Stop(context.Background(), node.Force()) }() // if the story goes wrong
-	if err := s.settle(ctx, "three processes start"); err != nil {
+	if err := s.settle(ctx, "three servers start"); err != nil {
+		return err
+	}
+	if err := s.change(ctx, 3, 0, "three workers start"); err != nil {
 		return err
 	}
 	l := &ledger{accounts: entity.In("accounts", s.teller.Active), balances: map[string]int64{}}
@@ -77,7 +92,16 @@ func (s *story) play(ctx context.Context) error {
 	err = s.resize(ctx)
 	unload()
 	<-unloaded
-	if err := errors.Join(err, l.audit()); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := s.change(ctx, 0, len(s.workers), "all workers stop"); err != nil {
+		return err
+	}
+	if err := s.change(ctx, 1, 0, "one starts for the audit"); err != nil {
+		return err
+	}
+	if err := l.audit(); err != nil {
 		return err
 	}
 	s.say("%d deposits, none failed and none is lost; the slowest took %v", l.deposits, l.slowest.Round(time.Millisecond))
@@ -89,59 +113,53 @@ func (s *story) play(ctx context.Context) error {
 
 // resize is what happens under load.
 func (s *story) resize(ctx context.Context) error {
-	if err := s.grow(5); err != nil {
+	if err := s.change(ctx, 5, 0, "five more start"); err != nil {
 		return err
 	}
-	if err := s.settle(ctx, "five more start"); err != nil {
-		return err
-	}
-	if err := s.shrink(ctx, 5); err != nil {
-		return err
-	}
-	if err := s.settle(ctx, "the five oldest stop at once"); err != nil {
+	if err := s.change(ctx, 0, 5, "the five oldest stop at once"); err != nil {
 		return err
 	}
 	for _, old := range slices.Clone(s.workers) {
-		if err := s.grow(1); err != nil {
-			return err
-		}
-		if err := s.shrink(ctx, 1); err != nil {
-			return err
-		}
-		if err := s.settle(ctx, old.name+" is replaced"); err != nil {
+		if err := s.change(ctx, 1, 1, old.name+" is replaced"); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// grow starts workers.
-func (s *story) grow(n int) error {
-	addrs, err := stage.FreePorts(n)
-	if err != nil {
+// change starts some workers, stops the oldest, and waits until the cluster has settled.
+func (s *story) change(ctx context.Context, more, fewer int, what string) error {
+	for range more {
+		s.started++
+		if err := s.spawn(&s.workers, "worker", fmt.Sprintf("w%d", s.started)); err != nil {
+			return err
+		}
+	}
+	if err := s.shrink(ctx, fewer); err != nil {
 		return err
 	}
-	for _, addr := range addrs {
-		s.started++
-		w := worker{name: fmt.Sprintf("w%d", s.started), addr: addr}
-		founds := s.started == 1 && s.how.consul == ""
-		w.Process, err = stage.Spawn(w.name, filepath.Join(s.dir, w.name+".log"), nil,
-			"-worker", w.name, "-bind", addr, "-cluster", s.how.cluster, "-consul", s.how.consul, "-join", s.addrs(), fmt.Sprint("-found=", founds))
-		if err != nil {
-			return err
-		}
-		s.workers = append(s.workers, w)
-	}
-	return nil
+	return s.settle(ctx, what)
 }
 
-// addrs are where a new process finds the others without Consul, the youngest first.
+// spawn starts a process, and adds it to a list.
+func (s *story) spawn(to *[]worker, openType, name string) (err error) {
+	w, founds := worker{name: name, addr: s.ports[0]}, len(s.servers) == 0 && s.how.consul == ""
+	s.ports = s.ports[1:]
+	w.Process, err = stage.Spawn(name, filepath.Join(s.dir, name+".log"), nil, "-worker", name, "-type", openType,
+		"-bind", w.addr, "-cluster", s.how.cluster, "-consul", s.how.consul, "-join", s.addrs(), fmt.Sprint("-found=", founds))
+	if err == nil {
+		*to = append(*to, w)
+	}
+	return err
+}
+
+// addrs are where a new process finds the servers without Consul.
 func (s *story) addrs() string {
 	if s.how.consul != "" {
 		return ""
 	}
 	var addrs []string
-	for _, w := range slices.Backward(s.workers) {
+	for _, w := range s.servers {
 		addrs = append(addrs, w.addr)
 	}
 	return strings.Join(addrs, ",")
@@ -177,7 +195,7 @@ func (s *story) settle(ctx context.Context, what string) error {
 	}
 }
 
-// shares says how many units run on each worker, and how many workers vote.
+// shares says how many units run on each worker, and how many members vote.
 func (s *story) shares() (text string, settled bool) {
 	status, units, running, voters := s.teller.Status(), map[string]int{}, 0, 0
 	for _, g := range status.Groups {
@@ -191,7 +209,11 @@ func (s *story) shares() (text string, settled bool) {
 			voters++
 		}
 	}
-	settled = running == len(status.Groups) && len(status.Members) == len(s.workers)+1 && voters == min(len(s.workers), 5) && !status.Changing
+	complete := len(status.Members) == servers+len(s.workers)+1 && voters == servers && !status.Changing
+	if len(s.workers) == 0 {
+		return fmt.Sprintf("no worker runs, and %d vote", voters), complete && running == 0
+	}
+	settled = complete && running == len(status.Groups)
 	for _, w := range s.workers {
 		text += fmt.Sprintf("%s has %d, ", w.name, units[w.name])
 		settled = settled && units[w.name] >= running/len(s.workers)
