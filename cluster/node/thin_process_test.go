@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/gdict"
@@ -68,5 +69,23 @@ func TestTheAdminAPIWorksOnAThinMember(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "thin member") {
 			t.Errorf("%s: %v", what, err)
 		}
+	}
+}
+
+func TestAThinMemberProvesItsRevisionAndIsThinAgain(t *testing.T) {
+	t.Parallel()
+	f := newFleet(t, thinShop)
+	join := []string{f.addr()}
+	f.start(node.Config{Name: "s1", Type: "server", Bind: join[0], Bootstrap: true})
+	worker := f.start(node.Config{
+		Name: "w1", Type: "worker", Bind: "127.0.0.1:0", Join: join, Admin: "127.0.0.1:0", Labels: map[string]string{"gendac/revision": "a"},
+	})
+	f.until("the revision is proven", func() bool {
+		readiness, _ := admin.Client{Addr: worker.Admin()}.Proven(t.Context())
+		return readiness.Ready
+	})
+	f.until("the worker follows no reports", func() bool { return !worker.Dict().View().Follows("gendac/report/") })
+	if _, err := worker.Role("till", app.Active); err != nil {
+		t.Error(err)
 	}
 }
