@@ -93,6 +93,15 @@ func (l *ledger) holds(c *Cluster) error {
 	l.over = true
 	l.mu.Unlock()
 	l.wg.Wait()
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	defer cancel()
+	for _, m := range c.Members() { // so that all are compared at one instant: a thin member would ask the leader, which takes time
+		stop, err := m.Dict().Follow(ctx, "")
+		if err != nil {
+			return fmt.Errorf("%s: %w", m.Name(), err)
+		}
+		defer stop()
+	}
 	actorstest.Sleep(time.Second)
 	for waited := time.Duration(0); waited < time.Second && !sameRevision(c); waited += 10 * time.Millisecond {
 		actorstest.Sleep(10 * time.Millisecond) // a write of the cluster itself is on its way
