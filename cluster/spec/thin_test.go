@@ -44,8 +44,16 @@ func TestUnitsForOtherMembersEqualThoseMadeAnew(t *testing.T) {
 			}
 		}
 		for _, name := range []model.Unit{
-			{}, {Group: "one", Copy: "1"}, {Group: "some"}, {Group: "some", Copy: "0"}, {Group: "some", Copy: "01"}, {Group: "some", Copy: "4"},
-			{Group: "last", Copy: "3"}, {Group: "last", Copy: "-9"}, {Group: "each"}, {Group: "each", Copy: "w3"},
+			{},
+			{Group: "one", Copy: "1"},
+			{Group: "some"},
+			{Group: "some", Copy: "0"},
+			{Group: "some", Copy: "01"},
+			{Group: "some", Copy: "4"},
+			{Group: "last", Copy: "3"},
+			{Group: "last", Copy: "-9"},
+			{Group: "each"},
+			{Group: "each", Copy: "w3"},
 		} {
 			if found, is := units.Find(name); is {
 				t.Errorf("with %q, %v is found as %v", names, name, found.Name)
