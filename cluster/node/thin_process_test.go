@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/gdict"
@@ -26,9 +27,9 @@ groups: [{name: till, types: [worker], run: [till]}]
 func TestTheAdminAPIWorksOnAThinMember(t *testing.T) {
 	t.Parallel()
 	f, ctx := newFleet(t, thinShop), t.Context()
-	join := []string{f.addr()}
+	join := []string{rig.Addr(f)}
 	server := f.start(node.Config{Name: "s1", Type: "server", Bind: join[0], Bootstrap: true})
-	worker := node.Config{Name: "w1", Type: "worker", Bind: f.addr(), Join: join, DataDir: t.TempDir()}
+	worker := node.Config{Name: "w1", Type: "worker", Bind: rig.Addr(f), Join: join, DataDir: t.TempDir()}
 	first := f.start(worker)
 	f.until("the server is ready", func() bool { return server.Ready(ctx) == nil && server.Specification().Number > 0 })
 	front := f.start(node.Config{Name: "f1", Type: "web", Cluster: "shop", Bind: "127.0.0.1:0", Join: join, Admin: "127.0.0.1:0"})
@@ -75,7 +76,7 @@ func TestTheAdminAPIWorksOnAThinMember(t *testing.T) {
 func TestAThinMemberProvesItsRevisionAndIsThinAgain(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, thinShop)
-	join := []string{f.addr()}
+	join := []string{rig.Addr(f)}
 	f.start(node.Config{Name: "s1", Type: "server", Bind: join[0], Bootstrap: true})
 	worker := f.start(node.Config{
 		Name: "w1", Type: "worker", Bind: "127.0.0.1:0", Join: join, Admin: "127.0.0.1:0", Labels: map[string]string{"gendac/revision": "a"},
