@@ -68,6 +68,18 @@ func TestATypedViewWritesAndReads(t *testing.T) {
 	if rev, err := prices.StoreIfMissing(ctx, "eur", price{}); err != nil || rev != d.View().Rev() {
 		t.Errorf("stored where there was none: %d, %v", rev, err)
 	}
+	stop, err := prices.Follow(ctx)
+	if err != nil || !prices.View().Follows("eur") {
+		t.Fatalf("a whole copy does not follow its keys: %v", err)
+	}
+	defer stop()
+	var keys []string
+	for entry, err := range prices.View().ScanContext(ctx, Range[string]{}) {
+		keys = append(keys, fmt.Sprint(entry.Key, " ", err))
+	}
+	if !slices.Contains(keys, "eur <nil>") {
+		t.Errorf("scanned %q", keys)
+	}
 	if rev, err := prices.Erase(ctx, "eur"); err != nil || rev != d.View().Rev() {
 		t.Errorf("erased at %d, %v", rev, err)
 	}

@@ -166,6 +166,37 @@ func (v View[K, V]) Scan(r Range[K]) iter.Seq2[Entry[K, V], error] {
 	}
 }
 
+// ScanContext is Scan that yields the error of gdict.View.ScanContext, where Scan would wait for a leader.
+func (v View[K, V]) ScanContext(ctx context.Context, r Range[K]) iter.Seq2[Entry[K, V], error] {
+	return func(yield func(Entry[K, V], error) bool) {
+		encoded, err := v.dict.encodeRange(r)
+		if err != nil {
+			yield(Entry[K, V]{}, err)
+			return
+		}
+		for raw, err := range v.view.ScanContext(ctx, encoded) {
+			if err != nil {
+				yield(Entry[K, V]{}, err)
+				return
+			}
+			if !yield(v.dict.decode(raw)) {
+				return
+			}
+		}
+	}
+}
+
+// Follows is gdict.View.Follows. It is false for a key that cannot be encoded.
+func (v View[K, V]) Follows(key K) bool {
+	encoded, err := v.dict.Key(key)
+	return err == nil && v.view.Follows(encoded)
+}
+
+// Follow is gdict.Dict.Follow of these entries.
+func (d *Dict[K, V]) Follow(ctx context.Context) (stop func(), err error) {
+	return d.dict.Follow(ctx, d.prefix)
+}
+
 func (d *part[K, V]) encodeRange(r Range[K]) (encoded gdict.Range, err error) {
 	encoded = gdict.Range{Prefix: d.prefix, Limit: r.Limit, Reverse: r.Reverse}
 	if r.Prefix != nil {
