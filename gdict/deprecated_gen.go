@@ -871,6 +871,34 @@ func (v TypedView[K, V]) Scan(r Span[K]) iter.Seq2[Item[K, V], error] {
 	}
 }
 
+func (v TypedView[K, V]) ScanContext(ctx context.Context, r Span[K]) iter.Seq2[Item[K, V], error] {
+	return func(yield func(Item[K, V], error) bool) {
+		encoded, err := v.dict.encodeRange(r)
+		if err != nil {
+			yield(Item[K, V]{}, err)
+			return
+		}
+		for raw, err := range v.view.ScanContext(ctx, encoded) {
+			if err != nil {
+				yield(Item[K, V]{}, err)
+				return
+			}
+			if !yield(v.dict.decode(raw)) {
+				return
+			}
+		}
+	}
+}
+
+func (v TypedView[K, V]) Follows(key K) bool {
+	encoded, err := v.dict.Key(key)
+	return err == nil && v.view.Follows(encoded)
+}
+
+func (d *Typed[K, V]) Follow(ctx context.Context) (stop func(), err error) {
+	return d.dict.Follow(ctx, d.prefix)
+}
+
 func (d *typed_part[K, V]) encodeRange(r Span[K]) (encoded Range, err error) {
 	encoded = Range{Prefix: d.prefix, Limit: r.Limit, Reverse: r.Reverse}
 	if r.Prefix != nil {
