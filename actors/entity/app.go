@@ -82,8 +82,9 @@ func callingPackage() string {
 type application struct {
 	props   *actor.Props
 	config  Config
-	release string   // the import path of the package that has called App
-	givenUp sync.Map // a departure for each activeOn whose unit was given up for want of its store
+	release string             // the import path of the package that has called App
+	handled map[string]*goType // by name, the messages of a Kind's handlers
+	givenUp sync.Map           // a departure for each activeOn whose unit was given up for want of its store
 }
 
 // activeOn names an instance on one member.

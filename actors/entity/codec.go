@@ -37,3 +37,11 @@ func unpack(name string, body []byte, release string) (any, error) {
 	}
 	return process.Encoded{Type: name, Data: body}.Decode()
 }
+
+// unpackAs is unpack for a reader that expects a type, which may be nil. Other packages may have types of the same name.
+func unpackAs(expected *goType, name string, body []byte, release string) (any, error) {
+	if expected != nil && expected.name == name {
+		return expected.decode(body)
+	}
+	return unpack(name, body, release)
+}

@@ -1,6 +1,7 @@
 // Package entity runs one actor for each key, on one member at a time, with its state.
 //
-// Write a genserver, a genstatem or a plain actor that calls [Entity.Keep] when it starts. Register it with [App] as the only application
+// The shortest way is a struct for the state and a function for each request: see [Of], and package cluster/program, which runs them.
+// Or write a genserver, a genstatem or a plain actor that calls [Entity.Keep] when it starts. Register it with [App] as the only application
 // of a group, whose copies share the keys. On any member, get the group with [In] and send to a key with [Ask], [AskOnce] or [Group.Tell],
 // or with [Call], [CallOnce] or [Group.Cast] for protobuf messages. Within an entity, [Entity.Send] sends durable messages and reminders.
 //

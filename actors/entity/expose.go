@@ -47,8 +47,9 @@ func init() {
 
 // An Exposure is the requests that callers outside of the cluster may make of a group.
 type Exposure struct {
-	types map[string]reflect.Type // by full and by short name
-	names []string                // the full names, sorted
+	types    map[string]reflect.Type // by full and by short name
+	names    []string                // the full names, sorted
+	requests []any
 }
 
 // Expose lists requests for Config.Exposed. Each is a value of a registered type or a protobuf message; its content does not matter.
@@ -58,7 +59,7 @@ type Exposure struct {
 // A caller names a request as Register or protobuf does, such as "wallet.Deposit". The part after the last dot is enough, unless two
 // of the requests share it. Expose panics for a value of any other type, so call it after Register.
 func Expose(requests ...any) *Exposure {
-	e := &Exposure{types: map[string]reflect.Type{}}
+	e := &Exposure{types: map[string]reflect.Type{}, requests: slices.Clone(requests)}
 	for _, request := range requests {
 		name, err := TypeName(request)
 		if err != nil {
@@ -130,7 +131,7 @@ func (a *application) decode(name string, body []byte) (any, error) {
 	if isJSON(name) {
 		return a.config.Exposed.decode(name[len(jsonPrefix):], body)
 	}
-	msg, err := unpack(name, body, a.release)
+	msg, err := unpackAs(a.handled[name], name, body, a.release)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", process.ErrUnsupported, err)
 	}

@@ -28,7 +28,7 @@ const (
 // call is Call, or CallOnce if there is an id.
 func call[R any](ctx context.Context, g *Group, key, id string, msg any) (R, error) {
 	var none R
-	value, err := g.send(ctx, key, id, msg, false)
+	value, err := g.send(ctx, key, id, msg, reflect.TypeFor[R]())
 	if err != nil {
 		return none, err
 	}
@@ -40,7 +40,7 @@ func call[R any](ctx context.Context, g *Group, key, id string, msg any) (R, err
 }
 
 func (g *Group) cast(ctx context.Context, key string, msg any) error {
-	_, err := g.send(ctx, key, "", msg, true)
+	_, err := g.send(ctx, key, "", msg, nil)
 	return err
 }
 
@@ -54,8 +54,9 @@ type sending struct {
 	doubtful  time.Time // when the first attempt began that may have been handled
 }
 
-// send returns what the entity has answered.
-func (g *Group) send(ctx context.Context, key, id string, msg any, cast bool) (any, error) {
+// send returns what the entity has answered. A cast has no type of reply.
+func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect.Type) (any, error) {
+	cast := reply == nil
 	if err := checkKey(key, id); err != nil {
 		return nil, err
 	}
@@ -84,7 +85,7 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, cast bool) (a
 	case len(r.Error) > 0:
 		return nil, process.UnmarshalError(r.Error)
 	}
-	value, err := unpack(process.TypeName(r.Type), r.Body, releaseOf(r.Type, msg))
+	value, err := unpackAs(registry.of(reply), process.TypeName(r.Type), r.Body, releaseOf(r.Type, msg))
 	if err != nil {
 		return nil, fmt.Errorf("%w: from the entity %q: %w", process.ErrBadReply, key, err)
 	}

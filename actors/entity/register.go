@@ -3,17 +3,21 @@ package entity
 import (
 	"fmt"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 )
 
 // Register lets values of T be messages and replies of entities, beside protobuf messages. They travel and are stored as JSON under the
 // name, so keep the name when you rename the type. Call Register in an init function, on every member. T and *T are different types.
-// Strings, []byte, bool, int, int64, uint64 and float64 are registered already.
+// Strings, []byte, bool, int, int64, uint64 and float64 are registered already. OnCall and OnMessage register their types, and Register
+// can give those another name.
 //
 //	func init() { entity.Register[Deposit]("wallet.Deposit") }
 //
@@ -21,7 +25,23 @@ import (
 // whose import path is nearest to that of the package which has called App.
 //
 // Register panics if the name is empty, if the name or T is registered otherwise, or if JSON would lose a field of T.
-func Register[T any](name string) {
+func Register[T any](name string) { registry.add(newGoType[T](name)) }
+
+// qualifier matches the package before the name of a type, in the text of reflect.Type.String.
+var qualifier = regexp.MustCompile(`[^\s\[\](){},;*]+\.`)
+
+// derive registers T under its own name, unless it has a name or needs none. The name has no package, so that code can move to another.
+func derive[T any]() {
+	t := reflect.TypeFor[T]()
+	if t.Kind() == reflect.Interface || t.Implements(reflect.TypeFor[proto.Message]()) || registry.of(t) != nil {
+		return
+	}
+	derived := newGoType[T](strings.TrimPrefix(qualifier.ReplaceAllString(t.String(), ""), "*"))
+	derived.isDerived = true
+	registry.add(derived)
+}
+
+func newGoType[T any](name string) *goType {
 	t := reflect.TypeFor[T]()
 	if name == "" || len(name) > maxTypeName || t.Kind() == reflect.Interface {
 		panic(fmt.Sprintf("entity: Register[%v](%.40q): give a concrete type, and a name of 1 to %d bytes", t, name, maxTypeName))
@@ -29,7 +49,7 @@ func Register[T any](name string) {
 	if err := statecodec.Check(new(T)); err != nil {
 		panic(fmt.Sprintf("entity: Register[%v]: %v", t, err))
 	}
-	registry.add(&goType{
+	return &goType{
 		name: goPrefix + name,
 		t:    t,
 		encode: func(msg any) ([]byte, error) {
@@ -41,7 +61,7 @@ func Register[T any](name string) {
 			err := statecodec.Unmarshal(body, &value)
 			return value, err
 		},
-	})
+	}
 }
 
 func init() {
@@ -65,12 +85,14 @@ type goType struct {
 	t      reflect.Type
 	encode func(msg any) ([]byte, error)
 	decode func(body []byte) (any, error)
+
+	isDerived bool // a handler has named it. Other types may have that name too, and Register may give it another
 }
 
 type goTypes struct {
 	adding sync.Mutex
 	byType sync.Map // reflect.Type to *goType
-	byName sync.Map // string to []*goType; only in a test are there several
+	byName sync.Map // string to []*goType; there are several of a derived name, and in a test
 }
 
 var registry goTypes
@@ -78,22 +100,36 @@ var registry goTypes
 func (r *goTypes) add(next *goType) {
 	r.adding.Lock()
 	defer r.adding.Unlock()
-	others := r.named(next.name)
-	if sameType, has := r.byType.Load(next.t); has {
-		others = []*goType{sameType.(*goType)}
+	switch former := r.of(next.t); {
+	case former == nil:
+	case next.isDerived, !former.isDerived && former.name == next.name:
+		return
+	case !former.isDerived:
+		panic(next.clashWith(former))
+	default:
+		r.byName.Store(former.name, slices.DeleteFunc(slices.Clone(r.named(former.name)), func(known *goType) bool { return known == former }))
 	}
+	others := r.named(next.name)
 	for _, other := range others {
-		if other.t == next.t && other.name == next.name {
-			return
-		}
 		theirs, ours := packageOf(other.t), packageOf(next.t)
 		isOtherRelease := testing.Testing() && theirs != ours && theirs != "" && ours != ""
-		if !isOtherRelease {
-			panic(fmt.Sprintf("entity: Register[%v](%q): %v is registered as %q", next.t, next.name[len(goPrefix):], other.t, other.name[len(goPrefix):]))
+		if !isOtherRelease && !other.isDerived && !next.isDerived {
+			panic(next.clashWith(other))
 		}
 	}
 	r.byType.Store(next.t, next)
 	r.byName.Store(next.name, append(slices.Clone(others), next))
+}
+
+func (t *goType) clashWith(other *goType) string {
+	return fmt.Sprintf("entity: Register[%v](%q): %v is registered as %q", t.t, t.name[len(goPrefix):], other.t, other.name[len(goPrefix):])
+}
+
+// of returns nil for a type that is not registered.
+func (r *goTypes) of(t reflect.Type) *goType {
+	found, _ := r.byType.Load(t)
+	known, _ := found.(*goType)
+	return known
 }
 
 func (r *goTypes) named(name string) []*goType {
@@ -132,11 +168,11 @@ func nearest(types []*goType, release string) (best *goType) {
 }
 
 func (r *goTypes) find(t reflect.Type) (*goType, error) {
-	known, is := r.byType.Load(t)
-	if !is {
-		return nil, fmt.Errorf("%v is no protobuf message, and was not given to entity.Register", t)
+	known := r.of(t)
+	if known == nil {
+		return nil, fmt.Errorf("%v is no protobuf message, and was not given to entity.Register or to a handler of entity.Of", t)
 	}
-	return known.(*goType), nil
+	return known, nil
 }
 
 // packGo is pack for a value that is no protobuf message.
@@ -154,14 +190,14 @@ func isGo(name string) bool { return strings.HasPrefix(name, goPrefix) }
 func unpackGo(name string, body []byte, release string) (any, error) {
 	switch types := registry.named(name); len(types) {
 	case 0:
-		return nil, fmt.Errorf("this member has not given a type %.200q to entity.Register", name[len(goPrefix):])
+		return nil, fmt.Errorf("this member has not given a type %.200q to entity.Register or to a handler", name[len(goPrefix):])
 	case 1:
 		return types[0].decode(body)
 	default:
 		if known := nearest(types, release); known != nil {
 			return known.decode(body)
 		}
-		return nil, fmt.Errorf("%s and %s both register %q, and %s belongs to neither: call entity.App in a package of each release",
+		return nil, fmt.Errorf("%s and %s both register %q, and %s belongs to neither: call entity.App in the package of the one that is meant",
 			packageOf(types[0].t), packageOf(types[1].t), name[len(goPrefix):], release)
 	}
 }

@@ -106,6 +106,12 @@ func (k *Kept) Record() ([]byte, error) {
 	return k.record, nil
 }
 
+// Revert sets the variable to what it was at the latest Record, or else at Load. Fields that are not stored become zero.
+func (k *Kept) Revert() error {
+	reflect.ValueOf(k.state).Elem().SetZero()
+	return Unmarshal(k.encoded, k.state)
+}
+
 // isBlank reports whether the next Load gives the present value without a record.
 func (k *Kept) isBlank(encoded []byte) bool {
 	return k.initialEmpty && (bytes.Equal(encoded, k.initial) || k.isZero())

@@ -1,0 +1,99 @@
+package entity
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity/internal/statecodec"
+	"github.com/gendac/gendac/behaviours/genserver"
+)
+
+// A Kind is the entities of one group: its name, their code and their Config. Give it to program.Main, or give its App to a member.
+// Change its fields before that.
+type Kind struct {
+	// Config is as for App. Of turns Batch on, and exposes every request that has a handler.
+	Config Config
+	// Migrations convert stored state of former types, the oldest first: see Entity.KeepVersion. They are for a Kind from Of.
+	Migrations []Migration
+
+	group    string
+	release  string         // the import path of the package that has made it
+	messages []reflect.Type // that have a handler
+	props    func([]Migration) *actor.Props
+}
+
+// Of makes a kind of entities from a function for each message. An entity's state is an S, which starts as the zero value and is stored
+// as Entity.Keep stores it. The name of the group is part of the stored keys: under another name the entities begin without state.
+//
+//	var accounts = entity.Of("accounts", entity.OnCall(deposit), entity.OnMessage(credit))
+//
+// Each entity is a genserver. So a genserver or genstatem of your own, which keeps an S, can take its place on the same data.
+//
+// Of panics if there is no handler, if two handlers have the same message, or if JSON would lose a field of S.
+func Of[S any](group string, handlers ...Handler[S]) *Kind {
+	if err := statecodec.Check(new(S)); err != nil {
+		panic(fmt.Sprintf("entity: Of(%q): the state %v: %v", group, reflect.TypeFor[S](), err))
+	}
+	if len(handlers) == 0 || slices.ContainsFunc(handlers, func(h Handler[S]) bool { return h.handle == nil }) {
+		panic(fmt.Sprintf("entity: Of(%q): give handlers from OnCall or OnMessage", group))
+	}
+	k := &Kind{group: group, release: callingPackage()}
+	byMessage := map[reflect.Type]Handler[S]{}
+	var requests []any
+	for _, h := range handlers {
+		if _, isTaken := byMessage[h.message]; isTaken {
+			panic(fmt.Sprintf("entity: Of(%q): %v has two handlers", group, h.message))
+		}
+		byMessage[h.message] = h
+		k.messages = append(k.messages, h.message)
+		if h.request != nil {
+			requests = append(requests, h.request)
+		}
+	}
+	k.Config = Config{Batch: true, Exposed: Expose(requests...)}
+	k.props = func(migrations []Migration) *actor.Props {
+		return genserver.Props(func() genserver.Server { return &typedServer[S]{handlers: byMessage, migrations: migrations} })
+	}
+	return k
+}
+
+// OfProps makes a kind of entities that are genservers, genstatems or plain actors: see App. It panics if props is nil.
+func OfProps(group string, props *actor.Props, c Config) *Kind {
+	if props == nil {
+		panic(fmt.Sprintf("entity: OfProps(%q, nil, ...): give the Props of one entity", group))
+	}
+	return &Kind{Config: c, group: group, release: callingPackage(), props: func(migrations []Migration) *actor.Props {
+		if len(migrations) > 0 {
+			panic(fmt.Sprintf("entity: OfProps(%q) has Migrations: its actor has to give them to KeepVersion", group))
+		}
+		return props
+	}}
+}
+
+// Group returns the name of the group.
+func (k *Kind) Group() string { return k.group }
+
+// App returns the application of the group, for an app.Registry. It panics if a field of Config is negative, or if two messages with
+// handlers have the same name.
+func (k *Kind) App() func() app.App {
+	c := k.Config.filled()
+	if c.Exposed != nil {
+		c.Exposed = Expose(c.Exposed.requests...) // an init function may have given them other names since
+	}
+	a := &application{props: k.props(slices.Clone(k.Migrations)), config: c, release: k.release, handled: map[string]*goType{}}
+	for _, message := range k.messages {
+		known, err := registry.find(message)
+		if err != nil {
+			continue // a protobuf message
+		}
+		if other := a.handled[known.name]; other != nil {
+			panic(fmt.Sprintf("entity: Of(%q): %v and %v have the same name: give one of them another with Register", k.group, other.t, known.t))
+		}
+		a.handled[known.name] = known
+	}
+	return func() app.App { return &host{application: a} }
+}
