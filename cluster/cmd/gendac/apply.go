@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/nodecmd"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -47,7 +48,7 @@ Removed applications stop before anything replaces them. "gendac spec rollback" 
 		Example: "  gendac apply -f cluster.yaml --dry-run\n  gendac apply -f cluster.yaml --reason \"a third copy\"",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, err := load(file, warnOnStderr(cmd))
+			s, err := nodecmd.Load(file, warnOnStderr(cmd))
 			if err != nil {
 				return err
 			}

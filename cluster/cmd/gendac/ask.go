@@ -14,11 +14,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/nodecmd"
 )
 
 // adminFlag adds the address of the member to ask; the environment may hold it for a whole shell session.
 func adminFlag(cmd *cobra.Command, addr *string) {
-	cmd.Flags().StringVar(addr, "admin", cmp.Or(os.Getenv("GENDAC_ADMIN"), nearSocket()),
+	cmd.Flags().StringVar(addr, "admin", cmp.Or(os.Getenv("GENDAC_ADMIN"), nodecmd.NearSocket()),
 		"member to ask: unix:PATH, HOST:PORT or https://HOST:PORT (also $GENDAC_ADMIN; default: the one here)")
 	cmd.Flag("admin").DefValue = "" // it depends on who asks
 }

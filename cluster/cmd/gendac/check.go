@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gendac/gendac/cluster/internal/nodecmd"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -33,7 +34,7 @@ each_member written out in the general form.`,
 			if expand {
 				warn = warnOnStderr(cmd)
 			}
-			s, err := load(file, warn)
+			s, err := nodecmd.Load(file, warn)
 			if err != nil {
 				return err
 			}
@@ -114,22 +115,6 @@ func specFlag(cmd *cobra.Command, file *string) {
 	if err := cmd.MarkFlagRequired("file"); err != nil {
 		panic(err) // the flag is defined one line above
 	}
-}
-
-// load reads a specification; whatever is wrong with it is a matter of usage.
-func load(file string, warn func(string)) (*spec.Spec, error) {
-	text, err := spec.ReadFile(file) // once, as it may be a pipe
-	if err != nil {
-		return nil, usage("%w", err)
-	}
-	s, err := spec.Parse(text)
-	if err != nil {
-		return nil, usage("%s: %w", file, err)
-	}
-	for _, warning := range spec.LintYAML(text) {
-		warn(warning)
-	}
-	return s, nil
 }
 
 func warnOnStderr(cmd *cobra.Command) func(string) {

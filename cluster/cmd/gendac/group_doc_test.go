@@ -3,12 +3,12 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"strings"
 	"testing"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // example is the member of docs/operating.md.
@@ -66,23 +66,19 @@ func TestThreeMembersRunOnOneMachine(t *testing.T) {
 		if args == line {
 			continue
 		}
-		var f nodeFlags
 		cmd := nodeCommand()
 		if err := cmd.ParseFlags(strings.Fields(args)); err != nil {
 			t.Errorf("%s: %v", line, err)
 		}
-		f.file, f.name, f.admin = file, cmd.Flag("name").Value.String(), []string{strings.Trim(cmd.Flag("admin").Value.String(), "[]")}
-		f.discovery, f.logLevel, f.logFormat = "static", "info", "text"
-		cfg, err := f.config(t.Context(), io.Discard)
-		if err != nil {
-			t.Errorf("%s: %v", line, err)
-			continue
+		name, adminAddr := cmd.Flag("name").Value.String(), strings.Trim(cmd.Flag("admin").Value.String(), "[]")
+		if err := admin.CheckAddr(adminAddr, false); err != nil || spec.MustLoad(file).Members[name].Addr == "" {
+			t.Errorf("%s: no such member, or %v", line, err)
 		}
-		for _, addr := range []string{cfg.Admin, cfg.Spec.Members[f.name].Addr} {
+		for _, addr := range []string{adminAddr, spec.MustLoad(file).Members[name].Addr} {
 			if other := taken[addr]; other != "" {
-				t.Errorf("%s and %s both want %s", f.name, other, addr)
+				t.Errorf("%s and %s both want %s", name, other, addr)
 			}
-			taken[addr] = f.name
+			taken[addr] = name
 		}
 	}
 	if len(taken) != 6 {

@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/nodecmd"
 	"github.com/gendac/gendac/cluster/node"
 )
 
@@ -37,7 +38,7 @@ func (idle) Start(*app.Context, app.Start) error { return nil }
 
 // runProgram runs until it is killed.
 func runProgram(args []string) error {
-	s, err := load(args[2], func(string) {})
+	s, err := nodecmd.Load(args[2], func(string) {})
 	if err != nil {
 		return err
 	}

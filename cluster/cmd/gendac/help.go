@@ -2,11 +2,9 @@ package main
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 )
 
 // sampleArguments fill in a usage line.
@@ -52,38 +50,4 @@ func addBuiltins(root *cobra.Command) {
 			return err
 		}
 	}
-}
-
-// A flagSection is a heading in the help, for the flags whose names begin with one of the prefixes.
-type flagSection struct {
-	title    string
-	prefixes []string
-}
-
-var nodeSections = []flagSection{
-	{"Flags", nil},
-	{"Network flags", []string{"bind", "advertise", "join", "discovery", "tls-"}},
-	{"Admin API flags", []string{"admin"}},
-	{"Consul flags", []string{"consul"}},
-	{"Load balancer and Kubernetes flags", []string{"agent-check", "pod"}},
-	{"Log, metrics and trace flags", []string{"log-", "metrics", "otlp-"}},
-}
-
-// sectioned lists a command's flags under headings. The first section takes those that no other does.
-func sectioned(cmd *cobra.Command, sections []flagSection) *cobra.Command {
-	cmd.SetUsageFunc(func(cmd *cobra.Command) error {
-		sets := make([]pflag.FlagSet, len(sections))
-		cmd.Flags().VisitAll(func(f *pflag.Flag) {
-			i := slices.IndexFunc(sections, func(s flagSection) bool {
-				return slices.ContainsFunc(s.prefixes, func(prefix string) bool { return strings.HasPrefix(f.Name, prefix) })
-			})
-			sets[max(i, 0)].AddFlag(f)
-		})
-		cmd.Printf("Usage:\n  %s\n\nExamples:\n%s\n", cmd.UseLine(), cmd.Example)
-		for i, s := range sections {
-			cmd.Printf("\n%s:\n%s", s.title, sets[i].FlagUsages())
-		}
-		return nil
-	})
-	return cmd
 }

@@ -37,7 +37,7 @@
 // a precondition failed or the cluster has refused it, 5 when it is not known whether the change was made, 6 when there
 // is no leader or the member is not in its group yet, 1 for everything else. An error is one line on stderr that names the thing.
 //
-// This program runs commands. To run applications written in Go, write a program that uses package cluster/node.
+// This program runs commands. To run applications written in Go, write a program that calls Main of package cluster/program.
 package main
 
 import (
@@ -46,15 +46,14 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"slices"
 	"strings"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
 	memberguard "github.com/gendac/gendac/cluster/guard"
+	"github.com/gendac/gendac/cluster/internal/nodecmd"
 )
 
 // The exit statuses are those of the admin API's refusals.
@@ -72,26 +71,12 @@ func main() {
 	if len(os.Args) > 1 && os.Args[1] == "node" {
 		memberguard.Init()
 	}
-	signals := make(chan os.Signal, 2)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	ctx, stop := context.WithCancel(context.Background())
-	go func() {
-		<-signals
-		stop()
-		endAtOnce(<-signals)
-	}()
-	os.Exit(run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
-}
-
-// endAtOnce is what a second signal does. Nothing is stopped in order: for the others this process has died.
-func endAtOnce(again os.Signal) {
-	fmt.Fprintf(os.Stderr, "gendac: a second signal (%v): ended at once, nothing was stopped in order\n", again)
-	os.Exit(exitRun)
+	os.Exit(run(nodecmd.UntilSignal("gendac"), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
 // run is the whole program without the process around it, so that tests can call it. It returns the exit status.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	if status, ok := guard(args); ok {
+	if status, ok := nodecmd.RunGuard(args); ok {
 		return status
 	}
 	root := rootCommand()
@@ -111,7 +96,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		err = explained(cmd, err)
 	}
 	status := exitStatus(err)
-	if isUsage(err) {
+	if nodecmd.IsUsage(err) {
 		status = exitUsage
 	}
 	tell(stderr, err, status, wantsJSON(cmd, args))
@@ -212,7 +197,7 @@ These variables say which member is asked, and by whom:
 		}},
 		{"Ask the cluster for something:", append(wishCommands(), switchoverCommand(), cancelCommand())},
 		{"Entities:", []*cobra.Command{callCommand(), hotCommand(), entityCommand(), keysCommand(), messagesCommand(), purgeCommand()}},
-		{"Run a member:", []*cobra.Command{initCommand(), checkCommand(), sectioned(nodeCommand(), nodeSections), aliveCommand(), preStopCommand(), stopCommand(), recloneCommand(), drillCommand()}},
+		{"Run a member:", []*cobra.Command{initCommand(), checkCommand(), nodeCommand(), aliveCommand(), preStopCommand(), stopCommand(), recloneCommand(), drillCommand()}},
 		{"The specification:", []*cobra.Command{applyCommand(), specCommand(), memberCommand()}},
 		{"Backup and migration:", []*cobra.Command{backupCommand(), restoreCommand(), migrateCommand()}},
 		{"The dictionary, and who leads:", []*cobra.Command{dictCommand(), groupCommand(), tokenCommand()}},

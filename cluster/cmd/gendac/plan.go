@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/nodecmd"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -39,7 +40,7 @@ themselves: "gendac history" has these.`,
 				return usage("plan: %w", err)
 			}
 			if file != "" {
-				if what.Spec, err = load(file, warnOnStderr(cmd)); err != nil {
+				if what.Spec, err = nodecmd.Load(file, warnOnStderr(cmd)); err != nil {
 					return err
 				}
 			}

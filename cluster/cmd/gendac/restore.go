@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader/disk"
 	"github.com/gendac/gendac/cluster/internal/archive"
+	"github.com/gendac/gendac/cluster/internal/nodecmd"
 	"github.com/gendac/gendac/cluster/node"
 )
 
@@ -82,7 +83,7 @@ func (f restoreFlags) restore(cmd *cobra.Command, progress *progressLine) (err e
 		return usage("--data is needed where gendac is installed as a service; the service uses /var/lib/gendac/CLUSTER/MEMBER")
 	}
 	if f.file != "" {
-		if f.Spec, err = load(f.file, warnOnStderr(cmd)); err != nil {
+		if f.Spec, err = nodecmd.Load(f.file, warnOnStderr(cmd)); err != nil {
 			return err
 		}
 	}
@@ -104,4 +105,9 @@ func printRestored(w io.Writer, r node.Restored) error {
 	_, err := fmt.Fprintf(w, "next: start %s, then the others with empty data directories. With %s the cluster runs, paused until \"gendac resume\"\n",
 		r.Name, count(r.Expect, "member"))
 	return err
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }

@@ -1,36 +1,17 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/remoting"
-	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/internal/nodecmd"
 )
 
-// A usageError is the caller's mistake: exit status 2.
-type usageError struct{ error }
-
-func usage(format string, args ...any) error { return usageError{fmt.Errorf(format, args...)} }
-
-func (u usageError) Unwrap() error { return u.error }
-
-func isUsage(err error) bool {
-	var badUse usageError
-	var badSpec *spec.Error
-	var badMember *member.Error
-	var badNode *node.Error
-	var badConfig *remoting.ConfigError
-	return errors.As(err, &badUse) || errors.As(err, &badSpec) || errors.As(err, &badMember) ||
-		errors.As(err, &badNode) || errors.As(err, &badConfig) || errors.Is(err, admin.ErrBadRequest)
-}
+// usage returns an error that is the caller's mistake: exit status 2.
+func usage(format string, args ...any) error { return nodecmd.Usage(format, args...) }
 
 // explained is what kept a command from starting, with the command and how it is used.
 func explained(cmd *cobra.Command, err error) error {

@@ -26,6 +26,7 @@ type Config struct {
 	Open            *Applicant           // nil for a named member
 	Joined          bool                 // Own came from the cluster, not from the user
 	ApplyFile       bool                 // see node.Config.ApplyFile
+	KeepApplied     bool                 // see node.Config.KeepApplied
 	Addressed       bool                 // the specification says where the members are
 	Discovery       string               // its kind, for the status
 	System          *actor.ActorSystem

@@ -22,6 +22,7 @@ func TestWhichFileIsNew(t *testing.T) {
 		"an apply during the rollout":             {"ac", "a", "b1 b2", Settle},
 		"and before the rollout has ended":        {"ac", "a", "a1 b1", Nothing},
 		"a file that was applied before the last": {"abc", "a", "b3 b3", Settle},
+		"a rollout after an apply":                {"ac", "a", "b2 b2", Apply},
 		"a rollback":                              {"ab", "b", "a2 a2", Apply},
 		"an upgrade with the first file":          {"ab", "", "a2 a2", Settle},
 		"an upgrade with a new file":              {"ab", "", "c2 c2", Apply},
@@ -36,8 +37,9 @@ func TestWhichFileIsNew(t *testing.T) {
 		for _, word := range strings.Fields(c.carriers) {
 			f.Carriers = append(f.Carriers, Carrier{Admitted: true, Digest: word[:1], Since: uint64(word[1] - '0')})
 		}
-		if got := JudgeFiles(f).Code; got != c.want {
-			t.Errorf("%s: code %d, want %d", name, got, c.want)
+		overrules := name == "a rollout after an apply" || name == "an upgrade with a new file"
+		if got := JudgeFiles(f); got.Code != c.want || got.Overrules != overrules {
+			t.Errorf("%s: %+v, want code %d", name, got, c.want)
 		}
 	}
 }

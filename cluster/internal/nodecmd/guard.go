@@ -1,4 +1,4 @@
-package main
+package nodecmd
 
 import (
 	"context"
@@ -65,7 +65,7 @@ func buildOf(ctx context.Context, program string) (string, error) {
 // checkRestart is node.Config.CheckRestart. Installed is the file of this program, which an upgrade may have replaced.
 func (f nodeFlags) checkRestart(ctx context.Context, installed string) error {
 	if info, err := os.Stat(f.file); f.file != "" && (err != nil || info.Mode().IsRegular()) { // a pipe cannot be read again
-		if _, err := load(f.file, func(string) {}); err != nil {
+		if _, err := Load(f.file, func(string) {}); err != nil {
 			return err
 		}
 	}
@@ -87,9 +87,9 @@ func build() string {
 	return strings.Join(strings.Fields("gendac "+version+" "+commit), " ")
 }
 
-// guard runs the hidden subcommand, if that is what args ask for. It is not a cobra command: its arguments belong to
+// RunGuard runs the hidden subcommand, if that is what args ask for. It is not a cobra command: its arguments belong to
 // somebody else and must not be parsed.
-func guard(args []string) (status int, ok bool) {
+func RunGuard(args []string) (status int, ok bool) {
 	if len(args) == 0 || args[0] != guardWord {
 		return 0, false
 	}

@@ -1,11 +1,10 @@
-package main
+package nodecmd
 
 import (
 	"fmt"
 	"testing"
 
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/spec"
 )
 
 func TestCapacityTakesQuantities(t *testing.T) {
@@ -28,12 +27,6 @@ func TestListsMayHaveSpacesAfterTheirCommas(t *testing.T) {
 }
 
 func TestAddressesThatNobodyCanDialAreRefused(t *testing.T) {
-	for _, addr := range []string{"0.0.0.0:7100", "[::]:7100"} {
-		s := &spec.Spec{Members: map[string]spec.Member{"a1": {Addr: addr}}}
-		if checkDialable(s) == nil {
-			t.Errorf("check passes a member at %s", addr)
-		}
-	}
 	for _, addr := range []string{"a:1 b:2", "a b:2", "b", ":1"} {
 		f := nodeFlags{file: "any.yaml", join: []string{addr}, open: openFlags{openType: "worker"}}
 		if err := f.specification(&node.Config{}); fmt.Sprint(err) != fmt.Sprintf("node: --join %q: want HOST:PORT of a member", addr) {

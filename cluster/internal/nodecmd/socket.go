@@ -1,4 +1,4 @@
-package main
+package nodecmd
 
 import (
 	"cmp"
@@ -46,8 +46,8 @@ func makeSocketDir(addrs []string) error {
 	return nil
 }
 
-// nearSocket is where a member is looked for by default: where this user's own would listen, or else, if only that is there, the system's.
-func nearSocket() string {
+// NearSocket is where a member is looked for by default: where this user's own would listen, or else, if only that is there, the system's.
+func NearSocket() string {
 	own, system := filepath.Join(userDir(os.Geteuid()), socketName), filepath.Join(systemDir, socketName)
 	if !exists(own) && exists(system) {
 		return admin.UnixPrefix + system

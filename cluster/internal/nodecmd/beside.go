@@ -1,0 +1,98 @@
+package nodecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/cluster/node"
+)
+
+const (
+	returnWithin  = 10 * time.Second // for Program.Run, once its context has ended
+	askEvery      = 250 * time.Millisecond
+	complainEvery = 10 * time.Second
+)
+
+// serve returns when the member is to stop or has ended, and the program's own function has returned. The error is that function's.
+func (f nodeFlags) serve(ctx context.Context, n *node.Node, log *slog.Logger) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		select {
+		case <-n.Done():
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	if f.program != nil {
+		go f.sayReady(ctx, n, log)
+	}
+	var err error
+	if f.program != nil && f.program.Run != nil {
+		err = runUntil(ctx, func() error { return f.program.Run(ctx, n) })
+	}
+	if err == nil {
+		<-ctx.Done()
+	}
+	return err
+}
+
+// runUntil returns what run does, but waits only returnWithin after the end of ctx. That end is no failure of run.
+func runUntil(ctx context.Context, run func() error) error {
+	returned := make(chan error, 1)
+	go func() { returned <- run() }()
+	var err error
+	select {
+	case err = <-returned:
+	case <-ctx.Done():
+		select {
+		case err = <-returned:
+		case <-time.After(returnWithin):
+			return fmt.Errorf("the function Run has not returned within %v after the end of its context", returnWithin)
+		}
+	}
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
+		return nil
+	}
+	return err
+}
+
+// greeter is the log for sayReady. A member for development logs only warnings by default, and still says where it is.
+func (f nodeFlags) greeter(log *slog.Logger, stderr io.Writer) *slog.Logger {
+	if f.shared == "" || f.logLevel != "warn" {
+		return log
+	}
+	f.logLevel = "info"
+	log, _ = f.logger(stderr) // the format has been checked
+	return log
+}
+
+// sayReady logs where the member can be called once it is in service, and until then what it waits for.
+func (f nodeFlags) sayReady(ctx context.Context, n *node.Node, log *slog.Logger) {
+	if f.shared != "" {
+		log.Info("starting, for development on this machine; for production give --discovery consul",
+			slog.String("member", f.name), slog.String("directory", n.DataDir()))
+	}
+	complainAt := time.Now().Add(complainEvery)
+	for err := n.Ready(ctx); err != nil; err = n.Ready(ctx) {
+		if time.Now().After(complainAt) && ctx.Err() == nil {
+			log.Warn("not ready", slog.String("member", f.name), slog.Any("reason", err))
+			complainAt = time.Now().Add(complainEvery)
+		}
+		select {
+		case <-time.After(askEvery):
+		case <-ctx.Done():
+			return
+		}
+	}
+	attrs := []any{slog.String("member", f.name), slog.String("admin", n.Admin())}
+	if strings.HasPrefix(n.Admin(), loopback+":") {
+		attrs = append(attrs, slog.String("page", "http://"+n.Admin()))
+	}
+	log.Info("ready", attrs...)
+}

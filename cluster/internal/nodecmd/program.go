@@ -1,0 +1,84 @@
+package nodecmd
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/node"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// A Program is what a user's Go program adds to the command.
+type Program struct {
+	Apps   app.Registry
+	Derive func(cluster string) (*spec.Spec, error) // the specification without -f; cluster is the flag, and may be empty
+	Run    func(context.Context, *node.Node) error  // may be nil
+}
+
+// forProgram fills in what the flags of a Go program may leave out: the specification, the type, and how members find each other.
+func (f nodeFlags) forProgram(isGiven func(flag string) bool) (_ nodeFlags, err error) {
+	if f.file == "" {
+		f.loaded, err = f.program.Derive(f.cluster)
+		f.keepApplied = !isGiven("apply-file")
+		f.applyFile = f.applyFile || f.keepApplied
+	} else {
+		f.loaded, err = Load(f.file, func(warning string) { f.warnings = append(f.warnings, warning) })
+	}
+	if err != nil {
+		return f, err
+	}
+	if _, isNamed := f.loaded.Members[f.name]; !isNamed && f.loaded.Nameless() {
+		f.open.openType = cmp.Or(f.open.openType, usualType(f.loaded))
+	}
+	placed := slices.IndexFunc(placingFlags, isGiven)
+	ofConsul := slices.IndexFunc(consulOnlyFlags, isGiven)
+	switch {
+	case !isGiven("discovery") && placed < 0 && ofConsul >= 0 && !isGiven("consul-services"):
+		return f, usage("node: --%s needs --discovery consul; without that, this process would be a cluster of its own", consulOnlyFlags[ofConsul])
+	case !isGiven("discovery") && placed < 0 && f.loaded.Nameless():
+		f.discovery = localDiscovery
+	case !isGiven("discovery"):
+		f.discovery = "static"
+	case f.discovery == localDiscovery && placed >= 0:
+		return f, usage("node: --discovery local chooses names and addresses itself: leave out --%s", placingFlags[placed])
+	case f.discovery == localDiscovery && !f.loaded.Nameless():
+		return f, usage("node: --discovery local: %s has named members; give --name", f.file)
+	}
+	return f, nil
+}
+
+// placingFlags say that a process is not to find its name and its cluster by itself.
+var placingFlags = []string{"name", "bind", "advertise", "join", "bootstrap"}
+
+var consulOnlyFlags = []string{"consul", "consul-token-file", "consul-ca", "consul-cert", "consul-datacenter", "consul-namespace"}
+
+// usualType is that of a process without --type: the one that votes, or else the only open one. It is empty if there is no such type.
+func usualType(s *spec.Spec) string {
+	open := s.OpenTypes()
+	if i := slices.IndexFunc(open, func(name string) bool { return s.MemberTypes[name].Votes }); i >= 0 {
+		return open[i]
+	}
+	if len(open) == 1 {
+		return open[0]
+	}
+	return ""
+}
+
+// withProgram is the end of config for a Go program. Its member checks the applications itself, and has guards of its own.
+func (f nodeFlags) withProgram(cfg node.Config) (_ node.Config, err error) {
+	cfg.Apps = f.program.Apps
+	if f.witness {
+		return cfg, f.checkWitness(cfg.Spec)
+	}
+	if cfg.Publisher, err = f.consul.publisher(cfg.Spec, cfg.Logger); err != nil {
+		return cfg, err
+	}
+	if f.guard != "" {
+		if cfg.CommandGuard, err = guardOf(f.guard); err != nil {
+			return cfg, err
+		}
+	}
+	return cfg, f.checkAddresses(cfg.Spec)
+}

@@ -1,0 +1,73 @@
+// Package program is the whole main function of a Go program that is a member of a cluster.
+//
+//	func main() { program.Main("bank", entity.Of("accounts", entity.OnCall(deposit))) }
+//
+// The program has the flags, log, signals, graceful stop, telemetry and admin API of "gendac node"; --help lists them. It needs no
+// specification file: it derives one, which --print-spec prints. See docs/programs.md.
+//
+//	bank                                    alone, with its state on disk; each further start on this machine adds a member
+//	bank --discovery consul                 a server: start three, with lasting disks
+//	bank --discovery consul --type worker   a worker: start any number
+//
+// For a program that has a main function of its own, there is package node.
+package program
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/cluster/guard"
+	"github.com/gendac/gendac/cluster/internal/nodecmd"
+	"github.com/gendac/gendac/cluster/node"
+)
+
+// Main runs a Program that has only entities. It does not return.
+func Main(cluster string, entities ...*entity.Kind) {
+	Program{Cluster: cluster, Entities: entities}.Main()
+}
+
+// A Program is what a member runs.
+type Program struct {
+	// Cluster is the name of the cluster, and of the directory of its state. The flags --cluster and -f replace it.
+	Cluster string
+	// Entities are run by one group each, whose application has the same name.
+	Entities []*entity.Kind
+	// Apps are further applications. Without a file, each is a singleton, in a group of its own name.
+	Apps app.Registry
+	// Run, if it is not nil, runs beside the member in every process, such as your own HTTP server. Its context ends when the member is to
+	// stop, and the member keeps serving until Run has returned, for 10 s at most. If Run returns an error before that, the member stops in
+	// order and the program exits with 1. If it returns nil, the member goes on.
+	Run func(ctx context.Context, n *node.Node) error
+}
+
+// Main runs the member until SIGINT or SIGTERM, and exits: with 0 after an orderly stop, 2 if a flag or the specification is wrong, and 1
+// for any other failure. It also parses the flags that the program has defined with package flag.
+//
+// Main panics if an entity is nil, if two applications have one name, or if one of your flags has the name of one of its own.
+func (p Program) Main() {
+	guard.Init()
+	name := filepath.Base(os.Args[0])
+	os.Exit(p.run(nodecmd.UntilSignal(name), name, os.Args[1:], os.Stdout, os.Stderr))
+}
+
+// Registry returns all applications by name, as node.Config and gendactest take them. It panics as Main does.
+func (p Program) Registry() app.Registry {
+	apps := app.Registry{}
+	for name, constructor := range p.Apps {
+		apps[name] = constructor
+	}
+	for i, kind := range p.Entities {
+		if kind == nil {
+			panic(fmt.Sprintf("program: Entities[%d] is nil: make it with entity.Of", i))
+		}
+		if _, isTaken := apps[kind.Group()]; isTaken {
+			panic(fmt.Sprintf("program: two applications are named %q", kind.Group()))
+		}
+		apps[kind.Group()] = kind.App()
+	}
+	return apps
+}
