@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -110,6 +111,8 @@ type (
 type gone struct{ id string }
 
 type shell struct {
+	hasCaughtUp atomic.Bool
+
 	Config
 	self    *actor.PID
 	born    time.Time
@@ -348,14 +351,30 @@ func (m missing) Start(*app.Context, app.Start) error {
 	return fmt.Errorf("agent: this member has no application %s: register it under this name, or give it a command", m.name)
 }
 
-// write runs in a goroutine of its own; its only result is the written event.
+// write runs in a goroutine of its own; its results are events.
 func (h *shell) write(records []store.Record, quiesced bool) {
 	if quiesced && h.BeforeQuiesced != nil {
 		h.BeforeQuiesced()
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), writeTimeout)
 	defer cancel()
-	h.system.Root.Send(h.self, written{store.Write(ctx, h.Dict, records)})
+	outcomes := store.Write(ctx, h.Dict, records)
+	if outcomes[0].Err == nil && !h.hasCaughtUp.Load() {
+		h.catchUp(ctx, outcomes[0].Rev)
+	}
+	h.system.Root.Send(h.self, written{outcomes})
+}
+
+// catchUp tells the core which version the cluster had at a write of this member.
+func (h *shell) catchUp(ctx context.Context, rev uint64) {
+	if _, err := h.Dict.Read(ctx, gdict.AtLeast(rev)); err != nil {
+		return // the next write tries again
+	}
+	h.Records.CatchUp()
+	if s := h.Records.Specification(); s != nil {
+		h.hasCaughtUp.Store(true)
+		h.system.Root.Send(h.self, caughtUp{s.Number})
+	}
 }
 
 // reportOf is what the controller of an instance said, in the words of the cluster.

@@ -34,7 +34,7 @@ const tellPatience = 500 * time.Millisecond
 type agent struct {
 	spec     *store.Specification // that the dictionary has; nil: none, and there are no orders to carry out yet
 	file     *string              // see store.MemberRecord.File; nil: the member does not tell
-	joinedAt uint64               // likewise
+	joinedAt uint64               // likewise; zero until it has caught up
 	timing   spec.Timing          // that this member was started with
 	program  *model.Program       // of this member
 	self     model.Member
@@ -162,6 +162,8 @@ func step(a *agent, ev event) (*agent, []effect) {
 		}
 	case undeclared:
 		a.confess(ev)
+	case caughtUp:
+		a.joinedAt = ev.version
 	case written:
 		a.settle(ev.outcomes)
 	case pauseOver:

@@ -14,8 +14,7 @@ func (a *agent) describe() {
 	a.news = false
 	record := store.MemberRecord{Member: a.self, Digest: a.spec.Digest, Version: a.spec.Number, Odd: a.odd, Program: a.program}
 	if a.file != nil {
-		a.joinedAt = cmp.Or(a.joinedAt, a.spec.Number)
-		record.File, record.JoinedAt = *a.file, a.joinedAt
+		record.File, record.JoinedAt = *a.file, cmp.Or(a.joinedAt, a.spec.Number)
 	}
 	if a.program != nil {
 		record.Program = new(*a.program)

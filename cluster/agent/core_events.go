@@ -51,6 +51,8 @@ type (
 		instance model.Instance
 		edge     appctrl.Edge
 	}
+	// caughtUp has the version of the specification at the first write. Until then the member may replay earlier ones from its disk.
+	caughtUp struct{ version uint64 }
 	// written is the outcome of the write under way, record by record; pauseOver ends a pause after one that failed.
 	written   struct{ outcomes []store.Outcome }
 	pauseOver struct{ key string } // of a record that was refused; empty: the pause was for all
@@ -66,6 +68,7 @@ func (lapsed) event()     {}
 func (renumbered) event() {}
 func (lagged) event()     {}
 func (undeclared) event() {}
+func (caughtUp) event()   {}
 func (written) event()    {}
 func (pauseOver) event()  {}
 func (stop) event()       {}

@@ -44,6 +44,9 @@ func judgeFiles(s *store.Specification, records *store.View, dict *gdict.Dict) r
 		said, described := records.Members[m.Member]
 		present := m.State == model.Up || m.State == model.Suspect
 		fileless := described && said.File == "" && said.JoinedAt != 0
+		if said.Version != s.Number { // it may be replaying its log, and does not know yet when it has joined
+			said.File = ""
+		}
 		if present && !fileless {
 			files.Carriers = append(files.Carriers, rollout.Carrier{
 				Name: m.Member.Name, Admitted: s.Spec.Members[m.Member.Name].Admitted, Digest: said.File, Since: said.JoinedAt,
@@ -85,10 +88,10 @@ func (k *fileKeeper) act(ctx context.Context, leads bool) {
 	switch v := judgeFiles(s, &records, n.dict); {
 	case v.Code == rollout.Settle && leads:
 		_, _ = n.dict.Store(ctx, settledFileKey, []byte(v.Digest)) // it is tried again
-	case v.Code == rollout.Apply && n.cfg.ApplyFile && v.Digest == ownFile(n.cfg):
+	case v.Code == rollout.Apply && n.cfg.ApplyFile && v.Digest == ownFile(n.cfg) && !(v.Overrules && n.cfg.KeepApplied):
 		options := admin.ApplyOptions{By: n.cfg.Name, Why: "all members were started with this file", Expect: s.Number}
-		applied, err := n.Control().Apply(ctx, n.cfg.Own.Spec, options)
-		if err == nil && len(applied.Changes) == 0 { // it says the same in other words
+		_, err := n.Control().Apply(ctx, n.cfg.Own.Spec, options)
+		if err == nil { // also if it has changed nothing, because it says the same in other words
 			_, err = n.dict.Store(ctx, settledFileKey, []byte(v.Digest))
 		}
 		if err == nil {
