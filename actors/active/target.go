@@ -180,6 +180,18 @@ func (r *retries) wait(ctx context.Context) bool {
 // errElsewhere says that the call may be sent to the next activation.
 var errElsewhere = errors.New("active: not handled")
 
+// An unanswered call matches ErrUncertain and its cause. It has its own text, because that of ErrUncertain names genleader.
+type unanswered struct {
+	instance string
+	cause    error
+}
+
+func (e *unanswered) Error() string {
+	return fmt.Sprintf("active: %s has not answered, and may have handled the call: %v", e.instance, e.cause)
+}
+
+func (e *unanswered) Unwrap() []error { return []error{ErrUncertain, e.cause} }
+
 // judge says what the error of a call to one activation means.
 func (t *Target) judge(pid *actor.PID, err error) error {
 	if err == nil {
@@ -191,9 +203,9 @@ func (t *Target) judge(pid *actor.PID, err error) error {
 		if !exit.Taken {
 			return errElsewhere
 		}
-		return fmt.Errorf("%w: %s: %w", ErrUncertain, t.instance, err)
+		return &unanswered{t.instance, err}
 	case errors.Is(err, process.ErrTimeout), errors.Is(err, process.ErrNodeDown), errors.Is(err, context.Canceled):
-		return fmt.Errorf("%w: %s: %w", ErrUncertain, t.instance, err)
+		return &unanswered{t.instance, err}
 	default:
 		return err
 	}

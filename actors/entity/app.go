@@ -18,7 +18,7 @@ import (
 
 // A Config bounds the entities of a group. A field that is zero has its default.
 type Config struct {
-	Idle     time.Duration // an entity that has had no call or cast for so long is passivated; default 2 minutes
+	Idle     time.Duration // an entity without a call, cast or durable message for so long is passivated, even if it has timers; default 2 minutes
 	Max      int           // entities of one unit: a further one passivates the least recently used; default 100,000
 	Queue    int           // messages that may wait for one entity; default 1,024
 	Timeout  time.Duration // an entity that takes longer for a message is replaced; default 30 seconds

@@ -53,7 +53,7 @@ func (c *claims) counts(held claim) bool {
 	return err != nil || c.mayAct(unitName(c.group, held.number), epoch)
 }
 
-var errClaimChanged = errors.New("entity: an earlier write of the claim has come between")
+var errClaimChanged = errors.New("entity: the unit's claim to its keys was changed concurrently")
 
 // store replaces the claim of this unit. Its condition keeps a write that was given up from undoing a later one.
 //

@@ -76,7 +76,7 @@ func TestARequestWithAnIDTakesEffectOnce(t *testing.T) {
 		s.fails("a", "2", "add x", entity.ErrReusedID, `"2"`)
 
 		s.member.Fail(genleader.ErrNoLeader)
-		s.fails("a", "", "add u", active.ErrUncertain, "may not be stored")
+		s.fails("a", "", "add u", active.ErrUncertain, "has not confirmed the write")
 		time.AfterFunc(time.Second, func() { s.member.Fail(nil) })
 		s.says("a", "3", "add z", "xz")
 

@@ -184,7 +184,7 @@ func decodeOneValue(body []byte, into any) error {
 		return err
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("more follows after the first value")
+		return errors.New("unexpected data after the first JSON value")
 	}
 	return nil
 }

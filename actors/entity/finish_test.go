@@ -258,7 +258,7 @@ func TestAChildMayAskItsEntityDuringACall(t *testing.T) {
 	perform(t, entity.Config{}, verbs, func(_ *testing.T, s stage) {
 		s.says("a", "1", "ask x", "xy")
 		s.member.Fail(genleader.ErrNoLeader)
-		s.fails("a", "", "ask z", active.ErrUncertain, "may not be stored")
+		s.fails("a", "", "ask z", active.ErrUncertain, "has not confirmed the write")
 		s.member.Fail(nil)
 	})
 }

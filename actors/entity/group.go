@@ -49,7 +49,7 @@ func copiesOf(find func(string) (*active.Target, error), group string) (active.C
 		}
 		errs = append(errs, err)
 	}
-	return nil, fmt.Errorf("entity: %q is no group with copies and one application: %w; %w", group, errs[0], errs[1])
+	return nil, fmt.Errorf("entity: %q is not a group with copies and one application: %w; %w", group, errs[0], errs[1])
 }
 
 // route returns the unit of a key as this member knows it; nil if the specification is changing.
@@ -63,7 +63,7 @@ func (g *Group) route(h uint64) (*active.Target, error) {
 		r = &routes{}
 		r.copies, r.changed = copies.Count()
 		if r.copies == 0 {
-			return nil, fmt.Errorf("entity: %q is no group with copies", g.name)
+			return nil, fmt.Errorf("entity: %q is not a group with copies", g.name)
 		}
 		r.units = make([]atomic.Pointer[active.Target], r.copies+1)
 		g.routes.Store(r)

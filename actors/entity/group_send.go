@@ -80,7 +80,7 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, cast bool) (a
 	case err != nil && s.doubtful.IsZero():
 		return nil, fmt.Errorf("entity %q of %s: %w", key, g.name, err)
 	case err != nil:
-		return nil, fmt.Errorf("entity %q of %s: %w: %v", key, g.name, active.ErrUncertain, err) //nolint:errorlint // its sentinel would say that nothing was changed
+		return nil, fmt.Errorf("entity %q of %s: %w", key, g.name, unknownOutcome(err.Error())) // a sentinel of err would say that nothing was changed
 	case len(r.Error) > 0:
 		return nil, process.UnmarshalError(r.Error)
 	}
@@ -100,7 +100,7 @@ func releaseOf(replyType []byte, request any) string {
 }
 
 var (
-	errCallerMoves     = errors.New("the calling entity has to move, and cannot wait")
+	errCallerMoves     = errors.New("the calling entity is moving to another member, and cannot wait")
 	errCallerAbandoned = errors.New("the calling actor has been abandoned")
 )
 
@@ -130,10 +130,10 @@ func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err err
 	defer cancel()
 	for pause := minPause; again; pause = min(2*pause, maxPause) {
 		if caller != nil && caller.isMoving() && time.Since(now) >= movingPatience {
-			return r, fmt.Errorf("%w: %v: %w", active.ErrNobody, err, errCallerMoves) //nolint:errorlint // one sentinel
+			return r, gaveUp(err, errCallerMoves, !s.doubtful.IsZero())
 		}
 		if !sleep(ctx, pause) {
-			return r, fmt.Errorf("%w: %v: %w", active.ErrNobody, err, context.Cause(ctx)) //nolint:errorlint // one sentinel
+			return r, gaveUp(err, context.Cause(ctx), !s.doubtful.IsZero())
 		}
 		if caller != nil && caller.abandoned.Load() {
 			return r, fmt.Errorf("%w: %w", active.ErrNobody, errCallerAbandoned)

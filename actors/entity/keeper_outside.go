@@ -189,7 +189,7 @@ func (k *outsideKeeper) Redact(ctx context.Context, owner Owner, key string, val
 	u := k.unit
 	store, is := u.Store.(Redactor)
 	if !is {
-		return fmt.Errorf("%w: Delete needs a Store that is an entity.Redactor, and %T is none", process.ErrUnsupported, u.Store)
+		return fmt.Errorf("%w: Delete needs a Store that implements entity.Redactor, and %T does not", process.ErrUnsupported, u.Store)
 	}
 	ctx, end := k.begin(ctx)
 	defer end()

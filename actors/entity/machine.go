@@ -237,6 +237,6 @@ func (e *Entity) planWake(next Record, write bool, j *job) {
 // reportOnce logs a mistake of the program that every entity of the unit would repeat.
 func (u *unit) reportOnce(what string, err error) {
 	if _, reported := u.reported.LoadOrStore(what, true); !reported {
-		u.role.Logger().Error("an entity stores less than all of its genstatem", slog.String("reason", what), slog.Any("err", err))
+		u.role.Logger().Error("a part of an entity's genstatem is not stored", slog.String("reason", what), slog.Any("err", err))
 	}
 }

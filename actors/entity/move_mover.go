@@ -277,7 +277,7 @@ func (u *unit) bulkStore() (BulkStore, error) {
 	case u.Store == nil || !u.Movable:
 		return nil, fmt.Errorf("%w: on %s, %s needs Config.Store and Config.Movable", errImmovable, u.role.Member(), u.group)
 	case !is:
-		return nil, fmt.Errorf("%w: the Config.Store of %s is a %T, which is no entity.BulkStore", errImmovable, u.group, u.Store)
+		return nil, fmt.Errorf("%w: the Config.Store of %s is a %T, which does not implement entity.BulkStore", errImmovable, u.group, u.Store)
 	}
 	return store, nil
 }

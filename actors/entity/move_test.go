@@ -125,7 +125,7 @@ func TestAMoveTakesStateRepliesAndMessagesAlong(t *testing.T) {
 func TestAMoveThatCannotWorkLeavesTheGroupWhereItIs(t *testing.T) {
 	for why, config := range map[string]func() entity.Config{
 		"needs Config.Store and Config.Movable": func() entity.Config { return entity.Config{} },
-		"no entity.BulkStore": func() entity.Config {
+		"does not implement entity.BulkStore": func() entity.Config {
 			return entity.Config{Store: struct{ entity.Store }{storetest.NewMemory()}, Movable: true}
 		},
 	} {

@@ -94,7 +94,7 @@ func Purge(ctx context.Context, dict *gdict.Dict, find func(unit string) (*activ
 	move := LatestMove(view)
 	switch _, unknown := copiesOf(find, group); {
 	case !isGroupName(group):
-		return false, fmt.Errorf("%w: %.200q is no name of a group", ErrPurgeRefused, group)
+		return false, fmt.Errorf("%w: %.200q is not a valid group name", ErrPurgeRefused, group)
 	case unknown == nil:
 		return false, fmt.Errorf("%w: the specification has the group %s: remove it first", ErrPurgeRefused, group)
 	case !move.Ended && slices.Contains(move.Groups, group):

@@ -134,7 +134,7 @@ func nearest(types []*goType, release string) (best *goType) {
 func (r *goTypes) find(t reflect.Type) (*goType, error) {
 	known, is := r.byType.Load(t)
 	if !is {
-		return nil, fmt.Errorf("%v is no protobuf message, and was not given to entity.Register", t)
+		return nil, fmt.Errorf("%v is neither a protobuf message nor registered with entity.Register", t)
 	}
 	return known.(*goType), nil
 }
@@ -154,7 +154,7 @@ func isGo(name string) bool { return strings.HasPrefix(name, goPrefix) }
 func unpackGo(name string, body []byte, release string) (any, error) {
 	switch types := registry.named(name); len(types) {
 	case 0:
-		return nil, fmt.Errorf("this member has not given a type %.200q to entity.Register", name[len(goPrefix):])
+		return nil, fmt.Errorf("the type %.200q is not registered with entity.Register on this member", name[len(goPrefix):])
 	case 1:
 		return types[0].decode(body)
 	default:

@@ -95,7 +95,7 @@ func (s *slot) storeContext() context.Context {
 	return s.unit.life
 }
 
-var errMayNotBeStored = errors.New("entity: the state may not be stored")
+var errMayNotBeStored = errors.New("entity: the store has not confirmed the write")
 
 // refusalOf says what a failed commit means to callers. An uncertain outcome makes CallOnce try again, which is right after a conflict.
 func (u *unit) refusalOf(err error) *refusal {

@@ -41,7 +41,7 @@ func (s *slot) operate(j *job, op *wire.Operation) (r *refusal) {
 	case wire.Operation_VERB_DELETE:
 		done.Existed, r = s.deleteKey()
 	default:
-		r = failed(fmt.Errorf("%w: an operation of a later release", process.ErrUnsupported))
+		r = failed(fmt.Errorf("%w: this member's release does not know the operation", process.ErrUnsupported))
 	}
 	u.offer(s.key) // a pass tries what waits, and forgets the failures of messages that are gone
 	if r != nil {

@@ -9,7 +9,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -20,9 +19,9 @@ import (
 var (
 	errUnderWay = errors.New("entity: an earlier attempt is still being handled")
 
-	errUncomparable = fmt.Errorf("%w: a member of release 0.4 has handled a request with this id and other bytes", active.ErrUncertain)
+	errUncomparable = unknownOutcome("a member of release 0.4 has handled a request with this id and other bytes")
 
-	errBegun = fmt.Errorf("%w: the request has changed the state, and its entity has ended before it answered", active.ErrUncertain)
+	errBegun = unknownOutcome("the request has changed the state, and its entity has ended before it answered")
 )
 
 // lateID is longer than any id of a caller.

@@ -157,7 +157,7 @@ func (s *slot) refuse(j *job, r *refusal) {
 
 // warn logs a failure that no caller hears of.
 func (s *slot) warn(why error) {
-	s.unit.role.Logger().Warn("a message to an entity, or what it has changed, may be lost", slog.String("actor", s.name()), slog.Any("err", why))
+	s.unit.role.Logger().Warn("a message to an entity, or its effect on the state, may be lost", slog.String("actor", s.name()), slog.Any("err", why))
 }
 
 // nameEscaper keeps the name of an entity apart from those of other entities' children, and from those of its own successors.

@@ -129,7 +129,7 @@ func TestAGroupRecoversFromARestoreAndSaysSo(t *testing.T) {
 				s.says("a", "", "add z", "xz")
 				s.restart()
 				loss := s.stats().LostWrites
-				if !strings.Contains(loss.Why, "gone back in time") || loss.Record != "entity/notes/lost" {
+				if !strings.Contains(loss.Why, "has lost an acknowledged write") || loss.Record != "entity/notes/lost" {
 					t.Errorf("%+v", loss)
 					return
 				}

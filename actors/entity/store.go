@@ -68,11 +68,11 @@ type Redactor interface {
 // Errors of a Store. None of them leaves a change behind.
 var (
 	// ErrConflict says that a condition of a Change does not hold, or that its Owner has been fenced.
-	ErrConflict = errors.New("entity: another write has come between")
+	ErrConflict = errors.New("entity: conflict with a concurrent write")
 	// ErrUnavailable says that the store cannot be reached. Try again later.
 	ErrUnavailable = errors.New("entity: the store is unavailable")
 	// ErrWentBack says that the store has lost a write that it had acknowledged.
-	ErrWentBack = errors.New("entity: the store has gone back in time")
+	ErrWentBack = errors.New("entity: the store has lost an acknowledged write")
 )
 
 func init() { process.RegisterError("gendac/entity/unavailable", ErrUnavailable) }

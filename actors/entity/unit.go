@@ -77,7 +77,7 @@ type unit struct {
 }
 
 var (
-	errNoClaim = errors.New("entity: the unit has yet to claim its keys")
+	errNoClaim = errors.New("entity: the unit is still starting")
 	errMoving  = errors.New("entity: the key belongs to another unit")
 	errPaused  = errors.New("entity: calls wait while groups move to another store")
 )
@@ -91,7 +91,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	}
 	if len(names) > 2 {
 		if number, err = strconv.Atoi(names[1]); err != nil {
-			return nil, fmt.Errorf("entity: %s is no numbered copy", role.Instance())
+			return nil, fmt.Errorf("entity: %s is not a numbered copy of a group", role.Instance())
 		}
 	}
 	u := &unit{
@@ -171,7 +171,7 @@ func (u *unit) admit(key []byte, j *job) *refusal {
 		waiting += max(0, len(s.open)-1)
 	}
 	if waiting >= u.Queue {
-		return failed(fmt.Errorf("%w: %d messages wait for the entity, which is Config.Queue", process.ErrOverload, waiting))
+		return failed(fmt.Errorf("%w: the queue of the entity is full (Config.Queue is %d)", process.ErrOverload, waiting))
 	}
 	j.slot = s
 	s.queue, s.at = append(s.queue, j), j.came
@@ -213,13 +213,13 @@ func (u *unit) slotOf(key string) (*slot, *refusal) {
 		return nil, away(cmp.Or(u.waiting, errMoving))
 	}
 	if rival, is := u.rival(h, u.claimed); is {
-		return nil, away(fmt.Errorf("entity: %s has yet to give up the key", rival))
+		return nil, away(fmt.Errorf("entity: %s has not released the key yet", rival))
 	}
 	if holder, is := u.holder(key); is { // after the claims, because a hold is stored before the claim that it outlasts
 		return nil, away(fmt.Errorf("entity: the key's actor in %s is still in a callback", holder))
 	}
 	if u.used.Len() >= u.Max && !u.makeRoom() {
-		return nil, failed(fmt.Errorf("%w: the unit has %d entities, which is Config.Max, and those unused for longest are busy", process.ErrOverload, u.Max))
+		return nil, failed(fmt.Errorf("%w: the unit is full (Config.Max is %d), and its least recently used entities are busy", process.ErrOverload, u.Max))
 	}
 	s := &slot{unit: u, key: key, messages: u.busiest.CounterOf(key)}
 	u.slots[key] = s

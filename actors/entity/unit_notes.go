@@ -79,9 +79,9 @@ func (u *unit) inherit(all []*failure) {
 		}
 		u.note(f)
 		if f.IsExhausted(u.Attempts) {
-			u.role.Logger().Error("members keep ending while they handle a durable message, which is parked", f.attributes()...)
+			u.role.Logger().Error("a durable message is parked, because members keep dying while they handle it", f.attributes()...)
 		} else {
-			u.role.Logger().Warn("a member has ended while it handled a durable message, which is tried again", f.attributes()...)
+			u.role.Logger().Warn("a durable message is retried, because a member died while handling it", f.attributes()...)
 		}
 	}
 }

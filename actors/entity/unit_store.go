@@ -89,7 +89,7 @@ func (u *unit) declare(ctx context.Context, place string, isInUse bool) error {
 	case storewatch.Use:
 		return nil
 	case storewatch.OtherStore:
-		return fmt.Errorf("the group has used %s, and Config.Store is %s; to begin anew there, erase the key %s", describe(places.Declared), describe(place), key)
+		return fmt.Errorf("the group has used %s, and Config.Store is %s; to start there without state, erase the key %s", describe(places.Declared), describe(place), key)
 	case storewatch.StateInDictionary:
 		return fmt.Errorf("the group has state in the dictionary, and Config.Store is %s; "+
 			"set Config.Movable and run gendac migrate, or erase the keys %s*", place, u.keys.state(""))

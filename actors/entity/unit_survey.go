@@ -79,13 +79,13 @@ func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed
 	case *wire.Survey_Purge:
 		return u.purgeOther(ctx, bulk, place, of.Purge)
 	}
-	return nil, fmt.Errorf("%w: a survey of a later release", process.ErrUnsupported)
+	return nil, fmt.Errorf("%w: this member's release does not know the query", process.ErrUnsupported)
 }
 
 func asBulk(store Store) (BulkStore, error) {
 	bulk, is := store.(BulkStore)
 	if !is {
-		return nil, fmt.Errorf("%w: this needs a Store that is an entity.BulkStore, and %T is none", process.ErrUnsupported, store)
+		return nil, fmt.Errorf("%w: this needs a Store that implements entity.BulkStore, and %T does not", process.ErrUnsupported, store)
 	}
 	return bulk, nil
 }

@@ -149,7 +149,7 @@ func (s *slot) exited() {
 	}
 	s.closed = true
 	u.mu.Unlock()
-	u.role.Logger().Error("an entity has ended its goroutine in a callback", slog.String("actor", s.name()))
+	u.role.Logger().Error("an entity called runtime.Goexit in a callback", slog.String("actor", s.name()))
 	if e := s.live; e != nil {
 		u.live.Add(-1)
 		u.system.ProcessRegistry.Remove(e.pid)

@@ -47,7 +47,7 @@ type activityAPI struct{ backend Backend }
 func (a *activityAPI) Groups(ctx context.Context, r *adminv1.ActivityRequest) (*adminv1.ActivityResponse, error) {
 	b, can := a.backend.(activityBackend)
 	if !can {
-		return nil, connect.Errorf(connect.CodeUnimplemented, "this member shows no entities")
+		return nil, connect.Errorf(connect.CodeUnimplemented, "this member cannot show entities")
 	}
 	if r.GetTop() > entity.MaxHotKeys {
 		return nil, fmt.Errorf("%w: top: %d: want at most %d", ErrBadRequest, r.GetTop(), entity.MaxHotKeys)

@@ -37,7 +37,7 @@ func (a *entitiesAPI) Show(ctx context.Context, r *adminv1.EntityRequest) (*admi
 	}
 	b, can := a.backend.(entitiesBackend)
 	if !can {
-		return nil, connect.Errorf(connect.CodeUnimplemented, "this member shows no entities")
+		return nil, connect.Errorf(connect.CodeUnimplemented, "this member cannot show entities")
 	}
 	key, e, err := findEntity(ctx, b, r)
 	if err != nil {

@@ -108,7 +108,7 @@ func (a *callAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (a *callAPI) call(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	b, can := a.backend.(callsBackend)
 	if !can {
-		return nil, fmt.Errorf("%w: this member calls no entities", ErrNotFound)
+		return nil, fmt.Errorf("%w: this member cannot call entities", ErrNotFound)
 	}
 	call, timeout, err := parseCall(r)
 	if err != nil {

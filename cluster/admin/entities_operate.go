@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 // defaultPage is the limit of a request for keys or messages that has none.
@@ -30,7 +31,7 @@ type operatingBackend interface {
 func (a *entitiesAPI) operating() (operatingBackend, error) {
 	b, can := a.backend.(operatingBackend)
 	if !can {
-		return nil, connect.Errorf(connect.CodeUnimplemented, "this member operates no entities")
+		return nil, connect.Errorf(connect.CodeUnimplemented, "this member cannot list or change entities")
 	}
 	return b, nil
 }
@@ -130,7 +131,7 @@ func (a *entitiesAPI) Treat(ctx context.Context, r *adminv1.TreatRequest) (*admi
 		p.Of = short(fmt.Sprintf("%d changed: %s", len(page.Messages), p.Of), maxOf)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %d messages were changed, and perhaps more: %w", ErrUncertain, len(page.Messages), err)
+		return nil, fmt.Errorf("%w: %s changed, and perhaps more: %w", ErrUncertain, plural.Either(len(page.Messages), "message was", "messages were"), err)
 	}
 	return pageOut(page), nil
 }

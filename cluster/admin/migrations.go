@@ -31,7 +31,7 @@ const (
 func (a *migrationsAPI) answer(ask func(migrationsBackend) (entity.MoveStatus, error)) (*adminv1.Migration, error) {
 	b, can := a.backend.(migrationsBackend)
 	if !can {
-		return nil, connect.Errorf(connect.CodeUnimplemented, "this member moves no entities")
+		return nil, connect.Errorf(connect.CodeUnimplemented, "this member cannot migrate entities")
 	}
 	s, err := ask(b)
 	switch {

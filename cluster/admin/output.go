@@ -112,7 +112,7 @@ func (o *output) goTo(active string) {
 // lastLines returns what the members in contact have kept of a unit that is active nowhere. A member that does not answer is left out.
 func (o *output) lastLines(ctx context.Context, why model.Explanation) (lines []Written, err error) {
 	var kept [][]Written
-	failures := []error{fmt.Errorf("%w: %v is active nowhere, and no member has output of it: %s", ErrNotHeld, why.Unit, why.Why)}
+	failures := []error{fmt.Errorf("%w: %v has no active member, and no member has output of it: %s", ErrNotHeld, why.Unit, why.Why)}
 	for _, other := range why.Others {
 		if other.Code == model.OutOfContact {
 			continue

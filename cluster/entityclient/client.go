@@ -115,7 +115,7 @@ func call[R any](ctx context.Context, g Group, key, id string, req any) (reply R
 		return reply, err
 	}
 	if reply, err = decode[R](body); err != nil {
-		return reply, fmt.Errorf("%w: the request was handled, and its reply is no %T: %w", admin.ErrBadReply, reply, err)
+		return reply, fmt.Errorf("%w: the request was handled, and its reply is not a %T: %w", admin.ErrBadReply, reply, err)
 	}
 	return reply, nil
 }

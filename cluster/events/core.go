@@ -113,7 +113,7 @@ func (t *teller) membership(members []model.MemberStatus) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.members)) {
 		if _, is := known[name]; !is {
-			t.tell(model.Occurrence{Kind: model.MemberChanged, Member: name, What: "no member any more"})
+			t.tell(model.Occurrence{Kind: model.MemberChanged, Member: name, What: "no longer a member"})
 		}
 	}
 	t.members = known

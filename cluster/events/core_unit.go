@@ -30,7 +30,7 @@ func (t *teller) order(o store.Order) {
 	a := is.Active
 	switch {
 	case a == nil && was.Active != nil:
-		tell(was.Active.Member.Name, "is active nowhere", is.Cause)
+		tell(was.Active.Member.Name, "has no active member", is.Cause)
 	case a == nil:
 	case was.Active == nil || was.Active.Epoch != a.Epoch || was.Active.Member != a.Member:
 		u.starts = slices.Clone(a.Apps)

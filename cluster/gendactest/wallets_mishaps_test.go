@@ -258,7 +258,7 @@ func TestAMessageThatKillsItsMembersIsParked(t *testing.T) {
 	if kills := out.tally.struck["kill"]; len(out.problems) > 0 || kills < 3 || kills > 4 {
 		t.Errorf("%v after %d kills", out.problems, kills)
 	}
-	if !regexp.MustCompile(`members keep ending while they handle a durable message.* key=\d+ .*bank.credit`).MatchString(logs.String()) {
+	if !regexp.MustCompile(`members keep dying while they handle it.* key=\d+ .*bank.credit`).MatchString(logs.String()) {
 		t.Error("no log names the key")
 	}
 }

@@ -89,7 +89,7 @@ func (o *offer) lacks() string {
 	if o.from == "" {
 		return fmt.Sprintf("this member has kept %v, which does not have it", o.version)
 	}
-	return fmt.Sprintf("%s runs by %v, which does not have this member", o.from, o.version)
+	return fmt.Sprintf("%s uses %v, which does not have this member", o.from, o.version)
 }
 
 // reasons says in one line why nothing that was heard is enough.

@@ -172,7 +172,7 @@ func (s *search) ask(ctx context.Context, addr string) word {
 func (s *search) remind() {
 	if now := time.Now(); now.Sub(s.reminded) >= remindEvery {
 		s.reminded = now
-		s.Logger.Warn("waits for a member that tells the specification", slog.String("reason", reasons(s.heard, s.own)), slog.Time("until", s.until))
+		s.Logger.Warn("waits for a member to send the specification", slog.String("reason", reasons(s.heard, s.own)), slog.Time("until", s.until))
 	}
 }
 
@@ -188,7 +188,7 @@ func (s *search) tell(found *offer) {
 		s.Logger.Info("starts with the specification of another member", version, slog.String("member", found.from))
 		return
 	}
-	reason := "what the others have is older"
+	reason := "the other members have an older specification"
 	if !slices.ContainsFunc(s.heard, func(w word) bool { return w.offer != nil }) {
 		reason = reasons(s.heard, nil)
 	}

@@ -98,7 +98,7 @@ func TestAMemberWithoutASpecificationWaitsForOne(t *testing.T) {
 		if err != nil || s.Number != 0 || took < 15*time.Second || took > 15*time.Second+longPause {
 			t.Errorf("%v after %v, %v", s, took, err)
 		}
-		if said := strings.Count(log, "waits for a member that tells the specification"); said != 2 || !strings.Contains(log, "a1 is starting") {
+		if said := strings.Count(log, "waits for a member to send the specification"); said != 2 || !strings.Contains(log, "a1 is starting") {
 			t.Errorf("it says %d times what it waits for\n%s", said, log)
 		}
 	})
@@ -144,7 +144,7 @@ func TestAMemberStartsWithWhatItHasKept(t *testing.T) {
 		}{
 			"nobody is there":       {network{}, 4, 0, "starts with the specification that it has kept"},
 			"one hangs":             {network{"a1:7100": hangs}, 4, askWithin, "deadline exceeded"},
-			"an older one":          {network{"d1:7100": runs("d1", version(t, "shop", 2, "c1", "d1"), false)}, 4, 0, "what the others have is older"},
+			"an older one":          {network{"d1:7100": runs("d1", version(t, "shop", 2, "c1", "d1"), false)}, 4, 0, "the other members have an older specification"},
 			"a later one":           {network{"d1:7100": runs("d1", version(t, "shop", 6, "c1", "d1"), false)}, 6, 0, "member=d1"},
 			"of another cluster":    {network{"d1:7100": runs("d1", version(t, "till", 6, "c1", "d1"), true)}, 4, 0, `the specification of cluster \"till\"`},
 			"an answer of no sense": {network{"d1:7100": func(context.Context) (string, []byte, error) { return "d1", []byte("{"), nil }}, 4, 0, "not readable"},
@@ -191,7 +191,7 @@ func TestASpecificationThatCannotBeUsedIsRefused(t *testing.T) {
 			"a file of another cluster": {nil, file("other", version(t, "till", 3, "c1"), same), ErrRefused, `other has the specification of cluster "till", and this member belongs to "shop"`},
 			"nobody to ask":             {nil, func(c *Config) { c.Addrs = nil }, ErrNoSpecification, "give the specification, or the address of a member"},
 			"only another cluster":      {network{"a1:7100": foreign, "b1:7100": foreign}, nil, ErrRefused, `this is cluster "till", not "shop"`},
-			"a member that is unknown":  {network{"a1:7100": runs("a1", version(t, "shop", 5, "a1"), true)}, nil, ErrNotMember, "a1 runs by version 5"},
+			"a member that is unknown":  {network{"a1:7100": runs("a1", version(t, "shop", 5, "a1"), true)}, nil, ErrNotMember, "a1 uses version 5"},
 		} {
 			s, took, _, err := look(t.Context(), c.at, c.change)
 			if !errors.Is(err, c.want) || took != 0 || !strings.Contains(fmt.Sprint(err), c.says) {

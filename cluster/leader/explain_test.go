@@ -37,7 +37,7 @@ func TestEveryMemberExplainsTheSame(t *testing.T) {
 			}
 		}
 		ready := model.Elsewhere{Member: "b1", Code: model.ReadyToFollow, Why: "b1 stands by, and takes over when a1 is lost"}
-		nobody := model.Elsewhere{Member: "c1", Code: model.NotCandidate, Why: "c1 is no candidate"}
+		nobody := model.Elsewhere{Member: "c1", Code: model.NotCandidate, Why: "c1 is not a candidate"}
 		same(model.Explanation{Unit: pair, Active: "a1", Why: "it was started there: first start", Others: []model.Elsewhere{ready, nobody}})
 
 		c.leader().ask(model.Wish{What: model.Bar, Unit: pair, Member: "a1", By: "ann", Why: "new disk"})

@@ -95,9 +95,9 @@ type AlarmKind struct {
 var alarmKinds = []AlarmKind{
 	{
 		Name: AlarmNoCandidate, Severity: Critical, UnitDown: true, NeedsOperator: true,
-		Remedy: "start a member that may run it, or correct what has failed and then: gendac clear UNIT",
+		Remedy: "start a candidate, or fix the failure and run: gendac clear UNIT",
 	},
-	{Name: AlarmNotActive, Severity: Critical, UnitDown: true, Remedy: "it goes on by itself; if it does not: gendac why UNIT"},
+	{Name: AlarmNotActive, Severity: Critical, UnitDown: true, Remedy: "this should end without help; if it lasts, run: gendac why UNIT"},
 	{Name: AlarmAwaitsCommand, Severity: Critical, UnitDown: true, NeedsOperator: true},
 	{Name: AlarmStopFailed, Severity: Critical, UnitDown: true},
 	{Name: AlarmFenceRequired, Severity: Critical, UnitDown: true},
@@ -112,7 +112,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmOutdated, Severity: Warning, Passing: true},
 	{Name: AlarmFenceFailed, Severity: Warning, Passing: true, Remedy: "try the command by hand on the member that leads, and correct it"},
 	{Name: AlarmTimingDiffers, Severity: Warning, Passing: true},
-	{Name: AlarmNotPreferred, Severity: Notice, Remedy: "correct what has failed there, and then: gendac clear UNIT"},
+	{Name: AlarmNotPreferred, Severity: Notice, Remedy: "fix the failure there, and then run: gendac clear UNIT"},
 	{Name: AlarmMisplaced, Severity: Notice, Remedy: "correct the placement function of the program"},
 	{Name: AlarmHeld, Severity: Notice, Remedy: "wait; for the reason: gendac wishes"},
 
@@ -131,7 +131,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmStoreFailing, Severity: Critical},
 	{Name: AlarmStoreLostWrites, Severity: Critical, NeedsOperator: true},
 	{Name: AlarmGroupFailing, Severity: Critical, Remedy: "correct the group's behaviour or its storage; a group that has ended needs a restart of the member"},
-	{Name: AlarmPaused, Severity: Notice, Remedy: "when the reason is over: gendac resume"},
+	{Name: AlarmPaused, Severity: Notice, Remedy: "to end the pause: gendac resume"},
 	{Name: AlarmMemberProblem, Severity: Warning},
 	{Name: AlarmDiscovery, Severity: Warning},
 	{Name: AlarmServices, Severity: Warning},

@@ -143,7 +143,7 @@ type Failure struct {
 
 // String returns what failed where and why, in one line: "a1 has failed lately (pair/switch: no disk)".
 func (f Failure) String() string {
-	text := f.Member.Name + " has failed lately"
+	text := f.Member.Name + " failed recently"
 	if what := strings.Trim(f.Instance.String()+": "+OneLine(f.Err), ": "); what != "" {
 		text += " (" + what + ")"
 	}

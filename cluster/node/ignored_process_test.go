@@ -32,7 +32,7 @@ func TestAnActiveThatIgnoresItsOrderIsSucceededWhenItsLeaseIsOver(t *testing.T) 
 	fmt.Fprintln(c.running["w1"].In, wordHurry)
 	c.await("an alarm", func() string {
 		for _, alarm := range c.says("w1").Alarms {
-			if strings.Contains(alarm, "a1 has not said") && strings.Contains(alarm, "it gets no more leases") {
+			if strings.Contains(alarm, "a1 has not said") && strings.Contains(alarm, "its lease is not renewed") {
 				return ""
 			}
 		}

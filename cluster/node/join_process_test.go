@@ -55,7 +55,7 @@ func TestMembersStartWithoutASpecification(t *testing.T) {
 	c.mustJoin("b1", "w1")
 	c.eventually("a1 active and b1 standby", c.settled("w1", "a1", "b1"))
 
-	if _, err := c.joins("c1"); !errors.Is(err, join.ErrNotMember) || !strings.Contains(err.Error(), "runs by version 1, ") {
+	if _, err := c.joins("c1"); !errors.Is(err, join.ErrNotMember) || !strings.Contains(err.Error(), "uses version 1, ") {
 		t.Fatalf("c1 is not in the specification, and started with %v", err)
 	}
 	old := c.kept("a1")

@@ -175,7 +175,7 @@ func (n *Node) answerApplicants() {
 	})
 	n.remoting.AnswerApplicants(join.OpenQuestion, func(ctx context.Context, _ string, openType []byte) ([]byte, error) {
 		if !remoting.MayApply(ctx, string(openType)) {
-			return nil, fmt.Errorf("the certificate does not speak for type %.200q", openType)
+			return nil, fmt.Errorf("the certificate is not valid for type %.200q", openType)
 		}
 		confirmed := n.core.Group().View().Leader.Name != "" && n.core.UpToDate(ctx, confirmWithin)
 		s := n.Specification()

@@ -224,7 +224,7 @@ func TestACertificateSpeaksForItsOpenTypeAlone(t *testing.T) {
 	w2 := f.start(node.Config{Name: "w2", Type: "worker", Cluster: "shop", Bind: "127.0.0.1:0", Join: []string{a1}, TLS: ofType("worker")})
 	f.has(w2, "a1", "w1", "w2")
 
-	f.refused(node.Config{Name: "w3", Type: "worker", Bind: "127.0.0.1:0", TLS: ca.Issue(t, "w3")}, `the certificate does not speak for type "worker"`)
+	f.refused(node.Config{Name: "w3", Type: "worker", Bind: "127.0.0.1:0", TLS: ca.Issue(t, "w3")}, `the certificate is not valid for type "worker"`)
 	for _, cfg := range []node.Config{{Name: "w3", Type: "worker", Bind: "127.0.0.1:0", TLS: ofType("web")}, {Name: "a1", Bind: b1, TLS: ofType("worker")}} {
 		if _, err := f.try(cfg); err == nil || !strings.Contains(err.Error(), "TLS.CertFile") {
 			t.Errorf("%s starts with the certificate of another: %v", cfg.Name, err)

@@ -44,7 +44,7 @@ func TestServersRememberWhileWorkersScaleToZero(t *testing.T) {
 		return f.start(node.Config{Name: name, Type: openType, Bind: "127.0.0.1:0", DataDir: filepath.Join(dir, name), Discovery: board.Discovery()})
 	}
 	w1 := start("w1", "worker")
-	f.alarm(w1, "only a process of type server founds one")
+	f.alarm(w1, "only a process of type server may bootstrap it")
 	s1, s2, s3 := start("s1", "server"), start("s2", "server"), start("s3", "server")
 	f.has(w1, "s1", "s2", "s3", "w1")
 	f.vote(w1, "s1", "s2", "s3")

@@ -21,16 +21,16 @@ type verb struct {
 }
 
 var verbs = map[string]verb{
-	"switchover": {model.Move, "unit", "The active stops in order, and its standby takes over."},
-	"move":       {model.Move, "unit member", "The active stops in order, and this member takes over."},
+	"switchover": {model.Move, "unit", "The active stops gracefully, and its standby takes over."},
+	"move":       {model.Move, "unit member", "The active stops gracefully, and this member takes over."},
 	"restart":    {model.Restart, "unit", "The active stops, and starts again where it is."},
 	"halt":       {model.Halt, "unit", "The unit stops everywhere until you cancel this order."},
 	"lock":       {model.Lock, "unit", "Only a loss or a failure moves the unit until you cancel this order."},
 	"clear":      {model.Clear, "unit", "The cluster forgets where the unit has failed, and may try it there again."},
 	"unpermit":   {model.Bar, "unit member", "The unit leaves this member, and stays away until you cancel this order."},
 	"block":      {model.Block, "member", "Everything leaves this member, and it gets nothing until you cancel this order."},
-	"pause":      {model.Pause, "[unit]", "Nothing is placed anew until you cancel this order. Standbys still take over."},
-	"rebalance":  {model.Rebalance, "[unit]", "Actives and standbys move until all members have about as many."},
+	"pause":      {model.Pause, "[unit]", "No unit gets a new member until you cancel this order. Standbys still take over."},
+	"rebalance":  {model.Rebalance, "[unit]", "Actives and standbys move until they are spread evenly over the members."},
 	"cancel":     {model.NothingAsked, "wish", "The order ends. What it has done stays done."},
 }
 

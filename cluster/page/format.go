@@ -8,12 +8,14 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 // functions are what templates can call.
 func functions() template.FuncMap {
 	return template.FuncMap{
-		"span": span, "count": count, "tone": tone, "join": strings.Join, "has": slices.Contains[[]string], "words": strings.Fields, "sparkline": sparkline,
+		"span": span, "count": plural.Of[int], "tone": tone, "join": strings.Join, "has": slices.Contains[[]string], "words": strings.Fields, "sparkline": sparkline,
 		"key": keyText, "stateText": stateText,
 		"ms":  func(n int64) string { return span(time.Duration(n) * time.Millisecond) },
 		"gib": func(n uint64) string { return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30)) },
@@ -32,13 +34,6 @@ func span(d time.Duration) string {
 	default:
 		return fmt.Sprintf("%.2f ms", ms)
 	}
-}
-
-func count(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return strconv.Itoa(n) + " " + noun
 }
 
 // tone is the CSS class of a state. Each class has a sign besides its colour.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -169,7 +170,7 @@ func verdict(o admin.Overview) (tone, text string) {
 			completed = c.Units
 		}
 	}
-	text = fmt.Sprintf("%d of %s running", running, count(o.Units, "unit"))
+	text = fmt.Sprintf("%d of %s running", running, plural.Of(o.Units, "unit"))
 	has := func(severity string) bool {
 		return slices.ContainsFunc(o.Alarms, func(a admin.Alarm) bool { return a.Severity == severity })
 	}

@@ -77,7 +77,7 @@ func TestAForecastBeginsWithWhatWouldNotRun(t *testing.T) {
 		Rest: true, Moved: make([]model.Moved, admin.MostForeseen), MoreMoved: 5,
 		Alarms: []model.Alarm{{Unit: db, Name: planner.NoCandidate}, {Unit: db, Name: planner.NotActive}},
 	})
-	if f.Tone != "bad" || f.Summary != "1 unit would be active nowhere. 1005 units move." || len(f.Moved) != pageRows || f.MoreMoved != 1005-pageRows {
+	if f.Tone != "bad" || f.Summary != "1 unit would have no active member. 1005 units move." || len(f.Moved) != pageRows || f.MoreMoved != 1005-pageRows {
 		t.Errorf("%s: %s, %d listed, %d more", f.Tone, f.Summary, len(f.Moved), f.MoreMoved)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
@@ -79,10 +80,10 @@ func summarize(o admin.Outlook) *forecast {
 		}
 	}
 	if alone > 0 {
-		f.Summary += " " + count(alone, "unit") + " would lack a standby."
+		f.Summary += " " + plural.Of(alone, "unit") + " would lack a standby."
 	}
 	if len(nowhere) > 0 {
-		f.Tone, f.Summary = "bad", count(len(nowhere), "unit")+" would be active nowhere. "+f.Summary
+		f.Tone, f.Summary = "bad", plural.Of(len(nowhere), "unit")+" would have no active member. "+f.Summary
 	}
 	if !o.Rest {
 		f.Summary += fmt.Sprintf(" Changes go on for more than %v.", admin.Ahead)

@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -90,7 +91,7 @@ func stagesOf(now admin.Group, outages []outage, journals []journal) []stage {
 		leader.What = "wait until " + e.From.Name + " has stopped, " + leader.What
 	}
 	if e.Count > 1 {
-		leader.What += " (at most: for the slowest of " + count(e.Count, "unit") + ")"
+		leader.What += " (at most: for the slowest of " + plural.Of(e.Count, "unit") + ")"
 	}
 	measured := time.Duration(0)
 	for _, s := range slices.Concat(before, after) {

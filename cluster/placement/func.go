@@ -47,7 +47,7 @@ func Ask(f Func, r Request) (names []string, err error) {
 	names = f(r)
 	for _, name := range names {
 		if !open[name] {
-			return nil, fmt.Errorf("it named %q, who is no candidate or was named before", name)
+			return nil, fmt.Errorf("it named %q, which is not a candidate or was named before", name)
 		}
 		open[name] = false
 	}

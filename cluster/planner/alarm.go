@@ -42,11 +42,11 @@ func (t *turn) alarm() {
 	case !t.running(o.Active):
 		t.alarmProgress(t.starts(), func() string { return t.say.notRunning(o.Active) })
 	case t.isOutdated() && t.choice.Judge(selection.Active, o.Active.Member).Code == selection.Lacks && !t.another(o.Active.Member):
-		t.raise(Outdated, "it goes on by a former definition: "+t.say.nobody())
+		t.raise(Outdated, "it still runs an older definition: "+t.say.nobody())
 	case t.choice.Misplaced() && t.another(o.Active.Member):
-		t.raise(NotPreferred, o.Active.Member.Name+" is no candidate any more, and stays active until the unit can move")
+		t.raise(NotPreferred, o.Active.Member.Name+" is no longer a candidate, and stays active until the unit can move")
 	case t.choice.Misplaced():
-		t.raise(NotPreferred, o.Active.Member.Name+" is no candidate any more: "+t.say.nobody())
+		t.raise(NotPreferred, o.Active.Member.Name+" is no longer a candidate: "+t.say.nobody())
 	case len(o.Failures) > 0:
 		t.alarmPreference()
 	}
@@ -83,7 +83,7 @@ func (t *turn) alarmPreference() {
 	}
 	for s := range t.choice.Preferred(t.order.Active.Member.Name) {
 		if f, shunned := t.choice.Shunned(s.Up); shunned {
-			t.raise(NotPreferred, f.String()+", it is tried again there at "+clock(selection.PreferAgain(f)))
+			t.raise(NotPreferred, f.String()+"; next attempt there at "+clock(selection.PreferAgain(f)))
 			return
 		}
 	}

@@ -58,7 +58,7 @@ func (t *turn) whyHere(lost bool) string {
 		if _, found := t.successor(); !found {
 			return t.say.nobody()
 		}
-		return "nobody has it yet"
+		return "no member is assigned yet"
 	case lost:
 		return "it was active on " + a.Member.Name + ", and " + t.describe(a.Member)
 	case a.Why == "":
@@ -146,7 +146,7 @@ func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
 		return model.Elsewhere{Member: s.Name, Code: code, Why: why}
 	}
 	if !t.choice.IsCandidate(s.Name) {
-		return say(model.NotCandidate, s.Name+" is no candidate")
+		return say(model.NotCandidate, s.Name+" is not a candidate")
 	}
 	if completed(o, t.rules) {
 		return say(model.HasCompleted, t.say.completed())
@@ -172,7 +172,7 @@ func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
 			return say(model.AwaitsCommand, "the group fails over by command only: gendac move "+t.name.String()+" "+s.Name)
 		}
 		if next == s.Up {
-			return say(model.IsNext, s.Name+" is the next to have it")
+			return say(model.IsNext, s.Name+" is next to become active")
 		}
 		return say(model.LowerTier, next.Name+" comes first")
 	}
@@ -192,6 +192,6 @@ func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
 	case t.choice.Better(holder, s.Name):
 		return say(model.LowerTier, "the specification prefers "+holder)
 	default:
-		return say(model.WouldStay, s.Name+" could have it, but a unit that is well stays where it is")
+		return say(model.WouldStay, s.Name+" could run it, but a healthy unit is not moved")
 	}
 }

@@ -143,6 +143,6 @@ func (t *turn) erase() {
 	case slices.ContainsFunc(t.wishes.All(), func(w model.Wish) bool { return vacancy.Confirms(&w, t.name) }): // the wish reads its result from the order
 	default:
 		t.order = model.Order{Unit: t.name}
-		t.step("erase its order", "it has stopped, and the specification has it no more")
+		t.step("erase its order", "it has stopped, and was removed from the specification")
 	}
 }

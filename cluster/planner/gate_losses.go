@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/pacing"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -31,7 +32,7 @@ func (p *Planner) watchLosses() {
 	switch pacing.Respond(count, l.pause) {
 	case pacing.Unpause:
 		w := l.pause
-		w.State, w.Until, w.Reason = model.Withdrawn, p.now, fmt.Sprintf("%d members are lost now (resume_below: %d)", len(lost)+silent, p.spec.ResumeBelow)
+		w.State, w.Until, w.Reason = model.Withdrawn, p.now, fmt.Sprintf("%s lost now (resume_below: %d)", plural.Either(len(lost)+silent, "member is", "members are"), p.spec.ResumeBelow)
 		if p.spec.MaxLost == 0 {
 			w.Reason = "the specification has no max_lost any more"
 		}

@@ -104,7 +104,7 @@ func (p *Planner) raiseOwn() {
 		own = append(own, model.Alarm{Name: Held, Why: fmt.Sprintf("units wait for their turn to move: %d may move at once (move_budget)", p.budget)})
 	}
 	if w := &p.losses.pause; w.Holds() && w.What == model.Pause {
-		own = append(own, model.Alarm{Name: MassFailure, Why: w.Why + ": units are placed nowhere new, and only standbys take over. Bring the members back, or go on without them: gendac cancel 0"})
+		own = append(own, model.Alarm{Name: MassFailure, Why: w.Why + ": no unit gets a new member, and only standbys take over. Bring the members back, or go on without them: gendac cancel 0"})
 	}
 	own = append(own, p.stoppedRollouts()...)
 	p.plan.AlarmsChanged = p.plan.AlarmsChanged || !slices.Equal(own, p.own)

@@ -102,5 +102,5 @@ func (t *turn) withdraw() {
 		t.quiesce(next, why)
 	}
 	t.overdue = a.Member
-	t.raise(Overdue, why+": it gets no more leases, and is succeeded when its lease is over for certain")
+	t.raise(Overdue, why+": its lease is not renewed, and a successor starts when it has expired")
 }

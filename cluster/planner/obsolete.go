@@ -18,7 +18,7 @@ func (p *Planner) obsolete(w *model.Wish) (model.WishState, model.Refusal, strin
 		return model.Withdrawn, "", why + " any more"
 	}
 	if w.Member != "" && !p.isMember(w.Member) {
-		return model.Withdrawn, "", w.Member + " is no member of the specification any more"
+		return model.Withdrawn, "", w.Member + " is not a member of the specification any more"
 	}
 	return model.Open, "", ""
 }
@@ -33,7 +33,7 @@ func (t *turn) forgetObsolete() {
 		if t.choice.IsCandidate(a.Member) {
 			return false
 		}
-		t.step("keep no place for "+a.Member, "it is no candidate any more")
+		t.step("keep no place for "+a.Member, "it is no longer a candidate")
 		return true
 	})
 	o.Completed = slices.DeleteFunc(o.Completed, func(name string) bool {

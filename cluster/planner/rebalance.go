@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/pacing"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -29,7 +30,7 @@ func (t *turn) evenOut() {
 	if w == nil {
 		wanted = t.proven(to) && t.asked.Paused == nil && !t.inRollout()
 	}
-	why := "so that members have about as many units" + t.say.rebalancer()
+	why := "to balance the units" + t.say.rebalancer()
 	switch {
 	case t.unheard(to), o.Active != nil && t.unheard(o.Active.Member):
 	case !t.settled():
@@ -57,7 +58,7 @@ func (t *turn) choose() {
 	if t.order.MoveTo = to; t.asked.Rebalance != nil {
 		t.order.Wish = t.asked.Rebalance.ID
 	}
-	t.step("choose "+to.String(), "members are to have about as many units"+t.say.rebalancer())
+	t.step("choose "+to.String(), "a rebalance is under way"+t.say.rebalancer())
 }
 
 // movable reports whether a rebalance may move the active. A wish moves it once; w is nil for rebalance_after.
@@ -287,12 +288,7 @@ func (b *balance) edge(from, to int) bool {
 	return b.movers[key] != nil
 }
 
-func haveMoved(n int) string {
-	if n == 1 {
-		return "1 unit has moved"
-	}
-	return fmt.Sprintf("%d units have moved", n)
-}
+func haveMoved(n int) string { return plural.Either(n, "unit has moved", "units have moved") }
 
 // listed names the first few.
 func listed(names []string) string {

@@ -133,7 +133,7 @@ func (t *turn) shiftStandbys() {
 		if t.asked.Rebalance != nil {
 			o.StandbyWish = t.asked.Rebalance.ID
 		}
-		t.step("standby "+shift.to.String(), "it replaces "+shift.from.Name+", so that members have about as many standbys"+t.say.rebalancer())
+		t.step("standby "+shift.to.String(), "it replaces "+shift.from.Name+", to balance the standbys"+t.say.rebalancer())
 	}
 	t.dropSurplus()
 }

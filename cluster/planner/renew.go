@@ -111,7 +111,7 @@ func (p *Planner) hasFailed(u *unit) (how string, failed bool) {
 
 // whyNotRenewed says why a unit that runs has yet to start by its changed definition. It costs time in the units of the group.
 func (t *turn) whyNotRenewed() string {
-	const outdated = "its definition has changed, and it has yet to start by the new one: "
+	const outdated = "its definition has changed, and it has yet to restart with the new one: "
 	if code := t.asked.Forbids(pacing.Rollout); code != pacing.Go {
 		return outdated + t.say.forbidden(code)
 	}
@@ -121,7 +121,7 @@ func (t *turn) whyNotRenewed() string {
 			return outdated + how
 		}
 	}
-	return outdated + "one unit of a group does at a time"
+	return outdated + "a group updates one unit at a time"
 }
 
 // renewal gathers how far a group is with its changed definition.
@@ -158,7 +158,7 @@ func (p *Planner) stoppedRollouts() (alarms []model.Alarm) {
 		of := p.spans[group]
 		if n := p.refuted.in(of); n >= 0 {
 			how, _ := p.hasFailed(p.units[n])
-			alarms = append(alarms, model.Alarm{Unit: model.Unit{Group: group}, Name: Outdated, Why: "units go on by a former definition instead of the present one, because " +
+			alarms = append(alarms, model.Alarm{Unit: model.Unit{Group: group}, Name: Outdated, Why: "units still run an older definition, because " +
 				how + ". Apply a version of the specification that runs, or a former one again"})
 		}
 		i = p.outdated.from(of.end)

@@ -168,7 +168,7 @@ func (t *turn) noteFollowers() {
 	}
 	s := t.service()
 	s.Followers = slices.DeleteFunc(slices.Clone(s.Followers), func(name string) bool { return !t.isMember(name) })
-	t.keepService(s, "forget a follower", "it is no member any more")
+	t.keepService(s, "forget a follower", "it is no longer a member")
 	for _, member := range t.probing() {
 		lags := func(name string) bool {
 			p := t.probe(member, name)

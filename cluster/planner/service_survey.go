@@ -226,7 +226,7 @@ func (t *turn) awaitsProbes() bool {
 	if len(t.service().Strays) > 0 {
 		t.waits = t.say.strayService()
 		if found {
-			t.waits += ". Once it acts no more: gendac move " + t.name.String() + " " + next.Name + " --force"
+			t.waits += ". Once it has stopped: gendac move " + t.name.String() + " " + next.Name + " --force"
 		}
 		return true
 	}

@@ -77,7 +77,7 @@ func (t *turn) alarmDoubts() (holds bool) {
 		until := t.wall(d.Until)
 		t.wakeAt(until)
 		alarm, why := t.sayDoubt(d, t.name, until)
-		t.raise(alarm, fmt.Sprintf("%s. Once it holds nothing there: gendac confirm-stopped %v %s", why, t.name, d.Member.Name))
+		t.raise(alarm, fmt.Sprintf("%s. Once it has released its resources there: gendac confirm-stopped %v %s", why, t.name, d.Member.Name))
 		if last != nil && last.Member == d.Member {
 			holds = true
 			t.hold(why)

@@ -81,11 +81,11 @@ func (p *Planner) unknown(w *model.Wish) (model.Refusal, string) {
 	_, group := p.spans[w.Unit.Group]
 	switch {
 	case w.Member != "" && !member:
-		return model.UnknownMember, w.Member + " is no member of the specification"
+		return model.UnknownMember, w.Member + " is not a member of the specification"
 	case w.What == model.Mode && !mode:
-		return model.UnknownMode, w.Mode + " is no mode of the specification"
+		return model.UnknownMode, w.Mode + " is not a mode of the specification"
 	case w.Unit.Group != "" && !group, w.Unit.Copy != "" && p.wantedUnit(w.Unit) == nil:
-		return model.UnknownUnit, w.Unit.String() + " is no unit of the specification"
+		return model.UnknownUnit, w.Unit.String() + " is not a unit of the specification"
 	}
 	return "", ""
 }

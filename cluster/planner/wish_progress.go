@@ -136,7 +136,7 @@ func (t *turn) waitsFor(w *model.Wish) (waits bool, why string) {
 func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, string) {
 	u := p.wantedUnit(w.Unit)
 	if u == nil {
-		return model.Refused, model.UnknownUnit, w.Unit.String() + " is no unit of the specification"
+		return model.Refused, model.UnknownUnit, w.Unit.String() + " is not a unit of the specification"
 	}
 	t := p.inspect(u)
 	t.listen()
@@ -150,7 +150,7 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 	case w.Recall != "":
 		return model.Withdrawn, "", w.Recall
 	case t.rules.Standbys == 0:
-		return model.Refused, model.NoStandby, u.name.String() + " has no standby by its specification: say where it should go"
+		return model.Refused, model.NoStandby, u.name.String() + " has no standby in the specification: name the member to move it to"
 	case !t.settled() && !delayed:
 		return model.Open, "", u.name.String() + " does not run yet"
 	case len(o.Standby) == 0:
@@ -213,7 +213,7 @@ func (t *turn) moved(w *model.Wish) (model.WishState, model.Refusal, string) {
 	case o.Active == nil && t.choice.StaysAway() && w.What == model.Restart:
 		return model.Done, "", "" // there is nothing to restart, and there may never be
 	case o.Active == nil && t.choice.StaysAway():
-		return model.Refused, model.Unfit, t.name.String() + " is for one member, which is not to have it now"
+		return model.Refused, model.Unfit, t.name.String() + " is pinned to a member that may not run it now"
 	case o.Wish > w.ID || t.asked.Command != nil && t.asked.Command.ID > w.ID && !begun:
 		return model.Done, "", "" // a later wish says where the unit goes
 	case !begun && w.Recall != "":

@@ -24,9 +24,9 @@ func (c *census) describe(member model.Member) string {
 	m, listed := c.members[member]
 	switch {
 	case !listed:
-		return c.call(member) + " is not known any more"
+		return c.call(member) + " is no longer known"
 	case m.State == model.Up && c.up(member.Name) != member:
-		return c.call(member) + " has a later incarnation"
+		return c.call(member) + " has restarted"
 	case m.State == model.Suspect:
 		return c.call(member) + " is silent"
 	case m.State == model.Dead:
@@ -46,15 +46,15 @@ func (p *Planner) sayVacancy(code vacancy.Code, holder model.Member, until time.
 	case vacancy.Stopping:
 		return p.call(holder) + " has yet to say that it has stopped, " + told(until)
 	case vacancy.LeaseRuns:
-		return p.describe(holder) + ": its lease may run on, " + told(until)
+		return p.describe(holder) + ": its lease may still be valid, " + told(until)
 	case vacancy.Releasing:
 		return p.describe(holder) + ": its stop may still be running, " + told(until)
 	case vacancy.Stopped:
 		return p.call(holder) + " has stopped"
 	case vacancy.DeadAndFast:
-		return p.describe(holder) + ", and the group is fast"
+		return p.describe(holder) + ", and the group has fast failover"
 	case vacancy.GuardProof:
-		return p.describe(holder) + ", and its guard has shown that nothing of it runs"
+		return p.describe(holder) + ", and its guard has confirmed that all its processes have ended"
 	case vacancy.Fenced:
 		return p.describe(holder) + ", and the fence command has succeeded"
 	case vacancy.LeaseOver:
@@ -83,7 +83,7 @@ func saySettlement(s vacancy.Settlement) string {
 	case vacancy.ByFence:
 		return "the fence command has succeeded"
 	case vacancy.ByGuard:
-		return "its guard has shown that nothing of it runs"
+		return "its guard has confirmed that all its processes have ended"
 	case vacancy.ByOperator:
 		return "an operator has confirmed it" + asker(s.Wish)
 	case vacancy.NoProof:
@@ -94,9 +94,9 @@ func saySettlement(s vacancy.Settlement) string {
 // sayClaim says for which claim a unit waits.
 func (p *Planner) sayClaim(c vacancy.Claim, unit model.Unit) string {
 	if _, kept := p.spans[c.Group]; kept && c.Group != unit.Group {
-		return c.Group + " has yet to give up " + c.Resource.String() + ", which it holds by an earlier version of the specification"
+		return c.Group + " has yet to give up " + c.Resource.String() + ", which it holds under an earlier version of the specification"
 	}
-	return c.Group + " has yet to stop " + c.Resource.String() + " in units that the specification has no more"
+	return c.Group + " has yet to stop " + c.Resource.String() + " in units that were removed from the specification"
 }
 
 // sayQuit says how an instance has ended.
@@ -123,7 +123,7 @@ func asker(w *model.Wish) string {
 // told says until when something is waited for.
 func told(at time.Time) string {
 	if at.IsZero() {
-		return "and it is not known here for how long"
+		return "for an unknown time"
 	}
 	return "until " + clock(at)
 }
@@ -134,11 +134,11 @@ func clock(at time.Time) string {
 }
 
 func cannotRun(member model.Member, application string) string {
-	return member.Name + " cannot run " + application + ": its program has none of that name"
+	return member.Name + " cannot run " + application + ": its program has no application of that name"
 }
 
 func sayAvoided(f *model.Failure) string {
-	return f.String() + ", it is tried again at " + clock(f.Until)
+	return f.String() + "; next attempt at " + clock(f.Until)
 }
 
 func (c *census) sayLapse(l selection.Lapse, f model.Failure) string {
@@ -148,8 +148,8 @@ func (c *census) sayLapse(l selection.Lapse, f model.Failure) string {
 	case selection.Redefined:
 		return "its definition has changed since"
 	case selection.MadeUp:
-		return "it has been well there since"
+		return "it has since run there without a failure"
 	case selection.Old, selection.Counts:
 	}
-	return "it is long ago"
+	return "the failure has expired"
 }

@@ -29,13 +29,13 @@ func (v *voice) obstacle(verdict selection.Verdict, member model.Member) model.E
 	}
 	switch verdict.Code {
 	case selection.NotCandidate:
-		return say(model.NotCandidate, name+" is no candidate")
+		return say(model.NotCandidate, name+" is not a candidate")
 	case selection.OutOfContact:
 		return say(model.OutOfContact, v.who.describe(member))
 	case selection.Halted:
 		return wished(model.IsHalted, v.asked.Halted, v.halted())
 	case selection.Taken:
-		return say(model.NoRoom, name+" has a place of "+v.of.rules.AtSpares)
+		return say(model.NoRoom, name+" is active or standby for "+v.of.rules.AtSpares)
 	case selection.Leaving:
 		return say(model.Leaving, v.who.call(member)+" is about to leave")
 	case selection.Stranger:
@@ -52,7 +52,7 @@ func (v *voice) obstacle(verdict selection.Verdict, member model.Member) model.E
 	case selection.Pinned:
 		return say(model.InMaintenance, v.pinned())
 	case selection.Paused:
-		return wished(model.IsPaused, v.asked.Paused, v.of.name.String()+" is paused"+asker(v.asked.Paused)+", and "+name+" has held no place of it")
+		return wished(model.IsPaused, v.asked.Paused, v.of.name.String()+" is paused"+asker(v.asked.Paused)+", and "+name+" was neither its active nor its standby")
 	case selection.Lacks:
 		return say(model.LacksIt, cannotRun(member, verdict.Subject))
 	case selection.CannotStart:
@@ -94,7 +94,7 @@ func (v *voice) notRunning(a *model.Activation) string {
 			return why
 		}
 	}
-	return v.who.call(a.Member) + " runs as it did before its order"
+	return v.who.call(a.Member) + " has not carried out its order yet"
 }
 
 // nobody says what keeps the candidates from being chosen.
@@ -175,9 +175,9 @@ func (v *voice) forbidden(code pacing.Code) string {
 func (v *voice) wait(code pacing.Code, need pacing.Need, claim string, budget int) string {
 	switch code {
 	case pacing.Needs:
-		return v.need(need) + ": it does not move before"
+		return v.need(need) + ": it cannot move until then"
 	case pacing.Claim:
-		return claim + ": it does not move before"
+		return claim + ": it cannot move until then"
 	case pacing.Floor:
 		return fmt.Sprintf("%v waits for a new standby before it moves: its floor is %d", v.of.name, v.of.rules.Floor)
 	default:
@@ -194,12 +194,12 @@ func (v *voice) delay(lost model.Member, until time.Time) string {
 	if v.of.rules.FailoverDelay >= spec.Never {
 		return lost.Name + " has to come back (failover_delay: never)"
 	}
-	return "failover_delay is for " + lost.Name + " to come back, " + told(until)
+	return "failover_delay waits for " + lost.Name + " to come back, " + told(until)
 }
 
 func (v *voice) halted() string {
 	if v.of.removed {
-		return "the specification has it no more"
+		return "it was removed from the specification"
 	}
 	w := v.asked.Halted
 	who, why := v.of.name.String(), " is halted"
@@ -216,7 +216,7 @@ func (v *voice) locked() string {
 	if v.asked.Locked.What == model.Maintain {
 		return v.pinned()
 	}
-	return v.of.name.String() + " is locked to where it is" + asker(v.asked.Locked)
+	return v.of.name.String() + " is locked to its member" + asker(v.asked.Locked)
 }
 
 func (v *voice) pinned() string {
@@ -227,7 +227,7 @@ func (v *voice) pinned() string {
 }
 
 func (v *voice) completed() string {
-	return v.of.name.String() + " has completed: ask for a restart to have it start again"
+	return v.of.name.String() + " has completed: run gendac restart to start it again"
 }
 
 func (v *voice) preferred() string {

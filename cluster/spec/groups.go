@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 const (
@@ -298,7 +300,7 @@ func (c *groupCheck) standbys(g *Group, at fields, on []Tier, run map[string]boo
 	}
 	if most := min(size(standbyOn), size(c.union(on, standbyOn))-1); g.Standby > most && !c.onOpenType(g) {
 		return &Error{Field: field, Problem: fmt.Sprintf(
-			"too few members: beside the active one %d can stand by, and the group wants %s", most, count(g.Standby, "standby"))}
+			"too few members: beside the active one %d can stand by, and the group wants %s", most, plural.Of(g.Standby, "standby"))}
 	}
 	if &standbyOn[0] == &on[0] {
 		g.StandbyOn = nil // it says what is so by default
@@ -348,11 +350,4 @@ func (c *groupCheck) uses(g *Group) error {
 		}
 	}
 	return nil
-}
-
-func count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
 }

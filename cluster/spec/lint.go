@@ -5,6 +5,8 @@ import (
 	"maps"
 	"net"
 	"slices"
+
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 // Lint returns warnings about settings that are valid but probably mistakes, one line each, in a fixed order. It returns nil if
@@ -140,7 +142,7 @@ func (l *linter) room(g Group, r *Rules) {
 	}
 	if room < units {
 		l.tight = true
-		l.warn("groups: %s: its members have room for %d of its %s: see capacity and uses", g.Name, room, count(units, "unit"))
+		l.warn("groups: %s: its members have room for %d of its %s: see capacity and uses", g.Name, room, plural.Of(units, "unit"))
 	}
 }
 

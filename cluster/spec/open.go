@@ -40,7 +40,7 @@ func (s *Spec) OpenTypes() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.MemberTypes)), func(name string) bool { return !s.MemberTypes[name].Open })
 }
 
-// Nameless reports whether the specification names no member. Admitted members vote then.
+// Nameless reports whether the specification names no member. Admitted members of the VotingTypes vote then.
 func (s *Spec) Nameless() bool {
 	for _, m := range s.Members {
 		if !m.Admitted {

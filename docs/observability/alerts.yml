@@ -26,7 +26,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }}: {{ $value }} units of {{ $labels.group }} are active nowhere."
+          summary: "{{ $labels.cluster }}: {{ $value }} units of {{ $labels.group }} have no active member."
           description: gendac why UNIT says what a unit waits for.
 
       # Members are not scraped at one instant, and what a dead member has sent by OTLP stays visible for 5 minutes.

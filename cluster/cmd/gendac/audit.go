@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -53,7 +54,7 @@ refusal. A burst of similar calls is shown as one.`,
 
 func printCalls(out io.Writer, calls []model.Call) error {
 	if len(calls) == 0 {
-		_, err := fmt.Fprintln(out, "nobody has given an order lately")
+		_, err := fmt.Fprintln(out, "no recent changes are recorded")
 		return err
 	}
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
@@ -64,7 +65,7 @@ func printCalls(out io.Writer, calls []model.Call) error {
 			what += " " + shown(c.Of)
 		}
 		if c.More > 0 {
-			what += fmt.Sprintf(", and %d more calls", c.More)
+			what += ", and " + plural.Of(c.More, "more call")
 		}
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", clock(c.At), c.Caller.Member, c.Caller.Who, what, c.Result, orDash(c.Why), orDash(c.By))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/archive"
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 func backupCommand() *cobra.Command {
@@ -67,10 +68,10 @@ func printArchive(cmd *cobra.Command, as form, name string, a *archive.Archive) 
 	}
 	text := fmt.Sprintf("%s: cluster %s, from %s at %s\n", name, a.Cluster, a.Member, a.Taken.Format(time.RFC3339))
 	for _, d := range a.Dicts {
-		text += fmt.Sprintf("dictionary %s: %s, term %d, revision %d\n", d.Name, count(d.Keys, "key"), d.Term, d.Rev)
+		text += fmt.Sprintf("dictionary %s: %s, term %d, revision %d\n", d.Name, plural.Of(d.Keys, "key"), d.Term, d.Rev)
 	}
 	for _, g := range a.Groups {
-		text += fmt.Sprintf("group %s: %s, term %d\n", g.Name, count(int(g.Bytes), "byte"), g.Term)
+		text += fmt.Sprintf("group %s: %s, term %d\n", g.Name, plural.Of(int(g.Bytes), "byte"), g.Term)
 	}
 	_, err := fmt.Fprint(cmd.OutOrStdout(), text)
 	return err

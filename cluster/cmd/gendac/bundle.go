@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/internal/redact"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -61,7 +62,7 @@ member that does not answer, or a log that you may not see.
 			for _, note := range b.notes {
 				fmt.Fprintln(cmd.OutOrStdout(), note)
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s: %s; look through it before you send it\n", file, count(len(b.pieces), "file"))
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s: %s; look through it before you send it\n", file, plural.Of(len(b.pieces), "file"))
 			return err
 		},
 	}

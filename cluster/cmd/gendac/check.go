@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -52,7 +53,7 @@ each_member written out in the general form.`,
 				fmt.Fprintf(out, "warning: %s\n", warning)
 			}
 			fmt.Fprintf(out, "%s: cluster %s is right: %s, %s, %s\n", file, s.Cluster,
-				membersSummary(s), count(len(s.Groups), "group"), count(len(s.Applications), "application"))
+				membersSummary(s), plural.Of(len(s.Groups), "group"), plural.Of(len(s.Applications), "application"))
 			return nil
 		},
 	}
@@ -75,14 +76,14 @@ func checkDialable(s *spec.Spec) error {
 }
 
 func membersSummary(s *spec.Spec) string {
-	named, open := count(len(s.Members), "member"), len(s.OpenTypes())
+	named, open := plural.Of(len(s.Members), "member"), len(s.OpenTypes())
 	switch {
 	case open == 0:
 		return named
 	case len(s.Members) == 0:
-		return count(open, "open member type")
+		return plural.Of(open, "open member type")
 	default:
-		return named + ", " + count(open, "open member type")
+		return named + ", " + plural.Of(open, "open member type")
 	}
 }
 
@@ -134,11 +135,4 @@ func load(file string, warn func(string)) (*spec.Spec, error) {
 
 func warnOnStderr(cmd *cobra.Command) func(string) {
 	return func(warning string) { cmd.PrintErrln("warning:", warning) }
-}
-
-func count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
 }

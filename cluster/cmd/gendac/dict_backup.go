@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/backup"
 )
@@ -139,9 +140,4 @@ func (f *dictFlags) printImported(cmd *cobra.Command, done backup.Imported) erro
 	return err
 }
 
-func entries(n int) string {
-	if n == 1 {
-		return "1 entry"
-	}
-	return fmt.Sprintf("%d entries", n)
-}
+func entries(n int) string { return plural.Either(n, "entry", "entries") }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 func doctorCommand() *cobra.Command {
@@ -118,10 +119,10 @@ func (e examined) print(w io.Writer, f form) error {
 		if len(e.found) == 0 && !hasWarned && e.unforeseen == nil {
 			fmt.Fprint(w, "all is well: ")
 		}
-		fmt.Fprintf(w, "%d of %d members have answered\n", e.heard, e.members)
+		fmt.Fprintf(w, "%d of %s answered\n", e.heard, plural.Either(e.members, "member has", "members have"))
 	}
 	if urgent > 0 {
-		return fmt.Errorf("findings that need somebody: %d", urgent)
+		return fmt.Errorf("findings that need an operator: %d", urgent)
 	}
 	return nil
 }

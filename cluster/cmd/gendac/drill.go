@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -182,7 +183,7 @@ func (f *drillFlags) about(ctx context.Context, c admin.Client, was admin.Group)
 	with := ""
 	for _, m := range o.Members {
 		if m.Member == was.Active && m.Active > 1 {
-			with = fmt.Sprintf(", and with it %s active there", count(m.Active-1, "other unit"))
+			with = fmt.Sprintf(", and with it %s active there", plural.Of(m.Active-1, "other unit"))
 		}
 	}
 	switch {

@@ -79,7 +79,7 @@ func entityJSONOf(e admin.Entity) entityJSON {
 
 func printEntity(out io.Writer, e entityJSON) error {
 	if e.Member == "" {
-		fmt.Fprintf(out, "unit:    %s, active nowhere\n", e.Unit)
+		fmt.Fprintf(out, "unit:    %s, no active member\n", e.Unit)
 	} else {
 		fmt.Fprintf(out, "unit:    %s on %s, epoch %d\n", e.Unit, e.Member, e.Epoch)
 	}

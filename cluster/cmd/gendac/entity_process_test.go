@@ -82,5 +82,5 @@ groups: [{name: doors, copies: 3, run: [door]}, {name: other, run: [other]}]`, r
 	if _, err := n.Control().Do(ctx, model.Wish{What: model.Halt, Unit: model.Unit{Group: "doors"}}); err != nil {
 		t.Fatal(err)
 	}
-	shows(true, `(?s)`+unit+`, active nowhere.*its state is not known`, "doors", "front")
+	shows(true, `(?s)`+unit+`, no active member.*its state is not known`, "doors", "front")
 }

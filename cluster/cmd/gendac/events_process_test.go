@@ -22,7 +22,7 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 	s.await(t, s.leader(t, "w1"), "a1 active, normal", pair("a1", "b1", "normal"))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	out, errs := &awaited{want: "stood still for", end: cancel}, &bytes.Buffer{}
+	out, errs := &awaited{want: "down for", end: cancel}, &bytes.Buffer{}
 	dies := time.AfterFunc(200*time.Millisecond, func() { _ = s.running["a1"].Cmd.Process.Kill() }) // somebody listens by then, or reads it later
 	defer dies.Stop()
 	if status := run(ctx, []string{"events", "--follow", "--admin", s.running["b1"].Admin}, strings.NewReader(""), out, errs); status != exitOK {
@@ -34,7 +34,7 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 		t.Error("the death of a1 is not told")
 	}
 	rest := text
-	for _, want := range []string{"  unit           pair: is to be active on b1: failover(a1)", "  unit           pair: runs on b1", "  move           pair: failover from a1, stood still for "} {
+	for _, want := range []string{"  unit           pair: is to be active on b1: failover(a1)", "  unit           pair: runs on b1", "  move           pair: failover from a1, down for "} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {
 			t.Fatalf("%q is not told, or too early:\n%s", want, text)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 // printGroups writes a line for each group, in columns that are separated by at least two spaces.
@@ -98,7 +99,7 @@ func printFigures(w io.Writer, g admin.RaftGroup) {
 		fmt.Fprintf(w, "leader\theard %s\n", ago(g.LeaderHeard))
 	}
 	fmt.Fprintf(w, "calls\t%d under way here\n", g.Calls)
-	fmt.Fprintf(w, "dropped\t%d messages for want of room\n", g.Dropped)
+	fmt.Fprintf(w, "dropped\t%s, because a queue was full\n", plural.Of(g.Dropped, "message"))
 }
 
 func printRaftMember(w io.Writer, g admin.RaftGroup, m admin.RaftMember) {

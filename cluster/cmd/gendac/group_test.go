@@ -116,7 +116,7 @@ snapshot     for members that are not up to 3
 hibernating  no
 lease        912 ms
 calls        1 under way here
-dropped      0 messages for want of room
+dropped      0 messages, because a queue was full
 
 MEMBER  PART           STATE    LINK  LOG  NEXT  SENDING    INFLIGHT  HEARD      INCARNATION
 a1      leader         -        -     13   -     -          -         -          255
@@ -134,7 +134,7 @@ hibernating  yes: nothing is sent, and nobody was heard since
 lease        none: the group grants none
 leader       heard 1m1s ago
 calls        0 under way here
-dropped      0 messages for want of room
+dropped      0 messages, because a queue was full
 
 MEMBER  PART    STATE  LINK  LOG  NEXT  SENDING  INFLIGHT  HEARD     INCARNATION
 a1      voter   -      -     5    -     -        -         -         255

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -87,7 +88,7 @@ names the first step that differs. FILE may be - for the standard input.`,
 			if err := appctrl.Replay(entries); err != nil {
 				return failed(cmd, err)
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: the same outcome\n", count(len(entries), "step"))
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: the same outcome\n", plural.Of(len(entries), "step"))
 			return err
 		},
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 func keysCommand() *cobra.Command {
@@ -56,7 +57,7 @@ func printKeys(cmd *cobra.Command, f askFlags, group, prefix string, limit int) 
 		}
 		for _, key := range keys {
 			if limit > 0 && printed == limit {
-				fmt.Fprintf(cmd.ErrOrStderr(), "more than %s match: --limit 0 lists all\n", count(limit, "key"))
+				fmt.Fprintf(cmd.ErrOrStderr(), "more than %s match: --limit 0 lists all\n", plural.Of(limit, "key"))
 				return nil
 			}
 			if err := printKey(cmd.OutOrStdout(), f.form, key); err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/actors/tail"
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 func logCommand() *cobra.Command {
@@ -17,7 +18,7 @@ func logCommand() *cobra.Command {
 	var f form
 	cmd := &cobra.Command{
 		Use:   "log [MEMBER]",
-		Short: "Show what a member has logged lately",
+		Short: "Show the recent log of a member",
 		Long: `log prints the latest lines of the log of the member that you ask, or of MEMBER. Each member keeps 512 KiB in memory,
 wherever its stderr goes. It needs operator access.`,
 		Example: "  gendac log\n  gendac log b1 --follow --latest 20",
@@ -67,7 +68,7 @@ func printLogged(out io.Writer, f form, last uint64, line tail.Line) error {
 	}
 	switch {
 	case last > 0 && line.N > last+1:
-		fmt.Fprintf(out, "%s missing\n", count(int(line.N-last-1), "line"))
+		fmt.Fprintf(out, "%s missing\n", plural.Of(int(line.N-last-1), "line"))
 	case line.N <= last:
 		fmt.Fprintln(out, "the member has been started again")
 	}

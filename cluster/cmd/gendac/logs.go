@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -20,9 +21,9 @@ func logsCommand() *cobra.Command {
 	var f form
 	cmd := &cobra.Command{
 		Use:   "logs UNIT",
-		Short: "Show what the processes of a unit have written lately",
+		Short: "Show the recent output of a unit's processes",
 		Long: `logs prints the latest lines that the processes of a group, or of one of its copies (GROUP/COPY), have written where it is
-active. If the unit is active nowhere, as after a crash, it prints the last lines of each member. After a failover, --member shows
+active. If the unit has no active member, as after a crash, it prints the last lines of each member. After a failover, --member shows
 those of the former member. A member keeps 128 KiB of each unit. With --follow it goes on, also when the unit moves. It needs
 operator access.`,
 		Example: "  gendac logs web\n  gendac logs web --member a1\n  gendac logs billing/3 --follow --latest 20",
@@ -102,7 +103,7 @@ func printWritten(out io.Writer, f form, last, line admin.Written) error {
 	case line.Member != last.Member:
 		fmt.Fprintf(out, "on %s:\n", line.Member)
 	case line.N > last.N+1:
-		fmt.Fprintf(out, "%s missing\n", count(int(line.N-last.N-1), "line"))
+		fmt.Fprintf(out, "%s missing\n", plural.Of(int(line.N-last.N-1), "line"))
 	}
 	_, err := fmt.Fprintln(out, logged(line.Line))
 	return err

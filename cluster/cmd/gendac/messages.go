@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 func messagesCommand() *cobra.Command {
@@ -133,7 +134,7 @@ func messagesList() *cobra.Command {
 			switch {
 			case err != nil:
 			case isCut:
-				fmt.Fprintf(cmd.ErrOrStderr(), "more than %s match: --limit 0 lists all\n", count(limit, "message"))
+				fmt.Fprintf(cmd.ErrOrStderr(), "more than %s match: --limit 0 lists all\n", plural.Of(limit, "message"))
 			case printed == 0 && f.filter.ID != "":
 				return failed(cmd, noSuchMessage(f.filter.ID, "that matches"))
 			case printed == 0 && !f.form.data():
@@ -203,9 +204,9 @@ func messagesTreat(t entity.Treatment, verb, participle, short, long string) *co
 			case printed == 0 && f.filter.ID != "":
 				return failed(cmd, noSuchMessage(f.filter.ID, "that can be "+participle))
 			case dryRun:
-				f.tell(cmd, "%s would be %s", count(printed, "message"), participle)
+				f.tell(cmd, "%s would be %s", plural.Of(printed, "message"), participle)
 			default:
-				f.tell(cmd, "%s %s", count(printed, "message"), participle)
+				f.tell(cmd, "%s %s", plural.Of(printed, "message"), participle)
 			}
 			return err
 		},

@@ -57,7 +57,7 @@ func TestMembersJoinByTheNameOfTheirCluster(t *testing.T) {
 func TestAMemberThatWaitsForASpecificationCanBeStopped(t *testing.T) {
 	s := newSite(t, "fast")
 	cmd := rig.Start(t, exec.Command(binary, "node", "--cluster", "demo", "--name", "b1", "--join", s.addrs["a1"], "--memory"))
-	waiting := regexp.MustCompile(`.*waits for a member that tells the specification.*\n`)
+	waiting := regexp.MustCompile(`.*waits for a member to send the specification.*\n`)
 	ample.Until(t, "it waits", func() bool { return waiting.MatchString(cmd.Log.String()) })
 	if line := waiting.FindString(cmd.Log.String()); !strings.Contains(line, s.addrs["a1"]+": ") || !strings.Contains(line, "refused") {
 		t.Errorf("it does not say what is wrong: %q", line)

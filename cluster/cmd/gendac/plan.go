@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -129,7 +130,7 @@ func printOutlook(out io.Writer, o admin.Outlook, steps bool) error {
 			return err
 		}
 		if more := len(o.Moved) + o.MoreMoved - mostMoves; more > 0 {
-			fmt.Fprintf(out, "and %d more units\n", more)
+			fmt.Fprintf(out, "and %s\n", plural.Of(more, "more unit"))
 		}
 	}
 	if steps {
@@ -137,7 +138,7 @@ func printOutlook(out io.Writer, o admin.Outlook, steps bool) error {
 			fmt.Fprintf(out, "then: %v\n", s)
 		}
 		if o.MoreSteps > 0 {
-			fmt.Fprintf(out, "then: %d more steps\n", o.MoreSteps)
+			fmt.Fprintf(out, "then: %s\n", plural.Of(o.MoreSteps, "more step"))
 		}
 	}
 	printFirst(out, "alarm: ", o.Alarms)

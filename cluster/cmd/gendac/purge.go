@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -60,7 +61,7 @@ func purge(ctx context.Context, c admin.Client, out io.Writer, group string, dry
 }
 
 func remainsText(r entity.Remains) string {
-	text := count(r.Keys, "key") + " and " + count(r.Messages, "pending message")
+	text := plural.Of(r.Keys, "key") + " and " + plural.Of(r.Messages, "pending message")
 	if r.AtLeast {
 		text = "at least " + text
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader/disk"
 	"github.com/gendac/gendac/cluster/internal/archive"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/node"
 )
 
@@ -97,11 +98,11 @@ func (f restoreFlags) restore(cmd *cobra.Command, progress *progressLine) (err e
 
 func printRestored(w io.Writer, r node.Restored) error {
 	fmt.Fprintf(w, "restored cluster %s as of %s into %s\n", r.Cluster, r.Taken.Format(time.RFC3339), r.DataDir)
-	fmt.Fprintf(w, "%s, specification version %d, epochs above %d\n", count(r.Keys, "key"), r.Version, r.EpochsAbove)
+	fmt.Fprintf(w, "%s, specification version %d, epochs above %d\n", plural.Of(r.Keys, "key"), r.Version, r.EpochsAbove)
 	if r.Replaced != "" {
 		fmt.Fprintf(w, "the former state is in %s\n", r.Replaced)
 	}
 	_, err := fmt.Fprintf(w, "next: start %s, then the others with empty data directories. With %s the cluster runs, paused until \"gendac resume\"\n",
-		r.Name, count(r.Expect, "member"))
+		r.Name, plural.Of(r.Expect, "member"))
 	return err
 }

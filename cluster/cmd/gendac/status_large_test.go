@@ -38,7 +38,7 @@ func large() *window {
 	w.status.Groups = append(w.status.Groups, admin.Group{Name: "till", Epoch: 1, Phase: "idle"})
 	w.alarms = append(w.alarms,
 		admin.Alarm{Severity: admin.Notice, Text: "bootstrap: the cluster is new"},
-		admin.Alarm{Severity: admin.Critical, Unit: "till", Text: "till: no-candidate: m4 is dead", Remedy: "start a member that may run it"})
+		admin.Alarm{Severity: admin.Critical, Unit: "till", Text: "till: no-candidate: m4 is dead", Remedy: "start a candidate"})
 	return w
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 const (
@@ -124,7 +125,7 @@ func printOverview(w io.Writer, o admin.Overview) error {
 	for i, c := range o.Phases {
 		phases[i] = fmt.Sprintf("%d %s", c.Units, c.Phase)
 	}
-	fmt.Fprintf(w, "%d units: %s\n", o.Units, orDash(strings.Join(phases, ", ")))
+	fmt.Fprintf(w, "%s: %s\n", plural.Of(o.Units, "unit"), orDash(strings.Join(phases, ", ")))
 	if len(o.Alarms) > 0 {
 		fmt.Fprintln(w)
 	}

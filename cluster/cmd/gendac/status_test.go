@@ -266,9 +266,9 @@ func TestASwitchoverSucceedsOnlyIfItsTargetActs(t *testing.T) {
 		"it failed to start": {
 			now: admin.Status{
 				Groups: []admin.Group{{Name: "pair", Active: "a1", Epoch: 4, Phase: "starting"}},
-				Alarms: []string{"pair: redundancy-lost: no standby for a1: b1 has failed lately (pair/daemon: no disk) until 12:00", "other: x"},
+				Alarms: []string{"pair: redundancy-lost: no standby for a1: b1 failed recently (pair/daemon: no disk) until 12:00", "other: x"},
 			}, state: model.Refused,
-			want: `group "pair": b1 did not take over: a1 is active, epoch 4: redundancy-lost: no standby for a1: b1 has failed lately (pair/daemon: no disk) until 12:00`,
+			want: `group "pair": b1 did not take over: a1 is active, epoch 4: redundancy-lost: no standby for a1: b1 failed recently (pair/daemon: no disk) until 12:00`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

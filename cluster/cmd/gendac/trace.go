@@ -16,6 +16,7 @@ import (
 
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -162,7 +163,7 @@ func (t trace) ways() (all []way) {
 }
 
 func printTrace(out io.Writer, t trace) error {
-	fmt.Fprintf(out, "%v: %s since %s\n", t.unit, count(t.steps, "step"), clock(t.since))
+	fmt.Fprintf(out, "%v: %s since %s\n", t.unit, plural.Of(t.steps, "step"), clock(t.since))
 	for _, p := range t.phases() {
 		fmt.Fprintf(out, "now %v: %s\n", p, strings.Join(t.now[p], ", "))
 	}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+
+	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
 // watchFlag adds --watch to a command that shows what changes.
@@ -64,7 +66,7 @@ func watch(cmd *cobra.Command, f askFlags, show func(io.Writer) error) error {
 func redrawn(text []byte, height int) []byte {
 	lines := strings.Split(strings.TrimRight(string(text), "\n"), "\n")
 	if most := height - 2; most > 0 && len(lines) > most { // one line says what is left out, and the cursor is on the last
-		lines = append(lines[:most:most], fmt.Sprintf("and %d more lines", len(lines)-most))
+		lines = append(lines[:most:most], "and "+plural.Of(len(lines)-most, "more line"))
 	}
 	const noWrap, home, wrap, restOfLine, restOfScreen = "\x1b[?7l", "\x1b[H", "\x1b[?7h", "\x1b[K", "\x1b[J"
 	return []byte(noWrap + home + strings.Join(lines, restOfLine+"\n") + restOfLine + "\n" + restOfScreen + wrap)

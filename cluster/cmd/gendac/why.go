@@ -37,7 +37,7 @@ and what the unit is waiting for.`,
 }
 
 func printExplanation(out io.Writer, e model.Explanation) error {
-	where := "is active nowhere"
+	where := "has no active member"
 	if e.Active != "" {
 		where = "is active on " + e.Active
 	}

@@ -82,7 +82,7 @@ rebalance_after does this by itself.`,
 	{use: "restart UNIT", what: model.Restart, short: "Restart the active of a group or unit where it is"},
 	{
 		use: "clear UNIT [MEMBER]", what: model.Clear, short: "Forget failures, so that a member may be tried again",
-		long: `clear forgets that a group or unit has failed, on MEMBER or everywhere. A member where it has failed lately is avoided for a while.`,
+		long: `clear forgets that a group or unit has failed, on MEMBER or everywhere. A member where it failed recently is avoided for a while.`,
 	},
 	{
 		use: "confirm-stopped UNIT MEMBER", what: model.ConfirmStopped, short: "Confirm that a member has released a unit's resources",

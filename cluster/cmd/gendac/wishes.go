@@ -43,7 +43,7 @@ also lists the latest ended ones.`,
 
 func printWishes(out io.Writer, wishes []model.Wish) error {
 	if len(wishes) == 0 {
-		_, err := fmt.Fprintln(out, "nothing is asked of the cluster")
+		_, err := fmt.Fprintln(out, "there are no wishes")
 		return err
 	}
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
@@ -117,7 +117,7 @@ func concerns(e model.Event, name string) bool {
 
 func printHistory(out io.Writer, events []model.Event) error {
 	if len(events) == 0 {
-		_, err := fmt.Fprintln(out, "nothing has moved lately")
+		_, err := fmt.Fprintln(out, "no recent failovers or moves")
 		return err
 	}
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)

@@ -20,6 +20,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
 )
@@ -81,7 +82,8 @@ func Judge(s *store.Specification, asked store.Admission, holder Presence) Verdi
 		}
 	}
 	if t := s.Spec.MemberTypes[asked.Type]; count >= t.Limit() {
-		return Verdict{Full, fmt.Sprintf("type %s has %d members, and member_types.%[1]s.max is %[3]d; a lost member counts for %[4]v", asked.Type, count, t.Limit(), t.Forgets())}
+		return Verdict{Full, fmt.Sprintf("type %s has %s, and member_types.%[1]s.max is %[3]d; a lost member is counted for %[4]v",
+			asked.Type, plural.Of(count, "member"), t.Limit(), t.Forgets())}
 	}
 	return Verdict{Code: Admitted}
 }

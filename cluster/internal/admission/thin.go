@@ -16,7 +16,7 @@ func JudgeThin(s *store.Specification, asked store.Admission, outdated []string)
 	case len(outdated) > 0:
 		return Verdict{Invalid, fmt.Sprintf("member_types.%s.thin: an older release runs on %s: upgrade all servers first", asked.Type, strings.Join(outdated, ", "))}
 	case s.Spec.MemberTypes[asked.Type].Open && !s.Spec.MemberTypes[asked.Type].Thin:
-		return Verdict{Invalid, fmt.Sprintf("member_types.%s.thin: the file of this process says so, and the cluster's %v does not: apply the file first", asked.Type, s)}
+		return Verdict{Invalid, fmt.Sprintf("member_types.%s.thin: it is set in the file of this process, but not in the cluster's %v: apply the file first", asked.Type, s)}
 	default:
 		return Verdict{Code: Admitted}
 	}

@@ -73,7 +73,7 @@ func (n *Member) Petitioned(ctx context.Context, from string, text []byte, allow
 	case request.Member.Name != from:
 		answer.Verdict = admission.Verdict{Code: admission.Invalid, Reason: fmt.Sprintf("%.200q asks for %.200q", from, request.Member.Name)}
 	case !allowed(request.Type):
-		answer.Verdict = admission.Verdict{Code: admission.Invalid, Reason: fmt.Sprintf("the certificate does not speak for type %.200q", request.Type)}
+		answer.Verdict = admission.Verdict{Code: admission.Invalid, Reason: fmt.Sprintf("the certificate is not valid for type %.200q", request.Type)}
 	case request.Group != "":
 		answer.Holding = n.holding(ctx, request.Group)
 	default:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -111,7 +112,7 @@ func withHeard(own, heard []admin.Alarm) []admin.Alarm {
 		}
 	}
 	if omitted > 0 {
-		all = append(all, admin.Alarm{Severity: admin.Notice, Text: fmt.Sprintf("and %d more alarms of these kinds on other members", omitted), Remedy: "gendac doctor lists them"})
+		all = append(all, admin.Alarm{Severity: admin.Notice, Text: "and " + plural.Of(omitted, "more alarm") + " of these kinds on other members", Remedy: "gendac doctor lists them"})
 	}
 	return all
 }

@@ -158,7 +158,7 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 	if n.group.View().Phase == genleader.Leading {
 		return n.answer(ctx, request)
 	}
-	best := admission.Answer{Verdict: admission.Verdict{Code: admission.Stateless, Reason: "it knows of no member to ask"}}
+	best := admission.Answer{Verdict: admission.Verdict{Code: admission.Stateless, Reason: "no address of a member is known"}}
 	var facts bootstrap.Facts
 	found := n.found.Load().Members
 	all := n.contacts(request.Addr, found)

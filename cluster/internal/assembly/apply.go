@@ -265,12 +265,12 @@ func definitions(units *spec.Units) map[string]model.Definition {
 func (n *Member) membersDiffer(version uint64) string {
 	s := n.Specification()
 	if s.Number != version {
-		return fmt.Sprintf("%s runs by %v", n.cfg.Name, s)
+		return fmt.Sprintf("%s uses %v", n.cfg.Name, s)
 	}
 	records := n.records.View()
 	for _, m := range records.Membership.Members {
 		if r := records.Members[m.Member]; m.State == model.Up && r.Version < version {
-			return fmt.Sprintf("%v runs by version %d", m.Member, r.Version)
+			return fmt.Sprintf("%v still uses version %d", m.Member, r.Version)
 		}
 	}
 	if name := n.unlistedVoter(s.Spec); name != "" {

@@ -112,7 +112,7 @@ func (k *fileKeeper) alarms(s *store.Specification, records *store.View) []admin
 		}
 	case rollout.Apply, rollout.Unknown:
 	}
-	text := fmt.Sprintf("%s: the file of %s (%s) is not applied: the cluster runs by %v", model.AlarmFileNotApplied, who, v.Digest, s)
+	text := fmt.Sprintf("%s: the file of %s (%s) is not applied: the cluster uses %v", model.AlarmFileNotApplied, who, v.Digest, s)
 	if err := k.refusal.Load(); err != nil && v.Code == rollout.Apply {
 		text += ": " + model.OneLine((*err).Error())
 	}

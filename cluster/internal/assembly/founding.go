@@ -22,9 +22,9 @@ func listenFor(s *spec.Spec) time.Duration {
 func ineligible(s *spec.Spec, openType string) string {
 	switch serverType := s.ServerType(); {
 	case serverType != "" && serverType != openType:
-		return "only a process of type " + serverType + " founds one"
+		return "only a process of type " + serverType + " may bootstrap it"
 	case serverType == "" && s.FrontEnd(openType) && !s.FrontEnd(s.VotingTypes()[0]):
-		return "a front end founds none"
+		return "a front end may not bootstrap it"
 	default:
 		return ""
 	}

@@ -25,9 +25,9 @@ func (n *Member) checkRemoval(ctx context.Context, was, next *spec.Spec) error {
 func checkAdmitted(was, next *spec.Spec) error {
 	switch {
 	case was.HasServers() && !next.HasServers():
-		return fmt.Errorf("%w: member_types.%s.votes: a cluster that has servers keeps them", admin.ErrFixed, was.ServerType())
+		return fmt.Errorf("%w: member_types.%s.votes: a cluster that has servers cannot go back to having none", admin.ErrFixed, was.ServerType())
 	case was.Nameless() && !next.Nameless():
-		return fmt.Errorf("%w: members: a cluster without named members gets none; to have lasting voters, give a member type votes: true", admin.ErrFixed)
+		return fmt.Errorf("%w: members: named members cannot be added to a cluster that has none; for permanent voters, give a member type votes: true", admin.ErrFixed)
 	case !was.Nameless() && next.Nameless() && !was.HasServers():
 		return fmt.Errorf("%w: members: the named members vote. First apply a version that has them and a member type with votes: true, "+
 			"and start its servers; then remove the named members", admin.ErrFixed)
@@ -43,7 +43,7 @@ func checkAdmitted(was, next *spec.Spec) error {
 // majorityWithout returns nil if more than half of the voters that next lists are up, or if no voter that is up is removed.
 func majorityWithout(s admin.Status, removed []string, next *spec.Spec) error {
 	if s.Leader == "" {
-		return fmt.Errorf("%w: nobody can tell whether a majority would remain", admin.ErrNoLeader)
+		return fmt.Errorf("%w: it is not known whether a majority would remain", admin.ErrNoLeader)
 	}
 	var needed, away []string
 	remain := 0

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
@@ -38,8 +39,8 @@ func (k knowledge) alarms() []admin.Alarm {
 	}
 	if age := k.now.Sub(k.view.Bootstrapped); !k.view.Bootstrapped.IsZero() && age < bootstrapTold && age > -bootstrapTold {
 		alarms = append(alarms, admin.Alarm{
-			Severity: admin.Notice, Since: k.view.Bootstrapped, Remedy: "nothing, if that was meant; else stop the cluster, and restore the last backup: gendac restore FILE",
-			Text: fmt.Sprintf("bootstrap: the cluster began at %s, %s; epochs are above all former ones", k.view.Bootstrapped.Format(time.RFC3339), originOf(k.wishes)),
+			Severity: admin.Notice, Since: k.view.Bootstrapped, Remedy: "nothing, if that was intended; otherwise stop the cluster, and restore the last backup: gendac restore FILE",
+			Text: fmt.Sprintf("bootstrap: the cluster began at %s, %s; new epochs are higher than all earlier ones", k.view.Bootstrapped.Format(time.RFC3339), originOf(k.wishes)),
 		})
 	}
 	alarms = append(alarms, pauseNotices(k.wishes)...)
@@ -49,7 +50,7 @@ func (k knowledge) alarms() []admin.Alarm {
 		alarms = append(alarms, k.advised(a))
 	}
 	if k.records.Membership.More > 0 {
-		alarms = append(alarms, admin.Alarm{Severity: admin.Notice, Text: fmt.Sprintf("and %d more alarms", k.records.Membership.More)})
+		alarms = append(alarms, admin.Alarm{Severity: admin.Notice, Text: "and " + plural.Of(k.records.Membership.More, "more alarm")})
 	}
 	return alarms
 }

@@ -19,7 +19,7 @@ func TestAnAlarmSaysWhatToDo(t *testing.T) {
 	want := []admin.Alarm{
 		{
 			Severity: admin.Critical, Name: planner.NoCandidate, Unit: "pair", Text: "pair: no-candidate: b1 is dead",
-			Remedy: "start a member that may run it, or correct what has failed and then: gendac clear pair",
+			Remedy: "start a candidate, or fix the failure and run: gendac clear pair",
 		},
 		{
 			Severity: admin.Warning, Name: planner.RedundancyLost, Since: began, Unit: "pair", Text: "pair: redundancy-lost: no standby for a1",

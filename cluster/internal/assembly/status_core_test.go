@@ -205,14 +205,14 @@ pair/switch on b1 standby unknown, last running
 			k.view.Leader, k.self = genleader.Member{Name: "b1", Incarnation: 2}, memberB1
 			k.here, k.records.Reports = k.records.Reports[1:], k.records.Reports[:1]
 			k.records.Membership.Members[0].State = model.Dead
-			k.records.Membership.Alarms = []model.Alarm{{Unit: pair, Name: planner.NotActive, Why: "its lease may run on"}}
+			k.records.Membership.Alarms = []model.Alarm{{Unit: pair, Name: planner.NotActive, Why: "its lease may still be valid"}}
 		}, `
 a1 dead, votes
 b1 up, votes
 w1 unknown
 pair on "" idle
 pair/switch on b1 standby running
-! pair: not-active: its lease may run on
+! pair: not-active: its lease may still be valid
 `},
 		{"the active is silent", func(k *knowledge) {
 			k.self, k.here, k.records.Reports = memberB1, k.records.Reports[1:], k.records.Reports[:1]

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -24,19 +25,19 @@ func alarmsOfEntities(g entity.GroupStats) (alarms []admin.Alarm) {
 		}
 	}
 	add(model.AlarmStoreFailing, g.StoreFailing, g.StoreFailing.Why,
-		"repair the store, or this member's way to it; the group then recovers by itself")
+		"repair the store, or this member's connection to it; the group then recovers by itself")
 	add(model.AlarmStoreLostWrites, g.LostWrites, g.LostWrites.Why, remedyOfLoss(g.LostWrites))
 	add(model.AlarmMessageParked, g.OldestParked,
-		fmt.Sprintf("%s parked; the oldest is to %.64q %s", subject(g.Parked, "durable message is", "durable messages are"), g.OldestParked.Key, g.OldestParked.Why),
+		fmt.Sprintf("%s parked; the oldest is to %.64q %s", plural.Either(g.Parked, "durable message is", "durable messages are"), g.OldestParked.Key, g.OldestParked.Why),
 		fmt.Sprintf("see why with \"gendac messages list %[1]s --parked\", correct the receiver, and then: gendac messages retry %[1]s --parked --all", g.Group))
 	add(model.AlarmMessageFailing, g.OldestFailing,
-		fmt.Sprintf("%s failing; the oldest is to %.64q %s", subject(g.Failing, "durable message keeps", "durable messages keep"), g.OldestFailing.Key, g.OldestFailing.Why),
+		fmt.Sprintf("%s failing; the oldest is to %.64q %s", plural.Either(g.Failing, "durable message keeps", "durable messages keep"), g.OldestFailing.Key, g.OldestFailing.Why),
 		"correct the receiver or its store; the message is tried again at least once a minute, until it is parked: gendac messages list "+g.Group+" --failed")
 	add(model.AlarmMessageStranded, g.Stranded,
 		fmt.Sprintf("durable messages are due, the first to %.64q, and no unit of the group runs entities", g.Stranded.Key),
 		"start the group with an application of entity.App, or correct the address in the sender")
 	add(model.AlarmEntityStuck, g.OldestStuck,
-		fmt.Sprintf("%s still in a callback; the oldest has the key %.64q", subject(g.Stuck, "abandoned actor is", "abandoned actors are"), g.OldestStuck.Key),
+		fmt.Sprintf("%s still in a callback; the oldest has the key %.64q", plural.Either(g.Stuck, "timed-out entity is", "timed-out entities are"), g.OldestStuck.Key),
 		"find what the callback waits for, and give that a deadline; a restart of the member ends it")
 	return alarms
 }
@@ -45,13 +46,5 @@ func remedyOfLoss(t entity.Trouble) string {
 	if t.Record == "" {
 		return "find out which writes are missing, and repeat them"
 	}
-	return "the entities go on from what the store has; repeat the missing writes, and then: gendac dict del " + t.Record
-}
-
-// subject returns a number with the words that agree with it.
-func subject(n int, one, several string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprint(n, " ", several)
+	return "the entities continue with the state that the store has; repeat the missing writes, and then: gendac dict del " + t.Record
 }

@@ -10,7 +10,7 @@ func (k knowledge) stallAlarms() (alarms []admin.Alarm) {
 	for _, name := range k.view.Stalled {
 		alarms = append(alarms, admin.Alarm{
 			Name:   model.AlarmDiskStalled,
-			Text:   "disk-stalled: the disk of " + name + " has finished no write for two leases, and " + name + " counts for no majority",
+			Text:   "disk-stalled: the disk of " + name + " has completed no write for two lease periods, and " + name + " does not count towards a majority",
 			Remedy: "repair that disk; the member recovers when the write returns",
 		}.Declared())
 	}

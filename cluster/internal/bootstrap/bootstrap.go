@@ -107,7 +107,7 @@ func (f Founder) Judge(facts Facts) (Founder, Verdict) {
 
 const (
 	founds  = "it founds the cluster"
-	listens = "there may be no cluster yet: it listens for members before it founds one"
+	listens = "there may be no cluster yet: this process listens for members before it bootstraps one"
 )
 
 // Claimed takes the arbiter's answer to the step Claim. Reason is the text of its error.

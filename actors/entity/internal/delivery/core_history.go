@@ -48,7 +48,7 @@ func (h History) Inherited() History {
 	if h.Begun {
 		h.Attempts++
 		h.Deaths++
-		h.Begun, h.Why = false, "its member has ended while it was being handled"
+		h.Begun, h.Why = false, "the member died while it was handling the message"
 	}
 	return h
 }

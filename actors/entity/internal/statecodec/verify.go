@@ -70,7 +70,7 @@ func difference(was, back reflect.Value) string {
 
 func elementDifference(was, back reflect.Value) string {
 	if was.Len() != back.Len() {
-		return fmt.Sprintf(" has %d elements, and would come back with %d", was.Len(), back.Len())
+		return fmt.Sprintf(" has the length %d, and would come back with %d", was.Len(), back.Len())
 	}
 	if was.Kind() == reflect.Map && encodesItself(was.Type().Key()) { // equal keys, such as times, need not be ==
 		return encodedDifference(was, back)
