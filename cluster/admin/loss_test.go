@@ -35,7 +35,7 @@ func TestWhatWouldBeLost(t *testing.T) {
 
 // TestAClientHearsWhatWouldBeLost, and of an empty answer that it is a yes.
 func TestAClientHearsWhatWouldBeLost(t *testing.T) {
-	d := &desk{losses: map[string][]Loss{"a1": {{Of: LossOfUnit, Unit: "pair", Why: "the last place of pair: b1 is silent"}, {Of: LossOfMajority, Why: "x"}}}}
+	d := &desk{losses: map[string][]Loss{"a1": {{Of: LossOfUnit, Unit: "pair", Why: "the last member that can run pair: b1 is silent"}, {Of: LossOfMajority, Why: "x"}}}}
 	c := serve(t, d).Controls()
 	if losses, err := c.OkToStop(t.Context(), "a1"); err != nil || !reflect.DeepEqual(losses, d.losses["a1"]) {
 		t.Errorf("%+v, %v", losses, err)

@@ -302,7 +302,7 @@ func TestANamelessClusterIsRestoredUnderNewNames(t *testing.T) {
 	f.has(joined, "w2", "w3")
 
 	stock = f.openStock(joined) // before the member that has it
-	f.logged("w2 may have stored it, and has not opened it")
+	f.logged("w2 may have the group's state on disk, and has not opened the group")
 	f.openStock(restored)
 	f.until("the pears are there", func() bool { e, _ := stock.Find("pears"); return string(e.Value) == "4" })
 }

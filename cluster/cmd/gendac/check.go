@@ -52,7 +52,7 @@ each_member written out in the general form.`,
 			for _, warning := range warnings {
 				fmt.Fprintf(out, "warning: %s\n", warning)
 			}
-			fmt.Fprintf(out, "%s: cluster %s is right: %s, %s, %s\n", file, s.Cluster,
+			fmt.Fprintf(out, "%s: cluster %s is valid: %s, %s, %s\n", file, s.Cluster,
 				membersSummary(s), plural.Of(len(s.Groups), "group"), plural.Of(len(s.Applications), "application"))
 			return nil
 		},

@@ -117,7 +117,7 @@ func (f forecast) OkToStop(_ context.Context, member string) (losses []admin.Los
 		return nil, err
 	}
 	if f.of.away != "" {
-		losses = append(losses, admin.Loss{Of: admin.LossOfUnit, Unit: f.of.away, Why: "the last place of " + f.of.away + ": b1 lacks the program"})
+		losses = append(losses, admin.Loss{Of: admin.LossOfUnit, Unit: f.of.away, Why: "the last member that can run " + f.of.away + ": b1 lacks the program"})
 	}
 	return append(losses, admin.Loss{Of: admin.LossOfPlace, Why: "a place"}), nil
 }

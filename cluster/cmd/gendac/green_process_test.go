@@ -53,7 +53,7 @@ func TestAStandbyThatLacksItsProgramIsNotGreen(t *testing.T) {
 	const lacks = `b1 cannot start daemon: "tilld": executable file not found`
 	s.says(t, exitOK, lacks, "status", "--alarms")
 	s.says(t, exitRun, lacks, "doctor")
-	s.says(t, exitRun, "the last place of pair", "ok-to-stop", "a1")
+	s.says(t, exitRun, "the last member that can run pair", "ok-to-stop", "a1")
 	s.says(t, exitOK, "no-candidate", "plan", "--if", "kill a1")
 	install("b1")
 	s.await(t, "w1", "a pair", pair("a1", "b1", "normal"))

@@ -163,8 +163,8 @@ func TestCheckCountsOpenTypes(t *testing.T) {
 	const types = "member_types: {worker: {open: true}}\n"
 	const nameless = "cluster: demo\napplications: {daemon: {command: [sleep, \"1000\"]}}\ngroups: [{name: daemons, run: [daemon]}]\n"
 	for text, want := range map[string]string{
-		nameless + types: "is right: 1 open member type, 1 group",
-		goodSpec + types: "is right: 3 members, 1 open member type, 1 group",
+		nameless + types: "is valid: 1 open member type, 1 group",
+		goodSpec + types: "is valid: 3 members, 1 open member type, 1 group",
 	} {
 		if status, stdout, stderr := gendac(t, "check", "-f", write(t, text)); status != exitOK || !strings.Contains(stdout, want) {
 			t.Errorf("got %d %q %q, want 0 and %q", status, stdout, stderr, want)
@@ -175,7 +175,7 @@ func TestCheckCountsOpenTypes(t *testing.T) {
 func TestCheckSaysWhatIsInTheSpecificationAndWarns(t *testing.T) {
 	file := write(t, strings.Replace(goodSpec, ", standby: [daemon]", "", 1))
 	status, stdout, stderr := gendac(t, "check", "-f", file)
-	want := file + ": cluster demo is right: 3 members, 1 group, 1 application\n"
+	want := file + ": cluster demo is valid: 3 members, 1 group, 1 application\n"
 	if status != exitOK || stdout != want || stderr != "" {
 		t.Errorf("got %d %q %q, want 0 %q", status, stdout, stderr, want)
 	}

@@ -19,11 +19,11 @@ func Obstacle(claim store.GroupClaim, name string, h Holding) string {
 	mayHaveStored := slices.Contains(claim.Voters, name) && (claim.Kept || h.Disk)
 	switch {
 	case h.Member != name:
-		return name + " may have it, and does not answer"
+		return name + " may have the group's state, and does not answer"
 	case h.State:
-		return name + " has it"
+		return name + " has the group's state"
 	case !h.Open && mayHaveStored:
-		return name + " may have stored it, and has not opened it"
+		return name + " may have the group's state on disk, and has not opened the group"
 	default:
 		return ""
 	}

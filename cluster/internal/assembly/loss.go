@@ -15,12 +15,12 @@ func lossAlarm(l genleader.LogLoss) string {
 	furthest := l.Survivors[0].Name
 	var steps []string
 	if len(l.Missing) > 0 {
-		steps = append(steps, fmt.Sprintf("see whether %s can be started with what it had, it may have more", strings.Join(l.Missing, ", ")))
+		steps = append(steps, fmt.Sprintf("see whether %s can be started with its data directory, which may have later writes", strings.Join(l.Missing, ", ")))
 	}
 	source := "DIR"
 	if !l.Survivors[0].Durable {
 		source = "FILE"
-		steps = append(steps, fmt.Sprintf("save what %s has before it ends (gendac backup FILE --local --admin ADDRESS-OF-%[1]s)", furthest))
+		steps = append(steps, fmt.Sprintf("back up %s before it stops (gendac backup FILE --local --admin ADDRESS-OF-%[1]s)", furthest))
 	}
 	steps = append(steps, "stop all members", fmt.Sprintf("restore the data directory of %s (gendac restore %s --data DIR)", furthest, source),
 		"start it with that directory, and the others without state")

@@ -18,7 +18,7 @@ func TestALossOfTheLogSaysWhatToDo(t *testing.T) {
 			"two of three in memory",
 			genleader.LogLoss{Voters: 3, Survivors: []genleader.Survivor{{Name: "c1"}}, Stateless: []string{"a1", "b1"}},
 			"no leader can come: 2 of 3 voters were restarted and have lost the log (a1, b1); it is left on c1, and writes that were acknowledged " +
-				"shortly before may be missing on c1; to go on: save what c1 has before it ends (gendac backup FILE --local --admin ADDRESS-OF-c1); " +
+				"shortly before may be missing on c1; to go on: back up c1 before it stops (gendac backup FILE --local --admin ADDRESS-OF-c1); " +
 				"stop all members; restore the data directory of c1 (gendac restore FILE --data DIR); start it with that directory, and the others without state",
 		},
 		{
@@ -27,14 +27,14 @@ func TestALossOfTheLogSaysWhatToDo(t *testing.T) {
 				Voters: 4, Survivors: []genleader.Survivor{{Name: "c1", Durable: true}}, Stateless: []string{"a1", "b1"}, Missing: []string{"d1"},
 			},
 			"no leader can come: 2 of 4 voters were restarted and have lost the log (a1, b1); it is left on c1; no link to d1, and writes that were " +
-				"acknowledged shortly before may be missing on c1; to go on: see whether d1 can be started with what it had, it may have more; " +
+				"acknowledged shortly before may be missing on c1; to go on: see whether d1 can be started with its data directory, which may have later writes; " +
 				"stop all members; restore the data directory of c1 (gendac restore DIR --data DIR); start it with that directory, and the others without state",
 		},
 		{
 			"half of the voters",
 			genleader.LogLoss{Voters: 2, Survivors: []genleader.Survivor{{Name: "b1"}}, Stateless: []string{"a1"}},
 			"no leader can come: 1 of 2 voters were restarted and have lost the log (a1); it is left on b1, and b1 has every write that was " +
-				"acknowledged; to go on: save what b1 has before it ends (gendac backup FILE --local --admin ADDRESS-OF-b1); " +
+				"acknowledged; to go on: back up b1 before it stops (gendac backup FILE --local --admin ADDRESS-OF-b1); " +
 				"stop all members; restore the data directory of b1 (gendac restore FILE --data DIR); start it with that directory, and the others without state",
 		},
 	} {

@@ -70,7 +70,7 @@ func unitsLost(now, then []model.Alarm) (losses []admin.Loss) {
 	for _, a := range then {
 		if a.UnitDown() && !known[a.Unit] {
 			known[a.Unit] = true
-			losses = append(losses, admin.Loss{Of: admin.LossOfUnit, Unit: a.Unit.String(), Why: fmt.Sprintf("the last place of %v: %s", a.Unit, a.Why)})
+			losses = append(losses, admin.Loss{Of: admin.LossOfUnit, Unit: a.Unit.String(), Why: fmt.Sprintf("the last member that can run %v: %s", a.Unit, a.Why)})
 		}
 	}
 	return losses
@@ -84,7 +84,7 @@ func servicesLost(s admin.Status, units *spec.Units, member string, then admin.O
 			continue
 		}
 		if g, _ := s.Group(a.Unit.String()); g.Active == member {
-			losses = append(losses, admin.Loss{Of: admin.LossOfUnit, Unit: g.Name, Why: fmt.Sprintf("the last place of %v: %s", a.Unit, a.Why)})
+			losses = append(losses, admin.Loss{Of: admin.LossOfUnit, Unit: g.Name, Why: fmt.Sprintf("the last member that can run %v: %s", a.Unit, a.Why)})
 		}
 	}
 	return losses

@@ -22,7 +22,7 @@ func TestAUnitThatWouldBeActiveNowhereIsALoss(t *testing.T) {
 		t.Errorf("%+v", losses)
 	}
 	then = append(then, model.Alarm{Unit: pair, Name: planner.NoCandidate, Why: "b1 is silent"})
-	if losses := unitsLost(now, then); len(losses) != 1 || losses[0] != (admin.Loss{Of: admin.LossOfUnit, Unit: "pair", Why: "the last place of pair: b1 is silent"}) {
+	if losses := unitsLost(now, then); len(losses) != 1 || losses[0] != (admin.Loss{Of: admin.LossOfUnit, Unit: "pair", Why: "the last member that can run pair: b1 is silent"}) {
 		t.Errorf("the pair has no place: %+v", losses)
 	}
 }

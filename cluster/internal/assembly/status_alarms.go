@@ -61,7 +61,7 @@ func problemAlarm(view genleader.View, since time.Time) admin.Alarm {
 		return admin.Alarm{Severity: admin.Warning, Since: since, Text: view.Problem}
 	}
 	return admin.Alarm{
-		Name: model.AlarmMemberProblem, Since: since, Text: view.Problem, Remedy: "repair what it names: the disk, or a member that does not belong here",
+		Name: model.AlarmMemberProblem, Since: since, Text: view.Problem, Remedy: "repair what the alarm names: the disk, or a member that does not belong to this cluster",
 	}.Declared()
 }
 
