@@ -10,7 +10,7 @@ const readmeLines = 120
 
 // TestTheFirstProgramsOfPagesAreThoseThatRun: the process tests of these examples run what the pages show.
 func TestTheFirstProgramsOfPagesAreThoseThatRun(t *testing.T) {
-	for page, example := range map[string]string{"../README.md": "../examples/hello/main.go", "guide-system.md": "../examples/existing/main.go"} {
+	for page, example := range map[string]string{"../README.md": "../examples/accounts/main.go", "guide-system.md": "../examples/existing/main.go"} {
 		_, code, found := strings.Cut(readFile(t, example), "\npackage main\n")
 		if !found {
 			t.Fatalf("%s does not say package main", example)

@@ -15,7 +15,7 @@ import (
 // epochless is an epoch, which counts from the moment at which the cluster began.
 var epochless = regexp.MustCompile(`epoch \d{13}$`)
 
-// TestTheFirstProgramStartsActsAndStops runs the program as a reader of the README would, and ends it with a signal.
+// TestTheFirstProgramStartsActsAndStops runs the program as a new user would, and ends it with a signal.
 func TestTheFirstProgramStartsActsAndStops(t *testing.T) {
 	hello := rig.Talk(t, exec.Command(rig.Program(t, ".")))
 	deadline := time.Now().Add(20 * time.Second)
