@@ -15,6 +15,7 @@ package program
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 
@@ -57,9 +58,7 @@ func (p Program) Main() {
 // Registry returns all applications by name, as node.Config and gendactest take them. It panics as Main does.
 func (p Program) Registry() app.Registry {
 	apps := app.Registry{}
-	for name, constructor := range p.Apps {
-		apps[name] = constructor
-	}
+	maps.Copy(apps, p.Apps)
 	for i, kind := range p.Entities {
 		if kind == nil {
 			panic(fmt.Sprintf("program: Entities[%d] is nil: make it with entity.Of", i))
