@@ -31,8 +31,12 @@ func App() func() app.App { return AppWith(entity.Config{}, nil) }
 
 // AppWith is App with a Store or a Timeout. If beforeCredit is not nil, a wallet calls it whenever it gets a credit.
 func AppWith(c entity.Config, beforeCredit func(*entity.Entity)) func() app.App {
+	return entity.App(genserver.Props(func() genserver.Server { return &wallet{beforeCredit: beforeCredit} }), shortLived(c))
+}
+
+func shortLived(c entity.Config) entity.Config {
 	c.Idle, c.Remember = 2*time.Second, 30*time.Second
-	return entity.App(genserver.Props(func() genserver.Server { return &wallet{beforeCredit: beforeCredit} }), c)
+	return c
 }
 
 // A way is how a credit is booked.
@@ -102,16 +106,26 @@ func (w *wallet) Init(ctx *genserver.Context) error {
 }
 
 func (w *wallet) HandleCall(_ *genserver.Context, _ genserver.From, req any) genserver.Return {
-	t, is := req.(transfer)
-	if !is {
-		return req.(showBooks).Reply(w.books)
+	switch req := req.(type) {
+	case transfer:
+		return req.Reply(w.books.pay(w.self, req))
+	case overdraft:
+		return genserver.ReplyError(errOverdraft)
 	}
-	b, self := &w.books, w.self.Address()
+	return req.(showBooks).Reply(w.books)
+}
+
+// pay returns the number of the transfer.
+func (b *books) pay(e *entity.Entity, t transfer) int {
+	self := e.Address()
 	own, _ := strconv.Atoi(self.Key)
+	if b.Pending == nil {
+		b.Pending = map[int]bool{}
+	}
 	b.Transfers++
 	b.Cents -= t.Cents
 	b.Sent[t.To]++
-	w.self.Send(entity.Address{Group: self.Group, Key: strconv.Itoa(t.To)}, credit{From: own, Number: b.Sent[t.To], Cents: t.Cents, Way: t.Way})
+	e.Send(entity.Address{Group: self.Group, Key: strconv.Itoa(t.To)}, credit{From: own, Number: b.Sent[t.To], Cents: t.Cents, Way: t.Way})
 
 	number := int(b.Transfers)
 	b.Pending[number] = true
@@ -120,28 +134,31 @@ func (w *wallet) HandleCall(_ *genserver.Context, _ genserver.From, req any) gen
 		options = append(options, entity.Named(strconv.Itoa(number)))
 	} else if number%4 == 0 {
 		delete(b.Pending, number-1)
-		w.self.Cancel(self, strconv.Itoa(number-1))
+		e.Cancel(self, strconv.Itoa(number-1))
 	}
-	w.self.Send(self, reminder{Number: number, Due: time.Now().Add(t.Delay - time.Millisecond)}, options...)
-	return t.Reply(number)
+	e.Send(self, reminder{Number: number, Due: time.Now().Add(t.Delay - time.Millisecond)}, options...)
+	return number
 }
 
 func (w *wallet) HandleCast(ctx *genserver.Context, msg any) genserver.Return {
-	b := &w.books
 	switch msg := msg.(type) {
 	case credit:
 		return w.book(ctx, msg)
 	case reminder:
-		if !b.Pending[msg.Number] {
-			w.note("the reminder %d has fired twice, or after its cancellation", msg.Number)
-		}
-		if early := time.Until(msg.Due); early > clockSteps {
-			w.note("the reminder %d has fired %v early", msg.Number, early)
-		}
-		delete(b.Pending, msg.Number)
-		b.Fired++
+		w.books.remind(msg)
 	}
 	return genserver.NoReply()
+}
+
+func (b *books) remind(r reminder) {
+	if !b.Pending[r.Number] {
+		b.note("the reminder %d has fired twice, or after its cancellation", r.Number)
+	}
+	if early := time.Until(r.Due); early > clockSteps {
+		b.note("the reminder %d has fired %v early", r.Number, early)
+	}
+	delete(b.Pending, r.Number)
+	b.Fired++
 }
 
 func (w *wallet) book(ctx *genserver.Context, c credit) genserver.Return {
@@ -159,34 +176,34 @@ func (w *wallet) book(ctx *genserver.Context, c credit) genserver.Return {
 		return genserver.NoReply()
 	}
 	if c.Way == later {
-		return goOn(add, func() { w.count(c) })
+		return goOn(add, func() { w.books.count(c) })
 	}
 	add()
 	switch {
 	case c.Way == inHalves:
-		return goOn(func() { w.count(c) })
+		return goOn(func() { w.books.count(c) })
 	case c.Way == afterAnError && d.Attempt == 1:
 		return genserver.ReplyError(errFirstAttempt)
 	case c.Way == afterAFailure && d.Attempt == 1:
 		return genserver.Stop(errFirstAttempt)
 	}
-	w.count(c)
+	w.books.count(c)
 	return genserver.NoReply()
 }
 
-func (w *wallet) count(c credit) {
-	w.books.Received[c.From]++
-	if received := w.books.Received[c.From]; c.Number != received {
-		w.note("the credit %d from %d has come as number %d", c.Number, c.From, received)
+func (b *books) count(c credit) {
+	b.Received[c.From]++
+	if received := b.Received[c.From]; c.Number != received {
+		b.note("the credit %d from %d has come as number %d", c.Number, c.From, received)
 	}
 }
 
 // clockSteps is by how much the wall clock may be set back during a run.
 const clockSteps = 50 * time.Millisecond
 
-func (w *wallet) note(format string, args ...any) {
-	if w.books.Wrong == "" {
-		w.books.Wrong = fmt.Sprintf(format, args...)
+func (b *books) note(format string, args ...any) {
+	if b.Wrong == "" {
+		b.Wrong = fmt.Sprintf(format, args...)
 	}
 }
 

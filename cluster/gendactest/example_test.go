@@ -2,23 +2,18 @@ package gendactest_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
-	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/cluster/gendactest"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// A shelf is an entity. It stores the titles that it is given.
-type shelf struct {
-	genserver.Defaults
-	titles []string
-}
+// A shelf is the state of an entity: the titles that it was given.
+type shelf struct{ Titles []string }
 
 type shelve struct {
 	entity.Returns[int]
@@ -30,23 +25,16 @@ type lookUp struct {
 	Title string
 }
 
-func (s *shelf) Init(ctx *genserver.Context) error { return entity.From(ctx).Keep(&s.titles) }
-
-func (s *shelf) HandleCall(_ *genserver.Context, _ genserver.From, request any) genserver.Return {
-	switch r := request.(type) {
-	case shelve:
-		s.titles = append(s.titles, r.Title)
-		return r.Reply(len(s.titles))
-	case lookUp:
-		return r.Reply(slices.Contains(s.titles, r.Title))
-	}
-	return genserver.ReplyError(errors.ErrUnsupported)
+func onShelve(_ *entity.Entity, s *shelf, r shelve) (int, error) {
+	s.Titles = append(s.Titles, r.Title)
+	return len(s.Titles), nil
 }
 
-func init() {
-	entity.Register[shelve]("example.shelve")
-	entity.Register[lookUp]("example.lookUp")
+func onLookUp(_ *entity.Entity, s *shelf, r lookUp) (bool, error) {
+	return slices.Contains(s.Titles, r.Title), nil
 }
+
+var shelves = entity.Of("shelves", entity.OnCall(onShelve), entity.OnCall(onLookUp))
 
 // In your own package this function is TestShelves. Without Replay, seeds draw the faults.
 func testShelves(t *testing.T) {
@@ -58,7 +46,7 @@ groups: [{name: shelves, copies: 2, run: [shelf]}]`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	apps := app.Registry{"shelf": entity.App(genserver.Props(func() genserver.Server { return &shelf{} }), entity.Config{})}
+	apps := app.Registry{"shelf": shelves.App()}
 	has := func(ctx context.Context, m *gendactest.Member, title string) (bool, error) {
 		return entity.Ask(ctx, entity.In("shelves", m.Active), "novels", lookUp{Title: title})
 	}

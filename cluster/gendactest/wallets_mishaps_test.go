@@ -136,7 +136,7 @@ func (k *teller) playMishapsOn(t *testing.T, site string, seed uint64, c *settin
 		s.faults = append(s.faults, drawMoves(&d, c.within)...)
 	}
 	slices.SortStableFunc(s.faults, byTime)
-	playScript(t, s, c, what, app.Registry{"wallet": banktest.AppWith(config, k.poison.swallow)})
+	k.playWithDrawnCode(t, s, c, what, config)
 }
 
 func (k *teller) strikeStore(r *run, f fault) error {
