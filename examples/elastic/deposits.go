@@ -8,8 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/types/known/wrapperspb"
-
 	"github.com/gendac/gendac/actors/entity"
 )
 
@@ -48,13 +46,13 @@ func (l *ledger) pay(name string, amount int64) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), callWithin)
 	defer cancel()
 	began := time.Now()
-	balance, err := entity.CallOnce[*wrapperspb.Int64Value](ctx, l.accounts, name, rand.Text(), wrapperspb.Int64(amount))
+	balance, err := entity.AskOnce(ctx, l.accounts, name, rand.Text(), Deposit{Cents: amount})
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.balances[name] += amount
 	l.deposits, l.slowest = l.deposits+int(amount), max(l.slowest, time.Since(began))
-	if err == nil && balance.GetValue() != l.balances[name] {
-		err = fmt.Errorf("has %d, and %d were paid in", balance.GetValue(), l.balances[name])
+	if err == nil && balance != l.balances[name] {
+		err = fmt.Errorf("has %d, and %d were paid in", balance, l.balances[name])
 	}
 	if err != nil {
 		l.err = errors.Join(l.err, fmt.Errorf("account %s: %w", name, err))

@@ -5,7 +5,8 @@
 //	go run ./examples/elastic                           # the first process founds the cluster, and the others join it
 //	go run ./examples/elastic -consul 127.0.0.1:8500    # they find each other in Consul, which also chooses the founder
 //
-// It exits with 0 only if no call has failed and every deposit is there. member.go is all that a program of your own needs.
+// It exits with 0 only if no call has failed and every deposit is there. member.go is all that a program of your own needs: the
+// story starts it as "elastic member", with the flags that "elastic member --help" lists.
 package main
 
 import (
@@ -15,27 +16,23 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
+	"slices"
 	"syscall"
 )
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "member" {
+		os.Args = slices.Delete(os.Args, 1, 2)
+		member()
+	}
 	var how options
 	flag.StringVar(&how.consul, "consul", "", "address of a Consul agent")
 	flag.StringVar(&how.cluster, "cluster", fmt.Sprintf("bank-%d", os.Getpid()), "name of the cluster")
-	flag.StringVar(&how.name, "worker", "", "be one process of this name, as the story starts them")
-	flag.StringVar(&how.openType, "type", "worker", "with -worker: its type, worker or server")
-	flag.StringVar(&how.bind, "bind", "127.0.0.1:0", "with -worker: where it listens")
-	flag.StringVar(&how.join, "join", "", "with -worker: addresses of members, with commas")
-	flag.BoolVar(&how.found, "found", false, "with -type server: found the cluster")
 	flag.Parse()
 	runtime.LockOSThread() // Linux kills the workers when the thread that started them ends
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	run := tell
-	if how.name != "" {
-		run = work
-	}
-	if err := run(ctx, how); err != nil {
+	if err := tell(ctx, how); err != nil {
 		fmt.Fprintln(os.Stderr, "elastic:", err)
 		os.Exit(1)
 	}

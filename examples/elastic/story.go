@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	_ "embed"
 	"errors"
 	"fmt"
 	"os"
@@ -22,10 +23,19 @@ const (
 	processes = servers + 12 // that the story starts
 )
 
+//go:embed cluster.yaml
+var specification string
+
+// options are the flags of the story.
+type options struct {
+	cluster string
+	consul  string // if it is empty, processes join the servers by their addresses
+}
+
 // A story starts and stops workers, and watches the cluster from a front end in its own process.
 type story struct {
 	how     options
-	dir     string // of the logs
+	dir     string // of the logs and the specification
 	began   time.Time
 	started int
 	ports   []string // free addresses
@@ -63,6 +73,10 @@ func (s *story) play(ctx context.Context) error {
 		return err
 	}
 	defer log.Close()
+	text := strings.Replace(specification, "cluster: bank", fmt.Sprintf("cluster: %q", s.how.cluster), 1)
+	if err := os.WriteFile(s.file(), []byte(text), 0o600); err != nil {
+		return err
+	}
 	if s.ports, err = stage.FreePorts(processes); err != nil {
 		return err
 	}
@@ -71,8 +85,7 @@ func (s *story) play(ctx context.Context) error {
 			return err
 		}
 	}
-	teller := options{cluster: s.how.cluster, openType: "teller", bind: "127.0.0.1:0", consul: s.how.consul, join: s.addrs()}
-	if s.teller, err = start(teller, log); err != nil {
+	if s.teller, err = s.startTeller(log); err != nil {
 		return err
 	}
 	defer func() { _ = s.teller.Stop(context.Background(), node.Force()) }() // if the story goes wrong
@@ -82,7 +95,7 @@ func (s *story) play(ctx context.Context) error {
 	if err := s.change(ctx, 3, 0, "three workers start"); err != nil {
 		return err
 	}
-	l := &ledger{accounts: entity.In("accounts", s.teller.Active), balances: map[string]int64{}}
+	l := &ledger{accounts: entity.In(accounts.Group(), s.teller.Active), balances: map[string]int64{}}
 	loaded, unload := context.WithCancel(ctx)
 	unloaded := make(chan struct{})
 	go func() {
@@ -143,26 +156,33 @@ func (s *story) change(ctx context.Context, more, fewer int, what string) error 
 
 // spawn starts a process, and adds it to a list.
 func (s *story) spawn(to *[]worker, openType, name string) (err error) {
-	w, founds := worker{name: name, addr: s.ports[0]}, len(s.servers) == 0 && s.how.consul == ""
+	w := worker{name: name, addr: s.ports[0]}
 	s.ports = s.ports[1:]
-	w.Process, err = stage.Spawn(name, filepath.Join(s.dir, name+".log"), nil, "-worker", name, "-type", openType,
-		"-bind", w.addr, "-cluster", s.how.cluster, "-consul", s.how.consul, "-join", s.addrs(), fmt.Sprint("-found=", founds))
+	args := []string{"member", "-f", s.file(), "--type", openType, "--name", name, "--bind", w.addr, "--memory", "--admin", ""}
+	switch {
+	case s.how.consul != "":
+		args = append(args, "--discovery", "consul", "--consul", s.how.consul)
+	case len(s.servers) == 0:
+		args = append(args, "--bootstrap")
+	default:
+		args = append(args, "--join", strings.Join(s.addrs(), ","))
+	}
+	w.Process, err = stage.Spawn(name, filepath.Join(s.dir, name+".log"), nil, args...)
 	if err == nil {
 		*to = append(*to, w)
 	}
 	return err
 }
 
+// file is the specification of all processes.
+func (s *story) file() string { return filepath.Join(s.dir, "cluster.yaml") }
+
 // addrs are where a new process finds the servers without Consul.
-func (s *story) addrs() string {
-	if s.how.consul != "" {
-		return ""
-	}
-	var addrs []string
+func (s *story) addrs() (addrs []string) {
 	for _, w := range s.servers {
 		addrs = append(addrs, w.addr)
 	}
-	return strings.Join(addrs, ",")
+	return addrs
 }
 
 // shrink stops the oldest workers at once, and waits for their end.
