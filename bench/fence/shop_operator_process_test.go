@@ -20,78 +20,49 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/pgstore"
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // A desk is what an operator of the shop has: the command line, curl, and the members' processes.
 type desk struct {
-	t       *testing.T
-	dir     string
-	source  string
-	admin   [3]string
-	members [3]*shopMember
+	t           *testing.T
+	dir, file   string
+	source      string
+	command     string
+	bad, mended string // the programs of two releases
+	admin       [3]string
+	members     [3]*shopMember
 }
 
-func (d *desk) build(name, dir string, flags ...string) {
-	args := append([]string{"build", "-C", dir, "-o", filepath.Join(d.dir, name)}, flags...)
-	if out, err := exec.Command("go", append(args, ".")...).CombinedOutput(); err != nil {
-		d.t.Fatalf("%v\n%s", err, out)
-	}
-}
-
-// badRelease returns the flag that builds a shop whose till refuses every credit.
+// badRelease builds a shop whose till refuses every credit.
 func (d *desk) badRelease() string {
-	wallet, err1 := filepath.Abs("../../examples/shop/shop/wallet.go")
+	const booking = "\t*cents += c.Cents\n\treturn nil\n"
+	wallet, err1 := filepath.Abs(shopExample + "/shop/wallet.go")
 	text, err2 := os.ReadFile(wallet)
-	bad := strings.Replace(string(text), "case credit:\n\t\tw.cents += msg.Cents", `case credit: return genserver.ReplyError(errors.New("the till is jammed"))`, 1)
+	bad := strings.Replace(string(text), booking, "\treturn errors.New(\"the till is jammed\")\n", 1)
 	changed, overlay := filepath.Join(d.dir, "wallet.go"), filepath.Join(d.dir, "overlay.json")
 	replace, err3 := json.Marshal(map[string]any{"Replace": map[string]string{wallet: changed}})
-	if err := errors.Join(err1, err2, err3, os.WriteFile(changed, []byte(bad), 0o600), os.WriteFile(overlay, replace, 0o600)); err != nil {
-		d.t.Fatal(err)
-	}
-	return "-overlay=" + overlay
+	rig.Check(d.t, errors.Join(err1, err2, err3, os.WriteFile(changed, []byte(bad), 0o600), os.WriteFile(overlay, replace, 0o600)))
+	binary := filepath.Join(d.dir, "bad")
+	rig.Run(d.t, "go", "build", "-C", shopExample, "-overlay", overlay, "-ldflags=-s -w", "-o", binary, ".")
+	return binary
 }
 
 func newDesk(t *testing.T) *desk {
-	d := &desk{t: t, dir: t.TempDir(), source: startPostgres(t)}
-	d.build("gendac", "../../cluster/cmd/gendac")
-	d.build("bad", "../../examples/shop", d.badRelease())
-	d.build("mended", "../../examples/shop/postgres", "-mod=mod")
-	text, err1 := os.ReadFile("../../examples/shop/cluster.yaml")
-	ports, err2 := porttest.Free(6)
-	if err := errors.Join(err1, err2); err != nil {
-		t.Fatal(err)
-	}
-	what := string(text)
+	d := &desk{t: t, dir: t.TempDir(), source: startPostgres(t), command: buildIn(t, "../../cluster/cmd/gendac"), mended: shopOnPostgres(t)}
+	d.bad, d.file = d.badRelease(), shopFile(t)
 	for i := range d.admin {
-		what = strings.Replace(what, fmt.Sprintf(`:715%d"`, i+1), fmt.Sprintf(`:%d"`, ports[i]), 1)
-		d.admin[i] = fmt.Sprint("127.0.0.1:", ports[3+i])
-	}
-	if err := os.WriteFile(filepath.Join(d.dir, "cluster.yaml"), []byte(what), 0o600); err != nil {
-		t.Fatal(err)
+		d.admin[i] = rig.Addr(t)
 	}
 	return d
 }
 
 func (d *desk) start(i int, release string) {
-	m := &shopMember{t: d.t, cmd: exec.CommandContext(d.t.Context(), filepath.Join(d.dir, release),
-		"-data", d.dir, "-expire", "1h", "-admin", d.admin[i], filepath.Join(d.dir, "cluster.yaml"), fmt.Sprint("m", i+1))}
-	m.cmd.Env, m.cmd.Stderr = []string{"DATABASE_URL=" + d.source}, d.t.Output()
-	m.in, _ = m.cmd.StdinPipe()
-	if err := m.cmd.Start(); err != nil {
-		d.t.Fatal(err)
-	}
-	d.t.Cleanup(func() { _ = m.cmd.Wait() }) // it is killed
-	d.members[i] = m
-}
-
-func (d *desk) kill(i int) {
-	_ = d.members[i].cmd.Process.Kill()
-	_ = d.members[i].cmd.Wait()
+	d.members[i] = startShopMember(d.t, release, d.dir, d.source, d.admin[i], "--expire", "1h", "-f", d.file, "--name", fmt.Sprint("m", i+1))
 }
 
 func (d *desk) gendac(through int, line string) *exec.Cmd {
-	return exec.CommandContext(d.t.Context(), filepath.Join(d.dir, "gendac"), append(strings.Fields(line), "--admin", d.admin[through])...)
+	return exec.CommandContext(d.t.Context(), d.command, append(strings.Fields(line), "--admin", d.admin[through])...)
 }
 
 // until repeats a command until its output matches, and returns the last submatch.
@@ -180,7 +151,7 @@ func TestAnOperatorMendsAndMovesTheShop(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
 	for i := range d.members {
-		d.start(i, "bad")
+		d.start(i, d.bad)
 	}
 	d.curl("wallets/ann/Deposit", "d1", `{"Cents": 500}`, `^500\s*$`)
 	d.curl("stock/tea/Restock", "r1", `{"Pieces": 1000000, "Price": 100}`, `^1000000\s*$`)
@@ -196,8 +167,8 @@ func TestAnOperatorMendsAndMovesTheShop(t *testing.T) {
 
 	for i := range d.members {
 		d.shows(i, fmt.Sprint("ok-to-stop --json m", i+1), `"ok":true`)
-		d.kill(i)
-		d.start(i, "mended")
+		d.members[i].Kill()
+		d.start(i, d.mended)
 		d.shows(i, "ready", `m\d: ready`)
 	}
 	d.shows(other, "messages list wallets --parked", id)
@@ -239,8 +210,8 @@ func (d *desk) moveThroughACrash() {
 		key++
 	}
 	copier := d.memberOf(fmt.Sprint("orders k", key))
-	d.kill(copier)
+	d.members[copier].Kill()
 	wantError(d.t, hold.Rollback(), nil, "")
 	d.shows((copier+1)%3, "migrate", "to the store: done")
-	d.start(copier, "mended")
+	d.start(copier, d.mended)
 }

@@ -3,35 +3,63 @@
 package fence
 
 import (
-	"bufio"
 	"database/sql"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/noderig"
+	"github.com/gendac/gendac/cluster/admin"
 )
+
+const shopExample = "../../examples/shop"
+
+var shopPatience = rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}
 
 // A shopMember is a process of examples/shop.
 type shopMember struct {
-	t   *testing.T
-	cmd *exec.Cmd
-	in  io.Writer
-	out *bufio.Scanner
+	noderig.Member
+	t *testing.T
+}
+
+// startShopMember starts a process that has its state below home. Source is for the shop on PostgreSQL.
+func startShopMember(t *testing.T, binary, home, source, adminAddr string, flags ...string) *shopMember {
+	cmd := exec.Command(binary, append(flags, "--admin", adminAddr)...)
+	cmd.Env = []string{"STATE_DIRECTORY=" + home, "RUNTIME_DIRECTORY=" + home, "DATABASE_URL=" + source}
+	return &shopMember{noderig.Member{Process: rig.Talk(t, cmd), Admin: adminAddr}, t}
+}
+
+// buildIn builds the program of a directory within its own module, which this one is not.
+func buildIn(t *testing.T, dir string, flags ...string) string {
+	binary, err := rig.Build(dir, ".", flags...)
+	rig.Check(t, err)
+	return binary
+}
+
+func shopOnPostgres(t *testing.T) string { return buildIn(t, shopExample+"/postgres", "-mod=mod") }
+
+// shopFile returns a copy of the shop's specification that has free ports.
+func shopFile(t *testing.T) string {
+	text, err := os.ReadFile(shopExample + "/cluster.yaml")
+	text = regexp.MustCompile(`127.0.0.1:\d+`).ReplaceAllFunc(text, func([]byte) []byte { return []byte(rig.Addr(t)) })
+	file := filepath.Join(t.TempDir(), "cluster.yaml")
+	rig.Check(t, errors.Join(err, os.WriteFile(file, text, 0o600)))
+	return file
 }
 
 func (m *shopMember) do(line string) string {
 	m.t.Helper()
-	if _, err := fmt.Fprintln(m.in, line); err != nil || !m.out.Scan() {
-		m.t.Fatalf("%s: the member has ended: %v", line, err)
-	}
-	return m.out.Text()
+	_, err := fmt.Fprintln(m.In, line)
+	rig.Check(m.t, err)
+	return m.Line(shopPatience.Within)
 }
 
 func (m *shopMember) says(line, want string) {
@@ -44,47 +72,10 @@ func (m *shopMember) says(line, want string) {
 // awaits repeats a line that changes nothing.
 func (m *shopMember) awaits(line, want string) {
 	m.t.Helper()
-	for began := time.Now(); ; time.Sleep(50 * time.Millisecond) {
+	shopPatience.Await(m.t, fmt.Sprintf("%s: %q", line, want), func() (any, bool) {
 		got := m.do(line)
-		if got == want {
-			return
-		}
-		if time.Since(began) > time.Minute {
-			m.t.Fatalf("%s: %q, wanted %q", line, got, want)
-		}
-	}
-}
-
-// startShop builds the program in a directory below examples/shop, and starts its three members.
-func startShop(t *testing.T, program string, env ...string) (members []*shopMember) {
-	const example = "../../examples/shop"
-	dir := t.TempDir()
-	binary, file := filepath.Join(dir, "shop"), filepath.Join(dir, "cluster.yaml")
-	if out, err := exec.Command("go", "build", "-C", filepath.Join(example, program), "-mod=mod", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	text, err1 := os.ReadFile(filepath.Join(example, "cluster.yaml"))
-	ports, err2 := porttest.Free(3)
-	what := string(text)
-	for i, port := range ports {
-		what = strings.Replace(what, fmt.Sprintf(`:715%d"`, i+1), fmt.Sprintf(`:%d"`, port), 1)
-	}
-	if err := errors.Join(err1, err2, os.WriteFile(file, []byte(what), 0o600)); err != nil {
-		t.Fatal(err)
-	}
-	for i := range ports {
-		m := &shopMember{t: t, cmd: exec.CommandContext(t.Context(), binary, "-data", dir, "-expire", "4s", file, fmt.Sprint("m", i+1))}
-		m.cmd.Env = env
-		m.in, _ = m.cmd.StdinPipe()
-		out, _ := m.cmd.StdoutPipe()
-		if err := m.cmd.Start(); err != nil {
-			t.Fatal(err)
-		}
-		m.out = bufio.NewScanner(out)
-		t.Cleanup(func() { _ = m.cmd.Wait() }) // it is killed
-		members = append(members, m)
-	}
-	return members
+		return got, got == want
+	})
 }
 
 // shopStory sells tea, lets trouble happen while an order is open, and then kills a member while another is.
@@ -107,24 +98,56 @@ func shopStory(t *testing.T, members []*shopMember, trouble func()) {
 	m.awaits("status o3", "unknown")
 	m.says("order o3 ann tea 4", "reserving")
 	m.awaits("status o3", "open")
-	if err := members[0].cmd.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	members[0].Kill()
 	m.awaits("restock tea 0 0", "8") // nobody has asked for the order
 	m.awaits("status o3", "expired")
 	m.awaits("status o1", "paid")
 	m.awaits("deposit ann 0", "260")
 }
 
+// TestTheShopOnTheDictionary starts the shop three times without a file or a name.
 func TestTheShopOnTheDictionary(t *testing.T) {
 	t.Parallel()
-	shopStory(t, startShop(t, "."), func() {})
+	binary, home := buildIn(t, shopExample), t.TempDir()
+	members := make([]*shopMember, 3)
+	for i := range members {
+		members[i] = startShopMember(t, binary, home, "", rig.Addr(t), "--expire", "4s")
+	}
+	for _, m := range members {
+		m.Await(t, shopPatience, "three voters that share the units", sharesAllUnits)
+	}
+	shopStory(t, members, func() {})
+
+	members[1].Signal(syscall.SIGTERM) // its console is waiting for a line
+	if status := members[1].Exit(shopPatience.Within); status != 0 {
+		t.Errorf("after SIGTERM: exit status %d", status)
+	}
+}
+
+func sharesAllUnits(s admin.Status) bool {
+	units := map[string]int{}
+	for _, g := range s.Groups {
+		if g.Phase != "running" {
+			return false
+		}
+		units[g.Active]++
+	}
+	for _, m := range s.Members {
+		if !m.Voter || units[m.Name] < len(s.Groups)/4 {
+			return false
+		}
+	}
+	return len(s.Members) == 3 && !s.Changing
 }
 
 func TestTheShopOnPostgresThroughItsCrash(t *testing.T) {
 	t.Parallel()
 	source, crash := startCrashablePostgres(t)
-	members := startShop(t, "postgres", "DATABASE_URL="+source)
+	binary, home, file := shopOnPostgres(t), t.TempDir(), shopFile(t)
+	members := make([]*shopMember, 3)
+	for i := range members {
+		members[i] = startShopMember(t, binary, home, source, rig.Addr(t), "--expire", "4s", "-f", file, "--name", fmt.Sprint("m", i+1))
+	}
 	epochs := func() (all string) {
 		db, err := sql.Open("pgx", source)
 		if err == nil {

@@ -67,13 +67,13 @@ type till struct {
 }
 
 func (m *till) open() {
-	cmd := exec.Command(m.binary, "-data", m.path("shop.state"), m.path("shop.yaml"), "m1")
+	cmd := exec.Command(m.binary, "--data", m.path("shop.state"), "-f", m.path("shop.yaml"), "--name", "m1", "--admin", "")
 	cmd.Env = []string{"DATABASE_URL=" + m.source}
 	m.process = rig.Talk(m.t, cmd)
 }
 
 func (m *till) shut() {
-	m.process.In.Close()
+	_ = m.process.Process.Signal(syscall.SIGTERM)
 	_ = m.process.Wait()
 }
 
@@ -103,8 +103,8 @@ func TestEntitiesOutliveASilentPrimaryASwitchoverAndARestore(t *testing.T) {
 	first := newCable(t, net.JoinHostPort(hosts["a1"], s.port))
 	s.must(os.WriteFile(s.path("shop.yaml"), fmt.Appendf(nil, `cluster: shop
 members: {m1: {addr: %q}}
-applications: {wallet: {}}
-groups: [{name: wallets, copies: 3, run: [wallet]}]
+applications: {wallets: {}}
+groups: [{name: wallets, copies: 3, run: [wallets]}]
 timing: {lease: 3s, start_after: 4s}
 `, rig.Addr(t)), 0o600))
 	_, err = s.local(ctx, "a1", "create schema production authorization shop")

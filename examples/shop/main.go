@@ -1,25 +1,19 @@
 // Shop has an entity for each order, wallet and item, and keeps them in the cluster's dictionary. The program in the directory postgres
-// keeps them in PostgreSQL. Start three members, each in a terminal of its own:
+// keeps them in PostgreSQL. Start it three times, each in a terminal of its own:
 //
-//	go run ./examples/shop -data /tmp/shop examples/shop/cluster.yaml m1      # and m2, m3
+//	go run ./examples/shop
 //
-// Then type these lines into any of them. Kill one whenever you like. An order that is not paid within -expire gives its items back.
+// Then type these lines into any of them. Kill one whenever you like. An order that is not paid within --expire gives its items back.
 //
 //	deposit ann 500
 //	restock tea 10 120
 //	order o1 ann tea 2
 //	pay o1
 //	status o1
+//
+// cluster.yaml is the same shop on three named members, for -f examples/shop/cluster.yaml --name m1.
 package main
 
-import (
-	"log"
+import "github.com/gendac/gendac/examples/shop/shop"
 
-	"github.com/gendac/gendac/examples/shop/shop"
-)
-
-func main() {
-	if err := shop.Main(nil); err != nil {
-		log.Fatal(err)
-	}
-}
+func main() { shop.Program(nil).Main() }

@@ -1,7 +1,7 @@
 // Postgres is the shop with its entities in PostgreSQL. It is a module of its own, so that gendac does not depend on a driver.
 //
 //	export DATABASE_URL=postgres://shop@localhost/shop
-//	go run -C examples/shop/postgres . -data /tmp/shop ../cluster.yaml m1      # and m2, m3
+//	go run -C examples/shop/postgres .      # three times
 package main
 
 import (
@@ -20,7 +20,5 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	if err := shop.Main(pgstore.New(db)); err != nil {
-		log.Fatal(err)
-	}
+	shop.Program(pgstore.New(db)).Main()
 }

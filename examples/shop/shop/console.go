@@ -5,48 +5,32 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/spec"
 )
 
-// Main runs a member, and carries out the lines of the standard input until that ends.
-func Main(store entity.Store) error {
-	data := flag.String("data", "", "the `directory` below which each member has its own")
-	expire := flag.Duration("expire", 30*time.Second, "how long an order waits for its payment")
-	admin := flag.String("admin", "", "the `address` of the admin API, for gendac and for calls over HTTP")
-	flag.Parse()
-	if flag.NArg() != 2 || *data == "" {
-		return errors.New("usage: shop -data DIRECTORY [-admin ADDRESS] [-expire DURATION] SPECIFICATION MEMBER")
-	}
-	what, err := spec.Load(flag.Arg(0))
-	if err != nil {
-		return err
-	}
-	name := flag.Arg(1)
-	n, err := node.Start(node.Config{Name: name, Spec: what, Admin: *admin, DataDir: filepath.Join(*data, name), Apps: Apps(store, *expire)})
-	if err != nil {
-		return err
-	}
+// runConsole carries out the lines of the standard input. The member goes on when that ends.
+func runConsole(ctx context.Context, n *node.Node) error {
 	c := console{orders: entity.In(Orders, n.Active), wallets: entity.In(Wallets, n.Active), stock: entity.In(Stock, n.Active)}
+	go c.read(ctx) // no context can end a read of the standard input, so nothing waits for it
+	return nil
+}
+
+type console struct{ orders, wallets, stock *entity.Group }
+
+func (c console) read(ctx context.Context) {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-		if answer, err := c.do(context.Background(), lines.Text()); err != nil {
+		if answer, err := c.do(ctx, lines.Text()); err != nil {
 			fmt.Println("error:", strings.ReplaceAll(err.Error(), "\n", " "))
 		} else {
 			fmt.Println(answer)
 		}
 	}
-	return n.Stop(context.Background(), node.Force())
 }
-
-type console struct{ orders, wallets, stock *entity.Group }
 
 func (c console) do(ctx context.Context, line string) (any, error) {
 	var (

@@ -8,34 +8,28 @@
 package shop
 
 import (
-	"time"
-
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
-	"github.com/gendac/gendac/behaviours/genserver"
-	"github.com/gendac/gendac/behaviours/genstatem"
+	"github.com/gendac/gendac/cluster/program"
 )
 
-// The groups of cluster.yaml.
+// The groups of the shop.
 const (
 	Orders  = "orders"
 	Wallets = "wallets"
 	Stock   = "stock"
 )
 
-// Apps returns the applications of the shop. A nil store is the dictionary. A shop that has begun there stays until gendac migrate moves it.
-// An order expires if it is not paid in time.
-func Apps(store entity.Store, expire time.Duration) app.Registry {
-	exposing := func(requests ...any) entity.Config { // these can be called over HTTP
-		return entity.Config{Store: store, Movable: true, Exposed: entity.Expose(requests...)}
+// Program returns the shop with its console. A nil store is the dictionary. A shop that has begun there stays until gendac migrate
+// moves it.
+func Program(store entity.Store) program.Program {
+	kinds := []*entity.Kind{orders(), wallets(), stock()}
+	for _, kind := range kinds {
+		kind.Config.Store, kind.Config.Movable = store, true
 	}
-	return app.Registry{
-		"order":  entity.App(genstatem.Props(orderSpec(expire)), exposing(Place{}, Pay{}, Look{})),
-		"wallet": entity.App(genserver.Props(func() genserver.Server { return &wallet{} }), exposing(Deposit{})),
-		"stock":  entity.App(genserver.Props(func() genserver.Server { return &item{} }), exposing(Restock{})),
-	}
+	return program.Program{Cluster: "shop", Entities: kinds, Run: runConsole}
 }
 
+// The messages of a state machine need names. Those of handlers would get their own, but stored messages have these.
 func init() {
 	entity.Register[Place]("order.Place")
 	entity.Register[Pay]("order.Pay")

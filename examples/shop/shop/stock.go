@@ -1,9 +1,6 @@
 package shop
 
-import (
-	"github.com/gendac/gendac/actors/entity"
-	"github.com/gendac/gendac/behaviours/genserver"
-)
+import "github.com/gendac/gendac/actors/entity"
 
 // Restock adds pieces of an item, and returns how many are on the shelf. A price of zero leaves the price as it is.
 type Restock struct {
@@ -23,39 +20,34 @@ type (
 	}
 )
 
-type item struct {
-	genserver.Defaults
-	self  *entity.Entity
-	shelf struct{ Pieces, Price int64 }
+// A shelf is the state of an item.
+type shelf struct{ Pieces, Price int64 }
+
+func stock() *entity.Kind {
+	return entity.Of(Stock, entity.OnCall(onRestock), entity.OnMessage(onReserve), entity.OnMessage(onRelease))
 }
 
-func (i *item) Init(ctx *genserver.Context) error {
-	i.self = entity.From(ctx)
-	return i.self.Keep(&i.shelf)
+func onRestock(_ *entity.Entity, s *shelf, r Restock) (int64, error) {
+	if min(r.Pieces, r.Price) < 0 || max(r.Pieces, r.Price) > maxAmount {
+		return 0, errAmount
+	}
+	s.Pieces += r.Pieces
+	if r.Price > 0 {
+		s.Price = r.Price
+	}
+	return s.Pieces, nil
 }
 
-func (i *item) HandleCall(_ *genserver.Context, _ genserver.From, req any) genserver.Return {
-	restock := req.(Restock)
-	if min(restock.Pieces, restock.Price) < 0 || max(restock.Pieces, restock.Price) > maxAmount {
-		return genserver.ReplyError(errAmount)
+func onReserve(self *entity.Entity, s *shelf, r reserve) error {
+	inStock := r.Pieces <= s.Pieces
+	if inStock {
+		s.Pieces -= r.Pieces
 	}
-	i.shelf.Pieces += restock.Pieces
-	if restock.Price > 0 {
-		i.shelf.Price = restock.Price
-	}
-	return restock.Reply(i.shelf.Pieces)
+	self.Send(r.Order, reserved{InStock: inStock, Cents: r.Pieces * s.Price})
+	return nil
 }
 
-func (i *item) HandleCast(_ *genserver.Context, msg any) genserver.Return {
-	switch msg := msg.(type) {
-	case reserve:
-		inStock := msg.Pieces <= i.shelf.Pieces
-		if inStock {
-			i.shelf.Pieces -= msg.Pieces
-		}
-		i.self.Send(msg.Order, reserved{InStock: inStock, Cents: msg.Pieces * i.shelf.Price})
-	case release:
-		i.shelf.Pieces += msg.Pieces
-	}
-	return genserver.NoReply()
+func onRelease(_ *entity.Entity, s *shelf, r release) error {
+	s.Pieces += r.Pieces
+	return nil
 }

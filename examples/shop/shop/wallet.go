@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"github.com/gendac/gendac/actors/entity"
-	"github.com/gendac/gendac/behaviours/genserver"
 )
 
 // Till is the key of the shop's own wallet.
@@ -30,37 +29,30 @@ const maxAmount = 1_000_000_000
 
 var errAmount = errors.New("a number must be from 0 to a billion")
 
-type wallet struct {
-	genserver.Defaults
-	self  *entity.Entity
-	cents int64
+// wallets returns the entities whose state is a number of cents.
+func wallets() *entity.Kind {
+	return entity.Of(Wallets, entity.OnCall(onDeposit), entity.OnMessage(onCharge), entity.OnMessage(onCredit))
 }
 
-func (w *wallet) Init(ctx *genserver.Context) error {
-	w.self = entity.From(ctx)
-	return w.self.Keep(&w.cents)
-}
-
-func (w *wallet) HandleCall(_ *genserver.Context, _ genserver.From, req any) genserver.Return {
-	deposit := req.(Deposit)
-	if deposit.Cents < 0 || deposit.Cents > maxAmount {
-		return genserver.ReplyError(errAmount)
+func onDeposit(_ *entity.Entity, cents *int64, d Deposit) (int64, error) {
+	if d.Cents < 0 || d.Cents > maxAmount {
+		return 0, errAmount
 	}
-	w.cents += deposit.Cents
-	return deposit.Reply(w.cents)
+	*cents += d.Cents
+	return *cents, nil
 }
 
-func (w *wallet) HandleCast(_ *genserver.Context, msg any) genserver.Return {
-	switch msg := msg.(type) {
-	case charge:
-		covered := msg.Cents <= w.cents
-		if covered { // the debit and the message are stored together, so no money is lost or made
-			w.cents -= msg.Cents
-			w.self.Send(entity.Address{Group: Wallets, Key: Till}, credit{Cents: msg.Cents})
-		}
-		w.self.Send(msg.Order, charged{Covered: covered})
-	case credit:
-		w.cents += msg.Cents
+func onCharge(self *entity.Entity, cents *int64, c charge) error {
+	covered := c.Cents <= *cents
+	if covered { // the debit and the message are stored together, so no money is lost or made
+		*cents -= c.Cents
+		self.Send(entity.Address{Group: Wallets, Key: Till}, credit{Cents: c.Cents})
 	}
-	return genserver.NoReply()
+	self.Send(c.Order, charged{Covered: covered})
+	return nil
+}
+
+func onCredit(_ *entity.Entity, cents *int64, c credit) error {
+	*cents += c.Cents
+	return nil
 }
