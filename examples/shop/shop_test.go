@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"sync/atomic"
 	"testing"
@@ -69,7 +68,7 @@ func audit(m *gendactest.Member, orders int64, seen map[shop.Status]int) error {
 
 func TestTheShopKeepsItsBooksUnderFaults(t *testing.T) {
 	what, err := spec.Load("cluster.yaml")
-	if err := errors.Join(err, flag.Set("expire", expire.String())); err != nil {
+	if err != nil {
 		t.Fatal(err)
 	}
 	var (
@@ -77,7 +76,7 @@ func TestTheShopKeepsItsBooksUnderFaults(t *testing.T) {
 		filled atomic.Bool
 		seen   = map[shop.Status]int{}
 	)
-	gendactest.Run(t, what, shop.Program(nil).Registry(), gendactest.Seeds(3), gendactest.Within(20*time.Second),
+	gendactest.Run(t, what, shop.Apps(nil, expire), gendactest.Seeds(3), gendactest.Within(20*time.Second),
 		gendactest.Before(func() {
 			orders.Store(0)
 			filled.Store(false)

@@ -1,7 +1,6 @@
 package shop
 
 import (
-	"flag"
 	"fmt"
 	"time"
 
@@ -51,14 +50,12 @@ type (
 	step  = genstatem.Result[Status]
 )
 
-var expire = flag.Duration("expire", 30*time.Second, "how long an order waits for its payment")
-
 // orders returns entities that are state machines, because an order has a timeout, and postpones a payment that comes early.
-func orders() *entity.Kind {
-	return entity.OfProps(Orders, genstatem.Props(orderSpec()), entity.Config{Exposed: entity.Expose(Place{}, Pay{}, Look{})})
+func orders(expire *time.Duration) *entity.Kind {
+	return entity.OfProps(Orders, genstatem.Props(orderSpec(expire)), entity.Config{Exposed: entity.Expose(Place{}, Pay{}, Look{})})
 }
 
-func orderSpec() genstatem.Spec[Status, orderData] {
+func orderSpec(expire *time.Duration) genstatem.Spec[Status, orderData] {
 	return genstatem.Spec[Status, orderData]{
 		Init: func(o *order) step {
 			if err := entity.From(o).Keep(&o.Data); err != nil { // this keeps the state and its timeout too
@@ -68,7 +65,7 @@ func orderSpec() genstatem.Spec[Status, orderData] {
 		},
 		States: map[Status]genstatem.State[Status, orderData]{
 			Unknown:   {On: unknown},
-			Reserving: {On: reserving},
+			Reserving: {On: func(o *order, e genstatem.Event) step { return reserving(o, e, *expire) }},
 			Open:      {On: open},
 			Paying:    {On: paying},
 		},
@@ -92,7 +89,7 @@ func unknown(o *order, e genstatem.Event) step {
 	return o.Next(Reserving, genstatem.Reply(e.From, Reserving))
 }
 
-func reserving(o *order, e genstatem.Event) step {
+func reserving(o *order, e genstatem.Event, expire time.Duration) step {
 	switch msg := e.Content.(type) {
 	case Pay:
 		return o.Keep(genstatem.Postpone())
@@ -101,7 +98,7 @@ func reserving(o *order, e genstatem.Event) step {
 			return o.Next(SoldOut)
 		}
 		o.Data.Cents = msg.Cents
-		return o.Next(Open, genstatem.StateTimeout(*expire, nil))
+		return o.Next(Open, genstatem.StateTimeout(expire, nil))
 	}
 	return inAnyState(o, e)
 }

@@ -8,6 +8,9 @@
 package shop
 
 import (
+	"flag"
+	"time"
+
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/program"
 )
@@ -20,9 +23,16 @@ const (
 )
 
 // Program returns the shop with its console. A nil store is the dictionary. A shop that has begun there stays until gendac migrate
-// moves it.
-func Program(store entity.Store) program.Program {
-	kinds := []*entity.Kind{orders(), wallets(), stock()}
+// moves it. Call Program once: it defines the flag --expire.
+func Program(store entity.Store) program.Program { return newProgram(store, expireFlag()) }
+
+func expireFlag() *time.Duration {
+	return flag.Duration("expire", 30*time.Second, "how long an order waits for its payment")
+}
+
+// newProgram takes a pointer, because the flags are parsed after the entities are made.
+func newProgram(store entity.Store, expire *time.Duration) program.Program {
+	kinds := []*entity.Kind{orders(expire), wallets(), stock()}
 	for _, kind := range kinds {
 		kind.Config.Store, kind.Config.Movable = store, true
 	}
