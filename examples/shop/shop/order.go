@@ -50,7 +50,12 @@ type (
 	step  = genstatem.Result[Status]
 )
 
-func orderSpec(expire time.Duration) genstatem.Spec[Status, orderData] {
+// orders returns entities that are state machines, because an order has a timeout, and postpones a payment that comes early.
+func orders(expire *time.Duration) *entity.Kind {
+	return entity.OfProps(Orders, genstatem.Props(orderSpec(expire)), entity.Config{Exposed: entity.Expose(Place{}, Pay{}, Look{})})
+}
+
+func orderSpec(expire *time.Duration) genstatem.Spec[Status, orderData] {
 	return genstatem.Spec[Status, orderData]{
 		Init: func(o *order) step {
 			if err := entity.From(o).Keep(&o.Data); err != nil { // this keeps the state and its timeout too
@@ -60,7 +65,7 @@ func orderSpec(expire time.Duration) genstatem.Spec[Status, orderData] {
 		},
 		States: map[Status]genstatem.State[Status, orderData]{
 			Unknown:   {On: unknown},
-			Reserving: {On: func(o *order, e genstatem.Event) step { return reserving(o, e, expire) }},
+			Reserving: {On: func(o *order, e genstatem.Event) step { return reserving(o, e, *expire) }},
 			Open:      {On: open},
 			Paying:    {On: paying},
 		},
