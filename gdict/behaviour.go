@@ -36,13 +36,21 @@ func DictOf(callbacks genleader.Behaviour) (d *Dict, is bool) {
 
 func (b *behaviour) HandleLeaderCall(_ *genleader.Election, _ genleader.From, req []byte) genleader.Answer {
 	if isQuery(req) {
-		return b.dict.answerQuery(req)
+		return genleader.Reply(b.dict.answerQuery(req))
 	}
 	cmd, refusal := b.dict.admit(req)
 	if refusal != nil {
 		return genleader.Reply(refusal)
 	}
 	return genleader.Broadcast(cmd)
+}
+
+// HandleCall answers the query of a thin member that has no leader.
+func (b *behaviour) HandleCall(e *genleader.Election, request any) (any, error) {
+	if req, is := request.([]byte); is && isQuery(req) && b.dict.thin == nil {
+		return b.dict.answerQuery(req), nil
+	}
+	return b.Defaults.HandleCall(e, request)
 }
 
 func (*behaviour) DecidesInFromLeader() {}

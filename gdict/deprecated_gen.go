@@ -5,7 +5,6 @@ package gdict
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -775,7 +774,7 @@ func (v TypedView[K, V]) Find(key K) (e Item[K, V], found bool, err error) {
 	k, err := v.dict.appendKey((*buffer)[:0], key)
 	var raw Entry
 	if err == nil {
-		raw, found = v.view.Find(unsafe.String(unsafe.SliceData(k), len(k)))
+		raw, found, err = v.find(unsafe.String(unsafe.SliceData(k), len(k)))
 	}
 	*buffer = k
 	typed_keyBuffers.Put(buffer)
@@ -785,6 +784,18 @@ func (v TypedView[K, V]) Find(key K) (e Item[K, V], found bool, err error) {
 	e.Key, e.Rev = key, raw.Rev
 	e.Value, err = v.dict.decodeValue(raw)
 	return e, true, err
+}
+
+func (v TypedView[K, V]) find(key string) (raw Entry, found bool, err error) {
+	if v.view.Follows(key) {
+		raw, found = v.view.Find(key)
+		return raw, found, nil
+	}
+	raw, err = v.view.Fetch(key)
+	if errors.Is(err, ErrNotFound) {
+		return raw, false, nil
+	}
+	return raw, err == nil, err
 }
 
 func (v TypedView[K, V]) Fetch(key K) (Item[K, V], error) {
@@ -801,12 +812,29 @@ func (v TypedView[K, V]) Fetch(key K) (Item[K, V], error) {
 
 func (v TypedView[K, V]) IsKey(key K) (bool, error) {
 	k, err := v.dict.Key(key)
-	return err == nil && v.view.IsKey(k), err
+	if err != nil {
+		return false, err
+	}
+	_, found, err := v.find(k)
+	return found, err
+}
+
+func (v TypedView[K, V]) FetchOwner(key K) (owner Owner, owned bool, err error) {
+	k, err := v.dict.Key(key)
+	if err != nil {
+		return Owner{}, false, err
+	}
+	return v.view.FetchOwner(k)
 }
 
 func (v TypedView[K, V]) FetchKeys() iter.Seq2[K, error] {
 	return func(yield func(K, error) bool) {
-		for raw := range v.view.Scan(Range{Prefix: v.dict.prefix}) {
+		for raw, err := range v.view.ScanContext(context.Background(), Range{Prefix: v.dict.prefix}) {
+			if err != nil {
+				var none K
+				yield(none, err)
+				return
+			}
 			if !yield(v.dict.decodeKey(raw.Key)) {
 				return
 			}
@@ -826,6 +854,9 @@ func (v TypedView[K, V]) Filter(keep func(Item[K, V]) bool) iter.Seq2[Item[K, V]
 
 func (v TypedView[K, V]) ToList() (entries []Item[K, V], err error) {
 	entries = slices.Collect(Decoded(v.All(), &err))
+	if errors.Is(err, ErrNotFollowed) {
+		return nil, err
+	}
 	return entries, err
 }
 
@@ -835,7 +866,9 @@ func Decoded[E any](seq iter.Seq2[E, error], failed *error) iter.Seq[E] {
 		*failed = nil
 		for element, err := range seq {
 			if err != nil {
-				*failed = cmp.Or(*failed, err)
+				if *failed == nil || errors.Is(err, ErrNotFollowed) {
+					*failed = err
+				}
 				continue
 			}
 			if !yield(element) {
@@ -857,18 +890,7 @@ type Span[K any] struct {
 }
 
 func (v TypedView[K, V]) Scan(r Span[K]) iter.Seq2[Item[K, V], error] {
-	return func(yield func(Item[K, V], error) bool) {
-		encoded, err := v.dict.encodeRange(r)
-		if err != nil {
-			yield(Item[K, V]{}, err)
-			return
-		}
-		for raw := range v.view.Scan(encoded) {
-			if !yield(v.dict.decode(raw)) {
-				return
-			}
-		}
-	}
+	return v.ScanContext(context.Background(), r)
 }
 
 func (v TypedView[K, V]) ScanContext(ctx context.Context, r Span[K]) iter.Seq2[Item[K, V], error] {
@@ -1070,12 +1092,7 @@ func (d *typed_part[K, V]) encodeBytes(key K, data V) (string, []byte, error) {
 }
 
 func (d *Typed[K, V]) OwnerOf(key K) (owner Owner, owned bool, err error) {
-	k, err := d.Key(key)
-	if err != nil {
-		return Owner{}, false, err
-	}
-	owner, owned = d.dict.OwnerOf(k)
-	return owner, owned, nil
+	return d.View().FetchOwner(key)
 }
 
 const (

@@ -76,7 +76,7 @@ func New(options ...Option) *Dict {
 	d := &Dict{dictionary: &dictionary{limits: s.limits, functions: s.functions, watches: make(map[*Watch]struct{}), past: newHistory()}}
 	d.log.state = emptyState()
 	if s.thin {
-		d.beginThin(s.parts)
+		d.beginThin(s.parts, s.logger)
 	}
 	d.show()
 	return d

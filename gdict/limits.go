@@ -3,6 +3,7 @@ package gdict
 import (
 	"cmp"
 	"fmt"
+	"log/slog"
 	"strings"
 )
 
@@ -57,7 +58,8 @@ type settings struct {
 	limits
 	functions map[functionID]func(old, arg []byte) ([]byte, error)
 	thin      bool
-	parts     []Part // of a thin dictionary
+	parts     []Part       // of a thin dictionary
+	logger    *slog.Logger // likewise
 }
 
 // limits are part of the log: all members must decide about a command by the same limits.

@@ -1,9 +1,12 @@
 package gdict
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"sync"
+	"sync/atomic"
 
 	"github.com/gendac/gendac/gdict/internal/coverage"
 )
@@ -15,15 +18,26 @@ type Part struct{ Prefix, Containing string }
 // of [Dict.Follow]. Reads within these are local, as in any dictionary. Changes that a watch waits for arrive at once, and others within
 // a heartbeat or with the next write of this member.
 //
-// Any other read asks the leader. It shows the leader's entries at that moment, which may be newer than the View, and a long scan sees
-// several moments. Fetch and ScanContext fail if no leader answers in time. The methods that return no error never say "absent" for
-// lack of an answer: they wait for a leader, and panic if the group ends on this member first.
+// Any other read asks the leader, or the other replicas while there is none. It shows their entries at that moment, which may be newer
+// than the View, and a long scan sees several moments. Methods with an error result fail with ErrNotFollowed if nobody answers in time.
+//
+// Methods without one never say "absent" for lack of an answer, so use them for followed keys: the first other use is logged. They wait
+// while no replica answers. If the group ends on this member first, they end their goroutine as runtime.Goexit does, or panic in the
+// main goroutine.
 func Thin(parts ...Part) Option {
 	return func(s *settings) { s.thin, s.parts = true, append(s.parts, parts...) }
 }
 
-// A follower is what a thin dictionary follows. It is guarded by the dictionary's mu.
+// Logger says where a [Thin] dictionary warns of reads. The default is slog.Default().
+func Logger(logger *slog.Logger) Option { return func(s *settings) { s.logger = logger } }
+
+// A follower is what a thin dictionary follows.
 type follower struct {
+	logger   *slog.Logger
+	warned   sync.Once
+	answered atomic.Uint64 // the latest revision at which a server has answered a read
+
+	// The rest is guarded by the dictionary's mu.
 	set    coverage.Set // of staged, or else of the dictionary's state
 	staged *state       // while all parts are loaded anew, readers keep the former state
 	pins   map[uint64]*pin
@@ -45,8 +59,8 @@ type partial struct {
 }
 
 // beginThin makes a new dictionary thin. Like any other, it is empty until its member has joined.
-func (d *Dict) beginThin(parts []Part) {
-	f := &follower{staged: new(emptyState()), pins: map[uint64]*pin{}, ended: make(chan struct{})}
+func (d *Dict) beginThin(parts []Part, logger *slog.Logger) {
+	f := &follower{logger: cmp.Or(logger, slog.Default()), staged: new(emptyState()), pins: map[uint64]*pin{}, ended: make(chan struct{})}
 	for _, p := range parts {
 		f.lastID++
 		f.set.Parts = append(f.set.Parts, coverage.Part{ID: f.lastID, Prefix: p.Prefix, Containing: []byte(p.Containing), Loaded: true})

@@ -16,24 +16,29 @@ import (
 // queryMark begins a wire.Query. No operation begins with it, because protobuf has no field zero.
 const queryMark = 0
 
-// ErrNotFollowed says that a thin member does not have the keys of a read, and that no leader has answered it: see [Thin].
-var ErrNotFollowed = errors.New("gdict: this thin member does not follow these keys, and no leader has answered")
+// replicasWithin bounds one question to all replicas. A silent one holds up the answers of the others for so long.
+const replicasWithin = 500 * time.Millisecond
+
+// ErrNotFollowed says that a thin member does not have the keys of a read, and that no server has answered it: see [Thin].
+var ErrNotFollowed = errors.New("gdict: this thin member does not follow these keys, and no server has answered")
 
 func isQuery(req []byte) bool { return len(req) > 0 && req[0] == queryMark }
 
-// answerQuery is the leader's part.
-func (d *Dict) answerQuery(req []byte) genleader.Answer {
+// answerQuery is the part of a replica.
+func (d *Dict) answerQuery(req []byte) []byte {
 	q := &wire.Query{}
 	if err := proto.Unmarshal(req[1:], q); err != nil {
-		return genleader.Reply(encodeReply(result{err: &RefusedError{Problem: "a query that is not readable"}, unlogged: true}))
+		return encodeReply(result{err: &RefusedError{Problem: "a query that is not readable"}, unlogged: true})
 	}
 	s := d.now.Load()
 	r := Range{From: string(q.GetFrom()), To: string(q.GetTo()), Limit: int(q.GetLimit()), Reverse: q.GetReverse()}
-	return genleader.Reply(marshal(s.page(View{s}.Scan(r), pageBytes, func(Entry) bool { return true })))
+	page := s.page(View{s}.Scan(r), pageBytes, func(Entry) bool { return true })
+	page.Rev = s.rev
+	return marshal(page)
 }
 
 // ScanContext is Scan with an error, which only a thin member can have: it wraps ErrNotFollowed, and ends the sequence. Without a deadline
-// of ctx, each request to the leader gets DefaultTimeout.
+// of ctx, each request to a server gets DefaultTimeout.
 func (v View) ScanContext(ctx context.Context, r Range) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		if v.has(r) {
@@ -89,20 +94,14 @@ func scanRemotely(r Range, ask func(*wire.Query) (*wire.Page, error), yield func
 
 func queryOf(key string) *wire.Query { return &wire.Query{From: []byte(key), To: []byte(key + "\x00")} }
 
-// query asks the leader until it answers, or until the deadline.
+// query asks until a server answers, or until the deadline.
 func (d *Dict) query(ctx context.Context, q *wire.Query) (*wire.Page, error) {
 	end, request := deadline(ctx), append([]byte{queryMark}, marshal(q)...)
 	for pause := pauseBefore; ; pause = min(2*pause, maxPause) {
-		reply, err := []byte(nil), ErrNotAttached
-		if caller := d.caller.Load(); caller != nil {
-			reply, err = (*caller).LeaderCallWithin(ctx, genleader.Bounds{Until: end}, request)
-		}
-		page := &wire.Page{}
-		if err == nil {
-			err = proto.Unmarshal(reply, page)
-		}
+		page, err := d.askServer(ctx, end, request)
 		switch {
 		case err == nil:
+			d.thin.noteAnswer(page.GetRev())
 			return page, nil
 		case errors.Is(err, genleader.ErrStopped) || errors.Is(err, ErrNotAttached):
 			return nil, fmt.Errorf("%w: from %s: %w", ErrNotFollowed, quoted(string(q.GetFrom())), ErrEnded)
@@ -112,24 +111,48 @@ func (d *Dict) query(ctx context.Context, q *wire.Query) (*wire.Page, error) {
 	}
 }
 
-// mustQuery is query for a reader that can be told no error.
-func (p *partial) mustQuery(q *wire.Query) (*wire.Page, error) {
-	for {
-		page, err := p.dict.query(context.Background(), q)
-		switch {
-		case err == nil:
-			return page, nil
-		case errors.Is(err, ErrEnded):
-			panic(err)
-		}
-		time.Sleep(pauseBefore)
+// askServer asks the leader, or the other replicas while there is none.
+func (d *Dict) askServer(ctx context.Context, end time.Time, request []byte) (*wire.Page, error) {
+	caller := d.caller.Load()
+	if caller == nil {
+		return nil, ErrNotAttached
 	}
+	if group, is := (*caller).(*genleader.Group); is && group.View().Leader.Name == "" {
+		ctx, cancel := context.WithTimeout(ctx, min(replicasWithin, time.Until(end)))
+		defer cancel()
+		answers, err := group.AskCandidates(ctx, request)
+		if err != nil {
+			return nil, err
+		}
+		return newestPage(answers.Good, max(d.View().Rev(), d.thin.answered.Load()))
+	}
+	reply, err := (*caller).LeaderCallWithin(ctx, genleader.Bounds{Until: end}, request)
+	if err != nil {
+		return nil, err
+	}
+	page := &wire.Page{}
+	return page, proto.Unmarshal(reply, page)
 }
 
-// find returns the leader's entry of a key, or nil.
-func (p *partial) find(key string) *wire.Entry {
-	page, _ := p.mustQuery(queryOf(key))
-	return firstOf(page)
+// newestPage chooses among the answers of replicas. None counts that is older than the revision which this member has seen.
+func newestPage(answers map[genleader.Member][]byte, seen uint64) (newest *wire.Page, err error) {
+	for _, answer := range answers {
+		page := &wire.Page{}
+		if proto.Unmarshal(answer, page) == nil && page.GetRev() >= seen {
+			newest, seen = page, page.GetRev()
+		}
+	}
+	if newest == nil {
+		return nil, genleader.ErrNoLeader
+	}
+	return newest, nil
+}
+
+// noteAnswer remembers the revision of an answer, so that later reads do not go backwards.
+func (f *follower) noteAnswer(rev uint64) {
+	for was := f.answered.Load(); was < rev && !f.answered.CompareAndSwap(was, rev); {
+		was = f.answered.Load()
+	}
 }
 
 func firstOf(page *wire.Page) *wire.Entry {
@@ -147,6 +170,22 @@ func (v View) fetch(key string) (entry Entry, found bool, err error) {
 	}
 	page, err := v.s.partial.dict.query(context.Background(), queryOf(key))
 	return entryIn(firstOf(page)), firstOf(page) != nil, err
+}
+
+// FetchOwner returns the owner of a key, if it has one. Only a [Thin] member can have an error, which wraps ErrNotFollowed.
+func (v View) FetchOwner(key string) (owner Owner, owned bool, err error) {
+	var found *Owner
+	if v.Follows(key) {
+		found = v.ownerOf(key)
+	} else {
+		var page *wire.Page
+		page, err = v.s.partial.dict.query(context.Background(), queryOf(key))
+		found = ownerIn(firstOf(page).GetOwner())
+	}
+	if found == nil {
+		return Owner{}, false, err
+	}
+	return *found, true, nil
 }
 
 // ownerOf returns the owner of a key, or nil.

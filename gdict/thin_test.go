@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -37,15 +38,17 @@ type thinGroup struct {
 	servers   map[string]*node
 	thin      *node
 	behaviour *starving
+	log       *bytes.Buffer // of the thin dictionary
 }
 
 var thinSelf = genleader.Member{Name: "thin", Incarnation: 9}
 
 func withThin(t *testing.T, parts []Part, f func(t *testing.T, g *thinGroup)) {
 	inGroup(t, 3, func(t *testing.T, b *bus, servers map[string]*node, voters []string) {
-		n := &node{dict: New(Thin(parts...)), system: actorstest.System()}
+		log := &bytes.Buffer{}
+		n := &node{dict: New(Thin(parts...), Logger(slog.New(slog.NewTextHandler(log, nil)))), system: actorstest.System()}
 		n.watch = n.dict.Watch("", OnlyFollowed())
-		g := &thinGroup{bus: b, servers: servers, thin: n, behaviour: &starving{Divisible: n.dict.Behaviour().(genleader.Divisible)}}
+		g := &thinGroup{bus: b, servers: servers, thin: n, log: log, behaviour: &starving{Divisible: n.dict.Behaviour().(genleader.Divisible)}}
 		var err error
 		n.group, err = genleader.New(n.system, genleader.Config{
 			Self: thinSelf, Candidates: voters, Behaviour: g.behaviour, Leases: true, Thin: true,
@@ -221,12 +224,6 @@ func TestAThinMemberThatHasEndedAnswersNothingThatItLacks(t *testing.T) {
 		if event, open := <-watch.Events(); open || !errors.Is(watch.Err(), ErrEnded) {
 			t.Errorf("the watch shows %v, and ends with %v", event, watch.Err())
 		}
-		defer func() {
-			if err, _ := recover().(error); !errors.Is(err, ErrNotFollowed) {
-				t.Errorf("Find has ended with %v", err)
-			}
-		}()
-		g.thin.dict.Find("b/1")
 	})
 }
 

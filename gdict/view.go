@@ -162,7 +162,7 @@ func (v View) Scan(r Range) iter.Seq[Entry] {
 		return func(func(Entry) bool) {}
 	}
 	if !v.has(r) {
-		return func(yield func(Entry) bool) { _ = scanRemotely(r, v.s.partial.mustQuery, yield) }
+		return func(yield func(Entry) bool) { _ = scanRemotely(r, v.s.partial.patientQuery, yield) }
 	}
 	if r.Limit <= 0 {
 		return v.within(r)

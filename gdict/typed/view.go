@@ -1,8 +1,8 @@
 package typed
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -51,13 +51,14 @@ func (d *Dict[K, V]) ToList() ([]Entry[K, V], error) { return d.View().ToList() 
 // Rev is gdict.View.Rev.
 func (v View[K, V]) Rev() uint64 { return v.view.Rev() }
 
-// Find returns the entry of key. Its errors are *CodecError; found is true also for an entry whose value cannot be decoded.
+// Find returns the entry of key. Its errors are *CodecError, and gdict.ErrNotFollowed on a thin member. Found is true also for an entry
+// whose value cannot be decoded.
 func (v View[K, V]) Find(key K) (e Entry[K, V], found bool, err error) {
 	buffer, _ := keyBuffers.Get().(*[]byte) // the pool holds nothing else
 	k, err := v.dict.appendKey((*buffer)[:0], key)
 	var raw gdict.Entry
 	if err == nil {
-		raw, found = v.view.Find(unsafe.String(unsafe.SliceData(k), len(k))) // Find does not keep the key
+		raw, found, err = v.find(unsafe.String(unsafe.SliceData(k), len(k))) // find does not keep the key
 	}
 	*buffer = k
 	keyBuffers.Put(buffer)
@@ -67,6 +68,19 @@ func (v View[K, V]) Find(key K) (e Entry[K, V], found bool, err error) {
 	e.Key, e.Rev = key, raw.Rev
 	e.Value, err = v.dict.decodeValue(raw)
 	return e, true, err
+}
+
+// find looks up an encoded key.
+func (v View[K, V]) find(key string) (raw gdict.Entry, found bool, err error) {
+	if v.view.Follows(key) {
+		raw, found = v.view.Find(key)
+		return raw, found, nil
+	}
+	raw, err = v.view.Fetch(key)
+	if errors.Is(err, gdict.ErrNotFound) {
+		return raw, false, nil
+	}
+	return raw, err == nil, err
 }
 
 // Fetch is Find, but if key has no entry it returns an error that names the key and wraps gdict.ErrNotFound.
@@ -82,16 +96,34 @@ func (v View[K, V]) Fetch(key K) (Entry[K, V], error) {
 	return e, err
 }
 
-// IsKey tells whether key has an entry. It does not decode the value; its error is a *CodecError.
+// IsKey tells whether key has an entry. It does not decode the value; its errors are those of Find.
 func (v View[K, V]) IsKey(key K) (bool, error) {
 	k, err := v.dict.Key(key)
-	return err == nil && v.view.IsKey(k), err
+	if err != nil {
+		return false, err
+	}
+	_, found, err := v.find(k)
+	return found, err
+}
+
+// FetchOwner is gdict.View.FetchOwner. Its errors are those of Find.
+func (v View[K, V]) FetchOwner(key K) (owner gdict.Owner, owned bool, err error) {
+	k, err := v.dict.Key(key)
+	if err != nil {
+		return gdict.Owner{}, false, err
+	}
+	return v.view.FetchOwner(k)
 }
 
 // FetchKeys yields the keys in the order of All. It does not decode the values.
 func (v View[K, V]) FetchKeys() iter.Seq2[K, error] {
 	return func(yield func(K, error) bool) {
-		for raw := range v.view.Scan(gdict.Range{Prefix: v.dict.prefix}) {
+		for raw, err := range v.view.ScanContext(context.Background(), gdict.Range{Prefix: v.dict.prefix}) {
+			if err != nil {
+				var none K
+				yield(none, err)
+				return
+			}
 			if !yield(v.dict.decodeKey(raw.Key)) {
 				return
 			}
@@ -112,14 +144,17 @@ func (v View[K, V]) Filter(keep func(Entry[K, V]) bool) iter.Seq2[Entry[K, V], e
 }
 
 // ToList returns the entries in the order of their encoded keys. Entries that cannot be decoded are left out, and the error is
-// the *CodecError of the first; All shows each.
+// the *CodecError of the first; All shows each. With gdict.ErrNotFollowed there are no entries.
 func (v View[K, V]) ToList() (entries []Entry[K, V], err error) {
 	entries = slices.Collect(Decoded(v.All(), &err))
+	if errors.Is(err, gdict.ErrNotFollowed) {
+		return nil, err
+	}
 	return entries, err
 }
 
 // Decoded yields the elements of seq that have no error, so that they can be collected or given to gdict.Fold and gdict.Map.
-// After the loop, failed is the first error of the others, or nil:
+// After the loop, failed is the first error of the others, or nil. But gdict.ErrNotFollowed, which ends a sequence early, comes before any:
 //
 //	sum := gdict.Fold(typed.Decoded(prices.All(), &err), 0, func(sum int64, e typed.Entry[string, int64]) int64 { return sum + e.Value })
 func Decoded[E any](seq iter.Seq2[E, error], failed *error) iter.Seq[E] {
@@ -127,7 +162,9 @@ func Decoded[E any](seq iter.Seq2[E, error], failed *error) iter.Seq[E] {
 		*failed = nil
 		for element, err := range seq {
 			if err != nil {
-				*failed = cmp.Or(*failed, err)
+				if *failed == nil || errors.Is(err, gdict.ErrNotFollowed) {
+					*failed = err
+				}
 				continue
 			}
 			if !yield(element) {
@@ -151,22 +188,12 @@ type Range[K any] struct {
 }
 
 // Scan is All for the keys within r. If a bound of r cannot be encoded, Scan yields only that error.
+// On a thin member, the sequence may end with gdict.ErrNotFollowed.
 func (v View[K, V]) Scan(r Range[K]) iter.Seq2[Entry[K, V], error] {
-	return func(yield func(Entry[K, V], error) bool) {
-		encoded, err := v.dict.encodeRange(r)
-		if err != nil {
-			yield(Entry[K, V]{}, err)
-			return
-		}
-		for raw := range v.view.Scan(encoded) {
-			if !yield(v.dict.decode(raw)) {
-				return
-			}
-		}
-	}
+	return v.ScanContext(context.Background(), r)
 }
 
-// ScanContext is Scan that yields the error of gdict.View.ScanContext, where Scan would wait for a leader.
+// ScanContext is Scan with a context for the requests of a thin member.
 func (v View[K, V]) ScanContext(ctx context.Context, r Range[K]) iter.Seq2[Entry[K, V], error] {
 	return func(yield func(Entry[K, V], error) bool) {
 		encoded, err := v.dict.encodeRange(r)

@@ -124,12 +124,7 @@ func (d *part[K, V]) encodeBytes(key K, data V) (string, []byte, error) {
 	return k, v, err
 }
 
-// OwnerOf is gdict.Dict.OwnerOf. Its error is a *CodecError.
+// OwnerOf is gdict.Dict.OwnerOf. Its errors are those of Find.
 func (d *Dict[K, V]) OwnerOf(key K) (owner gdict.Owner, owned bool, err error) {
-	k, err := d.Key(key)
-	if err != nil {
-		return gdict.Owner{}, false, err
-	}
-	owner, owned = d.dict.OwnerOf(k)
-	return owner, owned, nil
+	return d.View().FetchOwner(key)
 }

@@ -62,7 +62,7 @@ func (cfg Config) dictionaryOptions() []gdict.Option {
 	if cfg.mayHostEntities(cfg.Own.Spec) {
 		parts = append(parts, gdict.Part{Prefix: EntityKeys})
 	}
-	return append(options, gdict.Thin(parts...))
+	return append(options, gdict.Thin(parts...), gdict.Logger(cfg.Logger))
 }
 
 // keep begins to follow a prefix, and returns a channel that is closed when it is there.

@@ -3261,6 +3261,7 @@ type Page struct {
 	Part          uint64                 `protobuf:"varint,1,opt,name=part,proto3" json:"part,omitempty"`
 	Entries       []*Entry               `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
 	Next          []byte                 `protobuf:"bytes,3,opt,name=next,proto3" json:"next,omitempty"` // the key at which the next page begins; empty: there is none
+	Rev           uint64                 `protobuf:"varint,4,opt,name=rev,proto3" json:"rev,omitempty"`  // of the dictionary that has answered a query
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3316,7 +3317,14 @@ func (x *Page) GetNext() []byte {
 	return nil
 }
 
-// Query asks the leader for entries. It is no operation, and is sent behind a zero byte, with which no Op begins.
+func (x *Page) GetRev() uint64 {
+	if x != nil {
+		return x.Rev
+	}
+	return 0
+}
+
+// Query asks a replica for entries. It is no operation, and is sent behind a zero byte, with which no Op begins.
 type Query struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	From          []byte                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
@@ -3614,11 +3622,12 @@ const file_op_proto_rawDesc = "" +
 	"\x06limits\x18\a \x01(\v2\x17.gendac.gdict.v1.LimitsR\x06limits\"N\n" +
 	"\x06Change\x12,\n" +
 	"\x05entry\x18\x01 \x01(\v2\x16.gendac.gdict.v1.EntryR\x05entry\x12\x16\n" +
-	"\x06erased\x18\x02 \x01(\bR\x06erased\"`\n" +
+	"\x06erased\x18\x02 \x01(\bR\x06erased\"r\n" +
 	"\x04Page\x12\x12\n" +
 	"\x04part\x18\x01 \x01(\x04R\x04part\x120\n" +
 	"\aentries\x18\x02 \x03(\v2\x16.gendac.gdict.v1.EntryR\aentries\x12\x12\n" +
-	"\x04next\x18\x03 \x01(\fR\x04next\"[\n" +
+	"\x04next\x18\x03 \x01(\fR\x04next\x12\x10\n" +
+	"\x03rev\x18\x04 \x01(\x04R\x03rev\"[\n" +
 	"\x05Query\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\fR\x02to\x12\x14\n" +
