@@ -185,8 +185,10 @@ func (t *Target) judge(pid *actor.PID, err error) error {
 	if err == nil {
 		return nil
 	}
-	exit := (*process.ExitError)(nil)
+	exit, unsent := (*process.ExitError)(nil), (*process.UnsentError)(nil)
 	switch {
+	case errors.As(err, &unsent) && unsent.To.Equal(pid):
+		return errElsewhere
 	case errors.As(err, &exit) && exit.Who.GetId() == pid.GetId():
 		if !exit.Taken {
 			return errElsewhere

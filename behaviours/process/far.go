@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -28,9 +29,10 @@ type Carrier interface {
 type Port struct {
 	plane   *plane
 	carrier Carrier
-	lean    LeanCarrier // the carrier, if it is one
-	members sync.Map    // by address, the *farMember that has called last
-	beside  *beside     // nil: the system's address is the one that other members know
+	lean    LeanCarrier   // the carrier, if it is one
+	members sync.Map      // by address, the *farMember that has called last
+	beside  *beside       // nil: the system's address is the one that other members know
+	dropped atomic.Uint64 // how often Unreached was called
 
 	mu       sync.Mutex
 	calls    map[uint64]farCall    // ours, by the number of the slot's use

@@ -48,10 +48,14 @@ func (p *plane) exchangeFar(ctx context.Context, s *slot, to *actor.PID, req pay
 	if t == nil {
 		return outcome{err: fmt.Errorf("%w: call of %s to %s: %w", ErrNodeDown, req.body.Type, to, errNoCarrier)}, nil
 	}
-	seq := s.openEncoded()
+	seq, dropped := s.openEncoded(), t.dropped.Load()
 	t.await(seq, farCall{s, to})
 	t.sendCall(From{s, seq}, to, req, time.Until(wait.deadline))
+	wasCarriedFirst := t.dropped.Load() == dropped
 	out, err := s.waitFor(ctx, seq, wait)
+	if wasCarriedFirst && errors.Is(out.err, errDropped) {
+		out.err = &UnsentError{To: to}
+	}
 	if err != nil || !out.encoded { // a reply has removed its call itself
 		t.takeCall(seq)
 	}

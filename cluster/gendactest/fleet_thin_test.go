@@ -60,7 +60,9 @@ func playThin(t *testing.T, seed uint64, k *teller, total tally) {
 	}
 	options, l := []Option{Operations(), Within(12 * time.Second), Every(1500 * time.Millisecond)}, &ledger{}
 	if site := seed % 3; site < 2 {
-		c := defaults(append(options, Before(l.begin), Load(2*time.Second, l.store), Invariant("dictionaries", l.holds), outsideRaft))
+		calls := &chatter{}
+		options = append(options, calls.options()...)
+		c := defaults(append(options, Before(func() { l.begin(); calls.begin() }), Load(2*time.Second, l.store), Invariant("dictionaries", l.holds), outsideRaft))
 		c.inMemory, c.total = seed%7 == 1, total
 		playSeed(t, seed, c, parse(t, thinSites[site]), services())
 		return

@@ -68,13 +68,13 @@ func (n *network) dialSome(all bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	members := n.sorted()
-	due := make([]bool, len(members))
-	for i, m := range members {
-		due[i], m.redials = all || m.redials, false
+	due := map[*Member]bool{}
+	for _, m := range members {
+		due[m], m.redials = all || m.redials, false
 	}
-	for i, a := range members {
-		for j, b := range members {
-			if (!due[i] && !due[j]) || !n.canDial(a, b) {
+	for _, a := range members {
+		for _, b := range n.dialledBy(a) {
+			if (!due[a] && !due[b]) || !n.canDial(a, b) {
 				continue
 			}
 			if !n.admits(b, a) || !n.admits(a, b) {
@@ -83,15 +83,37 @@ func (n *network) dialSome(all bool) {
 			} else if n.canDial(a, b) {
 				there, back := n.between(a, b)
 				there.sender, there.receiver, back.sender, back.receiver = a, b, b, a
-				n.tell(there, b, func(b *Member) { b.core.Hub().LinkUp(a.self) })
-				n.tell(back, a, func(a *Member) { a.core.Hub().LinkUp(b.self) })
+				n.tell(there, b, func(b *Member) { b.linked(a) })
+				n.tell(back, a, func(a *Member) { a.linked(b) })
 			}
 		}
 	}
 }
 
+// dialledBy returns the processes that a member dials and has no link to, by name.
+func (n *network) dialledBy(m *Member) (peers []*Member) {
+	for _, names := range []map[string]string{m.dials, m.wanted} {
+		for name := range names {
+			if peer := n.members[name]; peer != nil && !m.gone && n.linkOf(m, peer) == nil {
+				peers = append(peers, peer)
+			}
+		}
+	}
+	slices.SortFunc(peers, byName)
+	return slices.Compact(peers)
+}
+
+// linkOf returns the direction from one process to the name of another, if it has a link.
+func (n *network) linkOf(m, peer *Member) *route {
+	if there := n.ways[way{m.Name(), peer.Name()}]; there != nil && there.sender == m {
+		return there
+	}
+	return nil
+}
+
 func (n *network) canDial(a, b *Member) bool {
-	return a != b && n.route(way{a.Name(), b.Name()}).sender == nil && a.dials[b.Name()] != "" && n.connects(a, b)
+	dials := a.dials[b.Name()] != "" || a.wanted[b.Name()] != ""
+	return a != b && dials && n.route(way{a.Name(), b.Name()}).sender == nil && n.connects(a, b)
 }
 
 // connects says whether a new connection between two processes would work.
@@ -122,8 +144,15 @@ func (n *network) admits(m, peer *Member) bool {
 func (n *network) review(m *Member) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, peer := range n.sorted() {
-		if there, _ := n.between(m, peer); there.sender == m && !n.admits(m, peer) {
+	var linked []*Member
+	for _, peer := range n.members {
+		if n.linkOf(m, peer) != nil {
+			linked = append(linked, peer)
+		}
+	}
+	slices.SortFunc(linked, byName)
+	for _, peer := range linked {
+		if there := n.linkOf(m, peer); there != nil && !n.admits(m, peer) {
 			n.giveUp(there)
 			n.dialIn(dialEvery)
 		}
@@ -194,12 +223,12 @@ func (n *network) hide(name string) (show func()) {
 func (n *network) remove(m *Member, how exit) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	m.gone = true
+	m.gone, m.portClosed = true, how != poweredOff
 	for _, peer := range n.sorted() {
-		there, back := n.between(m, peer)
-		if there.sender != m {
+		if n.linkOf(m, peer) == nil {
 			continue
 		}
+		there, back := n.between(m, peer)
 		reached := there.open() && back.open() && how != poweredOff
 		there.unlink(reached && how == exited)
 		back.unlink(false)

@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/demand"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
@@ -34,13 +35,17 @@ type Member struct {
 	core      *assembly.Member
 	system    *actor.ActorSystem
 	port      *process.Port
-	drive     *drive     // nil in memory
-	receiving sync.Mutex // what arrives is taken one after the other
+	links     *demand.Links // nil unless it is thin
+	drive     *drive        // nil in memory
+	receiving sync.Mutex    // what arrives is taken one after the other
 
-	gone    bool              // guarded by the network
-	dials   map[string]string // likewise
-	redials bool              // likewise: its links are looked at in the next round
+	gone       bool              // guarded by the network
+	dials      map[string]string // likewise
+	wanted     map[string]string // likewise: what it dials on demand
+	portClosed bool              // likewise: it has ended, and its machine runs
+	redials    bool              // likewise: its links are looked at in the next round
 
+	traffic   atomic.Int64 // bytes of the frames that it has sent or was sent
 	dead      atomic.Bool
 	proven    atomic.Bool // its guard or a fence has made sure that nothing of it runs
 	paused    atomic.Bool
@@ -87,6 +92,10 @@ func (r *run) start(name string, file *spec.Spec) error {
 		cfg.Apps, cfg.Process = r.watched(m), m.standIn
 	}
 	m.core = assembly.New(cfg)
+	if peers := m.core.OnDemand(); peers != nil {
+		m.links, m.wanted = demand.New(demandTransport{m}, peers, idleLink), map[string]string{}
+		m.links.Serve(m.port)
+	}
 	if err := m.assemble(); err != nil {
 		m.core.Abort(err)
 		return err
@@ -200,6 +209,9 @@ func (m *Member) die(how exit) bool {
 		return false
 	}
 	m.run.net.remove(m, how)
+	if m.links != nil {
+		m.links.Close()
+	}
 	if m.drive != nil {
 		m.drive.lose()
 	}

@@ -116,6 +116,8 @@ func (n *network) send(from *Member, to string, on lane, size int, deliver func(
 		return process.ErrNodeDown
 	}
 	if n.sent.Add(1); q.cuts == 0 {
+		from.traffic.Add(int64(size))
+		q.receiver.traffic.Add(int64(size))
 		l := &q.lanes[on]
 		l.free = later(l.free, time.Now()).Add(q.perKB * time.Duration(size) / 1000)
 		l.last = later(l.last, l.free.Add(n.latency(q)))

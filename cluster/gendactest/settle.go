@@ -67,13 +67,16 @@ func (r *run) missing() string {
 			return "there is the alarm " + alarm.String()
 		}
 	}
-	present := r.judge.present()
+	present, byUnit := r.judge.present(), map[model.Unit][]*stay{}
+	for _, s := range present {
+		byUnit[s.name.Unit] = append(byUnit[s.name.Unit], s)
+	}
 	for _, u := range r.units.All {
 		order := view.Orders[u.Name]
 		if order.Order == nil || order.Active == nil || len(order.Completed) > 0 {
 			continue // if somebody should be active, there is an alarm
 		}
-		if why := r.idle(order, u.Standby, present); why != "" {
+		if why := r.idle(order, u.Standby, byUnit[u.Name]); why != "" {
 			return why
 		}
 	}

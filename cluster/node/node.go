@@ -139,7 +139,7 @@ func (n *Node) assemble() error {
 	n.remoting, err = remoting.Start(n.system, remoting.Config{
 		Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, Incarnation: n.core.Incarnation(),
 		Bind: n.cfg.Bind, Advertise: n.cfg.Advertise, TLS: n.cfg.TLS, Logger: n.cfg.Logger,
-		Known: n.core.Known, Type: n.cfg.Type, OpenType: n.core.OpenType, Seal: seal, Beside: n.cfg.System != nil,
+		Known: n.core.Known, Type: n.cfg.Type, OpenType: n.core.OpenType, Seal: seal, Beside: n.cfg.System != nil, OnDemand: n.core.OnDemand(),
 	})
 	if err != nil {
 		return err

@@ -49,7 +49,8 @@ type shell struct {
 	links    map[string]*line
 	inbounds map[uint64]*inbound // that have said something
 	up       map[string]*inlet   // by name, of each established link
-	peers    map[string]string   // what discovery said before Open
+	peers    map[string]string   // what discovery has said last
+	wanted   map[string]string   // the peers that are dialled on demand
 	spent    uint64              // sessions of the links that were forgotten with their members
 	open     bool
 	leaving  map[uint64]bool // inbound connections whose end we await before leaving; nil unless leaving
@@ -61,13 +62,14 @@ type line struct {
 	linkState
 	timer *time.Timer
 	heard uint64 // the inbound connection that the link has admitted, 0: none
+	rests uint64 // the latest incarnation that has offered to read kindRest
 
 	controlIn *inbound // the control connection of the present session, or nil
 	report    dialReport
 }
 
 func newShell(r *Remoting) *shell {
-	return &shell{r: r, seed: maphash.MakeSeed(), links: map[string]*line{}, inbounds: map[uint64]*inbound{}, up: map[string]*inlet{}}
+	return &shell{r: r, seed: maphash.MakeSeed(), links: map[string]*line{}, inbounds: map[uint64]*inbound{}, up: map[string]*inlet{}, wanted: map[string]string{}}
 }
 
 // arrived handles an envelope in the goroutine that has read it.
@@ -125,6 +127,10 @@ func (g *shell) Receive(ctx actor.Context) {
 		close(g.r.gate)
 	case peersAre:
 		g.setPeers(m.addrs)
+	case demanded:
+		g.demanded(m)
+	case serially:
+		g.call(kindProcess, m)
 	case review:
 		g.review()
 	case leave:
@@ -135,13 +141,12 @@ func (g *shell) Receive(ctx actor.Context) {
 }
 
 func (g *shell) setPeers(addrs map[string]string) {
-	if !g.open {
-		g.peers = addrs
+	if g.peers = addrs; !g.open {
 		return
 	}
 	for name := range g.links {
 		if _, ok := addrs[name]; !ok {
-			g.step(name, Named{})
+			g.step(name, Named{g.wanted[name]})
 		}
 	}
 	maps.DeleteFunc(addrs, func(name, addr string) bool { return name == g.r.cfg.Name || addr == "" })
@@ -214,6 +219,7 @@ func (g *shell) step(name string, ev event) {
 	}
 	before := l.Phase
 	l.Unlinked = len(g.links) - len(g.up)
+	l.resting = g.r.demand != nil && l.linked() && g.r.demand.Resting(l.Addr)
 	next, effects := step(l.linkState, ev)
 	l.linkState = next
 	if before != next.Phase {
@@ -223,7 +229,7 @@ func (g *shell) step(name string, ev event) {
 		g.perform(name, l, fx)
 	}
 	g.hear(name)
-	if l.Phase == Down && l.Known == "" && (l.Incarnation == 0 || !g.r.cfg.Known(name)) { // names that come and go must not add up
+	if l.Phase == Down && l.Known == "" && (l.Incarnation == 0 || !g.r.cfg.Known(name) || g.r.demandedAt(name) != "") { // names that come and go must not add up
 		if l.Incarnation != 0 {
 			g.spent += l.Session - min(l.Session, g.firstSession(name)) + 1
 		}
@@ -245,7 +251,7 @@ func (g *shell) perform(name string, l *line, fx effect) {
 		g.post(endpoint{name, fx.Addr}, 0, kindHello, helloBody{
 			Cluster: r.cfg.Cluster, To: name, Addr: r.Addr(), Session: fx.Session,
 			SeenIncarnation: fx.SeenIncarnation, SeenSession: fx.SeenSession, Up: fx.Up,
-			Challenge: fx.Challenge, Seal: r.cfg.Seal, Control: !r.cfg.noControl, Frames: !r.cfg.noFrames,
+			Challenge: fx.Challenge, Seal: r.cfg.Seal, Control: !r.cfg.noControl, Frames: !r.cfg.noFrames, Rests: r.demand != nil,
 		}.encode())
 	case SendPing:
 		g.postOnBoth(endpoint{name, fx.Addr}, fx.Incarnation, kindPing, encodeNonce(fx.Nonce))
@@ -260,7 +266,7 @@ func (g *shell) perform(name string, l *line, fx effect) {
 	case TellReplaced:
 		g.call("links", func() { r.onLink(Replaced{model.Member{Name: name, Incarnation: fx.Incarnation}}) })
 	case Admit:
-		if fx.Addr == l.Known {
+		if fx.Addr == l.Known || fx.Addr == r.demandedAt(name) {
 			g.supplant(name, fx.Addr)
 		}
 		to := endpoint{name, fx.Addr}
@@ -279,7 +285,7 @@ func (g *shell) perform(name string, l *line, fx effect) {
 	case TellUp:
 		l.report = dialReport{}
 		r.log.Info("link up", slog.String("peer", name), slog.String("incarnation", hex(fx.Incarnation)), slog.String("addr", l.Addr))
-		g.rose(name, l.Addr)
+		g.rose(name, l.Addr, l.rests == l.Incarnation)
 		g.call("links", func() { r.onLink(LinkUp{model.Member{Name: name, Incarnation: fx.Incarnation}}) })
 	case TellDown:
 		r.log.Info("link down", slog.String("peer", name), slog.String("incarnation", hex(fx.Incarnation)), slog.String("reason", fx.Why.String()))

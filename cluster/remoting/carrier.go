@@ -16,47 +16,72 @@ type carrier struct{ r *Remoting }
 
 var _ process.LeanCarrier = carrier{}
 
-// Carry implements process.Carrier. A member has one address at a time: that of its admitted link.
+// Carry implements process.Carrier.
 func (c carrier) Carry(address string, frame []byte) error {
-	to := c.r.admitted.Load().byAddress[address]
-	if to != nil && !to.frames {
-		return c.r.Send(to.name, kindProcess, frame)
+	if c.r.demand == nil || len(frame) > MaxBody || c.r.stopped.Load() { // such a frame must not wait for a link: it is refused
+		return c.r.carry(address, frame)
 	}
-	return c.CarryLean(address, nil, frame)
+	return c.r.demand.Carry(address, frame)
 }
 
 // CarryLean implements process.LeanCarrier.
 func (c carrier) CarryLean(address string, head, body []byte) error {
-	to := c.r.admitted.Load().byAddress[address]
+	if c.r.demand == nil {
+		return c.r.carryLean(address, head, body)
+	}
+	return c.r.demand.IfLinked(address, func() error { return c.r.carryLean(address, head, body) })
+}
+
+// carry uses an existing link. A member has one address at a time: that of its admitted link.
+func (r *Remoting) carry(address string, frame []byte) error {
+	to := r.admitted.Load().byAddress[address]
+	if to != nil && !to.frames {
+		return r.Send(to.name, kindProcess, frame)
+	}
+	return r.carryLean(address, nil, frame)
+}
+
+func (r *Remoting) carryLean(address string, head, body []byte) error {
+	to := r.admitted.Load().byAddress[address]
 	switch size := len(head) + len(body); {
 	case to == nil:
 		return fmt.Errorf("%w to %s", ErrNoLink, address)
 	case !to.frames:
 		return errors.ErrUnsupported
-	case c.r.stopped.Load():
+	case r.stopped.Load():
 		return ErrStopped
 	case size > MaxBody:
 		return fmt.Errorf("%w: %q to %s: %d bytes, at most %d", ErrTooLarge, kindProcess, to.name, size, MaxBody)
 	}
-	w := c.r.out.mainWriter(to)
+	w := r.out.mainWriter(to)
 	if w == nil {
 		return ErrNoLink
 	}
-	return w.queued(w.box.pushFrame(c.r, to.incarnation, head, body))
+	return w.queued(w.box.pushFrame(r, to.incarnation, head, body))
 }
 
 // connect lets the actors here and those of the peers reach each other.
 func (r *Remoting) connect() {
 	if r.cfg.Beside {
 		r.port = process.ConnectBeside(r.system, carrier{r}, r.cfg.Advertise, r.hasMet)
-		return
+	} else {
+		r.port = process.Connect(r.system, carrier{r})
 	}
-	r.port = process.Connect(r.system, carrier{r})
+	if r.demand != nil {
+		r.demand.Serve(r.port)
+	}
 }
 
 // hasMet says whether an address is or lately was that of a peer. What is sent to one that is gone must not go to another remote, which would
 // dial it for long.
-func (r *Remoting) hasMet(address string) bool { return r.met.has(address) }
+func (r *Remoting) hasMet(address string) bool {
+	if r.demand != nil {
+		if _, isPeer := r.cfg.OnDemand.At(address); isPeer {
+			return true
+		}
+	}
+	return r.met.has(address)
+}
 
 // An inlet takes the frames of one established link to package process. Frames are handed over without the shell's lock, so that they
 // hold up neither control messages nor other peers.
@@ -87,9 +112,12 @@ func (g *shell) carried(from *inlet, env *process.Envelope) {
 }
 
 // rose remembers under which address a peer is linked, so that its end is told of the same.
-func (g *shell) rose(name, addr string) {
+func (g *shell) rose(name, addr string, mayRest bool) {
 	g.up[name] = &inlet{addr: addr}
 	g.r.met.add(addr)
+	if g.r.demand != nil {
+		g.r.demand.Up(name, addr, mayRest)
+	}
 }
 
 // fell ends what actors have under way to a peer.
@@ -101,5 +129,9 @@ func (g *shell) fell(name string) {
 	delete(g.up, name)
 	from.mu.Lock()
 	defer from.mu.Unlock()
+	if g.r.demand != nil {
+		g.call(kindProcess, func() { g.r.demand.Down(name, from.addr) })
+		return
+	}
 	g.call(kindProcess, func() { g.r.port.Down(from.addr) })
 }

@@ -62,6 +62,8 @@ type linkState struct {
 	Control     bool     // that incarnation accepts a control connection
 	Frames      bool     // that incarnation reads runs of frames
 	Doubted     bool     // that incarnation was told silent; its end is told if its port refuses later
+
+	resting bool // both ends have agreed to end this link, so its loss needs no check
 }
 
 // Accepts reports whether a message of that incarnation, come over that inbound connection, belongs to the present
@@ -103,7 +105,7 @@ func step(l linkState, ev event) (linkState, []effect) {
 		if l.challenged(ev.Challenge) {
 			return l, []effect{TellReplaced{ev.Incarnation}}
 		}
-	case supplanted:
+	case supplanted, abandoned:
 		if l.linked() {
 			return l.lose(loseSilent)
 		}
@@ -385,6 +387,9 @@ func (l linkState) outLost(ev OutLost) (linkState, []effect) {
 
 // check asks whether the process behind a lost connection still lives.
 func (l linkState) check() (linkState, []effect) {
+	if l.resting {
+		return l.lose(loseIdle)
+	}
 	l.Phase = Checking
 	l.Gen++
 	l.Try, l.Early = 0, 0
@@ -393,6 +398,9 @@ func (l linkState) check() (linkState, []effect) {
 
 // lose ends the session.
 func (l linkState) lose(why loss) (linkState, []effect) {
+	if l.resting && why == loseSilent {
+		why = loseIdle
+	}
 	fx := []effect{Bar{}, Forget{l.Addr}, TellDown{l.Incarnation, why}}
 	l.Session++
 	l.Doubted = why == loseSilent

@@ -28,9 +28,12 @@ const (
 	loseBye                  // it said goodbye
 	loseReplaced             // a newer incarnation has joined under its name, elsewhere
 	loseEnded                // its guard has shown that nothing of it runs any more
+	loseIdle                 // both ends have agreed that the link is not needed
 )
 
-func (w loss) String() string { return [...]string{"refused", "silent", "bye", "replaced", "ended"}[w] }
+func (w loss) String() string {
+	return [...]string{"refused", "silent", "bye", "replaced", "ended", "idle"}[w]
+}
 
 // An event is something that happened to one link.
 type event interface {

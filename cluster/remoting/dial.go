@@ -121,4 +121,7 @@ func (g *shell) dialled(m dialled) {
 		g.r.log.Warn("cannot reach a member", slog.String("peer", m.name), slog.String("addr", m.addr), slog.Any("err", m.err))
 	}
 	g.step(m.name, Dialled{m.gen, outcomeOf(m.err)})
+	if g.r.demand != nil && outcomeOf(m.err) == refusedDial {
+		g.call(kindProcess, func() { g.r.demand.Refused(m.name, m.addr) })
+	}
 }

@@ -93,6 +93,8 @@ func (g *shell) linkKind(in *inbound, name string, env *process.Envelope) {
 		g.step(name, Pong{inc, nonce, in.id})
 	case kind == kindControl && okNonce && in.control:
 		g.acceptControl(in, name, inc, nonce)
+	case kind == kindRest && len(body) == 1 && !in.control:
+		g.heardRest(in, name, inc, body[0])
 	case kind == kindBye:
 		g.step(name, Bye{inc, in.id})
 	case (kind == kindRefused || kind == kindReplaced) && env.GetToIncarnation() == g.r.cfg.Incarnation:
@@ -143,7 +145,9 @@ func (g *shell) hello(in *inbound, name string, inc uint64, body []byte) {
 		g.r.stats.refused.Add(1)
 		return
 	}
-	g.line(name)
+	if l := g.line(name); h.Rests {
+		l.rests = inc
+	}
 	g.step(name, Hello{
 		Incarnation: inc, Session: h.Session, SeenIncarnation: h.SeenIncarnation, SeenSession: h.SeenSession,
 		Up: h.Up, Addr: h.Addr, In: in.id, Challenge: h.Challenge, Seal: h.Seal, control: h.Control, frames: h.Frames,

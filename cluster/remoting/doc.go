@@ -21,6 +21,8 @@
 // (control.go) carries what is given to SendControl, and a copy of each ping and pong. It is made when it is first needed, and only to a
 // peer whose hello offers it. Runs of frames (outbox.go), which carry many calls and messages of actors in one envelope, need an offer too.
 //
+// With Config.OnDemand, the links to some peers are made at their first use and end when they are idle: see demand.go.
+//
 // Promised: handlers and link events are called one after the other. Nothing from a peer is handled
 // before its LinkUp, nor after its LinkDown until the next LinkUp. Messages of one Send-ing goroutine to one peer are
 // handled in the order sent. No bytes that a stranger writes to the port end the process or its links.

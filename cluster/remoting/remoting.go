@@ -19,6 +19,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/descriptors"
+	"github.com/gendac/gendac/cluster/internal/demand"
 	"github.com/gendac/gendac/cluster/keyring"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/remoting/internal/wire"
@@ -83,9 +84,13 @@ type Config struct {
 	// member. A certificate of a type speaks for just those. Nil: nobody is admitted.
 	Type     string
 	OpenType func(name string) string
+	// OnDemand has the peers that SetPeers does not name. The link to one is made when an actor sends to it, and ends when it is idle.
+	// Send makes no link, and keeps none. Nil: there are none.
+	OnDemand demand.Directory
 	Logger   *slog.Logger // nil: the actor system's
 
 	poll      time.Duration // between looks at the files of TLS
+	idle      time.Duration // for tests: after which a link on demand ends
 	noControl bool          // for tests: behave as a version without control connections
 	noFrames  bool          // for tests: behave as a version without runs of frames
 }
@@ -96,8 +101,8 @@ type LinkEvent interface{ link() }
 type (
 	// LinkUp says that messages flow between us and Peer, in both directions.
 	LinkUp struct{ Peer model.Member }
-	// LinkDown ends what LinkUp began. One that is neither Refused nor Bye is silence, and may be followed by a second one
-	// with Refused, when the peer's port turns out to be closed. Any may be followed by one with Ended, once.
+	// LinkDown ends what LinkUp began. One that is neither Refused nor Bye is silence, or the end of an idle link. Silence may be followed
+	// by a second one with Refused, when the peer's port turns out to be closed. Any may be followed by one with Ended, once.
 	LinkDown struct {
 		Peer    model.Member
 		Refused bool // nobody, or another process, listens at its address: the process is gone
@@ -126,6 +131,7 @@ type Remoting struct {
 	pid    *actor.PID
 
 	port          *process.Port
+	demand        *demand.Links                         // nil without Config.OnDemand
 	handlers      map[string]func(model.Member, []byte) // written before Open only
 	answers       map[string]AnswerFunc                 // likewise
 	forApplicants map[string]bool                       // likewise: see AnswerApplicants
@@ -199,6 +205,9 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 		},
 	}
 	r.shell = newShell(r)
+	if cfg.OnDemand != nil {
+		r.demand = demand.New(demandTransport{r}, cfg.OnDemand, cfg.idle)
+	}
 	props := actor.PropsFromProducer(func() actor.Actor { return r.shell }, process.WithLargeStack())
 	if !cfg.Beside {
 		system.ProcessRegistry.Address = cfg.Advertise
@@ -351,10 +360,14 @@ func (r *Remoting) Send(name, kind string, body []byte) error {
 	return w.push(r.envelope(kind, to.incarnation, body), maxQueued)
 }
 
-// AddressOf returns the address that the PIDs of a member have, also of our own one. It is false while there is no link to the member.
+// AddressOf returns the address that the PIDs of a member have, also of our own one. It is false while there is no link to the member,
+// unless one can be made on demand.
 func (r *Remoting) AddressOf(name string) (string, bool) {
 	if name == r.cfg.Name {
 		return r.system.Address(), true
+	}
+	if r.demandedAt(name) != "" {
+		return r.demand.AddressOf(name)
 	}
 	to, linked := r.admitted.Load().byName[name]
 	if !linked {
@@ -369,6 +382,9 @@ func (r *Remoting) AddressOfProcess(name string, incarnation uint64) (string, bo
 		return r.cfg.Advertise, incarnation == r.cfg.Incarnation
 	}
 	to, linked := r.admitted.Load().byName[name]
+	if !linked && r.demand != nil {
+		return r.demand.AddressOfProcess(name, incarnation)
+	}
 	if !linked || to.incarnation != incarnation {
 		return "", false
 	}
@@ -407,6 +423,9 @@ func (r *Remoting) tell(msg any) {
 func (r *Remoting) Stop(ctx context.Context) error {
 	if !r.stopped.CompareAndSwap(false, true) {
 		return nil
+	}
+	if r.demand != nil {
+		r.demand.Close()
 	}
 	flushed := make(chan struct{})
 	r.tell(leave{flushed})

@@ -16,6 +16,7 @@ const (
 	kindPong        = "link.pong"
 	kindControl     = "link.control" // opens a control connection; body: the sender's session
 	kindFrames      = "link.frames"  // of a session, like kindProcess; body: see run
+	kindRest        = "link.rest"    // body: a demand.Word
 	kindBye         = "link.bye"
 	kindRefused     = "link.refused"
 	kindReplaced    = "link.replaced"
@@ -45,6 +46,7 @@ type helloBody struct {
 	Seal            string `json:"seal,omitempty"`
 	Control         bool   `json:"control,omitempty"` // the sender accepts a control connection
 	Frames          bool   `json:"frames,omitempty"`  // the sender reads kindFrames, and the lean frames of package process
+	Rests           bool   `json:"rests,omitempty"`   // the sender reads kindRest
 }
 
 // refusalBody is JSON: why a hello is turned away, and what shows that the hello was received.

@@ -104,7 +104,9 @@ func (n *Member) answer(ctx context.Context, request admission.Request) (answer 
 	if was := s.Admissions.ByName[request.Member.Name]; was.Type == request.Type && (answer.Code == admission.Admitted || answer.Code == admission.NotLeader) {
 		answer.Members = map[string]admission.Peer{}
 		for name := range s.Spec.Members {
-			answer.Members[name] = admission.Peer{Addr: n.AddressOf(name), Type: n.OpenType(name)}
+			if !request.Thin || !s.Admissions.ByName[name].Thin { // thin members do not dial each other
+				answer.Members[name] = admission.Peer{Addr: n.AddressOf(name), Type: n.OpenType(name)}
+			}
 		}
 	}
 	return answer

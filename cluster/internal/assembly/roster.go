@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -93,6 +94,8 @@ func (n *Member) meet() {
 	if n.cfg.Open != nil && n.stateless() && n.applied.told.Load() == nil {
 		clear(addrs) // they would refuse a process that is not admitted
 	}
+	s := n.Specification()
+	maps.DeleteFunc(addrs, func(name, _ string) bool { return n.linksOnDemand(s, name) })
 	n.transport.SetPeers(addrs)
 }
 
