@@ -74,9 +74,13 @@ type Unit struct {
 type Units struct {
 	All []Unit
 
+	groups []*Rules
 	first  map[string]int     // by group with copies: where they begin in All
 	pinned map[model.Unit]int // where the units of the other groups are
 }
+
+// Groups returns the rules of each group, in the order of the specification. Nobody may change them.
+func (u *Units) Groups() []*Rules { return u.groups }
 
 // Find returns the unit of that name, and whether there is one.
 func (u *Units) Find(name model.Unit) (Unit, bool) {
@@ -117,17 +121,22 @@ func (u *Units) Instance(name string) (model.Instance, error) {
 func (s *Spec) Units() *Units { return (&Units{}).For(s) }
 
 // For returns the units of a specification that differs from that of u only in its admitted members. It makes the rules of each group
-// anew, and copies the names of the units.
+// anew. If all have the same candidates, it returns u, and otherwise it copies the names of the units.
 func (u *Units) For(s *Spec) *Units {
 	was := u
 	r, n, after := s.roster(), 0, s.startAfter()
-	for _, g := range s.Groups {
+	groups := make([]*Rules, len(s.Groups))
+	for i, g := range s.Groups {
 		n += max(g.Copies, 1)
+		groups[i] = s.rules(r, g)
+		groups[i].After = after[g.Name]
 	}
-	u = &Units{All: make([]Unit, 0, n), first: make(map[string]int, len(s.Groups)), pinned: map[model.Unit]int{}}
-	for _, g := range s.Groups {
-		rules := s.rules(r, g)
-		rules.After = after[g.Name]
+	if was.first != nil && slices.EqualFunc(groups, was.groups, sameCandidates) {
+		return was
+	}
+	u = &Units{All: make([]Unit, 0, n), groups: groups, first: make(map[string]int, len(s.Groups)), pinned: map[model.Unit]int{}}
+	for at, g := range s.Groups {
+		rules := groups[at]
 		if !g.Pinned {
 			u.first[g.Name] = len(u.All)
 		}
@@ -154,6 +163,10 @@ func (u *Units) For(s *Spec) *Units {
 		}
 	}
 	return u
+}
+
+func sameCandidates(a, b *Rules) bool {
+	return slices.EqualFunc(a.Tiers, b.Tiers, slices.Equal) && slices.EqualFunc(a.StandbyOn, b.StandbyOn, slices.Equal)
 }
 
 func (u *Units) add(name model.Unit, rules *Rules) {

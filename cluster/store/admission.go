@@ -43,7 +43,7 @@ func (all Admissions) after(changes []Admission) Admissions {
 }
 
 // With returns the same version with other admissions: its Spec and its Units have the admitted members. It costs time in the number of
-// members and of groups, and a copy of the list of units.
+// members and of groups, and a copy of the list of units if the candidates of a group have changed.
 func (s *Specification) With(all Admissions) *Specification {
 	effective := *s
 	effective.Admissions = all
