@@ -111,6 +111,11 @@ func statusOf(r moving.Record) MoveStatus {
 }
 
 func changeMove(ctx context.Context, dict *gdict.Dict, change func(gdict.View, moving.Record) (moving.Record, error)) (MoveStatus, error) {
+	stop, err := followAll(ctx, dict)
+	if err != nil {
+		return MoveStatus{}, err
+	}
+	defer stop()
 	for {
 		view, err := dict.Read(ctx, gdict.Linearizable)
 		if err != nil {

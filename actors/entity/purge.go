@@ -40,6 +40,11 @@ type Remains struct {
 // RemainsOf counts what is stored of a group, which may have been removed. Find is that of In. A Store is read by a running unit of any
 // group that uses it.
 func RemainsOf(ctx context.Context, dict *gdict.Dict, find func(unit string) (*active.Target, error), group string) (Remains, error) {
+	stop, err := followAll(ctx, dict)
+	if err != nil {
+		return Remains{}, err
+	}
+	defer stop()
 	view, err := dict.Read(ctx, gdict.Linearizable)
 	if err != nil || !isGroupName(group) || !hasAny(view, string(prefixOf(group))) {
 		return Remains{}, err
@@ -85,6 +90,11 @@ func surveyStore(ctx context.Context, view gdict.View, find func(string) (*activ
 // call it until it is done. Messages that the group has sent belong to their receivers, and stay. MayAct reports whether an activation of
 // a unit can still write, as active.Copies does.
 func Purge(ctx context.Context, dict *gdict.Dict, find func(unit string) (*active.Target, error), mayAct func(unit string, epoch uint64) bool, group string) (isDone bool, err error) {
+	stop, err := followAll(ctx, dict)
+	if err != nil {
+		return false, err
+	}
+	defer stop()
 	view, err := dict.Read(ctx, gdict.Linearizable)
 	if err != nil {
 		return false, err

@@ -94,6 +94,9 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 			return nil, fmt.Errorf("entity: %s is no numbered copy", role.Instance())
 		}
 	}
+	if err := followDuring(role, role.Dict()); err != nil {
+		return nil, err
+	}
 	u := &unit{
 		Config: a.config, app: a, role: role, system: role.System(), copies: copies, born: time.Now(), waiting: errNoClaim,
 		claims: claims{dict: role.Dict(), keys: prefixOf(group), group: group, number: number, epoch: role.Epoch(), mayAct: copies.MayAct},

@@ -35,21 +35,12 @@ func (b backend) StartMigration(ctx context.Context, m entity.Move) (entity.Move
 		return entity.MoveStatus{}, err
 	}
 	for _, group := range m.Groups {
-		if !b.hasFirstUnit(group) && entity.LatestMove(view).Ended {
+		first, known := b.core.FirstOrder(group)
+		if isActive := known && first.Active != nil; !isActive && entity.LatestMove(view).Ended {
 			return entity.MoveStatus{}, fmt.Errorf("%w: a group must be active to move, and the first unit of %s is not", admin.ErrBadRequest, group)
 		}
 	}
 	return migrationOrdered(entity.StartMove(ctx, b.Dict(), m))
-}
-
-// hasFirstUnit reports whether the only copy of a group, or its first, is active.
-func (b backend) hasFirstUnit(group string) bool {
-	for _, unit := range []string{group + "/1", group} {
-		if target, err := b.Active(unit); err == nil && target.Activation().Member != "" {
-			return true
-		}
-	}
-	return false
 }
 
 // AbortMigration answers Migrations/Abort of the admin API.

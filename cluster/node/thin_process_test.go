@@ -90,3 +90,17 @@ func TestAThinMemberProvesItsRevisionAndIsThinAgain(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAThinMemberAppliesItsFile(t *testing.T) {
+	t.Parallel()
+	f := newFleet(t, thinShop)
+	server := node.Config{Name: "s1", Type: "server", Bind: rig.Addr(f), Bootstrap: true, DataDir: t.TempDir()}
+	first := f.start(server)
+	f.until("the first version is stored", func() bool { return first.Specification().Number == 1 })
+	f.stop(first)
+
+	f.file = strings.Replace(thinShop, "run: [till]}]", "run: [till]}, {name: more, types: [worker], run: [till]}]", 1)
+	second := f.start(server)
+	f.start(node.Config{Name: "w1", Type: "worker", Bind: "127.0.0.1:0", Join: []string{server.Bind}, ApplyFile: true})
+	f.until("the file is applied", func() bool { return second.Specification().Number == 2 })
+}

@@ -90,9 +90,12 @@ func (c *Cache) follow() {
 	}
 }
 
-// catchUp takes what the watch has to show. As long as the watch has not shown everything there is another event, or its end.
+// isBehind reports whether the watch has yet to show something up to a revision. Then there is another event, or its end.
+func (c *Cache) isBehind(rev uint64) bool { return c.watch.Through() < rev }
+
+// catchUp takes what the watch has to show.
 func (c *Cache) catchUp() {
-	for rev := c.dict.View().Rev(); c.watch.Through() < rev; {
+	for rev := c.dict.View().Rev(); c.isBehind(rev); {
 		ev, more := <-c.watch.Events()
 		if !more {
 			return
@@ -108,6 +111,10 @@ func (c *Cache) take(ev gdict.Event) {
 		c.noteUnreadable(&changes, ev, changes.add(ev))
 		if n == most {
 			break
+		}
+		if len(changes.admissions) > 0 && c.isBehind(c.dict.View().Rev()) { // each batch of admissions costs time in all members
+			ev, more = <-c.watch.Events()
+			continue
 		}
 		select {
 		case ev, more = <-c.watch.Events(): // its end is seen again by the next reader

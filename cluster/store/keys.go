@@ -13,7 +13,7 @@ const Reserved = "gendac/"
 // Nothing is a key that no record has. To erase it changes nothing, and shows that a majority follows whoever could.
 const Nothing = Reserved + "nothing"
 
-// A thin member has only the keys that thinKeys lists.
+// A thin member begins with only the keys of ThinParts.
 const (
 	orderKeys        = Reserved + "order/"
 	reportKeys       = Reserved + "report/"

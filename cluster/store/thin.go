@@ -2,15 +2,15 @@ package store
 
 import "github.com/gendac/gendac/gdict"
 
-// thinKeys are the prefixes that every thin member follows: all of keys.go but those that grow with the units.
-var thinKeys = []string{
-	memberKeys, admissionKeys, founderKeys, leavingKeys, wishKeys, wishCounter, historyKeys, membershipKey, specificationKey, formerKeys,
-	epochsKey, callKeys, tokenKeys, NameKeys,
-}
+// thinKeys are the prefixes that every thin member follows: all of keys.go but the orders, the reports and the RosterKeys.
+var thinKeys = []string{admissionKeys, founderKeys, wishKeys, wishCounter, specificationKey, formerKeys, epochsKey, callKeys, tokenKeys, NameKeys}
+
+// RosterKeys returns the prefixes of what the members and the leader say of all members, and of the history.
+func RosterKeys() []string { return []string{memberKeys, leavingKeys, membershipKey, historyKeys} }
 
 // ThinParts returns the records that the thin member of a name follows from its start. Of the orders, those are the ones that name it.
 func ThinParts(member string) []gdict.Part {
-	parts := []gdict.Part{{Prefix: orderKeys, Containing: `"` + member + "/"}}
+	parts := []gdict.Part{{Prefix: orderKeys, Containing: `"` + member + "/"}, {Prefix: memberKeys + member + "/"}, {Prefix: leavingKeys + member + "/"}}
 	for _, prefix := range thinKeys {
 		parts = append(parts, gdict.Part{Prefix: prefix})
 	}

@@ -4,11 +4,13 @@
 //	go run ./bench/cmd/thin -row workers    # CPU for a stored call with 12 thin workers, and with 3 servers alone
 //	go run ./bench/cmd/thin -row join       # a thin member joins a dictionary of 200 MB, and an empty one
 //	go run ./bench/cmd/thin -row start -consul 127.0.0.1:8500    # CPU to start 1,000 units on 24 thin workers, and on 6
+//	go run ./bench/cmd/thin -row fleet      # in virtual time: a tenth of 1,000 thin workers with 10,000 units is replaced, and of 250
 //
 // All calls come from one further thin front end, which is this process.
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -25,23 +27,23 @@ import (
 )
 
 var (
-	row       = flag.String("row", "idle", "what to measure: idle, workers, join or start")
-	members   = flag.Int("members", 0, "thin members of the larger cluster; default 21 for idle, 12 for workers, 24 for start")
+	row       = flag.String("row", "idle", "what to measure: idle, workers, join, start or fleet")
+	members   = flag.Int("members", 0, "thin members of the larger cluster; default 21 for idle, 12 for workers, 24 for start, 1000 for fleet")
 	span      = flag.Duration("for", 10*time.Second, "for how long calls are made")
 	callers   = flag.Int("callers", 64, "calls at a time")
 	megabytes = flag.Int("megabytes", 200, "size of the dictionary for join")
-	units     = flag.Int("units", 1000, "units for start")
+	units     = flag.Int("units", 0, "units; default 1000 for start, and ten for each member for fleet")
 	agent     = flag.String("consul", "", "address of a Consul agent; default: members join by address")
 	asMember  = flag.String("member", "", "internal: the options of a child, as JSON")
 )
 
 func main() {
 	flag.Parse()
-	run := map[string]func() error{"idle": idle, "workers": workers, "join": join, "start": startUnits}[*row]
+	run := map[string]func() error{"idle": idle, "workers": workers, "join": join, "start": startUnits, "fleet": fleet}[*row]
 	if *asMember != "" {
 		run = serve
 	}
-	err := fmt.Errorf("-row: %q: want idle, workers, join or start", *row)
+	err := fmt.Errorf("-row: %q: want idle, workers, join, start or fleet", *row)
 	if run != nil {
 		err = run()
 	}
@@ -146,13 +148,14 @@ func join() error {
 
 func startUnits() error {
 	var costs []time.Duration
+	count := cmp.Or(*units, 1000)
 	for _, n := range []int{max(1, membersOr(24)/4), membersOr(24)} {
-		c, err := begin(workerType, *units, workerType, n)
+		c, err := begin(workerType, count, workerType, n)
 		if err != nil {
 			return err
 		}
 		costs = append(costs, c.cpu(""))
-		fmt.Printf("%d units on %d thin workers: %v of CPU, and %d leases lost\n", *units, n, costs[len(costs)-1], c.lostLeases())
+		fmt.Printf("%d units on %d thin workers: %v of CPU, and %d leases lost\n", count, n, costs[len(costs)-1], c.lostLeases())
 		c.end()
 	}
 	fmt.Printf("ratio: %.2f\n", float64(costs[1])/float64(costs[0]))

@@ -57,13 +57,13 @@ func (n *Member) shareAlarms() {
 		isDue := count%int(reportEvery/alarmsEvery) == 0
 		alarms := reportable(n.shared(&records))
 		if !slices.Equal(alarms, sent) || (isDue && len(alarms) > 0) {
-			n.report(carrier, alarmReport{Member: n.cfg.Name, Alarms: alarms}, olderMembers(&records))
+			n.report(carrier, alarmReport{Member: n.cfg.Name, Alarms: alarms}, olderMembers(n.Specification(), &records))
 			sent = alarms
 		}
 		if !isDue {
 			continue
 		}
-		if older := olderMembers(&records); len(older) > 0 {
+		if older := olderMembers(n.Specification(), &records); len(older) > 0 {
 			go n.pollOlder(ctx, carrier, older)
 		}
 	}
@@ -78,11 +78,12 @@ func (n *Member) shared(records *store.View) []admin.Alarm {
 	return n.findings(records, view)
 }
 
-// olderMembers returns the members that are up and send no reports, each with the member that asks it.
-func olderMembers(records *store.View) map[string]string {
+// olderMembers returns the members that are up and send no reports, each with the member that asks it. A thin member asks nobody,
+// because it need not have the records.
+func olderMembers(s *store.Specification, records *store.View) map[string]string {
 	reports := map[string]bool{}
 	for _, m := range records.Membership.Members {
-		if program := records.Members[m.Member].Program; program != nil && m.State == model.Up {
+		if program := records.Members[m.Member].Program; program != nil && m.State == model.Up && !s.Admissions.ByName[m.Member.Name].Thin {
 			reports[m.Member.Name] = slices.Contains(program.Features, feature.AlarmReports)
 		}
 	}

@@ -33,6 +33,9 @@ func (c Control) Ask(ctx context.Context, w model.Wish) (model.Wish, error) {
 	if err := checkWish(w); err != nil {
 		return w, err
 	}
+	if err := c.node.thin.rollCall(ctx, gdict.DefaultTimeout); err != nil {
+		return w, err
+	}
 	if err := feature.Require(ctx, c.node.records, featuresOf(w, c.node.records.View(model.Unit{}).Membership.Alarms)...); err != nil {
 		return w, err
 	}
@@ -92,7 +95,10 @@ func (c Control) Wishes() []model.Wish {
 }
 
 // History implements node.Control.History.
-func (c Control) History() []model.Event { return c.node.records.History() }
+func (c Control) History() []model.Event {
+	_ = c.node.thin.rollCall(context.Background(), followWithin) // without a leader, a member has the history that it has seen
+	return c.node.records.History()
+}
 
 // Await implements node.Control.Await.
 func (c Control) Await(ctx context.Context, id uint64) (model.Wish, error) {

@@ -23,10 +23,8 @@ func (n *Member) electorate(cfg *genleader.Config) {
 		cfg.Open, cfg.Candidates = true, s.Candidates()
 		cfg.PreferAfter = cmp.Or(cfg.PreferAfter, -1) // names that come and go are no rank
 	} else if len(cfg.Candidates) == 0 {
-		cfg.Candidates = namedMembers(s)                              // they found the group, also beside servers: see nominate for who votes
-		if n.Specification().Number == 0 && cfg.BootstrapAfter == 0 { // the candidates come from the file
-			cfg.BootstrapAfter = listenFor(s)
-		}
+		cfg.Candidates = namedMembers(s) // they found the group, also beside servers: see nominate for who votes
+		cfg.BootstrapAfter = cmp.Or(cfg.BootstrapAfter, n.start(false).Listen())
 		if cfg.Expect == 0 {
 			cfg.Expect = e.Expect
 			if n.cfg.Joined || n.Specification().Number > 0 { // a stored version may have the value of a smaller cluster

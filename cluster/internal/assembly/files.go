@@ -65,16 +65,31 @@ func (k *fileKeeper) watch() {
 	n := k.member
 	ctx, cancel := n.lifetime()
 	defer cancel()
+	var release func() // set while the records of all members are followed
 	for {
 		select {
 		case <-time.After(surveyEvery):
 		case <-n.ended:
 			return
 		}
+		switch isNew := n.thin != nil && n.cfg.ApplyFile && k.hasNewFile(); {
+		case isNew && release == nil:
+			release = n.thin.borrowRoster(ctx)
+		case !isNew && release != nil:
+			release()
+			release = nil
+		}
 		if leads := n.group.View().Phase == genleader.Leading; leads || n.cfg.ApplyFile {
 			k.act(ctx, leads)
 		}
 	}
+}
+
+// hasNewFile reports whether this member's file may have to be applied.
+func (k *fileKeeper) hasNewFile() bool {
+	own := ownFile(k.member.cfg)
+	settled, _ := k.member.dict.Find(settledFileKey)
+	return own != "" && own != k.member.Specification().Digest && own != string(settled.Value)
 }
 
 func (k *fileKeeper) act(ctx context.Context, leads bool) {

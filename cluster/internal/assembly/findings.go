@@ -33,7 +33,7 @@ func (n *Member) findings(records *store.View, view genleader.View) []admin.Alar
 		n.entityAlarms(), n.groupAlarms(), unreadableAlarms(n.cfg.Name, records),
 	)
 	if view.Leader.Name == n.cfg.Name {
-		found = append(found, moveAlarms(entity.LatestMove(n.usersDict.View()), n.runsFirstUnit)...)
+		found = append(found, moveAlarms(entity.LatestMove(n.usersDict.View()), n.mayMove)...)
 	}
 	if n.files.refusal.Load() != nil { // every member sees that a file is not applied, but only this one knows why
 		found = append(found, n.files.alarms(n.Specification(), records)...)

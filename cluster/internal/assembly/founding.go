@@ -1,8 +1,6 @@
 package assembly
 
 import (
-	"time"
-
 	"github.com/gendac/gendac/cluster/internal/bootstrap"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -10,12 +8,13 @@ import (
 // A member without state cannot tell whether its file is out of date, and whether the cluster exists already among members that the file does
 // not name. So it accepts links from any name, and listens for a while before it bootstraps: see package bootstrap.
 
-// listenFor is how long the first named member waits. One that needs nobody else waits longer: for it, a single lost directory is enough.
-func listenFor(s *spec.Spec) time.Duration {
-	if s.Electorate.Expect == 1 {
-		return bootstrap.Listen(bootstrap.Alone)
+// start describes this process for one of its groups. Only the cluster's own can be founded on the user's word.
+func (n *Member) start(isOwnGroup bool) bootstrap.Start {
+	s := n.Specification()
+	return bootstrap.Start{
+		Stored: s.Number > 0, Named: !s.Spec.Nameless(), Expect: s.Spec.Electorate.Expect,
+		Bootstrap: isOwnGroup && n.cfg.Open != nil && n.cfg.Open.Bootstrap,
 	}
-	return bootstrap.Listen(bootstrap.Quorum)
 }
 
 // ineligible says why a process of an open type founds no cluster; nothing if it may.

@@ -18,7 +18,6 @@ import (
 	"github.com/gendac/gendac/behaviours/supervisor"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/events"
-	"github.com/gendac/gendac/cluster/internal/bootstrap"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/placement"
@@ -152,10 +151,8 @@ func (n *Member) newGroup() error {
 	if n.store != nil && !cfg.Thin {
 		cfg.Storage = n.store.Log()
 	}
+	cfg.BootstrapAfter = n.start(true).Listen()
 	n.electorate(&cfg)
-	if open := n.cfg.Open; open != nil && open.Bootstrap { // members of an existing cluster may be dialling this address
-		cfg.BootstrapAfter = bootstrap.Listen(bootstrap.Alone)
-	}
 	n.cfg.Hooks.Group(&cfg)
 	group, err := n.hub.Group(ClusterGroup, cfg)
 	if err != nil {

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/admission"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/store"
 )
@@ -39,23 +39,21 @@ type roster struct {
 // confirmWithin bounds one attempt of a removed member to confirm that it has the latest specification.
 const confirmWithin = 10 * time.Second
 
-// IsMember says whether a member of that name is heard: the specification has it, or it still belongs to the group, because it was removed
-// and hands over what it has. While nobody leads here, those count too that this member was started with: what it has of the
-// dictionary may be old.
+// IsMember says whether a member of that name is heard: the specification has it, or its admission.Standing is enough.
 func (n *Member) IsMember(name string) bool {
-	if _, listed := n.Specification().Spec.Members[name]; listed {
+	s := n.Specification()
+	if _, listed := s.Spec.Members[name]; listed {
 		return true
 	}
 	view := n.group.View()
-	is := func(m genleader.Member) bool { return m.Name == name }
-	if slices.ContainsFunc(view.Voters, is) || slices.ContainsFunc(view.Learners, is) {
-		return true
-	}
-	if _, told := n.applied.toldOf(name); told || n.roster.survey.addedAfter(n.Specification().Number, name) {
-		return true
-	}
-	_, own := n.cfg.Own.Spec.Members[name]
-	return own && view.Leader == (genleader.Member{})
+	_, told := n.applied.toldOf(name)
+	_, inFile := n.cfg.Own.Spec.Members[name]
+	return admission.Standing{
+		InGroup: named(view.Voters, name) || named(view.Learners, name),
+		Vouched: told || n.roster.survey.addedAfter(s.Number, name),
+		InFile:  inFile,
+		Led:     view.Leader != genleader.Member{},
+	}.Heard()
 }
 
 // follow does what a version of the specification means for who belongs to the cluster. It is called in the order of the versions, and

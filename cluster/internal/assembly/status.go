@@ -148,4 +148,7 @@ func addDiscovery(status *admin.Status, kind string, found member.View) {
 }
 
 // Members lists the members as Status does, without asking the group.
-func (n *Member) Members() []admin.Member { return n.knowledge().members() }
+func (n *Member) Members() []admin.Member {
+	_ = n.thin.rollCall(context.Background(), followWithin) // until then, the state of the others is unknown
+	return n.knowledge().members()
+}

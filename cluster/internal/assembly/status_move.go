@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 // moveAlarms reports a move of entities that no unit is left to carry out. The units report every other problem of a move themselves.
@@ -24,15 +25,18 @@ func moveAlarms(move entity.MoveStatus, runs func(group string) bool) []admin.Al
 	}.Declared()}
 }
 
-// runsFirstUnit reports whether the only copy of a group, or its first, is in the specification and not stopped.
-func (n *Member) runsFirstUnit(group string) bool {
-	if what := n.Specification().Spec; what != nil {
-		if _, known := what.Group(group); !known {
-			return false
+// FirstOrder returns the order of the only copy of a group, or of its first: that unit carries out a move. A thin member must Observe first.
+func (n *Member) FirstOrder(group string) (store.Order, bool) {
+	for _, unit := range []model.Unit{{Group: group}, {Group: group, Copy: "1"}} {
+		if _, listed := n.Specification().Units.Find(unit); listed {
+			return n.records.Order(unit)
 		}
 	}
-	return slices.ContainsFunc([]model.Unit{{Group: group}, {Group: group, Copy: "1"}}, func(unit model.Unit) bool {
-		order, known := n.records.Order(unit)
-		return known && (order.Active != nil || order.Last == "")
-	})
+	return store.Order{}, false
+}
+
+// mayMove reports whether the first unit of a group is in the specification and not stopped.
+func (n *Member) mayMove(group string) bool {
+	order, known := n.FirstOrder(group)
+	return known && (order.Active != nil || order.Last == "")
 }

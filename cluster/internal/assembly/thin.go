@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -20,12 +21,15 @@ import (
 //
 //  1. From its start: store.ThinParts, and the entities' keys if it may host any. No lease term begins before these are current.
 //  2. From their first use on: the orders of the groups that it calls or probes.
-//  3. From the first question about all units on, such as a status: all orders and reports.
+//  3. From the first wish or question about the members on: store.RosterKeys.
+//  4. From the first question about all units on, such as a status: all records.
 //
-// So whatever reads orders or reports of other members from the cache must call observe first.
+// So whatever reads the orders or reports of other members from the cache must call observe first, and whatever reads their other records
+// observe or rollCall. A test holds the package to that.
 
 const (
-	// EntityKeys are those of package entity, whose units read them under locks and cannot wait for a leader.
+	// EntityKeys are those of package entity, whose units read them under locks and cannot wait for a leader. A unit needs those of
+	// all groups: it reads the inbox of any group that it sends to, and looks for stranded messages in all.
 	EntityKeys = "entity/"
 	// followWithin is how long a first use waits for its keys, if it cannot return an error.
 	followWithin = time.Second
@@ -48,8 +52,19 @@ func (cfg Config) isThin() bool {
 }
 
 // mayHostEntities reports whether some group may run code of the program on this member.
-func (cfg Config) mayHostEntities(s *spec.Spec) bool {
-	return len(cfg.Apps) > 0 && !s.FrontEnd(cfg.Open.Type)
+func (cfg Config) mayHostEntities(s *store.Specification) bool {
+	isOwn := func(application string) bool { return cfg.Apps[application] != nil }
+	inGo := spec.Spec{MemberTypes: s.Spec.MemberTypes}
+	for i, rules := range s.Units.Groups() {
+		switch {
+		case !slices.ContainsFunc(rules.Run, isOwn):
+		case rules.AtStandby+rules.AtSpares != "": // it runs where another group does
+			return !s.Spec.FrontEnd(cfg.Open.Type)
+		default:
+			inGo.Groups = append(inGo.Groups, s.Spec.Groups[i])
+		}
+	}
+	return !inGo.FrontEnd(cfg.Open.Type)
 }
 
 // dictionaryOptions keep room for the cluster's own keys: failover needs the dictionary too, so users must not be able to fill it.
@@ -59,7 +74,7 @@ func (cfg Config) dictionaryOptions() []gdict.Option {
 		return options
 	}
 	parts := append(store.ThinParts(cfg.Name), gdict.Part{Prefix: settledFileKey})
-	if cfg.mayHostEntities(cfg.Own.Spec) {
+	if cfg.mayHostEntities(cfg.Own) {
 		parts = append(parts, gdict.Part{Prefix: EntityKeys})
 	}
 	return append(options, gdict.Thin(parts...), gdict.Logger(cfg.Logger))
@@ -71,6 +86,13 @@ func (f *following) keep(prefix string) <-chan struct{} {
 	defer f.mu.Unlock()
 	if loaded := f.loaded[prefix]; loaded != nil {
 		return loaded
+	}
+	select {
+	case <-f.observed:
+		if strings.HasPrefix(prefix, store.Reserved) {
+			return f.observed
+		}
+	default:
 	}
 	loaded := make(chan struct{})
 	if prefix == store.Reserved {
@@ -106,7 +128,45 @@ func (f *following) await(ctx context.Context, prefix string, within time.Durati
 		case <-ctx.Done():
 		}
 	}
-	return fmt.Errorf("%w: this thin member has yet to get the records of the other members: try again, or ask a server", admin.ErrNoLeader)
+	return errUnobserved
+}
+
+var errUnobserved = fmt.Errorf("%w: this thin member has yet to get the records of the other members: try again, or ask a server", admin.ErrNoLeader)
+
+// rollCall returns nil once the cache has store.RosterKeys. Unlike observe, it waits through an election.
+func (f *following) rollCall(ctx context.Context, within time.Duration) error {
+	if f == nil {
+		return nil
+	}
+	var all []<-chan struct{}
+	for _, prefix := range store.RosterKeys() {
+		all = append(all, f.keep(prefix))
+	}
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	for _, loaded := range all {
+		select {
+		case <-loaded:
+		case <-ctx.Done():
+			return errUnobserved
+		}
+	}
+	return nil
+}
+
+// borrowRoster follows store.RosterKeys until release is called. It returns when the dictionary has them, or when ctx ends.
+func (f *following) borrowRoster(ctx context.Context) (release func()) {
+	var stops []func()
+	for _, prefix := range store.RosterKeys() {
+		if stop, err := f.dict.Follow(ctx, prefix); err == nil {
+			stops = append(stops, stop)
+		}
+	}
+	return func() {
+		for _, stop := range stops {
+			stop()
+		}
+	}
 }
 
 // observe returns nil once the cache has the orders and reports of all members.
@@ -129,12 +189,12 @@ func (f *following) serve(cfg Config, s *store.Specification) {
 	if f == nil {
 		return
 	}
-	if cfg.mayHostEntities(s.Spec) {
+	if cfg.mayHostEntities(s) {
 		f.keep(EntityKeys)
 	}
-	for _, u := range s.Units.All {
-		if u.Services != nil { // every candidate probes them
-			f.keep(store.OrderKeys(u.Group))
+	for _, rules := range s.Units.Groups() {
+		if rules.Services != nil { // every candidate probes them
+			f.keep(store.OrderKeys(rules.Group))
 		}
 	}
 }
@@ -158,7 +218,7 @@ func (s *sight) unobserved(why error) {
 		}
 	}
 	if s.led() { // else there is an alarm of that
-		s.alarms = append(s.alarms, admin.Alarm{Severity: admin.Warning, Text: why.Error()})
+		s.alarms = append(s.alarms, admin.Alarm{Name: model.AlarmRecordsMissing, Text: model.AlarmRecordsMissing + ": " + why.Error()}.Declared())
 	}
 }
 

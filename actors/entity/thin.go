@@ -1,0 +1,35 @@
+package entity
+
+import (
+	"context"
+	"time"
+
+	"github.com/gendac/gendac/gdict"
+)
+
+// followWithin is how long a thin member may take to load the keys of the entities, if the caller has set no deadline.
+const followWithin = 30 * time.Second
+
+// followAll makes the keys of all groups local on a thin member, until stop is called. This package reads them with methods that cannot
+// fail, and would wait for a server otherwise.
+func followAll(ctx context.Context, dict *gdict.Dict) (stop func(), err error) {
+	if _, has := ctx.Deadline(); !has {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, followWithin)
+		defer cancel()
+	}
+	return dict.Follow(ctx, allGroups)
+}
+
+// followDuring is followAll for the time of a role. Mostly the member has followed the keys since its start. It has not if the version of
+// the specification that gives it its first group is new.
+func followDuring(role context.Context, dict *gdict.Dict) error {
+	if dict.View().Follows(allGroups + "\xff") { // the keys are loaded in their order, and no group comes after this
+		return nil
+	}
+	stop, err := followAll(role, dict)
+	if err == nil {
+		context.AfterFunc(role, stop)
+	}
+	return err
+}
