@@ -101,10 +101,11 @@ func startWriters(c *cluster) *writers {
 	ctx, cancel := context.WithCancel(c.t.Context())
 	var all sync.WaitGroup
 	w := &writers{cluster: c, acknowledged: map[string][]string{}, end: func() { cancel(); all.Wait() }}
+	round := len(c.started) // so that later writers do not store the same keys again
 	for name, addr := range c.admin {
 		all.Go(func() {
 			for i := 0; ctx.Err() == nil; i++ {
-				key := fmt.Sprint("write/", name, i)
+				key := fmt.Sprint("write/", round, name, i)
 				if _, err := (admin.Client{Addr: addr}).Dict().Store(ctx, key, []byte(key)); err == nil {
 					w.mu.Lock()
 					w.acknowledged[name] = append(w.acknowledged[name], key)
