@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
@@ -127,6 +128,7 @@ func TestEveryReadOfKeysThatAreNotFollowed(t *testing.T) {
 				if got := outcomeOf(g.thin.dict, read, func() { c.meanwhile(t, g) }); got != want {
 					t.Errorf("%s, when %s: %s; want: %s", name, state, got, want)
 				}
+				synctest.Wait()
 				if got := strings.Count(g.log.String(), "call Follow first"); got != warnings {
 					t.Errorf("%s, when %s: %d warnings", name, state, got)
 				}

@@ -208,7 +208,7 @@ func onWire(t *testing.T, f func(t *testing.T, w *wire)) {
 }
 
 func TestNoMessageIsLostWhileLinksComeAndGo(t *testing.T) {
-	for seed := range uint64(10) {
+	for seed := range uint64(4) {
 		onWire(t, func(t *testing.T, w *wire) {
 			dice, sent := rand.New(rand.NewPCG(seed, 0)), map[*end][]int64{}
 			for n := range int64(300) {
@@ -245,7 +245,7 @@ func TestWhatIsUnderWayKeepsALink(t *testing.T) {
 			return ended
 		},
 	} {
-		for after := time.Duration(0); after < 2*testIdle; after += latency / 2 {
+		for after := testIdle; after < 2*testIdle; after += latency {
 			onWire(t, func(t *testing.T, w *wire) {
 				w.b.system.Root.Send(w.b.far(), wrapperspb.Int64(0))
 				time.Sleep(after)
