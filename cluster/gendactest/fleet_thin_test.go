@@ -58,7 +58,7 @@ func playThin(t *testing.T, seed uint64, k *teller, total tally) {
 	if *onlySite != "thin" && (*onlySite != "" || seed%8 != 3) {
 		return
 	}
-	options, l := []Option{Operations(), Within(12 * time.Second), Every(1500 * time.Millisecond)}, &ledger{}
+	options, l := []Option{Operations(), Within(12 * time.Second), Every(1500 * time.Millisecond), Logs(followedOnly{t})}, &ledger{}
 	if site := seed % 3; site < 2 {
 		calls := &chatter{}
 		options = append(options, calls.options()...)
@@ -71,6 +71,16 @@ func playThin(t *testing.T, seed uint64, k *teller, total tally) {
 	c := defaults(append(k.options(), append(options, outsideRaft)...))
 	c.total = total
 	k.playMishapsOn(t, thinWalletSite, seed, c)
+}
+
+// followedOnly is a log that fails a test if a thin member reads keys that it does not follow with a method that cannot fail.
+type followedOnly struct{ t *testing.T }
+
+func (f followedOnly) Write(line []byte) (int, error) {
+	if text := string(line); strings.Contains(text, "call Follow first") {
+		f.t.Error(text)
+	}
+	return len(line), nil
 }
 
 // outsideRaft fails if a member of a thin type is in the electorate.

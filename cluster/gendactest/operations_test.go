@@ -150,7 +150,7 @@ func TestOperations(t *testing.T) {
 	if *seedCount >= 8 && k.total.Reminders == 0 {
 		t.Error("no seed has had a reminder fire")
 	}
-	for _, what := range append([]string{"store-move", reusedAddress, restedLink}, mishapVerbs...) {
+	for _, what := range append([]string{"store-move", reusedAddress, idleEnd}, mishapVerbs...) {
 		if *seedCount >= 200 && total.struck[what] == 0 {
 			t.Errorf("no seed has struck %s", what)
 		}

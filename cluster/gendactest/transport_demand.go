@@ -9,8 +9,8 @@ import (
 // idleLink is for how long an unused link between thin members stays. It is short, so that many end in a run.
 const idleLink = time.Second
 
-// restedLink is what the tally calls a link that has ended because it was idle.
-const restedLink = "idle-link"
+// idleEnd is what the tally calls a link that has ended because it was idle.
+const idleEnd = "idle-link"
 
 // demandTransport is the demand.Transport of a thin process.
 type demandTransport struct{ from *Member }
@@ -47,9 +47,9 @@ func (t demandTransport) Say(name string, word demand.Word) {
 // End loses the frames that are on their way, as the close of a socket may.
 func (t demandTransport) End(name string) {
 	m, n := t.from, t.from.run.net
-	if m.links.Resting(n.addresses.of(name)) {
+	if m.links.Closing(n.addresses.of(name)) {
 		m.run.judge.mu.Lock()
-		m.run.judge.tally.struck[restedLink]++
+		m.run.judge.tally.struck[idleEnd]++
 		m.run.judge.mu.Unlock()
 	}
 	n.mu.Lock()

@@ -219,7 +219,7 @@ func (g *shell) step(name string, ev event) {
 	}
 	before := l.Phase
 	l.Unlinked = len(g.links) - len(g.up)
-	l.resting = g.r.demand != nil && l.linked() && g.r.demand.Resting(l.Addr)
+	l.closing = g.r.demand != nil && l.linked() && g.r.demand.Closing(l.Addr)
 	next, effects := step(l.linkState, ev)
 	l.linkState = next
 	if before != next.Phase {

@@ -63,7 +63,7 @@ type linkState struct {
 	Frames      bool     // that incarnation reads runs of frames
 	Doubted     bool     // that incarnation was told silent; its end is told if its port refuses later
 
-	resting bool // both ends have agreed to end this link, so its loss needs no check
+	closing bool // both ends have agreed to end this link, so its loss needs no check
 }
 
 // Accepts reports whether a message of that incarnation, come over that inbound connection, belongs to the present
@@ -387,7 +387,7 @@ func (l linkState) outLost(ev OutLost) (linkState, []effect) {
 
 // check asks whether the process behind a lost connection still lives.
 func (l linkState) check() (linkState, []effect) {
-	if l.resting {
+	if l.closing {
 		return l.lose(loseIdle)
 	}
 	l.Phase = Checking
@@ -398,7 +398,7 @@ func (l linkState) check() (linkState, []effect) {
 
 // lose ends the session.
 func (l linkState) lose(why loss) (linkState, []effect) {
-	if l.resting && why == loseSilent {
+	if l.closing && why == loseSilent {
 		why = loseIdle
 	}
 	fx := []effect{Bar{}, Forget{l.Addr}, TellDown{l.Incarnation, why}}

@@ -67,7 +67,9 @@ func TestAMixedClusterIsGivenServersAndThinMembers(t *testing.T) {
 		delete(c.running, name)
 		delete(c.admin, name)
 	}
-	c.await("w1", "the pair on the workers", func(s status) bool { return len(s.Members) == len(c.running) && strings.HasPrefix(s.Groups[0].Active, "w") })
+	c.await("w1", "the pair on the workers", func(s status) bool {
+		return len(s.Members) == len(c.running) && strings.HasPrefix(s.Groups[0].Active, "w")
+	})
 	active, epoch := c.settled(0)
 	c.stop(syscall.SIGKILL, active)
 	delete(c.admin, active)

@@ -167,8 +167,8 @@ func (l *Links) AddressOfProcess(name string, incarnation uint64) (addr string, 
 	return l.AddressOf(name)
 }
 
-// Resting reports whether both ends have agreed to end the link to an address.
-func (l *Links) Resting(addr string) bool {
+// Closing reports whether both ends have agreed to end the link to an address.
+func (l *Links) Closing(addr string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	w := l.ways[addr]
