@@ -198,13 +198,13 @@ func (n *Member) Start() error {
 	if err := n.startGroupTree(ctx); err != nil {
 		return err
 	}
+	children := []supervisor.Child{{ID: "agent", Props: own.Props(), Restart: supervisor.Transient}}
+	if n.thin == nil { // a thin member never leads, and a plan has all units
+		children = append(children, supervisor.Child{ID: "leader", Props: planning.Props(), Restart: supervisor.Permanent})
+	}
 	tree, err := supervisor.StartWait(ctx, n.cfg.System.Root, supervisor.Spec{
 		MaxRestarts: -1, // what they hold belongs to this incarnation, so the first crash ends the member
-		Children: []supervisor.Child{
-			{ID: "agent", Props: own.Props(), Restart: supervisor.Transient},
-			{ID: "leader", Props: planning.Props(), Restart: supervisor.Permanent},
-			{ID: "group", Props: n.group.Props(), Restart: supervisor.Transient},
-		},
+		Children:    append(children, supervisor.Child{ID: "group", Props: n.group.Props(), Restart: supervisor.Transient}),
 		Report: func(notice supervisor.Notice) {
 			n.cfg.Logger.Debug("supervisor", slog.String("notice", fmt.Sprint(notice)))
 			n.crashed.notice(notice)

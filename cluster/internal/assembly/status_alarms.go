@@ -109,5 +109,8 @@ func Severity(alarm string) string { return model.AlarmKindOf(alarm).Severity }
 
 // CountAlarms counts the leader's alarms by kind, if this member leads.
 func (n *Member) CountAlarms(ctx context.Context) (map[planner.AlarmKind]int, error) {
+	if n.thin != nil { // it never leads
+		return map[planner.AlarmKind]int{}, nil
+	}
 	return leader.CountAlarms(ctx, n.cfg.System, n.leaderPID.Load())
 }
