@@ -192,11 +192,11 @@ func onWire(t *testing.T, f func(t *testing.T, w *wire)) {
 			e.links.Serve(e.port)
 			e.echo = e.spawn(func(actor.Context) {}, func() {}, e.receive)
 			go func() {
-				for turn := range e.turns {
+				for turn := <-e.turns; turn != nil; turn = <-e.turns {
 					turn()
 				}
 			}()
-			defer close(e.turns)
+			defer func() { e.turns <- nil }()
 		}
 		f(t, w)
 		for _, e := range []*end{w.a, w.b} {
