@@ -23,6 +23,7 @@ type Answer struct {
 	Leader  string          `json:"leader,omitempty"`  // its address, if another member leads
 	Members map[string]Peer `json:"members,omitempty"` // by name; told to members only
 	Holding Holding         `json:"holding,omitzero"`
+	Moved   []Sighting      `json:"moved,omitempty"` // told to members only, and only without a leader
 
 	KnowsThin bool `json:"knows_thin,omitempty"` // the request was judged with its field Thin
 }

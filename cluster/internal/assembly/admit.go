@@ -77,7 +77,7 @@ func (n *Member) Petitioned(ctx context.Context, from string, text []byte, allow
 	case request.Group != "":
 		answer.Holding = n.holding(ctx, request.Group)
 	default:
-		answer = n.answer(ctx, request)
+		answer = n.inform(request, n.answer(ctx, request))
 	}
 	return json.Marshal(answer)
 }

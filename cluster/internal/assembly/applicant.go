@@ -155,6 +155,7 @@ func (n *Member) request() admission.Request {
 // one may found it.
 func (n *Member) petition(ctx context.Context) admission.Answer {
 	request := n.request()
+	n.sight(request)
 	if n.group.View().Phase == genleader.Leading {
 		return n.answer(ctx, request)
 	}
@@ -238,6 +239,9 @@ func (n *Member) petitionAt(ctx context.Context, addr string, request admission.
 	}
 	if err == nil {
 		err = json.Unmarshal(text, &answer)
+	}
+	if err == nil {
+		n.overhear(answer)
 	}
 	return admission.Heard(request, answer), err
 }

@@ -33,6 +33,8 @@ type roster struct {
 	book    addressBook                 // guarded by meeting
 	located atomic.Pointer[member.View] // nil unless the specification has the addresses
 	survey  survey
+
+	sightings sightings
 }
 
 // confirmWithin bounds one attempt of a removed member to confirm that it has the latest specification.

@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -39,9 +40,10 @@ func (n *Member) look(what admin.Selection) sight {
 	s.status.Lease = n.leaseLeft()
 	found := *n.Found()
 	addDiscovery(&s.status, n.cfg.Discovery, found)
+	moved := n.movedTo()
 	for i, m := range s.status.Members {
 		if listed := s.listed[m.Name]; listed.Admitted {
-			s.status.Members[i].Addr = listed.Addr
+			s.status.Members[i].Addr = cmp.Or(moved[m.Name], listed.Addr)
 		}
 	}
 	s.alarms = slices.Concat(s.versionAlarms(n.records.Wishes), s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.applied.alarms(), n.cfg.Hooks.Alarms())
