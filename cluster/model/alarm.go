@@ -58,6 +58,7 @@ const (
 	AlarmServices         = "services"
 	AlarmLabels           = "labels"
 	AlarmRestartLoop      = "restart-loop"
+	AlarmThinVoter        = "thin-voter"
 )
 
 // The names of the doctor's findings.
@@ -137,6 +138,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmServices, Severity: Warning},
 	{Name: AlarmLabels, Severity: Warning},
 	{Name: AlarmRestartLoop, Severity: Warning},
+	{Name: AlarmThinVoter, Severity: Warning, Remedy: "start three servers; until they vote, keep this member and its data directory"},
 
 	{Name: AlarmNoLeader, Severity: Critical},
 	{Name: AlarmThinMajority, Severity: Warning},

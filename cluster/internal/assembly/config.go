@@ -41,6 +41,8 @@ type Config struct {
 	NewIncarnation  func(time.Time) uint64                                             // see genleader.NewIncarnation
 	Logger          *slog.Logger
 	Hooks           Hooks
+
+	keepsReplica bool // the type is thin, and Load has found a vote in the directory
 }
 
 // Hooks let the host take part in the life of a member. All must be set.

@@ -55,7 +55,7 @@ func namedMembers(s *spec.Spec) []string { return slices.Sorted(maps.Keys(s.Decl
 func (n *Member) nominate(group *genleader.Group, founds bool) {
 	stored := n.Specification()
 	s := stored.Spec
-	nomination := genleader.Nomination{Candidates: s.Candidates(), MaxVoters: s.Electorate.MaxVoters, Bootstrap: founds, Domains: map[string][]string{}}
+	nomination := genleader.Nomination{Candidates: candidatesOf(stored), MaxVoters: s.Electorate.MaxVoters, Bootstrap: founds, Domains: map[string][]string{}}
 	nomination.Lasting = s.HasServers()
 	if stored.Number > 0 { // a file may lack members
 		nomination.Members = slices.DeleteFunc(slices.Collect(maps.Keys(s.Members)), func(name string) bool {

@@ -30,7 +30,7 @@ func (n *Member) findings(records *store.View, view genleader.View) []admin.Alar
 	now := n.cfg.Now()
 	found := slices.Concat(
 		n.roster.survey.alarms(view.Bootstrapped, now), n.restarts.loops(n.epochOf, now), discoveryAlarms(*n.Found(), n.onsets.discovery.since()), n.cfg.Hooks.Alarms(),
-		n.entityAlarms(), n.groupAlarms(), unreadableAlarms(n.cfg.Name, records),
+		n.entityAlarms(), n.groupAlarms(), unreadableAlarms(n.cfg.Name, records), thinVoterAlarms(n.Specification(), view.Voters, n.cfg.Name),
 	)
 	if view.Leader.Name == n.cfg.Name {
 		found = append(found, moveAlarms(entity.LatestMove(n.usersDict.View()), n.runsFirstUnit)...)

@@ -35,6 +35,9 @@ func (n *Member) Load(storage Storage) error {
 		n.incarnation = fresh
 		return nil
 	}
+	if err := n.keepReplicaIfVoting(); err != nil {
+		return fmt.Errorf("node: DataDir: %w", err)
+	}
 	last, err := n.store.Number()
 	if err != nil {
 		return fmt.Errorf("node: DataDir: %w", err)

@@ -29,7 +29,7 @@ func (n *Member) Ready(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return n.readyWithoutReplica()
 }
 
 func (n *Member) readyIn(ctx context.Context, name string, group *genleader.Group) error {

@@ -44,7 +44,7 @@ type following struct {
 
 // isThin reports whether the process holds no replica. Its own file decides, and the leader admits it only if the cluster agrees.
 func (cfg Config) isThin() bool {
-	return cfg.Open != nil && cfg.Own.Spec.MemberTypes[cfg.Open.Type].Thin
+	return cfg.Open != nil && cfg.Own.Spec.MemberTypes[cfg.Open.Type].Thin && !cfg.keepsReplica
 }
 
 // mayHostEntities reports whether some group may run code of the program on this member.
