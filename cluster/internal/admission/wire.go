@@ -24,6 +24,8 @@ type Answer struct {
 	Members map[string]Peer `json:"members,omitempty"` // by name; told to members only
 	Holding Holding         `json:"holding,omitzero"`
 	Moved   []Sighting      `json:"moved,omitempty"` // told to members only, and only without a leader
+	Origin  Origin          `json:"origin,omitzero"` // of the cluster that answers, if it is a rival or has no leader
+	Loss    string          `json:"loss,omitempty"`  // why no leader can come
 
 	KnowsThin bool `json:"knows_thin,omitempty"` // the request was judged with its field Thin
 }

@@ -186,7 +186,7 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 				}
 			case answer.Code == admission.Stateless && best.Code != admission.Stateless:
 			case slices.Contains([]admission.Code{admission.Stateless, admission.NotLeader, admission.Rival}, answer.Code):
-				best = answer
+				best = moreTelling(best, answer)
 			default:
 				n.applied.founder, _ = n.applied.founder.Judge(bootstrap.Facts{Cluster: true})
 				return answer
@@ -296,10 +296,10 @@ func (n *Member) heed(answer admission.Answer) error {
 	if was := a.waiting.Load(); was != nil {
 		since = was.Since
 	}
-	a.waiting.Store(&admin.Alarm{Severity: admin.Warning, Since: since, Text: "waits for admission: " + answer.Reason})
+	a.waiting.Store(waitingAlarm(answer, since))
 	if n.cfg.Now().Sub(since) >= longestPause && time.Since(a.reminded) >= remindAfter {
 		a.reminded = time.Now()
-		n.cfg.Logger.Warn("waits for admission", slog.String("reason", answer.Reason))
+		n.cfg.Logger.Warn("waits for admission", slog.String("reason", cmp.Or(answer.Loss, answer.Reason)))
 	}
 	return nil
 }

@@ -35,6 +35,7 @@ type roster struct {
 	survey  survey
 
 	sightings sightings
+	blanks    blanks
 }
 
 // confirmWithin bounds one attempt of a removed member to confirm that it has the latest specification.

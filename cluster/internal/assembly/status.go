@@ -51,6 +51,7 @@ func (n *Member) look(what admin.Selection) sight {
 	s.alarms = append(s.alarms, n.files.alarms(s.specification, &s.records)...)
 	s.alarms = slices.Concat(n.roster.survey.alarms(s.view.Bootstrapped, s.now), s.alarms, n.groupAlarms(), dictionaryAlarms(n.dict.View().Bytes()))
 	s.alarms = withHeard(append(s.alarms, n.restarts.loops(n.epochOf, s.now)...), n.heard.current(time.Now()))
+	s.alarms = append(n.roster.blanks.alarms(s.view, s.problemSince), s.alarms...)
 	s.status.Alarms = admin.Texts(s.alarms)
 	n.addProgress(&s.status)
 	return s

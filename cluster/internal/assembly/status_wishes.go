@@ -12,7 +12,7 @@ import (
 // originOf says how a young cluster began. A restore leaves a wish behind, and a new cluster numbers its wishes from 1.
 func originOf(wishes []store.Wish) string {
 	for _, w := range slices.Backward(wishes) {
-		if w.By == store.Restorer && w.What == model.Pause {
+		if isRestore(w) {
 			return w.Why
 		}
 	}
@@ -21,6 +21,8 @@ func originOf(wishes []store.Wish) string {
 	}
 	return "empty or from a restore"
 }
+
+func isRestore(w store.Wish) bool { return w.By == store.Restorer && w.What == model.Pause }
 
 // pauseNotices shows each pause of the whole cluster. The pause after the loss of many members has an alarm of its own.
 func pauseNotices(wishes []store.Wish) (notices []admin.Alarm) {
