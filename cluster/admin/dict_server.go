@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/types/known/durationpb"
 
@@ -64,7 +65,7 @@ func (d *dictAPI) Get(ctx context.Context, r *adminv1.GetRequest) (*adminv1.Entr
 	if err != nil {
 		return nil, err
 	}
-	e, err := view.Fetch(string(r.GetKey()))
+	e, err := fetchWithin(ctx, view, string(r.GetKey()))
 	return entryOut(d.shown(ctx, r.GetDict(), e)), err
 }
 
@@ -91,13 +92,17 @@ func (b book) read(ctx context.Context, level string) (view gdict.View, err erro
 
 // readWithin is read for a stream, whose context may last.
 func (b book) readWithin(ctx context.Context, within *durationpb.Duration, level string) (gdict.View, error) {
-	limit := RequestTimeout
-	if within != nil {
-		limit = min(limit, within.AsDuration())
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, beginning(within))
 	defer cancel()
 	return b.read(ctx, level)
+}
+
+// beginning is how long a stream may take to begin.
+func beginning(within *durationpb.Duration) time.Duration {
+	if within == nil {
+		return RequestTimeout
+	}
+	return min(RequestTimeout, within.AsDuration())
 }
 
 // Store implements the procedure of that name.
@@ -206,6 +211,9 @@ func (d *dictAPI) List(ctx context.Context, r *adminv1.ListRequest, to adminv1.D
 	}
 	view, err := b.readWithin(ctx, r.GetWithin(), r.GetRead())
 	if err != nil {
+		return err
+	}
+	if err := reachWithin(ctx, r.GetWithin(), view, string(r.GetPrefix())); err != nil {
 		return err
 	}
 	piece, size := &adminv1.ListResponse{Rev: view.Rev()}, 0
