@@ -23,6 +23,7 @@ const settledFileKey = store.Reserved + "file"
 type fileKeeper struct {
 	member  *Member
 	refusal atomic.Pointer[error] // of the latest attempt to apply this member's file
+	silent  silences
 }
 
 // ownFile returns the digest of the member's file; nothing if the specification came from the cluster.
@@ -85,7 +86,7 @@ func (k *fileKeeper) act(ctx context.Context, leads bool) {
 	defer cancel()
 	n := k.member
 	s, records := n.Specification(), n.records.View(model.Unit{})
-	switch v := judgeFiles(s, &records, n.dict); {
+	switch v := judgeFiles(s, k.silent.without(records), n.dict); {
 	case v.Code == rollout.Settle && leads:
 		_, _ = n.dict.Store(ctx, settledFileKey, []byte(v.Digest)) // it is tried again
 	case v.Code == rollout.Apply && n.cfg.ApplyFile && v.Digest == ownFile(n.cfg) && !(v.Overrules && n.cfg.KeepApplied):
@@ -105,6 +106,7 @@ func (k *fileKeeper) act(ctx context.Context, leads bool) {
 // alarms tell of a file that members carry, and that the cluster does not run by.
 func (k *fileKeeper) alarms(s *store.Specification, records *store.View) []admin.Alarm {
 	const mostNamed = 3
+	records = k.silent.without(*records)
 	v, who := judgeFiles(s, records, k.member.dict), "all members"
 	switch v.Code {
 	case rollout.Nothing, rollout.Settle:
@@ -118,6 +120,9 @@ func (k *fileKeeper) alarms(s *store.Specification, records *store.View) []admin
 	text := fmt.Sprintf("%s: the file of %s (%s) is not applied: the cluster uses %v", model.AlarmFileNotApplied, who, v.Digest, s)
 	if err := k.refusal.Load(); err != nil && v.Code == rollout.Apply {
 		text += ": " + model.OneLine((*err).Error())
+	}
+	if v.Code == rollout.Partial {
+		text += awaitedText(records, v.Carriers)
 	}
 	return []admin.Alarm{admin.Alarm{Name: model.AlarmFileNotApplied, Text: text}.Declared()}
 }
