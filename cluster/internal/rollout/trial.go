@@ -17,7 +17,7 @@ import (
 // another revision could run, one unit moves to it. If that fails, the unit goes back as after any failed start, and the probe does not pass.
 
 // RevisionLabel is the label whose value differs between the old and the new processes of a rollout.
-const RevisionLabel = "gendac/revision"
+const RevisionLabel = model.RevisionLabel
 
 // leastHealthy is how long a unit has to run to prove a revision, unless its min_healthy is longer.
 const leastHealthy = 3 * time.Second

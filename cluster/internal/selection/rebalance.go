@@ -47,7 +47,11 @@ func (u *Unit) mayReceive(s *Seat, automatic bool) bool {
 	if _, shunned := u.Shunned(s.Up); shunned || u.isSpare(s) {
 		return false
 	}
-	return !automatic || notOlder(s.Program, u.Roster.Seat(u.Order.Active.Member.Name).Program)
+	holder := u.Order.Active.Member.Name
+	if u.doubted(s.Name) && !u.sameRevision(s.Name, holder) {
+		return false
+	}
+	return !automatic || notOlder(s.Program, u.Roster.Seat(holder).Program)
 }
 
 // notOlder reports whether a build is known to be the same as another, or newer. Versions that differ and have no order are neither.

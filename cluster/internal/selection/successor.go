@@ -56,15 +56,18 @@ func (u *Unit) eachSuccessor(reserves []Reserve, unstarted bool, yield func(mode
 		return
 	}
 	more := true
-	var last []model.Member
+	var later, last []model.Member
 	u.eachRanked(Active, func(member model.Member) bool {
 		if _, shunned := u.Shunned(member); shunned {
 			last = append(last, member)
+		} else if u.doubted(member.Name) {
+			later = append(later, member)
 		} else {
 			more = yield(member)
 		}
 		return more
 	})
+	last = append(later, last...)
 	for i := 0; more && i < len(last); i++ {
 		more = yield(last[i])
 	}
