@@ -59,6 +59,7 @@ const (
 	AlarmLabels           = "labels"
 	AlarmRestartLoop      = "restart-loop"
 	AlarmThinVoter        = "thin-voter"
+	AlarmTrialFailed      = "trial-failed"
 )
 
 // The names of the doctor's findings.
@@ -139,6 +140,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmLabels, Severity: Warning},
 	{Name: AlarmRestartLoop, Severity: Warning},
 	{Name: AlarmThinVoter, Severity: Warning, Remedy: "start three servers; until they vote, keep this member and its data directory"},
+	{Name: AlarmTrialFailed, Severity: Warning, Remedy: "roll back, or roll out a corrected revision"},
 
 	{Name: AlarmNoLeader, Severity: Critical},
 	{Name: AlarmThinMajority, Severity: Warning},

@@ -74,7 +74,12 @@ func TestARevisionWhoseApplicationExitsIsNotProven(t *testing.T) {
 	if err := bad.Ready(t.Context()); err != nil {
 		t.Errorf("Ready has changed its meaning: %v", err)
 	}
+	f.alarm(old, "trial-failed: revision b has failed its trial")
+	if reason := badProbe().Reason; !strings.Contains(reason, "revision b") {
+		t.Errorf("the probe does not name the revision: %s", reason)
+	}
 	f.stop(bad)
+	f.until("the alarm ends", func() bool { return !strings.Contains(strings.Join(old.Status().Alarms, "\n"), "trial-failed") })
 
 	_, goodProbe := start("w3", "c", quietTill{})
 	f.until("the mended revision is proven", func() bool { return goodProbe().Ready })

@@ -30,7 +30,8 @@ func (n *Member) findings(records *store.View, view genleader.View) []admin.Alar
 	now := n.cfg.Now()
 	found := slices.Concat(
 		n.roster.survey.alarms(view.Bootstrapped, now), n.restarts.loops(n.epochOf, now), discoveryAlarms(*n.Found(), n.onsets.discovery.since()), n.cfg.Hooks.Alarms(),
-		n.entityAlarms(), n.groupAlarms(), unreadableAlarms(n.cfg.Name, records), thinVoterAlarms(n.Specification(), view.Voters, n.cfg.Name),
+		thinVoterAlarms(n.Specification(), view.Voters, n.cfg.Name), n.trial.alarms(),
+		n.entityAlarms(), n.groupAlarms(), unreadableAlarms(n.cfg.Name, records),
 	)
 	if view.Leader.Name == n.cfg.Name {
 		found = append(found, moveAlarms(entity.LatestMove(n.usersDict.View()), n.runsFirstUnit)...)

@@ -47,7 +47,7 @@ func (n *Member) look(what admin.Selection) sight {
 		}
 	}
 	s.alarms = slices.Concat(s.versionAlarms(n.records.Wishes), s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.applied.alarms(), n.cfg.Hooks.Alarms())
-	s.alarms = slices.Concat(s.alarms, n.entityAlarms(), thinVoterAlarms(s.specification, s.view.Voters, n.cfg.Name))
+	s.alarms = slices.Concat(s.alarms, n.entityAlarms(), thinVoterAlarms(s.specification, s.view.Voters, n.cfg.Name), n.trial.alarms())
 	s.alarms = append(s.alarms, n.files.alarms(s.specification, &s.records)...)
 	s.alarms = slices.Concat(n.roster.survey.alarms(s.view.Bootstrapped, s.now), s.alarms, n.groupAlarms(), dictionaryAlarms(n.dict.View().Bytes()))
 	s.alarms = withHeard(append(s.alarms, n.restarts.loops(n.epochOf, s.now)...), n.heard.current(time.Now()))

@@ -3,9 +3,11 @@ package assembly
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/rollout"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
@@ -19,11 +21,12 @@ const trialMoveFor = time.Minute
 type trial struct {
 	member  *Member
 	pending atomic.Pointer[string] // why the process has not passed; nil: it has, or has no revision
+	failed  atomic.Pointer[admin.Alarm]
 }
 
 func (t *trial) begin() {
 	if open := t.member.cfg.Open; open != nil && open.Labels[rollout.RevisionLabel] != "" {
-		t.pending.Store(new("its revision has not been judged yet"))
+		t.pending.Store(new("it has not been judged yet"))
 		go t.run()
 	}
 }
@@ -49,6 +52,7 @@ func (t *trial) run() {
 		}
 		s := n.Specification()
 		doubts := rollout.Trial{Self: n.cfg.Name, Now: n.cfg.Now(), Spec: s.Spec, Units: s.Units, Records: n.records.View()}.Doubts()
+		t.noteFailure(doubts)
 		if len(doubts) == 0 {
 			t.pending.Store(nil)
 			return
@@ -69,6 +73,30 @@ func (t *trial) run() {
 			}
 		}
 	}
+}
+
+// noteFailure raises or ends the alarm of a revision on which a unit has failed.
+func (t *trial) noteFailure(doubts []rollout.Doubt) {
+	at := slices.IndexFunc(doubts, func(d rollout.Doubt) bool { return d.Failed })
+	if at < 0 {
+		t.failed.Store(nil)
+		return
+	}
+	since := t.member.cfg.Now()
+	if was := t.failed.Load(); was != nil {
+		since = was.Since
+	}
+	text := fmt.Sprintf("%s: revision %s has failed its trial: %s", model.AlarmTrialFailed, t.revision(), model.OneLine(doubts[at].Reason))
+	t.failed.Store(new(admin.Alarm{Name: model.AlarmTrialFailed, Since: since, Text: text}.Declared()))
+}
+
+func (t *trial) revision() string { return t.member.cfg.Open.Labels[rollout.RevisionLabel] }
+
+func (t *trial) alarms() []admin.Alarm {
+	if alarm := t.failed.Load(); alarm != nil {
+		return []admin.Alarm{*alarm}
+	}
+	return nil
 }
 
 // mayAskAgain reports whether the last move has ended without taking place, a while ago. One that took place is not repeated: its failure
@@ -92,7 +120,7 @@ func (t *trial) move(ctx context.Context, unit model.Unit) model.Wish {
 // Proven implements admin.Prover.
 func (n *Member) Proven() error {
 	if reason := n.trial.pending.Load(); reason != nil {
-		return fmt.Errorf("%w: %s", errNotReady, *reason)
+		return fmt.Errorf("%w: revision %s: %s", errNotReady, n.trial.revision(), *reason)
 	}
 	return nil
 }

@@ -35,6 +35,7 @@ type Trial struct {
 type Doubt struct {
 	Group  string
 	Move   model.Unit // should move to this member; zero: a unit is being tried, or has failed
+	Failed bool       // a unit has failed on this revision
 	Reason string     // for operators; never compared
 }
 
@@ -87,7 +88,7 @@ func (t Trial) doubt(units []spec.Unit, up map[string]bool, reports map[model.Un
 	if !concerned || !protected {
 		return Doubt{}, false
 	}
-	d.Group, d.Reason = units[0].Group, cmp.Or(failure, tried)
+	d.Group, d.Failed, d.Reason = units[0].Group, failure != "", cmp.Or(failure, tried)
 	if d.Reason != "" {
 		d.Move = model.Unit{}
 	}
