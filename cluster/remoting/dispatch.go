@@ -2,6 +2,7 @@ package remoting
 
 import (
 	"log/slog"
+	"time"
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/model"
@@ -19,11 +20,11 @@ func (g *shell) envelope(in *inbound, env *process.Envelope) *inlet {
 		}
 	case name != g.r.cfg.Name && !g.r.cfg.Known(name):
 		g.r.stats.refused.Add(1)
-		if g.r.warn.allow("unknown " + in.addr) {
+		if g.r.warn.strangers.persists(clipName(name), time.Now()) && g.r.warn.allow("unknown "+in.addr) {
 			g.r.log.Warn("refused, the specification has no such member", slog.String("member", name), slog.String("addr", in.addr))
 		}
 		if h, err := decodeHello(env.GetBody()); env.GetKind() == kindHello && err == nil && h.Cluster == g.r.cfg.Cluster {
-			g.refuse(name, env.GetFromIncarnation(), h, "the specification has no member "+clipName(name))
+			g.refuse(name, env.GetFromIncarnation(), h, noSuchMember+clipName(name))
 		}
 	case name == g.r.cfg.Name:
 		if env.GetFromIncarnation() != g.r.cfg.Incarnation && g.r.warn.allow("namesake "+in.addr) {
@@ -118,7 +119,7 @@ func (g *shell) refusal(name string, inc uint64, kind string, body []byte) {
 		return
 	}
 	if g.r.warn.allow("refused by " + name) {
-		g.r.log.Warn("link refused by peer", slog.String("peer", name), slog.String("reason", word.Why))
+		g.r.logRefusal(word.Why, g.r.cfg.Type != "")("link refused by peer", slog.String("peer", name), slog.String("reason", word.Why))
 	}
 	g.step(name, RefusedUs{word.Challenge})
 }
@@ -169,6 +170,6 @@ func (g *shell) refuse(name string, inc uint64, h helloBody, why string) {
 	if !g.r.warn.allow("refuse " + name + " " + h.Addr) {
 		return
 	}
-	g.r.log.Warn("refused a peer", slog.String("peer", name), slog.String("addr", h.Addr), slog.String("reason", why))
+	g.r.logRefusal(why, true)("refused a peer", slog.String("peer", name), slog.String("addr", h.Addr), slog.String("reason", why))
 	g.post(endpoint{name, h.Addr}, inc, kindRefused, refusalBody{why, h.Challenge}.encode())
 }

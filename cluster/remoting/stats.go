@@ -33,6 +33,8 @@ func (r *Remoting) Keys() *keyring.Ring { return r.ring }
 type limiter struct {
 	mu   sync.Mutex
 	last map[string]time.Time
+
+	strangers strangers
 }
 
 const (
