@@ -36,6 +36,9 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	if err != nil {
 		return node.Config{}, err
 	}
+	if f.ignored != "" {
+		logger.Warn("a flag is ignored", slog.String("reason", f.ignored+" needs --discovery consul or --consul-services"))
+	}
 	cfg := node.Config{
 		Name: f.name, Cluster: f.cluster, Join: f.join, Bind: f.bind, Advertise: f.advertise, Logger: logger,
 		Type: f.open.openType, Labels: f.open.labels, Capacity: f.open.capacity, Bootstrap: f.open.found, ApplyFile: f.applyFile,

@@ -25,6 +25,7 @@ type nodeFlags struct {
 	adminTLS                    tlsFlags
 	discovery, agentCheck       string
 	consul                      consulFlags
+	ignored                     string // see ignoredConsulFlag
 	tls                         tlsFlags
 	telemetry                   telemetryFlags
 	data                        string
@@ -69,6 +70,7 @@ func (f nodeFlags) run(ctx context.Context, isGiven func(flag string) bool, stde
 	if f, err = f.named(); err != nil {
 		return err
 	}
+	f.ignored = f.ignoredConsulFlag(isGiven)
 	return runNode(ctx, f, stderr)
 }
 
