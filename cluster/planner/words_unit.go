@@ -117,6 +117,9 @@ func (v *voice) nobody() string {
 			whys = append(whys, v.unfit(selection.Active, s.Up))
 		}
 	}
+	if all == 0 {
+		return "no member of its types is running"
+	}
 	if more := all - maxWhys; more > 0 {
 		whys = append(whys, fmt.Sprintf("and %d more", more))
 	}

@@ -13,7 +13,7 @@ func (s *Spec) Without(member string) (*Spec, error) {
 		return nil, err
 	}
 	if _, has := next.Members[member]; !has && len(s.OpenTypes()) > 0 {
-		return nil, &Error{Field: "members." + member, Problem: "there is no such named member; to remove an admitted one, stop it"}
+		return nil, &Error{Field: "members." + member, Problem: "there is no such named member; to remove an admitted one, stop it (a stopped server keeps its vote until forget_after)"}
 	} else if !has {
 		return nil, &Error{Field: "members." + member, Problem: "there is no such member"}
 	}

@@ -92,6 +92,11 @@ func (a *application) alarms() []admin.Alarm {
 func (n *Member) seekAdmission() {
 	ctx, cancel := n.lifetime()
 	defer cancel()
+	if open := n.cfg.Open; open.Bootstrap {
+		if reason := ineligible(n.cfg.Own.Spec, open.Type); reason != "" {
+			n.cfg.Logger.Warn("--bootstrap is ignored", slog.String("reason", reason))
+		}
+	}
 	for pause := firstPause; !n.stopping.Load(); pause = min(2*pause, longestPause) {
 		wait := pause
 		if n.isAdmitted(ctx) {

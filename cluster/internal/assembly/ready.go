@@ -34,6 +34,9 @@ func (n *Member) Ready(ctx context.Context) error {
 
 func (n *Member) readyIn(ctx context.Context, name string, group *genleader.Group) error {
 	if group.View().Phase == genleader.Gathering {
+		if waiting := n.applied.waiting.Load(); waiting != nil {
+			return fmt.Errorf("%w: group %s has not begun here: this process %s", errNotReady, name, waiting.Text)
+		}
 		return fmt.Errorf("%w: group %s has not begun here, or this member has not joined it", errNotReady, name)
 	}
 	if _, err := group.ReadIndex(ctx); err != nil {

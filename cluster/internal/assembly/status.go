@@ -46,7 +46,7 @@ func (n *Member) look(what admin.Selection) sight {
 			s.status.Members[i].Addr = cmp.Or(moved[m.Name], listed.Addr)
 		}
 	}
-	s.alarms = slices.Concat(s.versionAlarms(n.records.Wishes), s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.applied.alarms(), n.cfg.Hooks.Alarms())
+	s.alarms = slices.Concat(n.applied.alarms(), s.versionAlarms(n.records.Wishes), s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.cfg.Hooks.Alarms())
 	s.alarms = slices.Concat(s.alarms, n.entityAlarms(), thinVoterAlarms(s.specification, s.view.Voters, n.cfg.Name), n.trial.alarms())
 	s.alarms = append(s.alarms, n.files.alarms(s.specification, &s.records)...)
 	s.alarms = slices.Concat(n.roster.survey.alarms(s.view.Bootstrapped, s.now), s.alarms, n.groupAlarms(), dictionaryAlarms(n.dict.View().Bytes()))
@@ -85,7 +85,7 @@ func (n *Member) knowledge(units ...spec.Unit) knowledge {
 	}
 	k.records, k.here, k.specification = n.records.View(names...), n.here.Reports(), n.Specification()
 	k.listed = n.Specification().Spec.Members
-	k.wishes = n.records.Wishes()
+	k.wishes, k.unadmitted = n.records.Wishes(), n.applied.waiting.Load() != nil
 	k.alarmed, k.changed = n.events.Alarms(), n.events.Members()
 	k.view, k.problemSince, k.leased = n.group.View(), n.onsets.group.since(), n.leaseLeft() > 0
 	return k

@@ -35,6 +35,9 @@ func (k knowledge) alarms() []admin.Alarm {
 		if !k.led() {
 			problem.Severity, problem.Remedy = admin.Critical, "start the members that are lost, or repair the network between them"
 		}
+		if !k.led() && k.unadmitted && k.view.Phase == genleader.Gathering {
+			problem.Remedy = `see the alarm "waits for admission"`
+		}
 		alarms = append(alarms, problem)
 	}
 	if age := k.now.Sub(k.view.Bootstrapped); !k.view.Bootstrapped.IsZero() && age < bootstrapTold && age > -bootstrapTold {

@@ -27,6 +27,7 @@ type knowledge struct {
 	view          genleader.View
 	now           time.Time // by the wall clock
 	leased        bool
+	unadmitted    bool      // the process waits for admission
 	asOf          time.Time // everything that was written before is among what follows
 	records       store.View
 	wishes        []store.Wish

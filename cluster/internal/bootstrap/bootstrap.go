@@ -131,6 +131,8 @@ func obstacle(f Facts) (reason string, blocked bool) {
 		return "", true
 	case f.Listed != "":
 		return "discovery lists " + f.Listed + ", which does not answer and may be in a cluster", true
+	case f.Ineligible != "" && f.Join != "":
+		return f.Join + " of --join does not answer; if there is no cluster yet, " + f.Ineligible, true
 	case f.Ineligible != "":
 		return "there is no cluster yet, and " + f.Ineligible, true
 	case f.Bootstrap && f.Join != "":
