@@ -77,11 +77,13 @@ func TestVotersThatAllRestartThinKeepTheirReplicas(t *testing.T) {
 		f.vote(w, "w1", "w2", "w3")
 	}
 	f.storeApples(workers[0])
-	for _, w := range workers {
+	f.has(workers[0], "w1", "w2", "w3")
+	f.file = quickThinShop
+	rig.Check(f, f.apply(workers[0], f.file))
+	for _, w := range workers { // some may lose their votes meanwhile, and those come back thin
 		rig.Check(f, w.Stop(t.Context(), node.Force()))
 	}
-	f.file = quickThinShop // which nobody has applied
-	for _, w := range f.startAll("w", dir, addrs, node.Config{Type: "worker", Join: addrs})[1:] {
+	for _, w := range f.startAll("w", dir, addrs, node.Config{Type: "worker", Join: addrs}) {
 		f.until(w.Name()+" has the apples", func() bool { e, err := w.Dict().Fetch("apples"); return err == nil && string(e.Value) == "3" })
 		f.storeApples(w)
 	}
