@@ -71,7 +71,7 @@ func (n *Member) keepReplicaIfVoting() error {
 	if err != nil {
 		return err
 	}
-	if n.cfg.keepsReplica = mayVote(stored, log.ID()); n.cfg.keepsReplica {
+	if n.cfg.keepsReplica = stored.MayVote(log.ID()); n.cfg.keepsReplica {
 		n.cfg.Logger.Warn("this member is not thin until its next start: its directory has a vote")
 		n.store = reloading{n.store, &loadedLog{log, stored}}
 	}

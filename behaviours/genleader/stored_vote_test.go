@@ -1,4 +1,4 @@
-package assembly
+package genleader
 
 import (
 	"strings"
@@ -6,12 +6,10 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
-
-	"github.com/gendac/gendac/behaviours/genleader"
 )
 
-// changeEntry makes an entry of words such as v1 (1 votes), l1 (it learns) and r1 (it is removed). Without words, it ends a joint change.
-func changeEntry(t *testing.T, index uint64, words string) *raftpb.Entry {
+// voteChangeEntry makes an entry of words such as v1 (1 votes), l1 (it learns) and r1 (it is removed). Without words, it ends a joint change.
+func voteChangeEntry(t *testing.T, index uint64, words string) *raftpb.Entry {
 	t.Helper()
 	kinds := map[byte]raftpb.ConfChangeType{'v': raftpb.ConfChangeAddNode, 'l': raftpb.ConfChangeAddLearnerNode, 'r': raftpb.ConfChangeRemoveNode}
 	var change raftpb.ConfChangeV2
@@ -49,14 +47,14 @@ func TestWhichDirectoryHasAVote(t *testing.T) {
 		"passed on":                    {voter, []string{"v3 l1", ""}, 2, false},
 		"taken back":                   {voter, []string{"l1", "v1"}, 1, true},
 	} {
-		stored := &genleader.Stored{State: &raftpb.HardState{Commit: &c.committed}}
+		stored := &Stored{State: &raftpb.HardState{Commit: &c.committed}}
 		if c.conf != nil {
 			stored.Snapshot = &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{ConfState: c.conf}}
 		}
 		for i, words := range c.changes {
-			stored.Entries = append(stored.Entries, changeEntry(t, uint64(i+1), words))
+			stored.Entries = append(stored.Entries, voteChangeEntry(t, uint64(i+1), words))
 		}
-		if got := mayVote(stored, 1); got != c.want {
+		if got := stored.MayVote(1); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
 	}

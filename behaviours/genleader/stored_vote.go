@@ -1,21 +1,19 @@
-package assembly
+package genleader
 
 import (
 	"slices"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
-
-	"github.com/gendac/gendac/behaviours/genleader"
 )
 
-// mayVote reports whether a log may count on the vote of a Raft id. A vote is there as soon as the log gives it, and gone only when the
+// MayVote reports whether the group may count on the vote of a Raft id. A vote is there as soon as the log gives it, and gone only when the
 // end of the change that takes it is known to be committed.
-func mayVote(stored *genleader.Stored, id uint64) bool {
-	conf := stored.Snapshot.GetMetadata().GetConfState()
+func (s *Stored) MayVote(id uint64) bool {
+	conf := s.Snapshot.GetMetadata().GetConfState()
 	incoming, outgoing := slices.Contains(conf.GetVoters(), id), slices.Contains(conf.GetVotersOutgoing(), id)
 	votes := incoming || outgoing
-	for _, e := range stored.Entries {
+	for _, e := range s.Entries {
 		if e.GetType() != raftpb.EntryConfChangeV2 {
 			continue
 		}
@@ -30,7 +28,7 @@ func mayVote(stored *genleader.Stored, id uint64) bool {
 				incoming = single.GetType() == raftpb.ConfChangeAddNode
 			}
 		}
-		isCommitted := e.GetIndex() <= stored.State.GetCommit()
+		isCommitted := e.GetIndex() <= s.State.GetCommit()
 		votes = incoming || outgoing || (votes && !isCommitted)
 	}
 	return votes
