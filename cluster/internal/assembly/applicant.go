@@ -92,6 +92,11 @@ func (a *application) alarms() []admin.Alarm {
 func (n *Member) seekAdmission() {
 	ctx, cancel := n.lifetime()
 	defer cancel()
+	if open := n.cfg.Open; open.Bootstrap {
+		if reason := ineligible(n.cfg.Own.Spec, open.Type); reason != "" {
+			n.cfg.Logger.Warn("--bootstrap is ignored", slog.String("reason", reason))
+		}
+	}
 	for pause := firstPause; !n.stopping.Load(); pause = min(2*pause, longestPause) {
 		wait := pause
 		if n.isAdmitted(ctx) {
@@ -155,6 +160,7 @@ func (n *Member) request() admission.Request {
 // one may found it.
 func (n *Member) petition(ctx context.Context) admission.Answer {
 	request := n.request()
+	n.sight(request)
 	if n.group.View().Phase == genleader.Leading {
 		return n.answer(ctx, request)
 	}
@@ -185,7 +191,7 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 				}
 			case answer.Code == admission.Stateless && best.Code != admission.Stateless:
 			case slices.Contains([]admission.Code{admission.Stateless, admission.NotLeader, admission.Rival}, answer.Code):
-				best = answer
+				best = moreTelling(best, answer)
 			default:
 				n.applied.founder, _ = n.applied.founder.Judge(bootstrap.Facts{Cluster: true})
 				return answer
@@ -238,6 +244,9 @@ func (n *Member) petitionAt(ctx context.Context, addr string, request admission.
 	}
 	if err == nil {
 		err = json.Unmarshal(text, &answer)
+	}
+	if err == nil {
+		n.overhear(answer)
 	}
 	return admission.Heard(request, answer), err
 }
@@ -292,10 +301,10 @@ func (n *Member) heed(answer admission.Answer) error {
 	if was := a.waiting.Load(); was != nil {
 		since = was.Since
 	}
-	a.waiting.Store(&admin.Alarm{Severity: admin.Warning, Since: since, Text: "waits for admission: " + answer.Reason})
+	a.waiting.Store(waitingAlarm(answer, since))
 	if n.cfg.Now().Sub(since) >= longestPause && time.Since(a.reminded) >= remindAfter {
 		a.reminded = time.Now()
-		n.cfg.Logger.Warn("waits for admission", slog.String("reason", answer.Reason))
+		n.cfg.Logger.Warn("waits for admission", slog.String("reason", cmp.Or(answer.Loss, answer.Reason)))
 	}
 	return nil
 }

@@ -17,7 +17,7 @@ import (
 // another revision could run, one unit moves to it. If that fails, the unit goes back as after any failed start, and the probe does not pass.
 
 // RevisionLabel is the label whose value differs between the old and the new processes of a rollout.
-const RevisionLabel = "gendac/revision"
+const RevisionLabel = model.RevisionLabel
 
 // leastHealthy is how long a unit has to run to prove a revision, unless its min_healthy is longer.
 const leastHealthy = 3 * time.Second
@@ -35,6 +35,7 @@ type Trial struct {
 type Doubt struct {
 	Group  string
 	Move   model.Unit // should move to this member; zero: a unit is being tried, or has failed
+	Failed bool       // a unit has failed on this revision
 	Reason string     // for operators; never compared
 }
 
@@ -87,7 +88,7 @@ func (t Trial) doubt(units []spec.Unit, up map[string]bool, reports map[model.Un
 	if !concerned || !protected {
 		return Doubt{}, false
 	}
-	d.Group, d.Reason = units[0].Group, cmp.Or(failure, tried)
+	d.Group, d.Failed, d.Reason = units[0].Group, failure != "", cmp.Or(failure, tried)
 	if d.Reason != "" {
 		d.Move = model.Unit{}
 	}
