@@ -24,6 +24,14 @@ func pack(buf []byte, msg any) (name string, body []byte, err error) {
 	return packGo(buf, msg)
 }
 
+// packFor is pack for a message to the entities of a group.
+func packFor(group string, buf []byte, msg any) (name string, body []byte, err error) {
+	if name, body, err = pack(buf, msg); err == nil && isGo(name) {
+		err = registry.checkMeant(group, name, msg)
+	}
+	return name, body, err
+}
+
 // unpack returns a message that shares no memory with body. Release is the import path of a package that is to get the message: see Register.
 func unpack(name string, body []byte, release string) (any, error) {
 	if name == "" {

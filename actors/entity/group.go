@@ -49,7 +49,7 @@ func copiesOf(find func(string) (*active.Target, error), group string) (active.C
 		}
 		errs = append(errs, err)
 	}
-	return nil, fmt.Errorf("entity: %q is not a group with copies and one application: %w; %w", group, errs[0], errs[1])
+	return nil, fmt.Errorf("entity: the specification has no group %q of entities: %w; %w", group, errs[0], errs[1])
 }
 
 // route returns the unit of a key as this member knows it; nil if the specification is changing.

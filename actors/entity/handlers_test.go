@@ -242,21 +242,34 @@ func TestTheNamesOfHandledTypesAreFrozen(t *testing.T) {
 }
 
 func TestTypesOfOneNameReachTheirOwnHandlers(t *testing.T) {
+	var foreign any
 	{
 		type answer struct{ One string }
 		type get struct{ entity.Returns[answer] }
-		entity.OnCall(func(*entity.Entity, *int, get) (answer, error) { return answer{}, nil })
+		entity.Of("others", entity.OnCall(func(*entity.Entity, *int, get) (answer, error) { return answer{}, nil }))
+		foreign = get{}
 	}
 	type answer struct{ Other int }
 	type get struct{ entity.Returns[answer] }
 	type renamed struct{ entity.Returns[bool] }
 	k := entity.Of("notes",
 		entity.OnCall(func(*entity.Entity, *int, get) (answer, error) { return answer{7}, nil }),
-		entity.OnCall(func(*entity.Entity, *int, renamed) (bool, error) { return true, nil }))
+		entity.OnCall(func(self *entity.Entity, _ *int, _ renamed) (bool, error) {
+			if self.Key() == "sender" {
+				self.Send(self.Address(), foreign)
+			}
+			return true, nil
+		}))
 	entity.Register[renamed]("test.former") // as an init function does, which runs after the variables
 	runKind(t, k, func(t *testing.T, s *site) {
 		if got, err := entity.Ask(t.Context(), s.Group, "a", get{}); got.Other != 7 {
 			t.Errorf("%v, %v", got, err)
+		}
+		_, sent := entity.Ask(t.Context(), s.Group, "sender", renamed{})
+		for _, err := range []error{sent, s.Tell(t.Context(), "a", foreign)} {
+			if !strings.Contains(fmt.Sprint(err), "notes has no handler for entity_test.get, but for") {
+				t.Errorf("the other group's type: %v", err)
+			}
 		}
 		if reply, err := s.CallJSON(t.Context(), "a", "", "test.former", nil); string(reply) != "true" {
 			t.Errorf("%s, %v", reply, err)

@@ -3,6 +3,7 @@ package entity
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/behaviours/process"
@@ -58,6 +59,11 @@ func (e *Entity) KeepVersion(state any, migrations ...Migration) error {
 	kept, err := statecodec.Load(state, e.stored.State, steps)
 	if err == nil {
 		err = e.keepMachine()
+	}
+	if errors.Is(err, ErrTooNew) {
+		e.slot.unit.app.tooNew.Do(func() {
+			e.Role().Logger().Error("a newer program has migrated the state of entities, so they fail on this member: upgrade it", slog.Any("err", err))
+		})
 	}
 	if err != nil {
 		e.refused = fmt.Errorf("entity: Keep(%T) of the record %q: %w", state, e.slot.unit.keys.state(e.Key()), err)

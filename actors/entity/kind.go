@@ -49,6 +49,7 @@ func Of[S any](group string, handlers ...Handler[S]) *Kind {
 			panic(fmt.Sprintf("entity: Of(%q): %v has two handlers", group, h.message))
 		}
 		byMessage[h.message] = h
+		registry.handled.Store(handledIn{group, h.message}, true)
 		k.messages = append(k.messages, h.message)
 		if h.request != nil {
 			requests = append(requests, h.request)

@@ -90,9 +90,10 @@ type goType struct {
 }
 
 type goTypes struct {
-	adding sync.Mutex
-	byType sync.Map // reflect.Type to *goType
-	byName sync.Map // string to []*goType; there are several of a derived name, and in a test
+	adding  sync.Mutex
+	handled sync.Map // a handledIn for each handler of Of
+	byType  sync.Map // reflect.Type to *goType
+	byName  sync.Map // string to []*goType; there are several of a derived name, and in a test
 }
 
 var registry goTypes
@@ -119,6 +120,28 @@ func (r *goTypes) add(next *goType) {
 	}
 	r.byType.Store(next.t, next)
 	r.byName.Store(next.name, append(slices.Clone(others), next))
+}
+
+type handledIn struct {
+	group   string
+	message reflect.Type
+}
+
+// checkMeant refuses a message that a group would take for another type of its name. It knows the groups of this program.
+func (r *goTypes) checkMeant(group, name string, msg any) error {
+	namesakes := r.named(name)
+	if len(namesakes) < 2 {
+		return nil
+	}
+	handles := func(known *goType) bool {
+		_, has := r.handled.Load(handledIn{group, known.t})
+		return has
+	}
+	sent, meant := r.of(reflect.TypeOf(msg)), slices.IndexFunc(namesakes, handles)
+	if sent == nil || !sent.isDerived || handles(sent) || meant < 0 {
+		return nil
+	}
+	return fmt.Errorf("the group %s has no handler for %v, but for %v", group, sent.t, namesakes[meant].t)
 }
 
 func (t *goType) clashWith(other *goType) string {
@@ -169,6 +192,15 @@ func nearest(types []*goType, release string) (best *goType) {
 
 func (r *goTypes) find(t reflect.Type) (*goType, error) {
 	known := r.of(t)
+	if known == nil && t != nil {
+		other := reflect.PointerTo(t)
+		if t.Kind() == reflect.Pointer {
+			other = t.Elem()
+		}
+		if r.of(other) != nil {
+			return nil, fmt.Errorf("%v is not registered, but %v is: send that", t, other)
+		}
+	}
 	if known == nil {
 		return nil, fmt.Errorf("%v is neither a protobuf message nor registered with entity.Register, and this program has no handler for it", t)
 	}

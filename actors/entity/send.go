@@ -122,7 +122,7 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	if err := errors.Join(e.slot.unit.checkReceiver(to), o.check()); err != nil {
 		return Message{}, err
 	}
-	name, body, err := pack(nil, msg)
+	name, body, err := packFor(to.Group, nil, msg)
 	if err != nil {
 		return Message{}, fmt.Errorf("%w: %w", process.ErrUnsupported, err)
 	}

@@ -41,6 +41,7 @@ const (
 	AlarmNamesake         = "namesake"
 	AlarmDiskStalled      = "disk-stalled"
 	AlarmRecordUnreadable = "record-unreadable"
+	AlarmDirectoryGone    = "directory-gone"
 	AlarmRecordsMissing   = "records-missing"
 	AlarmMemberOutdated   = "member-outdated"
 	AlarmFileNotApplied   = "file-not-applied"
@@ -123,6 +124,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmNamesake, Severity: Warning, Remedy: "stop that process; if it is the right one, stop the other, or correct the address in the specification"},
 	{Name: AlarmDiskStalled, Severity: Critical},
 	{Name: AlarmRecordUnreadable, Severity: Critical},
+	{Name: AlarmDirectoryGone, Severity: Critical, Remedy: "take a backup now; then restart the members that say this, one at a time"},
 	{Name: AlarmRecordsMissing, Severity: Warning, Passing: true},
 	{Name: AlarmMemberOutdated, Severity: Critical},
 	{Name: AlarmFileNotApplied, Severity: Warning, Remedy: "if that file is right: gendac apply -f FILE; else start the members with the right one"},

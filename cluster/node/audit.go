@@ -97,7 +97,7 @@ func (a *audit) run() {
 		err := a.flush(ctx)
 		cancel()
 		if err != nil && !failed && !a.node.core.Stopping() {
-			a.node.cfg.Logger.Warn("who gave orders is not stored yet", slog.Any("err", err))
+			a.node.cfg.Logger.Warn("the latest entries of the audit are not stored yet", slog.Any("err", err))
 		}
 		failed = err != nil
 		select {
@@ -136,6 +136,6 @@ func (a *audit) leave(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, leaveAudit)
 	defer cancel()
 	if err := a.flush(ctx); err != nil {
-		a.node.cfg.Logger.Warn("who gave orders is not stored, and the log alone has it", slog.Any("err", err))
+		a.node.cfg.Logger.Warn("the latest entries of the audit are not stored; only this log has them", slog.Any("err", err))
 	}
 }

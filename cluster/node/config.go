@@ -48,9 +48,9 @@ type Config struct {
 	// ApplyFile makes this member apply Spec once all running members that have one were started with the same new one, as after a
 	// rollout. A version that was applied during the rollout or after it stays.
 	ApplyFile bool
-	// KeepApplied limits ApplyFile to a cluster that runs by the former Spec of its members. A version that somebody has applied stays, and
-	// the new Spec raises an alarm.
-	KeepApplied bool
+	// MayReplace, if it is not nil, is asked before ApplyFile replaces the cluster's specification, which it must not change. If it returns
+	// an error, that specification stays, and the alarm file-not-applied gives the reason.
+	MayReplace func(current *spec.Spec) error
 	// Process returns the constructor for an application that has a command, a VIP or a driver. If it is nil, the member runs such
 	// applications as "gendac node" does, unless Apps has an entry of the same name.
 	Process func(definition spec.Application) func() app.App

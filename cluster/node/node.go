@@ -52,6 +52,7 @@ type Node struct {
 	balancers balancers
 	added     addedAlarms
 	namesakes namesakes
+	directory directoryWatch
 	entities  sync.Map // an *entity.Group for each name that the admin API has used
 }
 
@@ -87,7 +88,7 @@ func Start(cfg Config) (*Node, error) {
 	n.core = assembly.New(assembly.Config{
 		Name: cfg.Name, Open: cfg.applicant(), Own: own, Joined: cfg.joined, Addressed: cfg.addressed, Discovery: cfg.Discovery.String(), System: n.system,
 		Apps: cfg.Apps, Process: cfg.Process, Preflight: preflight, Placement: cfg.Placement, Fence: n.fence, FenceReadsGroup: readsGroup,
-		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memoryLimit()), ApplyFile: cfg.ApplyFile, KeepApplied: cfg.KeepApplied,
+		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memoryLimit()), ApplyFile: cfg.ApplyFile, MayReplace: cfg.MayReplace,
 		Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
 	})
 	if err := n.assemble(); err != nil {
@@ -115,7 +116,7 @@ func (n *Node) hooks() assembly.Hooks {
 		},
 		Leader: func(c *leader.Config) { c.Observe = n.telemetry.Hooks.Turned },
 		Alarms: func() []admin.Alarm {
-			return n.added.after(slices.Concat(n.certificateAlarms(), n.balancers.alarms(), n.namesakes.alarms(n.cfg.now())))
+			return n.added.after(slices.Concat(n.certificateAlarms(), n.balancers.alarms(), n.directory.alarms(), n.namesakes.alarms(n.cfg.now())))
 		},
 		Leaving: n.audit.leave, Closing: n.closeServices, Closed: n.closeLinks,
 	}
@@ -166,6 +167,7 @@ func (n *Node) assemble() error {
 		go n.audit.run()
 	}
 	n.core.Watch()
+	n.directory.start(n.cfg.DataDir, n.Done(), n.cfg.Logger)
 	go n.watchPort()
 	return nil
 }

@@ -26,8 +26,8 @@ user than root.
 
 State is kept in --data, else below $STATE_DIRECTORY, $XDG_STATE_HOME/gendac or ~/.local/state/gendac.
 
-Without -f the specification is derived from the program. A new release that has other groups applies its own once all members run it,
-unless the cluster runs by a specification that somebody has applied.
+Without -f the specification is derived from the program. A release that has further groups applies its own once all members run it,
+unless the cluster uses a specification that somebody has written.
 
 On SIGINT or SIGTERM the member hands its work over, and stops. A second signal ends it at once. SIGHUP reloads its certificates.`
 
@@ -67,7 +67,7 @@ func (p Program) command(name string, own *flag.FlagSet) *cobra.Command {
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return nodecmd.Usage("%w; see %s --help", err, name) })
 	apps := p.Registry()
 	derive := func(cluster string) (*spec.Spec, error) { return parse(p.derived(cmp.Or(cluster, p.Cluster))) }
-	nodecmd.Equip(cmd, &nodecmd.Program{Apps: apps, Derive: derive, Run: p.Run}, func(w io.Writer) io.Writer { return w })
+	nodecmd.Equip(cmd, &nodecmd.Program{Apps: apps, Derive: derive, MayReplace: p.mayReplace, Run: p.Run}, func(w io.Writer) io.Writer { return w })
 	prints := cmd.Flags().Bool("print-spec", false, "print the specification that is derived from the program, and exit")
 	addFlags(cmd, own)
 	runMember := cmd.RunE

@@ -2,6 +2,7 @@ package program
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -16,7 +17,10 @@ const copies = 32
 
 // derived returns the text of the specification of a program that has no file. The order of Entities makes no difference, since any
 // difference is a new version for the cluster.
-func (p Program) derived(cluster string) []byte {
+func (p Program) derived(cluster string) []byte { return render(cluster, p.groups()) }
+
+// groups says of each group whether it has entities.
+func (p Program) groups() map[string]bool {
 	entities := map[string]bool{}
 	for name := range p.Apps {
 		entities[name] = false
@@ -24,6 +28,10 @@ func (p Program) derived(cluster string) []byte {
 	for _, kind := range p.Entities {
 		entities[kind.Group()] = true
 	}
+	return entities
+}
+
+func render(cluster string, entities map[string]bool) []byte {
 	names := slices.Sorted(maps.Keys(entities))
 	var text bytes.Buffer
 	fmt.Fprintf(&text, "cluster: %s\n", scalar(cluster))
@@ -63,4 +71,23 @@ func parse(text []byte) (*spec.Spec, error) {
 		return nil, fmt.Errorf("the specification that is derived from the program: %w", err)
 	}
 	return s, nil
+}
+
+// mayReplace returns why the program's specification must not replace the cluster's by itself: somebody has written that one, or a
+// group of it would be removed.
+func (p Program) mayReplace(current *spec.Spec) error {
+	groups := map[string]bool{}
+	for _, g := range current.Groups {
+		groups[g.Name] = g.Copies > 1
+	}
+	if derived, err := spec.Parse(render(current.Cluster, groups)); err != nil || derived.Digest() != current.Digest() {
+		return errors.New("the cluster uses a specification that was not derived from the program: start the members with -f and that file")
+	}
+	own := p.groups()
+	for _, g := range current.Groups {
+		if _, isKept := own[g.Name]; !isKept {
+			return fmt.Errorf("the program lacks the group %s: to remove it, apply what --print-spec prints, with --stop-removed", g.Name)
+		}
+	}
+	return nil
 }

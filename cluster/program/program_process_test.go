@@ -97,7 +97,11 @@ func TestRunServesUntilItReturnsAndItsFailureStopsTheMember(t *testing.T) {
 	if status := p.Exit(time.Minute); status != 1 || !strings.HasSuffix(p.Log.String(), ": the port is taken\n") {
 		t.Errorf("exit status %d", status)
 	}
-	start(t, home, "sums").adds("sums", "a", "2", 1, 9)
+	p = start(t, home, "sums")
+	p.adds("sums", "a", "2", 1, 9)
+
+	rig.Check(t, os.Rename(filepath.Join(home, "tally"), filepath.Join(home, "moved")))
+	p.says("directory-gone", "doctor")
 }
 
 func TestANewGroupIsAppliedUnlessSomebodyHasAppliedAFile(t *testing.T) {
@@ -114,8 +118,7 @@ func TestANewGroupIsAppliedUnlessSomebodyHasAppliedAFile(t *testing.T) {
 	p.stop()
 
 	p = start(t, home, "sums more most")
-	p.says("file-not-applied", "status", "--alarms")
-	time.Sleep(5 * time.Second) // files are looked at every 2 s
+	p.says("was not derived from the program", "status", "--alarms")
 	p.says("copies: 4", "spec", "show")
 	p.stop()
 

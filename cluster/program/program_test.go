@@ -120,3 +120,29 @@ func TestMistakesInTheProgramPanic(t *testing.T) {
 		}()
 	}
 }
+
+func TestWhatADerivedSpecificationMayReplace(t *testing.T) {
+	former := Program{Entities: []*entity.Kind{counters("sums")}, Apps: app.Registry{"mailer": nil}}
+	text := string(former.derived("tally"))
+	next := Program{Entities: []*entity.Kind{counters("sums"), counters("more")}, Apps: former.Apps}
+	for _, c := range []struct {
+		current string
+		next    Program
+		want    string
+	}{
+		{text, next, "<nil>"},
+		{text, Program{Entities: next.Entities}, "lacks the group mailer"},
+		{text, Program{Entities: next.Entities[1:], Apps: former.Apps}, "lacks the group sums"},
+		{strings.Replace(text, "32", "8", 1), next, "not derived"},
+		{strings.Replace(text, "thin: true", "max: 7", 1), next, "not derived"},
+		{text + "timing: {settle: 9s}", next, "not derived"},
+	} {
+		current, err := spec.Parse([]byte(c.current))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(c.next.mayReplace(current)); !strings.Contains(got, c.want) {
+			t.Errorf("%s, want %q, over\n%s", got, c.want, c.current)
+		}
+	}
+}

@@ -22,13 +22,13 @@ import (
 // A Config describes a member. The host has validated it and filled in the defaults.
 type Config struct {
 	Name            string
-	Own             *store.Specification // that the member is started with
-	Open            *Applicant           // nil for a named member
-	Joined          bool                 // Own came from the cluster, not from the user
-	ApplyFile       bool                 // see node.Config.ApplyFile
-	KeepApplied     bool                 // see node.Config.KeepApplied
-	Addressed       bool                 // the specification says where the members are
-	Discovery       string               // its kind, for the status
+	Own             *store.Specification   // that the member is started with
+	Open            *Applicant             // nil for a named member
+	Joined          bool                   // Own came from the cluster, not from the user
+	ApplyFile       bool                   // see node.Config.ApplyFile
+	MayReplace      func(*spec.Spec) error // see node.Config.MayReplace
+	Addressed       bool                   // the specification says where the members are
+	Discovery       string                 // its kind, for the status
 	System          *actor.ActorSystem
 	Apps            app.Registry
 	Process         func(spec.Application) func() app.App // may be nil: see agent.Config

@@ -104,18 +104,30 @@ func (k *fileKeeper) act(ctx context.Context, leads bool) {
 	switch v := judgeFiles(s, k.silent.without(records), n.dict); {
 	case v.Code == rollout.Settle && leads:
 		_, _ = n.dict.Store(ctx, settledFileKey, []byte(v.Digest)) // it is tried again
-	case v.Code == rollout.Apply && n.cfg.ApplyFile && v.Digest == ownFile(n.cfg) && !(v.Overrules && n.cfg.KeepApplied):
-		options := admin.ApplyOptions{By: n.cfg.Name, Why: "all members were started with this file", Expect: s.Number}
-		_, err := n.Control().Apply(ctx, n.cfg.Own.Spec, options)
-		if err == nil { // also if it has changed nothing, because it says the same in other words
-			_, err = n.dict.Store(ctx, settledFileKey, []byte(v.Digest))
-		}
+	case v.Code == rollout.Apply && n.cfg.ApplyFile && v.Digest == ownFile(n.cfg):
+		err := k.apply(ctx, s)
 		if err == nil {
 			k.refusal.Store(nil)
 		} else if k.refusal.Swap(&err) == nil {
 			n.cfg.Logger.Warn("the file is not applied", slog.Any("err", err))
 		}
 	}
+}
+
+// apply replaces a version by this member's file, and records that file as settled.
+func (k *fileKeeper) apply(ctx context.Context, current *store.Specification) error {
+	n := k.member
+	if n.cfg.MayReplace != nil {
+		if err := n.cfg.MayReplace(current.Spec); err != nil {
+			return err
+		}
+	}
+	options := admin.ApplyOptions{By: n.cfg.Name, Why: "all members were started with this specification", Expect: current.Number}
+	if _, err := n.Control().Apply(ctx, n.cfg.Own.Spec, options); err != nil {
+		return err
+	}
+	_, err := n.dict.Store(ctx, settledFileKey, []byte(ownFile(n.cfg)))
+	return err
 }
 
 // alarms tell of a file that members carry, and that the cluster does not run by.

@@ -9,12 +9,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
 )
 
 const (
 	returnWithin  = 10 * time.Second // for Program.Run, once its context has ended
 	askEvery      = 250 * time.Millisecond
+	unitsWithin   = 5 * time.Second
 	complainEvery = 10 * time.Second
 )
 
@@ -81,7 +83,7 @@ func (f nodeFlags) sayReady(ctx context.Context, n *node.Node, log *slog.Logger)
 	complainAt := time.Now().Add(complainEvery)
 	for err := n.Ready(ctx); err != nil; err = n.Ready(ctx) {
 		if time.Now().After(complainAt) && ctx.Err() == nil {
-			log.Warn("not ready", slog.String("member", f.name), slog.Any("reason", err))
+			log.Warn("not ready; a majority of the servers must run", slog.String("member", f.name), slog.Any("reason", err))
 			complainAt = time.Now().Add(complainEvery)
 		}
 		select {
@@ -90,9 +92,21 @@ func (f nodeFlags) sayReady(ctx context.Context, n *node.Node, log *slog.Logger)
 			return
 		}
 	}
+	if isServer := f.shared != "" && !f.loaded.MemberTypes[f.open.openType].Thin; isServer {
+		awaitUnits(ctx, n)
+	}
 	attrs := []any{slog.String("member", f.name), slog.String("admin", n.Admin())}
 	if strings.HasPrefix(n.Admin(), loopback+":") {
 		attrs = append(attrs, slog.String("page", "http://"+n.Admin()))
 	}
 	log.Info("ready", attrs...)
+}
+
+// awaitUnits gives the units of a cluster that has just begun some time to start, since calls over HTTP do not wait for that.
+func awaitUnits(ctx context.Context, n *node.Node) {
+	ctx, cancel := context.WithTimeout(ctx, unitsWithin)
+	defer cancel()
+	for n.Control().AwaitActive(ctx, model.Unit{}) != nil && ctx.Err() == nil { // it fails at once while no member is admitted
+		time.Sleep(askEvery)
+	}
 }

@@ -42,8 +42,8 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	cfg := node.Config{
 		Name: f.name, Cluster: f.cluster, Join: f.join, Bind: f.bind, Advertise: f.advertise, Logger: logger,
 		Type: f.open.openType, Labels: f.open.labels, Capacity: f.open.capacity, Bootstrap: f.open.found, ApplyFile: f.applyFile,
-		KeepApplied: f.keepApplied,
-		AdminHosts:  f.adminHosts, AdminGroup: f.adminGroup, AdminTokens: f.adminTokens, Unguarded: f.unguarded, AgentCheck: f.agentCheck,
+		MayReplace: f.mayReplace,
+		AdminHosts: f.adminHosts, AdminGroup: f.adminGroup, AdminTokens: f.adminTokens, Unguarded: f.unguarded, AgentCheck: f.agentCheck,
 	}
 	if cfg.AdminListeners, err = systemd.Listeners(); err != nil {
 		return node.Config{}, usage("node: %w", err)

@@ -36,11 +36,11 @@ type nodeFlags struct {
 	guard                       string
 
 	// These are for a Go program.
-	program     *Program
-	loaded      *spec.Spec // from the file, or derived
-	warnings    []string   // about the file
-	keepApplied bool
-	shared      local.Dir // of the processes on this machine
+	program    *Program
+	loaded     *spec.Spec // from the file, or derived
+	warnings   []string   // about the file
+	mayReplace func(current *spec.Spec) error
+	shared     local.Dir // of the processes on this machine
 }
 
 // Equip makes cmd run a member, and gives it the flags for that. Program is nil for "gendac node". The log goes to what logTo returns for

@@ -52,7 +52,7 @@ func describeForProgram(cmd *cobra.Command) {
 		"discovery":  "how members find each other: consul, local (this machine; the default), or static (the default with --name, --bind or --join)",
 		"data":       "directory that keeps this member's state; with local discovery, that of all members (default: see above)",
 		"log-level":  "debug, info, warn or error (default: info, and with local discovery warn)",
-		"apply-file": "apply the specification once all members were started with it, also over one that somebody applied before",
+		"apply-file": "apply the specification once all members were started with it, also a derived one over one that somebody has written",
 	} {
 		cmd.Flag(name).Usage = text
 	}

@@ -3,6 +3,8 @@ package nodecmd
 import (
 	"cmp"
 	"context"
+	"log/slog"
+	"maps"
 	"slices"
 
 	"github.com/gendac/gendac/actors/app"
@@ -12,17 +14,19 @@ import (
 
 // A Program is what a user's Go program adds to the command.
 type Program struct {
-	Apps   app.Registry
-	Derive func(cluster string) (*spec.Spec, error) // the specification without -f; cluster is the flag, and may be empty
-	Run    func(context.Context, *node.Node) error  // may be nil
+	Apps       app.Registry
+	Derive     func(cluster string) (*spec.Spec, error) // the specification without -f; cluster is the flag, and may be empty
+	MayReplace func(current *spec.Spec) error           // see node.Config.MayReplace; for the derived specification
+	Run        func(context.Context, *node.Node) error  // may be nil
 }
 
 // forProgram fills in what the flags of a Go program may leave out: the specification, the type, and how members find each other.
 func (f nodeFlags) forProgram(isGiven func(flag string) bool) (_ nodeFlags, err error) {
 	if f.file == "" {
 		f.loaded, err = f.program.Derive(f.cluster)
-		f.keepApplied = !isGiven("apply-file")
-		f.applyFile = f.applyFile || f.keepApplied
+		if !isGiven("apply-file") {
+			f.applyFile, f.mayReplace = true, f.program.MayReplace
+		}
 	} else {
 		f.loaded, err = Load(f.file, func(warning string) { f.warnings = append(f.warnings, warning) })
 	}
@@ -69,6 +73,11 @@ func usualType(s *spec.Spec) string {
 // withProgram is the end of config for a Go program. Its member checks the applications itself, and has guards of its own.
 func (f nodeFlags) withProgram(cfg node.Config) (_ node.Config, err error) {
 	cfg.Apps = f.program.Apps
+	for _, name := range slices.Sorted(maps.Keys(cfg.Apps)) {
+		if _, isKnown := cfg.Spec.Applications[name]; !isKnown {
+			cfg.Logger.Warn("the file lacks an application of this program, so nothing runs it", slog.String("kind", name))
+		}
+	}
 	if f.witness {
 		return cfg, f.checkWitness(cfg.Spec)
 	}

@@ -40,8 +40,6 @@ type FileVerdict struct {
 	Code     FileCode
 	Digest   string
 	Carriers []string
-	// Overrules says that the cluster does not run by the former file, so that Apply would undo what somebody has applied.
-	Overrules bool
 }
 
 // JudgeFiles tells a file that a rollout has brought from one that is merely out of date.
@@ -89,7 +87,7 @@ func (f Files) overtaken(digest string) bool {
 }
 
 func (f Files) verdict(code FileCode, digest string) FileVerdict {
-	v := FileVerdict{Code: code, Digest: digest, Overrules: code == Apply && f.Versions[0].Digest != f.Settled}
+	v := FileVerdict{Code: code, Digest: digest}
 	for _, c := range f.Carriers {
 		if c.Digest == digest {
 			v.Carriers = append(v.Carriers, c.Name)

@@ -37,8 +37,7 @@ func TestWhichFileIsNew(t *testing.T) {
 		for _, word := range strings.Fields(c.carriers) {
 			f.Carriers = append(f.Carriers, Carrier{Admitted: true, Digest: word[:1], Since: uint64(word[1] - '0')})
 		}
-		overrules := name == "a rollout after an apply" || name == "an upgrade with a new file"
-		if got := JudgeFiles(f); got.Code != c.want || got.Overrules != overrules {
+		if got := JudgeFiles(f); got.Code != c.want {
 			t.Errorf("%s: %+v, want code %d", name, got, c.want)
 		}
 	}
