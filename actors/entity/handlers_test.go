@@ -231,9 +231,15 @@ func nameOf[M any]() string {
 // The names are stored with durable messages.
 func TestTheNamesOfHandledTypesAreFrozen(t *testing.T) {
 	for _, c := range [][2]string{
-		{nameOf[donate](), "donate"}, {nameOf[*page[int]](), "page[int]"}, {nameOf[[]donate](), "[]donate"}, {nameOf[time.Time](), "Time"},
-		{nameOf[map[string]*donate](), "map[string]*donate"}, {nameOf[page[active.Activation]](), "page[Activation]"},
-		{nameOf[struct{}](), "struct {}"}, {nameOf[[]byte](), "bytes"}, {nameOf[addItem](), "test.add"},
+		{nameOf[donate](), "donate"},
+		{nameOf[*page[int]](), "page[int]"},
+		{nameOf[[]donate](), "[]donate"},
+		{nameOf[time.Time](), "Time"},
+		{nameOf[map[string]*donate](), "map[string]*donate"},
+		{nameOf[page[active.Activation]](), "page[Activation]"},
+		{nameOf[struct{}](), "struct {}"},
+		{nameOf[[]byte](), "bytes"},
+		{nameOf[addItem](), "test.add"},
 	} {
 		if c[0] != c[1] {
 			t.Errorf("%q, want %q", c[0], c[1])
