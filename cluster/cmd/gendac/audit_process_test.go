@@ -19,9 +19,7 @@ func TestTheAuditOutlivesTheMemberThatTookTheCall(t *testing.T) {
 	s := newSite(t, "fast")
 	s.startPair(t)
 	s.await(t, "a1", "acting", pair("a1", "b1", "normal"))
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.ready(t, name)
-	}
+	s.ready(t, "a1", "b1", "w1")
 	s.must(t, "b1", "dict", "put", "eur", "secret", "--reason", "a new price")
 	s.must(t, "b1", "pause", "--reason", "upgrade", "--wait", "0s")
 	// The wish has its caller at once. What was only a call is seen elsewhere a little later.

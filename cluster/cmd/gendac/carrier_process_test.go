@@ -4,10 +4,10 @@ package main
 
 import (
 	"fmt"
-	"os/exec"
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -21,12 +21,7 @@ func TestAUnitLeavesAnInterfaceWithoutACarrier(t *testing.T) {
 groups:
   - `+plainPair+"\n")
 	ip := func(member, args string) string {
-		argv := s.Command(member, strings.Fields("ip "+args)...)
-		out, err := exec.Command(argv[0], argv[1:]...).CombinedOutput()
-		if err != nil {
-			t.Fatalf("ip %s: %v %s", args, err, out)
-		}
-		return string(out)
+		return rig.Run(t, s.Command(member, strings.Fields("ip "+args)...)...)
 	}
 	for _, member := range []string{"a1", "b1"} {
 		ip(member, "link add front up type veth peer name switch")

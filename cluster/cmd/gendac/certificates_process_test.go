@@ -20,7 +20,7 @@ func TestTheDocumentedCertificatesWork(t *testing.T) {
 		t.Skip("needs openssl, whose commands are documented")
 	}
 	dir := t.TempDir()
-	cmd := exec.Command("/bin/sh", "-e", "-c", documented(t, securityPage, "## Use your own CA"))
+	cmd := exec.Command("/bin/sh", "-e", "-c", rig.Find(t, securityPage, "(?s)\n## Use your own CA\n.*?```sh\n(.*?)```"))
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -58,24 +58,10 @@ func TestTheDocumentedCertificatesWork(t *testing.T) {
 	if status != exitUsage || !strings.Contains(stderr, `names ["w1"] and not member "a1"`) {
 		t.Errorf("a1 with w1's certificate: %d %q", status, stderr)
 	}
-	if err := os.WriteFile(at("b1.pem"), []byte("half a fi"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, os.WriteFile(at("b1.pem"), []byte("half a fi"), 0o600))
 	s.running["b1"].Signal(syscall.SIGHUP)
 	s.await(t, "b1", "still linked", func(st admin.Status) bool {
 		a, _ := st.Instance("pair/daemon", "a1")
 		return st.Leader != "" && a.Role == "active"
 	})
-}
-
-// documented are the first commands of a section of a page.
-func documented(t *testing.T, page, section string) string {
-	t.Helper()
-	_, below, found := strings.Cut(readPage(t, page), "\n"+section+"\n")
-	_, block, opened := strings.Cut(below, "```sh\n")
-	commands, _, closed := strings.Cut(block, "```")
-	if !found || !opened || !closed {
-		t.Fatalf("%s shows no commands under %q", page, section)
-	}
-	return commands
 }

@@ -27,15 +27,13 @@ func TestTheDayTwoChapterPrintsWhatItSays(t *testing.T) {
 	ran := 0
 	for _, section := range sections[1:] {
 		title, text, _ := strings.Cut(section, "\n")
-		steps := consoleSteps(text)
-		if len(steps) == 0 {
+		if len(consoleSteps(text)) == 0 {
 			continue
 		}
-		steps = append(consoleSteps(first), steps...)
 		ran++
 		t.Run(title, func(t *testing.T) {
 			t.Parallel()
-			pageRun{startShell(t), newPortMap()}.take(t, steps)
+			startShell(t).follow(t, first+"\n"+text)
 		})
 	}
 	if ran < 5 {
@@ -43,34 +41,16 @@ func TestTheDayTwoChapterPrintsWhatItSays(t *testing.T) {
 	}
 }
 
-// A portMap gives each loopback address of a page a free port.
-type portMap struct{ there, back map[string]string }
-
-func newPortMap() *portMap { return &portMap{map[string]string{}, map[string]string{}} }
-
 // waits is what a command says when it has to wait, which only a slow machine sees.
 var waits = regexp.MustCompile(`(?m)^\w+: waits: .*\n`)
 
 var loopback = regexp.MustCompile(`127\.0\.0\.1:\d+`)
 
-func (p *portMap) replace(t *testing.T, command string) string {
-	return loopback.ReplaceAllStringFunc(command, func(addr string) string {
-		if p.there[addr] == "" {
-			free := rig.Addr(t)
-			p.there[addr], p.back[free] = free, addr
-		}
-		return p.there[addr]
-	})
-}
-
-func (p *portMap) restore(output string) string {
-	return loopback.ReplaceAllStringFunc(output, func(addr string) string { return cmp.Or(p.back[addr], addr) })
-}
-
 // A shell runs one command after the other, as somebody would who types them.
 type shell struct {
 	*rig.Process
-	dir string // where it began
+	dir         string            // where it began
+	there, back map[string]string // the free address for each of a page, and the reverse
 }
 
 const stepTimeout = 2 * time.Minute
@@ -88,7 +68,7 @@ func startShell(t *testing.T) *shell {
 	cmd := exec.Command("sh", "-c", "exec bash --norc 2>&1")
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "PATH="+filepath.Dir(binary)+":"+os.Getenv("PATH"), "HOME="+dir, "STATE_DIRECTORY=", "XDG_STATE_HOME=")
-	return &shell{rig.Talk(t, cmd), dir}
+	return &shell{rig.Talk(t, cmd), dir, map[string]string{}, map[string]string{}}
 }
 
 // run returns what one command prints, with the last line that the pages use for an exit status that is not 0.
@@ -111,4 +91,26 @@ func (s *shell) run(t *testing.T, command string) string {
 	}
 	t.Fatalf("the shell has ended after %q", lines)
 	return ""
+}
+
+// follow types the console blocks of a page, with free ports in place of the page's.
+func (s *shell) follow(t *testing.T, page string) {
+	t.Helper()
+	steps := consoleSteps(page)
+	if len(steps) == 0 {
+		t.Fatal("the page has no commands")
+	}
+	for _, step := range steps {
+		command := loopback.ReplaceAllStringFunc(step.command, func(addr string) string {
+			if s.there[addr] == "" {
+				free := rig.Addr(t)
+				s.there[addr], s.back[free] = free, addr
+			}
+			return s.there[addr]
+		})
+		got := loopback.ReplaceAllStringFunc(s.run(t, command), func(addr string) string { return cmp.Or(s.back[addr], addr) })
+		if got = waits.ReplaceAllString(got, ""); !step.expects.MatchString(got) {
+			t.Fatalf("$ %s\nprinted:\n%s\nwant:\n%s", step.command, got, step.output)
+		}
+	}
 }

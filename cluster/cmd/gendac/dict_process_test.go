@@ -12,45 +12,25 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/admin"
 )
-
-// on runs "gendac dict" at a member of the site.
-func (s *site) on(t *testing.T, member string, args ...string) (status int, stdout, stderr string) {
-	t.Helper()
-	return gendac(t, append([]string{"dict", args[0], "--admin", s.running[member].Admin}, args[1:]...)...)
-}
-
-func (s *site) works(t *testing.T, member string, args ...string) string {
-	t.Helper()
-	status, stdout, stderr := s.on(t, member, args...)
-	if status != exitOK {
-		t.Fatalf("dict %q at %s: %d %q %q", args, member, status, stdout, stderr)
-	}
-	return stdout
-}
 
 // TestTheDictionaryOutlivesAMember: what one member was told every member knows; a watch goes on at another member when its
 // own has been killed; and a backup is restored.
 func TestTheDictionaryOutlivesAMember(t *testing.T) {
 	s := newSite(t, "fast")
 	s.startPair(t)
-	leader := ""
-	s.await(t, "w1", "led", func(st admin.Status) bool {
-		leader = st.Leader
-		return s.running[leader] != nil
-	})
-	rev := strings.TrimSpace(s.works(t, "a1", "put", "orders/1", "open"))
+	leader := s.leader(t, "w1")
+	rev := strings.TrimSpace(s.must(t, "a1", "dict", "put", "orders/1", "open"))
 	for _, name := range []string{"a1", "b1", "w1"} {
-		if got := s.works(t, name, "get", "orders/1", "--read", "linearizable"); got != "open" {
+		if got := s.must(t, name, "dict", "get", "orders/1", "--read", "linearizable"); got != "open" {
 			t.Errorf("%s reads %q", name, got)
 		}
-		if got := s.works(t, name, "get", "orders/1", "--read", "rev="+rev); got != "open" {
+		if got := s.must(t, name, "dict", "get", "orders/1", "--read", "rev="+rev); got != "open" {
 			t.Errorf("%s reads %q at revision %s", name, got, rev)
 		}
 	}
 	through := s.follow(t, leader, 2) // the entry, and the end of what there is
-	if status, _, stderr := s.on(t, "b1", "cas", "orders/1", "lost", "--rev", "1"); status != exitConflict {
+	if status, _, stderr := s.ask(t, "b1", "dict", "cas", "orders/1", "lost", "--rev", "1"); status != exitConflict {
 		t.Errorf("cas at a wrong revision: %d %q", status, stderr)
 	}
 
@@ -62,18 +42,18 @@ func TestTheDictionaryOutlivesAMember(t *testing.T) {
 	}
 	s.putUntilDone(t, left, "orders/2", "open")
 	file := filepath.Join(t.TempDir(), "backup")
-	s.works(t, left, "export", file)
+	s.must(t, left, "dict", "export", file)
 	cmd := exec.Command(binary, "dict", "watch", "orders/", "--rev", through, "--json", "--admin", s.running[left].Admin)
 	if next := firstEvents(t, cmd, 1); next[0].Key != "orders/2" {
 		t.Errorf("after %s the watch goes on with %+v", through, next)
 	}
-	if got := s.works(t, left, "del", "--prefix", "orders/"); got != "2\n" {
+	if got := s.must(t, left, "dict", "del", "--prefix", "orders/"); got != "2\n" {
 		t.Errorf("erased %q", got)
 	}
-	if got := s.works(t, left, "import", file); got != "2 entries stored, 0 left out\n" {
+	if got := s.must(t, left, "dict", "import", file); got != "2 entries stored, 0 left out\n" {
 		t.Errorf("import: %q", got)
 	}
-	if got := s.works(t, "w1", "list", "orders/", "--keys", "--read", "linearizable"); got != "orders/1\norders/2\n" {
+	if got := s.must(t, "w1", "dict", "list", "orders/", "--keys", "--read", "linearizable"); got != "orders/1\norders/2\n" {
 		t.Errorf("w1 lists %q", got)
 	}
 }
@@ -82,7 +62,7 @@ func TestTheDictionaryOutlivesAMember(t *testing.T) {
 func (s *site) putUntilDone(t *testing.T, member, key, value string) {
 	t.Helper()
 	usual.Await(t, "put succeeds", func() (any, bool) {
-		status, _, stderr := s.on(t, member, "put", key, value)
+		status, _, stderr := s.ask(t, member, "dict", "put", key, value)
 		if status != exitOK && status != exitNoLeader && status != exitUncertain {
 			t.Fatalf("put: %d %q", status, stderr)
 		}

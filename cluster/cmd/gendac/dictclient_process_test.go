@@ -15,7 +15,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/dictclient"
 	"github.com/gendac/gendac/gdict"
 )
@@ -38,11 +38,7 @@ func TestClientsAreLinearizableThoughTheLeaderIsKilled(t *testing.T) {
 		s.start(t, name)
 		members = append(members, s.running[name].Admin)
 	}
-	leader := ""
-	s.await(t, "w1", "led", func(st admin.Status) bool {
-		leader = st.Leader
-		return s.running[leader] != nil
-	})
+	leader := s.leader(t, "w1")
 	const clients, calls, keys = 6, 150, 3
 	var mu sync.Mutex
 	history := map[string][]porcupine.Operation{}
@@ -50,9 +46,7 @@ func TestClientsAreLinearizableThoughTheLeaderIsKilled(t *testing.T) {
 	began, killed := time.Now(), make(chan struct{})
 	for id := range clients {
 		c, err := dictclient.New(dictclient.Config{Members: slices.Concat(members[id%3:], members[:id%3])})
-		if err != nil {
-			t.Fatal(err)
-		}
+		rig.Check(t, err)
 		defer c.Close()
 		all.Go(func() {
 			for i := range calls {

@@ -17,9 +17,7 @@ func TestTheDoctorAsksEveryMember(t *testing.T) {
 	s := newSite(t, "fast")
 	s.startPair(t)
 	s.await(t, "a1", "acting", pair("a1", "b1", "normal"))
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.ready(t, name)
-	}
+	s.ready(t, "a1", "b1", "w1")
 	for _, name := range []string{"a1", "w1"} {
 		s.diagnosed(t, name, exitOK, "3 of 3 members have answered")
 	}
@@ -32,7 +30,7 @@ func TestTheDoctorAsksEveryMember(t *testing.T) {
 func (s *site) diagnosed(t *testing.T, name string, want int, words ...string) {
 	t.Helper()
 	rig.Patience{Within: 20 * time.Second, Every: 50 * time.Millisecond}.Await(t, fmt.Sprintf("the doctor of %s exits with %d and %q", name, want, words), func() (any, bool) {
-		status, out, stderr := gendac(t, "doctor", "--admin", s.running[name].Admin)
+		status, out, stderr := s.ask(t, name, "doctor")
 		return []any{status, out, stderr}, status == want && hasAll(out, words)
 	})
 }

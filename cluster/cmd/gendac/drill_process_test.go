@@ -4,7 +4,6 @@ package main
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -19,9 +18,7 @@ func TestADrillFailsTheActiveAndMeasuresIt(t *testing.T) {
 	s := newSite(t, "fast")
 	s.startPair(t)
 	s.await(t, "w1", "acting", pair("a1", "b1", "normal"))
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.ready(t, name)
-	}
+	s.ready(t, "a1", "b1", "w1")
 	s.drilled(t, "b1", "--pause", "--for", "3s")
 	s.await(t, "w1", "redundant again", pair("b1", "a1", "failover(a1)"))
 	s.drilled(t, "a1", "--switchover")
@@ -40,8 +37,7 @@ func (s *site) collected(t *testing.T) {
 	dir := t.TempDir()
 	t.Log(s.must(t, "w1", "bundle", filepath.Join(dir, "bundle")))
 	files := unpacked(t, filepath.Join(dir, "bundle"))
-	journal := filepath.Join(dir, "journal")
-	rig.Check(t, os.WriteFile(journal, []byte(files["members/b1/journal.json"]), 0o600))
+	journal := rig.Write(t, dir, "journal", files["members/b1/journal.json"], 0o600)
 	if status, out, stderr := gendac(t, "replay", journal); status != exitOK || strings.HasPrefix(out, "0 ") {
 		t.Errorf("replay of what was collected: %d %s%s", status, out, stderr)
 	}
@@ -53,8 +49,8 @@ func (s *site) collected(t *testing.T) {
 // drilled makes the active of the pair fail in a way, and wants another member to become active, after some outage and without an overlap.
 func (s *site) drilled(t *testing.T, then string, how ...string) {
 	t.Helper()
-	args := append([]string{"drill", "pair", "--yes", "--json", "--reason", "test", "--admin", s.running["a1"].Admin, "--also", s.running["w1"].Admin}, how...)
-	status, out, stderr := gendac(t, args...)
+	args := []string{"drill", "pair", "--yes", "--json", "--reason", "test", "--also", s.running["w1"].Admin}
+	status, out, stderr := s.ask(t, "a1", append(args, how...)...)
 	t.Logf("%s%s", out, stderr)
 	var d drilled
 	if err := json.Unmarshal([]byte(out), &d); err != nil || status != exitOK {

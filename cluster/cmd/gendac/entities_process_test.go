@@ -6,8 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"sync/atomic"
 	"testing"
@@ -79,9 +77,8 @@ applications: {purse: {}}
 groups:
   - {name: spare, run: [purse], on: [m1]}
 `, rig.Addr(t), rig.Addr(t))
-	without = filepath.Join(t.TempDir(), "cluster.yaml")
 	what, err := spec.Parse([]byte(text + "  - {name: purses, copies: 3, run: [purse], on: [m1]}\n"))
-	rig.Check(t, errors.Join(err, os.WriteFile(without, []byte(text), 0o600)))
+	rig.Check(t, err)
 	props := genserver.Props(func() genserver.Server { return &purseActor{mended: mended} })
 	var n *node.Node
 	for _, cfg := range []node.Config{
@@ -97,7 +94,7 @@ groups:
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	rig.Check(t, errors.Join(n.Control().AwaitVersion(ctx, 1), n.Control().AwaitActive(ctx, model.Unit{})))
-	return n.Admin(), without
+	return n.Admin(), write(t, text)
 }
 
 func TestEntitiesAreCalledAndOperatedFromAnotherMember(t *testing.T) {

@@ -41,21 +41,15 @@ cluster: house
 members: {m1: {addr: %q}}
 applications: {door: {}, other: {}}
 groups: [{name: doors, copies: 3, run: [door]}, {name: other, run: [other]}]`, rig.Addr(t)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	addr := rig.Addr(t)
 	apps := app.Registry{"door": entity.App(props, entity.Config{}), "other": func() app.App { return idle{} }}
 	n, err := node.Start(node.Config{Name: "m1", Admin: addr, Spec: what, InMemory: true, Apps: apps})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	defer func() { _ = n.Stop(context.Background(), node.Force()) }() // the test has what it needs
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if err := n.Control().AwaitActive(ctx, model.Unit{}); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, n.Control().AwaitActive(ctx, model.Unit{}))
 	if _, err := entity.Call[any](ctx, entity.In("doors", n.Active), "front", nil); err != nil {
 		t.Fatal(err)
 	}

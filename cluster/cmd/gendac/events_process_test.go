@@ -6,11 +6,13 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"io"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -22,10 +24,15 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 	s.await(t, s.leader(t, "w1"), "a1 active, normal", pair("a1", "b1", "normal"))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	out, errs := &awaited{want: "down for", end: cancel}, &bytes.Buffer{}
+	out, errs := &bytes.Buffer{}, &bytes.Buffer{}
+	untilTheMove := rig.EachLine(func(line string) {
+		if strings.Contains(line, "down for") {
+			cancel()
+		}
+	})
 	dies := time.AfterFunc(200*time.Millisecond, func() { _ = s.running["a1"].Cmd.Process.Kill() }) // somebody listens by then, or reads it later
 	defer dies.Stop()
-	if status := run(ctx, []string{"events", "--follow", "--admin", s.running["b1"].Admin}, strings.NewReader(""), out, errs); status != exitOK {
+	if status := run(ctx, []string{"events", "--follow", "--admin", s.running["b1"].Admin}, strings.NewReader(""), io.MultiWriter(out, untilTheMove), errs); status != exitOK {
 		t.Errorf("exit status %d: %s", status, errs)
 	}
 	text := out.String()
@@ -43,13 +50,11 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 	}
 	var position string
 	for _, name := range []string{"b1", "w1"} {
-		status, stdout, stderr := gendac(t, "events", "--json", "--unit", "pair", "--since", position, "--admin", s.running[name].Admin)
+		status, stdout, stderr := s.ask(t, name, "events", "--json", "--unit", "pair", "--since", position)
 		var whats []string
 		for line := range strings.Lines(stdout) {
 			var o model.Occurrence
-			if err := json.Unmarshal([]byte(line), &o); err != nil {
-				t.Fatal(err)
-			}
+			rig.Check(t, json.Unmarshal([]byte(line), &o))
 			if whats = append(whats, o.What); strings.HasPrefix(o.What, "is to be active on b1") && name == "b1" {
 				position = strconv.FormatUint(o.Position, 10)
 			}
@@ -58,19 +63,4 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 			t.Errorf("%s after %q: %d %q %q", name, position, status, all, stderr)
 		}
 	}
-}
-
-// awaited calls end when a text has been written.
-type awaited struct {
-	bytes.Buffer
-	want string
-	end  func()
-}
-
-func (a *awaited) Write(b []byte) (int, error) {
-	n, err := a.Buffer.Write(b)
-	if strings.Contains(a.String(), a.want) {
-		a.end()
-	}
-	return n, err
 }

@@ -34,7 +34,7 @@ groups:
 			c := newClient(t, s.Network, "10.77.0.7:8080")
 			c.await(t, "a1")
 			s.await(t, "w1", "b1 standing by", standsBy("b1"))
-			s.signal(t, "a1", syscall.SIGSTOP)
+			s.running["a1"].Signal(syscall.SIGSTOP)
 			s.fence(t, "a1", unplugs)
 			s.await(t, "b1", "b1 with the address", func(admin.Status) bool { return s.has(t, "b1", "10.77.0.7") })
 			time.Sleep(300 * time.Millisecond) // the client asks who has it
@@ -68,12 +68,12 @@ func (s *segment) fence(t *testing.T, name string, unplug bool) {
 func TestAManualFailoverTakesTheOneCommandOfItsAlarm(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "safe")
-	s.edit(t, plainPair, fromPage(t, "spec.md", `({name: pair, .*failover: manual})`))
+	s.edit(t, plainPair, rig.Find(t, "../../../docs/spec.md", `({name: pair, .*failover: manual})`))
 	s.edit(t, "    env:", `    on_lost: [/bin/sh, -c, 'echo "$GENDAC_END $GENDAC_MEMBER" >> "$DIARY"']`+"\n    env:")
 	s.startPair(t)
 	s.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
 	s.acts(t, "the first process", "normal ")
-	s.signal(t, "a1", syscall.SIGKILL)
+	s.running["a1"].Signal(syscall.SIGKILL)
 	var command []string
 	s.await(t, "w1", "an alarm with a command", func(st admin.Status) bool {
 		command = regexp.MustCompile(`awaits-command.*gendac (move pair \w+)`).FindStringSubmatch(fmt.Sprint(st.Alarms))
@@ -83,9 +83,7 @@ func TestAManualFailoverTakesTheOneCommandOfItsAlarm(t *testing.T) {
 	if diary, err := os.ReadFile(s.diary); !strings.HasSuffix(string(diary), "\nlost a1\n") {
 		t.Fatalf("want on_lost, and no start after it: %v\n%s", err, diary)
 	}
-	if status, _, stderr := gendac(t, append(strings.Fields(command[1]), "--admin", s.running["w1"].Admin)...); status != exitOK {
-		t.Fatal(stderr)
-	}
+	s.must(t, "w1", strings.Fields(command[1])...)
 	s.acts(t, "the successor", "failover a1 ")
 }
 
@@ -95,38 +93,20 @@ const plainPair = "{name: pair, members: [a1, b1], pair: {active: [daemon], stan
 func TestTheFenceScriptOfTheReferenceRuns(t *testing.T) {
 	s, dir := newSite(t, "safe"), t.TempDir()
 	for name, text := range map[string]string{
-		"power-off": fromPage(t, "spec.md", "(?s)(#!/bin/sh\n# /usr/local/bin/power-off.*?)```"),
+		"power-off": rig.Find(t, "../../../docs/spec.md", "(?s)(#!/bin/sh\n# /usr/local/bin/power-off.*?)```"),
 		"ipmitool":  "#!/bin/sh\necho \"$*\" >> \"$0.log\"\n[ $(wc -l < \"$0.log\") -lt 3 ] || echo Chassis Power is off\n",
 	} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700); err != nil {
-			t.Fatal(err)
-		}
+		rig.Check(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700))
 	}
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
-	s.edit(t, plainPair, strings.Replace(fromPage(t, "spec.md", `({name: pair, .*fence: .*})`), "/usr/local/bin", dir, 1))
+	s.edit(t, plainPair, strings.Replace(rig.Find(t, "../../../docs/spec.md", `({name: pair, .*fence: .*})`), "/usr/local/bin", dir, 1))
 	s.edit(t, "members:\n", "timing: {lease: 2m, start_after: 3m}\nmembers:\n")
 	s.startPair(t)
 	s.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
-	s.signal(t, "a1", syscall.SIGSTOP)
+	s.running["a1"].Signal(syscall.SIGSTOP)
 	s.acts(t, "the successor", "failover a1 ")
 	asked, err := os.ReadFile(filepath.Join(dir, "ipmitool.log"))
 	if !regexp.MustCompile(`-H a1-bmc .* power off\n(.*\n)+.* power status\n`).Match(asked) {
 		t.Errorf("the script has not waited for the power to go: %v\n%s", err, asked)
 	}
-}
-
-// fromPage returns what the first parenthesis of a pattern matches on a page of the documentation.
-func fromPage(t *testing.T, page, pattern string) string {
-	t.Helper()
-	found := regexp.MustCompile(pattern).FindStringSubmatch(readPage(t, "../../../docs/"+page))
-	if found == nil {
-		t.Fatalf("%s lacks %s", page, pattern)
-	}
-	return found[1]
-}
-
-// edit changes the specification before the members start.
-func (s *site) edit(t *testing.T, from, to string) {
-	t.Helper()
-	s.file = write(t, strings.Replace(rig.Read(t, s.file), from, to, 1))
 }

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
@@ -21,19 +20,14 @@ import (
 func (s *site) redefine(t *testing.T, text string) {
 	t.Helper()
 	head, _, _ := strings.Cut(rig.Read(t, s.file), "applications:")
-	writeProgram(t, s.file, head+text)
-}
-
-func writeProgram(t *testing.T, path, text string) {
-	t.Helper()
-	rig.Check(t, os.WriteFile(path, []byte(text), 0o700))
+	s.file = write(t, head+text)
 }
 
 // says waits until a command at w1 ends with a status, and prints a text.
 func (s *site) says(t *testing.T, status int, text string, args ...string) {
 	t.Helper()
 	ample.Await(t, fmt.Sprintf("gendac %v ends with %d and %q", args, status, text), func() (any, bool) {
-		got, stdout, stderr := gendac(t, append(args, "--admin", s.running["w1"].Admin)...)
+		got, stdout, stderr := s.ask(t, "w1", args...)
 		return []any{got, stdout, stderr}, got == status && strings.Contains(stdout+stderr, text)
 	})
 }
@@ -41,7 +35,7 @@ func (s *site) says(t *testing.T, status int, text string, args ...string) {
 func TestAStandbyThatLacksItsProgramIsNotGreen(t *testing.T) {
 	s, dirs, path := newSite(t, "safe"), map[string]string{}, os.Getenv("PATH")
 	s.redefine(t, "applications: {daemon: {command: [tilld]}}\ngroups: [{name: pair, members: [a1, b1], pair: {active: [daemon]}}]\n")
-	install := func(name string) { writeProgram(t, filepath.Join(dirs[name], "tilld"), "#!/bin/sh\nexec sleep 1000\n") }
+	install := func(name string) { rig.Write(t, dirs[name], "tilld", "#!/bin/sh\nexec sleep 1000\n", 0o700) }
 	for _, name := range []string{"a1", "b1", "w1"} {
 		dirs[name] = t.TempDir()
 		if name == "a1" {
@@ -60,7 +54,7 @@ func TestAStandbyThatLacksItsProgramIsNotGreen(t *testing.T) {
 	s.says(t, exitOK, "", "ok-to-stop", "a1")
 
 	t.Log("a member whose file has become unusable could not start again")
-	writeProgram(t, s.file, "cluster: [")
+	rig.Check(t, os.WriteFile(s.file, []byte("cluster: ["), 0o600))
 	s.says(t, exitRun, "it could not start again", "ok-to-stop", "b1")
 }
 
@@ -70,14 +64,12 @@ func TestAnApplyFailsIfNobodyMayBePromoted(t *testing.T) {
 	s.startPair(t)
 	s.await(t, "w1", "a pair", pair("a1", "b1", "normal"))
 	was, err := os.ReadFile(s.file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	next := write(t, strings.Replace(string(was), "groups:\n", `  db: {command: [sleep, "1000"], probe: {command: [echo, role=stopped promotable=false reason=empty]}}
 groups:
   - {name: db, members: [a1, b1], pair: {active: [db]}}
 `, 1))
-	status, stdout, stderr := gendac(t, "apply", "-f", next, "--wait", "5s", "--admin", s.running["w1"].Admin)
+	status, stdout, stderr := s.ask(t, "w1", "apply", "-f", next, "--wait", "5s")
 	if status == exitOK || strings.Contains(stdout, "is carried out") {
 		t.Errorf("status %d:\n%s%s", status, stdout, stderr)
 	}
@@ -93,7 +85,7 @@ func TestTwentyGroupsFenceAMachineOnce(t *testing.T) {
 		text += fmt.Sprintf("  - {name: g%d, on: [a1, b1], run: [daemon], fence_required: true, fence: [/usr/sbin/fence_dummy, --action=off, '--status-file=%s/${member}']}\n", i, dir)
 	}
 	s.redefine(t, "timing: {election: 2s, lease: 6s, start_after: 8s, settle: 1m}\n"+text)
-	writeProgram(t, filepath.Join(dir, "a1"), "on")
+	rig.Write(t, dir, "a1", "on", 0o600)
 	for _, name := range []string{"a1", "b1", "w1"} {
 		s.start(t, name, "--no-member-guard")
 	}
@@ -118,9 +110,9 @@ func TestTwentyGroupsFenceAMachineOnce(t *testing.T) {
 
 func TestAGuardOfAnotherVersionIsRefused(t *testing.T) {
 	t.Parallel()
-	s, stale := newSite(t, "safe"), filepath.Join(t.TempDir(), "guard")
+	s := newSite(t, "safe")
 	for script, want := range map[string]string{"exit 2": "it is an earlier version", "echo gendac v0.1.0": "it is gendac v0.1.0, and this program is"} {
-		writeProgram(t, stale, "#!/bin/sh\n"+script+"\n")
+		stale := rig.Write(t, t.TempDir(), "guard", "#!/bin/sh\n"+script+"\n", 0o700)
 		out, err := exec.Command(binary, "node", "-f", s.file, "--name", "a1", "--admin", rig.Addr(t), "--memory", "--guard", stale).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), want) {
 			t.Errorf("%s: %v: %s", script, err, out)
@@ -143,12 +135,6 @@ func TestAMemberWithItsStateStartsWhileConsulIsDown(t *testing.T) {
 	_ = s.running["b1"].Wait()
 	start("b1")
 	s.await(t, "b1", "a pair again", pair("a1", "b1", "normal"))
-	if err := agent.Restart(); err != nil {
-		t.Fatal(err)
-	}
-	for end := time.Now().Add(time.Minute); strings.Contains(s.must(t, "b1", "status", "--alarms"), "discovery:"); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("b1 has not joined Consul")
-		}
-	}
+	rig.Check(t, agent.Restart())
+	ample.Until(t, "b1 has joined Consul", func() bool { return !strings.Contains(s.must(t, "b1", "status", "--alarms"), "discovery:") })
 }

@@ -5,7 +5,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,15 +21,6 @@ import (
 
 // programVariable makes this test binary a member that has a dictionary of its own. It holds NAME, ADMIN and FILE.
 const programVariable = "GENDAC_TEST_PROGRAM"
-
-// init, because a member must not run under the test main, which builds the program and waits for tests.
-func init() {
-	if text := os.Getenv(programVariable); text != "" {
-		err := runProgram(strings.Fields(text))
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-}
 
 type idle struct{ app.Defaults }
 
@@ -62,18 +52,12 @@ func (s *site) startProgram(t *testing.T, name string) {
 	s.running[name] = &noderig.Member{Process: rig.Start(t, rig.Self(programVariable+"="+name+" "+addr+" "+s.file)), Admin: addr}
 }
 
-// group runs "gendac group" at a member of the site.
-func (s *site) group(t *testing.T, member string, args ...string) (status int, stdout, stderr string) {
-	t.Helper()
-	return gendac(t, append([]string{"group", args[0], "--admin", s.running[member].Admin}, args[1:]...)...)
-}
-
 // awaitOrders asks a member until it shows the dictionary as wanted.
 func (s *site) awaitOrders(t *testing.T, member, want string, check func(admin.RaftGroup) bool) (g admin.RaftGroup) {
 	t.Helper()
 	usual.Await(t, member+" shows "+want, func() (any, bool) {
 		g = admin.RaftGroup{}
-		status, stdout, stderr := s.group(t, member, "show", "orders", "--json")
+		status, stdout, stderr := s.ask(t, member, "group", "show", "orders", "--json")
 		return stdout + stderr, status == exitOK && json.Unmarshal([]byte(stdout), &g) == nil && check(g)
 	})
 	return g
@@ -103,7 +87,7 @@ func TestLeadersAreSeenAndMovedFromTheCommandLine(t *testing.T) {
 	for _, name := range all {
 		s.awaitOrders(t, name, "the new leader", func(g admin.RaftGroup) bool { return g.Leader == to && g.Role == roles[name] })
 		line := regexp.MustCompile(`(?m)^orders +` + roles[name] + ` +` + to + ` +\d+ +\d+ of \d+ +a1,b1,w1 +-$`)
-		status, stdout, _ := s.group(t, name, "list")
+		status, stdout, _ := s.ask(t, name, "group", "list")
 		if status != exitOK || !line.MatchString(stdout) || !strings.Contains(stdout, "\ngendac.cluster ") {
 			t.Errorf("%s lists\n%s", name, stdout)
 		}
@@ -113,7 +97,7 @@ func TestLeadersAreSeenAndMovedFromTheCommandLine(t *testing.T) {
 		exitNotFound: {"orders", "c1"},
 		exitConflict: {"orders", "w1"},
 	} {
-		if status, stdout, stderr := s.group(t, from, "transfer", args[0], "--to", args[1]); status != want {
+		if status, stdout, stderr := s.ask(t, from, "group", "transfer", args[0], "--to", args[1]); status != want {
 			t.Errorf("transfer of %s to %s: %d %q %q, want %d", args[0], args[1], status, stdout, stderr, want)
 		}
 	}
@@ -125,7 +109,7 @@ func TestLeadersAreSeenAndMovedFromTheCommandLine(t *testing.T) {
 func (s *site) transferWhenReady(t *testing.T, member, to string) (status int, stdout, stderr string) {
 	t.Helper()
 	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		status, stdout, stderr = s.group(t, member, "transfer", "orders", "--to", to)
+		status, stdout, stderr = s.ask(t, member, "group", "transfer", "orders", "--to", to)
 		if !strings.Contains(stderr, "behind, unreachable or without a lease") || time.Now().After(deadline) {
 			return status, stdout, stderr
 		}
@@ -140,7 +124,7 @@ func (s *site) cutOff(t *testing.T, left, leader string) {
 			p.Pause()
 		}
 	}
-	if status, stdout, stderr := s.group(t, left, "transfer", "orders", "--to", leader, "--timeout", "1s"); status != exitUncertain && status != exitNoLeader {
+	if status, stdout, stderr := s.ask(t, left, "group", "transfer", "orders", "--to", leader, "--timeout", "1s"); status != exitUncertain && status != exitNoLeader {
 		t.Errorf("transfer to a leader that is paused: %d %q %q", status, stdout, stderr)
 	} else {
 		t.Log(stderr)

@@ -5,7 +5,6 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
@@ -27,13 +26,11 @@ http {
 func newGuideSegment(t *testing.T) *segment {
 	t.Helper()
 	rig.Tool(t, "/usr/sbin/nginx", "nginx")
-	guide, err := os.ReadFile("../../../docs/guide-cluster.md")
-	found := regexp.MustCompile("(?s)(applications:\n  nginx:.*?)```.*?`(timing: .*?)`").FindStringSubmatch(string(guide))
-	if found == nil {
-		t.Fatalf("the guide lacks its daemon (%v)", err)
-	}
+	const guide = "../../../docs/guide-cluster.md"
+	daemon := rig.Find(t, guide, "(?s)(applications:\n  nginx:.*?)```")
+	timing := rig.Find(t, guide, "(?s)applications:\n  nginx:.*?```.*?`(timing: .*?)`")
 	here := strings.NewReplacer(`10.0.0.7/"`, `10.77.0.7:8080/"`, "10.0.0.7", "10.77.0.7", "nginx, -g", "nginx, -p, ., -c, nginx.conf, -g")
-	s := newSegment(t, here.Replace(found[1]+found[2]))
+	s := newSegment(t, here.Replace(daemon+timing))
 	rig.Write(t, s.dir, "nginx.conf", unprivilegedNginx, 0o644)
 	return s
 }
@@ -51,9 +48,7 @@ func TestTheDaemonOfTheGuideRuns(t *testing.T) {
 	}
 	s.start(t, "a1", "b1", "w1")
 	runsAnew("a1")
-	if err := syscall.Kill(-pid, syscall.SIGSTOP); err != nil { // with its workers
-		t.Fatal(err)
-	}
+	rig.Check(t, syscall.Kill(-pid, syscall.SIGSTOP)) // with its workers
 	runsAnew("a1")
 	killed := time.Now()
 	s.running["a1"].Kill()

@@ -125,21 +125,19 @@ func TestHAProxyFollowsTheActive(t *testing.T) {
 		}
 		asking.Wait()
 	}
-	s.signal(t, "a1", syscall.SIGSTOP)
+	s.running["a1"].Signal(syscall.SIGSTOP)
 	follows("pause", "b1")
-	s.signal(t, "a1", syscall.SIGCONT)
+	s.running["a1"].Signal(syscall.SIGCONT)
 	s.await(t, "w1", "a1 standing by", pair("b1", "a1", "failover(a1)"))
 	streams := map[string]io.ReadCloser{}
 	for name, front := range fronts {
 		settles(t, front, "b1")
 		resp, err := (&http.Client{Timeout: 25 * time.Second}).Get("http://" + front + "/stream") // less than HAProxy's own timeout
-		if err != nil {
-			t.Fatal(err)
-		}
+		rig.Check(t, err)
 		defer resp.Body.Close()
 		streams[name] = resp.Body
 	}
-	s.switchOver(t, "pair")
+	s.must(t, "w1", "switchover", "pair")
 	follows("switchover", "a1")
 	for name, stream := range streams {
 		if got, err := io.ReadAll(stream); string(got) != "b1" || os.IsTimeout(err) {
@@ -147,6 +145,6 @@ func TestHAProxyFollowsTheActive(t *testing.T) {
 		}
 	}
 	s.await(t, "w1", "b1 standing by", pair("a1", "b1", "takeover(b1)"))
-	s.signal(t, "a1", syscall.SIGKILL)
+	s.running["a1"].Signal(syscall.SIGKILL)
 	follows("kill", "b1")
 }

@@ -34,9 +34,7 @@ func TestAnyMemberNamesTheHotKey(t *testing.T) {
 	t.Parallel()
 	s, err := spec.Parse(fmt.Appendf(nil, `{cluster: hot, timing: {election: 2s, lease: 20s, start_after: 25s}, members: {a1: {addr: %q}, b1: {addr: %q}},
 applications: {gate: {}}, groups: [{name: gates, copies: 2, on: [b1], run: [gate]}]}`, rig.Addr(t), rig.Addr(t)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	var a1 *node.Node
@@ -45,38 +43,29 @@ applications: {gate: {}}, groups: [{name: gates, copies: 2, on: [b1], run: [gate
 		n, err := node.Start(node.Config{
 			Name: name, Spec: s, Apps: app.Registry{"gate": entity.App(props, entity.Config{Timeout: time.Hour})}, InMemory: true, Admin: "127.0.0.1:0",
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		rig.Check(t, err)
 		t.Cleanup(func() { _ = n.Stop(context.Background(), node.Force()) }) // the last of two has no majority
 		a1 = n
 	}
 	gates := entity.In("gates", a1.Active)
 	cast := func(key string, times int) {
 		for range times {
-			if err := gates.Cast(ctx, key, nil); err != nil {
-				t.Fatal(err)
-			}
+			rig.Check(t, gates.Cast(ctx, key, nil))
 		}
 	}
 	cast("bob", 3)
 	cast("ann\xff", 40)
-	until(t, func() string {
+	ample.Await(t, "the longest queues", func() (any, bool) {
 		status, stdout, stderr := gendac(t, "hot", "gates", "--admin", a1.Admin())
 		longest := regexp.MustCompile(`LONGEST QUEUE .*\n"ann\\xff" +gates/\d +b1 +[\d.]+ +39 .*\nbob +gates/\d +b1 +[\d.]+ +2 `)
-		if status != exitOK || !longest.MatchString(stdout) {
-			return stdout + stderr
-		}
-		return ""
+		return stdout + stderr, status == exitOK && longest.MatchString(stdout)
 	})
-	until(t, func() string {
+	ample.Await(t, "cyd is the busiest", func() (any, bool) {
 		cast("cyd", 20)
 		var got hotJSON
 		_, stdout, stderr := gendac(t, "hot", "--top", "1", "--json", "--admin", a1.Admin())
-		if json.Unmarshal([]byte(stdout), &got) != nil || len(got.Groups) != 1 || len(got.Groups[0].Busiest) != 1 || got.Groups[0].Busiest[0].Key != "cyd" {
-			return stdout + stderr
-		}
-		return ""
+		hasOneKey := json.Unmarshal([]byte(stdout), &got) == nil && len(got.Groups) == 1 && len(got.Groups[0].Busiest) == 1
+		return stdout + stderr, hasOneKey && got.Groups[0].Busiest[0].Key == "cyd"
 	})
 	for line, want := range map[string]string{"hot doors": `unknown group: "doors"`, "hot --top 21": "--top 21: want 1 to 20"} {
 		if status, _, stderr := gendac(t, append(strings.Fields(line), "--admin", a1.Admin())...); status == exitOK || !strings.Contains(stderr, want) {

@@ -11,35 +11,11 @@ import (
 
 const securityPage = "../../../docs/security.md"
 
-// A pageRun types the console blocks of a page into one shell, with free ports in place of the page's.
-type pageRun struct {
-	*shell
-	ports *portMap
-}
-
-func (p pageRun) follow(t *testing.T, page string) {
-	t.Helper()
-	p.take(t, consoleSteps(page))
-}
-
-func (p pageRun) take(t *testing.T, steps []consoleStep) {
-	t.Helper()
-	if len(steps) == 0 {
-		t.Fatal("the page has no commands")
-	}
-	for _, s := range steps {
-		command := p.ports.replace(t, s.command)
-		if got := waits.ReplaceAllString(p.ports.restore(p.run(t, command)), ""); !s.expects.MatchString(got) {
-			t.Fatalf("$ %s\nprinted:\n%s\nwant:\n%s", s.command, got, s.output)
-		}
-	}
-}
-
 // TestTheSecurityPagePrintsWhatItSays runs docs/security.md. Then it installs a member below a directory, with stand-ins for systemctl and
 // the user gendac, starts it with the installed settings, and asks it over TLS as an operator.
 func TestTheSecurityPagePrintsWhatItSays(t *testing.T) {
 	t.Parallel()
-	p := pageRun{startShell(t), newPortMap()}
+	p := startShell(t)
 	p.follow(t, readPage(t, securityPage))
 
 	rig.Write(t, p.dir, "bin/systemctl", "#!/bin/sh\necho systemctl \"$@\"\n", 0o600)
@@ -69,7 +45,7 @@ func TestTheSecurityPagePrintsWhatItSays(t *testing.T) {
 // TestTheScriptsOfInitFollowTheSpecification runs install and ask with stand-ins for the programs that they call. No member runs.
 func TestTheScriptsOfInitFollowTheSpecification(t *testing.T) {
 	t.Parallel()
-	p := pageRun{startShell(t), newPortMap()}
+	p := startShell(t)
 	rig.Write(t, p.dir, "bin/systemctl", "#!/bin/sh\n", 0o600)
 	rig.Write(t, p.dir, "bin/setcap", "#!/bin/sh\necho setcap \"$@\"\n", 0o600)
 	rig.Write(t, p.dir, "bin/install", "#!/bin/sh\nexec /usr/bin/install $(echo \"$@\" | sed 's/-[og] gendac//')\n", 0o600)
@@ -99,7 +75,7 @@ func TestTheScriptsOfInitFollowTheSpecification(t *testing.T) {
 // TestTLSIsTurnedOnInARunningCluster follows that section of docs/security.md.
 func TestTLSIsTurnedOnInARunningCluster(t *testing.T) {
 	t.Parallel()
-	p := pageRun{startShell(t), newPortMap()}
+	p := startShell(t)
 	p.follow(t, "```console"+strings.ReplaceAll(`
 		$ gendac init shop --member a1=127.0.0.1:7101,b1=127.0.0.1:7102 --witness w1=127.0.0.1:7103 -- sleep 1000 > /dev/null
 		$ at() { m=$1; shift; gendac "$@" --admin unix:shop/members/$m/admin.sock; }

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // TestAJournalIsReadAndTakenAgain: what a member's instance was told comes as lines for people, and as a file whose steps have the same outcome
@@ -19,9 +21,7 @@ func TestAJournalIsReadAndTakenAgain(t *testing.T) {
 	}
 	text := s.must(t, "a1", "journal", "--json")
 	file := filepath.Join(t.TempDir(), "journal.json")
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, os.WriteFile(file, []byte(text), 0o600))
 	if status, out, stderr := gendac(t, "replay", file); status != exitOK || !strings.HasSuffix(out, " steps: the same outcome\n") {
 		t.Errorf("replay: %d %s%s", status, out, stderr)
 	}
@@ -32,7 +32,7 @@ func TestAJournalIsReadAndTakenAgain(t *testing.T) {
 	if status, _, stderr := gendac(t, "replay", file); status != exitRun || !strings.Contains(stderr, "now it leads from") {
 		t.Errorf("replay of another outcome: %d %s", status, stderr)
 	}
-	if status, _, stderr := gendac(t, "journal", "pear", "--admin", s.running["a1"].Admin); status != exitNotFound {
+	if status, _, stderr := s.ask(t, "a1", "journal", "pear"); status != exitNotFound {
 		t.Errorf("the journal of an unknown group: %d %s", status, stderr)
 	}
 	if status, _, stderr := gendac(t, "replay", write(t, "")); status != exitUsage || !strings.Contains(stderr, "has no step") {

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/dictclient"
 	"github.com/gendac/gendac/gdict"
 )
@@ -45,19 +44,13 @@ func TestAClientsKeysGoWithItsProcess(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "fast")
 	s.startPair(t)
-	leader := ""
-	s.await(t, "w1", "led", func(st admin.Status) bool {
-		leader = st.Leader
-		return s.running[leader] != nil
-	})
+	leader := s.leader(t, "w1")
 	names := slices.DeleteFunc([]string{"a1", "b1", "w1"}, func(name string) bool { return name == leader })
 	asked := []string{s.running[leader].Admin, s.running[names[0]].Admin, s.running[names[1]].Admin}
 	holder := rig.Talk(t, rig.Self(holderOf+"="+strings.Join(asked, ",")))
 	holder.Line(ample.Within)
 	c, err := dictclient.New(dictclient.Config{Members: asked[1:]})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	defer c.Close()
 	w := c.Watch(holderKey)
 	defer w.Close()

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -16,14 +15,7 @@ import (
 func TestWhatAProcessWritesIsFollowedToItsNextMember(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "safe")
-	text, err := os.ReadFile(s.file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text = []byte(strings.Replace(string(text), "exec sleep", `echo "hello from $GENDAC_MEMBER"; exec sleep`, 1))
-	if err := os.WriteFile(s.file, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	s.edit(t, "exec sleep", `echo "hello from $GENDAC_MEMBER"; exec sleep`)
 	s.startPair(t)
 	s.await(t, s.leader(t, "w1"), "a1 active", pair("a1", "b1", "normal"))
 	follow := rig.Talk(t, exec.Command(binary, "logs", "pair", "--follow", "--admin", s.running["w1"].Admin))
@@ -34,9 +26,7 @@ func TestWhatAProcessWritesIsFollowedToItsNextMember(t *testing.T) {
 			}
 		}
 		if name == "a1" {
-			if status, _, stderr := gendac(t, "switchover", "pair", "--admin", s.running["w1"].Admin); status != exitOK {
-				t.Fatal(stderr)
-			}
+			s.must(t, "w1", "switchover", "pair")
 		}
 	}
 }
@@ -45,10 +35,7 @@ func TestWhatAProcessWritesIsFollowedToItsNextMember(t *testing.T) {
 func TestTheLastLinesOfACrashedUnitAreShown(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "safe")
-	text := strings.Replace(readPage(t, s.file), "exec sleep", `echo "no disk on $GENDAC_MEMBER"; exit 1; exec sleep`, 1)
-	if err := os.WriteFile(s.file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	s.edit(t, "exec sleep", `echo "no disk on $GENDAC_MEMBER"; exit 1; exec sleep`)
 	s.startPair(t)
 	at := s.running["w1"].Admin
 	s.await(t, s.leader(t, "w1"), "the crash on b1", func(admin.Status) bool {

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -23,11 +24,12 @@ import (
 // A rack is a pair and its witness, each on a machine with its own processes, mounts, /run and network: agents kill processes by name.
 // All have one directory as /mnt.
 type rack struct {
-	site
+	running map[string]*noderig.Member
 	t       *testing.T
 	network *netnstest.Network
 	dir     string
 	first   map[string]*rig.Process // process 1
+	pids    sync.Map                // the id of each process 1, for other goroutines
 }
 
 // rackPatience is for many shell scripts on a busy machine.
@@ -42,7 +44,7 @@ func newRack(t *testing.T, systemd bool, applications string) *rack {
 	t.Helper()
 	names := []string{"a1", "b1", "w1"}
 	n := rig.Network(t, names...)
-	r := &rack{site: site{running: map[string]*noderig.Member{}}, t: t, network: n, dir: t.TempDir(), first: map[string]*rig.Process{}}
+	r := &rack{running: map[string]*noderig.Member{}, t: t, network: n, dir: t.TempDir(), first: map[string]*rig.Process{}}
 	rig.Check(t, n.Segment())
 	rig.Run(t, "cp", binary, r.dir)
 	r.write("cluster.yaml", fmt.Sprintf("cluster: demo\ntiming: {election: 2s, lease: 8s, start_after: 12s, settle: 1m}\n"+
@@ -69,7 +71,8 @@ func (r *rack) boot(name string, systemd bool) {
 	first := exec.Command(argv[0], argv[1:]...)
 	first.SysProcAttr, first.Env = attr, rackEnv
 	r.first[name] = rig.Start(r.t, first)
-	r.until(name+" has its own files", func() error { // before that, a command would act on the real machine
+	r.pids.Store(name, first.Process.Pid)
+	rackWait.Succeeds(r.t, name+" has its own files", func() error { // before that, a command would act on the real machine
 		_, err := os.Stat(fmt.Sprintf("/proc/%d/root%s", first.Process.Pid, up))
 		return err
 	})
@@ -99,11 +102,6 @@ func (r *rack) sees(name, script, want string) {
 	})
 }
 
-func (r *rack) until(what string, try func() error) {
-	r.t.Helper()
-	rackWait.Succeeds(r.t, what, try)
-}
-
 // start starts members. The process id of each is in its /run/member. A shell stays between, since nsenter stops when its child does.
 func (r *rack) start(names ...string) {
 	r.t.Helper()
@@ -114,31 +112,21 @@ func (r *rack) start(names ...string) {
 	}
 }
 
-func (r *rack) status(what string, holds func(admin.Status) bool) {
+// plays waits until a member runs instances in a role. The name of a unit stands for its application of the same name.
+func (r *rack) plays(name, role string, instances ...string) {
 	r.t.Helper()
-	r.running["w1"].Await(r.t, rackWait, what, holds)
-}
-
-// plays waits until a member runs a unit in a role.
-func (r *rack) plays(name, role string, units ...string) {
-	r.t.Helper()
-	for _, unit := range units {
-		r.playsAs(name, role, unit, unit)
+	for _, instance := range instances {
+		if !strings.Contains(instance, "/") {
+			instance += "/" + instance
+		}
+		r.running["w1"].Await(r.t, rackWait, name+" is "+role+" for "+instance, func(s admin.Status) bool { return runsAs(s, instance, name, role) })
 	}
-}
-
-func (r *rack) playsAs(name, role, unit, application string) {
-	r.t.Helper()
-	r.status(name+" is "+role+" for "+unit, func(s admin.Status) bool {
-		i, _ := s.Instance(unit+"/"+application, name)
-		return i.Role == role && i.Phase == "running"
-	})
 }
 
 // complains waits until the status has an error with this text.
 func (r *rack) complains(text string) {
 	r.t.Helper()
-	r.status("the error "+text, func(s admin.Status) bool { return strings.Contains(fmt.Sprintf("%+v", s), text) })
+	r.running["w1"].Await(r.t, rackWait, "the error "+text, func(s admin.Status) bool { return strings.Contains(fmt.Sprintf("%+v", s), text) })
 }
 
 func (r *rack) switchOver(unit string) {

@@ -31,8 +31,7 @@ func TestMembersJoinByTheNameOfTheirCluster(t *testing.T) {
 	s.join(t, "w1", data, "--join", s.addrs["a1"]+","+s.addrs["b1"])
 	s.running["a1"] = noderig.Start(t, "a1", "-f", s.file, "--data", filepath.Join(data, "a1"))
 	s.await(t, "w1", "a1 active, normal", pair("a1", "b1", "normal"))
-	s.acts(t, "the first process", "normal ")
-	first := s.foundEpoch(t)
+	_, first := s.acts(t, "the first process", "normal ")
 
 	for name, p := range s.running {
 		usual.Succeeds(t, name+" keeps the specification", func() error {
@@ -41,9 +40,7 @@ func TestMembersJoinByTheNameOfTheirCluster(t *testing.T) {
 		})
 		p.Kill()
 	}
-	if err := os.Remove(s.file); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, os.Remove(s.file))
 	for name := range s.addrs {
 		s.join(t, name, data)
 	}

@@ -4,15 +4,12 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
-	"io/fs"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -32,6 +29,10 @@ const startWithin = 5 * time.Second
 func TestMain(m *testing.M) {
 	if members := os.Getenv(holderOf); members != "" {
 		fmt.Fprintln(os.Stderr, "the holder has ended:", holdLease(members))
+		os.Exit(exitRun)
+	}
+	if member := os.Getenv(programVariable); member != "" {
+		fmt.Fprintln(os.Stderr, runProgram(strings.Fields(member)))
 		os.Exit(exitRun)
 	}
 	if len(os.Args) == 3 && os.Args[1] == "answer" {
@@ -58,10 +59,8 @@ type site struct {
 
 func newSite(t *testing.T, failover string) *site {
 	t.Helper()
-	s := &site{diary: filepath.Join(t.TempDir(), "diary"), addrs: map[string]string{}, running: map[string]*noderig.Member{}}
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.addrs[name] = rig.Addr(t)
-	}
+	s := &site{diary: filepath.Join(t.TempDir(), "diary"), running: map[string]*noderig.Member{}}
+	s.addrs = map[string]string{"a1": rig.Addr(t), "b1": rig.Addr(t), "w1": rig.Addr(t)}
 	s.file = write(t, fmt.Sprintf(`cluster: demo
 members:
   a1: {addr: %q}
@@ -97,12 +96,55 @@ func (s *site) await(t *testing.T, asked, want string, check func(admin.Status) 
 	s.running[asked].Await(t, usual, want, check)
 }
 
+// edit changes the specification before the members start.
+func (s *site) edit(t *testing.T, from, to string) {
+	t.Helper()
+	s.file = write(t, strings.Replace(rig.Read(t, s.file), from, to, 1))
+}
+
+// ask runs a command at a member.
+func (s *site) ask(t *testing.T, name string, args ...string) (status int, stdout, stderr string) {
+	t.Helper()
+	return gendac(t, append(args, "--admin", s.running[name].Admin)...)
+}
+
+// must is ask for a command that has to succeed.
+func (s *site) must(t *testing.T, name string, args ...string) string {
+	t.Helper()
+	status, stdout, stderr := s.ask(t, name, args...)
+	if status != exitOK {
+		t.Fatalf("gendac %s at %s: %d %s%s", strings.Join(args, " "), name, status, stdout, stderr)
+	}
+	return stdout
+}
+
+// do runs a command line at the witness, and returns all its output.
+func (s *site) do(t *testing.T, line string) (status int, said string) {
+	t.Helper()
+	status, stdout, stderr := s.ask(t, "w1", strings.Fields(line)...)
+	return status, stdout + stderr
+}
+
+func (s *site) ready(t *testing.T, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		if said := s.must(t, name, "ready", "--wait", "60s"); said != name+": ready\n" {
+			t.Fatalf("ready: %q", said)
+		}
+	}
+}
+
+// runsAs says that an instance runs on a member in a role.
+func runsAs(s admin.Status, instance, member, role string) bool {
+	i, _ := s.Instance(instance, member)
+	return i.Role == role && i.Phase == "running"
+}
+
 // pair says that one member acts for a given reason and the other one stands by.
 func pair(active, standby, start string) func(admin.Status) bool {
 	return func(s admin.Status) bool {
 		a, _ := s.Instance("pair/daemon", active)
-		b, _ := s.Instance("pair/daemon", standby)
-		return s.Leader != "" && a.Role == "active" && a.Phase == "running" && a.Start == start && b.Role == "standby" && b.Phase == "running"
+		return s.Leader != "" && runsAs(s, "pair/daemon", active, "active") && a.Start == start && runsAs(s, "pair/daemon", standby, "standby")
 	}
 }
 
@@ -117,36 +159,22 @@ func (s *site) leader(t *testing.T, ask string) string {
 	return leader
 }
 
-// acts waits until the last process that found itself active has found in its environment why, and returns its id. A
-// process counts as running once it is there, which may be before it has written a word.
-func (s *site) acts(t *testing.T, who, why string) (pid int) {
-	t.Helper()
-	usual.Await(t, who+" finds "+why+" in its environment", func() (any, bool) {
-		var found string
-		found, pid = s.lastActive(t)
-		return found, strings.HasPrefix(found+" ", why)
-	})
-	return pid
-}
+// lastActive matches the diary's last whole line of an active process: why it has started, and then its epoch and its process id.
+var lastActive = regexp.MustCompile(`(?ms).*^active (\S* \S* )([^\n]*)\n`)
 
-// lastActive returns the diary's last line of an active process: why it started, and its process id.
-func (s *site) lastActive(t *testing.T) (why string, pid int) {
+// acts waits until the last process that found itself active has found in its environment why, and returns its id and its epoch. A
+// process counts as running once it is there, which may be before it has written a word.
+func (s *site) acts(t *testing.T, who, why string) (pid int, epoch int64) {
 	t.Helper()
-	text, err := os.ReadFile(s.diary)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		t.Fatal(err)
-	}
-	text = text[:bytes.LastIndexByte(text, '\n')+1]
-	for line := range strings.Lines(string(text)) {
-		if rest, ok := strings.CutPrefix(strings.TrimSpace(line), "active "); ok {
-			fields := strings.Fields(rest)
-			why = strings.Join(fields[:len(fields)-1], " ")
-			if _, err := fmt.Sscan(fields[len(fields)-1], &pid); err != nil {
-				t.Fatalf("%q: %v", line, err)
-			}
-		}
-	}
-	return why, pid
+	var last []string
+	usual.Await(t, who+" finds "+why+" in its environment", func() (any, bool) {
+		diary, err := os.ReadFile(s.diary)
+		last = lastActive.FindStringSubmatch(string(diary))
+		return []any{string(diary), err}, last != nil && strings.HasPrefix(last[1], why)
+	})
+	_, err := fmt.Sscan(last[2], &epoch, &pid)
+	rig.Check(t, err)
+	return pid, epoch
 }
 
 func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
@@ -156,8 +184,7 @@ func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
 		s.start(t, name)
 	}
 	s.await(t, s.leader(t, "w1"), "a1 active, normal", pair("a1", "b1", "normal"))
-	orphan := s.acts(t, "the first process", "normal ")
-	first := s.foundEpoch(t)
+	orphan, first := s.acts(t, "the first process", "normal ")
 	if above, below := begin.UnixMilli(), time.Now().UnixMilli()+1; first <= above || first > below {
 		t.Errorf("the first epoch is %d, want one that counts from the bootstrap, between %d and %d", first, above, below)
 	}
@@ -165,24 +192,23 @@ func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
 	delete(s.running, "a1")
 	s.start(t, "a1")
 	s.await(t, s.leader(t, "w1"), "b1 active, failover(a1)", pair("b1", "a1", "failover(a1)"))
-	s.acts(t, "the successor", "failover a1 ")
-	second := s.foundEpoch(t)
+	_, second := s.acts(t, "the successor", "failover a1 ")
 	if second <= first {
 		t.Errorf("epoch %d of the successor is not higher than %d", second, first)
 	}
 	gone(t, orphan, "the process of a member that was killed")
 
-	status, stdout, stderr := gendac(t, "switchover", "pair", "--admin", s.running["w1"].Admin)
+	status, stdout, stderr := s.ask(t, "w1", "switchover", "pair")
 	if status != exitOK || !strings.HasPrefix(stdout, "pair: a1 is active, takeover(b1), epoch ") {
 		t.Fatalf("switchover: %d %q %q", status, stdout, stderr)
 	}
 	s.await(t, s.leader(t, "w1"), "a1 active, takeover(b1)", pair("a1", "b1", "takeover(b1)"))
-	status, stdout, _ = gendac(t, "status", "--admin", s.running["w1"].Admin)
+	status, stdout, _ = s.ask(t, "w1", "status")
 	if status != exitOK || !strings.Contains(stdout, "pair/daemon") || !strings.Contains(stdout, "takeover(b1)") {
 		t.Errorf("status: %d\n%s", status, stdout)
 	}
 	view := filepath.Join(t.TempDir(), "view.json")
-	if status, _, stderr = gendac(t, "status", "--save", view, "--admin", s.running["w1"].Admin); status != exitOK {
+	if status, _, stderr = s.ask(t, "w1", "status", "--save", view); status != exitOK {
 		t.Errorf("status --save: %d %s", status, stderr)
 	}
 	status, stdout, stderr = gendac(t, "plan", "--saved", view, "--if", "kill a1")
@@ -190,8 +216,8 @@ func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
 		t.Errorf("plan --saved: %d %s%s", status, stdout, stderr)
 	}
 
-	last := s.acts(t, "the one that took over", "takeover b1 ")
-	if third := s.foundEpoch(t); third <= second {
+	last, third := s.acts(t, "the one that took over", "takeover b1 ")
+	if third <= second {
 		t.Errorf("epoch %d of the one that took over is not higher than %d", third, second)
 	}
 	for _, name := range []string{"a1", "b1"} {
@@ -206,25 +232,13 @@ func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
 	gone(t, last, "the process of a member that stopped")
 
 	// w1 is the last with the state, in memory: only a stop by force ends it.
-	if status, stdout, stderr := gendac(t, "stop", "--force", "--admin", s.running["w1"].Admin); status != exitOK {
+	if status, stdout, stderr := s.ask(t, "w1", "stop", "--force"); status != exitOK {
 		t.Errorf("stop --force of the last: %d %q %q", status, stdout, stderr)
 	}
 	if err := s.running["w1"].Wait(); err != nil {
 		t.Errorf("w1 after stop --force: %v\n%s", err, s.running["w1"].Log.String())
 	}
 	delete(s.running, "w1")
-}
-
-// foundEpoch returns the epoch that the last active process found in its environment.
-func (s *site) foundEpoch(t *testing.T) (epoch int64) {
-	t.Helper()
-	why, _ := s.lastActive(t)
-	fields := strings.Fields(why)
-	epoch, err := strconv.ParseInt(fields[len(fields)-1], 10, 64)
-	if err != nil {
-		t.Fatalf("%q: %v", why, err)
-	}
-	return epoch
 }
 
 // gone waits until a process has ended.
@@ -238,9 +252,7 @@ func TestAStartThatCannotWorkIsOneLineAndStatus1(t *testing.T) {
 	used := taken(t)
 	nobody := rig.Addr(t)
 	_, port, err := net.SplitHostPort(used)
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	for name, c := range map[string]struct {
 		args  []string
 		names string // what the line has to name

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -15,13 +14,7 @@ import (
 // TestAPauseEndsByItself at its time, though the member is killed that led and was active. Until then nothing starts where it has not been.
 func TestAPauseEndsByItself(t *testing.T) {
 	s := newSite(t, "fast")
-	text, err := os.ReadFile(s.file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(s.file, []byte(string(text)+"  - {name: solo, on: [a1, b1], run: [daemon]}\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	s.edit(t, "standby: [daemon]}}\n", "standby: [daemon]}}\n  - {name: solo, on: [a1, b1], run: [daemon]}\n")
 	s.startPair(t)
 	on := func(member string) func(admin.Status) bool {
 		return func(st admin.Status) bool {
@@ -30,9 +23,7 @@ func TestAPauseEndsByItself(t *testing.T) {
 		}
 	}
 	s.await(t, "w1", "active on a1", on("a1"))
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.ready(t, name)
-	}
+	s.ready(t, "a1", "b1", "w1")
 	s.must(t, "b1", "group", "transfer", "gendac.cluster", "--to", "a1")
 	s.must(t, "b1", "pause", "--until", "8s", "--reason", "rewiring")
 	wishes, err := (admin.Client{Addr: s.running["b1"].Admin}).Controls().Wishes(t.Context())
@@ -43,7 +34,7 @@ func TestAPauseEndsByItself(t *testing.T) {
 	delete(s.running, "a1")
 	paused := ""
 	s.await(t, "b1", "active on b1", func(st admin.Status) bool {
-		if _, why, _ := gendac(t, "why", "solo", "--admin", s.running["b1"].Admin); strings.Contains(why, "rewiring") {
+		if _, why, _ := s.ask(t, "b1", "why", "solo"); strings.Contains(why, "rewiring") {
 			paused = why
 		}
 		return on("b1")(st)

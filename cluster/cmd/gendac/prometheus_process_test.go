@@ -38,15 +38,6 @@ func TestPromtoolPassesEveryAlertRule(t *testing.T) {
 	}
 }
 
-// until calls wrong until it returns nothing.
-func until(t *testing.T, wrong func() string) {
-	t.Helper()
-	ample.Await(t, "nothing is wrong", func() (any, bool) {
-		what := wrong()
-		return what, what == ""
-	})
-}
-
 // A prometheus is the address of a real one. It has the shipped rules, which fire without their waits.
 type prometheus string
 

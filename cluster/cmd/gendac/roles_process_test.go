@@ -80,11 +80,6 @@ func (w twins) trusts(t *testing.T, standby string) {
 	ample.Until(t, "three probes of "+standby, func() bool { return len(w.read(standby+".probes")) >= before+3 })
 }
 
-func (w twins) do(t *testing.T, command string) {
-	t.Helper()
-	w.must(t, "w1", strings.Fields(command)...)
-}
-
 func (w twins) keeps(t *testing.T, member string, pid int) {
 	t.Helper()
 	if w.pid(member) != pid || syscall.Kill(pid, 0) != nil {
@@ -95,28 +90,26 @@ func (w twins) keeps(t *testing.T, member string, pid int) {
 func TestServicesChangeRolesWithoutARestart(t *testing.T) {
 	w := newTwins(t)
 	a, b := w.pid("a1"), w.pid("b1")
-	w.do(t, "switchover pair")
+	w.must(t, "w1", "switchover", "pair")
 	w.paired(t, "b1", "a1")
 
 	w.trusts(t, "a1")
-	w.signal(t, "b1", syscall.SIGSTOP)
+	w.running["b1"].Signal(syscall.SIGSTOP)
 	w.says(t, "a1.role", "active")
 	w.keeps(t, "a1", a)
 	w.keeps(t, "b1", b)
-	w.signal(t, "b1", syscall.SIGCONT)
+	w.running["b1"].Signal(syscall.SIGCONT)
 	w.paired(t, "a1", "b1")
 
 	w.trusts(t, "b1")
-	w.signal(t, "a1", syscall.SIGKILL)
+	w.running["a1"].Signal(syscall.SIGKILL)
 	w.says(t, "b1.role", "active")
 	gone(t, a, "of a dead member")
 }
 
 func TestAStandbyThatIsPromotedByHandIsDemoted(t *testing.T) {
 	w := newTwins(t)
-	if err := os.WriteFile(filepath.Join(w.dir, "b1.role"), []byte("active\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, os.WriteFile(filepath.Join(w.dir, "b1.role"), []byte("active\n"), 0o600))
 	w.says(t, "b1.role", "standby")
 	w.paired(t, "a1", "b1")
 	w.says(t, "a1.hooks", "promote")
@@ -125,17 +118,12 @@ func TestAStandbyThatIsPromotedByHandIsDemoted(t *testing.T) {
 func TestReplicasRunOnWithoutAMajority(t *testing.T) {
 	w := newTwins(t)
 	a, b := w.pid("a1"), w.pid("b1")
-	w.signal(t, "b1", syscall.SIGSTOP)
-	w.signal(t, "w1", syscall.SIGSTOP)
+	w.running["b1"].Signal(syscall.SIGSTOP)
+	w.running["w1"].Signal(syscall.SIGSTOP)
 	w.says(t, "a1.hooks", "promote demote")
-	w.signal(t, "b1", syscall.SIGCONT)
-	w.signal(t, "w1", syscall.SIGCONT)
-	until(t, func() string {
-		if w.read("a1.role") != "active" && w.read("b1.role") != "active" {
-			return "no active"
-		}
-		return ""
-	})
+	w.running["b1"].Signal(syscall.SIGCONT)
+	w.running["w1"].Signal(syscall.SIGCONT)
+	ample.Until(t, "an active", func() bool { return w.read("a1.role") == "active" || w.read("b1.role") == "active" })
 	w.keeps(t, "a1", a)
 	w.keeps(t, "b1", b)
 }
@@ -143,30 +131,25 @@ func TestReplicasRunOnWithoutAMajority(t *testing.T) {
 func TestAServiceInMaintenanceOutlivesItsMember(t *testing.T) {
 	w := newTwins(t)
 	a, b := w.pid("a1"), w.pid("b1")
-	w.do(t, "maintain pair")
+	w.must(t, "w1", "maintain", "pair")
 	for _, end := range []struct {
 		member string
 		signal syscall.Signal
 	}{{"b1", syscall.SIGTERM}, {"a1", syscall.SIGTERM}, {"a1", syscall.SIGKILL}} {
-		w.signal(t, end.member, end.signal)
+		w.running[end.member].Signal(end.signal)
 		_ = w.running[end.member].Wait()
 		w.start(t, end.member)
-		until(t, func() string {
-			if !strings.Contains(w.running[end.member].Log.String(), "process adopted") {
-				return end.member + " has adopted nothing"
-			}
-			return ""
-		})
-		w.do(t, "unmaintain pair")
+		ample.Until(t, end.member+" adopts its process", func() bool { return strings.Contains(w.running[end.member].Log.String(), "process adopted") })
+		w.must(t, "w1", "unmaintain", "pair")
 		w.paired(t, "a1", "b1")
-		w.do(t, "maintain pair")
+		w.must(t, "w1", "maintain", "pair")
 	}
 	w.keeps(t, "a1", a)
 	w.keeps(t, "b1", b)
 	w.says(t, "a1.hooks", "promote")
-	w.do(t, "unmaintain pair")
+	w.must(t, "w1", "unmaintain", "pair")
 	w.trusts(t, "b1")
-	w.signal(t, "a1", syscall.SIGSTOP)
+	w.running["a1"].Signal(syscall.SIGSTOP)
 	w.says(t, "b1.role", "active")
 	w.says(t, "a1.hooks", "promote demote")
 }

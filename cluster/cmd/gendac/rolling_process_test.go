@@ -18,28 +18,9 @@ func runningInMemory(t *testing.T) (*site, uint64) {
 	s := newSite(t, "safe")
 	s.startPair(t)
 	s.await(t, "a1", "acting", pair("a1", "b1", "normal"))
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.ready(t, name)
-	}
+	s.ready(t, "a1", "b1", "w1")
 	s.must(t, "a1", "dict", "put", "eur", "kept")
 	return s, s.epoch(t, "a1")
-}
-
-// must runs a command at a member, and wants it to succeed.
-func (s *site) must(t *testing.T, name string, args ...string) string {
-	t.Helper()
-	status, stdout, stderr := gendac(t, append(args, "--admin", s.running[name].Admin)...)
-	if status != exitOK {
-		t.Fatalf("gendac %s at %s: %d %s%s", strings.Join(args, " "), name, status, stdout, stderr)
-	}
-	return stdout
-}
-
-func (s *site) ready(t *testing.T, name string) {
-	t.Helper()
-	if said := s.must(t, name, "ready", "--wait", "60s"); said != name+": ready\n" {
-		t.Fatalf("ready: %q", said)
-	}
 }
 
 func (s *site) epoch(t *testing.T, name string) uint64 {
@@ -87,11 +68,11 @@ func TestTheLastMemberInMemoryIsToldAndEndsWhenForced(t *testing.T) {
 		s.must(t, name, "stop")
 		s.running[name].Exit(2 * time.Minute)
 	}
-	status, _, stderr := gendac(t, "stop", "--wait", "1s", "--admin", s.running["a1"].Admin)
+	status, _, stderr := s.ask(t, "a1", "stop", "--wait", "1s")
 	if status != exitConflict || !strings.Contains(stderr, "goes on running") || !strings.Contains(stderr, "b1 is away") {
 		t.Errorf("stop of the last one: %d %s", status, stderr)
 	}
-	if status, _, stderr := gendac(t, "ok-to-stop", "a1", "--admin", s.running["a1"].Admin); status != exitRun || !strings.Contains(stderr, "the majority") {
+	if status, _, stderr := s.ask(t, "a1", "ok-to-stop", "a1"); status != exitRun || !strings.Contains(stderr, "the majority") {
 		t.Errorf("ok-to-stop: %d %s", status, stderr)
 	}
 	if value := s.must(t, "a1", "dict", "get", "eur"); strings.TrimSpace(value) != "kept" {

@@ -9,13 +9,6 @@ import (
 	"testing"
 )
 
-// apply applies the file of the site, and returns the exit status and all output.
-func (s *site) apply(t *testing.T, flags ...string) (int, string) {
-	t.Helper()
-	status, stdout, stderr := gendac(t, append([]string{"apply", "-f", s.file, "--admin", s.running["w1"].Admin}, flags...)...)
-	return status, stdout + stderr
-}
-
 // awaitDiary waits until the diary has a text so many times, and returns it.
 func (s *site) awaitDiary(t *testing.T, text string, times int) (diary string) {
 	t.Helper()
@@ -34,7 +27,7 @@ func TestARolloutStopsAtTheFirstCrashAndIsRolledBack(t *testing.T) {
 	s.startPair(t)
 	s.awaitDiary(t, "active ", 4)
 	s.edit(t, `echo "$GENDAC_ROLE`, `sleep 1; exit 1; echo "$GENDAC_ROLE`)
-	status, said := s.apply(t, "--rollback")
+	status, said := s.do(t, "apply --rollback -f "+s.file)
 	if status == exitOK || !strings.Contains(said, "the rollout of version 2 has failed, and version 3 has rolled it back") {
 		t.Fatalf("exit status %d: %s", status, said)
 	}
@@ -60,7 +53,7 @@ func TestARenamedApplicationStartsAfterItsStop(t *testing.T) {
 		for i := 0; i < len(edits); i += 2 {
 			s.edit(t, edits[i], edits[i+1])
 		}
-		if status, said := s.apply(t); status != exitOK || !strings.Contains(said, "is carried out") {
+		if status, said := s.do(t, "apply -f "+s.file); status != exitOK || !strings.Contains(said, "is carried out") {
 			t.Fatalf("%q: exit status %d: %s", edits, status, said)
 		}
 	}

@@ -38,7 +38,7 @@ func newDirectory(t *testing.T) directory {
 
 func (d directory) startAll(t *testing.T, agent string) {
 	t.Helper()
-	flags := fromPage(t, "balancers.md", `gendac node -f cluster.yaml --name a1 (--consul.*):8080`)
+	flags := rig.Find(t, "../../../docs/balancers.md", `gendac node -f cluster.yaml --name a1 (--consul.*):8080`)
 	for port, name := range memberAtPort {
 		d.start(t, name, strings.Fields(fmt.Sprintf("--consul %s %s:%d,shard=:%[3]d", agent, flags, port))...)
 	}
@@ -81,29 +81,29 @@ func TestConsulsDNSFollowsTheActive(t *testing.T) {
 	d := newDirectory(t)
 	d.edit(t, "groups:\n", "  idle: {command: [sleep, '1000']}\ngroups:\n  - {name: shard, on: [[a1, b1]], each_member: [idle]}\n")
 	d.startAll(t, d.consul.Addr())
-	d.resolves(t, fromPage(t, "balancers.md", `dig .* (\S+)\.service\.consul SRV`), "a1")
+	d.resolves(t, rig.Find(t, "../../../docs/balancers.md", `dig .* (\S+)\.service\.consul SRV`), "a1")
 	d.resolves(t, "standby.pair", "b1")
 	d.resolves(t, "active-a1.shard", "a1")
 
-	d.signal(t, "a1", syscall.SIGSTOP)
+	d.running["a1"].Signal(syscall.SIGSTOP)
 	paused := d.resolves(t, "active-a1.shard")
 	d.resolves(t, "active.pair", "b1")
-	d.signal(t, "a1", syscall.SIGCONT)
+	d.running["a1"].Signal(syscall.SIGCONT)
 	d.resolves(t, "standby.pair", "a1")
-	d.acts(t, "the successor", "failover a1 ")
-	if got, want := d.activeEpoch(t), fmt.Sprint(d.foundEpoch(t)); got != want {
+	_, epoch := d.acts(t, "the successor", "failover a1 ")
+	if got, want := d.activeEpoch(t), fmt.Sprint(epoch); got != want {
 		t.Errorf("Consul has epoch %s, and the process has %s", got, want)
 	}
 
 	d.resolves(t, "active-b1.shard", "b1")
-	d.signal(t, "b1", syscall.SIGKILL)
+	d.running["b1"].Signal(syscall.SIGKILL)
 	killed := d.resolves(t, "active-b1.shard")
 	d.resolves(t, "active.pair", "a1")
 	if t.Logf("DNS named a paused member for %v, and a killed one for %v", paused, killed); max(paused, killed) > bound {
 		t.Errorf("want at most %v", bound)
 	}
 
-	d.signal(t, "w1", syscall.SIGKILL) // a1 still reaches Consul, and loses its lease
+	d.running["w1"].Signal(syscall.SIGKILL) // a1 still reaches Consul, and loses its lease
 	d.resolves(t, "active.pair")
 }
 
@@ -119,20 +119,16 @@ func TestUnitsMoveWithoutConsulAndTheMemberSaysSo(t *testing.T) {
 	if err != nil || slices.ContainsFunc(o.Alarms, func(a admin.Alarm) bool { return a.Name == "" && a.Since.IsZero() }) {
 		t.Errorf("an alarm does not say since when: %+v, %v", o.Alarms, err)
 	}
-	d.switchOver(t, "pair")
+	d.must(t, "w1", "switchover", "pair")
 	for range 2 { // the second time no role has changed, and Consul has forgotten them all
 		d.consul.Kill()
-		if err := d.consul.Restart(); err != nil {
-			t.Fatal(err)
-		}
+		rig.Check(t, d.consul.Restart())
 		d.resolves(t, "active.pair", "b1")
 		d.resolves(t, "standby.pair", "a1")
 		d.await(t, "b1", "no alarm", func(s admin.Status) bool { return !alarmed(s) })
 	}
-	d.signal(t, "b1", syscall.SIGTERM)
-	if err := d.running["b1"].Wait(); err != nil {
-		t.Fatal(err)
-	}
+	d.running["b1"].Signal(syscall.SIGTERM)
+	rig.Check(t, d.running["b1"].Wait())
 	if left := fetch("http://"+d.consul.Addr()+"/v1/agent/services", 20*time.Second); strings.Contains(left, ":b1:") || !strings.Contains(left, ":a1:") {
 		t.Errorf("after b1 has stopped: %s", left)
 	}
@@ -157,7 +153,7 @@ func TestASwitchoverWaitsAWhileForTheTagToGo(t *testing.T) {
 	d.startAll(t, slow.URL)
 	d.resolves(t, "active.pair", "a1")
 	began := time.Now()
-	d.switchOver(t, "pair")
+	d.must(t, "w1", "switchover", "pair")
 	d.resolves(t, "active.pair", "b1")
 	if after := registered.Load().Sub(began); after < 250*time.Millisecond {
 		t.Errorf("b1 was active after %v, while a1 had its tag", after)

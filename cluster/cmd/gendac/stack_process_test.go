@@ -5,7 +5,6 @@ package main
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -25,52 +24,34 @@ sleep 1000 & wait
 
 // guidesStack is the specification of the guide, with a directory for the disk. The agent kills nobody, so that the test says
 // when the mount is free.
-func guidesStack(t *testing.T) (page, applications string) {
+func guidesStack(t *testing.T) string {
 	t.Helper()
-	page = rig.Read(t, "../../../docs/stack.md")
-	block := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(page)[1]
-	return page, strings.NewReplacer(
+	return strings.NewReplacer(
 		"/dev/disk/by-label/data", "/mnt/disk", "fstype: ext4", "fstype: none, options: bind, force_unmount: false", "/srv/data", "/run/data",
 		"/usr/local/bin/", "/mnt/", "10.0.0.7", "10.77.0.7",
 		"]}\n  ip:", "], ready: {command: [sh, -c, 'tail -1 /run/data/acts | grep -q \"^$(hostname) starts\"']}}\n  ip:",
-	).Replace(block)
+	).Replace(rig.Find(t, "../../../docs/stack.md", "(?s)```yaml\n(.*?)```"))
 }
 
-// mounts watches from outside on which machines a directory is mounted.
-type mounts struct {
-	mu    sync.Mutex
-	first map[string]int // process 1, by machine
-}
-
-func (m *mounts) boots(r *rack, name string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.first[name] = r.first[name].Process.Pid
-}
-
-func (m *mounts) on(name string) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/mountinfo", m.first[name])) // a machine that is off has none
+// hasMount looks from outside whether a machine has /run/data.
+func (r *rack) hasMount(name string) bool {
+	pid, _ := r.pids.Load(name)
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/mountinfo", pid)) // a machine that is off has none
 	return strings.Contains(string(text), " /run/data ")
 }
 
 // neverBoth fails the test if a1 and b1 have /run/data at the same time.
-func neverBoth(r *rack) *mounts {
-	m := &mounts{first: map[string]int{}}
-	m.boots(r, "a1")
-	m.boots(r, "b1")
+func neverBoth(r *rack) {
 	var watching sync.WaitGroup
 	r.t.Cleanup(watching.Wait)
 	watching.Go(func() {
 		for ; r.t.Context().Err() == nil; time.Sleep(20 * time.Millisecond) {
-			if m.on("a1") && m.on("b1") && m.on("a1") {
+			if r.hasMount("a1") && r.hasMount("b1") && r.hasMount("a1") {
 				r.t.Error("both machines have the mount")
 				return
 			}
 		}
 	})
-	return m
 }
 
 // powerCycle ends everything on a machine without systemd, and boots it again.
@@ -79,13 +60,6 @@ func (r *rack) powerCycle(name string) {
 	r.first[name].Kill()
 	_ = r.running[name].Wait()
 	r.boot(name, false)
-}
-
-// serves waits until an instance is active on a member.
-func (r *rack) serves(name, instance string) {
-	r.t.Helper()
-	unit, application, _ := strings.Cut(instance, "/")
-	r.playsAs(name, "active", unit, application)
 }
 
 // sitsInMount keeps a machine's mount busy until the file is closed.
@@ -100,57 +74,51 @@ func (r *rack) sitsInMount(name string) *os.File {
 func TestTheGuidesStackNeverHasTwoHolders(t *testing.T) {
 	t.Parallel()
 	needAgents(t)
-	page, applications := guidesStack(t)
-	r := newRack(t, false, applications)
+	r := newRack(t, false, guidesStack(t))
 	r.write("ledgerd", ledgerd)
 	r.write("disk/acts", "")
-	m := neverBoth(r)
+	neverBoth(r)
 	r.start("a1", "b1", "w1")
-	r.serves("a1", "stack/ip")
+	r.plays("a1", "active", "stack/ip")
 
 	t.Log("switchover")
-	r.playsAs("b1", "standby", "stack", "ip")
-	if !strings.Contains(page, "`gendac switchover stack`") {
+	r.plays("b1", "standby", "stack/ip")
+	if !strings.Contains(rig.Read(t, "../../../docs/stack.md"), "`gendac switchover stack`") {
 		t.Error("the guide has another command")
 	}
 	r.switchOver("stack")
-	r.serves("b1", "stack/ip")
+	r.plays("b1", "active", "stack/ip")
 	if got := r.sh("w1", "echo $(cat /mnt/disk/acts)"); got != "a1 starts 0 a1 stops 0 b1 starts 0" {
 		t.Errorf("the disk has %q: the daemon must run within the mount, and the address within the daemon", got)
 	}
 
 	t.Log("a reboot")
 	r.powerCycle("b1")
-	m.boots(r, "b1")
 	r.start("b1")
-	r.serves("a1", "stack/ip")
+	r.plays("a1", "active", "stack/ip")
 
 	t.Log("a partition, while a shell sits in the mount until after start_after")
-	r.playsAs("b1", "standby", "stack", "ip")
+	r.plays("b1", "standby", "stack/ip")
 	shell := r.sitsInMount("a1")
-	if err := r.network.Isolate("a1"); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, r.network.Isolate("a1"))
 	r.complains("its stop may still be running")
-	if !m.on("a1") {
+	if !r.hasMount("a1") {
 		t.Error("the mount was free all along")
 	}
 	shell.Close()
-	r.serves("b1", "stack/ip")
-	if err := r.network.Heal(); err != nil {
-		t.Fatal(err)
-	}
+	r.plays("b1", "active", "stack/ip")
+	rig.Check(t, r.network.Heal())
 
 	t.Log("a busy mount")
-	r.playsAs("a1", "standby", "stack", "ip")
+	r.plays("a1", "standby", "stack/ip")
 	busy := r.sitsInMount("b1")
 	r.sh("w1", "/mnt/gendac move stack a1 --admin unix:/mnt/w1.sock --wait 1s || true")
 	r.complains("stop-failed")
-	if !m.on("b1") || m.on("a1") {
+	if !r.hasMount("b1") || r.hasMount("a1") {
 		t.Error("the mount has moved")
 	}
 	busy.Close()
-	r.serves("a1", "stack/ip")
+	r.plays("a1", "active", "stack/ip")
 }
 
 // The agent notes its actions, and behaves as files in /run say.
@@ -219,7 +187,7 @@ func TestAUnitIsStoppedOnlyWhenThatWasSeen(t *testing.T) {
 	for _, name := range []string{"a1", "b1"} {
 		r.sh(name, "mkdir /run/data; install -m 644 /mnt/units/* /etc/systemd/system; systemctl daemon-reload")
 	}
-	m := neverBoth(r)
+	neverBoth(r)
 	r.start("a1", "b1", "w1")
 	r.plays("a1", "active", "disk", "db", "web")
 	r.plays("b1", "standby", "disk", "db", "web")
@@ -235,16 +203,14 @@ func TestAUnitIsStoppedOnlyWhenThatWasSeen(t *testing.T) {
 	r.complains("disk.service: ExecStop= has exited with status 32")
 	r.sh("a1", "systemctl daemon-reload")
 	r.complains("disk.service: ExecStop= has not succeeded")
-	if m.on("b1") {
+	if r.hasMount("b1") {
 		t.Error("the unit has moved")
 	}
 	r.sh("a1", "pkill -f '^sleep 999'; until umount /run/data; do sleep 0.1; done; systemctl reset-failed disk")
 	r.plays("b1", "active", "disk")
 
 	t.Log("a member without a lease ends a unit that something else has started")
-	if err := r.network.Isolate("a1"); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, r.network.Isolate("a1"))
 	r.plays("b1", "active", "web")
 	r.sh("a1", "! systemctl is-active web; systemctl start web")
 	r.sees("a1", "systemctl is-active web", "^(inactive|failed)$")
@@ -261,9 +227,7 @@ func TestAShutdownWaitsForTheHandover(t *testing.T) {
 	r.write("units/gendac.service", "[Service]\nType=notify\nEnvironment=GENDAC_CGROUP=off\nKillMode=process\nTimeoutStopSec=4s\n"+
 		"ExecStart=/mnt/gendac node -f /mnt/cluster.yaml --name a1 --admin unix:/mnt/a1.sock --data /run/a1\n"+
 		"ExecStop=/bin/sh -c 'sleep 2; systemctl is-active db >>/mnt/acts'\nExecStopPost=/bin/sh -c 'echo $SERVICE_RESULT >/mnt/result'\n")
-	for _, name := range []string{"a1", "b1"} {
-		r.sh(name, "install -m 644 /mnt/units/* /etc/systemd/system; systemctl daemon-reload")
-	}
+	r.installUnits()
 	r.start("b1", "w1")
 	r.sh("a1", "systemctl start gendac")
 	r.plays("a1", "active", "db")

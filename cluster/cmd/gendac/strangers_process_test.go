@@ -94,9 +94,7 @@ func TestManyLargeRequestsCostLittle(t *testing.T) {
 func TestTheSoftLimitOfDescriptorsIsRaised(t *testing.T) {
 	h := settle(t, "ulimit -Sn 64; ulimit -Hn 512;")
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/limits", h.Cmd.Process.Pid))
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	for line := range strings.Lines(string(text)) {
 		var soft, hard int
 		if n, _ := fmt.Sscanf(line, "Max open files %d %d", &soft, &hard); n == 2 && (soft < 511 || hard != 512) {
@@ -129,9 +127,7 @@ func TestIdleConnectionsLeaveTheDiskItsDescriptors(t *testing.T) {
 		}
 	}
 	entries, err := os.ReadDir(fmt.Sprintf("/proc/%d/fd", h.Cmd.Process.Pid))
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	t.Logf("%d descriptors are in use", len(entries))
 	if now := h.acted(t); now != epoch {
 		t.Errorf("epoch %d became %d", epoch, now)

@@ -48,7 +48,8 @@ func TestAlertsFireInARealPrometheus(t *testing.T) {
 	}
 	p.finds(t, `sum(gendac_group_active) == 1 and sum(gendac_group_standby) == 1 and sum(gendac_has_leader) == 3 and count(gendac_peer_clock_skew_seconds) == 2`)
 	p.fires(t, "")
-	_ = syscall.Kill(s.acts(t, "the first process", ""), syscall.SIGKILL)
+	first, _ := s.acts(t, "the first process", "")
+	_ = syscall.Kill(first, syscall.SIGKILL)
 	p.finds(t, `sum(gendac_restarts_total{group="pair"}) == 1`)
 
 	twin := newSite(t, "safe") // a second cluster of the same name
@@ -119,14 +120,11 @@ func (c *collector) traced(t *testing.T, s *site, to, want string) (id string, l
 		return st.Groups[0].Active == to && st.Groups[0].Phase == "running"
 	})
 	var spans []*tracepb.Span
-	until(t, func() string {
+	ample.Await(t, "the root of trace "+id, func() (any, bool) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		spans = slices.DeleteFunc(slices.Clone(c.spans), func(s *tracepb.Span) bool { return fmt.Sprintf("%x", s.GetTraceId()) != id })
-		if len(spans) == 0 || len(spans[len(spans)-1].GetParentSpanId()) > 0 {
-			return fmt.Sprintf("trace %s has no root among %v", id, c.spans)
-		}
-		return ""
+		return c.spans, len(spans) > 0 && len(spans[len(spans)-1].GetParentSpanId()) == 0
 	})
 	root := spans[len(spans)-1]
 	names, at := root.GetName()+":", root.GetStartTimeUnixNano()

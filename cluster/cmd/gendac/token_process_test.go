@@ -11,16 +11,14 @@ import (
 func TestATokenIsGoodAtEveryMember(t *testing.T) {
 	s := newSite(t, "fast")
 	s.startPair(t)
-	for _, name := range []string{"a1", "b1", "w1"} {
-		s.ready(t, name)
-	}
+	s.ready(t, "a1", "b1", "w1")
 	secret := strings.TrimSpace(s.must(t, "a1", "token", "create", "screen", "--access", "viewer"))
 	if all := s.must(t, "a1", "token", "list"); !strings.Contains(all, "screen  viewer") || strings.Contains(all, secret) {
 		t.Errorf("the list: %s", all)
 	}
 	t.Setenv("GENDAC_TOKEN", secret)
 	s.must(t, "a1", "status")
-	if status, _, stderr := gendac(t, "pause", "--admin", s.running["a1"].Admin); status != exitRun || !strings.Contains(stderr, "token screen has viewer access") {
+	if status, _, stderr := s.ask(t, "a1", "pause"); status != exitRun || !strings.Contains(stderr, "token screen has viewer access") {
 		t.Errorf("an order of a viewer: %d %s", status, stderr)
 	}
 	t.Setenv("GENDAC_TOKEN", "")
@@ -29,7 +27,7 @@ func TestATokenIsGoodAtEveryMember(t *testing.T) {
 	}
 	s.told(t, "a1", "b1 ", "Tokens/Revoke screen", "ok") // a1 has heard of everything before, too
 	t.Setenv("GENDAC_TOKEN", secret)
-	if status, _, stderr := gendac(t, "status", "--admin", s.running["a1"].Admin); status != exitRun || !strings.Contains(stderr, "a token is needed") {
+	if status, _, stderr := s.ask(t, "a1", "status"); status != exitRun || !strings.Contains(stderr, "a token is needed") {
 		t.Errorf("after it was revoked: %d %s", status, stderr)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/cookiejar"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -20,9 +19,7 @@ import (
 func TestTheLinkLeadsToWhatAProcessHasWritten(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "safe")
-	text, err := os.ReadFile(s.file)
-	rig.Check(t, err)
-	rig.Check(t, os.WriteFile(s.file, []byte(strings.Replace(string(text), "exec sleep", `echo "<b>$GENDAC_MEMBER"; exec sleep`, 1)), 0o600))
+	s.edit(t, "exec sleep", `echo "<b>$GENDAC_MEMBER"; exec sleep`)
 	s.startPair(t)
 	s.await(t, s.leader(t, "w1"), "a1 active", pair("a1", "b1", "normal"))
 	link := rig.Talk(t, exec.Command(binary, "ui", "--admin", s.running["w1"].Admin)).Line(time.Minute)

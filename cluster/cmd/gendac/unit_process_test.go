@@ -31,9 +31,7 @@ func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
 `+pairsOf("till")+"  - {name: broken, on: [a1], run: [broken]}\n  - {name: absent, on: [a1], run: [absent]}\n")
 	r.write("units/till@.service", tillUnit)
 	r.write("units/broken.service", "[Service]\nType=notify\nExecStart=/bin/false\n")
-	for _, name := range []string{"a1", "b1"} {
-		r.sh(name, "install -m 644 /mnt/units/* /etc/systemd/system; systemctl daemon-reload")
-	}
+	r.installUnits()
 	const (
 		look    = "echo $(systemctl is-active till@1) $(pgrep -cf '^sleep 4321')"
 		stopped = "^(inactive|failed) 0$"

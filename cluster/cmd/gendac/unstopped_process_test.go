@@ -49,12 +49,6 @@ func (m mounted) want(t *testing.T, members string) {
 	}
 }
 
-func (m mounted) do(t *testing.T, command string) (status int, said string) {
-	t.Helper()
-	status, stdout, stderr := gendac(t, append(strings.Fields(command), "--admin", m.running["w1"].Admin)...)
-	return status, stdout + stderr
-}
-
 // alarm waits for one, and returns what the pattern's parenthesis matches.
 func (m mounted) alarm(t *testing.T, pattern string) string {
 	t.Helper()
@@ -104,7 +98,7 @@ func TestAFailedStopHoldsTheUnit(t *testing.T) {
 	t.Run("beyond the death of its member", func(t *testing.T) {
 		m := newMounted(t, "", "")
 		command := m.stuck(t)
-		m.signal(t, "a1", syscall.SIGKILL)
+		m.running["a1"].Signal(syscall.SIGKILL)
 		time.Sleep(3500 * time.Millisecond) // beyond the lease
 		m.want(t, "a1")
 		if status, said := m.do(t, command); status != exitOK {
@@ -120,7 +114,7 @@ func TestAFailedStopHoldsTheUnit(t *testing.T) {
 	})
 	t.Run("unless it says continue", func(t *testing.T) {
 		m := newMounted(t, "on_stop_failure: continue", "")
-		m.switchOver(t, "pair")
+		m.must(t, "w1", "switchover", "pair")
 		m.want(t, "a1 b1")
 	})
 }
@@ -128,7 +122,7 @@ func TestAFailedStopHoldsTheUnit(t *testing.T) {
 // The first run of the fence hangs. Its timeout and the pause before the second run outlast the lease.
 func TestARequiredFenceIsRetriedUntilItSucceeds(t *testing.T) {
 	m := newMounted(t, "", `, fence_required: true, fence_timeout: 1s, fence: [sh, -c, 'cd DIR; mkdir tried && sleep 100; rm a1.mount']`)
-	m.signal(t, "a1", syscall.SIGSTOP)
+	m.running["a1"].Signal(syscall.SIGSTOP)
 	m.alarm(t, `(fence-failed).*fence-required|fence-required.*fence-failed`)
 	m.acts(t, "the successor", "failover a1 ")
 	m.want(t, "b1")

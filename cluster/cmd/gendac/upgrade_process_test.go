@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -45,7 +46,7 @@ func TestTheDocumentedUpgradeLosesNothing(t *testing.T) {
 	}
 	stored := keepStoring(t, members)
 
-	rig.Write(t, sh.dir, "upgrade.sh", documented(t, operating, "## Upgrading"), 0o600)
+	rig.Write(t, sh.dir, "upgrade.sh", rig.Find(t, operating, "(?s)\n## Upgrading\n.*?```sh\n(.*?)```"), 0o600)
 	begin := time.Now()
 	if said := sh.run(t, "bash upgrade.sh"); strings.Contains(said, "exit status") {
 		t.Fatalf("the script has failed:\n%s\n%s", said, sh.run(t, "gendac status"))
@@ -102,10 +103,9 @@ for m in m1 m2 m3 m4 m5; do ssh $m gendac ready --wait 60s && gendac ok-to-stop 
 // keepStoring stores one key after the other by way of all members, until the result is called, which returns the keys that were acknowledged.
 func keepStoring(t *testing.T, members map[string]admin.Client) func() []string {
 	ctx, cancel := context.WithCancel(t.Context())
-	t.Cleanup(cancel)
-	done := make(chan []string, 1)
-	go func() {
-		var stored []string
+	var stored []string
+	var storing sync.WaitGroup
+	storing.Go(func() {
 		for i := 0; ctx.Err() == nil; i++ {
 			key := fmt.Sprintf("sale/%d", i)
 			each, end := context.WithTimeout(ctx, time.Second)
@@ -115,11 +115,10 @@ func keepStoring(t *testing.T, members map[string]admin.Client) func() []string 
 			end()
 			time.Sleep(5 * time.Millisecond) // about what a busy till does
 		}
-		done <- stored
-	}()
+	})
 	return func() []string {
 		cancel()
-		stored := <-done
+		storing.Wait()
 		t.Logf("%d writes were acknowledged", len(stored))
 		if len(stored) == 0 {
 			t.Error("no write was acknowledged")

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"context"
 	bits "encoding/binary"
 	"fmt"
 	"io"
@@ -21,45 +22,32 @@ import (
 
 // A client is another machine at the same switch. It connects to the addresses again and again, and asks who has the first one.
 type client struct {
-	at      []string // host:port
-	stopped chan struct{}
+	at []string // host:port
 
 	mu      sync.Mutex
 	reached map[string][]string // members that answered at an address, without repetitions
 	last    time.Time           // of the latest answer at the first address
 	outage  time.Duration       // the longest time without one
 	both    [][]string          // those that said at once that they have the first address
-	err     error
 }
 
 func newClient(t *testing.T, n *netnstest.Network, at ...string) *client {
 	t.Helper()
-	c := &client{at: at, stopped: make(chan struct{}), reached: map[string][]string{}}
+	c := &client{at: at, reached: map[string][]string{}}
 	var running sync.WaitGroup
-	for _, f := range []func() error{c.connect, c.ask} {
+	for _, f := range []func(context.Context) error{c.connect, c.ask} {
 		running.Go(func() {
-			if err := n.AtJudge(f); err != nil {
-				c.mu.Lock()
-				c.err = err
-				c.mu.Unlock()
+			if err := n.AtJudge(func() error { return f(t.Context()) }); err != nil {
+				t.Error(err)
 			}
 		})
 	}
-	t.Cleanup(func() { close(c.stopped); running.Wait() })
+	t.Cleanup(running.Wait)
 	return c
 }
 
-func (c *client) goesOn(pause time.Duration) bool {
-	select {
-	case <-c.stopped:
-		return false
-	case <-time.After(pause):
-		return true
-	}
-}
-
-func (c *client) connect() error {
-	for c.goesOn(2 * time.Millisecond) {
+func (c *client) connect(ctx context.Context) error {
+	for ; ctx.Err() == nil; time.Sleep(2 * time.Millisecond) {
 		for i, at := range c.at {
 			conn, err := net.DialTimeout("tcp", at, 50*time.Millisecond)
 			if err != nil {
@@ -88,7 +76,7 @@ func (c *client) connect() error {
 }
 
 // ask sends an ARP request every few milliseconds, and notes when two machines answer one.
-func (c *client) ask() error {
+func (c *client) ask(ctx context.Context) error {
 	device, err := net.InterfaceByName(netnstest.SegmentDevice)
 	if err != nil {
 		return err
@@ -102,14 +90,12 @@ func (c *client) ask() error {
 	wanted := netip.MustParseAddrPort(c.at[0]).Addr().As4()
 	request := slices.Concat([]byte{0, 1, 8, 0, 6, 4, 0, 1}, device.HardwareAddr, []byte{10, 77, 0, 254}, make([]byte, 6), wanted[:])
 	all := &unix.SockaddrLinklayer{Protocol: arp, Ifindex: device.Index, Halen: 6, Addr: [8]byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff}}
-	for c.goesOn(0) {
+	for ctx.Err() == nil {
 		claimed(socket, wanted) // what came too late for the last question
 		if err := unix.Sendto(socket, request, 0, all); err != nil {
 			return err
 		}
-		if !c.goesOn(4 * time.Millisecond) {
-			return nil
-		}
+		time.Sleep(4 * time.Millisecond)
 		if owners := claimed(socket, wanted); len(owners) > 1 {
 			c.mu.Lock()
 			c.both = append(c.both, owners)
@@ -141,7 +127,6 @@ func (c *client) await(t *testing.T, member string) (outage time.Duration) {
 	rig.Patience{Within: 30 * time.Second, Every: 5 * time.Millisecond}.Await(t, member+" is reached", func() (any, bool) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		rig.Check(t, c.err)
 		for _, at := range c.at {
 			if so := c.reached[at]; len(so) == 0 || so[len(so)-1] != member {
 				return fmt.Sprint(c.reached), false

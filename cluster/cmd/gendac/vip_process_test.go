@@ -31,16 +31,12 @@ func newSegment(t *testing.T, applications string) *segment {
 	n := rig.Network(t, names...)
 	rig.Check(t, n.Segment())
 	s := &segment{site: site{running: map[string]*noderig.Member{}}, Network: n, dir: t.TempDir()}
-	for _, command := range [][]string{ // nobody can get to where these are
-		{"cp", binary, filepath.Join(s.dir, "gendac")},
-		{"cp", binary, filepath.Join(s.dir, "guard")},
-		{"cp", rig.Self().Path, filepath.Join(s.dir, "answer")},
-		{"setcap", "cap_net_admin,cap_net_raw+ep", filepath.Join(s.dir, "guard")},
-		{"chmod", "755", filepath.Dir(s.dir)},
-		{"chmod", "777", s.dir},
-	} {
-		rig.Run(t, command...)
-	}
+	rig.Run(t, "cp", binary, filepath.Join(s.dir, "gendac")) // nobody can get to where these are
+	rig.Run(t, "cp", binary, filepath.Join(s.dir, "guard"))
+	rig.Run(t, "cp", rig.Self().Path, filepath.Join(s.dir, "answer"))
+	rig.Run(t, "setcap", "cap_net_admin,cap_net_raw+ep", filepath.Join(s.dir, "guard"))
+	rig.Run(t, "chmod", "755", filepath.Dir(s.dir))
+	rig.Run(t, "chmod", "777", s.dir)
 	text := fmt.Sprintf("cluster: demo\nmembers: {a1: {addr: %q}, b1: {addr: %q}, w1: {addr: %q, witness: true}}\n%s",
 		n.Addr("a1"), n.Addr("b1"), n.Addr("w1"), applications)
 	s.file = rig.Write(t, s.dir, "cluster.yaml", text, 0o644)
@@ -59,16 +55,6 @@ func (s *segment) start(t *testing.T, names ...string) {
 	}
 }
 
-func (s *site) switchOver(t *testing.T, unit string) {
-	t.Helper()
-	s.must(t, "w1", "switchover", unit)
-}
-
-func (s *site) signal(t *testing.T, name string, signal syscall.Signal) {
-	t.Helper()
-	s.running[name].Signal(signal)
-}
-
 // has says whether a member's machine has an address.
 func (s *segment) has(t *testing.T, name, address string) bool {
 	t.Helper()
@@ -77,10 +63,7 @@ func (s *segment) has(t *testing.T, name, address string) bool {
 
 // standsBy says that a member is the standby of an active one.
 func standsBy(name string) func(admin.Status) bool {
-	return func(s admin.Status) bool {
-		i, _ := s.Instance("web/web", name)
-		return s.Leader != "" && i.Role == "standby" && i.Phase == "running"
-	}
+	return func(s admin.Status) bool { return s.Leader != "" && runsAs(s, "web/web", name, "standby") }
 }
 
 func TestAnAddressIsOnOneMachineAtATime(t *testing.T) {
@@ -95,12 +78,12 @@ groups:
 	c.await(t, "a1")
 	s.await(t, "w1", "b1 standing by", standsBy("b1"))
 
-	s.signal(t, "a1", syscall.SIGSTOP)
+	s.running["a1"].Signal(syscall.SIGSTOP)
 	t.Logf("a1 paused: nobody answered for %v", c.await(t, "b1"))
-	s.signal(t, "a1", syscall.SIGCONT)
+	s.running["a1"].Signal(syscall.SIGCONT)
 	s.await(t, "w1", "a1 standing by", standsBy("a1"))
 
-	s.switchOver(t, "web")
+	s.must(t, "w1", "switchover", "web")
 	t.Logf("switchover: nobody answered for %v", c.await(t, "a1"))
 	s.await(t, "w1", "b1 standing by", standsBy("b1"))
 
@@ -129,7 +112,7 @@ func (s *segment) killAll(t *testing.T, name string) {
 	if len(guards) == 0 {
 		t.Fatalf("%s has no guards", name)
 	}
-	s.signal(t, name, syscall.SIGKILL)
+	s.running[name].Signal(syscall.SIGKILL)
 	for _, pid := range guards {
 		_ = syscall.Kill(pid, syscall.SIGKILL)
 	}
