@@ -6,11 +6,11 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/gendac/gendac/actors/app/fence"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // The lower half of this epoch is negative as a 32-bit key, and the next epoch differs in both halves.
@@ -50,9 +50,7 @@ func admitWithin(t *testing.T, s fence.SQL, limit time.Duration, epoch uint64) e
 // busy has a former active whose session is never idle. The server runs a long statement to its end even if the client was killed.
 func busy(t *testing.T, s fence.SQL, query string) {
 	former, otherUnit := hold(t, s, "billing", highEpoch, query), hold(t, s, "shipping", 1, `SELECT 1`)
-	if err := admitWithin(t, s, 30*time.Second, highEpoch+1); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, admitWithin(t, s, 30*time.Second, highEpoch+1))
 	if former() == nil {
 		t.Error("the former active has committed")
 	}
@@ -68,25 +66,13 @@ func onlyOlderEpochsAreTerminated(t *testing.T, s fence.SQL) {
 			t.Errorf("epoch %d did not wait: %v", epoch, err)
 		}
 	}
-	if err := active(); err != nil {
-		t.Error(err)
-	}
+	wantError(t, active(), nil, "")
 }
 
 func createAtOnce(t *testing.T, s fence.SQL) {
 	for range 20 {
-		if _, err := s.DB.ExecContext(t.Context(), `DROP TABLE gendac_fence`); err != nil {
-			t.Fatal(err)
-		}
-		var members sync.WaitGroup
-		for range 3 {
-			members.Go(func() {
-				if err := s.CreateTable(t.Context()); err != nil {
-					t.Error(err)
-				}
-			})
-		}
-		members.Wait()
+		execute(t, s.DB, `DROP TABLE gendac_fence`)
+		atOnce(3, func(int) { wantError(t, s.CreateTable(t.Context()), nil, "") })
 	}
 }
 

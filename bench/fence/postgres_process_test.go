@@ -6,13 +6,12 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"os/user"
 	"path/filepath"
-	"runtime"
 	"strconv"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -20,6 +19,7 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/gendac/gendac/actors/app/fence"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 func TestPostgres(t *testing.T) {
@@ -83,60 +83,33 @@ func startPostgres(t *testing.T) (source string) {
 // the goroutine of t.
 func startCrashablePostgres(t *testing.T) (source string, crash func(whileDown func())) {
 	t.Helper()
-	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/postgres")
-	if err != nil || len(found) == 0 {
-		const missing = "no PostgreSQL in /usr/lib/postgresql; Debian: apt-get install postgresql"
-		if os.Getenv("CI") == "true" {
-			t.Fatal(missing)
-		}
-		t.Skip(missing)
+	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/postgres")
+	if len(found) == 0 {
+		rig.Need(t, "the package postgresql", fs.ErrNotExist)
 	}
-	postgres := found[len(found)-1]
-	dir, err := os.MkdirTemp("", "fence") // that of the test would be too long for a socket
-	if err != nil {
-		t.Fatal(err)
+	dir := rig.Must(os.MkdirTemp("", "fence")) // that of the test would be too long for a socket
+	t.Cleanup(func() { rig.Check(t, os.RemoveAll(dir)) })
+	var owner *syscall.Credential
+	if os.Getuid() == 0 { // PostgreSQL refuses to run as root
+		owner = unprivileged(t, dir)
 	}
-	t.Cleanup(func() {
-		if err := os.RemoveAll(dir); err != nil {
-			t.Error(err)
-		}
-	})
-	process := &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} // nothing outlives a test that was killed
-	if os.Getuid() == 0 {                                       // PostgreSQL refuses to run as root
-		process.Credential = unprivileged(t, dir)
+	command := func(program string, args ...string) *exec.Cmd {
+		cmd := exec.Command(filepath.Join(filepath.Dir(found[len(found)-1]), program), args...)
+		cmd.Dir, cmd.SysProcAttr = dir, &syscall.SysProcAttr{Credential: owner}
+		return cmd
 	}
-	data := filepath.Join(dir, "data")
-	// Linux ties the life of a child to the thread that started it.
-	runtime.LockOSThread()
-	t.Cleanup(runtime.UnlockOSThread)
-	initdb := exec.Command(filepath.Join(filepath.Dir(postgres), "initdb"), "-D", data, "-U", "fence", "-A", "trust", "-N", "--locale=C", "-E", "UTF8")
-	initdb.Dir, initdb.SysProcAttr = dir, process
-	if out, err := initdb.CombinedOutput(); err != nil {
-		t.Fatalf("initdb: %v\n%s", err, out)
-	}
-	var output strings.Builder // read after the end only
-	var server *exec.Cmd
+	rig.Output(t, command("initdb", "-D", "data", "-U", "fence", "-A", "trust", "-N", "--locale=C", "-E", "UTF8"))
 	source = "host=" + dir + " user=fence dbname=postgres"
-	start := func() {
-		server = exec.Command(postgres, "-D", data, "-k", dir, "-c", "listen_addresses=", "-F")
-		server.Dir, server.SysProcAttr, server.Stdout, server.Stderr = dir, process, &output, &output
-		if err := server.Start(); err != nil {
-			t.Fatal(err)
-		}
-		await(t, source)
-	}
+	var server *rig.Process
 	stop := func() {
-		if server.Process != nil {
-			_ = server.Process.Signal(syscall.SIGQUIT) // ends at once
-			_ = server.Wait()
-		}
+		_ = server.Process.Signal(syscall.SIGQUIT) // ends at once
+		_ = server.Wait()
 	}
-	t.Cleanup(func() {
-		stop()
-		if t.Failed() {
-			t.Log(output.String())
-		}
-	})
+	start := func() {
+		server = rig.Start(t, command("postgres", "-D", "data", "-k", dir, "-c", "listen_addresses=", "-F"))
+		t.Cleanup(stop) // before the rig's SIGKILL, which would leave shared memory behind
+		patience.Succeeds(t, "PostgreSQL answers", func() error { return command("pg_isready", "-d", source).Run() })
+	}
 	start()
 	return source, func(whileDown func()) {
 		stop()
@@ -149,32 +122,8 @@ func startCrashablePostgres(t *testing.T) (source string, crash func(whileDown f
 func unprivileged(t *testing.T, dir string) *syscall.Credential {
 	t.Helper()
 	who, err := user.Lookup("postgres")
-	if err != nil {
-		t.Fatal(err)
-	}
-	uid, err1 := strconv.Atoi(who.Uid)
-	gid, err2 := strconv.Atoi(who.Gid)
-	if err := errors.Join(err1, err2, os.Chown(dir, uid, gid)); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
+	uid, gid := rig.Must(strconv.Atoi(who.Uid)), rig.Must(strconv.Atoi(who.Gid))
+	rig.Check(t, os.Chown(dir, uid, gid))
 	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}
-}
-
-// await returns when the server answers.
-func await(t *testing.T, source string) {
-	t.Helper()
-	db, err := sql.Open("pgx", source)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = db.Close() }()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		err := db.PingContext(t.Context())
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("PostgreSQL does not answer: %v", err)
-		}
-	}
 }

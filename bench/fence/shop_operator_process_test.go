@@ -3,15 +3,13 @@
 package fence
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -37,12 +35,10 @@ type desk struct {
 // badRelease builds a shop whose till refuses every credit.
 func (d *desk) badRelease() string {
 	const booking = "\t*cents += c.Cents\n\treturn nil\n"
-	wallet, err1 := filepath.Abs(shopExample + "/shop/wallet.go")
-	text, err2 := os.ReadFile(wallet)
-	bad := strings.Replace(string(text), booking, "\treturn errors.New(\"the till is jammed\")\n", 1)
-	changed, overlay := filepath.Join(d.dir, "wallet.go"), filepath.Join(d.dir, "overlay.json")
-	replace, err3 := json.Marshal(map[string]any{"Replace": map[string]string{wallet: changed}})
-	rig.Check(d.t, errors.Join(err1, err2, err3, os.WriteFile(changed, []byte(bad), 0o600), os.WriteFile(overlay, replace, 0o600)))
+	wallet := rig.Must(filepath.Abs(shopExample + "/shop/wallet.go"))
+	bad := strings.Replace(rig.Read(d.t, wallet), booking, "\treturn errors.New(\"the till is jammed\")\n", 1)
+	changed := rig.Write(d.t, d.dir, "wallet.go", bad, 0o600)
+	overlay := rig.Write(d.t, d.dir, "overlay.json", fmt.Sprintf(`{"Replace": {%q: %q}}`, wallet, changed), 0o600)
 	binary := filepath.Join(d.dir, "bad")
 	rig.Run(d.t, "go", "build", "-C", shopExample, "-overlay", overlay, "-ldflags=-s -w", "-o", binary, ".")
 	return binary
@@ -51,9 +47,7 @@ func (d *desk) badRelease() string {
 func newDesk(t *testing.T) *desk {
 	d := &desk{t: t, dir: t.TempDir(), source: startPostgres(t), command: buildIn(t, "../../cluster/cmd/gendac"), mended: shopOnPostgres(t)}
 	d.bad, d.file = d.badRelease(), shopFile(t)
-	for i := range d.admin {
-		d.admin[i] = rig.Addr(t)
-	}
+	d.admin = [3]string{rig.Addr(t), rig.Addr(t), rig.Addr(t)}
 	return d
 }
 
@@ -61,35 +55,23 @@ func (d *desk) start(i int, release string) {
 	d.members[i] = startShopMember(d.t, release, d.dir, d.source, d.admin[i], "--expire", "1h", "-f", d.file, "--name", fmt.Sprint("m", i+1))
 }
 
-func (d *desk) gendac(through int, line string) *exec.Cmd {
-	return exec.CommandContext(d.t.Context(), d.command, append(strings.Fields(line), "--admin", d.admin[through])...)
-}
-
 // until repeats a command until its output matches, and returns the last submatch.
-func (d *desk) until(want string, command func() *exec.Cmd) string {
+func (d *desk) until(want string, argv ...string) string {
 	d.t.Helper()
-	for began := time.Now(); ; time.Sleep(200 * time.Millisecond) {
-		cmd := command()
-		out, _ := cmd.CombinedOutput()
-		if found := regexp.MustCompile(want).FindStringSubmatch(string(out)); found != nil {
-			return found[len(found)-1]
-		}
-		if time.Since(began) > 90*time.Second {
-			d.t.Fatalf("%v prints\n%s\nwanted %s", cmd.Args, out, want)
-		}
-	}
+	return rig.Patience{Within: 90 * time.Second, Every: 200 * time.Millisecond}.Matches(d.t, want, func() (string, error) {
+		out, _ := exec.CommandContext(d.t.Context(), argv[0], argv[1:]...).CombinedOutput() // the doctor fails when it finds something
+		return string(out), nil
+	})
 }
 
 func (d *desk) shows(through int, line, want string) string {
 	d.t.Helper()
-	return d.until(want, func() *exec.Cmd { return d.gendac(through, line) })
+	return d.until(want, slices.Concat([]string{d.command}, strings.Fields(line), []string{"--admin", d.admin[through]})...)
 }
 
 func (d *desk) curl(path, id, body, want string) {
 	d.t.Helper()
-	d.until(want, func() *exec.Cmd {
-		return exec.Command("curl", "-s", "--noproxy", "*", "-H", "Idempotency-Key: "+id, "-d", body, "http://"+d.admin[0]+"/v1/call/"+path)
-	})
+	d.until(want, "curl", "-s", "--noproxy", "*", "-H", "Idempotency-Key: "+id, "-d", body, "http://"+d.admin[0]+"/v1/call/"+path)
 }
 
 // memberOf returns the index of the member that has a key.
@@ -194,17 +176,9 @@ func TestAnOperatorMendsAndMovesTheShop(t *testing.T) {
 func (d *desk) moveThroughACrash() {
 	db := connect(d.t, d.source)
 	execute(d.t, db, pgstore.Schema())
-	hold, err := db.BeginTx(d.t.Context(), nil)
-	if err == nil {
-		_, err = hold.ExecContext(d.t.Context(), "LOCK TABLE gendac_entity_reply IN EXCLUSIVE MODE")
-	}
-	wantError(d.t, err, nil, "")
+	hold := begin(d.t, db, "LOCK TABLE gendac_entity_reply IN EXCLUSIVE MODE")
 	d.shows(0, "migrate --to store --no-wait", "orders, stock, wallets to the store")
-	for copied, began := false, time.Now(); !copied; time.Sleep(50 * time.Millisecond) {
-		if err := db.QueryRowContext(d.t.Context(), "SELECT EXISTS (SELECT FROM gendac_entity)").Scan(&copied); err != nil || time.Since(began) > time.Minute {
-			d.t.Fatal("no record is copied: ", err)
-		}
-	}
+	patience.Until(d.t, "a record is copied", func() bool { return numberFrom(d.t, db, "SELECT count(*) FROM gendac_entity") > 0 })
 	key := 0
 	for d.shows(0, fmt.Sprint("entity --json orders k", key), `"unit":"([^"]*)"`) != "orders/1" {
 		key++

@@ -6,9 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
@@ -22,7 +20,7 @@ import (
 
 const shopExample = "../../examples/shop"
 
-var shopPatience = rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}
+var patience = rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}
 
 // A shopMember is a process of examples/shop.
 type shopMember struct {
@@ -48,18 +46,15 @@ func shopOnPostgres(t *testing.T) string { return buildIn(t, shopExample+"/postg
 
 // shopFile returns a copy of the shop's specification that has free ports.
 func shopFile(t *testing.T) string {
-	text, err := os.ReadFile(shopExample + "/cluster.yaml")
-	text = regexp.MustCompile(`127.0.0.1:\d+`).ReplaceAllFunc(text, func([]byte) []byte { return []byte(rig.Addr(t)) })
-	file := filepath.Join(t.TempDir(), "cluster.yaml")
-	rig.Check(t, errors.Join(err, os.WriteFile(file, text, 0o600)))
-	return file
+	text := regexp.MustCompile(`127.0.0.1:\d+`).ReplaceAllStringFunc(rig.Read(t, shopExample, "cluster.yaml"), func(string) string { return rig.Addr(t) })
+	return rig.Write(t, t.TempDir(), "cluster.yaml", text, 0o600)
 }
 
 func (m *shopMember) do(line string) string {
 	m.t.Helper()
 	_, err := fmt.Fprintln(m.In, line)
 	rig.Check(m.t, err)
-	return m.Line(shopPatience.Within)
+	return m.Line(patience.Within)
 }
 
 func (m *shopMember) says(line, want string) {
@@ -72,7 +67,7 @@ func (m *shopMember) says(line, want string) {
 // awaits repeats a line that changes nothing.
 func (m *shopMember) awaits(line, want string) {
 	m.t.Helper()
-	shopPatience.Await(m.t, fmt.Sprintf("%s: %q", line, want), func() (any, bool) {
+	patience.Await(m.t, fmt.Sprintf("%s: %q", line, want), func() (any, bool) {
 		got := m.do(line)
 		return got, got == want
 	})
@@ -114,12 +109,12 @@ func TestTheShopOnTheDictionary(t *testing.T) {
 		members[i] = startShopMember(t, binary, home, "", rig.Addr(t), "--expire", "4s")
 	}
 	for _, m := range members {
-		m.Await(t, shopPatience, "three voters that share the units", sharesAllUnits)
+		m.Await(t, patience, "three voters that share the units", sharesAllUnits)
 	}
 	shopStory(t, members, func() {})
 
 	members[1].Signal(syscall.SIGTERM) // its console is waiting for a line
-	if status := members[1].Exit(shopPatience.Within); status != 0 {
+	if status := members[1].Exit(patience.Within); status != 0 {
 		t.Errorf("after SIGTERM: exit status %d", status)
 	}
 }
@@ -154,9 +149,7 @@ func TestTheShopOnPostgresThroughItsCrash(t *testing.T) {
 			err = db.QueryRowContext(t.Context(), `SELECT string_agg(unit || '=' || epoch, ' ' ORDER BY unit) FROM gendac_entity_unit`).Scan(&all)
 			err = errors.Join(err, db.Close())
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		rig.Check(t, err)
 		return all
 	}
 	shopStory(t, members, func() {

@@ -8,13 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/pgstore"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 var (
@@ -25,9 +25,7 @@ var (
 func connect(t *testing.T, source string) *sql.DB {
 	t.Helper()
 	db, err := sql.Open("pgx", source)
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	t.Cleanup(func() { _ = db.Close() })
 	return db
 }
@@ -41,8 +39,25 @@ func execute(t *testing.T, db *sql.DB, statements ...string) {
 	}
 }
 
+// begin returns an open transaction that has the locks of a statement.
+func begin(t *testing.T, db *sql.DB, statement string) *sql.Tx {
+	t.Helper()
+	tx, err := db.BeginTx(t.Context(), nil)
+	rig.Check(t, err)
+	_, err = tx.ExecContext(t.Context(), statement)
+	rig.Check(t, err)
+	return tx
+}
+
 func openAs(t *testing.T, store entity.Store, owner entity.Owner, tenant entity.Tenant) (string, error) {
 	return store.Open(entity.WithTenant(t.Context(), tenant), owner)
+}
+
+func openWithin(t *testing.T, limit time.Duration, store entity.Store, owner entity.Owner) error {
+	ctx, cancel := context.WithTimeout(t.Context(), limit)
+	defer cancel()
+	_, err := store.Open(ctx, owner)
+	return err
 }
 
 func put(ctx context.Context, store entity.Store, owner entity.Owner, key string) error {
@@ -102,14 +117,10 @@ func anotherCluster(t *testing.T, source string) {
 
 // schemaOfRelease loads what pg_dump --inserts has made of examples/shop/postgres at f69c6eb, after a deposit and an order.
 func schemaOfRelease(t *testing.T, source string) {
-	dump, err := os.ReadFile("testdata/f69c6eb.sql")
-	if err != nil {
-		t.Fatal(err)
-	}
-	execute(t, connect(t, source), string(dump))
+	execute(t, connect(t, source), rig.Read(t, "testdata/f69c6eb.sql"))
 	db := connect(t, source+" search_path=shop")
 	var name, id string
-	err = db.QueryRowContext(t.Context(), `SELECT name, convert_from(id, 'UTF8') FROM gendac_entity_store, gendac_entity_reply WHERE key = 'ann'`).Scan(&name, &id)
+	err := db.QueryRowContext(t.Context(), `SELECT name, convert_from(id, 'UTF8') FROM gendac_entity_store, gendac_entity_reply WHERE key = 'ann'`).Scan(&name, &id)
 	wantError(t, err, nil, "")
 	store, owner := pgstore.New(db), entity.Owner{Group: "wallets", Unit: "wallets/1", Epoch: 1 << 60}
 
@@ -144,14 +155,11 @@ func restored(t *testing.T, source string) {
 }
 
 func fewGrants(t *testing.T, source string) {
-	page, err := os.ReadFile("../../docs/entity-postgres.md")
-	_, grants, _ := strings.Cut(string(page), "```sql\nGRANT")
-	grants, _, _ = strings.Cut(grants, "```")
-	wantError(t, err, nil, "")
+	grants := rig.Find(t, "../../docs/entity-postgres.md", "(?s)```sql\n(GRANT.*?)```")
 	admin := connect(t, source+" search_path=production2")
-	execute(t, admin, "CREATE SCHEMA production2", "CREATE ROLE shop LOGIN", pgstore.Schema(), strings.ReplaceAll("GRANT"+grants, "production", "production2"))
+	execute(t, admin, "CREATE SCHEMA production2", "CREATE ROLE shop LOGIN", pgstore.Schema(), strings.ReplaceAll(grants, "production", "production2"))
 	store := pgstore.New(connect(t, source+" search_path=production2 user=shop"))
-	_, err = openAs(t, store, firstOwner, entity.Tenant{Cluster: 1})
+	_, err := openAs(t, store, firstOwner, entity.Tenant{Cluster: 1})
 	_, loadErr := store.Load(t.Context(), annWallet)
 	err = errors.Join(err, loadErr, put(t.Context(), store, firstOwner, "ann"), store.Redact(t.Context(), firstOwner, "ann", []byte("x")))
 	wantError(t, errors.Join(err, store.Forget(t.Context(), firstOwner, time.Now())), nil, "")
@@ -159,9 +167,7 @@ func fewGrants(t *testing.T, source string) {
 
 func readOnlyConnections(t *testing.T, source string) {
 	db := newSchema(t, source)
-	store := pgstore.New(db)
-	_, err := store.Open(t.Context(), firstOwner)
-	wantError(t, err, nil, "")
+	store := openedBy(t, db, firstOwner)
 	var conns []*sql.Conn
 	for range 8 {
 		conn, err := db.Conn(t.Context())
@@ -177,58 +183,30 @@ func readOnlyConnections(t *testing.T, source string) {
 	for i := range 20 {
 		wantError(t, put(t.Context(), store, firstOwner, fmt.Sprint(i)), nil, "")
 	}
-	_, err = pgstore.New(connect(t, source+" default_transaction_read_only=on")).Open(t.Context(), firstOwner)
+	_, err := pgstore.New(connect(t, source+" default_transaction_read_only=on")).Open(t.Context(), firstOwner)
 	wantError(t, err, entity.ErrUnavailable, "read-only")
 }
 
 // silentFirstHost gives each request less time than the driver spends on the first host.
 func silentFirstHost(t *testing.T, source string) {
 	silent, err := net.Listen("tcp", "127.0.0.1:0") // it accepts nothing
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	defer silent.Close()
 	hosts := fmt.Sprintf("port=%d,5432 connect_timeout=2 host=127.0.0.1,", silent.Addr().(*net.TCPAddr).Port)
-	store := pgstore.New(newSchemaThrough(t, source, strings.Replace(source, "host=", hosts, 1)))
-	err = errors.New("not tried")
-	for end := time.Now().Add(time.Minute); err != nil && time.Now().Before(end); {
-		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-		_, err = store.Open(ctx, firstOwner)
-		cancel()
-	}
-	wantError(t, err, nil, "")
-}
-
-func newSchemaThrough(t *testing.T, source, through string) *sql.DB {
 	execute(t, connect(t, source), "CREATE SCHEMA far")
-	return connect(t, through+" search_path=far")
+	store := pgstore.New(connect(t, strings.Replace(source, "host=", hosts, 1)+" search_path=far"))
+	patience.Succeeds(t, "the store opens", func() error { return openWithin(t, time.Second, store, firstOwner) })
 }
 
 func stalledReplication(t *testing.T, source string) {
-	admin, store := connect(t, source), pgstore.New(newSchema(t, source+" synchronous_commit=off")) // which the store overrides
-	_, err := store.Open(t.Context(), firstOwner)
-	wantError(t, err, nil, "")
-	within := func(d time.Duration, f func(context.Context) error) error {
-		ctx, cancel := context.WithTimeout(t.Context(), d)
-		defer cancel()
-		return f(ctx)
-	}
-	await := func(what string, holds func() bool) {
-		for end := time.Now().Add(time.Minute); !holds(); time.Sleep(20 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatal("not in time: " + what)
-			}
-		}
-	}
-	reopen := func(ctx context.Context) error {
-		_, err := store.Open(ctx, firstOwner)
-		return err
-	}
+	admin, store := connect(t, source), openedBy(t, newSchema(t, source+" synchronous_commit=off"), firstOwner) // which the store overrides
 	execute(t, admin, "ALTER SYSTEM SET synchronous_standby_names = 'nobody'", "SELECT pg_reload_conf()")
 	key := 0
-	await("a commit that is shown, and was not acknowledged", func() bool {
+	patience.Until(t, "a commit that is shown, and was not acknowledged", func() bool {
 		key++
-		if within(time.Second, func(ctx context.Context) error { return put(ctx, store, firstOwner, fmt.Sprint(key)) }) == nil {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if put(ctx, store, firstOwner, fmt.Sprint(key)) == nil {
 			return false
 		}
 		execute(t, admin, "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
@@ -236,7 +214,7 @@ func stalledReplication(t *testing.T, source string) {
 		record, _ := store.Load(t.Context(), entity.Address{Group: "wallets", Key: fmt.Sprint(key)})
 		return record.Version != 0
 	})
-	wantError(t, within(time.Second, reopen), entity.ErrUnavailable, "")
+	wantError(t, openWithin(t, time.Second, store, firstOwner), entity.ErrUnavailable, "")
 	execute(t, admin, "ALTER SYSTEM RESET synchronous_standby_names", "SELECT pg_reload_conf()")
-	wantError(t, within(time.Minute, reopen), nil, "")
+	wantError(t, openWithin(t, time.Minute, store, firstOwner), nil, "")
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/pgstore"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // newFormerSchema returns a pool whose schema has only the functions of release 0.4.
@@ -44,9 +45,8 @@ func openedBy(t *testing.T, db *sql.DB, owners ...entity.Owner) *pgstore.Store {
 	t.Helper()
 	store := pgstore.New(db)
 	for _, owner := range owners {
-		if _, err := store.Open(t.Context(), owner); err != nil {
-			t.Fatal(err)
-		}
+		_, err := store.Open(t.Context(), owner)
+		rig.Check(t, err)
 	}
 	return store
 }
@@ -61,9 +61,7 @@ func atOnce(n int, f func(i int)) {
 
 func numberFrom(t *testing.T, db *sql.DB, query string) (n int) {
 	t.Helper()
-	if err := db.QueryRowContext(t.Context(), query).Scan(&n); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, db.QueryRowContext(t.Context(), query).Scan(&n))
 	return n
 }
 
@@ -115,13 +113,7 @@ func ownOutcomes(t *testing.T, db *sql.DB) {
 // lockedRow locks more rows than the store has connections.
 func lockedRow(t *testing.T, db *sql.DB) {
 	store := openedBy(t, db, firstOwner)
-	obstacle, err := db.BeginTx(t.Context(), nil)
-	if err == nil {
-		_, err = obstacle.ExecContext(t.Context(), "INSERT INTO gendac_entity SELECT 'wallets', n::text::bytea, '', '', 1 FROM generate_series(0, 49, 5) n")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	obstacle := begin(t, db, "INSERT INTO gendac_entity SELECT 'wallets', n::text::bytea, '', '', 1 FROM generate_series(0, 49, 5) n")
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	var locked sync.WaitGroup
@@ -157,11 +149,7 @@ func fewConnections(t *testing.T, source string) {
 		if closed := db.Stats().MaxIdleClosed - before; closed > 64 {
 			t.Errorf("the pool has closed %d connections", closed)
 		}
-		for end := time.Now().Add(time.Minute); db.Stats().InUse > 0; time.Sleep(20 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatal("an idle store holds connections")
-			}
-		}
+		patience.Until(t, "an idle store holds no connection", func() bool { return db.Stats().InUse == 0 })
 	}
 }
 

@@ -3,33 +3,26 @@
 package fence
 
 import (
-	"context"
 	"crypto/rand"
 	"database/sql"
 	"errors"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/pgstore"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // newSchema returns a pool whose connections use an empty schema.
 func newSchema(t *testing.T, source string) *sql.DB {
 	t.Helper()
 	name := "s" + strings.ToLower(rand.Text())
-	db, err := sql.Open("pgx", source+" search_path="+name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = db.Close() })
+	db := connect(t, source+" search_path="+name)
 	db.SetMaxIdleConns(16)
-	if _, err := db.ExecContext(t.Context(), "CREATE SCHEMA "+name); err != nil {
-		t.Fatal(err)
-	}
+	execute(t, db, "CREATE SCHEMA "+name)
 	return db
 }
 
@@ -46,9 +39,7 @@ func TestPostgresIsAStoreOfEntities(t *testing.T) {
 	store, owner, ann := pgstore.New(newSchema(t, source)), entity.Owner{Group: "g", Unit: "g", Epoch: 1}, entity.Address{Group: "g", Key: "ann"}
 	_, opened := store.Open(t.Context(), owner)
 	version, err := store.Commit(t.Context(), owner, entity.Change{Key: ann.Key, Write: true, Record: entity.Record{State: []byte("1")}})
-	if err := errors.Join(opened, err); err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, errors.Join(opened, err))
 	crash(func() {
 		if _, err := store.Load(t.Context(), ann); !errors.Is(err, entity.ErrUnavailable) {
 			t.Errorf("a read while the server is down: %v", err)
@@ -65,19 +56,12 @@ func TestPostgresIsAStoreOfEntities(t *testing.T) {
 
 func openAtOnce(t *testing.T, source string) {
 	db := newSchema(t, source)
-	var (
-		all   sync.WaitGroup
-		names [6]string
-	)
-	for i := range names {
-		all.Go(func() {
-			var err error
-			if names[i], err = pgstore.New(db).Open(t.Context(), entity.Owner{Group: "g", Unit: "g", Epoch: 1}); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	all.Wait()
+	var names [6]string
+	atOnce(len(names), func(i int) {
+		name, err := pgstore.New(db).Open(t.Context(), entity.Owner{Group: "g", Unit: "g", Epoch: 1})
+		wantError(t, err, nil, "")
+		names[i] = name
+	})
 	other, err := pgstore.New(newSchema(t, source)).Open(t.Context(), entity.Owner{Group: "g", Unit: "g", Epoch: 1})
 	for _, name := range names {
 		if name != names[0] || name == other || err != nil {
@@ -88,35 +72,18 @@ func openAtOnce(t *testing.T, source string) {
 
 // openWaits holds a commit up after it has checked its epoch. The successor must not get in before it.
 func openWaits(t *testing.T, db *sql.DB) {
-	store, former, successor := pgstore.New(db), entity.Owner{Group: "g", Unit: "g", Epoch: 1}, entity.Owner{Group: "g", Unit: "g", Epoch: 2}
-	if _, err := store.Open(t.Context(), former); err != nil {
-		t.Fatal(err)
-	}
-	obstacle, err := db.BeginTx(t.Context(), nil)
-	if err == nil {
-		_, err = obstacle.ExecContext(t.Context(), "LOCK gendac_entity")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	former, successor := entity.Owner{Group: "g", Unit: "g", Epoch: 1}, entity.Owner{Group: "g", Unit: "g", Epoch: 2}
+	store := openedBy(t, db, former)
+	obstacle := begin(t, db, "LOCK gendac_entity")
 	committed := make(chan error)
-	go func() {
-		_, err := store.Commit(t.Context(), former, entity.Change{Key: "ann", Write: true, Record: entity.Record{State: []byte("1")}})
-		committed <- err
-	}()
-	for waiting := 0; waiting == 0; time.Sleep(time.Millisecond) {
-		if err := db.QueryRowContext(t.Context(), "SELECT count(*) FROM pg_locks WHERE NOT granted").Scan(&waiting); err != nil {
-			t.Fatal(err)
-		}
-	}
-	soon, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-	defer cancel()
-	if _, err := store.Open(soon, successor); !errors.Is(err, entity.ErrUnavailable) {
+	go func() { committed <- put(t.Context(), store, former, "ann") }()
+	rig.Patience{Within: time.Minute, Every: time.Millisecond}.Until(t, "the commit waits", func() bool {
+		return numberFrom(t, db, "SELECT count(*) FROM pg_locks WHERE NOT granted") > 0
+	})
+	if err := openWithin(t, 300*time.Millisecond, store, successor); !errors.Is(err, entity.ErrUnavailable) {
 		t.Errorf("the successor opens before the commit has ended: %v", err)
 	}
-	if err := errors.Join(obstacle.Rollback(), <-committed); err != nil {
-		t.Error(err)
-	}
+	wantError(t, errors.Join(obstacle.Rollback(), <-committed), nil, "")
 }
 
 func TestViewsShowKeysAndStateAsText(t *testing.T) {
