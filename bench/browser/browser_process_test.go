@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -112,8 +111,7 @@ func (b *browser) look(width int64, scheme string) {
 func (b *browser) shoot(file string) {
 	picture, err := chromedp.Run(b.ctx, chromedp.FullScreenshot(100))
 	rig.Check(b.t, err)
-	rig.Check(b.t, os.MkdirAll(filepath.Dir(file), 0o755))
-	rig.Check(b.t, os.WriteFile(file, picture, 0o644))
+	rig.Write(b.t, ".", file, string(picture), 0o644)
 }
 
 const findings = `axe.run({resultTypes: ["violations"]}).then(r => r.violations.map(v => v.id + ": " + v.nodes[0].html + " " + v.nodes[0].failureSummary))`

@@ -26,7 +26,6 @@ groups: [{name: accounts, copies: 9000, run: [account]}, {name: cards, copies: 1
 type account struct{ app.Defaults }
 
 func (account) Start(*app.Context, app.Start) error { return nil }
-func (account) Stop(*app.Context) ([]byte, error)   { return nil, nil }
 
 // onManyUnits returns a browser that shows a member with 10,000 running units.
 func onManyUnits(t testing.TB) *browser {

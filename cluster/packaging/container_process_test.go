@@ -57,7 +57,7 @@ func (s *space) run(argv ...string) string {
 
 func (s *space) await(want string, argv ...string) string {
 	s.t.Helper()
-	return await(s.t, want, func() (string, error) { return s.exec(argv...) })
+	return patience.Matches(s.t, want, func() (string, error) { return s.exec(argv...) })
 }
 
 // A container is what a manifest says about one. The tests run it without an engine: in the files of its image, as the image's user,

@@ -132,12 +132,12 @@ func TestAPodIsLabelledDrainedAndTakenBack(t *testing.T) {
 		pod.await("ready", template.ReadinessProbe.Exec.Command...)
 	}
 	pods[1].await("done", "gendac", "move", "events", "gendac-0")
-	await(t, "gendac-0:active .*standby", roles)
+	patience.Matches(t, "gendac-0:active .*standby", roles)
 
 	pods[0].run(template.Lifecycle.PreStop.Exec.Command...)
-	await(t, "gendac-0: .*active", roles)
+	patience.Matches(t, "gendac-0: .*active", roles)
 	pods[0].first.Signal(syscall.SIGTERM)
-	if status := pods[0].first.Exit(patience); status != 0 {
+	if status := pods[0].first.Exit(patience.Within); status != 0 {
 		t.Errorf("exit status %d after SIGTERM", status)
 	}
 	if _, err := pods[1].exec("gendac", "alive", "--admin", "unix:/nobody"); err == nil {
@@ -145,5 +145,5 @@ func TestAPodIsLabelledDrainedAndTakenBack(t *testing.T) {
 	}
 	starts[0]()
 	pods[1].await("done", "gendac", "move", "events", "gendac-0") // it is refused while the drain holds
-	await(t, "gendac-0:active .*standby", roles)
+	patience.Matches(t, "gendac-0:active .*standby", roles)
 }

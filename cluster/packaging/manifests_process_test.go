@@ -47,7 +47,7 @@ func TestTheComposeFileRunsAndAGuardOutlivesItsMember(t *testing.T) {
 	_, err := output("", nil, "sh", "-c", fmt.Sprintf(`kill -KILL $(grep -ls '^PPid:.%d$' /proc/[0-9]*/status | cut -d/ -f3)`, members["a1"].first.Process.Pid))
 	rig.Check(t, err)
 	awaitActive(members["w1"], "b1")
-	if status := members["a1"].first.Exit(patience); status != 128+9 {
+	if status := members["a1"].first.Exit(patience.Within); status != 128+9 {
 		t.Errorf("the container of a killed member has the exit status %d", status)
 	}
 

@@ -21,12 +21,10 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
-const (
-	suffix   = "_1.2.3_" + runtime.GOARCH
-	patience = 30 * time.Second
-)
+const suffix = "_1.2.3_" + runtime.GOARCH
 
 var (
+	patience  = rig.Patience{Within: 30 * time.Second, Every: 100 * time.Millisecond}
 	tested    = release{version: "1.2.3", commit: strings.Repeat("ab", 20), at: time.Unix(1e9, 0).UTC()}
 	buildOnce = sync.OnceValues(func() (artifacts, error) { return tested.build([]string{runtime.GOARCH}) })
 )
@@ -41,18 +39,6 @@ func built(t *testing.T) artifacts {
 func needNamespaces(t *testing.T) {
 	t.Helper()
 	rig.Need(t, "root, and unshare of util-linux", exec.Command("unshare", "--mount", "--pid", "--fork", "true").Run())
-}
-
-// await looks until the answer matches a regular expression, and returns the last group of the match.
-func await(t *testing.T, want string, look func() (string, error)) string {
-	t.Helper()
-	var match []string
-	rig.Patience{Within: patience, Every: 100 * time.Millisecond}.Await(t, want, func() (any, bool) {
-		got, err := look()
-		match = regexp.MustCompile(want).FindStringSubmatch(got)
-		return []any{got, err}, err == nil && match != nil
-	})
-	return match[len(match)-1]
 }
 
 func TestASecondBuildHasTheSameBytes(t *testing.T) {

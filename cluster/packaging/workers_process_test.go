@@ -31,7 +31,7 @@ func replacesItsWorker(t *testing.T, network int, containerOf func(openType, nam
 	start(2, "worker", join)
 	awaitActive(server, "w2") // by its trial
 	old.first.Signal(syscall.SIGTERM)
-	if status := old.first.Exit(patience); status != 0 {
+	if status := old.first.Exit(patience.Within); status != 0 {
 		t.Errorf("exit status %d after SIGTERM", status)
 	}
 	awaitActive(server, "w2")

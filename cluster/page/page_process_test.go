@@ -34,7 +34,6 @@ groups:
 type till struct{ app.Defaults }
 
 func (till) Start(*app.Context, app.Start) error { return nil }
-func (till) Stop(*app.Context) ([]byte, error)   { return nil, nil }
 
 // A site is a member with a socket, and with a port that wants tokens.
 type site struct {

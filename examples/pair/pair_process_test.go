@@ -21,19 +21,9 @@ import (
 
 const oneRun = 3 * time.Minute // more than any run here takes on a slow machine
 
-// binary is the program under test, built once.
-var binary string
-
-func TestMain(m *testing.M) {
-	var err error
-	if binary, err = rig.Build(".", "."); err != nil {
-		panic(err)
-	}
-	m.Run()
-}
-
 func command(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
+	binary := rig.Program(t, ".")
 	ctx, cancel := context.WithTimeout(context.Background(), oneRun)
 	t.Cleanup(cancel)
 	return exec.CommandContext(ctx, binary, args...)
@@ -106,18 +96,12 @@ func outage(t *testing.T, agent *consultest.Agent) {
 	t.Helper()
 	agent.Kill()
 	time.Sleep(20 * time.Second) // the outage itself
-	if err := agent.Restart(); err != nil {
-		t.Error(err)
-		return
-	}
+	rig.Check(t, agent.Restart())
 	back := time.Now()
-	for passing(t, agent) != len(names) {
-		if time.Since(back) > 5*time.Second {
-			t.Errorf("%d of %d members registered again within 5 s", passing(t, agent), len(names))
-			return
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
+	rig.Patience{Within: 5 * time.Second, Every: 20 * time.Millisecond}.Await(t, "all members are registered again", func() (any, bool) {
+		n := passing(t, agent)
+		return n, n == len(names)
+	})
 	t.Logf("registered again %s after Consul was back", time.Since(back).Round(time.Millisecond))
 }
 

@@ -85,18 +85,18 @@ func (s trial) takes(member, standby string) {
 	s.must(s.awaitStandby(s.t.Context(), standby))
 }
 
-// cutPower ends the members and servers of both machines, so that none reacts to the end of another.
-func (s trial) cutPower() {
+// cutPower ends the members and servers of machines, so that none reacts to the end of another.
+func (s trial) cutPower(members ...string) {
 	s.t.Helper()
-	for _, member := range []string{"a1", "b1"} {
+	for _, member := range members {
 		s.must(s.members[member].Process.Signal(syscall.SIGSTOP))
 	}
-	for _, member := range []string{"a1", "b1"} {
+	for _, member := range members {
 		pid, err := s.postmaster(member)
 		s.must(err)
 		s.must(syscall.Kill(pid, syscall.SIGKILL))
 	}
-	for _, member := range []string{"a1", "b1"} {
+	for _, member := range members {
 		s.must(s.end(member, syscall.SIGKILL))
 		s.as("flock", s.path(member+"/run"), "true") // the keeper has ended
 	}
@@ -112,7 +112,7 @@ func (s trial) empty(member string) {
 // have every order.
 func (s trial) returnsWith(data, primary, standby string) {
 	s.t.Helper()
-	s.cutPower()
+	s.cutPower("a1", "b1")
 	s.must(errors.Join(os.RemoveAll(s.path(primary+"/data")), os.Rename(s.path(data), s.path(primary+"/data"))))
 	s.must(s.start(primary))
 	s.awaitOrder("alarm: db: not-promotable: .*db at "+primary+" is (too far behind|not promotable: its data was replaced)", "status")
@@ -214,12 +214,11 @@ func (s trial) edit(old, replacement string) error {
 	return err
 }
 
-func (s trial) awaitSetting(name, value string) {
+// awaitLocal waits until a statement has a result on the servers of these members.
+func (s trial) awaitLocal(statement, pattern string, members ...string) {
 	s.t.Helper()
-	for _, member := range []string{"a1", "b1"} {
-		_, err := await(s.t.Context(), "^"+value+"$", func(ctx context.Context) (string, error) {
-			return s.local(ctx, member, "show "+name)
-		})
+	for _, member := range members {
+		_, err := await(s.t.Context(), "^"+pattern+"$", func(ctx context.Context) (string, error) { return s.local(ctx, member, statement) })
 		s.must(err)
 	}
 }
@@ -271,7 +270,7 @@ func TestSettingsChangeAndAStandbyIsClonedAnew(t *testing.T) {
 	s.as("test", "-e", s.path("b1/data.old/PG_VERSION"))
 
 	s.change("work_mem: 9MB, max_connections: '40'")
-	s.awaitSetting("max_connections", "40")
+	s.awaitLocal("show max_connections", "40", "a1", "b1")
 	s.takes("b1", "a1")
 }
 

@@ -38,10 +38,9 @@ func redisSpecification(t *testing.T) string {
 // guide returns the YAML blocks of the page.
 func guide(t *testing.T) (postgres, redis string) {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/database.md")
-	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(string(page), -1)
-	if err != nil || len(blocks) != 2 {
-		t.Fatalf("%d blocks; %v", len(blocks), err)
+	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(rig.Read(t, "../../docs/database.md"), -1)
+	if len(blocks) != 2 {
+		t.Fatalf("%d blocks", len(blocks))
 	}
 	return blocks[0][1], blocks[1][1]
 }

@@ -18,13 +18,8 @@ import (
 // follow runs the commands under a heading of the guide. A comment begins each step, and says as whom and where it runs.
 func (s trial) follow(heading string) {
 	s.t.Helper()
-	page, err := os.ReadFile("../../docs/database.md")
-	s.must(err)
-	block := regexp.MustCompile("(?s)\n## " + heading + "\n.*?```sh\n(.*?)```").FindStringSubmatch(string(page))
-	if block == nil {
-		s.t.Fatalf("the guide has no commands under %q", heading)
-	}
-	for step := range strings.SplitSeq(block[1], "\n\n") {
+	block := rig.Find(s.t, "../../docs/database.md", "(?s)\n## "+heading+"\n.*?```sh\n(.*?)```")
+	for step := range strings.SplitSeq(block, "\n\n") {
 		s.t.Log(step)
 		where := regexp.MustCompile(`^# as (root|postgres), on (any member|a1 and b1|a1)`).FindStringSubmatch(step)
 		if where == nil {
@@ -44,13 +39,6 @@ func (s trial) follow(heading string) {
 	}
 }
 
-// awaitOrders waits until one member's server has that many.
-func (s trial) awaitOrders(member, count string) {
-	s.t.Helper()
-	_, err := await(s.t.Context(), "^"+count+"$", func(ctx context.Context) (string, error) { return s.local(ctx, member, "select count(*) from orders") })
-	s.must(err)
-}
-
 func TestTheGuideGoesBackToABackup(t *testing.T) {
 	t.Parallel()
 	for name, active := range map[string]string{"on the primary": "a1", "on the standby, from an earlier timeline": "b1"} {
@@ -66,7 +54,7 @@ func TestTheGuideGoesBackToABackup(t *testing.T) {
 			s.must(err)
 			s.follow("Going back to a backup")
 			s.takes("a1", "b1")
-			s.awaitOrders("b1", "1001")
+			s.awaitLocal("select count(*) from orders", "1001", "b1")
 		})
 	}
 }

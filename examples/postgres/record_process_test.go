@@ -17,13 +17,8 @@ func (s trial) leavesOnlyB1Current() {
 	s.t.Helper()
 	s.must(s.end("a1", syscall.SIGTERM))
 	s.must(s.sell(s.t.Context(), "b1", time.Now()))
-	s.must(s.members["b1"].Process.Signal(syscall.SIGSTOP))
-	pid, err := s.postmaster("b1")
-	s.must(err)
-	s.must(syscall.Kill(pid, syscall.SIGKILL))
-	s.must(s.end("b1", syscall.SIGKILL))
+	s.cutPower("b1")
 	s.must(s.end("w1", syscall.SIGKILL))
-	s.as("flock", s.path("b1/run"), "true") // the keeper has ended
 	for _, member := range everybody {
 		s.must(os.RemoveAll(s.path(member + ".state")))
 	}

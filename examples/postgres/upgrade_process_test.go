@@ -73,7 +73,7 @@ func upgradeByTheGuide(t *testing.T, specification string) {
 	s.must(os.WriteFile(s.path("cluster.yaml"), []byte(strings.Replace(text, "/15/bin", "/18/bin", 1)), 0o600))
 	s.follow("Upgrading to a new major release")
 	s.takes("a1", "b1")
-	s.awaitSetting("server_version_num", `18\d+`)
+	s.awaitLocal("show server_version_num", `18\d+`, "a1", "b1")
 
 	t.Log("a standby that still has the old data")
 	s.must(s.end("b1", syscall.SIGTERM))
@@ -82,6 +82,6 @@ func upgradeByTheGuide(t *testing.T, specification string) {
 	s.awaitOrder(`(?m)^b1 .*(another|holds the) (database|release).*\[db: standby`, "why", "db")
 	s.must(s.reclone("b1"))
 	s.takes("a1", "b1")
-	s.awaitSetting("server_version_num", `18\d+`)
+	s.awaitLocal("show server_version_num", `18\d+`, "a1", "b1")
 	s.must(s.switchover(t.Context()))
 }
