@@ -74,7 +74,7 @@ func TestADetachedProcessIsAdoptedAndGuardedAgain(t *testing.T) {
 func TestAMemberThatIsKilledInMaintenanceLeavesItsService(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	member := startServiceMember(t, dir, "maintained")
+	member := startServiceMember(t, dir, true)
 	pid := pidOf(t, dir)
 	rig.Check(t, member.Kill())
 	time.Sleep(roleLease)
@@ -102,7 +102,7 @@ func TestADetachedActiveDoesNotStayActiveUnasked(t *testing.T) {
 		"a start that fails": func(t *testing.T, cfg osproc.Config) bool {
 			cfg.Dir = filepath.Join(cfg.Dir, "missing")
 			s := newSite(t, cfg)
-			if s.try(app.Active, 2) == nil {
+			if s.try(app.Start{Role: app.Active, Epoch: 2}) == nil {
 				t.Error("it started")
 			}
 			rig.Check(t, s.stop())

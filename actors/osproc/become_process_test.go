@@ -16,7 +16,6 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
-	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/bench/rig"
 )
 
@@ -66,9 +65,7 @@ func asRoot(t *testing.T) *user.User {
 		t.Skip("only root can become somebody else")
 	}
 	nobody, err := user.Lookup("nobody")
-	if err != nil {
-		t.Skip(err)
-	}
+	rig.Need(t, "the user nobody", err)
 	return nobody
 }
 
@@ -109,13 +106,8 @@ func TestACommandOfAnotherUserEndsWithItsGuard(t *testing.T) {
 // refused starts cfg and returns why that failed.
 func refused(t *testing.T, cfg osproc.Config) string {
 	t.Helper()
-	var l lease.Lease
-	ctx, leave := app.Enter(app.Entry{Role: app.Active, Lease: &l, Term: l.Extend(time.Now(), time.Now().Add(time.Minute))})
-	defer leave()
-	a := osproc.App(cfg)()
-	err := a.Start(ctx, app.Start{Role: app.Active})
+	err := newBench(t, cfg, time.Minute).try(app.Start{Role: app.Active})
 	if err == nil {
-		_, _ = a.Stop(ctx)
 		t.Fatal("it was started")
 	}
 	return err.Error()

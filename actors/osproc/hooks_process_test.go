@@ -71,7 +71,9 @@ func TestAStartFailsWithWhatComesBeforeIt(t *testing.T) {
 
 // TestASlowPreparationKeepsTheLease: it takes longer than the lease, which is renewed meanwhile.
 func TestASlowPreparationKeepsTheLease(t *testing.T) {
-	cmd, ids := startMember(t, "ON_START=sleep 2")
+	cfg := config(stubborn)
+	cfg.OnStart = []string{"sh", "-c", "sleep 2"}
+	cmd, ids := startMember(t, cfg)
 	if !rig.Alive(ids[0]) {
 		t.Error("it does not run")
 	}

@@ -4,13 +4,17 @@ package osproc_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -27,11 +31,8 @@ func TestMain(m *testing.M) {
 	switch {
 	case len(os.Args) > 1 && os.Args[1] == "guard":
 		os.Exit(osproc.GuardMain(os.Args[2:], os.Stdin))
-	case len(os.Args) > 3 && os.Args[1] == "service":
-		serviceMember(os.Args[2], os.Args[3] == "maintained")
 	case len(os.Args) > 2 && os.Args[1] == "member":
-		member(os.Args[2])
-		os.Exit(0)
+		runMember(os.Args[2])
 	}
 	os.Exit(m.Run())
 }
@@ -42,32 +43,54 @@ const leaseTime = time.Second
 // soon bounds the wait for a line or a failure.
 const soon = 10 * time.Second
 
-// member runs a process under a lease that it renews, until it is killed.
-func member(script string) {
+// A member is a process with one active application, whose lease it renews.
+type member struct {
+	App        osproc.Config
+	Lease      time.Duration
+	Ledger     bool // it says the descriptor of its ledger first
+	Maintained bool // of a service
+}
+
+func (m member) command() *exec.Cmd {
+	return exec.Command("/proc/self/exe", "member", string(rig.Must(json.Marshal(m))))
+}
+
+// runMember says "started", and then "ended" after a crash, or after the stop that a line on its input asks for.
+func runMember(text string) {
+	var m member
+	rig.Must(0, json.Unmarshal([]byte(text), &m))
+	if m.Ledger {
+		fmt.Println(rig.Must(osproc.Ledger()).Fd())
+	}
 	var l lease.Lease
-	term := l.Extend(time.Now(), time.Now().Add(leaseTime))
+	renew := func() lease.Term { return l.Extend(time.Now(), time.Now().Add(m.Lease)) }
 	ctx, _ := app.Enter(app.Entry{
-		Role: app.Active, Epoch: 1, Lease: &l, Term: term,
-		Logger: slog.New(slog.NewTextHandler(os.Stdout, nil)),
+		Instance: "pair/db", Member: "b1", Role: app.Active, Epoch: 1, Lease: &l, Term: renew(),
+		Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)), Fail: func(error) { fmt.Println("ended") },
 	})
 	go func() {
-		cfg := config(script)
-		if lost := os.Getenv("ON_LOST"); lost != "" {
-			cfg.OnLost = []string{"sh", "-c", lost}
-		}
-		if start := os.Getenv("ON_START"); start != "" {
-			cfg.OnStart = []string{"sh", "-c", start}
-		}
-		a := osproc.App(cfg)()
-		if err := a.Start(ctx, app.Start{Role: app.Active, Epoch: 1}); err != nil {
-			fmt.Println(err)
-			os.Exit(1)
+		for range time.Tick(m.Lease / 8) {
+			renew()
 		}
 	}()
-	for {
-		l.Extend(time.Now(), time.Now().Add(leaseTime))
-		time.Sleep(leaseTime / 8)
+	a := osproc.App(m.App)()
+	err := a.Start(ctx, app.Start{Role: app.Active, Epoch: 1})
+	if err == nil && m.App.Promote != nil {
+		err = a.(app.Maintainer).Maintain(ctx, m.Maintained)
 	}
+	fmt.Println(rig.Must("started", err))
+	_, _ = fmt.Scanln()
+	rig.Must(a.Stop(ctx))
+	fmt.Println("ended")
+	os.Exit(0)
+}
+
+func awaitStarted(t *testing.T, p *rig.Process) *rig.Process {
+	t.Helper()
+	if line := p.Line(time.Minute); line != "started" {
+		t.Fatalf("the member says %q", line)
+	}
+	return p
 }
 
 func config(script string) osproc.Config {
@@ -78,35 +101,66 @@ func config(script string) osproc.Config {
 	}
 }
 
-// bench is one application in this process, under a lease of a minute, with its output lines.
+// A bench is one application in this process, with its lease, its output lines and its failures.
 type bench struct {
-	app    app.App
-	ctx    *app.Context
-	leave  func()
-	lease  *lease.Lease
-	lines  chan string
-	failed chan error
+	t        *testing.T
+	dir      string
+	app      app.App
+	ctx      *app.Context
+	leave    func()
+	lease    *lease.Lease
+	leaseFor time.Duration // from each start and renewal on
+	cut      atomic.Bool   // the lease of a site is not renewed
+	lines    chan string
+	failed   chan error
 }
 
-// put starts script in role active.
+func newBench(t *testing.T, cfg osproc.Config, leaseFor time.Duration) *bench {
+	b := &bench{
+		t: t, dir: cfg.Dir, app: osproc.App(cfg)(), leave: func() {}, lease: &lease.Lease{}, leaseFor: leaseFor,
+		lines: make(chan string, 10000), failed: make(chan error, 10),
+	}
+	t.Cleanup(func() { rig.Check(t, b.stop()) })
+	return b
+}
+
+// put starts an application under a lease of a minute.
 func put(t *testing.T, cfg osproc.Config, s app.Start) *bench {
 	t.Helper()
-	b := &bench{app: osproc.App(cfg)(), lease: &lease.Lease{}, lines: make(chan string, 1000), failed: make(chan error, 10)}
-	term := b.lease.Extend(time.Now(), time.Now().Add(time.Minute))
+	b := newBench(t, cfg, time.Minute)
+	rig.Check(t, b.try(s))
+	return b
+}
+
+func (b *bench) renew() lease.Term { return b.lease.Extend(time.Now(), time.Now().Add(b.leaseFor)) }
+
+func (b *bench) quit() {
+	if b.leave(); b.ctx != nil {
+		b.ctx.Wait()
+	}
+}
+
+func (b *bench) try(s app.Start) error {
+	b.quit()
 	b.ctx, b.leave = app.Enter(app.Entry{
-		Instance: "pair/daemon", Member: "b1", Role: s.Role, Epoch: s.Epoch, Lease: b.lease, Term: term,
+		Instance: "pair/db", Member: "b1", Host: "10.0.0.2", Role: s.Role, Epoch: s.Epoch, Lease: b.lease, Term: b.renew(),
 		Logger: slog.New(&lines{to: b.lines}), Fail: func(err error) { b.failed <- err },
 	})
-	if err := b.app.Start(b.ctx, s); err != nil {
-		t.Fatalf("Start: %v", err)
+	defer time.AfterFunc(time.Minute, b.leave).Stop()
+	return b.app.Start(b.ctx, s)
+}
+
+func (b *bench) start(role app.Role, epoch uint64) {
+	b.t.Helper()
+	rig.Check(b.t, b.try(app.Start{Role: role, Epoch: epoch}))
+}
+
+func (b *bench) stop() error {
+	if b.quit(); b.ctx == nil {
+		return nil
 	}
-	t.Cleanup(func() {
-		b.leave()
-		if _, err := b.app.Stop(b.ctx); err != nil {
-			t.Errorf("Stop: %v", err)
-		}
-	})
-	return b
+	_, err := b.app.Stop(b.ctx)
+	return err
 }
 
 // lines is a slog handler that keeps only what the process has written.
@@ -169,7 +223,7 @@ func TestEnvironmentIsAsPromised(t *testing.T) {
 	cfg.Dir = t.TempDir()
 	b := put(t, cfg, app.Start{Kind: app.Failover, From: "a1", Role: app.Active, Epoch: 7})
 	got := map[string]bool{b.line(t): true, b.line(t): true, b.line(t): true}
-	for _, want := range []string{"failover,a1,7,active,pair/daemon,b1,blue,{}", cfg.Dir, "oops"} {
+	for _, want := range []string{"failover,a1,7,active,pair/db,b1,blue,{}", cfg.Dir, "oops"} {
 		if !got[want] {
 			t.Errorf("output %v lacks %q", got, want)
 		}
@@ -287,16 +341,9 @@ func TestAnEndByItselfIsACrashAndTakesTheGroupAlong(t *testing.T) {
 }
 
 func TestALeaseThatIsNotRenewedEndsTheGroup(t *testing.T) {
-	b := &bench{app: osproc.App(config(stubborn))(), lease: &lease.Lease{}, lines: make(chan string, 10), failed: make(chan error, 1)}
+	b := newBench(t, config(stubborn), 2*leaseTime)
 	until := time.Now().Add(2 * leaseTime) // by when it must have begun and said who it is
-	term := b.lease.Extend(time.Now(), until)
-	b.ctx, b.leave = app.Enter(app.Entry{
-		Role: app.Active, Lease: b.lease, Term: term,
-		Logger: slog.New(&lines{to: b.lines}), Fail: func(err error) { b.failed <- err },
-	})
-	if err := b.app.Start(b.ctx, app.Start{Role: app.Active}); err != nil {
-		t.Fatal(err)
-	}
+	b.start(app.Active, 1)
 	ids := pids(t, b.line(t))
 	_ = rig.Receive(t, b.failed, soon, "failure") // whatever it says, the group must be gone
 	gone(t, ids, 0)
@@ -353,25 +400,16 @@ func TestStandbyRunsOnlyWhenAskedAndIsRestartedOnPromotion(t *testing.T) {
 }
 
 // startMember runs a member process of its own and returns it with the ids its application printed.
-func startMember(t *testing.T, env ...string) (*rig.Process, []int) {
+func startMember(t *testing.T, cfg osproc.Config) (*rig.Process, []int) {
 	t.Helper()
-	cmd := rig.Self(env...)
-	cmd.Args = append(cmd.Args, "member", stubborn)
-	p := rig.Talk(t, cmd)
-	if line := p.Line(time.Minute); !strings.Contains(line, `msg="process started"`) || !strings.Contains(line, " command=sh pid=") {
-		t.Fatalf("the member printed %q, want the process id of its application", line)
-	}
-	line := p.Line(time.Minute)
-	_, msg, found := strings.Cut(line, `line="`)
-	if !found {
-		t.Fatalf("the member printed %q", line)
-	}
-	msg, _, _ = strings.Cut(msg, `"`)
-	return p, pids(t, msg)
+	p := awaitStarted(t, rig.Talk(t, member{App: cfg, Lease: leaseTime}.command()))
+	logged := regexp.MustCompile(`^.*msg="process started".* command=sh pid=.*\n.*line="(.*?)"`)
+	eventually(t, "the log of the start, and a line of output", func() bool { return logged.MatchString(p.Log.String()) })
+	return p, pids(t, logged.FindStringSubmatch(p.Log.String())[1])
 }
 
 func TestAKilledMemberTakesTheGroupAlongWithinASecond(t *testing.T) {
-	cmd, ids := startMember(t)
+	cmd, ids := startMember(t, config(stubborn))
 	time.Sleep(3 * leaseTime)
 	if !rig.Alive(ids[0]) || !rig.Alive(ids[1]) {
 		t.Fatal("the process did not outlive its first lease: renewals do not arrive")
@@ -381,7 +419,7 @@ func TestAKilledMemberTakesTheGroupAlongWithinASecond(t *testing.T) {
 }
 
 func TestAPausedMemberLosesTheGroupBeforeItGoesOn(t *testing.T) {
-	cmd, ids := startMember(t)
+	cmd, ids := startMember(t, config(stubborn))
 	cmd.Signal(unix.SIGSTOP)
 	t.Logf("gone after %v of a lease of %v", gone(t, ids, 5*leaseTime), leaseTime)
 	cmd.Signal(unix.SIGCONT)

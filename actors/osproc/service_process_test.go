@@ -5,13 +5,10 @@ package osproc_test
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,7 +16,6 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
-	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/bench/rig"
 )
 
@@ -39,71 +35,22 @@ func database(dir string) osproc.Config {
 	return cfg
 }
 
-// A site is one member's instance of a service, and its lease.
-type site struct {
-	t      *testing.T
-	dir    string
-	app    app.App
-	lease  lease.Lease
-	ctx    *app.Context
-	leave  func()
-	lines  chan string
-	failed chan error
-	cut    atomic.Bool // the lease is not renewed
-}
-
-func newSite(t *testing.T, cfg osproc.Config) *site {
-	s := &site{t: t, dir: cfg.Dir, app: osproc.App(cfg)(), leave: func() {}, lines: make(chan string, 10000), failed: make(chan error, 10)}
+// newSite is one member's instance of a service. Its lease is renewed unless it is cut.
+func newSite(t *testing.T, cfg osproc.Config) *bench {
+	b := newBench(t, cfg, roleLease)
 	go func() {
-		for t.Context().Err() == nil {
-			if !s.cut.Load() {
-				s.renew()
+		for ; t.Context().Err() == nil; time.Sleep(roleLease / 20) {
+			if !b.cut.Load() {
+				b.renew()
 			}
-			time.Sleep(roleLease / 20)
 		}
 	}()
-	t.Cleanup(func() {
-		if err := s.stop(); err != nil {
-			t.Errorf("Stop: %v", err)
-		}
-	})
-	return s
+	return b
 }
 
-func (s *site) renew() lease.Term { return s.lease.Extend(time.Now(), time.Now().Add(roleLease)) }
-
-func (s *site) quit() {
-	if s.leave(); s.ctx != nil {
-		s.ctx.Wait()
-	}
-}
-
-func (s *site) try(role app.Role, epoch uint64) error {
-	s.quit()
-	s.ctx, s.leave = app.Enter(app.Entry{
-		Instance: "pair/db", Member: "b1", Host: "10.0.0.2", Role: role, Epoch: epoch, Lease: &s.lease, Term: s.renew(),
-		Logger: slog.New(&lines{to: s.lines}), Fail: func(err error) { s.failed <- err },
-	})
-	defer time.AfterFunc(time.Minute, s.leave).Stop()
-	return s.app.Start(s.ctx, app.Start{Role: role, Epoch: epoch})
-}
-
-func (s *site) start(role app.Role, epoch uint64) {
-	s.t.Helper()
-	rig.Check(s.t, s.try(role, epoch))
-}
-
-func (s *site) demote() error {
-	s.quit()
-	return s.app.(app.Demoter).Demote(s.ctx)
-}
-
-func (s *site) stop() error {
-	if s.quit(); s.ctx == nil {
-		return nil
-	}
-	_, err := s.app.Stop(s.ctx)
-	return err
+func (b *bench) demote() error {
+	b.quit()
+	return b.app.(app.Demoter).Demote(b.ctx)
 }
 
 func contents(dir, name string) string {
@@ -191,7 +138,7 @@ func TestAFailedPromoteIsDemoted(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, database(t.TempDir()))
 	rig.Write(t, s.dir, "promote.sh", "echo active > role; echo half done; exit 3", 0o644)
-	if err := s.try(app.Active, 1); err == nil || !strings.Contains(err.Error(), "promote: sh ended: exit status 3: half done") {
+	if err := s.try(app.Start{Role: app.Active, Epoch: 1}); err == nil || !strings.Contains(err.Error(), "promote: sh ended: exit status 3: half done") {
 		t.Errorf("got %v", err)
 	}
 	wantHooks(t, s.dir, "demote pair 1")
@@ -230,36 +177,10 @@ func TestALeaseThatIsRenewedAfterAllPromotesAgain(t *testing.T) {
 	}
 }
 
-// serviceMember is a member that has database(dir) active until it is killed.
-func serviceMember(dir string, maintained bool) {
-	var l lease.Lease
-	ctx, _ := app.Enter(app.Entry{Instance: "pair/db", Member: "b1", Role: app.Active, Epoch: 1, Lease: &l, Term: l.Extend(time.Now(), time.Now().Add(roleLease))})
-	go func() {
-		a := osproc.App(database(dir))()
-		err := a.Start(ctx, app.Start{Role: app.Active, Epoch: 1})
-		if err == nil {
-			err = a.(app.Maintainer).Maintain(ctx, maintained)
-		}
-		fmt.Println(err)
-	}()
-	for {
-		l.Extend(time.Now(), time.Now().Add(roleLease))
-		time.Sleep(roleLease / 20)
-	}
-}
-
-func startServiceMember(t *testing.T, dir, mode string) *os.Process {
+// startServiceMember starts a member that has database(dir) active until it is killed.
+func startServiceMember(t *testing.T, dir string, maintained bool) *os.Process {
 	t.Helper()
-	return awaitPromoted(t, exec.Command(os.Args[0], "service", dir, mode))
-}
-
-func awaitPromoted(t *testing.T, cmd *exec.Cmd) *os.Process {
-	t.Helper()
-	p := rig.Talk(t, cmd)
-	if line := p.Line(time.Minute); line != "<nil>" {
-		t.Fatalf("the member says %q", line)
-	}
-	return p.Process
+	return awaitStarted(t, rig.Talk(t, member{App: database(dir), Lease: roleLease, Maintained: maintained}.command())).Process
 }
 
 func TestTheGuardDemotesWithoutItsMember(t *testing.T) {
@@ -273,7 +194,7 @@ func TestTheGuardDemotesWithoutItsMember(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			rig.Write(t, dir, "demote.sh", c.demote, 0o644)
-			member := startServiceMember(t, dir, "guarded")
+			member := startServiceMember(t, dir, false)
 			pid := pidOf(t, dir)
 			rig.Check(t, member.Signal(c.signal))
 			if c.demote == "" {

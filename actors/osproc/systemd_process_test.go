@@ -31,7 +31,8 @@ func TestTheUnitOfAMemberSparesWhatIsDetached(t *testing.T) {
 				cmd.Env = append(os.Environ(), "GENDAC_CGROUP="+cgroups, "SERVICE_RESULT=success")
 				return cmd
 			}
-			member, left := awaitPromoted(t, inUnit(exec.Command(os.Args[0], "service", dir, "maintained"))), inUnit(exec.CommandContext(t.Context(), "sleep", "1000"))
+			cmd := inUnit(member{App: database(dir), Lease: roleLease, Maintained: true}.command())
+			member, left := awaitStarted(t, rig.Talk(t, cmd)).Process, inUnit(exec.CommandContext(t.Context(), "sleep", "1000"))
 			rig.Check(t, left.Start())
 			go func() { _ = left.Wait() }()
 			pid := pidOf(t, dir)

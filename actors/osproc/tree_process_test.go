@@ -3,9 +3,7 @@
 package osproc_test
 
 import (
-	"encoding/json"
 	"fmt"
-	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,40 +17,13 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
-	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/bench/rig"
 )
 
-// A host is a member process for one application. It says the descriptor of its ledger, and "ended" after a crash, or after the stop that a
-// line on its input asks for.
 func init() {
 	if path := os.Getenv("INIT_NOTES"); path != "" { // like a user's init that writes a pid file
 		_ = os.WriteFile(path, []byte("init"), 0o600)
 	}
-	if len(os.Args) != 3 || os.Args[1] != "host" {
-		return
-	}
-	var cfg osproc.Config
-	ledger, err := osproc.Ledger()
-	if err != nil || json.Unmarshal([]byte(os.Args[2]), &cfg) != nil {
-		panic(err)
-	}
-	var l lease.Lease
-	ctx, _ := app.Enter(app.Entry{
-		Role: app.Active, Lease: &l, Term: l.Extend(time.Now(), time.Now().Add(time.Minute)), Fail: func(error) { fmt.Println("ended") },
-		Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)),
-	})
-	a := osproc.App(cfg)()
-	if err := a.Start(ctx, app.Start{Role: app.Active}); err != nil {
-		panic(err)
-	}
-	fmt.Println(ledger.Fd())
-	_, _ = fmt.Scanln()
-	if _, err := a.Stop(ctx); err != nil {
-		panic(err)
-	}
-	fmt.Println("ended")
-	os.Exit(0)
 }
 
 // A setting is how a member runs.
@@ -60,6 +31,7 @@ type setting struct{ root, cgroup bool }
 
 func (s setting) String() string { return fmt.Sprintf("root=%t,cgroup=%t", s.root, s.cgroup) }
 
+// A host is a member with a ledger.
 type host struct {
 	*rig.Process
 	ledger *os.File
@@ -80,26 +52,14 @@ func openDir(t *testing.T) string {
 
 // delegate creates a cgroup below that of the test, for a user.
 func delegate(t *testing.T, to *syscall.Credential) string {
-	_, own, _ := strings.Cut("\n"+string(rig.Must(os.ReadFile("/proc/self/cgroup"))), "\n0::")
-	for _, mount := range []string{"/sys/fs/cgroup", "/sys/fs/cgroup/unified"} {
-		parent := mount + strings.TrimSpace(own)
-		if _, err := os.Stat(parent + "/cgroup.controllers"); err != nil {
-			continue
-		}
-		dir, err := os.MkdirTemp(parent, "osproc-test-")
-		if err != nil {
-			t.Skip(err)
-		}
-		t.Cleanup(func() {
-			eventually(t, "an empty cgroup without children", func() bool { return os.Remove(dir) == nil })
-		})
-		for _, path := range []string{dir, dir + "/cgroup.procs"} {
-			rig.Check(t, os.Chown(path, int(to.Uid), int(to.Gid)))
-		}
-		return dir
+	dir := rig.Must(os.Readlink(fmt.Sprint("/proc/self/fd/", rig.ControlGroup(t))))
+	t.Cleanup(func() {
+		eventually(t, "a cgroup without children", func() bool { return len(rig.Must(filepath.Glob(dir+"/*/cgroup.procs"))) == 0 })
+	})
+	for _, path := range []string{dir, dir + "/cgroup.procs"} {
+		rig.Check(t, os.Chown(path, int(to.Uid), int(to.Gid)))
 	}
-	t.Skip("this machine has no cgroup v2")
-	return ""
+	return dir
 }
 
 func eventually(t *testing.T, what string, holds func() bool) {
@@ -110,7 +70,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 func (s setting) start(t *testing.T, cfg osproc.Config) *host {
 	t.Helper()
 	cfg.Guard = nil
-	h, cmd, user := &host{}, exec.Command("/proc/self/exe", "host", string(rig.Must(json.Marshal(cfg)))), nobody(t)
+	h, cmd, user := &host{}, member{App: cfg, Lease: time.Minute, Ledger: true}.command(), nobody(t)
 	cmd.Dir, cmd.SysProcAttr = "/", &syscall.SysProcAttr{}
 	if !s.root {
 		cmd.SysProcAttr.Credential = user
@@ -126,6 +86,7 @@ func (s setting) start(t *testing.T, cfg osproc.Config) *host {
 	h.Process = rig.Talk(t, cmd)
 	h.ledger = rig.Must(os.Open(fmt.Sprintf("/proc/%d/fd/%s", h.Cmd.Process.Pid, h.Line(soon))))
 	t.Cleanup(func() { h.ledger.Close() })
+	awaitStarted(t, h.Process)
 	return h
 }
 
@@ -265,20 +226,11 @@ func TestWhatOnStartForksEndsWithTheLeaseThoughOnLostGoesOn(t *testing.T) {
 	cfg := config("exec sleep 100")
 	cfg.Dir, cfg.Env["NOTES"], cfg.StopTimeout = t.TempDir(), "helper", time.Minute
 	cfg.OnStart, cfg.OnLost = []string{"sh", "-c", daemon}, []string{"sh", "-c", `while kill -0 $(cat helper); do sleep 0.05; done`}
-	_, failed := startUntil(t, cfg, time.Now().Add(2*leaseTime))
+	b := newBench(t, cfg, 2*leaseTime)
+	b.start(app.Active, 1)
 	ids := awaitPIDs(t, cfg.Dir+"/helper", 1)
-	_ = rig.Receive(t, failed, soon, "end of on_lost")
+	_ = rig.Receive(t, b.failed, soon, "end of on_lost")
 	gone(t, ids, 0)
-}
-
-// startUntil starts an application under a lease, and returns that and the application's failures.
-func startUntil(t *testing.T, cfg osproc.Config, until time.Time) (*lease.Lease, <-chan error) {
-	t.Helper()
-	l, failed, a := &lease.Lease{}, make(chan error, 1), osproc.App(cfg)()
-	ctx, leave := app.Enter(app.Entry{Role: app.Active, Lease: l, Term: l.Extend(time.Now(), until), Fail: func(err error) { failed <- err }})
-	t.Cleanup(func() { leave(); _, _ = a.Stop(ctx) })
-	rig.Check(t, a.Start(ctx, app.Start{Role: app.Active}))
-	return l, failed
 }
 
 func TestAFailedOnLostProvesNoEnd(t *testing.T) {

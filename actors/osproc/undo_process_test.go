@@ -87,7 +87,9 @@ func TestWhatAProcessHasSetUpIsTakenDownWithoutItsMember(t *testing.T) {
 			if err := os.Mkdir(filepath.Join(place, "up"), 0o700); err != nil {
 				t.Fatal(err)
 			}
-			cmd, ids := startMember(t, "ON_LOST="+strings.ReplaceAll(lost, "$PLACE", place))
+			cfg := config(stubborn)
+			cfg.Env["PLACE"], cfg.OnLost = place, []string{"sh", "-c", lost}
+			cmd, ids := startMember(t, cfg)
 			cmd.Signal(signal)
 			ends := time.Now().Add(leaseTime)
 			for standing(place) {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,9 +26,7 @@ func inItsOwnNetwork(t *testing.T, device string) {
 	t.Helper()
 	asRoot(t)
 	runtime.LockOSThread() // for good: the runtime ends the thread with the test
-	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
-		t.Skip(err)
-	}
+	rig.Need(t, "a network namespace", unix.Unshare(unix.CLONE_NEWNET))
 	rig.Run(t, "ip", "link", "add", device, "type", "bridge")
 	rig.Run(t, "ip", "addr", "add", "10.0.0.1/24", "dev", device)
 	rig.Run(t, "ip", "link", "set", device, "up")
@@ -39,12 +38,7 @@ func has(t *testing.T, device, address string) bool {
 	rig.Check(t, err)
 	all, err := i.Addrs()
 	rig.Check(t, err)
-	for _, a := range all {
-		if a.String() == address {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(all, func(a net.Addr) bool { return a.String() == address })
 }
 
 func TestAnAddressAloneIsTakenGivenBackAndLostWithItsInterface(t *testing.T) {
@@ -134,15 +128,16 @@ func TestAVIPFailsWithoutACarrier(t *testing.T) {
 		t.Errorf("a start without a carrier: %s", got)
 	}
 	rig.Run(t, "ip", "link", "set", "switch", "up")
-	l, failed := startUntil(t, cfg, time.Now().Add(2*leaseTime))
+	b := newBench(t, cfg, 2*leaseTime)
+	b.start(app.Active, 1)
 	go func() {
 		for ; t.Context().Err() == nil; time.Sleep(leaseTime / 10) {
-			l.Extend(time.Now(), time.Now().Add(2*leaseTime))
+			b.renew()
 		}
 	}()
 	cut := time.Now()
 	rig.Run(t, "ip", "link", "set", "switch", "down")
-	if err := rig.Receive(t, failed, soon, "failure"); !strings.Contains(err.Error(), "interface front has no carrier") || has(t, "front", "10.0.1.7/24") {
+	if err := rig.Receive(t, b.failed, soon, "failure"); !strings.Contains(err.Error(), "interface front has no carrier") || has(t, "front", "10.0.1.7/24") {
 		t.Errorf("after the loss of the carrier: %v", err)
 	}
 	if took := time.Since(cut); took < 2*time.Second {

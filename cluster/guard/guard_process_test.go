@@ -45,17 +45,11 @@ func init() {
 // member starts a process that is none of the guard's concern, and a grandchild by it, says their numbers, and waits for its own end.
 func member(c memberConfig) error {
 	secret := guard.NewSecret()
-	r, err := remoting.Start(actor.NewActorSystem(), remoting.Config{Name: "a", Cluster: "test", Incarnation: 7, TLS: c.TLS, Seal: remoting.SealOf(secret)})
-	if err != nil {
-		return err
-	}
+	r := rig.Must(remoting.Start(actor.NewActorSystem(), remoting.Config{Name: "a", Cluster: "test", Incarnation: 7, TLS: c.TLS, Seal: remoting.SealOf(secret)}))
 	peers := map[string]string{"a": r.Addr(), "b": c.Peer}
-	g, err := guard.Start(guard.Config{
+	g := rig.Must(guard.Start(guard.Config{
 		Self: model.Member{Name: "a", Incarnation: 7}, Cluster: "test", Secret: secret, TLS: c.TLS, Within: time.Minute, Logger: slog.Default(),
-	})
-	if err != nil {
-		return err
-	}
+	}))
 	g.Meet(peers)
 	cmd := exec.Command("sh", "-c", "echo $$; sleep 600 & echo $!; wait") // in this order: the end of sleep ends both
 	cmd.Stdout = os.Stdout

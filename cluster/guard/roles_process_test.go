@@ -4,7 +4,6 @@ package guard_test
 
 import (
 	"fmt"
-	"log/slog"
 	"net"
 	"os"
 	"os/exec"
@@ -14,34 +13,15 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
-	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/guard"
-	"github.com/gendac/gendac/cluster/model"
 )
 
-// With GENDAC_GUARD_TEST_SERVICE this test binary is a member with an active service, whose role is in a file. Its demote runs demote.sh, and
-// its process does not end before there is a file "end".
-func init() {
-	peer := os.Getenv("GENDAC_GUARD_TEST_SERVICE")
-	if peer == "" {
-		return
-	}
-	g, err := guard.Start(guard.Config{Self: model.Member{Name: "a", Incarnation: 7}, Cluster: "test", Secret: "s", Within: time.Minute, Logger: slog.Default()})
-	if err != nil {
-		panic(err)
-	}
-	g.Meet(map[string]string{"b": peer})
-	var l lease.Lease
-	ctx, _ := app.Enter(app.Entry{Role: app.Active, Lease: &l, Term: l.Extend(time.Now(), time.Now().Add(5*time.Minute))})
-	sh := func(script string) []string { return []string{"sh", "-c", script} }
-	err = osproc.App(osproc.Config{
-		Command: sh(`trap "" TERM; echo $$ > pid; echo standby > role; until [ -e end ]; do sleep 0.1; done`), StopTimeout: time.Minute,
-		Promote: sh("echo active > role"), Demote: sh(". ./demote.sh; echo standby > role"), Probe: sh("echo role=$(cat role)"),
-	})().Start(ctx, app.Start{Role: app.Active})
-	fmt.Println(err)
-	time.Sleep(time.Minute)
-	os.Exit(1)
+func sh(script string) []string { return []string{"sh", "-c", script} }
+
+// withRoles is a service whose role is in a file. Its demote runs demote.sh, and its process does not end before there is a file "end".
+var withRoles = osproc.Config{
+	Command: sh(`trap "" TERM; echo $$ > pid; echo standby > role; until [ -e end ]; do sleep 0.1; done`), StopTimeout: time.Minute,
+	Promote: sh("echo active > role"), Demote: sh(". ./demote.sh; echo standby > role"), Probe: sh("echo role=$(cat role)"),
 }
 
 func TestADeathIsProvenWhenNothingIsActive(t *testing.T) {
@@ -55,12 +35,11 @@ func TestADeathIsProvenWhenNothingIsActive(t *testing.T) {
 			}
 			defer func() { _ = peer.Close() }()
 			cmd := exec.Command("/proc/self/exe")
-			cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GENDAC_GUARD_TEST_SERVICE="+peer.Addr().String())
+			cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), host{Peer: peer.Addr().String(), Within: time.Minute, App: withRoles, Role: app.Active}.variable())
 			read := func(name string) string { text, _ := os.ReadFile(filepath.Join(cmd.Dir, name)); return string(text) }
 			rig.Write(t, cmd.Dir, "demote.sh", demote, 0o600)
 			p := rig.Talk(t, cmd)
-			if line := p.Line(patience.Within); line != "<nil>" {
-				t.Fatalf("the member says %q", line)
+			for p.Line(patience.Within) != "started" { // its log comes first
 			}
 			var service int
 			_, _ = fmt.Sscan(read("pid"), &service)

@@ -3,6 +3,7 @@
 package guard_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"log/slog"
 	"net"
@@ -15,32 +16,44 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// With GENDAC_GUARD_TEST_PEER this test binary is a member whose application has a daemon that closes the inherited pipe. Like a user's init,
-// it writes a pid file.
+// hostVariable makes this test binary a host, which it holds.
+const hostVariable = "GENDAC_GUARD_TEST_HOST"
+
+// A host is a member with a guard and one application. It prints its log, and "started". Like a user's init, it writes a pid file.
+type host struct {
+	Peer   string
+	Within time.Duration
+	App    osproc.Config
+	Role   app.Role
+}
+
+func (h host) variable() string { return hostVariable + "=" + string(rig.Must(json.Marshal(h))) }
+
 func init() {
-	peer := os.Getenv("GENDAC_GUARD_TEST_PEER")
-	if peer == "" {
+	var h host
+	if json.Unmarshal([]byte(os.Getenv(hostVariable)), &h) != nil {
 		return
 	}
-	_ = os.WriteFile("pid", fmt.Append(nil, os.Getpid()), 0o600)
-	g, err := guard.Start(guard.Config{Self: model.Member{Name: "a", Incarnation: 7}, Cluster: "test", Secret: "s", Within: 20 * time.Second, Logger: slog.Default()})
-	if err != nil {
-		panic(err)
-	}
-	g.Meet(map[string]string{"b": peer})
-	ctx, _ := app.Enter(app.Entry{Logger: slog.New(slog.NewTextHandler(os.Stdout, nil))})
-	cfg := osproc.Config{RunStandby: true, Command: []string{"bash", "-c", `setsid sh -c 'echo pids $0 $$; exec sleep 100' $PPID 200>&- & wait`}}
-	if err := osproc.App(cfg)().Start(ctx, app.Start{}); err != nil {
-		panic(err)
-	}
+	_ = os.WriteFile("member.pid", fmt.Append(nil, os.Getpid()), 0o600)
+	g := rig.Must(guard.Start(guard.Config{Self: model.Member{Name: "a", Incarnation: 7}, Cluster: "test", Secret: "s", Within: h.Within, Logger: slog.Default()}))
+	g.Meet(map[string]string{"b": h.Peer})
+	var l lease.Lease
+	term := l.Extend(time.Now(), time.Now().Add(5*time.Minute))
+	ctx, _ := app.Enter(app.Entry{Role: h.Role, Lease: &l, Term: term, Logger: slog.New(slog.NewTextHandler(os.Stdout, nil))})
+	err := osproc.App(h.App)().Start(ctx, app.Start{Role: h.Role})
+	fmt.Println(rig.Must("started", err))
 	time.Sleep(time.Minute)
 	os.Exit(1)
 }
+
+// forking has a daemon that closes the inherited pipe.
+var forking = osproc.Config{RunStandby: true, Command: []string{"bash", "-c", `setsid sh -c 'echo pids $0 $$; exec sleep 100' $PPID 200>&- & wait`}}
 
 func TestOrphansAreKilledAndOnlyACgroupProvesTheirEnd(t *testing.T) {
 	for _, test := range []struct {
@@ -55,7 +68,7 @@ func TestOrphansAreKilledAndOnlyACgroupProvesTheirEnd(t *testing.T) {
 			}
 			defer func() { _ = peer.Close() }()
 			cmd := exec.Command("/proc/self/exe")
-			cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GENDAC_GUARD_TEST_PEER="+peer.Addr().String(), "GENDAC_CGROUP="+test.cgroups)
+			cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), host{Peer: peer.Addr().String(), Within: 20 * time.Second, App: forking}.variable(), "GENDAC_CGROUP="+test.cgroups)
 			p := rig.Talk(t, cmd)
 			var ownGuard, daemon int
 			for daemon == 0 {
@@ -64,7 +77,7 @@ func TestOrphansAreKilledAndOnlyACgroupProvesTheirEnd(t *testing.T) {
 			}
 			member := cmd.Process.Pid
 			memberGuard := guardOf(t, member, 0)
-			if pid, _ := os.ReadFile(filepath.Join(cmd.Dir, "pid")); string(pid) != fmt.Sprint(member) {
+			if pid, _ := os.ReadFile(filepath.Join(cmd.Dir, "member.pid")); string(pid) != fmt.Sprint(member) {
 				t.Errorf("the pid file has %s, want %d: a guard has run the init of a package that imports it", pid, member)
 			}
 			in, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", daemon))
