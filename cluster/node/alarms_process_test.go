@@ -20,13 +20,6 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-func fetch(t *testing.T, address string) string {
-	t.Helper()
-	body, err := rig.Get(address, 30*time.Second)
-	rig.Check(t, err)
-	return body
-}
-
 // One member raises every kind while the dictionary is full. Another shows each, and its metrics fire the shipped rules.
 func TestEveryKindOfAlarmReachesStatusPageMetricAndAlert(t *testing.T) {
 	t.Parallel()
@@ -65,8 +58,8 @@ func TestEveryKindOfAlarmReachesStatusPageMetricAndAlert(t *testing.T) {
 	isShown := func() bool { return strings.Contains(strings.Join(w1.Status().Alarms, "\n"), "raised for a test") }
 	c.eventually("w1 hears of them", isShown)
 
-	status, page := w1.Status().Alarms, fetch(t, "http://"+w1.Admin()+admin.UIPath+"?alarms=all")
-	metrics := fetch(t, "http://"+exporter.Addr()+"/metrics")
+	status, page := w1.Status().Alarms, rig.Must(rig.Get("http://"+w1.Admin()+admin.UIPath+"?alarms=all", 30*time.Second))
+	metrics := rig.Must(rig.Get("http://"+exporter.Addr()+"/metrics", 30*time.Second))
 	var scraped []string
 	for _, kind := range model.AlarmKinds() {
 		text := textOf(kind) + " (on a1)"

@@ -20,9 +20,7 @@ import (
 
 // changed is a changed copy of the specification that a member runs by.
 func (c *cluster) changed(at string, change func(s *spec.Spec)) *spec.Spec {
-	c.t.Helper()
-	s, err := spec.ParseJSON(c.nodes[at].Specification().Spec.JSON())
-	rig.Check(c.t, err)
+	s := rig.Must(spec.ParseJSON(c.nodes[at].Specification().Spec.JSON()))
 	change(s)
 	return s
 }

@@ -5,17 +5,16 @@ package node_test
 import (
 	"encoding/json"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/netnstest"
 )
 
 // The timing that all clusters here use: the defaults.
@@ -31,36 +30,17 @@ const (
 
 var names = []string{"a1", "b1", "w1"}
 
-// A network is what the members are connected by.
-type network interface {
-	addr(member string) string                      // where the others reach it
-	judgeAddr(member string) string                 // where it reaches the judge, UDP
-	listen() *net.UDPConn                           // for the judge
-	command(member string, argv ...string) []string // that runs argv at the member's place
+var closely = rig.Patience{Within: patience, Every: 5 * time.Millisecond}
+
+// A layout is what a test chooses of its cluster.
+type layout struct {
+	*netnstest.Network        // nil: all members are on loopback, and nothing is ever cut
+	app, group         string // further fields of the application and of the group
+	timing             string // a line of the specification
+	data               string // directory of the members' directories; empty: in memory
 }
 
-// A loopback is no network at all: everybody is on this machine, and nothing is ever cut.
-type loopback struct {
-	t     *testing.T
-	addrs map[string]string
-	conn  *net.UDPConn
-}
-
-func newLoopback(t *testing.T) *loopback {
-	l := &loopback{t: t, addrs: map[string]string{}}
-	for _, name := range names {
-		l.addrs[name] = rig.Addr(t)
-	}
-	conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	rig.Check(t, err)
-	l.conn = conn
-	return l
-}
-
-func (l *loopback) addr(member string) string                 { return l.addrs[member] }
-func (l *loopback) judgeAddr(string) string                   { return l.conn.LocalAddr().String() }
-func (l *loopback) listen() *net.UDPConn                      { return l.conn }
-func (l *loopback) command(_ string, argv ...string) []string { return argv }
+const fast, safe = "failover: fast", "failover: safe"
 
 // A process is one incarnation of a member.
 type process struct {
@@ -70,42 +50,40 @@ type process struct {
 
 // A cluster is three members as processes, and the judge.
 type cluster struct {
+	layout
 	t       *testing.T
-	network network
+	addrs   map[string]string // where the others reach a member
 	judge   *judge
 	spec    string
 	logs    map[string]*rig.Log // what all incarnations of a member wrote
 	running map[string]*process
-	data    string // directory of the members' directories; empty: in memory
 
 	deceived bool // the test gives false proof of a death, so overlaps are its own affair
 }
 
 // newCluster starts a1, b1 and the witness w1, and waits until a1 acts and b1 stands by.
-func newCluster(t *testing.T, n network, failover string) *cluster {
+func newCluster(t *testing.T, l layout) *cluster {
 	t.Helper()
-	return newClusterWith(t, n, failover, "")
-}
-
-func newClusterWith(t *testing.T, n network, failover, data string) *cluster {
-	t.Helper()
-	return newClusterOf(t, n, data, "", fmt.Sprintf("applications: {switch: {failover: %s}}", failover))
-}
-
-// newClusterOf is newCluster with further fields of the group, and the rest of the specification.
-func newClusterOf(t *testing.T, n network, data, group, rest string) *cluster {
-	t.Helper()
-	c := &cluster{t: t, network: n, data: data, logs: map[string]*rig.Log{}, running: map[string]*process{}}
-	c.judge = newJudge(t, n.listen())
+	c := &cluster{layout: l, t: t, addrs: map[string]string{}, logs: map[string]*rig.Log{}, running: map[string]*process{}}
+	for _, name := range names {
+		c.logs[name] = &rig.Log{}
+		if l.Network != nil {
+			c.addrs[name] = l.Addr(name)
+		} else {
+			c.addrs[name] = rig.Addr(t)
+		}
+	}
+	c.judge = newJudge(t, l.Network)
 	c.spec = fmt.Sprintf(`cluster: test
 members:
   a1: {addr: %q}
   b1: {addr: %q}
   w1: {addr: %q, witness: true}
 groups:
-  - {name: pair, members: [a1, b1], pair: {active: [switch], standby: [switch]}%s}
+  - {name: pair, members: [a1, b1], pair: {active: [switch], standby: [switch]}, %s}
+applications: {switch: {%s}}
 %s
-`, n.addr("a1"), n.addr("b1"), n.addr("w1"), group, rest)
+`, c.addrs["a1"], c.addrs["b1"], c.addrs["w1"], l.group, l.app, l.timing)
 	t.Cleanup(c.end)
 	c.start(names...)
 	c.settle("a1")
@@ -114,9 +92,7 @@ groups:
 
 // end stops everything and passes the sentence.
 func (c *cluster) end() {
-	for _, name := range names {
-		c.kill(name)
-	}
+	c.kill(names...)
 	all := c.judge.spells()
 	if err := judged(all); err != nil && !c.deceived {
 		c.t.Error(err)
@@ -134,7 +110,7 @@ func (c *cluster) end() {
 func (c *cluster) start(members ...string) {
 	c.t.Helper()
 	for _, name := range members {
-		cfg := memberConfig{Name: name, Judge: c.network.judgeAddr(name), Spec: c.spec}
+		cfg := memberConfig{Name: name}
 		if c.data != "" {
 			cfg.Data = filepath.Join(c.data, name)
 		}
@@ -145,10 +121,11 @@ func (c *cluster) start(members ...string) {
 // spawn runs this test binary as a member.
 func (c *cluster) spawn(cfg memberConfig) *process {
 	c.t.Helper()
-	if c.logs[cfg.Name] == nil {
-		c.logs[cfg.Name] = &rig.Log{}
+	argv := []string{rig.Self().Path}
+	cfg.Spec, cfg.Judge = c.spec, c.judge.conn.LocalAddr().String()
+	if c.Network != nil {
+		argv, cfg.Judge = c.Command(cfg.Name, argv...), c.JudgeAddr(cfg.Name)
 	}
-	argv := c.network.command(cfg.Name, rig.Self().Path)
 	p, cmd := &process{}, exec.Command(argv[0], argv[1:]...)
 	cmd.Env = append(os.Environ(), memberVariable+"="+string(rig.Must(json.Marshal(cfg))))
 	cmd.Stderr = c.logs[cfg.Name]
@@ -251,20 +228,24 @@ func (c *cluster) settle(active string) {
 // await waits until nothing is missing any more.
 func (c *cluster) await(what string, missing func() string) {
 	c.t.Helper()
-	rig.Patience{Within: patience, Every: 5 * time.Millisecond}.Await(c.t, what, func() (any, bool) {
+	closely.Await(c.t, what, func() (any, bool) {
 		m := missing()
 		return []any{"missing:", m, c}, m == ""
 	})
 }
 
 // String has the latest status of each member.
-func (c *cluster) String() string {
-	var b strings.Builder
+func (c *cluster) String() (text string) {
 	for _, name := range names {
-		text := rig.Must(json.Marshal(c.says(name)))
-		fmt.Fprintf(&b, "\n%s %s", name, text)
+		text += fmt.Sprintf("\n%s %s", name, rig.Must(json.Marshal(c.says(name))))
 	}
-	return b.String()
+	return text
+}
+
+// awaitActs waits until the latest act is that member's.
+func (c *cluster) awaitActs(member string) {
+	c.t.Helper()
+	closely.Await(c.t, "acts of "+member, func() (any, bool) { return c, c.judge.holds().Member == member })
 }
 
 // leads moves leadership and activity until the active leads, or until it does not. The witness cannot be active, so it
@@ -293,7 +274,7 @@ func (c *cluster) leads(active bool) {
 func (c *cluster) switchover(from string) {
 	c.t.Helper()
 	c.await("switched over", func() string {
-		fmt.Fprintln(c.running["w1"].In, wordSwitchover)
+		c.tell("w1", wordSwitchover)
 		for begin := time.Now(); time.Since(begin) < 2*time.Second; time.Sleep(5 * time.Millisecond) {
 			if c.judge.holds().Member == other(from) {
 				return ""

@@ -14,7 +14,7 @@ import (
 
 func TestTheDeathOfWhoeverIsNotActiveMovesNothing(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, newLoopback(t), "fast")
+	c := newCluster(t, layout{app: fast})
 	before := c.judge.holds()
 	bystanders := func() []string { return []string{"w1", other(before.Member)} }
 	for range 2 { // the second time around, whoever led the first time does not
@@ -51,7 +51,7 @@ func TestTheDeathOfWhoeverIsNotActiveMovesNothing(t *testing.T) {
 // cluster, whose epochs begin again.
 func TestTheLastOfThreeStopsActing(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, newLoopback(t), "fast")
+	c := newCluster(t, layout{app: fast})
 	c.switchover("a1") // so that epochs do not begin where they are
 	before := c.judge.holds()
 	if before.Member != "b1" || before.Epoch < 2 {
@@ -102,7 +102,7 @@ func TestTheLastOfThreeStopsActing(t *testing.T) {
 // TestAllAtOnceAgainAndAgain kills everybody at moments that come ever later in the life of a cluster.
 func TestAllAtOnceAgainAndAgain(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, newLoopback(t), "fast")
+	c := newCluster(t, layout{app: fast})
 	began := uint64(time.Now().UnixMilli())
 	for round := range 8 {
 		c.kill(names...)
@@ -121,7 +121,7 @@ func TestAStormOfRestartsMovesNothing(t *testing.T) {
 	for _, victim := range []string{"b1", "w1"} {
 		t.Run(victim, func(t *testing.T) {
 			t.Parallel()
-			c := newCluster(t, newLoopback(t), "fast")
+			c := newCluster(t, layout{app: fast})
 			before := c.judge.holds()
 			began := now()
 			for round := range 10 {
@@ -144,7 +144,7 @@ func TestTheActiveDiesAgainAndAgain(t *testing.T) {
 	for _, failover := range []string{"fast", "safe"} {
 		t.Run(failover, func(t *testing.T) {
 			t.Parallel()
-			c := newCluster(t, newLoopback(t), failover)
+			c := newCluster(t, layout{app: "failover: " + failover})
 			for range 6 {
 				was := c.judge.holds()
 				died := now()
@@ -171,20 +171,18 @@ func TestTheActiveDiesAgainAndAgain(t *testing.T) {
 // TestADuplicateIsRefusedAndTheFirstDoesNotNotice starts a second process with the name of one that runs.
 func TestADuplicateIsRefusedAndTheFirstDoesNotNotice(t *testing.T) {
 	t.Parallel()
-	n := newLoopback(t)
-	c := newCluster(t, n, "fast")
+	c := newCluster(t, layout{app: fast})
 	before := c.judge.holds()
-	elsewhere := newLoopback(t) // for free ports
-	_ = elsewhere.conn.Close()
+	elsewhere := rig.Addr(t)
 	for name, d := range map[string]struct {
 		config memberConfig
 		says   string
 	}{
-		"same port":    {memberConfig{}, n.addr("a1")},
-		"another port": {memberConfig{Bind: elsewhere.addr("a1")}, elsewhere.addr("a1")},
+		"same port":    {memberConfig{}, c.addrs["a1"]},
+		"another port": {memberConfig{Bind: elsewhere}, elsewhere},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d.config.Name, d.config.Spec, d.config.Judge = "a1", c.spec, n.judgeAddr("a1")
+			d.config.Name = "a1"
 			first := c.logs["a1"]
 			c.logs["a1"] = &rig.Log{}
 			p := c.spawn(d.config)
@@ -219,13 +217,11 @@ func TestADuplicateIsRefusedAndTheFirstDoesNotNotice(t *testing.T) {
 // either for the member, and then refuse the other one until it is started again; but the two never act at once.
 func TestADuplicateBehindTheSameAddressNeverActsWithTheFirst(t *testing.T) {
 	t.Parallel()
-	n := newLoopback(t)
-	c := newCluster(t, n, "safe")
+	c := newCluster(t, layout{app: safe})
 	before := c.judge.holds()
-	elsewhere := newLoopback(t) // for free ports
-	_ = elsewhere.conn.Close()
+	elsewhere := rig.Addr(t)
 	duplicate := c.spawn(memberConfig{
-		Name: "a1", Bind: elsewhere.addr("a1"), Advertise: n.addr("a1"), Spec: c.spec, Judge: n.judgeAddr("a1"),
+		Name: "a1", Bind: elsewhere, Advertise: c.addrs["a1"],
 	})
 	end := func() {
 		duplicate.Kill()
@@ -249,7 +245,7 @@ func TestADuplicateBehindTheSameAddressNeverActsWithTheFirst(t *testing.T) {
 
 // TestANameOfASilentMemberIsFreeWhenItsLeaseIsOver, and its actor hears of that when the member goes on.
 func TestANameOfASilentMemberIsFreeWhenItsLeaseIsOver(t *testing.T) {
-	c := newCluster(t, newLoopback(t), "safe")
+	c := newCluster(t, layout{app: safe})
 	says := func(name, want string) func() string {
 		return func() string {
 			if strings.Contains(c.logs[name].String(), want+"\n") {

@@ -6,74 +6,58 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
 )
 
 // How long after a cut a successor acts at the latest: the leader that is left, or a new one, waits for the lease; and
 // this machine is busy. What is expected is startAfter and, if the leader was cut off, an election.
 const failoverWithin = startAfter + 2*election + 2*time.Second
 
-// separated is a cluster whose members can be cut off from each other.
-type separated struct {
-	*cluster
-	*namespaces
-	t *testing.T
-}
-
-func newSeparated(t *testing.T, failover string) separated {
-	t.Helper()
-	n := newNamespaces(t)
-	return separated{newCluster(t, n, failover), n, t}
-}
-
 // failsOver asserts what every cut must lead to that keeps the active from talking with the others: it stops by its
 // lease's end, its standby follows from the safe moment on and not much later, and when the cut is healed it stands by.
-func (s separated) failsOver(cut func(active string)) {
-	s.t.Helper()
-	before := s.judge.holds()
-	leader := s.leader()
+func (c *cluster) failsOver(cut func(active string) error) {
+	c.t.Helper()
+	before := c.judge.holds()
+	leader := c.leader()
 	from := now()
-	cut(before.Member)
-	s.await("failed over", func() string {
-		if h := s.judge.holds(); h.Member == other(before.Member) {
-			return ""
-		}
-		return "acts of " + other(before.Member)
-	})
+	rig.Check(c.t, cut(before.Member))
+	c.awaitActs(other(before.Member))
 	time.Sleep(stillFor) // the cut goes on, and nothing else may come of it
-	old, next := s.pairOf(before)
-	s.t.Logf("cut %s off (leader %s): lease ended after %v, last act %v before that; %s acts %v after the cut, %v after the lease's end",
+	old, next := c.pairOf(before)
+	c.t.Logf("cut %s off (leader %s): lease ended after %v, last act %v before that; %s acts %v after the cut, %v after the lease's end",
 		old.Member, leader, ms(old.until-from), ms(old.until-old.last), next.Member, ms(next.At-from), ms(next.At-old.until))
 	if next.At < old.until {
-		s.t.Errorf("%s acted %v before the lease of %s had ended", next.Member, old.until-next.At, old.Member)
+		c.t.Errorf("%s acted %v before the lease of %s had ended", next.Member, old.until-next.At, old.Member)
 	}
 	if next.At-from > failoverWithin {
-		s.t.Errorf("%s acted only %v after the cut, at most %v is expected", next.Member, next.At-from, failoverWithin)
+		c.t.Errorf("%s acted only %v after the cut, at most %v is expected", next.Member, next.At-from, failoverWithin)
 	}
 	if want := fmt.Sprintf("failover(%s)", old.Member); next.Start != want {
-		s.t.Errorf("%s started with %s, want %s", next.Member, next.Start, want)
+		c.t.Errorf("%s started with %s, want %s", next.Member, next.Start, want)
 	}
 	if old.until-from > leaseLength+margin {
-		s.t.Errorf("the lease of %s ended %v after the cut", old.Member, old.until-from)
+		c.t.Errorf("the lease of %s ended %v after the cut", old.Member, old.until-from)
 	}
-	s.heal()
+	rig.Check(c.t, c.Heal())
 	healed := now()
-	s.settle(next.Member)
-	s.t.Logf("%s stands by %v after healing", old.Member, ms(now()-healed))
-	if h := s.judge.holds(); h.PID != next.PID || h.Epoch != next.Epoch {
-		s.t.Errorf("healing moved the activity: %v, after %v", h, next)
+	c.settle(next.Member)
+	c.t.Logf("%s stands by %v after healing", old.Member, ms(now()-healed))
+	if h := c.judge.holds(); h.PID != next.PID || h.Epoch != next.Epoch {
+		c.t.Errorf("healing moved the activity: %v, after %v", h, next)
 	}
 }
 
 // pairOf returns the finished spell of that epoch and the one that followed.
-func (s separated) pairOf(before spell) (old, next spell) {
-	s.t.Helper()
-	all := s.judge.spells()
+func (c *cluster) pairOf(before spell) (old, next spell) {
+	c.t.Helper()
+	all := c.judge.spells()
 	for i := range len(all) - 1 {
 		if all[i].Epoch == before.Epoch {
 			return all[i], all[i+1]
 		}
 	}
-	s.t.Fatalf("nobody followed on %v: %v", before, all)
+	c.t.Fatalf("nobody followed on %v: %v", before, all)
 	return spell{}, spell{}
 }
 
@@ -84,10 +68,10 @@ func TestASilentCutOfTheActiveFailsOver(t *testing.T) {
 	for _, failover := range []string{"fast", "safe"} {
 		t.Run(failover, func(t *testing.T) {
 			t.Parallel()
-			s := newSeparated(t, failover)
+			c := newCluster(t, layout{Network: rig.Network(t, names...), app: "failover: " + failover})
 			for _, leads := range []bool{true, false} {
-				s.leads(leads)
-				s.failsOver(s.isolate)
+				c.leads(leads)
+				c.failsOver(c.Isolate)
 			}
 		})
 	}
@@ -95,23 +79,23 @@ func TestASilentCutOfTheActiveFailsOver(t *testing.T) {
 
 func TestAOneWayCutOfTheActiveFailsOver(t *testing.T) {
 	t.Parallel()
-	s := newSeparated(t, "fast")
+	c := newCluster(t, layout{Network: rig.Network(t, names...), app: fast})
 	for _, leads := range []bool{true, false} {
-		s.leads(leads)
-		s.failsOver(s.outbound)
-		s.leads(leads)
-		s.failsOver(s.inbound)
+		c.leads(leads)
+		c.failsOver(c.Outbound)
+		c.leads(leads)
+		c.failsOver(c.Inbound)
 	}
 }
 
 // TestAnUnreachableMemberIsNotDead: a router that says so proves nothing about a process, so a fast group waits too.
 func TestAnUnreachableMemberIsNotDead(t *testing.T) {
 	t.Parallel()
-	s := newSeparated(t, "fast")
-	s.Loud = true
+	c := newCluster(t, layout{Network: rig.Network(t, names...), app: fast})
+	c.Loud = true
 	for _, leads := range []bool{true, false} {
-		s.leads(leads)
-		s.failsOver(s.isolate)
+		c.leads(leads)
+		c.failsOver(c.Isolate)
 	}
 }
 
@@ -150,39 +134,39 @@ func (c *cluster) lost(member string) func() string {
 
 func TestACutOffWitnessMovesNothing(t *testing.T) {
 	t.Parallel()
-	s := newSeparated(t, "fast")
-	for _, cut := range []func(string){s.isolate, s.outbound, s.inbound} {
-		before := s.judge.holds()
-		cut("w1")
-		s.await("noticed", s.lost("w1"))
+	c := newCluster(t, layout{Network: rig.Network(t, names...), app: fast})
+	for _, cut := range []func(string) error{c.Isolate, c.Outbound, c.Inbound} {
+		before := c.judge.holds()
+		rig.Check(t, cut("w1"))
+		c.await("noticed", c.lost("w1"))
 		time.Sleep(stillFor)
-		s.unmoved(before, "during the cut")
-		s.heal()
-		s.settle(before.Member)
+		c.unmoved(before, "during the cut")
+		rig.Check(t, c.Heal())
+		c.settle(before.Member)
 		time.Sleep(election)
-		s.unmoved(before, "after healing")
+		c.unmoved(before, "after healing")
 	}
 }
 
 func TestNobodyActsWhileAllAreSeparated(t *testing.T) {
 	t.Parallel()
-	s := newSeparated(t, "fast")
-	before := s.judge.holds()
+	c := newCluster(t, layout{Network: rig.Network(t, names...), app: fast})
+	before := c.judge.holds()
 	from := now()
 	for _, name := range names {
-		s.isolate(name)
+		rig.Check(t, c.Isolate(name))
 	}
 	time.Sleep(startAfter + 2*election + stillFor)
-	all := s.judge.spells()
+	all := c.judge.spells()
 	last := all[len(all)-1]
 	if last.Epoch != before.Epoch || last.last-from > leaseLength+margin {
 		t.Errorf("%v, until %v after the cut", last, last.last-from)
 	}
 	t.Logf("last act %v after all were separated", ms(last.last-from))
 	healed := now() // cuts end one after the other
-	s.heal()
-	s.settle("")
-	h := s.judge.holds()
+	rig.Check(t, c.Heal())
+	c.settle("")
+	h := c.judge.holds()
 	t.Logf("%s acts %v after healing, all settled after %v", h.Member, ms(h.At-healed), ms(now()-healed))
 	if h.Epoch <= before.Epoch || h.At < healed {
 		t.Errorf("%v, after %v", h, last)
@@ -196,26 +180,26 @@ func TestAReplacementWaitsForTheLeaseOfTheCutOff(t *testing.T) {
 	for _, leads := range []bool{true, false} {
 		t.Run(fmt.Sprintf("active leads %t", leads), func(t *testing.T) {
 			t.Parallel()
-			s := newSeparated(t, "safe")
+			c := newCluster(t, layout{Network: rig.Network(t, names...), app: safe})
 			time.Sleep(startAfter) // whatever the leader knows of leaders before it must not matter any more
-			s.leads(leads)
-			before := s.judge.holds()
+			c.leads(leads)
+			before := c.judge.holds()
 			name := before.Member
-			first := s.running[name]
+			first := c.running[name]
 			t.Cleanup(func() {
 				first.Kill()
 			})
 			from := now()
-			s.replace(name)
-			s.start(name)
-			s.await("taken over", func() string {
-				if s.judge.holds().Epoch == before.Epoch {
+			rig.Check(t, c.Replace(name))
+			c.start(name)
+			c.await("taken over", func() string {
+				if c.judge.holds().Epoch == before.Epoch {
 					return "a later epoch"
 				}
-				return s.absent()
+				return c.absent()
 			})
 			time.Sleep(stillFor)
-			old, next := s.pairOf(before)
+			old, next := c.pairOf(before)
 			t.Logf("%s (pid %d) replaced: lease ended after %v; %s (pid %d) acts %v after the replacement, %v after the lease's end",
 				name, old.PID, ms(old.until-from), next.Member, next.PID, ms(next.At-from), ms(next.At-old.until))
 			if next.At < old.until {
@@ -229,20 +213,20 @@ func TestAReplacementWaitsForTheLeaseOfTheCutOff(t *testing.T) {
 // connections, which counts as proof of its death, but it is another machine, and the active still acts.
 func TestADeceivedFastGroupOverlapsForALeaseAtMost(t *testing.T) {
 	t.Parallel()
-	s := newSeparated(t, "fast")
-	s.deceived = true
-	s.leads(false)
-	before := s.judge.holds()
-	first := s.running[before.Member]
+	c := newCluster(t, layout{Network: rig.Network(t, names...), app: fast})
+	c.deceived = true
+	c.leads(false)
+	before := c.judge.holds()
+	first := c.running[before.Member]
 	t.Cleanup(func() {
 		first.Kill()
 	})
 	from := now()
-	s.replace(before.Member)
-	s.start(before.Member)
+	rig.Check(t, c.Replace(before.Member))
+	c.start(before.Member)
 	time.Sleep(startAfter + stillFor)
 	var overlap, last, since time.Duration
-	for _, a := range s.judge.spells() {
+	for _, a := range c.judge.spells() {
 		switch {
 		case a.Epoch == before.Epoch:
 			last = a.last
@@ -257,7 +241,7 @@ func TestADeceivedFastGroupOverlapsForALeaseAtMost(t *testing.T) {
 	if last-from > leaseLength+margin {
 		t.Errorf("the one that was replaced acted for %v more", last-from)
 	}
-	if h := s.judge.holds(); h.Epoch <= before.Epoch || now()-h.last > leaseLength {
+	if h := c.judge.holds(); h.Epoch <= before.Epoch || now()-h.last > leaseLength {
 		t.Errorf("nobody followed: %v", h)
 	}
 }
@@ -265,22 +249,22 @@ func TestADeceivedFastGroupOverlapsForALeaseAtMost(t *testing.T) {
 // TestABridgeNeverLetsTwoAct cuts only the pair's own link: the witness sees both.
 func TestABridgeNeverLetsTwoAct(t *testing.T) {
 	t.Parallel()
-	s := newSeparated(t, "fast")
+	c := newCluster(t, layout{Network: rig.Network(t, names...), app: fast})
 	for _, leads := range []bool{true, false} {
-		s.leads(leads)
-		before, leader := s.judge.holds(), s.leader()
+		c.leads(leads)
+		before, leader := c.judge.holds(), c.leader()
 		from := now()
-		s.cut("a1", "b1")
-		s.cut("b1", "a1")
+		rig.Check(t, c.Cut("a1", "b1"))
+		rig.Check(t, c.Cut("b1", "a1"))
 		time.Sleep(startAfter + 2*election + stillFor)
-		after := s.judge.holds()
+		after := c.judge.holds()
 		t.Logf("%s active, %s led: after %v %s acts in epoch %d, was %d", before.Member, leader, ms(now()-from), after.Member, after.Epoch, before.Epoch)
 		if age := now() - after.last; age > leaseLength {
 			t.Errorf("nobody has acted for %v, although the witness sees both", age)
 		}
-		s.heal()
+		rig.Check(t, c.Heal())
 		healed := now()
-		s.settle("")
+		c.settle("")
 		t.Logf("settled %v after healing", ms(now()-healed))
 	}
 }

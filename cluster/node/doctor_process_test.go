@@ -39,15 +39,7 @@ func TestTheDoctorFindsWhatIsWrongOnOtherMembers(t *testing.T) {
 	c.apps = func(string) app.Registry {
 		return app.Registry{"switch": func() app.App { return fragile{crash: crash} }}
 	}
-	for _, name := range []string{"a1", "b1", "w1"} {
-		cfg := c.config(name)
-		cfg.Admin, cfg.MaxDictionary = "127.0.0.1:0", leastDictionary
-		n, err := Start(cfg)
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.nodes[name] = n
-	}
+	c.startWith(func(cfg *Config) { cfg.Admin, cfg.MaxDictionary = "127.0.0.1:0", leastDictionary }, "a1", "b1", "w1")
 	findings := func() string {
 		time.Sleep(200 * time.Millisecond)
 		w1 := admin.Client{Addr: c.nodes["w1"].Admin()}

@@ -68,7 +68,7 @@ func (c *cluster) has(acknowledged map[string]string) {
 // TestAllDieAtOnceAndNothingAcknowledgedIsLost: with data directories a cluster whose processes are all killed in the midst
 // of writes comes back by itself, and goes on in a later epoch.
 func TestAllDieAtOnceAndNothingAcknowledgedIsLost(t *testing.T) {
-	c := newClusterWith(t, newLoopback(t), "fast", t.TempDir())
+	c := newCluster(t, layout{app: fast, data: t.TempDir()})
 	written := 0
 	for round := range 4 {
 		epoch, before := c.judge.holds().Epoch, len(c.acknowledged())
@@ -105,7 +105,7 @@ func TestAllDieAtOnceAndNothingAcknowledgedIsLost(t *testing.T) {
 
 // TestAMajorityThatDiesAndReturnsGoesOn, and the one that stayed needs no restart.
 func TestAMajorityThatDiesAndReturnsGoesOn(t *testing.T) {
-	c := newClusterWith(t, newLoopback(t), "fast", t.TempDir())
+	c := newCluster(t, layout{app: fast, data: t.TempDir()})
 	c.tell("b1", wordStore+" before 1")
 	c.await("a write", func() string {
 		if c.acknowledged()["before"] != "1" {
@@ -136,10 +136,10 @@ func TestAMajorityThatDiesAndReturnsGoesOn(t *testing.T) {
 
 // TestADataDirectoryServesOneProcess: another one of the same member, elsewhere, is told so and ends.
 func TestADataDirectoryServesOneProcess(t *testing.T) {
-	c := newClusterWith(t, newLoopback(t), "fast", t.TempDir())
-	elsewhere := newLoopback(t)
+	c := newCluster(t, layout{app: fast, data: t.TempDir()})
+	elsewhere := rig.Addr(t)
 	second := c.spawn(memberConfig{
-		Name: "a1", Bind: elsewhere.addr("a1"), Judge: c.network.judgeAddr("a1"), Spec: c.spec, Data: filepath.Join(c.data, "a1"),
+		Name: "a1", Bind: elsewhere, Data: filepath.Join(c.data, "a1"),
 	})
 	<-second.Ended
 	if log := c.logs["a1"].String(); !strings.Contains(log, "in use by another process") || !strings.Contains(log, c.data) {
@@ -159,7 +159,7 @@ func TestAFullDiskStopsOneMember(t *testing.T) {
 	err := unix.Mount("tmpfs", small, "tmpfs", 0, "size=4m")
 	rig.Need(t, "root, to mount a small file system", err)
 	t.Cleanup(func() { _ = unix.Unmount(small, unix.MNT_DETACH) })
-	c := newClusterWith(t, newLoopback(t), "fast", data)
+	c := newCluster(t, layout{app: fast, data: data})
 	victim := c.running["b1"]
 	value := strings.Repeat("x", 50<<10)
 	for i := range 120 {

@@ -17,7 +17,7 @@ func TestAFenceCommandEndsWithItsLeader(t *testing.T) {
 	if err := os.WriteFile(script, []byte("#!/bin/sh\necho $$ > "+dir+"/pid\nexec sleep 120\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	c := newClusterOf(t, newLoopback(t), "", ", fence: ["+script+"], fence_required: true", "applications: {switch: {}}\ntiming: {lease: 3s, start_after: 4s}")
+	c := newCluster(t, layout{group: "fence: [" + script + "], fence_required: true", timing: "timing: {lease: 3s, start_after: 4s}"})
 	c.leads(false)
 	leader, active := c.leader(), c.judge.holds().Member
 	c.running[active].Signal(syscall.SIGSTOP)

@@ -20,7 +20,7 @@ func TestAFenceSavesTheRestOfTheLease(t *testing.T) {
 	if err := os.WriteFile(script, []byte(text), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	c := newClusterOf(t, newLoopback(t), "", ", fence: ["+script+"]", "applications: {switch: {}}\ntiming: {lease: 6s, start_after: 8s}")
+	c := newCluster(t, layout{group: "fence: [" + script + "]", timing: "timing: {lease: 6s, start_after: 8s}"})
 	pid := c.running["a1"].Cmd.Process.Pid
 	if err := os.WriteFile(filepath.Join(dir, "a1"), []byte(strconv.Itoa(pid)), 0o600); err != nil {
 		t.Fatal(err)
@@ -30,19 +30,14 @@ func TestAFenceSavesTheRestOfTheLease(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := c.judge.holds()
-	c.await("active at b1", func() string {
-		if c.judge.holds().Member == "b1" {
-			return ""
-		}
-		return "acts of b1"
-	})
+	c.awaitActs("b1")
 	after := c.judge.holds()
 	if t.Logf("b1 acted %v after a1, and %v before the lease of that had ended", ms(after.At-before.last), ms(before.until-after.At)); after.At >= before.until {
 		t.Error("the lease was waited for")
 	}
 	told, err := os.ReadFile(filepath.Join(dir, "env"))
 	for _, want := range []string{
-		"GENDAC_FENCE_GROUP=pair", "GENDAC_FENCE_MEMBER=a1", fmt.Sprintf("GENDAC_FENCE_INCARNATION=%d", incarnation), "GENDAC_FENCE_ADDR=" + c.network.addr("a1"),
+		"GENDAC_FENCE_GROUP=pair", "GENDAC_FENCE_MEMBER=a1", fmt.Sprintf("GENDAC_FENCE_INCARNATION=%d", incarnation), "GENDAC_FENCE_ADDR=" + c.addrs["a1"],
 	} {
 		if err != nil || !strings.Contains(string(told), want+"\n") {
 			t.Errorf("the fence was told %q (%v), want %s", told, err, want)

@@ -59,10 +59,7 @@ func TestAWipedFounderRejoinsDespiteBootstrap(t *testing.T) {
 	if _, err := w2.Dict().Store(t.Context(), "apples", []byte("3")); err != nil {
 		t.Fatal(err)
 	}
-	ended, cancel := context.WithCancel(t.Context())
-	cancel()
-	_ = w1.Stop(ended, node.Force()) // without a goodbye
-	<-w1.Done()
+	f.crash(w1)
 	w1 = f.start(founder)
 	f.has(w1, "w1", "w2", "w3")
 	if e, _ := w1.Dict().Find("apples"); string(e.Value) != "3" {

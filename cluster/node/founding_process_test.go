@@ -22,21 +22,7 @@ type site struct {
 	addrs map[string]string
 }
 
-func newSite(t *testing.T) *site {
-	data := t.TempDir() // first, so that it is removed after the members have ended
-	s := &site{newCluster(t), map[string]string{}}
-	s.data = data
-	return s
-}
-
-// eventually looks seldom: these tests wait for seconds, side by side, and their members need the CPU to keep default leases.
-func (s *site) eventually(what string, ok func() bool) {
-	s.t.Helper()
-	s.cluster.eventually(what, func() bool {
-		time.Sleep(50 * time.Millisecond)
-		return ok()
-	})
-}
+func newSite(t *testing.T) *site { return &site{newClusterOnDisk(t), map[string]string{}} }
 
 // file is a specification of these members.
 func (s *site) file(members ...string) *spec.Spec {
@@ -56,20 +42,13 @@ func (s *site) file(members ...string) *spec.Spec {
 // run starts members, each with a file of the listed ones.
 func (s *site) run(listed []string, members ...string) {
 	s.t.Helper()
-	for _, name := range members {
-		cfg := s.config(name)
-		cfg.Spec, cfg.Bind, cfg.Discovery = s.file(listed...), "", nil
-		n, err := Start(cfg)
-		rig.Check(s.t, err)
-		s.nodes[name] = n
-	}
+	s.startWith(func(cfg *Config) { cfg.Spec, cfg.Bind, cfg.Discovery = s.file(listed...), "", nil }, members...)
 }
 
 func (s *site) list(at string, members ...string) {
 	s.t.Helper()
-	if _, err := s.nodes[at].Control().Apply(amply(s.t), s.file(members...), admin.ApplyOptions{}); err != nil {
-		s.t.Fatal(err)
-	}
+	_, err := s.nodes[at].Control().Apply(amply(s.t), s.file(members...), admin.ApplyOptions{})
+	rig.Check(s.t, err)
 }
 
 // whole waits until all running members have a version, and see each other up and voting.

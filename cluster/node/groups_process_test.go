@@ -27,9 +27,9 @@ func amply(t *testing.T) context.Context {
 	return ctx
 }
 
-func (c *cluster) dict(at, name string) (*gdict.Dict, *genleader.Group) {
+func (c *cluster) dict(at, name string, options ...gdict.Option) (*gdict.Dict, *genleader.Group) {
 	c.t.Helper()
-	dict, group, err := c.nodes[at].OpenDict(name)
+	dict, group, err := c.nodes[at].OpenDict(name, options...)
 	rig.Check(c.t, err)
 	return dict, group
 }

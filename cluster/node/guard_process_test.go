@@ -13,19 +13,19 @@ import (
 )
 
 // longLease is so long that what has waited for it shows, however busy the machine is.
-const longLease = "applications: {switch: {}}\ntiming: {lease: 6s, start_after: 8s}"
+const longLease = "timing: {lease: 6s, start_after: 8s}"
 
 // TestASafeGroupFailsOverAtOnceWhenItsMemberIsKilled, and never before: the judge hears every act. Every third time somebody else has the port
 // of the dead at once, and takes connections without a word, which looks as if it lived.
 func TestASafeGroupFailsOverAtOnceWhenItsMemberIsKilled(t *testing.T) {
-	c := newClusterOf(t, newLoopback(t), "", "", longLease)
+	c := newCluster(t, layout{timing: longLease})
 	var outages []time.Duration
 	for round := range 30 {
 		before := c.judge.holds()
 		c.kill(before.Member)
 		var thief net.Listener
 		if round%3 == 2 {
-			thief, _ = net.Listen("tcp", c.network.addr(before.Member)) // whoever else has it meanwhile does as well
+			thief, _ = net.Listen("tcp", c.addrs[before.Member]) // whoever else has it meanwhile does as well
 		}
 		c.await("taken over", func() string {
 			if c.judge.holds().Epoch > before.Epoch {
@@ -50,7 +50,7 @@ func TestASafeGroupFailsOverAtOnceWhenItsMemberIsKilled(t *testing.T) {
 
 // TestAFalseWordOfAnEndMovesNothing: somebody who is no guard says that the active has ended.
 func TestAFalseWordOfAnEndMovesNothing(t *testing.T) {
-	c := newClusterOf(t, newLoopback(t), "", "", longLease)
+	c := newCluster(t, layout{timing: longLease})
 	before := c.judge.holds()
 	liar, err := remoting.NewAsker(remoting.Config{Name: before.Member, Cluster: "test"})
 	if err != nil {
@@ -59,7 +59,7 @@ func TestAFalseWordOfAnEndMovesNothing(t *testing.T) {
 	incarnation := c.says(before.Member).Incarnation
 	for _, name := range names {
 		for _, secret := range []string{"guess", remoting.SealOf("guess")} {
-			if err := liar.TellEnded(t.Context(), c.network.addr(name), incarnation, secret); !errors.Is(err, remoting.ErrNotBelieved) {
+			if err := liar.TellEnded(t.Context(), c.addrs[name], incarnation, secret); !errors.Is(err, remoting.ErrNotBelieved) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}

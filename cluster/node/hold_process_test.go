@@ -46,7 +46,7 @@ func TestAStopThatWouldLoseTheStateIsHeld(t *testing.T) {
 // TestAMemberThatIsAloneStopsAtOnce: it has nobody to wait for.
 func TestAMemberThatIsAloneStopsAtOnce(t *testing.T) {
 	cfg := newCluster(t).config("a1")
-	cfg.Spec = alone(t)
+	cfg.Spec = alone()
 	cfg.Name = "solo"
 	n, err := Start(cfg)
 	if err != nil {

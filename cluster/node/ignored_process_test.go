@@ -15,15 +15,10 @@ import (
 // withholds a1's lease. The judge says that two never act at once.
 func TestAnActiveThatIgnoresItsOrderIsSucceededWhenItsLeaseIsOver(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, newLoopback(t), "safe, stop_timeout: 10m")
+	c := newCluster(t, layout{app: safe + ", stop_timeout: 10m"})
 	c.kill("a1")
-	c.await("b1 to act", func() string {
-		if h := c.judge.holds(); h.Member != "b1" {
-			return "acts of b1, last are those of " + h.Member
-		}
-		return ""
-	})
-	c.running["a1"] = c.spawn(memberConfig{Name: "a1", Judge: c.network.judgeAddr("a1"), Spec: c.spec, Stubborn: true})
+	c.awaitActs("b1")
+	c.running["a1"] = c.spawn(memberConfig{Name: "a1", Stubborn: true})
 	c.settle("b1")
 	c.switchover("b1") // a1 never leads: it has been a follower since it began
 

@@ -39,8 +39,7 @@ func TestAMemberUnderAnEarlierClockTakesTheNextNumber(t *testing.T) {
 
 // TestTheNumberIsKeptOnDisk: all members start 2 h ahead, and start again one after the other under a clock that is right.
 func TestTheNumberIsKeptOnDisk(t *testing.T) {
-	c := newCluster(t)
-	c.data = t.TempDir()
+	c := newClusterOnDisk(t)
 	names := []string{"a1", "b1", "w1"}
 	c.ahead = map[string]time.Duration{"a1": 2 * time.Hour, "b1": 2 * time.Hour, "w1": 2 * time.Hour}
 	c.start(names...)

@@ -14,24 +14,14 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// joins starts a member that has no specification.
-func (c *cluster) joins(name string) (*Node, error) {
-	cfg := c.config(name)
-	cfg.Spec, cfg.Cluster = nil, "test"
-	n, err := Start(cfg)
-	if err == nil {
-		c.nodes[name] = n
-	}
-	return n, err
-}
+func withoutSpec(cfg *Config) { cfg.Spec, cfg.Cluster = nil, "test" }
 
-func (c *cluster) mustJoin(names ...string) {
-	c.t.Helper()
-	for _, name := range names {
-		if _, err := c.joins(name); err != nil {
-			c.t.Fatalf("%s: %v", name, err)
-		}
-	}
+// refusal says why a member without a specification does not start.
+func (c *cluster) refusal(name string) error {
+	cfg := c.config(name)
+	withoutSpec(&cfg)
+	_, err := Start(cfg)
+	return err
 }
 
 // kept is the file in which a member keeps the specification, once it is there.
@@ -49,18 +39,17 @@ func (c *cluster) kept(name string) (text []byte) {
 // away until a version has it. After that the whole cluster ends, and begins again although nobody is given a specification any more.
 // The first that is there has kept an old one and reaches nobody, so it tells the others of that. All run by the latest all the same.
 func TestMembersStartWithoutASpecification(t *testing.T) {
-	c := newCluster(t)
-	c.data = t.TempDir()
+	c := newClusterOnDisk(t)
 	c.start("a1")
-	c.mustJoin("b1", "w1")
+	c.startWith(withoutSpec, "b1", "w1")
 	c.eventually("a1 active and b1 standby", c.settled("w1", "a1", "b1"))
 
-	if _, err := c.joins("c1"); !errors.Is(err, join.ErrNotMember) || !strings.Contains(err.Error(), "uses version 1, ") {
+	if err := c.refusal("c1"); !errors.Is(err, join.ErrNotMember) || !strings.Contains(err.Error(), "uses version 1, ") {
 		t.Fatalf("c1 is not in the specification, and started with %v", err)
 	}
 	old := c.kept("a1")
 	c.apply("w1", func(s *spec.Spec) { s.Members["c1"] = spec.Member{Witness: true} })
-	c.mustJoin("c1")
+	c.startWith(withoutSpec, "c1")
 	if has := c.nodes["c1"].cfg.Spec.Members; len(has) != 4 {
 		t.Errorf("c1 has started with %v", has)
 	}
@@ -76,7 +65,7 @@ func TestMembersStartWithoutASpecification(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(c.data, "a1", keptName), old, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c.mustJoin(all...)
+	c.startWith(withoutSpec, all...)
 	if a1, b1 := c.nodes["a1"].cfg.Spec.Members, c.nodes["b1"].cfg.Spec.Members; len(a1) != 3 || len(b1) != 4 {
 		t.Errorf("a1 has started with %v, and b1 with %v", a1, b1)
 	}
@@ -89,13 +78,12 @@ func TestMembersStartWithoutASpecification(t *testing.T) {
 // TestAMemberWithAnOldSpecificationStartsByTheLatest: b1 was away while the specification changed, and asks before it starts. What it
 // starts with when it reaches nobody is old, and it follows the cluster as soon as it is in contact.
 func TestAMemberWithAnOldSpecificationStartsByTheLatest(t *testing.T) {
-	c := newCluster(t)
-	c.data = t.TempDir()
+	c := newClusterOnDisk(t)
 	c.start("a1", "b1", "w1")
 	old := c.kept("b1")
 	c.stop("b1")
 	c.apply("w1", func(s *spec.Spec) { s.Members["c1"] = spec.Member{Witness: true} })
-	c.mustJoin("b1")
+	c.startWith(withoutSpec, "b1")
 	if has := c.nodes["b1"].cfg.Spec.Members; len(has) != 4 {
 		t.Errorf("b1 has started with %v", has)
 	}
@@ -122,8 +110,7 @@ func TestAMemberWithAnOldSpecificationStartsByTheLatest(t *testing.T) {
 // TestAMemberOfAnotherClusterIsNotStarted: the address that it was given, or its directory, belongs to another cluster. The error says to
 // which, and so does that for a damaged file.
 func TestAMemberOfAnotherClusterIsNotStarted(t *testing.T) {
-	c := newCluster(t)
-	c.data = t.TempDir()
+	c := newClusterOnDisk(t)
 	c.start("a1", "b1", "w1")
 	c.kept("b1")
 	c.stop("b1")
@@ -140,12 +127,12 @@ func TestAMemberOfAnotherClusterIsNotStarted(t *testing.T) {
 	if err := os.WriteFile(kept, []byte("{}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.joins("b1"); !errors.Is(err, disk.ErrCorrupt) || !strings.Contains(err.Error(), kept) || !strings.Contains(err.Error(), "remove this file") {
+	if err := c.refusal("b1"); !errors.Is(err, disk.ErrCorrupt) || !strings.Contains(err.Error(), kept) || !strings.Contains(err.Error(), "remove this file") {
 		t.Errorf("with a damaged file: %v", err)
 	}
 	if err := os.Remove(kept); err != nil {
 		t.Fatal(err)
 	}
-	c.mustJoin("b1")
+	c.startWith(withoutSpec, "b1")
 	c.eventually("b1 stands by", c.settled("b1", "a1", "b1"))
 }

@@ -12,6 +12,9 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/cluster/netnstest"
 )
 
 // An act is one datagram of an application: at that moment it was active, and its lease was to end at Until. Both are
@@ -38,17 +41,6 @@ type spell struct {
 func (s spell) String() string {
 	return fmt.Sprintf("%s (pid %d) %s in epoch %d: %d acts in %v, longest silence %v",
 		s.Member, s.PID, s.Start, s.Epoch, s.acts, (s.last - s.At).Round(time.Millisecond), s.silence.Round(time.Millisecond))
-}
-
-// spells puts acts in the order of time and cuts them wherever another process or another epoch takes turns.
-func spells(acts []act) []spell {
-	acts = slices.Clone(acts)
-	slices.SortStableFunc(acts, func(a, b act) int { return cmp.Compare(a.At, b.At) })
-	var all []spell
-	for _, a := range acts {
-		all = extended(all, a)
-	}
-	return all
 }
 
 // extended adds an act that is no earlier than any other.
@@ -86,27 +78,28 @@ func judged(all []spell) error {
 
 // A judge hears all acts. It is outside of the cluster, and no cut ever separates it from anybody.
 type judge struct {
-	conn  net.PacketConn
-	heard chan struct{} // closed when nothing is heard any more
+	conn *net.UDPConn
 
 	mu   sync.Mutex
 	acts []act
-	all  []spell // caches spells(acts), because tests poll it; an act that comes out of order resets it to nil
+	all  []spell // caches the spells of acts, because tests poll it; an act that comes out of order resets it to nil
 }
 
-func newJudge(t *testing.T, conn *net.UDPConn) *judge {
-	_ = conn.SetReadBuffer(4 << 20) // the kernel may grant less
-	j := &judge{conn: conn, heard: make(chan struct{})}
+// newJudge listens in a network, or on loopback if that is nil.
+func newJudge(t *testing.T, n *netnstest.Network) *judge {
+	j := &judge{}
+	if n != nil {
+		j.conn = n.Judge()
+	} else {
+		j.conn = rig.Must(net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)}))
+	}
+	_ = j.conn.SetReadBuffer(4 << 20) // the kernel may grant less
 	go j.listen()
-	t.Cleanup(func() {
-		_ = conn.Close()
-		<-j.heard
-	})
+	t.Cleanup(func() { _ = j.conn.Close() })
 	return j
 }
 
 func (j *judge) listen() {
-	defer close(j.heard)
 	buf := make([]byte, 1024)
 	for {
 		n, _, err := j.conn.ReadFrom(buf)
@@ -132,11 +125,15 @@ func (j *judge) hear(a act) {
 	}
 }
 
+// spells puts the acts in the order of time and cuts them wherever another process or another epoch takes turns.
 func (j *judge) spells() []spell {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if j.all == nil {
-		j.all = spells(j.acts)
+		slices.SortStableFunc(j.acts, func(a, b act) int { return cmp.Compare(a.At, b.At) })
+		for _, a := range j.acts {
+			j.all = extended(j.all, a)
+		}
 	}
 	return slices.Clone(j.all)
 }

@@ -13,7 +13,7 @@ import (
 // other one takes over, with the bytes that it left.
 func TestAnActiveThatIsToldToStopHandsOver(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, newLoopback(t), "safe")
+	c := newCluster(t, layout{app: safe})
 	active := "a1"
 	for round := range 7 {
 		was, epoch := active, c.judge.holds().Epoch

@@ -20,6 +20,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/global"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -93,12 +94,8 @@ func startMember(text string) (*node.Node, error) {
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		return nil, err
 	}
-	s, err := spec.Parse([]byte(c.Spec))
-	if err != nil {
-		return nil, err
-	}
 	return node.Start(node.Config{
-		Name: c.Name, Bind: c.Bind, Advertise: c.Advertise, Spec: s, DataDir: c.Data, InMemory: c.Data == "",
+		Name: c.Name, Bind: c.Bind, Advertise: c.Advertise, Spec: rig.Must(spec.Parse([]byte(c.Spec))), DataDir: c.Data, InMemory: c.Data == "",
 		Apps:   app.Registry{"switch": func() app.App { return &actor{judge: c.Judge, stubborn: c.Stubborn} }},
 		Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)),
 	})
@@ -135,14 +132,11 @@ func obey(n *node.Node) {
 }
 
 func hurry(ctx context.Context, n *node.Node) error {
-	s, err := spec.ParseJSON(n.Specification().Spec.JSON())
-	if err != nil {
-		return err
-	}
+	s := n.Specification().Spec
 	a := s.Applications["switch"]
 	a.StopTimeout = spec.Duration(5 * time.Second)
 	s.Applications["switch"] = a
-	_, err = n.Control().Apply(ctx, s, admin.ApplyOptions{})
+	_, err := n.Control().Apply(ctx, s, admin.ApplyOptions{})
 	return err
 }
 

@@ -21,13 +21,8 @@ import (
 func TestAMemberAloneIsNotInItsCluster(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	cfg := c.config("a1")
-	cfg.Admin = "127.0.0.1:0"
-	n, err := Start(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c.nodes["a1"] = n
+	c.startWith(func(cfg *Config) { cfg.Admin = "127.0.0.1:0" }, "a1")
+	n := c.nodes["a1"]
 	dict := admin.Client{Addr: n.Admin()}.Dict()
 	if _, err := dict.Get(t.Context(), "k", gdict.Local); !errors.Is(err, admin.ErrNotJoined) || !strings.Contains(err.Error(), `"a1" is gathering`) {
 		t.Errorf("alone: %v", err)
@@ -137,10 +132,25 @@ func TestTheLastOneShowsThatItHasStopped(t *testing.T) {
 	}
 }
 
+func newClusterOnDisk(t *testing.T) *cluster {
+	data := t.TempDir() // first, so that it is removed after the members have ended
+	c := newCluster(t)
+	c.data = data
+	return c
+}
+
 func (c *cluster) start(names ...string) {
 	c.t.Helper()
+	c.startWith(func(*Config) {}, names...)
+}
+
+// startWith starts members whose configurations are changed.
+func (c *cluster) startWith(change func(*Config), names ...string) {
+	c.t.Helper()
 	for _, name := range names {
-		n, err := Start(c.config(name))
+		cfg := c.config(name)
+		change(&cfg)
+		n, err := Start(cfg)
 		rig.Check(c.t, err)
 		c.nodes[name] = n
 	}
@@ -156,10 +166,11 @@ func (c *cluster) kill(name string) {
 // patience bounds a hang.
 const patience = time.Minute
 
-// eventually waits until something is so, and says what is so instead if it never is.
+// eventually waits until something is so, and says what is so instead if it never is. It looks seldom, because members need the CPU to keep
+// their leases.
 func (c *cluster) eventually(what string, ok func() bool) {
 	c.t.Helper()
-	rig.Patience{Within: patience, Every: 5 * time.Millisecond}.Await(c.t, what, func() (any, bool) { return c, ok() })
+	rig.Patience{Within: patience, Every: 50 * time.Millisecond}.Await(c.t, what, func() (any, bool) { return c, ok() })
 }
 
 // String has the status of each member, and what the application has seen.

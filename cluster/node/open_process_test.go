@@ -64,9 +64,7 @@ func newFleet(t *testing.T, file string) *fleet {
 // try starts a member. It gets the file unless it has the name of the cluster, and is in memory unless it has a directory.
 func (f *fleet) try(cfg node.Config) (n *node.Node, err error) {
 	if cfg.Cluster == "" && cfg.Spec == nil {
-		if cfg.Spec, err = spec.Parse([]byte(f.file)); err != nil {
-			return nil, err
-		}
+		cfg.Spec = rig.Must(spec.Parse([]byte(f.file)))
 	}
 	if cfg.Type != "web" {
 		cfg.Apps = app.Registry{"till": func() app.App { return quietTill{} }}

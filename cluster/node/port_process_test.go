@@ -5,7 +5,7 @@ package node
 import (
 	"context"
 	"errors"
-	"net"
+	"net/netip"
 	"os"
 	"strconv"
 	"syscall"
@@ -45,10 +45,6 @@ func TestAMemberThatLosesItsPortEnds(t *testing.T) {
 	})
 }
 
-type doesNothing struct{ app.Defaults }
-
-func (doesNothing) Start(*app.Context, app.Start) error { return nil }
-
 // A hungCatalogue does not answer when the member ends.
 type hungCatalogue struct{ released chan struct{} }
 
@@ -66,7 +62,7 @@ func TestAMemberThatFailsStopsItsApplicationsWhileConsulHangs(t *testing.T) {
 	hung := hungCatalogue{make(chan struct{})}
 	n, err := Start(Config{
 		Name: "a1", Spec: s, Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(), InMemory: true, Publisher: hung,
-		Apps: app.Registry{"x": func() app.App { return doesNothing{} }},
+		Apps: app.Registry{"x": func() app.App { return mute{} }},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -84,21 +80,15 @@ func TestAMemberThatFailsStopsItsApplicationsWhileConsulHangs(t *testing.T) {
 // closePort ends a listening socket of this process behind the back of whoever serves on it.
 func closePort(t *testing.T, addr string) {
 	t.Helper()
-	entries, err := os.ReadDir("/proc/self/fd")
-	rig.Check(t, err)
-	want, err := net.ResolveTCPAddr("tcp", addr)
-	rig.Check(t, err)
-	for _, e := range entries {
-		fd, err := strconv.Atoi(e.Name())
-		if err != nil {
-			continue
-		}
+	port := int(netip.MustParseAddrPort(addr).Port())
+	for _, e := range rig.Must(os.ReadDir("/proc/self/fd")) {
+		fd := rig.Must(strconv.Atoi(e.Name()))
 		listens, err := syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_ACCEPTCONN)
 		if err != nil || listens == 0 {
 			continue
 		}
 		at, err := syscall.Getsockname(fd)
-		if in, ok := at.(*syscall.SockaddrInet4); err == nil && ok && in.Port == want.Port {
+		if in, ok := at.(*syscall.SockaddrInet4); err == nil && ok && in.Port == port {
 			rig.Check(t, syscall.Shutdown(fd, syscall.SHUT_RDWR))
 			return
 		}

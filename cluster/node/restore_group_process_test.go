@@ -45,8 +45,8 @@ func TestARestoreBringsBackAUsersGroup(t *testing.T) {
 		if err != nil || len(done.LeftOut) > 0 {
 			t.Fatalf("%+v, %v", done, err)
 		}
-		c.ok(nil, os.RemoveAll(filepath.Join(c.root, "a1")))
-		c.ok(nil, os.RemoveAll(filepath.Join(c.root, "w1")))
+		c.ok(nil, os.RemoveAll(filepath.Join(c.data, "a1")))
+		c.ok(nil, os.RemoveAll(filepath.Join(c.data, "w1")))
 		c.run("b1", "a1", "w1")
 		sellEverywhere()
 		c.eventually("b1 leads the restored cluster, or follows", func() bool { return c.nodes["b1"].Status().Leader != "" })

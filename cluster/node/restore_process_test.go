@@ -24,16 +24,14 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// A restorable cluster keeps its state below one directory, and has a dictionary of its own.
+// A restorable cluster keeps its state on disk, and has a dictionary of its own.
 type restorable struct {
 	*cluster
-	root   string
 	prices map[string]*gdict.Dict
 }
 
 func newRestorable(t *testing.T) *restorable {
-	root := t.TempDir()
-	c := &restorable{newCluster(t), root, map[string]*gdict.Dict{}}
+	c := &restorable{newClusterOnDisk(t), map[string]*gdict.Dict{}}
 	c.run("a1", "b1", "w1")
 	c.eventually("the pair runs", c.settled("b1", "a1", "b1"))
 	return c
@@ -47,13 +45,8 @@ func (c *restorable) ok(_ any, err error) {
 func (c *restorable) run(names ...string) {
 	c.t.Helper()
 	for _, name := range names {
-		cfg := c.config(name)
-		cfg.InMemory, cfg.DataDir = false, filepath.Join(c.root, name)
-		n, err := Start(cfg)
-		c.ok(n, err)
-		c.nodes[name] = n
-		c.prices[name], _, err = n.OpenDict("Prices/EU", gdict.Functions(shout))
-		c.ok(nil, err)
+		c.start(name)
+		c.prices[name], _ = c.dict(name, "Prices/EU", gdict.Functions(shout))
 	}
 }
 
@@ -118,7 +111,7 @@ func TestARestoreBringsBackTheWholeCluster(t *testing.T) {
 			if err != nil || !slices.Equal(done.LeftOut, []string{"tickets"}) {
 				t.Fatalf("%+v, %v", done, err)
 			}
-			c.ok(nil, os.RemoveAll(filepath.Join(c.root, "a1")))
+			c.ok(nil, os.RemoveAll(filepath.Join(c.data, "a1")))
 			c.run("b1", "a1", "w1") // w1 still has the former cluster's state
 			c.eventually("b1 waits for w1", func() bool {
 				return strings.Contains(strings.Join(c.nodes["b1"].Status().Alarms, "\n"), "start w1 with an empty data directory")
@@ -202,11 +195,11 @@ func TestEpochsRiseAfterColdCopiesArePutBack(t *testing.T) {
 	copies := t.TempDir()
 	c := newRestorable(t)
 	c.killAll()
-	c.ok(nil, os.CopyFS(copies, os.DirFS(c.root)))
+	c.ok(nil, os.CopyFS(copies, os.DirFS(c.data)))
 	c.run("a1", "b1", "w1")
 	_, before := c.active()
 	c.killAll()
-	c.root = copies
+	c.data = copies
 	c.run("a1", "b1", "w1")
 	if _, after := c.active(); after <= before {
 		t.Errorf("epoch %d follows epoch %d", after, before)

@@ -24,16 +24,12 @@ func (f *fleet) vote(at *node.Node, names ...string) {
 	f.Helper()
 	f.until(fmt.Sprintf("%q vote", names), func() bool {
 		s := at.Status()
-		voters := slices.DeleteFunc(s.Members, func(m admin.Member) bool { return !m.Voter })
-		return s.Leader != "" && !s.Changing && slices.EqualFunc(voters, names, func(m admin.Member, name string) bool { return m.Name == name })
+		return s.Leader != "" && !s.Changing && slices.Equal(voters(s), names)
 	})
 }
 
 func (f *fleet) apply(at *node.Node, file string) error {
-	f.Helper()
-	next, err := spec.Parse([]byte(file))
-	rig.Check(f, err)
-	_, err = at.Control().Apply(f.Context(), next, admin.ApplyOptions{})
+	_, err := at.Control().Apply(f.Context(), rig.Must(spec.Parse([]byte(file))), admin.ApplyOptions{})
 	return err
 }
 

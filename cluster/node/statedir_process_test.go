@@ -16,12 +16,7 @@ import (
 )
 
 // alone is the specification of one member.
-func alone(t *testing.T) *spec.Spec {
-	t.Helper()
-	what, err := spec.Parse([]byte(`{cluster: alone, members: {solo: {}}}`))
-	rig.Check(t, err)
-	return what
-}
+func alone() *spec.Spec { return rig.Must(spec.Parse([]byte(`{cluster: alone, members: {solo: {}}}`))) }
 
 // TestAMemberThatIsToldNothingKeepsItsState where the default says, prints where, and finds it there again. Nothing is kept
 // of one that is told so.
@@ -29,7 +24,7 @@ func TestAMemberThatIsToldNothingKeepsItsState(t *testing.T) {
 	top := t.TempDir()
 	t.Setenv("STATE_DIRECTORY", "")
 	t.Setenv("XDG_STATE_HOME", top)
-	what := alone(t)
+	what := alone()
 	run := func(memory bool, use func(*Node)) string {
 		var log bytes.Buffer
 		n, err := Start(Config{

@@ -6,7 +6,7 @@ import (
 	"context"
 	"errors"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -26,10 +26,9 @@ type holdout struct {
 }
 
 type holdoutLog struct {
-	entered, release chan struct{} // entered is closed when a1 hangs
-	mu               sync.Mutex
-	held             time.Time // the end of the lease that a1 was told last
-	successor        time.Time // when b1 became active
+	entered, release chan struct{}             // entered is closed when a1 hangs
+	held             atomic.Pointer[time.Time] // the latest end of the lease that a1 was told
+	successor        atomic.Pointer[time.Time] // when b1 became active
 }
 
 func (h *holdout) Start(ctx *app.Context, s app.Start) error {
@@ -37,9 +36,7 @@ func (h *holdout) Start(ctx *app.Context, s app.Start) error {
 		return nil
 	}
 	if h.member == "b1" {
-		h.log.mu.Lock()
-		defer h.log.mu.Unlock()
-		h.log.successor = time.Now()
+		h.log.successor.Store(new(time.Now()))
 		return nil
 	}
 	h.hang(ctx, "Start")
@@ -58,12 +55,11 @@ func (h *holdout) hang(ctx *app.Context, in string) {
 		return
 	}
 	close(h.log.entered)
-	for {
-		h.log.mu.Lock()
-		if until := ctx.HeldUntil(); until.After(h.log.held) {
-			h.log.held = until
+	for held := (time.Time{}); ; {
+		if until := ctx.HeldUntil(); until.After(held) {
+			held = until
+			h.log.held.Store(&until)
 		}
-		h.log.mu.Unlock()
 		select {
 		case <-h.log.release:
 			return
@@ -88,12 +84,6 @@ func (s slowSession) Leave(ctx context.Context) error {
 	case <-time.After(time.Second): // twice the time in which the group would hand leadership over
 	}
 	return s.Session.Leave(ctx)
-}
-
-func (l *holdoutLog) times() (held, successor time.Time) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.held, l.successor
 }
 
 // TestAStopThatRunsOutOfTimeIsNoGoodbye: what has not stopped may still act until its lease has ended, so the others are
@@ -129,13 +119,13 @@ func TestAStopThatRunsOutOfTimeIsNoGoodbye(t *testing.T) {
 			if !errors.Is(err, c.is) || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("the stop says %v, want %v that says %q", err, c.is, c.says)
 			}
-			cl.eventually("b1 active", func() bool { _, at := log.times(); return !at.IsZero() })
-			held, successor := log.times()
-			if held.IsZero() {
+			cl.eventually("b1 active", func() bool { return log.successor.Load() != nil })
+			held, successor := log.held.Load(), log.successor.Load()
+			if held == nil {
 				t.Fatal("a1 was never told of a lease while it hung")
 			}
-			if successor.Before(held) {
-				t.Errorf("b1 became active %v before the lease of a1 ended", held.Sub(successor))
+			if successor.Before(*held) {
+				t.Errorf("b1 became active %v before the lease of a1 ended", held.Sub(*successor))
 			}
 			close(log.release)
 			<-a1.Done()
@@ -153,15 +143,9 @@ func startHoldouts(t *testing.T, in string) (*cluster, *holdoutLog) {
 	text := strings.Replace(pairSpec, "{failover: fast}", "{start_timeout: 30s, stop_timeout: "+stopTimeout+"}", 1)
 	log := &holdoutLog{entered: make(chan struct{}), release: make(chan struct{})}
 	c := newCluster(t)
-	for _, name := range []string{"a1", "b1", "w1"} {
-		cfg := c.config(name)
-		s, err := spec.Parse([]byte(text))
-		rig.Check(t, err)
-		cfg.Spec, cfg.Discovery = s, slowToLeave{cfg.Discovery}
-		cfg.Apps = app.Registry{"switch": func() app.App { return &holdout{member: name, in: in, log: log} }}
-		n, err := Start(cfg)
-		rig.Check(t, err)
-		c.nodes[name] = n
-	}
+	c.startWith(func(cfg *Config) {
+		cfg.Spec, cfg.Discovery = rig.Must(spec.Parse([]byte(text))), slowToLeave{cfg.Discovery}
+		cfg.Apps = app.Registry{"switch": func() app.App { return &holdout{member: cfg.Name, in: in, log: log} }}
+	}, "a1", "b1", "w1")
 	return c, log
 }

@@ -5,20 +5,20 @@ package node
 import (
 	"errors"
 	"io/fs"
-	"path/filepath"
+	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/gdict"
 )
 
 // TestWithADataDirectoryDictionariesAreKept, the cluster's own and those of users, when all members stop and start again.
 func TestWithADataDirectoryDictionariesAreKept(t *testing.T) {
-	c := newCluster(t)
-	c.data = t.TempDir()
+	c := newClusterOnDisk(t)
 	names := []string{"a1", "b1", "w1"}
 	const prices = "prices/of today"
 	c.start(names...)
@@ -59,8 +59,7 @@ func TestWithADataDirectoryDictionariesAreKept(t *testing.T) {
 
 // TestWhatIsRefusedLeavesNothingOnDisk: neither in the data directory nor beside it, and what is open stays so.
 func TestWhatIsRefusedLeavesNothingOnDisk(t *testing.T) {
-	c := newCluster(t)
-	c.data = t.TempDir()
+	c := newClusterOnDisk(t)
 	c.start("a1")
 	a1, ours := c.nodes["a1"], genleader.Config{Behaviour: genleader.Defaults{}}
 	for _, name := range []string{"orders", "..", "."} { // odd names are names
@@ -90,11 +89,9 @@ func TestWhatIsRefusedLeavesNothingOnDisk(t *testing.T) {
 func files(t *testing.T, dir string) []string {
 	t.Helper()
 	var all []string
-	if err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
-		all = append(all, strings.TrimPrefix(path, dir))
+	rig.Check(t, fs.WalkDir(os.DirFS(dir), ".", func(path string, _ fs.DirEntry, err error) error {
+		all = append(all, path)
 		return err
-	}); err != nil {
-		t.Fatal(err)
-	}
+	}))
 	return all
 }

@@ -15,8 +15,8 @@ import (
 
 func isThin(n *node.Node) bool { return !n.Dict().View().Follows("apples") }
 
-func voters(at *node.Node) (names []string) {
-	for _, m := range slices.DeleteFunc(at.Status().Members, func(m admin.Member) bool { return !m.Voter }) {
+func voters(s admin.Status) (names []string) {
+	for _, m := range slices.DeleteFunc(s.Members, func(m admin.Member) bool { return !m.Voter }) {
 		names = append(names, m.Name)
 	}
 	return names
@@ -48,9 +48,9 @@ func TestWorkersAreMadeThinBeforeAServerRuns(t *testing.T) {
 	}
 
 	holdsUpTheRollout(restart("w3"))
-	f.until("one member votes", func() bool { return len(voters(workers["w3"])) == 1 })
+	f.until("one member votes", func() bool { return len(voters(workers["w3"].Status())) == 1 })
 	first, last := "w1", "w2"
-	if voters(workers["w3"])[0] == last {
+	if voters(workers["w3"].Status())[0] == last {
 		first, last = last, first
 	}
 	holdsUpTheRollout(restart(first))
@@ -59,7 +59,7 @@ func TestWorkersAreMadeThinBeforeAServerRuns(t *testing.T) {
 	f.alarm(workers[first], "thin-voter: "+last)
 
 	server := f.start(node.Config{Name: "s1", Type: "server", Bind: rig.Addr(f), Join: addrs, DataDir: t.TempDir()})
-	f.until("the server votes", func() bool { return slices.Contains(voters(server), "s1") })
+	f.until("the server votes", func() bool { return slices.Contains(voters(server.Status()), "s1") })
 	f.hasApples(workers[first])
 	f.hasApples(restart(last))
 	f.vote(server, "s1")

@@ -17,7 +17,7 @@ var leaderFaults = flag.Int("leader-faults", 0, "how many rounds TestAnActiveOut
 
 func TestAMemberRestartedWithALongerLeaseDoesNotOverlap(t *testing.T) {
 	t.Parallel()
-	c := newClusterWith(t, newLoopback(t), "safe", t.TempDir())
+	c := newCluster(t, layout{app: safe, data: t.TempDir()})
 	c.kill("b1")
 	c.spec += "timing: {lease: 10s, start_after: 13s}\n"
 	c.start("b1")
@@ -25,12 +25,7 @@ func TestAMemberRestartedWithALongerLeaseDoesNotOverlap(t *testing.T) {
 	c.switchover("a1")
 	c.running["b1"].Signal(syscall.SIGSTOP)
 	before := c.judge.holds()
-	c.await("active at a1", func() string {
-		if c.judge.holds().Member == "a1" {
-			return ""
-		}
-		return "acts of a1"
-	})
+	c.awaitActs("a1")
 	if after := c.judge.holds(); before.Member != "b1" || after.At < before.until {
 		t.Errorf("a1 acted %v before the lease of %s had ended", ms(before.until-after.At), before.Member)
 	}
@@ -91,9 +86,9 @@ func TestAnActiveOutlastsItsLeaderOnSlowLinks(t *testing.T) {
 	t.Parallel()
 	rounds, scale, timing := *leaderFaults, time.Duration(1), ""
 	if rounds == 0 {
-		rounds, scale, timing = 2, 3, "\ntiming: {heartbeat: 300ms, election: 1500ms, lease: 3s, start_after: 3900ms}"
+		rounds, scale, timing = 2, 3, "timing: {heartbeat: 300ms, election: 1500ms, lease: 3s, start_after: 3900ms}"
 	}
-	c := newClusterOf(t, newLoopback(t), "", "", "applications: {switch: {}}"+timing)
+	c := newCluster(t, layout{timing: timing})
 	c.kill(names...)
 	c.judge.begin()
 	var delay atomic.Int64
@@ -105,12 +100,12 @@ func TestAnActiveOutlastsItsLeaderOnSlowLinks(t *testing.T) {
 		}
 		defer l.Close()
 		ports[name], addrs[name] = &slowPort{delay: &delay}, l.Addr().String()
-		c.spec = strings.Replace(c.spec, c.network.addr(name), addrs[name], 1)
-		go ports[name].serve(l, c.network.addr(name))
+		c.spec = strings.Replace(c.spec, c.addrs[name], addrs[name], 1)
+		go ports[name].serve(l, c.addrs[name])
 	}
 	for _, name := range names {
 		c.running[name] = c.spawn(memberConfig{
-			Name: name, Bind: c.network.addr(name), Advertise: addrs[name], Judge: c.network.judgeAddr(name), Spec: c.spec, Data: t.TempDir(),
+			Name: name, Bind: c.addrs[name], Advertise: addrs[name], Data: t.TempDir(),
 		})
 	}
 	defer c.kill(names...) // before their directories go
