@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"sync"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,8 +23,7 @@ import (
 // ear is an actor of ours that monitors target and is linked to it, and what it hears: numbers, "down" and "exit".
 type ear struct {
 	pid *actor.PID
-	mu  sync.Mutex
-	all []string
+	log rig.Log
 }
 
 func listen(n *node, target *actor.PID, traps bool) *ear {
@@ -47,22 +46,14 @@ func listen(n *node, target *actor.PID, traps bool) *ear {
 				}
 				return "", false
 			},
-			Step: func(s int, ev string) (int, []string) { return s, []string{ev} },
-			Perform: func(_ actor.Context, s string) {
-				e.mu.Lock()
-				defer e.mu.Unlock()
-				e.all = append(e.all, s)
-			},
+			Step:    func(s int, ev string) (int, []string) { return s, []string{ev} },
+			Perform: func(_ actor.Context, s string) { fmt.Fprint(&e.log, s+"\n") },
 		}
 	}))
 	return e
 }
 
-func (e *ear) heard() []string {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return slices.Clone(e.all)
-}
+func (e *ear) heard() []string { return strings.Split(strings.TrimSuffix(e.log.String(), "\n"), "\n") }
 
 // callInFlight makes a call that waits for an hour, and is under way when it returns.
 func callInFlight(t *testing.T, a *node, server *actor.PID) <-chan error {

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/remoting/internal/wire"
 )
 
@@ -48,14 +49,14 @@ func strangerMain(kind, addr string) {
 	var taken atomic.Int64
 	switch kind {
 	case "large":
-		large := encode(envelopeFrom("x", func(e *process.Envelope) { e.Body = make([]byte, 31<<20) }))
+		large := rig.Must(proto.Marshal(envelopeFrom("x", func(e *process.Envelope) { e.Body = make([]byte, 31<<20) })))
 		flood(addr, 16, &taken, batchOf(envelopeType, ShellName, large, nil))
 		time.Sleep(6 * time.Second)
 	case "empty":
 		empty := &wire.RemoteMessage{} // encoded once, so that the stranger's time goes into sending
-		empty.ProtoReflect().SetUnknown(encode(&wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{
+		empty.ProtoReflect().SetUnknown(rig.Must(proto.Marshal(&wire.RemoteMessage{MessageType: &wire.RemoteMessage_MessageBatch{
 			MessageBatch: &wire.MessageBatch{Envelopes: slices.Repeat([]*wire.MessageEnvelope{{}}, 20000)},
-		}}))
+		}})))
 		for range 200 {
 			flood(addr, 1, &taken, empty)
 		}
@@ -66,26 +67,15 @@ func strangerMain(kind, addr string) {
 	os.Exit(1)
 }
 
-func encode(m proto.Message) []byte {
-	b, err := proto.Marshal(m)
-	if err != nil {
-		panic(err)
-	}
-	return b
-}
-
 // flood opens streams on one connection, and keeps sending m on each. It adds to taken what the other end, and the kernels
 // in between, have taken.
 func flood(addr string, streams int, taken *atomic.Int64, m *wire.RemoteMessage) {
-	conn, err := grpc.NewClient("passthrough:///"+addr, grpc.WithTransportCredentials(insecure.NewCredentials()),
+	conn := rig.Must(grpc.NewClient("passthrough:///"+addr, grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(1<<30)),
 		grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
 			c, err := (&net.Dialer{}).DialContext(ctx, "tcp", addr)
 			return counted{c, taken}, err
-		}))
-	if err != nil {
-		panic(err)
-	}
+		})))
 	for range streams {
 		go func() {
 			s, err := wire.Open(context.Background(), conn)

@@ -26,6 +26,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/grain"
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul"
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
@@ -104,9 +105,7 @@ func startGrainHost(t *testing.T, agent, name string, kind *protocluster.Kind) *
 	quiet := slog.New(slog.DiscardHandler)
 	system := actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return quiet }))
 	provider, err := protoconsul.NewWithConfig(&api.Config{Address: agent}, protoconsul.WithTTL(time.Minute))
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	config := protocluster.Configure("shop", provider, disthash.New(), remote.Configure("127.0.0.1", 0),
 		protocluster.WithKinds(kind), protocluster.WithRequestTimeout(patience))
 	h := &grainHost{router: grain.NewRouter(config)}
@@ -116,16 +115,12 @@ func startGrainHost(t *testing.T, agent, name string, kind *protocluster.Kind) *
 
 	what, err := spec.Parse([]byte(`{cluster: shop-entities, members: {a1: {}, b1: {}, c1: {}},
 applications: {hello: {}}, groups: [{name: hello, copies: 3, run: [hello]}]}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	h.node, err = node.Start(node.Config{
 		Name: name, Spec: what, Apps: app.Registry{"hello": grain.App(kind, entity.Config{})}, System: system, Logger: quiet,
 		Bind: "127.0.0.1:0", Discovery: consul.Discovery(agent, consul.WithCluster(what.Cluster), consul.WithLogger(quiet)), InMemory: true,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	t.Cleanup(func() { _ = h.node.Stop(context.Background(), node.Force()) })
 	return h
 }

@@ -14,6 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
 	"github.com/gendac/gendac/cluster/member/membertest"
@@ -83,16 +84,9 @@ func watchLosses(t *testing.T, s member.Session) (stop func()) {
 // passing asks the agent itself, by another way than the code under test.
 func passing(t *testing.T, agent *consultest.Agent, service string) int {
 	t.Helper()
-	resp, err := http.Get("http://" + agent.Addr() + "/v1/health/service/" + service + "?passing")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = resp.Body.Close() }()
-	var body strings.Builder
-	if err := resp.Write(&body); err != nil {
-		t.Fatal(err)
-	}
-	return strings.Count(body.String(), `"`+metaMember+`":`)
+	body, err := rig.Get("http://"+agent.Addr()+"/v1/health/service/"+service+"?passing", time.Minute)
+	rig.Check(t, err)
+	return strings.Count(body, `"`+metaMember+`":`)
 }
 
 func TestASilentProcessIsCriticalAndComesBack(t *testing.T) {

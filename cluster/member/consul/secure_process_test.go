@@ -3,25 +3,19 @@
 package consul
 
 import (
-	"bytes"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/json"
-	"encoding/pem"
 	"errors"
-	"io"
-	"math/big"
 	"net"
 	"net/http"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/hashicorp/consul/api"
+
+	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/cluster/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
 	"github.com/gendac/gendac/cluster/member/membertest"
@@ -32,55 +26,28 @@ const (
 	mayAnnounce = `service "demo" { policy = "write" } node_prefix "" { policy = "read" }`
 )
 
-// ask sends a request to the agent as its administrator and decodes the answer.
-func ask(t *testing.T, agent *consultest.Agent, method, path string, body any) map[string]any {
-	t.Helper()
-	text, err := json.Marshal(body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+agent.Addr()+path, bytes.NewReader(text))
-	if err != nil {
-		t.Fatal(err)
-	}
-	req.Header.Set("X-Consul-Token", root)
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = resp.Body.Close() }()
-	answer, err := io.ReadAll(resp.Body)
-	if err != nil || resp.StatusCode != http.StatusOK {
-		t.Fatalf("%s %s: %s %q %v", method, path, resp.Status, answer, err)
-	}
-	values := map[string]any{}
-	_ = json.Unmarshal(answer, &values) // some answers are a word
-	return values
+// administrator is a client of the agent that may do everything.
+func administrator(agent *consultest.Agent) *api.Client {
+	return rig.Must(api.NewClient(&api.Config{Address: agent.Addr(), Token: root, HttpClient: http.DefaultClient}))
 }
 
 // rights makes a policy and returns a function that changes what it allows.
 func rights(t *testing.T, agent *consultest.Agent, rules string) (id string, change func(rules string)) {
 	t.Helper()
-	id = ask(t, agent, http.MethodPut, "/v1/acl/policy", map[string]any{"Name": "members", "Rules": rules})["ID"].(string)
-	return id, func(rules string) {
+	policy, _, err := administrator(agent).ACL().PolicyCreate(&api.ACLPolicy{Name: "members", Rules: rules}, nil)
+	rig.Check(t, err)
+	return policy.ID, func(rules string) {
 		t.Helper()
-		ask(t, agent, http.MethodPut, "/v1/acl/policy/"+id, map[string]any{"Name": "members", "Rules": rules})
+		_, _, err := administrator(agent).ACL().PolicyUpdate(&api.ACLPolicy{ID: policy.ID, Name: policy.Name, Rules: rules}, nil)
+		rig.Check(t, err)
 	}
 }
 
 func token(t *testing.T, agent *consultest.Agent, policy string) (accessor, secret string) {
 	t.Helper()
-	made := ask(t, agent, http.MethodPut, "/v1/acl/token", map[string]any{"Policies": []any{map[string]any{"ID": policy}}})
-	return made["AccessorID"].(string), made["SecretID"].(string)
-}
-
-func file(t *testing.T, name, text string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
+	made, _, err := administrator(agent).ACL().TokenCreate(&api.ACLToken{Policies: []*api.ACLTokenPolicyLink{{ID: policy}}}, nil)
+	rig.Check(t, err)
+	return made.AccessorID, made.SecretID
 }
 
 // latest returns the view that waits to be read, or v.
@@ -97,7 +64,7 @@ func TestATokenWhosePolicyIsEmptiedLosesNobody(t *testing.T) {
 	agent := consultest.Start(t, consultest.ACLs(root))
 	policy, allow := rights(t, agent, mayAnnounce)
 	_, secret := token(t, agent, policy)
-	d := realAgent(agent, "demo", WithTokenFile(file(t, "token", secret)), WithGrace(2*time.Second))
+	d := realAgent(agent, "demo", WithTokenFile(rig.Write(t, t.TempDir(), "token", secret, 0o600)), WithGrace(2*time.Second))
 	a, b := mustJoin(t, d, a1), mustJoin(t, d, b1)
 	membertest.Await(t, a, "both are listed", membertest.Lists(a1, b1))
 	membertest.Await(t, b, "both are listed", membertest.Lists(a1, b1))
@@ -127,12 +94,12 @@ func TestATokenThatMayReadButNotWriteLosesNobody(t *testing.T) {
 	agent := consultest.Start(t, consultest.ACLs(root))
 	policy, allow := rights(t, agent, mayAnnounce)
 	_, secret := token(t, agent, policy)
-	d := realAgent(agent, "demo", WithTokenFile(file(t, "token", secret)), WithGrace(2*time.Second))
+	d := realAgent(agent, "demo", WithTokenFile(rig.Write(t, t.TempDir(), "token", secret, 0o600)), WithGrace(2*time.Second))
 	a, _ := mustJoin(t, d, a1), mustJoin(t, d, b1)
 	membertest.Await(t, a, "both are listed", membertest.Lists(a1, b1))
 	allow(`service "demo" { policy = "read" } node_prefix "" { policy = "read" }`)
 	for _, id := range []string{"demo:a1", "demo:b1"} {
-		ask(t, agent, http.MethodPut, "/v1/agent/service/deregister/"+id, nil)
+		rig.Check(t, administrator(agent).Agent().ServiceDeregister(id))
 	}
 	v := membertest.Await(t, a, "unreachable", unreachable)
 	t.Log(v.Err)
@@ -150,8 +117,8 @@ func TestJoinNamesWhatTheTokenLacks(t *testing.T) {
 	_, secret := token(t, agent, policy)
 	for name, opts := range map[string][]Option{
 		"no token":      nil,
-		"an unknown":    {WithTokenFile(file(t, "token", "22222222-2222-2222-2222-222222222222"))},
-		"may not write": {WithTokenFile(file(t, "token", secret))},
+		"an unknown":    {WithTokenFile(rig.Write(t, t.TempDir(), "token", "22222222-2222-2222-2222-222222222222", 0o600))},
+		"may not write": {WithTokenFile(rig.Write(t, t.TempDir(), "token", secret, 0o600))},
 	} {
 		_, err := realAgent(agent, "demo", opts...).Join(t.Context(), a1)
 		var refusal *AnswerError
@@ -166,10 +133,11 @@ func TestATokenIsReplacedWhileAMemberRuns(t *testing.T) {
 	agent := consultest.Start(t, consultest.ACLs(root))
 	policy, _ := rights(t, agent, mayAnnounce)
 	accessor, secret := token(t, agent, policy)
-	path := file(t, "token", secret)
+	path := rig.Write(t, t.TempDir(), "token", secret, 0o600)
 	a := mustJoin(t, realAgent(agent, "demo", WithTokenFile(path)), a1)
 	membertest.Await(t, a, "listed", has("a1", member.Passing))
-	ask(t, agent, http.MethodDelete, "/v1/acl/token/"+accessor, nil)
+	_, err := administrator(agent).ACL().TokenDelete(accessor, nil)
+	rig.Check(t, err)
 	v := membertest.Await(t, a, "the old token is refused", func(v member.View) bool { return v.Err != nil })
 	t.Log(v.Err)
 	_, secret = token(t, agent, policy)
@@ -204,24 +172,21 @@ func TestClustersWhoseNamesDifferInCaseDoNotMeet(t *testing.T) {
 }
 
 func TestAnAgentThatWantsCertificates(t *testing.T) {
-	dir := t.TempDir()
-	authority, key := certificate(t, dir, "ca", nil, nil)
-	certificate(t, dir, "agent", authority, key)
-	certificate(t, dir, "member", authority, key)
-	certificate(t, dir, "other-ca", nil, nil)
-	in := func(name string) string { return filepath.Join(dir, name) }
-	agent := consultest.Start(t, consultest.HTTPS(in("ca.pem"), in("agent.pem"), in("agent.key")))
+	authority, other := keyringtest.New(t), keyringtest.New(t)
+	server := authority.Issue(t, "agent.example", func(c *x509.Certificate) { c.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1)} })
+	client := authority.Issue(t, "member")
+	agent := consultest.Start(t, consultest.HTTPS(authority.File, server.CertFile, server.KeyFile))
 	quiet := realAgent(agent, "demo").(config).logger
 	on := func(t TLS) member.Discovery {
 		return Discovery("https://"+agent.HTTPS(), WithCluster("demo"), WithLogger(quiet), WithTLS(t))
 	}
-	own := TLS{CAFile: in("ca.pem"), CertFile: in("member.pem"), KeyFile: in("member.key")}
+	own := TLS{CAFile: authority.File, CertFile: client.CertFile, KeyFile: client.KeyFile}
 	a := mustJoin(t, on(own), a1)
 	membertest.Await(t, a, "listed", membertest.Lists(a1))
 	for want, with := range map[string]TLS{
-		"certificate required": {CAFile: in("ca.pem")},
-		"unknown authority":    {CAFile: in("other-ca.pem"), CertFile: in("member.pem"), KeyFile: in("member.key")},
-		"elsewhere":            {CAFile: in("ca.pem"), CertFile: in("member.pem"), KeyFile: in("member.key"), ServerName: "elsewhere"},
+		"certificate required": {CAFile: authority.File},
+		"unknown authority":    {CAFile: other.File, CertFile: client.CertFile, KeyFile: client.KeyFile},
+		"elsewhere":            {CAFile: authority.File, CertFile: client.CertFile, KeyFile: client.KeyFile, ServerName: "elsewhere"},
 	} {
 		_, err := on(with).Join(t.Context(), b1)
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
@@ -231,37 +196,4 @@ func TestAnAgentThatWantsCertificates(t *testing.T) {
 	}
 	own.ServerName = "agent.example"
 	mustJoin(t, on(own), b1)
-}
-
-// certificate writes name.pem and name.key into dir: for loopback, or an authority if there is no other.
-func certificate(t *testing.T, dir, name string, authority *x509.Certificate, signer *ecdsa.PrivateKey) (*x509.Certificate, *ecdsa.PrivateKey) {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := &x509.Certificate{
-		SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: name},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
-		DNSNames: []string{name + ".example"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
-	}
-	if authority == nil {
-		c.IsCA, c.BasicConstraintsValid, c.KeyUsage, c.ExtKeyUsage = true, true, x509.KeyUsageCertSign, nil
-		authority, signer = c, key
-	}
-	signed, err := x509.CreateCertificate(rand.Reader, c, authority, &key.PublicKey, signer)
-	if err != nil {
-		t.Fatal(err)
-	}
-	private, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for suffix, block := range map[string]*pem.Block{".pem": {Type: "CERTIFICATE", Bytes: signed}, ".key": {Type: "PRIVATE KEY", Bytes: private}} {
-		if err := os.WriteFile(filepath.Join(dir, name+suffix), pem.EncodeToMemory(block), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return c, key
 }

@@ -4,13 +4,13 @@ package ocf
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/internal/driver"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -30,15 +30,10 @@ start|demote) echo 0 >code ;;
 promote) echo 8 >code ;;
 stop) echo 7 >code ;;
 esac`
-	dir := filepath.Join(root, "resource.d", "acme")
-	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, "thing"), []byte(script), 0o700)); err != nil {
-		t.Fatal(err)
-	}
+	rig.Write(t, root, "resource.d/acme/thing", script, 0o700)
 	a := spec.Application{OCF: "acme:thing", Promotable: promotable, Check: &spec.Check{Interval: spec.Duration(10 * time.Second)}}
 	r, err := newResource(a, append([]string{"OCF_ROOT=" + root, "HA_RSCTMP=" + root, "GENDAC_INSTANCE=g/1/x", "GENDAC_EPOCH=5"}, env...))
-	if err != nil {
-		t.Fatal(err)
-	}
+	rig.Check(t, err)
 	return r
 }
 
