@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"go/ast"
 	"go/build"
-	"go/parser"
-	"go/token"
 	"maps"
 	"os"
 	"os/exec"
@@ -45,7 +43,7 @@ func runsProduct(dir string) bool {
 	return !slices.Contains([]string{"bench", "docs", "examples"}, top) && dir != "cluster/internal/compat"
 }
 
-// process runs the tests in the files *_process_test.go, and all tests of the modules for databases and browsers.
+// process runs the tests in the files that need the build tag process, and all tests of the modules for databases and browsers.
 func (r *runner) process() error {
 	race, err := r.race()
 	if err != nil {
@@ -78,10 +76,11 @@ func (r *runner) process() error {
 func (r *runner) processTests(canRace bool) ([]processTest, error) {
 	var files []string
 	err := r.walk(func(p string) error {
-		if strings.HasSuffix(p, "_process_test.go") {
+		is, err := isProcessFile(r.path(p))
+		if is {
 			files = append(files, r.path(p))
 		}
-		return nil
+		return err
 	})
 	for _, module := range []string{browser, databases} {
 		found, bad := filepath.Glob(r.path(module, "*_test.go"))
@@ -95,20 +94,28 @@ func (r *runner) processTests(canRace bool) ([]processTest, error) {
 	return tests, err
 }
 
+// isProcessFile goes by the name too, so that a file that has lost its tag still runs.
+func isProcessFile(file string) (bool, error) {
+	if !strings.HasSuffix(file, "_test.go") {
+		return false, nil
+	}
+	untagged, err := isBuilt(file)
+	return !untagged || strings.HasSuffix(file, "_process_test.go"), err
+}
+
 func (r *runner) testsOf(file string, canRace bool) ([]processTest, error) {
 	plain, errPlain := isBuilt(file, "process")
 	raced, errRaced := isBuilt(file, "process", "race")
 	dir, errDir := filepath.Rel(r.root, filepath.Dir(file))
-	source, errSource := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments|parser.SkipObjectResolution)
+	functions, errSource := functionsOf(file, "Test", "Example", "Fuzz")
 	if err := errors.Join(errPlain, errRaced, errDir, errSource); err != nil || !plain {
 		return nil, err
 	}
 	in := suite{dir: filepath.ToSlash(dir)}
 	in.raced = canRace && raced && runsProduct(in.dir)
 	var tests []processTest
-	for _, d := range source.Decls {
-		f, is := d.(*ast.FuncDecl)
-		if !is || f.Recv != nil || !strings.HasPrefix(f.Name.Name, "Test") || f.Name.Name == "TestMain" {
+	for _, f := range functions {
+		if f.Name.Name == "TestMain" {
 			continue
 		}
 		reason, alone := whyAlone(f.Doc)

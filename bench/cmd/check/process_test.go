@@ -29,6 +29,8 @@ func TestProcessTestsAreReadFromTheSource(t *testing.T) {
 		"cluster/a/b_process_test.go":  "//go:build process && !race\npackage a\nfunc TestC() {}",
 		"cluster/a/c_process_test.go":  "//go:build process && upgrade\npackage a\nfunc TestOfARelease() {}",
 		"cluster/a/a_test.go":          "package a\nfunc TestUnit() {}",
+		"cluster/a/d_test.go":          "//go:build process\npackage a\nfunc TestD() {}\nfunc ExampleD() {}\nfunc FuzzD() {}",
+		"cluster/a/e_test.go":          "//go:build race\npackage a\nfunc TestOfTheDetector() {}",
 		"examples/e/e_process_test.go": "//go:build process\npackage e\nfunc TestE() {}",
 		"bench/fence/go.mod":           "module f",
 		"bench/fence/f_test.go":        "package f\nfunc TestF() {}",
@@ -37,6 +39,9 @@ func TestProcessTestsAreReadFromTheSource(t *testing.T) {
 		{suite{"cluster/a", true}, "TestA", false},
 		{suite{"cluster/a", true}, "TestB", true},
 		{suite{"cluster/a", false}, "TestC", false},
+		{suite{"cluster/a", true}, "TestD", false},
+		{suite{"cluster/a", true}, "ExampleD", false},
+		{suite{"cluster/a", true}, "FuzzD", false},
 		{suite{"examples/e", false}, "TestE", false},
 		{suite{"bench/fence", false}, "TestF", false},
 	}

@@ -210,22 +210,35 @@ func (r *runner) declared(prefix, suffix string) (map[string][]string, error) {
 		if !strings.HasSuffix(p, suffix) {
 			return nil
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), r.path(p), nil, parser.SkipObjectResolution)
-		if err != nil {
-			return err
+		functions, err := functionsOf(r.path(p), prefix)
+		for _, f := range functions {
+			dir := "./" + path.Dir(p)
+			found[dir] = append(found[dir], f.Name.Name)
 		}
-		for _, d := range file.Decls {
-			if f, is := d.(*ast.FuncDecl); is && f.Recv == nil && strings.HasPrefix(f.Name.Name, prefix) {
-				dir := "./" + path.Dir(p)
-				found[dir] = append(found[dir], f.Name.Name)
-			}
-		}
-		return nil
+		return err
 	})
 	if err == nil && len(found) == 0 {
 		err = fmt.Errorf("no function %s* in any file *%s", prefix, suffix)
 	}
 	return found, err
+}
+
+// functionsOf returns the functions of a file whose names begin with one of the prefixes.
+func functionsOf(file string, prefixes ...string) (found []*ast.FuncDecl, err error) {
+	source, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments|parser.SkipObjectResolution)
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range source.Decls {
+		f, is := d.(*ast.FuncDecl)
+		if !is || f.Recv != nil {
+			continue
+		}
+		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(f.Name.Name, prefix) }) {
+			found = append(found, f)
+		}
+	}
+	return found, nil
 }
 
 // packages has the flags of the step compile, so it finds the standard library and gendac compiled. Vet would analyse all libraries anew.
