@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -45,6 +46,7 @@ func Build(dir, pkg string, flags ...string) (string, error) {
 		if home, err = cache(); err != nil {
 			return "", err
 		}
+		dependOn(source.module)
 	}
 	key := sha256.Sum256(fmt.Appendf(nil, "%q %q", source, flags))
 	program := filepath.Join(home, fmt.Sprintf("%x", key[:6]), strings.TrimSuffix(filepath.Base(source.pkg), ".go"))
@@ -89,6 +91,17 @@ func moduleOf(dir string) (string, error) {
 		}
 	}
 	return "", fmt.Errorf("rig: %s is in no module", dir)
+}
+
+// dependOn lists the directories of a module. The go command notes that, and so does not report a cached result after a program's
+// source has changed. It does not see what the go build of a test reads.
+func dependOn(module string) {
+	_ = filepath.WalkDir(module, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() && path != module && strings.HasPrefix(entry.Name(), ".") {
+			return fs.SkipDir
+		}
+		return nil
+	})
 }
 
 // cache returns where programs stay between runs of go test, so that go build links only those that have changed. Tests run some

@@ -2,6 +2,7 @@ package rig
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"strings"
 	"sync"
@@ -25,6 +26,15 @@ func (l *Log) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.String()
+}
+
+// abridged keeps the beginning and the end of a long log.
+func abridged(log string) string {
+	const part = 256 << 10
+	if len(log) <= 2*part {
+		return log
+	}
+	return fmt.Sprintf("%s\n[%d bytes are left out]\n%s", log[:part], len(log)-2*part, log[len(log)-part:])
 }
 
 // EachLine is a Stdout for one command. It calls hear with every complete line.

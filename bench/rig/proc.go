@@ -37,8 +37,17 @@ func processes(wanted func(pid int) bool) (pids []int) {
 func Alive(pid int) bool { return !slices.Contains([]string{"", "Z", "X"}, status(pid, "State")) }
 
 // Children returns the ids of the children of the process.
-func (p *Process) Children() []int {
-	return processes(func(pid int) bool { return status(pid, "PPid") == strconv.Itoa(p.Process.Pid) })
+func (p *Process) Children() []int { return children(p.Process.Pid) }
+
+func children(parent int) []int {
+	return processes(func(pid int) bool { return status(pid, "PPid") == strconv.Itoa(parent) })
+}
+
+func descendants(parent int) (pids []int) {
+	for _, child := range children(parent) {
+		pids = slices.Concat(pids, []int{child}, descendants(child))
+	}
+	return pids
 }
 
 // Peak is the most memory that the process has had in use so far, in MiB.

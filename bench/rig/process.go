@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -76,19 +77,22 @@ func (p *Process) run(started chan<- error) {
 }
 
 func (p *Process) end() {
+	var known []int // a descendant may have dropped the mark
 	select {
 	case <-p.Ended: // the id of its group may be another's by now
 	default:
+		known = descendants(p.Process.Pid)
 		_ = syscall.Kill(-p.Process.Pid, syscall.SIGKILL)
 	}
 	defer func() {
 		if log := p.Log.String(); p.t.Failed() && log != "" {
-			p.t.Logf("%.300s wrote:\n%s", strings.Join(p.Args, " "), log)
+			p.t.Logf("%.300s wrote:\n%s", strings.Join(p.Args, " "), abridged(log))
 		}
 	}()
 	began := time.Now()
 	Patience{Within: hang, Every: 20 * time.Millisecond}.Await(p.t, "the end of all descendants", func() (any, bool) {
-		left := marked(p.mark)
+		known = slices.DeleteFunc(known, func(pid int) bool { return !Alive(pid) })
+		left := append(marked(p.mark), known...)
 		if time.Since(began) > grace || onlyMemberGuards(left) {
 			for _, pid := range left {
 				_ = syscall.Kill(pid, syscall.SIGKILL)

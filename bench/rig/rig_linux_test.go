@@ -19,6 +19,7 @@ func TestNoDescendantOutlivesItsTest(t *testing.T) {
 	for name, script := range map[string]string{
 		"in the group":             `sleep 600 & echo $!; wait`,
 		"in a session of its own":  `setsid sh -c 'echo $$; exec sleep 600 >&- 2>&-' & wait`,
+		"without its environment":  `env -i setsid sh -c 'echo $$; exec sleep 600' & wait`,
 		"after its parent's death": `setsid sh -c 'echo $$; exec sleep 600 >&- 2>&-' &`,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -61,6 +62,13 @@ func TestEachLineJoinsPieces(t *testing.T) {
 	}
 	if !slices.Equal(heard, []string{"one", "two", "three"}) {
 		t.Errorf("heard %q", heard)
+	}
+}
+
+func TestALongLogKeepsItsBeginningAndItsEnd(t *testing.T) {
+	shown := abridged("first" + strings.Repeat("x", 50<<20) + "last")
+	if len(shown) > 1<<20 || !strings.HasPrefix(shown, "first") || !strings.HasSuffix(shown, "last") || abridged("short") != "short" {
+		t.Errorf("%d bytes: %.20q", len(shown), shown)
 	}
 }
 
