@@ -31,8 +31,7 @@ func (t *turn) alarm() {
 		} else if t.probes || t.choice.Pinned != "" {
 			t.raise(NotActive, t.waits)
 		} else if _, found := t.successor(); !found && !selection.AwaitsRoom(o) {
-			t.raise(NoCandidate, t.say.nobody())
-			t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate)) // then there is one
+			t.alarmNobody()
 		} else {
 			t.raise(NotActive, t.waits)
 		}
@@ -59,6 +58,16 @@ func (t *turn) alarm() {
 	if len(o.Standby) < t.rules.Standbys {
 		t.raise(RedundancyLost, "no standby for "+t.call(o.Active.Member)+t.whyNoStandby(o))
 	}
+}
+
+// alarmNobody is for a unit without a successor. That needs an operator only when a new leader has heard from all who can answer.
+func (t *turn) alarmNobody() {
+	if name := t.unheardCandidate(); name != "" {
+		t.raise(NotActive, name+" has yet to answer the new leader")
+	} else {
+		t.raise(NoCandidate, t.say.nobody())
+	}
+	t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate)) // then there is one
 }
 
 func (t *turn) raise(name, why string) {

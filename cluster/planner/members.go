@@ -15,6 +15,7 @@ type census struct {
 	spec          *spec.Spec
 	roster        *selection.Roster
 	members       map[model.Member]MemberFacts
+	expected      map[string]model.Member // by name: the processes whose first answer a new leader waits for
 	unknownSafeAt time.Time
 	lastArrival   time.Time // on the monotonic clock: the latest Since of the members in contact
 }

@@ -155,12 +155,15 @@ func (p *Planner) Members(f Facts) {
 		members[m.Member] = m
 	}
 	was := p.members
-	p.lastArrival = time.Time{}
+	p.lastArrival, p.expected = time.Time{}, map[string]model.Member{}
 	p.roster.States = make(map[model.Member]model.MemberState, len(members))
 	for member, m := range members {
 		p.roster.States[member] = m.State
 		if m.State == model.Up && m.Since.After(p.lastArrival) {
 			p.lastArrival = m.Since
+		}
+		if m.State == model.Suspect && !m.Expected.IsZero() && member.Incarnation >= p.expected[member.Name].Incarnation {
+			p.expected[member.Name] = member
 		}
 	}
 	p.members, p.epochsAbove, p.losses.stale = members, f.EpochsAbove, true

@@ -36,3 +36,16 @@ func (t *turn) passesOverUnheard(next model.Member) bool {
 	o := &t.order
 	return t.unheard(o.Target) || next != o.Target && !slices.Contains(o.Standby, next) && slices.ContainsFunc(o.Standby, t.unheard)
 }
+
+// unheardCandidate returns a candidate whose first answer a new leader still expects; empty if there is none.
+func (t *turn) unheardCandidate() string {
+	if len(t.expected) == 0 {
+		return ""
+	}
+	for s := range t.choice.Candidates() {
+		if member, is := t.expected[s.Name]; is && t.unheard(member) {
+			return s.Name
+		}
+	}
+	return ""
+}
