@@ -88,6 +88,22 @@ func (r *run) allowedOutage(u spec.Unit) time.Duration {
 	return allowed
 }
 
+// lastRelease is when an active has last stopped an application that a unit has to wait for: one that an apply has moved to the unit,
+// or has removed, perhaps by a new name. The former holders update one at a time, so each of them may take the allowed outage.
+func (r *run) lastRelease(u spec.Unit) (at time.Duration) {
+	r.judge.mu.Lock()
+	defer r.judge.mu.Unlock()
+	for _, s := range r.judge.stopped {
+		holder, _ := r.units.Find(s.name.Unit)
+		isKept := holder.Rules != nil && slices.Contains(holder.Run, s.name.App)
+		_, exists := r.spec.Applications[s.name.App]
+		if !isKept && (!exists || slices.Contains(u.Run, s.name.App)) {
+			at = max(at, s.left)
+		}
+	}
+	return at
+}
+
 // couldRun returns a member that nothing has kept from running a unit in the last second; empty if there is none.
 func (r *run) couldRun(u spec.Unit) string {
 	from, now := r.now()-lookEvery, r.now()

@@ -46,6 +46,20 @@ func TestAnOutageThatTheSpecificationAsksForIsExcused(t *testing.T) {
 	}
 }
 
+// TestAUnitMayWaitForEachFormerHolderOfItsApplication has an update that takes longer than the allowed outage.
+func TestAUnitMayWaitForEachFormerHolderOfItsApplication(t *testing.T) {
+	const each = `
+cluster: shop
+members: {m1: {}, m2: {}, m3: {}}
+applications: {till: {}, web: {}}
+groups:
+  - {name: till, on: [m1], run: [till]}
+  - {name: web, each_member: [web], min_healthy: 9s}
+`
+	const script = "0s move-app till web\n30s rollback"
+	passes(t, each, script, Operations(), Within(40*time.Second))
+}
+
 func TestAnApplyExcusesOnlySoManyStops(t *testing.T) {
 	var looks int
 	restarts := Invariant("unscripted restarts", func(c *Cluster) error {

@@ -107,7 +107,7 @@ func (r *run) judgeOutages() {
 			continue
 		}
 		if able := r.couldRun(u); able != "" {
-			downSince[u.Name] = cmp.Or(r.downSince[u.Name], r.now())
+			downSince[u.Name] = max(cmp.Or(r.downSince[u.Name], r.now()), r.lastRelease(u))
 			if d := r.now() - downSince[u.Name]; d > r.allowedOutage(u) {
 				r.judge.find("outage", "%v has been down for %v, although %s could run it", u.Name, d, able)
 			}
