@@ -43,9 +43,10 @@ func children(parent int) []int {
 	return processes(func(pid int) bool { return status(pid, "PPid") == strconv.Itoa(parent) })
 }
 
-func descendants(parent int) (pids []int) {
+// Descendants returns the ids of the children of a process, of their children, and so on.
+func Descendants(parent int) (pids []int) {
 	for _, child := range children(parent) {
-		pids = slices.Concat(pids, []int{child}, descendants(child))
+		pids = slices.Concat(pids, []int{child}, Descendants(child))
 	}
 	return pids
 }

@@ -1,16 +1,13 @@
 package rig
 
 import (
-	"bufio"
 	"crypto/rand"
 	"errors"
 	"io"
-	"iter"
 	"os"
 	"os/exec"
 	"runtime"
 	"slices"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -26,13 +23,14 @@ type Process struct {
 	*exec.Cmd
 	Log   Log            // the output for which the command had no other destination
 	In    io.WriteCloser // set by [Talk]
-	Ended chan struct{}  // closed when the process has ended and its output has been copied
+	Ended chan struct{}  // closed when the process has ended and its output has been copied; see [Process.Exit]
 
-	t     testing.TB
-	mark  string // a variable in the environment of the process and of its descendants
-	err   error
-	out   *os.File
-	lines *bufio.Reader
+	t      testing.TB
+	mark   string // a variable in the environment of the process and of its descendants
+	err    error
+	exited chan struct{} // closed when the process has ended
+	copied chan struct{} // closed when nobody can write any more output
+	lines  chan string   // the output that a test of [Talk] has yet to read
 }
 
 // Self is the test binary as a command, with further variables. An init or TestMain has to look for them.
@@ -46,23 +44,29 @@ func Self(env ...string) *exec.Cmd {
 // directories are removed. A failed test shows the log.
 func Start(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
-	p := &Process{Cmd: cmd, Ended: make(chan struct{}), t: t, mark: "RIG_" + rand.Text() + "=1"}
+	return start(t, cmd, nil)
+}
+
+func start(t testing.TB, cmd *exec.Cmd, lines chan string) *Process {
+	t.Helper()
+	_, err := janitor()
+	Check(t, err)
+	p := &Process{Cmd: cmd, Ended: make(chan struct{}), t: t, mark: ours + rand.Text() + "=1", lines: lines}
+	p.exited, p.copied = make(chan struct{}), make(chan struct{})
 	cmd.Env = append(cmd.Environ(), p.mark)
-	if cmd.Stdout == nil {
-		cmd.Stdout = &p.Log
-	}
-	if cmd.Stderr == nil {
-		cmd.Stderr = &p.Log
-	}
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
 	}
 	cmd.SysProcAttr.Setpgid = true
 	endWithParent(cmd.SysProcAttr)
+	for _, pipe := range p.pipeOutput() {
+		defer pipe.Close()
+	}
 	t.TempDir() // the first call registers the removal of all of them, which has to follow the cleanup below
 	started := make(chan error)
 	go p.run(started)
 	Check(t, <-started)
+	p.showBeforeTimeout()
 	t.Cleanup(p.end)
 	return p
 }
@@ -73,22 +77,35 @@ func (p *Process) run(started chan<- error) {
 	defer runtime.UnlockOSThread()
 	started <- p.Cmd.Start()
 	p.err = p.Cmd.Wait()
+	close(p.exited)
+	p.awaitOutput()
 	close(p.Ended)
 }
 
-func (p *Process) end() {
-	var known []int // a descendant may have dropped the mark
+// HasEnded says whether the process has ended. Its ProcessState is set then.
+func (p *Process) HasEnded() bool { return isClosed(p.exited) }
+
+func isClosed(c <-chan struct{}) bool {
 	select {
-	case <-p.Ended: // the id of its group may be another's by now
+	case <-c:
+		return true
 	default:
-		known = descendants(p.Process.Pid)
-		_ = syscall.Kill(-p.Process.Pid, syscall.SIGKILL)
+		return false
 	}
+}
+
+func (p *Process) end() {
+	state := p.state()
 	defer func() {
-		if log := p.Log.String(); p.t.Failed() && log != "" {
-			p.t.Logf("%.300s wrote:\n%s", strings.Join(p.Args, " "), abridged(log))
+		if p.t.Failed() {
+			p.t.Log(p.report(state))
 		}
 	}()
+	var known []int                                               // a descendant may have dropped the mark
+	if isInUse := !p.HasEnded() || !isClosed(p.copied); isInUse { // otherwise the id of its group may be another's by now
+		known = Descendants(p.Process.Pid)
+		_ = syscall.Kill(-p.Process.Pid, syscall.SIGKILL)
+	}
 	began := time.Now()
 	Patience{Within: hang, Every: 20 * time.Millisecond}.Await(p.t, "the end of all descendants", func() (any, bool) {
 		known = slices.DeleteFunc(known, func(pid int) bool { return !Alive(pid) })
@@ -101,50 +118,7 @@ func (p *Process) end() {
 		return left, len(left) == 0
 	})
 	_ = p.Wait() // killed, mostly
-}
-
-// Talk is [Start] for a program that reads [Process.In]. Unless cmd has a Stdout, the test reads that with [Process.Lines].
-func Talk(t testing.TB, cmd *exec.Cmd) *Process {
-	t.Helper()
-	in, err := cmd.StdinPipe()
-	Check(t, err)
-	out, written, err := os.Pipe()
-	Check(t, err)
-	defer written.Close()
-	t.Cleanup(func() { out.Close() })
-	if cmd.Stdout == nil {
-		cmd.Stdout = written
-	}
-	p := Start(t, cmd)
-	p.In, p.out, p.lines = in, out, bufio.NewReader(out)
-	return p
-}
-
-// Lines yields the next lines of the output until it ends. The test fails if the loop still waits for one after that time.
-func (p *Process) Lines(within time.Duration) iter.Seq[string] {
-	return func(yield func(string) bool) {
-		p.t.Helper()
-		Check(p.t, p.out.SetReadDeadline(time.Now().Add(within)))
-		for {
-			line, err := p.lines.ReadString('\n')
-			if errors.Is(err, os.ErrDeadlineExceeded) {
-				p.t.Fatalf("%s has printed no further line within %v", p.Path, within)
-			}
-			if line == "" || !yield(strings.TrimSuffix(line, "\n")) {
-				return
-			}
-		}
-	}
-}
-
-// Line returns the next line of the output. The test fails if there is none.
-func (p *Process) Line(within time.Duration) string {
-	p.t.Helper()
-	for line := range p.Lines(within) {
-		return line
-	}
-	p.t.Fatalf("the output of %s has ended", p.Path)
-	return ""
+	p.awaitOutput()
 }
 
 // Signal sends a signal to the process alone.
@@ -173,7 +147,8 @@ func (p *Process) Kill() {
 	_ = p.Wait()
 }
 
-// Exit waits for the end of the process, and returns its exit status.
+// Exit waits for the end of the process, and returns its exit status; -1 after a signal. A descendant that keeps the output open
+// delays that by five seconds.
 func (p *Process) Exit(within time.Duration) int {
 	p.t.Helper()
 	Receive(p.t, p.Ended, within, "the end of "+p.Path)
@@ -196,8 +171,9 @@ func Run(t testing.TB, argv ...string) string {
 // Output runs cmd to its end, and returns all that it has written. The test fails if cmd does.
 func Output(t testing.TB, cmd *exec.Cmd) string {
 	t.Helper()
+	cmd.WaitDelay = grace // a descendant may keep the output open
 	out, err := cmd.CombinedOutput()
-	if err != nil {
+	if err != nil && !errors.Is(err, exec.ErrWaitDelay) {
 		t.Fatalf("%s: %v\n%s", cmd, err, out)
 	}
 	return string(out)
