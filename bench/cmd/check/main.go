@@ -71,7 +71,10 @@ type runner struct {
 	cpu      time.Duration  // of the commands of the present step, and of the processes that they have waited for
 }
 
-func main() { os.Exit(run(os.Args[1:], os.Stdout)) }
+func main() {
+	endOnSignal()
+	os.Exit(run(os.Args[1:], os.Stdout))
+}
 
 func run(args []string, out io.Writer) int {
 	flags := flag.NewFlagSet("check", flag.ContinueOnError)
@@ -83,7 +86,7 @@ func run(args []string, out io.Writer) int {
 	fuzzTime := flags.String("fuzztime", "2000x", "how often (2000x) or how long (1m) each fuzz target runs; with a time, Go may take its own deadline for a failure")
 	verbose := flags.Bool("v", false, "print the times of every process test")
 	match := regexp.MustCompile("")
-	flags.Func("run", "run only the process tests whose directory and name, with a space between, match this `regexp`", func(text string) (err error) {
+	flags.Func("run", "run only the process tests whose name, or directory and name with a space between, match this `regexp`", func(text string) (err error) {
 		match, err = regexp.Compile(text)
 		return err
 	})
@@ -175,7 +178,7 @@ func (r *runner) runStep(s step) (held bool) {
 	err := s.run(r)
 	took := times(time.Since(start), r.cpu)
 	if err != nil {
-		fmt.Fprintf(r.out, "== %s: FAILED after %v: %v\n   only this step: go run ./bench/cmd/check -only %s\n", s.name, took, err, s.name)
+		fmt.Fprintf(r.out, "== %s: FAILED after %v: %v\n   only this step: go run ./bench/cmd/check -only %s\n", s.name, took, err, s.name+narrowing(err))
 		return false
 	}
 	fmt.Fprintf(r.out, "== %s: ok, %v\n", s.name, took)
@@ -201,9 +204,9 @@ func (r *runner) account(cmd *exec.Cmd, began time.Time) {
 // command gives a program the runner's priority.
 func (r *runner) command(name string, args ...string) *exec.Cmd {
 	if r.nice {
-		return exec.Command("nice", slices.Concat([]string{"-n", "19", "env", roomy, name}, args)...)
+		return command("nice", slices.Concat([]string{"-n", "19", "env", roomy, name}, args)...)
 	}
-	return exec.Command(name, args...)
+	return command(name, args...)
 }
 
 // skip says why a step does less than it should. In CI that is a failure.
@@ -232,7 +235,7 @@ func (r *runner) doIn(dir, name string, args ...string) error {
 
 // read runs a command at the top of the repository and returns what it printed.
 func (r *runner) read(name string, args ...string) (string, error) {
-	cmd := exec.Command(name, args...)
+	cmd := command(name, args...)
 	var stderr bytes.Buffer
 	cmd.Dir, cmd.Stderr = r.root, &stderr
 	defer r.account(cmd, time.Now())

@@ -2,13 +2,13 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"go/ast"
 	"go/build"
 	"maps"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -53,7 +53,9 @@ func (r *runner) process() error {
 	if err != nil {
 		return err
 	}
-	tests = slices.DeleteFunc(tests, func(t processTest) bool { return !r.match.MatchString(t.dir + " " + t.name) })
+	tests = slices.DeleteFunc(tests, func(t processTest) bool {
+		return !r.match.MatchString(t.name) && !r.match.MatchString(t.dir+" "+t.name)
+	})
 	if len(tests) == 0 {
 		return fmt.Errorf("no process test matches %q", r.match)
 	}
@@ -166,7 +168,7 @@ func (r *runner) buildSuites(scratch string, tests []processTest) error {
 		if r.isOtherModule(r.path(s.dir)) {
 			args = append(args, "-mod=mod") // its go.mod follows ours
 		}
-		cmd := exec.Command("go", args...)
+		cmd := command("go", args...)
 		cmd.Dir, cmd.Env = r.path(s.dir), append(os.Environ(), roomy)
 		return execute(scratch, cmd)
 	})
@@ -185,7 +187,7 @@ func (r *runner) buildSuites(scratch string, tests []processTest) error {
 func (r *runner) runProcessTests(scratch string, tests []processTest) error {
 	var printing sync.Mutex
 	run := func(t processTest) outcome {
-		cmd := exec.Command(t.program(scratch), "-test.run=^"+t.name+"$", "-test.v", "-test.timeout=10m", "-test.paniconexit0")
+		cmd := command(t.program(scratch), "-test.run=^"+t.name+"$", "-test.v", "-test.timeout=10m", "-test.paniconexit0")
 		cmd.Dir = r.path(t.dir)
 		cmd.Env = append(cmd.Environ(), rig.Programs+"="+filepath.Join(scratch, "programs"), promptExit)
 		o := execute(scratch, cmd)
@@ -202,7 +204,8 @@ func (r *runner) runProcessTests(scratch string, tests []processTest) error {
 	fmt.Fprintf(r.out, "   %d tests run alone\n", len(alone))
 	outcomes = append(outcomes, inPool(alone, func(running int) bool { return running == 0 }, run)...)
 
-	var failed, skipped []string
+	var failed failedTestsError
+	var skipped []string
 	for i, t := range slices.Concat(together, alone) {
 		r.cpu += outcomes[i].cpu
 		switch err := outcomes[i].err; {
@@ -212,13 +215,29 @@ func (r *runner) runProcessTests(scratch string, tests []processTest) error {
 			failed = append(failed, t.dir+" "+t.name)
 		}
 	}
+	if err := context.Cause(uninterrupted); err != nil {
+		return err
+	}
 	if len(failed) > 0 {
-		return fmt.Errorf("failed tests: %s", strings.Join(failed, ", "))
+		return failed
 	}
 	if len(skipped) > 0 {
 		return r.skip("skipped tests: %s", strings.Join(skipped, ", "))
 	}
 	return nil
+}
+
+// A failedTestsError has the directory and the name of each process test that has failed.
+type failedTestsError []string
+
+func (e failedTestsError) Error() string { return "failed tests: " + strings.Join(e, ", ") }
+
+// narrowing returns the flag that repeats only the tests that have failed in a step, if they are known.
+func narrowing(err error) string {
+	if failed, known := errors.AsType[failedTestsError](err); known {
+		return " -run '^(" + strings.Join(failed, "|") + ")$'"
+	}
+	return ""
 }
 
 // promptExit keeps a program with the race detector from sleeping for a second at its end.
@@ -244,7 +263,7 @@ func verdict(name string, o outcome) error {
 
 // tell prints the output of a test that did not pass, and the times of a slow one.
 func (r *runner) tell(t processTest, o outcome) {
-	if o.err != nil {
+	if o.err != nil && uninterrupted.Err() == nil {
 		fmt.Fprintf(r.out, "   !! %s %s: %v\n%s", t.dir, t.name, o.err, o.output)
 	}
 	if o.wall >= slowTest*time.Second || r.verbose {

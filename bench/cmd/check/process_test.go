@@ -67,12 +67,14 @@ func TestOnlyAProcessTestThatHasRunWholeCounts(t *testing.T) {
 	}{
 		{"Pass|Skip", "!! skipped tests: docs TestSkip", false, false},
 		{"Skip", "needs root", true, true},
-		{"Fail", "wrong sum", false, true},
+		{"^TestFail$", "wrong sum", false, true},
+		{"^(docs TestFail)$", " -run '^(docs TestFail)$'", false, true},
 		{"Lost", "it did not run", false, true},
 		{"Misspelt", "", false, true},
 	} {
 		var out strings.Builder
 		err := (&runner{root: root, ci: c.ci, out: &out, match: regexp.MustCompile(c.run)}).process()
+		out.WriteString(narrowing(err))
 		if (err != nil) != c.fails || !strings.Contains(out.String(), c.says) || strings.Contains(out.String(), "noise") {
 			t.Errorf("%+v: %v\n%s", c, err, &out)
 		}

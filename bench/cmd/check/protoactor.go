@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -61,7 +60,7 @@ func (r *runner) mixedPair(dir string, programs map[string]string) (err error) {
 	admin := func(name string) string { return "--admin=unix:" + filepath.Join(dir, name+".sock") }
 	for name, program := range programs {
 		var log bytes.Buffer
-		member := exec.Command(program, "node", "-f", file, "--name", name, "--data", filepath.Join(dir, name), "--no-member-guard", admin(name))
+		member := command(program, "node", "-f", file, "--name", name, "--data", filepath.Join(dir, name), "--no-member-guard", admin(name))
 		member.Stderr = &log
 		if err := member.Start(); err != nil {
 			return err
