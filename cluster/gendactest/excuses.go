@@ -88,17 +88,19 @@ func (r *run) allowedOutage(u spec.Unit) time.Duration {
 	return allowed
 }
 
-// lastRelease is when an active has last stopped an application that a unit has to wait for: one that an apply has moved to the unit,
-// or has removed, perhaps by a new name. The former holders update one at a time, so each of them may take the allowed outage.
+// lastRelease is when an update could last go on that frees an application for a unit: one that an apply has moved to the unit, or has
+// removed, perhaps for a new name. The former holders update one at a time, so each may take its min_healthy and the allowed outage.
 func (r *run) lastRelease(u spec.Unit) (at time.Duration) {
 	r.judge.mu.Lock()
 	defer r.judge.mu.Unlock()
 	for _, s := range r.judge.stopped {
-		holder, _ := r.units.Find(s.name.Unit)
-		isKept := holder.Rules != nil && slices.Contains(holder.Run, s.name.App)
+		holder, stays := r.units.Find(s.name.Unit)
+		if !stays || slices.Contains(holder.Run, s.name.App) {
+			continue
+		}
 		_, exists := r.spec.Applications[s.name.App]
-		if !isKept && (!exists || slices.Contains(u.Run, s.name.App)) {
-			at = max(at, s.left)
+		if !exists || slices.Contains(u.Run, s.name.App) {
+			at = max(at, s.left+holder.MinHealthy.Std())
 		}
 	}
 	return at

@@ -54,10 +54,10 @@ members: {m1: {}, m2: {}, m3: {}}
 applications: {till: {}, web: {}}
 groups:
   - {name: till, on: [m1], run: [till]}
-  - {name: web, each_member: [web], min_healthy: 9s}
+  - {name: web, each_member: [web], min_healthy: 30s}
 `
-	const script = "0s move-app till web\n30s rollback"
-	passes(t, each, script, Operations(), Within(40*time.Second))
+	const script = "0s move-app till web\n50s rollback"
+	passes(t, each, script, Operations(), Within(60*time.Second))
 }
 
 func TestAnApplyExcusesOnlySoManyStops(t *testing.T) {
