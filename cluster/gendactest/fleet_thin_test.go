@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -126,11 +127,24 @@ func TestANewProcessGetsTheAddressOfALostThinMember(t *testing.T) {
 
 func TestAThinMemberHasOnlyItsOwnOrdersAndItsRoutes(t *testing.T) {
 	passes(t, thinShop, "", atRest(func(c *Cluster) error {
-		worker, web := c.named("worker1"), c.named("web1")
-		records := worker.core.Records().View()
-		if len(records.Orders) == 0 || len(records.Orders) > 4 || len(records.Reports) > 0 {
-			return fmt.Errorf("of 7 units, worker1 has %d orders and %d reports", len(records.Orders), len(records.Reports))
+		c.run.judge.mu.Lock()
+		stays := slices.Concat(c.run.judge.stays, c.run.judge.stopped)
+		c.run.judge.mu.Unlock()
+		ran := map[string]map[model.Unit]bool{} // the first worker to be admitted may begin with all units, and keeps their orders
+		for _, s := range stays {
+			if ran[s.member.Name()] == nil {
+				ran[s.member.Name()] = map[model.Unit]bool{}
+			}
+			ran[s.member.Name()][s.name.Unit] = true
 		}
+		for _, worker := range []string{"worker1", "worker2", "worker3"} {
+			records := c.named(worker).core.Records().View()
+			areItsOwn := maps.EqualFunc(records.Orders, ran[worker], func(store.Order, bool) bool { return true })
+			if !areItsOwn || len(records.Orders) == 0 || len(records.Reports) > 0 {
+				return fmt.Errorf("%s has run %v, and has the orders %v and %d reports", worker, ran[worker], records.Orders, len(records.Reports))
+			}
+		}
+		web := c.named("web1")
 		till, err := web.Active("till")
 		if orders := web.core.Records().View().Orders; err != nil || len(orders) != 1 || till.Activation().Member == "" {
 			return fmt.Errorf("after its first look at till, web1 has the orders %v: %w", orders, err)
