@@ -88,22 +88,37 @@ func (r *run) allowedOutage(u spec.Unit) time.Duration {
 	return allowed
 }
 
-// lastRelease is when an update could last go on that frees an application for a unit: one that an apply has moved to the unit, or has
-// removed, perhaps for a new name. The former holders update one at a time, so each may take its min_healthy and the allowed outage.
+// lastRelease returns from when the outage of a unit counts, if it waits for the former holders of an application; otherwise zero.
+// Former holders update one at a time, with a pause of min_healthy. So the outage counts from that long after the latest stop.
 func (r *run) lastRelease(u spec.Unit) (at time.Duration) {
 	r.judge.mu.Lock()
 	defer r.judge.mu.Unlock()
+	if !hasGained(u, r.judge.versions) {
+		return 0
+	}
 	for _, s := range r.judge.stopped {
 		holder, stays := r.units.Find(s.name.Unit)
 		if !stays || slices.Contains(holder.Run, s.name.App) {
 			continue
 		}
 		_, exists := r.spec.Applications[s.name.App]
-		if !exists || slices.Contains(u.Run, s.name.App) {
+		mayBeRenamed, isMovedHere := !exists, slices.Contains(u.Run, s.name.App)
+		if mayBeRenamed || isMovedHere {
 			at = max(at, s.left+holder.MinHealthy.Std())
 		}
 	}
 	return at
+}
+
+// hasGained says whether a unit runs an application that it did not run in one of the versions.
+func hasGained(u spec.Unit, versions []*spec.Units) bool {
+	for _, version := range versions {
+		was, existed := version.Find(u.Name)
+		if !existed || slices.ContainsFunc(u.Run, func(name string) bool { return !slices.Contains(was.Run, name) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // couldRun returns a member that nothing has kept from running a unit in the last second; empty if there is none.

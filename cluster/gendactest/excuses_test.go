@@ -46,9 +46,8 @@ func TestAnOutageThatTheSpecificationAsksForIsExcused(t *testing.T) {
 	}
 }
 
-// TestAUnitMayWaitForEachFormerHolderOfItsApplication has an update that takes longer than the allowed outage.
-func TestAUnitMayWaitForEachFormerHolderOfItsApplication(t *testing.T) {
-	const each = `
+// slowWeb has an update of web that takes longer than the allowed outage.
+const slowWeb = `
 cluster: shop
 members: {m1: {}, m2: {}, m3: {}}
 applications: {till: {}, web: {}}
@@ -56,8 +55,23 @@ groups:
   - {name: till, on: [m1], run: [till]}
   - {name: web, each_member: [web], min_healthy: 30s}
 `
-	const script = "0s move-app till web\n50s rollback"
-	passes(t, each, script, Operations(), Within(60*time.Second))
+
+func TestAUnitMayWaitForEachFormerHolderOfItsApplication(t *testing.T) {
+	for name, script := range map[string]string{
+		"moved":             "0s move-app till web\n50s rollback",
+		"renamed":           "0s rename-app web",
+		"moved and renamed": "0s move-app till web\n50.2s rollback\n50.6s rename-app till",
+	} {
+		t.Run(name, func(t *testing.T) { passes(t, slowWeb, script, Operations(), Within(60*time.Second)) })
+	}
+}
+
+// TestTheRenamingOfAnApplicationExcusesNoOtherUnit halts the till behind the judge's back, for less time than the update of web takes.
+func TestTheRenamingOfAnApplicationExcusesNoOtherUnit(t *testing.T) {
+	out := replay(t, slowWeb, "0s rename-app web", Operations(), Within(30*time.Second), unscriptedWish(model.Halt))
+	if len(out.problems) == 0 || out.problems[0].kind != "outage" || out.problems[0].at > 30*time.Second {
+		t.Errorf("%v, want an outage during the update\n%s", out.problems, out.timeline())
+	}
 }
 
 func TestAnApplyExcusesOnlySoManyStops(t *testing.T) {
