@@ -91,6 +91,9 @@ func (p *Process) awaitOutput() {
 func (p *Process) Lines(within time.Duration) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		p.t.Helper()
+		if p.lines == nil {
+			p.t.Fatalf("%s has no lines to read: start it with Talk, and without a Stdout", p.Path)
+		}
 		for late := time.After(within); ; {
 			select {
 			case line, open := <-p.lines:

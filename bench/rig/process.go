@@ -101,9 +101,12 @@ func (p *Process) end() {
 			p.t.Log(p.report(state))
 		}
 	}()
-	var known []int                                               // a descendant may have dropped the mark
-	if isInUse := !p.HasEnded() || !isClosed(p.copied); isInUse { // otherwise the id of its group may be another's by now
+	var known []int // a descendant may have dropped the mark
+	if !p.HasEnded() {
 		known = Descendants(p.Process.Pid)
+	}
+	// The id of a group without processes may be another's by now.
+	if isGroupInUse := !p.HasEnded() || !isClosed(p.copied); isGroupInUse {
 		_ = syscall.Kill(-p.Process.Pid, syscall.SIGKILL)
 	}
 	began := time.Now()

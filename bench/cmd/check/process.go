@@ -96,13 +96,13 @@ func (r *runner) processTests(canRace bool) ([]processTest, error) {
 	return tests, err
 }
 
-// isProcessFile goes by the name too, so that a file that has lost its tag still runs.
+// isProcessFile reports whether a file may have process tests: go test leaves it out, or its name says so although it has lost its tag.
 func isProcessFile(file string) (bool, error) {
 	if !strings.HasSuffix(file, "_test.go") {
 		return false, nil
 	}
-	untagged, err := isBuilt(file)
-	return !untagged || strings.HasSuffix(file, "_process_test.go"), err
+	isInPlainTest, err := isBuilt(file)
+	return !isInPlainTest || strings.HasSuffix(file, "_process_test.go"), err
 }
 
 func (r *runner) testsOf(file string, canRace bool) ([]processTest, error) {
