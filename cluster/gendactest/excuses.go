@@ -113,8 +113,7 @@ func (r *run) lastRelease(u spec.Unit) (at time.Duration) {
 // hasGained says whether a unit runs an application that it did not run in one of the versions.
 func hasGained(u spec.Unit, versions []*spec.Units) bool {
 	for _, version := range versions {
-		was, existed := version.Find(u.Name)
-		if !existed || slices.ContainsFunc(u.Run, func(name string) bool { return !slices.Contains(was.Run, name) }) {
+		if slices.ContainsFunc(u.Run, func(name string) bool { return !runsApp(version, u.Name, name) }) {
 			return true
 		}
 	}

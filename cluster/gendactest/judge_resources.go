@@ -18,12 +18,14 @@ func (j *judge) admit(s *spec.Spec) {
 // coexist says whether any version runs both instances.
 func (j *judge) coexist(a, b model.Instance) bool {
 	return slices.ContainsFunc(j.versions, func(units *spec.Units) bool {
-		runs := func(i model.Instance) bool {
-			u, has := units.Find(i.Unit)
-			return has && slices.Contains(u.Run, i.App)
-		}
-		return runs(a) && runs(b)
+		return runsApp(units, a.Unit, a.App) && runsApp(units, b.Unit, b.App)
 	})
+}
+
+// runsApp says whether a unit runs an application in a version.
+func runsApp(version *spec.Units, unit model.Unit, application string) bool {
+	u, has := version.Find(unit)
+	return has && slices.Contains(u.Run, application)
 }
 
 // contested names what two active roles cannot hold at the same time; empty if there is nothing.
