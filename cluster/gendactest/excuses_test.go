@@ -56,6 +56,7 @@ groups:
   - {name: web, each_member: [web], min_healthy: 30s}
 `
 
+// TestAUnitMayWaitForEachFormerHolderOfItsApplication renames at once after the rollback, before the judge has excused the move alone.
 func TestAUnitMayWaitForEachFormerHolderOfItsApplication(t *testing.T) {
 	for name, script := range map[string]string{
 		"moved":             "0s move-app till web\n50s rollback",
@@ -66,7 +67,7 @@ func TestAUnitMayWaitForEachFormerHolderOfItsApplication(t *testing.T) {
 	}
 }
 
-// TestTheRenamingOfAnApplicationExcusesNoOtherUnit halts the till behind the judge's back, for less time than the update of web takes.
+// TestTheRenamingOfAnApplicationExcusesNoOtherUnit halts the till behind the judge's back. The outage must be found while web updates.
 func TestTheRenamingOfAnApplicationExcusesNoOtherUnit(t *testing.T) {
 	out := replay(t, slowWeb, "0s rename-app web", Operations(), Within(30*time.Second), unscriptedWish(model.Halt))
 	if len(out.problems) == 0 || out.problems[0].kind != "outage" || out.problems[0].at > 30*time.Second {

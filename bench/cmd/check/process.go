@@ -96,7 +96,8 @@ func (r *runner) processTests(canRace bool) ([]processTest, error) {
 	return tests, err
 }
 
-// isProcessFile reports whether a file may have process tests: go test leaves it out, or its name says so although it has lost its tag.
+// isProcessFile reports whether a file may have process tests. That is so if a plain go test leaves the file out.
+// The name counts too, so that a file that has lost its tag still runs.
 func isProcessFile(file string) (bool, error) {
 	if !strings.HasSuffix(file, "_test.go") {
 		return false, nil
