@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -100,6 +101,9 @@ func TestATokenThatMayReadButNotWriteLosesNobody(t *testing.T) {
 	allow(`service "demo" { policy = "read" } node_prefix "" { policy = "read" }`)
 	for _, id := range []string{"demo:a1", "demo:b1"} {
 		rig.Check(t, administrator(agent).Agent().ServiceDeregister(id))
+		// An older agent tells the catalogue with the service's own token, which may no longer write.
+		_, err := administrator(agent).Catalog().Deregister(&api.CatalogDeregistration{Node: "consultest", ServiceID: id}, nil)
+		rig.Check(t, err)
 	}
 	v := membertest.Await(t, a, "unreachable", unreachable)
 	t.Log(v.Err)
@@ -184,12 +188,12 @@ func TestAnAgentThatWantsCertificates(t *testing.T) {
 	a := mustJoin(t, on(own), a1)
 	membertest.Await(t, a, "listed", membertest.Lists(a1))
 	for want, with := range map[string]TLS{
-		"certificate required": {CAFile: authority.File},
-		"unknown authority":    {CAFile: other.File, CertFile: client.CertFile, KeyFile: client.KeyFile},
-		"elsewhere":            {CAFile: authority.File, CertFile: client.CertFile, KeyFile: client.KeyFile, ServerName: "elsewhere"},
+		"certificate required|bad certificate": {CAFile: authority.File}, // the alert depends on the Go that built the agent
+		"unknown authority":                    {CAFile: other.File, CertFile: client.CertFile, KeyFile: client.KeyFile},
+		"elsewhere":                            {CAFile: authority.File, CertFile: client.CertFile, KeyFile: client.KeyFile, ServerName: "elsewhere"},
 	} {
 		_, err := on(with).Join(t.Context(), b1)
-		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+		if err == nil || !regexp.MustCompile(want).MatchString(err.Error()) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%v, want one line that says %q", err, want)
 		}
 		t.Log(err)

@@ -3,7 +3,8 @@
 // The agent is `consul agent -dev`: one server, all state in memory, on free ports. A restart therefore always begins
 // with empty state, so every registration is lost. [StartWithServer] runs a server and a client instead.
 //
-// The binary is $GENDAC_CONSUL, or .tools/consul at the top of the repository, or consul on the PATH, in this order.
+// The binary is $GENDAC_CONSUL, or .tools/consul at the top of the repository, or consul on the PATH, in this order. It may be
+// any release from 1.7 on: settings have their older names, which later releases still accept.
 package consultest
 
 import (
@@ -16,6 +17,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -24,11 +26,11 @@ import (
 	"github.com/gendac/gendac/cluster/porttest"
 )
 
-// Install is the command that builds the binary where [Find] looks for it.
+// Install is the command that puts the binary where [Find] looks for it.
 const Install = "go run ./bench/cmd/check -install"
 
 // ErrMissing says that no Consul binary was found.
-var ErrMissing = errors.New("consultest: no consul binary in $GENDAC_CONSUL, .tools/ or $PATH; build it with: " + Install)
+var ErrMissing = errors.New("consultest: no consul binary in $GENDAC_CONSUL, .tools/ or $PATH; install it with: " + Install)
 
 const (
 	startTimeout = 20 * time.Second
@@ -95,7 +97,7 @@ func ACLs(token string) Option {
 	return func(a *Agent) {
 		a.token = token
 		a.config = append(a.config, fmt.Sprintf("acl { enabled = true, default_policy = \"deny\", "+
-			"tokens { initial_management = %q, agent = %q } }", token, token))
+			"tokens { master = %q, agent = %q } }", token, token))
 	}
 }
 
@@ -104,7 +106,7 @@ func ACLs(token string) Option {
 func HTTPS(caFile, certFile, keyFile string) Option {
 	return func(a *Agent) {
 		a.secure = true
-		a.config = append(a.config, fmt.Sprintf("tls { https { ca_file = %q, cert_file = %q, key_file = %q, verify_incoming = true } }",
+		a.config = append(a.config, fmt.Sprintf("ca_file = %q, cert_file = %q, key_file = %q, verify_incoming_https = true",
 			caFile, certFile, keyFile))
 	}
 }
@@ -130,9 +132,12 @@ func Start(t testing.TB, opts ...Option) *Agent {
 
 // Launch runs the binary as an agent and returns when it answers queries. The caller stops it.
 func Launch(binary string, opts ...Option) (*Agent, error) {
-	var err error
+	config, err := settingsFor(binary)
+	if err != nil {
+		return nil, err
+	}
 	for range startTries {
-		a := &Agent{binary: binary, mode: []string{"-dev", "-node", "consultest"}}
+		a := &Agent{binary: binary, config: slices.Clone(config), mode: []string{"-dev", "-node", "consultest"}}
 		for _, o := range opts {
 			o(a)
 		}
@@ -200,7 +205,7 @@ func (a *Agent) start() error {
 	if a.secure {
 		https = a.ports[4]
 	}
-	ports := fmt.Sprintf("ports { http = %d, server = %d, serf_lan = %d, serf_wan = %d, https = %d, dns = %d, grpc = -1, grpc_tls = -1 }",
+	ports := fmt.Sprintf("ports { http = %d, server = %d, serf_lan = %d, serf_wan = %d, https = %d, dns = %d, grpc = -1 }",
 		a.ports[0], a.ports[1], a.ports[2], a.ports[3], https, a.ports[5])
 	args := []string{
 		"agent", "-bind", "127.0.0.1", "-client", "127.0.0.1",
