@@ -59,6 +59,7 @@ func withoutDocker(job, dir string) string {
 		`network_mode.*`:            ``,
 		`(?s)volume_mount \{.*?\}`:  `env { GENDAC_ADMIN = "unix:/run/gendac/admin.sock" }`,
 		`"/local/cluster.yaml"`:     `"local/cluster.yaml", "--data", "` + dir + `/state-$${meta.gendac_member}"`,
+		`stagger += ".*"`:           `stagger = "10s"`,
 		`min_healthy_time += ".*"`:  `min_healthy_time = "2s"`,
 		`healthy_deadline += ".*"`:  `healthy_deadline = "30s"`,
 		`progress_deadline += ".*"`: `progress_deadline = "35s"`,
@@ -78,13 +79,19 @@ func nomadDir(t *testing.T) string {
 	return dir
 }
 
+var openSourceNomad = regexp.MustCompile(`^Nomad v1\.[4-6]\.`)
+
 // startNomad runs agent number i, and waits until it is ready. The first one is the server too.
 func startNomad(t *testing.T, dir string, i int, name string) {
+	if version := output("nomad", "version")(); !openSourceNomad.MatchString(version) {
+		t.Fatalf("want Nomad 1.4 to 1.6, since later releases are not open source: %s", version)
+	}
 	write(t, name+".hcl", fmt.Sprintf(nomadAgent, name, i+1, dir, i == 0))
 	serve(t, "setpriv", fmt.Sprint("--reuid=", nobody), fmt.Sprint("--regid=", nobody), "--clear-groups", "nomad", "agent", "-config", name+".hcl")
 	await(t, fmt.Sprintf(`(\{ready\} ?){%d}`, i+1), nomadGet[[]struct{ Status string }]("nodes"))
 }
 
+// TestNomad starts and updates the system job. Nomad 1.6 has no deployments for such a job, so it would not stop a bad update.
 func TestNomad(t *testing.T) {
 	dir := nomadDir(t)
 	job := withoutDocker(read(t, "../../cluster/packaging/nomad/gendac.nomad.hcl"), dir)
@@ -95,27 +102,16 @@ func TestNomad(t *testing.T) {
 		startNomad(t, dir, i, name)
 	}
 	write(t, "cluster.yaml", specification)
-	deployments := nomadGet[[]struct {
-		JobVersion int
-		Status     string
-	}]("job/gendac/deployments")
-	for version, c := range []struct{ args, want string }{
-		{``, "successful"},
-		{`"--log-format=json",`, "successful"},
-		{`"--bind=127.0.0.1:0", "--advertise=127.0.0.1:1",`, "failed"},
-	} {
-		write(t, "job.hcl", strings.Replace(job, `["node",`, `["node",`+c.args, 1))
-		run(t, "nomad", "job", "run", "-address=http://127.0.0.1:4646", "-detach", "job.hcl")
-		if got := await(t, fmt.Sprintf(`\{%d (successful|failed)\}`, version), deployments); got != c.want {
-			t.Fatalf("the deployment with the arguments [%s] is %s", c.args, got)
-		}
-	}
 	allocations := nomadGet[[]struct {
 		JobVersion   int
 		ClientStatus string
 	}]("job/gendac/allocations")
-	await(t, `(\{[13] running\}.*){3}`, allocations) // version 3 reverts to version 1
-	if all := allocations(); strings.Count(all, "{2 ") != 1 {
-		t.Errorf("the bad version 2 must reach exactly one member: %s", all)
+	for version, args := range []string{``, `"--log-format=json",`} {
+		write(t, "job.hcl", strings.Replace(job, `["node",`, `["node",`+args, 1))
+		run(t, "nomad", "job", "run", "-address=http://127.0.0.1:4646", "-detach", "job.hcl")
+		await(t, fmt.Sprintf(`(\{%d running\}.*){3}`, version), allocations)
+		for _, name := range []string{"a1", "b1", "w1"} {
+			await(t, `(: ready)`, output("gendac", "ready", "--admin", "unix:"+dir+"/"+name+"/admin.sock"))
+		}
 	}
 }
