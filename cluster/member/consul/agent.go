@@ -145,11 +145,14 @@ func (a *agent) refresh(ctx context.Context) error {
 	return plain(err)
 }
 
-// unknownCheck recognises the one refusal after which registering again helps. Agents before 1.11 answer 500.
+// unknownCheck recognises the one refusal after which registering again helps. Agents before 1.11 answer 500, with another text
+// if they have ACLs.
 func unknownCheck(err error) bool {
 	refusal, ok := errors.AsType[*AnswerError](err)
-	return ok && (refusal.Status == http.StatusNotFound && strings.Contains(refusal.Text, "check ID") ||
-		refusal.Status == http.StatusInternalServerError && strings.Contains(refusal.Text, "does not have associated TTL"))
+	if !ok {
+		return false
+	}
+	return refusal.is(http.StatusNotFound, "check ID") || refusal.is(http.StatusInternalServerError, "does not have associated TTL", "Unknown check")
 }
 
 // withdraw removes our registration, unless another incarnation has replaced it. A missing registration is no error.

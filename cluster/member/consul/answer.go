@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"slices"
 	"strings"
 )
 
@@ -39,9 +40,14 @@ func (e *AnswerError) Error() string {
 	return text
 }
 
-// unknownService says that the agent knows no service of the id that it was asked about.
+// unknownService says that the agent knows no service of the id that it was asked about. Older agents answer 500 to its removal.
 func (e *AnswerError) unknownService() bool {
-	return e.Status == http.StatusNotFound && strings.Contains(e.Text, "unknown service")
+	return e.is(http.StatusNotFound, "unknown service") || e.is(http.StatusInternalServerError, "Unknown service", "does not exist")
+}
+
+// is reports whether the answer has a status, and contains one of some texts.
+func (e *AnswerError) is(status int, texts ...string) bool {
+	return e.Status == status && slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(e.Text, text) })
 }
 
 // busy says that the refusal is not about this request. Consul also answers 500 to some that it will never accept.

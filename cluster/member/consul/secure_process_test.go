@@ -201,3 +201,18 @@ func TestAnAgentThatWantsCertificates(t *testing.T) {
 	own.ServerName = "agent.example"
 	mustJoin(t, on(own), b1)
 }
+
+// The status and the text of these refusals depend on the release, and on whether the agent has ACLs.
+func TestWhatAnAgentHasLostIsRecognised(t *testing.T) {
+	for name, opts := range map[string][]consultest.Option{"open": nil, "with ACLs": {consultest.ACLs(root)}} {
+		d := realAgent(consultest.Start(t, opts...), "demo", WithTokenFile(rig.Write(t, t.TempDir(), "token", root, 0o600)))
+		a, err := dial(d.(config), a1)
+		rig.Check(t, err)
+		if err := a.client.Agent().UpdateTTL("lost", "", api.HealthPassing); !unknownCheck(err) {
+			t.Errorf("%s: the refresh of a lost check: %v", name, err)
+		}
+		if err := (&agentCatalogue{agent: a}).deregister(t.Context(), "lost"); err != nil {
+			t.Errorf("%s: the removal of a lost service: %v", name, err)
+		}
+	}
+}

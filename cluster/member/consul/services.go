@@ -128,7 +128,7 @@ func (c *agentCatalogue) register(ctx context.Context, r *api.AgentServiceRegist
 
 func (c *agentCatalogue) deregister(ctx context.Context, id string) error {
 	err := c.agent.client.Agent().ServiceDeregisterOpts(id, within(ctx))
-	if refusal, ok := errors.AsType[*AnswerError](err); ok && refusal.Status == http.StatusNotFound {
+	if refusal, ok := errors.AsType[*AnswerError](err); ok && (refusal.Status == http.StatusNotFound || refusal.unknownService()) {
 		return nil
 	}
 	return plain(err)
