@@ -20,5 +20,5 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	shop.Program(pgstore.New(db)).Main()
+	shop.Run(pgstore.New(db))
 }

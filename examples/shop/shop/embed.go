@@ -4,7 +4,11 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"log"
+	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -19,6 +23,16 @@ func Apps(store entity.Store, expire time.Duration) app.Registry {
 	apps := newProgram(store, &expire).Registry()
 	apps["order"], apps["wallet"] = apps[Orders], apps[Wallets]
 	return apps
+}
+
+// Run is the shop's main function. It runs Program, unless the command line ends with a specification and a member, as in release 0.4.
+func Run(store entity.Store) {
+	isFlag := func(arg string) bool { return strings.HasPrefix(arg, "-") }
+	if len(os.Args) < 3 || slices.ContainsFunc(os.Args[len(os.Args)-2:], isFlag) {
+		Program(store).Main()
+	} else if err := Main(store); err != nil {
+		log.Fatal(err)
+	}
 }
 
 // Main runs a member with the command line of release 0.4, and carries out the lines of the standard input until that ends.
