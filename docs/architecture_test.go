@@ -72,7 +72,7 @@ func checkOurs(packages []goPackage, rules []rule) (problems []string) {
 			}
 		}
 		for _, path := range slices.Concat(p.Imports, p.TestImports, p.XTestImports) {
-			forTests := path == "bench/seeded" || path == "bench/rig" || path == "bench/rig/noderig"
+			forTests := slices.Contains([]string{"bench/long", "bench/seeded", "bench/rig", "bench/rig/noderig"}, path)
 			if inModule(path) && floor(path) > floor(p.ImportPath) && !p.onlyInExample(path) && !forTests {
 				problems = append(problems, fmt.Sprintf("%s imports %s: imports point down only", p.ImportPath, path))
 			}

@@ -9,7 +9,7 @@ import (
 )
 
 // fillers are the steps that only compute. They measure no time, so they can run at the lowest priority.
-var fillers = []string{"platforms", "compatible", "simulator", "splits", "operations", "compile"}
+var fillers = []string{"platforms", "long", "compatible", "simulator", "splits", "operations", "compile"}
 
 // waiting is the step whose tests mostly wait.
 const waiting = "process"

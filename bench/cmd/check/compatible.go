@@ -13,7 +13,7 @@ import (
 )
 
 // releases are the commits whose interfaces may only grow. Add each new release here.
-var releases = []string{"0969cec", "55c4398", "f69c6eb"}
+var releases = []string{"0969cec", "55c4398", "f69c6eb", "57a5b9ba"}
 
 // compatible fails if the work tree has lost or changed anything that a release offered, or offers more than users need.
 func (r *runner) compatible() error {
@@ -72,13 +72,14 @@ func loadOffer(dir string) (*offer, error) {
 		if importable(pkg) {
 			o.api.Packages = append(o.api.Packages, pkg.Types)
 		}
-		if !strings.HasPrefix(pkg.PkgPath, o.api.Path+"/bench/") && !strings.HasPrefix(pkg.PkgPath, o.api.Path+"/examples/") {
+		if isProduct(dirOf(pkg)) {
 			o.surface.addPackage(pkg)
 		}
 	}
 	help, err := os.ReadFile(filepath.Join(dir, helpFile))
 	o.surface.addHelp(string(help))
-	return o, err
+	o.surface.addCommandLines(all)
+	return o, errors.Join(err, o.surface.addOtherModules(os.DirFS(dir)))
 }
 
 func importable(pkg *packages.Package) bool {

@@ -23,6 +23,19 @@ var smallRelease = map[string]string{
 		const Kind_PUT = 7
 		func Helper() {}
 		type Op struct{ Key string 'protobuf:"bytes,1,opt,name=key"' }`,
+	"cluster/program/program.go": `package program
+		import "flag"
+		func Main() { flag.Bool("print-spec", false, "") }`,
+	"examples/shop/shop/shop.go": `package shop
+		import "flag"
+		func Former() { flag.String("data", "", "") }
+		func Other() {}`,
+	"examples/shop/main.go": `package main
+		import ("flag"; "os"; "m/examples/shop/shop")
+		var faults = []string{"kill", "pause"}
+		func main() { shop.Former(); println(os.Args[2], flag.Arg(1)); for _, name := range faults { flag.Func(name, "", nil) } }`,
+	"bench/peer/go.mod":  "module peer",
+	"bench/peer/main.go": `package main; var n = flag.Int("callers", 1, "")`,
 	"telemetry/telemetry.go": `package telemetry
 		var observed = map[string]string{"term": "The term."}
 		func histogram(string) { histogram("fsync_seconds") }`,
@@ -59,6 +72,12 @@ func TestTheGateFindsEachKindOfBreakAndAllowsGrowth(t *testing.T) {
 		{"bytes,1", "bytes,2", "op bytes,1"},
 		{"PUT = 7", "PUT = 8", "Kind_PUT 7"},
 		{`"term"`, `"round"`, "metrics: removed or changed: term"},
+		{"print-spec", "show-spec", "cluster/program -print-spec"},
+		{"shop.Former()", "shop.Other()", "examples/shop -data"},
+		{"os.Args[2]", "os.Args[0]", "examples/shop argument 2"},
+		{"flag.Arg(1)", "1", "examples/shop argument after the flags 1"},
+		{`"pause"`, `"stop"`, "examples/shop -pause"},
+		{"callers", "clients", "bench/peer -callers"},
 		{"fsync_seconds", "sync_seconds", "fsync_seconds"},
 	}
 	replace := []string{ // these are compatible

@@ -1,16 +1,17 @@
-// Command check is the full check of this repository: it builds the tools it needs and runs every check.
+// Command check is the full check of this repository: it installs the tools it needs and runs every check.
 //
 //	go run ./bench/cmd/check                  what CI checks; stops at the first step that fails
-//	go run ./bench/cmd/check -release         also what rarely changes, and the random tests with fresh seeds
+//	go run ./bench/cmd/check -release         also what rarely changes, more of the race detector, a newer Consul, and fresh seeds
 //	go run ./bench/cmd/check -only lint,test  only these steps
 //	go run ./bench/cmd/check -only process -run 'node.*Cut' -v
 //	                                          only some process tests, with their times
-//	go run ./bench/cmd/check -install         only build Consul, into .tools/
+//	go run ./bench/cmd/check -install         only install Consul, into .tools/
 //	go run ./bench/cmd/check -list            name the steps
 //
 // The steps that only compute run beside the step process, so their results come late. Ask for them alone while you work.
 //
-// It needs Go and git. With CI=true everything it would otherwise skip, for want of a C compiler or of protoc, fails.
+// It needs Go, git, and micromamba or else golangci-lint and consul.
+// With CI=true everything it would otherwise skip, for want of a C compiler or of protoc, fails.
 // The exit status is 0 when every step held, 1 when one did not, 2 for a wrong command line.
 package main
 
@@ -42,9 +43,11 @@ var steps = []step{
 	{"lint", "go vet, and the other linters of .golangci.yml", (*runner).lint},
 	{"compatible", "nothing that a release offered is removed or changed, and the plumbing exports nothing new", (*runner).compatible},
 	{"generated", "generated files are current", (*runner).generated},
-	{"install", "build Consul, if it is missing", (*runner).install},
-	{"test", "go test ./..., and again under the race detector", (*runner).test},
-	{"simulator", "the tests of the simulator under the race detector", (*runner).simulator},
+	{"install", "install Consul 1.7.3, or with -release build 1.14.11", (*runner).install},
+	{"test", "go test ./...", (*runner).test},
+	{"race", "the tests of concurrent packages under the race detector, or with -release of all", (*runner).raceTests},
+	{"long", "the sweeps, and the tests that call the go tool", (*runner).long},
+	{"simulator", "a few seeds of the simulator under the race detector, or with -release all its tests", (*runner).simulator},
 	{"splits", "1,000 seeds of random splits, and 100 of genleader's other random tests", (*runner).splits},
 	{"operations", "300 seeds of random faults and operations", (*runner).operations},
 	{"process", "the examples, and tests that need real processes, sockets, a real Consul or databases", (*runner).process},
@@ -57,7 +60,7 @@ var steps = []step{
 }
 
 // releaseOnly are the steps that run only with -release or -only.
-var releaseOnly = []string{"platforms", "compile", "fuzz", "packages", "postgres", "seeds"}
+var releaseOnly = []string{"platforms", "splits", "protoactor", "compile", "fuzz", "packages", "postgres", "seeds"}
 
 // A runner is where the steps find what they share.
 type runner struct {
@@ -67,6 +70,7 @@ type runner struct {
 	out      io.Writer
 	fuzzTime string         // as go test takes it
 	match    *regexp.Regexp // chooses process tests
+	release  bool           // the check is that before a release
 	verbose  bool           // the times of quick process tests are printed too
 	cpu      time.Duration  // of the commands of the present step, and of the processes that they have waited for
 }
@@ -79,7 +83,7 @@ func main() {
 func run(args []string, out io.Writer) int {
 	flags := flag.NewFlagSet("check", flag.ContinueOnError)
 	flags.SetOutput(out)
-	install := flags.Bool("install", false, "only build Consul, into .tools/")
+	install := flags.Bool("install", false, "only install Consul, into .tools/")
 	only := flags.String("only", "", "run only these `steps`, separated by commas")
 	release := flags.Bool("release", false, "also run the steps that a release needs: "+strings.Join(releaseOnly, ", "))
 	list := flags.Bool("list", false, "name the steps and exit")
@@ -119,7 +123,7 @@ func run(args []string, out io.Writer) int {
 		fmt.Fprintln(out, err)
 		return 1
 	}
-	r := &runner{root: root, ci: os.Getenv("CI") == "true", out: out, fuzzTime: *fuzzTime, match: match, verbose: *verbose}
+	r := &runner{root: root, ci: os.Getenv("CI") == "true", release: *release, out: out, fuzzTime: *fuzzTime, match: match, verbose: *verbose}
 	return r.runAll(chosen)
 }
 

@@ -94,7 +94,7 @@ func TestAToolOlderThanItsPinIsBuiltAgain(t *testing.T) {
 		var out bytes.Buffer
 		r := &runner{root: t.TempDir(), out: &out}
 		err := os.CopyFS(r.root, fstest.MapFS{"m/go.mod": {Data: []byte(clone.pin)}, "m/m.go": {Data: []byte("package main; func main() {}")}})
-		if err := errors.Join(err, r.use(tool{name: "nothing", module: "m", pkg: "."})); err != nil {
+		if err := errors.Join(err, r.build(tool{name: "nothing", module: "m", pkg: "."}), r.do(r.path(".tools", "nothing"))); err != nil {
 			t.Fatalf("%v\n%s", err, &out)
 		}
 		if strings.Contains(out.String(), "building") != clone.builds {

@@ -19,7 +19,7 @@ func (r *runner) majorUpgrade() error {
 		if _, err := exec.LookPath("micromamba"); err != nil {
 			return r.skip("%s has no bin/pg_upgrade: install micromamba, or set %s", dir, newPostgres)
 		}
-		if err := r.do("micromamba", "create", "--yes", "--quiet", "--prefix", dir, "--channel", "conda-forge", "postgresql=18"); err != nil {
+		if err := r.fromCondaForge(dir, "postgresql=18"); err != nil {
 			return err
 		}
 	}

@@ -36,7 +36,7 @@ func (r *runner) protoActor() error {
 	for _, args := range [][]string{
 		{"get", modfile, newestProtoActor},
 		{"list", modfile, "-mod=mod", "-export", "-f", "{{/* silent */}}", "./actors/...", "./behaviours/...", "./cluster/...", "./gdict/...", "./examples/existing"},
-		slices.Concat([]string{"test", modfile, "-vet=off", "-short", "-timeout=5m"}, nearProtoActor),
+		slices.Concat([]string{"test", modfile, "-vet=off", "-short", "-timeout=5m", "-run", "."}, nearProtoActor),
 		{"build", modfile, "-ldflags=-s -w", "-o", newest, "./cluster/cmd/gendac"},
 		{"build", "-ldflags=-s -w", "-o", oldest, "./cluster/cmd/gendac"},
 	} {

@@ -139,69 +139,6 @@ func differing(before, after map[string][]byte) []string {
 	return names
 }
 
-// race returns -race, or nothing and a warning where the race detector cannot be built.
-func (r *runner) race() ([]string, error) {
-	cc, err := r.read("go", "env", "CC")
-	if err != nil {
-		return nil, err
-	}
-	compiler := strings.Fields(cc)
-	if len(compiler) > 0 {
-		if _, err := exec.LookPath(compiler[0]); err == nil {
-			return []string{"-race"}, nil
-		}
-	}
-	return nil, r.skip("NO RACE DETECTOR: it needs a C compiler (%s). Debian: apt-get install gcc libc6-dev", strings.TrimSpace(cc))
-}
-
-// unraced are long tests of pure cores, of the source's text and of this command, and sweeps of what shorter tests run too. The race detector would make them
-// ten times slower and find nothing new.
-const unraced = "^Test(Scripts$|EveryAlarmIsDeclaredOnce|RetiredWordsAreGone|" +
-	"TheDiagramIsWhatTheMachineDoes|TheGateFinds|AtMostOneActiveWhateverHappens|TwoWishesEnd|" +
-	"ASleeperIsNeverLeftBehind|ALateAnswerIsNotConfirmed|ALeaderHoldsOnOver|Random(Splits|Electorates|OrderlyLeaves|TimingChanges|Crashes|Candidates)|" +
-	"LeasesOutlastTheLeader|ATimingChangeCostsNoLease|WhatEntriesCountCovers|AVirtualLeaderGivesOut|AWishIsNeverHalfDone|ASpecificationIsNeverHalfApplied)"
-
-// simulator is the package whose tests take longest under the race detector. They run in virtual time, and on one core.
-const simulator = "./cluster/gendactest"
-
-// test runs the README's test command, whose results are cached if it has just run, and then all but the simulator under the race detector.
-func (r *runner) test() error {
-	if err := r.do("go", "test", "./..."); err != nil {
-		return err
-	}
-	all, err := r.read("go", "list", "./...")
-	if err != nil {
-		return err
-	}
-	isSimulator := func(pkg string) bool { return strings.HasSuffix(pkg, simulator[1:]) }
-	return r.raced(slices.DeleteFunc(strings.Fields(all), isSimulator)...)
-}
-
-func (r *runner) simulator() error { return r.raced(simulator) }
-
-// raced runs the tests of packages under the race detector. Properties get a fifth of their cases.
-func (r *runner) raced(packages ...string) error {
-	race, err := r.race()
-	if err != nil {
-		return err
-	}
-	return r.goTest([]string{promptExit}, slices.Concat([]string{"-vet=off", "-short", "-timeout=45m", "-skip", unraced}, race, packages)...)
-}
-
-// splits plays more seeds of genleader's random tests than go test does. They have one goroutine each, so the race detector would find nothing.
-func (r *runner) splits() error {
-	test := []string{"test", "-vet=off", "-timeout=45m", "./behaviours/genleader"}
-	if err := r.do("go", append(test, "-run", "^TestRandomSplits", "-seeds", "1000")...); err != nil {
-		return err
-	}
-	return r.do("go", append(test, "-run", "^Test(Random|LeasesOutlastTheLeader)", "-skip", "^TestRandomSplits", "-seeds", "100")...)
-}
-
-// operations plays more seeds of the simulations than go test does.
-func (r *runner) operations() error {
-	return r.do("go", "test", "-vet=off", "-timeout=45m", "-run", "^TestOperations", simulator, "-seeds", "300")
-}
-
 // declared returns the functions whose names begin with prefix, in the files whose names end with suffix, by the directory of their package.
 // It reads the source: go test -list would link the tests of every package.
 func (r *runner) declared(prefix, suffix string) (map[string][]string, error) {

@@ -32,9 +32,11 @@ const (
 	kindYAML     kind = "specification fields"
 	kindProtobuf kind = "protobuf fields"
 	kindMetric   kind = "metrics"
+
+	kindCommandLine kind = "flags and arguments of other programs"
 )
 
-var kinds = []kind{kindCommand, kindFlag, kindRefusal, kindRoute, kindJSON, kindYAML, kindProtobuf, kindMetric}
+var kinds = []kind{kindCommand, kindFlag, kindRefusal, kindRoute, kindJSON, kindYAML, kindProtobuf, kindMetric, kindCommandLine}
 
 func (s surface) add(k kind, words ...string) { s[item{k, strings.Join(words, " ")}] = true }
 

@@ -10,7 +10,7 @@ import (
 	"runtime"
 )
 
-// A tool is a program that the checks need. Each has a module of its own under bench/tools, so that what it depends on
+// A tool is a program that the checks build. Each has a module of its own under bench/tools, so that what it depends on
 // never mixes with what gendac depends on.
 type tool struct {
 	name    string
@@ -22,12 +22,8 @@ type tool struct {
 // unoptimised makes the compiler faster. It is for code that runs little.
 const unoptimised = "-N -l"
 
-var (
-	linter = tool{"golangci-lint", "bench/tools/lint", "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", ""}
-	consul = tool{"consul", "bench/tools/consul", "github.com/hashicorp/consul", unoptimised}
-)
-
-func (r *runner) install() error { return r.build(consul) }
+// newerConsul is for the release check: a later open-source release than conda-forge has.
+var newerConsul = tool{"consul", "bench/tools/consul", "github.com/hashicorp/consul", unoptimised}
 
 // build links a tool into .tools. The program itself is in the user's cache, where every clone finds it, and is built if it is missing.
 func (r *runner) build(t tool) error {
@@ -77,11 +73,4 @@ func relink(target, link string) error {
 		return err
 	}
 	return os.Symlink(target, link)
-}
-
-func (r *runner) use(t tool, args ...string) error {
-	if err := r.build(t); err != nil {
-		return err
-	}
-	return r.do(r.path(".tools", t.name), args...)
 }
