@@ -3,19 +3,25 @@ package docs
 import (
 	"strings"
 	"testing"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 const entityPreamble = `package main
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"flag"
 	"fmt"
 	"net/http"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
+
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/pgstore"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/program"
@@ -26,6 +32,7 @@ func sendMail(to, text, idempotencyKey string) error { return nil }
 
 // TestTheCodeOfTheGuidesOnEntitiesCompiles: the blocks of these pages are one program.
 func TestTheCodeOfTheGuidesOnEntitiesCompiles(t *testing.T) {
+	long.Test(t)
 	text := "```go\n" + entityPreamble + "```\n"
 	for _, page := range []string{"entities.md", "entity-state.md", "durable-messages.md", "programs.md"} {
 		text += strings.ReplaceAll(readFile(t, page), "\n## ", "\n")

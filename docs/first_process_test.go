@@ -18,7 +18,8 @@ import (
 // TestTheFirstApplicationKeepsItsState follows first-application.md: it kills the active, and then all members.
 func TestTheFirstApplicationKeepsItsState(t *testing.T) {
 	page := readFile(t, "first-application.md")
-	program := buildProgram(t, codeBlock(page, "go", ""), codeBlock(page, "yaml", ""))
+	program := buildProgram(t, codeBlock(page, "go", ""), "")
+	home := t.TempDir()
 	said, out, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
@@ -44,12 +45,20 @@ func TestTheFirstApplicationKeepsItsState(t *testing.T) {
 		t.Fatalf("no invoice after %d: %v", latest, lines.Err())
 		return ""
 	}
+	logs := func(p *rig.Process, pattern string) {
+		rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}.Matches(t, pattern, func() (string, error) { return p.Log.String(), nil })
+	}
 	for range 2 {
 		running := map[string]*rig.Process{}
-		for _, name := range []string{"a1", "b1", "w1"} {
-			member := exec.Command(program, name)
+		for _, name := range []string{"local-1", "local-2", "local-3"} {
+			member := exec.Command(program)
+			member.Env = append(os.Environ(), "STATE_DIRECTORY="+home, "RUNTIME_DIRECTORY="+home)
 			member.Dir, member.Stdout = filepath.Dir(program), out
 			running[name] = rig.Start(t, member)
+			logs(running[name], "member="+name)
+		}
+		for _, each := range running {
+			logs(each, "msg=ready")
 		}
 		first := issuer("", latest+1)
 		running[first].Kill()

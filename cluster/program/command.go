@@ -12,7 +12,6 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/nodecmd"
-	"github.com/gendac/gendac/cluster/spec"
 )
 
 const help = `%[1]s runs one member of a gendac cluster.
@@ -65,9 +64,11 @@ func (p Program) command(name string, own *flag.FlagSet) *cobra.Command {
 		},
 	}
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return nodecmd.Usage("%w; see %s --help", err, name) })
-	apps := p.Registry()
-	derive := func(cluster string) (*spec.Spec, error) { return parse(p.derived(cmp.Or(cluster, p.Cluster))) }
-	nodecmd.Equip(cmd, &nodecmd.Program{Apps: apps, Derive: derive, MayReplace: p.mayReplace, Run: p.Run}, func(w io.Writer) io.Writer { return w })
+	equipped := &nodecmd.Program{Apps: p.Registry(), Derive: p.derive, Setup: p.setUp, Run: p.Run}
+	for _, g := range p.Groups {
+		equipped.Shown = append(equipped.Shown, g.name)
+	}
+	nodecmd.Equip(cmd, equipped, func(w io.Writer) io.Writer { return w })
 	prints := cmd.Flags().Bool("print-spec", false, "print the specification that is derived from the program, and exit")
 	addFlags(cmd, own)
 	runMember := cmd.RunE
@@ -81,9 +82,20 @@ func (p Program) command(name string, own *flag.FlagSet) *cobra.Command {
 	return cmd
 }
 
+func (p Program) derive(cluster string, isDevelopment bool) (nodecmd.Derived, error) {
+	if isDevelopment {
+		p = p.inDevelopment()
+	}
+	s, err := parse(p.derived(cmp.Or(cluster, p.Cluster)))
+	return nodecmd.Derived{Spec: s, MayReplace: p.mayReplace}, err
+}
+
 func (p Program) print(cmd *cobra.Command) error {
 	if cmd.Flags().Changed("file") {
 		return nodecmd.Usage("--print-spec and -f: give one of the two; \"gendac spec show\" prints the specification of a running cluster")
+	}
+	if cmd.Flags().Changed("discovery") && cmd.Flag("discovery").Value.String() == "local" {
+		p = p.inDevelopment()
 	}
 	text := p.derived(cmp.Or(cmd.Flag("cluster").Value.String(), p.Cluster))
 	if _, err := parse(text); err != nil {

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -15,40 +16,118 @@ import (
 // copies is the number of units of a group of entities: enough to spread it over some dozen members.
 const copies = 32
 
-// derived returns the text of the specification of a program that has no file. The order of Entities makes no difference, since any
-// difference is a new version for the cluster.
-func (p Program) derived(cluster string) []byte { return render(cluster, p.groups()) }
+// A form is one of the kinds of group that a program can declare.
+type form uint8
 
-// groups says of each group whether it has entities.
-func (p Program) groups() map[string]bool {
-	entities := map[string]bool{}
-	for name := range p.Apps {
-		entities[name] = false
-	}
-	for _, kind := range p.Entities {
-		entities[kind.Group()] = true
-	}
-	return entities
+const (
+	singletonForm form = iota
+	entitiesForm
+	pairForm
+	poolForm
+)
+
+// A layout is what the specification says of a group, besides its name.
+type layout struct {
+	form          form
+	active, spare int      // the size of a pool
+	types         []string // the member types that may run the group, sorted; empty for all
+	standIns      bool     // servers may run the group if no member of those types can
+	placement     string   // the name of a placement function, or empty
 }
 
-func render(cluster string, entities map[string]bool) []byte {
-	names := slices.Sorted(maps.Keys(entities))
+const serverType, workerType = "server", "worker"
+
+// derived returns the text of the specification of a program that has no file. The order of Entities and Groups makes no difference,
+// since any difference is a new version for the cluster.
+func (p Program) derived(cluster string) []byte { return render(cluster, p.layouts()) }
+
+// layouts returns all groups by name.
+func (p Program) layouts() map[string]layout {
+	layouts := map[string]layout{}
+	for name := range p.Apps {
+		layouts[name] = layout{form: singletonForm}
+	}
+	for _, kind := range p.Entities {
+		layouts[kind.Group()] = layout{form: entitiesForm}
+	}
+	for _, g := range p.Groups {
+		layouts[g.name] = g.layout
+	}
+	return layouts
+}
+
+// inDevelopment returns the program with groups that also run on processes without flags, which are servers.
+func (p Program) inDevelopment() Program {
+	p.Groups = slices.Clone(p.Groups)
+	for i, g := range p.Groups {
+		p.Groups[i].layout.standIns = len(g.layout.types) > 0 && !slices.Contains(g.layout.types, serverType)
+	}
+	return p
+}
+
+func render(cluster string, layouts map[string]layout) []byte {
+	names := slices.Sorted(maps.Keys(layouts))
 	var text bytes.Buffer
 	fmt.Fprintf(&text, "cluster: %s\n", scalar(cluster))
-	text.WriteString("member_types:\n  server: {open: true, votes: true}\n  worker: {open: true, thin: true}\n")
+	text.WriteString("member_types:\n  server: {open: true, votes: true}\n")
+	for _, name := range thinTypes(layouts) {
+		fmt.Fprintf(&text, "  %s: {open: true, thin: true}\n", scalar(name))
+	}
 	text.WriteString("applications:\n")
 	for _, name := range names {
 		fmt.Fprintf(&text, "  %s: {}\n", scalar(name))
 	}
 	text.WriteString("groups:\n")
 	for _, name := range names {
-		count := ""
-		if entities[name] {
-			count = fmt.Sprintf("copies: %d, ", copies)
-		}
-		fmt.Fprintf(&text, "  - {name: %s, %srun: [%[1]s]}\n", scalar(name), count)
+		fmt.Fprintf(&text, "  - {name: %s, %s%s}\n", scalar(name), layouts[name].where(), layouts[name].what(name))
 	}
 	return text.Bytes()
+}
+
+func thinTypes(layouts map[string]layout) []string {
+	types := []string{workerType}
+	for _, l := range layouts {
+		types = append(types, l.types...)
+	}
+	slices.Sort(types)
+	return slices.DeleteFunc(slices.Compact(types), func(name string) bool { return name == serverType })
+}
+
+// where returns the fields of a group that choose its members, each with a comma after it.
+func (l layout) where() (fields string) {
+	switch {
+	case l.standIns:
+		fields = fmt.Sprintf("on: [%s, %s], ", list(l.types...), serverType)
+	case len(l.types) > 0:
+		fields = fmt.Sprintf("types: %s, ", list(l.types...))
+	}
+	if l.placement != "" {
+		fields += fmt.Sprintf("placement: %s, ", scalar(l.placement))
+	}
+	return fields
+}
+
+// what returns the fields of a group that say how many instances of an application run.
+func (l layout) what(application string) string {
+	run := "run: " + list(application)
+	switch l.form {
+	case entitiesForm:
+		return fmt.Sprintf("copies: %d, %s", copies, run)
+	case pairForm:
+		return run + ", standby: 1"
+	case poolForm:
+		return fmt.Sprintf("pool: {active: %d, spare: %d, %s}", l.active, l.spare, run)
+	case singletonForm:
+	}
+	return run
+}
+
+func list(names ...string) string {
+	scalars := make([]string, len(names))
+	for i, name := range names {
+		scalars[i] = scalar(name)
+	}
+	return "[" + strings.Join(scalars, ", ") + "]"
 }
 
 var (
@@ -73,21 +152,27 @@ func parse(text []byte) (*spec.Spec, error) {
 	return s, nil
 }
 
-// mayReplace returns why the program's specification must not replace the cluster's by itself: somebody has written that one, or a
-// group of it would be removed.
+// mayReplace returns why the program's specification must not replace the cluster's by itself: a group would be removed, or somebody may
+// have written that one. A pair or pool that differs from the program's counts as written, since an operator may have resized it.
 func (p Program) mayReplace(current *spec.Spec) error {
-	groups := map[string]bool{}
+	own, former := p.layouts(), map[string]layout{}
 	for _, g := range current.Groups {
-		groups[g.Name] = g.Copies > 1
-	}
-	if derived, err := spec.Parse(render(current.Cluster, groups)); err != nil || derived.Digest() != current.Digest() {
-		return errors.New("the cluster uses a specification that was not derived from the program: start the members with -f and that file")
-	}
-	own := p.groups()
-	for _, g := range current.Groups {
-		if _, isKept := own[g.Name]; !isKept {
-			return fmt.Errorf("the program lacks the group %s: to remove it, apply what --print-spec prints, with --stop-removed", g.Name)
+		l, isKept := own[g.Name]
+		switch {
+		case !isKept:
+			return fmt.Errorf("the program lacks the group %s: to remove it, apply what --print-spec prints, with --stop-removed; "+
+				"to keep it, start the members with -f and the cluster's specification", g.Name)
+		case l.form == pairForm || l.form == poolForm:
+			former[g.Name] = l
+		case g.Copies > 1:
+			former[g.Name] = layout{form: entitiesForm}
+		default:
+			former[g.Name] = layout{form: singletonForm}
 		}
+	}
+	if derived, err := spec.Parse(render(current.Cluster, former)); err != nil || derived.Digest() != current.Digest() {
+		return errors.New("the cluster uses a specification that was not derived from the program, or the program has changed a pair or pool: " +
+			"start the members with -f and the cluster's specification to keep it, or with --apply-file to replace it")
 	}
 	return nil
 }

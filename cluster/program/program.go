@@ -2,6 +2,10 @@
 //
 //	func main() { program.Main("bank", entity.Of("accounts", entity.OnCall(deposit))) }
 //
+// A [Program] also declares pairs and pools of actors:
+//
+//	program.Program{Cluster: "switch", Groups: []program.Group{program.Pair("billing", billingProps)}}.Main()
+//
 // The program has the flags, log, signals, graceful stop, telemetry and admin API of "gendac node"; --help lists them. It needs no
 // specification file: it derives one, which --print-spec prints. See docs/programs.md.
 //
@@ -43,30 +47,64 @@ type Program struct {
 	// stop, and the member keeps serving until Run has returned, for 10 s at most. If Run returns an error before that, the member stops in
 	// order and the program exits with 1. If it returns nil, the member goes on.
 	Run func(ctx context.Context, n *node.Node) error
+	// Groups are pairs and pools, from Pair and Pool.
+	Groups []Group
+	// Setup, if it is not nil, is called once, after the flags are parsed and before the member starts. It may open a database, change the
+	// fields of the Entities, and complete the member's configuration, such as its System or Placement. Its context ends at SIGINT or
+	// SIGTERM. If it returns an error, nothing starts, and the program exits with 1. It is not called for --help and --print-spec.
+	Setup func(ctx context.Context, member *node.Config) error
 }
 
 // Main runs the member until SIGINT or SIGTERM, and exits: with 0 after an orderly stop, 2 if a flag or the specification is wrong, and 1
 // for any other failure. It also parses the flags that the program has defined with package flag.
 //
-// Main panics if an entity is nil, if two applications have one name, or if one of your flags has the name of one of its own.
+// Main panics if an entity is nil, if a group is the zero Group, if two applications have one name, or if one of your flags has the name of
+// one of its own.
 func (p Program) Main() {
 	guard.Init()
 	name := filepath.Base(os.Args[0])
 	os.Exit(p.run(nodecmd.UntilSignal(name), name, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-// Registry returns all applications by name, as node.Config and gendactest take them. It panics as Main does.
+// Registry returns all applications by name, as node.Config and gendactest take them. It does not call Setup. It panics as Main does.
 func (p Program) Registry() app.Registry {
 	apps := app.Registry{}
 	maps.Copy(apps, p.Apps)
+	add := func(name string, newApp func() app.App) {
+		if _, isTaken := apps[name]; isTaken {
+			panic(fmt.Sprintf("program: two applications are named %q", name))
+		}
+		apps[name] = newApp
+	}
 	for i, kind := range p.Entities {
 		if kind == nil {
 			panic(fmt.Sprintf("program: Entities[%d] is nil: make it with entity.Of", i))
 		}
-		if _, isTaken := apps[kind.Group()]; isTaken {
-			panic(fmt.Sprintf("program: two applications are named %q", kind.Group()))
+		add(kind.Group(), kind.App())
+	}
+	for i, g := range p.Groups {
+		if g.newApp == nil {
+			panic(fmt.Sprintf("program: Groups[%d] is empty: make it with program.Pair or program.Pool", i))
 		}
-		apps[kind.Group()] = kind.App()
+		add(g.name, g.newApp)
 	}
 	return apps
+}
+
+// setUp calls Setup, and then makes the applications of the entities anew, since Setup may have changed their kinds.
+func (p Program) setUp(ctx context.Context, member *node.Config) error {
+	if p.Setup != nil {
+		if err := p.Setup(ctx, member); err != nil {
+			return fmt.Errorf("setup: %w", err)
+		}
+		for _, kind := range p.Entities {
+			member.Apps[kind.Group()] = kind.App()
+		}
+	}
+	for _, g := range p.Groups {
+		if function := g.layout.placement; function != "" && member.Placement[function] == nil {
+			return nodecmd.Usage("the group %s is PlacedBy(%q), but Setup has put no such function into Placement", g.name, function)
+		}
+	}
+	return nil
 }

@@ -28,6 +28,9 @@ func TestMain(m *testing.M) {
 	if len(groups) == 0 {
 		os.Exit(m.Run())
 	}
+	if groups[0] == "switchboard" {
+		switchboard().Main()
+	}
 	farewell := flag.String("farewell", "", "a key that Run adds to at its end, or fail")
 	p := Program{Cluster: "tally", Run: func(ctx context.Context, n *node.Node) error {
 		switch *farewell {

@@ -107,6 +107,11 @@ func TestMistakesInTheProgramPanic(t *testing.T) {
 	for want, mistake := range map[string]func(){
 		`flag "data"`:        withFlag("data"),
 		`flag "f"`:           withFlag("f"),
+		"Groups[0] is empty": func() { withGroups(Group{}).Registry() },
+		`are named "b"`:      func() { withGroups(Pair("b", idle), Pool("b", 1, 0, idle)).Registry() },
+		`"c" runs nil`:       func() { Pair[func() app.App]("c", nil) },
+		`Pool("d", 0, 1,`:    func() { Pool("d", 0, 1, idle) },
+		`Pool("d", 1, -1,`:   func() { Pool("d", 1, -1, idle) },
 		"Entities[0] is nil": func() { Program{Entities: []*entity.Kind{nil}}.Registry() },
 		`are named "a"`:      func() { Program{Entities: []*entity.Kind{counters("a")}, Apps: app.Registry{"a": nil}}.Registry() },
 	} {

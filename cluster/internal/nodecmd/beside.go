@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
+	"github.com/gendac/gendac/cluster/roles"
 )
 
 const (
@@ -33,6 +35,9 @@ func (f nodeFlags) serve(ctx context.Context, n *node.Node, log *slog.Logger) er
 	}()
 	if f.program != nil {
 		go f.sayReady(ctx, n, log)
+	}
+	if f.shared != "" && len(f.program.Shown) > 0 {
+		go sayRoles(n.WatchRoles(), f.program.Shown, log.With(slog.String("member", f.name)))
 	}
 	var err error
 	if f.program != nil && f.program.Run != nil {
@@ -100,6 +105,18 @@ func (f nodeFlags) sayReady(ctx context.Context, n *node.Node, log *slog.Logger)
 		attrs = append(attrs, slog.String("page", "http://"+n.Admin()))
 	}
 	log.Info("ready", attrs...)
+}
+
+// sayRoles logs each change of the member's roles in some groups, so that a failover shows in a developer's terminal.
+func sayRoles(w *roles.Watch, groups []string, log *slog.Logger) {
+	defer w.Close()
+	for range w.Changed() {
+		for _, s := range w.Take() {
+			if slices.Contains(groups, s.Unit.Group) {
+				log.Info("role changed", slog.String("to", s.String()))
+			}
+		}
+	}
 }
 
 // awaitUnits gives the units of a cluster that has just begun some time to start, since calls over HTTP do not wait for that.

@@ -41,6 +41,8 @@ type nodeFlags struct {
 	warnings   []string   // about the file
 	mayReplace func(current *spec.Spec) error
 	shared     local.Dir // of the processes on this machine
+	// freeAdmin returns admin addresses that nobody has now. It is nil unless the member chooses its own.
+	freeAdmin func() ([]string, error)
 }
 
 // Equip makes cmd run a member, and gives it the flags for that. Program is nil for "gendac node". The log goes to what logTo returns for

@@ -58,17 +58,30 @@ func (f nodeFlags) runLocally(ctx context.Context, isGiven func(flag string) boo
 	if isGiven("admin") {
 		return runNode(ctx, f, stderr)
 	}
-	for range addressTries { // another program may take an address between the look and its use
-		socket, noPlace := localSocket(f.loaded.Cluster, seat.Name)
-		if noPlace != nil {
-			return noPlace
-		}
-		f.admin = []string{freeAddress(port + seat.Number), socket}
-		if err = runNode(ctx, f, stderr); !isAdminTaken(err) {
-			break
-		}
+	f.freeAdmin = func() ([]string, error) {
+		socket, err := localSocket(f.loaded.Cluster, seat.Name)
+		return []string{freeAddress(port + seat.Number), socket}, err
 	}
-	return err
+	if f.admin, err = f.freeAdmin(); err != nil {
+		return err
+	}
+	return runNode(ctx, f, stderr)
+}
+
+// start starts the member. A member that chooses its admin addresses chooses again if another program has taken one since it looked.
+func (f nodeFlags) start(cfg node.Config) (*node.Node, error) {
+	for try := 1; ; try++ {
+		n, err := node.Start(cfg)
+		if f.freeAdmin == nil || try == addressTries || !isAdminTaken(err) {
+			return n, err
+		}
+		free, err := f.freeAdmin()
+		if err != nil {
+			return nil, err
+		}
+		addrs := admin.WithAddrsOf(slices.Concat(free, f.adminAlso), cfg.AdminListeners)
+		cfg.Admin, cfg.AdminAlso = addrs[0], addrs[1:]
+	}
 }
 
 // sharedDir is --data, or else the directory above the members' usual ones.

@@ -14,18 +14,33 @@ import (
 
 // A Program is what a user's Go program adds to the command.
 type Program struct {
-	Apps       app.Registry
-	Derive     func(cluster string) (*spec.Spec, error) // the specification without -f; cluster is the flag, and may be empty
-	MayReplace func(current *spec.Spec) error           // see node.Config.MayReplace; for the derived specification
-	Run        func(context.Context, *node.Node) error  // may be nil
+	Apps app.Registry
+	// Derive returns the specification for a start without -f. Cluster is the flag, and may be empty.
+	Derive func(cluster string, isDevelopment bool) (Derived, error)
+	// Setup completes the configuration, once, before the member starts.
+	Setup func(context.Context, *node.Config) error
+	// Run runs beside the member. It may be nil.
+	Run func(context.Context, *node.Node) error
+	// Shown are the groups whose roles a member for development logs.
+	Shown []string
+}
+
+// Derived is the specification of a program without a file.
+type Derived struct {
+	Spec       *spec.Spec
+	MayReplace func(current *spec.Spec) error // see node.Config.MayReplace
 }
 
 // forProgram fills in what the flags of a Go program may leave out: the specification, the type, and how members find each other.
 func (f nodeFlags) forProgram(isGiven func(flag string) bool) (_ nodeFlags, err error) {
+	placed := slices.IndexFunc(placingFlags, isGiven)
+	isUnplaced := !isGiven("discovery") && placed < 0
 	if f.file == "" {
-		f.loaded, err = f.program.Derive(f.cluster)
+		var derived Derived
+		derived, err = f.program.Derive(f.cluster, isUnplaced || f.discovery == localDiscovery)
+		f.loaded = derived.Spec
 		if !isGiven("apply-file") {
-			f.applyFile, f.mayReplace = true, f.program.MayReplace
+			f.applyFile, f.mayReplace = true, derived.MayReplace
 		}
 	} else {
 		f.loaded, err = Load(f.file, func(warning string) { f.warnings = append(f.warnings, warning) })
@@ -36,12 +51,11 @@ func (f nodeFlags) forProgram(isGiven func(flag string) bool) (_ nodeFlags, err 
 	if _, isNamed := f.loaded.Members[f.name]; !isNamed && f.loaded.Nameless() {
 		f.open.openType = cmp.Or(f.open.openType, usualType(f.loaded))
 	}
-	placed := slices.IndexFunc(placingFlags, isGiven)
 	ofConsul := slices.IndexFunc(consulOnlyFlags, isGiven)
 	switch {
-	case !isGiven("discovery") && placed < 0 && ofConsul >= 0 && !isGiven("consul-services"):
+	case isUnplaced && ofConsul >= 0 && !isGiven("consul-services"):
 		return f, usage("node: --%s needs --discovery consul; without that, this process would be a cluster of its own", consulOnlyFlags[ofConsul])
-	case !isGiven("discovery") && placed < 0 && f.loaded.Nameless():
+	case isUnplaced && f.loaded.Nameless():
 		f.discovery = localDiscovery
 	case !isGiven("discovery"):
 		f.discovery = "static"

@@ -21,8 +21,11 @@ import (
 // runNode runs the member until ctx ends and then stops it in order.
 func runNode(ctx context.Context, f nodeFlags, stderr io.Writer) error {
 	cfg, err := f.config(ctx, stderr)
+	if err == nil && f.program != nil {
+		err = f.program.Setup(ctx, &cfg)
+	}
 	if ctx.Err() != nil {
-		return nil // told to stop while it asked for the specification: nothing has been started
+		return nil // told to stop during Setup, or while it asked for the specification: nothing has been started
 	}
 	if err != nil {
 		return err
@@ -42,7 +45,7 @@ func runNode(ctx context.Context, f nodeFlags, stderr io.Writer) error {
 	hangUp := make(chan os.Signal, 1)
 	signal.Notify(hangUp, syscall.SIGHUP) // from here on it ends nothing
 	defer signal.Stop(hangUp)
-	n, err := node.Start(cfg)
+	n, err := f.start(cfg)
 	if err != nil {
 		return fmt.Errorf("node: %w", elsewhere(err))
 	}
