@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -35,6 +36,7 @@ func TestEveryAlarmIsDocumented(t *testing.T) {
 }
 
 func TestEveryAlarmIsDeclaredOnce(t *testing.T) {
+	long.Test(t)
 	var named []string
 	for _, m := range alarmConstant.FindAllStringSubmatch(readFile(t, "../cluster/model/alarm.go"), -1) {
 		named = append(named, m[1])

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"unicode"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 var (
@@ -51,6 +53,7 @@ func TestTheGlossaryNamesWhatThereIs(t *testing.T) {
 
 // TestRetiredWordsAreGone: the words that the glossary retires are not used as a word, nor as a part of an identifier.
 func TestRetiredWordsAreGone(t *testing.T) {
+	long.Test(t)
 	retired := retiredWords(readFile(t, "glossary.md"))
 	if len(retired) < 15 {
 		t.Fatalf("%d retired words; the table is not read right", len(retired))

@@ -9,12 +9,15 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 var goBlock = regexp.MustCompile("(?ms)^```go\n(.*?)^```$")
 
 // TestEverySectionOfTheGuidesIsAProgram compiles the code of each section, as somebody would who pastes its blocks.
 func TestEverySectionOfTheGuidesIsAProgram(t *testing.T) {
+	long.Test(t)
 	for guide, sections := range map[string]int{"guide-behaviours.md": 4, "guide-cluster.md": 3, "guide-system.md": 2, "guide-leader.md": 2, "from-protoactor.md": 1, "fencing.md": 1, "testing.md": 2} {
 		t.Run(guide, func(t *testing.T) { compileSections(t, readFile(t, guide), sections) })
 	}
@@ -65,6 +68,7 @@ func compileSections(t *testing.T, text string, least int) {
 
 // TestTheTestInTheGuideRuns runs what the first section of testing.md tells the reader to put into a file.
 func TestTheTestInTheGuideRuns(t *testing.T) {
+	long.Test(t)
 	here, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)

@@ -6,10 +6,13 @@ import (
 	"go/token"
 	"strings"
 	"testing"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // TestWhatReturnsAnErrorDoesNotPanic holds exported functions to the rule about bad configuration.
 func TestWhatReturnsAnErrorDoesNotPanic(t *testing.T) {
+	long.Test(t)
 	functions := 0
 	forEachSource(t, func(path, text string) {
 		if !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {

@@ -10,11 +10,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // TestOnlyProcessTestsMeasureRealTime: a test file without the build tag "process" may sleep and measure only where its
 // package has virtual time. Benchmarks, and the package that holds them, measure real time on purpose.
 func TestOnlyProcessTestsMeasureRealTime(t *testing.T) {
+	long.Test(t)
 	files := map[string][]string{} // directory to test files
 	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() && path != ".." && strings.HasPrefix(d.Name(), ".") {

@@ -6,6 +6,8 @@ import (
 	"math"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // full is how many bytes the dictionaries of these tests may have.
@@ -13,6 +15,7 @@ const full = 24 << 20
 
 // TestWhatEntriesCountCoversWhatTheyTake: in a snapshot, whatever their size.
 func TestWhatEntriesCountCoversWhatTheyTake(t *testing.T) {
+	long.Test(t)
 	for _, size := range []int{0, 4096, DefaultMaxValue} {
 		t.Run(fmt.Sprintf("values of %d bytes", size), func(t *testing.T) {
 			d := New(MaxTotal(full))
@@ -55,6 +58,7 @@ func fill(t *testing.T, d *Dict, index uint64, size int) (entries int) {
 
 // TestAMemberThatStartsAgainGetsAFullDictionary in messages of a bearable size, however large it is.
 func TestAMemberThatStartsAgainGetsAFullDictionary(t *testing.T) {
+	long.Test(t)
 	inBubble(t, func(t *testing.T, b *bus) {
 		b.bounds = []Option{MaxTotal(full)}
 		voters := []string{"n1", "n2", "n3"}

@@ -13,6 +13,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/long"
 )
 
 // inGroup runs f with members that hold leases.
@@ -110,6 +111,7 @@ func TestKeysGoWithTheirMembersProcess(t *testing.T) {
 
 // TestASilentMemberKeepsItsKeys, for as long as it takes; only what is bound to its lease goes, when that is over.
 func TestASilentMemberKeepsItsKeys(t *testing.T) {
+	long.Test(t)
 	inGroup(t, 3, func(t *testing.T, b *bus, nodes map[string]*node, _ []string) {
 		silent := anyOf(nodes, false)
 		mine := own(t, silent)

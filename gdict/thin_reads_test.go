@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/gdict/internal/wire"
 )
 
@@ -96,6 +97,7 @@ func outcomeOf(d *Dict, read thinRead, meanwhile func()) string {
 }
 
 func TestEveryReadOfKeysThatAreNotFollowed(t *testing.T) {
+	long.Test(t)
 	nothing := func(*testing.T, *thinGroup) {}
 	cut := func(_ *testing.T, g *thinGroup) { g.cut(thinSelf.Name) }
 	stop := func(t *testing.T, g *thinGroup) {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 )
 
 // A starving behaviour gets heartbeats and answers, and no excerpts, while starves is set.
@@ -315,6 +316,7 @@ func TestANewLeaderWaitsForAThinMemberThatItHasNeverHeard(t *testing.T) {
 
 // TestAThinMembersPartsEqualTheLeaders writes at random, while frames are lost, histories overflow, parts come and go, and a leader dies.
 func TestAThinMembersPartsEqualTheLeaders(t *testing.T) {
+	long.Test(t)
 	for seed := range uint64(6) {
 		withThin(t, []Part{{Prefix: "a/"}, {Prefix: "order/", Containing: "me"}}, func(t *testing.T, g *thinGroup) {
 			dice := rand.New(rand.NewPCG(seed, 0))

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/bench/long"
 	_ "github.com/gendac/gendac/bench/seeded"
 )
 
@@ -171,6 +172,7 @@ func changed(s state, held lease.Term) bool {
 }
 
 func TestTheDiagramIsWhatTheMachineDoes(t *testing.T) {
+	long.Test(t)
 	doc, err := os.ReadFile("doc.go")
 	if err != nil {
 		t.Fatal(err)

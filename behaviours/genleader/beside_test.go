@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 )
 
 func (m *member) lapses() int {
@@ -134,6 +135,7 @@ func TestASuspendEndsRenewalsBesideACallback(t *testing.T) {
 
 // TestRandomSplitsWithSlowCallbacks is TestRandomSplits with applies that take up to three leases.
 func TestRandomSplitsWithSlowCallbacks(t *testing.T) {
+	long.Test(t)
 	for seed := range uint64(max(1, *splitSeeds/5)) {
 		w := newWorld(seed, []string{"a1", "b1", "c1", "d1", "e1"}[:3+seed%3]...)
 		w.lanes, w.durable = seed%2 == 0, true

@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // TestRandomCalls: many call at once, on every member, while members die, return and lose each other. In the end nothing waits.
 func TestRandomCalls(t *testing.T) {
+	long.Test(t)
 	for seed := range uint64(max(1, *splitSeeds/5)) {
 		for _, durable := range []bool{false, true} {
 			randomCalls(t, seed+1, durable)

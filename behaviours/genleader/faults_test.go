@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // The faults that the Erlang originals are known for, one test each. gen-leader's own numbers are in the names.
@@ -69,6 +71,7 @@ func (w *world) sides(one ...string) {
 // somebody missing or with somebody who never comes, are of that one group all the same, and stay so when every
 // connection is made anew.
 func TestFault1CandidateListsMayDiffer(t *testing.T) {
+	long.Test(t)
 	for name, lists := range map[string]map[string][]string{
 		"each has itself first":         {"a1": {"a1", "b1", "c1"}, "b1": {"b1", "c1", "a1"}, "c1": {"c1", "a1", "b1"}},
 		"two have themselves first":     {"a1": {"a1", "b1", "c1"}, "b1": {"b1", "a1", "c1"}, "c1": {"a1", "b1", "c1"}},
@@ -223,6 +226,7 @@ func TestFault3ACallThatEndsItsLeaderIsNotAskedOfTheNext(t *testing.T) {
 // TestFault4ADeathInTheMiddleOfAnElection: the leader dies, and whoever is about to follow dies at any moment of the
 // election. The rest elects another.
 func TestFault4ADeathInTheMiddleOfAnElection(t *testing.T) {
+	long.Test(t)
 	for moment := time.Duration(0); moment < 30*time.Millisecond; moment += 500 * time.Microsecond {
 		w := begun(t, 1, "a1", "b1", "c1", "d1", "e1")
 		w.kill("a1")
@@ -246,6 +250,7 @@ func TestFault4ADeathInTheMiddleOfAnElection(t *testing.T) {
 // TestFault4ARestartFasterThanItsDown: a process is back before anybody hears that the one before has died, and the word
 // of that death arrives at any moment later. It is never taken for the death of the new one.
 func TestFault4ARestartFasterThanItsDown(t *testing.T) {
+	long.Test(t)
 	for _, victim := range []string{"a1", "b1", "c1"} { // a1 leads
 		for late := time.Duration(0); late < 600*time.Millisecond; late += 10 * time.Millisecond {
 			w := begun(t, 1, "a1", "b1", "c1")
@@ -344,6 +349,7 @@ func (v *version) apply() {
 // TestFault7ASeedOfTheNetsplitIsOneRun: the random netsplit is part of every test run because it can be repeated. The
 // same seed gives the same elections at the same moments, the same log and the same answers.
 func TestFault7ASeedOfTheNetsplitIsOneRun(t *testing.T) {
+	long.Test(t)
 	for seed := range uint64(3) {
 		first, again := splitsOfTen(t, seed+1), splitsOfTen(t, seed+1)
 		if !slices.Equal(first.trace, again.trace) {

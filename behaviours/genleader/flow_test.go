@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader/internal/pieces"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 )
 
 // holds is how many bytes of others' making a core holds.
@@ -49,6 +50,7 @@ func (h *host) sentTo() (bytes int) {
 // TestAMemberThatReadsNothingCostsNobodyMemory: it is silent for long while the others write twenty times what
 // the log keeps. Afterwards it gets a snapshot, and has everything.
 func TestAMemberThatReadsNothingCostsNobodyMemory(t *testing.T) {
+	long.Test(t)
 	w := newWorld(3, "a1", "b1", "c1")
 	w.logEntries, w.chunk = 1<<20, 64<<10
 	for _, name := range w.names {
@@ -152,6 +154,7 @@ func TestCallsThatComeTooEarlyAreBounded(t *testing.T) {
 // TestWhatWaitsForATurnIsBounded: a callback does not return, and frames and casts come on. Beyond 64 MiB they are
 // dropped and counted; afterwards everything goes on.
 func TestWhatWaitsForATurnIsBounded(t *testing.T) {
+	long.Test(t)
 	inNet(t, func(t *testing.T, n *net) {
 		leader, follower := n.roles()
 		done := make(chan struct{})

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // TestRandomSplitsOfAGroupThatHibernates is TestRandomSplits for a group that hibernates between its troubles, on a
@@ -66,6 +68,7 @@ func restlessly(t *testing.T, seed uint64, size int) {
 // TestASleeperIsNeverLeftBehind kills, closes off or pauses each member at each moment of the way into sleep and out of
 // it. Within the time that a group needs which is awake, the others have a leader.
 func TestASleeperIsNeverLeftBehind(t *testing.T) {
+	long.Test(t)
 	type trouble struct {
 		name   string
 		strike func(w *world, victim string)

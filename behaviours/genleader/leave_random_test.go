@@ -6,12 +6,15 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // TestRandomOrderlyLeaves restarts the members of a group in memory again and again, in order, one after the other or all
 // at once, without waiting for those before to be back, while callers call and now and then one is paused or cut off. What
 // was acknowledged is there in the end. Some members leave and some are held: the test sees both.
 func TestRandomOrderlyLeaves(t *testing.T) {
+	long.Test(t)
 	if *splitSeed != 0 {
 		orderlyLeaves(t, *splitSeed)
 		return

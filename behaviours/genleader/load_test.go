@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 )
 
 // sink broadcasts every call, and takes some time to apply it.
@@ -40,6 +41,7 @@ func slowLink(rate int, deliver func([]byte)) chan<- []byte {
 }
 
 func TestBulkCostsNoLeaseAndNoElection(t *testing.T) {
+	long.Test(t)
 	for name, c := range map[string]struct {
 		rate                  int           // of each link
 		applying              time.Duration // of one write, on c1

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // TestRandomElectorates lets candidates, a witness and workers die, return, and lose each other for longer and for less
@@ -15,6 +17,7 @@ import (
 // three seats for five candidates. At every step the promises of TestRandomSplits hold, no more than three vote, and the
 // voters are never fewer than two, unless members leave in order. After the last heal everybody is in the group, three vote, and no witness leads.
 func TestRandomElectorates(t *testing.T) {
+	long.Test(t)
 	if *splitSeed != 0 {
 		electorates(t, *splitSeed)
 		return

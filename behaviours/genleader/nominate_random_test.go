@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // nominate gives a running member another list of candidates, which its later processes have too.
@@ -20,6 +22,7 @@ func (w *world) nominate(name string, list []string) {
 // TestRandomCandidates changes the list of candidates again and again, on one member after the other, while members die, are
 // cut off and paused, and callers call. What was acknowledged is there in the end, and exactly the candidates vote.
 func TestRandomCandidates(t *testing.T) {
+	long.Test(t)
 	if *splitSeed != 0 {
 		changingCandidates(t, *splitSeed)
 		return

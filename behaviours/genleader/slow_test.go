@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // TestALeaderHoldsOnOverASlowNetwork: however long a round trip takes, within reason, the group keeps one leader.
@@ -36,6 +38,7 @@ func TestALeaderHoldsOnOverASlowNetwork(t *testing.T) {
 // TestALateAnswerIsNotConfirmedByAnEarlierRound: a member sleeps, wakes, and answers old heartbeats with stamps of now,
 // to a leader that the others have left meanwhile. Rounds that were confirmed before must not make those stamps leases.
 func TestALateAnswerIsNotConfirmedByAnEarlierRound(t *testing.T) {
+	long.Test(t)
 	for _, asleep := range []time.Duration{450, 600, 700, 800, 900} {
 		for _, splitAt := range []time.Duration{100, 200, 300, 400} {
 			for offset := time.Duration(0); offset < 500; offset += 100 {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 var (
@@ -21,6 +23,7 @@ var (
 // of freshness covers has been applied where it is made, and no lease is granted before the view shows it. In every other
 // run raft ids are not the incarnations, and in one of three members are held up between an act and the next.
 func TestRandomSplits(t *testing.T) {
+	long.Test(t)
 	if *splitSeed != 0 {
 		splits(t, *splitSeed, *splitSize)
 		return

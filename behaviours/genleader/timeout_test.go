@@ -8,6 +8,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+	"github.com/gendac/gendac/bench/long"
 )
 
 // deafen drops all packets to a member.
@@ -19,6 +20,7 @@ func (w *world) deafen(name string) {
 
 // Round trips are up to 80 ms. The sixth member has no vote.
 func TestLeasesOutlastTheLeader(t *testing.T) {
+	long.Test(t)
 	const reserve = 80 * time.Millisecond // a process with an address stops that long before its lease ends
 	for fault, strike := range map[string]func(w *world){
 		"frozen": func(w *world) { w.hosts["a1"].paused = true },

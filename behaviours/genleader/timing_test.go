@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+	"github.com/gendac/gendac/bench/long"
 )
 
 var (
@@ -115,6 +116,7 @@ func TestAProvisionalTimingGivesNoLease(t *testing.T) {
 }
 
 func TestATimingChangeCostsNoLeaseAndNoElection(t *testing.T) {
+	long.Test(t)
 	w := onDisks(t, 1, 3)
 	w.delay = 20 * time.Millisecond
 	for _, timing := range []Timing{slowTiming, quickTiming, slowTiming, longLease, usualTiming} {
@@ -138,6 +140,7 @@ func TestATimingChangeCostsNoLeaseAndNoElection(t *testing.T) {
 
 // Members start with any timing and are told others, while they crash, lose each other and take snapshots.
 func TestRandomTimingChanges(t *testing.T) {
+	long.Test(t)
 	all := []Timing{usualTiming, quickTiming, {Heartbeat: 100 * time.Millisecond, Election: 400 * time.Millisecond, Lease: 3 * time.Second, StartAfter: 3600 * time.Millisecond}}
 	for seed := range uint64(*splitSeeds) {
 		w := onDisks(t, seed, 3+int(seed%2)*2)

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 var errDisk = errors.New("no space left on device")
@@ -152,6 +154,7 @@ func (w *world) disk(t *testing.T, d *datadriven.TestData, args []string) bool {
 // lose each other. A crash loses what was not synced. What was acknowledged is there in the end, and no lease that was
 // ever granted, whether its process lives or not, counts as ended while it runs.
 func TestRandomCrashes(t *testing.T) {
+	long.Test(t)
 	if *splitSeed != 0 {
 		crashes(t, *splitSeed, 5)
 		return

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 	_ "github.com/gendac/gendac/bench/seeded"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 	"pgregory.net/rapid"
@@ -24,6 +25,7 @@ import (
 // goroutine calls the second one meanwhile. Each receiver must see the numbers of each sender rise, on one member and
 // across two, and hear of the sender's end last.
 func TestWhatOneProcessSendsToAnotherArrivesInItsOrder(t *testing.T) {
+	long.Test(t)
 	for _, far := range []bool{false, true} {
 		rapid.Check(t, func(rt *rapid.T) {
 			script := rapid.SliceOfN(rapid.Uint16(), 3, 60).Draw(rt, "script")

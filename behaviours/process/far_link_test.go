@@ -12,6 +12,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/long"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
@@ -308,6 +309,7 @@ func TestTwoWhoLinkEachOtherAtOnceHaveOneLink(t *testing.T) {
 }
 
 func TestAnExitFromAnotherMemberComesExactlyOnceWhateverIsLost(t *testing.T) {
+	long.Test(t)
 	for _, what := range []string{"target", "our own", "a third", "two thirds", "the link and then its maker"} {
 		for _, end := range []string{"maker", "target"} {
 			t.Run(what+", "+end, func(t *testing.T) {

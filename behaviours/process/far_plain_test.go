@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 )
 
 // A plainScene is a plain actor that does what the test says, and a target on the same member or on another.
@@ -74,6 +75,7 @@ func restarting() *actor.Props {
 
 // TestAContextWorksAlikeOnOneMemberAndAcrossTwo has every method of actor.Context that takes a PID, or answers a sender.
 func TestAContextWorksAlikeOnOneMemberAndAcrossTwo(t *testing.T) {
+	long.Test(t)
 	hello := wrapperspb.String("hello")
 	watch := func(s *plainScene) { s.do(func(c actor.Context) { c.Watch(s.target) }) }
 	stop := func(s *plainScene) { s.there.Root.Stop(actor.NewPID(s.target.GetAddress(), s.target.GetId())) }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/long"
 	_ "github.com/gendac/gendac/bench/seeded"
 	"pgregory.net/rapid"
 )
@@ -17,6 +18,7 @@ import (
 // members lose each other. When it is quiet again both ends of each link agree that there is one, nobody has heard of an
 // end twice or of one that was not, and when one member's actors end all the others' links end.
 func TestRandomLinksAcrossMembersEndOnceAtBothEnds(t *testing.T) {
+	long.Test(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		script := rapid.SliceOfN(rapid.Uint16(), 5, 60).Draw(rt, "script")
 		var problem string // rapid must fail outside of the bubble

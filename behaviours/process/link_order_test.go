@@ -9,6 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/long"
 )
 
 // linkAndMonitor spawns an actor that does both, and is then busy for a while.
@@ -32,6 +33,7 @@ func linkAndMonitor(system *actor.ActorSystem, target *actor.PID, trap bool, bus
 }
 
 func TestTheExitComesBeforeTheDown(t *testing.T) {
+	long.Test(t)
 	for _, how := range []string{"local", "plain actor", "remote", "lost frame", "lost member"} {
 		for trap, want := range map[bool]string{true: "[exit down]", false: "[]"} {
 			for _, busy := range []time.Duration{0, time.Minute} {

@@ -17,12 +17,14 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
+	"github.com/gendac/gendac/bench/long"
 	"pgregory.net/rapid"
 )
 
 // TestRandomTreesDoWhatTheModelSays lets a thousand random trees live through random crashes, failed and slow starts,
 // hangs and commands, and compares after each what happened, when, and who is there, with the model.
 func TestRandomTreesDoWhatTheModelSays(t *testing.T) {
+	long.Test(t)
 	trees := 0
 	defer func() {
 		checks := flag.Lookup("rapid.checks").Value.String()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/placement"
 )
 
@@ -76,6 +77,7 @@ func TestAScriptedFaultThatIsNotStruckFailsTheRun(t *testing.T) {
 }
 
 func TestAProofOrAFenceSavesTheLease(t *testing.T) {
+	long.Test(t)
 	fenced := pairWith("fence: [off]")
 	for _, c := range []struct {
 		spec, script string
@@ -128,6 +130,7 @@ func TestLinksHaveLatencyAndBandwidth(t *testing.T) {
 }
 
 func TestFaultsOfLinksAndDisksHoldUpWrites(t *testing.T) {
+	long.Test(t)
 	for _, line := range []string{"drop-in %s for 2s", "drop-out %s for 2s", "stall-disk %s for 2s", "latency %s for 2s by 1s", "throttle %s for 2s by 1s"} {
 		var writes []error // in the fault, and after it
 		passes(t, pair, fmt.Sprintf("0.9s "+line+"\n0.9s "+line, "m2", "m3"), Invariant("writes", func(c *Cluster) error {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -76,6 +77,7 @@ func playFleet(t *testing.T, size, units int) (cost fleetCost) {
 }
 
 func TestIdleTrafficGrowsLinearlyWithTheFleet(t *testing.T) {
+	long.Test(t)
 	small, large := playFleet(t, 10, 10), playFleet(t, 30, 10)
 	if each, more := small.idleFrames/9, large.idleFrames/29; each == 0 || more > 1.1*each {
 		t.Errorf("each follower has %.1f frames a second among 10 members, and %.1f among 30", each, more)
@@ -96,6 +98,7 @@ func (a activator) Start(*app.Context, app.Start) error {
 // TestAFleetThatArrivesPiecemealStartsEachUnitOnce lets processes come at random moments, for longer than timing.settle. In every other seed
 // the leader is lost meanwhile, and its successor takes over the wait.
 func TestAFleetThatArrivesPiecemealStartsEachUnitOnce(t *testing.T) {
+	long.Test(t)
 	const size, units = 12, 200
 	declared := parse(t, fmt.Sprintf(`{cluster: many, member_types: {worker: {open: true}},
 		applications: {idler: {}}, groups: [{name: units, copies: %d, run: [idler]}]}`, units))

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
@@ -169,6 +170,7 @@ func TestOperationsOnDatabasesWithoutTheirRecord(t *testing.T) {
 }
 
 func TestWhatBecomesOfADatabaseWithoutItsRecord(t *testing.T) {
+	long.Test(t)
 	const (
 		inOrder = "1s back-up\n2s leave a1 for 10s\n" // a1 knows its position, and b1 will not
 		crashed = "1s back-up\n2s kill a1 for 10s\n"

@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -66,6 +67,7 @@ func (o office) places() (all string) {
 }
 
 func TestUnitsLeaveAMemberThatAloneHasLostTheStore(t *testing.T) {
+	long.Test(t)
 	const site = `{cluster: office, members: {m1: {}, m2: {}, m3: {}}, applications: {clerk: {}}, groups: [{name: clerks, copies: 6, run: [clerk]}]}`
 	db, routes, all := storetest.NewMemory(), map[string]*storeRoute{}, map[string]func() app.App{}
 	for _, name := range []string{"m1", "m2", "m3"} {

@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -237,6 +238,7 @@ func setCopies(ctx context.Context, m *Member, copies int) error {
 
 // TestNoDepositIsLostOrDoubled has faults, two new members, rebalancing, and between 1 and 9 copies.
 func TestNoDepositIsLostOrDoubled(t *testing.T) {
+	long.Test(t)
 	var b branch
 	acked, moved, repeated := 0, 0, 0
 	for seed := range uint64(entitySeeds()) {
@@ -274,6 +276,7 @@ func entitySeeds() int {
 
 // TestAKeyWaitsForAUnitThatIsCutOff changes the copies while a member that does not hear of it still has its lease.
 func TestAKeyWaitsForAUnitThatIsCutOff(t *testing.T) {
+	long.Test(t)
 	for _, script := range []string{
 		"2s drop-in active:accounts/1 for 5s\n2.01s scale accounts",
 		"2s drop-in active:accounts/2 for 5s\n2.01s scale accounts",
@@ -292,6 +295,7 @@ func TestAKeyWaitsForAUnitThatIsCutOff(t *testing.T) {
 
 // TestAHaltedUnitHoldsNoKey: its claim is of a former number of copies, and nobody replaces it.
 func TestAHaltedUnitHoldsNoKey(t *testing.T) {
+	long.Test(t)
 	var b branch
 	b.run(t, Replay("seed 1"), Within(time.Minute), oneClient(func(m *Member) {
 		ctx, halt := context.Background(), model.Wish{What: model.Halt, Unit: model.Unit{Group: "accounts", Copy: "2"}}

@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -186,6 +187,7 @@ func TestAFailingMessageRaisesAnAlarm(t *testing.T) {
 }
 
 func TestADrainDoesNotStallNestedCalls(t *testing.T) {
+	long.Test(t)
 	inOffice(t, func(o office) {
 		var calls sync.WaitGroup
 		defer calls.Wait()

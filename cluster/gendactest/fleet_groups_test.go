@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
@@ -56,6 +57,7 @@ func inSecond(t *testing.T, second time.Duration, do func(context.Context, *Clus
 }
 
 func TestAGroupIsFoundedAlthoughItsClaimantHasDied(t *testing.T) {
+	long.Test(t)
 	for script, kept := range map[string]bool{
 		"2s kill worker5 for 1s\n31s crash active:till": true, // it returns without the group
 		"2s kill-proven worker5 for 35s":                false,
@@ -90,6 +92,7 @@ func TestAGroupInMemoryBeginsAnewWhenAllHaveClosedIt(t *testing.T) {
 }
 
 func TestAFounderThatReachesNoHolderFoundsNoSecondGroup(t *testing.T) {
+	long.Test(t)
 	for _, script := range []string{
 		"9s cut worker3 worker4 for 30s\n9s cut worker3 worker5 for 30s",
 		"9s isolate worker4 for 30s\n9s isolate worker5 for 30s", // until they are forgotten

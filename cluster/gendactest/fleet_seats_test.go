@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -51,6 +52,7 @@ func led(from, to time.Duration) Option {
 }
 
 func TestARolloutThatCrashesLeavesTheMajority(t *testing.T) {
+	long.Test(t)
 	for _, c := range []struct {
 		workers int
 		script  string
@@ -88,6 +90,7 @@ func TestTheOnlyVoterWaitsForTheProbationOfItsHeir(t *testing.T) {
 }
 
 func TestMembersThatAreLostOneAfterAnotherLeaveAMajority(t *testing.T) {
+	long.Test(t)
 	for workers := 4; workers <= 6; workers++ {
 		for _, first := range []int{0, 2} {
 			var script string
@@ -101,6 +104,7 @@ func TestMembersThatAreLostOneAfterAnotherLeaveAMajority(t *testing.T) {
 }
 
 func TestMembersThatStopTogetherKeepTheirVotes(t *testing.T) {
+	long.Test(t)
 	for _, workers := range []int{3, 5} {
 		for late := 1; late <= workers; late += 2 {
 			var script string

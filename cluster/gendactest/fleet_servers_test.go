@@ -4,6 +4,8 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 const served = slowTiming + `
@@ -14,6 +16,7 @@ groups: [{name: till, types: [worker], run: [till]}]
 `
 
 func TestServersKeepTheirSeats(t *testing.T) {
+	long.Test(t)
 	seated := Invariant("seats", func(c *Cluster) error {
 		if leader := c.run.leader(); c.run.opened > 0 && leader != nil && len(leader.view().Voters) != 3 {
 			return errors.New("a server has lost its vote")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
@@ -50,6 +51,7 @@ type workerCost struct {
 
 // TestATenthOfAFleetIsReplaced is the row fleet of bench/cmd/thin. Half of those workers stop in order, and half are switched off.
 func TestATenthOfAFleetIsReplaced(t *testing.T) {
+	long.Test(t)
 	var costs []workerCost
 	for _, share := range []int{4, 1} {
 		workers, units := *fleetWorkers/share, *fleetUnits/share

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/member"
 )
 
@@ -37,6 +38,7 @@ func voting(want string) Option {
 }
 
 func TestEveryProcessIsReplaced(t *testing.T) {
+	long.Test(t)
 	const script = `
 1s join joined1
 2s join joined2
@@ -106,6 +108,7 @@ func TestAVoterLeavesWhileAnotherIsLost(t *testing.T) {
 }
 
 func TestAdmittedMembersWorkBesideNamedVoters(t *testing.T) {
+	long.Test(t)
 	passes(t, nameless+"members: {a1: {}, b1: {}, c1: {}}", "1s join joined1\n2s vanish worker1\n3s kill leader: for 2s", Operations(), voting("a1 b1 c1"))
 }
 

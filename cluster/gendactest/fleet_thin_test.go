@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/internal/deep"
@@ -108,6 +109,7 @@ groups:
 `
 
 func TestThinMembersServeThroughFaults(t *testing.T) {
+	long.Test(t)
 	for _, script := range []string{
 		"1s isolate active:till for 12s",
 		"1s kill active:till for 3s\n1s kill leader: for 3s",
@@ -119,6 +121,7 @@ func TestThinMembersServeThroughFaults(t *testing.T) {
 }
 
 func TestANewProcessGetsTheAddressOfALostThinMember(t *testing.T) {
+	long.Test(t)
 	site := strings.Replace(thinShop, "max: 3", "max: 6, forget_after: 20s", 1)
 	if out := passes(t, site, "1s vanish worker1\n3s join joined1", Operations(), sales()); out.tally.struck[reusedAddress] != 1 {
 		t.Errorf("no address was used again: %v", out.tally)
@@ -159,6 +162,7 @@ func TestAThinMemberHasOnlyItsOwnOrdersAndItsRoutes(t *testing.T) {
 
 // TestAThinMemberAnswersLikeAServer asks each question first of all, in a run of its own.
 func TestAThinMemberAnswersLikeAServer(t *testing.T) {
+	long.Test(t)
 	ctx, lane := context.Background(), model.Unit{Group: "lanes", Copy: "2"}
 	for name, ask := range map[string]func(*assembly.Member) (any, error){
 		"status": func(m *assembly.Member) (any, error) { s := m.Status(); return []any{s.Groups, s.Instances}, nil },

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -148,6 +149,7 @@ func (d *database) playSeed(t *testing.T, c *settings, s *spec.Spec, script scri
 
 // TestWhatBecomesOfADatabase has one script for each accident that must not lose data, or take a database down.
 func TestWhatBecomesOfADatabase(t *testing.T) {
+	long.Test(t)
 	const powerLoss = "5s kill a1 for 1s\n5s kill b1 for 12s\n"
 	const standbyFirst = "5s kill b1 for 1s\n5s kill a1 for 12s\n"
 	seldomReported := strings.Replace(pairOfDatabases, "max_lag: 1s", "max_lag: 8s", 1)

@@ -4,11 +4,14 @@ import (
 	"runtime"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // TestASeedRepeatsItsRun: to the millisecond. The Go scheduler may still order otherwise what happens at one instant, and on a busy machine
 // one run in a hundred has gone another way for it. So it is most of the runs that have to agree.
 func TestASeedRepeatsItsRun(t *testing.T) {
+	long.Test(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	s, apps := parse(t, pair), tills(newTill)
 	different := map[string]bool{}

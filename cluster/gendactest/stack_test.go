@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -85,6 +86,7 @@ func workers(l *ledger) (app.Registry, []Option) {
 // TestRandomTroubles lets the whole stack meet faults while others write and ask for things. All the time, actors are held up between two
 // things that they read. Every other run keeps its state in memory.
 func TestRandomTroubles(t *testing.T) {
+	long.Test(t)
 	apps, options := workers(&ledger{})
 	c, s := defaults(append(options, Seeds(8))), parse(t, stack)
 	scripts, err := c.scripts(s, apps)
@@ -180,6 +182,7 @@ func (o outcome) after(t *testing.T, first, next string) (time.Duration, string)
 // TestLeavingIsASwitchover: whoever is active somewhere leaves in order, and each of its groups is taken over with what it left, also when it
 // is the member that leads.
 func TestLeavingIsASwitchover(t *testing.T) {
+	long.Test(t)
 	for seed := range uint64(4) {
 		out := playStack(t, seed, "1s leave active:safe for 8s", "15s leave active:fast for 8s", "29s leave active:tiers for 8s")
 		taken := 0
@@ -200,6 +203,7 @@ func TestLeavingIsASwitchover(t *testing.T) {
 // TestOutageOfADeath measures what an application's users see when the member of its active dies: a fast group is back in milliseconds, a safe
 // one once the dead one's lease has run out and not before, which the judge sees to.
 func TestOutageOfADeath(t *testing.T) {
+	long.Test(t)
 	for seed := range uint64(3) {
 		timing := parse(t, stack).Timing
 		for _, c := range []struct {

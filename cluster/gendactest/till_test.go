@@ -10,6 +10,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -92,6 +93,7 @@ func sales() Option {
 func tills(newTill func() app.App) app.Registry { return app.Registry{"till": newTill} }
 
 func TestARightApplicationPasses(t *testing.T) {
+	long.Test(t)
 	Run(t, parse(t, pair), tills(func() app.App { return &till{} }), Seeds(6), sales())
 }
 

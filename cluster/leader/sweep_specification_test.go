@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
 )
@@ -15,6 +16,7 @@ import (
 // together, at many moments of each change of the specification, and for longer than a lease. When all are back, what the new version has
 // runs once, as it says, and nothing is left of what it has no more. The application is never active twice, under whatever names.
 func TestASpecificationIsNeverHalfApplied(t *testing.T) {
+	long.Test(t)
 	for _, change := range []struct{ name, groups string }{
 		{"another name", strings.Replace(pairGroup, "name: pair", "name: couple", 1)},
 		{"a removed group", "- {name: other, on: [c1], run: [meter]}"},

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
@@ -15,6 +16,7 @@ import (
 // together, at many moments of each wish, and for longer than a lease. When all are back, the wish has ended, and the unit is as
 // it says. That never two are active is looked at all the time.
 func TestAWishIsNeverHalfDone(t *testing.T) {
+	long.Test(t)
 	pair := model.Unit{Group: "pair"}
 	for _, wish := range []model.Wish{
 		{What: model.Move, Unit: pair},
@@ -113,6 +115,7 @@ func (c *cluster) toldTo(instance string) string {
 // TestARebalanceIsNeverHalfDone: four units are on a1, and b1 is to have two of them. Whoever is lost meanwhile, in the end the wish has
 // ended, every unit is active once, and the members are as equal as the wish says.
 func TestARebalanceIsNeverHalfDone(t *testing.T) {
+	long.Test(t)
 	const groups = "- {name: g, on: [[a1, b1]], copies: 4, run: [switch]}"
 	for _, lost := range []string{"leader", "a1", "b1"} {
 		for _, after := range []time.Duration{0, time.Millisecond, 3 * time.Millisecond, 12 * time.Millisecond, 60 * time.Millisecond} {

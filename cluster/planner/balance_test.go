@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 )
@@ -135,6 +136,7 @@ func (f *farm) wantEven() {
 }
 
 func TestRebalanceSpreadsStandbys(t *testing.T) {
+	long.Test(t)
 	f := newFarm(t, "copies: 64, standby: 1")
 	f.set("m1/1 left")
 	f.set("m1/2", "m3/1", "m4/1")
@@ -179,6 +181,7 @@ func TestRebalanceKeepsTheRulesOfStandbys(t *testing.T) {
 }
 
 func TestAGroupRebalancesItselfAfterARollingRestart(t *testing.T) {
+	long.Test(t)
 	f := newFarm(t, "copies: 64, standby: 1, rebalance_after: 1m")
 	f.set("m3/1", "m4/1")
 	for _, name := range farmNames {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/long"
 	_ "github.com/gendac/gendac/bench/seeded"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
@@ -145,6 +146,7 @@ func (m *cluster) actions() map[string]func(*rapid.T) {
 // return as new incarnations and hear and report late: at most one active at any instant, epochs that only rise, plans that
 // do not depend on the order of their input and that change nothing when made again. When all has healed, every group runs.
 func TestAtMostOneActiveWhateverHappens(t *testing.T) {
+	long.Test(t)
 	rapid.Check(t, func(t *rapid.T) {
 		m := newCluster(rapid.SampledFrom([]*spec.Spec{modelSpec, coupledSpec, gatedSpec}).Draw(t, "spec"))
 		t.Repeat(m.actions())
@@ -154,6 +156,7 @@ func TestAtMostOneActiveWhateverHappens(t *testing.T) {
 
 // TestServicesKeepTheirDataWhateverHappens is the same for services, whose directories may also be emptied or restored.
 func TestServicesKeepTheirDataWhateverHappens(t *testing.T) {
+	long.Test(t)
 	rapid.Check(t, func(t *rapid.T) {
 		m := newCluster(statefulSpec)
 		actions := m.actions()

@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
@@ -59,6 +60,7 @@ func referenceExamples(t *testing.T) (examples []string) {
 // TestEveryExampleOfTheReferenceLosesAMember, each member in turn. Its units go to their standbys, or else elsewhere, and other actives stay.
 // When the member has returned, every unit runs with as many standbys as before, and no alarm is left of the loss.
 func TestEveryExampleOfTheReferenceLosesAMember(t *testing.T) {
+	long.Test(t)
 	examples := referenceExamples(t)
 	if len(examples) < 50 {
 		t.Fatalf("only %d examples were found", len(examples))

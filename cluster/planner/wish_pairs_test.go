@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 )
@@ -38,6 +39,7 @@ var pairWishes = []model.Wish{
 
 // TestTwoWishesEndAsTheGuideSays: for each pair, asked one right after the other, the table of the guide says which are done.
 func TestTwoWishesEndAsTheGuideSays(t *testing.T) {
+	long.Test(t)
 	var table strings.Builder
 	table.WriteString("| first, then |")
 	for _, later := range pairWishes {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -88,6 +89,7 @@ func TestALargeTextIsRefusedInBoundedMemory(t *testing.T) {
 }
 
 func TestAHundredThousandGroupsAreWithinTheLimits(t *testing.T) {
+	long.Test(t)
 	if testing.Short() {
 		return // one goroutine, and slow under the race detector
 	}

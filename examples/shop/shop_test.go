@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/gendactest"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/examples/shop/shop"
@@ -67,6 +68,7 @@ func audit(m *gendactest.Member, orders int64, seen map[shop.Status]int) error {
 }
 
 func TestTheShopKeepsItsBooksUnderFaults(t *testing.T) {
+	long.Test(t)
 	what, err := spec.Load("cluster.yaml")
 	if err != nil {
 		t.Fatal(err)

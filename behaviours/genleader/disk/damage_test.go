@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/long"
 )
 
 func TestATornEndIsCutOff(t *testing.T) {
@@ -66,6 +67,7 @@ func TestATornEndIsCutOff(t *testing.T) {
 // TestEveryFlippedBitIsRefused, wherever it is, also in the last batch, which is the one that could be torn. The entries are
 // long rows of zeros, which must not pass for what was never written.
 func TestEveryFlippedBitIsRefused(t *testing.T) {
+	long.Test(t)
 	dir := filepath.Join(t.TempDir(), "main")
 	s := mustOpen(t, dir)
 	mustSave(t, s, genleader.Write{Entries: entries(1, 1, 2), State: state(1, 7)})

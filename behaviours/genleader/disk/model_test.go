@@ -11,12 +11,14 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/long"
 	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 // TestStoreAgainstModel does what members do, in any order, and opens the directory again now and then, also in the middle
 // of a write: what was saved is there, and what was being written is there whole or not at all.
 func TestStoreAgainstModel(t *testing.T) {
+	long.Test(t)
 	base := t.TempDir()
 	runs := 0
 	rapid.Check(t, func(rt *rapid.T) {

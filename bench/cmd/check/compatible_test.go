@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 var smallRelease = map[string]string{
@@ -58,6 +60,7 @@ func smallOffer(t *testing.T, replace ...string) *offer {
 }
 
 func TestTheGateFindsEachKindOfBreakAndAllowsGrowth(t *testing.T) {
+	long.Test(t)
 	changes := []struct{ from, to, want string }{
 		{"Name() string", "Name() string; More()", "Backend.More: added"},
 		{"ExitUsage = 2", "ExitUsage = 3", "ExitUsage: value changed"},

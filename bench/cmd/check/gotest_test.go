@@ -5,9 +5,12 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 func TestASkippedTestFailsInCIAndOnlyFailuresAreShown(t *testing.T) {
+	long.Test(t)
 	root := t.TempDir()
 	err := os.CopyFS(root, fstest.MapFS{
 		"go.mod": {Data: []byte("module m")},

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 func TestFuzzTargetsAreFoundInTheirPackages(t *testing.T) {
@@ -80,6 +82,7 @@ func TestWhatMayBeSkippedAtHomeFailsInCI(t *testing.T) {
 }
 
 func TestAToolOlderThanItsPinIsBuiltAgain(t *testing.T) {
+	long.Test(t)
 	compiled, err := (&runner{}).read("go", "env", "GOCACHE")
 	if err != nil {
 		t.Fatal(err)
@@ -136,6 +139,7 @@ func TestAStepBesideAnotherFailsTheRunToo(t *testing.T) {
 }
 
 func TestWhatAPlatformCannotCompileIsFound(t *testing.T) {
+	long.Test(t)
 	r := &runner{root: t.TempDir()}
 	err := os.CopyFS(r.root, fstest.MapFS{
 		"go.mod":     {Data: []byte("module m")},

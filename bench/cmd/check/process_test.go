@@ -9,6 +9,8 @@ import (
 	"testing/fstest"
 	"testing/synctest"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 func repository(t *testing.T, files map[string]string) string {
@@ -55,6 +57,7 @@ func TestProcessTestsAreReadFromTheSource(t *testing.T) {
 }
 
 func TestOnlyAProcessTestThatHasRunWholeCounts(t *testing.T) {
+	long.Test(t)
 	root := repository(t, map[string]string{"docs/a_process_test.go": `package a; import ("os"; "testing")
 		func TestMain(m *testing.M) { if os.Args[1] != "-test.run=^TestLost$" { m.Run() } }
 		func TestPass(t *testing.T) { t.Log("noise") }

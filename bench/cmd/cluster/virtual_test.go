@@ -4,10 +4,13 @@ import (
 	"io"
 	"testing"
 	"time"
+
+	"github.com/gendac/gendac/bench/long"
 )
 
 // TestAVirtualLeaderGivesOutWhatALostMemberHad with real writes, in real time. How long it takes is not checked.
 func TestAVirtualLeaderGivesOutWhatALostMemberHad(t *testing.T) {
+	long.Test(t)
 	s := size{options: options{mix: []string{"partition"}, failover: "fast", patience: time.Minute}, members: 20, units: 100}
 	p, err := project(t.Context(), s, io.Discard)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -44,6 +45,7 @@ func large() *window {
 
 // TestStatusOfALargeCluster are transcripts. A line "lines" counts what the command prints instead of showing it.
 func TestStatusOfALargeCluster(t *testing.T) {
+	long.Test(t)
 	t.Setenv("GENDAC_ADMIN", serve(t, large()))
 	const dir = "testdata/status"
 	if _, err := os.Stat(dir); err != nil {

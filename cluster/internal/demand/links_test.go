@@ -14,6 +14,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 )
 
 const (
@@ -233,6 +234,7 @@ func TestNoMessageIsLostWhileLinksComeAndGo(t *testing.T) {
 
 // TestWhatIsUnderWayKeepsALink begins each thing at every moment around the end of an idle link.
 func TestWhatIsUnderWayKeepsALink(t *testing.T) {
+	long.Test(t)
 	const lasts = 10 * testIdle
 	for name, begin := range map[string]func(*end) (ended <-chan struct{}){
 		"a monitor": func(e *end) <-chan struct{} {
