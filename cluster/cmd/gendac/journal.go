@@ -2,11 +2,14 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -22,8 +25,9 @@ func journalCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "journal [UNIT]",
 		Short: "Show the recent state transitions of a member's instances",
-		Long: `journal prints the latest 32 steps of each instance on the member: the event, and the phases before and after it. With
---json it prints a file for "gendac replay". Attach that to a bug report.`,
+		Long: `journal prints the latest 32 steps of each instance on the member: the event, and the phases before and after it. For a
+UNIT it also asks the other members that run it, and names them. With --json it prints a file for "gendac replay".
+Attach that to a bug report.`,
 		Example: "  gendac journal billing/3\n  gendac journal --json > journal.json",
 		Args:    named("UNIT", cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -36,13 +40,8 @@ func journalCommand() *cobra.Command {
 			if err := checkAdmin(cmd, addr); err != nil {
 				return err
 			}
-			for line, err := range order(addr, "").Journal(cmd.Context(), unit) {
-				if err == nil {
-					err = printEntry(cmd.OutOrStdout(), line, f)
-				}
-				if err != nil {
-					return failed(cmd, err)
-				}
+			if err := printJournals(cmd, order(addr, ""), unit, f); err != nil {
+				return failed(cmd, err)
 			}
 			return nil
 		},
@@ -52,15 +51,80 @@ func journalCommand() *cobra.Command {
 	return cmd
 }
 
-func printEntry(out io.Writer, line []byte, f form) error {
-	if f.data() {
+// printJournals prints the journal of the member that is asked, and for a unit also those of the other members that run it. A member
+// that does not answer is an error, after the journals of the others.
+func printJournals(cmd *cobra.Command, c admin.Client, unit model.Unit, f form) error {
+	ctx, out := cmd.Context(), cmd.OutOrStdout()
+	printed, err := printJournal(ctx, out, c, unit, f)
+	if err != nil || unit == (model.Unit{}) {
+		return err
+	}
+	others, err := otherHolders(ctx, c, unit)
+	if err == nil && printed == 0 && len(others) == 0 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "no member runs %v: ask \"gendac why %[1]v\"\n", unit)
+	}
+	for _, member := range others {
+		c.Member = member
+		if _, failure := printJournal(ctx, out, c, unit, f); failure != nil {
+			err = errors.Join(err, fmt.Errorf("member %s: %w", member, failure))
+		}
+	}
+	return err
+}
+
+// otherHolders returns the members that have an instance of a group or unit, without the member that is asked.
+func otherHolders(ctx context.Context, c admin.Client, unit model.Unit) ([]string, error) {
+	selection := admin.Selection{Group: unit.String()}
+	asked, err := c.Overview(ctx, selection)
+	if err != nil {
+		return nil, err
+	}
+	members := map[string]bool{}
+	for u, err := range c.Units(ctx, selection) {
+		if err != nil {
+			return nil, err
+		}
+		for _, i := range u.Instances {
+			members[i.Member] = true
+		}
+	}
+	delete(members, asked.Status.Member)
+	return slices.Sorted(maps.Keys(members)), nil
+}
+
+func printJournal(ctx context.Context, out io.Writer, c admin.Client, unit model.Unit, f form) (printed int, err error) {
+	for line, err := range c.Journal(ctx, unit) {
+		if err == nil {
+			err = printEntry(out, line, c.Member, f)
+		}
+		if err != nil {
+			return printed, err
+		}
+		printed++
+	}
+	return printed, nil
+}
+
+// printEntry prints one step. Member is empty for a step of the member that is asked.
+func printEntry(out io.Writer, line []byte, member string, f form) error {
+	if f.data() && member == "" {
 		return f.item(out, json.RawMessage(line))
 	}
-	var e appctrl.Entry
-	if err := json.Unmarshal(line, &e); err != nil {
-		return fmt.Errorf("%w: %w", admin.ErrBadReply, err)
+	e := struct {
+		Member string `json:"member"`
+		appctrl.Entry
+	}{Member: member}
+	err := json.Unmarshal(line, &e.Entry)
+	switch {
+	case err != nil:
+		err = fmt.Errorf("%w: %w", admin.ErrBadReply, err)
+	case f.data():
+		err = f.item(out, e)
+	case member == "":
+		_, err = fmt.Fprintln(out, e.Entry)
+	default:
+		_, err = fmt.Fprintf(out, "%v (on %s)\n", e.Entry, member)
 	}
-	_, err := fmt.Fprintln(out, e)
 	return err
 }
 

@@ -19,6 +19,16 @@ func TestAJournalIsReadAndTakenAgain(t *testing.T) {
 	if said := s.must(t, "a1", "journal", "pair"); !strings.Contains(said, "starting -> running") {
 		t.Errorf("a1 says %q", said)
 	}
+	if said := s.must(t, "w1", "journal", "pair"); !strings.Contains(said, "starting -> running") || !strings.Contains(said, "(on a1)\n") {
+		t.Errorf("the witness says %q", said)
+	}
+	if said := s.must(t, "a1", "journal", "pair"); strings.Contains(said, "(on a1)") {
+		t.Errorf("a1 has asked itself twice: %q", said)
+	}
+	gathered := s.must(t, "w1", "journal", "pair", "--json")
+	if status, out, stderr := gendac(t, "replay", write(t, gathered)); status != exitOK || !strings.Contains(gathered, `"member":"a1"`) {
+		t.Errorf("replay of several members: %d %s%s\n%s", status, out, stderr, gathered)
+	}
 	text := s.must(t, "a1", "journal", "--json")
 	file := filepath.Join(t.TempDir(), "journal.json")
 	rig.Check(t, os.WriteFile(file, []byte(text), 0o600))
