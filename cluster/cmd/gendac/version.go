@@ -12,7 +12,7 @@ import (
 )
 
 // release is the name that docs/compatibility.md gives this source.
-const release = "0.5"
+const release = "0.6"
 
 type versionJSON struct {
 	Go       string `json:"go"`

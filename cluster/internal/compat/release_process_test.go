@@ -19,6 +19,7 @@ const (
 	second = "0969cec"
 	third  = "55c4398"
 	fourth = "f69c6eb"
+	fifth  = "57a5b9ba"
 	head   = "work-tree"
 
 	root     = "../../.."
