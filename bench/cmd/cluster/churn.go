@@ -65,7 +65,7 @@ func loadWords(ctx context.Context, dict *gdict.Dict, r *recorder, words map[str
 	}
 }
 
-// churn replaces every process under load, as a rolling update does: a process starts under a new name, and when it has a unit, an old
+// churn replaces every process but the servers under load, as a rolling update does: a process starts under a new name, and when it has a unit, an old
 // one stops in order.
 func (r *run) churn(ctx context.Context) error {
 	if r.Churn == nil {
@@ -74,7 +74,7 @@ func (r *run) churn(ctx context.Context) error {
 	if err := r.tell(wordLoad); err != nil {
 		return err
 	}
-	for member := range r.members {
+	for member := range r.workers() {
 		if err := r.succeed(ctx, member); err != nil {
 			return err
 		}

@@ -28,6 +28,8 @@ func TestSmallRunsMeasureTheirFaults(t *testing.T) {
 		{"-units 10 -rtt 10ms -bandwidth 100Mbit -cut every=100ms", networks, "gendac", []string{"cut"}},
 		{"-units 10 -mix pool -peer consul -kill every=100ms", consul, "gendac Consul", []string{"kill", "leader"}},
 		{"-units 12 -mix pool -discovery consul -churn every=100ms", consul, "gendac", []string{"churn"}},
+		{"-units 10 -mix pair,pool,each,partition -discovery static,consul -actors -kill every=100ms", consul, "gendac gendac", []string{"kill", "leader"}},
+		{"-units 10 -mix pair,pool,each,partition -discovery consul -servers 3 -actors -kill every=100ms", consul, "gendac", []string{"kill"}},
 	} {
 		t.Run(c.args, func(t *testing.T) {
 			rig.Need(t, "root or Consul", c.needs())

@@ -32,7 +32,7 @@ func (r *run) disturb(ctx context.Context, cause string, leader int) error {
 	if err := wait(ctx, length); err != nil {
 		return err
 	}
-	seen, err := r.ask(ctx, (leader+1)%r.members, wordLook)
+	seen, err := r.ask(ctx, r.replica(leader), wordLook)
 	if err != nil {
 		return err
 	}

@@ -108,7 +108,9 @@ func compare(ctx context.Context, s size, progress io.Writer) (results []result,
 func sizesOf(o options) (all []size) {
 	for _, members := range o.members {
 		for _, units := range o.units {
-			all = append(all, size{options: o, members: members, units: units})
+			for _, discovery := range o.discoveries {
+				all = append(all, size{options: o, discovery: discovery, members: members + o.servers, units: units})
+			}
 		}
 	}
 	return all

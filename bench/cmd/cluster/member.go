@@ -74,6 +74,8 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 	file, profile := flags.String("spec", "", ""), flags.String("profile", "", "")
 	data := flags.String("data", "", "")
 	agent, bind := flags.String("consul", "", ""), flags.String("bind", "", "")
+	openType, workers := flags.String("type", workerType, ""), flags.Int("workers", 0, "")
+	actors := flags.Bool("actors", false, "")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -87,16 +89,16 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 	if err != nil {
 		return err
 	}
-	r, numbers, apps := newRecorder(out), numberingOf(what), app.Registry{}
+	r, numbers, apps := newRecorder(out), numberingOf(what, memberNames(*workers)...), app.Registry{}
 	for name := range what.Applications {
-		apps[name] = func() app.App { return &unit{recorder: r, numbering: numbers} }
+		apps[name] = constructorOf(name, unit{recorder: r, numbering: numbers}, *actors)
 	}
 	cfg := node.Config{
 		Name: *name, Spec: what, Apps: apps, DataDir: *data, InMemory: *data == "",
 		Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
 	if *agent != "" {
-		cfg.Type, cfg.Bind = openType, *bind
+		cfg.Type, cfg.Bind = *openType, *bind
 		cfg.Discovery = discovery.Discovery(*agent, discovery.WithCluster(what.Cluster), discovery.WithLogger(cfg.Logger))
 	}
 	n, err := node.Start(cfg)

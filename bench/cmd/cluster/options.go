@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -14,22 +15,24 @@ import (
 
 // options is what a run measures.
 type options struct {
-	disk      bool
-	discovery string
-	members   []int
-	units     []int
-	repeat    int
-	virtual   bool
-	mix       []string
-	failover  string
-	faults    schedule
-	span      time.Duration
-	idle      time.Duration
-	patience  time.Duration
-	peers     []string
-	json      string
-	profile   string
-	title     string
+	disk        bool
+	discoveries []string
+	servers     int
+	actors      bool
+	members     []int
+	units       []int
+	repeat      int
+	virtual     bool
+	mix         []string
+	failover    string
+	faults      schedule
+	span        time.Duration
+	idle        time.Duration
+	patience    time.Duration
+	peers       []string
+	json        string
+	profile     string
+	title       string
 
 	rtt       time.Duration
 	bandwidth int64 // bits per second; 0: no limit
@@ -42,8 +45,8 @@ func (o options) needsWires() bool {
 	return o.faults[causeCut] > 0 || o.faults[causeInbound] > 0 || o.shaped()
 }
 
-// open says whether the members are of an open type.
-func (o options) open() bool { return o.discovery == "consul" }
+// The values of -discovery.
+const staticList, throughConsul = "static", "consul"
 
 func parse(args []string, out io.Writer) (options, error) {
 	o := options{faults: schedule{}}
@@ -52,7 +55,9 @@ func parse(args []string, out io.Writer) (options, error) {
 	members := flags.String("members", "3", "how many members, from 3 to 31; several numbers with commas between them for a run each")
 	units := flags.String("units", "100", "how many units; several numbers as for -members")
 	flags.BoolVar(&o.disk, "disk", false, "members keep their state in a temporary directory, as real ones do by default, instead of in memory")
-	flags.StringVar(&o.discovery, "discovery", "static", "static: the members are named; consul: they are of an open type, and find each other through a real agent")
+	discoveries := flags.String("discovery", staticList, "static: the members are named; consul: they are of an open type, and find each other through a real agent; static,consul: a run each")
+	flags.IntVar(&o.servers, "servers", 0, "3 or 5 further members that vote and run nothing, beside which the -members are thin workers; needs -discovery consul")
+	flags.BoolVar(&o.actors, "actors", false, "each active instance is an actor, by app.Props")
 	flags.BoolVar(&o.virtual, "virtual", false, "measure a leader alone, whose members are a table: -members goes up to 10000")
 	flags.IntVar(&o.repeat, "repeat", 1, "how often to start the members anew; the outages of all times count, and the costs of the last")
 	mix := flags.String("mix", "partition", "how units are placed, a group for each way, with commas between them: "+strings.Join(slices.Sorted(maps.Keys(mixes)), ", "))
@@ -99,6 +104,7 @@ func parse(args []string, out io.Writer) (options, error) {
 	if err := errors.Join(problems[:]...); err != nil {
 		return o, err
 	}
+	o.discoveries = strings.Split(*discoveries, ",")
 	o.mix = strings.Split(*mix, ",")
 	if *peers != "" {
 		o.peers = strings.Split(*peers, ",")
@@ -106,7 +112,7 @@ func parse(args []string, out io.Writer) (options, error) {
 	if len(o.faults) == 0 {
 		o.faults[causeKill] = 5 * time.Second
 	}
-	return o, o.check()
+	return o, cmp.Or(o.check(), o.checkMembership())
 }
 
 // numbers reads several, with commas between them.
@@ -141,12 +147,6 @@ func (o options) check() error {
 		return fmt.Errorf("-rtt %v: want a positive duration", o.rtt)
 	case (len(o.peers) > 0 || o.virtual) && (o.shaped() || slices.ContainsFunc(onlyGendac, func(c string) bool { return o.faults[c] > 0 })):
 		return fmt.Errorf("-peer and -virtual do not go with -rtt, -bandwidth, -%s", strings.Join(onlyGendac, ", -"))
-	case o.discovery != "static" && !o.open():
-		return fmt.Errorf("-discovery %q: want static or consul", o.discovery)
-	case o.faults[causeChurn] > 0 && !o.open():
-		return fmt.Errorf("-%s needs -discovery consul", causeChurn)
-	case o.open() && (o.virtual || o.needsWires() || slices.Contains(o.mix, "pair") || slices.Contains(o.mix, mixEach)):
-		return errors.New("-discovery consul does not go with -virtual, with a network of the members' own, or with a -mix that names members: pair, each")
 	case o.repeat < 1:
 		return fmt.Errorf("-repeat %d: want at least 1", o.repeat)
 	case o.failover != "fast" && o.failover != "safe":
@@ -172,6 +172,32 @@ func (o options) check() error {
 		if peerSystems[p] == nil {
 			return fmt.Errorf("-peer %q: want %s", p, strings.Join(slices.Sorted(maps.Keys(peerSystems)), ", "))
 		}
+	}
+	return nil
+}
+
+// checkMembership checks the flags that say what the members are, and how they find each other.
+func (o options) checkMembership() error {
+	for _, d := range o.discoveries {
+		if d != staticList && d != throughConsul {
+			return fmt.Errorf("-discovery %q: want static or consul", d)
+		}
+	}
+	named, open := slices.Contains(o.discoveries, staticList), slices.Contains(o.discoveries, throughConsul)
+	churns := o.faults[causeChurn] > 0
+	switch {
+	case churns && named:
+		return fmt.Errorf("-%s needs -discovery consul", causeChurn)
+	case churns && (slices.Contains(o.mix, mixPair) || slices.Contains(o.mix, mixEach)):
+		return fmt.Errorf("-%s does not go with -mix pair or each, whose units do not spread to a new process", causeChurn)
+	case open && (o.virtual || o.needsWires()):
+		return errors.New("-discovery consul does not go with -virtual, or with a network of the members' own")
+	case o.actors && o.virtual:
+		return errors.New("-actors does not go with -virtual, which runs no instances")
+	case !slices.Contains([]int{0, 3, 5}, o.servers):
+		return fmt.Errorf("-servers %d: want 3 or 5", o.servers)
+	case o.servers > 0 && (named || len(o.peers) > 0):
+		return errors.New("-servers needs -discovery consul, and does not go with -peer")
 	}
 	return nil
 }

@@ -72,8 +72,8 @@ func (r *run) firstStart(ctx context.Context) error {
 	r.FirstStart = milliseconds(r.activity.started() - r.began)
 	r.mu.Unlock()
 	r.say("all active after %.0f ms", r.FirstStart)
-	if _, ours := r.system.(*gendac); ours && r.open() { // the founder may have begun alone
-		even := func(a *activity) bool { return slices.Max(a.actives())-slices.Min(a.actives()) <= len(r.mix) }
+	if _, ours := r.system.(*gendac); ours && r.open() && shared(r.mix) { // the founder may have begun alone
+		even := func(a *activity) bool { return r.isEven(a.actives()[:r.workers()]) }
 		if err := r.await(ctx, "the units were not shared out", even); err != nil {
 			return err
 		}
@@ -84,9 +84,14 @@ func (r *run) firstStart(ctx context.Context) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.instances, r.Actives = r.activity.instances(), r.activity.actives()
-	r.Uneven = shared(r.mix) && slices.Max(r.Actives)-slices.Min(r.Actives) > len(r.mix)
+	r.instances, r.Actives = r.activity.instances(), r.activity.actives()[:r.workers()]
+	r.Uneven = shared(r.mix) && !r.isEven(r.Actives)
 	return nil
+}
+
+// isEven says whether the members are active for equally many units, but for one of each mix.
+func (s size) isEven(actives []int) bool {
+	return slices.Max(actives)-slices.Min(actives) <= len(s.mix)
 }
 
 // rest measures what the members cost while nothing happens.
@@ -137,7 +142,7 @@ func (r *run) load(used time.Duration, began int64) float64 {
 
 // torment does faults until none is due any more.
 func (r *run) torment(ctx context.Context) error {
-	log, err := r.ask(ctx, 0, wordLook)
+	log, err := r.ask(ctx, r.replica(-1), wordLook)
 	if err != nil {
 		return err
 	}
@@ -156,7 +161,7 @@ func (r *run) torment(ctx context.Context) error {
 		}
 	}
 	r.BusyCPU = r.load(r.cpu()-before, began)
-	after, err := r.ask(ctx, 0, wordLook)
+	after, err := r.ask(ctx, r.replica(-1), wordLook)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if moved := len(r.activity.outages()); moved > 0 {
@@ -209,7 +214,7 @@ func (r *run) fault(ctx context.Context, cause string) error {
 
 // leader is the member that leads, as another one sees it; less than 0: none.
 func (r *run) leader(ctx context.Context) (int, error) {
-	answer, err := r.ask(ctx, 0, wordLook)
+	answer, err := r.ask(ctx, r.replica(-1), wordLook)
 	return int(answer.unit) - 1, err
 }
 
@@ -269,7 +274,7 @@ func (r *run) silence(ctx context.Context, cause string, member int, begin, end 
 // to the member itself wait for it.
 func (r *run) recovered(ctx context.Context, member int, cause string) error {
 	waiting := 0
-	if slices.Contains(r.mix, mixEach) {
+	if slices.Contains(r.mix, mixEach) && member < r.workers() {
 		waiting = 1
 	}
 	if err := r.active(ctx, r.units-waiting); err != nil {

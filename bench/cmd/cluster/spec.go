@@ -18,6 +18,9 @@ type mix struct {
 // mixEach is the mix that has one unit for each member. The others have as many as they are told.
 const mixEach = "each"
 
+// mixPair is the mix that ranks the members.
+const mixPair = "pair"
+
 // mixes are all of them, by their names on the command line.
 var mixes = map[string]mix{
 	"partition": {spread: true, group: func(app string, _ []string) spec.Group { // one active, one standby, on any members
@@ -26,7 +29,7 @@ var mixes = map[string]mix{
 	"pool": {spread: true, group: func(app string, _ []string) spec.Group { // one active on any member, no standby
 		return spec.Group{Run: []string{app}}
 	}},
-	"pair": {group: func(app string, members []string) spec.Group { // the first member has all, and takes them back when it returns
+	mixPair: {group: func(app string, members []string) spec.Group { // the first member has all, and takes them back when it returns
 		packed := false
 		return spec.Group{Members: members, Packed: &packed, Pair: &spec.Pair{Active: []string{app}}}
 	}},
@@ -88,8 +91,9 @@ type numbering struct {
 	members []string       // in order, as the units of a group with one for each member are
 }
 
-func numberingOf(s *spec.Spec) numbering {
-	n, next := numbering{first: map[string]int{}}, 0
+// numberingOf also takes the members that run units and that the specification does not name.
+func numberingOf(s *spec.Spec, admitted ...string) numbering {
+	n, next := numbering{first: map[string]int{}, members: slices.Clone(admitted)}, 0
 	for name := range s.Members {
 		n.members = append(n.members, name)
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/gendac/gendac/cluster/member/consul/consultest"
 	"github.com/gendac/gendac/cluster/porttest"
-	"github.com/gendac/gendac/cluster/spec"
 )
 
 // A system is what keeps units running: gendac, or a peer that it is compared with. Its members are processes that write
@@ -28,10 +27,14 @@ type system interface {
 // A size is what a system is to run, and where it may keep files.
 type size struct {
 	options
-	members int
-	units   int
-	dir     string
+	discovery string
+	members   int // the number of processes, servers included
+	units     int
+	dir       string
 }
+
+// open says whether the members are of an open type.
+func (s size) open() bool { return s.discovery == throughConsul }
 
 // memberNames are m1 to mN.
 func memberNames(n int) []string {
@@ -44,12 +47,11 @@ func memberNames(n int) []string {
 
 // gendac runs this very binary as its members.
 type gendac struct {
-	names   []string
-	file    string
-	profile string // directory
-	data    string // directory of the members' state; empty: in memory
-	units   int
-	wires   wires // nil: loopback
+	names []string
+	file  string
+	data  string // directory of the members' state; empty: in memory
+	size  size
+	wires wires // nil: loopback
 
 	agent *consultest.Agent // nil: the members are named
 	addrs map[string]string // by name
@@ -58,10 +60,16 @@ type gendac struct {
 // gendacName is how results name it.
 const gendacName = "gendac"
 
-func (g *gendac) name() string { return gendacName }
+func (g *gendac) name() string {
+	if g.size.open() && len(g.size.discoveries) > 1 {
+		return gendacName + " through Consul"
+	}
+	return gendacName
+}
 
 func (g *gendac) prepare(_ context.Context, s size) error {
-	g.names, g.file, g.profile, g.units = memberNames(s.members), filepath.Join(s.dir, "cluster.yaml"), s.profile, s.units
+	g.size = s
+	g.names, g.file = memberNames(s.members), filepath.Join(s.dir, "cluster.yaml")
 	if s.disk || s.faults[causeStall] > 0 {
 		g.data = s.dir
 	}
@@ -72,13 +80,12 @@ func (g *gendac) prepare(_ context.Context, s size) error {
 	if err != nil {
 		return err
 	}
-	what, err := specOf(addrs, g.names, s.units, s.mix, s.failover)
+	what, err := specOf(addrs, g.names[:s.workers()], s.units, s.mix, s.failover)
 	if err != nil {
 		return err
 	}
 	if g.addrs = addrs; s.open() {
-		what.Members, what.Electorate.Expect = nil, 0
-		what.MemberTypes = map[string]spec.MemberType{openType: {Open: true}}
+		s.replaceNames(what)
 		if err := g.launchAgent(); err != nil {
 			return err
 		}
@@ -89,9 +96,6 @@ func (g *gendac) prepare(_ context.Context, s size) error {
 	}
 	return os.WriteFile(g.file, text, 0o600)
 }
-
-// openType is that of the members with -discovery consul.
-const openType = "worker"
 
 func (g *gendac) launchAgent() error {
 	binary, err := consultest.Find()
@@ -109,13 +113,13 @@ func (g *gendac) rename(member int) (err error) {
 }
 
 func (g *gendac) command(member int) (*exec.Cmd, error) {
-	profile := filepath.Join(g.profile, fmt.Sprintf("%s-%d.pprof", g.names[member], g.units))
-	cmd, err := selfAs("member", "-name", g.names[member], "-spec", g.file, "-profile", profile)
+	profile := filepath.Join(g.size.profile, fmt.Sprintf("%s-%d.pprof", g.names[member], g.size.units))
+	cmd, err := selfAs("member", "-name", g.names[member], "-spec", g.file, "-profile", profile, fmt.Sprint("-actors=", g.size.actors))
 	if err == nil && g.data != "" {
 		cmd.Args = append(cmd.Args, "-data", filepath.Join(g.data, g.names[member]))
 	}
 	if err == nil && g.agent != nil {
-		cmd.Args = append(cmd.Args, "-consul", g.agent.Addr(), "-bind", g.addrs[g.names[member]])
+		cmd.Args = append(cmd.Args, "-consul", g.agent.Addr(), "-bind", g.addrs[g.names[member]], "-type", g.size.typeOf(member), "-workers", fmt.Sprint(g.size.workers()))
 	}
 	if err == nil && g.wires != nil {
 		argv := g.wires.Command(g.names[member], cmd.Args...)

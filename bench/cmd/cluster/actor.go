@@ -1,0 +1,35 @@
+package main
+
+import (
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/app"
+)
+
+// A unitActor is the application under measurement with -actors. It runs only while its instance is active.
+type unitActor struct {
+	unit unit
+	role *app.Context
+}
+
+func (a *unitActor) Receive(ctx actor.Context) {
+	var err error
+	switch ctx.Message().(type) {
+	case *actor.Started:
+		a.role = app.From(ctx)
+		err = a.unit.Start(a.role, app.Start{Role: app.Active, Epoch: a.role.Epoch()})
+	case *actor.Stopping:
+		_, err = a.unit.Stop(a.role)
+	}
+	if err != nil {
+		panic(err) // the instance fails
+	}
+}
+
+// constructorOf returns an application whose instances are copies of u, or actors that have one.
+func constructorOf(name string, u unit, asActor bool) func() app.App {
+	if asActor {
+		return app.Props(name, actor.PropsFromProducer(func() actor.Actor { return &unitActor{unit: u} }))
+	}
+	return func() app.App { return new(u) }
+}
