@@ -8,11 +8,12 @@ import (
 
 // None of these errors leaves a change of the state behind.
 var (
-	// ErrTooLarge says that a key, a request, its id or header, a state or a remembered reply has too many bytes.
+	// ErrTooLarge says that a key, a request, its id or header, a state or a reply has too many bytes.
 	ErrTooLarge = errors.New("entity: too large")
 	// ErrFull says that the dictionary has no room for the state.
 	ErrFull = errors.New("entity: the dictionary is full")
-	// ErrCrashed says that the actor did not start, or ended before its state was stored. The next message starts another.
+	// ErrCrashed says that the actor did not start, ended before its state was stored, or gave a reply that cannot be encoded. The next
+	// message finds the stored state.
 	ErrCrashed = errors.New("entity: the actor has failed")
 	// ErrReusedID says that CallOnce was given the id of an earlier request with another message.
 	ErrReusedID = errors.New("entity: the request id has been used for another request")

@@ -100,7 +100,7 @@ func (j *job) Answered(value any, err error) bool {
 	if j.replied.Load() || !j.progress.CompareAndSwap(noAnswer, takingAnswer) {
 		return false
 	}
-	j.answer, j.answerErr = answered(j.answerRoom[:0], value, err)
+	j.answer, j.answerErr = answered(j.answerRoom[:0], value, err, isJSON(j.name))
 	j.progress.Store(hasAnswer)
 	if s := j.slot; !s.running.Load() {
 		s.touch()

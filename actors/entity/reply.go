@@ -15,19 +15,34 @@ import (
 // A reply is what a unit tells a caller. The zero value is an answer of nil.
 type reply = wire.LeanReply[string]
 
-// answered returns the reply with what an entity has said, and the error among that. The body is appended to buf.
-func answered(buf []byte, value any, err error) (reply, error) {
+// answered returns the reply with what an entity has said, and the error among that. The body is appended to buf. A value that cannot
+// reach the caller becomes an error that voids the turn.
+func answered(buf []byte, value any, err error, wantsJSON bool) (reply, error) {
 	if asError, is := value.(error); is {
 		value, err = nil, asError
 	}
 	var r reply
 	if err == nil {
-		if r.Type, r.Body, err = pack(buf, value); err == nil {
-			return r, nil
-		}
-		err = fmt.Errorf("%w: the entity has answered with %T: %w", process.ErrBadReply, value, err)
+		r, err = packReply(buf, value, wantsJSON)
 	}
-	return reply{Error: process.MarshalError(err)}, err
+	if err != nil {
+		return reply{Error: process.MarshalError(err)}, err
+	}
+	return r, nil
+}
+
+func packReply(buf []byte, value any, wantsJSON bool) (r reply, err error) {
+	r.Type, r.Body, err = pack(buf, value)
+	if err == nil && wantsJSON && len(r.Body) <= maxRequest {
+		_, err = jsonOf(r.Type, r.Body)
+	}
+	switch {
+	case err != nil:
+		return r, fmt.Errorf("%w: %w: the entity has answered with %T: %w", ErrCrashed, process.ErrBadReply, value, err)
+	case len(r.Body) > maxRequest:
+		return r, fmt.Errorf("%w: the reply, a %T, has %d bytes, and may have %d", ErrTooLarge, value, len(r.Body), maxRequest)
+	}
+	return r, nil
 }
 
 // A refusal says why a job has no answer of its entity, and what its caller may conclude.

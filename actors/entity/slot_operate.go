@@ -47,7 +47,7 @@ func (s *slot) operate(j *job, op *wire.Operation) (r *refusal) {
 	if r != nil {
 		return r
 	}
-	answer, _ := answered(nil, done, nil)
+	answer, _ := answered(nil, done, nil, false)
 	j.Closed = true
 	j.reply(answer)
 	return nil
