@@ -140,7 +140,7 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	case o.isRepeat && !o.hasDue:
 		m.Due = roundUp(time.Now().Add(o.every))
 	case o.name != "":
-		m.Due = wallClock()
+		m.Due = timeOf(durable.GetSent())
 	}
 	m.Body, err = proto.Marshal(durable)
 	return m, err

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -12,9 +13,10 @@ import (
 
 // Delete erases what is stored of the key when this turn is stored, and then stops the actor. Answer the call in the same callback.
 //
-// It erases the state with all fields, also those that this program does not know, a genstatem's state and timeouts, and the messages that
-// the entity has sent to itself. Remembered replies lose their contents: a repetition of their request gets ErrDeleted. Messages to and
-// from other entities stay, and the next message starts the key without state.
+// It erases the state with all fields, also those that this program does not know, a genstatem's state and timeouts, and the reminders that
+// the entity has sent to itself with a delay or with Every. Remembered replies lose their contents: a repetition of their request gets
+// ErrDeleted. Its messages without a delay are still delivered, as are all to and from other entities. The next message starts the key
+// without state.
 //
 // If the turn fails, replies and some reminders may be gone while the state is not: repeat it. A Store must be a Redactor.
 func (e *Entity) Delete() { e.deletes = true }
@@ -43,11 +45,26 @@ func (s *slot) prepareDeletion(change *Change) *refusal {
 		}
 	}
 	change.Done = append(change.Done, reminders...)
-	change.Put = slices.DeleteFunc(change.Put, func(m Message) bool { return m.To == self })
+	for _, m := range change.Put {
+		if isOwnReminder(m) && m.Name != "" { // it still replaces the stored message of its name
+			change.Cancel = append(change.Cancel, m)
+		}
+	}
+	change.Put = slices.DeleteFunc(change.Put, isOwnReminder)
 	return nil
 }
 
-// thinReminders erases the messages that the key has sent to itself, except the last few, which it returns. It leaves out the message that
+// isOwnReminder reports whether an entity has sent a message to itself with a delay, or with Every. A named message without a delay is
+// due when it was sent. Release 0.5 reads the clock twice for that, so the two times may differ a little.
+func isOwnReminder(m Message) bool {
+	if m.From != m.To || m.Due.IsZero() {
+		return false
+	}
+	durable, _ := openStored(m)
+	return m.Name == "" || durable.GetEvery() > 0 || m.Due.Sub(timeOf(durable.GetSent())) >= time.Millisecond
+}
+
+// thinReminders erases the reminders that the key has sent to itself, except the last few, which it returns. It leaves out the message that
 // the change is done with.
 func (s *slot) thinReminders(change Change) (rest []Handled, err error) {
 	q := InboxQuery{To: s.address(), Until: endOfTime, Limit: delivery.MaxPage}
@@ -59,7 +76,7 @@ func (s *slot) thinReminders(change Change) (rest []Handled, err error) {
 		for i, m := range page {
 			q.After = &page[i]
 			isDone := len(change.Done) > 0 && change.Done[0].Message.Ref == m.Ref
-			if m.From != q.To || isDone {
+			if !isOwnReminder(m) || isDone {
 				continue
 			}
 			if len(rest) == erasuresAtOnce {
