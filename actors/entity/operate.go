@@ -2,12 +2,15 @@ package entity
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 )
 
@@ -20,8 +23,8 @@ const (
 	Retry Treatment = iota + 1
 	// Park keeps a message that is due from further attempts. One that is under way goes on.
 	Park
-	// Drop erases a message, with its repetitions. An attempt that is under way is undone. The timeout of a genstatem is part of its
-	// state, and cannot be dropped.
+	// Drop erases a message, with its repetitions. A running handler gets a second to finish; after that its attempt is undone, except
+	// for its outside effects. The timeout of a genstatem is part of its state, and cannot be dropped.
 	Drop
 )
 
@@ -44,10 +47,65 @@ var verbs = map[Treatment]wire.Operation_Verb{Retry: wire.Operation_VERB_RETRY, 
 // keysAtOnce is how many keys Treat calls together.
 const keysAtOnce = 32
 
+// treatedAtOnce is how many messages one operation has. Between two operations, the key serves its calls.
+const treatedAtOnce = 256
+
 // Treat retries, parks or drops messages as Messages has returned them, and returns those that it has changed. It leaves out those to
-// which the treatment does not apply, or no longer does. It starts no entity, but waits for its turn at each key as a call does.
+// which the treatment does not apply, or no longer does. It starts no entity. While it works on a key, that key gets no durable message.
 // After an error, further messages than the returned ones may have been changed: list them again.
 func (g *Group) Treat(ctx context.Context, t Treatment, messages []ListedMessage) (changed []ListedMessage, err error) {
+	return g.treat(ctx, t, messages, nil)
+}
+
+// These letters come before the cursor of Messages in a cursor of TreatPage.
+const (
+	cursorHasSpared = "s" // an earlier page has spared failed messages
+	cursorOfSpared  = "f" // the second round, which drops those
+)
+
+// TreatPage treats one page of Messages, and returns the messages that it has changed. Call it with each cursor that it returns, until
+// that is empty. Unlike Treat for page after page, it lets no message run that a later page has for the same key: the key stays paused
+// between the pages, and its failed messages, behind which the others wait, are dropped last.
+//
+// An error matches active.ErrUncertain if more than the returned messages may have been changed.
+func (g *Group) TreatPage(ctx context.Context, t Treatment, f MessageFilter, cursor string, limit int) (MessagePage, error) {
+	var round string
+	if strings.HasPrefix(cursor, cursorHasSpared) || strings.HasPrefix(cursor, cursorOfSpared) {
+		round, cursor = cursor[:1], cursor[1:]
+	}
+	if round == cursorOfSpared {
+		f.AtLeast = max(f.AtLeast, Failing)
+	}
+	page, err := g.Messages(ctx, f, cursor, limit)
+	if errors.Is(err, active.ErrUncertain) {
+		err = fmt.Errorf("%w: the messages could not be listed: %v", active.ErrNobody, err) //nolint:errorlint // nothing was changed
+	}
+	if err != nil {
+		return MessagePage{}, err
+	}
+	next, _ := parseCursor(page.Next) // Messages has made it
+	if t == Drop && next != nil && f.AtLeast == Waiting {
+		listed := len(page.Messages)
+		page.Messages = slices.DeleteFunc(page.Messages, func(m ListedMessage) bool { return m.State != Waiting && m.Key == string(next.GetKey()) })
+		if len(page.Messages) < listed {
+			round = cursorHasSpared
+		}
+	}
+	switch {
+	case next != nil:
+		page.Next = round + page.Next
+	case round == cursorHasSpared:
+		page.Next = cursorOfSpared
+	}
+	if page.Messages, err = g.treat(ctx, t, page.Messages, next); err != nil {
+		return page, unknownOutcome(err.Error())
+	}
+	return page, nil
+}
+
+// treat leaves the key paused at which the next page begins, if there is one. It drops a key's messages from the last to the first, so
+// that an interruption releases none that waited behind another.
+func (g *Group) treat(ctx context.Context, t Treatment, messages []ListedMessage, nextPage *wire.Position) (changed []ListedMessage, err error) {
 	var (
 		calling  sync.WaitGroup
 		places   = make(chan struct{}, keysAtOnce)
@@ -58,8 +116,15 @@ func (g *Group) Treat(ctx context.Context, t Treatment, messages []ListedMessage
 		places <- struct{}{}
 		calling.Go(func() {
 			defer func() { <-places }()
-			for some := range slices.Chunk(indexes, erasuresAtOnce) { // between two operations, the key serves its calls
-				done, err := call[*wire.Operated](ctx, g, key, "", operationOn(t, messages, some))
+			chunks := slices.Collect(slices.Chunk(indexes, treatedAtOnce))
+			if t == Drop {
+				slices.Reverse(chunks)
+			}
+			continues := nextPage != nil && string(nextPage.GetKey()) == key
+			for n, some := range chunks {
+				op := operationOn(t, messages, some)
+				op.More = t != Retry && (continues || n < len(chunks)-1)
+				done, err := call[*wire.Operated](ctx, g, key, "", op)
 				if err != nil {
 					firstErr.CompareAndSwap(nil, &err)
 					return

@@ -51,6 +51,9 @@ type slot struct {
 	running   atomic.Bool  // the mailbox runs, and settle will follow
 	leaving   atomic.Bool  // the unit gives up the key; set under unit.mu
 	abandoned atomic.Bool  // likewise
+
+	// pageIsStale is true if messages were erased or parked since the present pass over the inbox began.
+	pageIsStale atomic.Bool
 }
 
 func (s *slot) address() Address { return Address{Group: s.unit.group, Key: s.key} }

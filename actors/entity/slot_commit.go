@@ -84,6 +84,7 @@ func (s *slot) storeWith(ctx context.Context, change Change) (version uint64, er
 	if isAbandoned {
 		return 0, errStuck
 	}
+	u.pauses.AwaitRelease(s.key)
 	return u.keeper.Commit(ctx, u.owner, change)
 }
 

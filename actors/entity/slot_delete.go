@@ -27,6 +27,7 @@ const erasuresAtOnce = 16
 // prepareDeletion redacts the replies of the key, and adds its reminders to a change. It erases those that do not fit beforehand.
 func (s *slot) prepareDeletion(change *Change) *refusal {
 	u, self := s.unit, s.address()
+	s.pageIsStale.Store(true)
 	redacted := reply{Error: process.MarshalError(ErrDeleted)}
 	err := u.keeper.Redact(s.storeContext(), u.owner, s.key, wire.AppendRemembered(redacted.Append(nil), nil, wallClock().UnixMicro()))
 	if errors.Is(err, process.ErrUnsupported) {
@@ -46,7 +47,7 @@ func (s *slot) prepareDeletion(change *Change) *refusal {
 	}
 	change.Done = append(change.Done, reminders...)
 	for _, m := range change.Put {
-		if isOwnReminder(m) && m.Name != "" { // it still replaces the stored message of its name
+		if isOwnReminder(m) && m.Name != "" { // a cancelled reminder still replaces the stored message of its name
 			change.Cancel = append(change.Cancel, m)
 		}
 	}

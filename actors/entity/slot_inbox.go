@@ -91,6 +91,9 @@ func (s *slot) fetch() {
 	if s.inbox == nil {
 		s.beginPass()
 	}
+	if s.interruptPass(nil) {
+		return
+	}
 	for {
 		step := s.inbox.Next(s.mustWait, s.unit.station.gate.isAwaited())
 		if step.Action != delivery.Deliver && !s.endBatch() { // or a read would show the messages of the batch again
@@ -112,8 +115,29 @@ func (s *slot) fetch() {
 	}
 }
 
+// interruptPass ends the pass if the key is paused or its page is stale, and reports whether it has. It then closes the job of the message
+// that was next, which may be nil.
+func (s *slot) interruptPass(next *job) bool {
+	isPaused := s.unit.pauses.Has(s.key)
+	if !isPaused && !s.pageIsStale.Load() {
+		return false
+	}
+	if next != nil {
+		next.Closed = true
+	}
+	switch {
+	case !s.endBatch():
+	case isPaused:
+		s.endPass(delivery.GiveUp)
+	default:
+		s.endPass(delivery.Yield)
+	}
+	return true
+}
+
 func (s *slot) beginPass() {
 	u := s.unit
+	s.pageIsStale.Store(false)
 	u.mu.Lock()
 	rev := u.mailRev
 	s.mail = false

@@ -1,19 +1,30 @@
 package entity
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
 )
 
-// An operator's change of a key travels and queues as a call, so the key keeps its one writer, also while it moves.
+// An operator's change of a key travels and queues as a call, so the key keeps its one writer, also while it moves. For a
+// treatment of messages:
+//
+//  1. From its arrival until its command has ended, the key begins no attempt at a durable message.
+//  2. A page of the inbox that was read before it is not delivered.
+//  3. It waits for an attempt under way, so that a message is not both handled and reported as dropped. Only if the callback takes
+//     longer than treatmentPatience does it go ahead beside the slot, whose commits then wait.
 
 var errDeleting = fmt.Errorf("%w: it was stopped to delete its key", ErrCrashed)
 
@@ -23,27 +34,20 @@ func (s *slot) operate(j *job, op *wire.Operation) (r *refusal) {
 	if !u.role.Active() {
 		return away(errNotActive)
 	}
-	if op.GetVerb() == wire.Operation_VERB_DELETE && s.live != nil {
+	isDeletion := op.GetVerb() == wire.Operation_VERB_DELETE
+	if isDeletion && s.live != nil {
 		s.requeue(j)
 		s.discard(failed(errDeleting))
 		return nil
 	}
-	if s.inbox != nil {
-		s.inbox.isFresh = false
-	}
 	s.stopClock()
 	defer s.startClock()
-	switch op.GetVerb() {
-	case wire.Operation_VERB_RETRY, wire.Operation_VERB_PARK:
-		done.Changed, r = s.changeFailures(op)
-	case wire.Operation_VERB_DROP:
-		done.Changed, r = s.dropMessages(op)
-	case wire.Operation_VERB_DELETE:
+	if isDeletion {
 		done.Existed, r = s.deleteKey()
-	default:
-		r = failed(fmt.Errorf("%w: this member's release does not know the operation", process.ErrUnsupported))
+		u.offer(s.key) // a pass forgets the failures of messages that are gone
+	} else {
+		done.Changed, r = s.treat(op, s.store)
 	}
-	u.offer(s.key) // a pass tries what waits, and forgets the failures of messages that are gone
 	if r != nil {
 		return r
 	}
@@ -51,6 +55,107 @@ func (s *slot) operate(j *job, op *wire.Operation) (r *refusal) {
 	j.Closed = true
 	j.reply(answer)
 	return nil
+}
+
+// treatmentIn returns the operation of a job that retries, parks or drops messages; nil for any other job.
+func treatmentIn(j *job) *wire.Operation {
+	if j.name != operationType || j.kind != turn.Call {
+		return nil
+	}
+	op := &wire.Operation{}
+	if proto.Unmarshal(j.body, op) != nil || op.GetVerb() == wire.Operation_VERB_DELETE {
+		return nil
+	}
+	return op
+}
+
+// treatmentPatience is how long a callback may run before a treatment stops waiting for it.
+const treatmentPatience = time.Second
+
+// admitTreatment pauses the key's deliveries, and puts a treatment first in the queue, even a full one. It is called with unit.mu held.
+func (s *slot) admitTreatment(j *job, op *wire.Operation) {
+	u := s.unit
+	u.pauses.Extend(s.key)
+	j.slot = s
+	s.queue = slices.Insert(s.queue, 0, j)
+	u.use(s)
+	s.wake()
+	busySince := cmp.Or(time.Duration(s.since.Load()), j.came)
+	time.AfterFunc(busySince+treatmentPatience-j.came, func() { treatBeside(u, j, op) })
+}
+
+// treatBeside carries out a treatment that still waits for the actor. It reserves the key at a moment when the slot is not using the store.
+func treatBeside(u *unit, j *job, op *wire.Operation) {
+	u.mu.Lock()
+	s := j.slot
+	at := slices.Index(s.queue, j)
+	isAwaited := at >= 0 && u.clock()-j.came < j.within
+	usesStore := s.batch.isPending() || (s.busy && s.since.Load() == 0)
+	var release func()
+	if isAwaited && !usesStore {
+		release = u.pauses.Reserve(s.key)
+	}
+	if release != nil {
+		s.queue = slices.Delete(s.queue, at, at+1)
+	}
+	u.mu.Unlock()
+	if release == nil {
+		if isAwaited {
+			time.AfterFunc(treatmentPatience/10, func() { treatBeside(u, j, op) })
+		}
+		return
+	}
+	changed, r := s.treat(op, func(c Change) (uint64, error) { return u.keeper.Commit(u.life, u.owner, c) })
+	release()
+	u.offer(s.key)
+	if u.hasPaused() || !u.hasClaimed(s.key) { // the key has left without waiting for this write
+		r = uncertain(errMoving)
+	}
+	answer, _ := answered(nil, &wire.Operated{Changed: changed}, nil, false)
+	if r != nil {
+		answer = r.reply()
+	}
+	j.reply(answer)
+}
+
+// treat retries, parks or drops messages, and returns the indexes of those that it has changed. It is for any goroutine.
+func (s *slot) treat(op *wire.Operation, commit func(Change) (uint64, error)) (changed []uint32, r *refusal) {
+	u := s.unit
+	switch op.GetVerb() {
+	case wire.Operation_VERB_RETRY, wire.Operation_VERB_PARK:
+		changed, r = s.changeFailures(op)
+	case wire.Operation_VERB_DROP:
+		changed, r = s.dropMessages(op, commit)
+	default:
+		r = failed(fmt.Errorf("%w: this member's release does not know the operation", process.ErrUnsupported))
+	}
+	s.pageIsStale.Store(true)
+	if op.GetMore() {
+		u.pauses.Extend(s.key)
+		return changed, r
+	}
+	u.pauses.End(s.key)
+	u.offer(s.key) // a pass tries what waits, and forgets the failures of messages that are gone
+	return changed, r
+}
+
+// missingOf returns those messages of an operation that are not among the key's due messages any more.
+func (s *slot) missingOf(ctx context.Context, op *wire.Operation) (map[messageID]bool, error) {
+	missing := map[messageID]bool{}
+	for _, listed := range op.GetMessages() {
+		missing[idOf(storedOf(s.unit.group, listed))] = true
+	}
+	q := InboxQuery{To: s.address(), Until: wallClock(), Limit: treatedAtOnce}
+	for {
+		page, err := s.unit.keeper.Inbox(ctx, q)
+		for _, m := range page {
+			delete(missing, idOf(m))
+		}
+		if err != nil || len(missing) == 0 || len(page) < q.Limit {
+			return missing, err
+		}
+		q.After = &page[len(page)-1]
+	}
 }
 
 // changeFailures retries or parks messages, and returns when the notes say so.
@@ -61,11 +166,18 @@ func (s *slot) changeFailures(op *wire.Operation) (changed []uint32, r *refusal)
 	if _, err := u.dict.Read(ctx, gdict.Linearizable); err != nil { // another member has listed the messages, and the next pass must find them
 		return nil, u.refusalOfRead(unavailable(err))
 	}
+	missing, err := s.missingOf(ctx, op)
+	if err != nil {
+		return nil, u.refusalOfRead(err)
+	}
 	u.mu.Lock()
 	var ids []messageID
 	for i, listed := range op.GetMessages() {
 		m := storedOf(u.group, listed)
 		l := &letter{Message: m, id: idOf(m), typeName: listed.GetPending().GetType()}
+		if missing[l.id] {
+			continue
+		}
 		isChanged := false
 		if op.GetVerb() == wire.Operation_VERB_RETRY {
 			isChanged = u.retry(l)
@@ -134,11 +246,11 @@ func (u *unit) areUnwritten(ids []messageID) bool {
 	return u.role.Err() != nil
 }
 
-// dropMessages erases messages in one commit, or one by one if some are gone. It leaves their failures to the next pass: a pass that has
-// read a parked message already must go on holding it back.
-func (s *slot) dropMessages(op *wire.Operation) (changed []uint32, r *refusal) {
+// dropMessages erases messages in one commit. If some are gone, or they are too many, it goes on by halves, the later half first. It leaves
+// their failures to the next pass.
+func (s *slot) dropMessages(op *wire.Operation, commit func(Change) (uint64, error)) (changed []uint32, r *refusal) {
 	u := s.unit
-	record, err := u.keeper.Load(s.storeContext(), s.address())
+	record, err := u.keeper.Load(u.life, s.address())
 	if err != nil {
 		return nil, u.refusalOfRead(err)
 	}
@@ -146,24 +258,30 @@ func (s *slot) dropMessages(op *wire.Operation) (changed []uint32, r *refusal) {
 	for _, listed := range op.GetMessages() {
 		all = append(all, Handled{Message: storedOf(u.group, listed)})
 	}
-	erase := func(done ...Handled) error {
-		_, err := s.store(Change{Key: s.key, Record: Record{Version: record.Version}, Done: done})
-		return err
-	}
-	together := erase(all...)
-	for i, one := range all {
-		err := together
-		if errors.Is(together, ErrConflict) {
-			err = erase(one)
-		}
+	var erase func(from, to int) error
+	erase = func(from, to int) error {
+		_, err := commit(Change{Key: s.key, Record: Record{Version: record.Version}, Done: all[from:to]})
+		isGone := errors.Is(err, ErrConflict) && u.role.Active()
 		switch {
-		case err == nil:
-			changed = append(changed, uint32(i))
-			what := describeMessage(one.Message, op.GetMessages()[i].GetPending().GetType())
-			u.role.Logger().Info("an operator has dropped a durable message", slog.String("key", s.key), slog.String("what", what))
-		case !errors.Is(err, ErrConflict) || !u.role.Active():
-			return nil, u.refusalOf(err)
+		case to-from > 1 && (isGone || errors.Is(err, ErrTooLarge)):
+			if err := erase((from+to)/2, to); err != nil {
+				return err
+			}
+			return erase(from, (from+to)/2)
+		case isGone:
+			return nil
+		case err != nil:
+			return err
 		}
+		for i := from; i < to; i++ {
+			changed = append(changed, uint32(i))
+			what := describeMessage(all[i].Message, op.GetMessages()[i].GetPending().GetType())
+			u.role.Logger().Info("an operator has dropped a durable message", slog.String("key", s.key), slog.String("what", what))
+		}
+		return nil
+	}
+	if err := erase(0, len(all)); err != nil {
+		return nil, u.refusalOf(err)
 	}
 	return changed, nil
 }

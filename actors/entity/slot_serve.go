@@ -30,6 +30,9 @@ func (s *slot) serve(j *job) {
 	if s.followsBatch(j) && !s.endBatch() {
 		return
 	}
+	if j.letter != nil && s.interruptPass(j) {
+		return
+	}
 	r := s.refresh(j)
 	if !j.Closed {
 		s.beginStages(j)

@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity/internal/busiest"
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -47,6 +48,7 @@ type unit struct {
 	keeper     keeper
 	link       link
 	notes      notebook
+	pauses     delivery.Pauses
 	doubtUntil atomic.Int64 // until then, on its clock, a write that was given up may yet take effect
 
 	// life outlasts the role, so that what is being handled at a switchover is stored and answered.
@@ -158,6 +160,7 @@ func (u *unit) admit(key []byte, j *job) *refusal {
 	if len(key) > maxKey || len(j.id) > maxID {
 		return failed(checkKey(string(key), j.id))
 	}
+	treatment := treatmentIn(j)
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	s := u.slots[string(key)]
@@ -166,6 +169,10 @@ func (u *unit) admit(key []byte, j *job) *refusal {
 		if s, r = u.slotOf(string(key)); r != nil {
 			return r
 		}
+	}
+	if treatment != nil {
+		s.admitTreatment(j, treatment)
+		return nil
 	}
 	u.busiest.Add(s.key, &s.messages, j.came)
 	// Calls that wait for a later answer count too, but never keep out the cast that may release them.

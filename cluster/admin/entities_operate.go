@@ -79,30 +79,30 @@ func (a *entitiesAPI) Keys(ctx context.Context, r *adminv1.KeysRequest) (*adminv
 
 // Messages implements the procedure of that name.
 func (a *entitiesAPI) Messages(ctx context.Context, r *adminv1.MessagesRequest) (*adminv1.MessagesResponse, error) {
-	_, page, err := a.messages(ctx, r)
+	g, f, err := a.selection(r)
+	if err != nil {
+		return nil, err
+	}
+	page, err := g.Messages(ctx, f, r.GetCursor(), int(cmp.Or(r.GetLimit(), defaultPage)))
 	if hidesState(ctx, a.backend, r.GetGroup()) {
 		for i := range page.Messages {
 			page.Messages[i].Body = ""
 		}
 	}
-	return pageOut(page), err
+	return pageOut(page), refusalOfOperation(err)
 }
 
-func (a *entitiesAPI) messages(ctx context.Context, r *adminv1.MessagesRequest) (*entity.Group, entity.MessagePage, error) {
+func (a *entitiesAPI) selection(r *adminv1.MessagesRequest) (*entity.Group, entity.MessageFilter, error) {
 	f := entity.MessageFilter{Prefix: keyOfText(r.GetPrefix()), ID: r.GetId(), Type: r.GetType(), FromGroup: r.GetFromGroup()}
 	if r != nil && r.Key != nil {
 		f.Key = new(keyOfText(r.GetKey()))
 	}
 	var isState bool
 	if f.AtLeast, isState = messageStates[cmp.Or(r.GetAtLeast(), "waiting")]; !isState {
-		return nil, entity.MessagePage{}, fmt.Errorf("%w: at_least: %.40q: want waiting, failing or parked", ErrBadRequest, r.GetAtLeast())
+		return nil, f, fmt.Errorf("%w: at_least: %.40q: want waiting, failing or parked", ErrBadRequest, r.GetAtLeast())
 	}
 	g, err := a.group(r.GetGroup())
-	if err != nil {
-		return nil, entity.MessagePage{}, err
-	}
-	page, err := g.Messages(ctx, f, r.GetCursor(), int(cmp.Or(r.GetLimit(), defaultPage)))
-	return g, page, refusalOfOperation(err)
+	return g, f, err
 }
 
 var (
@@ -119,14 +119,14 @@ func (a *entitiesAPI) Treat(ctx context.Context, r *adminv1.TreatRequest) (*admi
 	case r.GetMessages().GetId() == "" && !r.GetAll():
 		return nil, fmt.Errorf("%w: give the id of one message, or set all", ErrBadRequest)
 	}
-	g, page, err := a.messages(ctx, r.GetMessages())
-	if errors.Is(err, active.ErrUncertain) {
-		err = &Refusal{Code: CodeOf(ErrTimeout), Text: line(err)} // only the listing has failed
-	}
+	g, f, err := a.selection(r.GetMessages())
 	if err != nil {
 		return nil, err
 	}
-	page.Messages, err = g.Treat(ctx, t, page.Messages)
+	page, err := g.TreatPage(ctx, t, f, r.GetMessages().GetCursor(), int(cmp.Or(r.GetMessages().GetLimit(), defaultPage)))
+	if err != nil && !errors.Is(err, active.ErrUncertain) {
+		return nil, refusalOfOperation(err)
+	}
 	if p := pendingOf(ctx); p != nil {
 		p.Of = short(fmt.Sprintf("%d changed: %s", len(page.Messages), p.Of), maxOf)
 	}
@@ -219,7 +219,7 @@ func (c Client) EntityMessages(ctx context.Context, group string, f entity.Messa
 	return pageIn(page), err
 }
 
-// TreatMessages retries, parks or drops the messages of one page of EntityMessages, and returns those that it has changed. It needs
+// TreatMessages is entity.Group.TreatPage: call it with each cursor that it returns, until that is empty. It needs
 // operator access. After ErrUncertain some may have been changed; it is safe to repeat.
 func (c Client) TreatMessages(ctx context.Context, t entity.Treatment, group string, f entity.MessageFilter, cursor string, limit int) (entity.MessagePage, error) {
 	request := &adminv1.TreatRequest{Messages: messagesRequest(group, f, cursor, limit), All: f.ID == ""}

@@ -1,4 +1,4 @@
-// Package delivery decides which durable message an entity gets next, and what becomes of one that fails. It is pure.
+// Package delivery decides which durable message an entity gets next, and what becomes of one that fails.
 //
 // A message lies in the store under its receiver's key, until the write that stores its effect erases it. Nudges, retries and the scanner
 // only say when to look, and all take one path: the key passes the Gate, and makes a Pass over its inbox.

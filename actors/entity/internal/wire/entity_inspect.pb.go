@@ -812,6 +812,7 @@ type Operation struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Verb          Operation_Verb         `protobuf:"varint,1,opt,name=verb,proto3,enum=gendac.entity.v1.Operation_Verb" json:"verb,omitempty"`
 	Messages      []*Listed              `protobuf:"bytes,2,rep,name=messages,proto3" json:"messages,omitempty"` // at and pending
+	More          bool                   `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`        // a further operation of the same command follows, so the key's deliveries stay paused
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -858,6 +859,13 @@ func (x *Operation) GetMessages() []*Listed {
 		return x.Messages
 	}
 	return nil
+}
+
+func (x *Operation) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
 }
 
 // Operated is the answer to an Operation.
@@ -978,10 +986,11 @@ const file_entity_inspect_proto_rawDesc = "" +
 	"\battempts\x18\b \x01(\rR\battempts\x12#\n" +
 	"\rfailing_since\x18\t \x01(\x04R\ffailingSince\x12\x10\n" +
 	"\x03why\x18\n" +
-	" \x01(\fR\x03why\"\xd4\x01\n" +
+	" \x01(\fR\x03why\"\xe8\x01\n" +
 	"\tOperation\x124\n" +
 	"\x04verb\x18\x01 \x01(\x0e2 .gendac.entity.v1.Operation.VerbR\x04verb\x124\n" +
-	"\bmessages\x18\x02 \x03(\v2\x18.gendac.entity.v1.ListedR\bmessages\"[\n" +
+	"\bmessages\x18\x02 \x03(\v2\x18.gendac.entity.v1.ListedR\bmessages\x12\x12\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"[\n" +
 	"\x04Verb\x12\x14\n" +
 	"\x10VERB_UNSPECIFIED\x10\x00\x12\x0e\n" +
 	"\n" +
