@@ -22,7 +22,7 @@ type Config struct {
 	Max      int           // entities of one unit: a further one passivates the least recently used; default 100,000
 	Queue    int           // messages that may wait for one entity; default 1,024
 	Timeout  time.Duration // an entity that takes longer for a message is replaced; default 30 seconds
-	Remember time.Duration // the reply to CallOnce is kept for so long at least, and usually up to half as long again; default 5 minutes
+	Remember time.Duration // the reply to CallOnce is kept for so long at least, not counting outages: see CallOnce; default 5 minutes
 	Store    Store         // keeps state, replies and durable messages; default the cluster's dictionary
 	Movable  bool          // a group that has run stays in the dictionary or in Store until a Move; a new one begins in Store
 
@@ -163,7 +163,7 @@ func (h *host) called(call *process.Request) {
 	default:
 		h.unit.take(call.From, &wire.LeanRequest[[]byte]{
 			Key: req.GetKey(), Type: []byte(req.GetType()), ID: req.GetId(), Body: req.GetBody(), Trace: req.GetTrace(),
-			Cast: req.GetCast(), Within: req.GetWithin(), Age: req.GetAge(),
+			Cast: req.GetCast(), Within: req.GetWithin(), Age: req.GetAge(), Tag: req.GetTag(),
 		})
 	}
 }

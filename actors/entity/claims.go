@@ -129,6 +129,21 @@ func (c *claims) isServed(view gdict.View, except int) bool {
 	return c.some(view, func(held claim) bool { return held.number != except && c.counts(held) })
 }
 
+// unserved returns the numbers of those among so many copies that have no claim which counts.
+func (c *claims) unserved(view gdict.View, copies int) (numbers []int) {
+	for number := 1; number <= copies; number++ {
+		held := claim{copies: copies, number: number}
+		if copies == 1 {
+			held.number = onlyCopy
+		}
+		var has bool
+		if held.Entry, has = view.Find(c.keys.claim(copies, held.number)); !has || !c.counts(held) {
+			numbers = append(numbers, held.number)
+		}
+	}
+	return numbers
+}
+
 // hasFirstUnit reports whether the only copy of the group, or its first, has a claim that counts.
 func (c *claims) hasFirstUnit(view gdict.View) bool {
 	return c.some(view, func(held claim) bool { return held.number <= 1 && c.counts(held) })

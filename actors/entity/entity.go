@@ -11,6 +11,7 @@ import (
 	"github.com/asynkron/protoactor-go/ctxext"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
@@ -92,14 +93,35 @@ func (e *Entity) Token() uint64 { return e.token }
 // callerKey finds the slot in the context of an entity's own call.
 type callerKey struct{}
 
+// tagKey finds the delivery.Tag in the context of an entity's own call.
+type tagKey struct{}
+
+// tag names the durable message whose next attempt would repeat the present callback; it is empty if there is none.
+func (e *Entity) tag() delivery.Tag {
+	switch j := e.current; {
+	case j != nil && j.letter != nil:
+		return tagOf(j.letter.Message)
+	case j != nil:
+		return j.tag
+	}
+	if due := earliestTimeout(e.stored.Machine); !due.IsZero() && isNear(due) {
+		return tagOf(Message{To: e.Address(), Name: wakeName, Due: due})
+	}
+	return ""
+}
+
 // Context returns the context of the message that is being handled. It has the trace of the sender and the deadline of a caller, and ends
 // when the message is answered or given up. For a timer, or in Init and Terminate, it ends with the unit.
 //
 // Give it to calls of other entities. While this entity has to move, such a call waits only 100 ms for a unit and then fails with
-// active.ErrNobody, so that two units do not wait for each other. It also fails so once this actor has been abandoned.
+// active.ErrNobody, so that two units do not wait for each other. It also fails so once this actor has been abandoned. In the
+// handler of a durable message, it keeps the ids of those calls valid for as long as the message can be tried again.
 func (e *Entity) Context() context.Context {
 	u, j := e.slot.unit, e.current
 	ctx := context.WithValue(u.life, callerKey{}, e.slot)
+	if tag := e.tag(); tag != "" {
+		ctx = context.WithValue(ctx, tagKey{}, tag)
+	}
 	if j == nil {
 		return ctx
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -62,6 +63,9 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect
 	}
 	s := sending{Group: g, buf: newBuffer(), request: wire.LeanRequest[string]{Key: key, ID: id, Cast: cast}}
 	defer s.buf.release()
+	if tag, has := ctx.Value(tagKey{}).(delivery.Tag); has {
+		s.request.Tag = string(tag)
+	}
 	name, body, err := packFor(g.name, s.buf.bytes, msg)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %T: %w", process.ErrUnsupported, msg, err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -24,7 +25,8 @@ type request struct {
 	came        time.Duration // on the unit's clock
 	within, age time.Duration // as in wire.Request
 
-	letter *letter // of a durable message
+	letter *letter      // of a durable message
+	tag    delivery.Tag // of the durable message whose handling has made this call
 }
 
 // A job is one attempt to have an actor handle a request. It is queued, then open from when its slot takes it, and closed when its
@@ -79,7 +81,7 @@ func jobOf(r request, s *slot) *job {
 func newJob(from process.From, r *wire.LeanRequest[[]byte], now time.Duration) *job {
 	j := &job{request: request{
 		from: from, id: string(r.ID), name: process.TypeName(r.Type), trace: append([]byte(nil), r.Trace...),
-		came: now, within: time.Duration(r.Within), age: time.Duration(r.Age),
+		came: now, within: time.Duration(r.Within), age: time.Duration(r.Age), tag: delivery.Tag(r.Tag),
 	}}
 	j.body = append(j.bodyRoom[:0], r.Body...)
 	if r.Cast {

@@ -65,6 +65,7 @@ func copyOf(h uint64, copies int) int {
 //	entity/GROUP/store                   where the group keeps its state: empty for the dictionary, or "store " and the name of its Store
 //	entity/GROUP/failed/ID               the attempts to deliver a durable message, as JSON
 //	entity/GROUP/lost                    when and how its Store was found to have lost a write
+//	entity/GROUP/served                  the latest times at which all its units were active; its replies age by these
 //
 // The prefix of no group, entity//, begins the keys that all groups share.
 //
@@ -106,6 +107,8 @@ func (p prefix) store() string { return string(p) + "store" }
 func (p prefix) notes() string { return string(p) + "failed/" }
 
 func (p prefix) lost() string { return string(p) + "lost" }
+
+func (p prefix) served() string { return string(p) + "served" }
 
 func fixed(n int) string { return fmt.Sprintf("%010d", n) }
 

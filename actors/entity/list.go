@@ -223,3 +223,9 @@ func askUnit(ctx context.Context, target *active.Target, q *wire.Survey) (*wire.
 	defer cancel()
 	return active.Call[*wire.Surveyed](ctx, target.AtOnce(), q)
 }
+
+// pending returns those values of delivery.Tag whose messages the group still has.
+func (g *Group) pending(ctx context.Context, tags []string) ([]string, error) {
+	found, err := g.survey(ctx, 0, &wire.Survey{Of: &wire.Survey_Pending{Pending: &wire.Tags{Tags: tags}}})
+	return found.GetPending(), err
+}

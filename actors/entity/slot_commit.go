@@ -22,9 +22,9 @@ func (s *slot) changeOf(record Record, a turn.Actor) (change Change, handled *jo
 		case turn.Erasure:
 			handled, change.Done = j, []Handled{{Message: j.letter.Message, Again: j.letter.again}}
 		case turn.Reply:
-			change.Replies = append(change.Replies, j.toRemember(j.answer))
+			change.Replies = s.appendReply(change.Replies, j, j.answer)
 		case turn.Marker:
-			change.Replies = append(change.Replies, j.toRemember(uncertain(errBegun).reply()))
+			change.Replies = s.appendReply(change.Replies, j, uncertain(errBegun).reply())
 		case turn.Nothing:
 		}
 	}

@@ -40,6 +40,12 @@ func idOf(m Message) messageID {
 	return messageID(hex.EncodeToString(sum[:idBytes]))
 }
 
+// tagOf returns the tag of a stored message. Each repetition has its own.
+func tagOf(m Message) delivery.Tag {
+	durable, _ := openStored(m)
+	return delivery.TagOf(m.To.Group, m.To.Key, string(durable.GetId())+hexOf(microsOf(m.Due)))
+}
+
 // A letter is a stored message, opened for one attempt.
 type letter struct {
 	Message

@@ -9,12 +9,16 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A request with an id is normally stored once, with its answer. If its changes have to be stored before it is answered, a marker goes
 // with them, so that it is never handled again. The answer then follows under lateID.
+//
+// A request with a tag may be repeated by a durable message, however late. So a copy of its reply is stored under the tag, with a time in
+// the future, which Store.Forget spares. The sweep erases the copy once the message is gone.
 
 var (
 	errUnderWay = errors.New("entity: an earlier attempt is still being handled")
@@ -39,7 +43,7 @@ func (s *slot) recall(j *job, msg any) *refusal {
 		}
 		return uncertain(errUnderWay)
 	}
-	stored, r := s.remembered(j.id)
+	stored, r := s.remembered(j.tag, j.id)
 	switch {
 	case r != nil:
 		return r
@@ -53,7 +57,7 @@ func (s *slot) recall(j *job, msg any) *refusal {
 		return reused()
 	}
 	if stored.GetOutcome() == wire.Outcome_OUTCOME_UNCERTAIN {
-		if stored, r = s.remembered(lateID(j.id)); r != nil {
+		if stored, r = s.remembered(j.tag, lateID(j.id)); r != nil {
 			return r
 		}
 		if stored == nil {
@@ -69,13 +73,10 @@ func (s *slot) recall(j *job, msg any) *refusal {
 }
 
 // remembered returns nil if nothing is stored under an id.
-func (s *slot) remembered(id string) (*wire.Reply, *refusal) {
-	value, err := s.loadReply(id)
-	if err != nil {
-		return nil, s.unit.refusalOfRead(err)
-	}
-	if value == nil {
-		return nil, nil
+func (s *slot) remembered(tag delivery.Tag, id string) (*wire.Reply, *refusal) {
+	value, r := s.findReply(tag, id)
+	if value == nil || r != nil {
+		return nil, r
 	}
 	stored := &wire.Reply{}
 	if err := proto.Unmarshal(value, stored); err != nil {
@@ -84,14 +85,53 @@ func (s *slot) remembered(id string) (*wire.Reply, *refusal) {
 	return stored, nil
 }
 
-// toRemember returns the answer of a job, or its marker, as it is stored.
-func (j *job) toRemember(r reply) Reply {
+// findReply returns the value under an id, or its copy for a tag. It makes that copy if a request without the tag has come first.
+func (s *slot) findReply(tag delivery.Tag, id string) (value []byte, r *refusal) {
+	var err error
+	if tag != "" {
+		value, err = s.loadReply(tag.CopyID(id))
+	}
+	needsCopy := tag != "" && value == nil
+	if err == nil && value == nil {
+		value, err = s.loadReply(id)
+	}
+	if err != nil {
+		return nil, s.unit.refusalOfRead(err)
+	}
+	if value == nil || !needsCopy || !s.endBatch() {
+		return value, nil
+	}
+	record, err := s.load()
+	if err == nil {
+		s.stopClock()
+		defer s.startClock()
+		_, err = s.store(Change{Key: s.key, Record: Record{Version: record.Version}, Replies: []Reply{s.copyOfReply(tag, id, value)}})
+	}
+	if err != nil {
+		return nil, uncertain(err)
+	}
+	return value, nil
+}
+
+// appendReply appends the answer of a job, or its marker, as it is stored.
+func (s *slot) appendReply(all []Reply, j *job, r reply) []Reply {
 	now := wallClock()
 	stored := Reply{ID: j.id, At: now, Value: wire.AppendRemembered(r.Append(nil), j.digest, now.UnixMicro())}
 	if j.IsMarked() {
 		stored.ID = lateID(j.id)
 	}
-	return stored
+	if j.tag != "" {
+		all = append(all, s.copyOfReply(j.tag, stored.ID, stored.Value))
+	}
+	return append(all, stored)
+}
+
+func (s *slot) copyOfReply(tag delivery.Tag, id string, value []byte) Reply {
+	at := wallClock().Add(copyAhead)
+	if s.unit.replyLister() == nil {
+		at = wallClock().Add(unlistedCopyLasts)
+	}
+	return Reply{ID: tag.CopyID(id), At: at, Value: wire.AppendRemembered(slices.Clip(value), nil, at.UnixMicro())}
 }
 
 // wallClock returns the time as precisely as a Store keeps it.

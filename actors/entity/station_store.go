@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/gdict"
 )
@@ -116,7 +117,9 @@ func (w *storeWatch) endCommit(c Change, version uint64, err error) {
 	case err == nil:
 		w.ledger.Stored(was, version)
 		for _, r := range c.Replies {
-			w.reply = rememberedAt{c.Key, r.ID, r.At}
+			if delivery.TagOfCopy(r.ID) == "" { // a copy is erased before its time
+				w.reply = rememberedAt{c.Key, r.ID, r.At}
+			}
 		}
 	case mayHaveErased:
 		w.ledger.Doubt(storewatch.Write{})

@@ -115,7 +115,7 @@ type Change struct {
 type Reply struct {
 	ID    string
 	Value []byte    // never empty
-	At    time.Time // when it was remembered
+	At    time.Time // when it was remembered; in the future for a reply that Forget is to spare
 }
 
 // A Message is a durable message. It is stored with its receiver, which may be of another group.

@@ -1,6 +1,9 @@
 package entity
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // A BulkStore is a Store whose groups an operator can list, move and purge.
 type BulkStore interface {
@@ -22,6 +25,23 @@ type BulkStore interface {
 	// Purge erases all items of a group, which need not be the owner's. It is fenced as Commit is. If ctx ends first, what it has erased
 	// stays erased.
 	Purge(ctx context.Context, owner Owner, group string) error
+}
+
+// A ReplyLister is a BulkStore whose replies can be found by their time. With it, the reply to a call that a durable message has caused is
+// kept exactly as long as that message. Any other Store keeps such a reply for seven days.
+type ReplyLister interface {
+	BulkStore
+
+	// Replies returns one page of a group's replies, in any fixed order. The items need no Reply.Value.
+	Replies(ctx context.Context, q ReplyQuery) ([]Item, error)
+}
+
+// A ReplyQuery asks for one page of the replies whose At is neither before From, nor at or after Before.
+type ReplyQuery struct {
+	Group        string
+	From, Before time.Time
+	After        *Item // the last of the previous page, which may have been erased since; nil for the first page
+	Limit        int   // positive; a shorter page is the last
 }
 
 // A KeyQuery asks for one page of the keys of a group.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/gdict"
 )
@@ -62,7 +63,11 @@ func (s *dictStore) Forget(ctx context.Context, owner Owner, before time.Time) e
 func (s *dictStore) Redact(ctx context.Context, owner Owner, key string, value []byte) error {
 	var ops []gdict.Op
 	for e := range s.dict.View().Scan(gdict.Range{Prefix: prefixOf(owner.Group).request(key, "")}) {
-		ops = append(ops, gdict.Store(e.Key, value))
+		redacted := value
+		if at := wire.StoredAt(e.Value); at > wire.StoredAt(value) { // the reply must not expire earlier
+			redacted = wire.AppendRemembered(slices.Clip(value), nil, at)
+		}
+		ops = append(ops, gdict.Store(e.Key, redacted))
 	}
 	for batch := range slices.Chunk(ops, gdict.DefaultMaxOps) {
 		if _, err := s.dict.Txn(ctx, gdict.If(), gdict.Then(batch...)); err != nil {

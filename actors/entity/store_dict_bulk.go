@@ -13,7 +13,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-var _ BulkStore = (*dictStore)(nil)
+var _ ReplyLister = (*dictStore)(nil)
 
 // Keys implements BulkStore.
 func (s *dictStore) Keys(_ context.Context, q KeyQuery) (page []string, err error) {
@@ -32,6 +32,27 @@ func (s *dictStore) Messages(_ context.Context, q MessageQuery) (page []Message,
 	}
 	for m := range messagesIn(s.dict.View(), q.Group, from) {
 		if page = append(page, m); len(page) == q.Limit {
+			break
+		}
+	}
+	return page, nil
+}
+
+// Replies implements ReplyLister. It leaves out the replies of release 0.3, which have no time.
+func (s *dictStore) Replies(_ context.Context, q ReplyQuery) (page []Item, err error) {
+	keys := prefixOf(q.Group)
+	rest := gdict.Range{Prefix: keys.requests()}
+	if q.After != nil {
+		rest.From = keys.request(q.After.Of.Key, q.After.Reply.ID) + "\x00"
+	}
+	for e := range s.dict.View().Scan(rest) {
+		at := timeOf(uint64(wire.StoredAt(e.Value)))
+		key, id, ok := cutSized(e.Key[len(rest.Prefix):])
+		if !ok || at.IsZero() || at.Before(q.From) || !at.Before(q.Before) {
+			continue
+		}
+		page = append(page, Item{Of: Address{Group: q.Group, Key: key}, Kind: ReplyItem, Reply: Reply{ID: id, At: at}})
+		if len(page) == q.Limit {
 			break
 		}
 	}

@@ -21,14 +21,21 @@ func (st *station) sweep(ctx context.Context, connected <-chan struct{}) {
 		return
 	}
 	var mark revisionMark
+	expiry := replyExpiry{servedSince: time.Now(), downAt: map[int]time.Time{}}
 	for pause := time.Duration(0); sleep(ctx, pause); {
 		pause = scanEvery
-		if u := st.connected(); u != nil {
-			pause = max(u.Remember/4, time.Millisecond)
-			if err := u.eraseOld(&mark); err != nil && u.role.Err() == nil {
-				u.role.Logger().Warn("old records of entities are kept until the next sweep", slog.Any("err", err))
-			}
+		u := st.connected()
+		if u == nil {
+			expiry.servedSince = time.Now()
+			continue
 		}
+		ctx, cancel := context.WithTimeout(u.role, max(u.Remember, process.DefaultTimeout))
+		var err error
+		pause, err = expiry.step(ctx, u)
+		if err := errors.Join(err, u.eraseOld(ctx, &mark)); err != nil && u.role.Err() == nil {
+			u.role.Logger().Warn("old records of entities are kept until the next sweep", slog.Any("err", err))
+		}
+		cancel()
 	}
 }
 
@@ -38,15 +45,12 @@ type revisionMark struct {
 	at  time.Time
 }
 
-// eraseOld keeps a reply a quarter longer than promised, because another member's clock has dated it.
-func (u *unit) eraseOld(mark *revisionMark) error {
-	ctx, cancel := context.WithTimeout(u.role, max(u.Remember, process.DefaultTimeout))
-	defer cancel()
+// eraseOld erases the records of units that have ended, and the replies of release 0.3.
+func (u *unit) eraseOld(ctx context.Context, mark *revisionMark) error {
 	copies, _ := u.copies.Count()
 	errs := []error{
 		erase(ctx, u.dict, u.obsolete(copies)),
 		erase(ctx, u.dict, u.obsoleteHolds()),
-		u.keeper.Forget(ctx, u.owner, wallClock().Add(-u.Remember).Add(-u.Remember/4).Truncate(time.Microsecond)),
 	}
 	if mark.at.IsZero() || time.Since(mark.at) >= u.Remember {
 		errs = append(errs, erase(ctx, u.dict, undatedReplies(u.dict.View(), u.keys, mark.rev)))

@@ -1,6 +1,7 @@
 package entity
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -60,6 +61,10 @@ func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed
 	}
 	if messages := q.GetMessages(); messages != nil {
 		return u.listMessages(ctx, store, messages)
+	}
+	if tags := q.GetPending(); tags != nil {
+		found, err := pendingAmong(ctx, store, u.group, tags.GetTags())
+		return found, cmp.Or(err, confirmPlace(ctx, u.dict, u.group, place))
 	}
 	bulk, err := asBulk(store)
 	if err != nil {
@@ -314,4 +319,49 @@ func countPages(limit int, next func() (int, error)) (count uint32, isAll bool, 
 		}
 	}
 	return count, false, nil
+}
+
+// pendingAmong returns the tags whose messages are still stored. Those have been tried, so it reads only what is due.
+func pendingAmong(ctx context.Context, store Store, group string, tags []string) (*wire.Surveyed, error) {
+	unread, wanted := map[string]bool{}, map[delivery.Tag]bool{}
+	for _, tag := range tags {
+		unread[delivery.Tag(tag).Receiver()] = true
+		wanted[delivery.Tag(tag)] = true
+	}
+	found := &wire.Surveyed{}
+	due := DueQuery{Group: group, Until: wallClock(), Limit: MaxPage}
+	for {
+		wakes, err := store.Due(ctx, due)
+		for _, w := range wakes {
+			receiver := delivery.TagOf(group, w.Key, "").Receiver()
+			q := InboxQuery{To: Address{Group: group, Key: w.Key}, Until: due.Until, Limit: surveyPage}
+			for err == nil && unread[receiver] {
+				var page []Message
+				page, err = store.Inbox(ctx, q)
+				for i, m := range page {
+					q.After = &page[i]
+					if tag := tagOf(m); wanted[tag] {
+						found.Pending = append(found.Pending, string(tag))
+					}
+				}
+				unread[receiver] = len(page) == q.Limit
+			}
+		}
+		if err != nil || len(wakes) < due.Limit {
+			return found, err
+		}
+		due.After = &wakes[len(wakes)-1]
+	}
+}
+
+// confirmPlace fails if a group has left a place. A read of that place may then have missed what the move has erased.
+func confirmPlace(ctx context.Context, dict *gdict.Dict, group, place string) error {
+	view, err := dict.Read(ctx, gdict.Linearizable)
+	if err != nil {
+		return err
+	}
+	if declared, _ := view.Find(prefixOf(group).store()); string(declared.Value) != place {
+		return fmt.Errorf("entity: %s has left %s", group, describe(place))
+	}
+	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 )
 
-var _ entity.BulkStore = (*Store)(nil)
+var _ entity.ReplyLister = (*Store)(nil)
 
 // Keys implements entity.BulkStore.
 func (s *Store) Keys(ctx context.Context, q entity.KeyQuery) (page []string, err error) {
@@ -50,6 +50,26 @@ func (s *Store) Messages(ctx context.Context, q entity.MessageQuery) (page []ent
 	err = s.query(ctx, scan, `SELECT `+messageColumns+` FROM gendac_entity_message
 		WHERE grp = $1 AND (key, due, ref) > ($2, $3, $4) AND `+onPrimary+` ORDER BY key, due, ref LIMIT $5`,
 		q.Group, bytesOf(afterKey), afterDue, afterRef, q.Limit)
+	return page, err
+}
+
+// Replies implements entity.ReplyLister.
+func (s *Store) Replies(ctx context.Context, q entity.ReplyQuery) (page []entity.Item, err error) {
+	afterAt, afterKey, afterID := int64(-1), "", ""
+	if q.After != nil {
+		afterAt, afterKey, afterID = microsOf(q.After.Reply.At), q.After.Of.Key, q.After.Reply.ID
+	}
+	scan := func(rows *sql.Rows) error {
+		var at int64
+		item := entity.Item{Of: entity.Address{Group: q.Group}, Kind: entity.ReplyItem}
+		err := rows.Scan(&at, &item.Of.Key, &item.Reply.ID)
+		item.Reply.At = timeOf(at)
+		page = append(page, item)
+		return err
+	}
+	err = s.query(ctx, scan, `SELECT at, key, id FROM gendac_entity_reply
+		WHERE grp = $1 AND at >= $2 AND at < $3 AND (at, key, id) > ($4, $5, $6) AND `+onPrimary+` ORDER BY at, key, id LIMIT $7`,
+		q.Group, max(microsOf(q.From), afterAt), microsOf(q.Before), afterAt, bytesOf(afterKey), bytesOf(afterID), q.Limit)
 	return page, err
 }
 

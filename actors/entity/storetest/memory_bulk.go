@@ -10,7 +10,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 )
 
-var _ entity.BulkStore = (*Memory)(nil)
+var _ entity.ReplyLister = (*Memory)(nil)
 
 // Keys implements entity.BulkStore.
 func (m *Memory) Keys(ctx context.Context, q entity.KeyQuery) (page []string, err error) {
@@ -43,6 +43,26 @@ func (m *Memory) Messages(ctx context.Context, q entity.MessageQuery) (page []en
 		return nil
 	})
 	slices.SortFunc(page, messageOrder)
+	return page[:min(len(page), q.Limit)], err
+}
+
+func replyOrder(a, b entity.Item) int {
+	return cmp.Or(strings.Compare(a.Of.Key, b.Of.Key), strings.Compare(a.Reply.ID, b.Reply.ID))
+}
+
+// Replies implements entity.ReplyLister.
+func (m *Memory) Replies(ctx context.Context, q entity.ReplyQuery) (page []entity.Item, err error) {
+	err = m.request(ctx, false, func() error {
+		for id, r := range m.data.replies {
+			item := entity.Item{Of: id.of, Kind: entity.ReplyItem, Reply: r}
+			isInRange := !r.At.Before(q.From) && r.At.Before(q.Before)
+			if id.of.Group == q.Group && isInRange && (q.After == nil || replyOrder(*q.After, item) < 0) {
+				page = append(page, item)
+			}
+		}
+		return nil
+	})
+	slices.SortFunc(page, replyOrder)
 	return page[:min(len(page), q.Limit)], err
 }
 

@@ -44,6 +44,7 @@ func Test(t *testing.T, open func(*testing.T) entity.Store) {
 		{"a Redactor replaces the replies of one key", redaction},
 		{"a BulkStore lists keys and messages", listing},
 		{"a BulkStore imports, exports and purges", importing},
+		{"a ReplyLister lists replies by their time", listingReplies},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

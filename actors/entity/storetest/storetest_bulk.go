@@ -132,3 +132,26 @@ func importing(f *fixture) {
 		f.Errorf("Purge has left %q; wanted only the other group", left)
 	}
 }
+
+func listingReplies(f *fixture) {
+	store, is := f.store.(entity.ReplyLister)
+	if !is {
+		return
+	}
+	f.commit(entity.Change{Key: "a", Replies: []entity.Reply{reply("early", 1), reply("1", 3), reply("2", 2), reply("late", 4)}})
+	f.commit(entity.Change{Key: "", Replies: []entity.Reply{reply("1", 2), reply("\xff", 2)}})
+	var found []string
+	for q := (entity.ReplyQuery{Group: group, From: at(2), Before: at(4), Limit: 1}); len(found) < 9; {
+		page, err := store.Replies(f.ctx, q)
+		f.check(err)
+		if len(page) == 0 {
+			break
+		}
+		q.After = &page[0]
+		found = append(found, page[0].Of.Key+":"+page[0].Reply.ID)
+	}
+	slices.Sort(found)
+	if want := []string{":1", ":\xff", "a:1", "a:2"}; !slices.Equal(found, want) {
+		f.Errorf("the replies %q, wanted %q", found, want)
+	}
+}

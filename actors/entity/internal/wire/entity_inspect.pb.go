@@ -73,7 +73,7 @@ func (x Operation_Verb) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Operation_Verb.Descriptor instead.
 func (Operation_Verb) EnumDescriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{9, 0}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{10, 0}
 }
 
 // Inspect asks a unit what is stored of a key.
@@ -276,6 +276,7 @@ type Survey struct {
 	//	*Survey_Messages
 	//	*Survey_Count
 	//	*Survey_Purge
+	//	*Survey_Pending
 	Of            isSurvey_Of `protobuf_oneof:"of"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -354,6 +355,15 @@ func (x *Survey) GetPurge() string {
 	return ""
 }
 
+func (x *Survey) GetPending() *Tags {
+	if x != nil {
+		if x, ok := x.Of.(*Survey_Pending); ok {
+			return x.Pending
+		}
+	}
+	return nil
+}
+
 type isSurvey_Of interface {
 	isSurvey_Of()
 }
@@ -374,6 +384,10 @@ type Survey_Purge struct {
 	Purge string `protobuf:"bytes,4,opt,name=purge,proto3,oneof"` // likewise
 }
 
+type Survey_Pending struct {
+	Pending *Tags `protobuf:"bytes,5,opt,name=pending,proto3,oneof"` // which of these messages are still stored?
+}
+
 func (*Survey_Keys) isSurvey_Of() {}
 
 func (*Survey_Messages) isSurvey_Of() {}
@@ -381,6 +395,53 @@ func (*Survey_Messages) isSurvey_Of() {}
 func (*Survey_Count) isSurvey_Of() {}
 
 func (*Survey_Purge) isSurvey_Of() {}
+
+func (*Survey_Pending) isSurvey_Of() {}
+
+// Tags has values of delivery.Tag.
+type Tags struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Tags          []string               `protobuf:"bytes,1,rep,name=tags,proto3" json:"tags,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Tags) Reset() {
+	*x = Tags{}
+	mi := &file_entity_inspect_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Tags) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Tags) ProtoMessage() {}
+
+func (x *Tags) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_inspect_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Tags.ProtoReflect.Descriptor instead.
+func (*Tags) Descriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Tags) GetTags() []string {
+	if x != nil {
+		return x.Tags
+	}
+	return nil
+}
 
 // KeySurvey is entity.KeyQuery.
 type KeySurvey struct {
@@ -394,7 +455,7 @@ type KeySurvey struct {
 
 func (x *KeySurvey) Reset() {
 	*x = KeySurvey{}
-	mi := &file_entity_inspect_proto_msgTypes[4]
+	mi := &file_entity_inspect_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -406,7 +467,7 @@ func (x *KeySurvey) String() string {
 func (*KeySurvey) ProtoMessage() {}
 
 func (x *KeySurvey) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[4]
+	mi := &file_entity_inspect_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -419,7 +480,7 @@ func (x *KeySurvey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeySurvey.ProtoReflect.Descriptor instead.
 func (*KeySurvey) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{4}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *KeySurvey) GetPrefix() []byte {
@@ -460,7 +521,7 @@ type MessageSurvey struct {
 
 func (x *MessageSurvey) Reset() {
 	*x = MessageSurvey{}
-	mi := &file_entity_inspect_proto_msgTypes[5]
+	mi := &file_entity_inspect_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -472,7 +533,7 @@ func (x *MessageSurvey) String() string {
 func (*MessageSurvey) ProtoMessage() {}
 
 func (x *MessageSurvey) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[5]
+	mi := &file_entity_inspect_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -485,7 +546,7 @@ func (x *MessageSurvey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageSurvey.ProtoReflect.Descriptor instead.
 func (*MessageSurvey) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{5}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *MessageSurvey) GetKey() []byte {
@@ -556,7 +617,7 @@ type Position struct {
 
 func (x *Position) Reset() {
 	*x = Position{}
-	mi := &file_entity_inspect_proto_msgTypes[6]
+	mi := &file_entity_inspect_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -568,7 +629,7 @@ func (x *Position) String() string {
 func (*Position) ProtoMessage() {}
 
 func (x *Position) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[6]
+	mi := &file_entity_inspect_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -581,7 +642,7 @@ func (x *Position) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Position.ProtoReflect.Descriptor instead.
 func (*Position) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{6}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Position) GetKey() []byte {
@@ -614,13 +675,14 @@ type Surveyed struct {
 	KeyCount      uint32                 `protobuf:"varint,4,opt,name=key_count,json=keyCount,proto3" json:"key_count,omitempty"`
 	MessageCount  uint32                 `protobuf:"varint,5,opt,name=message_count,json=messageCount,proto3" json:"message_count,omitempty"`
 	Unfinished    bool                   `protobuf:"varint,6,opt,name=unfinished,proto3" json:"unfinished,omitempty"` // the counts are too low, or the purge has to go on
+	Pending       []string               `protobuf:"bytes,7,rep,name=pending,proto3" json:"pending,omitempty"`        // the tags whose messages are still stored
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Surveyed) Reset() {
 	*x = Surveyed{}
-	mi := &file_entity_inspect_proto_msgTypes[7]
+	mi := &file_entity_inspect_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -632,7 +694,7 @@ func (x *Surveyed) String() string {
 func (*Surveyed) ProtoMessage() {}
 
 func (x *Surveyed) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[7]
+	mi := &file_entity_inspect_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -645,7 +707,7 @@ func (x *Surveyed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Surveyed.ProtoReflect.Descriptor instead.
 func (*Surveyed) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{7}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Surveyed) GetKeys() [][]byte {
@@ -690,6 +752,13 @@ func (x *Surveyed) GetUnfinished() bool {
 	return false
 }
 
+func (x *Surveyed) GetPending() []string {
+	if x != nil {
+		return x.Pending
+	}
+	return nil
+}
+
 // Listed is entity.ListedMessage.
 type Listed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -709,7 +778,7 @@ type Listed struct {
 
 func (x *Listed) Reset() {
 	*x = Listed{}
-	mi := &file_entity_inspect_proto_msgTypes[8]
+	mi := &file_entity_inspect_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -721,7 +790,7 @@ func (x *Listed) String() string {
 func (*Listed) ProtoMessage() {}
 
 func (x *Listed) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[8]
+	mi := &file_entity_inspect_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -734,7 +803,7 @@ func (x *Listed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listed.ProtoReflect.Descriptor instead.
 func (*Listed) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{8}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Listed) GetAt() *Position {
@@ -819,7 +888,7 @@ type Operation struct {
 
 func (x *Operation) Reset() {
 	*x = Operation{}
-	mi := &file_entity_inspect_proto_msgTypes[9]
+	mi := &file_entity_inspect_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -831,7 +900,7 @@ func (x *Operation) String() string {
 func (*Operation) ProtoMessage() {}
 
 func (x *Operation) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[9]
+	mi := &file_entity_inspect_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -844,7 +913,7 @@ func (x *Operation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Operation.ProtoReflect.Descriptor instead.
 func (*Operation) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{9}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Operation) GetVerb() Operation_Verb {
@@ -879,7 +948,7 @@ type Operated struct {
 
 func (x *Operated) Reset() {
 	*x = Operated{}
-	mi := &file_entity_inspect_proto_msgTypes[10]
+	mi := &file_entity_inspect_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -891,7 +960,7 @@ func (x *Operated) String() string {
 func (*Operated) ProtoMessage() {}
 
 func (x *Operated) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[10]
+	mi := &file_entity_inspect_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -904,7 +973,7 @@ func (x *Operated) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Operated.ProtoReflect.Descriptor instead.
 func (*Operated) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{10}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Operated) GetChanged() []uint32 {
@@ -940,13 +1009,16 @@ const file_entity_inspect_proto_rawDesc = "" +
 	"\bfrom_key\x18\x02 \x01(\fR\afromKey\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\fR\x04name\x12\x12\n" +
 	"\x04type\x18\x04 \x01(\tR\x04type\x12\x10\n" +
-	"\x03due\x18\x05 \x01(\x04R\x03due\"\xb0\x01\n" +
+	"\x03due\x18\x05 \x01(\x04R\x03due\"\xe4\x01\n" +
 	"\x06Survey\x121\n" +
 	"\x04keys\x18\x01 \x01(\v2\x1b.gendac.entity.v1.KeySurveyH\x00R\x04keys\x12=\n" +
 	"\bmessages\x18\x02 \x01(\v2\x1f.gendac.entity.v1.MessageSurveyH\x00R\bmessages\x12\x16\n" +
 	"\x05count\x18\x03 \x01(\tH\x00R\x05count\x12\x16\n" +
-	"\x05purge\x18\x04 \x01(\tH\x00R\x05purgeB\x04\n" +
-	"\x02of\"M\n" +
+	"\x05purge\x18\x04 \x01(\tH\x00R\x05purge\x122\n" +
+	"\apending\x18\x05 \x01(\v2\x16.gendac.entity.v1.TagsH\x00R\apendingB\x04\n" +
+	"\x02of\"\x1a\n" +
+	"\x04Tags\x12\x12\n" +
+	"\x04tags\x18\x01 \x03(\tR\x04tags\"M\n" +
 	"\tKeySurvey\x12\x16\n" +
 	"\x06prefix\x18\x01 \x01(\fR\x06prefix\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12\x14\n" +
@@ -965,7 +1037,7 @@ const file_entity_inspect_proto_rawDesc = "" +
 	"\bPosition\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x10\n" +
 	"\x03due\x18\x02 \x01(\x04R\x03due\x12\x10\n" +
-	"\x03ref\x18\x03 \x01(\fR\x03ref\"\xe6\x01\n" +
+	"\x03ref\x18\x03 \x01(\fR\x03ref\"\x80\x02\n" +
 	"\bSurveyed\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x124\n" +
 	"\bmessages\x18\x02 \x03(\v2\x18.gendac.entity.v1.ListedR\bmessages\x12.\n" +
@@ -974,7 +1046,8 @@ const file_entity_inspect_proto_rawDesc = "" +
 	"\rmessage_count\x18\x05 \x01(\rR\fmessageCount\x12\x1e\n" +
 	"\n" +
 	"unfinished\x18\x06 \x01(\bR\n" +
-	"unfinished\"\xa4\x02\n" +
+	"unfinished\x12\x18\n" +
+	"\apending\x18\a \x03(\tR\apending\"\xa4\x02\n" +
 	"\x06Listed\x12*\n" +
 	"\x02at\x18\x01 \x01(\v2\x1a.gendac.entity.v1.PositionR\x02at\x123\n" +
 	"\apending\x18\x02 \x01(\v2\x19.gendac.entity.v1.PendingR\apending\x12\x12\n" +
@@ -1015,37 +1088,39 @@ func file_entity_inspect_proto_rawDescGZIP() []byte {
 }
 
 var file_entity_inspect_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_entity_inspect_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_entity_inspect_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_entity_inspect_proto_goTypes = []any{
 	(Operation_Verb)(0),   // 0: gendac.entity.v1.Operation.Verb
 	(*Inspect)(nil),       // 1: gendac.entity.v1.Inspect
 	(*Inspection)(nil),    // 2: gendac.entity.v1.Inspection
 	(*Pending)(nil),       // 3: gendac.entity.v1.Pending
 	(*Survey)(nil),        // 4: gendac.entity.v1.Survey
-	(*KeySurvey)(nil),     // 5: gendac.entity.v1.KeySurvey
-	(*MessageSurvey)(nil), // 6: gendac.entity.v1.MessageSurvey
-	(*Position)(nil),      // 7: gendac.entity.v1.Position
-	(*Surveyed)(nil),      // 8: gendac.entity.v1.Surveyed
-	(*Listed)(nil),        // 9: gendac.entity.v1.Listed
-	(*Operation)(nil),     // 10: gendac.entity.v1.Operation
-	(*Operated)(nil),      // 11: gendac.entity.v1.Operated
+	(*Tags)(nil),          // 5: gendac.entity.v1.Tags
+	(*KeySurvey)(nil),     // 6: gendac.entity.v1.KeySurvey
+	(*MessageSurvey)(nil), // 7: gendac.entity.v1.MessageSurvey
+	(*Position)(nil),      // 8: gendac.entity.v1.Position
+	(*Surveyed)(nil),      // 9: gendac.entity.v1.Surveyed
+	(*Listed)(nil),        // 10: gendac.entity.v1.Listed
+	(*Operation)(nil),     // 11: gendac.entity.v1.Operation
+	(*Operated)(nil),      // 12: gendac.entity.v1.Operated
 }
 var file_entity_inspect_proto_depIdxs = []int32{
 	3,  // 0: gendac.entity.v1.Inspection.pending:type_name -> gendac.entity.v1.Pending
-	5,  // 1: gendac.entity.v1.Survey.keys:type_name -> gendac.entity.v1.KeySurvey
-	6,  // 2: gendac.entity.v1.Survey.messages:type_name -> gendac.entity.v1.MessageSurvey
-	7,  // 3: gendac.entity.v1.MessageSurvey.after:type_name -> gendac.entity.v1.Position
-	9,  // 4: gendac.entity.v1.Surveyed.messages:type_name -> gendac.entity.v1.Listed
-	7,  // 5: gendac.entity.v1.Surveyed.next:type_name -> gendac.entity.v1.Position
-	7,  // 6: gendac.entity.v1.Listed.at:type_name -> gendac.entity.v1.Position
-	3,  // 7: gendac.entity.v1.Listed.pending:type_name -> gendac.entity.v1.Pending
-	0,  // 8: gendac.entity.v1.Operation.verb:type_name -> gendac.entity.v1.Operation.Verb
-	9,  // 9: gendac.entity.v1.Operation.messages:type_name -> gendac.entity.v1.Listed
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	6,  // 1: gendac.entity.v1.Survey.keys:type_name -> gendac.entity.v1.KeySurvey
+	7,  // 2: gendac.entity.v1.Survey.messages:type_name -> gendac.entity.v1.MessageSurvey
+	5,  // 3: gendac.entity.v1.Survey.pending:type_name -> gendac.entity.v1.Tags
+	8,  // 4: gendac.entity.v1.MessageSurvey.after:type_name -> gendac.entity.v1.Position
+	10, // 5: gendac.entity.v1.Surveyed.messages:type_name -> gendac.entity.v1.Listed
+	8,  // 6: gendac.entity.v1.Surveyed.next:type_name -> gendac.entity.v1.Position
+	8,  // 7: gendac.entity.v1.Listed.at:type_name -> gendac.entity.v1.Position
+	3,  // 8: gendac.entity.v1.Listed.pending:type_name -> gendac.entity.v1.Pending
+	0,  // 9: gendac.entity.v1.Operation.verb:type_name -> gendac.entity.v1.Operation.Verb
+	10, // 10: gendac.entity.v1.Operation.messages:type_name -> gendac.entity.v1.Listed
+	11, // [11:11] is the sub-list for method output_type
+	11, // [11:11] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_entity_inspect_proto_init() }
@@ -1058,15 +1133,16 @@ func file_entity_inspect_proto_init() {
 		(*Survey_Messages)(nil),
 		(*Survey_Count)(nil),
 		(*Survey_Purge)(nil),
+		(*Survey_Pending)(nil),
 	}
-	file_entity_inspect_proto_msgTypes[5].OneofWrappers = []any{}
+	file_entity_inspect_proto_msgTypes[6].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_entity_inspect_proto_rawDesc), len(file_entity_inspect_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   11,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

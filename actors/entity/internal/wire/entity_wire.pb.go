@@ -84,6 +84,7 @@ type Request struct {
 	Within        int64                  `protobuf:"varint,6,opt,name=within,proto3" json:"within,omitempty"` // nanoseconds for which the caller waits
 	Age           int64                  `protobuf:"varint,7,opt,name=age,proto3" json:"age,omitempty"`       // nanoseconds since an earlier attempt began that may have been handled; 0: there is none
 	Trace         []byte                 `protobuf:"bytes,8,opt,name=trace,proto3" json:"trace,omitempty"`    // the caller's span: trace id, span id, flags, and the W3C tracestate
+	Tag           []byte                 `protobuf:"bytes,9,opt,name=tag,proto3" json:"tag,omitempty"`        // the delivery.Tag of the durable message whose handling makes this call; empty: none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -170,6 +171,13 @@ func (x *Request) GetAge() int64 {
 func (x *Request) GetTrace() []byte {
 	if x != nil {
 		return x.Trace
+	}
+	return nil
+}
+
+func (x *Request) GetTag() []byte {
+	if x != nil {
+		return x.Tag
 	}
 	return nil
 }
@@ -608,7 +616,7 @@ var File_entity_wire_proto protoreflect.FileDescriptor
 
 const file_entity_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x11entity_wire.proto\x12\x10gendac.entity.v1\"\xa7\x01\n" +
+	"\x11entity_wire.proto\x12\x10gendac.entity.v1\"\xb9\x01\n" +
 	"\aRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x12\n" +
@@ -617,7 +625,8 @@ const file_entity_wire_proto_rawDesc = "" +
 	"\x02id\x18\x05 \x01(\fR\x02id\x12\x16\n" +
 	"\x06within\x18\x06 \x01(\x03R\x06within\x12\x10\n" +
 	"\x03age\x18\a \x01(\x03R\x03age\x12\x14\n" +
-	"\x05trace\x18\b \x01(\fR\x05trace\"\xb8\x01\n" +
+	"\x05trace\x18\b \x01(\fR\x05trace\x12\x10\n" +
+	"\x03tag\x18\t \x01(\fR\x03tag\"\xb8\x01\n" +
 	"\x05Reply\x123\n" +
 	"\aoutcome\x18\x01 \x01(\x0e2\x19.gendac.entity.v1.OutcomeR\aoutcome\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x12\n" +

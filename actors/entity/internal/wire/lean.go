@@ -16,10 +16,10 @@ const (
 
 // A LeanRequest has the fields of a Request. T is string for encoding, and []byte for decoding.
 type LeanRequest[T string | []byte] struct {
-	Key, Type, ID T
-	Body, Trace   []byte
-	Cast          bool
-	Within, Age   int64
+	Key, Type, ID, Tag T
+	Body, Trace        []byte
+	Cast               bool
+	Within, Age        int64
 }
 
 // Append appends the request to b.
@@ -31,7 +31,8 @@ func (r *LeanRequest[T]) Append(b []byte) []byte {
 	b = appendBytes(b, 5, r.ID)
 	b = appendNumber(b, 6, r.Within)
 	b = appendNumber(b, 7, r.Age)
-	return appendBytes(b, 8, r.Trace)
+	b = appendBytes(b, 8, r.Trace)
+	return appendBytes(b, 9, r.Tag)
 }
 
 // ParseRequest decodes a request. The result shares memory with data.
@@ -39,6 +40,7 @@ func ParseRequest(data []byte) (r LeanRequest[[]byte], err error) {
 	var f fields
 	err = f.parse(data)
 	r.Key, r.Type, r.Body, r.ID, r.Trace = f.bytes[1], f.bytes[2], f.bytes[3], f.bytes[5], f.bytes[8]
+	r.Tag = f.bytes[9]
 	r.Cast, r.Within, r.Age = f.numbers[4] != 0, f.numbers[6], f.numbers[7]
 	return r, err
 }
@@ -100,7 +102,7 @@ func appendNumber(b []byte, field protowire.Number, value int64) []byte {
 	return protowire.AppendVarint(b, uint64(value))
 }
 
-const maxField = 8
+const maxField = 9
 
 // fields holds the fields of a message by their numbers. Higher numbers and other wire types are skipped.
 type fields struct {
