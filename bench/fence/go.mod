@@ -5,6 +5,7 @@ go 1.26.7
 require (
 	github.com/gendac/gendac v0.0.0
 	github.com/jackc/pgx/v5 v5.13.0
+	github.com/lib/pq v1.12.3
 	modernc.org/sqlite v1.64.0
 )
 

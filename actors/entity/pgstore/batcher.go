@@ -16,6 +16,10 @@ const (
 	// laneWithin is how long a batch waits for a lane. Then it goes without one, so that a slow statement holds up no other.
 	laneWithin = 25 * time.Millisecond
 
+	// formWithin is for how long requests may join a batch. A batch ends with its last caller, so a stream of new callers would keep it
+	// waiting for a silent server for ever.
+	formWithin = time.Second
+
 	maxRequests = 512     // of one statement
 	maxBytes    = 1 << 20 // a larger request has a statement of its own
 )
@@ -25,6 +29,7 @@ const (
 //  1. A request joins only a statement that has not begun.
 //  2. A request that is given up before its statement begins is left out, and fails with errNotSent.
 //  3. If the server rolls back a shared statement, each request is sent alone, and gets its own answer.
+//  4. A batch ends with the last deadline of its requests, and takes new ones only for formWithin.
 type batcher[R any] struct {
 	use func(context.Context, func(*sql.Conn) error) error
 	// send runs the statement, and notes the results in the requests.
@@ -36,7 +41,8 @@ type batcher[R any] struct {
 }
 
 type batch[R any] struct {
-	cancel context.CancelFunc // when all its callers have given up
+	cancel   context.CancelFunc // when all its callers have given up
+	formedAt time.Time
 
 	// These are guarded by batcher.mu.
 	requests []*R
@@ -80,14 +86,14 @@ func (b *batcher[R]) alone(ctx context.Context, request R) error {
 func (b *batcher[R]) enter(request *R, bytes int) *batch[R] {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.forming == nil {
+	if b.forming == nil || time.Since(b.forming.formedAt) >= formWithin {
 		select {
 		case b.lanes <- struct{}{}:
 			return nil
 		default:
 		}
 		ctx, cancel := context.WithCancel(context.Background())
-		b.forming = &batch[R]{cancel: cancel, done: make(chan struct{})}
+		b.forming = &batch[R]{cancel: cancel, formedAt: time.Now(), done: make(chan struct{})}
 		go b.run(ctx, b.forming)
 	}
 	joined := b.forming

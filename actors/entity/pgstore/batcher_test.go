@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -91,4 +92,32 @@ func TestRequestsThatWaitShareAStatement(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestNewCallersDoNotKeepABatchWaitingForASilentServer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var connections, answered atomic.Int32
+		b := newBatcher(func(ctx context.Context, f func(*sql.Conn) error) error {
+			if connections.Add(1) <= 2 { // the lone request and the first batch get dead connections
+				<-ctx.Done()
+				return errNotSent
+			}
+			return f(nil)
+		}, new(server).send)
+		var all sync.WaitGroup
+		for range 100 {
+			all.Go(func() {
+				ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+				defer cancel()
+				if b.do(ctx, "a", 1) == nil {
+					answered.Add(1)
+				}
+			})
+			time.Sleep(200 * time.Millisecond)
+		}
+		all.Wait()
+		if answered.Load() < 90 {
+			t.Errorf("%d of 100 requests were answered", answered.Load())
+		}
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"strconv"
+	"sync"
 
 	"github.com/gendac/gendac/actors/entity"
 )
@@ -13,17 +14,14 @@ var _ entity.ReplyLister = (*Store)(nil)
 
 // Keys implements entity.BulkStore.
 func (s *Store) Keys(ctx context.Context, q entity.KeyQuery) (page []string, err error) {
-	scan := func(rows *sql.Rows) error {
-		var key string
-		err := rows.Scan(&key)
-		page = append(page, key)
-		return err
+	scan := func(rows *sql.Rows) (key string, err error) {
+		err = rows.Scan(&key)
+		return key, err
 	}
-	err = s.query(ctx, scan, `SELECT key FROM (
+	return query(ctx, s, scan, `SELECT key FROM (
 			SELECT key FROM gendac_entity WHERE grp = $1 AND key >= $2 AND `+onPrimary+` ORDER BY key LIMIT $4
 		) page WHERE substr(key, 1, length($3::bytea)) = $3::bytea ORDER BY key`,
 		q.Group, bytesOf(max(q.From, q.Prefix)), bytesOf(q.Prefix), q.Limit)
-	return page, err
 }
 
 const messageColumns = `key, due, ref, from_grp, from_key, name, body`
@@ -42,15 +40,10 @@ func (s *Store) Messages(ctx context.Context, q entity.MessageQuery) (page []ent
 	if q.After != nil {
 		afterKey, afterDue, afterRef = q.After.To.Key, microsOf(q.After.Due), numberOf(q.After.Ref)
 	}
-	scan := func(rows *sql.Rows) error {
-		m, err := scanMessage(rows, q.Group)
-		page = append(page, m)
-		return err
-	}
-	err = s.query(ctx, scan, `SELECT `+messageColumns+` FROM gendac_entity_message
+	scan := func(rows *sql.Rows) (entity.Message, error) { return scanMessage(rows, q.Group) }
+	return query(ctx, s, scan, `SELECT `+messageColumns+` FROM gendac_entity_message
 		WHERE grp = $1 AND (key, due, ref) > ($2, $3, $4) AND `+onPrimary+` ORDER BY key, due, ref LIMIT $5`,
 		q.Group, bytesOf(afterKey), afterDue, afterRef, q.Limit)
-	return page, err
 }
 
 // Replies implements entity.ReplyLister.
@@ -59,22 +52,37 @@ func (s *Store) Replies(ctx context.Context, q entity.ReplyQuery) (page []entity
 	if q.After != nil {
 		afterAt, afterKey, afterID = microsOf(q.After.Reply.At), q.After.Of.Key, q.After.Reply.ID
 	}
-	scan := func(rows *sql.Rows) error {
+	scan := func(rows *sql.Rows) (entity.Item, error) {
 		var at int64
 		item := entity.Item{Of: entity.Address{Group: q.Group}, Kind: entity.ReplyItem}
 		err := rows.Scan(&at, &item.Of.Key, &item.Reply.ID)
 		item.Reply.At = timeOf(at)
-		page = append(page, item)
-		return err
+		return item, err
 	}
-	err = s.query(ctx, scan, `SELECT at, key, id FROM gendac_entity_reply
+	return query(ctx, s, scan, `SELECT at, key, id FROM gendac_entity_reply
 		WHERE grp = $1 AND at >= $2 AND at < $3 AND (at, key, id) > ($4, $5, $6) AND `+onPrimary+` ORDER BY at, key, id LIMIT $7`,
 		q.Group, max(microsOf(q.From), afterAt), microsOf(q.Before), afterAt, bytesOf(afterKey), bytesOf(afterID), q.Limit)
-	return page, err
 }
 
 // Export implements entity.BulkStore. It reads in one transaction, which takes no lock of a row.
 func (s *Store) Export(ctx context.Context, groups []string, yield func(entity.Item) error) error {
+	var (
+		yielding    sync.Mutex
+		hasReturned bool
+	)
+	defer func() {
+		yielding.Lock()
+		defer yielding.Unlock()
+		hasReturned = true
+	}()
+	untilReturn := func(item entity.Item) error { // a statement that was given up may still get rows
+		yielding.Lock()
+		defer yielding.Unlock()
+		if hasReturned {
+			return context.Cause(ctx)
+		}
+		return yield(item)
+	}
 	return harmless(s.use(ctx, func(conn *sql.Conn) error {
 		tx, err := conn.BeginTx(ctx, &sql.TxOptions{Isolation: sql.LevelRepeatableRead, ReadOnly: true})
 		if err != nil {
@@ -85,7 +93,7 @@ func (s *Store) Export(ctx context.Context, groups []string, yield func(entity.I
 			return err
 		}
 		for _, group := range groups {
-			e := export{tx: tx, group: group, yield: yield}
+			e := export{tx: tx, group: group, yield: untilReturn}
 			for _, part := range []func(context.Context) error{e.records, e.replies, e.inboxes} {
 				if err := part(ctx); err != nil {
 					return err
@@ -268,13 +276,17 @@ func (s *Store) Purge(ctx context.Context, owner entity.Owner, group string) err
 }
 
 // execFenced runs a statement that has the condition fenced. Its further arguments begin with $3.
-func (s *Store) execFenced(ctx context.Context, owner entity.Owner, statement string, args ...any) (rows int64, err error) {
-	err = s.use(ctx, func(conn *sql.Conn) error {
+func (s *Store) execFenced(ctx context.Context, owner entity.Owner, statement string, args ...any) (int64, error) {
+	var rows int64
+	err := s.use(ctx, func(conn *sql.Conn) error {
 		done, err := conn.ExecContext(ctx, statement, append([]any{owner.Unit, int64(owner.Epoch)}, args...)...)
 		if err == nil {
 			rows, err = done.RowsAffected()
 		}
 		return err
 	})
-	return rows, harmless(err)
+	if err != nil {
+		return 0, harmless(err)
+	}
+	return rows, nil
 }

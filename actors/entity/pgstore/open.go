@@ -49,23 +49,26 @@ func (s *Store) Open(ctx context.Context, owner entity.Owner) (name string, err 
 		s.opened.Delete(owner.Unit)
 		return "", fmt.Errorf("%w: the unit %s had opened it under the epoch %d, and it has the epoch %d", entity.ErrWentBack, owner.Unit, epoch, state.epoch.V)
 	}
+	var opened string
 	err = s.use(ctx, func(conn *sql.Conn) error {
 		return conn.QueryRowContext(ctx, `SELECT gendac_entity_open_v1($1, $2)
 			WHERE ($3::bigint = 0 OR EXISTS (SELECT FROM gendac_entity_unit WHERE unit = $4 AND epoch = $3::bigint FOR KEY SHARE)) AND `+durably,
-			owner.Unit, int64(owner.Epoch), tenant.Cluster, clusterRow).Scan(&name)
+			owner.Unit, int64(owner.Epoch), tenant.Cluster, clusterRow).Scan(&opened)
 	})
-	if err == nil {
-		s.opened.Store(owner.Unit, int64(owner.Epoch))
+	if err != nil {
+		return "", harmless(err)
 	}
-	return name, harmless(err)
+	s.opened.Store(owner.Unit, int64(owner.Epoch))
+	return opened, nil
 }
 
 func isMissing(err error) bool {
 	return sqlState(err) == undefinedTable || errors.Is(err, sql.ErrNoRows)
 }
 
-func (s *Store) look(ctx context.Context, owner entity.Owner) (state schemaState, err error) {
-	err = s.use(ctx, func(conn *sql.Conn) error {
+func (s *Store) look(ctx context.Context, owner entity.Owner) (schemaState, error) {
+	var state schemaState
+	err := s.use(ctx, func(conn *sql.Conn) error {
 		return conn.QueryRowContext(ctx, `SELECT name,
 				(SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = 'gendac_entity_store'::regclass),
 				(SELECT epoch FROM gendac_entity_unit WHERE unit = $1),
@@ -76,7 +79,10 @@ func (s *Store) look(ctx context.Context, owner entity.Owner) (state schemaState
 			FROM gendac_entity_store WHERE `+onPrimary,
 			clusterRow, owner.Unit).Scan(&state.name, &state.schema, &state.cluster, &state.isUsed, &state.epoch, &state.isCurrent)
 	})
-	return state, err
+	if err != nil {
+		return schemaState{}, err
+	}
+	return state, nil
 }
 
 // create makes the tables, unless the cluster has used them before: then they are being restored, or the connection goes elsewhere.

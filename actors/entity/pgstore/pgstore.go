@@ -72,9 +72,13 @@ func New(db *sql.DB) *Store {
 // forgetAtOnce bounds the replies that one statement erases.
 const forgetAtOnce = 1000
 
+// forgetWithin bounds one such statement. The context of Forget lasts minutes, for which a silent server would hold a connection.
+const forgetWithin = 5 * time.Second
+
 // Forget implements entity.Store.
 func (s *Store) Forget(ctx context.Context, owner entity.Owner, before time.Time) error {
 	for erased := int64(forgetAtOnce); erased == forgetAtOnce; {
+		ctx, cancel := context.WithTimeout(ctx, forgetWithin)
 		err := s.use(ctx, func(conn *sql.Conn) error {
 			done, err := conn.ExecContext(ctx, `DELETE FROM gendac_entity_reply WHERE ctid = ANY (ARRAY(
 				SELECT ctid FROM gendac_entity_reply WHERE grp = $1 AND at < $2 ORDER BY at LIMIT $3 FOR UPDATE SKIP LOCKED))`,
@@ -84,6 +88,7 @@ func (s *Store) Forget(ctx context.Context, owner entity.Owner, before time.Time
 			}
 			return err
 		})
+		cancel()
 		if err != nil {
 			return harmless(err)
 		}
@@ -101,20 +106,28 @@ func (s *Store) Redact(ctx context.Context, owner entity.Owner, key string, valu
 	}))
 }
 
-func (s *Store) query(ctx context.Context, scan func(*sql.Rows) error, query string, args ...any) error {
-	return harmless(s.use(ctx, func(conn *sql.Conn) error {
-		rows, err := conn.QueryContext(ctx, query, args...)
+// query returns what scan makes of each row.
+func query[T any](ctx context.Context, s *Store, scan func(*sql.Rows) (T, error), statement string, args ...any) ([]T, error) {
+	var page []T
+	err := s.use(ctx, func(conn *sql.Conn) error {
+		rows, err := conn.QueryContext(ctx, statement, args...)
 		if err != nil {
 			return err
 		}
 		defer func() { _ = rows.Close() }() // Err has its error
-		for rows.Next() {
-			if err := scan(rows); err != nil {
+		for page = nil; rows.Next(); {
+			found, err := scan(rows)
+			if err != nil {
 				return fmt.Errorf("a row cannot be read: %w", err)
 			}
+			page = append(page, found)
 		}
 		return rows.Err()
-	}))
+	})
+	if err != nil {
+		return nil, harmless(err)
+	}
+	return page, nil
 }
 
 // bytesOf is never nil, which would be NULL.

@@ -11,12 +11,16 @@ import (
 )
 
 // A pool of database/sql keeps a connection to a server that has gone silent or has become a standby, and gives a new connection only the
-// time of the request that has asked for it. This file makes up for both.
+// time of the request that has asked for it. Some drivers also ignore a deadline while their server is silent. This file makes up for all
+// three.
 
 const (
 	dialWithin    = 30 * time.Second
 	longDial      = 3 * time.Minute // outlasts the attempts of TCP at one host. One dial at a time gets so long
 	inspectWithin = time.Second     // for an idle connection to show that it reaches a primary
+
+	// driverGrace is how long a driver has to notice that its context has ended.
+	driverGrace = 250 * time.Millisecond
 
 	// onPrimary is a condition that fails with divisionByZero on a standby, whose reads would be stale.
 	onPrimary = `(SELECT 1 / (NOT pg_is_in_recovery())::int) = 1`
@@ -26,7 +30,7 @@ const (
 var errNotSent = errors.New("no connection")
 
 // use runs f on a connection. It runs f again if the server has rolled it back in favour of another transaction, and on another connection
-// if the server takes no writes.
+// if the server takes no writes. After an error f may still be running, so the caller must not touch what f writes.
 func (s *Store) use(ctx context.Context, f func(*sql.Conn) error) (err error) {
 	for range cap(s.slots) + s.db.Stats().OpenConnections + 1 {
 		if err = s.useOne(ctx, f); !isReadOnly(err) {
@@ -47,20 +51,60 @@ func (s *Store) useOne(ctx context.Context, f func(*sql.Conn) error) error {
 		s.inspectIdle()
 		return fmt.Errorf("%w: %w", errNotSent, err)
 	}
-	defer func() { s.giveBack(conn) }()
+	used := conn.Conn
+	conn.Conn, err = bounded(ctx, func() (*sql.Conn, error) { return runOn(ctx, used, f) })
+	if conn.Conn == nil {
+		s.inspectIdle()
+	}
+	s.giveBack(conn)
+	return err
+}
+
+// runOn runs f, and returns the connection unless it has discarded that.
+func runOn(ctx context.Context, conn *sql.Conn, f func(*sql.Conn) error) (*sql.Conn, error) {
 	for {
-		err := f(conn.Conn)
+		err := f(conn)
 		state := sqlState(err)
 		isBroken := err != nil && state == "" && !errors.Is(err, sql.ErrNoRows)
 		if isBroken || isReadOnly(err) {
-			discard(conn.Conn)
-			conn = heldConn{}
-			s.inspectIdle()
+			discard(conn)
+			return nil, err
 		}
 		if ctx.Err() != nil || (state != serializationFailure && state != deadlock) {
-			return err
+			return conn, err
 		}
 	}
+}
+
+// bounded returns the results of a call into the driver, or gives the call up soon after ctx has ended. If such a call still returns a
+// connection, that is discarded.
+func bounded(ctx context.Context, call func() (*sql.Conn, error)) (*sql.Conn, error) {
+	var (
+		conn *sql.Conn
+		err  error
+		done = make(chan struct{})
+	)
+	go func() {
+		defer close(done)
+		conn, err = call()
+	}()
+	select {
+	case <-done:
+		return conn, err
+	case <-ctx.Done():
+	}
+	select {
+	case <-done:
+		return conn, err
+	case <-time.After(driverGrace):
+	}
+	go func() {
+		<-done
+		if conn != nil {
+			discard(conn)
+		}
+	}()
+	return nil, fmt.Errorf("the server is silent: %w", context.Cause(ctx))
 }
 
 // giveBack frees a slot. It holds on to the connection, if there is one, unless others may be waiting for the pool.
@@ -105,7 +149,7 @@ func (s *Store) connect(ctx context.Context) (heldConn, error) {
 
 // fromPool has a slot, which goes with the connection.
 func (s *Store) fromPool(ctx context.Context) (heldConn, error) {
-	conn, err := s.db.Conn(ctx)
+	conn, err := bounded(ctx, func() (*sql.Conn, error) { return s.db.Conn(ctx) })
 	if err != nil {
 		s.giveBack(heldConn{})
 	}
@@ -151,7 +195,7 @@ func (s *Store) inspectIdle() {
 		var all sync.WaitGroup
 		conns := make([]*sql.Conn, idle) // all are held, or one would be inspected several times
 		for i := range conns {
-			all.Go(func() { conns[i] = s.inspect(ctx) })
+			all.Go(func() { conns[i], _ = bounded(ctx, func() (*sql.Conn, error) { return s.inspect(ctx), nil }) })
 		}
 		all.Wait()
 		for _, conn := range conns {

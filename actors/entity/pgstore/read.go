@@ -117,18 +117,13 @@ func readAll(ctx context.Context, conn *sql.Conn, reads []*read) error {
 }
 
 // readFormer is for the schema of release 0.4, where each read is a statement.
-func (s *Store) readFormer(ctx context.Context, r *read) (all []row, err error) {
-	query, args := r.formerQuery()
-	scan := func(rows *sql.Rows) error {
-		var found row
-		_, err := found.scan(rows)
-		all = append(all, found)
-		return err
+func (s *Store) readFormer(ctx context.Context, r *read) ([]row, error) {
+	statement, args := r.formerQuery()
+	scan := func(rows *sql.Rows) (found row, err error) {
+		_, err = found.scan(rows)
+		return found, err
 	}
-	if err := s.query(ctx, scan, query, append([]any{r.Group, r.Key}, args...)...); err != nil {
-		return nil, err
-	}
-	return all, nil
+	return query(ctx, s, scan, statement, append([]any{r.Group, r.Key}, args...)...)
 }
 
 // formerQuery returns a query whose first arguments are the group and the key, and its other arguments.
