@@ -101,6 +101,9 @@ linters:
       - path: ^(actors/grain|cluster/internal/grainmove)/ # they move grains out of that cluster
         text: protoactor-go/cluster
         linters: [depguard]
+      - path: (^|/)routers_test\.go$ # users' trees have routers; these files are not built with the race detector
+        text: protoactor-go/router
+        linters: [depguard]
       - text: "exported (const|var)|exported method Defaults\\." # explained beside the name, or by the interface
         linters: [revive]
 

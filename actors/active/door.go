@@ -124,7 +124,7 @@ func refuse(door *actor.PID, msg any) {
 // SendUserMessage implements actor.Process.
 func (d *door) SendUserMessage(me *actor.PID, envelope any) {
 	target, msg := d.target.Load(), actor.UnwrapEnvelopeMessage(envelope)
-	if target == nil {
+	if target == nil || isPoison(msg) {
 		refuse(me, msg)
 		return
 	}
@@ -137,6 +137,9 @@ func (d *door) SendUserMessage(me *actor.PID, envelope any) {
 
 // SendSystemMessage implements actor.Process. It lets callers watch the instance.
 func (d *door) SendSystemMessage(_ *actor.PID, msg any) {
+	if _, stops := msg.(*actor.Stop); stops {
+		return
+	}
 	if target := d.target.Load(); target != nil {
 		target.proc.SendSystemMessage(target.to, msg)
 	}
@@ -144,6 +147,12 @@ func (d *door) SendSystemMessage(_ *actor.PID, msg any) {
 
 // Stop implements actor.Process. Nobody stops an application through its door.
 func (d *door) Stop(*actor.PID) {}
+
+// isPoison reports whether a message would stop the actor of an application, which only its controller may do.
+func isPoison(msg any) bool {
+	_, is := msg.(*actor.PoisonPill)
+	return is
+}
 
 // A knock is a request that the door answers itself, to show that it is open. The instance does not see it.
 type knock struct{}

@@ -33,7 +33,7 @@ func (all *Routers) Close() {
 
 // Router returns the PID of a process on this member that passes on what it is sent to the active instance. It is for code that knows nothing
 // of this package: any Proto.Actor code can send to it, and process.Call calls through it. All calls of Router for one instance return the
-// same PID. It ends with the member.
+// same PID. It ends with the member: Stop and Poison do nothing to it or to the instance, and their futures time out.
 //
 // While nobody is active, or the chosen member has not begun to start, it keeps 1,024 messages, each for process.DefaultTimeout at most. What
 // does not arrive becomes a dead letter. A call that comes at the moment at which the role ends may fail with process.ErrNoProc: it was not
@@ -86,6 +86,10 @@ var _ actor.Process = (*router)(nil)
 
 // SendUserMessage implements actor.Process.
 func (r *router) SendUserMessage(me *actor.PID, envelope any) {
+	if isPoison(actor.UnwrapEnvelopeMessage(envelope)) { // the door of an older release would let it in
+		r.target.system.DeadLetter.SendUserMessage(me, envelope)
+		return
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.over && len(r.waiting) == 0 && r.pass(envelope) {

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +31,10 @@ type Relay interface {
 // makes a fresh one each time. A producer gives each activation a fresh state; a function of actor.PropsFromFunc keeps what it has closed over.
 //
 // The actor gets what is sent to the active instance, by its name or through a router, as it was sent, and answers with ctx.Respond. An
-// actor of package process gets calls as calls. From gives it the Context of its role.
+// actor of package process gets calls as calls. TakesCalls leads them to a descendant instead.
+//
+// The application is the actor's whole tree: all that is spawned through the context of one of its actors. From, StartOf, TakeHandover and
+// HandOver work in each. A router's pool counts as one actor.
 //
 // What comes after the role or the lease has ended does not reach the actor. It becomes a dead letter, and Stop logs how many there were. A
 // call is refused, so that it can go to the next activation. What the actor sends itself by timers of package process, and continuations of
@@ -39,14 +43,14 @@ type Relay interface {
 // A check of the specification asks whether the actor handles its messages in time.
 //
 // A panic of the actor is a failure of the instance, and so is a restart that its supervision orders. If the actor stops by itself, its work
-// is done: see Context.End. If it has not ended when most of the stop timeout is over, Stop fails and says so; until it ends, its name is
-// taken, and the instance cannot start here again.
+// is done: see Context.End. Stop succeeds only when every descendant has ended, also one that a supervisor has abandoned. When most of the
+// stop timeout is over, or the lease ends, all that are left are stopped at once. If one still does not end, Stop fails and names it. Until
+// the top actor ends, its name is taken, and the instance cannot start here again.
 func Props(name string, props *actor.Props) func() App {
 	return func() App { return &actorApp{name: name, props: props} }
 }
 
-// From returns the Context of the role in an actor that Props has spawned. It is nil in any other actor, so pass it to children
-// yourself.
+// From returns the Context of the role in an actor that Props has spawned, and in all its descendants. It is nil in any other actor.
 func From(c actor.Context) *Context {
 	if g := guardOf(c); g != nil {
 		return g.role
@@ -60,6 +64,8 @@ type actorApp struct {
 	name  string
 	props *actor.Props
 	now   atomic.Pointer[mailGuard] // before the actor that runs; nil: none does
+	// unended is the activation whose actors have outlasted a Stop or a failed Start. The next Stop waits for them again.
+	unended *mailGuard
 }
 
 var (
@@ -75,68 +81,79 @@ func (a *actorApp) Start(ctx *Context, s Start) error {
 	if s.Role != Active {
 		return nil
 	}
-	guard := &mailGuard{role: ctx}
+	guard := newGuard(ctx, s)
 	within, cancel := context.WithTimeout(ctx, startAtMost)
 	defer cancel()
-	pid, err := process.StartWait(within, ctx.System().Root, a.props.Clone(guard.options()...), guard.takeName(a.name))
-	guard.spawned(err)
+	_, err := process.StartWait(within, topSpawner{ctx.System().Root, guard}, a.props, guard.takeName(a.name))
 	if failure := guard.failure(); failure != nil {
 		err = failure
 	}
 	if errors.Is(err, actor.ErrNameExists) {
-		return fmt.Errorf("app: another actor has the name, perhaps that of an earlier activation, which has not ended yet: %w", err)
+		err = fmt.Errorf("app: another actor has the name, perhaps that of an earlier activation, which has not ended yet: %w", err)
 	}
 	if err != nil {
+		if left := guard.end(); left != nil {
+			a.unended = guard
+			return fmt.Errorf("%w; %w", err, left)
+		}
 		return err
 	}
-	guard.pid = pid
 	a.now.Store(guard)
 	ctx.Go(guard.watch)
 	return nil
 }
 
-// Stop ends the actor after what it has been sent so far, none of which reaches it.
+// Stop ends the tree after what the top actor has been sent so far, none of which reaches it.
 func (a *actorApp) Stop(ctx *Context) ([]byte, error) {
-	guard := a.now.Swap(nil)
+	guard := cmp.Or(a.now.Swap(nil), a.unended)
 	if guard == nil {
 		return nil, nil
 	}
-	pid, within := guard.pid, ctx.StopTimeout()*9/10
-	if within == 0 {
-		within = process.DefaultTimeout
-	}
-	patience, cancel := context.WithTimeout(context.Background(), within)
-	defer cancel()
-	_, err := process.AwaitEnd(patience, ctx.System(), pid, &actor.PoisonPill{})
-	if late := guard.late.Load(); late > 0 {
-		ctx.Logger().Warn("messages came after the role had ended", slog.String("actor", pid.GetId()), slog.Uint64("items", late))
+	err := guard.end()
+	if late := guard.late.Swap(0); late > 0 {
+		ctx.Logger().Warn("messages came after the role had ended", slog.String("actor", guard.top.Load().GetId()), slog.Uint64("items", late))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("app: actor %s has not ended within %v: it is busy with a message, or its children are", pid.GetId(), within)
+		a.unended = guard
+		return nil, err
+	}
+	a.unended = nil
+	if left := guard.handover.Load(); left != nil {
+		return left.state, nil
 	}
 	return nil, nil
 }
 
-// Health finds an actor that hangs in a message, or is too far behind with those that wait.
+// Health finds that the top actor, or the one that takes the calls, hangs in a message or is too far behind with those that wait.
 func (a *actorApp) Health(ctx context.Context) error {
-	if guard := a.now.Load(); guard != nil {
-		return process.Touch(ctx, guard.role.System(), guard.pid)
+	guard := a.now.Load()
+	if guard == nil {
+		return nil
 	}
-	return nil
+	if pid := guard.route.present(); pid != nil {
+		if err := process.Touch(ctx, guard.role.System(), pid); errors.Is(err, process.ErrTimeout) { // its end is for its supervisor to handle
+			return err
+		}
+	}
+	return process.Touch(ctx, guard.role.System(), guard.top.Load())
 }
 
-// Relay passes a message on to the actor.
+// Relay passes a message on to the actor that takes the calls.
 func (a *actorApp) Relay(ctx *Context, envelope *actor.MessageEnvelope) {
-	system := ctx.System()
-	front := actor.NewPID(system.Address(), active.ID(ctx.Instance(), ctx.Epoch()))
 	if guard := a.now.Load(); guard != nil {
-		if proc, runs := system.ProcessRegistry.GetLocal(guard.pid.GetId()); runs {
-			if call, is := envelope.Message.(*process.Request); is {
-				envelope = &actor.MessageEnvelope{Header: envelope.Header, Message: call.Delegate(guard.pid, front), Sender: envelope.Sender}
-			}
-			proc.SendUserMessage(guard.pid, envelope)
+		if guard.route.send(envelope) {
+			return
+		}
+		top := guard.top.Load()
+		if proc, runs := ctx.System().ProcessRegistry.GetLocal(top.GetId()); runs {
+			proc.SendUserMessage(top, delegate(envelope, top, guard.route.front))
 			return
 		}
 	}
-	refuse(system, front, envelope)
+	refuse(ctx.System(), frontOf(ctx), envelope)
+}
+
+// frontOf returns the PID by which callers know an activation.
+func frontOf(role *Context) *actor.PID {
+	return actor.NewPID(role.System().Address(), active.ID(role.Instance(), role.Epoch()))
 }

@@ -11,68 +11,86 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// A mailGuard stands before an actor of Props for one role.
+// A mailGuard is one activation of an application of Props. It stands before the top actor, and every descendant has it in its context.
 type mailGuard struct {
 	role   *Context
-	name   actorName             // that it has asked for
-	pid    *actor.PID            // of the actor, once it has started
-	broken atomic.Pointer[error] // why the actor has failed
-	late   atomic.Uint64         // messages after the role
+	start  Start
+	tree   *tree
+	route  callRoute
+	name   actorName                 // that it has asked for
+	top    atomic.Pointer[actor.PID] // nil until the top actor is spawned
+	broken atomic.Pointer[error]     // why the top actor has failed
+	late   atomic.Uint64             // messages after the role
+
+	topEnded      atomic.Bool // the top actor has ended, so its name may be another's by now
+	handoverTaken atomic.Bool
+	handover      atomic.Pointer[handover] // for the successor
 }
 
-var guardID = ctxext.NextContextExtensionID()
+// callMarkID is the lower one, so a context that has a guard has room for a mark.
+var callMarkID, guardID = ctxext.NextContextExtensionID(), ctxext.NextContextExtensionID()
+
+func newGuard(role *Context, s Start) *mailGuard {
+	system := role.System()
+	return &mailGuard{
+		role: role, start: s, tree: newTree(system),
+		route: callRoute{system: system, front: frontOf(role), queued: map[*process.Request]*callee{}},
+	}
+}
 
 // ExtensionID implements ctxext.ContextExtension.
 func (*mailGuard) ExtensionID() ctxext.ContextExtensionID { return guardID }
 
 // guardOf is nil for an actor without one: protoactor panics if it has no room for one either.
-func guardOf(c actor.Context) (g *mailGuard) {
+func guardOf(c actor.ReceiverContext) (g *mailGuard) {
 	defer func() { _ = recover() }()
 	g, _ = c.Get(guardID).(*mailGuard)
 	return g
 }
 
-func (g *mailGuard) options() []actor.PropsOption {
-	return []actor.PropsOption{
-		actor.WithOnInit(func(c actor.Context) { c.Set(g) }),
-		actor.WithReceiverMiddleware(func(next actor.ReceiverFunc) actor.ReceiverFunc {
-			return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) { g.receive(next, c, envelope) }
-		}),
-	}
+// guardTop is the middleware of the top actor, or of each worker if that is a pool.
+func (g *mailGuard) guardTop(next actor.ReceiverFunc) actor.ReceiverFunc {
+	return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) { g.receive(next, c, envelope) }
 }
 
 func (g *mailGuard) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-	ours := process.KnowsCalls(c.Actor())
-	switch msg := envelope.Message.(type) {
+	switch envelope.Message.(type) {
 	case *actor.Restarting:
-		g.fail(c, errors.New("app: the actor's supervision would have restarted it, because of a panic or of a failure below it"))
+		g.fail(c.Self().GetId(), errors.New("app: the actor's supervision would have restarted it, because of a panic or of a failure below it"))
 	case *actor.Started:
 		if g.failure() != nil {
 			return // this is the restart, and a stop follows
 		}
 	case *actor.Stopped:
-		g.releaseName()
-	case actor.SystemMessage, actor.AutoReceiveMessage, actor.AutoRespond:
-	case *process.Request:
-		if !g.admits(c, envelope) {
-			return
-		}
-		if !ours {
-			envelope = &actor.MessageEnvelope{Header: envelope.Header, Message: msg.Body, Sender: envelope.Sender}
-		}
-	default:
-		if !process.IsInternal(msg) && !g.admits(c, envelope) {
-			return
+		if c.Self().GetId() == g.name.id {
+			g.releaseName()
 		}
 	}
-	if !ours { // others see to their panics themselves
+	envelope, admitted := g.screen(c, envelope)
+	if !admitted {
+		return
+	}
+	if !process.KnowsCalls(c.Actor()) { // others see to their panics themselves
 		defer func() {
 			if v := recover(); v != nil {
-				g.fail(c, &process.PanicError{Value: v, Stack: process.TakeStack()})
+				g.fail(c.Self().GetId(), &process.PanicError{Value: v, Stack: process.TakeStack()})
 			}
 		}()
 	}
 	next(c, envelope)
+}
+
+// screen returns a message as the actor is to get it, or false if it has refused the message.
+func (g *mailGuard) screen(c actor.ReceiverContext, envelope *actor.MessageEnvelope) (*actor.MessageEnvelope, bool) {
+	switch msg := envelope.Message.(type) {
+	case actor.SystemMessage, actor.AutoReceiveMessage, actor.AutoRespond:
+		return envelope, true
+	case *process.Request:
+		if !process.KnowsCalls(c.Actor()) {
+			return &actor.MessageEnvelope{Header: envelope.Header, Message: msg.Body, Sender: envelope.Sender}, g.admits(c, envelope)
+		}
+	}
+	return envelope, process.IsInternal(envelope.Message) || g.admits(c, envelope)
 }
 
 // admits says whether the actor may have a message, and refuses it if not.
@@ -94,15 +112,17 @@ func refuse(system *actor.ActorSystem, who *actor.PID, envelope *actor.MessageEn
 	system.DeadLetter.SendUserMessage(who, envelope)
 }
 
-// fail ends the actor. The first reason counts.
-func (g *mailGuard) fail(c actor.ReceiverContext, reason error) {
+// fail ends the top actor, because it or one of its workers has failed. The first reason counts.
+func (g *mailGuard) fail(id string, reason error) {
 	if !g.broken.CompareAndSwap(nil, &reason) {
 		return
 	}
 	if failure := (*process.PanicError)(nil); errors.As(reason, &failure) {
-		g.role.Logger().Error("panic in the application", slog.String("actor", c.Self().GetId()), slog.Any("panic", failure.Value), slog.String("stack", failure.Stack.String()))
+		g.role.Logger().Error("panic in the application", slog.String("actor", id), slog.Any("panic", failure.Value), slog.String("stack", failure.Stack.String()))
 	}
-	c.ActorSystem().Root.Stop(c.Self())
+	if top := g.top.Load(); top != nil { // otherwise topSpawner finds the failure
+		g.role.System().Root.Stop(top)
+	}
 }
 
 func (g *mailGuard) failure() error {
@@ -114,7 +134,10 @@ func (g *mailGuard) failure() error {
 
 // watch returns why the actor has ended while the role was held.
 func (g *mailGuard) watch() error {
-	reason, err := process.AwaitEnd(g.role, g.role.System(), g.pid, nil)
+	reason, err := process.AwaitEnd(g.role, g.role.System(), g.top.Load(), nil)
+	if err == nil {
+		g.topEnded.Store(true)
+	}
 	failure := g.failure()
 	switch {
 	case err != nil: // the role has ended, and Stop sees to the actor

@@ -1,7 +1,6 @@
 package app
 
 import (
-	"errors"
 	"strings"
 	"sync"
 
@@ -36,13 +35,6 @@ func (g *mailGuard) takeName(name string) string {
 		return qualified
 	}
 	return name
-}
-
-// spawned releases the name if no actor has got it.
-func (g *mailGuard) spawned(err error) {
-	if errors.Is(err, actor.ErrNameExists) {
-		g.releaseName()
-	}
 }
 
 func (g *mailGuard) releaseName() { nameHolders.CompareAndDelete(g.name, g) }

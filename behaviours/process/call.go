@@ -23,6 +23,14 @@ type Request struct {
 // IgnoreDeadLetterLogging keeps protoactor quiet: the caller learns of it anyway.
 func (*Request) IgnoreDeadLetterLogging() {}
 
+// Hash returns the key of the body, or "" if that has no such method. It lets a call pass a consistent-hash router of protoactor.
+func (r *Request) Hash() string {
+	if keyed, is := r.Body.(interface{ Hash() string }); is {
+		return keyed.Hash()
+	}
+	return ""
+}
+
 // A From names the caller for Respond, for one answer. The zero value names nobody.
 type From struct {
 	caller caller
@@ -138,6 +146,9 @@ func callError(to *actor.PID, req any, err error) error {
 
 // goneError is the error of a call whose target has ended, as protoactor reports it.
 func (p *plane) goneError(who *actor.PID, proc actor.Process, gone *actor.Terminated) error {
+	if router, is := proc.(*pool); is {
+		return &ExitError{Who: who, Reason: router.reason(), Taken: true}
+	}
 	if reason, ours := p.endingOf(proc); ours {
 		return &ExitError{Who: who, Reason: reason}
 	}

@@ -3,6 +3,7 @@ package process
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
@@ -67,8 +68,14 @@ type delegated struct {
 	to, inPlaceOf *actor.PID
 }
 
+// standsFor reports whether who is the delegate, or a worker of a delegate that is a router.
+func (d *delegated) standsFor(who *actor.PID) bool {
+	worker, routed := strings.CutPrefix(who.GetId(), d.to.GetId()+headSuffix+"/$")
+	return who.GetId() == d.to.GetId() || (routed && !strings.Contains(worker, "/"))
+}
+
 func (d *delegated) deliver(seq uint64, out outcome) bool {
-	if exit := (*ExitError)(nil); errors.As(out.err, &exit) && exit.Who.GetId() == d.to.GetId() {
+	if exit := (*ExitError)(nil); errors.As(out.err, &exit) && d.standsFor(exit.Who) {
 		out.err = &ExitError{Who: d.inPlaceOf, Taken: exit.Taken, Reason: exit.Reason}
 	}
 	return d.caller.deliver(seq, out)

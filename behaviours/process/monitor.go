@@ -7,6 +7,8 @@ import (
 	"strconv"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 // A Down tells a watcher that the actor it monitors has ended.
@@ -49,14 +51,23 @@ func SpawnMonitor(ctx actor.Context, props *actor.Props, name string) (*actor.PI
 	}
 	var pt *point
 	var isNew bool
-	early := actor.WithOnInit(func(child actor.Context) { pt, isNew = p.add(w, child.Self()) })
-	pid, err := ctx.SpawnNamed(props.Clone(early), name)
+	var made spawnRecord
+	early := actor.WithOnInit(func(child actor.Context) {
+		if made.note(child) {
+			pt, isNew = p.add(w, child.Self())
+		}
+	})
+	pid, err := ctx.SpawnNamed(props.Clone(early, hostapi.DeferProducerPanic), name)
 	switch {
 	case err != nil:
 		Demonitor(ctx, w.ref)
 		return nil, Ref{}, fmt.Errorf("process: spawn of %q: %w", name, err)
-	case pt == nil: // a spawn function of the user's
+	case pt == nil: // a router, or a spawn function of the user's
+		router := made.router(p.system, pid)
 		p.monitor(w, pid)
+		if router != nil {
+			router.attach(pid, ctx.Self())
+		}
 	case isNew: // not before: the child's mailbox was not connected yet
 		pt.watch()
 	}

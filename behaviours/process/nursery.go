@@ -14,19 +14,21 @@ import (
 type Nursery struct {
 	props *actor.Props
 	begun func()
-	pid   *actor.PID
+	made  spawnRecord
 	born  *life
 }
 
 // NewNursery prepares props for many spawns.
 func NewNursery(props *actor.Props) *Nursery {
 	n := &Nursery{}
-	n.props = props.Clone(actor.WithOnInit(n.receive))
+	n.props = props.Clone(actor.WithOnInit(n.receive), hostapi.DeferProducerPanic)
 	return n
 }
 
 func (n *Nursery) receive(child actor.Context) {
-	n.pid = child.Self()
+	if !n.made.note(child) {
+		return
+	}
 	if a, ours := child.Actor().(alive); ours {
 		n.born = a.lifeOf()
 		n.born.begun, n.born.nursed = n.begun, true
@@ -36,12 +38,14 @@ func (n *Nursery) receive(child actor.Context) {
 // Spawn spawns a child of the calling actor; an empty name means a fresh one. begun is called once, in the child's turn,
 // when the child has started (see Machine.Ready); it must not block. It is not called if the child ends before, nor for a
 // plain actor. If the producer panics, Spawn returns an error.
+//
+// A router of protoactor is one child with its workers: it answers a Touch when all have, and a panic of one ends all.
 func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, err error) {
 	if name == "" {
 		name = hostapi.NextID(ctx.ActorSystem())
 	}
 	defer func() {
-		n.begun, n.pid, n.born = nil, nil, nil
+		n.begun, n.made, n.born = nil, spawnRecord{}, nil
 		if v := recover(); v != nil {
 			err = fmt.Errorf("process: spawn of %q: %w", name, reasonOf(v))
 		}
@@ -51,8 +55,12 @@ func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, 
 	if err != nil {
 		return Child{}, fmt.Errorf("process: spawn of %q: %w", name, err)
 	}
-	if n.pid != nil {
-		pid = n.pid
+	if router := n.made.router(ctx.ActorSystem(), pid); router != nil {
+		router.attach(pid, ctx.Self())
+		return Child{PID: pid, pool: router}, nil
+	}
+	if n.made.self != nil {
+		pid = n.made.self
 	}
 	return Child{PID: pid, life: n.born}, nil
 }
@@ -61,14 +69,19 @@ func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, 
 type Child struct {
 	PID  *actor.PID // the very pointer that its *actor.Terminated has; an earlier actor of that name has another
 	life *life      // nil for a plain actor
+	pool *pool      // nil unless the child is a router
 }
 
 // Plain returns true if the child was not made with Props: then its start and the reason of its end are not known.
 func (c Child) Plain() bool { return c.life == nil }
 
 // Ended returns why the child ended, and whether it had started, that is, whether begun was called. Call it only after
-// the parent has received *actor.Terminated for the child. For a plain actor it returns ErrUnknown and false.
+// the parent has received *actor.Terminated for the child. For a plain actor it returns ErrUnknown and false; for a router whose
+// worker has panicked, that panic and false.
 func (c Child) Ended() (reason error, started bool) {
+	if c.pool != nil {
+		return c.pool.reason(), false
+	}
 	if c.Plain() {
 		return ErrUnknown, false
 	}

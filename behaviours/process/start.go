@@ -13,7 +13,7 @@ import (
 // StartWait spawns an actor under parent and waits until it has started: for an actor made with Props, until it is Ready,
 // or has said so with Started. An empty name means a fresh one. If the actor ends first, the error wraps its reason. If
 // ctx ends first (or DefaultTimeout, when ctx has no deadline), StartWait stops the actor and returns the error that Call
-// would.
+// would. A router of protoactor starts, fails and stops with its workers, as in Nursery.Spawn.
 //
 // Do not call it within Receive: if the child panics, its parent must be able to handle that.
 func StartWait(ctx context.Context, parent actor.SpawnerContext, props *actor.Props, name string) (*actor.PID, error) {
@@ -28,16 +28,25 @@ func StartWait(ctx context.Context, parent actor.SpawnerContext, props *actor.Pr
 	s := p.slots.get()
 	defer p.slots.put(s)
 	m := s.open(p.seq.Add(1), nil, nil)
+	var made spawnRecord
 	early := actor.WithOnInit(func(child actor.Context) {
+		if !made.note(child) {
+			return
+		}
 		m.proc, _ = system.ProcessRegistry.Get(child.Self()) // it may be gone by the time there is a PID
 		if a, ours := child.Actor().(alive); ours {
 			a.lifeOf().begun = func() { Respond(m.request.From, nil, nil) }
 		}
 	})
-	pid, err := parent.SpawnNamed(props.Clone(early), name)
+	pid, err := parent.SpawnNamed(props.Clone(early, hostapi.DeferProducerPanic), name)
 	if err != nil {
 		_, _ = s.giveUp(m.request.From.seq, err)
 		return nil, fmt.Errorf("process: start of %q: %w", name, err)
+	}
+	router := made.router(system, pid)
+	if router != nil {
+		m.proc = router
+		router.attach(pid, parent.Self())
 	}
 	if m.proc == nil { // a spawn function of the user's
 		m.proc, _ = system.ProcessRegistry.Get(pid)

@@ -1,0 +1,214 @@
+package app
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/ctxext"
+
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// TakesCalls marks the descendant that gets what is sent to an application of Props, in place of the top actor. It may be a pool, at any
+// depth. The mark counts from the descendant's first spawn; of several, the latest spawn counts. Outside an application it has no effect.
+//
+//	supervisor.Child{ID: "front", Props: app.TakesCalls(frontProps)}
+//
+// Like the top actor, the descendant gets no message after the role has ended. While it restarts, up to 1,024 messages wait for it, for
+// process.DefaultTimeout at most. A call that is in its mailbox when it ends is refused, so that active.Call repeats it.
+func TakesCalls(props *actor.Props) *actor.Props {
+	return props.Clone(actor.WithOnInit(func(c actor.Context) { c.Set(callMark{}) }), actor.WithReceiverMiddleware(guardCallee))
+}
+
+// A callMark is in the context of an actor of TakesCalls.
+type callMark struct{}
+
+// ExtensionID implements ctxext.ContextExtension.
+func (callMark) ExtensionID() ctxext.ContextExtensionID { return callMarkID }
+
+// guardCallee is the middleware of TakesCalls. It leaves a panic to the actor's supervisor.
+func guardCallee(next actor.ReceiverFunc) actor.ReceiverFunc {
+	return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+		g := guardOf(c)
+		if g == nil {
+			next(c, envelope)
+			return
+		}
+		if call, is := envelope.Message.(*process.Request); is {
+			g.route.taken(call)
+			if !process.KnowsCalls(c.Actor()) {
+				defer failCallOnPanic(call, c.Self())
+			}
+		}
+		if envelope, admitted := g.screen(c, envelope); admitted {
+			next(c, envelope)
+		}
+	}
+}
+
+// failCallOnPanic is deferred. It tells the caller of a plain actor that panics, who would otherwise wait for its timeout.
+func failCallOnPanic(call *process.Request, who *actor.PID) {
+	if v := recover(); v != nil {
+		process.Respond(call.From, nil, &process.ExitError{Who: who, Reason: &process.PanicError{Value: v}, Taken: true})
+		panic(v)
+	}
+}
+
+// maxHeld is how many messages wait for the next incarnation of a callee.
+const maxHeld = 1024
+
+// A callee is one spawn of the Props of TakesCalls. Its fields are guarded by the callRoute.
+type callee struct {
+	pid    *actor.PID
+	proc   actor.Process
+	living int  // actors; a pool has several
+	plain  bool // its mailbox drops queued calls at its end without an answer
+}
+
+// A callRoute leads the messages of an activation to its present callee.
+type callRoute struct {
+	system *actor.ActorSystem
+	front  *actor.PID // the PID by which callers know the activation
+
+	mu       sync.Mutex
+	callee   *callee // nil until one is spawned
+	held     []*actor.MessageEnvelope
+	expiry   *time.Timer                  // refuses what is held
+	flushing bool                         // a goroutine is delivering what is held
+	queued   map[*process.Request]*callee // calls in the mailbox of a plain callee
+}
+
+// join counts an actor of the callee that is about to start. Call the result when that actor has ended.
+func (r *callRoute) join(to *callee, a actor.Actor) (ended func()) {
+	_, answerer := a.(process.Answerer)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	to.living++
+	to.plain = answerer || !process.KnowsCalls(a)
+	return func() {
+		for _, call := range r.leave(to) {
+			process.Respond(call.From, nil, &process.ExitError{Who: r.front, Reason: process.ErrNoProc})
+		}
+	}
+}
+
+// leave returns the calls that the callee has never looked at, once its last actor has ended.
+func (r *callRoute) leave(from *callee) (unseen []*process.Request) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	from.living--
+	if from.living > 0 {
+		return nil
+	}
+	for call, to := range r.queued {
+		if to == from {
+			unseen = append(unseen, call)
+			delete(r.queued, call)
+		}
+	}
+	return unseen
+}
+
+func (r *callRoute) taken(call *process.Request) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.queued, call)
+}
+
+// leadTo makes the callee whose spawn has returned pid the present one.
+func (r *callRoute) leadTo(to *callee, pid *actor.PID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	to.pid = pid
+	if proc, runs := r.system.ProcessRegistry.GetLocal(pid.GetId()); runs {
+		to.proc = proc
+	}
+	r.callee = to
+	r.flush()
+}
+
+// present returns the PID of the callee, or nil if none runs.
+func (r *callRoute) present() *actor.PID {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.callee.runs() {
+		return nil
+	}
+	return r.callee.pid
+}
+
+func (c *callee) runs() bool { return c != nil && c.proc != nil && c.living > 0 }
+
+// send delivers, holds or refuses a message. It returns false if the tree has never had a callee.
+func (r *callRoute) send(envelope *actor.MessageEnvelope) bool {
+	r.mu.Lock()
+	if len(r.held) == maxHeld {
+		r.mu.Unlock()
+		refuse(r.system, r.front, envelope)
+		return true
+	}
+	defer r.mu.Unlock()
+	if r.callee == nil {
+		return false
+	}
+	r.held = append(r.held, envelope)
+	r.flush()
+	return true
+}
+
+// flush delivers what is held, in order. It is called with mu held, and releases it around each send, which may run the callee.
+func (r *callRoute) flush() {
+	if r.flushing {
+		return
+	}
+	r.flushing = true
+	for len(r.held) > 0 && r.callee.runs() {
+		to := r.callee
+		envelope := delegate(r.held[0], to.pid, r.front)
+		r.held = slices.Delete(r.held, 0, 1)
+		if call, is := envelope.Message.(*process.Request); is && to.plain {
+			r.queued[call] = to
+		}
+		r.sendUnlocked(to, envelope)
+	}
+	r.flushing = false
+	if len(r.held) == 0 {
+		r.disarm()
+	} else if r.expiry == nil {
+		r.expiry = time.AfterFunc(process.DefaultTimeout, r.refuseHeld)
+	}
+}
+
+func (r *callRoute) sendUnlocked(to *callee, envelope *actor.MessageEnvelope) {
+	r.mu.Unlock()
+	defer r.mu.Lock()
+	to.proc.SendUserMessage(to.pid, envelope)
+}
+
+func (r *callRoute) disarm() {
+	if r.expiry != nil {
+		r.expiry.Stop()
+		r.expiry = nil
+	}
+}
+
+func (r *callRoute) refuseHeld() {
+	r.mu.Lock()
+	held := r.held
+	r.held = nil
+	r.disarm()
+	r.mu.Unlock()
+	for _, envelope := range held {
+		refuse(r.system, r.front, envelope)
+	}
+}
+
+// delegate returns the envelope for an actor that handles it in place of front.
+func delegate(envelope *actor.MessageEnvelope, to, front *actor.PID) *actor.MessageEnvelope {
+	if call, is := envelope.Message.(*process.Request); is {
+		return &actor.MessageEnvelope{Header: envelope.Header, Message: call.Delegate(to, front), Sender: envelope.Sender}
+	}
+	return envelope
+}

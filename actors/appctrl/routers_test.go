@@ -1,0 +1,115 @@
+//go:build !race
+
+package appctrl_test
+
+import (
+	"maps"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/actor/middleware/propagator"
+	"github.com/asynkron/protoactor-go/router"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/appctrl"
+)
+
+// TestEveryPropsStartsFailsAndStopsAsOne, at the top of an application and below each kind of parent.
+func TestEveryPropsStartsFailsAndStopsAsOne(t *testing.T) {
+	single := func(with actor.PropsOption) func(int, ...actor.PropsOption) *actor.Props {
+		return func(_ int, opts ...actor.PropsOption) *actor.Props {
+			return actor.PropsFromFunc(nil, with).Configure(opts...)
+		}
+	}
+	places := maps.Clone(parents)
+	places["top"] = nil
+	for place, parent := range places {
+		for name, c := range map[string]struct {
+			size  int64
+			props func(int, ...actor.PropsOption) *actor.Props
+		}{
+			"round robin":     {4, router.NewRoundRobinPool},
+			"random":          {4, router.NewRandomPool},
+			"broadcast":       {4, router.NewBroadcastPool},
+			"consistent hash": {4, router.NewConsistentHashPool},
+			"spawn function":  {1, single(actor.WithSpawnFunc(actor.DefaultSpawner))},
+			"propagator":      {1, single(actor.WithSpawnMiddleware(propagator.New().WithItselfForwarded().SpawnMiddleware))},
+			"synchronous":     {1, single(actor.WithDispatcher(actor.NewSynchronizedDispatcher(10)))},
+			"guardian":        {1, single(actor.WithGuardian(actor.DefaultSupervisorStrategy()))},
+		} {
+			if name == "guardian" && parent != nil {
+				continue // protoactor refuses a child with a guardian
+			}
+			t.Run(place+"/"+name, func(t *testing.T) {
+				var w workers
+				props := c.props(int(c.size), actor.WithFunc(w.Receive))
+				if parent != nil {
+					props = parent(app.TakesCalls(props))
+				}
+				onTree(t, props, func(t *testing.T, s *stage) {
+					for epoch := uint64(2); epoch <= 3; epoch++ {
+						w.started.Store(0)
+						s.tell(s.active(epoch))
+						s.answers(t, epoch)
+						if err := s.target(epoch).Send(job("panic")); err != nil {
+							t.Fatal(err)
+						}
+						time.Sleep(time.Second)
+						s.answers(t, epoch)
+						restartedAll := w.started.Load() == 2*c.size
+						if w.living.Load() != c.size || (place != "plain" && !restartedAll) {
+							t.Errorf("after a panic %d live, of %d started", w.living.Load(), w.started.Load())
+						}
+						s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: epoch})
+						if n := w.living.Load(); n != 0 {
+							t.Errorf("%d live after the stop:\n%s", n, s.reported())
+						}
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestAGroupRouterEndsAndLeavesItsRoutees(t *testing.T) {
+	places := maps.Clone(parents)
+	places["top"] = func(props *actor.Props) *actor.Props { return props }
+	on(t, &play{}, func(t *testing.T, s *stage) {
+		var w workers
+		routee := s.system.Root.Spawn(w.props())
+		for place, parent := range places {
+			for i, group := range []func(...*actor.PID) *actor.Props{router.NewRoundRobinGroup, router.NewRandomGroup, router.NewBroadcastGroup, router.NewConsistentHashGroup} {
+				_, stop, err := s.startTree(parent(group(routee)), app.Start{}, 0) // under the names of the one before
+				if err == nil {
+					_, err = stop()
+				}
+				if err != nil || w.living.Load() != 1 {
+					t.Errorf("%s, group %d: %d routees live, %v", place, i, w.living.Load(), err)
+				}
+			}
+		}
+	})
+}
+
+func TestAPoolWhoseWorkerCannotStartFailsTheStart(t *testing.T) {
+	on(t, &play{}, func(t *testing.T, s *stage) {
+		for name, worker := range map[string]actor.PropsOption{
+			"producer": actor.WithProducer(func() actor.Actor { panic("no database") }),
+			"started": actor.WithFunc(func(ctx actor.Context) {
+				if _, is := ctx.Message().(*actor.Started); is {
+					time.Sleep(time.Second)
+					panic("no database")
+				}
+			}),
+		} {
+			pool := router.NewRoundRobinPool(4, worker)
+			for _, props := range []*actor.Props{pool, supervised(pool)} {
+				if _, _, err := s.startTree(props, app.Start{}, 0); err == nil || !strings.Contains(err.Error(), "no database") {
+					t.Errorf("%s: %v", name, err)
+				}
+			}
+		}
+	})
+}
