@@ -80,7 +80,7 @@ func propsOf(cfg *Config) *actor.Props {
 	return process.Props(func(actor.Context) process.Machine[state, input, effect] {
 		h := &shell{cfg: cfg, leave: func() {}, disarm: func() {}}
 		return process.Machine[state, input, effect]{Step: h.step, Lift: h.lift, Perform: h.perform, Stop: h.stop, Terminate: h.terminate}
-	})
+	}, process.WithLargeStack()) // a step passes the state by value, through frames of more than 8 KB in all
 }
 
 // start is the state of the controller before its first step.
