@@ -131,7 +131,7 @@ func (a *actorApp) Health(ctx context.Context) error {
 		return nil
 	}
 	if pid := guard.route.present(); pid != nil {
-		if err := process.Touch(ctx, guard.role.System(), pid); errors.Is(err, process.ErrTimeout) { // its end is for its supervisor to handle
+		if err := process.Touch(ctx, guard.role.System(), pid); errors.Is(err, process.ErrTimeout) { // the child's end is its supervisor's business
 			return err
 		}
 	}

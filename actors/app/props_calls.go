@@ -64,7 +64,7 @@ type callee struct {
 	pid    *actor.PID
 	proc   actor.Process
 	living int  // actors; a pool has several
-	plain  bool // its mailbox drops queued calls at its end without an answer
+	plain  bool // the callee's mailbox drops queued calls at its end without an answer
 }
 
 // A callRoute leads the messages of an activation to its present callee.

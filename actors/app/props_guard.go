@@ -17,14 +17,14 @@ type mailGuard struct {
 	start  Start
 	tree   *tree
 	route  callRoute
-	name   actorName                 // that it has asked for
+	name   actorName                 // the name that takeName has asked for
 	top    atomic.Pointer[actor.PID] // nil until the top actor is spawned
 	broken atomic.Pointer[error]     // why the top actor has failed
 	late   atomic.Uint64             // messages after the role
 
 	topEnded      atomic.Bool // the top actor has ended, so its name may be another's by now
 	handoverTaken atomic.Bool
-	handover      atomic.Pointer[handover] // for the successor
+	handover      atomic.Pointer[handover] // the latest call of HandOver
 }
 
 // callMarkID is the lower one, so a context that has a guard has room for a mark.

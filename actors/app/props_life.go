@@ -64,7 +64,7 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 	s := &spawning{guard: t.guard}
 	defer func() {
 		t.guard.tree.spawned(s.made)
-		if v := recover(); v != nil { // of the producer
+		if v := recover(); v != nil { // the producer has panicked
 			err = &process.PanicError{Value: v, Stack: process.TakeStack()}
 			t.guard.fail(name, err)
 		}

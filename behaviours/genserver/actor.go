@@ -143,8 +143,21 @@ func (h *host) handle(ev *event) bool {
 	case casted:
 		return h.conclude(From{}, h.server.HandleCast(h.ctx, ev.msg))
 	default:
-		return h.conclude(From{}, h.server.HandleInfo(h.ctx, ev.msg))
+		return h.info(ev.msg)
 	}
+}
+
+// info handles a message that is neither call nor cast. If it comes from a protoactor Request, a reply goes to its sender.
+func (h *host) info(msg any) bool {
+	r := h.server.HandleInfo(h.ctx, msg)
+	if !r.replies && !r.asCall {
+		return h.conclude(From{}, r)
+	}
+	from := process.Requester(h.ctx)
+	if r.asCall {
+		r = h.server.HandleCall(h.ctx, from, msg)
+	}
+	return h.conclude(from, r)
 }
 
 func (h *host) init() bool {

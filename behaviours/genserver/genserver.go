@@ -41,7 +41,7 @@ type Server interface {
 	// message has failed.
 	HandleCast(ctx *Context, msg any) Return
 	// HandleInfo takes any other message: timers of process.After, *process.Down, Timeout, *actor.Terminated and so on. A
-	// reply in its Return is ignored.
+	// reply in its Return goes to the sender of a protoactor Request, and is ignored otherwise.
 	HandleInfo(ctx *Context, msg any) Return
 	// Terminate runs last if Init succeeded, also after a panic in another callback. Sending still works, Exit, After and
 	// Monitor do nothing.
@@ -103,6 +103,7 @@ func AnswerError(from From, err error) bool { return process.Respond(from, nil, 
 // A Return tells the server what to do after a callback. The zero value is NoReply.
 type Return struct {
 	replies bool
+	asCall  bool // HandleInfo leaves the message to HandleCall
 	reply   any
 	err     error
 	stop    error
@@ -152,8 +153,13 @@ func (Defaults) HandleCast(ctx *Context, msg any) Return {
 	return ReplyError(fmt.Errorf("%w: the server has no HandleCast for %T", process.ErrUnsupported, msg))
 }
 
-// HandleInfo logs.
-func (Defaults) HandleInfo(ctx *Context, msg any) Return { return unexpected(ctx, "info", msg) }
+// HandleInfo passes the message of a protoactor Request on to the server's HandleCall, and logs any other.
+func (Defaults) HandleInfo(ctx *Context, msg any) Return {
+	if _, answered := msg.(actor.AutoRespond); ctx.Sender() != nil && !answered {
+		return Return{asCall: true}
+	}
+	return unexpected(ctx, "info", msg)
+}
 
 // Terminate does nothing.
 func (Defaults) Terminate(*Context, error) {}

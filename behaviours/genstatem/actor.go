@@ -108,7 +108,7 @@ func (h *host[S, D]) lift(ctx actor.Context) (*input[S], bool) {
 		delete(h.timers, msg.timer)
 		in.kind, in.fired = ranOut, msg
 	default:
-		in.kind, in.event = arrived, Event{Kind: InfoEvent, Content: msg}
+		in.kind, in.event = arrived, Event{Kind: InfoEvent, From: process.Requester(ctx), Content: msg}
 	}
 	return in, true
 }

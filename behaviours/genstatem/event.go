@@ -51,7 +51,7 @@ func (k Kind) String() string {
 // An Event is what a state function handles.
 type Event struct {
 	Kind    Kind
-	From    From   // of a call, else nobody
+	From    From   // the caller of a call, or the sender of an info that is a protoactor Request; else nobody
 	Name    string // of a named timeout, else empty
 	Content any    // the request, the message, or what the timeout was given
 }

@@ -75,5 +75,5 @@ func (t *Port) noted(address string, n *wire.Note) {
 		return
 	}
 	proc, _ := system.ProcessRegistry.Get(to) // or the dead letters
-	proc.SendUserMessage(to, &actor.MessageEnvelope{Header: n.GetHeader(), Message: msg, Sender: sender})
+	proc.SendUserMessage(to, &actor.MessageEnvelope{Header: n.GetHeader(), Message: orFarError(msg, n.GetHeader()), Sender: sender})
 }

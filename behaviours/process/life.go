@@ -33,6 +33,8 @@ type life struct {
 	trap    bool // exits of linked ones are messages
 	drains  bool // the mailbox is ours and refuses what is left when the actor is gone
 
+	escalates bool // WithEscalation has marked this first incarnation; the mailbox remembers it for later ones
+
 	timers    map[uint64]*time.Timer
 	asks      map[uint64]*relay // nil: the answer is in the mailbox
 	lastTimer uint64            // of timers and asks
@@ -46,6 +48,7 @@ type alive interface {
 	lifeOf() *life
 	stop(ctx actor.Context) bool
 	ready() bool
+	end(reason error)
 	status() (name string, state any)
 	fail(failure *PanicError) (final bool)
 }

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"errors"
 	"log/slog"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -29,8 +30,8 @@ type Machine[S, E, F any] struct {
 	// started when Ready first returns true after a message, or when it says Started. StartWait and supervisors wait for
 	// that.
 	Ready func() bool
-	// Futures makes the message of a protoactor RequestFuture a *Request, too. An error that answers it is the result of the future, or
-	// actor.ErrDeadLetter if that is on another member. Without it, Lift sees the message, and answers it with ctx.Respond.
+	// Futures makes the message of a protoactor RequestFuture a *Request, too. An error that answers it is the result of the future.
+	// Without it, Lift sees the message, and answers it with ctx.Respond.
 	Futures bool
 	// Failed may be nil. It turns the failure of a child into an event. The child is stopping by then: protoactor never
 	// restarts or resumes a child of a Machine. *actor.Terminated follows when the child is gone.
@@ -54,7 +55,8 @@ func Props[S, E, F any](newMachine func(ctx actor.Context) Machine[S, E, F], opt
 }
 
 // Exit ends the calling actor with reason after the current message and all its effects; nil means ErrNormal. If it is
-// called again, the first reason stays. It panics if ctx is not the context of an actor made with Props.
+// called again, the first reason stays. An abnormal reason is logged; see also WithEscalation.
+// It panics if ctx is not the context of an actor made with Props.
 func Exit(ctx actor.Context, reason error) {
 	l := mustLife(ctx, "Exit")
 	if l.phase != live {
@@ -107,7 +109,7 @@ func (i *interpreter[S, E, F]) Receive(ctx actor.Context) {
 	default:
 		if i.machine.Futures {
 			if req, is := i.plane.askedBy(ctx.Sender(), msg); is {
-				ctx.Receive(&actor.MessageEnvelope{Message: req, Sender: ctx.Sender()})
+				ctx.Receive(&actor.MessageEnvelope{Header: headerOf(ctx), Message: req, Sender: ctx.Sender()})
 				return
 			}
 		}
@@ -195,8 +197,6 @@ func (i *interpreter[S, E, F]) fail(failure *PanicError) (final bool) {
 		i.reason = nil // a panic outranks the reason of an Exit in the same turn
 		i.end(failure)
 		if i.orphan {
-			i.plane.system.Logger().Error("an actor without a supervisor crashed", slog.String("actor", i.self.GetId()),
-				slog.Any("reason", failure), slog.String("stack", failure.Stack.String()))
 			i.plane.system.Root.Stop(i.self)
 			return true
 		}
@@ -214,8 +214,23 @@ func (i *interpreter[S, E, F]) end(reason error) {
 		i.reason = reason
 	}
 	i.phase = ended
+	i.logEnd()
 	i.terminate()
 	i.settle()
+}
+
+// logEnd logs an abnormal end, unless a supervisor does.
+func (l *life) logEnd() {
+	if l.nursed || EndingOf(l.reason) != Abnormal {
+		return
+	}
+	logger := l.plane.system.Logger()
+	who, why := slog.String("actor", l.self.GetId()), slog.Any("reason", l.reason)
+	if failure, panicked := errors.AsType[*PanicError](l.reason); panicked && l.orphan {
+		logger.Error("an actor without a supervisor crashed", who, why, slog.String("stack", failure.Stack.String()))
+		return
+	}
+	logger.Warn("an actor ended abnormally", who, why)
 }
 
 func (i *interpreter[S, E, F]) terminate() {

@@ -33,8 +33,9 @@ type mailbox struct {
 
 	restarts uint32
 	drained  bool
-	touches  []any // held back until the machine is ready
-	probes   []*actor.Touch
+	directives
+	touches []any // held back until the machine is ready
+	probes  []*actor.Touch
 }
 
 var (
@@ -61,6 +62,9 @@ func (m *mailbox) queue(msg any) {
 
 // PostSystemMessage queues a system message.
 func (m *mailbox) PostSystemMessage(msg any) {
+	if _, resumes := msg.(*actor.ResumeMailbox); resumes {
+		m.PostSystemMessage(resumed{})
+	}
 	if m.foreign != nil {
 		m.foreign.PostSystemMessage(msg)
 		return
@@ -122,6 +126,7 @@ func (m *mailbox) resident() (alive, bool) {
 	if ok {
 		m.who = a
 		a.lifeOf().drains = true
+		m.escalates = m.escalates || a.lifeOf().escalates
 	}
 	return a, ok
 }
@@ -158,6 +163,7 @@ func (m *mailbox) InvokeUserMessage(msg any) {
 	case *followUp: // for plain actors
 	default:
 		m.handled++
+		m.fed = true
 		m.last = typeOf(msg)
 		m.MessageInvoker.InvokeUserMessage(msg)
 	}
@@ -169,15 +175,21 @@ func (m *mailbox) InvokeUserMessage(msg any) {
 func (m *mailbox) InvokeSystemMessage(msg any) {
 	a, ok := m.resident()
 	if !ok {
-		m.MessageInvoker.InvokeSystemMessage(msg)
+		if _, ours := msg.(resumed); !ours {
+			m.MessageInvoker.InvokeSystemMessage(msg)
+		}
 		return
 	}
 	defer m.catch(a, nil)
 	switch msg := msg.(type) {
 	case *actor.Stop:
-		if a.stop(m.ctx) {
+		if m.escalate(a) || a.stop(m.ctx) {
 			return
 		}
+		m.stopping = true
+	case resumed:
+		m.resume(a.lifeOf())
+		return
 	case *exitSignal:
 		msg.handle(m.ctx, a.lifeOf())
 		return
@@ -186,6 +198,10 @@ func (m *mailbox) InvokeSystemMessage(msg any) {
 		Respond(msg.from, m.inspect(a), nil)
 		return
 	case *actor.Restart:
+		if m.stopping { // protoactor would revive the actor without its name
+			return
+		}
+		m.restarting, m.fed = true, false
 		m.restarts++
 	case *actor.Watch:
 		if l := a.lifeOf(); l.phase == buried { // a late watcher gets the reason, too

@@ -63,7 +63,7 @@ func poolAt(system *actor.ActorSystem, id string) *pool {
 
 // A spawnRecord finds out what one spawn has made: an actor, or a router.
 type spawnRecord struct {
-	self *actor.PID // of the actor; nil for a router, and if a spawn function has ignored the Props
+	self *actor.PID // the child's PID; nil for a router, and if a spawn function has ignored the Props
 	pool *pool
 }
 
