@@ -129,6 +129,7 @@ func TestOperations(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	total, l, k := newTally(), &ledger{}, &teller{}
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
+		playTrees(t, seed, total)
 		playThin(t, seed, k, total)
 		s := parse(t, siteOf(seed))
 		if *onlySite != "" && s.Cluster != *onlySite {
