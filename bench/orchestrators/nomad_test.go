@@ -26,7 +26,7 @@ client {
   enabled = true
   servers = ["127.0.0.1"]
   network_interface = "lo"
-  cpu_total_compute = 1000
+  cpu_total_compute = 2000
   meta { gendac_member = "%[1]s" }
   host_volume "gendac" { path = "%[3]s" }
   options {
