@@ -211,6 +211,7 @@ func (b *balance) emptyDomain(u *unit) (model.Member, bool) {
 func (p *Planner) balanceOf(w *model.Wish) *balance {
 	b := &balance{Planner: p, wish: w, counts: p.emptyCounts(), on: make([][]*unit, len(p.roster.Seats)), movers: map[[2]int]*unit{}, failed: map[groupSeat]bool{}}
 	b.fixed = map[*unit]bool{}
+	var restarted []int // seats whose count includes units of a former process
 	for _, u := range p.units {
 		for _, f := range u.order.Failures {
 			if s := p.roster.Seat(f.Member.Name); s != nil && !f.Lost {
@@ -224,6 +225,9 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 		at := p.roster.Seat(cmp.Or(u.order.MoveTo, u.order.Target, a.Member).Name)
 		if at != nil && b.counts[at.Index] >= 0 {
 			b.counts[at.Index]++
+			if a.Member.Name == at.Up.Name && a.Member != at.Up {
+				restarted = append(restarted, at.Index)
+			}
 		}
 		if !b.covers(u) {
 			continue
@@ -237,6 +241,10 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 			b.on[at.Index] = append(b.on[at.Index], u)
 		}
 		b.storing = b.storing || u.storing
+	}
+	// The lost units of a restarted member may fail over to others. Until that is decided, it gives no healthy unit away.
+	for _, seat := range restarted {
+		b.on[seat] = nil
 	}
 	return b
 }
