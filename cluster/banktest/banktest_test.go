@@ -3,6 +3,8 @@ package banktest
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestTheJudgeFindsEachFault(t *testing.T) {
@@ -23,4 +25,16 @@ func TestTheJudgeFindsEachFault(t *testing.T) {
 			t.Errorf("%v, wanted %q", err, want)
 		}
 	}
+}
+
+func TestAReminderMayBeEarlyOnlyByAStepOfTheClock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for early, isWrong := range map[time.Duration]bool{clockSteps: false, clockSteps + time.Millisecond: true} {
+			b := books{Pending: map[int]bool{1: true}}
+			b.remind(reminder{Number: 1, Due: time.Now().Add(early)})
+			if (b.Wrong != "") != isWrong {
+				t.Errorf("%v early: %q", early, b.Wrong)
+			}
+		}
+	})
 }

@@ -1,9 +1,10 @@
 package gendactest
 
 import (
+	"bytes"
 	"math"
-	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -12,47 +13,69 @@ import (
 )
 
 // A causeKind is a set of reasons for which a unit may stop, move or stay down.
-type causeKind uint16
+type causeKind uint32
 
 const (
-	impaired  causeKind = 1 << iota // a fault of a member, its disk or its links
-	down                            // the member's process does not run
-	fragile                         // the loss of any voter is the loss of the majority
-	failed                          // an application of the group has failed or ended
-	sentAway                        // the operator wants the group, or all, away from the member
-	moved                           // the operator has ordered a move or a restart
-	halted                          // or a stop
-	held                            // or that nothing moves
-	unstopped                       // a stop has failed on the member
-	vouched                         // the operator has cleaned up after that
-	redefined                       // a version has changed what the group runs
-	replaced                        // a version has added, removed or reordered the group's units or candidates
-	resized                         // a process of an open type has been started
-	zoned                           // with down: the member is lost with its zone, which the cluster has to bear
+	impaired   causeKind = 1 << iota // a fault of a member, its disk or its links
+	down                             // the member's process does not run
+	stateless                        // the member has lost its state, and does not vote yet
+	zoned                            // with down or stateless: the member is lost with its zone, which the cluster has to bear
+	unfenced                         // a fence of the member has failed
+	failed                           // an application of the unit has failed or ended
+	givenUp                          // with failed: the application is not restarted in place
+	completed                        // with failed: the application has done its work
+	unstopped                        // a stop has failed on the member
+	vouched                          // the operator has cleaned up after a failed stop
+	sentAway                         // the operator wants the unit, or all, away from the member
+	moved                            // the operator has ordered a move or a restart
+	forced                           // the operator has ordered a move to the member, whatever data it lacks
+	evened                           // the operator has ordered a rebalance
+	halted                           // the operator has ordered a stop, or a mode without the group
+	locked                           // the operator wants the unit to stay where it runs
+	paused                           // the operator wants the unit placed nowhere new
+	maintained                       // the unit is in maintenance
+	withheld                         // a test knows that the unit must not start, for example because no copy has its data
+	redefined                        // a version has changed what the unit runs
+	replaced                         // a version has removed the unit, or the member from its candidates
+	resized                          // a process of an open type has been started
 
-	troubled = impaired | down
+	troubled = impaired | down | stateless
 )
 
 const forever = time.Duration(math.MaxInt64)
 
 // A cause is what a script has done, and for how long.
 type cause struct {
-	kind          causeKind
-	member, group string // empty: any. A group has its original name
-	from, to      time.Duration
+	kind     causeKind
+	member   string // empty: any
+	group    string // GROUP, or GROUP/COPY for one of its units, under either of its names; empty: any
+	from, to time.Duration
 }
+
+func (c cause) concerns(member string) bool { return matches(c.member, member) }
+
+// covers says whether a cause concerns a unit, or any unit of a group.
+func (c cause) covers(units string) bool {
+	ownGroup, ownCopy, _ := strings.Cut(c.group, "/")
+	group, number, _ := strings.Cut(units, "/")
+	return matches(original(ownGroup), original(group)) && matches(ownCopy, number)
+}
+
+func matches(a, b string) bool { return a == "" || b == "" || a == b }
 
 // causes is the record that the judge of liveness reads instead of the leader's reasons. It is for any goroutine.
 type causes struct {
 	now func() time.Duration
 	mu  sync.Mutex
 	all []*cause
+
+	doubtful []*cause
 }
 
 func (h *causes) add(c cause, last time.Duration) *cause {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	c.group, c.from = original(c.group), h.now()
+	c.from = h.now()
 	c.to = c.from + min(last, forever-c.from)
 	h.all = append(h.all, &c)
 	return &c
@@ -60,12 +83,40 @@ func (h *causes) add(c cause, last time.Duration) *cause {
 
 // open records a cause that lasts until the returned function is called.
 func (h *causes) open(c cause) (over func()) {
-	added := h.add(c, forever)
-	return func() {
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		added.to = h.now()
+	added := h.begin(c)
+	return func() { h.end(added) }
+}
+
+// begin records causes that last until they are ended or revoked.
+func (h *causes) begin(some ...cause) (added []*cause) {
+	for _, c := range some {
+		added = append(added, h.add(c, forever))
 	}
+	return added
+}
+
+func (h *causes) end(some []*cause) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, c := range some {
+		c.to = min(c.to, h.now())
+	}
+}
+
+// doubt keeps the causes of a request that has had no answer until endDoubts, because the request may yet arrive.
+func (h *causes) doubt(some []*cause) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.doubtful = append(h.doubtful, some...)
+}
+
+// endDoubts is called when no request can be on its way.
+func (h *causes) endDoubts() {
+	h.mu.Lock()
+	doubtful := h.doubtful
+	h.doubtful = nil
+	h.mu.Unlock()
+	h.end(doubtful)
 }
 
 func (h *causes) revoke(some []*cause) {
@@ -78,9 +129,8 @@ func (h *causes) revoke(some []*cause) {
 func (h *causes) like(q cause) (found []cause) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	same := func(a, b string) bool { return a == "" || b == "" || a == b }
 	for _, c := range h.all {
-		if c.kind&q.kind != 0 && same(c.member, q.member) && same(c.group, original(q.group)) && c.from <= q.to && c.to >= q.from {
+		if c.kind&q.kind != 0 && c.concerns(q.member) && c.covers(q.group) && c.from <= q.to && c.to >= q.from {
 			found = append(found, *c)
 		}
 	}
@@ -89,58 +139,70 @@ func (h *causes) like(q cause) (found []cause) {
 
 func (h *causes) has(q cause) bool { return len(h.like(q)) > 0 }
 
-func causeOf(w model.Wish) cause {
-	c := cause{group: w.Unit.Group}
+// causesOf returns what a wish may cause.
+func causesOf(w model.Wish, what *spec.Spec) (all []cause) {
+	c := cause{group: w.Unit.String()}
 	switch w.What {
 	case model.Block, model.Drain, model.Bar:
 		c.kind, c.member = sentAway, w.Member
-	case model.Move, model.Restart, model.Rebalance:
+	case model.Move, model.Restart:
 		c.kind = moved
-	case model.Halt, model.Mode:
+	case model.Rebalance:
+		c.kind = evened
+	case model.Halt:
 		c.kind = halted
-	case model.Lock, model.Pause:
-		c.kind = held
-	case model.Maintain: // the unit waits for its member
-		c.kind = held | halted
+	case model.Mode:
+		for _, g := range what.Units().Groups() {
+			if !slices.Contains(g.Modes, w.Mode) {
+				all = append(all, cause{kind: halted, group: g.Group})
+			}
+		}
+		return all
+	case model.Lock:
+		c.kind = locked
+	case model.Pause:
+		c.kind = paused
+	case model.Maintain:
+		c.kind = maintained
 	case model.ConfirmStopped:
 		c.kind, c.member = vouched, w.Member
 	default: // the others stop nothing
+		return nil
 	}
-	return c
+	if w.Force {
+		all = append(all, cause{kind: forced, member: w.Member, group: c.group})
+	}
+	return append(all, c)
 }
 
-// ofVersion records what an apply may cause. That has no end: a lock or a rollout may delay it for any time.
-func (h *causes) ofVersion(was, next *spec.Spec) (added []*cause) {
-	note := func(c cause, is bool) {
-		if is {
-			added = append(added, h.add(c, forever))
+// causesOfVersion returns what an apply may cause.
+func causesOfVersion(was, next *spec.Spec) (all []cause) {
+	next = next.With(fleetOf(was))
+	units := next.Units()
+	for _, g := range was.Units().Groups() { // by group, because members that come later get units of each_member too
+		i := slices.IndexFunc(units.Groups(), func(is *spec.Rules) bool { return is.Group == g.Group })
+		if i < 0 {
+			all = append(all, cause{kind: replaced, group: g.Group})
+		} else if !bytes.Equal(applications(was, g), applications(next, units.Groups()[i])) {
+			all = append(all, cause{kind: redefined, group: g.Group})
 		}
 	}
-	next = next.With(fleetOf(was))
-	for name := range was.Members {
-		_, stays := next.Members[name]
-		note(cause{kind: sentAway, member: name}, !stays)
-	}
-	if next.Voters() < 3 {
-		added = append(added, h.add(cause{kind: fragile}, callTime))
-	}
-	units := next.Units()
 	for _, u := range was.Units().All {
 		is, stays := units.Find(u.Name)
-		note(cause{kind: replaced, group: u.Group}, !stays || is.Returns && !reflect.DeepEqual(u.Tiers, is.Tiers))
-		note(cause{kind: redefined, group: u.Group}, stays && !reflect.DeepEqual(applications(was, u), applications(next, is)))
 		for _, name := range slices.Concat(u.Tiers...) {
-			note(cause{kind: sentAway, member: name, group: u.Group}, stays && !slices.Contains(slices.Concat(is.Tiers...), name))
+			if !stays || tierOf(is, name) < 0 {
+				all = append(all, cause{kind: replaced, member: name, group: u.Name.String()})
+			}
 		}
 	}
-	return added
+	return all
 }
 
-// applications returns the definitions of what a unit runs, as JSON.
-func applications(s *spec.Spec, u spec.Unit) []byte {
+// applications returns the definitions of what a group runs, and their order.
+func applications(s *spec.Spec, g *spec.Rules) []byte {
 	part := spec.Spec{Applications: map[string]spec.Application{}}
-	for _, name := range u.Run {
+	for _, name := range g.Run {
 		part.Applications[name] = s.Applications[name]
 	}
-	return part.JSON()
+	return append(part.JSON(), strings.Join(g.Run, " ")...)
 }

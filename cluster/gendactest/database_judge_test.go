@@ -23,8 +23,7 @@ type audit struct {
 	acknowledged []string
 	// hidden are acknowledged writes that a restored synchronous primary lacks, although no report has shown that. Other copies must keep them.
 	hidden   []string
-	forced   map[string]time.Duration // until when the operator wants a member active, whatever it lacks
-	tampered bool                     // a directory was changed, or a promotion forced
+	tampered bool // a directory was changed, or a promotion forced
 	orphan   orphan
 	// deceived says that an old record was put back unmarked while a copy was away. Nothing then shows that the next primary is stale.
 	deceived bool
@@ -74,13 +73,7 @@ func wroteLong(c *copyOfData) bool {
 }
 
 func (a *audit) isForced(r *run, member string) bool {
-	if r.now() < a.forced[member] {
-		return true
-	}
-	return slices.ContainsFunc(r.script.faults, func(f fault) bool {
-		since := r.now() - r.opened - f.at
-		return f.what == "force" && f.on[1] == member && since >= 0 && since < moveWithin+r.aftermath()
-	})
+	return r.causes.has(cause{forced, member, "db", r.now() - r.aftermath(), r.now()})
 }
 
 // discards judges a rewind.
@@ -112,8 +105,11 @@ func (a *audit) awaitsSuccessor(d *database) {
 	if o.member == "" || r.now()-o.since < r.aftermath()+startWithin {
 		return
 	}
-	excused := r.majorityAtRisk(o.since-r.aftermath(), r.now()) || r.causes.has(cause{halted | held, "", "db", o.since - r.aftermath(), r.now()}) ||
-		r.causes.has(cause{troubled | sentAway | failed, o.member, "db", o.since, r.now()}) || r.causes.has(cause{failed, o.member, "db", 0, r.now()})
+	// Whatever keeps the standby from its promotion gives the cluster its time anew. A fault of the standby may have cost it its data.
+	from := r.now() - r.aftermath() - startWithin
+	excused := r.majorityAtRisk(from, r.now()) || r.causes.has(cause{halted | sentAway | unstopped, o.member, "db", from, r.now()}) ||
+		r.causes.has(cause{troubled | failed, o.member, "db", o.since, r.now()}) || r.causes.has(cause{givenUp, o.member, "db", from - firstBackoff, r.now()}) ||
+		r.causes.has(cause{maintained, "", "db", o.since - orderTime, r.now()})
 	if !excused {
 		r.judge.find("outage", "%s was in step with %s, and is not promoted %v after its loss", o.member, o.of, r.now()-o.since)
 	}
@@ -128,14 +124,14 @@ func (d *database) operate(_ context.Context, m *Member) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	a := &d.audit
-	if i < 0 || r.now() < r.opened+r.within || r.causes.has(cause{troubled | halted | held, "", "db", r.now(), r.now()}) {
+	if i < 0 || r.now() < r.opened+r.within || r.causes.has(cause{troubled | halted | locked | paused | maintained | unstopped, "", "db", r.now(), r.now()}) {
 		a.alarmed = r.now()
 	}
 	if r.now()-a.alarmed < rescueAfter {
 		return
 	}
 	a.alarmed = r.now()
-	if !a.tampered && !slices.ContainsFunc(r.script.faults, func(f fault) bool { return f.what == "force" }) {
+	if !a.tampered && !r.causes.has(cause{kind: forced, to: r.now()}) {
 		r.judge.find("stuck", "all machines are back with their data, and there is the alarm %v", alarms[i])
 		return
 	}
@@ -150,8 +146,21 @@ func (d *database) operate(_ context.Context, m *Member) {
 		return
 	}
 	best := slices.MaxFunc(d.copies(), func(x, y *copyOfData) int { return len(x.log) - len(y.log) })
-	a.forced = map[string]time.Duration{best.member: r.now() + moveWithin}
 	r.calls.Go(func() { r.wish(fault{what: "force", on: []string{"db", best.member}}, m, []string{"db", best.member}) })
+}
+
+// withhold tells the general judge when the database may have to stay down for its data: while a copy is away, has failed or was
+// restored. Then awaitsSuccessor and operate judge the outage.
+func (d *database) withhold(_ context.Context, m *Member) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	r := m.run
+	isDoubtful := slices.ContainsFunc(d.copies(), func(c *copyOfData) bool {
+		return c.restored || r.causes.has(cause{troubled | sentAway, c.member, "db", r.now(), r.now()}) || r.isAvoided(r.first.Units().All[0], c.member)
+	})
+	if d.primary() == nil && isDoubtful {
+		r.causes.add(cause{kind: withheld, group: "db"}, lookEvery)
+	}
 }
 
 // holds is the invariant that the primary has every acknowledged write.

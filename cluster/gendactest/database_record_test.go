@@ -33,6 +33,7 @@ func init() { maps.Copy(kinds, recordFaults) }
 type backupOfRecord struct {
 	records map[string][]byte
 	drives  map[string]*drive
+	pauses  []*cause // of its restores
 }
 
 func (d *database) strikeRecord(r *run, f fault) error {
@@ -42,7 +43,7 @@ func (d *database) strikeRecord(r *run, f fault) error {
 	case f.what == "back-up":
 		return d.backUp(r)
 	case f.what == "resume":
-		return resume(r)
+		return d.resume(r)
 	case f.what != "lose-state" && d.backup == nil:
 		return errors.New("there is no backup")
 	}
@@ -104,11 +105,11 @@ func (b *backupOfRecord) restore(r *run) error {
 	first := r.names[slices.IndexFunc(r.names, func(name string) bool { return r.machines[name].down == 0 })]
 	cfg := genleader.Config{Self: genleader.Member{Name: first}, Witness: r.spec.Members[first].Witness, Expect: len(r.names)}
 	cfg.Storage = r.driveOf(first).open()
-	r.causes.add(cause{kind: held}, forever)
+	b.pauses = append(b.pauses, r.causes.begin(cause{kind: paused | withheld})...)
 	return genleader.Seed(cfg, now, gdict.ImageOf(entries, uint64(now.UnixMicro())))
 }
 
-func resume(r *run) error {
+func (d *database) resume(r *run) error {
 	leader := r.leader()
 	if leader == nil {
 		return errNotYet
@@ -117,6 +118,9 @@ func resume(r *run) error {
 		if w.What == model.Pause && w.Holds() && !r.withdraw(w) {
 			return errNotYet
 		}
+	}
+	if d.backup != nil {
+		r.causes.end(d.backup.pauses)
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func TestTheRenamingOfAnApplicationExcusesNoOtherUnit(t *testing.T) {
 func TestAnApplyExcusesOnlySoManyStops(t *testing.T) {
 	var looks int
 	restarts := Invariant("unscripted restarts", func(c *Cluster) error {
-		if looks++; looks%3 != 0 || looks > 3*(stopsPerVersion+1) {
+		if looks++; looks%3 != 0 || looks > 3*3 {
 			return nil
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), callTime)

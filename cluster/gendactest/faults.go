@@ -26,6 +26,7 @@ func (r *run) strike(f fault) {
 		return
 	}
 	r.follow()
+	r.countVoters()
 	if wishOf[f.what] != model.NothingAsked || mutations[f.what] != nil {
 		r.operate(f)
 		r.plan(r.now()+max(f.last, missEvery), r.supervise) // which starts a member that was added
@@ -58,7 +59,7 @@ func (r *run) inflict(f fault) (end func(), err error) {
 			return nil, fmt.Errorf("nobody is %s", f.on[0])
 		}
 		r.judge.crashes(s)
-		r.causes.add(cause{kind: failed, member: s.member.Name(), group: s.name.Unit.Group}, 0)
+		r.causes.add(cause{kind: failed, member: s.member.Name(), group: s.name.Unit.String()}, 0)
 		s.ctx.Fail(errCrash)
 		return nil, nil
 	case "clock":

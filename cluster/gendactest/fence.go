@@ -13,11 +13,16 @@ var (
 	errFenceMemory = errors.New("gendactest: a member that keeps its state in memory is not powered off")
 )
 
+// fenceRetry is after how long a required fence is tried again.
+const fenceRetry = 5 * time.Second
+
 // fence stands in for the fence command of every group: after up to three quarters of a lease it powers the machine off, whichever process
 // runs there by then. The member starts again within a second, unless a fault keeps it down.
 func (m *Member) fence(ctx context.Context, f planner.Fence, _ []string) error {
 	r, name := m.run, f.Member.Name
+	failure := cause{kind: unfenced, member: name}
 	if r.brokenFences.Load() > 0 {
+		r.causes.add(failure, fenceRetry)
 		return errFenceBroken
 	}
 	d := chance(r.seed, numberOf(name), uint64(r.now()))
@@ -31,6 +36,7 @@ func (m *Member) fence(ctx context.Context, f planner.Fence, _ []string) error {
 	case m.dead.Load():
 		return errKilled
 	case r.inMemory && !target.dead.Load():
+		r.causes.add(failure, fenceRetry)
 		return errFenceMemory
 	}
 	r.judge.note("the fence of %s powers %s off", f.Group, name)

@@ -86,6 +86,7 @@ func (r *run) staff(version *spec.Spec) {
 	r.spec = version.With(r.fleet)
 	r.units = r.spec.Units()
 	r.judge.admit(r.spec)
+	r.judge.beginEra()
 }
 
 // join starts a process under a new name.
@@ -181,7 +182,7 @@ func (r *run) loseZone(zone string) (end func(), err error) {
 	for _, name := range zonesOf(r.spec, slices.Sorted(maps.Keys(r.spec.Members)))[zone] {
 		m, box, over := r.members[name], r.machines[name], r.causes.open(cause{kind: kind, member: name})
 		if r.inMemory && box.rejoined == nil {
-			box.rejoined = r.causes.open(cause{kind: kind, member: name})
+			box.rejoined = r.causes.open(cause{kind: stateless | kind&zoned, member: name})
 		}
 		m.die(poweredOff)
 		box.down++

@@ -32,7 +32,8 @@ func (r *run) crashRollout(name string) (end func(), err error) {
 			return
 		}
 		if r.votes(m) { // to lose a voter is the fault vanish, which waits until the others can bear it
-			calm := !r.causes.has(cause{kind: troubled | sentAway, from: began - r.aftermath(), to: r.now()})
+			calm := !r.causes.has(cause{kind: troubled | sentAway, from: began - r.aftermath(), to: r.now()}) &&
+				len(r.spec.Declared().Members) >= len(r.first.Declared().Members) // the seat of a removed member is filled at once
 			if calm && r.now()-began < leastProbation && time.Since(m.view().Bootstrapped) > 2*r.aftermath() {
 				r.judge.find("probation", "%s votes %v after its start", name, r.now()-began)
 			}

@@ -50,6 +50,8 @@ type stay struct {
 
 	began, left  time.Duration // when it entered its role, and was told to leave it
 	lost         time.Duration // when its process ended while it ran; zero: it did not
+	defined      time.Duration // when it got its definition: a promoted standby and a restart in place may keep the former one
+	lapsed       bool          // its lease had run out when it was told to leave
 	leaseAtDeath time.Time
 	busyUntil    time.Duration // until when its stops fail
 	release      func()        // ends the record of a failed stop; nil: there is none
@@ -77,7 +79,9 @@ type judge struct {
 	run *run
 	mu  sync.Mutex
 
-	versions  []*spec.Units // all that may have been stored
+	history
+	spent     map[voucher]time.Duration // when each was used
+	versions  []*spec.Units             // all that may have been stored
 	stays     []*stay
 	holders   []*stay                       // the latest activation of each instance with each address
 	stopped   []*stay                       // active roles that a living member has left
@@ -93,7 +97,10 @@ type judge struct {
 }
 
 func newJudge(r *run) *judge {
-	return &judge{run: r, tally: newTally(), active: map[model.Unit]*stay{}, newest: map[string]*stay{}, owners: map[string]map[uint64]*Member{}, left: map[string]bequest{}}
+	return &judge{
+		history: history{activations: map[model.Unit][]*stay{}, declined: map[string][]string{}}, spent: map[voucher]time.Duration{},
+		run: r, tally: newTally(), active: map[model.Unit]*stay{}, newest: map[string]*stay{}, owners: map[string]map[uint64]*Member{}, left: map[string]bequest{},
+	}
 }
 
 // tell adds a line to the timeline. It is called with mu held.
@@ -144,6 +151,8 @@ func (j *judge) enters(w *watchedApp, ctx *app.Context, s app.Start) *stay {
 	next := &stay{member: m, instance: ctx.Instance(), name: instanceNamed(ctx.Instance()), address: w.address, ctx: ctx, start: s, app: w.App, began: j.run.now()}
 	next.unit, _ = m.core.Specification().Units.Find(next.name.Unit)
 	next.fast = j.run.first.Applications[original(next.name.App)].Failover == spec.Fast
+	next.defined = j.definedAt(next, was)
+	j.record(next)
 	j.stays = append(j.stays, next)
 	acting.Store(ctx, next)
 	j.tell("%s starts as %s on %s: %v, epoch %d", next.instance, s.Role, m.self.Name, s, s.Epoch)
@@ -163,7 +172,9 @@ func (j *judge) enters(w *watchedApp, ctx *app.Context, s app.Start) *stay {
 // awaitEnd finds a role that does not end in time after it was left.
 func (j *judge) awaitEnd(s *stay) {
 	j.mu.Lock()
-	if s.left = j.run.now(); s.start.Role == app.Active && s.runs && !s.member.dead.Load() {
+	s.left = j.run.now()
+	s.lapsed = s.ctx.HeldUntil().IsZero()
+	if s.start.Role == app.Active && s.runs && !s.member.dead.Load() {
 		j.stopped = append(j.stopped, s)
 	}
 	j.mu.Unlock()

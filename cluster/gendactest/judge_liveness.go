@@ -30,51 +30,29 @@ func independent(u spec.Unit) bool {
 	return len(prerequisites(u)) == 0 && !competes(u)
 }
 
-// mayReturn says whether a unit that is healthy on a member may move to a better tier, or to a member with fewer units.
-func mayReturn(u spec.Unit, from string) bool {
-	rebalances := u.RebalanceAfter > 0 && !pinned(u)
-	return rebalances || (u.Returns && !slices.Contains(u.Tiers[0], from))
-}
-
-// majorityAtRisk says whether faults may have cost the cluster its majority in a period. It has to bear trouble of any one member, unless
-// it is too small. Shrinking it while a member is known to be down is no excuse: that has to be refused.
-func (r *run) majorityAtRisk(from, to time.Duration) bool {
-	troubles := r.causes.like(cause{kind: troubled, from: from, to: to})
-	return slices.ContainsFunc(troubles, func(c cause) bool {
-		unnoticed := to
-		if c.kind == down {
-			unnoticed = c.from + r.startAfter()
-		}
-		another := c.member != troubles[0].member && c.kind&troubles[0].kind&zoned == 0
-		return another || r.causes.has(cause{kind: fragile, from: c.from, to: unnoticed})
-	})
-}
-
 // judgeStops finds a healthy active that was stopped without a cause of its own. It runs last, because failures are reported after the stop.
 func (j *judge) judgeStops() {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	r := j.run
-	byVersions := map[model.Instance]int{} // stops that only an apply explains
-	for _, s := range j.stopped {
-		if r.hasCauseToStop(s) {
-			continue
-		}
-		if byVersions[s.name]++; byVersions[s.name] <= stopsPerVersion*r.versionsBefore(s) {
-			continue
-		}
-		j.blameAt(s.left, "needless stop", fmt.Sprintf("%v is stopped, although it is healthy, a majority is well and nobody has asked for it", s))
+	for _, s := range j.needlessStops() {
+		how := given(s.lapsed, " by the end of its lease")
+		j.blameAt(s.left, "needless stop", fmt.Sprintf("%v is stopped%s, although it is healthy and nothing calls for that", s, how))
 	}
 }
 
-// fewVoters says whether the loss of one voter may cost the majority. A cluster that grows may lose its leader before
-// the third member votes.
-func (r *run) fewVoters() bool {
-	if m := r.leader(); m != nil {
-		return len(m.view().Voters) < 3 || m.view().Changing
+// needlessStops returns the stays whose stop has no excuse. It is called with mu held.
+func (j *judge) needlessStops() (found []*stay) {
+	clear(j.spent)
+	for _, s := range j.stopped {
+		stop := j.stopAt(s, s.left)
+		stop.lapsed, stop.next = s.lapsed, j.successor(s)
+		why, used := stop.excuse()
+		j.spent[used] = s.left
+		if why == noExcuse {
+			found = append(found, s)
+		}
 	}
-	grows := len(r.first.Members) < 3
-	return grows && !slices.ContainsFunc(r.everybody, func(m *Member) bool { return m.well() && len(m.view().Voters) >= 3 })
+	return found
 }
 
 // starts says whether the Start of a stay has yet to return.
@@ -86,9 +64,6 @@ func (j *judge) starts(s *stay) bool {
 
 // judgeOutages finds a unit that stays down although it could run. It is called once a second.
 func (r *run) judgeOutages() {
-	if r.fewVoters() || r.spec.Voters() < 3 {
-		r.causes.add(cause{kind: fragile}, lookEvery)
-	}
 	r.countLosses()
 	running := map[model.Unit]bool{}
 	incomplete := map[string]bool{} // groups with a unit that does not run yet
@@ -101,15 +76,18 @@ func (r *run) judgeOutages() {
 	for _, u := range r.units.All {
 		incomplete[u.Group] = incomplete[u.Group] || !running[u.Name]
 	}
+	r.judge.mu.Lock()
+	defer r.judge.mu.Unlock()
 	downSince := map[model.Unit]time.Duration{}
 	for _, u := range r.units.All {
 		if running[u.Name] || slices.ContainsFunc(prerequisites(u), func(group string) bool { return incomplete[group] }) {
 			continue
 		}
-		if able := r.couldRun(u); able != "" {
-			downSince[u.Name] = max(cmp.Or(r.downSince[u.Name], r.now()), r.lastRelease(u))
-			if d := r.now() - downSince[u.Name]; d > r.allowedOutage(u) {
-				r.judge.find("outage", "%v has been down for %v, although %s could run it", u.Name, d, able)
+		o := r.judge.outageOf(u)
+		if able := o.ableMember(); able != "" {
+			downSince[u.Name] = max(cmp.Or(r.downSince[u.Name], r.now()), o.lastRelease())
+			if d := r.now() - downSince[u.Name]; d > o.allowed() {
+				r.judge.blame("outage", "%v has been down for %v, although %s could run it", u.Name, d, able)
 			}
 		}
 	}
@@ -124,15 +102,22 @@ func (j *judge) succeeds(s *stay) {
 	if !r.operations || was == nil || s.unit.Rules == nil || was.member.Name() == s.member.Name() {
 		return
 	}
-	from, now := was.member.Name(), r.now()
-	if mayReturn(s.unit, from) || r.causes.has(cause{sentAway | moved | redefined | replaced, from, s.unit.Group, was.began - r.aftermath(), now}) {
+	now := r.now()
+	if !s.unit.Manual && s.unit.FailoverDelay == 0 {
+		return
+	}
+	stop := j.stopAt(was, min(was.until(), now))
+	stop.next = s
+	isCommanded := r.causes.has(stop.concerning(sentAway|moved, r.earliestOrder(was.member, stop.at), now))
+	isUpdated := r.causes.has(stop.concerning(redefined|replaced, r.earliestOrder(was.member, was.defined), now))
+	if isCommanded || isUpdated || stop.returns() || stop.rebalances() {
 		return
 	}
 	if s.unit.Manual {
 		j.blame("manual", "%v follows %v without a command", s, was)
 	}
 	if was.lost > 0 && s.start.Kind == app.Failover && now-was.lost < s.unit.FailoverDelay.Std()-r.startAfter() &&
-		!r.causes.has(cause{failed | impaired, from, s.unit.Group, was.began, now}) {
+		!r.causes.has(stop.concerning(failed|impaired, stop.from, now)) {
 		j.blame("delay", "%v follows %v after %v, and failover_delay is %v", s, was, (now - was.lost).Round(time.Millisecond), s.unit.FailoverDelay)
 	}
 }

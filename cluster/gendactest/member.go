@@ -84,7 +84,7 @@ func (r *run) start(name string, file *spec.Spec) error {
 	m.port = process.Connect(m.system, m)
 	number := uint64(len(r.everybody))
 	cfg := assembly.Config{
-		Name: name, Open: r.applicant(name), Own: own, Addressed: true, Discovery: "simulated", System: m.system, Placement: r.placement, Fence: m.fence,
+		Name: name, Open: r.applicant(name), Own: own, Addressed: true, Discovery: "simulated", System: m.system, Placement: r.judge.watchedPlacement(), Fence: m.fence,
 		MaxDictionary: gdict.DefaultMaxTotal, Now: time.Now, Logger: r.log(name), Hooks: m.hooks(),
 		NewIncarnation: func(now time.Time) uint64 { return incarnation(now, number) },
 	}
@@ -171,20 +171,20 @@ func (m *Member) observeAgent(c *agent.Config) {
 		return
 	}
 	c.Restarted = func(instance string) {
-		causes.add(cause{kind: failed, member: m.Name(), group: instanceNamed(instance).Unit.Group}, 0)
+		causes.add(cause{kind: failed, member: m.Name(), group: instanceNamed(instance).Unit.String()}, 0)
 	}
 	c.Shown = func(unit model.Unit) {
 		for _, r := range here.Reports() {
-			if last, is := endsFor[r.Phase]; is && r.Instance.Unit == unit && !m.dead.Load() {
-				causes.add(cause{kind: failed, member: m.Name(), group: unit.Group}, last)
+			if kind, is := endsAs[r.Phase]; is && r.Instance.Unit == unit && !m.dead.Load() {
+				causes.add(cause{kind: kind, member: m.Name(), group: unit.String()}, 0)
 			}
 		}
 		shown(unit)
 	}
 }
 
-// endsFor has the phases in which an application has ended by itself, and for how long that counts.
-var endsFor = map[model.Phase]time.Duration{model.Failed: 0, model.Completed: forever}
+// endsAs has the phases in which an application has ended by itself.
+var endsAs = map[model.Phase]causeKind{model.Failed: failed | givenUp, model.Completed: failed | completed}
 
 // An exit is how a process ends.
 type exit uint8
@@ -225,6 +225,7 @@ func (m *Member) awaitExit() {
 	switch err := m.core.Err(); {
 	case !m.die(exited) || err == nil:
 	case errors.Is(err, assembly.ErrRemoved) || errors.Is(err, assembly.ErrRelisted) || errors.Is(err, assembly.ErrNotAdmitted) || m.condemned.Load():
+		m.run.causes.add(cause{kind: down, member: m.Name()}, lookEvery)
 		m.run.judge.note("%s exits: %v", m.Name(), err)
 	default:
 		m.run.judge.find("member", "%s has failed: %v", m.Name(), err)
@@ -236,7 +237,9 @@ func (m *Member) leave() {
 	if m.dead.Load() || !m.leaving.CompareAndSwap(false, true) {
 		return
 	}
+	over := m.run.causes.open(cause{kind: sentAway, member: m.Name()})
 	go func() {
+		defer over()
 		if err := m.core.Stop(context.Background(), false); errors.Is(err, admin.ErrHeld) {
 			m.run.judge.note("%s goes on: %v", m.Name(), err)
 			m.leaving.Store(false)

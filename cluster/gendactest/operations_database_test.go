@@ -30,16 +30,9 @@ func (d *database) apps() app.Registry {
 }
 
 func (d *database) settings(more ...Option) *settings {
-	// A unit may have to stay down for its data. The audit judges outages, and so does the general judge until an apply changes a group:
-	// from then on this cause excuses them there.
-	audited := Invariant("audit", func(c *Cluster) error {
-		if !c.run.causes.has(cause{held, "", "audited", 0, forever}) {
-			c.run.causes.open(cause{kind: held, group: "audited"})
-		}
-		return d.holds(c)
-	})
 	c := defaults(append([]Option{
-		Operations(), Within(12 * time.Second), Every(3 * time.Second), Before(d.begin), audited, Load(writeEvery, d.write), Load(time.Second, d.operate),
+		Operations(), Within(12 * time.Second), Every(3 * time.Second), Before(d.begin), Invariant("audit", d.holds),
+		Load(writeEvery, d.write), Load(time.Second, d.operate), Load(time.Second, d.withhold),
 	}, more...))
 	c.ownFaults = map[string]func(*run, fault) error{"empty-data": d.strike, "old-data": d.strike}
 	for what := range recordFaults {

@@ -18,7 +18,7 @@ var (
 	seedCount = flag.Uint64("seeds", 15, "how many seeds TestOperations plays; the full check asks for more")
 	onlySite  = flag.String("site", "", "TestOperations plays only the seeds of the site with this cluster name")
 	brief     = flag.Bool("brief", false, "TestOperations prints one line for each seed that fails, and goes on")
-	showLogs  = flag.Bool("logs", false, "TestOperations prints the members' logs of the shortest failing script")
+	showLogs  = flag.Bool("logs", false, "TestOperations prints the members' logs of the shortest failing script; with -brief, each failing script and its timeline")
 )
 
 // sites take turns, by seed. Heartbeats are most of the cost of a run, so most sites have a slow timing.
@@ -127,6 +127,7 @@ func services() app.Registry {
 func TestOperations(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
+	excused = excusedShare{}
 	total, l, k := newTally(), &ledger{}, &teller{}
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
 		playTrees(t, seed, total)
@@ -145,8 +146,12 @@ func TestOperations(t *testing.T) {
 		playTickets(t, seed, total)
 	}
 	t.Logf("%v; wallets: %+v", total, k.total)
+	t.Log(&excused)
 	if *onlySite != "" {
 		return
+	}
+	if *seedCount >= 100 && excused.percent() >= mostExcused {
+		t.Errorf("the judge excuses too much, want under %d %%: %v", mostExcused, &excused)
 	}
 	if *seedCount >= 8 && k.total.Reminders == 0 {
 		t.Error("no seed has had a reminder fire")
@@ -168,10 +173,14 @@ func playSeed(t *testing.T, seed uint64, c *settings, s *spec.Spec, apps app.Reg
 }
 
 func playScript(t *testing.T, script script, c *settings, s *spec.Spec, apps app.Registry) {
+	atRest(excused.measure)(c)
 	if seed := script.seed; *brief {
 		out := play(t, c, s, apps, script)
 		if c.total.add(out.tally); len(out.problems) > 0 {
 			t.Errorf("seed %d of %s: %s: %s", seed, s.Cluster, out.problems[0].kind, out.problems[0].text)
+			if *showLogs {
+				t.Logf("%v\n%s", script, out.timeline())
+			}
 		}
 	} else if f := search(t, c, s, apps, script); f != nil {
 		if *showLogs {

@@ -105,10 +105,10 @@ func (r *run) unitNow(name string) string {
 	return name
 }
 
-// wish makes a wish, and withdraws a standing one when its time is over.
-func (r *run) wish(f fault, via *Member, names []string) {
-	w := model.Wish{What: wishOf[f.what], By: operatorName, Force: f.what == "force"}
-	for i, noun := range kinds[f.what].on {
+// wishFor returns the wish of a verb with some names.
+func wishFor(verb string, names []string) model.Wish {
+	w := model.Wish{What: wishOf[verb], By: operatorName, Force: verb == "force"}
+	for i, noun := range kinds[verb].on {
 		switch noun {
 		case aUnit:
 			w.Unit.Group, w.Unit.Copy, _ = strings.Cut(names[i], "/")
@@ -118,25 +118,46 @@ func (r *run) wish(f fault, via *Member, names []string) {
 			w.Member = names[i]
 		}
 	}
-	began := time.Now()
+	return w
+}
+
+// wish makes a wish, and withdraws a standing one when its time is over.
+func (r *run) wish(f fault, via *Member, names []string) {
+	w, began := wishFor(f.what, names), time.Now()
 	if w.What.Moves() {
 		w.Until = began.Add(moveWithin)
 	}
-	over := r.causes.open(causeOf(w))
+	caused := r.causes.begin(causesOf(w, r.first)...)
 	ctx, cancel := context.WithTimeout(context.Background(), callTime)
 	defer cancel()
 	_, err := via.core.Control().Ask(ctx, w)
 	r.answered(f, err)
+	if isRefusal(err) {
+		r.causes.revoke(caused)
+	}
 	if !w.What.Stands() {
-		time.AfterFunc(moveWithin, over)
+		time.AfterFunc(moveWithin, func() { r.causes.end(caused) })
 		return
 	}
 	time.Sleep(f.last - time.Since(began))
 	for !r.withdraw(w) && !r.judge.failed() {
 		time.Sleep(missEvery)
 	}
-	if !errors.Is(err, admin.ErrUncertain) { // else it may yet arrive, and is withdrawn after the script
-		over()
+	r.conclude(caused, err)
+}
+
+// isRefusal says whether an answer means that nothing was stored.
+func isRefusal(err error) bool { return err != nil && !errors.Is(err, admin.ErrUncertain) }
+
+// conclude ends the causes of a request according to its answer.
+func (r *run) conclude(caused []*cause, answer error) {
+	switch {
+	case answer == nil:
+		r.causes.end(caused)
+	case isRefusal(answer):
+		r.causes.revoke(caused)
+	default:
+		r.causes.doubt(caused)
 	}
 }
 
@@ -169,14 +190,12 @@ func (r *run) apply(via *Member, what string, names []string) error {
 	}
 	r.mutated.Store(true)
 	r.judge.admit(next.With(fleetOf(was.Spec)))
-	caused := r.causes.ofVersion(was.Spec, next)
+	caused := r.causes.begin(causesOfVersion(was.Spec, next)...)
 	applied, err := control.Apply(ctx, next, admin.ApplyOptions{By: operatorName, Why: what, Expect: was.Number, StopRemoved: true})
-	switch {
-	case err == nil && applied.Version.Digest != next.Digest():
+	if err == nil && applied.Version.Digest != next.Digest() {
 		r.judge.find("dropped", "%s has succeeded, and its version is not stored", what)
-	case err != nil && !errors.Is(err, admin.ErrUncertain):
-		r.causes.revoke(caused)
 	}
+	r.conclude(caused, err)
 	return err
 }
 

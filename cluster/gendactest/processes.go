@@ -51,6 +51,8 @@ func (r *run) follow() {
 			r.version, r.spec, r.units = s.Number, s.Spec, s.Units
 			if len(r.fleet) > 0 {
 				r.staff(s.Spec)
+			} else {
+				r.judge.beginEra()
 			}
 		}
 	}
@@ -122,7 +124,7 @@ func (r *run) takeDown(f fault, m *Member) (end func(), err error) {
 			return nil, errNotYet
 		}
 		if box.rejoined == nil {
-			box.rejoined = r.causes.open(cause{kind: down, member: name})
+			box.rejoined = r.causes.open(cause{kind: stateless, member: name})
 		}
 	}
 	why := cause{kind: down, member: name}

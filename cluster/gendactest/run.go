@@ -43,6 +43,7 @@ type run struct {
 	net         *network
 	judge       *judge
 	causes      causes
+	electorates electorates
 	founded     time.Time                    // when the cluster was
 	downSince   map[model.Unit]time.Duration // of the units that could run and do not
 	mayBePaused bool                         // by max_lost
@@ -132,6 +133,7 @@ func newRun(c *settings, s *spec.Spec, apps app.Registry, script script) *run {
 	}
 	r.net, r.judge, r.causes.now = newNetwork(r.seed, c.links), newJudge(r), r.now
 	r.judge.admit(s)
+	r.judge.beginEra()
 	go r.net.carry(r.over)
 	return r
 }
@@ -223,6 +225,7 @@ func (r *run) work() {
 func (r *run) patrol() {
 	if r.operations {
 		r.oneCluster()
+		r.countVoters()
 		r.judgeOutages()
 	}
 }

@@ -20,6 +20,9 @@ const (
 	calmLooks = 5                      // after which nothing is missing for good
 )
 
+// allIsWell is the event at the end of a recovery.
+const allIsWell = "all is well"
+
 // settle waits until nothing is missing and nothing changes that, and returns whether that has come.
 func (r *run) settle(when string) bool {
 	synctest.Wait() // what is found missing or there stays so while it is looked at
@@ -37,7 +40,8 @@ func (r *run) settle(when string) bool {
 	if r.judge.failed() {
 		return false
 	}
-	r.judge.note("all is well")
+	r.causes.endDoubts()
+	r.judge.note(allIsWell)
 	return true
 }
 
@@ -96,8 +100,10 @@ func (r *run) mayLack(alarm model.Alarm) bool {
 		return false
 	case alarm.Name == planner.NoCandidate || alarm.Name == planner.NotActive:
 		return has && (!independent(u) || u.Placement != "")
+	case alarm.Name == planner.RedundancyLost:
+		return has && (len(slices.Concat(u.Tiers...)) <= u.Standbys || u.StandbyOn != nil || competes(u) || u.Placement != "")
 	default:
-		return alarm.Name == planner.RedundancyLost || alarm.Name == planner.FewSpares
+		return alarm.Name == planner.FewSpares
 	}
 }
 
@@ -135,7 +141,7 @@ func (r *run) unspecified(present []*stay) string {
 	for _, u := range r.units.All {
 		for _, name := range u.Run {
 			i := model.Instance{Unit: u.Name, App: name}
-			if !acts[i] && independent(u) && u.Placement == "" && !r.causes.has(cause{failed, "", u.Group, forever, forever}) {
+			if !acts[i] && independent(u) && u.Placement == "" && !r.causes.has(cause{completed, "", u.Name.String(), 0, forever}) {
 				return i.String() + " is active nowhere"
 			}
 		}

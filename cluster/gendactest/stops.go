@@ -33,7 +33,7 @@ func (j *judge) stopFails(s *stay) bool {
 	case s.member.dead.Load():
 	case busy && s.release == nil:
 		j.tell("%v fails to stop", s)
-		s.release = j.run.causes.open(cause{kind: held | unstopped, member: s.member.Name(), group: s.name.Unit.Group})
+		s.release = j.run.causes.open(cause{kind: unstopped, member: s.member.Name(), group: s.name.Unit.String()})
 		j.unstopped = append(j.unstopped, s)
 	case !busy && s.release != nil:
 		j.tell("%v has released its resources", s)
@@ -46,7 +46,7 @@ func (j *judge) stopFails(s *stay) bool {
 // stuck says whether a stop has failed, and neither a retry nor the operator has cleaned up.
 func (s *stay) stuck() bool {
 	r := s.member.run
-	return s.release != nil && !r.causes.has(cause{vouched, s.member.Name(), s.name.Unit.Group, s.ended, r.now()})
+	return s.release != nil && !r.causes.has(cause{vouched, s.member.Name(), s.name.Unit.String(), s.ended, r.now()})
 }
 
 // confirmStops does what the alarm stop-failed asks for, where no process is left to retry.

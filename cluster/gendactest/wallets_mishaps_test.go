@@ -154,11 +154,11 @@ func (k *teller) strikeStore(r *run, f fault) error {
 		db.StallReplication()
 		end = db.Failover
 	case "store-restore":
-		restore := db.Backup()
+		saved, restore := k.answered(), db.Backup()
 		r.plan(r.now()+f.last-time.Second, db.Refuse)
 		end = func() {
 			restore()
-			k.forgive()
+			k.forgive(saved)
 			db.Heal()
 		}
 	}
@@ -166,12 +166,19 @@ func (k *teller) strikeStore(r *run, f fault) error {
 	return nil
 }
 
-// forgive lets all transfers be lost that have begun.
-func (k *teller) forgive() {
+// answered counts the transfers that have a receipt.
+func (k *teller) answered() int {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return len(k.receipts)
+}
+
+// forgive lets the transfers be lost that have begun, except for the first receipts, which the backup has saved.
+func (k *teller) forgive(saved int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.forgivenUpTo, k.wasRestored = k.begun, true
-	for i := range k.receipts {
+	for i := saved; i < len(k.receipts); i++ {
 		k.receipts[i].Number = 0
 	}
 }

@@ -1,0 +1,144 @@
+package gendactest
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// returns says whether the unit stops for a member of a better tier.
+func (s stop) returns() bool {
+	return s.inAnyEra(func(_ era, u spec.Unit) bool {
+		own := tierOf(u, s.of.member.Name())
+		mayReturn := u.Returns || u.StandbyOn != nil
+		return mayReturn && own > 0 && s.goesTo(s.available(u.Tiers[:own]))
+	})
+}
+
+// rebalances says whether the unit stops for another member, because the load or its spread is uneven.
+func (s stop) rebalances() bool {
+	isAsked := s.run.causes.has(s.concerning(evened, s.from, s.at))
+	return s.inAnyEra(func(e era, u spec.Unit) bool {
+		if u.RebalanceAfter == 0 && !isAsked {
+			return false
+		}
+		tiers := u.Tiers
+		if u.Returns {
+			tiers = tiers[:tierOf(u, s.of.member.Name())+1]
+		}
+		others := s.available(tiers)
+		return s.goesTo(others) && (s.isUneven(e, others) || s.isCrowded(e, u, others))
+	})
+}
+
+// available returns the other members of some tiers, without those that were down or barred from the unit all along.
+func (s stop) available(tiers []spec.Tier) []string {
+	return slices.DeleteFunc(without(slices.Concat(tiers...), s.of.member.Name()), func(name string) bool {
+		if s.next != nil && s.next.member.Name() == name {
+			return false
+		}
+		away := s.run.causes.like(cause{down | sentAway, name, s.of.name.Unit.String(), s.at, s.at})
+		return slices.ContainsFunc(away, func(c cause) bool { return c.from < s.from-orderTime })
+	})
+}
+
+// goesTo says whether the unit starts on one of some members next, or something has come between.
+func (s stop) goesTo(members []string) bool {
+	return slices.ContainsFunc(members, func(name string) bool {
+		const obstacles = troubled | sentAway | failed | halted | replaced
+		return s.next == nil || s.next.member.Name() == name || s.run.causes.has(cause{obstacles, name, s.of.name.Unit.String(), s.from, s.next.began})
+	})
+}
+
+// isUneven says whether the member has two active units more than one of some others. A move may be a link in a chain, so the
+// members between which other units move at that time count too. Members of different capacities have no equal shares.
+func (s stop) isUneven(e era, others []string) bool {
+	own := s.of.member.Name()
+	givers, takers := []string{own}, slices.Clone(others)
+	least, most := s.loads(e.units)
+	for unit, stays := range s.activations {
+		for i, next := range stays[1:] {
+			was := stays[i]
+			if unit != s.of.name.Unit && was.member != next.member && was.until() <= s.at+orderTime && next.began >= s.from {
+				givers, takers = append(givers, was.member.Name()), append(takers, next.member.Name())
+			}
+		}
+	}
+	peak := 0
+	for _, name := range givers {
+		peak = max(peak, most[name])
+	}
+	return slices.ContainsFunc(takers, func(name string) bool {
+		return peak >= least[name]+2 || !maps.Equal(e.spec.Members[name].Capacity, e.spec.Members[own].Capacity)
+	})
+}
+
+// loads returns for each member how many active units it has had at least and at most, shortly before the stop. A unit of each_member
+// belongs to its member also while it restarts, unless it was told not to run.
+func (s stop) loads(units *spec.Units) (least, most map[string]int) {
+	least, most = map[string]int{}, map[string]int{}
+	for unit, stays := range s.activations {
+		throughout := map[string]bool{}
+		for _, other := range s.around(stays) {
+			throughout[other.member.Name()] = s.isSteady(other) || throughout[other.member.Name()]
+		}
+		if u, has := units.Find(unit); has && tierOf(u, unit.Copy) == 0 {
+			const idle = halted | paused | sentAway | givenUp | completed | replaced
+			since := min(s.from, s.idleSince(unit))
+			throughout[unit.Copy] = throughout[unit.Copy] || (independent(u) && !s.run.causes.has(cause{idle, unit.Copy, unit.String(), since, s.at}))
+		}
+		for name, is := range throughout {
+			most[name]++
+			if is {
+				least[name]++
+			}
+		}
+	}
+	return least, most
+}
+
+// around returns those of a unit's active stays that the leader may have counted. It counts a moving unit at its destination.
+func (s stop) around(stays []*stay) (found []*stay) {
+	for i, other := range stays {
+		isOnItsWay := i == 0 || stays[i-1].until() <= s.at+orderTime
+		if (other.began <= s.at || isOnItsWay) && other.until() >= s.from {
+			found = append(found, other)
+		}
+	}
+	return found
+}
+
+// isSteady says whether a stay has run all the while that the stop may have been decided.
+func (s stop) isSteady(other *stay) bool { return other.began <= s.from && other.until() > s.at }
+
+// idleSince returns when the activation ended that a unit had before the stop was decided; zero if it had none.
+func (s stop) idleSince(unit model.Unit) (at time.Duration) {
+	for _, other := range s.activations[unit] {
+		if other.began <= s.from {
+			at = other.until()
+		}
+	}
+	return at
+}
+
+// isCrowded says whether another copy of the group is in the unit's domain of spread, and one of some members is in a domain without any.
+func (s stop) isCrowded(e era, u spec.Unit, others []string) bool {
+	if u.Spread == "" {
+		return false
+	}
+	domain := func(member string) string { return e.spec.Members[member].Labels[u.Spread] }
+	visited, occupied := map[string]bool{}, map[string]bool{domain(s.of.member.Name()): true}
+	for unit, stays := range s.activations {
+		for _, other := range s.around(stays) {
+			if unit.Group == u.Group && unit != u.Name {
+				at := domain(other.member.Name())
+				visited[at] = true
+				occupied[at] = occupied[at] || s.isSteady(other)
+			}
+		}
+	}
+	return visited[domain(s.of.member.Name())] && slices.ContainsFunc(others, func(name string) bool { return !occupied[domain(name)] })
+}
