@@ -18,6 +18,8 @@ import (
 	"github.com/gendac/gendac/behaviours/supervisor"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/events"
+	"github.com/gendac/gendac/cluster/internal/alarmshare"
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/placement"
@@ -74,8 +76,8 @@ type Member struct {
 	files       fileKeeper
 	trial       trial
 	viewChanged chan struct{} // holds a token while watchAdmitted has not seen the latest view
-	restarts    restarts
-	heard       heardAlarms
+	restarts    fitness.Restarts
+	exchange    alarmshare.Exchange
 	crashed     firstCrash // of the tree's actors
 
 	stopping  atomic.Bool
@@ -91,6 +93,7 @@ func New(cfg Config) *Member {
 	n := &Member{
 		cfg:       cfg,
 		places:    placement.Bounded(cfg.Placement),
+		exchange:  alarmshare.Exchange{Self: cfg.Name},
 		made:      time.Now(),
 		groups:    map[string]*genleader.Group{},
 		events:    events.NewLog(cfg.Now),

@@ -2,15 +2,13 @@ package assembly
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/internal/fitness"
 )
 
 // readyTimeout bounds one look at whether a member is ready.
@@ -25,51 +23,35 @@ func (n *Member) Ready(ctx context.Context) error {
 	defer cancel()
 	groups := n.openGroups()
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
-		if err := n.readyIn(ctx, name, groups[name]); err != nil {
-			return err
+		if verdict := fitness.JudgeReplica(n.replica(ctx, name, groups[name])); verdict.Code != fitness.Ready {
+			return verdict.Err
 		}
 	}
-	return n.readyWithoutReplica()
+	if n.thin == nil {
+		return nil
+	}
+	return fitness.JudgeThin(n.Specification(), n.group.View().Voters, n.cfg.Open.Type).Err
 }
 
-func (n *Member) readyIn(ctx context.Context, name string, group *genleader.Group) error {
-	if group.View().Phase == genleader.Gathering {
+// replica gathers the facts of this member's part of a group. If the group has begun here, that takes a read through its leader.
+func (n *Member) replica(ctx context.Context, name string, group *genleader.Group) fitness.Replica {
+	r := fitness.Replica{Group: name, View: group.View()}
+	if r.View.Phase == genleader.Gathering {
 		if waiting := n.applied.waiting.Load(); waiting != nil {
-			return fmt.Errorf("%w: group %s has not begun here: this process %s", errNotReady, name, waiting.Text)
+			r.Waiting = waiting.Text
 		}
-		return fmt.Errorf("%w: group %s has not begun here, or this member has not joined it", errNotReady, name)
+		return r
 	}
-	if _, err := group.ReadIndex(ctx); err != nil {
-		return fmt.Errorf("%w: group %s: this member does not have all of the state: %w", errNotReady, name, err)
-	}
-	view := group.View()
-	votes := slices.ContainsFunc(view.Voters, func(m genleader.Member) bool { return m == group.Member() })
+	_, r.ReadErr = group.ReadIndex(ctx)
+	r.View, r.Self = group.View(), group.Member()
+	cfg := group.Config()
+	r.Candidates, r.MaxVoters = cfg.Candidates, cfg.MaxVoters
+	r.IsNewcomer = n.applied.memberFor() < n.timing().Probation()
 	n.groupsMu.Lock()
 	follows := name == ClusterGroup || n.roster.following[name].candidates
 	n.groupsMu.Unlock()
-	cfg := group.Config()
-	awaited := slices.Contains(cfg.Candidates, n.cfg.Name) && len(view.Voters) < min(cfg.MaxVoters, len(cfg.Candidates))
-	if s := n.Specification().Spec; follows && len(s.VotingTypes()) > 0 {
-		awaited = awaitsSeat(s, view, n.cfg.Name, n.applied.memberFor() < n.timing().Probation())
+	if follows {
+		r.Follows = n.Specification().Spec
 	}
-	if !votes && awaited {
-		return fmt.Errorf("%w: group %s: this member does not vote yet", errNotReady, name)
-	}
-	if view.Changing {
-		return fmt.Errorf("%w: group %s: the voters are being changed, and until that is done, a majority of the former voters is needed too", errNotReady, name)
-	}
-	return nil
+	return r
 }
-
-// awaitsSeat reports whether a learner is about to vote, where admitted members do. A newcomer may be: a platform stops an old process as soon
-// as a new one is ready, and the old one has to pass its vote on then.
-func awaitsSeat(s *spec.Spec, view genleader.View, learner string, newcomer bool) bool {
-	const quorate = 3
-	present := slices.Concat(view.Voters, view.Learners)
-	candidates := slices.DeleteFunc(s.Candidates(), func(name string) bool { return !named(present, name) })
-	vacant := len(view.Voters) < s.Electorate.Seats(len(candidates))
-	couldBeHeir := newcomer && len(view.Voters) < max(s.Electorate.MaxVoters, quorate)
-	return slices.Contains(candidates, learner) && (vacant || couldBeHeir)
-}
-
-var errNotReady = errors.New("node: the member is not ready")

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -46,11 +46,12 @@ func (n *Member) look(what admin.Selection) sight {
 			s.status.Members[i].Addr = cmp.Or(moved[m.Name], listed.Addr)
 		}
 	}
-	s.alarms = slices.Concat(n.applied.alarms(), s.versionAlarms(n.records.Wishes), s.alarms, discoveryAlarms(found, n.onsets.discovery.since()), n.cfg.Hooks.Alarms())
-	s.alarms = slices.Concat(s.alarms, n.entityAlarms(), thinVoterAlarms(s.specification, s.view.Voters, n.cfg.Name), n.trial.alarms())
-	s.alarms = append(s.alarms, n.files.alarms(s.specification, &s.records)...)
-	s.alarms = slices.Concat(n.roster.survey.alarms(s.view.Bootstrapped, s.now), s.alarms, n.groupAlarms(), dictionaryAlarms(n.dict.View().Bytes()))
-	s.alarms = withHeard(append(s.alarms, n.restarts.loops(n.epochOf, s.now)...), n.heard.current(time.Now()))
+	facts := n.alarmFacts(s.specification, &s.records, s.view)
+	facts.Discovery = found
+	facts.File = n.files.alarms(s.specification, &s.records)
+	cluster := fitness.Cluster{Admission: n.applied.alarms(), Alarms: s.alarms, Wishes: n.records.Wishes}
+	cluster.Used, cluster.Limit = n.dict.View().Bytes()
+	s.alarms = n.exchange.WithHeard(facts.Status(cluster))
 	s.alarms = append(n.roster.blanks.alarms(s.view, s.problemSince), s.alarms...)
 	s.status.Alarms = admin.Texts(s.alarms)
 	n.addProgress(&s.status)

@@ -9,9 +9,9 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/leader"
-	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 )
@@ -31,7 +31,7 @@ func (k knowledge) alarms() []admin.Alarm {
 		alarms = append(alarms, admin.Alarm{Severity: admin.Critical, Since: k.problemSince, Text: lossAlarm(k.view.LogLoss)})
 	}
 	if k.view.Problem != "" && k.view.Problem != k.view.LogLoss.String() {
-		problem := problemAlarm(k.view, k.problemSince)
+		problem := fitness.ProblemAlarm(k.view, k.problemSince)
 		if !k.led() {
 			problem.Severity, problem.Remedy = admin.Critical, "start the members that are lost, or repair the network between them"
 		}
@@ -47,7 +47,7 @@ func (k knowledge) alarms() []admin.Alarm {
 		})
 	}
 	alarms = append(alarms, pauseNotices(k.wishes)...)
-	alarms = append(alarms, k.stallAlarms()...)
+	alarms = append(alarms, fitness.StallAlarms(k.view)...)
 	alarms = append(alarms, k.oddities()...)
 	for _, a := range k.records.Membership.Alarms {
 		alarms = append(alarms, k.advised(a))
@@ -56,16 +56,6 @@ func (k knowledge) alarms() []admin.Alarm {
 		alarms = append(alarms, admin.Alarm{Severity: admin.Notice, Text: "and " + plural.Of(k.records.Membership.More, "more alarm")})
 	}
 	return alarms
-}
-
-// problemAlarm is the problem of the cluster's own group on this member. It has a name only while there is a leader.
-func problemAlarm(view genleader.View, since time.Time) admin.Alarm {
-	if view.Leader.Name == "" {
-		return admin.Alarm{Severity: admin.Warning, Since: since, Text: view.Problem}
-	}
-	return admin.Alarm{
-		Name: model.AlarmMemberProblem, Since: since, Text: view.Problem, Remedy: "repair what the alarm names: the disk, or a member that does not belong to this cluster",
-	}.Declared()
 }
 
 // advised is an alarm of the leader, with what to do.
@@ -96,16 +86,6 @@ func (k knowledge) oddities() (alarms []admin.Alarm) {
 	}
 	slices.SortFunc(alarms, func(a, b admin.Alarm) int { return strings.Compare(a.Text, b.Text) })
 	return alarms
-}
-
-func discoveryAlarms(found member.View, since time.Time) []admin.Alarm {
-	if found.Err == nil {
-		return nil
-	}
-	return []admin.Alarm{admin.Alarm{
-		Name: model.AlarmDiscovery, Since: since, Text: "discovery: " + found.Err.Error(),
-		Remedy: "repair discovery: until then, a member that moves to another address is not found",
-	}.Declared()}
 }
 
 // Severity returns the severity of an alarm of the leader.

@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/model"
-
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
@@ -281,7 +281,7 @@ func TestWhatDiscoveryLacksIsAnAlarm(t *testing.T) {
 	status := admin.Status{Members: []admin.Member{{Name: "a1"}, {Name: "b1"}}}
 	found := member.View{Members: []member.Member{{Name: "b1", Addr: "10.0.0.2:7100"}}, Err: errors.New("the token may not read")}
 	addDiscovery(&status, "consul here", found)
-	alarms := admin.Texts(discoveryAlarms(found, time.Time{}))
+	alarms := admin.Texts(fitness.DiscoveryAlarms(found, time.Time{}))
 	want := admin.Discovery{Kind: "consul here", Source: "unreachable", Err: "the token may not read"}
 	if status.Discovery != want || !slices.Equal(alarms, []string{"discovery: the token may not read"}) {
 		t.Errorf("got %+v, alarms %q", status.Discovery, alarms)

@@ -141,9 +141,9 @@ func TestWhoeverReadsTheRecordsOfOthersFollowsThemFirst(t *testing.T) {
 
 func TestWhichThinMembersFollowTheEntities(t *testing.T) {
 	for groups, want := range map[string]bool{
-		"{name: a, run: [own]}":                  true,
-		"{name: a, types: [worker], run: [own]}": true,
-		"{name: a, types: [server], run: [own]}": false,
+		"{name: a, run: [own]}":                                                           true,
+		"{name: a, types: [worker], run: [own]}":                                          true,
+		"{name: a, types: [server], run: [own]}":                                          false,
 		"{name: a, types: [server], run: [own]}, {name: b, types: [worker], run: [tool]}": false,
 	} {
 		file, err := spec.Parse([]byte(`

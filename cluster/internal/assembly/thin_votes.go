@@ -1,13 +1,11 @@
 package assembly
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/store"
 )
 
@@ -23,42 +21,8 @@ func candidatesOf(s *store.Specification) []string {
 		return candidates
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.Spec.Members)), func(name string) bool {
-		return !hasThinType(s, name) || s.Admissions.ByName[name].Thin
+		return !fitness.HasThinType(s, name) || s.Admissions.ByName[name].Thin
 	})
-}
-
-func hasThinType(s *store.Specification, name string) bool {
-	m := s.Spec.Members[name]
-	return m.Admitted && s.Spec.MemberTypes[m.Type].Thin
-}
-
-// awaitsServers reports whether all voters are of thin types, and one of them is of openType.
-func awaitsServers(s *store.Specification, voters []genleader.Member, openType string) bool {
-	lasts := func(m genleader.Member) bool {
-		_, listed := s.Spec.Members[m.Name]
-		return listed && !hasThinType(s, m.Name)
-	}
-	isOfType := func(m genleader.Member) bool { return s.Spec.Members[m.Name].Type == openType }
-	return !slices.ContainsFunc(voters, lasts) && slices.ContainsFunc(voters, isOfType)
-}
-
-// readyWithoutReplica returns an error while this member is thin, and its type awaitsServers.
-func (n *Member) readyWithoutReplica() error {
-	if n.thin == nil || !awaitsServers(n.Specification(), n.group.View().Voters, n.cfg.Open.Type) {
-		return nil
-	}
-	return fmt.Errorf("%w: only members of the thin type %s vote, and this one cannot replace them: start the servers", errNotReady, n.cfg.Open.Type)
-}
-
-// thinVoterAlarms has one if a member votes although its type is thin.
-func thinVoterAlarms(s *store.Specification, voters []genleader.Member, name string) []admin.Alarm {
-	if !named(voters, name) || !hasThinType(s, name) {
-		return nil
-	}
-	return []admin.Alarm{admin.Alarm{
-		Name: model.AlarmThinVoter,
-		Text: fmt.Sprintf("%s: %s is of the thin type %s, and keeps its replica because no server has taken its vote", model.AlarmThinVoter, name, s.Spec.Members[name].Type),
-	}.Declared()}
 }
 
 // keepReplicaIfVoting looks into the directory of a process that is to be thin.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/internal/rollout"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
@@ -120,7 +121,7 @@ func (t *trial) move(ctx context.Context, unit model.Unit) model.Wish {
 // Proven implements admin.Prover.
 func (n *Member) Proven() error {
 	if reason := n.trial.pending.Load(); reason != nil {
-		return fmt.Errorf("%w: revision %s: %s", errNotReady, n.trial.revision(), *reason)
+		return fitness.OnTrial(n.trial.revision(), *reason).Err
 	}
 	return nil
 }

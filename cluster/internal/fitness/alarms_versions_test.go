@@ -1,4 +1,4 @@
-package assembly
+package fitness
 
 import (
 	"errors"
@@ -12,17 +12,17 @@ import (
 
 func TestUnreadableRecordsAndOutdatedMembersAreCritical(t *testing.T) {
 	old := model.Member{Name: "b", Incarnation: 1}
-	k := knowledge{
-		self:          model.Member{Name: "a"},
-		specification: &store.Specification{Spec: &spec.Spec{Members: map[string]spec.Member{"b": {}}}},
-		records:       store.View{Members: map[model.Member]store.MemberRecord{old: {Program: &model.Program{}}}},
+	k := Facts{
+		Self:          "a",
+		Specification: &store.Specification{Spec: &spec.Spec{Members: map[string]spec.Member{"b": {}}}},
+		Records:       &store.View{Members: map[model.Member]store.MemberRecord{old: {Program: &model.Program{}}}},
 	}
 	wish := model.Wish{What: model.ConfirmStopped, State: model.Done}
 	wishes := func() []store.Wish { return []store.Wish{{Wish: wish}} }
 	if alarms := k.versionAlarms(wishes); len(alarms) > 0 {
 		t.Errorf("with no new feature in use: %v", alarms)
 	}
-	wish.State, k.records.Unreadable = model.Open, store.Unreadable{"x": errors.New("x has format 3"), "y": errors.New("y is torn")}
+	wish.State, k.Records.Unreadable = model.Open, store.Unreadable{"x": errors.New("x has format 3"), "y": errors.New("y is torn")}
 	alarms := k.versionAlarms(wishes)
 	for i, want := range []string{
 		"record-unreadable: a: x has format 3; and 1 more, see its log",

@@ -1,4 +1,4 @@
-package assembly
+package fitness
 
 import (
 	"fmt"
@@ -10,13 +10,15 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// groupAlarms are about the Raft groups that the program has opened on this member.
-func (n *Member) groupAlarms() (alarms []admin.Alarm) {
-	n.groupsMu.Lock()
-	groups := maps.Clone(n.groups)
-	n.groupsMu.Unlock()
+// A Group is the state of a Raft group that the program has opened on a member.
+type Group struct {
+	Err  error // why it has ended there; nil: it runs, or was left
+	View genleader.View
+}
+
+func groupAlarms(groups map[string]Group) (alarms []admin.Alarm) {
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
-		if trouble, has := troubleOfGroup(groups[name].Err(), groups[name].View()); has {
+		if trouble, has := troubleOfGroup(groups[name].Err, groups[name].View); has {
 			text := fmt.Sprintf("%s: the group %.64q %s", model.AlarmGroupFailing, name, trouble)
 			alarms = append(alarms, admin.Alarm{Name: model.AlarmGroupFailing, Text: text}.Declared())
 		}

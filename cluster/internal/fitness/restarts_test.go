@@ -1,4 +1,4 @@
-package assembly
+package fitness
 
 import (
 	"testing"
@@ -18,13 +18,13 @@ func TestWhichRestartsAreALoop(t *testing.T) {
 		"ordered restarts":   {[]uint64{1, 2, 3}, time.Second, 0, 0},
 		"repaired meanwhile": {[]uint64{2, 2, 2}, time.Second, 0, 0},
 	} {
-		var r restarts
+		var r Restarts
 		now := time.Unix(1000, 0)
 		for _, epoch := range c.epochs {
 			now = now.Add(c.apart)
-			r.note("g/x", epoch, now)
+			r.Note("g/x", epoch, now)
 		}
-		if got := r.loops(func(string) uint64 { return 3 }, now.Add(c.ago)); len(got) != c.want {
+		if got := r.Loops(func(string) uint64 { return 3 }, now.Add(c.ago)); len(got) != c.want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -1,17 +1,20 @@
-package assembly
+package fitness
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
 )
 
-// entityAlarms are about the entities of this member: at most one of each kind for a group, which names its oldest case.
-func (n *Member) entityAlarms() (alarms []admin.Alarm) {
-	for _, g := range entity.Stats(n.cfg.System) {
+// entityAlarms are about the entities of a member: at most one of each kind for a group, which names its oldest case.
+func entityAlarms(groups []entity.GroupStats) (alarms []admin.Alarm) {
+	for _, g := range groups {
 		alarms = append(alarms, alarmsOfEntities(g)...)
 	}
 	return alarms
@@ -47,4 +50,22 @@ func remedyOfLoss(t entity.Trouble) string {
 		return "find out which writes are missing, and repeat them"
 	}
 	return "the entities continue with the state that the store has; repeat the missing writes, and then: gendac dict del " + t.Record
+}
+
+// MoveAlarms reports a move of entities that no unit is left to carry out. The units report every other problem of a move themselves.
+func MoveAlarms(move entity.MoveStatus, firstOrder func(group string) (store.Order, bool)) []admin.Alarm {
+	runs := func(group string) bool { // its first unit is in the specification, and not stopped
+		order, known := firstOrder(group)
+		return known && (order.Active != nil || order.Last == "")
+	}
+	if move.Ended || slices.ContainsFunc(move.Groups, runs) {
+		return nil
+	}
+	first := move.Groups[0]
+	return []admin.Alarm{admin.Alarm{
+		Name: model.AlarmStoreFailing, Unit: first,
+		Text: fmt.Sprintf("%s: %s: the move of %s is still %s, and none of these groups is running to carry it out",
+			first, model.AlarmStoreFailing, strings.Join(move.Groups, ", "), move.Phase),
+		Remedy: "start the groups, or add them to the specification again; the move then goes on, or can be aborted",
+	}.Declared()}
 }

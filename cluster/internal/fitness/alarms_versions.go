@@ -1,4 +1,4 @@
-package assembly
+package fitness
 
 import (
 	"fmt"
@@ -13,8 +13,8 @@ import (
 
 // versionAlarms report records that this member cannot read, and members that lack a feature in use. Each member computes them itself,
 // because the leader may be the one that is too old.
-func (k knowledge) versionAlarms(wishes func() []store.Wish) []admin.Alarm {
-	return append(unreadableAlarms(k.self.Name, &k.records), k.outdatedAlarms(wishes)...)
+func (f Facts) versionAlarms(wishes func() []store.Wish) []admin.Alarm {
+	return append(unreadableAlarms(f.Self, f.Records), f.OutdatedAlarms(wishes)...)
 }
 
 func unreadableAlarms(self string, records *store.View) []admin.Alarm {
@@ -29,8 +29,9 @@ func unreadableAlarms(self string, records *store.View) []admin.Alarm {
 	return []admin.Alarm{versionAlarm(model.AlarmRecordUnreadable, text, "upgrade this member if a newer release wrote the record; otherwise restore a backup")}
 }
 
-func (k knowledge) outdatedAlarms(wishes func() []store.Wish) (alarms []admin.Alarm) {
-	for _, gap := range feature.Outdated(k.specification.Spec, &k.records, wishes) {
+// OutdatedAlarms report the members that lack a feature in use.
+func (f Facts) OutdatedAlarms(wishes func() []store.Wish) (alarms []admin.Alarm) {
+	for _, gap := range feature.Outdated(f.Specification.Spec, f.Records, wishes) {
 		alarms = append(alarms, versionAlarm(model.AlarmMemberOutdated, gap.String()+", which the cluster uses", "upgrade that member, or stop using the feature"))
 	}
 	return alarms
