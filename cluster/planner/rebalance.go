@@ -118,6 +118,7 @@ type balance struct {
 	*Planner
 	wish     *model.Wish        // nil: it is for the groups that have rebalance_after
 	failed   map[groupSeat]bool // a unit of the group remembers a failure of its application there
+	moving   map[*rules]bool    // a unit of the group is on its way to another member
 	counts   []int              // by seat; -1: it can have none
 	on       [][]*unit
 	movers   map[[2]int]*unit // who can go from one seat to another
@@ -166,11 +167,11 @@ func (b *balance) next() bool {
 }
 
 // respread chooses a unit for a domain of its group's spread label that has none, and reports whether there is one. The busiest
-// member gives it.
+// member gives it. A group waits for its moves under way, because a moving unit still counts in the domain that it leaves.
 func (b *balance) respread() bool {
 	lopsided := map[*rules]bool{}
 	for _, r := range b.groups {
-		if r.Lopsided(b.roster) {
+		if !b.moving[r] && r.Lopsided(b.roster) {
 			lopsided[r] = true
 		}
 	}
@@ -211,6 +212,7 @@ func (b *balance) emptyDomain(u *unit) (model.Member, bool) {
 func (p *Planner) balanceOf(w *model.Wish) *balance {
 	b := &balance{Planner: p, wish: w, counts: p.emptyCounts(), on: make([][]*unit, len(p.roster.Seats)), movers: map[[2]int]*unit{}, failed: map[groupSeat]bool{}}
 	b.fixed = map[*unit]bool{}
+	b.moving = map[*rules]bool{}
 	var restarted []int // seats whose count includes units of a former process
 	for _, u := range p.units {
 		for _, f := range u.order.Failures {
@@ -221,6 +223,9 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 		a := u.order.Active
 		if a == nil {
 			continue
+		}
+		if cmp.Or(u.order.MoveTo, u.order.Target, a.Member) != a.Member {
+			b.moving[u.rules] = true
 		}
 		at := p.roster.Seat(cmp.Or(u.order.MoveTo, u.order.Target, a.Member).Name)
 		if at != nil && b.counts[at.Index] >= 0 {
