@@ -9,6 +9,9 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
+// obstacles keep a unit from starting on the member for which it has stopped.
+const obstacles = troubled | sentAway | failed | halted | replaced
+
 // returns says whether the unit stops for a member of a better tier.
 func (s stop) returns() bool {
 	return s.inAnyEra(func(_ era, u spec.Unit) bool {
@@ -48,7 +51,6 @@ func (s stop) available(tiers []spec.Tier) []string {
 // goesTo says whether the unit starts on one of some members next, or something has come between.
 func (s stop) goesTo(members []string) bool {
 	return slices.ContainsFunc(members, func(name string) bool {
-		const obstacles = troubled | sentAway | failed | halted | replaced
 		return s.next == nil || s.next.member.Name() == name || s.run.causes.has(cause{obstacles, name, s.of.name.Unit.String(), s.from, s.next.began})
 	})
 }
@@ -90,6 +92,9 @@ func (s stop) loads(units *spec.Units) (least, most map[string]int) {
 			since := min(s.from, s.idleSince(unit))
 			throughout[unit.Copy] = throughout[unit.Copy] || (independent(u) && !s.run.causes.has(cause{idle, unit.Copy, unit.String(), since, s.at}))
 		}
+		if s.wasDiverted(unit) {
+			throughout[s.of.member.Name()] = false
+		}
 		for name, is := range throughout {
 			most[name]++
 			if is {
@@ -109,6 +114,19 @@ func (s stop) around(stays []*stay) (found []*stay) {
 		}
 	}
 	return found
+}
+
+// wasDiverted says whether another unit may have been on its way to the member, and was kept from arriving there.
+func (s stop) wasDiverted(unit model.Unit) bool {
+	own := s.of.member.Name()
+	return slices.ContainsFunc(s.activations[unit], func(was *stay) bool {
+		isLeaving := was.left > 0 && was.left <= s.at && was.ended >= s.from
+		if !isLeaving || was.member == s.of.member || was.unit.Rules == nil {
+			return false
+		}
+		mayCome := tierOf(was.unit, own) >= 0 || (was.unit.Open && tierOf(was.unit, unit.Copy) < 0)
+		return mayCome && s.run.causes.has(cause{obstacles, own, unit.String(), s.from, was.ended + orderTime})
+	})
 }
 
 // isSteady says whether a stay has run all the while that the stop may have been decided.

@@ -89,7 +89,7 @@ func (o outage) owners() []string {
 	name, u := o.last.member.Name(), o.unit
 	movesByItself := u.RebalanceAfter > 0 || (u.Returns && tierOf(u, name) != 0)
 	failsOver := !u.Manual && (o.since(failed, name, o.began()) || (u.FailoverDelay != spec.Never && o.since(troubled, name, o.began())))
-	if movesByItself || failsOver || o.since(sentAway|moved|evened, name, o.began()) || o.since(redefined, name, o.last.defined) {
+	if movesByItself || failsOver || o.since(sentAway|moved|evened, name, o.began()) || o.since(redefined, name, o.last.origin.began) {
 		return append(candidates, name)
 	}
 	return []string{name}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -95,17 +96,6 @@ func (s stop) excuse() (excuse, voucher) {
 	return noExcuse, voucher{}
 }
 
-// applies returns the applies that may have outdated the stay. A lock or a rollout may delay their effect for any time. But a stay that
-// has begun by the new version has no reason to stop, nor has an instance that the former version lacked.
-func (s stop) applies() []cause {
-	found := s.run.causes.like(s.concerning(redefined|replaced, s.run.earliestOrder(s.of.member, s.of.defined), s.at))
-	return slices.DeleteFunc(found, func(c cause) bool {
-		return c.to < s.of.defined && !slices.ContainsFunc(s.eras, func(e era) bool {
-			return e.from <= c.from && runsApp(e.units, s.of.name.Unit, s.of.name.App)
-		})
-	})
-}
-
 func (s stop) unspent(causes []cause) (voucher, bool) {
 	for _, c := range causes {
 		v := voucher{c, s.of.name}
@@ -117,7 +107,7 @@ func (s stop) unspent(causes []cause) (voucher, bool) {
 }
 
 func (s stop) hasOwnFault() bool {
-	return s.run.causes.has(s.concerning(impaired, s.at-orderTime, s.at))
+	return s.run.causes.has(s.concerning(impaired, s.at, s.at))
 }
 
 // couldNotRenew says whether the lease has run out for a fault of the member or of the majority.
@@ -167,17 +157,28 @@ func (s stop) inAnyEra(holds func(era, spec.Unit) bool) bool {
 	})
 }
 
-// yields says whether the unit makes room for one that preempts it, or follows a group whose places have just changed.
+// yields says whether the unit makes room for one that preempts it, or follows the places of another group.
 func (s stop) yields() bool {
 	return s.inAnyEra(func(e era, u spec.Unit) bool {
 		if lead := u.AtStandby + u.AtSpares; lead != "" {
-			return s.hasChanged(lead)
+			return s.hasChanged(lead) || s.goesTo(s.otherStandbys(model.Unit{Group: u.AtStandby, Copy: u.Name.Copy}))
 		}
 		return len(u.Uses) > 0 && slices.ContainsFunc(e.units.All, func(other spec.Unit) bool {
 			mayPreempt := other.Preempt && other.Priority > u.Priority && tierOf(other, s.of.member.Name()) >= 0
 			return mayPreempt && (s.hasChanged(other.Group) || !s.ranAt(other.Name))
 		})
 	})
+}
+
+// otherStandbys returns the other members that stand by for a unit.
+func (s stop) otherStandbys(unit model.Unit) (members []string) {
+	for _, other := range s.roles {
+		isThere := other.began <= s.at && other.until() > s.at && other.member != s.of.member
+		if isThere && other.name.Unit == unit && other.start.Role == app.Standby {
+			members = append(members, other.member.Name())
+		}
+	}
+	return members
 }
 
 // hasChanged says whether a role of a group has begun or ended around the stop, or its member has had a fault.

@@ -32,18 +32,19 @@ func (h *history) record(s *stay) {
 	}
 }
 
-// definedAt returns when a new stay has got its definition. The same value of the application may have had a role before.
-func (h *history) definedAt(s, before *stay) time.Duration {
-	at := s.began
+// originOf returns the earliest stay whose definition a new stay may have kept: that of the standby which it was before, or the first
+// of an activation that restarts in place. Otherwise it is the new stay itself.
+func (h *history) originOf(s, before *stay) *stay {
+	origin := s
 	if before != nil {
-		at = before.defined
+		origin = before.origin
 	}
 	for _, other := range h.activations[s.name.Unit] {
-		if other.member == s.member && other.start.Epoch == s.start.Epoch {
-			at = min(at, other.defined)
+		if other.member == s.member && other.start.Epoch == s.start.Epoch && other.origin.began < origin.began {
+			origin = other.origin
 		}
 	}
-	return at
+	return origin
 }
 
 // beginEra records the specification that the driver has now.

@@ -50,8 +50,8 @@ type stay struct {
 
 	began, left  time.Duration // when it entered its role, and was told to leave it
 	lost         time.Duration // when its process ended while it ran; zero: it did not
-	defined      time.Duration // when it got its definition: a promoted standby and a restart in place may keep the former one
-	lapsed       bool          // its lease had run out when it was told to leave
+	origin       *stay         // the stay that got the definition by which this one runs
+	lapsed       bool          // the lease had run out when the instance was told to leave
 	leaseAtDeath time.Time
 	busyUntil    time.Duration // until when its stops fail
 	release      func()        // ends the record of a failed stop; nil: there is none
@@ -81,6 +81,7 @@ type judge struct {
 
 	history
 	spent     map[voucher]time.Duration // when each was used
+	renewed   []*stay                   // the stays that only a changed definition has stopped
 	versions  []*spec.Units             // all that may have been stored
 	stays     []*stay
 	holders   []*stay                       // the latest activation of each instance with each address
@@ -151,7 +152,7 @@ func (j *judge) enters(w *watchedApp, ctx *app.Context, s app.Start) *stay {
 	next := &stay{member: m, instance: ctx.Instance(), name: instanceNamed(ctx.Instance()), address: w.address, ctx: ctx, start: s, app: w.App, began: j.run.now()}
 	next.unit, _ = m.core.Specification().Units.Find(next.name.Unit)
 	next.fast = j.run.first.Applications[original(next.name.App)].Failover == spec.Fast
-	next.defined = j.definedAt(next, was)
+	next.origin = j.originOf(next, was)
 	j.record(next)
 	j.stays = append(j.stays, next)
 	acting.Store(ctx, next)

@@ -43,11 +43,15 @@ func (j *judge) judgeStops() {
 // needlessStops returns the stays whose stop has no excuse. It is called with mu held.
 func (j *judge) needlessStops() (found []*stay) {
 	clear(j.spent)
+	j.renewed = nil
 	for _, s := range j.stopped {
 		stop := j.stopAt(s, s.left)
 		stop.lapsed, stop.next = s.lapsed, j.successor(s)
 		why, used := stop.excuse()
 		j.spent[used] = s.left
+		if used.cause.kind == redefined {
+			j.renewed = append(j.renewed, s)
+		}
 		if why == noExcuse {
 			found = append(found, s)
 		}
@@ -109,7 +113,7 @@ func (j *judge) succeeds(s *stay) {
 	stop := j.stopAt(was, min(was.until(), now))
 	stop.next = s
 	isCommanded := r.causes.has(stop.concerning(sentAway|moved, r.earliestOrder(was.member, stop.at), now))
-	isUpdated := r.causes.has(stop.concerning(redefined|replaced, r.earliestOrder(was.member, was.defined), now))
+	isUpdated := r.causes.has(stop.concerning(redefined|replaced, r.earliestOrder(was.member, was.origin.began), now))
 	if isCommanded || isUpdated || stop.returns() || stop.rebalances() {
 		return
 	}

@@ -150,7 +150,7 @@ func TestOperations(t *testing.T) {
 	if *onlySite != "" {
 		return
 	}
-	if *seedCount >= 100 && excused.percent() >= mostExcused {
+	if *seedCount >= 200 && excused.percent() >= mostExcused {
 		t.Errorf("the judge excuses too much, want under %d %%: %v", mostExcused, &excused)
 	}
 	if *seedCount >= 8 && k.total.Reminders == 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 const (
@@ -130,13 +131,16 @@ func (r *run) wish(f fault, via *Member, names []string) {
 	caused := r.causes.begin(causesOf(w, r.first)...)
 	ctx, cancel := context.WithTimeout(context.Background(), callTime)
 	defer cancel()
-	_, err := via.core.Control().Ask(ctx, w)
+	stored, err := via.core.Control().Ask(ctx, w)
 	r.answered(f, err)
 	if isRefusal(err) {
 		r.causes.revoke(caused)
 	}
 	if !w.What.Stands() {
-		time.AfterFunc(moveWithin, func() { r.causes.end(caused) })
+		go func() {
+			r.awaitWish(via, stored)
+			r.causes.end(caused)
+		}()
 		return
 	}
 	time.Sleep(f.last - time.Since(began))
@@ -144,6 +148,14 @@ func (r *run) wish(f fault, via *Member, names []string) {
 		time.Sleep(missEvery)
 	}
 	r.conclude(caused, err)
+}
+
+// awaitWish returns when a member shows that a wish which moves units is over, or after moveWithin.
+func (r *run) awaitWish(via *Member, w model.Wish) {
+	isOver := func(known store.Wish) bool { return w.What.Moves() && w.ID != 0 && known.ID == w.ID && !known.Holds() }
+	for until := r.now() + moveWithin; r.now() < until && !slices.ContainsFunc(via.core.Records().Wishes(), isOver); {
+		time.Sleep(missEvery)
+	}
 }
 
 // isRefusal says whether an answer means that nothing was stored.
