@@ -3,15 +3,16 @@ package entity
 import (
 	"errors"
 
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
 // None of these errors leaves a change of the state behind.
 var (
 	// ErrTooLarge says that a key, a request, its id or header, a state or a reply has too many bytes.
-	ErrTooLarge = errors.New("entity: too large")
+	ErrTooLarge = storage.ErrTooLarge
 	// ErrFull says that the dictionary has no room for the state.
-	ErrFull = errors.New("entity: the dictionary is full")
+	ErrFull = storage.ErrFull
 	// ErrCrashed says that the actor did not start, ended before its state was stored, or gave a reply that cannot be encoded. The next
 	// message finds the stored state.
 	ErrCrashed = errors.New("entity: the actor has failed")
@@ -23,6 +24,7 @@ var (
 var ErrDeleted = errors.New("entity: the request has been handled, and its reply was deleted with the key")
 
 func init() {
+	process.RegisterError("gendac/entity/unavailable", ErrUnavailable)
 	process.RegisterError("gendac/entity/deleted", ErrDeleted)
 	process.RegisterError("gendac/entity/too-large", ErrTooLarge)
 	process.RegisterError("gendac/entity/full", ErrFull)

@@ -7,13 +7,13 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
-var _ entity.ReplyLister = (*Store)(nil)
+var _ storage.ReplyLister = (*Store)(nil)
 
-// Keys implements entity.BulkStore.
-func (s *Store) Keys(ctx context.Context, q entity.KeyQuery) (page []string, err error) {
+// Keys implements storage.BulkStore.
+func (s *Store) Keys(ctx context.Context, q storage.KeyQuery) (page []string, err error) {
 	scan := func(rows *sql.Rows) (key string, err error) {
 		err = rows.Scan(&key)
 		return key, err
@@ -26,35 +26,35 @@ func (s *Store) Keys(ctx context.Context, q entity.KeyQuery) (page []string, err
 
 const messageColumns = `key, due, ref, from_grp, from_key, name, body`
 
-func scanMessage(rows *sql.Rows, group string) (entity.Message, error) {
+func scanMessage(rows *sql.Rows, group string) (storage.Message, error) {
 	var due, ref int64
-	m := entity.Message{To: entity.Address{Group: group}}
+	m := storage.Message{To: storage.Address{Group: group}}
 	err := rows.Scan(&m.To.Key, &due, &ref, &m.From.Group, &m.From.Key, &m.Name, &m.Body)
 	m.Due, m.Ref = timeOf(due), strconv.FormatInt(ref, 10)
 	return m, err
 }
 
-// Messages implements entity.BulkStore.
-func (s *Store) Messages(ctx context.Context, q entity.MessageQuery) (page []entity.Message, err error) {
+// Messages implements storage.BulkStore.
+func (s *Store) Messages(ctx context.Context, q storage.MessageQuery) (page []storage.Message, err error) {
 	afterKey, afterDue, afterRef := "", int64(-1), int64(0)
 	if q.After != nil {
 		afterKey, afterDue, afterRef = q.After.To.Key, microsOf(q.After.Due), numberOf(q.After.Ref)
 	}
-	scan := func(rows *sql.Rows) (entity.Message, error) { return scanMessage(rows, q.Group) }
+	scan := func(rows *sql.Rows) (storage.Message, error) { return scanMessage(rows, q.Group) }
 	return query(ctx, s, scan, `SELECT `+messageColumns+` FROM gendac_entity_message
 		WHERE grp = $1 AND (key, due, ref) > ($2, $3, $4) AND `+onPrimary+` ORDER BY key, due, ref LIMIT $5`,
 		q.Group, bytesOf(afterKey), afterDue, afterRef, q.Limit)
 }
 
-// Replies implements entity.ReplyLister.
-func (s *Store) Replies(ctx context.Context, q entity.ReplyQuery) (page []entity.Item, err error) {
+// Replies implements storage.ReplyLister.
+func (s *Store) Replies(ctx context.Context, q storage.ReplyQuery) (page []storage.Item, err error) {
 	afterAt, afterKey, afterID := int64(-1), "", ""
 	if q.After != nil {
 		afterAt, afterKey, afterID = microsOf(q.After.Reply.At), q.After.Of.Key, q.After.Reply.ID
 	}
-	scan := func(rows *sql.Rows) (entity.Item, error) {
+	scan := func(rows *sql.Rows) (storage.Item, error) {
 		var at int64
-		item := entity.Item{Of: entity.Address{Group: q.Group}, Kind: entity.ReplyItem}
+		item := storage.Item{Of: storage.Address{Group: q.Group}, Kind: storage.ReplyItem}
 		err := rows.Scan(&at, &item.Of.Key, &item.Reply.ID)
 		item.Reply.At = timeOf(at)
 		return item, err
@@ -64,8 +64,8 @@ func (s *Store) Replies(ctx context.Context, q entity.ReplyQuery) (page []entity
 		q.Group, max(microsOf(q.From), afterAt), microsOf(q.Before), afterAt, bytesOf(afterKey), bytesOf(afterID), q.Limit)
 }
 
-// Export implements entity.BulkStore. It reads in one transaction, which takes no lock of a row.
-func (s *Store) Export(ctx context.Context, groups []string, yield func(entity.Item) error) error {
+// Export implements storage.BulkStore. It reads in one transaction, which takes no lock of a row.
+func (s *Store) Export(ctx context.Context, groups []string, yield func(storage.Item) error) error {
 	var (
 		yielding    sync.Mutex
 		hasReturned bool
@@ -75,7 +75,7 @@ func (s *Store) Export(ctx context.Context, groups []string, yield func(entity.I
 		defer yielding.Unlock()
 		hasReturned = true
 	}()
-	untilReturn := func(item entity.Item) error { // a statement that was given up may still get rows
+	untilReturn := func(item storage.Item) error { // a statement that was given up may still get rows
 		yielding.Lock()
 		defer yielding.Unlock()
 		if hasReturned {
@@ -108,7 +108,7 @@ func (s *Store) Export(ctx context.Context, groups []string, yield func(entity.I
 type export struct {
 	tx    *sql.Tx
 	group string
-	yield func(entity.Item) error
+	yield func(storage.Item) error
 }
 
 func (e export) each(ctx context.Context, query string, row func(*sql.Rows) error) error {
@@ -127,7 +127,7 @@ func (e export) each(ctx context.Context, query string, row func(*sql.Rows) erro
 
 func (e export) records(ctx context.Context) error {
 	return e.each(ctx, `SELECT key, state, machine, version FROM gendac_entity WHERE grp = $1`, func(rows *sql.Rows) error {
-		item := entity.Item{Of: entity.Address{Group: e.group}, Kind: entity.RecordItem}
+		item := storage.Item{Of: storage.Address{Group: e.group}, Kind: storage.RecordItem}
 		if err := rows.Scan(&item.Of.Key, &item.Record.State, &item.Record.Machine, &item.Record.Version); err != nil {
 			return err
 		}
@@ -138,7 +138,7 @@ func (e export) records(ctx context.Context) error {
 func (e export) replies(ctx context.Context) error {
 	return e.each(ctx, `SELECT key, id, value, at FROM gendac_entity_reply WHERE grp = $1`, func(rows *sql.Rows) error {
 		var at int64
-		item := entity.Item{Of: entity.Address{Group: e.group}, Kind: entity.ReplyItem}
+		item := storage.Item{Of: storage.Address{Group: e.group}, Kind: storage.ReplyItem}
 		if err := rows.Scan(&item.Of.Key, &item.Reply.ID, &item.Reply.Value, &at); err != nil {
 			return err
 		}
@@ -148,7 +148,7 @@ func (e export) replies(ctx context.Context) error {
 }
 
 func (e export) inboxes(ctx context.Context) error {
-	var item entity.Item
+	var item storage.Item
 	end := func() error {
 		if len(item.Inbox) == 0 {
 			return nil
@@ -159,7 +159,7 @@ func (e export) inboxes(ctx context.Context) error {
 		m, err := scanMessage(rows, e.group)
 		if err == nil && m.To != item.Of {
 			err = end()
-			item = entity.Item{Of: m.To, Kind: entity.InboxItem}
+			item = storage.Item{Of: m.To, Kind: storage.InboxItem}
 		}
 		item.Inbox = append(item.Inbox, m)
 		return err
@@ -214,21 +214,21 @@ type importRow struct {
 }
 
 // rowsOf returns the rows for each statement.
-func rowsOf(items []entity.Item) (rows [len(importStatements)][]importRow) {
+func rowsOf(items []storage.Item) (rows [len(importStatements)][]importRow) {
 	for _, item := range items {
 		row, statement := importRow{Group: item.Of.Group, Key: bytesOf(item.Of.Key)}, eraseInboxes
 		switch item.Kind {
-		case entity.RecordItem:
+		case storage.RecordItem:
 			row.Body, row.Machine, statement = bytesOf(item.Record.State), bytesOf(item.Record.Machine), putRecords
 			if len(row.Body) == 0 && len(row.Machine) == 0 {
 				statement = eraseRecords
 			}
-		case entity.ReplyItem:
+		case storage.ReplyItem:
 			row.Name, row.Body, row.At, statement = bytesOf(item.Reply.ID), item.Reply.Value, microsOf(item.Reply.At), putReplies
 			if len(row.Body) == 0 {
 				statement = eraseReplies
 			}
-		case entity.InboxItem:
+		case storage.InboxItem:
 			for _, m := range item.Inbox {
 				rows[putMessages] = append(rows[putMessages], importRow{
 					Group: row.Group, Key: row.Key, FromGroup: m.From.Group, FromKey: bytesOf(m.From.Key),
@@ -241,8 +241,8 @@ func rowsOf(items []entity.Item) (rows [len(importStatements)][]importRow) {
 	return rows
 }
 
-// Import implements entity.BulkStore.
-func (s *Store) Import(ctx context.Context, owner entity.Owner, items []entity.Item) error {
+// Import implements storage.BulkStore.
+func (s *Store) Import(ctx context.Context, owner storage.Owner, items []storage.Item) error {
 	for statement, rows := range rowsOf(items) {
 		if len(rows) == 0 {
 			continue
@@ -261,8 +261,8 @@ func (s *Store) Import(ctx context.Context, owner entity.Owner, items []entity.I
 // purgeAtOnce bounds the rows that one statement erases.
 const purgeAtOnce = 10_000
 
-// Purge implements entity.BulkStore.
-func (s *Store) Purge(ctx context.Context, owner entity.Owner, group string) error {
+// Purge implements storage.BulkStore.
+func (s *Store) Purge(ctx context.Context, owner storage.Owner, group string) error {
 	for _, table := range []string{"gendac_entity_message", "gendac_entity_reply", "gendac_entity"} {
 		statement := `DELETE FROM ` + table + ` WHERE ctid = ANY (ARRAY(SELECT ctid FROM ` + table + ` WHERE grp = $3 LIMIT $4)) AND ` + fenced
 		for erased := int64(1); erased > 0; {
@@ -276,7 +276,7 @@ func (s *Store) Purge(ctx context.Context, owner entity.Owner, group string) err
 }
 
 // execFenced runs a statement that has the condition fenced. Its further arguments begin with $3.
-func (s *Store) execFenced(ctx context.Context, owner entity.Owner, statement string, args ...any) (int64, error) {
+func (s *Store) execFenced(ctx context.Context, owner storage.Owner, statement string, args ...any) (int64, error) {
 	var rows int64
 	err := s.use(ctx, func(conn *sql.Conn) error {
 		done, err := conn.ExecContext(ctx, statement, append([]any{owner.Unit, int64(owner.Epoch)}, args...)...)

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 // A step is a part of a change beside its record, as the schema's functions read it.
@@ -24,14 +24,14 @@ type step struct {
 	Again     int64  `json:"again"`
 }
 
-func stepOf(do string, m entity.Message) step {
+func stepOf(do string, m storage.Message) step {
 	return step{
 		Do: do, Group: m.To.Group, Key: bytesOf(m.To.Key), FromGroup: m.From.Group, FromKey: bytesOf(m.From.Key), Name: bytesOf(m.Name),
 		At: microsOf(m.Due), Ref: numberOf(m.Ref),
 	}
 }
 
-func stepsOf(group string, c entity.Change) []step {
+func stepsOf(group string, c storage.Change) []step {
 	steps := []step{}
 	for _, r := range c.Replies {
 		steps = append(steps, step{Do: "remember", Group: group, Key: bytesOf(c.Key), Name: bytesOf(r.ID), Body: bytesOf(r.Value), At: microsOf(r.At)})
@@ -58,8 +58,8 @@ func stepsOf(group string, c entity.Change) []step {
 // database's or the role's default is.
 const durably = `CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN set_config('synchronous_commit', 'on', true) <> '' ELSE true END`
 
-// Commit implements entity.Store.
-func (s *Store) Commit(ctx context.Context, owner entity.Owner, c entity.Change) (version uint64, err error) {
+// Commit implements storage.Store.
+func (s *Store) Commit(ctx context.Context, owner storage.Owner, c storage.Change) (version uint64, err error) {
 	if !c.Write {
 		c.Record.State, c.Record.Machine = nil, nil
 	}
@@ -75,9 +75,9 @@ func (s *Store) Commit(ctx context.Context, owner entity.Owner, c entity.Change)
 	case err != nil:
 		return 0, fmt.Errorf("pgstore: PostgreSQL has not answered the commit: %w", err)
 	case t.version == isFenced:
-		return 0, fmt.Errorf("%w: PostgreSQL: %s does not have the epoch %d", entity.ErrConflict, owner.Unit, owner.Epoch)
+		return 0, fmt.Errorf("%w: PostgreSQL: %s does not have the epoch %d", storage.ErrConflict, owner.Unit, owner.Epoch)
 	case t.version < 0:
-		return 0, fmt.Errorf("%w: PostgreSQL: the record no longer has the version %d", entity.ErrConflict, c.Record.Version)
+		return 0, fmt.Errorf("%w: PostgreSQL: the record no longer has the version %d", storage.ErrConflict, c.Record.Version)
 	}
 	return uint64(t.version), nil
 }
@@ -110,15 +110,15 @@ func sqlState(err error) string {
 	return ""
 }
 
-// harmless gives the sentinel of entity.Store to an error that has changed no record.
+// harmless gives the sentinel of storage.Store to an error that has changed no record.
 func harmless(err error) error {
 	switch state := sqlState(err); {
 	case err == nil:
 		return nil
 	case state == conflict:
-		return fmt.Errorf("%w: PostgreSQL: %w", entity.ErrConflict, err)
+		return fmt.Errorf("%w: PostgreSQL: %w", storage.ErrConflict, err)
 	case state == limitExceeded:
-		return fmt.Errorf("%w: PostgreSQL: %w", entity.ErrTooLarge, err)
+		return fmt.Errorf("%w: PostgreSQL: %w", storage.ErrTooLarge, err)
 	}
-	return fmt.Errorf("%w: PostgreSQL: %w", entity.ErrUnavailable, err)
+	return fmt.Errorf("%w: PostgreSQL: %w", storage.ErrUnavailable, err)
 }

@@ -11,13 +11,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 // A turn is one call of Commit.
 type turn struct {
-	owner   entity.Owner
-	change  entity.Change
+	owner   storage.Owner
+	change  storage.Change
 	version int64 // the result; negative if a condition does not hold
 
 	hasMetLock bool // and is being repeated for that

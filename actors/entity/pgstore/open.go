@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 // clusterRow is the name under which the table of units has the number of the schema's cluster, in the place of an epoch. No unit has that
@@ -25,9 +25,9 @@ type schemaState struct {
 	isCurrent bool // it has the functions that the schema of release 0.4 lacks
 }
 
-// Open implements entity.Store. With an entity.Tenant, it refuses a schema of another cluster.
-func (s *Store) Open(ctx context.Context, owner entity.Owner) (name string, err error) {
-	tenant, hasTenant := entity.TenantOf(ctx)
+// Open implements storage.Store. With a storage.Tenant, it refuses a schema of another cluster.
+func (s *Store) Open(ctx context.Context, owner storage.Owner) (name string, err error) {
+	tenant, hasTenant := storage.TenantOf(ctx)
 	state, err := s.look(ctx, owner)
 	if isMissing(err) {
 		state, err = s.create(ctx, owner, tenant, err)
@@ -47,7 +47,7 @@ func (s *Store) Open(ctx context.Context, owner entity.Owner) (name string, err 
 	s.isCurrent.Store(state.isCurrent)
 	if epoch, has := s.opened.Load(owner.Unit); has && state.epoch.V < epoch.(int64) {
 		s.opened.Delete(owner.Unit)
-		return "", fmt.Errorf("%w: the unit %s had opened it under the epoch %d, and it has the epoch %d", entity.ErrWentBack, owner.Unit, epoch, state.epoch.V)
+		return "", fmt.Errorf("%w: the unit %s had opened it under the epoch %d, and it has the epoch %d", storage.ErrWentBack, owner.Unit, epoch, state.epoch.V)
 	}
 	var opened string
 	err = s.use(ctx, func(conn *sql.Conn) error {
@@ -66,7 +66,7 @@ func isMissing(err error) bool {
 	return sqlState(err) == undefinedTable || errors.Is(err, sql.ErrNoRows)
 }
 
-func (s *Store) look(ctx context.Context, owner entity.Owner) (schemaState, error) {
+func (s *Store) look(ctx context.Context, owner storage.Owner) (schemaState, error) {
 	var state schemaState
 	err := s.use(ctx, func(conn *sql.Conn) error {
 		return conn.QueryRowContext(ctx, `SELECT name,
@@ -86,7 +86,7 @@ func (s *Store) look(ctx context.Context, owner entity.Owner) (schemaState, erro
 }
 
 // create makes the tables, unless the cluster has used them before: then they are being restored, or the connection goes elsewhere.
-func (s *Store) create(ctx context.Context, owner entity.Owner, tenant entity.Tenant, missing error) (schemaState, error) {
+func (s *Store) create(ctx context.Context, owner storage.Owner, tenant storage.Tenant, missing error) (schemaState, error) {
 	if tenant.Expects != "" {
 		return schemaState{}, fmt.Errorf("the tables of %s are missing: restore them, or check the database, the search_path and the grants: %w", tenant.Expects, missing)
 	}
@@ -103,11 +103,11 @@ func (s *Store) create(ctx context.Context, owner entity.Owner, tenant entity.Te
 
 // isFreeFor reports whether a cluster may make the schema its own. One that release 0.4 has used names no cluster, and goes to the cluster
 // that has used it.
-func (state schemaState) isFreeFor(tenant entity.Tenant) bool {
+func (state schemaState) isFreeFor(tenant storage.Tenant) bool {
 	return !state.cluster.Valid && (!state.isUsed || slices.Contains(tenant.Knows, state.name))
 }
 
-func (s *Store) adopt(ctx context.Context, owner entity.Owner, tenant entity.Tenant) (schemaState, error) {
+func (s *Store) adopt(ctx context.Context, owner storage.Owner, tenant storage.Tenant) (schemaState, error) {
 	err := s.use(ctx, func(conn *sql.Conn) error {
 		_, err := conn.ExecContext(ctx, `INSERT INTO gendac_entity_unit VALUES ($1, $2) ON CONFLICT DO NOTHING`, clusterRow, tenant.Cluster)
 		return err
@@ -119,8 +119,8 @@ func (s *Store) adopt(ctx context.Context, owner entity.Owner, tenant entity.Ten
 }
 
 // refusal names the statement that hands the schema over. It resets all epochs, which fences the former cluster.
-func (state schemaState) refusal(tenant entity.Tenant) error {
+func (state schemaState) refusal(tenant storage.Tenant) error {
 	return fmt.Errorf("%w: the schema %[2]s belongs to another cluster. Give this one a schema of its own, alone in its search_path. "+
 		"To hand %[2]s over, run: BEGIN; DELETE FROM %[2]s.gendac_entity_unit; INSERT INTO %[2]s.gendac_entity_unit VALUES ('%[3]s', %[4]d); COMMIT;",
-		entity.ErrUnavailable, state.schema, clusterRow, tenant.Cluster)
+		storage.ErrUnavailable, state.schema, clusterRow, tenant.Cluster)
 }

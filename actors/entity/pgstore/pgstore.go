@@ -27,7 +27,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 //go:embed schema.sql
@@ -40,7 +40,7 @@ func Schema() string { return schema }
 // maxConnections is how many connections a Store uses at once.
 const maxConnections = 4
 
-// A Store is an entity.Store in one PostgreSQL database.
+// A Store is a storage.Store in one PostgreSQL database.
 type Store struct {
 	db    *sql.DB
 	slots chan struct{} // one for each connection that is in use or being dialled
@@ -55,7 +55,7 @@ type Store struct {
 	isDiallingLong, isInspecting atomic.Bool
 }
 
-var _ entity.Redactor = (*Store)(nil)
+var _ storage.Redactor = (*Store)(nil)
 
 // New returns a store that uses four connections of db, or fewer if SetMaxOpenConns says so. It holds them while it is busy, so db needs
 // no settings. New sends nothing, so the database need not be up. It panics if db is nil.
@@ -75,8 +75,8 @@ const forgetAtOnce = 1000
 // forgetWithin bounds one such statement. The context of Forget lasts minutes, for which a silent server would hold a connection.
 const forgetWithin = 5 * time.Second
 
-// Forget implements entity.Store.
-func (s *Store) Forget(ctx context.Context, owner entity.Owner, before time.Time) error {
+// Forget implements storage.Store.
+func (s *Store) Forget(ctx context.Context, owner storage.Owner, before time.Time) error {
 	for erased := int64(forgetAtOnce); erased == forgetAtOnce; {
 		ctx, cancel := context.WithTimeout(ctx, forgetWithin)
 		err := s.use(ctx, func(conn *sql.Conn) error {
@@ -96,8 +96,8 @@ func (s *Store) Forget(ctx context.Context, owner entity.Owner, before time.Time
 	return nil
 }
 
-// Redact implements entity.Redactor.
-func (s *Store) Redact(ctx context.Context, owner entity.Owner, key string, value []byte) error {
+// Redact implements storage.Redactor.
+func (s *Store) Redact(ctx context.Context, owner storage.Owner, key string, value []byte) error {
 	return harmless(s.use(ctx, func(conn *sql.Conn) error {
 		_, err := conn.ExecContext(ctx, `UPDATE gendac_entity_reply SET value = $3 WHERE grp = $1 AND key = $2
 			AND EXISTS (SELECT FROM gendac_entity_unit WHERE unit = $4 AND epoch = $5 FOR SHARE)`,

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 // A read is a request as gendac_entity_read_v1 reads it, and its result.
@@ -38,17 +38,17 @@ func (r *row) scan(rows *sql.Rows) (number int, err error) {
 	return number, err
 }
 
-// Load implements entity.Store.
-func (s *Store) Load(ctx context.Context, of entity.Address) (entity.Record, error) {
+// Load implements storage.Store.
+func (s *Store) Load(ctx context.Context, of storage.Address) (storage.Record, error) {
 	rows, err := s.read(ctx, &read{Of: "record", Group: of.Group, Key: bytesOf(of.Key)})
 	if len(rows) == 0 {
-		return entity.Record{}, err
+		return storage.Record{}, err
 	}
-	return entity.Record{State: rows[0].body, Machine: rows[0].name, Version: uint64(rows[0].ref)}, nil
+	return storage.Record{State: rows[0].body, Machine: rows[0].name, Version: uint64(rows[0].ref)}, nil
 }
 
-// Reply implements entity.Store.
-func (s *Store) Reply(ctx context.Context, of entity.Address, id string) ([]byte, error) {
+// Reply implements storage.Store.
+func (s *Store) Reply(ctx context.Context, of storage.Address, id string) ([]byte, error) {
 	rows, err := s.read(ctx, &read{Of: "reply", Group: of.Group, Key: bytesOf(of.Key), ID: bytesOf(id)})
 	if len(rows) == 0 {
 		return nil, err
@@ -56,31 +56,31 @@ func (s *Store) Reply(ctx context.Context, of entity.Address, id string) ([]byte
 	return rows[0].body, nil
 }
 
-// Inbox implements entity.Store.
-func (s *Store) Inbox(ctx context.Context, q entity.InboxQuery) (page []entity.Message, err error) {
+// Inbox implements storage.Store.
+func (s *Store) Inbox(ctx context.Context, q storage.InboxQuery) (page []storage.Message, err error) {
 	r := &read{Of: "inbox", Group: q.To.Group, Key: bytesOf(q.To.Key), Until: microsOf(q.Until), Due: -1, Limit: q.Limit}
 	if q.After != nil {
 		r.Due, r.Ref = microsOf(q.After.Due), numberOf(q.After.Ref)
 	}
 	rows, err := s.read(ctx, r)
 	for _, m := range rows {
-		page = append(page, entity.Message{
-			From: entity.Address{Group: m.fromGroup, Key: m.fromKey}, To: q.To, Name: string(m.name),
+		page = append(page, storage.Message{
+			From: storage.Address{Group: m.fromGroup, Key: m.fromKey}, To: q.To, Name: string(m.name),
 			Due: timeOf(m.due), Body: m.body, Ref: strconv.FormatInt(m.ref, 10),
 		})
 	}
 	return page, err
 }
 
-// Due implements entity.Store.
-func (s *Store) Due(ctx context.Context, q entity.DueQuery) (page []entity.Wake, err error) {
+// Due implements storage.Store.
+func (s *Store) Due(ctx context.Context, q storage.DueQuery) (page []storage.Wake, err error) {
 	r := &read{Of: "due", Group: q.Group, Key: []byte{}, Until: microsOf(q.Until), Due: -1, Limit: q.Limit}
 	if q.After != nil {
 		r.Due, r.Key = microsOf(q.After.Due), bytesOf(q.After.Key)
 	}
 	rows, err := s.read(ctx, r)
 	for _, wake := range rows {
-		page = append(page, entity.Wake{Due: timeOf(wake.due), Key: wake.fromKey})
+		page = append(page, storage.Wake{Due: timeOf(wake.due), Key: wake.fromKey})
 	}
 	return page, err
 }

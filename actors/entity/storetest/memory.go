@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 // A Memory is a store for tests, which fails as a database does. Give it to entity.Config.Store on all members of a simulated cluster,
@@ -25,7 +25,7 @@ type Memory struct {
 	opened    map[string]uint64 // the latest epoch of each unit whose Open was acknowledged
 }
 
-var _ entity.Redactor = (*Memory)(nil)
+var _ storage.Redactor = (*Memory)(nil)
 
 type fault uint8
 
@@ -43,7 +43,7 @@ func NewMemory() *Memory {
 	return &Memory{name: fmt.Sprint("memory/", memories.Add(1)), data: newTables(), opened: map[string]uint64{}}
 }
 
-// Refuse makes every request fail at once with entity.ErrUnavailable, as if the server were down.
+// Refuse makes every request fail at once with storage.ErrUnavailable, as if the server were down.
 func (m *Memory) Refuse() { m.begin(refusing) }
 
 // Stall makes every request wait until the fault or its context ends, as if the server were silent.
@@ -127,18 +127,18 @@ func (m *Memory) request(ctx context.Context, isWrite bool, do func() error) err
 		}
 	}
 	if m.fault == refusing {
-		return fmt.Errorf("%w: connection refused", entity.ErrUnavailable)
+		return fmt.Errorf("%w: connection refused", storage.ErrUnavailable)
 	}
 	return do()
 }
 
-// Open implements entity.Store.
-func (m *Memory) Open(ctx context.Context, owner entity.Owner) (string, error) {
-	tenant, _ := entity.TenantOf(ctx)
+// Open implements storage.Store.
+func (m *Memory) Open(ctx context.Context, owner storage.Owner) (string, error) {
+	tenant, _ := storage.TenantOf(ctx)
 	err := m.request(ctx, true, func() error {
 		if m.data.epochs[owner.Unit] < m.opened[owner.Unit] {
 			delete(m.opened, owner.Unit)
-			return fmt.Errorf("%w: it has forgotten that %s has opened it", entity.ErrWentBack, owner.Unit)
+			return fmt.Errorf("%w: it has forgotten that %s has opened it", storage.ErrWentBack, owner.Unit)
 		}
 		err := m.data.open(owner, tenant.Cluster)
 		if err == nil && m.fault != unreplicated {
@@ -149,8 +149,8 @@ func (m *Memory) Open(ctx context.Context, owner entity.Owner) (string, error) {
 	return m.name, err
 }
 
-// Load implements entity.Store.
-func (m *Memory) Load(ctx context.Context, of entity.Address) (r entity.Record, err error) {
+// Load implements storage.Store.
+func (m *Memory) Load(ctx context.Context, of storage.Address) (r storage.Record, err error) {
 	err = m.request(ctx, false, func() error {
 		r = m.data.records[of]
 		return nil
@@ -158,8 +158,8 @@ func (m *Memory) Load(ctx context.Context, of entity.Address) (r entity.Record, 
 	return r, err
 }
 
-// Reply implements entity.Store.
-func (m *Memory) Reply(ctx context.Context, of entity.Address, id string) (value []byte, err error) {
+// Reply implements storage.Store.
+func (m *Memory) Reply(ctx context.Context, of storage.Address, id string) (value []byte, err error) {
 	err = m.request(ctx, false, func() error {
 		value = m.data.replies[replyID{of, id}].Value
 		return nil
@@ -167,8 +167,8 @@ func (m *Memory) Reply(ctx context.Context, of entity.Address, id string) (value
 	return value, err
 }
 
-// Commit implements entity.Store.
-func (m *Memory) Commit(ctx context.Context, owner entity.Owner, change entity.Change) (version uint64, err error) {
+// Commit implements storage.Store.
+func (m *Memory) Commit(ctx context.Context, owner storage.Owner, change storage.Change) (version uint64, err error) {
 	err = m.request(ctx, true, func() (err error) {
 		version, err = m.data.commit(owner, change)
 		return err
@@ -176,8 +176,8 @@ func (m *Memory) Commit(ctx context.Context, owner entity.Owner, change entity.C
 	return version, err
 }
 
-// Inbox implements entity.Store.
-func (m *Memory) Inbox(ctx context.Context, q entity.InboxQuery) (page []entity.Message, err error) {
+// Inbox implements storage.Store.
+func (m *Memory) Inbox(ctx context.Context, q storage.InboxQuery) (page []storage.Message, err error) {
 	err = m.request(ctx, false, func() error {
 		page = m.data.inbox(q)
 		return nil
@@ -185,8 +185,8 @@ func (m *Memory) Inbox(ctx context.Context, q entity.InboxQuery) (page []entity.
 	return page, err
 }
 
-// Due implements entity.Store.
-func (m *Memory) Due(ctx context.Context, q entity.DueQuery) (page []entity.Wake, err error) {
+// Due implements storage.Store.
+func (m *Memory) Due(ctx context.Context, q storage.DueQuery) (page []storage.Wake, err error) {
 	err = m.request(ctx, false, func() error {
 		page = m.data.due(q)
 		return nil
@@ -194,8 +194,8 @@ func (m *Memory) Due(ctx context.Context, q entity.DueQuery) (page []entity.Wake
 	return page, err
 }
 
-// Forget implements entity.Store.
-func (m *Memory) Forget(ctx context.Context, owner entity.Owner, before time.Time) error {
+// Forget implements storage.Store.
+func (m *Memory) Forget(ctx context.Context, owner storage.Owner, before time.Time) error {
 	return m.request(ctx, true, func() error {
 		for id, r := range m.data.replies {
 			if id.of.Group == owner.Group && r.At.Before(before) {
@@ -206,14 +206,14 @@ func (m *Memory) Forget(ctx context.Context, owner entity.Owner, before time.Tim
 	})
 }
 
-// Redact implements entity.Redactor.
-func (m *Memory) Redact(ctx context.Context, owner entity.Owner, key string, value []byte) error {
+// Redact implements storage.Redactor.
+func (m *Memory) Redact(ctx context.Context, owner storage.Owner, key string, value []byte) error {
 	return m.request(ctx, true, func() error {
 		if err := m.data.checkEpoch(owner); err != nil {
 			return err
 		}
 		for id, r := range m.data.replies {
-			if id.of == (entity.Address{Group: owner.Group, Key: key}) {
+			if id.of == (storage.Address{Group: owner.Group, Key: key}) {
 				r.Value = value
 				m.data.replies[id] = r
 			}

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
-var _ entity.ReplyLister = (*Memory)(nil)
+var _ storage.ReplyLister = (*Memory)(nil)
 
-// Keys implements entity.BulkStore.
-func (m *Memory) Keys(ctx context.Context, q entity.KeyQuery) (page []string, err error) {
+// Keys implements storage.BulkStore.
+func (m *Memory) Keys(ctx context.Context, q storage.KeyQuery) (page []string, err error) {
 	err = m.request(ctx, false, func() error {
 		for of := range m.data.records {
 			if of.Group == q.Group && strings.HasPrefix(of.Key, q.Prefix) && of.Key >= q.From {
@@ -26,12 +26,12 @@ func (m *Memory) Keys(ctx context.Context, q entity.KeyQuery) (page []string, er
 	return page[:min(len(page), q.Limit)], err
 }
 
-func messageOrder(a, b entity.Message) int {
+func messageOrder(a, b storage.Message) int {
 	return cmp.Or(strings.Compare(a.To.Key, b.To.Key), inboxOrder(a, b))
 }
 
-// Messages implements entity.BulkStore.
-func (m *Memory) Messages(ctx context.Context, q entity.MessageQuery) (page []entity.Message, err error) {
+// Messages implements storage.BulkStore.
+func (m *Memory) Messages(ctx context.Context, q storage.MessageQuery) (page []storage.Message, err error) {
 	err = m.request(ctx, false, func() error {
 		for _, inbox := range m.data.inboxes {
 			for _, message := range inbox {
@@ -46,15 +46,15 @@ func (m *Memory) Messages(ctx context.Context, q entity.MessageQuery) (page []en
 	return page[:min(len(page), q.Limit)], err
 }
 
-func replyOrder(a, b entity.Item) int {
+func replyOrder(a, b storage.Item) int {
 	return cmp.Or(strings.Compare(a.Of.Key, b.Of.Key), strings.Compare(a.Reply.ID, b.Reply.ID))
 }
 
-// Replies implements entity.ReplyLister.
-func (m *Memory) Replies(ctx context.Context, q entity.ReplyQuery) (page []entity.Item, err error) {
+// Replies implements storage.ReplyLister.
+func (m *Memory) Replies(ctx context.Context, q storage.ReplyQuery) (page []storage.Item, err error) {
 	err = m.request(ctx, false, func() error {
 		for id, r := range m.data.replies {
-			item := entity.Item{Of: id.of, Kind: entity.ReplyItem, Reply: r}
+			item := storage.Item{Of: id.of, Kind: storage.ReplyItem, Reply: r}
 			isInRange := !r.At.Before(q.From) && r.At.Before(q.Before)
 			if id.of.Group == q.Group && isInRange && (q.After == nil || replyOrder(*q.After, item) < 0) {
 				page = append(page, item)
@@ -66,9 +66,9 @@ func (m *Memory) Replies(ctx context.Context, q entity.ReplyQuery) (page []entit
 	return page[:min(len(page), q.Limit)], err
 }
 
-// Export implements entity.BulkStore.
-func (m *Memory) Export(ctx context.Context, groups []string, yield func(entity.Item) error) error {
-	var items []entity.Item
+// Export implements storage.BulkStore.
+func (m *Memory) Export(ctx context.Context, groups []string, yield func(storage.Item) error) error {
+	var items []storage.Item
 	err := m.request(ctx, false, func() error {
 		items = m.data.items()
 		return nil
@@ -81,21 +81,21 @@ func (m *Memory) Export(ctx context.Context, groups []string, yield func(entity.
 	return err
 }
 
-func (t *tables) items() (all []entity.Item) {
+func (t *tables) items() (all []storage.Item) {
 	for of, record := range t.records {
-		all = append(all, entity.Item{Of: of, Kind: entity.RecordItem, Record: record})
+		all = append(all, storage.Item{Of: of, Kind: storage.RecordItem, Record: record})
 	}
 	for id, reply := range t.replies {
-		all = append(all, entity.Item{Of: id.of, Kind: entity.ReplyItem, Reply: reply})
+		all = append(all, storage.Item{Of: id.of, Kind: storage.ReplyItem, Reply: reply})
 	}
 	for of, inbox := range t.inboxes {
-		all = append(all, entity.Item{Of: of, Kind: entity.InboxItem, Inbox: slices.Clone(inbox)})
+		all = append(all, storage.Item{Of: of, Kind: storage.InboxItem, Inbox: slices.Clone(inbox)})
 	}
 	return all
 }
 
-// Import implements entity.BulkStore.
-func (m *Memory) Import(ctx context.Context, owner entity.Owner, items []entity.Item) error {
+// Import implements storage.BulkStore.
+func (m *Memory) Import(ctx context.Context, owner storage.Owner, items []storage.Item) error {
 	return m.request(ctx, true, func() error {
 		if err := m.data.checkEpoch(owner); err != nil {
 			return err
@@ -107,17 +107,17 @@ func (m *Memory) Import(ctx context.Context, owner entity.Owner, items []entity.
 	})
 }
 
-func (t *tables) replace(item entity.Item) {
+func (t *tables) replace(item storage.Item) {
 	switch item.Kind {
-	case entity.RecordItem:
+	case storage.RecordItem:
 		t.write(item.Of, item.Record)
-	case entity.ReplyItem:
+	case storage.ReplyItem:
 		id := replyID{item.Of, item.Reply.ID}
 		delete(t.replies, id)
 		if len(item.Reply.Value) > 0 {
 			t.replies[id] = item.Reply
 		}
-	case entity.InboxItem:
+	case storage.InboxItem:
 		delete(t.inboxes, item.Of)
 		for _, message := range item.Inbox {
 			t.put(message)
@@ -125,15 +125,15 @@ func (t *tables) replace(item entity.Item) {
 	}
 }
 
-// Purge implements entity.BulkStore.
-func (m *Memory) Purge(ctx context.Context, owner entity.Owner, group string) error {
+// Purge implements storage.BulkStore.
+func (m *Memory) Purge(ctx context.Context, owner storage.Owner, group string) error {
 	return m.request(ctx, true, func() error {
 		if err := m.data.checkEpoch(owner); err != nil {
 			return err
 		}
-		maps.DeleteFunc(m.data.records, func(of entity.Address, _ entity.Record) bool { return of.Group == group })
-		maps.DeleteFunc(m.data.replies, func(id replyID, _ entity.Reply) bool { return id.of.Group == group })
-		maps.DeleteFunc(m.data.inboxes, func(of entity.Address, _ []entity.Message) bool { return of.Group == group })
+		maps.DeleteFunc(m.data.records, func(of storage.Address, _ storage.Record) bool { return of.Group == group })
+		maps.DeleteFunc(m.data.replies, func(id replyID, _ storage.Reply) bool { return id.of.Group == group })
+		maps.DeleteFunc(m.data.inboxes, func(of storage.Address, _ []storage.Message) bool { return of.Group == group })
 		return nil
 	})
 }

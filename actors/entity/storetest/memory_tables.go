@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 // tables are the data of a Memory.
@@ -16,20 +16,20 @@ type tables struct {
 	cluster int64
 	numbers uint64 // the latest version or reference
 	epochs  map[string]uint64
-	records map[entity.Address]entity.Record
-	replies map[replyID]entity.Reply
-	inboxes map[entity.Address][]entity.Message // each in its order
+	records map[storage.Address]storage.Record
+	replies map[replyID]storage.Reply
+	inboxes map[storage.Address][]storage.Message // each in its order
 }
 
 type replyID struct {
-	of entity.Address
+	of storage.Address
 	id string
 }
 
 func newTables() *tables {
 	return &tables{
-		epochs: map[string]uint64{}, records: map[entity.Address]entity.Record{},
-		replies: map[replyID]entity.Reply{}, inboxes: map[entity.Address][]entity.Message{},
+		epochs: map[string]uint64{}, records: map[storage.Address]storage.Record{},
+		replies: map[replyID]storage.Reply{}, inboxes: map[storage.Address][]storage.Message{},
 	}
 }
 
@@ -42,43 +42,43 @@ func (t *tables) clone() *tables {
 	return &c
 }
 
-func (t *tables) open(owner entity.Owner, cluster int64) error {
+func (t *tables) open(owner storage.Owner, cluster int64) error {
 	switch {
 	case cluster != 0 && t.cluster != 0 && cluster != t.cluster:
-		return fmt.Errorf("%w: it belongs to another cluster; make a new one for each run", entity.ErrUnavailable)
+		return fmt.Errorf("%w: it belongs to another cluster; make a new one for each run", storage.ErrUnavailable)
 	case t.epochs[owner.Unit] > owner.Epoch:
-		return fmt.Errorf("%w: a later epoch of %s has opened the store", entity.ErrConflict, owner.Unit)
+		return fmt.Errorf("%w: a later epoch of %s has opened the store", storage.ErrConflict, owner.Unit)
 	}
 	t.cluster, t.epochs[owner.Unit] = cmp.Or(t.cluster, cluster), owner.Epoch
 	return nil
 }
 
-func (t *tables) checkEpoch(owner entity.Owner) error {
+func (t *tables) checkEpoch(owner storage.Owner) error {
 	if epoch := t.epochs[owner.Unit]; epoch != owner.Epoch {
-		return fmt.Errorf("%w: %s has the epoch %d, not %d", entity.ErrConflict, owner.Unit, epoch, owner.Epoch)
+		return fmt.Errorf("%w: %s has the epoch %d, not %d", storage.ErrConflict, owner.Unit, epoch, owner.Epoch)
 	}
 	return nil
 }
 
-func (t *tables) check(of entity.Address, c entity.Change) error {
+func (t *tables) check(of storage.Address, c storage.Change) error {
 	if t.records[of].Version != c.Record.Version {
-		return fmt.Errorf("%w: the record no longer has the version %d", entity.ErrConflict, c.Record.Version)
+		return fmt.Errorf("%w: the record no longer has the version %d", storage.ErrConflict, c.Record.Version)
 	}
 	for _, r := range c.Replies {
 		if _, has := t.replies[replyID{of, r.ID}]; has {
-			return fmt.Errorf("%w: a reply to %q is remembered", entity.ErrConflict, r.ID)
+			return fmt.Errorf("%w: a reply to %q is remembered", storage.ErrConflict, r.ID)
 		}
 	}
 	for _, done := range c.Done {
 		if _, has := slices.BinarySearchFunc(t.inboxes[done.Message.To], done.Message, inboxOrder); !has {
-			return fmt.Errorf("%w: the message has changed", entity.ErrConflict)
+			return fmt.Errorf("%w: the message has changed", storage.ErrConflict)
 		}
 	}
 	return nil
 }
 
-func (t *tables) commit(owner entity.Owner, c entity.Change) (version uint64, err error) {
-	of := entity.Address{Group: owner.Group, Key: c.Key}
+func (t *tables) commit(owner storage.Owner, c storage.Change) (version uint64, err error) {
+	of := storage.Address{Group: owner.Group, Key: c.Key}
 	if err := cmp.Or(t.checkEpoch(owner), t.check(of, c)); err != nil {
 		return 0, err
 	}
@@ -90,7 +90,7 @@ func (t *tables) commit(owner entity.Owner, c entity.Change) (version uint64, er
 		t.replies[replyID{of, r.ID}] = r
 	}
 	for _, done := range c.Done {
-		t.erase(done.Message.To, func(m entity.Message) bool { return m.Ref == done.Message.Ref })
+		t.erase(done.Message.To, func(m storage.Message) bool { return m.Ref == done.Message.Ref })
 		if again := done.Message; !done.Again.IsZero() {
 			again.Due = done.Again
 			t.put(again)
@@ -106,40 +106,40 @@ func (t *tables) commit(owner entity.Owner, c entity.Change) (version uint64, er
 	return t.records[of].Version, nil
 }
 
-func (t *tables) write(of entity.Address, r entity.Record) {
+func (t *tables) write(of storage.Address, r storage.Record) {
 	if len(r.State) == 0 && len(r.Machine) == 0 {
 		delete(t.records, of)
 		return
 	}
 	t.numbers++
-	t.records[of] = entity.Record{State: bytes.Clone(r.State), Machine: bytes.Clone(r.Machine), Version: t.numbers}
+	t.records[of] = storage.Record{State: bytes.Clone(r.State), Machine: bytes.Clone(r.Machine), Version: t.numbers}
 }
 
-func (t *tables) cancel(named entity.Message) {
+func (t *tables) cancel(named storage.Message) {
 	if named.Name != "" {
-		t.erase(named.To, func(m entity.Message) bool { return m.From == named.From && m.Name == named.Name })
+		t.erase(named.To, func(m storage.Message) bool { return m.From == named.From && m.Name == named.Name })
 	}
 }
 
-func (t *tables) erase(to entity.Address, matches func(entity.Message) bool) {
+func (t *tables) erase(to storage.Address, matches func(storage.Message) bool) {
 	t.inboxes[to] = slices.DeleteFunc(t.inboxes[to], matches)
 	if len(t.inboxes[to]) == 0 {
 		delete(t.inboxes, to)
 	}
 }
 
-func (t *tables) put(m entity.Message) {
+func (t *tables) put(m storage.Message) {
 	t.numbers++
 	m.Ref, m.Body = fmt.Sprintf("%020d", t.numbers), bytes.Clone(m.Body)
 	i, _ := slices.BinarySearchFunc(t.inboxes[m.To], m, inboxOrder)
 	t.inboxes[m.To] = slices.Insert(t.inboxes[m.To], i, m)
 }
 
-func inboxOrder(a, b entity.Message) int {
+func inboxOrder(a, b storage.Message) int {
 	return cmp.Or(a.Due.Compare(b.Due), strings.Compare(a.Ref, b.Ref))
 }
 
-func (t *tables) inbox(q entity.InboxQuery) (page []entity.Message) {
+func (t *tables) inbox(q storage.InboxQuery) (page []storage.Message) {
 	for _, m := range t.inboxes[q.To] {
 		if len(page) == q.Limit || m.Due.After(q.Until) {
 			break
@@ -151,14 +151,14 @@ func (t *tables) inbox(q entity.InboxQuery) (page []entity.Message) {
 	return page
 }
 
-func wakeOrder(a, b entity.Wake) int {
+func wakeOrder(a, b storage.Wake) int {
 	return cmp.Or(a.Due.Compare(b.Due), strings.Compare(a.Key, b.Key))
 }
 
-func (t *tables) due(q entity.DueQuery) (page []entity.Wake) {
+func (t *tables) due(q storage.DueQuery) (page []storage.Wake) {
 	for to, inbox := range t.inboxes {
 		for _, m := range inbox {
-			w := entity.Wake{Due: m.Due, Key: to.Key}
+			w := storage.Wake{Due: m.Due, Key: to.Key}
 			if to.Group != q.Group || m.Due.After(q.Until) {
 				break
 			}
@@ -168,6 +168,6 @@ func (t *tables) due(q entity.DueQuery) (page []entity.Wake) {
 		}
 	}
 	slices.SortFunc(page, wakeOrder)
-	page = slices.CompactFunc(page, func(a, b entity.Wake) bool { return wakeOrder(a, b) == 0 })
+	page = slices.CompactFunc(page, func(a, b storage.Wake) bool { return wakeOrder(a, b) == 0 })
 	return page[:min(len(page), q.Limit)]
 }

@@ -76,6 +76,7 @@ func loadOffer(dir string) (*offer, error) {
 			o.surface.addPackage(pkg)
 		}
 	}
+	undoMoves(o.api, movedTypes)
 	help, err := os.ReadFile(filepath.Join(dir, helpFile))
 	o.surface.addHelp(string(help))
 	o.surface.addCommandLines(all)
