@@ -12,6 +12,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -139,7 +140,7 @@ func (h *host) Receive(_ *app.Context, msg any) {
 	case *process.Request:
 		h.called(msg)
 	case *wire.Nudge:
-		due := timeOf(uint64(max(0, msg.GetDue())))
+		due := timing.FromMicros(uint64(max(0, msg.GetDue())))
 		if h.unit != nil && len(msg.GetKey()) <= maxKey && isNear(due) {
 			h.unit.nudged(string(msg.GetKey()), due, msg.GetRev())
 		}

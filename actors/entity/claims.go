@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/gdict"
 )
@@ -26,7 +27,7 @@ import (
 // claims are those of one group, as one activation of one unit sees and writes them.
 type claims struct {
 	dict   *gdict.Dict
-	keys   prefix
+	keys   dictstore.Prefix
 	group  string
 	number int // of this unit
 	epoch  uint64
@@ -42,7 +43,7 @@ type claim struct {
 func (held claim) isPaused() bool { return held.copies == 0 }
 
 func (c *claims) parse(e gdict.Entry) (claim, bool) {
-	among, which, _ := strings.Cut(strings.TrimPrefix(e.Key, c.keys.claims()), "/")
+	among, which, _ := strings.Cut(strings.TrimPrefix(e.Key, c.keys.Claims()), "/")
 	copies, err1 := strconv.Atoi(among)
 	number, err2 := strconv.Atoi(which)
 	return claim{e, copies, number}, err1 == nil && err2 == nil
@@ -60,15 +61,15 @@ var errClaimChanged = errors.New("entity: the unit's claim to its keys was chang
 // A unit that uses the dictionary also writes the record of the group's store again. So either that write fails, or the declaration of
 // another store by a unit that has not seen this claim does.
 func (c *claims) store(ctx context.Context, copies int, usesDictionary bool, also gdict.Cond) error {
-	own := c.keys.unit(c.number)
+	own := c.keys.Unit(c.number)
 	was, _ := c.dict.Find(own)
 	var ops []gdict.Op
 	if former, err := strconv.Atoi(string(was.Value)); err == nil && former != copies {
-		ops = append(ops, gdict.Erase(c.keys.claim(former, c.number)))
+		ops = append(ops, gdict.Erase(c.keys.Claim(former, c.number)))
 	}
-	ops = append(ops, gdict.Store(own, []byte(fixed(copies))), gdict.Store(c.keys.claim(copies, c.number), fmt.Appendf(nil, "%020d", c.epoch)))
+	ops = append(ops, gdict.Store(own, []byte(dictstore.Fixed(copies))), gdict.Store(c.keys.Claim(copies, c.number), fmt.Appendf(nil, "%020d", c.epoch)))
 	conds := []gdict.Cond{gdict.RevIs(own, was.Rev), also}
-	if declared := c.keys.store(); usesDictionary && c.dict.View().IsKey(declared) {
+	if declared := c.keys.Store(); usesDictionary && c.dict.View().IsKey(declared) {
 		conds, ops = append(conds, gdict.ValueIs(declared, nil)), append(ops, gdict.Store(declared, nil))
 	}
 	done, err := c.dict.Txn(ctx, gdict.If(conds...), gdict.Then(ops...))
@@ -81,7 +82,7 @@ func (c *claims) store(ctx context.Context, copies int, usesDictionary bool, als
 // rival returns another unit that may have a key which this one has claimed among so many copies. It costs one search for each number of
 // copies that is claimed.
 func (c *claims) rival(h uint64, copies int) (unit string, is bool) {
-	view, all := c.dict.View(), c.keys.claims()
+	view, all := c.dict.View(), c.keys.Claims()
 	for from := all; from != ""; {
 		next := gdict.Range{Prefix: all, From: from, Limit: 1}
 		from = ""
@@ -96,7 +97,7 @@ func (c *claims) rival(h uint64, copies int) (unit string, is bool) {
 				continue
 			}
 			number := copyOf(h, some.copies)
-			if e, has := view.Find(c.keys.claim(some.copies, number)); has && c.counts(claim{e, some.copies, number}) {
+			if e, has := view.Find(c.keys.Claim(some.copies, number)); has && c.counts(claim{e, some.copies, number}) {
 				return unitName(c.group, number), true
 			}
 		}
@@ -107,7 +108,7 @@ func (c *claims) rival(h uint64, copies int) (unit string, is bool) {
 // all yields the claims of the group, whether they count or not.
 func (c *claims) all(view gdict.View) iter.Seq[claim] {
 	return func(yield func(claim) bool) {
-		for e := range view.Scan(gdict.Range{Prefix: c.keys.claims()}) {
+		for e := range view.Scan(gdict.Range{Prefix: c.keys.Claims()}) {
 			if held, ok := c.parse(e); ok && !yield(held) {
 				return
 			}
@@ -137,7 +138,7 @@ func (c *claims) unserved(view gdict.View, copies int) (numbers []int) {
 			held.number = onlyCopy
 		}
 		var has bool
-		if held.Entry, has = view.Find(c.keys.claim(copies, held.number)); !has || !c.counts(held) {
+		if held.Entry, has = view.Find(c.keys.Claim(copies, held.number)); !has || !c.counts(held) {
 			numbers = append(numbers, held.number)
 		}
 	}
@@ -177,7 +178,7 @@ func (c *claims) obsolete(copies int) iter.Seq[[]gdict.Entry] {
 				continue
 			}
 			records := []gdict.Entry{held.Entry}
-			if own, has := view.Find(c.keys.unit(held.number)); has {
+			if own, has := view.Find(c.keys.Unit(held.number)); has {
 				records = append(records, own)
 			}
 			if !yield(records) {
@@ -188,18 +189,18 @@ func (c *claims) obsolete(copies int) iter.Seq[[]gdict.Entry] {
 }
 
 func (c *claims) hold(ctx context.Context, key string) error {
-	_, err := c.dict.Store(ctx, c.keys.hold(key), fmt.Appendf(nil, "%d %d", c.number, c.epoch))
+	_, err := c.dict.Store(ctx, c.keys.Hold(key), fmt.Appendf(nil, "%d %d", c.number, c.epoch))
 	return err
 }
 
 func (c *claims) release(ctx context.Context, key string) error {
-	_, err := c.dict.Erase(ctx, c.keys.hold(key))
+	_, err := c.dict.Erase(ctx, c.keys.Hold(key))
 	return err
 }
 
 // holder returns the unit that holds a key, if one does.
 func (c *claims) holder(key string) (unit string, is bool) {
-	e, has := c.dict.Find(c.keys.hold(key))
+	e, has := c.dict.Find(c.keys.Hold(key))
 	if !has {
 		return "", false
 	}
@@ -217,8 +218,8 @@ func (c *claims) holder(key string) (unit string, is bool) {
 // obsoleteHolds yields the holds of units that have ended.
 func (c *claims) obsoleteHolds() iter.Seq[[]gdict.Entry] {
 	return func(yield func([]gdict.Entry) bool) {
-		for e := range c.dict.View().Scan(gdict.Range{Prefix: c.keys.holds()}) {
-			if _, counts := c.holder(strings.TrimPrefix(e.Key, c.keys.holds())); !counts && !yield([]gdict.Entry{e}) {
+		for e := range c.dict.View().Scan(gdict.Range{Prefix: c.keys.Holds()}) {
+			if _, counts := c.holder(strings.TrimPrefix(e.Key, c.keys.Holds())); !counts && !yield([]gdict.Entry{e}) {
 				return
 			}
 		}

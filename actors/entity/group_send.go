@@ -9,6 +9,8 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -137,7 +139,7 @@ func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err err
 		if caller != nil && caller.isMoving() && time.Since(now) >= movingPatience {
 			return r, gaveUp(err, errCallerMoves, !s.doubtful.IsZero())
 		}
-		if !sleep(ctx, pause) {
+		if !timing.Sleep(ctx, pause) {
 			return r, gaveUp(err, context.Cause(ctx), !s.doubtful.IsZero())
 		}
 		if caller != nil && caller.abandoned.Load() {
@@ -150,7 +152,7 @@ func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err err
 
 func (s *sending) attempt(ctx context.Context, began time.Time) (r wire.LeanReply[[]byte], again bool, err error) {
 	s.attempted = began
-	target, err := s.route(hash(s.request.Key))
+	target, err := s.route(dictstore.Hash(s.request.Key))
 	if err != nil {
 		return r, false, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -34,9 +35,6 @@ type Pending struct {
 }
 
 const maxPending = 20
-
-// endOfTime is after every durable message.
-var endOfTime = time.Date(maxYear+1, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // Inspect asks the unit of a key what its store has. It does not start the entity. If the unit cannot answer, the result still says where
 // it is.
@@ -67,7 +65,7 @@ func (g *Group) Inspect(ctx context.Context, key string) (Inspection, error) {
 func (in *Inspection) read(found *wire.Inspection) (err error) {
 	for _, m := range found.GetPending() {
 		in.Pending = append(in.Pending, Pending{
-			From: Address{Group: m.GetFromGroup(), Key: string(m.GetFromKey())}, Name: string(m.GetName()), Type: m.GetType(), Due: timeOf(m.GetDue()),
+			From: Address{Group: m.GetFromGroup(), Key: string(m.GetFromKey())}, Name: string(m.GetName()), Type: m.GetType(), Due: timing.FromMicros(m.GetDue()),
 		})
 	}
 	if len(found.GetState()) > 0 {
@@ -100,12 +98,12 @@ func (u *unit) readInto(found *wire.Inspection, at Address) error {
 		return err
 	}
 	found.State, found.Machine = record.State, record.Machine
-	messages, err := u.keeper.Inbox(ctx, InboxQuery{To: at, Until: endOfTime, Limit: maxPending})
+	messages, err := u.keeper.Inbox(ctx, InboxQuery{To: at, Until: timing.EndOfTime, Limit: maxPending})
 	for _, m := range messages {
 		var body wire.Durable
 		_ = proto.Unmarshal(m.Body, &body) // a damaged message is shown without a type
 		shown := &wire.Pending{
-			FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: body.GetMessage().GetType(), Due: microsOf(m.Due),
+			FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: body.GetMessage().GetType(), Due: timing.Micros(m.Due),
 		}
 		if m.Name == wakeName {
 			shown.Name, shown.Type = nil, "timeout"

@@ -66,7 +66,7 @@ func (e *Entity) KeepVersion(state any, migrations ...Migration) error {
 		})
 	}
 	if err != nil {
-		e.refused = fmt.Errorf("entity: Keep(%T) of the record %q: %w", state, e.slot.unit.keys.state(e.Key()), err)
+		e.refused = fmt.Errorf("entity: Keep(%T) of the record %q: %w", state, e.slot.unit.keys.State(e.Key()), err)
 		return e.refused
 	}
 	e.state, e.refused, e.mayWrite = kept, nil, true

@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 )
 
 // A keeper is the store of a unit, with what the unit has to do around each request to that kind of store. Its reads fail only with
@@ -21,7 +24,7 @@ type keeper interface {
 }
 
 func newKeeper(u *unit) keeper {
-	inside, outside := &dictKeeper{dictStore: dictStore{dict: u.dict}, link: &u.link}, &outsideKeeper{unit: u}
+	inside, outside := &dictKeeper{Store: dictstore.New(u.dict), link: &u.link}, &outsideKeeper{unit: u}
 	switch {
 	case u.Store == nil:
 		return inside
@@ -33,7 +36,7 @@ func newKeeper(u *unit) keeper {
 
 // A dictKeeper keeps entities in the dictionary, whose reads are local and show only what is durable.
 type dictKeeper struct {
-	dictStore
+	*dictstore.Store
 	link *link
 }
 
@@ -42,7 +45,7 @@ func (k *dictKeeper) Load(ctx context.Context, of Address) (Record, error) {
 	if err := k.link.failure(); err != nil {
 		return Record{}, err
 	}
-	return k.dictStore.Load(ctx, of)
+	return k.Store.Load(ctx, of)
 }
 
 // Commit implements Store. While the cluster elects a leader, its error is an uncertain one, so that CallOnce tries again.
@@ -50,26 +53,21 @@ func (k *dictKeeper) Commit(ctx context.Context, owner Owner, change Change) (ui
 	if err := k.link.failure(); err != nil {
 		return 0, err
 	}
-	version, err := k.dictStore.Commit(ctx, owner, change)
+	version, err := k.Store.Commit(ctx, owner, change)
 	if errors.Is(err, ErrUnavailable) {
 		return 0, fmt.Errorf("%v", err) //nolint:errorlint // to drop the sentinel
 	}
 	return version, err
 }
 
-func (k *dictKeeper) version(of Address) (uint64, bool) {
-	state, _ := k.dict.Find(allGroups + of.Group + "/state/" + of.Key)
-	return state.Rev, true
-}
+func (k *dictKeeper) version(of Address) (uint64, bool) { return k.Version(of), true }
 
 func (k *dictKeeper) named(_ context.Context, m Message) (Message, bool, error) {
-	id := idOfRef(m.Ref)
-	e, has := k.dict.Find(prefixOf(m.To.Group).inbox(m.To.Key) + id)
-	now := decodeStored(m.To, id, e)
-	return now, has && !now.Due.After(wallClock()), nil
+	now, has := k.Namesake(m)
+	return now, has && !now.Due.After(timing.Now()), nil
 }
 
 // awaitReceivers need not wait, because a group that has messages in the dictionary refuses another store: see dictTxn.expectDictionary.
 func (*dictKeeper) awaitReceivers([]Message) error { return nil }
 
-func (k *dictKeeper) revision() uint64 { return k.dict.View().Rev() }
+func (k *dictKeeper) revision() uint64 { return k.View().Rev() }

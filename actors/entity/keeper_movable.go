@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 )
 
 // A movableKeeper is the keeper of a unit with Config.Movable. It changes sides only while the unit has no keys.
@@ -87,10 +89,10 @@ func (u *unit) chooseSide() (hasChanged bool) {
 		return false
 	}
 	view := u.dict.View()
-	declared, has := view.Find(u.keys.store())
+	declared, has := view.Find(u.keys.Store())
 	isOutside := len(declared.Value) > 0
 	if !has {
-		isOutside = !hasAny(view, u.keys.state("")) && !hasAny(view, u.keys.index()) && !u.isServed(view, u.number)
+		isOutside = !dictstore.HasAny(view, u.keys.State("")) && !dictstore.HasAny(view, u.keys.Index()) && !u.isServed(view, u.number)
 	}
 	return k.isOutside.Swap(isOutside) != isOutside
 }

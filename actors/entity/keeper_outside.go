@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -208,7 +209,7 @@ func (*outsideKeeper) revision() uint64 { return 0 }
 
 func (k *outsideKeeper) named(ctx context.Context, m Message) (Message, bool, error) {
 	isNamesake := func(other Message) bool { return other.From == m.From && other.Name == m.Name }
-	q := InboxQuery{To: m.To, Until: wallClock(), After: beforeTimed(m), Limit: 1}
+	q := InboxQuery{To: m.To, Until: timing.Now(), After: beforeTimed(m), Limit: 1}
 	for {
 		page, err := k.Inbox(ctx, q)
 		if i := slices.IndexFunc(page, isNamesake); i >= 0 && err == nil {
@@ -241,7 +242,7 @@ func (k *outsideKeeper) awaitStoreOf(group string) error {
 		if isDeclared {
 			return err
 		}
-		if u.clock() >= giveUp || !sleep(u.role, minConnectPause) {
+		if u.clock() >= giveUp || !timing.Sleep(u.role, minConnectPause) {
 			return fmt.Errorf("%w: that group has never opened its store, which has to be the same as this one's", ErrUnavailable)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 )
 
 // A link says whether a unit's store is open. One goroutine opens it, once for all requests that have come before that attempt began.
@@ -31,7 +33,7 @@ func (l *link) init() {
 // request has the store opened again.
 func (l *link) request() {
 	l.requested.Add(1)
-	signal(l.wanted)
+	timing.Signal(l.wanted)
 }
 
 func (l *link) replace(next linkState) {

@@ -11,6 +11,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -129,7 +131,7 @@ func (g *Group) Messages(ctx context.Context, f MessageFilter, cursor string, li
 		err   error
 	)
 	if f.Key != nil { // its own unit also knows the failures that have no note
-		q.Key, first = append([]byte{}, *f.Key...), hash(*f.Key)
+		q.Key, first = append([]byte{}, *f.Key...), dictstore.Hash(*f.Key)
 	}
 	q.After, err = parseCursor(cursor)
 	if err := errors.Join(err, checkLimit(limit), checkKey(string(q.GetKey()), ""), checkKey(f.Prefix, "")); err != nil {
@@ -170,9 +172,9 @@ func listedOf(m *wire.Listed) ListedMessage {
 	stored := storedOf("", m)
 	return ListedMessage{
 		ID: string(idOf(stored)), Key: stored.To.Key, From: stored.From, Name: stored.Name, Due: stored.Due, ref: stored.Ref,
-		Type: m.GetPending().GetType(), Sent: timeOf(m.GetSent()), Every: time.Duration(m.GetEvery()),
+		Type: m.GetPending().GetType(), Sent: timing.FromMicros(m.GetSent()), Every: time.Duration(m.GetEvery()),
 		Body: string(m.GetBody()), BodySize: int(m.GetSize()),
-		State: MessageState(m.GetState()), Attempts: int(m.GetAttempts()), FailingSince: timeOf(m.GetFailingSince()), LastError: string(m.GetWhy()),
+		State: MessageState(m.GetState()), Attempts: int(m.GetAttempts()), FailingSince: timing.FromMicros(m.GetFailingSince()), LastError: string(m.GetWhy()),
 	}
 }
 
@@ -184,11 +186,11 @@ func storedOf(group string, m *wire.Listed) Message {
 }
 
 func messageAt(group string, p *wire.Position) Message {
-	return Message{To: Address{Group: group, Key: string(p.GetKey())}, Due: timeOf(p.GetDue()), Ref: string(p.GetRef())}
+	return Message{To: Address{Group: group, Key: string(p.GetKey())}, Due: timing.FromMicros(p.GetDue()), Ref: string(p.GetRef())}
 }
 
 func positionOf(m Message) *wire.Position {
-	return &wire.Position{Key: []byte(m.To.Key), Due: microsOf(m.Due), Ref: []byte(m.Ref)}
+	return &wire.Position{Key: []byte(m.To.Key), Due: timing.Micros(m.Due), Ref: []byte(m.Ref)}
 }
 
 // survey asks one unit on each member in turn until one answers, beginning with the unit of a key's hash.

@@ -11,7 +11,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/genstatem"
 )
@@ -60,7 +62,7 @@ func (e *Entity) keepMachine() error {
 	if err := proto.Unmarshal(e.stored.Machine, &stored); err != nil {
 		return fmt.Errorf("its genstatem: %w", err)
 	}
-	if stored.GetData() != hash(string(e.stored.State)) {
+	if stored.GetData() != dictstore.Hash(string(e.stored.State)) {
 		e.Role().Logger().Warn("the data of a genstatem was stored without its state, so Init decides that", slog.String("key", e.Key()))
 		return nil
 	}
@@ -113,7 +115,7 @@ func (e *Entity) unstartedMachine(data []byte) ([]byte, error) {
 	if err := proto.Unmarshal(e.stored.Machine, &stored); err != nil {
 		return nil, err
 	}
-	stored.Data = hash(string(data))
+	stored.Data = dictstore.Hash(string(data))
 	return proto.MarshalOptions{Deterministic: true}.Marshal(&stored)
 }
 
@@ -122,7 +124,7 @@ func (e *Entity) encodeSnapshot(s genstatem.Snapshot, data []byte) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	stored := &wire.Machine{State: e.machine.stateRecord(state), Data: hash(string(data))}
+	stored := &wire.Machine{State: e.machine.stateRecord(state), Data: dictstore.Hash(string(data))}
 	for _, t := range s.Timeouts {
 		content, err := encodeContent(t.Event.Content)
 		if err != nil {
@@ -131,7 +133,7 @@ func (e *Entity) encodeSnapshot(s genstatem.Snapshot, data []byte) ([]byte, erro
 			continue
 		}
 		stored.Timeouts = append(stored.Timeouts, &wire.Timeout{
-			Kind: int32(t.Event.Kind), Name: []byte(t.Event.Name), Content: content, At: roundUp(t.At).UnixMicro(),
+			Kind: int32(t.Event.Kind), Name: []byte(t.Event.Name), Content: content, At: timing.RoundUp(t.At).UnixMicro(),
 		})
 	}
 	for _, msg := range s.Postponed {

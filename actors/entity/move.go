@@ -8,13 +8,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/gdict"
 )
 
 // moveKey has the latest move, as the JSON of a moving.Record.
-const moveKey = shared + "move"
+const moveKey = dictstore.Shared + "move"
 
 // A Move takes groups from the dictionary to their Config.Store, or back, with their state, replies and messages. The groups need
 // Config.Movable. Their units carry it out, also after a crash. A cluster has one move at a time.
@@ -68,7 +69,7 @@ var errArrived = errors.New("all groups are in the target")
 func recordOf(view gdict.View, m Move) (moving.Record, error) {
 	r := moving.Record{ToStore: m.ToStore, Replace: m.Replace, MaxPause: m.MaxPause, Began: time.Now()}
 	for _, group := range slices.Compact(slices.Sorted(slices.Values(m.Groups))) {
-		declared, has := view.Find(prefixOf(group).store())
+		declared, has := view.Find(dictstore.PrefixOf(group).Store())
 		place := string(declared.Value)
 		switch {
 		case !has:
@@ -111,7 +112,7 @@ func statusOf(r moving.Record) MoveStatus {
 }
 
 func changeMove(ctx context.Context, dict *gdict.Dict, change func(gdict.View, moving.Record) (moving.Record, error)) (MoveStatus, error) {
-	stop, err := followAll(ctx, dict)
+	stop, err := dictstore.FollowAll(ctx, dict)
 	if err != nil {
 		return MoveStatus{}, err
 	}
@@ -165,7 +166,7 @@ func (m storedMove) replace(ctx context.Context, dict *gdict.Dict, next moving.R
 	ops := []gdict.Op{gdict.Store(moveKey, value)}
 	if m.Phase == moving.Paused && next.Phase == moving.Cleaning {
 		for _, group := range next.Groups {
-			ops = append(ops, gdict.Store(prefixOf(group).store(), []byte(next.Target())))
+			ops = append(ops, gdict.Store(dictstore.PrefixOf(group).Store(), []byte(next.Target())))
 		}
 	}
 	done, err := dict.Txn(ctx, gdict.If(m.unchanged()), gdict.Then(ops...))

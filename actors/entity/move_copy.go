@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -43,13 +45,13 @@ func (f *fingerprinter) of(item Item) (fingerprint, int) {
 	var timed []string // stores order those of one time as they like
 	for _, m := range item.Inbox {
 		if m.Due.IsZero() {
-			b = appendTexts(b, string(encodeStored(m)))
+			b = dictstore.AppendTexts(b, string(dictstore.EncodeMessage(m)))
 		} else {
-			timed = append(timed, string(encodeStored(m)))
+			timed = append(timed, string(dictstore.EncodeMessage(m)))
 		}
 	}
 	slices.Sort(timed)
-	f.buf = appendTexts(b, timed...)
+	f.buf = dictstore.AppendTexts(b, timed...)
 	sum := sha256.Sum256(f.buf)
 	return fingerprint(sum[:16]), len(f.buf)
 }
@@ -137,10 +139,10 @@ func (p *pass) anyInTarget(ctx context.Context) (found string, err error) {
 
 // carryNotes gives the copies of failed messages the notes of their originals, so that a parked message stays parked. A unit erases the
 // notes whose messages it does not find.
-func (p *pass) carryNotes(ctx context.Context, dict *dictStore) error {
-	view, batch := dict.dict.View(), dictBatch{store: dict}
+func (p *pass) carryNotes(ctx context.Context, dict *dictstore.Store) error {
+	view, batch := dict.View(), dict.Batch()
 	for _, group := range p.groups {
-		notes := prefixOf(group).notes()
+		notes := dictstore.PrefixOf(group).Notes()
 		for _, key := range notedKeys(view, notes) {
 			copies, err := p.copiesOf(ctx, Address{Group: group, Key: key})
 			if err != nil {
@@ -151,13 +153,13 @@ func (p *pass) carryNotes(ctx context.Context, dict *dictStore) error {
 				if !has {
 					continue
 				}
-				if err := batch.add(ctx, dictPair{[]gdict.Op{gdict.Store(notes+string(copied), note.Value)}, len(note.Value)}); err != nil {
+				if err := batch.Put(ctx, notes+string(copied), note.Value); err != nil {
 					return err
 				}
 			}
 		}
 	}
-	return batch.flush(ctx)
+	return batch.Flush(ctx)
 }
 
 func notedKeys(view gdict.View, notes string) []string {
@@ -193,7 +195,7 @@ func (p *pass) copiesOf(ctx context.Context, to Address) (map[messageID]messageI
 
 // wholeInbox returns the messages in an order that is the same for all stores.
 func wholeInbox(ctx context.Context, store Store, to Address) (all []Message, err error) {
-	for q := (InboxQuery{To: to, Until: endOfTime, Limit: importItems}); ; q.After = &all[len(all)-1] {
+	for q := (InboxQuery{To: to, Until: timing.EndOfTime, Limit: importItems}); ; q.After = &all[len(all)-1] {
 		page, err := store.Inbox(ctx, q)
 		if err != nil {
 			return nil, err
@@ -206,7 +208,7 @@ func wholeInbox(ctx context.Context, store Store, to Address) (all []Message, er
 		if a.Due.IsZero() && b.Due.IsZero() {
 			return 0
 		}
-		return strings.Compare(string(encodeStored(a)), string(encodeStored(b)))
+		return strings.Compare(string(dictstore.EncodeMessage(a)), string(dictstore.EncodeMessage(b)))
 	})
 	return all, nil
 }

@@ -11,7 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -32,7 +34,7 @@ func (u *unit) isMover(r moving.Record) bool {
 		return false
 	}
 	for _, group := range r.Groups[:slices.Index(r.Groups, u.group)] {
-		theirs := claims{keys: prefixOf(group), group: group, mayAct: u.mayAct}
+		theirs := claims{keys: dictstore.PrefixOf(group), group: group, mayAct: u.mayAct}
 		if theirs.hasFirstUnit(u.dict.View()) {
 			return false
 		}
@@ -59,7 +61,7 @@ func (u *unit) move() {
 			m.end(next)
 		}
 		if err != nil {
-			sleep(u.role, pauseAfter(isOvertaken))
+			timing.Sleep(u.role, pauseAfter(isOvertaken))
 		}
 	}
 }
@@ -134,8 +136,8 @@ func (m *mover) open(ctx context.Context) (place string, err error) {
 func (m *mover) owner() Owner { return Owner{Group: m.unit.group, Unit: moveUnit, Epoch: m.at.Epoch} }
 
 // dictionary returns the dictionary as a store that the next change of the record fences.
-func (m *mover) dictionary() *dictStore {
-	return &dictStore{dict: m.unit.dict, fence: []gdict.Cond{m.at.unchanged()}}
+func (m *mover) dictionary() *dictstore.Store {
+	return dictstore.New(m.unit.dict, m.at.unchanged())
 }
 
 // aim gives a pass the stores of the present record.
@@ -184,7 +186,7 @@ func (m *mover) copy(ctx context.Context, p *pass) (items int, err error) {
 	}
 	still := m.unit.dict.View()
 	for ; m.unit.awaitedBy(still, m.at.Record) != ""; still = m.unit.dict.View() {
-		if p.advanced(); !sleep(ctx, minRest) {
+		if p.advanced(); !timing.Sleep(ctx, minRest) {
 			return 0, context.Cause(ctx)
 		}
 	}
@@ -258,9 +260,9 @@ func (u *unit) awaitedBy(view gdict.View, r moving.Record) (group string) {
 // claimsIn yields the claims of each group that uses a place.
 func (u *unit) claimsIn(view gdict.View, place string) iter.Seq[*claims] {
 	return func(yield func(*claims) bool) {
-		for group := range groupsIn(view) {
-			theirs := &claims{keys: prefixOf(group), group: group, mayAct: u.mayAct}
-			declared, _ := view.Find(theirs.keys.store())
+		for group := range dictstore.GroupsIn(view) {
+			theirs := &claims{keys: dictstore.PrefixOf(group), group: group, mayAct: u.mayAct}
+			declared, _ := view.Find(theirs.keys.Store())
 			if string(declared.Value) == place && !yield(theirs) {
 				return
 			}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 )
 
@@ -163,7 +164,7 @@ func operationOn(t Treatment, messages []ListedMessage, indexes []int) *wire.Ope
 	for _, i := range indexes {
 		m := messages[i]
 		op.Messages = append(op.Messages, &wire.Listed{
-			At:      &wire.Position{Key: []byte(m.Key), Due: microsOf(m.Due), Ref: []byte(m.ref)},
+			At:      &wire.Position{Key: []byte(m.Key), Due: timing.Micros(m.Due), Ref: []byte(m.ref)},
 			Pending: &wire.Pending{FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: m.Type},
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/gdict"
@@ -40,20 +41,20 @@ type Remains struct {
 // RemainsOf counts what is stored of a group, which may have been removed. Find is that of In. A Store is read by a running unit of any
 // group that uses it.
 func RemainsOf(ctx context.Context, dict *gdict.Dict, find func(unit string) (*active.Target, error), group string) (Remains, error) {
-	stop, err := followAll(ctx, dict)
+	stop, err := dictstore.FollowAll(ctx, dict)
 	if err != nil {
 		return Remains{}, err
 	}
 	defer stop()
 	view, err := dict.Read(ctx, gdict.Linearizable)
-	if err != nil || !isGroupName(group) || !hasAny(view, string(prefixOf(group))) {
+	if err != nil || !isGroupName(group) || !dictstore.HasAny(view, string(dictstore.PrefixOf(group))) {
 		return Remains{}, err
 	}
 	place, _ := placeOf(view, group)
 	r := Remains{HasRun: true, Store: strings.TrimPrefix(place, storePlace)}
 	var found *wire.Surveyed
 	if place == storewatch.Dictionary {
-		found, err = countIn(ctx, &dictStore{dict: dict}, group)
+		found, err = countIn(ctx, dictstore.New(dict), group)
 	} else {
 		found, err = surveyStore(ctx, view, find, place, &wire.Survey{Of: &wire.Survey_Count{Count: group}})
 	}
@@ -66,15 +67,15 @@ func isGroupName(group string) bool { return group != "" && !strings.Contains(gr
 
 // placeOf returns the place that a group has declared, and the revision of that record.
 func placeOf(view gdict.View, group string) (place string, rev uint64) {
-	declared, _ := view.Find(prefixOf(group).store())
+	declared, _ := view.Find(dictstore.PrefixOf(group).Store())
 	return strings.TrimPrefix(string(declared.Value), purging), declared.Rev
 }
 
 // surveyStore asks the running groups that use a Store until one answers.
 func surveyStore(ctx context.Context, view gdict.View, find func(string) (*active.Target, error), place string, q *wire.Survey) (*wire.Surveyed, error) {
 	err := fmt.Errorf("%w: no group of the specification uses %s, so no member has it open; run another group on that store", ErrPurgeRefused, place)
-	for group := range groupsIn(view) {
-		declared, _ := view.Find(prefixOf(group).store())
+	for group := range dictstore.GroupsIn(view) {
+		declared, _ := view.Find(dictstore.PrefixOf(group).Store())
 		if _, unknown := copiesOf(find, group); string(declared.Value) != place || unknown != nil {
 			continue
 		}
@@ -90,7 +91,7 @@ func surveyStore(ctx context.Context, view gdict.View, find func(string) (*activ
 // call it until it is done. Messages that the group has sent belong to their receivers, and stay. MayAct reports whether an activation of
 // a unit can still write, as active.Copies does.
 func Purge(ctx context.Context, dict *gdict.Dict, find func(unit string) (*active.Target, error), mayAct func(unit string, epoch uint64) bool, group string) (isDone bool, err error) {
-	stop, err := followAll(ctx, dict)
+	stop, err := dictstore.FollowAll(ctx, dict)
 	if err != nil {
 		return false, err
 	}
@@ -99,7 +100,7 @@ func Purge(ctx context.Context, dict *gdict.Dict, find func(unit string) (*activ
 	if err != nil {
 		return false, err
 	}
-	keys := prefixOf(group)
+	keys := dictstore.PrefixOf(group)
 	held := claims{keys: keys, group: group, mayAct: mayAct}
 	move := LatestMove(view)
 	switch _, unknown := copiesOf(find, group); {
@@ -120,7 +121,7 @@ func Purge(ctx context.Context, dict *gdict.Dict, find func(unit string) (*activ
 	}
 	step, cancel := context.WithTimeout(ctx, purgeFor)
 	defer cancel()
-	err = purgeDictionary(step, dict, group, rev)
+	err = dictstore.PurgeGroup(step, dict, group, rev)
 	switch {
 	case errors.Is(err, ErrConflict):
 		return false, fmt.Errorf("%w: %s has been started again, or another purge is under way", ErrPurgeRefused, group)
@@ -136,7 +137,7 @@ func purgeStore(ctx context.Context, dict *gdict.Dict, view gdict.View, find fun
 	if _, err := surveyStore(ctx, view, find, place, &wire.Survey{Of: &wire.Survey_Keys{Keys: &wire.KeySurvey{}}}); err != nil {
 		return 0, false, err // a purge that cannot begin leaves the group usable
 	}
-	record := prefixOf(group).store()
+	record := dictstore.PrefixOf(group).Store()
 	marked, err := dict.Txn(ctx, gdict.If(gdict.RevIs(record, rev)), gdict.Then(gdict.Store(record, []byte(purging+place))))
 	if err != nil || !marked.Succeeded {
 		return 0, false, err
@@ -147,7 +148,7 @@ func purgeStore(ctx context.Context, dict *gdict.Dict, view gdict.View, find fun
 
 // purgeOther erases another group from this unit's store, for one step.
 func (u *unit) purgeOther(ctx context.Context, store BulkStore, place, group string) (*wire.Surveyed, error) {
-	if declared, _ := u.dict.Find(prefixOf(group).store()); string(declared.Value) != purging+place {
+	if declared, _ := u.dict.Find(dictstore.PrefixOf(group).Store()); string(declared.Value) != purging+place {
 		return nil, fmt.Errorf("entity: %s is not being purged from %s", group, describe(place))
 	}
 	step, cancel := context.WithTimeout(ctx, purgeFor)
@@ -157,26 +158,4 @@ func (u *unit) purgeOther(ctx context.Context, store BulkStore, place, group str
 		return &wire.Surveyed{Unfinished: true}, nil
 	}
 	return &wire.Surveyed{}, err
-}
-
-// purgeDictionary erases all keys of a group while its record "store" has a revision, and that record last.
-func purgeDictionary(ctx context.Context, dict *gdict.Dict, group string, rev uint64) error {
-	keys := prefixOf(group)
-	store := &dictStore{dict: dict, fence: []gdict.Cond{gdict.RevIs(keys.store(), rev)}}
-	if err := store.Purge(ctx, Owner{}, group); err != nil {
-		return err
-	}
-	batch := dictBatch{store: store}
-	for e := range dict.View().Scan(gdict.Range{Prefix: string(keys)}) {
-		if e.Key == keys.store() {
-			continue
-		}
-		if err := batch.add(ctx, dictPair{ops: []gdict.Op{gdict.Erase(e.Key)}}); err != nil {
-			return err
-		}
-	}
-	if err := batch.add(ctx, dictPair{ops: []gdict.Op{gdict.Erase(keys.store())}}); err != nil {
-		return err
-	}
-	return batch.flush(ctx)
 }

@@ -10,6 +10,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -17,9 +19,7 @@ import (
 const (
 	maxName    = 128
 	maxMessage = 512 << 10
-	maxYear    = 9999
-
-	ownNames = "\x00" // begins the names of this package's own messages
+	ownNames   = "\x00" // begins the names of this package's own messages
 )
 
 // A SendOption says when a durable message is due, or names it.
@@ -112,8 +112,8 @@ func (o sendOptions) check() error {
 		return fmt.Errorf("the period of Every is %v, and must be at least 1ms", o.every)
 	case o.isRepeat && o.name == "":
 		return errors.New("a message with Every must be Named, or nothing could cancel it")
-	case o.due.Year() > maxYear:
-		return fmt.Errorf("the time of At is in the year %d, and must be before %d", o.due.Year(), maxYear+1)
+	case o.due.Year() > timing.MaxYear:
+		return fmt.Errorf("the time of At is in the year %d, and must be before %d", o.due.Year(), timing.MaxYear+1)
 	}
 	return checkName(o.name)
 }
@@ -129,18 +129,18 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	if len(body) > maxMessage {
 		return Message{}, fmt.Errorf("%w: the message has %d bytes, and may have %d", ErrTooLarge, len(body), maxMessage)
 	}
-	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: newMessageID(), Sent: microsOf(time.Now())}
+	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: newMessageID(), Sent: timing.Micros(time.Now())}
 	if e.current != nil && !o.isRepeat { // a trace has to end
 		durable.Trace = withoutHeader(e.current.cause())
 	}
 	m := Message{From: e.Address(), To: to, Name: o.name}
 	switch {
 	case !o.due.IsZero():
-		m.Due = roundUp(o.due)
+		m.Due = timing.RoundUp(o.due)
 	case o.isRepeat && !o.hasDue:
-		m.Due = roundUp(time.Now().Add(o.every))
+		m.Due = timing.RoundUp(time.Now().Add(o.every))
 	case o.name != "":
-		m.Due = timeOf(durable.GetSent())
+		m.Due = timing.FromMicros(durable.GetSent())
 	}
 	m.Body, err = proto.Marshal(durable)
 	return m, err
@@ -152,15 +152,12 @@ func newMessageID() []byte {
 	return id
 }
 
-// roundUp returns the first time that a Store can keep and that is not before t.
-func roundUp(t time.Time) time.Time { return time.UnixMicro(t.Add(time.Microsecond - 1).UnixMicro()) }
-
 // checkReceiver refuses an address at which a message would never be read. The commit deals with a group whose store is not known yet.
 func (u *unit) checkReceiver(to Address) error {
 	if err := checkKey(to.Key, ""); err != nil || to.Group == u.group {
 		return err
 	}
-	if _, err := u.station.groupOf(u, to.Group).route(hash(to.Key)); err != nil {
+	if _, err := u.station.groupOf(u, to.Group).route(dictstore.Hash(to.Key)); err != nil {
 		return err
 	}
 	_, err := u.compareStores(to.Group)
@@ -235,7 +232,7 @@ func (s *slot) announce(c Change) {
 
 // nudge tells another entity's unit of a message. If that is lost, the scanner of the unit's member finds the message.
 func (u *unit) nudge(m Message) {
-	target, _ := u.station.groupOf(u, m.To.Group).route(hash(m.To.Key))
+	target, _ := u.station.groupOf(u, m.To.Group).route(dictstore.Hash(m.To.Key))
 	if target == nil {
 		return
 	}

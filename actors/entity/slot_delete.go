@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -29,7 +30,7 @@ func (s *slot) prepareDeletion(change *Change) *refusal {
 	u, self := s.unit, s.address()
 	s.pageIsStale.Store(true)
 	redacted := reply{Error: process.MarshalError(ErrDeleted)}
-	err := u.keeper.Redact(s.storeContext(), u.owner, s.key, wire.AppendRemembered(redacted.Append(nil), nil, wallClock().UnixMicro()))
+	err := u.keeper.Redact(s.storeContext(), u.owner, s.key, wire.AppendRemembered(redacted.Append(nil), nil, timing.Now().UnixMicro()))
 	if errors.Is(err, process.ErrUnsupported) {
 		return failed(err)
 	}
@@ -42,7 +43,7 @@ func (s *slot) prepareDeletion(change *Change) *refusal {
 	}
 	for i, done := range change.Done {
 		if done.Message.From == self {
-			change.Done[i].Again = timeOf(0)
+			change.Done[i].Again = timing.FromMicros(0)
 		}
 	}
 	change.Done = append(change.Done, reminders...)
@@ -62,13 +63,13 @@ func isOwnReminder(m Message) bool {
 		return false
 	}
 	durable, _ := openStored(m)
-	return m.Name == "" || durable.GetEvery() > 0 || m.Due.Sub(timeOf(durable.GetSent())) >= time.Millisecond
+	return m.Name == "" || durable.GetEvery() > 0 || m.Due.Sub(timing.FromMicros(durable.GetSent())) >= time.Millisecond
 }
 
 // thinReminders erases the reminders that the key has sent to itself, except the last few, which it returns. It leaves out the message that
 // the change is done with.
 func (s *slot) thinReminders(change Change) (rest []Handled, err error) {
-	q := InboxQuery{To: s.address(), Until: endOfTime, Limit: delivery.MaxPage}
+	q := InboxQuery{To: s.address(), Until: timing.EndOfTime, Limit: delivery.MaxPage}
 	for more := true; more; {
 		page, err := s.unit.keeper.Inbox(s.storeContext(), q)
 		if err != nil {

@@ -11,6 +11,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/gdict"
@@ -36,14 +38,14 @@ type messageID string
 const idBytes = 12
 
 func idOf(m Message) messageID {
-	sum := sha256.Sum256(appendTexts(nil, m.To.Key, m.Ref, strconv.FormatUint(microsOf(m.Due), 16)))
+	sum := sha256.Sum256(dictstore.AppendTexts(nil, m.To.Key, m.Ref, strconv.FormatUint(timing.Micros(m.Due), 16)))
 	return messageID(hex.EncodeToString(sum[:idBytes]))
 }
 
 // tagOf returns the tag of a stored message. Each repetition has its own.
 func tagOf(m Message) delivery.Tag {
 	durable, _ := openStored(m)
-	return delivery.TagOf(m.To.Group, m.To.Key, string(durable.GetId())+hexOf(microsOf(m.Due)))
+	return delivery.TagOf(m.To.Group, m.To.Key, string(durable.GetId())+dictstore.Hex(timing.Micros(m.Due)))
 }
 
 // A letter is a stored message, opened for one attempt.
@@ -79,7 +81,7 @@ func (e *Entity) Delivery() (Delivery, bool) {
 	case id == "":
 		id = string(l.id)
 	case l.every:
-		id += "-" + hexOf(microsOf(l.Due))
+		id += "-" + dictstore.Hex(timing.Micros(l.Due))
 	}
 	return Delivery{ID: id, From: l.From, Name: l.Name, Due: l.Due, Attempt: l.attempt}, true
 }
@@ -160,13 +162,13 @@ func (s *slot) beginPass() {
 
 // beforeTimed returns the position in an inbox that precedes the messages with a time. The message is any of that inbox.
 func beforeTimed(m Message) *Message {
-	m.Due = timeOf(1)
+	m.Due = timing.FromMicros(1)
 	return &m
 }
 
 func (s *slot) readPage(step delivery.Step[Message]) error {
 	in := s.inbox
-	q := InboxQuery{To: s.address(), Until: wallClock(), Limit: step.Limit}
+	q := InboxQuery{To: s.address(), Until: timing.Now(), Limit: step.Limit}
 	switch {
 	case step.Letter != nil:
 		q.After = &step.Letter.Message
@@ -244,7 +246,7 @@ func nextDue(due time.Time, every time.Duration, now time.Time) time.Time {
 		return time.Time{}
 	}
 	missed := max(0, now.Sub(due)) / every
-	return roundUp(due.Add(missed * every).Add(every))
+	return timing.RoundUp(due.Add(missed * every).Add(every))
 }
 
 // refresh looks at a named message again that may have changed since its page was read. If it was replaced by one that is due, the job

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -145,7 +146,7 @@ func (s *slot) missingOf(ctx context.Context, op *wire.Operation) (map[messageID
 	for _, listed := range op.GetMessages() {
 		missing[idOf(storedOf(s.unit.group, listed))] = true
 	}
-	q := InboxQuery{To: s.address(), Until: wallClock(), Limit: treatedAtOnce}
+	q := InboxQuery{To: s.address(), Until: timing.Now(), Limit: treatedAtOnce}
 	for {
 		page, err := s.unit.keeper.Inbox(ctx, q)
 		for _, m := range page {
@@ -193,7 +194,7 @@ func (s *slot) changeFailures(op *wire.Operation) (changed []uint32, r *refusal)
 	if len(changed) == 0 {
 		return nil, r
 	}
-	signal(u.notes.changed)
+	timing.Signal(u.notes.changed)
 	u.awaitNotes(written)
 	if u.areUnwritten(ids) {
 		return nil, uncertain(errors.New("entity: the dictionary has not stored the change yet"))

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -115,7 +115,7 @@ func (s *slot) findReply(tag delivery.Tag, id string) (value []byte, r *refusal)
 
 // appendReply appends the answer of a job, or its marker, as it is stored.
 func (s *slot) appendReply(all []Reply, j *job, r reply) []Reply {
-	now := wallClock()
+	now := timing.Now()
 	stored := Reply{ID: j.id, At: now, Value: wire.AppendRemembered(r.Append(nil), j.digest, now.UnixMicro())}
 	if j.IsMarked() {
 		stored.ID = lateID(j.id)
@@ -127,12 +127,9 @@ func (s *slot) appendReply(all []Reply, j *job, r reply) []Reply {
 }
 
 func (s *slot) copyOfReply(tag delivery.Tag, id string, value []byte) Reply {
-	at := wallClock().Add(copyAhead)
+	at := timing.Now().Add(copyAhead)
 	if s.unit.replyLister() == nil {
-		at = wallClock().Add(unlistedCopyLasts)
+		at = timing.Now().Add(unlistedCopyLasts)
 	}
 	return Reply{ID: tag.CopyID(id), At: at, Value: wire.AppendRemembered(slices.Clip(value), nil, at.UnixMicro())}
 }
-
-// wallClock returns the time as precisely as a Store keeps it.
-func wallClock() time.Time { return time.UnixMicro(time.Now().UnixMicro()) }

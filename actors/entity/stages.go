@@ -13,6 +13,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -74,7 +75,7 @@ func (s *slot) beginStages(j *job) {
 		name, kind = "deliver ", trace.SpanKindConsumer
 	}
 	ctx, span := o.Tracer.Start(withTrace(context.Background(), j.trace), name+u.group,
-		trace.WithSpanKind(kind), trace.WithTimestamp(u.born.Add(j.came)), entityAttributes(u.group, s.key),
+		trace.WithSpanKind(kind), trace.WithTimestamp(u.uptime.Start.Add(j.came)), entityAttributes(u.group, s.key),
 		trace.WithAttributes(attribute.String("gendac.message", j.name), attribute.String("gendac.unit", u.owner.Unit)))
 	own, _, _ := splitTrace(j.trace)
 	j.watch.traced.Store(&jobSpan{span, o.Tracer, append(appendTrace(ctx, nil), j.trace[len(own):]...)})
@@ -125,7 +126,7 @@ func (s *slot) usedStore(began time.Duration) {
 			j.watch.read.Add(int64(took))
 		}
 		if span := j.watch.traced.Load(); span != nil {
-			childSpan(span.tracer, span, StageStore, s.unit.born.Add(began), took)
+			childSpan(span.tracer, span, StageStore, s.unit.uptime.Start.Add(began), took)
 		}
 	}
 }
@@ -139,7 +140,7 @@ func (j *job) waitedForStore(since time.Duration) {
 	took := u.clock() - since
 	j.watch.written.Add(int64(took))
 	if span := j.watch.traced.Load(); span != nil {
-		childSpan(span.tracer, span, StageStore, u.born.Add(since), took)
+		childSpan(span.tracer, span, StageStore, u.uptime.Start.Add(since), took)
 	}
 }
 
@@ -156,7 +157,7 @@ func (j *job) endStages(o *Observer, now time.Duration, failure []byte) {
 			o.Staged(u.group, stage, took)
 		}
 		if span != nil && stage != StageStore { // usedStore has made a span of each request
-			childSpan(span.tracer, span, stage, u.born.Add(from), took)
+			childSpan(span.tracer, span, stage, u.uptime.Start.Add(from), took)
 		}
 	}
 	reached, read, written := time.Duration(w.reached.Load()), time.Duration(w.read.Load()), time.Duration(w.written.Load())
@@ -176,7 +177,7 @@ func (j *job) endStages(o *Observer, now time.Duration, failure []byte) {
 	if len(failure) > 0 {
 		span.SetStatus(codes.Error, process.UnmarshalError(failure).Error())
 	}
-	span.End(trace.WithTimestamp(u.born.Add(now)))
+	span.End(trace.WithTimestamp(u.uptime.Start.Add(now)))
 }
 
 // finish tells the observer that a job is over. It returns how long the unit has had the job; zero if nobody measures.
@@ -223,7 +224,7 @@ func (g *Group) observer(key string) *Observer {
 	}
 	system := g.system.Load()
 	if system == nil {
-		target, _ := g.route(hash(key))
+		target, _ := g.route(dictstore.Hash(key))
 		if target == nil {
 			return nil
 		}

@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -96,7 +98,7 @@ func (st *station) connected() *unit {
 }
 
 // poke has the scanner look at all due messages soon, because a unit has gained keys.
-func (st *station) poke() { signal(st.poked) }
+func (st *station) poke() { timing.Signal(st.poked) }
 
 // isNear reports whether a scanner may have passed a time already, on a member whose clock is a little ahead.
 func isNear(due time.Time) bool { return time.Until(due) < 2*scanEvery }
@@ -119,7 +121,7 @@ func (st *station) scan(ctx context.Context, onConnected func()) {
 			goOn = sc.pass(ctx, u, until)
 		}
 		if !goOn || !sc.await(ctx, until) {
-			sleep(ctx, minRest) // units start together, and each pokes
+			timing.Sleep(ctx, minRest) // units start together, and each pokes
 		}
 	}
 }
@@ -166,7 +168,7 @@ func (sc *scanner) pass(ctx context.Context, through *unit, until time.Time) boo
 		page := sc.read(ctx, through, until)
 		more = len(page) >= scanPage
 		for i, w := range page {
-			if u := units[copyOf(hash(w.Key), copies)]; u != nil {
+			if u := units[copyOf(dictstore.Hash(w.Key), copies)]; u != nil {
 				if !sc.await(ctx, w.Due) {
 					return false
 				}
@@ -184,7 +186,7 @@ func (sc *scanner) pass(ctx context.Context, through *unit, until time.Time) boo
 
 // read returns the page after the cursor; none if the store fails.
 func (sc *scanner) read(ctx context.Context, through *unit, until time.Time) []Wake {
-	page, err := through.keeper.Due(ctx, DueQuery{Group: sc.group, Until: roundUp(until), After: sc.cursor, Limit: scanPage})
+	page, err := through.keeper.Due(ctx, DueQuery{Group: sc.group, Until: timing.RoundUp(until), After: sc.cursor, Limit: scanPage})
 	if err != nil && !sc.failing && ctx.Err() == nil {
 		through.role.Logger().Error("durable messages wait for their store", slog.Any("err", err))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -124,7 +125,7 @@ func (st *station) check(u *unit, r moving.Record) {
 			st.moveNews.ring()
 			return
 		}
-		if !sleep(u.role, maxConnectPause) {
+		if !timing.Sleep(u.role, maxConnectPause) {
 			return
 		}
 	}

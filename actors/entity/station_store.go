@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -55,8 +57,8 @@ func (w *storeWatch) noteSplit(receiver, why string) {
 
 // trouble is zero once the two groups use one store.
 func (s split) trouble(view gdict.View, sender string) Trouble {
-	theirs, _ := view.Find(prefixOf(s.receiver).store())
-	ours, _ := view.Find(prefixOf(sender).store())
+	theirs, _ := view.Find(dictstore.PrefixOf(s.receiver).Store())
+	ours, _ := view.Find(dictstore.PrefixOf(sender).Store())
 	if time.Since(s.at) >= splitLasts || bytes.Equal(theirs.Value, ours.Value) {
 		return Trouble{}
 	}
@@ -113,7 +115,7 @@ func (w *storeWatch) endCommit(c Change, version uint64, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	was := storewatch.Write{Key: c.Key, Version: c.Record.Version}
-	switch mayHaveErased := c.Write && isErased(c.Record); {
+	switch mayHaveErased := c.Write && dictstore.IsErased(c.Record); {
 	case err == nil:
 		w.ledger.Stored(was, version)
 		for _, r := range c.Replies {
@@ -174,7 +176,7 @@ type watcher struct {
 
 func (st *station) watchStore(ctx context.Context) {
 	w := watcher{station: st, nextStranded: time.Now().Add(strandedEvery)}
-	for sleep(ctx, watchEvery) {
+	for timing.Sleep(ctx, watchEvery) {
 		units := st.allUnits()
 		if len(units) == 0 {
 			continue
@@ -203,7 +205,7 @@ func (w *watcher) recheck(units []*unit) {
 			}
 		}
 	})
-	declared, _ := units[0].dict.Find(units[0].keys.store())
+	declared, _ := units[0].dict.Find(units[0].keys.Store())
 	for _, u := range units {
 		if s := u.link.state.Load(); u.link.isOpen() && (s.place != string(declared.Value) || s.began.Before(failingSince)) {
 			u.link.request()
@@ -217,7 +219,7 @@ func (w *watcher) lookForWrites(through *unit) {
 	w.watch.locked(func() { keys = w.watch.ledger.Doubted() })
 	copies, _ := through.copies.Count()
 	for _, key := range keys {
-		u := w.unitOf(copyOf(hash(key), copies))
+		u := w.unitOf(copyOf(dictstore.Hash(key), copies))
 		if u == nil || !u.hasClaimed(key) {
 			w.forgetWrites(func(other string) bool { return other == key })
 		} else if _, err := u.keeper.Load(u.role, Address{Group: w.group, Key: key}); err != nil {
@@ -251,12 +253,12 @@ func (w *watcher) shareLoss(units []*unit) {
 	w.watch.locked(func() { loss = w.watch.loss })
 	u := units[0]
 	if !loss.Since.IsZero() {
-		if _, err := w.write(u, u.keys.lost(), loss.Since.UTC().Format(time.RFC3339)+" "+loss.Why); err == nil {
+		if _, err := w.write(u, u.keys.Lost(), loss.Since.UTC().Format(time.RFC3339)+" "+loss.Why); err == nil {
 			u.role.Logger().Error("the store of the entities has lost acknowledged writes", slog.String("err", loss.Why))
 			w.watch.locked(func() { w.watch.loss = Trouble{} })
 		}
 	}
-	record, _ := u.dict.Find(u.keys.lost())
+	record, _ := u.dict.Find(u.keys.Lost())
 	if record.Rev > w.lossRev || !loss.Since.IsZero() {
 		w.lossRev = record.Rev
 		w.watch.locked(func() {
@@ -275,13 +277,13 @@ func (w *watcher) write(through *unit, key, value string) (rev uint64, err error
 	return through.dict.Store(ctx, key, []byte(value))
 }
 
-func askedKey(place string) string   { return shared + "asked/" + place }
-func reachedKey(place string) string { return shared + "reached/" + place }
+func askedKey(place string) string   { return dictstore.Shared + "asked/" + place }
+func reachedKey(place string) string { return dictstore.Shared + "reached/" + place }
 
 // inquire gives the units up if other members reach the store, and this one does not.
 func (w *watcher) inquire(units []*unit) {
 	u := units[0]
-	declared, _ := u.dict.Find(u.keys.store())
+	declared, _ := u.dict.Find(u.keys.Store())
 	place := string(declared.Value)
 	evidence := storewatch.Evidence{Now: time.Now(), CutOff: place != storewatch.Dictionary}
 	for _, u := range units {
@@ -337,12 +339,12 @@ func (w *watcher) lookForStranded(through *unit) {
 	w.nextStranded = now.Add(strandedEvery)
 	view, place := through.dict.View(), through.link.state.Load().place
 	suspects, stranded := map[string]time.Time{}, map[string]Trouble{}
-	for group := range groupsIn(view) {
-		theirs := claims{keys: prefixOf(group), group: group, mayAct: through.mayAct}
-		if declared, _ := view.Find(theirs.keys.store()); string(declared.Value) != place || theirs.isServed(view, noCopy) {
+	for group := range dictstore.GroupsIn(view) {
+		theirs := claims{keys: dictstore.PrefixOf(group), group: group, mayAct: through.mayAct}
+		if declared, _ := view.Find(theirs.keys.Store()); string(declared.Value) != place || theirs.isServed(view, noCopy) {
 			continue
 		}
-		due, err := through.keeper.Due(through.role, DueQuery{Group: group, Until: wallClock(), Limit: 1})
+		due, err := through.keeper.Due(through.role, DueQuery{Group: group, Until: timing.Now(), Limit: 1})
 		if err != nil || len(due) == 0 {
 			continue
 		}
@@ -377,7 +379,7 @@ func (st *station) addTroubles(of func(group string) *GroupStats) {
 	})
 	units := st.allUnits()
 	if len(units) > 0 && g.LostWrites.Since.IsZero() {
-		g.LostWrites = recordedLoss(units[0].dict.View(), st.group, units[0].born)
+		g.LostWrites = recordedLoss(units[0].dict.View(), st.group, units[0].uptime.Start)
 	}
 	if len(units) > 0 && g.StoreFailing.Since.IsZero() {
 		view := units[0].dict.View()
@@ -387,17 +389,17 @@ func (st *station) addTroubles(of func(group string) *GroupStats) {
 
 // recordedLoss returns a loss that the dictionary shows. One whose time is not known counts from since.
 func recordedLoss(view gdict.View, group string, since time.Time) Trouble {
-	keys := prefixOf(group)
-	if record, has := view.Find(keys.lost()); has {
+	keys := dictstore.PrefixOf(group)
+	if record, has := view.Find(keys.Lost()); has {
 		when, why, _ := strings.Cut(string(record.Value), " ")
 		if at, err := time.Parse(time.RFC3339, when); err == nil {
 			since = at
 		}
-		return Trouble{Since: since, Why: why, Record: keys.lost()}
+		return Trouble{Since: since, Why: why, Record: keys.Lost()}
 	}
-	declared, _ := view.Find(keys.store())
-	if len(declared.Value) > 0 && hasAny(view, keys.state("")) && !readMove(view).Moves(group) {
-		return Trouble{Since: since, Why: fmt.Sprintf("members without Config.Store have written the keys %s*, which its entities do not see", keys.state(""))}
+	declared, _ := view.Find(keys.Store())
+	if len(declared.Value) > 0 && dictstore.HasAny(view, keys.State("")) && !readMove(view).Moves(group) {
+		return Trouble{Since: since, Why: fmt.Sprintf("members without Config.Store have written the keys %s*, which its entities do not see", keys.State(""))}
 	}
 	return Trouble{}
 }

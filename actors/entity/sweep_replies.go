@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -35,7 +37,7 @@ type replyExpiry struct {
 // replyLister returns the place that the unit uses; nil if that cannot list replies.
 func (u *unit) replyLister() ReplyLister {
 	if u.usesDictionary() {
-		return &dictStore{dict: u.dict}
+		return dictstore.New(u.dict)
 	}
 	lister, _ := u.Store.(ReplyLister)
 	return lister
@@ -43,9 +45,9 @@ func (u *unit) replyLister() ReplyLister {
 
 // step returns the pause until the next step.
 func (x *replyExpiry) step(ctx context.Context, u *unit) (pause time.Duration, err error) {
-	now, every := wallClock(), max(u.Remember/4, time.Millisecond)
+	now, every := timing.Now(), max(u.Remember/4, time.Millisecond)
 	if u.replyLister() != nil { // a group without replies writes no ticks
-		some, err := u.listReplies(ctx, ReplyQuery{Before: endOfTime, Limit: 1})
+		some, err := u.listReplies(ctx, ReplyQuery{Before: timing.EndOfTime, Limit: 1})
 		if err != nil {
 			x.servedSince = time.Now()
 		}
@@ -69,7 +71,7 @@ func (x *replyExpiry) step(ctx context.Context, u *unit) (pause time.Duration, e
 
 // tick adds a tick and returns zero, or returns how long it is until the next tick. Of several members, one adds it.
 func (x *replyExpiry) tick(ctx context.Context, u *unit, now time.Time, every time.Duration) time.Duration {
-	record, _ := u.dict.Find(u.keys.served())
+	record, _ := u.dict.Find(u.keys.Served())
 	stored := storewatch.ParseTicks(record.Value)
 	if stored.Latest().After(x.ticks.Latest()) {
 		x.ticks = stored
@@ -79,7 +81,7 @@ func (x *replyExpiry) tick(ctx context.Context, u *unit, now time.Time, every ti
 	}
 	next := x.ticks.Add(now)
 	if now.Sub(stored.Latest()).Abs() >= time.Second { // a short Config.Remember must not flood the log
-		if _, err := u.dict.CompareAndStore(ctx, u.keys.served(), record.Rev, next.Encode()); errors.Is(err, gdict.ErrConflict) {
+		if _, err := u.dict.CompareAndStore(ctx, u.keys.Served(), record.Rev, next.Encode()); errors.Is(err, gdict.ErrConflict) {
 			return every
 		}
 	}
@@ -89,22 +91,22 @@ func (x *replyExpiry) tick(ctx context.Context, u *unit, now time.Time, every ti
 
 // forgetServed erases the old replies of the units that this member has found active all the time.
 func (x *replyExpiry) forgetServed(ctx context.Context, u *unit, copies int) error {
-	before := wallClock().Add(-u.Remember).Add(-u.Remember / 4).Truncate(time.Microsecond)
+	before := timing.Now().Add(-u.Remember).Add(-u.Remember / 4).Truncate(time.Microsecond)
 	if x.servedSince.After(before) {
 		return nil
 	}
 	return u.eraseReplies(ctx, ReplyQuery{Before: before}, func(page []Item) []Item {
-		return slices.DeleteFunc(page, func(r Item) bool { return x.downAt[copyOf(hash(r.Of.Key), copies)].After(before) })
+		return slices.DeleteFunc(page, func(r Item) bool { return x.downAt[copyOf(dictstore.Hash(r.Of.Key), copies)].After(before) })
 	})
 }
 
 // forgetCopies erases the copies whose durable messages are gone. A group that does not answer keeps its copies, and is asked once.
 func (u *unit) forgetCopies(ctx context.Context) error {
 	groups, unanswered := map[string]string{}, map[string]error{}
-	for group := range groupsIn(u.dict.View()) {
+	for group := range dictstore.GroupsIn(u.dict.View()) {
 		groups[delivery.TagOf(group, "", "").Group()] = group
 	}
-	now := wallClock()
+	now := timing.Now()
 	q := ReplyQuery{From: now.Add(copyAhead / 2), Before: now.Add(copyAhead - u.Remember/4).Truncate(time.Microsecond)}
 	err := u.eraseReplies(ctx, q, func(page []Item) []Item {
 		asked, isPending := map[string][]string{}, map[delivery.Tag]bool{}

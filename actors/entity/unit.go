@@ -18,6 +18,8 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity/internal/busiest"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -37,7 +39,7 @@ type unit struct {
 	props   *actor.Props
 	member  *member
 	station *station
-	born    time.Time
+	uptime  timing.Uptime
 	replyTo *actor.PID // of its replies
 	unserve func()
 
@@ -96,18 +98,18 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 			return nil, fmt.Errorf("entity: %s is not a numbered copy of a group", role.Instance())
 		}
 	}
-	if err := followDuring(role, role.Dict()); err != nil {
+	if err := dictstore.FollowDuring(role, role.Dict()); err != nil {
 		return nil, err
 	}
 	u := &unit{
-		Config: a.config, app: a, role: role, system: role.System(), copies: copies, born: time.Now(), waiting: errNoClaim,
-		claims: claims{dict: role.Dict(), keys: prefixOf(group), group: group, number: number, epoch: role.Epoch(), mayAct: copies.MayAct},
+		Config: a.config, app: a, role: role, system: role.System(), copies: copies, uptime: timing.Uptime{Start: time.Now()}, waiting: errNoClaim,
+		claims: claims{dict: role.Dict(), keys: dictstore.PrefixOf(group), group: group, number: number, epoch: role.Epoch(), mayAct: copies.MayAct},
 		owner:  Owner{Group: group, Unit: unitName(group, number), Epoch: role.Epoch()},
 		left:   make(chan struct{}, 1), slots: map[string]*slot{}, calls: map[uint32]*job{},
 	}
 	u.link.init()
 	u.notes.init()
-	u.failures.mayFollowDeath = s.Kind != app.Takeover && u.dict.View().IsKey(u.keys.unit(number))
+	u.failures.mayFollowDeath = s.Kind != app.Takeover && u.dict.View().IsKey(u.keys.Unit(number))
 	u.patience = u.stopWithin() / 2
 	u.grace = min(maxGrace, u.patience)
 	u.keeper = newKeeper(u)
@@ -130,7 +132,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 var units atomic.Uint64
 
 // clock returns the time since the unit has started. It is never zero.
-func (u *unit) clock() time.Duration { return time.Since(u.born) + 1 }
+func (u *unit) clock() time.Duration { return u.uptime.Now() }
 
 // HandleEncoded implements active.Handler.
 func (u *unit) HandleEncoded(from process.From, req process.Encoded) bool {
@@ -209,7 +211,7 @@ func (u *unit) slotOf(key string) (*slot, *refusal) {
 		}
 		return s, nil
 	}
-	h := hash(key)
+	h := dictstore.Hash(key)
 	switch {
 	case u.stopped:
 		return nil, away(errNotActive)
@@ -265,7 +267,7 @@ func (u *unit) remove(s *slot) {
 		delete(u.slots, s.key)
 	}
 	if s.leaving.Load() {
-		signal(u.left)
+		timing.Signal(u.left)
 	}
 }
 
@@ -282,16 +284,4 @@ func (u *unit) expect(j *job) {
 	u.lastCall++
 	j.sender.Address, j.sender.Id, j.sender.RequestId = u.replyTo.GetAddress(), u.replyTo.GetId(), u.lastCall
 	u.calls[u.lastCall] = j
-}
-
-// sleep returns false if ctx has ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 )
 
@@ -119,13 +120,13 @@ func (fs *failures) isBackingOff(w Wake, now time.Duration) bool {
 	return false
 }
 
-func (fs *failures) addStats(g *GroupStats, keys prefix, limit int) {
+func (fs *failures) addStats(g *GroupStats, keys dictstore.Prefix, limit int) {
 	for _, all := range fs.byKey {
 		for _, f := range all {
 			t := Trouble{Key: f.key, Since: f.Since, Why: f.what + ": " + f.Why}
 			switch {
 			case f.isParked(limit):
-				t.Record = keys.notes() + string(f.id)
+				t.Record = keys.Notes() + string(f.id)
 				g.Parked++
 				g.OldestParked.keepOldest(t)
 			case f.Attempts >= delivery.AlarmAttempts:
@@ -148,7 +149,7 @@ func (u *unit) holdsBack(m Message) (id messageID, waits bool) {
 	switch {
 	case f == nil:
 		return "", false
-	case f.isNoted && !u.dict.View().IsKey(u.keys.notes()+string(f.id)): // an operator has erased the note
+	case f.isNoted && !u.dict.View().IsKey(u.keys.Notes()+string(f.id)): // an operator has erased the note
 		u.failures.remove(f)
 		u.failures.add(f.anew())
 		return f.id, false

@@ -8,8 +8,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -60,7 +62,7 @@ func (u *unit) hasKeys() bool {
 
 // isInPlace reports whether the unit has opened the place that it uses, and its group has declared no other.
 func (u *unit) isInPlace(opened *linkState) bool {
-	declared, has := u.dict.Find(u.keys.store())
+	declared, has := u.dict.Find(u.keys.Store())
 	isOpen := opened.confirmed > 0 && (opened.place == storewatch.Dictionary) == u.usesDictionary()
 	return isOpen && (!has || string(declared.Value) == opened.place)
 }
@@ -77,12 +79,12 @@ func (u *unit) claim(copies int, move storedMove) {
 	}
 	u.wanted, u.waiting, u.isPaused = copies, errNoClaim, u.isPaused || isPause
 	u.mu.Unlock()
-	isOthers := func(key string) bool { return copyOf(hash(key), copies) != u.number }
+	isOthers := func(key string) bool { return copyOf(dictstore.Hash(key), copies) != u.number }
 	leaving := u.dismiss(isOthers)
 	if len(u.retire(u.role, leaving)) > 0 {
 		return
 	}
-	u.station.forgetWrites(func(key string) bool { return copyOf(hash(key), claimed) == u.number && isOthers(key) })
+	u.station.forgetWrites(func(key string) bool { return copyOf(dictstore.Hash(key), claimed) == u.number && isOthers(key) })
 	if isPause {
 		u.station.forgetReply()
 		u.flushNotes(u.role)
@@ -101,11 +103,11 @@ func (u *unit) claim(copies int, move storedMove) {
 		u.mu.Lock()
 		u.waiting = err
 		u.mu.Unlock()
-		if !told && errors.Is(storeError(err), ErrFull) {
+		if !told && errors.Is(dictstore.Translate(err), ErrFull) {
 			told = true
 			u.role.Logger().Error("entities cannot start before the dictionary has room", slog.Any("err", err))
 		}
-		if readMove(u.dict.View()).rev != move.rev || !sleep(u.role, claimAgain) {
+		if readMove(u.dict.View()).rev != move.rev || !timing.Sleep(u.role, claimAgain) {
 			return
 		}
 	}
@@ -113,9 +115,9 @@ func (u *unit) claim(copies int, move storedMove) {
 
 // takeKeys begins to serve the keys of a claim that is stored.
 func (u *unit) takeKeys(copies int) {
-	inherited := u.readNotes(func(key string) bool { return copyOf(hash(key), copies) == u.number && !u.hasClaimed(key) })
+	inherited := u.readNotes(func(key string) bool { return copyOf(dictstore.Hash(key), copies) == u.number && !u.hasClaimed(key) })
 	u.mu.Lock()
-	u.failures.retain(func(key string) bool { return copyOf(hash(key), copies) == u.number })
+	u.failures.retain(func(key string) bool { return copyOf(dictstore.Hash(key), copies) == u.number })
 	if u.claimed != 0 || u.isPaused {
 		u.link.request() // to confirm what the keys' former units have left
 	}
@@ -133,7 +135,7 @@ func (u *unit) takeKeys(copies int) {
 func (u *unit) hasClaimed(key string) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return copyOf(hash(key), u.claimed) == u.number
+	return copyOf(dictstore.Hash(key), u.claimed) == u.number
 }
 
 // holdStuck keeps each key whose actor was abandoned from its next unit, until that actor has ended or has had Config.Timeout. It returns
@@ -148,7 +150,7 @@ func (u *unit) holdStuck(stuck []*slot) ([]*slot, error) {
 			return stuck, err
 		}
 		u.role.Go(func() error {
-			for sleep(u.role, claimAgain) && (u.mustHold(s) || u.release(u.role, s.key) != nil) {
+			for timing.Sleep(u.role, claimAgain) && (u.mustHold(s) || u.release(u.role, s.key) != nil) {
 			}
 			return nil
 		})
@@ -277,7 +279,7 @@ func (u *unit) stop() {
 	for _, a := range abandoned {
 		a.tell()
 	}
-	u.station.forgetWrites(func(key string) bool { return copyOf(hash(key), claimed) == u.number })
+	u.station.forgetWrites(func(key string) bool { return copyOf(dictstore.Hash(key), claimed) == u.number })
 	u.flushNotes(ctx)
 	u.system.ProcessRegistry.Remove(u.replyTo)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -42,16 +43,8 @@ func (n *notebook) init() {
 
 func (n *notebook) add(p pendingNote) <-chan struct{} {
 	n.pending[p.of.id] = p
-	signal(n.changed)
+	timing.Signal(n.changed)
 	return n.written
-}
-
-// signal wakes the goroutine that reads a channel with room for one.
-func signal(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }
 
 // note, eraseNote and inherit are called with mu held.
@@ -88,9 +81,9 @@ func (u *unit) inherit(all []*failure) {
 
 // readNotes returns the stored failures of some keys.
 func (u *unit) readNotes(isOurs func(key string) bool) (all []*failure) {
-	for e := range u.dict.View().Scan(gdict.Range{Prefix: u.keys.notes()}) {
+	for e := range u.dict.View().Scan(gdict.Range{Prefix: u.keys.Notes()}) {
 		if n, key, ok := parseNote(e.Value); ok && isOurs(key) {
-			id := messageID(strings.TrimPrefix(e.Key, u.keys.notes()))
+			id := messageID(strings.TrimPrefix(e.Key, u.keys.Notes()))
 			all = append(all, &failure{History: n.History, id: id, key: key, due: n.Due, what: n.What, hasNote: true, isNoted: true})
 		}
 	}
@@ -153,7 +146,7 @@ func (u *unit) flushNotes(ctx context.Context) {
 
 func (u *unit) opsOf(notes []pendingNote) (ops []gdict.Op) {
 	for _, p := range notes {
-		if key := u.keys.notes() + string(p.of.id); p.value == nil {
+		if key := u.keys.Notes() + string(p.of.id); p.value == nil {
 			ops = append(ops, gdict.Erase(key))
 		} else {
 			ops = append(ops, gdict.Store(key, p.value))

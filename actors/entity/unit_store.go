@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"log/slog"
 	"math"
 	"math/rand/v2"
@@ -13,7 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
 )
@@ -34,7 +35,7 @@ func (u *unit) connect() error {
 		case <-u.role.Done():
 			return nil
 		}
-		for pause := minConnectPause; !u.tryConnect() && sleep(u.role, pause); {
+		for pause := minConnectPause; !u.tryConnect() && timing.Sleep(u.role, pause); {
 			pause = min(2*pause, maxConnectPause)
 		}
 	}
@@ -77,12 +78,12 @@ func (u *unit) tryConnect() (isOpen bool) {
 
 // declare records where the group keeps its state, or refuses the place.
 func (u *unit) declare(ctx context.Context, place string, isInUse bool) error {
-	view, key := u.dict.View(), u.keys.store()
+	view, key := u.dict.View(), u.keys.Store()
 	was, has := view.Find(key)
 	places := storewatch.Places{Wanted: place, Declared: string(was.Value), IsDeclared: has, IsInUse: isInUse, IsMovable: u.Movable}
 	if place != places.Declared {
-		places.DictionaryHasState = hasAny(view, u.keys.state(""))
-		places.DictionaryHasMessages = hasAny(view, u.keys.index())
+		places.DictionaryHasState = dictstore.HasAny(view, u.keys.State(""))
+		places.DictionaryHasMessages = dictstore.HasAny(view, u.keys.Index())
 		places.OthersHaveClaims = u.isServed(view, u.number)
 	}
 	switch storewatch.Rule(places) {
@@ -92,10 +93,10 @@ func (u *unit) declare(ctx context.Context, place string, isInUse bool) error {
 		return fmt.Errorf("the group has used %s, and Config.Store is %s; to start there without state, erase the key %s", describe(places.Declared), describe(place), key)
 	case storewatch.StateInDictionary:
 		return fmt.Errorf("the group has state in the dictionary, and Config.Store is %s; "+
-			"set Config.Movable and run gendac migrate, or erase the keys %s*", place, u.keys.state(""))
+			"set Config.Movable and run gendac migrate, or erase the keys %s*", place, u.keys.State(""))
 	case storewatch.MessagesInDictionary:
 		return fmt.Errorf("a group that uses the dictionary has sent durable messages to this one, and Config.Store is %s: "+
-			"use the same Store, or erase the keys %sinbox/* and %s*", place, u.keys, u.keys.index())
+			"use the same Store, or erase the keys %sinbox/* and %s*", place, u.keys, u.keys.Index())
 	case storewatch.DictionaryInUse:
 		return fmt.Errorf("other units of the group still use the dictionary, and Config.Store is %s: give all members that Store, or none", place)
 	case storewatch.Declare:
@@ -112,7 +113,7 @@ func (u *unit) declare(ctx context.Context, place string, isInUse bool) error {
 
 // tenant gives the cluster its number if it has none.
 func (u *unit) tenant(ctx context.Context) (t Tenant, err error) {
-	const key = shared + "cluster"
+	const key = dictstore.Shared + "cluster"
 	if !u.dict.View().IsKey(key) {
 		_, err := u.dict.CompareAndStore(ctx, key, 0, strconv.AppendInt(nil, 1+rand.Int64N(math.MaxInt64), 10))
 		if err != nil && !errors.Is(err, gdict.ErrConflict) {
@@ -124,8 +125,8 @@ func (u *unit) tenant(ctx context.Context) (t Tenant, err error) {
 	if t.Cluster, err = strconv.ParseInt(string(number.Value), 10, 64); err != nil || t.Cluster <= 0 {
 		return t, fmt.Errorf("the key %s has %.40q, and must have a positive number", key, number.Value)
 	}
-	for group := range groupsIn(view) {
-		declared, _ := view.Find(prefixOf(group).store())
+	for group := range dictstore.GroupsIn(view) {
+		declared, _ := view.Find(dictstore.PrefixOf(group).Store())
 		name, isStore := strings.CutPrefix(string(declared.Value), storePlace)
 		if isStore && group == u.group {
 			t.Expects = name
@@ -137,29 +138,9 @@ func (u *unit) tenant(ctx context.Context) (t Tenant, err error) {
 	return t, nil
 }
 
-// groupsIn yields the groups that have keys in the dictionary. It costs one search for each.
-func groupsIn(view gdict.View) iter.Seq[string] {
-	return func(yield func(string) bool) {
-		rest := gdict.Range{Prefix: allGroups, Limit: 1}
-		for found := true; found; {
-			found = false
-			for e := range view.Scan(rest) {
-				group, _, isGroups := strings.Cut(e.Key[len(allGroups):], "/")
-				found, rest.From = true, e.Key+"\x00"
-				if isGroups {
-					rest.From = after(string(prefixOf(group)))
-				}
-				if isGroups && group != "" && !yield(group) {
-					return
-				}
-			}
-		}
-	}
-}
-
 // compareStores refuses a group that has declared another store than this unit's.
 func (u *unit) compareStores(group string) (isDeclared bool, err error) {
-	theirs, isDeclared := u.dict.Find(prefixOf(group).store())
+	theirs, isDeclared := u.dict.Find(dictstore.PrefixOf(group).Store())
 	if ours := u.link.state.Load().place; isDeclared && string(theirs.Value) != ours {
 		why := fmt.Sprintf("%s uses %s, and %s uses %s: durable messages need the same Store; gendac migrate moves groups",
 			group, describe(string(theirs.Value)), u.group, describe(ours))
@@ -167,13 +148,6 @@ func (u *unit) compareStores(group string) (isDeclared bool, err error) {
 		return true, fmt.Errorf("%w: %s", process.ErrUnsupported, why)
 	}
 	return isDeclared, nil
-}
-
-func hasAny(view gdict.View, prefix string) bool {
-	for range view.Scan(gdict.Range{Prefix: prefix, Limit: 1}) {
-		return true
-	}
-	return false
 }
 
 func describe(place string) string {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/gdict/gdicttest"
@@ -73,7 +74,7 @@ func (d *database) Commit(ctx context.Context, owner entity.Owner, c entity.Chan
 }
 
 func newDatabase(t *testing.T, name string) *database {
-	return &database{Store: entity.NewDictStores(gdicttest.Start(t).Dict()), name: name}
+	return &database{Store: dictstore.New(gdicttest.Start(t).Dict()), name: name}
 }
 
 // use restarts the unit with a store.
@@ -223,7 +224,7 @@ func TestAMessageInADatabaseWaitsUntilItsReceiversStoreIsKnown(t *testing.T) {
 
 // sendFromOthers stores a message to "notes" as a group that uses the dictionary does.
 func sendFromOthers(t *testing.T, s stage) error {
-	stores, owner := entity.NewDictStores(s.member.Dict()), entity.Owner{Group: "others", Unit: "others", Epoch: 1}
+	stores, owner := dictstore.New(s.member.Dict()), entity.Owner{Group: "others", Unit: "others", Epoch: 1}
 	if _, err := stores.Open(t.Context(), owner); err != nil {
 		t.Fatal(err)
 	}

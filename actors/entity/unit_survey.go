@@ -16,7 +16,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
@@ -57,7 +59,7 @@ func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed
 	}
 	store, place := u.Store, u.link.state.Load().place
 	if place == storewatch.Dictionary {
-		store = &dictStore{dict: u.dict}
+		store = dictstore.New(u.dict)
 	}
 	if messages := q.GetMessages(); messages != nil {
 		return u.listMessages(ctx, store, messages)
@@ -198,7 +200,7 @@ func (l *listing) scanFailed(ctx context.Context, store Store) error {
 
 // scanInbox ends early once it has seen the wanted messages, if there are any.
 func (l *listing) scanInbox(ctx context.Context, store Store, key string, wanted map[messageID]bool) error {
-	q := InboxQuery{To: Address{Group: l.group, Key: key}, Until: endOfTime, Limit: surveyPage}
+	q := InboxQuery{To: Address{Group: l.group, Key: key}, Until: timing.EndOfTime, Limit: surveyPage}
 	if after := l.GetAfter(); after != nil && string(after.GetKey()) == key {
 		q.After = new(messageAt(l.group, after))
 	}
@@ -249,7 +251,7 @@ func (l *listing) selected(m Message) *wire.Listed {
 	listed := &wire.Listed{
 		At: positionOf(m), Pending: &wire.Pending{FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: typeName},
 		Sent: durable.GetSent(), Every: durable.GetEvery(), Body: body, Size: uint32(len(body)),
-		State: uint32(f.state), Attempts: uint32(f.Attempts), FailingSince: microsOf(f.Since), Why: []byte(f.Why),
+		State: uint32(f.state), Attempts: uint32(f.Attempts), FailingSince: timing.Micros(f.Since), Why: []byte(f.Why),
 	}
 	if l.GetId() == "" && len(body) > maxListedBody {
 		listed.Body = slices.Clone(body[:maxListedBody])
@@ -329,7 +331,7 @@ func pendingAmong(ctx context.Context, store Store, group string, tags []string)
 		wanted[delivery.Tag(tag)] = true
 	}
 	found := &wire.Surveyed{}
-	due := DueQuery{Group: group, Until: wallClock(), Limit: MaxPage}
+	due := DueQuery{Group: group, Until: timing.Now(), Limit: MaxPage}
 	for {
 		wakes, err := store.Due(ctx, due)
 		for _, w := range wakes {
@@ -360,7 +362,7 @@ func confirmPlace(ctx context.Context, dict *gdict.Dict, group, place string) er
 	if err != nil {
 		return err
 	}
-	if declared, _ := view.Find(prefixOf(group).store()); string(declared.Value) != place {
+	if declared, _ := view.Find(dictstore.PrefixOf(group).Store()); string(declared.Value) != place {
 		return fmt.Errorf("entity: %s has left %s", group, describe(place))
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 )
 
@@ -15,7 +16,7 @@ var errStuck = errors.New("entity: the entity has not answered in time, and is a
 
 // sweep enforces Config.Timeout, and stops idle entities, at most an eighth of Idle late.
 func (u *unit) sweep() error {
-	for pause := min(u.Idle/8, u.Timeout); sleep(u.role, max(pause, time.Millisecond)); {
+	for pause := min(u.Idle/8, u.Timeout); timing.Sleep(u.role, max(pause, time.Millisecond)); {
 		pause = min(u.untilIdleCheck(), u.expire())
 		if u.evictIdle() == atOnce {
 			pause = 0

@@ -1,4 +1,4 @@
-package entity
+package dictstore
 
 import (
 	"slices"
@@ -6,11 +6,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/gdict/gdicttest"
 )
 
 func TestAReadOfAnInboxLooksAtFewNamedMessages(t *testing.T) {
-	now, ann := time.UnixMicro(1e15), Address{Group: "g", Key: "ann"}
+	now, ann := time.UnixMicro(1e15), storage.Address{Group: "g", Key: "ann"}
 	for name, c := range map[string]struct{ due, later, others, spread, mayLook int }{
 		"many that are not due":      {due: 3, later: 1000, spread: 1, mayLook: 32},
 		"many that are due":          {due: 1000, spread: 1, mayLook: 32},
@@ -19,10 +21,10 @@ func TestAReadOfAnInboxLooksAtFewNamedMessages(t *testing.T) {
 		"all of them":                {due: 100, later: 100, others: 300, spread: 1, mayLook: 1000},
 	} {
 		t.Run(name, func(t *testing.T) {
-			store := &dictStore{dict: gdicttest.Start(t).Dict()}
-			var all []Message
+			store := &Store{dict: gdicttest.Start(t).Dict()}
+			var all []storage.Message
 			for i := range c.due + c.later + c.others {
-				m := Message{From: ann, To: ann, Name: strconv.Itoa(i), Due: now.Add(-time.Duration(i%50*c.spread) * time.Second)}
+				m := storage.Message{From: ann, To: ann, Name: strconv.Itoa(i), Due: now.Add(-time.Duration(i%50*c.spread) * time.Second)}
 				if i >= c.due+c.later {
 					m.To.Key = "ann" + m.Name
 				} else if i >= c.due {
@@ -31,13 +33,13 @@ func TestAReadOfAnInboxLooksAtFewNamedMessages(t *testing.T) {
 				all = append(all, m)
 			}
 			for some := range slices.Chunk(all, 40) {
-				if _, err := store.Commit(t.Context(), Owner{Group: "g"}, Change{Key: "ann", Put: some}); err != nil {
+				if _, err := store.Commit(t.Context(), storage.Owner{Group: "g"}, storage.Change{Key: "ann", Put: some}); err != nil {
 					t.Fatal(err)
 				}
 			}
-			seen, q := map[string]bool{}, InboxQuery{To: ann, Until: now, Limit: 7}
+			seen, q := map[string]bool{}, storage.InboxQuery{To: ann, Until: now, Limit: 7}
 			for more := true; more; {
-				r := inboxRead{InboxQuery: q, view: store.dict.View(), inbox: prefixOf("g").inbox("ann"), until: microsOf(now)}
+				r := inboxRead{InboxQuery: q, view: store.dict.View(), inbox: PrefixOf("g").inbox("ann"), until: timing.Micros(now)}
 				if r.named(); r.looked > c.mayLook {
 					t.Fatalf("a read has looked at %d entries", r.looked)
 				}

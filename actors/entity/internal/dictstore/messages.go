@@ -1,4 +1,4 @@
-package entity
+package dictstore
 
 import (
 	"context"
@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -28,63 +30,52 @@ const (
 	hexDigits = 16
 )
 
-func (p prefix) machine(key string) string { return string(p) + "machine/" + key }
+func (p Prefix) machine(key string) string { return string(p) + "machine/" + key }
 
-func (p prefix) inbox(key string) string { return string(p) + "inbox/" + sized(key) }
+func (p Prefix) inbox(key string) string { return string(p) + "inbox/" + sized(key) }
 
-func (p prefix) index() string { return string(p) + "due/" }
+// Index begins the keys that order the group's messages by their time.
+func (p Prefix) Index() string { return string(p) + "due/" }
 
-func (p prefix) wake(due time.Time, key string) string {
-	return p.index() + hexOf(microsOf(due)) + "/" + sized(key)
+func (p Prefix) wake(due time.Time, key string) string {
+	return p.Index() + Hex(timing.Micros(due)) + "/" + sized(key)
 }
 
 func sized(key string) string { return strconv.Itoa(len(key)) + "/" + key + "/" }
 
 // after returns the least key beyond all that begin with a prefix which ends in a slash.
-func after(prefix string) string { return prefix[:len(prefix)-1] + "0" }
+func after(start string) string { return start[:len(start)-1] + "0" }
 
-func hexOf(n uint64) string { return hex.EncodeToString(binary.BigEndian.AppendUint64(nil, n)) }
+// Hex returns a number in 16 hexadecimal digits.
+func Hex(n uint64) string { return hex.EncodeToString(binary.BigEndian.AppendUint64(nil, n)) }
 
-// microsOf returns 0 for the zero time only. Times before 1970 are as overdue as that year.
-func microsOf(t time.Time) uint64 {
-	if t.IsZero() {
-		return 0
-	}
-	return uint64(max(1, t.UnixMicro()))
-}
-
-func timeOf(micros uint64) time.Time {
-	if micros == 0 {
-		return time.Time{}
-	}
-	return time.UnixMicro(int64(micros))
-}
-
-func appendTexts(b []byte, texts ...string) []byte {
+// AppendTexts appends each text after its length.
+func AppendTexts(b []byte, texts ...string) []byte {
 	for _, text := range texts {
 		b = append(binary.AppendUvarint(b, uint64(len(text))), text...)
 	}
 	return b
 }
 
-func idOfName(m Message) string {
-	sum := sha256.Sum256(appendTexts(nil, m.From.Group, m.From.Key, m.Name))
+func idOfName(m storage.Message) string {
+	sum := sha256.Sum256(AppendTexts(nil, m.From.Group, m.From.Key, m.Name))
 	return namedID + hex.EncodeToString(sum[:16])
 }
 
-func encodeStored(m Message) []byte {
-	return append(appendTexts(binary.AppendUvarint(nil, microsOf(m.Due)), m.From.Group, m.From.Key, m.Name), m.Body...)
+// EncodeMessage returns the value under which a message is stored. It has neither the receiver nor Ref.
+func EncodeMessage(m storage.Message) []byte {
+	return append(AppendTexts(binary.AppendUvarint(nil, timing.Micros(m.Due)), m.From.Group, m.From.Key, m.Name), m.Body...)
 }
 
 // decodeStored reads an entry of an inbox. A damaged one comes back without sender and body, so that it fails as a message and holds up
 // no other key.
-func decodeStored(to Address, id string, e gdict.Entry) Message {
-	m := Message{To: to, Ref: id + "@" + strconv.FormatUint(e.Rev, 10)}
+func decodeStored(to storage.Address, id string, e gdict.Entry) storage.Message {
+	m := storage.Message{To: to, Ref: id + "@" + strconv.FormatUint(e.Rev, 10)}
 	micros, n := binary.Uvarint(e.Value)
 	if n <= 0 {
 		return m
 	}
-	m.Due = timeOf(micros)
+	m.Due = timing.FromMicros(micros)
 	rest := e.Value[n:]
 	var texts [3]string
 	for i := range texts {
@@ -94,7 +85,7 @@ func decodeStored(to Address, id string, e gdict.Entry) Message {
 		}
 		texts[i], rest = string(rest[n:n+int(length)]), rest[n+int(length):]
 	}
-	m.From, m.Name, m.Body = Address{Group: texts[0], Key: texts[1]}, texts[2], rest
+	m.From, m.Name, m.Body = storage.Address{Group: texts[0], Key: texts[1]}, texts[2], rest
 	return m
 }
 
@@ -104,11 +95,11 @@ func idOfRef(ref string) string {
 }
 
 // addMessages adds the messages that a change cancels and puts.
-func (s *dictStore) addMessages(t *dictTxn, owner Owner, c Change) error {
+func (s *Store) addMessages(t *txn, owner storage.Owner, c storage.Change) error {
 	for _, m := range c.Cancel {
 		id := idOfName(m)
 		t.unindex(m.To, id)
-		t.ops = append(t.ops, gdict.Erase(prefixOf(m.To.Group).inbox(m.To.Key)+id))
+		t.ops = append(t.ops, gdict.Erase(PrefixOf(m.To.Group).inbox(m.To.Key)+id))
 	}
 	for i, m := range c.Put {
 		if m.To.Group != owner.Group {
@@ -122,19 +113,19 @@ func (s *dictStore) addMessages(t *dictTxn, owner Owner, c Change) error {
 			t.put(m, id)
 			continue
 		}
-		unique := hash(fmt.Sprint(owner.Unit, " ", owner.Epoch, " ", s.puts.Add(1)))
-		t.put(m, unnamedID+hexOf(microsOf(m.Due))+hexOf(t.nextNumber(m)+uint64(i))+hexOf(unique))
+		unique := Hash(fmt.Sprint(owner.Unit, " ", owner.Epoch, " ", s.puts.Add(1)))
+		t.put(m, unnamedID+Hex(timing.Micros(m.Due))+Hex(t.nextNumber(m)+uint64(i))+Hex(unique))
 	}
 	return nil
 }
 
 // expectDictionary declares the dictionary for a receiving group that has declared no store. If that group is declaring another at this
 // moment, one of the two writes fails, and its writer sees the other.
-func (t *dictTxn) expectDictionary(group string) error {
-	key := prefixOf(group).store()
+func (t *txn) expectDictionary(group string) error {
+	key := PrefixOf(group).Store()
 	declared, has := t.view.Find(key)
 	if len(declared.Value) > 0 {
-		return fmt.Errorf("%w: the group %s has begun to use %s", ErrConflict, group, declared.Value)
+		return fmt.Errorf("%w: the group %s has begun to use %s", storage.ErrConflict, group, declared.Value)
 	}
 	if has || slices.ContainsFunc(t.guessed, func(e gdict.Entry) bool { return e.Key == key }) {
 		return nil
@@ -146,9 +137,9 @@ func (t *dictTxn) expectDictionary(group string) error {
 
 // nextNumber returns a number above those of the sender's earlier messages that are still in the inbox. Revisions alone would do, but a
 // cluster that is restored from a backup begins them anew.
-func (t *dictTxn) nextNumber(m Message) uint64 {
+func (t *txn) nextNumber(m storage.Message) uint64 {
 	number := t.view.Rev()
-	sameDue := prefixOf(m.To.Group).inbox(m.To.Key) + unnamedID + hexOf(microsOf(m.Due))
+	sameDue := PrefixOf(m.To.Group).inbox(m.To.Key) + unnamedID + Hex(timing.Micros(m.Due))
 	for last := range t.view.Scan(gdict.Range{Prefix: sameDue, Reverse: true, Limit: 1}) {
 		digits := last.Key[len(sameDue):]
 		if n, err := strconv.ParseUint(digits[:min(len(digits), hexDigits)], 16, 64); err == nil {
@@ -158,12 +149,12 @@ func (t *dictTxn) nextNumber(m Message) uint64 {
 	return number
 }
 
-func (t *dictTxn) handled(h Handled) error {
-	m, keys := h.Message, prefixOf(h.Message.To.Group)
+func (t *txn) handled(h storage.Handled) error {
+	m, keys := h.Message, PrefixOf(h.Message.To.Group)
 	id, revision, _ := strings.Cut(m.Ref, "@")
 	rev, err := strconv.ParseUint(revision, 10, 64)
 	if err != nil || rev == 0 {
-		return fmt.Errorf("%w: no message has the reference %q", ErrConflict, m.Ref)
+		return fmt.Errorf("%w: no message has the reference %q", storage.ErrConflict, m.Ref)
 	}
 	key := keys.inbox(m.To.Key) + id
 	t.conds = append(t.conds, gdict.RevIs(key, rev))
@@ -178,20 +169,20 @@ func (t *dictTxn) handled(h Handled) error {
 	}
 	m.Due = h.Again
 	if !named {
-		id = unnamedID + hexOf(microsOf(m.Due)) + id[min(len(id), len(unnamedID)+hexDigits):]
+		id = unnamedID + Hex(timing.Micros(m.Due)) + id[min(len(id), len(unnamedID)+hexDigits):]
 	}
 	t.put(m, id)
 	return nil
 }
 
-func (t *dictTxn) put(m Message, id string) {
-	keys := prefixOf(m.To.Group)
+func (t *txn) put(m storage.Message, id string) {
+	keys := PrefixOf(m.To.Group)
 	key, wake := keys.inbox(m.To.Key)+id, keys.wake(m.Due, m.To.Key)+id
-	t.ops = append(t.ops, gdict.Store(key, encodeStored(m)), gdict.Store(wake, nil))
+	t.ops = append(t.ops, gdict.Store(key, EncodeMessage(m)), gdict.Store(wake, nil))
 	t.setIndexed(key, id, wake)
 }
 
-func (t *dictTxn) setIndexed(key, id, wake string) {
+func (t *txn) setIndexed(key, id, wake string) {
 	if !strings.HasPrefix(id, namedID) {
 		return
 	}
@@ -202,8 +193,8 @@ func (t *dictTxn) setIndexed(key, id, wake string) {
 }
 
 // unindex removes a named message from the index, if there is one.
-func (t *dictTxn) unindex(to Address, id string) {
-	keys := prefixOf(to.Group)
+func (t *txn) unindex(to storage.Address, id string) {
+	keys := PrefixOf(to.Group)
 	key := keys.inbox(to.Key) + id
 	wake, known := t.indexed[key]
 	if !known {
@@ -220,14 +211,14 @@ func (t *dictTxn) unindex(to Address, id string) {
 	t.setIndexed(key, id, "")
 }
 
-// Due implements Store. It skips the further messages of a Wake by a new search.
-func (s *dictStore) Due(_ context.Context, q DueQuery) ([]Wake, error) {
-	view, keys := s.dict.View(), prefixOf(q.Group)
-	rest := gdict.Range{Prefix: keys.index(), To: keys.index() + hexOf(microsOf(q.Until)+1), Limit: 1}
+// Due implements storage.Store. It skips the further messages of a Wake by a new search.
+func (s *Store) Due(_ context.Context, q storage.DueQuery) ([]storage.Wake, error) {
+	view, keys := s.dict.View(), PrefixOf(q.Group)
+	rest := gdict.Range{Prefix: keys.Index(), To: keys.Index() + Hex(timing.Micros(q.Until)+1), Limit: 1}
 	if q.After != nil {
 		rest.From = after(keys.wake(q.After.Due, q.After.Key))
 	}
-	var page []Wake
+	var page []storage.Wake
 	for found := true; found && len(page) < q.Limit; {
 		found = false
 		for e := range view.Scan(rest) {
@@ -242,13 +233,13 @@ func (s *dictStore) Due(_ context.Context, q DueQuery) ([]Wake, error) {
 	return page, nil
 }
 
-func parseWake(text string) (Wake, bool) {
+func parseWake(text string) (storage.Wake, bool) {
 	due, text, _ := strings.Cut(text, "/")
 	size, text, _ := strings.Cut(text, "/")
 	micros, err1 := strconv.ParseUint(due, 16, 63)
 	length, err2 := strconv.ParseUint(size, 10, 16)
 	if err1 != nil || err2 != nil || int(length) > len(text) {
-		return Wake{}, false
+		return storage.Wake{}, false
 	}
-	return Wake{Due: timeOf(micros), Key: text[:length]}, true
+	return storage.Wake{Due: timing.FromMicros(micros), Key: text[:length]}, true
 }

@@ -1,0 +1,121 @@
+package dictstore
+
+import (
+	"fmt"
+	"iter"
+	"strconv"
+	"strings"
+
+	"github.com/gendac/gendac/gdict"
+)
+
+// Everything in this file is a stored format, and members of all releases have to agree on it.
+
+// A Prefix begins the dictionary keys of one group. Numbers in claims have a fixed width, so that a claim can be replaced in a full
+// dictionary.
+//
+//	entity/GROUP/state/KEY               the state
+//	entity/GROUP/request/LENGTH/KEY/ID   the reply to a request with an id; LENGTH is that of KEY
+//	entity/GROUP/claim/COPIES/COPY       the epoch in which that unit has the keys that are its own among so many copies
+//	entity/GROUP/unit/COPY               the COPIES of its claim
+//	entity/GROUP/hold/KEY                COPY and epoch of a unit that has given up the key, and still has an abandoned actor of it
+//	entity/GROUP/store                   where the group keeps its state: empty for the dictionary, or "store " and the name of its Store
+//	entity/GROUP/failed/ID               the attempts to deliver a durable message, as JSON
+//	entity/GROUP/lost                    when and how its Store was found to have lost a write
+//	entity/GROUP/served                  the latest times at which all its units were active; its replies age by these
+//
+// The prefix of no group, entity//, begins the keys that all groups share.
+//
+//	entity//cluster                      Tenant.Cluster
+//	entity//move                         the latest move between stores, as JSON
+//	entity//asked/STORE                  a member that cannot open that Store
+//	entity//reached/STORE                a member that has written to it since
+type Prefix string
+
+// The beginnings of all keys of entities, and of those that belong to no group.
+const (
+	AllGroups = "entity/"
+	Shared    = AllGroups + "/"
+)
+
+// PrefixOf returns the prefix of a group.
+func PrefixOf(group string) Prefix { return Prefix(AllGroups + group + "/") }
+
+// State returns the dictionary key of an entity's state.
+func (p Prefix) State(key string) string { return string(p) + "state/" + key }
+
+// Requests begins the keys of remembered replies.
+func (p Prefix) Requests() string { return string(p) + "request/" }
+
+func (p Prefix) request(key, id string) string {
+	return p.Requests() + strconv.Itoa(len(key)) + "/" + key + "/" + id
+}
+
+// Claims begins the keys of claims.
+func (p Prefix) Claims() string { return string(p) + "claim/" }
+
+func (p Prefix) claimsAmong(copies int) string { return p.Claims() + Fixed(copies) + "/" }
+
+// Claim returns the key of a unit's claim among so many copies.
+func (p Prefix) Claim(copies, number int) string { return p.claimsAmong(copies) + Fixed(number) }
+
+// Unit returns the key that says among how many copies a unit has claimed.
+func (p Prefix) Unit(number int) string { return string(p) + "unit/" + Fixed(number) }
+
+// Holds begins the keys of holds.
+func (p Prefix) Holds() string { return string(p) + "hold/" }
+
+// Hold returns the dictionary key of the hold of an entity's key.
+func (p Prefix) Hold(key string) string { return p.Holds() + key }
+
+// Store returns the key that declares where the group keeps its state.
+func (p Prefix) Store() string { return string(p) + "store" }
+
+// Notes begins the keys of the notes on failed messages.
+func (p Prefix) Notes() string { return string(p) + "failed/" }
+
+// Lost returns the key that records a lost write.
+func (p Prefix) Lost() string { return string(p) + "lost" }
+
+// Served returns the key of the times by which replies age.
+func (p Prefix) Served() string { return string(p) + "served" }
+
+// Fixed returns a number in ten digits.
+func Fixed(n int) string { return fmt.Sprintf("%010d", n) }
+
+// Hash is the 64-bit FNV-1a hash.
+func Hash(key string) uint64 {
+	h := uint64(14695981039346656037)
+	for i := range len(key) {
+		h = (h ^ uint64(key[i])) * 1099511628211
+	}
+	return h
+}
+
+// GroupsIn yields the groups that have keys in the dictionary. It costs one search for each.
+func GroupsIn(view gdict.View) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		rest := gdict.Range{Prefix: AllGroups, Limit: 1}
+		for found := true; found; {
+			found = false
+			for e := range view.Scan(rest) {
+				group, _, isGroups := strings.Cut(e.Key[len(AllGroups):], "/")
+				found, rest.From = true, e.Key+"\x00"
+				if isGroups {
+					rest.From = after(string(PrefixOf(group)))
+				}
+				if isGroups && group != "" && !yield(group) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// HasAny reports whether any key begins with a text.
+func HasAny(view gdict.View, start string) bool {
+	for range view.Scan(gdict.Range{Prefix: start, Limit: 1}) {
+		return true
+	}
+	return false
+}

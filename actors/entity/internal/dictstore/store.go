@@ -1,0 +1,199 @@
+package dictstore
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/gdict"
+)
+
+// A Store is the store of one activation of a unit in the cluster's dictionary.
+//
+//  1. The guard of the role's dictionary fences its writes, so Open has nothing to do.
+//  2. It reads this member's copy. That has every earlier write of a key: see package ownership.
+//  3. A record exists if its state key does, and has the revision of that key as its version. So a write by release 0.3 or by an operator
+//     changes the version, and one condition covers the machine too.
+type Store struct {
+	dict *gdict.Dict
+	puts atomic.Uint64 // makes the keys of its messages unique
+
+	fence []gdict.Cond // further conditions of Import and Purge
+}
+
+// New returns a store in a dictionary. Import, Purge and a Batch write only while the conditions of fence hold.
+func New(dict *gdict.Dict, fence ...gdict.Cond) *Store { return &Store{dict: dict, fence: fence} }
+
+// View returns this member's copy of the dictionary.
+func (s *Store) View() gdict.View { return s.dict.View() }
+
+// Version returns the version that Load would return.
+func (s *Store) Version(of storage.Address) uint64 {
+	state, _ := s.dict.Find(AllGroups + of.Group + "/state/" + of.Key)
+	return state.Rev
+}
+
+// Namesake returns the message that now has the sender, receiver and name of a named message from Inbox.
+func (s *Store) Namesake(m storage.Message) (now storage.Message, exists bool) {
+	id := idOfRef(m.Ref)
+	e, exists := s.dict.Find(PrefixOf(m.To.Group).inbox(m.To.Key) + id)
+	return decodeStored(m.To, id, e), exists
+}
+
+// Open implements storage.Store.
+func (*Store) Open(context.Context, storage.Owner) (string, error) { return "", nil }
+
+// Load implements storage.Store.
+func (s *Store) Load(_ context.Context, of storage.Address) (storage.Record, error) {
+	view, keys := s.dict.View(), PrefixOf(of.Group)
+	state, has := view.Find(keys.State(of.Key))
+	if !has {
+		return storage.Record{}, nil
+	}
+	machine, _ := view.Find(keys.machine(of.Key))
+	return storage.Record{State: state.Value, Machine: machine.Value, Version: state.Rev}, nil
+}
+
+// emptyReply is what release 0.3 has stored as no bytes: an answer of nil.
+var emptyReply = []byte{0x08, 0x00}
+
+// Reply implements storage.Store.
+func (s *Store) Reply(_ context.Context, of storage.Address, id string) ([]byte, error) {
+	reply, has := s.dict.Find(PrefixOf(of.Group).request(of.Key, id))
+	if has && len(reply.Value) == 0 {
+		return emptyReply, nil
+	}
+	return reply.Value, nil
+}
+
+// Forget implements storage.Store. The time of a reply is within its value.
+func (s *Store) Forget(ctx context.Context, owner storage.Owner, before time.Time) error {
+	return forgetReplies(ctx, s.dict, PrefixOf(owner.Group), before)
+}
+
+// Redact implements storage.Redactor.
+func (s *Store) Redact(ctx context.Context, owner storage.Owner, key string, value []byte) error {
+	var ops []gdict.Op
+	for e := range s.dict.View().Scan(gdict.Range{Prefix: PrefixOf(owner.Group).request(key, "")}) {
+		redacted := value
+		if at := wire.StoredAt(e.Value); at > wire.StoredAt(value) { // the reply must not expire earlier
+			redacted = wire.AppendRemembered(slices.Clip(value), nil, at)
+		}
+		ops = append(ops, gdict.Store(e.Key, redacted))
+	}
+	for batch := range slices.Chunk(ops, gdict.DefaultMaxOps) {
+		if _, err := s.dict.Txn(ctx, gdict.If(), gdict.Then(batch...)); err != nil {
+			return Translate(err)
+		}
+	}
+	return nil
+}
+
+// Commit implements storage.Store. To replace a named message it must know the stored one, which its receiver may change meanwhile. So it tries
+// again while only such a guess was wrong.
+func (s *Store) Commit(ctx context.Context, owner storage.Owner, change storage.Change) (uint64, error) {
+	for {
+		t := txn{view: s.dict.View()}
+		for _, done := range change.Done { // first, so that a full dictionary has their room for the rest
+			if err := t.handled(done); err != nil {
+				return 0, err
+			}
+		}
+		t.record(PrefixOf(owner.Group), change)
+		if err := s.addMessages(&t, owner, change); err != nil {
+			return 0, err
+		}
+		done, err := s.dict.Combine(ctx, t.conds, t.ops)
+		switch {
+		case err != nil:
+			return 0, Translate(err)
+		case !done.Succeeded && t.guessedWrong(s.dict.View()):
+			continue
+		case !done.Succeeded:
+			return 0, storage.ErrConflict
+		case !change.Write:
+			return change.Record.Version, nil
+		case IsErased(change.Record):
+			return 0, nil
+		}
+		return done.Rev, nil
+	}
+}
+
+// IsErased reports whether a write of the record erases it.
+func IsErased(r storage.Record) bool { return len(r.State) == 0 && len(r.Machine) == 0 }
+
+// A txn is a Change as a transaction of the dictionary.
+type txn struct {
+	view  gdict.View
+	conds []gdict.Cond
+	ops   []gdict.Op
+
+	guessed []gdict.Entry     // the named messages as view has them
+	indexed map[string]string // for the key of a named message, its key in the index after the operations so far; empty: none
+}
+
+// record adds the record and the replies.
+func (t *txn) record(keys Prefix, c storage.Change) {
+	state := keys.State(c.Key)
+	if c.Write && !IsErased(c.Record) {
+		t.ops = append(t.ops, gdict.CompareAndStore(state, c.Record.Version, c.Record.State))
+	} else {
+		t.conds = append(t.conds, gdict.RevIs(state, c.Record.Version))
+	}
+	if c.Write && IsErased(c.Record) {
+		t.ops = append(t.ops, gdict.Erase(state))
+	}
+	if c.Write {
+		t.machine(state, keys.machine(c.Key), c.Record)
+	}
+	for _, reply := range c.Replies {
+		t.ops = append(t.ops, gdict.StoreIfMissing(keys.request(c.Key, reply.ID), reply.Value))
+	}
+}
+
+func (t *txn) machine(stateKey, key string, r storage.Record) {
+	state, _ := t.view.Find(stateKey)
+	stored, _ := t.view.Find(key)
+	switch {
+	case state.Rev == r.Version && bytes.Equal(stored.Value, r.Machine):
+	case len(r.Machine) == 0:
+		t.ops = append(t.ops, gdict.Erase(key))
+	default:
+		t.ops = append(t.ops, gdict.Store(key, r.Machine))
+	}
+}
+
+// guessedWrong reports whether a named message is not as the transaction has assumed.
+func (t *txn) guessedWrong(now gdict.View) bool {
+	for _, was := range t.guessed {
+		if is, _ := now.Find(was.Key); is.Rev != was.Rev {
+			return true
+		}
+	}
+	return false
+}
+
+// Translate turns an error of the dictionary into one of a Store. Only an uncertain write may have been done.
+func Translate(err error) error {
+	limit, limited := errors.AsType[*gdict.LimitError](err)
+	switch {
+	case errors.Is(err, genleader.ErrUncertain):
+		return err
+	case limited && limit.What == "dictionary":
+		return fmt.Errorf("%w: %w", storage.ErrFull, err)
+	case limited:
+		return fmt.Errorf("%w: %w", storage.ErrTooLarge, err)
+	case errors.Is(err, gdict.ErrConflict) || errors.Is(err, app.ErrNotActive):
+		return fmt.Errorf("%w: %w", storage.ErrConflict, err)
+	}
+	return fmt.Errorf("%w: %w", storage.ErrUnavailable, err)
+}
