@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 )
 
 // A Group is the way to the entities of a group, from one member. It is for any goroutine. Make it once and keep it.
@@ -39,8 +40,8 @@ func In(group string, find func(unit string) (*active.Target, error)) *Group {
 // copiesOf finds a group by its first unit, whose name depends on the number of copies. That may change between two looks.
 func copiesOf(find func(string) (*active.Target, error), group string) (active.Copies, error) {
 	var errs []error
-	for _, number := range []int{1, onlyCopy, 1} {
-		target, err := find(unitName(group, number))
+	for _, number := range []int{1, ownership.OnlyCopy, 1} {
+		target, err := find(ownership.UnitName(group, number))
 		if err == nil && target.Copies() == nil {
 			err = errors.New("its source does not know the copies")
 		}
@@ -68,11 +69,11 @@ func (g *Group) route(h uint64) (*active.Target, error) {
 		r.units = make([]atomic.Pointer[active.Target], r.copies+1)
 		g.routes.Store(r)
 	}
-	number := copyOf(h, r.copies)
+	number := ownership.CopyOfHash(h, r.copies)
 	if target := r.units[number].Load(); target != nil {
 		return target, nil
 	}
-	target, err := g.find(unitName(g.name, number))
+	target, err := g.find(ownership.UnitName(g.name, number))
 	if err != nil {
 		return nil, nil
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -157,7 +158,7 @@ func (s *sending) attempt(ctx context.Context, began time.Time) (r wire.LeanRepl
 		return r, false, err
 	}
 	if target == nil {
-		return r, true, errMoving
+		return r, true, ownership.ErrMoving
 	}
 	s.request.Within = int64(s.deadline.Sub(began))
 	if !s.doubtful.IsZero() {

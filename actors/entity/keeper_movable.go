@@ -92,7 +92,7 @@ func (u *unit) chooseSide() (hasChanged bool) {
 	declared, has := view.Find(u.keys.Store())
 	isOutside := len(declared.Value) > 0
 	if !has {
-		isOutside = !dictstore.HasAny(view, u.keys.State("")) && !dictstore.HasAny(view, u.keys.Index()) && !u.isServed(view, u.number)
+		isOutside = !dictstore.HasAny(view, u.keys.State("")) && !dictstore.HasAny(view, u.keys.Index()) && !u.claims.IsServed(view, u.number)
 	}
 	return k.isOutside.Swap(isOutside) != isOutside
 }

@@ -2,12 +2,9 @@ package entity
 
 import (
 	"fmt"
-	"strconv"
 
-	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 )
-
-// Everything in this file is a stored format, and members of all releases have to agree on it.
 
 const (
 	maxKey = 512
@@ -18,36 +15,7 @@ const (
 // never changes. COPY is 1 plus the jump consistent hash (Lamping and Veach, 2014) of the 64-bit FNV-1a hash of the key. So from m to n copies,
 // only the share |m-n|/max(m,n) of the keys moves.
 func Unit(group, key string, copies int) string {
-	return unitName(group, copyOf(dictstore.Hash(key), copies))
-}
-
-// The copies of a group are numbered from 1.
-const (
-	onlyCopy = 0  // that of a group with one: its unit is another one than GROUP/1
-	noCopy   = -1 // that of a group which the specification does not have
-)
-
-func unitName(group string, number int) string {
-	if number == onlyCopy {
-		return group
-	}
-	return group + "/" + strconv.Itoa(number)
-}
-
-func copyOf(h uint64, copies int) int {
-	switch {
-	case copies < 1:
-		return noCopy
-	case copies == 1:
-		return onlyCopy
-	}
-	var bucket int64
-	for next := int64(0); next < int64(copies); {
-		bucket = next
-		h = h*2862933555777941757 + 1
-		next = int64(float64(bucket+1) * (float64(1<<31) / float64(h>>33+1)))
-	}
-	return int(bucket) + 1
+	return ownership.UnitName(group, ownership.CopyOf(key, copies))
 }
 
 func checkKey(key, id string) error {

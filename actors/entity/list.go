@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -202,12 +203,12 @@ func (g *Group) survey(ctx context.Context, first uint64, q *wire.Survey) (*wire
 	count, _ := copies.Count()
 	err = fmt.Errorf("%w: no unit of %s", active.ErrNobody, g.name)
 	asked := map[string]bool{"": true} // a unit that is active nowhere has no member
-	for i, start := 0, copyOf(first, count); i < count && ctx.Err() == nil; i++ {
-		number := onlyCopy
+	for i, start := 0, ownership.CopyOfHash(first, count); i < count && ctx.Err() == nil; i++ {
+		number := ownership.OnlyCopy
 		if count > 1 {
 			number = (start-1+i)%count + 1
 		}
-		target, unknown := g.find(unitName(g.name, number))
+		target, unknown := g.find(ownership.UnitName(g.name, number))
 		if unknown != nil || asked[target.Activation().Member] {
 			continue
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
@@ -34,8 +35,8 @@ func (u *unit) isMover(r moving.Record) bool {
 		return false
 	}
 	for _, group := range r.Groups[:slices.Index(r.Groups, u.group)] {
-		theirs := claims{keys: dictstore.PrefixOf(group), group: group, mayAct: u.mayAct}
-		if theirs.hasFirstUnit(u.dict.View()) {
+		theirs := u.claims.Other(group)
+		if theirs.HasFirstUnit(u.dict.View()) {
 			return false
 		}
 	}
@@ -206,9 +207,9 @@ func (m *mover) confirmStill(ctx context.Context, since uint64) error {
 	if err != nil {
 		return err
 	}
-	for theirs := range m.unit.claimsIn(view, m.at.Source()) {
-		if theirs.isClaimedAfter(view, since) {
-			return fmt.Errorf("a unit of %s has started during the pause; all members need release 0.5", theirs.group)
+	for group, theirs := range m.unit.claimsIn(view, m.at.Source()) {
+		if theirs.IsClaimedAfter(view, since) {
+			return fmt.Errorf("a unit of %s has started during the pause; all members need release 0.5", group)
 		}
 	}
 	return nil
@@ -249,21 +250,22 @@ func (m *mover) whileUnchanged(ctx context.Context, work func(context.Context) e
 
 // awaitedBy returns a group that keeps the last pass of a move from beginning; none if it may.
 func (u *unit) awaitedBy(view gdict.View, r moving.Record) (group string) {
-	for theirs := range u.claimsIn(view, r.Source()) {
-		if !r.IsStill(theirs.group, theirs.count(view)) {
-			return theirs.group
+	for group, theirs := range u.claimsIn(view, r.Source()) {
+		serving, paused := theirs.Count(view)
+		if !r.IsStill(group, moving.Claims{Serving: serving, Paused: paused}) {
+			return group
 		}
 	}
 	return ""
 }
 
 // claimsIn yields the claims of each group that uses a place.
-func (u *unit) claimsIn(view gdict.View, place string) iter.Seq[*claims] {
-	return func(yield func(*claims) bool) {
+func (u *unit) claimsIn(view gdict.View, place string) iter.Seq2[string, ownership.Group] {
+	return func(yield func(string, ownership.Group) bool) {
 		for group := range dictstore.GroupsIn(view) {
-			theirs := &claims{keys: dictstore.PrefixOf(group), group: group, mayAct: u.mayAct}
-			declared, _ := view.Find(theirs.keys.Store())
-			if string(declared.Value) == place && !yield(theirs) {
+			theirs := u.claims.Other(group)
+			declared, _ := view.Find(dictstore.PrefixOf(group).Store())
+			if string(declared.Value) == place && !yield(group, theirs) {
 				return
 			}
 		}

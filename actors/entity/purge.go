@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/gdict"
@@ -100,8 +101,7 @@ func Purge(ctx context.Context, dict *gdict.Dict, find func(unit string) (*activ
 	if err != nil {
 		return false, err
 	}
-	keys := dictstore.PrefixOf(group)
-	held := claims{keys: keys, group: group, mayAct: mayAct}
+	held := ownership.GroupOf(group, mayAct)
 	move := LatestMove(view)
 	switch _, unknown := copiesOf(find, group); {
 	case !isGroupName(group):
@@ -110,7 +110,7 @@ func Purge(ctx context.Context, dict *gdict.Dict, find func(unit string) (*activ
 		return false, fmt.Errorf("%w: the specification has the group %s: remove it first", ErrPurgeRefused, group)
 	case !move.Ended && slices.Contains(move.Groups, group):
 		return false, fmt.Errorf("%w: %s is being moved to another store: abort that first", ErrPurgeRefused, group)
-	case held.isServed(view, noCopy):
+	case held.IsServed(view, ownership.NoCopy):
 		return false, fmt.Errorf("%w: a unit of %s has not stopped yet", ErrPurgeRefused, group)
 	}
 	place, rev := placeOf(view, group)

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -109,8 +110,8 @@ func treatBeside(u *unit, j *job, op *wire.Operation) {
 	changed, r := s.treat(op, func(c Change) (uint64, error) { return u.keeper.Commit(u.life, u.owner, c) })
 	release()
 	u.offer(s.key)
-	if u.hasPaused() || !u.hasClaimed(s.key) { // the key has left without waiting for this write
-		r = uncertain(errMoving)
+	if u.claims.IsPaused() || !u.claims.Covers(s.key) { // the key has left without waiting for this write
+		r = uncertain(ownership.ErrMoving)
 	}
 	answer, _ := answered(nil, &wire.Operated{Changed: changed}, nil, false)
 	if r != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/genserver"
@@ -67,7 +68,7 @@ func (s *slot) serve(j *job) {
 func (s *slot) prepare(j *job) (msg any, r *refusal) {
 	switch {
 	case s.leaving.Load() && j.kind != turn.Cast:
-		return nil, away(errMoving) // its caller can take it to the next unit
+		return nil, away(ownership.ErrMoving) // its caller can take it to the next unit
 	case j.kind == turn.Call && j.began-j.came >= j.within:
 		return nil, away(errBusy)
 	case j.kind == turn.Wake:
@@ -168,7 +169,7 @@ var nameEscaper = strings.NewReplacer("%", "%25", "/", "%2F", "#", "%23")
 
 func (s *slot) name() string { return string(s.unit.keys) + nameEscaper.Replace(s.key) }
 
-// spawn makes the actor, with what is stored of it. That is the latest: see claims.
+// spawn makes the actor, with what is stored of it. That is the latest: see package ownership.
 func (s *slot) spawn() *refusal {
 	u := s.unit
 	if r := s.outrankStuck(); r != nil {
@@ -215,7 +216,7 @@ func (s *slot) outrankStuck() *refusal {
 	}
 	s.stopClock()
 	defer s.startClock()
-	if err := u.release(u.life, s.key); err != nil { // the key has no hold, so this write changes nothing
+	if err := u.claims.Release(u.life, s.key); err != nil { // the key has no hold, so this write changes nothing
 		return away(err)
 	}
 	return nil

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
@@ -168,7 +168,7 @@ func (sc *scanner) pass(ctx context.Context, through *unit, until time.Time) boo
 		page := sc.read(ctx, through, until)
 		more = len(page) >= scanPage
 		for i, w := range page {
-			if u := units[copyOf(dictstore.Hash(w.Key), copies)]; u != nil {
+			if u := units[ownership.CopyOf(w.Key, copies)]; u != nil {
 				if !sc.await(ctx, w.Due) {
 					return false
 				}

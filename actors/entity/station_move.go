@@ -151,7 +151,7 @@ const samplePage = 256
 func (u *unit) watchMoved(r moving.Record, isOthers func(key string) bool) {
 	store, err := u.bulkStore()
 	hasArrived := r.Phase == moving.Cleaning || r.Phase == moving.Done
-	if err != nil || !hasArrived || u.usesDictionary() || !u.hasPaused() {
+	if err != nil || !hasArrived || u.usesDictionary() || !u.claims.IsPaused() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(u.role, maxGrace) // calls are waiting
@@ -163,10 +163,4 @@ func (u *unit) watchMoved(r moving.Record, isOthers func(key string) bool) {
 	if record, err := store.Load(ctx, Address{Group: u.group, Key: keys[0]}); err == nil {
 		u.station.watch.locked(func() { u.station.watch.ledger.Found(storewatch.Write{Key: keys[0], Version: record.Version}) })
 	}
-}
-
-func (u *unit) hasPaused() bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return u.isPaused
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
@@ -219,8 +220,8 @@ func (w *watcher) lookForWrites(through *unit) {
 	w.watch.locked(func() { keys = w.watch.ledger.Doubted() })
 	copies, _ := through.copies.Count()
 	for _, key := range keys {
-		u := w.unitOf(copyOf(dictstore.Hash(key), copies))
-		if u == nil || !u.hasClaimed(key) {
+		u := w.unitOf(ownership.CopyOf(key, copies))
+		if u == nil || !u.claims.Covers(key) {
 			w.forgetWrites(func(other string) bool { return other == key })
 		} else if _, err := u.keeper.Load(u.role, Address{Group: w.group, Key: key}); err != nil {
 			return
@@ -340,8 +341,8 @@ func (w *watcher) lookForStranded(through *unit) {
 	view, place := through.dict.View(), through.link.state.Load().place
 	suspects, stranded := map[string]time.Time{}, map[string]Trouble{}
 	for group := range dictstore.GroupsIn(view) {
-		theirs := claims{keys: dictstore.PrefixOf(group), group: group, mayAct: through.mayAct}
-		if declared, _ := view.Find(theirs.keys.Store()); string(declared.Value) != place || theirs.isServed(view, noCopy) {
+		theirs := through.claims.Other(group)
+		if declared, _ := view.Find(dictstore.PrefixOf(group).Store()); string(declared.Value) != place || theirs.IsServed(view, ownership.NoCopy) {
 			continue
 		}
 		due, err := through.keeper.Due(through.role, DueQuery{Group: group, Until: timing.Now(), Limit: 1})

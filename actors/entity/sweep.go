@@ -48,8 +48,8 @@ type revisionMark struct {
 func (u *unit) eraseOld(ctx context.Context, mark *revisionMark) error {
 	copies, _ := u.copies.Count()
 	errs := []error{
-		dictstore.EraseUnchanged(ctx, u.dict, u.obsolete(copies)),
-		dictstore.EraseUnchanged(ctx, u.dict, u.obsoleteHolds()),
+		dictstore.EraseUnchanged(ctx, u.dict, u.claims.Obsolete(copies)),
+		dictstore.EraseUnchanged(ctx, u.dict, u.claims.ObsoleteHolds()),
 	}
 	if mark.at.IsZero() || time.Since(mark.at) >= u.Remember {
 		errs = append(errs, dictstore.EraseUnchanged(ctx, u.dict, dictstore.UndatedReplies(u.dict.View(), u.keys, mark.rev)))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
@@ -56,7 +57,7 @@ func (x *replyExpiry) step(ctx context.Context, u *unit) (pause time.Duration, e
 		}
 	}
 	copies, _ := u.copies.Count()
-	if down := u.unserved(u.dict.View(), copies); len(down) > 0 {
+	if down := u.claims.Unserved(u.dict.View(), copies); len(down) > 0 {
 		for _, number := range down {
 			x.downAt[number] = now
 		}
@@ -96,7 +97,7 @@ func (x *replyExpiry) forgetServed(ctx context.Context, u *unit, copies int) err
 		return nil
 	}
 	return u.eraseReplies(ctx, ReplyQuery{Before: before}, func(page []Item) []Item {
-		return slices.DeleteFunc(page, func(r Item) bool { return x.downAt[copyOf(dictstore.Hash(r.Of.Key), copies)].After(before) })
+		return slices.DeleteFunc(page, func(r Item) bool { return x.downAt[ownership.CopyOf(r.Of.Key, copies)].After(before) })
 	})
 }
 

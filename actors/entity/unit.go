@@ -1,10 +1,8 @@
 package entity
 
 import (
-	"cmp"
 	"container/list"
 	"context"
-	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -19,10 +17,12 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/busiest"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/gdict"
 )
 
 // atOnce is how many entities are stopped together.
@@ -31,7 +31,11 @@ const atOnce = 256
 // A unit has the entities of one activation of one copy.
 type unit struct {
 	Config
-	claims
+	group   string
+	number  int // the number of its copy
+	keys    dictstore.Prefix
+	dict    *gdict.Dict
+	claims  *ownership.Claims
 	app     *application
 	role    *app.Context
 	system  *actor.ActorSystem
@@ -70,25 +74,15 @@ type unit struct {
 	watched  []*slot         // those that are busy, or wait for their actor or for an answer
 	calls    map[uint32]*job // the open calls that have been posted, by their number
 	lastCall uint32
-	claimed  int   // the copies of its stored claim; 0: it has none
-	wanted   int   // those of the claim that it is about to store
-	waiting  error // why that is not stored yet
-	isPaused bool  // it has given up its keys for a move, and has not taken them again
 	stopped  bool
 	mailRev  uint64 // the revision of the dictionary that has the latest durable message of which it was told
 	failures failures
 	busiest  busiest.List
 }
 
-var (
-	errNoClaim = errors.New("entity: the unit is still starting")
-	errMoving  = errors.New("entity: the key belongs to another unit")
-	errPaused  = errors.New("entity: calls wait while groups move to another store")
-)
-
 func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	names := strings.Split(role.Instance(), "/")
-	group, number := names[0], onlyCopy
+	group, number := names[0], ownership.OnlyCopy
 	copies, err := copiesOf(role.Group, group)
 	if err != nil {
 		return nil, err
@@ -102,9 +96,10 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 		return nil, err
 	}
 	u := &unit{
-		Config: a.config, app: a, role: role, system: role.System(), copies: copies, uptime: timing.Uptime{Start: time.Now()}, waiting: errNoClaim,
-		claims: claims{dict: role.Dict(), keys: dictstore.PrefixOf(group), group: group, number: number, epoch: role.Epoch(), mayAct: copies.MayAct},
-		owner:  Owner{Group: group, Unit: unitName(group, number), Epoch: role.Epoch()},
+		Config: a.config, app: a, role: role, system: role.System(), copies: copies, uptime: timing.Uptime{Start: time.Now()},
+		dict: role.Dict(), keys: dictstore.PrefixOf(group), group: group, number: number,
+		claims: ownership.New(role.Dict(), ownership.GroupOf(group, copies.MayAct), number, role.Epoch()),
+		owner:  Owner{Group: group, Unit: ownership.UnitName(group, number), Epoch: role.Epoch()},
 		left:   make(chan struct{}, 1), slots: map[string]*slot{}, calls: map[uint32]*job{},
 	}
 	u.link.init()
@@ -207,28 +202,18 @@ func (u *unit) use(s *slot) {
 func (u *unit) slotOf(key string) (*slot, *refusal) {
 	if s := u.slots[key]; s != nil {
 		if s.leaving.Load() {
-			return nil, away(errMoving)
+			return nil, away(ownership.ErrMoving)
 		}
 		return s, nil
 	}
-	h := dictstore.Hash(key)
-	switch {
-	case u.stopped:
+	if u.stopped {
 		return nil, away(errNotActive)
-	case u.isPaused:
-		return nil, away(cmp.Or(u.link.failure(), errPaused))
-	case u.claimed == 0 && u.link.failure() != nil:
-		return nil, failed(u.link.failure())
-	case copyOf(h, u.wanted) != u.number && u.wanted != 0:
-		return nil, away(errMoving)
-	case u.wanted != u.claimed && copyOf(h, u.claimed) != u.number, u.wanted == 0:
-		return nil, away(cmp.Or(u.waiting, errMoving))
 	}
-	if rival, is := u.rival(h, u.claimed); is {
-		return nil, away(fmt.Errorf("entity: %s has not released the key yet", rival))
-	}
-	if holder, is := u.holder(key); is { // after the claims, because a hold is stored before the claim that it outlasts
-		return nil, away(fmt.Errorf("entity: the key's actor in %s is still in a callback", holder))
+	switch isFinal, why := u.claims.Admit(key, u.link.failure()); {
+	case isFinal:
+		return nil, failed(why)
+	case why != nil:
+		return nil, away(why)
 	}
 	if u.used.Len() >= u.Max && !u.makeRoom() {
 		return nil, failed(fmt.Errorf("%w: the unit is full (Config.Max is %d), and its least recently used entities are busy", process.ErrOverload, u.Max))

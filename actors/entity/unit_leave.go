@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
@@ -28,12 +29,12 @@ func (u *unit) follow() error {
 		news := u.station.moveNews.next()
 		copies, changed := u.copies.Count()
 		move := readMove(u.dict.View()) // before the place is looked at, so that a claim fails if that has changed since
-		if !u.hasKeys() && u.chooseSide() {
+		if !u.claims.HasKeys() && u.chooseSide() {
 			u.link.request()
 		}
 		opened := u.link.state.Load()
 		duty := moving.DutyOf(move.Record, moving.Unit{
-			Group: u.group, Place: opened.place, IsSettled: u.hasKeys() || u.isInPlace(opened), IsChecked: u.station.hasChecked(move.Record),
+			Group: u.group, Place: opened.place, IsSettled: u.claims.HasKeys() || u.isInPlace(opened), IsChecked: u.station.hasChecked(move.Record),
 		})
 		var reopened <-chan struct{}
 		switch duty {
@@ -54,12 +55,6 @@ func (u *unit) follow() error {
 	}
 }
 
-func (u *unit) hasKeys() bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return u.claimed != 0
-}
-
 // isInPlace reports whether the unit has opened the place that it uses, and its group has declared no other.
 func (u *unit) isInPlace(opened *linkState) bool {
 	declared, has := u.dict.Find(u.keys.Store())
@@ -71,20 +66,15 @@ func (u *unit) isInPlace(opened *linkState) bool {
 // or the record of the move changes.
 func (u *unit) claim(copies int, move storedMove) {
 	isPause := copies == 0 && move.Phase == moving.Paused
-	u.mu.Lock()
-	claimed := u.claimed
-	if copies == claimed && u.waiting == nil {
-		u.mu.Unlock()
+	if !u.claims.Want(copies, isPause) {
 		return
 	}
-	u.wanted, u.waiting, u.isPaused = copies, errNoClaim, u.isPaused || isPause
-	u.mu.Unlock()
-	isOthers := func(key string) bool { return copyOf(dictstore.Hash(key), copies) != u.number }
+	isOthers := func(key string) bool { return ownership.CopyOf(key, copies) != u.number }
 	leaving := u.dismiss(isOthers)
 	if len(u.retire(u.role, leaving)) > 0 {
 		return
 	}
-	u.station.forgetWrites(func(key string) bool { return copyOf(dictstore.Hash(key), claimed) == u.number && isOthers(key) })
+	u.station.forgetWrites(func(key string) bool { return u.claims.Covers(key) && isOthers(key) })
 	if isPause {
 		u.station.forgetReply()
 		u.flushNotes(u.role)
@@ -93,16 +83,14 @@ func (u *unit) claim(copies int, move storedMove) {
 	for told := false; ; {
 		var err error
 		if stuck, err = u.holdStuck(stuck); err == nil {
-			err = u.claims.store(u.role, copies, u.usesDictionary(), move.unchanged())
+			err = u.claims.Store(u.role, copies, u.usesDictionary(), move.unchanged())
 		}
 		if err == nil {
 			u.watchMoved(move.Record, isOthers)
 			u.takeKeys(copies)
 			return
 		}
-		u.mu.Lock()
-		u.waiting = err
-		u.mu.Unlock()
+		u.claims.Delay(err)
 		if !told && errors.Is(dictstore.Translate(err), ErrFull) {
 			told = true
 			u.role.Logger().Error("entities cannot start before the dictionary has room", slog.Any("err", err))
@@ -115,27 +103,20 @@ func (u *unit) claim(copies int, move storedMove) {
 
 // takeKeys begins to serve the keys of a claim that is stored.
 func (u *unit) takeKeys(copies int) {
-	inherited := u.readNotes(func(key string) bool { return copyOf(dictstore.Hash(key), copies) == u.number && !u.hasClaimed(key) })
+	inherited := u.readNotes(func(key string) bool { return ownership.CopyOf(key, copies) == u.number && !u.claims.Covers(key) })
 	u.mu.Lock()
-	u.failures.retain(func(key string) bool { return copyOf(dictstore.Hash(key), copies) == u.number })
-	if u.claimed != 0 || u.isPaused {
+	u.failures.retain(func(key string) bool { return ownership.CopyOf(key, copies) == u.number })
+	if u.claims.HasKeys() || u.claims.IsPaused() {
 		u.link.request() // to confirm what the keys' former units have left
 	}
 	u.doubt() // of the writes of those units
 	u.inherit(inherited)
-	u.claimed, u.waiting, u.isPaused = copies, nil, u.isPaused && copies == 0
+	u.claims.Take()
 	u.mu.Unlock()
 	for _, f := range inherited { // the message of a note may be gone, and then the scanner would not wake its key
 		u.offer(f.key)
 	}
 	u.station.poke()
-}
-
-// hasClaimed reports whether the unit's stored claim covers a key.
-func (u *unit) hasClaimed(key string) bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return copyOf(dictstore.Hash(key), u.claimed) == u.number
 }
 
 // holdStuck keeps each key whose actor was abandoned from its next unit, until that actor has ended or has had Config.Timeout. It returns
@@ -146,11 +127,11 @@ func (u *unit) holdStuck(stuck []*slot) ([]*slot, error) {
 		if !u.mustHold(s) {
 			continue
 		}
-		if err := u.hold(u.role, s.key); err != nil {
+		if err := u.claims.Hold(u.role, s.key); err != nil {
 			return stuck, err
 		}
 		u.role.Go(func() error {
-			for timing.Sleep(u.role, claimAgain) && (u.mustHold(s) || u.release(u.role, s.key) != nil) {
+			for timing.Sleep(u.role, claimAgain) && (u.mustHold(s) || u.claims.Release(u.role, s.key) != nil) {
 			}
 			return nil
 		})
@@ -188,7 +169,7 @@ func (u *unit) dismiss(leaves func(key string) bool) (leaving []*slot) {
 	}
 	u.mu.Unlock()
 	for _, j := range refused {
-		j.reply(away(errMoving).reply())
+		j.reply(away(ownership.ErrMoving).reply())
 	}
 	return leaving
 }
@@ -261,7 +242,6 @@ func (u *unit) stop() {
 	defer cancel()
 	u.mu.Lock()
 	u.stopped = true
-	claimed := u.claimed
 	u.mu.Unlock()
 	var abandoned []abandonment
 	remaining := u.retire(ctx, u.dismiss(func(string) bool { return true }))
@@ -279,7 +259,7 @@ func (u *unit) stop() {
 	for _, a := range abandoned {
 		a.tell()
 	}
-	u.station.forgetWrites(func(key string) bool { return copyOf(dictstore.Hash(key), claimed) == u.number })
+	u.station.forgetWrites(u.claims.Covers)
 	u.flushNotes(ctx)
 	u.system.ProcessRegistry.Remove(u.replyTo)
 }

@@ -84,7 +84,7 @@ func (u *unit) declare(ctx context.Context, place string, isInUse bool) error {
 	if place != places.Declared {
 		places.DictionaryHasState = dictstore.HasAny(view, u.keys.State(""))
 		places.DictionaryHasMessages = dictstore.HasAny(view, u.keys.Index())
-		places.OthersHaveClaims = u.isServed(view, u.number)
+		places.OthersHaveClaims = u.claims.IsServed(view, u.number)
 	}
 	switch storewatch.Rule(places) {
 	case storewatch.Use:

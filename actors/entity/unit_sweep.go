@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 )
@@ -175,10 +176,10 @@ func (a abandonment) tell() {
 // dropQueued refuses jobs that were queued for a key which has to leave.
 func (s *slot) dropQueued(jobs []*job) {
 	for _, j := range jobs {
-		j.reply(away(errMoving).reply())
+		j.reply(away(ownership.ErrMoving).reply())
 	}
 	if slices.ContainsFunc(jobs, func(j *job) bool { return j.kind == turn.Cast }) {
-		s.warn(errMoving)
+		s.warn(ownership.ErrMoving)
 	}
 }
 
