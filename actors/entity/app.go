@@ -12,6 +12,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -141,8 +142,8 @@ func (h *host) Receive(_ *app.Context, msg any) {
 		h.called(msg)
 	case *wire.Nudge:
 		due := timing.FromMicros(uint64(max(0, msg.GetDue())))
-		if h.unit != nil && len(msg.GetKey()) <= maxKey && isNear(due) {
-			h.unit.nudged(string(msg.GetKey()), due, msg.GetRev())
+		if h.unit != nil && len(msg.GetKey()) <= maxKey && delivery.IsNear(due) {
+			h.unit.wakeWhenDue(string(msg.GetKey()), due, msg.GetRev())
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -142,7 +143,7 @@ func (b *batch) commit(turns []finishedTurn) *refusal {
 		j.waitedForStore(t.at)
 		j.reply(j.answer)
 		if j.letter != nil {
-			u.endAttempt(s, j.letter, nil)
+			s.endAttempt(j.letter, nil)
 		}
 	}
 	return nil
@@ -155,19 +156,19 @@ func merged(turns []finishedTurn) Change {
 		return all
 	}
 	all.Replies, all.Done = nil, nil
-	var sent outbox
+	var sent delivery.Outbox
 	for _, t := range turns {
 		all.Write = all.Write || t.change.Write
 		all.Replies = append(all.Replies, t.change.Replies...)
 		all.Done = append(all.Done, t.change.Done...)
 		for _, m := range t.change.Cancel {
-			sent.remove(m)
+			sent.Remove(m)
 		}
 		for _, m := range t.change.Put {
-			sent.add(m)
+			sent.Add(m)
 		}
 	}
-	all.Cancel, all.Put = sent.cancel, sent.put
+	all.Cancel, all.Put = sent.Cancel, sent.Put
 	return all
 }
 
@@ -181,7 +182,7 @@ func (b *batch) fail(refused, undone []finishedTurn, r *refusal) {
 		j.finish(process.MarshalError(r.why))
 		j.reply(r.reply())
 		if j.letter != nil {
-			s.unit.endAttempt(s, j.letter, r)
+			s.endAttempt(j.letter, r)
 		} else if j.kind == turn.Cast {
 			s.warn(r.why)
 		}

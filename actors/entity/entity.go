@@ -38,7 +38,7 @@ type Entity struct {
 	verifiedAt time.Duration    // when the store was last known to have that
 	state      *statecodec.Kept // of Keep
 	machine    *machine         // of Keep in a genstatem
-	outbox     outbox
+	outbox     delivery.Outbox
 	current    *job  // the job of this message or continuation
 	refused    error // why Keep has failed
 	panicked   any   // known once it has ended
@@ -100,12 +100,12 @@ type tagKey struct{}
 func (e *Entity) tag() delivery.Tag {
 	switch j := e.current; {
 	case j != nil && j.letter != nil:
-		return tagOf(j.letter.Message)
+		return delivery.TagOfMessage(j.letter.Message)
 	case j != nil:
 		return j.tag
 	}
-	if due := earliestTimeout(e.stored.Machine); !due.IsZero() && isNear(due) {
-		return tagOf(Message{To: e.Address(), Name: wakeName, Due: due})
+	if due := earliestTimeout(e.stored.Machine); !due.IsZero() && delivery.IsNear(due) {
+		return delivery.TagOfMessage(Message{To: e.Address(), Name: delivery.WakeName, Due: due})
 	}
 	return ""
 }
@@ -185,7 +185,7 @@ func (e *Entity) failure() error {
 	case e.panicked != nil:
 		return fmt.Errorf("%w: %v", ErrCrashed, e.panicked)
 	}
-	return e.outbox.err
+	return e.outbox.Err
 }
 
 func (e *Entity) whyEnded() error {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -95,7 +96,7 @@ func (s *typedServer[S]) handle(msg any) (reply any, err error) {
 
 // undo takes back what the present callback has changed, sent and deleted. Every earlier callback must have been settled.
 func (e *Entity) undo() {
-	e.outbox, e.deletes = outbox{}, false
+	e.outbox, e.deletes = delivery.Outbox{}, false
 	if err := e.state.Revert(); err != nil {
 		panic(err) // it ends the actor, and the next one loads the state
 	}

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -105,7 +106,7 @@ func (u *unit) readInto(found *wire.Inspection, at Address) error {
 		shown := &wire.Pending{
 			FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: body.GetMessage().GetType(), Due: timing.Micros(m.Due),
 		}
-		if m.Name == wakeName {
+		if m.Name == delivery.WakeName {
 			shown.Name, shown.Type = nil, "timeout"
 		}
 		found.Pending = append(found.Pending, shown)

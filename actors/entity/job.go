@@ -25,8 +25,8 @@ type request struct {
 	came        time.Duration // on the unit's clock
 	within, age time.Duration // as in wire.Request
 
-	letter *letter      // of a durable message
-	tag    delivery.Tag // of the durable message whose handling has made this call
+	letter *delivery.Attempt // the durable message; nil for a call or a cast
+	tag    delivery.Tag      // names the durable message whose handling has made this call
 }
 
 // A job is one attempt to have an actor handle a request. It is queued, then open from when its slot takes it, and closed when its

@@ -209,7 +209,7 @@ func (*outsideKeeper) revision() uint64 { return 0 }
 
 func (k *outsideKeeper) named(ctx context.Context, m Message) (Message, bool, error) {
 	isNamesake := func(other Message) bool { return other.From == m.From && other.Name == m.Name }
-	q := InboxQuery{To: m.To, Until: timing.Now(), After: beforeTimed(m), Limit: 1}
+	q := InboxQuery{To: m.To, Until: timing.Now(), After: delivery.BeforeTimed(m), Limit: 1}
 	for {
 		page, err := k.Inbox(ctx, q)
 		if i := slices.IndexFunc(page, isNamesake); i >= 0 && err == nil {

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
@@ -172,7 +173,7 @@ func parseCursor(cursor string) (*wire.Position, error) {
 func listedOf(m *wire.Listed) ListedMessage {
 	stored := storedOf("", m)
 	return ListedMessage{
-		ID: string(idOf(stored)), Key: stored.To.Key, From: stored.From, Name: stored.Name, Due: stored.Due, ref: stored.Ref,
+		ID: string(delivery.IDOf(stored)), Key: stored.To.Key, From: stored.From, Name: stored.Name, Due: stored.Due, ref: stored.Ref,
 		Type: m.GetPending().GetType(), Sent: timing.FromMicros(m.GetSent()), Every: time.Duration(m.GetEvery()),
 		Body: string(m.GetBody()), BodySize: int(m.GetSize()),
 		State: MessageState(m.GetState()), Attempts: int(m.GetAttempts()), FailingSince: timing.FromMicros(m.GetFailingSince()), LastError: string(m.GetWhy()),

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
@@ -20,8 +21,6 @@ import (
 
 // A genstatem's state, timeouts and postponed casts are stored beside its data. A live machine runs its timeouts itself, and a resumed one
 // handles those that have passed at once. One durable message, due with the earliest timeout, starts the machine if it is not live.
-
-const wakeName = ownNames + "timeouts"
 
 // A machine is a genstatem that has called Keep in Init.
 type machine struct {
@@ -226,13 +225,13 @@ func (e *Entity) planWake(next Record, write bool, j *job) {
 	if e.machine != nil {
 		due = earliestTimeout(next.Machine)
 	}
-	m := Message{From: e.Address(), To: e.Address(), Name: wakeName, Due: due}
+	m := Message{From: e.Address(), To: e.Address(), Name: delivery.WakeName, Due: due}
 	switch {
 	case due.Equal(was):
 	case due.IsZero():
-		e.outbox.remove(m)
+		e.outbox.Remove(m)
 	default:
-		e.outbox.add(m)
+		e.outbox.Add(m)
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/trace"
+
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 )
 
 // A member has what the entities of one actor system share. It exists while it has a station, a stuck actor or an observer.
@@ -16,7 +18,7 @@ type member struct {
 	system   *actor.ActorSystem
 	observer atomic.Pointer[Observer]
 	runnable runQueue
-	suspect  soloist
+	solo     delivery.SoloTurn
 
 	// These are guarded by members.mu.
 	stations map[string]*station // by group
@@ -50,12 +52,16 @@ func withMember(system *actor.ActorSystem, f func(*member)) {
 }
 
 // join gives a unit its member and its station.
-func (u *unit) join() {
+func (u *unit) join(mayFollowDeath bool) {
 	withMember(u.system, func(m *member) {
 		if m.stations[u.group] == nil {
 			m.stations[u.group] = startStation(u.group, u.Config, u.dict)
 		}
 		u.member, u.station = m, m.stations[u.group]
+		u.attempts = delivery.NewAttemptLog(delivery.LogConfig{
+			Role: u.role, Logger: u.role.Logger(), Dict: u.dict, Keys: u.keys, Clock: u.uptime, Solo: &m.solo, Wake: u.offer,
+			Limit: u.Attempts, Timeout: u.Timeout, WriteWithin: storeWithin(u.Config), MayFollowDeath: mayFollowDeath,
+		})
 		u.station.mu.Lock()
 		defer u.station.mu.Unlock()
 		u.station.units[u.number] = u
@@ -194,7 +200,7 @@ func Stats(system *actor.ActorSystem) []GroupStats {
 		}
 	})
 	for _, st := range stations {
-		of(st.group).Overdue = int(st.overdue.Load())
+		of(st.group).Overdue = st.scanner.Overdue()
 		for _, u := range st.allUnits() {
 			u.addStats(of(st.group))
 		}
@@ -209,11 +215,22 @@ func Stats(system *actor.ActorSystem) []GroupStats {
 }
 
 func (u *unit) addStats(g *GroupStats) {
+	for _, f := range u.attempts.Failures(func(string) bool { return true }) {
+		t := Trouble{Key: f.Key, Since: f.Since, Why: f.What + ": " + f.Why}
+		switch {
+		case f.IsParked:
+			t.Record = u.keys.Notes() + string(f.ID)
+			g.Parked++
+			g.OldestParked.keepOldest(t)
+		case f.Attempts >= delivery.AlarmAttempts:
+			g.Failing++
+			g.OldestFailing.keepOldest(t)
+		}
+	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	g.Live += int(u.live.Load())
 	for _, s := range u.watched {
 		g.Queued += len(s.queue)
 	}
-	u.failures.addStats(g, u.keys, u.Attempts)
 }

@@ -6,14 +6,13 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
-	"github.com/gendac/gendac/gdict"
 )
 
 const (
@@ -143,7 +142,7 @@ func (p *pass) carryNotes(ctx context.Context, dict *dictstore.Store) error {
 	view, batch := dict.View(), dict.Batch()
 	for _, group := range p.groups {
 		notes := dictstore.PrefixOf(group).Notes()
-		for _, key := range notedKeys(view, notes) {
+		for _, key := range delivery.NotedKeys(view, notes) {
 			copies, err := p.copiesOf(ctx, Address{Group: group, Key: key})
 			if err != nil {
 				return err
@@ -162,18 +161,8 @@ func (p *pass) carryNotes(ctx context.Context, dict *dictstore.Store) error {
 	return batch.Flush(ctx)
 }
 
-func notedKeys(view gdict.View, notes string) []string {
-	keys := map[string]bool{}
-	for e := range view.Scan(gdict.Range{Prefix: notes}) {
-		if _, key, ok := parseNote(e.Value); ok {
-			keys[key] = true
-		}
-	}
-	return slices.Sorted(maps.Keys(keys))
-}
-
 // copiesOf returns the id that each message of a key has in the target. Equal messages are paired in their order.
-func (p *pass) copiesOf(ctx context.Context, to Address) (map[messageID]messageID, error) {
+func (p *pass) copiesOf(ctx context.Context, to Address) (map[delivery.ID]delivery.ID, error) {
 	originals, err := wholeInbox(ctx, p.source, to)
 	if err != nil {
 		return nil, err
@@ -186,9 +175,9 @@ func (p *pass) copiesOf(ctx context.Context, to Address) (map[messageID]messageI
 	if len(copied) != len(originals) {
 		return nil, fmt.Errorf("the messages of %.64q have changed during the pause", to.Key)
 	}
-	ids := make(map[messageID]messageID, len(originals))
+	ids := make(map[delivery.ID]delivery.ID, len(originals))
 	for i, m := range originals {
-		ids[idOf(m)] = idOf(copied[i])
+		ids[delivery.IDOf(m)] = delivery.IDOf(copied[i])
 	}
 	return ids, nil
 }

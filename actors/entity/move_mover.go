@@ -21,6 +21,9 @@ import (
 // moveUnit is the name under which the steps of a move open the store. No unit has that name.
 const moveUnit = "/move"
 
+// stillEvery is the time between two looks at whether all units have paused.
+const stillEvery = 10 * time.Millisecond
+
 // A mover carries out the steps of a move.
 type mover struct {
 	unit  *unit
@@ -187,7 +190,7 @@ func (m *mover) copy(ctx context.Context, p *pass) (items int, err error) {
 	}
 	still := m.unit.dict.View()
 	for ; m.unit.awaitedBy(still, m.at.Record) != ""; still = m.unit.dict.View() {
-		if p.advanced(); !timing.Sleep(ctx, minRest) {
+		if p.advanced(); !timing.Sleep(ctx, stillEvery) {
 			return 0, context.Cause(ctx)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 )
@@ -37,7 +38,7 @@ func (t Treatment) AppliesTo(m ListedMessage) bool {
 	case Park:
 		return m.State != Parked && !m.Due.After(time.Now())
 	case Drop:
-		isTimeout := m.Type == timeoutType && m.Body == ""
+		isTimeout := m.Type == delivery.TimeoutType && m.Body == ""
 		return !isTimeout
 	}
 	return false

@@ -1,15 +1,14 @@
 package entity
 
 import (
-	"crypto/rand"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -19,7 +18,6 @@ import (
 const (
 	maxName    = 128
 	maxMessage = 512 << 10
-	ownNames   = "\x00" // begins the names of this package's own messages
 )
 
 // A SendOption says when a durable message is due, or names it.
@@ -76,10 +74,10 @@ func (e *Entity) Send(to Address, msg any, options ...SendOption) {
 	}
 	m, err := e.compose(to, msg, o)
 	if err != nil {
-		e.outbox.fail(fmt.Errorf("entity: Send of %T to %.40q of %s: %w", msg, to.Key, to.Group, err))
+		e.outbox.Fail(fmt.Errorf("entity: Send of %T to %.40q of %s: %w", msg, to.Key, to.Group, err))
 		return
 	}
-	e.outbox.add(m)
+	e.outbox.Add(m)
 }
 
 // Cancel takes back the pending message of a name that this entity has sent to a receiver, if there is one. Like Send, it counts when
@@ -90,17 +88,17 @@ func (e *Entity) Cancel(to Address, name string) {
 		err = errors.New("the name is empty")
 	}
 	if err != nil {
-		e.outbox.fail(fmt.Errorf("entity: Cancel of %.40q to %.40q of %s: %w", name, to.Key, to.Group, err))
+		e.outbox.Fail(fmt.Errorf("entity: Cancel of %.40q to %.40q of %s: %w", name, to.Key, to.Group, err))
 		return
 	}
-	e.outbox.remove(Message{From: e.Address(), To: to, Name: name})
+	e.outbox.Remove(Message{From: e.Address(), To: to, Name: name})
 }
 
 func checkName(name string) error {
 	switch {
 	case len(name) > maxName:
 		return fmt.Errorf("%w: the name has %d bytes, and may have %d", ErrTooLarge, len(name), maxName)
-	case strings.HasPrefix(name, ownNames):
+	case strings.HasPrefix(name, delivery.OwnNames):
 		return errors.New("the name must not begin with a zero byte")
 	}
 	return nil
@@ -129,7 +127,7 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	if len(body) > maxMessage {
 		return Message{}, fmt.Errorf("%w: the message has %d bytes, and may have %d", ErrTooLarge, len(body), maxMessage)
 	}
-	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: newMessageID(), Sent: timing.Micros(time.Now())}
+	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: delivery.NewSentID(), Sent: timing.Micros(time.Now())}
 	if e.current != nil && !o.isRepeat { // a trace has to end
 		durable.Trace = withoutHeader(e.current.cause())
 	}
@@ -146,12 +144,6 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	return m, err
 }
 
-func newMessageID() []byte {
-	id := make([]byte, idBytes)
-	_, _ = rand.Read(id) // it never fails
-	return id
-}
-
 // checkReceiver refuses an address at which a message would never be read. The commit deals with a group whose store is not known yet.
 func (u *unit) checkReceiver(to Address) error {
 	if err := checkKey(to.Key, ""); err != nil || to.Group == u.group {
@@ -164,66 +156,20 @@ func (u *unit) checkReceiver(to Address) error {
 	return err
 }
 
-// An outbox has what an actor has sent and cancelled since its last commit. A Store cancels first and puts then.
-type outbox struct {
-	put, cancel []Message
-	names       map[sentName]bool // of those
-	err         error             // of the first Send or Cancel that has failed
-}
-
-type sentName struct {
-	to   Address
-	name string
-}
-
-func (o *outbox) isEmpty() bool { return len(o.put) == 0 && len(o.cancel) == 0 }
-
-func (o *outbox) fail(err error) {
-	if o.err == nil {
-		o.err = err
-	}
-}
-
-func (o *outbox) add(m Message) {
-	o.forget(m)
-	o.put = append(o.put, m)
-}
-
-func (o *outbox) remove(m Message) {
-	o.forget(m)
-	o.cancel = append(o.cancel, m)
-}
-
-// forget drops what the same turn has done under the name of a message.
-func (o *outbox) forget(m Message) {
-	if m.Name == "" {
-		return
-	}
-	if name := (sentName{m.To, m.Name}); !o.names[name] {
-		if o.names == nil {
-			o.names = map[sentName]bool{}
-		}
-		o.names[name] = true
-		return
-	}
-	same := func(other Message) bool { return other.To == m.To && other.Name == m.Name }
-	o.put, o.cancel = slices.DeleteFunc(o.put, same), slices.DeleteFunc(o.cancel, same)
-}
-
 // announce tells the receivers of the messages that a change has stored, unless a scanner will find them in time.
 func (s *slot) announce(c Change) {
 	u, self := s.unit, s.address()
 	for _, done := range c.Done {
-		if !done.Again.IsZero() && isNear(done.Again) {
-			u.nudged(s.key, done.Again, 0)
+		if !done.Again.IsZero() && delivery.IsNear(done.Again) {
+			u.wakeWhenDue(s.key, done.Again, 0)
 		}
 	}
 	for i, m := range c.Put {
 		isTold := i > 0 && c.Put[i-1].To == m.To && c.Put[i-1].Due.Equal(m.Due)
 		switch {
-		case isTold || !isNear(m.Due):
+		case isTold || !delivery.IsNear(m.Due):
 		case m.To == self:
-			u.nudged(s.key, m.Due, 0)
+			u.wakeWhenDue(s.key, m.Due, 0)
 		default:
 			u.nudge(m)
 		}

@@ -29,7 +29,7 @@ func (s *slot) addToBatch(record Record, a turn.Actor) bool {
 	if j.letter != nil {
 		s.inbox.current = nil
 	}
-	e.stored, e.outbox = change.Record, outbox{}
+	e.stored, e.outbox = change.Record, delivery.Outbox{}
 	if s.batch.load.IsFull() {
 		s.endBatch()
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 )
 
@@ -20,7 +21,7 @@ func (s *slot) changeOf(record Record, a turn.Actor) (change Change, handled *jo
 		}
 		switch j.Entry() {
 		case turn.Erasure:
-			handled, change.Done = j, []Handled{{Message: j.letter.Message, Again: j.letter.again}}
+			handled, change.Done = j, []Handled{{Message: j.letter.Message, Again: j.letter.Again}}
 		case turn.Reply:
 			change.Replies = s.appendReply(change.Replies, j, j.answer)
 		case turn.Marker:
@@ -29,7 +30,7 @@ func (s *slot) changeOf(record Record, a turn.Actor) (change Change, handled *jo
 		}
 	}
 	e.planWake(record, a.Writes, wake)
-	change.Cancel, change.Put = e.outbox.cancel, e.outbox.put
+	change.Cancel, change.Put = e.outbox.Cancel, e.outbox.Put
 	return change, handled
 }
 
@@ -64,7 +65,7 @@ func (s *slot) commit(record Record, a turn.Actor) *refusal {
 		return s.unit.refusalOf(err)
 	}
 	record.Version = version
-	e.stored, e.outbox, e.isDeleted = record, outbox{}, e.deletes
+	e.stored, e.outbox, e.isDeleted = record, delivery.Outbox{}, e.deletes
 	turn.Committed(a, s.open)
 	s.announce(change)
 	return nil

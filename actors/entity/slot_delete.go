@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
@@ -22,9 +21,6 @@ import (
 // If the turn fails, replies and some reminders may be gone while the state is not: repeat it. A Store must be a Redactor.
 func (e *Entity) Delete() { e.deletes = true }
 
-// erasuresAtOnce is how many messages one commit erases. The dictionary takes no more beside a turn's own.
-const erasuresAtOnce = 16
-
 // prepareDeletion redacts the replies of the key, and adds its reminders to a change. It erases those that do not fit beforehand.
 func (s *slot) prepareDeletion(change *Change) *refusal {
 	u, self := s.unit, s.address()
@@ -36,7 +32,7 @@ func (s *slot) prepareDeletion(change *Change) *refusal {
 	}
 	var reminders []Handled
 	if err == nil {
-		reminders, err = s.thinReminders(*change)
+		reminders, err = delivery.ThinReminders(s.storeContext(), u.keeper, self, *change, s.store)
 	}
 	if err != nil {
 		return uncertain(fmt.Errorf("%w: the deletion has begun: %v", errMayNotBeStored, err)) //nolint:errorlint // its sentinel would say that nothing was changed
@@ -48,48 +44,10 @@ func (s *slot) prepareDeletion(change *Change) *refusal {
 	}
 	change.Done = append(change.Done, reminders...)
 	for _, m := range change.Put {
-		if isOwnReminder(m) && m.Name != "" { // a cancelled reminder still replaces the stored message of its name
+		if delivery.IsOwnReminder(m) && m.Name != "" { // a cancelled reminder still replaces the stored message of its name
 			change.Cancel = append(change.Cancel, m)
 		}
 	}
-	change.Put = slices.DeleteFunc(change.Put, isOwnReminder)
+	change.Put = slices.DeleteFunc(change.Put, delivery.IsOwnReminder)
 	return nil
-}
-
-// isOwnReminder reports whether an entity has sent a message to itself with a delay, or with Every. A named message without a delay is
-// due when it was sent. Release 0.5 reads the clock twice for that, so the two times may differ a little.
-func isOwnReminder(m Message) bool {
-	if m.From != m.To || m.Due.IsZero() {
-		return false
-	}
-	durable, _ := openStored(m)
-	return m.Name == "" || durable.GetEvery() > 0 || m.Due.Sub(timing.FromMicros(durable.GetSent())) >= time.Millisecond
-}
-
-// thinReminders erases the reminders that the key has sent to itself, except the last few, which it returns. It leaves out the message that
-// the change is done with.
-func (s *slot) thinReminders(change Change) (rest []Handled, err error) {
-	q := InboxQuery{To: s.address(), Until: timing.EndOfTime, Limit: delivery.MaxPage}
-	for more := true; more; {
-		page, err := s.unit.keeper.Inbox(s.storeContext(), q)
-		if err != nil {
-			return nil, err
-		}
-		for i, m := range page {
-			q.After = &page[i]
-			isDone := len(change.Done) > 0 && change.Done[0].Message.Ref == m.Ref
-			if !isOwnReminder(m) || isDone {
-				continue
-			}
-			if len(rest) == erasuresAtOnce {
-				if _, err := s.store(Change{Key: s.key, Record: Record{Version: change.Record.Version}, Done: rest}); err != nil {
-					return nil, err
-				}
-				rest = nil
-			}
-			rest = append(rest, Handled{Message: m})
-		}
-		more = len(page) >= q.Limit
-	}
-	return rest, nil
 }

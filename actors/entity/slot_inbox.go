@@ -2,16 +2,11 @@ package entity
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"fmt"
-	"strconv"
+	"errors"
+	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
-	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -29,34 +24,7 @@ type inbox struct {
 	isFresh  bool                      // the actor has not run since the page was read
 	read     int                       // messages of all pages
 	anyRef   Message                   // one of them
-	stillSet map[messageID]bool        // the failed messages that are still stored
-}
-
-// A messageID names one stored message of a group. A replacement or a repetition has another.
-type messageID string
-
-const idBytes = 12
-
-func idOf(m Message) messageID {
-	sum := sha256.Sum256(dictstore.AppendTexts(nil, m.To.Key, m.Ref, strconv.FormatUint(timing.Micros(m.Due), 16)))
-	return messageID(hex.EncodeToString(sum[:idBytes]))
-}
-
-// tagOf returns the tag of a stored message. Each repetition has its own.
-func tagOf(m Message) delivery.Tag {
-	durable, _ := openStored(m)
-	return delivery.TagOf(m.To.Group, m.To.Key, string(durable.GetId())+dictstore.Hex(timing.Micros(m.Due)))
-}
-
-// A letter is a stored message, opened for one attempt.
-type letter struct {
-	Message
-	id       messageID
-	typeName string
-	sentID   []byte    // as its sender has chosen it
-	every    bool      // it is repeated
-	again    time.Time // its next repetition
-	attempt  int
+	stillSet map[delivery.ID]bool      // the failed messages that are still stored
 }
 
 // A Delivery describes the durable message that an entity is handling.
@@ -76,14 +44,7 @@ func (e *Entity) Delivery() (Delivery, bool) {
 		return Delivery{}, false
 	}
 	l := j.letter
-	id := hex.EncodeToString(l.sentID)
-	switch {
-	case id == "":
-		id = string(l.id)
-	case l.every:
-		id += "-" + dictstore.Hex(timing.Micros(l.Due))
-	}
-	return Delivery{ID: id, From: l.From, Name: l.Name, Due: l.Due, Attempt: l.attempt}, true
+	return Delivery{ID: l.DeliveryID(), From: l.From, Name: l.Name, Due: l.Due, Attempt: l.Number}, true
 }
 
 // hasMail is called with unit.mu held.
@@ -103,7 +64,7 @@ func (s *slot) fetch() {
 		return
 	}
 	for {
-		step := s.inbox.Next(s.mustWait, s.unit.station.gate.isAwaited())
+		step := s.inbox.Next(s.mustWait, s.unit.station.limiter.IsAwaited())
 		if step.Action != delivery.Deliver && !s.endBatch() { // or a read would show the messages of the batch again
 			return
 		}
@@ -152,18 +113,12 @@ func (s *slot) beginPass() {
 	u.mu.Unlock()
 	if u.dict.View().Rev() < rev {
 		s.stopClock()
-		ctx, cancel := context.WithTimeout(u.life, scanEvery)
+		ctx, cancel := context.WithTimeout(u.life, delivery.ScanEvery)
 		_, _ = u.dict.Read(ctx, gdict.AtLeast(rev)) // if this member is that far behind, its scanner finds the message
 		cancel()
 		s.startClock()
 	}
 	s.inbox = &inbox{began: u.clock()}
-}
-
-// beforeTimed returns the position in an inbox that precedes the messages with a time. The message is any of that inbox.
-func beforeTimed(m Message) *Message {
-	m.Due = timing.FromMicros(1)
-	return &m
 }
 
 func (s *slot) readPage(step delivery.Step[Message]) error {
@@ -173,7 +128,7 @@ func (s *slot) readPage(step delivery.Step[Message]) error {
 	case step.Letter != nil:
 		q.After = &step.Letter.Message
 	case step.Action == delivery.ReadTimed:
-		q.After = beforeTimed(in.anyRef)
+		q.After = delivery.BeforeTimed(in.anyRef)
 	}
 	s.stopClock()
 	defer s.startClock()
@@ -191,16 +146,16 @@ func (s *slot) readPage(step delivery.Step[Message]) error {
 }
 
 func (s *slot) mustWait(l *delivery.Letter[Message]) bool {
-	id, waits := s.unit.holdsBack(l.Message)
+	id, waits := s.unit.attempts.HoldsBack(l.Message)
 	if id != "" {
 		s.inbox.noteStillSet(id)
 	}
 	return waits
 }
 
-func (in *inbox) noteStillSet(id messageID) {
+func (in *inbox) noteStillSet(id delivery.ID) {
 	if in.stillSet == nil {
-		in.stillSet = map[messageID]bool{}
+		in.stillSet = map[delivery.ID]bool{}
 	}
 	in.stillSet[id] = true
 }
@@ -222,31 +177,14 @@ func (s *slot) enqueue(l *delivery.Letter[Message]) {
 }
 
 // open makes a job that of a stored message.
-func (j *job) open(m Message) error {
-	j.letter = &letter{Message: m, id: idOf(m), typeName: "timeout"}
+func (j *job) open(m Message) (err error) {
+	j.letter, err = delivery.Open(m)
 	j.kind, j.Way = turn.Wake, turn.Wake
-	if m.Name == wakeName {
-		return nil
+	if durable := j.letter.Content; durable != nil {
+		j.kind, j.Way = turn.Durable, turn.Durable
+		j.name, j.body, j.trace = j.letter.TypeName, durable.GetMessage().GetBody(), durable.GetTrace()
 	}
-	var durable wire.Durable
-	if err := proto.Unmarshal(m.Body, &durable); err != nil || durable.GetMessage() == nil {
-		j.letter.typeName = "damaged"
-		return fmt.Errorf("entity: the stored message is damaged: %.40q", m.Body)
-	}
-	j.kind, j.Way = turn.Durable, turn.Durable
-	j.name, j.body, j.trace = durable.GetMessage().GetType(), durable.GetMessage().GetBody(), durable.GetTrace()
-	j.letter.typeName, j.letter.sentID, j.letter.every = j.name, durable.GetId(), durable.GetEvery() > 0
-	j.letter.again = nextDue(m.Due, time.Duration(durable.GetEvery()), time.Now())
-	return nil
-}
-
-// nextDue returns the first repetition after now; zero for a message that is not repeated.
-func nextDue(due time.Time, every time.Duration, now time.Time) time.Time {
-	if every <= 0 {
-		return time.Time{}
-	}
-	missed := max(0, now.Sub(due)) / every
-	return timing.RoundUp(due.Add(missed * every).Add(every))
+	return err
 }
 
 // refresh looks at a named message again that may have changed since its page was read. If it was replaced by one that is due, the job
@@ -262,17 +200,17 @@ func (s *slot) refresh(j *job) *refusal {
 	switch {
 	case err != nil:
 		return s.unit.refusalOfRead(err)
-	case isDue && idOf(now) == j.letter.id:
+	case isDue && delivery.IDOf(now) == j.letter.ID:
 		return nil
 	}
-	s.unit.forgetFailure(s.key, j.letter.id)
+	s.unit.attempts.Forget(s.key, j.letter.ID)
 	if !isDue {
 		j.Closed, in.current = true, nil
 		return nil
 	}
-	if _, waits := s.unit.holdsBack(now); waits {
+	if _, waits := s.unit.attempts.HoldsBack(now); waits {
 		j.Closed, in.current = true, nil
-		in.noteStillSet(idOf(now))
+		in.noteStillSet(delivery.IDOf(now))
 		return nil
 	}
 	s.unit.mu.Lock() // the unit reads the open jobs when it abandons the slot
@@ -286,36 +224,36 @@ func (s *slot) refresh(j *job) *refusal {
 // wasReplaced reports whether the commit of a named message has failed only because a replacement is due. Then the message counts as
 // handled before its replacement was sent, or one that is replaced faster than it is handled would never take effect. That needs the
 // certainty that no earlier attempt has erased it.
-func (s *slot) wasReplaced(l *letter) bool {
-	if l.Name == "" || s.unit.mayHaveDelivered(l) {
+func (s *slot) wasReplaced(l *delivery.Attempt) bool {
+	if l.Name == "" || s.unit.attempts.MayHaveDelivered(l) {
 		return false
 	}
 	now, isDue, err := s.unit.keeper.named(s.storeContext(), l.Message)
-	return err == nil && isDue && idOf(now) != l.id
+	return err == nil && isDue && delivery.IDOf(now) != l.ID
 }
 
 // beginAttempt runs before the actor is started for a message, or gets it.
 func (s *slot) beginAttempt(j *job) {
-	if written := s.unit.beginAttempt(j.letter); written != nil {
+	if written := s.unit.attempts.Begin(j.letter); written != nil {
 		j.Alone = true // its note would blame it for a death in a later turn of the batch
 		s.stopClock()
 		defer s.startClock()
-		s.unit.awaitNotes(written)
+		s.unit.attempts.Await(written)
 	}
 }
 
 func (s *slot) delivered(j *job) {
 	s.inbox.current = nil
-	s.unit.endAttempt(s, j.letter, nil)
+	s.endAttempt(j.letter, nil)
 }
 
 func (s *slot) undelivered(j *job, r *refusal) {
 	in := s.inbox
 	in.Keep(in.current)
 	in.current = nil
-	in.noteStillSet(j.letter.id)
+	in.noteStillSet(j.letter.ID)
 	if !s.abandoned.Load() {
-		s.unit.endAttempt(s, j.letter, r)
+		s.endAttempt(j.letter, r)
 	}
 }
 
@@ -325,9 +263,10 @@ func (s *slot) endPass(how delivery.Action) {
 	s.inbox = nil
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.passEnded(s.key, in, how == delivery.Finish && !s.abandoned.Load())
+	isWhole := how == delivery.Finish && !s.abandoned.Load()
+	u.attempts.PassEnded(s.key, delivery.PassReport{Began: in.began, Messages: in.read, StillStored: in.stillSet, IsWhole: isWhole})
 	s.mail = s.mail || how == delivery.Yield
-	if s.mail && !u.station.gate.isAwaited() {
+	if s.mail && !u.station.limiter.IsAwaited() {
 		return
 	}
 	hasMore := s.mail
@@ -335,4 +274,21 @@ func (s *slot) endPass(how delivery.Action) {
 	if hasMore {
 		go u.offer(s.key)
 	}
+}
+
+// endAttempt notes the outcome of an attempt, which has succeeded if there is no refusal. It is for any goroutine.
+func (s *slot) endAttempt(a *delivery.Attempt, r *refusal) {
+	if r == nil {
+		s.unit.attempts.Forget(s.key, a.ID)
+		return
+	}
+	s.unit.attempts.Fail(a, delivery.Setback{Why: r.why, Blame: blameOf(r), MayBeStored: mayBeStored(r), KeyIsLeaving: s.isMoving()})
+}
+
+func blameOf(r *refusal) delivery.Blame {
+	isOf := func(sentinel error) bool { return errors.Is(r.why, sentinel) }
+	if r.outcome == wire.Outcome_OUTCOME_AWAY || slices.ContainsFunc([]error{ErrUnavailable, ErrFull, errMayNotBeStored}, isOf) {
+		return delivery.Store
+	}
+	return delivery.Receiver
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
-	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -141,25 +140,6 @@ func (s *slot) treat(op *wire.Operation, commit func(Change) (uint64, error)) (c
 	return changed, r
 }
 
-// missingOf returns those messages of an operation that are not among the key's due messages any more.
-func (s *slot) missingOf(ctx context.Context, op *wire.Operation) (map[messageID]bool, error) {
-	missing := map[messageID]bool{}
-	for _, listed := range op.GetMessages() {
-		missing[idOf(storedOf(s.unit.group, listed))] = true
-	}
-	q := InboxQuery{To: s.address(), Until: timing.Now(), Limit: treatedAtOnce}
-	for {
-		page, err := s.unit.keeper.Inbox(ctx, q)
-		for _, m := range page {
-			delete(missing, idOf(m))
-		}
-		if err != nil || len(missing) == 0 || len(page) < q.Limit {
-			return missing, err
-		}
-		q.After = &page[len(page)-1]
-	}
-}
-
 // changeFailures retries or parks messages, and returns when the notes say so.
 func (s *slot) changeFailures(op *wire.Operation) (changed []uint32, r *refusal) {
 	u := s.unit
@@ -168,84 +148,27 @@ func (s *slot) changeFailures(op *wire.Operation) (changed []uint32, r *refusal)
 	if _, err := u.dict.Read(ctx, gdict.Linearizable); err != nil { // another member has listed the messages, and the next pass must find them
 		return nil, u.refusalOfRead(unavailable(err))
 	}
-	missing, err := s.missingOf(ctx, op)
+	var messages []*delivery.Attempt
+	for _, listed := range op.GetMessages() {
+		m := storedOf(u.group, listed)
+		messages = append(messages, &delivery.Attempt{Message: m, ID: delivery.IDOf(m), TypeName: listed.GetPending().GetType()})
+	}
+	messages, err := delivery.StillDue(ctx, u.keeper, s.address(), messages)
 	if err != nil {
 		return nil, u.refusalOfRead(err)
 	}
-	u.mu.Lock()
-	var ids []messageID
-	for i, listed := range op.GetMessages() {
-		m := storedOf(u.group, listed)
-		l := &letter{Message: m, id: idOf(m), typeName: listed.GetPending().GetType()}
-		if missing[l.id] {
-			continue
-		}
-		isChanged := false
-		if op.GetVerb() == wire.Operation_VERB_RETRY {
-			isChanged = u.retry(l)
-		} else if isChanged, r = u.park(l); r != nil {
-			break
-		}
-		if isChanged {
-			changed, ids = append(changed, uint32(i)), append(ids, l.id)
-		}
+	change := u.attempts.Park
+	if op.GetVerb() == wire.Operation_VERB_RETRY {
+		change = u.attempts.Retry
 	}
-	written := u.notes.written
-	u.mu.Unlock()
-	if len(changed) == 0 {
-		return nil, r
+	changed, err = change(messages)
+	switch {
+	case errors.Is(err, delivery.ErrUnwritten):
+		return nil, uncertain(err)
+	case err != nil:
+		return nil, failed(err)
 	}
-	timing.Signal(u.notes.changed)
-	u.awaitNotes(written)
-	if u.areUnwritten(ids) {
-		return nil, uncertain(errors.New("entity: the dictionary has not stored the change yet"))
-	}
-	return changed, r
-}
-
-// retry and park are called with mu held.
-func (u *unit) retry(l *letter) bool {
-	f := u.failures.byKey[l.To.Key][l.id]
-	if f == nil {
-		return false
-	}
-	u.drop(f)
-	u.failures.add(f.anew())
-	return true
-}
-
-// anew returns a failure as it is after an operator has had its message retried.
-func (f *failure) anew() *failure {
-	return &failure{History: delivery.History{Since: time.Now()}, id: f.id, key: f.key, due: f.due, what: f.what, uncertain: f.uncertain}
-}
-
-func (u *unit) park(l *letter) (bool, *refusal) {
-	f := u.failures.byKey[l.To.Key][l.id]
-	switch hasNote := f != nil && f.hasNote; {
-	case l.Due.After(time.Now()), f != nil && f.isParked(u.Attempts):
-		return false, nil
-	case !hasNote && u.failures.noted >= maxNotes:
-		return false, failed(fmt.Errorf("%w: the unit has %d failed or parked messages, and parks no more", process.ErrOverload, maxNotes))
-	}
-	f = u.failures.of(l)
-	f.Held, f.heldAt = true, u.clock()
-	if f.Why == "" {
-		f.Why = "an operator has parked it"
-	}
-	u.note(f)
-	return true, nil
-}
-
-// areUnwritten reports whether the latest attempt to write the note of one of these messages has failed, or the unit has ended first.
-func (u *unit) areUnwritten(ids []messageID) bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	for _, id := range ids {
-		if u.notes.pending[id].hasFailed {
-			return true
-		}
-	}
-	return u.role.Err() != nil
+	return changed, nil
 }
 
 // dropMessages erases messages in one commit. If some are gone, or they are too many, it goes on by halves, the later half first. It leaves
@@ -277,7 +200,7 @@ func (s *slot) dropMessages(op *wire.Operation, commit func(Change) (uint64, err
 		}
 		for i := from; i < to; i++ {
 			changed = append(changed, uint32(i))
-			what := describeMessage(all[i].Message, op.GetMessages()[i].GetPending().GetType())
+			what := delivery.Describe(all[i].Message, op.GetMessages()[i].GetPending().GetType())
 			u.role.Logger().Info("an operator has dropped a durable message", slog.String("key", s.key), slog.String("what", what))
 		}
 		return nil

@@ -76,7 +76,7 @@ func (s *slot) conclude() {
 		return
 	}
 	a := turn.Actor{
-		Writes: e.differs(record), Sends: !e.outbox.isEmpty(), Deletes: e.deletes && !e.isDeleted, OwesReplies: owed > 0,
+		Writes: e.differs(record), Sends: !e.outbox.IsEmpty(), Deletes: e.deletes && !e.isDeleted, OwesReplies: owed > 0,
 		SawOther: e.sawOther, Plain: e.plain, Ended: e.ended, Failed: e.ended && e.endedAbnormally(),
 	}
 	e.sawOther = false

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/behaviours/process"
@@ -13,16 +14,11 @@ import (
 
 // sweep erases old replies, and the claims and holds of units that have ended. Every member with a unit of the group does so, first when
 // it gets one, so no order of restarts keeps a reply for ever.
-func (st *station) sweep(ctx context.Context, connected <-chan struct{}) {
-	select {
-	case <-connected:
-	case <-ctx.Done():
-		return
-	}
+func (st *station) sweep(ctx context.Context) {
 	var mark revisionMark
 	expiry := replyExpiry{servedSince: time.Now(), downAt: map[int]time.Time{}}
 	for pause := time.Duration(0); timing.Sleep(ctx, pause); {
-		pause = scanEvery
+		pause = delivery.ScanEvery
 		u := st.connected()
 		if u == nil {
 			expiry.servedSince = time.Now()

@@ -53,7 +53,7 @@ type unit struct {
 	owner      Owner
 	keeper     keeper
 	link       link
-	notes      notebook
+	attempts   *delivery.AttemptLog
 	pauses     delivery.Pauses
 	doubtUntil atomic.Int64 // until then, on its clock, a write that was given up may yet take effect
 
@@ -76,7 +76,6 @@ type unit struct {
 	lastCall uint32
 	stopped  bool
 	mailRev  uint64 // the revision of the dictionary that has the latest durable message of which it was told
-	failures failures
 	busiest  busiest.List
 }
 
@@ -103,8 +102,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 		left:   make(chan struct{}, 1), slots: map[string]*slot{}, calls: map[uint32]*job{},
 	}
 	u.link.init()
-	u.notes.init()
-	u.failures.mayFollowDeath = s.Kind != app.Takeover && u.dict.View().IsKey(u.keys.Unit(number))
+	mayFollowDeath := s.Kind != app.Takeover && u.dict.View().IsKey(u.keys.Unit(number))
 	u.patience = u.stopWithin() / 2
 	u.grace = min(maxGrace, u.patience)
 	u.keeper = newKeeper(u)
@@ -113,12 +111,12 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	u.life, u.end = context.WithCancel(context.Background())
 	u.deliveries = context.WithValue(u.life, forDelivery{}, true)
 	u.replyTo, _ = u.system.ProcessRegistry.Add((*replies)(u), "entity-replies/"+strconv.FormatUint(units.Add(1), 10))
-	u.join()
+	u.join(mayFollowDeath)
 	context.AfterFunc(role, u.quit)
 	u.unserve = active.Serve(u.system, role.Instance(), role.Epoch(), u)
 	role.Go(u.connect)
 	role.Go(u.follow)
-	role.Go(u.keepNotes)
+	role.Go(u.attempts.Run)
 	role.Go(u.sweep)
 	return u, nil
 }

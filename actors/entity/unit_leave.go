@@ -77,7 +77,7 @@ func (u *unit) claim(copies int, move storedMove) {
 	u.station.forgetWrites(func(key string) bool { return u.claims.Covers(key) && isOthers(key) })
 	if isPause {
 		u.station.forgetReply()
-		u.flushNotes(u.role)
+		u.attempts.Flush(u.role)
 	}
 	stuck := slices.DeleteFunc(leaving, func(s *slot) bool { return !s.abandoned.Load() })
 	for told := false; ; {
@@ -103,20 +103,16 @@ func (u *unit) claim(copies int, move storedMove) {
 
 // takeKeys begins to serve the keys of a claim that is stored.
 func (u *unit) takeKeys(copies int) {
-	inherited := u.readNotes(func(key string) bool { return ownership.CopyOf(key, copies) == u.number && !u.claims.Covers(key) })
-	u.mu.Lock()
-	u.failures.retain(func(key string) bool { return ownership.CopyOf(key, copies) == u.number })
+	inherited := u.attempts.TakeOver(func(key string) bool { return ownership.CopyOf(key, copies) == u.number }, u.claims.Covers)
 	if u.claims.HasKeys() || u.claims.IsPaused() {
 		u.link.request() // to confirm what the keys' former units have left
 	}
 	u.doubt() // of the writes of those units
-	u.inherit(inherited)
 	u.claims.Take()
-	u.mu.Unlock()
-	for _, f := range inherited { // the message of a note may be gone, and then the scanner would not wake its key
-		u.offer(f.key)
+	for _, key := range inherited { // the message of a note may be gone, and then the scanner would not wake its key
+		u.offer(key)
 	}
-	u.station.poke()
+	u.station.scanner.Poke()
 }
 
 // holdStuck keeps each key whose actor was abandoned from its next unit, until that actor has ended or has had Config.Timeout. It returns
@@ -260,6 +256,6 @@ func (u *unit) stop() {
 		a.tell()
 	}
 	u.station.forgetWrites(u.claims.Covers)
-	u.flushNotes(ctx)
+	u.attempts.Flush(ctx)
 	u.system.ProcessRegistry.Remove(u.replyTo)
 }

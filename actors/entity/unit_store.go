@@ -71,7 +71,7 @@ func (u *unit) tryConnect() (isOpen bool) {
 	}
 	u.station.watch.noteOpen(u, next.began, err)
 	if err == nil && was.err != nil {
-		u.station.poke()
+		u.station.scanner.Poke()
 	}
 	return err == nil
 }

@@ -13,8 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/storewatch"
@@ -65,8 +63,8 @@ func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed
 		return u.listMessages(ctx, store, messages)
 	}
 	if tags := q.GetPending(); tags != nil {
-		found, err := pendingAmong(ctx, store, u.group, tags.GetTags())
-		return found, cmp.Or(err, confirmPlace(ctx, u.dict, u.group, place))
+		pending, err := delivery.PendingAmong(ctx, store, u.group, tags.GetTags())
+		return &wire.Surveyed{Pending: pending}, cmp.Or(err, confirmPlace(ctx, u.dict, u.group, place))
 	}
 	bulk, err := asBulk(store)
 	if err != nil {
@@ -101,7 +99,7 @@ func asBulk(store Store) (BulkStore, error) {
 type listing struct {
 	*wire.MessageSurvey
 	group   string
-	failed  map[messageID]failedMessage
+	failed  map[delivery.ID]failedMessage
 	until   time.Time
 	scanned int
 	found   wire.Surveyed
@@ -116,9 +114,9 @@ type failedMessage struct {
 
 // listMessages reads the inboxes of single keys where the filter allows that, so that a million reminders do not hide a parked message.
 func (u *unit) listMessages(ctx context.Context, store Store, q *wire.MessageSurvey) (*wire.Surveyed, error) {
-	l := &listing{MessageSurvey: q, group: u.group, failed: u.failedMessages(q), until: time.Now().Add(surveyFor)}
+	l := &listing{MessageSurvey: q, group: u.group, failed: failedMessages(u.attempts, q), until: time.Now().Add(surveyFor)}
 	var err error
-	switch byID, hasFailed := l.failed[messageID(q.GetId())]; {
+	switch byID, hasFailed := l.failed[delivery.ID(q.GetId())]; {
 	case q.GetLeast() > uint32(Waiting):
 		err = l.scanFailed(ctx, store)
 	case q.Key != nil:
@@ -132,24 +130,19 @@ func (u *unit) listMessages(ctx context.Context, store Store, q *wire.MessageSur
 }
 
 // failedMessages returns the notes of all units. For one key it adds the failures that this unit has in memory only.
-func (u *unit) failedMessages(q *wire.MessageSurvey) map[messageID]failedMessage {
-	all := map[messageID]failedMessage{}
-	add := func(f *failure) {
-		switch {
-		case f.isParked(u.Attempts):
-			all[f.id] = failedMessage{History: f.History, key: f.key, state: Parked}
-		case f.Attempts > 0:
-			all[f.id] = failedMessage{History: f.History, key: f.key, state: Failing}
-		}
-	}
-	for _, f := range u.readNotes(func(key string) bool { return selectsKey(q, key) }) {
-		add(f)
-	}
+func failedMessages(attempts *delivery.AttemptLog, q *wire.MessageSurvey) map[delivery.ID]failedMessage {
+	selects := func(key string) bool { return selectsKey(q, key) }
+	failures := attempts.Noted(selects)
 	if q.Key != nil {
-		u.mu.Lock()
-		defer u.mu.Unlock()
-		for _, f := range u.failures.byKey[string(q.GetKey())] {
-			add(f)
+		failures = append(failures, attempts.Failures(selects)...)
+	}
+	all := map[delivery.ID]failedMessage{}
+	for _, f := range failures {
+		switch {
+		case f.IsParked:
+			all[f.ID] = failedMessage{History: f.History, key: f.Key, state: Parked}
+		case f.Attempts > 0:
+			all[f.ID] = failedMessage{History: f.History, key: f.Key, state: Failing}
 		}
 	}
 	return all
@@ -179,14 +172,14 @@ func (l *listing) scanGroup(ctx context.Context, store Store) error {
 
 // scanFailed reads the inboxes of the keys that have failed messages, in the order of the keys.
 func (l *listing) scanFailed(ctx context.Context, store Store) error {
-	wanted := map[string]map[messageID]bool{}
+	wanted := map[string]map[delivery.ID]bool{}
 	for id, f := range l.failed {
 		isWanted := uint32(f.state) >= l.GetLeast() && (l.GetId() == "" || l.GetId() == string(id))
 		if !isWanted || f.key < string(l.GetAfter().GetKey()) {
 			continue
 		}
 		if wanted[f.key] == nil {
-			wanted[f.key] = map[messageID]bool{}
+			wanted[f.key] = map[delivery.ID]bool{}
 		}
 		wanted[f.key][id] = true
 	}
@@ -199,7 +192,7 @@ func (l *listing) scanFailed(ctx context.Context, store Store) error {
 }
 
 // scanInbox ends early once it has seen the wanted messages, if there are any.
-func (l *listing) scanInbox(ctx context.Context, store Store, key string, wanted map[messageID]bool) error {
+func (l *listing) scanInbox(ctx context.Context, store Store, key string, wanted map[delivery.ID]bool) error {
 	q := InboxQuery{To: Address{Group: l.group, Key: key}, Until: timing.EndOfTime, Limit: surveyPage}
 	if after := l.GetAfter(); after != nil && string(after.GetKey()) == key {
 		q.After = new(messageAt(l.group, after))
@@ -210,7 +203,7 @@ func (l *listing) scanInbox(ctx context.Context, store Store, key string, wanted
 			return err
 		}
 		for _, m := range page {
-			delete(wanted, idOf(m))
+			delete(wanted, delivery.IDOf(m))
 		}
 		if wanted != nil && len(wanted) == 0 {
 			return nil
@@ -237,13 +230,14 @@ func (l *listing) endsWith(m Message) bool {
 
 // selected returns nil for a message that the filter does not select.
 func (l *listing) selected(m Message) *wire.Listed {
-	id := idOf(m)
+	id := delivery.IDOf(m)
 	f := l.failed[id]
 	isOther := (l.GetId() != "" && l.GetId() != string(id)) || (l.GetFromGroup() != "" && l.GetFromGroup() != m.From.Group)
 	if isOther || uint32(f.state) < l.GetLeast() || !selectsKey(l.MessageSurvey, m.To.Key) {
 		return nil
 	}
-	durable, typeName := openStored(m)
+	durable, typeName := delivery.Content(m)
+	typeName = strings.TrimPrefix(typeName, goPrefix)
 	if want := l.GetType(); want != "" && want != typeName && want != shortName(typeName) {
 		return nil
 	}
@@ -256,28 +250,10 @@ func (l *listing) selected(m Message) *wire.Listed {
 	if l.GetId() == "" && len(body) > maxListedBody {
 		listed.Body = slices.Clone(body[:maxListedBody])
 	}
-	if m.Name == wakeName {
+	if m.Name == delivery.WakeName {
 		listed.Pending.Name = nil
 	}
 	return listed
-}
-
-// The types of messages that have none.
-const (
-	timeoutType = "timeout"
-	damagedType = "damaged"
-)
-
-// openStored returns a message's content and the name of its type, as operators see it.
-func openStored(m Message) (durable *wire.Durable, typeName string) {
-	durable = &wire.Durable{}
-	switch {
-	case m.Name == wakeName:
-		return nil, timeoutType
-	case proto.Unmarshal(m.Body, durable) != nil || durable.GetMessage() == nil:
-		return nil, damagedType
-	}
-	return durable, strings.TrimPrefix(durable.GetMessage().GetType(), goPrefix)
 }
 
 // bodyOf returns a message as JSON. That of an unknown protobuf type is a string in base64.
@@ -321,39 +297,6 @@ func countPages(limit int, next func() (int, error)) (count uint32, isAll bool, 
 		}
 	}
 	return count, false, nil
-}
-
-// pendingAmong returns the tags whose messages are still stored. Those have been tried, so it reads only what is due.
-func pendingAmong(ctx context.Context, store Store, group string, tags []string) (*wire.Surveyed, error) {
-	unread, wanted := map[string]bool{}, map[delivery.Tag]bool{}
-	for _, tag := range tags {
-		unread[delivery.Tag(tag).Receiver()] = true
-		wanted[delivery.Tag(tag)] = true
-	}
-	found := &wire.Surveyed{}
-	due := DueQuery{Group: group, Until: timing.Now(), Limit: MaxPage}
-	for {
-		wakes, err := store.Due(ctx, due)
-		for _, w := range wakes {
-			receiver := delivery.TagOf(group, w.Key, "").Receiver()
-			q := InboxQuery{To: Address{Group: group, Key: w.Key}, Until: due.Until, Limit: surveyPage}
-			for err == nil && unread[receiver] {
-				var page []Message
-				page, err = store.Inbox(ctx, q)
-				for i, m := range page {
-					q.After = &page[i]
-					if tag := tagOf(m); wanted[tag] {
-						found.Pending = append(found.Pending, string(tag))
-					}
-				}
-				unread[receiver] = len(page) == q.Limit
-			}
-		}
-		if err != nil || len(wakes) < due.Limit {
-			return found, err
-		}
-		due.After = &wakes[len(wakes)-1]
-	}
 }
 
 // confirmPlace fails if a group has left a place. A read of that place may then have missed what the move has erased.

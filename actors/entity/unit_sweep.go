@@ -163,11 +163,11 @@ func (s *slot) exited() {
 
 // tell refuses the jobs of an abandoned slot.
 func (a abandonment) tell() {
-	s, u := a.slot, a.slot.unit
+	s := a.slot
 	for _, j := range a.open {
 		j.reply(uncertain(errStuck).reply())
 		if j.letter != nil {
-			u.endAttempt(s, j.letter, uncertain(errStuck))
+			s.endAttempt(j.letter, uncertain(errStuck))
 		}
 	}
 	s.dropQueued(a.queued)

@@ -3,6 +3,8 @@
 // A message lies in the store under its receiver's key, until the write that stores its effect erases it. Nudges, retries and the scanner
 // only say when to look, and all take one path: the key passes the Gate, and makes a Pass over its inbox.
 //
+// The files core_*.go are pure. Around them, a member has a Scanner and a Limiter for each group, and each unit an AttemptLog and Pauses.
+//
 // Invariants:
 //
 //  1. An undelayed message is not delivered while an earlier one of its sender is stored.

@@ -1,0 +1,218 @@
+package delivery
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/gdict"
+)
+
+// A unit notes each failed attempt in the dictionary, for its successors and for operators. An attempt that kills the process cannot be
+// noted afterwards. So a unit that may follow such a death notes every attempt beforehand, for its first seconds of deliveries, and from
+// then on those of the messages that it has found in the middle of one.
+
+const (
+	waryFor = 5 * time.Second
+
+	// maxNotes bounds the failed messages of a unit that have a note. Further ones are tried again for ever, and count as failing.
+	maxNotes = 1000
+
+	// The scanner cannot tell a message that backs off from a new one with the same Due, so it has the inbox read again. These pauses
+	// bound the reads of a unit with many failing keys, and of a key with many waiting messages.
+	lookPausePerKey     = 50 * time.Millisecond
+	lookPausePerMessage = 200 * time.Microsecond
+
+	soloPause = 250 * time.Millisecond // until a message that must run alone asks again
+
+	// parkedPause is the time between two looks at a parked message. Once its sender has taken it back, the scanner does not wake its key.
+	parkedPause = 30 * time.Second
+)
+
+// A LogConfig is what an AttemptLog needs of its unit.
+type LogConfig struct {
+	Role   context.Context // ends when the unit stops being active
+	Logger *slog.Logger
+	Dict   *gdict.Dict
+	Keys   dictstore.Prefix
+	Clock  timing.Uptime
+	Solo   *SoloTurn // all units of a member share one
+
+	Limit          int           // the number of failures that parks a message
+	Timeout        time.Duration // the time that a handler has for one attempt
+	WriteWithin    time.Duration // the time for one write of notes
+	MayFollowDeath bool          // the unit's predecessor has not handed over
+
+	// Wake has a key make a pass over its inbox. Timers call it, without a lock.
+	Wake func(key string)
+}
+
+// An AttemptLog has the failed messages of one unit, and decides when each is tried again or parked. Its methods are for any goroutine.
+type AttemptLog struct {
+	LogConfig
+
+	mu       sync.Mutex
+	failures failures
+	notes    noteQueue
+}
+
+// NewAttemptLog returns an empty log. Run writes its notes.
+func NewAttemptLog(c LogConfig) *AttemptLog {
+	log := &AttemptLog{LogConfig: c}
+	log.notes.init()
+	return log
+}
+
+// IsBackingOff reports whether the scanner has found a failed message whose inbox need not be read again yet.
+func (log *AttemptLog) IsBackingOff(w storage.Wake) bool {
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	return log.failures.isBackingOff(w, log.Clock.Now())
+}
+
+// HoldsBack reports whether a message is not to be tried now. The id is empty if the message has not failed.
+func (log *AttemptLog) HoldsBack(m storage.Message) (id ID, waits bool) {
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	all := log.failures.byKey[m.To.Key]
+	if len(all) == 0 {
+		return "", false
+	}
+	f := all[IDOf(m)]
+	switch {
+	case f == nil:
+		return "", false
+	case f.isNoted && !log.Dict.View().IsKey(log.Keys.Notes()+string(f.id)): // an operator has erased the note
+		log.failures.remove(f)
+		log.failures.add(f.anew())
+		return f.id, false
+	case f.isParked(log.Limit):
+		return f.id, true
+	case log.Clock.Now() < f.retryAt:
+		return f.id, true
+	case f.MustRunAlone() && !log.Solo.begin(f.id, log.Timeout):
+		log.retryAfter(f, soloPause)
+		return f.id, true
+	}
+	return f.id, false
+}
+
+// retryAfter and drop are called with mu held.
+func (log *AttemptLog) retryAfter(f *failure, pause time.Duration) {
+	f.retryAt = log.Clock.Now() + pause
+	time.AfterFunc(pause, func() { log.Wake(f.key) })
+}
+
+func (log *AttemptLog) drop(f *failure) {
+	log.failures.remove(f)
+	if f.hasNote {
+		log.eraseNote(f)
+	}
+}
+
+// A PassReport is what a pass over the inbox of a key has seen.
+type PassReport struct {
+	Began       time.Duration // the start of the pass, on the unit's clock
+	Messages    int           // how many messages all pages had
+	StillStored map[ID]bool   // the failed messages that the pass has found
+	IsWhole     bool          // the pass has looked at every due message
+}
+
+// PassEnded forgets the failures of messages that a whole pass has not found, and plans the next look at the parked ones.
+func (log *AttemptLog) PassEnded(key string, pass PassReport) {
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	pause := time.Duration(len(log.failures.byKey))*lookPausePerKey + time.Duration(pass.Messages)*lookPausePerMessage
+	for _, f := range slices.Collect(maps.Values(log.failures.byKey[key])) {
+		f.lookAt = log.Clock.Now() + pause
+		if pass.IsWhole && !pass.StillStored[f.id] && f.heldAt < pass.Began {
+			log.drop(f)
+		} else if f.isParked(log.Limit) && log.Clock.Now() >= f.retryAt {
+			log.retryAfter(f, parkedPause)
+		}
+	}
+}
+
+// Forget ends the attempts at a message that has taken effect, or is gone.
+func (log *AttemptLog) Forget(key string, id ID) {
+	log.Solo.end(id)
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	if f := log.failures.byKey[key][id]; f != nil {
+		log.drop(f)
+	}
+}
+
+// MayHaveDelivered reports whether the commit of an earlier attempt at the message may have taken effect.
+func (log *AttemptLog) MayHaveDelivered(a *Attempt) bool {
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	f := log.failures.byKey[a.To.Key][a.ID]
+	return f != nil && f.uncertain
+}
+
+// Begin numbers an attempt. If it has to be noted first, the result is closed when that has been tried.
+func (log *AttemptLog) Begin(a *Attempt) (written <-chan struct{}) {
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	fs := &log.failures
+	if fs.waryUntil == 0 {
+		fs.waryUntil = log.Clock.Now() + waryFor
+	}
+	f := fs.byKey[a.To.Key][a.ID]
+	a.Number = 1
+	if f != nil {
+		a.Number += f.Attempts
+	}
+	isWary := log.MayFollowDeath && log.Clock.Now() < fs.waryUntil
+	if !isWary && (f == nil || f.Deaths == 0) {
+		return nil
+	}
+	f = fs.of(a)
+	f.Begun = true
+	return log.note(f)
+}
+
+// A Setback is how an attempt has failed.
+type Setback struct {
+	Why          error
+	Blame        Blame
+	MayBeStored  bool // the attempt's commit may have taken effect
+	KeyIsLeaving bool // the key goes to another unit, so the failure does not count
+}
+
+// Fail counts a failed attempt, and has the message tried again after a pause, or parks it.
+func (log *AttemptLog) Fail(a *Attempt, how Setback) {
+	log.Solo.end(a.ID)
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	f := log.failures.of(a)
+	f.uncertain = f.uncertain || how.MayBeStored
+	if how.KeyIsLeaving {
+		f.Begun = false
+		if f.hasNote {
+			log.note(f)
+		}
+		return
+	}
+	blame, wasExhausted := how.Blame, f.IsExhausted(log.Limit)
+	var pause time.Duration
+	f.History, pause = f.Failed(blame, fmt.Sprintf("%.300v", how.Why))
+	log.retryAfter(f, pause)
+	if f.hasNote || (blame == Receiver && log.failures.noted < maxNotes) {
+		log.note(f)
+	}
+	switch {
+	case f.hasNote && f.IsExhausted(log.Limit) && !wasExhausted:
+		log.Logger.Error("a durable message has failed too often, and is parked", f.attributes()...)
+	case f.Attempts == 1 || f.Attempts == AlarmAttempts:
+		log.Logger.Warn("a durable message has failed, and is tried again", f.attributes()...)
+	}
+}
