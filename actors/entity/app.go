@@ -2,7 +2,6 @@ package entity
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"runtime"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -133,8 +133,6 @@ func (h *host) Stop(*app.Context) ([]byte, error) {
 	return nil, nil
 }
 
-var errNotActive = errors.New("entity: the unit is not active there")
-
 // Receive implements app.App. Most calls do not come this way: see unit.HandleEncoded.
 func (h *host) Receive(_ *app.Context, msg any) {
 	switch msg := msg.(type) {
@@ -161,7 +159,7 @@ func (h *host) called(call *process.Request) {
 	case !is:
 		process.Respond(call.From, nil, fmt.Errorf("%w: call of %T to a unit of entities: use entity.Call", process.ErrUnsupported, call.Body))
 	case h.unit == nil:
-		respond(call.From, away(errNotActive).reply())
+		respond(call.From, away(storeconn.ErrNotActive).reply())
 	default:
 		h.unit.take(call.From, &wire.LeanRequest[[]byte]{
 			Key: req.GetKey(), Type: []byte(req.GetType()), ID: req.GetId(), Body: req.GetBody(), Trace: req.GetTrace(),
@@ -169,3 +167,6 @@ func (h *host) called(call *process.Request) {
 		})
 	}
 }
+
+// storeWithin bounds one request to the store.
+func storeWithin(c Config) time.Duration { return min(c.Timeout, process.DefaultTimeout) }

@@ -127,7 +127,7 @@ func (b *batch) commit(turns []finishedTurn) *refusal {
 	s, change := b.slot, merged(turns)
 	u := s.unit
 	change.Record.Version = b.version
-	if err := u.keeper.awaitReceivers(change.Put); err != nil {
+	if err := u.conn.AwaitReceivers(change.Put); err != nil {
 		return failed(err)
 	}
 	if !isEmpty(change) {

@@ -94,12 +94,12 @@ func (u *unit) inspect(from process.From, key string) {
 
 func (u *unit) readInto(found *wire.Inspection, at Address) error {
 	ctx := u.life
-	record, err := u.keeper.Load(ctx, at)
+	record, err := u.conn.Load(ctx, at)
 	if err != nil {
 		return err
 	}
 	found.State, found.Machine = record.State, record.Machine
-	messages, err := u.keeper.Inbox(ctx, InboxQuery{To: at, Until: timing.EndOfTime, Limit: maxPending})
+	messages, err := u.conn.Inbox(ctx, InboxQuery{To: at, Until: timing.EndOfTime, Limit: maxPending})
 	for _, m := range messages {
 		var body wire.Durable
 		_ = proto.Unmarshal(m.Body, &body) // a damaged message is shown without a type

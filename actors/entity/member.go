@@ -2,6 +2,7 @@ package entity
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -11,6 +12,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 )
 
 // A member has what the entities of one actor system share. It exists while it has a station, a stuck actor or an observer.
@@ -58,6 +60,18 @@ func (u *unit) join(mayFollowDeath bool) {
 			m.stations[u.group] = startStation(u.group, u.Config, u.dict)
 		}
 		u.member, u.station = m, m.stations[u.group]
+		u.conn = storeconn.New(storeconn.Config{
+			Role: u.role, Life: u.life, Clock: u.uptime, Dict: u.dict, Owner: u.owner, Claims: u.claims, Copies: u.copies,
+			Store: u.Store, Movable: u.Movable, Within: storeWithin(u.Config), DoubtFor: min(u.Timeout, u.Remember), Remember: u.Remember,
+			Recovered: u.station.scanner.Poke,
+			GiveUp: func(why error) {
+				u.app.givenUp.Store(activeOn{u.system, u.role.Instance()}, departure{time.Now(), why})
+				u.role.Fail(why)
+			},
+			Pending: func(ctx context.Context, group string, tags []string) ([]string, error) {
+				return u.station.groupOf(u, group).pending(ctx, tags)
+			},
+		}, u.station.monitor)
 		u.attempts = delivery.NewAttemptLog(delivery.LogConfig{
 			Role: u.role, Logger: u.role.Logger(), Dict: u.dict, Keys: u.keys, Clock: u.uptime, Solo: &m.solo, Wake: u.offer,
 			Limit: u.Attempts, Timeout: u.Timeout, WriteWithin: storeWithin(u.Config), MayFollowDeath: mayFollowDeath,
@@ -232,5 +246,20 @@ func (u *unit) addStats(g *GroupStats) {
 	g.Live += int(u.live.Load())
 	for _, s := range u.watched {
 		g.Queued += len(s.queue)
+	}
+}
+
+// addTroubles adds what is known of the group's store to the figures of the group, and of others.
+func (st *station) addTroubles(of func(group string) *GroupStats) {
+	units := st.allUnits()
+	if len(units) == 0 {
+		return
+	}
+	view := units[0].dict.View()
+	g, report := of(st.group), st.monitor.Report(view, readMove(view).Moves(st.group))
+	g.StoreFailing = Trouble(cmp.Or(report.StoreFailing, stalledMove(view, st.group)))
+	g.LostWrites = Trouble(report.LostWrites)
+	for group, t := range report.Stranded {
+		of(group).Stranded = Trouble(t)
 	}
 }

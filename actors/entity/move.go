@@ -10,7 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
-	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -74,7 +74,7 @@ func recordOf(view gdict.View, m Move) (moving.Record, error) {
 		switch {
 		case !has:
 			return r, fmt.Errorf("the group %.200q has not run entities", group)
-		case m.ToStore != (place == storewatch.Dictionary):
+		case m.ToStore != (place == storeconn.Dictionary):
 			continue
 		case len(r.Groups) > 0 && place != r.Store:
 			return r, fmt.Errorf("%s uses %s, and %s uses %s: move them one after the other", r.Groups[0], r.Store, group, place)

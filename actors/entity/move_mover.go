@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
@@ -72,9 +73,9 @@ func (u *unit) move() {
 
 func pauseAfter(isOvertaken bool) time.Duration {
 	if isOvertaken {
-		return minConnectPause
+		return storeconn.MinPause
 	}
-	return maxConnectPause
+	return storeconn.MaxPause
 }
 
 func (m *mover) failed(err error) moving.Record {
@@ -293,13 +294,13 @@ func (u *unit) bulkStore() (BulkStore, error) {
 func (u *unit) openForMove(ctx context.Context, owner Owner, expected string) (place string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, storeWithin(u.Config))
 	defer cancel()
-	tenant, err := u.tenant(ctx)
+	tenant, err := storeconn.TenantOf(ctx, u.dict, u.group)
 	if err != nil {
 		return "", err
 	}
-	tenant.Expects = strings.TrimPrefix(expected, storePlace)
+	tenant.Expects = strings.TrimPrefix(expected, storeconn.StorePlace)
 	name, err := u.Store.Open(WithTenant(ctx, tenant), owner)
-	switch place = storePlace + name; {
+	switch place = storeconn.StorePlace + name; {
 	case err != nil:
 		return "", err
 	case expected != "" && place != expected:

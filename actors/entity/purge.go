@@ -11,7 +11,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
-	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/gdict"
 )
@@ -52,9 +52,9 @@ func RemainsOf(ctx context.Context, dict *gdict.Dict, find func(unit string) (*a
 		return Remains{}, err
 	}
 	place, _ := placeOf(view, group)
-	r := Remains{HasRun: true, Store: strings.TrimPrefix(place, storePlace)}
+	r := Remains{HasRun: true, Store: strings.TrimPrefix(place, storeconn.StorePlace)}
 	var found *wire.Surveyed
-	if place == storewatch.Dictionary {
+	if place == storeconn.Dictionary {
 		found, err = countIn(ctx, dictstore.New(dict), group)
 	} else {
 		found, err = surveyStore(ctx, view, find, place, &wire.Survey{Of: &wire.Survey_Count{Count: group}})
@@ -114,7 +114,7 @@ func Purge(ctx context.Context, dict *gdict.Dict, find func(unit string) (*activ
 		return false, fmt.Errorf("%w: a unit of %s has not stopped yet", ErrPurgeRefused, group)
 	}
 	place, rev := placeOf(view, group)
-	if place != storewatch.Dictionary {
+	if place != storeconn.Dictionary {
 		if rev, isDone, err = purgeStore(ctx, dict, view, find, group); !isDone {
 			return false, err
 		}
@@ -149,7 +149,7 @@ func purgeStore(ctx context.Context, dict *gdict.Dict, view gdict.View, find fun
 // purgeOther erases another group from this unit's store, for one step.
 func (u *unit) purgeOther(ctx context.Context, store BulkStore, place, group string) (*wire.Surveyed, error) {
 	if declared, _ := u.dict.Find(dictstore.PrefixOf(group).Store()); string(declared.Value) != purging+place {
-		return nil, fmt.Errorf("entity: %s is not being purged from %s", group, describe(place))
+		return nil, fmt.Errorf("entity: %s is not being purged from %s", group, storeconn.Describe(place))
 	}
 	step, cancel := context.WithTimeout(ctx, purgeFor)
 	defer cancel()

@@ -152,7 +152,7 @@ func (u *unit) checkReceiver(to Address) error {
 	if _, err := u.station.groupOf(u, to.Group).route(dictstore.Hash(to.Key)); err != nil {
 		return err
 	}
-	_, err := u.compareStores(to.Group)
+	_, err := u.conn.CompareStores(to.Group)
 	return err
 }
 
@@ -186,6 +186,6 @@ func (u *unit) nudge(m Message) {
 	if !m.Due.IsZero() {
 		nudge.Due = m.Due.UnixMicro()
 	}
-	nudge.Rev = u.keeper.revision()
+	nudge.Rev = u.conn.Revision()
 	_ = target.Send(nudge)
 }

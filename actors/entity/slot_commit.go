@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 )
 
@@ -48,7 +49,7 @@ func (s *slot) commit(record Record, a turn.Actor) *refusal {
 	s.stopClock()
 	defer s.startClock()
 	defer s.usedStore(s.storeClock())
-	if err := s.unit.keeper.awaitReceivers(change.Put); err != nil {
+	if err := s.unit.conn.AwaitReceivers(change.Put); err != nil {
 		return failed(err)
 	}
 	if a.Deletes {
@@ -86,10 +87,10 @@ func (s *slot) storeWith(ctx context.Context, change Change) (version uint64, er
 		return 0, errStuck
 	}
 	u.pauses.AwaitRelease(s.key)
-	return u.keeper.Commit(ctx, u.owner, change)
+	return u.conn.Commit(ctx, change)
 }
 
-// storeContext says on whose behalf the slot uses the store. The keeper adds the deadline.
+// storeContext says on whose behalf the slot uses the store. The connection adds the deadline.
 func (s *slot) storeContext() context.Context {
 	if s.inbox != nil {
 		return s.unit.deliveries
@@ -104,14 +105,14 @@ func (u *unit) refusalOf(err error) *refusal {
 	if errors.Is(err, ErrTooLarge) || errors.Is(err, ErrFull) || errors.Is(err, ErrUnavailable) {
 		return failed(err)
 	}
-	u.doubt()
+	u.conn.Doubt()
 	return uncertain(fmt.Errorf("%w: %w", errMayNotBeStored, err))
 }
 
 // refusalOfRead sends the caller on to the next unit if this one has ended, which cancels its reads.
 func (u *unit) refusalOfRead(err error) *refusal {
 	if !u.role.Active() {
-		return away(errNotActive)
+		return away(storeconn.ErrNotActive)
 	}
 	return failed(err)
 }
@@ -120,12 +121,12 @@ func (s *slot) load() (Record, error) {
 	s.stopClock()
 	defer s.startClock()
 	defer s.usedStore(s.storeClock())
-	return s.unit.keeper.Load(s.storeContext(), s.address())
+	return s.unit.conn.Load(s.storeContext(), s.address())
 }
 
 func (s *slot) loadReply(id string) ([]byte, error) {
 	s.stopClock()
 	defer s.startClock()
 	defer s.usedStore(s.storeClock())
-	return s.unit.keeper.Reply(s.storeContext(), s.address(), id)
+	return s.unit.conn.Reply(s.storeContext(), s.address(), id)
 }

@@ -26,13 +26,13 @@ func (s *slot) prepareDeletion(change *Change) *refusal {
 	u, self := s.unit, s.address()
 	s.pageIsStale.Store(true)
 	redacted := reply{Error: process.MarshalError(ErrDeleted)}
-	err := u.keeper.Redact(s.storeContext(), u.owner, s.key, wire.AppendRemembered(redacted.Append(nil), nil, timing.Now().UnixMicro()))
+	err := u.conn.Redact(s.storeContext(), s.key, wire.AppendRemembered(redacted.Append(nil), nil, timing.Now().UnixMicro()))
 	if errors.Is(err, process.ErrUnsupported) {
 		return failed(err)
 	}
 	var reminders []Handled
 	if err == nil {
-		reminders, err = delivery.ThinReminders(s.storeContext(), u.keeper, self, *change, s.store)
+		reminders, err = delivery.ThinReminders(s.storeContext(), u.conn, self, *change, s.store)
 	}
 	if err != nil {
 		return uncertain(fmt.Errorf("%w: the deletion has begun: %v", errMayNotBeStored, err)) //nolint:errorlint // its sentinel would say that nothing was changed

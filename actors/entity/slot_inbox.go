@@ -132,7 +132,7 @@ func (s *slot) readPage(step delivery.Step[Message]) error {
 	}
 	s.stopClock()
 	defer s.startClock()
-	page, err := s.unit.keeper.Inbox(s.storeContext(), q)
+	page, err := s.unit.conn.Inbox(s.storeContext(), q)
 	if err != nil {
 		return err
 	}
@@ -196,7 +196,7 @@ func (s *slot) refresh(j *job) *refusal {
 	}
 	s.stopClock()
 	defer s.startClock()
-	now, isDue, err := s.unit.keeper.named(s.storeContext(), j.letter.Message)
+	now, isDue, err := s.unit.conn.Namesake(s.storeContext(), j.letter.Message)
 	switch {
 	case err != nil:
 		return s.unit.refusalOfRead(err)
@@ -228,7 +228,7 @@ func (s *slot) wasReplaced(l *delivery.Attempt) bool {
 	if l.Name == "" || s.unit.attempts.MayHaveDelivered(l) {
 		return false
 	}
-	now, isDue, err := s.unit.keeper.named(s.storeContext(), l.Message)
+	now, isDue, err := s.unit.conn.Namesake(s.storeContext(), l.Message)
 	return err == nil && isDue && delivery.IDOf(now) != l.ID
 }
 

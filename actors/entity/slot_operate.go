@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -33,7 +34,7 @@ var errDeleting = fmt.Errorf("%w: it was stopped to delete its key", ErrCrashed)
 func (s *slot) operate(j *job, op *wire.Operation) (r *refusal) {
 	u, done := s.unit, &wire.Operated{}
 	if !u.role.Active() {
-		return away(errNotActive)
+		return away(storeconn.ErrNotActive)
 	}
 	isDeletion := op.GetVerb() == wire.Operation_VERB_DELETE
 	if isDeletion && s.live != nil {
@@ -106,7 +107,7 @@ func treatBeside(u *unit, j *job, op *wire.Operation) {
 		}
 		return
 	}
-	changed, r := s.treat(op, func(c Change) (uint64, error) { return u.keeper.Commit(u.life, u.owner, c) })
+	changed, r := s.treat(op, func(c Change) (uint64, error) { return u.conn.Commit(u.life, c) })
 	release()
 	u.offer(s.key)
 	if u.claims.IsPaused() || !u.claims.Covers(s.key) { // the key has left without waiting for this write
@@ -146,14 +147,14 @@ func (s *slot) changeFailures(op *wire.Operation) (changed []uint32, r *refusal)
 	ctx, cancel := context.WithTimeout(u.life, storeWithin(u.Config))
 	defer cancel()
 	if _, err := u.dict.Read(ctx, gdict.Linearizable); err != nil { // another member has listed the messages, and the next pass must find them
-		return nil, u.refusalOfRead(unavailable(err))
+		return nil, u.refusalOfRead(storeconn.Unavailable(err))
 	}
 	var messages []*delivery.Attempt
 	for _, listed := range op.GetMessages() {
 		m := storedOf(u.group, listed)
 		messages = append(messages, &delivery.Attempt{Message: m, ID: delivery.IDOf(m), TypeName: listed.GetPending().GetType()})
 	}
-	messages, err := delivery.StillDue(ctx, u.keeper, s.address(), messages)
+	messages, err := delivery.StillDue(ctx, u.conn, s.address(), messages)
 	if err != nil {
 		return nil, u.refusalOfRead(err)
 	}
@@ -175,7 +176,7 @@ func (s *slot) changeFailures(op *wire.Operation) (changed []uint32, r *refusal)
 // their failures to the next pass.
 func (s *slot) dropMessages(op *wire.Operation, commit func(Change) (uint64, error)) (changed []uint32, r *refusal) {
 	u := s.unit
-	record, err := u.keeper.Load(u.life, s.address())
+	record, err := u.conn.Load(u.life, s.address())
 	if err != nil {
 		return nil, u.refusalOfRead(err)
 	}
@@ -214,7 +215,7 @@ func (s *slot) dropMessages(op *wire.Operation, commit func(Change) (uint64, err
 // deleteKey is called while the key has no actor.
 func (s *slot) deleteKey() (existed bool, r *refusal) {
 	u := s.unit
-	record, err := u.keeper.Load(s.storeContext(), s.address())
+	record, err := u.conn.Load(s.storeContext(), s.address())
 	if err != nil {
 		return false, u.refusalOfRead(err)
 	}

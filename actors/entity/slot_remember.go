@@ -105,7 +105,7 @@ func (s *slot) findReply(tag delivery.Tag, id string) (value []byte, r *refusal)
 	if err == nil {
 		s.stopClock()
 		defer s.startClock()
-		_, err = s.store(Change{Key: s.key, Record: Record{Version: record.Version}, Replies: []Reply{s.copyOfReply(tag, id, value)}})
+		_, err = s.store(Change{Key: s.key, Record: Record{Version: record.Version}, Replies: []Reply{s.unit.conn.CopyOfReply(tag, id, value)}})
 	}
 	if err != nil {
 		return nil, uncertain(err)
@@ -121,15 +121,7 @@ func (s *slot) appendReply(all []Reply, j *job, r reply) []Reply {
 		stored.ID = lateID(j.id)
 	}
 	if j.tag != "" {
-		all = append(all, s.copyOfReply(j.tag, stored.ID, stored.Value))
+		all = append(all, s.unit.conn.CopyOfReply(j.tag, stored.ID, stored.Value))
 	}
 	return append(all, stored)
-}
-
-func (s *slot) copyOfReply(tag delivery.Tag, id string, value []byte) Reply {
-	at := timing.Now().Add(copyAhead)
-	if s.unit.replyLister() == nil {
-		at = timing.Now().Add(unlistedCopyLasts)
-	}
-	return Reply{ID: tag.CopyID(id), At: at, Value: wire.AppendRemembered(slices.Clip(value), nil, at.UnixMicro())}
 }

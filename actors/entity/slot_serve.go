@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/genserver"
@@ -95,8 +96,8 @@ func (s *slot) verify(j *job) *refusal {
 	if e == nil || e.state == nil || s.batch != nil {
 		return nil
 	}
-	version, isKnown := u.keeper.version(s.address())
-	if !isKnown && int64(e.verifiedAt) >= u.doubtUntil.Load() {
+	version, isKnown := u.conn.Version(s.address())
+	if !isKnown && !u.conn.Doubts(e.verifiedAt) {
 		return nil
 	}
 	if !isKnown {
@@ -182,7 +183,7 @@ func (s *slot) spawn() *refusal {
 	}
 	token := u.dict.View().Rev()
 	if !u.role.Active() { // after the record and the token, or those might be a successor's
-		return away(errNotActive)
+		return away(storeconn.ErrNotActive)
 	}
 	e := &Entity{slot: s, token: token, stored: record, verifiedAt: loadedAt}
 	name := s.name()

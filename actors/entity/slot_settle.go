@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -48,7 +49,7 @@ func (s *slot) unseen(j *job) {
 	e := s.live
 	switch {
 	case j.leaseLost:
-		s.refuse(j, away(errNotActive))
+		s.refuse(j, away(storeconn.ErrNotActive))
 	case !e.ended || (j.kind == turn.Wake && !e.discarded):
 	case j.isFirst && (e.failure() != nil || e.endedAbnormally() || j.starts >= maxStarts):
 		s.refuse(j, failed(e.whyEnded()))

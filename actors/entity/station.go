@@ -2,13 +2,12 @@ package entity
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"sync"
 	"sync/atomic"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -21,8 +20,7 @@ type station struct {
 	startSweep func()   // has an effect once, when a unit has first opened its store
 	groups     sync.Map // the *Group of each receiver of durable messages, by its name
 	limiter    *delivery.Limiter
-	lanes      chan struct{} // one for each request to an outside store that is under way for a durable message
-	watch      storeWatch
+	monitor    *storeconn.Monitor
 
 	moveNews    bell         // rings when the record of the move changes, or this member has checked it
 	checkedMove atomic.Int64 // when the move began that this member can follow
@@ -33,13 +31,14 @@ type station struct {
 }
 
 func startStation(group string, c Config, dict *gdict.Dict) *station {
-	st := &station{group: group, scanner: delivery.NewScanner(group), lanes: make(chan struct{}, deliveryLanes), units: map[int]*unit{}}
+	st := &station{group: group, scanner: delivery.NewScanner(group), units: map[int]*unit{}}
 	st.limiter = delivery.NewLimiter(c.Deliveries)
+	st.monitor = storeconn.NewMonitor(group, func() []*storeconn.Conn { return partsOf(st, func(u *unit) *storeconn.Conn { return u.conn }) })
 	ctx, end := context.WithCancel(context.Background())
 	st.end = end
-	st.startSweep = sync.OnceFunc(func() { go st.sweep(ctx) })
+	st.startSweep = sync.OnceFunc(func() { go st.monitor.Sweep(ctx) })
 	go st.scanner.Run(ctx, st.scanScope)
-	go st.watchStore(ctx)
+	go st.monitor.Watch(ctx)
 	go st.escortMoves(ctx, dict)
 	return st
 }
@@ -56,35 +55,22 @@ func (st *station) groupOf(u *unit, name string) *Group {
 	return g
 }
 
-func (st *station) allUnits() []*unit {
-	st.mu.Lock()
-	defer st.mu.Unlock()
-	return slices.Collect(maps.Values(st.units))
-}
+func (st *station) allUnits() []*unit { return partsOf(st, func(u *unit) *unit { return u }) }
 
-// unitOf returns nil if the station has no such copy.
-func (st *station) unitOf(number int) *unit {
+// partsOf returns one part of each unit.
+func partsOf[T any](st *station, part func(*unit) T) []T {
 	st.mu.Lock()
 	defer st.mu.Unlock()
-	return st.units[number]
-}
-
-// connected returns a unit whose store is open, or nil.
-func (st *station) connected() *unit {
-	st.mu.Lock()
-	defer st.mu.Unlock()
-	var first *unit
+	parts := make([]T, 0, len(st.units))
 	for _, u := range st.units {
-		if u.link.isOpen() && u.role.Err() == nil && (first == nil || u.number < first.number) {
-			first = u
-		}
+		parts = append(parts, part(u))
 	}
-	return first
+	return parts
 }
 
 // scanScope returns the store and the units for one pass of the scanner.
 func (st *station) scanScope() (_ delivery.Scope, isOpen bool) {
-	through := st.connected()
+	through := st.monitor.Connected()
 	if through == nil {
 		return delivery.Scope{}, false
 	}
@@ -93,7 +79,7 @@ func (st *station) scanScope() (_ delivery.Scope, isOpen bool) {
 	for _, u := range st.allUnits() {
 		wakers[u.number] = u.found
 	}
-	copies, _ := through.copies.Count()
+	copies, _ := through.Copies.Count()
 	wakerOf := func(key string) func(Wake) { return wakers[ownership.CopyOf(key, copies)] }
-	return delivery.Scope{Store: through.keeper, Logger: through.role.Logger(), WakerOf: wakerOf}, true
+	return delivery.Scope{Store: through, Logger: through.Role.Logger(), WakerOf: wakerOf}, true
 }

@@ -4,12 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/moving"
-	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
 )
@@ -125,7 +124,7 @@ func (st *station) check(u *unit, r moving.Record) {
 			st.moveNews.ring()
 			return
 		}
-		if !timing.Sleep(u.role, maxConnectPause) {
+		if !timing.Sleep(u.role, storeconn.MaxPause) {
 			return
 		}
 	}
@@ -135,32 +134,10 @@ func (st *station) check(u *unit, r moving.Record) {
 }
 
 // stalledMove returns the problem of a group's move that has not advanced for a while.
-func stalledMove(view gdict.View, group string) Trouble {
+func stalledMove(view gdict.View, group string) storeconn.Trouble {
 	r := readMove(view)
 	if !r.Moves(group) || r.Problem == "" || time.Since(r.ProblemSince) < stallAfter {
-		return Trouble{}
+		return storeconn.Trouble{}
 	}
-	return Trouble{Since: r.ProblemSince, Why: fmt.Sprintf("its move is still %s: %s", r.Phase, r.Problem)}
-}
-
-// samplePage is among how many keys a unit looks for one of its own.
-const samplePage = 256
-
-// watchMoved has the station look after one record that a move has just brought, as after a write of its own. So it notices a restore of
-// the store to a time before the move. The unit does not serve its keys yet, so the record cannot change meanwhile.
-func (u *unit) watchMoved(r moving.Record, isOthers func(key string) bool) {
-	store, err := u.bulkStore()
-	hasArrived := r.Phase == moving.Cleaning || r.Phase == moving.Done
-	if err != nil || !hasArrived || u.usesDictionary() || !u.claims.IsPaused() {
-		return
-	}
-	ctx, cancel := context.WithTimeout(u.role, maxGrace) // calls are waiting
-	defer cancel()
-	keys, _ := store.Keys(ctx, KeyQuery{Group: u.group, Limit: samplePage}) // without a sample, the next write is looked after
-	if keys = slices.DeleteFunc(keys, isOthers); len(keys) == 0 {
-		return
-	}
-	if record, err := store.Load(ctx, Address{Group: u.group, Key: keys[0]}); err == nil {
-		u.station.watch.locked(func() { u.station.watch.ledger.Found(storewatch.Write{Key: keys[0], Version: record.Version}) })
-	}
+	return storeconn.Trouble{Since: r.ProblemSince, Why: fmt.Sprintf("its move is still %s: %s", r.Phase, r.Problem)}
 }

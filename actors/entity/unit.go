@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -50,12 +51,10 @@ type unit struct {
 	// The time that a key has to leave: for a callback or an answer, and for its queued casts and its Terminate.
 	grace, patience time.Duration
 
-	owner      Owner
-	keeper     keeper
-	link       link
-	attempts   *delivery.AttemptLog
-	pauses     delivery.Pauses
-	doubtUntil atomic.Int64 // until then, on its clock, a write that was given up may yet take effect
+	owner    Owner
+	conn     *storeconn.Conn
+	attempts *delivery.AttemptLog
+	pauses   delivery.Pauses
 
 	// life outlasts the role, so that what is being handled at a switchover is stored and answered.
 	life       context.Context
@@ -101,20 +100,17 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 		owner:  Owner{Group: group, Unit: ownership.UnitName(group, number), Epoch: role.Epoch()},
 		left:   make(chan struct{}, 1), slots: map[string]*slot{}, calls: map[uint32]*job{},
 	}
-	u.link.init()
 	mayFollowDeath := s.Kind != app.Takeover && u.dict.View().IsKey(u.keys.Unit(number))
 	u.patience = u.stopWithin() / 2
 	u.grace = min(maxGrace, u.patience)
-	u.keeper = newKeeper(u)
-	u.chooseSide()
 	u.props = u.entityProps(a.props)
 	u.life, u.end = context.WithCancel(context.Background())
-	u.deliveries = context.WithValue(u.life, forDelivery{}, true)
+	u.deliveries = storeconn.ForDelivery(u.life)
 	u.replyTo, _ = u.system.ProcessRegistry.Add((*replies)(u), "entity-replies/"+strconv.FormatUint(units.Add(1), 10))
 	u.join(mayFollowDeath)
 	context.AfterFunc(role, u.quit)
 	u.unserve = active.Serve(u.system, role.Instance(), role.Epoch(), u)
-	role.Go(u.connect)
+	role.Go(u.conn.Run)
 	role.Go(u.follow)
 	role.Go(u.attempts.Run)
 	role.Go(u.sweep)
@@ -205,9 +201,9 @@ func (u *unit) slotOf(key string) (*slot, *refusal) {
 		return s, nil
 	}
 	if u.stopped {
-		return nil, away(errNotActive)
+		return nil, away(storeconn.ErrNotActive)
 	}
-	switch isFinal, why := u.claims.Admit(key, u.link.failure()); {
+	switch isFinal, why := u.claims.Admit(key, u.conn.Failure()); {
 	case isFinal:
 		return nil, failed(why)
 	case why != nil:

@@ -11,7 +11,6 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
-	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
@@ -23,18 +22,18 @@ const (
 	claimAgain = 100 * time.Millisecond // after a claim that was not stored
 )
 
-// follow keeps the claim as the specification and a move say. The first claim waits for the store: see storewatch.Rule.
+// follow keeps the claim as the specification and a move say. The first claim waits for the store: see storeconn.Rule.
 func (u *unit) follow() error {
 	for {
 		news := u.station.moveNews.next()
 		copies, changed := u.copies.Count()
 		move := readMove(u.dict.View()) // before the place is looked at, so that a claim fails if that has changed since
-		if !u.claims.HasKeys() && u.chooseSide() {
-			u.link.request()
+		if !u.claims.HasKeys() && u.conn.ChoosePlace() {
+			u.conn.Reopen()
 		}
-		opened := u.link.state.Load()
+		opened := u.conn.Status()
 		duty := moving.DutyOf(move.Record, moving.Unit{
-			Group: u.group, Place: opened.place, IsSettled: u.claims.HasKeys() || u.isInPlace(opened), IsChecked: u.station.hasChecked(move.Record),
+			Group: u.group, Place: opened.Place, IsSettled: u.claims.HasKeys() || u.conn.IsInPlace(opened), IsChecked: u.station.hasChecked(move.Record),
 		})
 		var reopened <-chan struct{}
 		switch duty {
@@ -43,7 +42,7 @@ func (u *unit) follow() error {
 		case moving.Pause:
 			u.claim(0, move)
 		case moving.Wait:
-			reopened = opened.replaced
+			reopened = opened.Replaced
 		}
 		select {
 		case <-changed:
@@ -53,13 +52,6 @@ func (u *unit) follow() error {
 			return nil
 		}
 	}
-}
-
-// isInPlace reports whether the unit has opened the place that it uses, and its group has declared no other.
-func (u *unit) isInPlace(opened *linkState) bool {
-	declared, has := u.dict.Find(u.keys.Store())
-	isOpen := opened.confirmed > 0 && (opened.place == storewatch.Dictionary) == u.usesDictionary()
-	return isOpen && (!has || string(declared.Value) == opened.place)
 }
 
 // claim gives up the keys that are not this unit's among so many copies, and then claims those that are. It returns early if the role ends,
@@ -74,19 +66,22 @@ func (u *unit) claim(copies int, move storedMove) {
 	if len(u.retire(u.role, leaving)) > 0 {
 		return
 	}
-	u.station.forgetWrites(func(key string) bool { return u.claims.Covers(key) && isOthers(key) })
+	u.station.monitor.ForgetWrites(func(key string) bool { return u.claims.Covers(key) && isOthers(key) })
 	if isPause {
-		u.station.forgetReply()
+		u.station.monitor.ForgetReply()
 		u.attempts.Flush(u.role)
 	}
 	stuck := slices.DeleteFunc(leaving, func(s *slot) bool { return !s.abandoned.Load() })
 	for told := false; ; {
 		var err error
 		if stuck, err = u.holdStuck(stuck); err == nil {
-			err = u.claims.Store(u.role, copies, u.usesDictionary(), move.unchanged())
+			err = u.claims.Store(u.role, copies, u.conn.UsesDictionary(), move.unchanged())
 		}
 		if err == nil {
-			u.watchMoved(move.Record, isOthers)
+			hasArrived := move.Phase == moving.Cleaning || move.Phase == moving.Done
+			if hasArrived && u.claims.IsPaused() {
+				u.conn.WatchSample(maxGrace, isOthers) // calls are waiting
+			}
 			u.takeKeys(copies)
 			return
 		}
@@ -105,9 +100,9 @@ func (u *unit) claim(copies int, move storedMove) {
 func (u *unit) takeKeys(copies int) {
 	inherited := u.attempts.TakeOver(func(key string) bool { return ownership.CopyOf(key, copies) == u.number }, u.claims.Covers)
 	if u.claims.HasKeys() || u.claims.IsPaused() {
-		u.link.request() // to confirm what the keys' former units have left
+		u.conn.Reopen() // to confirm what the keys' former units have left
 	}
-	u.doubt() // of the writes of those units
+	u.conn.Doubt() // of the writes of those units
 	u.claims.Take()
 	for _, key := range inherited { // the message of a note may be gone, and then the scanner would not wake its key
 		u.offer(key)
@@ -255,7 +250,7 @@ func (u *unit) stop() {
 	for _, a := range abandoned {
 		a.tell()
 	}
-	u.station.forgetWrites(u.claims.Covers)
+	u.station.monitor.ForgetWrites(u.claims.Covers)
 	u.attempts.Flush(ctx)
 	u.system.ProcessRegistry.Remove(u.replyTo)
 }

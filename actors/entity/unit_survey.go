@@ -15,7 +15,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
-	"github.com/gendac/gendac/actors/entity/internal/storewatch"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -33,7 +33,7 @@ const (
 	maxListedBody = 4 << 10
 )
 
-// survey answers in a goroutine, because the store may be slow. It reads past the keeper: an operator's slow question is no failure of
+// survey answers in a goroutine, because the store may be slow. It reads past the connection: an operator's slow question is no failure of
 // the store.
 func (u *unit) survey(from process.From, q *wire.Survey) {
 	go func() {
@@ -49,14 +49,14 @@ func (u *unit) survey(from process.From, q *wire.Survey) {
 }
 
 func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed, error) {
-	if err := u.link.await(ctx, u.role); err != nil {
+	if err := u.conn.Await(ctx); err != nil {
 		return nil, err
 	}
 	if _, err := u.dict.Read(ctx, gdict.Linearizable); err != nil { // for the writes of units on other members
 		return nil, err
 	}
-	store, place := u.Store, u.link.state.Load().place
-	if place == storewatch.Dictionary {
+	store, place := u.Store, u.conn.Status().Place
+	if place == storeconn.Dictionary {
 		store = dictstore.New(u.dict)
 	}
 	if messages := q.GetMessages(); messages != nil {
@@ -64,7 +64,7 @@ func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed
 	}
 	if tags := q.GetPending(); tags != nil {
 		pending, err := delivery.PendingAmong(ctx, store, u.group, tags.GetTags())
-		return &wire.Surveyed{Pending: pending}, cmp.Or(err, confirmPlace(ctx, u.dict, u.group, place))
+		return &wire.Surveyed{Pending: pending}, cmp.Or(err, storeconn.ConfirmPlace(ctx, u.dict, u.group, place))
 	}
 	bulk, err := asBulk(store)
 	if err != nil {
@@ -297,16 +297,4 @@ func countPages(limit int, next func() (int, error)) (count uint32, isAll bool, 
 		}
 	}
 	return count, false, nil
-}
-
-// confirmPlace fails if a group has left a place. A read of that place may then have missed what the move has erased.
-func confirmPlace(ctx context.Context, dict *gdict.Dict, group, place string) error {
-	view, err := dict.Read(ctx, gdict.Linearizable)
-	if err != nil {
-		return err
-	}
-	if declared, _ := view.Find(dictstore.PrefixOf(group).Store()); string(declared.Value) != place {
-		return fmt.Errorf("entity: %s has left %s", group, describe(place))
-	}
-	return nil
 }

@@ -1,4 +1,4 @@
-package entity
+package storeconn
 
 import (
 	"context"
@@ -10,8 +10,9 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
-	"github.com/gendac/gendac/actors/entity/internal/storewatch"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -30,25 +31,34 @@ const (
 //  2. A copy for a durable message is erased only after the message's group has said that the message is gone, or has been purged.
 //  3. A unit that stays down keeps only its own keys' replies, if the store is a ReplyLister.
 type replyExpiry struct {
-	ticks       storewatch.Ticks  // for when the dictionary has not taken them
-	servedSince time.Time         // since when this member has found the store working
+	ticks       Ticks             // the ticks, also those that the dictionary has not taken
+	servedSince time.Time         // this member has found the store working ever since this time
 	downAt      map[int]time.Time // when each copy was last found inactive
 }
 
-// replyLister returns the place that the unit uses; nil if that cannot list replies.
-func (u *unit) replyLister() ReplyLister {
-	if u.usesDictionary() {
-		return dictstore.New(u.dict)
+// CopyOfReply returns the copy of a remembered reply that is kept for as long as a durable message is stored.
+func (c *Conn) CopyOfReply(tag delivery.Tag, id string, value []byte) storage.Reply {
+	at := timing.Now().Add(copyAhead)
+	if c.replyLister() == nil {
+		at = timing.Now().Add(unlistedCopyLasts)
 	}
-	lister, _ := u.Store.(ReplyLister)
+	return storage.Reply{ID: tag.CopyID(id), At: at, Value: wire.AppendRemembered(slices.Clip(value), nil, at.UnixMicro())}
+}
+
+// replyLister returns the place that the unit uses; nil if that cannot list replies.
+func (c *Conn) replyLister() storage.ReplyLister {
+	if c.UsesDictionary() {
+		return dictstore.New(c.Dict)
+	}
+	lister, _ := c.Store.(storage.ReplyLister)
 	return lister
 }
 
 // step returns the pause until the next step.
-func (x *replyExpiry) step(ctx context.Context, u *unit) (pause time.Duration, err error) {
-	now, every := timing.Now(), max(u.Remember/4, time.Millisecond)
-	if u.replyLister() != nil { // a group without replies writes no ticks
-		some, err := u.listReplies(ctx, ReplyQuery{Before: timing.EndOfTime, Limit: 1})
+func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, err error) {
+	now, every := timing.Now(), max(c.Remember/4, time.Millisecond)
+	if c.replyLister() != nil { // a group without replies writes no ticks
+		some, err := c.listReplies(ctx, storage.ReplyQuery{Before: timing.EndOfTime, Limit: 1})
 		if err != nil {
 			x.servedSince = time.Now()
 		}
@@ -56,24 +66,24 @@ func (x *replyExpiry) step(ctx context.Context, u *unit) (pause time.Duration, e
 			return every, err
 		}
 	}
-	copies, _ := u.copies.Count()
-	if down := u.claims.Unserved(u.dict.View(), copies); len(down) > 0 {
+	copies, _ := c.Copies.Count()
+	if down := c.Claims.Unserved(c.Dict.View(), copies); len(down) > 0 {
 		for _, number := range down {
 			x.downAt[number] = now
 		}
 		pause = min(every, time.Second+now.Sub(x.servedSince)) // the other units may just be starting
-		return pause, errors.Join(x.forgetServed(ctx, u, copies), u.forgetCopies(ctx))
+		return pause, errors.Join(x.forgetServed(ctx, c, copies), c.forgetCopies(ctx))
 	}
-	if left := x.tick(ctx, u, now, every); left > 0 {
+	if left := x.tick(ctx, c, now, every); left > 0 {
 		return left, nil
 	}
-	return every, errors.Join(u.keeper.Forget(ctx, u.owner, x.ticks.Horizon(now, every)), u.forgetCopies(ctx))
+	return every, errors.Join(c.forget(ctx, x.ticks.Horizon(now, every)), c.forgetCopies(ctx))
 }
 
 // tick adds a tick and returns zero, or returns how long it is until the next tick. Of several members, one adds it.
-func (x *replyExpiry) tick(ctx context.Context, u *unit, now time.Time, every time.Duration) time.Duration {
-	record, _ := u.dict.Find(u.keys.Served())
-	stored := storewatch.ParseTicks(record.Value)
+func (x *replyExpiry) tick(ctx context.Context, c *Conn, now time.Time, every time.Duration) time.Duration {
+	record, _ := c.Dict.Find(c.keys.Served())
+	stored := ParseTicks(record.Value)
 	if stored.Latest().After(x.ticks.Latest()) {
 		x.ticks = stored
 	}
@@ -82,7 +92,7 @@ func (x *replyExpiry) tick(ctx context.Context, u *unit, now time.Time, every ti
 	}
 	next := x.ticks.Add(now)
 	if now.Sub(stored.Latest()).Abs() >= time.Second { // a short Config.Remember must not flood the log
-		if _, err := u.dict.CompareAndStore(ctx, u.keys.Served(), record.Rev, next.Encode()); errors.Is(err, gdict.ErrConflict) {
+		if _, err := c.Dict.CompareAndStore(ctx, c.keys.Served(), record.Rev, next.Encode()); errors.Is(err, gdict.ErrConflict) {
 			return every
 		}
 	}
@@ -91,25 +101,25 @@ func (x *replyExpiry) tick(ctx context.Context, u *unit, now time.Time, every ti
 }
 
 // forgetServed erases the old replies of the units that this member has found active all the time.
-func (x *replyExpiry) forgetServed(ctx context.Context, u *unit, copies int) error {
-	before := timing.Now().Add(-u.Remember).Add(-u.Remember / 4).Truncate(time.Microsecond)
+func (x *replyExpiry) forgetServed(ctx context.Context, c *Conn, copies int) error {
+	before := timing.Now().Add(-c.Remember).Add(-c.Remember / 4).Truncate(time.Microsecond)
 	if x.servedSince.After(before) {
 		return nil
 	}
-	return u.eraseReplies(ctx, ReplyQuery{Before: before}, func(page []Item) []Item {
-		return slices.DeleteFunc(page, func(r Item) bool { return x.downAt[ownership.CopyOf(r.Of.Key, copies)].After(before) })
+	return c.eraseReplies(ctx, storage.ReplyQuery{Before: before}, func(page []storage.Item) []storage.Item {
+		return slices.DeleteFunc(page, func(r storage.Item) bool { return x.downAt[ownership.CopyOf(r.Of.Key, copies)].After(before) })
 	})
 }
 
 // forgetCopies erases the copies whose durable messages are gone. A group that does not answer keeps its copies, and is asked once.
-func (u *unit) forgetCopies(ctx context.Context) error {
+func (c *Conn) forgetCopies(ctx context.Context) error {
 	groups, unanswered := map[string]string{}, map[string]error{}
-	for group := range dictstore.GroupsIn(u.dict.View()) {
+	for group := range dictstore.GroupsIn(c.Dict.View()) {
 		groups[delivery.TagOf(group, "", "").Group()] = group
 	}
 	now := timing.Now()
-	q := ReplyQuery{From: now.Add(copyAhead / 2), Before: now.Add(copyAhead - u.Remember/4).Truncate(time.Microsecond)}
-	err := u.eraseReplies(ctx, q, func(page []Item) []Item {
+	q := storage.ReplyQuery{From: now.Add(copyAhead / 2), Before: now.Add(copyAhead - c.Remember/4).Truncate(time.Microsecond)}
+	err := c.eraseReplies(ctx, q, func(page []storage.Item) []storage.Item {
 		asked, isPending := map[string][]string{}, map[delivery.Tag]bool{}
 		for _, r := range page {
 			tag := delivery.TagOfCopy(r.Reply.ID)
@@ -120,7 +130,7 @@ func (u *unit) forgetCopies(ctx context.Context) error {
 		for group, tags := range asked {
 			var pending []string
 			if unanswered[group] == nil {
-				pending, unanswered[group] = u.station.groupOf(u, group).pending(ctx, tags)
+				pending, unanswered[group] = c.Pending(ctx, group, tags)
 			}
 			if unanswered[group] != nil {
 				pending = tags
@@ -129,28 +139,28 @@ func (u *unit) forgetCopies(ctx context.Context) error {
 				isPending[delivery.Tag(tag)] = true
 			}
 		}
-		return slices.DeleteFunc(page, func(r Item) bool { return isPending[delivery.TagOfCopy(r.Reply.ID)] })
+		return slices.DeleteFunc(page, func(r storage.Item) bool { return isPending[delivery.TagOfCopy(r.Reply.ID)] })
 	})
 	return errors.Join(append(slices.Collect(maps.Values(unanswered)), err)...)
 }
 
-func (u *unit) listReplies(ctx context.Context, q ReplyQuery) ([]Item, error) {
-	store := u.replyLister()
+func (c *Conn) listReplies(ctx context.Context, q storage.ReplyQuery) ([]storage.Item, error) {
+	store := c.replyLister()
 	if store == nil {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, storeWithin(u.Config))
+	ctx, cancel := context.WithTimeout(ctx, c.Within)
 	defer cancel()
-	q.Group = u.group
+	q.Group = c.Owner.Group
 	return store.Replies(ctx, q)
 }
 
 // eraseReplies erases the replies that expired picks from each page of a query.
-func (u *unit) eraseReplies(ctx context.Context, q ReplyQuery, expired func(page []Item) []Item) error {
-	store := u.replyLister()
+func (c *Conn) eraseReplies(ctx context.Context, q storage.ReplyQuery, expired func(page []storage.Item) []storage.Item) error {
+	store := c.replyLister()
 	q.Limit = expiryPage
 	for store != nil {
-		page, err := u.listReplies(ctx, q)
+		page, err := c.listReplies(ctx, q)
 		if err != nil || len(page) == 0 {
 			return err
 		}
@@ -159,8 +169,8 @@ func (u *unit) eraseReplies(ctx context.Context, q ReplyQuery, expired func(page
 		for i := range page {
 			page[i].Reply.Value = nil
 		}
-		request, cancel := context.WithTimeout(ctx, storeWithin(u.Config))
-		err = store.Import(request, u.owner, page)
+		request, cancel := context.WithTimeout(ctx, c.Within)
+		err = store.Import(request, c.Owner, page)
 		cancel()
 		if err != nil {
 			return err

@@ -1,4 +1,4 @@
-package storewatch
+package storeconn
 
 // Dictionary is the place of a group without a store of its own.
 const Dictionary = ""
