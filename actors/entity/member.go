@@ -12,6 +12,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 )
 
@@ -72,6 +73,9 @@ func (u *unit) join(mayFollowDeath bool) {
 				return u.station.groupOf(u, group).pending(ctx, tags)
 			},
 		}, u.station.monitor)
+		u.inMoves = &moving.Participant{
+			Role: u.role, Dict: u.dict, Owner: u.owner, Claims: u.claims, Store: u.Store, Movable: u.Movable, Within: storeWithin(u.Config),
+		}
 		u.attempts = delivery.NewAttemptLog(delivery.LogConfig{
 			Role: u.role, Logger: u.role.Logger(), Dict: u.dict, Keys: u.keys, Clock: u.uptime, Solo: &m.solo, Wake: u.offer,
 			Limit: u.Attempts, Timeout: u.Timeout, WriteWithin: storeWithin(u.Config), MayFollowDeath: mayFollowDeath,
@@ -256,8 +260,8 @@ func (st *station) addTroubles(of func(group string) *GroupStats) {
 		return
 	}
 	view := units[0].dict.View()
-	g, report := of(st.group), st.monitor.Report(view, readMove(view).Moves(st.group))
-	g.StoreFailing = Trouble(cmp.Or(report.StoreFailing, stalledMove(view, st.group)))
+	g, report := of(st.group), st.monitor.Report(view, moving.Read(view).Moves(st.group))
+	g.StoreFailing = Trouble(cmp.Or(report.StoreFailing, moving.Stalled(view, st.group)))
 	g.LostWrites = Trouble(report.LostWrites)
 	for group, t := range report.Stranded {
 		of(group).Stranded = Trouble(t)

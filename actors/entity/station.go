@@ -3,9 +3,9 @@ package entity
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/gdict"
@@ -22,9 +22,7 @@ type station struct {
 	limiter    *delivery.Limiter
 	monitor    *storeconn.Monitor
 
-	moveNews    bell         // rings when the record of the move changes, or this member has checked it
-	checkedMove atomic.Int64 // when the move began that this member can follow
-	isChecking  atomic.Bool
+	moves *moving.Watcher
 
 	mu    sync.Mutex
 	units map[int]*unit // by copy
@@ -34,12 +32,15 @@ func startStation(group string, c Config, dict *gdict.Dict) *station {
 	st := &station{group: group, scanner: delivery.NewScanner(group), units: map[int]*unit{}}
 	st.limiter = delivery.NewLimiter(c.Deliveries)
 	st.monitor = storeconn.NewMonitor(group, func() []*storeconn.Conn { return partsOf(st, func(u *unit) *storeconn.Conn { return u.conn }) })
+	st.moves = moving.NewWatcher(group, func() []*moving.Participant {
+		return partsOf(st, func(u *unit) *moving.Participant { return u.inMoves })
+	})
 	ctx, end := context.WithCancel(context.Background())
 	st.end = end
 	st.startSweep = sync.OnceFunc(func() { go st.monitor.Sweep(ctx) })
 	go st.scanner.Run(ctx, st.scanScope)
 	go st.monitor.Watch(ctx)
-	go st.escortMoves(ctx, dict)
+	go st.moves.Run(ctx, dict)
 	return st
 }
 

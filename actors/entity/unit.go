@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/busiest"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
@@ -53,6 +54,7 @@ type unit struct {
 
 	owner    Owner
 	conn     *storeconn.Conn
+	inMoves  *moving.Participant
 	attempts *delivery.AttemptLog
 	pauses   delivery.Pauses
 
@@ -61,7 +63,6 @@ type unit struct {
 	end        context.CancelFunc
 	deliveries context.Context // life, for the requests to the store that deliver durable messages
 
-	isMoving atomic.Bool   // its mover runs
 	live     atomic.Int64  // actors
 	starting sync.Map      // each *Entity that is being spawned, by its name
 	reported sync.Map      // see reportOnce

@@ -25,15 +25,15 @@ const (
 // follow keeps the claim as the specification and a move say. The first claim waits for the store: see storeconn.Rule.
 func (u *unit) follow() error {
 	for {
-		news := u.station.moveNews.next()
+		news := u.station.moves.News()
 		copies, changed := u.copies.Count()
-		move := readMove(u.dict.View()) // before the place is looked at, so that a claim fails if that has changed since
+		move := moving.Read(u.dict.View()) // before the place is looked at, so that a claim fails if that has changed since
 		if !u.claims.HasKeys() && u.conn.ChoosePlace() {
 			u.conn.Reopen()
 		}
 		opened := u.conn.Status()
 		duty := moving.DutyOf(move.Record, moving.Unit{
-			Group: u.group, Place: opened.Place, IsSettled: u.claims.HasKeys() || u.conn.IsInPlace(opened), IsChecked: u.station.hasChecked(move.Record),
+			Group: u.group, Place: opened.Place, IsSettled: u.claims.HasKeys() || u.conn.IsInPlace(opened), IsChecked: u.station.moves.HasChecked(move.Record),
 		})
 		var reopened <-chan struct{}
 		switch duty {
@@ -56,7 +56,7 @@ func (u *unit) follow() error {
 
 // claim gives up the keys that are not this unit's among so many copies, and then claims those that are. It returns early if the role ends,
 // or the record of the move changes.
-func (u *unit) claim(copies int, move storedMove) {
+func (u *unit) claim(copies int, move moving.Stored) {
 	isPause := copies == 0 && move.Phase == moving.Paused
 	if !u.claims.Want(copies, isPause) {
 		return
@@ -75,7 +75,7 @@ func (u *unit) claim(copies int, move storedMove) {
 	for told := false; ; {
 		var err error
 		if stuck, err = u.holdStuck(stuck); err == nil {
-			err = u.claims.Store(u.role, copies, u.conn.UsesDictionary(), move.unchanged())
+			err = u.claims.Store(u.role, copies, u.conn.UsesDictionary(), move.Unchanged())
 		}
 		if err == nil {
 			hasArrived := move.Phase == moving.Cleaning || move.Phase == moving.Done
@@ -90,7 +90,7 @@ func (u *unit) claim(copies int, move storedMove) {
 			told = true
 			u.role.Logger().Error("entities cannot start before the dictionary has room", slog.Any("err", err))
 		}
-		if readMove(u.dict.View()).rev != move.rev || !timing.Sleep(u.role, claimAgain) {
+		if moving.Read(u.dict.View()).Rev != move.Rev || !timing.Sleep(u.role, claimAgain) {
 			return
 		}
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -82,7 +83,7 @@ func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed
 	case *wire.Survey_Count:
 		return countIn(ctx, bulk, of.Count)
 	case *wire.Survey_Purge:
-		return u.purgeOther(ctx, bulk, place, of.Purge)
+		return moving.PurgeOther(ctx, u.dict, u.owner, bulk, place, of.Purge)
 	}
 	return nil, fmt.Errorf("%w: this member's release does not know the query", process.ErrUnsupported)
 }

@@ -1,4 +1,5 @@
-// Package moving decides how groups of entities move between the dictionary and a store of their own.
+// Package moving moves groups of entities between the dictionary and a store of their own, and purges removed groups. The rules of a
+// move are in the files core_*.go, which are pure.
 //
 // One record in the dictionary describes the move, and each change of it is conditional. A mover copies in passes while the groups work
 // on. For the last pass, all units that use the source give up their keys. One transaction then names the target in the records of the

@@ -1,4 +1,4 @@
-package entity
+package moving
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 const (
@@ -22,12 +23,14 @@ const (
 
 // An itemID names an item within a store.
 type itemID struct {
-	of    Address
+	of    storage.Address
 	reply string
-	kind  ItemKind
+	kind  storage.ItemKind
 }
 
-func idOfItem(item Item) itemID { return itemID{of: item.Of, reply: item.Reply.ID, kind: item.Kind} }
+func idOfItem(item storage.Item) itemID {
+	return itemID{of: item.Of, reply: item.Reply.ID, kind: item.Kind}
+}
 
 // A fingerprint is the same for equal items of any two stores.
 type fingerprint [16]byte
@@ -36,7 +39,7 @@ type fingerprint [16]byte
 type fingerprinter struct{ buf []byte }
 
 // of returns the size of the item too.
-func (f *fingerprinter) of(item Item) (fingerprint, int) {
+func (f *fingerprinter) of(item storage.Item) (fingerprint, int) {
 	b := f.buf[:0]
 	for _, field := range [][]byte{item.Record.State, item.Record.Machine, item.Reply.Value} {
 		b = append(binary.AppendUvarint(b, uint64(len(field))), field...)
@@ -57,20 +60,20 @@ func (f *fingerprinter) of(item Item) (fingerprint, int) {
 
 // A pass makes the groups in a target equal to those in a source. It holds a fingerprint for each item of the target, and one batch.
 type pass struct {
-	source, target BulkStore
-	owner          Owner
+	source, target storage.BulkStore
+	owner          storage.Owner
 	groups         []string
 	advanced       func() // called whenever a store has answered
 
 	unmatched map[itemID]fingerprint // the items of the target that the source has not shown so far
-	batch     []Item
+	batch     []storage.Item
 	bytes     int
 }
 
 func (p *pass) readTarget(ctx context.Context) error {
 	var f fingerprinter
 	p.unmatched = map[itemID]fingerprint{}
-	return p.target.Export(ctx, p.groups, func(item Item) error {
+	return p.target.Export(ctx, p.groups, func(item storage.Item) error {
 		p.advanced()
 		p.unmatched[idOfItem(item)], _ = f.of(item)
 		return nil
@@ -80,7 +83,7 @@ func (p *pass) readTarget(ctx context.Context) error {
 // copy follows readTarget. It returns how many items the source has.
 func (p *pass) copy(ctx context.Context) (items int, err error) {
 	var f fingerprinter
-	err = p.source.Export(ctx, p.groups, func(item Item) error {
+	err = p.source.Export(ctx, p.groups, func(item storage.Item) error {
 		p.advanced()
 		items++
 		id := idOfItem(item)
@@ -96,7 +99,7 @@ func (p *pass) copy(ctx context.Context) (items int, err error) {
 		if err != nil {
 			break
 		}
-		err = p.add(ctx, Item{Of: id.of, Kind: id.kind, Reply: Reply{ID: id.reply}}, 0)
+		err = p.add(ctx, storage.Item{Of: id.of, Kind: id.kind, Reply: storage.Reply{ID: id.reply}}, 0)
 	}
 	if err != nil {
 		return 0, err
@@ -104,7 +107,7 @@ func (p *pass) copy(ctx context.Context) (items int, err error) {
 	return items, p.flush(ctx)
 }
 
-func (p *pass) add(ctx context.Context, item Item, size int) error {
+func (p *pass) add(ctx context.Context, item storage.Item, size int) error {
 	p.batch, p.bytes = append(p.batch, item), p.bytes+size
 	if len(p.batch) < importItems && p.bytes < importBytes {
 		return nil
@@ -126,7 +129,7 @@ var errFound = errors.New("found")
 
 // anyInTarget describes one item of the target, if it has any.
 func (p *pass) anyInTarget(ctx context.Context) (found string, err error) {
-	err = p.target.Export(ctx, p.groups, func(item Item) error {
+	err = p.target.Export(ctx, p.groups, func(item storage.Item) error {
 		found = fmt.Sprintf("data of the key %.64q of %s", item.Of.Key, item.Of.Group)
 		return errFound
 	})
@@ -143,7 +146,7 @@ func (p *pass) carryNotes(ctx context.Context, dict *dictstore.Store) error {
 	for _, group := range p.groups {
 		notes := dictstore.PrefixOf(group).Notes()
 		for _, key := range delivery.NotedKeys(view, notes) {
-			copies, err := p.copiesOf(ctx, Address{Group: group, Key: key})
+			copies, err := p.copiesOf(ctx, storage.Address{Group: group, Key: key})
 			if err != nil {
 				return err
 			}
@@ -162,7 +165,7 @@ func (p *pass) carryNotes(ctx context.Context, dict *dictstore.Store) error {
 }
 
 // copiesOf returns the id that each message of a key has in the target. Equal messages are paired in their order.
-func (p *pass) copiesOf(ctx context.Context, to Address) (map[delivery.ID]delivery.ID, error) {
+func (p *pass) copiesOf(ctx context.Context, to storage.Address) (map[delivery.ID]delivery.ID, error) {
 	originals, err := wholeInbox(ctx, p.source, to)
 	if err != nil {
 		return nil, err
@@ -183,8 +186,8 @@ func (p *pass) copiesOf(ctx context.Context, to Address) (map[delivery.ID]delive
 }
 
 // wholeInbox returns the messages in an order that is the same for all stores.
-func wholeInbox(ctx context.Context, store Store, to Address) (all []Message, err error) {
-	for q := (InboxQuery{To: to, Until: timing.EndOfTime, Limit: importItems}); ; q.After = &all[len(all)-1] {
+func wholeInbox(ctx context.Context, store storage.Store, to storage.Address) (all []storage.Message, err error) {
+	for q := (storage.InboxQuery{To: to, Until: timing.EndOfTime, Limit: importItems}); ; q.After = &all[len(all)-1] {
 		page, err := store.Inbox(ctx, q)
 		if err != nil {
 			return nil, err
@@ -193,7 +196,7 @@ func wholeInbox(ctx context.Context, store Store, to Address) (all []Message, er
 			break
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Message) int {
+	slices.SortStableFunc(all, func(a, b storage.Message) int {
 		if a.Due.IsZero() && b.Due.IsZero() {
 			return 0
 		}
