@@ -39,10 +39,10 @@ func Activities(system *actor.ActorSystem) []Activity {
 	var all []Activity
 	for _, g := range Stats(system) {
 		a := Activity{Group: g.Group, Live: g.Live, Queued: g.Queued, Overdue: g.Overdue, Failing: g.Failing, Parked: g.Parked}
-		var st *station
-		withMember(system, func(m *member) { st = m.stations[g.Group] })
-		if st != nil {
-			for _, u := range st.allUnits() {
+		var local *localGroup
+		withMember(system, func(m *member) { local = m.groups[g.Group] })
+		if local != nil {
+			for _, u := range local.allUnits() {
 				a.Add(u.activity())
 			}
 		}

@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -26,7 +27,7 @@ func pack(buf []byte, msg any) (name string, body []byte, err error) {
 
 // packFor is pack for a message to the entities of a group.
 func packFor(group string, buf []byte, msg any) (name string, body []byte, err error) {
-	if name, body, err = pack(buf, msg); err == nil && isGo(name) {
+	if name, body, err = pack(buf, msg); err == nil && wire.IsGo(name) {
 		err = registry.checkMeant(group, name, msg)
 	}
 	return name, body, err
@@ -37,7 +38,7 @@ func unpack(name string, body []byte, release string) (any, error) {
 	if name == "" {
 		return nil, nil
 	}
-	if isGo(name) {
+	if wire.IsGo(name) {
 		return unpackGo(name, body, release)
 	}
 	if isJSON(name) {

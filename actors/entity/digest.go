@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
 )
 
 // The digest of a request has parts. Two requests are the same if one part is.
@@ -29,7 +30,7 @@ func digestOf(name string, body []byte, msg any) []byte {
 	if _, again, err := pack(nil, msg); err == nil && !bytes.Equal(again, body) {
 		anew = part(again)
 	}
-	if !isGo(name) {
+	if !wire.IsGo(name) {
 		return slices.Concat(sent, anew)
 	}
 	return slices.Concat(sent, anew, part(statecodec.Essence(msg)))

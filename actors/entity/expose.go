@@ -72,17 +72,15 @@ func Expose(requests ...any) *Exposure {
 	e.names = slices.Compact(e.names)
 	sharing := map[string]int{}
 	for _, name := range e.names {
-		sharing[shortName(name)]++
+		sharing[wire.ShortName(name)]++
 	}
 	for _, name := range e.names {
-		if short := shortName(name); sharing[short] == 1 {
+		if short := wire.ShortName(name); sharing[short] == 1 {
 			e.types[short] = e.types[name]
 		}
 	}
 	return e
 }
-
-func shortName(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 
 // TypeName returns the name under which the type of a message was given to Register, or the full name of a protobuf message.
 func TypeName(msg any) (string, error) {
@@ -93,7 +91,7 @@ func TypeName(msg any) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return known.name[len(goPrefix):], nil
+	return known.name[len(wire.GoPrefix):], nil
 }
 
 // CallJSON is Call for an exposed request in JSON, or CallOnce if id is not empty. The admin API makes its calls with it. An empty body
@@ -198,7 +196,7 @@ func replyInJSON(r reply) reply {
 	if len(r.Error) > 0 {
 		return errorInJSON(process.UnmarshalError(r.Error))
 	}
-	body, err := jsonOf(r.Type, r.Body)
+	body, err := wire.JSONOf(r.Type, r.Body)
 	if err != nil {
 		return errorInJSON(fmt.Errorf("%w: the request was handled, and its reply cannot be JSON: %v", process.ErrBadReply, err)) //nolint:errorlint // one sentinel
 	}
@@ -215,19 +213,4 @@ func errorInJSON(err error) reply {
 		return reply{Error: process.MarshalError(fmt.Errorf("%w: %v", active.ErrUncertain, err))} //nolint:errorlint // one sentinel
 	}
 	return reply{Type: jsonRejection, Body: []byte(err.Error())}
-}
-
-// jsonOf returns a packed message as JSON.
-func jsonOf(name string, body []byte) ([]byte, error) {
-	switch {
-	case name == "":
-		return []byte("null"), nil
-	case isGo(name):
-		return body, nil
-	}
-	msg, err := process.Encoded{Type: name, Data: body}.Decode()
-	if err != nil {
-		return nil, err
-	}
-	return protojson.Marshal(msg)
 }

@@ -101,7 +101,7 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect
 
 // releaseOf returns the package that decides the Go type of a reply, if two releases have one of that name: that of the request.
 func releaseOf(replyType []byte, request any) string {
-	if !isGo(process.TypeName(replyType)) {
+	if !wire.IsGo(process.TypeName(replyType)) {
 		return ""
 	}
 	return packageOf(reflect.TypeOf(request))

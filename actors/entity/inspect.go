@@ -8,11 +8,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/active"
-	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
-	"github.com/gendac/gendac/behaviours/process"
 )
 
 // An Inspection is where a key lives, and what is stored of it.
@@ -34,8 +32,6 @@ type Pending struct {
 	Name, Type string    // the type is "timeout" for the next timeout of a genstatem
 	Due        time.Time // zero: at once
 }
-
-const maxPending = 20
 
 // Inspect asks the unit of a key what its store has. It does not start the entity. If the unit cannot answer, the result still says where
 // it is.
@@ -75,41 +71,5 @@ func (in *Inspection) read(found *wire.Inspection) (err error) {
 	var machine wire.Machine
 	err = errors.Join(err, proto.Unmarshal(found.GetMachine(), &machine))
 	in.Machine = machine.GetState()
-	return err
-}
-
-// inspect answers in a goroutine, because the store may be slow.
-func (u *unit) inspect(from process.From, key string) {
-	u.mu.Lock()
-	found := &wire.Inspection{Live: u.slots[key] != nil}
-	u.mu.Unlock()
-	go func() {
-		if err := u.readInto(found, Address{Group: u.group, Key: key}); err != nil {
-			process.Respond(from, nil, err)
-			return
-		}
-		process.Respond(from, found, nil)
-	}()
-}
-
-func (u *unit) readInto(found *wire.Inspection, at Address) error {
-	ctx := u.life
-	record, err := u.conn.Load(ctx, at)
-	if err != nil {
-		return err
-	}
-	found.State, found.Machine = record.State, record.Machine
-	messages, err := u.conn.Inbox(ctx, InboxQuery{To: at, Until: timing.EndOfTime, Limit: maxPending})
-	for _, m := range messages {
-		var body wire.Durable
-		_ = proto.Unmarshal(m.Body, &body) // a damaged message is shown without a type
-		shown := &wire.Pending{
-			FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: body.GetMessage().GetType(), Due: timing.Micros(m.Due),
-		}
-		if m.Name == delivery.WakeName {
-			shown.Name, shown.Type = nil, "timeout"
-		}
-		found.Pending = append(found.Pending, shown)
-	}
 	return err
 }

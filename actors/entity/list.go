@@ -13,14 +13,15 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/listing"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// MaxPage is how many keys or messages one page has at most.
-const MaxPage = 1000
+// MaxPage is how many keys or messages one page has at most: 1,000.
+const MaxPage = listing.MaxPage
 
 // ErrBadQuery says that a limit or a cursor is not valid.
 var ErrBadQuery = errors.New("entity: bad query")
@@ -171,28 +172,13 @@ func parseCursor(cursor string) (*wire.Position, error) {
 }
 
 func listedOf(m *wire.Listed) ListedMessage {
-	stored := storedOf("", m)
+	stored := listing.StoredOf("", m)
 	return ListedMessage{
 		ID: string(delivery.IDOf(stored)), Key: stored.To.Key, From: stored.From, Name: stored.Name, Due: stored.Due, ref: stored.Ref,
 		Type: m.GetPending().GetType(), Sent: timing.FromMicros(m.GetSent()), Every: time.Duration(m.GetEvery()),
 		Body: string(m.GetBody()), BodySize: int(m.GetSize()),
 		State: MessageState(m.GetState()), Attempts: int(m.GetAttempts()), FailingSince: timing.FromMicros(m.GetFailingSince()), LastError: string(m.GetWhy()),
 	}
-}
-
-// storedOf returns a listed message as its store has it, without the body.
-func storedOf(group string, m *wire.Listed) Message {
-	stored, p := messageAt(group, m.GetAt()), m.GetPending()
-	stored.From, stored.Name = Address{Group: p.GetFromGroup(), Key: string(p.GetFromKey())}, string(p.GetName())
-	return stored
-}
-
-func messageAt(group string, p *wire.Position) Message {
-	return Message{To: Address{Group: group, Key: string(p.GetKey())}, Due: timing.FromMicros(p.GetDue()), Ref: string(p.GetRef())}
-}
-
-func positionOf(m Message) *wire.Position {
-	return &wire.Position{Key: []byte(m.To.Key), Due: timing.Micros(m.Due), Ref: []byte(m.Ref)}
 }
 
 // survey asks one unit on each member in turn until one answers, beginning with the unit of a key's hash.

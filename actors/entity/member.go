@@ -16,7 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 )
 
-// A member has what the entities of one actor system share. It exists while it has a station, a stuck actor or an observer.
+// A member has what the entities of one actor system share. It exists while it has a localGroup, a stuck actor or an observer.
 type member struct {
 	system   *actor.ActorSystem
 	observer atomic.Pointer[Observer]
@@ -24,8 +24,8 @@ type member struct {
 	solo     delivery.SoloTurn
 
 	// These are guarded by members.mu.
-	stations map[string]*station // by group
-	stuck    map[Address][]stuckActor
+	groups map[string]*localGroup // by group
+	stuck  map[Address][]stuckActor
 }
 
 // A stuckActor was abandoned in a callback, and has not ended.
@@ -45,34 +45,34 @@ func withMember(system *actor.ActorSystem, f func(*member)) {
 	defer members.mu.Unlock()
 	m := members.all[system]
 	if m == nil {
-		m = &member{system: system, stations: map[string]*station{}, stuck: map[Address][]stuckActor{}}
+		m = &member{system: system, groups: map[string]*localGroup{}, stuck: map[Address][]stuckActor{}}
 		members.all[system] = m
 	}
 	f(m)
-	if len(m.stations) == 0 && len(m.stuck) == 0 && m.observer.Load() == nil {
+	if len(m.groups) == 0 && len(m.stuck) == 0 && m.observer.Load() == nil {
 		delete(members.all, system)
 	}
 }
 
-// join gives a unit its member and its station.
+// join gives a unit its member and its localGroup.
 func (u *unit) join(mayFollowDeath bool) {
 	withMember(u.system, func(m *member) {
-		if m.stations[u.group] == nil {
-			m.stations[u.group] = startStation(u.group, u.Config, u.dict)
+		if m.groups[u.group] == nil {
+			m.groups[u.group] = startLocalGroup(u.group, u.Config, u.dict)
 		}
-		u.member, u.station = m, m.stations[u.group]
+		u.member, u.local = m, m.groups[u.group]
 		u.conn = storeconn.New(storeconn.Config{
 			Role: u.role, Life: u.life, Clock: u.uptime, Dict: u.dict, Owner: u.owner, Claims: u.claims, Copies: u.copies,
 			Store: u.Store, Movable: u.Movable, Within: storeWithin(u.Config), DoubtFor: min(u.Timeout, u.Remember), Remember: u.Remember,
-			Recovered: u.station.scanner.Poke,
+			Recovered: u.local.scanner.Poke,
 			GiveUp: func(why error) {
 				u.app.givenUp.Store(activeOn{u.system, u.role.Instance()}, departure{time.Now(), why})
 				u.role.Fail(why)
 			},
 			Pending: func(ctx context.Context, group string, tags []string) ([]string, error) {
-				return u.station.groupOf(u, group).pending(ctx, tags)
+				return u.local.groupOf(u, group).pending(ctx, tags)
 			},
-		}, u.station.monitor)
+		}, u.local.monitor)
 		u.inMoves = &moving.Participant{
 			Role: u.role, Dict: u.dict, Owner: u.owner, Claims: u.claims, Store: u.Store, Movable: u.Movable, Within: storeWithin(u.Config),
 		}
@@ -80,25 +80,25 @@ func (u *unit) join(mayFollowDeath bool) {
 			Role: u.role, Logger: u.role.Logger(), Dict: u.dict, Keys: u.keys, Clock: u.uptime, Solo: &m.solo, Wake: u.offer,
 			Limit: u.Attempts, Timeout: u.Timeout, WriteWithin: storeWithin(u.Config), MayFollowDeath: mayFollowDeath,
 		})
-		u.station.mu.Lock()
-		defer u.station.mu.Unlock()
-		u.station.units[u.number] = u
+		u.local.mu.Lock()
+		defer u.local.mu.Unlock()
+		u.local.units[u.number] = u
 	})
 }
 
-// quit takes a unit from its station, which ends with its last unit.
+// quit takes a unit from its localGroup, which ends with its last unit.
 func (u *unit) quit() {
 	withMember(u.system, func(m *member) {
-		st := u.station
-		st.mu.Lock()
-		defer st.mu.Unlock()
-		if st.units[u.number] != u {
+		local := u.local
+		local.mu.Lock()
+		defer local.mu.Unlock()
+		if local.units[u.number] != u {
 			return
 		}
-		delete(st.units, u.number)
-		if len(st.units) == 0 {
-			st.end()
-			delete(m.stations, u.group)
+		delete(local.units, u.number)
+		if len(local.units) == 0 {
+			local.end()
+			delete(m.groups, u.group)
 		}
 	})
 }
@@ -207,22 +207,22 @@ func Stats(system *actor.ActorSystem) []GroupStats {
 		}
 		return groups[group]
 	}
-	var stations []*station
+	var locals []*localGroup
 	withMember(system, func(m *member) {
-		for _, st := range m.stations {
-			stations = append(stations, st)
+		for _, local := range m.groups {
+			locals = append(locals, local)
 		}
 		for at, actors := range m.stuck {
 			of(at.Group).Stuck += len(actors)
 			of(at.Group).OldestStuck.keepOldest(Trouble{Key: at.Key, Since: actors[0].since})
 		}
 	})
-	for _, st := range stations {
-		of(st.group).Overdue = st.scanner.Overdue()
-		for _, u := range st.allUnits() {
-			u.addStats(of(st.group))
+	for _, local := range locals {
+		of(local.group).Overdue = local.scanner.Overdue()
+		for _, u := range local.allUnits() {
+			u.addStats(of(local.group))
 		}
-		st.addTroubles(of)
+		local.addTroubles(of)
 	}
 	all := make([]GroupStats, 0, len(groups))
 	for _, g := range groups {
@@ -254,14 +254,14 @@ func (u *unit) addStats(g *GroupStats) {
 }
 
 // addTroubles adds what is known of the group's store to the figures of the group, and of others.
-func (st *station) addTroubles(of func(group string) *GroupStats) {
-	units := st.allUnits()
+func (local *localGroup) addTroubles(of func(group string) *GroupStats) {
+	units := local.allUnits()
 	if len(units) == 0 {
 		return
 	}
 	view := units[0].dict.View()
-	g, report := of(st.group), st.monitor.Report(view, moving.Read(view).Moves(st.group))
-	g.StoreFailing = Trouble(cmp.Or(report.StoreFailing, moving.Stalled(view, st.group)))
+	g, report := of(local.group), local.monitor.Report(view, moving.Read(view).Moves(local.group))
+	g.StoreFailing = Trouble(cmp.Or(report.StoreFailing, moving.Stalled(view, local.group)))
 	g.LostWrites = Trouble(report.LostWrites)
 	for group, t := range report.Stranded {
 		of(group).Stranded = Trouble(t)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/listing"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -40,7 +41,7 @@ func RemainsOf(ctx context.Context, dict *gdict.Dict, find func(unit string) (*a
 	r := Remains{HasRun: true, Store: strings.TrimPrefix(place, storeconn.StorePlace)}
 	var found *wire.Surveyed
 	if place == storeconn.Dictionary {
-		found, err = countIn(ctx, dictstore.New(dict), group)
+		found, err = listing.Count(ctx, dictstore.New(dict), group)
 	} else {
 		found, err = moving.SurveyStore(ctx, view, runningGroups(find), place, &wire.Survey{Of: &wire.Survey_Count{Count: group}})
 	}

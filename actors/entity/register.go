@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
 )
 
 // Register lets values of T be messages and replies of entities, beside protobuf messages. They travel and are stored as JSON under the
@@ -50,7 +51,7 @@ func newGoType[T any](name string) *goType {
 		panic(fmt.Sprintf("entity: Register[%v]: %v", t, err))
 	}
 	return &goType{
-		name: goPrefix + name,
+		name: wire.GoPrefix + name,
 		t:    t,
 		encode: func(msg any) ([]byte, error) {
 			value := msg.(T)
@@ -74,14 +75,11 @@ func init() {
 	Register[float64]("float64")
 }
 
-const (
-	goPrefix    = "go:" // no name of a protobuf message has a colon
-	maxTypeName = 200
-)
+const maxTypeName = 200
 
 // A goType is a registered type.
 type goType struct {
-	name   string // with goPrefix
+	name   string // with wire.GoPrefix
 	t      reflect.Type
 	encode func(msg any) ([]byte, error)
 	decode func(body []byte) (any, error)
@@ -145,7 +143,7 @@ func (r *goTypes) checkMeant(group, name string, msg any) error {
 }
 
 func (t *goType) clashWith(other *goType) string {
-	return fmt.Sprintf("entity: Register[%v](%q): %v is registered as %q", t.t, t.name[len(goPrefix):], other.t, other.name[len(goPrefix):])
+	return fmt.Sprintf("entity: Register[%v](%q): %v is registered as %q", t.t, t.name[len(wire.GoPrefix):], other.t, other.name[len(wire.GoPrefix):])
 }
 
 // of returns nil for a type that is not registered.
@@ -217,12 +215,10 @@ func packGo(buf []byte, msg any) (name string, body []byte, err error) {
 	return known.name, append(buf, body...), err
 }
 
-func isGo(name string) bool { return strings.HasPrefix(name, goPrefix) }
-
 func unpackGo(name string, body []byte, release string) (any, error) {
 	switch types := registry.named(name); len(types) {
 	case 0:
-		return nil, fmt.Errorf("the type %.200q is not registered with entity.Register on this member, and has no handler", name[len(goPrefix):])
+		return nil, fmt.Errorf("the type %.200q is not registered with entity.Register on this member, and has no handler", name[len(wire.GoPrefix):])
 	case 1:
 		return types[0].decode(body)
 	default:
@@ -230,6 +226,6 @@ func unpackGo(name string, body []byte, release string) (any, error) {
 			return known.decode(body)
 		}
 		return nil, fmt.Errorf("%s and %s both register %q, and %s belongs to neither: call entity.App in the package of the one that is meant",
-			packageOf(types[0].t), packageOf(types[1].t), name[len(goPrefix):], release)
+			packageOf(types[0].t), packageOf(types[1].t), name[len(wire.GoPrefix):], release)
 	}
 }

@@ -34,7 +34,7 @@ func answered(buf []byte, value any, err error, wantsJSON bool) (reply, error) {
 func packReply(buf []byte, value any, wantsJSON bool) (r reply, err error) {
 	r.Type, r.Body, err = pack(buf, value)
 	if err == nil && wantsJSON && len(r.Body) <= maxRequest {
-		_, err = jsonOf(r.Type, r.Body)
+		_, err = wire.JSONOf(r.Type, r.Body)
 	}
 	switch {
 	case err != nil:

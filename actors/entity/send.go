@@ -149,7 +149,7 @@ func (u *unit) checkReceiver(to Address) error {
 	if err := checkKey(to.Key, ""); err != nil || to.Group == u.group {
 		return err
 	}
-	if _, err := u.station.groupOf(u, to.Group).route(dictstore.Hash(to.Key)); err != nil {
+	if _, err := u.local.groupOf(u, to.Group).route(dictstore.Hash(to.Key)); err != nil {
 		return err
 	}
 	_, err := u.conn.CompareStores(to.Group)
@@ -178,7 +178,7 @@ func (s *slot) announce(c Change) {
 
 // nudge tells another entity's unit of a message. If that is lost, the scanner of the unit's member finds the message.
 func (u *unit) nudge(m Message) {
-	target, _ := u.station.groupOf(u, m.To.Group).route(dictstore.Hash(m.To.Key))
+	target, _ := u.local.groupOf(u, m.To.Group).route(dictstore.Hash(m.To.Key))
 	if target == nil {
 		return
 	}

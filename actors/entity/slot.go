@@ -42,7 +42,7 @@ type slot struct {
 	busy     bool          // it runs, or is in the run queue
 	dirty    bool          // a call has been answered from outside of a turn, or is overdue
 	mail     bool          // a durable message may be due
-	permit   bool          // of its station's gate
+	permit   bool          // of the group's delivery.Limiter
 	evicted  bool          // the actor is to end, and another may follow
 	stopping bool          // the actor is ending
 	closed   bool

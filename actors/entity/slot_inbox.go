@@ -64,7 +64,7 @@ func (s *slot) fetch() {
 		return
 	}
 	for {
-		step := s.inbox.Next(s.mustWait, s.unit.station.limiter.IsAwaited())
+		step := s.inbox.Next(s.mustWait, s.unit.local.limiter.IsAwaited())
 		if step.Action != delivery.Deliver && !s.endBatch() { // or a read would show the messages of the batch again
 			return
 		}
@@ -266,7 +266,7 @@ func (s *slot) endPass(how delivery.Action) {
 	isWhole := how == delivery.Finish && !s.abandoned.Load()
 	u.attempts.PassEnded(s.key, delivery.PassReport{Began: in.began, Messages: in.read, StillStored: in.stillSet, IsWhole: isWhole})
 	s.mail = s.mail || how == delivery.Yield
-	if s.mail && !u.station.limiter.IsAwaited() {
+	if s.mail && !u.local.limiter.IsAwaited() {
 		return
 	}
 	hasMore := s.mail

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/listing"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
@@ -151,7 +152,7 @@ func (s *slot) changeFailures(op *wire.Operation) (changed []uint32, r *refusal)
 	}
 	var messages []*delivery.Attempt
 	for _, listed := range op.GetMessages() {
-		m := storedOf(u.group, listed)
+		m := listing.StoredOf(u.group, listed)
 		messages = append(messages, &delivery.Attempt{Message: m, ID: delivery.IDOf(m), TypeName: listed.GetPending().GetType()})
 	}
 	messages, err := delivery.StillDue(ctx, u.conn, s.address(), messages)
@@ -182,7 +183,7 @@ func (s *slot) dropMessages(op *wire.Operation, commit func(Change) (uint64, err
 	}
 	var all []Handled
 	for _, listed := range op.GetMessages() {
-		all = append(all, Handled{Message: storedOf(u.group, listed)})
+		all = append(all, Handled{Message: listing.StoredOf(u.group, listed)})
 	}
 	var erase func(from, to int) error
 	erase = func(from, to int) error {

@@ -44,7 +44,7 @@ type unit struct {
 	copies  active.Copies
 	props   *actor.Props
 	member  *member
-	station *station
+	local   *localGroup
 	uptime  timing.Uptime
 	replyTo *actor.PID // of its replies
 	unserve func()

@@ -25,7 +25,7 @@ const (
 // follow keeps the claim as the specification and a move say. The first claim waits for the store: see storeconn.Rule.
 func (u *unit) follow() error {
 	for {
-		news := u.station.moves.News()
+		news := u.local.moves.News()
 		copies, changed := u.copies.Count()
 		move := moving.Read(u.dict.View()) // before the place is looked at, so that a claim fails if that has changed since
 		if !u.claims.HasKeys() && u.conn.ChoosePlace() {
@@ -33,7 +33,7 @@ func (u *unit) follow() error {
 		}
 		opened := u.conn.Status()
 		duty := moving.DutyOf(move.Record, moving.Unit{
-			Group: u.group, Place: opened.Place, IsSettled: u.claims.HasKeys() || u.conn.IsInPlace(opened), IsChecked: u.station.moves.HasChecked(move.Record),
+			Group: u.group, Place: opened.Place, IsSettled: u.claims.HasKeys() || u.conn.IsInPlace(opened), IsChecked: u.local.moves.HasChecked(move.Record),
 		})
 		var reopened <-chan struct{}
 		switch duty {
@@ -66,9 +66,9 @@ func (u *unit) claim(copies int, move moving.Stored) {
 	if len(u.retire(u.role, leaving)) > 0 {
 		return
 	}
-	u.station.monitor.ForgetWrites(func(key string) bool { return u.claims.Covers(key) && isOthers(key) })
+	u.local.monitor.ForgetWrites(func(key string) bool { return u.claims.Covers(key) && isOthers(key) })
 	if isPause {
-		u.station.monitor.ForgetReply()
+		u.local.monitor.ForgetReply()
 		u.attempts.Flush(u.role)
 	}
 	stuck := slices.DeleteFunc(leaving, func(s *slot) bool { return !s.abandoned.Load() })
@@ -107,7 +107,7 @@ func (u *unit) takeKeys(copies int) {
 	for _, key := range inherited { // the message of a note may be gone, and then the scanner would not wake its key
 		u.offer(key)
 	}
-	u.station.scanner.Poke()
+	u.local.scanner.Poke()
 }
 
 // holdStuck keeps each key whose actor was abandoned from its next unit, until that actor has ended or has had Config.Timeout. It returns
@@ -250,7 +250,7 @@ func (u *unit) stop() {
 	for _, a := range abandoned {
 		a.tell()
 	}
-	u.station.monitor.ForgetWrites(u.claims.Covers)
+	u.local.monitor.ForgetWrites(u.claims.Covers)
 	u.attempts.Flush(ctx)
 	u.system.ProcessRegistry.Remove(u.replyTo)
 }

@@ -31,7 +31,7 @@ func (u *unit) offer(key string) {
 	}
 	u.mu.Unlock()
 	if !isInPass {
-		u.station.limiter.Request(u, key)
+		u.local.limiter.Request(u, key)
 	}
 }
 
@@ -55,5 +55,5 @@ func (u *unit) returnPermit(s *slot) {
 		return
 	}
 	s.permit, s.mail = false, false
-	u.station.limiter.Return()
+	u.local.limiter.Return()
 }

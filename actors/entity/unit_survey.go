@@ -3,18 +3,14 @@ package entity
 import (
 	"cmp"
 	"context"
-	"encoding/base64"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"maps"
-	"slices"
-	"strconv"
-	"strings"
 	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/listing"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
@@ -23,16 +19,8 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-const (
-	// A survey returns what it has after surveyFor, and fails after surveyWithin.
-	surveyFor    = time.Second
-	surveyWithin = 4 * time.Second
-
-	surveyPage = 64   // messages of one read; each may have 512 KiB
-	maxScanned = 8192 // messages that one survey looks at
-
-	maxListedBody = 4 << 10
-)
+// surveyWithin is the time after which a survey fails.
+const surveyWithin = 4 * time.Second
 
 // survey answers in a goroutine, because the store may be slow. It reads past the connection: an operator's slow question is no failure of
 // the store.
@@ -61,13 +49,13 @@ func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed
 		store = dictstore.New(u.dict)
 	}
 	if messages := q.GetMessages(); messages != nil {
-		return u.listMessages(ctx, store, messages)
+		return listing.Messages(ctx, store, u.group, u.attempts, messages)
 	}
 	if tags := q.GetPending(); tags != nil {
 		pending, err := delivery.PendingAmong(ctx, store, u.group, tags.GetTags())
 		return &wire.Surveyed{Pending: pending}, cmp.Or(err, storeconn.ConfirmPlace(ctx, u.dict, u.group, place))
 	}
-	bulk, err := asBulk(store)
+	bulk, err := listing.AsBulk(store)
 	if err != nil {
 		return nil, err
 	}
@@ -81,221 +69,47 @@ func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed
 		}
 		return found, err
 	case *wire.Survey_Count:
-		return countIn(ctx, bulk, of.Count)
+		return listing.Count(ctx, bulk, of.Count)
 	case *wire.Survey_Purge:
 		return moving.PurgeOther(ctx, u.dict, u.owner, bulk, place, of.Purge)
 	}
 	return nil, fmt.Errorf("%w: this member's release does not know the query", process.ErrUnsupported)
 }
 
-func asBulk(store Store) (BulkStore, error) {
-	bulk, is := store.(BulkStore)
-	if !is {
-		return nil, fmt.Errorf("%w: this needs a Store that implements entity.BulkStore, and %T does not", process.ErrUnsupported, store)
-	}
-	return bulk, nil
-}
+const maxPending = 20
 
-// A listing is one page of messages in the making.
-type listing struct {
-	*wire.MessageSurvey
-	group   string
-	failed  map[delivery.ID]failedMessage
-	until   time.Time
-	scanned int
-	found   wire.Surveyed
-}
-
-// A failedMessage is what a listing knows of a failure.
-type failedMessage struct {
-	delivery.History
-	key   string
-	state MessageState
-}
-
-// listMessages reads the inboxes of single keys where the filter allows that, so that a million reminders do not hide a parked message.
-func (u *unit) listMessages(ctx context.Context, store Store, q *wire.MessageSurvey) (*wire.Surveyed, error) {
-	l := &listing{MessageSurvey: q, group: u.group, failed: failedMessages(u.attempts, q), until: time.Now().Add(surveyFor)}
-	var err error
-	switch byID, hasFailed := l.failed[delivery.ID(q.GetId())]; {
-	case q.GetLeast() > uint32(Waiting):
-		err = l.scanFailed(ctx, store)
-	case q.Key != nil:
-		err = l.scanInbox(ctx, store, string(q.GetKey()), nil)
-	case hasFailed:
-		err = l.scanInbox(ctx, store, byID.key, nil)
-	default:
-		err = l.scanGroup(ctx, store)
-	}
-	return &l.found, err
-}
-
-// failedMessages returns the notes of all units. For one key it adds the failures that this unit has in memory only.
-func failedMessages(attempts *delivery.AttemptLog, q *wire.MessageSurvey) map[delivery.ID]failedMessage {
-	selects := func(key string) bool { return selectsKey(q, key) }
-	failures := attempts.Noted(selects)
-	if q.Key != nil {
-		failures = append(failures, attempts.Failures(selects)...)
-	}
-	all := map[delivery.ID]failedMessage{}
-	for _, f := range failures {
-		switch {
-		case f.IsParked:
-			all[f.ID] = failedMessage{History: f.History, key: f.Key, state: Parked}
-		case f.Attempts > 0:
-			all[f.ID] = failedMessage{History: f.History, key: f.Key, state: Failing}
+// inspect answers in a goroutine, because the store may be slow.
+func (u *unit) inspect(from process.From, key string) {
+	u.mu.Lock()
+	found := &wire.Inspection{Live: u.slots[key] != nil}
+	u.mu.Unlock()
+	go func() {
+		if err := u.readInto(found, Address{Group: u.group, Key: key}); err != nil {
+			process.Respond(from, nil, err)
+			return
 		}
-	}
-	return all
+		process.Respond(from, found, nil)
+	}()
 }
 
-func selectsKey(q *wire.MessageSurvey, key string) bool {
-	return strings.HasPrefix(key, string(q.GetPrefix())) && (q.Key == nil || key == string(q.GetKey()))
-}
-
-func (l *listing) scanGroup(ctx context.Context, store Store) error {
-	bulk, err := asBulk(store)
+func (u *unit) readInto(found *wire.Inspection, at Address) error {
+	ctx := u.life
+	record, err := u.conn.Load(ctx, at)
 	if err != nil {
 		return err
 	}
-	q := MessageQuery{Group: l.group, Limit: surveyPage}
-	if l.GetAfter() != nil {
-		q.After = new(messageAt(l.group, l.GetAfter()))
-	}
-	for {
-		page, err := bulk.Messages(ctx, q)
-		if err != nil || slices.ContainsFunc(page, l.endsWith) || len(page) < q.Limit {
-			return err
+	found.State, found.Machine = record.State, record.Machine
+	messages, err := u.conn.Inbox(ctx, InboxQuery{To: at, Until: timing.EndOfTime, Limit: maxPending})
+	for _, m := range messages {
+		var body wire.Durable
+		_ = proto.Unmarshal(m.Body, &body) // a damaged message is shown without a type
+		shown := &wire.Pending{
+			FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: body.GetMessage().GetType(), Due: timing.Micros(m.Due),
 		}
-		q.After = &page[len(page)-1]
-	}
-}
-
-// scanFailed reads the inboxes of the keys that have failed messages, in the order of the keys.
-func (l *listing) scanFailed(ctx context.Context, store Store) error {
-	wanted := map[string]map[delivery.ID]bool{}
-	for id, f := range l.failed {
-		isWanted := uint32(f.state) >= l.GetLeast() && (l.GetId() == "" || l.GetId() == string(id))
-		if !isWanted || f.key < string(l.GetAfter().GetKey()) {
-			continue
+		if m.Name == delivery.WakeName {
+			shown.Name, shown.Type = nil, "timeout"
 		}
-		if wanted[f.key] == nil {
-			wanted[f.key] = map[delivery.ID]bool{}
-		}
-		wanted[f.key][id] = true
+		found.Pending = append(found.Pending, shown)
 	}
-	for _, key := range slices.Sorted(maps.Keys(wanted)) {
-		if err := l.scanInbox(ctx, store, key, wanted[key]); err != nil || l.found.GetNext() != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// scanInbox ends early once it has seen the wanted messages, if there are any.
-func (l *listing) scanInbox(ctx context.Context, store Store, key string, wanted map[delivery.ID]bool) error {
-	q := InboxQuery{To: Address{Group: l.group, Key: key}, Until: timing.EndOfTime, Limit: surveyPage}
-	if after := l.GetAfter(); after != nil && string(after.GetKey()) == key {
-		q.After = new(messageAt(l.group, after))
-	}
-	for {
-		page, err := store.Inbox(ctx, q)
-		if err != nil || slices.ContainsFunc(page, l.endsWith) || len(page) < q.Limit {
-			return err
-		}
-		for _, m := range page {
-			delete(wanted, delivery.IDOf(m))
-		}
-		if wanted != nil && len(wanted) == 0 {
-			return nil
-		}
-		q.After = &page[len(page)-1]
-	}
-}
-
-// endsWith adds a message if the filter selects it, and reports whether the page is complete.
-func (l *listing) endsWith(m Message) bool {
-	l.scanned++
-	if listed := l.selected(m); listed != nil {
-		l.found.Messages = append(l.found.Messages, listed)
-		if l.GetId() != "" {
-			return true
-		}
-	}
-	isFull := len(l.found.GetMessages()) >= min(int(l.GetLimit()), MaxPage)
-	if isFull || l.scanned >= maxScanned || time.Now().After(l.until) {
-		l.found.Next = positionOf(m)
-	}
-	return l.found.GetNext() != nil
-}
-
-// selected returns nil for a message that the filter does not select.
-func (l *listing) selected(m Message) *wire.Listed {
-	id := delivery.IDOf(m)
-	f := l.failed[id]
-	isOther := (l.GetId() != "" && l.GetId() != string(id)) || (l.GetFromGroup() != "" && l.GetFromGroup() != m.From.Group)
-	if isOther || uint32(f.state) < l.GetLeast() || !selectsKey(l.MessageSurvey, m.To.Key) {
-		return nil
-	}
-	durable, typeName := delivery.Content(m)
-	typeName = strings.TrimPrefix(typeName, goPrefix)
-	if want := l.GetType(); want != "" && want != typeName && want != shortName(typeName) {
-		return nil
-	}
-	body := bodyOf(durable.GetMessage())
-	listed := &wire.Listed{
-		At: positionOf(m), Pending: &wire.Pending{FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: typeName},
-		Sent: durable.GetSent(), Every: durable.GetEvery(), Body: body, Size: uint32(len(body)),
-		State: uint32(f.state), Attempts: uint32(f.Attempts), FailingSince: timing.Micros(f.Since), Why: []byte(f.Why),
-	}
-	if l.GetId() == "" && len(body) > maxListedBody {
-		listed.Body = slices.Clone(body[:maxListedBody])
-	}
-	if m.Name == delivery.WakeName {
-		listed.Pending.Name = nil
-	}
-	return listed
-}
-
-// bodyOf returns a message as JSON. That of an unknown protobuf type is a string in base64.
-func bodyOf(v *wire.Value) []byte {
-	if v == nil {
-		return nil
-	}
-	body, err := jsonOf(v.GetType(), v.GetBody())
-	if err != nil || !json.Valid(body) {
-		return strconv.AppendQuote(nil, base64.StdEncoding.EncodeToString(v.GetBody()))
-	}
-	return body
-}
-
-// countIn counts the keys and the messages of a group, each for half of surveyFor at most.
-func countIn(ctx context.Context, store BulkStore, group string) (*wire.Surveyed, error) {
-	keys, messages := KeyQuery{Group: group, Limit: MaxPage}, MessageQuery{Group: group, Limit: surveyPage}
-	keyCount, allKeys, err1 := countPages(keys.Limit, func() (int, error) {
-		page, err := store.Keys(ctx, keys)
-		if len(page) > 0 {
-			keys.From = page[len(page)-1] + "\x00"
-		}
-		return len(page), err
-	})
-	messageCount, allMessages, err2 := countPages(messages.Limit, func() (int, error) {
-		page, err := store.Messages(ctx, messages)
-		if len(page) > 0 {
-			messages.After = &page[len(page)-1]
-		}
-		return len(page), err
-	})
-	return &wire.Surveyed{KeyCount: keyCount, MessageCount: messageCount, Unfinished: !allKeys || !allMessages}, errors.Join(err1, err2)
-}
-
-func countPages(limit int, next func() (int, error)) (count uint32, isAll bool, err error) {
-	for until := time.Now().Add(surveyFor / 2); time.Now().Before(until); {
-		n, err := next()
-		count += uint32(n)
-		if err != nil || n < limit {
-			return count, true, err
-		}
-	}
-	return count, false, nil
+	return err
 }

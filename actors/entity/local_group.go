@@ -11,9 +11,9 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// A station does for all units of one group on one member what would be wasted on each: it looks for due messages, watches the
+// A localGroup does for all units of one group on one member what would be wasted on each: it looks for due messages, watches the
 // store, and erases old records. No unit has that work for the others, so it goes on wherever the group runs.
-type station struct {
+type localGroup struct {
 	group      string
 	end        context.CancelFunc
 	scanner    *delivery.Scanner
@@ -28,56 +28,56 @@ type station struct {
 	units map[int]*unit // by copy
 }
 
-func startStation(group string, c Config, dict *gdict.Dict) *station {
-	st := &station{group: group, scanner: delivery.NewScanner(group), units: map[int]*unit{}}
-	st.limiter = delivery.NewLimiter(c.Deliveries)
-	st.monitor = storeconn.NewMonitor(group, func() []*storeconn.Conn { return partsOf(st, func(u *unit) *storeconn.Conn { return u.conn }) })
-	st.moves = moving.NewWatcher(group, func() []*moving.Participant {
-		return partsOf(st, func(u *unit) *moving.Participant { return u.inMoves })
+func startLocalGroup(group string, c Config, dict *gdict.Dict) *localGroup {
+	local := &localGroup{group: group, scanner: delivery.NewScanner(group), units: map[int]*unit{}}
+	local.limiter = delivery.NewLimiter(c.Deliveries)
+	local.monitor = storeconn.NewMonitor(group, func() []*storeconn.Conn { return partsOf(local, func(u *unit) *storeconn.Conn { return u.conn }) })
+	local.moves = moving.NewWatcher(group, func() []*moving.Participant {
+		return partsOf(local, func(u *unit) *moving.Participant { return u.inMoves })
 	})
 	ctx, end := context.WithCancel(context.Background())
-	st.end = end
-	st.startSweep = sync.OnceFunc(func() { go st.monitor.Sweep(ctx) })
-	go st.scanner.Run(ctx, st.scanScope)
-	go st.monitor.Watch(ctx)
-	go st.moves.Run(ctx, dict)
-	return st
+	local.end = end
+	local.startSweep = sync.OnceFunc(func() { go local.monitor.Sweep(ctx) })
+	go local.scanner.Run(ctx, local.scanScope)
+	go local.monitor.Watch(ctx)
+	go local.moves.Run(ctx, dict)
+	return local
 }
 
 // groupOf returns the way to a group. Finding a unit does not depend on the role of u, which may end.
-func (st *station) groupOf(u *unit, name string) *Group {
-	if g, has := st.groups.Load(name); has {
+func (local *localGroup) groupOf(u *unit, name string) *Group {
+	if g, has := local.groups.Load(name); has {
 		return g.(*Group)
 	}
 	g := In(name, u.role.Group)
 	if _, err := g.route(0); err == nil { // names of no group are not kept
-		st.groups.Store(name, g)
+		local.groups.Store(name, g)
 	}
 	return g
 }
 
-func (st *station) allUnits() []*unit { return partsOf(st, func(u *unit) *unit { return u }) }
+func (local *localGroup) allUnits() []*unit { return partsOf(local, func(u *unit) *unit { return u }) }
 
 // partsOf returns one part of each unit.
-func partsOf[T any](st *station, part func(*unit) T) []T {
-	st.mu.Lock()
-	defer st.mu.Unlock()
-	parts := make([]T, 0, len(st.units))
-	for _, u := range st.units {
+func partsOf[T any](local *localGroup, part func(*unit) T) []T {
+	local.mu.Lock()
+	defer local.mu.Unlock()
+	parts := make([]T, 0, len(local.units))
+	for _, u := range local.units {
 		parts = append(parts, part(u))
 	}
 	return parts
 }
 
 // scanScope returns the store and the units for one pass of the scanner.
-func (st *station) scanScope() (_ delivery.Scope, isOpen bool) {
-	through := st.monitor.Connected()
+func (local *localGroup) scanScope() (_ delivery.Scope, isOpen bool) {
+	through := local.monitor.Connected()
 	if through == nil {
 		return delivery.Scope{}, false
 	}
-	st.startSweep()
+	local.startSweep()
 	wakers := map[int]func(Wake){}
-	for _, u := range st.allUnits() {
+	for _, u := range local.allUnits() {
 		wakers[u.number] = u.found
 	}
 	copies, _ := through.Copies.Count()
