@@ -109,10 +109,6 @@ func (b *batch) write() {
 	}
 }
 
-func mayBeStored(r *refusal) bool {
-	return errors.Is(r.why, errMayNotBeStored) && !errors.Is(r.why, ErrConflict)
-}
-
 func (b *batch) writeSingly() {
 	for i := range b.turns {
 		if r := b.commit(b.turns[i : i+1]); r != nil {

@@ -2,6 +2,7 @@ package entity
 
 import (
 	"bytes"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -54,3 +55,19 @@ func unpackAs(expected *goType, name string, body []byte, release string) (any, 
 	}
 	return unpack(name, body, release)
 }
+
+// A call in JSON travels to its unit as it came, under jsonPrefix and the name that the caller gave. The unit decodes the request and
+// encodes the reply. So the program that runs a group decides what is exposed, and any member can pass a call on without knowing its types.
+const (
+	jsonPrefix    = "json:"
+	jsonReply     = jsonPrefix + "reply"
+	jsonRejection = jsonPrefix + "rejection" // the body is the text of an error of the entity's own
+)
+
+// A jsonMessage is a request or a reply of CallJSON, which pack and unpack leave as it is.
+type jsonMessage struct {
+	name string // with jsonPrefix
+	body []byte
+}
+
+func isJSON(name string) bool { return strings.HasPrefix(name, jsonPrefix) }

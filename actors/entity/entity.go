@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
@@ -134,7 +135,7 @@ func (e *Entity) Context() context.Context {
 	if j.kind == turn.Call {
 		deadline = j.came + min(j.within, deadline-j.came)
 	}
-	j.ctx, j.cancel = context.WithTimeout(withTrace(ctx, j.cause()), deadline-u.clock())
+	j.ctx, j.cancel = context.WithTimeout(metadata.WithTrace(ctx, j.cause()), deadline-u.clock())
 	if j.Closed || e.slot.abandoned.Load() {
 		j.cancel()
 	}

@@ -2,6 +2,7 @@ package entity
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/process"
@@ -31,3 +32,11 @@ func init() {
 	process.RegisterError("gendac/entity/crashed", ErrCrashed)
 	process.RegisterError("gendac/entity/reused-id", ErrReusedID)
 }
+
+// Errors that several parts of a slot refuse jobs with.
+var (
+	errStuck          = errors.New("entity: the entity has not answered in time, and is abandoned in its callback")
+	errMayNotBeStored = errors.New("entity: the store has not confirmed the write")
+	errTimeout        = errors.New("entity: the entity has not answered in time")
+	errUndone         = fmt.Errorf("%w: it was stopped to undo another message", ErrCrashed)
+)

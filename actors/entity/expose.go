@@ -2,7 +2,6 @@ package entity
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,17 +13,8 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
-)
-
-// A call in JSON travels to its unit as it came, under jsonPrefix and the name that the caller gave. The unit decodes the request and
-// encodes the reply. So the program that runs a group decides what is exposed, and any member can pass a call on without knowing its types.
-const (
-	jsonPrefix    = "json:"
-	jsonReply     = jsonPrefix + "reply"
-	jsonRejection = jsonPrefix + "rejection" // the body is the text of an error of the entity's own
 )
 
 // MaxJSON is how many bytes the request of CallJSON may have.
@@ -94,48 +84,6 @@ func TypeName(msg any) (string, error) {
 	return known.name[len(wire.GoPrefix):], nil
 }
 
-// CallJSON is Call for an exposed request in JSON, or CallOnce if id is not empty. The admin API makes its calls with it. An empty body
-// is the request's zero value. The reply is JSON too.
-//
-// An error of the entity's own matches ErrRejected. After active.ErrUncertain the call may have taken effect, and after ErrDeleted it has.
-// After any other error it has changed no state.
-func (g *Group) CallJSON(ctx context.Context, key, id, typeName string, body []byte) ([]byte, error) {
-	switch {
-	case len(typeName) > maxTypeName:
-		return nil, fmt.Errorf("%w: %.40q... has more than %d bytes", ErrNotExposed, typeName, maxTypeName)
-	case len(body) > MaxJSON:
-		return nil, fmt.Errorf("%w: the JSON has more than %d bytes", ErrTooLarge, MaxJSON)
-	}
-	answer, err := call[jsonMessage](ctx, g, key, id, jsonMessage{name: jsonPrefix + typeName, body: body})
-	switch {
-	case err != nil:
-		return nil, err
-	case answer.name == jsonRejection:
-		return nil, fmt.Errorf("%w: %s", ErrRejected, answer.body)
-	}
-	return answer.body, nil
-}
-
-// A jsonMessage is a request or a reply of CallJSON, which pack and unpack leave as it is.
-type jsonMessage struct {
-	name string // with jsonPrefix
-	body []byte
-}
-
-func isJSON(name string) bool { return strings.HasPrefix(name, jsonPrefix) }
-
-// decode returns the message that an entity of the application gets for a request.
-func (a *application) decode(name string, body []byte) (any, error) {
-	if isJSON(name) {
-		return a.config.Exposed.decode(name[len(jsonPrefix):], body)
-	}
-	msg, err := unpackAs(a.handled[name], name, body, a.release)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", process.ErrUnsupported, err)
-	}
-	return msg, nil
-}
-
 func (e *Exposure) decode(name string, body []byte) (any, error) {
 	if e == nil || len(e.names) == 0 {
 		return nil, fmt.Errorf("%w: %q; the group's entity.Config exposes nothing", ErrNotExposed, name)
@@ -186,31 +134,4 @@ func decodeOneValue(body []byte, into any) error {
 		return errors.New("unexpected data after the first JSON value")
 	}
 	return nil
-}
-
-// replyInJSON turns what an entity has answered, now or as it was remembered, into the reply to a call in JSON.
-func replyInJSON(r reply) reply {
-	if r.Outcome != wire.Outcome_OUTCOME_ANSWERED {
-		return r
-	}
-	if len(r.Error) > 0 {
-		return errorInJSON(process.UnmarshalError(r.Error))
-	}
-	body, err := wire.JSONOf(r.Type, r.Body)
-	if err != nil {
-		return errorInJSON(fmt.Errorf("%w: the request was handled, and its reply cannot be JSON: %v", process.ErrBadReply, err)) //nolint:errorlint // one sentinel
-	}
-	return reply{Type: jsonReply, Body: body}
-}
-
-// errorInJSON tells the entity's own errors from those that it passes on, which mean to its caller what they meant to it.
-func errorInJSON(err error) reply {
-	is := func(sentinel error) bool { return errors.Is(err, sentinel) }
-	switch {
-	case voids(err, false), is(ErrDeleted) && err.Error() == ErrDeleted.Error():
-		return reply{Error: process.MarshalError(err)}
-	case slices.ContainsFunc(doubtfulErrors, is):
-		return reply{Error: process.MarshalError(fmt.Errorf("%w: %v", active.ErrUncertain, err))} //nolint:errorlint // one sentinel
-	}
-	return reply{Type: jsonRejection, Body: []byte(err.Error())}
 }

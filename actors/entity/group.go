@@ -1,13 +1,11 @@
 package entity
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
@@ -88,36 +86,4 @@ func (r *routes) outdated() bool {
 	default:
 		return false
 	}
-}
-
-// Call asks the entity of a key, and returns its answer. It waits while the key moves, until ctx ends or for process.DefaultTimeout. The
-// request is handled at most once. Keys have up to 512 bytes. Requests and replies are protobuf messages, or nil.
-//
-// An error that the entity answers keeps its text, and what errors.Is finds of the sentinels of process.RegisterError. With
-// active.ErrUncertain the call may have taken effect. With active.ErrNobody, process.ErrOverload and the errors of this package it has
-// changed no state. That also holds if the entity passes on such an error from a call of its own: its change is then undone.
-func Call[R any](ctx context.Context, g *Group, key string, req proto.Message) (R, error) {
-	return call[R](ctx, g, key, "", req)
-}
-
-// CallOnce is Call for a request that has an id of up to 128 bytes. It goes on across a failover. The reply is stored together with the
-// state, and every call with the same key and id gets that reply for Config.Remember. So repeat it after active.ErrUncertain.
-// An outage of the key's unit or store does not use that time up. If ctx is the Entity.Context of a durable message, or of a call that
-// such a message has caused, its later attempts get the reply for as long as the message is stored.
-//
-// The state changes once. The actor may see the request again if its first handling was not stored. An answer that says
-// "try again", such as active.ErrUncertain from a call of the entity's own, is not stored, and neither is the change. The same id with
-// another request is ErrReusedID.
-func CallOnce[R any](ctx context.Context, g *Group, key, id string, req proto.Message) (R, error) {
-	if id == "" {
-		var none R
-		return none, errors.New("entity: CallOnce needs a request id; without one, use Call")
-	}
-	return call[R](ctx, g, key, id, req)
-}
-
-// Cast sends a message to the entity of a key. It returns when the unit has queued it, with the errors of Call. Messages of one goroutine
-// are handled in order. A cast is lost if its unit stops or moves first.
-func (g *Group) Cast(ctx context.Context, key string, msg proto.Message) error {
-	return g.cast(ctx, key, msg)
 }

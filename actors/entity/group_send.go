@@ -7,9 +7,13 @@ import (
 	"reflect"
 	"time"
 
+	"go.opentelemetry.io/otel/codes"
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -18,9 +22,6 @@ import (
 
 const (
 	maxWaiting = 16 << 10 // calls of one Group that wait for a unit
-
-	// maxRequest is what a link between members carries, less room for the key, the id, the trace and the header.
-	maxRequest = 32<<20 - 64<<10
 
 	minPause = time.Millisecond // before the second attempt; it doubles
 	maxPause = 32 * time.Millisecond
@@ -77,7 +78,7 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect
 		return nil, fmt.Errorf("%w: the %T has %d bytes, and may have %d", ErrTooLarge, msg, len(body), maxRequest)
 	}
 	ctx, way := g.beginRoute(ctx, key, cast)
-	if s.buf.bytes, err = appendMetadata(ctx, body); err != nil {
+	if s.buf.bytes, err = metadata.Append(ctx, body); err != nil {
 		way.end(&s, wire.LeanReply[[]byte]{}, err)
 		return nil, err
 	}
@@ -205,4 +206,74 @@ func replyIn(encoded process.Encoded, err error) (wire.LeanReply[[]byte], error)
 		return wire.LeanReply[[]byte]{}, err
 	}
 	return wire.ParseReply(encoded.Data)
+}
+
+// A route measures a call or a cast on the member of its sender. The zero value measures nothing.
+type route struct {
+	observer *Observer
+	began    time.Time
+	span     trace.Span // nil unless the sender's trace is sampled
+}
+
+// beginRoute returns the context whose span the request carries.
+func (g *Group) beginRoute(ctx context.Context, key string, isCast bool) (context.Context, route) {
+	o := g.observer(key)
+	if o == nil {
+		return ctx, route{}
+	}
+	r := route{observer: o, began: time.Now()}
+	if o.Tracer != nil && trace.SpanContextFromContext(ctx).IsSampled() {
+		name := "call "
+		if isCast {
+			name = "cast "
+		}
+		ctx, r.span = o.Tracer.Start(ctx, name+g.name, trace.WithSpanKind(trace.SpanKindClient), entityAttributes(g.name, key))
+	}
+	return ctx, r
+}
+
+// observer returns that of the member from which the group is used; nil if there is none.
+func (g *Group) observer(key string) *Observer {
+	all := observers.Load()
+	if all == nil {
+		return nil
+	}
+	system := g.system.Load()
+	if system == nil {
+		target, _ := g.route(dictstore.Hash(key))
+		if target == nil {
+			return nil
+		}
+		system = target.System()
+		g.system.Store(system)
+	}
+	return (*all)[system]
+}
+
+// end reports all time as routing that the unit has not accounted for. If a unit has taken a call and does not say for how long, only the
+// time before the last attempt counts.
+func (r route) end(s *sending, answer wire.LeanReply[[]byte], err error) {
+	if r.observer == nil {
+		return
+	}
+	took := time.Since(r.began) - time.Duration(answer.Took)
+	isUnaccounted := answer.Took == 0 && !s.request.Cast && !errors.Is(err, active.ErrNobody)
+	if isUnaccounted {
+		took = s.attempted.Sub(r.began)
+	}
+	took = max(took, 0)
+	if r.observer.Staged != nil {
+		r.observer.Staged(s.name, StageRouting, took)
+	}
+	if r.span == nil {
+		return
+	}
+	childSpan(r.observer.Tracer, r.span, StageRouting, r.began, took)
+	if err == nil && len(answer.Error) > 0 {
+		err = process.UnmarshalError(answer.Error)
+	}
+	if err != nil {
+		r.span.SetStatus(codes.Error, err.Error())
+	}
+	r.span.End()
 }

@@ -9,6 +9,9 @@ import (
 const (
 	maxKey = 512
 	maxID  = 128
+
+	// maxRequest is what a link between members carries, less room for the key, the id, the trace and the header.
+	maxRequest = 32<<20 - 64<<10
 )
 
 // Unit returns the name of the unit that has a key when its group has so many copies: GROUP/COPY, or GROUP if there is one copy. The mapping

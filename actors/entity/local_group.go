@@ -6,9 +6,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
-	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
-	"github.com/gendac/gendac/gdict"
 )
 
 // A localGroup does for all units of one group on one member what would be wasted on each: it looks for due messages, watches the
@@ -26,22 +24,6 @@ type localGroup struct {
 
 	mu    sync.Mutex
 	units map[int]*unit // by copy
-}
-
-func startLocalGroup(group string, c Config, dict *gdict.Dict) *localGroup {
-	local := &localGroup{group: group, scanner: delivery.NewScanner(group), units: map[int]*unit{}}
-	local.limiter = delivery.NewLimiter(c.Deliveries)
-	local.monitor = storeconn.NewMonitor(group, func() []*storeconn.Conn { return partsOf(local, func(u *unit) *storeconn.Conn { return u.conn }) })
-	local.moves = moving.NewWatcher(group, func() []*moving.Participant {
-		return partsOf(local, func(u *unit) *moving.Participant { return u.inMoves })
-	})
-	ctx, end := context.WithCancel(context.Background())
-	local.end = end
-	local.startSweep = sync.OnceFunc(func() { go local.monitor.Sweep(ctx) })
-	go local.scanner.Run(ctx, local.scanScope)
-	go local.monitor.Watch(ctx)
-	go local.moves.Run(ctx, dict)
-	return local
 }
 
 // groupOf returns the way to a group. Finding a unit does not depend on the role of u, which may end.
@@ -67,20 +49,4 @@ func partsOf[T any](local *localGroup, part func(*unit) T) []T {
 		parts = append(parts, part(u))
 	}
 	return parts
-}
-
-// scanScope returns the store and the units for one pass of the scanner.
-func (local *localGroup) scanScope() (_ delivery.Scope, isOpen bool) {
-	through := local.monitor.Connected()
-	if through == nil {
-		return delivery.Scope{}, false
-	}
-	local.startSweep()
-	wakers := map[int]func(Wake){}
-	for _, u := range local.allUnits() {
-		wakers[u.number] = u.found
-	}
-	copies, _ := through.Copies.Count()
-	wakerOf := func(key string) func(Wake) { return wakers[ownership.CopyOf(key, copies)] }
-	return delivery.Scope{Store: through, Logger: through.Role.Logger(), WakerOf: wakerOf}, true
 }

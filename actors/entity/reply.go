@@ -103,3 +103,34 @@ func (b *buffer) release() {
 		buffers.Put(b)
 	}
 }
+
+// replyInJSON turns what an entity has answered, now or as it was remembered, into the reply to a call in JSON.
+func replyInJSON(r reply) reply {
+	if r.Outcome != wire.Outcome_OUTCOME_ANSWERED {
+		return r
+	}
+	if len(r.Error) > 0 {
+		return errorInJSON(process.UnmarshalError(r.Error))
+	}
+	body, err := wire.JSONOf(r.Type, r.Body)
+	if err != nil {
+		return errorInJSON(fmt.Errorf("%w: the request was handled, and its reply cannot be JSON: %v", process.ErrBadReply, err)) //nolint:errorlint // one sentinel
+	}
+	return reply{Type: jsonReply, Body: body}
+}
+
+// errorInJSON tells the entity's own errors from those that it passes on, which mean to its caller what they meant to it.
+func errorInJSON(err error) reply {
+	is := func(sentinel error) bool { return errors.Is(err, sentinel) }
+	switch {
+	case voids(err, false), is(ErrDeleted) && err.Error() == ErrDeleted.Error():
+		return reply{Error: process.MarshalError(err)}
+	case slices.ContainsFunc(doubtfulErrors, is):
+		return reply{Error: process.MarshalError(fmt.Errorf("%w: %v", active.ErrUncertain, err))} //nolint:errorlint // one sentinel
+	}
+	return reply{Type: jsonRejection, Body: []byte(err.Error())}
+}
+
+func mayBeStored(r *refusal) bool {
+	return errors.Is(r.why, errMayNotBeStored) && !errors.Is(r.why, ErrConflict)
+}

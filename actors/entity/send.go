@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
@@ -129,7 +130,7 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	}
 	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: delivery.NewSentID(), Sent: timing.Micros(time.Now())}
 	if e.current != nil && !o.isRepeat { // a trace has to end
-		durable.Trace = withoutHeader(e.current.cause())
+		durable.Trace = metadata.WithoutHeader(e.current.cause())
 	}
 	m := Message{From: e.Address(), To: to, Name: o.name}
 	switch {

@@ -98,8 +98,6 @@ func (s *slot) storeContext() context.Context {
 	return s.unit.life
 }
 
-var errMayNotBeStored = errors.New("entity: the store has not confirmed the write")
-
 // refusalOf says what a failed commit means to callers. An uncertain outcome makes CallOnce try again, which is right after a conflict.
 func (u *unit) refusalOf(err error) *refusal {
 	if errors.Is(err, ErrTooLarge) || errors.Is(err, ErrFull) || errors.Is(err, ErrUnavailable) {

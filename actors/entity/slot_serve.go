@@ -3,13 +3,12 @@ package entity
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"strconv"
-	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
@@ -130,7 +129,7 @@ func (s *slot) post(j *job, msg any) {
 	default:
 		j.envelope.Message = msg
 	}
-	j.envelope.Header = headerIn(j.trace)
+	j.envelope.Header = metadata.HeaderIn(j.trace)
 	e.proc.SendUserMessage(e.pid, &j.envelope)
 }
 
@@ -159,16 +158,6 @@ func (s *slot) refuse(j *job, r *refusal) {
 		s.undelivered(j, r)
 	}
 }
-
-// warn logs a failure that no caller hears of.
-func (s *slot) warn(why error) {
-	s.unit.role.Logger().Warn("a message to an entity, or its effect on the state, may be lost", slog.String("actor", s.name()), slog.Any("err", why))
-}
-
-// nameEscaper keeps the name of an entity apart from those of other entities' children, and from those of its own successors.
-var nameEscaper = strings.NewReplacer("%", "%25", "/", "%2F", "#", "%23")
-
-func (s *slot) name() string { return string(s.unit.keys) + nameEscaper.Replace(s.key) }
 
 // spawn makes the actor, with what is stored of it. That is the latest: see package ownership.
 func (s *slot) spawn() *refusal {

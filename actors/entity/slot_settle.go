@@ -13,11 +13,6 @@ import (
 // maxStarts is how many actors may end by themselves before they have looked at the job that they were started for.
 const maxStarts = 3
 
-var (
-	errTimeout = errors.New("entity: the entity has not answered in time")
-	errUndone  = fmt.Errorf("%w: it was stopped to undo another message", ErrCrashed)
-)
-
 // settle stores what the actor has changed, and closes the jobs whose outcome is known then. It runs between two messages.
 func (s *slot) settle() {
 	if s.inbox != nil {
@@ -178,9 +173,6 @@ func (s *slot) voided(j *job, a turn.Actor) *refusal {
 	}
 	return uncertain(fmt.Errorf("%w, and is stopped", errTimeout))
 }
-
-// isMoving reports whether the key is about to leave this unit. It is for any goroutine.
-func (s *slot) isMoving() bool { return s.leaving.Load() || s.unit.role.Err() != nil }
 
 // requeuePostponed keeps the calls that an actor has left postponed for its successor, in their order.
 func (s *slot) requeuePostponed() {

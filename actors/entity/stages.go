@@ -3,8 +3,6 @@ package entity
 import (
 	"cmp"
 	"context"
-	"errors"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -12,23 +10,9 @@ import (
 	"go.opentelemetry.io/otel/codes"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/gendac/gendac/actors/active"
-	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
-	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
-)
-
-// A Stage is a part of the time that a message takes.
-type Stage string
-
-// The stages, in their order.
-const (
-	StageRouting Stage = "routing" // to the unit and back, with the wait for a unit that moves; measured on the sender's member
-	StageQueue   Stage = "queue"   // behind earlier messages to the key
-	StageStart   Stage = "start"   // loading the state and running Init, if the message has started its actor
-	StageHandler Stage = "handler" // in the actor, until its answer
-	StageStore   Stage = "store"   // looking for a remembered reply, and writing the turn
 )
 
 // A stopwatch has the times of a job, on the unit's clock. It runs only while the member has an Observer. Its fields are atomic because
@@ -49,16 +33,6 @@ type jobSpan struct {
 	encoded []byte // replaces the job's trace for what the actor calls and sends
 }
 
-func entityAttributes(group, key string) trace.SpanStartEventOption {
-	return trace.WithAttributes(attribute.String("gendac.group", group), attribute.String("gendac.key", strings.ToValidUTF8(key, "\uFFFD")))
-}
-
-// childSpan records a stage that is over.
-func childSpan(tracer trace.Tracer, parent trace.Span, stage Stage, from time.Time, took time.Duration) {
-	_, span := tracer.Start(trace.ContextWithSpan(context.Background(), parent), string(stage), trace.WithTimestamp(from))
-	span.End(trace.WithTimestamp(from.Add(took)))
-}
-
 // beginStages starts the watch of a job that has left the queue.
 func (s *slot) beginStages(j *job) {
 	u := s.unit
@@ -67,22 +41,18 @@ func (s *slot) beginStages(j *job) {
 		return
 	}
 	j.watch.opened.Store(int64(j.began))
-	if o.Tracer == nil || !isSampled(j.trace) {
+	if o.Tracer == nil || !metadata.IsSampled(j.trace) {
 		return
 	}
 	name, kind := "handle ", trace.SpanKindServer
 	if j.kind == turn.Durable {
 		name, kind = "deliver ", trace.SpanKindConsumer
 	}
-	ctx, span := o.Tracer.Start(withTrace(context.Background(), j.trace), name+u.group,
+	ctx, span := o.Tracer.Start(metadata.WithTrace(context.Background(), j.trace), name+u.group,
 		trace.WithSpanKind(kind), trace.WithTimestamp(u.uptime.Start.Add(j.came)), entityAttributes(u.group, s.key),
 		trace.WithAttributes(attribute.String("gendac.message", j.name), attribute.String("gendac.unit", u.owner.Unit)))
-	own, _, _ := splitTrace(j.trace)
-	j.watch.traced.Store(&jobSpan{span, o.Tracer, append(appendTrace(ctx, nil), j.trace[len(own):]...)})
-}
-
-func isSampled(encoded []byte) bool {
-	return len(encoded) >= stateAt && trace.TraceFlags(encoded[flagsAt]).IsSampled()
+	own, _, _ := metadata.Split(j.trace)
+	j.watch.traced.Store(&jobSpan{span, o.Tracer, append(metadata.AppendTrace(ctx, nil), j.trace[len(own):]...)})
 }
 
 // cause returns the encoded trace that the actor's own calls and messages continue.
@@ -190,74 +160,4 @@ func (j *job) finish(failure []byte) time.Duration {
 	now := u.clock()
 	j.endStages(o, now, failure)
 	return now - j.came
-}
-
-// A route measures a call or a cast on the member of its sender. The zero value measures nothing.
-type route struct {
-	observer *Observer
-	began    time.Time
-	span     trace.Span // nil unless the sender's trace is sampled
-}
-
-// beginRoute returns the context whose span the request carries.
-func (g *Group) beginRoute(ctx context.Context, key string, isCast bool) (context.Context, route) {
-	o := g.observer(key)
-	if o == nil {
-		return ctx, route{}
-	}
-	r := route{observer: o, began: time.Now()}
-	if o.Tracer != nil && trace.SpanContextFromContext(ctx).IsSampled() {
-		name := "call "
-		if isCast {
-			name = "cast "
-		}
-		ctx, r.span = o.Tracer.Start(ctx, name+g.name, trace.WithSpanKind(trace.SpanKindClient), entityAttributes(g.name, key))
-	}
-	return ctx, r
-}
-
-// observer returns that of the member from which the group is used; nil if there is none.
-func (g *Group) observer(key string) *Observer {
-	all := observers.Load()
-	if all == nil {
-		return nil
-	}
-	system := g.system.Load()
-	if system == nil {
-		target, _ := g.route(dictstore.Hash(key))
-		if target == nil {
-			return nil
-		}
-		system = target.System()
-		g.system.Store(system)
-	}
-	return (*all)[system]
-}
-
-// end reports all time as routing that the unit has not accounted for. If a unit has taken a call and does not say for how long, only the
-// time before the last attempt counts.
-func (r route) end(s *sending, answer wire.LeanReply[[]byte], err error) {
-	if r.observer == nil {
-		return
-	}
-	took := time.Since(r.began) - time.Duration(answer.Took)
-	isUnaccounted := answer.Took == 0 && !s.request.Cast && !errors.Is(err, active.ErrNobody)
-	if isUnaccounted {
-		took = s.attempted.Sub(r.began)
-	}
-	took = max(took, 0)
-	if r.observer.Staged != nil {
-		r.observer.Staged(s.name, StageRouting, took)
-	}
-	if r.span == nil {
-		return
-	}
-	childSpan(r.observer.Tracer, r.span, StageRouting, r.began, took)
-	if err == nil && len(answer.Error) > 0 {
-		err = process.UnmarshalError(answer.Error)
-	}
-	if err != nil {
-		r.span.SetStatus(codes.Error, err.Error())
-	}
-	r.span.End()
 }

@@ -4,8 +4,6 @@ import (
 	"container/list"
 	"context"
 	"fmt"
-	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,8 +19,6 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
-	"github.com/gendac/gendac/actors/entity/internal/turn"
-	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
 )
@@ -79,108 +75,8 @@ type unit struct {
 	busiest  busiest.List
 }
 
-func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
-	names := strings.Split(role.Instance(), "/")
-	group, number := names[0], ownership.OnlyCopy
-	copies, err := copiesOf(role.Group, group)
-	if err != nil {
-		return nil, err
-	}
-	if len(names) > 2 {
-		if number, err = strconv.Atoi(names[1]); err != nil {
-			return nil, fmt.Errorf("entity: %s is not a numbered copy of a group", role.Instance())
-		}
-	}
-	if err := dictstore.FollowDuring(role, role.Dict()); err != nil {
-		return nil, err
-	}
-	u := &unit{
-		Config: a.config, app: a, role: role, system: role.System(), copies: copies, uptime: timing.Uptime{Start: time.Now()},
-		dict: role.Dict(), keys: dictstore.PrefixOf(group), group: group, number: number,
-		claims: ownership.New(role.Dict(), ownership.GroupOf(group, copies.MayAct), number, role.Epoch()),
-		owner:  Owner{Group: group, Unit: ownership.UnitName(group, number), Epoch: role.Epoch()},
-		left:   make(chan struct{}, 1), slots: map[string]*slot{}, calls: map[uint32]*job{},
-	}
-	mayFollowDeath := s.Kind != app.Takeover && u.dict.View().IsKey(u.keys.Unit(number))
-	u.patience = u.stopWithin() / 2
-	u.grace = min(maxGrace, u.patience)
-	u.props = u.entityProps(a.props)
-	u.life, u.end = context.WithCancel(context.Background())
-	u.deliveries = storeconn.ForDelivery(u.life)
-	u.replyTo, _ = u.system.ProcessRegistry.Add((*replies)(u), "entity-replies/"+strconv.FormatUint(units.Add(1), 10))
-	u.join(mayFollowDeath)
-	context.AfterFunc(role, u.quit)
-	u.unserve = active.Serve(u.system, role.Instance(), role.Epoch(), u)
-	role.Go(u.conn.Run)
-	role.Go(u.follow)
-	role.Go(u.attempts.Run)
-	role.Go(u.sweep)
-	return u, nil
-}
-
-// units numbers the units of this process.
-var units atomic.Uint64
-
 // clock returns the time since the unit has started. It is never zero.
 func (u *unit) clock() time.Duration { return u.uptime.Now() }
-
-// HandleEncoded implements active.Handler.
-func (u *unit) HandleEncoded(from process.From, req process.Encoded) bool {
-	if req.Type != wire.RequestType {
-		return false
-	}
-	r, err := wire.ParseRequest(req.Data)
-	if err != nil {
-		return false
-	}
-	u.take(from, &r)
-	return true
-}
-
-// take queues a request for its entity, or refuses it.
-func (u *unit) take(from process.From, r *wire.LeanRequest[[]byte]) {
-	j := newJob(from, r, u.clock())
-	switch refusal := u.admit(r.Key, j); {
-	case refusal != nil:
-		respond(from, refusal.reply())
-	case r.Cast:
-		respond(from, reply{})
-	}
-}
-
-func (u *unit) admit(key []byte, j *job) *refusal {
-	if len(key) > maxKey || len(j.id) > maxID {
-		return failed(checkKey(string(key), j.id))
-	}
-	treatment := treatmentIn(j)
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	s := u.slots[string(key)]
-	if s == nil || s.leaving.Load() {
-		var r *refusal
-		if s, r = u.slotOf(string(key)); r != nil {
-			return r
-		}
-	}
-	if treatment != nil {
-		s.admitTreatment(j, treatment)
-		return nil
-	}
-	u.busiest.Add(s.key, &s.messages, j.came)
-	// Calls that wait for a later answer count too, but never keep out the cast that may release them.
-	waiting := len(s.queue)
-	if j.kind == turn.Call {
-		waiting += max(0, len(s.open)-1)
-	}
-	if waiting >= u.Queue {
-		return failed(fmt.Errorf("%w: the queue of the entity is full (Config.Queue is %d)", process.ErrOverload, waiting))
-	}
-	j.slot = s
-	s.queue, s.at = append(s.queue, j), j.came
-	u.use(s)
-	s.wake()
-	return nil
-}
 
 // use makes a slot the most recently used. Like the methods up to close, it is called with mu held.
 func (u *unit) use(s *slot) {
@@ -264,4 +160,32 @@ func (u *unit) expect(j *job) {
 	u.lastCall++
 	j.sender.Address, j.sender.Id, j.sender.RequestId = u.replyTo.GetAddress(), u.replyTo.GetId(), u.lastCall
 	u.calls[u.lastCall] = j
+}
+
+// watch, unwatch and returnPermit are called with mu held.
+
+func (u *unit) watch(s *slot) {
+	if s.watchAt == 0 {
+		u.watched = append(u.watched, s)
+		s.watchAt = len(u.watched)
+	}
+}
+
+func (u *unit) unwatch(s *slot) {
+	if s.watchAt == 0 {
+		return
+	}
+	last := len(u.watched) - 1
+	moved := u.watched[last]
+	u.watched[s.watchAt-1], moved.watchAt = moved, s.watchAt
+	u.watched[last] = nil
+	u.watched, s.watchAt = u.watched[:last], 0
+}
+
+func (u *unit) returnPermit(s *slot) {
+	if !s.permit {
+		return
+	}
+	s.permit, s.mail = false, false
+	u.local.limiter.Return()
 }

@@ -48,12 +48,3 @@ func (u *unit) TakePermit(key string) bool {
 	s.wake()
 	return !hadPermit
 }
-
-// returnPermit is called with mu held.
-func (u *unit) returnPermit(s *slot) {
-	if !s.permit {
-		return
-	}
-	s.permit, s.mail = false, false
-	u.local.limiter.Return()
-}

@@ -1,7 +1,6 @@
 package entity
 
 import (
-	"errors"
 	"log/slog"
 	"slices"
 	"time"
@@ -12,8 +11,6 @@ import (
 )
 
 // No message has a timer of its own. One goroutine of each unit looks at the slots that are busy, when the first of them can be overdue.
-
-var errStuck = errors.New("entity: the entity has not answered in time, and is abandoned in its callback")
 
 // sweep enforces Config.Timeout, and stops idle entities, at most an eighth of Idle late.
 func (u *unit) sweep() error {
@@ -34,25 +31,6 @@ func (u *unit) untilIdleCheck() time.Duration {
 		return u.Idle
 	}
 	return u.Idle / 8
-}
-
-// watch and unwatch are called with mu held.
-func (u *unit) watch(s *slot) {
-	if s.watchAt == 0 {
-		u.watched = append(u.watched, s)
-		s.watchAt = len(u.watched)
-	}
-}
-
-func (u *unit) unwatch(s *slot) {
-	if s.watchAt == 0 {
-		return
-	}
-	last := len(u.watched) - 1
-	moved := u.watched[last]
-	u.watched[s.watchAt-1], moved.watchAt = moved, s.watchAt
-	u.watched[last] = nil
-	u.watched, s.watchAt = u.watched[:last], 0
 }
 
 // deadline returns when something that began at a time is overdue. If the key has to leave, that is after a shorter time. It is called

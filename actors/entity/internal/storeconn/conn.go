@@ -29,7 +29,7 @@ type Config struct {
 	Store    storage.Store // nil: the group uses the dictionary
 	Movable  bool          // the group's declaration decides between Store and the dictionary
 	Within   time.Duration // the time for one request
-	DoubtFor time.Duration // for how long a write that was given up may yet take effect
+	DoubtFor time.Duration // the time in which a write that was given up may yet take effect
 	Remember time.Duration // the least time for which replies are kept
 
 	// Recovered is called when the store is open again after a failure.
@@ -65,10 +65,10 @@ type Status struct {
 	began     time.Time
 }
 
-// New returns a connection that reports to a monitor. Run opens it.
-func New(config Config, monitor *Monitor) *Conn {
+// New returns a connection. Call ReportTo next, and then Run, which opens the store.
+func New(config Config) *Conn {
 	c := &Conn{
-		Config: config, monitor: monitor, keys: dictstore.PrefixOf(config.Owner.Group), inside: dictstore.New(config.Dict),
+		Config: config, keys: dictstore.PrefixOf(config.Owner.Group), inside: dictstore.New(config.Dict),
 		wanted: make(chan struct{}, 1),
 	}
 	c.status.Store(&Status{Replaced: make(chan struct{})})
@@ -77,6 +77,9 @@ func New(config Config, monitor *Monitor) *Conn {
 	c.Reopen()
 	return c
 }
+
+// ReportTo gives the connection the monitor of its group.
+func (c *Conn) ReportTo(m *Monitor) { c.monitor = m }
 
 // UsesDictionary reports which place the unit uses now.
 func (c *Conn) UsesDictionary() bool { return !c.isOutside.Load() }

@@ -35,12 +35,12 @@ func connect(t *testing.T, store storage.Store, pending func(context.Context, st
 	role, leave := app.Enter(app.Entry{Role: app.Active, Epoch: 1, Lease: held, Term: held.Extend(time.Now(), time.Now().Add(time.Hour))})
 	dict := gdicttest.Start(t).Dict()
 	t.Cleanup(leave)
-	var c *Conn
-	c = New(Config{
+	c := New(Config{
 		Role: role, Life: role, Clock: timing.Uptime{Start: time.Now()}, Dict: dict, Owner: storage.Owner{Group: "g", Unit: "g/1", Epoch: 1},
 		Claims: ownership.New(dict, ownership.GroupOf("g", twoCopies{}.MayAct), 1, 1), Copies: twoCopies{},
 		Store: store, Within: time.Second, Remember: time.Minute, Recovered: func() {}, Pending: pending,
-	}, NewMonitor("g", func() []*Conn { return []*Conn{c} }))
+	})
+	c.ReportTo(NewMonitor("g", func() []*Conn { return []*Conn{c} }))
 	role.Go(c.Run)
 	c.Claims.Want(2, false)
 	if err := errors.Join(c.Await(role), c.Claims.Store(role, 2, store == nil, gdict.RevIs("no move", 0))); err != nil {

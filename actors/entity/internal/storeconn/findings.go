@@ -20,7 +20,7 @@ type Trouble struct {
 	Record string // the key of the dictionary that an operator erases to end the trouble, if there is one
 }
 
-// The findings are what a monitor knows of its group's store. Their lock is taken last.
+// The findings are what a monitor knows of its group's store. Only the lock of claims may be taken under theirs.
 type findings struct {
 	mu       sync.Mutex
 	health   Health

@@ -22,7 +22,8 @@ import (
 //  4. A commit begins and counts only within the lease. After a change of copies the key's next unit is another, whose Open does not fence
 //     this one.
 
-// deliveryLanes bounds the requests that one group on a member makes at once for durable messages, so that calls do not queue behind a burst of them.
+// deliveryLanes bounds the requests that one group on a member makes at once for durable messages, so that calls do not queue
+// behind a burst of them.
 const deliveryLanes = 32
 
 // forDelivery marks the context of such a request.

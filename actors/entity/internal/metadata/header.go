@@ -1,4 +1,5 @@
-package entity
+// Package metadata encodes the span, the baggage and the header that travel with a message to an entity.
+package metadata
 
 import (
 	"bytes"
@@ -8,6 +9,8 @@ import (
 	"net/url"
 
 	"go.opentelemetry.io/otel/baggage"
+
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 // Baggage and header travel in the field trace of wire.Request, behind the span: a zero byte, the W3C baggage, a zero byte, and the header
@@ -19,11 +22,7 @@ const maxMetadata = 32 << 10
 
 type headerKey struct{}
 
-// WithHeader returns a context whose calls and casts carry a header, in addition to those of ctx. The entity reads it with MessageHeader
-// of its actor.Context. A header goes one hop: it is not stored, and the entity's own calls do not pass it on. For a value that should
-// reach those too, use OpenTelemetry's baggage, which is in Entity.Context.
-//
-// Header and baggage may have 32 KiB together, or the call fails with ErrTooLarge.
+// WithHeader returns a context for which Append adds a header, beside those of ctx.
 func WithHeader(ctx context.Context, key, value string) context.Context {
 	former, _ := ctx.Value(headerKey{}).(url.Values)
 	header := url.Values{}
@@ -32,10 +31,10 @@ func WithHeader(ctx context.Context, key, value string) context.Context {
 	return context.WithValue(ctx, headerKey{}, header)
 }
 
-// appendMetadata appends the span, the baggage and the header of a context.
-func appendMetadata(ctx context.Context, b []byte) ([]byte, error) {
+// Append appends the span, the baggage and the header of a context.
+func Append(ctx context.Context, b []byte) ([]byte, error) {
 	start := len(b)
-	b = appendTrace(ctx, b)
+	b = AppendTrace(ctx, b)
 	bags := baggage.FromContext(ctx)
 	header, _ := ctx.Value(headerKey{}).(url.Values)
 	if bags.Len() == 0 && len(header) == 0 {
@@ -47,13 +46,13 @@ func appendMetadata(ctx context.Context, b []byte) ([]byte, error) {
 	b = append(append(b, 0), bags.String()...)
 	b = append(append(b, 0), header.Encode()...)
 	if size := len(b) - start; size > maxMetadata {
-		return b, fmt.Errorf("%w: header and baggage have %d bytes, and may have %d", ErrTooLarge, size, maxMetadata)
+		return b, fmt.Errorf("%w: header and baggage have %d bytes, and may have %d", storage.ErrTooLarge, size, maxMetadata)
 	}
 	return b, nil
 }
 
-// splitTrace returns the parts that appendMetadata has written.
-func splitTrace(b []byte) (span, bags, header []byte) {
+// Split returns the parts that Append has written.
+func Split(b []byte) (span, bags, header []byte) {
 	if len(b) < stateAt {
 		return b, nil, nil
 	}
@@ -62,22 +61,22 @@ func splitTrace(b []byte) (span, bags, header []byte) {
 	return b[:stateAt+len(state)], bags, header
 }
 
-// withoutHeader returns what a durable message keeps of its cause. A header may have credentials.
-func withoutHeader(b []byte) []byte {
-	span, bags, header := splitTrace(b)
+// WithoutHeader returns what a durable message keeps of its cause. A header may have credentials.
+func WithoutHeader(b []byte) []byte {
+	span, bags, header := Split(b)
 	if len(bags) == 0 {
 		return span
 	}
 	return b[:len(b)-len(header)]
 }
 
-// headerIn returns the header of a message; nil if it has none.
-func headerIn(b []byte) map[string]string {
-	_, _, encoded := splitTrace(b)
+// HeaderIn returns the header of a message; nil if it has none.
+func HeaderIn(b []byte) map[string]string {
+	_, _, encoded := Split(b)
 	if len(encoded) == 0 {
 		return nil
 	}
-	values, _ := url.ParseQuery(string(encoded)) // appendMetadata has written it
+	values, _ := url.ParseQuery(string(encoded)) // Append has written it
 	header := make(map[string]string, len(values))
 	for key := range values {
 		header[key] = values.Get(key)

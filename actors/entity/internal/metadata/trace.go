@@ -1,4 +1,4 @@
-package entity
+package metadata
 
 import (
 	"context"
@@ -13,8 +13,8 @@ const (
 	stateAt = flagsAt + 1
 )
 
-// appendTrace appends the span of a context, if it has one.
-func appendTrace(ctx context.Context, b []byte) []byte {
+// AppendTrace appends the span of a context, if it has one.
+func AppendTrace(ctx context.Context, b []byte) []byte {
 	span := trace.SpanContextFromContext(ctx)
 	if !span.IsValid() {
 		return b
@@ -26,10 +26,10 @@ func appendTrace(ctx context.Context, b []byte) []byte {
 	return append(b, span.TraceState().String()...)
 }
 
-// withTrace returns a context whose remote parent is the encoded span, if there is one.
+// WithTrace returns a context whose remote parent is the encoded span, if there is one.
 // It also has the baggage.
-func withTrace(ctx context.Context, b []byte) context.Context {
-	b, bags, _ := splitTrace(b)
+func WithTrace(ctx context.Context, b []byte) context.Context {
+	b, bags, _ := Split(b)
 	ctx = withBaggage(ctx, bags)
 	if len(b) < stateAt || !trace.TraceID(b[:spanAt]).IsValid() {
 		return ctx
@@ -38,4 +38,9 @@ func withTrace(ctx context.Context, b []byte) context.Context {
 	return trace.ContextWithRemoteSpanContext(ctx, trace.NewSpanContext(trace.SpanContextConfig{
 		TraceID: trace.TraceID(b[:spanAt]), SpanID: trace.SpanID(b[spanAt:flagsAt]), TraceFlags: trace.TraceFlags(b[flagsAt]), TraceState: state,
 	}))
+}
+
+// IsSampled reports whether encoded metadata has a sampled span.
+func IsSampled(encoded []byte) bool {
+	return len(encoded) >= stateAt && trace.TraceFlags(encoded[flagsAt]).IsSampled()
 }

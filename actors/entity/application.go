@@ -1,0 +1,45 @@
+package entity
+
+import (
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// An application is what all instances of one App share.
+type application struct {
+	props   *actor.Props
+	config  Config
+	release string             // the import path of the package that has called App
+	handled map[string]*goType // by name, the messages of a Kind's handlers
+	tooNew  sync.Once          // logs ErrTooNew
+	givenUp sync.Map           // a departure for each activeOn whose unit was given up for want of its store
+}
+
+// activeOn names an instance on one member.
+type activeOn struct {
+	system   *actor.ActorSystem
+	instance string
+}
+
+// A departure keeps a unit from being restarted in place.
+type departure struct {
+	at  time.Time
+	why error
+}
+
+// decode returns the message that an entity of the application gets for a request.
+func (a *application) decode(name string, body []byte) (any, error) {
+	if isJSON(name) {
+		return a.config.Exposed.decode(name[len(jsonPrefix):], body)
+	}
+	msg, err := unpackAs(a.handled[name], name, body, a.release)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", process.ErrUnsupported, err)
+	}
+	return msg, nil
+}
