@@ -57,15 +57,15 @@ func TestARequestIDLastsAsLongAsItsMessage(t *testing.T) {
 	} {
 		for _, store := range []entity.Store{nil, storetest.NewMemory()} {
 			t.Run(fmt.Sprintf("%s in %T", name, store), func(t *testing.T) {
-				perform(t, entity.Config{Store: store}, verbs, func(_ *testing.T, s stage) {
+				perform(t, entity.Config{Store: store, Remember: 20 * time.Second, Attempts: 10}, verbs, func(_ *testing.T, s stage) {
 					providerIsUp.Store(false)
 					begin(s)
 					s.says("other", "1", "read", "")
-					actorstest.Sleep(30 * time.Minute)
+					actorstest.Sleep(2 * time.Minute)
 					s.hasReplies(store, 1)
 					providerIsUp.Store(true)
 					s.treats(entity.Retry, s.listed(parkedMessages), 1)
-					actorstest.Sleep(3 * time.Minute)
+					actorstest.Sleep(20 * time.Second)
 					s.saw("wallet:charge", 1)
 					s.hasReplies(store, 0)
 				})
@@ -121,7 +121,7 @@ func TestAnOutageDoesNotUseUpARequestID(t *testing.T) {
 			if err := s.stop(); err != nil {
 				t.Error(err)
 			}
-			actorstest.Sleep(time.Hour)
+			actorstest.Sleep(10 * time.Minute)
 			s.start()
 		})
 	})
