@@ -37,8 +37,9 @@ type Relay interface {
 // HandOver work in each. A router's pool counts as one actor.
 //
 // What comes after the role or the lease has ended does not reach the actor. It becomes a dead letter, and Stop logs how many there were. A
-// call is refused, so that it can go to the next activation. What the actor sends itself by timers of package process, and continuations of
-// ReenterAfter, do reach it, and so do messages to its children: before an act that only one may do, ask Context.Active.
+// call is refused, so that it can go to the next activation. Timers of package process, and messages to descendants, arrive until the lease
+// ends. After that an actor gets only the messages of its life cycle and continuations of ReenterAfter, unless it is a process.Machine with
+// a Stop function. A callback can outlast the lease: before an act that only one may do, ask Context.Active.
 //
 // A check of the specification asks whether the actor handles its messages in time.
 //

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -18,7 +19,12 @@ import (
 //
 // Like the top actor, the descendant gets no message after the role has ended. While it restarts, up to 1,024 messages wait for it, for
 // process.DefaultTimeout at most. A call that is in its mailbox when it ends is refused, so that active.Call repeats it.
+//
+// TakesCalls panics if the Props make no actor, as those of a group router.
 func TakesCalls(props *actor.Props) *actor.Props {
+	if producer := reflect.ValueOf(props).Elem().FieldByName("producer"); producer.IsValid() && producer.IsZero() {
+		panic("app: TakesCalls of Props without a producer, such as a group router's: mark a pool, or an actor that forwards to the group")
+	}
 	return props.Clone(actor.WithOnInit(func(c actor.Context) { c.Set(callMark{}) }), actor.WithReceiverMiddleware(guardCallee))
 }
 

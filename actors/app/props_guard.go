@@ -2,7 +2,6 @@ package app
 
 import (
 	"errors"
-	"log/slog"
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -24,11 +23,12 @@ type mailGuard struct {
 
 	topEnded      atomic.Bool // the top actor has ended, so its name may be another's by now
 	handoverTaken atomic.Bool
+	handoverLost  atomic.Bool              // one actor has replaced the handover of another
 	handover      atomic.Pointer[handover] // the latest call of HandOver
 }
 
-// callMarkID is the lower one, so a context that has a guard has room for a mark.
-var callMarkID, guardID = ctxext.NextContextExtensionID(), ctxext.NextContextExtensionID()
+// guardID is the highest, so a context that has a guard has room for the marks.
+var callMarkID, endMarkID, guardID = ctxext.NextContextExtensionID(), ctxext.NextContextExtensionID(), ctxext.NextContextExtensionID()
 
 func newGuard(role *Context, s Start) *mailGuard {
 	system := role.System()
@@ -98,8 +98,7 @@ func (g *mailGuard) admits(c actor.ReceiverContext, envelope *actor.MessageEnvel
 	if g.role.Active() && g.failure() == nil {
 		return true
 	}
-	g.late.Add(1)
-	refuse(c.ActorSystem(), c.Self(), envelope)
+	g.turnAway(c, envelope)
 	return false
 }
 
@@ -118,7 +117,7 @@ func (g *mailGuard) fail(id string, reason error) {
 		return
 	}
 	if failure := (*process.PanicError)(nil); errors.As(reason, &failure) {
-		g.role.Logger().Error("panic in the application", slog.String("actor", id), slog.Any("panic", failure.Value), slog.String("stack", failure.Stack.String()))
+		g.logPanic(id, failure)
 	}
 	if top := g.top.Load(); top != nil { // otherwise topSpawner finds the failure
 		g.role.System().Root.Stop(top)

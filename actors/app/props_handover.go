@@ -27,22 +27,23 @@ func TakeHandover(c actor.Context) []byte {
 }
 
 // HandOver sets what an application of Props hands to its successor, under the rules of App.Stop. Call it in Terminate, or at
-// *actor.Stopping. An application has one handover: the last call before all its actors have ended counts. In any other actor HandOver
-// does nothing.
+// *actor.Stopping. An application has one handover: the last call before all its actors have ended counts. A warning is logged
+// when one actor first replaces another's state. In any other actor HandOver does nothing.
 func HandOver(c actor.Context, state []byte) {
 	g := guardOf(c)
 	if g == nil {
 		return
 	}
-	next := &handover{state: bytes.Clone(state), by: c.Self().GetId(), atStop: g.role.Err() != nil}
-	if former := g.handover.Swap(next); former != nil && former.atStop && former.by != next.by {
+	next := &handover{state: bytes.Clone(state), by: c.Self().GetId()}
+	former := g.handover.Swap(next)
+	losesState := former != nil && former.by != next.by && !bytes.Equal(former.state, next.state)
+	if losesState && !g.handoverLost.Swap(true) {
 		g.role.Logger().Warn("an actor's handover is replaced by another's: an application has only one", slog.String("actor", former.by))
 	}
 }
 
 // A handover is one call of HandOver.
 type handover struct {
-	state  []byte
-	by     string // the id of the calling actor
-	atStop bool   // the role had been left
+	state []byte
+	by    string // the id of the calling actor
 }

@@ -13,18 +13,22 @@ import (
 
 // A spawning is one spawn within an activation. It makes one actor, or the workers of a pool.
 type spawning struct {
-	guard  *mailGuard
-	made   []*actor.PID
-	callee *callee // nil unless the Props are those of TakesCalls
+	guard    *mailGuard
+	made     []*actor.PID
+	callee   *callee // nil unless the Props are those of TakesCalls
+	panicked any     // what a producer has panicked with
 }
 
 // inherit is the option that makes actors, and all that they spawn, part of the activation.
 func (s *spawning) inherit(props *actor.Props) {
-	props.Configure(actor.WithOnInit(s.add), actor.WithSpawnMiddleware(s.guard.spawnBelow))
+	props.Configure(actor.WithOnInit(s.add), actor.WithSpawnMiddleware(s.guard.spawnBelow), actor.WithReceiverMiddleware(s.guard.cutOff))
 }
 
 func (s *spawning) add(c actor.Context) {
 	c.Set(s.guard)
+	if unmade, is := c.Actor().(interface{ ProducerPanic() any }); is {
+		s.panicked = unmade.ProducerPanic()
+	}
 	var ended func()
 	if c.Get(callMarkID) != nil {
 		if s.callee == nil {
@@ -39,13 +43,19 @@ func (s *spawning) add(c actor.Context) {
 // spawnBelow is the spawn middleware of every actor of the activation.
 func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 	return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
+		if leaseEnded(g.role) && defersStop(parent.Actor()) {
+			return nil, errLeaseEnded
+		}
 		s := &spawning{guard: g}
-		pid, err := next(system, id, props.Clone(s.inherit), parent)
+		pid, err := next(system, id, props.Clone(s.inherit, process.WithDeferredProducerPanic()), parent)
 		g.tree.spawned(s.made)
 		if err != nil {
 			return pid, err
 		}
-		tieRouter(system, pid)
+		if tieRouter(system, pid) && s.panicked != nil {
+			system.Root.Stop(pid)
+			panic(s.panicked) // in the parent, as for a single child
+		}
 		if s.callee != nil {
 			g.route.leadTo(s.callee, pid)
 		}
@@ -120,7 +130,7 @@ func awaitLeaseEnd(ctx context.Context, role *Context) {
 			return
 		case <-time.After(max(time.Until(role.HeldUntil()), 0) + leaseGrace):
 		}
-		if role.entry.Lease != nil && role.HeldUntil().IsZero() {
+		if leaseEnded(role) {
 			return
 		}
 	}

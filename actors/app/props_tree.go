@@ -151,11 +151,13 @@ func (*tree) Stop(*actor.PID) {}
 type childRouter struct{ actor.Process }
 
 // tieRouter makes a childRouter of pid, if that is a router which package process has not taken over.
-func tieRouter(system *actor.ActorSystem, pid *actor.PID) {
+func tieRouter(system *actor.ActorSystem, pid *actor.PID) (tied bool) {
 	id := pid.GetId()
 	if proc, _ := system.ProcessRegistry.GetLocal(id); reflect.TypeOf(proc).String() == "*router.process" {
 		system.ProcessRegistry.LocalPIDs.GetBucket(id).Set(id, childRouter{proc})
+		return true
 	}
+	return false
 }
 
 // SendSystemMessage turns the parent's Stop into a real one, which blocks until the workers have ended.

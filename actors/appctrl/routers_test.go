@@ -113,3 +113,48 @@ func TestAPoolWhoseWorkerCannotStartFailsTheStart(t *testing.T) {
 		}
 	})
 }
+
+func TestThePanicOfAPoolsProducerIsThatOfItsPlainParent(t *testing.T) {
+	on(t, &play{}, func(t *testing.T, s *stage) {
+		pool := router.NewRoundRobinPool(4, actor.WithProducer(func() actor.Actor { panic("no database") }))
+		for range 2 { // under the same names
+			if _, _, err := s.startTree(plainParent(pool), app.Start{}, 0); err == nil || !strings.HasSuffix(err.Error(), "no database") {
+				t.Error(err)
+			}
+		}
+	})
+}
+
+func TestAGroupRouterCannotTakeCalls(t *testing.T) {
+	defer func() {
+		if text, _ := recover().(string); !strings.Contains(text, "group router") {
+			t.Errorf("the panic: %q", text)
+		}
+	}()
+	app.TakesCalls(router.NewRoundRobinGroup())
+}
+
+func TestAPoolGoesOnWhenItsWorkersAreStopped(t *testing.T) {
+	for name, disturb := range map[string]func(root *actor.RootContext, pool *actor.PID){
+		"poison": (*actor.RootContext).Poison,
+		"broadcast poison": func(root *actor.RootContext, pool *actor.PID) {
+			root.Send(pool, job("panic"))
+			root.Send(pool, &router.BroadcastMessage{Message: &actor.PoisonPill{}})
+		},
+		"one worker": func(root *actor.RootContext, pool *actor.PID) {
+			routees, _ := root.RequestFuture(pool, &router.GetRoutees{}, time.Second).Result()
+			root.Stop(routees.(*router.Routees).PIDs[0])
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onTree(t, supervised(app.TakesCalls(router.NewRoundRobinPool(4, actor.WithFunc(new(workers).Receive)))), func(t *testing.T, s *stage) {
+				s.tell(s.active(2))
+				disturb(s.system.Root, s.system.NewLocalPID("tree/0"))
+				time.Sleep(time.Second)
+				for range 4 {
+					s.answers(t, 2)
+				}
+			})
+		})
+	}
+}

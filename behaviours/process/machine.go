@@ -265,6 +265,9 @@ func (i *interpreter[S, E, F]) stop(ctx actor.Context) (deferred bool) {
 	return deferred
 }
 
+// DefersStop reports whether the machine has a Stop function. Package app looks for this method.
+func (i *interpreter[S, E, F]) DefersStop() bool { return i.machine.Stop != nil }
+
 func (i *interpreter[S, E, F]) ready() bool {
 	if !i.isReady && i.phase == live && (i.machine.Ready == nil || i.machine.Ready()) {
 		i.announce()

@@ -25,6 +25,10 @@ func NewNursery(props *actor.Props) *Nursery {
 	return n
 }
 
+// WithDeferredProducerPanic is for spawn middleware. In Props that have a spawn function, it turns a panic of the producer into one of the
+// actor at its start. Without it, the spawn of a router's pool whose producer panics never returns.
+func WithDeferredProducerPanic() actor.PropsOption { return hostapi.DeferProducerPanic }
+
 func (n *Nursery) receive(child actor.Context) {
 	if !n.made.note(child) {
 		return

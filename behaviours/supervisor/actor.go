@@ -68,6 +68,7 @@ type record struct {
 	child process.Child
 	crew  *crew // nil in a supervisor that knows its children by ID
 	count tally
+	told  bool // to stop
 
 	props   *actor.Props // of a child with an ID, and what was prepared from them
 	nursery *process.Nursery
@@ -94,6 +95,7 @@ func (h *shell) machine() process.Machine[core, event, effect] {
 		Step:    func(c core, ev event) (core, []effect) { return c, c.step(ev) },
 		Lift:    h.lift,
 		Perform: h.perform,
+		Futures: true,
 		Ready:   h.core.ready,
 		Stop:    func(actor.Context) (event, bool) { return halt{process.ErrShutdown}, true },
 		Failed: func(_ actor.Context, pid *actor.PID, reason error) (event, bool) {
@@ -255,6 +257,7 @@ func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, n
 // stop tells an incarnation to stop. If there is none, word that its spawn failed is on the way.
 func (h *shell) stop(ctx actor.Context, gen uint64) {
 	if rec := h.current.get(gen); rec != nil {
+		rec.told = true
 		ctx.Stop(rec.child.PID)
 	}
 }
@@ -285,7 +288,8 @@ func (h *shell) publish(ctx actor.Context, n Notice, pid *actor.PID) {
 		h.spec.Report(n)
 	}
 	ctx.ActorSystem().EventStream.Publish(&Event{Supervisor: ctx.Self(), PID: pid, Notice: n})
-	if n.What == Started || process.EndingOf(n.Reason) != process.Abnormal {
+	obeyed := n.What == Ended && h.left != nil && h.left.told && h.left.child.PID == pid && h.left.child.Plain() && errors.Is(n.Reason, process.ErrUnknown)
+	if n.What == Started || obeyed || process.EndingOf(n.Reason) != process.Abnormal {
 		return
 	}
 	ctx.Logger().Warn("child changed", slog.String("to", n.What.String()),

@@ -35,6 +35,9 @@ func DeferProducerPanic(props *actor.Props) {
 // unmade stands in for an actor whose producer has panicked.
 type unmade struct{ panicked any }
 
+// ProducerPanic returns what the producer has panicked with. Package app looks for this method.
+func (u unmade) ProducerPanic() any { return u.panicked }
+
 // Receive repeats the producer's panic.
 func (u unmade) Receive(ctx actor.Context) {
 	if _, starts := ctx.Message().(*actor.Started); starts {
