@@ -75,7 +75,7 @@ func render(cluster string, layouts map[string]layout) []byte {
 	}
 	text.WriteString("applications:\n")
 	for _, name := range names {
-		fmt.Fprintf(&text, "  %s: {}\n", scalar(name))
+		fmt.Fprintf(&text, "  %s: {%s}\n", scalar(name), layouts[name].rules())
 	}
 	text.WriteString("groups:\n")
 	for _, name := range names {
@@ -91,6 +91,14 @@ func thinTypes(layouts map[string]layout) []string {
 	}
 	slices.Sort(types)
 	return slices.DeleteFunc(slices.Compact(types), func(name string) bool { return name == serverType })
+}
+
+// rules returns the fields of a group's application.
+func (l layout) rules() string {
+	if l.form == pairForm || l.form == poolForm {
+		return "on_stop_failure: hold"
+	}
+	return ""
 }
 
 // where returns the fields of a group that choose its members, each with a comma after it.
