@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/disk"
 	"github.com/gendac/gendac/cluster/internal/archive"
@@ -80,16 +81,17 @@ func (j Job) Run(ctx context.Context) (r Result, err error) {
 	if r.Began, err = j.floor(epoch); err != nil {
 		return r, err
 	}
+	rev := uint64(r.Began.UnixMicro())
 	r.Replaced, err = j.replace(func(stage string) error {
 		for i, d := range j.From.Dicts {
 			entries, expect := j.metered(ctx, d), r.Expect
 			if i == 0 {
-				entries = withRecords(entries, records)
+				entries = withRecords(entity.Restored(entries, rev), records)
 			} else {
 				expect = max(1, min(expect, d.Voters)) // not every member has to open it
 			}
 			cfg := genleader.Config{Self: genleader.Member{Name: j.Member}, Witness: s.Members[j.Member].Witness, Expect: expect}
-			if err := j.seed(stage, d.Name, cfg, r.Began, gdict.ImageOf(entries, uint64(r.Began.UnixMicro()))); err != nil {
+			if err := j.seed(stage, d.Name, cfg, r.Began, gdict.ImageOf(entries, rev)); err != nil {
 				return err
 			}
 		}

@@ -68,12 +68,22 @@ func messagesIn(view gdict.View, group, from string) iter.Seq[storage.Message] {
 	return func(yield func(storage.Message) bool) {
 		all := PrefixOf(group).Inboxes()
 		for e := range view.Scan(gdict.Range{Prefix: all, From: from}) {
-			key, id, ok := cutSized(e.Key[len(all):])
-			if ok && !yield(decodeStored(storage.Address{Group: group, Key: key}, id, e)) {
+			if m, ok := MessageOf(e); ok && !yield(m) {
 				return
 			}
 		}
 	}
+}
+
+// MessageOf decodes an entry of any group's inbox. It is false for any other entry.
+func MessageOf(e gdict.Entry) (storage.Message, bool) {
+	group := GroupOf(e.Key)
+	rest, isInInbox := strings.CutPrefix(e.Key, PrefixOf(group).Inboxes())
+	key, id, ok := cutSized(rest)
+	if !isInInbox || !ok {
+		return storage.Message{}, false
+	}
+	return decodeStored(storage.Address{Group: group, Key: key}, id, e), true
 }
 
 // cutSized undoes sized, and returns what follows.

@@ -41,6 +41,16 @@ const (
 // PrefixOf returns the prefix of a group.
 func PrefixOf(group string) Prefix { return Prefix(AllGroups + group + "/") }
 
+// GroupOf returns the group that a dictionary key belongs to, or "".
+func GroupOf(key string) string {
+	rest, isOurs := strings.CutPrefix(key, AllGroups)
+	if !isOurs {
+		return ""
+	}
+	group, _, _ := strings.Cut(rest, "/")
+	return group
+}
+
 // State returns the dictionary key of an entity's state.
 func (p Prefix) State(key string) string { return string(p) + "state/" + key }
 
