@@ -46,9 +46,9 @@ linters:
           files: ["**/*.go"]
           list-mode: lax
           deny:
-            - {pkg: github.com/asynkron/protoactor-go/cluster, desc: "it expels a paused member for ever; see docs/architecture.md"}
-            - {pkg: github.com/asynkron/protoactor-go/router, desc: "it races; see docs/architecture.md"}
-            - {pkg: github.com/asynkron/protoactor-go/persistence, desc: "the log is ours; see docs/architecture.md"}
+            - {pkg: github.com/asynkron/protoactor-go/cluster, desc: "it expels a paused member for ever; see docs/internals/architecture.md"}
+            - {pkg: github.com/asynkron/protoactor-go/router, desc: "it races; see docs/internals/architecture.md"}
+            - {pkg: github.com/asynkron/protoactor-go/persistence, desc: "the log is ours; see docs/internals/architecture.md"}
     errcheck:
       exclude-functions: # writing to a terminal: nobody could do anything about it
         - fmt.Fprint

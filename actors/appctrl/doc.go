@@ -4,7 +4,7 @@
 // epoch) and works towards the latest one; it reports every change. It never asks and never waits: the application's
 // callbacks run in a separate actor, where they may block, and every callback has a deadline.
 //
-// docs/instance-controller.md draws and explains the phases.
+// docs/internals/instance-controller.md draws and explains the phases.
 //
 // This is every change of phase an event can make; a test explores all states and compares. Other events do not change
 // the phase, and a step goes on to the next phase where the goal asks for it and no callback is needed. An active entry

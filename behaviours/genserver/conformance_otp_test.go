@@ -13,7 +13,7 @@ import (
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
 
-// Scenarios that were played on OTP 25 as well, and that differ. docs/otp-map.md says how.
+// Scenarios that were played on OTP 25 as well, and that differ. docs/behaviours/otp-map.md says how.
 
 // TestTheDownOfADeadProcessCancelsATimeoutOfZero: it is in the mailbox when Monitor returns. OTP's comes a moment later, so
 // that the timeout comes first.

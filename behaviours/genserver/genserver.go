@@ -16,7 +16,7 @@
 //
 // Not promised: a callback that blocks holds up everything behind it, the stop included. Use Answer, SendRequest and
 // process.After instead of waiting. Left out: hibernation (an idle server holds no stack here), code change, and
-// enter_loop: an actor is a server from its first message on. docs/otp-map.md has the whole list.
+// enter_loop: an actor is a server from its first message on. docs/behaviours/otp-map.md has the whole list.
 package genserver
 
 import (

@@ -11,7 +11,7 @@ import (
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
 
-// Scenarios that were played on OTP 25 as well. docs/otp-map.md says where the outcome is OTP's and where it is not.
+// Scenarios that were played on OTP 25 as well. docs/behaviours/otp-map.md says where the outcome is OTP's and where it is not.
 
 // TestAPanicInAStateEnterCallTerminatesWithStateAndDataFromBefore: the event that led to it has changed nothing.
 func TestAPanicInAStateEnterCallTerminatesWithStateAndDataFromBefore(t *testing.T) {

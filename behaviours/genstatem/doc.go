@@ -31,5 +31,5 @@
 //
 // Not promised: a machine that inserts events for ever never reads its mailbox. Left out: hibernation (an idle machine
 // holds no stack here), changing and stacking callback modules (push_callback_module and the like; use a state), code
-// change, absolute times. docs/otp-map.md has the whole list.
+// change, absolute times. docs/behaviours/otp-map.md has the whole list.
 package genstatem

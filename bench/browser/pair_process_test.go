@@ -108,7 +108,7 @@ func (p *pair) failover(t *testing.T) {
 	p.one.sees("#member-b1", "pair starts on a1")
 	if p.one.open("overview"); *readme {
 		p.one.sees("#connection", "live")
-		p.one.shoot("../../docs/page.png")
+		p.one.shoot("../../docs/operate/page.png")
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
-// pageProgram runs the program of docs/fencing.md. It has to charge an account, and to shut older epochs out.
+// pageProgram runs the program of docs/applications/fencing.md. It has to charge an account, and to shut older epochs out.
 func pageProgram(t *testing.T, s fence.SQL, source string) {
 	execute(t, s.DB, `CREATE TABLE account AS SELECT 0 AS paid, 5 AS due`)
 	dir := buildPageProgram(t)
@@ -32,7 +32,7 @@ func pageProgram(t *testing.T, s fence.SQL, source string) {
 func buildPageProgram(t *testing.T) string {
 	t.Helper()
 	const cluster = "{cluster: page, members: {solo: {addr: %q}}, applications: {billing: {}}, groups: [{name: books, run: [billing]}]}"
-	dir, code := t.TempDir(), rig.Find(t, "../../docs/fencing.md", "(?s)```go\n(.*?)```")
+	dir, code := t.TempDir(), rig.Find(t, "../../docs/applications/fencing.md", "(?s)```go\n(.*?)```")
 	program := rig.Write(t, dir, "main.go", strings.Replace(code, "import (", `import (_ "github.com/jackc/pgx/v5/stdlib"`, 1), 0o600)
 	modules := rig.Write(t, dir, "page.mod", rig.Read(t, "go.mod"), 0o600)
 	rig.Write(t, dir, "page.sum", rig.Read(t, "go.sum")+rig.Read(t, "../../go.sum"), 0o600)

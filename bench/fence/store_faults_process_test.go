@@ -155,7 +155,7 @@ func restored(t *testing.T, source string) {
 }
 
 func fewGrants(t *testing.T, source string) {
-	grants := rig.Find(t, "../../docs/entity-postgres.md", "(?s)```sql\n(GRANT.*?)```")
+	grants := rig.Find(t, "../../docs/entities/entity-postgres.md", "(?s)```sql\n(GRANT.*?)```")
 	admin := connect(t, source+" search_path=production2")
 	execute(t, admin, "CREATE SCHEMA production2", "CREATE ROLE shop LOGIN", pgstore.Schema(), strings.ReplaceAll(grants, "production", "production2"))
 	store := pgstore.New(connect(t, source+" search_path=production2 user=shop"))

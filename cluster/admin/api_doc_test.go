@@ -14,9 +14,9 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-const apiPage = "../../docs/api.md"
+const apiPage = "../../docs/reference/api.md"
 
-// documented is the member of docs/api.md.
+// documented is the member of docs/reference/api.md.
 type documented struct{ desk }
 
 func (d *documented) Ready(context.Context) error { return nil }
@@ -29,7 +29,7 @@ func (d *documented) Switchover(_ context.Context, unit string) error {
 	return fmt.Errorf("%w: %q", ErrUnknownGroup, unit)
 }
 
-// TestTheDocumentedCallsAreAnswered as docs/api.md says. The page leaves fields out.
+// TestTheDocumentedCallsAreAnswered as docs/reference/api.md says. The page leaves fields out.
 func TestTheDocumentedCallsAreAnswered(t *testing.T) {
 	text, err := os.ReadFile(apiPage)
 	if err != nil {
@@ -95,10 +95,10 @@ func TestEveryRefusalIsDocumented(t *testing.T) {
 	table, _, _ = strings.Cut(table, "\n\n")
 	for _, r := range refusals {
 		if !strings.Contains(table, fmt.Sprintf("| `%s` | %d | ", r.code, r.exit)) {
-			t.Errorf("docs/api.md does not say that %s exits with %d", r.code, r.exit)
+			t.Errorf("docs/reference/api.md does not say that %s exits with %d", r.code, r.exit)
 		}
 	}
 	if rows := strings.Count(table, "\n") + 1; rows != len(refusals) {
-		t.Errorf("docs/api.md has %d codes, and there are %d", rows, len(refusals))
+		t.Errorf("docs/reference/api.md has %d codes, and there are %d", rows, len(refusals))
 	}
 }

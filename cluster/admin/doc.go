@@ -8,7 +8,7 @@
 //	curl, others ----------> gendac.admin.v1 --Server--> Backend (node), its dictionary (gdict), its groups (genleader)
 //	balancers ---GET-------> /active/UNIT, /standby/UNIT, /livez, /readyz
 //
-// The definition is in adminv1, and docs/api.md describes every call. This package adds Go types to it, bounds what callers may use, and
+// The definition is in adminv1, and docs/reference/api.md describes every call. This package adds Go types to it, bounds what callers may use, and
 // decides who may call. Fields are added to the definition and never renamed or given another meaning.
 //
 // A refusal has a Code, which is the same word in Go, in JSON and in the exit status of the command line. The Client turns it back into the

@@ -2,7 +2,7 @@ package model
 
 import "slices"
 
-// To add an alarm, give it a name and a row below, and a row in docs/alarms.md. Code asks a kind for its properties, and keeps no list of names.
+// To add an alarm, give it a name and a row below, and a row in docs/operate/alarms.md. Code asks a kind for its properties, and keeps no list of names.
 // Tests compare the manual, the alert rules and the dashboard with this table.
 
 // The severities of alarms.

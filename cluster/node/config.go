@@ -37,7 +37,7 @@ type Config struct {
 	Apps      app.Registry              // constructors by application name; may omit applications that do not run here
 	Placement map[string]placement.Func // placement functions by name; give them to every member, since any may lead
 	// Type is an open type of the spec. The leader admits this process under its Name, with these Labels and this Capacity; if it refuses,
-	// the member ends with ErrNotAdmitted. Bind defaults to port 7100 of this machine. See docs/open-membership.md.
+	// the member ends with ErrNotAdmitted. Bind defaults to port 7100 of this machine. See docs/operate/open-membership.md.
 	Type     string
 	Labels   map[string]string
 	Capacity map[string]int
@@ -67,12 +67,12 @@ type Config struct {
 	// acknowledged write. So Stop first waits until the other members have all state.
 	InMemory bool
 	// System is an existing actor system for the member to run in. It keeps its address and its remote, and outlives Stop. If it has a
-	// remote, start that first. Default: a new system. See docs/guide-system.md.
+	// remote, start that first. Default: a new system. See docs/behaviours/guide-system.md.
 	System *actor.ActorSystem
 	// MaxDictionary bounds the dictionary, in bytes as gdict.MaxTotal counts them, while this member leads; default 1 GiB,
 	// or a quarter of GOMEMLIMIT if that is less.
 	MaxDictionary int
-	// AgentCheck is the host:port at which HAProxy's agent checks are answered; empty for none. See docs/balancers.md.
+	// AgentCheck is the host:port at which HAProxy's agent checks are answered; empty for none. See docs/operate/balancers.md.
 	AgentCheck string
 	// Publisher shows this member's roles in a service catalogue: see consul.Publisher. Nil: they are in none.
 	Publisher roles.Publisher
@@ -91,7 +91,7 @@ type Config struct {
 	AdminListeners []net.Listener
 	// AdminTLS has the certificates for admin addresses beyond loopback: see admin.Secured. Default: TLS.
 	AdminTLS *remoting.TLS
-	// Telemetry has the providers that get this member's metrics and traces. Without any, nothing is measured. See docs/observability.md.
+	// Telemetry has the providers that get this member's metrics and traces. Without any, nothing is measured. See docs/operate/observability.md.
 	Telemetry telemetry.Config
 	// Unguarded starts no guard beside this member. With a guard, which is another process of this very program, a safe group fails over in
 	// milliseconds when this process is killed; without, it waits for the lease. See package guard.

@@ -18,7 +18,7 @@ var debianFiles = map[string]string{
 	"usr/libexec/gendac/await-guards":         "../systemd/units/await-guards",
 	"usr/share/gendac/examples/watchdog.conf": "../systemd/units/watchdog.conf",
 	"usr/share/gendac/examples/cluster.yaml":  "compose/cluster.yaml",
-	"usr/share/doc/gendac/installing.md":      top + "/docs/installing.md",
+	"usr/share/doc/gendac/installing.md":      top + "/docs/start/installing.md",
 	"etc/default/gendac":                      "debian/default",
 }
 

@@ -2,7 +2,7 @@
 //
 //	go run -C cluster/packaging .
 //
-// The same commit and the same release of Go give the same bytes. docs/installing.md describes the files. This is a module of its own, so
+// The same commit and the same release of Go give the same bytes. docs/start/installing.md describes the files. This is a module of its own, so
 // that programs which import gendac do not depend on the libraries that make packages.
 package main
 

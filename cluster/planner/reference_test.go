@@ -18,10 +18,10 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// referenceExamples are the specifications of docs/spec.md: the whole ones, the groups, and the example of each field of a group.
+// referenceExamples are the specifications of docs/reference/spec.md: the whole ones, the groups, and the example of each field of a group.
 func referenceExamples(t *testing.T) (examples []string) {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/spec.md")
+	text, err := os.ReadFile("../../docs/reference/spec.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -103,7 +103,7 @@ func urgency(was, now *model.Order) Urgency {
 	}
 }
 
-// run takes the steps of docs/planner.md, in their order.
+// run takes the steps of docs/internals/planner.md, in their order.
 func (t *turn) run() {
 	t.read()
 	t.reviewStandby()

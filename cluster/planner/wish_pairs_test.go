@@ -53,12 +53,12 @@ func TestTwoWishesEndAsTheGuideSays(t *testing.T) {
 		}
 		table.WriteString("\n")
 	}
-	guide, err := os.ReadFile("../../docs/guide-cluster.md")
+	guide, err := os.ReadFile("../../docs/applications/guide-cluster.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(guide), table.String()) {
-		t.Errorf("docs/guide-cluster.md does not have\n%s", table.String())
+		t.Errorf("docs/applications/guide-cluster.md does not have\n%s", table.String())
 	}
 }
 

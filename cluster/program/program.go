@@ -7,7 +7,7 @@
 //	program.Program{Cluster: "switch", Groups: []program.Group{program.Pair("billing", billingProps)}}.Main()
 //
 // The program has the flags, log, signals, graceful stop, telemetry and admin API of "gendac node"; --help lists them. It needs no
-// specification file: it derives one, which --print-spec prints. See docs/programs.md.
+// specification file: it derives one, which --print-spec prints. See docs/start/programs.md.
 //
 //	bank                                    alone, with its state on disk; each further start on this machine adds a member
 //	bank --discovery consul                 a server: start three, with lasting disks

@@ -1,7 +1,7 @@
 // Package spec describes a cluster: its members, its applications, and which groups of applications run where. Read a specification
 // with [Load] or [Parse], and give it to node.Start, or to Control.Apply to change a running cluster.
 //
-// A Spec is data. It is written in YAML or as a Go value, with the same types and the same checks; docs/spec.md is the
+// A Spec is data. It is written in YAML or as a Go value, with the same types and the same checks; docs/reference/spec.md is the
 // reference of the YAML.
 //
 //	YAML --Parse--> Spec --Validate--> general groups, defaults filled, every rule checked --Units--> what the planner places

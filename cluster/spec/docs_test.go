@@ -17,7 +17,7 @@ import (
 
 func reference(t *testing.T) string {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/spec.md")
+	text, err := os.ReadFile("../../docs/reference/spec.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func fences(page, kind string) (blocks []string) {
 	return blocks
 }
 
-// TestTheReferenceIsTrue holds docs/spec.md to what there is: its examples are valid and raise no warning, short forms become
+// TestTheReferenceIsTrue holds docs/reference/spec.md to what there is: its examples are valid and raise no warning, short forms become
 // what it says, each default of the timing is named, and every test that it names exists.
 func TestTheReferenceIsTrue(t *testing.T) {
 	text := reference(t)
@@ -218,7 +218,7 @@ func testExists(t *testing.T, name string) bool {
 
 // TestTheGuidesSpecificationsAreRight: a reader may paste it.
 func TestTheGuidesSpecificationsAreRight(t *testing.T) {
-	text, err := os.ReadFile("../../docs/guide-cluster.md")
+	text, err := os.ReadFile("../../docs/applications/guide-cluster.md")
 	if err != nil {
 		t.Fatal(err)
 	}

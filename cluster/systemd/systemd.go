@@ -4,7 +4,7 @@
 //	n, err := node.Start(cfg)
 //	go systemd.Notify(n, logger)
 //
-// Outside of systemd both do nothing. The directory units has the units of "gendac node", and docs/installing.md explains them.
+// Outside of systemd both do nothing. The directory units has the units of "gendac node", and docs/start/installing.md explains them.
 package systemd
 
 import (

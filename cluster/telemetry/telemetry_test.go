@@ -196,7 +196,7 @@ func TestDashboardAlertsAndDocumentNameMetricsThatExist(t *testing.T) {
 			exist = append(exist, strings.Fields(name)[0])
 		}
 	})
-	for _, file := range []string{"/dashboard.json", "/alerts.yml", "/alerts_test.yml", ".md"} {
+	for _, file := range []string{"/dashboard.json", "/alerts.yml", "/alerts_test.yml", "/../operate/observability.md"} {
 		text, err := os.ReadFile("../../docs/observability" + file)
 		if err != nil {
 			t.Fatal(err)
@@ -207,7 +207,7 @@ func TestDashboardAlertsAndDocumentNameMetricsThatExist(t *testing.T) {
 			}
 		}
 		for _, name := range exist {
-			if file == ".md" && !regexp.MustCompile("(?m)^\\| [^|]*`"+prefix+name+"`").Match(text) {
+			if strings.HasSuffix(file, ".md") && !regexp.MustCompile("(?m)^\\| [^|]*`"+prefix+name+"`").Match(text) {
 				t.Errorf("observability.md has no row for %s", prefix+name)
 			}
 		}

@@ -1,4 +1,4 @@
-# Alert rules for gendac: see ../observability.md. After a change, run: promtool test rules alerts_test.yml
+# Alert rules for gendac: see ../operate/observability.md. After a change, run: promtool test rules alerts_test.yml
 groups:
   - name: gendac
     rules:

@@ -38,7 +38,7 @@ func redisSpecification(t *testing.T) string {
 // guide returns the YAML blocks of the page.
 func guide(t *testing.T) (postgres, redis string) {
 	t.Helper()
-	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(rig.Read(t, "../../docs/database.md"), -1)
+	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(rig.Read(t, "../../docs/services/database.md"), -1)
 	if len(blocks) != 2 {
 		t.Fatalf("%d blocks", len(blocks))
 	}

@@ -18,7 +18,7 @@ import (
 // follow runs the commands under a heading of the guide. A comment begins each step, and says as whom and where it runs.
 func (s trial) follow(heading string) {
 	s.t.Helper()
-	block := rig.Find(s.t, "../../docs/database.md", "(?s)\n## "+heading+"\n.*?```sh\n(.*?)```")
+	block := rig.Find(s.t, "../../docs/services/database.md", "(?s)\n## "+heading+"\n.*?```sh\n(.*?)```")
 	for step := range strings.SplitSeq(block, "\n\n") {
 		s.t.Log(step)
 		where := regexp.MustCompile(`^# as (root|postgres), on (any member|a1 and b1|a1)`).FindStringSubmatch(step)

@@ -10,7 +10,7 @@
 //
 // With -services as well, they run a synchronous and an asynchronous database, whose log is a file for each member. Servers crash in place,
 // logs are emptied or replaced by older copies, and there are maintenance and forced promotions in place of changes of membership. There may be
-// one writer at a time, and a new one may lack only the acknowledged writes that docs/services.md allows. After the faults all copies have to be in step.
+// one writer at a time, and a new one may lack only the acknowledged writes that docs/services/services.md allows. After the faults all copies have to be in step.
 //
 // It needs root on Linux, and iproute2. It prints the seed and every fault with its time; the same seed chooses the same
 // faults, as far as the members are ready for them. When something was wrong it exits with status 1 and says where the

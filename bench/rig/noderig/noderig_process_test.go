@@ -19,7 +19,7 @@ var patience = rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}
 
 func leads(s admin.Status) bool { return s.Leader == "a1" }
 
-// TestAMemberKeepsItsStateInTheTest is also the example of docs/contributing.md.
+// TestAMemberKeepsItsStateInTheTest is also the example of docs/internals/contributing.md.
 func TestAMemberKeepsItsStateInTheTest(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("XDG_STATE_HOME", home)

@@ -6,5 +6,5 @@ import "testing"
 
 func TestTheBackupPagePrintsWhatItSays(t *testing.T) {
 	t.Parallel()
-	startShell(t).follow(t, readPage(t, "../../../docs/backup.md"))
+	startShell(t).follow(t, readPage(t, "../../../docs/operate/backup.md"))
 }

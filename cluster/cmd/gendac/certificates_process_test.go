@@ -14,7 +14,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 )
 
-// TestTheDocumentedCertificatesWork runs the commands of docs/security.md and starts members with what they make.
+// TestTheDocumentedCertificatesWork runs the commands of docs/operate/security.md and starts members with what they make.
 func TestTheDocumentedCertificatesWork(t *testing.T) {
 	if _, err := exec.LookPath("openssl"); err != nil {
 		t.Skip("needs openssl, whose commands are documented")

@@ -16,9 +16,9 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
-const dayTwo = "../../../docs/day-two.md"
+const dayTwo = "../../../docs/operate/day-two.md"
 
-// TestTheDayTwoChapterPrintsWhatItSays runs the commands of the first section of docs/day-two.md and of one other in a
+// TestTheDayTwoChapterPrintsWhatItSays runs the commands of the first section of docs/operate/day-two.md and of one other in a
 // shell, in an empty directory, and compares what they print with the page. So it does for each of the others. The ports of
 // the page are replaced by free ones.
 func TestTheDayTwoChapterPrintsWhatItSays(t *testing.T) {

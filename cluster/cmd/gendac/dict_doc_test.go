@@ -10,7 +10,7 @@ import (
 	"github.com/gendac/gendac/gdict/gdicttest"
 )
 
-// TestTheDocumentedSessionIsWhatHappens runs the session of docs/gdict.md.
+// TestTheDocumentedSessionIsWhatHappens runs the session of docs/applications/gdict.md.
 func TestTheDocumentedSessionIsWhatHappens(t *testing.T) {
 	s, err := admin.NewServer("127.0.0.1:0", &keeper{Member: gdicttest.Start(t)})
 	if err != nil {
@@ -18,7 +18,7 @@ func TestTheDocumentedSessionIsWhatHappens(t *testing.T) {
 	}
 	defer func() { _ = s.Close(t.Context()) }()
 	t.Setenv("GENDAC_ADMIN", s.Addr())
-	page := readPage(t, "../../../docs/gdict.md")
+	page := readPage(t, "../../../docs/applications/gdict.md")
 	t.Chdir(t.TempDir())
 	if ran := runSession(t, page); ran < 10 {
 		t.Errorf("only %d steps were found", ran)

@@ -68,7 +68,7 @@ func (s *segment) fence(t *testing.T, name string, unplug bool) {
 func TestAManualFailoverTakesTheOneCommandOfItsAlarm(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "safe")
-	s.edit(t, plainPair, rig.Find(t, "../../../docs/spec.md", `({name: pair, .*failover: manual})`))
+	s.edit(t, plainPair, rig.Find(t, "../../../docs/reference/spec.md", `({name: pair, .*failover: manual})`))
 	s.edit(t, "    env:", `    on_lost: [/bin/sh, -c, 'echo "$GENDAC_END $GENDAC_MEMBER" >> "$DIARY"']`+"\n    env:")
 	s.startPair(t)
 	s.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
@@ -93,13 +93,13 @@ const plainPair = "{name: pair, members: [a1, b1], pair: {active: [daemon], stan
 func TestTheFenceScriptOfTheReferenceRuns(t *testing.T) {
 	s, dir := newSite(t, "safe"), t.TempDir()
 	for name, text := range map[string]string{
-		"power-off": rig.Find(t, "../../../docs/spec.md", "(?s)(#!/bin/sh\n# /usr/local/bin/power-off.*?)```"),
+		"power-off": rig.Find(t, "../../../docs/reference/spec.md", "(?s)(#!/bin/sh\n# /usr/local/bin/power-off.*?)```"),
 		"ipmitool":  "#!/bin/sh\necho \"$*\" >> \"$0.log\"\n[ $(wc -l < \"$0.log\") -lt 3 ] || echo Chassis Power is off\n",
 	} {
 		rig.Check(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700))
 	}
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
-	s.edit(t, plainPair, strings.Replace(rig.Find(t, "../../../docs/spec.md", `({name: pair, .*fence: .*})`), "/usr/local/bin", dir, 1))
+	s.edit(t, plainPair, strings.Replace(rig.Find(t, "../../../docs/reference/spec.md", `({name: pair, .*fence: .*})`), "/usr/local/bin", dir, 1))
 	s.edit(t, "members:\n", "timing: {lease: 2m, start_after: 3m}\nmembers:\n")
 	s.startPair(t)
 	s.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))

@@ -11,7 +11,7 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// example is the member of docs/operating.md.
+// example is the member of docs/operate/operating.md.
 type example struct{ council }
 
 func (e *example) TransferLeadership(_ context.Context, group, to string) (admin.Transfer, error) {
@@ -21,7 +21,7 @@ func (e *example) TransferLeadership(_ context.Context, group, to string) (admin
 	return admin.Transfer{Group: group, From: "a1", Leader: to, Term: 3}, nil
 }
 
-// TestTheDocumentedGroupsAreWhatIsPrinted runs the session of docs/operating.md on a member that says what it says there.
+// TestTheDocumentedGroupsAreWhatIsPrinted runs the session of docs/operate/operating.md on a member that says what it says there.
 func TestTheDocumentedGroupsAreWhatIsPrinted(t *testing.T) {
 	voter := func(name string, incarnation uint64) admin.RaftMember {
 		return admin.RaftMember{Name: name, Incarnation: incarnation, Voter: true}
@@ -50,7 +50,7 @@ func TestTheDocumentedGroupsAreWhatIsPrinted(t *testing.T) {
 	}
 }
 
-// TestThreeMembersRunOnOneMachine: the specification of docs/operating.md is right, and no two of its members want one address.
+// TestThreeMembersRunOnOneMachine: the specification of docs/operate/operating.md is right, and no two of its members want one address.
 func TestThreeMembersRunOnOneMachine(t *testing.T) {
 	_, rest, _ := strings.Cut(readPage(t, operating), "```yaml\n")
 	text, rest, _ := strings.Cut(rest, "```")

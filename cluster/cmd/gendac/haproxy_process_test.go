@@ -58,7 +58,7 @@ func (s *site) startBehindHAProxy(t *testing.T, ca *keyringtest.Authority, name,
 func startHAProxy(t *testing.T, replace []string) map[string]string {
 	t.Helper()
 	config, fronts := "", map[string]string{}
-	for _, block := range regexp.MustCompile("(?s)```haproxy\n(.*?)```").FindAllStringSubmatch(rig.Read(t, "../../../docs/balancers.md"), -1) {
+	for _, block := range regexp.MustCompile("(?s)```haproxy\n(.*?)```").FindAllStringSubmatch(rig.Read(t, "../../../docs/operate/balancers.md"), -1) {
 		config += block[1]
 	}
 	for _, front := range regexp.MustCompile(`listen (\S+)\s+(bind \S+)`).FindAllStringSubmatch(config, -1) {

@@ -9,9 +9,9 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
-const securityPage = "../../../docs/security.md"
+const securityPage = "../../../docs/operate/security.md"
 
-// TestTheSecurityPagePrintsWhatItSays runs docs/security.md. Then it installs a member below a directory, with stand-ins for systemctl and
+// TestTheSecurityPagePrintsWhatItSays runs docs/operate/security.md. Then it installs a member below a directory, with stand-ins for systemctl and
 // the user gendac, starts it with the installed settings, and asks it over TLS as an operator.
 func TestTheSecurityPagePrintsWhatItSays(t *testing.T) {
 	t.Parallel()
@@ -72,7 +72,7 @@ func TestTheScriptsOfInitFollowTheSpecification(t *testing.T) {
 		`, "\t", ""))
 }
 
-// TestTLSIsTurnedOnInARunningCluster follows that section of docs/security.md.
+// TestTLSIsTurnedOnInARunningCluster follows that section of docs/operate/security.md.
 func TestTLSIsTurnedOnInARunningCluster(t *testing.T) {
 	t.Parallel()
 	p := startShell(t)

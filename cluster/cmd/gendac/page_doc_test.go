@@ -12,9 +12,9 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 )
 
-const operating = "../../../docs/operating.md"
+const operating = "../../../docs/operate/operating.md"
 
-// TestThePageQuotesTranscripts: what docs/operating.md shows of a command is in a transcript of testdata. The groups that elect a leader have a test
+// TestThePageQuotesTranscripts: what docs/operate/operating.md shows of a command is in a transcript of testdata. The groups that elect a leader have a test
 // of their own.
 func TestThePageQuotesTranscripts(t *testing.T) {
 	printed := map[string][]string{} // what each command line has printed
@@ -49,9 +49,9 @@ func TestThePageQuotesTranscripts(t *testing.T) {
 	}
 }
 
-// TestEveryCommandIsOnItsPage: docs/gdict.md has those of the dictionary, and docs/operating.md all others.
+// TestEveryCommandIsOnItsPage: docs/applications/gdict.md has those of the dictionary, and docs/operate/operating.md all others.
 func TestEveryCommandIsOnItsPage(t *testing.T) {
-	pages := map[bool]string{false: readPage(t, operating), true: readPage(t, "../../../docs/gdict.md")}
+	pages := map[bool]string{false: readPage(t, operating), true: readPage(t, "../../../docs/applications/gdict.md")}
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
 		for _, sub := range cmd.Commands() {
@@ -62,7 +62,7 @@ func TestEveryCommandIsOnItsPage(t *testing.T) {
 		}
 		path := cmd.CommandPath()
 		if !regexp.MustCompile(regexp.QuoteMeta(path) + `\b`).MatchString(pages[strings.HasPrefix(path, "gendac dict ")]) {
-			t.Errorf("%q is on no page: say in docs/operating.md what task it is for", path)
+			t.Errorf("%q is on no page: say in docs/operate/operating.md what task it is for", path)
 		}
 	}
 	walk(rootCommand())
@@ -132,7 +132,7 @@ func pattern(output string) *regexp.Regexp {
 	return regexp.MustCompile(b.String())
 }
 
-// shop is the cluster of docs/operating.md.
+// shop is the cluster of docs/operate/operating.md.
 var shop = admin.Status{
 	Cluster: "shop", Member: "a1", Leader: "c1", Term: 4, Role: "follower", Lease: 912, Commit: 812, Applied: 812,
 	Discovery: admin.Discovery{Kind: "static", Source: "connected"},

@@ -32,7 +32,7 @@ func TestPromtoolPassesEveryAlertRule(t *testing.T) {
 		t.Errorf("%d rules, and the documents say 17", len(rules))
 	}
 	for _, rule := range rules {
-		if !strings.Contains(rig.Read(t, shipped, "alerts_test.yml"), `alertname="`+rule[1]+`"`) || !strings.Contains(rig.Read(t, shipped, "../observability.md"), rule[1]) {
+		if !strings.Contains(rig.Read(t, shipped, "alerts_test.yml"), `alertname="`+rule[1]+`"`) || !strings.Contains(rig.Read(t, shipped, "../operate/observability.md"), rule[1]) {
 			t.Errorf("%s lacks a test, or its row in observability.md", rule[1])
 		}
 	}

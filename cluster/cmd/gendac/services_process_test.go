@@ -38,7 +38,7 @@ func newDirectory(t *testing.T) directory {
 
 func (d directory) startAll(t *testing.T, agent string) {
 	t.Helper()
-	flags := rig.Find(t, "../../../docs/balancers.md", `gendac node -f cluster.yaml --name a1 (--consul.*):8080`)
+	flags := rig.Find(t, "../../../docs/operate/balancers.md", `gendac node -f cluster.yaml --name a1 (--consul.*):8080`)
 	for port, name := range memberAtPort {
 		d.start(t, name, strings.Fields(fmt.Sprintf("--consul %s %s:%d,shard=:%[3]d", agent, flags, port))...)
 	}
@@ -81,7 +81,7 @@ func TestConsulsDNSFollowsTheActive(t *testing.T) {
 	d := newDirectory(t)
 	d.edit(t, "groups:\n", "  idle: {command: [sleep, '1000']}\ngroups:\n  - {name: shard, on: [[a1, b1]], each_member: [idle]}\n")
 	d.startAll(t, d.consul.Addr())
-	d.resolves(t, rig.Find(t, "../../../docs/balancers.md", `dig .* (\S+)\.service\.consul SRV`), "a1")
+	d.resolves(t, rig.Find(t, "../../../docs/operate/balancers.md", `dig .* (\S+)\.service\.consul SRV`), "a1")
 	d.resolves(t, "standby.pair", "b1")
 	d.resolves(t, "active-a1.shard", "a1")
 

@@ -30,7 +30,7 @@ func guidesStack(t *testing.T) string {
 		"/dev/disk/by-label/data", "/mnt/disk", "fstype: ext4", "fstype: none, options: bind, force_unmount: false", "/srv/data", "/run/data",
 		"/usr/local/bin/", "/mnt/", "10.0.0.7", "10.77.0.7",
 		"]}\n  ip:", "], ready: {command: [sh, -c, 'tail -1 /run/data/acts | grep -q \"^$(hostname) starts\"']}}\n  ip:",
-	).Replace(rig.Find(t, "../../../docs/stack.md", "(?s)```yaml\n(.*?)```"))
+	).Replace(rig.Find(t, "../../../docs/services/stack.md", "(?s)```yaml\n(.*?)```"))
 }
 
 // hasMount looks from outside whether a machine has /run/data.
@@ -83,7 +83,7 @@ func TestTheGuidesStackNeverHasTwoHolders(t *testing.T) {
 
 	t.Log("switchover")
 	r.plays("b1", "standby", "stack/ip")
-	if !strings.Contains(rig.Read(t, "../../../docs/stack.md"), "`gendac switchover stack`") {
+	if !strings.Contains(rig.Read(t, "../../../docs/services/stack.md"), "`gendac switchover stack`") {
 		t.Error("the guide has another command")
 	}
 	r.switchOver("stack")

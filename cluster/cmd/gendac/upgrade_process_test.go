@@ -34,7 +34,7 @@ var machines = map[string]string{
 ./shop -name "$MEMBER" -f ../shop.yaml -diary ../diary 2>> "../$MEMBER.log" & touch running`,
 }
 
-// TestTheDocumentedUpgradeLosesNothing runs the script of docs/operating.md, as it stands there, on five members with a program of which there
+// TestTheDocumentedUpgradeLosesNothing runs the script of docs/operate/operating.md, as it stands there, on five members with a program of which there
 // are two versions. Meanwhile somebody writes to the dictionary, and every application notes down what it becomes.
 func TestTheDocumentedUpgradeLosesNothing(t *testing.T) {
 	sh := startShell(t)

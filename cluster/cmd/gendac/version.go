@@ -11,7 +11,7 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// release is the name that docs/compatibility.md gives this source.
+// release is the name that docs/reference/compatibility.md gives this source.
 const release = "0.6"
 
 type versionJSON struct {

@@ -50,7 +50,7 @@ func buildPrograms(t *testing.T, release string) string {
 	}
 	edits := strings.NewReplacer(
 		"127.0.0.1:7101", rig.Addr(t), // today's hello uses that port
-		// Two examples rely on behaviour that 0969cec changed. They are edited as docs/compatibility.md says.
+		// Two examples rely on behaviour that 0969cec changed. They are edited as docs/reference/compatibility.md says.
 		"first.Epoch != 1", "first.Epoch < 1", // pair
 		`system.Root, props, ""`, `system.Root.Copy().WithGuardian(actor.DefaultSupervisorStrategy()), props, ""`, // counter
 	)

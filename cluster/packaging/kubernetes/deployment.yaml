@@ -1,5 +1,5 @@
 # Three servers keep the state and vote. The workers come and go: scale their Deployment as you like, also to zero.
-# It needs a Consul agent on each node, at port 8500. If Consul has ACLs, give it a token with the rights of docs/operating.md:
+# It needs a Consul agent on each node, at port 8500. If Consul has ACLs, give it a token with the rights of docs/operate/operating.md:
 #   kubectl create secret generic gendac-consul --from-literal=token=TOKEN
 # Name your registry in "image", then: kubectl apply -f deployment.yaml
 apiVersion: v1

@@ -1,5 +1,5 @@
 # Three servers keep the state and vote, on clients with the host volume "gendac". Scale the group "worker" as you like, also to zero.
-# It needs a Consul agent on each Nomad client. If Consul has ACLs, give it a token with the rights of docs/operating.md:
+# It needs a Consul agent on each Nomad client. If Consul has ACLs, give it a token with the rights of docs/operate/operating.md:
 #   nomad var put nomad/jobs/gendac-workers consul_token=TOKEN
 # In this directory: nomad job run -var image=REGISTRY/gendac:VERSION workers.nomad.hcl
 variable "image" {

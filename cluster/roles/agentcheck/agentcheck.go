@@ -2,7 +2,7 @@
 // "up" if the member holds that role, and else "down" with the reason.
 //
 // The port takes no orders and asks for no password. HAProxy keeps the last answer of an agent that is silent, so a server needs a health
-// check besides: see docs/balancers.md.
+// check besides: see docs/operate/balancers.md.
 package agentcheck
 
 import (

@@ -1,7 +1,7 @@
 // Package export sets up the OpenTelemetry SDK for a member: /metrics for Prometheus, and OTLP over HTTP. Call [Start] in main, set
 // node.Config.Telemetry to [Exporter.Providers], and call [Exporter.Close] after the member has stopped.
 //
-// It sets no global provider. A program that has providers of its own does not need it. See docs/observability.md.
+// It sets no global provider. A program that has providers of its own does not need it. See docs/operate/observability.md.
 package export
 
 import (

@@ -1,4 +1,4 @@
-// Apidoc is a plugin of protoc that writes docs/api.md: an introduction, and every call and message with its comment.
+// Apidoc is a plugin of protoc that writes docs/reference/api.md: an introduction, and every call and message with its comment.
 package main
 
 import (
