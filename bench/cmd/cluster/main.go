@@ -175,5 +175,12 @@ func (r report) write(o options, out io.Writer) error {
 		text, err := json.MarshalIndent(r, "", "  ")
 		problems = append(problems, err, os.MkdirAll(filepath.Dir(o.json), 0o755), os.WriteFile(o.json, append(text, '\n'), 0o644))
 	}
+	for _, g := range growths {
+		if o.plot != "" && len(g.along(o)) > 1 && len(r.Results) > 0 {
+			file, err := plot(o.plot, g, r.Results)
+			problems = append(problems, err)
+			fmt.Fprintf(out, "\nplot: %s\n", file)
+		}
+	}
 	return errors.Join(problems...)
 }

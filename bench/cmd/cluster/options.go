@@ -31,6 +31,7 @@ type options struct {
 	patience    time.Duration
 	peers       []string
 	json        string
+	plot        string
 	profile     string
 	title       string
 
@@ -86,6 +87,7 @@ func parse(args []string, out io.Writer) (options, error) {
 	flags.DurationVar(&o.patience, "patience", 2*time.Minute, "how long a start or a recovery may take before the run has failed")
 	peers := flags.String("peer", "", "systems to measure after gendac in the same run, with commas between them: "+strings.Join(slices.Sorted(maps.Keys(peerSystems)), ", "))
 	flags.StringVar(&o.json, "json", "", "write the results to this `file`")
+	flags.StringVar(&o.plot, "plot", "", "`directory` for a plot of the outages over several -units or -members")
 	flags.StringVar(&o.profile, "profile", "", "`directory` for profiles of each member: of its processor time while nothing happens, and then of its heap")
 	flags.StringVar(&o.title, "title", "", "a heading for this run, kept by -json")
 	if err := flags.Parse(args); err != nil {
