@@ -97,6 +97,8 @@ type shell struct {
 	leave   func()     // leaves the current Context; may be called again
 	disarm  func()
 	journal journal
+	waits   Wait // as last reported
+	ticket  uint32
 	asked   bool // a stop from outside has become a Shutdown
 }
 
@@ -140,13 +142,22 @@ func (h *shell) step(s state, in input) (state, []effect) {
 	return next, fx
 }
 
-func (h *shell) stop(actor.Context) (input, bool) {
+func (h *shell) stop(ctx actor.Context) (input, bool) {
 	if h.cfg == nil {
 		return input{}, false // there is nothing to end
 	}
 	again := h.asked
 	h.asked = true
+	h.takeTurnUnasked(ctx)
 	return h.input(Shutdown{}), !again
+}
+
+// takeTurnUnasked bounds the wait for a turn after a stop from outside, since the parent that gives turns may have ended. The later
+// instances get their time to stop first.
+func (h *shell) takeTurnUnasked(ctx actor.Context) {
+	if h.asked && h.waits == ToStop {
+		process.After(ctx, h.cfg.Limits.Order.Later, Admit{Ticket: h.ticket})
+	}
 }
 
 func (h *shell) terminate(error) {
@@ -197,6 +208,8 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		h.disarm = func() {} // what it held is free
 	case tellReport:
 		h.tell(fx.Report)
+		h.waits, h.ticket = fx.Report.Waits, fx.Report.Ticket
+		h.takeTurnUnasked(ctx)
 	case endController:
 		process.Exit(ctx, process.ErrNormal)
 	}

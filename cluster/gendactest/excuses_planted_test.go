@@ -128,7 +128,7 @@ func TestAStopJustOutsideAnExcuseIsFound(t *testing.T) {
 		"a rollout tries another copy":     {lanes, "0s redefine till", "2s restart till/2"},
 		"an apply before its start":        {two, "0s halt till for 3s\n1s redefine till", "6s restart till"},
 		"an apply adds and removes a copy": {lanes, "0s scale till\n1s scale till", "2s restart till/1"},
-		"two applications stop together":   {shopOf("name: till, run: [till, report]"), "", "1s restart till"},
+		"two applications stop together":   {shopOf("name: till, run: [till, report], ordered: true"), "", "1s restart till"},
 		"nobody preempts it":               {shopOf(tillGroup+", uses: {cpu: 1}", "name: report, on: [m2], run: [report], uses: {cpu: 1}, priority: 1, preempt: true"), "", "2s restart till"},
 		"it is exclusive":                  {shopOf(lanesGroup + ", exclusive: true"), "", "1s restart till/1"},
 		"the followed standby stays":       {shopOf(tillGroup+", standby: 1", "name: report, at_standby: till, run: [report]"), "", "2s restart report"},
