@@ -87,11 +87,11 @@ func (s stop) excuse() (excuse, voucher) {
 			return rule.excuse, voucher{}
 		}
 	}
-	if v, has := s.unspent(s.run.causes.like(s.concerning(moved, s.from, s.at))); has {
-		return byCommand, v
-	}
 	if v, has := s.unspent(s.applies()); has {
 		return byVersion, v
+	}
+	if v, has := s.unspent(s.run.causes.like(s.concerning(moved, s.from, s.at))); has {
+		return byCommand, v
 	}
 	return noExcuse, voucher{}
 }
