@@ -26,9 +26,9 @@ member_types:
   bill: {open: true, thin: true}
   worker: {open: true, thin: true}
 applications:
-  billing: {}
-  clock: {}
-  lines: {}
+  billing: {on_stop_failure: hold}
+  clock: {on_stop_failure: hold}
+  lines: {on_stop_failure: hold}
 groups:
   - {name: billing, types: [bill, worker], run: [billing], standby: 1}
   - {name: clock, types: [server], run: [clock], standby: 1}

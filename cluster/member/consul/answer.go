@@ -7,8 +7,8 @@ import (
 	"mime"
 	"net/http"
 	"net/url"
-	"strconv"
 	"slices"
+	"strconv"
 	"strings"
 )
 
