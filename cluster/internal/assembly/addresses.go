@@ -81,7 +81,7 @@ func (n *Member) addAdmittedAddresses(addrs map[string]string) {
 			stored[name] = peer.Addr
 		}
 	}
-	maps.Copy(stored, n.movedTo())
+	maps.Copy(stored, n.roster.sightings.movedTo(n.group.View(), n.Specification().Admissions))
 	led := n.group.View().Leader.Name != ""
 	for name, addr := range stored {
 		if addr != "" && (addrs[name] == "" || (led && n.OpenType(name) != "")) {

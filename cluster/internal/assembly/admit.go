@@ -129,7 +129,7 @@ func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) 
 				return nil, nil
 			}
 		}
-		presences := n.presences(s, time.Now())
+		presences := n.registrar.presences(s, time.Now(), n.group.View())
 		verdict = admission.Judge(admission.Counted(s, asked.Member.Name, presences), asked, presences[asked.Member.Name])
 		if verdict.Code != admission.Admitted || (was.Member == asked.Member && was.Addr == asked.Addr) {
 			return nil, nil
@@ -177,9 +177,8 @@ func (n *Member) register(ctx context.Context, term uint64, decide func(*store.S
 	return err
 }
 
-// presences says what this leader knows of each admitted member, by name. Now must have been read before the call: see leader.lookAt.
-func (n *Member) presences(s *store.Specification, now time.Time) map[string]admission.Presence {
-	view, r := n.group.View(), &n.registrar
+// presences says what this leader knows of each admitted member, by name. Now must have been read before the view: see leader.lookAt.
+func (r *registrar) presences(s *store.Specification, now time.Time, view genleader.View) map[string]admission.Presence {
 	all := make(map[string]admission.Presence, len(s.Admissions.ByName))
 	for name := range s.Admissions.ByName {
 		all[name] = admission.Presence{Leased: view.ForeignSafeAt.IsZero() || now.Before(view.ForeignSafeAt), Votes: named(view.Voters, name), Voters: len(view.Voters)}
@@ -241,7 +240,7 @@ func (n *Member) forgettable(s *store.Specification) (erased []store.Record, _ e
 	if n.stopping.Load() { // all may be stopping, and then they keep their votes
 		return nil, nil
 	}
-	presences := n.presences(s, time.Now())
+	presences := n.registrar.presences(s, time.Now(), n.group.View())
 	for _, m := range n.records.Membership().Members { // who has left under an earlier leader
 		if p, admitted := presences[m.Member.Name]; admitted && m.State == model.Left && m.Member == s.Admissions.ByName[m.Member.Name].Member {
 			p.State = model.Left

@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/admission"
 	"github.com/gendac/gendac/cluster/internal/bootstrap"
 	"github.com/gendac/gendac/cluster/member"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
 )
 
@@ -139,12 +140,11 @@ func (n *Member) isAdmitted(ctx context.Context) bool {
 			n.transport.Review()
 		}
 	}
-	return n.isListed() && time.Since(a.led) < leaderlessFor*n.timing().Election
+	return isListed(n.Specification(), n.member()) && time.Since(a.led) < leaderlessFor*n.timing().Election
 }
 
-func (n *Member) isListed() bool {
-	s := n.Specification()
-	return s.Spec.Members[n.cfg.Name].Admitted && s.Admissions.ByName[n.cfg.Name].Member == n.member()
+func isListed(s *store.Specification, who model.Member) bool {
+	return s.Spec.Members[who.Name].Admitted && s.Admissions.ByName[who.Name].Member == who
 }
 
 func (n *Member) request() admission.Request {
@@ -167,7 +167,7 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 	best := admission.Answer{Verdict: admission.Verdict{Code: admission.Stateless, Reason: "no address of a member is known"}}
 	var facts bootstrap.Facts
 	found := n.found.Load().Members
-	all := n.contacts(request.Addr, found)
+	all := contactsOf(request.Addr, n.cfg.Open.Join, found, n.Specification())
 	first, asked := n.applied.resumeAt%max(1, len(all)), 0
 	n.applied.resumeAt = 0
 	for contacts := range slices.Chunk(slices.Concat(all[first:], all[:first]), petitionsAtOnce) {
@@ -176,7 +176,7 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 			break
 		}
 		asked += len(contacts)
-		answers, errs := n.petitionAll(ctx, contacts, request)
+		answers, errs := petitionAll(ctx, n.petitionAt, contacts, request)
 		for i, answer := range answers {
 			switch {
 			case errs[i] != nil:
@@ -205,8 +205,11 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 	return best
 }
 
+// A petitionFunc asks the member at one address.
+type petitionFunc func(ctx context.Context, addr string, request admission.Request) (admission.Answer, error)
+
 // petitionAll asks some members at once. It stops waiting for the others when one has admitted this process.
-func (n *Member) petitionAll(ctx context.Context, contacts []member.Member, request admission.Request) ([]admission.Answer, []error) {
+func petitionAll(ctx context.Context, ask petitionFunc, contacts []member.Member, request admission.Request) ([]admission.Answer, []error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	answers, errs := make([]admission.Answer, len(contacts)), make([]error, len(contacts))
@@ -214,11 +217,11 @@ func (n *Member) petitionAll(ctx context.Context, contacts []member.Member, requ
 	var redirected atomic.Bool // one request is enough for the leader
 	for i, contact := range contacts {
 		asked.Go(func() {
-			answers[i], errs[i] = n.petitionAt(ctx, contact.Addr, request)
+			answers[i], errs[i] = ask(ctx, contact.Addr, request)
 			leader := answers[i].Leader
 			isContact := slices.ContainsFunc(contacts, func(m member.Member) bool { return m.Addr == leader })
 			if leader != "" && !isContact && redirected.CompareAndSwap(false, true) {
-				if answer, err := n.petitionAt(ctx, leader, request); err == nil {
+				if answer, err := ask(ctx, leader, request); err == nil {
 					answers[i] = answer
 				}
 			}
@@ -251,18 +254,18 @@ func (n *Member) petitionAt(ctx context.Context, addr string, request admission.
 	return admission.Heard(request, answer), err
 }
 
-// contacts are the addresses at which a member may be, each once. Those of Join come first, and of those that discovery finds the oldest
+// contactsOf returns the addresses at which a member may be, each once. Those of join come first, and of those that discovery finds the oldest
 // living processes, because they are the most likely to be in the cluster.
-func (n *Member) contacts(own string, found []member.Member) []member.Member {
+func contactsOf(own string, join []string, found []member.Member, s *store.Specification) []member.Member {
 	var all []member.Member
-	for _, addr := range n.cfg.Open.Join {
+	for _, addr := range join {
 		all = append(all, member.Member{Addr: addr})
 	}
 	found = slices.Clone(found)
 	slices.SortStableFunc(found, func(a, b member.Member) int { return cmp.Compare(a.Incarnation, b.Incarnation) })
 	critical := func(m member.Member) bool { return m.Health == member.Critical }
 	all = append(all, slices.DeleteFunc(slices.Clone(found), critical)...)
-	listed := n.Specification().Spec.Members
+	listed := s.Spec.Members
 	for _, name := range slices.Sorted(maps.Keys(listed)) {
 		all = append(all, member.Member{Name: name, Addr: listed[name].Addr})
 	}
@@ -294,7 +297,7 @@ func (n *Member) heed(answer admission.Answer) error {
 		}
 	default:
 	}
-	if n.isListed() { // it only lacks a leader, which is an alarm of its own
+	if isListed(n.Specification(), n.member()) { // it only lacks a leader, which is an alarm of its own
 		return nil
 	}
 	since := n.cfg.Now()

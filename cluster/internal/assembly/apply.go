@@ -1,19 +1,16 @@
 package assembly
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/feature"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
@@ -58,18 +55,18 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	if err := checkAdmitted(was.Spec, next.Spec); err != nil {
 		return applied, err
 	}
-	if err := c.node.checkRemoval(ctx, was.Spec, next.Spec); err != nil {
+	if err := checkRemoval(ctx, c.node.Status, was.Spec, next.Spec); err != nil {
 		return applied, err
 	}
-	if err := c.node.checkElection(ctx, was.Spec.Timing.Election, s.Timing.Election); err != nil {
+	if err := checkElection(ctx, c.node.group, was.Spec.Timing.Election, s.Timing.Election); err != nil {
 		return applied, err
 	}
-	c.node.foretell(&applied, next)
+	c.node.forecaster().foretell(&applied, next)
 	if o.DryRun {
 		f := c.node.forecaster()
 		applied.GivesUp = admin.GivenUp(f.survival(ctx, nil), f.survival(ctx, next))
 	}
-	if err := c.node.check(was, next, o); err != nil || o.DryRun {
+	if err := checkChange(was, next, c.node.records.View(), o); err != nil || o.DryRun {
 		return applied, err
 	}
 	next.Caller = o.Caller
@@ -100,13 +97,12 @@ func changes(was, is *spec.Spec) []spec.Change {
 	return found
 }
 
-// check says why the cluster should not, or cannot, go from one specification to the next. Who only wants to know what would change hears
+// checkChange says why the cluster should not, or cannot, go from one specification to the next. Who only wants to know what would change hears
 // only of what is impossible.
-func (n *Member) check(was, next *store.Specification, o admin.ApplyOptions) error {
+func checkChange(was, next *store.Specification, records store.View, o admin.ApplyOptions) error {
 	if was.Spec.Cluster != next.Spec.Cluster {
 		return fmt.Errorf("%w: the cluster is called %s, and the specification is of %s", admin.ErrFixed, was.Spec.Cluster, next.Spec.Cluster)
 	}
-	records := n.records.View()
 	if err := checkRecords(was, next, records.Orders); err != nil {
 		return err
 	}
@@ -151,8 +147,8 @@ func stopped(units *spec.Units, orders map[model.Unit]store.Order) (groups []str
 }
 
 // foretell adds what the leader would do, and which alarms would be left that there are not now.
-func (n *Member) foretell(applied *admin.Applied, next *store.Specification) {
-	now, then := n.foresee(leader.Supposition{}), n.foresee(leader.Supposition{Specification: next})
+func (f *forecaster) foretell(applied *admin.Applied, next *store.Specification) {
+	now, then := f.foresee(leader.Supposition{}), f.foresee(leader.Supposition{Specification: next})
 	applied.Steps = then.Steps
 	had := map[model.Alarm]bool{}
 	for _, a := range now.Alarms {
@@ -183,119 +179,4 @@ func (c Control) Version(_ context.Context, number uint64) (spec.Version, *spec.
 		return spec.Version{}, nil, fmt.Errorf("%w: %d", admin.ErrUnknownVersion, number)
 	}
 	return s.Version, s.Spec, nil
-}
-
-// AwaitVersion implements node.Control.AwaitVersion.
-func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
-	if err := c.node.thin.observe(ctx); err != nil {
-		return err
-	}
-	for {
-		began := time.Now()
-		missing, failed := c.node.differs(version)
-		if failed {
-			return &admin.Unsettled{Version: version, Missing: missing, Failed: true}
-		}
-		if missing == "" {
-			return nil
-		}
-		if latest := c.node.Specification(); latest.Number > version {
-			return fmt.Errorf("%w: %v has come", admin.ErrOtherVersion, latest)
-		}
-		select {
-		case <-time.After(max(lookAgain, 4*time.Since(began))): // a large cluster has other work to do
-		case <-ctx.Done():
-			return &admin.Unsettled{Version: version, Missing: missing}
-		case <-c.node.ended:
-			return fmt.Errorf("%w: the member has ended", admin.ErrUncertain)
-		}
-	}
-}
-
-// lookAgain is how long AwaitVersion waits at least between two looks at everything.
-const lookAgain = 50 * time.Millisecond
-
-// differs is the first thing that is not as a version says; empty if everything is.
-func (n *Member) differs(version uint64) (missing string, failed bool) {
-	if missing = n.membersDiffer(version); missing != "" {
-		return missing, false
-	}
-	plan := n.foresee(leader.Supposition{})
-	if why := n.failedRollout(version, plan.Failed); why != "" {
-		return why, true
-	}
-	waits, refusal := n.reloads(version)
-	if refusal != "" {
-		return refusal, true
-	}
-	return cmp.Or(unitsDiffer(plan), waits), false
-}
-
-// failedRollout returns the first failure of a definition that came with this version; empty if there is none.
-func (n *Member) failedRollout(version uint64, failures []model.Alarm) string {
-	s := n.Specification()
-	if len(failures) == 0 || s.Number != version {
-		return ""
-	}
-	was, is := n.definitionsBefore(version), definitions(s.Units)
-	for _, f := range failures {
-		if was[f.Unit.Group] != is[f.Unit.Group] {
-			return f.String()
-		}
-	}
-	return ""
-}
-
-// definitionsBefore returns those of the version before, by group; none if that is not kept.
-func (n *Member) definitionsBefore(version uint64) map[string]model.Definition {
-	if previous, known, err := store.OpenVersion(n.dict, version-1); known && err == nil {
-		return definitions(previous.Units)
-	}
-	return nil
-}
-
-func definitions(units *spec.Units) map[string]model.Definition {
-	byGroup := map[string]model.Definition{}
-	for _, u := range units.All {
-		byGroup[u.Group] = u.Definition
-	}
-	return byGroup
-}
-
-func (n *Member) membersDiffer(version uint64) string {
-	s := n.Specification()
-	if s.Number != version {
-		return fmt.Sprintf("%s uses %v", n.cfg.Name, s)
-	}
-	records := n.records.View()
-	for _, m := range records.Membership.Members {
-		if r := records.Members[m.Member]; m.State == model.Up && r.Version < version {
-			return fmt.Sprintf("%v still uses version %d", m.Member, r.Version)
-		}
-	}
-	if name := n.unlistedVoter(s.Spec); name != "" {
-		return name + " still votes: it is needed until a majority of the other voters is up"
-	}
-	return ""
-}
-
-func unitsDiffer(plan planner.Outlook) string {
-	if len(plan.Steps) > 0 {
-		return plan.Steps[0].String()
-	}
-	if i := slices.IndexFunc(plan.Alarms, func(a model.Alarm) bool { return a.Name == planner.Outdated }); i >= 0 {
-		return plan.Alarms[i].String()
-	}
-	if len(plan.Pending) > 0 {
-		return plan.Pending[0].String() + " has yet to start, or to stop"
-	}
-	for _, a := range plan.Alarms {
-		if a.UnitDown() || a.Name == planner.Held {
-			return a.String()
-		}
-	}
-	if len(plan.OnTrial) > 0 {
-		return plan.OnTrial[0].String() + " has yet to be healthy for min_healthy"
-	}
-	return ""
 }

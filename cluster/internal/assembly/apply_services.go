@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -71,33 +70,4 @@ func directoryOf(a spec.Application) string {
 		return path.Clean(a.Redis.Directory)
 	}
 	return ""
-}
-
-// reloads returns a server that has yet to take over the settings of a version, and one that has refused them; each empty if there is none.
-func (n *Member) reloads(version uint64) (waits, refusal string) {
-	s, records := n.Specification(), n.records.View()
-	reports := slices.DeleteFunc(records.Reports, func(r *model.Report) bool {
-		inContact := func(m model.MemberStatus) bool { return m.Member == r.Member && m.State == model.Up }
-		reloads := r.Probe != nil && r.Probe.Told != "" && r.Phase == model.Running
-		return !reloads || !slices.ContainsFunc(records.Membership.Members, inContact)
-	})
-	if len(reports) == 0 || s.Number != version {
-		return "", ""
-	}
-	return reloadsOf(reports, n.definitionsBefore(version), definitions(s.Units))
-}
-
-// reloadsOf looks only at the groups whose definition has changed: an earlier version has failed by what the others refuse.
-func reloadsOf(reports []*model.Report, was, is map[string]model.Definition) (waits, refusal string) {
-	for _, r := range reports {
-		group, where := r.Instance.Unit.Group, r.Instance.String()+" at "+r.Member.Name
-		switch {
-		case was[group] == is[group]:
-		case r.Probe.Told != is[group] || r.Probe.Reload == app.ReloadPending:
-			waits = max(waits, where+" has yet to reload its settings")
-		case r.Probe.Reload == app.ReloadRefused:
-			refusal = max(refusal, where+": "+r.Probe.Reason)
-		}
-	}
-	return waits, refusal
 }

@@ -68,7 +68,7 @@ func (c Control) inactive(ctx context.Context, which model.Unit) (missing string
 	prospects := prospectsOf(n.foresee(leader.Supposition{}))
 	for _, unit := range down {
 		p, some := prospects[unit]
-		if name, is := n.mayBeStarting(unit); is && p.hopeless {
+		if name, is := mayBeStarting(n.Specification(), n.records.View(unit), unit, time.Since(n.made)); is && p.hopeless {
 			p = prospect{why: fmt.Sprintf("%s may still be starting; %s", name, p.why)}
 		}
 		if p.hopeless {
@@ -79,7 +79,7 @@ func (c Control) inactive(ctx context.Context, which model.Unit) (missing string
 			if err != nil {
 				return "", err
 			}
-			if p.why = fmt.Sprintf("%v: %s", unit, told.Why); told.Active == "" && told.Until.IsZero() && !n.planned(unit) {
+			if p.why = fmt.Sprintf("%v: %s", unit, told.Why); told.Active == "" && told.Until.IsZero() && !isPlanned(n.foresee(leader.Supposition{}), n.records.View(unit), unit) {
 				return "", fmt.Errorf("%w: %s", admin.ErrNoActive, p.why)
 			}
 		}
@@ -92,28 +92,28 @@ func (c Control) inactive(ctx context.Context, which model.Unit) (missing string
 const startTogether = time.Minute
 
 // mayBeStarting returns a candidate of a unit that is not in contact, and has never been or may be starting together with this member.
-func (n *Member) mayBeStarting(unit model.Unit) (name string, is bool) {
+func mayBeStarting(s *store.Specification, records store.View, unit model.Unit, uptime time.Duration) (name string, is bool) {
 	seen, up := map[string]bool{}, map[string]bool{}
-	for _, m := range n.records.View(unit).Membership.Members {
+	for _, m := range records.Membership.Members {
 		seen[m.Member.Name] = seen[m.Member.Name] || m.State != model.Unknown
 		up[m.Member.Name] = up[m.Member.Name] || m.State == model.Up
 	}
-	u, has := n.Specification().Units.Find(unit)
+	u, has := s.Units.Find(unit)
 	if !has {
 		return "", false
 	}
 	for _, name := range slices.Concat(u.Tiers...) {
-		if !seen[name] || (!up[name] && time.Since(n.made) < startTogether) {
+		if !seen[name] || (!up[name] && uptime < startTogether) {
 			return name, true
 		}
 	}
 	return "", false
 }
 
-// planned says whether a unit runs, or the planner has anything to say of it.
-func (n *Member) planned(unit model.Unit) bool {
-	_, some := prospectsOf(n.foresee(leader.Supposition{}))[unit]
-	return some || runs(n.records.View(unit), unit)
+// isPlanned says whether a unit runs, or the planner has anything to say of it.
+func isPlanned(plan planner.Outlook, records store.View, unit model.Unit) bool {
+	_, some := prospectsOf(plan)[unit]
+	return some || runs(records, unit)
 }
 
 // runs says whether all applications of a unit have reported that they are active as ordered, on a member that is in contact.

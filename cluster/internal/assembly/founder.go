@@ -72,7 +72,7 @@ func (a *application) askArbiter(ctx context.Context, ask func(context.Context) 
 	}
 }
 
-func (n *Member) hasArbiter() bool { return n.cfg.Open != nil && n.cfg.Open.Arbiter != nil }
+func (a *Applicant) hasArbiter() bool { return a != nil && a.Arbiter != nil }
 
 // keepClaim repairs a claim that the arbiter has lost, until this member ends. That is the leader's task, and without one every voter's.
 func (n *Member) keepClaim() {
@@ -96,7 +96,7 @@ func (n *Member) keepClaim() {
 func (n *Member) releaseClaim(ctx context.Context) {
 	view := n.group.View()
 	last := view.Phase == genleader.Leading && len(view.Voters) == 1 && len(view.Learners) == 0
-	if !last || n.store != nil || !n.hasArbiter() || !n.Specification().Spec.Nameless() {
+	if !last || n.store != nil || !n.cfg.Open.hasArbiter() || !n.Specification().Spec.Nameless() {
 		return
 	}
 	if err := n.applied.askArbiter(ctx, n.cfg.Open.Arbiter.Release); err != nil {

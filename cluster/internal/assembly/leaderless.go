@@ -34,7 +34,7 @@ func (n *Member) inform(request admission.Request, answer admission.Answer) admi
 		if answer.Members != nil { // it is the member that it claims to be
 			n.sight(request)
 			n.roster.blanks.note(request, view.Voters)
-			answer.Moved = n.moved()
+			answer.Moved = n.roster.sightings.moved(view, n.Specification().Admissions)
 		}
 		answer.Origin, answer.Loss = originIn(view), n.roster.blanks.loss(view)
 		answer.Reason += ": its cluster needs a majority of " + strings.Join(answer.Origin.Voters, ", ") + " with their data directories"

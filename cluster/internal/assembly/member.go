@@ -133,7 +133,7 @@ func (n *Member) Watch() {
 	if n.cfg.Open != nil {
 		go n.seekAdmission()
 	}
-	if n.hasArbiter() {
+	if n.cfg.Open.hasArbiter() {
 		go n.keepClaim()
 	}
 }

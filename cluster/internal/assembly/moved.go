@@ -5,7 +5,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 // sightings are the latest addresses of admitted members with a replica, as heard without a leader: see admission.Sighting.
@@ -53,19 +55,18 @@ func (n *Member) hearOfMoves(heard []admission.Sighting) {
 }
 
 // moved returns the sightings that count instead of the admissions. With a leader there are none.
-func (n *Member) moved() []admission.Sighting {
-	if n.group.View().Leader.Name != "" {
+func (s *sightings) moved(view genleader.View, admitted store.Admissions) []admission.Sighting {
+	if view.Leader.Name != "" {
 		return nil
 	}
-	admitted := n.Specification().Admissions.ByName
-	return slices.DeleteFunc(n.roster.sightings.all(), func(s admission.Sighting) bool { return !s.Outdates(admitted[s.Member.Name].Member) })
+	return slices.DeleteFunc(s.all(), func(seen admission.Sighting) bool { return !seen.Outdates(admitted.ByName[seen.Member.Name].Member) })
 }
 
 // movedTo returns the addresses of moved, by name.
-func (n *Member) movedTo() map[string]string {
+func (s *sightings) movedTo(view genleader.View, admitted store.Admissions) map[string]string {
 	addrs := map[string]string{}
-	for _, s := range n.moved() {
-		addrs[s.Member.Name] = s.Addr
+	for _, seen := range s.moved(view, admitted) {
+		addrs[seen.Member.Name] = seen.Addr
 	}
 	return addrs
 }

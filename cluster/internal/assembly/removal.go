@@ -13,12 +13,12 @@ import (
 )
 
 // checkRemoval refuses a version that removes members which the others need for a majority.
-func (n *Member) checkRemoval(ctx context.Context, was, next *spec.Spec) error {
+func checkRemoval(ctx context.Context, status func() admin.Status, was, next *spec.Spec) error {
 	removed := slices.DeleteFunc(was.Candidates(), func(name string) bool { _, stays := next.Members[name]; return stays })
 	if len(removed) == 0 {
 		return nil
 	}
-	return majorityWithout(settled(ctx, n.Status), removed, next)
+	return majorityWithout(settled(ctx, status), removed, next)
 }
 
 // checkAdmitted refuses a version that takes the name of an admitted member, or the votes of all members at once.
@@ -67,14 +67,4 @@ func majorityWithout(s admin.Status, removed []string, next *spec.Spec) error {
 		return fmt.Errorf("%w: without %s, %d of %d voters would be up (%s): first start or remove those that are down",
 			admin.ErrLosesMajority, without, remain-len(away), remain, strings.Join(away, ", "))
 	}
-}
-
-// unlistedVoter names a member that still votes although s has removed it; empty if there is none.
-func (n *Member) unlistedVoter(s *spec.Spec) string {
-	for _, m := range n.group.View().Voters {
-		if _, listed := s.Members[m.Name]; !listed {
-			return m.Name
-		}
-	}
-	return ""
 }

@@ -96,7 +96,7 @@ func (n *Member) meet() {
 		clear(addrs) // they would refuse a process that is not admitted
 	}
 	s := n.Specification()
-	maps.DeleteFunc(addrs, func(name, _ string) bool { return n.linksOnDemand(s, name) })
+	maps.DeleteFunc(addrs, func(name, _ string) bool { return n.cfg.linksOnDemand(s, name) })
 	n.transport.SetPeers(addrs)
 }
 

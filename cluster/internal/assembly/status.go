@@ -40,7 +40,7 @@ func (n *Member) look(what admin.Selection) sight {
 	s.status.Lease = n.leaseLeft()
 	found := *n.Found()
 	addDiscovery(&s.status, n.cfg.Discovery, found)
-	moved := n.movedTo()
+	moved := n.roster.sightings.movedTo(n.group.View(), n.Specification().Admissions)
 	for i, m := range s.status.Members {
 		if listed := s.listed[m.Name]; listed.Admitted {
 			s.status.Members[i].Addr = cmp.Or(moved[m.Name], listed.Addr)
@@ -54,7 +54,7 @@ func (n *Member) look(what admin.Selection) sight {
 	s.alarms = n.exchange.WithHeard(facts.Status(cluster))
 	s.alarms = append(n.roster.blanks.alarms(s.view, s.problemSince), s.alarms...)
 	s.status.Alarms = admin.Texts(s.alarms)
-	n.addProgress(&s.status)
+	addProgress(&s.status, n.group, n.cfg.Name)
 	return s
 }
 
@@ -94,17 +94,17 @@ func (n *Member) knowledge(units ...spec.Unit) knowledge {
 
 // addProgress tells how far the log is, here and, on the leader, on every other member. A group that is too busy to say is
 // left out.
-func (n *Member) addProgress(status *admin.Status) {
+func addProgress(status *admin.Status, group *genleader.Group, self string) {
 	ctx, cancel := context.WithTimeout(context.Background(), InspectTimeout)
 	defer cancel()
-	in, err := n.group.Inspect(ctx)
+	in, err := group.Inspect(ctx)
 	if err != nil {
 		return
 	}
 	status.Commit, status.Applied = in.Commit, in.Applied
 	for i := range status.Members {
 		m := &status.Members[i]
-		if m.Name == n.cfg.Name && in.Phase == genleader.Leading {
+		if m.Name == self && in.Phase == genleader.Leading {
 			m.Log, m.Sending = in.LastIndex, genleader.Replicating.String()
 		}
 		for _, p := range in.Peers {

@@ -34,7 +34,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		defer cancel()
 	}
 	if !force && !n.stopping.Load() {
-		before, cancel := n.beforeStopping(ctx)
+		before, cancel := beforeStopping(ctx, n.stopPatience())
 		defer cancel()
 		if err := n.giveUpVotes(before); err != nil {
 			return err
@@ -146,10 +146,10 @@ func giveUpVotesIn(ctx context.Context, groups map[string]*genleader.Group) erro
 }
 
 // beforeStopping leaves time to stop the instances, or half of what there is.
-func (n *Member) beforeStopping(ctx context.Context) (context.Context, context.CancelFunc) {
+func beforeStopping(ctx context.Context, patience time.Duration) (context.Context, context.CancelFunc) {
 	deadline, _ := ctx.Deadline()
 	left := time.Until(deadline)
-	return context.WithTimeout(ctx, left-min(left/2, n.stopPatience()+leaveWithin))
+	return context.WithTimeout(ctx, left-min(left/2, patience+leaveWithin))
 }
 
 // openGroups are the groups that have not ended here: the cluster's own and the users'.

@@ -45,8 +45,18 @@ type survey struct {
 // A rival is a member of another cluster of the same name.
 type rival struct{ bootstrapped, since, seen time.Time }
 
-func (n *Member) origin() origin {
-	return origin{Bootstrapped: n.group.View().Bootstrapped, Version: n.Specification().Number}
+// A comparison sets this member's origin against those of others, and keeps what it learns in the survey.
+type comparison struct {
+	ours     origin
+	survey   *survey
+	isMember func(name string) bool
+	now      func() time.Time
+	log      *slog.Logger
+}
+
+func (n *Member) comparison() comparison {
+	ours := origin{Bootstrapped: n.group.View().Bootstrapped, Version: n.Specification().Number}
+	return comparison{ours: ours, survey: &n.roster.survey, isMember: n.IsMember, now: n.cfg.Now, log: n.cfg.Logger}
 }
 
 // watchPeers looks after the peers that this member cannot work with, until it ends.
@@ -84,15 +94,15 @@ func (n *Member) surveyPeers(ctx context.Context, by Surveyor) {
 		}
 		linked := slices.ContainsFunc(in.Peers, func(p genleader.Peer) bool { return p.Name == m.Name && p.Linked })
 		if m.Name != n.cfg.Name && (!linked || in.Leader.Name == "") {
-			asked.Go(func() { _ = n.surveyPeer(ctx, by, m.Name, m.Addr) }) // most are simply down, which the status says
+			asked.Go(func() { _ = n.comparison().ask(ctx, by, m.Name, m.Addr) }) // most are simply down, which the status says
 		}
 	}
 	asked.Wait()
 }
 
-func (n *Member) surveyPeer(ctx context.Context, by Surveyor, name, addr string) error {
-	ours, theirs := n.origin(), origin{}
-	question, err := json.Marshal(ours)
+func (c comparison) ask(ctx context.Context, by Surveyor, name, addr string) error {
+	var theirs origin
+	question, err := json.Marshal(c.ours)
 	if err != nil {
 		return err
 	}
@@ -103,32 +113,33 @@ func (n *Member) surveyPeer(ctx context.Context, by Surveyor, name, addr string)
 	if err := json.Unmarshal(answer, &theirs); err != nil {
 		return err
 	}
-	if n.sameCluster(name, ours, theirs) && n.IsMember(name) {
-		n.roster.survey.learn(theirs)
+	if c.sameCluster(name, theirs) && c.isMember(name) {
+		c.survey.learn(theirs)
 	}
 	return nil
 }
 
 // Surveyed answers a Surveyor.
 func (n *Member) Surveyed(_ context.Context, from string, question []byte) ([]byte, error) {
-	ours, theirs := n.origin(), origin{}
+	c := n.comparison()
+	ours, theirs := c.ours, origin{}
 	if err := json.Unmarshal(question, &theirs); err != nil {
 		return nil, err
 	}
-	if n.sameCluster(from, ours, theirs) && theirs.Version < ours.Version && n.IsMember(from) {
+	if c.sameCluster(from, theirs) && theirs.Version < ours.Version && n.IsMember(from) {
 		ours.Members = namedMembers(n.Specification().Spec)
 	}
 	return json.Marshal(ours)
 }
 
 // sameCluster compares two origins, and notes a rival.
-func (n *Member) sameCluster(peer string, ours, theirs origin) bool {
-	if ours.Bootstrapped.IsZero() || theirs.Bootstrapped.IsZero() {
+func (c comparison) sameCluster(peer string, theirs origin) bool {
+	if c.ours.Bootstrapped.IsZero() || theirs.Bootstrapped.IsZero() {
 		return false
 	}
-	same := ours.Bootstrapped.Equal(theirs.Bootstrapped)
-	if !same && n.roster.survey.noteRival(peer, theirs.Bootstrapped, n.cfg.Now()) {
-		n.cfg.Logger.Error("a second cluster has the name of this one", slog.String("peer", peer))
+	same := c.ours.Bootstrapped.Equal(theirs.Bootstrapped)
+	if !same && c.survey.noteRival(peer, theirs.Bootstrapped, c.now()) {
+		c.log.Error("a second cluster has the name of this one", slog.String("peer", peer))
 	}
 	return same
 }

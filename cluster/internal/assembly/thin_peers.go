@@ -28,14 +28,14 @@ func (n *Member) OnDemand() demand.Directory {
 }
 
 // linksOnDemand reports whether both this member and another one are thin.
-func (n *Member) linksOnDemand(s *store.Specification, name string) bool {
-	return n.cfg.isThin() && name != n.cfg.Name && s.Admissions.ByName[name].Thin && s.Spec.Members[name].Admitted
+func (c *Config) linksOnDemand(s *store.Specification, name string) bool {
+	return c.isThin() && name != c.Name && s.Admissions.ByName[name].Thin && s.Spec.Members[name].Admitted
 }
 
 // Named implements demand.Directory.
 func (p *thinPeers) Named(name string) (demand.Peer, bool) {
 	s := p.member.Specification()
-	if !p.member.linksOnDemand(s, name) {
+	if !p.member.cfg.linksOnDemand(s, name) {
 		return demand.Peer{}, false
 	}
 	a := s.Admissions.ByName[name]

@@ -90,11 +90,11 @@ func covering(t genleader.Timing, own string) genleader.Timing {
 }
 
 // checkElection refuses to shorten the election time so far that no leader could last: undoing that would need a leader.
-func (n *Member) checkElection(ctx context.Context, was, next spec.Duration) error {
+func checkElection(ctx context.Context, group *genleader.Group, was, next spec.Duration) error {
 	if next >= was {
 		return nil
 	}
-	in, err := n.group.Inspect(ctx)
+	in, err := group.Inspect(ctx)
 	if err != nil {
 		return fmt.Errorf("timing.election: the measured delays are not available: %w", err)
 	}

@@ -48,7 +48,7 @@ func (t *trial) run() {
 		case <-n.ended:
 			return
 		}
-		if !n.isListed() || n.leaseLeft() <= 0 || !n.UpToDate(ctx, petitionWithin) {
+		if !isListed(n.Specification(), n.member()) || n.leaseLeft() <= 0 || !n.UpToDate(ctx, petitionWithin) {
 			continue
 		}
 		s := n.Specification()
