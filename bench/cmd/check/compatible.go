@@ -22,6 +22,7 @@ func (r *runner) compatible() error {
 		return err
 	}
 	var was *offer
+	var problems []error
 	for _, release := range releases {
 		if was, err = r.offerOf(release); err != nil {
 			return err
@@ -30,11 +31,12 @@ func (r *runner) compatible() error {
 			return fmt.Errorf("found no %s in %s, so none would be compared", kind, release)
 		}
 		if broken := breaks(was, now); len(broken) > 0 {
-			return fmt.Errorf("incompatible with release %s:\n\t%s", release, strings.Join(broken, "\n\t"))
+			problems = append(problems, fmt.Errorf("incompatible with release %s:\n\t%s", release, strings.Join(broken, "\n\t")))
+			continue
 		}
 		fmt.Fprintf(r.out, "   kept from %s: %d packages, %s\n", release, len(was.api.Packages), was.surface)
 	}
-	return checkGrowth(was, now, needed)
+	return errors.Join(append(problems, checkGrowth(was, now, needed))...)
 }
 
 // An offer is everything in one version that a program or a script can depend on.
@@ -84,7 +86,8 @@ func loadOffer(dir string) (*offer, error) {
 }
 
 func importable(pkg *packages.Package) bool {
-	return pkg.Name != "main" && !strings.Contains(pkg.PkgPath+"/", "/internal/")
+	hasSource := len(pkg.Syntax) > 0 // a directory of tests has none
+	return hasSource && pkg.Name != "main" && !strings.Contains(pkg.PkgPath+"/", "/internal/")
 }
 
 // breaks lists the incompatible changes, sorted.
