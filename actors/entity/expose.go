@@ -72,6 +72,14 @@ func Expose(requests ...any) *Exposure {
 	return e
 }
 
+// Requests returns the values that were given to Expose. A nil Exposure has none.
+func (e *Exposure) Requests() []any {
+	if e == nil {
+		return nil
+	}
+	return slices.Clone(e.requests)
+}
+
 // TypeName returns the name under which the type of a message was given to Register, or the full name of a protobuf message.
 func TypeName(msg any) (string, error) {
 	if m, is := msg.(proto.Message); is {

@@ -68,6 +68,7 @@ func (p Program) command(name string, own *flag.FlagSet) *cobra.Command {
 	for _, g := range p.Groups {
 		equipped.Shown = append(equipped.Shown, g.name)
 	}
+	equipped.FirstCall = func(addr string) string { return firstCall(p.Entities, addr) }
 	nodecmd.Equip(cmd, equipped, func(w io.Writer) io.Writer { return w })
 	prints := cmd.Flags().Bool("print-spec", false, "print the specification that is derived from the program, and exit")
 	addFlags(cmd, own)

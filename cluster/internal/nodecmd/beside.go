@@ -23,7 +23,7 @@ const (
 )
 
 // serve returns when the member is to stop or has ended, and the program's own function has returned. The error is that function's.
-func (f nodeFlags) serve(ctx context.Context, n *node.Node, log *slog.Logger) error {
+func (f nodeFlags) serve(ctx context.Context, n *node.Node, log *slog.Logger, stderr io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
@@ -34,7 +34,7 @@ func (f nodeFlags) serve(ctx context.Context, n *node.Node, log *slog.Logger) er
 		}
 	}()
 	if f.program != nil {
-		go f.sayReady(ctx, n, log)
+		go f.sayReady(ctx, n, log, stderr)
 	}
 	if f.shared != "" && len(f.program.Shown) > 0 {
 		go sayRoles(n.WatchRoles(), f.program.Shown, log.With(slog.String("member", f.name)))
@@ -80,15 +80,17 @@ func (f nodeFlags) greeter(log *slog.Logger, stderr io.Writer) *slog.Logger {
 }
 
 // sayReady logs where the member can be called once it is in service, and until then what it waits for.
-func (f nodeFlags) sayReady(ctx context.Context, n *node.Node, log *slog.Logger) {
+func (f nodeFlags) sayReady(ctx context.Context, n *node.Node, log *slog.Logger, stderr io.Writer) {
+	var advice slog.Attr
 	if f.shared != "" {
+		advice = slog.String("do", "start the program again in further terminals; or, to start afresh, stop it and remove "+string(f.shared))
 		log.Info("starting, for development on this machine; for production give --discovery consul",
 			slog.String("member", f.name), slog.String("directory", n.DataDir()))
 	}
 	complainAt := time.Now().Add(complainEvery)
 	for err := n.Ready(ctx); err != nil; err = n.Ready(ctx) {
 		if time.Now().After(complainAt) && ctx.Err() == nil {
-			log.Warn("not ready; a majority of the servers must run", slog.String("member", f.name), slog.Any("reason", err))
+			log.Warn("not ready; a majority of the servers must run", slog.String("member", f.name), slog.Any("reason", err), advice)
 			complainAt = time.Now().Add(complainEvery)
 		}
 		select {
@@ -105,6 +107,10 @@ func (f nodeFlags) sayReady(ctx context.Context, n *node.Node, log *slog.Logger)
 		attrs = append(attrs, slog.String("page", "http://"+n.Admin()))
 	}
 	log.Info("ready", attrs...)
+	isAtTerminal := f.shared != "" && f.logFormat == "text" && strings.HasPrefix(n.Admin(), loopback+":")
+	if call := f.program.FirstCall(n.Admin()); isAtTerminal && call != "" {
+		fmt.Fprintln(stderr, "try:", call) // the log would escape its quotes
+	}
 }
 
 // sayRoles logs each change of the member's roles in some groups, so that a failover shows in a developer's terminal.

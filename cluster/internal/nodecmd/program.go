@@ -23,6 +23,8 @@ type Program struct {
 	Run func(context.Context, *node.Node) error
 	// Shown are the groups whose roles a member for development logs.
 	Shown []string
+	// FirstCall returns a command that calls the program at an admin address, or "". A member for development prints it.
+	FirstCall func(addr string) string
 }
 
 // Derived is the specification of a program without a file.

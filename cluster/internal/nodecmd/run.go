@@ -53,7 +53,7 @@ func runNode(ctx context.Context, f nodeFlags, stderr io.Writer) error {
 	go systemd.Notify(n, cfg.Logger)
 	defer inPod(n)()
 	cfg.Logger.Info("running", slog.String("member", f.name), slog.String("admin", n.Admin()))
-	failure := f.serve(ctx, n, f.greeter(cfg.Logger, stderr))
+	failure := f.serve(ctx, n, f.greeter(cfg.Logger, stderr), stderr)
 	select {
 	case <-n.Done():
 		return cmp.Or(endOf(n), failure)
