@@ -18,7 +18,7 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
-var readme = flag.Bool("readme", false, "write the screenshot of the README")
+var readme = flag.Bool("readme", false, "write the screenshot of the manual")
 
 // A pair is "go run ./examples/pair -ui" with two browsers.
 type pair struct {

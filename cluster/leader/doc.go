@@ -4,7 +4,7 @@
 //	                    +--> planner.Planner --changes, the urgent ones first--> store.Write --> agents
 //	store.Feed: orders, reports <-------------------------------------------------------------------+
 //
-// It runs on every member, and tells its planner everything at all times. So a member that comes to lead has nothing to read.
+// It runs on every member that is not thin, and tells its planner everything at all times. So a member that comes to lead has nothing to read.
 // It plans, and writes, only while it leads:
 //
 //	aside <--the group's view--> leading

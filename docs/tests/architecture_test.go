@@ -175,7 +175,7 @@ func importsOf(t *testing.T, file string) (paths []string) {
 var link = regexp.MustCompile(`\]\(([^)\s#]+)(?:#[^)\s]*)?(?:\s+"[^"]*")?\)`)
 
 func TestRelativeLinksLeadSomewhere(t *testing.T) {
-	files := []string{"../README.md"}
+	files := []string{"../README.md", "../CHANGELOG.md", "../examples/README.md"}
 	err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
 		if strings.HasSuffix(path, ".md") {
 			files = append(files, path)

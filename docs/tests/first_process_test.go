@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"testing"
 	"time"
 
@@ -18,7 +17,7 @@ import (
 // TestTheFirstApplicationKeepsItsState follows first-application.md: it kills the active, and then all members.
 func TestTheFirstApplicationKeepsItsState(t *testing.T) {
 	page := readFile(t, "applications/first-application.md")
-	program := buildProgram(t, codeBlock(page, "go", ""), "")
+	program := buildProgram(t, codeBlock(page, "go", ""))
 	home := t.TempDir()
 	said, out, err := os.Pipe()
 	if err != nil {
@@ -69,15 +68,10 @@ func TestTheFirstApplicationKeepsItsState(t *testing.T) {
 	}
 }
 
-// buildProgram saves a specification as cluster.yaml, with free ports, and returns the program beside it.
-func buildProgram(t *testing.T, code, cluster string) string {
+func buildProgram(t *testing.T, code string) string {
 	t.Helper()
 	dir := t.TempDir()
-	cluster = regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllStringFunc(cluster, func(string) string {
-		return rig.Addr(t)
-	})
 	program := filepath.Join(dir, "program")
-	rig.Write(t, dir, "cluster.yaml", cluster, 0o600)
 	rig.Run(t, "go", "build", "-ldflags=-s -w", "-o", program, rig.Write(t, dir, "main.go", code, 0o600))
 	return program
 }

@@ -3,29 +3,31 @@ package tests
 import (
 	"io/fs"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
 
-const readmeLines = 120
+const readmeLines = 150
 
-// TestTheFirstProgramsOfPagesAreThoseThatRun: the process tests of these examples run what the pages show.
+// TestTheFirstProgramsOfPagesAreThoseThatRun: the process test of the example runs what the page shows.
 func TestTheFirstProgramsOfPagesAreThoseThatRun(t *testing.T) {
-	for page, example := range map[string]string{"../README.md": "../examples/accounts/main.go", "behaviours/guide-system.md": "../examples/existing/main.go"} {
-		_, code, found := strings.Cut(readFile(t, example), "\npackage main\n")
-		if !found {
-			t.Fatalf("%s does not say package main", example)
-		}
-		if block := codeBlock(readFile(t, page), "go", "package main\n"); block != "package main\n"+code {
-			t.Errorf("%s shows this instead of %s:\n%s", page, example, block)
-		}
+	_, code, _ := strings.Cut(readFile(t, "../examples/existing/main.go"), "\npackage main\n")
+	if block := codeBlock(readFile(t, "behaviours/guide-system.md"), "go", "package main\n"); block != "package main\n"+code {
+		t.Errorf("guide-system.md shows this instead of examples/existing:\n%s", block)
 	}
 }
 
-func TestTheSecondProgramOfTheReadmeIsTheOneThatRuns(t *testing.T) {
-	block := codeBlock(readFile(t, "../README.md"), "go", "ctx.Go(")
-	if block == "" || !strings.Contains(readFile(t, "../examples/visits/main.go"), strings.ReplaceAll(block, "\n", "\n\t")) {
-		t.Errorf("examples/visits does not have this:\n%s", block)
+func TestTheProgramsOfTheReadmeAreThoseThatRun(t *testing.T) {
+	readme := readFile(t, "../README.md")
+	quoted := regexp.MustCompile(`(?s)\(\[whole program\]\((\S+)\)\):\n\n`+"```go\n(.*?)```").FindAllStringSubmatch(readme, -1)
+	if all := strings.Count(readme, "```go"); all == 0 || all != len(quoted) {
+		t.Errorf("%d of %d programs name their source", len(quoted), all)
+	}
+	for _, m := range quoted {
+		if !strings.Contains(readFile(t, "../"+m[1]), m[2]) {
+			t.Errorf("%s does not have this:\n%s", m[1], m[2])
+		}
 	}
 }
 

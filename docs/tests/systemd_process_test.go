@@ -5,8 +5,10 @@ package tests
 import (
 	"errors"
 	"net"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -16,21 +18,21 @@ import (
 )
 
 func TestTheProgramForSystemdRuns(t *testing.T) {
-	program := buildProgram(t, codeBlock(readFile(t, "start/installing.md"), "go", ""),
-		`{cluster: shop, members: {a1: {addr: "127.0.0.1:1"}}, applications: {till: {}}, groups: [{name: till, run: [till]}]}`)
-	dir := filepath.Dir(program)
+	dir := t.TempDir()
+	flags := strings.NewReplacer("${GENDAC_NAME}", "a1", "group gendac", "group "+strconv.Itoa(os.Getgid()), "$GENDAC_FLAGS", "--bootstrap --bind "+rig.Addr(t)).
+		Replace(rig.Find(t, "start/installing.md", "ExecStart=/usr/local/bin/bank (.*)"))
 	notices, err := net.ListenPacket("unixgram", filepath.Join(dir, "n"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = notices.Close() }()
-	cmd := exec.Command(program, "cluster.yaml", "a1")
+	cmd := exec.Command(rig.Program(t, module+"/examples/failover"), strings.Fields(flags)...)
 	cmd.Dir = dir
-	cmd.Env = []string{"NOTIFY_SOCKET=" + notices.LocalAddr().String(), "WATCHDOG_USEC=1000000", "STATE_DIRECTORY=" + t.TempDir()}
+	cmd.Env = []string{"NOTIFY_SOCKET=" + notices.LocalAddr().String(), "RUNTIME_DIRECTORY=" + dir, "WATCHDOG_USEC=1000000", "STATE_DIRECTORY=" + t.TempDir()}
 	member := rig.Start(t, cmd)
 	rig.Check(t, notices.SetReadDeadline(time.Now().Add(time.Minute)))
 	heard, notice := "", make([]byte, 1024)
-	for _, want := range []string{"READY=1", "STATUS=till active, epoch ", "WATCHDOG=1"} {
+	for _, want := range []string{"READY=1", "STATUS=billing active, epoch ", "WATCHDOG=1"} {
 		for !strings.Contains(heard, want) {
 			n, _, err := notices.ReadFrom(notice)
 			if err != nil {

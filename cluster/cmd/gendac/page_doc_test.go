@@ -31,7 +31,7 @@ func TestThePageQuotesTranscripts(t *testing.T) {
 		})
 	})
 	steps := consoleSteps(readPage(t, operating))
-	if len(steps) < 15 {
+	if len(steps) < 10 {
 		t.Errorf("only %d commands were found", len(steps))
 	}
 	for _, step := range steps {
@@ -49,9 +49,10 @@ func TestThePageQuotesTranscripts(t *testing.T) {
 	}
 }
 
-// TestEveryCommandIsOnItsPage: docs/applications/gdict.md has those of the dictionary, and docs/operate/operating.md all others.
+// TestEveryCommandIsOnItsPage: docs/applications/gdict.md has those of the dictionary, and the pages for operators all others.
 func TestEveryCommandIsOnItsPage(t *testing.T) {
-	pages := map[bool]string{false: readPage(t, operating), true: readPage(t, "../../../docs/applications/gdict.md")}
+	tasks := readPage(t, operating) + readPage(t, "../../../docs/operate/day-two.md") + readPage(t, "../../../docs/start/installing.md")
+	pages := map[bool]string{false: tasks, true: readPage(t, "../../../docs/applications/gdict.md")}
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
 		for _, sub := range cmd.Commands() {
