@@ -69,6 +69,6 @@ func (q *runQueue) work() {
 //
 //go:noinline
 func grow(i int) byte {
-	var frame [4 << 10]byte
+	var frame [8 << 10]byte // gives 16 KB; a commit to the dictionary needs more than 8
 	return frame[i]
 }
