@@ -26,6 +26,8 @@ func poller(pause time.Duration, poll func()) *actor.Props {
 		case job:
 			time.Sleep(time.Second)
 			panic("job")
+		case *actor.Stopping:
+			time.Sleep(time.Millisecond) // the parent's answer to a panic arrives meanwhile
 		}
 	})
 }
@@ -111,6 +113,7 @@ func TestALateRestartRevivesNoDescendant(t *testing.T) {
 		var polls atomic.Int64
 		stop := s.mustStartTree(t, plainParent(poller(time.Minute, func() { polls.Add(1) })))
 		s.system.Root.Send(s.system.NewLocalPID("tree/0"), job("panic"))
+		synctest.Wait()
 		stop()
 		time.Sleep(10 * time.Minute)
 		if n := polls.Load(); n != 1 {
@@ -150,6 +153,29 @@ func TestAnOrderlyStopWarnsOnlyOfALostHandover(t *testing.T) {
 		synctest.Wait()
 		if got := log.String(); err != nil || strings.Count(got, "\n") != 1 || !strings.Contains(got, "handover is replaced") {
 			t.Errorf("%v\n%s", err, got)
+		}
+	})
+}
+
+func TestWhatAHungActorSpawnsAfterTheStopEnds(t *testing.T) {
+	on(t, &play{}, func(t *testing.T, s *stage) {
+		var polls atomic.Int64
+		_, stop, err := s.startTree(actor.PropsFromFunc(func(ctx actor.Context) {
+			if _, is := ctx.Message().(job); is {
+				time.Sleep(time.Minute)
+				ctx.Spawn(poller(time.Second, func() { polls.Add(1) }))
+				time.Sleep(time.Minute)
+			}
+		}), app.Start{}, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.system.Root.Send(s.system.NewLocalPID("tree"), job("hang"))
+		synctest.Wait()
+		_, err = stop()
+		time.Sleep(3 * time.Minute)
+		if n := polls.Load(); err == nil || n > 1 {
+			t.Errorf("the stop has returned %v, and %d polls have followed", err, n)
 		}
 	})
 }

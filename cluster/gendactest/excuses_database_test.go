@@ -1,0 +1,49 @@
+package gendactest
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/gendac/gendac/bench/long"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/planner"
+)
+
+func TestAFaultJustOutsideADatabasesExcuseIsFound(t *testing.T) {
+	long.Test(t)
+	for name, c := range map[string]struct{ script, planted, kind, text string }{
+		"only the witness is away":       {"0s kill w1 for 40s", "3s halt db for 1h", "outage", ""},
+		"the copy that was away is back": {"0s kill b1 for 1s", "10s halt db for 1h", "outage", ""},
+		"the lost primary has a standby": {"8s kill a1 for 60s", "9s unpermit db b1 for 1h", "outage", "was in step"},
+		"no operator has forced":         {"2s kill b1 for 8s\n9s kill a1 for 30s", "18s force db b1", "lost", "b1 is promoted without"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			out, _ := (&database{}).play(t, "", c.script, plant(t, c.planted))
+			if len(out.problems) == 0 || out.problems[0].kind != c.kind || !strings.Contains(out.problems[0].text, c.text) {
+				t.Errorf("%v, want %s %s\n%s", out.problems, c.kind, c.text, out.timeline())
+			}
+		})
+	}
+}
+
+func TestAnAlarmMayStayOnlyForWhatAChangedSpecificationCannotHave(t *testing.T) {
+	for _, c := range []struct {
+		fields, alarm    string
+		mutated, mayStay bool
+	}{
+		{", uses: {cpu: 2}", planner.NoCandidate, true, true},
+		{", uses: {cpu: 2}", planner.NoCandidate, false, false},
+		{", uses: {cpu: 2}", planner.StopFailed, true, false},
+		{"", planner.NoCandidate, true, false},
+		{"", planner.NotActive, true, false},
+		{", standby: 1", planner.RedundancyLost, true, false},
+		{", standby: 1, uses: {cpu: 2}", planner.RedundancyLost, true, true},
+	} {
+		r := &run{}
+		r.units = parse(t, shopOf(tillGroup+c.fields)).Units()
+		r.mutated.Store(c.mutated)
+		if got := r.mayLack(model.Alarm{Unit: model.Unit{Group: "till"}, Name: c.alarm}); got != c.mayStay {
+			t.Errorf("%+v: %t", c, got)
+		}
+	}
+}
