@@ -28,8 +28,8 @@ func (n *Member) OnDemand() demand.Directory {
 }
 
 // linksOnDemand reports whether both this member and another one are thin.
-func (c *Config) linksOnDemand(s *store.Specification, name string) bool {
-	return c.isThin() && name != c.Name && s.Admissions.ByName[name].Thin && s.Spec.Members[name].Admitted
+func (cfg *Config) linksOnDemand(s *store.Specification, name string) bool {
+	return cfg.isThin() && name != cfg.Name && s.Admissions.ByName[name].Thin && s.Spec.Members[name].Admitted
 }
 
 // Named implements demand.Directory.
