@@ -30,8 +30,8 @@ func init() {
 // what is stored.
 //
 // Without a record the variable stays as it is, and so does a field that is newer than the record, unless JSON may omit it. A map that
-// was made does not become nil. If the variable starts empty, the empty value erases the record, with the fields that the variable does not
-// have. See also Delete.
+// was made does not become nil. If the variable starts empty, the empty value erases the record, unless a field that the variable does not
+// have holds a value. Delete erases everything.
 //
 // In the Init of a genstatem, Keep(&ctx.Data) also stores the machine's state, its timeouts and its postponed casts. A stored machine goes
 // on where it was: the state and the timeouts that Init returns count only at the first start, and so does the first state enter call.

@@ -3,7 +3,7 @@
 // It promises:
 //
 //  1. While the variable is unchanged, its record is unchanged, byte for byte.
-//  2. A changed record keeps the fields that the variable's type does not have, unless the variable was emptied. A change of a list that does not show which element
+//  2. A changed record keeps the fields that the variable's type does not have. A change of a list that does not show which element
 //     keeps such a field gets no record.
 //  3. A value that would not come back equal gets no record. Nil and empty maps and slices count as equal.
 //  4. A record of an older version is migrated in memory. A record of a newer version is refused.
@@ -94,13 +94,13 @@ func (k *Kept) Record() ([]byte, error) {
 	if err := verify(encoded, k.state); err != nil {
 		return nil, err
 	}
-	if k.isBlank(encoded) {
-		k.encoded, k.record, k.payload = encoded, nil, nil
-		return nil, nil
-	}
 	payload, err := k.withUnknown(encoded)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v%w", ErrLossy, reflect.TypeOf(k.state).Elem(), err)
+	}
+	if k.isBlank(encoded) && unknownField(payload, encoded) == "" {
+		k.encoded, k.record, k.payload = encoded, nil, nil
+		return nil, nil
 	}
 	k.encoded, k.record, k.payload = encoded, withHeader(k.version, payload), payload
 	return k.record, nil
@@ -122,7 +122,7 @@ func (k *Kept) isZero() bool { return reflect.ValueOf(k.state).Elem().IsZero() }
 // withUnknown adds to the encoded variable the fields that only the record has. A protobuf message carries those itself.
 func (k *Kept) withUnknown(encoded []byte) (payload []byte, err error) {
 	_, isProto := k.state.(proto.Message)
-	if isProto || len(k.payload) == 0 || bytes.Equal(k.payload, k.encoded) || k.isZero() {
+	if isProto || len(k.payload) == 0 || bytes.Equal(k.payload, k.encoded) {
 		return encoded, nil
 	}
 	merged, hasUnknown, err := merge(k.payload, k.encoded, encoded)

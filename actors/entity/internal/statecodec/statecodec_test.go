@@ -301,17 +301,24 @@ func FuzzRecord(f *testing.F) {
 	})
 }
 
-func TestAnEmptiedStateKeepsNoUnknownField(t *testing.T) {
-	type customer struct{ Name string }
-	for initial, want := range map[string]string{"": "", "anonymous": `{"Name":""}`} {
-		c := customer{initial}
-		k, err := statecodec.Load(&c, []byte(`{"Name":"Ann","Phone":"555"}`), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		c = customer{}
-		if record, err := k.Record(); string(record) != want || err != nil {
-			t.Errorf("from %q: %s, %v", initial, record, err)
+func TestAnEmptiedStateKeepsUnknownFields(t *testing.T) {
+	type wallet struct {
+		Cents int
+		Card  struct{ Limit int }
+	}
+	for _, c := range []struct {
+		initial      int
+		stored, want string
+	}{
+		{0, `{"Cents":5,"Points":900}`, `{"Card":{"Limit":0},"Cents":0,"Points":900}`},
+		{1, `{"Cents":5,"Points":900}`, `{"Card":{"Limit":0},"Cents":0,"Points":900}`},
+		{0, `{"Card":{"Limit":1,"PIN":7}}`, `{"Card":{"Limit":0,"PIN":7},"Cents":0}`},
+		{0, `{"Cents":5,"Points":0}`, ""},
+		{0, `{"Cents":5}`, ""},
+	} {
+		w := wallet{Cents: c.initial}
+		if got := change(t, &w, c.stored, func() { w = wallet{} }); got != c.want {
+			t.Errorf("%+v: %s", c, got)
 		}
 	}
 }
