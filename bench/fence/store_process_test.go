@@ -86,6 +86,16 @@ func openWaits(t *testing.T, db *sql.DB) {
 	wantError(t, errors.Join(obstacle.Rollback(), <-committed), nil, "")
 }
 
+func TestTheSchemaIsRunAgainWithoutWaiting(t *testing.T) {
+	t.Parallel()
+	db := newSchema(t, startPostgres(t))
+	execute(t, db, pgstore.Schema())
+	others := begin(t, db, "SELECT FROM gendac_entity_states, gendac_entity_messages; "+
+		"LOCK gendac_entity, gendac_entity_unit, gendac_entity_reply, gendac_entity_message IN ROW EXCLUSIVE MODE")
+	execute(t, db, "SET lock_timeout = '1s'; "+pgstore.Schema())
+	rig.Check(t, others.Rollback())
+}
+
 func TestViewsShowKeysAndStateAsText(t *testing.T) {
 	t.Parallel()
 	db := newSchema(t, startPostgres(t))

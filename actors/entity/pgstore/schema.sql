@@ -1,5 +1,7 @@
 DO $schema$ DECLARE
     v_setting text;
+    -- CREATE INDEX and CREATE VIEW lock their relation even if nothing is to do, so they run only for what this schema lacks.
+    v_here text := quote_ident(current_schema()) || '.';
 BEGIN
 PERFORM pg_advisory_xact_lock(hashtext('gendac_entity'), 0); -- members start at the same time
 
@@ -35,7 +37,9 @@ CREATE TABLE IF NOT EXISTS gendac_entity_reply (
     at bigint NOT NULL,
     PRIMARY KEY (grp, key, id)
 );
-CREATE INDEX IF NOT EXISTS gendac_entity_reply_at ON gendac_entity_reply (grp, at);
+IF to_regclass(v_here || 'gendac_entity_reply_at') IS NULL THEN
+    CREATE INDEX IF NOT EXISTS gendac_entity_reply_at ON gendac_entity_reply (grp, at);
+END IF;
 
 CREATE TABLE IF NOT EXISTS gendac_entity_message (
     grp text COLLATE "C",
@@ -48,8 +52,12 @@ CREATE TABLE IF NOT EXISTS gendac_entity_message (
     body bytea NOT NULL,
     PRIMARY KEY (grp, key, due, ref)
 );
-CREATE INDEX IF NOT EXISTS gendac_entity_message_due ON gendac_entity_message (grp, due, key);
-CREATE UNIQUE INDEX IF NOT EXISTS gendac_entity_message_name ON gendac_entity_message (grp, key, from_grp, from_key, name) WHERE name <> '';
+IF to_regclass(v_here || 'gendac_entity_message_due') IS NULL THEN
+    CREATE INDEX IF NOT EXISTS gendac_entity_message_due ON gendac_entity_message (grp, due, key);
+END IF;
+IF to_regclass(v_here || 'gendac_entity_message_name') IS NULL THEN
+    CREATE UNIQUE INDEX IF NOT EXISTS gendac_entity_message_name ON gendac_entity_message (grp, key, from_grp, from_key, name) WHERE name <> '';
+END IF;
 
 -- Waits for the commits of the unit that are under way, and raises its epoch.
 CREATE OR REPLACE FUNCTION gendac_entity_open_v1(p_unit text, p_epoch bigint) RETURNS text LANGUAGE plpgsql AS $open$
@@ -288,11 +296,15 @@ EXCEPTION WHEN data_exception THEN
     RETURN NULL;
 END $json$;
 
-CREATE OR REPLACE VIEW gendac_entity_states AS
-    SELECT grp, gendac_entity_text_v1(key) AS key, gendac_entity_json_v1(state) AS state, key AS key_bytes FROM gendac_entity;
+IF to_regclass(v_here || 'gendac_entity_states') IS NULL THEN
+    CREATE OR REPLACE VIEW gendac_entity_states AS
+        SELECT grp, gendac_entity_text_v1(key) AS key, gendac_entity_json_v1(state) AS state, key AS key_bytes FROM gendac_entity;
+END IF;
 
-CREATE OR REPLACE VIEW gendac_entity_messages AS
-    SELECT grp, gendac_entity_text_v1(key) AS key, from_grp, gendac_entity_text_v1(from_key) AS from_key, gendac_entity_text_v1(name) AS name,
-        to_timestamp(nullif(due, 0) / 1e6) AS due, key AS key_bytes
-    FROM gendac_entity_message;
+IF to_regclass(v_here || 'gendac_entity_messages') IS NULL THEN
+    CREATE OR REPLACE VIEW gendac_entity_messages AS
+        SELECT grp, gendac_entity_text_v1(key) AS key, from_grp, gendac_entity_text_v1(from_key) AS from_key, gendac_entity_text_v1(name) AS name,
+            to_timestamp(nullif(due, 0) / 1e6) AS due, key AS key_bytes
+        FROM gendac_entity_message;
+END IF;
 END $schema$
