@@ -41,7 +41,7 @@ Exit status 5 says that the call may have taken effect. With --id it takes effec
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
 			defer cancel()
-			reply, err := order(addr, reason).CallEntity(ctx, admin.EntityCall{Group: args[0], Key: args[1], Type: args[2], ID: id, Body: body})
+			reply, err := order(addr, reason).CallEntity(ctx, admin.EntityCall{Group: args[0], Key: keyOfArgument(args[1]), Type: args[2], ID: id, Body: body})
 			if errors.Is(err, admin.ErrUncertain) && id != "" {
 				err = fmt.Errorf("%w; repeat it with the same --id", err)
 			}

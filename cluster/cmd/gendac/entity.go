@@ -25,7 +25,7 @@ group uses. It does not start the entity. If the unit cannot answer, it prints w
 		Args:    named("GROUP KEY", cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return showAnswer(cmd, f, func(ctx context.Context, c admin.Client, out io.Writer) error {
-				e, err := c.Entity(ctx, args[0], args[1])
+				e, err := c.Entity(ctx, args[0], keyOfArgument(args[1]))
 				if err == nil {
 					err = whole(f.form, printEntity)(out, entityJSONOf(e))
 				}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -37,7 +38,7 @@ func keysList() *cobra.Command {
 			if err := cmp.Or(f.check(cmd), checkListLimit(cmd, limit)); err != nil {
 				return err
 			}
-			return failed(cmd, printKeys(cmd, f, args[0], cmp.Or(args[1:]...), limit))
+			return failed(cmd, printKeys(cmd, f, args[0], keyOfArgument(cmp.Or(args[1:]...)), limit))
 		},
 	}
 	f.register(cmd)
@@ -79,6 +80,14 @@ func printKey(out io.Writer, f form, key string) error {
 	return err
 }
 
+// keyOfArgument takes the key of an entity as printKey prints it. Any other text is the key itself.
+func keyOfArgument(text string) string {
+	if key, err := strconv.Unquote(text); err == nil && shown(key) == text {
+		return key
+	}
+	return text
+}
+
 func keysDelete() *cobra.Command {
 	var f askFlags
 	cmd := &cobra.Command{
@@ -91,7 +100,7 @@ also works if the actor cannot start. Messages from other keys stay, and the nex
 		Args:    named("GROUP KEY", cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return askMember(cmd, f, func(ctx context.Context, c admin.Client) (deletedJSON, error) {
-				existed, err := c.DeleteEntity(ctx, args[0], args[1])
+				existed, err := c.DeleteEntity(ctx, args[0], keyOfArgument(args[1]))
 				return deletedJSON{Existed: existed}, err
 			}, func(out io.Writer, d deletedJSON) error {
 				if f.form.data() {
@@ -101,7 +110,7 @@ also works if the actor cannot start. Messages from other keys stay, and the nex
 				if !d.Existed {
 					result = "had no state and no reminders"
 				}
-				_, err := fmt.Fprintf(out, "%s of %s %s\n", shown(args[1]), args[0], result)
+				_, err := fmt.Fprintf(out, "%s of %s %s\n", shown(keyOfArgument(args[1])), args[0], result)
 				return err
 			})
 		},

@@ -68,7 +68,10 @@ func (f *messageFlags) read(cmd *cobra.Command, args []string) error {
 		}
 	}
 	if cmd.Flags().Changed("key") {
-		f.filter.Key = &f.key
+		f.filter.Key = new(keyOfArgument(f.key))
+	}
+	if prefix := keyOfArgument(f.filter.Prefix); prefix != "" {
+		f.filter.Prefix = prefix
 	}
 	switch {
 	case f.parked:

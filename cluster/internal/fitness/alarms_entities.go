@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
@@ -23,7 +24,7 @@ func entityAlarms(groups []entity.GroupStats) (alarms []admin.Alarm) {
 func alarmsOfEntities(g entity.GroupStats) (alarms []admin.Alarm) {
 	add := func(name string, t entity.Trouble, text, remedy string) {
 		if !t.Since.IsZero() {
-			alarm := admin.Alarm{Name: name, Unit: g.Group, Since: t.Since, Text: g.Group + ": " + name + ": " + text, Remedy: remedy}
+			alarm := admin.Alarm{Name: name, Unit: g.Group, Since: t.Since, Text: g.Group + ": " + name + ": " + oneLine(text), Remedy: remedy}
 			alarms = append(alarms, alarm.Declared())
 		}
 	}
@@ -43,6 +44,11 @@ func alarmsOfEntities(g entity.GroupStats) (alarms []admin.Alarm) {
 		fmt.Sprintf("%s still in a callback; the oldest has the key %.64q", plural.Either(g.Stuck, "timed-out entity is", "timed-out entities are"), g.OldestStuck.Key),
 		"find what the callback waits for, and give that a deadline; a restart of the member ends it")
 	return alarms
+}
+
+// oneLine keeps the error of a handler or a store from making lines of its own, or steering a terminal.
+func oneLine(text string) string {
+	return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(text, "?"), func(r rune) bool { return !unicode.IsGraphic(r) }), " ")
 }
 
 func remedyOfLoss(t entity.Trouble) string {
