@@ -34,7 +34,7 @@ func (t finishedTurn) load() turn.Load {
 
 // A batch has consecutive turns of one actor, which one commit stores. Invariants:
 //
-//  1. It is written once: by its slot, or by its timer while the actor is in a slow callback.
+//  1. It is written once: by its slot, by its timer while the actor is in a slow callback, or before a call that the actor makes.
 //  2. Its slot stores nothing else, and reads no inbox, before the batch is decided. Until then only the end of its unit abandons the slot.
 //  3. If the store refuses the commit, the turns are committed one by one. The first that is refused fails as it would have without a
 //     batch, and the later ones run again.

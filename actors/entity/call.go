@@ -11,7 +11,7 @@ import (
 )
 
 // Call asks the entity of a key, and returns its answer. It waits while the key moves, until ctx ends or for process.DefaultTimeout. The
-// request is handled at most once. Keys have up to 512 bytes. Requests and replies are protobuf messages, or nil.
+// request takes effect at most once. Keys have up to 512 bytes. Requests and replies are protobuf messages, or nil.
 //
 // An error that the entity answers keeps its text, and what errors.Is finds of the sentinels of process.RegisterError. With
 // active.ErrUncertain the call may have taken effect. With active.ErrNobody, process.ErrOverload and the errors of this package it has
@@ -26,8 +26,8 @@ func Call[R any](ctx context.Context, g *Group, key string, req proto.Message) (
 // such a message has caused, its later attempts get the reply for as long as the message is stored.
 //
 // The state changes once. The actor may see the request again if its first handling was not stored. An answer that says
-// "try again", such as active.ErrUncertain from a call of the entity's own, is not stored, and neither is the change. The same id with
-// another request is ErrReusedID.
+// "try again", which is ErrTryAgain or an error such as active.ErrUncertain from a call of the entity's own, is not stored, and neither
+// is the change. The same id with another request is ErrReusedID.
 func CallOnce[R any](ctx context.Context, g *Group, key, id string, req proto.Message) (R, error) {
 	if id == "" {
 		var none R
@@ -55,13 +55,7 @@ func (g *Group) CallJSON(ctx context.Context, key, id, typeName string, body []b
 		return nil, fmt.Errorf("%w: the JSON has more than %d bytes", ErrTooLarge, MaxJSON)
 	}
 	answer, err := call[jsonMessage](ctx, g, key, id, jsonMessage{name: jsonPrefix + typeName, body: body})
-	switch {
-	case err != nil:
-		return nil, err
-	case answer.name == jsonRejection:
-		return nil, fmt.Errorf("%w: %s", ErrRejected, answer.body)
-	}
-	return answer.body, nil
+	return answer.body, err
 }
 
 // WithHeader returns a context whose calls and casts carry a header, in addition to those of ctx. The entity reads it with MessageHeader

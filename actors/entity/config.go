@@ -19,13 +19,13 @@ type Config struct {
 	Movable  bool          // a group that has run stays in the dictionary or in Store until a Move; a new one begins in Store
 
 	Attempts   int // a durable message that its receiver has failed to handle so often is parked; default 25, which take about 15 minutes
-	Deliveries int // keys that handle durable messages at once on one member; default 1,024
+	Deliveries int // keys that handle durable messages at once on one member; one type of message gets three quarters; default 1,024
 
 	Exposed *Exposure // the requests that callers over HTTP may make, from Expose; default none
 
 	// Batch lets an entity handle its waiting messages before the earlier ones are stored, and stores them in one commit. Replies and
-	// durable messages still wait for that commit. But a callback may see state that is never stored, and runs again if the store refuses
-	// an earlier turn, also for Call and Cast. So leave it off if callbacks have outside effects that are not idempotent.
+	// durable messages still wait for that commit, and so does a call of another entity that uses Entity.Group or Entity.Context. If the
+	// store refuses a turn, the callbacks of the later ones run again, also for Call and Cast. Their first run has reached no entity.
 	Batch bool
 }
 

@@ -19,7 +19,7 @@
 // the next when what that has changed is stored.
 //
 // Promised: a key has at most one actor that gets messages, answers and stores, also while the number of copies changes. What an entity
-// keeps with Keep is stored before its reply is sent. Call is handled at most once. CallOnce changes the state once, however often it is
+// keeps with Keep is stored before its reply is sent. Call takes effect at most once. CallOnce changes the state once, however often it is
 // repeated. A message of Entity.Send takes effect exactly once, and stays stored until its handling has succeeded.
 //
 // Not promised: a cast that waits for its entity is lost with its unit. An entity that calls itself, also through others, waits until that

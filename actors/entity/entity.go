@@ -84,7 +84,9 @@ func (e *Entity) Address() Address { return e.slot.address() }
 func (e *Entity) Role() *app.Context { return e.slot.unit.role }
 
 // Group returns the way to the entities of a group, for calls from this one. Give those calls Context.
-func (e *Entity) Group(name string) *Group { return e.slot.unit.local.groupOf(e.slot.unit, name) }
+func (e *Entity) Group(name string) *Group {
+	return &Group{router: e.slot.unit.local.groupOf(e.slot.unit, name).router, caller: e.slot}
+}
 
 // Token returns the fencing token of the key. It never falls from one actor of the key to the next. It rises when the key moves, and when
 // an actor is abandoned in a callback. Use it in place of the epoch, which belongs to a unit: after a change of copies, a key may go on

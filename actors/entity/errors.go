@@ -17,6 +17,9 @@ var (
 	// ErrCrashed says that the actor did not start, ended before its state was stored, or gave a reply that cannot be encoded. The next
 	// message finds the stored state.
 	ErrCrashed = errors.New("entity: the actor has failed")
+	// ErrTryAgain is for a handler whose dependency is down. Return it, or wrap it with %w. The turn is undone, and its request id stays
+	// unused. A caller over HTTP gets the status 503. A durable message is tried again for as long as it fails so, and is not parked.
+	ErrTryAgain = errors.New("entity: try again later")
 	// ErrReusedID says that CallOnce was given the id of an earlier request with another message.
 	ErrReusedID = errors.New("entity: the request id has been used for another request")
 )
@@ -25,6 +28,7 @@ var (
 var ErrDeleted = errors.New("entity: the request has been handled, and its reply was deleted with the key")
 
 func init() {
+	process.RegisterError("gendac/entity/try-again", ErrTryAgain)
 	process.RegisterError("gendac/entity/unavailable", ErrUnavailable)
 	process.RegisterError("gendac/entity/deleted", ErrDeleted)
 	process.RegisterError("gendac/entity/too-large", ErrTooLarge)

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -29,6 +30,18 @@ var (
 	// ErrRejected says that the entity has handled the request, and answered with an error of its own, whose text follows.
 	ErrRejected = errors.New("entity: rejected")
 )
+
+// A rejection is an ErrRejected with the entity's own error.
+type rejection struct{ text, code string }
+
+func (r *rejection) Error() string { return ErrRejected.Error() + ": " + r.text }
+func (r *rejection) Unwrap() error { return ErrRejected }
+
+// RejectionCode returns the process.CodeOf of the entity's error, for the admin API.
+func (r *rejection) RejectionCode() string { return r.code }
+
+// maxDecoded is the memory that a request in JSON may take once it is decoded. It grows with the body, whose bytes the admin API bounds.
+func maxDecoded(body []byte) int { return 512<<10 + 12*len(body) }
 
 func init() {
 	process.RegisterError("gendac/entity/not-exposed", ErrNotExposed)
@@ -100,6 +113,9 @@ func (e *Exposure) decode(name string, body []byte) (any, error) {
 	if !isExposed {
 		return nil, fmt.Errorf("%w: %q; the group exposes %s", ErrNotExposed, name, strings.Join(e.names, ", "))
 	}
+	if limit := maxDecoded(body); !statecodec.FitsIn(body, t, limit) {
+		return nil, fmt.Errorf("%w: as a %s, the %d bytes of JSON would take more than %d bytes of memory: send fewer elements", ErrTooLarge, name, len(body), limit)
+	}
 	msg, err := decodeStrictly(t, bytes.TrimSpace(body))
 	if err == nil {
 		_, _, err = pack(nil, msg) // an entity gets only what a Go caller could have sent
@@ -118,9 +134,9 @@ func decodeStrictly(t reflect.Type, body []byte) (any, error) {
 	}
 	into := reflect.New(t)
 	message, isProto := into.Interface().(proto.Message)
-	var err error
+	err := statecodec.CheckText(body)
 	switch {
-	case len(body) == 0:
+	case err != nil, len(body) == 0:
 	case isProto:
 		err = protojson.Unmarshal(body, message)
 	default:

@@ -49,6 +49,8 @@ func TestOnlyExposedRequestsThatFitReachAnEntity(t *testing.T) {
 			jsonCase{name: "add", body: `{"Name": "jam"} {}`, err: entity.ErrBadJSON},
 			jsonCase{name: "add", body: `{"Name": "jam"`, err: entity.ErrBadJSON},
 			jsonCase{name: "add", body: strings.Repeat(" ", entity.MaxJSON+1), err: entity.ErrTooLarge},
+			jsonCase{name: "add", body: "{\"Name\": \"J\xf6rg\"}", want: "UTF-8", err: entity.ErrBadJSON},
+			jsonCase{name: "add", body: "[" + strings.Repeat("{},", 30_000) + "{}]", want: "memory", err: entity.ErrTooLarge},
 			jsonCase{name: "count", want: `"1"`},
 		)
 	})
@@ -98,5 +100,11 @@ func TestErrorsInJSONTellWhatWasDone(t *testing.T) {
 			jsonCase{name: name, body: `"delete"`, want: "null"},
 			jsonCase{id: "1", name: name, body: `"say"`, err: entity.ErrDeleted},
 		)
+		for _, c := range [][2]string{{`"own"`, "entity_test/refused"}, {`"own"`, "entity_test/refused"}, {`"gone"`, ""}} {
+			var rejected interface{ RejectionCode() string }
+			if _, err := s.CallJSON(t.Context(), "b", c[0], name, []byte(c[0])); !errors.As(err, &rejected) || rejected.RejectionCode() != c[1] {
+				t.Errorf("%s: %#v", c[0], err)
+			}
+		}
 	})
 }

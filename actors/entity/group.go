@@ -13,6 +13,12 @@ import (
 
 // A Group is the way to the entities of a group, from one member. It is for any goroutine. Make it once and keep it.
 type Group struct {
+	*router
+	caller *slot // the key whose Entity.Group has returned this value; nil for a result of In
+}
+
+// A router finds the units of a group.
+type router struct {
 	name    string
 	find    func(unit string) (*active.Target, error)
 	routes  atomic.Pointer[routes]
@@ -32,7 +38,7 @@ type routes struct {
 //
 //	accounts := entity.In("accounts", n.Active)
 func In(group string, find func(unit string) (*active.Target, error)) *Group {
-	return &Group{name: group, find: find}
+	return &Group{router: &router{name: group, find: find}}
 }
 
 // copiesOf finds a group by its first unit, whose name depends on the number of copies. That may change between two looks.

@@ -11,7 +11,6 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/gendac/gendac/actors/active"
-	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
@@ -67,9 +66,7 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect
 	}
 	s := sending{Group: g, buf: newBuffer(), request: wire.LeanRequest[string]{Key: key, ID: id, Cast: cast}}
 	defer s.buf.release()
-	if tag, has := ctx.Value(tagKey{}).(delivery.Tag); has {
-		s.request.Tag = string(tag)
-	}
+	s.request.Tag = string(g.tagOf(ctx))
 	name, body, err := packFor(g.name, s.buf.bytes, msg)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %T: %w", process.ErrUnsupported, msg, err)
@@ -92,6 +89,8 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect
 		return nil, fmt.Errorf("entity %q of %s: %w", key, g.name, unknownOutcome(err.Error())) // a sentinel of err would say that nothing was changed
 	case len(r.Error) > 0:
 		return nil, process.UnmarshalError(r.Error)
+	case string(r.Type) == jsonRejection:
+		return nil, &rejection{text: string(r.Body), code: string(r.Code)}
 	}
 	value, err := unpackAs(registry.of(reply), process.TypeName(r.Type), r.Body, releaseOf(r.Type, msg))
 	if err != nil {
@@ -116,6 +115,9 @@ var (
 // repeat makes attempts until the entity has answered, or another one is of no use.
 func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err error) {
 	if err := ctx.Err(); err != nil {
+		return r, fmt.Errorf("%w: %w", active.ErrNobody, err)
+	}
+	if err := s.commitEarlierTurns(ctx); err != nil {
 		return r, fmt.Errorf("%w: %w", active.ErrNobody, err)
 	}
 	caller, _ := ctx.Value(callerKey{}).(*slot)

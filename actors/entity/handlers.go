@@ -22,7 +22,8 @@ type Handler[S any] struct {
 //	func deposit(self *entity.Entity, a *Account, d Deposit) (int64, error)
 //
 // What the function changes in the state, and what it sends with self.Send, is stored before the caller gets the reply. If it returns an
-// error, all of that is undone, and the caller gets the error. A request may also come as a durable message; its reply is then dropped.
+// error, all of that is undone, and the caller gets the error. AskOnce remembers it like a reply, unless it is ErrTryAgain. A request may
+// also come as a durable message; its reply is then dropped.
 //
 // Q and R need no Register. They travel as JSON under the name of the type without its package, such as "Deposit". To rename a type while
 // messages are stored or older members run, give Register the new type and the old name. OnCall panics if JSON would lose a field.

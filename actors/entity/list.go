@@ -56,7 +56,7 @@ func (g *Group) KeyPage(ctx context.Context, prefix, from string, limit int) ([]
 	}
 	from = from[:min(len(from), maxKey+1)]
 	keys := &wire.KeySurvey{Prefix: []byte(prefix), From: []byte(from), Limit: uint32(limit)}
-	found, err := g.survey(ctx, 0, &wire.Survey{Of: &wire.Survey_Keys{Keys: keys}})
+	found, err := g.awaitSurvey(ctx, 0, &wire.Survey{Of: &wire.Survey_Keys{Keys: keys}})
 	var page []string
 	for _, key := range found.GetKeys() {
 		page = append(page, string(key))
@@ -78,7 +78,7 @@ type MessageState uint8
 const (
 	Waiting MessageState = iota // for its time or its turn
 	Failing                     // an attempt has failed, and another follows
-	Parked                      // no attempt follows until it is retried
+	Parked                      // no attempt follows until it is retried, or for Every until its next period
 )
 
 // String is the state in one word.
@@ -140,7 +140,7 @@ func (g *Group) Messages(ctx context.Context, f MessageFilter, cursor string, li
 	if err := errors.Join(err, checkLimit(limit), checkKey(string(q.GetKey()), ""), checkKey(f.Prefix, "")); err != nil {
 		return MessagePage{}, err
 	}
-	found, err := g.survey(ctx, first, &wire.Survey{Of: &wire.Survey_Messages{Messages: q}})
+	found, err := g.awaitSurvey(ctx, first, &wire.Survey{Of: &wire.Survey_Messages{Messages: q}})
 	page := MessagePage{Next: cursorOf(found.GetNext())}
 	for _, m := range found.GetMessages() {
 		page.Messages = append(page.Messages, listedOf(m))
@@ -178,6 +178,18 @@ func listedOf(m *wire.Listed) ListedMessage {
 		Type: m.GetPending().GetType(), Sent: timing.FromMicros(m.GetSent()), Every: time.Duration(m.GetEvery()),
 		Body: string(m.GetBody()), BodySize: int(m.GetSize()),
 		State: MessageState(m.GetState()), Attempts: int(m.GetAttempts()), FailingSince: timing.FromMicros(m.GetFailingSince()), LastError: string(m.GetWhy()),
+	}
+}
+
+// awaitSurvey waits for a unit as a call does: until ctx ends, or for process.DefaultTimeout if that has no deadline.
+func (g *Group) awaitSurvey(ctx context.Context, first uint64, q *wire.Survey) (*wire.Surveyed, error) {
+	_, hasDeadline := ctx.Deadline()
+	for began := time.Now(); ; {
+		found, err := g.survey(ctx, first, q)
+		mayWait := hasDeadline || time.Since(began) < process.DefaultTimeout
+		if !errors.Is(err, active.ErrNobody) || !mayWait || !timing.Sleep(ctx, maxPause) {
+			return found, err
+		}
 	}
 }
 

@@ -36,7 +36,7 @@ func (t Treatment) AppliesTo(m ListedMessage) bool {
 	case Retry:
 		return m.State != Waiting
 	case Park:
-		return m.State != Parked && !m.Due.After(time.Now())
+		return (m.State != Parked || m.Every > 0) && !m.Due.After(time.Now())
 	case Drop:
 		isTimeout := m.Type == delivery.TimeoutType && m.Body == ""
 		return !isTimeout

@@ -313,3 +313,20 @@ func TestAPurgeSparesAGroupThatHasStartedAgain(t *testing.T) {
 		})
 	}
 }
+
+func TestAListingWaitsForAUnit(t *testing.T) {
+	onEachStore(t, entity.Config{}, play{}, func(t *testing.T, s stage) {
+		s.says("a", "", "add x", "x")
+		if err := s.stop(); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := s.KeyPage(t.Context(), "", "", 9); err == nil {
+			t.Error("keys are listed without a unit")
+		}
+		time.AfterFunc(3*time.Second, s.start)
+		if keys, err := s.KeyPage(t.Context(), "", "", 9); err != nil || len(keys) != 1 {
+			t.Error(keys, err)
+		}
+		actorstest.Sleep(5 * time.Second)
+	})
+}

@@ -59,7 +59,7 @@ func (r *refusal) reply() reply { return reply{Outcome: r.outcome, Error: proces
 
 var (
 	// unchangedErrors tell a caller that no state has changed.
-	unchangedErrors = []error{active.ErrNobody, process.ErrOverload, ErrUnavailable, ErrCrashed, ErrFull, ErrTooLarge}
+	unchangedErrors = []error{active.ErrNobody, process.ErrOverload, ErrUnavailable, ErrCrashed, ErrFull, ErrTooLarge, ErrTryAgain}
 	// doubtfulErrors tell a caller that an outcome is unknown.
 	doubtfulErrors = []error{
 		active.ErrUncertain, process.ErrTimeout, process.ErrNodeDown, process.ErrNoProc, context.DeadlineExceeded, context.Canceled,
@@ -128,7 +128,7 @@ func errorInJSON(err error) reply {
 	case slices.ContainsFunc(doubtfulErrors, is):
 		return reply{Error: process.MarshalError(fmt.Errorf("%w: %v", active.ErrUncertain, err))} //nolint:errorlint // one sentinel
 	}
-	return reply{Type: jsonRejection, Body: []byte(err.Error())}
+	return reply{Type: jsonRejection, Body: []byte(err.Error()), Code: process.CodeOf(err)}
 }
 
 func mayBeStored(r *refusal) bool {

@@ -27,6 +27,7 @@ type SendOption func(*sendOptions)
 type sendOptions struct {
 	name     string
 	due      time.Time // zero: without a delay
+	anchor   time.Time // the time of At, from which Every counts
 	hasDue   bool      // After or At was given
 	every    time.Duration
 	isRepeat bool
@@ -34,13 +35,18 @@ type sendOptions struct {
 
 // After makes a message due after d. If d is not positive, the message has no delay.
 func After(d time.Duration) SendOption {
-	return func(o *sendOptions) { At(time.Now().Add(d))(o) }
+	return func(o *sendOptions) {
+		At(time.Now().Add(d))(o)
+		o.anchor = time.Time{}
+	}
 }
 
-// At makes a message due at a time, by the clock of the receiver's member. A time that has passed is After(0).
+// At makes a message due at a time, by the clock of the receiver's member. A time that has passed is After(0), but Every counts its
+// periods from that time.
 func At(t time.Time) SendOption {
 	return func(o *sendOptions) {
 		o.due, o.hasDue = time.Time{}, true
+		o.anchor = t
 		if t.After(time.Now()) {
 			o.due = t
 		}
@@ -52,7 +58,7 @@ func At(t time.Time) SendOption {
 func Named(name string) SendOption { return func(o *sendOptions) { o.name = name } }
 
 // Every repeats a named message until it is cancelled or replaced. It is first due after d, unless After or At say otherwise. Repetitions
-// that were missed are delivered as one.
+// that were missed are delivered as one. If its failures have parked the message, it is still tried once in each period.
 func Every(d time.Duration) SendOption { return func(o *sendOptions) { o.every, o.isRepeat = d, true } }
 
 // Send sends a durable message to an entity, which may be this one. The message is stored in the same write as the state, so either both
@@ -138,6 +144,9 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 		m.Due = timing.RoundUp(o.due)
 	case o.isRepeat && !o.hasDue:
 		m.Due = timing.RoundUp(time.Now().Add(o.every))
+	case o.isRepeat && !o.anchor.IsZero():
+		now := time.Now().Round(0) // by the wall clock, like the anchor
+		m.Due = timing.RoundUp(now.Add(-(now.Sub(o.anchor) % o.every)))
 	case o.name != "":
 		m.Due = timing.FromMicros(durable.GetSent())
 	}

@@ -297,3 +297,18 @@ func TestABadSendFailsItsTurn(t *testing.T) {
 		})
 	}
 }
+
+func TestEveryCountsFromATimeThatHasPassed(t *testing.T) {
+	for _, ago := range []time.Duration{20 * time.Second, 24*time.Hour + 20*time.Second} {
+		verbs := play{"every": does(func(p *puppet) {
+			p.Send(at("b"), text("tick"), entity.Named("n"), entity.Every(time.Minute), entity.At(time.Now().Add(-ago)))
+		})}
+		onEachStore(t, entity.Config{}, verbs, func(_ *testing.T, s stage) {
+			s.says("a", "", "every", "")
+			actorstest.Sleep(39 * time.Second)
+			s.saw("b:tick", 1)
+			actorstest.Sleep(time.Second)
+			s.saw("b:tick", 2)
+		})
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/busiest"
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
 )
 
 // A slot is a key that its unit holds: from the first message until the actor has ended and its last write is over. It has a goroutine only
@@ -48,10 +49,11 @@ type slot struct {
 	stopping bool          // the actor is ending
 	closed   bool
 
-	since     atomic.Int64 // when the present step of user code began, on the unit's clock; 0: there is none
-	running   atomic.Bool  // the mailbox runs, and settle will follow
-	leaving   atomic.Bool  // the unit gives up the key; set under unit.mu
-	abandoned atomic.Bool  // likewise
+	since     atomic.Int64                     // when the present step of user code began, on the unit's clock; 0: there is none
+	share     atomic.Pointer[delivery.Attempt] // the attempt for which the key has a share of the delivery.Limiter
+	running   atomic.Bool                      // the mailbox runs, and settle will follow
+	leaving   atomic.Bool                      // the unit gives up the key; set under unit.mu
+	abandoned atomic.Bool                      // likewise
 
 	// pageIsStale is true if messages were erased or parked since the present pass over the inbox began.
 	pageIsStale atomic.Bool

@@ -43,6 +43,9 @@ func isEmpty(c Change) bool {
 func (s *slot) commit(record Record, a turn.Actor) *refusal {
 	e := s.live
 	change, handled := s.changeOf(record, a)
+	if handled != nil {
+		s.returnShare()
+	}
 	if isEmpty(change) && !a.Deletes {
 		return nil
 	}

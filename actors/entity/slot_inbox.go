@@ -57,6 +57,7 @@ func (s *slot) hasMail() bool {
 
 // fetch queues the next due message, or ends the pass.
 func (s *slot) fetch() {
+	s.returnShare()
 	if s.inbox == nil {
 		s.beginPass()
 	}
@@ -168,12 +169,25 @@ func (s *slot) enqueue(l *delivery.Letter[Message]) {
 		s.undelivered(j, failed(err))
 		return
 	}
+	if !u.local.limiter.TakeShare(u, j.letter) {
+		s.inbox.PutOff(l)
+		s.inbox.current = nil
+		return
+	}
+	s.share.Store(j.letter)
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	j.came = u.clock()
 	u.busiest.Add(s.key, &s.messages, j.came)
 	s.at, s.queue = j.came, append(s.queue, j)
 	u.use(s)
+}
+
+// returnShare is called when the handler of a durable message has ended, or is given up. It is for any goroutine.
+func (s *slot) returnShare() {
+	if a := s.share.Swap(nil); a != nil {
+		s.unit.local.limiter.ReturnShare(a)
+	}
 }
 
 // open makes a job that of a stored message.
@@ -287,6 +301,9 @@ func (s *slot) endAttempt(a *delivery.Attempt, r *refusal) {
 
 func blameOf(r *refusal) delivery.Blame {
 	isOf := func(sentinel error) bool { return errors.Is(r.why, sentinel) }
+	if isOf(ErrTryAgain) {
+		return delivery.Provider
+	}
 	if r.outcome == wire.Outcome_OUTCOME_AWAY || slices.ContainsFunc([]error{ErrUnavailable, ErrFull, errMayNotBeStored}, isOf) {
 		return delivery.Store
 	}

@@ -1,6 +1,7 @@
 package entity_test
 
 import (
+	"context"
 	"fmt"
 	"sync/atomic"
 	"testing"
@@ -44,6 +45,10 @@ func TestARequestIDLastsAsLongAsItsMessage(t *testing.T) {
 		_, _ = entity.Call[*wrapperspb.StringValue](p.Context(), p.Group("notes"), "agent", text("relay"))
 		return verbs["risk"](p)
 	}
+	verbs["detached"] = func(p *puppet) genserver.Return {
+		_, _ = entity.CallOnce[*wrapperspb.StringValue](context.Background(), p.Group("notes"), "wallet", "order 1", text("charge"))
+		return verbs["risk"](p)
+	}
 	order := func(s stage) {
 		s.says("a", "", "pay order", "")
 		actorstest.Sleep(time.Second)
@@ -51,6 +56,7 @@ func TestARequestIDLastsAsLongAsItsMessage(t *testing.T) {
 	for name, begin := range map[string]func(stage){
 		"retried and parked":     order,
 		"through another entity": func(s stage) { s.says("a", "", "pay indirect", "") },
+		"with another context":   func(s stage) { s.says("a", "", "pay detached", "") },
 		"after a caller's own":   func(s stage) { s.says("wallet", "order 1", "charge", ""); order(s) },
 		"after a restart":        func(s stage) { order(s); s.restart() },
 		"the wallet is deleted":  func(s stage) { order(s); _, _ = s.Delete(s.t.Context(), "wallet") },

@@ -183,6 +183,7 @@ func (u *unit) unwatch(s *slot) {
 }
 
 func (u *unit) returnPermit(s *slot) {
+	s.returnShare()
 	if !s.permit {
 		return
 	}

@@ -257,7 +257,7 @@ func TestSuspectsRunOneAtATime(t *testing.T) {
 		}
 		most.Store(max(most.Load(), running.Add(1)))
 		defer running.Add(-1)
-		return sleeps(time.Second)(p)
+		return sleeps(100 * time.Millisecond)(p)
 	}}
 	perform(t, entity.Config{}, verbs, func(t *testing.T, s stage) {
 		for i := range 3 {
@@ -274,7 +274,7 @@ func TestSuspectsRunOneAtATime(t *testing.T) {
 		}
 		mended.Store(true)
 		s.start()
-		actorstest.Sleep(5 * time.Second)
+		actorstest.Sleep(10*time.Second + 500*time.Millisecond) // each follows the last at once
 		s.hasNoMessages()
 		s.hasNotes(0)
 		if most.Load() != 1 {

@@ -16,7 +16,7 @@ func (u *unit) wakeWhenDue(key string, due time.Time, rev uint64) {
 
 // found takes a key with a due message from the scanner.
 func (u *unit) found(w Wake) {
-	if !u.attempts.IsBackingOff(w) {
+	if !u.attempts.IsBackingOff(w) && !u.local.limiter.IsPutOff(u, w) {
 		u.offer(w.Key)
 	}
 }

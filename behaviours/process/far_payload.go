@@ -46,14 +46,17 @@ func (e *RemoteError) Is(target error) bool {
 	return false
 }
 
+// ownErrors are registered from the start.
+var ownErrors = map[string]error{
+	"normal": ErrNormal, "shutdown": ErrShutdown, "killed": ErrKilled, "unknown": ErrUnknown,
+	"noproc": ErrNoProc, "nodedown": ErrNodeDown, "timeout": ErrTimeout, "badreply": ErrBadReply,
+	"unsupported": ErrUnsupported, "overload": ErrOverload, "nametaken": ErrNameTaken,
+	"gendac/context/canceled": context.Canceled, "gendac/context/deadline": context.DeadlineExceeded,
+}
+
 // vocabulary is what members share: the names of errors and of envelopes.
 var vocabulary = &words{
-	errs: map[string]error{
-		"normal": ErrNormal, "shutdown": ErrShutdown, "killed": ErrKilled, "unknown": ErrUnknown,
-		"noproc": ErrNoProc, "nodedown": ErrNodeDown, "timeout": ErrTimeout, "badreply": ErrBadReply,
-		"unsupported": ErrUnsupported, "overload": ErrOverload, "nametaken": ErrNameTaken,
-		"gendac/context/canceled": context.Canceled, "gendac/context/deadline": context.DeadlineExceeded,
-	},
+	errs:      ownErrors,
 	envelopes: map[string]func(any) any{},
 }
 
@@ -88,6 +91,17 @@ func RegisterError(code string, sentinel error) {
 	errs := maps.Clone(w.errs)
 	errs[code] = sentinel
 	w.errs = errs
+}
+
+// CodeOf returns the code that a program has given to a sentinel of err with RegisterError, or the least if there are several. It is empty
+// if err has only sentinels of gendac, or none.
+func CodeOf(err error) string {
+	for _, code := range failureOf(err).GetCodes() {
+		if ownErrors[code] == nil && !strings.HasPrefix(code, "gendac/") {
+			return code
+		}
+	}
+	return ""
 }
 
 // CarryAs registers how to rebuild the envelope of this name around a body from another member; see Carried. Call it in an init

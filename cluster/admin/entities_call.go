@@ -185,6 +185,7 @@ func readCallBody(r *http.Request) ([]byte, error) {
 var callErrors = []struct{ of, refusal error }{
 	{active.ErrUncertain, ErrUncertain},
 	{entity.ErrRejected, entity.ErrRejected},
+	{entity.ErrTryAgain, entity.ErrTryAgain},
 	{entity.ErrTooLarge, ErrTooBig},
 	{process.ErrOverload, ErrOverloaded},
 	{active.ErrNobody, ErrNotDone},
@@ -202,6 +203,10 @@ func refusalOfCall(err error) error {
 		return nil
 	}
 	text := line(err)
+	var rejected interface{ RejectionCode() string }
+	if errors.As(err, &rejected) {
+		return &Refusal{Code: CodeOf(entity.ErrRejected), Text: text, Reason: rejected.RejectionCode()}
+	}
 	for _, e := range callErrors {
 		if errors.Is(err, e.of) {
 			return &Refusal{Code: CodeOf(e.refusal), Text: text}

@@ -73,6 +73,7 @@ func TestTheStatusOfACallTellsWhatWasDone(t *testing.T) {
 		{entity.ErrUnavailable, 503, "not_done"},
 		{entity.ErrFull, 503, "not_done"},
 		{process.ErrUnsupported, 503, "not_done"},
+		{entity.ErrTryAgain, 503, "try_again"},
 		{process.ErrOverload, 503, "overloaded"},
 		{entity.ErrTooLarge, 413, "too_big"},
 		{entity.ErrBadJSON, 400, "bad_request"},
@@ -86,6 +87,26 @@ func TestTheStatusOfACallTellsWhatWasDone(t *testing.T) {
 		answer, body := request(t, b, "POST", "/v1/call/g/k/T", "{}")
 		if answer.StatusCode != c.status || !strings.Contains(dense(body), `"code":"`+c.code+`"`) {
 			t.Errorf("%v: %d %s", c.err, answer.StatusCode, body)
+		}
+	}
+}
+
+type rejectedAs string
+
+func (rejectedAs) Error() string              { return "rejected" }
+func (code rejectedAs) RejectionCode() string { return string(code) }
+
+var errUncovered = errors.New("uncovered")
+
+func init() { process.RegisterError("uncovered", errUncovered) }
+
+func TestTheCodeOfAHandlersErrorReachesItsCaller(t *testing.T) {
+	b := &callee{answer: func(_ context.Context, call EntityCall) ([]byte, error) { return nil, rejectedAs(call.Key) }}
+	client := Client{Addr: open(t, "127.0.0.1:0", b).Addr()}
+	for _, code := range []string{"uncovered", "frozen", ""} {
+		_, err := client.CallEntity(t.Context(), EntityCall{Group: "g", Key: code, Type: "T"})
+		if !errors.Is(err, entity.ErrRejected) || errors.Is(err, ErrUncertain) || errors.Is(err, errUncovered) != (code == "uncovered") {
+			t.Errorf("%q: %#v", code, err)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/feature"
 	"github.com/gendac/gendac/gdict"
 )
@@ -186,6 +187,7 @@ var refusals = []refusal{
 	{"forbidden_token", ErrToken, http.StatusForbidden, ExitOther, nil},
 	{"forbidden_certificate", ErrCertificate, http.StatusForbidden, ExitOther, nil},
 	{"not_done", ErrNotDone, http.StatusServiceUnavailable, ExitOther, nil},
+	{"try_again", entity.ErrTryAgain, http.StatusServiceUnavailable, ExitOther, nil},
 	{"not_exposed", entity.ErrNotExposed, http.StatusNotFound, ExitNotFound, nil},
 	{"reused_id", entity.ErrReusedID, http.StatusConflict, ExitConflict, nil},
 	{"rejected", entity.ErrRejected, http.StatusUnprocessableEntity, ExitConflict, nil},
@@ -245,6 +247,8 @@ func (c Code) Exit() int {
 type Refusal struct {
 	Code Code   `json:"code"`
 	Text string `json:"message"` // one line for people
+	// Reason is the code that process.RegisterError has given to the error with which an entity has rejected a call, if it has one.
+	Reason string `json:"reason,omitempty"`
 
 	// Deprecated: Use Code. Status is the HTTP status of that code.
 	Status int `json:"-"`
@@ -263,15 +267,23 @@ func (r *Refusal) Unwrap() error {
 	return ErrBadReply
 }
 
-// Is also matches the equivalent errors of lower packages, so that errors.Is(err, gdict.ErrConflict) works at the client.
+// Is also matches the equivalent errors of lower packages, so that errors.Is(err, gdict.ErrConflict) works at the client, and the
+// sentinel of Reason.
 func (r *Refusal) Is(target error) bool {
+	if r.Reason != "" && process.CodeOf(target) == r.Reason {
+		return true
+	}
 	return slices.ContainsFunc(refusals, func(known refusal) bool { return known.code == r.Code && slices.Contains(known.also, target) })
 }
 
 // refusalOf is what a member says of an error, and the HTTP status for it.
 func refusalOf(err error) (*Refusal, int) {
 	r := refusals[find(err)]
-	return &Refusal{Code: r.code, Text: line(err)}, r.status
+	refusal := &Refusal{Code: r.code, Text: line(err)}
+	if given, is := errors.AsType[*Refusal](err); is {
+		refusal.Reason = given.Reason
+	}
+	return refusal, r.status
 }
 
 func line(err error) string { return strings.Join(strings.Fields(err.Error()), " ") }

@@ -2,17 +2,19 @@
 // access, and reaches the requests that a group has in its entity.Config.Exposed. Both programs register the same types.
 //
 // A call without an id goes on to the next member only if it has not been carried out. A call with an id also does after an uncertain
-// outcome, until its context ends. The errors are those of admin.Client.CallEntity. Once an attempt has been uncertain, every error but
+// outcome, until its context ends. If half of its time passes without an answer, it asks the next member too, and takes the first answer.
+//
+// The errors are those of admin.Client.CallEntity. Once an attempt has been uncertain, every error but
 // the entity's own answer matches admin.ErrUncertain.
 package entityclient
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -20,7 +22,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity"
-	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -41,9 +42,14 @@ const (
 	roundPause = 100 * time.Millisecond // after every member has failed once
 )
 
+// An entityCaller is the admin.Client of one member.
+type entityCaller interface {
+	CallEntity(ctx context.Context, call admin.EntityCall) ([]byte, error)
+}
+
 // A Client is for any goroutine. A context without a deadline gets one of five seconds.
 type Client struct {
-	members  []admin.Client
+	members  []entityCaller
 	releases []func()
 	first    atomic.Int64 // the index of the member to ask first
 }
@@ -126,7 +132,19 @@ func encode(req any) ([]byte, error) {
 	}
 	addressable := reflect.New(reflect.TypeOf(req)) // as between members, MarshalJSON of a pointer receiver counts
 	addressable.Elem().Set(reflect.ValueOf(req))
-	return json.Marshal(addressable.Interface())
+	body, err := json.Marshal(addressable.Interface())
+	if err != nil || !bytes.Contains(body, []byte(`\ufffd`)) {
+		return body, err
+	}
+	// Package json writes that escape for a byte that is not UTF-8, and writes a real U+FFFD as it is.
+	back := reflect.New(reflect.TypeOf(req)).Interface()
+	if err := json.Unmarshal(body, back); err != nil {
+		return nil, err
+	}
+	if again, _ := json.Marshal(back); !bytes.Equal(again, body) {
+		return nil, fmt.Errorf("the %T has a string that is not UTF-8", req)
+	}
+	return body, nil
 }
 
 func decode[R any](body []byte) (reply R, err error) {
@@ -137,66 +155,4 @@ func decode[R any](body []byte) (reply R, err error) {
 	}
 	m = m.ProtoReflect().New().Interface()
 	return m.(R), protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(body, m)
-}
-
-// send makes attempts until the entity has answered, or another one is of no use.
-func (c *Client) send(ctx context.Context, request admin.EntityCall) ([]byte, error) {
-	if _, has := ctx.Deadline(); !has {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, process.DefaultTimeout)
-		defer cancel()
-	}
-	var doubt error // of the first attempt that may have taken effect
-	for attempts, at := 1, c.first.Load(); ; attempts++ {
-		reply, err := c.attempt(ctx, c.members[at], request)
-		if err == nil || isAny(err, entity.ErrRejected, entity.ErrDeleted, entity.ErrReusedID) {
-			return reply, err
-		}
-		isUncertain := errors.Is(err, admin.ErrUncertain)
-		if isUncertain && doubt == nil {
-			doubt = err
-		}
-		mayPass := isUncertain || isAny(err, admin.ErrUnreachable, admin.ErrNotDone, admin.ErrOverloaded, admin.ErrNotJoined, admin.ErrNotFound)
-		if mayPass {
-			next := (at + 1) % int64(len(c.members))
-			c.first.CompareAndSwap(at, next)
-			at = next
-		}
-		endsRound := attempts%len(c.members) == 0
-		goesOn := mayPass && ctx.Err() == nil && (request.ID != "" || !isUncertain)
-		if goesOn && endsRound {
-			goesOn = doubt != nil && pause(ctx) // only a doubt is worth asking all members again
-		}
-		switch {
-		case goesOn:
-		case doubt != nil:
-			return nil, doubt
-		default:
-			return nil, err
-		}
-	}
-}
-
-// attempt gives a request with an id half of the time that is left, so that a member which has gone silent does not use up all of it.
-func (c *Client) attempt(ctx context.Context, member admin.Client, request admin.EntityCall) ([]byte, error) {
-	if deadline, _ := ctx.Deadline(); request.ID != "" && len(c.members) > 1 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, max(time.Until(deadline)/2, time.Second))
-		defer cancel()
-	}
-	return member.CallEntity(ctx, request)
-}
-
-func isAny(err error, sentinels ...error) bool {
-	return slices.ContainsFunc(sentinels, func(sentinel error) bool { return errors.Is(err, sentinel) })
-}
-
-// pause returns false if ctx has ended.
-func pause(ctx context.Context) bool {
-	select {
-	case <-time.After(roundPause):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -70,6 +70,8 @@ func TestACallIsRepeatedOnlyWhereThatIsSafe(t *testing.T) {
 		{"1", "cut not_done uncertain 7", "abab", nil},
 		{"1", "uncertain rejected", "ab", entity.ErrRejected},
 		{"1", "uncertain not_exposed", "ab", admin.ErrUncertain},
+		{"1", "try_again 7", "a", entity.ErrTryAgain},
+		{"1", "uncertain try_again 7", "abb", nil},
 		{"1", "forbidden_token 7", "a", admin.ErrToken},
 	} {
 		wallets, asked := scripted(t, strings.Fields(c.script)...)
@@ -97,5 +99,12 @@ func TestProtobufTravelsAsItsJSON(t *testing.T) {
 	got, err := entityclient.Call[*wrapperspb.Int64Value](ctx, wallets, "ann", wrapperspb.Int64(1))
 	if err != nil || got.GetValue() != 7 {
 		t.Errorf("%v, %v", got, err)
+	}
+}
+
+func TestAStringThatIsNotUTF8IsNotSent(t *testing.T) {
+	wallets, asked := scripted(t, "7")
+	if _, err := entityclient.Call[int](t.Context(), wallets, "ann", "J\xf6rg"); !errors.Is(err, admin.ErrBadRequest) || asked() != "" {
+		t.Error(err)
 	}
 }

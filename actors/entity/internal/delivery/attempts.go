@@ -30,7 +30,7 @@ const (
 	lookPausePerKey     = 50 * time.Millisecond
 	lookPausePerMessage = 200 * time.Microsecond
 
-	soloPause = 250 * time.Millisecond // until a message that must run alone asks again
+	soloPause = time.Second // until a message that must run alone asks again, unless it is woken
 
 	// parkedPause is the time between two looks at a parked message. Once its sender has taken it back, the scanner does not wake its key.
 	parkedPause = 30 * time.Second
@@ -94,14 +94,31 @@ func (log *AttemptLog) HoldsBack(m storage.Message) (id ID, waits bool) {
 		log.failures.add(f.anew())
 		return f.id, false
 	case f.isParked(log.Limit):
-		return f.id, true
+		if !f.MayRecur(time.Now()) || !isRepeated(m) {
+			return f.id, true
+		}
 	case log.Clock.Now() < f.retryAt:
 		return f.id, true
-	case f.MustRunAlone() && !log.Solo.begin(f.id, log.Timeout):
-		log.retryAfter(f, soloPause)
-		return f.id, true
 	}
-	return f.id, false
+	return f.id, f.MustRunAlone() && log.holdsSuspect(f)
+}
+
+// holdsSuspect reports whether a message that may have killed members has to wait for its turn. It is called with mu held.
+func (log *AttemptLog) holdsSuspect(f *failure) bool {
+	f.History = f.Cleared(log.latestCulprit())
+	wake := func() {
+		log.mu.Lock()
+		f.retryAt = 0
+		log.mu.Unlock()
+		log.Wake(f.key)
+	}
+	if !f.MustRunAlone() || (log.Clock.Now() >= f.Calm && log.Solo.begin(f.id, log.Timeout, wake)) {
+		return false
+	}
+	if log.Clock.Now() >= f.retryAt {
+		log.retryAfter(f, soloPause)
+	}
+	return true
 }
 
 // retryAfter and drop are called with mu held.
@@ -135,9 +152,17 @@ func (log *AttemptLog) PassEnded(key string, pass PassReport) {
 		if pass.IsWhole && !pass.StillStored[f.id] && f.heldAt < pass.Began {
 			log.drop(f)
 		} else if f.isParked(log.Limit) && log.Clock.Now() >= f.retryAt {
-			log.retryAfter(f, parkedPause)
+			log.retryAfter(f, untilNextLook(f.Again))
 		}
 	}
+}
+
+// untilNextLook returns the pause of a parked message, given its History.Again.
+func untilNextLook(again time.Time) time.Duration {
+	if wait := time.Until(again); wait > 0 {
+		return min(wait, parkedPause)
+	}
+	return parkedPause
 }
 
 // Forget ends the attempts at a message that has taken effect, or is gone.
@@ -206,7 +231,13 @@ func (log *AttemptLog) Fail(a *Attempt, how Setback) {
 	var pause time.Duration
 	f.History, pause = f.Failed(blame, fmt.Sprintf("%.300v", how.Why))
 	log.retryAfter(f, pause)
-	if f.hasNote || (blame == Receiver && log.failures.noted < maxNotes) {
+	if every := time.Duration(a.Content.GetEvery()); every > 0 {
+		f.Again = time.Now().Add(pause)
+		if next := nextDue(a.Due, every, time.Now()); blame == Receiver && next.After(f.Again) {
+			f.Again = next
+		}
+	}
+	if f.hasNote || (blame != Store && log.failures.noted < maxNotes) {
 		log.note(f)
 	}
 	switch {

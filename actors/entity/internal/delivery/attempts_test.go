@@ -42,7 +42,7 @@ func TestAttemptsAreCountedAcrossUnits(t *testing.T) {
 		"three deaths":          {nil, 3, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			dict := gdicttest.Start(t).Dict()
+			dict := startDict(t)
 			a, _ := Open(storage.Message{To: ann, Name: WakeName})
 			for range c.attempts {
 				log := startLog(t, dict, c.setback == nil)
@@ -53,6 +53,7 @@ func TestAttemptsAreCountedAcrossUnits(t *testing.T) {
 				time.Sleep(time.Minute)
 			}
 			log := startLog(t, dict, false)
+			time.Sleep(maxCalm)
 			if _, waits := log.HoldsBack(a.Message); waits != c.isParked {
 				t.Errorf("%s: the message waits: %v", name, waits)
 			}
@@ -61,6 +62,39 @@ func TestAttemptsAreCountedAcrossUnits(t *testing.T) {
 				t.Errorf("%s: after a retry, the message waits: %v; %v", name, waits, err)
 			}
 		})
+	}
+}
+
+// In each life of a member, all messages begin that are not held back. None of them ends before the member dies.
+func TestInnocentMessagesAreNotBlamedForDeaths(t *testing.T) {
+	live := func(t *testing.T, dict *gdict.Dict, span time.Duration, keys ...string) (begun int) {
+		log := startLog(t, dict, true)
+		time.Sleep(span)
+		for _, key := range keys {
+			a, _ := Open(storage.Message{To: storage.Address{Key: key}, Name: WakeName})
+			if _, waits := log.HoldsBack(a.Message); !waits {
+				log.Await(log.Begin(a))
+				begun++
+			}
+		}
+		return begun
+	}
+	for name, c := range map[string]struct{ seconds, begun []int }{
+		"a call kills every 20 s":             {[]int{20, 20, 20, 20, 20, 41}, []int{3, 3, 0, 0, 0, 1}},
+		"the first message kills":             {[]int{1, 1, 11, 1}, []int{3, 3, 1, 2}},
+		"all kill, and clear each other once": {[]int{1, 1, 11, 1, 60, 1, 60, 200}, []int{3, 3, 1, 2, 1, 0, 1, 0}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			dict := startDict(t)
+			for i, seconds := range c.seconds {
+				if begun := live(t, dict, time.Duration(seconds)*time.Second, "a", "b", "c"); begun != c.begun[i] {
+					t.Errorf("%s: %d messages have begun in life %d, wanted %d", name, begun, i+1, c.begun[i])
+				}
+			}
+		})
+	}
+	if h, _ := (History{Deaths: 2}).Failed(Receiver, "refused"); h.MustRunAlone() {
+		t.Error("a message whose handler has returned still runs alone")
 	}
 }
 
@@ -73,7 +107,7 @@ func (p permits) TakePermit(key string) bool {
 
 func TestDueKeysAreWokenOnTimeAndInTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store, due := dictstore.New(gdicttest.Start(t).Dict()), timing.Now().Add(2500*time.Millisecond)
+		store, due := dictstore.New(startDict(t)), timing.Now().Add(2500*time.Millisecond)
 		put := []storage.Message{{To: ann, Due: due}, {To: storage.Address{Group: "g", Key: "bob"}, Due: due}}
 		if _, err := store.Commit(t.Context(), storage.Owner{Group: "g"}, storage.Change{Put: put}); err != nil {
 			t.Fatal(err)
@@ -93,4 +127,10 @@ func TestDueKeysAreWokenOnTimeAndInTurn(t *testing.T) {
 			t.Errorf("%s has got the permit", second)
 		}
 	})
+}
+
+// startDict lets the bubble outlast the goroutine that Proto.Actor starts for a dead letter, which the member's stop may cause.
+func startDict(t *testing.T) *gdict.Dict {
+	t.Cleanup(func() { time.Sleep(2 * time.Second) })
+	return gdicttest.Start(t).Dict()
 }

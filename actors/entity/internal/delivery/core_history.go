@@ -10,6 +10,9 @@ const (
 	AlarmAttempts = 5
 	// MaxDeaths is how many processes may end while they handle a message, until it is parked.
 	MaxDeaths = 3
+
+	minCalm = 10 * time.Second // the bounds of History.Calm
+	maxCalm = 2 * time.Minute
 )
 
 // A History is what has become of the attempts to deliver one message. Its JSON is a stored format.
@@ -21,6 +24,16 @@ type History struct {
 	Held     bool      `json:"held,omitempty"`   // an operator has parked the message
 	Since    time.Time `json:"since"`
 	Why      string    `json:"why,omitempty"` // the latest error
+
+	// Again is when a repeated message is tried next, if its failures have parked it.
+	Again time.Time `json:"again,omitzero"`
+	// DiedAt is when the latest death was counted.
+	DiedAt time.Time `json:"died_at,omitzero"`
+	// Calm is how long a unit must have lived before it runs the message alone: twice the time between the last two deaths. If something
+	// else keeps killing members, such as a call, it strikes within that time, and the message is not blamed.
+	Calm time.Duration `json:"calm,omitempty"`
+	// WasCleared is true if the deaths have once been put down to another message.
+	WasCleared bool `json:"cleared,omitempty"`
 }
 
 // A Blame says who has made an attempt fail.
@@ -30,6 +43,7 @@ type Blame uint8
 const (
 	Receiver Blame = iota
 	Store          // it does not count towards parking
+	Provider       // the handler has asked for another attempt; that does not count either
 )
 
 // Failed returns the history after an attempt has failed, and the pause before the next one.
@@ -39,15 +53,23 @@ func (h History) Failed(blame Blame, why string) (History, time.Duration) {
 	if blame == Receiver {
 		h.Failures++
 	}
+	if blame != Store {
+		h.Deaths = 0 // the member has survived the handler
+	}
 	h.Begun, h.Why = false, why
 	return h, pause
 }
 
 // Inherited returns a stored history as the next unit of its key takes it over.
-func (h History) Inherited() History {
+func (h History) Inherited(now time.Time) History {
 	if h.Begun {
 		h.Attempts++
 		h.Deaths++
+		h.Calm = minCalm
+		if !h.DiedAt.IsZero() {
+			h.Calm = max(minCalm, 2*min(now.Sub(h.DiedAt), maxCalm/2))
+		}
+		h.DiedAt = now
 		h.Begun, h.Why = false, "the member died while it was handling the message"
 	}
 	return h
@@ -61,3 +83,18 @@ func (h History) IsExhausted(limit int) bool {
 // MustRunAlone reports whether the next death would park the message. Of several such messages a member handles one at a time, so that
 // the one which kills it takes no other along.
 func (h History) MustRunAlone() bool { return h.Deaths >= MaxDeaths-1 }
+
+// Cleared returns the history once another message has been parked for a death at a time. If that explains this message's deaths, it need
+// not run alone. That happens only once, or several poison messages would clear each other.
+func (h History) Cleared(culpritDiedAt time.Time) History {
+	if h.Deaths == MaxDeaths-1 && !h.WasCleared && culpritDiedAt.After(h.DiedAt) {
+		h.Deaths--
+		h.WasCleared = true
+	}
+	return h
+}
+
+// MayRecur reports whether a parked message gets another attempt now, provided that it is a repeated one.
+func (h History) MayRecur(now time.Time) bool {
+	return !h.Held && h.Deaths < MaxDeaths && !now.Before(h.Again)
+}

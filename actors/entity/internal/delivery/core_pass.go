@@ -129,3 +129,9 @@ func (p *Pass[M]) Keep(l *Letter[M]) {
 	p.kept++
 	p.blocked[l.From] = true
 }
+
+// PutOff is Keep for the message of the latest Deliver, if that was not even tried.
+func (p *Pass[M]) PutOff(l *Letter[M]) {
+	p.delivered--
+	p.Keep(l)
+}

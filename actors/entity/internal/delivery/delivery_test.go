@@ -143,7 +143,7 @@ func TestOnlyTheReceiversFailuresAndDeathsPark(t *testing.T) {
 		h, pause = h.Failed(Store, "down")
 		pauses = append(pauses, pause)
 	}
-	if h = h.Inherited(); h.IsExhausted(1) || pauses[0] != 100*time.Millisecond || pauses[3] != 800*time.Millisecond || pauses[11] != time.Minute {
+	if h = h.Inherited(time.Time{}); h.IsExhausted(1) || pauses[0] != 100*time.Millisecond || pauses[3] != 800*time.Millisecond || pauses[11] != time.Minute {
 		t.Errorf("%+v after %v", h, pauses)
 	}
 	if failed, _ := h.Failed(Receiver, "no"); !failed.IsExhausted(1) || failed.IsExhausted(2) {
@@ -151,7 +151,7 @@ func TestOnlyTheReceiversFailuresAndDeathsPark(t *testing.T) {
 	}
 	for deaths := 1; deaths <= 3; deaths++ {
 		h.Begun = true
-		if h = h.Inherited().Inherited(); h.Attempts != 12+deaths || h.IsExhausted(1) != (deaths == 3) || h.MustRunAlone() != (deaths >= 2) {
+		if h = h.Inherited(time.Time{}).Inherited(time.Time{}); h.Attempts != 12+deaths || h.IsExhausted(1) != (deaths == 3) || h.MustRunAlone() != (deaths >= 2) {
 			t.Errorf("%+v", h)
 		}
 	}

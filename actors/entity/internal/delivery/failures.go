@@ -39,6 +39,9 @@ type failures struct {
 	byKey     map[string]map[ID]*failure
 	noted     int
 	waryUntil time.Duration // until then every attempt is noted beforehand; 0: there was no attempt yet
+
+	culpritDiedAt time.Time     // the result of latestCulprit
+	culpritLookAt time.Duration // when latestCulprit reads the notes again
 }
 
 func (fs *failures) add(f *failure) {

@@ -81,6 +81,11 @@ func IsOwnReminder(m storage.Message) bool {
 	return m.Name == "" || durable.GetEvery() > 0 || m.Due.Sub(timing.FromMicros(durable.GetSent())) >= time.Millisecond
 }
 
+func isRepeated(m storage.Message) bool {
+	durable, _ := Content(m)
+	return durable.GetEvery() > 0
+}
+
 // Describe names the sender and the type of a message, for notes and the log.
 func Describe(m storage.Message, typeName string) string {
 	return fmt.Sprintf("from %.64q of %s, a %s", m.From.Key, m.From.Group, typeName)

@@ -70,7 +70,7 @@ func (log *AttemptLog) TakeOver(isOurs, wasOurs func(key string) bool) (keys []s
 	for _, f := range inherited {
 		keys = append(keys, f.key)
 		hasDied := f.Begun
-		f.History = f.Inherited()
+		f.History = f.Inherited(time.Now())
 		log.failures.add(f)
 		if !hasDied {
 			continue
@@ -94,6 +94,20 @@ func (log *AttemptLog) readNotes(isOurs func(key string) bool) (all []*failure) 
 		}
 	}
 	return all
+}
+
+// latestCulprit returns when a message of the group was last parked for killing members. It is called with mu held.
+func (log *AttemptLog) latestCulprit() time.Time {
+	fs := &log.failures
+	if now := log.Clock.Now(); now >= fs.culpritLookAt {
+		fs.culpritLookAt = now + ScanEvery
+		for _, f := range log.readNotes(func(string) bool { return true }) {
+			if f.Deaths >= MaxDeaths && f.DiedAt.After(fs.culpritDiedAt) {
+				fs.culpritDiedAt = f.DiedAt
+			}
+		}
+	}
+	return fs.culpritDiedAt
 }
 
 func parseNote(value []byte) (n storedNote, key string, ok bool) {

@@ -96,8 +96,10 @@ func (log *AttemptLog) retry(a *Attempt) (bool, error) {
 
 func (log *AttemptLog) park(a *Attempt) (bool, error) {
 	f := log.failures.byKey[a.To.Key][a.ID]
+	mayRecur := f != nil && !f.Held && !f.Again.IsZero()
+	isParkedForGood := f != nil && f.isParked(log.Limit) && !mayRecur
 	switch hasNote := f != nil && f.hasNote; {
-	case a.Due.After(time.Now()), f != nil && f.isParked(log.Limit):
+	case a.Due.After(time.Now()), isParkedForGood:
 		return false, nil
 	case !hasNote && log.failures.noted >= maxNotes:
 		return false, fmt.Errorf("%w: the unit has %d failed or parked messages, and parks no more", process.ErrOverload, maxNotes)

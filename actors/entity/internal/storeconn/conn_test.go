@@ -33,7 +33,7 @@ const ours, theirs = "größe", "ann"
 func connect(t *testing.T, store storage.Store, pending func(context.Context, string, []string) ([]string, error)) *Conn {
 	held := lease.New(func() time.Duration { return 0 }, time.Hour)
 	role, leave := app.Enter(app.Entry{Role: app.Active, Epoch: 1, Lease: held, Term: held.Extend(time.Now(), time.Now().Add(time.Hour))})
-	dict := gdicttest.Start(t).Dict()
+	dict := startDict(t)
 	t.Cleanup(leave)
 	c := New(Config{
 		Role: role, Life: role, Clock: timing.Uptime{Start: time.Now()}, Dict: dict, Owner: storage.Owner{Group: "g", Unit: "g/1", Epoch: 1},
@@ -124,4 +124,10 @@ func TestOnlyRepliesThatNoRepetitionNeedsExpire(t *testing.T) {
 			}
 		}
 	})
+}
+
+// startDict lets the bubble outlast the goroutine that Proto.Actor starts for a dead letter, which the member's stop may cause.
+func startDict(t *testing.T) *gdict.Dict {
+	t.Cleanup(func() { time.Sleep(2 * time.Second) })
+	return gdicttest.Start(t).Dict()
 }

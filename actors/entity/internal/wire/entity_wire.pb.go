@@ -193,6 +193,7 @@ type Reply struct {
 	Request       []byte `protobuf:"bytes,5,opt,name=request,proto3" json:"request,omitempty"` // a digest of the request
 	At            int64  `protobuf:"varint,6,opt,name=at,proto3" json:"at,omitempty"`          // when it was stored, in microseconds of Unix time
 	Took          int64  `protobuf:"varint,7,opt,name=took,proto3" json:"took,omitempty"`      // nanoseconds for which the unit has had the call; 0 if it does not measure that, and in a remembered reply
+	Code          []byte `protobuf:"bytes,8,opt,name=code,proto3" json:"code,omitempty"`       // the registered code of the error with which an entity has rejected a call in JSON
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -274,6 +275,13 @@ func (x *Reply) GetTook() int64 {
 		return x.Took
 	}
 	return 0
+}
+
+func (x *Reply) GetCode() []byte {
+	if x != nil {
+		return x.Code
+	}
+	return nil
 }
 
 // Nudge tells a unit that a durable message for one of its keys has been stored. It may be lost.
@@ -626,7 +634,7 @@ const file_entity_wire_proto_rawDesc = "" +
 	"\x06within\x18\x06 \x01(\x03R\x06within\x12\x10\n" +
 	"\x03age\x18\a \x01(\x03R\x03age\x12\x14\n" +
 	"\x05trace\x18\b \x01(\fR\x05trace\x12\x10\n" +
-	"\x03tag\x18\t \x01(\fR\x03tag\"\xb8\x01\n" +
+	"\x03tag\x18\t \x01(\fR\x03tag\"\xcc\x01\n" +
 	"\x05Reply\x123\n" +
 	"\aoutcome\x18\x01 \x01(\x0e2\x19.gendac.entity.v1.OutcomeR\aoutcome\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x12\n" +
@@ -634,7 +642,8 @@ const file_entity_wire_proto_rawDesc = "" +
 	"\x05error\x18\x04 \x01(\fR\x05error\x12\x18\n" +
 	"\arequest\x18\x05 \x01(\fR\arequest\x12\x0e\n" +
 	"\x02at\x18\x06 \x01(\x03R\x02at\x12\x12\n" +
-	"\x04took\x18\a \x01(\x03R\x04took\"=\n" +
+	"\x04took\x18\a \x01(\x03R\x04took\x12\x12\n" +
+	"\x04code\x18\b \x01(\fR\x04code\"=\n" +
 	"\x05Nudge\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x10\n" +
 	"\x03due\x18\x02 \x01(\x03R\x03due\x12\x10\n" +

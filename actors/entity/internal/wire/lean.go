@@ -48,7 +48,7 @@ func ParseRequest(data []byte) (r LeanRequest[[]byte], err error) {
 // A LeanReply has the fields of a Reply that are sent. T is as in LeanRequest.
 type LeanReply[T string | []byte] struct {
 	Outcome     Outcome
-	Type        T
+	Type, Code  T
 	Body, Error []byte
 	Took        int64
 }
@@ -59,7 +59,8 @@ func (r *LeanReply[T]) Append(b []byte) []byte {
 	b = appendBytes(b, 2, r.Type)
 	b = appendBytes(b, 3, r.Body)
 	b = appendBytes(b, 4, r.Error)
-	return appendNumber(b, 7, r.Took)
+	b = appendNumber(b, 7, r.Took)
+	return appendBytes(b, 8, r.Code)
 }
 
 // ParseReply decodes a reply. The result shares memory with data.
@@ -67,7 +68,7 @@ func ParseReply(data []byte) (r LeanReply[[]byte], err error) {
 	var f fields
 	err = f.parse(data)
 	r.Outcome, r.Type, r.Body, r.Error = Outcome(f.numbers[1]), f.bytes[2], f.bytes[3], f.bytes[4]
-	r.Took = f.numbers[7]
+	r.Took, r.Code = f.numbers[7], f.bytes[8]
 	return r, err
 }
 
