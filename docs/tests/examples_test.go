@@ -35,7 +35,7 @@ func TestPackagesForUsersHaveAnExample(t *testing.T) {
 		}
 	}
 	for _, p := range listPackages(t) {
-		importable := p.Name != "main" && !strings.Contains(p.ImportPath, "/internal/") && floor(p.ImportPath) <= floor("cluster")
+		importable := p.Name != "main" && !strings.Contains("/"+p.ImportPath, "/internal/") && floor(p.ImportPath) <= floor("cluster")
 		if importable && !exempt[p.ImportPath] && !hasCheckedExample(t, p) {
 			t.Errorf("%s has no Example with an Output comment", p.ImportPath)
 		}

@@ -1,0 +1,141 @@
+package shape
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// ErrChanged says that a program would misread what an earlier release has stored.
+var ErrChanged = errors.New("a stored type has changed")
+
+// A Contract is what one release stores in one group.
+type Contract struct {
+	Types  map[string]Shape // by a name that stays the same from release to release
+	Accept []string         // the changes to which the program consents, as Check names them
+}
+
+// StateName names a version of a group's state. A migration begins a new version, which is not compared with the former one.
+func StateName(version int) string {
+	if version <= 1 {
+		return "state"
+	}
+	return "state@" + strconv.Itoa(version)
+}
+
+// A history is what the releases so far have stored under one name. A record is the JSON of the histories, by name.
+type history struct {
+	Latest Shape `json:"latest"` // of the release that has started last
+	// Former has the other kinds that each path has had. A release that has run before thus passes again, so a rollback is never refused.
+	Former map[string][]string `json:"former,omitempty"`
+}
+
+func parse(record []byte) (map[string]history, error) {
+	var histories map[string]history
+	if err := json.Unmarshal(record, &histories); err != nil && len(record) > 0 {
+		return nil, fmt.Errorf("the record of the stored types cannot be read: %w", err)
+	}
+	if histories == nil {
+		histories = map[string]history{}
+	}
+	return histories, nil
+}
+
+// Check compares the contract with a record, which may be empty. Its ErrChanged names the first change, and the consent for all.
+func (c Contract) Check(record []byte) error {
+	histories, err := parse(record)
+	if err != nil {
+		return err
+	}
+	var first string
+	var consents []string
+	for _, name := range slices.Sorted(maps.Keys(c.Types)) {
+		for _, ch := range histories[name].changes(name, c.Types[name]) {
+			if slices.Contains(c.Accept, ch.consent) {
+				continue
+			}
+			if len(consents) == 0 {
+				first = ch.text
+			}
+			consents = append(consents, strconv.Quote(ch.consent))
+		}
+	}
+	if len(consents) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w: %s; undo that, migrate the data, or add to Accept: %s", ErrChanged, first, strings.Join(consents, ", "))
+}
+
+// Enter returns the record after the release of the contract has started. The same record and contract give the same bytes.
+func (c Contract) Enter(record []byte) ([]byte, error) {
+	histories, err := parse(record)
+	if err != nil {
+		return nil, err
+	}
+	for name, own := range c.Types {
+		next := history{Latest: own, Former: map[string][]string{}}
+		maps.Copy(next.Former, histories[name].Former)
+		for path, kind := range histories[name].Latest {
+			if own[path] != kind && !slices.Contains(next.Former[path], kind) {
+				next.Former[path] = append(next.Former[path], kind)
+			}
+		}
+		histories[name] = next
+	}
+	return json.Marshal(histories)
+}
+
+type change struct{ text, consent string }
+
+// changes returns the parts that are retyped, and those that go while others come. Like JSON, it ignores the case of names.
+func (h history) changes(name string, own Shape) (changes []change) {
+	had, has := map[string][]string{}, map[string]bool{}
+	for path, kinds := range h.Former {
+		had[strings.ToLower(path)] = append(had[strings.ToLower(path)], kinds...)
+	}
+	for path, kind := range h.Latest {
+		had[strings.ToLower(path)] = append(had[strings.ToLower(path)], kind)
+	}
+	var judged, comes []string // the parts of a judged path need no verdict of their own
+	for _, path := range slices.Sorted(maps.Keys(own)) {
+		kind, kinds := own[path], had[strings.ToLower(path)]
+		has[strings.ToLower(path)] = true
+		switch {
+		case isWithin(path, judged):
+		case len(kinds) == 0:
+			judged, comes = append(judged, path), append(comes, path)
+		case kind == custom:
+			judged = append(judged, path)
+		case !slices.Contains(kinds, kind) && !widens(kinds[len(kinds)-1], kind):
+			judged = append(judged, path)
+			changes = append(changes, change{fmt.Sprintf("%s%s was %s and is %s", name, path, kinds[len(kinds)-1], kind), name + path + " " + kind})
+		}
+	}
+	for _, path := range slices.Sorted(maps.Keys(h.Latest)) {
+		if len(comes) > 0 && !has[strings.ToLower(path)] && !isWithin(path, judged) {
+			judged = append(judged, path)
+			changes = append(changes, change{fmt.Sprintf("%s%s is gone and %s%s is new", name, path, name, comes[0]), name + path + " dropped"})
+		}
+	}
+	return changes
+}
+
+func isWithin(path string, outers []string) bool {
+	return slices.ContainsFunc(outers, func(outer string) bool {
+		return strings.HasPrefix(path, outer+".") || strings.HasPrefix(path, outer+"[")
+	})
+}
+
+// widens reports whether a number has only gained bits.
+func widens(was, is string) bool {
+	for _, family := range [][]string{{"int8", "int16", "int32", "int64"}, {"uint8", "uint16", "uint32", "uint64"}, {"float32", "float64"}} {
+		if at := slices.Index(family, was); at >= 0 {
+			return slices.Index(family, is) > at
+		}
+	}
+	return false
+}
