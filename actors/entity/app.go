@@ -31,7 +31,7 @@ func App(props *actor.Props, c Config) func() app.App {
 		panic("entity: App(nil, ...): give the Props of one entity")
 	}
 	a := &application{props: props, config: c.filled(), release: callingPackage()}
-	return func() app.App { return &host{application: a} }
+	return a.newHost
 }
 
 // callingPackage returns the import path of the package that has called its caller.

@@ -8,6 +8,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/internal/shape"
 )
 
 // An application is what all instances of one App share.
@@ -18,6 +19,9 @@ type application struct {
 	handled map[string]*goType // by name, the messages of a Kind's handlers
 	tooNew  sync.Once          // logs ErrTooNew
 	givenUp sync.Map           // a departure for each activeOn whose unit was given up for want of its store
+
+	contract  shape.Contract
+	rehearsal *rehearsal // nil outside of package entitytest
 }
 
 // activeOn names an instance on one member.

@@ -226,6 +226,9 @@ func (e *Entity) encode() (r Record, err error) {
 	r = e.stored
 	if !e.hasRead || e.mayWrite {
 		e.encoded, err = e.state.Record()
+		if err == nil {
+			e.slot.unit.local.drifts.examine(e)
+		}
 	}
 	e.hasRead, e.mayWrite = false, err != nil
 	if r.State = e.encoded; err == nil && e.machine != nil {

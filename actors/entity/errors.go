@@ -27,7 +27,12 @@ var (
 // ErrDeleted answers a repetition of CallOnce whose reply Entity.Delete has erased. The request has been handled, and is not handled again.
 var ErrDeleted = errors.New("entity: the request has been handled, and its reply was deleted with the key")
 
+// ErrOutlived comes together with active.ErrUncertain. Two members in turn were lost while they had the request, so its handler may be what
+// ends them. Do not repeat it before you know.
+var ErrOutlived = errors.New("entity: the request has outlived two members, and is not repeated")
+
 func init() {
+	process.RegisterError("gendac/entity/outlived", ErrOutlived)
 	process.RegisterError("gendac/entity/try-again", ErrTryAgain)
 	process.RegisterError("gendac/entity/unavailable", ErrUnavailable)
 	process.RegisterError("gendac/entity/deleted", ErrDeleted)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"reflect"
 	"time"
 
@@ -54,8 +55,9 @@ type sending struct {
 	request   wire.LeanRequest[string]
 	buf       *buffer // has the body and the trace of the request; each attempt and its reply use the room behind them
 	deadline  time.Time
-	attempted time.Time // when the latest attempt began
-	doubtful  time.Time // when the first attempt began that may have been handled
+	attempted time.Time         // when the latest attempt began
+	doubtful  time.Time         // when the first attempt began that may have been handled
+	lostAt    active.Activation // the first one that has taken the request and has not answered
 }
 
 // send returns what the entity has answered. A cast has no type of reply.
@@ -83,6 +85,8 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect
 	r, err := s.repeat(ctx)
 	way.end(&s, r, err)
 	switch {
+	case errors.Is(err, ErrOutlived) && !s.doubtful.IsZero():
+		return nil, fmt.Errorf("entity %q of %s: %w", key, g.name, &worded{outcomeIsUnknown + err.Error(), []error{active.ErrUncertain, ErrOutlived}})
 	case err != nil && s.doubtful.IsZero():
 		return nil, fmt.Errorf("entity %q of %s: %w", key, g.name, err)
 	case err != nil:
@@ -170,8 +174,10 @@ func (s *sending) attempt(ctx context.Context, began time.Time) (r wire.LeanRepl
 	data := s.request.Append(s.buf.bytes[len(s.buf.bytes):])
 	call := process.EncodedCall{Request: process.Encoded{Type: wire.RequestType, Data: data}, Deadline: s.deadline, Buffer: data}
 	isRepeatable := s.request.ID != ""
+	var takenBy active.Activation
 	if isRepeatable { // a member that is cut off answers nothing, so look out for a failover
 		asked := target.Activation()
+		takenBy = asked
 		call.Abandon = func() bool { return target.Activation() != asked }
 	}
 	r, err = replyIn(target.CallEncoded(ctx, call))
@@ -185,6 +191,10 @@ func (s *sending) attempt(ctx context.Context, began time.Time) (r wire.LeanRepl
 		outcome = wire.Outcome_OUTCOME_AWAY
 	case errors.Is(err, process.ErrUnsupported):
 		outcome = wire.Outcome_OUTCOME_FAILED
+	case isRepeatable && ctx.Err() == nil && s.outlives(takenBy):
+		target.System().Logger().Error("a request has outlived two members, and is not repeated",
+			slog.String("group", s.name), slog.String("key", s.request.Key), slog.String("type", s.request.Type))
+		return r, false, fmt.Errorf("%w: %s and %s", ErrOutlived, s.lostAt.Member, takenBy.Member)
 	default:
 		outcome = wire.Outcome_OUTCOME_UNCERTAIN
 	}
@@ -198,6 +208,14 @@ func (s *sending) attempt(ctx context.Context, began time.Time) (r wire.LeanRepl
 		s.doubtful = began
 	}
 	return r, isRepeatable, err
+}
+
+// outlives notes that an activation has left the request without an answer, and reports whether an earlier one has too.
+func (s *sending) outlives(takenBy active.Activation) bool {
+	if s.lostAt == (active.Activation{}) {
+		s.lostAt = takenBy
+	}
+	return s.lostAt != takenBy && time.Now().Before(s.deadline)
 }
 
 func replyIn(encoded process.Encoded, err error) (wire.LeanReply[[]byte], error) {

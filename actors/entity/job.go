@@ -52,6 +52,7 @@ type job struct {
 
 	progress  atomic.Uint32 // of the answer
 	replied   atomic.Bool   // the caller has been told something
+	isCounted atomic.Bool   // the outcome is in the tally of the group
 	answer    reply         // for others once progress is hasAnswer
 	answerErr error
 
@@ -112,6 +113,7 @@ func (j *job) Answered(value any, err error) bool {
 
 // reply tells the caller, unless that has been done.
 func (j *job) reply(r reply) {
+	j.countReply(&r)
 	took := j.finish(r.Error)
 	if j.kind != turn.Call || !j.replied.CompareAndSwap(false, true) {
 		return
@@ -133,6 +135,7 @@ func (j *job) fail(err error) {
 	case turn.Durable:
 		j.Answer, j.answerErr = turn.Voids, err
 	case turn.Cast:
+		j.count(wire.Outcome_OUTCOME_FAILED, err)
 		j.slot.unit.role.Logger().Warn("an entity has failed to handle a cast",
 			slog.String("actor", j.slot.name()), slog.String("type", j.name), slog.Any("err", err))
 	case turn.Call, turn.Wake:

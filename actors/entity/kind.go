@@ -19,9 +19,13 @@ type Kind struct {
 	Config Config
 	// Migrations convert stored state of former types, the oldest first: see Entity.KeepVersion. They are for a Kind from Of.
 	Migrations []Migration
+	// Accept consents to changes of the stored types that would keep a member from being ready, and to parts of the state that would raise
+	// the alarm state-drifts. Each error and alarm names its entry, such as "Remind.Cents dropped".
+	Accept []string
 
 	group    string
 	release  string         // the import path of the package that has made it
+	state    reflect.Type   // nil unless Of has made it
 	messages []reflect.Type // that have a handler
 	props    func([]Migration) *actor.Props
 }
@@ -41,7 +45,7 @@ func Of[S any](group string, handlers ...Handler[S]) *Kind {
 	if len(handlers) == 0 || slices.ContainsFunc(handlers, func(h Handler[S]) bool { return h.handle == nil }) {
 		panic(fmt.Sprintf("entity: Of(%q): give handlers from OnCall or OnMessage", group))
 	}
-	k := &Kind{group: group, release: callingPackage()}
+	k := &Kind{group: group, state: reflect.TypeFor[S](), release: callingPackage()}
 	byMessage := map[reflect.Type]Handler[S]{}
 	var requests []any
 	for _, h := range handlers {
@@ -85,7 +89,7 @@ func (k *Kind) App() func() app.App {
 	if c.Exposed != nil {
 		c.Exposed = Expose(c.Exposed.requests...) // an init function may have given them other names since
 	}
-	a := &application{props: k.props(slices.Clone(k.Migrations)), config: c, release: k.release, handled: map[string]*goType{}}
+	a := &application{props: k.props(slices.Clone(k.Migrations)), config: c, release: k.release, handled: map[string]*goType{}, contract: k.contract()}
 	for _, message := range k.messages {
 		known, err := registry.find(message)
 		if err != nil {
@@ -96,5 +100,5 @@ func (k *Kind) App() func() app.App {
 		}
 		a.handled[known.name] = known
 	}
-	return func() app.App { return &host{application: a} }
+	return a.newHost
 }

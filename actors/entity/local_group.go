@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
+	"github.com/gendac/gendac/actors/entity/internal/outcome"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 )
 
@@ -20,7 +21,9 @@ type localGroup struct {
 	limiter    *delivery.Limiter
 	monitor    *storeconn.Monitor
 
-	moves *moving.Watcher
+	moves  *moving.Watcher
+	tally  outcome.Tally
+	drifts driftWatch
 
 	mu    sync.Mutex
 	units map[int]*unit // by copy

@@ -31,6 +31,8 @@ type Observer struct {
 	Staged func(group string, stage Stage, took time.Duration)
 	// Tracer makes spans of the messages whose sender has a sampled span, and of their stages. It may be nil.
 	Tracer trace.Tracer
+	// Ended gets the outcome of each call, cast and attempt at a durable message.
+	Ended func(group string, how Outcome)
 }
 
 // observers lets a sender find the observer of its system without a lock. It is nil while no system has one.

@@ -169,6 +169,9 @@ func (u *unit) checkReceiver(to Address) error {
 // announce tells the receivers of the messages that a change has stored, unless a scanner will find them in time.
 func (s *slot) announce(c Change) {
 	u, self := s.unit, s.address()
+	if u.app.rehearsal != nil {
+		u.app.showSent(c.Put)
+	}
 	for _, done := range c.Done {
 		if !done.Again.IsZero() && delivery.IsNear(done.Again) {
 			u.wakeWhenDue(s.key, done.Again, 0)

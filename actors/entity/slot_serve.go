@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/metadata"
+	"github.com/gendac/gendac/actors/entity/internal/outcome"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
@@ -70,6 +71,7 @@ func (s *slot) prepare(j *job) (msg any, r *refusal) {
 	case s.leaving.Load() && j.kind != turn.Cast:
 		return nil, away(ownership.ErrMoving) // its caller can take it to the next unit
 	case j.kind == turn.Call && j.began-j.came >= j.within:
+		countOutcome(s.unit, s.key, j, outcome.Retryable, errBusy)
 		return nil, away(errBusy)
 	case j.kind == turn.Wake:
 		return nil, nil
@@ -144,6 +146,7 @@ func (c castInto) Send(_ *actor.PID, msg any) { c.envelope.Message = msg }
 // refuse closes a job without an answer of its entity.
 func (s *slot) refuse(j *job, r *refusal) {
 	j.Closed = true
+	j.count(r.outcome, r.why)
 	switch j.kind {
 	case turn.Call:
 		if j.IsExposed() {

@@ -193,6 +193,7 @@ func (s *slot) discard(r *refusal) {
 		}
 		if j.kind == turn.Cast && e.panicked != nil {
 			j.Closed = true
+			j.count(r.outcome, r.why)
 			j.finish(process.MarshalError(r.why))
 			continue
 		}

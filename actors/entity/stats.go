@@ -26,6 +26,12 @@ type GroupStats struct {
 	StoreFailing                             Trouble // requests to the store keep failing, or the group may not use it
 	LostWrites                               Trouble // the store lacks writes that were acknowledged
 	Stranded                                 Trouble // durable messages to the group are due, and none of its units serves entities
+	CallsFailing                             Trouble // calls and messages to several keys keep failing: see Outcome
+	KeyFailing                               Trouble // many of them fail, because of one key
+	StateDrifts                              Trouble // a state would behave differently once it is loaded
+
+	// Recent counts the outcomes of the last ten seconds, or of up to a minute if there are few. RecentFailed counts the failures among them.
+	Recent, RecentFailed int
 }
 
 // A Trouble is something that an operator should know of.
@@ -68,6 +74,8 @@ func Stats(system *actor.ActorSystem) []GroupStats {
 			u.addStats(of(local.group))
 		}
 		local.addTroubles(of)
+		of(local.group).addVerdict(local.tally.Verdict())
+		of(local.group).StateDrifts = local.drifts.trouble()
 	}
 	all := make([]GroupStats, 0, len(groups))
 	for _, g := range groups {

@@ -26,6 +26,9 @@ func (u *unit) take(from process.From, r *wire.LeanRequest[[]byte]) {
 	j := newJob(from, r, u.clock())
 	switch refusal := u.admit(r.Key, j); {
 	case refusal != nil:
+		if refusal.outcome == wire.Outcome_OUTCOME_FAILED {
+			countOutcome(u, string(r.Key), j, kindOf(refusal.why), refusal.why)
+		}
 		respond(from, refusal.reply())
 	case r.Cast:
 		respond(from, reply{})

@@ -35,6 +35,9 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	if err := dictstore.FollowDuring(role, role.Dict()); err != nil {
 		return nil, err
 	}
+	if err := a.checkTypes(role.Dict(), group); err != nil {
+		return nil, fmt.Errorf("%w: %w", err, app.ErrCannotStart)
+	}
 	u := &unit{
 		Config: a.config, app: a, role: role, system: role.System(), copies: copies, uptime: timing.Uptime{Start: time.Now()},
 		dict: role.Dict(), keys: dictstore.PrefixOf(group), group: group, number: number,
@@ -57,6 +60,10 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	role.Go(u.follow)
 	role.Go(u.attempts.Run)
 	role.Go(u.sweep)
+	role.Go(func() error {
+		a.recordTypes(role, u.keys.Types())
+		return nil
+	})
 	return u, nil
 }
 
@@ -112,6 +119,7 @@ func startLocalGroup(group string, c Config, dict *gdict.Dict) *localGroup {
 	local.startSweep = sync.OnceFunc(func() { go local.monitor.Sweep(ctx) })
 	go local.scanner.Run(ctx, local.scanScope)
 	go local.monitor.Watch(ctx)
+	go judgeCalls(ctx, local)
 	go local.moves.Run(ctx, dict)
 	return local
 }

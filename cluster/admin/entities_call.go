@@ -207,6 +207,9 @@ func refusalOfCall(err error) error {
 	if errors.As(err, &rejected) {
 		return &Refusal{Code: CodeOf(entity.ErrRejected), Text: text, Reason: rejected.RejectionCode()}
 	}
+	if errors.Is(err, entity.ErrOutlived) {
+		return &Refusal{Code: CodeOf(ErrUncertain), Text: text, Reason: reasonOutlived}
+	}
 	for _, e := range callErrors {
 		if errors.Is(err, e.of) {
 			return &Refusal{Code: CodeOf(e.refusal), Text: text}

@@ -267,9 +267,15 @@ func (r *Refusal) Unwrap() error {
 	return ErrBadReply
 }
 
+// reasonOutlived is the Reason of an uncertain call that must not be repeated.
+const reasonOutlived = "gendac/entity/outlived"
+
 // Is also matches the equivalent errors of lower packages, so that errors.Is(err, gdict.ErrConflict) works at the client, and the
 // sentinel of Reason.
 func (r *Refusal) Is(target error) bool {
+	if r.Reason == reasonOutlived && target == entity.ErrOutlived {
+		return true
+	}
 	if r.Reason != "" && process.CodeOf(target) == r.Reason {
 		return true
 	}

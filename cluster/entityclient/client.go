@@ -2,7 +2,7 @@
 // access, and reaches the requests that a group has in its entity.Config.Exposed. Both programs register the same types.
 //
 // A call without an id goes on to the next member only if it has not been carried out. A call with an id also does after an uncertain
-// outcome, until its context ends. If half of its time passes without an answer, it asks the next member too, and takes the first answer.
+// outcome, until its context ends or it has outlived two members. If half of its time passes without an answer, it asks the next member too, and takes the first answer.
 //
 // The errors are those of admin.Client.CallEntity. Once an attempt has been uncertain, every error but
 // the entity's own answer matches admin.ErrUncertain.
@@ -23,6 +23,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/internal/shape"
 )
 
 // A Config says which members to ask.
@@ -126,6 +127,7 @@ func call[R any](ctx context.Context, g Group, key, id string, req any) (reply R
 	return reply, nil
 }
 
+// encode leaves unset fields out, as protojson does, because a member of an older release refuses a field that it does not know.
 func encode(req any) ([]byte, error) {
 	if m, is := req.(proto.Message); is {
 		return protojson.Marshal(m)
@@ -134,7 +136,7 @@ func encode(req any) ([]byte, error) {
 	addressable.Elem().Set(reflect.ValueOf(req))
 	body, err := json.Marshal(addressable.Interface())
 	if err != nil || !bytes.Contains(body, []byte(`\ufffd`)) {
-		return body, err
+		return shape.WithoutUnset(body, req), err
 	}
 	// Package json writes that escape for a byte that is not UTF-8, and writes a real U+FFFD as it is.
 	back := reflect.New(reflect.TypeOf(req)).Interface()
@@ -144,7 +146,7 @@ func encode(req any) ([]byte, error) {
 	if again, _ := json.Marshal(back); !bytes.Equal(again, body) {
 		return nil, fmt.Errorf("the %T has a string that is not UTF-8", req)
 	}
-	return body, nil
+	return shape.WithoutUnset(body, req), nil
 }
 
 func decode[R any](body []byte) (reply R, err error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -26,7 +27,10 @@ func scripted(t *testing.T, script ...string) (entityclient.Group, func() string
 		members []string
 	)
 	for _, name := range []string{"a", "b"} {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), ":0") {
+				t.Errorf("an older member may refuse the unset field of %s", body)
+			}
 			mu.Lock()
 			defer mu.Unlock()
 			answer := script[min(len(asked), len(script)-1)]
@@ -68,6 +72,8 @@ func TestACallIsRepeatedOnlyWhereThatIsSafe(t *testing.T) {
 		{"", "cut 7", "a", admin.ErrUncertain},
 		{"", "proxy 7", "a", admin.ErrUncertain},
 		{"1", "cut not_done uncertain 7", "abab", nil},
+		{"1", "cut proxy 7", "ab", entity.ErrOutlived},
+		{"1", `uncertain","reason":"gendac/entity/outlived 7`, "a", entity.ErrOutlived},
 		{"1", "uncertain rejected", "ab", entity.ErrRejected},
 		{"1", "uncertain not_exposed", "ab", admin.ErrUncertain},
 		{"1", "try_again 7", "a", entity.ErrTryAgain},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -21,6 +22,7 @@ type sending struct {
 	asked    map[int]bool // the members whose outcome is awaited
 	at       int          // the member to ask next
 	attempts int
+	lost     int   // attempts during which the member has gone
 	doubt    error // the error of the first attempt that may have taken effect
 	last     error
 }
@@ -48,8 +50,11 @@ func (c *Client) send(ctx context.Context, request admin.EntityCall) ([]byte, er
 		case <-ended: // the attempts under way end by themselves, and say whether they may have taken effect
 			ended = nil
 		case o := <-s.outcomes:
-			if o.err == nil || isAny(o.err, entity.ErrRejected, entity.ErrDeleted, entity.ErrReusedID) {
+			if o.err == nil || isAny(o.err, entity.ErrRejected, entity.ErrDeleted, entity.ErrReusedID, entity.ErrOutlived) {
 				return o.reply, o.err
+			}
+			if ctx.Err() == nil && s.outlives(o.err) {
+				return nil, fmt.Errorf("%w: %w", entity.ErrOutlived, o.err)
 			}
 			next = s.afterFailure(o)
 		}
@@ -77,6 +82,14 @@ func (s *sending) ask(ctx context.Context) (next <-chan time.Time) {
 	}
 	deadline, _ := ctx.Deadline()
 	return time.After(max(time.Until(deadline)/2, time.Second))
+}
+
+// outlives counts a member that has taken the request and has said nothing, and reports whether it is the second.
+func (s *sending) outlives(err error) bool {
+	if _, hasAnswered := errors.AsType[*admin.Refusal](err); !hasAnswered && errors.Is(err, admin.ErrUncertain) {
+		s.lost++
+	}
+	return s.lost > 1
 }
 
 // afterFailure returns when the next attempt is due; nil means never.

@@ -3,6 +3,7 @@ package telemetry
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,10 +21,13 @@ type entities struct {
 	groups atomic.Pointer[map[string]*entitySeries] // by label; replaced as a whole, so that a call takes no lock
 }
 
+var outcomes = [...]entity.Outcome{entity.Answered, entity.Rejected, entity.Retryable, entity.Broken}
+
 type entitySeries struct {
 	labels      []metric.RecordOption
 	stages      map[entity.Stage][]metric.RecordOption
 	activations atomic.Int64
+	outcomes    [len(outcomes)]atomic.Int64
 }
 
 // observeEntities returns the function that ends it.
@@ -49,6 +53,7 @@ func (r *Recorder) observeEntities() (stop func()) {
 		Staged: func(group string, stage entity.Stage, took time.Duration) {
 			e.in.entityStage.Record(context.Background(), took.Seconds(), e.of(group).stages[stage]...)
 		},
+		Ended:  func(group string, how entity.Outcome) { e.of(group).outcomes[slices.Index(outcomes[:], how)].Add(1) },
 		Tracer: tracer,
 	})
 }
@@ -101,5 +106,8 @@ func (r *Recorder) collectEntities(report reporter) {
 		report("entities_queued", float64(sums[series].Queued), "group", label)
 		report("entities_overdue", float64(sums[series].Overdue), "group", label)
 		report("entity_activations_total", float64(series.activations.Load()), "group", label)
+		for i, how := range outcomes {
+			report("entity_outcomes_total", float64(series.outcomes[i].Load()), "group", label, "outcome", string(how))
+		}
 	}
 }

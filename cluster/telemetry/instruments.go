@@ -43,6 +43,7 @@ var observed = map[string]string{
 	"entities_queued":                      "Messages that wait for an entity.",
 	"entities_overdue":                     "Durable messages that were over a second late, or without a delay and not handled, at the latest scan.",
 	"entity_activations_total":             "Actors of entities that this member has started.",
+	"entity_outcomes_total":                "Calls, casts and attempts at durable messages that have ended on this member.",
 	"admin_requests_total":                 "Requests that the admin API has answered.",
 	"discovery_last_contact_seconds":       "For how long discovery has not reached its source; 0 while it does.",
 	"certificate_expiry_timestamp_seconds": "When a certificate ends, in seconds since 1970.",

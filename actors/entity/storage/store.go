@@ -28,7 +28,7 @@ type Store interface {
 	// member. Groups exchange durable messages only if their stores have the same name.
 	//
 	// TenantOf(ctx) names the cluster. A unit opens its store again after each failed request. A store that finds an earlier Open
-	// undone then may fail once with ErrWentBack.
+	// undone then may fail once with ErrWentBack. Each process also opens it at its start, as the unit GROUP/probe in epoch 1.
 	Open(ctx context.Context, owner Owner) (name string, err error)
 
 	// Load returns the record of a key, or the zero Record if there is none.

@@ -23,6 +23,7 @@ import (
 //	entity/GROUP/failed/ID               the attempts to deliver a durable message, as JSON
 //	entity/GROUP/lost                    when and how its Store was found to have lost a write
 //	entity/GROUP/served                  the latest times at which all its units were active; its replies age by these
+//	entity/GROUP/types                   the shapes of the types that its releases store: see package shape
 //
 // The prefix of no group, entity//, begins the keys that all groups share.
 //
@@ -89,6 +90,9 @@ func (p Prefix) Lost() string { return string(p) + "lost" }
 
 // Served returns the key of the times by which replies age.
 func (p Prefix) Served() string { return string(p) + "served" }
+
+// Types returns the key of the record of the stored types.
+func (p Prefix) Types() string { return string(p) + "types" }
 
 // Fixed returns a number in ten digits.
 func Fixed(n int) string { return fmt.Sprintf("%010d", n) }

@@ -22,6 +22,9 @@ func Migrate[From, To any](convert func(old *From) (*To, error)) Migration {
 	}}
 }
 
+// From returns the type of the version that the migration reads.
+func (m Migration) From() reflect.Type { return m.from }
+
 // checkChain refuses migrations whose types do not lead to that of the variable.
 func checkChain(migrations []Migration, variable reflect.Type) error {
 	next := variable

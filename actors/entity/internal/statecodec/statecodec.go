@@ -106,6 +106,9 @@ func (k *Kept) Record() ([]byte, error) {
 	return k.record, nil
 }
 
+// Variable returns the pointer that Load was given.
+func (k *Kept) Variable() any { return k.state }
+
 // Revert sets the variable to what it was at the latest Record, or else at Load. Fields that are not stored become zero.
 func (k *Kept) Revert() error {
 	reflect.ValueOf(k.state).Elem().SetZero()

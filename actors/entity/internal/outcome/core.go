@@ -1,0 +1,127 @@
+// Package outcome counts how the calls and messages of a group end on one member, and judges whether the group fails its callers.
+package outcome
+
+import (
+	"slices"
+	"time"
+)
+
+// A Kind is the way in which a call or a message has ended.
+type Kind uint8
+
+// The kinds. The last two are failures.
+const (
+	Answered  Kind = iota
+	Rejected       // by its handler, or as the caller's mistake
+	Retryable      // overload, or a dependency of the handler is down
+	Broken         // a panic, a timeout, or a state that cannot be loaded or stored
+	kinds
+)
+
+// Counts has a number for each Kind.
+type Counts [kinds]int
+
+// Failed returns the number of failures.
+func (c Counts) Failed() int { return c[Retryable] + c[Broken] }
+
+// Total returns the number of all outcomes.
+func (c Counts) Total() int { return c[Answered] + c[Rejected] + c.Failed() }
+
+// areBad reports whether a tenth of the outcomes are broken, or most are failures.
+func (c Counts) areBad() bool { return 10*c[Broken] >= c.Total() || 2*c.Failed() > c.Total() }
+
+func (c Counts) plus(other Counts, sign int) Counts {
+	for kind, n := range other {
+		c[kind] += sign * n
+	}
+	return c
+}
+
+// A Sample has the outcomes of about one second.
+type Sample struct {
+	At     time.Time
+	Counts Counts
+	ByKey  map[string]Counts // the failures of the first keys that have had any
+	Key    string            // the key of the latest failure
+	Why    string            // the error of that failure
+}
+
+// A verdict covers the latest shortWindow. With little traffic it looks further back for enough outcomes, up to longWindow.
+const (
+	shortWindow = 10 * time.Second
+	longWindow  = time.Minute
+	enough      = 20
+
+	leastFailures = 3
+	// patience is the least time between the first and the last failure. A failover causes failures for less.
+	patience = 5 * time.Second
+)
+
+// A Code says whether a group fails its callers.
+type Code uint8
+
+// The codes.
+const (
+	Well    Code = iota
+	OneKey       // the outcomes are bad because of one key
+	Failing      // they are bad also without the worst key
+)
+
+// A Verdict is a code, and the evidence for it.
+type Verdict struct {
+	Code     Code
+	Counts   Counts
+	Key, Why string
+}
+
+// Judge takes samples, the oldest first.
+func Judge(samples []Sample, now time.Time) (v Verdict) {
+	window, byKey := windowOf(samples, now), map[string]Counts{}
+	var worst string
+	for _, s := range window {
+		v.Counts = v.Counts.plus(s.Counts, 1)
+		if s.Counts.Failed() > 0 {
+			v.Key, v.Why = s.Key, s.Why
+		}
+		for key, counts := range s.ByKey {
+			byKey[key] = byKey[key].plus(counts, 1)
+			if byKey[key].Failed() > byKey[worst].Failed() {
+				worst = key
+			}
+		}
+	}
+	rest := v.Counts.plus(byKey[worst], -1)
+	switch {
+	case rest.areBad() && persist(window, func(s Sample) int { return s.Counts.Failed() - s.ByKey[worst].Failed() }):
+		v.Code = Failing
+	case v.Counts.areBad() && persist(window, func(s Sample) int { return s.ByKey[worst].Failed() }):
+		v.Code, v.Key = OneKey, worst
+	}
+	return v
+}
+
+func windowOf(samples []Sample, now time.Time) []Sample {
+	total := 0
+	for i, s := range slices.Backward(samples) {
+		if age := now.Sub(s.At); age >= longWindow || (age >= shortWindow && total >= enough) {
+			return samples[i+1:]
+		}
+		total += s.Counts.Total()
+	}
+	return samples
+}
+
+// persist reports whether failures are more than an accident.
+func persist(window []Sample, failures func(Sample) int) bool {
+	var first, last time.Time
+	total := 0
+	for _, s := range window {
+		if total == 0 {
+			first = s.At
+		}
+		if n := failures(s); n > 0 {
+			total, last = total+n, s.At
+		}
+	}
+	return total >= leastFailures && last.Sub(first) >= patience
+}

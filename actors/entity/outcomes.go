@@ -1,0 +1,131 @@
+package entity
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/entity/internal/outcome"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// An Outcome is how a call, a cast or an attempt at a durable message has ended. One that goes on to another unit has none yet.
+type Outcome string
+
+// The outcomes. The last two are failures.
+const (
+	Answered  Outcome = "answered"
+	Rejected  Outcome = "rejected"  // its handler has returned an error, or the request was malformed
+	Retryable Outcome = "retryable" // ErrTryAgain, overload, or a nested call without an answer
+	Broken    Outcome = "broken"    // a panic, a timeout, a missing handler, or a state that was not loaded or stored
+)
+
+var outcomes = [...]Outcome{outcome.Answered: Answered, outcome.Rejected: Rejected, outcome.Retryable: Retryable, outcome.Broken: Broken}
+
+var (
+	brokenErrors    = []error{ErrCrashed, ErrUnavailable, ErrFull, ErrTooLarge, process.ErrUnsupported}
+	retryableErrors = []error{ErrTryAgain, process.ErrOverload, active.ErrNobody}
+)
+
+// kindOf classifies the error of a handler, or of a refusal that has changed nothing.
+func kindOf(err error) outcome.Kind {
+	is := func(sentinel error) bool { return errors.Is(err, sentinel) }
+	switch {
+	case err == nil:
+		return outcome.Answered
+	case slices.ContainsFunc(brokenErrors, is):
+		return outcome.Broken
+	case slices.ContainsFunc(retryableErrors, is) || slices.ContainsFunc(doubtfulErrors, is):
+		return outcome.Retryable
+	}
+	return outcome.Rejected
+}
+
+// countOutcome is for any goroutine. Only the first outcome of a job counts.
+func countOutcome(u *unit, key string, j *job, kind outcome.Kind, why error) {
+	if j.name == operationType || !j.isCounted.CompareAndSwap(false, true) {
+		return
+	}
+	u.local.tally.Add(kind, key, why)
+	if o := u.member.observer.Load(); o != nil && o.Ended != nil {
+		o.Ended(u.group, outcomes[kind])
+	}
+}
+
+// count takes the end of a job that has a slot.
+func (j *job) count(how wire.Outcome, why error) {
+	switch s := j.slot; {
+	case how == wire.Outcome_OUTCOME_UNCERTAIN && why != nil:
+		countOutcome(s.unit, s.key, j, outcome.Broken, why)
+	case how != wire.Outcome_OUTCOME_AWAY:
+		countOutcome(s.unit, s.key, j, kindOf(why), why)
+	}
+}
+
+func (j *job) countReply(r *reply) {
+	var why error
+	if len(r.Error) > 0 {
+		why = process.UnmarshalError(r.Error)
+	}
+	j.count(r.Outcome, why)
+}
+
+var errCallerGone = errors.New("entity: the entity has not answered within its caller's deadline")
+
+// countExpired counts the calls whose callers have given up. Their jobs may last for Config.Timeout, and then even succeed.
+func countExpired(u *unit) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	now := u.clock()
+	for _, s := range u.watched {
+		kind := outcome.Retryable // the actor has put the call off
+		if s.busy {
+			kind = outcome.Broken
+		}
+		for _, j := range slices.Concat(s.open, s.queue) {
+			if j.kind == turn.Call && now-j.came >= j.within {
+				countOutcome(u, s.key, j, kind, errCallerGone)
+			}
+		}
+	}
+}
+
+// judgeCalls closes a sample of the group's outcomes each second, until ctx ends.
+func judgeCalls(ctx context.Context, local *localGroup) {
+	for timing.Sleep(ctx, time.Second) {
+		units := local.allUnits()
+		for _, u := range units {
+			countExpired(u)
+		}
+		local.drifts.refill()
+		switch v, hasChanged := local.tally.Close(time.Now()); {
+		case !hasChanged || len(units) == 0:
+		case v.Code == outcome.Well:
+			units[0].role.Logger().Info("the calls of a group no longer fail", slog.String("group", local.group))
+		default:
+			units[0].role.Logger().Error("the calls of a group fail", slog.String("group", local.group), slog.String("reason", describeVerdict(v)))
+		}
+	}
+}
+
+func describeVerdict(v outcome.Verdict) string {
+	return fmt.Sprintf("%d of the last %d calls and messages have failed, such as one to %.64q: %.300s", v.Counts.Failed(), v.Counts.Total(), v.Key, v.Why)
+}
+
+func (g *GroupStats) addVerdict(v outcome.Verdict, since time.Time) {
+	g.Recent, g.RecentFailed = v.Counts.Total(), v.Counts.Failed()
+	switch v.Code {
+	case outcome.Failing:
+		g.CallsFailing = Trouble{Key: v.Key, Since: since, Why: describeVerdict(v)}
+	case outcome.OneKey:
+		g.KeyFailing = Trouble{Key: v.Key, Since: since, Why: describeVerdict(v)}
+	case outcome.Well:
+	}
+}

@@ -1,0 +1,94 @@
+package entity
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
+	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/shape"
+)
+
+// A Preflight returns why an application could not serve a group of a cluster: its types do not fit the stored ones, or its Store does
+// not open. A member is not ready before each of its preflights has passed once.
+type Preflight func(ctx context.Context, dict *gdict.Dict, group string) error
+
+// PreflightOf returns that of a result of App or Kind.App. For any other constructor it returns nil, and does not call it.
+func PreflightOf(newApp func() app.App) Preflight {
+	if reflect.ValueOf(newApp).Pointer() != reflect.ValueOf(new(application).newHost).Pointer() { // the values of one method share their code
+		return nil
+	}
+	return newApp().(*host).preflight
+}
+
+func (a *application) newHost() app.App { return &host{application: a} }
+
+func (a *application) preflight(ctx context.Context, dict *gdict.Dict, group string) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	if err := dictstore.FollowDuring(ctx, dict); err != nil {
+		return err
+	}
+	if err := a.checkTypes(dict, group); err != nil {
+		return err
+	}
+	return storeconn.Probe(ctx, dict, group, a.config.Store, a.config.Movable)
+}
+
+// contract returns the types that the kind stores. Any message with a handler may come as a durable one.
+func (k *Kind) contract() shape.Contract {
+	c := shape.Contract{Accept: slices.Clone(k.Accept)}
+	if k.state == nil {
+		return c
+	}
+	c.Types = map[string]shape.Shape{}
+	for _, message := range k.messages {
+		name, _ := TypeName(reflect.Zero(message).Interface()) // its handler has registered it
+		if name == shape.StateName(1) {
+			name = "message " + name
+		}
+		c.Types[name] = shape.Of(message)
+	}
+	for i, m := range k.Migrations {
+		if from := m.step.From(); from != nil {
+			c.Types[shape.StateName(i+1)] = shape.Of(from)
+		}
+	}
+	c.Types[shape.StateName(len(k.Migrations)+1)] = shape.Of(k.state)
+	return c
+}
+
+func (a *application) checkTypes(dict *gdict.Dict, group string) error {
+	if len(a.contract.Types) == 0 {
+		return nil
+	}
+	key := dictstore.PrefixOf(group).Types()
+	record, _ := dict.Find(key)
+	err := a.contract.Check(record.Value)
+	if err != nil && !errors.Is(err, shape.ErrChanged) {
+		return fmt.Errorf("%w; erase the key %s", err, key)
+	}
+	return err
+}
+
+// recordTypes makes the types of a unit that has started the latest of its group. A full dictionary delays that, and not the unit.
+func (a *application) recordTypes(role *app.Context, key string) {
+	for pause := storeconn.MinPause; len(a.contract.Types) > 0; pause = min(2*pause, time.Minute) {
+		record, _ := role.Dict().Find(key)
+		next, err := a.contract.Enter(record.Value)
+		if err != nil || bytes.Equal(next, record.Value) {
+			return
+		}
+		if _, err := role.Dict().CompareAndStore(role, key, record.Rev, next); err == nil || !timing.Sleep(role, pause) {
+			return
+		}
+	}
+}
