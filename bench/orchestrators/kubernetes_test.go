@@ -18,7 +18,8 @@ import (
 
 const (
 	core = "/api/v1/namespaces/default/"
-	set  = "/apis/apps/v1/namespaces/default/statefulsets/gendac"
+	apps = "/apis/apps/v1/namespaces/default/"
+	set  = apps + "statefulsets/gendac"
 )
 
 // A controlPlane is an API server and its controllers. The test does the work of the kubelets.
@@ -84,16 +85,6 @@ func (k *controlPlane) create(manifests string) {
 	}
 }
 
-func TestKubernetes(t *testing.T) {
-	manifests := read(t, "../../cluster/packaging/kubernetes/gendac.yaml")
-	t.Chdir(t.TempDir())
-	k := startKubernetes(t)
-	k.create(manifests)
-	k.await(`"currentReplicas":3`, set)
-	deadMemberLosesItsLabel(t, k)
-	rolloutKeepsTheMajority(t, k)
-}
-
 func deadMemberLosesItsLabel(t *testing.T, k *controlPlane) {
 	var token struct{ Status struct{ Token string } }
 	k.do("POST", core+"serviceaccounts/gendac/token", "spec: {}", &token)
@@ -128,21 +119,4 @@ func deadMemberLosesItsLabel(t *testing.T, k *controlPlane) {
 	killed := time.Now()
 	await(t, `^gendac-[12]$`, selected)
 	t.Logf("the service selected only the successor after %v", time.Since(killed))
-}
-
-func rolloutKeepsTheMajority(t *testing.T, k *controlPlane) {
-	for _, pod := range []string{"gendac-1", "gendac-2"} {
-		k.do("PATCH", core+"pods/"+pod+"/status",
-			`{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}`, nil)
-	}
-	k.await(`"availableReplicas":2`, set)
-	uid := func() string { return k.await(`"uid":"(.*?)"`, core+"pods/gendac-2") }
-	before := uid()
-	k.do("PATCH", set, `{"spec": {"template": {"metadata": {"annotations": {"kubectl.kubernetes.io/restartedAt": "now"}}}}}`, nil)
-	k.await(`"observedGeneration":2`, set)
-	if uid() != before {
-		t.Error("gendac-2 was replaced while gendac-0 was down")
-	}
-	k.do("DELETE", core+"pods/gendac-0", "", nil)
-	k.await("restartedAt", core+"pods/gendac-0")
 }

@@ -4,10 +4,10 @@ package orchestrators
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 )
 
 // startConsul runs an agent that keeps everything in memory.
@@ -25,39 +25,6 @@ func output(argv ...string) func() string {
 }
 
 const sixAreUp = `(?s)("state": ?"up".*){6}`
-
-func TestKubernetesDeployment(t *testing.T) {
-	manifests := read(t, "../../cluster/packaging/kubernetes/deployment.yaml")
-	t.Chdir(t.TempDir())
-	k := startKubernetes(t)
-	k.create(manifests)
-	const deployment = "/apis/apps/v1/namespaces/default/deployments/gendac-workers"
-	k.await(`"updatedReplicas":3`, deployment)
-	var config struct{ Data map[string]string }
-	k.do("GET", core+"configmaps/gendac-workers", "", &config)
-	write(t, "cluster.yaml", config.Data["cluster.yaml"])
-	var pods struct {
-		Items []struct {
-			Metadata struct{ Name string }
-			Spec     struct{ Containers []struct{ Args []string } }
-		}
-	}
-	k.await(`"updatedReplicas":3`, "/apis/apps/v1/namespaces/default/statefulsets/gendac-servers")
-	k.do("GET", core+"pods", "", &pods)
-	startConsul(t)
-	for i, pod := range pods.Items {
-		name := pod.Metadata.Name
-		kubelet := strings.NewReplacer(
-			"$(POD_NAME)", name, "$(POD_IP)", fmt.Sprint("127.0.2.1", i), "$(NODE_NAME)", fmt.Sprint("node", i), "$(HOST_IP)", "127.0.0.1",
-			"$(REVISION)", "first", "/etc/gendac/", "")
-		args := strings.Fields(kubelet.Replace(strings.Join(pod.Spec.Containers[0].Args, " ")))
-		must(t, os.Mkdir(name, 0o700))
-		serve(t, append([]string{"unshare", "--mount", "sh", "-c", `mount --bind "$0" /run && exec gendac "$@" --data /run/state`, name}, args...)...)
-	}
-	status := output("gendac", "status", "-o", "json", "--admin", "unix:"+pods.Items[0].Metadata.Name+"/gendac/admin.sock")
-	await(t, sixAreUp, status)
-	await(t, `"phase": ?"running"`, status)
-}
 
 func TestNomadWorkers(t *testing.T) {
 	dir := nomadDir(t)
@@ -83,5 +50,18 @@ func TestNomadWorkers(t *testing.T) {
 			t.Fatalf("deployment %d is %s", version, got)
 		}
 	}
+	tokenChangesWithoutARestart(t)
 	await(t, sixAreUp, output("sh", "-c", `for s in *.sock; do gendac status -o json --admin "unix:$s" && break; done`))
+}
+
+func tokenChangesWithoutARestart(t *testing.T) {
+	run(t, "nomad", "var", "put", "-address=http://127.0.0.1:4646", "nomad/jobs/gendac-workers", "consul_token=rotated")
+	await(t, `(?s)(rotated.*){6}`, output("sh", "-c", "cat a1/alloc/*/gendac/secrets/consul-token"))
+	time.Sleep(6 * time.Second) // Nomad puts a restart off by up to 5 s
+	events := nomadGet[[]struct {
+		TaskStates map[string]struct{ Events []struct{ Type string } }
+	}]("job/gendac-workers/allocations")()
+	if !strings.Contains(events, "Started") || strings.Contains(events, "Restart Signaled") {
+		t.Errorf("after a change of the token: %s", events)
+	}
 }

@@ -55,12 +55,13 @@ var steps = []step{
 	{"compile", "everything compiles without cgo, and the fuzz targets build", (*runner).compile},
 	{"fuzz", "every fuzz target, some thousand runs each", (*runner).fuzz},
 	{"packages", "the packages are built, installed under a real systemd, and run as their manifests say", (*runner).packages},
+	{"kubernetes", "the manifests under the API server and the controllers of Kubernetes", (*runner).kubernetes},
 	{"postgres", "the manual's major upgrade works, from PostgreSQL 15 to 18", (*runner).majorUpgrade},
 	{"seeds", "the random tests pass with seeds that nobody has tried", (*runner).freshSeeds},
 }
 
 // releaseOnly are the steps that run only with -release or -only.
-var releaseOnly = []string{"platforms", "splits", "protoactor", "compile", "fuzz", "packages", "postgres", "seeds"}
+var releaseOnly = []string{"platforms", "splits", "protoactor", "compile", "fuzz", "packages", "kubernetes", "postgres", "seeds"}
 
 // A runner is where the steps find what they share.
 type runner struct {

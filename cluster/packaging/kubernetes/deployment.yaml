@@ -6,7 +6,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: gendac-workers}
 data:
-  # A change takes effect when all pods have it: kubectl rollout restart statefulset/gendac-servers deployment/gendac-workers
+  # After a change, or to undo one: kubectl rollout restart deployment/gendac-workers. Once that is complete, replace the servers' pods.
   cluster.yaml: |
     cluster: demo
     member_types:
@@ -27,6 +27,7 @@ spec:
   ingress:
     - ports: [{port: 7100}]
       from: [{podSelector: {matchExpressions: [{key: app, operator: In, values: [gendac-servers, gendac-workers]}]}}]
+    - ports: [{port: application}, {port: metrics}]
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -42,6 +43,8 @@ spec:
   replicas: 3 # or 5
   serviceName: gendac-servers
   podManagementPolicy: Parallel # after an outage, none is ready until a majority runs
+  # With Parallel, a rolling update deletes a pod even while another one is down. Ask "gendac ok-to-stop", then delete each pod.
+  updateStrategy: {type: OnDelete}
   selector: {matchLabels: {app: gendac-servers}}
   template:
     metadata: {labels: {app: gendac-servers}}
@@ -66,6 +69,7 @@ spec:
             - --name=$(POD_NAME)
             - --bind=[$(POD_IP)]:7100
             - --label=rack=$(NODE_NAME) # so that the voters are on different nodes
+            - --metrics=[$(POD_IP)]:9464
             - --discovery=consul
             - --consul=$(HOST_IP):8500
           env:
@@ -74,7 +78,7 @@ spec:
             - {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
             - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: CONSUL_HTTP_TOKEN, valueFrom: {secretKeyRef: {name: gendac-consul, key: token, optional: true}}}
-          ports: [{name: members, containerPort: 7100}]
+          ports: [{name: members, containerPort: 7100}, {name: metrics, containerPort: 9464}]
           startupProbe: {exec: {command: [gendac, alive]}, periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 150}
           livenessProbe: {exec: {command: [gendac, alive]}, periodSeconds: 5, timeoutSeconds: 3, terminationGracePeriodSeconds: 5}
           readinessProbe: {exec: {command: [gendac, ready]}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2}
@@ -137,6 +141,7 @@ spec:
             - --bind=[$(POD_IP)]:7100
             - --label=rack=$(NODE_NAME)
             - --label=gendac/revision=$(REVISION) # a new revision has to run the applications before the rollout goes on
+            - --metrics=[$(POD_IP)]:9464
             - --discovery=consul
             - --consul=$(HOST_IP):8500
           env:
@@ -146,7 +151,7 @@ spec:
             - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: REVISION, valueFrom: {fieldRef: {fieldPath: "metadata.labels['pod-template-hash']"}}}
             - {name: CONSUL_HTTP_TOKEN, valueFrom: {secretKeyRef: {name: gendac-consul, key: token, optional: true}}}
-          ports: [{name: members, containerPort: 7100}]
+          ports: [{name: members, containerPort: 7100}, {name: metrics, containerPort: 9464}, {name: application, containerPort: 8080}]
           startupProbe: {exec: {command: [gendac, alive]}, periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 150}
           livenessProbe: {exec: {command: [gendac, alive]}, periodSeconds: 5, timeoutSeconds: 3, terminationGracePeriodSeconds: 5}
           readinessProbe: {exec: {command: [gendac, ready, --proven]}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2}

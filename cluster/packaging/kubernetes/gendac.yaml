@@ -25,7 +25,7 @@ spec:
   selector: {app: gendac}
   ports: [{name: members, port: 7100}]
 ---
-# The clients of your program use this service. Write its port here and in the NetworkPolicy.
+# The clients of your program use this service. Write its port here and in the StatefulSet.
 apiVersion: v1
 kind: Service
 metadata: {name: gendac-active}
@@ -42,7 +42,7 @@ spec:
   ingress:
     - ports: [{port: 7100}]
       from: [{podSelector: {matchLabels: {app: gendac}}}]
-    - ports: [{port: 8080}]
+    - ports: [{port: application}, {port: metrics}]
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -100,13 +100,14 @@ spec:
             - --name=$(POD_NAME)
             - --bind=[$(POD_IP)]:7100
             - --advertise=$(POD_NAME).gendac:7100
+            - --metrics=[$(POD_IP)]:9464
             - --pod=$(POD_NAME)
             - --pod-label=role=events
             - --pod-peers=gendac-0,gendac-1,gendac-2
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-          ports: [{name: members, containerPort: 7100}]
+          ports: [{name: members, containerPort: 7100}, {name: metrics, containerPort: 9464}, {name: application, containerPort: 8080}]
           startupProbe: {exec: {command: [gendac, alive]}, periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 150}
           livenessProbe: {exec: {command: [gendac, alive]}, periodSeconds: 5, timeoutSeconds: 3, terminationGracePeriodSeconds: 5}
           readinessProbe: {exec: {command: [gendac, ready]}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2}

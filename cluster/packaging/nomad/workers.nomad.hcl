@@ -1,6 +1,7 @@
 # Three servers keep the state and vote, on clients with the host volume "gendac". Scale the group "worker" as you like, also to zero.
 # It needs a Consul agent on each Nomad client. If Consul has ACLs, give it a token with the rights of docs/operate/operating.md:
 #   nomad var put nomad/jobs/gendac-workers consul_token=TOKEN
+# For a Go program with program.Main, leave "node" out of the args, and give each group of workers.yaml "types: [worker]".
 # In this directory: nomad job run -var image=REGISTRY/gendac:VERSION workers.nomad.hcl
 variable "image" {
   default = "gendac:dev"
@@ -8,9 +9,7 @@ variable "image" {
 
 locals {
   consul_token = <<-EOT
-    {{ if nomadVarExists "nomad/jobs/gendac-workers" }}{{ with nomadVar "nomad/jobs/gendac-workers" }}
-    CONSUL_HTTP_TOKEN={{ .consul_token }}
-    {{ end }}{{ end }}
+    {{ if nomadVarExists "nomad/jobs/gendac-workers" }}{{ with nomadVar "nomad/jobs/gendac-workers" }}{{ .consul_token }}{{ end }}{{ else }}anonymous{{ end }}
   EOT
 }
 
@@ -69,7 +68,7 @@ job "gendac-workers" {
       config {
         image        = var.image
         network_mode = "host"
-        args         = ["node", "--file", "/local/cluster.yaml", "--apply-file", "--type", "server", "--name", "server-${node.unique.id}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--data", "/var/lib/gendac", "--discovery", "consul", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
+        args         = ["node", "--file", "/local/cluster.yaml", "--apply-file", "--type", "server", "--name", "server-${node.unique.id}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--data", "/var/lib/gendac", "--discovery", "consul", "--consul-token-file", "${NOMAD_SECRETS_DIR}/consul-token", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
       }
 
       volume_mount {
@@ -84,8 +83,8 @@ job "gendac-workers" {
 
       template {
         data        = local.consul_token
-        destination = "secrets/consul.env"
-        env         = true
+        destination = "secrets/consul-token"
+        change_mode = "noop" # the member reads the file for each request; a restart would stop all members together
       }
 
       resources {
@@ -130,7 +129,7 @@ job "gendac-workers" {
       config {
         image        = var.image
         network_mode = "host"
-        args         = ["node", "--file", "/local/cluster.yaml", "--apply-file", "--type", "worker", "--name", "${NOMAD_SHORT_ALLOC_ID}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--label", "gendac/revision=${var.image}", "--data", "/alloc/data/gendac", "--discovery", "consul", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
+        args         = ["node", "--file", "/local/cluster.yaml", "--apply-file", "--type", "worker", "--name", "${NOMAD_SHORT_ALLOC_ID}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--label", "gendac/revision=${var.image}", "--data", "/alloc/data/gendac", "--discovery", "consul", "--consul-token-file", "${NOMAD_SECRETS_DIR}/consul-token", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
       }
 
       template {
@@ -140,8 +139,8 @@ job "gendac-workers" {
 
       template {
         data        = local.consul_token
-        destination = "secrets/consul.env"
-        env         = true
+        destination = "secrets/consul-token"
+        change_mode = "noop" # the member reads the file for each request; a restart would stop all members together
       }
 
       resources {
