@@ -56,6 +56,9 @@ type Config struct {
 	// Preflight is given if Process is the member's default. It checks what Process would run, from time to time. Code in Apps then takes
 	// the place of a command of the same name.
 	Preflight Preflight
+	// Revision is set if the process has a revision, and so is unproven until it is told Proven. For each specification of the cluster,
+	// it returns the one by which applications start here. It must not block.
+	Revision func(*store.Specification) *store.Specification
 }
 
 // ErrNotStopped is why an agent ended whose patience was over while instances were still starting or stopping. What they do is
@@ -76,7 +79,7 @@ type Renumbered struct{ Self model.Member }
 // has been handed over, stops all instances, tells so, and ends. Patience bounds the handing over, and then the stopping.
 type Stop struct{ Patience time.Duration }
 
-// Props spawns the agent. It takes LeaseEnded, Renumbered and Stop. After Stop it ends with process.ErrNormal, which promises that
+// Props spawns the agent. It takes LeaseEnded, Renumbered, Proven and Stop. After Stop it ends with process.ErrNormal, which promises that
 // no instance runs any more, heard or not, or with ErrNotStopped, which names those that may.
 func (cfg Config) Props() *actor.Props {
 	return process.Props(func(ctx actor.Context) process.Machine[*agent, event, effect] {
@@ -94,6 +97,8 @@ func (cfg Config) Props() *actor.Props {
 		state.file = &cfg.File
 		state.preflights = cfg.Preflight != nil
 		state.program = model.NewProgram(cfg.Apps, cfg.Process != nil)
+		state.hasRevision = cfg.Revision != nil
+		state.program.Unproven = state.hasRevision
 		return process.Machine[*agent, event, effect]{
 			State: state, Step: step, Lift: h.lift, Perform: h.perform, Failed: h.failed, Terminate: h.terminate,
 			Status: func() any { return fmt.Sprintf("%v, %d instances have controllers", state.phase, state.living) },
@@ -189,6 +194,9 @@ const maxOrders = 32
 // the pacer is full, whose next wave comes back for them.
 func (h *shell) learn() learned {
 	changes := h.feed.Take()
+	if changes.Specification != nil && h.Revision != nil {
+		changes.Specification = h.Revision(changes.Specification)
+	}
 	if s := changes.Specification; s != nil {
 		h.checks = checksOf(s.Spec)
 		h.inspect(s)

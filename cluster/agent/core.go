@@ -54,6 +54,8 @@ type agent struct {
 	inspected  *store.Specification // the latest whose preflights have ended
 	unadvised  map[model.Unit]bool  // whose orders wait for those
 
+	hasRevision bool // Config.Revision is set
+
 	condemned bool       // a condemn was given out
 	lapsed    lease.Term // the latest that has ended
 
@@ -138,6 +140,8 @@ func step(a *agent, ev event) (*agent, []effect) {
 		a.probed(ev)
 	case inspected:
 		a.takeFindings(ev)
+	case Proven:
+		a.takeProof(ev)
 	case probeDue:
 		a.probeDue(ev)
 	case lagged:

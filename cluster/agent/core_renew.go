@@ -28,7 +28,7 @@ func (a *agent) renews(p *place, o *model.Order) bool {
 	if unit.Definition != p.unit.Definition && p.standsBy() && !a.isRenewed(p, o, unit) {
 		return false
 	}
-	if unit.StartsAs(p.unit.Rules) || !p.lives() {
+	if a.startsAs(p, unit) || !p.lives() {
 		a.redefine(p, unit)
 		return false
 	}

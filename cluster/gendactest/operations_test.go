@@ -130,6 +130,7 @@ func TestOperations(t *testing.T) {
 	excused = excusedShare{}
 	total, l, k := newTally(), &ledger{}, &teller{}
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
+		playReleases(t, seed)
 		playTrees(t, seed, total)
 		playThin(t, seed, k, total)
 		s := parse(t, siteOf(seed))

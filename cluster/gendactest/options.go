@@ -22,6 +22,7 @@ type settings struct {
 	patience   time.Duration
 	operations bool
 	inMemory   bool
+	applyFile  bool // as node.Config.ApplyFile
 	before     func()
 	loads      []load
 	writes     *writes

@@ -62,6 +62,11 @@ const (
 	AlarmRestartLoop      = "restart-loop"
 	AlarmThinVoter        = "thin-voter"
 	AlarmTrialFailed      = "trial-failed"
+	AlarmCallsFailing     = "calls-failing"
+	AlarmKeyFailing       = "key-failing"
+	AlarmStoreUnopened    = "store-unopened"
+	AlarmTypeChanged      = "type-changed"
+	AlarmStateDrifts      = "state-drifts"
 )
 
 // The names of the doctor's findings.
@@ -94,6 +99,8 @@ type AlarmKind struct {
 	Passing bool
 	// Remedy says what to do, with UNIT for the unit. It is empty if each alarm says that itself.
 	Remedy string
+	// StopsRollout says that the alarm's member cannot serve the alarm's group, so the other candidates should not stop.
+	StopsRollout bool
 }
 
 var alarmKinds = []AlarmKind{
@@ -144,7 +151,12 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmLabels, Severity: Warning},
 	{Name: AlarmRestartLoop, Severity: Warning},
 	{Name: AlarmThinVoter, Severity: Warning, Remedy: "start three servers; until they vote, keep this member and its data directory"},
-	{Name: AlarmTrialFailed, Severity: Warning, Remedy: "roll back, or roll out a corrected revision"},
+	{Name: AlarmTrialFailed, Severity: Warning, StopsRollout: true, Remedy: "roll back, or roll out a corrected revision"},
+	{Name: AlarmCallsFailing, Severity: Critical, StopsRollout: true, Remedy: "after a new release, roll back; otherwise repair what the error names"},
+	{Name: AlarmKeyFailing, Severity: Warning, Remedy: "look at that key with gendac entity, and correct its state, its handler or its callers"},
+	{Name: AlarmStoreUnopened, Severity: Warning, StopsRollout: true, Remedy: "correct this process's connection to the store, or roll back"},
+	{Name: AlarmTypeChanged, Severity: Warning, StopsRollout: true, Remedy: "roll back, and correct the program as the alarm says"},
+	{Name: AlarmStateDrifts, Severity: Warning, Remedy: "correct the program as the alarm says"},
 
 	{Name: AlarmNoLeader, Severity: Critical},
 	{Name: AlarmThinMajority, Severity: Warning},

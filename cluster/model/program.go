@@ -7,7 +7,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 )
 
-// A Program is what the process of a member can run. Only Unable and Advice change while the process runs.
+// A Program is what the process of a member can run. Only Unable, Advice and Unproven change while the process runs.
 type Program struct {
 	Version  string   `json:"version,omitempty"`  // as its build has it, for people
 	Apps     []string `json:"apps,omitempty"`     // the names under which applications are registered, sorted
@@ -17,6 +17,9 @@ type Program struct {
 
 	Unable map[string]string   `json:"unable,omitempty"` // why a start would fail, by application or group/application; see CannotStart
 	Advice map[string]Timeouts `json:"advice,omitempty"` // by provider:agent
+
+	// Unproven is true until the process has shown that its release works. Meanwhile other members are chosen first.
+	Unproven bool `json:"unproven,omitempty"`
 }
 
 // maxApps is how many applications a Program names: every leader keeps it for every member.

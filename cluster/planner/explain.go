@@ -183,6 +183,8 @@ func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
 		return model.Elsewhere{Member: s.Name, Code: model.IsLocked, Why: t.say.locked(), Until: t.asked.Locked.Until, Wish: t.asked.Locked.ID}
 	case o.Chosen == holder && t.choice.Better(s.Name, holder):
 		return say(model.WouldStay, "the unit was moved to "+holder+" by command. To move it back: gendac move "+t.name.String()+" "+s.Name)
+	case t.choice.RisksMore(s.Up) && !shunned:
+		return say(model.WouldStay, s.Name+" has yet to prove its release")
 	case shunned && t.rules.Returns && t.choice.Better(s.Name, holder):
 		again := say(model.HasFailed, f.String()+", and the unit is not moved there before "+clock(selection.PreferAgain(f)))
 		again.Until = selection.PreferAgain(f)

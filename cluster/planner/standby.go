@@ -151,6 +151,9 @@ func (t *turn) prefer() {
 			t.wakeAt(t.wall(at))
 			continue
 		}
+		if t.choice.RisksMore(member) {
+			continue
+		}
 		if f, shunned := t.choice.Shunned(member); shunned {
 			t.wakeAt(selection.PreferAgain(f))
 			continue

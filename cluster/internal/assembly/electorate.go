@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/rollout"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -63,7 +64,15 @@ func (n *Member) nominate(group *genleader.Group, founds bool) {
 	if group == n.group {
 		nomination.Thin = thinMembers(stored)
 	}
-	for _, label := range s.FailureDomains() {
+	domains := s.FailureDomains()
+	if s.Nameless() && !s.HasServers() {
+		ranked, isRollout := rollout.Seniority(nomination.Candidates, stored.Admissions)
+		nomination.Candidates = ranked
+		if isRollout {
+			domains = nil
+		}
+	}
+	for _, label := range domains {
 		for _, name := range nomination.Candidates {
 			nomination.Domains[name] = append(nomination.Domains[name], s.Members[name].Labels[label])
 		}

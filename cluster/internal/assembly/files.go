@@ -101,6 +101,9 @@ func (k *fileKeeper) act(ctx context.Context, leads bool) {
 	defer cancel()
 	n := k.member
 	s, records := n.Specification(), n.records.View(model.Unit{})
+	if leads {
+		_ = eraseAttempts(ctx, n.dict, func(a rollout.Attempt) bool { return a.IsStale(n.Specification().Spec) }) // it is tried again
+	}
 	switch v := judgeFiles(s, k.silent.without(records), n.dict); {
 	case v.Code == rollout.Settle && leads:
 		_, _ = n.dict.Store(ctx, settledFileKey, []byte(v.Digest)) // it is tried again

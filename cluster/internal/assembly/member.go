@@ -74,7 +74,7 @@ type Member struct {
 	applied     application
 	registrar   registrar
 	files       fileKeeper
-	trial       trial
+	trial       *trial
 	viewChanged chan struct{} // holds a token while watchAdmitted has not seen the latest view
 	restarts    fitness.Restarts
 	exchange    alarmshare.Exchange
@@ -102,7 +102,7 @@ func New(cfg Config) *Member {
 		applied:   application{arbiterTurn: make(chan struct{}, 1)},
 		agentDone: make(chan struct{}), ended: make(chan struct{}),
 	}
-	n.files.member, n.trial.member = n, n
+	n.files.member = n
 	n.roles = roles.NewSource(n.roleFor, n.unitsHere)
 	n.roles.Term = n.heldTerm
 	n.roles.Lease = n.leaseLength
@@ -129,7 +129,7 @@ func (n *Member) Watch() {
 	go n.shareAlarms()
 	go n.watchAdmitted()
 	go n.files.watch()
-	n.trial.begin()
+	go n.trial.run()
 	if n.cfg.Open != nil {
 		go n.seekAdmission()
 	}
@@ -168,6 +168,7 @@ func (n *Member) newGroup() error {
 	n.nominate(group, false)
 	n.dict.Attach(group)
 	n.openNames()
+	n.trial = newTrial(n)
 	return nil
 }
 
@@ -193,6 +194,7 @@ func (n *Member) Start() error {
 		Logger:          n.cfg.Logger,
 		Started:         func(pid *actor.PID) { n.leaderPID.Store(pid) },
 	}
+	n.trial.equip(&own)
 	n.cfg.Hooks.Agent(&own)
 	own.Restarted = n.countRestarts(own.Restarted)
 	n.cfg.Hooks.Leader(&planning)

@@ -34,6 +34,11 @@ func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Lo
 		return nil, err
 	}
 	stop := fitness.Stop{Member: member, Status: s, Units: c.node.Specification().Units, Now: now, Blocked: then}
+	alarms := c.node.Findings()
+	for i := range alarms {
+		alarms[i].Member = c.node.cfg.Name
+	}
+	losses = append(losses, fitness.ServiceLost(member, append(alarms, c.node.exchange.Heard()...), stop.Units)...)
 	return append(losses, stop.Losses()...), nil
 }
 

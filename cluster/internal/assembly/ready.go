@@ -27,6 +27,9 @@ func (n *Member) Ready(ctx context.Context) error {
 			return verdict.Err
 		}
 	}
+	if verdict := n.trial.preflight.verdict(ctx); verdict.Code != fitness.Ready {
+		return verdict.Err
+	}
 	if n.thin == nil {
 		return nil
 	}

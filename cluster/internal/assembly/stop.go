@@ -55,6 +55,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 				ctx, cancel = context.WithTimeout(context.Background(), leaveWithin)
 				defer cancel()
 			}
+			n.trial.withdraw(ctx)
 			n.cfg.Hooks.Leaving(ctx)
 			n.releaseClaim(ctx)
 			problems = append(problems, n.leaveGroups(ctx), n.group.Leave(ctx))

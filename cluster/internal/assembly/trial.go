@@ -2,12 +2,13 @@ package assembly
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/internal/rollout"
 	"github.com/gendac/gendac/cluster/model"
@@ -17,18 +18,38 @@ import (
 // trialMoveFor is how long the move of a trial may wait to begin.
 const trialMoveFor = time.Minute
 
-// A trial proves the revision of a process, by the rules of package rollout. A process that has passed is never tried again, so the old
-// processes of a rollout take no unit back.
+// A trial proves the release of a process: by its preflight, and if it has a revision, by the rules of package rollout. A process that has
+// passed is never tried again, so the old processes of a rollout take no unit back.
 type trial struct {
-	member  *Member
-	pending atomic.Pointer[string] // why the process has not passed; nil: it has, or has no revision
-	failed  atomic.Pointer[admin.Alarm]
+	member    *Member
+	revision  string // empty: the process has none
+	preflight *preflight
+	amender   amender
+	pending   atomic.Pointer[string] // why the process has not passed; nil: it has, or has no revision
+	failed    atomic.Pointer[admin.Alarm]
+
+	// These belong to the goroutine of run. Each is by group.
+	taken, returned map[string]model.Wish // the latest moves of a canary
+	refuted         map[string]string     // see rollout.Trial
+	hasFailed       map[string]bool
 }
 
-func (t *trial) begin() {
-	if open := t.member.cfg.Open; open != nil && open.Labels[rollout.RevisionLabel] != "" {
+func newTrial(n *Member) *trial {
+	t := &trial{
+		member: n, preflight: newPreflight(n), amender: amender{cfg: &n.cfg, dict: n.dict, self: n.member},
+		taken: map[string]model.Wish{}, returned: map[string]model.Wish{}, refuted: map[string]string{}, hasFailed: map[string]bool{},
+	}
+	if open := n.cfg.Open; open != nil && open.Labels[rollout.RevisionLabel] != "" {
+		t.revision = open.Labels[rollout.RevisionLabel]
 		t.pending.Store(new("it has not been judged yet"))
-		go t.run()
+	}
+	return t
+}
+
+// equip has the agent of a process with a revision begin as unproven, and go by the process's own file.
+func (t *trial) equip(cfg *agent.Config) {
+	if t.revision != "" {
+		cfg.Revision = t.amender.amend
 	}
 }
 
@@ -36,47 +57,102 @@ func (t *trial) run() {
 	n := t.member
 	ctx, cancel := n.lifetime()
 	defer cancel()
-	stop, err := n.dict.Follow(ctx, store.Reserved) // a trial looks at all units, and then a thin member is thin again
-	if err != nil {
+	if !t.preflight.run(ctx, func() { n.tell(&n.agentPID, agent.Proven(false)) }) {
 		return
 	}
-	defer stop()
-	asked := map[string]model.Wish{} // by group
+	if t.revision != "" {
+		stop, err := n.dict.Follow(ctx, store.Reserved) // a trial looks at all units, and then a thin member is thin again
+		if err != nil {
+			return
+		}
+		defer stop()
+	}
 	for t.pending.Load() != nil {
 		select {
 		case <-time.After(n.timing().Election):
 		case <-n.ended:
 			return
 		}
-		if !isListed(n.Specification(), n.member()) || n.leaseLeft() <= 0 || !n.UpToDate(ctx, petitionWithin) {
-			continue
+		mayJudge := t.amender.file.Load() != nil && n.leaseLeft() > 0 && !n.stopping.Load()
+		if mayJudge && n.UpToDate(ctx, petitionWithin) && isListed(n.Specification(), n.member()) {
+			t.judge(ctx, t.evidence(n.records.View()))
 		}
-		s := n.Specification()
-		doubts := rollout.Trial{Self: n.cfg.Name, Now: n.cfg.Now(), Spec: s.Spec, Units: s.Units, Records: n.records.View()}.Doubts()
-		t.noteFailure(doubts)
-		if len(doubts) == 0 {
+	}
+	n.tell(&n.agentPID, agent.Proven(true))
+}
+
+func (t *trial) evidence(records store.View) rollout.Trial {
+	n, s := t.member, t.member.Specification()
+	facts := rollout.Trial{
+		Self: n.cfg.Name, Now: n.cfg.Now(), Spec: s.Spec, Units: s.Units, Records: records, File: *t.amender.file.Load(),
+		Calls: map[string]rollout.Calls{}, Refuted: t.refuted, Deaths: len(rollout.Deaths(attemptsIn(n.dict), s.Spec, records.Membership.Members)[t.revision]),
+	}
+	for _, rules := range s.Units.Groups() {
+		if t.preflight.checkOf(rules) != nil {
+			facts.Calls[rules.Group] = rollout.Calls{}
+		}
+	}
+	for _, g := range entity.Stats(n.cfg.System) {
+		facts.Calls[g.Group] = rollout.Calls{Total: g.Recent, Failed: g.RecentFailed, FailingFor: time.Since(g.CallsFailing.Since), Why: g.CallsFailing.Why}
+	}
+	for _, a := range n.exchange.Heard() {
+		if a.Name == model.AlarmCallsFailing {
+			facts.Failing = append(facts.Failing, rollout.Complaint{Member: a.Member, Group: a.Unit})
+		}
+	}
+	return facts
+}
+
+// judge ends the trial, or asks for the moves that it needs. Whatever fails here is repeated at the next look.
+func (t *trial) judge(ctx context.Context, facts rollout.Trial) {
+	ctx, cancel := context.WithTimeout(ctx, confirmWithin)
+	defer cancel()
+	n, doubts := t.member, facts.Doubts()
+	t.noteFailure(doubts)
+	if len(doubts) == 0 {
+		if eraseAttempts(ctx, n.dict, func(a rollout.Attempt) bool { return a.Revision == t.revision }) == nil {
 			t.pending.Store(nil)
-			return
 		}
-		for _, w := range n.Control().Wishes() {
-			if last := asked[w.Unit.Group]; last.ID != 0 && last.ID == w.ID {
-				asked[w.Unit.Group] = w
-			}
+		return
+	}
+	for _, w := range n.Control().Wishes() {
+		if last := t.taken[w.Unit.Group]; last.ID != 0 && last.ID == w.ID {
+			t.taken[w.Unit.Group] = w
 		}
-		reason := doubts[0].Reason
-		if last := asked[doubts[0].Group]; last.Reason != "" && doubts[0].Move != (model.Unit{}) {
-			reason += ": " + last.Reason
+	}
+	reason := doubts[0].Reason
+	if last := t.taken[doubts[0].Group]; last.Reason != "" && doubts[0].Move != (model.Unit{}) {
+		reason += ": " + last.Reason
+	}
+	t.pending.Store(&reason)
+	isUp := slices.Contains(facts.Records.Membership.Members, model.MemberStatus{Member: n.member(), State: model.Up})
+	if !isUp || storeAttempt(ctx, n.dict, rollout.Attempt{Member: n.member(), Revision: t.revision}) != nil {
+		return
+	}
+	for _, d := range doubts {
+		t.hasFailed[d.Group] = t.hasFailed[d.Group] || d.Failed
+		if d.Refuted {
+			t.refuted[d.Group] = d.Reason
 		}
-		t.pending.Store(&reason)
-		for _, d := range doubts {
-			if d.Move != (model.Unit{}) && mayAskAgain(asked[d.Group], n.cfg.Now()) {
-				asked[d.Group] = t.move(ctx, d.Move)
-			}
+		if d.Move != (model.Unit{}) && mayAskAgain(t.taken[d.Group], t.hasFailed[d.Group], facts.Now) {
+			t.taken[d.Group] = t.move(ctx, d.Move, n.cfg.Name, "a trial of a new revision")
+		}
+		if last := t.returned[d.Group]; len(d.Havens) > 0 && (last.Unit != d.Return || facts.Now.Sub(last.At) >= trialPause) {
+			next := d.Havens[(slices.Index(d.Havens, last.Member)+1)%len(d.Havens)]
+			t.returned[d.Group] = t.move(ctx, d.Return, next, "a new revision has failed its trial")
 		}
 	}
 }
 
-// noteFailure raises or ends the alarm of a revision on which a unit has failed.
+// withdraw is called in an orderly stop, which is no death on trial.
+func (t *trial) withdraw(ctx context.Context) {
+	if n := t.member; t.pending.Load() != nil && n.dict.View().Follows(attemptKeys) {
+		ctx, cancel := context.WithTimeout(ctx, petitionWithin)
+		defer cancel()
+		_ = eraseAttempts(ctx, n.dict, func(a rollout.Attempt) bool { return a.Member.Name == n.cfg.Name }) // else the leader erases them later
+	}
+}
+
 func (t *trial) noteFailure(doubts []rollout.Doubt) {
 	at := slices.IndexFunc(doubts, func(d rollout.Doubt) bool { return d.Failed })
 	if at < 0 {
@@ -87,41 +163,48 @@ func (t *trial) noteFailure(doubts []rollout.Doubt) {
 	if was := t.failed.Load(); was != nil {
 		since = was.Since
 	}
-	text := fmt.Sprintf("%s: revision %s has failed its trial: %s", model.AlarmTrialFailed, t.revision(), model.OneLine(doubts[at].Reason))
-	t.failed.Store(new(admin.Alarm{Name: model.AlarmTrialFailed, Since: since, Text: text}.Declared()))
+	t.failed.Store(new(fitness.TrialAlarm(t.revision, doubts[at].Group, doubts[at].Reason, since)))
 }
 
-func (t *trial) revision() string { return t.member.cfg.Open.Labels[rollout.RevisionLabel] }
-
-func (t *trial) alarms() []admin.Alarm {
+// alarms are about this process. The leader adds those of the processes that have died on trial.
+func (t *trial) alarms(s *store.Specification, records *store.View, leads bool) []admin.Alarm {
+	alarms := t.preflight.alarms()
 	if alarm := t.failed.Load(); alarm != nil {
-		return []admin.Alarm{*alarm}
+		alarms = append(alarms, *alarm)
 	}
-	return nil
+	if leads {
+		alarms = append(alarms, fitness.DeathAlarms(rollout.Deaths(attemptsIn(t.member.dict), s.Spec, records.Membership.Members))...)
+	}
+	return alarms
 }
 
-// mayAskAgain reports whether the last move has ended without taking place, a while ago. One that took place is not repeated: its failure
-// has cost an outage.
-func mayAskAgain(last model.Wish, now time.Time) bool {
-	const pause = 10 * time.Second
-	waits := last.ID != 0 && last.State == model.Open
-	return !waits && !last.Begun && last.Code != model.Returned && now.Sub(last.At) >= pause
+// trialPause is the time after which a move is asked for again that has not taken place.
+const trialPause = 10 * time.Second
+
+// mayAskAgain reports whether the last move has ended a while ago. One whose canary has failed is not repeated, because that has cost an
+// outage. A canary that has left for another reason, such as a lost lease, is fetched again.
+func mayAskAgain(last model.Wish, hasFailed bool, now time.Time) bool {
+	switch {
+	case (last.ID != 0 && last.State == model.Open) || last.Code == model.Returned:
+		return false
+	case last.Begun:
+		return !hasFailed && now.Sub(last.At) >= trialMoveFor
+	}
+	return now.Sub(last.At) >= trialPause
 }
 
-func (t *trial) move(ctx context.Context, unit model.Unit) model.Wish {
-	ctx, cancel := context.WithTimeout(ctx, confirmWithin)
-	defer cancel()
+func (t *trial) move(ctx context.Context, unit model.Unit, to, why string) model.Wish {
 	n := t.member
-	move := model.Wish{What: model.Move, Unit: unit, Member: n.cfg.Name, By: n.cfg.Name, Why: "a trial of a new revision", Until: n.cfg.Now().Add(trialMoveFor)}
+	move := model.Wish{What: model.Move, Unit: unit, Member: to, By: n.cfg.Name, Why: why, Until: n.cfg.Now().Add(trialMoveFor)}
 	w, _ := n.Control().Ask(ctx, move) // without an ID, it is repeated
-	w.Unit, w.At = unit, n.cfg.Now()
+	w.Unit, w.Member, w.At = unit, to, n.cfg.Now()
 	return w
 }
 
 // Proven implements admin.Prover.
 func (n *Member) Proven() error {
 	if reason := n.trial.pending.Load(); reason != nil {
-		return fitness.OnTrial(n.trial.revision(), *reason).Err
+		return fitness.OnTrial(n.trial.revision, *reason).Err
 	}
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 func entityAlarms(groups []entity.GroupStats) (alarms []admin.Alarm) {
 	for _, g := range groups {
 		alarms = append(alarms, alarmsOfEntities(g)...)
+		alarms = append(alarms, callAlarms(g)...)
 	}
 	return alarms
 }

@@ -21,6 +21,7 @@ const (
 	VotersChange       // a group is between two sets of voters
 	AwaitsServers      // the member is thin, and no server votes
 	Unproven           // the member's revision has not passed its trial
+	Unprepared         // the process has not opened a store, or would misread what is stored
 )
 
 // A Verdict says whether a member is ready. The zero Verdict says that it is.
@@ -79,7 +80,10 @@ func (r Replica) isAwaited() bool {
 // as a new one is ready, and the old one has to pass its vote on then.
 func awaitsSeat(s *spec.Spec, view genleader.View, learner string, newcomer bool) bool {
 	const quorate = 3
-	present := slices.Concat(view.Voters, view.Learners)
+	if _, isListed := s.Members[learner]; !isListed { // its own admission has yet to reach it
+		return true
+	}
+	present := slices.Concat(view.Voters, view.Learners, []genleader.Member{{Name: learner}})
 	candidates := slices.DeleteFunc(s.Candidates(), func(name string) bool { return !named(present, name) })
 	vacant := len(view.Voters) < s.Electorate.Seats(len(candidates))
 	couldBeHeir := newcomer && len(view.Voters) < max(s.Electorate.MaxVoters, quorate)

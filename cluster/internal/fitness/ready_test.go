@@ -43,3 +43,17 @@ func TestAThinMemberIsReadyOnceAServerVotes(t *testing.T) {
 		t.Errorf("without a server: %v; with one: %v", before, after)
 	}
 }
+
+func TestAServerIsNotReadyBeforeItKnowsOfItsOwnAdmission(t *testing.T) {
+	file, err := spec.Parse([]byte("{cluster: c, member_types: {server: {open: true, votes: true}}, applications: {a: {}}, groups: [{name: a, run: [a]}]}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := spec.Member{Type: "server"}
+	view := genleader.View{Phase: genleader.Following, Voters: []genleader.Member{{Name: "a"}}, Learners: []genleader.Member{{Name: "b"}}}
+	for _, known := range []map[string]spec.Member{{}, {"a": server, "b": server}, {"a": server, "b": server, "c": server}} {
+		if got := JudgeReplica(Replica{Self: genleader.Member{Name: "c"}, View: view, Follows: file.With(known), IsNewcomer: true}); got.Code != AwaitsVote {
+			t.Errorf("with %d admissions: %v", len(known), got)
+		}
+	}
+}

@@ -14,7 +14,7 @@ import (
 
 // A platform goes on with a rollout when a new process passes its probe. That a process has joined says nothing about its applications, and
 // the units may stay on the old processes until the last of them is stopped. So a new revision is put on trial: for each group that members of
-// another revision could run, one unit moves to it. If that fails, the unit goes back as after any failed start, and the probe does not pass.
+// another revision could run, one unit moves to it. If that unit fails, or its calls do, it goes back, and the probe does not pass.
 
 // RevisionLabel is the label whose value differs between the old and the new processes of a rollout.
 const RevisionLabel = model.RevisionLabel
@@ -29,71 +29,159 @@ type Trial struct {
 	Spec    *spec.Spec
 	Units   *spec.Units
 	Records store.View
+	File    OwnFile
+	Calls   map[string]Calls  // on this member, for each group of entities
+	Failing []Complaint       // of other members
+	Refuted map[string]string // by group, the Reason of an earlier Doubt that was Refuted
+	Deaths  int               // processes of this revision that were lost on trial
+
+	up      map[string]store.MemberRecord // by name, the members in contact
+	reports map[model.Unit][]*model.Report
 }
 
 // A Doubt is a group that a revision has yet to prove itself for.
 type Doubt struct {
-	Group  string
-	Move   model.Unit // should move to this member; zero: a unit is being tried, or has failed
-	Failed bool       // a unit has failed on this revision
-	Reason string     // for operators; never compared
+	Group   string
+	Move    model.Unit // should move to this member; zero: a unit is being tried, or has failed
+	Failed  bool       // the group has failed on this revision
+	Refuted bool       // its calls have failed on this process. That evidence leaves with the unit, so the caller has to keep it
+	Return  model.Unit // should leave this member for one of Havens, if there are any
+	Havens  []string
+	Reason  string // for operators; never compared
 }
 
 // Doubts returns those of this member's revision. Without any, it has passed.
 func (t Trial) Doubts() (doubts []Doubt) {
-	up, reports := map[string]bool{}, map[model.Unit][]*model.Report{}
+	t.up, t.reports = map[string]store.MemberRecord{}, map[model.Unit][]*model.Report{}
 	for _, m := range t.Records.Membership.Members {
-		up[m.Member.Name] = up[m.Member.Name] || m.State == model.Up
+		if m.State == model.Up {
+			t.up[m.Member.Name] = t.Records.Members[m.Member]
+		}
 	}
 	for _, r := range t.Records.Reports {
-		reports[r.Instance.Unit] = append(reports[r.Instance.Unit], r)
+		t.reports[r.Instance.Unit] = append(t.reports[r.Instance.Unit], r)
 	}
 	byGroup := map[string][]spec.Unit{}
 	for _, u := range t.Units.All {
 		byGroup[u.Group] = append(byGroup[u.Group], u)
 	}
 	for _, g := range t.Spec.Groups {
-		if doubt, has := t.doubt(byGroup[g.Name], up, reports); has {
+		if doubt, has := t.doubt(g.Name, t.survey(byGroup[g.Name])); has {
 			doubts = append(doubts, doubt)
 		}
 	}
 	return doubts
 }
 
-// doubt judges the units of one group.
-func (t Trial) doubt(units []spec.Unit, up map[string]bool, reports map[model.Unit][]*model.Report) (d Doubt, has bool) {
-	var failure, tried string
-	concerned, protected := false, false
+// A survey is what the units of one group show.
+type survey struct {
+	concerned      bool // this member could take a unit that should run
+	protected      bool // a member of another revision could, too
+	proven         bool
+	failsElsewhere bool   // a unit has failed on another revision
+	failure        string // of a unit on this revision
+	tried          string // what a unit on this revision has yet to do
+	missing        string // an application that this program lacks
+	next           model.Unit
+	own            spec.Unit // is active on this member; zero: none is
+}
+
+func (t Trial) survey(units []spec.Unit) (s survey) {
 	for _, u := range units {
-		candidates, o := slices.Concat(u.Tiers...), t.Records.Orders[u.Name].Order
-		protected = protected || slices.ContainsFunc(candidates, func(name string) bool { return up[name] && !t.shares(name) })
+		s.protected = s.protected || len(t.others(u)) > 0
+		o := t.Records.Orders[u.Name].Order
 		if o == nil || len(o.Completed) > 0 {
 			continue
 		}
 		failed := slices.IndexFunc(o.Failures, func(f model.Failure) bool { return !f.Lost && t.shares(f.Member.Name) })
+		s.failsElsewhere = s.failsElsewhere || slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return !f.Lost && !t.shares(f.Member.Name) })
 		holder := cmp.Or(o.Active, o.Previous)
 		mine := t.canTake(u, holder)
-		concerned = concerned || (mine && (holder != nil || failed >= 0))
+		s.concerned = s.concerned || (mine && (holder != nil || failed >= 0))
+		for _, name := range u.Run {
+			if !t.up[t.Self].Program.Runs(name, t.Spec.Applications[name].Guarded()) {
+				s.missing = name
+			}
+		}
+		if o.Active != nil && o.Active.Member.Name == t.Self {
+			s.own = u
+		}
 		switch {
-		case o.Active != nil && t.shares(o.Active.Member.Name) && t.runsWell(u, o.Active, reports[u.Name]):
-			return Doubt{}, false
+		case o.Active != nil && t.shares(o.Active.Member.Name) && t.proves(u, o.Active):
+			s.proven = true
 		case failed >= 0:
-			failure = o.Failures[failed].String()
+			s.failure = o.Failures[failed].String()
 		case holder != nil && (t.shares(holder.Member.Name) || t.shares(o.Target.Name)):
-			tried = fmt.Sprintf("%v has yet to run for %v on this revision", u.Name, healthyFor(u))
-		case mine && o.Active != nil && d.Move == (model.Unit{}):
-			d.Move = u.Name
+			s.tried = fmt.Sprintf("%v has yet to work for long enough on this revision", u.Name)
+		case mine && o.Active != nil && s.next == (model.Unit{}):
+			s.next = u.Name
 		}
 	}
-	if !concerned || !protected {
+	return s
+}
+
+// doubt judges one group.
+func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
+	// A rollback, or the repair of a group that fails, must not wait for a trial that only the apply of its file would make possible.
+	isUndone := t.File.IsFormer && t.File.Lacks[group] && s.missing != ""
+	awaitsApply := t.File.Untried[group] && (t.File.IsFormer || s.failsElsewhere)
+	if !s.concerned || !s.protected || isUndone || awaitsApply {
 		return Doubt{}, false
 	}
-	d.Group, d.Failed, d.Reason = units[0].Group, failure != "", cmp.Or(failure, tried)
-	if d.Reason != "" {
-		d.Move = model.Unit{}
+	d.Group = group
+	calls := t.Calls[group]
+	twin, failsForAll := t.complaints(group)
+	switch {
+	case t.Refuted[group] != "" || (calls.Why != "" && calls.FailingFor >= hearWithin && !failsForAll):
+		d.Failed, d.Refuted, d.Reason = true, true, cmp.Or(t.Refuted[group], group+": "+calls.Why)
+		if s.own.Rules != nil {
+			d.Return, d.Havens = s.own.Name, t.others(s.own)
+		}
+	case twin != "" && !failsForAll:
+		d.Reason = fmt.Sprintf("the calls to %s fail on %s, which has this revision", group, twin)
+	case s.proven:
+		return Doubt{}, false
+	case s.failure != "":
+		d.Failed, d.Reason = true, s.failure
+	case s.missing != "":
+		d.Failed, d.Reason = true, fmt.Sprintf("it lacks the application %s; if that is intended, remove the group %s first", s.missing, group)
+	case calls.Why != "":
+		d.Reason = group + ": " + calls.Why
+	case s.tried != "":
+		d.Reason = s.tried
+	case t.Deaths >= MaxDeaths:
+		d.Failed, d.Reason = true, fmt.Sprintf("%d of its processes were lost before they were proven", t.Deaths)
+	default:
+		d.Move, d.Reason = s.next, "no unit of "+group+" has run on this revision yet"
 	}
-	d.Reason = cmp.Or(d.Reason, "no unit of "+d.Group+" has run on this revision yet")
 	return d, true
+}
+
+// complaints returns a member of this revision on which the calls of a group fail, and whether they fail on another revision too. Outside
+// of a rollout the first is empty: a further process may be the cure for an overload.
+func (t Trial) complaints(group string) (twin string, failsForAll bool) {
+	isRollout := false
+	for name := range t.up {
+		isRollout = isRollout || (t.Spec.Members[name].Labels[RevisionLabel] != "" && !t.shares(name))
+	}
+	for _, c := range t.Failing {
+		switch _, isUp := t.up[c.Member]; {
+		case c.Group != group || !isUp:
+		case !t.shares(c.Member):
+			failsForAll = true
+		case isRollout:
+			twin = c.Member
+		}
+	}
+	return twin, failsForAll
+}
+
+// others returns the candidates of a unit that are in contact and have another revision.
+func (t Trial) others(u spec.Unit) []string {
+	return slices.DeleteFunc(slices.Concat(u.Tiers...), func(name string) bool {
+		_, isUp := t.up[name]
+		return !isUp || t.shares(name)
+	})
 }
 
 // canTake reports whether a unit can be told to move to this member: it follows no other unit, and would not go back to a better tier.
@@ -106,21 +194,40 @@ func (t Trial) canTake(u spec.Unit, holder *model.Activation) bool {
 	return own >= 0 && !goesBack && u.AtStandby+u.AtSpares == ""
 }
 
-// shares reports whether a member has the revision of this one.
+// shares reports whether a member has the revision of this one. A pending file is part of a revision, also if the label has not changed.
 func (t Trial) shares(name string) bool {
+	if theirs := t.up[name].File; t.File.IsPending && theirs != "" && theirs != t.File.Digest {
+		return false
+	}
 	return t.Spec.Members[name].Labels[RevisionLabel] == t.Spec.Members[t.Self].Labels[RevisionLabel]
 }
 
-func healthyFor(u spec.Unit) time.Duration { return max(leastHealthy, u.MinHealthy.Std()) }
+// proves reports whether an activation on this revision has worked for long enough.
+func (t Trial) proves(u spec.Unit, a *model.Activation) bool {
+	calls, hasEntities := t.Calls[u.Group]
+	holder, isUp := t.up[a.Member.Name]
+	switch ranFor := t.ranFor(u, a); {
+	case !isUp || holder.Member != a.Member || ranFor < max(leastHealthy, u.MinHealthy.Std()): // the reports of a dead process stay for a while
+		return false
+	case !hasEntities:
+		return true
+	case a.Member.Name == t.Self:
+		return calls.prove(ranFor)
+	default:
+		return ranFor >= judgedWithin || (holder.Program != nil && !holder.Program.Unproven)
+	}
+}
 
-// runsWell reports whether all applications of an activation have run for long enough.
-func (t Trial) runsWell(u spec.Unit, a *model.Activation, reports []*model.Report) bool {
-	well := 0
-	for _, r := range reports {
-		runs := r.Member == a.Member && r.Role == app.Active && r.Phase == model.Running
-		if runs && !r.Since.IsZero() && t.Now.Sub(r.Since) >= healthyFor(u) {
-			well++
+// ranFor returns for how long all applications of an activation have run.
+func (t Trial) ranFor(u spec.Unit, a *model.Activation) time.Duration {
+	var times []time.Duration
+	for _, r := range t.reports[u.Name] {
+		if r.Member == a.Member && r.Role == app.Active && r.Phase == model.Running && !r.Since.IsZero() {
+			times = append(times, t.Now.Sub(r.Since))
 		}
 	}
-	return well >= len(a.Apps)
+	if len(times) < max(1, len(a.Apps)) {
+		return 0
+	}
+	return slices.Min(times)
 }

@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -12,24 +13,50 @@ import (
 
 func TestWhatARevisionHasToProve(t *testing.T) {
 	now := time.Unix(1000, 0)
+	calls := func(c Calls) map[string]Calls { return map[string]Calls{"till": c} }
+	failing, till := calls(Calls{Why: "panic", FailingFor: time.Minute}), map[string]bool{"till": true}
 	for name, c := range map[string]struct {
-		on, active, failed string
-		ranFor             time.Duration
-		oldIsGone          bool
-		want               string
+		on, active, failed    string
+		ranFor                time.Duration
+		oldIsGone             bool
+		facts                 Trial
+		unproven, died, lacks bool // of the active, of the active, and of this program
+		want                  string
 	}{
 		"the unit is on the old revision":   {on: "[worker]", active: "old", ranFor: time.Hour, want: "move"},
 		"it has just started here":          {on: "[worker]", active: "self", ranFor: time.Second, want: "wait"},
 		"it has run here":                   {on: "[worker]", active: "self", ranFor: time.Minute},
 		"it has run on this revision":       {on: "[worker]", active: "twin", ranFor: time.Minute},
-		"it has failed on this revision":    {on: "[worker]", active: "old", failed: "twin", want: "wait"},
+		"it has failed on this revision":    {on: "[worker]", active: "old", failed: "twin", want: "fail"},
 		"it has failed on the old revision": {on: "[worker]", failed: "old"},
 		"no other revision runs":            {on: "[worker]", failed: "self", oldIsGone: true},
 		"this member may not run it":        {on: "[other]", active: "old"},
 		"it would go back to a better tier": {on: "[other, worker]", active: "far"},
+
+		"its process has died":  {active: "twin", ranFor: time.Minute, died: true, want: "wait"},
+		"one death":             {active: "old", facts: Trial{Deaths: 1}, want: "move"},
+		"two deaths":            {active: "old", facts: Trial{Deaths: 2}, want: "fail"},
+		"few calls so far":      {active: "self", ranFor: 5 * time.Second, facts: Trial{Calls: calls(Calls{Total: 9})}, want: "wait"},
+		"many calls":            {active: "self", ranFor: 5 * time.Second, facts: Trial{Calls: calls(Calls{Total: 100})}},
+		"no traffic":            {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{})}},
+		"the only call failed":  {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{Total: 1, Failed: 1})}, want: "wait"},
+		"one bad key":           {active: "self", ranFor: doubtFor, facts: Trial{Calls: calls(Calls{Total: 90, Failed: 80})}},
+		"calls fail":            {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing}, want: "return"},
+		"calls begin to fail":   {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Why: "panic"})}, want: "wait"},
+		"calls fail everywhere": {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Failing: []Complaint{{"old", "till"}}}, want: "wait"},
+		"calls have failed":     {active: "old", facts: Trial{Refuted: map[string]string{"till": "panic"}}, want: "fail"},
+		"calls fail on a twin":  {active: "twin", ranFor: time.Hour, facts: Trial{Failing: []Complaint{{"twin", "till"}}}, want: "wait"},
+		"a twin is on trial":    {active: "twin", ranFor: quietFor, unproven: true, facts: Trial{Calls: calls(Calls{})}, want: "wait"},
+		"a twin has passed":     {active: "twin", ranFor: quietFor, facts: Trial{Calls: calls(Calls{})}},
+		"only the file is new":  {active: "twin", ranFor: time.Hour, facts: Trial{File: OwnFile{Digest: "new", IsPending: true}}, want: "move"},
+		"a kind is forgotten":   {active: "old", lacks: true, facts: Trial{File: OwnFile{Lacks: till}}, want: "fail"},
+		"a kind is rolled back": {active: "old", lacks: true, facts: Trial{File: OwnFile{Lacks: till, IsFormer: true}}},
+		"a hook is changed":     {active: "old", facts: Trial{File: OwnFile{Untried: till}}, want: "move"},
+		"a hook is rolled back": {active: "old", facts: Trial{File: OwnFile{Untried: till, IsFormer: true}}},
+		"a hook is repaired":    {active: "old", failed: "old", facts: Trial{File: OwnFile{Untried: till}}},
 	} {
 		file, err := spec.Parse([]byte("cluster: shop\nmember_types: {worker: {open: true}, other: {open: true}}\napplications: {till: {}}\n" +
-			"groups: [{name: till, run: [till], on: " + c.on + "}]"))
+			"groups: [{name: till, run: [till], on: " + cmp.Or(c.on, "[worker]") + "}]"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -40,8 +67,12 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 		unit, active := s.Units().All[0].Name, model.Member{Name: c.active, Incarnation: 1}
 		order := &model.Order{Unit: unit}
 		records := store.View{Orders: map[model.Unit]store.Order{unit: {Order: order}}}
-		if !c.oldIsGone {
-			records.Membership.Members = []model.MemberStatus{{Member: model.Member{Name: "old"}, State: model.Up}}
+		records.Members = map[model.Member]store.MemberRecord{}
+		for name, isUp := range map[string]bool{"old": !c.oldIsGone, "twin": !c.died, "self": true} {
+			if m := (model.Member{Name: name, Incarnation: 1}); isUp {
+				records.Membership.Members = append(records.Membership.Members, model.MemberStatus{Member: m, State: model.Up})
+				records.Members[m] = store.MemberRecord{Member: m, File: "old", Program: &model.Program{More: !c.lacks, Unproven: c.unproven}}
+			}
 		}
 		if c.active != "" {
 			order.Active = &model.Activation{Member: active, Apps: []string{"till"}}
@@ -51,8 +82,19 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 			order.Failures = []model.Failure{{Member: model.Member{Name: c.failed}, Err: "exit status 1"}}
 		}
 		got := ""
-		for _, d := range (Trial{Self: "self", Now: now, Spec: s, Units: s.Units(), Records: records}).Doubts() {
-			got = map[bool]string{true: "move", false: "wait"}[d.Move == unit]
+		trial := c.facts
+		trial.Self, trial.Now, trial.Spec, trial.Units, trial.Records = "self", now, s, s.Units(), records
+		for _, d := range trial.Doubts() {
+			switch {
+			case d.Move == unit:
+				got = "move"
+			case len(d.Havens) > 0:
+				got = "return"
+			case d.Failed:
+				got = "fail"
+			default:
+				got = "wait"
+			}
 		}
 		if got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)

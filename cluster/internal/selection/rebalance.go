@@ -17,7 +17,7 @@ func (u *Unit) MayGo(to model.Member, automatic bool) bool {
 		return false
 	}
 	was, s := u.Roster.Seat(from.Name), u.Roster.Seat(to.Name)
-	if !u.mayReceive(s, automatic) {
+	if !u.mayReceive(s, automatic) || (automatic && u.isCanary()) {
 		return false
 	}
 	if u.Pool.Spread != "" {
@@ -44,14 +44,14 @@ func (u *Unit) MayShift(from, to model.Member, automatic bool) bool {
 
 // mayReceive reports whether a rebalance may give a fit member a place of the unit.
 func (u *Unit) mayReceive(s *Seat, automatic bool) bool {
-	if _, shunned := u.Shunned(s.Up); shunned || u.isSpare(s) {
+	if _, shunned := u.Shunned(s.Up); shunned || u.isSpare(s) || u.RisksMore(s.Up) {
 		return false
 	}
 	holder := u.Order.Active.Member.Name
 	if u.doubted(s.Name) && !u.sameRevision(s.Name, holder) {
 		return false
 	}
-	return !automatic || notOlder(s.Program, u.Roster.Seat(holder).Program)
+	return !automatic || (notOlder(s.Program, u.Roster.Seat(holder).Program) && !u.isOutgoing(s.Up))
 }
 
 // notOlder reports whether a build is known to be the same as another, or newer. Versions that differ and have no order are neither.

@@ -25,3 +25,29 @@ func (u *Unit) revisionOf(name string) string {
 	}
 	return ""
 }
+
+// unproven reports whether a member's process has yet to show that its release works. It gets a place only by a command, or if no other
+// member can have it.
+func (u *Unit) unproven(name string) bool {
+	s := u.Roster.Seat(name)
+	return s != nil && s.Program != nil && s.Program.Unproven
+}
+
+// RisksMore reports whether a move would take the running unit from a proven process to one that is not.
+func (u *Unit) RisksMore(to model.Member) bool {
+	return u.unproven(to.Name) && !u.unproven(u.Order.Active.Member.Name)
+}
+
+// isCanary reports whether the running unit is needed where it is, for the trial of a revision.
+func (u *Unit) isCanary() bool {
+	holder := u.Order.Active.Member.Name
+	return u.unproven(holder) && u.revisionOf(holder) != ""
+}
+
+// isOutgoing reports whether a process is of another revision than the unit's active, and has started earlier. A rollout is about to stop
+// it, and it may be unable to read what the active has migrated.
+func (u *Unit) isOutgoing(member model.Member) bool {
+	holder := u.Order.Active.Member
+	theirs, ours := u.revisionOf(member.Name), u.revisionOf(holder.Name)
+	return theirs != "" && ours != "" && theirs != ours && member.Incarnation < holder.Incarnation
+}

@@ -35,10 +35,11 @@ func (u *Unit) Holds(name string) bool {
 // NextStandby returns the best member for a free standby place, leaving out those that have failed in the present epoch.
 func (u *Unit) NextStandby(failed []model.Member) (next model.Member, found bool) {
 	u.eachRanked(Standby, func(member model.Member) bool {
-		if !u.Holds(member.Name) && !slices.Contains(failed, member) {
+		isBetter := !found || !u.unproven(member.Name)
+		if isBetter && !u.Holds(member.Name) && !slices.Contains(failed, member) {
 			next, found = member, true
 		}
-		return !found
+		return !found || u.unproven(next.Name)
 	})
 	return next, found
 }

@@ -56,10 +56,12 @@ func (u *Unit) eachSuccessor(reserves []Reserve, unstarted bool, yield func(mode
 		return
 	}
 	more := true
-	var later, last []model.Member
+	var later, unproven, last []model.Member
 	u.eachRanked(Active, func(member model.Member) bool {
 		if _, shunned := u.Shunned(member); shunned {
 			last = append(last, member)
+		} else if u.unproven(member.Name) {
+			unproven = append(unproven, member)
 		} else if u.doubted(member.Name) {
 			later = append(later, member)
 		} else {
@@ -67,7 +69,7 @@ func (u *Unit) eachSuccessor(reserves []Reserve, unstarted bool, yield func(mode
 		}
 		return more
 	})
-	last = append(later, last...)
+	last = slices.Concat(later, unproven, last)
 	for i := 0; more && i < len(last); i++ {
 		more = yield(last[i])
 	}

@@ -1,0 +1,356 @@
+package gendactest
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/bench/long"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// The meters are the program whose releases are rolled out. A reading adds its Wh at once, and again by a reminder.
+type (
+	meter   struct{ Wh, Later int64 }
+	reading struct {
+		entity.Returns[[2]int64]
+		Wh int64
+	}
+	laterReading struct{ Wh int64 }
+)
+
+var errImplausible = errors.New("implausible reading")
+
+// meters returns the kind with a state that has a meter. Before runs first in each reading.
+func meters[S any](y *yard, of func(*S) *meter, before func(*entity.Entity) error) *entity.Kind {
+	k := entity.Of("meters", entity.OnCall(func(self *entity.Entity, s *S, r reading) ([2]int64, error) {
+		if err := before(self); err != nil {
+			return [2]int64{}, err
+		}
+		if r.Wh < 0 {
+			return [2]int64{}, errImplausible
+		}
+		if r.Wh > 0 {
+			of(s).Wh += r.Wh
+			self.Send(self.Address(), laterReading{r.Wh}, entity.After(2*time.Second))
+		}
+		return [2]int64{of(s).Wh, of(s).Later}, nil
+	}), entity.OnMessage(func(_ *entity.Entity, s *S, r laterReading) error {
+		of(s).Later += r.Wh
+		return nil
+	}))
+	k.Config.Store = y.store
+	return k
+}
+
+func harmless(*entity.Entity) error { return nil }
+
+func plainMeters(y *yard) *entity.Kind {
+	return metersThat(func(*yard, *entity.Entity) error { return nil })(y)
+}
+
+func metersThat(before func(*yard, *entity.Entity) error) func(*yard) *entity.Kind {
+	return func(y *yard) *entity.Kind {
+		return meters(y, func(m *meter) *meter { return m }, func(self *entity.Entity) error { return before(y, self) })
+	}
+}
+
+func metersIn(store func(*yard) entity.Store) func(*yard) *entity.Kind {
+	return func(y *yard) *entity.Kind {
+		k := plainMeters(y)
+		k.Config.Store = store(y)
+		return k
+	}
+}
+
+func endProcess(y *yard, self *entity.Entity) error {
+	y.member(self.Role().Member()).die(provenDead)
+	return entity.ErrTryAgain
+}
+
+// A fullStore takes one write in ten.
+type fullStore struct {
+	entity.Store
+	writes atomic.Int64
+}
+
+func (s *fullStore) Commit(ctx context.Context, o entity.Owner, c entity.Change) (uint64, error) {
+	if s.writes.Add(1)%10 != 0 {
+		return 0, errors.Join(entity.ErrUnavailable, errors.New("no space left"))
+	}
+	return s.Store.Commit(ctx, o, c)
+}
+
+type feed struct{ app.Defaults }
+
+func (feed) Start(*app.Context, app.Start) error { return nil }
+
+// A display fails with any colour but red and green.
+type display struct{ app.Defaults }
+
+func (display) Start(ctx *app.Context, _ app.Start) error {
+	if text := ctx.Config().String(); !strings.Contains(text, `"red"`) && !strings.Contains(text, `"green"`) {
+		return errors.New("no such colour")
+	}
+	return nil
+}
+
+type release struct {
+	kind func(*yard) *entity.Kind // nil: the program lacks the meters
+	edit []string                 // of the file: the old text and the new
+
+	cause         string // a pattern for the alarm of a bad release
+	needsRevision bool   // named members have no gate for it
+	breaksCalls   bool   // it fails most calls if it is forced past the gates
+	isQuiet       bool   // nobody calls
+	rejectsATenth bool
+	badKey        string // its calls may fail
+}
+
+var badReleases = map[string]release{
+	"handlers panic": {kind: metersThat(func(*yard, *entity.Entity) error { panic("nil tariff") }), cause: "nil tariff", breaksCalls: true},
+	"handlers hang": {
+		kind: metersThat(func(*yard, *entity.Entity) error { time.Sleep(25 * time.Second); return errImplausible }), cause: "calls and messages have failed", breaksCalls: true,
+	},
+	"a dependency is mistyped": {kind: metersThat(func(*yard, *entity.Entity) error { return entity.ErrTryAgain }), cause: "try again", breaksCalls: true},
+	"most writes fail":         {kind: metersIn(func(y *yard) entity.Store { return &fullStore{Store: y.store} }), cause: "no space left", breaksCalls: true},
+	"the database refuses": {cause: "store-unopened: .*refused", breaksCalls: true, kind: metersIn(func(*yard) entity.Store {
+		s := storetest.NewMemory()
+		s.Refuse()
+		return s
+	})},
+	"another database":       {kind: metersIn(func(*yard) entity.Store { return storetest.NewMemory() }), cause: "store-unopened: its data is in"},
+	"the store is forgotten": {kind: metersIn(func(*yard) entity.Store { return nil }), cause: "would use the dictionary"},
+	"a field is retyped": {cause: `type-changed: .*"state.Wh string"`, kind: func(y *yard) *entity.Kind {
+		return meters(y, func(*struct{ Wh string }) *meter { return &meter{} }, harmless)
+	}},
+	"a reminder's field is renamed": {cause: `type-changed: .*"laterReading.Wh dropped"`, breaksCalls: true, kind: func(y *yard) *entity.Kind {
+		type laterReading struct{ WattHours int64 }
+		k := entity.Of("meters", entity.OnMessage(func(_ *entity.Entity, m *meter, r laterReading) error { m.Later += r.WattHours; return nil }))
+		k.Config.Store = y.store
+		return k
+	}},
+	"handlers end the process": {kind: metersThat(endProcess), cause: "trial-failed: .*the process of .* was lost", needsRevision: true},
+	"a kind is forgotten":      {cause: "trial-failed: .*lacks the application meters", needsRevision: true},
+	"a command is mistyped":    {kind: plainMeters, edit: []string{"command: [feed]", "command: [fede]"}, cause: "trial-failed: .*feed", needsRevision: true},
+	"a setting is mistyped":    {kind: plainMeters, edit: []string{"red", "rde"}, cause: "trial-failed: .*no such colour", needsRevision: true},
+}
+
+var goodReleases = map[string]release{
+	"no traffic":           {kind: plainMeters, isQuiet: true},
+	"a tenth is rejected":  {kind: plainMeters, rejectsATenth: true},
+	"a setting is changed": {kind: plainMeters, edit: []string{"red", "green"}, needsRevision: true},
+	"one bad key": {badKey: "bad", kind: metersThat(func(_ *yard, self *entity.Entity) error {
+		if self.Key() == "bad" {
+			panic("a damaged meter")
+		}
+		return nil
+	})},
+	"a field is added": {kind: func(y *yard) *entity.Kind {
+		type located struct {
+			meter
+			Street string
+		}
+		return meters(y, func(s *located) *meter { return &s.meter }, harmless)
+	}},
+	"a migration": {needsRevision: true, kind: func(y *yard) *entity.Kind {
+		type nested struct{ Meter meter }
+		k := meters(y, func(s *nested) *meter { return &s.Meter }, harmless)
+		k.Migrations = []entity.Migration{entity.Migrate(func(old *meter) (*nested, error) { return &nested{*old}, nil })}
+		return k
+	}},
+}
+
+func eachRollout(t *testing.T, releases map[string]release, play func(*testing.T, uint64, rolloutWay, release)) {
+	for name, r := range releases {
+		for _, way := range r.ways() {
+			t.Run(name+"/"+string(way), func(t *testing.T) { play(t, 1, way, r) })
+		}
+	}
+}
+
+func (r release) ways() []rolloutWay {
+	ways := []rolloutWay{byProbes, byRunbook}
+	if !r.needsRevision {
+		ways = append(ways, onNamed)
+	}
+	if r.breaksCalls {
+		ways = append(ways, byForce)
+	}
+	return ways
+}
+
+func TestABadReleaseStallsAtItsFirstProcess(t *testing.T) {
+	long.Test(t)
+	eachRollout(t, badReleases, playBadRelease)
+}
+
+func TestAGoodReleaseRollsOut(t *testing.T) {
+	long.Test(t)
+	eachRollout(t, goodReleases, playGoodRelease)
+}
+
+// playReleases is the part of TestOperations that draws from both tables.
+func playReleases(t *testing.T, seed uint64) {
+	if *onlySite != "meters" && (*onlySite != "" || seed%10 != 9) {
+		return
+	}
+	d, releases, play := chance(seed, 59), badReleases, playBadRelease
+	if d.roll(3) == 0 {
+		releases, play = goodReleases, playGoodRelease
+	}
+	name := pick(&d, slices.Sorted(maps.Keys(releases)))
+	way := pick(&d, releases[name].ways())
+	t.Run(name+"/"+string(way), func(t *testing.T) { play(t, seed, way, releases[name]) })
+}
+
+func playBadRelease(t *testing.T, seed uint64, way rolloutWay, bad release) {
+	inYard(t, seed, way, bad, func(y *yard) {
+		if way == byForce {
+			y.force(true)
+			y.pass(outageFor + 3*callTime)
+			y.want(y.outages > 0, "the judge of outages has seen none")
+			y.force(false)
+			return
+		}
+		y.want(!y.rollOut(true) && len(y.running(true)) == 1, "%v run the release", y.running(true))
+		y.wantAlarm(bad.cause)
+		if way != onNamed {
+			y.member(y.running(false)[0]).die(provenDead) // its units go to proven processes
+			y.pass(3 * callTime)
+			y.want(y.failedSince(y.now()-callTime) == 0, "the canary has not gone back")
+		}
+		y.want(y.rollOut(false), "the undo has stalled")
+		y.want(len(y.failedUnits()) <= 1, "calls to %v have failed", y.failedUnits())
+	})
+}
+
+func playGoodRelease(t *testing.T, seed uint64, way rolloutWay, good release) {
+	inYard(t, seed, way, good, func(y *yard) {
+		y.want(y.rollOut(true), "the rollout has stalled")
+		y.want(len(y.failedUnits()) == 0, "calls to %v have failed", y.failedUnits())
+		if good.edit != nil {
+			y.finishFile(true)
+		}
+	})
+}
+
+func TestAnAppliedFileCanBeRolledBack(t *testing.T) {
+	long.Test(t)
+	for _, name := range []string{"a command is mistyped", "a setting is mistyped"} {
+		r := badReleases[name]
+		r.isQuiet = true
+		inYard(t, 1, byProbes, r, func(y *yard) {
+			y.force(true)
+			y.finishFile(true)
+			y.pass(callTime)
+			y.want(y.rollOut(false), "%s: the undo has stalled", name)
+			y.finishFile(false)
+		})
+	}
+}
+
+func TestAnAddedKindCanBeRolledBack(t *testing.T) {
+	long.Test(t)
+	added := release{kind: plainMeters, isQuiet: true, edit: []string{"applications: {", "applications: {added: {}, ", "groups:", "groups:\n  - {name: added, types: [worker], run: [added]}"}}
+	inYard(t, 1, byProbes, added, func(y *yard) {
+		y.next["added"] = plainMeters(y).App()
+		y.want(y.rollOut(true), "the rollout has stalled")
+		y.finishFile(true)
+		y.pass(callTime)
+		y.want(y.rollOut(false), "the undo has stalled")
+		y.finishFile(false)
+	})
+}
+
+func TestACanaryThatIsTakenAwayIsFetchedAgain(t *testing.T) {
+	inYard(t, 1, byProbes, goodReleases["no traffic"], func(y *yard) {
+		y.startWorker("w4", true)
+		y.pass(callTime)
+		y.moveCanary("w1")
+		y.want(!y.await(30*time.Second, func() bool { return y.isReady("w4") }), "w4 is proven without a canary")
+		y.want(y.await(time.Minute, func() bool { return y.isReady("w4") }), "the trial has stalled")
+	})
+}
+
+func TestAnOutageOfTheStoreLeavesMembersReady(t *testing.T) {
+	inYard(t, 1, byProbes, release{isQuiet: true}, func(y *yard) {
+		y.store.Refuse()
+		y.pass(callTime)
+		y.want(y.isReady("w1"), "w1 has left its balancer")
+		y.store.Heal()
+	})
+}
+
+func TestARequestEndsAtMostTwoProcesses(t *testing.T) {
+	var ended atomic.Int32
+	poisoned := metersThat(func(y *yard, self *entity.Entity) error {
+		if self.Key() != "poison" {
+			return nil
+		}
+		ended.Add(1)
+		return endProcess(y, self)
+	})
+	inYard(t, 1, byForce, release{kind: poisoned, isQuiet: true}, func(y *yard) {
+		y.force(true)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+		defer cancel()
+		_, err := entity.AskOnce(ctx, y.meters(), "poison", "1", reading{})
+		y.want(ended.Load() == 2 && errors.Is(err, active.ErrUncertain) && errors.Is(err, entity.ErrOutlived), "%v after %d processes", err, ended.Load())
+	})
+}
+
+func TestSharedStateRaisesAnAlarmAndKeepsRunning(t *testing.T) {
+	type shared struct {
+		meter
+		Current *int
+		All     []*int
+	}
+	share := func(s *shared) *meter {
+		s.Current = new(1)
+		s.All = []*int{s.Current}
+		return &s.meter
+	}
+	inYard(t, 1, byForce, release{kind: func(y *yard) *entity.Kind { return meters(y, share, harmless) }}, func(y *yard) {
+		y.force(true)
+		y.pass(callTime)
+		y.wantAlarm(`state-drifts: .*state.All\[\] and state.Current`)
+		y.want(y.failedSince(y.now()-callTime) == 0, "calls fail")
+		y.force(false)
+	})
+}
+
+func TestTheOlderMembersKeepTheMajorityInARollout(t *testing.T) {
+	of := func(revision, zone string) spec.Member {
+		return spec.Member{Type: "worker", Labels: map[string]string{revisionLabel: revision, zoneLabel: zone}}
+	}
+	s := parse(t, nameless).With(map[string]spec.Member{"old1": of("old", "a"), "old2": of("old", "a")})
+	out := play(t, defaults([]Option{Within(2 * callTime), atRest(func(c *Cluster) error {
+		r := c.run
+		r.fleet["new1"], r.fleet["new2"] = of("new", "b"), of("new", "c")
+		r.staff(r.spec)
+		r.follow()
+		r.begin("new1", r.spec)
+		r.begin("new2", r.spec)
+		time.Sleep(4 * callTime)
+		r.member("new1").die(poweredOff)
+		r.member("new2").die(poweredOff)
+		time.Sleep(2 * callTime)
+		if r.leader() == nil {
+			return errors.New("the rollback has ended the cluster")
+		}
+		return nil
+	})}), s, app.Registry{"till": services()["db"]}, script{seed: 1})
+	if len(out.problems) > 0 {
+		t.Error(out.problems)
+	}
+}
