@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	driftBytes   = 64 << 10         // of state that a member examines each second for one group
+	driftBytes   = 64 << 10         // a member examines so much of a group's state each second
 	leastCharged = 2 << 10          // bytes that a smaller state counts as
 	driftLasts   = 10 * time.Minute // a finding is reported for so long
 )
 
 // A driftWatch examines samples of a group's states for parts that would behave differently once they are loaded.
 type driftWatch struct {
-	spent  atomic.Int64 // of driftBytes
+	spent  atomic.Int64 // the bytes that were examined and not yet refilled
 	latest atomic.Pointer[driftFinding]
 }
 

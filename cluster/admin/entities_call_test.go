@@ -268,3 +268,10 @@ func TestShowTakesAKeyAsText(t *testing.T) {
 		t.Errorf("in protobuf, as release 0.4 asks: %v, %v", e, err)
 	}
 }
+
+func TestACallerHearsThatItsRequestHasOutlivedTwoMembers(t *testing.T) {
+	sent, _ := refusalOf(refusalOfCall(errors.Join(active.ErrUncertain, entity.ErrOutlived)))
+	if !errors.Is(sent, ErrUncertain) || !errors.Is(sent, entity.ErrOutlived) {
+		t.Errorf("%#v", sent)
+	}
+}

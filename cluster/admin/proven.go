@@ -6,7 +6,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin/adminv1"
 )
 
-// A Prover is a Backend whose member may have to prove its revision in a rollout: see docs/operate/open-membership.md.
+// A Prover is a Backend whose member may have to prove its revision in a rollout: see docs/operate/releases.md.
 type Prover interface {
 	// Proven returns nil once the member's revision has run a unit of each group that another revision could run, and else why not.
 	Proven() error

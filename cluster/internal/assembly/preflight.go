@@ -30,7 +30,7 @@ type preflight struct {
 	current  func(context.Context) *store.Specification // nil while the process is not an up-to-date member
 	checks   map[string]entity.Preflight                // by application; only those of entities have one
 	passed   atomic.Bool
-	obstacle atomic.Pointer[fitness.Obstacle] // of the latest attempt of run
+	obstacle atomic.Pointer[fitness.Obstacle] // the obstacle that run has met last
 }
 
 func newPreflight(n *Member) *preflight {

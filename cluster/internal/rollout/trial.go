@@ -131,9 +131,11 @@ func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
 	d.Group = group
 	calls := t.Calls[group]
 	twin, failsForAll := t.complaints(group)
+	failsOnlyHere := calls.Why != "" && calls.FailingFor >= hearWithin && !failsForAll
 	switch {
-	case t.Refuted[group] != "" || (calls.Why != "" && calls.FailingFor >= hearWithin && !failsForAll):
-		d.Failed, d.Refuted, d.Reason = true, true, cmp.Or(t.Refuted[group], group+": "+calls.Why)
+	case t.Refuted[group] != "" || failsOnlyHere:
+		d.Failed, d.Refuted = true, true
+		d.Reason = cmp.Or(t.Refuted[group], group+": "+calls.Why)
 		if s.own.Rules != nil {
 			d.Return, d.Havens = s.own.Name, t.others(s.own)
 		}
