@@ -3,7 +3,9 @@ package genleader
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"log/slog"
+	"runtime/debug"
 	"slices"
 	"time"
 
@@ -32,10 +34,12 @@ func (s *shell) machine() process.Machine[*core, input, effect] {
 		repeatable: s.group.cfg.Repeatable, awaitsTiming: s.group.cfg.AwaitTiming, skew: s.group.cfg.ClockSkew,
 	}
 	settings.queuesCallbacks = s.callbacks.enabled
+	settings.keepsLedger, settings.optional, settings.raftLog = s.steward.enabled(), s.group.cfg.Optional, raftLogger{to: s.group.cfg.Logger}
 	if s.group.hub != nil {
 		settings.grid = s.group.hub.core.began
 	}
 	s.core = newCore(settings, time.Now(), s.group.cfg.Seed)
+	s.core.state.ledger = ledgerAfter(s.group.restored.broadcasts)
 	return process.Machine[*core, input, effect]{
 		State: s.core, Step: step,
 		Lift: s.lift, Perform: s.perform, Terminate: s.terminate,
@@ -80,6 +84,7 @@ func (s *shell) lift(ctx actor.Context) (input, bool) {
 			s.group.cfg.Logger.Warn("dropped a frame that is not readable", slog.String("peer", msg.from.Name), slog.Any("err", err))
 			return in, false
 		}
+		s.steward.heard(msg.from, frame)
 		if renewed {
 			frame.Packets = slices.DeleteFunc(frame.GetPackets(), isRenewal)
 		}
@@ -92,6 +97,18 @@ func (s *shell) lift(ctx actor.Context) (input, bool) {
 		in.event = unsent{to: msg.to, packets: frame.GetPackets()}
 	case snapshotAsked:
 		s.answerSnapshot(msg)
+		return in, false
+	case digestDue:
+		s.steward.writeDigest()
+		return in, false
+	case foldLog:
+		s.foldLog()
+		return in, false
+	case processGone:
+		if s.steward.leads() {
+			s.queueCallBack(memberDown{term: s.steward.term, who: msg.who, reason: msg.reason, judged: true})
+			s.runCallbacks()
+		}
 		return in, false
 	case actor.SystemMessage, actor.AutoReceiveMessage:
 		return in, false
@@ -139,6 +156,11 @@ func (s *shell) perform(ctx actor.Context, e effect) {
 		s.runCallbacks()
 	case *applyMany:
 		s.applyMany(e.broadcasts)
+		s.steward.planDigest()
+	case noted:
+		if err := s.steward.apply(e); err != nil {
+			s.perform(ctx, fail{reason: err})
+		}
 	case advanced:
 		s.group.progress.advance(e.index)
 	case fresh:
@@ -158,6 +180,7 @@ func (s *shell) perform(ctx actor.Context, e effect) {
 		s.tell(e.what)
 	case announce:
 		s.announce(e.view)
+		s.steward.viewChanged()
 	case elected, memberDown, askLocal:
 		s.queueCallBack(e)
 	case surrender:
@@ -182,10 +205,13 @@ func (s *shell) callBack(e effect) {
 	switch e := e.(type) {
 	case elected:
 		s.said(synced{term: e.term, to: e.joiner, sync: b.Elected(&Election{shell: s, term: e.term}, e.joiner)})
+		if e.joiner == nil {
+			s.steward.elected(e.term)
+		}
 	case surrender:
 		b.Surrendered(s.election(0), e.sync)
 	case memberDown:
-		s.said(handled{term: e.term, answer: b.HandleDown(&Election{shell: s, term: e.term}, e.who, e.reason)})
+		s.steward.handleDown(e)
 	case askLocal:
 		s.askLocal(e)
 	}
@@ -217,17 +243,19 @@ func (s *shell) send(e send) {
 	if hub := s.group.hub; hub != nil && hub.cfg.SendControl != nil {
 		var control []*wire.Packet
 		control, rest = splitControl(rest)
-		if frame, err := proto.Marshal(&wire.Frame{Packets: control}); err == nil && len(control) > 0 {
-			_ = hub.send(s.group.name, lane{e.to, true}, frame) // without a link it is lost, and all of it is repeated
+		if len(control) > 0 {
+			if frame, err := proto.Marshal(s.steward.frame(control)); err == nil {
+				_ = hub.send(s.group.name, lane{e.to, true}, frame) // without a link it is lost, and all of it is repeated
+			}
 		}
 	}
 	for len(rest) > 0 {
 		n, size := 1, weight(rest[0])
-		for n < len(rest) && size < frameSize {
+		for n < len(rest) && size < frameSize && size+weight(rest[n]) <= maxMessage {
 			size += weight(rest[n])
 			n++
 		}
-		if frame, err := proto.Marshal(&wire.Frame{Packets: rest[:n]}); err == nil {
+		if frame, err := proto.Marshal(s.steward.frame(rest[:n])); err == nil {
 			if s.group.cfg.Send(e.to, frame) != nil {
 				s.again(unsent{to: e.to, packets: rest[:n]})
 			}
@@ -254,12 +282,16 @@ func weight(p *wire.Packet) int {
 }
 
 func (s *shell) ask(e *ask) {
+	if s.containsPanics() {
+		defer s.containPanic(e)
+	}
 	if e.cast {
 		answer := s.group.cfg.Behaviour.HandleLeaderCast(&Election{shell: s, term: e.term}, e.request)
 		answer.replies, answer.refusal = false, nil
 		s.said(handled{term: e.term, answer: answer})
 		return
 	}
+	s.steward.meet(e.caller)
 	answer := s.leaderCall(e)
 	if answer.stop != nil {
 		s.lastWord(e, answer.stop)
@@ -267,8 +299,22 @@ func (s *shell) ask(e *ask) {
 	s.said(handled{term: e.term, from: e.from, answer: answer})
 }
 
+// containsPanics reports whether a panic over a leader call or cast fails only that. A restarted replica in memory has lost its vote, so the
+// same request at the next leader would end a declared group for good.
+func (s *shell) containsPanics() bool { return s.group.cfg.declared && s.writer == nil }
+
+func (s *shell) containPanic(e *ask) {
+	if v := recover(); v != nil {
+		s.group.cfg.Logger.Error("a leader callback panicked", slog.Any("reason", v), slog.String("stack", string(debug.Stack())))
+		s.said(handled{term: e.term, from: e.from, answer: Answer{refusal: containedPanic(fmt.Sprintf("panic: %.500q", fmt.Sprint(v)))}})
+	}
+}
+
 func (s *shell) leaderCall(e *ask) Answer {
 	defer func() {
+		if s.containsPanics() {
+			return
+		}
 		if v := recover(); v != nil {
 			failure := &process.PanicError{Value: v, Stack: process.TakeStack()}
 			s.lastWord(e, failure)
@@ -277,13 +323,15 @@ func (s *shell) leaderCall(e *ask) Answer {
 	}()
 	s.lend()
 	defer s.reclaim()
-	return s.group.cfg.Behaviour.HandleLeaderCall(&Election{shell: s, term: e.term}, e.from, e.request)
+	return s.group.cfg.Behaviour.HandleLeaderCall(&Election{shell: s, term: e.term}, From{e.caller, e.from.Seq}, e.request)
 }
 
-// lastWord reaches another caller's member before this actor ends. Callers here hear of the end itself.
+// lastWord reaches another caller's member before this actor ends. Callers here hear of the end itself, but for those of a Kind.
 func (s *shell) lastWord(e *ask, reason error) {
 	if e.from.Member != s.group.Member() {
 		s.send(send{to: e.from.Member.Name, packets: []*wire.Packet{lastWord(e, reason)}})
+	} else if s.group.cfg.declared {
+		s.resolve(e.from.Seq, outcome{err: fmt.Errorf("%w: %s", ErrLeaderStopped, reason.Error())})
 	}
 }
 
@@ -365,6 +413,11 @@ func (s *shell) terminate(reason error) {
 	}
 	if !errors.Is(reason, process.ErrNormal) && !errors.Is(reason, process.ErrShutdown) {
 		s.group.reason.Store(&reason)
+	} else if s.steward.enabled() {
+		s.foldLog()
+	}
+	if planned := s.steward.digests.planned; planned != nil {
+		planned.Stop()
 	}
 	defer s.end()
 	s.announceEnd()
@@ -402,7 +455,7 @@ func (s *shell) renumber(self Member) {
 
 // Props returns the props of the group's actor. Start it with process.StartWait, since calls fail with ErrStopped until it runs.
 // Spawn it only once: a second actor, also one restarted by a supervisor, ends at once, because it would not know what the first has
-// promised. If the group fails, end the whole member.
+// promised. For a group that restarts, use a [Kind].
 func (g *Group) Props() *actor.Props {
 	return process.Props(func(ctx actor.Context) process.Machine[*core, input, effect] {
 		if !g.spawned.CompareAndSwap(false, true) {

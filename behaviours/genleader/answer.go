@@ -13,7 +13,7 @@ type Answer struct {
 	message   []byte
 	broadcast bool
 	stop      error
-	refusal   error // ErrOverloaded or ErrUnsupported
+	refusal   error // see refusing
 }
 
 // Reply answers the caller at once and changes nothing.

@@ -20,7 +20,8 @@ type arrivals struct {
 
 type arrival struct {
 	called
-	answer chan outcome // nil for a cast
+	answer     chan outcome // nil for a cast
+	thinCaller Member       // zero: the call is this member's own
 }
 
 // arrivalsWait is the message.

@@ -2,6 +2,7 @@ package genleader
 
 import (
 	"io"
+	"log/slog"
 	"slices"
 	"strings"
 
@@ -30,7 +31,8 @@ type Behaviour interface {
 	// done, and report in the reply what failed.
 	FromLeader(e *Election, msg []byte) (reply []byte)
 	// HandleDown runs on the leader when a member's process is known to be gone (ErrGone) or has left (ErrLeft), once for
-	// each process and leader; its answer may broadcast. A member that is only silent is not down: see View.
+	// each process and leader; its answer may broadcast. A member that is only silent is not down: see View. In a cluster it
+	// also runs for thin callers, for processes that ended while nobody led, and for members that the cluster has forgotten.
 	HandleDown(e *Election, who Member, reason error) Answer
 	// HandleCall, HandleCast and HandleInfo serve the local instance, as in a gen_server.
 	HandleCall(e *Election, req any) (reply any, err error)
@@ -91,6 +93,9 @@ func (e *Election) Index() uint64 { return e.index }
 // Self is this member.
 func (e *Election) Self() Member { return e.shell.group.Member() }
 
+// Logger is that of the group.
+func (e *Election) Logger() *slog.Logger { return e.shell.group.cfg.Logger }
+
 // Leader returns the leader that this member accepts, if there is one.
 func (e *Election) Leader() (Member, bool) {
 	leader := e.shell.group.View().Leader
@@ -142,7 +147,7 @@ func (e *Election) LeaseTerm() lease.Term {
 
 // Reply answers a caller that an earlier HandleLeaderCall left waiting. It does nothing if this member is no longer the leader.
 func (e *Election) Reply(to From, reply []byte) {
-	e.shell.said(handled{term: e.term, from: to, answer: Reply(reply)})
+	e.shell.said(handled{term: e.term, from: e.shell.steward.sender(to), answer: Reply(reply)})
 }
 
 // Broadcast sends msg to every member if this one still leads in the term of the callback; else it is not sent.

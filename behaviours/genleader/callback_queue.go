@@ -42,6 +42,7 @@ type queuedCallback struct {
 // queueAsk runs a leader call or cast in its turn.
 func (s *shell) queueAsk(a *ask) {
 	q := &s.callbacks
+	a.caller = s.steward.caller(a.from)
 	switch {
 	case !q.enabled:
 		s.ask(a)

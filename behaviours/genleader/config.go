@@ -141,6 +141,14 @@ type Config struct {
 	ViewChanged func(View)
 	// Deprecated: Handle the event LeaseEnded in Event.
 	LeaseEnded func(lease.Term)
+
+	// Optional are candidates that may never open the group, such as a witness with another program. After two election times the group
+	// begins without them, if all other candidates are present and are a majority.
+	Optional []string
+	// Host is set by package node. A group with one serves thin members, and reports every process that the cluster knows to be gone.
+	Host *Host
+
+	declared bool // a Kind has opened the group
 }
 
 // complete refuses what cannot be, and fills in what was left out.

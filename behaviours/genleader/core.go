@@ -7,6 +7,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/genleader/internal/memlog"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
@@ -92,12 +93,15 @@ type settings struct {
 	grid         time.Time // where the instants of heartbeats are counted from; zero: the first heartbeat
 	// So many bytes and entries of the log are kept for members that are behind; see trimLog.
 	logBytes, logEntries uint64
-	durable              bool    // writes have to be confirmed
-	renumbers            bool    // the links of this member may take another incarnation
-	keepEvery            uint64  // bytes of log between two snapshots that are stored
-	kept                 *Stored // by an earlier process of this member, if anything
-	queuesCallbacks      bool    // the behaviour is not Pipelined
-	repeatable           bool    // chance follows from the moment: see Config.Repeatable
+	durable              bool        // writes have to be confirmed
+	renumbers            bool        // the links of this member may take another incarnation
+	keepEvery            uint64      // bytes of log between two snapshots that are stored
+	kept                 *Stored     // by an earlier process of this member, if anything
+	queuesCallbacks      bool        // the behaviour is not Pipelined
+	repeatable           bool        // chance follows from the moment: see Config.Repeatable
+	keepsLedger          bool        // snapshots have the ledger
+	optional             []string    // see Config.Optional
+	raftLog              raft.Logger // nil: silent
 }
 
 func newCore(s settings, now time.Time, seed uint64) *core {
@@ -189,6 +193,7 @@ type numbering struct {
 type applied struct {
 	sync     *wire.Sync            // latest opening of a term that was applied
 	welcomes map[string]*wire.Sync // of that term, for those who have joined since, by name
+	ledger   ledger.Ledger
 	applied  uint64
 	extra    uint64 // broadcasts applied beyond one for each entry: what an index is ahead of raft's
 	told     uint64 // what was told to be applied last

@@ -45,10 +45,17 @@ func (c *core) applyRecord(data []byte) {
 	if proto.Unmarshal(data, record) != nil {
 		return
 	}
-	if sync := record.GetSync(); sync != nil {
-		c.applySync(sync)
-	} else {
-		c.applyTiming(record.GetTiming())
+	switch what := record.GetWhat().(type) {
+	case *wire.Record_Sync:
+		c.applySync(what.Sync)
+	case *wire.Record_Timing:
+		c.applyTiming(what.Timing)
+	case *wire.Record_Note:
+		c.state.ledger = c.state.ledger.With(what.Note)
+		c.emit(noted{what.Note, c.state.ledger})
+		if c.rounds != nil && c.rounds.opened {
+			c.settleBroadcasts(1)
+		}
 	}
 }
 
@@ -97,6 +104,7 @@ func (c *core) applyBatch(batch []broadcast) {
 		many.broadcasts = append(many.broadcasts, do)
 	}
 	c.state.extra += uint64(len(batch) - 1)
+	c.state.ledger.Latest = c.state.index()
 	if c.rounds != nil && c.rounds.opened { // else the batch is an earlier leader's
 		c.settleBroadcasts(len(batch))
 	}
@@ -135,6 +143,10 @@ func (c *core) takeUp(snapshot *raftpb.Snapshot) {
 	c.members.changed = c.state.applied
 	c.members.takeback = takeback{}
 	c.state.sync = image.GetSync()
+	c.state.ledger = c.state.ledger.AtSnapshot(image.GetLedger())
+	if image.GetLedger() != nil {
+		c.emit(noted{ledger: c.state.ledger})
+	}
 	c.applyTiming(image.GetTiming())
 	c.members.bootstrapAt = image.GetBegan()
 	c.members.groupID, c.members.whole, c.state.extra = image.GetGroupId(), int(image.GetWhole()), image.GetExtra()

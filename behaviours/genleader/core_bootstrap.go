@@ -1,6 +1,7 @@
 package genleader
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -113,7 +114,10 @@ func (c *core) maybeBegin() {
 			others = append(others, id)
 		}
 	}
-	if !c.open && 1+len(witnesses)+len(others) < c.expect {
+	present := slices.Concat([]*wire.Identity{self}, witnesses, others)
+	hasWaited := c.now.Sub(c.began) >= c.listenFor+optionalElections*c.timing.Election
+	isEnough := len(present) >= c.expect || (hasWaited && lacksOnlyOptional(c.founders, c.optional, present))
+	if !c.open && !isEnough {
 		return
 	}
 	bootstrap := &wire.Bootstrap{Voters: c.firstVoters(append([]*wire.Identity{self}, witnesses...), others), Cluster: c.cluster}
@@ -124,6 +128,17 @@ func (c *core) maybeBegin() {
 		c.post(id.GetName(), &wire.Packet{What: &wire.Packet_Bootstrap{Bootstrap: bootstrap}})
 	}
 	c.at[campaignAt] = c.now
+}
+
+// optionalElections is how many election times the first candidate waits for those of Config.Optional.
+const optionalElections = 2
+
+// lacksOnlyOptional reports whether a majority of the founders is present, and all others are optional.
+func lacksOnlyOptional(founders, optional []string, present []*wire.Identity) bool {
+	isMissed := func(name string) bool {
+		return !slices.Contains(optional, name) && !slices.ContainsFunc(present, func(id *wire.Identity) bool { return id.GetName() == name })
+	}
+	return 2*len(present) > len(founders) && !slices.ContainsFunc(founders, isMissed)
 }
 
 // firstVoters fills the seats that remain beside some voters, each from the least represented domain.
@@ -230,7 +245,7 @@ func (c *core) begin(storage *memlog.Log, applied uint64) {
 		AsyncStorageWrites:        true,
 		StepDownOnRemoval:         true, // a leader that carries out its own removal may open no term any more
 		DisableProposalForwarding: true, // a broadcast is for the log of its own term: see pendingCall
-		Logger:                    silent{},
+		Logger:                    cmp.Or[raft.Logger](c.raftLog, silent{}),
 	})
 	if err != nil {
 		c.emit(fail{reason: fmt.Errorf("genleader: raft refused its configuration: %w", err)})
@@ -243,7 +258,7 @@ func (c *core) begin(storage *memlog.Log, applied uint64) {
 	c.turn.touch()
 }
 
-// silent is raft's logger: the core tells what happened by its effects. A panic of raft stays one.
+// silent discards what raft logs. A panic of raft stays one.
 type silent struct{}
 
 func (silent) Debug(...any)              {}

@@ -156,6 +156,8 @@ func (c *core) answered(a *wire.Answered) {
 		c.emit(resolve{seq: a.GetSeq(), err: ErrOverloaded})
 	case a.GetStopped() == noLeaderCall:
 		c.emit(resolve{seq: a.GetSeq(), err: fmt.Errorf("%w: %s", ErrUnsupported, noLeaderCall)})
+	case a.GetStopped() == largeAnswer:
+		c.emit(resolve{seq: a.GetSeq(), err: fmt.Errorf("%w: %s", ErrTooLarge, largeAnswer)})
 	case a.GetStopped() != "":
 		c.emit(resolve{seq: a.GetSeq(), err: fmt.Errorf("%w: %s", ErrLeaderStopped, a.GetStopped())})
 	default:

@@ -6,6 +6,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
@@ -31,6 +32,7 @@ type (
 		from    From
 		request []byte
 		cast    bool
+		caller  Member // what the behaviour knows the sender as; the shell sets it
 	}
 	// apply is one broadcast of an applyMany: it calls FromLeader, and with a seq also answers that local caller.
 	apply struct {
@@ -59,6 +61,7 @@ type (
 		term   uint64
 		who    Member
 		reason error
+		judged bool // it is one of the ledger's processes, and not a replica that the group has seen end
 	}
 	// resolve answers a local caller.
 	resolve struct {
@@ -257,3 +260,12 @@ type retimed struct{ timing Timing }
 
 func (retimed) effect()          {}
 func (e retimed) String() string { return fmt.Sprintf("timing %v", e.timing) }
+
+// noted gives the ledger from here on: after a note, or without one after a snapshot.
+type noted struct {
+	note   *wire.Note
+	ledger ledger.Ledger
+}
+
+func (noted) effect()          {}
+func (e noted) String() string { return fmt.Sprintf("ledger %v", e.ledger) }

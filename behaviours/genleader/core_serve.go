@@ -34,6 +34,12 @@ func (c *core) behaved(ev event) {
 		c.handled(ev)
 	case synced:
 		c.synced(ev)
+	case noteWritten:
+		if ev.term == c.leadingTerm() {
+			c.waitWith(ev.record)
+			c.rounds.unapplied++
+			c.turn.touch()
+		}
 	}
 }
 
@@ -96,14 +102,29 @@ func lastWord(a *ask, reason error) *wire.Packet {
 	return &wire.Packet{What: &wire.Packet_Answered{Answered: &wire.Answered{Seq: a.from.Seq, Term: a.term, Stopped: reason.Error()}}}
 }
 
-// refusing is the answer to a call that was not handled: ErrOverloaded or ErrUnsupported. Older releases take the latter for
+// refusing is the answer to a call that was not handled. Older releases take ErrUnsupported and ErrTooLarge for
 // ErrLeaderStopped, which also says that nothing was done.
 func refusing(seq uint64, why error) *wire.Answered {
-	if errors.Is(why, ErrOverloaded) {
-		return &wire.Answered{Seq: seq, Overloaded: true}
+	if _, panicked := errors.AsType[containedPanic](why); panicked {
+		return &wire.Answered{Seq: seq, Stopped: why.Error()}
 	}
-	return &wire.Answered{Seq: seq, Stopped: noLeaderCall}
+	switch {
+	case errors.Is(why, ErrOverloaded):
+		return &wire.Answered{Seq: seq, Overloaded: true}
+	case errors.Is(why, ErrTooLarge):
+		return &wire.Answered{Seq: seq, Stopped: largeAnswer}
+	default:
+		return &wire.Answered{Seq: seq, Stopped: noLeaderCall}
+	}
 }
 
-// noLeaderCall is sent between members, and must not change.
-const noLeaderCall = "HandleLeaderCall is left to Defaults"
+// A containedPanic is the text of a panic that has failed only its call.
+type containedPanic string
+
+func (p containedPanic) Error() string { return string(p) }
+
+// These texts are sent between members, and must not change.
+const (
+	noLeaderCall = "HandleLeaderCall is left to Defaults"
+	largeAnswer  = "the leader's broadcast and reply have more than 31 MiB"
+)

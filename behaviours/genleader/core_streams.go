@@ -39,6 +39,9 @@ func (c *core) imageNow() (*raftpb.Snapshot, error) {
 func (c *core) image() *wire.Image {
 	image := &wire.Image{Sync: c.state.sync, GroupId: c.members.groupID, Whole: uint64(c.members.whole), Extra: c.state.extra, Began: c.members.bootstrapAt}
 	image.Timing = c.timings.logged
+	if c.keepsLedger {
+		image.Ledger = c.state.ledger.Sum()
+	}
 	for _, name := range slices.Sorted(maps.Keys(c.state.welcomes)) {
 		image.Welcomes = append(image.Welcomes, c.state.welcomes[name])
 	}

@@ -1,7 +1,8 @@
 // Package genleader replicates a state machine on the members of a group, one of which leads.
 //
-// Embed [Defaults], and write HandleLeaderCall, FromLeader, Snapshot and Restore of [Behaviour]. Open the group on every member with
-// Node.Group of package node, and call it with [Group.LeaderCall]. Package replicated has the usual case with Go types and no
+// Embed [Defaults], and write HandleLeaderCall, FromLeader, Snapshot and Restore of [Behaviour]. Declare the group with [Of], give it
+// to Leaders of package program or node, and call it with [Kind.Call]. Node.Group opens a group that nothing restarts.
+// Package replicated has the usual case with Go types and no
 // snapshot code. If keys and values are enough, use package gdict instead.
 //
 // It is gen_leader's contract on Raft. A call to the leader may answer at once or broadcast; a broadcast goes into

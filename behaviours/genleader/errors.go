@@ -23,6 +23,10 @@ var (
 	ErrStopped = errors.New("genleader: the group has stopped on this member")
 	// ErrUnsupported is a call that the behaviour does not handle. Nothing was done.
 	ErrUnsupported = errors.New("genleader: the behaviour does not handle this call")
+	// ErrTooLarge is a request, an answer, or a state for a thin member, of more than 31 MiB. Nothing was done.
+	ErrTooLarge = errors.New("genleader: too large; nothing was done")
+	// ErrDiverged is a call or read on a member that serves no more: see Digester. Nothing was done, unless it is also ErrUncertain.
+	ErrDiverged = errors.New("genleader: a replica's state differs from the leader's")
 	// ErrSuperseded ends a member whose name a newer process has taken.
 	ErrSuperseded = errors.New("genleader: a newer process has taken this member's name")
 	// ErrStorage ends a member whose disk is full, broken or corrupt. No acknowledged write is lost.

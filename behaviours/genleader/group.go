@@ -14,6 +14,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/lease"
 )
 
@@ -25,6 +26,7 @@ type Group struct {
 	member   atomic.Pointer[Member] // Self, or what it became: see Member
 	hub      *Hub                   // nil: the group has its links to itself
 	name     string                 // on the hub
+	remote   *remote                // nil: the member has a replica
 	raftID   uint64
 	kept     *Stored
 	restored restored // the state of what was kept
@@ -46,6 +48,8 @@ type Group struct {
 	reason atomic.Pointer[error]
 
 	progress  progress
+	ledger    atomic.Pointer[ledger.Ledger] // as of the latest note that is applied
+	diverged  atomic.Pointer[error]
 	nominated atomic.Pointer[nominated] // the latest, in effect or about to be
 	timing    atomic.Pointer[Timing]    // in effect
 	wanted    atomic.Pointer[Timing]    // of the latest SetTiming
@@ -59,6 +63,9 @@ func New(system *actor.ActorSystem, cfg Config) (*Group, error) {
 	held := lease.New(cfg.Suspended, cfg.Timing.Lease/suspendShare)
 	g := &Group{cfg: cfg, lease: held, system: system, gone: make(chan struct{}), ended: make(chan struct{})}
 	g.member.Store(&cfg.Self)
+	if cfg.declared { // the replicas of one process follow each other, and no two of their calls may have the same From
+		g.seq.Store(cfg.Self.Incarnation)
+	}
 	g.view.Store(&View{})
 	g.timing.Store(&cfg.Timing)
 	g.nominated.Store(&nominated{candidates: cfg.Candidates, maxVoters: cfg.MaxVoters})
@@ -108,6 +115,9 @@ func restoreFrom(open func() (io.ReadCloser, error), b Behaviour) (_ restored, e
 	defer func() { err = errors.Join(err, image.Close()) }()
 	from := bufio.NewReader(image)
 	broadcasts, err := readBroadcasts(from)
+	if err == nil {
+		err = checkVersion(b, ledgerAfter(broadcasts))
+	}
 	if err != nil {
 		return restored{}, err
 	}
@@ -161,7 +171,9 @@ func (g *Group) LinkDown(who Member, refused bool) { g.tell(linkDown{who, refuse
 func (g *Group) Leave(ctx context.Context) error {
 	g.tell(arrivalsWait{}) // what the caller has cast before goes first
 	leaves := g.tell(leaving{})
-	if !leaves && g.pid.Load() == nil {
+	if g.remote != nil {
+		g.remote.leave(ctx)
+	} else if !leaves && g.pid.Load() == nil {
 		return nil
 	}
 	select {

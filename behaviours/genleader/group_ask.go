@@ -35,6 +35,9 @@ func (g *Group) AskCandidates(ctx context.Context, request []byte) (Answers, err
 // this group's turn; ErrStopped that the group has ended here.
 // A context without a deadline gets one of five seconds. What ended ctx is wrapped too.
 func (g *Group) ReadIndex(ctx context.Context) (uint64, error) {
+	if g.remote != nil {
+		return g.remote.read(ctx)
+	}
 	out, err := g.put(ctx, outcome{err: ErrNoLeader}, func(seq uint64) event { return readAsked{seq} })
 	switch {
 	case err != nil:
@@ -44,7 +47,16 @@ func (g *Group) ReadIndex(ctx context.Context) (uint64, error) {
 	case out.err != nil:
 		return 0, withCause(out.err, out.cause)
 	}
-	return out.index, nil
+	return out.index, g.Diverged()
+}
+
+// CatchUp is ReadIndex and WaitApplied: it returns when this member's state has every broadcast that was acknowledged before.
+func (g *Group) CatchUp(ctx context.Context) error {
+	index, err := g.ReadIndex(ctx)
+	if err != nil {
+		return err
+	}
+	return g.WaitApplied(ctx, index)
 }
 
 // WaitApplied returns once this member has applied the log up to index. It fails with ErrBehind when ctx ends first, and

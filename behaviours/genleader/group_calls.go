@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -33,7 +35,7 @@ func (b Bounds) deadline(ctx context.Context) time.Time {
 // request afterwards: it may still be sent after an early return.
 //
 // If the error matches ErrUncertain, the call may have been done, even if it also matches ErrStopped. Otherwise ErrNotAsked,
-// ErrNoLeader, ErrOverloaded and ErrStopped mean that nothing was done. A callback that blocks on this member can cause ErrUncertain
+// ErrNoLeader, ErrOverloaded, ErrTooLarge and ErrStopped mean that nothing was done. A callback that blocks on this member can cause ErrUncertain
 // or ErrNoLeader too. The error also wraps the cause of ctx.
 func (g *Group) LeaderCall(ctx context.Context, request []byte) ([]byte, error) {
 	return g.LeaderCallWithin(ctx, Bounds{}, request)
@@ -41,16 +43,39 @@ func (g *Group) LeaderCall(ctx context.Context, request []byte) ([]byte, error) 
 
 // LeaderCallWithin is LeaderCall within bounds.
 func (g *Group) LeaderCallWithin(ctx context.Context, bounds Bounds, request []byte) ([]byte, error) {
+	return g.callFor(ctx, Member{}, bounds, request)
+}
+
+// maxMessage is what fits into one frame between members, with room for its envelopes.
+const maxMessage = 31 << 20
+
+// admits returns why this member sends no such request to the leader.
+func (g *Group) admits(request []byte) error {
+	if len(request) > maxMessage {
+		return fmt.Errorf("%w: the request has %d bytes, and the limit is %d", ErrTooLarge, len(request), maxMessage)
+	}
+	return g.Diverged()
+}
+
+// callFor makes a leader call for a thin caller, or with the zero Member for this one.
+func (g *Group) callFor(ctx context.Context, thinCaller Member, bounds Bounds, request []byte) ([]byte, error) {
 	if err := notEnded(ctx); err != nil {
+		return nil, err
+	}
+	if err := g.admits(request); err != nil {
 		return nil, err
 	}
 	if g.cfg.Called != nil {
 		defer func(began time.Time) { g.cfg.Called(time.Since(began)) }(time.Now())
 	}
+	if g.remote != nil {
+		answer, err := g.remote.ask(ctx, bounds, wire.Relay_CALL, request)
+		return answer.GetData(), err
+	}
 	deadline := bounds.deadline(ctx)
 	w := g.waiter(deadline)
 	call := called{seq: g.seq.Add(1), only: bounds.term(ctx), request: request, deadline: deadline}
-	if !g.arrive(arrival{call, w.answer}) {
+	if !g.arrive(arrival{call, w.answer, thinCaller}) {
 		w.timer.Stop()
 		return nil, g.stopped()
 	}
@@ -60,6 +85,8 @@ func (g *Group) LeaderCallWithin(ctx context.Context, bounds Bounds, request []b
 		g.waiters.Put(w) // it gets one answer, which has come
 	}
 	switch {
+	case out.err == nil && g.Diverged() != nil: // the reply may be wrong
+		return nil, errors.Join(ErrUncertain, g.Diverged())
 	case out.err == nil:
 		return out.reply, nil
 	case out.late && errors.Is(out.err, ErrStopped):
@@ -71,7 +98,13 @@ func (g *Group) LeaderCallWithin(ctx context.Context, bounds Bounds, request []b
 
 // LeaderCast sends the leader a request that nobody answers. It is lost without a leader, and while too many wait.
 func (g *Group) LeaderCast(request []byte) {
-	if g.inbox.take(len(request)) && !g.arrive(arrival{called: called{cast: true, request: request}}) {
+	switch err := g.admits(request); {
+	case err != nil:
+		g.cfg.Logger.Warn("dropped a cast", slog.Any("err", err))
+	case g.hasGone() || !g.inbox.take(len(request)):
+	case g.remote != nil:
+		g.remote.cast(request)
+	case !g.arrive(arrival{called: called{cast: true, request: request}}):
 		g.inbox.give(len(request))
 	}
 }
@@ -86,7 +119,17 @@ func (g *Group) arrive(one arrival) bool {
 
 // Call asks the local instance. It waits until ctx ends. The local state may be old, and is empty until this member has joined: call
 // ReadIndex and WaitApplied first, or use LeaderCall, if the answer must reflect every acknowledged broadcast.
-func (g *Group) Call(ctx context.Context, request any) (any, error) {
+func (g *Group) Call(ctx context.Context, request any) (reply any, err error) {
+	if g.remote != nil {
+		err = g.remote.inTurn(ctx, func(b Behaviour, e *Election) (err error) {
+			reply, err = b.HandleCall(e, request)
+			return err
+		})
+		return reply, err
+	}
+	if err := g.Diverged(); err != nil {
+		return nil, err
+	}
 	call := localCall{request: request, answer: make(chan localAnswer, 1)}
 	if !g.tell(call) {
 		return nil, g.stopped()
@@ -102,7 +145,13 @@ func (g *Group) Call(ctx context.Context, request any) (any, error) {
 }
 
 // Cast sends the local instance a message.
-func (g *Group) Cast(msg any) { g.tell(localCast{msg}) }
+func (g *Group) Cast(msg any) {
+	if g.remote == nil {
+		g.tell(localCast{msg})
+		return
+	}
+	g.cfg.Logger.Warn("dropped a cast", slog.String("reason", "a member without a replica has no local instance: use LeaderCast"))
+}
 
 // stopped is ErrStopped, with the reason if the group has failed.
 func (g *Group) stopped() error {

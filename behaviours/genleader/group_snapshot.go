@@ -3,7 +3,9 @@ package genleader
 import (
 	"context"
 	"fmt"
+	"io"
 
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -17,20 +19,40 @@ type snapshotAsked struct{ answer chan localAnswer }
 // every acknowledged broadcast. Seed makes a group of the image. The error matches ErrUnsupported if the behaviour leaves Snapshot to Defaults.
 // A context without a deadline gets one of five seconds.
 func (g *Group) Snapshot(ctx context.Context) (Image, error) {
+	taken, err := g.capture(ctx)
+	return taken.image, err
+}
+
+// captured is a replica as of one index. As an Image, it is the behaviour's image behind what a backup needs of the ledger.
+type captured struct {
+	image  Image
+	ledger ledger.Ledger
+	index  uint64
+}
+
+func (c captured) WriteTo(w io.Writer) (int64, error) {
+	head, err := w.Write(replayed{note: c.ledger.Sum()}.appendTo(nil))
+	if err != nil {
+		return int64(head), err
+	}
+	rest, err := c.image.WriteTo(w)
+	return int64(head) + rest, err
+}
+
+func (g *Group) capture(ctx context.Context) (captured, error) {
 	ctx, cancel := withPatience(ctx)
 	defer cancel()
 	asked := snapshotAsked{answer: make(chan localAnswer, 1)}
 	if !g.tell(asked) {
-		return nil, g.stopped()
+		return captured{}, g.stopped()
 	}
 	select {
 	case out := <-asked.answer:
-		image, _ := out.reply.(Image)
-		return image, out.err
+		return out.reply.(captured), out.err
 	case <-g.gone:
-		return nil, g.stopped()
+		return captured{}, g.stopped()
 	case <-ctx.Done():
-		return nil, fmt.Errorf("%w: %w", process.ErrTimeout, context.Cause(ctx))
+		return captured{}, fmt.Errorf("%w: %w", process.ErrTimeout, context.Cause(ctx))
 	}
 }
 
@@ -55,5 +77,5 @@ func (s *shell) answerSnapshot(asked snapshotAsked) {
 	if _, missing := image.(gapNote); missing {
 		image, err = nil, errNoState
 	}
-	asked.answer <- localAnswer{image, err}
+	asked.answer <- localAnswer{captured{image, s.core.state.ledger, s.group.Applied()}, err}
 }

@@ -18,6 +18,9 @@ import (
 // flushBytes is how much waits for a peer before it is sent at once.
 const flushBytes = 256 << 10
 
+// loneStreak is after how many frames in a row a group no longer waits for others to share a lane.
+const loneStreak = 8
+
 var (
 	// ErrOpen is a group of a name that is open on this hub already.
 	ErrOpen = errors.New("genleader: a group of this name is open here; wait for its Done")
@@ -78,6 +81,8 @@ type lane struct {
 type outgoing struct {
 	parts     []*wire.Part
 	bytes     int
+	speaker   string    // the group of the latest part
+	streak    int       // how many parts in a row were of that group
 	sent      time.Time // the latest frame
 	heartbeat bool      // to be sent even if it says nothing
 	flushing  bool      // a flush is on its way
@@ -264,8 +269,8 @@ func (h *Hub) perform(e hubEffect) {
 	}
 }
 
-// send is a group's Send. What cannot be said yet is sent behind what is being sent; a large frame, or the only group's,
-// goes at once. No error says that it was sent, or that the group is told that it was not.
+// send is a group's Send. What cannot be said yet is sent behind what is being sent; a large frame, or that of a group which has had
+// the lane to itself, goes at once. No error says that it was sent, or that the group is told that it was not.
 func (h *Hub) send(group string, to lane, frame []byte) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -274,7 +279,12 @@ func (h *Hub) send(group string, to lane, frame []byte) error {
 	}
 	incarnation := h.core.open[group].incarnation
 	h.push(to, &wire.Part{What: &wire.Part_Data{Data: &wire.Data{Group: group, Incarnation: incarnation, Frame: frame}}}, len(frame))
-	if o := h.out[to]; len(h.core.open) == 1 || o.bytes >= flushBytes {
+	o := h.out[to]
+	if o.speaker != group {
+		o.speaker, o.streak = group, 0
+	}
+	o.streak++
+	if len(h.core.open) == 1 || o.bytes >= flushBytes || (o.streak > loneStreak && !o.flushing) {
 		h.flush(to)
 	} else {
 		h.flushSoon(to)

@@ -2,6 +2,7 @@ package genleader
 
 import (
 	"errors"
+	"log/slog"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/pieces"
 	"github.com/gendac/gendac/behaviours/process"
@@ -140,4 +141,31 @@ func (s *shell) keepImage(e keepImage) {
 		return
 	}
 	s.writer.keepImage(e.snapshot, image)
+}
+
+// foldLog asks the actor for what the method of that name does.
+type foldLog struct{}
+
+// foldLog stores a snapshot in place of the broadcasts in the log, so that no later release applies them again. It runs between the steps of
+// the core.
+func (s *shell) foldLog() {
+	if s.writer == nil || !s.unfolded || s.noSnapshot || s.failed || s.group.Diverged() != nil {
+		return
+	}
+	snapshot, err := s.core.imageNow()
+	if err != nil || snapshot.GetMetadata().GetIndex() <= seedIndex {
+		return // a snapshot of the leader's is being stored, or the group has not begun
+	}
+	warn := func(err error) {
+		if err != nil {
+			s.group.cfg.Logger.Error("no snapshot is stored, so the next start replays the log", slog.Any("err", err))
+		}
+	}
+	defer func() { warn(err) }()
+	defer recoverInto(&err)
+	image, err := s.snapshotForStorage()
+	if err == nil {
+		s.unfolded = false
+		s.writer.keepImageThen(s.core.withImage(snapshot), image, func(kept imageKept) { warn(kept.err) })
+	}
 }

@@ -13,9 +13,21 @@ import (
 // Replay calls apply for each broadcast in the log behind the snapshot, with the index that FromLeader would see. It includes those that
 // are not known here to be committed: the leader may have acknowledged them.
 func (s *Stored) Replay(apply func(index uint64, msg []byte)) error {
+	return s.replay(func(r replayed) {
+		if r.note == nil {
+			apply(r.index, r.message)
+		}
+	})
+}
+
+// replay is Replay with the snapshot's ledger and the notes.
+func (s *Stored) replay(apply func(replayed)) error {
 	image := &wire.Image{}
 	if err := proto.Unmarshal(s.Snapshot.GetData(), image); err != nil {
 		return fmt.Errorf("genleader: the snapshot is not readable: %w", err)
+	}
+	if sum := image.GetLedger(); sum != nil {
+		apply(replayed{note: sum})
 	}
 	extra := image.GetExtra()
 	for _, entry := range s.Entries {
@@ -24,10 +36,13 @@ func (s *Stored) Replay(apply func(index uint64, msg []byte)) error {
 		}
 		batch, err := readBatch(entry.GetData(), nil)
 		if err != nil || len(batch) == 0 {
+			if record := (&wire.Record{}); proto.Unmarshal(entry.GetData(), record) == nil && record.GetNote() != nil {
+				apply(replayed{note: record.GetNote()})
+			}
 			continue // as in applyRecord
 		}
 		for i, b := range batch {
-			apply(entry.GetIndex()+extra+uint64(i), b.message)
+			apply(replayed{index: entry.GetIndex() + extra + uint64(i), message: b.message})
 		}
 		extra += uint64(len(batch) - 1)
 	}

@@ -35,6 +35,8 @@ type shell struct {
 	feeds   thinFeeds
 
 	callbacks callbackQueue
+	steward   steward
+	unfolded  bool // a start would apply broadcasts again: see foldLog
 
 	// See snapshot_missing.go.
 	gap        gapNote
@@ -55,6 +57,7 @@ func newShell(g *Group, ctx actor.Context) *shell {
 	s := &shell{suspend: suspendWatch{group: g}, group: g, self: ctx.Self(), waiting: map[uint64]chan outcome{}, asking: map[uint64]chan Inspection{}, writing: map[uint64]*pieces.Writer{}, reading: map[uint64]*reading{}}
 	_, pipelined := g.cfg.Behaviour.(Pipelined)
 	s.callbacks.enabled = !pipelined
+	s.steward = newSteward(s)
 	g.pid.Store(ctx.Self())
 	if g.cfg.Storage != nil {
 		s.writer = newWriter(g.cfg.Storage, s.again)
@@ -79,6 +82,7 @@ func (s *shell) election(index uint64) *Election {
 func (s *shell) resolve(seq uint64, out outcome) {
 	if answer, waits := s.waiting[seq]; waits {
 		delete(s.waiting, seq)
+		delete(s.steward.processes.relayed, seq)
 		answer <- out
 	}
 }
@@ -100,6 +104,13 @@ type sayings struct{} // there are some
 
 // said brings what the behaviour answered back to this very actor, in its order, and all that comes in one turn at once.
 func (s *shell) said(e event) {
+	if s.group.remote != nil { // it never leads
+		return
+	}
+	if h, ok := e.(handled); ok && len(h.answer.message)+len(h.answer.reply) > maxMessage {
+		s.group.cfg.Logger.Error("dropped an answer", slog.String("reason", largeAnswer))
+		e = handled{term: h.term, from: h.from, answer: Answer{refusal: ErrTooLarge}}
+	}
 	if len(s.sayings) == 0 {
 		s.group.system.Root.Send(s.self, sayings{})
 	}
@@ -127,6 +138,9 @@ func (s *shell) arrived() arrived {
 			s.group.inbox.give(len(a.request))
 		} else {
 			s.waiting[a.seq] = a.answer
+		}
+		if a.thinCaller != (Member{}) {
+			s.steward.processes.relayed[a.seq] = a.thinCaller
 		}
 		s.calls = append(s.calls, a.called)
 	}
@@ -194,6 +208,9 @@ func (s *shell) leaseEnded(term lease.Term) {
 
 // announce lets others see a changed view.
 func (s *shell) announce(v View) {
+	if err := s.group.Diverged(); err != nil && v.Phase != Departed {
+		v.Problem = err.Error()
+	}
 	if v.Problem == "" && v.Phase != Departed {
 		v.Problem = s.snapshotProblem
 	}

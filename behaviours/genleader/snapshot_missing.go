@@ -108,7 +108,7 @@ func (r *imageReader) readNote() error {
 // restored is an image that Restore has read.
 type restored struct {
 	install    func()
-	broadcasts []apply // to apply after install: see stored_image.go
+	broadcasts []replayed // to apply after install: see stored_image.go
 	note       gapNote
 	unnoted    bool // Defaults has restored an empty image of a release that wrote no gapNote
 }
@@ -141,9 +141,9 @@ func (s *shell) install(r restored) {
 	if r.install != nil {
 		r.install()
 	}
-	if len(r.broadcasts) > 0 {
-		s.fromLeaderWatched(r.broadcasts)
-	}
+	s.steward.stateReplaced(s.group)
+	s.unfolded = false
+	s.replay(r.broadcasts)
 	if r.unnoted || r.note.Latest > s.gap.Latest {
 		s.skipped = true
 		if s.current.Problem == "" {
@@ -155,6 +155,9 @@ func (s *shell) install(r restored) {
 
 // snapshot captures the behaviour's state, or a gapNote.
 func (s *shell) snapshot() (Image, error) {
+	if err := s.group.Diverged(); err != nil {
+		return nil, err
+	}
 	image, err := s.group.cfg.Behaviour.Snapshot()
 	if err == nil {
 		s.showSnapshotProblem("")
@@ -178,6 +181,7 @@ func (s *shell) snapshotForStorage() (Image, error) {
 func (s *shell) fromLeaderWatched(broadcasts []apply) [][]byte {
 	const always, sample = 1000, 64
 	s.batches++
+	s.unfolded = true
 	sampled := s.batches <= always || s.batches%sample == 0
 	if s.gap.Changed || !s.lacksSnapshot() || !sampled {
 		return s.fromLeader(broadcasts)

@@ -7,12 +7,60 @@ import (
 	"errors"
 	"fmt"
 	"io"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
+	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
 // Only a behaviour can fold a stored log into its image. So the image that Seed gets from a directory has the log's broadcasts before
 // it, and the member that starts from it applies them after Restore. This is a stored format: for each broadcast replayMagic, its index and
-// length in 8 bytes big-endian each, and the message; then the behaviour's image.
-const replayMagic = "\x00genleader: broadcast\x00"
+// length in 8 bytes big-endian each, and the message; then the behaviour's image. A note has noteMagic, which is as long.
+const (
+	replayMagic = "\x00genleader: broadcast\x00"
+	noteMagic   = "\x00genleader: logs note\x00"
+)
+
+// replayed is a broadcast before an image, or a note.
+type replayed struct {
+	index   uint64
+	message []byte
+	note    *wire.Note
+}
+
+// appendTo leaves out digests, so a restore accepts whatever state the log leads to.
+func (r replayed) appendTo(data []byte) []byte {
+	magic, body := replayMagic, r.message
+	if r.note != nil {
+		if !ledger.Lasts(r.note) {
+			return data
+		}
+		magic = noteMagic
+		body, _ = proto.Marshal(r.note) // it was read from the log
+	}
+	data = binary.BigEndian.AppendUint64(append(data, magic...), r.index)
+	return append(binary.BigEndian.AppendUint64(data, uint64(len(body))), body...)
+}
+
+// ledgerAfter returns the sum of the notes before an image.
+func ledgerAfter(all []replayed) (sum ledger.Ledger) {
+	for _, r := range all {
+		sum = sum.With(r.note)
+	}
+	return sum
+}
+
+// replay applies what was before an image.
+func (s *shell) replay(all []replayed) {
+	for _, r := range all {
+		if r.note == nil {
+			s.fromLeaderWatched([]apply{{index: r.index, message: r.message}})
+		} else {
+			s.group.ledger.Store(new(s.group.appliedLedger().With(r.note)))
+		}
+	}
+}
 
 // Image returns the stored state, with every broadcast in the log, for Seed. It needs no group, and holds the state in memory. The error
 // matches ErrUnsupported if the member has no state yet, or its behaviour has left Snapshot to Defaults.
@@ -34,15 +82,11 @@ func (s *Stored) Image() (_ Image, err error) {
 		return nil, errNoState
 	}
 	var image bytes.Buffer
-	write := func(index uint64, msg []byte) {
-		head := binary.BigEndian.AppendUint64([]byte(replayMagic), index)
-		image.Write(binary.BigEndian.AppendUint64(head, uint64(len(msg))))
-		image.Write(msg)
-	}
+	write := func(r replayed) { image.Write(r.appendTo(nil)) }
 	for _, b := range earlier {
-		write(b.index, b.message)
+		write(b)
 	}
-	if err := s.Replay(write); err != nil {
+	if err := s.replay(write); err != nil {
 		return nil, err
 	}
 	_, err = image.ReadFrom(from)
@@ -50,13 +94,13 @@ func (s *Stored) Image() (_ Image, err error) {
 }
 
 // readBroadcasts reads the broadcasts before a behaviour's image.
-func readBroadcasts(from *bufio.Reader) (all []apply, err error) {
+func readBroadcasts(from *bufio.Reader) (all []replayed, err error) {
 	for {
 		magic, err := from.Peek(len(replayMagic))
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		if string(magic) != replayMagic {
+		if string(magic) != replayMagic && string(magic) != noteMagic {
 			return all, nil
 		}
 		var head struct {
@@ -68,9 +112,14 @@ func readBroadcasts(from *bufio.Reader) (all []apply, err error) {
 		if err = binary.Read(from, binary.BigEndian, &head); err == nil {
 			_, err = io.CopyN(&message, from, head.Length)
 		}
+		r := replayed{index: head.Index, message: message.Bytes()}
+		if err == nil && string(head.Magic[:]) == noteMagic {
+			r.note = &wire.Note{}
+			err = proto.Unmarshal(r.message, r.note)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("genleader: a broadcast in the image is not readable: %w", err)
 		}
-		all = append(all, apply{index: head.Index, message: message.Bytes()})
+		all = append(all, r)
 	}
 }

@@ -23,6 +23,7 @@ type writer struct {
 	wake    chan struct{} // holds one token while something waits or the end has come
 	ending  bool
 	images  sync.WaitGroup
+	latest  chan struct{} // closed when the latest image is stored; only the actor uses the field
 	ended   chan struct{}
 }
 
@@ -47,13 +48,24 @@ func (w *writer) signal() {
 }
 
 func (w *writer) keepImage(snapshot *raftpb.Snapshot, image Image) {
+	w.keepImageThen(snapshot, image, func(kept imageKept) { w.report(kept) })
+}
+
+// keepImageThen stores an image after those before it.
+func (w *writer) keepImageThen(snapshot *raftpb.Snapshot, image Image, report func(imageKept)) {
+	before, done := w.latest, make(chan struct{})
+	w.latest = done
 	w.images.Go(func() {
+		defer close(done)
+		if before != nil {
+			<-before
+		}
 		kept := imageKept{index: snapshot.GetMetadata().GetIndex()}
 		func() {
 			defer recoverInto(&kept.err)
 			kept.size, kept.err = w.storage.SaveSnapshot(snapshot, image)
 		}()
-		w.report(kept)
+		report(kept)
 	})
 }
 

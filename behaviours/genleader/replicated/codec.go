@@ -7,8 +7,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
+	"sync"
+
+	"google.golang.org/protobuf/proto"
 )
 
 // encode refuses a string that JSON would change.
@@ -24,11 +29,61 @@ func encode(v any) ([]byte, error) {
 	return data, nil
 }
 
-// decode refuses a field that this program does not know, since other members act on it.
+// A strictDecoder is kept for the next small value, since it costs more to make than to use.
+type strictDecoder struct {
+	input   bytes.Buffer
+	written int64 // bytes of input so far
+	*json.Decoder
+}
+
+var decoders = sync.Pool{New: func() any {
+	d := &strictDecoder{}
+	d.Decoder = json.NewDecoder(&d.input)
+	d.DisallowUnknownFields()
+	return d
+}}
+
+// decode reads JSON or the exact form. It refuses a field that this program does not know, since other members act on it.
 func decode(data []byte, into any) error {
-	decoder := json.NewDecoder(bytes.NewReader(data))
-	decoder.DisallowUnknownFields()
-	return decoder.Decode(into)
+	if tree, isExact := bytes.CutPrefix(data, []byte(exactMagic)); isExact {
+		return readExact(tree, reflect.ValueOf(into).Elem())
+	}
+	const small = 16 << 10
+	d := decoders.Get().(*strictDecoder)
+	d.input.Write(data)
+	d.input.WriteByte(' ') // it ends a number
+	d.written += int64(len(data)) + 1
+	err := d.Decode(into)
+	if isDrained := d.InputOffset() == d.written-1; err == nil && isDrained && len(data) <= small {
+		decoders.Put(d)
+	}
+	return err
+}
+
+// A codec encodes the values of one type.
+type codec[T any] struct{ hasMessages bool }
+
+func codecOf[T any]() codec[T] {
+	seen := map[reflect.Type]bool{}
+	_ = check(reflect.TypeFor[T](), "", seen) // checkTypes reports it
+	return codec[T]{hasMessages: slices.ContainsFunc(slices.Collect(maps.Keys(seen)), isMessage)}
+}
+
+// strict uses JSON, which every release reads, unless the type has protobuf messages.
+func (c codec[T]) strict(v *T) ([]byte, error) {
+	if c.hasMessages {
+		return encodeExact(v)
+	}
+	return encode(v)
+}
+
+// lenient also encodes the values that JSON refuses.
+func (c codec[T]) lenient(v *T) ([]byte, error) {
+	data, err := c.strict(v)
+	if err != nil && !c.hasMessages {
+		return encodeExact(v)
+	}
+	return data, err
 }
 
 func checkTypes[S, Req, Reply any]() error {
@@ -38,10 +93,13 @@ func checkTypes[S, Req, Reply any]() error {
 
 // check returns an error if a value of the type would not come back from JSON.
 func check(t reflect.Type, path string, seen map[reflect.Type]bool) error {
-	if seen[t] || both[json.Marshaler, json.Unmarshaler](t) || isText(t) {
+	if seen[t] || encodesItself(t) {
 		return nil
 	}
 	seen[t] = true
+	if isMessage(t) {
+		return nil
+	}
 	switch t.Kind() {
 	case reflect.Interface, reflect.Chan, reflect.Func, reflect.Complex64, reflect.Complex128, reflect.UnsafePointer:
 		return fmt.Errorf("%s has the type %v, which JSON does not keep: use a concrete type of data", path, t)
@@ -79,6 +137,58 @@ func checkFields(t reflect.Type, path string, seen map[reflect.Type]bool) error 
 		}
 	}
 	return nil
+}
+
+// A form says who encodes the values of a type.
+type form uint8
+
+const (
+	plainForm   form = iota
+	ownForm          // the type, as JSON or text
+	messageForm      // package proto
+)
+
+var forms sync.Map // by reflect.Type
+
+func formOf(t reflect.Type) form {
+	if known, has := forms.Load(t); has {
+		return known.(form)
+	}
+	f := plainForm
+	if both[json.Marshaler, json.Unmarshaler](t) || isText(t) {
+		f = ownForm
+	} else if t.Kind() == reflect.Struct && both[proto.Message, proto.Message](t) && !embedsMessage(t) {
+		f = messageForm
+	}
+	forms.Store(t, f)
+	return f
+}
+
+// embedsMessage reports whether a struct has the methods of a message only from one of its fields.
+func embedsMessage(t reflect.Type) bool {
+	return slices.ContainsFunc(reflect.VisibleFields(t), func(field reflect.StructField) bool { return field.Anonymous })
+}
+
+func encodesItself(t reflect.Type) bool { return formOf(t) == ownForm }
+func isMessage(t reflect.Type) bool     { return formOf(t) == messageForm }
+
+// pointerTo returns a pointer to a value, or to its copy.
+func pointerTo(v reflect.Value) any {
+	if v.CanAddr() {
+		return v.Addr().Interface()
+	}
+	p := reflect.New(v.Type())
+	p.Elem().Set(v)
+	return p.Interface()
+}
+
+// jsonName returns nothing for an embedded struct whose fields JSON takes for those of the outer one.
+func jsonName(field reflect.StructField) string {
+	tag, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+	if field.Anonymous && field.Type.Kind() == reflect.Struct {
+		return tag
+	}
+	return cmp.Or(tag, field.Name)
 }
 
 func isText(t reflect.Type) bool { return both[encoding.TextMarshaler, encoding.TextUnmarshaler](t) }

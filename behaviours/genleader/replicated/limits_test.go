@@ -3,7 +3,6 @@ package replicated_test
 import (
 	"bytes"
 	"log/slog"
-	"math"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -34,8 +33,6 @@ func TestAStateThatASnapshotWouldChangeIsRefusedAndShown(t *testing.T) {
 		"ByID and Old share":   func(s *stock) { s.ByID = map[string]*item{}; s.Old = s.ByID },
 		"Items and List share": func(s *stock) { s.Items = make([]item, 2); s.List = []*item{&s.Items[1]} },
 		"Items and Rest share": func(s *stock) { s.Items = make([]item, 2); s.Rest = s.Items[1:] },
-		"+Inf":                 func(s *stock) { s.Mean = math.Inf(1) },
-		"UTF-8":                func(s *stock) { s.Name = "É"[:1] },
 	} {
 		apply := func(s *stock, spoil bool) (int, error) {
 			items := make([]item, 2)

@@ -106,7 +106,7 @@ func TestNoMemberIgnoresAFieldThatItDoesNotKnow(t *testing.T) {
 		Add   int
 		Times int `json:",omitzero"`
 	}
-	applyOlder := func(*older, older) (int, error) { return 0, nil }
+	applyOlder := func(s *older, r older) (int, error) { *s = r; return 0, nil }
 	applyNewer := func(s *newer, r newer) (int, error) { *s = r; return 0, nil }
 	namesField := func(what string, err error) {
 		if err == nil || !strings.Contains(err.Error(), "Times") {
@@ -158,4 +158,33 @@ func TestTypesThatJSONWouldLoseAreRefused(t *testing.T) {
 	if err := refusalOf[tree](); err != nil {
 		t.Error(err)
 	}
+}
+
+func TestOnlyTheReplicaThatDiffersRefusesEveryUse(t *testing.T) {
+	inNet(t, func(t *testing.T, n *net) {
+		adds := func(step int) func(*int, int) (int, error) {
+			return func(sum *int, _ int) (int, error) { *sum += step; return *sum, nil }
+		}
+		a, same, other := must(replicated.Open(n.open, "a", adds(1))), must(replicated.Open(n.open, "b", adds(1))), must(replicated.Open(n.open, "c", adds(2)))
+		var callers sync.WaitGroup
+		for range 8 {
+			callers.Go(func() {
+				for range 50 {
+					must(a.Call(t.Context(), 0))
+				}
+			})
+		}
+		callers.Wait()
+		actorstest.Sleep(time.Second)
+		_, called := other.Call(t.Context(), 0)
+		_, saved := other.Group().Snapshot(t.Context())
+		for i, err := range []error{called, saved, other.Cast(0), other.Read(t.Context(), func(*int) {})} {
+			if !errors.Is(err, genleader.ErrDiverged) {
+				t.Errorf("use %d: %v", i, err)
+			}
+		}
+		if sum, err := same.Call(t.Context(), 0); sum != 401 {
+			t.Error(sum, err)
+		}
+	})
 }

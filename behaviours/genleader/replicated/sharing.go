@@ -2,7 +2,6 @@ package replicated
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
@@ -41,7 +40,9 @@ func collect(extents []extent, v reflect.Value, field string) []extent {
 		return collect(extents, v.Elem(), field)
 	case kind == reflect.Struct:
 		for i := range v.NumField() {
-			extents = collect(extents, v.Field(i), v.Type().Field(i).Name)
+			if f := v.Type().Field(i); f.IsExported() || f.Anonymous { // a protobuf message has others
+				extents = collect(extents, v.Field(i), f.Name)
+			}
 		}
 	case !mayRefer(v.Type().Elem()):
 	case kind == reflect.Map:
@@ -60,7 +61,7 @@ func collect(extents []extent, v reflect.Value, field string) []extent {
 func mayRefer(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Array, reflect.Struct:
-		return !both[json.Marshaler, json.Unmarshaler](t) && !isText(t)
+		return !encodesItself(t)
 	default:
 		return false
 	}

@@ -122,13 +122,15 @@ func (x Progress_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Progress_State.Descriptor instead.
 func (Progress_State) EnumDescriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{35, 0}
+	return file_wire_proto_rawDescGZIP(), []int{36, 0}
 }
 
 // Frame is everything one member says to another in one turn, in order.
 type Frame struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Packets       []*Packet              `protobuf:"bytes,1,rep,name=packets,proto3" json:"packets,omitempty"`
+	Version       uint32                 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`  // the highest of the sender's behaviour
+	Process       uint64                 `protobuf:"fixed64,3,opt,name=process,proto3" json:"process,omitempty"` // in a declared group, the incarnation of the sender's process
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -168,6 +170,20 @@ func (x *Frame) GetPackets() []*Packet {
 		return x.Packets
 	}
 	return nil
+}
+
+func (x *Frame) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Frame) GetProcess() uint64 {
+	if x != nil {
+		return x.Process
+	}
+	return 0
 }
 
 type Packet struct {
@@ -2281,6 +2297,7 @@ type Record struct {
 	//	*Record_Batch
 	//	*Record_Sync
 	//	*Record_Timing
+	//	*Record_Note
 	What          isRecord_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2350,6 +2367,15 @@ func (x *Record) GetTiming() *Timing {
 	return nil
 }
 
+func (x *Record) GetNote() *Note {
+	if x != nil {
+		if x, ok := x.What.(*Record_Note); ok {
+			return x.Note
+		}
+	}
+	return nil
+}
+
 type isRecord_What interface {
 	isRecord_What()
 }
@@ -2366,11 +2392,102 @@ type Record_Timing struct {
 	Timing *Timing `protobuf:"bytes,30,opt,name=timing,proto3,oneof"`
 }
 
+type Record_Note struct {
+	Note *Note `protobuf:"bytes,31,opt,name=note,proto3,oneof"`
+}
+
 func (*Record_Batch) isRecord_What() {}
 
 func (*Record_Sync) isRecord_What() {}
 
 func (*Record_Timing) isRecord_What() {}
+
+func (*Record_Note) isRecord_What() {}
+
+// Note is what the log says beside the broadcasts: see package ledger.
+type Note struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`      // of the behaviour, from here on
+	Met           []*Identity            `protobuf:"bytes,2,rep,name=met,proto3" json:"met,omitempty"`               // processes whose end is to be reported
+	Gone          []*Identity            `protobuf:"bytes,3,rep,name=gone,proto3" json:"gone,omitempty"`             // processes whose end has been reported
+	Mark          bool                   `protobuf:"varint,4,opt,name=mark,proto3" json:"mark,omitempty"`            // every replica takes its digest here
+	Latest        uint64                 `protobuf:"varint,5,opt,name=latest,proto3" json:"latest,omitempty"`        // the index of the latest broadcast before the digest, or in the snapshot
+	Digest        *uint64                `protobuf:"fixed64,6,opt,name=digest,proto3,oneof" json:"digest,omitempty"` // of the leader's state
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Note) Reset() {
+	*x = Note{}
+	mi := &file_wire_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Note) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Note) ProtoMessage() {}
+
+func (x *Note) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Note.ProtoReflect.Descriptor instead.
+func (*Note) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *Note) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Note) GetMet() []*Identity {
+	if x != nil {
+		return x.Met
+	}
+	return nil
+}
+
+func (x *Note) GetGone() []*Identity {
+	if x != nil {
+		return x.Gone
+	}
+	return nil
+}
+
+func (x *Note) GetMark() bool {
+	if x != nil {
+		return x.Mark
+	}
+	return false
+}
+
+func (x *Note) GetLatest() uint64 {
+	if x != nil {
+		return x.Latest
+	}
+	return 0
+}
+
+func (x *Note) GetDigest() uint64 {
+	if x != nil && x.Digest != nil {
+		return *x.Digest
+	}
+	return 0
+}
 
 // Timing is the group's timing from here on in the log, in nanoseconds.
 type Timing struct {
@@ -2386,7 +2503,7 @@ type Timing struct {
 
 func (x *Timing) Reset() {
 	*x = Timing{}
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2398,7 +2515,7 @@ func (x *Timing) String() string {
 func (*Timing) ProtoMessage() {}
 
 func (x *Timing) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2411,7 +2528,7 @@ func (x *Timing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timing.ProtoReflect.Descriptor instead.
 func (*Timing) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{27}
+	return file_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Timing) GetHeartbeat() int64 {
@@ -2460,7 +2577,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2472,7 +2589,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2485,7 +2602,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{28}
+	return file_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Batch) GetOrigins() []*Identity {
@@ -2515,7 +2632,7 @@ type Broadcast struct {
 
 func (x *Broadcast) Reset() {
 	*x = Broadcast{}
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2527,7 +2644,7 @@ func (x *Broadcast) String() string {
 func (*Broadcast) ProtoMessage() {}
 
 func (x *Broadcast) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2540,7 +2657,7 @@ func (x *Broadcast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Broadcast.ProtoReflect.Descriptor instead.
 func (*Broadcast) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{29}
+	return file_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Broadcast) GetOrigin() uint32 {
@@ -2592,7 +2709,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_wire_proto_msgTypes[30]
+	mi := &file_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2604,7 +2721,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[30]
+	mi := &file_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2617,7 +2734,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{30}
+	return file_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Sync) GetLeader() *Identity {
@@ -2665,7 +2782,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_wire_proto_msgTypes[31]
+	mi := &file_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2677,7 +2794,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[31]
+	mi := &file_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2690,7 +2807,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{31}
+	return file_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Change) GetJoins() *Identity {
@@ -2712,13 +2829,14 @@ type Image struct {
 	Began         uint64                 `protobuf:"varint,8,opt,name=began,proto3" json:"began,omitempty"`  // when the group began, in milliseconds since 1970
 	Former        []*Identity            `protobuf:"bytes,7,rep,name=former,proto3" json:"former,omitempty"` // the highest incarnation of each name that has left the electorate
 	Timing        *Timing                `protobuf:"bytes,30,opt,name=timing,proto3" json:"timing,omitempty"`
+	Ledger        *Note                  `protobuf:"bytes,31,opt,name=ledger,proto3" json:"ledger,omitempty"` // the sum of all notes
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Image) Reset() {
 	*x = Image{}
-	mi := &file_wire_proto_msgTypes[32]
+	mi := &file_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2730,7 +2848,7 @@ func (x *Image) String() string {
 func (*Image) ProtoMessage() {}
 
 func (x *Image) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[32]
+	mi := &file_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2743,7 +2861,7 @@ func (x *Image) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Image.ProtoReflect.Descriptor instead.
 func (*Image) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{32}
+	return file_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Image) GetElectorate() []*Identity {
@@ -2809,6 +2927,13 @@ func (x *Image) GetTiming() *Timing {
 	return nil
 }
 
+func (x *Image) GetLedger() *Note {
+	if x != nil {
+		return x.Ledger
+	}
+	return nil
+}
+
 // Stream is one word on a snapshot's way from a leader to a member. The id is the leader's own and rises with each stream.
 type Stream struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2827,7 +2952,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_wire_proto_msgTypes[33]
+	mi := &file_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2839,7 +2964,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[33]
+	mi := &file_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2852,7 +2977,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{33}
+	return file_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Stream) GetId() uint64 {
@@ -2961,7 +3086,7 @@ type Chunk struct {
 
 func (x *Chunk) Reset() {
 	*x = Chunk{}
-	mi := &file_wire_proto_msgTypes[34]
+	mi := &file_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2973,7 +3098,7 @@ func (x *Chunk) String() string {
 func (*Chunk) ProtoMessage() {}
 
 func (x *Chunk) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[34]
+	mi := &file_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2986,7 +3111,7 @@ func (x *Chunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chunk.ProtoReflect.Descriptor instead.
 func (*Chunk) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{34}
+	return file_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Chunk) GetNumber() uint64 {
@@ -3031,7 +3156,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_wire_proto_msgTypes[35]
+	mi := &file_wire_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3043,7 +3168,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[35]
+	mi := &file_wire_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3056,7 +3181,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{35}
+	return file_wire_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Progress) GetState() Progress_State {
@@ -3092,9 +3217,11 @@ var File_wire_proto protoreflect.FileDescriptor
 const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"\n" +
-	"wire.proto\x12\x13gendac.genleader.v1\">\n" +
+	"wire.proto\x12\x13gendac.genleader.v1\"r\n" +
 	"\x05Frame\x125\n" +
-	"\apackets\x18\x01 \x03(\v2\x1b.gendac.genleader.v1.PacketR\apackets\"\xb2\n" +
+	"\apackets\x18\x01 \x03(\v2\x1b.gendac.genleader.v1.PacketR\apackets\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\rR\aversion\x12\x18\n" +
+	"\aprocess\x18\x03 \x01(\x06R\aprocess\"\xb2\n" +
 	"\n" +
 	"\x06Packet\x12/\n" +
 	"\x04join\x18\x01 \x01(\v2\x19.gendac.genleader.v1.JoinH\x00R\x04join\x12>\n" +
@@ -3265,12 +3392,21 @@ const file_wire_proto_rawDesc = "" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
 	"\x05reply\x18\x02 \x01(\fR\x05reply\x12\x16\n" +
 	"\x06failed\x18\x03 \x01(\bR\x06failed\x12\x18\n" +
-	"\afailure\x18\x04 \x01(\tR\afailure\"\xb2\x01\n" +
+	"\afailure\x18\x04 \x01(\tR\afailure\"\xe3\x01\n" +
 	"\x06Record\x122\n" +
 	"\x05batch\x18\x03 \x01(\v2\x1a.gendac.genleader.v1.BatchH\x00R\x05batch\x12/\n" +
 	"\x04sync\x18\x02 \x01(\v2\x19.gendac.genleader.v1.SyncH\x00R\x04sync\x125\n" +
-	"\x06timing\x18\x1e \x01(\v2\x1b.gendac.genleader.v1.TimingH\x00R\x06timingB\x06\n" +
-	"\x04whatJ\x04\b\x01\x10\x02\"\x8d\x01\n" +
+	"\x06timing\x18\x1e \x01(\v2\x1b.gendac.genleader.v1.TimingH\x00R\x06timing\x12/\n" +
+	"\x04note\x18\x1f \x01(\v2\x19.gendac.genleader.v1.NoteH\x00R\x04noteB\x06\n" +
+	"\x04whatJ\x04\b\x01\x10\x02\"\xd8\x01\n" +
+	"\x04Note\x12\x18\n" +
+	"\aversion\x18\x01 \x01(\rR\aversion\x12/\n" +
+	"\x03met\x18\x02 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x03met\x121\n" +
+	"\x04gone\x18\x03 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x04gone\x12\x12\n" +
+	"\x04mark\x18\x04 \x01(\bR\x04mark\x12\x16\n" +
+	"\x06latest\x18\x05 \x01(\x04R\x06latest\x12\x1b\n" +
+	"\x06digest\x18\x06 \x01(\x06H\x00R\x06digest\x88\x01\x01B\t\n" +
+	"\a_digest\"\x8d\x01\n" +
 	"\x06Timing\x12\x1c\n" +
 	"\theartbeat\x18\x01 \x01(\x03R\theartbeat\x12\x1a\n" +
 	"\belection\x18\x02 \x01(\x03R\belection\x12\x14\n" +
@@ -3296,7 +3432,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04sync\x18\x04 \x01(\fR\x04sync\x123\n" +
 	"\x06timing\x18\x1e \x01(\v2\x1b.gendac.genleader.v1.TimingR\x06timing\"=\n" +
 	"\x06Change\x123\n" +
-	"\x05joins\x18\x01 \x01(\v2\x1d.gendac.genleader.v1.IdentityR\x05joins\"\xf5\x02\n" +
+	"\x05joins\x18\x01 \x01(\v2\x1d.gendac.genleader.v1.IdentityR\x05joins\"\xa8\x03\n" +
 	"\x05Image\x12=\n" +
 	"\n" +
 	"electorate\x18\x01 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\n" +
@@ -3308,7 +3444,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x05extra\x18\x06 \x01(\x04R\x05extra\x12\x14\n" +
 	"\x05began\x18\b \x01(\x04R\x05began\x125\n" +
 	"\x06former\x18\a \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x06former\x123\n" +
-	"\x06timing\x18\x1e \x01(\v2\x1b.gendac.genleader.v1.TimingR\x06timing\"\xda\x01\n" +
+	"\x06timing\x18\x1e \x01(\v2\x1b.gendac.genleader.v1.TimingR\x06timing\x121\n" +
+	"\x06ledger\x18\x1f \x01(\v2\x19.gendac.genleader.v1.NoteR\x06ledger\"\xda\x01\n" +
 	"\x06Stream\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x05offer\x18\x02 \x01(\fH\x00R\x05offer\x122\n" +
@@ -3345,7 +3482,7 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 36)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
 var file_wire_proto_goTypes = []any{
 	(TransferAnswer_Why)(0), // 0: gendac.genleader.v1.TransferAnswer.Why
 	(Progress_State)(0),     // 1: gendac.genleader.v1.Progress.State
@@ -3376,15 +3513,16 @@ var file_wire_proto_goTypes = []any{
 	(*Question)(nil),        // 26: gendac.genleader.v1.Question
 	(*Response)(nil),        // 27: gendac.genleader.v1.Response
 	(*Record)(nil),          // 28: gendac.genleader.v1.Record
-	(*Timing)(nil),          // 29: gendac.genleader.v1.Timing
-	(*Batch)(nil),           // 30: gendac.genleader.v1.Batch
-	(*Broadcast)(nil),       // 31: gendac.genleader.v1.Broadcast
-	(*Sync)(nil),            // 32: gendac.genleader.v1.Sync
-	(*Change)(nil),          // 33: gendac.genleader.v1.Change
-	(*Image)(nil),           // 34: gendac.genleader.v1.Image
-	(*Stream)(nil),          // 35: gendac.genleader.v1.Stream
-	(*Chunk)(nil),           // 36: gendac.genleader.v1.Chunk
-	(*Progress)(nil),        // 37: gendac.genleader.v1.Progress
+	(*Note)(nil),            // 29: gendac.genleader.v1.Note
+	(*Timing)(nil),          // 30: gendac.genleader.v1.Timing
+	(*Batch)(nil),           // 31: gendac.genleader.v1.Batch
+	(*Broadcast)(nil),       // 32: gendac.genleader.v1.Broadcast
+	(*Sync)(nil),            // 33: gendac.genleader.v1.Sync
+	(*Change)(nil),          // 34: gendac.genleader.v1.Change
+	(*Image)(nil),           // 35: gendac.genleader.v1.Image
+	(*Stream)(nil),          // 36: gendac.genleader.v1.Stream
+	(*Chunk)(nil),           // 37: gendac.genleader.v1.Chunk
+	(*Progress)(nil),        // 38: gendac.genleader.v1.Progress
 }
 var file_wire_proto_depIdxs = []int32{
 	3,  // 0: gendac.genleader.v1.Frame.packets:type_name -> gendac.genleader.v1.Packet
@@ -3400,7 +3538,7 @@ var file_wire_proto_depIdxs = []int32{
 	21, // 10: gendac.genleader.v1.Packet.read_ask:type_name -> gendac.genleader.v1.ReadAsk
 	22, // 11: gendac.genleader.v1.Packet.read_answer:type_name -> gendac.genleader.v1.ReadAnswer
 	15, // 12: gendac.genleader.v1.Packet.woke:type_name -> gendac.genleader.v1.Woke
-	35, // 13: gendac.genleader.v1.Packet.stream:type_name -> gendac.genleader.v1.Stream
+	36, // 13: gendac.genleader.v1.Packet.stream:type_name -> gendac.genleader.v1.Stream
 	9,  // 14: gendac.genleader.v1.Packet.refused:type_name -> gendac.genleader.v1.Refused
 	23, // 15: gendac.genleader.v1.Packet.appoint:type_name -> gendac.genleader.v1.Appoint
 	24, // 16: gendac.genleader.v1.Packet.transfer_ask:type_name -> gendac.genleader.v1.TransferAsk
@@ -3415,31 +3553,35 @@ var file_wire_proto_depIdxs = []int32{
 	4,  // 25: gendac.genleader.v1.Bootstrap.voters:type_name -> gendac.genleader.v1.Identity
 	12, // 26: gendac.genleader.v1.Heartbeat.outline:type_name -> gendac.genleader.v1.Outline
 	4,  // 27: gendac.genleader.v1.Outline.members:type_name -> gendac.genleader.v1.Identity
-	29, // 28: gendac.genleader.v1.Outline.timing:type_name -> gendac.genleader.v1.Timing
+	30, // 28: gendac.genleader.v1.Outline.timing:type_name -> gendac.genleader.v1.Timing
 	4,  // 29: gendac.genleader.v1.Appoint.before:type_name -> gendac.genleader.v1.Identity
 	0,  // 30: gendac.genleader.v1.TransferAnswer.why:type_name -> gendac.genleader.v1.TransferAnswer.Why
-	30, // 31: gendac.genleader.v1.Record.batch:type_name -> gendac.genleader.v1.Batch
-	32, // 32: gendac.genleader.v1.Record.sync:type_name -> gendac.genleader.v1.Sync
-	29, // 33: gendac.genleader.v1.Record.timing:type_name -> gendac.genleader.v1.Timing
-	4,  // 34: gendac.genleader.v1.Batch.origins:type_name -> gendac.genleader.v1.Identity
-	31, // 35: gendac.genleader.v1.Batch.broadcasts:type_name -> gendac.genleader.v1.Broadcast
-	4,  // 36: gendac.genleader.v1.Sync.leader:type_name -> gendac.genleader.v1.Identity
-	4,  // 37: gendac.genleader.v1.Sync.to:type_name -> gendac.genleader.v1.Identity
-	29, // 38: gendac.genleader.v1.Sync.timing:type_name -> gendac.genleader.v1.Timing
-	4,  // 39: gendac.genleader.v1.Change.joins:type_name -> gendac.genleader.v1.Identity
-	4,  // 40: gendac.genleader.v1.Image.electorate:type_name -> gendac.genleader.v1.Identity
-	32, // 41: gendac.genleader.v1.Image.sync:type_name -> gendac.genleader.v1.Sync
-	32, // 42: gendac.genleader.v1.Image.welcomes:type_name -> gendac.genleader.v1.Sync
-	4,  // 43: gendac.genleader.v1.Image.former:type_name -> gendac.genleader.v1.Identity
-	29, // 44: gendac.genleader.v1.Image.timing:type_name -> gendac.genleader.v1.Timing
-	36, // 45: gendac.genleader.v1.Stream.chunk:type_name -> gendac.genleader.v1.Chunk
-	37, // 46: gendac.genleader.v1.Stream.progress:type_name -> gendac.genleader.v1.Progress
-	1,  // 47: gendac.genleader.v1.Progress.state:type_name -> gendac.genleader.v1.Progress.State
-	48, // [48:48] is the sub-list for method output_type
-	48, // [48:48] is the sub-list for method input_type
-	48, // [48:48] is the sub-list for extension type_name
-	48, // [48:48] is the sub-list for extension extendee
-	0,  // [0:48] is the sub-list for field type_name
+	31, // 31: gendac.genleader.v1.Record.batch:type_name -> gendac.genleader.v1.Batch
+	33, // 32: gendac.genleader.v1.Record.sync:type_name -> gendac.genleader.v1.Sync
+	30, // 33: gendac.genleader.v1.Record.timing:type_name -> gendac.genleader.v1.Timing
+	29, // 34: gendac.genleader.v1.Record.note:type_name -> gendac.genleader.v1.Note
+	4,  // 35: gendac.genleader.v1.Note.met:type_name -> gendac.genleader.v1.Identity
+	4,  // 36: gendac.genleader.v1.Note.gone:type_name -> gendac.genleader.v1.Identity
+	4,  // 37: gendac.genleader.v1.Batch.origins:type_name -> gendac.genleader.v1.Identity
+	32, // 38: gendac.genleader.v1.Batch.broadcasts:type_name -> gendac.genleader.v1.Broadcast
+	4,  // 39: gendac.genleader.v1.Sync.leader:type_name -> gendac.genleader.v1.Identity
+	4,  // 40: gendac.genleader.v1.Sync.to:type_name -> gendac.genleader.v1.Identity
+	30, // 41: gendac.genleader.v1.Sync.timing:type_name -> gendac.genleader.v1.Timing
+	4,  // 42: gendac.genleader.v1.Change.joins:type_name -> gendac.genleader.v1.Identity
+	4,  // 43: gendac.genleader.v1.Image.electorate:type_name -> gendac.genleader.v1.Identity
+	33, // 44: gendac.genleader.v1.Image.sync:type_name -> gendac.genleader.v1.Sync
+	33, // 45: gendac.genleader.v1.Image.welcomes:type_name -> gendac.genleader.v1.Sync
+	4,  // 46: gendac.genleader.v1.Image.former:type_name -> gendac.genleader.v1.Identity
+	30, // 47: gendac.genleader.v1.Image.timing:type_name -> gendac.genleader.v1.Timing
+	29, // 48: gendac.genleader.v1.Image.ledger:type_name -> gendac.genleader.v1.Note
+	37, // 49: gendac.genleader.v1.Stream.chunk:type_name -> gendac.genleader.v1.Chunk
+	38, // 50: gendac.genleader.v1.Stream.progress:type_name -> gendac.genleader.v1.Progress
+	1,  // 51: gendac.genleader.v1.Progress.state:type_name -> gendac.genleader.v1.Progress.State
+	52, // [52:52] is the sub-list for method output_type
+	52, // [52:52] is the sub-list for method input_type
+	52, // [52:52] is the sub-list for extension type_name
+	52, // [52:52] is the sub-list for extension extendee
+	0,  // [0:52] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -3477,8 +3619,10 @@ func file_wire_proto_init() {
 		(*Record_Batch)(nil),
 		(*Record_Sync)(nil),
 		(*Record_Timing)(nil),
+		(*Record_Note)(nil),
 	}
-	file_wire_proto_msgTypes[33].OneofWrappers = []any{
+	file_wire_proto_msgTypes[27].OneofWrappers = []any{}
+	file_wire_proto_msgTypes[34].OneofWrappers = []any{
 		(*Stream_Offer)(nil),
 		(*Stream_Chunk)(nil),
 		(*Stream_Ask)(nil),
@@ -3491,7 +3635,7 @@ func file_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   36,
+			NumMessages:   37,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

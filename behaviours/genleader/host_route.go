@@ -1,0 +1,126 @@
+package genleader
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader/internal/farerror"
+	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+const (
+	findWithin = time.Second           // for a member to say whether it leads
+	findPause  = 50 * time.Millisecond // between two searches for a leader
+)
+
+// A route takes requests to the leader of a group on another member. It sends a request only to a member that has said that it leads, so a
+// call without a leader fails with ErrNoLeader. It repeats a call or cast only if that was not done for certain.
+type route struct {
+	host      *Host
+	group     string
+	leader    atomic.Pointer[string]
+	searching chan struct{} // holds a token during a search, which all callers share
+}
+
+func (h *Host) routeTo(group string) *route {
+	return &route{host: h, group: group, searching: make(chan struct{}, 1)}
+}
+
+// send returns the leader's answer. The context must have a deadline.
+func (r *route) send(ctx context.Context, verb wire.Relay_Verb, has uint64, requests ...[]byte) (*wire.Relayed, error) {
+	deadline, _ := ctx.Deadline()
+	self := r.host.cfg.Self()
+	for {
+		leader, err := r.awaitLeader(ctx)
+		if err != nil {
+			return nil, err
+		}
+		answer, err := askHost[*wire.Relayed](ctx, r.host, *leader, &wire.Relay{
+			Group: []byte(r.group), Verb: verb, Has: has, Requests: requests,
+			Caller: &wire.Identity{Name: self.Name, Incarnation: self.Incarnation}, Within: int64(time.Until(deadline)),
+		})
+		if answer.GetLeads() {
+			return answer, farerror.Unpack(answer.GetFailure())
+		}
+		r.leader.CompareAndSwap(leader, nil)
+		if len(requests) > 0 && mayHaveArrived(err) {
+			return nil, withCause(ErrUncertain, endedBy(ctx, deadline))
+		}
+	}
+}
+
+func mayHaveArrived(err error) bool {
+	_, unsent := errors.AsType[*process.UnsentError](err)
+	return err != nil && !unsent && !errors.Is(err, ErrUnreachable) && !errors.Is(err, process.ErrNoProc)
+}
+
+func (r *route) awaitLeader(ctx context.Context) (*string, error) {
+	if leader := r.leader.Load(); leader != nil && ctx.Err() == nil {
+		return leader, nil
+	}
+	select {
+	case r.searching <- struct{}{}:
+		defer func() { <-r.searching }()
+	case <-ctx.Done():
+	}
+	for ctx.Err() == nil {
+		if leader := r.leader.Load(); leader != nil {
+			return leader, nil
+		}
+		if leader := r.search(ctx); leader != "" {
+			r.leader.Store(&leader)
+			continue
+		}
+		select {
+		case <-time.After(findPause):
+		case <-ctx.Done():
+		case <-r.host.life.Done():
+			return nil, ErrStopped
+		}
+	}
+	return nil, withCause(ErrNoLeader, context.Cause(ctx))
+}
+
+// search asks all servers at once, and returns the first that leads, or nothing.
+func (r *route) search(ctx context.Context) string {
+	ctx, cancel := context.WithTimeout(ctx, findWithin)
+	defer cancel()
+	servers := r.host.cfg.Servers(r.group)
+	found := make(chan string, len(servers))
+	for _, name := range servers {
+		go func() {
+			if answer, _ := askHost[*wire.Relayed](ctx, r.host, name, &wire.Relay{Group: []byte(r.group)}); !answer.GetLeads() { // silence is a no
+				name = ""
+			}
+			found <- name
+		}()
+	}
+	for range servers {
+		if leader := <-found; leader != "" {
+			return leader
+		}
+	}
+	return ""
+}
+
+// Backup returns an image of a group for Seed, and an index that no broadcast in it is above. Unlike Group.Snapshot, the image has the
+// version of the behaviour and the processes that it knows. It is of this member's replica, or with fromLeader of the leader's.
+func (h *Host) Backup(ctx context.Context, group string, fromLeader bool) (_ Image, index uint64, _ error) {
+	ctx, cancel := withPatience(ctx)
+	defer cancel()
+	if fromLeader {
+		answer, err := h.routeTo(group).send(ctx, wire.Relay_BACKUP, 0)
+		return bytes.NewReader(answer.GetData()), answer.GetIndex(), err
+	}
+	g := h.cfg.Find(group)
+	if g == nil {
+		return nil, 0, fmt.Errorf("%w: %q is not open", ErrStopped, group)
+	}
+	taken, err := g.capture(ctx)
+	return taken, taken.index, err
+}

@@ -1,0 +1,108 @@
+package replicated
+
+import (
+	"crypto/rand"
+	"encoding/binary"
+	"fmt"
+	"sync"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/gendac/gendac/behaviours/genleader/internal/farerror"
+	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+)
+
+// A callID begins each broadcast, and says who wants its result. It is zero for nobody, thinCall, or one that a replica's callers have made.
+type callID [16]byte
+
+var thinCall = callID{15: 1}
+
+// callers hands the errors of apply to the callers on the same member as they are.
+type callers struct {
+	prefix [8]byte // of their callIDs
+
+	mu       sync.Mutex
+	count    uint64
+	failures map[callID]error // has the calls that wait
+}
+
+func newCallers() *callers {
+	c := &callers{failures: map[callID]error{}}
+	rand.Read(c.prefix[:])
+	return c
+}
+
+func (c *callers) owns(id callID) bool { return [8]byte(id[:]) == c.prefix }
+
+func (c *callers) begin() (id callID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.count++
+	binary.BigEndian.PutUint64(id[copy(id[:], c.prefix[:]):], c.count)
+	c.failures[id] = nil
+	return id
+}
+
+func (c *callers) fail(id callID, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, waits := c.failures[id]; waits {
+		c.failures[id] = err
+	}
+}
+
+func (c *callers) failure(id callID) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.failures[id]
+}
+
+func (c *callers) end(id callID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.failures, id)
+}
+
+// The last byte of a result says what is before it. Without one of these, it is the text of a leader's refusal.
+const (
+	replyTag       = iota // an encoded reply
+	ownErrorTag           // nothing: callers has the error
+	packedErrorTag        // a wire.Failure
+)
+
+// result encodes what apply has returned. That copies the reply, which may point into the state.
+func (b *behaviour[S, Req, Reply]) result(id callID, reply Reply, failure error) []byte {
+	if failure == nil {
+		data, err := b.replies.lenient(&reply)
+		if err == nil {
+			return append(data, replyTag)
+		}
+		failure = fmt.Errorf("replicated: the request was applied, but its reply is lost: %w", err)
+	}
+	if id != thinCall {
+		b.callers.fail(id, failure)
+		return []byte{ownErrorTag}
+	}
+	data, _ := proto.Marshal(farerror.Pack(failure)) // it has only bytes
+	return append(data, packedErrorTag)
+}
+
+func (b *behaviour[S, Req, Reply]) readResult(id callID, result []byte) (reply Reply, err error) {
+	last := len(result) - 1
+	switch {
+	case last < 0 || result[last] > packedErrorTag:
+		err = fmt.Errorf("replicated: the leader has refused the request: %s", result)
+	case result[last] == replyTag:
+		if err = decode(result[:last], &reply); err != nil {
+			err = fmt.Errorf("replicated: the request was applied, but this program cannot read its reply: %w", err)
+		}
+	case result[last] == ownErrorTag:
+		err = b.callers.failure(id)
+	default:
+		failure := &wire.Failure{}
+		if err = proto.Unmarshal(result[:last], failure); err == nil {
+			err = farerror.Unpack(failure)
+		}
+	}
+	return reply, err
+}

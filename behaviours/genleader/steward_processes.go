@@ -1,0 +1,120 @@
+package genleader
+
+import (
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
+	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+)
+
+// A processBook makes sure that HandleDown comes for every process that the behaviour of a hosted group may know.
+//
+//  1. The leader notes a process before the behaviour sees its first call, so the log has the note before any broadcast that names it.
+//  2. The leader notes its end behind the broadcast of HandleDown. If that is lost, the next leader still lists the process.
+//  3. The Host judges the listed processes. The group itself reports the replicas that it sees end.
+//  4. In a declared group a replica restarts within its process. There the behaviour is told of processes, and never of replicas.
+type processBook struct {
+	enabled bool
+	fates   map[Member]fate   // as of the end of this leader's log
+	relayed map[uint64]Member // the thin callers of this member's pending calls, by sequence number
+}
+
+type fate uint8
+
+const (
+	unmet fate = iota
+	listedProcess
+	seenToEnd // by the group
+	judgedGone
+)
+
+// processGone is the message of Host.ReportGone.
+type processGone struct {
+	who    Member
+	reason error
+}
+
+func (b *processBook) begin(applied ledger.Ledger) {
+	b.fates = map[Member]fate{}
+	for _, p := range applied.Processes {
+		b.fates[Member(p)] = listedProcess
+	}
+}
+
+// processOf returns what the behaviour knows a replica as.
+func (w *steward) processOf(replica Member) Member {
+	g := w.shell.group
+	switch tag := w.replicas[replica.Name]; {
+	case g.cfg.declared && replica == g.Member():
+		return g.cfg.Host.cfg.Self()
+	case tag.incarnation == replica.Incarnation && tag.process != 0:
+		return Member{replica.Name, tag.process}
+	default:
+		return replica
+	}
+}
+
+// caller returns what the behaviour knows the sender of a call as.
+func (w *steward) caller(from From) Member {
+	if !w.processes.enabled {
+		return from.Member
+	}
+	if thin, is := w.processes.relayed[from.Seq]; is && from.Member == w.shell.group.Member() {
+		return thin
+	}
+	return w.processOf(from.Member)
+}
+
+// sender is the inverse of caller.
+func (w *steward) sender(to From) From {
+	if !w.processes.enabled {
+		return to
+	}
+	self, other := w.shell.group.Member(), Member{to.Member.Name, w.replicas[to.Member.Name].incarnation}
+	switch to.Member {
+	case Member{}:
+	case w.processes.relayed[to.Seq], w.processOf(self):
+		to.Member = self
+	case w.processOf(other):
+		to.Member = other
+	}
+	return to
+}
+
+func (w *steward) meet(who Member) {
+	if w.processes.enabled && w.leads() && w.processes.fates[who] != listedProcess {
+		w.processes.fates[who] = listedProcess
+		w.write(&wire.Note{Met: ledger.Identities(ledger.Process(who))})
+	}
+}
+
+// meetReplica notes the process of a linked replica, and reports the listed ones that it has replaced.
+func (w *steward) meetReplica(replica Member) {
+	if !w.processes.enabled {
+		return
+	}
+	who, g := w.processOf(replica), w.shell.group
+	if w.processes.fates[who] == unmet {
+		w.meet(who)
+	}
+	for _, p := range g.appliedLedger().Processes {
+		if p.Name == who.Name && p.Incarnation < who.Incarnation {
+			g.tell(processGone{Member(p), ErrGone})
+		}
+	}
+}
+
+// handleDown calls HandleDown, unless this leader has done so, or only a replica of a declared group has ended.
+func (w *steward) handleDown(e memberDown) {
+	s, was := w.shell, w.processes.fates[e.who]
+	isNews, now := was != judgedGone && !s.group.cfg.declared, seenToEnd
+	if e.judged {
+		isNews, now = was == listedProcess, judgedGone
+	}
+	if !isNews {
+		return
+	}
+	s.said(handled{term: e.term, answer: s.group.cfg.Behaviour.HandleDown(&Election{shell: s, term: e.term}, e.who, e.reason)})
+	if w.processes.enabled && w.leads() {
+		w.processes.fates[e.who] = now
+		w.write(&wire.Note{Gone: ledger.Identities(ledger.Process(e.who))})
+	}
+}
