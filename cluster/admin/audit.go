@@ -231,6 +231,8 @@ func about(msg any) string {
 		return "of the cluster"
 	case *adminv1.FailRequest:
 		return failureIn(m).String()
+	case *adminv1.RetireRequest:
+		return m.GetGroup()
 	case *adminv1.TransferRequest:
 		return m.GetGroup() + " to " + m.GetTo()
 	case *adminv1.ApplyRequest:

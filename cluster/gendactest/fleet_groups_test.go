@@ -30,7 +30,7 @@ func (s stock) open(c *Cluster, names ...string) (err error) {
 	for _, name := range names {
 		dict := gdict.New()
 		s.dicts[name] = dict
-		s.groups[name], err = c.named(name).core.OpenGroup("stock", genleader.Config{Behaviour: dict.Behaviour()}, func(g *genleader.Group) { dict.Attach(g) })
+		s.groups[name], err = c.named(name).core.Groups.Open("stock", genleader.Config{Behaviour: dict.Behaviour()}, func(g *genleader.Group) { dict.Attach(g) })
 		if err != nil {
 			return err
 		}

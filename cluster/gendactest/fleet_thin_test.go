@@ -23,6 +23,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/feature"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/gdict"
 )
 
 // thinSites take turns in TestOperations: thin workers beside servers, and beside named voters that run units too.
@@ -272,9 +273,9 @@ func TestNamesAndMonitorsWorkBetweenThinMembers(t *testing.T) {
 	}))
 }
 
-func TestAThinMemberOpensNoRaftGroup(t *testing.T) {
+func TestAThinMemberOpensNoDictionary(t *testing.T) {
 	passes(t, thinShop, "", atRest(func(c *Cluster) error {
-		_, err := c.named("worker1").core.OpenGroup("own", genleader.Config{Behaviour: genleader.Defaults{}}, func(*genleader.Group) {})
+		_, err := c.named("worker1").core.Groups.Open("own", genleader.Config{Behaviour: gdict.New().Behaviour()}, func(*genleader.Group) {})
 		if err == nil || !strings.Contains(err.Error(), "worker1 is a thin member") {
 			return fmt.Errorf("opening a group: %w", err)
 		}

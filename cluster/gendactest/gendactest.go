@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -37,6 +39,7 @@ var turns sync.Mutex
 func Run(t *testing.T, s *spec.Spec, apps app.Registry, options ...Option) {
 	t.Helper()
 	c := defaults(options)
+	s, apps = c.withUnit(s, apps)
 	scripts, err := c.scripts(s, apps)
 	if err != nil {
 		t.Fatal(err)
@@ -70,6 +73,11 @@ func (c *settings) scripts(s *spec.Spec, apps app.Registry) (scripts []script, e
 	}
 	if err := s.Registered(func(name string) bool { return c.next == nil || c.next[name] != nil }); err != nil {
 		return nil, fmt.Errorf("gendactest: Upgrade: %w", err)
+	}
+	for _, declared := range [][]genleader.Declaration{c.leaders, c.nextLeaders} {
+		if name, err := usergroups.Check(declared); err != nil {
+			return nil, fmt.Errorf("gendactest: Leaders: %q: %w", name, err)
+		}
 	}
 	for _, g := range s.Groups {
 		if g.Placement != "" && c.placement[g.Placement] == nil {

@@ -85,7 +85,7 @@ func (r *run) start(name string, file *spec.Spec) error {
 	number := uint64(len(r.everybody))
 	cfg := assembly.Config{
 		Name: name, Open: r.applicant(name), Own: own, Addressed: true, Discovery: "simulated", System: m.system, Placement: r.judge.watchedPlacement(), Fence: m.fence,
-		MaxDictionary: gdict.DefaultMaxTotal, Now: time.Now, Logger: r.log(name), Hooks: m.hooks(), ApplyFile: r.applyFile,
+		MaxDictionary: gdict.DefaultMaxTotal, Now: time.Now, Logger: r.log(name), Hooks: m.hooks(), Leaders: m.leaders(), ApplyFile: r.applyFile,
 		NewIncarnation: func(now time.Time) uint64 { return incarnation(now, number) },
 	}
 	if !file.Members[name].Witness {

@@ -133,6 +133,7 @@ func TestOperations(t *testing.T) {
 		playReleases(t, seed)
 		playTrees(t, seed, total)
 		playThin(t, seed, k, total)
+		playTickets(t, seed, total)
 		s := parse(t, siteOf(seed))
 		if *onlySite != "" && s.Cluster != *onlySite {
 			continue
@@ -144,7 +145,6 @@ func TestOperations(t *testing.T) {
 		c.inMemory, c.total = seed/uint64(len(sites))%7 == 1, total
 		playSeed(t, seed, c, s, services())
 		playWallets(t, seed, k, total)
-		playTickets(t, seed, total)
 	}
 	t.Logf("%v; wallets: %+v", total, k.total)
 	t.Log(&excused)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/placement"
 )
 
@@ -33,6 +34,8 @@ type settings struct {
 	next       app.Registry                       // of Upgrade
 	ownFaults  map[string]func(*run, fault) error // those that a test carries out itself, by their verbs
 	total      tally                              // of all runs
+
+	leaders, nextLeaders []genleader.Declaration
 }
 
 type load struct {

@@ -58,7 +58,7 @@ func (r *run) follow() {
 	}
 	for name := range r.spec.Members {
 		if r.machines[name] == nil {
-			r.machines[name] = &machine{}
+			r.machines[name] = &machine{upgraded: r.hasRunNextLeaders()} // the former release may be unable to join
 		}
 		box := r.machines[name]
 		box.file, box.listed, box.retired = r.spec, r.now(), false
@@ -209,5 +209,5 @@ func (r *run) complete() bool {
 			voting++
 		}
 	}
-	return voting == len(voters) && voting == r.spec.Voters()
+	return voting == len(voters) && voting == r.spec.Voters() && r.unsoundGroup() == ""
 }

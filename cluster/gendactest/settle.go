@@ -89,6 +89,9 @@ func (r *run) missing() string {
 			return "there is the alarm " + alarm.String()
 		}
 	}
+	if why := r.unsoundGroup(); why != "" && !r.mixesLeaders() {
+		return why
+	}
 	return cmp.Or(r.unfinished(leader), r.unstaffed(leader), r.unspecified(present))
 }
 

@@ -2,10 +2,10 @@ package gendactest
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -14,112 +14,129 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader/replicated"
 )
 
-// ticketSite is the site of TestOperations with a user's group on open members.
+// ticketSite is the site of TestOperations with a declared group. Its variants take turns.
 const ticketSite = `
 cluster: tickets
 timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
 electorate: {max_voters: 3}
-member_types: {worker: {open: true, max: 7, forget_after: 7s}}
+MEMBERS
 applications: {db: {}}
 groups:
   - {name: db, run: [db]}
 `
 
-// playTickets plays the seed of TestOperations on ticketSite too, if it is one in eight.
+var ticketMembers = []string{
+	"member_types: {server: {open: true, votes: true, forget_after: 7s}, worker: {open: true, thin: true, max: 3, forget_after: 7s}}",
+	"member_types: {worker: {open: true, max: 7, forget_after: 7s}}",
+	"members: {a1: {}, b1: {}, c1: {}}",
+}
+
+// playTickets plays the seed of TestOperations on ticketSite too, if it is one in eight. A second version is rolled out amid the faults.
 func playTickets(t *testing.T, seed uint64, total tally) {
-	if seed%8 != 2 {
+	if *onlySite != "tickets" && (*onlySite != "" || seed%8 != 2) {
 		return
 	}
+	const within = 12 * time.Second
 	o := &boxOffice{}
 	c := defaults([]Option{
-		Operations(), Within(12 * time.Second), Every(1500 * time.Millisecond),
+		Operations(), Within(within), Every(1500 * time.Millisecond), Leaders(tickets), Upgrade(services()), UpgradeLeaders(dearerTickets),
 		Before(o.begin), Load(500*time.Millisecond, o.sell), Invariant("tickets", o.audit),
 	})
 	c.total = total
-	what := parse(t, ticketSite)
-	s := drawOperations(seed, c, what)
-	for i := range s.faults {
-		s.faults[i].at += formsWithin
+	what := parse(t, strings.Replace(ticketSite, "MEMBERS", ticketMembers[seed%uint64(len(ticketMembers))], 1))
+	s, names := drawOperations(seed, c, what), slices.Sorted(maps.Keys(staffed(what).Members))
+	for i, name := range names {
+		s.faults = append(s.faults, fault{at: time.Duration(1+2*i) * time.Second, what: upgrade, on: []string{name}, last: restartTime})
 	}
+	slices.SortStableFunc(s.faults, byTime)
 	playScript(t, s, c, what, services())
 }
 
-// formsWithin is the time that the group gets to seat three voters. Like the cluster's own, it begins with one, and gets no fault before.
-const formsWithin = 4 * time.Second
+type (
+	ticket struct{ Buyer, Number, Price int }
+	// A purchase without a Buyer says that its Office is gone.
+	purchase struct {
+		Buyer  int
+		Office genleader.Member
+	}
+	ticketRoll struct {
+		Sold    []ticket
+		Offices []genleader.Member // that have sold, and are not gone
+	}
+)
 
-// A ticketRoll has the buyer of each number.
-type ticketRoll = replicated.State[[]int, int, int]
-
-func sellTicket(buyers *[]int, buyer int) (int, error) {
-	*buyers = append(*buyers, buyer)
-	return len(*buyers) - 1, nil
+func sellFor(price int) func(*ticketRoll, purchase) (ticket, error) {
+	return func(roll *ticketRoll, p purchase) (ticket, error) {
+		roll.Offices = slices.DeleteFunc(roll.Offices, func(office genleader.Member) bool { return office == p.Office })
+		if p.Buyer == 0 {
+			return ticket{}, nil
+		}
+		sold := ticket{p.Buyer, len(roll.Sold), price}
+		roll.Sold, roll.Offices = append(roll.Sold, sold), append(roll.Offices, p.Office)
+		return sold, nil
+	}
 }
 
-// A boxOffice opens a group on every process, sells tickets there, and audits each run.
+func closeOffice(who genleader.Member) purchase { return purchase{Office: who} }
+
+var (
+	tickets       = replicated.Of("tickets", sellFor(1)).OnDown(closeOffice)
+	dearerTickets = replicated.Of("tickets", sellFor(1), sellFor(2)).OnDown(closeOffice)
+)
+
+func buy(ctx context.Context, m *Member, buyer int) (ticket, error) {
+	return tickets.Call(ctx, m.System(), purchase{buyer, genleader.Self(m.System())})
+}
+
+func readRoll(ctx context.Context, m *Member) (copied ticketRoll, err error) {
+	err = tickets.Read(ctx, m.System(), func(roll *ticketRoll) { copied = ticketRoll{slices.Clone(roll.Sold), slices.Clone(roll.Offices)} })
+	return copied, err
+}
+
+// A boxOffice sells tickets on every process, and audits each run.
 type boxOffice struct {
 	mu     sync.Mutex
-	rolls  map[*Member]*ticketRoll // nil while it is being opened
 	buyers int
-	sold   map[int]int // acknowledged numbers, by buyer
+	sold   []ticket // acknowledged
 }
 
-func (o *boxOffice) begin() { o.rolls, o.buyers, o.sold = map[*Member]*ticketRoll{}, 0, map[int]int{} }
+func (o *boxOffice) begin() { o.buyers, o.sold = 0, nil }
 
-// rollOf returns nil while the group is not open on a process.
-func (o *boxOffice) rollOf(m *Member) *ticketRoll {
-	o.mu.Lock()
-	roll, begun := o.rolls[m]
-	o.rolls[m] = roll
-	o.mu.Unlock()
-	if begun {
-		return roll
-	}
-	roll, err := replicated.Open(func(name string, cfg genleader.Config) (*genleader.Group, error) {
-		return m.core.OpenGroup(name, cfg, func(*genleader.Group) {})
-	}, "tickets", sellTicket)
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.rolls[m] = roll
-	if err != nil { // the process stops, or is paused
-		delete(o.rolls, m)
-	}
-	return roll
-}
+func (o *boxOffice) sell(ctx context.Context, m *Member) { _, _ = o.sellOne(ctx, m) }
 
-// openEverywhere opens the group soon after the start of each process, as a program would.
-func (o *boxOffice) openEverywhere(c *Cluster) {
-	for _, m := range c.Members() {
-		o.rollOf(m)
-	}
-}
-
-func (o *boxOffice) sell(ctx context.Context, m *Member) {
-	o.openEverywhere(&Cluster{run: m.run})
-	roll := o.rollOf(m)
-	if roll == nil {
-		return
-	}
+func (o *boxOffice) sellOne(ctx context.Context, m *Member) (ticket, error) {
 	o.mu.Lock()
 	o.buyers++
 	buyer := o.buyers
 	o.mu.Unlock()
-	if number, err := roll.Call(ctx, buyer); err == nil {
+	sold, err := buy(ctx, m, buyer)
+	if err == nil {
 		o.mu.Lock()
 		defer o.mu.Unlock()
-		o.sold[buyer] = number
+		o.sold = append(o.sold, sold)
 	}
+	return sold, err
 }
 
-// audit wants every acknowledged ticket on every member, and no buyer twice.
+// audit wants the second version in effect, and on every member each acknowledged ticket, no buyer twice, and only the living offices.
 func (o *boxOffice) audit(c *Cluster) error {
 	if !c.Rest {
 		return nil
 	}
-	o.openEverywhere(c)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	var living []genleader.Member
 	for _, m := range c.Members() {
-		err := o.auditMember(m)
-		if errors.Is(err, genleader.ErrNoLeader) && o.hasLostMajority(c) {
-			return nil
+		if sold, err := o.sellOne(ctx, m); sold.Price != 2 {
+			return fmt.Errorf("all is well, and %s sells %+v: %w", m.Name(), sold, err)
+		}
+		living = append(living, m.core.Self())
+	}
+	time.Sleep(2 * time.Second) // for the leader's next look at the processes
+	for _, m := range c.Members() {
+		roll, err := readRoll(ctx, m)
+		if err == nil {
+			err = o.check(roll, living)
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", m.Name(), err)
@@ -128,50 +145,22 @@ func (o *boxOffice) audit(c *Cluster) error {
 	return nil
 }
 
-// hasLostMajority says whether half of the group's voters have lost their disks. Faults spare only the majority of the cluster's own group.
-func (o *boxOffice) hasLostMajority(c *Cluster) bool {
+func (o *boxOffice) check(roll ticketRoll, living []genleader.Member) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	hasDisk := map[genleader.Member]bool{}
-	for opener, roll := range o.rolls {
-		if roll != nil {
-			hasDisk[roll.Group().Member()] = slices.ContainsFunc(c.Members(), func(m *Member) bool { return m.drive == opener.drive })
+	for _, sold := range o.sold {
+		if slices.Index(roll.Sold, sold) != sold.Number {
+			return fmt.Errorf("%+v was sold, and the roll is %v", sold, roll.Sold)
 		}
 	}
-	for _, m := range c.Members() {
-		if o.rolls[m] == nil {
-			continue
-		}
-		voters := o.rolls[m].Group().View().Voters
-		left := slices.DeleteFunc(slices.Clone(voters), func(v genleader.Member) bool { return !hasDisk[v] })
-		if len(voters) > 0 && 2*len(left) <= len(voters) {
-			return true
+	for i, sold := range roll.Sold {
+		if slices.ContainsFunc(roll.Sold[:i], func(earlier ticket) bool { return earlier.Buyer == sold.Buyer || earlier.Price > sold.Price }) {
+			return fmt.Errorf("%+v is the buyer's second, or of a former version: %v", sold, roll.Sold)
 		}
 	}
-	return false
-}
-
-func (o *boxOffice) auditMember(m *Member) error {
-	roll := o.rollOf(m)
-	if roll == nil {
-		return errors.New("the group does not open")
-	}
-	o.mu.Lock()
-	sold := maps.Clone(o.sold)
-	o.mu.Unlock()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	if _, err := roll.Call(ctx, -1); err != nil {
-		return fmt.Errorf("all is well, and no ticket is sold: %w: %v", err, roll.Group().View())
-	}
-	var buyers []int
-	if err := roll.Read(ctx, func(state *[]int) { buyers = slices.Clone(*state) }); err != nil {
-		return err
-	}
-	for buyer, number := range sold {
-		if slices.Index(buyers, buyer) != number || slices.Contains(buyers[number+1:], buyer) {
-			return fmt.Errorf("buyer %d was sold number %d, and the roll is %v", buyer, number, buyers)
-		}
+	slices.SortFunc(roll.Offices, func(a, b genleader.Member) int { return strings.Compare(a.Name, b.Name) })
+	if !slices.Equal(roll.Offices, living) {
+		return fmt.Errorf("the offices are %v, and %v live", roll.Offices, living)
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ func TestAnOpenDictionaryFollowsTheTiming(t *testing.T) {
 		for _, m := range c.Members() {
 			for lease, timing := range map[time.Duration]genleader.Timing{4 * time.Second: {}, own.Lease: own} {
 				dict := gdict.New()
-				group, err := m.core.OpenGroup(lease.String(), genleader.Config{Behaviour: dict.Behaviour(), Timing: timing}, func(g *genleader.Group) { dict.Attach(g) })
+				group, err := m.core.Groups.Open(lease.String(), genleader.Config{Behaviour: dict.Behaviour(), Timing: timing}, func(g *genleader.Group) { dict.Attach(g) })
 				if err != nil {
 					return err
 				}

@@ -54,6 +54,9 @@ const (
 	AlarmStoreFailing     = "store-failing"
 	AlarmStoreLostWrites  = "store-lost-writes"
 	AlarmGroupFailing     = "group-failing"
+	AlarmGroupDiverged    = "group-diverged"
+	AlarmGroupDegraded    = "group-degraded"
+	AlarmGroupUnavailable = "group-unavailable"
 	AlarmPaused           = "paused"
 	AlarmMemberProblem    = "member-problem"
 	AlarmDiscovery        = "discovery"
@@ -143,7 +146,13 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmEntityStuck, Severity: Warning},
 	{Name: AlarmStoreFailing, Severity: Critical},
 	{Name: AlarmStoreLostWrites, Severity: Critical, NeedsOperator: true},
-	{Name: AlarmGroupFailing, Severity: Critical, Remedy: "correct the group's behaviour or its storage; a group that has ended needs a restart of the member"},
+	{Name: AlarmGroupFailing, Severity: Critical, Remedy: "correct the group's behaviour or its storage; a declared group restarts by itself, and any other with its member"},
+	{
+		Name: AlarmGroupDiverged, Severity: Critical, NeedsOperator: true,
+		Remedy: "if a release has changed what requests do, start the former one; otherwise make the behaviour deterministic, and restart one such member at a time without the group's folder",
+	},
+	{Name: AlarmGroupDegraded, Severity: Warning, Remedy: "start these members, with a program that opens the group at its start"},
+	{Name: AlarmGroupUnavailable, Severity: Critical, Remedy: "start these members with their disks and a program that opens the group, or restore a backup; if no program needs it: gendac group retire GROUP"},
 	{Name: AlarmPaused, Severity: Notice, Remedy: "to end the pause: gendac resume"},
 	{Name: AlarmMemberProblem, Severity: Warning},
 	{Name: AlarmDiscovery, Severity: Warning},

@@ -12,7 +12,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// Backup writes a file for Restore: the cluster's records, and every dictionary and other group that is open on this member, each at one revision. Keys that have
+// Backup writes a file for Restore: the cluster's records, every dictionary that is open on this member, and the other groups, each at one revision. Keys that have
 // an owner are left out. The file holds the specification's secrets. Writes go on meanwhile, and no dictionary is copied in memory.
 //
 // The backup has every write that was acknowledged before the call, which needs a majority. With local it has what this member knows, which may be old.
@@ -23,6 +23,10 @@ func (n *Node) Backup(ctx context.Context, w io.Writer, local bool) error {
 	a := &archive.Archive{Cluster: n.cfg.Spec.Cluster, Member: n.cfg.Name}
 	var dicts []*gdict.Dict
 	open := map[string]bool{}
+	groups := groupBackup{to: a, groups: n.core.Groups, local: local, logger: n.cfg.Logger}
+	if !local {
+		groups.listed = n.core.Groups.Survey(ctx)
+	}
 	for _, described := range n.core.RaftGroups(ctx) {
 		name := described.Name
 		open[pathName(name)] = true
@@ -31,7 +35,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer, local bool) error {
 		if name == clusterGroup {
 			dict, joined = n.Dict(), n.Joined
 		} else if err != nil {
-			if err := addBehaviour(ctx, a, name, group, local); err != nil {
+			if err := groups.add(ctx, name); err != nil {
 				return err
 			}
 			continue
@@ -47,6 +51,12 @@ func (n *Node) Backup(ctx context.Context, w io.Writer, local bool) error {
 		view := group.View()
 		a.Dicts, dicts = append(a.Dicts, archive.Dict{Name: name, Term: view.Term, Voters: len(view.Voters)}), append(dicts, dict)
 	}
+	for _, q := range groups.listed {
+		if !open[pathName(q.Group)] {
+			open[pathName(q.Group)] = true
+			groups.addFromLeader(ctx, q.Group)
+		}
+	}
 	a.Taken = n.cfg.now().UTC()
 	for i, dict := range dicts { // after all waiting, so that the views are of one moment
 		a.Dicts[i].View = dict.View()
@@ -55,7 +65,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer, local bool) error {
 	if err != nil {
 		return err
 	}
-	a.LeftOut = slices.Concat(a.LeftOut, closed)
+	a.LeftOut = slices.DeleteFunc(slices.Concat(a.LeftOut, closed), n.core.Groups.IsRetired)
 	return a.Write(ctx, w)
 }
 

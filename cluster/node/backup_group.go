@@ -4,39 +4,60 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/archive"
+	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/internal/usergroups"
 )
 
-// addBehaviour adds a group that is no dictionary to a backup. It leaves out one that has failed, has not begun, or has no Snapshot.
-func addBehaviour(ctx context.Context, a *archive.Archive, name string, group *genleader.Group, local bool) error {
-	if group == nil || group.Err() != nil || group.Applied() == 0 {
-		a.LeftOut = append(a.LeftOut, name)
+// A groupBackup adds the groups that are no dictionaries to an archive. A group that has no image is left out, so that it does not cost the
+// cluster its backup.
+type groupBackup struct {
+	to     *archive.Archive
+	groups *usergroups.Set
+	listed fitness.Quorums // none for a local backup
+	local  bool
+	logger *slog.Logger
+}
+
+// add takes a group from this member's replica, or from the leader's if this member has none that serves.
+func (b groupBackup) add(ctx context.Context, name string) error {
+	group := b.groups.Find(name)
+	if group == nil || group.View().Phase == genleader.Departed || group.Diverged() != nil || group.Applied() == 0 {
+		b.addFromLeader(ctx, name)
 		return nil
 	}
 	var stale error
-	if !local {
-		stale = catchUp(ctx, group)
+	if !b.local {
+		stale = group.CatchUp(ctx)
 	}
-	image, err := group.Snapshot(ctx)
-	if errors.Is(err, genleader.ErrUnsupported) {
-		a.LeftOut = append(a.LeftOut, name)
-		return nil
-	}
-	if err := errors.Join(stale, err); err != nil {
-		return fmt.Errorf("group %s: %w", name, err)
+	image, index, err := b.groups.Backup(ctx, name, false)
+	if err == nil && stale != nil && !b.groups.IsRetired(name) {
+		return fmt.Errorf("group %s: %w", name, stale)
 	}
 	view := group.View()
-	a.Groups = append(a.Groups, archive.Group{Name: name, Index: group.Applied(), Term: view.Term, Voters: len(view.Voters), Image: image})
+	b.keep(archive.Group{Name: name, Index: index, Term: view.Term, Voters: len(view.Voters), Image: image}, errors.Join(stale, err))
 	return nil
 }
 
-// catchUp returns when this member has applied every broadcast that was acknowledged.
-func catchUp(ctx context.Context, group *genleader.Group) error {
-	index, err := group.ReadIndex(ctx)
-	if err != nil {
-		return err
+func (b groupBackup) addFromLeader(ctx context.Context, name string) {
+	g, err := archive.Group{Name: name}, errors.New("this member does not serve it, and has no leader to ask")
+	for _, q := range b.listed {
+		if q.Group == name && q.Leader != "" {
+			g.Term, g.Voters = q.Term, len(q.Voters)
+			g.Image, g.Index, err = b.groups.Backup(ctx, name, true)
+		}
 	}
-	return group.WaitApplied(ctx, index)
+	b.keep(g, err)
+}
+
+func (b groupBackup) keep(g archive.Group, err error) {
+	if err != nil {
+		b.logger.Warn("a backup leaves a group out", slog.String("group", g.Name), slog.Any("err", err))
+		b.to.LeftOut = append(b.to.LeftOut, g.Name)
+		return
+	}
+	b.to.Groups = append(b.to.Groups, g)
 }

@@ -13,7 +13,9 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/static"
 	"github.com/gendac/gendac/cluster/page"
@@ -100,6 +102,9 @@ type Config struct {
 	// that do not import package guard may run in the guard too.
 	GuardProgram string
 	Logger       *slog.Logger // default: nothing is logged
+	// Leaders are groups from genleader.Of and replicated.Of. The member opens each before it is ready, and restarts it after a failure. Give
+	// them to all members, thin ones too.
+	Leaders []genleader.Declaration
 
 	now       func() time.Time // the wall clock; tests replace it
 	addressed bool             // the specification says where the members are
@@ -142,6 +147,9 @@ func (c *Config) complete() error {
 		if err := c.Spec.Registered(func(name string) bool { return c.Apps[name] != nil }); err != nil && !c.hasSome() {
 			return err
 		}
+	}
+	if name, err := usergroups.Check(c.Leaders); err != nil {
+		return &Error{"Leaders", name, err.Error()}
 	}
 	if err := checkDictionary(c.MaxDictionary); err != nil {
 		return err

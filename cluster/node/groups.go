@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"github.com/gendac/gendac/behaviours/genleader"
@@ -20,7 +21,8 @@ var ErrStopping = assembly.ErrStopping
 
 // Group opens this member's part of a group that your program defines. The other members open theirs under the same name,
 // at any time; the group begins when the expected members have done so. Leave closes this part; after that you can open
-// the name again. Stop leaves all groups. If a group fails, the member goes on, and the group's Err says why.
+// the name again. Stop leaves all groups. If a group fails, the member goes on, is not ready, and the group's Err says why.
+// For a group that is restarted, use Config.Leaders. On a thin member, calls, casts and reads go to the leader: see genleader.Host.Remote.
 //
 // Of cfg, Behaviour is needed. Self and Send are the node's; without Candidates all members of the specification vote, a
 // witness of the specification is one here; a zero Timing follows the specification's. Such a group hibernates when it has
@@ -34,7 +36,7 @@ func (n *Node) Group(name string, cfg genleader.Config) (*genleader.Group, error
 	if strings.HasPrefix(name, reservedGroups) {
 		return nil, &Error{"Group", name, "names that begin with " + reservedGroups + " are the cluster's own"}
 	}
-	return n.core.OpenGroup(name, cfg, func(*genleader.Group) {})
+	return n.core.Groups.Open(name, cfg, func(*genleader.Group) {})
 }
 
 // OpenDict opens this member's part of a dictionary that your program defines: see Group. The options are those of
@@ -46,7 +48,7 @@ func (n *Node) OpenDict(name string, options ...gdict.Option) (*gdict.Dict, *gen
 		return nil, nil, &Error{"Dict", name, "names that begin with " + reservedGroups + " are the cluster's own"}
 	}
 	dict := gdict.New(options...)
-	group, err := n.core.OpenGroup(name, genleader.Config{Behaviour: dict.Behaviour()}, func(g *genleader.Group) { dict.Attach(g) })
+	group, err := n.core.Groups.Open(name, genleader.Config{Behaviour: dict.Behaviour()}, func(g *genleader.Group) { dict.Attach(g) })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -67,4 +69,13 @@ func (n *Node) RaftGroup(ctx context.Context, name string) (admin.RaftGroup, err
 // may have been done.
 func (n *Node) TransferLeadership(ctx context.Context, name, to string) (admin.Transfer, error) {
 	return n.core.TransferLeadership(ctx, name, to)
+}
+
+// RetireGroup answers RaftList/Retire of the admin API.
+func (b backend) RetireGroup(ctx context.Context, name string) error {
+	err := b.core.Groups.Retire(ctx, name)
+	if err == nil || errors.Is(err, admin.ErrGroupNotOpen) {
+		return err
+	}
+	return assembly.OrderError(err)
 }

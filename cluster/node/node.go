@@ -87,7 +87,7 @@ func Start(cfg Config) (*Node, error) {
 	n.audit = newAudit(n)
 	n.core = assembly.New(assembly.Config{
 		Name: cfg.Name, Open: cfg.applicant(), Own: own, Joined: cfg.joined, Addressed: cfg.addressed, Discovery: cfg.Discovery.String(), System: n.system,
-		Apps: cfg.Apps, Process: cfg.Process, Preflight: preflight, Placement: cfg.Placement, Fence: n.fence, FenceReadsGroup: readsGroup,
+		Apps: cfg.Apps, Leaders: cfg.Leaders, Process: cfg.Process, Preflight: preflight, Placement: cfg.Placement, Fence: n.fence, FenceReadsGroup: readsGroup,
 		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memoryLimit()), ApplyFile: cfg.ApplyFile, MayReplace: cfg.MayReplace,
 		Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
 	})

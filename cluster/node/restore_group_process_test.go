@@ -4,11 +4,19 @@ package node
 
 import (
 	"bytes"
+	"errors"
+	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/replicated"
+	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/cluster/member/memory"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // TestARestoreBringsBackAUsersGroup from a file into an empty directory, then twice from a directory whose log no snapshot has replaced.
@@ -50,5 +58,39 @@ func TestARestoreBringsBackAUsersGroup(t *testing.T) {
 		c.run("b1", "a1", "w1")
 		sellEverywhere()
 		c.eventually("b1 leads the restored cluster, or follows", func() bool { return c.nodes["b1"].Status().Leader != "" })
+	}
+}
+
+// TestAGroupWithoutASnapshotCostsNoBackup also restores a second version and an infinity, from a file and from a log.
+func TestAGroupWithoutASnapshotCostsNoBackup(t *testing.T) {
+	t.Parallel()
+	ctx, dir, backup := amply(t), filepath.Join(t.TempDir(), "a1"), filepath.Join(t.TempDir(), "backup")
+	shared := replicated.Of("shared", func(s *[2]*int, n int) (int, error) { *s = [2]*int{&n, &n}; return n, nil })
+	add := func(f float64) func(*[]float64, int) ([]float64, error) {
+		return func(s *[]float64, _ int) ([]float64, error) { *s = append(*s, f); return *s, nil }
+	}
+	means := replicated.Of("means", add(1), add(math.Inf(1)))
+	start := func(want string) *Node {
+		n := rig.Must(Start(Config{
+			Name: "a1", Spec: rig.Must(spec.Parse([]byte("{cluster: c, members: {a1: {}}}"))), Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(),
+			DataDir: dir, Unguarded: true, Leaders: []genleader.Declaration{shared, means},
+		}))
+		if got, err := means.Call(ctx, n.System(), 0); fmt.Sprint(got) != want {
+			t.Errorf("got %v, want %s: %v", got, want, err)
+		}
+		return n
+	}
+	n, copied := start("[+Inf]"), filepath.Join(t.TempDir(), "copy")
+	rig.Must(shared.Call(ctx, n.System(), 1))
+	rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}.Until(t, "a specification is stored", func() bool { return n.Specification().Number > 0 })
+	var file bytes.Buffer
+	rig.Check(t, n.Backup(ctx, &file, false))
+	rig.Check(t, errors.Join(os.WriteFile(backup, file.Bytes(), 0o600), os.CopyFS(copied, os.DirFS(dir)), n.Stop(ctx)))
+	for from, leftOut := range map[string]string{backup: "[shared]", copied: "[]"} {
+		done, err := Restore(ctx, RestoreConfig{From: from, DataDir: dir})
+		if err != nil || fmt.Sprint(done.LeftOut) != leftOut {
+			t.Fatalf("%+v, %v", done, err)
+		}
+		rig.Check(t, start("[+Inf +Inf]").Stop(ctx))
 	}
 }

@@ -25,6 +25,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/internal/nodecmd"
 	"github.com/gendac/gendac/cluster/node"
@@ -53,7 +54,13 @@ type Program struct {
 	// fields of the Entities, and complete the member's configuration, such as its System or Placement. Its context ends at SIGINT or
 	// SIGTERM. If it returns an error, nothing starts, and the program exits with 1. It is not called for --help and --print-spec.
 	Setup func(ctx context.Context, member *node.Config) error
+	// Leaders are leader behaviours, from replicated.Of and genleader.Of. The servers keep their state, and every member can call them. They
+	// are no part of the specification.
+	Leaders Leaders
 }
+
+// Leaders is the type of Program.Leaders, and of the field of that name in node.Config.
+type Leaders = []genleader.Declaration
 
 // Main runs the member until SIGINT or SIGTERM, and exits: with 0 after an orderly stop, 2 if a flag or the specification is wrong, and 1
 // for any other failure. It also parses the flags that the program has defined with package flag.
@@ -93,6 +100,7 @@ func (p Program) Registry() app.Registry {
 
 // setUp calls Setup, and then makes the applications of the entities anew, since Setup may have changed their kinds.
 func (p Program) setUp(ctx context.Context, member *node.Config) error {
+	member.Leaders = p.Leaders
 	if p.Setup != nil {
 		if err := p.Setup(ctx, member); err != nil {
 			return fmt.Errorf("setup: %w", err)

@@ -7,7 +7,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// A GroupClaim says that a user's Raft group may exist, and who votes in it. Only a cluster without named members, or with servers, has claims.
+// A GroupClaim says that a user's Raft group may exist, and who votes in it. The claims are the cluster's list of those groups.
 type GroupClaim struct {
 	Group  string       `json:"-"`
 	Voters []string     `json:"voters"`         // at first the founder; none once the group is known to be gone
@@ -15,6 +15,9 @@ type GroupClaim struct {
 	Writer model.Member `json:"writer,omitzero"`
 
 	Rev uint64 `json:"-"` // of its last change; zero: there is no claim
+
+	OwnCandidates bool `json:"own_candidates,omitempty"` // the program has named them
+	Retired       bool `json:"retired,omitempty"`        // by an operator
 }
 
 // Record stores the claim, if it still has its revision.

@@ -13,6 +13,8 @@ import (
 const (
 	// RaftName is the fully-qualified name of the Raft service.
 	RaftName = "gendac.admin.v1.Raft"
+	// RaftListName is the fully-qualified name of the RaftList service.
+	RaftListName = "gendac.admin.v1.RaftList"
 )
 
 // These constants are the procedure names of the RPCs defined in this package. They're exposed at
@@ -29,6 +31,8 @@ const (
 	RaftGroupProcedure = "/gendac.admin.v1.Raft/Group"
 	// RaftTransferProcedure is the procedure name of the Raft's Transfer RPC.
 	RaftTransferProcedure = "/gendac.admin.v1.Raft/Transfer"
+	// RaftListRetireProcedure is the procedure name of the RaftList's Retire RPC.
+	RaftListRetireProcedure = "/gendac.admin.v1.RaftList/Retire"
 )
 
 var (
@@ -168,6 +172,75 @@ func (h raftHandler) transfer(ctx context.Context, _ connect.Spec, stream connec
 		return err
 	}
 	res, err := h.svc.Transfer(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+var (
+	raftListRetireSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     File_cluster_admin_adminv1_raft_proto.Services().ByName("RaftList").Methods().ByName("Retire"),
+			Procedure:  RaftListRetireProcedure,
+		}
+	})
+)
+
+// RaftListClient is a client for the gendac.admin.v1.RaftList service.
+type RaftListClient interface {
+	// Retire takes a group off the list, until a member opens it again. It deletes no data.
+	Retire(context.Context, *RetireRequest) (*RetireResponse, error)
+}
+
+// NewRaftListClient constructs a client for the gendac.admin.v1.RaftList service. Multiple service
+// clients may share a single connect.Client.
+func NewRaftListClient(client *connect.Client) RaftListClient {
+	return &raftListClient{client: client}
+}
+
+// RaftListHandler is an implementation of the gendac.admin.v1.RaftList service.
+type RaftListHandler interface {
+	// Retire takes a group off the list, until a member opens it again. It deletes no data.
+	Retire(context.Context, *RetireRequest) (*RetireResponse, error)
+}
+
+// RegisterRaftListHandler registers svc as the gendac.admin.v1.RaftList implementation on server.
+func RegisterRaftListHandler(server *connect.Server, svc RaftListHandler) {
+	adapter := raftListHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: raftListRetireSpec(), Handler: adapter.retire},
+	)
+}
+
+// UnimplementedRaftListHandler returns CodeUnimplemented from all methods.
+type UnimplementedRaftListHandler struct{}
+
+func (UnimplementedRaftListHandler) Retire(context.Context, *RetireRequest) (*RetireResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "gendac.admin.v1.RaftList.Retire is not implemented")
+}
+
+type raftListClient struct {
+	client *connect.Client
+}
+
+func (c *raftListClient) Retire(ctx context.Context, req *RetireRequest) (*RetireResponse, error) {
+	var res RetireResponse
+	if err := c.client.CallUnary(ctx, raftListRetireSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type raftListHandler struct{ svc RaftListHandler }
+
+func (h raftListHandler) retire(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req RetireRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Retire(ctx, &req)
 	if err != nil {
 		return err
 	}

@@ -22,6 +22,86 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type RetireRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Group         string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RetireRequest) Reset() {
+	*x = RetireRequest{}
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RetireRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RetireRequest) ProtoMessage() {}
+
+func (x *RetireRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RetireRequest.ProtoReflect.Descriptor instead.
+func (*RetireRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *RetireRequest) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+type RetireResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RetireResponse) Reset() {
+	*x = RetireResponse{}
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RetireResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RetireResponse) ProtoMessage() {}
+
+func (x *RetireResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RetireResponse.ProtoReflect.Descriptor instead.
+func (*RetireResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{1}
+}
+
 type GroupsRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -30,7 +110,7 @@ type GroupsRequest struct {
 
 func (x *GroupsRequest) Reset() {
 	*x = GroupsRequest{}
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[0]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -42,7 +122,7 @@ func (x *GroupsRequest) String() string {
 func (*GroupsRequest) ProtoMessage() {}
 
 func (x *GroupsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[0]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -55,7 +135,7 @@ func (x *GroupsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupsRequest.ProtoReflect.Descriptor instead.
 func (*GroupsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{0}
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{2}
 }
 
 type GroupsResponse struct {
@@ -67,7 +147,7 @@ type GroupsResponse struct {
 
 func (x *GroupsResponse) Reset() {
 	*x = GroupsResponse{}
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[1]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -79,7 +159,7 @@ func (x *GroupsResponse) String() string {
 func (*GroupsResponse) ProtoMessage() {}
 
 func (x *GroupsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[1]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -92,7 +172,7 @@ func (x *GroupsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupsResponse.ProtoReflect.Descriptor instead.
 func (*GroupsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{1}
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *GroupsResponse) GetGroups() []*RaftGroup {
@@ -111,7 +191,7 @@ type GroupRequest struct {
 
 func (x *GroupRequest) Reset() {
 	*x = GroupRequest{}
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[2]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -123,7 +203,7 @@ func (x *GroupRequest) String() string {
 func (*GroupRequest) ProtoMessage() {}
 
 func (x *GroupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[2]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -136,7 +216,7 @@ func (x *GroupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupRequest.ProtoReflect.Descriptor instead.
 func (*GroupRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{2}
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *GroupRequest) GetName() string {
@@ -157,7 +237,7 @@ type TransferRequest struct {
 
 func (x *TransferRequest) Reset() {
 	*x = TransferRequest{}
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[3]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -169,7 +249,7 @@ func (x *TransferRequest) String() string {
 func (*TransferRequest) ProtoMessage() {}
 
 func (x *TransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[3]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -182,7 +262,7 @@ func (x *TransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferRequest.ProtoReflect.Descriptor instead.
 func (*TransferRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{3}
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *TransferRequest) GetGroup() string {
@@ -213,7 +293,7 @@ type Transferred struct {
 
 func (x *Transferred) Reset() {
 	*x = Transferred{}
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[4]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -225,7 +305,7 @@ func (x *Transferred) String() string {
 func (*Transferred) ProtoMessage() {}
 
 func (x *Transferred) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[4]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -238,7 +318,7 @@ func (x *Transferred) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transferred.ProtoReflect.Descriptor instead.
 func (*Transferred) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{4}
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Transferred) GetGroup() string {
@@ -312,7 +392,7 @@ type RaftGroup struct {
 
 func (x *RaftGroup) Reset() {
 	*x = RaftGroup{}
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[5]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -324,7 +404,7 @@ func (x *RaftGroup) String() string {
 func (*RaftGroup) ProtoMessage() {}
 
 func (x *RaftGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[5]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -337,7 +417,7 @@ func (x *RaftGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaftGroup.ProtoReflect.Descriptor instead.
 func (*RaftGroup) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{5}
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RaftGroup) GetName() string {
@@ -513,7 +593,7 @@ type RaftMember struct {
 
 func (x *RaftMember) Reset() {
 	*x = RaftMember{}
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[6]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -525,7 +605,7 @@ func (x *RaftMember) String() string {
 func (*RaftMember) ProtoMessage() {}
 
 func (x *RaftMember) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[6]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -538,7 +618,7 @@ func (x *RaftMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaftMember.ProtoReflect.Descriptor instead.
 func (*RaftMember) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{6}
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RaftMember) GetName() string {
@@ -636,7 +716,10 @@ var File_cluster_admin_adminv1_raft_proto protoreflect.FileDescriptor
 
 const file_cluster_admin_adminv1_raft_proto_rawDesc = "" +
 	"\n" +
-	" cluster/admin/adminv1/raft.proto\x12\x0fgendac.admin.v1\x1a\x1egoogle/protobuf/duration.proto\"\x0f\n" +
+	" cluster/admin/adminv1/raft.proto\x12\x0fgendac.admin.v1\x1a\x1egoogle/protobuf/duration.proto\"%\n" +
+	"\rRetireRequest\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\"\x10\n" +
+	"\x0eRetireResponse\"\x0f\n" +
 	"\rGroupsRequest\"D\n" +
 	"\x0eGroupsResponse\x122\n" +
 	"\x06groups\x18\x01 \x03(\v2\x1a.gendac.admin.v1.RaftGroupR\x06groups\"\"\n" +
@@ -693,7 +776,9 @@ const file_cluster_admin_adminv1_raft_proto_rawDesc = "" +
 	"\x04Raft\x12N\n" +
 	"\x06Groups\x12\x1e.gendac.admin.v1.GroupsRequest\x1a\x1f.gendac.admin.v1.GroupsResponse\"\x03\x90\x02\x01\x12G\n" +
 	"\x05Group\x12\x1d.gendac.admin.v1.GroupRequest\x1a\x1a.gendac.admin.v1.RaftGroup\"\x03\x90\x02\x01\x12J\n" +
-	"\bTransfer\x12 .gendac.admin.v1.TransferRequest\x1a\x1c.gendac.admin.v1.TransferredB0Z.github.com/gendac/gendac/cluster/admin/adminv1b\x06proto3"
+	"\bTransfer\x12 .gendac.admin.v1.TransferRequest\x1a\x1c.gendac.admin.v1.Transferred2U\n" +
+	"\bRaftList\x12I\n" +
+	"\x06Retire\x12\x1e.gendac.admin.v1.RetireRequest\x1a\x1f.gendac.admin.v1.RetireResponseB0Z.github.com/gendac/gendac/cluster/admin/adminv1b\x06proto3"
 
 var (
 	file_cluster_admin_adminv1_raft_proto_rawDescOnce sync.Once
@@ -707,31 +792,35 @@ func file_cluster_admin_adminv1_raft_proto_rawDescGZIP() []byte {
 	return file_cluster_admin_adminv1_raft_proto_rawDescData
 }
 
-var file_cluster_admin_adminv1_raft_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_cluster_admin_adminv1_raft_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_cluster_admin_adminv1_raft_proto_goTypes = []any{
-	(*GroupsRequest)(nil),       // 0: gendac.admin.v1.GroupsRequest
-	(*GroupsResponse)(nil),      // 1: gendac.admin.v1.GroupsResponse
-	(*GroupRequest)(nil),        // 2: gendac.admin.v1.GroupRequest
-	(*TransferRequest)(nil),     // 3: gendac.admin.v1.TransferRequest
-	(*Transferred)(nil),         // 4: gendac.admin.v1.Transferred
-	(*RaftGroup)(nil),           // 5: gendac.admin.v1.RaftGroup
-	(*RaftMember)(nil),          // 6: gendac.admin.v1.RaftMember
-	(*durationpb.Duration)(nil), // 7: google.protobuf.Duration
+	(*RetireRequest)(nil),       // 0: gendac.admin.v1.RetireRequest
+	(*RetireResponse)(nil),      // 1: gendac.admin.v1.RetireResponse
+	(*GroupsRequest)(nil),       // 2: gendac.admin.v1.GroupsRequest
+	(*GroupsResponse)(nil),      // 3: gendac.admin.v1.GroupsResponse
+	(*GroupRequest)(nil),        // 4: gendac.admin.v1.GroupRequest
+	(*TransferRequest)(nil),     // 5: gendac.admin.v1.TransferRequest
+	(*Transferred)(nil),         // 6: gendac.admin.v1.Transferred
+	(*RaftGroup)(nil),           // 7: gendac.admin.v1.RaftGroup
+	(*RaftMember)(nil),          // 8: gendac.admin.v1.RaftMember
+	(*durationpb.Duration)(nil), // 9: google.protobuf.Duration
 }
 var file_cluster_admin_adminv1_raft_proto_depIdxs = []int32{
-	5, // 0: gendac.admin.v1.GroupsResponse.groups:type_name -> gendac.admin.v1.RaftGroup
-	7, // 1: gendac.admin.v1.RaftGroup.lease:type_name -> google.protobuf.Duration
-	7, // 2: gendac.admin.v1.RaftGroup.leader_heard:type_name -> google.protobuf.Duration
-	6, // 3: gendac.admin.v1.RaftGroup.members:type_name -> gendac.admin.v1.RaftMember
-	7, // 4: gendac.admin.v1.RaftMember.heard:type_name -> google.protobuf.Duration
-	0, // 5: gendac.admin.v1.Raft.Groups:input_type -> gendac.admin.v1.GroupsRequest
-	2, // 6: gendac.admin.v1.Raft.Group:input_type -> gendac.admin.v1.GroupRequest
-	3, // 7: gendac.admin.v1.Raft.Transfer:input_type -> gendac.admin.v1.TransferRequest
-	1, // 8: gendac.admin.v1.Raft.Groups:output_type -> gendac.admin.v1.GroupsResponse
-	5, // 9: gendac.admin.v1.Raft.Group:output_type -> gendac.admin.v1.RaftGroup
-	4, // 10: gendac.admin.v1.Raft.Transfer:output_type -> gendac.admin.v1.Transferred
-	8, // [8:11] is the sub-list for method output_type
-	5, // [5:8] is the sub-list for method input_type
+	7, // 0: gendac.admin.v1.GroupsResponse.groups:type_name -> gendac.admin.v1.RaftGroup
+	9, // 1: gendac.admin.v1.RaftGroup.lease:type_name -> google.protobuf.Duration
+	9, // 2: gendac.admin.v1.RaftGroup.leader_heard:type_name -> google.protobuf.Duration
+	8, // 3: gendac.admin.v1.RaftGroup.members:type_name -> gendac.admin.v1.RaftMember
+	9, // 4: gendac.admin.v1.RaftMember.heard:type_name -> google.protobuf.Duration
+	2, // 5: gendac.admin.v1.Raft.Groups:input_type -> gendac.admin.v1.GroupsRequest
+	4, // 6: gendac.admin.v1.Raft.Group:input_type -> gendac.admin.v1.GroupRequest
+	5, // 7: gendac.admin.v1.Raft.Transfer:input_type -> gendac.admin.v1.TransferRequest
+	0, // 8: gendac.admin.v1.RaftList.Retire:input_type -> gendac.admin.v1.RetireRequest
+	3, // 9: gendac.admin.v1.Raft.Groups:output_type -> gendac.admin.v1.GroupsResponse
+	7, // 10: gendac.admin.v1.Raft.Group:output_type -> gendac.admin.v1.RaftGroup
+	6, // 11: gendac.admin.v1.Raft.Transfer:output_type -> gendac.admin.v1.Transferred
+	1, // 12: gendac.admin.v1.RaftList.Retire:output_type -> gendac.admin.v1.RetireResponse
+	9, // [9:13] is the sub-list for method output_type
+	5, // [5:9] is the sub-list for method input_type
 	5, // [5:5] is the sub-list for extension type_name
 	5, // [5:5] is the sub-list for extension extendee
 	0, // [0:5] is the sub-list for field type_name
@@ -748,9 +837,9 @@ func file_cluster_admin_adminv1_raft_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_admin_adminv1_raft_proto_rawDesc), len(file_cluster_admin_adminv1_raft_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   7,
+			NumMessages:   9,
 			NumExtensions: 0,
-			NumServices:   1,
+			NumServices:   2,
 		},
 		GoTypes:           file_cluster_admin_adminv1_raft_proto_goTypes,
 		DependencyIndexes: file_cluster_admin_adminv1_raft_proto_depIdxs,

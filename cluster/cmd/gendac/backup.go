@@ -79,6 +79,6 @@ func printArchive(cmd *cobra.Command, as form, name string, a *archive.Archive) 
 
 func warnLeftOut(cmd *cobra.Command, groups []string) {
 	for _, name := range groups {
-		fmt.Fprintf(cmd.ErrOrStderr(), "warning: group %q is left out: it was not open, had no state, or has no Snapshot\n", name)
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: group %q is left out: it was not open, had no state, or has no snapshot that works\n", name)
 	}
 }

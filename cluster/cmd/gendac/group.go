@@ -24,7 +24,7 @@ lead now, 5 not known whether it was done, 6 no leader.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(groupList(), groupShow(), groupTransfer())
+	cmd.AddCommand(groupList(), groupShow(), groupTransfer(), groupRetire())
 	return cmd
 }
 
@@ -97,6 +97,33 @@ there is no answer in time, the transfer may still happen (5): see who leads bef
 	if err := cmd.MarkFlagRequired("to"); err != nil {
 		panic(err) // the flag is defined one line above
 	}
+	return cmd
+}
+
+func groupRetire() *cobra.Command {
+	type retired struct {
+		Group string `json:"retired"`
+	}
+	var f askFlags
+	cmd := &cobra.Command{
+		Use:   "retire GROUP",
+		Short: "Stop counting a group that no program needs any more",
+		Long: `retire takes a group off the cluster's list, so that ready, ok-to-stop, forecasts and alarms no longer count it. Run it before
+you roll out a release without the group. No data is deleted, and a member that opens the group afterwards lists it again.
+If all voters of the group are lost and forgotten, it then begins empty.`,
+		Example: "  gendac group retire orders",
+		Args:    named("GROUP", cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return askMember(cmd, f, func(ctx context.Context, c admin.Client) (retired, error) {
+				return retired{args[0]}, c.RetireGroup(ctx, args[0])
+			}, whole(f.form, func(w io.Writer, r retired) error {
+				_, err := fmt.Fprintf(w, "%s: retired\n", shown(r.Group))
+				return err
+			}))
+		},
+	}
+	f.register(cmd)
+	auditReasonFlag(cmd, &f.reason)
 	return cmd
 }
 

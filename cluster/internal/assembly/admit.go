@@ -75,7 +75,7 @@ func (n *Member) Petitioned(ctx context.Context, from string, text []byte, allow
 	case !allowed(request.Type):
 		answer.Verdict = admission.Verdict{Code: admission.Invalid, Reason: fmt.Sprintf("the certificate is not valid for type %.200q", request.Type)}
 	case request.Group != "":
-		answer.Holding = n.holding(ctx, request.Group)
+		answer.Holding = n.Groups.Holding(ctx, request.Group)
 	default:
 		answer = n.inform(request, n.answer(ctx, request))
 	}
@@ -257,7 +257,7 @@ func (n *Member) forgettable(s *store.Specification) (erased []store.Record, _ e
 			n.cfg.Logger.Info("forgets a member", slog.String("member", a.Member.String()), slog.String("reason", "it is "+p.State.String()))
 			erased = append(erased, store.ForgetAdmission(a))
 			if p.State == model.Dead || p.State == model.Left {
-				erased = append(erased, n.claimsEndedWith(a.Member)...)
+				erased = append(erased, n.Groups.ClaimsEndedWith(a.Member)...)
 			}
 		}
 	}

@@ -31,7 +31,8 @@ type Config struct {
 	Discovery       string                 // its kind, for the status
 	System          *actor.ActorSystem
 	Apps            app.Registry
-	Unwrapped       app.Registry                          // Apps as the program has made them, if the host has wrapped them; else nil
+	Unwrapped       app.Registry // Apps as the program has made them, if the host has wrapped them; else nil
+	Leaders         []genleader.Declaration
 	Process         func(spec.Application) func() app.App // may be nil: see agent.Config
 	Placement       map[string]placement.Func
 	Fence           func(ctx context.Context, f planner.Fence, command []string) error // see leader.Config

@@ -63,7 +63,12 @@ func (n *Member) teardown() {
 	defer cancel()
 	n.roles.Close()
 	finish := n.cfg.Hooks.Closing(ctx)
-	for _, tree := range []*actor.PID{n.groupTree, n.tree} {
+	var groupTree *actor.PID
+	if n.Groups != nil {
+		n.Groups.Close()
+		groupTree = n.Groups.Tree()
+	}
+	for _, tree := range []*actor.PID{groupTree, n.tree} {
 		if tree == nil {
 			continue
 		}

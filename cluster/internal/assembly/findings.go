@@ -1,8 +1,6 @@
 package assembly
 
 import (
-	"maps"
-
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
@@ -22,16 +20,11 @@ func (n *Member) alarmFacts(s *store.Specification, records *store.View, view ge
 	now := n.cfg.Now()
 	f := fitness.Facts{
 		Self: n.cfg.Name, Specification: s, Records: records, View: view, ProblemSince: n.onsets.group.since(),
-		Discovery: *n.Found(), DiscoverySince: n.onsets.discovery.since(), Entities: entity.Stats(n.cfg.System), Groups: map[string]fitness.Group{},
+		Discovery: *n.Found(), DiscoverySince: n.onsets.discovery.since(), Entities: entity.Stats(n.cfg.System),
 		Rivals: n.roster.survey.alarms(view.Bootstrapped, now), Loops: n.restarts.Loops(n.epochOf, now), Host: n.cfg.Hooks.Alarms(),
 		Trial: n.trial.alarms(s, records, view.Phase == genleader.Leading),
 	}
-	n.groupsMu.Lock()
-	groups := maps.Clone(n.groups)
-	n.groupsMu.Unlock()
-	for name, group := range groups {
-		f.Groups[name] = fitness.Group{Err: group.Err(), View: group.View()}
-	}
+	f.Groups, f.Quorums = n.Groups.Parts(), n.Groups.Alarms()
 	return f
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/planner"
@@ -26,7 +27,11 @@ func (c Control) Foresee(ctx context.Context, what admin.Supposition) (admin.Out
 	if err != nil {
 		return admin.Outlook{}, err
 	}
-	return c.node.forecaster().answer(ctx, suppose, what.Survival), nil
+	f := c.node.forecaster()
+	if what.Survival || len(suppose.Lost)+len(suppose.Killed) > 0 {
+		f.groups = c.node.Groups.Survey(ctx)
+	}
+	return f.answer(ctx, suppose, what.Survival), nil
 }
 
 func outlook(seen planner.Outlook) admin.Outlook {
@@ -96,6 +101,7 @@ type forecaster struct {
 	records store.Changes
 	places  map[string]placement.Func
 	now     time.Time
+	groups  fitness.Quorums // of the program's Raft groups, if members are supposed lost
 }
 
 func (n *Member) forecaster() *forecaster {
@@ -113,7 +119,9 @@ func (f *forecaster) answer(ctx context.Context, what leader.Supposition, surviv
 	if survival {
 		return admin.Outlook{Rest: true, Survival: f.survival(ctx, what.Specification)}
 	}
-	return outlook(f.foresee(what))
+	seen := outlook(f.foresee(what))
+	seen.Alarms = append(seen.Alarms, f.groups.Foresee(slices.Concat(what.Lost, what.Killed))...)
+	return seen
 }
 
 // foresee says what becomes of the cluster, from what this member knows.

@@ -1,27 +1,25 @@
 package assembly
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"log/slog"
-	"maps"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/supervisor"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/gdict"
 )
 
 // ClusterGroup is the group that decides for the cluster. Names that begin like it are not for users.
 const (
-	ReservedGroups = "gendac."
+	ReservedGroups = usergroups.Reserved
 	ClusterGroup   = ReservedGroups + "cluster"
 )
 
 // ErrStopping means that a group cannot be opened because the member stops or has stopped.
-var ErrStopping = errors.New("node: the member is stopping")
+var ErrStopping = usergroups.ErrStopping
 
 // newHub makes what all groups of this member share: one link to each peer, one ticker.
 func (n *Member) newHub() error {
@@ -35,113 +33,26 @@ func (n *Member) newHub() error {
 	return err
 }
 
-// inherited says what a user's group takes from the specification, in every version of that.
-type inherited struct {
-	candidates, timing bool
-	claiming, founds   bool // this member is writing the claim to found it, or has it: see group_founder.go
-}
-
-// OpenGroup calls attach before the group starts.
-func (n *Member) OpenGroup(name string, cfg genleader.Config, attach func(*genleader.Group)) (*genleader.Group, error) {
-	if n.stopping.Load() {
-		return nil, ErrStopping
-	}
-	if err := n.RequireReplica("a Raft group"); err != nil {
-		return nil, err
-	}
-	follows := inherited{candidates: len(cfg.Candidates) == 0, timing: cfg.Timing == genleader.Timing{}}
-	cfg = n.completed(cfg)
-	var changed <-chan struct{}
-	if follows.candidates {
-		changed = signalViews(&cfg)
-	}
-	group, err := n.storedGroup(name, cfg)
-	if err != nil {
-		return nil, err
-	}
-	attach(group)
-	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
-	defer cancel()
-	child := supervisor.Child{ID: name, Props: group.Props(), Restart: supervisor.Temporary}
-	if _, err := supervisor.StartChild(ctx, n.cfg.System, n.groupTree, child); err != nil {
-		group.Abandon()
-		return nil, fmt.Errorf("node: group %s: %w", name, err)
-	}
-	n.groupsMu.Lock()
-	defer n.groupsMu.Unlock()
-	n.groups[name], n.roster.following[name] = group, follows
-	if follows.candidates {
-		n.nominate(group, false) // there may be another version by now
-		go n.tendClaim(name, group, changed)
-	}
-	if follows.timing && n.roster.timing != (genleader.Timing{}) { // its log may have an earlier one
-		n.setTiming(group, n.roster.timing)
-	}
-	return group, nil
-}
-
-// storedGroup gives a group a storage below the member's directory, if the member has one and cfg has no storage.
-func (n *Member) storedGroup(name string, cfg genleader.Config) (*genleader.Group, error) {
-	if cfg.Storage != nil || n.store == nil {
-		return n.hub.Group(name, cfg)
-	}
-	n.openingMu.Lock() // so that what was checked stays true
-	defer n.openingMu.Unlock()
-	if err := n.hub.Check(name, cfg); err != nil {
-		return nil, err
-	}
-	storage, err := n.store.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	cfg.Storage = storage
-	group, err := n.hub.Group(name, cfg)
-	if err != nil {
-		err = errors.Join(err, storage.Close())
-	}
-	return group, err
-}
-
-// completed fills in what a group of this member has in common with the cluster's own.
-func (n *Member) completed(cfg genleader.Config) genleader.Config {
-	if cfg.Timing == (genleader.Timing{}) {
-		cfg.Timing = n.timing()
-	}
-	n.electorate(&cfg)
-	return cfg
-}
-
-// startGroupTree spawns the supervisor of users' groups. None is ever restarted: its state is that of its incarnation.
-func (n *Member) startGroupTree(ctx context.Context) error {
-	var err error
-	n.groupTree, err = supervisor.StartWait(ctx, n.cfg.System.Root, supervisor.Spec{
-		Report: func(notice supervisor.Notice) {
-			n.cfg.Logger.Debug("supervisor", slog.String("notice", fmt.Sprint(notice)))
+// groupsConfig is what the program's groups get of a member whose own group is built.
+func groupsConfig(n *Member) usergroups.Config {
+	cfg := usergroups.Config{
+		System: n.cfg.System, Hub: n.hub, Cluster: n.group, Dict: n.dict, Records: n.records, Declared: n.cfg.Leaders, Logger: n.cfg.Logger,
+		Specification: n.Specification, Stopping: n.Stopping, Nominate: n.nominate, Locate: n.transport.AddressOf,
+		Complete: func(cfg *genleader.Config) {
+			cfg.Timing = cmp.Or(cfg.Timing, n.timing())
+			n.electorate(cfg)
 		},
-	}, "gendac-groups")
-	return err
-}
-
-// leaveGroups leaves every group of the user's.
-func (n *Member) leaveGroups(ctx context.Context) error {
-	n.groupsMu.Lock()
-	groups := maps.Clone(n.groups)
-	n.groupsMu.Unlock()
-	left := make(chan error, len(groups))
-	for name, group := range groups {
-		go func() {
-			err := group.Leave(ctx)
-			if err != nil && !errors.Is(err, process.ErrNormal) {
-				err = fmt.Errorf("node: group %s: %w", name, err)
-			}
-			left <- err
-		}()
+		AskHolding: func(ctx context.Context, addr, group string) admission.Holding {
+			question := n.request()
+			question.Group = group
+			answer, _ := n.petitionAt(ctx, addr, question) // no answer is an obstacle
+			return answer.Holding
+		},
 	}
-	var problems []error
-	for range groups {
-		problems = append(problems, <-left)
+	if n.store != nil {
+		cfg.OpenStorage = n.store.Open
 	}
-	return errors.Join(problems...)
+	return cfg
 }
 
 // OpenedDict implements admin.Backend.

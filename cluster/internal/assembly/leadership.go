@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -26,9 +25,7 @@ const roleFailed = "failed"
 func (n *Member) RaftGroups(ctx context.Context) []admin.RaftGroup {
 	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
 	defer cancel()
-	n.groupsMu.Lock()
-	names := slices.Sorted(maps.Keys(n.groups))
-	n.groupsMu.Unlock()
+	names := n.Groups.Names()
 	described := make([]*admin.RaftGroup, 1+len(names))
 	var all sync.WaitGroup
 	for i, name := range append([]string{ClusterGroup}, names...) {
@@ -112,9 +109,7 @@ func (n *Member) OpenedGroup(name string) (*genleader.Group, bool) {
 	if name == ClusterGroup {
 		return n.group, true
 	}
-	n.groupsMu.Lock()
-	group := n.groups[name]
-	n.groupsMu.Unlock()
+	group := n.Groups.Find(name)
 	if group == nil {
 		return nil, false
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/gendac/gendac/cluster/events"
 	"github.com/gendac/gendac/cluster/internal/alarmshare"
 	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/placement"
@@ -41,6 +42,8 @@ var ErrFailed = errors.New("node: the member has ended; start it again")
 
 // A Member is one process of a cluster. Once it is assembled, its methods are safe for any goroutine.
 type Member struct {
+	Groups *usergroups.Set // the program's Raft groups; nil before Connect
+
 	cfg         Config
 	places      map[string]placement.Func // cfg.Placement for forecasts, which give up one that hangs
 	made        time.Time
@@ -60,10 +63,6 @@ type Member struct {
 	hub         *genleader.Hub
 	group       *genleader.Group
 	tree        *actor.PID
-	groupTree   *actor.PID // of users' groups
-	openingMu   sync.Mutex // held while the storage of a user's group is opened
-	groupsMu    sync.Mutex
-	groups      map[string]*genleader.Group // users', the latest of each name
 	leaderPID   atomic.Pointer[actor.PID]
 	agentPID    atomic.Pointer[actor.PID]
 	here        agent.Here
@@ -95,9 +94,7 @@ func New(cfg Config) *Member {
 		places:    placement.Bounded(cfg.Placement),
 		exchange:  alarmshare.Exchange{Self: cfg.Name},
 		made:      time.Now(),
-		groups:    map[string]*genleader.Group{},
 		events:    events.NewLog(cfg.Now),
-		roster:    roster{following: map[string]inherited{}},
 		registrar: registrar{turn: make(chan struct{}, 1), waiting: map[string]store.Admission{}}, viewChanged: make(chan struct{}, 1),
 		applied:   application{arbiterTurn: make(chan struct{}, 1)},
 		agentDone: make(chan struct{}), ended: make(chan struct{}),
@@ -130,6 +127,7 @@ func (n *Member) Watch() {
 	go n.watchAdmitted()
 	go n.files.watch()
 	go n.trial.run()
+	go n.Groups.Watch()
 	if n.cfg.Open != nil {
 		go n.seekAdmission()
 	}
@@ -169,6 +167,7 @@ func (n *Member) newGroup() error {
 	n.dict.Attach(group)
 	n.openNames()
 	n.trial = newTrial(n)
+	n.Groups = usergroups.New(groupsConfig(n))
 	return nil
 }
 
@@ -200,7 +199,7 @@ func (n *Member) Start() error {
 	n.cfg.Hooks.Leader(&planning)
 	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
 	defer cancel()
-	if err := n.startGroupTree(ctx); err != nil {
+	if err := n.Groups.Start(ctx); err != nil {
 		return err
 	}
 	children := []supervisor.Child{{ID: "agent", Props: own.Props(), Restart: supervisor.Transient}}
@@ -216,7 +215,10 @@ func (n *Member) Start() error {
 		},
 	}, "gendac-member")
 	n.tree = tree
-	return err
+	if err != nil {
+		return err
+	}
+	return n.Groups.StartDeclared(ctx)
 }
 
 // Done implements node.Node.Done.
@@ -262,7 +264,7 @@ func (n *Member) OwnDict() *gdict.Dict { return n.dict }
 func (n *Member) Roles() *roles.Source { return n.roles }
 
 // Trees returns the member's supervisors.
-func (n *Member) Trees() []*actor.PID { return []*actor.PID{n.tree, n.groupTree} }
+func (n *Member) Trees() []*actor.PID { return []*actor.PID{n.tree, n.Groups.Tree()} }
 
 // Stopping reports whether the member has begun to end.
 func (n *Member) Stopping() bool { return n.stopping.Load() }

@@ -3,6 +3,7 @@ package assembly
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
@@ -39,7 +40,7 @@ func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Lo
 		alarms[i].Member = c.node.cfg.Name
 	}
 	losses = append(losses, fitness.ServiceLost(member, append(alarms, c.node.exchange.Heard()...), stop.Units)...)
-	return append(losses, stop.Losses()...), nil
+	return slices.Concat(losses, c.node.Groups.SurveySettled(ctx, votersChange).Losses(member), stop.Losses()), nil
 }
 
 // settled looks until no change of the voters is under way.

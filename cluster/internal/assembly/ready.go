@@ -21,8 +21,14 @@ func (n *Member) Ready(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
-	groups := n.openGroups()
-	for _, name := range slices.Sorted(maps.Keys(groups)) {
+	if verdict := fitness.JudgeReplica(n.replica(ctx, ClusterGroup, n.group)); verdict.Code != fitness.Ready { // first, since it has the list of the others
+		return verdict.Err
+	}
+	if verdict := n.Groups.JudgeOpened(); verdict.Code != fitness.Ready {
+		return verdict.Err
+	}
+	groups := n.Groups.Running()
+	for _, name := range slices.DeleteFunc(slices.Sorted(maps.Keys(groups)), n.Groups.Excuses) {
 		if verdict := fitness.JudgeReplica(n.replica(ctx, name, groups[name])); verdict.Code != fitness.Ready {
 			return verdict.Err
 		}
@@ -50,10 +56,7 @@ func (n *Member) replica(ctx context.Context, name string, group *genleader.Grou
 	cfg := group.Config()
 	r.Candidates, r.MaxVoters = cfg.Candidates, cfg.MaxVoters
 	r.IsNewcomer = n.applied.memberFor() < n.timing().Probation()
-	n.groupsMu.Lock()
-	follows := name == ClusterGroup || n.roster.following[name].candidates
-	n.groupsMu.Unlock()
-	if follows {
+	if name == ClusterGroup || n.Groups.Follows(name) {
 		r.Follows = n.Specification().Spec
 	}
 	return r

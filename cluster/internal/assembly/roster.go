@@ -25,11 +25,9 @@ var ErrRelisted = fmt.Errorf("%w: its removal was undone while it stopped: start
 
 // A roster is what a member does about who belongs to the cluster.
 type roster struct {
-	meeting    sync.Mutex           // held while the transport is told where the members are
-	following  map[string]inherited // by users' groups; guarded by groupsMu
-	timing     genleader.Timing     // the latest that these were told; guarded by groupsMu
-	removed    atomic.Bool          // this member is on its way out
-	toldToStop atomic.Bool          // and somebody wants it to end now
+	meeting    sync.Mutex  // held while the transport is told where the members are
+	removed    atomic.Bool // this member is on its way out
+	toldToStop atomic.Bool // and somebody wants it to end now
 
 	book    addressBook                 // guarded by meeting
 	located atomic.Pointer[member.View] // nil unless the specification has the addresses
@@ -65,13 +63,7 @@ func (n *Member) follow(s *store.Specification) {
 	n.meet()
 	n.transport.Review()
 	n.nominate(n.group, n.applied.founds.Load())
-	n.groupsMu.Lock()
-	for name, group := range n.groups {
-		if follows := n.roster.following[name]; follows.candidates {
-			n.nominate(group, follows.founds)
-		}
-	}
-	n.groupsMu.Unlock()
+	n.Groups.Renominate()
 	if _, listed := s.Spec.Members[n.cfg.Name]; !listed && n.cfg.Open == nil && n.roster.removed.CompareAndSwap(false, true) {
 		go n.leaveIfRemoved()
 	}

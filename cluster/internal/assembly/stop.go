@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
@@ -58,7 +57,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 			n.trial.withdraw(ctx)
 			n.cfg.Hooks.Leaving(ctx)
 			n.releaseClaim(ctx)
-			problems = append(problems, n.leaveGroups(ctx), n.group.Leave(ctx))
+			problems = append(problems, n.Groups.Leave(ctx), n.group.Leave(ctx))
 		}
 		go n.end(reason)
 	} else {
@@ -155,18 +154,12 @@ func beforeStopping(ctx context.Context, patience time.Duration) (context.Contex
 
 // openGroups are the groups that have not ended here: the cluster's own and the users'.
 func (n *Member) openGroups() map[string]*genleader.Group {
-	n.groupsMu.Lock()
-	all := maps.Clone(n.groups)
-	n.groupsMu.Unlock()
-	all[ClusterGroup] = n.group
-	maps.DeleteFunc(all, func(_ string, group *genleader.Group) bool {
-		select {
-		case <-group.Done():
-			return true
-		default:
-			return false
-		}
-	})
+	all := n.Groups.Running()
+	select {
+	case <-n.group.Done():
+	default:
+		all[ClusterGroup] = n.group
+	}
 	return all
 }
 

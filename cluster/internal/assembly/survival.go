@@ -81,7 +81,7 @@ func (f *forecaster) survival(ctx context.Context, next *store.Specification) (a
 			what.Lost = lost.members
 			s = lost.units(by.Units, f.foresee(what).Alarms, down)
 		}
-		all = append(all, s)
+		all = append(all, f.groups.Survival(s, lost.members))
 	}
 	return all
 }

@@ -48,28 +48,10 @@ func (n *Member) watchTiming() {
 		for _, own := range deviating {
 			t = covering(t, own)
 		}
-		n.setTiming(n.group, t)
-		n.retimeGroups(t)
-	}
-}
-
-func (n *Member) retimeGroups(t genleader.Timing) {
-	n.groupsMu.Lock()
-	defer n.groupsMu.Unlock()
-	if t == n.roster.timing {
-		return
-	}
-	n.roster.timing = t
-	for name, group := range n.groups {
-		if n.roster.following[name].timing {
-			n.setTiming(group, t)
+		if err := n.group.SetTiming(t); err != nil {
+			n.cfg.Logger.Error("the group keeps its timing", slog.Any("err", err))
 		}
-	}
-}
-
-func (n *Member) setTiming(group *genleader.Group, t genleader.Timing) {
-	if err := group.SetTiming(t); err != nil {
-		n.cfg.Logger.Error("the group keeps its timing", slog.Any("err", err))
+		n.Groups.Retime(t)
 	}
 }
 

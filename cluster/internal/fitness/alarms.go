@@ -23,19 +23,20 @@ type Facts struct {
 	Entities       []entity.GroupStats
 	Groups         map[string]Group // the program's Raft groups, by name
 
-	Rivals []admin.Alarm // about members of a second cluster
-	Loops  []admin.Alarm // from Restarts.Loops
-	Host   []admin.Alarm // raised by what hosts the member
-	Trial  []admin.Alarm // about the member's revision
-	Move   []admin.Alarm // from MoveAlarms, on the leader
-	File   []admin.Alarm // about a file that is not applied
+	Rivals  []admin.Alarm // about members of a second cluster
+	Quorums []admin.Alarm // from Quorums.Alarms, on the leader
+	Loops   []admin.Alarm // from Restarts.Loops
+	Host    []admin.Alarm // raised by what hosts the member
+	Trial   []admin.Alarm // about the member's revision
+	Move    []admin.Alarm // from MoveAlarms, on the leader
+	File    []admin.Alarm // about a file that is not applied
 }
 
 // Findings returns the alarms that arise on the member.
 func (f Facts) Findings() []admin.Alarm {
 	found := slices.Concat(
 		f.Rivals, f.Loops, DiscoveryAlarms(f.Discovery, f.DiscoverySince), f.Host, thinVoterAlarms(f.Specification, f.View.Voters, f.Self), f.Trial,
-		entityAlarms(f.Entities), groupAlarms(f.Groups), unreadableAlarms(f.Self, f.Records), f.Move, f.File,
+		entityAlarms(f.Entities), groupAlarms(f.Groups), f.Quorums, unreadableAlarms(f.Self, f.Records), f.Move, f.File,
 	)
 	if f.View.Problem != "" && !f.View.LogLoss.Any() { // every member has the alarm of a loss
 		found = append(found, ProblemAlarm(f.View, f.ProblemSince))
@@ -63,6 +64,6 @@ type Cluster struct {
 func (f Facts) Status(c Cluster) []admin.Alarm {
 	return slices.Concat(
 		f.Rivals, c.Admission, f.versionAlarms(c.Wishes), c.Alarms, DiscoveryAlarms(f.Discovery, f.DiscoverySince), f.Host, entityAlarms(f.Entities),
-		thinVoterAlarms(f.Specification, f.View.Voters, f.Self), f.Trial, f.File, groupAlarms(f.Groups), DictionaryAlarms(c.Used, c.Limit), f.Loops,
+		thinVoterAlarms(f.Specification, f.View.Voters, f.Self), f.Trial, f.File, groupAlarms(f.Groups), f.Quorums, DictionaryAlarms(c.Used, c.Limit), f.Loops,
 	)
 }

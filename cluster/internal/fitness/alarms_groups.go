@@ -1,6 +1,7 @@
 package fitness
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,11 +15,18 @@ import (
 type Group struct {
 	Err  error // why it has ended there; nil: it runs, or was left
 	View genleader.View
+
+	Diverged       error // see genleader.Group.Diverged
+	RestartedAfter error // why it had ended, if it was restarted a moment ago
 }
 
 func groupAlarms(groups map[string]Group) (alarms []admin.Alarm) {
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
-		if trouble, has := troubleOfGroup(groups[name].Err, groups[name].View); has {
+		g := groups[name]
+		if g.Diverged != nil {
+			text := fmt.Sprintf("%s: a replica of the group %.64q has stopped serving: %v", model.AlarmGroupDiverged, name, g.Diverged)
+			alarms = append(alarms, admin.Alarm{Name: model.AlarmGroupDiverged, Text: text}.Declared())
+		} else if trouble, has := troubleOfGroup(cmp.Or(g.Err, g.RestartedAfter), g.View); has {
 			text := fmt.Sprintf("%s: the group %.64q %s", model.AlarmGroupFailing, name, trouble)
 			alarms = append(alarms, admin.Alarm{Name: model.AlarmGroupFailing, Text: text}.Declared())
 		}

@@ -65,10 +65,8 @@ func (j Job) Run(ctx context.Context) (r Result, err error) {
 		known, r.Expect = s.Admits(j.Member, spec.Member{Type: s.OpenTypes()[0]}) == nil, cmp.Or(r.Expect, 1)
 	}
 	for _, name := range userGroups(j.From) {
-		if s.Nameless() { // or a member that opens the group before this one would found an empty one
-			claim := store.GroupClaim{Group: name, Voters: []string{j.Member}, Kept: true}.Record()
-			records[claim.Key] = []byte(claim.Value)
-		}
+		claim := store.GroupClaim{Group: name, Voters: []string{j.Member}, Kept: true}.Record()
+		records[claim.Key] = []byte(claim.Value) // or a member that opens the group before this one would found an empty one
 	}
 	switch {
 	case s.Cluster != j.From.Cluster:

@@ -1,0 +1,36 @@
+package admin
+
+import (
+	"context"
+
+	"connectrpc.com/connect/v2"
+
+	"github.com/gendac/gendac/cluster/admin/adminv1"
+)
+
+// A retiringBackend is a Backend whose cluster lists the Raft groups of its programs.
+type retiringBackend interface {
+	RetireGroup(ctx context.Context, name string) error
+}
+
+// raftListAPI answers gendac.admin.v1.RaftList.
+type raftListAPI struct{ backend Backend }
+
+// Retire implements the procedure of that name.
+func (a *raftListAPI) Retire(ctx context.Context, r *adminv1.RetireRequest) (*adminv1.RetireResponse, error) {
+	b, can := a.backend.(retiringBackend)
+	if !can {
+		return nil, connect.Errorf(connect.CodeUnimplemented, "this member cannot retire groups")
+	}
+	if err := checkName("group", r.GetGroup()); err != nil {
+		return nil, err
+	}
+	return &adminv1.RetireResponse{}, b.RetireGroup(ctx, r.GetGroup())
+}
+
+// RetireGroup takes a Raft group of a program off the cluster's list, so that gates, forecasts and alarms no longer count it. No data is
+// deleted. A member that opens the group afterwards lists it again.
+func (c Client) RetireGroup(ctx context.Context, name string) error {
+	_, err := order(ctx, c, adminv1.NewRaftListClient(c.rpc()).Retire, &adminv1.RetireRequest{Group: name})
+	return err
+}

@@ -1,0 +1,45 @@
+package fitness
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
+)
+
+// Opened is which of the program's Raft groups a member runs, and which it should. Retired groups are left out.
+type Opened struct {
+	Self     string
+	Spec     *spec.Spec
+	Parts    map[string]Group // that the member has tried to open
+	Declared []string
+	Listed   []store.GroupClaim
+	WasReady bool // this process has passed before
+}
+
+// Judge says whether the member runs all groups that it should. A process that was ready stays so when another member begins a group.
+func (o Opened) Judge() Verdict {
+	for _, name := range slices.Sorted(maps.Keys(o.Parts)) {
+		if err := o.Parts[name].Err; err != nil {
+			return notReady(NotJoined, "group %s has failed on this member: %s", name, err.Error())
+		}
+	}
+	for _, name := range o.Declared {
+		if _, isOpen := o.Parts[name]; !isOpen {
+			return notReady(NotJoined, "group %s is not open yet", name)
+		}
+	}
+	for _, claim := range o.Listed {
+		if _, isOpen := o.Parts[claim.Group]; !isOpen && !o.WasReady && o.isNeededBy(claim) {
+			return notReady(NotJoined, "group %[1]s needs this member's vote, and the program has not opened it: open it at the start, or run: gendac group retire %[1]s", claim.Group)
+		}
+	}
+	return Verdict{}
+}
+
+// isNeededBy reports whether the member votes in a stored group, or may be there to replace a voter.
+func (o Opened) isNeededBy(claim store.GroupClaim) bool {
+	mayBeHeir := !claim.OwnCandidates && o.Spec.Members[o.Self].Admitted && slices.Contains(o.Spec.Candidates(), o.Self)
+	return claim.Kept && (mayBeHeir || slices.Contains(claim.Voters, o.Self))
+}

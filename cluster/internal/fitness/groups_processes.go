@@ -1,0 +1,45 @@
+package fitness
+
+import (
+	"slices"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
+)
+
+// Processes is what the leader of one of the program's Raft groups knows of the cluster's processes.
+type Processes struct {
+	Specification *store.Specification
+	Published     []model.MemberStatus // by the cluster's leader
+	Cluster       genleader.View
+	Group         genleader.View
+	IsLinked      func(member string) bool
+}
+
+// End returns genleader.ErrLeft or ErrGone if a process was seen to end, has a successor, or is forgotten. One that is only silent has none.
+func (p Processes) End(who genleader.Member) error {
+	if slices.ContainsFunc(p.Group.Members, func(m genleader.MemberStatus) bool { return m.Member == who && m.State == genleader.Up }) {
+		return nil
+	}
+	for _, m := range p.Published {
+		isIt := m.Member == model.Member(who)
+		isSuccessor := m.Member.Name == who.Name && m.Member.Incarnation > who.Incarnation
+		switch {
+		case isIt && m.State == model.Left:
+			return genleader.ErrLeft
+		case isIt && m.State == model.Dead, isSuccessor:
+			return genleader.ErrGone
+		}
+	}
+	if p.isForgotten(who.Name) && !p.IsLinked(who.Name) {
+		return genleader.ErrGone
+	}
+	return nil
+}
+
+func (p Processes) isForgotten(name string) bool {
+	m, isListed := p.Specification.Spec.Members[name]
+	hasPlace := m.Admitted || named(p.Cluster.Voters, name) || named(p.Cluster.Learners, name)
+	return p.Specification.Number > 0 && (!isListed || !hasPlace)
+}

@@ -1,0 +1,142 @@
+package fitness
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
+)
+
+// An Answer is what a member says that it has of the program's Raft groups.
+type Answer struct {
+	Replicas map[string]genleader.Replica
+	IsOlder  bool // its release cannot say, so it counts wherever it is listed
+}
+
+// A Quorum is the voters of one Raft group of the program.
+type Quorum struct {
+	Group    string
+	Voters   []string
+	Serving  []string // the voters that run the group and have its state
+	Diverged []string // the voters that run it with another state
+	Leader   string   // empty: none has answered
+	Term     uint64
+	Changing bool
+	IsChosen bool // the program has named the candidates
+}
+
+// QuorumOf counts the voters of a listed group. The group exists unless all voters have closed it, or it was in memory and no voter has it.
+func QuorumOf(claim store.GroupClaim, answers map[string]Answer) (q Quorum, exists bool) {
+	q = Quorum{Group: claim.Group, Voters: claim.Voters, IsChosen: claim.OwnCandidates}
+	for _, name := range slices.Sorted(maps.Keys(answers)) {
+		if r := answers[name].Replicas[q.Group]; r.Leads && r.Term > q.Term {
+			q.Voters, q.Leader, q.Term, q.Changing = r.Voters, name, r.Term, r.Changing
+		}
+	}
+	for _, name := range q.Voters {
+		r := answers[name].Replicas[q.Group]
+		switch {
+		case r.Diverged:
+			q.Diverged = append(q.Diverged, name)
+		case r.Votes || answers[name].IsOlder:
+			q.Serving = append(q.Serving, name)
+		}
+		exists = exists || r.Votes || (claim.Kept && !r.Left)
+	}
+	return q, exists
+}
+
+func without(names, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
+}
+
+// survives reports whether the group would serve without some members. A replica that has diverged still votes.
+func (q Quorum) survives(lost ...string) bool {
+	serving := len(without(q.Serving, lost))
+	return serving > 0 && 2*(serving+len(without(q.Diverged, lost))) > len(q.Voters)
+}
+
+// needs reports whether a member must not stop. Beside a replica that has diverged, only such a one may: that is its repair.
+func (q Quorum) needs(member string) bool {
+	switch {
+	case !slices.Contains(q.Voters, member):
+		return false
+	case slices.Contains(q.Diverged, member):
+		return len(q.Serving) > 0 && !q.survives(member)
+	default:
+		return 2*len(without(q.Serving, []string{member})) <= len(q.Voters)
+	}
+}
+
+func (q Quorum) describe(lost ...string) string {
+	left := without(q.Serving, lost)
+	return fmt.Sprintf("the Raft group %.64q: %d of its %d voters would serve it (not %s)", q.Group, len(left), len(q.Voters), strings.Join(without(q.Voters, left), ", "))
+}
+
+// Quorums are those of all listed groups.
+type Quorums []Quorum
+
+// Changing reports whether some group is between two sets of voters.
+func (all Quorums) Changing() bool {
+	return slices.ContainsFunc(all, func(q Quorum) bool { return q.Changing })
+}
+
+// Losses returns the groups that need a member.
+func (all Quorums) Losses(member string) (losses []admin.Loss) {
+	for _, q := range all {
+		switch {
+		case q.needs(member):
+			losses = append(losses, admin.Loss{Of: admin.LossOfMajority, Why: "the majority of " + q.describe(member)})
+		case q.Changing:
+			losses = append(losses, admin.Loss{Of: admin.LossOfMajority, Why: fmt.Sprintf("the majority of the Raft group %.64q: its voters are being changed", q.Group)})
+		}
+	}
+	return losses
+}
+
+// Foresee returns an alarm for each group that would not serve without some members.
+func (all Quorums) Foresee(lost []string) (alarms []model.Alarm) {
+	for _, q := range all {
+		if !q.survives(lost...) {
+			alarms = append(alarms, model.Alarm{Name: model.AlarmGroupUnavailable, Why: q.describe(lost...)})
+		}
+	}
+	return alarms
+}
+
+// Survival adds the groups that serve now, and would not without some members, to the units that are lost with these.
+func (all Quorums) Survival(s admin.Survival, lost []string) admin.Survival {
+	for _, q := range all {
+		if s.Loses == admin.LossOfMajority || !q.survives() || q.survives(lost...) {
+			continue
+		}
+		if s.Units == 0 || (s.Planned && !q.IsChosen) {
+			s.Loses, s.Why, s.Planned, s.Unknown = admin.LossOfUnit, q.describe(lost...), q.IsChosen, false
+		}
+		s.Units++
+	}
+	return s
+}
+
+// Alarms are about the groups that lack voters now and did so at the survey before, which a quick restart does not cause.
+func (all Quorums) Alarms(before Quorums) (alarms []admin.Alarm) {
+	for _, q := range all {
+		missing := without(q.Voters, q.Serving)
+		lacked := slices.ContainsFunc(before, func(was Quorum) bool { return was.Group == q.Group && len(without(missing, was.Serving)) > 0 })
+		if !lacked {
+			continue
+		}
+		name := model.AlarmGroupDegraded
+		if !q.survives() {
+			name = model.AlarmGroupUnavailable
+		}
+		text := fmt.Sprintf("%s: %d of the %d voters of the group %.64q serve it (not %s)", name, len(q.Serving), len(q.Voters), q.Group, strings.Join(missing, ", "))
+		alarms = append(alarms, admin.Alarm{Name: name, Text: text}.Declared())
+	}
+	return alarms
+}

@@ -1,0 +1,81 @@
+package fitness
+
+import (
+	"testing"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
+)
+
+func TestWhichProcessIsKnownToBeGone(t *testing.T) {
+	who := genleader.Member{Name: "a", Incarnation: 5}
+	publish := func(incarnation uint64, state model.MemberState) func(*Processes) {
+		return func(p *Processes) {
+			p.Published = []model.MemberStatus{{Member: model.Member{Name: "a", Incarnation: incarnation}, State: state}}
+		}
+	}
+	forget := func(p *Processes) { clear(p.Specification.Spec.Members) }
+	for name, c := range map[string]struct {
+		change func(*Processes)
+		want   error
+	}{
+		"silent":               {publish(5, model.Suspect), nil},
+		"dead":                 {publish(5, model.Dead), genleader.ErrGone},
+		"left":                 {publish(5, model.Left), genleader.ErrLeft},
+		"replaced":             {publish(6, model.Up), genleader.ErrGone},
+		"its predecessor died": {publish(4, model.Dead), nil},
+		"forgotten":            {forget, genleader.ErrGone},
+		"without a seat":       {func(p *Processes) { p.Cluster.Voters = nil }, genleader.ErrGone},
+		"unlisted, but linked": {func(p *Processes) { forget(p); p.IsLinked = func(string) bool { return true } }, nil},
+		"not in the file":      {func(p *Processes) { forget(p); p.Specification.Number = 0 }, nil},
+		"renumbered": {func(p *Processes) {
+			publish(6, model.Up)(p)
+			p.Group.Members = []genleader.MemberStatus{{Member: who, State: genleader.Up}}
+		}, nil},
+	} {
+		p := Processes{Specification: &store.Specification{}, Cluster: genleader.View{Voters: []genleader.Member{who}}, IsLinked: func(string) bool { return false }}
+		p.Specification.Number, p.Specification.Spec = 1, &spec.Spec{Members: map[string]spec.Member{"a": {}}}
+		c.change(&p)
+		if got := p.End(who); got != c.want {
+			t.Errorf("%s: %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAVoterMayStopOnlyBesideVotersThatServe(t *testing.T) {
+	has := func(r genleader.Replica) Answer { return Answer{Replicas: map[string]genleader.Replica{"g": r}} }
+	serves, left := has(genleader.Replica{Votes: true}), has(genleader.Replica{Left: true})
+	for name, c := range map[string]struct {
+		own, others   Answer
+		kept, mayStop bool
+	}{
+		"all serve":           {serves, serves, true, true},
+		"others are older":    {serves, Answer{IsOlder: true}, true, true},
+		"others lack it":      {serves, Answer{}, true, false},
+		"others diverged":     {serves, has(genleader.Replica{Votes: true, Diverged: true}), true, false},
+		"it is only on disks": {Answer{}, Answer{}, true, false},
+		"gone from memory":    {Answer{}, Answer{}, false, true},
+		"all have closed it":  {left, left, true, true},
+	} {
+		claim := store.GroupClaim{Group: "g", Voters: []string{"a", "b", "c"}, Kept: c.kept}
+		q, exists := QuorumOf(claim, map[string]Answer{"a": c.own, "b": c.others, "c": c.others})
+		if mayStop := !exists || len(Quorums{q}.Losses("a")) == 0; mayStop != c.mayStop {
+			t.Errorf("%s: may stop: %v", name, mayStop)
+		}
+	}
+}
+
+func TestANewServerIsNotReadyWithoutAStoredGroup(t *testing.T) {
+	s, err := spec.Parse([]byte("{cluster: c, member_types: {server: {open: true, votes: true}}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := Opened{Self: "s4", Spec: s.With(map[string]spec.Member{"s4": {Type: "server"}}), Listed: []store.GroupClaim{{Group: "g", Voters: []string{"s1"}, Kept: true}}}
+	for _, o.WasReady = range []bool{false, true} {
+		if verdict := o.Judge(); (verdict.Code == Ready) != o.WasReady {
+			t.Errorf("it was ready: %v, and now: %v", o.WasReady, verdict.Err)
+		}
+	}
+}

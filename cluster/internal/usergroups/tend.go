@@ -1,0 +1,81 @@
+package usergroups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/fitness"
+)
+
+// tend founds a group if this member may, and does a leader's duties to the cluster while this member leads it. It ends with the group.
+func (s *Set) tend(name string, p part, changed <-chan struct{}) {
+	group := p.group
+	if p.followsCandidates && group.Config().Open {
+		s.found(name, group, changed)
+	}
+	for isListed := false; ; {
+		isListed = isListed || s.relist(name) == nil
+		hasWork := !isListed
+		if view := group.View(); view.Phase == genleader.Leading {
+			isRecorded := s.recordVoters(name, p, view) == nil
+			s.reportGone(group)
+			s.leaveIfDiverged(name, group)
+			hasWork = hasWork || !isRecorded || group.Config().Host != nil
+		}
+		var again <-chan time.Time
+		if hasWork {
+			again = time.After(s.election())
+		}
+		select {
+		case <-again:
+		case <-changed:
+		case <-group.Done():
+			return
+		}
+	}
+}
+
+// reportGone tells a group which of the processes that it knows are gone. It judges by records that are newer than the group's list, since
+// older ones would lack a process that was just admitted.
+func (s *Set) reportGone(group *genleader.Group) {
+	known := s.host.Processes(group)
+	if len(known) == 0 {
+		return
+	}
+	facts := s.processFacts(group)
+	known = slices.DeleteFunc(known, func(who genleader.Member) bool { return facts.End(who) == nil })
+	if len(known) == 0 || s.catchUp(s.life) != nil {
+		return
+	}
+	facts = s.processFacts(group)
+	for _, who := range known {
+		if reason := facts.End(who); reason != nil {
+			s.host.ReportGone(group, who, reason)
+		}
+	}
+}
+
+func (s *Set) processFacts(group *genleader.Group) fitness.Processes {
+	return fitness.Processes{
+		Specification: s.cfg.Specification(), Published: s.cfg.Records.Membership().Members, Cluster: s.cfg.Cluster.View(), Group: group.View(),
+		IsLinked: func(name string) bool {
+			_, linked := s.cfg.Locate(name)
+			return linked || name == s.self
+		},
+	}
+}
+
+// leaveIfDiverged hands leadership to a voter that can serve thin members and send snapshots.
+func (s *Set) leaveIfDiverged(name string, group *genleader.Group) {
+	if group.Diverged() == nil {
+		return
+	}
+	voters := namesOf(group.View().Voters)
+	answers := s.askMembers(s.life, voters)
+	for _, voter := range voters {
+		if r := answers[voter].Replicas[name]; r.Votes && !r.Diverged && group.TransferLeadership(s.life, voter) == nil {
+			return
+		}
+	}
+}
