@@ -32,7 +32,7 @@ type (
 		from    From
 		request []byte
 		cast    bool
-		caller  Member // what the behaviour knows the sender as; the shell sets it
+		caller  Member // the sender as the behaviour knows it, set by the shell
 	}
 	// apply is one broadcast of an applyMany: it calls FromLeader, and with a seq also answers that local caller.
 	apply struct {
@@ -61,7 +61,7 @@ type (
 		term   uint64
 		who    Member
 		reason error
-		judged bool // it is one of the ledger's processes, and not a replica that the group has seen end
+		judged bool // who is one of the ledger's processes, and not a replica that the group has seen end
 	}
 	// resolve answers a local caller.
 	resolve struct {

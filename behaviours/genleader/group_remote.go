@@ -14,7 +14,7 @@ import (
 // A remote stands in for the actor of a group on a member without a replica.
 type remote struct {
 	*route
-	shell *shell        // for Election; it has no core
+	shell *shell        // a shell without a core, for Election
 	turn  chan struct{} // holds a token while a callback runs
 	end   func()
 

@@ -20,7 +20,7 @@ type HostConfig struct {
 	Groups  func() []string                               // the names of the groups that were opened
 	Find    func(name string) *Group                      // the latest group of a name, or nil
 	Servers func(group string) []string                   // the members that may lead a group
-	Locate  func(member string) (address string, ok bool) // of the actor system of a linked member
+	Locate  func(member string) (address string, ok bool) // finds the actor system of a linked member
 }
 
 // A Host connects a program's groups with the cluster around them. It runs each [Kind], and takes the calls of members without a replica to
@@ -94,7 +94,7 @@ func (*Host) ReportGone(g *Group, who Member, reason error) { g.tell(processGone
 
 // A Replica is what a member says of its part of a group. The zero value is that of a member which does not run the group.
 type Replica struct {
-	Votes    bool // it runs, has the log, and votes
+	Votes    bool // the replica runs, has the log, and votes
 	Leads    bool
 	Changing bool // see View.Changing
 	Diverged bool

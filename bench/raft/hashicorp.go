@@ -81,7 +81,8 @@ func startMember(dir string, id raft.ServerID) (*raft.Raft, raft.ServerAddress, 
 		return nil, "", err
 	}
 	cfg := raft.DefaultConfig()
-	cfg.LocalID, cfg.LogOutput, cfg.BatchApplyCh = id, io.Discard, true
+	cfg.LocalID, cfg.LogOutput = id, io.Discard
+	cfg.BatchApplyCh = true
 	member, err := raft.NewRaft(cfg, &machine{}, cached, log, raft.NewDiscardSnapshotStore(), transport)
 	return member, transport.LocalAddr(), err
 }

@@ -80,7 +80,9 @@ func (s scene) restart(end func(*Member), release genleader.Declaration, names .
 
 func cutPower(m *Member) { m.die(poweredOff) }
 
-func (s scene) ready(name string) error { return s.named(name).core.Ready(s.ctx) }
+func (s scene) ready(name string) error {
+	return errors.Join(s.named(name).core.Ready(s.ctx), s.named(name).core.Groups.JudgeListed().Err)
+}
 
 func (s scene) losses(name string) string {
 	return fmt.Sprint(s.named(name).core.Control().OkToStop(s.ctx, name))

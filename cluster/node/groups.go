@@ -79,3 +79,11 @@ func (b backend) RetireGroup(ctx context.Context, name string) error {
 	}
 	return assembly.OrderError(err)
 }
+
+// Ready implements admin.Backend. Unlike Node.Ready, it also wants the listed groups open that need this member.
+func (b backend) Ready(ctx context.Context) error {
+	if err := b.core.Ready(ctx); err != nil {
+		return err
+	}
+	return b.core.Groups.JudgeListed().Err
+}

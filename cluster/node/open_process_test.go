@@ -292,13 +292,16 @@ func TestANamelessClusterIsRestoredUnderNewNames(t *testing.T) {
 	}
 	join := []string{rig.Addr(f)}
 	restored := f.start(node.Config{Name: "w2", Type: "worker", Bind: join[0], DataDir: dir + "/w2"})
-	joined := f.start(node.Config{Name: "w3", Type: "worker", Bind: "127.0.0.1:0", Join: join})
+	joined := f.start(node.Config{Name: "w3", Type: "worker", Bind: "127.0.0.1:0", Join: join, Admin: "127.0.0.1:0"})
 	f.until("the apples are there", func() bool { e, _ := joined.Dict().Find("apples"); return string(e.Value) == "3" })
 	f.until("the pause is ended", func() bool {
 		return joined.Ready(t.Context()) == nil && joined.Control().Resume(t.Context(), model.Unit{}) == nil
 	})
 	f.has(joined, "w2", "w3")
 
+	if r, err := (admin.Client{Addr: joined.Admin()}).Ready(t.Context()); !strings.Contains(r.Reason, "has not opened it") {
+		t.Errorf("the probe of a member without the stock: %+v, %v", r, err)
+	}
 	stock = f.openStock(joined) // before the member that has it
 	f.logged("w2 may have the group's state on disk, and has not opened the group")
 	f.openStock(restored)

@@ -51,7 +51,7 @@ func decode(data []byte, into any) error {
 	const small = 16 << 10
 	d := decoders.Get().(*strictDecoder)
 	d.input.Write(data)
-	d.input.WriteByte(' ') // it ends a number
+	d.input.WriteByte(' ') // the space ends a number
 	d.written += int64(len(data)) + 1
 	err := d.Decode(into)
 	if isDrained := d.InputOffset() == d.written-1; err == nil && isDrained && len(data) <= small {

@@ -12,13 +12,13 @@ import (
 type Opened struct {
 	Self     string
 	Spec     *spec.Spec
-	Parts    map[string]Group // that the member has tried to open
+	Parts    map[string]Group // the groups that the member has tried to open
 	Declared []string
 	Listed   []store.GroupClaim
-	WasReady bool // this process has passed before
+	WasReady bool // this process has passed JudgeListed before
 }
 
-// Judge says whether the member runs all groups that it should. A process that was ready stays so when another member begins a group.
+// Judge says whether the member runs its declared groups, and none has failed.
 func (o Opened) Judge() Verdict {
 	for _, name := range slices.Sorted(maps.Keys(o.Parts)) {
 		if err := o.Parts[name].Err; err != nil {
@@ -30,6 +30,12 @@ func (o Opened) Judge() Verdict {
 			return notReady(NotJoined, "group %s is not open yet", name)
 		}
 	}
+	return Verdict{}
+}
+
+// JudgeListed says whether the member has opened the listed groups that need it. A process that was ready stays so when another member
+// begins a group.
+func (o Opened) JudgeListed() Verdict {
 	for _, claim := range o.Listed {
 		if _, isOpen := o.Parts[claim.Group]; !isOpen && !o.WasReady && o.isNeededBy(claim) {
 			return notReady(NotJoined, "group %[1]s needs this member's vote, and the program has not opened it: open it at the start, or run: gendac group retire %[1]s", claim.Group)

@@ -15,7 +15,7 @@ import (
 // An Answer is what a member says that it has of the program's Raft groups.
 type Answer struct {
 	Replicas map[string]genleader.Replica
-	IsOlder  bool // its release cannot say, so it counts wherever it is listed
+	IsOlder  bool // the member's release cannot answer, so the member counts wherever it is listed
 }
 
 // A Quorum is the voters of one Raft group of the program.

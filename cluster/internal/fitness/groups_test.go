@@ -74,7 +74,7 @@ func TestANewServerIsNotReadyWithoutAStoredGroup(t *testing.T) {
 	}
 	o := Opened{Self: "s4", Spec: s.With(map[string]spec.Member{"s4": {Type: "server"}}), Listed: []store.GroupClaim{{Group: "g", Voters: []string{"s1"}, Kept: true}}}
 	for _, o.WasReady = range []bool{false, true} {
-		if verdict := o.Judge(); (verdict.Code == Ready) != o.WasReady {
+		if verdict := o.JudgeListed(); (verdict.Code == Ready) != o.WasReady {
 			t.Errorf("it was ready: %v, and now: %v", o.WasReady, verdict.Err)
 		}
 	}

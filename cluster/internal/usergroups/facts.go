@@ -114,18 +114,25 @@ func (s *Set) Parts() map[string]fitness.Group {
 	return all
 }
 
-// JudgeOpened says whether this member runs all groups that it should.
+// JudgeOpened says whether this member runs its declared groups, and none has failed.
 func (s *Set) JudgeOpened() fitness.Verdict {
-	facts := fitness.Opened{Self: s.self, Spec: s.cfg.Specification().Spec, Parts: s.Parts(), Listed: s.Listed()}
+	facts := fitness.Opened{Parts: s.Parts()}
 	for _, d := range s.cfg.Declared {
 		if name := d.Declared().Name(); !s.IsRetired(name) {
 			facts.Declared = append(facts.Declared, name)
 		}
 	}
+	return facts.Judge()
+}
+
+// JudgeListed says whether this member has opened the listed groups that need it. Only probes ask that: a program may wait until its member
+// is ready before it opens a group.
+func (s *Set) JudgeListed() fitness.Verdict {
+	facts := fitness.Opened{Self: s.self, Spec: s.cfg.Specification().Spec, Parts: s.Parts(), Listed: s.Listed()}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	facts.WasReady = s.wasReady
-	verdict := facts.Judge()
+	verdict := facts.JudgeListed()
 	s.wasReady = s.wasReady || verdict.Code == fitness.Ready
 	return verdict
 }

@@ -33,7 +33,7 @@ func (a *Audit) Differs(note *wire.Note, latest uint64, digest func() uint64) bo
 const (
 	leastPause = 100 * time.Millisecond // between digests, on average
 	costFactor = 50                     // a pause is so many times as long as the digest took
-	burst      = 3 * time.Second        // of pauses that a quiet group has saved up
+	burst      = 3 * time.Second        // the sum of pauses that a quiet group has saved up
 )
 
 // A Pace lets a leader take a digest after each broadcast while these are rare, and bounds their cost otherwise.

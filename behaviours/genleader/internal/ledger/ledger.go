@@ -27,7 +27,7 @@ func Identities(processes ...Process) (all []*wire.Identity) {
 // A Ledger is the sum of the notes up to one entry of the log. Its copies do not change with it.
 type Ledger struct {
 	Latest    uint64    // index of the latest broadcast; zero: not known
-	Processes []Process // that the behaviour may know, and whose end it has not been told
+	Processes []Process // the processes that the behaviour may know, and whose end it has not been told
 	version   uint32
 }
 
