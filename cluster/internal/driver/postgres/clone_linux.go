@@ -134,7 +134,7 @@ func (s site) mapTablespaces(ctx context.Context, host string) (args []string, e
 		return nil, err
 	}
 	var locations, leftovers, targets []string
-	if err := errors.Join(json.Unmarshal([]byte(out), &locations), s.readJSON(unfinished, &leftovers)); err != nil {
+	if err := errors.Join(json.Unmarshal([]byte(out), &locations), s.readDispensable(unfinished, &leftovers)); err != nil {
 		return nil, err
 	}
 	for _, leftover := range leftovers {

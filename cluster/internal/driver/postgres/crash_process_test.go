@@ -60,6 +60,65 @@ func TestALockFileThatNamesAnotherProcessStopsNoStart(t *testing.T) {
 	p.want(a, "select 1", "1")
 }
 
+// tear leaves files as a loss of power may: missing, empty, cut short, or with zeros.
+func tear(m *recipetest.Member, how string, names ...string) {
+	for _, name := range names {
+		m.Run("touch", m.Path(name)) // as the server's user
+		text, err := os.ReadFile(m.Path(name))
+		m.Must(err)
+		m.Must(os.WriteFile(m.Path(name), map[string][]byte{"cut short": text[:len(text)/4], "zeros": make([]byte, len(text))}[how], 0o600))
+		if how == "missing" {
+			m.Must(os.Remove(m.Path(name)))
+		}
+	}
+}
+
+func TestAPairStartsOnTornFiles(t *testing.T) {
+	p := newPair(t, false)
+	a, b := p.begin()
+	p.want(a, "insert into t values (1)", "")
+	for _, how := range []string{"empty", "cut short", "zeros", "missing"} {
+		t.Log(how)
+		a.Kill()
+		b.Kill()
+		for _, m := range []*recipetest.Member{a, b} {
+			tear(m, how, "data/postmaster.pid", "data/postmaster.opts", "data/global/pg_internal.init", ".s.PGSQL."+strconv.Itoa(p.Port)+".lock",
+				"run/postgresql.conf", "run/pg_hba.conf", "run/pgpass", "run/"+acceptedFile, "run/"+wantedFile, "run/"+unfinished)
+			m.Start()
+		}
+		a.Promote()
+		b.Follow()
+		b.Await(replicating)
+		p.awaitRows(b, "1")
+	}
+}
+
+// These files say whether the data can be trusted, so a copy without them first has to follow the primary.
+func TestACopyWithATornRecordFollowsAgain(t *testing.T) {
+	p := newPair(t, false)
+	a, b := p.begin()
+	p.want(a, "insert into t values (1)", "")
+	for _, c := range [][3]string{
+		{"run/memory.json", "empty", "promotable=false.*is damaged"},
+		{"run/memory.json", "cut short", "promotable=false.*is damaged"},
+		{"run/memory.json", "missing", "role=standby"},
+		{"data/gendac.seal", "empty", "promotable=false.*a copy"},
+		{"data/gendac.seal", "cut short", "promotable=false.*a copy"},
+		{"data/gendac.seal", "missing", "promotable=false.*a copy"},
+		{"data/standby.signal", "missing", "promotable=false"},
+	} {
+		t.Log(c)
+		b.Kill()
+		p.Must(os.RemoveAll(b.Path("data.old")))
+		tear(b, c[1], c[0])
+		b.Start()
+		b.Await(c[2])
+		b.Follow()
+		b.Await(replicating)
+		p.awaitRows(b, "1")
+	}
+}
+
 func TestAStandbyWithADamagedControlFileIsClonedOnRequest(t *testing.T) {
 	p := newPair(t, false)
 	a, b := p.begin()

@@ -32,8 +32,12 @@ type memory struct {
 	Sync     synchrony         // of its own last epoch
 }
 
+// recall distrusts the data if the memory is damaged, which may have said that the data is unfit.
 func (s site) recall() (m memory, err error) {
 	err = s.readJSON("memory.json", &m)
+	if isTorn(err) {
+		return memory{Broken: mustClone + "run/memory.json is damaged", Intact: true}, nil
+	}
 	return m, err
 }
 
@@ -46,6 +50,18 @@ func (s site) readJSON(name string, value any) error {
 		return err
 	}
 	return json.Unmarshal(text, value)
+}
+
+// isTorn reports whether readJSON has found a file empty or cut short.
+func isTorn(err error) bool { return errors.As(err, new(*json.SyntaxError)) }
+
+// readDispensable is readJSON for a file that the keeper can do without. It removes a damaged one.
+func (s site) readDispensable(name string, value any) error {
+	if err := s.readJSON(name, value); !isTorn(err) {
+		return err
+	}
+	logf("removing %s, which is incomplete", s.path("run", name))
+	return os.RemoveAll(s.path("run", name))
 }
 
 func (s site) writeJSON(name string, value any) error {

@@ -23,14 +23,28 @@ func (k *keeper) claimStaleLocks() error {
 	}
 	var failures []error
 	for _, lock := range locks {
-		text, _ := os.ReadFile(lock) // no file, no lock
+		text, err := os.ReadFile(lock)
 		first, rest, _ := strings.Cut(string(text), "\n")
 		pid, _ := strconv.Atoi(first)
-		if pid > 0 && isNoServerOf(pid, k.path("data"), rest) {
+		switch {
+		case err != nil: // no file, no lock
+		case pid == 0 || !strings.Contains(rest, "\n"):
+			failures = append(failures, k.removeTornLock(lock))
+		case pid > 0 && isNoServerOf(pid, k.path("data"), rest):
 			failures = append(failures, recipe.Write(lock, fmt.Appendf(nil, "%d\n%s", os.Getpid(), rest)))
 		}
 	}
 	return errors.Join(failures...)
+}
+
+// removeTornLock removes a lock file that a loss of power has left without its process or its directory. PostgreSQL never starts on an
+// empty one. Such a file cannot show a backend that still runs, so the processes are searched instead.
+func (s site) removeTornLock(lock string) error {
+	if err := recipe.ConfirmEnded("postgres", s.path("data")); err != nil {
+		return fmt.Errorf("%s is incomplete: %w", lock, err)
+	}
+	logf("removing %s, which is incomplete", lock)
+	return os.Remove(lock)
 }
 
 // isNoServerOf says whether a lock is of a data directory, and its process lives and works elsewhere. The lock is given from its second line.

@@ -46,7 +46,7 @@ func (s site) noteWanted(told *driver.Reload, earlierKeeper bool) (behind bool, 
 	if err != nil || !earlierKeeper {
 		return false, err
 	}
-	if err := s.readJSON(acceptedFile, &accepted); err != nil {
+	if err := s.readDispensable(acceptedFile, &accepted); err != nil {
 		return false, err
 	}
 	if accepted == nil { // it was adopted, so it has the first that a probe is told
@@ -71,7 +71,7 @@ func (s site) userSettings(reloadable map[string]string) map[string]string {
 // recallAccepted begins with the settings that a server has last accepted, or else with those of this process.
 func (k *keeper) recallAccepted() error {
 	var stored *driver.Reload
-	if err := k.readJSON(acceptedFile, &stored); err != nil {
+	if err := k.readDispensable(acceptedFile, &stored); err != nil {
 		return err
 	}
 	if stored != nil {
@@ -83,7 +83,7 @@ func (k *keeper) recallAccepted() error {
 // reload takes over the wanted settings, or notes why not. The rules of pg_hba.conf wait for a server that can judge them.
 func (k *keeper) reload(ctx context.Context) error {
 	var stored *driver.Reload
-	if err := k.readJSON(wantedFile, &stored); err != nil {
+	if err := k.readDispensable(wantedFile, &stored); err != nil {
 		return err
 	}
 	wanted := k.launchReload()
