@@ -48,7 +48,8 @@ type Dict struct {
 
 // A dictionary is this member's copy, which guarded Dicts have in common.
 type dictionary struct {
-	limits    limits // of this member, for what it admits as leader
+	limits    limits      // of this member, for what it admits as leader
+	hasLent   atomic.Bool // this member has admitted a transaction under other limits than its own: see UsingReserve
 	functions map[functionID]func(old, arg []byte) ([]byte, error)
 	caller    atomic.Pointer[Caller] // for reads; writes go through writer
 	now       atomic.Pointer[state]
@@ -133,12 +134,16 @@ func (d *Dict) admit(req []byte) (cmd, refusal []byte) {
 	if err != nil {
 		return nil, encodeReply(result{err: err, unlogged: true})
 	}
+	if lent, is := d.limits.lentTo(c.op, now.size); is {
+		d.hasLent.Store(true)
+		return encodeCommand(req, lent), nil
+	}
 	return d.ordered(req), nil
 }
 
-// ordered is what the log gets of a request: with this member's limits, if others are in force.
+// ordered is what the log gets of a request: with this member's limits, if others are in force or may be on their way.
 func (d *Dict) ordered(req []byte) []byte {
-	if l := d.now.Load().limits; l != nil && *l == d.limits {
+	if l := d.now.Load().limits; l != nil && *l == d.limits && !d.hasLent.Load() {
 		return req
 	}
 	return encodeCommand(req, d.limits)

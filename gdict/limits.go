@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 )
 
@@ -116,6 +117,25 @@ func Reserve(prefix string, n int) Option {
 		s.prefix = prefix
 		set(s)
 	}
+}
+
+// UsingReserve is a condition that lets its transaction fill half of the Reserve with any keys. It is for the few small writes that are
+// needed to make room in a full dictionary. It holds unless somebody stores the key "\x00reserve". A leader of release 0.5 lends nothing.
+func UsingReserve() Cond { return Missing(reserveKey) }
+
+const reserveKey = "\x00reserve"
+
+// lentTo returns the limits for an operation with UsingReserve, if a dictionary of that size is nearly full.
+func (l limits) lentTo(o op, size uint64) (_ limits, isLent bool) {
+	t, isTxn := o.(txn)
+	if !isTxn || size+l.reserve < l.room(nil) {
+		return l, false
+	}
+	l.reserve -= l.reserve / 2
+	return l, slices.ContainsFunc(t.ifs, func(c cond) bool {
+		key, _ := c.about()
+		return string(key) == reserveKey
+	})
 }
 
 func limitTo(what string, n int, field func(*limits) *uint64) Option {
