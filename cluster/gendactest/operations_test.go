@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -132,6 +133,7 @@ func TestOperations(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
 		playReleases(t, seed)
 		playTrees(t, seed, total)
+		playPayouts(t, seed, total)
 		playThin(t, seed, k, total)
 		playTickets(t, seed, total)
 		s := parse(t, siteOf(seed))
@@ -157,7 +159,7 @@ func TestOperations(t *testing.T) {
 	if *seedCount >= 8 && k.total.Reminders == 0 {
 		t.Error("no seed has had a reminder fire")
 	}
-	for _, what := range append([]string{"store-move", reusedAddress, idleEnd}, mishapVerbs...) {
+	for _, what := range slices.Concat([]string{"store-move", reusedAddress, idleEnd}, mishapVerbs, payoutDraws) {
 		if *seedCount >= 200 && total.struck[what] == 0 {
 			t.Errorf("no seed has struck %s", what)
 		}
