@@ -15,6 +15,10 @@ type Move struct {
 	ToStore  bool          // false: to the dictionary
 	Replace  bool          // erase what the target has of these groups; otherwise the move fails if it has anything
 	MaxPause time.Duration // for which calls may wait; default 4 seconds
+
+	// Adopt is for a dictionary that was restored to a time before a move to the store. The groups go on with what the store has, and
+	// their outdated state in the dictionary is erased. It is refused for a group that has not found itself in that situation.
+	Adopt bool
 }
 
 // A MoveStatus says how far the latest move is.
@@ -35,7 +39,7 @@ var ErrMoveRefused = moving.ErrRefused
 // StartMove returns once a move is recorded, or the same one is on already. It leaves out the groups that are in the target. All members
 // must run release 0.5 or later; the admin API checks that.
 func StartMove(ctx context.Context, dict *gdict.Dict, m Move) (MoveStatus, error) {
-	r, err := moving.Begin(ctx, dict, moving.Record{Groups: m.Groups, ToStore: m.ToStore, Replace: m.Replace, MaxPause: m.MaxPause})
+	r, err := moving.Begin(ctx, dict, moving.Record{Groups: m.Groups, ToStore: m.ToStore, Replace: m.Replace, Adopt: m.Adopt, MaxPause: m.MaxPause})
 	return outcomeOf(r, err)
 }
 
@@ -57,7 +61,7 @@ func LatestMove(view gdict.View) MoveStatus { return statusOf(moving.Read(view).
 
 func statusOf(r moving.Record) MoveStatus {
 	s := MoveStatus{
-		Move:  Move{Groups: r.Groups, ToStore: r.ToStore, Replace: r.Replace, MaxPause: r.MaxPause},
+		Move:  Move{Groups: r.Groups, ToStore: r.ToStore, Replace: r.Replace, Adopt: r.Adopt, MaxPause: r.MaxPause},
 		Phase: string(r.Phase), Ended: !r.IsOn(), Began: r.Began, Items: r.Items, Why: r.Why, Problem: r.Problem,
 	}
 	if r.Phase == moving.Cleaning || r.Phase == moving.Done {

@@ -36,6 +36,7 @@ type site struct {
 	lease  time.Duration // of the next instance; zero: longer than any test
 
 	losesNudges atomic.Bool
+	isPaused    atomic.Bool // by a restore
 
 	mu     sync.Mutex
 	epoch  uint64 // 0: nobody is active
@@ -128,6 +129,7 @@ func (s surroundings) Names() *global.Names          { return nil }
 func (s surroundings) Address(string) (string, bool) { return s.system.Address(), true }
 func (s surroundings) Changed() <-chan struct{}      { return make(chan struct{}) }
 func (s surroundings) Count() (int, <-chan struct{}) { return 1, nil }
+func (s surroundings) IsPausedByRestore() bool       { return s.isPaused.Load() }
 func (s surroundings) MayAct(string, uint64) bool    { return true }
 
 func (s surroundings) Group(name string) (*active.Target, error) {

@@ -252,5 +252,6 @@ func (u *unit) stop() {
 	}
 	u.local.monitor.ForgetWrites(u.claims.Covers)
 	u.attempts.Flush(ctx)
+	u.conn.RaiseWatermark(ctx)
 	u.system.ProcessRegistry.Remove(u.replyTo)
 }

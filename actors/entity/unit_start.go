@@ -85,7 +85,8 @@ func (u *unit) connect() {
 		},
 	})
 	u.inMoves = &moving.Participant{
-		Role: u.role, Dict: u.dict, Owner: u.owner, Claims: u.claims, Store: u.Store, Movable: u.Movable, Within: storeWithin(u.Config),
+		Role: u.role, Dict: u.dict, Owner: u.owner, Claims: u.claims, Copies: u.copies,
+		Store: u.Store, Movable: u.Movable, Within: storeWithin(u.Config),
 	}
 }
 

@@ -146,7 +146,7 @@ func TestTheShopOnPostgresThroughItsCrash(t *testing.T) {
 	epochs := func() (all string) {
 		db, err := sql.Open("pgx", source)
 		if err == nil {
-			err = db.QueryRowContext(t.Context(), `SELECT string_agg(unit || '=' || epoch, ' ' ORDER BY unit) FROM gendac_entity_unit`).Scan(&all)
+			err = db.QueryRowContext(t.Context(), `SELECT string_agg(unit || '=' || epoch, ' ' ORDER BY unit) FROM gendac_entity_unit WHERE unit NOT LIKE '/%'`).Scan(&all)
 			err = errors.Join(err, db.Close())
 		}
 		rig.Check(t, err)

@@ -65,7 +65,7 @@ func (a *migrationsAPI) Latest(ctx context.Context, _ *adminv1.LatestMigrationRe
 }
 
 func migrationRequest(m entity.Move) *adminv1.MigrationRequest {
-	r := &adminv1.MigrationRequest{Groups: m.Groups, To: toDictionary, Replace: m.Replace, MaxPause: durationpb.New(m.MaxPause)}
+	r := &adminv1.MigrationRequest{Groups: m.Groups, To: toDictionary, Replace: m.Replace, Adopt: m.Adopt, MaxPause: durationpb.New(m.MaxPause)}
 	if m.ToStore {
 		r.To = toStore
 	}
@@ -73,7 +73,7 @@ func migrationRequest(m entity.Move) *adminv1.MigrationRequest {
 }
 
 func moveOf(r *adminv1.MigrationRequest) entity.Move {
-	return entity.Move{Groups: r.GetGroups(), ToStore: r.GetTo() == toStore, Replace: r.GetReplace(), MaxPause: r.GetMaxPause().AsDuration()}
+	return entity.Move{Groups: r.GetGroups(), ToStore: r.GetTo() == toStore, Replace: r.GetReplace(), Adopt: r.GetAdopt(), MaxPause: r.GetMaxPause().AsDuration()}
 }
 
 func moveStatusOf(m *adminv1.Migration, err error) (entity.MoveStatus, error) {

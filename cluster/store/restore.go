@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -58,6 +59,22 @@ func Restore(records map[string][]byte, s *spec.Spec, why string, now time.Time)
 	}
 	latest, err = DecodeSpecification(records[specificationKey])
 	return latest, epoch, err
+}
+
+// IsPausedByRestore reports whether the pause that Restore has added still holds. A thin member that lacks the wishes assumes so.
+func IsPausedByRestore(view gdict.View) bool {
+	if !view.Follows(wishKeys) {
+		return true
+	}
+	for e := range view.Scan(gdict.Range{Prefix: wishKeys}) {
+		if !bytes.Contains(e.Value, []byte(Restorer)) {
+			continue
+		}
+		if w, err := decode[model.Wish](gdict.Event{Entry: e}); err == nil && w.By == Restorer && w.Holds() {
+			return true
+		}
+	}
+	return false
 }
 
 // restoredOrder keeps the last active as Previous, so that its end does not count as a failure. It has no standbys, because a

@@ -85,7 +85,7 @@ type Address struct {
 // An Owner is one activation of a unit.
 type Owner struct {
 	Group string
-	Unit  string // GROUP or GROUP/COPY
+	Unit  string // GROUP or GROUP/COPY; names that begin with a slash are gendac's own, also those of groups
 	Epoch uint64 // rises with each activation of the unit
 }
 

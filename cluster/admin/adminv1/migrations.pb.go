@@ -32,7 +32,9 @@ type MigrationRequest struct {
 	// Erase what the target has of these groups. Otherwise the move fails if it has anything.
 	Replace bool `protobuf:"varint,3,opt,name=replace,proto3" json:"replace,omitempty"`
 	// For how long calls may wait; absent: 4 seconds.
-	MaxPause      *durationpb.Duration `protobuf:"bytes,4,opt,name=max_pause,json=maxPause,proto3" json:"max_pause,omitempty"`
+	MaxPause *durationpb.Duration `protobuf:"bytes,4,opt,name=max_pause,json=maxPause,proto3" json:"max_pause,omitempty"`
+	// After a restore to a time before a move to the store: go on with what the store has, and erase the state in the dictionary.
+	Adopt         bool `protobuf:"varint,5,opt,name=adopt,proto3" json:"adopt,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -93,6 +95,13 @@ func (x *MigrationRequest) GetMaxPause() *durationpb.Duration {
 		return x.MaxPause
 	}
 	return nil
+}
+
+func (x *MigrationRequest) GetAdopt() bool {
+	if x != nil {
+		return x.Adopt
+	}
+	return false
 }
 
 type AbortMigrationRequest struct {
@@ -277,12 +286,13 @@ var File_cluster_admin_adminv1_migrations_proto protoreflect.FileDescriptor
 
 const file_cluster_admin_adminv1_migrations_proto_rawDesc = "" +
 	"\n" +
-	"&cluster/admin/adminv1/migrations.proto\x12\x0fgendac.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x8c\x01\n" +
+	"&cluster/admin/adminv1/migrations.proto\x12\x0fgendac.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xa2\x01\n" +
 	"\x10MigrationRequest\x12\x16\n" +
 	"\x06groups\x18\x01 \x03(\tR\x06groups\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\tR\x02to\x12\x18\n" +
 	"\areplace\x18\x03 \x01(\bR\areplace\x126\n" +
-	"\tmax_pause\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\bmaxPause\"\x17\n" +
+	"\tmax_pause\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\bmaxPause\x12\x14\n" +
+	"\x05adopt\x18\x05 \x01(\bR\x05adopt\"\x17\n" +
 	"\x15AbortMigrationRequest\"\x18\n" +
 	"\x16LatestMigrationRequest\"\x99\x02\n" +
 	"\tMigration\x12;\n" +

@@ -45,6 +45,7 @@ messages have to move together. Without --to and --abort, it prints the latest m
 	cmd.Flags().StringVar(&f.to, "to", "", "where the groups go: store or dictionary")
 	cmd.Flags().DurationVar(&f.move.MaxPause, "max-pause", 4*time.Second, "how long calls may wait for the last pass")
 	cmd.Flags().BoolVar(&f.move.Replace, "replace", false, "erase what the target already has of these groups")
+	cmd.Flags().BoolVar(&f.move.Adopt, "adopt", false, "after a restore from before a move: use the store's newer state, and erase the dictionary's")
 	cmd.Flags().BoolVar(&f.abort, "abort", false, "leave the groups where they are, and erase what was copied")
 	cmd.Flags().BoolVar(&f.noWait, "no-wait", false, "return once the members have the order")
 	return cmd
@@ -55,6 +56,8 @@ func (f *migrateFlags) checkMove(cmd *cobra.Command) error {
 	switch {
 	case f.to != "" && f.to != "store" && f.to != "dictionary":
 		return usage("%s: --to %q: want store or dictionary", words(cmd), f.to)
+	case f.move.Adopt && (f.to != "store" || f.move.Replace):
+		return usage("%s: --adopt needs --to store, and excludes --replace", words(cmd))
 	case f.abort && (f.to != "" || describesMove):
 		return usage("%s: --abort ends the present move, and takes no groups, --to, --replace or --max-pause", words(cmd))
 	case f.to == "" && describesMove:

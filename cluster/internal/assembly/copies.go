@@ -37,3 +37,6 @@ func (s *source) MayAct(name string, epoch uint64) bool {
 	}
 	return store.MayAct(s.member.dict, unit, epoch)
 }
+
+// IsPausedByRestore tells entities whether they have to stay away from their store.
+func (s *source) IsPausedByRestore() bool { return store.IsPausedByRestore(s.member.dict.View()) }

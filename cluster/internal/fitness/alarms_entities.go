@@ -30,7 +30,7 @@ func alarmsOfEntities(g entity.GroupStats) (alarms []admin.Alarm) {
 		}
 	}
 	add(model.AlarmStoreFailing, g.StoreFailing, g.StoreFailing.Why,
-		"repair the store, or this member's connection to it; the group then recovers by itself")
+		"do what the alarm says, or else repair the store or this member's connection to it; the group then recovers by itself")
 	add(model.AlarmStoreLostWrites, g.LostWrites, g.LostWrites.Why, remedyOfLoss(g.LostWrites))
 	add(model.AlarmMessageParked, g.OldestParked,
 		fmt.Sprintf("%s parked; the oldest is to %.64q %s", plural.Either(g.Parked, "durable message is", "durable messages are"), g.OldestParked.Key, g.OldestParked.Why),

@@ -24,6 +24,10 @@ import (
 //	entity/GROUP/lost                    when and how its Store was found to have lost a write
 //	entity/GROUP/served                  the latest times at which all its units were active; its replies age by these
 //	entity/GROUP/types                   the shapes of the types that its releases store: see package shape
+//	entity/GROUP/moved                   the epoch of its latest move, which its Store has too
+//	entity/GROUP/store-check             its Store is to be asked for a later move; names that Store if it has the current state
+//	entity/GROUP/written                 a time of which its Store has a write
+//	entity/GROUP/sends/OTHER             it has sent durable messages to the group OTHER
 //
 // The prefix of no group, entity//, begins the keys that all groups share.
 //
@@ -81,6 +85,18 @@ func (p Prefix) Hold(key string) string { return p.Holds() + key }
 
 // Store returns the key that declares where the group keeps its state.
 func (p Prefix) Store() string { return string(p) + "store" }
+
+// StoreCheck returns the key that keeps the group from its place until its Store has shown that no move has outdated that.
+func (p Prefix) StoreCheck() string { return string(p) + "store-check" }
+
+// Moved returns the key of the epoch of the group's latest move.
+func (p Prefix) Moved() string { return string(p) + "moved" }
+
+// Written returns the key of the watermark of the group's Store.
+func (p Prefix) Written() string { return string(p) + "written" }
+
+// Sends returns the key that says that the group has sent durable messages to another.
+func (p Prefix) Sends(receiver string) string { return string(p) + "sends/" + receiver }
 
 // Notes begins the keys of the notes on failed messages.
 func (p Prefix) Notes() string { return string(p) + "failed/" }

@@ -89,8 +89,8 @@ func (s *Store) Redact(ctx context.Context, owner storage.Owner, key string, val
 		}
 		ops = append(ops, gdict.Store(e.Key, redacted))
 	}
-	for batch := range slices.Chunk(ops, gdict.DefaultMaxOps) {
-		if _, err := s.dict.Txn(ctx, gdict.If(), gdict.Then(batch...)); err != nil {
+	for batch := range slices.Chunk(ops, gdict.DefaultMaxOps-1) { // the value may be longer than the one that it replaces
+		if _, err := s.dict.Txn(ctx, gdict.If(gdict.UsingReserve()), gdict.Then(batch...)); err != nil {
 			return Translate(err)
 		}
 	}
@@ -112,6 +112,10 @@ func (s *Store) Commit(ctx context.Context, owner storage.Owner, change storage.
 			return 0, err
 		}
 		done, err := s.dict.Combine(ctx, t.conds, t.ops)
+		makesRoom := change.Write && IsErased(change.Record) && len(change.Put) == 0
+		if makesRoom && errors.As(err, new(*gdict.LimitError)) { // the reply of the deletion has not fitted, and will expire
+			done, err = s.dict.Txn(ctx, gdict.If(append(t.conds, gdict.UsingReserve())...), gdict.Then(t.ops...))
+		}
 		switch {
 		case err != nil:
 			return 0, Translate(err)

@@ -55,21 +55,49 @@ var errArrived = errors.New("all groups are in the target")
 
 // recordOf leaves out the groups that are in the target.
 func recordOf(view gdict.View, m Record) (Record, error) {
-	r := Record{ToStore: m.ToStore, Replace: m.Replace, MaxPause: m.MaxPause, Began: time.Now()}
+	r := Record{ToStore: m.ToStore, Replace: m.Replace, Adopt: m.Adopt, MaxPause: m.MaxPause, Began: time.Now()}
+	if m.Adopt && (m.Replace || !m.ToStore) {
+		return r, errors.New("--adopt needs --to store, and excludes --replace")
+	}
 	for _, group := range slices.Compact(slices.Sorted(slices.Values(m.Groups))) {
 		declared, has := view.Find(dictstore.PrefixOf(group).Store())
 		place := string(declared.Value)
+		isInTarget := m.ToStore != (place == storeconn.Dictionary)
+		if m.Adopt {
+			newer, _ := view.Find(dictstore.PrefixOf(group).StoreCheck())
+			place = string(newer.Value)
+		}
 		switch {
 		case !has:
 			return r, fmt.Errorf("the group %.200q has not run entities", group)
-		case m.ToStore != (place == storeconn.Dictionary):
+		case isInTarget:
 			continue
+		case m.Adopt && place == storeconn.Dictionary:
+			return r, fmt.Errorf("no store is known to have newer state of %s: name only the groups whose alarm asks for --adopt", group)
 		case len(r.Groups) > 0 && place != r.Store:
 			return r, fmt.Errorf("%s uses %s, and %s uses %s: move them one after the other", r.Groups[0], r.Store, group, place)
 		}
 		r.Groups, r.Store = append(r.Groups, group), place
 	}
-	return r, nil
+	return r, checkTogether(view, r)
+}
+
+// checkTogether refuses a move that would leave a group behind which exchanges durable messages with one that moves.
+func checkTogether(view gdict.View, r Record) error {
+	for stays := range dictstore.GroupsIn(view) {
+		declared, _ := view.Find(dictstore.PrefixOf(stays).Store())
+		if r.Adopt || slices.Contains(r.Groups, stays) || string(declared.Value) != r.Source() {
+			continue
+		}
+		for _, moves := range r.Groups {
+			for _, key := range []string{dictstore.PrefixOf(moves).Sends(stays), dictstore.PrefixOf(stays).Sends(moves)} {
+				if view.IsKey(key) {
+					return fmt.Errorf("%s and %s exchange durable messages, which need one store: move both, or erase the key %s if they no longer do", moves, stays, key)
+				}
+			}
+		}
+	}
+	return nil
 }
 
 func changeMove(ctx context.Context, dict *gdict.Dict, change func(gdict.View, Record) (Record, error)) (*Record, error) {

@@ -1,13 +1,16 @@
 package moving
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
@@ -145,8 +148,8 @@ func (p *pass) carryNotes(ctx context.Context, dict *dictstore.Store) error {
 	view, batch := dict.View(), dict.Batch()
 	for _, group := range p.groups {
 		notes := dictstore.PrefixOf(group).Notes()
-		for _, key := range delivery.NotedKeys(view, notes) {
-			copies, err := p.copiesOf(ctx, storage.Address{Group: group, Key: key})
+		for keys := range slices.Chunk(delivery.NotedKeys(view, notes), inboxesAtOnce) {
+			copies, err := p.copiesOfAll(ctx, group, keys)
 			if err != nil {
 				return err
 			}
@@ -164,6 +167,24 @@ func (p *pass) carryNotes(ctx context.Context, dict *dictstore.Store) error {
 	return batch.Flush(ctx)
 }
 
+// inboxesAtOnce is how many inboxes carryNotes reads together. Calls wait meanwhile, and a store can merge those reads.
+const inboxesAtOnce = 128
+
+func (p *pass) copiesOfAll(ctx context.Context, group string, keys []string) (map[delivery.ID]delivery.ID, error) {
+	var reading sync.WaitGroup
+	found, errs := make([]map[delivery.ID]delivery.ID, len(keys)), make([]error, len(keys))
+	for i, key := range keys {
+		reading.Go(func() { found[i], errs[i] = p.copiesOf(ctx, storage.Address{Group: group, Key: key}) })
+	}
+	reading.Wait()
+	p.advanced()
+	all := map[delivery.ID]delivery.ID{}
+	for _, ids := range found {
+		maps.Copy(all, ids)
+	}
+	return all, cmp.Or(errs...)
+}
+
 // copiesOf returns the id that each message of a key has in the target. Equal messages are paired in their order.
 func (p *pass) copiesOf(ctx context.Context, to storage.Address) (map[delivery.ID]delivery.ID, error) {
 	originals, err := wholeInbox(ctx, p.source, to)
@@ -174,7 +195,6 @@ func (p *pass) copiesOf(ctx context.Context, to storage.Address) (map[delivery.I
 	if err != nil {
 		return nil, err
 	}
-	p.advanced()
 	if len(copied) != len(originals) {
 		return nil, fmt.Errorf("the messages of %.64q have changed during the pause", to.Key)
 	}

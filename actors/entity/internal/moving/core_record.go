@@ -38,6 +38,7 @@ type Record struct {
 	ToStore  bool          `json:"to_store"`
 	Store    string        `json:"store"` // the place that is not the dictionary; empty until it has been opened
 	Replace  bool          `json:"replace"`
+	Adopt    bool          `json:"adopt,omitempty"` // the store has the current state, so the move begins with Cleaning
 	MaxPause time.Duration `json:"max_pause"`
 	Began    time.Time     `json:"began"`
 
@@ -82,7 +83,7 @@ func (r Record) Target() string {
 
 // Start returns the record of a wanted move, given that of the latest one. A move that is on already goes on.
 func Start(latest, wanted Record) (Record, error) {
-	isSame := slices.Equal(latest.Groups, wanted.Groups) && latest.ToStore == wanted.ToStore
+	isSame := slices.Equal(latest.Groups, wanted.Groups) && latest.ToStore == wanted.ToStore && latest.Adopt == wanted.Adopt
 	switch {
 	case latest.IsOn() && isSame && latest.Phase != Undoing:
 		return latest, nil
@@ -96,6 +97,9 @@ func Start(latest, wanted Record) (Record, error) {
 		return latest, fmt.Errorf("the longest pause is %v, and must be positive", wanted.MaxPause)
 	}
 	wanted.Phase, wanted.MaxPause = Checking, cmp.Or(wanted.MaxPause, DefaultMaxPause)
+	if wanted.Adopt {
+		wanted.Phase = Cleaning
+	}
 	return wanted, nil
 }
 

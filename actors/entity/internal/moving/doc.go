@@ -12,4 +12,5 @@
 //  3. Each step has a higher epoch, which fences the late writes of earlier steps.
 //  4. Any member ends a pause that has lasted for MaxPause. The pass of that pause does not count.
 //  5. Nothing is erased in a target that was not found empty, unless the operator has asked for that.
+//  6. Both sides record the move. A side that is restored to a time before it is neither served nor moved: see storeconn.Mark.
 package moving

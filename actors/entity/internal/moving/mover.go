@@ -142,9 +142,11 @@ func (m *mover) work(ctx context.Context, advanced func()) (Record, error) {
 	m.aim(p)
 	switch m.at.Phase {
 	case Checking:
-		found, err := p.anyInTarget(ctx)
-		return m.at.Checked(found), err
+		return m.check(ctx, p)
 	case Cleaning:
+		if err := m.mark(ctx); err != nil {
+			return Record{}, err
+		}
 		return m.at.Erased(), m.purge(ctx, p.source, advanced)
 	case Undoing:
 		return m.at.Erased(), m.purge(ctx, p.target, advanced)
@@ -169,6 +171,29 @@ func (m *mover) work(ctx context.Context, advanced func()) (Record, error) {
 	return m.at.Copied(items, time.Since(began)), err
 }
 
+// check ends a move whose source is outdated, even if it may replace what the target has.
+func (m *mover) check(ctx context.Context, p *pass) (Record, error) {
+	for _, group := range m.at.Groups {
+		err := storeconn.CompareMoves(ctx, m.unit.Dict.View(), m.store, group)
+		if errors.As(err, new(*storeconn.StaleError)) {
+			return m.at.Undone(group + ": " + err.Error()), nil
+		} else if err != nil {
+			return Record{}, err
+		}
+	}
+	found, err := p.anyInTarget(ctx)
+	return m.at.Checked(found), err
+}
+
+// mark records the move in the store.
+func (m *mover) mark(ctx context.Context) error {
+	var marks []storage.Item
+	for _, group := range m.at.Groups {
+		marks = append(marks, storeconn.Mark{Epoch: m.at.Epoch, ToStore: m.at.ToStore}.Item(group))
+	}
+	return m.store.Import(ctx, m.owner(), marks)
+}
+
 func (m *mover) copy(ctx context.Context, p *pass) (items int, err error) {
 	if m.at.Phase != Paused {
 		return p.copy(ctx)
@@ -182,7 +207,7 @@ func (m *mover) copy(ctx context.Context, p *pass) (items int, err error) {
 	if items, err = p.copy(ctx); err != nil {
 		return 0, err
 	}
-	if err := p.carryNotes(ctx, m.dictionary()); err != nil {
+	if err := p.carryNotes(ctx, dictstore.New(m.unit.Dict, m.at.Unchanged(), gdict.UsingReserve())); err != nil {
 		return 0, err
 	}
 	return items, m.confirmStill(ctx, still.Rev())

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
@@ -24,6 +25,7 @@ type Participant struct {
 	Dict    *gdict.Dict
 	Owner   storage.Owner
 	Claims  *ownership.Claims
+	Copies  active.Copies
 	Store   storage.Store // the group's configured store, whichever place the unit uses; nil if it has none
 	Movable bool
 	Within  time.Duration // the time for one request to a store
@@ -86,6 +88,9 @@ func (u *Participant) bulkStore() (storage.BulkStore, error) {
 
 // openForMove opens Config.Store, whichever place the unit uses. It must be the expected place, unless that is empty.
 func (u *Participant) openForMove(ctx context.Context, owner storage.Owner, expected string) (place string, err error) {
+	if err := storeconn.CheckResumed(u.Copies); err != nil {
+		return "", err
+	}
 	ctx, cancel := context.WithTimeout(ctx, u.Within)
 	defer cancel()
 	tenant, err := storeconn.TenantOf(ctx, u.Dict, u.Owner.Group)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
@@ -36,19 +37,23 @@ var errMoveChanged = errors.New("entity: the record of the move has changed")
 // Unchanged is the condition that the record is still this one.
 func (m Stored) Unchanged() gdict.Cond { return gdict.RevIs(moveKey, m.Rev) }
 
-// replace stores the next record. The one that ends the last pass names the target in the records of the groups too.
+// replace stores the next record. The one that decides the move names the target in the records of the groups too, and the last one gives
+// them the epoch of their storeconn.Mark.
 func (m Stored) replace(ctx context.Context, dict *gdict.Dict, next Record) (Stored, error) {
 	value, err := json.Marshal(next)
 	if err != nil {
 		return m, err
 	}
 	ops := []gdict.Op{gdict.Store(moveKey, value)}
-	if m.Phase == Paused && next.Phase == Cleaning {
-		for _, group := range next.Groups {
-			ops = append(ops, gdict.Store(dictstore.PrefixOf(group).Store(), []byte(next.Target())))
+	for _, group := range next.Groups {
+		switch keys := dictstore.PrefixOf(group); {
+		case m.Phase != Cleaning && next.Phase == Cleaning:
+			ops = append(ops, gdict.Store(keys.Store(), []byte(next.Target())))
+		case next.Phase == Done:
+			ops = append(ops, gdict.Store(keys.Moved(), strconv.AppendUint(nil, next.Epoch, 10)))
 		}
 	}
-	done, err := dict.Txn(ctx, gdict.If(m.Unchanged()), gdict.Then(ops...))
+	done, err := dict.Txn(ctx, gdict.If(m.Unchanged(), gdict.UsingReserve()), gdict.Then(ops...))
 	switch {
 	case err != nil:
 		return m, err

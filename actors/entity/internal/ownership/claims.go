@@ -47,7 +47,7 @@ func (c *Claims) Store(ctx context.Context, copies int, usesDictionary bool, als
 		ops = append(ops, gdict.Erase(c.keys.Claim(former, c.number)))
 	}
 	ops = append(ops, gdict.Store(own, []byte(dictstore.Fixed(copies))), gdict.Store(c.keys.Claim(copies, c.number), fmt.Appendf(nil, "%020d", c.epoch)))
-	conds := []gdict.Cond{gdict.RevIs(own, was.Rev), also}
+	conds := []gdict.Cond{gdict.RevIs(own, was.Rev), also, gdict.UsingReserve()}
 	if declared := c.keys.Store(); usesDictionary && c.dict.View().IsKey(declared) {
 		conds, ops = append(conds, gdict.ValueIs(declared, nil)), append(ops, gdict.Store(declared, nil))
 	}

@@ -63,6 +63,7 @@ type Status struct {
 	confirmed uint64 // how many calls of Reopen a successful attempt has met
 	err       error  // an ErrUnavailable; nil before the first attempt, and after one that has succeeded
 	began     time.Time
+	isStale   bool // err is about the data, so another member would do no better
 }
 
 // New returns a connection. Call ReportTo next, and then Run, which opens the store.

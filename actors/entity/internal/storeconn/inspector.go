@@ -27,6 +27,9 @@ type inspector struct {
 	lossRev      uint64 // the revision of the latest record of a loss that was acted on
 	nextStranded time.Time
 	suspects     map[string]time.Time // the groups whose messages seemed stranded at the latest look, and since when
+
+	hasCompared bool // the store has said whether the group has left the dictionary
+	nextCompare time.Time
 }
 
 // Watch looks after the store once a second, until ctx ends.
@@ -45,12 +48,15 @@ func (m *Monitor) Watch(ctx context.Context) {
 			in.lookForReply(through)
 			in.vouch(through)
 			in.lookForStranded(through)
+			in.noteReceivers(through)
+			in.lookForMove(through)
+			through.tendWatermark(through.Life, through.Within, watermarkEvery)
 		}
 	}
 }
 
-// recheck has those units open their store again whose latest success is out of date: the group has declared another place, or another
-// Conn has failed since.
+// recheck has those units open their store again whose latest success is out of date: the group has declared another place, its place
+// is to be checked, or another Conn has failed since.
 func (in *inspector) recheck(conns []*Conn) {
 	var failingSince time.Time
 	in.seen.locked(func() {
@@ -62,9 +68,31 @@ func (in *inspector) recheck(conns []*Conn) {
 		}
 	})
 	declared, _ := conns[0].Dict.Find(conns[0].keys.Store())
+	isCheckDue := conns[0].Dict.View().IsKey(conns[0].keys.StoreCheck())
 	for _, c := range conns {
-		if s := c.Status(); c.isOpen() && (s.Place != string(declared.Value) || s.began.Before(failingSince)) {
+		s := c.Status()
+		isOutdated := s.Place != string(declared.Value) || isCheckDue || s.began.Before(failingSince)
+		if c.isOpen() && isOutdated {
 			c.Reopen()
+		}
+	}
+}
+
+// lookForMove asks the store of a group in the dictionary until it has answered. That store may not even have tables yet, so the pause doubles.
+func (in *inspector) lookForMove(through *Conn) {
+	mayHaveMoved := through.Store != nil && through.UsesDictionary()
+	if mayHaveMoved && !in.hasCompared && time.Now().After(in.nextCompare) {
+		in.hasCompared = through.suspectDictionary()
+		in.nextCompare = time.Now().Add(through.Clock.Now())
+	}
+}
+
+// noteReceivers records to which groups this one sends, so that no move parts them. After a failure, the next message tries again.
+func (in *inspector) noteReceivers(through *Conn) {
+	for receiver := range in.receivers.Range {
+		in.receivers.Delete(receiver)
+		if key := through.keys.Sends(receiver.(string)); !through.Dict.View().IsKey(key) {
+			_, _ = in.write(through, key, "")
 		}
 	}
 }
@@ -123,7 +151,9 @@ func (in *inspector) shareLoss(conns []*Conn) {
 		})
 		for _, c := range conns {
 			c.Doubt()
+			c.Reopen() // the store may be from before a move
 		}
+		in.watermark.isDue.Store(true) // or the next start would report the same loss
 	}
 }
 
@@ -144,7 +174,7 @@ func (in *inspector) inquire(conns []*Conn) {
 	evidence := Evidence{Now: time.Now(), CutOff: place != Dictionary}
 	for _, c := range conns {
 		s := c.Status()
-		evidence.CutOff = evidence.CutOff && s.err != nil
+		evidence.CutOff = evidence.CutOff && s.err != nil && !s.isStale
 		if s.began.After(evidence.TriedAt) {
 			evidence.TriedAt = s.began
 		}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
@@ -19,6 +20,9 @@ type Monitor struct {
 	conns func() []*Conn
 	lanes chan struct{} // has a value for each request to an outside store that is under way for a durable message
 	seen  findings
+
+	watermark watermark
+	receivers sync.Map // the names of the groups that have been sent durable messages since the latest look
 }
 
 // NewMonitor returns the monitor of a group. Conns returns the connections of the group's present units on this member.
@@ -95,7 +99,7 @@ func (m *Monitor) Report(view gdict.View, isMoving bool) (report Report) {
 			}
 		}
 		if isFailing {
-			report.StoreFailing = Trouble{Since: streak.First, Why: fmt.Sprintf("%.500v", streak.Why)}
+			report.StoreFailing = Trouble{Since: streak.First, Why: fmt.Sprintf("%.800v", streak.Why)}
 		}
 		report.LostWrites = seen.loss
 		report.Stranded = maps.Clone(seen.stranded)

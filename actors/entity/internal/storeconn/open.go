@@ -48,6 +48,9 @@ func (c *Conn) tryConnect() (isOpen bool) {
 	next := Status{confirmed: was.confirmed, Place: was.Place, began: time.Now()}
 	place, err := c.open(ctx)
 	if err == nil {
+		err = c.checkPlace(ctx, place)
+	}
+	if err == nil {
 		err = c.declare(ctx, place, was.confirmed > 0)
 	}
 	if c.Role.Err() != nil { // the last commits of a stop are not refused for an attempt that it has cut short
@@ -57,6 +60,7 @@ func (c *Conn) tryConnect() (isOpen bool) {
 		next.confirmed, next.Place = requested, place
 	} else {
 		next.err = Unavailable(err)
+		next.isStale = errors.As(err, new(*StaleError))
 		c.Doubt() // the store may come back older
 	}
 	c.setStatus(next)
@@ -78,25 +82,37 @@ func (c *Conn) open(ctx context.Context) (place string, err error) {
 	if c.UsesDictionary() {
 		return Dictionary, nil
 	}
-	tenant, err := TenantOf(ctx, c.Dict, c.Owner.Group)
+	place, err = c.openStore(ctx, c.Owner)
+	if errors.Is(err, storage.ErrWentBack) {
+		c.monitor.seen.wentBack(err)
+		return c.openStore(ctx, c.Owner)
+	}
+	return place, err
+}
+
+// openStore opens Config.Store, whichever place the unit uses.
+func (c *Conn) openStore(ctx context.Context, owner storage.Owner) (place string, err error) {
+	if c.Status().confirmed == 0 { // no unit outlives a restore
+		if err := CheckResumed(c.Copies); err != nil {
+			return "", err
+		}
+	}
+	tenant, err := TenantOf(ctx, c.Dict, owner.Group)
 	if err != nil {
 		return "", err
 	}
-	ctx = storage.WithTenant(ctx, tenant)
-	name, err := c.Store.Open(ctx, c.Owner)
-	if errors.Is(err, storage.ErrWentBack) {
-		c.monitor.seen.wentBack(err)
-		name, err = c.Store.Open(ctx, c.Owner)
-	}
+	name, err := c.Store.Open(storage.WithTenant(ctx, tenant), owner)
 	return StorePlace + name, err
 }
 
+const clusterKey = dictstore.Shared + "cluster"
+
 // TenantOf returns the cluster for which a group's store is opened. It gives the cluster its number if it has none.
 func TenantOf(ctx context.Context, dict *gdict.Dict, own string) (t storage.Tenant, err error) {
-	const key = dictstore.Shared + "cluster"
+	const key = clusterKey
 	if !dict.View().IsKey(key) {
-		_, err := dict.CompareAndStore(ctx, key, 0, strconv.AppendInt(nil, 1+rand.Int64N(math.MaxInt64), 10))
-		if err != nil && !errors.Is(err, gdict.ErrConflict) {
+		drawn := strconv.AppendInt(nil, 1+rand.Int64N(math.MaxInt64), 10)
+		if _, err := dict.Txn(ctx, gdict.If(gdict.Missing(key), gdict.UsingReserve()), gdict.Then(gdict.Store(key, drawn))); err != nil {
 			return t, fmt.Errorf("the key %s cannot be stored: %w", key, err)
 		}
 	}

@@ -50,8 +50,9 @@ func (c *Conn) declare(ctx context.Context, place string, isInUse bool) error {
 	return err
 }
 
-// CompareStores refuses a group that has declared another store than this unit's.
+// CompareStores refuses a group that has declared another store than this unit's. It is called for each message to another group.
 func (c *Conn) CompareStores(group string) (isDeclared bool, err error) {
+	c.monitor.receivers.LoadOrStore(group, true)
 	theirs, isDeclared := c.Dict.Find(dictstore.PrefixOf(group).Store())
 	if ours := c.Status().Place; isDeclared && string(theirs.Value) != ours {
 		why := fmt.Sprintf("%s uses %s, and %s uses %s: durable messages need the same Store; gendac migrate moves groups",

@@ -154,6 +154,7 @@ func (c *Conn) Commit(ctx context.Context, change storage.Change) (uint64, error
 		return 0, err
 	}
 	c.ended(Commit, began, err)
+	c.monitor.watermark.isDue.Store(true)
 	if err == nil && !c.holdsLease() {
 		return 0, errLeaseEnded
 	}
