@@ -17,6 +17,7 @@ import (
 func TestAMoveTakesEffectOnlyIfItsUnitsPause(t *testing.T) {
 	for pauses, want := range map[bool]Phase{true: Done, false: Failed} {
 		synctest.Test(t, func(t *testing.T) {
+			t.Cleanup(func() { time.Sleep(2 * time.Second) }) // Proto.Actor starts a goroutine for a dead letter, which the member's stop may cause
 			dict, outside, ann := gdicttest.Start(t).Dict(), storetest.NewMemory(), storage.Address{Group: "g", Key: "ann"}
 			role, leave := app.Enter(app.Entry{Role: app.Active, Epoch: 1})
 			defer leave()
