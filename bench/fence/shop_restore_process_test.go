@@ -33,6 +33,8 @@ func TestTheShopIsRestoredToBeforeItsMove(t *testing.T) {
 	backup := filepath.Join(d.dir, "backup")
 	start("first")
 	d.curl("wallets/ann/Deposit", "d1", `{"Cents": 1}`, `^1\s*$`)
+	watermark := func() string { return d.shows(0, "dict get entity/wallets/written", `^(\d+)`) }
+	first := watermark()
 	d.shows(0, all+" --to dictionary", "dictionary: done")
 	d.shows(0, "backup "+backup, "keys")
 	d.shows(0, all+" --to store", "store: done")
@@ -47,7 +49,7 @@ func TestTheShopIsRestoredToBeforeItsMove(t *testing.T) {
 	d.shows(1, all+" --to store --replace", "failed.*--adopt")
 	d.shows(1, all+" --to store --adopt", "store: done")
 	d.curl("wallets/ann/Deposit", "d3", `{"Cents": 1}`, `^102\s*$`)
-	d.shows(0, "dict get entity/wallets/written", `^\d+`)
+	patience.Until(t, "a later watermark than the backup has", func() bool { return watermark() != first })
 	stop()
 
 	execute(t, connect(t, d.source), "UPDATE gendac_entity_unit SET epoch = 1 WHERE unit = '/written/wallets'") // as in an older dump
