@@ -417,6 +417,13 @@ func TestAReleaseAddsAGroupBesideAWitnessThatLacksIt(t *testing.T) {
 	})
 }
 
+func TestARemovedMemberStaysUntilEachGroupVotesWithoutIt(t *testing.T) {
+	const script = "seed 89\n2.58s remove a1\n3s upgrade b1 for 200ms\n5s upgrade c1 for 200ms\n7.58s remove active:db"
+	o := &boxOffice{}
+	Run(t, parse(t, strings.Replace(ticketSite, "MEMBERS", ticketMembers[2], 1)), services(), Replay(script), Operations(), Within(12*time.Second),
+		Leaders(tickets), UpgradeLeaders(dearerTickets), Before(o.begin), Load(500*time.Millisecond, o.sell), Invariant("tickets", o.audit))
+}
+
 type atomicCounter struct {
 	genleader.Defaults
 	sold atomic.Int64

@@ -140,7 +140,7 @@ func (n *Member) awaitDismissal() *store.Specification {
 				return nil
 			}
 			confirmed = false
-		case confirmed && !view.Changing && !named(view.Voters, n.cfg.Name):
+		case confirmed && !view.Changing && !named(view.Voters, n.cfg.Name) && n.Groups.Dismisses():
 			return s
 		}
 		select {
@@ -160,7 +160,7 @@ func (n *Member) keepVoting() {
 			if n.giveUpVotesAgain() {
 				return
 			}
-		} else if view := n.group.View(); !view.Changing && !named(view.Voters, n.cfg.Name) {
+		} else if view := n.group.View(); !view.Changing && !named(view.Voters, n.cfg.Name) && n.Groups.Dismisses() {
 			return
 		}
 		select {

@@ -3,6 +3,7 @@ package usergroups
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -147,6 +148,29 @@ func (s *Set) Excuses(name string) bool {
 	foundsAlone := p.group.Config().Open && foundsGroups(s.cfg.Specification().Spec, s.cfg.Cluster.View(), s.self)
 	hasBegun := len(claim.Voters) > 0 || p.group.View().Phase != genleader.Gathering
 	return claim.Retired || (!hasBegun && !foundsAlone)
+}
+
+// Dismisses reports whether all groups that follow the specification vote without this member, which that has removed. It logs a group
+// that does not.
+func (s *Set) Dismisses() bool {
+	for name, group := range s.Running() {
+		view := group.View()
+		isCounted := view.Changing || slices.Contains(view.Voters, group.Member())
+		if isCounted && s.Follows(name) && !s.IsRetired(name) {
+			s.remindOfVote(name)
+			return false
+		}
+	}
+	return true
+}
+
+func (s *Set) remindOfVote(group string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if time.Since(s.reminded) >= remindAfter {
+		s.reminded = time.Now()
+		s.cfg.Logger.Warn("this member is removed, and stays until a group votes without it or is retired", slog.String("group", group))
+	}
 }
 
 // Backup is genleader.Host.Backup.

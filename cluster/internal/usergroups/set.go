@@ -70,6 +70,7 @@ type Set struct {
 	timing   genleader.Timing // the latest that the groups were told
 	alarms   []admin.Alarm    // of the latest survey, on the cluster's leader
 	wasReady bool
+	reminded time.Time // when Dismisses has last logged
 }
 
 // A part is what this member has of one group.
