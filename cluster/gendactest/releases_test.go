@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/bench/long"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -224,9 +225,17 @@ func playBadRelease(t *testing.T, seed uint64, way rolloutWay, bad release) {
 		}
 		y.want(!y.rollOut(true) && len(y.running(true)) == 1, "%v run the release", y.running(true))
 		y.wantAlarm(bad.cause)
-		if way != onNamed {
-			y.member(y.running(false)[0]).die(provenDead) // its units go to proven processes
-			y.pass(3 * callTime)
+		if way != onNamed && !y.judge.failed() {
+			lost := y.running(false)[1:] // the last proven process has to get all their units
+			for _, name := range lost {
+				delete(y.workers, name)
+				y.member(name).die(provenDead)
+			}
+			y.pass(2 * callTime)
+			for _, name := range lost {
+				y.startWorker(name, false)
+			}
+			y.pass(callTime)
 			y.want(y.failedSince(y.now()-callTime) == 0, "the canary has not gone back")
 		}
 		y.want(y.rollOut(false), "the undo has stalled")
@@ -279,6 +288,19 @@ func TestACanaryThatIsTakenAwayIsFetchedAgain(t *testing.T) {
 		y.moveCanary("w1")
 		y.want(!y.await(30*time.Second, func() bool { return y.isReady("w4") }), "w4 is proven without a canary")
 		y.want(y.await(time.Minute, func() bool { return y.isReady("w4") }), "the trial has stalled")
+	})
+}
+
+func TestAnOrderlyStopOnTrialIsNoDeath(t *testing.T) {
+	inYard(t, 1, byProbes, goodReleases["no traffic"], func(y *yard) {
+		y.startWorker("w4", true)
+		y.pass(callTime)
+		m, dict := y.member("w4"), y.member("front").Dict()
+		attempt := "gendac/trial/" + model.Member(m.core.Self()).String()
+		y.want(dict.View().IsKey(attempt), "the trial is not recorded")
+		m.leave()
+		<-m.core.Done()
+		y.want(!dict.View().IsKey(attempt), "the record has outlasted the process")
 	})
 }
 
