@@ -145,7 +145,5 @@ func podsPassTheirProbes(t *testing.T, k *controlPlane, servers, workers, progra
 	status := output("gendac", "status", "-o", "json", adminOf(pods[0]))
 	await(t, sixAreUp, status)
 	await(t, `"phase": ?"running"`, status)
-	if text := strings.ReplaceAll(status(), " ", ""); strings.Contains(text, `"active":"`+servers) || !strings.Contains(text, `"active":"`+workers) {
-		t.Errorf("not only workers are active: %s", text)
-	}
+	await(t, `(?s)("type": ?"server",[^}]*"active": ?0,.*){3}`, status)
 }

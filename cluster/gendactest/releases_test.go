@@ -291,6 +291,14 @@ func TestACanaryThatIsTakenAwayIsFetchedAgain(t *testing.T) {
 	})
 }
 
+func TestAProvenProcessGetsItsShare(t *testing.T) {
+	inYard(t, 1, byProbes, goodReleases["no traffic"], func(y *yard) {
+		y.startWorker("w4", false)
+		y.pass(callTime)
+		y.want(slices.ContainsFunc((&Cluster{run: y.run}).Instances(), func(i Instance) bool { return i.Member == "w4" && i.Active }), "w4 has no unit")
+	})
+}
+
 func TestAnOrderlyStopOnTrialIsNoDeath(t *testing.T) {
 	inYard(t, 1, byProbes, goodReleases["no traffic"], func(y *yard) {
 		y.startWorker("w4", true)

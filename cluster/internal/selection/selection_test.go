@@ -153,3 +153,17 @@ func TestAnAutomaticRebalanceGoesToNoOlderBuild(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnprovenProcessComesLast(t *testing.T) {
+	u := newUnit(spec.Rules{Standbys: 1})
+	u.Roster.Seat("a").Program = &model.Program{Unproven: true}
+	if got := names(slices.Collect(u.Successors(nil, false))); got != "bca" {
+		t.Errorf("the successors are %s", got)
+	}
+	u.Order = activeOn("c")
+	first, _ := u.NextStandby(nil)
+	second, _ := u.NextStandby([]model.Member{first})
+	if first != up("b") || second != up("a") || u.MayGo(up("a"), false) {
+		t.Errorf("the standbys are %v and %v, and a rebalance takes a: %t", first, second, u.MayGo(up("a"), false))
+	}
+}
