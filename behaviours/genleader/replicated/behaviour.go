@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"reflect"
 	"runtime/debug"
 	"sync"
 
@@ -43,11 +42,6 @@ func (*behaviour[S, Req, Reply]) DecidesInFromLeader()           {}
 func (b *behaviour[S, Req, Reply]) LatestVersion() int           { return len(b.versions) }
 func (b *behaviour[S, Req, Reply]) IgnoresEndsOfProcesses() bool { return b.onDown == nil }
 func (b *behaviour[S, Req, Reply]) StateDigest() uint64          { return digest(b.state) }
-
-// StoredTypes returns the types whose values outlive a release.
-func (*behaviour[S, Req, Reply]) StoredTypes() (state, request reflect.Type) {
-	return reflect.TypeFor[S](), reflect.TypeFor[Req]()
-}
 
 // maxRequest bounds an encoded request, since a large entry of the log holds up the leader's heartbeats.
 const maxRequest = 4 << 20

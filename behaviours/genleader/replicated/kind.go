@@ -14,6 +14,10 @@ import (
 // A Kind is a genleader.Kind with Go types. Its methods take the actor system of a member, and work alike on servers and thin members.
 type Kind[S, Req, Reply any] struct {
 	*genleader.Kind
+	// Accept consents to changes of the state's or the request's type that would keep a member from being ready. The alarm type-changed
+	// names each entry. Set it before the member starts.
+	Accept []string
+
 	onDown func(genleader.Member) Req
 }
 

@@ -22,19 +22,20 @@ const (
 	preflightWithin = 10 * time.Second
 )
 
-// A preflight keeps a process from being ready until it has opened the stores of its entities, and compared their types with the stored
+// A preflight keeps a process from being ready until it has opened the stores of its entities, and compared its types with the stored
 // ones. It passes once and for all, so a later outage of a shared store takes no member out of its balancer.
 type preflight struct {
 	cfg      *Config
 	dict     *gdict.Dict
 	current  func(context.Context) *store.Specification // nil while the process is not an up-to-date member
 	checks   map[string]entity.Preflight                // by application; only those of entities have one
+	leaders  []typedLeader
 	passed   atomic.Bool
 	obstacle atomic.Pointer[fitness.Obstacle] // the obstacle that run has met last
 }
 
 func newPreflight(n *Member) *preflight {
-	p := &preflight{cfg: &n.cfg, dict: n.usersDict, checks: map[string]entity.Preflight{}}
+	p := &preflight{cfg: &n.cfg, dict: n.dict, checks: map[string]entity.Preflight{}}
 	p.current = func(ctx context.Context) *store.Specification {
 		if !n.UpToDate(ctx, petitionWithin) || (n.cfg.Open != nil && !isListed(n.Specification(), n.member())) {
 			return nil
@@ -50,7 +51,12 @@ func newPreflight(n *Member) *preflight {
 			p.checks[name] = check
 		}
 	}
-	p.passed.Store(len(p.checks) == 0)
+	for _, declared := range n.cfg.Leaders {
+		if leader, isTyped := declared.(typedLeader); isTyped {
+			p.leaders = append(p.leaders, leader)
+		}
+	}
+	p.passed.Store(len(p.checks)+len(p.leaders) == 0)
 	return p
 }
 
@@ -65,13 +71,18 @@ func (p *preflight) attempt(ctx context.Context) *fitness.Obstacle {
 	defer cancel()
 	s := p.current(ctx)
 	if s == nil {
-		return &fitness.Obstacle{Group: "entities", Err: errNotCurrent}
+		return &fitness.Obstacle{Group: ClusterGroup, Err: errNotCurrent}
 	}
 	for _, rules := range s.Units.Groups() {
 		if check := p.checkOf(rules); check != nil && slices.Contains(slices.Concat(rules.Tiers...), p.cfg.Name) {
 			if err := check(ctx, p.dict, rules.Group); err != nil {
 				return &fitness.Obstacle{Group: rules.Group, Err: err, Since: p.cfg.Now()}
 			}
+		}
+	}
+	for _, leader := range p.leaders {
+		if err := checkLeader(ctx, p.dict, leader, !p.cfg.isThin()); err != nil {
+			return &fitness.Obstacle{Group: leader.Name(), Err: err, Since: p.cfg.Now()}
 		}
 	}
 	p.passed.Store(true)

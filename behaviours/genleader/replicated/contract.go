@@ -1,0 +1,18 @@
+package replicated
+
+import (
+	"reflect"
+
+	"github.com/gendac/gendac/internal/shape"
+)
+
+// CheckTypes compares the types of state and request with a record of former releases, which may be empty, and returns the record with
+// this release. A member does that at its start. A test can do it with a record that it keeps in a file.
+func (k *Kind[S, Req, Reply]) CheckTypes(record []byte) (next []byte, err error) {
+	types := map[string]shape.Shape{"state": shape.Of(reflect.TypeFor[S]()), "request": shape.Of(reflect.TypeFor[Req]())}
+	contract := shape.Contract{Types: types, Accept: k.Accept}
+	if err := contract.Check(record); err != nil {
+		return nil, err
+	}
+	return contract.Enter(record)
+}

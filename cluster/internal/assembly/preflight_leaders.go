@@ -1,0 +1,37 @@
+package assembly
+
+import (
+	"bytes"
+	"context"
+
+	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/gdict"
+)
+
+// typesKeys begins the key of the record of each typedLeader's stored types. The name of its group follows.
+const typesKeys = store.Reserved + "types/"
+
+// A typedLeader is a replicated.Kind.
+type typedLeader interface {
+	Name() string
+	CheckTypes(record []byte) (next []byte, err error)
+}
+
+// checkLeader compares the types of a declared group with the cluster's record. A member with a replica then records its own.
+func checkLeader(ctx context.Context, dict *gdict.Dict, leader typedLeader, hasReplica bool) error {
+	key := typesKeys + leader.Name()
+	stop, err := dict.Follow(ctx, key)
+	if err != nil {
+		return errNotCurrent
+	}
+	defer stop()
+	record, _ := dict.Find(key)
+	next, err := leader.CheckTypes(record.Value)
+	if err != nil || !hasReplica || bytes.Equal(next, record.Value) {
+		return err
+	}
+	if _, err := dict.CompareAndStore(ctx, key, record.Rev, next); err != nil {
+		return errNotCurrent
+	}
+	return nil
+}
