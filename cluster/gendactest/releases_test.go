@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 // The meters are the program whose releases are rolled out. A reading adds its Wh at once, and again by a reminder.
@@ -317,6 +318,17 @@ func TestAnOutageOfTheStoreLeavesMembersReady(t *testing.T) {
 		y.store.Refuse()
 		y.pass(callTime)
 		y.want(y.isReady("w1"), "w1 has left its balancer")
+		y.store.Heal()
+	})
+}
+
+func TestARestoredClusterIsReadyWithoutItsStore(t *testing.T) {
+	inYard(t, 1, byProbes, release{isQuiet: true}, func(y *yard) {
+		_, err := y.member("front").core.Control().Ask(context.Background(), model.Wish{What: model.Pause, By: store.Restorer})
+		y.store.Refuse()
+		y.startWorker("w4", false)
+		y.pass(callTime)
+		y.want(err == nil && y.isReady("w4"), "w4 has asked the store: %v", err)
 		y.store.Heal()
 	})
 }

@@ -73,7 +73,11 @@ func (p *preflight) attempt(ctx context.Context) *fitness.Obstacle {
 	if s == nil {
 		return &fitness.Obstacle{Group: ClusterGroup, Err: errNotCurrent}
 	}
-	for _, rules := range s.Units.Groups() {
+	groups := s.Units.Groups()
+	if store.IsPausedByRestore(p.dict.View()) { // the store may be that of the cluster from which the backup came
+		groups = nil
+	}
+	for _, rules := range groups {
 		if check := p.checkOf(rules); check != nil && slices.Contains(slices.Concat(rules.Tiers...), p.cfg.Name) {
 			if err := check(ctx, p.dict, rules.Group); err != nil {
 				return &fitness.Obstacle{Group: rules.Group, Err: err, Since: p.cfg.Now()}
