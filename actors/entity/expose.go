@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"reflect"
 	"slices"
 	"strings"
@@ -113,10 +112,11 @@ func (e *Exposure) decode(name string, body []byte) (any, error) {
 	if !isExposed {
 		return nil, fmt.Errorf("%w: %q; the group exposes %s", ErrNotExposed, name, strings.Join(e.names, ", "))
 	}
+	body = bytes.TrimSpace(body)
 	if limit := maxDecoded(body); !statecodec.FitsIn(body, t, limit) {
 		return nil, fmt.Errorf("%w: as a %s, the %d bytes of JSON would take more than %d bytes of memory: send fewer elements", ErrTooLarge, name, len(body), limit)
 	}
-	msg, err := decodeStrictly(t, bytes.TrimSpace(body))
+	msg, err := decodeStrictly(t, body)
 	if err == nil {
 		_, _, err = pack(nil, msg) // an entity gets only what a Go caller could have sent
 	}
@@ -137,25 +137,17 @@ func decodeStrictly(t reflect.Type, body []byte) (any, error) {
 	err := statecodec.CheckText(body)
 	switch {
 	case err != nil, len(body) == 0:
+	case !json.Valid(body): // FitsIn has not weighed the body, and the decoders below would build all that precedes the mistake
+		err = json.Unmarshal(body, new(json.RawMessage))
 	case isProto:
 		err = protojson.Unmarshal(body, message)
 	default:
-		err = decodeOneValue(body, into.Interface())
+		d := json.NewDecoder(bytes.NewReader(body))
+		d.DisallowUnknownFields()
+		err = d.Decode(into.Interface())
 	}
 	if isPointer {
 		return into.Interface(), err
 	}
 	return into.Elem().Interface(), err
-}
-
-func decodeOneValue(body []byte, into any) error {
-	d := json.NewDecoder(bytes.NewReader(body))
-	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
-		return err
-	}
-	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("unexpected data after the first JSON value")
-	}
-	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -104,6 +105,30 @@ func TestErrorsInJSONTellWhatWasDone(t *testing.T) {
 			var rejected interface{ RejectionCode() string }
 			if _, err := s.CallJSON(t.Context(), "b", c[0], name, []byte(c[0])); !errors.As(err, &rejected) || rejected.RejectionCode() != c[1] {
 				t.Errorf("%s: %#v", c[0], err)
+			}
+		}
+	})
+}
+
+// A countedLine counts how often one is decoded.
+type countedLine struct{ A, B, C, D, E, F, G, H string }
+
+var decodedLines atomic.Int32
+
+func (*countedLine) UnmarshalJSON([]byte) error {
+	decodedLines.Add(1)
+	return nil
+}
+
+func TestAHeavyBodyIsNotDecodedHoweverItEnds(t *testing.T) {
+	type heavy struct{ Lines []countedLine }
+	entity.Register[heavy]("heavy")
+	run(t, entity.Config{Exposed: entity.Expose(heavy{})}, func(t *testing.T, s *site) {
+		for end, want := range map[string]error{"]}": entity.ErrTooLarge, "]}\f": entity.ErrTooLarge, "]}}": entity.ErrBadJSON, "]}\n{}": entity.ErrBadJSON, "": entity.ErrBadJSON} {
+			decodedLines.Store(0)
+			_, err := s.CallJSON(t.Context(), "a", "", "heavy", []byte(`{"Lines":[{}`+strings.Repeat(",{}", 5000)+end))
+			if !errors.Is(err, want) || decodedLines.Load() > 0 {
+				t.Errorf("with the end %q, %d lines were decoded: %v", end, decodedLines.Load(), err)
 			}
 		}
 	})

@@ -47,7 +47,7 @@ const (
 )
 
 // FitsIn estimates whether JSON takes at most so many bytes as a value of a type. Each "{}" in a list becomes a whole struct, so the
-// length of the JSON says little. Invalid JSON fits.
+// length of the JSON says little. Invalid JSON fits, and must not be decoded.
 func FitsIn(data []byte, t reflect.Type, limit int) bool {
 	if bytes.Count(data, []byte(",")) <= fewValues || !json.Valid(data) { // Valid also bounds the depth
 		return true
@@ -69,7 +69,7 @@ var anyType = reflect.TypeFor[any]()
 
 // weigh reads one value, and subtracts the memory to which a variable of the type then points.
 func (s *scale) weigh(t reflect.Type) {
-	if encodesItself(t) {
+	if t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8 { // such as json.RawMessage
 		_ = s.tokens.Decode(new(json.RawMessage))
 		return
 	}

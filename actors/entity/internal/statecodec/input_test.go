@@ -20,6 +20,10 @@ func TestTextThatWouldBeReplacedIsRefused(t *testing.T) {
 	}
 }
 
+type ownEncoding struct{ Lines [][8]string }
+
+func (o ownEncoding) MarshalJSON() ([]byte, error) { return json.Marshal(o.Lines) }
+
 func TestJSONIsWeighedByItsType(t *testing.T) {
 	type (
 		wide    struct{ A, B, C, D, E, F, G, H string }
@@ -30,6 +34,7 @@ func TestJSONIsWeighedByItsType(t *testing.T) {
 			Pointers []*wide
 			ByName   map[string][]wide
 			Any      any
+			Own      ownEncoding
 			Numbers  []int
 			Raw      json.RawMessage
 		}
@@ -44,6 +49,7 @@ func TestJSONIsWeighedByItsType(t *testing.T) {
 		`{"embedded":` + list("0") + `}`:                          false,
 		`{"Pointers":` + list("{}") + `}`:                         false,
 		`{"ByName":{"a":` + list("{}") + `}}`:                     false,
+		`{"Own":{"Lines":` + list("[]") + `}}`:                    false,
 		`{"Any":` + list("{}") + `}`:                              false,
 	} {
 		if statecodec.FitsIn([]byte(body), reflect.TypeFor[request](), 12*len(body)) != fits {
