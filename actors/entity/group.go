@@ -34,7 +34,7 @@ type routes struct {
 }
 
 // In returns the way to the entities of a group. Find is the method Active of a node.Node or a gendactest.Member, or the method Group of
-// an app.Context.
+// an app.Context. Within an entity, use Entity.Group instead.
 //
 //	accounts := entity.In("accounts", n.Active)
 func In(group string, find func(unit string) (*active.Target, error)) *Group {
