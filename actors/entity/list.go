@@ -96,6 +96,14 @@ type MessageFilter struct {
 	AtLeast   MessageState
 }
 
+func (f MessageFilter) survey() *wire.MessageSurvey {
+	q := &wire.MessageSurvey{Prefix: []byte(f.Prefix), Id: f.ID, Type: f.Type, FromGroup: f.FromGroup, Least: uint32(f.AtLeast)}
+	if f.Key != nil {
+		q.Key = append([]byte{}, *f.Key...)
+	}
+	return q
+}
+
 // A ListedMessage is a durable message that has not taken effect yet.
 type ListedMessage struct {
 	ID       string // changes when the message is replaced or repeated, or its group moves to another store
@@ -126,15 +134,14 @@ type MessagePage struct {
 // Messages returns one page of the durable messages to the group. The cursor of the first page is empty. It starts no entity, and takes
 // bounded time however many messages there are. Without a key, an id of a failed message or AtLeast, a Store must be a BulkStore.
 func (g *Group) Messages(ctx context.Context, f MessageFilter, cursor string, limit int) (MessagePage, error) {
-	q := &wire.MessageSurvey{
-		Prefix: []byte(f.Prefix), Id: f.ID, Type: f.Type, FromGroup: f.FromGroup, Least: uint32(f.AtLeast), Limit: uint32(limit),
-	}
+	q := f.survey()
+	q.Limit = uint32(limit)
 	var (
 		first uint64
 		err   error
 	)
 	if f.Key != nil { // its own unit also knows the failures that have no note
-		q.Key, first = append([]byte{}, *f.Key...), dictstore.Hash(*f.Key)
+		first = dictstore.Hash(*f.Key)
 	}
 	q.After, err = parseCursor(cursor)
 	if err := errors.Join(err, checkLimit(limit), checkKey(string(q.GetKey()), ""), checkKey(f.Prefix, "")); err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 )
@@ -26,7 +27,7 @@ const (
 	// Park keeps a message that is due from further attempts. One that is under way goes on.
 	Park
 	// Drop erases a message, with its repetitions. A running handler gets a second to finish; after that its attempt is undone, except
-	// for its outside effects. The timeout of a genstatem is part of its state, and cannot be dropped.
+	// for its outside effects, and the returned LastError says so. The timeout of a genstatem is part of its state, and cannot be dropped.
 	Drop
 )
 
@@ -66,14 +67,22 @@ const (
 )
 
 // TreatPage treats one page of Messages, and returns the messages that it has changed. Call it with each cursor that it returns, until
-// that is empty. Unlike Treat for page after page, it lets no message run that a later page has for the same key: the key stays paused
-// between the pages, and its failed messages, behind which the others wait, are dropped last.
+// that is empty. Unlike Treat for page after page, Drop and Park let no selected message begin an attempt until the last page, or for ten
+// seconds after the latest one. A key's failed messages, behind which the others wait, are dropped last.
 //
 // An error matches active.ErrUncertain if more than the returned messages may have been changed.
 func (g *Group) TreatPage(ctx context.Context, t Treatment, f MessageFilter, cursor string, limit int) (MessagePage, error) {
 	var round string
 	if strings.HasPrefix(cursor, cursorHasSpared) || strings.HasPrefix(cursor, cursorOfSpared) {
 		round, cursor = cursor[:1], cursor[1:]
+	}
+	_, err := parseCursor(cursor)
+	if err := errors.Join(err, checkLimit(limit)); err != nil { // a bad query must freeze nothing
+		return MessagePage{}, err
+	}
+	selection := f
+	if t != Retry {
+		g.freeze(ctx, selection, delivery.PauseFor)
 	}
 	if round == cursorOfSpared {
 		f.AtLeast = max(f.AtLeast, Failing)
@@ -102,7 +111,39 @@ func (g *Group) TreatPage(ctx context.Context, t Treatment, f MessageFilter, cur
 	if page.Messages, err = g.treat(ctx, t, page.Messages, next); err != nil {
 		return page, unknownOutcome(err.Error())
 	}
+	if t != Retry && page.Next == "" {
+		g.freeze(ctx, selection, 0)
+	}
 	return page, nil
+}
+
+// freezeWithin is how long a page waits for a unit to confirm a freeze.
+const freezeWithin = time.Second
+
+// freeze keeps the selected messages from attempts for a time. A unit that is down, or of release 0.5, does not hold up the command.
+func (g *Group) freeze(ctx context.Context, f MessageFilter, lasts time.Duration) {
+	copies, err := copiesOf(g.find, g.name)
+	if err != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, freezeWithin)
+	defer cancel()
+	q := &wire.Survey{Of: &wire.Survey_Freeze{Freeze: &wire.Freeze{Filter: f.survey(), Lasts: int64(lasts)}}}
+	count, _ := copies.Count()
+	var asking sync.WaitGroup
+	for i := range count {
+		number := ownership.OnlyCopy
+		if count > 1 {
+			number = i + 1
+		}
+		if f.Key != nil && number != ownership.CopyOf(*f.Key, count) {
+			continue
+		}
+		if target, err := g.find(ownership.UnitName(g.name, number)); err == nil {
+			asking.Go(func() { _, _ = askUnit(ctx, target, q) })
+		}
+	}
+	asking.Wait()
 }
 
 // treat leaves the key paused at which the next page begins, if there is one. It drops a key's messages from the last to the first, so
@@ -111,7 +152,7 @@ func (g *Group) treat(ctx context.Context, t Treatment, messages []ListedMessage
 	var (
 		calling  sync.WaitGroup
 		places   = make(chan struct{}, keysAtOnce)
-		isDone   = make([]bool, len(messages))
+		doneBy   = make([]*wire.Operated, len(messages)) // nil for a message that is unchanged
 		firstErr atomic.Pointer[error]
 	)
 	for key, indexes := range byKey(t, messages) {
@@ -132,21 +173,36 @@ func (g *Group) treat(ctx context.Context, t Treatment, messages []ListedMessage
 					return
 				}
 				for _, i := range done.GetChanged() {
-					isDone[some[i]] = true
+					doneBy[some[i]] = done
 				}
 			}
 		})
 	}
 	calling.Wait()
 	for i, m := range messages {
-		if isDone[i] {
-			changed = append(changed, m)
+		if doneBy[i] == nil {
+			continue
 		}
+		if t == Drop && doneBy[i].GetRunning() == m.ID {
+			m = interrupted(m)
+		}
+		changed = append(changed, m)
 	}
 	if failure := firstErr.Load(); failure != nil {
 		return changed, *failure
 	}
 	return changed, nil
+}
+
+// interrupted counts the attempt that a drop has undone, so that the operator does not repeat its effects by hand.
+func interrupted(m ListedMessage) ListedMessage {
+	if m.State == Waiting {
+		m.State = Failing
+		m.FailingSince = time.Now()
+	}
+	m.Attempts++
+	m.LastError = "dropped while its handler was running: its side effects may have happened"
+	return m
 }
 
 // byKey returns the indexes of the messages to which a treatment applies.

@@ -30,6 +30,7 @@ type inbox struct {
 // A Delivery describes the durable message that an entity is handling.
 type Delivery struct {
 	// ID is the same in each attempt, on every member. Each repetition has its own. Use it to make an outside effect idempotent.
+	// As the id of AskOnce it needs Entity.Context. Every attempt then gets the first reply, even if that is the called entity's error.
 	ID      string
 	From    Address
 	Name    string    // of Named
@@ -85,11 +86,12 @@ func (s *slot) fetch() {
 	}
 }
 
-// interruptPass ends the pass if the key is paused or its page is stale, and reports whether it has. It then closes the job of the message
-// that was next, which may be nil.
+// interruptPass ends the pass if the key is paused, its page is stale or the next message is frozen, and reports whether it has. It then
+// closes the job of the message that was next, which may be nil.
 func (s *slot) interruptPass(next *job) bool {
 	isPaused := s.unit.pauses.Has(s.key)
-	if !isPaused && !s.pageIsStale.Load() {
+	isFrozen := next != nil && s.unit.freezes.Has(next.letter.Message, false)
+	if !isPaused && !isFrozen && !s.pageIsStale.Load() {
 		return false
 	}
 	if next != nil {
@@ -151,7 +153,7 @@ func (s *slot) mustWait(l *delivery.Letter[Message]) bool {
 	if id != "" {
 		s.inbox.noteStillSet(id)
 	}
-	return waits
+	return waits || s.unit.freezes.Has(l.Message, id != "")
 }
 
 func (in *inbox) noteStillSet(id delivery.ID) {

@@ -101,6 +101,12 @@ func treatBeside(u *unit, j *job, op *wire.Operation) {
 	if release != nil {
 		s.queue = slices.Delete(s.queue, at, at+1)
 	}
+	var running delivery.ID
+	for _, open := range s.open {
+		if open.letter != nil {
+			running = open.letter.ID
+		}
+	}
 	u.mu.Unlock()
 	if release == nil {
 		if isAwaited {
@@ -114,7 +120,7 @@ func treatBeside(u *unit, j *job, op *wire.Operation) {
 	if u.claims.IsPaused() || !u.claims.Covers(s.key) { // the key has left without waiting for this write
 		r = uncertain(ownership.ErrMoving)
 	}
-	answer, _ := answered(nil, &wire.Operated{Changed: changed}, nil, false)
+	answer, _ := answered(nil, &wire.Operated{Changed: changed, Running: string(running)}, nil, false)
 	if r != nil {
 		answer = r.reply()
 	}

@@ -1,6 +1,7 @@
 package entity_test
 
 import (
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -77,6 +78,89 @@ func TestNoSelectedMessageRunsDuringADrop(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestACommandFreezesTheKeysThatItHasNotReached(t *testing.T) {
+	verbs := payouts()
+	verbs["own"] = does(func(p *puppet) {
+		for range 5 {
+			p.Send(p.Address(), text("payout"))
+		}
+	})
+	verbs["busy"] = verbs["payout"]
+	selection := entity.MessageFilter{Prefix: "w"}
+	for name, c := range map[string]struct {
+		treatment entity.Treatment
+		pages     int
+		paid      int // of each wallet's five, one is paid before the command
+	}{
+		"drop":        {entity.Drop, 9, 3},
+		"park":        {entity.Park, 9, 3},
+		"interrupted": {entity.Drop, 1, 11},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onEachStore(t, entity.Config{}, verbs, func(t *testing.T, s stage) {
+				for _, key := range []string{"w1", "w2", "w3", "other"} {
+					s.says(key, "", "own", "")
+				}
+				actorstest.Sleep(50 * time.Millisecond)
+				for _, key := range []string{"w1", "w2", "w3"} {
+					s.casts(key, "busy")
+					s.casts(key, "busy") // the next payout is queued behind this cast
+				}
+				actorstest.Sleep(200 * time.Millisecond)
+				var page entity.MessagePage
+				for n := 0; n < c.pages && (n == 0 || page.Next != ""); n++ {
+					var err error
+					if page, err = s.TreatPage(t.Context(), c.treatment, selection, page.Next, 4); err != nil {
+						t.Fatal(err)
+					}
+					actorstest.Sleep(6 * time.Second)
+					s.saw("other:payout", 5)
+				}
+				if page.Next == "" {
+					s.says("w4", "", "own", "")
+					actorstest.Sleep(time.Second)
+					s.saw("w4:payout", 5)
+				}
+				actorstest.Sleep(10 * time.Second)
+				if paid := s.seen.count("w1:payout") + s.seen.count("w2:payout") + s.seen.count("w3:payout"); paid != c.paid {
+					t.Errorf("%d were paid, wanted %d", paid, c.paid)
+				}
+			})
+		})
+	}
+}
+
+func TestAFreezeSparesWhatItsFilterDoesNotSelect(t *testing.T) {
+	verbs := payouts()
+	verbs["own"] = does(func(p *puppet) { p.Send(p.Address(), text(p.arg)) })
+	for _, f := range []entity.MessageFilter{failedMessages, {Prefix: "w"}} {
+		perform(t, entity.Config{}, verbs, func(t *testing.T, s stage) {
+			s.casts("w1", "own risk")
+			s.casts("w2", "own risk")
+			actorstest.Sleep(time.Second)
+			s.must(s.TreatPage(t.Context(), entity.Drop, f, "", 1))
+			failures := s.seen.count("w2:risk")
+			s.casts("d", "own payout")
+			actorstest.Sleep(5 * time.Second)
+			s.saw("d:payout", 1)
+			s.saw("w2:risk", failures)
+		})
+	}
+}
+
+func TestADropSaysWhichHandlerWasRunning(t *testing.T) {
+	onEachStore(t, entity.Config{}, payouts(), func(t *testing.T, s stage) {
+		s.says("a", "", "pay hang", "")
+		s.says("a", "", "pay payout", "")
+		actorstest.Sleep(0)
+		dropped, err := s.Treat(t.Context(), entity.Drop, s.listed(everyMessage))
+		if err != nil || len(dropped) != 2 || !strings.Contains(dropped[0].LastError, "side effects") || dropped[1].Attempts != 0 {
+			t.Errorf("%+v, %v", dropped, err)
+		}
+		actorstest.Sleep(time.Minute)
+	})
 }
 
 func TestAMessageThatWasHandledIsNotCountedAsParked(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/busiest"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/internal/listing"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
@@ -53,6 +54,7 @@ type unit struct {
 	inMoves  *moving.Participant
 	attempts *delivery.AttemptLog
 	pauses   delivery.Pauses
+	freezes  listing.Freezes
 
 	// life outlasts the role, so that what is being handled at a switchover is stored and answered.
 	life       context.Context

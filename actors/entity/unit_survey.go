@@ -38,6 +38,10 @@ func (u *unit) survey(from process.From, q *wire.Survey) {
 }
 
 func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed, error) {
+	if freeze := q.GetFreeze(); freeze.GetFilter() != nil { // the scanner finds the messages afterwards
+		u.freezes.Set(freeze.GetFilter(), time.Duration(freeze.GetLasts()))
+		return &wire.Surveyed{}, nil
+	}
 	if err := u.conn.Await(ctx); err != nil {
 		return nil, err
 	}

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// pauseFor is how long a key's deliveries wait for the next step of an operator's command, which may have been interrupted.
-const pauseFor = 10 * time.Second
+// PauseFor is how long a key's deliveries wait for the next step of an operator's command, which may have been interrupted.
+const PauseFor = 10 * time.Second
 
 // Pauses are the keys of a unit that get no durable message, because an operator is changing their messages. The zero value is ready, and
 // the methods are for any goroutine.
@@ -23,8 +23,8 @@ func (p *Pauses) Extend(key string) {
 	if p.until == nil {
 		p.until = map[string]time.Time{}
 	}
-	p.until[key] = time.Now().Add(pauseFor)
-	time.AfterFunc(pauseFor, func() {
+	p.until[key] = time.Now().Add(PauseFor)
+	time.AfterFunc(PauseFor, func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if !time.Now().Before(p.until[key]) {

@@ -105,6 +105,18 @@ func selectsKey(q *wire.MessageSurvey, key string) bool {
 	return strings.HasPrefix(key, string(q.GetPrefix())) && (q.Key == nil || key == string(q.GetKey()))
 }
 
+// selectsEnvelope compares the id, the sender and the receiver of a message with a filter.
+func selectsEnvelope(q *wire.MessageSurvey, m storage.Message) bool {
+	hasID := q.GetId() == "" || q.GetId() == string(delivery.IDOf(m))
+	hasSender := q.GetFromGroup() == "" || q.GetFromGroup() == m.From.Group
+	return hasID && hasSender && selectsKey(q, m.To.Key)
+}
+
+func selectsType(q *wire.MessageSurvey, typeName string) bool {
+	typeName = strings.TrimPrefix(typeName, wire.GoPrefix)
+	return q.GetType() == "" || q.GetType() == typeName || q.GetType() == wire.ShortName(typeName)
+}
+
 func (l *listing) scanGroup(ctx context.Context, store storage.Store) error {
 	bulk, err := AsBulk(store)
 	if err != nil {
@@ -183,17 +195,15 @@ func (l *listing) endsWith(m storage.Message) bool {
 
 // selected returns nil for a message that the filter does not select.
 func (l *listing) selected(m storage.Message) *wire.Listed {
-	id := delivery.IDOf(m)
-	f := l.failed[id]
-	isOther := (l.GetId() != "" && l.GetId() != string(id)) || (l.GetFromGroup() != "" && l.GetFromGroup() != m.From.Group)
-	if isOther || f.state < l.GetLeast() || !selectsKey(l.MessageSurvey, m.To.Key) {
+	f := l.failed[delivery.IDOf(m)]
+	if f.state < l.GetLeast() || !selectsEnvelope(l.MessageSurvey, m) {
 		return nil
 	}
 	durable, typeName := delivery.Content(m)
-	typeName = strings.TrimPrefix(typeName, wire.GoPrefix)
-	if want := l.GetType(); want != "" && want != typeName && want != wire.ShortName(typeName) {
+	if !selectsType(l.MessageSurvey, typeName) {
 		return nil
 	}
+	typeName = strings.TrimPrefix(typeName, wire.GoPrefix)
 	body := bodyOf(durable.GetMessage())
 	listed := &wire.Listed{
 		At: positionOf(m), Pending: &wire.Pending{FromGroup: m.From.Group, FromKey: []byte(m.From.Key), Name: []byte(m.Name), Type: typeName},

@@ -73,7 +73,7 @@ func (x Operation_Verb) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Operation_Verb.Descriptor instead.
 func (Operation_Verb) EnumDescriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{10, 0}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{11, 0}
 }
 
 // Inspect asks a unit what is stored of a key.
@@ -277,6 +277,7 @@ type Survey struct {
 	//	*Survey_Count
 	//	*Survey_Purge
 	//	*Survey_Pending
+	//	*Survey_Freeze
 	Of            isSurvey_Of `protobuf_oneof:"of"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -364,6 +365,15 @@ func (x *Survey) GetPending() *Tags {
 	return nil
 }
 
+func (x *Survey) GetFreeze() *Freeze {
+	if x != nil {
+		if x, ok := x.Of.(*Survey_Freeze); ok {
+			return x.Freeze
+		}
+	}
+	return nil
+}
+
 type isSurvey_Of interface {
 	isSurvey_Of()
 }
@@ -388,6 +398,10 @@ type Survey_Pending struct {
 	Pending *Tags `protobuf:"bytes,5,opt,name=pending,proto3,oneof"` // which of these messages are still stored?
 }
 
+type Survey_Freeze struct {
+	Freeze *Freeze `protobuf:"bytes,6,opt,name=freeze,proto3,oneof"`
+}
+
 func (*Survey_Keys) isSurvey_Of() {}
 
 func (*Survey_Messages) isSurvey_Of() {}
@@ -397,6 +411,61 @@ func (*Survey_Count) isSurvey_Of() {}
 func (*Survey_Purge) isSurvey_Of() {}
 
 func (*Survey_Pending) isSurvey_Of() {}
+
+func (*Survey_Freeze) isSurvey_Of() {}
+
+// Freeze tells each unit to begin no attempt at the messages that a command is dropping or parking.
+type Freeze struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Filter        *MessageSurvey         `protobuf:"bytes,1,opt,name=filter,proto3" json:"filter,omitempty"`
+	Lasts         int64                  `protobuf:"varint,2,opt,name=lasts,proto3" json:"lasts,omitempty"` // in nanoseconds; 0: the command has ended
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Freeze) Reset() {
+	*x = Freeze{}
+	mi := &file_entity_inspect_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Freeze) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Freeze) ProtoMessage() {}
+
+func (x *Freeze) ProtoReflect() protoreflect.Message {
+	mi := &file_entity_inspect_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Freeze.ProtoReflect.Descriptor instead.
+func (*Freeze) Descriptor() ([]byte, []int) {
+	return file_entity_inspect_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Freeze) GetFilter() *MessageSurvey {
+	if x != nil {
+		return x.Filter
+	}
+	return nil
+}
+
+func (x *Freeze) GetLasts() int64 {
+	if x != nil {
+		return x.Lasts
+	}
+	return 0
+}
 
 // Tags has values of delivery.Tag.
 type Tags struct {
@@ -408,7 +477,7 @@ type Tags struct {
 
 func (x *Tags) Reset() {
 	*x = Tags{}
-	mi := &file_entity_inspect_proto_msgTypes[4]
+	mi := &file_entity_inspect_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -420,7 +489,7 @@ func (x *Tags) String() string {
 func (*Tags) ProtoMessage() {}
 
 func (x *Tags) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[4]
+	mi := &file_entity_inspect_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -433,7 +502,7 @@ func (x *Tags) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tags.ProtoReflect.Descriptor instead.
 func (*Tags) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{4}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Tags) GetTags() []string {
@@ -455,7 +524,7 @@ type KeySurvey struct {
 
 func (x *KeySurvey) Reset() {
 	*x = KeySurvey{}
-	mi := &file_entity_inspect_proto_msgTypes[5]
+	mi := &file_entity_inspect_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -467,7 +536,7 @@ func (x *KeySurvey) String() string {
 func (*KeySurvey) ProtoMessage() {}
 
 func (x *KeySurvey) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[5]
+	mi := &file_entity_inspect_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -480,7 +549,7 @@ func (x *KeySurvey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeySurvey.ProtoReflect.Descriptor instead.
 func (*KeySurvey) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{5}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *KeySurvey) GetPrefix() []byte {
@@ -521,7 +590,7 @@ type MessageSurvey struct {
 
 func (x *MessageSurvey) Reset() {
 	*x = MessageSurvey{}
-	mi := &file_entity_inspect_proto_msgTypes[6]
+	mi := &file_entity_inspect_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -533,7 +602,7 @@ func (x *MessageSurvey) String() string {
 func (*MessageSurvey) ProtoMessage() {}
 
 func (x *MessageSurvey) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[6]
+	mi := &file_entity_inspect_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -546,7 +615,7 @@ func (x *MessageSurvey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageSurvey.ProtoReflect.Descriptor instead.
 func (*MessageSurvey) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{6}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *MessageSurvey) GetKey() []byte {
@@ -617,7 +686,7 @@ type Position struct {
 
 func (x *Position) Reset() {
 	*x = Position{}
-	mi := &file_entity_inspect_proto_msgTypes[7]
+	mi := &file_entity_inspect_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -629,7 +698,7 @@ func (x *Position) String() string {
 func (*Position) ProtoMessage() {}
 
 func (x *Position) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[7]
+	mi := &file_entity_inspect_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -642,7 +711,7 @@ func (x *Position) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Position.ProtoReflect.Descriptor instead.
 func (*Position) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{7}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Position) GetKey() []byte {
@@ -682,7 +751,7 @@ type Surveyed struct {
 
 func (x *Surveyed) Reset() {
 	*x = Surveyed{}
-	mi := &file_entity_inspect_proto_msgTypes[8]
+	mi := &file_entity_inspect_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -694,7 +763,7 @@ func (x *Surveyed) String() string {
 func (*Surveyed) ProtoMessage() {}
 
 func (x *Surveyed) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[8]
+	mi := &file_entity_inspect_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -707,7 +776,7 @@ func (x *Surveyed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Surveyed.ProtoReflect.Descriptor instead.
 func (*Surveyed) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{8}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Surveyed) GetKeys() [][]byte {
@@ -778,7 +847,7 @@ type Listed struct {
 
 func (x *Listed) Reset() {
 	*x = Listed{}
-	mi := &file_entity_inspect_proto_msgTypes[9]
+	mi := &file_entity_inspect_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -790,7 +859,7 @@ func (x *Listed) String() string {
 func (*Listed) ProtoMessage() {}
 
 func (x *Listed) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[9]
+	mi := &file_entity_inspect_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -803,7 +872,7 @@ func (x *Listed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listed.ProtoReflect.Descriptor instead.
 func (*Listed) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{9}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Listed) GetAt() *Position {
@@ -888,7 +957,7 @@ type Operation struct {
 
 func (x *Operation) Reset() {
 	*x = Operation{}
-	mi := &file_entity_inspect_proto_msgTypes[10]
+	mi := &file_entity_inspect_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -900,7 +969,7 @@ func (x *Operation) String() string {
 func (*Operation) ProtoMessage() {}
 
 func (x *Operation) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[10]
+	mi := &file_entity_inspect_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -913,7 +982,7 @@ func (x *Operation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Operation.ProtoReflect.Descriptor instead.
 func (*Operation) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{10}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Operation) GetVerb() Operation_Verb {
@@ -942,13 +1011,14 @@ type Operated struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Changed       []uint32               `protobuf:"varint,1,rep,packed,name=changed,proto3" json:"changed,omitempty"` // indexes of messages
 	Existed       bool                   `protobuf:"varint,2,opt,name=existed,proto3" json:"existed,omitempty"`        // the deleted key had state or reminders
+	Running       string                 `protobuf:"bytes,3,opt,name=running,proto3" json:"running,omitempty"`         // the id of the message whose handler was running during the operation
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Operated) Reset() {
 	*x = Operated{}
-	mi := &file_entity_inspect_proto_msgTypes[11]
+	mi := &file_entity_inspect_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -960,7 +1030,7 @@ func (x *Operated) String() string {
 func (*Operated) ProtoMessage() {}
 
 func (x *Operated) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[11]
+	mi := &file_entity_inspect_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -973,7 +1043,7 @@ func (x *Operated) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Operated.ProtoReflect.Descriptor instead.
 func (*Operated) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{11}
+	return file_entity_inspect_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Operated) GetChanged() []uint32 {
@@ -988,6 +1058,13 @@ func (x *Operated) GetExisted() bool {
 		return x.Existed
 	}
 	return false
+}
+
+func (x *Operated) GetRunning() string {
+	if x != nil {
+		return x.Running
+	}
+	return ""
 }
 
 var File_entity_inspect_proto protoreflect.FileDescriptor
@@ -1009,14 +1086,18 @@ const file_entity_inspect_proto_rawDesc = "" +
 	"\bfrom_key\x18\x02 \x01(\fR\afromKey\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\fR\x04name\x12\x12\n" +
 	"\x04type\x18\x04 \x01(\tR\x04type\x12\x10\n" +
-	"\x03due\x18\x05 \x01(\x04R\x03due\"\xe4\x01\n" +
+	"\x03due\x18\x05 \x01(\x04R\x03due\"\x98\x02\n" +
 	"\x06Survey\x121\n" +
 	"\x04keys\x18\x01 \x01(\v2\x1b.gendac.entity.v1.KeySurveyH\x00R\x04keys\x12=\n" +
 	"\bmessages\x18\x02 \x01(\v2\x1f.gendac.entity.v1.MessageSurveyH\x00R\bmessages\x12\x16\n" +
 	"\x05count\x18\x03 \x01(\tH\x00R\x05count\x12\x16\n" +
 	"\x05purge\x18\x04 \x01(\tH\x00R\x05purge\x122\n" +
-	"\apending\x18\x05 \x01(\v2\x16.gendac.entity.v1.TagsH\x00R\apendingB\x04\n" +
-	"\x02of\"\x1a\n" +
+	"\apending\x18\x05 \x01(\v2\x16.gendac.entity.v1.TagsH\x00R\apending\x122\n" +
+	"\x06freeze\x18\x06 \x01(\v2\x18.gendac.entity.v1.FreezeH\x00R\x06freezeB\x04\n" +
+	"\x02of\"W\n" +
+	"\x06Freeze\x127\n" +
+	"\x06filter\x18\x01 \x01(\v2\x1f.gendac.entity.v1.MessageSurveyR\x06filter\x12\x14\n" +
+	"\x05lasts\x18\x02 \x01(\x03R\x05lasts\"\x1a\n" +
 	"\x04Tags\x12\x12\n" +
 	"\x04tags\x18\x01 \x03(\tR\x04tags\"M\n" +
 	"\tKeySurvey\x12\x16\n" +
@@ -1070,10 +1151,11 @@ const file_entity_inspect_proto_rawDesc = "" +
 	"VERB_RETRY\x10\x01\x12\r\n" +
 	"\tVERB_PARK\x10\x02\x12\r\n" +
 	"\tVERB_DROP\x10\x03\x12\x0f\n" +
-	"\vVERB_DELETE\x10\x04\">\n" +
+	"\vVERB_DELETE\x10\x04\"X\n" +
 	"\bOperated\x12\x18\n" +
 	"\achanged\x18\x01 \x03(\rR\achanged\x12\x18\n" +
-	"\aexisted\x18\x02 \x01(\bR\aexistedB6Z4github.com/gendac/gendac/actors/entity/internal/wireb\x06proto3"
+	"\aexisted\x18\x02 \x01(\bR\aexisted\x12\x18\n" +
+	"\arunning\x18\x03 \x01(\tR\arunningB6Z4github.com/gendac/gendac/actors/entity/internal/wireb\x06proto3"
 
 var (
 	file_entity_inspect_proto_rawDescOnce sync.Once
@@ -1088,39 +1170,42 @@ func file_entity_inspect_proto_rawDescGZIP() []byte {
 }
 
 var file_entity_inspect_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_entity_inspect_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_entity_inspect_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_entity_inspect_proto_goTypes = []any{
 	(Operation_Verb)(0),   // 0: gendac.entity.v1.Operation.Verb
 	(*Inspect)(nil),       // 1: gendac.entity.v1.Inspect
 	(*Inspection)(nil),    // 2: gendac.entity.v1.Inspection
 	(*Pending)(nil),       // 3: gendac.entity.v1.Pending
 	(*Survey)(nil),        // 4: gendac.entity.v1.Survey
-	(*Tags)(nil),          // 5: gendac.entity.v1.Tags
-	(*KeySurvey)(nil),     // 6: gendac.entity.v1.KeySurvey
-	(*MessageSurvey)(nil), // 7: gendac.entity.v1.MessageSurvey
-	(*Position)(nil),      // 8: gendac.entity.v1.Position
-	(*Surveyed)(nil),      // 9: gendac.entity.v1.Surveyed
-	(*Listed)(nil),        // 10: gendac.entity.v1.Listed
-	(*Operation)(nil),     // 11: gendac.entity.v1.Operation
-	(*Operated)(nil),      // 12: gendac.entity.v1.Operated
+	(*Freeze)(nil),        // 5: gendac.entity.v1.Freeze
+	(*Tags)(nil),          // 6: gendac.entity.v1.Tags
+	(*KeySurvey)(nil),     // 7: gendac.entity.v1.KeySurvey
+	(*MessageSurvey)(nil), // 8: gendac.entity.v1.MessageSurvey
+	(*Position)(nil),      // 9: gendac.entity.v1.Position
+	(*Surveyed)(nil),      // 10: gendac.entity.v1.Surveyed
+	(*Listed)(nil),        // 11: gendac.entity.v1.Listed
+	(*Operation)(nil),     // 12: gendac.entity.v1.Operation
+	(*Operated)(nil),      // 13: gendac.entity.v1.Operated
 }
 var file_entity_inspect_proto_depIdxs = []int32{
 	3,  // 0: gendac.entity.v1.Inspection.pending:type_name -> gendac.entity.v1.Pending
-	6,  // 1: gendac.entity.v1.Survey.keys:type_name -> gendac.entity.v1.KeySurvey
-	7,  // 2: gendac.entity.v1.Survey.messages:type_name -> gendac.entity.v1.MessageSurvey
-	5,  // 3: gendac.entity.v1.Survey.pending:type_name -> gendac.entity.v1.Tags
-	8,  // 4: gendac.entity.v1.MessageSurvey.after:type_name -> gendac.entity.v1.Position
-	10, // 5: gendac.entity.v1.Surveyed.messages:type_name -> gendac.entity.v1.Listed
-	8,  // 6: gendac.entity.v1.Surveyed.next:type_name -> gendac.entity.v1.Position
-	8,  // 7: gendac.entity.v1.Listed.at:type_name -> gendac.entity.v1.Position
-	3,  // 8: gendac.entity.v1.Listed.pending:type_name -> gendac.entity.v1.Pending
-	0,  // 9: gendac.entity.v1.Operation.verb:type_name -> gendac.entity.v1.Operation.Verb
-	10, // 10: gendac.entity.v1.Operation.messages:type_name -> gendac.entity.v1.Listed
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	7,  // 1: gendac.entity.v1.Survey.keys:type_name -> gendac.entity.v1.KeySurvey
+	8,  // 2: gendac.entity.v1.Survey.messages:type_name -> gendac.entity.v1.MessageSurvey
+	6,  // 3: gendac.entity.v1.Survey.pending:type_name -> gendac.entity.v1.Tags
+	5,  // 4: gendac.entity.v1.Survey.freeze:type_name -> gendac.entity.v1.Freeze
+	8,  // 5: gendac.entity.v1.Freeze.filter:type_name -> gendac.entity.v1.MessageSurvey
+	9,  // 6: gendac.entity.v1.MessageSurvey.after:type_name -> gendac.entity.v1.Position
+	11, // 7: gendac.entity.v1.Surveyed.messages:type_name -> gendac.entity.v1.Listed
+	9,  // 8: gendac.entity.v1.Surveyed.next:type_name -> gendac.entity.v1.Position
+	9,  // 9: gendac.entity.v1.Listed.at:type_name -> gendac.entity.v1.Position
+	3,  // 10: gendac.entity.v1.Listed.pending:type_name -> gendac.entity.v1.Pending
+	0,  // 11: gendac.entity.v1.Operation.verb:type_name -> gendac.entity.v1.Operation.Verb
+	11, // 12: gendac.entity.v1.Operation.messages:type_name -> gendac.entity.v1.Listed
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_entity_inspect_proto_init() }
@@ -1134,15 +1219,16 @@ func file_entity_inspect_proto_init() {
 		(*Survey_Count)(nil),
 		(*Survey_Purge)(nil),
 		(*Survey_Pending)(nil),
+		(*Survey_Freeze)(nil),
 	}
-	file_entity_inspect_proto_msgTypes[6].OneofWrappers = []any{}
+	file_entity_inspect_proto_msgTypes[7].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_entity_inspect_proto_rawDesc), len(file_entity_inspect_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   12,
+			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
