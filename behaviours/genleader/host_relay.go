@@ -74,7 +74,7 @@ func serveRelay(g *Group, r *wire.Relay) *wire.Relayed {
 		answer.Data, err = g.callFor(ctx, identityOf(r.GetCaller()), Bounds{Term: view.Term}, bytes.Join(r.GetRequests(), nil))
 	case wire.Relay_CAST:
 		for _, request := range r.GetRequests() {
-			g.LeaderCast(request)
+			g.castFor(identityOf(r.GetCaller()), request)
 		}
 	case wire.Relay_READ, wire.Relay_BACKUP:
 		err = readForRelay(ctx, g, r, answer)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -14,8 +15,9 @@ import (
 )
 
 const (
-	findWithin = time.Second           // for a member to say whether it leads
-	findPause  = 50 * time.Millisecond // between two searches for a leader
+	findWithin = time.Second            // for a member to say whether it leads
+	findPause  = 50 * time.Millisecond  // between two searches for a leader
+	doubtAfter = 200 * time.Millisecond // without an answer, before the other servers are asked whether one of them leads
 )
 
 // A route takes requests to the leader of a group on another member. It sends a request only to a member that has said that it leads, so a
@@ -23,8 +25,19 @@ const (
 type route struct {
 	host      *Host
 	group     string
-	leader    atomic.Pointer[string]
+	leader    atomic.Pointer[foundLeader]
 	searching chan struct{} // holds a token during a search, which all callers share
+}
+
+// A foundLeader is a member that has said that it leads.
+type foundLeader struct {
+	name     string
+	doubting chan struct{} // holds a token while one of the waiting requests looks for a successor; guards isLost
+	isLost   bool          // it is silent, and another member leads
+}
+
+func leaderNamed(name string) *foundLeader {
+	return &foundLeader{name: name, doubting: make(chan struct{}, 1)}
 }
 
 func (h *Host) routeTo(group string) *route {
@@ -40,7 +53,7 @@ func (r *route) send(ctx context.Context, verb wire.Relay_Verb, has uint64, requ
 		if err != nil {
 			return nil, err
 		}
-		answer, err := askHost[*wire.Relayed](ctx, r.host, *leader, &wire.Relay{
+		answer, err := r.ask(ctx, leader, &wire.Relay{
 			Group: []byte(r.group), Verb: verb, Has: has, Requests: requests,
 			Caller: &wire.Identity{Name: self.Name, Incarnation: self.Incarnation}, Within: int64(time.Until(deadline)),
 		})
@@ -54,12 +67,57 @@ func (r *route) send(ctx context.Context, verb wire.Relay_Verb, has uint64, requ
 	}
 }
 
+// ask waits for a leader's answer until that member is lost. Its link may last much longer than its leadership.
+func (r *route) ask(ctx context.Context, leader *foundLeader, request *wire.Relay) (*wire.Relayed, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	doubt := time.AfterFunc(doubtAfter, func() {
+		r.awaitLoss(ctx, leader)
+		cancel()
+	})
+	defer doubt.Stop()
+	return askHost[*wire.Relayed](ctx, r.host, leader.name, request)
+}
+
+// awaitLoss returns when a leader is lost, or ctx ends. New requests go to a successor at once. A former leader that answers is not lost,
+// since it will tell the outcome of its calls.
+func (r *route) awaitLoss(ctx context.Context, leader *foundLeader) {
+	select {
+	case leader.doubting <- struct{}{}:
+		defer func() { <-leader.doubting }()
+	case <-ctx.Done():
+		return
+	}
+	for !leader.isLost && ctx.Err() == nil {
+		others := slices.DeleteFunc(slices.Clone(r.host.cfg.Servers(r.group)), func(name string) bool { return name == leader.name })
+		if successor := r.search(ctx, others); successor != "" {
+			r.leader.CompareAndSwap(leader, leaderNamed(successor))
+			if _, err := r.leads(ctx, leader.name); err != nil {
+				leader.isLost = ctx.Err() == nil
+				return
+			}
+		}
+		select {
+		case <-time.After(doubtAfter):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// leads asks a member whether it leads.
+func (r *route) leads(ctx context.Context, member string) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, findWithin)
+	defer cancel()
+	answer, err := askHost[*wire.Relayed](ctx, r.host, member, &wire.Relay{Group: []byte(r.group)})
+	return answer.GetLeads(), err
+}
+
 func mayHaveArrived(err error) bool {
 	_, unsent := errors.AsType[*process.UnsentError](err)
 	return err != nil && !unsent && !errors.Is(err, ErrUnreachable) && !errors.Is(err, process.ErrNoProc)
 }
 
-func (r *route) awaitLeader(ctx context.Context) (*string, error) {
+func (r *route) awaitLeader(ctx context.Context) (*foundLeader, error) {
 	if leader := r.leader.Load(); leader != nil && ctx.Err() == nil {
 		return leader, nil
 	}
@@ -72,8 +130,8 @@ func (r *route) awaitLeader(ctx context.Context) (*string, error) {
 		if leader := r.leader.Load(); leader != nil {
 			return leader, nil
 		}
-		if leader := r.search(ctx); leader != "" {
-			r.leader.Store(&leader)
+		if leader := r.search(ctx, r.host.cfg.Servers(r.group)); leader != "" {
+			r.leader.Store(leaderNamed(leader))
 			continue
 		}
 		select {
@@ -86,15 +144,14 @@ func (r *route) awaitLeader(ctx context.Context) (*string, error) {
 	return nil, withCause(ErrNoLeader, context.Cause(ctx))
 }
 
-// search asks all servers at once, and returns the first that leads, or nothing.
-func (r *route) search(ctx context.Context) string {
-	ctx, cancel := context.WithTimeout(ctx, findWithin)
+// search asks servers at once, and returns the first that leads, or nothing.
+func (r *route) search(ctx context.Context, servers []string) string {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	servers := r.host.cfg.Servers(r.group)
 	found := make(chan string, len(servers))
 	for _, name := range servers {
 		go func() {
-			if answer, _ := askHost[*wire.Relayed](ctx, r.host, name, &wire.Relay{Group: []byte(r.group)}); !answer.GetLeads() { // silence is a no
+			if leads, _ := r.leads(ctx, name); !leads { // silence is a no
 				name = ""
 			}
 			found <- name

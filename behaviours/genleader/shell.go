@@ -139,7 +139,11 @@ func (s *shell) arrived() arrived {
 		} else {
 			s.waiting[a.seq] = a.answer
 		}
-		if a.thinCaller != (Member{}) {
+		switch {
+		case a.thinCaller == Member{}:
+		case a.cast:
+			s.steward.meet(a.thinCaller)
+		default:
 			s.steward.processes.relayed[a.seq] = a.thinCaller
 		}
 		s.calls = append(s.calls, a.called)

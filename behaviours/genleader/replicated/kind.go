@@ -47,7 +47,7 @@ func Of[S, Req, Reply any](name string, apply func(*S, Req) (Reply, error), late
 }
 
 // OnDown turns the end of a process into a request, which is applied like any other. That happens at least once for each process that has had
-// a replica or has made a Call, when it is known to be gone. A process is named as by Node.Self and genleader.Self. Call OnDown before the
+// a replica or has made a Call or Cast, when it is known to be gone. A process is named as by Node.Self and genleader.Self. Call OnDown before the
 // member starts. It returns k.
 func (k *Kind[S, Req, Reply]) OnDown(request func(who genleader.Member) Req) *Kind[S, Req, Reply] {
 	k.onDown = request
