@@ -53,3 +53,15 @@ var (
 	// errLost is what was asked for before the group ended here, and may have been done.
 	errLost = fmt.Errorf("%w: %w", ErrUncertain, ErrStopped)
 )
+
+// An OpenError is ErrOpen from Node.Group. It has the group that runs under the name, with the behaviour that it was opened with, so that a
+// restarted actor can go on with it.
+type OpenError struct {
+	Name  string
+	Group *Group
+}
+
+func (e *OpenError) Error() string { return fmt.Sprintf("%v: %q", ErrOpen, e.Name) }
+
+// Unwrap returns ErrOpen.
+func (*OpenError) Unwrap() error { return ErrOpen }

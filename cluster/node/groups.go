@@ -31,7 +31,7 @@ var ErrStopping = assembly.ErrStopping
 // The group is kept where the member keeps its state: below its directory, or in memory. A Storage of cfg takes precedence.
 //
 // It waits for the group's actor to start, at most 5 s. Errors: ErrStopping, *Error, genleader.ErrOpen, and those of
-// genleader.New.
+// genleader.New. The group outlasts an actor that opens it: after a restart, that finds it in a *genleader.OpenError.
 func (n *Node) Group(name string, cfg genleader.Config) (*genleader.Group, error) {
 	if strings.HasPrefix(name, reservedGroups) {
 		return nil, &Error{"Group", name, "names that begin with " + reservedGroups + " are the cluster's own"}

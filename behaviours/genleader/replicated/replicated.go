@@ -19,7 +19,9 @@ package replicated
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"reflect"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 )
@@ -33,6 +35,9 @@ type State[S, Req, Reply any] struct {
 
 // Open opens this member's part of a group that nothing restarts, and that has no versions; [Of] declares one that has both. Pass the method
 // Group of a node.Node as open.
+//
+// The group outlasts an actor that opens it. If it is open with the same function, as after a restart of that actor, Open returns another
+// handle of it; a closure keeps the variables of the first Open. With another function, the error is genleader.ErrOpen.
 func Open[S, Req, Reply any](
 	open func(string, genleader.Config) (*genleader.Group, error), name string, apply func(state *S, request Req) (Reply, error),
 ) (*State[S, Req, Reply], error) {
@@ -44,6 +49,12 @@ func Open[S, Req, Reply any](
 	}
 	replica := newBehaviour([]func(*S, Req) (Reply, error){apply}, nil)
 	group, err := open(name, genleader.Config{Behaviour: replica})
+	if opened, is := errors.AsType[*genleader.OpenError](err); is {
+		running, fits := opened.Group.Config().Behaviour.(*behaviour[S, Req, Reply])
+		if fits && reflect.ValueOf(running.versions[0]).Pointer() == reflect.ValueOf(apply).Pointer() {
+			replica, group, err = running, opened.Group, nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}

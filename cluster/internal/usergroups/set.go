@@ -120,9 +120,11 @@ func (s *Set) Close() {
 // Open opens this member's part of a group. It calls attach before the group starts.
 func (s *Set) Open(name string, cfg genleader.Config, attach func(*genleader.Group)) (*genleader.Group, error) {
 	_, isDict := gdict.DictOf(cfg.Behaviour)
-	switch {
+	switch latest := s.part(name).group; {
 	case s.cfg.Stopping():
 		return nil, ErrStopping
+	case runs(latest) && latest.View().Phase != genleader.Departed:
+		return nil, &genleader.OpenError{Name: name, Group: latest}
 	case s.isThin && isDict:
 		return nil, fmt.Errorf("%w: %s is a thin member, which holds no replica: a dictionary of your own needs a member of another type", admin.ErrBadRequest, s.self)
 	case s.isThin:
