@@ -55,7 +55,7 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	if err := checkAdmitted(was.Spec, next.Spec); err != nil {
 		return applied, err
 	}
-	if err := checkRemoval(ctx, c.node.Status, was.Spec, next.Spec); err != nil {
+	if err := checkRemoval(ctx, c.node.Status, c.node.Groups, was.Spec, next.Spec); err != nil {
 		return applied, err
 	}
 	if err := checkElection(ctx, c.node.group, was.Spec.Timing.Election, s.Timing.Election); err != nil {

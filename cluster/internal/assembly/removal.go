@@ -8,17 +8,21 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
-// checkRemoval refuses a version that removes members which the others need for a majority.
-func checkRemoval(ctx context.Context, status func() admin.Status, was, next *spec.Spec) error {
+// checkRemoval refuses a version that removes members which the others need for a majority, of the cluster or of one of the program's groups.
+func checkRemoval(ctx context.Context, status func() admin.Status, groups *usergroups.Set, was, next *spec.Spec) error {
 	removed := slices.DeleteFunc(was.Candidates(), func(name string) bool { _, stays := next.Members[name]; return stays })
 	if len(removed) == 0 {
 		return nil
 	}
-	return majorityWithout(settled(ctx, status), removed, next)
+	if err := majorityWithout(settled(ctx, status), removed, next); err != nil {
+		return err
+	}
+	return groups.Survey(ctx).CheckRemoval(removed)
 }
 
 // checkAdmitted refuses a version that takes the name of an admitted member, or the votes of all members at once.

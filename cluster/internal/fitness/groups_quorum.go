@@ -75,7 +75,25 @@ func (q Quorum) needs(member string) bool {
 
 func (q Quorum) describe(lost ...string) string {
 	left := without(q.Serving, lost)
-	return fmt.Sprintf("the Raft group %.64q: %d of its %d voters would serve it (not %s)", q.Group, len(left), len(q.Voters), strings.Join(without(q.Voters, left), ", "))
+	text := fmt.Sprintf("the Raft group %.64q: %d of its %d voters would serve it (not %s)", q.Group, len(left), len(q.Voters), strings.Join(without(q.Voters, left), ", "))
+	if len(q.Voters) == 2 && len(q.Serving) == 2 && !q.IsChosen {
+		text += "; for a third voter, run the program on another member, such as a witness"
+	}
+	return text
+}
+
+// outlasts reports whether the group can take the votes from some members, and serves afterwards.
+func (q Quorum) outlasts(removed []string) bool {
+	after := q
+	after.Voters = without(q.Voters, removed)
+	switch {
+	case len(after.Voters) == len(q.Voters):
+		return true
+	case q.IsChosen: // its voters do not follow the specification
+		return q.survives(removed...)
+	default:
+		return q.survives() && after.survives(removed...)
+	}
 }
 
 // Quorums are those of all listed groups.
@@ -97,6 +115,16 @@ func (all Quorums) Losses(member string) (losses []admin.Loss) {
 		}
 	}
 	return losses
+}
+
+// CheckRemoval returns admin.ErrLosesMajority if a group needs members that are to be removed.
+func (all Quorums) CheckRemoval(removed []string) error {
+	for _, q := range all {
+		if !q.outlasts(removed) {
+			return fmt.Errorf("%w: %s: first let more of its voters serve it, or give it up with: gendac group retire %s", admin.ErrLosesMajority, q.describe(removed...), q.Group)
+		}
+	}
+	return nil
 }
 
 // Foresee returns an alarm for each group that would not serve without some members.

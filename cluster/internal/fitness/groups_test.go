@@ -1,6 +1,7 @@
 package fitness
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/gendac/gendac/behaviours/genleader"
@@ -76,6 +77,28 @@ func TestANewServerIsNotReadyWithoutAStoredGroup(t *testing.T) {
 	for _, o.WasReady = range []bool{false, true} {
 		if verdict := o.JudgeListed(); (verdict.Code == Ready) != o.WasReady {
 			t.Errorf("it was ready: %v, and now: %v", o.WasReady, verdict.Err)
+		}
+	}
+}
+
+func TestARemovalLeavesEachGroupAMajority(t *testing.T) {
+	for _, c := range []struct {
+		voters, serving, removed string
+		isChosen, isAllowed      bool
+	}{
+		{"abc", "abc", "ab", false, true},
+		{"abc", "ab", "c", false, true},
+		{"abc", "ab", "b", false, false},
+		{"ab", "ab", "b", false, true},
+		{"ab", "ab", "ab", false, false},
+		{"ab", "a", "b", false, false},
+		{"ab", "a", "c", false, true},
+		{"abc", "abc", "a", true, true},
+		{"abc", "abc", "ab", true, false},
+	} {
+		q := Quorum{Voters: strings.Split(c.voters, ""), Serving: strings.Split(c.serving, ""), IsChosen: c.isChosen}
+		if err := (Quorums{q}).CheckRemoval(strings.Split(c.removed, "")); (err == nil) != c.isAllowed {
+			t.Errorf("%+v: %v", c, err)
 		}
 	}
 }
