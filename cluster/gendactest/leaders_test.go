@@ -319,6 +319,56 @@ func TestAThinCallWhoseAnswerIsLostIsNotRepeated(t *testing.T) {
 	}, Leaders(counter))
 }
 
+func TestAThinMemberLeavesASilentLeader(t *testing.T) {
+	seats := replicated.Of("seats", seatsUpTo(3))
+	inScene(t, serversAndOne, func(s scene) {
+		thin := s.named("worker1").System()
+		s.wants(fmt.Sprint(seats.Call(s.ctx, thin, "a")), "1 <nil>")
+		leader := s.named("server1").core.Groups.Find("seats").View().Leader.Name
+		var ways []way
+		for _, m := range s.Members() {
+			ways = append(ways, way{leader, m.Name()}, way{m.Name(), leader})
+		}
+		defer s.run.net.impair(condition{stalls: 1}, ways...)()
+		ctx, cancel := context.WithTimeout(s.ctx, 6*time.Second)
+		defer cancel()
+		read := make(chan error)
+		go func() { read <- seats.Read(ctx, thin, func(*[]string) {}) }()
+		_, err := seats.Call(ctx, thin, "b")
+		s.is(err, genleader.ErrUncertain)
+		s.is(<-read, nil)
+		s.wants(fmt.Sprint(seats.Call(ctx, thin, "c")), "2 <nil>")
+	}, Leaders(seats))
+}
+
+func TestAThinProcessThatHasOnlyCastIsReported(t *testing.T) {
+	seats := replicated.Of("seats", seatsUpTo(3)).OnDown(func(who genleader.Member) string { return who.Name })
+	inScene(t, serversAndOne, func(s scene) {
+		s.is(seats.Cast(s.ctx, s.named("worker1").System(), "a"), nil)
+		time.Sleep(time.Second)
+		cutPower(s.named("worker1"))
+		time.Sleep(16 * time.Second)
+		s.is(seats.Read(s.ctx, s.named("server1").System(), func(seats *[]string) { s.wants(*seats, "[a worker1]") }), nil)
+	}, Leaders(seats))
+}
+
+func TestAGroupIsOpenedAgainOnlyWithItsFunction(t *testing.T) {
+	inScene(t, serversAndOne, func(s scene) {
+		sell := seatsUpTo(8)
+		for i, m := range slices.Repeat(s.Members(), 2) {
+			seats, err := replicated.Open(opener(m), "seats", sell)
+			if s.is(err, nil); err != nil {
+				return
+			}
+			s.wants(fmt.Sprint(seats.Call(s.ctx, "a")), fmt.Sprint(i+1, " <nil>"))
+			_, err = replicated.Open(opener(m), "seats", func(*[]string, string) (int, error) { return 0, nil })
+			s.is(err, genleader.ErrOpen)
+			_, err = replicated.Open(opener(m), "seats", func(*int, string) (int, error) { return 0, nil })
+			s.is(err, genleader.ErrOpen)
+		}
+	})
+}
+
 func TestAReleaseRewritesNoHistory(t *testing.T) {
 	three, five := replicated.Of("seats", seatsUpTo(3)), replicated.Of("seats", seatsUpTo(5))
 	both, all := replicated.Of("seats", seatsUpTo(3), seatsUpTo(5)), []string{"m1", "m2", "m3"}
@@ -413,7 +463,13 @@ func TestAReleaseAddsAGroupBesideAWitnessThatLacksIt(t *testing.T) {
 		pid, _ := tickets.PID(s.named("m2").System())
 		_, err := process.Call[ticket](s.ctx, s.named("m2").System(), pid, purchase{Buyer: 1})
 		s.is(errors.Join(err, s.ready("arbiter")), nil)
-		s.wants(s.losses("m1"), "1 of its 2 voters")
+		s.wants(s.losses("m1"), "1 of its 2 voters would serve it (not m1); for a third voter, run the program")
+
+		cutPower(s.named("m2"))
+		time.Sleep(8 * time.Second)
+		_, err = s.named("m1").core.Control().Apply(s.ctx, parse(t, oneTill+"members: {arbiter: {witness: true}, m1: {}}"), admin.ApplyOptions{DryRun: true})
+		s.is(err, admin.ErrLosesMajority)
+		s.wants(err, "gendac group retire tickets")
 	})
 }
 

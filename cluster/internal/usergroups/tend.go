@@ -36,24 +36,35 @@ func (s *Set) tend(name string, p part, changed <-chan struct{}) {
 	}
 }
 
-// reportGone tells a group which of the processes that it knows are gone. It judges by records that are newer than the group's list, since
-// older ones would lack a process that was just admitted.
+// reportGone tells a group which of the processes that it knows are gone.
 func (s *Set) reportGone(group *genleader.Group) {
-	known := s.host.Processes(group)
+	facts := func() fitness.Processes { return s.processFacts(group) }
+	for _, e := range confirmedEnds(s.host.Processes(group), facts, func() error { return s.catchUp(s.life) }) {
+		s.host.ReportGone(group, e.who, e.reason)
+	}
+}
+
+type processEnd struct {
+	who    genleader.Member
+	reason error
+}
+
+// confirmedEnds judges processes by records that are newer than their list, since older ones would lack a process that was just admitted.
+func confirmedEnds(known []genleader.Member, facts func() fitness.Processes, catchUp func() error) (ends []processEnd) {
 	if len(known) == 0 {
-		return
+		return nil
 	}
-	facts := s.processFacts(group)
-	known = slices.DeleteFunc(known, func(who genleader.Member) bool { return facts.End(who) == nil })
-	if len(known) == 0 || s.catchUp(s.life) != nil {
-		return
+	cached := facts()
+	if !slices.ContainsFunc(known, func(who genleader.Member) bool { return cached.End(who) != nil }) || catchUp() != nil {
+		return nil
 	}
-	facts = s.processFacts(group)
+	fresh := facts()
 	for _, who := range known {
-		if reason := facts.End(who); reason != nil {
-			s.host.ReportGone(group, who, reason)
+		if reason := fresh.End(who); reason != nil {
+			ends = append(ends, processEnd{who, reason})
 		}
 	}
+	return ends
 }
 
 func (s *Set) processFacts(group *genleader.Group) fitness.Processes {
