@@ -26,7 +26,7 @@ func TakeHandover(c actor.Context) []byte {
 	return bytes.Clone(g.start.Handover)
 }
 
-// HandOver sets what an application of Props hands to its successor, under the rules of App.Stop. Call it in Terminate, or at
+// HandOver sets what an application of Props gives to its successor, under the rules of App.Stop. Call it in Terminate, or at
 // *actor.Stopping. An application has one handover: the last call before all its actors have ended counts. A warning is logged
 // when one actor first replaces another's state. In any other actor HandOver does nothing.
 func HandOver(c actor.Context, state []byte) {

@@ -15,8 +15,8 @@
 //	   ^               |                     ^                                                   |
 //	   +--- not here --+                     +------------------- when due ----------------------+
 //
-// An entity is started by its first message, and passivated when it is idle or its unit has too many. It gets one message at a time, and
-// the next when what that has changed is stored.
+// An entity is started by its first message, and passivated when it is idle or its unit has too many. It gets one message at a time.
+// The next waits until the change is stored, unless Config.Batch is on, as it is with Of.
 //
 // Promised: a key has at most one actor that gets messages, answers and stores, also while the number of copies changes. What an entity
 // keeps with Keep is stored before its reply is sent. Call takes effect at most once. CallOnce changes the state once, however often it is

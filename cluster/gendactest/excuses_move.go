@@ -33,7 +33,7 @@ func (s stop) rebalances() bool {
 			tiers = tiers[:tierOf(u, s.of.member.Name())+1]
 		}
 		others := s.available(tiers)
-		return s.goesTo(others) && (s.isUneven(e, others) || s.isCrowded(e, u, others))
+		return s.goesTo(others) && (s.isUneven(e, others) || s.sharesDomain(e, u, others))
 	})
 }
 
@@ -142,8 +142,8 @@ func (s stop) idleSince(unit model.Unit) (at time.Duration) {
 	return at
 }
 
-// isCrowded says whether another copy of the group is in the unit's domain of spread, and one of some members is in a domain without any.
-func (s stop) isCrowded(e era, u spec.Unit, others []string) bool {
+// sharesDomain says whether another copy of the group is in the unit's domain of spread, and one of some members is in a domain without any.
+func (s stop) sharesDomain(e era, u spec.Unit, others []string) bool {
 	if u.Spread == "" {
 		return false
 	}

@@ -18,7 +18,7 @@ type meter struct{ seconds int }
 func (m *meter) Receive(ctx actor.Context) {
 	switch role := app.From(ctx); ctx.Message().(type) {
 	case *actor.Started:
-		m.seconds, _ = strconv.Atoi(string(app.TakeHandover(ctx))) // zero after a crash, which hands nothing over
+		m.seconds, _ = strconv.Atoi(string(app.TakeHandover(ctx))) // zero after a crash, which leaves no handover
 		ctx.SetReceiveTimeout(time.Second)
 	case *actor.ReceiveTimeout:
 		m.seconds++
