@@ -39,8 +39,8 @@ func Ask[R any](ctx context.Context, g *Group, key string, req Request[R]) (R, e
 	return ask(ctx, g, key, "", req)
 }
 
-// AskOnce is CallOnce for a request that declares its reply. In a handler, give it Entity.Context and Entity.Group. With neither, the id
-// lasts only for Config.Remember, and a later attempt at a durable message makes the request take effect again.
+// AskOnce is CallOnce for a request that declares its reply. In a handler, give it Entity.Context and Entity.Group. With neither, an id
+// without Delivery.ID in it lasts only for Config.Remember, and a later attempt at a durable message makes the request take effect again.
 func AskOnce[R any](ctx context.Context, g *Group, key, id string, req Request[R]) (R, error) {
 	if id == "" {
 		var none R

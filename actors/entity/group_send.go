@@ -68,7 +68,7 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect
 	}
 	s := sending{Group: g, buf: newBuffer(), request: wire.LeanRequest[string]{Key: key, ID: id, Cast: cast}}
 	defer s.buf.release()
-	s.request.Tag = string(g.tagOf(ctx))
+	s.request.Tag = string(g.tagOf(ctx, id))
 	name, body, err := packFor(g.name, s.buf.bytes, msg)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %T: %w", process.ErrUnsupported, msg, err)

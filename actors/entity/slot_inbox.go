@@ -30,7 +30,7 @@ type inbox struct {
 // A Delivery describes the durable message that an entity is handling.
 type Delivery struct {
 	// ID is the same in each attempt, on every member. Each repetition has its own. Use it to make an outside effect idempotent.
-	// As the id of AskOnce it needs Entity.Context. Every attempt then gets the first reply, even if that is the called entity's error.
+	// If the id of AskOnce contains it, every attempt gets the first reply, even if that is the called entity's error.
 	ID      string
 	From    Address
 	Name    string    // of Named
@@ -45,7 +45,7 @@ func (e *Entity) Delivery() (Delivery, bool) {
 		return Delivery{}, false
 	}
 	l := j.letter
-	return Delivery{ID: l.DeliveryID(), From: l.From, Name: l.Name, Due: l.Due, Attempt: l.Number}, true
+	return Delivery{ID: l.IssueID(), From: l.From, Name: l.Name, Due: l.Due, Attempt: l.Number}, true
 }
 
 // hasMail is called with unit.mu held.

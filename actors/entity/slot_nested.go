@@ -43,10 +43,14 @@ func (g *Group) commitEarlierTurns(ctx context.Context) error {
 }
 
 // tagOf names the durable message whose next attempt would repeat a call; it is empty if none is known. Without Entity.Context, that is
-// the latest message that the entity of Entity.Group is handling.
-func (g *Group) tagOf(ctx context.Context) delivery.Tag {
-	if tag, _ := ctx.Value(tagKey{}).(delivery.Tag); g.caller == nil || ctx.Value(callerKey{}) != nil {
+// the latest message that the entity of Entity.Group is handling, and without either the one that the request id names.
+func (g *Group) tagOf(ctx context.Context, id string) delivery.Tag {
+	if ctx.Value(callerKey{}) != nil {
+		tag, _ := ctx.Value(tagKey{}).(delivery.Tag)
 		return tag
+	}
+	if g.caller == nil {
+		return delivery.TagInID(id)
 	}
 	var latest request
 	g.caller.unit.mu.Lock()

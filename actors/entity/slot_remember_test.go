@@ -49,17 +49,24 @@ func TestARequestIDLastsAsLongAsItsMessage(t *testing.T) {
 		_, _ = entity.CallOnce[*wrapperspb.StringValue](context.Background(), p.Group("notes"), "wallet", "order 1", text("charge"))
 		return verbs["risk"](p)
 	}
+	var outside *entity.Group
+	verbs["outside"] = func(p *puppet) genserver.Return {
+		d, _ := p.Delivery()
+		_, _ = entity.CallOnce[*wrapperspb.StringValue](context.Background(), outside, "wallet", "fee"+d.ID+"/1", text("charge"))
+		return verbs["risk"](p)
+	}
 	order := func(s stage) {
 		s.says("a", "", "pay order", "")
 		actorstest.Sleep(time.Second)
 	}
 	for name, begin := range map[string]func(stage){
-		"retried and parked":     order,
-		"through another entity": func(s stage) { s.says("a", "", "pay indirect", "") },
-		"with another context":   func(s stage) { s.says("a", "", "pay detached", "") },
-		"after a caller's own":   func(s stage) { s.says("wallet", "order 1", "charge", ""); order(s) },
-		"after a restart":        func(s stage) { order(s); s.restart() },
-		"the wallet is deleted":  func(s stage) { order(s); _, _ = s.Delete(s.t.Context(), "wallet") },
+		"retried and parked":       order,
+		"through another entity":   func(s stage) { s.says("a", "", "pay indirect", "") },
+		"with another context":     func(s stage) { s.says("a", "", "pay detached", "") },
+		"by the delivery id alone": func(s stage) { outside = s.Group; s.says("a", "", "pay outside", "") },
+		"after a caller's own":     func(s stage) { s.says("wallet", "order 1", "charge", ""); order(s) },
+		"after a restart":          func(s stage) { order(s); s.restart() },
+		"the wallet is deleted":    func(s stage) { order(s); _, _ = s.Delete(s.t.Context(), "wallet") },
 	} {
 		for _, store := range []entity.Store{nil, storetest.NewMemory()} {
 			t.Run(fmt.Sprintf("%s in %T", name, store), func(t *testing.T) {
