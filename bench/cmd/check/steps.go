@@ -41,17 +41,39 @@ func (r *runner) lint() error {
 	if err != nil {
 		return err
 	}
+	var dirs []string
 	for mod := range strings.FieldsSeq(modules) {
 		dir := path.Dir(mod)
 		changed, err := r.read("git", "diff", "--name-only", lintedSince, "--", dir+"/*.go")
-		if err == nil && changed != "" {
-			err = r.doIn(r.path(dir), r.path(".tools", linter.name), "run", "--modules-download-mode=mod", "--new-from-rev", lintedSince, "./...")
-		}
 		if err != nil {
-			return fmt.Errorf("%s: %w", dir, err)
+			return err
+		}
+		if changed != "" {
+			dirs = append(dirs, dir)
 		}
 	}
-	return nil
+	return r.lintTogether(dirs)
+}
+
+// lintTogether checks the new code of some modules in one workspace. In each module by itself, the linter would analyse gendac and all its
+// libraries again.
+func (r *runner) lintTogether(modules []string) error {
+	temporary, err := os.MkdirTemp("", "workspace")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(temporary) //nolint:errcheck // it is a temporary directory
+	workspace := "GOWORK=" + filepath.Join(temporary, "go.work")
+	create := []string{workspace, "go", "work", "init", r.root}
+	lint := []string{workspace, roomy, r.path(".tools", linter.name), "run", "--new-from-rev", lintedSince}
+	for _, dir := range modules {
+		create = append(create, r.path(dir))
+		lint = append(lint, "./"+dir+"/...")
+	}
+	if err := r.do("env", create...); err != nil {
+		return err
+	}
+	return r.do("env", lint...)
 }
 
 // generated runs every generator and fails when a file came out different. The new file is left in place.
