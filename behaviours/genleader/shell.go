@@ -172,8 +172,8 @@ func (s *shell) gather() {
 	go func() {
 		a.yield()
 		late.Stop()
+		a.yielding.Store(false) // before the turn ends, since the next one may gather at once
 		end()
-		a.yielding.Store(false)
 	}()
 }
 
