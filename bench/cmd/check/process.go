@@ -20,8 +20,14 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
-// aloneMark begins a line in the comment of a process test that must have the machine to itself. The reason follows it.
-const aloneMark = "//check:alone"
+// These marks begin a line in the comment of a process test. The reason follows them.
+const (
+	aloneMark   = "//check:alone"   // the test must have the machine to itself
+	releaseMark = "//check:release" // the test runs only with -release, or if -run chooses it
+)
+
+// wholeClusters are the packages whose process tests run several members each. Only the release check races them, since that takes most of a core for each test.
+var wholeClusters = []string{"cluster/node", "cluster/cmd/gendac"}
 
 // A suite is the tests of one package, built in one way.
 type suite struct {
@@ -115,17 +121,20 @@ func (r *runner) testsOf(file string, canRace bool) ([]processTest, error) {
 		return nil, err
 	}
 	in := suite{dir: filepath.ToSlash(dir)}
-	in.raced = canRace && raced && runsProduct(in.dir)
+	in.raced = canRace && raced && runsProduct(in.dir) && (r.release || !slices.Contains(wholeClusters, in.dir))
 	var tests []processTest
 	for _, f := range functions {
 		if f.Name.Name == "TestMain" {
 			continue
 		}
-		reason, alone := whyAlone(f.Doc)
-		if alone && reason == "" {
-			return nil, fmt.Errorf("%s: %s does not say why it must run alone", file, f.Name.Name)
+		alone, errAlone := hasMark(f, aloneMark)
+		isForRelease, errRelease := hasMark(f, releaseMark)
+		if err := errors.Join(errAlone, errRelease); err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
 		}
-		tests = append(tests, processTest{suite: in, name: f.Name.Name, alone: alone})
+		if !isForRelease || r.release || r.match.String() != "" {
+			tests = append(tests, processTest{suite: in, name: f.Name.Name, alone: alone})
+		}
 	}
 	return tests, nil
 }
@@ -136,16 +145,20 @@ func isBuilt(file string, tags ...string) (bool, error) {
 	return with.MatchFile(filepath.Split(file))
 }
 
-func whyAlone(doc *ast.CommentGroup) (reason string, alone bool) {
-	if doc == nil {
-		return "", false
+// hasMark reports whether the comment of a test has a mark. A mark without a reason is an error.
+func hasMark(test *ast.FuncDecl, mark string) (bool, error) {
+	if test.Doc == nil {
+		return false, nil
 	}
-	for _, line := range doc.List {
-		if reason, alone = strings.CutPrefix(line.Text, aloneMark); alone {
-			return strings.TrimSpace(reason), true
+	for _, line := range test.Doc.List {
+		if strings.TrimSpace(line.Text) == mark {
+			return false, fmt.Errorf("%s does not say why it needs %s", test.Name.Name, mark)
+		}
+		if strings.HasPrefix(line.Text, mark+" ") {
+			return true, nil
 		}
 	}
-	return "", false
+	return false, nil
 }
 
 // program returns where the suite's test program is. It has the name that go test would give it.

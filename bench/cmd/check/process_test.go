@@ -56,6 +56,27 @@ func TestProcessTestsAreReadFromTheSource(t *testing.T) {
 	}
 }
 
+func TestTheReleaseCheckRunsAndRacesEveryProcessTest(t *testing.T) {
+	root := repository(t, map[string]string{
+		"cluster/node/a_process_test.go": "package a\nfunc TestA() {}\n//check:release it builds much\nfunc TestB() {}",
+	})
+	plain, raced := suite{"cluster/node", false}, suite{"cluster/node", true}
+	for _, c := range []struct {
+		release bool
+		run     string
+		want    []processTest
+	}{
+		{false, "", []processTest{{plain, "TestA", false}}},
+		{false, "Test", []processTest{{plain, "TestA", false}, {plain, "TestB", false}}},
+		{true, "", []processTest{{raced, "TestA", false}, {raced, "TestB", false}}},
+	} {
+		r := &runner{root: root, release: c.release, match: regexp.MustCompile(c.run)}
+		if got, err := r.processTests(true); err != nil || !slices.Equal(got, c.want) {
+			t.Errorf("%+v: got %v, %v", c, got, err)
+		}
+	}
+}
+
 func TestOnlyAProcessTestThatHasRunWholeCounts(t *testing.T) {
 	long.Test(t)
 	root := repository(t, map[string]string{"docs/a_process_test.go": `package a; import ("os"; "testing")

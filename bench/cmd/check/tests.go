@@ -61,7 +61,7 @@ func isConcurrent(dir string, imports []string) bool {
 	return runsProduct(dir) && slices.ContainsFunc(imports, func(name string) bool { return slices.Contains(concurrency, name) })
 }
 
-// raceTests runs the tests of all but the simulator under the race detector. Without -release, it leaves out long tests, pure packages and tools.
+// raceTests runs the tests of all but the simulator under the race detector. Without -release, it leaves out long tests, transcripts, pure packages and tools.
 func (r *runner) raceTests() error {
 	list, err := r.read("go", "list", "-f", `{{.Module.Path}} {{.ImportPath}} {{join .Imports " "}} {{join .TestImports " "}} {{join .XTestImports " "}}`, "./...")
 	if err != nil {
@@ -82,7 +82,7 @@ func (r *runner) raceTests() error {
 	if err != nil {
 		return err
 	}
-	return r.raced(".", unraced+"|"+long, packages...)
+	return r.raced(".", unraced+"|^TestTranscripts$|"+long, packages...)
 }
 
 // simulator runs the simulator's tests under the race detector. Without -release, it plays one seed of each site.

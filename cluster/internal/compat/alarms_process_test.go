@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
+//check:release it builds an earlier release
 func TestNewMembersShowTheAlarmOfAnOldOne(t *testing.T) {
 	t.Parallel()
 	gendac(t, head) // not while members run

@@ -26,6 +26,8 @@ groups:
 
 // TestMembersOfThreeReleasesWorkTogetherUnderLoad has a member of each release call the units and entities of all, and write transactions.
 // Every reply is the right one, and every write counts once on every member.
+//
+//check:release it builds two earlier releases
 func TestMembersOfThreeReleasesWorkTogetherUnderLoad(t *testing.T) {
 	t.Parallel()
 	const each = 32 * 50 // rounds of all callers of a member

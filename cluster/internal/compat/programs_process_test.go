@@ -80,6 +80,8 @@ func buildPrograms(t *testing.T, release string) string {
 }
 
 // TestTheFirstCommandLineControlsTodaysMembers uses every route of that release.
+//
+//check:release it builds an earlier release
 func TestTheFirstCommandLineControlsTodaysMembers(t *testing.T) {
 	t.Parallel()
 	gendac(t, first) // not while members run
@@ -128,6 +130,7 @@ var (
 	helpFlag    = regexp.MustCompile(`(?m)^ {2,6}((?:-\w, )?--[a-z-]+ )`)
 )
 
+//check:release it builds an earlier release
 func TestFlagsOfTheFirstReleaseExist(t *testing.T) {
 	t.Parallel()
 	flags := 0

@@ -16,14 +16,45 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// TestARollingUpgradeLosesNothing replaces three members of the last release one by one, under writes. In each mix an old and a new
+// TestTheLatestReleaseRollsForwardAndBack replaces three members one by one, and then again by the release, under writes. Each member that has
+// changed leads through a switchover.
+func TestTheLatestReleaseRollsForwardAndBack(t *testing.T) {
+	t.Parallel()
+	gendac(t, head) // not while members run
+	c := newCluster(t)
+	c.write("cluster.yaml", rollingFile(t))
+	c.start(fifth, names...)
+	c.settled(0)
+	w := startWriters(c)
+	for _, release := range []string{head, fifth} {
+		for _, name := range names {
+			c.stop(syscall.SIGTERM, name)
+			c.settled(0)
+			c.start(release, name)
+			c.settled(0)
+			c.switchUnder(name, fifth)
+			w.awaitMore()
+		}
+	}
+	w.verify()
+	c.judge()
+}
+
+func rollingFile(t *testing.T) string {
+	t.Helper()
+	return fmt.Sprintf("cluster: rolling\nmembers: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}\n", rig.Addr(t), rig.Addr(t), rig.Addr(t)) +
+		"timing: {election: 1s, lease: 3s, start_after: 3600ms}" + application + "groups: [{name: pair, run: [service], standby: 1}]\n"
+}
+
+// TestARollingUpgradeLosesNothing replaces three members of the second release one by one, under writes. In each mix an old and a new
 // member lead through a switchover, and an active is killed.
+//
+//check:release it builds an earlier release
 func TestARollingUpgradeLosesNothing(t *testing.T) {
 	t.Parallel()
 	gendac(t, head) // not while members run
 	c := newCluster(t)
-	file := fmt.Sprintf("cluster: rolling\nmembers: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}\n", rig.Addr(t), rig.Addr(t), rig.Addr(t)) +
-		"timing: {election: 1s, lease: 3s, start_after: 3600ms}" + application + "groups: [{name: pair, run: [service], standby: 1}]\n"
+	file := rollingFile(t)
 	c.write("cluster.yaml", file)
 	c.write("field.yaml", strings.Replace(file, "  service:\n", "  service:\n    on_stop_failure: continue\n", 1))
 	c.write("timing.yaml", strings.Replace(file, "3600ms", "4s", 1))

@@ -15,6 +15,8 @@ import (
 
 // TestAMixedClusterIsGivenServersAndThinMembers begins with a member each of 0.3, 0.4 and head, under writes. Each leads through a switchover.
 // Then all are upgraded, servers take their votes, thin workers take their unit, and they leave.
+//
+//check:release it builds two earlier releases
 func TestAMixedClusterIsGivenServersAndThinMembers(t *testing.T) {
 	t.Parallel()
 	releases := map[string]string{"a": third, "b": fourth, "c": head}
