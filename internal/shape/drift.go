@@ -2,9 +2,11 @@ package shape
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -24,7 +26,7 @@ func Drifts(name string, p any) []Drift {
 	for _, e := range w.extents {
 		if e.from < widest.to {
 			first, second := min(widest.path, e.path), max(widest.path, e.path)
-			w.note(first, "shared", "and "+second+" share memory, and are two copies once they are loaded: keep an index or a key in one place")
+			w.note(first, shared, "and "+second+" share memory, and are two copies once they are loaded: keep an index or a key in one place")
 		}
 		if e.to > widest.to {
 			widest = e
@@ -33,6 +35,19 @@ func Drifts(name string, p any) []Drift {
 	slices.SortFunc(w.drifts, func(a, b Drift) int { return cmp.Compare(a.Consent, b.Consent) })
 	return w.drifts
 }
+
+// CheckSharing returns an error if two parts of the value that p points to share memory. It takes what Drifts takes.
+func CheckSharing(name string, p any) error {
+	for _, d := range Drifts(name, p) {
+		if strings.HasSuffix(d.Consent, " "+shared) {
+			return errors.New(d.Text)
+		}
+	}
+	return nil
+}
+
+// shared ends the consent to shared memory.
+const shared = "shared"
 
 // An extent is the memory that a pointer, slice or map refers to.
 type extent struct {
@@ -76,6 +91,11 @@ func (w *walker) walk(path string, v reflect.Value) {
 		w.walk(path, v.Elem())
 	case kind == reflect.Struct:
 		w.walkFields(path, v, route.fields)
+		for _, f := range route.embedded {
+			if pointer, err := v.FieldByIndexErr(f.Index); err == nil {
+				w.refer(path+"."+f.Name, pointer, f.Type.Elem().Size())
+			}
+		}
 	default:
 		w.walkElements(path, v)
 	}
@@ -120,6 +140,7 @@ func MayDrift(t reflect.Type) bool { return routeOf(t).mayDrift }
 type route struct {
 	mayDrift bool
 	fields   []field
+	embedded []reflect.StructField // the pointers to structs whose fields JSON inlines
 }
 
 var routes sync.Map // reflect.Type to route
@@ -135,12 +156,23 @@ func routeOf(t reflect.Type) route {
 	case t.Kind() == reflect.Struct:
 		isPlain := func(f field) bool { return f.Type.Kind() != reflect.Struct && !MayDrift(f.Type) }
 		r.fields = slices.DeleteFunc(fieldsOf(t, nil), isPlain)
-		r.mayDrift = len(r.fields) > 0
+		r.embedded = embeddedPointers(t)
+		r.mayDrift = len(r.fields)+len(r.embedded) > 0
 	default:
 		r.mayDrift = slices.Contains([]reflect.Kind{reflect.Pointer, reflect.Interface, reflect.Map, reflect.Slice, reflect.Array}, t.Kind())
 	}
 	routes.Store(t, r)
 	return r
+}
+
+func embeddedPointers(t reflect.Type) []reflect.StructField {
+	written := fieldsOf(t, nil)
+	return slices.DeleteFunc(reflect.VisibleFields(t), func(outer reflect.StructField) bool {
+		isInside := func(f field) bool {
+			return len(f.Index) > len(outer.Index) && slices.Equal(f.Index[:len(outer.Index)], outer.Index)
+		}
+		return outer.Type.Kind() != reflect.Pointer || !slices.ContainsFunc(written, isInside)
+	})
 }
 
 // String returns the text with the consent.

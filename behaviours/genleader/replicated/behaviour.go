@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/internal/shape"
 )
 
 // A behaviour is one replica. A broadcast is a callID and an encoded request. An image is the encoded state. Both are stored formats.
@@ -121,7 +122,7 @@ func (b *behaviour[S, Req, Reply]) apply(e *genleader.Election, request Req) (re
 func (b *behaviour[S, Req, Reply]) Snapshot() (genleader.Image, error) {
 	data, err := codecOf[S]().lenient(b.state)
 	if err == nil {
-		err = checkSharing(b.state)
+		err = shape.CheckSharing("state", b.state)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("replicated: the state: %w", err)
