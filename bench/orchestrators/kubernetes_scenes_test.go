@@ -33,7 +33,7 @@ func TestKubernetes(t *testing.T) {
 				t.Fatal("the table of manifests lacks this file")
 			}
 			k := &controlPlane{t, shared.client}
-			k.create(read(t, filepath.Join(dir, file.Name())))
+			k.create(strings.ReplaceAll(read(t, filepath.Join(dir, file.Name())), "#tls ", ""))
 			if m.workers == "" {
 				policyOpensThePorts(t, k, m.voters)
 				deadMemberLosesItsLabel(t, k)

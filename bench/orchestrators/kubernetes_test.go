@@ -96,13 +96,15 @@ func deadMemberLosesItsLabel(t *testing.T, k *controlPlane) {
 	var config struct{ Data map[string]string }
 	k.do("GET", core+"configmaps/gendac", "", &config)
 	write(t, "cluster.yaml", config.Data["cluster.yaml"])
+	run(t, "gendac", "init", "named", "-f", "cluster.yaml")
 	write(t, "hosts", "127.0.2.10 gendac-0.gendac\n127.0.2.11 gendac-1.gendac\n127.0.2.12 gendac-2.gendac\n")
 	t.Setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
 	t.Setenv("KUBERNETES_SERVICE_PORT", "6443")
 	members := map[string]*os.Process{}
 	for i := range 3 {
 		name := fmt.Sprint("gendac-", i)
-		args := strings.NewReplacer(",\"", " \"", "$(POD_NAME)", name, "$(POD_IP)", fmt.Sprint("127.0.2.1", i), "/etc/gendac/", "").Replace(k.await(`"args":\[(.*?")\]`, set))
+		args := strings.NewReplacer(",\"", " \"", "$(POD_NAME)", name, "$(POD_IP)", fmt.Sprint("127.0.2.1", i), "/etc/gendac/", "",
+			"/etc/gendac-tls/$(POD_NAME)-", "named/members/"+name+"/").Replace(k.await(`"args":\[(.*?")\]`, set))
 		run(t, "cp", "-r", "run", name)
 		members[name] = serve(t, "unshare", "--mount", "sh", "-c",
 			"mount --bind hosts /etc/hosts && mount --bind $0 /run && exec gendac "+args+" --data /run/state", name)

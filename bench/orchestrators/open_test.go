@@ -29,7 +29,7 @@ const sixAreUp = `(?s)("state": ?"up".*){6}`
 func TestNomadWorkers(t *testing.T) {
 	dir := nomadDir(t)
 	job := read(t, "../../cluster/packaging/nomad/workers.nomad.hcl")
-	job = strings.NewReplacer(`"/local/`, `"local/`, "/alloc/data", "${NOMAD_ALLOC_DIR}/data", "/run/gendac/admin", dir+"/${NOMAD_SHORT_ALLOC_ID}").Replace(job)
+	job = strings.NewReplacer(`"/local/`, `"local/`, "=/secrets/", "=secrets/", "/alloc/data", "${NOMAD_ALLOC_DIR}/data", "/run/gendac/admin", dir+"/${NOMAD_SHORT_ALLOC_ID}").Replace(job)
 	// The three servers share the one client.
 	job = strings.NewReplacer("distinct_hosts = true", "distinct_hosts = false", "server-${node.unique.id}", "server-${NOMAD_ALLOC_INDEX}",
 		`"/var/lib/gendac", `, `"`+dir+`/server-${NOMAD_ALLOC_INDEX}", `).Replace(job)
@@ -39,13 +39,18 @@ func TestNomadWorkers(t *testing.T) {
 	write(t, "workers.yaml", specification)
 	startConsul(t)
 	startNomad(t, dir, 0, "a1")
+	run(t, "gendac", "init", "demo", "-f", "workers.yaml")
+	for _, openType := range []string{"server", "worker"} {
+		from := "=@demo/types/" + openType
+		run(t, "nomad", "var", "put", "-address=http://127.0.0.1:4646", "nomad/jobs/gendac-workers/"+openType, "cert"+from+"/cert.pem", "key"+from+"/key.pem", "ca"+from+"/ca.pem")
+	}
 	deployments := nomadGet[[]struct {
 		JobVersion int
 		Status     string
 	}]("job/gendac-workers/deployments")
 	for version, args := range []string{``, `"--log-format=json",`} { // the second replaces every member
 		write(t, "job.hcl", strings.ReplaceAll(job, `["node",`, `["node",`+args))
-		run(t, "nomad", "job", "run", "-address=http://127.0.0.1:4646", "-detach", "job.hcl")
+		run(t, "nomad", "job", "run", "-address=http://127.0.0.1:4646", "-detach", "-var=tls=true", "job.hcl")
 		if got := await(t, fmt.Sprintf(`\{%d (successful|failed)\}`, version), deployments); got != "successful" {
 			t.Fatalf("deployment %d is %s", version, got)
 		}

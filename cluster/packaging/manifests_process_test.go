@@ -69,7 +69,7 @@ func TestTheCommandLineOfTheNomadJobMakesACluster(t *testing.T) {
 	var last *space
 	for _, name := range []string{"a1", "b1", "w1"} {
 		c := container{image: field(`default = "(.*)"`), files: artifacts{field(`destination = "(local.*)"`): built(t)["nomad/"+field(`file\("(.*)"\)`)]}}
-		rig.Check(t, json.Unmarshal([]byte(strings.NewReplacer("${meta.gendac_member}", name, "${NOMAD_PORT_admin}", "0").Replace(field(`args += (.*)`))), &c.args))
+		rig.Check(t, json.Unmarshal([]byte(strings.NewReplacer("${meta.gendac_member}", name, "${NOMAD_PORT_admin}", "0").Replace(field(`args += concat\((.*\])`))), &c.args))
 		last = c.unpack(t, hostsFile(2, "a1.example.net", "b1.example.net", "w1.example.net"))()
 	}
 	awaitActive(last, "a1|b1")

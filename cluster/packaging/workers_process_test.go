@@ -74,8 +74,10 @@ func TestTheAllocationsOfTheNomadJobAreAdmitted(t *testing.T) {
 		values := strings.NewReplacer(
 			"${NOMAD_SHORT_ALLOC_ID}", name, "${NOMAD_ADDR_members}", ip+":7100", "${node.unique.id}", name, "${NOMAD_PORT_admin}", "0", "${var.image}", name,
 			"/alloc/data", "/var/lib/gendac", // which Nomad mounts
+			"${NOMAD_SECRETS_DIR}", "/local",
 		)
-		rig.Check(t, json.Unmarshal([]byte(values.Replace(field(`args += (.*"--type", "`+openType+`".*)`))), &c.args))
+		c.files["local/consul-token"] = []byte("anonymous")
+		rig.Check(t, json.Unmarshal([]byte(values.Replace(field(`args += concat\((.*"--type", "`+openType+`".*\])`))), &c.args))
 		return c
 	})
 }

@@ -2,6 +2,10 @@
 # It needs a Consul agent on each node, at port 8500. If Consul has ACLs, give it a token with the rights of docs/operate/operating.md:
 #   kubectl create secret generic gendac-consul --from-literal=token=TOKEN
 # Name your registry in "image", then: kubectl apply -f deployment.yaml
+# For TLS between the members, save the specification below as cluster.yaml, and instead:
+#   gendac init demo -f cluster.yaml
+#   for type in server worker; do kubectl create secret generic gendac-$type --from-file=demo/types/$type; done
+#   sed 's/#tls //' deployment.yaml | kubectl apply -f -
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: gendac-workers}
@@ -70,6 +74,9 @@ spec:
             - --bind=[$(POD_IP)]:7100
             - --label=rack=$(NODE_NAME) # so that the voters are on different nodes
             - --metrics=[$(POD_IP)]:9464
+            #tls - --tls-cert=/etc/gendac-tls/cert.pem
+            #tls - --tls-key=/etc/gendac-tls/key.pem
+            #tls - --tls-ca=/etc/gendac-tls/ca.pem
             - --discovery=consul
             - --consul=$(HOST_IP):8500
           env:
@@ -93,7 +100,9 @@ spec:
             - {name: state, mountPath: /var/lib/gendac}
             - {name: run, mountPath: /run/gendac}
             - {name: tmp, mountPath: /tmp}
+            #tls - {name: tls, mountPath: /etc/gendac-tls}
       volumes:
+        #tls - {name: tls, secret: {secretName: gendac-server, defaultMode: 0440}}
         - {name: specification, configMap: {name: gendac-workers}}
         - {name: run, emptyDir: {}}
         - {name: tmp, emptyDir: {}}
@@ -142,6 +151,9 @@ spec:
             - --label=rack=$(NODE_NAME)
             - --label=gendac/revision=$(REVISION) # a new revision has to run the applications before the rollout goes on
             - --metrics=[$(POD_IP)]:9464
+            #tls - --tls-cert=/etc/gendac-tls/cert.pem
+            #tls - --tls-key=/etc/gendac-tls/key.pem
+            #tls - --tls-ca=/etc/gendac-tls/ca.pem
             - --discovery=consul
             - --consul=$(HOST_IP):8500
           env:
@@ -166,7 +178,9 @@ spec:
             - {name: state, mountPath: /var/lib/gendac}
             - {name: run, mountPath: /run/gendac}
             - {name: tmp, mountPath: /tmp}
+            #tls - {name: tls, mountPath: /etc/gendac-tls}
       volumes:
+        #tls - {name: tls, secret: {secretName: gendac-worker, defaultMode: 0440}}
         - {name: specification, configMap: {name: gendac-workers}}
         - {name: state, emptyDir: {}} # it outlives a restart of the container
         - {name: run, emptyDir: {}}

@@ -1,4 +1,8 @@
 # Three members. Name your registry in "image", then: kubectl apply -f gendac.yaml
+# For TLS between the members, save the specification below as cluster.yaml, and instead:
+#   gendac init demo -f cluster.yaml
+#   kubectl create secret generic gendac-tls $(for m in gendac-0 gendac-1 gendac-2; do for f in cert key ca; do echo --from-file=$m-$f.pem=demo/members/$m/$f.pem; done; done)
+#   sed 's/#tls //' gendac.yaml | kubectl apply -f -
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: gendac}
@@ -101,6 +105,9 @@ spec:
             - --bind=[$(POD_IP)]:7100
             - --advertise=$(POD_NAME).gendac:7100
             - --metrics=[$(POD_IP)]:9464
+            #tls - --tls-cert=/etc/gendac-tls/$(POD_NAME)-cert.pem
+            #tls - --tls-key=/etc/gendac-tls/$(POD_NAME)-key.pem
+            #tls - --tls-ca=/etc/gendac-tls/$(POD_NAME)-ca.pem
             - --pod=$(POD_NAME)
             - --pod-label=role=events
             - --pod-peers=gendac-0,gendac-1,gendac-2
@@ -124,7 +131,9 @@ spec:
             - {name: state, mountPath: /var/lib/gendac}
             - {name: run, mountPath: /run/gendac}
             - {name: tmp, mountPath: /tmp}
+            #tls - {name: tls, mountPath: /etc/gendac-tls}
       volumes:
+        #tls - {name: tls, secret: {secretName: gendac-tls, defaultMode: 0440}}
         - {name: specification, configMap: {name: gendac}}
         - {name: run, emptyDir: {}}
         - {name: tmp, emptyDir: {}}

@@ -4,6 +4,16 @@ variable "image" {
   default = "gendac:dev"
 }
 
+# For TLS, run "gendac init demo -f cluster.yaml", copy demo/members/NAME/*.pem into tls/ of each host volume, and give -var tls=true.
+variable "tls" {
+  default = false
+}
+
+locals {
+  tls_files = var.tls ? ["cert", "key", "ca"] : []
+  tls_args  = [for name in local.tls_files : "--tls-${name}=/var/lib/gendac/tls/${name}.pem"]
+}
+
 job "gendac" {
   # A member belongs to the machine that has its state, so Nomad must never move it.
   type = "system"
@@ -66,7 +76,7 @@ job "gendac" {
       config {
         image        = var.image
         network_mode = "host"
-        args         = ["node", "--file", "/local/cluster.yaml", "--name", "${meta.gendac_member}", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
+        args         = concat(["node", "--file", "/local/cluster.yaml", "--name", "${meta.gendac_member}", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"], local.tls_args)
       }
 
       volume_mount {

@@ -3,11 +3,22 @@
 #   nomad var put nomad/jobs/gendac-workers consul_token=TOKEN
 # For a Go program with program.Main, leave "node" out of the args, and give each group of workers.yaml "types: [worker]".
 # In this directory: nomad job run -var image=REGISTRY/gendac:VERSION workers.nomad.hcl
+# Nomad replaces a server even while another one is down. So update the job only if this succeeds:
+#   nomad alloc exec -job gendac-workers gendac doctor
 variable "image" {
   default = "gendac:dev"
 }
 
+# For TLS, run "gendac init demo -f workers.yaml", give -var tls=true, and before that, in demo/types/TYPE for server and worker:
+#   nomad var put nomad/jobs/gendac-workers/TYPE cert=@cert.pem key=@key.pem ca=@ca.pem
+variable "tls" {
+  default = false
+}
+
 locals {
+  tls_files = var.tls ? ["cert", "key", "ca"] : []
+  tls_args  = [for name in local.tls_files : "--tls-${name}=/secrets/${name}.pem"]
+
   consul_token = <<-EOT
     {{ if nomadVarExists "nomad/jobs/gendac-workers" }}{{ with nomadVar "nomad/jobs/gendac-workers" }}{{ .consul_token }}{{ end }}{{ else }}anonymous{{ end }}
   EOT
@@ -68,7 +79,7 @@ job "gendac-workers" {
       config {
         image        = var.image
         network_mode = "host"
-        args         = ["node", "--file", "/local/cluster.yaml", "--apply-file", "--type", "server", "--name", "server-${node.unique.id}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--data", "/var/lib/gendac", "--discovery", "consul", "--consul-token-file", "${NOMAD_SECRETS_DIR}/consul-token", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
+        args         = concat(["node", "--file", "/local/cluster.yaml", "--apply-file", "--type", "server", "--name", "server-${node.unique.id}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--data", "/var/lib/gendac", "--discovery", "consul", "--consul-token-file", "${NOMAD_SECRETS_DIR}/consul-token", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"], local.tls_args)
       }
 
       volume_mount {
@@ -85,6 +96,15 @@ job "gendac-workers" {
         data        = local.consul_token
         destination = "secrets/consul-token"
         change_mode = "noop" # the member reads the file for each request; a restart would stop all members together
+      }
+
+      dynamic "template" {
+        for_each = local.tls_files
+        content {
+          data        = "{{ with nomadVar \"nomad/jobs/gendac-workers/server\" }}{{ .${template.value} }}{{ end }}"
+          destination = "secrets/${template.value}.pem"
+          change_mode = "noop"
+        }
       }
 
       resources {
@@ -129,7 +149,7 @@ job "gendac-workers" {
       config {
         image        = var.image
         network_mode = "host"
-        args         = ["node", "--file", "/local/cluster.yaml", "--apply-file", "--type", "worker", "--name", "${NOMAD_SHORT_ALLOC_ID}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--label", "gendac/revision=${var.image}", "--data", "/alloc/data/gendac", "--discovery", "consul", "--consul-token-file", "${NOMAD_SECRETS_DIR}/consul-token", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"]
+        args         = concat(["node", "--file", "/local/cluster.yaml", "--apply-file", "--type", "worker", "--name", "${NOMAD_SHORT_ALLOC_ID}", "--bind", "${NOMAD_ADDR_members}", "--label", "rack=${node.unique.id}", "--label", "gendac/revision=${var.image}", "--data", "/alloc/data/gendac", "--discovery", "consul", "--consul-token-file", "${NOMAD_SECRETS_DIR}/consul-token", "--admin", "unix:/run/gendac/admin.sock,127.0.0.1:${NOMAD_PORT_admin}", "--admin-tokens"], local.tls_args)
       }
 
       template {
@@ -141,6 +161,15 @@ job "gendac-workers" {
         data        = local.consul_token
         destination = "secrets/consul-token"
         change_mode = "noop" # the member reads the file for each request; a restart would stop all members together
+      }
+
+      dynamic "template" {
+        for_each = local.tls_files
+        content {
+          data        = "{{ with nomadVar \"nomad/jobs/gendac-workers/worker\" }}{{ .${template.value} }}{{ end }}"
+          destination = "secrets/${template.value}.pem"
+          change_mode = "noop"
+        }
       }
 
       resources {
