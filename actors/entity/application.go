@@ -17,7 +17,6 @@ type application struct {
 	config  Config
 	release string             // the import path of the package that has called App
 	handled map[string]*goType // by name, the messages of a Kind's handlers
-	tooNew  sync.Once          // logs ErrTooNew
 	givenUp sync.Map           // a departure for each activeOn whose unit was given up for want of its store
 
 	contract  shape.Contract

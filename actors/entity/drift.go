@@ -6,26 +6,19 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"github.com/gendac/gendac/internal/shape"
 )
 
 const (
-	driftBytes   = 64 << 10         // a member examines so much of a group's state each second
-	leastCharged = 2 << 10          // bytes that a smaller state counts as
-	driftLasts   = 10 * time.Minute // a finding is reported for so long
+	driftBytes   = 64 << 10 // a member examines so much of a group's state each second
+	leastCharged = 2 << 10  // bytes that a smaller state counts as
 )
 
 // A driftWatch examines samples of a group's states for parts that would behave differently once they are loaded.
 type driftWatch struct {
-	spent  atomic.Int64 // the bytes that were examined and not yet refilled
-	latest atomic.Pointer[driftFinding]
-}
-
-type driftFinding struct {
-	Trouble
-	at time.Time
+	spent atomic.Int64 // the bytes that were examined and not yet refilled
+	sighting
 }
 
 // refill is called each second.
@@ -43,21 +36,12 @@ func (w *driftWatch) examine(e *Entity) {
 		if mayBeRemade || slices.Contains(a.contract.Accept, d.Consent) {
 			continue
 		}
-		found := &driftFinding{Trouble{Key: e.Key(), Since: w.trouble().Since, Why: fmt.Sprintf("in %.64q, %v", e.Key(), d)}, time.Now()}
-		if found.Since.IsZero() {
-			found.Since = found.at
-			e.Role().Logger().Warn("a state changes its meaning when it is loaded", slog.String("reason", found.Why))
+		why := fmt.Sprintf("in %.64q, %v", e.Key(), d)
+		if w.note(e.Key(), why) {
+			e.Role().Logger().Warn("a state changes its meaning when it is loaded", slog.String("reason", why))
 		}
-		w.latest.Store(found)
 		if a.rehearsal != nil {
-			a.rehearsal.drifted(found.Why)
+			a.rehearsal.drifted(why)
 		}
 	}
-}
-
-func (w *driftWatch) trouble() Trouble {
-	if found := w.latest.Load(); found != nil && time.Since(found.at) < driftLasts {
-		return found.Trouble
-	}
-	return Trouble{}
 }

@@ -58,6 +58,7 @@ type sending struct {
 	attempted time.Time         // when the latest attempt began
 	doubtful  time.Time         // when the first attempt began that may have been handled
 	lostAt    active.Activation // the first one that has taken the request and has not answered
+	lastLost  string            // the latest one whose member was lost meanwhile; only for a request with a tag
 }
 
 // send returns what the entity has answered. A cast has no type of reply.
@@ -84,6 +85,9 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect
 	s.request.Type, s.request.Body, s.request.Trace = name, body, s.buf.bytes[len(body):]
 	r, err := s.repeat(ctx)
 	way.end(&s, r, err)
+	if err != nil {
+		s.noteLoss(ctx, err)
+	}
 	switch {
 	case errors.Is(err, ErrOutlived) && !s.doubtful.IsZero():
 		return nil, fmt.Errorf("entity %q of %s: %w", key, g.name, &worded{outcomeIsUnknown + err.Error(), []error{active.ErrUncertain, ErrOutlived}})
@@ -92,7 +96,9 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect
 	case err != nil:
 		return nil, fmt.Errorf("entity %q of %s: %w", key, g.name, unknownOutcome(err.Error())) // a sentinel of err would say that nothing was changed
 	case len(r.Error) > 0:
-		return nil, process.UnmarshalError(r.Error)
+		err = process.UnmarshalError(r.Error)
+		s.noteLoss(ctx, err)
+		return nil, err
 	case string(r.Type) == jsonRejection:
 		return nil, &rejection{text: string(r.Body), code: string(r.Code)}
 	}
@@ -179,6 +185,8 @@ func (s *sending) attempt(ctx context.Context, began time.Time) (r wire.LeanRepl
 		asked := target.Activation()
 		takenBy = asked
 		call.Abandon = func() bool { return target.Activation() != asked }
+	} else if s.request.Tag != "" {
+		takenBy = target.Activation()
 	}
 	r, err = replyIn(target.CallEncoded(ctx, call))
 	outcome := r.Outcome
@@ -197,6 +205,9 @@ func (s *sending) attempt(ctx context.Context, began time.Time) (r wire.LeanRepl
 		return r, false, fmt.Errorf("%w: %s and %s", ErrOutlived, s.lostAt.Member, takenBy.Member)
 	default:
 		outcome = wire.Outcome_OUTCOME_UNCERTAIN
+		if s.request.Tag != "" && (errors.Is(err, process.ErrNodeDown) || target.Activation() != takenBy) {
+			s.lastLost = fmt.Sprint(takenBy)
+		}
 	}
 	if err == nil {
 		err = fmt.Errorf("%w: %v without a reason", process.ErrBadReply, outcome)

@@ -12,6 +12,7 @@ import (
 // A Handler is the function that an entity with the state S runs for one type of message. OnCall and OnMessage make them, for Of.
 type Handler[S any] struct {
 	message reflect.Type
+	reply   reflect.Type
 	request any // the zero value of message, if it has a reply
 	handle  func(self *Entity, state *S, msg any) (reply any, err error)
 }
@@ -31,7 +32,7 @@ func OnCall[S any, Q Request[R], R any](handle func(self *Entity, state *S, req 
 	var zero Q
 	derive[R]()
 	h := handlerOf(func(self *Entity, state *S, req Q) (any, error) { return handle(self, state, req) })
-	h.request = zero
+	h.request, h.reply = zero, reflect.TypeFor[R]()
 	return h
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/internal/shape"
 )
 
 // Neither of these errors changes the stored state. At the caller they are also ErrCrashed.
@@ -56,14 +57,17 @@ func (e *Entity) KeepVersion(state any, migrations ...Migration) error {
 	for i, m := range migrations {
 		steps[i] = m.step
 	}
+	u := e.slot.unit
+	if err := u.local.types.check(u, shape.StateName(len(steps)+1), state); err != nil {
+		e.refused = err
+		return err
+	}
 	kept, err := statecodec.Load(state, e.stored.State, steps)
 	if err == nil {
 		err = e.keepMachine()
 	}
-	if errors.Is(err, ErrTooNew) {
-		e.slot.unit.app.tooNew.Do(func() {
-			e.Role().Logger().Error("a newer program has migrated the state of entities, so they fail on this member: upgrade it", slog.Any("err", err))
-		})
+	if errors.Is(err, ErrTooNew) && u.local.tooNew.note(e.Key(), fmt.Sprintf("a newer release has migrated keys such as %.64q: %v", e.Key(), err)) {
+		e.Role().Logger().Error("a newer program has migrated the state of entities, so they fail on this member: upgrade it", slog.Any("err", err))
 	}
 	if err != nil {
 		e.refused = fmt.Errorf("entity: Keep(%T) of the record %q: %w", state, e.slot.unit.keys.State(e.Key()), err)

@@ -24,9 +24,10 @@ type Kind struct {
 	Accept []string
 
 	group    string
-	release  string         // the import path of the package that has made it
-	state    reflect.Type   // nil unless Of has made it
-	messages []reflect.Type // that have a handler
+	release  string                        // the import path of the package that has made it
+	state    reflect.Type                  // nil unless Of has made it
+	messages []reflect.Type                // that have a handler
+	replies  map[reflect.Type]reflect.Type // by request
 	props    func([]Migration) *actor.Props
 }
 
@@ -45,7 +46,7 @@ func Of[S any](group string, handlers ...Handler[S]) *Kind {
 	if len(handlers) == 0 || slices.ContainsFunc(handlers, func(h Handler[S]) bool { return h.handle == nil }) {
 		panic(fmt.Sprintf("entity: Of(%q): give handlers from OnCall or OnMessage", group))
 	}
-	k := &Kind{group: group, state: reflect.TypeFor[S](), release: callingPackage()}
+	k := &Kind{group: group, state: reflect.TypeFor[S](), replies: map[reflect.Type]reflect.Type{}, release: callingPackage()}
 	byMessage := map[reflect.Type]Handler[S]{}
 	var requests []any
 	for _, h := range handlers {
@@ -57,6 +58,7 @@ func Of[S any](group string, handlers ...Handler[S]) *Kind {
 		k.messages = append(k.messages, h.message)
 		if h.request != nil {
 			requests = append(requests, h.request)
+			k.replies[h.message] = h.reply
 		}
 	}
 	k.Config = Config{Batch: true, Exposed: Expose(requests...)}

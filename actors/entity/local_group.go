@@ -24,6 +24,8 @@ type localGroup struct {
 	moves  *moving.Watcher
 	tally  outcome.Tally
 	drifts driftWatch
+	types  usedTypes
+	tooNew sighting // of ErrTooNew
 
 	mu    sync.Mutex
 	units map[int]*unit // by copy

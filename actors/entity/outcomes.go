@@ -120,7 +120,7 @@ func describeVerdict(v outcome.Verdict) string {
 }
 
 func (g *GroupStats) addVerdict(v outcome.Verdict, since time.Time) {
-	g.Recent, g.RecentFailed = v.Counts.Total(), v.Counts.Failed()
+	g.Recent, g.RecentFailed, g.RecentFailedKeys = v.Counts.Total(), v.Counts.Failed(), v.Keys
 	switch v.Code {
 	case outcome.Failing:
 		g.CallsFailing = Trouble{Key: v.Key, Since: since, Why: describeVerdict(v)}

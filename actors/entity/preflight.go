@@ -37,13 +37,13 @@ func (a *application) preflight(ctx context.Context, dict *gdict.Dict, group str
 	if err := dictstore.FollowDuring(ctx, dict); err != nil {
 		return err
 	}
-	if err := a.checkTypes(dict, group); err != nil {
+	if err := checkTypes(a.contract, dict, group); err != nil {
 		return err
 	}
 	return storeconn.Probe(ctx, dict, group, a.config.Store, a.config.Movable)
 }
 
-// contract returns the types that the kind stores. Any message with a handler may come as a durable one.
+// contract returns the types that the kind stores. Any message with a handler may come as a durable one, and AskOnce stores replies.
 func (k *Kind) contract() shape.Contract {
 	c := shape.Contract{Accept: slices.Clone(k.Accept)}
 	if k.state == nil {
@@ -56,6 +56,9 @@ func (k *Kind) contract() shape.Contract {
 			name = "message " + name
 		}
 		c.Types[name] = shape.Of(message)
+		if reply := k.replies[message]; reply != nil {
+			c.Types[name+" reply"] = shape.Of(reply)
+		}
 	}
 	for i, m := range k.Migrations {
 		if from := m.step.From(); from != nil {
@@ -66,13 +69,13 @@ func (k *Kind) contract() shape.Contract {
 	return c
 }
 
-func (a *application) checkTypes(dict *gdict.Dict, group string) error {
-	if len(a.contract.Types) == 0 {
+func checkTypes(c shape.Contract, dict *gdict.Dict, group string) error {
+	if len(c.Types) == 0 {
 		return nil
 	}
 	key := dictstore.PrefixOf(group).Types()
 	record, _ := dict.Find(key)
-	err := a.contract.Check(record.Value)
+	err := c.Check(record.Value)
 	if err != nil && !errors.Is(err, shape.ErrChanged) {
 		return fmt.Errorf("%w; erase the key %s", err, key)
 	}
@@ -80,10 +83,10 @@ func (a *application) checkTypes(dict *gdict.Dict, group string) error {
 }
 
 // recordTypes makes the types of a unit that has started the latest of its group. A full dictionary delays that, and not the unit.
-func (a *application) recordTypes(role *app.Context, key string) {
-	for pause := storeconn.MinPause; len(a.contract.Types) > 0; pause = min(2*pause, time.Minute) {
+func recordTypes(c shape.Contract, role *app.Context, key string) {
+	for pause := storeconn.MinPause; len(c.Types) > 0; pause = min(2*pause, time.Minute) {
 		record, _ := role.Dict().Find(key)
-		next, err := a.contract.Enter(record.Value)
+		next, err := c.Enter(record.Value)
 		if err != nil || bytes.Equal(next, record.Value) {
 			return
 		}

@@ -77,6 +77,9 @@ func (s *slot) prepare(j *job) (msg any, r *refusal) {
 		return nil, nil
 	}
 	msg, err := s.unit.app.decode(j.name, j.body)
+	if err == nil && j.kind == turn.Durable {
+		err = s.unit.local.types.check(s.unit, "message", msg)
+	}
 	if err != nil {
 		return nil, failed(err)
 	}

@@ -29,9 +29,13 @@ type GroupStats struct {
 	CallsFailing                             Trouble // calls and messages to several keys keep failing: see Outcome
 	KeyFailing                               Trouble // many of them fail, because of one key
 	StateDrifts                              Trouble // a state would behave differently once it is loaded
+	StateTooNew                              Trouble // a key has failed with ErrTooNew
+	TypeChanged                              Trouble // an actor of App or OfProps would misread its state or a durable message
 
 	// Recent counts the outcomes of the last ten seconds, or of up to a minute if there are few. RecentFailed counts the failures among them.
 	Recent, RecentFailed int
+	// RecentFailedKeys is the least number of keys that have had those failures.
+	RecentFailedKeys int
 }
 
 // A Trouble is something that an operator should know of.
@@ -76,6 +80,8 @@ func Stats(system *actor.ActorSystem) []GroupStats {
 		local.addTroubles(of)
 		of(local.group).addVerdict(local.tally.Verdict())
 		of(local.group).StateDrifts = local.drifts.trouble()
+		of(local.group).StateTooNew = local.tooNew.trouble()
+		of(local.group).TypeChanged = local.types.changed.trouble()
 	}
 	all := make([]GroupStats, 0, len(groups))
 	for _, g := range groups {

@@ -35,7 +35,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	if err := dictstore.FollowDuring(role, role.Dict()); err != nil {
 		return nil, err
 	}
-	if err := a.checkTypes(role.Dict(), group); err != nil {
+	if err := checkTypes(a.contract, role.Dict(), group); err != nil {
 		return nil, fmt.Errorf("%w: %w", err, app.ErrCannotStart)
 	}
 	u := &unit{
@@ -61,7 +61,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	role.Go(u.attempts.Run)
 	role.Go(u.sweep)
 	role.Go(func() error {
-		a.recordTypes(role, u.keys.Types())
+		recordTypes(a.contract, role, u.keys.Types())
 		return nil
 	})
 	return u, nil

@@ -230,6 +230,11 @@ func (log *AttemptLog) Fail(a *Attempt, how Setback) {
 	blame, wasExhausted := how.Blame, f.IsExhausted(log.Limit)
 	var pause time.Duration
 	f.History, pause = f.Failed(blame, fmt.Sprintf("%.300v", how.Why))
+	if loss := a.Loss.Load(); loss != nil {
+		var least time.Duration
+		f.History, least = f.Lost(a.ID, *loss, time.Now())
+		pause = max(pause, least)
+	}
 	log.retryAfter(f, pause)
 	if every := time.Duration(a.Content.GetEvery()); every > 0 {
 		f.Again = time.Now().Add(pause)

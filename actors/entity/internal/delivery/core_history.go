@@ -34,6 +34,11 @@ type History struct {
 	Calm time.Duration `json:"calm,omitempty"`
 	// WasCleared is true if the deaths have once been put down to another message.
 	WasCleared bool `json:"cleared,omitempty"`
+
+	// Losses sums up the recent values of Loss. LastLost and LostAt describe the latest.
+	Losses   int       `json:"losses,omitempty"`
+	LastLost string    `json:"last_lost,omitempty"`
+	LostAt   time.Time `json:"lost_at,omitzero"`
 }
 
 // A Blame says who has made an attempt fail.

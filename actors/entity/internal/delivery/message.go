@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -99,6 +100,8 @@ type Attempt struct {
 	Content  *wire.Durable // nil for the timeout of a genstatem, and for a damaged message
 	Again    time.Time     // when the message is due next; zero if it is not repeated
 	Number   int           // counts the attempts from 1; AttemptLog.Begin sets it
+
+	Loss atomic.Pointer[Loss] // the calls of the handler set it
 }
 
 // Open returns an attempt at a message, also with the error that says that the message is damaged.

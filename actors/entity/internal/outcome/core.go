@@ -72,6 +72,7 @@ type Verdict struct {
 	Code     Code
 	Counts   Counts
 	Key, Why string
+	Keys     int // how many have had failures, at least
 }
 
 // Judge takes samples, the oldest first.
@@ -90,6 +91,7 @@ func Judge(samples []Sample, now time.Time) (v Verdict) {
 			}
 		}
 	}
+	v.Keys = len(byKey)
 	rest := v.Counts.plus(byKey[worst], -1)
 	switch {
 	case rest.areBad() && persist(window, func(s Sample) int { return s.Counts.Failed() - s.ByKey[worst].Failed() }):
