@@ -19,6 +19,7 @@ func TestALeaderWithAChangedTypeIsNotReady(t *testing.T) {
 		for _, name := range []string{"worker1", "server1"} {
 			s.restart((*Member).leave, leaderWith[renamed](), name)
 			s.wants(s.ready(name), `add to Accept: "request.Cents dropped"`)
+			s.wants(len(s.named(name).core.Groups.Running()), "0")
 			s.wants(urgentAlarms(s.named("server2")), "sums: type-changed")
 			s.restart((*Member).leave, leaderWith[renamed]("request.Cents dropped"), name)
 			s.is(s.ready(name), nil)

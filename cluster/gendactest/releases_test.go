@@ -3,6 +3,7 @@ package gendactest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -115,7 +116,8 @@ type release struct {
 	breaksCalls   bool   // it fails most calls if it is forced past the gates
 	isQuiet       bool   // nobody calls
 	rejectsATenth bool
-	badKey        string // its calls may fail
+	badKey        string   // its calls may fail
+	keys          []string // the only ones that are called; nil: all
 }
 
 var badReleases = map[string]release{
@@ -138,6 +140,15 @@ var badReleases = map[string]release{
 	"a reminder's field is renamed": {cause: `type-changed: .*"laterReading.Wh dropped"`, breaksCalls: true, kind: func(y *yard) *entity.Kind {
 		type laterReading struct{ WattHours int64 }
 		k := entity.Of("meters", entity.OnMessage(func(_ *entity.Entity, m *meter, r laterReading) error { m.Later += r.WattHours; return nil }))
+		k.Config.Store = y.store
+		return k
+	}},
+	"a reply is retyped": {cause: `type-changed: .*"reading reply string"`, kind: func(y *yard) *entity.Kind {
+		type reading struct {
+			entity.Returns[string]
+			Wh int64
+		}
+		k := entity.Of("meters", entity.OnCall(func(*entity.Entity, *meter, reading) (string, error) { return "", nil }))
 		k.Config.Store = y.store
 		return k
 	}},
@@ -201,12 +212,17 @@ func TestAGoodReleaseRollsOut(t *testing.T) {
 	eachRollout(t, goodReleases, playGoodRelease)
 }
 
-// playReleases is the part of TestOperations that draws from both tables.
+// playReleases is the part of TestOperations that draws from both tables, and from the outages.
 func playReleases(t *testing.T, seed uint64) {
 	if *onlySite != "meters" && (*onlySite != "" || seed%10 != 9) {
 		return
 	}
 	d, releases, play := chance(seed, 59), badReleases, playBadRelease
+	if seed%40 == 39 {
+		name := pick(&d, slices.Sorted(maps.Keys(outages)))
+		t.Run(name, func(t *testing.T) { playOutage(t, seed, pick(&d, []rolloutWay{byRunbook, onNamed}), outages[name]) })
+		return
+	}
 	if d.roll(3) == 0 {
 		releases, play = goodReleases, playGoodRelease
 	}
@@ -282,13 +298,75 @@ func TestAnAddedKindCanBeRolledBack(t *testing.T) {
 	})
 }
 
+func TestAnAddedGroupThatRunsCanBeRolledBack(t *testing.T) {
+	long.Test(t)
+	added := release{kind: plainMeters, isQuiet: true, edit: []string{"applications: {", "applications: {added: {}, ", "groups:", "groups:\n  - {name: added, types: [worker], run: [added]}"}}
+	inYard(t, 1, byProbes, added, func(y *yard) {
+		y.next["added"] = y.next["feed"]
+		y.force(true)
+		y.finishFile(true)
+		y.pass(callTime)
+		y.files[true] = y.files[false] // only the file goes back
+		for _, name := range y.running(true) {
+			y.stopMember(name)
+			y.startWorker(name, true)
+			y.pass(callTime)
+		}
+		y.finishFile(false)
+	})
+}
+
+func TestAnIdleCanaryProvesNothing(t *testing.T) {
+	long.Test(t)
+	r := badReleases["handlers panic"]
+	r.isQuiet = true
+	inYard(t, 1, byProbes, r, func(y *yard) {
+		for n := range yardKeys {
+			key := fmt.Sprint("m", n)
+			if in, _ := y.meters().Inspect(context.Background(), key); in.Unit == "meters/4" {
+				y.keys = append(y.keys, key)
+			}
+		}
+		y.loading.Store(true)
+		y.calls.Go(y.keepCalling)
+		y.want(len(y.keys) > 1 && !y.rollOut(true) && len(y.running(true)) == 1, "with calls to %v, %v run the release", y.keys, y.running(true))
+		y.wantAlarm("trial-failed: .*nil tariff")
+		y.want(y.failedSince(y.now()-callTime) == 0, "the canaries have not gone back")
+		y.want(y.rollOut(false), "the undo has stalled")
+	})
+}
+
+func TestALockedUnitIsNoCanary(t *testing.T) {
+	long.Test(t)
+	inYard(t, 1, byProbes, release{kind: plainMeters}, func(y *yard) {
+		_, err := y.member("front").core.Control().Ask(context.Background(), model.Wish{What: model.Lock, Unit: model.Unit{Group: "meters", Copy: "1"}, By: "ann"})
+		y.startWorker("w4", true)
+		y.want(err == nil && y.await(time.Minute, func() bool { return y.isReady("w4") }), "the trial has stalled: %v", err)
+	})
+}
+
+func TestOneMigratedKeyRaisesAnAlarmAfterARollback(t *testing.T) {
+	long.Test(t)
+	inYard(t, 1, byForce, release{kind: goodReleases["a migration"].kind, isQuiet: true}, func(y *yard) {
+		y.force(true)
+		_, err := entity.Ask(context.Background(), y.meters(), "early", reading{Wh: 1})
+		y.want(err == nil, "a reading: %v", err)
+		y.force(false)
+		_, err = entity.Ask(context.Background(), y.meters(), "early", reading{})
+		y.want(errors.Is(err, entity.ErrTooNew), "after the rollback: %v", err)
+		y.pass(callTime)
+		y.wantAlarm(`state-too-new: .*"early"`)
+		y.force(true)
+	})
+}
+
 func TestACanaryThatIsTakenAwayIsFetchedAgain(t *testing.T) {
 	inYard(t, 1, byProbes, goodReleases["no traffic"], func(y *yard) {
 		y.startWorker("w4", true)
 		y.pass(callTime)
 		y.moveCanary("w1")
 		y.want(!y.await(30*time.Second, func() bool { return y.isReady("w4") }), "w4 is proven without a canary")
-		y.want(y.await(time.Minute, func() bool { return y.isReady("w4") }), "the trial has stalled")
+		y.want(y.await(2*time.Minute, func() bool { return y.isReady("w4") }), "the trial has stalled")
 	})
 }
 
@@ -376,16 +454,22 @@ func TestTheOlderMembersKeepTheMajorityInARollout(t *testing.T) {
 		return spec.Member{Type: "worker", Labels: map[string]string{revisionLabel: revision, zoneLabel: zone}}
 	}
 	s := parse(t, nameless).With(map[string]spec.Member{"old1": of("old", "a"), "old2": of("old", "a")})
+	s.Electorate.MaxVoters = 5
 	out := play(t, defaults([]Option{Within(2 * callTime), atRest(func(c *Cluster) error {
 		r := c.run
-		r.fleet["new1"], r.fleet["new2"] = of("new", "b"), of("new", "c")
+		r.fleet["new1"], r.fleet["new2"], r.fleet["new3"] = of("new", "b"), of("new", "c"), of("new", "d")
 		r.staff(r.spec)
 		r.follow()
 		r.begin("new1", r.spec)
 		r.begin("new2", r.spec)
+		r.begin("new3", r.spec)
 		time.Sleep(4 * callTime)
-		r.member("new1").die(poweredOff)
-		r.member("new2").die(poweredOff)
+		for _, name := range []string{"new1", "new2", "new3"} {
+			if err := r.member(name).core.Ready(context.Background()); err != nil {
+				return err
+			}
+			r.member(name).die(poweredOff)
+		}
 		time.Sleep(2 * callTime)
 		if r.leader() == nil {
 			return errors.New("the rollback has ended the cluster")

@@ -137,6 +137,9 @@ func (y *yard) keepCalling() {
 		if y.badKey != "" && n%5 < 3 {
 			key = y.badKey
 		}
+		if y.keys != nil {
+			key = y.keys[n%len(y.keys)]
+		}
 		if y.rejectsATenth && n%10 == 0 {
 			req.Wh = -1
 		}

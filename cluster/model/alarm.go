@@ -70,6 +70,7 @@ const (
 	AlarmStoreUnopened    = "store-unopened"
 	AlarmTypeChanged      = "type-changed"
 	AlarmStateDrifts      = "state-drifts"
+	AlarmStateTooNew      = "state-too-new"
 )
 
 // The names of the doctor's findings.
@@ -165,6 +166,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmKeyFailing, Severity: Warning, Remedy: "look at that key with gendac entity, and correct its state, its handler or its callers"},
 	{Name: AlarmStoreUnopened, Severity: Warning, StopsRollout: true, Remedy: "correct this process's connection to the store, or roll back"},
 	{Name: AlarmTypeChanged, Severity: Warning, StopsRollout: true, Remedy: "roll back, and correct the program as the alarm says"},
+	{Name: AlarmStateTooNew, Severity: Critical, Remedy: "roll out a release that has the migration"},
 	{Name: AlarmStateDrifts, Severity: Warning, Remedy: "correct the program as the alarm says"},
 
 	{Name: AlarmNoLeader, Severity: Critical},

@@ -54,7 +54,8 @@ func namedMembers(s *spec.Spec) []string { return slices.Sorted(maps.Keys(s.Decl
 func (n *Member) nominate(group *genleader.Group, founds bool) {
 	stored := n.Specification()
 	s := stored.Spec
-	nomination := genleader.Nomination{Candidates: candidatesOf(stored), MaxVoters: s.Electorate.MaxVoters, Bootstrap: founds, Domains: map[string][]string{}}
+	nomination := genleader.Nomination{Candidates: candidatesOf(stored), Bootstrap: founds, Domains: map[string][]string{}}
+	nomination.MaxVoters = rollout.MaxVoters(stored, len(group.View().Voters))
 	nomination.Lasting = s.HasServers()
 	if stored.Number > 0 { // a file may lack members
 		nomination.Members = slices.DeleteFunc(slices.Collect(maps.Keys(s.Members)), func(name string) bool {

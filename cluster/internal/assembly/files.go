@@ -126,6 +126,8 @@ func (k *fileKeeper) apply(ctx context.Context, current *store.Specification) er
 		}
 	}
 	options := admin.ApplyOptions{By: n.cfg.Name, Why: "all members were started with this specification", Expect: current.Number}
+	versions := store.Versions(n.dict)
+	options.StopRemoved = len(versions) > 1 && versions[1].Digest == ownFile(n.cfg) // an undo stops the groups that the last file has added
 	if _, err := n.Control().Apply(ctx, n.cfg.Own.Spec, options); err != nil {
 		return err
 	}

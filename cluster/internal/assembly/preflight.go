@@ -30,6 +30,7 @@ type preflight struct {
 	current  func(context.Context) *store.Specification // nil while the process is not an up-to-date member
 	checks   map[string]entity.Preflight                // by application; only those of entities have one
 	leaders  []typedLeader
+	bar      func(ctx context.Context, group string, why error)
 	passed   atomic.Bool
 	obstacle atomic.Pointer[fitness.Obstacle] // the obstacle that run has met last
 }
@@ -42,6 +43,7 @@ func newPreflight(n *Member) *preflight {
 		}
 		return n.Specification()
 	}
+	p.bar = func(ctx context.Context, group string, why error) { n.Groups.Bar(ctx, group, why) } // n.Groups is made later
 	apps := n.cfg.Unwrapped
 	if apps == nil {
 		apps = n.cfg.Apps
@@ -73,6 +75,9 @@ func (p *preflight) attempt(ctx context.Context) *fitness.Obstacle {
 	if s == nil {
 		return &fitness.Obstacle{Group: ClusterGroup, Err: errNotCurrent}
 	}
+	if o := p.checkLeaders(ctx); o != nil {
+		return o
+	}
 	groups := s.Units.Groups()
 	if store.IsPausedByRestore(p.dict.View()) { // the store may be that of the cluster from which the backup came
 		groups = nil
@@ -82,11 +87,6 @@ func (p *preflight) attempt(ctx context.Context) *fitness.Obstacle {
 			if err := check(ctx, p.dict, rules.Group); err != nil {
 				return &fitness.Obstacle{Group: rules.Group, Err: err, Since: p.cfg.Now()}
 			}
-		}
-	}
-	for _, leader := range p.leaders {
-		if err := checkLeader(ctx, p.dict, leader, !p.cfg.isThin()); err != nil {
-			return &fitness.Obstacle{Group: leader.Name(), Err: err, Since: p.cfg.Now()}
 		}
 	}
 	p.passed.Store(true)

@@ -3,9 +3,12 @@ package assembly
 import (
 	"bytes"
 	"context"
+	"errors"
 
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/shape"
 )
 
 // typesKeys begins the key of the record of each typedLeader's stored types. The name of its group follows.
@@ -15,6 +18,20 @@ const typesKeys = store.Reserved + "types/"
 type typedLeader interface {
 	Name() string
 	CheckTypes(record []byte) (next []byte, err error)
+}
+
+// checkLeaders bars each declared group whose types have changed, and returns the first obstacle.
+func (p *preflight) checkLeaders(ctx context.Context) (first *fitness.Obstacle) {
+	for _, leader := range p.leaders {
+		err := checkLeader(ctx, p.dict, leader, !p.cfg.isThin())
+		if errors.Is(err, shape.ErrChanged) {
+			p.bar(ctx, leader.Name(), err)
+		}
+		if err != nil && first == nil {
+			first = &fitness.Obstacle{Group: leader.Name(), Err: err, Since: p.cfg.Now()}
+		}
+	}
+	return first
 }
 
 // checkLeader compares the types of a declared group with the cluster's record. A member with a replica then records its own.

@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/internal/rollout"
 )
 
 // readyTimeout bounds one look at whether a member is ready.
@@ -57,7 +58,8 @@ func (n *Member) replica(ctx context.Context, name string, group *genleader.Grou
 	r.Candidates, r.MaxVoters = cfg.Candidates, cfg.MaxVoters
 	r.IsNewcomer = n.applied.memberFor() < n.timing().Probation()
 	if name == ClusterGroup || n.Groups.Follows(name) {
-		r.Follows = n.Specification().Spec
+		s := n.Specification()
+		r.Follows, r.IsFull = s.Spec, len(r.View.Voters) >= rollout.MaxVoters(s, len(r.View.Voters))
 	}
 	return r
 }

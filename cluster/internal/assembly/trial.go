@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync/atomic"
@@ -32,12 +33,17 @@ type trial struct {
 	taken, returned map[string]model.Wish // the latest moves of a canary
 	refuted         map[string]string     // see rollout.Trial
 	hasFailed       map[string]bool
+
+	// These belong to that goroutine too: see rollout.Trial.
+	heard     map[rollout.Complaint]time.Time
+	immovable map[model.Unit]bool
 }
 
 func newTrial(n *Member) *trial {
 	t := &trial{
 		member: n, preflight: newPreflight(n), amender: amender{cfg: &n.cfg, dict: n.dict, self: n.member},
 		taken: map[string]model.Wish{}, returned: map[string]model.Wish{}, refuted: map[string]string{}, hasFailed: map[string]bool{},
+		heard: map[rollout.Complaint]time.Time{}, immovable: map[model.Unit]bool{},
 	}
 	if open := n.cfg.Open; open != nil && open.Labels[rollout.RevisionLabel] != "" {
 		t.revision = open.Labels[rollout.RevisionLabel]
@@ -84,7 +90,7 @@ func (t *trial) run() {
 func (t *trial) evidence(records store.View) rollout.Trial {
 	n, s := t.member, t.member.Specification()
 	facts := rollout.Trial{
-		Self: n.cfg.Name, Now: n.cfg.Now(), Spec: s.Spec, Units: s.Units, Records: records, File: *t.amender.file.Load(),
+		Self: n.cfg.Name, Now: n.cfg.Now(), Spec: s.Spec, Units: s.Units, Records: records, File: *t.amender.file.Load(), Heard: t.heard, Immovable: t.immovable,
 		Calls: map[string]rollout.Calls{}, Refuted: t.refuted, Deaths: len(rollout.Deaths(attemptsIn(n.dict), s.Spec, records.Membership.Members)[t.revision]),
 	}
 	for _, rules := range s.Units.Groups() {
@@ -93,11 +99,15 @@ func (t *trial) evidence(records store.View) rollout.Trial {
 		}
 	}
 	for _, g := range entity.Stats(n.cfg.System) {
-		facts.Calls[g.Group] = rollout.Calls{Total: g.Recent, Failed: g.RecentFailed, FailingFor: time.Since(g.CallsFailing.Since), Why: g.CallsFailing.Why}
+		failing := cmp.Or(g.TypeChanged, g.CallsFailing)
+		facts.Calls[g.Group] = rollout.Calls{
+			Total: g.Recent, Failed: g.RecentFailed, FailedKeys: g.RecentFailedKeys, FailingFor: time.Since(failing.Since), Why: failing.Why,
+		}
 	}
 	for _, a := range n.exchange.Heard() {
 		if a.Name == model.AlarmCallsFailing {
-			facts.Failing = append(facts.Failing, rollout.Complaint{Member: a.Member, Group: a.Unit})
+			c := rollout.Complaint{Member: a.Member, Group: a.Unit}
+			facts.Failing, t.heard[c] = append(facts.Failing, c), facts.Now
 		}
 	}
 	return facts
@@ -118,6 +128,7 @@ func (t *trial) judge(ctx context.Context, facts rollout.Trial) {
 	for _, w := range n.Control().Wishes() {
 		if last := t.taken[w.Unit.Group]; last.ID != 0 && last.ID == w.ID {
 			t.taken[w.Unit.Group] = w
+			t.immovable[w.Unit] = w.State == model.Refused
 		}
 	}
 	reason := doubts[0].Reason
@@ -134,7 +145,7 @@ func (t *trial) judge(ctx context.Context, facts rollout.Trial) {
 		if d.Refuted {
 			t.refuted[d.Group] = d.Reason
 		}
-		if d.Move != (model.Unit{}) && mayAskAgain(t.taken[d.Group], t.hasFailed[d.Group], facts.Now) {
+		if d.Move != (model.Unit{}) && mayAskAgain(t.taken[d.Group], d, t.hasFailed[d.Group], facts.Now) {
 			t.taken[d.Group] = t.move(ctx, d.Move, n.cfg.Name, "a trial of a new revision")
 		}
 		if last := t.returned[d.Group]; len(d.Havens) > 0 && (last.Unit != d.Return || facts.Now.Sub(last.At) >= trialPause) {
@@ -183,10 +194,12 @@ const trialPause = 10 * time.Second
 
 // mayAskAgain reports whether the last move has ended a while ago. One whose canary has failed is not repeated, because that has cost an
 // outage. A canary that has left for another reason, such as a lost lease, is fetched again.
-func mayAskAgain(last model.Wish, hasFailed bool, now time.Time) bool {
+func mayAskAgain(last model.Wish, d rollout.Doubt, hasFailed bool, now time.Time) bool {
 	switch {
 	case (last.ID != 0 && last.State == model.Open) || last.Code == model.Returned:
 		return false
+	case d.Widens:
+		return !hasFailed && d.Move != last.Unit
 	case last.Begun:
 		return !hasFailed && now.Sub(last.At) >= trialMoveFor
 	}

@@ -47,6 +47,7 @@ type Replica struct {
 	Candidates []string   // of the group's own configuration
 	MaxVoters  int        // of the group's own configuration
 	Follows    *spec.Spec // the specification whose candidates the group follows; nil: it has its own
+	IsFull     bool       // the electorate may not grow now
 	IsNewcomer bool       // the member's probation is not over
 }
 
@@ -71,22 +72,23 @@ func JudgeReplica(r Replica) Verdict {
 // isAwaited reports whether the group has a seat for the member.
 func (r Replica) isAwaited() bool {
 	if r.Follows != nil && len(r.Follows.VotingTypes()) > 0 {
-		return awaitsSeat(r.Follows, r.View, r.Self.Name, r.IsNewcomer)
+		return r.awaitsSeat()
 	}
 	return slices.Contains(r.Candidates, r.Self.Name) && len(r.View.Voters) < min(r.MaxVoters, len(r.Candidates))
 }
 
 // awaitsSeat reports whether a learner is about to vote, where admitted members do. A newcomer may be: a platform stops an old process as soon
 // as a new one is ready, and the old one has to pass its vote on then.
-func awaitsSeat(s *spec.Spec, view genleader.View, learner string, newcomer bool) bool {
+func (r Replica) awaitsSeat() bool {
 	const quorate = 3
+	s, view, learner := r.Follows, r.View, r.Self.Name
 	if _, isListed := s.Members[learner]; !isListed { // its own admission has yet to reach it
 		return true
 	}
 	present := slices.Concat(view.Voters, view.Learners, []genleader.Member{{Name: learner}})
 	candidates := slices.DeleteFunc(s.Candidates(), func(name string) bool { return !named(present, name) })
-	vacant := len(view.Voters) < s.Electorate.Seats(len(candidates))
-	couldBeHeir := newcomer && len(view.Voters) < max(s.Electorate.MaxVoters, quorate)
+	vacant := !r.IsFull && len(view.Voters) < s.Electorate.Seats(len(candidates))
+	couldBeHeir := r.IsNewcomer && len(view.Voters) < max(s.Electorate.MaxVoters, quorate)
 	return slices.Contains(candidates, learner) && (vacant || couldBeHeir)
 }
 

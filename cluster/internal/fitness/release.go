@@ -48,6 +48,8 @@ func callAlarms(g entity.GroupStats) (alarms []admin.Alarm) {
 	add(model.AlarmCallsFailing, g.CallsFailing)
 	add(model.AlarmKeyFailing, g.KeyFailing)
 	add(model.AlarmStateDrifts, g.StateDrifts)
+	add(model.AlarmStateTooNew, g.StateTooNew)
+	add(model.AlarmTypeChanged, g.TypeChanged)
 	return alarms
 }
 

@@ -3,6 +3,7 @@ package rollout
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -24,16 +25,18 @@ const leastHealthy = 3 * time.Second
 
 // A Trial is what a member knows when it judges its revision.
 type Trial struct {
-	Self    string
-	Now     time.Time
-	Spec    *spec.Spec
-	Units   *spec.Units
-	Records store.View
-	File    OwnFile
-	Calls   map[string]Calls  // on this member, for each group of entities
-	Failing []Complaint       // of other members
-	Refuted map[string]string // by group, the Reason of an earlier Doubt that was Refuted
-	Deaths  int               // processes of this revision that were lost on trial
+	Self      string
+	Now       time.Time
+	Spec      *spec.Spec
+	Units     *spec.Units
+	Records   store.View
+	File      OwnFile
+	Calls     map[string]Calls        // on this member, for each group of entities
+	Failing   []Complaint             // of other members
+	Heard     map[Complaint]time.Time // when each complaint has last stood
+	Immovable map[model.Unit]bool     // the units whose move to this member was refused
+	Refuted   map[string]string       // by group, the Reason of an earlier Doubt that was Refuted
+	Deaths    int                     // processes of this revision that were lost on trial
 
 	up      map[string]store.MemberRecord // by name, the members in contact
 	reports map[model.Unit][]*model.Report
@@ -43,6 +46,7 @@ type Trial struct {
 type Doubt struct {
 	Group   string
 	Move    model.Unit // should move to this member; zero: a unit is being tried, or has failed
+	Widens  bool       // the unit of Move joins other canaries
 	Failed  bool       // the group has failed on this revision
 	Refuted bool       // its calls have failed on this process. That evidence leaves with the unit, so the caller has to keep it
 	Return  model.Unit // should leave this member for one of Havens, if there are any
@@ -84,9 +88,11 @@ type survey struct {
 	missing        string // an application that this program lacks
 	next           model.Unit
 	own            spec.Unit // is active on this member; zero: none is
+	canaries       canaries
 }
 
 func (t Trial) survey(units []spec.Unit) (s survey) {
+	s.canaries.shortest = math.MaxInt64
 	for _, u := range units {
 		s.protected = s.protected || len(t.others(u)) > 0
 		o := t.Records.Orders[u.Name].Order
@@ -104,7 +110,11 @@ func (t Trial) survey(units []spec.Unit) (s survey) {
 			}
 		}
 		if o.Active != nil && o.Active.Member.Name == t.Self {
+			ranFor := t.ranFor(u, o.Active)
 			s.own = u
+			s.canaries.longest, s.canaries.shortest = max(s.canaries.longest, ranFor), min(s.canaries.shortest, ranFor)
+		} else if o.Target.Name == t.Self {
+			s.canaries.shortest = 0
 		}
 		switch {
 		case o.Active != nil && t.shares(o.Active.Member.Name) && t.proves(u, o.Active):
@@ -113,8 +123,8 @@ func (t Trial) survey(units []spec.Unit) (s survey) {
 			s.failure = o.Failures[failed].String()
 		case holder != nil && (t.shares(holder.Member.Name) || t.shares(o.Target.Name)):
 			s.tried = fmt.Sprintf("%v has yet to work for long enough on this revision", u.Name)
-		case mine && o.Active != nil && s.next == (model.Unit{}):
-			s.next = u.Name
+		case mine && o.Active != nil && !s.canaries.couldGrow:
+			s.next, s.canaries.couldGrow = u.Name, !t.Immovable[u.Name]
 		}
 	}
 	return s
@@ -129,9 +139,9 @@ func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
 		return Doubt{}, false
 	}
 	d.Group = group
-	calls := t.Calls[group]
+	calls, hasEntities := t.Calls[group]
 	twin, failsForAll := t.complaints(group)
-	failsOnlyHere := calls.Why != "" && calls.FailingFor >= hearWithin && !failsForAll
+	failsOnlyHere := calls.Why != "" && calls.FailingFor >= hearWithin && !failsForAll && !t.hasFailedElsewhere(group)
 	switch {
 	case t.Refuted[group] != "" || failsOnlyHere:
 		d.Failed, d.Refuted = true, true
@@ -141,7 +151,7 @@ func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
 		}
 	case twin != "" && !failsForAll:
 		d.Reason = fmt.Sprintf("the calls to %s fail on %s, which has this revision", group, twin)
-	case s.proven:
+	case s.proven || t.canariesProve(s):
 		return Doubt{}, false
 	case s.failure != "":
 		d.Failed, d.Reason = true, s.failure
@@ -149,6 +159,8 @@ func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
 		d.Failed, d.Reason = true, fmt.Sprintf("it lacks the application %s; if that is intended, remove the group %s first", s.missing, group)
 	case calls.Why != "":
 		d.Reason = group + ": " + calls.Why
+	case hasEntities && calls.needMore(s.canaries):
+		d.Move, d.Widens, d.Reason = s.next, true, "no call to "+group+" has succeeded on this revision yet"
 	case s.tried != "":
 		d.Reason = s.tried
 	case t.Deaths >= MaxDeaths:
@@ -178,6 +190,17 @@ func (t Trial) complaints(group string) (twin string, failsForAll bool) {
 	return twin, failsForAll
 }
 
+// hasFailedElsewhere reports whether the calls of a group have failed lately on another revision. A canary has few calls, so its alarm
+// outlasts an outage for longer than those of the other members.
+func (t Trial) hasFailedElsewhere(group string) bool {
+	for c, at := range t.Heard {
+		if _, isUp := t.up[c.Member]; isUp && c.Group == group && !t.shares(c.Member) && t.Now.Sub(at) < doubtFor {
+			return true
+		}
+	}
+	return false
+}
+
 // others returns the candidates of a unit that are in contact and have another revision.
 func (t Trial) others(u spec.Unit) []string {
 	return slices.DeleteFunc(slices.Concat(u.Tiers...), func(name string) bool {
@@ -204,17 +227,25 @@ func (t Trial) shares(name string) bool {
 	return t.Spec.Members[name].Labels[RevisionLabel] == t.Spec.Members[t.Self].Labels[RevisionLabel]
 }
 
+// canariesProve judges this member's own units of a group of entities.
+func (t Trial) canariesProve(s survey) bool {
+	calls, hasEntities := t.Calls[s.own.Name.Group]
+	return hasEntities && s.canaries.longest >= healthyAfter(s.own) && calls.prove(s.canaries)
+}
+
+func healthyAfter(u spec.Unit) time.Duration { return max(leastHealthy, u.MinHealthy.Std()) }
+
 // proves reports whether an activation on this revision has worked for long enough.
 func (t Trial) proves(u spec.Unit, a *model.Activation) bool {
-	calls, hasEntities := t.Calls[u.Group]
+	_, hasEntities := t.Calls[u.Group]
 	holder, isUp := t.up[a.Member.Name]
 	switch ranFor := t.ranFor(u, a); {
-	case !isUp || holder.Member != a.Member || ranFor < max(leastHealthy, u.MinHealthy.Std()): // the reports of a dead process stay for a while
+	case !isUp || holder.Member != a.Member || ranFor < healthyAfter(u): // the reports of a dead process stay for a while
 		return false
 	case !hasEntities:
 		return true
 	case a.Member.Name == t.Self:
-		return calls.prove(ranFor)
+		return false // see canariesProve
 	default:
 		return ranFor >= judgedWithin || (holder.Program != nil && !holder.Program.Unproven)
 	}

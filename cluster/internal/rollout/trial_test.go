@@ -14,6 +14,9 @@ import (
 func TestWhatARevisionHasToProve(t *testing.T) {
 	now := time.Unix(1000, 0)
 	calls := func(c Calls) map[string]Calls { return map[string]Calls{"till": c} }
+	heard := func(ago time.Duration) map[Complaint]time.Time {
+		return map[Complaint]time.Time{{"old", "till"}: now.Add(-ago)}
+	}
 	failing, till := calls(Calls{Why: "panic", FailingFor: time.Minute}), map[string]bool{"till": true}
 	for name, c := range map[string]struct {
 		on, active, failed    string
@@ -33,27 +36,30 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 		"this member may not run it":        {on: "[other]", active: "old"},
 		"it would go back to a better tier": {on: "[other, worker]", active: "far"},
 
-		"its process has died":  {active: "twin", ranFor: time.Minute, died: true, want: "wait"},
-		"one death":             {active: "old", facts: Trial{Deaths: 1}, want: "move"},
-		"two deaths":            {active: "old", facts: Trial{Deaths: 2}, want: "fail"},
-		"few calls so far":      {active: "self", ranFor: 5 * time.Second, facts: Trial{Calls: calls(Calls{Total: 9})}, want: "wait"},
-		"many calls":            {active: "self", ranFor: 5 * time.Second, facts: Trial{Calls: calls(Calls{Total: 100})}},
-		"no traffic":            {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{})}},
-		"the only call failed":  {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{Total: 1, Failed: 1})}, want: "wait"},
-		"one bad key":           {active: "self", ranFor: doubtFor, facts: Trial{Calls: calls(Calls{Total: 90, Failed: 80})}},
-		"calls fail":            {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing}, want: "return"},
-		"calls begin to fail":   {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Why: "panic"})}, want: "wait"},
-		"calls fail everywhere": {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Failing: []Complaint{{"old", "till"}}}, want: "wait"},
-		"calls have failed":     {active: "old", facts: Trial{Refuted: map[string]string{"till": "panic"}}, want: "fail"},
-		"calls fail on a twin":  {active: "twin", ranFor: time.Hour, facts: Trial{Failing: []Complaint{{"twin", "till"}}}, want: "wait"},
-		"a twin is on trial":    {active: "twin", ranFor: quietFor, unproven: true, facts: Trial{Calls: calls(Calls{})}, want: "wait"},
-		"a twin has passed":     {active: "twin", ranFor: quietFor, facts: Trial{Calls: calls(Calls{})}},
-		"only the file is new":  {active: "twin", ranFor: time.Hour, facts: Trial{File: OwnFile{Digest: "new", IsPending: true}}, want: "move"},
-		"a kind is forgotten":   {active: "old", lacks: true, facts: Trial{File: OwnFile{Lacks: till}}, want: "fail"},
-		"a kind is rolled back": {active: "old", lacks: true, facts: Trial{File: OwnFile{Lacks: till, IsFormer: true}}},
-		"a hook is changed":     {active: "old", facts: Trial{File: OwnFile{Untried: till}}, want: "move"},
-		"a hook is rolled back": {active: "old", facts: Trial{File: OwnFile{Untried: till, IsFormer: true}}},
-		"a hook is repaired":    {active: "old", failed: "old", facts: Trial{File: OwnFile{Untried: till}}},
+		"its process has died":              {active: "twin", ranFor: time.Minute, died: true, want: "wait"},
+		"one death":                         {active: "old", facts: Trial{Deaths: 1}, want: "move"},
+		"two deaths":                        {active: "old", facts: Trial{Deaths: 2}, want: "fail"},
+		"few calls so far":                  {active: "self", ranFor: 5 * time.Second, facts: Trial{Calls: calls(Calls{Total: 9})}, want: "wait"},
+		"many calls":                        {active: "self", ranFor: 5 * time.Second, facts: Trial{Calls: calls(Calls{Total: 100})}},
+		"no traffic":                        {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{})}},
+		"the only call failed":              {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{Total: 1, Failed: 1})}, want: "wait"},
+		"one bad key":                       {active: "self", ranFor: doubtFor, facts: Trial{Calls: calls(Calls{Total: 90, Failed: 80})}},
+		"calls fail":                        {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing}, want: "return"},
+		"calls begin to fail":               {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Why: "panic"})}, want: "wait"},
+		"calls fail everywhere":             {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Failing: []Complaint{{"old", "till"}}}, want: "wait"},
+		"calls have just failed everywhere": {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Heard: heard(30 * time.Second)}, want: "wait"},
+		"an outage is long over":            {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Heard: heard(doubtFor)}, want: "return"},
+		"rare calls all fail":               {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 2, Failed: 2, FailedKeys: 2})}, want: "wait"},
+		"calls have failed":                 {active: "old", facts: Trial{Refuted: map[string]string{"till": "panic"}}, want: "fail"},
+		"calls fail on a twin":              {active: "twin", ranFor: time.Hour, facts: Trial{Failing: []Complaint{{"twin", "till"}}}, want: "wait"},
+		"a twin is on trial":                {active: "twin", ranFor: quietFor, unproven: true, facts: Trial{Calls: calls(Calls{})}, want: "wait"},
+		"a twin has passed":                 {active: "twin", ranFor: quietFor, facts: Trial{Calls: calls(Calls{})}},
+		"only the file is new":              {active: "twin", ranFor: time.Hour, facts: Trial{File: OwnFile{Digest: "new", IsPending: true}}, want: "move"},
+		"a kind is forgotten":               {active: "old", lacks: true, facts: Trial{File: OwnFile{Lacks: till}}, want: "fail"},
+		"a kind is rolled back":             {active: "old", lacks: true, facts: Trial{File: OwnFile{Lacks: till, IsFormer: true}}},
+		"a hook is changed":                 {active: "old", facts: Trial{File: OwnFile{Untried: till}}, want: "move"},
+		"a hook is rolled back":             {active: "old", facts: Trial{File: OwnFile{Untried: till, IsFormer: true}}},
+		"a hook is repaired":                {active: "old", failed: "old", facts: Trial{File: OwnFile{Untried: till}}},
 	} {
 		file, err := spec.Parse([]byte("cluster: shop\nmember_types: {worker: {open: true}, other: {open: true}}\napplications: {till: {}}\n" +
 			"groups: [{name: till, run: [till], on: " + cmp.Or(c.on, "[worker]") + "}]"))

@@ -16,3 +16,20 @@ func Seniority(candidates []string, admitted store.Admissions) (ranked []string,
 	revision := func(name string) string { return admitted.ByName[name].Labels[RevisionLabel] }
 	return ranked, slices.ContainsFunc(ranked, func(name string) bool { return revision(name) != revision(ranked[0]) })
 }
+
+// MaxVoters returns how many members may vote in a group that has some voters now. Without servers, the electorate does not grow in a
+// rollout beyond the size in which the oldest revision has the majority.
+func MaxVoters(s *store.Specification, voters int) int {
+	const quorate = 3
+	most := s.Spec.Electorate.MaxVoters
+	if !s.Spec.Nameless() || s.Spec.HasServers() {
+		return most
+	}
+	ranked, isRollout := Seniority(s.Spec.Candidates(), s.Admissions)
+	if !isRollout {
+		return most
+	}
+	oldest := s.Admissions.ByName[ranked[0]].Labels[RevisionLabel]
+	seniors := slices.DeleteFunc(ranked, func(name string) bool { return s.Admissions.ByName[name].Labels[RevisionLabel] != oldest })
+	return min(most, max(quorate, voters|1, 2*len(seniors)-1))
+}

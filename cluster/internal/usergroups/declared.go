@@ -73,3 +73,21 @@ func (s *Set) openKind(name string, cfg genleader.Config) (*genleader.Group, err
 	s.parts[name] = p
 	return nil, err
 }
+
+// Bar leaves a group whose stored types this process would misread, and keeps it closed until the process ends. As its leader, the process
+// would accept requests that end the other replicas.
+func (s *Set) Bar(ctx context.Context, name string, why error) {
+	s.mu.Lock()
+	s.barred[name] = why
+	group := s.parts[name].group
+	s.mu.Unlock()
+	if runs(group) {
+		_ = group.Leave(ctx) // the preflight calls Bar again
+	}
+}
+
+func (s *Set) whyBarred(name string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.barred[name]
+}

@@ -1,6 +1,7 @@
 package usergroups
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -105,6 +106,7 @@ func (s *Set) Parts() map[string]fitness.Group {
 		if p.group != nil && p.refusal == nil {
 			g = fitness.Group{Err: p.group.Err(), View: p.group.View(), Diverged: p.group.Diverged()}
 		}
+		g.Err = cmp.Or(s.whyBarred(name), g.Err)
 		if declares(s.cfg.Declared, name) && time.Since(p.openedAt) < restartShown {
 			g.RestartedAfter = p.former
 		}

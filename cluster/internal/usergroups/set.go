@@ -67,6 +67,7 @@ type Set struct {
 
 	mu       sync.Mutex
 	parts    map[string]part
+	barred   map[string]error // see Bar
 	timing   genleader.Timing // the latest that the groups were told
 	alarms   []admin.Alarm    // of the latest survey, on the cluster's leader
 	wasReady bool
@@ -86,7 +87,7 @@ type part struct {
 
 // New returns a set of which nothing runs yet.
 func New(cfg Config) *Set {
-	s := &Set{cfg: cfg, self: cfg.Cluster.Member().Name, isThin: cfg.Cluster.Config().Thin, parts: map[string]part{}}
+	s := &Set{cfg: cfg, self: cfg.Cluster.Member().Name, isThin: cfg.Cluster.Config().Thin, parts: map[string]part{}, barred: map[string]error{}}
 	s.life, s.end = context.WithCancel(context.Background())
 	return s
 }
@@ -123,6 +124,8 @@ func (s *Set) Open(name string, cfg genleader.Config, attach func(*genleader.Gro
 	switch latest := s.part(name).group; {
 	case s.cfg.Stopping():
 		return nil, ErrStopping
+	case s.whyBarred(name) != nil:
+		return nil, s.whyBarred(name)
 	case runs(latest) && latest.View().Phase != genleader.Departed:
 		return nil, &genleader.OpenError{Name: name, Group: latest}
 	case s.isThin && isDict:
