@@ -25,7 +25,7 @@ type localGroup struct {
 	tally  outcome.Tally
 	drifts driftWatch
 	types  usedTypes
-	tooNew sighting // of ErrTooNew
+	tooNew sighting // the latest ErrTooNew
 
 	mu    sync.Mutex
 	units map[int]*unit // by copy

@@ -16,7 +16,7 @@ import (
 //	go test -bench CheapestCall -benchtime 10s -cpuprofile cpu.out
 //	go tool pprof -top -focus 'countOutcome|job..count|judgeCalls' cpu.out
 func BenchmarkCheapestCall(b *testing.B) {
-	s, err := spec.Parse([]byte("{cluster: bench, members: {solo: {addr: '127.0.0.1:7100'}}, applications: {sums: {}}, groups: [{name: sums, run: [sums]}]}"))
+	s, err := spec.Parse([]byte("{cluster: bench, members: {solo: {addr: '127.0.0.1:7199'}}, applications: {sums: {}}, groups: [{name: sums, run: [sums]}]}"))
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -24,7 +24,7 @@ func BenchmarkCheapestCall(b *testing.B) {
 		self.ReadOnly()
 		return *sum, nil
 	}))
-	n, err := node.Start(node.Config{Name: "solo", Bind: "127.0.0.1:0", Spec: s, Apps: app.Registry{"sums": kind.App()}, InMemory: true, Logger: slog.New(slog.DiscardHandler)})
+	n, err := node.Start(node.Config{Name: "solo", Spec: s, Apps: app.Registry{"sums": kind.App()}, InMemory: true, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		b.Fatal(err)
 	}

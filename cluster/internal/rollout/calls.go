@@ -23,7 +23,7 @@ const (
 
 // canaries are the units of one group that a process on trial has taken.
 type canaries struct {
-	longest, shortest time.Duration // for how long they have run
+	longest, shortest time.Duration // for how long the units have run
 	couldGrow         bool          // another unit could move to the process
 }
 
@@ -32,7 +32,8 @@ func (c Calls) sayNothing() bool { return c.Total == c.Failed && c.FailedKeys <=
 
 // needMore reports whether the process should take another canary.
 func (c Calls) needMore(own canaries) bool {
-	return c.sayNothing() && own.couldGrow && own.longest >= quietFor && own.longest < searchFor
+	isSearching := own.longest >= quietFor && own.longest < searchFor
+	return isSearching && own.couldGrow && c.sayNothing()
 }
 
 // prove reports whether the calls show that the canaries work.

@@ -141,7 +141,8 @@ func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
 	d.Group = group
 	calls, hasEntities := t.Calls[group]
 	twin, failsForAll := t.complaints(group)
-	failsOnlyHere := calls.Why != "" && calls.FailingFor >= hearWithin && !failsForAll && !t.hasFailedElsewhere(group)
+	isOutage := failsForAll || t.hasFailedElsewhere(group)
+	failsOnlyHere := calls.Why != "" && calls.FailingFor >= hearWithin && !isOutage
 	switch {
 	case t.Refuted[group] != "" || failsOnlyHere:
 		d.Failed, d.Refuted = true, true
@@ -160,7 +161,8 @@ func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
 	case calls.Why != "":
 		d.Reason = group + ": " + calls.Why
 	case hasEntities && calls.needMore(s.canaries):
-		d.Move, d.Widens, d.Reason = s.next, true, "no call to "+group+" has succeeded on this revision yet"
+		d.Move, d.Widens = s.next, true
+		d.Reason = "no call to "+group+" has succeeded on this revision yet"
 	case s.tried != "":
 		d.Reason = s.tried
 	case t.Deaths >= MaxDeaths:
@@ -194,7 +196,9 @@ func (t Trial) complaints(group string) (twin string, failsForAll bool) {
 // outlasts an outage for longer than those of the other members.
 func (t Trial) hasFailedElsewhere(group string) bool {
 	for c, at := range t.Heard {
-		if _, isUp := t.up[c.Member]; isUp && c.Group == group && !t.shares(c.Member) && t.Now.Sub(at) < doubtFor {
+		_, isUp := t.up[c.Member]
+		isOther := isUp && !t.shares(c.Member)
+		if isOther && c.Group == group && t.Now.Sub(at) < doubtFor {
 			return true
 		}
 	}

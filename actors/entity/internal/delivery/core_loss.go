@@ -25,7 +25,8 @@ func (h History) Lost(id ID, loss Loss, now time.Time) (History, time.Duration) 
 	if now.Sub(h.LostAt) > lossesCountFor {
 		h.Losses = 0
 	}
-	h.Losses, h.LastLost, h.LostAt = h.Losses+loss.Members, loss.Last, now
+	h.Losses += loss.Members
+	h.LastLost, h.LostAt = loss.Last, now
 	if h.Losses >= MaxDeaths {
 		h.Deaths, h.Why = MaxDeaths, "members keep dying while they handle a call of its handler: "+h.Why
 	}
