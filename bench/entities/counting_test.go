@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/node"
+	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -16,7 +17,11 @@ import (
 //	go test -bench CheapestCall -benchtime 10s -cpuprofile cpu.out
 //	go tool pprof -top -focus 'countOutcome|job..count|judgeCalls' cpu.out
 func BenchmarkCheapestCall(b *testing.B) {
-	s, err := spec.Parse([]byte("{cluster: bench, members: {solo: {addr: '127.0.0.1:7199'}}, applications: {sums: {}}, groups: [{name: sums, run: [sums]}]}"))
+	addr, err := porttest.Addr()
+	if err != nil {
+		b.Fatal(err)
+	}
+	s, err := spec.Parse([]byte("{cluster: bench, members: {solo: {addr: '" + addr + "'}}, applications: {sums: {}}, groups: [{name: sums, run: [sums]}]}"))
 	if err != nil {
 		b.Fatal(err)
 	}
