@@ -121,7 +121,8 @@ func (r *runner) testsOf(file string, canRace bool) ([]processTest, error) {
 		return nil, err
 	}
 	in := suite{dir: filepath.ToSlash(dir)}
-	in.raced = canRace && raced && runsProduct(in.dir) && (r.release || !slices.Contains(wholeClusters, in.dir))
+	isWorthRacing := runsProduct(in.dir) && (r.release || !slices.Contains(wholeClusters, in.dir))
+	in.raced = canRace && raced && isWorthRacing
 	var tests []processTest
 	for _, f := range functions {
 		if f.Name.Name == "TestMain" {
