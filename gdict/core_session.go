@@ -182,6 +182,7 @@ func (e *expiredError) Unwrap() error { return ErrSessionExpired }
 type replica struct {
 	state    state
 	sessions sessions
+	edits    editRevs // decides nothing, and is in no snapshot
 }
 
 // apply carries out one entry of the log, and returns the reply to its caller and the changes it made, in room if there is
@@ -195,6 +196,7 @@ func (r *replica) apply(index uint64, cmd []byte, room []change) (reply []byte, 
 	if c.err != nil || c.session == 0 || l == nil || index <= r.state.rev {
 		var done result
 		r.state, done, changes = apply(r.state, index, c, room)
+		r.edits.note(c, l, changes)
 		return encodeReply(done), changes
 	}
 	reply, err := r.sessions.recall(index, c.requestID, l.sessions)
@@ -208,6 +210,7 @@ func (r *replica) apply(index uint64, cmd []byte, room []change) (reply []byte, 
 	}
 	var done result
 	r.state, done, changes = apply(r.state, index, c, room)
+	r.edits.note(c, l, changes)
 	reply = encodeReply(done)
 	r.sessions.keep(c.requestID, reply)
 	return reply, changes

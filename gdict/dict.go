@@ -68,13 +68,14 @@ type dictionary struct {
 	watches map[*Watch]struct{}
 	behind  []*Watch // those that go on after a revision which this member has not come to
 	past    history
+	feed    feed
 	ended   error // why the group's instance ended; nil while it runs
 }
 
 // New makes an empty dictionary. It is filled once the group runs Behaviour, and can be written after Attach.
 func New(options ...Option) *Dict {
 	s := settingsOf(options)
-	d := &Dict{dictionary: &dictionary{limits: s.limits, functions: s.functions, watches: make(map[*Watch]struct{}), past: newHistory()}}
+	d := &Dict{dictionary: &dictionary{limits: s.limits, functions: s.functions, watches: make(map[*Watch]struct{}), past: newHistory(), feed: newFeed()}}
 	d.log.state = emptyState()
 	if s.thin {
 		d.beginThin(s.parts, s.logger)
@@ -215,6 +216,7 @@ func (d *Dict) install(next replica, ahead *snapshotDiff) {
 	defer d.mu.Unlock()
 	was := d.log.state
 	d.log = next
+	d.log.edits.floor = next.state.rev
 	d.ahead.forget()
 	d.show()
 	if ahead.from != was {

@@ -36,6 +36,7 @@ type follower struct {
 	logger   *slog.Logger
 	warned   sync.Once
 	answered atomic.Uint64 // the latest revision at which a server has answered a read
+	remote   remote
 
 	// The rest is guarded by the dictionary's mu.
 	set    coverage.Set // of staged, or else of the dictionary's state
@@ -47,8 +48,8 @@ type follower struct {
 
 // A pin keeps a part followed.
 type pin struct {
-	loaded   chan struct{} // closed when readers have the part
-	released bool
+	loaded chan struct{} // closed when readers have the part
+	users  int           // zero: the part is to be dropped
 }
 
 // partial is what the state of a thin dictionary knows about the keys that it lacks.
@@ -67,6 +68,7 @@ func (d *Dict) beginThin(parts []Part, logger *slog.Logger) {
 	}
 	d.log.state.partial = &partial{Set: f.set, dict: d}
 	f.set = f.set.Restarted()
+	f.remote.dict = d
 	d.thin = f
 }
 
@@ -76,8 +78,12 @@ func (d *Dict) Follow(ctx context.Context, prefix string) (stop func(), err erro
 	if d.thin == nil {
 		return func() {}, nil
 	}
+	return d.follow(ctx, coverage.Part{Prefix: prefix})
+}
+
+func (d *Dict) follow(ctx context.Context, part coverage.Part) (stop func(), err error) {
 	d.mu.Lock()
-	loaded, stop := d.pin(prefix)
+	loaded, stop := d.pin(part)
 	d.mu.Unlock()
 	select {
 	case <-loaded:
@@ -88,7 +94,7 @@ func (d *Dict) Follow(ctx context.Context, prefix string) (stop func(), err erro
 		err = context.Cause(ctx)
 	}
 	stop()
-	return nil, fmt.Errorf("gdict: follow %s: %w", quoted(prefix), err)
+	return nil, fmt.Errorf("gdict: follow %s: %w", quoted(part.Prefix), err)
 }
 
 // Follows reports whether reads of a key are local. That is always so, except on a thin member.
@@ -96,23 +102,47 @@ func (v View) Follows(key string) bool {
 	return v.s == nil || v.s.partial == nil || v.s.partial.Has(key)
 }
 
+// OnlyFollowed returns a view that has only what a thin member follows, so that all its reads are local. On any other member it is v.
+func (v View) OnlyFollowed() View {
+	if v.s == nil || v.s.partial == nil {
+		return v
+	}
+	local := *v.s
+	local.partial = nil
+	return View{&local}
+}
+
 // OnlyFollowed makes a watch on a thin member show what the member follows under the prefix, and follow nothing further. Entries that
 // it begins to follow show as changes, and those that it ceases to follow as erased. On any other member it changes nothing.
 func OnlyFollowed() WatchOption { return func(w *Watch) { w.onlyFollowed = true } }
 
-// pin follows a prefix until release is called. d.mu is held.
-func (d *Dict) pin(prefix string) (loaded <-chan struct{}, release func()) {
-	f, p := d.thin, &pin{loaded: make(chan struct{})}
+// pinOf finds or makes the pin of a part. All users of equal parts share one, since each pull names every part. d.mu is held.
+func (d *Dict) pinOf(part coverage.Part) *pin {
+	f := d.thin
+	for _, other := range f.set.Parts {
+		if other.Prefix == part.Prefix && other.WithoutData == part.WithoutData && f.pins[other.ID] != nil {
+			return f.pins[other.ID]
+		}
+	}
 	f.lastID++
-	f.set, f.pins[f.lastID] = f.set.With(f.lastID, prefix), p
-	if _, isShown := d.log.state.partial.Covering(prefix); isShown {
+	part.ID = f.lastID
+	p := &pin{loaded: make(chan struct{})}
+	f.set, f.pins[part.ID] = f.set.With(part), p
+	if _, isShown := d.log.state.partial.CoveringPart(part); isShown {
 		close(p.loaded)
 	}
+	return p
+}
+
+// pin follows a part until release is called. d.mu is held.
+func (d *Dict) pin(part coverage.Part) (loaded <-chan struct{}, release func()) {
+	p := d.pinOf(part)
+	p.users++
 	d.wantsChanged()
 	return p.loaded, sync.OnceFunc(func() {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		p.released = true
+		p.users--
 		d.wantsChanged()
 	})
 }
@@ -125,7 +155,7 @@ func (d *Dict) wantsChanged() {
 
 // watchThin begins a watch when its prefix is loaded, and follows the prefix for as long as the watch lasts. d.mu is held.
 func (d *Dict) watchThin(w *Watch) {
-	loaded, release := d.pin(w.prefix)
+	loaded, release := d.pin(coverage.Part{Prefix: w.prefix})
 	if isClosed(loaded) {
 		d.admitWatch(w)
 		go w.pumpAnd(release, d.log.state, nil)
@@ -184,7 +214,7 @@ func (d *Dict) pinFrom(prefix string, rev uint64) (release func(), err error) {
 	case rev < part.Since:
 		return nil, &CompactedError{Rev: rev, Oldest: part.Since}
 	}
-	_, release = d.pin(prefix)
+	_, release = d.pin(coverage.Part{Prefix: prefix})
 	return release, nil
 }
 

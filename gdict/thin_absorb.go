@@ -29,7 +29,9 @@ func (b *behaviour) Wants() []byte {
 		wants.Rev = f.staged.rev
 	}
 	for _, p := range f.set.Parts {
-		wants.Parts = append(wants.Parts, &wire.Followed{Id: p.ID, Prefix: []byte(p.Prefix), Containing: p.Containing, Next: []byte(p.Next), Loaded: p.Loaded})
+		wants.Parts = append(wants.Parts, &wire.Followed{
+			Id: p.ID, Prefix: []byte(p.Prefix), Containing: p.Containing, Next: []byte(p.Next), Loaded: p.Loaded, WithoutData: p.WithoutData,
+		})
 	}
 	for _, key := range f.set.Held {
 		wants.Held = append(wants.Held, []byte(key))
@@ -62,6 +64,7 @@ func (d *Dict) absorb(e *wire.Excerpt, term lease.Term) (current bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f, from := d.thin, d.log.state
+	f.remote.hear(e)
 	if e.GetRestart() {
 		f.set, f.staged = f.set.Restarted(), new(emptyState())
 	}
@@ -118,7 +121,7 @@ func (d *Dict) tellCoverage(changes []change) {
 func (d *Dict) dropReleased() {
 	f := d.thin
 	for _, id := range slices.Sorted(maps.Keys(f.pins)) {
-		if !f.pins[id].released || f.staged != nil {
+		if f.pins[id].users > 0 || f.staged != nil {
 			continue
 		}
 		part, _ := f.set.Part(id)

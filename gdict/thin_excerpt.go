@@ -4,11 +4,13 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/gdict/internal/coverage"
 	"github.com/gendac/gendac/gdict/internal/wire"
+	"github.com/gendac/gendac/internal/entitydata"
 )
 
 // pageBytes is how much of the dictionary the leader reads for the pages of one excerpt, or for one query. The last entry may go beyond it.
@@ -19,10 +21,12 @@ type excerpter struct {
 	dict    *Dict
 	set     coverage.Set
 	watched []string
-	rev     uint64 // up to which the history has been gone through
+	since   uint64 // the revision that the member has
+	rev     uint64 // up to which the feed has been gone through
 
 	changes []Event
 	size    uint64 // of the changes
+	edited  []byte
 	urgent  bool
 	restart bool
 }
@@ -33,10 +37,11 @@ func (b *behaviour) Excerpts(data []byte) func(force bool) []byte {
 	if proto.Unmarshal(data, wants) != nil {
 		return func(bool) []byte { return nil } // the member gets no lease
 	}
-	x := &excerpter{dict: b.dict, rev: wants.GetRev()}
+	x := &excerpter{dict: b.dict, since: wants.GetRev(), rev: wants.GetRev()}
 	for _, p := range wants.GetParts() {
 		x.set.Parts = append(x.set.Parts, coverage.Part{
 			ID: p.GetId(), Prefix: string(p.GetPrefix()), Containing: p.GetContaining(), Next: string(p.GetNext()), Loaded: p.GetLoaded(),
+			WithoutData: p.GetWithoutData(),
 		})
 	}
 	for _, key := range wants.GetHeld() {
@@ -48,13 +53,20 @@ func (b *behaviour) Excerpts(data []byte) func(force bool) []byte {
 	return x.next
 }
 
+// News spares the leader a look at every parked pull: see genleader.Divisible.
+func (b *behaviour) News() uint64 {
+	b.dict.mu.Lock()
+	defer b.dict.mu.Unlock()
+	return b.dict.feed.news
+}
+
 func (x *excerpter) next(force bool) []byte {
 	s := x.gather()
 	loading := x.set.Loading()
 	if !force && !x.urgent && loading == 0 && x.size < pageBytes {
 		return nil
 	}
-	e := &wire.Excerpt{Rev: s.rev, Restart: x.restart, Count: uint64(s.tree.Len()), Size: s.size}
+	e := &wire.Excerpt{Rev: s.rev, Restart: x.restart, Count: uint64(s.tree.Len()), Size: s.size, Edited: x.edited}
 	if s.limits != nil {
 		e.Limits = encodeLimits(*s.limits)
 	}
@@ -66,6 +78,9 @@ func (x *excerpter) next(force bool) []byte {
 			continue
 		}
 		rest := View{s}.Scan(Range{Prefix: p.Prefix, From: p.Next})
+		if p.WithoutData {
+			rest = s.skipping(Range{Prefix: p.Prefix, From: p.Next}, entitydata.AfterFolder)
+		}
 		page := s.page(rest, pageBytes/uint64(loading), func(e Entry) bool { return x.set.Lists(p, e.Key, e.Value) })
 		page.Part = p.ID
 		e.Pages = append(e.Pages, page)
@@ -73,28 +88,32 @@ func (x *excerpter) next(force bool) []byte {
 	return marshal(e) // never nil, even if it is empty
 }
 
-// gather takes the changes since the former call from the history, and returns the state to which they lead.
+// gather takes the changes since the former call from the feed, and returns the state to which they lead.
 func (x *excerpter) gather() *state {
 	d := x.dict
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	s := d.now.Load()
-	if _, err := d.past.after(x.rev, x.consider); err != nil {
+	s, now := d.now.Load(), time.Now()
+	d.feed.watch(x.watched, now)
+	changes, isKnown := d.feed.after(x.rev, x.set.Parts, &d.past, now)
+	for i := 0; isKnown && i < len(changes); i++ {
+		x.consider(changes[i].event)
+	}
+	if !isKnown || x.size > feedBytes {
 		x.set, x.changes, x.restart = x.set.Restarted(), nil, true
 	}
-	x.rev = s.rev
+	x.rev, x.edited = s.rev, d.log.edits.after(x.since)
 	return s
 }
 
-// consider keeps a change that the member needs. It picks none for the history.
-func (x *excerpter) consider(change Event) (picked bool) {
+// consider keeps a change that the member needs.
+func (x *excerpter) consider(change Event) {
 	if x.set.Selects(change.Key, change.Value) {
 		x.set = x.set.After(change.Key, change.Value)
 		x.changes = append(x.changes, change)
 		x.size += cost(len(change.Key), len(change.Value))
 		x.urgent = x.urgent || slices.ContainsFunc(x.watched, func(prefix string) bool { return strings.HasPrefix(change.Key, prefix) })
 	}
-	return false
 }
 
 // page reads entries until they have cost a budget, and returns those that are listed.

@@ -24,19 +24,6 @@ var ErrNotFollowed = errors.New("gdict: this thin member does not follow these k
 
 func isQuery(req []byte) bool { return len(req) > 0 && req[0] == queryMark }
 
-// answerQuery is the part of a replica.
-func (d *Dict) answerQuery(req []byte) []byte {
-	q := &wire.Query{}
-	if err := proto.Unmarshal(req[1:], q); err != nil {
-		return encodeReply(result{err: &RefusedError{Problem: "a query that is not readable"}, unlogged: true})
-	}
-	s := d.now.Load()
-	r := Range{From: string(q.GetFrom()), To: string(q.GetTo()), Limit: int(q.GetLimit()), Reverse: q.GetReverse()}
-	page := s.page(View{s}.Scan(r), pageBytes, func(Entry) bool { return true })
-	page.Rev = s.rev
-	return marshal(page)
-}
-
 // ScanContext is Scan with an error, which only a thin member can have: it wraps ErrNotFollowed, and ends the sequence. Without a deadline
 // of ctx, each request to a server gets DefaultTimeout.
 func (v View) ScanContext(ctx context.Context, r Range) iter.Seq2[Entry, error] {
@@ -117,6 +104,7 @@ func (d *Dict) askServer(ctx context.Context, end time.Time, request []byte) (*w
 	if caller == nil {
 		return nil, ErrNotAttached
 	}
+	seen := max(d.View().Rev(), d.thin.answered.Load())
 	if group, is := (*caller).(*genleader.Group); is && group.View().Leader.Name == "" {
 		ctx, cancel := context.WithTimeout(ctx, min(replicasWithin, time.Until(end)))
 		defer cancel()
@@ -124,14 +112,17 @@ func (d *Dict) askServer(ctx context.Context, end time.Time, request []byte) (*w
 		if err != nil {
 			return nil, err
 		}
-		return newestPage(answers.Good, max(d.View().Rev(), d.thin.answered.Load()))
+		return newestPage(answers.Good, seen)
 	}
 	reply, err := (*caller).LeaderCallWithin(ctx, genleader.Bounds{Until: end}, request)
 	if err != nil {
 		return nil, err
 	}
 	page := &wire.Page{}
-	return page, proto.Unmarshal(reply, page)
+	if proto.Unmarshal(reply, page) != nil || page.GetRev() < seen { // a replica has shown more than this leader has applied
+		return nil, genleader.ErrNoLeader
+	}
+	return page, nil
 }
 
 // newestPage chooses among the answers of replicas. None counts that is older than the revision which this member has seen.

@@ -70,8 +70,12 @@ func (h *history) add(batch []waiting) {
 }
 
 // forget keeps the bounds.
-func (h *history) forget() {
-	for h.head < len(h.items) && (len(h.items)-h.head > h.changes || h.size > h.bytes) {
+func (h *history) forget() { h.forgetThrough(0) }
+
+// forgetThrough keeps the bounds, and no change up to a revision.
+func (h *history) forgetThrough(rev uint64) {
+	isOver := func() bool { return len(h.items)-h.head > h.changes || h.size > h.bytes }
+	for h.head < len(h.items) && (isOver() || h.items[h.head].at <= rev) {
 		gone := &h.items[h.head]
 		h.floor, h.size = gone.at, h.size-gone.size()
 		*gone = waiting{}

@@ -10,6 +10,7 @@ import (
 // publish tells the history and the watches of the changes that led to one or more revisions. d.mu is held.
 func (d *Dict) publish(news []waiting) {
 	d.past.add(news)
+	d.feed.add(news, d.log.state.rev)
 	for len(news) > 0 && len(d.watches) > 0 {
 		n := 1
 		for n < len(news) && news[n].at == news[0].at {
@@ -22,8 +23,8 @@ func (d *Dict) publish(news []waiting) {
 
 // appendStep adds the changes that led to one revision.
 func appendStep(news []waiting, changes []change, at uint64, term lease.Term) []waiting {
-	for _, c := range changes {
-		news = append(news, waiting{event: Event{Entry: c.entry, Erased: c.erased, Term: term}, fresh: c.fresh, at: at})
+	for i, c := range changes {
+		news = append(news, waiting{event: Event{Entry: c.entry, Erased: c.erased, Term: term}, fresh: c.fresh, nth: uint32(i), at: at})
 	}
 	return news
 }
@@ -62,6 +63,7 @@ func (d *Dict) tell(step []waiting) {
 func (d *Dict) jump(l *snapshotDiff) {
 	from, to := l.from, l.to
 	d.past.jump(to.rev)
+	d.feed.jump()
 	for w := range d.watches {
 		// The difference does not say when a key was erased, so a reader that is ahead of this member may have seen it
 		// already. A reader that is ahead of the snapshot has seen all of it.

@@ -9,6 +9,7 @@ const queueBound = 1024
 type waiting struct {
 	event Event
 	fresh bool   // the key had no entry before it
+	nth   uint32 // its position among the changes of the step
 	at    uint64 // the dictionary's revision after the step
 }
 

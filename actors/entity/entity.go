@@ -36,14 +36,17 @@ type Entity struct {
 
 	// These belong to the goroutine of the slot.
 	stored     Record
-	verifiedAt time.Duration    // when the store was last known to have that
-	state      *statecodec.Kept // of Keep
-	machine    *machine         // of Keep in a genstatem
-	outbox     delivery.Outbox
-	current    *job  // the job of this message or continuation
-	refused    error // why Keep has failed
-	panicked   any   // known once it has ended
-	burst      uint8 // messages since the mailbox began to run, up to 2
+	verifiedAt time.Duration // when the store was last known to have that
+
+	loadedVersion uint64 // the version of the record at the start of the actor
+
+	state    *statecodec.Kept // of Keep
+	machine  *machine         // of Keep in a genstatem
+	outbox   delivery.Outbox
+	current  *job  // the job of this message or continuation
+	refused  error // why Keep has failed
+	panicked any   // known once it has ended
+	burst    uint8 // messages since the mailbox began to run, up to 2
 
 	plain     bool // it does not know calls
 	wantsCast bool // it knows casts

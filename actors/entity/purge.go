@@ -28,13 +28,16 @@ type Remains struct {
 // RemainsOf counts what is stored of a group, which may have been removed. Find is that of In. A Store is read by a running unit of any
 // group that uses it.
 func RemainsOf(ctx context.Context, dict *gdict.Dict, find func(unit string) (*active.Target, error), group string) (Remains, error) {
-	stop, err := dictstore.FollowAll(ctx, dict)
+	stop, err := dictstore.FollowCatalog(ctx, dict)
 	if err != nil {
 		return Remains{}, err
 	}
 	defer stop()
 	view, err := dict.Read(ctx, gdict.Linearizable)
-	if err != nil || !moving.IsGroupName(group) || !dictstore.HasAny(view, string(dictstore.PrefixOf(group))) {
+	if err != nil || !moving.IsGroupName(group) {
+		return Remains{}, err
+	}
+	if hasRun, err := dictstore.New(dict).HasAny(ctx, string(dictstore.PrefixOf(group))); !hasRun {
 		return Remains{}, err
 	}
 	place, _ := moving.PlaceOf(view, group)

@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/gdict"
 )
 
 // changeOf returns the write of a turn, and the job whose durable message that erases, if there is one.
@@ -110,10 +111,14 @@ func (u *unit) refusalOf(err error) *refusal {
 	return uncertain(fmt.Errorf("%w: %w", errMayNotBeStored, err))
 }
 
-// refusalOfRead sends the caller on to the next unit if this one has ended, which cancels its reads.
+// refusalOfRead sends the caller on to the next unit if this one has ended, which cancels its reads. A caller also tries again
+// while a thin member reaches no server.
 func (u *unit) refusalOfRead(err error) *refusal {
 	if !u.role.Active() {
 		return away(storeconn.ErrNotActive)
+	}
+	if errors.Is(err, gdict.ErrNotFollowed) {
+		return away(gdict.ErrNotFollowed)
 	}
 	return failed(err)
 }

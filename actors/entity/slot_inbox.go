@@ -114,7 +114,7 @@ func (s *slot) beginPass() {
 	rev := u.mailRev
 	s.mail = false
 	u.mu.Unlock()
-	if u.dict.View().Rev() < rev {
+	if u.conn.ReadsLocally() && u.dict.View().Rev() < rev {
 		s.stopClock()
 		ctx, cancel := context.WithTimeout(u.life, delivery.ScanEvery)
 		_, _ = u.dict.Read(ctx, gdict.AtLeast(rev)) // if this member is that far behind, its scanner finds the message

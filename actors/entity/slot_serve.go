@@ -91,14 +91,14 @@ func (s *slot) prepare(j *job) (msg any, r *refusal) {
 
 // verify drops an actor whose record has changed behind its back: by an operator, by a restore, or by a write that a predecessor had given
 // up. The job then waits for the next actor. A store that knows the version at no cost is asked each time. Another one is asked only while
-// the unit has a doubt; apart from that, the store's condition refuses the actor's next write, and so a batch.
+// the unit has a doubt or has heard of an operator's write; apart from that, the store's condition refuses the actor's next write, and so a batch.
 func (s *slot) verify(j *job) *refusal {
 	e, u := s.live, s.unit
 	if e == nil || e.state == nil || s.batch != nil {
 		return nil
 	}
 	version, isKnown := u.conn.Version(s.address())
-	if !isKnown && !u.conn.Doubts(e.verifiedAt) {
+	if !isKnown && !u.conn.MayHaveChanged(s.address(), e.verifiedAt, e.stored.Version > e.loadedVersion) {
 		return nil
 	}
 	if !isKnown {
@@ -177,7 +177,7 @@ func (s *slot) spawn() *refusal {
 	if !u.role.Active() { // after the record and the token, or those might be a successor's
 		return away(storeconn.ErrNotActive)
 	}
-	e := &Entity{slot: s, token: token, stored: record, verifiedAt: loadedAt}
+	e := &Entity{slot: s, token: token, stored: record, loadedVersion: record.Version, verifiedAt: loadedAt}
 	name := s.name()
 	err = e.spawn(name)
 	for n := 2; errors.Is(err, actor.ErrNameExists); n++ { // an abandoned actor has the name

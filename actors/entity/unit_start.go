@@ -3,6 +3,8 @@ package entity
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -138,5 +140,6 @@ func (local *localGroup) scanScope() (_ delivery.Scope, isOpen bool) {
 	}
 	copies, _ := through.Copies.Count()
 	wakerOf := func(key string) func(Wake) { return wakers[ownership.CopyOf(key, copies)] }
-	return delivery.Scope{Store: through, Logger: through.Role.Logger(), WakerOf: wakerOf}, true
+	store, weight := through.Among(copies, slices.Collect(maps.Keys(wakers)))
+	return delivery.Scope{Store: store, Weight: weight, Logger: through.Role.Logger(), WakerOf: wakerOf}, true
 }

@@ -7,6 +7,9 @@ import (
 
 // A Divisible is a Behaviour of whose state a member with Config.Thin can follow a part. FromLeader never runs on such a member: it pulls
 // excerpts from the leader, one at a time.
+//
+// After each batch of broadcasts the leader calls the next of every waiting member. To avoid that, add a method News() uint64 whose result
+// changes whenever a next that has returned nil may have an excerpt.
 type Divisible interface {
 	Behaviour
 	// Wants runs on a thin member, and describes what it has and what it wants.

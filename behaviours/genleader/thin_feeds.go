@@ -18,6 +18,8 @@ type thinFeeds struct {
 	term    uint64
 	members []Member
 	byName  map[string]*thinFeed
+	due     map[string]*thinFeed // the feeds to look at even without news
+	news    uint64               // the behaviour's News when all feeds were last looked at
 }
 
 type thinFeed struct {
@@ -30,6 +32,7 @@ type thinFeed struct {
 	answeredAt time.Time
 }
 
+// of finds or makes the feed of a member, which is due from then on.
 func (all *thinFeeds) of(name string) *thinFeed {
 	if all.byName[name] == nil {
 		if all.byName == nil {
@@ -37,6 +40,10 @@ func (all *thinFeeds) of(name string) *thinFeed {
 		}
 		all.byName[name] = &thinFeed{}
 	}
+	if all.due == nil {
+		all.due = map[string]*thinFeed{}
+	}
+	all.due[name] = all.byName[name]
 	return all.byName[name]
 }
 
@@ -50,7 +57,22 @@ func (all *thinFeeds) follow(v View) {
 			delete(all.byName, who.Name)
 		}
 	}
+	maps.DeleteFunc(all.due, func(name string, _ *thinFeed) bool { return all.byName[name] == nil })
 	all.term, all.members = v.Term, v.Thin
+}
+
+// takeDue returns the feeds that may have something to send.
+func (all *thinFeeds) takeDue(b Behaviour) map[string]*thinFeed {
+	due, was := all.due, all.news
+	all.due = nil
+	counter, counts := b.(interface{ News() uint64 })
+	if counts {
+		all.news = counter.News()
+	}
+	if counts && all.news == was {
+		return due
+	}
+	return all.byName
 }
 
 func (all *thinFeeds) reply(to string, seq uint64, reply []byte) {
@@ -95,9 +117,11 @@ func (s *shell) performThin(ctx actor.Context, e thinEffect) {
 func (s *shell) takeExcerpts(at feed) (frames []send) {
 	s.lend()
 	defer s.reclaim()
-	for name, f := range s.feeds.byName {
+	for name, f := range s.feeds.takeDue(s.group.cfg.Behaviour) {
 		if packets := f.take(at); packets != nil {
 			frames = append(frames, send{to: name, packets: packets})
+		} else if f.pull != nil && f.pull.GetApplied() < f.owed { // this leader has yet to apply that entry
+			s.feeds.of(name)
 		}
 	}
 	slices.SortFunc(frames, func(a, b send) int { return strings.Compare(a.to, b.to) })

@@ -26,8 +26,10 @@ func (b backend) HasEntities() bool {
 	if !b.Dict().View().Follows(assembly.EntityKeys) { // a thin front end would have to ask
 		return true
 	}
-	has, _ := b.hasKeyUnder(assembly.EntityKeys)
-	return has
+	for range b.Dict().View().OnlyFollowed().Scan(gdict.Range{Prefix: assembly.EntityKeys, Limit: 1}) {
+		return true
+	}
+	return false
 }
 
 func (b backend) hasKeyUnder(prefix string) (bool, error) {
@@ -37,12 +39,15 @@ func (b backend) hasKeyUnder(prefix string) (bool, error) {
 	return false, nil
 }
 
-// followEntities gives a thin member the keys of the entities and the orders of their units, until stop is called.
+// followEntities gives a thin member the catalog of the entities and the orders of their units, until stop is called.
 func (b backend) followEntities(ctx context.Context) (stop func(), err error) {
 	if err := b.core.Observe(ctx); err != nil {
 		return nil, err
 	}
-	return b.Dict().Follow(ctx, assembly.EntityKeys)
+	if remote := b.Dict().EntityData(); remote != nil {
+		return remote.FollowCatalog(ctx)
+	}
+	return func() {}, nil
 }
 
 var errNoEntities = errors.New("has run entities")

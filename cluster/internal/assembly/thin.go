@@ -15,11 +15,12 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/entitydata"
 )
 
 // A thin member runs the same agent on the same cache as any other, and its dictionary has only these keys:
 //
-//  1. From its start: store.ThinParts, and the entities' keys if it may host any. No lease term begins before these are current.
+//  1. From its start: store.ThinParts, before which no lease term begins, and the entities' catalog if it may host any.
 //  2. From their first use on: the orders of the groups that it calls or probes.
 //  3. From the first wish or question about the members on: store.RosterKeys.
 //  4. From the first question about all units on, such as a status: all records.
@@ -28,9 +29,10 @@ import (
 // observe or rollCall. A test holds the package to that.
 
 const (
-	// EntityKeys are those of package entity, whose units read them under locks and cannot wait for a leader. A unit needs those of
-	// all groups: it reads the inbox of any group that it sends to, and looks for stranded messages in all.
-	EntityKeys = "entity/"
+	// EntityKeys are those of package entity. A thin member follows only their catalog, which units read under locks: see package entitydata.
+	EntityKeys = entitydata.Root
+	// maxSessions lets each member of a large fleet keep its session. A write after the loss of one takes a second round trip.
+	maxSessions = 4096
 	// followWithin is how long a first use waits for its keys, if it cannot return an error.
 	followWithin = time.Second
 )
@@ -41,6 +43,7 @@ type following struct {
 	records  *store.Cache
 	view     func() genleader.View
 	observed chan struct{} // closed when the cache has all records
+	catalog  sync.Once     // begins to follow the catalog of the entities
 
 	mu     sync.Mutex
 	loaded map[string]chan struct{} // by prefix; closed when the dictionary and the cache have it
@@ -69,14 +72,11 @@ func (cfg Config) mayHostEntities(s *store.Specification) bool {
 
 // dictionaryOptions keep room for the cluster's own keys: failover needs the dictionary too, so users must not be able to fill it.
 func (cfg Config) dictionaryOptions() []gdict.Option {
-	options := append(store.Room(ownDictionary), gdict.MaxTotal(cfg.MaxDictionary))
+	options := append(store.Room(ownDictionary), gdict.MaxTotal(cfg.MaxDictionary), gdict.MaxSessions(maxSessions))
 	if !cfg.isThin() {
 		return options
 	}
 	parts := append(store.ThinParts(cfg.Name), gdict.Part{Prefix: settledFileKey})
-	if cfg.mayHostEntities(cfg.Own) {
-		parts = append(parts, gdict.Part{Prefix: EntityKeys})
-	}
 	return append(options, gdict.Thin(parts...), gdict.Logger(cfg.Logger))
 }
 
@@ -190,7 +190,9 @@ func (f *following) serve(cfg Config, s *store.Specification) {
 		return
 	}
 	if cfg.mayHostEntities(s) {
-		f.keep(EntityKeys)
+		f.catalog.Do(func() {
+			go func() { _, _ = f.dict.EntityData().FollowCatalog(context.Background()) }() // it fails only when the member ends
+		})
 	}
 	for _, rules := range s.Units.Groups() {
 		if rules.Services != nil { // every candidate probes them

@@ -14,6 +14,8 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+
+	"github.com/gendac/gendac/internal/entitydata"
 )
 
 // A Part is the keys under a prefix.
@@ -24,13 +26,18 @@ type Part struct {
 	Next       string // the cursor: the least key that may not be loaded yet
 	Loaded     bool
 	Since      uint64 // the revision from which on the copy has seen each change of the part
+
+	WithoutData bool // the part leaves out the data of entities
 }
 
 func (p Part) isWhole() bool { return len(p.Containing) == 0 }
 
-func (p Part) reaches(key string) bool {
-	return strings.HasPrefix(key, p.Prefix) && (p.Loaded || key < p.Next)
+// Spans reports whether a key can belong to the part.
+func (p Part) Spans(key string) bool {
+	return strings.HasPrefix(key, p.Prefix) && (!p.WithoutData || !entitydata.Is(key))
 }
+
+func (p Part) reaches(key string) bool { return p.Spans(key) && (p.Loaded || key < p.Next) }
 
 // A Set is what a copy follows. Its methods never change the slices of the receiver.
 type Set struct {
@@ -55,8 +62,15 @@ func (s Set) Has(key string) bool {
 
 // Covering returns the loaded part that has had all keys under a prefix for longest.
 func (s Set) Covering(prefix string) (best Part, found bool) {
+	return s.CoveringPart(Part{Prefix: prefix})
+}
+
+// CoveringPart is Covering for the keys of another part.
+func (s Set) CoveringPart(other Part) (best Part, found bool) {
+	needsData := !other.WithoutData && entitydata.MayBeUnder(other.Prefix)
 	for _, p := range s.Parts {
-		covers := p.isWhole() && p.Loaded && strings.HasPrefix(prefix, p.Prefix)
+		lacksData := needsData && p.WithoutData
+		covers := p.isWhole() && p.Loaded && strings.HasPrefix(other.Prefix, p.Prefix) && !lacksData
 		if covers && (!found || p.Since < best.Since) {
 			best, found = p, true
 		}
@@ -74,9 +88,9 @@ func (s Set) Selects(key string, value []byte) bool {
 	return false
 }
 
-// Lists reports whether an entry under the prefix of a part belongs to the part.
+// Lists reports whether an entry belongs to a part.
 func (s Set) Lists(p Part, key string, value []byte) bool {
-	return p.isWhole() || s.holds(key) || bytes.Contains(value, p.Containing)
+	return p.Spans(key) && (p.isWhole() || s.holds(key) || bytes.Contains(value, p.Containing))
 }
 
 // After returns the set of a copy that has taken an entry.
@@ -94,9 +108,10 @@ func (s Set) After(key string, value []byte) Set {
 }
 
 // With returns the set with another part. If the copy has all its keys already, the part is loaded.
-func (s Set) With(id uint64, prefix string) Set {
-	covering, loaded := s.Covering(prefix)
-	s.Parts = append(slices.Clone(s.Parts), Part{ID: id, Prefix: prefix, Loaded: loaded, Since: covering.Since})
+func (s Set) With(p Part) Set {
+	covering, loaded := s.CoveringPart(p)
+	p.Loaded, p.Since = loaded, covering.Since
+	s.Parts = append(slices.Clone(s.Parts), p)
 	return s
 }
 

@@ -3041,6 +3041,7 @@ type Followed struct {
 	Containing    []byte                 `protobuf:"bytes,3,opt,name=containing,proto3" json:"containing,omitempty"`
 	Next          []byte                 `protobuf:"bytes,4,opt,name=next,proto3" json:"next,omitempty"`
 	Loaded        bool                   `protobuf:"varint,5,opt,name=loaded,proto3" json:"loaded,omitempty"`
+	WithoutData   bool                   `protobuf:"varint,6,opt,name=without_data,json=withoutData,proto3" json:"without_data,omitempty"` // the data of entities is left out; release 0.5 sends it nevertheless
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3110,6 +3111,13 @@ func (x *Followed) GetLoaded() bool {
 	return false
 }
 
+func (x *Followed) GetWithoutData() bool {
+	if x != nil {
+		return x.WithoutData
+	}
+	return false
+}
+
 // Excerpt leads from what a Wants describes to the dictionary as of rev.
 type Excerpt struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3120,6 +3128,7 @@ type Excerpt struct {
 	Count         uint64                 `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"` // of all entries of the dictionary
 	Size          uint64                 `protobuf:"varint,6,opt,name=size,proto3" json:"size,omitempty"`
 	Limits        *Limits                `protobuf:"bytes,7,opt,name=limits,proto3" json:"limits,omitempty"`
+	Edited        []byte                 `protobuf:"bytes,8,opt,name=edited,proto3,oneof" json:"edited,omitempty"` // one byte for each bucket of states that was edited; release 0.5 lacks the field
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3203,6 +3212,13 @@ func (x *Excerpt) GetLimits() *Limits {
 	return nil
 }
 
+func (x *Excerpt) GetEdited() []byte {
+	if x != nil {
+		return x.Edited
+	}
+	return nil
+}
+
 type Change struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Entry         *Entry                 `protobuf:"bytes,1,opt,name=entry,proto3" json:"entry,omitempty"`
@@ -3260,8 +3276,10 @@ type Page struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Part          uint64                 `protobuf:"varint,1,opt,name=part,proto3" json:"part,omitempty"`
 	Entries       []*Entry               `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
-	Next          []byte                 `protobuf:"bytes,3,opt,name=next,proto3" json:"next,omitempty"` // the key at which the next page begins; empty: there is none
-	Rev           uint64                 `protobuf:"varint,4,opt,name=rev,proto3" json:"rev,omitempty"`  // of the dictionary that has answered a query
+	Next          []byte                 `protobuf:"bytes,3,opt,name=next,proto3" json:"next,omitempty"`                                      // the key at which the next page begins; empty: there is none
+	Rev           uint64                 `protobuf:"varint,4,opt,name=rev,proto3" json:"rev,omitempty"`                                       // of the dictionary that has answered a query
+	TakesBatches  bool                   `protobuf:"varint,5,opt,name=takes_batches,json=takesBatches,proto3" json:"takes_batches,omitempty"` // false in release 0.5
+	More          []*Page                `protobuf:"bytes,6,rep,name=more,proto3" json:"more,omitempty"`                                      // for the first queries of Query.more, as of the same rev
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3324,13 +3342,35 @@ func (x *Page) GetRev() uint64 {
 	return 0
 }
 
+func (x *Page) GetTakesBatches() bool {
+	if x != nil {
+		return x.TakesBatches
+	}
+	return false
+}
+
+func (x *Page) GetMore() []*Page {
+	if x != nil {
+		return x.More
+	}
+	return nil
+}
+
 // Query asks a replica for entries. It is no operation, and is sent behind a zero byte, with which no Op begins.
 type Query struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	From          []byte                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
-	To            []byte                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"` // empty: no end
-	Limit         uint64                 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
-	Reverse       bool                   `protobuf:"varint,4,opt,name=reverse,proto3" json:"reverse,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	From    []byte                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	To      []byte                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"` // empty: no end
+	Limit   uint64                 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	Reverse bool                   `protobuf:"varint,4,opt,name=reverse,proto3" json:"reverse,omitempty"`
+	// Release 0.5 ignores the rest: further queries, and the fields of entitydata.Filter.
+	More          []*Query `protobuf:"bytes,5,rep,name=more,proto3" json:"more,omitempty"`
+	KeysOnly      bool     `protobuf:"varint,6,opt,name=keys_only,json=keysOnly,proto3" json:"keys_only,omitempty"`
+	StoredFrom    int64    `protobuf:"varint,7,opt,name=stored_from,json=storedFrom,proto3" json:"stored_from,omitempty"`
+	StoredBefore  int64    `protobuf:"varint,8,opt,name=stored_before,json=storedBefore,proto3" json:"stored_before,omitempty"`
+	Copies        int32    `protobuf:"varint,9,opt,name=copies,proto3" json:"copies,omitempty"`
+	Numbers       []int32  `protobuf:"varint,10,rep,packed,name=numbers,proto3" json:"numbers,omitempty"`
+	OnePerWake    bool     `protobuf:"varint,11,opt,name=one_per_wake,json=onePerWake,proto3" json:"one_per_wake,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3389,6 +3429,55 @@ func (x *Query) GetLimit() uint64 {
 func (x *Query) GetReverse() bool {
 	if x != nil {
 		return x.Reverse
+	}
+	return false
+}
+
+func (x *Query) GetMore() []*Query {
+	if x != nil {
+		return x.More
+	}
+	return nil
+}
+
+func (x *Query) GetKeysOnly() bool {
+	if x != nil {
+		return x.KeysOnly
+	}
+	return false
+}
+
+func (x *Query) GetStoredFrom() int64 {
+	if x != nil {
+		return x.StoredFrom
+	}
+	return 0
+}
+
+func (x *Query) GetStoredBefore() int64 {
+	if x != nil {
+		return x.StoredBefore
+	}
+	return 0
+}
+
+func (x *Query) GetCopies() int32 {
+	if x != nil {
+		return x.Copies
+	}
+	return 0
+}
+
+func (x *Query) GetNumbers() []int32 {
+	if x != nil {
+		return x.Numbers
+	}
+	return nil
+}
+
+func (x *Query) GetOnePerWake() bool {
+	if x != nil {
+		return x.OnePerWake
 	}
 	return false
 }
@@ -3603,7 +3692,7 @@ const file_op_proto_rawDesc = "" +
 	"\x03rev\x18\x01 \x01(\x04R\x03rev\x12/\n" +
 	"\x05parts\x18\x02 \x03(\v2\x19.gendac.gdict.v1.FollowedR\x05parts\x12\x12\n" +
 	"\x04held\x18\x03 \x03(\fR\x04held\x12\x18\n" +
-	"\awatched\x18\x04 \x03(\fR\awatched\"~\n" +
+	"\awatched\x18\x04 \x03(\fR\awatched\"\xa1\x01\n" +
 	"\bFollowed\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x1e\n" +
@@ -3611,7 +3700,8 @@ const file_op_proto_rawDesc = "" +
 	"containing\x18\x03 \x01(\fR\n" +
 	"containing\x12\x12\n" +
 	"\x04next\x18\x04 \x01(\fR\x04next\x12\x16\n" +
-	"\x06loaded\x18\x05 \x01(\bR\x06loaded\"\xf0\x01\n" +
+	"\x06loaded\x18\x05 \x01(\bR\x06loaded\x12!\n" +
+	"\fwithout_data\x18\x06 \x01(\bR\vwithoutData\"\x98\x02\n" +
 	"\aExcerpt\x12\x10\n" +
 	"\x03rev\x18\x01 \x01(\x04R\x03rev\x12\x18\n" +
 	"\arestart\x18\x02 \x01(\bR\arestart\x121\n" +
@@ -3619,20 +3709,34 @@ const file_op_proto_rawDesc = "" +
 	"\x05pages\x18\x04 \x03(\v2\x15.gendac.gdict.v1.PageR\x05pages\x12\x14\n" +
 	"\x05count\x18\x05 \x01(\x04R\x05count\x12\x12\n" +
 	"\x04size\x18\x06 \x01(\x04R\x04size\x12/\n" +
-	"\x06limits\x18\a \x01(\v2\x17.gendac.gdict.v1.LimitsR\x06limits\"N\n" +
+	"\x06limits\x18\a \x01(\v2\x17.gendac.gdict.v1.LimitsR\x06limits\x12\x1b\n" +
+	"\x06edited\x18\b \x01(\fH\x00R\x06edited\x88\x01\x01B\t\n" +
+	"\a_edited\"N\n" +
 	"\x06Change\x12,\n" +
 	"\x05entry\x18\x01 \x01(\v2\x16.gendac.gdict.v1.EntryR\x05entry\x12\x16\n" +
-	"\x06erased\x18\x02 \x01(\bR\x06erased\"r\n" +
+	"\x06erased\x18\x02 \x01(\bR\x06erased\"\xc2\x01\n" +
 	"\x04Page\x12\x12\n" +
 	"\x04part\x18\x01 \x01(\x04R\x04part\x120\n" +
 	"\aentries\x18\x02 \x03(\v2\x16.gendac.gdict.v1.EntryR\aentries\x12\x12\n" +
 	"\x04next\x18\x03 \x01(\fR\x04next\x12\x10\n" +
-	"\x03rev\x18\x04 \x01(\x04R\x03rev\"[\n" +
+	"\x03rev\x18\x04 \x01(\x04R\x03rev\x12#\n" +
+	"\rtakes_batches\x18\x05 \x01(\bR\ftakesBatches\x12)\n" +
+	"\x04more\x18\x06 \x03(\v2\x15.gendac.gdict.v1.PageR\x04more\"\xbe\x02\n" +
 	"\x05Query\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\fR\x02to\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\x04R\x05limit\x12\x18\n" +
-	"\areverse\x18\x04 \x01(\bR\areverseB.Z,github.com/gendac/gendac/gdict/internal/wireb\x06proto3"
+	"\areverse\x18\x04 \x01(\bR\areverse\x12*\n" +
+	"\x04more\x18\x05 \x03(\v2\x16.gendac.gdict.v1.QueryR\x04more\x12\x1b\n" +
+	"\tkeys_only\x18\x06 \x01(\bR\bkeysOnly\x12\x1f\n" +
+	"\vstored_from\x18\a \x01(\x03R\n" +
+	"storedFrom\x12#\n" +
+	"\rstored_before\x18\b \x01(\x03R\fstoredBefore\x12\x16\n" +
+	"\x06copies\x18\t \x01(\x05R\x06copies\x12\x18\n" +
+	"\anumbers\x18\n" +
+	" \x03(\x05R\anumbers\x12 \n" +
+	"\fone_per_wake\x18\v \x01(\bR\n" +
+	"onePerWakeB.Z,github.com/gendac/gendac/gdict/internal/wireb\x06proto3"
 
 var (
 	file_op_proto_rawDescOnce sync.Once
@@ -3749,11 +3853,13 @@ var file_op_proto_depIdxs = []int32{
 	20, // 50: gendac.gdict.v1.Excerpt.limits:type_name -> gendac.gdict.v1.Limits
 	39, // 51: gendac.gdict.v1.Change.entry:type_name -> gendac.gdict.v1.Entry
 	39, // 52: gendac.gdict.v1.Page.entries:type_name -> gendac.gdict.v1.Entry
-	53, // [53:53] is the sub-list for method output_type
-	53, // [53:53] is the sub-list for method input_type
-	53, // [53:53] is the sub-list for extension type_name
-	53, // [53:53] is the sub-list for extension extendee
-	0,  // [0:53] is the sub-list for field type_name
+	44, // 53: gendac.gdict.v1.Page.more:type_name -> gendac.gdict.v1.Page
+	45, // 54: gendac.gdict.v1.Query.more:type_name -> gendac.gdict.v1.Query
+	55, // [55:55] is the sub-list for method output_type
+	55, // [55:55] is the sub-list for method input_type
+	55, // [55:55] is the sub-list for extension type_name
+	55, // [55:55] is the sub-list for extension extendee
+	0,  // [0:55] is the sub-list for field type_name
 }
 
 func init() { file_op_proto_init() }
@@ -3805,6 +3911,7 @@ func file_op_proto_init() {
 		(*Reply_OwnerGone)(nil),
 		(*Reply_Guarded)(nil),
 	}
+	file_op_proto_msgTypes[42].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -28,6 +28,8 @@ func IsNear(due time.Time) bool { return time.Until(due) < 2*ScanEvery }
 type Scope struct {
 	Store  Reader
 	Logger *slog.Logger
+	// Weight is at how many wakes Store looks for each one that it returns, if that is more than one.
+	Weight int
 	// WakerOf returns the function that takes the due messages of a key; nil if no unit on this member has the key.
 	WakerOf func(key string) func(storage.Wake)
 }
@@ -96,7 +98,7 @@ func (sc *Scanner) pass(ctx context.Context, through Scope, until time.Time) boo
 	var found, overdue int64
 	defer func() {
 		if isFull {
-			sc.nextFull = began.Add(time.Duration(found) * restPerWake)
+			sc.nextFull = began.Add(time.Duration(found) * time.Duration(max(1, through.Weight)) * restPerWake)
 			sc.overdue.Store(overdue)
 		}
 	}()

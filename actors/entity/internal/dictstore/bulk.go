@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -13,27 +14,40 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/entitydata"
 )
 
 var _ storage.ReplyLister = (*Store)(nil)
 
 // Keys implements storage.BulkStore.
-func (s *Store) Keys(_ context.Context, q storage.KeyQuery) (page []string, err error) {
+func (s *Store) Keys(ctx context.Context, q storage.KeyQuery) (page []string, err error) {
 	keys := PrefixOf(q.Group)
-	for e := range s.dict.View().Scan(gdict.Range{Prefix: keys.State(q.Prefix), From: keys.State(q.From), Limit: q.Limit}) {
+	for e, err := range s.scan(ctx, gdict.Range{Prefix: keys.State(q.Prefix), From: keys.State(q.From), Limit: q.Limit}, keysOnly) {
+		if err != nil {
+			return nil, err
+		}
 		page = append(page, e.Key[len(keys.State("")):])
+		if len(page) == q.Limit {
+			break
+		}
 	}
 	return page, nil
 }
 
 // Messages implements storage.BulkStore.
-func (s *Store) Messages(_ context.Context, q storage.MessageQuery) (page []storage.Message, err error) {
+func (s *Store) Messages(ctx context.Context, q storage.MessageQuery) (page []storage.Message, err error) {
 	var from string
 	if q.After != nil {
 		from = PrefixOf(q.Group).inbox(q.After.To.Key) + idOfRef(q.After.Ref) + "\x00"
 	}
-	for m := range messagesIn(s.dict.View(), q.Group, from) {
-		if page = append(page, m); len(page) == q.Limit {
+	for e, err := range s.scan(ctx, gdict.Range{Prefix: PrefixOf(q.Group).Inboxes(), From: from, Limit: q.Limit}, entitydata.Filter{}) {
+		if err != nil {
+			return nil, err
+		}
+		if m, ok := MessageOf(e); ok {
+			page = append(page, m)
+		}
+		if len(page) == q.Limit {
 			break
 		}
 	}
@@ -41,13 +55,16 @@ func (s *Store) Messages(_ context.Context, q storage.MessageQuery) (page []stor
 }
 
 // Replies implements storage.ReplyLister. It leaves out the replies of release 0.3, which have no time.
-func (s *Store) Replies(_ context.Context, q storage.ReplyQuery) (page []storage.Item, err error) {
+func (s *Store) Replies(ctx context.Context, q storage.ReplyQuery) (page []storage.Item, err error) {
 	keys := PrefixOf(q.Group)
-	rest := gdict.Range{Prefix: keys.Requests()}
+	rest := gdict.Range{Prefix: keys.Requests(), Limit: q.Limit}
 	if q.After != nil {
 		rest.From = keys.request(q.After.Of.Key, q.After.Reply.ID) + "\x00"
 	}
-	for e := range s.dict.View().Scan(rest) {
+	for e, err := range s.scan(ctx, rest, entitydata.Filter{StoredFrom: max(1, q.From.UnixMicro()), StoredBefore: q.Before.UnixMicro() + 1}) {
+		if err != nil {
+			return nil, err
+		}
 		at := timing.FromMicros(uint64(wire.StoredAt(e.Value)))
 		key, id, ok := cutSized(e.Key[len(rest.Prefix):])
 		if !ok || at.IsZero() || at.Before(q.From) || !at.Before(q.Before) {
@@ -62,12 +79,12 @@ func (s *Store) Replies(_ context.Context, q storage.ReplyQuery) (page []storage
 }
 
 // Inboxes begins the keys of the group's messages.
-func (p Prefix) Inboxes() string { return string(p) + "inbox/" }
+func (p Prefix) Inboxes() string { return string(p) + entitydata.Inboxes }
 
-func messagesIn(view gdict.View, group, from string) iter.Seq[storage.Message] {
+func messagesIn(view gdict.View, group string) iter.Seq[storage.Message] {
 	return func(yield func(storage.Message) bool) {
 		all := PrefixOf(group).Inboxes()
-		for e := range view.Scan(gdict.Range{Prefix: all, From: from}) {
+		for e := range view.Scan(gdict.Range{Prefix: all}) {
 			if m, ok := MessageOf(e); ok && !yield(m) {
 				return
 			}
@@ -96,7 +113,7 @@ func cutSized(text string) (key, rest string, ok bool) {
 	return text[:length], text[length+1:], true
 }
 
-// Export implements storage.BulkStore.
+// Export implements storage.BulkStore. A thin member must follow the groups: see FollowData.
 func (s *Store) Export(ctx context.Context, groups []string, yield func(storage.Item) error) error {
 	view := s.dict.View()
 	for _, group := range groups {
@@ -117,7 +134,8 @@ func (s *Store) Export(ctx context.Context, groups []string, yield func(storage.
 func recordsIn(view gdict.View, group string) iter.Seq[storage.Item] {
 	return func(yield func(storage.Item) bool) {
 		keys := PrefixOf(group)
-		states, hasMachines := keys.State(""), HasAny(view, keys.machine(""))
+		states := keys.State("")
+		hasMachines := len(slices.Collect(view.Scan(gdict.Range{Prefix: keys.machine(""), Limit: 1}))) > 0
 		for e := range view.Scan(gdict.Range{Prefix: states}) {
 			item := storage.Item{Of: storage.Address{Group: group, Key: e.Key[len(states):]}, Kind: storage.RecordItem, Record: storage.Record{State: e.Value, Version: e.Rev}}
 			if hasMachines {
@@ -154,7 +172,7 @@ func repliesIn(view gdict.View, group string) iter.Seq[storage.Item] {
 func inboxesIn(view gdict.View, group string) iter.Seq[storage.Item] {
 	return func(yield func(storage.Item) bool) {
 		var item storage.Item
-		for m := range messagesIn(view, group, "") {
+		for m := range messagesIn(view, group) {
 			if m.To != item.Of {
 				if len(item.Inbox) > 0 && !yield(item) {
 					return
@@ -169,7 +187,7 @@ func inboxesIn(view gdict.View, group string) iter.Seq[storage.Item] {
 	}
 }
 
-// Import implements storage.BulkStore.
+// Import implements storage.BulkStore. A thin member must follow the groups, unless all items are replies.
 func (s *Store) Import(ctx context.Context, owner storage.Owner, items []storage.Item) error {
 	view, batch := s.dict.View(), Batch{store: s}
 	for _, item := range items {
@@ -253,8 +271,11 @@ func (s *Store) inboxPairs(view gdict.View, owner storage.Owner, item storage.It
 func (s *Store) Purge(ctx context.Context, _ storage.Owner, group string) error {
 	keys := PrefixOf(group)
 	for _, kind := range []string{keys.Index(), keys.Inboxes(), keys.Requests(), keys.State(""), keys.machine("")} {
-		view, batch := s.dict.View(), Batch{store: s}
-		for e := range view.Scan(gdict.Range{Prefix: kind}) {
+		batch := Batch{store: s}
+		for e, err := range s.scan(ctx, gdict.Range{Prefix: kind}, keysOnly) {
+			if err != nil {
+				return err
+			}
 			if err := batch.add(ctx, opGroup{ops: []gdict.Op{gdict.Erase(e.Key)}}); err != nil {
 				return err
 			}

@@ -39,8 +39,8 @@ func TestAReadOfAnInboxLooksAtFewNamedMessages(t *testing.T) {
 			}
 			seen, q := map[string]bool{}, storage.InboxQuery{To: ann, Until: now, Limit: 7}
 			for more := true; more; {
-				r := inboxRead{InboxQuery: q, view: store.dict.View(), inbox: PrefixOf("g").inbox("ann"), until: timing.Micros(now)}
-				if r.named(); r.looked > c.mayLook {
+				r := inboxRead{InboxQuery: q, store: store, view: store.dict.View(), inbox: PrefixOf("g").inbox("ann"), until: timing.Micros(now)}
+				if r.named(t.Context()); r.looked > c.mayLook {
 					t.Fatalf("a read has looked at %d entries", r.looked)
 				}
 				page, _ := store.Inbox(t.Context(), q)

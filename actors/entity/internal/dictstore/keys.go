@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/entitydata"
 )
 
 // Everything in this file is a stored format, and members of all releases have to agree on it.
@@ -39,9 +40,12 @@ type Prefix string
 
 // The beginnings of all keys of entities, and of those that belong to no group.
 const (
-	AllGroups = "entity/"
+	AllGroups = entitydata.Root
 	Shared    = AllGroups + "/"
 )
+
+// MoveKey has the latest move between stores.
+const MoveKey = Shared + "move"
 
 // PrefixOf returns the prefix of a group.
 func PrefixOf(group string) Prefix { return Prefix(AllGroups + group + "/") }
@@ -57,10 +61,10 @@ func GroupOf(key string) string {
 }
 
 // State returns the dictionary key of an entity's state.
-func (p Prefix) State(key string) string { return string(p) + "state/" + key }
+func (p Prefix) State(key string) string { return string(p) + entitydata.States + key }
 
 // Requests begins the keys of remembered replies.
-func (p Prefix) Requests() string { return string(p) + "request/" }
+func (p Prefix) Requests() string { return string(p) + entitydata.Replies }
 
 func (p Prefix) request(key, id string) string {
 	return p.Requests() + strconv.Itoa(len(key)) + "/" + key + "/" + id
@@ -114,16 +118,11 @@ func (p Prefix) Types() string { return string(p) + "types" }
 func Fixed(n int) string { return fmt.Sprintf("%010d", n) }
 
 // Hash is the 64-bit FNV-1a hash.
-func Hash(key string) uint64 {
-	h := uint64(14695981039346656037)
-	for i := range len(key) {
-		h = (h ^ uint64(key[i])) * 1099511628211
-	}
-	return h
-}
+func Hash(key string) uint64 { return entitydata.Hash(key) }
 
-// GroupsIn yields the groups that have keys in the dictionary. It costs one search for each.
+// GroupsIn yields the groups that have keys in the dictionary; on a thin member, in its catalog. It costs one search for each.
 func GroupsIn(view gdict.View) iter.Seq[string] {
+	view = view.OnlyFollowed()
 	return func(yield func(string) bool) {
 		rest := gdict.Range{Prefix: AllGroups, Limit: 1}
 		for found := true; found; {
@@ -132,7 +131,7 @@ func GroupsIn(view gdict.View) iter.Seq[string] {
 				group, _, isGroups := strings.Cut(e.Key[len(AllGroups):], "/")
 				found, rest.From = true, e.Key+"\x00"
 				if isGroups {
-					rest.From = after(string(PrefixOf(group)))
+					rest.From = entitydata.After(string(PrefixOf(group)))
 				}
 				if isGroups && group != "" && !yield(group) {
 					return
@@ -140,12 +139,4 @@ func GroupsIn(view gdict.View) iter.Seq[string] {
 			}
 		}
 	}
-}
-
-// HasAny reports whether any key begins with a text.
-func HasAny(view gdict.View, start string) bool {
-	for range view.Scan(gdict.Range{Prefix: start, Limit: 1}) {
-		return true
-	}
-	return false
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/entitydata"
 )
 
 // These keys are a stored format. A message has two: one in the inbox of its receiver, and an empty one in the index of the group.
@@ -30,21 +31,18 @@ const (
 	hexDigits = 16
 )
 
-func (p Prefix) machine(key string) string { return string(p) + "machine/" + key }
+func (p Prefix) machine(key string) string { return string(p) + entitydata.Machines + key }
 
-func (p Prefix) inbox(key string) string { return string(p) + "inbox/" + sized(key) }
+func (p Prefix) inbox(key string) string { return p.Inboxes() + sized(key) }
 
 // Index begins the keys that order the group's messages by their time.
-func (p Prefix) Index() string { return string(p) + "due/" }
+func (p Prefix) Index() string { return string(p) + entitydata.Index }
 
 func (p Prefix) wake(due time.Time, key string) string {
 	return p.Index() + Hex(timing.Micros(due)) + "/" + sized(key)
 }
 
 func sized(key string) string { return strconv.Itoa(len(key)) + "/" + key + "/" }
-
-// after returns the least key beyond all that begin with a prefix which ends in a slash.
-func after(start string) string { return start[:len(start)-1] + "0" }
 
 // Hex returns a number in 16 hexadecimal digits.
 func Hex(n uint64) string { return hex.EncodeToString(binary.BigEndian.AppendUint64(nil, n)) }
@@ -135,13 +133,32 @@ func (t *txn) expectDictionary(group string) error {
 	return nil
 }
 
+func lastOfSameDue(m storage.Message) gdict.Range {
+	return gdict.Range{Prefix: PrefixOf(m.To.Group).inbox(m.To.Key) + unnamedID + Hex(timing.Micros(m.Due)), Reverse: true, Limit: 1}
+}
+
+// dependencies returns what addMessages has to know of the stored messages. Messages with a delay have no order, so any number will do.
+func dependencies(c storage.Change) (ranges []entitydata.Range) {
+	isAsked := map[storage.Address]bool{}
+	for _, m := range slices.Concat(c.Cancel, c.Put) {
+		switch {
+		case m.Name != "":
+			ranges = append(ranges, rangeOfKey(PrefixOf(m.To.Group).inbox(m.To.Key)+idOfName(m)))
+		case m.Due.IsZero() && !isAsked[m.To]:
+			isAsked[m.To] = true
+			ranges = append(ranges, remoteRange(lastOfSameDue(m), keysOnly))
+		}
+	}
+	return ranges
+}
+
 // nextNumber returns a number above those of the sender's earlier messages that are still in the inbox. Revisions alone would do, but a
 // cluster that is restored from a backup begins them anew.
 func (t *txn) nextNumber(m storage.Message) uint64 {
 	number := t.view.Rev()
-	sameDue := PrefixOf(m.To.Group).inbox(m.To.Key) + unnamedID + Hex(timing.Micros(m.Due))
-	for last := range t.view.Scan(gdict.Range{Prefix: sameDue, Reverse: true, Limit: 1}) {
-		digits := last.Key[len(sameDue):]
+	sameDue := lastOfSameDue(m)
+	for last := range t.data.Scan(sameDue) {
+		digits := last.Key[len(sameDue.Prefix):]
 		if n, err := strconv.ParseUint(digits[:min(len(digits), hexDigits)], 16, 64); err == nil {
 			number = max(number, n+1)
 		}
@@ -198,7 +215,7 @@ func (t *txn) unindex(to storage.Address, id string) {
 	key := keys.inbox(to.Key) + id
 	wake, known := t.indexed[key]
 	if !known {
-		stored, has := t.view.Find(key)
+		stored, has := t.data.Find(key)
 		t.conds = append(t.conds, gdict.RevIs(key, stored.Rev))
 		t.guessed = append(t.guessed, gdict.Entry{Key: key, Rev: stored.Rev})
 		if has {
@@ -211,22 +228,35 @@ func (t *txn) unindex(to storage.Address, id string) {
 	t.setIndexed(key, id, "")
 }
 
-// Due implements storage.Store. It skips the further messages of a Wake by a new search.
-func (s *Store) Due(_ context.Context, q storage.DueQuery) ([]storage.Wake, error) {
-	view, keys := s.dict.View(), PrefixOf(q.Group)
-	rest := gdict.Range{Prefix: keys.Index(), To: keys.Index() + Hex(timing.Micros(q.Until)+1), Limit: 1}
+// Due implements storage.Store.
+func (s *Store) Due(ctx context.Context, q storage.DueQuery) ([]storage.Wake, error) {
+	return s.DueAmong(ctx, q, 0, nil)
+}
+
+// DueAmong is Due for a caller that needs only the keys of some sorted numbers among so many copies. It may return others too.
+func (s *Store) DueAmong(ctx context.Context, q storage.DueQuery, copies int32, numbers []int32) (page []storage.Wake, err error) {
+	keys := PrefixOf(q.Group)
+	rest := gdict.Range{Prefix: keys.Index(), To: keys.Index() + Hex(timing.Micros(q.Until)+1), Limit: q.Limit}
 	if q.After != nil {
-		rest.From = after(keys.wake(q.After.Due, q.After.Key))
+		rest.From = entitydata.After(keys.wake(q.After.Due, q.After.Key))
 	}
-	var page []storage.Wake
-	for found := true; found && len(page) < q.Limit; {
-		found = false
-		for e := range view.Scan(rest) {
-			found = true
-			rest.From = e.Key + "\x00"
-			if wake, ok := parseWake(e.Key[len(rest.Prefix):]); ok {
+	for searches := true; searches; {
+		searches = false
+		for e, err := range s.scan(ctx, rest, entitydata.Filter{OnePerWake: true, Copies: copies, Numbers: numbers}) {
+			if err != nil {
+				return nil, err
+			}
+			isRepeated := e.Key < rest.From
+			if isRepeated && !s.IsRemote() { // a new search skips the further messages of the wake
+				searches = true
+				break
+			}
+			if wake, ok := parseWake(e.Key[len(rest.Prefix):]); ok && !isRepeated {
 				page = append(page, wake)
-				rest.From = max(rest.From, after(keys.wake(wake.Due, wake.Key)))
+				rest.From = entitydata.After(keys.wake(wake.Due, wake.Key))
+			}
+			if len(page) == q.Limit {
+				break
 			}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -14,17 +15,21 @@ import (
 	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/entitydata"
 )
 
 // A Store is the store of one activation of a unit in the cluster's dictionary.
 //
 //  1. The guard of the role's dictionary fences its writes, so Open has nothing to do.
-//  2. It reads this member's copy. That has every earlier write of a key: see package ownership.
+//  2. It reads this member's copy, or on a thin member the leader's. Either has every earlier write of a key: see package ownership.
 //  3. A record exists if its state key does, and has the revision of that key as its version. So a write by release 0.3 or by an operator
 //     changes the version, and one condition covers the machine too.
 type Store struct {
 	dict *gdict.Dict
 	puts atomic.Uint64 // makes the keys of its messages unique
+
+	// hasMachines is true once the store has read or written a machine. Until then, no record that it has loaded has one.
+	hasMachines atomic.Bool
 
 	fence []gdict.Cond // further conditions of Import and Purge
 }
@@ -35,30 +40,42 @@ func New(dict *gdict.Dict, fence ...gdict.Cond) *Store { return &Store{dict: dic
 // View returns this member's copy of the dictionary.
 func (s *Store) View() gdict.View { return s.dict.View() }
 
-// Version returns the version that Load would return.
+// Version returns the version that Load would return, unless the store is remote.
 func (s *Store) Version(of storage.Address) uint64 {
 	state, _ := s.dict.Find(AllGroups + of.Group + "/state/" + of.Key)
 	return state.Rev
 }
 
+// EditedAt returns when a remote store last heard that somebody other than a unit may have written a record.
+func (s *Store) EditedAt(of storage.Address) time.Time {
+	return s.dict.EntityData().EditedAt(AllGroups + of.Group + "/" + entitydata.States + of.Key)
+}
+
 // Namesake returns the message that now has the sender, receiver and name of a named message from Inbox.
-func (s *Store) Namesake(m storage.Message) (now storage.Message, exists bool) {
+func (s *Store) Namesake(ctx context.Context, m storage.Message) (now storage.Message, exists bool, err error) {
 	id := idOfRef(m.Ref)
-	e, exists := s.dict.Find(PrefixOf(m.To.Group).inbox(m.To.Key) + id)
-	return decodeStored(m.To, id, e), exists
+	key := PrefixOf(m.To.Group).inbox(m.To.Key) + id
+	view, err := s.viewWith(ctx, key)
+	e, exists := view.Find(key)
+	return decodeStored(m.To, id, e), exists, err
 }
 
 // Open implements storage.Store.
 func (*Store) Open(context.Context, storage.Owner) (string, error) { return "", nil }
 
 // Load implements storage.Store.
-func (s *Store) Load(_ context.Context, of storage.Address) (storage.Record, error) {
-	view, keys := s.dict.View(), PrefixOf(of.Group)
-	state, has := view.Find(keys.State(of.Key))
-	if !has {
-		return storage.Record{}, nil
+func (s *Store) Load(ctx context.Context, of storage.Address) (storage.Record, error) {
+	keys := PrefixOf(of.Group)
+	stateKey, machineKey := keys.State(of.Key), keys.machine(of.Key)
+	view, err := s.viewOfRecord(ctx, stateKey, machineKey)
+	machine, hasMachine := view.Find(machineKey)
+	if hasMachine {
+		s.hasMachines.Store(true)
 	}
-	machine, _ := view.Find(keys.machine(of.Key))
+	state, has := view.Find(stateKey)
+	if !has {
+		return storage.Record{}, err
+	}
 	return storage.Record{State: state.Value, Machine: machine.Value, Version: state.Rev}, nil
 }
 
@@ -66,23 +83,23 @@ func (s *Store) Load(_ context.Context, of storage.Address) (storage.Record, err
 var emptyReply = []byte{0x08, 0x00}
 
 // Reply implements storage.Store.
-func (s *Store) Reply(_ context.Context, of storage.Address, id string) ([]byte, error) {
-	reply, has := s.dict.Find(PrefixOf(of.Group).request(of.Key, id))
+func (s *Store) Reply(ctx context.Context, of storage.Address, id string) ([]byte, error) {
+	key := PrefixOf(of.Group).request(of.Key, id)
+	view, err := s.viewWith(ctx, key)
+	reply, has := view.Find(key)
 	if has && len(reply.Value) == 0 {
 		return emptyReply, nil
 	}
-	return reply.Value, nil
-}
-
-// Forget implements storage.Store. The time of a reply is within its value.
-func (s *Store) Forget(ctx context.Context, owner storage.Owner, before time.Time) error {
-	return forgetReplies(ctx, s.dict, PrefixOf(owner.Group), before)
+	return reply.Value, err
 }
 
 // Redact implements storage.Redactor.
 func (s *Store) Redact(ctx context.Context, owner storage.Owner, key string, value []byte) error {
 	var ops []gdict.Op
-	for e := range s.dict.View().Scan(gdict.Range{Prefix: PrefixOf(owner.Group).request(key, "")}) {
+	for e, err := range s.scan(ctx, gdict.Range{Prefix: PrefixOf(owner.Group).request(key, "")}, entitydata.Filter{StoredBefore: math.MaxInt64}) {
+		if err != nil {
+			return err
+		}
 		redacted := value
 		if at := wire.StoredAt(e.Value); at > wire.StoredAt(value) { // the reply must not expire earlier
 			redacted = wire.AppendRemembered(slices.Clip(value), nil, at)
@@ -101,7 +118,10 @@ func (s *Store) Redact(ctx context.Context, owner storage.Owner, key string, val
 // again while only such a guess was wrong.
 func (s *Store) Commit(ctx context.Context, owner storage.Owner, change storage.Change) (uint64, error) {
 	for {
-		t := txn{view: s.dict.View()}
+		t, err := s.begin(ctx, change)
+		if err != nil {
+			return 0, err
+		}
 		for _, done := range change.Done { // first, so that a full dictionary has their room for the rest
 			if err := t.handled(done); err != nil {
 				return 0, err
@@ -119,7 +139,7 @@ func (s *Store) Commit(ctx context.Context, owner storage.Owner, change storage.
 		switch {
 		case err != nil:
 			return 0, Translate(err)
-		case !done.Succeeded && t.guessedWrong(s.dict.View()):
+		case !done.Succeeded && s.guessedWrong(ctx, t.guessed):
 			continue
 		case !done.Succeeded:
 			return 0, storage.ErrConflict
@@ -137,12 +157,29 @@ func IsErased(r storage.Record) bool { return len(r.State) == 0 && len(r.Machine
 
 // A txn is a Change as a transaction of the dictionary.
 type txn struct {
-	view  gdict.View
+	view  gdict.View // this member's copy
+	data  gdict.View // has the messages that the change depends on
 	conds []gdict.Cond
 	ops   []gdict.Op
 
-	guessed []gdict.Entry     // the named messages as view has them
+	guessed []gdict.Entry     // the named messages as data has them
 	indexed map[string]string // for the key of a named message, its key in the index after the operations so far; empty: none
+
+	isRemote    bool // the stored record is not known
+	hasMachines bool // the stored record may have a machine
+}
+
+// begin reads what a change depends on. On a thin member that takes a request only for named messages and those without a delay.
+func (s *Store) begin(ctx context.Context, c storage.Change) (txn, error) {
+	view := s.dict.View()
+	if !s.IsRemote() {
+		return txn{view: view, data: view}, nil
+	}
+	if len(c.Record.Machine) > 0 {
+		s.hasMachines.Store(true)
+	}
+	pages, err := s.read(ctx, dependencies(c)...)
+	return txn{view: view, data: viewOf(pages), isRemote: true, hasMachines: s.hasMachines.Load()}, err
 }
 
 // record adds the record and the replies.
@@ -165,10 +202,14 @@ func (t *txn) record(keys Prefix, c storage.Change) {
 }
 
 func (t *txn) machine(stateKey, key string, r storage.Record) {
-	state, _ := t.view.Find(stateKey)
-	stored, _ := t.view.Find(key)
+	isUnchanged := !t.hasMachines
+	if !t.isRemote {
+		state, _ := t.view.Find(stateKey)
+		stored, _ := t.view.Find(key)
+		isUnchanged = state.Rev == r.Version && bytes.Equal(stored.Value, r.Machine)
+	}
 	switch {
-	case state.Rev == r.Version && bytes.Equal(stored.Value, r.Machine):
+	case isUnchanged:
 	case len(r.Machine) == 0:
 		t.ops = append(t.ops, gdict.Erase(key))
 	default:
@@ -176,14 +217,17 @@ func (t *txn) machine(stateKey, key string, r storage.Record) {
 	}
 }
 
-// guessedWrong reports whether a named message is not as the transaction has assumed.
-func (t *txn) guessedWrong(now gdict.View) bool {
-	for _, was := range t.guessed {
-		if is, _ := now.Find(was.Key); is.Rev != was.Rev {
-			return true
-		}
+// guessedWrong reports whether a named message is known not to be as a transaction has assumed.
+func (s *Store) guessedWrong(ctx context.Context, guessed []gdict.Entry) bool {
+	keys := make([]string, len(guessed))
+	for i, was := range guessed {
+		keys[i] = was.Key
 	}
-	return false
+	now, err := s.viewWith(ctx, keys...)
+	return err == nil && slices.ContainsFunc(guessed, func(was gdict.Entry) bool {
+		is, _ := now.Find(was.Key)
+		return is.Rev != was.Rev
+	})
 }
 
 // Translate turns an error of the dictionary into one of a Store. Only an uncertain write may have been done.

@@ -7,29 +7,41 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// followWithin is how long a thin member may take to load the keys of the entities, if the caller has set no deadline.
+// followWithin is how long a thin member may take to load the catalog, if the caller has set no deadline.
 const followWithin = 30 * time.Second
 
-// FollowAll makes the keys of all groups local on a thin member, until stop is called. Entities read them with methods that cannot
-// fail, and would wait for a server otherwise.
-func FollowAll(ctx context.Context, dict *gdict.Dict) (stop func(), err error) {
+// FollowCatalog makes the keys of all groups local on a thin member, except for their data, until stop is called. Entities read the catalog
+// with methods that cannot fail, and would wait for a server otherwise.
+func FollowCatalog(ctx context.Context, dict *gdict.Dict) (stop func(), err error) {
+	remote := dict.EntityData()
+	if remote == nil {
+		return func() {}, nil
+	}
 	if _, has := ctx.Deadline(); !has {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, followWithin)
 		defer cancel()
 	}
-	return dict.Follow(ctx, AllGroups)
+	return remote.FollowCatalog(ctx)
 }
 
-// FollowDuring is followAll for the time of a role. Mostly the member has followed the keys since its start. It has not if the version of
-// the specification that gives it its first group is new.
+// FollowDuring is FollowCatalog for the time of a role.
 func FollowDuring(role context.Context, dict *gdict.Dict) error {
-	if dict.View().Follows(AllGroups + "\xff") { // the keys are loaded in their order, and no group comes after this
-		return nil
-	}
-	stop, err := FollowAll(role, dict)
+	stop, err := FollowCatalog(role, dict)
 	if err == nil {
 		context.AfterFunc(role, stop)
 	}
 	return err
+}
+
+// FollowData makes all keys of some groups local on a thin member, until ctx ends. Only a move needs that, to see them at one moment.
+func FollowData(ctx context.Context, dict *gdict.Dict, groups ...string) error {
+	for _, group := range groups {
+		stop, err := dict.Follow(ctx, string(PrefixOf(group)))
+		if err != nil {
+			return err
+		}
+		context.AfterFunc(ctx, stop)
+	}
+	return nil
 }

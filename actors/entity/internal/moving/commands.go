@@ -101,7 +101,7 @@ func checkTogether(view gdict.View, r Record) error {
 }
 
 func changeMove(ctx context.Context, dict *gdict.Dict, change func(gdict.View, Record) (Record, error)) (*Record, error) {
-	stop, err := dictstore.FollowAll(ctx, dict)
+	stop, err := dictstore.FollowCatalog(ctx, dict)
 	if err != nil {
 		return nil, err
 	}

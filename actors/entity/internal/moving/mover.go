@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
@@ -31,10 +32,19 @@ type mover struct {
 
 // move makes steps until the move or the unit's role ends.
 func (u *Participant) move(news *notifier) {
+	ctx, cancel := context.WithCancel(u.Role)
+	defer cancel()
+	var followed []string
 	for {
 		m := mover{unit: u, news: news, at: Read(u.Dict.View())}
 		if !u.isMover(m.at.Record) || u.Role.Err() != nil {
 			return
+		}
+		if !slices.Equal(followed, m.at.Groups) {
+			if dictstore.FollowData(ctx, u.Dict, m.at.Groups...) != nil { // the role or the member has ended
+				return
+			}
+			followed = m.at.Groups
 		}
 		next, err := m.step(u.Role)
 		isOvertaken := errors.Is(err, errMoveChanged)

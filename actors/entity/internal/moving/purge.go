@@ -64,7 +64,7 @@ func SurveyStore(ctx context.Context, view gdict.View, running Groups, place str
 // call it until it is done. Messages that the group has sent belong to their receivers, and stay. MayAct reports whether an activation of
 // a unit can still write, as active.Copies does.
 func Purge(ctx context.Context, dict *gdict.Dict, running Groups, mayAct func(unit string, epoch uint64) bool, group string) (isDone bool, err error) {
-	stop, err := dictstore.FollowAll(ctx, dict)
+	stop, err := dictstore.FollowCatalog(ctx, dict)
 	if err != nil {
 		return false, err
 	}

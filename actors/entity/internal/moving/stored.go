@@ -14,7 +14,7 @@ import (
 )
 
 // moveKey has the latest move, as the JSON of a Record.
-const moveKey = dictstore.Shared + "move"
+const moveKey = dictstore.MoveKey
 
 // A Stored is the record of the latest move at one revision.
 type Stored struct {

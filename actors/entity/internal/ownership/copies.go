@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/internal/entitydata"
 )
 
 // Members of all releases have to agree on everything in this file.
@@ -30,13 +31,7 @@ func CopyOfHash(h uint64, copies int) int {
 	case copies == 1:
 		return OnlyCopy
 	}
-	var bucket int64
-	for next := int64(0); next < int64(copies); {
-		bucket = next
-		h = h*2862933555777941757 + 1
-		next = int64(float64(bucket+1) * (float64(1<<31) / float64(h>>33+1)))
-	}
-	return int(bucket) + 1
+	return entitydata.CopyOfHash(h, copies)
 }
 
 // CopyOf returns the number of the copy that has a key among so many copies.

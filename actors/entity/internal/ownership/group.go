@@ -85,8 +85,11 @@ func (g Group) Unserved(view gdict.View, copies int) (numbers []int) {
 }
 
 // HasFirstUnit reports whether the only copy of the group, or its first, has a claim that counts.
-func (g Group) HasFirstUnit(view gdict.View) bool {
-	return g.some(view, func(held claim) bool { return held.number <= 1 && g.counts(held) })
+func (g Group) HasFirstUnit(view gdict.View) bool { return g.HasLowerUnit(view, 2) }
+
+// HasLowerUnit reports whether a copy below a number has a claim that counts.
+func (g Group) HasLowerUnit(view gdict.View, number int) bool {
+	return g.some(view, func(held claim) bool { return held.number < number && g.counts(held) })
 }
 
 // IsClaimedAfter reports whether a unit has claimed keys after a revision, even if it has ended since.

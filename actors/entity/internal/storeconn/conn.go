@@ -85,6 +85,9 @@ func (c *Conn) ReportTo(m *Monitor) { c.monitor = m }
 // UsesDictionary reports which place the unit uses now.
 func (c *Conn) UsesDictionary() bool { return !c.isOutside.Load() }
 
+// ReadsLocally reports whether reads cost no request: the unit uses the dictionary, and its member has a replica.
+func (c *Conn) ReadsLocally() bool { return c.UsesDictionary() && !c.inside.IsRemote() }
+
 // ChoosePlace has a movable unit without keys use the place that its group has declared. A group without a declaration stays in the
 // dictionary if it has used that. It reports whether the place has changed.
 func (c *Conn) ChoosePlace() (hasChanged bool) {
@@ -95,8 +98,11 @@ func (c *Conn) ChoosePlace() (hasChanged bool) {
 	declared, has := view.Find(c.keys.Store())
 	isOutside := len(declared.Value) > 0
 	if !has {
-		hasData := dictstore.HasAny(view, c.keys.State("")) || dictstore.HasAny(view, c.keys.Index())
-		isOutside = !hasData && !c.Claims.IsServed(view, c.Claims.Number())
+		hasState, hasMessages, err := c.inside.HasData(c.Role, c.keys)
+		if err != nil { // Rule refuses a wrong place, and then the unit chooses again
+			return false
+		}
+		isOutside = !hasState && !hasMessages && !c.Claims.IsServed(view, c.Claims.Number())
 	}
 	return c.isOutside.Swap(isOutside) != isOutside
 }
@@ -106,6 +112,17 @@ func (c *Conn) Doubt() { c.doubtUntil.Store(int64(c.Clock.Now() + c.DoubtFor)) }
 
 // Doubts reports whether such a write may have taken effect after a time of Config.Clock.
 func (c *Conn) Doubts(readAt time.Duration) bool { return int64(readAt) < c.doubtUntil.Load() }
+
+// MayHaveChanged reports whether a record whose Version is not known may differ from what a read has shown at a time of Config.Clock.
+// HasWritten says that the reader has replaced the record since it was loaded. The dictionary then refuses every write that was given up
+// before, and it never goes back.
+func (c *Conn) MayHaveChanged(of storage.Address, readAt time.Duration, hasWritten bool) bool {
+	if !c.UsesDictionary() || !c.inside.IsRemote() {
+		return c.Doubts(readAt)
+	}
+	isEdited := c.inside.EditedAt(of).Sub(c.Clock.Start) >= readAt-1 // Config.Clock is a nanosecond ahead
+	return isEdited || (!hasWritten && c.Doubts(readAt))
+}
 
 // Reopen has the store opened again.
 func (c *Conn) Reopen() {

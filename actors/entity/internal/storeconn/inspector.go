@@ -222,6 +222,7 @@ func (in *inspector) lookForStranded(through *Conn) {
 		return
 	}
 	in.nextStranded = now.Add(strandedEvery)
+	in.lookForStrayState(through)
 	view, place := through.Dict.View(), through.Status().Place
 	suspects, stranded := map[string]time.Time{}, map[string]Trouble{}
 	for group := range dictstore.GroupsIn(view) {

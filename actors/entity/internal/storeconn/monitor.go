@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
@@ -21,6 +22,7 @@ type Monitor struct {
 	lanes chan struct{} // has a value for each request to an outside store that is under way for a durable message
 	seen  findings
 
+	strayRev  atomic.Uint64 // the revision after which the latest lookForStrayState has found some; zero if it has not
 	watermark watermark
 	receivers sync.Map // the names of the groups that have been sent durable messages since the latest look
 }
@@ -106,7 +108,7 @@ func (m *Monitor) Report(view gdict.View, isMoving bool) (report Report) {
 	})
 	conns := m.conns()
 	if len(conns) > 0 && report.LostWrites.Since.IsZero() {
-		report.LostWrites = recordedLoss(view, m.group, conns[0].Clock.Start, isMoving)
+		report.LostWrites = recordedLoss(view, m.group, conns[0].Clock.Start, !isMoving && m.hasStrayState(view, conns[0]))
 	}
 	if len(conns) > 0 && report.StoreFailing.Since.IsZero() {
 		seen.locked(func() { report.StoreFailing = seen.split.trouble(view, m.group) })
@@ -114,8 +116,36 @@ func (m *Monitor) Report(view gdict.View, isMoving bool) (report Report) {
 	return report
 }
 
+// hasStrayState reports whether the dictionary has state of a group that has declared a store. It must not wait, so a thin member goes by
+// its latest look, unless a move has come in between.
+func (m *Monitor) hasStrayState(view gdict.View, c *Conn) bool {
+	declared, _ := view.Find(c.keys.Store())
+	if len(declared.Value) == 0 {
+		return false
+	}
+	if c.inside.IsRemote() {
+		move, _ := view.Find(dictstore.MoveKey)
+		return m.strayRev.Load() >= max(declared.Rev, move.Rev)
+	}
+	return len(slices.Collect(view.Scan(gdict.Range{Prefix: c.keys.State(""), Limit: 1}))) > 0
+}
+
+// lookForStrayState asks the leader on behalf of hasStrayState.
+func (m *Monitor) lookForStrayState(c *Conn) {
+	if c.UsesDictionary() || !c.inside.IsRemote() {
+		return
+	}
+	rev := c.Dict.View().Rev()
+	switch has, err := c.inside.HasAny(c.Role, c.keys.State("")); {
+	case has:
+		m.strayRev.Store(rev)
+	case err == nil:
+		m.strayRev.Store(0)
+	}
+}
+
 // recordedLoss returns a loss that the dictionary shows. One whose time is not known counts from since.
-func recordedLoss(view gdict.View, group string, since time.Time, isMoving bool) Trouble {
+func recordedLoss(view gdict.View, group string, since time.Time, hasStrayState bool) Trouble {
 	keys := dictstore.PrefixOf(group)
 	if record, has := view.Find(keys.Lost()); has {
 		when, why, _ := strings.Cut(string(record.Value), " ")
@@ -124,8 +154,7 @@ func recordedLoss(view gdict.View, group string, since time.Time, isMoving bool)
 		}
 		return Trouble{Since: since, Why: why, Record: keys.Lost()}
 	}
-	declared, _ := view.Find(keys.Store())
-	if len(declared.Value) > 0 && dictstore.HasAny(view, keys.State("")) && !isMoving {
+	if hasStrayState {
 		return Trouble{Since: since, Why: fmt.Sprintf("members without Config.Store have written the keys %s*, which its entities do not see", keys.State(""))}
 	}
 	return Trouble{}

@@ -21,8 +21,11 @@ func (c *Conn) declare(ctx context.Context, place string, isInUse bool) error {
 	was, has := view.Find(key)
 	places := Places{Wanted: place, Declared: string(was.Value), IsDeclared: has, IsInUse: isInUse, IsMovable: c.Movable}
 	if place != places.Declared {
-		places.DictionaryHasState = dictstore.HasAny(view, c.keys.State(""))
-		places.DictionaryHasMessages = dictstore.HasAny(view, c.keys.Index())
+		var err error
+		places.DictionaryHasState, places.DictionaryHasMessages, err = c.inside.HasData(ctx, c.keys)
+		if err != nil {
+			return err
+		}
 		places.OthersHaveClaims = c.Claims.IsServed(view, c.Claims.Number())
 	}
 	switch Rule(places) {

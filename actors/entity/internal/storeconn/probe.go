@@ -16,9 +16,13 @@ const probeCopy = "probe"
 func Probe(ctx context.Context, dict *gdict.Dict, group string, store storage.Store, isMovable bool) error {
 	view, keys := dict.View(), dictstore.PrefixOf(group)
 	declared, has := view.Find(keys.Store())
+	hasState, hasMessages, err := dictstore.New(dict).HasData(ctx, keys)
+	if err != nil {
+		return err
+	}
 	places := Places{
 		Declared: string(declared.Value), IsDeclared: has, IsMovable: isMovable,
-		DictionaryHasState: dictstore.HasAny(view, keys.State("")), DictionaryHasMessages: dictstore.HasAny(view, keys.Index()),
+		DictionaryHasState: hasState, DictionaryHasMessages: hasMessages,
 	}
 	awaitsMove := isMovable && places.Declared == Dictionary
 	if store != nil && !awaitsMove {

@@ -13,7 +13,8 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// Reads of the dictionary are local, and show only what is durable. Config.Store fails by itself, so its requests have invariants:
+// Reads of the dictionary show only what is durable, and fail only on a thin member that reaches no server.
+// Config.Store fails by itself, so its requests have invariants:
 //
 //  1. Every request has a deadline.
 //  2. After a request has failed, the store is opened again. That mends what a restore or a failover has undone, and finds another database.
@@ -127,6 +128,30 @@ func (c *Conn) Due(ctx context.Context, q storage.DueQuery) ([]storage.Wake, err
 	return read(ctx, c, Due, func(ctx context.Context) ([]storage.Wake, error) { return c.Store.Due(ctx, q) })
 }
 
+// Among returns a reader whose Due may leave out the keys of all but some of the group's copies. Each of its wakes stands for about weight
+// that the store has looked at.
+func (c *Conn) Among(copies int, numbers []int) (_ delivery.Reader, weight int) {
+	if !c.UsesDictionary() || c.ReadsLocally() {
+		return c, 1
+	}
+	own := ownWakes{Conn: c, copies: int32(copies)}
+	for _, number := range slices.Sorted(slices.Values(numbers)) {
+		own.numbers = append(own.numbers, int32(number))
+	}
+	return own, copies / max(1, len(numbers))
+}
+
+type ownWakes struct {
+	*Conn
+	copies  int32
+	numbers []int32
+}
+
+// Due implements delivery.Reader.
+func (o ownWakes) Due(ctx context.Context, q storage.DueQuery) ([]storage.Wake, error) {
+	return o.inside.DueAmong(ctx, q, o.copies, o.numbers)
+}
+
 var errLeaseEnded = errors.New("the unit's lease has ended")
 
 // holdsLease reports whether no other unit can have taken over yet. Unlike the role, that lasts through the unit's stop.
@@ -175,7 +200,7 @@ func (c *Conn) commitInside(ctx context.Context, change storage.Change) (uint64,
 
 // Version returns the version of a record, if that costs no request.
 func (c *Conn) Version(of storage.Address) (version uint64, isKnown bool) {
-	if !c.UsesDictionary() {
+	if !c.ReadsLocally() {
 		return 0, false
 	}
 	return c.inside.Version(of), true
@@ -219,8 +244,8 @@ func (c *Conn) Redact(ctx context.Context, key string, value []byte) error {
 // Namesake returns the message that has the sender, receiver and name of another one now, and whether that exists and is due.
 func (c *Conn) Namesake(ctx context.Context, m storage.Message) (storage.Message, bool, error) {
 	if c.UsesDictionary() {
-		now, exists := c.inside.Namesake(m)
-		return now, exists && !now.Due.After(timing.Now()), nil
+		now, exists, err := c.inside.Namesake(ctx, m)
+		return now, exists && !now.Due.After(timing.Now()), err
 	}
 	isNamesake := func(other storage.Message) bool { return other.From == m.From && other.Name == m.Name }
 	q := storage.InboxQuery{To: m.To, Until: timing.Now(), After: delivery.BeforeTimed(m), Limit: 1}

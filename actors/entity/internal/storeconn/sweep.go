@@ -12,8 +12,8 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// Sweep erases old replies, and the claims and holds of units that have ended. Every member with a unit of the group does so, first when
-// it gets one, so no order of restarts keeps a reply for ever.
+// Sweep erases old replies, and the claims and holds of units that have ended. Every member with a unit of the group runs it, first
+// when it gets one, so no order of restarts keeps a reply for ever. Only one of them erases replies from the dictionary.
 func (m *Monitor) Sweep(ctx context.Context) {
 	var mark revisionMark
 	expiry := replyExpiry{servedSince: time.Now(), downAt: map[int]time.Time{}}
@@ -48,7 +48,9 @@ func (c *Conn) eraseOld(ctx context.Context, mark *revisionMark) error {
 		dictstore.EraseUnchanged(ctx, c.Dict, c.Claims.ObsoleteHolds()),
 	}
 	if mark.at.IsZero() || time.Since(mark.at) >= c.Remember {
-		errs = append(errs, dictstore.EraseUnchanged(ctx, c.Dict, dictstore.UndatedReplies(c.Dict.View(), c.keys, mark.rev)))
+		if !c.Claims.HasLowerUnit(c.Dict.View(), c.Claims.Number()) {
+			errs = append(errs, c.inside.ForgetUndated(ctx, c.keys, mark.rev))
+		}
 		*mark = revisionMark{c.Dict.View().Rev(), time.Now()}
 	}
 	return errors.Join(errs...)

@@ -30,6 +30,7 @@ const (
 //  1. A reply ages only while its request can be repeated: the store answers, and the key's unit is active.
 //  2. A copy for a durable message is erased only after the message's group has said that the message is gone, or has been purged.
 //  3. A unit that stays down keeps only its own keys' replies, if the store is a ReplyLister.
+//  4. In the dictionary, only the member with the first of the active units looks at the replies.
 type replyExpiry struct {
 	ticks       Ticks             // the ticks, also those that the dictionary has not taken
 	servedSince time.Time         // this member has found the store working ever since this time
@@ -57,6 +58,10 @@ func (c *Conn) replyLister() storage.ReplyLister {
 // step returns the pause until the next step.
 func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, err error) {
 	now, every := timing.Now(), max(c.Remember/4, time.Millisecond)
+	if c.UsesDictionary() && c.Claims.HasLowerUnit(c.Dict.View(), c.Claims.Number()) {
+		x.noteDown(c, now)
+		return every, nil
+	}
 	if c.replyLister() != nil { // a group without replies writes no ticks
 		some, err := c.listReplies(ctx, storage.ReplyQuery{Before: timing.EndOfTime, Limit: 1})
 		if err != nil {
@@ -66,18 +71,25 @@ func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, e
 			return every, err
 		}
 	}
-	copies, _ := c.Copies.Count()
-	if down := c.Claims.Unserved(c.Dict.View(), copies); len(down) > 0 {
-		for _, number := range down {
-			x.downAt[number] = now
-		}
+	if copies, isAnyDown := x.noteDown(c, now); isAnyDown {
 		pause = min(every, time.Second+now.Sub(x.servedSince)) // the other units may just be starting
 		return pause, errors.Join(x.forgetServed(ctx, c, copies), c.forgetCopies(ctx))
 	}
 	if left := x.tick(ctx, c, now, every); left > 0 {
 		return left, nil
 	}
-	return every, errors.Join(c.forget(ctx, x.ticks.Horizon(now, every)), c.forgetCopies(ctx))
+	err = errors.Join(c.forget(ctx, x.ticks.Horizon(now, every)), c.forgetCopies(ctx))
+	return min(every, max(every/4, every-time.Since(now))), err // a long sweep must not stretch the ticks
+}
+
+// noteDown notes which of the group's copies are inactive.
+func (x *replyExpiry) noteDown(c *Conn, now time.Time) (copies int, isAnyDown bool) {
+	copies, _ = c.Copies.Count()
+	down := c.Claims.Unserved(c.Dict.View(), copies)
+	for _, number := range down {
+		x.downAt[number] = now
+	}
+	return copies, len(down) > 0
 }
 
 // tick adds a tick and returns zero, or returns how long it is until the next tick. Of several members, one adds it.

@@ -1,0 +1,83 @@
+package dictstore
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/entitydata"
+)
+
+const (
+	// expiredAtOnce is how many replies one transaction erases, if the dictionary's limits allow that.
+	expiredAtOnce = 4096
+	// expiryTries is how often replies are read for one transaction, which fails if one of them has changed since.
+	expiryTries = 3
+)
+
+// Forget implements storage.Store. The time of a reply is within its value. A reply of release 0.3 has no time, and goes with the first
+// later reply that has one.
+func (s *Store) Forget(ctx context.Context, owner storage.Owner, before time.Time) error {
+	var (
+		latest  uint64 // the highest revision of an expired reply
+		undated bool
+	)
+	if before.UnixMicro() <= 0 {
+		return nil
+	}
+	err := s.expire(ctx, PrefixOf(owner.Group), before.UnixMicro(), func(at int64, rev uint64) bool {
+		if at == 0 {
+			undated = true
+			return false
+		}
+		latest = max(latest, rev)
+		return true
+	})
+	if err != nil || !undated {
+		return err
+	}
+	return s.ForgetUndated(ctx, PrefixOf(owner.Group), latest)
+}
+
+// ForgetUndated erases the replies of release 0.3 up to a revision.
+func (s *Store) ForgetUndated(ctx context.Context, keys Prefix, upTo uint64) error {
+	if upTo == 0 {
+		return nil
+	}
+	return s.expire(ctx, keys, 1, func(_ int64, rev uint64) bool { return rev <= upTo })
+}
+
+// expire erases those that isExpired picks among the replies that were stored before a time, in microseconds.
+func (s *Store) expire(ctx context.Context, keys Prefix, before int64, isExpired func(at int64, rev uint64) bool) error {
+	rest := gdict.Range{Prefix: keys.Requests(), Limit: expiredAtOnce}
+	for tries := 1; ; {
+		var expired []gdict.Entry
+		for e, err := range s.scan(ctx, rest, entitydata.Filter{StoredBefore: before}) {
+			if err != nil {
+				return err
+			}
+			if at := wire.StoredAt(e.Value); at < before && isExpired(at, e.Rev) {
+				expired = append(expired, e)
+			}
+			if len(expired) == rest.Limit {
+				break
+			}
+		}
+		isErased, err := eraseTogether(ctx, s.dict, expired)
+		switch {
+		case errors.As(err, new(*gdict.LimitError)) && len(expired) > 1:
+			rest.Limit = len(expired) / 2
+		case err != nil:
+			return err
+		case !isErased && tries < expiryTries:
+			tries++
+		case len(expired) < rest.Limit:
+			return nil
+		default:
+			rest.From, tries = expired[len(expired)-1].Key+"\x00", 1
+		}
+	}
+}

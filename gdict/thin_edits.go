@@ -1,0 +1,102 @@
+package gdict
+
+import (
+	"bytes"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/gendac/gendac/gdict/internal/wire"
+	"github.com/gendac/gendac/internal/entitydata"
+)
+
+// An edit is a write of an entity's state by anybody but a unit, such as an operator. A thin member does not follow the state, so each excerpt
+// names the buckets of keys that have been edited. The live entities of such a bucket look at their records again.
+
+// editBuckets is part of the protocol.
+const editBuckets = 256
+
+// editBucketOf is false for a key that is no state.
+func editBucketOf(key string) (bucket uint64, isState bool) {
+	if folder, _ := entitydata.Split(key); folder != entitydata.States {
+		return 0, false
+	}
+	return entitydata.Hash(key) % editBuckets, true
+}
+
+// editRevs are a replica's revisions of the latest edit in each bucket.
+type editRevs struct {
+	byBucket map[uint64]uint64
+	latest   uint64
+	floor    uint64 // edits up to this revision came with a snapshot, and are not known
+}
+
+// note takes the changes of a command.
+func (e *editRevs) note(c command, l *limits, changes []change) {
+	if len(changes) == 0 || isFenced(c, l) {
+		return
+	}
+	for _, changed := range changes {
+		if bucket, isState := editBucketOf(changed.entry.Key); isState {
+			if e.byBucket == nil {
+				e.byBucket = map[uint64]uint64{}
+			}
+			e.byBucket[bucket], e.latest = changed.entry.Rev, changed.entry.Rev
+		}
+	}
+}
+
+// isFenced reports whether a command is like the commit of a unit: a transaction under a guard. Combine turns guards into conditions, on
+// keys of the reserve.
+func isFenced(c command, l *limits) bool {
+	t, isTxn := c.op.(txn)
+	isGuard := func(c cond) bool {
+		key, _ := c.about()
+		return l.prefix != "" && bytes.HasPrefix(key, []byte(l.prefix))
+	}
+	return isTxn && (c.guard != nil || slices.ContainsFunc(t.ifs, isGuard))
+}
+
+// after returns the buckets that may have been edited since a revision. It is never nil.
+func (e *editRevs) after(rev uint64) []byte {
+	buckets := []byte{}
+	for bucket := uint64(0); bucket < editBuckets && max(e.latest, e.floor) > rev; bucket++ {
+		if max(e.byBucket[bucket], e.floor) > rev {
+			buckets = append(buckets, byte(bucket))
+		}
+	}
+	return buckets
+}
+
+// editTimes say when a thin member last heard of an edit in each bucket.
+type editTimes [editBuckets]atomic.Pointer[time.Time]
+
+// hear takes an excerpt. A leader of release 0.5 names no buckets, but sends the changes of all states, each of which then counts as an edit.
+func (t *editTimes) hear(e *wire.Excerpt) {
+	now := time.Now()
+	switch {
+	case e.Edited != nil:
+		for _, bucket := range e.GetEdited() {
+			t[bucket].Store(&now)
+		}
+	case e.GetRestart():
+		for bucket := range t {
+			t[bucket].Store(&now)
+		}
+	default:
+		for _, c := range e.GetChanges() {
+			if bucket, isState := editBucketOf(string(c.GetEntry().GetKey())); isState {
+				t[bucket].Store(&now)
+			}
+		}
+	}
+}
+
+// EditedAt implements entitydata.Remote.
+func (t *editTimes) EditedAt(key string) time.Time {
+	bucket, _ := editBucketOf(key)
+	if at := t[bucket].Load(); at != nil {
+		return *at
+	}
+	return time.Time{}
+}
