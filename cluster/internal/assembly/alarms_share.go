@@ -43,5 +43,6 @@ func (n *Member) MemberAlarms() []admin.Alarm {
 	if !slices.ContainsFunc(arisen, func(a admin.Alarm) bool { return a.Name == model.AlarmFileNotApplied }) {
 		arisen = append(arisen, n.files.alarms(f.Specification, &records)...)
 	}
-	return slices.Concat(arisen, f.OutdatedAlarms(n.records.Wishes), fitness.StallAlarms(f.View), pauseNotices(n.records.Wishes()), fitness.DictionaryAlarms(n.dict.View().Bytes()))
+	used, limit := n.dict.View().Bytes()
+	return slices.Concat(arisen, f.OutdatedAlarms(n.records.Wishes), fitness.StallAlarms(f.View), pauseNotices(n.records.Wishes()), fitness.DictionaryAlarms(used, limit, "the status says what fills it"))
 }

@@ -57,6 +57,7 @@ type Member struct {
 	usersDict   *gdict.Dict  // dict without write access to the cluster's own keys
 	records     *store.Cache // of dict
 	thin        *following   // nil unless the member is thin
+	contents    fitness.Contents
 	names       *global.Names
 	namesClosed func()
 	events      *events.Log

@@ -50,7 +50,9 @@ func (n *Member) look(what admin.Selection) sight {
 	facts.Discovery = found
 	facts.File = n.files.alarms(s.specification, &s.records)
 	cluster := fitness.Cluster{Admission: n.applied.alarms(), Alarms: s.alarms, Wishes: n.records.Wishes}
-	cluster.Used, cluster.Limit = n.dict.View().Bytes()
+	entries := n.dict.View()
+	cluster.Used, cluster.Limit = entries.Bytes()
+	cluster.Contents = n.contents.Describe(entries, n.cfg.Now())
 	s.alarms = n.exchange.WithHeard(facts.Status(cluster))
 	s.alarms = append(n.roster.blanks.alarms(s.view, s.problemSince), s.alarms...)
 	s.status.Alarms = admin.Texts(s.alarms)

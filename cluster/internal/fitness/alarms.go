@@ -58,12 +58,13 @@ type Cluster struct {
 	Alarms      []admin.Alarm // of the cluster's own group, and of the leader
 	Wishes      func() []store.Wish
 	Used, Limit uint64 // bytes of the dictionary
+	Contents    string // what fills the dictionary
 }
 
 // Status returns the alarms of the member's status, in their order, without those that other members report.
 func (f Facts) Status(c Cluster) []admin.Alarm {
 	return slices.Concat(
 		f.Rivals, c.Admission, f.versionAlarms(c.Wishes), c.Alarms, DiscoveryAlarms(f.Discovery, f.DiscoverySince), f.Host, entityAlarms(f.Entities),
-		thinVoterAlarms(f.Specification, f.View.Voters, f.Self), f.Trial, f.File, groupAlarms(f.Groups), f.Quorums, DictionaryAlarms(c.Used, c.Limit), f.Loops,
+		thinVoterAlarms(f.Specification, f.View.Voters, f.Self), f.Trial, f.File, groupAlarms(f.Groups), f.Quorums, DictionaryAlarms(c.Used, c.Limit, c.Contents), f.Loops,
 	)
 }

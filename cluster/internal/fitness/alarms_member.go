@@ -11,15 +11,20 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// DictionaryAlarms warns when less than a tenth is free, or less than the largest value takes.
-func DictionaryAlarms(used, limit uint64) []admin.Alarm {
-	if limit == 0 || used+max(limit/10, gdict.DefaultMaxValue) <= limit {
+// isNearlyFull reports whether less than a fifth is free, or less than the largest value takes.
+func isNearlyFull(used, limit uint64) bool {
+	return limit > 0 && used+max(limit/5, gdict.DefaultMaxValue) > limit
+}
+
+// DictionaryAlarms warns of a dictionary that is nearly full. Contents is a result of Contents.Describe.
+func DictionaryAlarms(used, limit uint64, contents string) []admin.Alarm {
+	if !isNearlyFull(used, limit) {
 		return nil
 	}
 	return []admin.Alarm{admin.Alarm{
 		Name:   model.AlarmDictionaryFull,
-		Text:   fmt.Sprintf("dictionary-full: %d of %d KiB are used; writes of applications that do not fit are refused", used>>10, limit>>10),
-		Remedy: "erase keys, or restart the members with a higher limit",
+		Text:   fmt.Sprintf("dictionary-full: %d of %d KiB are used, and writes of applications that do not fit are refused; %s", used>>10, limit>>10, contents),
+		Remedy: "erase keys, shorten Config.Remember of entities, move them to a store with gendac migrate, or restart the members with a higher limit",
 	}.Declared()}
 }
 
