@@ -255,13 +255,13 @@ func TestAThinMemberBeginsNoLeaseTermOnOldState(t *testing.T) {
 func TestAThinMemberAnswersNoCallerBeforeItsStateIsCurrent(t *testing.T) {
 	withThin(t, []Part{{Prefix: "a/"}}, func(t *testing.T, g *thinGroup) {
 		for _, server := range g.servers {
-			server.dict.KeepHistory(2, DefaultHistoryBytes)
+			server.dict.keepFeed(2)
 		}
 		for i := range 8 {
 			put(t, g.leader(), fmt.Sprint("a/", i), strings.Repeat("x", 600<<10))
 		}
 		defer g.slow(time.Millisecond)()
-		// One step is more than the history, so the member loads its part anew, in several excerpts.
+		// One step is more than the feed keeps, so the member loads its part anew, in several excerpts.
 		rev, err := g.thin.dict.StoreMany(t.Context(), map[string][]byte{"a/x": nil, "a/y": nil, "a/z": nil})
 		if entry, _ := g.thin.dict.Find("a/z"); err != nil || entry.Rev != rev || len(g.held()) != 11 {
 			t.Errorf("after its write at %d it has %v among %q: %v", rev, entry, g.held(), err)
@@ -321,7 +321,7 @@ func TestAThinMembersPartsEqualTheLeaders(t *testing.T) {
 		withThin(t, []Part{{Prefix: "a/"}, {Prefix: "order/", Containing: "me"}}, func(t *testing.T, g *thinGroup) {
 			dice := rand.New(rand.NewPCG(seed, 0))
 			for _, server := range g.servers {
-				server.dict.KeepHistory([]int{3, DefaultHistoryChanges}[seed%2], DefaultHistoryBytes)
+				server.dict.keepFeed([]int{3, DefaultHistoryChanges}[seed%2])
 			}
 			defer g.slow(time.Millisecond)()
 			g.lose([]int{0, 0, 23}[seed%3])
@@ -434,7 +434,7 @@ func valuesOf(entries []Entry) map[string]string {
 func TestAKeyThatNoLongerMatchesIsNotErasedOnAThinMember(t *testing.T) {
 	for name, history := range map[string]int{"by its change": DefaultHistoryChanges, "by a new load": 0} {
 		withThin(t, []Part{{Prefix: "order/", Containing: "me"}}, func(t *testing.T, g *thinGroup) {
-			g.leader().dict.KeepHistory(history, DefaultHistoryBytes)
+			g.leader().dict.keepFeed(history)
 			put(t, g.thin, "order/1", "me")
 			put(t, g.thin, "order/2", "you")
 			put(t, g.thin, "order/1", "you")

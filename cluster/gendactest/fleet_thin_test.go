@@ -70,7 +70,7 @@ func playThin(t *testing.T, seed uint64, k *teller, total tally) {
 		playSeed(t, seed, c, parse(t, thinSites[site]), services())
 		return
 	}
-	k.isMovable, k.hasStore = false, seed%5 == 0
+	k.isMovable, k.hasStore = seed%5 == 1, seed%5 < 2
 	c := defaults(append(k.options(), append(options, outsideRaft)...))
 	c.total = total
 	k.playMishapsOn(t, thinWalletSite, seed, c)

@@ -135,6 +135,10 @@ func (k *teller) playMishapsOn(t *testing.T, site string, seed uint64, c *settin
 		c.ownFaults["store-move"] = strikeMove
 		s.faults = append(s.faults, drawMoves(&d, c.within)...)
 	}
+	if site == thinWalletSite {
+		c.ownFaults[burst] = strikeBurst
+		s.faults = append(s.faults, drawBursts(seed, c.within)...)
+	}
 	slices.SortStableFunc(s.faults, byTime)
 	k.playWithDrawnCode(t, s, c, what, config)
 }

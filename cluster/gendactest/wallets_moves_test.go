@@ -36,11 +36,12 @@ func strikeMove(r *run, f fault) error {
 	go func() {
 		ctx, cancel := context.WithTimeout(context.Background(), f.last)
 		defer cancel()
-		if !entity.LatestMove(dict.View()).Ended && turn%2 == 0 {
+		view := dict.View().OnlyFollowed() // a thin member may not have joined yet
+		if !entity.LatestMove(view).Ended && turn%2 == 0 {
 			_, _ = entity.AbortMove(ctx, dict)
 			return
 		}
-		_, _ = entity.StartMove(ctx, dict, entity.Move{Groups: []string{"wallets"}, ToStore: !usesStore(dict.View())})
+		_, _ = entity.StartMove(ctx, dict, entity.Move{Groups: []string{"wallets"}, ToStore: !usesStore(view)})
 	}()
 	return nil
 }

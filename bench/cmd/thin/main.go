@@ -2,7 +2,7 @@
 //
 //	go run ./bench/cmd/thin -row idle       # stored calls beside 21 idle thin members, and beside none
 //	go run ./bench/cmd/thin -row workers    # CPU for a stored call with 12 thin workers, and with 3 servers alone
-//	go run ./bench/cmd/thin -row join       # a thin member joins a dictionary of 200 MB, and an empty one
+//	go run ./bench/cmd/thin -row join       # a thin member joins 200 MB of entities, and none
 //	go run ./bench/cmd/thin -row start -consul 127.0.0.1:8500    # CPU to start 1,000 units on 24 thin workers, and on 6
 //	go run ./bench/cmd/thin -row fleet      # in virtual time: a tenth of 1,000 thin workers with 10,000 units is replaced, and of 250
 //
@@ -31,7 +31,7 @@ var (
 	members   = flag.Int("members", 0, "thin members of the larger cluster; default 21 for idle, 12 for workers, 24 for start, 1000 for fleet")
 	span      = flag.Duration("for", 10*time.Second, "for how long calls are made")
 	callers   = flag.Int("callers", 64, "calls at a time")
-	megabytes = flag.Int("megabytes", 200, "size of the dictionary for join")
+	megabytes = flag.Int("megabytes", 200, "size of the entities for join")
 	units     = flag.Int("units", 0, "units; default 1000 for start, and ten for each member for fleet")
 	agent     = flag.String("consul", "", "address of a Consul agent; default: members join by address")
 	asMember  = flag.String("member", "", "internal: the options of a child, as JSON")
@@ -126,14 +126,14 @@ func measureCalls(hosts, thinType string, thin int) (cost callCost, err error) {
 }
 
 func join() error {
-	c, err := begin(serverType, 1, workerType, 0)
+	c, err := begin(workerType, 24, workerType, 1)
 	if err != nil {
 		return err
 	}
 	defer c.end()
 	for _, size := range []int{0, *megabytes} {
 		for i := range size * 10 {
-			if _, err := c.driver.Dict().Store(context.Background(), "filling/"+strconv.Itoa(i), make([]byte, 100_000)); err != nil {
+			if _, err := c.driver.Dict().Store(context.Background(), "entity/"+group+"/state/"+strconv.Itoa(i), make([]byte, 100_000)); err != nil {
 				return err
 			}
 		}
@@ -141,7 +141,7 @@ func join() error {
 		if err != nil {
 			return err
 		}
-		fmt.Printf("a dictionary of %d MB: ready after %v, with a heap of %.1f MB\n", size, joined.Took.Round(time.Millisecond), float64(joined.Heap)/1e6)
+		fmt.Printf("%d MB of entities: ready after %v, with a heap of %.1f MB\n", size, joined.Took.Round(time.Millisecond), float64(joined.Heap)/1e6)
 	}
 	return nil
 }

@@ -93,6 +93,18 @@ func (s *Store) Reply(ctx context.Context, of storage.Address, id string) ([]byt
 	return reply.Value, err
 }
 
+// ReplyIDs returns the ids of a key's replies, unless there are more than limit.
+func (s *Store) ReplyIDs(ctx context.Context, of storage.Address, limit int) (ids []string, isAll bool, err error) {
+	all := PrefixOf(of.Group).request(of.Key, "")
+	for e, err := range s.scan(ctx, gdict.Range{Prefix: all, Limit: limit + 1}, keysOnly) {
+		if err != nil || len(ids) == limit {
+			return nil, false, err
+		}
+		ids = append(ids, e.Key[len(all):])
+	}
+	return ids, true, nil
+}
+
 // Redact implements storage.Redactor.
 func (s *Store) Redact(ctx context.Context, owner storage.Owner, key string, value []byte) error {
 	var ops []gdict.Op

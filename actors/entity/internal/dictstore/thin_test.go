@@ -1,0 +1,228 @@
+package dictstore
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/entitydata"
+)
+
+// A worker is a thin member with its only server.
+type worker struct {
+	*genleader.Group
+	dict, server *gdict.Dict
+	isServerOld  bool // it knows only the fields of a query that release 0.5 has
+
+	queries, writes atomic.Int64
+	afterQuery      func(n int64)
+}
+
+func (w *worker) LeaderCallWithin(ctx context.Context, bounds genleader.Bounds, req []byte) ([]byte, error) {
+	if req[0] != 0 {
+		w.writes.Add(1)
+		return w.Group.LeaderCallWithin(ctx, bounds, req)
+	}
+	reply, err := w.Group.LeaderCallWithin(ctx, bounds, append([]byte{0}, w.knownFields(req[1:])...))
+	if n := w.queries.Add(1); w.afterQuery != nil {
+		w.afterQuery(n)
+	}
+	return w.knownFields(reply), err
+}
+
+func (w *worker) knownFields(message []byte) (known []byte) {
+	for len(message) > 0 {
+		number, _, n := protowire.ConsumeField(message)
+		if number <= 4 || !w.isServerOld {
+			known = append(known, message[:n]...)
+		}
+		message = message[n:]
+	}
+	return known
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func startWorker(t *testing.T, isServerOld bool) *worker {
+	limit, quiet := gdict.MaxOps(1<<16), gdict.Logger(slog.New(slog.DiscardHandler))
+	w := &worker{server: gdict.New(limit), dict: gdict.New(limit, quiet, gdict.Thin(gdict.Part{Prefix: "epoch/"})), isServerOld: isServerOld}
+	members, servers := []genleader.Member{{Name: "server", Incarnation: 1}, {Name: "worker", Incarnation: 1}}, []string{"server"}
+	var groups [2]*genleader.Group
+	linked := make(chan struct{})
+	for i, dict := range []*gdict.Dict{w.server, w.dict} {
+		system := actorstest.System()
+		group, err := genleader.New(system, genleader.Config{
+			Self: members[i], Candidates: servers, Behaviour: dict.Behaviour(), Leases: true, Thin: i == 1, Logger: slog.New(slog.DiscardHandler),
+			Send: func(_ string, frame []byte) error {
+				<-linked
+				groups[1-i].Deliver(members[i], frame)
+				return nil
+			},
+		})
+		check(t, err)
+		groups[i] = group
+		pid := system.Root.Spawn(group.Props())
+		t.Cleanup(func() { check(t, system.Root.StopFuture(pid).Wait()) })
+		for _, err := group.Inspect(t.Context()); err != nil; _, err = group.Inspect(t.Context()) { // a group drops links before its start
+			time.Sleep(time.Millisecond)
+		}
+	}
+	w.Group = groups[1]
+	w.server.Attach(groups[0])
+	w.dict.Attach(w)
+	_, err := w.server.Store(t.Context(), "begun", nil)
+	check(t, err)
+	check(t, groups[0].Nominate(genleader.Nomination{Candidates: servers, Thin: members[1:]}))
+	groups[0].LinkUp(members[1])
+	groups[1].LinkUp(members[0])
+	close(linked)
+	check(t, FollowDuring(t.Context(), w.dict))
+	return w
+}
+
+func withWorker(t *testing.T, isServerOld bool, f func(*testing.T, *worker)) {
+	synctest.Test(t, func(t *testing.T) {
+		t.Cleanup(func() { time.Sleep(time.Minute) }) // for the timers of the groups
+		f(t, startWorker(t, isServerOld))
+	})
+}
+
+var (
+	unit = storage.Owner{Group: "g"}
+	ann  = storage.Address{Group: "g", Key: "ann"}
+)
+
+func commit(t *testing.T, s *Store, c storage.Change) uint64 {
+	version, err := s.Commit(t.Context(), unit, c)
+	if err != nil {
+		t.Error(err)
+	}
+	return version
+}
+
+func TestTheDictionaryOfAThinMemberIsAStore(t *testing.T) {
+	for _, isServerOld := range []bool{false, true} {
+		storetest.Test(t, func(t *testing.T) storage.Store { return newFencedStores(startWorker(t, isServerOld).dict) })
+	}
+}
+
+func TestLoadsShareRequests(t *testing.T) {
+	withWorker(t, false, func(t *testing.T, w *worker) {
+		stateOf := func(i int) string { return strings.Repeat(fmt.Sprint(i), 10_000) } // all take several answers
+		for i := range 100 {
+			commit(t, New(w.server), storage.Change{Key: fmt.Sprint(i), Write: true, Record: storage.Record{State: []byte(stateOf(i))}})
+		}
+		w.afterQuery = func(int64) { time.Sleep(time.Millisecond) }
+		var loading sync.WaitGroup
+		for i := range 100 {
+			loading.Go(func() {
+				if r, err := New(w.dict).Load(t.Context(), storage.Address{Group: "g", Key: fmt.Sprint(i)}); string(r.State) != stateOf(i) {
+					t.Errorf("%d has %.20q: %v", i, r.State, err)
+				}
+			})
+		}
+		loading.Wait()
+		if n := w.queries.Load(); n > 6 {
+			t.Errorf("%d requests", n)
+		}
+	})
+}
+
+func TestARecordThatComesInTwoAnswersIsOfOneWrite(t *testing.T) {
+	withWorker(t, true, func(t *testing.T, w *worker) {
+		var version uint64
+		w.afterQuery = func(n int64) {
+			if text := fmt.Append(nil, n); n < 4 {
+				version = commit(t, New(w.server), storage.Change{Key: "ann", Write: true, Record: storage.Record{State: text, Machine: text, Version: version}})
+			}
+		}
+		store := New(w.dict)
+		r, err := store.Load(t.Context(), ann)
+		if err != nil || string(r.State) != string(r.Machine) {
+			t.Fatalf("the state is %q, and the machine %q: %v", r.State, r.Machine, err)
+		}
+		commit(t, store, storage.Change{Key: "ann", Write: true, Record: storage.Record{State: r.State, Version: r.Version}})
+		if r, _ := New(w.server).Load(t.Context(), ann); len(r.Machine) > 0 {
+			t.Error("a write without a machine has left the former one")
+		}
+	})
+}
+
+func TestAnInboxThatComesInSeveralAnswersHasNoGap(t *testing.T) {
+	withWorker(t, false, func(t *testing.T, w *worker) {
+		put := func(number uint64, body []byte) {
+			_, _ = w.server.Store(t.Context(), PrefixOf("g").inbox("ann")+unnamedID+Hex(0)+Hex(number), EncodeMessage(storage.Message{Body: body}))
+		}
+		for number := range uint64(4) {
+			put(10+number, make([]byte, 500<<10))
+		}
+		w.afterQuery = func(n int64) {
+			if n == 1 { // a sender has chosen its first number long ago
+				put(1, []byte("first"))
+				put(20, []byte("second"))
+			}
+		}
+		if page, err := New(w.dict).Inbox(t.Context(), storage.InboxQuery{To: ann, Limit: 10}); len(page) != 4 {
+			t.Errorf("%d messages: %v", len(page), err)
+		}
+	})
+}
+
+func TestAWorkerIsToldOnlyOfItsOwnDueMessages(t *testing.T) {
+	withWorker(t, false, func(t *testing.T, w *worker) {
+		var all []storage.Message
+		var want []storage.Wake
+		for i := range 40 {
+			key := fmt.Sprint("k/", 10+i)
+			all = append(all, slices.Repeat([]storage.Message{{To: storage.Address{Group: "g", Key: key}}}, 20)...)
+			if entitydata.CopyOfHash(Hash(key), 5)%2 == 0 {
+				want = append(want, storage.Wake{Key: key})
+			}
+		}
+		commit(t, New(w.server), storage.Change{Key: "ann", Put: all})
+		got, err := New(w.dict).DueAmong(t.Context(), storage.DueQuery{Group: "g", Limit: 40}, 5, []int32{2, 4})
+		if !slices.Equal(got, want) || w.queries.Load() != 1 {
+			t.Errorf("%v in %d requests, want %v: %v", got, w.queries.Load(), want, err)
+		}
+	})
+}
+
+func TestRepliesExpireInBulk(t *testing.T) {
+	withWorker(t, false, func(t *testing.T, w *worker) {
+		young := wire.AppendRemembered(nil, nil, 30)
+		replies := []storage.Reply{{ID: "young", Value: young}}
+		for i := range 5000 {
+			replies = append(replies, storage.Reply{ID: fmt.Sprint(i), Value: wire.AppendRemembered(nil, nil, 10)})
+		}
+		commit(t, New(w.server), storage.Change{Key: "ann", Replies: replies})
+		w.afterQuery = func(n int64) {
+			if n == 1 { // an id is used again after the sweep has read its reply
+				_, _ = w.server.Store(t.Context(), PrefixOf("g").request("ann", "0"), young)
+			}
+		}
+		check(t, New(w.dict).Forget(t.Context(), unit, time.UnixMicro(20)))
+		if left := w.server.View().FetchKeys(PrefixOf("g").Requests()); len(left) != 2 || w.writes.Load() != 3 {
+			t.Errorf("%d replies are left after %d writes", len(left), w.writes.Load())
+		}
+	})
+}

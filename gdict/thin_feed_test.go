@@ -1,0 +1,139 @@
+package gdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/gendac/gendac/gdict/internal/wire"
+)
+
+// keepFeed makes a server keep only about so many small changes of each topic.
+func (d *Dict) keepFeed(changes int) {
+	d.KeepHistory(changes, DefaultHistoryBytes)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.feed.bytes = changes * (pastCost + 16)
+	d.feed.jump()
+}
+
+func TestAThinMemberGetsOnlyWhatItHasMissed(t *testing.T) {
+	withThin(t, []Part{{Prefix: "a/"}, {Prefix: "b/"}, {Prefix: "b/1"}}, func(t *testing.T, g *thinGroup) {
+		leader := g.leader()
+		leader.dict.KeepHistory(2, DefaultHistoryBytes)
+		put(t, g.thin, "a/large", strings.Repeat("x", 100<<10))
+		watch := g.thin.dict.Watch("", OnlyFollowed(), EveryChange(100))
+		defer watch.Close()
+		drain(watch, map[string]string{})
+		g.cut(thinSelf.Name)
+		want := []string{"b/2", "a/1", "b/1", "a/0"}
+		if _, err := leader.dict.Txn(t.Context(), Then(Store(want[0], nil), Store(want[1], nil), Store(want[2], nil), Store(want[3], nil))); err != nil {
+			t.Fatal(err)
+		}
+		for i := range 5 {
+			put(t, leader, fmt.Sprint("other/", i), "")
+			time.Sleep(time.Second)
+		}
+		g.largestSince()
+		g.connect()
+		var got []string
+		for range want {
+			got = append(got, (<-watch.Events()).Key)
+		}
+		if largest := g.largestSince(); !slices.Equal(got, want) || largest > 2000 {
+			t.Errorf("the watch shows %q (%v), and a frame had %d bytes", got, watch.Err(), largest)
+		}
+	})
+}
+
+func TestTheLeaderLooksAtAPullOnlyForAChangeThatIsWatched(t *testing.T) {
+	withThin(t, []Part{{Prefix: "a/"}}, func(t *testing.T, g *thinGroup) {
+		d := g.leader().dict
+		lookedAt := func(reset time.Time) time.Time {
+			synctest.Wait()
+			d.mu.Lock()
+			defer d.mu.Unlock()
+			topic := d.feed.topics[subject{prefix: "a/"}]
+			topic.askedAt, reset = reset, topic.askedAt
+			return reset
+		}
+		put(t, g.thin, "a/0", "")
+		mark := time.Now().Add(time.Hour)
+		lookedAt(mark)
+		put(t, g.leader(), "other", "")
+		if !lookedAt(mark).Equal(mark) {
+			t.Error("it has looked for a change that nobody follows")
+		}
+		put(t, g.leader(), "a/1", "")
+		if lookedAt(mark).Equal(mark) || !g.thin.dict.View().IsKey("a/1") {
+			t.Error("a watched change waits")
+		}
+	})
+}
+
+func TestAFeedForgets(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := New()
+		pull := func(prefix string) {
+			wants := &wire.Wants{Parts: []*wire.Followed{{Prefix: []byte(prefix)}}, Watched: [][]byte{[]byte(prefix)}}
+			(&behaviour{dict: d}).Excerpts(marshal(wants))(true)
+		}
+		pull("left/")
+		for rev := range uint64(10) {
+			pull("a/")
+			d.apply(rev+1, 0, d.ordered(encodeRequest(store{key: []byte("a/1")}, requestID{})))
+			time.Sleep(feedLasts / 2)
+		}
+		if f := d.feed; len(f.topics) != 1 || len(f.watched) != 1 || f.topics[subject{prefix: "a/"}].floor != 7 {
+			t.Errorf("the feed is %+v", f)
+		}
+	})
+}
+
+func TestAThinMemberFollowsTheCatalogAndHearsOfEdits(t *testing.T) {
+	withThin(t, nil, func(t *testing.T, g *thinGroup) {
+		const state = "entity/g/state/ann"
+		catalog, remote := []string{"entity//move", "entity/g/claim/1", "entity/g/store", "entity/h/types"}, g.thin.dict.EntityData()
+		for range 2 { // by pages, and by changes
+			for _, key := range append([]string{state, "entity/g/due/1", "entity/g/inbox/1", "entity/g/machine/1", "entity/h/request/1"}, catalog...) {
+				put(t, g.thin, key, "")
+			}
+			if _, err := remote.FollowCatalog(t.Context()); err != nil || !slices.Equal(g.held(), catalog) {
+				t.Fatalf("it holds %q: %v", g.held(), err)
+			}
+		}
+		for _, prefix := range []string{"", "ent", "entity/", "entity/g", "entity/g/", "entity/g/st", "entity/g/sto", state} {
+			if got, want := g.thin.dict.View().FetchKeys(prefix), g.leader().dict.View().FetchKeys(prefix); !slices.Equal(got, want) {
+				t.Errorf("under %q it finds %q, want %q", prefix, got, want)
+			}
+		}
+		unit := g.thin.dict.Guarded(func() (string, uint64, error) { return "epoch", 0, nil })
+		for by, isEdit := range map[*Dict]bool{unit: false, g.thin.dict: true} {
+			time.Sleep(time.Millisecond)
+			began := time.Now()
+			if _, err := by.Txn(t.Context(), Then(Store(state, nil))); err != nil || remote.EditedAt(state).Before(began) == isEdit {
+				t.Errorf("the write is an edit: %v; it has heard of one at %v: %v", isEdit, remote.EditedAt(state), err)
+			}
+		}
+	})
+}
+
+func TestEditsThatAreNotKnownAreAssumed(t *testing.T) {
+	const state = "entity/g/state/ann"
+	restored := New()
+	restored.install(replica{state: *ViewOf(9).s}, &snapshotDiff{})
+	for name, e := range map[string]*wire.Excerpt{
+		"a change from release 0.5":  {Changes: []*wire.Change{{Entry: &wire.Entry{Key: []byte(state)}}}},
+		"a restart from release 0.5": {Restart: true},
+		"a leader with a snapshot":   {Edited: restored.log.edits.after(8)},
+	} {
+		var times editTimes
+		times.hear(e)
+		if times.EditedAt(state).IsZero() {
+			t.Errorf("%s counts as no edit", name)
+		}
+	}
+}
