@@ -130,7 +130,8 @@ func obstacle(f Facts) (reason string, blocked bool) {
 	case f.Cluster:
 		return "", true
 	case f.Listed != "":
-		return "discovery lists " + f.Listed + ", which does not answer and may be in a cluster", true
+		return "discovery lists " + f.Listed + ", which does not answer and may be in a cluster. " +
+			"If its machine is gone for good, and its Consul agent too, run: consul force-leave NODE", true
 	case f.Ineligible != "" && f.Join != "":
 		return f.Join + " of --join does not answer; if there is no cluster yet, " + f.Ineligible, true
 	case f.Ineligible != "":

@@ -21,8 +21,10 @@
 //     do not list this member any more, the view is Unreachable.
 //   - Consul comes back having forgotten everything: every member registers itself again, within one heartbeat. Until the
 //     grace period is over, members that are missing from Consul's answers stay listed with Health Unknown.
-//   - A member's check is critical: it stays listed as Critical. Consul itself removes it after a minute (WithForget);
+//   - A member's check is critical: it stays listed as Critical. Its agent removes it after a minute (WithForget);
 //     should it wake up later, it finds its check unknown and registers again.
+//   - A machine dies together with its agent: its members stay listed until Consul drops the node, by default after 72 hours, or
+//     until "consul force-leave NODE".
 //   - Another live process holds our name: Join fails with a *member.ConflictError. If another process takes the name
 //     later, this session stops announcing itself until the name is free again, and View.Err says so.
 //
