@@ -119,6 +119,7 @@ func (c *core) ackHeard(from Member, a *wire.Ack) {
 	}
 	c.shown.stale = c.shown.stale || h.leased != a.GetLeased()
 	c.answeredHeartbeat(id, a.GetApplied())
+	c.seatOf(id).links = int(a.GetLinks())
 	overtaken := a.GetStamp() < h.newestStamp // then its word on the vote may have been taken back, and acted on
 	h.newestStamp = max(h.newestStamp, a.GetStamp())
 	if !c.beside && !overtaken { // every answer repeats it

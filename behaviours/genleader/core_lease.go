@@ -12,6 +12,9 @@ import (
 func (c *core) acknowledge(leader string, term, round, hibernates uint64) {
 	ack := &wire.Ack{Term: term, Round: round, Stamp: int64(c.now.Sub(c.began)), Leased: c.content(), Applied: c.appliedHere()}
 	ack.Hibernates, ack.GivingUp, ack.Stalled = hibernates, c.giveUp.told(), c.stalls.own()
+	if len(c.thinMembers) > 0 && !c.isThin {
+		ack.Links = uint32(len(c.peers.links))
+	}
 	if !c.held.older.at.IsZero() {
 		ack.AckedOlder, ack.SinceOlder = true, int64(c.now.Sub(c.held.older.at))
 	}

@@ -198,5 +198,5 @@ func (c *core) handOverToLeave() {
 		return
 	}
 	r.again = c.now.Add(2 * c.timing.Election) // if it fails: others write meanwhile
-	c.handOver(slices.MinFunc(heirs, c.compareRank), From{})
+	c.handOver(slices.MinFunc(heirs, c.compareHeirs), From{})
 }

@@ -91,6 +91,7 @@ type seat struct {
 	probe    probe
 	greeting greeting
 	missed   int       // heartbeats since it answered last
+	links    int       // see wire.Ack.Links
 	steady   int       // heartbeats for which it has been ready
 	applied  uint64    // how far it has applied the log
 	advanced time.Time // when that last rose

@@ -1,6 +1,7 @@
 package genleader
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -11,7 +12,7 @@ import (
 // Leadership is handed over for three reasons: because somebody commands it, because the leader leaves, and by rank. The
 // leader hands over by rank to the highest candidate above it, once that one has been ready for preferAfter without a
 // break; a witness does so as soon as any other has been ready for some heartbeats. A leader that came by command
-// stays. After a hand-over that failed the next one waits twice as long.
+// stays. After a hand-over that failed the next one waits twice as long. A voter that lacks links to thin members is passed over.
 //
 //	leader: appoint (by command), TimeoutNow --> candidate: votes, leads in the next term
 //
@@ -212,7 +213,8 @@ func (c *core) prefer() {
 func (c *core) successor() uint64 {
 	best := c.id
 	for _, id := range c.members.voterIDs() {
-		if !c.members.witnesses[id] && c.compareRank(id, best) < 0 && c.ready(id) && !slices.Contains(c.rounds.governs.passed, c.members.memberOf(id)) {
+		isFit := !c.members.witnesses[id] && c.ready(id) && (c.missingLinks(id) == 0 || c.dropped(c.self.Name))
+		if isFit && c.compareRank(id, best) < 0 && !slices.Contains(c.rounds.governs.passed, c.members.memberOf(id)) {
 			best = id
 		}
 	}
@@ -222,10 +224,22 @@ func (c *core) successor() uint64 {
 	return best
 }
 
-// heir is whom a leader that leaves hands over to: the highest voter that is ready, else the highest that is linked.
+// missingLinks is how many links a voter has fewer than this leader. So many members might be without a leader if that voter led.
+func (c *core) missingLinks(id uint64) int {
+	if links := c.seatOf(id).links; links > 0 {
+		return max(0, len(c.peers.links)-links)
+	}
+	return 0
+}
+
+func (c *core) compareHeirs(a, b uint64) int {
+	return cmp.Or(cmp.Compare(c.missingLinks(a), c.missingLinks(b)), c.compareRank(a, b))
+}
+
+// heir is whom a leader that leaves hands over to: the best voter that is ready, else the best that is linked.
 func (c *core) heir() uint64 {
 	voters := slices.DeleteFunc(c.members.voterIDs(), func(id uint64) bool { return id == c.id || !c.peers.reaches(c.members.names[id], id) })
-	slices.SortFunc(voters, c.compareRank)
+	slices.SortFunc(voters, c.compareHeirs)
 	if at := slices.IndexFunc(voters, c.ready); at >= 0 {
 		return voters[at]
 	}
