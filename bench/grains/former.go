@@ -10,6 +10,9 @@ import (
 // buildFormer builds this command against the gendac of a commit, and returns the program. It keeps the files of the commit in .tools,
 // where the build cache finds them again.
 func buildFormer(commit string) (string, error) {
+	if *built != "" {
+		return *built, nil
+	}
 	dir, err := filepath.Abs(filepath.Join("..", "..", ".tools", "grains-"+commit))
 	if err != nil {
 		return "", err

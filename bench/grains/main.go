@@ -32,6 +32,7 @@ var (
 	length  = flag.Duration("for", 2*time.Second, "length of a round")
 	lease   = flag.Duration("lease", 0, "gendac's lease, for a busy machine; 0: the default")
 	former  = flag.String("former", "", "a commit whose gendac is measured beside this one")
+	built   = flag.String("built", "", "this program as built with that commit; default: it is built now")
 	profile = flag.String("profile", "", "a directory for the profiles of all members, and the logs of overload")
 
 	units        = flag.Int("units", 50_000, "overload: idle units")

@@ -21,6 +21,8 @@ type cluster struct {
 	pg      *postgres
 	schema  string
 	members []*member
+	callers []*member // the thin workers, or else all members
+	settled time.Time // when the units had their places
 }
 
 type member struct {
@@ -29,17 +31,18 @@ type member struct {
 	out *json.Decoder
 }
 
-// launch returns a cluster to stop, also with an error.
-func launch(dir string, v version, pg *postgres, size int, groups []string) (*cluster, error) {
+// launch returns a cluster to stop, also with an error. It has so many named members, and so many thin workers.
+func launch(dir string, v version, pg *postgres, named, workers int, groups []string) (*cluster, error) {
 	c := &cluster{version: v, pg: pg, schema: fmt.Sprint("s", time.Now().UnixNano())}
-	ports, err := porttest.Free(size)
+	ports, err := porttest.Free(named + workers)
 	if err := errors.Join(err, pg.execute("CREATE SCHEMA "+c.schema)); err != nil {
 		return c, err
 	}
 	for i := range ports {
 		name := fmt.Sprint("m", i+1)
 		s, _ := json.Marshal(settings{ // texts and numbers cannot fail
-			Name: name, Dir: filepath.Join(dir, c.schema+name), Source: pg.source + " search_path=" + c.schema, Ports: ports, Groups: groups,
+			Name: name, Dir: filepath.Join(dir, c.schema+name), Source: pg.source + " search_path=" + c.schema, Ports: ports[:named], Groups: groups,
+			Port: ports[i], HasWorkers: workers > 0,
 		})
 		m := &member{cmd: exec.Command(v.program, "-member", string(s))}
 		m.cmd.Stderr = os.Stderr
@@ -51,9 +54,17 @@ func launch(dir string, v version, pg *postgres, size int, groups []string) (*cl
 		m.in, m.out = in, json.NewDecoder(out)
 		c.members = append(c.members, m)
 	}
-	if _, err = c.all(order{}); err == nil {
+	c.callers = c.members
+	_, err = c.all(order{})
+	switch {
+	case err != nil:
+	case workers > 0:
+		c.callers = c.members[named:]
+		err = c.awaitShares()
+	default:
 		_, err = c.members[0].ask(order{Spread: true})
 	}
+	c.settled = time.Now()
 	return c, err
 }
 
@@ -69,15 +80,15 @@ func (m *member) ask(o order) (r report, err error) {
 	return r, err
 }
 
-// all gives each member its share of an order, and returns the sum of their reports.
+// all gives each calling member its share of an order, and returns the sum of their reports.
 func (c *cluster) all(o order) (sum report, err error) {
 	var (
 		asking sync.WaitGroup
 		mu     sync.Mutex
 	)
-	for i, m := range c.members {
+	for i, m := range c.callers {
 		o := o
-		o.Share, o.Shares = i, len(c.members)
+		o.Share, o.Shares = i, len(c.callers)
 		asking.Go(func() {
 			r, failure := m.ask(o)
 			mu.Lock()
@@ -100,7 +111,12 @@ func (c *cluster) run(o order) (sample, error) {
 	for _, m := range c.members {
 		pids = append(pids, m.cmd.Process.Pid)
 	}
-	end := c.pg.startMeter(pids...)
+	readBefore, endMeter := c.bytesRead(), c.pg.startMeter(pids...)
+	end := func(operations int64) sample {
+		s := endMeter(operations)
+		s.bytes = c.bytesRead() - readBefore
+		return s
+	}
 	r, err := c.all(o)
 	if err != nil || r.Failed > 0 {
 		return sample{failure: r.Err}, err
@@ -113,7 +129,7 @@ func (c *cluster) run(o order) (sample, error) {
 		if time.Now().After(giveUp) {
 			return sample{}, fmt.Errorf("%d of %d credits have arrived", r.Credits-before.Credits, sent)
 		}
-		time.Sleep(5 * time.Millisecond)
+		time.Sleep(time.Duration(len(c.callers)) * 2 * time.Millisecond)
 	}
 	return end(sent), err
 }

@@ -3,8 +3,8 @@
 //	go run -C bench/entities ./rates
 //
 // It starts a PostgreSQL of its own, with fsync, and three members for each version. It measures in shuffled rounds, and prints the median
-// rate of each system, the CPU of an operation in all its processes, and the ratios between them. At last eight members use a PostgreSQL
-// with its default limit of connections. It needs Linux, git and Debian's PostgreSQL.
+// rate of each system, the CPU of an operation in all its processes, and the ratios between them. Then it measures 3 and 12 thin workers.
+// At last eight members use a PostgreSQL with its default limit of connections. It needs Linux, git and Debian's PostgreSQL.
 package main
 
 import (
@@ -21,7 +21,8 @@ import (
 )
 
 var (
-	former   = flag.String("former", "f69c6eb", "the commit to compare with; empty: none")
+	former   = flag.String("former", "57a5b9ba", "the commit to compare with; empty: none")
+	built    = flag.String("built", "", "this program as built with that commit; default: it is built now")
 	rounds   = flag.Int("rounds", 5, "rounds of each measure; bursts have fewer")
 	lasts    = flag.Duration("for", 700*time.Millisecond, "length of a round")
 	only     = flag.String("only", "", "regular expression for the cells to measure, as in '64 callers/pgstore$'")
@@ -78,6 +79,9 @@ func buildVersions() ([]version, error) {
 	if err != nil || *former == "" {
 		return []version{{"", own}}, err
 	}
+	if *built != "" {
+		return []version{{"", own}, {" " + *former, *built}}, nil
+	}
 	dir, err := filepath.Abs(filepath.Join("..", "..", ".tools", "rates-"+*former))
 	if err != nil {
 		return nil, err
@@ -85,6 +89,7 @@ func buildVersions() ([]version, error) {
 	const script = `set -e
 		[ -d "$1" ] || { mkdir -p "$1.part" && git -C ../.. archive -o "$1.tar" "$2" && tar -xf "$1.tar" -C "$1.part" && rm "$1.tar" && mv "$1.part" "$1"; }
 		rm -rf "$1/bench/entities/rates" && cp -r rates "$1/bench/entities"
+		[ -e "$1/actors/entity/handlers.go" ] || rm "$1/bench/entities/rates/typed.go"
 		go build -C "$1/bench/entities" -buildvcs=false -o "$1/rates" ./rates`
 	build := exec.Command("sh", "-c", script, "sh", dir, *former)
 	build.Stderr = os.Stderr
@@ -100,8 +105,28 @@ func measureCells(dir string, versions []version, wanted *regexp.Regexp) (all ta
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, pg.stop()) }()
+	if all, err = measureReplicas(dir, versions, pg, wanted); err != nil {
+		return nil, err
+	}
+	for _, workers := range []int{3, 12} {
+		for _, v := range versions {
+			cells, err := measureWorkers(dir, v, pg, workers, wanted)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, cells...)
+		}
+	}
+	return all, nil
+}
+
+// measureReplicas has three members with replicas for each version.
+func measureReplicas(dir string, versions []version, pg *postgres, wanted *regexp.Regexp) (all table, err error) {
 	for _, v := range versions {
-		c, err := launch(dir, v, pg, 3, []string{onDictionary, onPostgres, onBarePool})
+		if len((&cluster{version: v}).cells().matching(wanted)) == 0 {
+			continue
+		}
+		c, err := launch(dir, v, pg, 3, 0, []string{onDictionary, onPostgres, onBarePool, withHandlers})
 		defer c.stop()
 		if err != nil {
 			return nil, err
@@ -131,7 +156,7 @@ func eightWorkers(dir string, v version) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, pg.stop()) }()
-	c, err := launch(dir, v, pg, 8, []string{onPostgres})
+	c, err := launch(dir, v, pg, 8, 0, []string{onPostgres})
 	defer c.stop()
 	if err != nil {
 		return err

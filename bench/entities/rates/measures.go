@@ -19,6 +19,12 @@ const (
 	transfers    = "transfers by 64 callers"
 	withoutState = "calls without state"
 	largeReads   = "reads of a state of 100 KB"
+	typedReads   = "handlers that read 100 KB"
+	rejected     = "handlers that reject at 100 KB"
+	withIDs      = "64 callers with ids"
+	warmReads    = "a lone read of 1 kB"
+	coldReads    = "a lone cold read of 1 kB"
+	manyCold     = "64 cold reads of 1 kB"
 	fewNamed     = "a message beside 1,000 named"
 	manyNamed    = "a message beside 10,000 named"
 	smallBurst   = "bursts of 1,000 to many keys"
@@ -45,6 +51,20 @@ type measure struct {
 	bursts       int // it is so many bursts, each after a vacuum
 }
 
+// coldMeasures read keys whose actors end after each call, and for comparison keys whose actors stay.
+func coldMeasures() []measure {
+	const count = 600
+	reads := func(name string, callers int, stops bool) measure {
+		prefix := fmt.Sprint("stops-", stops)
+		return measure{
+			name:  name,
+			order: order{Callers: callers, For: *lasts / 2, Prefix: prefix, Keys: count, Request: request{Stop: stops}},
+			setUp: order{Callers: 32, Calls: count, Prefix: prefix, Keys: count, Request: request{Grow: entriesOfOneKB, Stop: stops}},
+		}
+	}
+	return []measure{reads(warmReads, 1, false), reads(coldReads, 1, true), reads(manyCold, 64, true)}
+}
+
 func measures() []measure {
 	const atOnce = 25 // named messages that fit into one turn of any version
 	named := func(name string, count int) measure {
@@ -58,7 +78,19 @@ func measures() []measure {
 	burst := func(name string, size int, to string) measure {
 		return measure{name: name, order: order{Callers: 1, Calls: 1, Keys: 1, Request: request{Send: size, To: to}}, bursts: max(1, 3000/size)}
 	}
-	return append(callOrders(),
+	large := func(name string, r request) measure {
+		return measure{
+			name:  name,
+			order: order{Callers: 8, For: *lasts / 2, Prefix: "large", Keys: 8, Request: r},
+			setUp: order{Callers: 8, Calls: 8, Prefix: "large", Keys: 8, Request: request{Grow: 5000}},
+		}
+	}
+	return append(append(callOrders(), coldMeasures()...),
+		measure{
+			name:  withIDs,
+			order: order{Callers: 64, For: *lasts, Keys: keys, Request: request{Add: 1}, HasIDs: true},
+			setUp: order{Callers: 64, Calls: keys, Keys: keys, HasIDs: true},
+		},
 		measure{name: hotInbox, order: order{Callers: 8, Calls: 40, Keys: 40, Request: request{Send: atOnce, To: "inbox"}}},
 		measure{name: transfers, order: order{Callers: 64, For: *lasts, Keys: keys, Request: request{Add: -1, Send: 1}}},
 		measure{
@@ -66,11 +98,7 @@ func measures() []measure {
 			order: order{Callers: 64, For: *lasts, Prefix: stateless, Keys: keys, Request: request{Add: 1}},
 			setUp: order{Callers: 64, Calls: keys, Prefix: stateless, Keys: keys},
 		},
-		measure{
-			name:  largeReads,
-			order: order{Callers: 8, For: *lasts / 2, Prefix: "large", Keys: 8},
-			setUp: order{Callers: 8, Calls: 8, Prefix: "large", Keys: 8, Request: request{Grow: 5000}},
-		},
+		large(largeReads, request{}), large(typedReads, request{}), large(rejected, request{Reject: true}),
 		named(fewNamed, 1000), named(manyNamed, 10_000),
 		burst(smallBurst, 1000, ""), burst(largeBurst, 10_000, ""), burst(smallPile, 1000, "inbox"), burst(largePile, 10_000, "inbox"),
 	)
@@ -78,6 +106,10 @@ func measures() []measure {
 
 func (m measure) appliesTo(group string) bool {
 	switch {
+	case m.name == typedReads || m.name == rejected:
+		return group == withHandlers
+	case group == withHandlers:
+		return false
 	case group == onBarePool:
 		return m.name == callers64
 	case m.name == withoutState || m.name == largeReads:
@@ -87,7 +119,7 @@ func (m measure) appliesTo(group string) bool {
 }
 
 func (c *cluster) cells() (all table) {
-	for _, group := range []string{onDictionary, onPostgres, onBarePool} {
+	for _, group := range []string{onDictionary, onPostgres, onBarePool, withHandlers} {
 		warmUp := sync.OnceValue(func() error {
 			_, err := c.all(order{Group: group, Callers: 32, Calls: keys, Keys: keys, Request: request{Add: 1}}) // a failed call only leaves a key cold
 			return err
@@ -102,6 +134,9 @@ func (c *cluster) cells() (all table) {
 }
 
 func (c *cluster) prepare(o order) error {
+	if o.HasIDs { // for so long after its start, a unit looks up each id in the store
+		time.Sleep(time.Until(c.settled.Add(timeout)))
+	}
 	s, err := c.run(o)
 	if s.failure != "" {
 		return errors.New(s.failure)
@@ -146,6 +181,7 @@ func (c *cluster) runBursts(m measure) (sum sample, err error) {
 			return s, err
 		}
 		sum.operations, sum.took, sum.cpu, sum.server = sum.operations+s.operations, sum.took+s.took, sum.cpu+s.cpu, sum.server+s.server
+		sum.bytes += s.bytes
 		time.Sleep(50 * time.Millisecond) // for the last commits
 	}
 	return sum, nil

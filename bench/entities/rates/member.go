@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"reflect"
 	"runtime/pprof"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -33,17 +35,25 @@ const (
 	onDictionary = "dictionary"
 	onPostgres   = "pgstore"
 	onBarePool   = "barepool"
+	withHandlers = "typed"
 )
 
 const (
-	keys   = 10_000
-	copies = 24
+	keys      = 10_000
+	copies    = 24
+	timeout   = 20 * time.Second // entity.Config.Timeout
+	rejection = "rejected as asked"
 )
+
+// typedApp is the application of withHandlers; nil if the commit has no typed handlers.
+var typedApp func() app.App
 
 // The settings of a member.
 type settings struct {
 	Name, Dir, Source string
-	Ports             []int
+	Ports             []int // of the named members
+	Port              int   // its own
+	HasWorkers        bool  // thin workers run the groups, and all state is in memory
 	Groups            []string
 }
 
@@ -56,6 +66,9 @@ type (
 		Send   int    `json:",omitempty"` // so many credits
 		To     string `json:",omitempty"` // empty: consecutive keys from a random one
 		Remind bool   `json:",omitempty"` // the credits are named, and due tomorrow
+		Among  int    `json:",omitempty"` // the credits go to so many keys; zero: to all
+		Stop   bool   `json:",omitempty"` // the actor ends, so the next call is cold
+		Reject bool   `json:",omitempty"` // a typed handler returns an error
 	}
 	credit struct{}
 )
@@ -101,13 +114,16 @@ func (a *account) HandleCall(_ *genserver.Context, _ genserver.From, req any) ge
 	for i := range r.Send {
 		to := entity.Address{Group: a.self.Address().Group, Key: r.To}
 		if r.To == "" {
-			to.Key = strconv.Itoa((first + i) % keys)
+			to.Key = strconv.Itoa((first + i) % cmp.Or(r.Among, keys))
 		}
 		if r.Remind {
 			a.self.Send(to, credit{}, entity.Named(strconv.Itoa(rand.Int())), entity.After(24*time.Hour))
 		} else {
 			a.self.Send(to, credit{})
 		}
+	}
+	if r.Stop {
+		return genserver.StopReply(nil, a.state.Balance)
 	}
 	return r.Reply(a.state.Balance)
 }
@@ -123,30 +139,66 @@ func (s settings) start() (*node.Node, error) {
 	for i, port := range s.Ports {
 		members = append(members, fmt.Sprintf(`m%d: {addr: "127.0.0.1:%d"}`, i+1, port))
 	}
-	apps := app.Registry{}
+	apps, hosts, types := app.Registry{}, "", ""
+	if s.HasWorkers {
+		hosts, types = "types: [worker], ", "member_types: {worker: {open: true, thin: true}}\n"
+	}
 	for _, group := range s.Groups {
 		config, err := s.configOf(group)
 		if err != nil {
 			return nil, err
 		}
 		apps[group] = entity.App(genserver.Props(func() genserver.Server { return &account{} }), config)
+		if group == withHandlers && typedApp != nil {
+			apps[group] = typedApp
+		}
 		applications = append(applications, group+": {}")
-		groups = append(groups, fmt.Sprintf("{name: %s, copies: %d, run: [%[1]s]}", group, copies))
+		groups = append(groups, fmt.Sprintf("{name: %s, copies: %d, %srun: [%[1]s]}", group, copies, hosts))
 	}
-	what, err := spec.Parse(fmt.Appendf(nil, "cluster: bench\nmembers: {%s}\napplications: {%s}\ngroups: [%s]",
-		strings.Join(members, ", "), strings.Join(applications, ", "), strings.Join(groups, ", ")))
+	what, err := spec.Parse(fmt.Appendf(nil, "cluster: bench\n%smembers: {%s}\napplications: {%s}\ngroups: [%s]",
+		types, strings.Join(members, ", "), strings.Join(applications, ", "), strings.Join(groups, ", ")))
 	if err != nil {
 		return nil, err
 	}
-	return node.Start(node.Config{Name: s.Name, Spec: what, DataDir: s.Dir, Apps: apps, Logger: slog.New(slog.DiscardHandler)})
+	config := node.Config{Name: s.Name, Spec: what, DataDir: s.Dir, Apps: apps, Logger: slog.New(slog.DiscardHandler)}
+	if s.HasWorkers {
+		config.DataDir, config.InMemory = "", true
+	}
+	if s.isWorker() {
+		config.Type, config.Bind = "worker", fmt.Sprint("127.0.0.1:", s.Port)
+	}
+	return node.Start(config)
+}
+
+func (s settings) isWorker() bool { return !slices.Contains(s.Ports, s.Port) }
+
+// await returns when the member can make calls. A worker asks for no other member's records, since it would follow them from then on.
+func (s settings) await(ctx context.Context, n *node.Node) error {
+	if !s.HasWorkers {
+		return errors.Join(n.Control().AwaitVersion(ctx, 1), n.Control().AwaitActive(ctx, model.Unit{}))
+	}
+	for n.Ready(ctx) != nil && ctx.Err() == nil {
+		time.Sleep(50 * time.Millisecond)
+	}
+	return ctx.Err()
+}
+
+// mostUnits returns how many units the busiest member runs.
+func mostUnits(n *node.Node) (most int) {
+	running := map[string]int{}
+	for _, g := range n.Status().Groups {
+		running[g.Active]++
+		most = max(most, running[g.Active])
+	}
+	return most
 }
 
 func (s settings) configOf(group string) (entity.Config, error) {
-	config := entity.Config{Idle: time.Hour}
+	config := entity.Config{Idle: time.Hour, Timeout: timeout}
 	if batch := reflect.ValueOf(&config).Elem().FieldByName("Batch"); batch.IsValid() { // a former commit may lack it
 		batch.SetBool(true)
 	}
-	if group == onDictionary {
+	if group == onDictionary || group == withHandlers {
 		return config, nil
 	}
 	db, err := sql.Open("pgx", s.Source)
@@ -174,12 +226,14 @@ type order struct {
 	Prefix        string
 	Keys          int
 	Request       request
+	HasIDs        bool // each call has a new request id
 }
 
 // A report is a member's answer to an order.
 type report struct {
 	Done, Failed int64
 	Credits      int64  // since its start
+	MostUnits    int    // of any member, after Spread
 	Err          string // of one failed call
 }
 
@@ -195,7 +249,7 @@ func serve() error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
-	if err := errors.Join(n.Control().AwaitVersion(ctx, 1), n.Control().AwaitActive(ctx, model.Unit{})); err != nil {
+	if err := s.await(ctx, n); err != nil {
 		return err
 	}
 	groups := map[string]*entity.Group{}
@@ -213,18 +267,33 @@ func serve() error {
 		if err := errors.Join(err, errProfile); err != nil {
 			return err
 		}
-		r := o.carryOut(func(key string) error {
-			ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-			defer cancel()
-			_, err := entity.Ask(ctx, groups[o.Group], key, o.Request)
-			return err
-		})
+		r := o.carryOut(func(key string) error { return o.call(groups[o.Group], key) })
+		if o.Spread {
+			r.MostUnits = mostUnits(n)
+		}
 		r.Credits = credits.Load()
 		if err := errors.Join(endProfile(), out.Encode(r)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (o order) call(group *entity.Group, key string) (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	defer cancel()
+	if o.HasIDs {
+		_, err = entity.AskOnce(ctx, group, key, strconv.FormatUint(rand.Uint64(), 36), o.Request)
+	} else {
+		_, err = entity.Ask(ctx, group, key, o.Request)
+	}
+	switch {
+	case !o.Request.Reject:
+		return err
+	case err != nil && err.Error() == rejection:
+		return nil
+	}
+	return errors.Join(errors.New("the call was not rejected"), err)
 }
 
 func beginProfile(prefix, member string) (end func() error, err error) {

@@ -13,6 +13,7 @@ import (
 // A sample is one round of a cell.
 type sample struct {
 	operations  int64
+	bytes       int64 // that the members have read
 	took        time.Duration
 	cpu, server time.Duration // of all processes, and of PostgreSQL among them
 	failure     string        // of a call
@@ -24,6 +25,8 @@ func (s sample) rate() float64 { return float64(s.operations) / s.took.Seconds()
 func (s sample) cost() float64 { return float64(s.cpu.Microseconds()) / float64(s.operations) }
 
 func (s sample) serverCost() float64 { return float64(s.server.Microseconds()) / float64(s.operations) }
+
+func (s sample) traffic() float64 { return float64(s.bytes) / float64(s.operations) }
 
 // A cell is one measure of one system.
 type cell struct {
@@ -77,15 +80,22 @@ func (t table) median(measure, system string, figure func(sample) float64) float
 func (t table) print() {
 	out := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	defer func() { _ = out.Flush() }() // nothing is left to tell of a closed output
-	fmt.Fprintln(out, "measure\tsystem\ta second\tµs of CPU\tof that in PostgreSQL")
-	for _, m := range measures() {
+	fmt.Fprintln(out, "measure\tsystem\ta second\tµs of CPU\tof that in PostgreSQL\tbytes read")
+	var names []string
+	for _, c := range t {
+		if !slices.Contains(names, c.measure) {
+			names = append(names, c.measure)
+		}
+	}
+	for _, name := range names {
 		for _, c := range t {
 			switch {
-			case c.measure != m.name:
+			case c.measure != name:
 			case c.failure != "":
 				fmt.Fprintf(out, "%s\t%s\tfails\t\t%.120s\n", c.measure, c.system, c.failure)
 			default:
-				fmt.Fprintf(out, "%s\t%s\t%.0f\t%.0f\t%.0f\n", c.measure, c.system, c.median(sample.rate), c.median(sample.cost), c.median(sample.serverCost))
+				fmt.Fprintf(out, "%s\t%s\t%.0f\t%.0f\t%.0f\t%.0f\n", c.measure, c.system,
+					c.median(sample.rate), c.median(sample.cost), c.median(sample.serverCost), c.median(sample.traffic))
 			}
 		}
 	}
@@ -134,6 +144,13 @@ func ratios() (all []ratio) {
 	within("CPU", sample.cost, largeBurst, smallBurst)
 	within("CPU", sample.cost, largePile, smallPile)
 	within("CPU", sample.cost, manyNamed, fewNamed)
+	within("rate", sample.rate, withIDs, callers64)
+	all = append(all, ratio{"CPU of a rejected call, over a read", rejected, withHandlers, typedReads, withHandlers, false, sample.cost})
+	across(storedCalls, manyWorkers, fewWorkers, false)
+	across(storedCalls, manyWorkers, manyWorkers+" "+*former, true)
+	for _, measure := range []string{storedCalls, durableMessages} {
+		all = append(all, ratio{measure + ": bytes on 12 workers, over 3", measure, manyWorkers, measure, fewWorkers, false, sample.traffic})
+	}
 	for _, measure := range []string{transfers, lone, withoutState, largeReads} {
 		for _, store := range stores {
 			across(measure, store, store+" "+*former, true)
