@@ -35,6 +35,7 @@ func Logger(logger *slog.Logger) Option { return func(s *settings) { s.logger = 
 type follower struct {
 	logger   *slog.Logger
 	warned   sync.Once
+	waiting  sync.Map      // by its *wire.Query, the time.Time at which a read without an error result began
 	answered atomic.Uint64 // the latest revision at which a server has answered a read
 	remote   remote
 

@@ -22,6 +22,8 @@ func (p *partial) patientQuery(q *wire.Query) (*wire.Page, error) {
 		f.logger.Warn("a read without an error result waits while this thin member reaches no server: call Follow first, or use Fetch or ScanContext",
 			slog.String("key", quoted(string(q.GetFrom()))), slog.String("stack", string(debug.Stack())))
 	})
+	f.waiting.Store(q, time.Now())
+	defer f.waiting.Delete(q)
 	for {
 		page, err := p.dict.query(context.Background(), q)
 		switch {
@@ -32,6 +34,20 @@ func (p *partial) patientQuery(q *wire.Query) (*wire.Page, error) {
 		}
 		time.Sleep(pauseBefore)
 	}
+}
+
+// WaitingRead returns the first key and the start of the oldest read that has waited for a server for more than DefaultTimeout. Only
+// reads without an error result count: see [Thin]. The time is zero if there is none.
+func (d *Dict) WaitingRead() (key string, since time.Time) {
+	if d.thin == nil {
+		return "", since
+	}
+	for q, value := range d.thin.waiting.Range {
+		if began := value.(time.Time); time.Since(began) > DefaultTimeout && (since.IsZero() || began.Before(since)) {
+			key, since = string(q.(*wire.Query).GetFrom()), began
+		}
+	}
+	return key, since
 }
 
 // endReader ends the calling goroutine, whose read will never be answered. Its deferred calls run, and the process goes on. The main

@@ -126,7 +126,7 @@ func (t *Target) CallEncoded(ctx context.Context, call process.EncodedCall) (pro
 			return reply, err
 		}
 	}
-	return process.Encoded{}, fmt.Errorf("%w: %s", ErrNobody, t.instance)
+	return process.Encoded{}, t.nobody()
 }
 
 // Call asks the active instance, and returns its answer. It waits while nobody is active, and asks the next one if the first has left its
@@ -146,10 +146,10 @@ func Call[R any](ctx context.Context, t *Target, req any) (R, error) {
 			}
 		}
 		if t.atOnce {
-			return none, fmt.Errorf("%w: %s", ErrNobody, t.instance)
+			return none, t.nobody()
 		}
 		if !again.wait(ctx) {
-			return none, fmt.Errorf("%w: %s: %w", ErrNobody, t.instance, context.Cause(ctx))
+			return none, fmt.Errorf("%w: %w", t.nobody(), context.Cause(ctx))
 		}
 	}
 }
@@ -179,6 +179,25 @@ func (r *retries) wait(ctx context.Context) bool {
 
 // errElsewhere says that the call may be sent to the next activation.
 var errElsewhere = errors.New("active: not handled")
+
+// An unreached error matches ErrNobody. It has its own text, because an instance may well be active.
+type unreached string
+
+func (e unreached) Error() string { return string(e) }
+func (unreached) Unwrap() error   { return ErrNobody }
+
+// nobody says why no instance has got a message.
+func (t *Target) nobody() error {
+	if source, knows := t.source.(interface{ IsLeaderless() bool }); knows && source.IsLeaderless() {
+		return unreached("active: this member has no leader, and finds no active instance of " + t.instance)
+	}
+	if member := t.source.Activation().Member; member != "" {
+		if _, isReached := t.source.Address(member); !isReached {
+			return unreached("active: " + t.instance + " is placed on " + member + ", which this member cannot reach")
+		}
+	}
+	return fmt.Errorf("%w: %s", ErrNobody, t.instance)
+}
 
 // An unanswered call matches ErrUncertain and its cause. It has its own text, because that of ErrUncertain names genleader.
 type unanswered struct {
@@ -225,7 +244,7 @@ func bounded(ctx context.Context) (context.Context, context.CancelFunc) {
 func (t *Target) Send(msg any) error {
 	pid, ok := t.PID()
 	if !ok {
-		return fmt.Errorf("%w: %s", ErrNobody, t.instance)
+		return t.nobody()
 	}
 	t.system.Root.Send(pid, msg)
 	return nil

@@ -38,6 +38,7 @@ const (
 	redefined                        // a version has changed what the unit runs
 	replaced                         // a version has removed the unit, or the member from its candidates
 	resized                          // a process of an open type has been started
+	shunned                          // the thin members have no links to the member; by itself that excuses nothing
 
 	troubled = impaired | down | stateless
 )

@@ -34,7 +34,8 @@ func drawOperations(seed uint64, c *settings, what *spec.Spec) script {
 	places := []string{"active:" + unit.Name.String(), "active:" + unit.Name.String(), theLeader, unit.Tiers[0][0]}
 	focus := map[noun][]string{aUnit: {unit.Name.String()}, anApp: unit.Run, aPlace: places[:1], anyMember: places}
 	possible := slices.DeleteFunc(slices.Sorted(maps.Keys(kinds)), func(verb string) bool {
-		return kinds[verb].undrawn || slices.ContainsFunc(kinds[verb].on, func(n noun) bool { return len(words[n]) == 0 })
+		isPartialCut := verb == cutThin || verb == splitThin
+		return kinds[verb].undrawn || isPartialCut || slices.ContainsFunc(kinds[verb].on, func(n noun) bool { return len(words[n]) == 0 })
 	})
 	possible = append(possible, slices.Repeat(favourites, 2)...)
 	palette := []string{"kill"}
@@ -66,6 +67,7 @@ func drawOperations(seed uint64, c *settings, what *spec.Spec) script {
 		}
 		s.faults = append(s.faults, measured(&d, f))
 	}
+	s.faults = append(s.faults, drawPartialCuts(seed, c.within, what)...)
 	slices.SortStableFunc(s.faults, byTime)
 	return s
 }

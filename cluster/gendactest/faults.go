@@ -74,6 +74,8 @@ func (r *run) inflict(f fault) (end func(), err error) {
 		return r.crashRollout(f.on[0])
 	case forgetDiscovery:
 		return r.forgetDiscovery(f.on[0])
+	case splitThin:
+		return r.splitThin()
 	case "lose-zone":
 		return r.loseZone(f.on[0])
 	case "fail-stop":
@@ -88,6 +90,8 @@ func (r *run) inflict(f fault) (end func(), err error) {
 		return nil, fmt.Errorf("nobody is %s", f.on[0])
 	case m.dead.Load():
 		return nil, fmt.Errorf("%s is down", m.Name())
+	case f.what == cutThin:
+		return r.cutThin(m.Name())
 	case f.what == "depart" || f.what == "vanish":
 		return nil, r.dismiss(m, f.what == "depart")
 	case slices.Contains(restarts, f.what):

@@ -69,6 +69,9 @@ var kinds = map[string]kind{
 	"vanish":    {on: []noun{anAdmitted}},
 	"lose-zone": {on: []noun{aZone}, lasts: true},
 
+	cutThin:   {on: oneMember, lasts: true},
+	splitThin: {lasts: true},
+
 	crashRollout:    {on: []noun{aJoiner}, lasts: true},
 	forgetDiscovery: {on: []noun{aJoiner}, lasts: true},
 

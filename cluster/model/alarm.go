@@ -62,6 +62,8 @@ const (
 	AlarmDiscovery        = "discovery"
 	AlarmServices         = "services"
 	AlarmLabels           = "labels"
+	AlarmUnreachable      = "unreachable"
+	AlarmReadWaiting      = "read-waiting"
 	AlarmRestartLoop      = "restart-loop"
 	AlarmThinVoter        = "thin-voter"
 	AlarmTrialFailed      = "trial-failed"
@@ -158,6 +160,8 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmDiscovery, Severity: Warning},
 	{Name: AlarmServices, Severity: Warning},
 	{Name: AlarmLabels, Severity: Warning},
+	{Name: AlarmUnreachable, Severity: Critical, Remedy: "let these members reach each other's addresses: look at the firewall and the network between them"},
+	{Name: AlarmReadWaiting, Severity: Critical, Remedy: "start the servers, or repair the network; in the program, call Follow first, or use Fetch or ScanContext"},
 	{Name: AlarmRestartLoop, Severity: Warning},
 	{Name: AlarmThinVoter, Severity: Warning, Remedy: "start three servers; until they vote, keep this member and its data directory"},
 	{Name: AlarmTrialFailed, Severity: Warning, StopsRollout: true, Remedy: "roll back, or roll out a corrected revision"},

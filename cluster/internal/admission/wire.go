@@ -15,6 +15,8 @@ type Request struct {
 	Bootstrapped time.Time `json:"bootstrapped,omitzero"` // of the cluster whose state the process has; zero: it has none
 	// Group makes the request a question for the Holding of a user's group. A release that does not know the field answers with none.
 	Group string `json:"group,omitempty"`
+	// Unreached is the address of a leader that the receiver has just named, and that has not answered.
+	Unreached string `json:"unreached,omitempty"`
 }
 
 // An Answer is a verdict, and what the process needs to go on.

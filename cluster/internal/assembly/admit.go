@@ -96,6 +96,9 @@ func (n *Member) answer(ctx context.Context, request admission.Request) (answer 
 	case view.Leader.Name != "":
 		answer.Verdict = admission.Verdict{Code: admission.NotLeader, Reason: "the leader " + view.Leader.Name + " does not answer"}
 		answer.Leader = n.AddressOf(view.Leader.Name)
+		if request.Unreached != "" && request.Unreached == answer.Leader {
+			n.cuts.voter.Complain(request.Member, view.Term)
+		}
 	default:
 		answer.Verdict = admission.Verdict{Code: admission.NotLeader, Reason: self + " has no leader"}
 	}

@@ -208,27 +208,42 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 // A petitionFunc asks the member at one address.
 type petitionFunc func(ctx context.Context, addr string, request admission.Request) (admission.Answer, error)
 
-// petitionAll asks some members at once. It stops waiting for the others when one has admitted this process.
+// petitionAll asks some members at once. It stops waiting for the others when one has admitted this process. Those that have
+// named a leader which does not answer are told so.
 func petitionAll(ctx context.Context, ask petitionFunc, contacts []member.Member, request admission.Request) ([]admission.Answer, []error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	answers, errs := make([]admission.Answer, len(contacts)), make([]error, len(contacts))
 	var asked sync.WaitGroup
 	var redirected atomic.Bool // one request is enough for the leader
+	var silent sync.Map        // the addresses that have not answered
 	for i, contact := range contacts {
 		asked.Go(func() {
 			answers[i], errs[i] = ask(ctx, contact.Addr, request)
+			if errs[i] != nil {
+				silent.Store(contact.Addr, true)
+			}
 			leader := answers[i].Leader
 			isContact := slices.ContainsFunc(contacts, func(m member.Member) bool { return m.Addr == leader })
 			if leader != "" && !isContact && redirected.CompareAndSwap(false, true) {
 				if answer, err := ask(ctx, leader, request); err == nil {
 					answers[i] = answer
+				} else {
+					silent.Store(leader, true)
 				}
 			}
 			if answers[i].Code == admission.Admitted {
 				cancel()
 			}
 		})
+	}
+	asked.Wait()
+	for i, answer := range answers {
+		if _, isSilent := silent.Load(answer.Leader); isSilent && ctx.Err() == nil {
+			complaint := request
+			complaint.Unreached = answer.Leader
+			asked.Go(func() { _, _ = ask(ctx, contacts[i].Addr, complaint) }) // a later round repeats it
+		}
 	}
 	asked.Wait()
 	return answers, errs

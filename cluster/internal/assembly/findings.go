@@ -24,6 +24,7 @@ func (n *Member) alarmFacts(s *store.Specification, records *store.View, view ge
 		Rivals: n.roster.survey.alarms(view.Bootstrapped, now), Loops: n.restarts.Loops(n.epochOf, now), Host: n.cfg.Hooks.Alarms(),
 		Trial: n.trial.alarms(s, records, view.Phase == genleader.Leading),
 	}
+	f.Cuts = cutAlarms(n, s, view)
 	f.Groups, f.Quorums = n.Groups.Parts(), n.Groups.Alarms()
 	return f
 }

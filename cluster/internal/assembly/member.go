@@ -78,6 +78,7 @@ type Member struct {
 	viewChanged chan struct{} // holds a token while watchAdmitted has not seen the latest view
 	restarts    fitness.Restarts
 	exchange    alarmshare.Exchange
+	cuts        cuts
 	crashed     firstCrash // of the tree's actors
 
 	stopping  atomic.Bool
@@ -124,6 +125,7 @@ func (n *Member) Watch() {
 	go n.watchTiming()
 	go n.watchEvents()
 	go n.watchPeers()
+	go watchStranded(n)
 	go n.shareAlarms()
 	go n.watchAdmitted()
 	go n.files.watch()

@@ -33,6 +33,7 @@ type origin struct {
 	Bootstrapped time.Time `json:"bootstrapped,omitzero"` // tells clusters of one name apart; zero: not known
 	Version      uint64    `json:"version"`               // of the specification
 	Members      []string  `json:"members,omitempty"`     // of that version, in an answer to a member that has an earlier one
+	IsLed        bool      `json:"led,omitempty"`         // the sender has a leader; release 0.5 does not say
 }
 
 // A survey is what this member has learned from processes that it has no link to.
@@ -55,7 +56,8 @@ type comparison struct {
 }
 
 func (n *Member) comparison() comparison {
-	ours := origin{Bootstrapped: n.group.View().Bootstrapped, Version: n.Specification().Number}
+	view := n.group.View()
+	ours := origin{Bootstrapped: view.Bootstrapped, Version: n.Specification().Number, IsLed: view.Leader.Name != ""}
 	return comparison{ours: ours, survey: &n.roster.survey, isMember: n.IsMember, now: n.cfg.Now, log: n.cfg.Logger}
 }
 
@@ -100,17 +102,21 @@ func (n *Member) surveyPeers(ctx context.Context, by Surveyor) {
 	asked.Wait()
 }
 
+// exchange tells a process this origin, and returns the origin of that process.
+func (o origin) exchange(ctx context.Context, by Surveyor, name, addr string) (theirs origin, err error) {
+	text, err := json.Marshal(o)
+	if err == nil {
+		text, err = by.Survey(ctx, name, addr, text)
+	}
+	if err == nil {
+		err = json.Unmarshal(text, &theirs)
+	}
+	return theirs, err
+}
+
 func (c comparison) ask(ctx context.Context, by Surveyor, name, addr string) error {
-	var theirs origin
-	question, err := json.Marshal(c.ours)
+	theirs, err := c.ours.exchange(ctx, by, name, addr)
 	if err != nil {
-		return err
-	}
-	answer, err := by.Survey(ctx, name, addr, question)
-	if err != nil {
-		return err
-	}
-	if err := json.Unmarshal(answer, &theirs); err != nil {
 		return err
 	}
 	if c.sameCluster(name, theirs) && c.isMember(name) {

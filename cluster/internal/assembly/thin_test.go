@@ -32,6 +32,7 @@ var needs = []need{
 		excepted: map[string]string{
 			"FirstOrder":   "its callers lead, or have called Observe",
 			"forgettable":  "only the leader runs it",
+			"cutAlarms":    "it reads the orders of units that this member calls",
 			"epochOf":      "it reads the order of an instance on this member",
 			"Members":      "it returns nothing of the units",
 			"stopPatience": "it reads this member's own record",
@@ -44,11 +45,12 @@ var needs = []need{
 		reads:    regexp.MustCompile(`records\.(View\(model\.Unit\{\}\)|Membership\(|History\(|Feed\(store\.OnlyMembers)|feature\.Require\(`),
 		provides: regexp.MustCompile(`\.thin\.(observe|glance|rollCall|borrowRoster)\(`),
 		excepted: map[string]string{
-			"forgettable":  "only the leader runs it",
-			"watchTiming":  "a thin member has the timing of its leader",
-			"shareAlarms":  "a thin member asks no older member",
-			"Findings":     "they are about this member",
-			"MemberAlarms": "the servers raise those about other members",
+			"forgettable":   "only the leader runs it",
+			"watchStranded": "a thin member does not run it",
+			"watchTiming":   "a thin member has the timing of its leader",
+			"shareAlarms":   "a thin member asks no older member",
+			"Findings":      "they are about this member",
+			"MemberAlarms":  "the servers raise those about other members",
 		},
 	},
 }

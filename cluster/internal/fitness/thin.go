@@ -3,6 +3,7 @@ package fitness
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
@@ -34,6 +35,17 @@ func thinVoterAlarms(s *store.Specification, voters []genleader.Member, name str
 	return []admin.Alarm{admin.Alarm{
 		Name: model.AlarmThinVoter,
 		Text: fmt.Sprintf("%s: %s is of the thin type %s, and keeps its replica because no server has taken its vote", model.AlarmThinVoter, name, s.Spec.Members[name].Type),
+	}.Declared()}
+}
+
+// ReadAlarms takes the result of gdict.Dict.WaitingRead.
+func ReadAlarms(self, key string, since time.Time) []admin.Alarm {
+	if since.IsZero() {
+		return nil
+	}
+	return []admin.Alarm{admin.Alarm{
+		Name: model.AlarmReadWaiting, Since: since,
+		Text: fmt.Sprintf("%s: %s gets no answer from a server, so a read of %.64q blocks", model.AlarmReadWaiting, self, key),
 	}.Declared()}
 }
 
