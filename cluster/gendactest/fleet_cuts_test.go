@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/bench/long"
 )
 
 const cutShop = slowTiming + `
@@ -46,6 +47,7 @@ func showsAlarm(m *Member, text string, want bool) error {
 }
 
 func TestWorkersThatLoseOnlyTheLeaderGetAnother(t *testing.T) {
+	long.Test(t)
 	for name, cut := range map[string]struct {
 		site string
 		by   condition

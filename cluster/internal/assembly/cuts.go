@@ -49,7 +49,10 @@ func reaches(t Transport, name string) bool {
 func cutAlarms(n *Member, s *store.Specification, view genleader.View) []admin.Alarm {
 	isCut := func(r reach.Route) bool {
 		order, known := n.records.Order(r.Unit)
-		isThere := known && order.Active != nil && order.Active.Member.Name == r.Member && order.LostAt.IsZero()
+		if !known || order.Active == nil {
+			return false
+		}
+		isThere := order.Active.Member.Name == r.Member && order.LostAt.IsZero()
 		return isThere && view.Leader.Name != "" && !reaches(n.transport, r.Member) // without a leader the order may be old
 	}
 	key, since := n.dict.WaitingRead()

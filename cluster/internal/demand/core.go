@@ -149,7 +149,7 @@ func (l link) ticked(ev ticked, idle time.Duration) (link, effects) {
 		return l.in(unreachable), effects{unsent: true}
 	case l.holds() && l.age > patience:
 		return l, effects{end: true}
-	case l.phase == unreachable && l.unused >= idle:
+	case l.phase == unreachable && l.unused >= max(idle, patience):
 		return l.in(unlinked), effects{hangUp: true}
 	}
 	return l, effects{}

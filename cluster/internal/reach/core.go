@@ -37,7 +37,7 @@ type Facts struct {
 // A Rescuer is what a voter remembers between two looks. The zero value is that of a new process.
 type Rescuer struct {
 	term     uint64
-	since    time.Time // of the first look of the present wait; zero: there is no reason to take the lead
+	since    time.Time // when the present wait began; zero: there is no reason to take the lead
 	failures int       // hand-overs of this term
 	tried    map[model.Member]bool
 }
@@ -47,7 +47,7 @@ type Step uint8
 
 // The steps.
 const (
-	Rest Step = iota // it can help none of the stranded processes
+	Rest Step = iota // the voter can help none of the stranded processes
 	Wait
 	TakeLead // if all members that are up answer; then call Attempted
 )
