@@ -90,7 +90,7 @@ func (s *typedServer[S]) handle(msg any) (reply any, err error) {
 		return nil, fmt.Errorf("%w: the group %s has no handler for %T", process.ErrUnsupported, s.self.Address().Group, msg)
 	}
 	if s.self.slot.unit.app.rehearsal != nil {
-		s.self.reload()
+		mustRestore(s.self.state.Revert())
 	}
 	if reply, err = h.handle(s.self, &s.state, msg); err != nil {
 		s.self.undo()
@@ -101,12 +101,12 @@ func (s *typedServer[S]) handle(msg any) (reply any, err error) {
 // undo takes back what the present callback has changed, sent and deleted. Every earlier callback must have been settled.
 func (e *Entity) undo() {
 	e.outbox, e.deletes = delivery.Outbox{}, false
-	e.reload()
+	mustRestore(e.state.Undo())
+	e.ReadOnly()
 }
 
-// reload decodes the state as of the latest settled callback.
-func (e *Entity) reload() {
-	if err := e.state.Revert(); err != nil {
+func mustRestore(err error) {
+	if err != nil {
 		panic(err) // it ends the actor, and the next one loads the state
 	}
 }
