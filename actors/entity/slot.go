@@ -28,9 +28,10 @@ type slot struct {
 	behind *slot // the next one in the run queue, which guards this field
 
 	// These belong to the goroutine.
-	live   *Entity // nil: there is none
-	posted *job    // in the mailbox, or handled and not yet settled
-	inbox  *inbox  // nil unless durable messages are being delivered
+	live   *Entity     // nil: there is none
+	posted *job        // in the mailbox, or handled and not yet settled
+	ids    *requestIDs // nil until a call with an id has come
+	inbox  *inbox      // nil unless durable messages are being delivered
 
 	// These are guarded by unit.mu. Only the goroutine changes open and batch.
 	messages busiest.Counter

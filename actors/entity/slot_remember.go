@@ -89,11 +89,11 @@ func (s *slot) remembered(tag delivery.Tag, id string) (*wire.Reply, *refusal) {
 func (s *slot) findReply(tag delivery.Tag, id string) (value []byte, r *refusal) {
 	var err error
 	if tag != "" {
-		value, err = s.loadReply(tag.CopyID(id))
+		value, err = s.storedReply(tag.CopyID(id))
 	}
 	needsCopy := tag != "" && value == nil
 	if err == nil && value == nil {
-		value, err = s.loadReply(id)
+		value, err = s.storedReply(id)
 	}
 	if err != nil {
 		return nil, s.unit.refusalOfRead(err)
@@ -105,7 +105,9 @@ func (s *slot) findReply(tag delivery.Tag, id string) (value []byte, r *refusal)
 	if err == nil {
 		s.stopClock()
 		defer s.startClock()
-		_, err = s.store(Change{Key: s.key, Record: Record{Version: record.Version}, Replies: []Reply{s.unit.conn.CopyOfReply(tag, id, value)}})
+		copied := s.unit.conn.CopyOfReply(tag, id, value)
+		s.ids.add(copied)
+		_, err = s.store(Change{Key: s.key, Record: Record{Version: record.Version}, Replies: []Reply{copied}})
 	}
 	if err != nil {
 		return nil, uncertain(err)
@@ -121,7 +123,10 @@ func (s *slot) appendReply(all []Reply, j *job, r reply) []Reply {
 		stored.ID = lateID(j.id)
 	}
 	if j.tag != "" {
-		all = append(all, s.unit.conn.CopyOfReply(j.tag, stored.ID, stored.Value))
+		copied := s.unit.conn.CopyOfReply(j.tag, stored.ID, stored.Value)
+		s.ids.add(copied)
+		all = append(all, copied)
 	}
+	s.ids.add(stored)
 	return append(all, stored)
 }

@@ -32,7 +32,7 @@ func (s *slot) settle() {
 	}
 	s.conclude()
 	if e.ended {
-		s.live = nil
+		s.live, s.ids = nil, nil
 		s.unit.live.Add(-1)
 		e.held.close(nil)
 		e.detach()

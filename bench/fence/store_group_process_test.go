@@ -22,7 +22,7 @@ import (
 // newFormerSchema returns a pool whose schema has only the functions of release 0.4.
 func newFormerSchema(t *testing.T, source string) *sql.DB {
 	db := newSchema(t, source)
-	execute(t, db, pgstore.Schema(), "DROP FUNCTION gendac_entity_commit_v2, gendac_entity_read_v1")
+	execute(t, db, pgstore.Schema(), "DROP FUNCTION gendac_entity_commit_v2, gendac_entity_read_v1, gendac_entity_ids_v1")
 	return db
 }
 

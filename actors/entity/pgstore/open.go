@@ -23,6 +23,7 @@ type schemaState struct {
 	epoch   sql.Null[int64] // of the unit that asks
 
 	isCurrent bool // it has the functions that the schema of release 0.4 lacks
+	listsIDs  bool // it has the function that the schema of release 0.5 lacks
 }
 
 // Open implements storage.Store. With a storage.Tenant, it refuses a schema of another cluster.
@@ -45,6 +46,7 @@ func (s *Store) Open(ctx context.Context, owner storage.Owner) (name string, err
 		return "", state.refusal(tenant)
 	}
 	s.isCurrent.Store(state.isCurrent)
+	s.listsIDs.Store(state.listsIDs)
 	if epoch, has := s.opened.Load(owner.Unit); has && state.epoch.V < epoch.(int64) {
 		s.opened.Delete(owner.Unit)
 		return "", fmt.Errorf("%w: the unit %s had opened it under the epoch %d, and it has the epoch %d", storage.ErrWentBack, owner.Unit, epoch, state.epoch.V)
@@ -75,9 +77,10 @@ func (s *Store) look(ctx context.Context, owner storage.Owner) (schemaState, err
 				EXISTS (SELECT FROM gendac_entity_unit),
 				(SELECT epoch FROM gendac_entity_unit WHERE unit = $2),
 				coalesce(has_function_privilege(to_regproc('gendac_entity_commit_v2'), 'EXECUTE')
-					AND has_function_privilege(to_regproc('gendac_entity_read_v1'), 'EXECUTE'), false)
+					AND has_function_privilege(to_regproc('gendac_entity_read_v1'), 'EXECUTE'), false),
+				coalesce(has_function_privilege(to_regproc('gendac_entity_ids_v1'), 'EXECUTE'), false)
 			FROM gendac_entity_store WHERE `+onPrimary,
-			clusterRow, owner.Unit).Scan(&state.name, &state.schema, &state.cluster, &state.isUsed, &state.epoch, &state.isCurrent)
+			clusterRow, owner.Unit).Scan(&state.name, &state.schema, &state.cluster, &state.isUsed, &state.epoch, &state.isCurrent, &state.listsIDs)
 	})
 	if err != nil {
 		return schemaState{}, err

@@ -46,16 +46,21 @@ type Store struct {
 	slots chan struct{} // one for each connection that is in use or being dialled
 	held  *heldConns
 
-	commits *batcher[*turn]
-	reads   *batcher[*read]
-	locks   *lockWaits
+	commits  *batcher[*turn]
+	reads    *batcher[*read]
+	listings *batcher[*read] // for ReplyIDs
+	locks    *lockWaits
 
 	opened                       *sync.Map   // the int64 epoch of each unit's latest Open, by its name
 	isCurrent                    atomic.Bool // the latest Open has found the functions that the schema of release 0.4 lacks
+	listsIDs                     atomic.Bool // the latest Open has found the function for ReplyIDs
 	isDiallingLong, isInspecting atomic.Bool
 }
 
-var _ storage.Redactor = (*Store)(nil)
+var (
+	_ storage.Redactor = (*Store)(nil)
+	_ storage.IDLister = (*Store)(nil)
+)
 
 // New returns a store that uses four connections of db, or fewer if SetMaxOpenConns says so. It holds them while it is busy, so db needs
 // no settings. New sends nothing, so the database need not be up. It panics if db is nil.
@@ -66,6 +71,7 @@ func New(db *sql.DB) *Store {
 	connections := min(maxConnections, cmp.Or(db.Stats().MaxOpenConnections, maxConnections))
 	s := &Store{db: db, slots: make(chan struct{}, connections), held: &heldConns{}, locks: newLockWaits(), opened: &sync.Map{}}
 	s.commits, s.reads = newBatcher(s.use, s.commitAll), newBatcher(s.use, readAll)
+	s.listings = newBatcher(s.use, listAll)
 	return s
 }
 

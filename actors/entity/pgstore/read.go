@@ -56,6 +56,22 @@ func (s *Store) Reply(ctx context.Context, of storage.Address, id string) ([]byt
 	return rows[0].body, nil
 }
 
+// ReplyIDs implements storage.IDLister. In a schema from before release 0.6 it lists nothing, until Schema has been run again.
+func (s *Store) ReplyIDs(ctx context.Context, of storage.Address, limit int) (ids []string, isAll bool, err error) {
+	if !s.listsIDs.Load() {
+		return nil, false, nil
+	}
+	const usualID = 32 // bytes
+	r := &read{Group: of.Group, Key: bytesOf(of.Key), Limit: limit + 1}
+	if err := s.listings.do(ctx, r, len(r.Key)+limit*usualID); err != nil {
+		return nil, false, harmless(err)
+	}
+	for _, found := range r.rows {
+		ids = append(ids, string(found.name))
+	}
+	return ids, len(ids) <= limit, nil
+}
+
 // Inbox implements storage.Store.
 func (s *Store) Inbox(ctx context.Context, q storage.InboxQuery) (page []storage.Message, err error) {
 	r := &read{Of: "inbox", Group: q.To.Group, Key: bytesOf(q.To.Key), Until: microsOf(q.Until), Due: -1, Limit: q.Limit}
@@ -96,11 +112,19 @@ func (s *Store) read(ctx context.Context, r *read) ([]row, error) {
 }
 
 func readAll(ctx context.Context, conn *sql.Conn, reads []*read) error {
+	return answerAll(ctx, conn, `SELECT * FROM gendac_entity_read_v1($1::text::json) WHERE `+onPrimary, reads)
+}
+
+func listAll(ctx context.Context, conn *sql.Conn, reads []*read) error {
+	return answerAll(ctx, conn, `SELECT * FROM gendac_entity_ids_v1($1::text::json) WHERE `+onPrimary, reads)
+}
+
+func answerAll(ctx context.Context, conn *sql.Conn, statement string, reads []*read) error {
 	for i, r := range reads {
 		r.Number, r.rows = i, nil
 	}
 	text, _ := json.Marshal(reads) // texts, bytes and numbers cannot fail
-	rows, err := conn.QueryContext(ctx, `SELECT * FROM gendac_entity_read_v1($1::text::json) WHERE `+onPrimary, string(text))
+	rows, err := conn.QueryContext(ctx, statement, string(text))
 	if err != nil {
 		return err
 	}

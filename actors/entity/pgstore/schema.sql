@@ -266,7 +266,16 @@ BEGIN
     END LOOP;
 END $read$;
 
--- A plan that is made while a table is empty is still used in the next burst. So these two functions may neither scan a table nor sort,
+-- Lists the request ids of many keys. Its rows are those of gendac_entity_read_v1, with the id as the name.
+CREATE OR REPLACE FUNCTION gendac_entity_ids_v1(p_reads json)
+    RETURNS TABLE (o_read int, o_due bigint, o_ref bigint, o_from_grp text, o_from_key bytea, o_name bytea, o_body bytea) STABLE LANGUAGE plpgsql AS $ids$
+BEGIN
+    RETURN QUERY SELECT r.n, 0::bigint, 0::bigint, ''::text, ''::bytea, listed.id, ''::bytea
+        FROM json_to_recordset(p_reads) AS r (n int, "group" text, key text, "limit" int),
+            LATERAL (SELECT e.id FROM gendac_entity_reply e WHERE e.grp = r."group" AND e.key = decode(r.key, 'base64') ORDER BY e.id LIMIT r."limit") listed;
+END $ids$;
+
+-- A plan that is made while a table is empty is still used in the next burst. So these three functions may neither scan a table nor sort,
 -- and each of their statements has an order that only the right index gives. That is also why they write BETWEEN for an equality.
 FOR v_setting IN SELECT format('%s = %s', name, value) FROM (VALUES
         ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('enable_sort', 'off'), ('enable_incremental_sort', 'off'),
@@ -275,6 +284,7 @@ FOR v_setting IN SELECT format('%s = %s', name, value) FROM (VALUES
 LOOP
     EXECUTE 'ALTER FUNCTION gendac_entity_commit_v2(json, bytea, json) SET ' || v_setting;
     EXECUTE 'ALTER FUNCTION gendac_entity_read_v1(json) SET ' || v_setting;
+    EXECUTE 'ALTER FUNCTION gendac_entity_ids_v1(json) SET ' || v_setting;
 END LOOP;
 
 -- For people: bytes as text, with octal escapes if they are not UTF-8.

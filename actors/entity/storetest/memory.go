@@ -167,6 +167,19 @@ func (m *Memory) Reply(ctx context.Context, of storage.Address, id string) (valu
 	return value, err
 }
 
+// ReplyIDs implements storage.IDLister.
+func (m *Memory) ReplyIDs(ctx context.Context, of storage.Address, limit int) (ids []string, isAll bool, err error) {
+	err = m.request(ctx, false, func() error {
+		for stored := range m.data.replies {
+			if stored.of == of {
+				ids = append(ids, stored.id)
+			}
+		}
+		return nil
+	})
+	return ids[:min(limit, len(ids))], len(ids) <= limit, err
+}
+
 // Commit implements storage.Store.
 func (m *Memory) Commit(ctx context.Context, owner storage.Owner, change storage.Change) (version uint64, err error) {
 	err = m.request(ctx, true, func() (err error) {

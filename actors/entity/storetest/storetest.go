@@ -45,6 +45,7 @@ func Test(t *testing.T, open func(*testing.T) storage.Store) {
 		{"a BulkStore lists keys and messages", listing},
 		{"a BulkStore imports, exports and purges", importing},
 		{"a ReplyLister lists replies by their time", listingReplies},
+		{"an IDLister lists the ids of one key", listingIDs},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -155,3 +155,23 @@ func listingReplies(f *fixture) {
 		f.Errorf("the replies %q, wanted %q", found, want)
 	}
 }
+
+func listingIDs(f *fixture) {
+	store, is := f.store.(storage.IDLister)
+	if !is {
+		return
+	}
+	want := []string{"1", "2/\x00", "\xff"}
+	f.commit(storage.Change{Key: ann.Key, Replies: []storage.Reply{reply(want[0], 1), reply(want[1], 2), reply(want[2], 1<<19)}})
+	f.commit(storage.Change{Key: ann.Key + "/1", Replies: []storage.Reply{reply("other", 1)}})
+	_, canList, err := store.ReplyIDs(f.ctx, bob, 1)
+	f.check(err)
+	for limit := 2; limit <= 4; limit++ {
+		ids, isAll, err := store.ReplyIDs(f.ctx, ann, limit)
+		f.check(err)
+		slices.Sort(ids)
+		if isAll != (canList && limit >= len(want)) || (isAll && !slices.Equal(ids, want)) {
+			f.Errorf("up to %d of the ids %q: %q, and that is all: %t", limit, want, ids, isAll)
+		}
+	}
+}
