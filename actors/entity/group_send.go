@@ -1,6 +1,7 @@
 package entity
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -96,19 +97,22 @@ func (g *Group) send(ctx context.Context, key, id string, msg any, reply reflect
 	case string(r.Type) == jsonRejection:
 		return nil, &rejection{text: string(r.Body), code: string(r.Code)}
 	}
-	value, err := unpackAs(registry.of(reply), process.TypeName(r.Type), r.Body, releaseOf(r.Type, msg))
+	value, err := unpackReply(r, reply, msg)
 	if err != nil {
 		return nil, fmt.Errorf("%w: from the entity %q: %w", process.ErrBadReply, key, err)
 	}
 	return value, nil
 }
 
-// releaseOf returns the package that decides the Go type of a reply, if two releases have one of that name: that of the request.
-func releaseOf(replyType []byte, request any) string {
-	if !wire.IsGo(process.TypeName(replyType)) {
-		return ""
+// unpackReply decodes a reply. If two releases have a Go type of its name, the package of the request decides.
+func unpackReply(r wire.LeanReply[[]byte], expected reflect.Type, request any) (any, error) {
+	if !bytes.HasPrefix(r.Type, []byte(wire.GoPrefix)) {
+		return unpack(process.TypeName(r.Type), r.Body, "")
 	}
-	return packageOf(reflect.TypeOf(request))
+	if known := registry.of(expected); known != nil && known.name == string(r.Type) {
+		return known.decode(r.Body)
+	}
+	return unpackGo(string(r.Type), r.Body, packageOf(reflect.TypeOf(request)))
 }
 
 var (

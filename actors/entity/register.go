@@ -2,17 +2,20 @@ package entity
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // Register lets values of T be messages and replies of entities, beside protobuf messages. They travel and are stored as JSON under the
@@ -50,19 +53,8 @@ func newGoType[T any](name string) *goType {
 	if err := statecodec.Check(new(T)); err != nil {
 		panic(fmt.Sprintf("entity: Register[%v]: %v", t, err))
 	}
-	return &goType{
-		name: wire.GoPrefix + name,
-		t:    t,
-		encode: func(msg any) ([]byte, error) {
-			value := msg.(T)
-			return statecodec.Marshal(&value)
-		},
-		decode: func(body []byte) (any, error) {
-			var value T
-			err := statecodec.Unmarshal(body, &value)
-			return value, err
-		},
-	}
+	encode, decode := statecodec.CodecOf[T]()
+	return &goType{name: wire.GoPrefix + name, t: t, encode: encode, decode: decode}
 }
 
 func init() {
@@ -81,7 +73,7 @@ const maxTypeName = 200
 type goType struct {
 	name   string // with wire.GoPrefix
 	t      reflect.Type
-	encode func(msg any) ([]byte, error)
+	encode func(buf []byte, msg any) ([]byte, error)
 	decode func(body []byte) (any, error)
 
 	isDerived bool // a handler has named it. Other types may have that name too, and Register may give it another
@@ -91,7 +83,9 @@ type goTypes struct {
 	adding  sync.Mutex
 	handled sync.Map // a handledIn for each handler of Of
 	byType  sync.Map // reflect.Type to *goType
-	byName  sync.Map // string to []*goType; there are several of a derived name, and in a test
+
+	// byName is replaced as a whole. There are several types of a derived name, and in a test.
+	byName atomic.Pointer[map[string][]*goType]
 }
 
 var registry goTypes
@@ -106,7 +100,7 @@ func (r *goTypes) add(next *goType) {
 	case !former.isDerived:
 		panic(next.clashWith(former))
 	default:
-		r.byName.Store(former.name, slices.DeleteFunc(slices.Clone(r.named(former.name)), func(known *goType) bool { return known == former }))
+		r.setNamed(former.name, slices.DeleteFunc(slices.Clone(r.named(former.name)), func(known *goType) bool { return known == former }))
 	}
 	others := r.named(next.name)
 	for _, other := range others {
@@ -117,7 +111,7 @@ func (r *goTypes) add(next *goType) {
 		}
 	}
 	r.byType.Store(next.t, next)
-	r.byName.Store(next.name, append(slices.Clone(others), next))
+	r.setNamed(next.name, append(slices.Clone(others), next))
 }
 
 type handledIn struct {
@@ -153,10 +147,29 @@ func (r *goTypes) of(t reflect.Type) *goType {
 	return known
 }
 
-func (r *goTypes) named(name string) []*goType {
-	found, _ := r.byName.Load(name)
-	types, _ := found.([]*goType)
-	return types
+func (r *goTypes) names() map[string][]*goType {
+	if all := r.byName.Load(); all != nil {
+		return *all
+	}
+	return nil
+}
+
+func (r *goTypes) named(name string) []*goType { return r.names()[name] }
+
+// setNamed is called with adding held.
+func (r *goTypes) setNamed(name string, types []*goType) {
+	next := map[string][]*goType{}
+	maps.Copy(next, r.names())
+	next[name] = types
+	r.byName.Store(&next)
+}
+
+// intern returns the name of a message's type. It allocates nothing for a type that this program knows.
+func (r *goTypes) intern(name []byte) string {
+	if types := r.names()[string(name)]; len(types) > 0 {
+		return types[0].name
+	}
+	return process.TypeName(name)
 }
 
 // packageOf returns the import path of a named type or of a pointer to one, and otherwise nothing.
@@ -211,8 +224,8 @@ func packGo(buf []byte, msg any) (name string, body []byte, err error) {
 	if err != nil {
 		return "", nil, err
 	}
-	body, err = known.encode(msg)
-	return known.name, append(buf, body...), err
+	body, err = known.encode(buf, msg)
+	return known.name, body, err
 }
 
 func unpackGo(name string, body []byte, release string) (any, error) {

@@ -15,6 +15,6 @@ func (n *Member) Active(name string) (*active.Target, error) {
 		return nil, fmt.Errorf("%w: %w", admin.ErrUnknownGroup, err)
 	}
 	n.thin.route(instance.Unit.Group)
-	from := &source{agent.Source{Records: n.records, Unit: instance.Unit, Locate: n.transport.AddressOf}, n}
+	from := &source{Source: agent.Source{Records: n.records, Unit: instance.Unit, Locate: n.transport.AddressOf}, member: n}
 	return active.New(n.cfg.System, instance.String(), from, &n.routers), nil
 }

@@ -1,6 +1,8 @@
 package assembly
 
 import (
+	"sync/atomic"
+
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/model"
@@ -11,6 +13,28 @@ import (
 type source struct {
 	agent.Source
 	member *Member
+	latest atomic.Pointer[knownActivation]
+}
+
+// A knownActivation is valid until changed is closed.
+type knownActivation struct {
+	active.Activation
+	changed <-chan struct{}
+}
+
+// Activation implements active.Source. Every call asks it, so it takes the lock of the records only after a change.
+func (s *source) Activation() active.Activation {
+	if known := s.latest.Load(); known != nil {
+		select {
+		case <-known.changed:
+		default:
+			return known.Activation
+		}
+	}
+	changed := s.Changed() // before the read, so that no change falls between the two
+	now := s.Source.Activation()
+	s.latest.Store(&knownActivation{now, changed})
+	return now
 }
 
 var _ active.Copies = (*source)(nil)
