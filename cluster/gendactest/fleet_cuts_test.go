@@ -76,6 +76,11 @@ func TestWorkersThatLoseOnlyTheLeaderGetAnother(t *testing.T) {
 	}
 }
 
+func TestServersKeepEveryWriteThroughPartialCuts(t *testing.T) {
+	long.Test(t)
+	passes(t, thinShop, "1s split-thin for 6s\n9s cut-thin leader: for 30s", Operations(), sales())
+}
+
 func TestNoVoterTakesTheLeadFromAMemberThatItCannotReach(t *testing.T) {
 	passes(t, cutShop, "", atRest(func(c *Cluster) error {
 		leader := c.run.leader()
