@@ -142,6 +142,7 @@ func (s settings) start() (*node.Node, error) {
 	apps, hosts, types := app.Registry{}, "", ""
 	if s.HasWorkers {
 		hosts, types = "types: [worker], ", "member_types: {worker: {open: true, thin: true}}\n"
+		types += "timing: {heartbeat: 100ms, election: 2s, lease: 5s, start_after: 7s}\n" // fifteen busy processes may share two cores
 	}
 	for _, group := range s.Groups {
 		config, err := s.configOf(group)
