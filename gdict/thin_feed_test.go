@@ -137,3 +137,15 @@ func TestEditsThatAreNotKnownAreAssumed(t *testing.T) {
 		}
 	}
 }
+
+func TestAThinMemberTakesNoAnswerThatIsOlderThanAnEarlierOne(t *testing.T) {
+	withThin(t, nil, func(t *testing.T, g *thinGroup) {
+		put(t, g.leader(), "key", "old")
+		g.thin.dict.thin.noteAnswer(g.leader().dict.View().Rev() + 1)
+		time.AfterFunc(time.Second, func() { put(t, g.leader(), "key", "new") })
+		if e, err := g.thin.dict.Fetch("key"); string(e.Value) != "new" {
+			t.Errorf("%q: %v", e.Value, err)
+		}
+		time.Sleep(2 * time.Second)
+	})
+}

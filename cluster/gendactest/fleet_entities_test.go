@@ -12,9 +12,11 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/gdict"
 )
 
 var (
@@ -51,9 +53,11 @@ type pads struct {
 
 const padsRemember = 4 * time.Second
 
-func withPads(t *testing.T, workers int, f func(pads)) {
+func withPads(t *testing.T, workers int, f func(pads)) { withPadsIn(t, nil, workers, f) }
+
+func withPadsIn(t *testing.T, store entity.Store, workers int, f func(pads)) {
 	kind := entity.Of("tills", entity.OnCall(func(self *entity.Entity, p *pad, s scribble) (int, error) { return s.on(self, p) }))
-	kind.Config.Remember = padsRemember
+	kind.Config.Remember, kind.Config.Store = padsRemember, store
 	s, fleet := parse(t, fmt.Sprintf(largeFleet, 2*workers, 2)), map[string]spec.Member{}
 	for i := range leastFleet {
 		fleet[fmt.Sprint("server", i)], fleet[fmt.Sprint("worker", i)] = described(s, "server", i), described(s, "worker", i)
@@ -190,6 +194,44 @@ func TestAnEntityOnAWorkerSeesAnOperatorsWrite(t *testing.T) {
 			actorstest.Sleep(1500 * time.Millisecond) // a heartbeat
 			if got := p.ask("ann", scribble{}); err != nil || got != want {
 				t.Errorf("the text has %d bytes, want %d: %v", got, want, err)
+			}
+		}
+	})
+}
+
+func TestAColdCallWaitsWhileItsWorkerReachesNoServer(t *testing.T) {
+	withPads(t, 3, func(p pads) {
+		p.group = entity.In("tills", p.named("worker0").Active)
+		inParallel(20, func(key int) { p.ask(key, scribble{}) }) // for the routes and the links
+		var ways []way
+		for i := range 9 {
+			ways = append(ways, way{fmt.Sprint("server", i/3), fmt.Sprint("worker", i%3)})
+		}
+		heal := p.run.net.impair(condition{stalls: 1}, ways...)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+		defer cancel()
+		answered := make(chan error)
+		go func() {
+			_, err := entity.Ask(ctx, p.group, "cold", scribble{})
+			answered <- err
+		}()
+		actorstest.Sleep(5500 * time.Millisecond) // longer than a read may take, and shorter than the lease
+		heal()
+		if err := <-answered; err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestAWorkerFindsStateThatItsStoreLacks(t *testing.T) {
+	withPadsIn(t, storetest.NewMemory(), 3, func(p pads) {
+		const key = "entity/tills/state/ann"
+		for i, op := range []gdict.Op{gdict.Store(key, nil), gdict.Erase(key)} {
+			_, err := p.run.leader().Dict().Txn(context.Background(), gdict.Then(op))
+			actorstest.Sleep(17 * time.Second)
+			lost := entity.Stats(p.named("worker0").system)[0].LostWrites
+			if err != nil || strings.Contains(lost.Why, "without Config.Store") != (i == 0) {
+				t.Errorf("after %v the trouble is %+v: %v", op, lost, err)
 			}
 		}
 	})

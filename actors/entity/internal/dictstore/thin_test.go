@@ -226,3 +226,36 @@ func TestRepliesExpireInBulk(t *testing.T) {
 		}
 	})
 }
+
+func TestAReminderThatIsPutOffDuringAReadHidesNoOther(t *testing.T) {
+	withWorker(t, false, func(t *testing.T, w *worker) {
+		remind := func(name int, due int64) {
+			commit(t, New(w.server), storage.Change{Key: "ann", Put: []storage.Message{{To: ann, Name: fmt.Sprint(name), Due: time.Unix(due, 0)}}})
+		}
+		for i := range 30 {
+			remind(i, int64(1+i))
+		}
+		w.afterQuery = func(n int64) {
+			if n == 2 { // the index has been read
+				remind(0, 90)
+				remind(1, 90)
+			}
+		}
+		page, err := New(w.dict).Inbox(t.Context(), storage.InboxQuery{To: ann, Until: time.Unix(100, 0), Limit: 2})
+		if len(page) != 2 || page[0].Name != "2" || page[1].Name != "3" {
+			t.Errorf("%+v: %v", page, err)
+		}
+	})
+}
+
+func TestAWorkersMessagesKeepTheirOrderAfterALargeTurn(t *testing.T) {
+	withWorker(t, false, func(t *testing.T, w *worker) {
+		store := New(w.dict)
+		commit(t, store, storage.Change{Key: "bob", Put: slices.Repeat([]storage.Message{{To: ann}}, 20)})
+		commit(t, store, storage.Change{Key: "bob", Put: []storage.Message{{To: ann, Body: []byte("last")}}})
+		page, err := store.Inbox(t.Context(), storage.InboxQuery{To: ann, Limit: 30})
+		if at := slices.IndexFunc(page, func(m storage.Message) bool { return len(m.Body) > 0 }); at != 20 {
+			t.Errorf("the last message is at %d: %v", at, err)
+		}
+	})
+}
