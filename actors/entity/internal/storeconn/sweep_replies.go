@@ -59,7 +59,7 @@ func (c *Conn) replyLister() storage.ReplyLister {
 func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, err error) {
 	now, every := timing.Now(), max(c.Remember/4, time.Millisecond)
 	if c.UsesDictionary() && c.Claims.HasLowerUnit(c.Dict.View(), c.Claims.Number()) {
-		x.noteDown(c, now)
+		x.servedSince = time.Now() // it does not see which units are down meanwhile
 		return every, nil
 	}
 	if c.replyLister() != nil { // a group without replies writes no ticks
@@ -71,7 +71,11 @@ func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, e
 			return every, err
 		}
 	}
-	if copies, isAnyDown := x.noteDown(c, now); isAnyDown {
+	copies, _ := c.Copies.Count()
+	if down := c.Claims.Unserved(c.Dict.View(), copies); len(down) > 0 {
+		for _, number := range down {
+			x.downAt[number] = now
+		}
 		pause = min(every, time.Second+now.Sub(x.servedSince)) // the other units may just be starting
 		return pause, errors.Join(x.forgetServed(ctx, c, copies), c.forgetCopies(ctx))
 	}
@@ -80,16 +84,6 @@ func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, e
 	}
 	err = errors.Join(c.forget(ctx, x.ticks.Horizon(now, every)), c.forgetCopies(ctx))
 	return min(every, max(every/4, every-time.Since(now))), err // a long sweep must not stretch the ticks
-}
-
-// noteDown notes which of the group's copies are inactive.
-func (x *replyExpiry) noteDown(c *Conn, now time.Time) (copies int, isAnyDown bool) {
-	copies, _ = c.Copies.Count()
-	down := c.Claims.Unserved(c.Dict.View(), copies)
-	for _, number := range down {
-		x.downAt[number] = now
-	}
-	return copies, len(down) > 0
 }
 
 // tick adds a tick and returns zero, or returns how long it is until the next tick. Of several members, one adds it.
