@@ -67,6 +67,9 @@ func TestTheLeaderLooksAtAPullOnlyForAChangeThatIsWatched(t *testing.T) {
 		if !lookedAt(mark).Equal(mark) {
 			t.Error("it has looked for a change that nobody follows")
 		}
+		if time.Until(mark) != time.Hour {
+			t.Fatal("a write takes time, so this test may meet a heartbeat")
+		}
 		put(t, g.leader(), "a/1", "")
 		if lookedAt(mark).Equal(mark) || !g.thin.dict.View().IsKey("a/1") {
 			t.Error("a watched change waits")
