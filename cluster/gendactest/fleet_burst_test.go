@@ -12,13 +12,9 @@ import (
 // burst is the fault that makes more changes in one write than the history of the dictionary keeps.
 const burst = "burst"
 
-// drawBursts gives half of the seeds a burst.
-func drawBursts(seed uint64, within time.Duration) []fault {
+func drawBurst(seed uint64, within time.Duration) fault {
 	d := chance(seed, 7, 3)
-	if d.roll(2) == 0 {
-		return nil
-	}
-	return []fault{{at: d.between(0, within, 10*time.Millisecond), what: burst}}
+	return fault{at: d.between(0, within, 10*time.Millisecond), what: burst}
 }
 
 // strikeBurst stores keys and erases them again: data of entities, or keys of the catalog, which the workers follow.

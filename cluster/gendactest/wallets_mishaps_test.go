@@ -137,7 +137,7 @@ func (k *teller) playMishapsOn(t *testing.T, site string, seed uint64, c *settin
 	}
 	if site == thinWalletSite {
 		c.ownFaults[burst] = strikeBurst
-		s.faults = append(s.faults, drawBursts(seed, c.within)...)
+		s.faults = append(s.faults, drawBurst(seed, c.within))
 	}
 	slices.SortStableFunc(s.faults, byTime)
 	k.playWithDrawnCode(t, s, c, what, config)
