@@ -57,6 +57,7 @@ type Member struct {
 	usersDict   *gdict.Dict  // dict without write access to the cluster's own keys
 	records     *store.Cache // of dict
 	thin        *following   // nil unless the member is thin
+	contents    fitness.Contents
 	names       *global.Names
 	namesClosed func()
 	events      *events.Log
@@ -77,6 +78,7 @@ type Member struct {
 	viewChanged chan struct{} // holds a token while watchAdmitted has not seen the latest view
 	restarts    fitness.Restarts
 	exchange    alarmshare.Exchange
+	cuts        cuts
 	crashed     firstCrash // of the tree's actors
 
 	stopping  atomic.Bool
@@ -123,6 +125,7 @@ func (n *Member) Watch() {
 	go n.watchTiming()
 	go n.watchEvents()
 	go n.watchPeers()
+	go watchStranded(n)
 	go n.shareAlarms()
 	go n.watchAdmitted()
 	go n.files.watch()
