@@ -162,7 +162,7 @@ func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
 		d.Reason = group + ": " + calls.Why
 	case hasEntities && calls.needMore(s.canaries):
 		d.Move, d.Widens = s.next, true
-		d.Reason = "no call to "+group+" has succeeded on this revision yet"
+		d.Reason = "no call to " + group + " has succeeded on this revision yet"
 	case s.tried != "":
 		d.Reason = s.tried
 	case t.Deaths >= MaxDeaths:
