@@ -109,7 +109,7 @@ var sections = []struct {
 	{"`groups`", reflect.TypeFor[spec.Group](), []string{"groups", ""}},
 }
 
-// TestEveryFieldIsExplained: each field has a row with an example that is accepted, and an error that is given as it stands there.
+// TestEveryFieldIsExplained: each field has a row with an example that is accepted, and an error that is given as it stands in invalidValues.
 func TestEveryFieldIsExplained(t *testing.T) {
 	text := reference(t)
 	for _, section := range sections {
@@ -122,7 +122,7 @@ func TestEveryFieldIsExplained(t *testing.T) {
 				t.Errorf("%s: %s: %v", section.title, row[2], err)
 			}
 		}
-		refused := strings.Join(fences(part, "refused"), "")
+		refused := invalidValues[section.title]
 		for _, m := range regexp.MustCompile("(?m)^(\\S.*)\n    (.*)$").FindAllStringSubmatch(refused, -1) {
 			if err := parseWith(t, text, section.at, m[1]); err == nil || err.Error() != "spec: "+m[2] {
 				t.Errorf("%s: %s: got %v, not %s", section.title, m[1], err, m[2])
@@ -133,7 +133,7 @@ func TestEveryFieldIsExplained(t *testing.T) {
 				t.Errorf("%s: no row with an example for %s", section.title, name)
 			}
 			if key := name[strings.LastIndex(name, ".")+1:]; !regexp.MustCompile(`(?m)^(\S.*\b)?` + key + `: .*\n    \S`).MatchString(refused) {
-				t.Errorf("%s: no error for %s", section.title, name)
+				t.Errorf("%s: invalidValues has no error for %s", section.title, name)
 			}
 		}
 	}
