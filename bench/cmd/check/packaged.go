@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 )
 
 // A packaged program comes from conda-forge, whose package has the same name.
@@ -57,9 +58,11 @@ func (r *runner) fromCondaForge(prefix, pkg string) error {
 	return r.do("micromamba", "create", "--yes", "--quiet", "--prefix", prefix, "--channel", "conda-forge", pkg)
 }
 
-func (r *runner) use(p packaged, args ...string) error {
-	if err := r.provide(p); err != nil {
+// runLinter gives each clone a cache of its own. Cached findings have absolute paths, and the linter cannot exclude those of a clone that is gone.
+func (r *runner) runLinter(env []string, args ...string) error {
+	if err := r.provide(linter); err != nil {
 		return err
 	}
-	return r.do("env", append([]string{roomy, r.path(".tools", p.name)}, args...)...)
+	program := []string{roomy, "GOLANGCI_LINT_CACHE=" + r.path(".tools", "lint-cache"), r.path(".tools", linter.name)}
+	return r.do("env", slices.Concat(env, program, args)...)
 }

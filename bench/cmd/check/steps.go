@@ -27,14 +27,14 @@ const (
 	packaging = "cluster/packaging" // builds the packages
 )
 
-func (r *runner) format() error { return r.use(linter, "fmt", "--diff") }
+func (r *runner) format() error { return r.runLinter(nil, "fmt", "--diff") }
 
 // lintedSince is the commit after which code in the other modules is linted.
 const lintedSince = "0969cec"
 
 // lint checks the whole main module, and the new code of every other one.
 func (r *runner) lint() error {
-	if err := r.use(linter, "run", "./..."); err != nil {
+	if err := r.runLinter(nil, "run", "./..."); err != nil {
 		return err
 	}
 	modules, err := r.read("git", "ls-files", "*/go.mod", ":!*/testdata/*")
@@ -65,7 +65,7 @@ func (r *runner) lintTogether(modules []string) error {
 	defer os.RemoveAll(temporary) //nolint:errcheck // it is a temporary directory
 	workspace := "GOWORK=" + filepath.Join(temporary, "go.work")
 	create := []string{workspace, "go", "work", "init", r.root}
-	lint := []string{workspace, roomy, r.path(".tools", linter.name), "run", "--new-from-rev", lintedSince}
+	lint := []string{"run", "--new-from-rev", lintedSince}
 	for _, dir := range modules {
 		create = append(create, r.path(dir))
 		lint = append(lint, "./"+dir+"/...")
@@ -73,7 +73,7 @@ func (r *runner) lintTogether(modules []string) error {
 	if err := r.do("env", create...); err != nil {
 		return err
 	}
-	return r.do("env", lint...)
+	return r.runLinter([]string{workspace}, lint...)
 }
 
 // generated runs every generator and fails when a file came out different. The new file is left in place.
