@@ -29,6 +29,7 @@ type schemaState struct {
 // Open implements storage.Store. With a storage.Tenant, it refuses a schema of another cluster.
 func (s *Store) Open(ctx context.Context, owner storage.Owner) (name string, err error) {
 	tenant, hasTenant := storage.TenantOf(ctx)
+	epoch, wasOpened := s.opened.Load(owner.Unit) // before the look, which another Open of the unit may overtake
 	state, err := s.look(ctx, owner)
 	if isMissing(err) {
 		state, err = s.create(ctx, owner, tenant, err)
@@ -47,7 +48,7 @@ func (s *Store) Open(ctx context.Context, owner storage.Owner) (name string, err
 	}
 	s.isCurrent.Store(state.isCurrent)
 	s.listsIDs.Store(state.listsIDs)
-	if epoch, has := s.opened.Load(owner.Unit); has && state.epoch.V < epoch.(int64) {
+	if wasOpened && state.epoch.V < epoch.(int64) {
 		s.opened.Delete(owner.Unit)
 		return "", fmt.Errorf("%w: the unit %s had opened it under the epoch %d, and it has the epoch %d", storage.ErrWentBack, owner.Unit, epoch, state.epoch.V)
 	}
