@@ -4,6 +4,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,6 +18,7 @@ import (
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/entitydata"
 )
 
 var (
@@ -56,13 +58,17 @@ const padsRemember = 4 * time.Second
 func withPads(t *testing.T, workers int, f func(pads)) { withPadsIn(t, nil, workers, f) }
 
 func withPadsIn(t *testing.T, store entity.Store, workers int, f func(pads)) {
+	withPadsOf(t, largeFleet, entity.Config{Remember: padsRemember, Store: store}, workers, f)
+}
+
+func withPadsOf(t *testing.T, site string, cfg entity.Config, workers int, f func(pads)) {
 	kind := entity.Of("tills", entity.OnCall(func(self *entity.Entity, p *pad, s scribble) (int, error) { return s.on(self, p) }))
-	kind.Config.Remember, kind.Config.Store = padsRemember, store
-	s, fleet := parse(t, fmt.Sprintf(largeFleet, 2*workers, 2)), map[string]spec.Member{}
+	kind.Config.Remember, kind.Config.Store = cfg.Remember, cfg.Store
+	s, fleet := parse(t, fmt.Sprintf(site, 2*workers, 2)), map[string]spec.Member{}
 	for i := range leastFleet {
 		fleet[fmt.Sprint("server", i)], fleet[fmt.Sprint("worker", i)] = described(s, "server", i), described(s, "worker", i)
 	}
-	full := parse(t, fmt.Sprintf(largeFleet, 2*workers, workers))
+	full := parse(t, fmt.Sprintf(site, 2*workers, workers))
 	c := defaults([]Option{Within(0), Operations(), Logs(followedOnly{t}), atRest(func(c *Cluster) error {
 		defer c.run.causes.open(cause{kind: resized})()
 		if err := grow(c.run, workers, full); err != nil {
@@ -179,6 +185,32 @@ func TestRepliesDoNotPileUp(t *testing.T) {
 		}
 	})
 }
+
+func TestALostUnitKeepsItsOwnRepliesAndNoOthers(t *testing.T) {
+	for _, lost := range []int{1, 2} {
+		withPadsOf(t, strings.Replace(largeFleet, "run:", "failover: manual, run:", 1), entity.Config{Remember: 20 * time.Second}, 3, func(p pads) {
+			var want, got []string
+			for _, key := range strings.Split("abcdefghijkl", "") {
+				if _, err := entity.AskOnce(context.Background(), p.group, key, "id", scribble{}); err != nil {
+					t.Error(err)
+				}
+				if p.hostOf(entitydata.CopyOfHash(entitydata.Hash(key), 3)) == p.hostOf(lost) {
+					want = append(want, "entity/tills/request/1/"+key+"/id")
+				}
+			}
+			p.hostOf(lost).die(poweredOff)
+			actorstest.Sleep(time.Minute)
+			for e := range p.run.leader().Dict().View().Scan(gdict.Range{Prefix: "entity/tills/request/"}) {
+				got = append(got, e.Key)
+			}
+			if len(want) == 0 || !slices.Equal(got, want) {
+				t.Errorf("without the unit %d, the replies are %q, want %q", lost, got, want)
+			}
+		})
+	}
+}
+
+func (p pads) hostOf(number int) *Member { return p.run.find(fmt.Sprint("active:tills/", number)) }
 
 func TestAnEntityOnAWorkerSeesAnOperatorsWrite(t *testing.T) {
 	withPads(t, 3, func(p pads) {

@@ -62,5 +62,15 @@ func (s *source) MayAct(name string, epoch uint64) bool {
 	return store.MayAct(s.member.dict, unit, epoch)
 }
 
+// IsDown tells entities that a unit is known to serve nobody. MayAct stays true for a lost member until it is fenced or confirmed stopped.
+func (s *source) IsDown(name string) bool {
+	var unit model.Unit
+	if unit.UnmarshalText([]byte(name)) != nil {
+		return false
+	}
+	order, known := s.Records.Order(unit)
+	return known && (order.Active == nil || !order.LostAt.IsZero())
+}
+
 // IsPausedByRestore tells entities whether they have to stay away from their store.
 func (s *source) IsPausedByRestore() bool { return store.IsPausedByRestore(s.member.dict.View()) }

@@ -48,7 +48,7 @@ func (c *Conn) eraseOld(ctx context.Context, mark *revisionMark) error {
 		dictstore.EraseUnchanged(ctx, c.Dict, c.Claims.ObsoleteHolds()),
 	}
 	if mark.at.IsZero() || time.Since(mark.at) >= c.Remember {
-		if !c.Claims.HasLowerUnit(c.Dict.View(), c.Claims.Number()) {
+		if !c.serving().HasLowerUnit(c.Dict.View(), c.Claims.Number()) {
 			errs = append(errs, c.inside.ForgetUndated(ctx, c.keys, mark.rev))
 		}
 		*mark = revisionMark{c.Dict.View().Rev(), time.Now()}

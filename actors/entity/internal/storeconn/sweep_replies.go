@@ -55,10 +55,18 @@ func (c *Conn) replyLister() storage.ReplyLister {
 	return lister
 }
 
+// serving reads the claims without those of lost units. Such a claim still guards its keys, but its unit neither answers nor sweeps.
+func (c *Conn) serving() ownership.Group {
+	orders, knows := c.Copies.(interface{ IsDown(unit string) bool })
+	return ownership.GroupOf(c.Owner.Group, func(unit string, epoch uint64) bool {
+		return c.Copies.MayAct(unit, epoch) && (!knows || !orders.IsDown(unit))
+	})
+}
+
 // step returns the pause until the next step.
 func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, err error) {
 	now, every := timing.Now(), max(c.Remember/4, time.Millisecond)
-	if c.UsesDictionary() && c.Claims.HasLowerUnit(c.Dict.View(), c.Claims.Number()) {
+	if c.UsesDictionary() && c.serving().HasLowerUnit(c.Dict.View(), c.Claims.Number()) {
 		x.servedSince = time.Now() // it does not see which units are down meanwhile
 		return every, nil
 	}
@@ -72,7 +80,7 @@ func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, e
 		}
 	}
 	copies, _ := c.Copies.Count()
-	if down := c.Claims.Unserved(c.Dict.View(), copies); len(down) > 0 {
+	if down := c.serving().Unserved(c.Dict.View(), copies); len(down) > 0 {
 		for _, number := range down {
 			x.downAt[number] = now
 		}
