@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/behaviours/genleader/replicated"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/bench/long"
 )
@@ -122,6 +123,33 @@ func TestACutBetweenThinMembersNamesBothEnds(t *testing.T) {
 		actorstest.Sleep(3 * time.Second)
 		return errors.Join(during, showsAlarm(server, "unreachable", false), sellFrom(web))
 	}))
+}
+
+func TestAGroupLeavesAServerThatWorkersCannotReach(t *testing.T) {
+	inScene(t, cutShop, func(s scene) {
+		leader := s.run.leader()
+		followers := without(cutServers, leader.Name())
+		open := func(m *Member) *replicated.State[[]string, string, int] {
+			seats, err := replicated.Open(opener(m), "seats", seatsUpTo(3))
+			s.is(err, nil)
+			return seats
+		}
+		for _, name := range cutServers {
+			open(s.named(name))
+		}
+		thin := open(s.named("web1"))
+		actorstest.Sleep(8 * time.Second)
+		_, err := leader.core.TransferLeadership(s.ctx, "seats", followers[0])
+		s.is(err, nil)
+		s.is(leader.core.Groups.Leave(s.ctx), nil) // so it cannot take the group
+		defer s.run.net.impair(condition{cuts: 1}, waysBetween([]string{"web1"}, followers[:1])...)()
+		actorstest.Sleep(15 * time.Second)
+		s.is(showsAlarm(leader, "unreachable: web1 cannot reach "+followers[0]+", which leads the group seats", true), nil)
+		open(leader)
+		actorstest.Sleep(10 * time.Second)
+		s.wants(fmt.Sprint(thin.Call(s.ctx, "a")), "1 <nil>")
+		s.is(showsAlarm(leader, "unreachable", false), nil)
+	})
 }
 
 func TestALostWorkerIsNoCut(t *testing.T) {

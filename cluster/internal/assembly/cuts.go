@@ -58,6 +58,7 @@ func cutAlarms(n *Member, s *store.Specification, view genleader.View) []admin.A
 	key, since := n.dict.WaitingRead()
 	return slices.Concat(
 		n.cuts.voter.Alarms(), n.cuts.caller.Alarms(n.cfg.Name, isCut, s.Spec.Timing.StartAfter.Std()), fitness.ReadAlarms(n.cfg.Name, key, since),
+		n.Groups.CutAlarms(),
 	)
 }
 

@@ -81,6 +81,8 @@ type part struct {
 	refusal  error // why the latest attempt to open it has failed
 	former   error // why the group before this one has ended
 
+	cutAlarms []admin.Alarm // see yieldIfCut
+
 	followsCandidates, followsTiming bool // of the specification, in every version of that
 	claiming, founds                 bool // this member is writing the claim to found it, or has it: see founder.go
 }

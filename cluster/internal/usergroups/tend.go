@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/internal/reach"
 )
 
 // tend founds a group if this member may, and does a leader's duties to the cluster while this member leads it. It ends with the group.
@@ -14,6 +15,7 @@ func (s *Set) tend(name string, p part, changed <-chan struct{}) {
 	if p.followsCandidates && group.Config().Open {
 		s.found(name, group, changed)
 	}
+	var unlinked reach.Unlinked
 	for isListed := false; ; {
 		isListed = isListed || s.relist(name) == nil
 		hasWork := !isListed
@@ -23,6 +25,7 @@ func (s *Set) tend(name string, p part, changed <-chan struct{}) {
 			s.leaveIfDiverged(name, group)
 			hasWork = hasWork || !isRecorded || group.Config().Host != nil
 		}
+		unlinked = s.yieldIfCut(name, group, unlinked)
 		var again <-chan time.Time
 		if hasWork {
 			again = time.After(s.election())
@@ -79,14 +82,18 @@ func (s *Set) processFacts(group *genleader.Group) fitness.Processes {
 
 // leaveIfDiverged hands leadership to a voter that can serve thin members and send snapshots.
 func (s *Set) leaveIfDiverged(name string, group *genleader.Group) {
-	if group.Diverged() == nil {
-		return
+	if group.Diverged() != nil {
+		s.handOver(name, group, namesOf(group.View().Voters))
 	}
-	voters := namesOf(group.View().Voters)
+}
+
+// handOver makes the first of some members lead that votes and has a sound replica. It reports whether one does.
+func (s *Set) handOver(name string, group *genleader.Group, voters []string) bool {
 	answers := s.askMembers(s.life, voters)
 	for _, voter := range voters {
 		if r := answers[voter].Replicas[name]; r.Votes && !r.Diverged && group.TransferLeadership(s.life, voter) == nil {
-			return
+			return true
 		}
 	}
+	return false
 }
