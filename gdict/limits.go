@@ -16,7 +16,7 @@ const (
 	// DefaultMaxTotal is the size the whole dictionary may have, in bytes. An entry counts its key, its value and 192
 	// bytes for the memory that holds it.
 	//
-	// Every member holds the whole dictionary in memory. With the garbage of its changes it needs about twice that, and
+	// Every replica holds the whole dictionary in memory. With the garbage of its changes it needs about twice that, and
 	// three times while a snapshot from the leader replaces it. Choose MaxTotal so that the smallest member has three
 	// times as much memory; when the dictionary reaches it, writes fail with a *LimitError instead of a member running
 	// out of memory.

@@ -85,7 +85,7 @@ type Group struct {
 // In returns the way to the entities of a group.
 func (c *Client) In(group string) Group { return Group{client: c, name: group} }
 
-// Ask is entity.Ask: the request is handled at most once.
+// Ask is entity.Ask: the request takes effect at most once.
 func Ask[R any](ctx context.Context, g Group, key string, req entity.Request[R]) (R, error) {
 	return Call[R](ctx, g, key, req)
 }

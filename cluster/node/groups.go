@@ -40,7 +40,7 @@ func (n *Node) Group(name string, cfg genleader.Config) (*genleader.Group, error
 }
 
 // OpenDict opens this member's part of a dictionary that your program defines: see Group. The options are those of
-// gdict.New. Open it on every member first: until then nobody leads, and writes fail with genleader.ErrNoLeader. Close it
+// gdict.New. Open it on all that may vote first: until then nobody leads, and writes fail with genleader.ErrNoLeader. Close it
 // with Leave of its group, which is returned too. On members that keep their state in memory its contents are lost when
 // every member has closed it. It grants no leases.
 func (n *Node) OpenDict(name string, options ...gdict.Option) (*gdict.Dict, *genleader.Group, error) {

@@ -17,7 +17,7 @@ func keysCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "keys",
 		Short: "List and delete the keys of entities",
-		Long:  `keys works on the keys of a group of entities, in whichever store it uses. It needs operator access.`,
+		Long:  `keys works on the keys of a group of entities, in whichever store it uses. A viewer may list them.`,
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}

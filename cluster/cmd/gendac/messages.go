@@ -20,7 +20,7 @@ func messagesCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "messages",
 		Short: "List, retry, park and drop durable messages",
-		Long:  `messages works on the durable messages to a group of entities that have not taken effect yet. It needs operator access.`,
+		Long:  `messages works on the durable messages to a group of entities that have not taken effect yet. A viewer may list them.`,
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
