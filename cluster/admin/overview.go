@@ -113,9 +113,13 @@ type Alarm struct {
 	Since time.Time `json:"since,omitzero"`
 }
 
-// Declared returns the alarm with the severity that model.AlarmKinds declares for its name.
+// Declared returns the alarm with the severity that model.AlarmKinds declares for its name, and with that remedy unless it has its own.
 func (a Alarm) Declared() Alarm {
-	a.Severity = model.AlarmKindOf(a.Name).Severity
+	kind := model.AlarmKindOf(a.Name)
+	a.Severity = kind.Severity
+	if a.Remedy == "" {
+		a.Remedy = kind.Remedy
+	}
 	return a
 }
 
