@@ -96,6 +96,8 @@ func TestATypedViewHasWhatADictHas(t *testing.T) {
 	// These are of the whole dictionary; Txn and Combine take typed operations.
 	elsewhere := []string{"Attach", "Behaviour", "KeepHistory", "OwnActor", "Disown", "BeginLease", "RenewLease", "EndLease", "Txn", "Combine", "Size", "Bytes", "InTerm", "Guarded", "Relay"}
 	elsewhere = append(elsewhere, "Protected", "IsOwned", "Dict", "Export") // the last two are deprecated
+	// These are about the member, whatever the prefix.
+	elsewhere = append(elsewhere, "EntityData", "WaitingRead", "OnlyFollowed")
 	for whole, part := range map[reflect.Type]reflect.Type{
 		reflect.TypeFor[*gdict.Dict](): reflect.TypeFor[*Lists[string, int]](),
 		reflect.TypeFor[gdict.View]():  reflect.TypeFor[View[string, int]](),
