@@ -48,7 +48,7 @@ func (r onlyRow) Next(into []driver.Value) error {
 func TestAnOpenThatIsOvertakenReportsNoLoss(t *testing.T) {
 	database := &epochDatabase{epoch: 1}
 	db := sql.OpenDB(database)
-	defer db.Close()
+	defer db.Close() //nolint:errcheck // the test has ended
 	store := New(db)
 	open := func(want error) {
 		if _, err := store.Open(t.Context(), storage.Owner{Group: "tills", Unit: "tills/1", Epoch: 2}); !errors.Is(err, want) {
