@@ -65,10 +65,11 @@ func (c Control) inactive(ctx context.Context, which model.Unit) (missing string
 	if len(down) == 0 {
 		return "", nil
 	}
+	before := n.records.View(down[0]).Membership // a member may arrive after the forecast has missed it
 	prospects := prospectsOf(n.foresee(leader.Supposition{}))
 	for _, unit := range down {
 		p, some := prospects[unit]
-		if name, is := mayBeStarting(n.Specification(), n.records.View(unit), unit, time.Since(n.made)); is && p.hopeless {
+		if name, is := mayBeStarting(n.Specification(), unit, time.Since(n.made), before, n.records.View(unit).Membership); is && p.hopeless {
 			p = prospect{why: fmt.Sprintf("%s may still be starting; %s", name, p.why)}
 		}
 		if p.hopeless {
@@ -92,19 +93,22 @@ func (c Control) inactive(ctx context.Context, which model.Unit) (missing string
 const startTogether = time.Minute
 
 // mayBeStarting returns a candidate of a unit that is not in contact, and has never been or may be starting together with this member.
-func mayBeStarting(s *store.Specification, records store.View, unit model.Unit, uptime time.Duration) (name string, is bool) {
-	seen, up := map[string]bool{}, map[string]bool{}
-	for _, m := range records.Membership.Members {
-		seen[m.Member.Name] = seen[m.Member.Name] || m.State != model.Unknown
-		up[m.Member.Name] = up[m.Member.Name] || m.State == model.Up
-	}
+// It is enough that one of the memberships shows that.
+func mayBeStarting(s *store.Specification, unit model.Unit, uptime time.Duration, memberships ...store.Membership) (name string, is bool) {
 	u, has := s.Units.Find(unit)
 	if !has {
 		return "", false
 	}
-	for _, name := range slices.Concat(u.Tiers...) {
-		if !seen[name] || (!up[name] && uptime < startTogether) {
-			return name, true
+	for _, membership := range memberships {
+		seen, up := map[string]bool{}, map[string]bool{}
+		for _, m := range membership.Members {
+			seen[m.Member.Name] = seen[m.Member.Name] || m.State != model.Unknown
+			up[m.Member.Name] = up[m.Member.Name] || m.State == model.Up
+		}
+		for _, name := range slices.Concat(u.Tiers...) {
+			if !seen[name] || (!up[name] && uptime < startTogether) {
+				return name, true
+			}
 		}
 	}
 	return "", false
