@@ -5,6 +5,7 @@ package noderig_test
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -27,6 +28,11 @@ func TestAMemberKeepsItsStateInTheTest(t *testing.T) {
 	file := rig.Write(t, t.TempDir(), "cluster.yaml", fmt.Sprintf("cluster: demo\nmembers: {a1: {addr: %q}}", rig.Addr(t)), 0o600)
 	member := noderig.Start(t, "a1", "-f", file)
 	member.Await(t, patience, "a leader", leads)
+	kept := filepath.Join(filepath.Dir(home), "gendac", "demo", "a1", "gendac.specification")
+	patience.Await(t, "the specification on disk", func() (any, bool) { // it follows the first election
+		_, err := os.Stat(kept)
+		return err, err == nil
+	})
 	member.Kill()
 	noderig.Start(t, "a1", "--cluster", "demo").Await(t, patience, "a leader, without the file", leads)
 	if left := rig.Must(os.ReadDir(home)); len(left) > 0 {
