@@ -40,8 +40,8 @@ type Entity struct {
 
 	loadedVersion uint64 // the version of the record at the start of the actor
 
-	state    *statecodec.Kept // of Keep
-	machine  *machine         // of Keep in a genstatem
+	state    *statecodec.Kept // the variable that was given to Keep
+	machine  *machine         // what Keep stores of a genstatem
 	outbox   delivery.Outbox
 	current  *job  // the job of this message or continuation
 	refused  error // why Keep has failed

@@ -26,8 +26,8 @@ type Kind struct {
 	group    string
 	release  string                        // the import path of the package that has made it
 	state    reflect.Type                  // nil unless Of has made it
-	messages []reflect.Type                // that have a handler
-	replies  map[reflect.Type]reflect.Type // by request
+	messages []reflect.Type                // the types that have a handler
+	replies  map[reflect.Type]reflect.Type // the reply type of each request type
 	props    func([]Migration) *actor.Props
 }
 

@@ -29,7 +29,7 @@ type slot struct {
 
 	// These belong to the goroutine.
 	live   *Entity     // nil: there is none
-	posted *job        // in the mailbox, or handled and not yet settled
+	posted *job        // the job that is in the mailbox, or handled and not yet settled
 	ids    *requestIDs // nil until a call with an id has come
 	inbox  *inbox      // nil unless durable messages are being delivered
 

@@ -51,7 +51,7 @@ func (c *core) noLeaderReason() string {
 	switch list := strings.Join(missing, ", "); {
 	case len(missing) == 0:
 		return "no leader: all voters are linked, and no majority of them answers"
-	case c.isThin: // it needs a link to the leader, and none to a majority
+	case c.isThin: // a thin member needs a link to the leader, and none to a majority
 		return fmt.Sprintf("no leader: no link to %s, and no other voter leads", list)
 	case len(voters)-len(missing) < needed:
 		return fmt.Sprintf("no leader: no link to %s, and %d of %d voters are needed", list, needed, len(voters))

@@ -23,7 +23,7 @@ type schemaState struct {
 	epoch   sql.Null[int64] // of the unit that asks
 
 	isCurrent bool // it has the functions that the schema of release 0.4 lacks
-	listsIDs  bool // it has the function that the schema of release 0.5 lacks
+	listsIDs  bool // the schema has the function for ReplyIDs, which release 0.5 lacks
 }
 
 // Open implements storage.Store. With a storage.Tenant, it refuses a schema of another cluster.

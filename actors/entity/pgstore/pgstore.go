@@ -48,7 +48,7 @@ type Store struct {
 
 	commits  *batcher[*turn]
 	reads    *batcher[*read]
-	listings *batcher[*read] // for ReplyIDs
+	listings *batcher[*read] // the requests of ReplyIDs
 	locks    *lockWaits
 
 	opened                       *sync.Map   // the int64 epoch of each unit's latest Open, by its name

@@ -134,7 +134,7 @@ func (c *cluster) cells() (all table) {
 }
 
 func (c *cluster) prepare(o order) error {
-	if o.HasIDs || o.Group == onPostgres || o.Group == onBarePool { // for so long after its start, a unit reads its store for each call
+	if o.HasIDs || o.Group == onPostgres || o.Group == onBarePool { // a new unit reads its store for each call until the timeout is over
 		time.Sleep(time.Until(c.settled.Add(timeout)))
 	}
 	s, err := c.run(o)

@@ -51,8 +51,8 @@ var typedApp func() app.App
 // The settings of a member.
 type settings struct {
 	Name, Dir, Source string
-	Ports             []int // of the named members
-	Port              int   // its own
+	Ports             []int // the ports of the named members
+	Port              int   // the port of this member
 	HasWorkers        bool  // thin workers run the groups, and all state is in memory
 	Groups            []string
 }

@@ -28,7 +28,7 @@ func IsNear(due time.Time) bool { return time.Until(due) < 2*ScanEvery }
 type Scope struct {
 	Store  Reader
 	Logger *slog.Logger
-	// Weight is at how many wakes Store looks for each one that it returns, if that is more than one.
+	// Weight is the number of wakes that Store scans for each one that it returns. Zero means one.
 	Weight int
 	// WakerOf returns the function that takes the due messages of a key; nil if no unit on this member has the key.
 	WakerOf func(key string) func(storage.Wake)

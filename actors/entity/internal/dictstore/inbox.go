@@ -75,7 +75,7 @@ func (r *inboxRead) unnamedRange() gdict.Range {
 	return rest
 }
 
-// firstBudget is at how many entries the first search for named messages looks.
+// firstBudget is the number of entries that the first search for named messages reads.
 const firstBudget = 16
 
 func (r *inboxRead) namedRange(budget int) gdict.Range {

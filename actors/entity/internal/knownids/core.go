@@ -15,7 +15,7 @@ const (
 	MaxIDs = 16 << 10
 
 	firstLimit = 64 // ids in the first listing
-	growth     = 4  // of the limit, after a listing that was cut short
+	growth     = 4  // the limit grows by this factor after a listing that was cut short
 	idsPerRead = 16 // a listing may have so many ids for each single read before it
 )
 

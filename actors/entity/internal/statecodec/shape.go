@@ -20,7 +20,7 @@ type shape struct {
 	hidden   string // a field that JSON leaves out unasked; empty if there is none
 	doubtful bool   // whether a value comes back depends on the value
 	masked   bool   // a field may change without a change of the JSON
-	skips    bool   // it has a field with the tag `json:"-"`
+	skips    bool   // the type has a field with the tag `json:"-"`
 	oneof    bool   // it has a oneof of protobuf, which encoding/json writes but cannot read
 }
 

@@ -67,7 +67,7 @@ func (c *Conn) serving() ownership.Group {
 func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, err error) {
 	now, every := timing.Now(), max(c.Remember/4, time.Millisecond)
 	if c.UsesDictionary() && c.serving().HasLowerUnit(c.Dict.View(), c.Claims.Number()) {
-		x.servedSince = time.Now() // it does not see which units are down meanwhile
+		x.servedSince = time.Now() // this member does not see which units are down meanwhile
 		return every, nil
 	}
 	if c.replyLister() != nil { // a group without replies writes no ticks
