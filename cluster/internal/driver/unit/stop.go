@@ -10,9 +10,6 @@ import (
 	"time"
 )
 
-// pollEvery is how often a unit that stops is looked at. The guard bounds every such wait.
-const pollEvery = 25 * time.Millisecond
-
 // stop stops the unit in order, and returns when the stops that this has caused are over too. The family then shows what has come of them.
 func (u unit) stop() (family, error) {
 	f, err := u.family()
@@ -30,11 +27,16 @@ func (u unit) stop() (family, error) {
 		parts, _ := f.split()
 		_ = parts.systemctl("stop") // likewise; it waits only for the units that it names
 	}
-	for ; ; time.Sleep(pollEvery) {
-		if f, err = u.family(); err != nil || f.find(status.stopping) == nil {
-			return f, err
-		}
-	}
+	return u.awaitNone(status.stopping)
+}
+
+// awaitNone returns the family once no unit of it meets the condition.
+func (u unit) awaitNone(condition func(status) bool) (f family, err error) {
+	poll(func() bool {
+		f, err = u.family()
+		return err != nil || f.find(condition) == nil
+	})
+	return f, err
 }
 
 // finish succeeds when nothing is left of a family, or of the units that stop once it no longer needs them. Seen are those already finished.
@@ -48,10 +50,7 @@ func (u unit) finish(seen map[string]bool) error {
 	}
 	if f.find(status.hasProcesses) != nil { // as with KillMode=process
 		_ = f.systemctl("kill", "--signal=KILL")
-	}
-	for f.find(status.hasProcesses) != nil {
-		time.Sleep(pollEvery)
-		if f, err = u.family(); err != nil {
+		if f, err = u.awaitNone(status.hasProcesses); err != nil {
 			return err
 		}
 	}
@@ -75,11 +74,12 @@ func (f family) finishUnneeded(seen map[string]bool) error {
 		if s["StopWhenUnneeded"] != "yes" || seen[s["Id"]] {
 			continue
 		}
-		for s.stopping() && !shuttingDown() {
-			time.Sleep(pollEvery)
-			if s, err = u.show(); err != nil {
-				return err
-			}
+		poll(func() bool {
+			s, err = u.show()
+			return err != nil || !s.stopping() || shuttingDown()
+		})
+		if err != nil {
+			return err
 		}
 		if s.running() && s["Result"] != "success" { // a mount stays active when its unmount fails
 			return errors.New(s.String())

@@ -112,12 +112,16 @@ func (u unit) watch(asked context.Context) error {
 }
 
 // ready waits a little for the unit to run, which is cheaper than being started again.
-func (u unit) ready() error {
-	for end := time.Now().Add(time.Second / 2); ; time.Sleep(25 * time.Millisecond) {
-		if err := u.runs(); err == nil || time.Now().After(end) {
-			return err
+func (u unit) ready() (err error) {
+	end := time.Now().Add(time.Second / 2)
+	poll(func() bool {
+		if err != nil && time.Now().After(end) { // it ends after a pause, because the next ready asks at once
+			return true
 		}
-	}
+		err = u.runs()
+		return err == nil
+	})
+	return err
 }
 
 func (u unit) runs() error {
