@@ -420,7 +420,7 @@ func TestAKilledMemberTakesTheGroupAlongWithinASecond(t *testing.T) {
 
 func TestAPausedMemberLosesTheGroupBeforeItGoesOn(t *testing.T) {
 	cmd, ids := startMember(t, config(stubborn))
-	cmd.Signal(unix.SIGSTOP)
+	cmd.Pause()
 	t.Logf("gone after %v of a lease of %v", gone(t, ids, 5*leaseTime), leaseTime)
 	cmd.Signal(unix.SIGCONT)
 }

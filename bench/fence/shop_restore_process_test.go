@@ -5,7 +5,6 @@ package fence
 import (
 	"fmt"
 	"path/filepath"
-	"syscall"
 	"testing"
 
 	"github.com/gendac/gendac/bench/rig"
@@ -23,7 +22,7 @@ func TestTheShopIsRestoredToBeforeItsMove(t *testing.T) {
 	}
 	stop := func() {
 		for _, m := range d.members {
-			m.Signal(syscall.SIGSTOP) // or the others would take its units
+			m.Pause() // or the others would take its units
 		}
 		for _, m := range d.members {
 			m.Kill()

@@ -256,7 +256,7 @@ func TestANameOfASilentMemberIsFreeWhenItsLeaseIsOver(t *testing.T) {
 	}
 	c.tell("b1", wordName+" ledger")
 	c.await("named", says("b1", "named ledger: <nil>"))
-	c.running["b1"].Signal(syscall.SIGSTOP)
+	c.running["b1"].Pause()
 	stopped := now()
 	c.tell("a1", wordName+" ledger") // once, as the Start of a successor does
 	c.await("free", says("a1", "named ledger: <nil>"))

@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 )
 
@@ -20,7 +19,7 @@ func TestAFenceCommandEndsWithItsLeader(t *testing.T) {
 	c := newCluster(t, layout{group: "fence: [" + script + "], fence_required: true", timing: "timing: {lease: 3s, start_after: 4s}"})
 	c.leads(false)
 	leader, active := c.leader(), c.judge.holds().Member
-	c.running[active].Signal(syscall.SIGSTOP)
+	c.running[active].Pause()
 	var pid []byte
 	c.await("fenced", func() string {
 		if pid, _ = os.ReadFile(filepath.Join(dir, "pid")); len(pid) == 0 {

@@ -23,7 +23,7 @@ func TestAMemberRestartedWithALongerLeaseDoesNotOverlap(t *testing.T) {
 	c.start("b1")
 	c.settle("a1")
 	c.switchover("a1")
-	c.running["b1"].Signal(syscall.SIGSTOP)
+	c.running["b1"].Pause()
 	before := c.judge.holds()
 	c.awaitActs("a1")
 	if after := c.judge.holds(); before.Member != "b1" || after.At < before.until {
@@ -116,7 +116,7 @@ func TestAnActiveOutlastsItsLeaderOnSlowLinks(t *testing.T) {
 		time.Sleep(scale * 1500 * time.Millisecond) // until the leader has measured it
 		leader, before := c.leader(), c.judge.holds()
 		if round%2 == 0 {
-			c.running[leader].Signal(syscall.SIGSTOP)
+			c.running[leader].Pause()
 		}
 		ports[leader].deaf.Store(round%2 == 1)
 		time.Sleep(scale * 1600 * time.Millisecond)

@@ -82,7 +82,7 @@ func TestLongPauseIsSilenceAndHeals(t *testing.T) {
 	a.SetPeers(map[string]string{"b": addr})
 	a.await(t, "up b")
 	start := time.Now()
-	b.Signal(syscall.SIGSTOP)
+	b.Pause()
 	eventuallyWithin(t, 30*time.Second, "link down", func() bool { return len(a.notes()) > 1 })
 	t.Logf("SIGSTOP to LinkDown: %s", time.Since(start))
 	if got := a.notes()[1]; got != "down b refused=false bye=false" {

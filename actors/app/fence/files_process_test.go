@@ -79,7 +79,7 @@ func pausedOnce(t *testing.T, dir string, pause int) {
 		}
 	}
 	follow(pause) // it is at work
-	former.Signal(syscall.SIGSTOP)
+	former.Pause()
 	successor, err := fence.OpenLog(filepath.Join(dir, "log"), 8)
 	rig.Check(t, err)
 	defer func() { _ = successor.Close() }()

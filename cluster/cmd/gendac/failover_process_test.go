@@ -34,7 +34,7 @@ groups:
 			c := newClient(t, s.Network, "10.77.0.7:8080")
 			c.await(t, "a1")
 			s.await(t, "w1", "b1 standing by", standsBy("b1"))
-			s.running["a1"].Signal(syscall.SIGSTOP)
+			s.running["a1"].Pause()
 			s.fence(t, "a1", unplugs)
 			s.await(t, "b1", "b1 with the address", func(admin.Status) bool { return s.has(t, "b1", "10.77.0.7") })
 			time.Sleep(300 * time.Millisecond) // the client asks who has it
@@ -103,7 +103,7 @@ func TestTheFenceScriptOfTheReferenceRuns(t *testing.T) {
 	s.edit(t, "members:\n", "timing: {lease: 2m, start_after: 3m}\nmembers:\n")
 	s.startPair(t)
 	s.await(t, "w1", "a1 active", pair("a1", "b1", "normal"))
-	s.running["a1"].Signal(syscall.SIGSTOP)
+	s.running["a1"].Pause()
 	s.acts(t, "the successor", "failover a1 ")
 	asked, err := os.ReadFile(filepath.Join(dir, "ipmitool.log"))
 	if !regexp.MustCompile(`-H a1-bmc .* power off\n(.*\n)+.* power status\n`).Match(asked) {

@@ -125,7 +125,7 @@ func TestHAProxyFollowsTheActive(t *testing.T) {
 		}
 		asking.Wait()
 	}
-	s.running["a1"].Signal(syscall.SIGSTOP)
+	s.running["a1"].Pause()
 	follows("pause", "b1")
 	s.running["a1"].Signal(syscall.SIGCONT)
 	s.await(t, "w1", "a1 standing by", pair("b1", "a1", "failover(a1)"))

@@ -94,7 +94,7 @@ func TestServicesChangeRolesWithoutARestart(t *testing.T) {
 	w.paired(t, "b1", "a1")
 
 	w.trusts(t, "a1")
-	w.running["b1"].Signal(syscall.SIGSTOP)
+	w.running["b1"].Pause()
 	w.says(t, "a1.role", "active")
 	w.keeps(t, "a1", a)
 	w.keeps(t, "b1", b)
@@ -118,8 +118,8 @@ func TestAStandbyThatIsPromotedByHandIsDemoted(t *testing.T) {
 func TestReplicasRunOnWithoutAMajority(t *testing.T) {
 	w := newTwins(t)
 	a, b := w.pid("a1"), w.pid("b1")
-	w.running["b1"].Signal(syscall.SIGSTOP)
-	w.running["w1"].Signal(syscall.SIGSTOP)
+	w.running["b1"].Pause()
+	w.running["w1"].Pause()
 	w.says(t, "a1.hooks", "promote demote")
 	w.running["b1"].Signal(syscall.SIGCONT)
 	w.running["w1"].Signal(syscall.SIGCONT)
@@ -149,7 +149,7 @@ func TestAServiceInMaintenanceOutlivesItsMember(t *testing.T) {
 	w.says(t, "a1.hooks", "promote")
 	w.must(t, "w1", "unmaintain", "pair")
 	w.trusts(t, "b1")
-	w.running["a1"].Signal(syscall.SIGSTOP)
+	w.running["a1"].Pause()
 	w.says(t, "b1.role", "active")
 	w.says(t, "a1.hooks", "promote demote")
 }

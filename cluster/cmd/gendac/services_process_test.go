@@ -85,7 +85,7 @@ func TestConsulsDNSFollowsTheActive(t *testing.T) {
 	d.resolves(t, "standby.pair", "b1")
 	d.resolves(t, "active-a1.shard", "a1")
 
-	d.running["a1"].Signal(syscall.SIGSTOP)
+	d.running["a1"].Pause()
 	paused := d.resolves(t, "active-a1.shard")
 	d.resolves(t, "active.pair", "b1")
 	d.running["a1"].Signal(syscall.SIGCONT)

@@ -56,7 +56,7 @@ func TestAlertsFireInARealPrometheus(t *testing.T) {
 	twin.file = write(t, fmt.Sprintf("cluster: demo\nmembers: {twin: {addr: %q}}\napplications: {d: {command: [sleep, '1000']}}\ngroups: [{name: pair, run: [d]}]", rig.Addr(t)))
 	start(twin, "twin", 3, "--consul", rig.Addr(t), "--consul-services")
 	p.fires(t, "ActiveTwice AlarmRaised CertificateExpires")
-	twin.running["twin"].Signal(syscall.SIGSTOP)
+	twin.running["twin"].Pause()
 	time.Sleep(600 * time.Millisecond) // more than half of the lease
 	twin.running["twin"].Signal(syscall.SIGCONT)
 	p.finds(t, `ALERTS{alertname="GendacLeaseMarginLow", alertstate="firing", member="twin"}`)
@@ -153,7 +153,7 @@ func TestEachFailoverIsATraceWhoseIDIsInTheLog(t *testing.T) {
 	s.must(t, "w1", "switchover", "pair")
 	c.traced(t, s, "b1", "quiesce")
 
-	s.running["b1"].Signal(syscall.SIGSTOP)
+	s.running["b1"].Pause()
 	if _, lasted := c.traced(t, s, "a1", "detect( elect)?( wait_lease)?"); lasted < 1300*time.Millisecond {
 		t.Errorf("the trace of a pause lasts %v, which is less than start_after", lasted)
 	}

@@ -122,7 +122,7 @@ func TestAFailedStopHoldsTheUnit(t *testing.T) {
 // The first run of the fence hangs. Its timeout and the pause before the second run outlast the lease.
 func TestARequiredFenceIsRetriedUntilItSucceeds(t *testing.T) {
 	m := newMounted(t, "", `, fence_required: true, fence_timeout: 1s, fence: [sh, -c, 'cd DIR; mkdir tried && sleep 100; rm a1.mount']`)
-	m.running["a1"].Signal(syscall.SIGSTOP)
+	m.running["a1"].Pause()
 	m.alarm(t, `(fence-failed).*fence-required|fence-required.*fence-failed`)
 	m.acts(t, "the successor", "failover a1 ")
 	m.want(t, "b1")

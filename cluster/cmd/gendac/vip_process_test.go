@@ -78,7 +78,7 @@ groups:
 	c.await(t, "a1")
 	s.await(t, "w1", "b1 standing by", standsBy("b1"))
 
-	s.running["a1"].Signal(syscall.SIGSTOP)
+	s.running["a1"].Pause()
 	t.Logf("a1 paused: nobody answered for %v", c.await(t, "b1"))
 	s.running["a1"].Signal(syscall.SIGCONT)
 	s.await(t, "w1", "a1 standing by", standsBy("a1"))
