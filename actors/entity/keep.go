@@ -57,12 +57,15 @@ func (e *Entity) KeepVersion(state any, migrations ...Migration) error {
 	for i, m := range migrations {
 		steps[i] = m.step
 	}
-	u := e.slot.unit
-	if err := u.local.types.check(u, shape.StateName(len(steps)+1), state); err != nil {
+	u, as := e.slot.unit, shape.StateName(len(steps)+1)
+	if err := u.local.types.check(u, as, state); err != nil {
 		e.refused = err
 		return err
 	}
 	kept, err := statecodec.Load(state, e.stored.State, steps)
+	if err == nil {
+		err = u.local.types.checkLoaded(u, as, kept)
+	}
 	if err == nil {
 		err = e.keepMachine()
 	}

@@ -51,10 +51,7 @@ func (k *Kind) contract() shape.Contract {
 	}
 	c.Types = map[string]shape.Shape{}
 	for _, message := range k.messages {
-		name, _ := TypeName(reflect.Zero(message).Interface()) // its handler has registered it
-		if name == shape.StateName(1) {
-			name = "message " + name
-		}
+		name := messageName(reflect.Zero(message).Interface())
 		c.Types[name] = shape.Of(message)
 		if reply := k.replies[message]; reply != nil {
 			c.Types[name+" reply"] = shape.Of(reply)
@@ -67,6 +64,15 @@ func (k *Kind) contract() shape.Contract {
 	}
 	c.Types[shape.StateName(len(k.Migrations)+1)] = shape.Of(k.state)
 	return c
+}
+
+// messageName returns the name under which the type of a message is recorded.
+func messageName(message any) string {
+	name, _ := TypeName(message) // only a registered type has a handler or is decoded
+	if name == shape.StateName(1) {
+		return "message " + name
+	}
+	return name
 }
 
 func checkTypes(c shape.Contract, dict *gdict.Dict, group string) error {

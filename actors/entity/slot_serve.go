@@ -78,7 +78,7 @@ func (s *slot) prepare(j *job) (msg any, r *refusal) {
 	}
 	msg, err := s.unit.app.decode(j.name, j.body)
 	if err == nil && j.kind == turn.Durable {
-		err = s.unit.local.types.check(s.unit, "message", msg)
+		err = s.unit.local.types.check(s.unit, "", msg)
 	}
 	if err != nil {
 		return nil, failed(err)

@@ -3,22 +3,32 @@ package entity
 import (
 	"fmt"
 	"reflect"
+	"strings"
 	"sync"
 
+	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/internal/shape"
 )
 
 // usedTypes compares the types of actors that declare none, when they are first used for a state or a durable message. The keys of one
-// group may keep different types, so each is recorded under its name in Go.
+// group may keep different types, so a state is recorded under its name in Go. A message has its registered name.
 type usedTypes struct {
 	fitting sync.Map // has each typeUse that has passed
 	changed sighting
 }
 
 type typeUse struct {
-	as string // "message", or a shape.StateName
+	as string // a shape.StateName; empty for a message
 	t  reflect.Type
+}
+
+// name returns the name under which the type of a value is recorded.
+func (use typeUse) name(value any) string {
+	if use.as == "" {
+		return messageName(value)
+	}
+	return use.as + " " + strings.TrimLeft(use.t.String(), "*")
 }
 
 // check returns an error if the type of a value would misread what former releases have stored.
@@ -27,17 +37,18 @@ func (used *usedTypes) check(u *unit, as string, value any) error {
 	if u.app.contract.Types != nil || t == nil {
 		return nil
 	}
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
 	use := typeUse{as, t}
-	if _, fits := used.fitting.Load(use); fits || t.PkgPath() == "" {
+	if _, fits := used.fitting.Load(use); fits {
 		return nil
 	}
-	c := shape.Contract{Types: map[string]shape.Shape{as + " " + t.String(): shape.Of(t)}, Accept: u.app.contract.Accept}
+	own := shape.Of(t)
+	if !own.HasFields() { // a change of such a type fails its decoding
+		used.fitting.Store(use, true)
+		return nil
+	}
+	c := shape.Contract{Types: map[string]shape.Shape{use.name(value): own}, Accept: u.app.contract.Accept}
 	if err := checkTypes(c, u.dict, u.group); err != nil {
-		used.changed.note("", err.Error())
-		return fmt.Errorf("%w: %w", process.ErrUnsupported, err)
+		return used.refuse(err)
 	}
 	if _, isKnown := used.fitting.LoadOrStore(use, true); !isKnown {
 		go func() {
@@ -48,4 +59,29 @@ func (used *usedTypes) check(u *unit, as string, value any) error {
 		}()
 	}
 	return nil
+}
+
+// checkLoaded returns an error if a type of another name has written a state, and the variable's type misreads it.
+func (used *usedTypes) checkLoaded(u *unit, as string, kept *statecodec.Kept) error {
+	payload, hasUnknown := kept.UnknownFields()
+	if !hasUnknown {
+		return nil
+	}
+	c, name := u.app.contract, as
+	if c.Types == nil {
+		use := typeUse{as, reflect.TypeOf(kept.Variable())}
+		name = use.name(kept.Variable())
+		c.Types = map[string]shape.Shape{name: shape.Of(use.t)}
+	}
+	record, _ := u.dict.Find(u.keys.Types())
+	if err := c.CheckRenamed(record.Value, name, payload); err != nil {
+		return used.refuse(err)
+	}
+	return nil
+}
+
+// refuse raises the alarm type-changed, and returns the error for callers.
+func (used *usedTypes) refuse(err error) error {
+	used.changed.note("", err.Error())
+	return fmt.Errorf("%w: %w", process.ErrUnsupported, err)
 }

@@ -22,7 +22,10 @@ type keepingServer[S any] struct {
 
 func (s *keepingServer[S]) Init(ctx *genserver.Context) error { return entity.From(ctx).Keep(&s.state) }
 
-func (*keepingServer[S]) HandleCall(ctx *genserver.Context, _ genserver.From, req any) genserver.Return {
+func (s *keepingServer[S]) HandleCall(ctx *genserver.Context, _ genserver.From, req any) genserver.Return {
+	if m, is := any(&s.state).(*meter); is {
+		m.Wh++
+	}
 	if self := entity.From(ctx); req == (keptCall{Nudges: true}) {
 		self.Send(self.Address(), keptCall{})
 	}
@@ -58,6 +61,9 @@ func TestTheTypesOfAnActorAreComparedWhenItUsesThem(t *testing.T) {
 			return err
 		}
 		y.want(callUnder(serversOf[meter](y)) == nil, "the first release fails")
+		type gauge struct{ Energy, Later int64 }
+		y.want(callUnder(serversOf[gauge](y)) != nil, "a renamed field of a renamed type is lost")
+		y.wantAlarm("type-changed: .*state gendactest.gauge.Wh dropped")
 		type meter struct{ WattHours, Later int64 }
 		const consent = "state gendactest.meter.Wh dropped"
 		err := callUnder(serversOf[meter](y))
@@ -72,7 +78,7 @@ func TestTheTypesOfAnActorAreComparedWhenItUsesThem(t *testing.T) {
 			}
 		}
 		y.want(callUnder(serversOf[meter](y)) == nil, "a call is refused")
-		const retyped = "message gendactest.keptCall.Nudges bool"
+		const retyped = "keptCall.Nudges bool"
 		y.wantAlarm("type-changed: .*" + retyped)
 		y.want(callUnder(serversOf[meter](y, retyped)) == nil, "a call is refused")
 		y.pass(time.Minute)

@@ -32,6 +32,7 @@ type history struct {
 	Latest Shape `json:"latest"` // of the release that has started last
 	// Former has the other kinds that each path has had. A release that has run before thus passes again, so a rollback is never refused.
 	Former map[string][]string `json:"former,omitempty"`
+	Order  int                 `json:"order,omitempty"` // how many names the record had before this one
 }
 
 func parse(record []byte) (map[string]history, error) {
@@ -51,18 +52,25 @@ func (c Contract) Check(record []byte) error {
 	if err != nil {
 		return err
 	}
+	var changes []change
+	for _, name := range slices.Sorted(maps.Keys(c.Types)) {
+		changes = append(changes, histories[name].changes(name, c.Types[name])...)
+	}
+	return c.refuse(changes)
+}
+
+// refuse returns ErrChanged unless the contract accepts all the changes.
+func (c Contract) refuse(changes []change) error {
 	var first string
 	var consents []string
-	for _, name := range slices.Sorted(maps.Keys(c.Types)) {
-		for _, ch := range histories[name].changes(name, c.Types[name]) {
-			if slices.Contains(c.Accept, ch.consent) {
-				continue
-			}
-			if len(consents) == 0 {
-				first = ch.text
-			}
-			consents = append(consents, strconv.Quote(ch.consent))
+	for _, ch := range changes {
+		if slices.Contains(c.Accept, ch.consent) {
+			continue
 		}
+		if len(consents) == 0 {
+			first = ch.text
+		}
+		consents = append(consents, strconv.Quote(ch.consent))
 	}
 	if len(consents) == 0 {
 		return nil
@@ -76,8 +84,12 @@ func (c Contract) Enter(record []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	recorded := len(histories)
 	for name, own := range c.Types {
-		next := history{Latest: own, Former: map[string][]string{}}
+		next := history{Latest: own, Former: map[string][]string{}, Order: recorded}
+		if h, isKnown := histories[name]; isKnown {
+			next.Order = h.Order
+		}
 		maps.Copy(next.Former, histories[name].Former)
 		for path, kind := range histories[name].Latest {
 			if own[path] != kind && !slices.Contains(next.Former[path], kind) {

@@ -106,6 +106,11 @@ func (k *Kept) Record() ([]byte, error) {
 	return k.record, nil
 }
 
+// UnknownFields returns the stored JSON, and whether it has a value in a field that the variable lacks.
+func (k *Kept) UnknownFields() (payload []byte, has bool) {
+	return k.payload, len(k.payload) > 0 && !bytes.Equal(k.payload, k.encoded) && unknownField(k.payload, k.encoded) != ""
+}
+
 // Variable returns the pointer that Load was given.
 func (k *Kept) Variable() any { return k.state }
 
