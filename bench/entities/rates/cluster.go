@@ -86,6 +86,11 @@ func (c *cluster) all(o order) (sum report, err error) {
 		asking sync.WaitGroup
 		mu     sync.Mutex
 	)
+	if o.Profile != "" {
+		for _, server := range c.members[:len(c.members)-len(c.callers)] {
+			asking.Go(func() { _, _ = server.ask(order{Profile: o.Profile, For: o.For}) }) // the callers report a server that is gone
+		}
+	}
 	for i, m := range c.callers {
 		o := o
 		o.Share, o.Shares = i, len(c.callers)

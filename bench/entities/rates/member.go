@@ -337,5 +337,6 @@ func (o order) carryOut(call func(key string) error) (r report) {
 		})
 	}
 	calling.Wait()
+	time.Sleep(time.Until(end)) // a member without callers is profiled for as long
 	return r
 }
