@@ -59,10 +59,10 @@ func withoutDocker(job, dir string) string {
 		`network_mode.*`:            ``,
 		`(?s)volume_mount \{.*?\}`:  `env { GENDAC_ADMIN = "unix:/run/gendac/admin.sock" }`,
 		`"/local/cluster.yaml"`:     `"local/cluster.yaml", "--data", "` + dir + `/state-$${meta.gendac_member}"`,
-		`stagger += ".*"`:           `stagger = "10s"`,
+		`stagger += ".*"`:           `stagger = "30s"`,
 		`min_healthy_time += ".*"`:  `min_healthy_time = "2s"`,
-		`healthy_deadline += ".*"`:  `healthy_deadline = "30s"`,
-		`progress_deadline += ".*"`: `progress_deadline = "35s"`,
+		`healthy_deadline += ".*"`:  `healthy_deadline = "60s"`,
+		`progress_deadline += ".*"`: `progress_deadline = "65s"`,
 	} {
 		job = regexp.MustCompile(pattern).ReplaceAllString(job, with)
 	}
@@ -91,27 +91,18 @@ func startNomad(t *testing.T, dir string, i int, name string) {
 	await(t, fmt.Sprintf(`(\{ready\} ?){%d}`, i+1), nomadGet[[]struct{ Status string }]("nodes"))
 }
 
-// TestNomad starts and updates the system job. Nomad 1.6 has no deployments for such a job, so it would not stop a bad update.
+// TestNomad starts and updates the system job.
 func TestNomad(t *testing.T) {
 	dir := nomadDir(t)
 	job := withoutDocker(read(t, "../../cluster/packaging/nomad/gendac.nomad.hcl"), dir)
 	specification := read(t, "../../cluster/packaging/nomad/cluster.yaml")
-	t.Chdir(dir)
+	enterNomadDir(t, dir)
 	for i, name := range []string{"a1", "b1", "w1"} {
 		specification = strings.Replace(specification, name+".example.net", fmt.Sprint("127.0.0.", i+1), 1)
 		startNomad(t, dir, i, name)
 	}
 	write(t, "cluster.yaml", specification)
-	allocations := nomadGet[[]struct {
-		JobVersion   int
-		ClientStatus string
-	}]("job/gendac/allocations")
-	for version, args := range []string{``, `"--log-format=json",`} {
-		write(t, "job.hcl", strings.Replace(job, `["node",`, `["node",`+args, 1))
-		run(t, "nomad", "job", "run", "-address=http://127.0.0.1:4646", "-detach", "job.hcl")
-		await(t, fmt.Sprintf(`(\{%d running\}.*){3}`, version), allocations)
-		for _, name := range []string{"a1", "b1", "w1"} {
-			await(t, `(: ready)`, output("gendac", "ready", "--admin", "unix:"+dir+"/"+name+"/admin.sock"))
-		}
-	}
+	write(t, "job.hcl", job)
+	run(t, "nomad", "job", "run", "-detach", "job.hcl")
+	nomadJob{name: "gendac", text: job, voters: `--name (a1|b1|w1) `, sockets: "*/admin.sock", members: 3}.playUpdates(t)
 }

@@ -3,7 +3,6 @@
 package orchestrators
 
 import (
-	"fmt"
 	"os/exec"
 	"strings"
 	"testing"
@@ -33,9 +32,9 @@ func TestNomadWorkers(t *testing.T) {
 	// The three servers share the one client.
 	job = strings.NewReplacer("distinct_hosts = true", "distinct_hosts = false", "server-${node.unique.id}", "server-${NOMAD_ALLOC_INDEX}",
 		`"/var/lib/gendac", `, `"`+dir+`/server-${NOMAD_ALLOC_INDEX}", `).Replace(job)
-	job = withoutDocker(job, dir)
+	job = strings.ReplaceAll(withoutDocker(job, dir), "${meta.gendac_member}/admin.sock", "${NOMAD_SHORT_ALLOC_ID}.sock")
 	specification := read(t, "../../cluster/packaging/nomad/workers.yaml")
-	t.Chdir(dir)
+	enterNomadDir(t, dir)
 	write(t, "workers.yaml", specification)
 	startConsul(t)
 	startNomad(t, dir, 0, "a1")
@@ -44,17 +43,10 @@ func TestNomadWorkers(t *testing.T) {
 		from := "=@demo/types/" + openType
 		run(t, "nomad", "var", "put", "-address=http://127.0.0.1:4646", "nomad/jobs/gendac-workers/"+openType, "cert"+from+"/cert.pem", "key"+from+"/key.pem", "ca"+from+"/ca.pem")
 	}
-	deployments := nomadGet[[]struct {
-		JobVersion int
-		Status     string
-	}]("job/gendac-workers/deployments")
-	for version, args := range []string{``, `"--log-format=json",`} { // the second replaces every member
-		write(t, "job.hcl", strings.ReplaceAll(job, `["node",`, `["node",`+args))
-		run(t, "nomad", "job", "run", "-address=http://127.0.0.1:4646", "-detach", "-var=tls=true", "job.hcl")
-		if got := await(t, fmt.Sprintf(`\{%d (successful|failed)\}`, version), deployments); got != "successful" {
-			t.Fatalf("deployment %d is %s", version, got)
-		}
-	}
+	t.Setenv("NOMAD_VAR_tls", "true")
+	write(t, "job.hcl", job)
+	run(t, "nomad", "job", "run", "job.hcl")
+	nomadJob{name: "gendac-workers", text: job, voters: `--type server `, sockets: "*.sock", members: 6}.playUpdates(t)
 	tokenChangesWithoutARestart(t)
 	await(t, sixAreUp, output("sh", "-c", `for s in *.sock; do gendac status -o json --admin "unix:$s" && break; done`))
 }

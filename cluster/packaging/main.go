@@ -25,7 +25,7 @@ const top = "../.."
 // manifests are the files for orchestrators. They name the images with the tag dev, and their copies in a release with its version.
 var manifests = []string{
 	"compose/compose.yaml", "compose/cluster.yaml", "kubernetes/gendac.yaml", "kubernetes/deployment.yaml", "kubernetes/program.yaml",
-	"nomad/gendac.nomad.hcl", "nomad/cluster.yaml", "nomad/workers.nomad.hcl", "nomad/workers.yaml",
+	"nomad/gendac.nomad.hcl", "nomad/cluster.yaml", "nomad/workers.nomad.hcl", "nomad/workers.yaml", "nomad/update.sh",
 }
 
 // artifacts are the contents of files, by their paths.

@@ -1,5 +1,7 @@
 # One member on each Nomad client that has meta.gendac_member and the host volume "gendac".
 # In this directory: nomad job run -var image=REGISTRY/gendac:VERSION gendac.nomad.hcl
+# Nomad replaces a member even while another one is down. So update the job only in this way:
+#   sh update.sh gendac -var image=REGISTRY/gendac:VERSION gendac.nomad.hcl
 variable "image" {
   default = "gendac:dev"
 }

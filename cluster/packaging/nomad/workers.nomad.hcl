@@ -3,8 +3,8 @@
 #   nomad var put nomad/jobs/gendac-workers consul_token=TOKEN
 # For a Go program with program.Main, leave "node" out of the args, and give each group of workers.yaml "types: [worker]".
 # In this directory: nomad job run -var image=REGISTRY/gendac:VERSION workers.nomad.hcl
-# Nomad replaces a server even while another one is down. So update the job only if this succeeds:
-#   nomad alloc exec -job gendac-workers gendac doctor
+# Nomad replaces a server even while another one is down. So update the job only in this way:
+#   sh update.sh gendac-workers -var image=REGISTRY/gendac:VERSION workers.nomad.hcl
 variable "image" {
   default = "gendac:dev"
 }
@@ -28,10 +28,12 @@ job "gendac-workers" {
   type = "service"
 
   update {
-    max_parallel     = 1
-    health_check     = "checks"
-    min_healthy_time = "10s"
-    auto_revert      = true
+    max_parallel      = 1
+    health_check      = "checks"
+    min_healthy_time  = "10s"
+    healthy_deadline  = "5m"
+    progress_deadline = "10m"
+    auto_revert       = true
   }
 
   group "server" {

@@ -115,7 +115,7 @@ func (u unit) watch(asked context.Context) error {
 func (u unit) ready() (err error) {
 	end := time.Now().Add(time.Second / 2)
 	poll(func() bool {
-		if err != nil && time.Now().After(end) { // it ends after a pause, because the next ready asks at once
+		if err != nil && time.Now().After(end) { // ready gives up only after a pause, because it is soon run again
 			return true
 		}
 		err = u.runs()
