@@ -31,9 +31,12 @@ func (c boundedCodec) Marshal(v any) (mem.BufferSlice, error) {
 	return c.CodecV2.Marshal(v)
 }
 
+// arrivalBuffers has sizes between 32 KiB and 1 MiB, which the default pool lacks. A pool clears a whole buffer for each use.
+var arrivalBuffers = mem.NewTieredBufferPool(4<<10, 16<<10, 32<<10, 64<<10, 128<<10, 256<<10, 512<<10, 1<<20)
+
 // Unmarshal decodes data into v.
 func (boundedCodec) Unmarshal(data mem.BufferSlice, v any) error {
-	buf := data.MaterializeToBuffer(mem.DefaultBufferPool())
+	buf := data.MaterializeToBuffer(arrivalBuffers)
 	defer buf.Free()
 	if a, is := v.(*arrival); is {
 		return a.decode(buf.ReadOnlyData())
