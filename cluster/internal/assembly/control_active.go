@@ -69,11 +69,12 @@ func (c Control) inactive(ctx context.Context, which model.Unit) (missing string
 	prospects := prospectsOf(n.foresee(leader.Supposition{}))
 	for _, unit := range down {
 		p, some := prospects[unit]
-		if name, is := mayBeStarting(n.Specification(), unit, time.Since(n.made), before, n.records.View(unit).Membership); is && p.hopeless {
-			p = prospect{why: fmt.Sprintf("%s may still be starting; %s", name, p.why)}
-		}
 		if p.hopeless {
-			return "", fmt.Errorf("%w: %s", admin.ErrNoActive, p.why)
+			name, is := mayBeStarting(n.Specification(), unit, time.Since(n.made), before, n.records.View(unit).Membership)
+			if !is {
+				return "", fmt.Errorf("%w: %s", admin.ErrNoActive, p.why)
+			}
+			p.why = fmt.Sprintf("%s may still be starting; %s", name, p.why)
 		}
 		if !some { // nothing is planned and nothing is wrong: it is meant to be stopped, unless it has started just now
 			told, err := c.Why(ctx, unit)
