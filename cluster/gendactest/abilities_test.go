@@ -134,9 +134,6 @@ func TestFaultsOfLinksAndDisksHoldUpWrites(t *testing.T) {
 	for _, line := range []string{"drop-in %s for 2s", "drop-out %s for 2s", "stall-disk %s for 2s", "latency %s for 2s by 1s", "throttle %s for 2s by 1s"} {
 		var writes []error // in the fault, and after it
 		passes(t, pair, fmt.Sprintf("0.9s "+line+"\n0.9s "+line, "m2", "m3"), Invariant("writes", func(c *Cluster) error {
-			if c.Rest && strings.HasPrefix(line, "throttle") {
-				time.Sleep(2 * time.Second) // queued frames keep their slow rate, and heartbeats overtake them
-			}
 			if len(writes) == 0 || c.Rest {
 				ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
 				defer cancel()

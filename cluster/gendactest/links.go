@@ -200,6 +200,9 @@ func (n *network) impair(by condition, ways ...way) (heal func()) {
 		notice.Stop()
 		each(func(q *route) {
 			q.add(by, -1)
+			if by.perKB > 0 && q.perKB == 0 {
+				n.flush(q)
+			}
 			n.arrive(q)
 		})
 		n.dial()

@@ -168,6 +168,21 @@ func (n *network) add(q *route, it item) {
 	}
 }
 
+// flush transmits the backlog of a direction that is no longer throttled, in its order.
+func (n *network) flush(q *route) {
+	waiting, latest := q.items, time.Now().Add(n.latency(q))
+	q.items = nil
+	for _, it := range waiting {
+		if it.at.After(latest) {
+			it.at = latest
+		}
+		n.add(q, it)
+	}
+	for i := range q.lanes {
+		q.lanes[i].free, q.lanes[i].last = time.Time{}, latest
+	}
+}
+
 // wake sets the timer for the first arrival.
 func (n *network) wake() {
 	if first, is := n.due.Min(); is {
