@@ -34,14 +34,16 @@ func FollowDuring(role context.Context, dict *gdict.Dict) error {
 	return err
 }
 
-// FollowData makes all keys of some groups local on a thin member, until ctx ends. Only a move needs that, to see them at one moment.
-func FollowData(ctx context.Context, dict *gdict.Dict, groups ...string) error {
+// FollowData makes all keys of some groups local on a thin member, until stop is called. Only a move needs that, to see them at one moment.
+func FollowData(ctx context.Context, dict *gdict.Dict, groups ...string) (stop func(), err error) {
+	following, stop := context.WithCancel(context.WithoutCancel(ctx))
 	for _, group := range groups {
-		stop, err := dict.Follow(ctx, string(PrefixOf(group)))
+		stopGroup, err := dict.Follow(ctx, string(PrefixOf(group)))
 		if err != nil {
-			return err
+			stop()
+			return nil, err
 		}
-		context.AfterFunc(ctx, stop)
+		context.AfterFunc(following, stopGroup)
 	}
-	return nil
+	return stop, nil
 }

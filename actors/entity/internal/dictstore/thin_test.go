@@ -259,3 +259,21 @@ func TestAWorkersMessagesKeepTheirOrderAfterALargeTurn(t *testing.T) {
 		}
 	})
 }
+
+func TestTheDataOfAMoveStaysLocalUntilTheMoverStops(t *testing.T) {
+	withWorker(t, false, func(t *testing.T, w *worker) {
+		isLocal := func() bool {
+			time.Sleep(time.Minute)
+			return w.dict.View().Follows(PrefixOf("g").State("ann"))
+		}
+		role, endRole := context.WithCancel(t.Context())
+		stop, err := FollowData(role, w.dict, "g")
+		check(t, err)
+		if endRole(); !isLocal() {
+			t.Error("the end of the role has taken the data from a step that is under way")
+		}
+		if stop(); isLocal() {
+			t.Error("the data is still followed")
+		}
+	})
+}

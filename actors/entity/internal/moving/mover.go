@@ -32,8 +32,8 @@ type mover struct {
 
 // move makes steps until the move or the unit's role ends.
 func (u *Participant) move(news *notifier) {
-	ctx, cancel := context.WithCancel(u.Role)
-	defer cancel()
+	stopFollowing := func() {}
+	defer func() { stopFollowing() }() // a step still reads the data for a moment after the role has ended
 	var followed []string
 	for {
 		m := mover{unit: u, news: news, at: Read(u.Dict.View())}
@@ -41,10 +41,12 @@ func (u *Participant) move(news *notifier) {
 			return
 		}
 		if !slices.Equal(followed, m.at.Groups) {
-			if dictstore.FollowData(ctx, u.Dict, m.at.Groups...) != nil { // the role or the member has ended
+			stop, err := dictstore.FollowData(u.Role, u.Dict, m.at.Groups...)
+			if err != nil { // the role or the member has ended
 				return
 			}
-			followed = m.at.Groups
+			stopFollowing()
+			followed, stopFollowing = m.at.Groups, stop
 		}
 		next, err := m.step(u.Role)
 		isOvertaken := errors.Is(err, errMoveChanged)
