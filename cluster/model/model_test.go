@@ -90,7 +90,7 @@ func TestRecordsAreStoredWhole(t *testing.T) {
 		&model.Order{
 			Unit: pair, Epoch: 3, Active: &active, Previous: &model.Activation{Member: b1, Epoch: 2}, Quiesce: true, Target: b1, Standby: []model.Member{b1},
 			Failures: []model.Failure{{Member: b1, Epoch: 2, Until: at, Count: 2, Instance: instance, Err: "no disk", Active: true, Lost: true, Definition: "1f"}},
-			Absent:   []model.Absence{{Member: "b1", Since: at}}, LostAt: at, Wish: 7, StandbyWish: 6, Completed: []string{"meter"}, Cause: "a move", MoveTo: b1, Renews: true,
+			Absent:   []model.Absence{{Member: "b1", Since: at}}, LostAt: at, Wish: 7, StandbyWish: 6, Completed: []string{"meter"}, Cause: "a move", MoveTo: b1, Renews: true, TrialPutOff: true,
 			Renewal: model.Renewal{Member: b1, Definition: "2e"}, Last: "a1", Chosen: "b1", Trial: model.Trial{Definition: "2e", Err: "x"}, Stopped: map[string]model.Confirmation{"b1": {Epoch: 2, Wish: 6}},
 			Service: &model.Service{
 				Runs: 3, Holder: "a1", Followers: []string{"b1"}, Survey: model.Survey{Number: 2, For: model.AfterEnd}, Strays: []model.Member{b1}, Retry: at,

@@ -48,6 +48,8 @@ type Order struct {
 	Chosen string `json:"chosen,omitempty"`
 	// Trial is set until the unit has been healthy for min_healthy by a definition that may be new to it.
 	Trial Trial `json:"trial,omitzero"`
+	// TrialPutOff says that a standby with a former definition has taken over, so the trial begins with the next activation.
+	TrialPutOff bool `json:"trial_put_off,omitempty"`
 	// Service is nil unless an application has a probe or roles.
 	Service *Service `json:"service,omitempty"`
 	// Maintenance is nil unless the unit is in maintenance somewhere, or has yet to come out of it.

@@ -28,7 +28,8 @@ func newTrials(units int) trials {
 // beginTrial is for an activation after last, if its definition may not have run in the unit.
 func (t *turn) beginTrial(last *model.Activation) {
 	o := &t.order
-	untried := last == nil || t.differs(last.Definition) || o.Renews && o.Quiesce
+	untried := last == nil || t.differs(last.Definition) || o.TrialPutOff || o.Renews && o.Quiesce
+	o.TrialPutOff = false
 	if untried && t.history.applied && t.rules.MinHealthy > 0 && !t.trials.assumed && o.Trial.Definition != t.rules.Definition {
 		o.Trial = model.Trial{Definition: t.rules.Definition}
 	}
@@ -40,6 +41,7 @@ func (t *turn) reviewTrial() {
 	switch {
 	case o.Trial.Definition == "":
 	case o.Trial.Definition != t.rules.Definition || t.isOutdated():
+		o.TrialPutOff = o.Trial.Definition == t.rules.Definition
 		o.Trial = model.Trial{}
 		t.step("end its trial", "it does not run by the present definition")
 	case t.trials.assumed:

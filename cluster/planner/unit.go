@@ -171,7 +171,7 @@ func tidy(o *model.Order) {
 // same says whether two orders tell the same.
 func same(a, b *model.Order) bool {
 	return a.Unit == b.Unit && a.Epoch == b.Epoch && a.Quiesce == b.Quiesce && a.Target == b.Target && a.LostAt.Equal(b.LostAt) && a.Wish == b.Wish && a.MoveTo == b.MoveTo && a.Cause == b.Cause && a.Renews == b.Renews && a.Renewal == b.Renewal &&
-		a.StandbyWish == b.StandbyWish && a.Last == b.Last && a.Chosen == b.Chosen && a.Trial == b.Trial &&
+		a.StandbyWish == b.StandbyWish && a.Last == b.Last && a.Chosen == b.Chosen && a.Trial == b.Trial && a.TrialPutOff == b.TrialPutOff &&
 		sameActivation(a.Active, b.Active) && sameActivation(a.Previous, b.Previous) &&
 		slices.Equal(a.Standby, b.Standby) && slices.Equal(a.Failures, b.Failures) && slices.Equal(a.Absent, b.Absent) &&
 		slices.Equal(a.Completed, b.Completed) && maps.Equal(a.Stopped, b.Stopped) &&
