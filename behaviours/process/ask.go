@@ -91,8 +91,7 @@ func (p *plane) ask(a *asker, to *actor.PID, req any, timeout time.Duration) {
 	}
 	r := p.newRelay(p.newRef(), a, to, proc)
 	a.keep(r)
-	r.arm(timeout)
-	proc.SendUserMessage(to, &actor.MessageEnvelope{Message: &Request{From: r.from(), Body: req}, Sender: r.me})
+	r.call(req, timeout)
 }
 
 func (p *plane) askFar(a *asker, to *actor.PID, req any, timeout time.Duration) {

@@ -65,3 +65,28 @@ func TestADelegateEndsInTheNameOfAnother(t *testing.T) {
 		}
 	})
 }
+
+// A tardyMailbox holds up the sender of a request, as a busy machine does.
+type tardyMailbox struct{ actor.Mailbox }
+
+func (m tardyMailbox) PostUserMessage(msg any) {
+	if _, is := actor.UnwrapEnvelopeMessage(msg).(*process.Request); is {
+		time.Sleep(time.Second)
+	}
+	m.Mailbox.PostUserMessage(msg)
+}
+
+func TestAPlainActorIsNotFoundOutBeforeTheCallHasReachedIt(t *testing.T) {
+	runFar(t, func(t *testing.T, _ *world, a, b *actor.ActorSystem) {
+		target := b.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
+			if _, is := ctx.Message().(*process.Request); is {
+				ctx.Respond(text("here it is"))
+			}
+		}, actor.WithMailbox(func() actor.Mailbox { return tardyMailbox{actor.Unbounded()()} })))
+		for name, from := range map[string]*actor.ActorSystem{"here": b, "on another member": a} {
+			if _, err := process.Call[any](t.Context(), from, target, text("x")); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+	})
+}

@@ -31,7 +31,7 @@ type relay struct {
 	open   atomic.Bool
 
 	mu      sync.Mutex
-	timer   *time.Timer
+	timer   *time.Timer   // nil until the relay is armed
 	left    time.Duration // how long it waits, from when timer was made
 	watches bool
 }
@@ -41,7 +41,7 @@ var (
 	_ caller        = (*relay)(nil)
 )
 
-// newRelay returns an open relay for a target of this system. Arm it before the call is sent.
+// newRelay returns an open relay for a target of this system.
 func (p *plane) newRelay(ref Ref, w waiter, to *actor.PID, proc actor.Process) *relay {
 	r := &relay{plane: p, ref: ref, waiter: w, to: to, proc: proc}
 	r.open.Store(true)
@@ -51,10 +51,19 @@ func (p *plane) newRelay(ref Ref, w waiter, to *actor.PID, proc actor.Process) *
 
 func (r *relay) from() From { return From{r, r.ref.Seq} }
 
+// call sends a request to a target of this system. The time starts afterwards, so that the follow-up cannot overtake the request.
+func (r *relay) call(body any, within time.Duration) {
+	r.proc.SendUserMessage(r.to, &actor.MessageEnvelope{Message: &Request{From: r.from(), Body: body}, Sender: r.me})
+	r.arm(within)
+}
+
 // arm starts the time within which the relay waits. Like a slot, it watches a target that is slow to answer.
 func (r *relay) arm(within time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if !r.open.Load() {
+		return
+	}
 	r.left = within
 	if r.proc == nil {
 		r.timer = time.AfterFunc(within, r.expire)
@@ -94,7 +103,9 @@ func (r *relay) close() bool {
 	}
 	r.waiter.closed(r)
 	r.mu.Lock()
-	r.timer.Stop()
+	if r.timer != nil {
+		r.timer.Stop()
+	}
 	watches := r.watches
 	r.mu.Unlock()
 	if r.proc != nil {

@@ -71,12 +71,12 @@ func (m *farMember) asked(seq uint64, id []byte, req payload, within time.Durati
 	t.mu.Lock()
 	t.serving[key] = r
 	t.mu.Unlock()
-	r.arm(within)
 	if body == (inspection{}) {
 		r.probe()
+		r.arm(within)
 		return
 	}
-	proc.SendUserMessage(to, &actor.MessageEnvelope{Message: &Request{From: r.from(), Body: body}, Sender: r.me})
+	r.call(body, within)
 }
 
 func (m *farMember) incarnation() uint64 { return m.born }
