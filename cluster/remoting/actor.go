@@ -66,6 +66,7 @@ type line struct {
 
 	controlIn *inbound // the control connection of the present session, or nil
 	report    dialReport
+	greetedAt time.Time // when our latest hello was sent
 }
 
 func newShell(r *Remoting) *shell {
@@ -229,12 +230,27 @@ func (g *shell) step(name string, ev event) {
 		g.perform(name, l, fx)
 	}
 	g.hear(name)
-	if l.Phase == Down && l.Known == "" && (l.Incarnation == 0 || !g.r.cfg.Known(name) || g.r.demandedAt(name) != "") { // names that come and go must not add up
-		if l.Incarnation != 0 {
-			g.spent += l.Session - min(l.Session, g.firstSession(name)) + 1
-		}
-		delete(g.links, name)
+	if l.Phase == Down && l.Known == "" {
+		g.discard(name, l)
 	}
+}
+
+// discard removes a line that is down and not dialled, so that names which come and go do not add up. A peer on demand sends its frames as
+// soon as our hello arrives. They would be lost without the session that the hello has offered, so that line stays until no answer can come.
+func (g *shell) discard(name string, l *line) {
+	if l.Incarnation != 0 && g.r.cfg.Known(name) {
+		if g.r.demandedAt(name) == "" {
+			return
+		}
+		if left := greetWithin - time.Since(l.greetedAt); left > 0 {
+			g.perform(name, l, Arm{left, l.Gen})
+			return
+		}
+	}
+	if l.Incarnation != 0 {
+		g.spent += l.Session - min(l.Session, g.firstSession(name)) + 1
+	}
+	delete(g.links, name)
 }
 
 func (g *shell) perform(name string, l *line, fx effect) {
@@ -248,6 +264,7 @@ func (g *shell) perform(name string, l *line, fx effect) {
 		}
 		l.timer = time.AfterFunc(fx.After, func() { r.tell(expired{name, fx.Gen}) })
 	case SendHello:
+		l.greetedAt = time.Now()
 		g.post(endpoint{name, fx.Addr}, 0, kindHello, helloBody{
 			Cluster: r.cfg.Cluster, To: name, Addr: r.Addr(), Session: fx.Session,
 			SeenIncarnation: fx.SeenIncarnation, SeenSession: fx.SeenSession, Up: fx.Up,

@@ -272,10 +272,13 @@ func (l linkState) hello(ev Hello) (linkState, []effect) {
 	if l.keepsName(ev) {
 		return l, []effect{RefuseNamesake{ev.Addr, ev.Incarnation, ev.Challenge}}
 	}
-	if l.Incarnation != 0 && (ev.Incarnation != l.Incarnation || ev.Session > l.Theirs) && !l.seenBy(ev) {
-		return l, []effect{l.probation(ev)}
-	}
 	var fx []effect
+	if l.closing && ev.Incarnation == l.Incarnation && ev.Session > l.Theirs {
+		l, fx = l.lose(loseIdle) // before we answer, or the new session would begin on a connection that is about to be dropped
+	}
+	if l.Incarnation != 0 && (ev.Incarnation != l.Incarnation || ev.Session > l.Theirs) && !l.seenBy(ev) {
+		return l, append(fx, l.probation(ev))
+	}
 	if l.linked() {
 		switch {
 		case ev.Incarnation != l.Incarnation:

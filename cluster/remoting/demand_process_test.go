@@ -82,6 +82,28 @@ func TestALinkIsMadeAtFirstUseAndEndsWhenIdle(t *testing.T) {
 	}
 }
 
+func TestASlowHandshakeOnDemandLosesNoFrame(t *testing.T) {
+	t.Parallel()
+	a, b, echo := pairOnDemand(t)
+	hasLine := func(n *node, peer string, phases ...phase) bool {
+		n.shell.mu.lock(false)
+		defer n.shell.mu.unlock(false)
+		l := n.shell.links[peer]
+		return l != nil && slices.Contains(phases, l.Phase)
+	}
+	b.shell.mu.lock(false)
+	a.system.Root.Send(echo, wrapperspb.String("first"))
+	eventually(t, "a has said hello", func() bool { return hasLine(a, "b", Greeting) })
+	a.shell.mu.lock(false)
+	b.shell.mu.unlock(false)
+	time.Sleep(2 * greetingTimeout) // in which b answers, and ceases to wait
+	a.shell.mu.unlock(false)
+	b.await(t, "got first")
+
+	time.Sleep(greetWithin)
+	eventually(t, "both have discarded the idle line", func() bool { return !hasLine(a, "b", Up, Down) && !hasLine(b, "a", Up, Down) })
+}
+
 func TestAMonitorKeepsALinkOnDemand(t *testing.T) {
 	t.Parallel()
 	a, b, echo := pairOnDemand(t)
