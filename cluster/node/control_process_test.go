@@ -35,9 +35,13 @@ func TestAMemberIsEmptiedAlthoughTheLeaderDies(t *testing.T) {
 		g, _ := c.nodes[at].Status().Group("pair")
 		return g.Active == "b1" && g.Phase == "running" && len(g.Standby) == 0
 	})
-	why, err := control.Why(amply(t), model.Unit{Group: "pair"})
-	if err != nil || why.Active != "b1" || len(why.Others) != 2 || why.Others[0].Code != model.IsBlocked || why.Others[0].Wish != w.ID || time.Since(why.AsOf) > time.Minute {
-		t.Errorf("the pair is explained as %+v: %v", why, err)
+	var why model.Explanation
+	c.eventually("a1 is in contact", func() bool {
+		why, err = control.Why(amply(t), model.Unit{Group: "pair"})
+		return err == nil && len(why.Others) == 2 && why.Others[0].Code != model.OutOfContact
+	})
+	if why.Active != "b1" || why.Others[0].Code != model.IsBlocked || why.Others[0].Wish != w.ID || time.Since(why.AsOf) > time.Minute {
+		t.Errorf("the pair is explained as %+v", why)
 	}
 	time.Sleep(time.Second) // it is blocked, and gets nothing
 	if g, _ := c.nodes[at].Status().Group("pair"); g.Active != "b1" || len(g.Standby) != 0 {
