@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -99,17 +100,26 @@ func (n *Member) instancesStopped() bool {
 	}
 }
 
-// closeStorage waits until the cluster's group has closed its storage. One that never started does not close it, nor does a thin one.
+// closeStorage waits until the program's groups and the cluster's have closed their storages. If the cluster's group never started or is
+// thin, closeStorage closes that storage itself.
 func (n *Member) closeStorage(ctx context.Context) {
+	closing := map[string]*genleader.Group{}
+	if n.Groups != nil {
+		closing = n.Groups.Running()
+	}
 	switch {
 	case n.store == nil:
 	case n.tree == nil || n.thin != nil:
 		_ = n.store.Log().Close() // nothing was written
 	default:
+		closing[ClusterGroup] = n.group
+	}
+	for _, group := range closing {
 		select {
-		case <-n.group.Done():
+		case <-group.Done():
 		case <-ctx.Done():
 			n.cfg.Logger.Warn("the storage is not closed yet")
+			return
 		}
 	}
 }

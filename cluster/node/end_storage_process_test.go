@@ -1,0 +1,44 @@
+//go:build process
+
+package node
+
+import (
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/behaviours/genleader/replicated"
+	"github.com/gendac/gendac/bench/rig"
+)
+
+type slowlyClosing struct {
+	genleader.Storage
+	hasWaited atomic.Bool
+}
+
+func (s *slowlyClosing) Close() error {
+	time.Sleep(300 * time.Millisecond)
+	s.hasWaited.Store(true)
+	return s.Storage.Close()
+}
+
+func TestAMemberIsDoneOnlyWhenItsUsersGroupsHaveClosedTheirStorage(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t)
+	owner := disk.Owner{Cluster: "c", Group: "tickets", Member: "a1"}
+	storage := &slowlyClosing{Storage: rig.Must(disk.Open(filepath.Join(t.TempDir(), "tickets"), owner, 1))}
+	open := func(name string, cfg genleader.Config) (*genleader.Group, error) {
+		cfg.Storage = storage
+		return c.nodes["a1"].Group(name, cfg)
+	}
+	c.ok(replicated.Open(open, "tickets", func(sold *int, _ string) (int, error) { return *sold, nil }))
+	n := c.nodes["a1"]
+	c.kill("a1")
+	rig.Receive(t, n.Done(), time.Minute, "the end of a1")
+	if !storage.hasWaited.Load() {
+		t.Error("the member is done, and its group still has the storage open")
+	}
+}
