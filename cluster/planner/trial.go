@@ -28,7 +28,8 @@ func newTrials(units int) trials {
 // beginTrial is for an activation after last, if its definition may not have run in the unit.
 func (t *turn) beginTrial(last *model.Activation) {
 	o := &t.order
-	untried := last == nil || t.differs(last.Definition) || o.TrialPutOff || o.Renews && o.Quiesce
+	followsOutdated := o.TrialPutOff || o.Renews && o.Quiesce
+	untried := last == nil || t.differs(last.Definition) || followsOutdated
 	o.TrialPutOff = false
 	if untried && t.history.applied && t.rules.MinHealthy > 0 && !t.trials.assumed && o.Trial.Definition != t.rules.Definition {
 		o.Trial = model.Trial{Definition: t.rules.Definition}
