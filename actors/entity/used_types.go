@@ -3,7 +3,6 @@ package entity
 import (
 	"fmt"
 	"reflect"
-	"strings"
 	"sync"
 
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
@@ -23,26 +22,34 @@ type typeUse struct {
 	t  reflect.Type
 }
 
+// useOf returns the use of a value's type, without its pointers.
+func useOf(as string, value any) typeUse {
+	t := reflect.TypeOf(value)
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return typeUse{as, t}
+}
+
 // name returns the name under which the type of a value is recorded.
 func (use typeUse) name(value any) string {
 	if use.as == "" {
 		return messageName(value)
 	}
-	return use.as + " " + strings.TrimLeft(use.t.String(), "*")
+	return use.as + " " + use.t.String()
 }
 
 // check returns an error if the type of a value would misread what former releases have stored.
 func (used *usedTypes) check(u *unit, as string, value any) error {
-	t := reflect.TypeOf(value)
-	if u.app.contract.Types != nil || t == nil {
+	if u.app.contract.Types != nil || value == nil {
 		return nil
 	}
-	use := typeUse{as, t}
+	use := useOf(as, value)
 	if _, fits := used.fitting.Load(use); fits {
 		return nil
 	}
-	own := shape.Of(t)
-	if !own.HasFields() { // a change of such a type fails its decoding
+	own := shape.Of(use.t)
+	if use.t.PkgPath() == "" && !own.HasFields() { // a type such as int64 has neither a lasting name nor fields to compare
 		used.fitting.Store(use, true)
 		return nil
 	}
@@ -69,7 +76,7 @@ func (used *usedTypes) checkLoaded(u *unit, as string, kept *statecodec.Kept) er
 	}
 	c, name := u.app.contract, as
 	if c.Types == nil {
-		use := typeUse{as, reflect.TypeOf(kept.Variable())}
+		use := useOf(as, kept.Variable())
 		name = use.name(kept.Variable())
 		c.Types = map[string]shape.Shape{name: shape.Of(use.t)}
 	}

@@ -86,6 +86,26 @@ func TestTheTypesOfAnActorAreComparedWhenItUsesThem(t *testing.T) {
 	})
 }
 
+func TestANamedTypeWithoutFieldsIsComparedToo(t *testing.T) {
+	long.Test(t)
+	type token []byte
+	releases := []func(*yard, ...string) *entity.Kind{serversOf[token]}
+	{
+		type token string // it would decode the stored bytes as their Base64
+		releases = append(releases, serversOf[token])
+	}
+	inYard(t, 1, byForce, release{isQuiet: true}, func(y *yard) {
+		for i, kind := range releases {
+			y.next["meters"] = kind(y).App()
+			y.force(true)
+			_, err := entity.Ask(context.Background(), y.meters(), "kept", keptCall{})
+			y.want(strings.Contains(fmt.Sprint(err), "was bytes and is string") == (i == 1), "release %d: %v", i, err)
+			y.pass(callTime)
+			y.force(false)
+		}
+	})
+}
+
 func TestAMessageWhoseCallEndsProcessesIsParked(t *testing.T) {
 	long.Test(t)
 	for _, hasID := range []bool{false, true} {

@@ -7,11 +7,12 @@ import (
 	"strings"
 )
 
-// CheckRenamed finds a type that has changed together with its name. The keys of one group may keep different types, so only a stored value
-// shows which type a new one succeeds. Name is a StateName, which a space and a name in Go may follow. Value is JSON that the type has loaded.
+// CheckRenamed returns ErrChanged if a renamed type would misread a stored value. The argument name is the type's name in the record, such
+// as "state main.Wallet", and value is the stored JSON.
 //
-// The predecessor is the type of the same StateName that was recorded earlier, and has most of the value's parts. If it has more of them than
-// the new type has ever had, the two are compared as in Check.
+// The keys of one group may keep different types, so only the value shows which type wrote it. The candidates are the types of the same
+// state version that were recorded earlier. The one that knows the most parts of the value is compared with the new type, as in Check,
+// unless the new type knows as many.
 func (c Contract) CheckRenamed(record []byte, name string, value []byte) error {
 	histories, err := parse(record)
 	if err != nil {
@@ -22,7 +23,9 @@ func (c Contract) CheckRenamed(record []byte, name string, value []byte) error {
 	own, isRecorded := histories[name]
 	known := Shape{}
 	for path, kinds := range own.Former {
-		known[path] = kinds[0]
+		if len(kinds) > 0 {
+			known[path] = kinds[0]
+		}
 	}
 	maps.Copy(known, own.Latest)
 	maps.Copy(known, c.Types[name])

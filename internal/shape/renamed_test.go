@@ -56,3 +56,9 @@ func TestATypeIsComparedWithTheOneThatHasWrittenItsValue(t *testing.T) {
 		}
 	}
 }
+
+func TestAPathWithoutFormerKindsIsIgnored(t *testing.T) {
+	if err := (Contract{}).CheckRenamed([]byte(`{"state":{"former":{".Cents":[]}}}`), "state", []byte(`{"Cents":5}`)); err != nil {
+		t.Error(err)
+	}
+}
