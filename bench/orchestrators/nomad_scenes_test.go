@@ -51,7 +51,7 @@ func (j nomadJob) wantReplaced(t *testing.T, want int, former []string) []string
 	return present
 }
 
-// playUpdates tries an update while a voter is down, a bad one, and a good one.
+// playUpdates tries an update while a voter is down, a bad one, a good one, and one during which a voter hangs.
 func (j nomadJob) playUpdates(t *testing.T) {
 	const good = "--log-format=json"
 	voters := j.awaitReady(t)
@@ -71,5 +71,33 @@ func (j nomadJob) playUpdates(t *testing.T) {
 	if out, err := j.update(t, good); err != nil {
 		t.Fatalf("a good update: %v\n%s", err, out)
 	}
-	j.wantReplaced(t, 3, voters)
+	j.playHangDuringUpdate(t, j.wantReplaced(t, 3, voters))
+}
+
+// playHangDuringUpdate stops a voter when the first one has been replaced. Neither the update nor its revert may take another.
+func (j nomadJob) playHangDuringUpdate(t *testing.T, former []string) {
+	const marker = "--log-format=text"
+	ended := make(chan string, 1)
+	go func() {
+		out, _ := j.update(t, marker)
+		ended <- out
+	}()
+	await(t, `\d`, output("pgrep", "-f", "--", marker+" .*"+j.voters))
+	voters := j.awaitReady(t)
+	old := slices.DeleteFunc(slices.Clone(voters), func(pid string) bool { return !slices.Contains(former, pid) })
+	run(t, "kill", "-STOP", old[len(old)-1])
+	time.Sleep(50 * time.Second) // more than the patience and the stagger
+	if present := strings.Fields(output("pgrep", "-f", "--", j.voters)()); !slices.Equal(present, voters) {
+		t.Fatalf("while one voter hung, the processes %v became %v", voters, present)
+	}
+	run(t, "kill", "-CONT", old[len(old)-1])
+	select {
+	case out := <-ended:
+		t.Log(out)
+	case <-time.After(3 * time.Minute):
+		t.Fatal("the script has not ended")
+	}
+	j.awaitReady(t)
+	await(t, `^[03]\n`, output("pgrep", "-cf", "--", marker+" .*"+j.voters))
+	await(t, `^\[(\{eligible\} ?)+\]$`, nomadGet[[]struct{ SchedulingEligibility string }]("nodes"))
 }

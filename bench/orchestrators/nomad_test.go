@@ -60,7 +60,6 @@ func withoutDocker(job, dir string) string {
 		`(?s)volume_mount \{.*?\}`:  `env { GENDAC_ADMIN = "unix:/run/gendac/admin.sock" }`,
 		`"/local/cluster.yaml"`:     `"local/cluster.yaml", "--data", "` + dir + `/state-$${meta.gendac_member}"`,
 		`stagger += ".*"`:           `stagger = "30s"`,
-		`min_healthy_time += ".*"`:  `min_healthy_time = "2s"`,
 		`healthy_deadline += ".*"`:  `healthy_deadline = "60s"`,
 		`progress_deadline += ".*"`: `progress_deadline = "65s"`,
 	} {
