@@ -139,7 +139,7 @@ func (g *Guard) keep(cmd *exec.Cmd) {
 	for pause := soon; ; pause = min(2*pause, seldom) {
 		var err error
 		if cmd != nil {
-			err = cmd.Wait()
+			err = g.wait(cmd)
 		}
 		g.release()
 		select {
@@ -160,6 +160,20 @@ func (g *Guard) keep(cmd *exec.Cmd) {
 	}
 }
 
+// wait returns when a guard has ended. It kills one that does not end soon after Close: at its low priority, it may not even have started.
+func (g *Guard) wait(cmd *exec.Cmd) error {
+	exited := make(chan error, 1)
+	go func() { exited <- cmd.Wait() }()
+	select {
+	case err := <-exited:
+		return err
+	case <-g.closed:
+	}
+	late := time.AfterFunc(endsIn, func() { _ = cmd.Process.Kill() })
+	defer late.Stop()
+	return <-exited
+}
+
 // Meet says where the other members are.
 func (g *Guard) Meet(addrs map[string]string) {
 	g.mu.Lock()
@@ -168,12 +182,12 @@ func (g *Guard) Meet(addrs map[string]string) {
 	g.tell(orders{Peers: addrs})
 }
 
-// Close ends the guard of a member that has ended in order. It returns when the guard is gone, or after a second.
+// Close ends the guard of a member that has ended in order. It returns when the guard is gone, or after three seconds.
 func (g *Guard) Close() {
 	g.over.Do(func() { close(g.closed) })
 	g.release()
 	select {
 	case <-g.ended:
-	case <-time.After(endsIn):
+	case <-time.After(3 * endsIn):
 	}
 }

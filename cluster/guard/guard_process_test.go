@@ -133,3 +133,11 @@ func guardOf(t *testing.T, member, former int) (pid int) {
 	})
 	return pid
 }
+
+func TestCloseEndsAGuardThatDoesNotRun(t *testing.T) {
+	g := rig.Must(guard.Start(guard.Config{Cluster: "test", Logger: slog.Default()}))
+	pid := guardOf(t, os.Getpid(), 0)
+	rig.Check(t, syscall.Kill(pid, syscall.SIGSTOP))
+	g.Close()
+	patience.Until(t, "the guard is gone", func() bool { return !rig.Alive(pid) })
+}
