@@ -165,7 +165,7 @@ func TestAPrimaryWhoseFilesAreGoneEndsOrFailsItsDemotion(t *testing.T) {
 	a := p.A
 	a.Start()
 	a.Promote()
-	p.Must(errors.Join(os.Remove(a.Path("run", "keeper")), os.Remove(a.Path("data", "postmaster.pid"))))
+	p.Must(errors.Join(os.Remove(a.Path("data", "postmaster.pid")), os.Remove(a.Path("run", "keeper")))) // the second ends the server
 	if failure := a.Run(driver.Command("postgres", "demote")...); failure == "" && p.sql(a, "select 1") == "1" {
 		t.Error("the demotion has succeeded, and the server still answers")
 	}

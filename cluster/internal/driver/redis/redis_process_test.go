@@ -19,6 +19,9 @@ import (
 
 const replicating = `^role=standby history=\w+ .*position=\d+ lag=\S+ promotable=true$`
 
+// written says that the log has every write. Redis holds writes back while an fsync is under way, and answers all the same.
+const written = `aof_buffer_length:0\s`
+
 func newPair(t *testing.T) (a, b *recipetest.Member, want func(m *recipetest.Member, command, pattern string)) {
 	t.Parallel()
 	p := recipetest.New(t, "/usr/bin/redis-server", `{redis: {directory: "DIR", port: PORT, password_file: /unread, settings: {bind: "${host}"}}}`)
@@ -49,6 +52,7 @@ func TestRolesChangeAndOnlyKnownDataIsPromotable(t *testing.T) {
 	want(a, "info persistence", `aof_rewrite_in_progress:0\s+aof_rewrite_scheduled:0`)
 	want(b, "info persistence", `aof_rewrite_in_progress:0\s+aof_rewrite_scheduled:0`)
 	want(b, "set k 3", "OK")
+	want(b, "info persistence", written)
 	position := b.Position()
 	a.Reach(position)
 	b.Kill()
@@ -94,10 +98,12 @@ func TestFilesThatAreOlderOrGoneArePromotedOnlyByForce(t *testing.T) {
 	b.Follow()
 	b.Await(replicating)
 	want(a, "set k 1", "OK")
+	want(a, "info persistence", written)
 	log := a.Path(logDir, "appendonly.aof.1.incr.aof")
 	older, err := os.Stat(log)
 	a.Must(err)
 	want(a, "set k 2", "OK")
+	want(a, "info persistence", written)
 	b.Reach(a.Position())
 	a.Kill()
 	a.Env = []string{"GENDAC_DATABASE=-"}

@@ -217,27 +217,61 @@ func (m *Member) Start() {
 	m.Await("^role=standby")
 }
 
-// Kill ends the command and its descendants, as a guard does.
+// Kill ends the command and its descendants, as a guard does. It returns when all have ended, and so hold no port, lock or shared memory.
 func (m *Member) Kill() {
-	if m.command != nil {
-		kill(m.command.Process.Pid)
-		_ = m.command.Wait() // it reports the signal
-		m.command = nil
+	if m.command == nil {
+		return
 	}
+	family := m.pair.freeze(m.command.Process.Pid)
+	for _, pid := range family {
+		_ = syscall.Kill(pid, syscall.SIGKILL)
+	}
+	for _, pid := range family {
+		m.pair.awaitThreads(pid, ended)
+	}
+	_ = m.command.Wait() // it reports the signal
+	m.command = nil
 }
 
-func kill(pid int) {
-	_ = syscall.Kill(pid, syscall.SIGSTOP) // no more children; it fails for one that has ended
-	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid))
-	for _, list := range lists {
-		text, _ := os.ReadFile(list)
-		for child := range strings.FieldsSeq(string(text)) {
+// The states of a thread, as /proc has them.
+const (
+	ended   = "ZX"
+	stopped = "Tt"
+)
+
+// freeze stops a process and its descendants, and returns them, children first.
+func (p *Pair) freeze(pid int) (family []int) {
+	_ = syscall.Kill(pid, syscall.SIGSTOP) // it fails for one that has ended
+	p.awaitThreads(pid, stopped+ended)     // until then it may get another child
+	for _, children := range threadFiles(pid, "children") {
+		for child := range strings.FieldsSeq(children) {
 			if id, err := strconv.Atoi(child); err == nil {
-				kill(id)
+				family = append(family, p.freeze(id)...)
 			}
 		}
 	}
-	_ = syscall.Kill(pid, syscall.SIGKILL)
+	return append(family, pid)
+}
+
+// awaitThreads waits until each thread of a process is gone, or in one of the states.
+func (p *Pair) awaitThreads(pid int, states string) {
+	other := regexp.MustCompile(`(?m)^State:\t[^` + states + `]`)
+	for deadline := time.Now().Add(patience); slices.ContainsFunc(threadFiles(pid, "status"), other.MatchString); time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
+			p.t.Errorf("process %d has reached none of the states %s within %v", pid, states, patience)
+			return
+		}
+	}
+}
+
+// threadFiles returns the text of a file in /proc for each thread of a process.
+func threadFiles(pid int, name string) (texts []string) {
+	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/%s", pid, name))
+	for _, file := range files {
+		text, _ := os.ReadFile(file) // the thread may be gone
+		texts = append(texts, string(text))
+	}
+	return texts
 }
 
 // Promote begins a new epoch on the member.
