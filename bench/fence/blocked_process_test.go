@@ -41,7 +41,6 @@ func hold(t *testing.T, s fence.SQL, unit string, epoch uint64, query string) (f
 }
 
 func admitWithin(t *testing.T, s fence.SQL, limit time.Duration, epoch uint64) error {
-	s.IdleTimeout = 300 * time.Millisecond
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	defer cancel()
 	return s.Admit(ctx, "billing", epoch)
@@ -50,6 +49,7 @@ func admitWithin(t *testing.T, s fence.SQL, limit time.Duration, epoch uint64) e
 // busy has a former active whose session is never idle. The server runs a long statement to its end even if the client was killed.
 func busy(t *testing.T, s fence.SQL, query string) {
 	former, otherUnit := hold(t, s, "billing", highEpoch, query), hold(t, s, "shipping", 1, `SELECT 1`)
+	s.IdleTimeout = 2 * time.Second // it also bounds the pause before the successor's own commit
 	rig.Check(t, admitWithin(t, s, 30*time.Second, highEpoch+1))
 	if former() == nil {
 		t.Error("the former active has committed")
@@ -61,6 +61,7 @@ func busy(t *testing.T, s fence.SQL, query string) {
 
 func onlyOlderEpochsAreTerminated(t *testing.T, s fence.SQL) {
 	active := hold(t, s, "billing", highEpoch, `SELECT 1`)
+	s.IdleTimeout = 300 * time.Millisecond
 	for _, epoch := range []uint64{highEpoch - 1, highEpoch} {
 		if err := admitWithin(t, s, 700*time.Millisecond, epoch); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("epoch %d did not wait: %v", epoch, err)

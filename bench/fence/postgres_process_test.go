@@ -38,7 +38,8 @@ func TestPostgres(t *testing.T) {
 // paused has a former active say nothing more within a transaction, as if its process were stopped. The successor gets in all the same, and
 // what the former one had begun is not done.
 func paused(t *testing.T, s fence.SQL) {
-	s.IdleTimeout = 100 * time.Millisecond
+	former := s
+	former.IdleTimeout = time.Second // the other transactions must outlast a stall of this process
 	stopped, goOn, ended := make(chan bool), make(chan bool), make(chan error)
 	insert := func(epoch int) func(*sql.Tx) error {
 		return func(tx *sql.Tx) error {
@@ -47,7 +48,7 @@ func paused(t *testing.T, s fence.SQL) {
 		}
 	}
 	go func() {
-		ended <- s.Tx(t.Context(), "billing/3", 7, func(tx *sql.Tx) error {
+		ended <- former.Tx(t.Context(), "billing/3", 7, func(tx *sql.Tx) error {
 			err := insert(7)(tx)
 			close(stopped)
 			<-goOn
