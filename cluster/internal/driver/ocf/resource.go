@@ -125,6 +125,9 @@ func (r *resource) exec(ctx context.Context, by lock, action string, stdout, std
 	}, env)
 	cmd.Stdout, cmd.Stderr = stdout, io.MultiWriter(&said, stderr)
 	cmd.WaitDelay = 50 * time.Millisecond // a daemon may keep the pipes open
+	if action == "meta-data" || action == "validate-all" {
+		cmd.WaitDelay = 2 * time.Second // these start none, and their output must be read whole on a busy machine too
+	}
 	inGroup(cmd)
 	err = cmd.Run()
 	switch state := cmd.ProcessState; {
