@@ -176,15 +176,22 @@ func (c *cluster) leader() string {
 	return leader
 }
 
-// absent says who keeps the members from being complete: all agree on a leader, which takes all for voters and up.
+// absent says who keeps the members from being complete: all agree on a leader, and each takes all present processes for voters
+// and up. So each has applied what was written before the latest start, and no former process is needed for a majority.
 func (c *cluster) absent() string {
 	leader := c.leader()
 	if leader == "" {
 		return "agreement on a leader"
 	}
-	for _, m := range c.says(leader).Members {
-		if m.State != "up" || !m.Voter || m.Incarnation != c.says(m.Name).Incarnation {
-			return fmt.Sprintf("member %s: %s, voter %t", m.Name, m.State, m.Voter)
+	for name := range c.running {
+		s := c.says(name)
+		if s.Changing {
+			return "the end of a change of voters at " + name
+		}
+		for _, m := range s.Members {
+			if m.State != "up" || !m.Voter || m.Incarnation != c.says(m.Name).Incarnation {
+				return fmt.Sprintf("member %s at %s: %s, voter %t", m.Name, name, m.State, m.Voter)
+			}
 		}
 	}
 	return ""

@@ -20,8 +20,8 @@ func (c *cluster) failsOver(cut func(active string) error) {
 	c.t.Helper()
 	before := c.judge.holds()
 	leader := c.leader()
-	from := now()
 	rig.Check(c.t, cut(before.Member))
+	from := now() // leases are renewed until the cut is complete
 	c.awaitActs(other(before.Member))
 	time.Sleep(stillFor) // the cut goes on, and nothing else may come of it
 	old, next := c.pairOf(before)
@@ -152,10 +152,10 @@ func TestNobodyActsWhileAllAreSeparated(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, layout{Network: rig.Network(t, names...), app: fast})
 	before := c.judge.holds()
-	from := now()
 	for _, name := range names {
 		rig.Check(t, c.Isolate(name))
 	}
+	from := now()
 	time.Sleep(startAfter + 2*election + stillFor)
 	all := c.judge.spells()
 	last := all[len(all)-1]
@@ -221,8 +221,8 @@ func TestADeceivedFastGroupOverlapsForALeaseAtMost(t *testing.T) {
 	t.Cleanup(func() {
 		first.Kill()
 	})
-	from := now()
 	rig.Check(t, c.Replace(before.Member))
+	from := now()
 	c.start(before.Member)
 	time.Sleep(startAfter + stillFor)
 	var overlap, last, since time.Duration

@@ -191,6 +191,7 @@ func TestAMemberJoinsAClusterThatHasOutgrownItsExpect(t *testing.T) {
 	if _, err := (admin.Client{Addr: api.Listener.Addr().String()}).Specifications().Apply(amply(t), next, admin.ApplyOptions{}); err != nil {
 		t.Fatal(err)
 	}
+	s.allRunBy(2)
 	cfg := s.config("b1")
 	cfg.Spec, cfg.Bind, cfg.Discovery, cfg.Cluster, cfg.Join = nil, "", nil, "test", []string{s.addrs["a1"]}
 	b1, err := Start(cfg)

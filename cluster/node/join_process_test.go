@@ -35,6 +35,14 @@ func (c *cluster) kept(name string) (text []byte) {
 	return text
 }
 
+// allRunBy waits until every member has a version, since a member that joins may ask any of them.
+func (c *cluster) allRunBy(version uint64) {
+	c.t.Helper()
+	for name, n := range c.nodes {
+		c.eventually(name+" has the version", func() bool { return n.Specification().Number == version })
+	}
+}
+
 // TestMembersStartWithoutASpecification: a1 alone has the file. The cluster begins with two that have asked it, and works. c1 is turned
 // away until a version has it. After that the whole cluster ends, and begins again although nobody is given a specification any more.
 // The first that is there has kept an old one and reaches nobody, so it tells the others of that. All run by the latest all the same.
@@ -49,6 +57,7 @@ func TestMembersStartWithoutASpecification(t *testing.T) {
 	}
 	old := c.kept("a1")
 	c.apply("w1", func(s *spec.Spec) { s.Members["c1"] = spec.Member{Witness: true} })
+	c.allRunBy(2)
 	c.startWith(withoutSpec, "c1")
 	if has := c.nodes["c1"].cfg.Spec.Members; len(has) != 4 {
 		t.Errorf("c1 has started with %v", has)
@@ -81,8 +90,10 @@ func TestAMemberWithAnOldSpecificationStartsByTheLatest(t *testing.T) {
 	c := newClusterOnDisk(t)
 	c.start("a1", "b1", "w1")
 	old := c.kept("b1")
+	c.allRunBy(1)
 	c.stop("b1")
 	c.apply("w1", func(s *spec.Spec) { s.Members["c1"] = spec.Member{Witness: true} })
+	c.allRunBy(2)
 	c.startWith(withoutSpec, "b1")
 	if has := c.nodes["b1"].cfg.Spec.Members; len(has) != 4 {
 		t.Errorf("b1 has started with %v", has)

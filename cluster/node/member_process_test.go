@@ -111,7 +111,11 @@ func obey(n *node.Node) {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		word, rest, _ := strings.Cut(lines.Text(), " ")
 		key, value, _ := strings.Cut(rest, " ")
-		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+		within := patience
+		if word == wordSwitchover { // it is ordered again, so it must not be done late
+			within = time.Second
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), within)
 		switch word {
 		case wordSwitchover:
 			fmt.Fprintln(os.Stderr, "switchover:", n.Switchover(ctx, "pair"))

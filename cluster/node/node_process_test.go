@@ -93,6 +93,7 @@ func TestSwitchoverIsRefusedWithItsReason(t *testing.T) {
 	c.start("b1", "w1")
 	c.eventually("settled", c.settled("a1", "a1", "b1"))
 	for _, at := range []string{"a1", "b1", "w1"} {
+		c.eventually("settled at "+at, c.settled(at, "a1", "b1"))
 		if err := c.nodes[at].Switchover(ctx, "nothing"); !errors.Is(err, admin.ErrUnknownGroup) {
 			t.Errorf("unknown group at %s: %v, want ErrUnknownGroup", at, err)
 		}

@@ -237,6 +237,7 @@ func TestACertificateSpeaksForItsOpenTypeAlone(t *testing.T) {
 	if _, err := named.Control().Apply(t.Context(), next, admin.ApplyOptions{}); err != nil {
 		t.Fatal(err)
 	}
+	f.until("a1 has version 2", func() bool { return named.Specification().Number == 2 })
 	f.refused(node.Config{Name: "b1", Type: "worker", Bind: b1, TLS: ofType("worker")}, "is the name of a member of the specification")
 	if log := f.logs.String(); strings.Contains(log, `msg="link up" node=a1 peer=b1`) {
 		t.Error("a1 has linked with a worker under the name b1")

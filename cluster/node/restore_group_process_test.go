@@ -9,6 +9,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -82,7 +83,10 @@ func TestAGroupWithoutASnapshotCostsNoBackup(t *testing.T) {
 	}
 	n, copied := start("[+Inf]"), filepath.Join(t.TempDir(), "copy")
 	rig.Must(shared.Call(ctx, n.System(), 1))
-	rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}.Until(t, "a specification is stored", func() bool { return n.Specification().Number > 0 })
+	rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}.Until(t, "no file is about to be renamed under the copy", func() bool {
+		_, err := os.Stat(filepath.Join(dir, keptName))
+		return err == nil && strings.Contains(rig.Read(t, dir, clusterGroup, "incarnation"), `"takenUp":true`)
+	})
 	var file bytes.Buffer
 	rig.Check(t, n.Backup(ctx, &file, false))
 	rig.Check(t, errors.Join(os.WriteFile(backup, file.Bytes(), 0o600), os.CopyFS(copied, os.DirFS(dir)), n.Stop(ctx)))

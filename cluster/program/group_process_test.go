@@ -60,6 +60,9 @@ func TestThreeStartsShowAFailoverAndSetupTakesEffect(t *testing.T) {
 	}
 	members[0].says("expose", "call", "sums", "a", "add", "{}")
 	members[0].says("local-1: ok to stop", "ok-to-stop", "local-1")
+	for _, p := range members[1:] { // they know that the change of voters is over
+		p.ready()
+	}
 	members[0].Kill()
 	members[1].logs("billing active")
 	members[2].logs("billing standby")

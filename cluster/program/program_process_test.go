@@ -76,6 +76,12 @@ func (p tally) says(want string, args ...string) {
 	})
 }
 
+// ready waits for the end of the line too, because a refusal begins with "gendac: ready: ".
+func (p tally) ready() {
+	p.t.Helper()
+	p.says(": ready\n", "ready")
+}
+
 func (p tally) adds(group, key, id string, n, want int) {
 	p.t.Helper()
 	p.says(fmt.Sprintf("\n%d\n", want), "call", group, key, "add", fmt.Sprintf(`{"N": %d}`, n), "--id", id)
@@ -140,7 +146,7 @@ func TestServersAndAWorkerFindEachOtherInConsul(t *testing.T) {
 	worker := member("w1", "--type", "worker")
 	worker.adds("sums", "a", "1", 1, 1)
 	for _, s := range servers {
-		s.says(": ready", "ready")
+		s.ready()
 	}
 	servers[0].says("w1", "units", "sums")
 	servers[0].Kill()

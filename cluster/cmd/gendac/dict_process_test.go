@@ -19,6 +19,7 @@ import (
 func TestTheDictionaryOutlivesAMember(t *testing.T) {
 	s := newSite(t, "fast")
 	s.startPair(t)
+	s.ready(t, "a1", "b1", "w1")
 	leader := s.leader(t, "w1")
 	rev := strings.TrimSpace(s.must(t, "a1", "dict", "put", "orders/1", "open"))
 	for _, name := range []string{"a1", "b1", "w1"} {

@@ -38,6 +38,7 @@ func TestClientsAreLinearizableThoughTheLeaderIsKilled(t *testing.T) {
 		s.start(t, name)
 		members = append(members, s.running[name].Admin)
 	}
+	s.ready(t, "a1", "b1", "w1")
 	leader := s.leader(t, "w1")
 	const clients, calls, keys = 6, 150, 3
 	var mu sync.Mutex

@@ -5,11 +5,13 @@ package main
 import (
 	"encoding/json"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/cluster/admin"
 )
 
 // TestADrillFailsTheActiveAndMeasuresIt three times on real members: one that stands still and goes on, one that hands over, and one that is
@@ -49,6 +51,12 @@ func (s *site) collected(t *testing.T) {
 // drilled makes the active of the pair fail in a way, and wants another member to become active, after some outage and without an overlap.
 func (s *site) drilled(t *testing.T, then string, how ...string) {
 	t.Helper()
+	for _, asked := range []string{"a1", "w1"} { // the leader stores the states of members after the orders
+		s.await(t, asked, "all are up, and the pair is complete", func(st admin.Status) bool {
+			g, _ := st.Group("pair")
+			return g.Phase == "running" && slices.Contains(g.Standby, then) && !slices.ContainsFunc(st.Members, func(m admin.Member) bool { return m.State != "up" })
+		})
+	}
 	args := []string{"drill", "pair", "--yes", "--json", "--reason", "test", "--also", s.running["w1"].Admin}
 	status, out, stderr := s.ask(t, "a1", append(args, how...)...)
 	t.Logf("%s%s", out, stderr)

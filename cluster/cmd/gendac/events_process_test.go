@@ -48,6 +48,7 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 		}
 		rest = after
 	}
+	s.says(t, exitOK, "down for", "events") // w1 may hear of it later than b1
 	var position string
 	for _, name := range []string{"b1", "w1"} {
 		status, stdout, stderr := s.ask(t, name, "events", "--json", "--unit", "pair", "--since", position)

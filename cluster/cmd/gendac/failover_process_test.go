@@ -41,6 +41,11 @@ groups:
 			if !s.has(t, "a1", "10.77.0.7") {
 				t.Fatal("the successor has waited for the lease")
 			}
+			usual.Until(t, "the client has heard both, unless one is unplugged", func() bool {
+				c.mu.Lock()
+				defer c.mu.Unlock()
+				return unplugs || len(c.both) > 0
+			})
 			c.await(t, "b1")
 			c.mu.Lock()
 			defer c.mu.Unlock()

@@ -16,6 +16,7 @@ import (
 func TestAJournalIsReadAndTakenAgain(t *testing.T) {
 	t.Parallel()
 	s, _ := runningInMemory(t)
+	s.await(t, "w1", "the reports of the pair", pair("a1", "b1", "normal"))
 	if said := s.must(t, "a1", "journal", "pair"); !strings.Contains(said, "starting -> running") {
 		t.Errorf("a1 says %q", said)
 	}

@@ -44,6 +44,7 @@ func TestAClientsKeysGoWithItsProcess(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "fast")
 	s.startPair(t)
+	s.ready(t, "a1", "b1", "w1")
 	leader := s.leader(t, "w1")
 	names := slices.DeleteFunc([]string{"a1", "b1", "w1"}, func(name string) bool { return name == leader })
 	asked := []string{s.running[leader].Admin, s.running[names[0]].Admin, s.running[names[1]].Admin}

@@ -188,6 +188,7 @@ func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
 	if above, below := begin.UnixMilli(), time.Now().UnixMilli()+1; first <= above || first > below {
 		t.Errorf("the first epoch is %d, want one that counts from the bootstrap, between %d and %d", first, above, below)
 	}
+	s.ready(t, "a1", "b1", "w1")
 	s.running["a1"].Kill()
 	delete(s.running, "a1")
 	s.start(t, "a1")
@@ -198,11 +199,12 @@ func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
 	}
 	gone(t, orphan, "the process of a member that was killed")
 
+	s.ready(t, "a1", "b1", "w1")
 	status, stdout, stderr := s.ask(t, "w1", "switchover", "pair")
 	if status != exitOK || !strings.HasPrefix(stdout, "pair: a1 is active, takeover(b1), epoch ") {
 		t.Fatalf("switchover: %d %q %q", status, stdout, stderr)
 	}
-	s.await(t, s.leader(t, "w1"), "a1 active, takeover(b1)", pair("a1", "b1", "takeover(b1)"))
+	s.await(t, "w1", "a1 active, takeover(b1)", pair("a1", "b1", "takeover(b1)"))
 	status, stdout, _ = s.ask(t, "w1", "status")
 	if status != exitOK || !strings.Contains(stdout, "pair/daemon") || !strings.Contains(stdout, "takeover(b1)") {
 		t.Errorf("status: %d\n%s", status, stdout)

@@ -31,6 +31,12 @@ func (s *site) epoch(t *testing.T, name string) uint64 {
 	return g.Epoch
 }
 
+// logged waits until the log of a member has a text.
+func (s *site) logged(t *testing.T, name, text string) {
+	t.Helper()
+	ample.Until(t, name+" logs "+text, func() bool { return strings.Contains(s.running[name].Log.String(), text) })
+}
+
 // kept wants the dictionary and the epochs of before.
 func (s *site) kept(t *testing.T, before uint64) {
 	t.Helper()
@@ -50,6 +56,7 @@ func TestARollingRestartInMemoryThatDoesNotWaitIsHeldUpAndLosesNothing(t *testin
 	s, before := runningInMemory(t)
 	for range 2 {
 		for _, name := range []string{"a1", "b1", "w1"} {
+			s.logged(t, name, "msg=running") // it handles signals
 			s.running[name].Signal(syscall.SIGTERM)
 			if status := s.running[name].Exit(2 * time.Minute); status != 0 {
 				t.Fatalf("%s ended with %d:\n%s", name, status, s.running[name].Log.String())
@@ -85,7 +92,7 @@ func TestTheLastMemberInMemoryIsToldAndEndsWhenForced(t *testing.T) {
 	p := s.running["a1"]
 	for range 2 {
 		p.Signal(syscall.SIGTERM)
-		time.Sleep(100 * time.Millisecond) // two signals at one moment are one
+		s.logged(t, "a1", "msg=stopping") // two signals at one moment are one
 	}
 	if status := s.running["a1"].Exit(2 * time.Minute); status != exitRun || !strings.Contains(p.Log.String(), "a second signal (terminated): ended at once") {
 		t.Errorf("a second signal: %d\n%s", status, p.Log.String())

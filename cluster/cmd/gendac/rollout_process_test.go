@@ -26,6 +26,7 @@ func TestARolloutStopsAtTheFirstCrashAndIsRolledBack(t *testing.T) {
 	s.edit(t, plainPair, "{name: four, copies: 4, run: [daemon]}")
 	s.startPair(t)
 	s.awaitDiary(t, "active ", 4)
+	s.ready(t, "w1") // it has the first version
 	s.edit(t, `echo "$GENDAC_ROLE`, `sleep 1; exit 1; echo "$GENDAC_ROLE`)
 	status, said := s.do(t, "apply --rollback -f "+s.file)
 	if status == exitOK || !strings.Contains(said, "the rollout of version 2 has failed, and version 3 has rolled it back") {
@@ -45,6 +46,7 @@ func TestARenamedApplicationStartsAfterItsStop(t *testing.T) {
 	s.edit(t, "exec sleep 1000", `trap "sleep 0.5; echo ended as $GENDAC_ROLE >> $DIARY; exit" TERM; echo ready as $GENDAC_ROLE >> $DIARY; sleep 1000 & wait`)
 	s.startPair(t)
 	s.awaitDiary(t, "ready as active", 1)
+	s.ready(t, "w1") // it has the first version
 	for _, edits := range [][]string{
 		{"groups:", "move_budget: 1\ngroups:"},
 		{group + "\n  - " + other, other + "\n  - " + group},

@@ -166,6 +166,9 @@ func TestEachFailoverIsATraceWhoseIDIsInTheLog(t *testing.T) {
 	}
 	log := s.killForLog("a1")
 	id, _ := c.traced(t, s, "b1", stages)
+	ample.Until(t, "the leader logs the trace that it has sent", func() bool {
+		return regexp.MustCompile(`"failover traced".* trace_id=` + id).MatchString(s.running["b1"].Log.String() + s.running["w1"].Log.String())
+	})
 	log += s.killForLog("b1") + s.killForLog("w1")
 	for _, line := range []string{`"instance changed" node=b1 .*to=running.* trace_id=` + id, `"failover traced".* trace_id=` + id + ` span_id=\w{16}`} {
 		if !regexp.MustCompile(line).MatchString(log) {

@@ -22,6 +22,7 @@ func TestATokenIsGoodAtEveryMember(t *testing.T) {
 		t.Errorf("an order of a viewer: %d %s", status, stderr)
 	}
 	t.Setenv("GENDAC_TOKEN", "")
+	s.ready(t, "b1") // it has heard of the token
 	if said := s.must(t, "b1", "token", "revoke", "screen"); said != "token screen: revoked\n" {
 		t.Errorf("revoked: %q", said)
 	}
