@@ -37,7 +37,7 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	if err := c.node.thin.observe(ctx); err != nil {
 		return admin.Applied{}, err
 	}
-	was := c.node.Specification()
+	was := awaitStored(ctx, c.node.Specification)
 	next = next.With(was.Admissions)
 	applied := admin.Applied{Version: was.Version}
 	switch {

@@ -164,3 +164,14 @@ func unlistedVoter(s *spec.Spec, voters []genleader.Member) string {
 	}
 	return ""
 }
+
+// awaitStored returns the present specification. A new cluster is ready a moment before its leader has stored the first one, so
+// awaitStored waits for that, at most for readyTimeout.
+func awaitStored(ctx context.Context, present func() *store.Specification) *store.Specification {
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	defer cancel()
+	for present().Number == 0 && ctx.Err() == nil {
+		time.Sleep(lookAgain)
+	}
+	return present()
+}
