@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -40,10 +41,12 @@ nothing is stopped. A member without a data directory first waits until the othe
 			if err := isMember(cmd.Context(), c, args); err != nil {
 				return failed(cmd, err)
 			}
+			listens := memberAddress(cmd.Context(), c)
 			name, err := stopMember(cmd.Context(), c, wait, force)
 			if err != nil {
 				return failed(cmd, err)
 			}
+			awaitClosed(cmd.Context(), listens)
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: stopped\n", name)
 			return err
 		},
@@ -100,6 +103,35 @@ func awaitEnd(ctx context.Context, c admin.Client, name string) error {
 		if pause(ctx, pollStatus) != nil {
 			return fmt.Errorf("%s: it stops, and has not ended within %s", name, endWithin)
 		}
+	}
+}
+
+// memberAddress returns where the member that answers listens for the others; empty if it does not tell soon.
+func memberAddress(ctx context.Context, c admin.Client) string {
+	ctx, cancel := context.WithTimeout(ctx, eachStop)
+	defer cancel()
+	o, _ := c.Overview(ctx, admin.Selection{}) // the stop reports what is wrong
+	for _, m := range o.Status.Members {
+		if m.Name == o.Status.Member {
+			return m.Addr
+		}
+	}
+	return ""
+}
+
+// awaitClosed waits until a member's port accepts no connection. The member closes it after its admin API and its storage, so only then can
+// it be started again. The wait is short, because a supervisor may have done that already.
+func awaitClosed(ctx context.Context, addr string) {
+	ctx, cancel := context.WithTimeout(ctx, eachStop)
+	defer cancel()
+	dialer := net.Dialer{Timeout: time.Second}
+	for {
+		conn, err := dialer.DialContext(ctx, "tcp", addr)
+		if err != nil {
+			return
+		}
+		_ = conn.Close()
+		time.Sleep(pollStatus)
 	}
 }
 
