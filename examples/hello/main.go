@@ -37,14 +37,14 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
+	defer cancel()
 	n, err := node.Start(node.Config{
 		Name: "solo", Spec: what, Apps: app.Registry{"greeter": func() app.App { return greeter{} }}, InMemory: true,
 	})
 	if err != nil {
 		log.Fatal(err)
 	}
-	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
-	defer cancel()
 	<-ctx.Done()
 	if err := n.Stop(context.Background()); err != nil {
 		log.Fatal(err)
