@@ -68,20 +68,25 @@ func (used *usedTypes) check(u *unit, as string, value any) error {
 	return nil
 }
 
-// checkLoaded returns an error if a type of another name has written a state, and the variable's type misreads it.
+// checkLoaded returns an error if the variable's type, or that of a migration, misreads a state that another type has written.
 func (used *usedTypes) checkLoaded(u *unit, as string, kept *statecodec.Kept) error {
-	payload, hasUnknown := kept.UnknownFields()
+	read, hasUnknown := kept.UnknownFields()
 	if !hasUnknown {
 		return nil
 	}
-	c, name := u.app.contract, as
+	c, name := u.app.contract, shape.StateName(read.Version)
 	if c.Types == nil {
-		use := useOf(as, kept.Variable())
-		name = use.name(kept.Variable())
+		use := useOf(name, read.Variable)
+		name = use.name(read.Variable)
 		c.Types = map[string]shape.Shape{name: shape.Of(use.t)}
+		if use.as != as { // check has seen only the latest version
+			if err := checkTypes(c, u.dict, u.group); err != nil {
+				return used.refuse(err)
+			}
+		}
 	}
 	record, _ := u.dict.Find(u.keys.Types())
-	if err := c.CheckRenamed(record.Value, name, payload); err != nil {
+	if err := c.CheckRenamed(record.Value, name, read.Payload); err != nil {
 		return used.refuse(err)
 	}
 	return nil

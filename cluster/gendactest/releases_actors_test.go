@@ -17,12 +17,18 @@ import (
 // A keepingServer keeps an S, and declares no type.
 type keepingServer[S any] struct {
 	genserver.Defaults
-	state S
+	state      S
+	migrations []entity.Migration
 }
 
-func (s *keepingServer[S]) Init(ctx *genserver.Context) error { return entity.From(ctx).Keep(&s.state) }
+func (s *keepingServer[S]) Init(ctx *genserver.Context) error {
+	return entity.From(ctx).KeepVersion(&s.state, s.migrations...)
+}
 
 func (s *keepingServer[S]) HandleCall(ctx *genserver.Context, _ genserver.From, req any) genserver.Return {
+	if _, is := req.(reading); is {
+		return genserver.NoReply() // it stores no readings, so it acknowledges none
+	}
 	if m, is := any(&s.state).(*meter); is {
 		m.Wh++
 	}
@@ -49,6 +55,13 @@ func serversOf[S any](y *yard, accept ...string) *entity.Kind {
 	return k
 }
 
+// serversFrom returns servers that migrate their state from an Old.
+func serversFrom[Old any](y *yard) *entity.Kind {
+	migrations := []entity.Migration{entity.Migrate(func(old *Old) (*string, error) { return new(fmt.Sprint(*old)), nil })}
+	props := genserver.Props(func() genserver.Server { return &keepingServer[string]{migrations: migrations} })
+	return entity.OfProps("meters", props, entity.Config{Store: y.store})
+}
+
 func TestTheTypesOfAnActorAreComparedWhenItUsesThem(t *testing.T) {
 	long.Test(t)
 	inYard(t, 1, byForce, release{isQuiet: true}, func(y *yard) {
@@ -64,7 +77,10 @@ func TestTheTypesOfAnActorAreComparedWhenItUsesThem(t *testing.T) {
 		type gauge struct{ Energy, Later int64 }
 		y.want(callUnder(serversOf[gauge](y)) != nil, "a renamed field of a renamed type is lost")
 		y.wantAlarm("type-changed: .*state gendactest.gauge.Wh dropped")
+		y.want(callUnder(serversFrom[gauge](y)) != nil, "a migration from the renamed type loses the field")
+		y.want(callUnder(serversFrom[struct{ Later int64 }](y)) == nil, "a migration cannot drop a field")
 		type meter struct{ WattHours, Later int64 }
+		y.want(callUnder(serversFrom[meter](y)) != nil, "a migration loses a renamed field")
 		const consent = "state gendactest.meter.Wh dropped"
 		err := callUnder(serversOf[meter](y))
 		y.want(strings.Contains(fmt.Sprint(err), consent), "with a renamed field: %v", err)

@@ -137,6 +137,10 @@ var badReleases = map[string]release{
 	"a field is retyped": {cause: `type-changed: .*"state.Wh string"`, kind: func(y *yard) *entity.Kind {
 		return meters(y, func(*struct{ Wh string }) *meter { return &meter{} }, harmless)
 	}},
+	"a type is renamed with its field": {cause: `Accept: "state gendactest.gauge.Wh dropped"`, breaksCalls: true, kind: func(y *yard) *entity.Kind {
+		type gauge struct{ Energy, Later int64 }
+		return serversOf[gauge](y)
+	}},
 	"a reminder's field is renamed": {cause: `type-changed: .*"laterReading.Wh dropped"`, breaksCalls: true, kind: func(y *yard) *entity.Kind {
 		type laterReading struct{ WattHours int64 }
 		k := entity.Of("meters", entity.OnMessage(func(_ *entity.Entity, m *meter, r laterReading) error { m.Later += r.WattHours; return nil }))

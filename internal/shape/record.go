@@ -33,6 +33,8 @@ type history struct {
 	// Former has the other kinds that each path has had. A release that has run before thus passes again, so a rollback is never refused.
 	Former map[string][]string `json:"former,omitempty"`
 	Order  int                 `json:"order,omitempty"` // how many names the record had before this one
+	// First is the shape with which the name came, if that was after other names and the shape has changed since.
+	First Shape `json:"first,omitempty"`
 }
 
 func parse(record []byte) (map[string]history, error) {
@@ -88,7 +90,10 @@ func (c Contract) Enter(record []byte) ([]byte, error) {
 	for name, own := range c.Types {
 		next := history{Latest: own, Former: map[string][]string{}, Order: recorded}
 		if h, isKnown := histories[name]; isKnown {
-			next.Order = h.Order
+			next.Order, next.First = h.Order, h.First
+			if h.Order > 0 && h.First == nil && !maps.Equal(h.Latest, own) {
+				next.First = h.Latest
+			}
 		}
 		maps.Copy(next.Former, histories[name].Former)
 		for path, kind := range histories[name].Latest {

@@ -37,6 +37,7 @@ type Kept struct {
 	payload []byte // record without its header, after the migrations
 	encoded []byte // the variable alone, as it was when record was made
 
+	migrations   []Migration
 	initial      []byte // the variable as its constructor made it
 	initialEmpty bool
 	masked       bool // of the variable's shape
@@ -58,7 +59,7 @@ func Load(state any, record []byte, migrations []Migration) (*Kept, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrLossy, err)
 	}
-	k := &Kept{state: state, version: 1 + len(migrations), record: record, encoded: initial, initial: initial}
+	k := &Kept{state: state, version: 1 + len(migrations), record: record, encoded: initial, initial: initial, migrations: migrations}
 	k.initialEmpty = len(initial) == 0 || isEmpty(variable)
 	k.masked = shapeOf(variable.Type()).masked
 	if len(record) == 0 {
@@ -106,9 +107,27 @@ func (k *Kept) Record() ([]byte, error) {
 	return k.record, nil
 }
 
-// UnknownFields returns the stored JSON, and whether it has a value in a field that the variable lacks.
-func (k *Kept) UnknownFields() (payload []byte, has bool) {
-	return k.payload, len(k.payload) > 0 && !bytes.Equal(k.payload, k.encoded) && unknownField(k.payload, k.encoded) != ""
+// A Reading is a stored value together with the variable into which it was decoded.
+type Reading struct {
+	Version  int
+	Payload  []byte
+	Variable any // a pointer; for an older version, to the type that its migration reads
+}
+
+// UnknownFields returns how Load has read the record, and whether a field that the variable lacks has a value.
+func (k *Kept) UnknownFields() (r Reading, has bool) {
+	r.Version, r.Payload, _ = Split(k.record) // Load has split and decoded it before
+	if len(r.Payload) == 0 {
+		return r, false
+	}
+	r.Variable = k.state
+	known := k.encoded
+	if r.Version < k.version {
+		r.Variable = reflect.New(k.migrations[r.Version-1].from).Interface()
+		_ = Unmarshal(r.Payload, r.Variable)
+		known, _ = marshal(r.Variable) // after an error, no field counts as known
+	}
+	return r, !bytes.Equal(r.Payload, known) && unknownField(r.Payload, known) != ""
 }
 
 // Variable returns the pointer that Load was given.
