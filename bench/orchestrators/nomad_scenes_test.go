@@ -4,6 +4,7 @@ package orchestrators
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -26,6 +27,7 @@ type nomadJob struct {
 	voters     string // matches the command lines of its three voters
 	sockets    string // matches the admin sockets of its members
 	members    int
+	agents     map[string]*os.Process // of the clients, by name
 }
 
 // update gives every member a further argument, and returns the script's output.

@@ -23,7 +23,7 @@ consul { auto_advertise = false, server_auto_join = false, client_auto_join = fa
 server { enabled = %[4]t, bootstrap_expect = 1 }
 plugin "raw_exec" { config { enabled = true } }
 client {
-  enabled = true
+  enabled = %[5]t
   servers = ["127.0.0.1"]
   network_interface = "lo"
   cpu_total_compute = 2000
@@ -80,28 +80,43 @@ func nomadDir(t *testing.T) string {
 
 var openSourceNomad = regexp.MustCompile(`^Nomad v1\.[4-6]\.`)
 
-// startNomad runs agent number i, and waits until it is ready. The first one is the server too.
-func startNomad(t *testing.T, dir string, i int, name string) {
+// startNomad runs a server and three clients, and returns the agents of the clients by name.
+func startNomad(t *testing.T, dir string) map[string]*os.Process {
 	if version := output("nomad", "version")(); !openSourceNomad.MatchString(version) {
 		t.Fatalf("want Nomad 1.4 to 1.6, since later releases are not open source: %s", version)
 	}
-	write(t, name+".hcl", fmt.Sprintf(nomadAgent, name, i+1, dir, i == 0))
-	serve(t, "setpriv", fmt.Sprint("--reuid=", nobody), fmt.Sprint("--regid=", nobody), "--clear-groups", "nomad", "agent", "-config", name+".hcl")
-	await(t, fmt.Sprintf(`(\{ready\} ?){%d}`, i+1), nomadGet[[]struct{ Status string }]("nodes"))
+	write(t, "server.hcl", fmt.Sprintf(nomadAgent, "server", 1, dir, true, false))
+	startAgent(t, "server")
+	await(t, `^\[\]$`, nomadGet[[]struct{}]("nodes"))
+	agents := map[string]*os.Process{}
+	for i, name := range nomadClients {
+		write(t, name+".hcl", fmt.Sprintf(nomadAgent, name, i+2, dir, false, true))
+		agents[name] = startAgent(t, name)
+	}
+	await(t, `(\{ready\} ?){3}`, nomadGet[[]struct{ Status string }]("nodes"))
+	return agents
+}
+
+var nomadClients = []string{"a1", "b1", "w1"}
+
+func startAgent(t *testing.T, name string) *os.Process {
+	return serve(t, "setpriv", fmt.Sprint("--reuid=", nobody), fmt.Sprint("--regid=", nobody), "--clear-groups", "nomad", "agent", "-config", name+".hcl")
 }
 
 // TestNomad starts and updates the system job.
-func TestNomad(t *testing.T) {
+func TestNomad(t *testing.T) { startSystemJob(t).play(t) }
+
+func startSystemJob(t *testing.T) nomadJob {
 	dir := nomadDir(t)
 	job := withoutDocker(read(t, "../../cluster/packaging/nomad/gendac.nomad.hcl"), dir)
 	specification := read(t, "../../cluster/packaging/nomad/cluster.yaml")
 	enterNomadDir(t, dir)
-	for i, name := range []string{"a1", "b1", "w1"} {
-		specification = strings.Replace(specification, name+".example.net", fmt.Sprint("127.0.0.", i+1), 1)
-		startNomad(t, dir, i, name)
+	for i, name := range nomadClients {
+		specification = strings.Replace(specification, name+".example.net", fmt.Sprint("127.0.0.", i+2), 1)
 	}
+	agents := startNomad(t, dir)
 	write(t, "cluster.yaml", specification)
 	write(t, "job.hcl", job)
 	run(t, "nomad", "job", "run", "-detach", "job.hcl")
-	nomadJob{name: "gendac", text: job, voters: `--name (a1|b1|w1) `, sockets: "*/admin.sock", members: 3}.playUpdates(t)
+	return nomadJob{name: "gendac", text: job, voters: `--name (a1|b1|w1) `, sockets: "*/admin.sock", members: 3, agents: agents}
 }

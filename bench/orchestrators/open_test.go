@@ -29,15 +29,13 @@ func TestNomadWorkers(t *testing.T) {
 	dir := nomadDir(t)
 	job := read(t, "../../cluster/packaging/nomad/workers.nomad.hcl")
 	job = strings.NewReplacer(`"/local/`, `"local/`, "=/secrets/", "=secrets/", "/alloc/data", "${NOMAD_ALLOC_DIR}/data", "/run/gendac/admin", dir+"/${NOMAD_SHORT_ALLOC_ID}").Replace(job)
-	// The three servers share the one client.
-	job = strings.NewReplacer("distinct_hosts = true", "distinct_hosts = false", "server-${node.unique.id}", "server-${NOMAD_ALLOC_INDEX}",
-		`"/var/lib/gendac", `, `"`+dir+`/server-${NOMAD_ALLOC_INDEX}", `).Replace(job)
+	job = strings.ReplaceAll(job, `"/var/lib/gendac", `, `"`+dir+`/state-${meta.gendac_member}", `)
 	job = strings.ReplaceAll(withoutDocker(job, dir), "${meta.gendac_member}/admin.sock", "${NOMAD_SHORT_ALLOC_ID}.sock")
 	specification := read(t, "../../cluster/packaging/nomad/workers.yaml")
 	enterNomadDir(t, dir)
 	write(t, "workers.yaml", specification)
 	startConsul(t)
-	startNomad(t, dir, 0, "a1")
+	agents := startNomad(t, dir)
 	run(t, "gendac", "init", "demo", "-f", "workers.yaml")
 	for _, openType := range []string{"server", "worker"} {
 		from := "=@demo/types/" + openType
@@ -46,14 +44,14 @@ func TestNomadWorkers(t *testing.T) {
 	t.Setenv("NOMAD_VAR_tls", "true")
 	write(t, "job.hcl", job)
 	run(t, "nomad", "job", "run", "job.hcl")
-	nomadJob{name: "gendac-workers", text: job, voters: `--type server `, sockets: "*.sock", members: 6}.playUpdates(t)
+	nomadJob{name: "gendac-workers", text: job, voters: `--type server `, sockets: "*.sock", members: 6, agents: agents}.play(t)
 	tokenChangesWithoutARestart(t)
 	await(t, sixAreUp, output("sh", "-c", `for s in *.sock; do gendac status -o json --admin "unix:$s" && break; done`))
 }
 
 func tokenChangesWithoutARestart(t *testing.T) {
 	run(t, "nomad", "var", "put", "-address=http://127.0.0.1:4646", "nomad/jobs/gendac-workers", "consul_token=rotated")
-	await(t, `(?s)(rotated.*){6}`, output("sh", "-c", "cat a1/alloc/*/gendac/secrets/consul-token"))
+	await(t, `(?s)(rotated.*){6}`, output("sh", "-c", "cat */alloc/*/gendac/secrets/consul-token"))
 	time.Sleep(6 * time.Second) // Nomad puts a restart off by up to 5 s
 	events := nomadGet[[]struct {
 		TaskStates map[string]struct{ Events []struct{ Type string } }

@@ -33,7 +33,7 @@ job "gendac" {
     min_healthy_time  = "10s"
     healthy_deadline  = "3m"
     progress_deadline = "5m"
-    auto_revert       = true
+    auto_revert       = false # Nomad would stop a healthy voter before the broken one; update.sh reverts
   }
 
   group "member" {

@@ -1,11 +1,14 @@
 #!/bin/sh
 # Updates a job that runs. The arguments after its name are those of "nomad job run":
 #   sh update.sh gendac -var image=REGISTRY/gendac:VERSION gendac.nomad.hcl
+# An update that fails is reverted. To go back yourself, also while a member is down, name a version of "nomad job history":
+#   sh update.sh gendac -revert 4
 # Nomad replaces a voter even while another one is down, also when it reverts a job. So this script sets the pace:
 #  - A system job is not updated on an ineligible client. The script makes the members' clients ineligible, and releases one at a time.
 #  - The deployment of a service job is paused while a server is down that the deployment is not waiting for.
+#  - A revert begins with the voters that are down.
 set -eu
-job=${1:?usage: sh update.sh JOB [OPTIONS] FILE}
+job=${1:?usage: sh update.sh JOB [OPTIONS] FILE, or sh update.sh JOB -revert VERSION}
 shift
 patience=${PATIENCE:-60} # seconds in which all members of a system job must be ready again
 longest=3600             # seconds for which the script waits for a machine to be repaired
@@ -18,11 +21,15 @@ voters() {
 	nomad job allocs -t '{{range .}}{{if and (eq .ClientStatus "running" "pending") (ne .TaskGroup "worker") '"${2:-}"'}}'"$1"'{{println}}{{end}}{{end}}' "$job" | grep .
 }
 
-# ask runs a command of gendac in an allocation.
+# ask runs a command of gendac in an allocation. Nomad's exec fails now and then, so a quick failure is tried again.
 ask() {
 	allocation=$1
 	shift
-	timeout 5 nomad alloc exec -i=false -t=false "$allocation" gendac "$@" 2>/dev/null
+	for _ in 1 2 3; do
+		said=$(timeout 5 nomad alloc exec -i=false -t=false "$allocation" gendac "$@" 2>/dev/null) && [ -n "$said" ] && echo "$said" && return
+		[ $? != 124 ] || break
+	done
+	return 1
 }
 
 # each_may_stop succeeds if every voter is ready, and the cluster could do without it.
@@ -37,6 +44,13 @@ each_may_stop() {
 are_ready() {
 	for id in $1; do
 		ask "$id" ready >/dev/null || return 1
+	done
+}
+
+# down_voters prints ALLOCATION/CLIENT for each voter that meets a condition, and is ready neither by its answer nor by Nomad's check.
+down_voters() {
+	for voter in $(voters '{{.ID}}/{{.NodeID}}' "(eq .DesiredStatus \"run\") ${1:-}"); do
+		are_ready "${voter%/*}" || timeout 5 nomad alloc checks "${voter%/*}" 2>/dev/null | grep -q '^Status.*success' || echo "$voter"
 	done
 }
 
@@ -70,16 +84,20 @@ is_settled() {
 	each_may_stop
 }
 
+exit_if_superseded() {
+	if present=$(inspect Version) && [ "$present" != "$wanted" ]; then
+		say "version $present has superseded this update"
+		exit 1
+	fi
+}
+
 # await_settled waits for at most $1 seconds until the job has been settled for 10 seconds. Meanwhile it repeats the command $2.
 await_settled() {
 	began=$(date +%s)
 	unsettled_at=$began
 	while [ $((unsettled_at - began)) -lt "$1" ]; do
 		sleep 2
-		if present=$(inspect Version) && [ "$present" != "$wanted" ]; then
-			say "version $present has superseded this update"
-			exit 1
-		fi
+		exit_if_superseded
 		"$2"
 		is_settled || unsettled_at=$(date +%s)
 		[ $(($(date +%s) - unsettled_at)) -lt 10 ] || return 0
@@ -97,30 +115,37 @@ roll() {
 	await_settled "$@"
 }
 
-update_system_job() {
-	clients=$(voters '{{.NodeID}}')
-	former=$(inspect Version)
-	nomad job run -output "$@" | nomad job validate -json - >/dev/null
-	trap 'say "clients may still be ineligible. When all members are ready, run this script again with the job that you want"' EXIT
+# advise_on_exit tells the operator how to go on, should the script end before its work is done.
+advise_on_exit() {
+	trap 'say "unfinished: \"nomad node status\" may show ineligible clients. Run this again, or go back with: sh update.sh $job -revert $former"' EXIT
 	trap 'exit 1' HUP INT TERM
+}
+
+submit_former() {
+	say "the job goes back to version $former, as far as members can be spared"
+	[ "$(inspect Version)" = "$former" ] || nomad job revert -detach "$job" "$former"
+	wanted=$(inspect Version)
+}
+
+update_system_job() {
+	former=$(voters '{{.JobVersion}}' | sort -n | head -n 1) # after an interrupted update, the job's own version is the new one
+	advise_on_exit
 	hold_all
 	nomad job run -detach "$@"
 	wanted=$(inspect Version)
-	if roll "$patience" true; then
-		trap - EXIT
-		return
-	fi
-	say "a member has not been ready for $patience seconds. The job goes back to version $former, as far as members can be spared"
+	roll "$patience" true && return
+	say "a member has not been ready for $patience seconds"
+	result=1
+	revert_system_job
+}
+
+revert_system_job() {
 	hold_all
-	nomad job revert -detach "$job" "$former"
-	for client in $clients; do
-		are_ready "$(voters '{{.ID}}' "(eq .NodeID \"$client\") (eq .JobVersion $wanted)")" || release "$client"
+	submit_former
+	for voter in $(down_voters "(ne .JobVersion $former)"); do
+		release "${voter#*/}"
 	done
-	wanted=$(inspect Version)
-	if roll "$longest" release_idle; then
-		trap - EXIT
-	fi
-	exit 1
+	roll "$longest" release_idle
 }
 
 deployment() { nomad job deployments -latest -t "{{.$1}}" "$job"; }
@@ -128,15 +153,18 @@ deployment() { nomad job deployments -latest -t "{{.$1}}" "$job"; }
 # once_healthy prints the voters that have passed their checks. Nomad does not look at them again.
 once_healthy() { voters '{{with .DeploymentStatus}}{{.Healthy}}{{end}} {{.ID}}' '(eq .DesiredStatus "run")' | sed -n 's/^true //p'; }
 
-# update_service_job follows the deployment, and that of Nomad's revert if it fails.
-update_service_job() {
-	nomad job run -detach "$@"
-	wanted=$(inspect Version)
-	deadline=$(($(date +%s) + longest))
+# failed_clients prints the clients of the servers that Nomad has given up restarting.
+failed_clients() {
+	nomad job allocs -t '{{range .}}{{if and (ne .TaskGroup "worker") (eq .ClientStatus "failed") (eq .DesiredStatus "run")}}{{println .NodeID}}{{end}}{{end}}' "$job"
+}
+
+# follow_deployment paces the deployment of the wanted version, and succeeds if that does.
+follow_deployment() {
 	while [ "$(date +%s)" -lt "$deadline" ]; do
 		sleep 2
-		status=$(deployment Status) && [ "$(deployment JobVersion)" = "$(inspect Version)" ] || continue
-		case $status in successful | failed | cancelled) break ;; esac
+		exit_if_superseded
+		[ "$(deployment JobVersion)" = "$wanted" ] && status=$(deployment Status) || continue
+		case $status in successful) return 0 ;; failed) return 1 ;; cancelled) break ;; esac
 		if are_ready "$(once_healthy)"; then
 			[ "$status" != paused ] || nomad deployment resume -detach "$(deployment ID)" || continue
 		elif [ "$status" = running ]; then
@@ -144,13 +172,82 @@ update_service_job() {
 			nomad deployment pause "$(deployment ID)" || continue
 		fi
 	done
-	[ "$status" = successful ] && [ "$(inspect Version)" = "$wanted" ] && return
-	say "version $wanted has not rolled out. See: nomad job status $job"
 	exit 1
 }
 
-if ! each_may_stop; then
+update_service_job() {
+	deadline=$(($(date +%s) + longest))
+	former=$(nomad job history -t '{{range .}}{{.Stable}} {{.Version}}{{println}}{{end}}' "$job" | sed -n 's/^true //p' | head -n 1)
+	former=${former:-$(inspect Version)}
+	advise_on_exit
+	nomad job run -detach "$@"
+	wanted=$(inspect Version)
+	if [ "$wanted" = "$former" ] || follow_deployment; then
+		return
+	fi
+	say "version $wanted has not rolled out. See: nomad job status $job"
+	result=1
+	revert_service_job
+}
+
+# revert_service_job tries until a deployment succeeds. One fails while a client is dead, and would not place its server when it returns.
+revert_service_job() {
+	deadline=$(($(date +%s) + longest))
+	deploy_former
+	until follow_deployment; do
+		deploy_former
+	done
+}
+
+# deploy_former first removes the servers that are down. Nomad replaces servers in the order of their numbers, healthy or not, but
+# places a missing one before it stops another. Their clients are ineligible meanwhile, so that they do not get the bad version again.
+deploy_former() {
+	case $(deployment Status) in running) nomad deployment pause "$(deployment ID)" ;; esac
+	clients=
+	while down=$(down_voters) && [ -n "$down" ]; do
+		for voter in $down; do
+			clients="$clients ${voter#*/}"
+			hold_all
+			nomad alloc stop -detach "${voter%/*}" >/dev/null
+		done
+		sleep 2
+	done
+	clients="$clients $(failed_clients)"
+	hold_all
+	nomad job eval -detach -force-reschedule "$job" >/dev/null
+	submit_former
+	if [ "$(deployment JobVersion) $(deployment Status)" = "$wanted failed" ]; then # only scaling gives an unchanged job a new deployment
+		nomad job scale -detach "$job" server "$(nomad job inspect -t '{{range .TaskGroups}}{{.Name}} {{.Count}}{{println}}{{end}}' "$job" | sed -n 's/^server //p')"
+		wanted=$(inspect Version)
+	fi
+	for client in $clients; do
+		release "$client"
+	done
+}
+
+type=$(inspect Type)
+clients=$(voters '{{.NodeID}}' || true)
+result=0
+if [ "${1:-}" = -revert ]; then
+	former=${2:?give a version of: nomad job history $job}
+	if ! nomad job history -t '{{range .}}{{.Version}}{{println}}{{end}}' "$job" | grep -qxF -- "$former"; then
+		say "there is no version $former. See: nomad job history $job"
+		exit 1
+	fi
+	if [ "$type $(inspect Version) $(inspect Stable)" = "service $former true" ]; then
+		say "version $former runs already"
+		exit
+	fi
+	advise_on_exit
+	"revert_${type}_job"
+elif each_may_stop; then
+	parsed=$(nomad job run -output "$@")
+	printf '%s\n' "$parsed" | nomad job validate -json - >/dev/null
+	"update_${type}_job" "$@"
+else
 	echo "$job is not updated: a member is down, or cannot be spared. See: nomad alloc exec -job $job gendac doctor" >&2
+	echo "To undo a release: sh update.sh $job -revert VERSION" >&2
 	exit 1
 fi
-"update_$(inspect Type)_job" "$@"
+trap - EXIT
+exit "$result"

@@ -33,7 +33,7 @@ job "gendac-workers" {
     min_healthy_time  = "10s"
     healthy_deadline  = "5m"
     progress_deadline = "10m"
-    auto_revert       = true
+    auto_revert       = false # Nomad would stop a healthy voter before the broken one; update.sh reverts
   }
 
   group "server" {
