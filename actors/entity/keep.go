@@ -64,7 +64,7 @@ func (e *Entity) KeepVersion(state any, migrations ...Migration) error {
 	}
 	kept, err := statecodec.Load(state, e.stored.State, steps)
 	if err == nil {
-		err = u.local.types.checkLoaded(u, as, kept)
+		err = u.local.types.checkLoaded(u, e.Key(), as, kept)
 	}
 	if err == nil {
 		err = e.keepMachine()

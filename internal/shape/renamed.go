@@ -3,16 +3,21 @@ package shape
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
 )
 
+// ErrRolledBack says that a later type has stored a value under a field's new name. The value stays stored, and the earlier type may run.
+var ErrRolledBack = errors.New("a release that was rolled back has written a renamed field")
+
 // CheckRenamed returns ErrChanged if a renamed type would misread a stored value. The argument name is the type's name in the record, such
 // as "state main.Wallet", and value is the stored JSON.
 //
 // The keys of one group may keep different types, so only the value shows which type wrote it. That type is compared with the new one, as
-// in Check. A rollback passes, and so does a field that was dropped with the renaming, whatever later releases add.
+// in Check. After a rollback the error is ErrRolledBack. A field that was dropped with the renaming passes, whatever later releases add.
 func (c Contract) CheckRenamed(record []byte, name string, value []byte) error {
 	histories, err := parse(record)
 	if err != nil {
@@ -24,10 +29,14 @@ func (c Contract) CheckRenamed(record []byte, name string, value []byte) error {
 	writer, isFound := writerOf(decoded, histories, name, c.Types[name])
 	isRollback := isRecorded && writer.Order >= own.Order
 	wasHarmless := isRecorded && len(writer.changes(name, own.first())) == 0
-	if !isFound || isRollback || wasHarmless {
+	if !isFound || wasHarmless {
 		return nil
 	}
-	return c.refuse(writer.changes(name, c.Types[name]))
+	changes := writer.changes(name, c.Types[name])
+	if isRollback && len(changes) > 0 {
+		return fmt.Errorf("%w: %s", ErrRolledBack, changes[0].text)
+	}
+	return c.refuse(changes)
 }
 
 func (h history) first() Shape {

@@ -52,6 +52,12 @@ func TestATypeIsComparedWithTheOneThatHasWrittenItsValue(t *testing.T) {
 		value, _ := json.Marshal(c.value)
 		as := c.uses[len(c.uses)-1].name
 		err := last.CheckRenamed(record, as, value)
+		if name == "a rollback" {
+			if !errors.Is(err, ErrRolledBack) || errors.Is(err, ErrChanged) || !strings.Contains(err.Error(), "Amount") {
+				t.Errorf("%s: %v", name, err)
+			}
+			continue
+		}
 		if errors.Is(err, ErrChanged) != (c.consent != "") || (err != nil && !strings.Contains(err.Error(), c.consent)) {
 			t.Errorf("%s: %v, want the consent %q", name, err, c.consent)
 		}
