@@ -1,7 +1,6 @@
 package gendactest
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -187,11 +186,11 @@ func (k *teller) forgive(saved int) {
 	}
 }
 
-// pending describes the messages that are stored. Like an operator, it has those tried again that three kills have parked.
+// pending describes the messages that are stored. Like an operator, it has those tried again that three deaths have parked.
 func (m *mishaps) pending(through *Member) string {
 	view := through.Dict().View()
 	for _, key := range view.FetchKeys("entity/wallets/failed/") {
-		if note, _ := view.Find(key); bytes.Contains(note.Value, []byte(`"deaths":3`)) {
+		if note, _ := view.Find(key); isParkedWithCause(note.Value, through.run.began, through.run.causes.like) {
 			_, _ = through.Dict().Erase(context.Background(), key)
 		}
 	}
