@@ -19,7 +19,7 @@ const many = `
 cluster: many
 timing: {election: 2s, lease: 20s, start_after: 25s}
 members: {solo: {addr: %q}}
-applications: {account: {}}
+applications: {account: {stop_timeout: 1m}}
 groups: [{name: accounts, copies: 9000, run: [account]}, {name: cards, copies: 1000, run: [account]}]
 `
 
