@@ -18,8 +18,8 @@ import (
 )
 
 // A Preflight returns why an application could not serve a group of a cluster: its types do not fit the stored ones, or its Store does
-// not open. A member is not ready before each of its preflights has passed once.
-type Preflight func(ctx context.Context, dict *gdict.Dict, group string) error
+// not open. A member is not ready before each of its preflights has passed once. Without mayOpen, it only compares the types.
+type Preflight func(ctx context.Context, dict *gdict.Dict, group string, mayOpen bool) error
 
 // PreflightOf returns that of a result of App or Kind.App. For any other constructor it returns nil, and does not call it.
 func PreflightOf(newApp func() app.App) Preflight {
@@ -31,13 +31,13 @@ func PreflightOf(newApp func() app.App) Preflight {
 
 func (a *application) newHost() app.App { return &host{application: a} }
 
-func (a *application) preflight(ctx context.Context, dict *gdict.Dict, group string) error {
+func (a *application) preflight(ctx context.Context, dict *gdict.Dict, group string, mayOpen bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if err := dictstore.FollowDuring(ctx, dict); err != nil {
 		return err
 	}
-	if err := checkTypes(a.contract, dict, group); err != nil {
+	if err := checkTypes(a.contract, dict, group); err != nil || !mayOpen {
 		return err
 	}
 	return storeconn.Probe(ctx, dict, group, a.config.Store, a.config.Movable)

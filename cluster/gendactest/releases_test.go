@@ -415,6 +415,20 @@ func TestARestoredClusterIsReadyWithoutItsStore(t *testing.T) {
 	})
 }
 
+func TestARestoredClusterComparesItsTypes(t *testing.T) {
+	retyped := badReleases["a field is retyped"]
+	retyped.isQuiet = true
+	inYard(t, 1, byProbes, retyped, func(y *yard) {
+		_, err := y.member("front").core.Control().Ask(context.Background(), model.Wish{What: model.Pause, By: store.Restorer})
+		y.want(err == nil, "the pause: %v", err)
+		y.startWorker("w4", true)
+		y.pass(callTime)
+		y.want(y.member("w4").core.Ready(context.Background()) != nil, "w4 is ready")
+		y.wantAlarm(retyped.cause)
+		y.stopMember("w4")
+	})
+}
+
 func TestARequestEndsAtMostTwoProcesses(t *testing.T) {
 	var ended atomic.Int32
 	poisoned := metersThat(func(y *yard, self *entity.Entity) error {

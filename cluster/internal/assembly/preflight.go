@@ -78,13 +78,10 @@ func (p *preflight) attempt(ctx context.Context) *fitness.Obstacle {
 	if o := p.checkLeaders(ctx); o != nil {
 		return o
 	}
-	groups := s.Units.Groups()
-	if store.IsPausedByRestore(p.dict.View()) { // the store may be that of the cluster from which the backup came
-		groups = nil
-	}
-	for _, rules := range groups {
+	mayOpen := !store.IsPausedByRestore(p.dict.View()) // the store may be that of the cluster from which the backup came
+	for _, rules := range s.Units.Groups() {
 		if check := p.checkOf(rules); check != nil && slices.Contains(slices.Concat(rules.Tiers...), p.cfg.Name) {
-			if err := check(ctx, p.dict, rules.Group); err != nil {
+			if err := check(ctx, p.dict, rules.Group, mayOpen); err != nil {
 				return &fitness.Obstacle{Group: rules.Group, Err: err, Since: p.cfg.Now()}
 			}
 		}
