@@ -24,7 +24,10 @@ type schemaState struct {
 
 	isCurrent bool // it has the functions that the schema of release 0.4 lacks
 	listsIDs  bool // the schema has the function for ReplyIDs, which release 0.5 lacks
+	mayStore  bool // the role has the grants without which no state can be stored
 }
+
+var errNoGrants = errors.New("the role may not store state: it needs INSERT and UPDATE on gendac_entity, and USAGE on the sequence gendac_entity_number")
 
 // Open implements storage.Store. With a storage.Tenant, it refuses a schema of another cluster.
 func (s *Store) Open(ctx context.Context, owner storage.Owner) (name string, err error) {
@@ -45,6 +48,8 @@ func (s *Store) Open(ctx context.Context, owner storage.Owner) (name string, err
 		return "", harmless(err)
 	case hasTenant && state.cluster.V != tenant.Cluster:
 		return "", state.refusal(tenant)
+	case !state.mayStore && !s.hasOpened.Load(): // a running member that loses a grant goes on reading
+		return "", harmless(errNoGrants)
 	}
 	s.isCurrent.Store(state.isCurrent)
 	s.listsIDs.Store(state.listsIDs)
@@ -62,6 +67,7 @@ func (s *Store) Open(ctx context.Context, owner storage.Owner) (name string, err
 		return "", harmless(err)
 	}
 	s.opened.Store(owner.Unit, int64(owner.Epoch))
+	s.hasOpened.Store(true)
 	return opened, nil
 }
 
@@ -79,9 +85,12 @@ func (s *Store) look(ctx context.Context, owner storage.Owner) (schemaState, err
 				(SELECT epoch FROM gendac_entity_unit WHERE unit = $2),
 				coalesce(has_function_privilege(to_regproc('gendac_entity_commit_v2'), 'EXECUTE')
 					AND has_function_privilege(to_regproc('gendac_entity_read_v1'), 'EXECUTE'), false),
-				coalesce(has_function_privilege(to_regproc('gendac_entity_ids_v1'), 'EXECUTE'), false)
+				coalesce(has_function_privilege(to_regproc('gendac_entity_ids_v1'), 'EXECUTE'), false),
+				coalesce(has_sequence_privilege(to_regclass('gendac_entity_number'), 'USAGE, UPDATE')
+					AND has_any_column_privilege(to_regclass('gendac_entity'), 'INSERT')
+					AND has_any_column_privilege(to_regclass('gendac_entity'), 'UPDATE'), true)
 			FROM gendac_entity_store WHERE `+onPrimary,
-			clusterRow, owner.Unit).Scan(&state.name, &state.schema, &state.cluster, &state.isUsed, &state.epoch, &state.isCurrent, &state.listsIDs)
+			clusterRow, owner.Unit).Scan(&state.name, &state.schema, &state.cluster, &state.isUsed, &state.epoch, &state.isCurrent, &state.listsIDs, &state.mayStore)
 	})
 	if err != nil {
 		return schemaState{}, err
