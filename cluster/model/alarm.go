@@ -147,7 +147,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmMessageParked, Severity: Critical, NeedsOperator: true},
 	{Name: AlarmMessageStranded, Severity: Warning},
 	{Name: AlarmEntityStuck, Severity: Warning},
-	{Name: AlarmStoreFailing, Severity: Critical},
+	{Name: AlarmStoreFailing, Severity: Critical, StopsRollout: true},
 	{Name: AlarmStoreLostWrites, Severity: Critical, NeedsOperator: true},
 	{Name: AlarmGroupFailing, Severity: Critical, Remedy: "correct the group's behaviour or its storage; a declared group restarts by itself, and any other with its member"},
 	{

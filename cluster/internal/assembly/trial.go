@@ -35,15 +35,15 @@ type trial struct {
 	hasFailed       map[string]bool
 
 	// These belong to that goroutine too: see rollout.Trial.
-	heard     map[rollout.Complaint]time.Time
-	immovable map[model.Unit]bool
+	heard, storeHeard map[rollout.Complaint]time.Time
+	immovable         map[model.Unit]bool
 }
 
 func newTrial(n *Member) *trial {
 	t := &trial{
 		member: n, preflight: newPreflight(n), amender: amender{cfg: &n.cfg, dict: n.dict, self: n.member},
 		taken: map[string]model.Wish{}, returned: map[string]model.Wish{}, refuted: map[string]string{}, hasFailed: map[string]bool{},
-		heard: map[rollout.Complaint]time.Time{}, immovable: map[model.Unit]bool{},
+		heard: map[rollout.Complaint]time.Time{}, storeHeard: map[rollout.Complaint]time.Time{}, immovable: map[model.Unit]bool{},
 	}
 	if open := n.cfg.Open; open != nil && open.Labels[rollout.RevisionLabel] != "" {
 		t.revision = open.Labels[rollout.RevisionLabel]
@@ -90,7 +90,8 @@ func (t *trial) run() {
 func (t *trial) evidence(records store.View) rollout.Trial {
 	n, s := t.member, t.member.Specification()
 	facts := rollout.Trial{
-		Self: n.cfg.Name, Now: n.cfg.Now(), Spec: s.Spec, Units: s.Units, Records: records, File: *t.amender.file.Load(), Heard: t.heard, Immovable: t.immovable,
+		Self: n.cfg.Name, Now: n.cfg.Now(), Spec: s.Spec, Units: s.Units, Records: records, File: *t.amender.file.Load(),
+		Heard: t.heard, StoreHeard: t.storeHeard, Immovable: t.immovable,
 		Calls: map[string]rollout.Calls{}, Refuted: t.refuted, Deaths: len(rollout.Deaths(attemptsIn(n.dict), s.Spec, records.Membership.Members)[t.revision]),
 	}
 	for _, rules := range s.Units.Groups() {
@@ -102,11 +103,15 @@ func (t *trial) evidence(records store.View) rollout.Trial {
 		failing := cmp.Or(g.TypeChanged, g.CallsFailing)
 		facts.Calls[g.Group] = rollout.Calls{
 			Total: g.Recent, Failed: g.RecentFailed, FailedKeys: g.RecentFailedKeys, FailingFor: time.Since(failing.Since), Why: failing.Why,
+			StoreFailingFor: time.Since(g.StoreFailing.Since), StoreWhy: g.StoreFailing.Why,
 		}
 	}
 	for _, a := range n.exchange.Heard() {
-		if a.Name == model.AlarmCallsFailing {
-			c := rollout.Complaint{Member: a.Member, Group: a.Unit}
+		c := rollout.Complaint{Member: a.Member, Group: a.Unit}
+		switch a.Name {
+		case model.AlarmStoreFailing:
+			t.storeHeard[c] = facts.Now
+		case model.AlarmCallsFailing:
 			facts.Failing, t.heard[c] = append(facts.Failing, c), facts.Now
 		}
 	}

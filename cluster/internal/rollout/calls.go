@@ -8,6 +8,9 @@ type Calls struct {
 	FailedKeys    int
 	FailingFor    time.Duration // for how long the member has had the alarm calls-failing for the group
 	Why           string        // the text of that alarm; empty without it
+
+	StoreFailingFor time.Duration // the time for which requests to the group's store have failed on the member
+	StoreWhy        string        // the text of the alarm store-failing; empty without it
 }
 
 const (
@@ -45,10 +48,12 @@ func (c Calls) prove(own canaries) bool {
 		return false
 	case c.Failed > 0 && 10*c.Failed >= c.Total:
 		return own.longest >= doubtFor
+	case c.Failed > 0: // the failures may be all of the writes, and store-failing takes some seconds
+		return own.longest >= quietFor
 	default:
 		return c.Total >= enoughCalls || own.longest >= quietFor
 	}
 }
 
-// A Complaint is an alarm of another member that the calls of a group fail there.
+// A Complaint is an alarm of another member that the calls of a group fail there, or its store does.
 type Complaint struct{ Member, Group string }

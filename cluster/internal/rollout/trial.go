@@ -25,18 +25,19 @@ const leastHealthy = 3 * time.Second
 
 // A Trial is what a member knows when it judges its revision.
 type Trial struct {
-	Self      string
-	Now       time.Time
-	Spec      *spec.Spec
-	Units     *spec.Units
-	Records   store.View
-	File      OwnFile
-	Calls     map[string]Calls        // on this member, for each group of entities
-	Failing   []Complaint             // of other members
-	Heard     map[Complaint]time.Time // when each complaint has last stood
-	Immovable map[model.Unit]bool     // the units whose move to this member was refused
-	Refuted   map[string]string       // by group, the Reason of an earlier Doubt that was Refuted
-	Deaths    int                     // processes of this revision that were lost on trial
+	Self       string
+	Now        time.Time
+	Spec       *spec.Spec
+	Units      *spec.Units
+	Records    store.View
+	File       OwnFile
+	Calls      map[string]Calls        // on this member, for each group of entities
+	Failing    []Complaint             // of other members
+	Heard      map[Complaint]time.Time // when each complaint has last stood
+	StoreHeard map[Complaint]time.Time // when each alarm store-failing of another member has last stood
+	Immovable  map[model.Unit]bool     // the units whose move to this member was refused
+	Refuted    map[string]string       // by group, the Reason of an earlier Doubt that was Refuted
+	Deaths     int                     // processes of this revision that were lost on trial
 
 	up      map[string]store.MemberRecord // by name, the members in contact
 	reports map[model.Unit][]*model.Report
@@ -141,17 +142,22 @@ func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
 	d.Group = group
 	calls, hasEntities := t.Calls[group]
 	twin, failsForAll := t.complaints(group)
-	isOutage := failsForAll || t.hasFailedElsewhere(group)
+	isOutage := failsForAll || t.hasFailedElsewhere(group, t.Heard)
 	failsOnlyHere := calls.Why != "" && calls.FailingFor >= hearWithin && !isOutage
+	// Many reads hide that every write fails. If writes are rare, other members take long to notice an outage of the store.
+	storeFailsOnlyHere := calls.StoreWhy != "" && !isOutage && !t.hasFailedElsewhere(group, t.StoreHeard)
+	storeRefutes := storeFailsOnlyHere && calls.StoreFailingFor >= doubtFor
 	switch {
-	case t.Refuted[group] != "" || failsOnlyHere:
+	case t.Refuted[group] != "" || failsOnlyHere || storeRefutes:
 		d.Failed, d.Refuted = true, true
-		d.Reason = cmp.Or(t.Refuted[group], group+": "+calls.Why)
+		d.Reason = cmp.Or(t.Refuted[group], group+": "+cmp.Or(calls.Why, calls.StoreWhy))
 		if s.own.Rules != nil {
 			d.Return, d.Havens = s.own.Name, t.others(s.own)
 		}
 	case twin != "" && !failsForAll:
 		d.Reason = fmt.Sprintf("the calls to %s fail on %s, which has this revision", group, twin)
+	case storeFailsOnlyHere:
+		d.Reason = group + ": " + calls.StoreWhy
 	case s.proven || t.canariesProve(s):
 		return Doubt{}, false
 	case s.failure != "":
@@ -192,10 +198,10 @@ func (t Trial) complaints(group string) (twin string, failsForAll bool) {
 	return twin, failsForAll
 }
 
-// hasFailedElsewhere reports whether the calls of a group have failed lately on another revision. A canary has few calls, so its alarm
+// hasFailedElsewhere reports whether another revision has lately complained about a group. A canary has few calls, so its alarm
 // outlasts an outage for longer than those of the other members.
-func (t Trial) hasFailedElsewhere(group string) bool {
-	for c, at := range t.Heard {
+func (t Trial) hasFailedElsewhere(group string, heard map[Complaint]time.Time) bool {
+	for c, at := range heard {
 		_, isUp := t.up[c.Member]
 		isOther := isUp && !t.shares(c.Member)
 		if isOther && c.Group == group && t.Now.Sub(at) < doubtFor {

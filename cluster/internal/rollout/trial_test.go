@@ -17,6 +17,9 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 	heard := func(ago time.Duration) map[Complaint]time.Time {
 		return map[Complaint]time.Time{{"old", "till"}: now.Add(-ago)}
 	}
+	unwritable := func(d time.Duration) map[string]Calls {
+		return calls(Calls{Total: 100, Failed: 3, StoreWhy: "denied", StoreFailingFor: d})
+	}
 	failing, till := calls(Calls{Why: "panic", FailingFor: time.Minute}), map[string]bool{"till": true}
 	for name, c := range map[string]struct {
 		on, active, failed    string
@@ -41,6 +44,10 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 		"two deaths":                        {active: "old", facts: Trial{Deaths: 2}, want: "fail"},
 		"few calls so far":                  {active: "self", ranFor: 5 * time.Second, facts: Trial{Calls: calls(Calls{Total: 9})}, want: "wait"},
 		"many calls":                        {active: "self", ranFor: 5 * time.Second, facts: Trial{Calls: calls(Calls{Total: 100})}},
+		"many calls, and few fail":          {active: "self", ranFor: 5 * time.Second, facts: Trial{Calls: calls(Calls{Total: 100, Failed: 3})}, want: "wait"},
+		"the store begins to fail":          {active: "self", ranFor: time.Hour, facts: Trial{Calls: unwritable(quietFor)}, want: "wait"},
+		"the store fails":                   {active: "self", ranFor: time.Hour, facts: Trial{Calls: unwritable(doubtFor)}, want: "return"},
+		"the store fails everywhere":        {active: "self", ranFor: time.Hour, facts: Trial{Calls: unwritable(doubtFor), StoreHeard: heard(0)}},
 		"no traffic":                        {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{})}},
 		"the only call failed":              {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{Total: 1, Failed: 1})}, want: "wait"},
 		"one bad key":                       {active: "self", ranFor: doubtFor, facts: Trial{Calls: calls(Calls{Total: 90, Failed: 80})}},
