@@ -36,6 +36,8 @@ type reply struct {
 	ID  int    `json:"id"`
 	Out string `json:"out,omitempty"` // what a probe has printed
 	Err string `json:"err,omitempty"`
+
+	timedOut bool // the guard has killed the job at its time limit; not sent to the member
 }
 
 // hooks are what a guard has to know to change the role of its command, and to end it without a member.

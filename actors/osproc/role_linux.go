@@ -212,19 +212,19 @@ func (r reply) findsActive() bool {
 }
 
 // demoteRemains is for a command that has ended while it was active. Its service may be no descendant, and the member may be paused or dead. The
-// result says whether the probe still finds the service active.
+// result says whether the service may still be active.
 func (g *guard) demoteRemains(within time.Duration) (active bool) {
 	r := g.role
 	if r == nil || !r.active || len(r.hooks.Probe) == 0 {
 		return false
 	}
-	probe := func() bool { return (<-g.startJob(0, verbProbe, r.hooks.Probe, confirmWithin).done).findsActive() }
-	if !probe() {
+	probe := func() reply { return <-g.startJob(0, verbProbe, r.hooks.Probe, confirmWithin).done }
+	if found := probe(); !found.findsActive() && !found.timedOut {
 		return false
 	}
 	r.env = append(r.env, demotedEnvironment...)
 	told := <-g.startJob(0, verbDemote, r.hooks.Demote, within).done
-	return told.Err != "" || probe()
+	return told.Err != "" || probe().findsActive()
 }
 
 // orphaned is called when the member is gone. It says whether the command may run on.

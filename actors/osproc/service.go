@@ -173,12 +173,32 @@ func (a *application) demote(ctx *app.Context) error {
 	if err := c.stop(a.cfg.stopTimeout(ctx)); err != nil {
 		return err
 	}
-	// The service may be no descendant of the process.
-	if at := siteOf(ctx); a.cfg.findsActive(context.Background(), at) {
-		if err := a.cfg.demoteStray(context.Background(), at); err != nil {
-			return fmt.Errorf("osproc: %s has ended, but its service is active: %w", a.cfg.name(), err)
-		}
+	if err := a.cfg.demoteSurvivor(siteOf(ctx)); err != nil {
+		return err
 	}
 	a.running = nil
+	return nil
+}
+
+// demoteSurvivor demotes a service that is no descendant of its killed process. A service that hangs also hangs its probe, and may go on as
+// an active. A probe that ends with an error counts as "not active", because many probes fail when their service is gone.
+func (c Config) demoteSurvivor(at app.Site) error {
+	if len(c.Probe) == 0 {
+		return nil
+	}
+	began := time.Now()
+	found, err := c.probe(context.Background(), at)
+	var doubt string
+	switch {
+	case found.Role == app.FoundActive:
+		doubt = "its service is active"
+	case err != nil && time.Since(began) >= c.probeTimeout():
+		doubt = "its probe hangs, so its service may be active"
+	default:
+		return nil
+	}
+	if err := c.demoteStray(context.Background(), at); err != nil {
+		return fmt.Errorf("osproc: %s has ended, but %s: %w", c.name(), doubt, err)
+	}
 	return nil
 }

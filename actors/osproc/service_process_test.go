@@ -118,20 +118,57 @@ func TestAFailedDemoteKills(t *testing.T) {
 	}
 }
 
+// outsider is a service that outlives its process. A file probe.sh runs first in its probe.
+func outsider(dir string) osproc.Config {
+	cfg := database(dir)
+	cfg.Probe = []string{"sh", "-c", "[ ! -e probe.sh ] || . ./probe.sh; echo role=$(cat role)"}
+	return cfg
+}
+
 func TestAServiceThatStaysActiveAfterTheKillIsAFailedStop(t *testing.T) {
 	t.Parallel()
-	cfg := database(t.TempDir())
-	cfg.Probe = []string{"sh", "-c", "echo role=$(cat role)"} // as if the service was elsewhere
-	s := newSite(t, cfg)
-	s.start(app.Active, 1)
-	rig.Write(t, s.dir, "demote.sh", "echo busy >&2; exit 1", 0o644)
-	for _, err := range []error{s.demote(), s.stop()} {
-		if err == nil || !strings.Contains(err.Error(), "its service is active") || !strings.Contains(err.Error(), "busy") {
-			t.Errorf("got %v", err)
-		}
+	for want, probe := range map[string]string{"its service is active": "", "its probe hangs": "sleep 1000"} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			s := newSite(t, outsider(t.TempDir()))
+			s.start(app.Active, 1)
+			rig.Write(t, s.dir, "probe.sh", probe, 0o644)
+			rig.Write(t, s.dir, "demote.sh", "echo busy >&2; exit 1", 0o644)
+			for _, err := range []error{s.demote(), s.stop()} {
+				if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "busy") {
+					t.Errorf("got %v", err)
+				}
+			}
+			rig.Write(t, s.dir, "probe.sh", "", 0o644)
+			rig.Write(t, s.dir, "demote.sh", "", 0o644)
+			rig.Check(t, s.stop())
+		})
 	}
-	rig.Write(t, s.dir, "demote.sh", "", 0o644)
-	rig.Check(t, s.stop())
+}
+
+func TestAProbeThatFailsWithItsServiceHoldsUpNoStop(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, outsider(t.TempDir()))
+	s.start(app.Active, 1)
+	rig.Write(t, s.dir, "probe.sh", "exit 1", 0o644)
+	rig.Write(t, s.dir, "demote.sh", "exit 1", 0o644)
+	rig.Check(t, s.demote())
+}
+
+func TestTheGuardDemotesAServiceThatOutlivesItsProcess(t *testing.T) {
+	t.Parallel()
+	for name, probe := range map[string]string{"a quick probe": "", "a slow probe": "sleep 3"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			running := awaitStarted(t, rig.Talk(t, member{App: outsider(dir), Lease: time.Hour}.command()))
+			pid := pidOf(t, dir)
+			rig.Write(t, dir, "probe.sh", probe, 0o644)
+			running.Pause()
+			rig.Check(t, unix.Kill(pid, unix.SIGKILL))
+			eventually(t, "a demote", func() bool { return strings.Contains(contents(dir, "hooks"), "demote") })
+		})
+	}
 }
 
 func TestAFailedPromoteIsDemoted(t *testing.T) {
