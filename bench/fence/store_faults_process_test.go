@@ -83,6 +83,7 @@ func TestPostgresAsANeighbour(t *testing.T) {
 		{"the schema of release 0.4 opens", schemaOfRelease},
 		{"a restore", restored},
 		{"the grants of the manual are enough", fewGrants},
+		{"a role that could store no state", missingGrants},
 		{"connections that were made to a read-only server", readOnlyConnections},
 		{"a first host that is silent", silentFirstHost},
 		{"Open confirms an uncertain commit", stalledReplication}, // last, because it concerns the whole server
@@ -163,6 +164,22 @@ func fewGrants(t *testing.T, source string) {
 	_, loadErr := store.Load(t.Context(), annWallet)
 	err = errors.Join(err, loadErr, put(t.Context(), store, firstOwner, "ann"), store.Redact(t.Context(), firstOwner, "ann", []byte("x")))
 	wantError(t, errors.Join(err, store.Forget(t.Context(), firstOwner, time.Now())), nil, "")
+}
+
+func missingGrants(t *testing.T, source string) {
+	source += " search_path=guarded"
+	admin, db := connect(t, source), connect(t, source+" user=clerk")
+	execute(t, admin, "CREATE SCHEMA guarded", "CREATE ROLE clerk LOGIN", pgstore.Schema(), "GRANT USAGE ON SCHEMA guarded TO clerk",
+		"GRANT ALL ON ALL TABLES IN SCHEMA guarded TO clerk", "GRANT USAGE ON gendac_entity_number TO clerk")
+	running := openedBy(t, db, firstOwner)
+	for _, grant := range []string{"USAGE ON gendac_entity_number", "INSERT ON gendac_entity", "UPDATE ON gendac_entity"} {
+		execute(t, admin, "REVOKE "+grant+" FROM clerk")
+		starting := pgstore.New(db)
+		wantError(t, openWithin(t, time.Minute, starting, firstOwner), entity.ErrUnavailable, "may not store state")
+		wantError(t, openWithin(t, time.Minute, running, firstOwner), nil, "")
+		execute(t, admin, "GRANT "+grant+" TO clerk")
+		wantError(t, openWithin(t, time.Minute, starting, firstOwner), nil, "")
+	}
 }
 
 func readOnlyConnections(t *testing.T, source string) {
