@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/bench/long"
+	"github.com/gendac/gendac/cluster/gendactest/testdata/badmeters"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
@@ -142,17 +143,15 @@ var badReleases = map[string]release{
 		return serversOf[gauge](y)
 	}},
 	"a reminder's field is renamed": {cause: `type-changed: .*"laterReading.Wh dropped"`, breaksCalls: true, kind: func(y *yard) *entity.Kind {
-		type laterReading struct{ WattHours int64 }
-		k := entity.Of("meters", entity.OnMessage(func(_ *entity.Entity, m *meter, r laterReading) error { m.Later += r.WattHours; return nil }))
+		k := entity.Of("meters", entity.OnMessage(func(_ *entity.Entity, m *meter, r badmeters.LaterReading) error {
+			m.Later += r.WattHours
+			return nil
+		}))
 		k.Config.Store = y.store
 		return k
 	}},
 	"a reply is retyped": {cause: `type-changed: .*"reading reply string"`, kind: func(y *yard) *entity.Kind {
-		type reading struct {
-			entity.Returns[string]
-			Wh int64
-		}
-		k := entity.Of("meters", entity.OnCall(func(*entity.Entity, *meter, reading) (string, error) { return "", nil }))
+		k := entity.Of("meters", entity.OnCall(func(*entity.Entity, *meter, badmeters.Reading) (string, error) { return "", nil }))
 		k.Config.Store = y.store
 		return k
 	}},
