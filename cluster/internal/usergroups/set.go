@@ -148,9 +148,7 @@ func (s *Set) Open(name string, cfg genleader.Config, attach func(*genleader.Gro
 		return nil, err
 	}
 	attach(group)
-	ctx, cancel := context.WithTimeout(context.Background(), startWithin)
-	defer cancel()
-	if _, err := supervisor.StartChild(ctx, s.cfg.System, s.tree, supervisor.Child{ID: name, Props: group.Props(), Restart: supervisor.Temporary}); err != nil {
+	if err := s.supervise(name, group); err != nil {
 		group.Abandon()
 		return nil, fmt.Errorf("node: group %s: %w", name, err)
 	}
@@ -158,6 +156,21 @@ func (s *Set) Open(name string, cfg genleader.Config, attach func(*genleader.Gro
 	s.add(name, p)
 	go s.tend(name, p, changed)
 	return group, nil
+}
+
+// supervise starts the actor of a group. A former group frees the name in the hub before the supervisor hears of its end, so the start may
+// have to wait for that.
+func (s *Set) supervise(name string, group *genleader.Group) error {
+	ctx, cancel := context.WithTimeout(context.Background(), startWithin)
+	defer cancel()
+	child := supervisor.Child{ID: name, Props: group.Props(), Restart: supervisor.Temporary}
+	for {
+		_, err := supervisor.StartChild(ctx, s.cfg.System, s.tree, child)
+		if !errors.Is(err, supervisor.ErrAlreadyStarted) || ctx.Err() != nil {
+			return err
+		}
+		time.Sleep(time.Millisecond)
+	}
 }
 
 func (s *Set) add(name string, p part) {
