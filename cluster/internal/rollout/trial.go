@@ -32,8 +32,8 @@ type Trial struct {
 	Records    store.View
 	File       OwnFile
 	Calls      map[string]Calls        // on this member, for each group of entities
-	Failing    []Complaint             // of other members
-	Heard      map[Complaint]time.Time // when each complaint has last stood
+	Failing    []Complaint             // the calls-failing alarms that other members have now
+	Heard      map[Complaint]time.Time // when each alarm calls-failing of another member has last stood
 	StoreHeard map[Complaint]time.Time // when each alarm store-failing of another member has last stood
 	Immovable  map[model.Unit]bool     // the units whose move to this member was refused
 	Refuted    map[string]string       // by group, the Reason of an earlier Doubt that was Refuted
@@ -144,7 +144,8 @@ func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
 	twin, failsForAll := t.complaints(group)
 	isOutage := failsForAll || t.hasFailedElsewhere(group, t.Heard)
 	failsOnlyHere := calls.Why != "" && calls.FailingFor >= hearWithin && !isOutage
-	// Many reads hide that every write fails. If writes are rare, other members take long to notice an outage of the store.
+	// If most calls only read, calls-failing misses that every write fails. Other members then also notice a shared outage late, so
+	// store-failing refutes a revision only after doubtFor.
 	storeFailsOnlyHere := calls.StoreWhy != "" && !isOutage && !t.hasFailedElsewhere(group, t.StoreHeard)
 	storeRefutes := storeFailsOnlyHere && calls.StoreFailingFor >= doubtFor
 	switch {
