@@ -2,6 +2,7 @@ package entity
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,10 +38,11 @@ func (a *application) preflight(ctx context.Context, dict *gdict.Dict, group str
 	if err := dictstore.FollowDuring(ctx, dict); err != nil {
 		return err
 	}
-	if err := checkTypes(a.contract, dict, group); err != nil || !mayOpen {
-		return err
+	var unopened error
+	if mayOpen {
+		unopened = storeconn.Probe(ctx, dict, group, a.config.Store, a.config.Movable)
 	}
-	return storeconn.Probe(ctx, dict, group, a.config.Store, a.config.Movable)
+	return cmp.Or(checkTypes(a.contract, dict, group), unopened)
 }
 
 // contract returns the types that the kind stores. Any message with a handler may come as a durable one, and AskOnce stores replies.
@@ -88,9 +90,15 @@ func checkTypes(c shape.Contract, dict *gdict.Dict, group string) error {
 	return err
 }
 
-// recordTypes makes the types of a unit that has started the latest of its group. A full dictionary delays that, and not the unit.
-func recordTypes(c shape.Contract, role *app.Context, key string) {
-	for pause := storeconn.MinPause; len(c.Types) > 0; pause = min(2*pause, time.Minute) {
+// recordTypes makes the types of a unit the latest of its group, once it has opened its store. A full dictionary delays that, and not the
+// unit.
+func recordTypes(c shape.Contract, conn *storeconn.Conn) {
+	if len(c.Types) == 0 || !conn.AwaitFirstOpen() {
+		return
+	}
+	defer conn.CopyTypes()
+	role, key := conn.Role, dictstore.PrefixOf(conn.Owner.Group).Types()
+	for pause := storeconn.MinPause; ; pause = min(2*pause, time.Minute) {
 		record, _ := role.Dict().Find(key)
 		next, err := c.Enter(record.Value)
 		if err != nil || bytes.Equal(next, record.Value) {

@@ -37,6 +37,7 @@ type site struct {
 
 	losesNudges atomic.Bool
 	isPaused    atomic.Bool // by a restore
+	failure     atomic.Pointer[error]
 
 	mu     sync.Mutex
 	epoch  uint64 // 0: nobody is active
@@ -71,6 +72,7 @@ func (s *site) start() {
 	s.last++
 	ctx, leave := app.Enter(app.Entry{
 		Instance: "notes/note", Role: app.Active, Epoch: s.last, Lease: held, Term: term, System: s.system, Cluster: surroundings{s},
+		Fail: func(why error) { s.failure.Store(&why) },
 	})
 	a := s.newApp()
 	if err := a.Start(ctx, app.Start{Role: app.Active, Epoch: s.last}); err != nil {

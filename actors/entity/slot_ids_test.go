@@ -20,7 +20,9 @@ type lookups struct {
 }
 
 func (l *lookups) Reply(ctx context.Context, of entity.Address, id string) ([]byte, error) {
-	l.count.Add(1)
+	if of.Group == "notes" {
+		l.count.Add(1)
+	}
 	return l.Memory.Reply(ctx, of, id)
 }
 

@@ -63,7 +63,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	role.Go(u.attempts.Run)
 	role.Go(u.sweep)
 	role.Go(func() error {
-		recordTypes(a.contract, role, u.keys.Types())
+		recordTypes(a.contract, u.conn)
 		return nil
 	})
 	return u, nil
@@ -77,7 +77,8 @@ func (u *unit) connect() {
 	u.conn = storeconn.New(storeconn.Config{
 		Role: u.role, Life: u.life, Clock: u.uptime, Dict: u.dict, Owner: u.owner, Claims: u.claims, Copies: u.copies,
 		Store: u.Store, Movable: u.Movable, Within: storeWithin(u.Config), DoubtFor: min(u.Timeout, u.Remember), Remember: u.Remember,
-		Recovered: func() { u.local.scanner.Poke() },
+		CheckTypes: func() error { return checkTypes(u.app.contract, u.dict, u.group) },
+		Recovered:  func() { u.local.scanner.Poke() },
 		GiveUp: func(why error) {
 			u.app.givenUp.Store(activeOn{u.system, u.role.Instance()}, departure{time.Now(), why})
 			u.role.Fail(why)

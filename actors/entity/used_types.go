@@ -61,7 +61,7 @@ func (used *usedTypes) check(u *unit, as string, value any) error {
 	}
 	if _, isKnown := used.fitting.LoadOrStore(use, true); !isKnown {
 		go func() {
-			recordTypes(c, u.role, u.keys.Types())
+			recordTypes(c, u.conn)
 			if u.role.Err() != nil {
 				used.fitting.Delete(use) // so that another unit records it
 			}

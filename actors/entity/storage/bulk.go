@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// A BulkStore is a Store whose groups an operator can list, move and purge.
+// A BulkStore is a Store whose groups an operator can list, move and purge. It also keeps a copy of each group's stored types for a
+// cluster that is founded anew, as a reply of the group "/types".
 type BulkStore interface {
 	Store
 

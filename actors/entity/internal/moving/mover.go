@@ -164,6 +164,11 @@ func (m *mover) work(ctx context.Context, advanced func()) (Record, error) {
 		return m.at.Erased(), m.purge(ctx, p.target, advanced)
 	default:
 	}
+	if m.at.ToStore { // the types in the store are those of the data that this move replaces
+		if err := storeconn.EraseTypes(ctx, m.store, m.owner(), m.at.Groups...); err != nil {
+			return Record{}, err
+		}
+	}
 	if err := m.whileUnchanged(ctx, p.readTarget); err != nil {
 		return Record{}, err
 	}
@@ -197,8 +202,13 @@ func (m *mover) check(ctx context.Context, p *pass) (Record, error) {
 	return m.at.Checked(found), err
 }
 
-// mark records the move in the store.
+// mark records the move in the store, and erases the types of groups that have left it.
 func (m *mover) mark(ctx context.Context) error {
+	if !m.at.ToStore {
+		if err := storeconn.EraseTypes(ctx, m.store, m.owner(), m.at.Groups...); err != nil {
+			return err
+		}
+	}
 	var marks []storage.Item
 	for _, group := range m.at.Groups {
 		marks = append(marks, storeconn.Mark{Epoch: m.at.Epoch, ToStore: m.at.ToStore}.Item(group))

@@ -128,5 +128,8 @@ func PurgeOther(ctx context.Context, dict *gdict.Dict, owner storage.Owner, stor
 	if err != nil && step.Err() != nil {
 		return &wire.Surveyed{Unfinished: true}, nil
 	}
+	if err == nil {
+		err = storeconn.EraseTypes(ctx, store, owner, group)
+	}
 	return &wire.Surveyed{}, err
 }

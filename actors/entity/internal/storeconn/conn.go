@@ -32,6 +32,8 @@ type Config struct {
 	DoubtFor time.Duration // the time in which a write that was given up may yet take effect
 	Remember time.Duration // the least time for which replies are kept
 
+	// CheckTypes compares the unit's types with the dictionary's record.
+	CheckTypes func() error
 	// Recovered is called when the store is open again after a failure.
 	Recovered func()
 	// GiveUp has the unit leave this member, which alone cannot reach the store.
@@ -144,6 +146,18 @@ func (c *Conn) Failure() error { return c.Status().err }
 func (c *Conn) isOpen() bool {
 	s := c.Status()
 	return s.confirmed > 0 && s.err == nil
+}
+
+// AwaitFirstOpen returns true once the store has been open, and false if the role ends before.
+func (c *Conn) AwaitFirstOpen() bool {
+	for s := c.Status(); s.confirmed == 0; s = c.Status() {
+		select {
+		case <-s.Replaced:
+		case <-c.Role.Done():
+			return false
+		}
+	}
+	return true
 }
 
 // ErrNotActive says that a unit's role has ended, or has not begun.

@@ -38,7 +38,7 @@ func connect(t *testing.T, store storage.Store, pending func(context.Context, st
 	c := New(Config{
 		Role: role, Life: role, Clock: timing.Uptime{Start: time.Now()}, Dict: dict, Owner: storage.Owner{Group: "g", Unit: "g/1", Epoch: 1},
 		Claims: ownership.New(dict, ownership.GroupOf("g", twoCopies{}.MayAct), 1, 1), Copies: twoCopies{},
-		Store: store, Within: time.Second, Remember: time.Minute, Recovered: func() {}, Pending: pending,
+		Store: store, Within: time.Second, Remember: time.Minute, CheckTypes: func() error { return nil }, Recovered: func() {}, Pending: pending,
 	})
 	c.ReportTo(NewMonitor("g", func() []*Conn { return []*Conn{c} }))
 	role.Go(c.Run)

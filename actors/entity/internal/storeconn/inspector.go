@@ -51,6 +51,7 @@ func (m *Monitor) Watch(ctx context.Context) {
 			in.noteReceivers(through)
 			in.lookForMove(through)
 			through.tendWatermark(through.Life, through.Within, watermarkEvery)
+			through.CopyTypes()
 		}
 	}
 }

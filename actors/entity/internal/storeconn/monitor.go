@@ -24,6 +24,7 @@ type Monitor struct {
 
 	strayRev  atomic.Uint64 // the revision after which the latest lookForStrayState has found some; zero if it has not
 	watermark watermark
+	types     typesCopy
 	receivers sync.Map // the names of the groups that have been sent durable messages since the latest look
 }
 

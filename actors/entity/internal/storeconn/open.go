@@ -53,11 +53,15 @@ func (c *Conn) tryConnect() (isOpen bool) {
 	if err == nil {
 		err = c.declare(ctx, place, was.confirmed > 0)
 	}
+	if isNewStore := place != Dictionary && place != was.Place; err == nil && isNewStore {
+		err = c.compareTypes(ctx)
+	}
 	if c.Role.Err() != nil { // the last commits of a stop are not refused for an attempt that it has cut short
 		return false
 	}
 	if err == nil {
 		next.confirmed, next.Place = requested, place
+		c.monitor.types.isDue.Store(true)
 	} else {
 		next.err = Unavailable(err)
 		next.isStale = errors.As(err, new(*StaleError))

@@ -12,7 +12,8 @@ import (
 // probeCopy is the copy under which Probe opens a store. No unit has it, so that Open fences nobody.
 const probeCopy = "probe"
 
-// Probe returns why a unit of a group could not use a store on this member. A nil store is the dictionary.
+// Probe returns why a unit of a group could not use a store on this member. A nil store is the dictionary. After a success, the
+// dictionary knows the types that the store has recorded.
 func Probe(ctx context.Context, dict *gdict.Dict, group string, store storage.Store, isMovable bool) error {
 	view, keys := dict.View(), dictstore.PrefixOf(group)
 	declared, has := view.Find(keys.Store())
@@ -39,5 +40,8 @@ func Probe(ctx context.Context, dict *gdict.Dict, group string, store storage.St
 	if Rule(places) >= OtherStore {
 		return fmt.Errorf("its data is in %s, and this program would use %s", Describe(places.Declared), Describe(places.Wanted))
 	}
-	return nil
+	if places.Wanted != Dictionary {
+		_, _, err = adoptTypes(ctx, dict, store, group)
+	}
+	return err
 }
