@@ -64,7 +64,7 @@ func newPreflight(n *Member) *preflight {
 
 var errNotCurrent = errors.New("this process has yet to get the cluster's records")
 
-// attempt returns nil if the preflight has passed.
+// attempt returns nil if the preflight has passed. In the pause of a restore it opens no store, and passes only for that pause.
 func (p *preflight) attempt(ctx context.Context) *fitness.Obstacle {
 	if p.passed.Load() {
 		return nil
@@ -86,7 +86,9 @@ func (p *preflight) attempt(ctx context.Context) *fitness.Obstacle {
 			}
 		}
 	}
-	p.passed.Store(true)
+	if mayOpen {
+		p.passed.Store(true)
+	}
 	return nil
 }
 
@@ -117,7 +119,20 @@ func (p *preflight) run(ctx context.Context, failed func()) (hasPassed bool) {
 			return false
 		}
 	}
+	p.obstacle.Store(nil)
 	return true
+}
+
+// finish repeats a run that has passed in the pause of a restore, until one has opened the stores.
+func (p *preflight) finish(ctx context.Context) {
+	for !p.passed.Load() {
+		select {
+		case <-time.After(preflightEvery):
+			p.run(ctx, func() {})
+		case <-ctx.Done():
+			return
+		}
+	}
 }
 
 // verdict makes an attempt of its own unless one has failed, so that a probe need not wait for run.
