@@ -31,19 +31,18 @@ type trial struct {
 
 	// These belong to the goroutine of run. Each is by group.
 	taken, returned map[string]model.Wish // the latest moves of a canary
-	refuted         map[string]string     // see rollout.Trial
 	hasFailed       map[string]bool
 
 	// These belong to that goroutine too: see rollout.Trial.
-	heard, storeHeard map[rollout.Complaint]time.Time
-	immovable         map[model.Unit]bool
+	began     time.Time
+	histories map[string]rollout.History
+	immovable map[model.Unit]bool
 }
 
 func newTrial(n *Member) *trial {
 	t := &trial{
 		member: n, preflight: newPreflight(n), amender: amender{cfg: &n.cfg, dict: n.dict, self: n.member},
-		taken: map[string]model.Wish{}, returned: map[string]model.Wish{}, refuted: map[string]string{}, hasFailed: map[string]bool{},
-		heard: map[rollout.Complaint]time.Time{}, storeHeard: map[rollout.Complaint]time.Time{}, immovable: map[model.Unit]bool{},
+		taken: map[string]model.Wish{}, returned: map[string]model.Wish{}, hasFailed: map[string]bool{}, immovable: map[model.Unit]bool{},
 	}
 	if open := n.cfg.Open; open != nil && open.Labels[rollout.RevisionLabel] != "" {
 		t.revision = open.Labels[rollout.RevisionLabel]
@@ -89,10 +88,11 @@ func (t *trial) run() {
 
 func (t *trial) evidence(records store.View) rollout.Trial {
 	n, s := t.member, t.member.Specification()
+	t.began = cmp.Or(t.began, n.cfg.Now())
 	facts := rollout.Trial{
 		Self: n.cfg.Name, Now: n.cfg.Now(), Spec: s.Spec, Units: s.Units, Records: records, File: *t.amender.file.Load(),
-		Heard: t.heard, StoreHeard: t.storeHeard, Immovable: t.immovable,
-		Calls: map[string]rollout.Calls{}, Refuted: t.refuted, Deaths: len(rollout.Deaths(attemptsIn(n.dict), s.Spec, records.Membership.Members)[t.revision]),
+		Began: t.began, Histories: t.histories, Immovable: t.immovable,
+		Calls: map[string]rollout.Calls{}, Deaths: len(rollout.Deaths(attemptsIn(n.dict), s.Spec, records.Membership.Members)[t.revision]),
 	}
 	for _, rules := range s.Units.Groups() {
 		if t.preflight.checkOf(rules) != nil {
@@ -107,12 +107,8 @@ func (t *trial) evidence(records store.View) rollout.Trial {
 		}
 	}
 	for _, a := range n.exchange.Heard() {
-		c := rollout.Complaint{Member: a.Member, Group: a.Unit}
-		switch a.Name {
-		case model.AlarmStoreFailing:
-			t.storeHeard[c] = facts.Now
-		case model.AlarmCallsFailing:
-			facts.Failing, t.heard[c] = append(facts.Failing, c), facts.Now
+		if a.Name == model.AlarmCallsFailing || a.Name == model.AlarmStoreFailing {
+			facts.Failing = append(facts.Failing, rollout.Complaint{Member: a.Member, Group: a.Unit})
 		}
 	}
 	return facts
@@ -122,7 +118,9 @@ func (t *trial) evidence(records store.View) rollout.Trial {
 func (t *trial) judge(ctx context.Context, facts rollout.Trial) {
 	ctx, cancel := context.WithTimeout(ctx, confirmWithin)
 	defer cancel()
-	n, doubts := t.member, facts.Doubts()
+	n := t.member
+	doubts, histories := facts.Doubts()
+	t.histories = histories
 	t.noteFailure(doubts)
 	if len(doubts) == 0 {
 		if eraseAttempts(ctx, n.dict, func(a rollout.Attempt) bool { return a.Revision == t.revision }) == nil {
@@ -146,9 +144,8 @@ func (t *trial) judge(ctx context.Context, facts rollout.Trial) {
 		return
 	}
 	for _, d := range doubts {
-		t.hasFailed[d.Group] = t.hasFailed[d.Group] || d.Failed
-		if d.Refuted {
-			t.refuted[d.Group] = d.Reason
+		if histories[d.Group].Blame != rollout.Refuted { // the history decides whether a refuted revision gets another canary
+			t.hasFailed[d.Group] = t.hasFailed[d.Group] || d.Failed
 		}
 		if d.Move != (model.Unit{}) && mayAskAgain(t.taken[d.Group], d, t.hasFailed[d.Group], facts.Now) {
 			t.taken[d.Group] = t.move(ctx, d.Move, n.cfg.Name, "a trial of a new revision")

@@ -55,5 +55,10 @@ func (c Calls) prove(own canaries) bool {
 	}
 }
 
-// A Complaint is an alarm of another member that the calls of a group fail there, or its store does.
-type Complaint struct{ Member, Group string }
+// refute reports whether an alarm has stood for so long that other members would have reported a shared outage. If most calls only read,
+// calls-failing misses that every write fails. Other members then also notice an outage late, so store-failing has to stand for doubtFor.
+func (c Calls) refute() bool {
+	callsFail := c.Why != "" && c.FailingFor >= hearWithin
+	storeFails := c.StoreWhy != "" && c.StoreFailingFor >= doubtFor
+	return callsFail || storeFails
+}

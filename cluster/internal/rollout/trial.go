@@ -25,19 +25,18 @@ const leastHealthy = 3 * time.Second
 
 // A Trial is what a member knows when it judges its revision.
 type Trial struct {
-	Self       string
-	Now        time.Time
-	Spec       *spec.Spec
-	Units      *spec.Units
-	Records    store.View
-	File       OwnFile
-	Calls      map[string]Calls        // on this member, for each group of entities
-	Failing    []Complaint             // the calls-failing alarms that other members have now
-	Heard      map[Complaint]time.Time // when each alarm calls-failing of another member has last stood
-	StoreHeard map[Complaint]time.Time // when each alarm store-failing of another member has last stood
-	Immovable  map[model.Unit]bool     // the units whose move to this member was refused
-	Refuted    map[string]string       // by group, the Reason of an earlier Doubt that was Refuted
-	Deaths     int                     // processes of this revision that were lost on trial
+	Self      string
+	Now       time.Time
+	Began     time.Time // when the process has first judged its revision
+	Spec      *spec.Spec
+	Units     *spec.Units
+	Records   store.View
+	File      OwnFile
+	Calls     map[string]Calls    // on this member, for each group of entities
+	Failing   []Complaint         // the complaints that other members have now
+	Immovable map[model.Unit]bool // the units whose move to this member was refused
+	Histories map[string]History  // by group, as the previous call of Doubts has returned them
+	Deaths    int                 // processes of this revision that were lost on trial
 
 	up      map[string]store.MemberRecord // by name, the members in contact
 	reports map[model.Unit][]*model.Report
@@ -45,18 +44,17 @@ type Trial struct {
 
 // A Doubt is a group that a revision has yet to prove itself for.
 type Doubt struct {
-	Group   string
-	Move    model.Unit // should move to this member; zero: a unit is being tried, or has failed
-	Widens  bool       // the unit of Move joins other canaries
-	Failed  bool       // the group has failed on this revision
-	Refuted bool       // its calls have failed on this process. That evidence leaves with the unit, so the caller has to keep it
-	Return  model.Unit // should leave this member for one of Havens, if there are any
-	Havens  []string
-	Reason  string // for operators; never compared
+	Group  string
+	Move   model.Unit // should move to this member; zero: a unit is being tried, or has failed
+	Widens bool       // the unit of Move joins other canaries
+	Failed bool       // the group has failed on this revision
+	Return model.Unit // should leave this member for one of Havens, if there are any
+	Havens []string
+	Reason string // for operators; never compared
 }
 
-// Doubts returns those of this member's revision. Without any, it has passed.
-func (t Trial) Doubts() (doubts []Doubt) {
+// Doubts returns those of this member's revision. Without any, it has passed. The caller keeps the histories for the next call.
+func (t Trial) Doubts() (doubts []Doubt, histories map[string]History) {
 	t.up, t.reports = map[string]store.MemberRecord{}, map[model.Unit][]*model.Report{}
 	for _, m := range t.Records.Membership.Members {
 		if m.State == model.Up {
@@ -70,12 +68,19 @@ func (t Trial) Doubts() (doubts []Doubt) {
 	for _, u := range t.Units.All {
 		byGroup[u.Group] = append(byGroup[u.Group], u)
 	}
+	histories = map[string]History{}
 	for _, g := range t.Spec.Groups {
-		if doubt, has := t.doubt(g.Name, t.survey(byGroup[g.Name])); has {
+		s, w := t.survey(byGroup[g.Name]), t.witnesses(g.Name, byGroup[g.Name])
+		if !t.isTried(g.Name, s) {
+			histories[g.Name] = t.Histories[g.Name]
+			continue
+		}
+		histories[g.Name] = t.Histories[g.Name].after(t.Now, t.Calls[g.Name], w)
+		if doubt, has := t.doubt(g.Name, s, w, histories[g.Name]); has {
 			doubts = append(doubts, doubt)
 		}
 	}
-	return doubts
+	return doubts, histories
 }
 
 // A survey is what the units of one group show.
@@ -131,35 +136,36 @@ func (t Trial) survey(units []spec.Unit) (s survey) {
 	return s
 }
 
-// doubt judges one group.
-func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
+// isTried reports whether the revision has to prove itself for a group.
+func (t Trial) isTried(group string, s survey) bool {
 	// A rollback, or the repair of a group that fails, must not wait for a trial that only the apply of its file would make possible.
 	isUndone := t.File.IsFormer && t.File.Lacks[group] && s.missing != ""
 	awaitsApply := t.File.Untried[group] && (t.File.IsFormer || s.failsElsewhere)
-	if !s.concerned || !s.protected || isUndone || awaitsApply {
-		return Doubt{}, false
-	}
+	isExempt := isUndone || awaitsApply
+	return s.concerned && s.protected && !isExempt
+}
+
+// doubt judges one group.
+func (t Trial) doubt(group string, s survey, w witnesses, h History) (d Doubt, has bool) {
 	d.Group = group
 	calls, hasEntities := t.Calls[group]
-	twin, failsForAll := t.complaints(group)
-	isOutage := failsForAll || t.hasFailedElsewhere(group, t.Heard)
-	failsOnlyHere := calls.Why != "" && calls.FailingFor >= hearWithin && !isOutage
-	// If most calls only read, calls-failing misses that every write fails. Other members then also notice a shared outage late, so
-	// store-failing refutes a revision only after doubtFor.
-	storeFailsOnlyHere := calls.StoreWhy != "" && !isOutage && !t.hasFailedElsewhere(group, t.StoreHeard)
-	storeRefutes := storeFailsOnlyHere && calls.StoreFailingFor >= doubtFor
+	// A stalled move raises store-failing on all members, and its repair may need a release.
+	isHarmless := h.isOutage(t.Now) && calls.Failed == 0
 	switch {
-	case t.Refuted[group] != "" || failsOnlyHere || storeRefutes:
-		d.Failed, d.Refuted = true, true
-		d.Reason = cmp.Or(t.Refuted[group], group+": "+cmp.Or(calls.Why, calls.StoreWhy))
+	case h.Blame == Refuted:
+		d.Failed, d.Reason = true, group+": "+h.reason
 		if s.own.Rules != nil {
 			d.Return, d.Havens = s.own.Name, t.others(s.own)
 		}
-	case twin != "" && !failsForAll:
-		d.Reason = fmt.Sprintf("the calls to %s fail on %s, which has this revision", group, twin)
-	case storeFailsOnlyHere:
+	case h.Blame == Excused:
+		d.Reason = fmt.Sprintf("the calls to %s have failed on another revision too; the trial goes on a minute after that has ended", group)
+	case w.failingTwin != "" && !w.otherFails:
+		d.Reason = fmt.Sprintf("the calls to %s fail on %s, which has this revision", group, w.failingTwin)
+	case calls.StoreWhy != "" && !isHarmless:
 		d.Reason = group + ": " + calls.StoreWhy
-	case s.proven || t.canariesProve(s):
+	case s.proven && hasEntities && t.Now.Sub(t.Began) < hearWithin:
+		d.Reason = "it has yet to hear whether the calls to " + group + " fail on other members"
+	case (s.proven && calls.Why == "") || t.canariesProve(s, h.Blame):
 		return Doubt{}, false
 	case s.failure != "":
 		d.Failed, d.Reason = true, s.failure
@@ -180,37 +186,33 @@ func (t Trial) doubt(group string, s survey) (d Doubt, has bool) {
 	return d, true
 }
 
-// complaints returns a member of this revision on which the calls of a group fail, and whether they fail on another revision too. Outside
-// of a rollout the first is empty: a further process may be the cure for an overload.
-func (t Trial) complaints(group string) (twin string, failsForAll bool) {
+// witnesses returns what other members show about a group. Outside of a rollout it names no failing twin, because a further process may be
+// the cure for an overload.
+func (t Trial) witnesses(group string, units []spec.Unit) (w witnesses) {
 	isRollout := false
 	for name := range t.up {
 		isRollout = isRollout || (t.Spec.Members[name].Labels[RevisionLabel] != "" && !t.shares(name))
 	}
+	w.otherServes = slices.ContainsFunc(units, func(u spec.Unit) bool {
+		o := t.Records.Orders[u.Name].Order
+		return o != nil && o.Active != nil && !t.shares(o.Active.Member.Name)
+	})
 	for _, c := range t.Failing {
-		switch _, isUp := t.up[c.Member]; {
+		switch member, isUp := t.up[c.Member]; {
 		case c.Group != group || !isUp:
 		case !t.shares(c.Member):
-			failsForAll = true
-		case isRollout:
-			twin = c.Member
+			w.otherFails = true
+		default:
+			w.provenTwinFails = w.provenTwinFails || hasPassed(member)
+			if isRollout {
+				w.failingTwin = c.Member
+			}
 		}
 	}
-	return twin, failsForAll
+	return w
 }
 
-// hasFailedElsewhere reports whether another revision has lately complained about a group. A canary has few calls, so its alarm
-// outlasts an outage for longer than those of the other members.
-func (t Trial) hasFailedElsewhere(group string, heard map[Complaint]time.Time) bool {
-	for c, at := range heard {
-		_, isUp := t.up[c.Member]
-		isOther := isUp && !t.shares(c.Member)
-		if isOther && c.Group == group && t.Now.Sub(at) < doubtFor {
-			return true
-		}
-	}
-	return false
-}
+func hasPassed(m store.MemberRecord) bool { return m.Program != nil && !m.Program.Unproven }
 
 // others returns the candidates of a unit that are in contact and have another revision.
 func (t Trial) others(u spec.Unit) []string {
@@ -239,8 +241,12 @@ func (t Trial) shares(name string) bool {
 }
 
 // canariesProve judges this member's own units of a group of entities.
-func (t Trial) canariesProve(s survey) bool {
+func (t Trial) canariesProve(s survey, blame Blame) bool {
 	calls, hasEntities := t.Calls[s.own.Name.Group]
+	hasWorked := s.canaries.longest >= doubtFor && calls.Total > calls.Failed
+	if blame == Retried && !hasWorked {
+		return false
+	}
 	return hasEntities && s.canaries.longest >= healthyAfter(s.own) && calls.prove(s.canaries)
 }
 
@@ -258,7 +264,8 @@ func (t Trial) proves(u spec.Unit, a *model.Activation) bool {
 	case a.Member.Name == t.Self:
 		return false // see canariesProve
 	default:
-		return ranFor >= judgedWithin || (holder.Program != nil && !holder.Program.Unproven)
+		complains := slices.Contains(t.Failing, Complaint{a.Member.Name, u.Group}) // in an outage, a twin keeps a canary that fails
+		return hasPassed(holder) || (ranFor >= judgedWithin && !complains)
 	}
 }
 

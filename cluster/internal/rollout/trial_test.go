@@ -14,9 +14,10 @@ import (
 func TestWhatARevisionHasToProve(t *testing.T) {
 	now := time.Unix(1000, 0)
 	calls := func(c Calls) map[string]Calls { return map[string]Calls{"till": c} }
-	heard := func(ago time.Duration) map[Complaint]time.Time {
-		return map[Complaint]time.Time{{"old", "till"}: now.Add(-ago)}
-	}
+	history := func(h History) map[string]History { return map[string]History{"till": h} }
+	heard := func(ago time.Duration) map[string]History { return history(History{outageAt: now.Add(-ago)}) }
+	retried := history(History{Blame: Retried})
+	onOld, onTwin, onBoth := []Complaint{{"old", "till"}}, []Complaint{{"twin", "till"}}, []Complaint{{"old", "till"}, {"twin", "till"}}
 	unwritable := func(d time.Duration) map[string]Calls {
 		return calls(Calls{Total: 100, Failed: 3, StoreWhy: "denied", StoreFailingFor: d})
 	}
@@ -47,17 +48,17 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 		"many calls, and few fail":          {active: "self", ranFor: 5 * time.Second, facts: Trial{Calls: calls(Calls{Total: 100, Failed: 3})}, want: "wait"},
 		"the store begins to fail":          {active: "self", ranFor: time.Hour, facts: Trial{Calls: unwritable(quietFor)}, want: "wait"},
 		"the store fails":                   {active: "self", ranFor: time.Hour, facts: Trial{Calls: unwritable(doubtFor)}, want: "return"},
-		"the store fails everywhere":        {active: "self", ranFor: time.Hour, facts: Trial{Calls: unwritable(doubtFor), StoreHeard: heard(0)}},
+		"the store fails everywhere":        {active: "self", ranFor: time.Hour, facts: Trial{Calls: unwritable(doubtFor), Failing: onOld}, want: "wait"},
 		"no traffic":                        {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{})}},
 		"the only call failed":              {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{Total: 1, Failed: 1})}, want: "wait"},
 		"one bad key":                       {active: "self", ranFor: doubtFor, facts: Trial{Calls: calls(Calls{Total: 90, Failed: 80})}},
 		"calls fail":                        {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing}, want: "return"},
 		"calls begin to fail":               {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Why: "panic"})}, want: "wait"},
 		"calls fail everywhere":             {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Failing: []Complaint{{"old", "till"}}}, want: "wait"},
-		"calls have just failed everywhere": {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Heard: heard(30 * time.Second)}, want: "wait"},
-		"an outage is long over":            {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Heard: heard(doubtFor)}, want: "return"},
+		"calls have just failed everywhere": {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Histories: heard(30 * time.Second)}, want: "wait"},
+		"an outage is long over":            {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Histories: heard(doubtFor)}, want: "return"},
 		"rare calls all fail":               {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 2, Failed: 2, FailedKeys: 2})}, want: "wait"},
-		"calls have failed":                 {active: "old", facts: Trial{Refuted: map[string]string{"till": "panic"}}, want: "fail"},
+		"calls have failed":                 {active: "old", facts: Trial{Histories: history(History{Blame: Refuted})}, want: "fail"},
 		"calls fail on a twin":              {active: "twin", ranFor: time.Hour, facts: Trial{Failing: []Complaint{{"twin", "till"}}}, want: "wait"},
 		"a twin is on trial":                {active: "twin", ranFor: quietFor, unproven: true, facts: Trial{Calls: calls(Calls{})}, want: "wait"},
 		"a twin has passed":                 {active: "twin", ranFor: quietFor, facts: Trial{Calls: calls(Calls{})}},
@@ -67,6 +68,23 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 		"a hook is changed":                 {active: "old", facts: Trial{File: OwnFile{Untried: till}}, want: "move"},
 		"a hook is rolled back":             {active: "old", facts: Trial{File: OwnFile{Untried: till, IsFormer: true}}},
 		"a hook is repaired":                {active: "old", failed: "old", facts: Trial{File: OwnFile{Untried: till}}},
+
+		"a move has stalled everywhere":   {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 100, StoreWhy: "stalled"}), Failing: onOld}},
+		"no write was tried lately":       {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 100, StoreWhy: "denied"})}, want: "wait"},
+		"a proven twin fails too":         {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Failing: onTwin}, want: "wait"},
+		"an unproven twin fails too":      {active: "self", ranFor: time.Hour, unproven: true, facts: Trial{Calls: failing, Failing: onTwin}, want: "return"},
+		"only the old revision works":     {active: "old", facts: Trial{Calls: failing, Failing: onTwin}, want: "fail"},
+		"a twin's trial is in an outage":  {active: "twin", ranFor: time.Hour, unproven: true, facts: Trial{Calls: calls(Calls{}), Failing: onBoth}, want: "wait"},
+		"a proven twin is in an outage":   {active: "twin", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Failing: onBoth}},
+		"calls fail beside a proven twin": {active: "twin", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Why: "panic"})}, want: "wait"},
+		"a returned canary still fails":   {active: "old", facts: Trial{Histories: history(History{Blame: Excused}), Failing: onOld}, want: "wait"},
+		"a second trial begins":           {active: "old", facts: Trial{Histories: retried}, want: "move"},
+		"a second trial has no traffic":   {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Histories: retried}, want: "wait"},
+		"a second trial is young":         {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{Total: 100}), Histories: retried}, want: "wait"},
+		"a second trial has worked":       {active: "self", ranFor: doubtFor, facts: Trial{Calls: calls(Calls{Total: 1}), Histories: retried}},
+		"no haven is left":                {active: "self", oldIsGone: true, facts: Trial{Histories: history(History{Blame: Refuted})}},
+		"no alarm can have arrived yet":   {active: "twin", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Began: now}, want: "wait"},
+		"no alarm is about its group":     {active: "twin", ranFor: time.Hour, facts: Trial{Began: now}},
 	} {
 		file, err := spec.Parse([]byte("cluster: shop\nmember_types: {worker: {open: true}, other: {open: true}}\napplications: {till: {}}\n" +
 			"groups: [{name: till, run: [till], on: " + cmp.Or(c.on, "[worker]") + "}]"))
@@ -97,7 +115,11 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 		got := ""
 		trial := c.facts
 		trial.Self, trial.Now, trial.Spec, trial.Units, trial.Records = "self", now, s, s.Units(), records
-		for _, d := range trial.Doubts() {
+		doubts, histories := trial.Doubts()
+		if trial.Histories["till"].Blame != Unblamed && histories["till"].Blame == Unblamed {
+			t.Errorf("%s: the history is forgotten", name)
+		}
+		for _, d := range doubts {
 			switch {
 			case d.Move == unit:
 				got = "move"

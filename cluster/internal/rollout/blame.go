@@ -1,0 +1,73 @@
+package rollout
+
+import (
+	"cmp"
+	"time"
+)
+
+// A Complaint is the alarm calls-failing or store-failing of another member.
+type Complaint struct{ Member, Group string }
+
+// witnesses are what the other members show about one group now.
+type witnesses struct {
+	otherServes     bool   // a member of another revision runs a unit
+	otherFails      bool   // a member of another revision complains
+	provenTwinFails bool   // a proven member of this revision complains
+	failingTwin     string // a member of this revision that complains during a rollout
+}
+
+// A Blame says whether a process holds its revision responsible for the failures of a group.
+type Blame uint8
+
+// The kinds of blame.
+const (
+	Unblamed Blame = iota
+	Refuted        // the revision has failed, and its canaries return
+	Excused        // another revision has failed right afterwards, so the trial waits for the end of the outage
+	Retried        // the revision is on trial again, and has to show calls that succeed
+)
+
+// A History is what a process on trial remembers about one group, because alarms leave a member with its units.
+//
+// On the process itself, a bad release and an outage of a shared database look alike. These rules tell them apart:
+//
+//  1. A failure refutes nothing while another revision complains. If no other revision runs a unit, a proven twin's complaint counts too.
+//  2. Any other lasting failure refutes the revision. If another revision then complains within doubtFor, the revision is excused.
+//  3. If the store has failed while no other revision ran a unit, the outage may have ended before the canaries were back. So the first
+//     such refutation lasts only for doubtFor.
+type History struct {
+	Blame Blame
+
+	reason         string    // why the revision was refuted
+	failedAt       time.Time // when the process has last had a failure that refutes
+	outageAt       time.Time // when a complaint has last shown an outage
+	hasStoreFailed bool      // the process has had store-failing
+	getsSecondTry  bool      // rule 3 applies to the refutation
+}
+
+// after returns the history with one more look at the group.
+func (h History) after(now time.Time, calls Calls, w witnesses) History {
+	if w.otherFails || (w.provenTwinFails && !w.otherServes) {
+		h.outageAt = now
+	}
+	h.hasStoreFailed = h.hasStoreFailed || calls.StoreWhy != ""
+	hasJustFailed := now.Sub(h.failedAt) < doubtFor
+	mayRetry := h.Blame == Excused || (h.Blame == Refuted && h.getsSecondTry)
+	switch {
+	case h.Blame == Refuted && hasJustFailed && w.otherFails:
+		h.Blame = Excused
+	case h.isOutage(now): // nothing can be learnt about the revision
+	case calls.refute():
+		if h.Blame != Refuted {
+			h.reason = cmp.Or(calls.Why, calls.StoreWhy)
+			h.getsSecondTry = h.Blame == Unblamed && h.hasStoreFailed && !w.otherServes
+		}
+		h.Blame, h.failedAt = Refuted, now
+	case mayRetry && !hasJustFailed:
+		h.Blame = Retried
+	}
+	return h
+}
+
+// isOutage reports whether other members have lately shown an outage. A canary has few calls, so its alarm outlasts theirs.
+func (h History) isOutage(now time.Time) bool { return now.Sub(h.outageAt) < doubtFor }
