@@ -18,6 +18,8 @@ func (unwritableStore) Commit(context.Context, entity.Owner, entity.Change) (uin
 	return 0, errors.Join(entity.ErrUnavailable, errors.New("permission denied"))
 }
 
+var unwritable = release{kind: metersIn(func(y *yard) entity.Store { return unwritableStore{y.store} }), cause: "permission denied", isQuiet: true}
+
 // keepReading makes one write in 25 calls, so that failed writes raise no calls-failing. The audit does not know its keys.
 func (y *yard) keepReading() {
 	for n := 1; y.loading.Load(); n++ {

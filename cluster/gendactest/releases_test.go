@@ -1,6 +1,7 @@
 package gendactest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -76,6 +77,10 @@ func metersIn(store func(*yard) entity.Store) func(*yard) *entity.Kind {
 	}
 }
 
+func retypedMeters(y *yard) *entity.Kind {
+	return meters(y, func(*struct{ Wh string }) *meter { return &meter{} }, harmless)
+}
+
 func endProcess(y *yard, self *entity.Entity) error {
 	y.member(self.Role().Member()).die(provenDead)
 	return entity.ErrTryAgain
@@ -116,10 +121,19 @@ type release struct {
 	needsRevision bool   // named members have no gate for it
 	breaksCalls   bool   // it fails most calls if it is forced past the gates
 	isQuiet       bool   // nobody calls
+	hasOneUnit    bool   // a canary takes all meters, so no other revision shows whether the store works
+	mostlyReads   bool   // about one call in 50 writes, so that failed writes raise no calls-failing
+	startsPaused  bool   // its first process starts in the pause of a restore
 	rejectsATenth bool
 	badKey        string   // its calls may fail
 	keys          []string // the only ones that are called; nil: all
 }
+
+// These bad releases have seeds of their own in TestOperations, so that any 100 seeds play both.
+const (
+	rareWritesFail  = "rare writes fail"
+	retypedInAPause = "a field is retyped in a pause"
+)
 
 var badReleases = map[string]release{
 	"handlers panic": {kind: metersThat(func(*yard, *entity.Entity) error { panic("nil tariff") }), cause: "nil tariff", breaksCalls: true},
@@ -135,9 +149,9 @@ var badReleases = map[string]release{
 	})},
 	"another database":       {kind: metersIn(func(*yard) entity.Store { return storetest.NewMemory() }), cause: "store-unopened: its data is in"},
 	"the store is forgotten": {kind: metersIn(func(*yard) entity.Store { return nil }), cause: "would use the dictionary"},
-	"a field is retyped": {cause: `type-changed: .*"state.Wh string"`, kind: func(y *yard) *entity.Kind {
-		return meters(y, func(*struct{ Wh string }) *meter { return &meter{} }, harmless)
-	}},
+	rareWritesFail:           {kind: unwritable.kind, cause: "(store-failing|trial-failed): .*permission denied", mostlyReads: true},
+	retypedInAPause:          {kind: retypedMeters, cause: `type-changed: .*"state.Wh string"`, startsPaused: true},
+	"a field is retyped":     {kind: retypedMeters, cause: `type-changed: .*"state.Wh string"`},
 	"a type is renamed with its field": {cause: `Accept: "state gendactest.gauge.Wh dropped"`, breaksCalls: true, kind: func(y *yard) *entity.Kind {
 		type gauge struct{ Energy, Later int64 }
 		return serversOf[gauge](y)
@@ -217,7 +231,9 @@ func TestAGoodReleaseRollsOut(t *testing.T) {
 
 // playReleases is the part of TestOperations that draws from both tables, and from the outages.
 func playReleases(t *testing.T, seed uint64) {
-	if *onlySite != "meters" && (*onlySite != "" || seed%10 != 9) {
+	ownRelease, isReserved := map[uint64]string{24: rareWritesFail, 74: retypedInAPause}[seed%100]
+	isDrawn := seed%10 == 9 || isReserved
+	if *onlySite != "meters" && (*onlySite != "" || !isDrawn) {
 		return
 	}
 	d, releases, play := chance(seed, 59), badReleases, playBadRelease
@@ -226,10 +242,10 @@ func playReleases(t *testing.T, seed uint64) {
 		t.Run(name, func(t *testing.T) { playOutage(t, seed, pick(&d, []rolloutWay{byRunbook, onNamed}), outages[name]) })
 		return
 	}
-	if d.roll(3) == 0 {
+	if d.roll(3) == 0 && !isReserved {
 		releases, play = goodReleases, playGoodRelease
 	}
-	name := pick(&d, slices.Sorted(maps.Keys(releases)))
+	name := cmp.Or(ownRelease, pick(&d, slices.Sorted(maps.Keys(releases))))
 	way := pick(&d, releases[name].ways())
 	t.Run(name+"/"+string(way), func(t *testing.T) { play(t, seed, way, releases[name]) })
 }
@@ -245,6 +261,11 @@ func playBadRelease(t *testing.T, seed uint64, way rolloutWay, bad release) {
 		}
 		y.want(!y.rollOut(true) && len(y.running(true)) == 1, "%v run the release", y.running(true))
 		y.wantAlarm(bad.cause)
+		if bad.startsPaused {
+			y.resume()
+			y.pass(callTime)
+			y.wantAlarm(bad.cause)
+		}
 		if way != onNamed && !y.judge.failed() {
 			lost := y.running(false)[1:] // the last proven process has to get all their units
 			for _, name := range lost {

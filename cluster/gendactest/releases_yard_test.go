@@ -2,12 +2,14 @@ package gendactest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,6 +19,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 const (
@@ -51,7 +54,7 @@ type yard struct {
 	*run
 	release
 	way     rolloutWay
-	store   *storetest.Memory
+	store   *yardStore
 	files   map[bool]*spec.Spec // by whether it is the new release's
 	workers map[string]bool     // whether each has the new release
 
@@ -62,6 +65,19 @@ type yard struct {
 	ended []yardCall
 }
 
+// A yardStore is the database that all releases share.
+type yardStore struct {
+	*storetest.Memory
+	isReadOnly atomic.Bool
+}
+
+func (s *yardStore) Commit(ctx context.Context, o entity.Owner, c entity.Change) (uint64, error) {
+	if s.isReadOnly.Load() {
+		return 0, errors.Join(entity.ErrUnavailable, errors.New("the database is read-only"))
+	}
+	return s.Memory.Commit(ctx, o, c)
+}
+
 type yardCall struct {
 	key string
 	at  time.Duration
@@ -70,10 +86,13 @@ type yardCall struct {
 
 func inYard(t *testing.T, seed uint64, way rolloutWay, r release, scene func(*yard)) {
 	t.Helper()
-	y := &yard{release: r, way: way, store: storetest.NewMemory(), workers: map[string]bool{"w1": false, "w2": false, "w3": false}}
+	y := &yard{release: r, way: way, store: &yardStore{Memory: storetest.NewMemory()}, workers: map[string]bool{"w1": false, "w2": false, "w3": false}}
 	site := yardSite
 	if way == onNamed {
 		site = strings.Replace(site, openYard, namedYard, 1)
+	}
+	if r.hasOneUnit {
+		site = strings.Replace(site, "copies: 4", "copies: 1", 1)
 	}
 	first := parse(t, site).With(map[string]spec.Member{"front": {Type: "server"}, "w1": workerOf(false), "w2": workerOf(false), "w3": workerOf(false)})
 	y.files = map[bool]*spec.Spec{false: simulated(first), true: simulated(first)}
@@ -143,6 +162,12 @@ func (y *yard) keepCalling() {
 		if y.rejectsATenth && n%10 == 0 {
 			req.Wh = -1
 		}
+		if y.mostlyReads {
+			y.calls.Go(func() { y.read(key, 10) })
+			if n%5 != 0 {
+				continue
+			}
+		}
 		y.calls.Go(func() {
 			ctx, cancel := context.WithTimeout(context.Background(), 8*time.Second) // a failover takes less
 			defer cancel()
@@ -153,6 +178,13 @@ func (y *yard) keepCalling() {
 				y.ended = append(y.ended, yardCall{key, y.now(), err})
 			}
 		})
+	}
+}
+
+// read adds calls that need no commit. Only the outcomes of writes are judged.
+func (y *yard) read(key string, times int) {
+	for range times {
+		_, _ = entity.Ask(context.Background(), y.meters(), key, reading{})
 	}
 }
 
@@ -277,6 +309,9 @@ func (y *yard) rollOut(isNew bool) bool {
 		default:
 			return false
 		}
+		if isNew && y.startsPaused {
+			y.pauseAsARestore()
+		}
 		y.startWorker(next, isNew)
 		if !y.await(patience, func() bool { return y.isReady(next) }) {
 			return false
@@ -292,8 +327,20 @@ func (y *yard) rollOut(isNew bool) bool {
 	return true
 }
 
-func (y *yard) moveCanary(name string) {
-	_, err := y.member("front").core.Control().Ask(context.Background(), model.Wish{What: model.Move, Unit: model.Unit{Group: "meters", Copy: "1"}, Member: name, By: "ann"})
+func (y *yard) pauseAsARestore() {
+	_, err := y.member("front").core.Control().Ask(context.Background(), model.Wish{What: model.Pause, By: store.Restorer})
+	y.want(err == nil, "the pause: %v", err)
+}
+
+func (y *yard) resume() {
+	err := y.member("front").core.Control().End(context.Background(), model.Wish{What: model.Pause})
+	y.want(err == nil, "the end of the pause: %v", err)
+}
+
+func (y *yard) moveCanary(name string) { y.moveMeters(1, name) }
+
+func (y *yard) moveMeters(number int, name string) {
+	_, err := y.member("front").core.Control().Ask(context.Background(), model.Wish{What: model.Move, Unit: model.Unit{Group: "meters", Copy: fmt.Sprint(number)}, Member: name, By: "ann"})
 	y.want(err == nil, "the canary: %v", err)
 }
 
