@@ -90,11 +90,21 @@ func (t *turn) noteTrial() {
 		return
 	}
 	proven := runs && o.Trial.Definition == "" && o.Active.Definition == t.rules.Definition && !t.isOutdated()
-	t.trials.actives.trying.put(t.index, runs && o.Trial.Definition != "")
+	t.trials.actives.trying.put(t.index, o.Trial.Definition != "" && t.mayStillRun())
 	t.trials.actives.proven.put(t.index, proven)
-	stands := runs && t.isRenewed(o.Renewal.Member) && t.ready(o.Renewal.Member)
+	stands := t.isRenewed(o.Renewal.Member) && t.ready(o.Renewal.Member) && t.mayStillRun()
 	t.trials.standbys.trying.put(t.index, stands)
-	t.trials.standbys.proven.put(t.index, proven || stands && t.hasLasted(standsBy(o.Renewal.Member)))
+	t.trials.standbys.proven.put(t.index, proven || (runs && stands && t.hasLasted(standsBy(o.Renewal.Member))))
+}
+
+// mayStillRun says whether the unit is settled, or was so when its member fell silent and that member may yet answer. To a new leader
+// all other members are silent, and that must not let a rollout pass a trial.
+func (t *turn) mayStillRun() bool {
+	a := t.order.Active
+	if a == nil || t.order.Quiesce || !t.running(a) {
+		return false
+	}
+	return !t.gone(a.Member) || t.mayAnswer(a.Member)
 }
 
 // noteRestart starts the time of running anew when an active restarted so quickly that no report in between was seen.
