@@ -91,6 +91,9 @@ func (p *Planner) rebalance(w *model.Wish) (model.WishState, model.Refusal, stri
 	if b.under > 0 || b.storing {
 		return model.Open, "", "units are being moved"
 	}
+	if b.awaitsStop && w.Recall == "" {
+		return model.Open, "", "a unit has yet to stop"
+	}
 	s := b.standbys()
 	if w.Begun = w.Begun || s.shifted+s.replacing > 0; w.Recall == "" && (s.next() || s.replacing > 0) {
 		return model.Open, "", "units are being moved"
@@ -118,7 +121,7 @@ type balance struct {
 	*Planner
 	wish     *model.Wish        // nil: it is for the groups that have rebalance_after
 	failed   map[groupSeat]bool // a unit of the group remembers a failure of its application there
-	moving   map[*rules]bool    // a unit of the group is on its way to another member
+	moving   map[*rules]bool    // a unit of the group is on its way to another member, or is stopping
 	counts   []int              // by seat; -1: it can have none
 	on       [][]*unit
 	movers   map[[2]int]*unit // who can go from one seat to another
@@ -127,6 +130,9 @@ type balance struct {
 	under    int              // being moved by it
 	storing  bool             // an order of a unit is being stored
 	returned []string         // could not become active elsewhere
+
+	// awaitsStop is true if the load or a spread is uneven, and may be so only because of a unit that is stopping.
+	awaitsStop bool
 }
 
 type groupSeat struct {
@@ -214,7 +220,11 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 	b.fixed = map[*unit]bool{}
 	b.moving = map[*rules]bool{}
 	var restarted []int // seats whose count includes units of a former process
+	var stopping []*unit
 	for _, u := range p.units {
+		if p.isStopping(u) {
+			stopping = append(stopping, u)
+		}
 		for _, f := range u.order.Failures {
 			if s := p.roster.Seat(f.Member.Name); s != nil && !f.Lost {
 				b.failed[groupSeat{u.rules, s.Index}] = true
@@ -251,7 +261,40 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 	for _, seat := range restarted {
 		b.on[seat] = nil
 	}
+	b.awaitStops(stopping)
 	return b
+}
+
+// isStopping reports whether a unit's holder is stopping it with no successor chosen, as after the end of a lease. A failed stop does
+// not count, because it may last for ever.
+func (p *Planner) isStopping(u *unit) bool {
+	last := cmp.Or(u.order.Active, u.order.Previous)
+	if last == nil || u.order.Quiesce {
+		return false
+	}
+	for i := range u.reports {
+		if r := &u.reports[i]; r.Phase == model.Stopping && r.Member == last.Member && r.Epoch >= last.Epoch {
+			return !p.gone(last.Member) && !p.stopFailedAt(u, &u.order, last.Member)
+		}
+	}
+	return false
+}
+
+// awaitStops keeps healthy units from making way for stopping ones, which still count where they are but may start elsewhere.
+func (b *balance) awaitStops(stopping []*unit) {
+	for _, u := range stopping {
+		if b.covers(u) && !b.moving[u.rules] {
+			b.moving[u.rules] = true
+			b.awaitsStop = b.awaitsStop || u.rules.Lopsided(b.roster)
+		}
+		if u.order.Active == nil {
+			continue // a released unit counts for the spread only
+		}
+		if at := b.roster.Seat(u.order.Active.Member.Name); at != nil && len(b.on[at.Index]) > 0 {
+			b.on[at.Index] = nil
+			b.awaitsStop = b.awaitsStop || !b.roster.Weights.Equal(b.counts)
+		}
+	}
 }
 
 // tally counts a unit that the wish has chosen.

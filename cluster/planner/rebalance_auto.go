@@ -20,7 +20,7 @@ type autoBalance struct {
 }
 
 // mobility is what a search reads from a unit's reports and timers.
-type mobility struct{ settled, movable, inRollout, replacing bool }
+type mobility struct{ settled, movable, inRollout, replacing, stopping bool }
 
 func newAutoBalance(groups []*rules, seats, units int) (a autoBalance) {
 	for _, r := range groups {
@@ -58,7 +58,8 @@ func (p *Planner) autoRebalance() {
 		return
 	}
 	b := p.balanceOf(nil)
-	a.stale = b.storing || b.under < b.atOnce() && b.next() || b.under == 0 && b.standbys().next()
+	activesRest := b.under == 0 && !b.awaitsStop
+	a.stale = b.storing || (b.under < b.atOnce() && b.next()) || (activesRest && b.standbys().next())
 }
 
 // evenlyLoaded reports whether all candidates have their shares of actives and standbys, and no domain is left out. It costs time in
@@ -108,18 +109,31 @@ func (p progress) inRollout() bool {
 
 // noteMobility asks for another search if the turn may have changed its result, and for a turn when the time may.
 func (t *turn) noteMobility() {
-	if t.rules.RebalanceAfter == 0 {
+	if len(t.auto.delays) == 0 {
 		return
 	}
-	var is mobility
+	is := mobility{stopping: t.isStopping(t.unit)} // a stopping unit of any group holds up moves from its member
+	if t.rules.RebalanceAfter == 0 {
+		t.auto.note(t.index, is)
+		return
+	}
 	if t.settled() {
-		is = mobility{settled: true, movable: !t.now.Before(t.movableAt()), inRollout: t.inRollout(), replacing: t.replacesStandby()}
+		is.settled = true
+		is.movable = !t.now.Before(t.movableAt())
+		is.inRollout = t.inRollout()
+		is.replacing = t.replacesStandby()
 		t.wakeAt(t.movableAt())
 	}
 	for _, f := range t.order.Failures {
 		t.wakeAt(f.Until)
 		t.wakeAt(selection.PreferAgain(f))
 	}
-	t.auto.stale = t.auto.stale || is != t.auto.units[t.index] || len(t.order.Failures) > 0
-	t.auto.units[t.index] = is
+	t.auto.stale = t.auto.stale || len(t.order.Failures) > 0
+	t.auto.note(t.index, is)
+}
+
+// note records the mobility of a unit, and asks for another search if it has changed.
+func (a *autoBalance) note(unit int, is mobility) {
+	a.stale = a.stale || is != a.units[unit]
+	a.units[unit] = is
 }
