@@ -80,6 +80,10 @@ func (all *thinFeeds) reply(to string, seq uint64, reply []byte) {
 	f.replies = append(f.replies, &wire.Answered{Seq: seq, Term: all.term, Reply: reply})
 }
 
+// resendAfter is how long an excerpt counts as under way. A member repeats its pull once in an election timeout, so it gets a lost excerpt
+// within a lease, unless the lease is shorter than two such timeouts.
+func resendAfter(t Timing) time.Duration { return max(t.Lease-t.Election, t.Lease/2) }
+
 func (s *shell) performThin(ctx actor.Context, e thinEffect) {
 	b, divisible := s.group.cfg.Behaviour.(Divisible)
 	if !divisible {
@@ -99,7 +103,7 @@ func (s *shell) performThin(ctx actor.Context, e thinEffect) {
 		s.again(absorbed{applied: e.excerpt.GetApplied(), extra: e.excerpt.GetExtra(), current: current})
 	case parkPull:
 		f := s.feeds.of(e.from)
-		isUnderWay := e.pull.GetSeq() == f.answered && time.Since(f.answeredAt) < s.group.CurrentTiming().Lease
+		isUnderWay := e.pull.GetSeq() == f.answered && time.Since(f.answeredAt) < resendAfter(s.group.CurrentTiming())
 		if !isUnderWay && e.pull.GetSeq() >= f.answered {
 			f.pull, f.next = e.pull, b.Excerpts(e.pull.GetWants())
 		}

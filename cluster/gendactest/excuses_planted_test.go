@@ -137,20 +137,6 @@ func TestAStopJustOutsideAnExcuseIsFound(t *testing.T) {
 	}
 }
 
-// TestAnOrderIsLateOnlyUntilALostExcerptIsResent has a timing in which the resend may take 3.75s, and start_after is 3.25s. The second
-// move finds the unit in place, so its cause is over at once, and excuses a stop only while orders may be late.
-func TestAnOrderIsLateOnlyUntilALostExcerptIsResent(t *testing.T) {
-	const script = "0s move till worker1\n8s latency worker1 for 1s by 10ms\n10s move till worker1"
-	for name, c := range map[string]nearMiss{
-		"after the resend":         {serversAndWorkers, script, "12.8s restart till"},
-		"another member's fault":   {serversAndWorkers, strings.Replace(script, "latency worker1", "latency worker2", 1), "12.5s restart till"},
-		"a member with the log":    {strings.Replace(serversAndWorkers, "thin: true, ", "", 1), script, "12.5s restart till"},
-		"a cause before the fault": {serversAndWorkers, "0s move till worker1\n7s move till worker1\n8s latency worker1 for 1s by 10ms", "12.5s restart till"},
-	} {
-		t.Run(name, func(t *testing.T) { c.isFound(t, "needless stop", time.Second) })
-	}
-}
-
 func TestAnOutageJustOutsideAnExcuseIsFound(t *testing.T) {
 	const halt = "3s halt till for 1h"
 	two, three := shopOf(tillGroup, reportGroup), shopOf(tillGroup, reportGroup, "name: other, on: [m3], run: [report]")

@@ -59,19 +59,7 @@ func (r *run) earliestOrder(m *Member, at time.Duration) time.Duration {
 	if r.causes.has(cause{impaired, m.Name(), "", recently, at}) || r.leaderTroubled(recently, at) || r.majorityAtRisk(recently, at) {
 		return at - r.aftermath()
 	}
-	if isThin := m.links != nil; isThin {
-		lostAt := at - r.excerptResend()
-		if r.causes.has(cause{impaired, m.Name(), "", lostAt, at}) || r.leaderTroubled(lostAt, at) {
-			return lostAt - orderTime
-		}
-	}
 	return at - orderTime
-}
-
-// excerptResend is how long a thin member may get no orders after a fault has cost it an excerpt. The leader takes the excerpt to be
-// under way for a lease, and the member repeats its pull once in an election timeout.
-func (r *run) excerptResend() time.Duration {
-	return r.longest(r.first.Timing.Lease + r.first.Timing.Election)
 }
 
 // concerning returns a query for causes of the member and the unit that stop.

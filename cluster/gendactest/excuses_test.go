@@ -75,8 +75,8 @@ func TestTheRenamingOfAnApplicationExcusesNoOtherUnit(t *testing.T) {
 	}
 }
 
-// TestAWithdrawnHaltMayReachAThinMemberLate loses the excerpt with the halt in a cut that is too short to end a link.
-func TestAWithdrawnHaltMayReachAThinMemberLate(t *testing.T) {
+// TestALostOrderReachesAThinMemberWithinALease loses the excerpt with the halt in a cut that is too short to end a link.
+func TestALostOrderReachesAThinMemberWithinALease(t *testing.T) {
 	for _, at := range []string{"8s", "8.25s", "8.5s", "8.75s", "9s"} { // the phases of the member's repeated pulls
 		t.Run(at, func(t *testing.T) {
 			script := "0s move till worker1\n" + at + " isolate worker1 for 50ms\n" + at + " halt till for 500ms"

@@ -15,14 +15,11 @@ import (
 const startWithin = 5 * time.Second
 
 // startAfter is the longest start_after that the run may have.
-func (r *run) startAfter() time.Duration { return r.longest(r.first.Timing.StartAfter) }
-
-// longest returns the most that a time of the first version's timing may become during the run.
-func (r *run) longest(d spec.Duration) time.Duration {
+func (r *run) startAfter() time.Duration {
 	if slices.ContainsFunc(r.script.faults, func(f fault) bool { return f.what == "retime" }) {
-		return 2 * d.Std()
+		return 2 * r.first.Timing.StartAfter.Std()
 	}
-	return d.Std()
+	return r.first.Timing.StartAfter.Std()
 }
 
 // aftermath is how long after its end a cause may take effect: a stall ends, a leader is elected, a lease runs out.
