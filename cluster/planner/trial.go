@@ -90,21 +90,14 @@ func (t *turn) noteTrial() {
 		return
 	}
 	proven := runs && o.Trial.Definition == "" && o.Active.Definition == t.rules.Definition && !t.isOutdated()
-	t.trials.actives.trying.put(t.index, o.Trial.Definition != "" && t.mayStillRun())
+	// To a new leader all other members are silent, and that must not let a rollout pass a trial.
+	wasRunning := o.Active != nil && !o.Quiesce && t.running(o.Active)
+	mayStillRun := wasRunning && (!t.gone(o.Active.Member) || t.mayAnswer(o.Active.Member))
+	t.trials.actives.trying.put(t.index, o.Trial.Definition != "" && mayStillRun)
 	t.trials.actives.proven.put(t.index, proven)
-	stands := t.isRenewed(o.Renewal.Member) && t.ready(o.Renewal.Member) && t.mayStillRun()
+	stands := t.isRenewed(o.Renewal.Member) && t.ready(o.Renewal.Member) && mayStillRun
 	t.trials.standbys.trying.put(t.index, stands)
 	t.trials.standbys.proven.put(t.index, proven || (runs && stands && t.hasLasted(standsBy(o.Renewal.Member))))
-}
-
-// mayStillRun says whether the unit is settled, or was so when its member fell silent and that member may yet answer. To a new leader
-// all other members are silent, and that must not let a rollout pass a trial.
-func (t *turn) mayStillRun() bool {
-	a := t.order.Active
-	if a == nil || t.order.Quiesce || !t.running(a) {
-		return false
-	}
-	return !t.gone(a.Member) || t.mayAnswer(a.Member)
 }
 
 // noteRestart starts the time of running anew when an active restarted so quickly that no report in between was seen.
