@@ -26,6 +26,7 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 		on, active, failed    string
 		ranFor                time.Duration
 		oldIsGone             bool
+		oldHasNoLabel         bool
 		facts                 Trial
 		unproven, died, lacks bool // of the active, of the active, and of this program
 		want                  string
@@ -69,22 +70,26 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 		"a hook is rolled back":             {active: "old", facts: Trial{File: OwnFile{Untried: till, IsFormer: true}}},
 		"a hook is repaired":                {active: "old", failed: "old", facts: Trial{File: OwnFile{Untried: till}}},
 
-		"a move has stalled everywhere":   {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 100, StoreWhy: "stalled"}), Failing: onOld}},
-		"no write was tried lately":       {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 100, StoreWhy: "denied"})}, want: "wait"},
-		"a proven twin fails too":         {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Failing: onTwin}, want: "wait"},
-		"an unproven twin fails too":      {active: "self", ranFor: time.Hour, unproven: true, facts: Trial{Calls: failing, Failing: onTwin}, want: "return"},
-		"only the old revision works":     {active: "old", facts: Trial{Calls: failing, Failing: onTwin}, want: "fail"},
-		"a twin's trial is in an outage":  {active: "twin", ranFor: time.Hour, unproven: true, facts: Trial{Calls: calls(Calls{}), Failing: onBoth}, want: "wait"},
-		"a proven twin is in an outage":   {active: "twin", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Failing: onBoth}},
-		"calls fail beside a proven twin": {active: "twin", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Why: "panic"})}, want: "wait"},
-		"a returned canary still fails":   {active: "old", facts: Trial{Histories: history(History{Blame: Excused}), Failing: onOld}, want: "wait"},
-		"a second trial begins":           {active: "old", facts: Trial{Histories: retried}, want: "move"},
-		"a second trial has no traffic":   {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Histories: retried}, want: "wait"},
-		"a second trial is young":         {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{Total: 100}), Histories: retried}, want: "wait"},
-		"a second trial has worked":       {active: "self", ranFor: doubtFor, facts: Trial{Calls: calls(Calls{Total: 1}), Histories: retried}},
-		"no haven is left":                {active: "self", oldIsGone: true, facts: Trial{Histories: history(History{Blame: Refuted})}},
-		"no alarm can have arrived yet":   {active: "twin", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Began: now}, want: "wait"},
-		"no alarm is about its group":     {active: "twin", ranFor: time.Hour, facts: Trial{Began: now}},
+		"a move has stalled everywhere":    {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 100, StoreWhy: "stalled"}), Failing: onOld}},
+		"no write was tried lately":        {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 100, StoreWhy: "denied"})}, want: "wait"},
+		"a proven twin fails too":          {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Failing: onTwin}, want: "wait"},
+		"an unproven twin fails too":       {active: "self", ranFor: time.Hour, unproven: true, facts: Trial{Calls: failing, Failing: onTwin}, want: "return"},
+		"only the old revision works":      {active: "old", facts: Trial{Calls: failing, Failing: onTwin}, want: "fail"},
+		"a twin's trial is in an outage":   {active: "twin", ranFor: time.Hour, unproven: true, facts: Trial{Calls: calls(Calls{}), Failing: onBoth}, want: "wait"},
+		"a proven twin is in an outage":    {active: "twin", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Failing: onBoth}},
+		"calls fail beside a proven twin":  {active: "twin", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Why: "panic"})}, want: "wait"},
+		"a returned canary still fails":    {active: "old", facts: Trial{Histories: history(History{Blame: Excused}), Failing: onOld}, want: "wait"},
+		"a second trial begins":            {active: "old", facts: Trial{Histories: retried}, want: "move"},
+		"a second trial has no traffic":    {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Histories: retried}, want: "wait"},
+		"a second trial is young":          {active: "self", ranFor: quietFor, facts: Trial{Calls: calls(Calls{Total: 100}), Histories: retried}, want: "wait"},
+		"a second trial has worked":        {active: "self", ranFor: doubtFor, facts: Trial{Calls: calls(Calls{Total: 1}), Histories: retried}},
+		"no haven is left":                 {active: "self", oldIsGone: true, facts: Trial{Histories: history(History{Blame: Refuted})}},
+		"no alarm can have arrived yet":    {active: "twin", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Began: now}, want: "wait"},
+		"no alarm is about its group":      {active: "twin", ranFor: time.Hour, facts: Trial{Began: now}},
+		"no alarm, and so no start of one": {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{FailingFor: time.Hour, StoreFailingFor: time.Hour})}},
+		"another group fails on a twin":    {active: "twin", ranFor: time.Hour, facts: Trial{Failing: []Complaint{{"twin", "cart"}}}},
+		"a twin that failed is gone":       {active: "self", ranFor: time.Hour, died: true, facts: Trial{Failing: onTwin}},
+		"a twin fails outside a rollout":   {active: "twin", ranFor: time.Hour, oldHasNoLabel: true, facts: Trial{Failing: onTwin}},
 	} {
 		file, err := spec.Parse([]byte("cluster: shop\nmember_types: {worker: {open: true}, other: {open: true}}\napplications: {till: {}}\n" +
 			"groups: [{name: till, run: [till], on: " + cmp.Or(c.on, "[worker]") + "}]"))
@@ -94,7 +99,11 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 		of := func(openType, revision string) spec.Member {
 			return spec.Member{Type: openType, Labels: map[string]string{RevisionLabel: revision}}
 		}
-		s := file.With(map[string]spec.Member{"old": of("worker", "a"), "far": of("other", "a"), "self": of("worker", "b"), "twin": of("worker", "b")})
+		old := of("worker", "a")
+		if c.oldHasNoLabel {
+			old.Labels = nil
+		}
+		s := file.With(map[string]spec.Member{"old": old, "far": of("other", "a"), "self": of("worker", "b"), "twin": of("worker", "b")})
 		unit, active := s.Units().All[0].Name, model.Member{Name: c.active, Incarnation: 1}
 		order := &model.Order{Unit: unit}
 		records := store.View{Orders: map[model.Unit]store.Order{unit: {Order: order}}}
