@@ -16,6 +16,8 @@ type witnesses struct {
 	failingTwin     string // a member of this revision that complains during a rollout
 }
 
+func (w witnesses) showOutage() bool { return w.otherFails || (w.provenTwinFails && !w.otherServes) }
+
 // A Blame says whether a process holds its revision responsible for the failures of a group.
 type Blame uint8
 
@@ -38,19 +40,21 @@ const (
 type History struct {
 	Blame Blame
 
-	reason         string    // why the revision was refuted
-	failedAt       time.Time // when the process has last had a failure that refutes
-	outageAt       time.Time // when a complaint has last shown an outage
-	hasStoreFailed bool      // the process has had store-failing
-	getsSecondTry  bool      // rule 3 applies to the refutation
+	reason          string    // why the revision was refuted
+	failedAt        time.Time // when the process has last had a failure that refutes
+	outageAt        time.Time // when a complaint has last shown an outage
+	hasStoreFailed  bool      // the process has had store-failing
+	haveCallsFailed bool      // calls have failed under an alarm, so their absence proves nothing
+	getsSecondTry   bool      // rule 3 applies to the refutation
 }
 
 // after returns the history with one more look at the group.
 func (h History) after(now time.Time, calls Calls, w witnesses) History {
-	if w.otherFails || (w.provenTwinFails && !w.otherServes) {
+	if w.showOutage() {
 		h.outageAt = now
 	}
 	h.hasStoreFailed = h.hasStoreFailed || calls.StoreWhy != ""
+	h.haveCallsFailed = h.haveCallsFailed || calls.areFailing()
 	hasJustFailed := now.Sub(h.failedAt) < doubtFor
 	mayRetry := h.Blame == Excused || (h.Blame == Refuted && h.getsSecondTry)
 	switch {

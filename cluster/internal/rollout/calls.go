@@ -62,3 +62,6 @@ func (c Calls) refute() bool {
 	storeFails := c.StoreWhy != "" && c.StoreFailingFor >= doubtFor
 	return callsFail || storeFails
 }
+
+// areFailing reports whether calls fail while an alarm stands.
+func (c Calls) areFailing() bool { return c.Why != "" || (c.StoreWhy != "" && c.Failed > 0) }

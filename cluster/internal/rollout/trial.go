@@ -150,7 +150,7 @@ func (t Trial) doubt(group string, s survey, w witnesses, h History) (d Doubt, h
 	d.Group = group
 	calls, hasEntities := t.Calls[group]
 	// A stalled move raises store-failing on all members, and its repair may need a release.
-	isHarmless := h.isOutage(t.Now) && calls.Failed == 0
+	isHarmless := w.showOutage() && calls.Failed == 0
 	switch {
 	case h.Blame == Refuted:
 		d.Failed, d.Reason = true, group+": "+h.reason
@@ -165,7 +165,7 @@ func (t Trial) doubt(group string, s survey, w witnesses, h History) (d Doubt, h
 		d.Reason = group + ": " + calls.StoreWhy
 	case s.proven && hasEntities && t.Now.Sub(t.Began) < hearWithin:
 		d.Reason = "it has yet to hear whether the calls to " + group + " fail on other members"
-	case (s.proven && calls.Why == "") || t.canariesProve(s, h.Blame):
+	case (s.proven && calls.Why == "") || t.canariesProve(s, h):
 		return Doubt{}, false
 	case s.failure != "":
 		d.Failed, d.Reason = true, s.failure
@@ -241,10 +241,10 @@ func (t Trial) shares(name string) bool {
 }
 
 // canariesProve judges this member's own units of a group of entities.
-func (t Trial) canariesProve(s survey, blame Blame) bool {
+func (t Trial) canariesProve(s survey, h History) bool {
 	calls, hasEntities := t.Calls[s.own.Name.Group]
 	hasWorked := s.canaries.longest >= doubtFor && calls.Total > calls.Failed
-	if blame == Retried && !hasWorked {
+	if (h.Blame == Retried || h.haveCallsFailed) && !hasWorked {
 		return false
 	}
 	return hasEntities && s.canaries.longest >= healthyAfter(s.own) && calls.prove(s.canaries)

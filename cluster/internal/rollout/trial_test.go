@@ -16,6 +16,7 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 	calls := func(c Calls) map[string]Calls { return map[string]Calls{"till": c} }
 	history := func(h History) map[string]History { return map[string]History{"till": h} }
 	heard := func(ago time.Duration) map[string]History { return history(History{outageAt: now.Add(-ago)}) }
+	had := func(c Calls) map[string]History { return history(History{}.after(now, c, witnesses{})) }
 	retried := history(History{Blame: Retried})
 	onOld, onTwin, onBoth := []Complaint{{"old", "till"}}, []Complaint{{"twin", "till"}}, []Complaint{{"old", "till"}, {"twin", "till"}}
 	unwritable := func(d time.Duration) map[string]Calls {
@@ -72,6 +73,10 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 
 		"a move has stalled everywhere":    {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 100, StoreWhy: "stalled"}), Failing: onOld}},
 		"no write was tried lately":        {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 100, StoreWhy: "denied"})}, want: "wait"},
+		"a denial outlasts an outage":      {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{Total: 100, StoreWhy: "denied"}), Histories: heard(time.Second)}, want: "wait"},
+		"callers pause after panics":       {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Histories: had(Calls{Why: "panic"})}, want: "wait"},
+		"callers pause after denials":      {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Histories: had(Calls{StoreWhy: "denied", Failed: 1})}, want: "wait"},
+		"an outage had no callers":         {active: "self", ranFor: time.Hour, facts: Trial{Calls: calls(Calls{}), Histories: had(Calls{StoreWhy: "down"})}},
 		"a proven twin fails too":          {active: "self", ranFor: time.Hour, facts: Trial{Calls: failing, Failing: onTwin}, want: "wait"},
 		"an unproven twin fails too":       {active: "self", ranFor: time.Hour, unproven: true, facts: Trial{Calls: failing, Failing: onTwin}, want: "return"},
 		"only the old revision works":      {active: "old", facts: Trial{Calls: failing, Failing: onTwin}, want: "fail"},
