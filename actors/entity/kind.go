@@ -93,6 +93,7 @@ func (k *Kind) App() func() app.App {
 	}
 	a := &application{props: k.props(slices.Clone(k.Migrations)), config: c, release: k.release, handled: map[string]*goType{}, contract: k.contract()}
 	for _, message := range k.messages {
+		registry.consents.Store(handledIn{k.group, message}, a.contract.Accept)
 		known, err := registry.find(message)
 		if err != nil {
 			continue // a protobuf message

@@ -123,6 +123,13 @@ func (e *Entity) encodeSnapshot(s genstatem.Snapshot, data []byte) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
+	u := e.slot.unit
+	changed := u.local.types.check(u, machineState, s.State)
+	compare := func(content any, as *wire.Value) {
+		if changed == nil && plainTypes[as.GetType()] == nil {
+			changed = u.local.types.check(u, "", content)
+		}
+	}
 	stored := &wire.Machine{State: e.machine.stateRecord(state), Data: dictstore.Hash(string(data))}
 	for _, t := range s.Timeouts {
 		content, err := encodeContent(t.Event.Content)
@@ -131,6 +138,7 @@ func (e *Entity) encodeSnapshot(s genstatem.Snapshot, data []byte) ([]byte, erro
 			stored.Incomplete = true
 			continue
 		}
+		compare(t.Event.Content, content)
 		stored.Timeouts = append(stored.Timeouts, &wire.Timeout{
 			Kind: int32(t.Event.Kind), Name: []byte(t.Event.Name), Content: content, At: timing.RoundUp(t.At).UnixMicro(),
 		})
@@ -138,8 +146,12 @@ func (e *Entity) encodeSnapshot(s genstatem.Snapshot, data []byte) ([]byte, erro
 	for _, msg := range s.Postponed {
 		// What cannot be encoded has not come from a caller or a durable message, but was sent to the actor's PID.
 		if value, err := encodeContent(msg); err == nil {
+			compare(msg, value)
 			stored.Postponed = append(stored.Postponed, value)
 		}
+	}
+	if changed != nil {
+		return nil, changed
 	}
 	return proto.MarshalOptions{Deterministic: true}.Marshal(stored)
 }

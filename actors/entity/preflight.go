@@ -38,11 +38,15 @@ func (a *application) preflight(ctx context.Context, dict *gdict.Dict, group str
 	if err := dictstore.FollowDuring(ctx, dict); err != nil {
 		return err
 	}
-	var unopened error
 	if mayOpen {
-		unopened = storeconn.Probe(ctx, dict, group, a.config.Store, a.config.Movable)
+		unopened := storeconn.Probe(ctx, dict, group, a.config.Store, a.config.Movable)
+		return cmp.Or(checkTypes(a.contract, dict, group), unopened)
 	}
-	return cmp.Or(checkTypes(a.contract, dict, group), unopened)
+	err := checkTypes(a.contract, dict, group)
+	if err != nil && a.config.Store != nil {
+		return fmt.Errorf(`%w; a release that has run since the backup needs only "gendac resume"`, err)
+	}
+	return err
 }
 
 // contract returns the types that the kind stores. Any message with a handler may come as a durable one, and AskOnce stores replies.
@@ -90,14 +94,14 @@ func checkTypes(c shape.Contract, dict *gdict.Dict, group string) error {
 	return err
 }
 
-// recordTypes makes the types of a unit the latest of its group, once it has opened its store. A full dictionary delays that, and not the
-// unit.
-func recordTypes(c shape.Contract, conn *storeconn.Conn) {
+// recordTypes makes the types of a unit the latest of a group, once the unit has opened its store. A full dictionary delays that, and not
+// the unit.
+func recordTypes(c shape.Contract, conn *storeconn.Conn, group string) {
 	if len(c.Types) == 0 || !conn.AwaitFirstOpen() {
 		return
 	}
 	defer conn.CopyTypes()
-	role, key := conn.Role, dictstore.PrefixOf(conn.Owner.Group).Types()
+	role, key := conn.Role, dictstore.PrefixOf(group).Types()
 	for pause := storeconn.MinPause; ; pause = min(2*pause, time.Minute) {
 		record, _ := role.Dict().Find(key)
 		next, err := c.Enter(record.Value)

@@ -134,6 +134,9 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	if len(body) > maxMessage {
 		return Message{}, fmt.Errorf("%w: the message has %d bytes, and may have %d", ErrTooLarge, len(body), maxMessage)
 	}
+	if err := e.slot.unit.local.types.checkSent(e.slot.unit, to.Group, msg); err != nil {
+		return Message{}, err
+	}
 	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: delivery.NewSentID(), Sent: timing.Micros(time.Now())}
 	if e.current != nil && !o.isRepeat { // a trace has to end
 		durable.Trace = metadata.WithoutHeader(e.current.cause())

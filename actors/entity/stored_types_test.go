@@ -3,6 +3,7 @@ package entity_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -11,7 +12,10 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/behaviours/genstatem"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/internal/shape"
 )
 
@@ -168,4 +172,184 @@ func TestACopyOfTheTypesIsReadOrNamed(t *testing.T) {
 			s.shakes(words)
 		})
 	}
+}
+
+func TestAReleaseThatHasRunSinceTheBackupStartsInThePause(t *testing.T) {
+	db := storetest.NewMemory()
+	run(t, entity.Config{Store: db}, func(_ *testing.T, s *site) {
+		s.release(jarsOf[jarWithLid](db))
+		restore := s.backUp()
+		s.release(jarsOf[jar](db))
+		s.release(jarsOf[jarWithCap](db))
+		s.isPaused.Store(true)
+		restore(false)
+		s.isPaused.Store(false)
+		actorstest.Sleep(2 * time.Second)
+		s.shakes("")
+	})
+}
+
+func TestAGroupThatHasNotMovedComparesItsTypesAfterThePause(t *testing.T) {
+	db := storetest.NewMemory()
+	run(t, entity.Config{}, func(_ *testing.T, s *site) {
+		s.says("b", "", "add x", "x")
+		s.release(jarsOf[jarWithLid](db))
+		s.newApp = jarsOf[jarWithCap](db)
+		s.isPaused.Store(true)
+		s.backUp()(false)
+		s.isPaused.Store(false)
+		actorstest.Sleep(2 * time.Second)
+		s.shakes("state.Lid dropped")
+	})
+}
+
+func TestWhenThePreflightOfAMovableGroupReadsItsStore(t *testing.T) {
+	for name, c := range map[string]struct {
+		keys  []string
+		reads bool
+	}{
+		"founded anew":          {nil, true},
+		"restored":              {[]string{"store", "store-check"}, true},
+		"before its move":       {[]string{"store"}, false},
+		"with undeclared state": {[]string{"state/a"}, false},
+	} {
+		db := storetest.NewMemory()
+		run(t, entity.Config{}, func(t *testing.T, s *site) {
+			dict := s.member.Dict()
+			s.plantTypes(db, "others", typesWithCork)
+			for _, key := range c.keys {
+				s.must(dict.Store(t.Context(), "entity/others/"+key, nil))
+			}
+			for i, err := 0, error(nil); err == nil; i++ { // a full dictionary still takes the record
+				_, err = dict.Store(t.Context(), fmt.Sprint(i), nil)
+			}
+			if err := entity.PreflightOf(jarsOf[jar](db))(t.Context(), dict, "others", true); errors.Is(err, shape.ErrChanged) != c.reads {
+				t.Errorf("%s: %v", name, err)
+			}
+		}, gdict.MaxTotal(20_000), gdict.Reserve("own/", 10_000))
+	}
+}
+
+type (
+	coin      struct{ Cents int64 }
+	agreeCoin struct{ Cents int64 }
+)
+
+func init() { entity.Register[coin]("coin") }
+
+func TestADurableMessageIsComparedWhenItIsSent(t *testing.T) {
+	receiver := entity.Of("others", entity.OnMessage(func(*entity.Entity, *jar, agreeCoin) error { return nil }))
+	receiver.Accept = []string{"agreeCoin.Pence dropped"}
+	receiver.App()
+	const renamed, wider = `".Pence":"int64"`, `".Cents":"int64",".Memo":"string"`
+	for name, c := range map[string]struct {
+		group          string
+		msg            any
+		former, latest string // without latest, the message is refused
+	}{
+		"renamed, to its own group": {"notes", coin{}, renamed, ""},
+		"renamed, to another group": {"others", coin{}, renamed, ""},
+		"the receiver consents":     {"others", agreeCoin{}, renamed, `".Cents":"int64"`},
+		"the receiver knows more":   {"others", coin{}, wider, wider},
+	} {
+		t.Run(name, func(t *testing.T) {
+			db := storetest.NewMemory()
+			send := does(func(p *puppet) { p.Send(entity.Address{Group: c.group, Key: "b"}, c.msg, entity.After(time.Hour)) })
+			perform(t, entity.Config{Store: db}, play{"send": send}, func(t *testing.T, s stage) {
+				actorstest.Sleep(2 * time.Second)
+				dict := s.member.Dict()
+				place, _ := dict.Find("entity/notes/store")
+				s.must(dict.Store(t.Context(), "entity/others/store", place.Value))
+				typeName, _ := entity.TypeName(c.msg)
+				s.plantTypes(db, c.group, fmt.Sprintf(`{%q:{"latest":{"":"struct",%s}}}`, typeName, c.former))
+				s.restart()
+				if c.latest == "" {
+					s.fails("a", "", "send x", process.ErrUnsupported, "coin.Pence dropped")
+					s.says("a", "", "read", "")
+					return
+				}
+				s.says("a", "", "send x", "x")
+				actorstest.Sleep(time.Second)
+				if record, _ := dict.Find("entity/others/types"); !strings.Contains(string(record.Value), `"latest":{"":"struct",`+c.latest+"}") {
+					t.Errorf("the record is %s", record.Value)
+				}
+			})
+		})
+	}
+}
+
+func TestThePartsOfAMachineAreCompared(t *testing.T) {
+	type (
+		context = genstatem.Context[jar, int]
+		result  = genstatem.Result[jar]
+	)
+	props := genstatem.Props(genstatem.Spec[jar, int]{
+		Init: func(ctx *context) result {
+			if err := entity.From(ctx).Keep(&ctx.Data); err != nil {
+				return ctx.Exit(err)
+			}
+			return ctx.Next(jar{}, genstatem.NamedTimeout("later", time.Hour, coin{}))
+		},
+		Any: genstatem.State[jar, int]{On: func(ctx *context, event genstatem.Event) result {
+			if event.Content != (shake{}) {
+				return ctx.Keep(genstatem.Postpone())
+			}
+			return ctx.Keep(genstatem.Reply(event.From, true))
+		}},
+	})
+	jarsOf[jar](nil) // registers shake
+	for _, name := range []string{"machine entity_test.jar", "coin", "google.protobuf.StringValue"} {
+		runProps(t, props, entity.Config{}, func(t *testing.T, s *site) {
+			s.casts("a", "postponed")
+			s.shakes("")
+			actorstest.Sleep(time.Second)
+			record, _ := s.member.Dict().Find("entity/notes/types")
+			begins := `"` + name + `":{"latest":{`
+			before, after, _ := strings.Cut(string(record.Value), begins)
+			s.must(s.member.Dict().Store(t.Context(), record.Key, []byte(before+begins+strings.Replace(after, `".`, `".Former`, 1))))
+			s.restart()
+			s.shakes(name + ".Former")
+		})
+	}
+}
+
+func TestAnAdoptedStoreBringsTheTypesAlong(t *testing.T) {
+	db := storetest.NewMemory()
+	perform(t, entity.Config{}, nil, func(_ *testing.T, s stage) {
+		s.says("b", "", "add x", "x")
+		s.release(jarsOf[jar](db))
+		restore := s.backUp()
+		s.moves(toStore, "done", "")
+		s.release(jarsOf[jarWithLid](db))
+		s.newApp = jarsOf[jarWithCap](db)
+		restore(false)
+		actorstest.Sleep(2 * time.Second)
+		s.startMove(entity.Move{ToStore: true, Adopt: true})
+		actorstest.Sleep(5 * time.Second)
+		s.shakes("state.Lid dropped")
+	})
+}
+
+// A swappedStore becomes another database behind the same address.
+type swappedStore struct {
+	*storetest.Memory
+	isSwapped atomic.Bool
+}
+
+func (s *swappedStore) Open(ctx context.Context, owner entity.Owner) (string, error) {
+	name, err := s.Memory.Open(ctx, owner)
+	return fmt.Sprint(name, s.isSwapped.Load()), err
+}
+
+func TestARunningUnitComparesTheTypesOfAnotherDatabase(t *testing.T) {
+	db := &swappedStore{Memory: storetest.NewMemory()}
+	run(t, entity.Config{Store: db}, func(t *testing.T, s *site) {
+		s.release(jarsOf[jar](db))
+		actorstest.Sleep(2 * time.Second)
+		db.isSwapped.Store(true)
+		s.plantTypes(db.Memory, "notes", typesWithCork)
+		s.must(s.member.Dict().Txn(t.Context(), gdict.Then(gdict.Erase("entity/notes/store"), gdict.Erase("entity/notes/types"))))
+		actorstest.Sleep(3 * time.Second)
+		s.shakes("state.Cork dropped")
+	})
 }

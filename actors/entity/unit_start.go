@@ -37,7 +37,8 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	if err := dictstore.FollowDuring(role, role.Dict()); err != nil {
 		return nil, err
 	}
-	if err := checkTypes(a.contract, role.Dict(), group); err != nil {
+	storeMayKnowMore := a.config.Store != nil && storeconn.CheckResumed(copies) != nil // the first open compares again
+	if err := checkTypes(a.contract, role.Dict(), group); err != nil && !storeMayKnowMore {
 		return nil, fmt.Errorf("%w: %w", err, app.ErrCannotStart)
 	}
 	u := &unit{
@@ -63,7 +64,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	role.Go(u.attempts.Run)
 	role.Go(u.sweep)
 	role.Go(func() error {
-		recordTypes(a.contract, u.conn)
+		recordTypes(a.contract, u.conn, group)
 		return nil
 	})
 	return u, nil

@@ -1,26 +1,35 @@
 package entity
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"reflect"
+	"slices"
 	"sync"
 
+	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/statecodec"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/internal/shape"
 )
 
-// usedTypes compares the types of actors that declare none, when they are first used for a state or a durable message. The keys of one
-// group may keep different types, so a state is recorded under its name in Go. A message has its registered name.
+// usedTypes compares the types of actors that declare none, when they are first loaded or stored, and those of all durable messages to
+// other groups. The keys of one group may keep different types, so a state is recorded under its name in Go. A message has its registered
+// name.
 type usedTypes struct {
 	fitting sync.Map // has each typeUse that has passed
 	changed sighting
 }
 
+// machineState begins the recorded name of a genstatem's state.
+const machineState = "machine"
+
 type typeUse struct {
-	as string // a shape.StateName; empty for a message
+	as string // a shape.StateName or machineState; empty for a message
+	to string // the other group that gets the message
 	t  reflect.Type
 }
 
@@ -30,7 +39,7 @@ func useOf(as string, value any) typeUse {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	return typeUse{as, t}
+	return typeUse{as: as, t: t}
 }
 
 // name returns the name under which the type of a value is recorded.
@@ -59,15 +68,51 @@ func (used *usedTypes) check(u *unit, as string, value any) error {
 	if err := checkTypes(c, u.dict, u.group); err != nil {
 		return used.refuse(err)
 	}
-	if _, isKnown := used.fitting.LoadOrStore(use, true); !isKnown {
-		go func() {
-			recordTypes(c, u.conn)
-			if u.role.Err() != nil {
-				used.fitting.Delete(use) // so that another unit records it
-			}
-		}()
-	}
+	used.record(u, use, c)
 	return nil
+}
+
+// checkSent returns an error if a former release of a group would misread a durable message, as it has to after a rollback.
+func (used *usedTypes) checkSent(u *unit, group string, msg any) error {
+	if group == u.group || msg == nil {
+		return used.check(u, "", msg)
+	}
+	use := useOf("", msg)
+	use.to = group
+	if _, fits := used.fitting.Load(use); fits {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(u.life, storeWithin(u.Config)/2) // the handler that sends has to return in time
+	defer cancel()
+	if err := u.conn.AdoptTypes(ctx, group); err != nil {
+		return err
+	}
+	c := shape.Contract{Types: map[string]shape.Shape{use.name(msg): shape.Of(use.t)}, Accept: u.app.contract.Accept}
+	if theirs, has := registry.consents.Load(handledIn{group, reflect.TypeOf(msg)}); has {
+		c.Accept = slices.Concat(c.Accept, theirs.([]string))
+	}
+	if err := checkTypes(c, u.dict, group); err != nil {
+		return used.refuse(err)
+	}
+	// A sender may know fewer fields than its receiver, and must not record that the others are gone.
+	if record, _ := u.dict.Find(dictstore.PrefixOf(group).Types()); c.IsPartOf(record.Value) {
+		c.Types = nil
+	}
+	used.record(u, use, c)
+	return nil
+}
+
+// record has a use that has passed recorded in the background.
+func (used *usedTypes) record(u *unit, use typeUse, c shape.Contract) {
+	if _, isKnown := used.fitting.LoadOrStore(use, true); isKnown {
+		return
+	}
+	go func() {
+		recordTypes(c, u.conn, cmp.Or(use.to, u.group))
+		if u.role.Err() != nil {
+			used.fitting.Delete(use) // so that another unit records it
+		}
+	}()
 }
 
 // checkLoaded returns an error if the variable's type, or that of a migration, misreads a state that another type has written.

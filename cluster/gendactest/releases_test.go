@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/gendactest/testdata/badmeters"
 	"github.com/gendac/gendac/cluster/model"
@@ -81,6 +82,22 @@ func retypedMeters(y *yard) *entity.Kind {
 	return meters(y, func(*struct{ Wh string }) *meter { return &meter{} }, harmless)
 }
 
+// A renamedSender keeps a meter, and sends reminders that the former release would read as zero.
+type renamedSender struct{ keepingServer[meter] }
+
+func (s *renamedSender) HandleCall(ctx *genserver.Context, _ genserver.From, req any) genserver.Return {
+	r, _ := req.(reading)
+	self := entity.From(ctx)
+	s.state.Wh += r.Wh
+	self.Send(self.Address(), badmeters.LaterReading{WattHours: r.Wh}, entity.After(2*time.Second))
+	return genserver.Reply([2]int64{s.state.Wh, s.state.Later})
+}
+
+func (s *renamedSender) HandleCast(_ *genserver.Context, msg any) genserver.Return {
+	s.state.Later += msg.(laterReading).Wh
+	return genserver.NoReply()
+}
+
 func endProcess(y *yard, self *entity.Entity) error {
 	y.member(self.Role().Member()).die(provenDead)
 	return entity.ErrTryAgain
@@ -124,6 +141,7 @@ type release struct {
 	hasOneUnit    bool   // a canary takes all meters, so no other revision shows whether the store works
 	mostlyReads   bool   // about one call in 50 writes, so that failed writes raise no calls-failing
 	startsPaused  bool   // its first process starts in the pause of a restore
+	forgetsTypes  bool   // the dictionary has lost the record of the types, so only the store has it
 	rejectsATenth bool
 	badKey        string   // its calls may fail
 	keys          []string // the only ones that are called; nil: all
@@ -147,11 +165,16 @@ var badReleases = map[string]release{
 		s.Refuse()
 		return s
 	})},
-	"another database":       {kind: metersIn(func(*yard) entity.Store { return storetest.NewMemory() }), cause: "store-unopened: its data is in"},
-	"the store is forgotten": {kind: metersIn(func(*yard) entity.Store { return nil }), cause: "would use the dictionary"},
-	rareWritesFail:           {kind: unwritable.kind, cause: "(store-failing|trial-failed): .*permission denied", mostlyReads: true},
-	retypedInAPause:          {kind: retypedMeters, cause: `type-changed: .*"state.Wh string"`, startsPaused: true},
-	"a field is retyped":     {kind: retypedMeters, cause: `type-changed: .*"state.Wh string"`},
+	"another database":             {kind: metersIn(func(*yard) entity.Store { return storetest.NewMemory() }), cause: "store-unopened: its data is in"},
+	"the store is forgotten":       {kind: metersIn(func(*yard) entity.Store { return nil }), cause: "would use the dictionary"},
+	rareWritesFail:                 {kind: unwritable.kind, cause: "(store-failing|trial-failed): .*permission denied", mostlyReads: true},
+	retypedInAPause:                {kind: retypedMeters, cause: `type-changed: .*"state.Wh string"`, startsPaused: true},
+	"a field is retyped":           {kind: retypedMeters, cause: `type-changed: .*"state.Wh string"`},
+	"a forgotten field is retyped": {kind: retypedMeters, cause: `type-changed: .*"state.Wh string"`, forgetsTypes: true},
+	"an actor sends a renamed field": {cause: `Accept: "laterReading.Wh dropped"`, breaksCalls: true, kind: func(y *yard) *entity.Kind {
+		entity.Of("meters", entity.OnMessage(func(*entity.Entity, *meter, badmeters.LaterReading) error { return nil })) // registers the namesake
+		return entity.OfProps("meters", genserver.Props(func() genserver.Server { return &renamedSender{} }), entity.Config{Store: y.store})
+	}},
 	"a type is renamed with its field": {cause: `Accept: "state gendactest.gauge.Wh dropped"`, breaksCalls: true, kind: func(y *yard) *entity.Kind {
 		type gauge struct{ Energy, Later int64 }
 		return serversOf[gauge](y)
@@ -258,6 +281,10 @@ func playBadRelease(t *testing.T, seed uint64, way rolloutWay, bad release) {
 			y.want(y.outages > 0, "the judge of outages has seen none")
 			y.force(false)
 			return
+		}
+		if bad.forgetsTypes {
+			_, err := y.member("front").Dict().Erase(context.Background(), "entity/meters/types")
+			y.want(err == nil, "the record stays: %v", err)
 		}
 		y.want(!y.rollOut(true) && len(y.running(true)) == 1, "%v run the release", y.running(true))
 		y.wantAlarm(bad.cause)

@@ -7,7 +7,7 @@ import (
 )
 
 // Merge returns a record with what a copy of it knows in addition, or the same bytes if that is nothing. Histories only grow, so a copy
-// that knows a further part of a type is the later one, and decides that type's latest shape. Either may be empty.
+// that knows a further part or change of a type is the later one, and decides that type's latest shape. Either may be empty.
 func Merge(record, copied []byte) ([]byte, error) {
 	histories, err := parse(record)
 	if err != nil {
@@ -19,7 +19,7 @@ func Merge(record, copied []byte) ([]byte, error) {
 	}
 	hasGrown := false
 	for name, other := range others {
-		if own := histories[name]; !own.knowsAll(other) {
+		if own := histories[name]; !own.knowsAll(other) || other.Changes > own.Changes {
 			histories[name], hasGrown = other.withKindsOf(own), true
 		}
 	}
@@ -27,6 +27,19 @@ func Merge(record, copied []byte) ([]byte, error) {
 		return record, nil
 	}
 	return json.Marshal(histories)
+}
+
+// IsPartOf reports whether the latest shapes of a record have every part of the contract's types.
+func (c Contract) IsPartOf(record []byte) bool {
+	histories, _ := parse(record) // a record that cannot be read has no part
+	for name, own := range c.Types {
+		for path, kind := range own {
+			if histories[name].Latest[path] != kind {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // kinds yields each path with each kind that it has had.

@@ -24,14 +24,16 @@ func TestARecordLearnsFromItsCopy(t *testing.T) {
 		next           any
 		grows, passes  bool
 	}{
-		"neither":                    {nil, nil, Cents{}, false, true},
-		"no copy":                    {after(Cents{}), nil, text{}, false, false},
-		"no record":                  {nil, after(Cents{}), text{}, true, false},
-		"an older record":            {after(Cents{}), after(Cents{}, both{}), limited{}, true, false},
-		"an older copy":              {after(Cents{}, both{}), after(Cents{}), limited{}, false, false},
-		"a copy from before a drop":  {after(both{}, Cents{}), after(both{}), limited{}, false, true},
-		"a consent since the backup": {after(Cents{}), after(Cents{}, text{}, Cents{}), text{}, true, true},
-		"each knows more":            {after(text{}), after(both{}), text{}, true, true},
+		"neither":                     {nil, nil, Cents{}, false, true},
+		"no copy":                     {after(Cents{}), nil, text{}, false, false},
+		"no record":                   {nil, after(Cents{}), text{}, true, false},
+		"an older record":             {after(Cents{}), after(Cents{}, both{}), limited{}, true, false},
+		"an older copy":               {after(Cents{}, both{}), after(Cents{}), limited{}, false, false},
+		"a copy from before a drop":   {after(both{}, Cents{}), after(both{}), limited{}, false, true},
+		"a consent since the backup":  {after(Cents{}), after(Cents{}, text{}, Cents{}), text{}, true, true},
+		"a drop since the backup":     {after(both{}), after(both{}, Cents{}), limited{}, true, true},
+		"a second rollout since then": {after(both{}, Cents{}), after(both{}, Cents{}, both{}), limited{}, true, false},
+		"each knows more":             {after(text{}), after(both{}), text{}, true, true},
 	} {
 		merged, err := Merge(c.record, c.copied)
 		again, _ := Merge(merged, c.copied)

@@ -35,6 +35,8 @@ type history struct {
 	Order  int                 `json:"order,omitempty"` // how many names the record had before this one
 	// First is the shape with which the name came, if that was after other names and the shape has changed since.
 	First Shape `json:"first,omitempty"`
+	// Changes counts how often Latest has changed.
+	Changes int `json:"changes,omitempty"`
 }
 
 func parse(record []byte) (map[string]history, error) {
@@ -90,7 +92,10 @@ func (c Contract) Enter(record []byte) ([]byte, error) {
 	for name, own := range c.Types {
 		next := history{Latest: own, Former: map[string][]string{}, Order: recorded}
 		if h, isKnown := histories[name]; isKnown {
-			next.Order, next.First = h.Order, h.First
+			next.Order, next.First, next.Changes = h.Order, h.First, h.Changes
+			if !maps.Equal(h.Latest, own) {
+				next.Changes++
+			}
 			if h.Order > 0 && h.First == nil && !maps.Equal(h.Latest, own) {
 				next.First = h.Latest
 			}

@@ -65,6 +65,11 @@ func (t *trial) run() {
 	if !t.preflight.run(ctx, func() { n.tell(&n.agentPID, agent.Proven(false)) }) {
 		return
 	}
+	go func() {
+		ctx, cancel := n.lifetime()
+		defer cancel()
+		t.preflight.finish(ctx)
+	}()
 	if t.revision != "" {
 		stop, err := n.dict.Follow(ctx, store.Reserved) // a trial looks at all units, and then a thin member is thin again
 		if err != nil {

@@ -53,7 +53,7 @@ func (c *Conn) tryConnect() (isOpen bool) {
 	if err == nil {
 		err = c.declare(ctx, place, was.confirmed > 0)
 	}
-	if isNewStore := place != Dictionary && place != was.Place; err == nil && isNewStore {
+	if isNewPlace := was.confirmed == 0 || place != was.Place; err == nil && isNewPlace {
 		err = c.compareTypes(ctx)
 	}
 	if c.Role.Err() != nil { // the last commits of a stop are not refused for an attempt that it has cut short

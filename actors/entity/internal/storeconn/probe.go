@@ -25,7 +25,8 @@ func Probe(ctx context.Context, dict *gdict.Dict, group string, store storage.St
 		Declared: string(declared.Value), IsDeclared: has, IsMovable: isMovable,
 		DictionaryHasState: hasState, DictionaryHasMessages: hasMessages,
 	}
-	awaitsMove := isMovable && places.Declared == Dictionary
+	isNew := !has && !hasState && !hasMessages // a new group begins in its store
+	awaitsMove := isMovable && places.Declared == Dictionary && !isNew
 	if store != nil && !awaitsMove {
 		tenant, err := TenantOf(ctx, dict, group)
 		if err != nil {
@@ -40,8 +41,11 @@ func Probe(ctx context.Context, dict *gdict.Dict, group string, store storage.St
 	if Rule(places) >= OtherStore {
 		return fmt.Errorf("its data is in %s, and this program would use %s", Describe(places.Declared), Describe(places.Wanted))
 	}
-	if places.Wanted != Dictionary {
+	switch {
+	case places.Wanted != Dictionary:
 		_, _, err = adoptTypes(ctx, dict, store, group)
+	case view.IsKey(keys.StoreCheck()): // the group may have moved since the backup; if not, its store may lack even the tables
+		_, _, _ = adoptTypes(ctx, dict, store, group)
 	}
 	return err
 }

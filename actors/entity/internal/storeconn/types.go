@@ -62,9 +62,20 @@ func adoptTypes(ctx context.Context, dict *gdict.Dict, store storage.Store, grou
 	}
 }
 
-// compareTypes refuses a store whose data the unit would misread, and fails the unit.
+// AdoptTypes gives the dictionary what the unit's store knows about the types of a group.
+func (c *Conn) AdoptTypes(ctx context.Context, group string) error {
+	if c.UsesDictionary() {
+		return nil
+	}
+	if _, _, err := adoptTypes(ctx, c.Dict, c.Store, group); err != nil {
+		return Unavailable(err)
+	}
+	return nil
+}
+
+// compareTypes refuses a place whose data the unit would misread, and fails the unit.
 func (c *Conn) compareTypes(ctx context.Context) error {
-	if _, _, err := adoptTypes(ctx, c.Dict, c.Store, c.Owner.Group); err != nil {
+	if err := c.AdoptTypes(ctx, c.Owner.Group); err != nil {
 		return err
 	}
 	err := c.CheckTypes()
