@@ -35,7 +35,7 @@ type history struct {
 	Order  int                 `json:"order,omitempty"` // how many names the record had before this one
 	// First is the shape with which the name came, if that was after other names and the shape has changed since.
 	First Shape `json:"first,omitempty"`
-	// Changes counts how often Latest has changed.
+	// Changes counts how often Latest has changed, so that Merge can tell the later of two histories.
 	Changes int `json:"changes,omitempty"`
 }
 
@@ -92,7 +92,8 @@ func (c Contract) Enter(record []byte) ([]byte, error) {
 	for name, own := range c.Types {
 		next := history{Latest: own, Former: map[string][]string{}, Order: recorded}
 		if h, isKnown := histories[name]; isKnown {
-			next.Order, next.First, next.Changes = h.Order, h.First, h.Changes
+			next.Order, next.First = h.Order, h.First
+			next.Changes = h.Changes
 			if !maps.Equal(h.Latest, own) {
 				next.Changes++
 			}
