@@ -278,6 +278,22 @@ func TestADurableMessageIsComparedWhenItIsSent(t *testing.T) {
 	}
 }
 
+func TestADurableMessageIsComparedWhenItArrives(t *testing.T) {
+	remind := does(func(p *puppet) { p.Send(at("b"), text("add r"), entity.After(time.Minute)) })
+	perform(t, entity.Config{}, play{"remind": remind}, func(t *testing.T, s stage) {
+		s.says("a", "", "remind x", "x")
+		actorstest.Sleep(time.Second)
+		record, _ := s.member.Dict().Find("entity/notes/types")
+		s.must(s.member.Dict().Store(t.Context(), "entity/notes/types", []byte(strings.Replace(string(record.Value), "#1", "#2", 1))))
+		s.restart()
+		actorstest.Sleep(time.Minute)
+		s.says("b", "", "read", "")
+		if why := s.stats().TypeChanged.Why; !strings.Contains(why, "#2 dropped") {
+			t.Errorf("the alarm says %q", why)
+		}
+	})
+}
+
 func TestThePartsOfAMachineAreCompared(t *testing.T) {
 	type (
 		context = genstatem.Context[jar, int]

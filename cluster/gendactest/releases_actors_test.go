@@ -94,7 +94,7 @@ func TestTheTypesOfAnActorAreComparedWhenItUsesThem(t *testing.T) {
 				_, _ = dict.Store(context.Background(), e.Key, []byte(former))
 			}
 		}
-		y.want(callUnder(serversOf[meter](y)) == nil, "a call is refused")
+		y.want(callUnder(serversOf[meter](y)) != nil, "a retyped message is sent")
 		const retyped = "keptCall.Nudges bool"
 		y.wantAlarm("type-changed: .*" + retyped)
 		y.want(callUnder(serversOf[meter](y, retyped)) == nil, "a call is refused")
