@@ -169,12 +169,12 @@ func TestPendingMessagesAreObligationsInPostgres(t *testing.T) {
 	}
 
 	park(book{Payouts: 1, Charges: "bob"})
-	awaitRows("gendac_entity_reply WHERE at < extract(epoch FROM now()) * 1e6", 0)
+	awaitRows("gendac_entity_reply WHERE grp <> '/types' AND at < extract(epoch FROM now()) * 1e6", 0)
 	treatAll(entity.Retry)
 	if in, err := g.Inspect(t.Context(), "bob"); err != nil || string(in.State) != "1" {
 		t.Errorf("one message has charged bob %s times; %v", in.State, err)
 	}
-	awaitRows("gendac_entity_reply", 0)
+	awaitRows("gendac_entity_reply WHERE grp <> '/types'", 0)
 
 	p.paid.Store(0)
 	rig.Check(t, booking(t, g, "cy", book{Payouts: 20, Closes: true}))

@@ -28,13 +28,19 @@ func typesItem(group string, record []byte) storage.Item {
 	}
 }
 
-// EraseTypes erases the copies of some groups from a store.
+// EraseTypes erases the copies of some groups from a store. It writes nothing if they have none.
 func EraseTypes(ctx context.Context, store storage.BulkStore, owner storage.Owner, groups ...string) error {
-	var items []storage.Item
 	for _, group := range groups {
-		items = append(items, typesItem(group, nil))
+		empty := typesItem(group, nil)
+		copied, err := store.Reply(ctx, empty.Of, typesID)
+		if copied != nil {
+			err = store.Import(ctx, owner, []storage.Item{empty})
+		}
+		if err != nil {
+			return err
+		}
 	}
-	return store.Import(ctx, owner, items)
+	return nil
 }
 
 // adoptTypes merges a store's copy into the dictionary's record. It returns that record, and whether the copy differs from it.
