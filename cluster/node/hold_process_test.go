@@ -18,10 +18,12 @@ func TestAStopThatWouldLoseTheStateIsHeld(t *testing.T) {
 	c := newCluster(t)
 	c.start("a1", "b1", "w1")
 	c.eventually("settled", c.settled("a1", "a1", "b1"))
+	groups := map[string]*genleader.Group{}
 	for _, name := range []string{"a1", "b1", "w1"} {
-		c.dict(name, "prices")
+		_, groups[name] = c.dict(name, "prices")
 	}
-	for _, name := range []string{"a1", "b1", "w1"} {
+	for name, group := range groups { // a member is also ready before the group begins, when it has no vote to give up
+		c.eventually(name+" knows three voters", func() bool { return len(group.View().Voters) == 3 })
 		c.eventually(name+" is ready", func() bool { return c.nodes[name].Ready(t.Context()) == nil })
 	}
 	c.stop("w1")
