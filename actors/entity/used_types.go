@@ -92,7 +92,7 @@ func (used *usedTypes) checkSent(u *unit, group string, msg any) error {
 		c.Accept = slices.Concat(c.Accept, theirs.([]string))
 	}
 	if err := checkTypes(c, u.dict, group); err != nil {
-		return used.refuse(err)
+		return used.refuse(fmt.Errorf("%w (in the sender, %s)", err, u.group))
 	}
 	// A sender may know fewer fields than its receiver, and must not record that the others are gone.
 	if record, _ := u.dict.Find(dictstore.PrefixOf(group).Types()); c.IsPartOf(record.Value) {
