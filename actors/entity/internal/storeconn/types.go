@@ -95,16 +95,19 @@ func (c *Conn) compareTypes(ctx context.Context) error {
 type typesCopy struct {
 	isDue atomic.Bool // the store was opened since the latest attempt, and may have gone back
 
-	isBusy    atomic.Bool // guards the following
-	rev       uint64      // of the record that was copied last
-	hasFailed bool        // the latest attempt
+	isBusy    atomic.Bool // guards rev and hasFailed
+	rev       uint64      // the revision of the record that was copied last
+	hasFailed bool        // the latest attempt has failed
 }
 
 // CopyTypes brings the store's copy up to date. The monitor repeats what fails.
 func (c *Conn) CopyTypes() {
 	store, isBulk := c.Store.(storage.BulkStore)
+	if !isBulk || c.UsesDictionary() || c.Role.Err() != nil {
+		return
+	}
 	known := &c.monitor.types
-	if !isBulk || c.UsesDictionary() || !c.IsInPlace(c.Status()) || !known.isBusy.CompareAndSwap(false, true) {
+	if !c.IsInPlace(c.Status()) || !known.isBusy.CompareAndSwap(false, true) {
 		return
 	}
 	defer known.isBusy.Store(false)
