@@ -54,7 +54,7 @@ func Of[S any](group string, handlers ...Handler[S]) *Kind {
 			panic(fmt.Sprintf("entity: Of(%q): %v has two handlers", group, h.message))
 		}
 		byMessage[h.message] = h
-		registry.handled.Store(handledIn{group, h.message}, true)
+		registry.handled.LoadOrStore(handledIn{group, h.message}, []string(nil))
 		k.messages = append(k.messages, h.message)
 		if h.request != nil {
 			requests = append(requests, h.request)
@@ -93,7 +93,7 @@ func (k *Kind) App() func() app.App {
 	}
 	a := &application{props: k.props(slices.Clone(k.Migrations)), config: c, release: k.release, handled: map[string]*goType{}, contract: k.contract()}
 	for _, message := range k.messages {
-		registry.consents.Store(handledIn{k.group, message}, a.contract.Accept)
+		registry.handled.Store(handledIn{k.group, message}, a.contract.Accept)
 		known, err := registry.find(message)
 		if err != nil {
 			continue // a protobuf message

@@ -80,10 +80,9 @@ type goType struct {
 }
 
 type goTypes struct {
-	adding   sync.Mutex
-	handled  sync.Map // a handledIn for each handler of Of
-	consents sync.Map // the Accept of the kind of each handledIn
-	byType   sync.Map // reflect.Type to *goType
+	adding  sync.Mutex
+	handled sync.Map // the key is a handledIn for each handler of Of; Kind.App sets the value to Kind.Accept
+	byType  sync.Map // reflect.Type to *goType
 
 	// byName is replaced as a whole. There are several types of a derived name, and in a test.
 	byName atomic.Pointer[map[string][]*goType]

@@ -72,7 +72,7 @@ func (used *usedTypes) check(u *unit, as string, value any) error {
 	return nil
 }
 
-// checkSent returns an error if a former release of a group would misread a durable message, as it has to after a rollback.
+// checkSent returns an error if the receiving group would misread a durable message after a rollback.
 func (used *usedTypes) checkSent(u *unit, group string, msg any) error {
 	if group == u.group || msg == nil {
 		return used.check(u, "", msg)
@@ -88,7 +88,7 @@ func (used *usedTypes) checkSent(u *unit, group string, msg any) error {
 		return err
 	}
 	c := shape.Contract{Types: map[string]shape.Shape{use.name(msg): shape.Of(use.t)}, Accept: u.app.contract.Accept}
-	if theirs, has := registry.consents.Load(handledIn{group, reflect.TypeOf(msg)}); has {
+	if theirs, has := registry.handled.Load(handledIn{group, reflect.TypeOf(msg)}); has {
 		c.Accept = slices.Concat(c.Accept, theirs.([]string))
 	}
 	if err := checkTypes(c, u.dict, group); err != nil {
@@ -102,7 +102,7 @@ func (used *usedTypes) checkSent(u *unit, group string, msg any) error {
 	return nil
 }
 
-// record has a use that has passed recorded in the background.
+// record remembers that a use has passed, and adds its types to the dictionary in the background.
 func (used *usedTypes) record(u *unit, use typeUse, c shape.Contract) {
 	if _, isKnown := used.fitting.LoadOrStore(use, true); isKnown {
 		return

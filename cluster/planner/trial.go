@@ -97,7 +97,8 @@ func (t *turn) noteTrial() {
 	t.trials.actives.proven.put(t.index, proven)
 	stands := t.isRenewed(o.Renewal.Member) && t.ready(o.Renewal.Member) && mayStillRun
 	t.trials.standbys.trying.put(t.index, stands)
-	t.trials.standbys.proven.put(t.index, proven || (runs && stands && t.hasLasted(standsBy(o.Renewal.Member))))
+	bothRun := runs && stands
+	t.trials.standbys.proven.put(t.index, proven || (bothRun && t.hasLasted(standsBy(o.Renewal.Member))))
 }
 
 // noteRestart starts the time of running anew when an active restarted so quickly that no report in between was seen.

@@ -8,15 +8,15 @@ import (
 // A Complaint is the alarm calls-failing or store-failing of another member.
 type Complaint struct{ Member, Group string }
 
-// witnesses are what the other members show about one group now.
-type witnesses struct {
+// peerSigns are what the other members show about one group now.
+type peerSigns struct {
 	otherServes     bool   // a member of another revision runs a unit
 	otherFails      bool   // a member of another revision complains
 	provenTwinFails bool   // a proven member of this revision complains
 	failingTwin     string // a member of this revision that complains during a rollout
 }
 
-func (w witnesses) showOutage() bool { return w.otherFails || (w.provenTwinFails && !w.otherServes) }
+func (w peerSigns) showOutage() bool { return w.otherFails || (w.provenTwinFails && !w.otherServes) }
 
 // A Blame says whether a process holds its revision responsible for the failures of a group.
 type Blame uint8
@@ -49,7 +49,7 @@ type History struct {
 }
 
 // after returns the history with one more look at the group.
-func (h History) after(now time.Time, calls Calls, w witnesses) History {
+func (h History) after(now time.Time, calls Calls, w peerSigns) History {
 	if w.showOutage() {
 		h.outageAt = now
 	}

@@ -9,17 +9,17 @@ func TestWhoIsBlamedForAFailure(t *testing.T) {
 	type look struct {
 		second int64
 		calls  Calls
-		others witnesses
+		others peerSigns
 		want   Blame
 	}
 	var (
 		well    = Calls{}
 		panics  = Calls{Why: "panic", FailingFor: hearWithin}
 		denied  = Calls{StoreWhy: "denied", StoreFailingFor: doubtFor}
-		idle    = witnesses{}
-		serving = witnesses{otherServes: true}
-		failing = witnesses{otherServes: true, otherFails: true}
-		twin    = witnesses{provenTwinFails: true}
+		idle    = peerSigns{}
+		serving = peerSigns{otherServes: true}
+		failing = peerSigns{otherServes: true, otherFails: true}
+		twin    = peerSigns{provenTwinFails: true}
 	)
 	for name, looks := range map[string][]look{
 		"handlers panic":                {{0, panics, idle, Refuted}, {600, well, serving, Refuted}},

@@ -50,7 +50,7 @@ type Doubt struct {
 	Failed bool       // the group has failed on this revision
 	Return model.Unit // should leave this member for one of Havens, if there are any
 	Havens []string
-	Reason string // for operators; never compared
+	Reason string // the text for operators; no code compares it
 }
 
 // Doubts returns those of this member's revision. Without any, it has passed. The caller keeps the histories for the next call.
@@ -70,7 +70,7 @@ func (t Trial) Doubts() (doubts []Doubt, histories map[string]History) {
 	}
 	histories = map[string]History{}
 	for _, g := range t.Spec.Groups {
-		s, w := t.survey(byGroup[g.Name]), t.witnesses(g.Name, byGroup[g.Name])
+		s, w := t.survey(byGroup[g.Name]), t.peerSigns(g.Name, byGroup[g.Name])
 		if !t.isTried(g.Name, s) {
 			histories[g.Name] = t.Histories[g.Name]
 			continue
@@ -146,7 +146,7 @@ func (t Trial) isTried(group string, s survey) bool {
 }
 
 // doubt judges one group.
-func (t Trial) doubt(group string, s survey, w witnesses, h History) (d Doubt, has bool) {
+func (t Trial) doubt(group string, s survey, w peerSigns, h History) (d Doubt, has bool) {
 	d.Group = group
 	calls, hasEntities := t.Calls[group]
 	// A stalled move raises store-failing on all members, and its repair may need a release.
@@ -186,9 +186,9 @@ func (t Trial) doubt(group string, s survey, w witnesses, h History) (d Doubt, h
 	return d, true
 }
 
-// witnesses returns what other members show about a group. Outside of a rollout it names no failing twin, because a further process may be
+// peerSigns returns what other members show about a group. Outside of a rollout it names no failing twin, because a further process may be
 // the cure for an overload.
-func (t Trial) witnesses(group string, units []spec.Unit) (w witnesses) {
+func (t Trial) peerSigns(group string, units []spec.Unit) (w peerSigns) {
 	isRollout := false
 	for name := range t.up {
 		isRollout = isRollout || (t.Spec.Members[name].Labels[RevisionLabel] != "" && !t.shares(name))
@@ -264,7 +264,7 @@ func (t Trial) proves(u spec.Unit, a *model.Activation) bool {
 	case a.Member.Name == t.Self:
 		return false // see canariesProve
 	default:
-		complains := slices.Contains(t.Failing, Complaint{a.Member.Name, u.Group}) // in an outage, a twin keeps a canary that fails
+		complains := slices.Contains(t.Failing, Complaint{a.Member.Name, u.Group}) // a process keeps its failing canary during an outage
 		return hasPassed(holder) || (ranFor >= judgedWithin && !complains)
 	}
 }

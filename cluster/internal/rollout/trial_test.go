@@ -16,7 +16,7 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 	calls := func(c Calls) map[string]Calls { return map[string]Calls{"till": c} }
 	history := func(h History) map[string]History { return map[string]History{"till": h} }
 	heard := func(ago time.Duration) map[string]History { return history(History{outageAt: now.Add(-ago)}) }
-	had := func(c Calls) map[string]History { return history(History{}.after(now, c, witnesses{})) }
+	had := func(c Calls) map[string]History { return history(History{}.after(now, c, peerSigns{})) }
 	retried := history(History{Blame: Retried})
 	onOld, onTwin, onBoth := []Complaint{{"old", "till"}}, []Complaint{{"twin", "till"}}, []Complaint{{"old", "till"}, {"twin", "till"}}
 	unwritable := func(d time.Duration) map[string]Calls {
