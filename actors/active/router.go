@@ -73,9 +73,9 @@ type router struct {
 	over     bool
 	at       location       // where the latest message went
 	door     *actor.PID     // the PID of that location, kept to save allocations
-	futures  *futureCounter // for that location; nil before its first future
+	futures  *futureCounter // counts the futures that went to that location; nil before the first
 	open     location       // the latest remote door that counts as open
-	waiting  []waiting      // in order
+	waiting  []waiting      // the messages that wait, the oldest first
 	draining bool           // a goroutine runs drain
 }
 
@@ -224,7 +224,7 @@ func (r *router) pass(envelope any) bool {
 	return true
 }
 
-// releaseFutures is called with mu held.
+// releaseFutures lets the counter end with its last open future. It is called with mu held.
 func (r *router) releaseFutures() {
 	r.futures.release()
 	r.futures = nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -23,7 +24,8 @@ const reportFuturesAfter = time.Second
 // A future is the process of an actor.Future.
 type future interface{ PipeTo(pids ...*actor.PID) }
 
-var _ future = (*actor.Future)(nil)
+// NewFuture returns a pointer in the oldest supported Proto.Actor, and an interface in the newest.
+var _ = func() future { return actor.NewFuture(nil, 0) }
 
 // futureOf returns the future of this member that waits for the answer to a message, if there is one.
 func futureOf(system *actor.ActorSystem, envelope any) (future, bool) {
@@ -47,10 +49,13 @@ type futureCounter struct {
 	isReportDue    atomic.Bool
 }
 
+// futureCounters numbers the counters, for their ids.
+var futureCounters atomic.Uint64
+
 func newFutureCounter(life context.Context, system *actor.ActorSystem, door *actor.PID) *futureCounter {
 	c := &futureCounter{system: system, life: life, door: door}
 	c.holders.Store(1)
-	c.me, _ = system.ProcessRegistry.Add(c, "to-active-futures"+system.ProcessRegistry.NextId())
+	c.me, _ = system.ProcessRegistry.Add(c, "to-active-futures/"+strconv.FormatUint(futureCounters.Add(1), 10))
 	return c
 }
 

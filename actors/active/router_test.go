@@ -74,7 +74,7 @@ func TestWhatNobodyTakesBecomesADeadLetter(t *testing.T) {
 
 func TestAFutureCountsOnlyForTheActivationThatHasGotIt(t *testing.T) {
 	on(t, func(t *testing.T, c *cluster, target *active.Target) {
-		ask := func() *actor.Future { return c.system.Root.RequestFuture(target.Router(), "who?", time.Second) }
+		ask := func() *actor.PID { return c.system.Root.RequestFuture(target.Router(), "who?", time.Second).PID() }
 		first := c.receive(1, func(any) {})
 		ask()
 		first.leave()
@@ -85,7 +85,7 @@ func TestAFutureCountsOnlyForTheActivationThatHasGotIt(t *testing.T) {
 		})
 		ask()
 		ask()
-		c.system.Root.Send(ask().PID(), "an answer")
+		c.system.Root.Send(ask(), "an answer")
 		time.Sleep(3 * time.Second)
 		var got outcome.Counts
 		process.Outcomes(c.system).Close(time.Now(), func(_ outcome.Subject, r outcome.Report, _ bool) { got = r.All.Counts })

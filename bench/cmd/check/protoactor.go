@@ -18,7 +18,7 @@ const newestProtoActor = "github.com/asynkron/protoactor-go@v0.0.0-2026011809402
 // nearProtoActor are the packages that depend on details of Proto.Actor: mailboxes, futures, names and dead letters.
 var nearProtoActor = []string{
 	"./behaviours/process", "./behaviours/genserver", "./behaviours/genstatem", "./behaviours/supervisor",
-	"./actors/app", "./actors/appctrl", "./actors/app/fence/actorfence", "./actors/entity", "./cluster/actortree", "./cluster/remoting",
+	"./actors/active", "./actors/app", "./actors/appctrl", "./actors/app/fence/actorfence", "./actors/entity", "./cluster/actortree", "./cluster/remoting",
 }
 
 // protoActor builds and tests with newestProtoActor, and runs members of both versions in one cluster.
