@@ -136,7 +136,7 @@ func (g *Group) Messages(ctx context.Context, f MessageFilter, cursor string, li
 	q := f.survey()
 	q.Limit = uint32(limit)
 	var first uint64
-	if f.Key != nil { // its own unit also knows the failures that the dictionary does not record
+	if f.Key != nil { // the key's unit also knows the failures that the dictionary does not record
 		first = dictstore.Hash(*f.Key)
 	}
 	at, err := parseCursor(cursor)

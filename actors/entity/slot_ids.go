@@ -2,7 +2,6 @@ package entity
 
 import (
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/knownids"
@@ -50,25 +49,17 @@ func (s *slot) storedReply(id string) ([]byte, error) {
 // mostAhead is how many queued calls lookAhead covers.
 const mostAhead = 63
 
-// lookAhead is loadReply, and meanwhile reads the ids of the queued calls. One after the other, each would cost the key a round trip.
+// lookAhead reads the reply of one id, and at the same time those of the queued calls, so that they share a round trip to the store.
 func (s *slot) lookAhead(id string) ([]byte, error) {
 	ctx, queued := s.storeContext(), s.queuedIDs()
 	if len(queued) == 0 {
 		return s.loadReply(id)
 	}
-	var reads sync.WaitGroup
-	for i := range queued {
-		reads.Go(func() {
-			if value, err := s.unit.conn.Reply(ctx, s.address(), queued[i]); value != nil || err != nil {
-				queued[i] = "" // its own turn reads it again
-			}
-		})
-	}
+	absent := knownids.FindAbsent(queued, func(id string) ([]byte, error) { return s.unit.conn.Reply(ctx, s.address(), id) })
 	value, err := s.loadReply(id)
 	s.stopClock()
 	defer s.startClock()
-	reads.Wait()
-	s.ids.absent = slices.DeleteFunc(queued, func(id string) bool { return id == "" })
+	s.ids.absent = absent()
 	return value, err
 }
 
