@@ -66,7 +66,8 @@ type Sign struct {
 	// Failing has the counts of Report.Callers if that verdict is Failing, and is otherwise zero.
 	Failing Counts `json:"failing,omitzero"`
 	Crashes int    `json:"crashes,omitempty"`
-	// Late has the same counts for a leader behaviour if any call has gone unanswered. One member may make too few calls for a verdict.
+	// Late has the counts of Report.Callers if any call to a leader behaviour has gone unanswered.
+	// One member may make too few calls for a verdict.
 	Late Counts `json:"late,omitzero"`
 	// Blameless says that the member's alarm calls-failing is no reason to stop a rollout.
 	Blameless bool `json:"blameless,omitempty"`

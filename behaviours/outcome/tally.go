@@ -15,7 +15,7 @@ const maxKeys = 64
 type Report struct {
 	// All judges every outcome, for the alarms. Callers leaves out the Deferred ones, for the gates of a release.
 	All, Callers Verdict
-	// Crashes is how many keys have crashed in the last minute, or without keys, in how many of its seconds the code has.
+	// Crashes is how many keys have crashed in the last minute, or for code without keys, the number of seconds with a crash.
 	Crashes  int
 	CrashWhy string
 	// Waiting is how many calls have begun and not ended, where Begin is used.
@@ -31,7 +31,7 @@ type Tally struct {
 	mu           sync.Mutex
 	all, callers series
 	crashes      map[crash]time.Time // when each has happened last
-	hasCrashed   bool                // in the present sample
+	hasCrashed   bool                // the code has crashed since the latest Close
 	report       Report
 }
 

@@ -12,7 +12,7 @@ type result struct {
 	Units   int    `json:"units"`
 	Members int    `json:"members"`
 
-	FirstStart float64 `json:"first_start_ms"` // from the start of the processes until every unit was active; the median
+	FirstStart float64 `json:"first_start_ms"` // the median time from the start of the processes until every unit was active
 	Actives    []int   `json:"actives"`        // units that were active on each member then
 	Uneven     bool    `json:"uneven"`         // though each member was to have its share
 	Causes     []moved `json:"causes"`

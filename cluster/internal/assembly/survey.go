@@ -44,7 +44,7 @@ type origin struct {
 type survey struct {
 	mu        sync.Mutex
 	rivals    map[string]rival
-	latest    origin // of this cluster
+	latest    origin // the answer from this cluster that has the highest version
 	askedLast string // the next round begins after this name
 }
 

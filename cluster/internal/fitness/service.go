@@ -44,7 +44,7 @@ func (s Service) LostWith(member string) (losses []admin.Loss) {
 	return losses
 }
 
-// couldReplace reports whether a member can do for the group of an alarm what the alarm's member fails at. A leader behaviour has no
+// couldReplace reports whether a member could take over the group from the member that has an alarm. A leader behaviour has no
 // candidates, so there the member's type decides.
 func (s Service) couldReplace(member string, a admin.Alarm) bool {
 	for _, rules := range s.Specification.Units.Groups() {

@@ -221,10 +221,12 @@ func (t Trial) peerSigns(group string, units []spec.Unit) (w peerSigns) {
 			}
 		}
 	}
-	_, isCounted := t.Calls[group]
+	if _, isCounted := t.Calls[group]; !isCounted {
+		return w
+	}
 	for _, s := range t.Signs {
 		isFormer := !t.shares(s.Member) || s.Blameless
-		if isAbout := s.Group == group && !s.IsLeader; isAbout && isCounted && hasPassed(t.up[s.Member]) {
+		if s.Group == group && !s.IsLeader && hasPassed(t.up[s.Member]) {
 			w.former.crashes = w.former.crashes || s.Crashes > 0
 			if isFormer {
 				w.former.failing = w.former.failing.Plus(s.Failing)
