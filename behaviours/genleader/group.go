@@ -72,7 +72,7 @@ func New(system *actor.ActorSystem, cfg Config) (*Group, error) {
 	g := &Group{cfg: cfg, lease: held, system: system, gone: make(chan struct{}), ended: make(chan struct{})}
 	g.member.Store(&cfg.Self)
 	if typed, is := cfg.Behaviour.(ledger.Typed); is {
-		typed.ReportTo(callCounter{g}, cfg.Logger)
+		typed.ReportTo(callCounter{g})
 	} else if cfg.Host != nil {
 		g.keepsCallers = keepsCallers(cfg.Behaviour)
 	}

@@ -1,7 +1,9 @@
 package genleader
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -20,7 +22,10 @@ type snapshotAsked struct{ answer chan localAnswer }
 // A context without a deadline gets one of five seconds.
 func (g *Group) Snapshot(ctx context.Context) (Image, error) {
 	taken, err := g.capture(ctx)
-	return taken.image, err
+	if err = cmp.Or(err, taken.loss); err != nil {
+		return nil, err
+	}
+	return taken.image, nil
 }
 
 // captured is a replica as of one index. As an Image, it is the behaviour's image behind what a backup needs of the ledger.
@@ -28,9 +33,13 @@ type captured struct {
 	image  Image
 	ledger ledger.Ledger
 	index  uint64
+	loss   error // why the image is good only for a thin member's read; nil if it is whole
 }
 
 func (c captured) WriteTo(w io.Writer) (int64, error) {
+	if c.loss != nil {
+		return 0, c.loss
+	}
 	head, err := w.Write(replayed{note: c.ledger.Sum()}.appendTo(nil))
 	if err != nil {
 		return int64(head), err
@@ -77,5 +86,10 @@ func (s *shell) answerSnapshot(asked snapshotAsked) {
 	if _, missing := image.(gapNote); missing {
 		image, err = nil, errNoState
 	}
-	asked.answer <- localAnswer{captured{image, s.core.state.ledger, s.group.Applied()}, err}
+	taken := captured{image: image, ledger: s.core.state.ledger, index: s.group.Applied()}
+	if dropped, is := errors.AsType[*ledger.DroppedFieldsError](err); is {
+		taken.image, taken.loss = dropped.Without, err
+		err = nil
+	}
+	asked.answer <- localAnswer{taken, err}
 }

@@ -2,6 +2,7 @@ package genleader
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -186,5 +187,5 @@ func (h *Host) Backup(ctx context.Context, group string, fromLeader bool) (_ Ima
 		return nil, 0, fmt.Errorf("%w: %q is not open", ErrStopped, group)
 	}
 	taken, err := g.capture(ctx)
-	return taken, taken.index, err
+	return taken, taken.index, cmp.Or(err, taken.loss)
 }

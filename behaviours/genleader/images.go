@@ -167,6 +167,11 @@ func (s *shell) foldLog() {
 	image, err := s.snapshotForStorage()
 	if err == nil {
 		s.unfolded = false
-		s.writer.keepImageThen(s.core.withImage(snapshot), image, func(kept imageKept) { warn(kept.err) })
+		s.writer.keepImageThen(s.core.withImage(snapshot), image, func(kept imageKept) {
+			warn(kept.err)
+			if kept.err == nil {
+				s.group.tell(kept) // ends the problem of an earlier snapshot that failed
+			}
+		})
 	}
 }

@@ -81,18 +81,28 @@ func (w *steward) compares() bool {
 
 func (w *steward) compareDigest(e noted) {
 	s, d := w.shell, &w.digests
+	mayLackWrites := w.typed != nil && w.typed.HasAppliedInPart() && s.group.Diverged() == nil
+	writesDigests := w.leads() && w.compares() && d.changing == 0
 	switch {
-	case e.note == nil || !w.compares():
+	case e.note == nil || (!w.compares() && !mayLackWrites):
 		return
 	case d.audit.Differs(e.note, e.ledger.Latest, d.take):
-		s.group.diverged.Store(new(fmt.Errorf("%w: %s, after broadcast %d", ErrDiverged, s.group.cfg.Self.Name, e.note.GetLatest())))
+		s.group.diverged.Store(new(errDiffers(s.group.cfg.Self.Name, e.note.GetLatest(), mayLackWrites)))
 		s.announce(s.current)
-	case e.note.GetMark() && w.leads() && d.changing == 0:
+	case e.note.GetMark() && writesDigests:
 		w.write(d.audit.Take(e.ledger.Latest, d.take))
 	case d.spent > maxReplayedDigests:
 		d.spent = 0
 		s.group.tell(foldLog{})
 	}
+}
+
+func errDiffers(member string, broadcast uint64, lacksField bool) error {
+	err := fmt.Errorf("%w: %s, after broadcast %d", ErrDiverged, member, broadcast)
+	if lacksField {
+		return fmt.Errorf("%w: its release lacks a field that the log writes to; to keep those writes, start a release with the field and stop it in order", err)
+	}
+	return err
 }
 
 // stateReplaced ends a divergence, since the state is now the leader's.

@@ -1,9 +1,11 @@
 package genleader
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
@@ -40,7 +42,7 @@ func (w *steward) writeState() {
 		time.AfterFunc(pollPause, func() { s.group.tell(stewardTask((*steward).writeState)) })
 		return
 	default:
-		if r.note.State, err = stateForLog(s.group.cfg.Behaviour); err == nil {
+		if r.note.State, err = stateForLog(s.group.cfg.Behaviour, r.note.GetOrder() != 0); err == nil {
 			w.write(r.note)
 		}
 	}
@@ -53,8 +55,12 @@ func (w *steward) writeState() {
 	s.runCallbacks()
 }
 
-func stateForLog(b Behaviour) ([]byte, error) {
+// stateForLog encodes a state. Only one that an operator has chosen may lose the fields that this release lacks.
+func stateForLog(b Behaviour, isChosen bool) ([]byte, error) {
 	image, err := b.Snapshot()
+	if dropped, is := errors.AsType[*ledger.DroppedFieldsError](err); is && isChosen {
+		image, err = dropped.Without, nil
+	}
 	if err != nil {
 		return nil, err
 	}

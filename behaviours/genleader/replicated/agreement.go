@@ -18,6 +18,8 @@ import (
 //     it did during the rollout.
 //  6. When a replica turns up that lacks a part of the state, or has been rolled back, the leader's state replaces all others too. That replica
 //     may have applied entries without those parts.
+//  7. A replica that has applied entries without a part of the state in effect compares its digests all the same. So it differs, unless that
+//     part is empty, until the state of 6 comes. If all replicas have crashed into such a release, none stores a state that lacks writes.
 type agreement struct {
 	own      types
 	inEffect types // zero until the log has some
@@ -26,6 +28,8 @@ type agreement struct {
 	acceptsOwn  bool  // a leader accepts every request of this program
 	digested    *part // nil: the whole state
 	hasDigested bool  // this program has all parts of digested
+
+	hasAppliedInPart bool // a request was applied without hasDigested, since the state or the types were last replaced
 
 	limits []*part // types.RolledBack as of the end of a leader's log
 }
@@ -57,6 +61,8 @@ func agreementOf[S, Req any]() agreement {
 
 func (a *agreement) Types() []byte { return a.own.bytes() }
 
+func (a *agreement) HasAppliedInPart() bool { return a.hasAppliedInPart }
+
 func (a *agreement) hasTypes() bool { return a.inEffect.State != nil }
 
 func (a *agreement) HasMoreStateThan(other []byte) bool {
@@ -74,6 +80,7 @@ func (a *agreement) basis() types {
 func (a *agreement) TakeTypes(data []byte) {
 	a.inEffect = parseTypes(data)
 	a.limits = a.inEffect.RolledBack
+	a.hasAppliedInPart = false
 	basis := a.basis()
 	a.accepted, a.acceptsOwn = basis.Request, a.own.Request.isWithin(basis.Request)
 	a.digested, a.hasDigested = basis.State, basis.State.isWithin(a.own.State)
@@ -87,7 +94,7 @@ func (a *agreement) ProposedTypes(data []byte) { a.limits = parseTypes(data).Rol
 func (a *agreement) NextTypes(others [][]byte) (_ []byte, needsState bool) {
 	basis := a.basis()
 	if len(others) == 0 {
-		return basis.succeededBy(a.own).bytes(), a.digested != nil
+		return basis.succeededBy(a.own).bytes(), a.digested != nil || !a.hasDigested
 	}
 	next := basis.beside(a.own)
 	for _, data := range others {

@@ -2,8 +2,9 @@ package replicated
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
-	"log/slog"
+	"math"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 )
 
 type (
@@ -132,22 +134,53 @@ func TestASnapshotKeepsWhatIsShared(t *testing.T) {
 	}
 }
 
-func TestOnlyTheElementInDoubtLosesADroppedFieldAndThatIsLogged(t *testing.T) {
-	type job struct{ Name, Status string }
-	type noted struct{ Name, Status, Note string }
-	wide := replicaWith(map[string][]noted{"edited": {{"a", "new", "1"}, {"b", "new", "2"}}, "twins": {{"c", "new", "3"}, {"c", "new", "4"}}, "same": {{"d", "new", "5"}}})
-	narrow := restoredAs[map[string][]job](t, wide)
-	var log strings.Builder
-	narrow.logger = slog.New(slog.NewTextHandler(&log, nil))
-	lists := *narrow.state
-	lists["edited"][0].Status, lists["twins"] = "done", lists["twins"][1:]
-	for range 2 {
-		if got := fmt.Sprint(*restoredAs[map[string][]noted](t, narrow).state); got != "map[edited:[{a done } {b new 2}] same:[{d new 5}] twins:[{c new }]]" {
-			t.Error(got)
+// afterEdit returns a state after a release with the state Narrower has edited it and stored a snapshot, or "refused".
+func afterEdit[Narrower, Wider any](t *testing.T, state Wider, edit func(Narrower)) string {
+	t.Helper()
+	narrow := restoredAs[Narrower](t, replicaWith(state))
+	edit(*narrow.state)
+	if _, err := narrow.Snapshot(); errors.As(err, new(*ledger.DroppedFieldsError)) {
+		return "refused"
+	}
+	return fmt.Sprint(*restoredAs[Wider](t, narrow).state)
+}
+
+func TestNoSnapshotLosesADroppedField(t *testing.T) {
+	type (
+		job      struct{ Name, Status string }
+		noted    struct{ Name, Status, Note string }
+		withID   struct{ ID, Status string }
+		notedID  struct{ ID, Status, Note string }
+		score    struct{ Points float64 }
+		notedSum struct{ Points, Bonus float64 }
+	)
+	jobs := []noted{{"a", "new", "1"}, {"b", "new", "2"}}
+	finish := func(list []job) { list[0].Status = "done" }
+	finishIn := func(lists map[string][]job) {
+		for _, list := range lists {
+			finish(list)
 		}
 	}
-	if strings.Count(log.String(), "Note") != 1 {
-		t.Errorf("want one line that names the field: %s", &log)
+	for name, c := range map[string]struct{ got, want string }{
+		"slice":          {afterEdit(t, jobs, finish), "refused"},
+		"array":          {afterEdit(t, (*[2]noted)(jobs), func(l *[2]job) { finish(l[:]) }), "refused"},
+		"pointers":       {afterEdit(t, []*noted{&jobs[0]}, func(l []*job) { l[0].Status = "done" }), "refused"},
+		"nested":         {afterEdit(t, [][]noted{jobs}, func(l [][]job) { finish(l[0]) }), "refused"},
+		"in a map":       {afterEdit(t, map[string][]noted{"k": jobs}, finishIn), "refused"},
+		"the exact form": {afterEdit(t, map[string][]noted{"\xff": jobs}, finishIn), "refused"},
+		"a new NaN":      {afterEdit(t, &notedSum{1, 2}, func(s *score) { s.Points = math.NaN() }), "refused"},
+		"twins":          {afterEdit(t, &[]noted{{"a", "new", "1"}, {"a", "new", "2"}}, func(l *[]job) { *l = (*l)[1:] }), "refused"},
+		"never set":      {afterEdit(t, []noted{{"a", "new", ""}}, finish), "[{a done }]"},
+		"removed":        {afterEdit(t, &jobs, func(l *[]job) { *l = (*l)[1:] }), "&[{b new 2}]"},
+		"with an ID":     {afterEdit(t, []notedID{{"a", "new", "1"}}, func(l []withID) { l[0].Status = "done" }), "[{a done 1}]"},
+		"protobuf": {
+			afterEdit(t, []*durationpb.Duration{{Seconds: 1, Nanos: 2}}, func(l []*wrapperspb.Int64Value) { l[0].Value = 3 }),
+			fmt.Sprint([]*durationpb.Duration{{Seconds: 3, Nanos: 2}}),
+		},
+	} {
+		if c.got != c.want {
+			t.Errorf("%s: %s, want %s", name, c.got, c.want)
+		}
 	}
 }
 

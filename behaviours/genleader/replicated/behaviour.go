@@ -26,7 +26,6 @@ type behaviour[S, Req, Reply any] struct {
 	questions map[string]answerer[S]
 	consents  []string // Kind.Accept
 	counter   ledger.Counter
-	logger    *slog.Logger
 	leader    leadership
 	unknown   unknownFields
 
@@ -49,7 +48,7 @@ var _ interface {
 } = (*behaviour[int, int, int])(nil)
 
 func newBehaviour[S, Req, Reply any](versions []version[S, Req, Reply], onDown func(genleader.Member) Req) *behaviour[S, Req, Reply] {
-	b := &behaviour[S, Req, Reply]{agreement: agreementOf[S, Req](), versions: versions, onDown: onDown, state: new(S), logger: slog.Default()}
+	b := &behaviour[S, Req, Reply]{agreement: agreementOf[S, Req](), versions: versions, onDown: onDown, state: new(S)}
 	b.requests, b.replies, b.callers = codecOf[Req](), codecOf[Reply](), newCallers()
 	b.leader.nextSweep = time.Now()
 	b.attendance.reset(nil)
@@ -59,9 +58,7 @@ func newBehaviour[S, Req, Reply any](versions []version[S, Req, Reply], onDown f
 func (*behaviour[S, Req, Reply]) DecidesInFromLeader() {}
 func (b *behaviour[S, Req, Reply]) LatestVersion() int { return len(b.versions) }
 
-func (b *behaviour[S, Req, Reply]) ReportTo(c ledger.Counter, logger *slog.Logger) {
-	b.counter, b.logger = c, logger
-}
+func (b *behaviour[S, Req, Reply]) ReportTo(c ledger.Counter) { b.counter = c }
 
 func (b *behaviour[S, Req, Reply]) takesEntries() bool {
 	return slices.ContainsFunc(b.versions, func(v version[S, Req, Reply]) bool { return v.ofEntry != nil })
@@ -139,6 +136,7 @@ func (b *behaviour[S, Req, Reply]) apply(e *genleader.Election, caller genleader
 	if err := decode(body, &request); err != nil {
 		panic(fmt.Errorf("replicated: this program cannot read the request of entry %d: %w", e.Index(), err))
 	}
+	b.hasAppliedInPart = !b.hasDigested
 	version := b.versions[e.Version()-1]
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/shape/statecodec"
 )
 
@@ -22,58 +22,68 @@ type appendix struct {
 type unknownFields struct {
 	stored []byte // the encoded state; nil if it has no such field
 	known  []byte // the same state, as this program encodes it
-
-	hasLoggedLoss bool
 }
 
-// addTo returns an encoded state with the fields. The error says that the result lacks some or all of them.
+// addTo returns an encoded state with the fields. It fails if the place of a value is in doubt.
 func (u unknownFields) addTo(state []byte) ([]byte, error) {
 	stored, wasExact := bytes.CutPrefix(u.stored, []byte(exactMagic))
 	known, isKnownExact := bytes.CutPrefix(u.known, []byte(exactMagic))
 	now, isExact := bytes.CutPrefix(state, []byte(exactMagic))
 	if wasExact != isExact || isKnownExact != isExact {
-		return state, errors.New("the state has gained or lost a value that JSON cannot hold")
+		return nil, errors.New("the state has gained or lost a value that JSON cannot hold")
 	}
 	merged, err := statecodec.Carry(stored, known, now)
 	if err != nil {
-		err = fmt.Errorf("state%w", err)
+		return nil, fmt.Errorf("state%w", err)
 	}
 	if isExact {
-		return append([]byte(exactMagic), merged...), err
+		return append([]byte(exactMagic), merged...), nil
 	}
-	return bytes.Clone(merged), err
+	return bytes.Clone(merged), nil
 }
 
-// withUnknown returns the encoded state with its unknown fields. Unlike an entity's turn, an applied request cannot be refused for losing one.
-func (b *behaviour[S, Req, Reply]) withUnknown(state []byte) []byte {
-	merged, loss := b.unknown.addTo(state)
+// withUnknown returns the encoded state with its unknown fields.
+func (b *behaviour[S, Req, Reply]) withUnknown(state []byte) ([]byte, error) {
+	if b.unknown.stored == nil {
+		return state, nil
+	}
+	merged, err := b.unknown.addTo(state)
+	if err != nil {
+		return nil, err
+	}
 	if back := new(S); decode(merged, back) != nil || digest(back) != digest(b.state) {
-		merged, loss = state, errors.New("a type that decodes itself reads such a field, which would undo a change")
+		return nil, errors.New("a type that decodes itself reads such a field, which would undo a change")
 	}
-	if loss != nil && !b.unknown.hasLoggedLoss {
-		b.unknown.hasLoggedLoss = true
-		b.logger.Error("a snapshot lacks values of a field that this release has dropped", slog.Any("err", loss))
-	}
-	return merged
+	return merged, nil
 }
 
+// Snapshot fails if it would lose the value of an unknown field. Unlike an entity's turn, an applied request cannot be refused for that. But
+// without a snapshot the disk keeps the former one and the log, from which a release with the field gets every value.
 func (b *behaviour[S, Req, Reply]) Snapshot() (genleader.Image, error) {
 	more := appendix{agenda: b.agenda}
-	data, err := codecOf[S]().lenient(b.state)
+	known, err := codecOf[S]().lenient(b.state)
 	if err == nil {
 		more.Shared, err = sharingOf(b.state)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("replicated: the state: %w", err)
 	}
-	if b.unknown.stored != nil {
-		data = b.withUnknown(data)
-	}
 	line, err := json.Marshal(more)
-	if string(line) != "{}" {
-		data = append(append(data, '\n'), line...)
+	if err != nil {
+		return nil, err
 	}
-	return bytes.NewReader(data), err
+	whole, err := b.withUnknown(known)
+	if err != nil {
+		return nil, &ledger.DroppedFieldsError{Doubt: err, Without: imageOf(known, line)}
+	}
+	return imageOf(whole, line), nil
+}
+
+func imageOf(state, appendix []byte) genleader.Image {
+	if string(appendix) != "{}" {
+		state = append(append(state, '\n'), appendix...)
+	}
+	return bytes.NewReader(state)
 }
 
 func (b *behaviour[S, Req, Reply]) Restore(r io.Reader) (install func(), err error) {
@@ -100,6 +110,7 @@ func (b *behaviour[S, Req, Reply]) Restore(r io.Reader) (install func(), err err
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		b.state, b.agenda, b.unknown = state, more.agenda, unknown
+		b.hasAppliedInPart = false
 		b.attendance.reset(b.agenda.Waiters)
 	}, nil
 }

@@ -2,14 +2,12 @@ package statecodec
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
 )
 
-// Carry returns now with the fields that stored has and before lacks, as Kept.Record does. With an error, the result lacks the fields of
-// the elements in doubt.
+// Carry returns now with the fields that stored has and before lacks, as Kept.Record does.
 func Carry(stored, before, now []byte) ([]byte, error) {
 	merged, _, err := merge(stored, before, now)
 	return merged, err
@@ -17,7 +15,7 @@ func Carry(stored, before, now []byte) ([]byte, error) {
 
 // merge carries over to now what stored has and before lacks. All three are JSON: stored is the record, before is what the program made
 // of it, and now is what the program has made of that since. If nothing was carried over, the result is now. It fails for a list whose
-// elements cannot be told apart: see origins. The result then has all that is not in doubt.
+// elements cannot be told apart: see origins.
 func merge(stored, before, now []byte) (merged []byte, carried bool, err error) {
 	if len(stored) == 0 || isNull(stored) || bytes.Equal(stored, before) {
 		return now, false, nil
@@ -43,7 +41,6 @@ func listOf(data []byte) (list []json.RawMessage) {
 }
 
 func mergeObjects(stored, before, now object) (merged []byte, carried bool, err error) {
-	var doubt error
 	unknown := object{}
 	for key, value := range stored {
 		name, known := before.find(key)
@@ -57,20 +54,20 @@ func mergeObjects(stored, before, now object) (merged []byte, carried bool, err 
 		if changed, has := now[name]; has {
 			var below bool
 			if now[name], below, err = merge(value, before[name], changed); err != nil {
-				doubt = fmt.Errorf(".%.40s%w", name, err)
+				return nil, false, fmt.Errorf(".%.40s%w", name, err)
 			}
 			carried = carried || below
 		}
 	}
 	maps.Copy(now, unknown)
 	merged, err = json.Marshal(now)
-	return merged, carried, cmp.Or(doubt, err)
+	return merged, carried, err
 }
 
 func mergeLists(stored, before, now []json.RawMessage) (merged []byte, carried bool, err error) {
-	from, doubt := origins(stored, before, now)
-	if doubt != nil {
-		from = certainOrigins(before, now)
+	from, err := origins(stored, before, now)
+	if err != nil {
+		return nil, false, err
 	}
 	for j, i := range from {
 		if i == none {
@@ -78,10 +75,10 @@ func mergeLists(stored, before, now []json.RawMessage) (merged []byte, carried b
 		}
 		var below bool
 		if now[j], below, err = merge(stored[i], before[i], now[j]); err != nil {
-			doubt = cmp.Or(doubt, fmt.Errorf("[%d]%w", i, err))
+			return nil, false, fmt.Errorf("[%d]%w", i, err)
 		}
 		carried = carried || below
 	}
 	merged, err = json.Marshal(now)
-	return merged, carried, cmp.Or(doubt, err)
+	return merged, carried, err
 }

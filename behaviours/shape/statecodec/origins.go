@@ -41,28 +41,9 @@ func origins(stored, before, now []json.RawMessage) ([]int, error) {
 	}
 	if doubtful != none {
 		return nil, fmt.Errorf("[%d] has the stored field %.40q, which this program does not know, and the change does not show which element "+
-			"keeps it: give the elements a field ID, or drop the field with a migration", doubtful, m.unknownField(doubtful))
+			"keeps it", doubtful, m.unknownField(doubtful))
 	}
 	return m.origin, nil
-}
-
-// certainOrigins is origins for a list in doubt. It recognises the unchanged elements whose labels are unique in both lists.
-func certainOrigins(before, now []json.RawMessage) []int {
-	labelled := func(list []json.RawMessage) map[string][]changed {
-		all := make([]changed, len(list))
-		for i := range list {
-			all[i] = changedAt(list, i, none)
-		}
-		return byLabel(all)
-	}
-	origin, former := slices.Repeat([]int{none}, len(now)), labelled(before)
-	for label, is := range labelled(now) {
-		was := former[label]
-		if len(was) == 1 && len(is) == 1 && bytes.Equal(before[was[0].place], now[is[0].place]) {
-			origin[is[0].place] = was[0].place
-		}
-	}
-	return origin
 }
 
 func (m *matching) pair(i, j int) { m.origin[j], m.taken[i] = i, true }

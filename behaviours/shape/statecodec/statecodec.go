@@ -155,7 +155,7 @@ func (k *Kept) withUnknown(encoded []byte) (payload []byte, err error) {
 	}
 	merged, hasUnknown, err := merge(k.payload, k.encoded, encoded)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: give the elements a field ID, or drop the field with a migration", err)
 	}
 	// An UnmarshalJSON method may read a field under a former name. That field is not unknown, and would undo the change.
 	if !hasUnknown || roundTrip(merged, k.state) != nil {

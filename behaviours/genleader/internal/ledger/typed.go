@@ -2,7 +2,8 @@ package ledger
 
 import (
 	"context"
-	"log/slog"
+	"fmt"
+	"io"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/outcome"
@@ -27,6 +28,8 @@ type Typed interface {
 	TakeTypes(types []byte)
 	// CanCompare is false while this program lacks a part of the state that digests cover.
 	CanCompare() bool
+	// HasAppliedInPart reports whether this replica has applied a broadcast without a part of the state that digests cover.
+	HasAppliedInPart() bool
 
 	// Proposed tells a leader which version will apply its next broadcasts.
 	Proposed(version int)
@@ -38,7 +41,18 @@ type Typed interface {
 	// Trouble returns why the version in effect seems broken, if it does.
 	Trouble(version int) error
 	// ReportTo is called before the start. The group counts the leader calls that fail, and the behaviour all other outcomes.
-	ReportTo(Counter, *slog.Logger)
+	ReportTo(Counter)
+}
+
+// A DroppedFieldsError is returned by Snapshot if the image would lose stored values of a field that this program lacks.
+type DroppedFieldsError struct {
+	Doubt   error       // names a value whose place in the state is not known
+	Without io.WriterTo // the image without any such field
+}
+
+func (e *DroppedFieldsError) Error() string {
+	return fmt.Sprintf("a snapshot would lose values of a field that this release lacks, so the log is kept. Start a release that has the field, "+
+		"or give up all fields that this one lacks: gendac group adopt GROUP --from MEMBER (%v)", e.Doubt)
 }
 
 // A Counter counts how the calls of this member's program end, for alarms and canaries.
