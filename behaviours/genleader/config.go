@@ -119,7 +119,7 @@ type Config struct {
 
 	// LogBytes and LogEntries bound what is kept of the log for members that are a little behind; defaults 32 MiB, counting
 	// 128 bytes for each entry beside its own, and 100,000. For members that are catching up it may grow to four times that.
-	// One that is further behind gets a snapshot.
+	// One that is further behind gets a snapshot. Entries that every member has are dropped sooner.
 	LogBytes, LogEntries int
 
 	Seed uint64 // of the election timers; default: the incarnation

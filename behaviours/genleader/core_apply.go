@@ -196,7 +196,10 @@ func (c *core) changeElectorate(cc *raftpb.ConfChangeV2) {
 		c.giveUp.done = false // it votes again, so it is not released any more
 	}
 	c.members.changed = c.node.BasicStatus().GetCommit() // by the electorate before
-	c.saveCommit()
+	// If no entry followed this change, a member would start again without it, and a majority of the new voters would wait for the former ones.
+	if c.durable && c.store.latest != c.store.asked {
+		c.saveVote()
+	}
 	if c.rounds != nil {
 		c.rounds.grantor.ElectorateChanged()
 		c.rounds.governs.underway = false

@@ -284,6 +284,8 @@ func (c *core) resume(kept *Stored) {
 		return
 	}
 	c.store.asked, c.store.latest, c.store.promised, c.store.logEnd = kept.State, kept.State, kept.State.GetTerm(), kept.last()
+	c.peers.holdings = holdingsStoredWith(kept.State)
+	c.store.holdings = c.peers.holdings
 	c.store.wrote(kept.Entries) // or the log of a member that is often restarted would only grow
 	c.begin(log, kept.base())
 	c.at[joinAt] = c.now.Add(2 * c.timing.Election) // it may have been removed while it was away

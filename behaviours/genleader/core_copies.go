@@ -14,6 +14,9 @@ type store struct {
 	saves      uint64            // writes asked for
 	latest     *raftpb.HardState // what raft wants kept: the vote, and how far the log is committed
 	asked      *raftpb.HardState // the latest one that was asked to be written
+	holdings   holdings          // the holdings that were last asked to be written
+	savedAt    time.Time         // when the latest write was confirmed
+	heldByAll  uint64            // a leader has said that every member has the committed log up to this index
 	promised   uint64            // the latest term that is stored
 	keeping    bool              // a snapshot is being stored
 	logged     uint64            // bytes of entries since the last one that was

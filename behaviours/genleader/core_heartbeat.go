@@ -55,6 +55,7 @@ func (c *core) beginRound() {
 	if c.durable {
 		c.peers.holdings = c.peers.holdings.with(holdingsOf(c.node, c.members.carriers))
 	}
+	c.store.heldByAll = heldByAll(c.node)
 	offered := c.offerHibernation()
 	regular, skipped := !c.now.Before(r.regularAt), false
 	for _, id := range c.members.memberIDs() {
@@ -78,6 +79,7 @@ func (c *core) beginRound() {
 		if !c.members.isLearner(id) {
 			heartbeat.Holdings = c.peers.holdings
 		}
+		heartbeat.HeldByAll = c.store.heldByAll
 		heartbeat.Released, heartbeat.Withheld = c.releases(id)
 		c.post(name, &wire.Packet{What: &wire.Packet_Heartbeat{Heartbeat: heartbeat}})
 	}
@@ -137,6 +139,7 @@ func (c *core) heard(from Member, b *wire.Heartbeat) {
 	c.leaderSpoke(b.GetTerm())
 	c.noteStalls(b.GetStalled())
 	c.peers.holdings = c.peers.holdings.with(b.GetHoldings())
+	c.store.heldByAll = b.GetHeldByAll()
 	// It might forget a term that is not stored, and support an earlier leader after all. And a leader of an older version
 	// stops granting only when it hears nothing.
 	if c.durable && c.store.promised < b.GetTerm() || c.stalls.own() && b.GetTimeout() == 0 {

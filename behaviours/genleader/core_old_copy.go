@@ -3,10 +3,12 @@ package genleader
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
@@ -16,7 +18,8 @@ import (
 //
 //  1. The leader tells the voters how much of the committed log each of them has stored.
 //  2. A voter refuses a later process of such an id whose log is shorter, also while there is no leader.
-//  3. Voters keep that in memory, so an old copy passes if all that it meets have restarted, or have heard of nothing newer.
+//  3. Voters store the holdings with their vote, which goes along with entries. Once writes pause, the latest holdings get a write of their own.
+//     So an old copy passes only if the voters that it meets have heard of nothing newer, or have ended before they stored that.
 //  4. A member that has the lost entries then sees that the leader contradicts them. It keeps its state, hears nobody, and says why.
 
 // holdings are what each voter is known to have stored. They are never changed in place.
@@ -49,6 +52,31 @@ func (all holdings) lackedBy(who Member, hello *wire.Hello) uint64 {
 	return 0
 }
 
+// storedWith returns a vote with the holdings as fields that Raft's type does not know. Release 0.6 ignores those, whereas it refuses a
+// directory with a further file or kind of record.
+func (all holdings) storedWith(vote *raftpb.HardState) *raftpb.HardState {
+	stored := &raftpb.HardState{Term: vote.Term, Vote: vote.Vote, Commit: vote.Commit}
+	fields, _ := proto.Marshal(&wire.BesideVote{Holdings: all}) // a holding has only numbers
+	stored.ProtoReflect().SetUnknown(fields)
+	return stored
+}
+
+// holdingsStoredWith returns what storedWith has added to a vote, if anything.
+func holdingsStoredWith(vote *raftpb.HardState) holdings {
+	beside := &wire.BesideVote{}
+	if proto.Unmarshal(vote.ProtoReflect().GetUnknown(), beside) != nil {
+		return nil
+	}
+	return beside.GetHoldings()
+}
+
+// holdingsNeedWrite reports whether the known holdings say more than the stored ones, and the disk has been idle for a pause.
+func holdingsNeedWrite(s *store, known holdings, now time.Time, pause time.Duration) bool {
+	isIdle := len(s.saving) == 0 && now.Sub(s.savedAt) >= pause
+	isNews := func(h *wire.Holding) bool { return h.GetIndex() > s.holdings.of(h.GetId()).GetIndex() }
+	return s.latest != nil && isIdle && slices.ContainsFunc(known, isNews)
+}
+
 // holdingsOf returns what the voters have acknowledged to a leader.
 func holdingsOf(leader *raft.RawNode, carriers map[uint64]uint64) (all holdings) {
 	commit := leader.BasicStatus().GetCommit()
@@ -61,7 +89,8 @@ func holdingsOf(leader *raft.RawNode, carriers map[uint64]uint64) (all holdings)
 }
 
 func errOldCopy(witness string, had, has uint64) error {
-	return fmt.Errorf("%s counts on entry %d, and the directory ends with entry %d: it is an older copy; give this member an empty one", witness, had, has)
+	return fmt.Errorf("%s counts on entry %d, and the directory ends with entry %d: it is an older copy; give this member an empty one. "+
+		"If a majority has older copies, run gendac restore on the newest directory", witness, had, has)
 }
 
 // contradicts reports whether an append has another entry than the log at an index up to applied, which Raft rules out.

@@ -95,6 +95,9 @@ func (c *core) drive() {
 	c.carryOut(c.receiver.Overtaken()...)
 	c.trimLog()
 	c.maybeKeep()
+	if holdingsNeedWrite(&c.store, c.peers.holdings, c.now, c.timing.Election/2) { // before the group hibernates
+		c.saveVote()
+	}
 }
 
 // applySlice is how many bytes of entries end a turn, so that heartbeats and grants get theirs during a long backlog.

@@ -119,9 +119,22 @@ func (c *core) imageRead(ev imageRead) {
 // holdFactor is how many times its bounds the log may grow for the sake of members that catch up.
 const holdFactor = 4
 
-// trimLog keeps the log within its bounds. For members that are here and catch up it may grow beyond them, up to a
-// multiple; after that they need a snapshot, a later one if they are getting one now.
+// spareLogBytes is how much of the log a member keeps although every member has it, so that it is not cut with each heartbeat.
+const spareLogBytes = 128 << 10
+
+// heldByAll returns the index up to which all members, absent ones too, have acknowledged the committed log to a leader.
+func heldByAll(leader *raft.RawNode) uint64 {
+	held := leader.BasicStatus().GetCommit()
+	leader.WithProgress(func(_ uint64, _ raft.ProgressType, p tracker.Progress) { held = min(held, p.Match) })
+	return held
+}
+
+// trimLog drops the entries that no member needs, and keeps the rest within the bounds. For members that are here and catch up
+// the log may grow beyond them, up to a multiple; after that they need a snapshot, a later one if they are getting one now.
 func (c *core) trimLog() {
+	if c.log.Bytes() > spareLogBytes {
+		c.log.Cut(min(c.state.applied, c.store.heldByAll))
+	}
 	if c.log.Within(c.logBytes, c.logEntries) {
 		return
 	}

@@ -47,12 +47,8 @@ func (c *core) save(m *raftpb.Message) {
 	c.write(write, m)
 }
 
-// saveCommit stores how far the log is committed, after a change of the electorate. If no entry followed that change, a member would
-// start again without it, and a majority of the new voters would wait for the former ones.
-func (c *core) saveCommit() {
-	if !c.durable || c.store.latest == c.store.asked {
-		return
-	}
+// saveVote stores the vote without entries, with the holdings and how far the log is committed.
+func (c *core) saveVote() {
 	c.store.asked = c.store.latest
 	c.write(Write{State: c.store.latest}, &raftpb.Message{})
 }
@@ -60,6 +56,10 @@ func (c *core) saveCommit() {
 // write asks for a write, and holds back a storage message until it is done, or, if there is nothing to write, until all
 // that was asked for before is.
 func (c *core) write(write Write, m *raftpb.Message) {
+	if write.State != nil {
+		write.State = c.peers.holdings.storedWith(write.State)
+		c.store.holdings = c.peers.holdings
+	}
 	if !write.empty() {
 		c.store.saves++
 		c.emit(save{seq: c.store.saves, write: write})
@@ -112,6 +112,7 @@ func (c *core) saved(ev saved) {
 		c.delays.Wrote(c.now.Sub(c.store.saving[0].askedAt), c.timing.Lease)
 	}
 	c.store.saving = c.store.saving[done:]
+	c.store.savedAt = c.now
 	c.diskAnswered()
 	c.turn.touch()
 }

@@ -17,8 +17,7 @@ func TestAnOlderCopyOfADirectoryIsNoticed(t *testing.T) {
 		w.start(name)
 	}
 	w.run(time.Second)
-	d := w.disks["b1"]
-	older, image := Stored{Snapshot: d.kept.Snapshot, Entries: slices.Clone(d.kept.Entries), State: d.kept.State}, d.image
+	putBack := w.copyOfDisk("b1")
 	for _, other := range []string{"a1", "b1"} {
 		w.cut("c1", other)
 		w.cut(other, "c1")
@@ -29,7 +28,7 @@ func TestAnOlderCopyOfADirectoryIsNoticed(t *testing.T) {
 		t.Fatal("the call was not done")
 	}
 	w.kill("b1")
-	d.kept, d.image = older, image
+	putBack()
 	b1 := w.start("b1")
 	w.run(w.timing.Election)
 	if !errors.Is(b1.ended, ErrStorage) {
@@ -51,8 +50,7 @@ func withOldCopy(t *testing.T) *world {
 		w.start(name)
 	}
 	w.run(time.Second)
-	d := w.disks["b1"]
-	older, image := Stored{Snapshot: d.kept.Snapshot, Entries: slices.Clone(d.kept.Entries), State: d.kept.State}, d.image
+	putBack := w.copyOfDisk("b1")
 	w.call("a1", "x", time.Second)
 	w.run(time.Second)
 	for _, other := range []string{"a1", "b1"} {
@@ -70,7 +68,7 @@ func withOldCopy(t *testing.T) *world {
 	w.kill("b1")
 	w.run(time.Second)
 	w.heal()
-	d.kept, d.image = older, image
+	putBack()
 	return w
 }
 
@@ -92,10 +90,92 @@ func TestAnOlderCopyElectsNobodyWithAVoterThatIsBehind(t *testing.T) {
 	}
 }
 
+func TestAnOlderCopyIsRefusedByAVoterThatHasRestarted(t *testing.T) {
+	w := withOldCopy(t)
+	for range 2 {
+		w.kill("c1")
+		w.start("c1")
+		w.run(3 * time.Second)
+	}
+	b1 := w.start("b1")
+	w.run(3 * time.Second)
+	if !errors.Is(b1.ended, ErrStorage) {
+		t.Errorf("b1 goes on: %v, ended with %v", b1.view, b1.ended)
+	}
+	w.start("a1")
+	w.run(3 * time.Second)
+	if applied := w.hosts["c1"].applied; !slices.Contains(applied, "y") {
+		t.Errorf("c1 has applied %v", applied)
+	}
+}
+
+// copyOfDisk returns a function that puts a member's disk back as it is now.
+func (w *world) copyOfDisk(name string) (putBack func()) {
+	d := w.disks[name]
+	older, image := Stored{Snapshot: d.kept.Snapshot, Entries: slices.Clone(d.kept.Entries), State: d.kept.State}, d.image
+	return func() { d.kept, d.image = older, image }
+}
+
+func TestHoldingsCostNoWriteUntilWritesPause(t *testing.T) {
+	w := newWorld(1, "a1", "b1", "c1")
+	w.durable = true
+	for _, name := range w.names {
+		w.start(name)
+	}
+	w.run(3 * time.Second)
+	const calls = 20
+	s := &w.hosts["c1"].core.store
+	before, end := s.saves, s.logEnd
+	for range calls {
+		w.call("a1", "x", time.Second)
+		w.run(w.timing.Election / 3)
+	}
+	stored := holdingsStoredWith(w.disks["c1"].kept.State).of(w.disks["b1"].id).GetIndex()
+	if s.saves-before != calls || stored <= end {
+		t.Errorf("%d writes for %d calls, and the stored holding went from %d to %d", s.saves-before, calls, end, stored)
+	}
+	w.run(10 * time.Second)
+	if s.saves-before != calls+1 {
+		t.Errorf("%d writes for %d calls and a pause", s.saves-before, calls)
+	}
+}
+
+func TestCopiesOfAllDirectoriesFromOnePowerCutPass(t *testing.T) {
+	for seed := range uint64(20) {
+		w := newWorld(seed, "a1", "b1", "c1")
+		w.durable, w.tosses = true, true
+		writeAndCutPower := func() {
+			for _, name := range w.names {
+				w.start(name)
+			}
+			w.run(3 * time.Second)
+			for range 30 {
+				w.call("a1", "x", time.Second)
+				w.run(time.Duration(w.random(40)) * time.Millisecond)
+			}
+			for _, name := range w.names {
+				if h := w.hosts[name]; h.ended != nil || h.view.Problem != "" {
+					t.Fatalf("seed %d: %s has the problem %q, and has ended with %v", seed, name, h.view.Problem, h.ended)
+				}
+				w.kill(name)
+			}
+		}
+		writeAndCutPower()
+		copies := []func(){w.copyOfDisk("a1"), w.copyOfDisk("b1"), w.copyOfDisk("c1")}
+		writeAndCutPower()
+		for _, putBack := range copies {
+			putBack()
+		}
+		writeAndCutPower()
+	}
+}
+
 func TestAMemberSaysThatItsLeaderHasLostWrites(t *testing.T) {
 	for _, laterWrites := range []int{0, 5} {
 		w := withOldCopy(t)
-		w.kill("c1") // it forgets what b1 had
+		w.kill("c1")
+		vote := &w.disks["c1"].kept.State
+		*vote = holdings(nil).storedWith(*vote) // as release 0.6 stores it
 		w.start("c1")
 		w.start("b1")
 		w.run(3 * time.Second)
@@ -121,8 +201,7 @@ func TestAMemberFollowsNoSecondLeaderOfItsTerm(t *testing.T) {
 	for _, name := range w.names {
 		w.kill(name)
 	}
-	d := w.disks["b1"]
-	older, image := Stored{Snapshot: d.kept.Snapshot, Entries: slices.Clone(d.kept.Entries), State: d.kept.State}, d.image
+	putBack := w.copyOfDisk("b1")
 	w.start("a1")
 	w.start("b1")
 	w.run(3 * time.Second)
@@ -132,7 +211,7 @@ func TestAMemberFollowsNoSecondLeaderOfItsTerm(t *testing.T) {
 	}
 	w.kill("a1")
 	w.kill("b1")
-	d.kept, d.image = older, image
+	putBack()
 	w.start("b1")
 	w.start("c1")
 	w.run(3 * time.Second)

@@ -29,7 +29,8 @@ type Storage interface {
 }
 
 // A Write is what becomes durable together. A snapshot, which came from the leader, replaces the whole log and has an
-// image; the entries replace what the log has from the first one's index on.
+// image; the entries replace what the log has from the first one's index on. Keep the unknown fields of State: they let this member recognise
+// a peer that starts from an old copy of its storage.
 type Write struct {
 	Snapshot *raftpb.Snapshot
 	Image    Image
@@ -96,6 +97,7 @@ func (s *Stored) Settle() error {
 	state := &raftpb.HardState{
 		Term: new(s.State.GetTerm()), Vote: new(s.State.GetVote()), Commit: new(max(s.State.GetCommit(), s.base())),
 	}
+	state.ProtoReflect().SetUnknown(s.State.ProtoReflect().GetUnknown())
 	if term := s.Snapshot.GetMetadata().GetTerm(); term > state.GetTerm() {
 		state.Term, state.Vote = new(term), nil // a vote of that term would have been saved
 	}

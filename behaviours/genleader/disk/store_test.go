@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 )
@@ -125,6 +126,22 @@ func TestWhatIsSavedIsThereWhenTheDirectoryIsOpenedAgain(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 	mustClose(t, s)
+}
+
+func TestAVoteKeepsItsUnknownFields(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "main")
+	s, vote := mustOpen(t, dir), state(1, 0)
+	vote.ProtoReflect().SetUnknown([]byte{0xc2, 0x3e, 0})
+	mustSave(t, s, genleader.Write{State: vote, Entries: entries(1, 1, 300)}) // begins another segment
+	if _, err := s.SaveSnapshot(snapshotAt(1, 300), imageOf("state")); err != nil {
+		t.Fatal(err)
+	}
+	mustClose(t, s)
+	s = mustOpen(t, dir)
+	defer mustClose(t, s)
+	if got := load(t, s).State; !proto.Equal(got, vote) {
+		t.Errorf("got %v, want %v", got, vote)
+	}
 }
 
 func TestADirectoryIsOpenedByOneAtATime(t *testing.T) {

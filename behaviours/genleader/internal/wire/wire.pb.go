@@ -73,7 +73,7 @@ func (x TransferAnswer_Why) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TransferAnswer_Why.Descriptor instead.
 func (TransferAnswer_Why) EnumDescriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{24, 0}
+	return file_wire_proto_rawDescGZIP(), []int{25, 0}
 }
 
 type Progress_State int32
@@ -122,7 +122,7 @@ func (x Progress_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Progress_State.Descriptor instead.
 func (Progress_State) EnumDescriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{38, 0}
+	return file_wire_proto_rawDescGZIP(), []int{39, 0}
 }
 
 // Frame is everything one member says to another in one turn, in order.
@@ -1144,6 +1144,51 @@ func (x *Holding) GetIndex() uint64 {
 	return 0
 }
 
+// BesideVote is stored within Raft's HardState, so its numbers stay clear of that message's.
+type BesideVote struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Holdings      []*Holding             `protobuf:"bytes,1000,rep,name=holdings,proto3" json:"holdings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BesideVote) Reset() {
+	*x = BesideVote{}
+	mi := &file_wire_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BesideVote) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BesideVote) ProtoMessage() {}
+
+func (x *BesideVote) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BesideVote.ProtoReflect.Descriptor instead.
+func (*BesideVote) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *BesideVote) GetHoldings() []*Holding {
+	if x != nil {
+		return x.Holdings
+	}
+	return nil
+}
+
 // Bootstrap is the first electorate of a group, decided once.
 type Bootstrap struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1156,7 +1201,7 @@ type Bootstrap struct {
 
 func (x *Bootstrap) Reset() {
 	*x = Bootstrap{}
-	mi := &file_wire_proto_msgTypes[9]
+	mi := &file_wire_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1168,7 +1213,7 @@ func (x *Bootstrap) String() string {
 func (*Bootstrap) ProtoMessage() {}
 
 func (x *Bootstrap) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[9]
+	mi := &file_wire_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1181,7 +1226,7 @@ func (x *Bootstrap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bootstrap.ProtoReflect.Descriptor instead.
 func (*Bootstrap) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{9}
+	return file_wire_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Bootstrap) GetVoters() []*Identity {
@@ -1219,21 +1264,22 @@ type Heartbeat struct {
 	Released    uint64                 `protobuf:"varint,21,opt,name=released,proto3" json:"released,omitempty"` // the receiver's giving_up of that number is done: it has no vote, and the others have everything
 	Withheld    string                 `protobuf:"bytes,22,opt,name=withheld,proto3" json:"withheld,omitempty"`  // why it is not yet
 	// Older versions leave these out. Durations are in nanoseconds.
-	Lease         int64      `protobuf:"varint,30,opt,name=lease,proto3" json:"lease,omitempty"`                          // how long the granted lease lasts
-	RenewsAt      uint64     `protobuf:"varint,31,opt,name=renews_at,json=renewsAt,proto3" json:"renews_at,omitempty"`    // a lease that still runs is extended once the receiver has applied this much
-	Timeout       int64      `protobuf:"varint,32,opt,name=timeout,proto3" json:"timeout,omitempty"`                      // the receiver gives up on a leader that is silent or unanswered for this long
-	Unanswered    int64      `protobuf:"varint,33,opt,name=unanswered,proto3" json:"unanswered,omitempty"`                // for how long no majority has answered the leader
-	RoundTrip     int64      `protobuf:"varint,34,opt,name=round_trip,json=roundTrip,proto3" json:"round_trip,omitempty"` // between the leader and its slowest voter
-	Stalled       []string   `protobuf:"bytes,35,rep,name=stalled,proto3" json:"stalled,omitempty"`                       // members whose disks are stalled
-	Holdings      []*Holding `protobuf:"bytes,36,rep,name=holdings,proto3" json:"holdings,omitempty"`                     // only for a voter
-	Outline       *Outline   `protobuf:"bytes,40,opt,name=outline,proto3" json:"outline,omitempty"`                       // only for a thin member
+	Lease         int64      `protobuf:"varint,30,opt,name=lease,proto3" json:"lease,omitempty"`                            // how long the granted lease lasts
+	RenewsAt      uint64     `protobuf:"varint,31,opt,name=renews_at,json=renewsAt,proto3" json:"renews_at,omitempty"`      // a lease that still runs is extended once the receiver has applied this much
+	Timeout       int64      `protobuf:"varint,32,opt,name=timeout,proto3" json:"timeout,omitempty"`                        // the receiver gives up on a leader that is silent or unanswered for this long
+	Unanswered    int64      `protobuf:"varint,33,opt,name=unanswered,proto3" json:"unanswered,omitempty"`                  // for how long no majority has answered the leader
+	RoundTrip     int64      `protobuf:"varint,34,opt,name=round_trip,json=roundTrip,proto3" json:"round_trip,omitempty"`   // between the leader and its slowest voter
+	Stalled       []string   `protobuf:"bytes,35,rep,name=stalled,proto3" json:"stalled,omitempty"`                         // members whose disks are stalled
+	Holdings      []*Holding `protobuf:"bytes,36,rep,name=holdings,proto3" json:"holdings,omitempty"`                       // only for a voter
+	HeldByAll     uint64     `protobuf:"varint,37,opt,name=held_by_all,json=heldByAll,proto3" json:"held_by_all,omitempty"` // every member of the electorate has the committed log up to this index
+	Outline       *Outline   `protobuf:"bytes,40,opt,name=outline,proto3" json:"outline,omitempty"`                         // only for a thin member
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1245,7 +1291,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1258,7 +1304,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{10}
+	return file_wire_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Heartbeat) GetTerm() uint64 {
@@ -1366,6 +1412,13 @@ func (x *Heartbeat) GetHoldings() []*Holding {
 	return nil
 }
 
+func (x *Heartbeat) GetHeldByAll() uint64 {
+	if x != nil {
+		return x.HeldByAll
+	}
+	return 0
+}
+
 func (x *Heartbeat) GetOutline() *Outline {
 	if x != nil {
 		return x.Outline
@@ -1389,7 +1442,7 @@ type Outline struct {
 
 func (x *Outline) Reset() {
 	*x = Outline{}
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1401,7 +1454,7 @@ func (x *Outline) String() string {
 func (*Outline) ProtoMessage() {}
 
 func (x *Outline) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1414,7 +1467,7 @@ func (x *Outline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outline.ProtoReflect.Descriptor instead.
 func (*Outline) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{11}
+	return file_wire_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Outline) GetMembers() []*Identity {
@@ -1479,7 +1532,7 @@ type Pull struct {
 
 func (x *Pull) Reset() {
 	*x = Pull{}
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1491,7 +1544,7 @@ func (x *Pull) String() string {
 func (*Pull) ProtoMessage() {}
 
 func (x *Pull) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1504,7 +1557,7 @@ func (x *Pull) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pull.ProtoReflect.Descriptor instead.
 func (*Pull) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{12}
+	return file_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Pull) GetTerm() uint64 {
@@ -1549,7 +1602,7 @@ type Excerpt struct {
 
 func (x *Excerpt) Reset() {
 	*x = Excerpt{}
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1561,7 +1614,7 @@ func (x *Excerpt) String() string {
 func (*Excerpt) ProtoMessage() {}
 
 func (x *Excerpt) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1574,7 +1627,7 @@ func (x *Excerpt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Excerpt.ProtoReflect.Descriptor instead.
 func (*Excerpt) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{13}
+	return file_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Excerpt) GetTerm() uint64 {
@@ -1622,7 +1675,7 @@ type Woke struct {
 
 func (x *Woke) Reset() {
 	*x = Woke{}
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1634,7 +1687,7 @@ func (x *Woke) String() string {
 func (*Woke) ProtoMessage() {}
 
 func (x *Woke) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1647,7 +1700,7 @@ func (x *Woke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Woke.ProtoReflect.Descriptor instead.
 func (*Woke) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{14}
+	return file_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Woke) GetTerm() uint64 {
@@ -1678,7 +1731,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1690,7 +1743,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1703,7 +1756,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{15}
+	return file_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Ack) GetTerm() uint64 {
@@ -1795,7 +1848,7 @@ type Call struct {
 
 func (x *Call) Reset() {
 	*x = Call{}
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1807,7 +1860,7 @@ func (x *Call) String() string {
 func (*Call) ProtoMessage() {}
 
 func (x *Call) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1820,7 +1873,7 @@ func (x *Call) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Call.ProtoReflect.Descriptor instead.
 func (*Call) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{16}
+	return file_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Call) GetTerm() uint64 {
@@ -1859,7 +1912,7 @@ type Answered struct {
 
 func (x *Answered) Reset() {
 	*x = Answered{}
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1871,7 +1924,7 @@ func (x *Answered) String() string {
 func (*Answered) ProtoMessage() {}
 
 func (x *Answered) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1884,7 +1937,7 @@ func (x *Answered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answered.ProtoReflect.Descriptor instead.
 func (*Answered) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{17}
+	return file_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Answered) GetSeq() uint64 {
@@ -1939,7 +1992,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1951,7 +2004,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1964,7 +2017,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{18}
+	return file_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Cast) GetTerm() uint64 {
@@ -1990,7 +2043,7 @@ type Bye struct {
 
 func (x *Bye) Reset() {
 	*x = Bye{}
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2002,7 +2055,7 @@ func (x *Bye) String() string {
 func (*Bye) ProtoMessage() {}
 
 func (x *Bye) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2015,7 +2068,7 @@ func (x *Bye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bye.ProtoReflect.Descriptor instead.
 func (*Bye) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{19}
+	return file_wire_proto_rawDescGZIP(), []int{20}
 }
 
 // ReadAsk asks the leader for an index to read from. Asks of one process are numbered.
@@ -2028,7 +2081,7 @@ type ReadAsk struct {
 
 func (x *ReadAsk) Reset() {
 	*x = ReadAsk{}
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2040,7 +2093,7 @@ func (x *ReadAsk) String() string {
 func (*ReadAsk) ProtoMessage() {}
 
 func (x *ReadAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2053,7 +2106,7 @@ func (x *ReadAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadAsk.ProtoReflect.Descriptor instead.
 func (*ReadAsk) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20}
+	return file_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ReadAsk) GetAsk() uint64 {
@@ -2074,7 +2127,7 @@ type ReadAnswer struct {
 
 func (x *ReadAnswer) Reset() {
 	*x = ReadAnswer{}
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2086,7 +2139,7 @@ func (x *ReadAnswer) String() string {
 func (*ReadAnswer) ProtoMessage() {}
 
 func (x *ReadAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2099,7 +2152,7 @@ func (x *ReadAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadAnswer.ProtoReflect.Descriptor instead.
 func (*ReadAnswer) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{21}
+	return file_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ReadAnswer) GetAsk() uint64 {
@@ -2128,7 +2181,7 @@ type Appoint struct {
 
 func (x *Appoint) Reset() {
 	*x = Appoint{}
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2140,7 +2193,7 @@ func (x *Appoint) String() string {
 func (*Appoint) ProtoMessage() {}
 
 func (x *Appoint) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2153,7 +2206,7 @@ func (x *Appoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appoint.ProtoReflect.Descriptor instead.
 func (*Appoint) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{22}
+	return file_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Appoint) GetTerm() uint64 {
@@ -2181,7 +2234,7 @@ type TransferAsk struct {
 
 func (x *TransferAsk) Reset() {
 	*x = TransferAsk{}
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2193,7 +2246,7 @@ func (x *TransferAsk) String() string {
 func (*TransferAsk) ProtoMessage() {}
 
 func (x *TransferAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2206,7 +2259,7 @@ func (x *TransferAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferAsk.ProtoReflect.Descriptor instead.
 func (*TransferAsk) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{23}
+	return file_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *TransferAsk) GetSeq() uint64 {
@@ -2234,7 +2287,7 @@ type TransferAnswer struct {
 
 func (x *TransferAnswer) Reset() {
 	*x = TransferAnswer{}
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2246,7 +2299,7 @@ func (x *TransferAnswer) String() string {
 func (*TransferAnswer) ProtoMessage() {}
 
 func (x *TransferAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2259,7 +2312,7 @@ func (x *TransferAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferAnswer.ProtoReflect.Descriptor instead.
 func (*TransferAnswer) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{24}
+	return file_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *TransferAnswer) GetSeq() uint64 {
@@ -2287,7 +2340,7 @@ type Question struct {
 
 func (x *Question) Reset() {
 	*x = Question{}
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2299,7 +2352,7 @@ func (x *Question) String() string {
 func (*Question) ProtoMessage() {}
 
 func (x *Question) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2312,7 +2365,7 @@ func (x *Question) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Question.ProtoReflect.Descriptor instead.
 func (*Question) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{25}
+	return file_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Question) GetSeq() uint64 {
@@ -2342,7 +2395,7 @@ type Response struct {
 
 func (x *Response) Reset() {
 	*x = Response{}
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2354,7 +2407,7 @@ func (x *Response) String() string {
 func (*Response) ProtoMessage() {}
 
 func (x *Response) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2367,7 +2420,7 @@ func (x *Response) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Response.ProtoReflect.Descriptor instead.
 func (*Response) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{26}
+	return file_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Response) GetSeq() uint64 {
@@ -2415,7 +2468,7 @@ type Record struct {
 
 func (x *Record) Reset() {
 	*x = Record{}
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2427,7 +2480,7 @@ func (x *Record) String() string {
 func (*Record) ProtoMessage() {}
 
 func (x *Record) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2440,7 +2493,7 @@ func (x *Record) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Record.ProtoReflect.Descriptor instead.
 func (*Record) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{27}
+	return file_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Record) GetWhat() isRecord_What {
@@ -2540,7 +2593,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2552,7 +2605,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2565,7 +2618,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{28}
+	return file_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Taken) GetOrigin() *Identity {
@@ -2602,7 +2655,7 @@ type Note struct {
 
 func (x *Note) Reset() {
 	*x = Note{}
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2614,7 +2667,7 @@ func (x *Note) String() string {
 func (*Note) ProtoMessage() {}
 
 func (x *Note) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2627,7 +2680,7 @@ func (x *Note) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Note.ProtoReflect.Descriptor instead.
 func (*Note) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{29}
+	return file_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Note) GetVersion() uint32 {
@@ -2721,7 +2774,7 @@ type Timing struct {
 
 func (x *Timing) Reset() {
 	*x = Timing{}
-	mi := &file_wire_proto_msgTypes[30]
+	mi := &file_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2733,7 +2786,7 @@ func (x *Timing) String() string {
 func (*Timing) ProtoMessage() {}
 
 func (x *Timing) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[30]
+	mi := &file_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2746,7 +2799,7 @@ func (x *Timing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timing.ProtoReflect.Descriptor instead.
 func (*Timing) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{30}
+	return file_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Timing) GetHeartbeat() int64 {
@@ -2795,7 +2848,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_wire_proto_msgTypes[31]
+	mi := &file_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2807,7 +2860,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[31]
+	mi := &file_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2820,7 +2873,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{31}
+	return file_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Batch) GetOrigins() []*Identity {
@@ -2850,7 +2903,7 @@ type Broadcast struct {
 
 func (x *Broadcast) Reset() {
 	*x = Broadcast{}
-	mi := &file_wire_proto_msgTypes[32]
+	mi := &file_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2862,7 +2915,7 @@ func (x *Broadcast) String() string {
 func (*Broadcast) ProtoMessage() {}
 
 func (x *Broadcast) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[32]
+	mi := &file_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2875,7 +2928,7 @@ func (x *Broadcast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Broadcast.ProtoReflect.Descriptor instead.
 func (*Broadcast) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{32}
+	return file_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Broadcast) GetOrigin() uint32 {
@@ -2928,7 +2981,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_wire_proto_msgTypes[33]
+	mi := &file_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2940,7 +2993,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[33]
+	mi := &file_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2953,7 +3006,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{33}
+	return file_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Sync) GetLeader() *Identity {
@@ -3008,7 +3061,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_wire_proto_msgTypes[34]
+	mi := &file_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3020,7 +3073,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[34]
+	mi := &file_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3033,7 +3086,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{34}
+	return file_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Change) GetJoins() *Identity {
@@ -3062,7 +3115,7 @@ type Image struct {
 
 func (x *Image) Reset() {
 	*x = Image{}
-	mi := &file_wire_proto_msgTypes[35]
+	mi := &file_wire_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3074,7 +3127,7 @@ func (x *Image) String() string {
 func (*Image) ProtoMessage() {}
 
 func (x *Image) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[35]
+	mi := &file_wire_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3087,7 +3140,7 @@ func (x *Image) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Image.ProtoReflect.Descriptor instead.
 func (*Image) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{35}
+	return file_wire_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Image) GetElectorate() []*Identity {
@@ -3178,7 +3231,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_wire_proto_msgTypes[36]
+	mi := &file_wire_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3190,7 +3243,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[36]
+	mi := &file_wire_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3203,7 +3256,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{36}
+	return file_wire_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Stream) GetId() uint64 {
@@ -3312,7 +3365,7 @@ type Chunk struct {
 
 func (x *Chunk) Reset() {
 	*x = Chunk{}
-	mi := &file_wire_proto_msgTypes[37]
+	mi := &file_wire_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3324,7 +3377,7 @@ func (x *Chunk) String() string {
 func (*Chunk) ProtoMessage() {}
 
 func (x *Chunk) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[37]
+	mi := &file_wire_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3337,7 +3390,7 @@ func (x *Chunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chunk.ProtoReflect.Descriptor instead.
 func (*Chunk) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{37}
+	return file_wire_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Chunk) GetNumber() uint64 {
@@ -3382,7 +3435,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_wire_proto_msgTypes[38]
+	mi := &file_wire_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3394,7 +3447,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[38]
+	mi := &file_wire_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3407,7 +3460,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{38}
+	return file_wire_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Progress) GetState() Progress_State {
@@ -3522,11 +3575,14 @@ const file_wire_proto_rawDesc = "" +
 	"\aHolding\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"r\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"G\n" +
+	"\n" +
+	"BesideVote\x129\n" +
+	"\bholdings\x18\xe8\a \x03(\v2\x1c.gendac.genleader.v1.HoldingR\bholdings\"r\n" +
 	"\tBootstrap\x125\n" +
 	"\x06voters\x18\x01 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x06voters\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x14\n" +
-	"\x05began\x18\x03 \x01(\x04R\x05began\"\xf2\x03\n" +
+	"\x05began\x18\x03 \x01(\x04R\x05began\"\x92\x04\n" +
 	"\tHeartbeat\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05round\x18\x02 \x01(\x04R\x05round\x12\x18\n" +
@@ -3545,7 +3601,8 @@ const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"round_trip\x18\" \x01(\x03R\troundTrip\x12\x18\n" +
 	"\astalled\x18# \x03(\tR\astalled\x128\n" +
-	"\bholdings\x18$ \x03(\v2\x1c.gendac.genleader.v1.HoldingR\bholdings\x126\n" +
+	"\bholdings\x18$ \x03(\v2\x1c.gendac.genleader.v1.HoldingR\bholdings\x12\x1e\n" +
+	"\vheld_by_all\x18% \x01(\x04R\theldByAll\x126\n" +
 	"\aoutline\x18( \x01(\v2\x1c.gendac.genleader.v1.OutlineR\aoutline\"\xf8\x01\n" +
 	"\aOutline\x127\n" +
 	"\amembers\x18\x01 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\amembers\x12\x16\n" +
@@ -3733,7 +3790,7 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 39)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
 var file_wire_proto_goTypes = []any{
 	(TransferAnswer_Why)(0), // 0: gendac.genleader.v1.TransferAnswer.Why
 	(Progress_State)(0),     // 1: gendac.genleader.v1.Progress.State
@@ -3746,98 +3803,100 @@ var file_wire_proto_goTypes = []any{
 	(*Survivor)(nil),        // 8: gendac.genleader.v1.Survivor
 	(*Refused)(nil),         // 9: gendac.genleader.v1.Refused
 	(*Holding)(nil),         // 10: gendac.genleader.v1.Holding
-	(*Bootstrap)(nil),       // 11: gendac.genleader.v1.Bootstrap
-	(*Heartbeat)(nil),       // 12: gendac.genleader.v1.Heartbeat
-	(*Outline)(nil),         // 13: gendac.genleader.v1.Outline
-	(*Pull)(nil),            // 14: gendac.genleader.v1.Pull
-	(*Excerpt)(nil),         // 15: gendac.genleader.v1.Excerpt
-	(*Woke)(nil),            // 16: gendac.genleader.v1.Woke
-	(*Ack)(nil),             // 17: gendac.genleader.v1.Ack
-	(*Call)(nil),            // 18: gendac.genleader.v1.Call
-	(*Answered)(nil),        // 19: gendac.genleader.v1.Answered
-	(*Cast)(nil),            // 20: gendac.genleader.v1.Cast
-	(*Bye)(nil),             // 21: gendac.genleader.v1.Bye
-	(*ReadAsk)(nil),         // 22: gendac.genleader.v1.ReadAsk
-	(*ReadAnswer)(nil),      // 23: gendac.genleader.v1.ReadAnswer
-	(*Appoint)(nil),         // 24: gendac.genleader.v1.Appoint
-	(*TransferAsk)(nil),     // 25: gendac.genleader.v1.TransferAsk
-	(*TransferAnswer)(nil),  // 26: gendac.genleader.v1.TransferAnswer
-	(*Question)(nil),        // 27: gendac.genleader.v1.Question
-	(*Response)(nil),        // 28: gendac.genleader.v1.Response
-	(*Record)(nil),          // 29: gendac.genleader.v1.Record
-	(*Taken)(nil),           // 30: gendac.genleader.v1.Taken
-	(*Note)(nil),            // 31: gendac.genleader.v1.Note
-	(*Timing)(nil),          // 32: gendac.genleader.v1.Timing
-	(*Batch)(nil),           // 33: gendac.genleader.v1.Batch
-	(*Broadcast)(nil),       // 34: gendac.genleader.v1.Broadcast
-	(*Sync)(nil),            // 35: gendac.genleader.v1.Sync
-	(*Change)(nil),          // 36: gendac.genleader.v1.Change
-	(*Image)(nil),           // 37: gendac.genleader.v1.Image
-	(*Stream)(nil),          // 38: gendac.genleader.v1.Stream
-	(*Chunk)(nil),           // 39: gendac.genleader.v1.Chunk
-	(*Progress)(nil),        // 40: gendac.genleader.v1.Progress
+	(*BesideVote)(nil),      // 11: gendac.genleader.v1.BesideVote
+	(*Bootstrap)(nil),       // 12: gendac.genleader.v1.Bootstrap
+	(*Heartbeat)(nil),       // 13: gendac.genleader.v1.Heartbeat
+	(*Outline)(nil),         // 14: gendac.genleader.v1.Outline
+	(*Pull)(nil),            // 15: gendac.genleader.v1.Pull
+	(*Excerpt)(nil),         // 16: gendac.genleader.v1.Excerpt
+	(*Woke)(nil),            // 17: gendac.genleader.v1.Woke
+	(*Ack)(nil),             // 18: gendac.genleader.v1.Ack
+	(*Call)(nil),            // 19: gendac.genleader.v1.Call
+	(*Answered)(nil),        // 20: gendac.genleader.v1.Answered
+	(*Cast)(nil),            // 21: gendac.genleader.v1.Cast
+	(*Bye)(nil),             // 22: gendac.genleader.v1.Bye
+	(*ReadAsk)(nil),         // 23: gendac.genleader.v1.ReadAsk
+	(*ReadAnswer)(nil),      // 24: gendac.genleader.v1.ReadAnswer
+	(*Appoint)(nil),         // 25: gendac.genleader.v1.Appoint
+	(*TransferAsk)(nil),     // 26: gendac.genleader.v1.TransferAsk
+	(*TransferAnswer)(nil),  // 27: gendac.genleader.v1.TransferAnswer
+	(*Question)(nil),        // 28: gendac.genleader.v1.Question
+	(*Response)(nil),        // 29: gendac.genleader.v1.Response
+	(*Record)(nil),          // 30: gendac.genleader.v1.Record
+	(*Taken)(nil),           // 31: gendac.genleader.v1.Taken
+	(*Note)(nil),            // 32: gendac.genleader.v1.Note
+	(*Timing)(nil),          // 33: gendac.genleader.v1.Timing
+	(*Batch)(nil),           // 34: gendac.genleader.v1.Batch
+	(*Broadcast)(nil),       // 35: gendac.genleader.v1.Broadcast
+	(*Sync)(nil),            // 36: gendac.genleader.v1.Sync
+	(*Change)(nil),          // 37: gendac.genleader.v1.Change
+	(*Image)(nil),           // 38: gendac.genleader.v1.Image
+	(*Stream)(nil),          // 39: gendac.genleader.v1.Stream
+	(*Chunk)(nil),           // 40: gendac.genleader.v1.Chunk
+	(*Progress)(nil),        // 41: gendac.genleader.v1.Progress
 }
 var file_wire_proto_depIdxs = []int32{
 	3,  // 0: gendac.genleader.v1.Frame.packets:type_name -> gendac.genleader.v1.Packet
 	6,  // 1: gendac.genleader.v1.Packet.join:type_name -> gendac.genleader.v1.Join
-	11, // 2: gendac.genleader.v1.Packet.bootstrap:type_name -> gendac.genleader.v1.Bootstrap
-	12, // 3: gendac.genleader.v1.Packet.heartbeat:type_name -> gendac.genleader.v1.Heartbeat
-	17, // 4: gendac.genleader.v1.Packet.ack:type_name -> gendac.genleader.v1.Ack
-	18, // 5: gendac.genleader.v1.Packet.call:type_name -> gendac.genleader.v1.Call
-	19, // 6: gendac.genleader.v1.Packet.answered:type_name -> gendac.genleader.v1.Answered
-	20, // 7: gendac.genleader.v1.Packet.cast:type_name -> gendac.genleader.v1.Cast
-	21, // 8: gendac.genleader.v1.Packet.bye:type_name -> gendac.genleader.v1.Bye
+	12, // 2: gendac.genleader.v1.Packet.bootstrap:type_name -> gendac.genleader.v1.Bootstrap
+	13, // 3: gendac.genleader.v1.Packet.heartbeat:type_name -> gendac.genleader.v1.Heartbeat
+	18, // 4: gendac.genleader.v1.Packet.ack:type_name -> gendac.genleader.v1.Ack
+	19, // 5: gendac.genleader.v1.Packet.call:type_name -> gendac.genleader.v1.Call
+	20, // 6: gendac.genleader.v1.Packet.answered:type_name -> gendac.genleader.v1.Answered
+	21, // 7: gendac.genleader.v1.Packet.cast:type_name -> gendac.genleader.v1.Cast
+	22, // 8: gendac.genleader.v1.Packet.bye:type_name -> gendac.genleader.v1.Bye
 	5,  // 9: gendac.genleader.v1.Packet.hello:type_name -> gendac.genleader.v1.Hello
-	22, // 10: gendac.genleader.v1.Packet.read_ask:type_name -> gendac.genleader.v1.ReadAsk
-	23, // 11: gendac.genleader.v1.Packet.read_answer:type_name -> gendac.genleader.v1.ReadAnswer
-	16, // 12: gendac.genleader.v1.Packet.woke:type_name -> gendac.genleader.v1.Woke
-	38, // 13: gendac.genleader.v1.Packet.stream:type_name -> gendac.genleader.v1.Stream
+	23, // 10: gendac.genleader.v1.Packet.read_ask:type_name -> gendac.genleader.v1.ReadAsk
+	24, // 11: gendac.genleader.v1.Packet.read_answer:type_name -> gendac.genleader.v1.ReadAnswer
+	17, // 12: gendac.genleader.v1.Packet.woke:type_name -> gendac.genleader.v1.Woke
+	39, // 13: gendac.genleader.v1.Packet.stream:type_name -> gendac.genleader.v1.Stream
 	9,  // 14: gendac.genleader.v1.Packet.refused:type_name -> gendac.genleader.v1.Refused
-	24, // 15: gendac.genleader.v1.Packet.appoint:type_name -> gendac.genleader.v1.Appoint
-	25, // 16: gendac.genleader.v1.Packet.transfer_ask:type_name -> gendac.genleader.v1.TransferAsk
-	26, // 17: gendac.genleader.v1.Packet.transfer_answer:type_name -> gendac.genleader.v1.TransferAnswer
-	27, // 18: gendac.genleader.v1.Packet.question:type_name -> gendac.genleader.v1.Question
-	28, // 19: gendac.genleader.v1.Packet.response:type_name -> gendac.genleader.v1.Response
+	25, // 15: gendac.genleader.v1.Packet.appoint:type_name -> gendac.genleader.v1.Appoint
+	26, // 16: gendac.genleader.v1.Packet.transfer_ask:type_name -> gendac.genleader.v1.TransferAsk
+	27, // 17: gendac.genleader.v1.Packet.transfer_answer:type_name -> gendac.genleader.v1.TransferAnswer
+	28, // 18: gendac.genleader.v1.Packet.question:type_name -> gendac.genleader.v1.Question
+	29, // 19: gendac.genleader.v1.Packet.response:type_name -> gendac.genleader.v1.Response
 	7,  // 20: gendac.genleader.v1.Packet.stranded:type_name -> gendac.genleader.v1.Stranded
-	14, // 21: gendac.genleader.v1.Packet.pull:type_name -> gendac.genleader.v1.Pull
-	15, // 22: gendac.genleader.v1.Packet.excerpt:type_name -> gendac.genleader.v1.Excerpt
+	15, // 21: gendac.genleader.v1.Packet.pull:type_name -> gendac.genleader.v1.Pull
+	16, // 22: gendac.genleader.v1.Packet.excerpt:type_name -> gendac.genleader.v1.Excerpt
 	5,  // 23: gendac.genleader.v1.Join.hello:type_name -> gendac.genleader.v1.Hello
 	8,  // 24: gendac.genleader.v1.Stranded.survivors:type_name -> gendac.genleader.v1.Survivor
-	4,  // 25: gendac.genleader.v1.Bootstrap.voters:type_name -> gendac.genleader.v1.Identity
-	10, // 26: gendac.genleader.v1.Heartbeat.holdings:type_name -> gendac.genleader.v1.Holding
-	13, // 27: gendac.genleader.v1.Heartbeat.outline:type_name -> gendac.genleader.v1.Outline
-	4,  // 28: gendac.genleader.v1.Outline.members:type_name -> gendac.genleader.v1.Identity
-	32, // 29: gendac.genleader.v1.Outline.timing:type_name -> gendac.genleader.v1.Timing
-	4,  // 30: gendac.genleader.v1.Appoint.before:type_name -> gendac.genleader.v1.Identity
-	0,  // 31: gendac.genleader.v1.TransferAnswer.why:type_name -> gendac.genleader.v1.TransferAnswer.Why
-	33, // 32: gendac.genleader.v1.Record.batch:type_name -> gendac.genleader.v1.Batch
-	35, // 33: gendac.genleader.v1.Record.sync:type_name -> gendac.genleader.v1.Sync
-	32, // 34: gendac.genleader.v1.Record.timing:type_name -> gendac.genleader.v1.Timing
-	31, // 35: gendac.genleader.v1.Record.note:type_name -> gendac.genleader.v1.Note
-	30, // 36: gendac.genleader.v1.Record.taken:type_name -> gendac.genleader.v1.Taken
-	4,  // 37: gendac.genleader.v1.Taken.origin:type_name -> gendac.genleader.v1.Identity
-	4,  // 38: gendac.genleader.v1.Note.met:type_name -> gendac.genleader.v1.Identity
-	4,  // 39: gendac.genleader.v1.Note.gone:type_name -> gendac.genleader.v1.Identity
-	4,  // 40: gendac.genleader.v1.Batch.origins:type_name -> gendac.genleader.v1.Identity
-	34, // 41: gendac.genleader.v1.Batch.broadcasts:type_name -> gendac.genleader.v1.Broadcast
-	4,  // 42: gendac.genleader.v1.Sync.leader:type_name -> gendac.genleader.v1.Identity
-	4,  // 43: gendac.genleader.v1.Sync.to:type_name -> gendac.genleader.v1.Identity
-	32, // 44: gendac.genleader.v1.Sync.timing:type_name -> gendac.genleader.v1.Timing
-	4,  // 45: gendac.genleader.v1.Change.joins:type_name -> gendac.genleader.v1.Identity
-	4,  // 46: gendac.genleader.v1.Image.electorate:type_name -> gendac.genleader.v1.Identity
-	35, // 47: gendac.genleader.v1.Image.sync:type_name -> gendac.genleader.v1.Sync
-	35, // 48: gendac.genleader.v1.Image.welcomes:type_name -> gendac.genleader.v1.Sync
-	4,  // 49: gendac.genleader.v1.Image.former:type_name -> gendac.genleader.v1.Identity
-	32, // 50: gendac.genleader.v1.Image.timing:type_name -> gendac.genleader.v1.Timing
-	31, // 51: gendac.genleader.v1.Image.ledger:type_name -> gendac.genleader.v1.Note
-	39, // 52: gendac.genleader.v1.Stream.chunk:type_name -> gendac.genleader.v1.Chunk
-	40, // 53: gendac.genleader.v1.Stream.progress:type_name -> gendac.genleader.v1.Progress
-	1,  // 54: gendac.genleader.v1.Progress.state:type_name -> gendac.genleader.v1.Progress.State
-	55, // [55:55] is the sub-list for method output_type
-	55, // [55:55] is the sub-list for method input_type
-	55, // [55:55] is the sub-list for extension type_name
-	55, // [55:55] is the sub-list for extension extendee
-	0,  // [0:55] is the sub-list for field type_name
+	10, // 25: gendac.genleader.v1.BesideVote.holdings:type_name -> gendac.genleader.v1.Holding
+	4,  // 26: gendac.genleader.v1.Bootstrap.voters:type_name -> gendac.genleader.v1.Identity
+	10, // 27: gendac.genleader.v1.Heartbeat.holdings:type_name -> gendac.genleader.v1.Holding
+	14, // 28: gendac.genleader.v1.Heartbeat.outline:type_name -> gendac.genleader.v1.Outline
+	4,  // 29: gendac.genleader.v1.Outline.members:type_name -> gendac.genleader.v1.Identity
+	33, // 30: gendac.genleader.v1.Outline.timing:type_name -> gendac.genleader.v1.Timing
+	4,  // 31: gendac.genleader.v1.Appoint.before:type_name -> gendac.genleader.v1.Identity
+	0,  // 32: gendac.genleader.v1.TransferAnswer.why:type_name -> gendac.genleader.v1.TransferAnswer.Why
+	34, // 33: gendac.genleader.v1.Record.batch:type_name -> gendac.genleader.v1.Batch
+	36, // 34: gendac.genleader.v1.Record.sync:type_name -> gendac.genleader.v1.Sync
+	33, // 35: gendac.genleader.v1.Record.timing:type_name -> gendac.genleader.v1.Timing
+	32, // 36: gendac.genleader.v1.Record.note:type_name -> gendac.genleader.v1.Note
+	31, // 37: gendac.genleader.v1.Record.taken:type_name -> gendac.genleader.v1.Taken
+	4,  // 38: gendac.genleader.v1.Taken.origin:type_name -> gendac.genleader.v1.Identity
+	4,  // 39: gendac.genleader.v1.Note.met:type_name -> gendac.genleader.v1.Identity
+	4,  // 40: gendac.genleader.v1.Note.gone:type_name -> gendac.genleader.v1.Identity
+	4,  // 41: gendac.genleader.v1.Batch.origins:type_name -> gendac.genleader.v1.Identity
+	35, // 42: gendac.genleader.v1.Batch.broadcasts:type_name -> gendac.genleader.v1.Broadcast
+	4,  // 43: gendac.genleader.v1.Sync.leader:type_name -> gendac.genleader.v1.Identity
+	4,  // 44: gendac.genleader.v1.Sync.to:type_name -> gendac.genleader.v1.Identity
+	33, // 45: gendac.genleader.v1.Sync.timing:type_name -> gendac.genleader.v1.Timing
+	4,  // 46: gendac.genleader.v1.Change.joins:type_name -> gendac.genleader.v1.Identity
+	4,  // 47: gendac.genleader.v1.Image.electorate:type_name -> gendac.genleader.v1.Identity
+	36, // 48: gendac.genleader.v1.Image.sync:type_name -> gendac.genleader.v1.Sync
+	36, // 49: gendac.genleader.v1.Image.welcomes:type_name -> gendac.genleader.v1.Sync
+	4,  // 50: gendac.genleader.v1.Image.former:type_name -> gendac.genleader.v1.Identity
+	33, // 51: gendac.genleader.v1.Image.timing:type_name -> gendac.genleader.v1.Timing
+	32, // 52: gendac.genleader.v1.Image.ledger:type_name -> gendac.genleader.v1.Note
+	40, // 53: gendac.genleader.v1.Stream.chunk:type_name -> gendac.genleader.v1.Chunk
+	41, // 54: gendac.genleader.v1.Stream.progress:type_name -> gendac.genleader.v1.Progress
+	1,  // 55: gendac.genleader.v1.Progress.state:type_name -> gendac.genleader.v1.Progress.State
+	56, // [56:56] is the sub-list for method output_type
+	56, // [56:56] is the sub-list for method input_type
+	56, // [56:56] is the sub-list for extension type_name
+	56, // [56:56] is the sub-list for extension extendee
+	0,  // [0:56] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -3871,15 +3930,15 @@ func file_wire_proto_init() {
 		(*Packet_Pull)(nil),
 		(*Packet_Excerpt)(nil),
 	}
-	file_wire_proto_msgTypes[27].OneofWrappers = []any{
+	file_wire_proto_msgTypes[28].OneofWrappers = []any{
 		(*Record_Batch)(nil),
 		(*Record_Sync)(nil),
 		(*Record_Timing)(nil),
 		(*Record_Note)(nil),
 		(*Record_Taken)(nil),
 	}
-	file_wire_proto_msgTypes[29].OneofWrappers = []any{}
-	file_wire_proto_msgTypes[36].OneofWrappers = []any{
+	file_wire_proto_msgTypes[30].OneofWrappers = []any{}
+	file_wire_proto_msgTypes[37].OneofWrappers = []any{
 		(*Stream_Offer)(nil),
 		(*Stream_Chunk)(nil),
 		(*Stream_Ask)(nil),
@@ -3892,7 +3951,7 @@ func file_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   39,
+			NumMessages:   40,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
