@@ -187,6 +187,9 @@ func (c *child) resume(ctx *app.Context) error {
 		}
 	}
 	err := c.call(request{Verb: verbResume, Until: line})
+	if err == nil && (!c.around.Roles || c.mayBeActive()) {
+		c.owe(ctx)
+	}
 	c.startRenewing(ctx)
 	return err
 }

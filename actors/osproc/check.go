@@ -35,6 +35,7 @@ type entry struct {
 	start   app.Start
 	file    *configFile
 	secrets []string
+	sockets *socketWatch
 }
 
 var _ app.Checked = (*checked)(nil)
@@ -43,7 +44,7 @@ func (c *checked) Start(ctx *app.Context, s app.Start) error {
 	c.entered.Store(nil)
 	err := c.application.Start(ctx, s)
 	if err == nil && c.running != nil {
-		c.entered.Store(&entry{ctx, s, c.file, c.secrets})
+		c.entered.Store(&entry{ctx, s, c.file, c.secrets, c.sockets})
 	}
 	return err
 }
@@ -59,7 +60,11 @@ func (c *checked) Health(ctx context.Context) error {
 	if e == nil || c.cfg.Check == nil {
 		return nil
 	}
-	return c.cfg.ask(ctx, *c.cfg.Check, *e)
+	err := c.cfg.ask(ctx, *c.cfg.Check, *e)
+	if err == nil {
+		e.sockets.answered(c.cfg.Check)
+	}
+	return err
 }
 
 // ask puts one question to the process.

@@ -1,6 +1,7 @@
 package osproc
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -19,7 +20,7 @@ func (g *guard) finish(a around, status io.Writer) {
 		end = "stop"
 		fmt.Fprintln(status, lineObeyed)
 	}
-	var left []any
+	var left []error
 	if g.address != nil {
 		if err := g.address.release(); err != nil {
 			left = append(left, err)
@@ -35,15 +36,31 @@ func (g *guard) finish(a around, status io.Writer) {
 			left = append(left, fmt.Errorf("%s: %w", name, err))
 		}
 	}
-	active := g.demoteRemains(time.Duration(a.Within) / 2)          // a member that lives asks the probe itself
-	if err := g.tree.Close(len(left) == 0 && !active); err != nil { // the member finds survivors in the ledger
+	doubt := g.demoteRemains(time.Duration(a.Within) / 2)
+	if err := g.tree.Close(errors.Join(append(left, doubt)...)); err != nil { // the member finds survivors in the ledger
 		fmt.Fprintf(whoever{}, "%s: %v\n", guardTitle, err)
 	}
-	fmt.Fprintln(status, append([]any{lineOver}, left...)...)
+	if doubt != nil && g.role.inherited { // a member that lives asks the probe itself
+		left = append(left, doubt)
+	}
+	words := []any{lineOver}
+	for _, err := range left {
+		words = append(words, err)
+	}
+	fmt.Fprintln(status, words...)
 }
 
-// undo does the same for a guard that was killed, or whose cleanup has failed.
-func (g *guard) undo(a around, status io.Writer) {
+// undo does the same for a guard that was killed, or whose cleanup has failed. The request has the hooks, if the member cannot run them.
+func (g *guard) undo(a around, req request, status io.Writer) {
+	if h := req.Hooks; h != nil {
+		if !a.Roles {
+			h.Demote = h.Stop
+		}
+		g.role = &role{hooks: *h, env: req.Env, active: true, inherited: true}
+	}
+	if req.Verb == verbProbe {
+		a = around{}
+	}
 	if a.VIP != nil {
 		// Otherwise the interface is gone, or the address was never ours.
 		if address, err := vip.Find(a.VIP.Address, a.VIP.Interface, time.Duration(a.Lease)); err == nil {

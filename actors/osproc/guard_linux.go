@@ -3,6 +3,7 @@ package osproc
 import (
 	"bufio"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -27,7 +28,8 @@ import (
 //   - term N: ask the command to end by this signal. Zero: somebody else has asked it. Without a number: SIGTERM.
 //   - kill.
 //   - signal N: for the command alone.
-//   - undo comes first and alone: another guard was killed, and what it had to do in the end is left.
+//   - undo comes first and alone: another guard was killed, and what it had to do in the end is left. If the member is gone, a request
+//     follows with the hooks: stop for the whole cleanup, or probe if only the proof of the end is missing.
 //
 // The guard answers on statusFD:
 //   - ready, when it is up.
@@ -130,8 +132,12 @@ func retitle(name string) { _ = os.WriteFile("/proc/self/comm", []byte(name), 0)
 func (g *guard) serve(d duty, own []string, status *os.File) int {
 	fmt.Fprintln(status, "ready")
 	first, ok := <-g.lines
-	if first == lineUndo {
-		g.undo(d.around, status)
+	if text, is := strings.CutPrefix(first, lineUndo); is {
+		var req request
+		if text != "" && json.Unmarshal([]byte(text), &req) != nil {
+			return 2
+		}
+		g.undo(d.around, req, status)
 		return 0
 	}
 	if !ok || !strings.HasPrefix(first, lineUntil) || !g.obey(first) || g.late() {

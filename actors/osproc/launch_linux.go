@@ -52,6 +52,7 @@ type child struct {
 	signal      syscall.Signal              // asks the command to end
 	ask         func(context.Context) error // does so in another way; nil: only the signal does
 	around      around
+	hooks       hooks
 	again       func(context.Context, around) *exec.Cmd // another guard of the same command
 	status      pipe                                    // where the guard answers
 	owes        bool                                    // it has something to do in the end
@@ -80,6 +81,10 @@ func newChild(ctx *app.Context, cfg Config, does around, become settings, file *
 	if name := cfg.Stop.Signal; name != "" {
 		c.signal = unix.SignalNum("SIG" + name)
 	}
+	c.hooks = hooks{
+		Promote: cfg.Promote, Demote: cfg.Demote, Follow: cfg.Follow, Probe: cfg.Probe, Stop: cfg.Stop.Command,
+		Signal: int(c.signal), StopWithin: c.stopTimeout, ProbeWithin: cfg.probeTimeout(), NeedsProof: !cfg.TrustHooks,
+	}
 	if command := cfg.Stop.Command; len(command) > 0 {
 		c.ask = func(ctx context.Context) error { return cfg.run(ctx, command, become, env) }
 	}
@@ -96,6 +101,7 @@ func launch(ctx *app.Context, cfg Config, become settings, file *configFile, env
 	if _, err := does.firstDeadline(ctx); err != nil {
 		return nil, err
 	}
+	tree.Forgive(debtKey(ctx))
 	c := newChild(ctx, cfg, does, become, file, env)
 	outputs, err := c.spawn()
 	if err != nil {
@@ -118,6 +124,7 @@ func launch(ctx *app.Context, cfg Config, become settings, file *configFile, env
 			c.ask = nil
 			return c, err
 		}
+		c.settle()
 		return nil, err
 	}
 	c.logStart(ctx.Logger(), cfg)
@@ -211,10 +218,14 @@ func (c *child) begin(ctx *app.Context) error {
 		return err
 	}
 	c.owes = !c.around.none() // from here on there may be something to take down
+	leased := ctx.Role() == app.Active && !c.around.Roles
+	if leased {
+		c.owe(ctx)
+	}
 	if err := c.tell(limit); err != nil {
 		return fmt.Errorf("osproc: guard of %s: %w", c.name, err)
 	}
-	if ctx.Role() == app.Active && !c.around.Roles {
+	if leased {
 		c.startRenewing(ctx)
 	}
 	if len(c.around.Start) > 0 { // which may take as long as the controller lets it

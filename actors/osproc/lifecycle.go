@@ -59,7 +59,8 @@ func (a *application) launch(ctx *app.Context, s app.Start) (app.Found, error) {
 	if a.file, err = a.cfg.newConfigFile(ctx, become); err != nil {
 		return "", err
 	}
-	e := entry{ctx, s, a.file, a.secrets}
+	a.sockets = a.cfg.watchSockets()
+	e := entry{ctx, s, a.file, a.secrets, a.sockets}
 	if a.cfg.hasRoles() {
 		e.start.Role = app.Standby
 	}
@@ -69,7 +70,7 @@ func (a *application) launch(ctx *app.Context, s app.Start) (app.Found, error) {
 		return "", err
 	}
 	if a.cfg.hasRoles() {
-		err = a.running.enter(ctx, a.cfg, roleEnvironment(ctx, e.start))
+		err = a.running.enter(ctx, roleEnvironment(ctx, e.start))
 		if err == nil && a.cfg.StateDir != "" {
 			err = a.running.open(verbListen, a.cfg.doorway(ctx.Instance()))
 		}
@@ -140,6 +141,13 @@ func (a *application) end(ctx *app.Context) error {
 			return err
 		}
 	}
-	a.running = nil
+	a.stopped(ctx)
 	return nil
+}
+
+// stopped forgets a process whose stop has succeeded.
+func (a *application) stopped(ctx *app.Context) {
+	a.running.settle()
+	a.sockets.ended(ctx, a.cfg.Survived)
+	a.running, a.sockets = nil, nil
 }

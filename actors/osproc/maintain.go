@@ -60,6 +60,7 @@ func (a *application) maintain(ctx *app.Context) error {
 	if a.cfg.StateDir == "" {
 		return &ConfigError{"StateDir", "is empty: the next member could not find the process"}
 	}
+	a.running.settle() // nobody stops it if this member dies
 	return a.running.open(verbMaintain, a.cfg.doorway(ctx.Instance()))
 }
 
@@ -94,7 +95,7 @@ func (a *application) claim(until context.Context, ctx *app.Context, s app.Start
 	// What is wrong with these must not leave the process unguarded.
 	become, noUser := a.cfg.settings()
 	secrets, _ := a.cfg.secrets()
-	c, told, err := adopt(until, ctx, a.cfg, become, a.cfg.environment(entry{ctx, s, nil, secrets}, become))
+	c, told, err := adopt(until, ctx, a.cfg, become, a.cfg.environment(entry{ctx: ctx, start: s, secrets: secrets}, become))
 	if a.claimed = err == nil; c == nil {
 		return told, false, err
 	}
@@ -106,7 +107,7 @@ func (a *application) claim(until context.Context, ctx *app.Context, s app.Start
 	earlier := a.cfg
 	earlier.LaunchEnv = nil // earlier releases compare all of Env
 	same := told.Definition == way.Definition || told.Definition == earlier.doorway(ctx.Instance()).Definition
-	return told, c.enter(ctx, a.cfg, roleEnvironment(ctx, s)) == nil && noUser == nil && same, nil
+	return told, c.enter(ctx, roleEnvironment(ctx, s)) == nil && noUser == nil && same, nil
 }
 
 // inherit adopts a detached process if it can serve this entry, and otherwise ends it. It returns what the probe says of it.

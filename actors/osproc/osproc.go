@@ -104,6 +104,8 @@ type Config struct {
 	// TrustHooks says that a successful Demote proves the end of the active role, and so does the end of the process with its OnStop or OnLost.
 	// Otherwise a service with a Probe counts as active until that probe reports another role.
 	TrustHooks bool
+	// Survived is told when a service without a Probe seems to have outlived its process. It must not block; nil: that is only logged.
+	Survived func(Survivor) `json:"-"`
 	// StateDir is a directory that only this member and its later processes use, for the sockets of guards. It is made when it is needed.
 	// Empty: no process can be detached.
 	StateDir string
@@ -167,10 +169,11 @@ type application struct {
 	cfg     Config
 	tries   *tries // of all values
 	running *child
-	file    *configFile // of what runs; nil: it has none
-	secrets []string    // of what runs
-	config  app.Config  // of what runs
-	claimed bool        // nothing that an earlier member has detached is left
+	sockets *socketWatch // watches the running process's sockets; may be nil
+	file    *configFile  // of what runs; nil: it has none
+	secrets []string     // of what runs
+	config  app.Config   // of what runs
+	claimed bool         // nothing that an earlier member has detached is left
 }
 
 var _ app.Reconfigurer = (*application)(nil)

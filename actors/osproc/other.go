@@ -28,6 +28,20 @@ func Releasing(*os.File) bool { return false }
 // Sweep returns false.
 func Sweep(*os.File, time.Time) bool { return false }
 
+// PendingStops returns nil.
+func PendingStops(*os.File) []PendingStop { return nil }
+
+// FailedStops returns nil.
+func FailedStops(*os.File) []PendingStop { return nil }
+
+// Await returns ErrUnsupported.
+func (PendingStop) Await() error { return ErrUnsupported }
+
+// Retry returns ErrUnsupported.
+func (PendingStop) Retry() error { return ErrUnsupported }
+
+type debt struct{}
+
 type child struct{}
 
 func launch(*app.Context, Config, settings, *configFile, []string) (*child, error) {
@@ -56,7 +70,7 @@ func (*child) send(request) func(context.Context) (string, error) {
 	return func(context.Context) (string, error) { return "", ErrUnsupported }
 }
 
-func (*child) enter(*app.Context, Config, []string) error            { return ErrUnsupported }
+func (*child) enter(*app.Context, []string) error                    { return ErrUnsupported }
 func (*child) promote(context.Context, *app.Context, []string) error { return ErrUnsupported }
 func (*child) demote(bool) error                                     { return ErrUnsupported }
 func (*child) open(verb, doorway) error                              { return ErrUnsupported }
@@ -65,6 +79,7 @@ func (*child) explain(err error) error                               { return er
 func (*child) mayBeActive() bool                                     { return false }
 func (*child) lapses() <-chan struct{}                               { return nil }
 func (*child) part(*slog.Logger)                                     {}
+func (*child) settle()                                               {}
 func (*child) kill()                                                 {}
 
 func (Config) canHold(bool) error { return ErrUnsupported }

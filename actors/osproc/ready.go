@@ -28,6 +28,9 @@ func (a *application) ready(ctx *app.Context, e entry) (found app.Found, err err
 			}
 			return err
 		})
+		if err == nil {
+			e.sockets.answered(a.cfg.Ready)
+		}
 	}
 	if err == nil && a.cfg.hasRoles() && len(a.cfg.Probe) > 0 {
 		err = a.await(ctx, func() (err error) {

@@ -24,6 +24,7 @@ type role struct {
 	active    bool // promote has begun, and no demote has succeeded since
 	demoting  bool // demote runs, or the probe that confirms it
 	abandoned bool // the member is gone
+	inherited bool // the command was that of another guard, and its member is gone
 	killAt    int64
 	job       *job  // nil: none runs
 	waiting   []int // requests for the demote
@@ -217,26 +218,32 @@ func (h hooks) doubtOf(probe reply) error {
 }
 
 // demoteRemains is for a command that has ended while it was active. Its service may be no descendant, and the member may be paused or dead. The
-// result says whether the service may still be active.
-func (g *guard) demoteRemains(within time.Duration) (active bool) {
+// result says why the service may still be active.
+func (g *guard) demoteRemains(within time.Duration) (doubt error) {
 	r := g.role
 	if r == nil || !r.active {
-		return false
+		return nil
+	}
+	probeWithin := confirmWithin
+	if r.inherited { // the unit is held, or soon will be, so a late answer is better than none
+		within, probeWithin = r.hooks.StopWithin, r.hooks.ProbeWithin
 	}
 	if len(r.hooks.Probe) == 0 {
 		if !r.demoting { // a failure says nothing, since demote also fails if the service has ended
 			r.env = append(r.env, demotedEnvironment...)
 			<-g.startJob(0, verbDemote, r.hooks.Demote, min(within, confirmWithin)).done
 		}
-		return false
+		return nil
 	}
-	probe := func() reply { return <-g.startJob(0, verbProbe, r.hooks.Probe, confirmWithin).done }
-	if r.hooks.doubtOf(probe()) == nil {
-		return false
+	probe := func() error { return r.hooks.doubtOf(<-g.startJob(0, verbProbe, r.hooks.Probe, probeWithin).done) }
+	if doubt = probe(); doubt == nil || len(r.hooks.Demote) == 0 {
+		return doubt
 	}
 	r.env = append(r.env, demotedEnvironment...)
-	told := <-g.startJob(0, verbDemote, r.hooks.Demote, within).done
-	return told.Err != "" || r.hooks.doubtOf(probe()) != nil
+	if told := <-g.startJob(0, verbDemote, r.hooks.Demote, within).done; told.Err != "" {
+		return fmt.Errorf("%w: %s", doubt, told.Err)
+	}
+	return probe()
 }
 
 // orphaned is called when the member is gone. It says whether the command may run on.

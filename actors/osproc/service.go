@@ -72,7 +72,7 @@ func roleEnvironment(ctx *app.Context, s app.Start) []string {
 
 // carriesOn says whether the process of an earlier role serves this one too.
 func (a *application) carriesOn(ctx *app.Context, s app.Start) bool {
-	return a.cfg.hasRoles() && a.running != nil && a.running.enter(ctx, a.cfg, roleEnvironment(ctx, s)) == nil && a.reconfigure(ctx) == nil
+	return a.cfg.hasRoles() && a.running != nil && a.running.enter(ctx, roleEnvironment(ctx, s)) == nil && a.reconfigure(ctx) == nil
 }
 
 // takeRole brings a process that runs into the role. Found is what a probe has just said, if one was asked.
@@ -176,6 +176,6 @@ func (a *application) demote(ctx *app.Context) error {
 	if err := a.cfg.demoteSurvivor(ctx); err != nil {
 		return err
 	}
-	a.running = nil
+	a.stopped(ctx)
 	return nil
 }

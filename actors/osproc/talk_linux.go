@@ -87,14 +87,11 @@ func (c *child) call(req request) error {
 }
 
 // enter makes ctx the entry that is told of a crash. With roles, it gives the guard the hooks and their environment.
-func (c *child) enter(ctx *app.Context, cfg Config, env []string) error {
+func (c *child) enter(ctx *app.Context, env []string) error {
 	if c.entry.Store(ctx); !c.around.Roles {
 		return nil
 	}
-	return c.call(request{Verb: verbRoles, Env: env, Hooks: &hooks{
-		Promote: cfg.Promote, Demote: cfg.Demote, Follow: cfg.Follow, Probe: cfg.Probe, Stop: cfg.Stop.Command,
-		Signal: int(c.signal), StopWithin: c.stopTimeout, ProbeWithin: cfg.probeTimeout(), NeedsProof: !cfg.TrustHooks,
-	}})
+	return c.call(request{Verb: verbRoles, Env: env, Hooks: &c.hooks})
 }
 
 // promote runs the hook under the lease of ctx. After an error the command may be active all the same.
@@ -109,6 +106,7 @@ func (c *child) promote(until context.Context, ctx *app.Context, env []string) e
 		return errNoLease
 	}
 	c.promoted.Store(max(1, int64(time.Until(ctx.HeldUntil()))))
+	c.owe(ctx)
 	wait := c.send(request{Verb: verbPromote, Until: line, Env: env})
 	c.startRenewing(ctx)
 	_, err := wait(until)
@@ -124,6 +122,7 @@ func (c *child) demote(force bool) error {
 	}
 	c.stopRenewing()
 	c.promoted.Store(0)
+	c.settle()
 	return nil
 }
 

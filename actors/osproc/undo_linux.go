@@ -6,8 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"strings"
-	"time"
+	"syscall"
 
 	"github.com/gendac/gendac/actors/osproc/internal/tree"
 )
@@ -58,31 +59,39 @@ func (c *child) cleanUp(undo bool) error {
 
 // undo has another guard do what the first one had to do in the end.
 func (c *child) undo() error {
-	ctx, cancel := context.WithTimeout(context.Background(), guardAnswer+time.Duration(c.around.Within))
+	does := c.remains()
+	does.Obeyed = c.outcome.obeyed
+	return c.cleanupBy(does).run(verbStop)
+}
+
+// run starts the guard and waits for its end. With verbProbe, the guard skips on_stop and on_lost.
+func (c cleanup) run(what verb) error {
+	ctx, cancel := context.WithTimeout(context.Background(), c.Within)
 	defer cancel()
 	r, w, err := os.Pipe()
 	if err != nil {
 		return fmt.Errorf("osproc: %w", err)
 	}
 	defer r.Close()
-	does := c.around
-	does.Obeyed = c.outcome.obeyed
-	if does.Roles {
-		if does.Lease = c.promoted.Load(); does.Lease == 0 {
-			does.VIP = nil
-		}
+	line := lineUndo
+	if c.Hooks != nil {
+		line += " " + encode(request{Verb: what, Hooks: c.Hooks, Env: c.HooksEnv})
 	}
-	cmd := c.again(ctx, does)
-	cmd.Stdin, cmd.ExtraFiles = strings.NewReader(lineUndo+"\n"), []*os.File{w} // becomes statusFD
+	cmd := exec.CommandContext(ctx, c.Path)
+	cmd.Args = c.Args
+	cmd.Dir = c.Dir
+	cmd.Env = c.Env
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Stdin, cmd.ExtraFiles = strings.NewReader(line+"\n"), []*os.File{w} // becomes statusFD
 	slot, err := tree.StartGuard(cmd, false)
 	w.Close()
 	if err != nil {
-		return fmt.Errorf("osproc: another guard of %s: %w", c.name, err)
+		return fmt.Errorf("osproc: another guard: %w", err)
 	}
 	defer slot.Release()
 	o := outcomeOf(bufio.NewReader(r), func(_, _ string) {})
 	if err := errors.Join(cmd.Wait(), slot.Sweep()); err != nil || !o.over {
-		return fmt.Errorf("osproc: another guard of %s did not do what the first one had left: %w", c.name, err)
+		return fmt.Errorf("osproc: another guard did not do what the first one had left: %w", err)
 	}
 	return o.left
 }

@@ -74,5 +74,5 @@ func marked(variable string) []int {
 
 // onlyMemberGuards says that no process has anything left to take down. A member's guard would go on calling the other members.
 func onlyMemberGuards(pids []int) bool {
-	return !slices.ContainsFunc(pids, func(pid int) bool { return status(pid, "Name") != "member-guard" })
+	return !slices.ContainsFunc(pids, func(pid int) bool { return !strings.HasPrefix(status(pid, "Name"), "member-") })
 }

@@ -56,6 +56,8 @@ type Config struct {
 	// Preflight is given if Process is the member's default. It checks what Process would run, from time to time. Code in Apps then takes
 	// the place of a command of the same name.
 	Preflight Preflight
+	// GuardDir is where Process keeps the guards of commands; zero if that is not known.
+	GuardDir model.GuardDir
 	// Revision is set if the process has a revision, and so is unproven until it is told Proven. For each specification of the cluster,
 	// it returns the one by which applications start here. It must not block.
 	Revision func(*store.Specification) *store.Specification
@@ -97,6 +99,7 @@ func (cfg Config) Props() *actor.Props {
 		state.file = &cfg.File
 		state.preflights = cfg.Preflight != nil
 		state.program = model.NewProgram(cfg.Apps, cfg.Process != nil)
+		state.program.GuardDir = cfg.GuardDir
 		state.hasRevision = cfg.Revision != nil
 		state.program.Unproven = state.hasRevision
 		return process.Machine[*agent, event, effect]{

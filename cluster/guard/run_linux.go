@@ -5,16 +5,17 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"maps"
 	"os"
 	"os/signal"
 	"strconv"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/gendac/gendac/actors/osproc"
-	"github.com/gendac/gendac/cluster/remoting"
 )
 
 // lookAgain is between looks whether the parent is gone, which it is right after it has closed its files.
@@ -34,25 +35,48 @@ func run() int {
 	alive := os.NewFile(aliveFD, "alive")
 	ledger := os.NewFile(ledgerFD, "ledger")
 	go killOrphans(ledger)
-	who, peers, ended := obey(os.Stdin)
-	until := time.Now().Add(who.Within)
+	var latest atomic.Pointer[contacts]
+	latest.Store(&contacts{})
+	living, cancel := context.WithCancel(context.Background())
+	go reportFailures(living, ledger, &latest)
+	ended := obey(os.Stdin, &latest)
+	cancel()
+	if !ended {
+		return 0
+	}
+	c := latest.Load()
+	stopped := c.completeStops(ledger)
+	c.proveEnd(alive, ledger, stopped)
+	_ = os.WriteFile("/proc/self/comm", []byte(retryingTitle), 0)
+	<-stopped
+	return 0
+}
+
+// proveEnd tells the other members that nothing of the member runs any more, if that is so in time.
+func (c *contacts) proveEnd(alive, ledger *os.File, stopped <-chan struct{}) {
+	who := c.who
 	// The first sweep kills processes that have lost their own guard and would hold the pipe. The others wait longer for a member
 	// whose hooks still take things down.
-	for ended && !osproc.Sweep(ledger, until) {
+	for !osproc.Sweep(ledger, time.Now().Add(who.Within)) {
 		if !osproc.Releasing(ledger) {
-			return 0
+			return
 		}
-		until = time.Now().Add(who.Within)
 	}
-	until = time.Now().Add(who.Within)
+	until := time.Now().Add(who.Within)
 	// The second sweep covers guards that were starting.
-	if !ended || !awaitEnd(alive, who.PID, until) || !osproc.Sweep(ledger, until) {
-		return 0
+	if !awaitEnd(alive, who.PID, until) || !osproc.Sweep(ledger, until) {
+		return
 	}
 	ctx, cancel := context.WithDeadline(context.Background(), until)
 	defer cancel()
-	testify(ctx, peers, func(ctx context.Context, addr string) error { return who.tell(ctx, addr, who.Secret) })
-	return 0
+	select {
+	case <-stopped:
+	case <-ctx.Done():
+		return
+	}
+	others := maps.Clone(c.peers)
+	delete(others, who.Self.Name)
+	testify(ctx, others, func(ctx context.Context, addr string) error { return who.tell(ctx, addr, who.Secret) })
 }
 
 // killOrphans ends the processes whose own guard was killed. The member does that at once, unless it is paused.
@@ -86,10 +110,9 @@ func rehearse(who Config, peers map[string]string) {
 	testify(ctx, map[string]string{"": peers[who.Self.Name]}, func(ctx context.Context, addr string) error { return who.tell(ctx, addr, "") })
 }
 
-// tell says to the member at addr that this one has ended. Without the secret that is a rehearsal. The files of its certificate are read each
-// time, because they change.
+// tell says to the member at addr that this one has ended. Without the secret that is a rehearsal.
 func (c Config) tell(ctx context.Context, addr, secret string) error {
-	asker, err := remoting.NewAsker(remoting.Config{Name: c.Self.Name, Cluster: c.Cluster, TLS: c.TLS})
+	asker, err := c.asker()
 	if err != nil {
 		return err
 	}
@@ -97,25 +120,26 @@ func (c Config) tell(ctx context.Context, addr, secret string) error {
 }
 
 // obey takes orders until the member has ended. It says false if the member has said so itself, or if there is none.
-func obey(in io.Reader) (who Config, peers map[string]string, ended bool) {
+func obey(in io.Reader, latest *atomic.Pointer[contacts]) (ended bool) {
 	for lines := json.NewDecoder(bufio.NewReader(in)); ; {
+		c := *latest.Load()
 		var o orders
 		if err := lines.Decode(&o); err != nil {
-			delete(peers, who.Self.Name)
-			return who, peers, who.Secret != ""
+			return c.who.Secret != ""
 		}
 		if o.Over {
-			return who, peers, false
+			return false
 		}
 		if o.Of != nil {
-			who = *o.Of
+			c.who = *o.Of
 		}
 		if o.Peers != nil {
-			if peers == nil && o.Peers[who.Self.Name] != "" {
-				go rehearse(who, o.Peers)
+			if c.peers == nil && o.Peers[c.who.Self.Name] != "" {
+				go rehearse(c.who, o.Peers)
 			}
-			peers = o.Peers
+			c.peers = o.Peers
 		}
+		latest.Store(&c)
 	}
 }
 

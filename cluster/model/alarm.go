@@ -40,6 +40,7 @@ const (
 const (
 	AlarmSecondCluster    = "second-cluster"
 	AlarmNamesake         = "namesake"
+	AlarmStillListening   = "still-listening"
 	AlarmDiskStalled      = "disk-stalled"
 	AlarmRecordUnreadable = "record-unreadable"
 	AlarmDirectoryGone    = "directory-gone"
@@ -139,6 +140,7 @@ var alarmKinds = []AlarmKind{
 
 	{Name: AlarmSecondCluster, Severity: Critical},
 	{Name: AlarmNamesake, Severity: Warning, Remedy: "stop that process; if it is the right one, stop the other, or correct the address in the specification"},
+	{Name: AlarmStillListening, Severity: Critical, Remedy: "stop the service on that member, and give the application an on_stop that ends it, and a probe"},
 	{Name: AlarmDiskStalled, Severity: Critical},
 	{Name: AlarmRecordUnreadable, Severity: Critical},
 	{Name: AlarmDirectoryGone, Severity: Critical, Remedy: "take a backup now; then restart the members that say this, one at a time"},

@@ -18,6 +18,8 @@ type Program struct {
 	Unable map[string]string   `json:"unable,omitempty"` // why a start would fail, by application or group/application; see CannotStart
 	Advice map[string]Timeouts `json:"advice,omitempty"` // by provider:agent
 
+	GuardDir GuardDir `json:"guard_dir,omitzero"` // zero if the program starts commands in a way of its own
+
 	// Unproven is true until the process has shown that its release works. Meanwhile other members are chosen first.
 	Unproven bool `json:"unproven,omitempty"`
 }

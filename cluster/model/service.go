@@ -168,6 +168,15 @@ type Maintenance struct {
 	// Unguarded is the member whose service may be active without a lease. No other is activated, also after the maintenance, until it has
 	// reported that the lease guards the role again, or its stop is confirmed.
 	Unguarded string `json:"unguarded,omitempty"`
+	// GuardDir is where the commands of Unguarded wait to be adopted; zero if it has none, or its release does not say.
+	GuardDir GuardDir `json:"guard_dir,omitzero"`
+}
+
+// A GuardDir is the directory through which a member's process finds the commands that an earlier process has left running in maintenance.
+type GuardDir struct {
+	Path    string `json:"path"`
+	Machine string `json:"machine,omitempty"` // a digest of the machine's id
+	Boot    string `json:"boot,omitempty"`    // a digest of the id of the machine's present boot
 }
 
 // Covers says whether a member is in maintenance. Of nil, none is.

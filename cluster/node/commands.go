@@ -21,19 +21,21 @@ import (
 
 // commands runs the applications that have a command, an address or a driver.
 type commands struct {
-	guard   []string
-	outputs *osproc.Outputs
-	sockets string
+	guard    []string
+	outputs  *osproc.Outputs
+	sockets  string
+	survived func(osproc.Survivor)
 }
 
 // runCommands fills in a Process that is nil, and returns its preflight. Given is the Config before its defaults were filled in.
-func (c *Config) runCommands(given Config) agent.Preflight {
+func (c *Config) runCommands(given Config, survived func(osproc.Survivor)) agent.Preflight {
 	if c.Process != nil || runtime.GOOS != "linux" {
 		return nil
 	}
 	c.Outputs = cmp.Or(c.Outputs, &osproc.Outputs{})
 	given.DataDir = c.DataDir
-	run := commands{c.CommandGuard, c.Outputs, guardsDir(given)}
+	run := commands{c.CommandGuard, c.Outputs, guardsDir(given), survived}
+	c.guardDir = model.GuardDir{Path: run.sockets, Machine: digestOfID("/etc/machine-id"), Boot: digestOfID("/proc/sys/kernel/random/boot_id")}
 	c.Process = func(a spec.Application) func() app.App {
 		if client := driver.ClientIn(a.Command); client != "" && len(a.OnStop)+len(a.OnLost) == 0 {
 			c.Logger.Warn("killing the command does not end its service, so two can be active at once: give it an on_stop", slog.String("command", client))
@@ -51,7 +53,7 @@ func (c commands) config(a spec.Application) osproc.Config {
 		VIP: vipOf(a.VIP), Check: checkOf(a.Check), Ready: readyOf(a.Ready), Stop: stopBy(a.Stop), StopTimeout: a.StopTimeout.Std(),
 		ReloadSignal: a.ReloadSignal, OnStart: a.OnStart, OnStop: a.OnStop, OnLost: a.OnLost,
 		Promote: a.Promote, Demote: a.Demote, Follow: a.Follow, Probe: probe.Command, ProbeTimeout: probe.Timeout.Std(),
-		LaunchEnv: a.LaunchEnv(), Guard: c.guard, Outputs: c.outputs, StateDir: c.sockets,
+		LaunchEnv: a.LaunchEnv(), Guard: c.guard, Outputs: c.outputs, StateDir: c.sockets, Survived: c.survived,
 		TrustHooks: isDriven(a), // a failed disk fails a driver's probe, and must not prevent the failover
 	}
 }
@@ -95,6 +97,16 @@ func guardsDir(cfg Config) string {
 	network, _ := os.Readlink("/proc/self/ns/net")
 	who := sha256.Sum256(fmt.Appendf(nil, "%d %q", os.Geteuid(), []string{cfg.Spec.Cluster, cfg.Name, cfg.Bind, cfg.Advertise, cfg.Spec.Members[cfg.Name].Addr, network}))
 	return filepath.Join(os.TempDir(), fmt.Sprintf("gendac-guards-%x", who[:12]))
+}
+
+// digestOfID stands for the id in a file, which is not for other machines to see. It is empty if there is none.
+func digestOfID(file string) string {
+	id, _ := os.ReadFile(file)
+	if len(id) == 0 {
+		return ""
+	}
+	sum := sha256.Sum256(append([]byte("gendac "), id...))
+	return fmt.Sprintf("%x", sum[:8])
 }
 
 func vipOf(v *spec.VIP) *osproc.VIP {

@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/static"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/page"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/remoting"
@@ -112,6 +113,7 @@ type Config struct {
 	now       func() time.Time // the wall clock; tests replace it
 	addressed bool             // the specification says where the members are
 	joined    bool             // the specification is not the user's
+	guardDir  model.GuardDir   // zero unless Process is the default
 }
 
 // An Error says which field of a Config cannot be used.

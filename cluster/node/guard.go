@@ -1,12 +1,19 @@
 package node
 
 import (
+	"context"
+	"encoding/json"
+	"errors"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/cluster/guard"
+	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/laststop"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 // startGuard starts the guard of this process before anything else that it starts, and returns the seal for the hellos. Without a guard the
@@ -37,4 +44,26 @@ func (n *Node) dismissGuard(stopped bool) {
 	default:
 		time.AfterFunc(n.core.Specification().Spec.Timing.StartAfter.Std(), n.guard.Close)
 	}
+}
+
+// hearLastStop answers the guard of a member that cannot report a stop itself.
+func hearLastStop(ctx context.Context, core *assembly.Member, from string, about []byte) ([]byte, error) {
+	var claim laststop.Claim
+	if err := errors.Join(json.Unmarshal(about, &claim), core.RequireReplica("a guard's report")); err != nil {
+		return nil, err
+	}
+	member := model.Member{Name: from, Incarnation: claim.Incarnation}
+	application, specified := core.Specification().Spec.Applications[claim.Instance.App]
+	facts := laststop.Facts{
+		Member:    member,
+		InContact: slices.Contains(core.Records().Membership().Members, model.MemberStatus{Member: member, State: model.Up}),
+		Holds:     !specified || application.HoldsFailedStop(),
+	}
+	var verdict laststop.Verdict
+	err := store.AmendReport(ctx, core.OwnDict(), member, claim.Instance, func(order model.Order, report model.Report) *model.Report {
+		facts.Order, facts.Report = order, report
+		verdict = laststop.Judge(claim, facts)
+		return verdict.Report
+	})
+	return []byte(verdict.Answer), err
 }

@@ -1,10 +1,12 @@
 package node
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/guard"
+	"github.com/gendac/gendac/cluster/internal/laststop"
 	"github.com/gendac/gendac/cluster/join"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/remoting"
@@ -41,6 +43,9 @@ func (n *Node) listen() {
 	n.remoting.Answer(checkupKind, n.tellCheckup)
 	n.remoting.Answer(forwardKind, n.ofMembers(n.tellForwarded()))
 	n.remoting.Answer(failKind, n.ofMembers(n.obeyFail))
+	n.remoting.Answer(laststop.Question, n.ofMembers(func(ctx context.Context, from string, claim []byte) ([]byte, error) {
+		return hearLastStop(ctx, n.core, from, claim)
+	}))
 	n.remoting.Links(func(ev remoting.LinkEvent) {
 		n.telemetry.Link(ev)
 		switch ev := ev.(type) {

@@ -52,6 +52,7 @@ type Node struct {
 	balancers balancers
 	added     addedAlarms
 	namesakes namesakes
+	survivors *survivors
 	directory directoryWatch
 	entities  sync.Map // an *entity.Group for each name that the admin API has used
 }
@@ -72,12 +73,13 @@ func Start(cfg Config) (*Node, error) {
 		return nil, err
 	}
 	cfg.Spec = deep.Copy(cfg.Spec) // the caller may edit its own, and apply it
-	preflight := cfg.runCommands(given)
+	outlived := &survivors{}
+	preflight := cfg.runCommands(given, outlived.add)
 	own, err := store.NewSpecification(cfg.Spec)
 	if err != nil {
 		return nil, &Error{"Spec", cfg.Spec.Cluster, err.Error()}
 	}
-	n := &Node{cfg: cfg}
+	n := &Node{cfg: cfg, survivors: outlived}
 	n.keepLog()
 	if n.telemetry, err = telemetry.New(cfg.Telemetry, cfg.Spec, cfg.Name, n.cfg.Logger); err != nil {
 		return nil, err
@@ -115,10 +117,11 @@ func (n *Node) hooks() assembly.Hooks {
 		},
 		Agent: func(c *agent.Config) {
 			c.BeforeQuiesced, c.Restarted = n.balancers.awaitWithdrawn, n.telemetry.Hooks.Restarted
+			c.GuardDir = n.cfg.guardDir
 		},
 		Leader: func(c *leader.Config) { c.Observe = n.telemetry.Hooks.Turned },
 		Alarms: func() []admin.Alarm {
-			return n.added.after(slices.Concat(n.certificateAlarms(), n.balancers.alarms(), n.directory.alarms(), n.namesakes.alarms(n.cfg.now())))
+			return n.added.after(slices.Concat(n.certificateAlarms(), n.balancers.alarms(), n.directory.alarms(), n.survivors.alarms(), n.namesakes.alarms(n.cfg.now())))
 		},
 		Leaving: n.audit.leave, Closing: n.closeServices, Closed: n.closeLinks,
 	}

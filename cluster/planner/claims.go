@@ -61,12 +61,19 @@ func (t *turn) updateClaims() {
 }
 
 // leftBehind says whether a process has gone in maintenance while it held something that its unit has since lost. The member's next process
-// adopts only what the specification has, so neither its reports nor the end of a lease prove the end of the rest.
+// adopts only what the specification has, so neither its reports nor the end of a lease prove the end of the rest. A next
+// process with another directory adopts nothing.
 func (p progress) leftBehind(a *model.Activation) bool {
 	if a == nil || p.unguarded() == "" || p.confirmed(a) {
 		return false
 	}
-	return p.who.gone(a.Member) && len(p.of.share().Surplus(a)) > 0
+	return p.who.gone(a.Member) && (len(p.of.share().Surplus(a)) > 0 || p.adoption() == vacancy.OutOfItsView)
+}
+
+// adoption judges the latest process of the member on which a service was left in maintenance.
+func (p progress) adoption() vacancy.Adoption {
+	latest := p.who.up(p.unguarded())
+	return vacancy.JudgeAdoption(p.maintenance().GuardDir, p.who.members[latest].Program)
 }
 
 // amend replaces the latest activation of an order by a copy that may be changed.

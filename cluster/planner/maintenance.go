@@ -45,6 +45,7 @@ func (t *turn) reviewMaintenance() {
 		t.step(fmt.Sprintf("maintain it on %v", m.Members), "so the wishes say")
 	}
 	var service vacancy.Service
+	var dir model.GuardDir
 	if last := t.last(); last != nil {
 		guarded := func(name string) bool { return t.spec.Applications[name].Guarded() }
 		service = vacancy.Service{
@@ -53,6 +54,9 @@ func (t *turn) reviewMaintenance() {
 			Stopped:  t.confirmed(last) || (t.foundStopped(last) && !t.leftBehind(last)),
 			Guarded:  o.Active != nil && t.running(last) && t.hasHeard(last.Member, m.Number),
 		}
+		if program := t.members[last.Member].Program; program != nil && slices.ContainsFunc(t.rules.Run, guarded) {
+			dir = program.GuardDir
+		}
 	}
 	switch vacancy.Keep(&m, service) {
 	case vacancy.KeepForHolder:
@@ -60,11 +64,15 @@ func (t *turn) reviewMaintenance() {
 		if was.Unguarded == "" {
 			t.step("keep it for "+m.Unguarded, "its services may stay active without a lease")
 		}
+		if dir != (model.GuardDir{}) && dir != m.GuardDir {
+			m.GuardDir = dir
+			t.step("look for its commands in "+dir.Path, m.Unguarded+" keeps their guards there")
+		}
 	case vacancy.EndedStopped:
-		m.Unguarded = ""
+		m.Unguarded, m.GuardDir = "", model.GuardDir{}
 		t.step("keep it for "+was.Unguarded+" no more", "it has stopped")
 	case vacancy.EndedGuarded:
-		m.Unguarded = ""
+		m.Unguarded, m.GuardDir = "", model.GuardDir{}
 		t.step("keep it for "+was.Unguarded+" no more", "its lease guards it again")
 	case vacancy.Unchanged:
 	}
@@ -101,6 +109,10 @@ func (t *turn) awaitPinned(last *model.Activation, why string) {
 		if member != (model.Member{}) {
 			t.waits = t.say.pinned() + ", and " + t.say.unfit(selection.Active, member)
 		}
+		return
+	}
+	if t.adoption() == vacancy.Undescribed {
+		t.waits = t.say.pinned() + ", and " + member.Name + " has yet to say where it looks for its commands"
 		return
 	}
 	if t.awaitsProbes() {

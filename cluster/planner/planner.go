@@ -257,13 +257,18 @@ func (p *Planner) Order(o model.Order) {
 	p.lacking.put(u.index, true)
 }
 
-// Mentions says whether an order names this incarnation as one that acts, or may have yet to end.
+// Mentions says whether an order names this incarnation as one that acts, or may have yet to end, or whether its failed stop is unconfirmed.
 func (p *Planner) Mentions(member model.Member) bool {
 	for u := range p.unitsAt(member.Name) {
 		for _, a := range []*model.Activation{u.order.Active, u.order.Previous} {
 			if a != nil && a.Member == member {
 				return true
 			}
+		}
+	}
+	for i := p.alarming.from(0); i >= 0; i = p.alarming.from(i + 1) {
+		if u := p.units[i]; p.stopFailedAt(u, &u.order, member) {
+			return true
 		}
 	}
 	return false

@@ -30,7 +30,7 @@ var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 //	spec        the specification, in YAML; it is completed with its cluster, members and applications (see completed)
 //	version     a later version of it, with everything that is known
 //	admit       "n1 type=worker cpu=8 zone=a": members of an open type join
-//	members     "a1/1 up", "a1/1 dead safe=3s", "a1/1 dead safe=3s fenced=pair", "a1/1 dead safe=3s ended", "a1/1 up program=web", "a1/1 up build=v1.0.0", "a1/1 unlisted": changes what is known of each member named
+//	members     "a1/1 up", "a1/1 dead safe=3s", "a1/1 dead safe=3s fenced=pair", "a1/1 dead safe=3s ended", "a1/1 up program=web", "a1/1 up build=v1.0.0", "a1/1 up guards=PATH,MACHINE,BOOT", "a1/1 unlisted": changes what is known of each member named
 //	report      "a1/1 pair/switch running active epoch=1 [handover=x] [lag=5s] [stop-failed] [err=x]": what an instance said last; see parseProbe
 //	obey        every member that is up does what it was ordered and reports so; prints what is new. only=(a1,b1), handover=x
 //	settle      plans and obeys until nothing changes; prints all steps, and the last plan. Takes what obey takes
@@ -211,6 +211,9 @@ func (w *world) member(t *testing.T, words []string) {
 			m.Program = model.NewProgram(apps, true)
 		case "build":
 			m.Program = &model.Program{Version: value, More: true}
+		case "guards":
+			parts := strings.Split(value, ",")
+			m.Program = &model.Program{Commands: true, GuardDir: model.GuardDir{Path: parts[0], Machine: parts[1], Boot: parts[2]}}
 		case "unlisted":
 			return
 		default:

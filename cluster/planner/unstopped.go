@@ -48,7 +48,11 @@ func (t *turn) doubts() (all []vacancy.Doubt) {
 		}
 		abandoned := vacancy.Abandoned(t.order.Maintenance, h) && !t.mayAdopt(t.up(t.unguarded()))
 		if abandoned || t.leftBehind(last) {
-			all = append(all, vacancy.Doubt{Kind: vacancy.LeftActive, Epoch: h.Epoch, Process: h.Process})
+			d := vacancy.Doubt{Kind: vacancy.LeftActive, Epoch: h.Epoch, Process: h.Process}
+			if t.adoption() == vacancy.OutOfItsView {
+				d.GuardDir = t.maintenance().GuardDir.Path
+			}
+			all = append(all, d)
 		}
 	}
 	return vacancy.Merge(all)

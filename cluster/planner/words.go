@@ -70,7 +70,11 @@ func (p *Planner) sayDoubt(d vacancy.Doubt, unit model.Unit, until time.Time) (a
 	case vacancy.FailedStop:
 		return StopFailed, fmt.Sprintf("%v has failed to stop at %s (%s)", d.Instance, d.Member.Name, model.OneLine(d.Err))
 	case vacancy.LeftActive:
-		return Unguarded, fmt.Sprintf("%v may still be active on %s, where it was left in maintenance", unit, d.Member.Name)
+		why = fmt.Sprintf("%v may still be active on %s, where it was left in maintenance", unit, d.Member.Name)
+		if d.GuardDir != "" {
+			why += ". To adopt it, start the member on its former machine, with the directory that has " + d.GuardDir
+		}
+		return Unguarded, why
 	case vacancy.Unreleased:
 		return NotActive, p.sayVacancy(vacancy.Releasing, d.Member, until)
 	case vacancy.FenceMissing:

@@ -4,14 +4,21 @@ package main
 
 import (
 	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -122,8 +129,268 @@ func TestAFailedStopHoldsTheUnit(t *testing.T) {
 // The first run of the fence hangs. Its timeout and the pause before the second run outlast the lease.
 func TestARequiredFenceIsRetriedUntilItSucceeds(t *testing.T) {
 	m := newMounted(t, "", `, fence_required: true, fence_timeout: 1s, fence: [sh, -c, 'cd DIR; mkdir tried && sleep 100; rm a1.mount']`)
-	m.running["a1"].Pause()
+	m.silence(t, "a1")
 	m.alarm(t, `(fence-failed).*fence-required|fence-required.*fence-failed`)
 	m.acts(t, "the successor", "failover a1 ")
 	m.want(t, "b1")
+}
+
+// outsiders are the fields of services that no kill ends. Each is active while its file
+// MEMBER.mount exists, and nothing removes that until the file "free" exists.
+var outsiders = map[string]string{
+	"on_stop": `
+    command: [sleep, "1000"]
+    on_start: [sh, -c, 'touch $GENDAC_MEMBER.mount']
+    on_stop: [sh, release]`,
+	"on_lost": `
+    command: [sleep, "1000"]
+    on_start: [sh, -c, 'touch $GENDAC_MEMBER.mount']
+    on_lost: [sh, release]`,
+	"demote": `
+    command: [sleep, "1000"]
+    promote: [sh, -c, 'touch $GENDAC_MEMBER.mount']
+    demote: [sh, release]
+    probe: {command: [sh, -c, '[ -e $GENDAC_MEMBER.mount ] && echo role=active || echo role=standby']}`,
+	"probe": `
+    command: [sh, -c, 'touch $GENDAC_MEMBER.mount; exec sleep 1000']
+    stop: {command: [sh, release]}
+    probe: {command: [sh, -c, '[ -e $GENDAC_MEMBER.mount ] && echo role=active || echo role=stopped']}`,
+	"ocf": `
+    ocf: test:Mount
+    env: {OCF_ROOT: "DIR", HA_RSCTMP: "DIR"}`,
+}
+
+const mountAgent = `#!/bin/sh
+cd "$OCF_ROOT"
+case $1 in
+meta-data) echo '<resource-agent name="Mount"><parameters/><actions/></resource-agent>' ;;
+start) touch $GENDAC_MEMBER.mount ;;
+stop) sh release ;;
+monitor) [ -e $GENDAC_MEMBER.mount ] || exit 7 ;;
+esac
+`
+
+// afterRelease is when a successor of an outsider would have started at the latest, counted from the loss of its member.
+const afterRelease = 4500 * time.Millisecond
+
+func newOutsider(t *testing.T, fields string) mounted {
+	t.Helper()
+	t.Parallel()
+	m := mounted{newSite(t, "safe"), t.TempDir()}
+	rig.Write(t, m.dir, "release", "[ -e free ] || exit 32; rm -f $GENDAC_MEMBER.mount", 0o600)
+	rig.Check(t, os.MkdirAll(m.dir+"/resource.d/test", 0o700))
+	rig.Write(t, m.dir+"/resource.d/test", "Mount", mountAgent, 0o700)
+	daemon := regexp.MustCompile(`\n    command: .*\n    env: .*`).FindString(rig.Read(t, m.file))
+	m.edit(t, daemon, strings.ReplaceAll("\n    dir: DIR\n    stop_timeout: 1s"+fields, "DIR", m.dir))
+	m.edit(t, ", standby: [daemon]", "")
+	m.edit(t, "members:\n", "timing: {lease: 2s, start_after: 2500ms, settle: 20s}\nmembers:\n")
+	m.startPair(t)
+	m.awaitActive(t, "a1")
+	m.ready(t, "a1", "b1", "w1")
+	m.want(t, "a1")
+	return m
+}
+
+func (m mounted) awaitActive(t *testing.T, member string) {
+	t.Helper()
+	m.await(t, "w1", member+" active", func(st admin.Status) bool { return runsAs(st, "pair/daemon", member, "active") })
+	usual.Until(t, "the service of "+member, func() bool { return fileExists(m.dir + "/" + member + ".mount") })
+}
+
+func (m mounted) awaitNoFailedStop(t *testing.T) {
+	t.Helper()
+	m.await(t, "w1", "no failed stop", func(st admin.Status) bool { return !strings.Contains(fmt.Sprint(st.Alarms), "stop-failed") })
+}
+
+func fileExists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// guardOf returns the process of a member's guard.
+func (m mounted) guardOf(t *testing.T, member string) (pid int) {
+	t.Helper()
+	usual.Until(t, "the guard of "+member, func() bool { // at its low priority, it may start late
+		found, _ := exec.Command("pgrep", "-x", "member-guard", "-P", strconv.Itoa(m.running[member].Cmd.Process.Pid)).Output()
+		pid, _ = strconv.Atoi(strings.TrimSpace(string(found)))
+		return pid > 0
+	})
+	return pid
+}
+
+// silence pauses a member and its guard, and returns the guard's process. To the others, that machine is cut off.
+func (m mounted) silence(t *testing.T, member string) (guard int) {
+	t.Helper()
+	guard = m.guardOf(t, member)
+	rig.Check(t, syscall.Kill(guard, syscall.SIGSTOP))
+	m.running[member].Pause()
+	return guard
+}
+
+// holds sends a1 a signal, and checks that b1 does not start.
+func (m mounted) holds(t *testing.T, signal syscall.Signal) {
+	t.Helper()
+	m.running["a1"].Signal(signal)
+	time.Sleep(afterRelease)
+	m.want(t, "a1")
+	m.alarm(t, `stop-failed.*gendac (confirm-stopped pair a1)`)
+}
+
+// recovers lets the stop succeed.
+func (m mounted) recovers(t *testing.T) {
+	t.Helper()
+	m.free(t, "")
+	m.awaitActive(t, "b1")
+	m.awaitNoFailedStop(t)
+	m.want(t, "b1")
+}
+
+func TestAStopThatFailsWithoutItsMemberHoldsTheUnit(t *testing.T) {
+	t.Parallel()
+	for kind, fields := range outsiders {
+		t.Run("killed, with "+kind, func(t *testing.T) {
+			m := newOutsider(t, fields)
+			guard := m.guardOf(t, "a1")
+			m.holds(t, syscall.SIGKILL)
+			m.recovers(t)
+			gone(t, guard, "the guard, after the stop")
+		})
+	}
+	t.Run("paused, and then killed", func(t *testing.T) {
+		m := newOutsider(t, outsiders["on_stop"])
+		m.holds(t, syscall.SIGSTOP)
+		m.running["a1"].Signal(syscall.SIGKILL)
+		m.recovers(t)
+	})
+	t.Run("restarted, and confirmed", func(t *testing.T) {
+		m := newOutsider(t, outsiders["on_stop"])
+		guard := m.guardOf(t, "a1")
+		m.running["a1"].Kill()
+		m.start(t, "a1")
+		time.Sleep(afterRelease)
+		m.must(t, "w1", strings.Fields(m.alarm(t, `stop-failed.*exit status 32.*gendac (confirm-stopped pair a1)`))...)
+		gone(t, guard, "the guard, whose next retry could hit a new service")
+	})
+	t.Run("unless it says continue", func(t *testing.T) {
+		m := newOutsider(t, outsiders["on_stop"]+"\n    on_stop_failure: continue")
+		m.running["a1"].Signal(syscall.SIGKILL)
+		m.awaitActive(t, "b1")
+	})
+}
+
+func TestASilentMachineFailsOverAndItsFailedStopIsHeardOfLater(t *testing.T) {
+	t.Parallel()
+	for name, restarts := range map[string]bool{"its member returns": false, "its member was restarted": true} {
+		t.Run(name, func(t *testing.T) {
+			m := newOutsider(t, outsiders["on_stop"])
+			guard := m.silence(t, "a1")
+			m.awaitActive(t, "b1")
+			if restarts {
+				m.running["a1"].Kill()
+				m.start(t, "a1")
+				m.ready(t, "a1")
+			} else {
+				m.running["a1"].Signal(syscall.SIGCONT)
+			}
+			rig.Check(t, syscall.Kill(guard, syscall.SIGCONT))
+			m.alarm(t, `stop-failed.*gendac (confirm-stopped pair a1)`)
+			time.Sleep(300 * time.Millisecond) // for the leader to forget what a former process has reported
+			if st := rig.Must(m.running["w1"].Status(t)); !strings.Contains(fmt.Sprint(st.Alarms), "stop-failed") {
+				t.Errorf("the alarm has not lasted: %v", st.Alarms)
+			}
+			m.recovers(t)
+		})
+	}
+}
+
+func TestAMemberWithAnotherDirectoryStartsNothingThatItLeftInMaintenance(t *testing.T) {
+	t.Parallel()
+	s, data := newSite(t, "safe"), t.TempDir()
+	s.edit(t, ", standby: [daemon]", "")
+	s.edit(t, "members:\n", "timing: {lease: 2s, start_after: 2500ms, settle: 20s}\nmembers:\n")
+	s.start(t, "b1")
+	s.start(t, "w1")
+	restart := func(dir string) {
+		if a1 := s.running["a1"]; a1 != nil {
+			a1.Signal(syscall.SIGKILL)
+			_ = a1.Wait()
+		}
+		s.running["a1"] = noderig.Start(t, "a1", "-f", s.file, "--data", filepath.Join(data, dir))
+	}
+	restart("first")
+	service, _ := s.acts(t, "the first process", "normal ")
+	s.ready(t, "a1", "b1", "w1")
+	s.must(t, "w1", "maintain", "--member", "a1")
+
+	restart("second")
+	s.await(t, "w1", "the alarm, or a second process", func(st admin.Status) bool {
+		return strings.Count(rig.Read(t, s.diary), "active") > 1 || regexp.MustCompile(`unguarded.*/first/`).MatchString(fmt.Sprint(st.Alarms))
+	})
+	s.ready(t, "a1")
+	if last, _ := s.acts(t, "the only process", "normal "); last != service {
+		t.Fatalf("the service runs twice:\n%s", rig.Read(t, s.diary))
+	}
+
+	rig.Check(t, syscall.Kill(service, syscall.SIGKILL))
+	s.must(t, "w1", "confirm-stopped", "pair", "a1")
+	usual.Until(t, "another process", func() bool { return strings.Count(rig.Read(t, s.diary), "active") == 2 })
+	s.must(t, "w1", "unmaintain", "--member", "a1")
+}
+
+// The test itself listens in place of a container, or of a proxy.
+func TestAServiceThatStillListensIsAnAlarm(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		field              string
+		listensFirst, anew bool
+	}{
+		"found by ready":             {field: "ready: {connect: ADDR}"},
+		"found by check":             {field: "check: {get: 'http://ADDR/', interval: 100ms, grace: 1m}"},
+		"not an earlier socket":      {field: "ready: {connect: ADDR}", listensFirst: true},
+		"not the socket of its heir": {field: "ready: {connect: ADDR}", anew: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, addr := newSite(t, "safe"), rig.Addr(t)
+			var asked atomic.Int64
+			listen := func() *http.Server {
+				socket := rig.Must(net.Listen("tcp", addr))
+				server := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked.Add(1) })}
+				go func() { _ = server.Serve(socket) }()
+				t.Cleanup(func() { _ = server.Close() })
+				return server
+			}
+			s.edit(t, "    env:", "    "+strings.ReplaceAll(c.field, "ADDR", addr)+"\n    env:")
+			s.edit(t, ", standby: [daemon]", "")
+			s.edit(t, "members:\n", "timing: {lease: 2s, start_after: 2500ms, settle: 20s}\nmembers:\n")
+			if c.listensFirst {
+				listen()
+			}
+			s.startPair(t)
+			s.acts(t, "the first process", "normal ")
+			var server *http.Server
+			if !c.listensFirst {
+				server = listen()
+			}
+			s.await(t, "w1", "a1 active and checked", func(st admin.Status) bool {
+				return runsAs(st, "pair/daemon", "a1", "active") && (strings.HasPrefix(c.field, "ready") || asked.Load() > 1)
+			})
+			if c.anew {
+				rig.Check(t, server.Close())
+				listen()
+			}
+			s.ready(t, "a1", "b1", "w1")
+			s.must(t, "w1", "move", "pair", "b1")
+			alarmed := func(st admin.Status) bool { return strings.Contains(fmt.Sprint(st.Alarms), "still listens at "+addr) }
+			if c.listensFirst || c.anew {
+				if st := rig.Must(s.running["a1"].Status(t)); alarmed(st) {
+					t.Errorf("alarms: %v", st.Alarms)
+				}
+				return
+			}
+			s.await(t, "w1", "the alarm", alarmed)
+			rig.Check(t, server.Close())
+			s.await(t, "w1", "the end of the alarm", func(st admin.Status) bool { return !alarmed(st) })
+		})
+	}
 }

@@ -17,6 +17,8 @@ import (
 
 const (
 	slotSize = 2048
+	// slotStride leaves room for a note behind each slot. Only the pages that are written take memory.
+	slotStride = 256 << 10
 	// slotVariable tells a guard its slot. It is no argument, because guards of earlier versions refuse those that they do not know.
 	slotVariable = "GENDAC_GUARD_SLOT"
 )
@@ -27,6 +29,9 @@ type record struct {
 	Cgroup    cgroup
 	Survivors []id
 	Cleanup   bool
+	Failure   string `json:",omitempty"` // why the cleanup has failed
+	// Unfinished takes the place of Cleanup once the member has swept the slot, and keeps it only for its note.
+	Unfinished bool `json:",omitempty"`
 }
 
 // ledger is a file in memory with a slot for each guard of this process. A guard locks its slot for as long as it lives.
@@ -35,6 +40,8 @@ var ledger struct {
 	file *os.File
 	end  int64
 	free []int64
+
+	debtors map[string]*Slot // the slots with a note, by its key
 }
 
 // Ledger returns the ledger of this process. It must not be closed.
@@ -56,6 +63,9 @@ type Slot struct {
 	file  *os.File // nil: there is none, or it was released
 	at    int64
 	swept bool
+
+	debtKey  string // names the instance of the slot's note; empty without a note
+	released bool   // Release was called, so erasing the note frees the slot
 }
 
 // StartGuard starts a process that calls New, and gives it a slot. When it has ended, call Sweep and Release.
@@ -82,8 +92,8 @@ func allocate() (at int64) {
 		at, ledger.free = ledger.free[last], ledger.free[:last]
 		return at
 	}
-	ledger.end += slotSize
-	return ledger.end - slotSize
+	ledger.end += slotStride
+	return ledger.end - slotStride
 }
 
 // inherit locks the slot that StartGuard has given to this process. Members of earlier versions give none.
@@ -163,26 +173,45 @@ func (s *Slot) Sweep() error {
 	return err
 }
 
-// Release frees the slot if Sweep has succeeded.
+// Release frees the slot if Sweep has succeeded. A slot with a note is freed when that is erased.
 func (s *Slot) Release() {
-	if !s.swept || s.file == nil || s.write(record{}) != nil {
-		return
-	}
 	ledger.Lock()
 	defer ledger.Unlock()
-	ledger.free, s.file = append(ledger.free, s.at), nil
+	if !s.swept || s.released {
+		return
+	}
+	s.released = true
+	if s.debtKey == "" {
+		s.free()
+	} else if r, err := s.read(); err == nil {
+		_ = s.write(record{Failure: r.Failure, Unfinished: r.Cleanup}) // else the former record says as much
+	}
+}
+
+// free needs the ledger's lock.
+func (s *Slot) free() {
+	if s.file != nil && s.write(record{}) == nil {
+		ledger.free, s.file = append(ledger.free, s.at), nil
+	}
+}
+
+func slotsOf(file *os.File) (slots []*Slot, err error) {
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	for at := int64(0); at < info.Size(); at += slotStride {
+		slots = append(slots, &Slot{file: file, at: at})
+	}
+	return slots, nil
 }
 
 // SweepAll waits for the guards in a ledger, and kills what they leave running. If the ledger's process has ended, it says whether all their
 // processes are known to have ended, and all their cleanup to be done.
 func SweepAll(file *os.File, deadline time.Time) (known bool) {
-	info, err := file.Stat()
+	waiting, err := slotsOf(file)
 	if err != nil {
 		return false
-	}
-	var waiting []*Slot
-	for at := int64(0); at < info.Size(); at += slotSize {
-		waiting = append(waiting, &Slot{file: file, at: at})
 	}
 	for known = true; ; time.Sleep(time.Millisecond) {
 		waiting = slices.DeleteFunc(waiting, func(s *Slot) bool {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -30,6 +31,7 @@ const (
 	killWithin   = time.Second           // for killed processes to end
 	scanAfter    = 20 * time.Millisecond // reading all of /proc is slow, and needless if a group or cgroup had them all
 	maxSurvivors = 8                     // that a record names
+	maxFailure   = 200                   // bytes of an error in a record
 )
 
 // A Tree is the descendants of this process. Its owner has to reap them.
@@ -147,16 +149,20 @@ func (t *Tree) killGroup(c cgroup) {
 	t.group = 0
 }
 
-// Close kills all parts. The ledger keeps what is left: processes that have survived, and a cleanup that was not done.
-func (t *Tree) Close(cleaned bool) (err error) {
-	t.Cleanup = !cleaned
+// Close kills all parts. The ledger keeps what is left: processes that have survived, and why the cleanup has failed, if it has.
+func (t *Tree) Close(failure error) (err error) {
+	t.Cleanup = failure != nil
+	if failure != nil {
+		text := failure.Error()
+		t.Failure = strings.ToValidUTF8(text[:min(len(text), maxFailure)], "")
+	}
 	if hasChildren() {
 		t.Cgroup.kill()
 		t.Survivors, err = killFound(isChild, hasChildren)
 	}
 	if err == nil {
 		t.Cgroup.remove()
-		t.record = record{Cleanup: t.Cleanup}
+		t.record = record{Cleanup: t.Cleanup, Failure: t.Failure}
 	}
 	return errors.Join(err, t.slot.write(t.record))
 }

@@ -81,3 +81,31 @@ func Keep(m *model.Maintenance, s Service) Keeping {
 func Abandoned(m *model.Maintenance, h Holder) bool {
 	return m != nil && m.Unguarded != "" && !m.Covers(m.Unguarded) && !h.Confirmed
 }
+
+// An Adoption says whether a member's process would find the commands that an earlier one has left running.
+type Adoption uint8
+
+// The verdicts of JudgeAdoption.
+const (
+	Adoptable    Adoption = iota // the process finds the commands that still run
+	Undescribed                  // the process has yet to say where it looks
+	OutOfItsView                 // the process would find none, and start them a second time
+)
+
+// JudgeAdoption compares the directory in which commands were left with that of a later process. The program is nil until that process
+// has described itself. A release that names no directory is trusted.
+func JudgeAdoption(left model.GuardDir, later *model.Program) Adoption {
+	switch {
+	case left == model.GuardDir{}:
+		return Adoptable
+	case later == nil:
+		return Undescribed
+	case later.GuardDir == model.GuardDir{}:
+		return Adoptable
+	}
+	rebooted := later.GuardDir.Boot != left.Boot
+	if later.GuardDir.Machine == left.Machine && (rebooted || later.GuardDir.Path == left.Path) {
+		return Adoptable
+	}
+	return OutOfItsView
+}

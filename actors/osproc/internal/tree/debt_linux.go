@@ -1,0 +1,136 @@
+package tree
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+)
+
+// A member writes a note behind the slot of a guard whose command is active. The note tells whoever outlives the member how to complete the stop.
+//
+//  1. A slot with a note is not reused, and keeps the result of its guard's cleanup.
+//  2. The member erases the note when it has seen the stop succeed, or when it starts the same instance again.
+
+const (
+	noteHeader = 4 // bytes, for the length
+	// MaxNote is the size of the largest note.
+	MaxNote = slotStride - slotSize - noteHeader
+)
+
+// Owe writes the note of the instance that key names.
+func (s *Slot) Owe(key string, note []byte) error {
+	if len(note) > MaxNote {
+		return fmt.Errorf("a note has at most %d bytes, and this has %d", MaxNote, len(note))
+	}
+	ledger.Lock()
+	defer ledger.Unlock()
+	if s.file == nil { // the guard has ended, and its slot is free
+		return nil
+	}
+	if former := ledger.debtors[key]; former != nil && former != s {
+		former.eraseNote()
+	}
+	if ledger.debtors == nil {
+		ledger.debtors = map[string]*Slot{}
+	}
+	s.debtKey = key
+	ledger.debtors[key] = s
+	return s.writeNote(note)
+}
+
+// Settle erases the slot's note, if it has one.
+func (s *Slot) Settle() {
+	ledger.Lock()
+	defer ledger.Unlock()
+	s.eraseNote()
+}
+
+// Forgive erases the note of an instance whose failed stop was given up.
+func Forgive(key string) {
+	ledger.Lock()
+	defer ledger.Unlock()
+	if s := ledger.debtors[key]; s != nil {
+		s.eraseNote()
+	}
+}
+
+// eraseNote needs the ledger's lock.
+func (s *Slot) eraseNote() {
+	if s.debtKey == "" || s.writeNote(nil) != nil {
+		return
+	}
+	delete(ledger.debtors, s.debtKey)
+	s.debtKey = ""
+	if s.released {
+		s.free()
+	}
+}
+
+func (s *Slot) writeNote(note []byte) error {
+	header := binary.BigEndian.AppendUint32(nil, uint32(len(note)))
+	_, err := s.file.WriteAt(append(header, note...), s.at+slotSize)
+	return err
+}
+
+// readNote returns nil if there is none.
+func (s *Slot) readNote() []byte {
+	var header [noteHeader]byte
+	if _, err := s.file.ReadAt(header[:], s.at+slotSize); err != nil {
+		return nil
+	}
+	note := make([]byte, min(binary.BigEndian.Uint32(header[:]), MaxNote))
+	if _, err := s.file.ReadAt(note, s.at+slotSize+noteHeader); err != nil || len(note) == 0 {
+		return nil
+	}
+	return note
+}
+
+// A Debt is a slot with a note, in the ledger of another process.
+type Debt struct {
+	Note    []byte
+	Failure string // why the cleanup of the slot's guard has failed; empty if that is not known
+	slot    *Slot
+}
+
+// Debts returns the slots of a ledger that have a note. With onlyFailed it skips those without a Failure.
+func Debts(file *os.File, onlyFailed bool) (debts []Debt) {
+	slots, _ := slotsOf(file)
+	for _, s := range slots {
+		var r record
+		if !s.guarded() {
+			r, _ = s.read()
+		}
+		if onlyFailed && r.Failure == "" {
+			continue
+		}
+		if note := s.readNote(); note != nil {
+			debts = append(debts, Debt{Note: note, Failure: r.Failure, slot: s})
+		}
+	}
+	return debts
+}
+
+// ErrUnfinished means that a guard has ended without cleaning up, and without saying why.
+var ErrUnfinished = errors.New("its guard has not cleaned up")
+
+// Await waits for the end of the debt's guard, and returns why its cleanup has not succeeded.
+func (d Debt) Await(within time.Duration) error {
+	if !d.slot.Await(within) {
+		return fmt.Errorf("its guard has not ended within %v", within)
+	}
+	r, err := d.slot.read()
+	switch {
+	case err != nil:
+		return err
+	case r.Failure != "":
+		return errors.New(r.Failure)
+	case r.Cleanup || r.Unfinished:
+		return ErrUnfinished
+	}
+	return nil
+}
+
+// Sweep kills what the debt's guard has left running.
+func (d Debt) Sweep() error { return d.slot.Sweep() }

@@ -1,0 +1,101 @@
+package osproc
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"os"
+	"time"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/osproc/internal/tree"
+)
+
+type debt = tree.Debt
+
+// PendingStops takes the Ledger of a process that has ended, and returns the instances that it has left active, or has failed to stop.
+func PendingStops(ledger *os.File) []PendingStop { return stopsOf(tree.Debts(ledger, false)) }
+
+// FailedStops returns those of the PendingStops that have a Failure. It is also safe while the ledger's process lives.
+func FailedStops(ledger *os.File) []PendingStop { return stopsOf(tree.Debts(ledger, true)) }
+
+func stopsOf(debts []tree.Debt) (stops []PendingStop) {
+	for _, d := range debts {
+		var note stopNote
+		if json.Unmarshal(d.Note, &note) != nil { // the member is writing it
+			continue
+		}
+		stops = append(stops, PendingStop{Member: note.Member, Instance: note.Instance, Epoch: note.Epoch, Failure: d.Failure, cleanup: note.Cleanup, debt: d})
+	}
+	return stops
+}
+
+// Await waits until the instance's guard has stopped it, and returns why that has failed. It runs the hooks in place of a guard that was killed.
+// Call it only when the member has ended.
+func (p PendingStop) Await() error {
+	const forTheLease = time.Minute // during which a guard may demote its command, or wait for its turn
+	switch err := p.debt.Await(forTheLease + p.cleanup.Within); {
+	case errors.Is(err, tree.ErrUnfinished):
+		return p.Retry()
+	case err == nil && p.cleanup.Unproven:
+		return p.cleanup.run(verbProbe)
+	default:
+		return err
+	}
+}
+
+// Retry runs the hooks again, within their timeouts. Call it only after Await, and not once the member has activated the instance anew.
+func (p PendingStop) Retry() error {
+	if err := p.debt.Sweep(); err != nil {
+		return err
+	}
+	return p.cleanup.run(verbStop)
+}
+
+func debtKey(ctx *app.Context) string { return ctx.Member() + " " + ctx.Instance() }
+
+// owe records that the command is about to be active, if a kill may not end it.
+func (c *child) owe(ctx *app.Context) {
+	does, proves := c.remains(), len(c.hooks.Probe) > 0 && c.hooks.NeedsProof
+	cleansUp := len(does.Stop)+len(does.Lost) > 0 || does.VIP != nil
+	if !cleansUp && !does.Roles && !proves {
+		return
+	}
+	note := stopNote{Member: ctx.Member(), Instance: ctx.Instance(), Epoch: ctx.Epoch(), Cleanup: c.cleanupBy(does)}
+	if does.Order != nil {
+		note.Cleanup.Within += does.Order.Later
+	}
+	if does.Roles || proves {
+		note.Cleanup.Hooks, note.Cleanup.Unproven = &c.hooks, !does.Roles
+		note.Cleanup.HooksEnv = siteEnvironment(siteOf(ctx))
+		note.Cleanup.Within += c.hooks.StopWithin + 2*c.hooks.ProbeWithin
+	}
+	text, err := json.Marshal(note)
+	if err == nil {
+		err = c.slot.Owe(debtKey(ctx), text)
+	}
+	if err != nil {
+		ctx.Logger().Error("if this member dies, nobody reports or retries a failed stop", slog.String("command", c.name), slog.Any("err", err))
+	}
+}
+
+// settle undoes owe.
+func (c *child) settle() { c.slot.Settle() }
+
+// remains is what another guard would have to take down.
+func (c *child) remains() around {
+	does := c.around
+	if does.Roles {
+		does.Lease = c.promoted.Load()
+		if does.Lease == 0 {
+			does.VIP = nil
+		}
+	}
+	return does
+}
+
+func (c *child) cleanupBy(does around) cleanup {
+	cmd := c.again(context.Background(), does)
+	return cleanup{Path: cmd.Path, Args: cmd.Args, Dir: cmd.Dir, Env: cmd.Env, Within: guardAnswer + time.Duration(does.Within)}
+}

@@ -1,0 +1,55 @@
+package laststop
+
+import (
+	"testing"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+func TestJudge(t *testing.T) {
+	a1, later := model.Member{Name: "a1", Incarnation: 1}, model.Member{Name: "a1", Incarnation: 2}
+	confirm := func(epoch uint64) func(*Claim, *Facts) {
+		return func(_ *Claim, f *Facts) { f.Order.Stopped = map[string]model.Confirmation{"a1": {Epoch: epoch}} }
+	}
+	const unchanged, failed, cleared = "unchanged", "failed", "cleared"
+	for name, test := range map[string]struct {
+		change func(*Claim, *Facts)
+		answer Answer
+		report string
+	}{
+		"a dead member":               {func(*Claim, *Facts) {}, Retry, failed},
+		"whose death is not known":    {func(_ *Claim, f *Facts) { f.InContact = true }, Retry, failed},
+		"whose report is forgotten":   {func(_ *Claim, f *Facts) { f.Report = model.Report{} }, Retry, failed},
+		"that was about to restart":   {func(_ *Claim, f *Facts) { f.Report.Phase = model.Idle }, Retry, failed},
+		"a paused member":             {func(c *Claim, _ *Facts) { c.MemberEnded = false }, Retry, failed},
+		"a member in contact":         {func(c *Claim, f *Facts) { c.MemberEnded, f.InContact = false, true }, AskAgain, unchanged},
+		"a member that has succeeded": {func(c *Claim, f *Facts) { c.MemberEnded, f.Report.Phase = false, model.Idle }, Settled, unchanged},
+		"a stored failure":            {func(_ *Claim, f *Facts) { f.Report.StopFailed = true }, Retry, unchanged},
+		"a confirmed stop":            {confirm(7), Settled, unchanged},
+		"an earlier confirmation":     {confirm(6), Retry, failed},
+		"on_stop_failure: continue":   {func(_ *Claim, f *Facts) { f.Holds = false }, Settled, unchanged},
+		"an erased unit":              {func(_ *Claim, f *Facts) { f.Order = model.Order{} }, Settled, unchanged},
+		"a successor elsewhere":       {func(_ *Claim, f *Facts) { f.Order.Active.Member.Name = "b1" }, Retry, failed},
+		"a successor on that machine": {func(_ *Claim, f *Facts) { f.Order.Active.Member = later }, Wait, failed},
+		"a retry that succeeds":       {func(c *Claim, f *Facts) { c.Failure, f.Report.StopFailed = "", true }, Settled, cleared},
+		"a success that is no news":   {func(c *Claim, _ *Facts) { c.Failure = "" }, Settled, unchanged},
+	} {
+		claim := Claim{Incarnation: 1, Epoch: 7, Failure: "busy", MemberEnded: true}
+		facts := Facts{
+			Member: a1, Holds: true, Order: model.Order{Epoch: 7, Active: &model.Activation{Member: a1, Epoch: 7}},
+			Report: model.Report{Member: a1, Phase: model.Running, Role: app.Active, Epoch: 7, Probe: &model.Probe{Position: 40}},
+		}
+		test.change(&claim, &facts)
+		v, report := Judge(claim, facts), unchanged
+		if r := v.Report; r != nil {
+			report = map[bool]string{true: failed, false: cleared}[r.StopFailed]
+			if r.Member != a1 || r.Epoch != 7 || r.Phase.Over() || r.Probe != facts.Report.Probe {
+				t.Errorf("%s: the report is %v of %v", name, r, r.Member)
+			}
+		}
+		if v.Answer != test.answer || report != test.report {
+			t.Errorf("%s: %s with the report %s, want %s and %s", name, v.Answer, report, test.answer, test.report)
+		}
+	}
+}
