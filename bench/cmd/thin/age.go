@@ -57,6 +57,7 @@ func age() error {
 		if seen == 0 {
 			young = measureIdle()
 		}
+		fmt.Printf("%d workers: a heap of %d bytes\n", seen+generation, liveHeap())
 	}
 	return reportAge(young, measureIdle())
 }
@@ -129,11 +130,15 @@ func measureIdle() idleCost {
 		seconds = append(seconds, used()-before)
 	}
 	slices.Sort(seconds)
+	return idleCost{liveHeap(), seconds[len(seconds)/2]}
+}
+
+func liveHeap() uint64 {
 	var memory runtime.MemStats
 	runtime.GC()
 	runtime.GC() // the second one empties the pools
 	runtime.ReadMemStats(&memory)
-	return idleCost{memory.HeapAlloc, seconds[len(seconds)/2]}
+	return memory.HeapAlloc
 }
 
 // churn is a child of age. Its arguments are the server's address, and a part of its workers' names.
