@@ -6,12 +6,13 @@ type From struct {
 	Seq    uint64
 }
 
-// An Answer is the leader's decision about a call. Make one with Reply, Broadcast, ReplyAfter, NoReply or Stop.
+// An Answer is the leader's decision about a call. Make one with Reply, Broadcast, ReplyAfter, Wait, NoReply or Stop.
 type Answer struct {
 	reply     []byte
 	replies   bool
 	message   []byte
 	broadcast bool
+	waits     bool // see Wait
 	stop      error
 	refusal   error // see refusing
 }
@@ -36,9 +37,12 @@ func ReplyAfter(msg, reply []byte) Answer {
 // NoReply leaves the caller waiting for a later Election.Reply, or for its deadline. If the leader changes first, the call fails with
 // ErrUncertain, unless the log shows that nothing was broadcast since.
 //
-// Keep the From in a field of the behaviour, at any depth. In a behaviour without a field of that type, a call that gets no reply counts as
-// failed, for alarms and canaries.
+// A call that gets no reply counts as failed, for alarms and canaries. If callers may rightly wait in vain, return [Wait].
 func NoReply() Answer { return Answer{} }
+
+// Wait is [NoReply] for a caller that may rightly wait in vain, such as at an empty job queue or for a lock that is held. If the call ends
+// without a reply, that raises no alarm and fails no canary. Keep the From, and answer with Election.Reply.
+func Wait() Answer { return Answer{waits: true} }
 
 // Stop ends the local instance with reason.
 func Stop(reason error) Answer { return Answer{stop: reason} }

@@ -171,7 +171,9 @@ func (e *Election) takeCall() {
 func (e *Election) handleCall(call *ask) Answer {
 	e.call, e.asked = call, call
 	answer := e.withoutGuess(e.shell.group.cfg.Behaviour.HandleLeaderCall(e, From{call.caller, call.from.Seq}, call.request))
-	if answer.leavesWaiting() {
+	if answer.waits { // also if Broadcast has taken the call already
+		e.shell.said(callTaken{term: e.term, from: call.from, waits: true})
+	} else if answer.leavesWaiting() {
 		e.takeCall()
 	}
 	return answer

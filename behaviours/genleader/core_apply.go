@@ -53,7 +53,7 @@ func (c *core) applyRecord(data []byte) {
 		c.applyTiming(what.Timing)
 	case *wire.Record_Taken:
 		if identityOf(what.Taken.GetOrigin()) == c.self {
-			c.calls.Taken(what.Taken.GetSeq())
+			c.calls.Taken(what.Taken.GetSeq(), what.Taken.GetWaits())
 		}
 	case *wire.Record_Note:
 		c.state.ledger = c.state.ledger.With(what.Note)

@@ -48,13 +48,16 @@ func (c *core) nextDeadline() (next time.Time) {
 }
 
 func failedCall(e requests.CallFailed) resolve {
-	if e.WasTaken {
+	switch {
+	case e.Waited:
 		return resolve{seq: e.Seq, err: leftWaitingError{}}
-	}
-	if e.Uncertain {
+	case e.WasTaken:
+		return resolve{seq: e.Seq, err: noReplyError{}}
+	case e.Uncertain:
 		return resolve{seq: e.Seq, err: ErrUncertain}
+	default:
+		return resolve{seq: e.Seq, err: ErrNoLeader}
 	}
-	return resolve{seq: e.Seq, err: ErrNoLeader}
 }
 
 func endedRead(e requests.ReadEnded, index uint64) readable {

@@ -41,7 +41,7 @@ func (c *core) behaved(ev event) {
 		c.synced(ev)
 	case callTaken:
 		if ev.term == c.leadingTerm() {
-			c.turn.waitWith(c.term, takenRecord(ev.from))
+			c.turn.waitWith(c.term, takenRecord(ev))
 			c.turn.touch()
 		}
 	case noteWritten:
@@ -56,15 +56,17 @@ func (c *core) behaved(ev event) {
 // callTaken says that the leader of a term has left a caller waiting, or broadcasts beside its answer. The log gets that before any such
 // broadcast, so a member that has not seen it when the term ends may still repeat the call.
 type callTaken struct {
-	term uint64
-	from From
+	term  uint64
+	from  From
+	waits bool // the answer was Wait
 }
 
 func (callTaken) event()           {}
 func (e callTaken) String() string { return fmt.Sprintf("took %v in term %d", e.from, e.term) }
 
-func takenRecord(from From) []byte {
-	taken := &wire.Taken{Origin: &wire.Identity{Name: from.Member.Name, Incarnation: from.Member.Incarnation}, Seq: from.Seq}
+func takenRecord(e callTaken) []byte {
+	origin := &wire.Identity{Name: e.from.Member.Name, Incarnation: e.from.Member.Incarnation}
+	taken := &wire.Taken{Origin: origin, Seq: e.from.Seq, Waits: e.waits}
 	record, _ := proto.Marshal(&wire.Record{What: &wire.Record_Taken{Taken: taken}}) // the names of members are valid UTF-8
 	return record
 }

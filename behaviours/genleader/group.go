@@ -48,8 +48,6 @@ type Group struct {
 	ended  chan struct{} // closed when the storage is closed, too
 	reason atomic.Pointer[error]
 
-	keepsCallers bool // the behaviour leaves callers waiting on purpose
-
 	pulse      pulse
 	takesOrder atomic.Bool
 	lastOrder  atomic.Uint64 // the id of the latest operator's order that was applied from the log
@@ -73,8 +71,6 @@ func New(system *actor.ActorSystem, cfg Config) (*Group, error) {
 	g.member.Store(&cfg.Self)
 	if typed, is := cfg.Behaviour.(ledger.Typed); is {
 		typed.ReportTo(callCounter{g})
-	} else if cfg.Host != nil {
-		g.keepsCallers = keepsCallers(cfg.Behaviour)
 	}
 	if cfg.declared { // the replicas of one process follow each other, and no two of their calls may have the same From
 		g.seq.Store(cfg.Self.Incarnation)

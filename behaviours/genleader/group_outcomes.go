@@ -19,19 +19,34 @@ func (h *Host) counter(group string) *outcomes.Counter {
 
 // count takes the error of a call or read. A call that its caller has cancelled says nothing about the group.
 func (h *Host) count(ctx context.Context, group string, err error) {
-	if err != nil {
-		isCancelled := errors.Is(ctx.Err(), context.Canceled) && !errors.Is(context.Cause(ctx), context.DeadlineExceeded)
-		if isCancelled || errors.Is(err, ErrNotAsked) {
-			return
-		}
+	if err == nil {
+		h.add(group, nil)
+		return
 	}
-	h.counter(group).Tally().Add(kindOfOutcome(err), "", err)
+	isCancelled := errors.Is(ctx.Err(), context.Canceled) && !errors.Is(context.Cause(ctx), context.DeadlineExceeded)
+	switch overdue, isOverdue := errors.AsType[overdueError](err); {
+	case isCancelled || errors.Is(err, ErrNotAsked):
+	case isOverdue:
+		go func() { h.add(group, overdue.reason()) }()
+	default:
+		h.add(group, err)
+	}
+}
+
+func (h *Host) add(group string, err error) {
+	kind := kindOfOutcome(err)
+	if errors.Is(err, noReplyError{}) {
+		err = errNoReply
+	}
+	h.counter(group).Tally().Add(kind, "", err)
 }
 
 func kindOfOutcome(err error) outcomes.Kind {
 	switch {
 	case err == nil:
 		return outcomes.Answered
+	case errors.Is(err, leftWaitingError{}):
+		return outcomes.Rejected
 	case errors.Is(err, ErrLeaderStopped):
 		return outcomes.Crashed
 	case errors.Is(err, ErrUncertain), errors.Is(err, ErrBehind):
@@ -47,9 +62,7 @@ func kindOfOutcome(err error) outcomes.Kind {
 type callCounter struct{ group *Group }
 
 func (c callCounter) Count(ctx context.Context, err error) {
-	if c.group.keepsCallers && errors.Is(err, leftWaitingError{}) {
-		c.CountAs(outcomes.Rejected, err)
-	} else if h := c.group.cfg.Host; h != nil {
+	if h := c.group.cfg.Host; h != nil {
 		h.count(ctx, c.group.name, err)
 	}
 }

@@ -48,7 +48,8 @@ func (h *Host) Remote(name string, cfg Config) (*Group, error) {
 	life, end := context.WithCancel(h.life)
 	g.name = name
 	g.cfg.Thin, g.remote = true, &remote{route: h.routeTo(name), shell: &shell{group: g}, turn: make(chan struct{}, 1), end: end}
-	g.remote.keepsCallers.Store(g.keepsCallers)
+	_, isTyped := cfg.Behaviour.(ledger.Typed)
+	g.remote.hasCallbacks.Store(!isTyped)
 	context.AfterFunc(life, func() {
 		defer close(g.ended)
 		close(g.gone)

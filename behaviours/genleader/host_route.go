@@ -29,7 +29,7 @@ type route struct {
 	leader    atomic.Pointer[foundLeader]
 	searching chan struct{} // holds a token during a search, which all callers share
 
-	keepsCallers atomic.Bool // as Group.keepsCallers
+	hasCallbacks atomic.Bool // the behaviour is not from package replicated, so it may return Wait
 }
 
 // A foundLeader is a member that has said that it leads.
@@ -65,19 +65,25 @@ func (r *route) send(ctx context.Context, verb wire.Relay_Verb, has uint64, requ
 			return answer, farerror.Unpack(answer.GetFailure())
 		}
 		r.leader.CompareAndSwap(leader, nil)
+		if _, isOverdue := errors.AsType[overdueError](err); isOverdue {
+			return nil, withCause(err, endedBy(ctx, deadline))
+		}
 		if len(requests) > 0 && verb != wire.Relay_CONSULT && mayHaveArrived(err) {
 			return nil, withCause(ErrUncertain, endedBy(ctx, deadline))
 		}
 	}
 }
 
-// ask waits for a leader's answer until that member is lost. Its link may last much longer than its leadership.
 func (r *route) ask(ctx context.Context, leader *foundLeader, request *wire.Relay) (*wire.Relayed, error) {
-	bound := context.WithCancel
-	if request.GetVerb() == wire.Relay_CALL && r.keepsCallers.Load() {
-		bound = withOvertime
+	if request.GetVerb() == wire.Relay_CALL && r.hasCallbacks.Load() {
+		return askWithOvertime(ctx, func(ctx context.Context) (*wire.Relayed, error) { return r.askUntilLost(ctx, leader, request) })
 	}
-	ctx, cancel := bound(ctx)
+	return r.askUntilLost(ctx, leader, request)
+}
+
+// askUntilLost waits for a leader's answer until that member is lost. Its link may last much longer than its leadership.
+func (r *route) askUntilLost(ctx context.Context, leader *foundLeader, request *wire.Relay) (*wire.Relayed, error) {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	doubt := time.AfterFunc(doubtAfter, func() {
 		r.awaitLoss(ctx, leader)

@@ -3,60 +3,74 @@ package genleader
 import (
 	"context"
 	"errors"
-	"reflect"
 	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader/internal/farerror"
+	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
-// To its callers, an idle job queue looks like a behaviour that never replies. The difference is that the queue keeps their From. So a call
-// without an answer counts as no failure if the log shows that the leader has left it waiting, and the behaviour has a field for a From.
+// To its callers, an idle job queue looks like a behaviour that never replies. So the queue says that it means the wait: it returns Wait.
+// The log carries that to the caller's member, which then counts no failure if the call ends without an answer.
 
-// A leftWaitingError is ErrUncertain for a call that the leader has taken.
+// A leftWaitingError is ErrUncertain for a call to which the leader has returned Wait.
 type leftWaitingError struct{}
 
 func (leftWaitingError) Error() string { return ErrUncertain.Error() }
 func (leftWaitingError) Unwrap() error { return ErrUncertain }
 
-// keepsCallers reports whether the fields of a behaviour have a From at any depth, other than in a Group.
-func keepsCallers(b Behaviour) bool {
-	return hasFrom(reflect.TypeOf(b), map[reflect.Type]bool{reflect.TypeFor[Group](): true, reflect.TypeFor[Election](): true})
+// A noReplyError is ErrUncertain for a call that the leader has handled without a reply and without Wait.
+type noReplyError struct{}
+
+func (noReplyError) Error() string { return ErrUncertain.Error() }
+func (noReplyError) Unwrap() error { return ErrUncertain }
+
+// errNoReply is the reason that alarms give for such calls.
+var errNoReply = errors.New("the leader has handled the call, and has not replied; if callers are meant to wait, return genleader.Wait()")
+
+// An overdueError is ErrUncertain for a thin member's call whose deadline has passed. The leader knows why the call had no answer, but
+// says so only at that deadline.
+type overdueError struct {
+	late <-chan relayResult
 }
 
-func hasFrom(t reflect.Type, seen map[reflect.Type]bool) bool {
-	if seen[t] {
-		return false
+func (overdueError) Error() string { return ErrUncertain.Error() }
+func (overdueError) Unwrap() error { return ErrUncertain }
+
+// reason waits, for relayOvertime at most, for the error with which the call has ended at the leader.
+func (e overdueError) reason() error {
+	if err := farerror.Unpack((<-e.late).answer.GetFailure()); errors.Is(err, ErrUncertain) {
+		return err
 	}
-	seen[t] = true
-	switch t.Kind() {
-	case reflect.Map:
-		return hasFrom(t.Key(), seen) || hasFrom(t.Elem(), seen)
-	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Chan:
-		return hasFrom(t.Elem(), seen)
-	case reflect.Struct:
-		for field := range t.Fields() {
-			if hasFrom(field.Type, seen) {
-				return true
-			}
-		}
-		return t == reflect.TypeFor[From]()
-	default:
-		return false
-	}
+	return withCause(ErrUncertain, context.DeadlineExceeded)
 }
 
-// relayOvertime is how long a thin caller waits after its deadline to hear whether its call was left waiting.
+type relayResult struct {
+	answer *wire.Relayed
+	err    error
+}
+
+// relayOvertime is how long after a call's deadline a thin member still listens for the leader's reason.
 const relayOvertime = 500 * time.Millisecond
 
-// withOvertime returns a context that is cancelled with another, but outlasts that one's deadline.
-func withOvertime(ctx context.Context) (context.Context, context.CancelFunc) {
+// askWithOvertime returns the result of ask, or an overdueError at the deadline of ctx. Then ask goes on in the background.
+func askWithOvertime(ctx context.Context, ask func(context.Context) (*wire.Relayed, error)) (*wire.Relayed, error) {
 	deadline, _ := ctx.Deadline()
 	later, cancel := context.WithDeadline(context.WithoutCancel(ctx), deadline.Add(relayOvertime))
-	stop := context.AfterFunc(ctx, func() {
-		if errors.Is(ctx.Err(), context.Canceled) {
-			cancel()
-		}
-	})
-	return later, func() {
-		stop()
-		cancel()
+	result := make(chan relayResult, 1)
+	go func() {
+		defer cancel()
+		answer, err := ask(later)
+		result <- relayResult{answer, err}
+	}()
+	select {
+	case r := <-result:
+		return r.answer, r.err
+	case <-ctx.Done():
 	}
+	if !time.Now().Before(deadline) {
+		return nil, overdueError{late: result}
+	}
+	cancel()
+	r := <-result
+	return r.answer, r.err
 }

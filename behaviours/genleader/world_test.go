@@ -444,7 +444,7 @@ func (h *host) perform(e effect) {
 			h.send(send{to: e.from.Member.Name, packets: []*wire.Packet{lastWord(e, answer.stop)}})
 		}
 		if answer.leavesWaiting() && !e.cast {
-			w.after(0, func() { h.take(behaved{[]event{callTaken{e.term, e.from}}}) })
+			w.after(0, func() { h.take(behaved{[]event{callTaken{term: e.term, from: e.from}}}) })
 		}
 		w.after(0, func() { h.take(handled{term: e.term, from: e.from, answer: answer}) })
 	case *applyMany:

@@ -177,23 +177,35 @@ func TestALaterVersionSeesItsEntry(t *testing.T) {
 	}, Leaders(first))
 }
 
-// A waitingRoom has a field of some type, and answers nobody.
-type waitingRoom[Field any] struct {
+// A waitingRoom keeps its callers, and answers nobody.
+type waitingRoom struct {
 	genleader.Stateless
-	_ Field
+	answer     genleader.Answer
+	broadcasts bool
+	callers    []genleader.From
 }
 
-func (waitingRoom[Field]) HandleLeaderCall(*genleader.Election, genleader.From, []byte) genleader.Answer {
-	return genleader.NoReply()
+func (w *waitingRoom) HandleLeaderCall(e *genleader.Election, from genleader.From, request []byte) genleader.Answer {
+	w.callers = append(w.callers, from)
+	if w.broadcasts {
+		e.Broadcast(request)
+	}
+	return w.answer
 }
 
-func TestOnlyAWaitThatNobodyCouldAnswerCountsAsFailed(t *testing.T) {
-	queue := genleader.Of("queue", func() genleader.Behaviour { return waitingRoom[[]genleader.From]{} })
-	mute := genleader.Of("mute", func() genleader.Behaviour { return waitingRoom[int]{} })
+func TestACallWithoutAReplyFailsUnlessItWasMeantToWait(t *testing.T) {
+	queue := genleader.Of("queue", func() genleader.Behaviour { return &waitingRoom{answer: genleader.Wait()} })
+	logged := genleader.Of("logged", func() genleader.Behaviour { return &waitingRoom{answer: genleader.Wait(), broadcasts: true} })
+	mute := genleader.Of("mute", func() genleader.Behaviour { return &waitingRoom{answer: genleader.NoReply()} })
 	inScene(t, serversAndOne, func(s scene) {
 		wait := func(k *genleader.Kind, m *Member) {
-			_, err := k.Call(s.ctx, m.System(), nil)
+			ctx, cancel := context.WithTimeout(s.ctx, 3*time.Second)
+			defer cancel()
+			_, err := k.Call(ctx, m.System(), nil)
 			s.is(err, genleader.ErrUncertain)
+			if deadline, _ := ctx.Deadline(); time.Now().After(deadline) {
+				t.Errorf("a call on %s has outlasted its deadline by %v", m.Name(), time.Since(deadline))
+			}
 		}
 		s.lead("queue", "server1")
 		var callers sync.WaitGroup
@@ -201,6 +213,7 @@ func TestOnlyAWaitThatNobodyCouldAnswerCountsAsFailed(t *testing.T) {
 			callers.Go(func() {
 				wait(queue, m) // until the leader changes
 				wait(queue, m)
+				wait(logged, m)
 				wait(mute, m)
 				<-s.takeJob(m.Name(), time.Second)
 			})
@@ -208,14 +221,19 @@ func TestOnlyAWaitThatNobodyCouldAnswerCountsAsFailed(t *testing.T) {
 		time.Sleep(time.Second)
 		s.lead("queue", "server2")
 		callers.Wait()
-		want := map[string]outcomes.Counts{"queue": {outcomes.Rejected: 2}, "mute": {outcomes.Unanswered: 1}, "jobs": {outcomes.Rejected: 1}}
+		want := map[string]outcomes.Counts{
+			"queue": {outcomes.Rejected: 2}, "logged": {outcomes.Rejected: 1}, "mute": {outcomes.Unanswered: 1}, "jobs": {outcomes.Rejected: 1},
+		}
 		for _, m := range s.Members() {
 			s.wants(leaderOutcomes(m), fmt.Sprint(want))
 		}
+		callers.Go(func() { wait(queue, s.named("worker1")) })
+		time.Sleep(time.Second)
 		defer s.silence("worker1")()
-		wait(queue, s.named("worker1"))
+		callers.Wait()
+		time.Sleep(time.Second) // the worker listens for the leader's reason
 		s.wants(leaderOutcomes(s.named("worker1"))["queue"].Failed(), "1")
-	}, Leaders(queue, mute, jobs), Latency(2*time.Millisecond))
+	}, Leaders(queue, logged, mute, jobs), Latency(2*time.Millisecond))
 }
 
 // A jobAudit puts jobs with a delay and waits for jobs, on every process of TestOperations.

@@ -15,6 +15,7 @@ type (
 		Seq       uint64
 		Uncertain bool
 		WasTaken  bool // see Calls.Taken
+		Waited    bool // the leader has meant the caller to wait
 	}
 	// ReadEnded ends the wait of a reader.
 	ReadEnded struct {

@@ -48,6 +48,7 @@ type pendingCall struct {
 	Call
 	sentTerm uint64 // zero: not sent yet
 	isTaken  bool
+	waits    bool // see Calls.Taken
 }
 
 // Len returns the number of calls that wait for their answers.
@@ -150,10 +151,11 @@ func (c *Calls) Opened(term uint64) (out []room.Effect) {
 	return out
 }
 
-// Taken notes that a call may have effects which the log does not attribute to it.
-func (c *Calls) Taken(seq uint64) {
+// Taken notes that a call may have effects which the log does not attribute to it. With waits, the leader means its caller to wait.
+func (c *Calls) Taken(seq uint64, waits bool) {
 	if call := c.pending[seq]; call != nil && call.sentTerm != 0 {
 		call.isTaken = true
+		call.waits = call.waits || waits
 	}
 }
 
@@ -161,7 +163,7 @@ func (c *Calls) Taken(seq uint64) {
 func (c *Calls) AnyTaken(term uint64) {
 	for seq, call := range c.pending {
 		if call.sentTerm == term {
-			c.Taken(seq)
+			c.Taken(seq, false)
 		}
 	}
 }
@@ -188,7 +190,7 @@ func (c *Calls) GiveUp(seq uint64) []room.Effect {
 	if len(c.queue) > 2*len(c.pending)+keepQueued {
 		c.queue = slices.DeleteFunc(c.queue, func(seq uint64) bool { return c.pending[seq] == nil })
 	}
-	return []room.Effect{CallFailed{Seq: seq, Uncertain: call.sentTerm != 0, WasTaken: call.isTaken}}
+	return []room.Effect{CallFailed{Seq: seq, Uncertain: call.sentTerm != 0, WasTaken: call.isTaken, Waited: call.waits}}
 }
 
 // Expire ends the calls whose deadlines have passed.

@@ -2587,6 +2587,7 @@ type Taken struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Origin        *Identity              `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
 	Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`
+	Waits         bool                   `protobuf:"varint,3,opt,name=waits,proto3" json:"waits,omitempty"` // the behaviour has returned Wait, so it is no failure if the call ends without an answer
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2633,6 +2634,13 @@ func (x *Taken) GetSeq() uint64 {
 		return x.Seq
 	}
 	return 0
+}
+
+func (x *Taken) GetWaits() bool {
+	if x != nil {
+		return x.Waits
+	}
+	return false
 }
 
 // Note is what the log says beside the broadcasts: see package ledger.
@@ -3694,10 +3702,11 @@ const file_wire_proto_rawDesc = "" +
 	"\x06timing\x18\x1e \x01(\v2\x1b.gendac.genleader.v1.TimingH\x00R\x06timing\x12/\n" +
 	"\x04note\x18\x1f \x01(\v2\x19.gendac.genleader.v1.NoteH\x00R\x04note\x122\n" +
 	"\x05taken\x18  \x01(\v2\x1a.gendac.genleader.v1.TakenH\x00R\x05takenB\x06\n" +
-	"\x04whatJ\x04\b\x01\x10\x02\"P\n" +
+	"\x04whatJ\x04\b\x01\x10\x02\"f\n" +
 	"\x05Taken\x125\n" +
 	"\x06origin\x18\x01 \x01(\v2\x1d.gendac.genleader.v1.IdentityR\x06origin\x12\x10\n" +
-	"\x03seq\x18\x02 \x01(\x04R\x03seq\"\xdf\x02\n" +
+	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
+	"\x05waits\x18\x03 \x01(\bR\x05waits\"\xdf\x02\n" +
 	"\x04Note\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12/\n" +
 	"\x03met\x18\x02 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x03met\x121\n" +

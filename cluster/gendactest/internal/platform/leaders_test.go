@@ -5,9 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"maps"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -137,16 +139,18 @@ type ledgerBehaviour struct {
 	genleader.Defaults
 	code   *code
 	ledger map[string]int
-	hasRun bool // false for the instance that Kind.Check makes
+	muted  []genleader.From // the callers that got no reply
+	hasRun bool             // false for the instance that Kind.Check makes
 }
 
 func newLedgerBehaviour(c *code) genleader.Behaviour {
 	return &ledgerBehaviour{code: c, ledger: map[string]int{}}
 }
 
-func (b *ledgerBehaviour) HandleLeaderCall(_ *genleader.Election, _ genleader.From, id []byte) genleader.Answer {
+func (b *ledgerBehaviour) HandleLeaderCall(_ *genleader.Election, from genleader.From, id []byte) genleader.Answer {
 	switch err := b.code.onLeaderWrite(string(id)); {
 	case errors.Is(err, errNoReply):
+		b.muted = append(b.muted, from)
 		return genleader.NoReply()
 	case err != nil:
 		return genleader.Reply([]byte(err.Error()))
@@ -290,17 +294,18 @@ func groupRelease(declared program.Leaders, find func(context.Context, platform.
 // An emptyQueue has no job for its callers.
 type emptyQueue struct {
 	genleader.Stateless
+	answer  genleader.Answer
 	waiting []genleader.From
 }
 
 func (q *emptyQueue) HandleLeaderCall(_ *genleader.Election, from genleader.From, _ []byte) genleader.Answer {
 	q.waiting = append(q.waiting, from)
-	return genleader.NoReply()
+	return q.answer
 }
 
 func TestCallersThatWaitInVainRaiseNoAlarmAndHoldNoRelease(t *testing.T) {
 	long.Test(t)
-	queue := genleader.Of(group+"-queue", func() genleader.Behaviour { return &emptyQueue{} })
+	queue := genleader.Of(group+"-queue", func() genleader.Behaviour { return &emptyQueue{answer: genleader.Wait()} })
 	lock := replicated.OfEntries(group+"-lock", func(e *replicated.Entry[bool, bool], _ *int, hasGivenUp bool) (bool, error) {
 		if !hasGivenUp {
 			e.Wait(true)
@@ -326,4 +331,36 @@ func TestCallersThatWaitInVainRaiseNoAlarmAndHoldNoRelease(t *testing.T) {
 		stalled := c.rollOut(next, rolloutOrder[:4])
 		c.want(stalled == nil, "the release is held back: %v", stalled)
 	})
+}
+
+func TestAQueueWithoutWaitHasAnAlarmWithTheCureAndIsNotHeldBack(t *testing.T) {
+	long.Test(t)
+	for name, inNext := range map[string]genleader.Answer{"unchanged": genleader.NoReply(), "corrected": genleader.Wait()} {
+		waiting := way{declare: func(c *code) release {
+			answer := genleader.NoReply()
+			if c.revision == next {
+				answer = inNext
+			}
+			queue := genleader.Of(group, func() genleader.Behaviour { return &emptyQueue{answer: answer} })
+			return release{
+				program: program.Program{Leaders: program.Leaders{queue}},
+				write: func(ctx context.Context, from platform.Process, _ string) error {
+					if c.cell.isActing.Load() {
+						_, _ = queue.Call(ctx, from.System, nil)
+					}
+					return errRejected
+				},
+				read: func(context.Context, platform.Process) (map[string]int, error) { return nil, nil },
+			}
+		}}
+		t.Run(name, func(t *testing.T) {
+			playCell(t, waiting, ownScene, rollout, func(c *cell) {
+				c.isActing.Store(true)
+				c.pass(40 * time.Second)
+				c.want(strings.Contains(fmt.Sprint(c.alarms()), "return genleader.Wait()"), "no alarm names the cure: %v", c.alarms())
+				stalled := c.rollOut(next, rolloutOrder)
+				c.want(stalled == nil, "the release is held back: %v", stalled)
+			})
+		})
+	}
 }
