@@ -16,6 +16,9 @@ type ClusterFacts interface {
 	IsLeaderless() bool
 	// IsDown reports whether a unit has no active that could answer.
 	IsDown(unit string) bool
+	// IsLost reports whether the activation of an epoch has failed over from a member to which this one still has a link. A call that is under
+	// way there will get no answer. Without a link the call was never sent, and its own error says so.
+	IsLost(epoch uint64) bool
 	// IsPausedByRestore reports whether the pause of a restore still holds.
 	IsPausedByRestore() bool
 }

@@ -238,11 +238,11 @@ func (r *router) Stop(*actor.PID) {}
 
 // TallyFor implements process.Counted. A call that goes on to another member is counted there.
 func (r *router) TallyFor(req any) *outcome.Tally {
-	pid, isActive := r.target.present()
-	if !isActive || !process.IsLocal(r.target.system, pid) {
+	present, isActive := r.target.present()
+	if !isActive || !process.IsLocal(r.target.system, present.pid) {
 		return nil
 	}
-	proc, _ := r.target.system.ProcessRegistry.GetLocal(pid.GetId())
+	proc, _ := r.target.system.ProcessRegistry.GetLocal(present.pid.GetId())
 	if d, isOpen := proc.(*door); isOpen {
 		return d.TallyFor(req)
 	}

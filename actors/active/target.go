@@ -104,7 +104,7 @@ func (t *Target) doorAt(at location) *actor.PID {
 }
 
 // present is PID for calls, which share one PID for each activation.
-func (t *Target) present() (*actor.PID, bool) {
+func (t *Target) present() (*locatedDoor, bool) {
 	at, ok := t.locate()
 	if !ok {
 		return nil, false
@@ -114,15 +114,15 @@ func (t *Target) present() (*actor.PID, bool) {
 		known = &locatedDoor{at, t.doorAt(at)}
 		t.latest.Store(known)
 	}
-	return known.pid, true
+	return known, true
 }
 
 // CallEncoded is Call by process.CallEncoded. It makes one attempt: it fails with ErrNobody at once if nobody is active, or if the
 // instance has left its role before it handled the request.
 func (t *Target) CallEncoded(ctx context.Context, call process.EncodedCall) (process.Encoded, error) {
-	if pid, ok := t.present(); ok {
-		reply, err := process.CallEncoded(ctx, t.system, pid, call)
-		if err = t.judge(pid, err); !errors.Is(err, errElsewhere) {
+	if door, ok := t.present(); ok {
+		reply, err := process.CallEncoded(ctx, t.system, door.pid, call)
+		if err = t.judge(door.pid, err); !errors.Is(err, errElsewhere) {
 			return reply, err
 		}
 	}
@@ -130,7 +130,8 @@ func (t *Target) CallEncoded(ctx context.Context, call process.EncodedCall) (pro
 }
 
 // Call asks the active instance, and returns its answer. It waits while nobody is active, and asks the next one if the first has left its
-// role before it handled the request. All of it takes at most as long as ctx says, or process.DefaultTimeout.
+// role before it handled the request. All of it takes at most as long as ctx says, or process.DefaultTimeout. A call whose
+// instance has failed over without an answer ends at once, with ErrUncertain.
 //
 // The instance gets a *process.Request, and answers with process.Respond. What may be asked and answered across members, process.Call says.
 // Errors: ErrNobody; ErrUncertain; process.ErrUnsupported, ErrBadReply; what the instance answered, unchanged.
@@ -139,9 +140,9 @@ func Call[R any](ctx context.Context, t *Target, req any) (R, error) {
 	ctx, cancel := bounded(ctx)
 	defer cancel()
 	for again := t.retries(); ; {
-		if pid, ok := t.present(); ok {
-			reply, err := process.Call[R](ctx, t.system, pid, req)
-			if err = t.judge(pid, err); !errors.Is(err, errElsewhere) {
+		if door, ok := t.present(); ok {
+			reply, err := callDoor[R](ctx, t.system, t.source, door, req)
+			if err = t.judge(door.pid, err); !errors.Is(err, errElsewhere) {
 				return reply, err
 			}
 		}

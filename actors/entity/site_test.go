@@ -132,6 +132,7 @@ func (s surroundings) Address(string) (string, bool) { return s.system.Address()
 func (s surroundings) Changed() <-chan struct{}      { return make(chan struct{}) }
 func (s surroundings) Count() (int, <-chan struct{}) { return 1, nil }
 func (s surroundings) IsPausedByRestore() bool       { return s.isPaused.Load() }
+func (s surroundings) IsLost(uint64) bool            { return false }
 func (s surroundings) IsLeaderless() bool            { return false }
 func (s surroundings) IsDown(string) bool            { return false }
 func (s surroundings) MayAct(string, uint64) bool    { return true }

@@ -219,6 +219,13 @@ func (h *Hub) LinkDown(who Member, refused bool) {
 	h.dropLanes(who.Name)
 }
 
+// IsLinked reports whether the transport has a link to a process of this name.
+func (h *Hub) IsLinked(name string) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.core.peers[name] != nil
+}
+
 // ProvenEnd reports that a process and everything that acted for it have ended. MemberStatus then shows that its lease need not be
 // waited for.
 func (h *Hub) ProvenEnd(who Member) {

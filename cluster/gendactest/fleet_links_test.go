@@ -125,3 +125,25 @@ func TestAFirstCallToALostMemberGoesToItsSuccessor(t *testing.T) {
 		}))
 	}
 }
+
+func TestACallThatWasSentToALostMachineEndsWithTheFailover(t *testing.T) {
+	passes(t, thinShop, "", atRest(func(c *Cluster) error {
+		till, err := c.named("web1").Active("till")
+		if err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+		defer cancel()
+		if _, err := active.Call[*wrapperspb.BoolValue](ctx, till, wrapperspb.String("sale")); err != nil { // makes the link
+			return err
+		}
+		defer scene{Cluster: c}.silence(till.Activation().Member)()
+		began := time.Now()
+		_, err = active.Call[*wrapperspb.BoolValue](ctx, till, wrapperspb.String("sale"))
+		if took := time.Since(began); !errors.Is(err, active.ErrUncertain) || took > 4*time.Second { // start_after is 3.25 s
+			return fmt.Errorf("after %v: %v", took, err)
+		}
+		_, err = active.Call[*wrapperspb.BoolValue](ctx, till, wrapperspb.String("sale"))
+		return err
+	}))
+}

@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
@@ -76,3 +77,13 @@ func (s *source) IsDown(name string) bool {
 
 // IsPausedByRestore tells entities whether they have to stay away from their store.
 func (s *source) IsPausedByRestore() bool { return store.IsPausedByRestore(s.member.dict.View()) }
+
+// IsLost implements active.ClusterFacts.
+func (s *source) IsLost(epoch uint64) bool {
+	order, known := s.Records.Order(s.Unit)
+	if !known || order.Active == nil {
+		return false
+	}
+	successor := order.Active
+	return successor.Epoch > epoch && successor.Kind == app.Failover && s.member.Hub().IsLinked(successor.From)
+}
