@@ -69,6 +69,8 @@ type Sign struct {
 	// Late has the counts of Report.Callers if any call to a leader behaviour has gone unanswered.
 	// One member may make too few calls for a verdict.
 	Late Counts `json:"late,omitzero"`
+	// Onset has the revisions that the cluster had when the calls to a leader behaviour began to fail as badly as in Failing.
+	Onset []string `json:"onset,omitempty"`
 	// Blameless says that the member's alarm calls-failing is no reason to stop a rollout.
 	Blameless bool `json:"blameless,omitempty"`
 }

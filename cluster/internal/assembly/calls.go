@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"log/slog"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -12,16 +13,18 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
 	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 // A callWatch judges each second how the calls to this member's app actors, and its own calls to leader behaviours, have ended. Entities do
 // that themselves, with the same tally.
 type callWatch struct {
 	latest atomic.Pointer[[]fitness.Tallied]
+	onsets sync.Map // the rollout.Onset of each leader behaviour that this member has called
 }
 
 // run ends when ended is closed. The outcomes of an instance count only while it is active on this member.
-func (w *callWatch) run(ended <-chan struct{}, board *outcome.Board, isActive func(model.Unit) bool, log *slog.Logger) {
+func (w *callWatch) run(ended <-chan struct{}, board *outcome.Board, isActive func(model.Unit) bool, current func() *store.Specification, log *slog.Logger) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
@@ -38,6 +41,9 @@ func (w *callWatch) run(ended <-chan struct{}, board *outcome.Board, isActive fu
 			}
 			found := fitness.Tallied{Subject: s, Group: cmp.Or(s.Leader, instance.Unit.Group), Report: r}
 			all = append(all, found)
+			if s.Leader != "" {
+				w.onsets.Store(s.Leader, w.onset(s.Leader).After(r.Callers, current().Spec.Members))
+			}
 			if hasChanged {
 				r.All.Log(log, found.Group)
 			}
@@ -47,6 +53,12 @@ func (w *callWatch) run(ended <-chan struct{}, board *outcome.Board, isActive fu
 		})
 		w.latest.Store(&all)
 	}
+}
+
+func (w *callWatch) onset(group string) rollout.Onset {
+	stored, _ := w.onsets.Load(group)
+	onset, _ := stored.(rollout.Onset)
+	return onset
 }
 
 func (w *callWatch) tallied() []fitness.Tallied {
@@ -62,7 +74,7 @@ func (w *callWatch) byGroup(entities []entity.GroupStats) (units, leaders map[st
 	now := time.Now()
 	for _, t := range w.tallied() {
 		if t.Leader != "" {
-			leaders[t.Group] = rollout.Calls{}.With(t.Report, now)
+			leaders[t.Group] = rollout.Calls{Onset: w.onset(t.Group)}.With(t.Report, now)
 		} else {
 			units[t.Group] = units[t.Group].With(t.Report, now)
 		}

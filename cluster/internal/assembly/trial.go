@@ -67,7 +67,7 @@ func (t *trial) run() {
 	go t.calls.run(n.ended, process.Outcomes(n.cfg.System), func(unit model.Unit) bool {
 		order, known := n.records.Order(unit)
 		return known && order.Active != nil && order.Active.Member.Name == n.cfg.Name
-	}, n.cfg.Logger)
+	}, n.Specification, n.cfg.Logger)
 	if !t.preflight.run(ctx, func() { n.tell(&n.agentPID, agent.Proven(false)) }) {
 		return
 	}

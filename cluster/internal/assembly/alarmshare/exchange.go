@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -57,7 +58,7 @@ func (e *Exchange) Run(ended <-chan struct{}, carrier Carrier, look func() ([]ad
 		isDue := count%int(reportEvery/alarmsEvery) == 0
 		found, signs, records := look()
 		alarms, to := reportable(found), peers()
-		hasChanged := !slices.Equal(alarms, sent.Alarms) || !slices.Equal(signs, sent.Signs)
+		hasChanged := !slices.Equal(alarms, sent.Alarms) || !reflect.DeepEqual(signs, sent.Signs)
 		if hasChanged || (isDue && len(alarms)+len(signs) > 0) {
 			sent = alarmReport{Member: e.Self, Alarms: alarms, Signs: signs}
 			e.report(carrier, sent, olderMembers(to.Specification, records), to)

@@ -18,6 +18,7 @@ type Calls struct {
 	Waiting  int            // calls that have no outcome yet
 	Crashes  int            // see outcome.Report
 	CrashWhy string
+	Onset    Onset // only for a leader behaviour
 
 	StoreFailingFor time.Duration // the time for which requests to the group's store have failed on the member
 	StoreWhy        string        // the text of the alarm store-failing; empty without it

@@ -27,6 +27,7 @@ type Leader struct {
 func (c Calls) LeaderSign(group string) (s outcome.Sign, has bool) {
 	s = c.Sign(group, History{})
 	s.IsLeader = true
+	s.Onset = c.Onset.Revisions
 	if c.Counts[outcome.Unanswered] > 0 {
 		s.Late = c.Counts
 	}
@@ -64,7 +65,8 @@ func (t Trial) judgeLeader(l Leader, h History) (Doubt, History) {
 		h.Blame, h.refutedBy = Refuted, calls
 	}
 	isServed := l.Calls.Why == "" && l.Calls.Total > l.Calls.Failed
-	mayBeRepair := formerFails && h.isOutage(t.Now) && (!ownRevisionLeads || isServed)
+	isBlameless := !ownRevisionLeads || isServed || t.cameAfterOnset(l.Group)
+	mayBeRepair := formerFails && h.isOutage(t.Now) && isBlameless
 	couldLead := formerLeads && slices.Contains(l.Voters, t.Self)
 	switch {
 	case !t.isRollout():
@@ -134,6 +136,22 @@ func (t Trial) callsElsewhere(group string) (c Calls, formerFails bool) {
 		}
 	}
 	return c, formerFails
+}
+
+// cameAfterOnset reports whether every proven member of another revision whose calls fail has fared no better before this revision came.
+func (t Trial) cameAfterOnset(group string) bool {
+	revision, isAnyEarlier := t.Spec.Members[t.Self].Labels[RevisionLabel], false
+	for _, s := range t.Signs {
+		fails := s.Group == group && s.IsLeader && s.Failing.Total() > 0
+		if !fails || t.shares(s.Member) || !hasPassed(t.up[s.Member]) {
+			continue
+		}
+		if !precedes(s, revision) {
+			return false
+		}
+		isAnyEarlier = true
+	}
+	return isAnyEarlier
 }
 
 // hasProvenTwin reports whether another process of this revision and type has passed.

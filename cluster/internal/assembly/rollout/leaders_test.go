@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -20,6 +21,11 @@ func TestWhatARevisionHasToProveToALeaderBehaviour(t *testing.T) {
 		s, _ := Calls{Counts: outcome.Counts{outcome.Answered: answered, outcome.Unanswered: unanswered}}.LeaderSign("locks")
 		s.Member = "old"
 		return []outcome.Sign{s}
+	}
+	since := func(revisions ...string) []outcome.Sign {
+		signs := sign("old", 9, 0)
+		signs[0].Onset = revisions
+		return signs
 	}
 	ledLong := History{ledSince: now.Add(-doubtFor)}
 	asked := History{servedSince: now.Add(-leadFor)}
@@ -50,6 +56,9 @@ func TestWhatARevisionHasToProveToALeaderBehaviour(t *testing.T) {
 		"it ends an outage":                {leads: "self", calls: Calls{Total: 9}, signs: sign("old", 9, 0)},
 		"callers fail under the former":    {leads: "old", calls: failing, signs: sign("old", 9, 0)},
 		"callers fail under a twin":        {leads: "twin", signs: sign("old", 9, 0), want: "wait "},
+		"they have failed before it came":  {leads: "twin", calls: failing, signs: since("a")},
+		"they have failed since it came":   {leads: "twin", calls: failing, signs: since("a", "b"), want: "wait "},
+		"only some have failed before":     {leads: "twin", calls: failing, signs: append(since("a"), since("a", "b")...), want: "wait "},
 		"a twin leads":                     {leads: "twin"},
 		"only this worker's calls fail":    {calls: failing, want: "fail "},
 		"the former's calls fail too":      {calls: failing, signs: sign("old", 9, 0)},
@@ -87,6 +96,22 @@ func TestAnotherRevisionOfAnotherTypeIsNoRollout(t *testing.T) {
 		}}}
 		if trial.isRollout() != want {
 			t.Errorf("beside a %s, want %v", other, want)
+		}
+	}
+}
+
+func TestTheOnsetMovesWhenCallsFareWorse(t *testing.T) {
+	failing := func(answered, broken int) outcome.Verdict {
+		return outcome.Verdict{Code: outcome.Failing, Counts: outcome.Counts{outcome.Answered: answered, outcome.Broken: broken}}
+	}
+	var o Onset
+	for _, step := range []struct {
+		verdict        outcome.Verdict
+		revision, want string
+	}{{failing(8, 2), "a", "a"}, {failing(80, 21), "b", "a"}, {failing(5, 5), "b", "b"}, {outcome.Verdict{}, "b", ""}, {failing(8, 2), "c", "c"}} {
+		o = o.After(step.verdict, map[string]spec.Member{"m": {Labels: map[string]string{RevisionLabel: step.revision}}})
+		if got := strings.Join(o.Revisions, ","); got != step.want {
+			t.Errorf("%+v: the onset is at %q", step, got)
 		}
 	}
 }
