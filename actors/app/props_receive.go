@@ -112,7 +112,7 @@ func (a *treeActor) deliver(next actor.ReceiverFunc, c actor.ReceiverContext, en
 			case isStopping:
 				a.guard.logPanic(a.pid.GetId(), failure)
 			default:
-				panic(v) // for the actor's supervisor
+				panic(v) // the actor's supervisor decides what follows
 			}
 		}()
 	}

@@ -60,7 +60,7 @@ func (c *core) stepRaft(from Member, data []byte) {
 	}
 	if leads && status.Lead == m.GetFrom() {
 		c.leaderSpoke(status.GetTerm())
-		c.lease.Supports(status.GetTerm(), c.now) // its answer supports this leader as the answer to a heartbeat does
+		c.lease.Supports(status.GetTerm(), c.now) // the answer to an append supports this leader, as that to a heartbeat does
 	} else if status.GetTerm() > c.term && status.RaftState == raft.StateFollower {
 		c.voter.Restart(c.moment())
 	}

@@ -39,7 +39,8 @@ func (p *pulse) look() error {
 		p.seen, p.looks = now, 0
 		return nil
 	}
-	if p.looks++; p.looks != stuckLooks {
+	p.looks++
+	if p.looks != stuckLooks {
 		return nil
 	}
 	err := fmt.Errorf("%w: a callback that applies no entry does not return", ErrStopped)

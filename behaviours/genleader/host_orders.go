@@ -19,7 +19,7 @@ const pollPause = 5 * time.Millisecond
 func (h *Host) SetVersion(ctx context.Context, group string, version int) error {
 	ctx, cancel := withPatience(ctx)
 	defer cancel()
-	_, err := h.routeTo(group).send(ctx, wire.Relay_VERSION, uint64(version), nil) // with a request, a lost answer is uncertain
+	_, err := h.routeTo(group).send(ctx, wire.Relay_VERSION, uint64(version), nil) // the empty request makes send report a lost answer as uncertain
 	return err
 }
 

@@ -156,7 +156,8 @@ func windowOf(samples []Sample, now time.Time) []Sample {
 	for i, s := range slices.Backward(samples) {
 		precedesSilence := s.Counts.Total() > s.Counts.Failed() && later[Unanswered] == later.Total() &&
 			persist(samples[i+1:], func(s Sample) int { return s.Counts[Unanswered] })
-		if age := now.Sub(s.At); age >= longWindow || (age >= shortWindow && (later.Total() >= enough || precedesSilence)) {
+		age, isNeedless := now.Sub(s.At), later.Total() >= enough || precedesSilence
+		if age >= longWindow || (age >= shortWindow && isNeedless) {
 			return samples[i+1:]
 		}
 		later = later.Plus(s.Counts)

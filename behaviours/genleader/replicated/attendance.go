@@ -84,7 +84,8 @@ func (a *attendance) sweep() (absent []uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for index, one := range a.waiters {
-		if one.missed++; one.missed > absentSweeps {
+		one.missed++
+		if one.missed > absentSweeps {
 			absent = append(absent, index)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 type part struct {
 	Kind string           `json:"kind"`
 	Of   map[string]*part `json:"of,omitempty"` // fields by their name in lower case or their protobuf number, or the element
-	Up   int              `json:"up,omitempty"` // for repeatedKind: how many levels further up this type is described
+	Up   int              `json:"up,omitempty"` // the number of levels above a repeatedKind at which its type is described
 
 	outer *part
 }

@@ -56,7 +56,7 @@ type History struct {
 	former          baseline
 	refutedBy       Calls     // why the revision was refuted
 	failedAt        time.Time // when the process has last had a failure that refutes
-	ledSince        time.Time // since when the process has led the group, if that is a leader behaviour
+	ledSince        time.Time // the time when the process began to lead the group, if that is a leader behaviour
 	servedSince     time.Time // the time since which this revision has had a unit of the group; zero: it has none
 	outageAt        time.Time // when a complaint has last shown an outage
 	hasStoreFailed  bool      // the process has had store-failing
