@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"os"
@@ -33,6 +32,15 @@ func privateDir(path string) (*os.File, error) {
 		return nil, err
 	}
 	return dir, nil
+}
+
+// checkPrivate fails if privateDir does.
+func checkPrivate(path string) error {
+	dir, err := privateDir(path)
+	if err != nil {
+		return err
+	}
+	return dir.Close()
 }
 
 // knock connects to the guard behind a door; nil if there is none.
@@ -164,9 +172,7 @@ func (c *child) awaitAdopted() (killed bool, err error) {
 func (c *child) open(how verb, way doorway) error {
 	err := os.MkdirAll(filepath.Dir(way.Path), 0o700)
 	if err == nil {
-		var dir io.Closer
-		if dir, err = privateDir(filepath.Dir(way.Path)); err == nil {
-			dir.Close()
+		if err = checkPrivate(filepath.Dir(way.Path)); err == nil {
 			return c.call(request{Verb: how, Door: &way})
 		}
 	}

@@ -59,7 +59,7 @@ func (a *application) launch(ctx *app.Context, s app.Start) (app.Found, error) {
 	if a.file, err = a.cfg.newConfigFile(ctx, become); err != nil {
 		return "", err
 	}
-	a.sockets = a.cfg.watchSockets()
+	a.sockets = a.cfg.watchSockets(ctx)
 	e := entry{ctx, s, a.file, a.secrets, a.sockets}
 	if a.cfg.hasRoles() {
 		e.start.Role = app.Standby
@@ -141,13 +141,13 @@ func (a *application) end(ctx *app.Context) error {
 			return err
 		}
 	}
-	a.stopped(ctx)
+	a.stopped()
 	return nil
 }
 
 // stopped forgets a process whose stop has succeeded.
-func (a *application) stopped(ctx *app.Context) {
+func (a *application) stopped() {
 	a.running.settle()
-	a.sockets.ended(ctx, a.cfg.Survived)
+	a.sockets.ended(a.cfg.Survived)
 	a.running, a.sockets = nil, nil
 }

@@ -106,8 +106,8 @@ type Config struct {
 	TrustHooks bool
 	// Survived is told when a service without a Probe seems to have outlived its process. It must not block; nil: that is only logged.
 	Survived func(Survivor) `json:"-"`
-	// StateDir is a directory that only this member and its later processes use, for the sockets of guards. It is made when it is needed.
-	// Empty: no process can be detached.
+	// StateDir is a directory that only this member and its later processes use, for the sockets of guards and for Survivors.
+	// It is made when it is needed. Empty: no process can be detached.
 	StateDir string
 }
 

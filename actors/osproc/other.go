@@ -60,6 +60,8 @@ func (Config) runTo(context.Context, []string, settings, []string, io.Writer) er
 	return ErrUnsupported
 }
 
+func checkPrivate(string) error { return ErrUnsupported }
+
 func (Config) visit(string) (*os.Process, bool) { return nil, false }
 
 func adopt(context.Context, *app.Context, Config, settings, []string) (*child, legacy, error) {

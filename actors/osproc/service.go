@@ -176,6 +176,6 @@ func (a *application) demote(ctx *app.Context) error {
 	if err := a.cfg.demoteSurvivor(ctx); err != nil {
 		return err
 	}
-	a.stopped(ctx)
+	a.stopped()
 	return nil
 }

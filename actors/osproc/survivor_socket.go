@@ -34,6 +34,10 @@ const resolveWithin = 100 * time.Millisecond
 
 // A socketWatch finds the sockets of one process's service. Its methods are safe for any goroutine, and do nothing if it is nil.
 type socketWatch struct {
+	instance string
+	stateDir string // holds a socketNote for each of own; empty: there is no such directory
+	log      *slog.Logger
+
 	mu     sync.Mutex
 	before []listener.Socket // listened before the process started, as those of a proxy or of systemd do
 	asked  []string          // the addresses that have answered
@@ -41,11 +45,25 @@ type socketWatch struct {
 }
 
 // watchSockets has to be called before the process starts. It returns nil if there is a probe, or no address to watch.
-func (c Config) watchSockets() *socketWatch {
+func (c Config) watchSockets(ctx *app.Context) *socketWatch {
 	if len(c.Probe) > 0 || c.Check.address()+c.Ready.address() == "" {
 		return nil
 	}
-	return &socketWatch{before: listener.All()}
+	return &socketWatch{instance: ctx.Instance(), stateDir: c.StateDir, log: ctx.Logger(), before: listener.All()}
+}
+
+// watchAdoptedSockets takes over the sockets that the member's earlier process has found for an adopted command.
+func (c Config) watchAdoptedSockets(ctx *app.Context) *socketWatch {
+	w := c.watchSockets(ctx)
+	if w == nil {
+		return nil
+	}
+	for _, note := range listeningNotes(c.StateDir) {
+		if note.Instance == w.instance {
+			w.own = append(w.own, note.Socket)
+		}
+	}
+	return w
 }
 
 // answered notes the sockets behind a check when that first succeeds. Later ones may be those of a successor on this machine.
@@ -63,21 +81,32 @@ func (w *socketWatch) answered(check *Check) {
 	addrs := resolve(address)
 	for _, s := range listener.All() {
 		if slices.ContainsFunc(addrs, s.Serves) && !slices.Contains(w.before, s) {
-			w.own = append(w.own, s)
+			w.add(s)
 		}
 	}
 }
 
+// add needs the lock.
+func (w *socketWatch) add(socket listener.Socket) {
+	w.own = append(w.own, socket)
+	if w.stateDir == "" {
+		return
+	}
+	if err := (socketNote{w.instance, socket}).store(w.stateDir); err != nil {
+		w.log.Warn("after a restart, this member cannot tell whether the service has outlived its command", slog.Any("err", err))
+	}
+}
+
 // ended reports a Survivor, if the process that has ended has left one.
-func (w *socketWatch) ended(ctx *app.Context, report func(Survivor)) {
+func (w *socketWatch) ended(report func(Survivor)) {
 	if w == nil {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, socket := range w.own {
-		if s := (Survivor{ctx.Instance(), socket}); s.Listens() {
-			ctx.Logger().Warn("the process has ended, but its socket still listens: the service can be active twice", slog.String("addr", s.Addr().String()))
+		if s := (Survivor{w.instance, socket}); s.Listens() {
+			w.log.Warn("the process has ended, but its socket still listens: the service can be active twice", slog.String("addr", s.Addr().String()))
 			if report != nil {
 				report(s)
 			}
@@ -85,6 +114,7 @@ func (w *socketWatch) ended(ctx *app.Context, report func(Survivor)) {
 		}
 	}
 	w.own = nil
+	listeningNotes(w.stateDir) // removes the notes of closed sockets
 }
 
 // address is the host and port to which a check connects; empty if it is nil or a command.
