@@ -17,7 +17,7 @@
 // A service with roles counts as ended once its own guard has demoted it, though it may still be stopping. One in maintenance never does.
 //
 // If a stop fails while the member is dead or paused, the guard tells the others, which then hold the unit. After the member's end it also
-// retries the stop, as member-cleanup, until that succeeds or is confirmed.
+// retries the stop, as member-cleanup, until that succeeds or is confirmed, or SIGTERM comes.
 //
 // The others believe the proof by a secret: the member has told them its seal in each hello (remoting.SealOf), and nobody but the guard has the
 // secret itself. A guard that says nothing costs the lease, as if there was none. So it does when the machine dies, when the guard is killed with

@@ -47,8 +47,14 @@ func run() int {
 	c := latest.Load()
 	stopped := c.completeStops(ledger)
 	c.proveEnd(alive, ledger, stopped)
+	// The retries may never end, and must not hold up the machine's shutdown.
+	terminated := make(chan os.Signal, 1)
+	signal.Notify(terminated, syscall.SIGTERM)
 	_ = os.WriteFile("/proc/self/comm", []byte(retryingTitle), 0)
-	<-stopped
+	select {
+	case <-stopped:
+	case <-terminated:
+	}
 	return 0
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"net"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -67,18 +68,23 @@ func (c *contacts) completeStops(ledger *os.File) <-chan struct{} {
 }
 
 // complete reports and retries a stop that fails, until the cluster has settled it. It also retries while no member answers, because a
-// successor may be active by then.
+// successor may be active by then, but not if the hook could end the service of a later process of the member.
 func (c *contacts) complete(stop osproc.PendingStop) {
 	failure := stop.Await()
 	if failure == nil {
 		return
 	}
+	mustWait := false // the latest answer was Wait
 	for pause := firstRetry; failure != nil; pause = min(2*pause, lastRetry) {
 		answer := c.ask(context.Background(), stop, failure.Error(), true)
 		if answer == laststop.Settled {
 			return
 		}
-		if answer != laststop.Wait {
+		if answer != laststop.AskAgain {
+			mustWait = answer == laststop.Wait
+		}
+		mayBeActiveAgain := answer == laststop.AskAgain && c.memberIsBack()
+		if !mustWait && !mayBeActiveAgain {
 			failure = stop.Retry()
 		}
 		if failure != nil {
@@ -88,6 +94,16 @@ func (c *contacts) complete(stop osproc.PendingStop) {
 	for pause := firstRetry; c.ask(context.Background(), stop, "", true) != laststop.Settled; pause = min(2*pause, lastRetry) {
 		time.Sleep(pause)
 	}
+}
+
+// memberIsBack reports whether a later process listens at the address of the member that has ended.
+func (c *contacts) memberIsBack() bool {
+	conn, err := net.DialTimeout("tcp", c.peers[c.who.Self.Name], askWithin)
+	if err != nil {
+		return false
+	}
+	_ = conn.Close()
+	return true
 }
 
 var errAskAgain = errors.New("guard: the member is still in contact")

@@ -271,6 +271,31 @@ func TestAStopThatFailsWithoutItsMemberHoldsTheUnit(t *testing.T) {
 		m.must(t, "w1", strings.Fields(m.alarm(t, `stop-failed.*exit status 32.*gendac (confirm-stopped pair a1)`))...)
 		gone(t, guard, "the guard, whose next retry could hit a new service")
 	})
+	t.Run("restarted, and then without a majority", func(t *testing.T) {
+		m := newOutsider(t, outsiders["on_stop"])
+		m.running["b1"].Kill()
+		m.running["w1"].Kill()
+		m.guardOf(t, "a1")
+		m.running["a1"].Kill()
+		m.start(t, "a1")
+		usual.Until(t, "the restarted member", func() bool {
+			_, err := m.running["a1"].Status(t)
+			return err == nil
+		})
+		time.Sleep(1500 * time.Millisecond) // beyond the timeout of a hook that began before the restart
+		m.free(t, "")
+		time.Sleep(afterRelease) // for the next retry, which could not know whose service it ends
+		m.want(t, "a1")
+	})
+	t.Run("and SIGTERM ends the retries", func(t *testing.T) {
+		m := newOutsider(t, outsiders["on_stop"])
+		guard := m.guardOf(t, "a1")
+		m.running["a1"].Kill()
+		usual.Until(t, "member-cleanup", func() bool { return rig.Read(t, fmt.Sprintf("/proc/%d/comm", guard)) == "member-cleanup\n" })
+		rig.Check(t, syscall.Kill(guard, syscall.SIGTERM))
+		gone(t, guard, "the guard, after SIGTERM")
+		m.alarm(t, `stop-failed.*gendac (confirm-stopped pair a1)`)
+	})
 	t.Run("unless it says continue", func(t *testing.T) {
 		m := newOutsider(t, outsiders["on_stop"]+"\n    on_stop_failure: continue")
 		m.running["a1"].Signal(syscall.SIGKILL)
@@ -343,11 +368,14 @@ func TestAServiceThatStillListensIsAnAlarm(t *testing.T) {
 	for name, c := range map[string]struct {
 		field              string
 		listensFirst, anew bool
+		restarts, adopts   bool
 	}{
 		"found by ready":             {field: "ready: {connect: ADDR}"},
 		"found by check":             {field: "check: {get: 'http://ADDR/', interval: 100ms, grace: 1m}"},
 		"not an earlier socket":      {field: "ready: {connect: ADDR}", listensFirst: true},
 		"not the socket of its heir": {field: "ready: {connect: ADDR}", anew: true},
+		"after its member's death":   {field: "ready: {connect: ADDR}", restarts: true},
+		"of an adopted command":      {field: "ready: {connect: ADDR}", restarts: true, adopts: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -380,8 +408,26 @@ func TestAServiceThatStillListensIsAnAlarm(t *testing.T) {
 				listen()
 			}
 			s.ready(t, "a1", "b1", "w1")
-			s.must(t, "w1", "move", "pair", "b1")
 			alarmed := func(st admin.Status) bool { return strings.Contains(fmt.Sprint(st.Alarms), "still listens at "+addr) }
+			if c.adopts {
+				s.must(t, "w1", "maintain", "--member", "a1")
+			}
+			if c.restarts {
+				s.running["a1"].Signal(syscall.SIGKILL)
+				_ = s.running["a1"].Wait()
+				s.start(t, "a1")
+				s.ready(t, "a1")
+			}
+			if c.adopts {
+				s.await(t, "a1", "the adoption", func(st admin.Status) bool { return runsAs(st, "pair/daemon", "a1", "active") })
+				if st := rig.Must(s.running["a1"].Status(t)); alarmed(st) {
+					t.Errorf("alarms while the command runs: %v", st.Alarms)
+				}
+				s.must(t, "w1", "unmaintain", "--member", "a1")
+			}
+			if c.adopts || !c.restarts {
+				s.must(t, "w1", "move", "pair", "b1")
+			}
 			if c.listensFirst || c.anew {
 				if st := rig.Must(s.running["a1"].Status(t)); alarmed(st) {
 					t.Errorf("alarms: %v", st.Alarms)
