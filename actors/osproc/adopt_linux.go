@@ -192,6 +192,7 @@ func (c *child) resume(ctx *app.Context) error {
 			line += fmt.Sprint(" ", now+c.stopTimeout.Nanoseconds())
 		}
 	}
+	c.delegateProof(ctx)
 	err := c.call(request{Verb: verbResume, Until: line})
 	if err == nil && (!c.around.Roles || c.mayBeActive()) {
 		c.owe(ctx)

@@ -52,11 +52,8 @@ func (g *guard) finish(a around, status io.Writer) {
 
 // undo does the same for a guard that was killed, or whose cleanup has failed. The request has the hooks, if the member cannot run them.
 func (g *guard) undo(a around, req request, status io.Writer) {
-	if h := req.Hooks; h != nil {
-		if !a.Roles {
-			h.Demote = h.Stop
-		}
-		g.role = &role{hooks: *h, env: req.Env, active: true, inherited: true}
+	if req.Hooks != nil {
+		g.role = remainsOf(*req.Hooks, req.Env, a.Roles)
 	}
 	if req.Verb == verbProbe {
 		a = around{}

@@ -156,6 +156,7 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 	ended := make(chan int)
 	go func() { ended <- g.watch() }() // not on the locked thread, which each line would have to wake
 	code := <-ended
+	lapsed := g.late()
 	if code == 0 && !g.asked && g.tree.Runs(tree.Command) {
 		fmt.Fprintf(whoever{}, "%s: %s has exited, so its descendants are killed: run a daemon in the foreground\n", guardTitle, d.command[0])
 	}
@@ -174,6 +175,9 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 	} else if g.status != status { // the member that has adopted it is not its parent
 		fmt.Fprintln(g.status, lineWhy, "exit status", code)
 	}
+	if lapsed && g.role == nil { // the member may be paused
+		g.role = g.atLapse
+	}
 	g.finish(d.around, g.status)
 	return code
 }
@@ -186,6 +190,7 @@ type guard struct {
 	own       []string // the arguments that make this program a guard
 	status    io.Writer
 	role      *role // nil: the command has none
+	atLapse   *role // for a command without roles: how to prove the end of its service if the lease runs out; nil: it has no probe
 	door      door
 	output    streams
 	inherited []int // descriptors that the command does not get

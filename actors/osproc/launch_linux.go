@@ -127,6 +127,7 @@ func launch(ctx *app.Context, cfg Config, become settings, file *configFile, env
 		c.settle()
 		return nil, err
 	}
+	c.delegateProof(ctx)
 	c.logStart(ctx.Logger(), cfg)
 	close(c.told)
 	return c, nil

@@ -57,7 +57,7 @@ func debtKey(ctx *app.Context) string { return ctx.Member() + " " + ctx.Instance
 
 // owe records that the command is about to be active, if a kill may not end it.
 func (c *child) owe(ctx *app.Context) {
-	does, proves := c.remains(), len(c.hooks.Probe) > 0 && c.hooks.NeedsProof
+	does, proves := c.remains(), c.hooks.proves()
 	cleansUp := len(does.Stop)+len(does.Lost) > 0 || does.VIP != nil
 	if !cleansUp && !does.Roles && !proves {
 		return
@@ -79,6 +79,18 @@ func (c *child) owe(ctx *app.Context) {
 		ctx.Logger().Error("if this member dies, nobody reports or retries a failed stop", slog.String("command", c.name), slog.Any("err", err))
 	}
 }
+
+// delegateProof lets the guard of an active command without roles ask the probe if the lease runs out. A guard of an earlier release refuses.
+func (c *child) delegateProof(ctx *app.Context) {
+	if ctx.Role() != app.Active || c.around.Roles || !c.hooks.proves() {
+		return
+	}
+	req := request{Verb: verbProve, Proof: &c.hooks, Env: siteEnvironment(siteOf(ctx))}
+	_ = c.tell(lineDo + " " + encode(req)) // fails when the guard has ended, which is about to be told
+}
+
+// proves reports whether a probe has to confirm the end of the service.
+func (h hooks) proves() bool { return len(h.Probe) > 0 && h.NeedsProof }
 
 // settle undoes owe.
 func (c *child) settle() { c.slot.Settle() }

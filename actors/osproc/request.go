@@ -18,6 +18,7 @@ const (
 	verbListen   verb = "listen"   // open Door
 	verbMaintain verb = "maintain" // open Door, drop the deadline, and outlive the member
 	verbResume   verb = "resume"   // end that
+	verbProve    verb = "prove"    // note Proof and Env
 )
 
 // A request is a line to a guard that gets a reply. A detached guard gets requests from members of later versions, so fields may only be added.
@@ -29,6 +30,8 @@ type request struct {
 	Hooks *hooks   `json:"hooks,omitempty"` // from now on
 	Env   []string `json:"env,omitempty"`   // of the hooks from now on, besides the guard's own
 	Door  *doorway `json:"door,omitempty"`
+	// Proof has the probe and stop.command of a command without roles. They are not in Hooks, which would give the command a role.
+	Proof *hooks `json:"proof,omitempty"`
 }
 
 // A reply says what has come of a request.

@@ -24,10 +24,18 @@ type role struct {
 	active    bool // promote has begun, and no demote has succeeded since
 	demoting  bool // demote runs, or the probe that confirms it
 	abandoned bool // the member is gone
-	inherited bool // the command was that of another guard, and its member is gone
+	inherited bool // the command has ended, and its member may be unable to ask the probe
 	killAt    int64
 	job       *job  // nil: none runs
 	waiting   []int // requests for the demote
+}
+
+// remainsOf is the role of a service whose command has ended. Without roles, stop.command takes the place of demote.
+func remainsOf(h hooks, env []string, hasRoles bool) *role {
+	if !hasRoles {
+		h.Demote = h.Stop
+	}
+	return &role{hooks: h, env: env, active: true, inherited: true}
 }
 
 // outcome is where the running job tells its end; nil if there is none.
@@ -62,6 +70,9 @@ func (g *guard) request(text string) bool {
 		g.resume()
 		g.reply(req.ID, nil)
 		return g.obey(req.Until)
+	case req.Verb == verbProve && req.Proof != nil:
+		g.atLapse = remainsOf(*req.Proof, req.Env, false)
+		g.reply(req.ID, nil)
 	case r == nil:
 		g.reply(req.ID, errors.New("the guard knows no roles"))
 	case req.Verb == verbRoles, req.Verb == verbDemote && !r.active && !r.demoting && !req.Force:

@@ -303,6 +303,27 @@ func TestAStopThatFailsWithoutItsMemberHoldsTheUnit(t *testing.T) {
 	})
 }
 
+func TestAProbeEndsTheServiceOfAPausedMember(t *testing.T) {
+	t.Parallel()
+	t.Run("by stop.command", func(t *testing.T) {
+		m := newOutsider(t, outsiders["probe"])
+		m.free(t, "")
+		m.running["a1"].Pause()
+		m.awaitActive(t, "b1")
+		usual.Until(t, "the end of a1's service", func() bool { return !fileExists(m.dir + "/a1.mount") })
+	})
+	t.Run("or raises an alarm", func(t *testing.T) {
+		m := newOutsider(t, outsiders["probe"])
+		m.running["a1"].Pause()
+		m.alarm(t, `stop-failed.*gendac (confirm-stopped pair a1)`)
+		m.free(t, "")
+		m.running["a1"].Signal(syscall.SIGCONT)
+		m.awaitNoFailedStop(t)
+		m.awaitActive(t, "b1")
+		m.want(t, "b1")
+	})
+}
+
 func TestASilentMachineFailsOverAndItsFailedStopIsHeardOfLater(t *testing.T) {
 	t.Parallel()
 	for name, restarts := range map[string]bool{"its member returns": false, "its member was restarted": true} {
