@@ -55,6 +55,10 @@ func run() int {
 	case <-stopped:
 	case <-terminated:
 	}
+	select {
+	case <-stopped:
+	case <-time.After(c.who.Within): // time to report a failure that the cluster does not know yet
+	}
 	return 0
 }
 
