@@ -190,7 +190,7 @@ type guard struct {
 	own       []string // the arguments that make this program a guard
 	status    io.Writer
 	role      *role // nil: the command has none
-	atLapse   *role // for a command without roles: how to prove the end of its service if the lease runs out; nil: it has no probe
+	atLapse   *role // proves the end of a service without roles if the lease runs out; nil: there is no probe
 	door      door
 	output    streams
 	inherited []int // descriptors that the command does not get
