@@ -225,3 +225,28 @@ func TestTheStateOfALeaderThatLacksAFieldReplacesNoOther(t *testing.T) {
 		t.Error("the other replicas would lose the field")
 	}
 }
+
+// sendsState reports whether the leader's state replaces all others when every replica has gone from the state Before to the state Now.
+func sendsState[Before, Now any]() bool {
+	before, now := agreementOf[Before, int](), agreementOf[Now, int]()
+	now.TakeTypes(before.Types())
+	_, needsState := now.NextTypes(nil)
+	return needsState
+}
+
+// Servers that start a release together are never seen with different types. One of them may still have replayed writes without their field.
+func TestTheLeadersStateReplacesTheOthersWhenAllGainOrLoseAField(t *testing.T) {
+	type (
+		plain struct{ Name string }
+		noted struct{ Name, Note string }
+	)
+	for name, c := range map[string]struct{ got, want bool }{
+		"the same fields": {sendsState[noted, noted](), false},
+		"a further field": {sendsState[plain, noted](), true},
+		"a dropped field": {sendsState[noted, plain](), true},
+	} {
+		if c.got != c.want {
+			t.Errorf("%s: %v, want %v", name, c.got, c.want)
+		}
+	}
+}
