@@ -99,6 +99,7 @@ func TestServersThatAllCrashIntoARollbackLoseNoField(t *testing.T) {
 		s.restart(cutPower, plainJobs, threeServers...)
 		s.wants(s.jobsAfter(notedJob{}), "no leader")
 		s.wants(s.alarmsWithRemedies(), "start a release with the field")
+		s.wants(s.alarmsWithRemedies(), "if a release lacks a field, start one that has it")
 		s.restart((*Member).leave, notedJobs, threeServers...)
 		s.restart((*Member).leave, plainJobs, threeServers...)
 		s.serversAreReady()

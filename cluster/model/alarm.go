@@ -158,7 +158,9 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmGroupFailing, Severity: Critical, Remedy: "correct the group's behaviour or its storage; a declared group restarts by itself, and any other with its member"},
 	{
 		Name: AlarmGroupDiverged, Severity: Critical, NeedsOperator: true,
-		Remedy: "if a release has changed what requests do, start the former one; otherwise choose the state that counts, of a member that serves if there is one: gendac group adopt GROUP --from MEMBER; then make the behaviour deterministic",
+		Remedy: "if a release lacks a field, start one that has it; if a release has changed what requests do, start the former one; " +
+			"otherwise choose the state that counts, of a member that serves if there is one: gendac group adopt GROUP --from MEMBER; " +
+			"then make the behaviour deterministic",
 	},
 	{
 		Name: AlarmGroupStuck, Severity: Critical, NeedsOperator: true,

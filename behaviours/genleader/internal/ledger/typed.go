@@ -51,8 +51,9 @@ type DroppedFieldsError struct {
 }
 
 func (e *DroppedFieldsError) Error() string {
-	return fmt.Sprintf("a snapshot would lose values of a field that this release lacks, so the log is kept. Start a release that has the field, "+
-		"or give up all fields that this one lacks: gendac group adopt GROUP --from MEMBER (%v)", e.Doubt)
+	return fmt.Sprintf("a snapshot would lose values of a field that this release lacks, so the log is kept. Start a release that has the field "+
+		"on the servers that have the state, even if one that cannot join holds up their rollout. "+
+		"Or give up all fields that this one lacks: gendac group adopt GROUP --from MEMBER (%v)", e.Doubt)
 }
 
 // A Counter counts how the calls of this member's program end, for alarms and canaries.
