@@ -364,3 +364,42 @@ func TestAQueueWithoutWaitHasAnAlarmWithTheCureAndIsNotHeldBack(t *testing.T) {
 		})
 	}
 }
+
+// A forgetfulLeader answers only every so many calls, or with zero none.
+type forgetfulLeader struct {
+	genleader.Stateless
+	every int
+}
+
+func (l *forgetfulLeader) HandleLeaderCall(_ *genleader.Election, _ genleader.From, request []byte) genleader.Answer {
+	if l.every > 0 && request[0]%byte(l.every) == 0 {
+		return genleader.Reply(nil)
+	}
+	return genleader.NoReply()
+}
+
+func TestALeaderThatIsWorseThanAFailingOneStalls(t *testing.T) {
+	long.Test(t)
+	worsening := way{declare: func(c *code) release {
+		kind := genleader.Of(group, func() genleader.Behaviour { return &forgetfulLeader{every: map[revision]int{former: 3}[c.revision]} })
+		var calls atomic.Uint32
+		return release{
+			program: program.Program{Leaders: program.Leaders{kind}},
+			write: func(ctx context.Context, from platform.Process, _ string) error {
+				if c.cell.isActing.Load() {
+					_, _ = kind.Call(ctx, from.System, []byte{byte(calls.Add(1))})
+				}
+				return errRejected
+			},
+			read: func(context.Context, platform.Process) (map[string]int, error) { return nil, nil },
+		}
+	}}
+	playCell(t, worsening, ownScene, rollout, func(c *cell) {
+		c.isActing.Store(true)
+		c.pass(40 * time.Second)
+		stalled := c.rollOut(next, rolloutOrder[:1])
+		c.want(stalled != nil, "the first server has passed")
+		c.stop(rolloutOrder[0])
+		c.start(rolloutOrder[0], former)
+	})
+}

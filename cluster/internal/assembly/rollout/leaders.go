@@ -68,6 +68,9 @@ func (t Trial) judgeLeader(l Leader, h History) (Doubt, History) {
 	isBlameless := !ownRevisionLeads || isServed || t.cameAfterOnset(l.Group)
 	mayBeRepair := formerFails && h.isOutage(t.Now) && isBlameless
 	couldLead := formerLeads && slices.Contains(l.Voters, t.Self)
+	// While calls fail, a voter leads for long enough to show whether callers fare worse. A repair must not depend on getting the lead.
+	mayBeWorse := formerFails && (couldLead || leads)
+	isComparing := mayBeWorse && t.Now.Sub(cmp.Or(h.servedSince, t.Now)) < leadFor
 	switch {
 	case !t.isRollout():
 	case h.Blame == Refuted:
@@ -81,6 +84,12 @@ func (t Trial) judgeLeader(l Leader, h History) (Doubt, History) {
 		d.Reason = "it has yet to hear whether the calls to " + l.Group + " fail on other members"
 	case isRefuted:
 		d.Failed, d.Reason = true, l.Group+": "+calls.refutation()
+	case isComparing:
+		d.Reason = "the calls to " + l.Group + " fail, and it has yet to see whether they fare worse under its lead"
+		if couldLead {
+			d.Lead = t.Self
+			h.servedSince = cmp.Or(h.servedSince, t.Now)
+		}
 	case mayBeRepair, elsewhere.Why != "" && formerLeads:
 	case elsewhere.Why != "" || calls.Why != "":
 		d.Reason = l.Group + ": " + cmp.Or(calls.Why, elsewhere.Why)

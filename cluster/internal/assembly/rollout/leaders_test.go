@@ -29,6 +29,7 @@ func TestWhatARevisionHasToProveToALeaderBehaviour(t *testing.T) {
 	}
 	ledLong := History{ledSince: now.Add(-doubtFor)}
 	asked := History{servedSince: now.Add(-leadFor)}
+	compared := History{servedSince: now.Add(-leadFor), outageAt: now.Add(-leadFor)}
 	for name, c := range map[string]struct {
 		leads   string // empty on a thin member
 		calls   Calls
@@ -37,33 +38,35 @@ func TestWhatARevisionHasToProveToALeaderBehaviour(t *testing.T) {
 		deaths  int
 		want    string
 	}{
-		"it has not led":                   {leads: "old", want: "wait self"},
-		"it has just begun to lead":        {leads: "self", want: "wait "},
-		"it has led":                       {leads: "self", history: led},
-		"callers fail under it":            {leads: "self", history: led, signs: sign("old", 9, 0), want: "fail old"},
-		"a rare caller got no answer":      {leads: "self", history: led, signs: late(2, 1), want: "wait "},
-		"that was an accident":             {leads: "self", history: ledLong, signs: late(2, 1)},
-		"rare callers never get one":       {leads: "self", history: ledLong, signs: late(0, 2), want: "wait "},
-		"one call of many was late":        {leads: "self", history: led, signs: late(99, 1)},
-		"the lead has ended its processes": {leads: "old", deaths: MaxDeaths, want: "fail "},
-		"calls crash it":                   {leads: "self", history: led, signs: sign("old", 0, 3), want: "fail old"},
-		"calls have crashed the former":    {leads: "self", history: History{}.afterLead(led.ledSince, false, Calls{Crashes: 1}), signs: sign("old", 0, 3)},
-		"it has given the lead back":       {leads: "old", history: History{Blame: Refuted}, signs: sign("old", 9, 0), want: "fail "},
-		"its replica is restarting":        {history: asked, signs: sign("old", 0, 1), want: "wait "},
-		"crashes have cost it the lead":    {leads: "old", history: asked, signs: sign("old", 3, 3), want: "fail "},
-		"a twin has taken the lead":        {leads: "twin", history: asked},
-		"it is elected in an outage":       {leads: "self", signs: sign("old", 9, 0), want: "wait "},
-		"it ends an outage":                {leads: "self", calls: Calls{Total: 9}, signs: sign("old", 9, 0)},
-		"callers fail under the former":    {leads: "old", calls: failing, signs: sign("old", 9, 0)},
-		"callers fail under a twin":        {leads: "twin", signs: sign("old", 9, 0), want: "wait "},
-		"they have failed before it came":  {leads: "twin", calls: failing, signs: since("a")},
-		"they have failed since it came":   {leads: "twin", calls: failing, signs: since("a", "b"), want: "wait "},
-		"only some have failed before":     {leads: "twin", calls: failing, signs: append(since("a"), since("a", "b")...), want: "wait "},
-		"a twin leads":                     {leads: "twin"},
-		"only this worker's calls fail":    {calls: failing, want: "fail "},
-		"the former's calls fail too":      {calls: failing, signs: sign("old", 9, 0)},
-		"only this revision's calls fail":  {calls: failing, signs: sign("twin", 9, 0), want: "wait "},
-		"another canary's calls fail, too": {calls: failing, signs: sign("canary", 9, 0), want: "fail "},
+		"it has not led":                    {leads: "old", want: "wait self"},
+		"it has just begun to lead":         {leads: "self", want: "wait "},
+		"it has led":                        {leads: "self", history: led},
+		"callers fail under it":             {leads: "self", history: led, signs: sign("old", 9, 0), want: "fail old"},
+		"a rare caller got no answer":       {leads: "self", history: led, signs: late(2, 1), want: "wait "},
+		"that was an accident":              {leads: "self", history: ledLong, signs: late(2, 1)},
+		"rare callers never get one":        {leads: "self", history: ledLong, signs: late(0, 2), want: "wait "},
+		"one call of many was late":         {leads: "self", history: led, signs: late(99, 1)},
+		"the lead has ended its processes":  {leads: "old", deaths: MaxDeaths, want: "fail "},
+		"calls crash it":                    {leads: "self", history: led, signs: sign("old", 0, 3), want: "fail old"},
+		"calls have crashed the former":     {leads: "self", history: History{}.afterLead(led.ledSince, false, Calls{Crashes: 1}), signs: sign("old", 0, 3)},
+		"it has given the lead back":        {leads: "old", history: History{Blame: Refuted}, signs: sign("old", 9, 0), want: "fail "},
+		"its replica is restarting":         {history: asked, signs: sign("old", 0, 1), want: "wait "},
+		"crashes have cost it the lead":     {leads: "old", history: asked, signs: sign("old", 3, 3), want: "fail "},
+		"a twin has taken the lead":         {leads: "twin", history: asked},
+		"it is elected in an outage":        {leads: "self", signs: sign("old", 9, 0), want: "wait "},
+		"it ends an outage":                 {leads: "self", history: compared, calls: Calls{Total: 9}, signs: sign("old", 9, 0)},
+		"callers fail under the former":     {leads: "old", calls: failing, signs: sign("old", 9, 0), want: "wait self"},
+		"the failing former keeps the lead": {leads: "old", history: compared, calls: failing, signs: sign("old", 9, 0)},
+		"it may yet make them fare worse":   {leads: "self", calls: failing, signs: since("a"), want: "wait "},
+		"callers fail under a twin":         {leads: "twin", signs: sign("old", 9, 0), want: "wait "},
+		"they have failed before it came":   {leads: "twin", calls: failing, signs: since("a")},
+		"they have failed since it came":    {leads: "twin", calls: failing, signs: since("a", "b"), want: "wait "},
+		"only some have failed before":      {leads: "twin", calls: failing, signs: append(since("a"), since("a", "b")...), want: "wait "},
+		"a twin leads":                      {leads: "twin"},
+		"only this worker's calls fail":     {calls: failing, want: "fail "},
+		"the former's calls fail too":       {calls: failing, signs: sign("old", 9, 0)},
+		"only this revision's calls fail":   {calls: failing, signs: sign("twin", 9, 0), want: "wait "},
+		"another canary's calls fail, too":  {calls: failing, signs: sign("canary", 9, 0), want: "fail "},
 	} {
 		trial := Trial{Self: "self", Now: now, Deaths: c.deaths, Signs: c.signs, Spec: &spec.Spec{Members: map[string]spec.Member{}}, up: map[string]store.MemberRecord{}}
 		for member, revision := range map[string]string{"old": "a", "self": "b", "twin": "b", "canary": "c"} {
