@@ -52,7 +52,8 @@ func (greeter) SayHello(req *hello.SayHelloRequest, respond func(*hello.SayHello
 	return nil
 }
 
-// In this program the only kind has moved, so Proto.Actor's cluster is not started.
+// In this program the only kind has moved, so Proto.Actor's cluster is not started. A program with grains already has a main function and an
+// actor system, so it calls node.Start. For new code, prefer entity.Of and package program.
 func Example() {
 	system := actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.DiscardHandler) }))
 	config := cluster.Configure("shop", nil, nil, nil, cluster.WithRequestTimeout(time.Minute))

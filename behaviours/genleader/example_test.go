@@ -14,6 +14,8 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/cluster/node"
+	"github.com/gendac/gendac/cluster/program"
 )
 
 // A guestbook is one member's copy of the replicated state.
@@ -51,15 +53,44 @@ func (p page) WriteTo(w io.Writer) (int64, error) {
 	return int64(n), err
 }
 
-// In a program, declare the behaviour with Of, and let package program run it:
-//
-//	var guests = genleader.Of("guests", func() genleader.Behaviour { return &guestbook{} })
-//
-//	func main() { program.Program{Cluster: "hotel", Leaders: program.Leaders{guests}}.Main() }
-//
-// Any member can then use guests.Call(ctx, n.System(), name), as in the Example of package replicated. The code below needs New only because
-// it runs the callbacks without a cluster, as a unit test does.
+// A program declares the behaviour with Of. Its servers keep the state, and every member can call the leader.
 func Example() {
+	guests := genleader.Of("guests", func() genleader.Behaviour { return &guestbook{} })
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	hotel := program.Program{Cluster: "hotel", Leaders: program.Leaders{guests}}
+	n := startAlone(ctx, hotel) // a main function calls hotel.Main() instead, and gets n in Program.Run
+	for _, name := range []string{"ann", "", "bob"} {
+		reply, err := guests.Call(ctx, n.System(), []byte(name))
+		fmt.Println(string(reply), err)
+	}
+	if err := n.Stop(ctx, node.Force()); err != nil { // Force: the last member of a cluster in memory takes the state with it
+		log.Fatal(err)
+	}
+	// Output:
+	// <ann> <nil>
+	// refused <nil>
+	// <ann><bob> <nil>
+}
+
+// startAlone stands in for Program.Main, which never returns. It runs a cluster of one member, in memory. Calls wait until it is ready.
+func startAlone(ctx context.Context, p program.Program) *node.Node {
+	cfg, err := p.Config(ctx)
+	if err != nil {
+		log.Fatal(err)
+	}
+	cfg.Name, cfg.Type = "solo", "server"
+	cfg.Bind = "127.0.0.1:0"
+	cfg.InMemory, cfg.Bootstrap = true, true
+	n, err := node.Start(cfg)
+	if err != nil {
+		log.Fatal(err)
+	}
+	return n
+}
+
+// New is the low-level way, for a group without a gendac member: you supply the transport, and spawn the group. Otherwise prefer Of.
+func ExampleNew() {
 	system := actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.DiscardHandler) }))
 	group, err := genleader.New(system, genleader.Config{
 		Self: genleader.Member{Name: "solo", Incarnation: 1}, Candidates: []string{"solo"}, Behaviour: &guestbook{},

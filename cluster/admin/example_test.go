@@ -8,10 +8,8 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/member/memory"
-	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/program"
 )
 
 type idle struct{ app.Defaults }
@@ -20,34 +18,44 @@ func (idle) Start(*app.Context, app.Start) error { return nil }
 
 // A client asks a member where its units run. It could as well be in another program.
 func Example() {
-	what, err := spec.Parse([]byte(`{cluster: demo, members: {solo: {}}, applications: {till: {}}, groups: [{name: till, run: [till]}]}`))
-	if err != nil {
-		log.Fatal(err)
-	}
-	// With package program, Main starts the member, and Program.Run gets n.
-	n, err := node.Start(node.Config{
-		Name: "solo", Spec: what, InMemory: true, Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(),
-		Admin: "127.0.0.1:0", Apps: app.Registry{"till": func() app.App { return idle{} }},
-	})
-	if err != nil {
-		log.Fatal(err)
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	if err := n.Control().AwaitActive(ctx, model.Unit{Group: "till"}); err != nil {
-		log.Fatal(err)
-	}
+	till := program.Singleton("till", func() app.App { return idle{} })
+	demo := program.Program{Cluster: "demo", Groups: []program.Group{till}}
+	n := startAlone(ctx, demo) // a main function calls demo.Main() instead, and gets n in Program.Run
+
 	client := admin.Client{Addr: n.Admin()}
-	status, err := client.Status(ctx)
-	if err != nil {
-		log.Fatal(err)
-	}
-	for _, unit := range status.Groups {
-		fmt.Println(unit.Name, "is active on", unit.Active)
+	for {
+		status, err := client.Status(ctx)
+		if err != nil {
+			log.Fatal(err)
+		}
+		if units := status.Groups; len(units) > 0 && units[0].Active != "" {
+			fmt.Println(units[0].Name, "is active on", units[0].Active)
+			break
+		}
+		time.Sleep(100 * time.Millisecond) // a new cluster needs a moment to start its units
 	}
 	if err := n.Stop(ctx, node.Force()); err != nil {
 		log.Fatal(err)
 	}
 	// Output:
 	// till is active on solo
+}
+
+// startAlone stands in for Program.Main, which never returns. It runs a cluster of one member, in memory.
+func startAlone(ctx context.Context, p program.Program) *node.Node {
+	cfg, err := p.Config(ctx)
+	if err != nil {
+		log.Fatal(err)
+	}
+	cfg.Name, cfg.Type = "solo", "server"
+	cfg.Bind = "127.0.0.1:0"
+	cfg.Admin = "127.0.0.1:0"
+	cfg.InMemory, cfg.Bootstrap = true, true
+	n, err := node.Start(cfg)
+	if err != nil {
+		log.Fatal(err)
+	}
+	return n
 }

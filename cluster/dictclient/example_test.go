@@ -19,6 +19,7 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	// With package program, Main starts the member, and its flag --admin gives the address.
 	n, err := node.Start(node.Config{
 		Name: "solo", Spec: what, InMemory: true, Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(), Admin: "127.0.0.1:0",
 	})

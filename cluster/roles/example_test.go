@@ -7,9 +7,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/program"
 )
 
 type idle struct{ app.Defaults }
@@ -18,20 +17,12 @@ func (idle) Start(*app.Context, app.Start) error { return nil }
 
 // A program waits until its own member has a role.
 func Example() {
-	what, err := spec.Parse([]byte(`{cluster: demo, members: {solo: {}}, applications: {till: {}}, groups: [{name: till, run: [till]}]}`))
-	if err != nil {
-		log.Fatal(err)
-	}
-	// With package program, Main starts the member, and Program.Run gets n.
-	n, err := node.Start(node.Config{
-		Name: "solo", Spec: what, InMemory: true, Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(),
-		Apps: app.Registry{"till": func() app.App { return idle{} }},
-	})
-	if err != nil {
-		log.Fatal(err)
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+	till := program.Singleton("till", func() app.App { return idle{} })
+	demo := program.Program{Cluster: "demo", Groups: []program.Group{till}}
+	n := startAlone(ctx, demo) // a main function calls demo.Main() instead, and gets n in Program.Run
+
 	watch := n.WatchRoles()
 	context.AfterFunc(ctx, watch.Close)
 	for range watch.Changed() {
@@ -45,4 +36,20 @@ func Example() {
 	}
 	// Output:
 	// till active
+}
+
+// startAlone stands in for Program.Main, which never returns. It runs a cluster of one member, in memory.
+func startAlone(ctx context.Context, p program.Program) *node.Node {
+	cfg, err := p.Config(ctx)
+	if err != nil {
+		log.Fatal(err)
+	}
+	cfg.Name, cfg.Type = "solo", "server"
+	cfg.Bind = "127.0.0.1:0"
+	cfg.InMemory, cfg.Bootstrap = true, true
+	n, err := node.Start(cfg)
+	if err != nil {
+		log.Fatal(err)
+	}
+	return n
 }
