@@ -111,7 +111,7 @@ func (w *ownerReaper) attached() (*genleader.Group, genleader.Member) {
 	return w.group, w.self
 }
 
-// overdueLeases also notes the latest renewals.
+// overdueLeases returns the leases that have run out, and records the latest renewal of each lease.
 func (w *ownerReaper) overdueLeases(s *state) []endLease {
 	if w.leases == nil {
 		w.leases = map[uint64]renewal{}

@@ -18,7 +18,7 @@ import (
 
 // Go cannot end a goroutine, so a tree that does not stop is abandoned:
 //
-//  1. Its role has ended. An actor that wakes up gets the messages of its stop and no other, and spawns nothing.
+//  1. Its role has ended. An actor that unblocks gets the messages of its stop and no other, and spawns nothing.
 //  2. While anything of it runs, the instance does not start again under its epoch, so the epoch fences what it may still write.
 //  3. A start under another epoch takes the names of its actors, and their late end leaves those names alone.
 

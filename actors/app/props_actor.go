@@ -39,8 +39,8 @@ type hostContext interface {
 	actor.MessageInvoker
 }
 
-// extensionID is the place in every context that ctxext gives to nobody. Each ID that we took would push the user's beyond the three
-// places that a context begins with, and Get would panic.
+// extensionID is an index into a context's extensions that ctxext never hands out. Each ID that we took from ctxext would push the user's
+// IDs towards the end of the three slots that a context begins with, and Get panics beyond those.
 const extensionID ctxext.ContextExtensionID = 0
 
 // ExtensionID implements ctxext.ContextExtension.
@@ -104,7 +104,7 @@ func (a *treeActor) busySince() *time.Time {
 	return now
 }
 
-// progress notes a message of the life cycle. One system message can bring several, with no probe between them.
+// progress restarts the hang timer at a life-cycle message. One system message can bring several of those, with no probe between them.
 func (a *treeActor) progress() {
 	if a.probedAt.Load() != nil {
 		a.probedAt.Store(new(time.Now()))

@@ -33,7 +33,7 @@ func TakesCalls(props *actor.Props) *actor.Props {
 	}))
 }
 
-// A callMark is in the context of an actor of TakesCalls, until its treeActor takes that place.
+// A callMark is in the context of an actor of TakesCalls, until the actor's treeActor replaces the mark.
 type callMark struct{}
 
 // ExtensionID implements ctxext.ContextExtension.

@@ -52,7 +52,7 @@ func (t *tree) add(a *treeActor) {
 	}
 }
 
-// spawned notes that the spawn of these actors has returned. They may have missed a halt or a promotion meanwhile.
+// spawned is called when the spawn of these actors has returned. They may have missed a halt or a promotion meanwhile.
 func (t *tree) spawned(made []*treeActor, under *treeEntry) {
 	for _, a := range made {
 		a.connected.Store(true)

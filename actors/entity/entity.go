@@ -65,7 +65,7 @@ type Entity struct {
 
 type extension Entity
 
-// extensionID is the place in every context that ctxext gives to nobody, so the user's extensions keep theirs.
+// extensionID is an index into a context's extensions that ctxext never hands out, so the user's extensions keep their IDs.
 const extensionID ctxext.ContextExtensionID = 0
 
 // ExtensionID implements ctxext.ContextExtension.

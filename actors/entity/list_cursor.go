@@ -11,8 +11,8 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 )
 
-// A listCursor says where a listing of messages goes on. A listing of failed messages first asks each unit for those without a note, and then
-// reads the notes. In that order it misses no message that gets its note meanwhile.
+// A listCursor says where a listing of messages goes on. A listing of failed messages first asks each unit for the failures that are only in
+// its memory, and then reads those recorded in the dictionary. In that order it misses no failure that is recorded meanwhile.
 type listCursor struct {
 	unit  int            // the copy that is asked next, from 1 on; 0: any unit can answer
 	after *wire.Position // nil: from the start

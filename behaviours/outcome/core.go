@@ -103,7 +103,7 @@ type Code uint8
 const (
 	Well    Code = iota
 	OneKey       // the outcomes are bad because of one key
-	Failing      // they are bad also without the worst key
+	Failing      // the outcomes are bad also without the worst key
 )
 
 // A Verdict is a code, and the evidence for it.

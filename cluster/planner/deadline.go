@@ -70,16 +70,16 @@ type Waiting uint8
 
 // What a unit can wait for.
 const (
-	ToStart    Waiting = iota // its active does not run yet
+	ToStart    Waiting = iota // the unit's active does not run yet
 	ToRun                     // nothing: its active runs
-	ToQuiesce                 // its active is to leave the role for another
+	ToQuiesce                 // the unit's active is to leave its role to a successor
 	ToEnd                     // who was active has yet to say that it acts no more
 	ToStandBy                 // a standby does not stand by yet
 	StoodBy                   // nothing: a standby stands by
 	Strayed                   // nothing: its group's own placement function was of no use in this epoch
 	ToFollow                  // groups that come first at a start
 	ToOutlast                 // others that need it, to stop first
-	ToMove                    // what it needs, before it moves
+	ToMove                    // the end of whatever holds back the unit's move
 	ToAnswer                  // a probe, in the survey whose number is its Epoch
 	ToCatchUp                 // the target of a switchover, to reach the final position
 	ToQualify                 // a standby that its probes do not allow to take over; with an Epoch, an active that cannot take writes

@@ -35,7 +35,7 @@ func apply(e *replicated.Entry[request, grant], all *queues, r request) (grant, 
 	switch {
 	case r.Release == 0:
 		at, queue = len(queue), append(queue, e.Index)
-		e.Wait(request{r.Lock, e.Index}) // a caller that gives up releases its place
+		e.Wait(request{r.Lock, e.Index}) // a caller that gives up leaves the queue
 	case at < 0:
 		return grant{}, errExpired
 	default:

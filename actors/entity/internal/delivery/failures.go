@@ -23,7 +23,7 @@ type failure struct {
 	uncertain bool          // the commit of an earlier attempt may have taken effect
 }
 
-// isParked is false while a note cannot be written: a full dictionary needs its messages delivered.
+// isParked is false while the failure cannot be recorded: a full dictionary needs its messages delivered.
 func (f *failure) isParked(limit int) bool { return (f.isNoted || !f.hasNote) && f.IsExhausted(limit) }
 
 // isUnnoted reports whether other units cannot learn of the failure from the dictionary.
