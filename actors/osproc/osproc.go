@@ -1,7 +1,14 @@
 // Package osproc runs an operating system process as an application.
 //
-// A member does this by itself for an application with a command in the specification. To define the process in Go instead, register
-// [App] with a [Config] in node.Config.Apps.
+// A member does this by itself for an application with a command in the specification. To define the process in Go instead, give
+// [App] to a group of a program.Program:
+//
+//	web := program.Pair("web", osproc.App(osproc.Config{Command: []string{"webd", "--foreground"}}))
+//	program.Program{Cluster: "shop", Groups: []program.Group{web}}.Main()
+//
+// If the process has a hook or a probe, call the group's Hold, so that no successor starts after a failed stop.
+//
+// # The guard
 //
 //	member process                       guard process                     the command
 //	App.Start --- spawns ------------->  waits for a first deadline
@@ -170,9 +177,9 @@ type application struct {
 	tries   *tries // of all values
 	running *child
 	sockets *socketWatch // watches the running process's sockets; may be nil
-	file    *configFile  // of what runs; nil: it has none
-	secrets []string     // of what runs
-	config  app.Config   // of what runs
+	file    *configFile  // the running process's configuration file; nil: it has none
+	secrets []string     // secrets passed to the running process
+	config  app.Config   // configuration that the running process has
 	claimed bool         // nothing that an earlier member has detached is left
 }
 

@@ -72,7 +72,10 @@ func roleEnvironment(ctx *app.Context, s app.Start) []string {
 
 // carriesOn says whether the process of an earlier role serves this one too.
 func (a *application) carriesOn(ctx *app.Context, s app.Start) bool {
-	return a.cfg.hasRoles() && a.running != nil && a.running.enter(ctx, roleEnvironment(ctx, s)) == nil && a.reconfigure(ctx) == nil
+	if !a.cfg.hasRoles() || a.running == nil {
+		return false
+	}
+	return a.running.enter(ctx, roleEnvironment(ctx, s)) == nil && a.reconfigure(ctx) == nil
 }
 
 // takeRole brings a process that runs into the role. Found is what a probe has just said, if one was asked.

@@ -31,7 +31,7 @@ type Doubt struct {
 	Until         time.Time      // with Unreleased, on the monotonic clock
 	Instance      model.Instance // with FailedStop
 	Err           string         // with FailedStop
-	GuardDir      string         // with LeftActive: where the service was left, if the member's latest process does not look there
+	GuardDir      string         // directory in which a LeftActive service was left, if the member's latest process does not look there
 	OnlyProcesses bool           // with FailedStop: the instance holds nothing once its processes have ended
 }
 
