@@ -329,9 +329,11 @@ func (g *guard) obey(line string) bool {
 		}
 		arg, killAt, _ := strings.Cut(arg, " ")
 		until, err := strconv.ParseInt(arg, 10, 64)
+		lastMoment, _ := strconv.ParseInt(killAt, 10, 64) // without it there is no time to demote
 		if g.role != nil {
-			g.role.killAt, _ = strconv.ParseInt(killAt, 10, 64) // without it there is no time to demote
+			g.role.killAt = lastMoment
 		}
+		g.tree.SetLeaseEnd(max(until, lastMoment))
 		g.until, g.reserve = until, max(g.reserve, (until-sinceBoot())/reserveShare)
 		if err == nil && g.address != nil && !g.late() {
 			g.why = g.address.keep(time.Duration(until - sinceBoot()))

@@ -313,6 +313,8 @@ func (c *child) killGroup() {
 	}
 }
 
+func (c *child) guardPID() int { return c.guard.Pid }
+
 // gone is closed when the command has ended and nothing is left to do.
 func (c *child) gone() <-chan struct{} { return c.ended }
 

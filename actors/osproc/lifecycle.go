@@ -69,6 +69,7 @@ func (a *application) launch(ctx *app.Context, s app.Start) (app.Found, error) {
 		a.file.remove()
 		return "", err
 	}
+	a.sockets.started(a.running)
 	if a.cfg.hasRoles() {
 		err = a.running.enter(ctx, roleEnvironment(ctx, e.start))
 		if err == nil && a.cfg.StateDir != "" {

@@ -101,6 +101,7 @@ func (a *application) claim(until context.Context, ctx *app.Context, s app.Start
 	}
 	a.running, a.secrets, a.file, a.config = c, secrets, told.file(become), app.Config(told.Config)
 	a.sockets = a.cfg.watchAdoptedSockets(ctx)
+	a.sockets.started(c)
 	if a.file != nil {
 		text, _ := os.ReadFile(a.file.path())
 		a.config = app.Config(strings.TrimSpace(string(text)))

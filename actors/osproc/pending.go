@@ -8,7 +8,7 @@ type PendingStop struct {
 	Member   string
 	Instance string
 	Epoch    uint64
-	Failure  string // why its guard's cleanup has failed; empty if that is not known yet
+	Failure  string // why the stop counts as failed; empty if it does not, or not yet
 
 	cleanup cleanup
 	debt    debt

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -14,17 +15,29 @@ import (
 
 type debt = tree.Debt
 
-// PendingStops takes the Ledger of a process that has ended, and returns the instances that it has left active, or has failed to stop.
-func PendingStops(ledger *os.File) []PendingStop { return stopsOf(tree.Debts(ledger, false)) }
+// unconfirmed is the Failure of a service whose probe has not confirmed its end within the lease.
+const unconfirmed = "its lease is over, and its probe has not yet reported role=stopped or role=standby"
 
-// FailedStops returns those of the PendingStops that have a Failure. It is also safe while the ledger's process lives.
-func FailedStops(ledger *os.File) []PendingStop { return stopsOf(tree.Debts(ledger, true)) }
+// PendingStops takes the Ledger of a process that has ended, and returns the instances that it has left active, or has failed to stop.
+func PendingStops(ledger *os.File) []PendingStop {
+	return stopsOf(tree.Debts(ledger, sinceBoot(), false))
+}
+
+// FailedStops returns those of the PendingStops that have a Failure. A stop that a probe has to confirm has one from the end of the lease
+// until that confirmation, even if its hooks still run. FailedStops is also safe while the ledger's process lives.
+func FailedStops(ledger *os.File) []PendingStop {
+	return slices.DeleteFunc(stopsOf(tree.Debts(ledger, sinceBoot(), true)), func(p PendingStop) bool { return p.Failure == "" })
+}
 
 func stopsOf(debts []tree.Debt) (stops []PendingStop) {
 	for _, d := range debts {
 		var note stopNote
 		if json.Unmarshal(d.Note, &note) != nil { // the member is writing it
 			continue
+		}
+		needsProof := note.Cleanup.Hooks != nil && note.Cleanup.Hooks.proves()
+		if d.Failure == "" && d.Overdue && needsProof {
+			d.Failure = unconfirmed
 		}
 		stops = append(stops, PendingStop{Member: note.Member, Instance: note.Instance, Epoch: note.Epoch, Failure: d.Failure, cleanup: note.Cleanup, debt: d})
 	}

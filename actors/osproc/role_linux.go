@@ -208,6 +208,7 @@ func (g *guard) ended(told reply) {
 
 func (g *guard) demoted() {
 	r := g.role
+	g.tree.SetLeaseEnd(0)
 	g.tree.Vacate()
 	if len(r.waiting) == 0 {
 		fmt.Fprintln(g.status, lineLapsed)

@@ -3,6 +3,7 @@ package osproc
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,21 +15,30 @@ import (
 // socketPrefix begins the name of a file in Config.StateDir that holds a socketNote. The socket's inode follows.
 const socketPrefix = "listens-"
 
-// A socketNote tells a member's later processes of a socket that a command has brought up.
+// A socketNote tells a member's guard and its later processes of a socket that a command has brought up.
 type socketNote struct {
 	Instance string          `json:"instance"`
 	Socket   listener.Socket `json:"socket"`
+	Guard    int             `json:"guard"` // the process of the command's guard
 }
 
-// Survivors returns the services that earlier processes of a member have left listening, except those that are detached in maintenance.
-// Call it with the member's Config.StateDir, before any application starts.
+// Survivors takes a member's Config.StateDir, and returns the services that still listen although their commands have ended. It needs no
+// running member.
 func Survivors(stateDir string) (found []Survivor) {
-	for _, note := range listeningNotes(stateDir) {
-		if _, detached := (Config{StateDir: stateDir}).visit(note.Instance); !detached {
-			found = append(found, Survivor{note.Instance, note.Socket})
+	for _, note := range socketNotes(stateDir) {
+		if s := (Survivor{note.Instance, note.Socket}); !note.isGuarded() && s.Listens() {
+			found = append(found, s)
 		}
 	}
 	return found
+}
+
+// isGuarded reports whether the guard of the note's command still runs. A guard that has ended keeps its name until its member reaps it,
+// but not its arguments.
+func (n socketNote) isGuarded() bool {
+	name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", n.Guard))
+	args, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", n.Guard))
+	return strings.HasPrefix(string(name), "osproc-") && len(args) > 0
 }
 
 func (n socketNote) path(stateDir string) string {
@@ -47,27 +57,34 @@ func (n socketNote) store(stateDir string) error {
 	return os.WriteFile(n.path(stateDir), text, 0o600)
 }
 
-// listeningNotes returns the notes whose sockets still listen, and removes the other notes.
-func listeningNotes(stateDir string) (notes []socketNote) {
+// socketNotes returns the notes in a directory.
+func socketNotes(stateDir string) (notes []socketNote) {
 	if checkPrivate(stateDir) != nil {
 		return nil
 	}
 	files, _ := os.ReadDir(stateDir)
-	listening := listener.All()
 	for _, file := range files {
 		if !strings.HasPrefix(file.Name(), socketPrefix) {
 			continue
 		}
-		path := filepath.Join(stateDir, file.Name())
 		var note socketNote
-		text, err := os.ReadFile(path)
-		if err != nil || json.Unmarshal(text, &note) != nil { // another instance may be writing it
-			continue
+		text, err := os.ReadFile(filepath.Join(stateDir, file.Name()))
+		if err == nil && json.Unmarshal(text, &note) == nil { // else an instance is writing it
+			notes = append(notes, note)
 		}
+	}
+	return notes
+}
+
+// listeningNotes returns the notes whose sockets still listen, and removes the other notes.
+func listeningNotes(stateDir string) (notes []socketNote) {
+	all := socketNotes(stateDir)
+	listening := listener.All()
+	for _, note := range all {
 		if slices.Contains(listening, note.Socket) {
 			notes = append(notes, note)
 		} else {
-			_ = os.Remove(path)
+			_ = os.Remove(note.path(stateDir))
 		}
 	}
 	return notes

@@ -39,6 +39,7 @@ type socketWatch struct {
 	log      *slog.Logger
 
 	mu     sync.Mutex
+	guard  int               // the process of the command's guard
 	before []listener.Socket // listened before the process started, as those of a proxy or of systemd do
 	asked  []string          // the addresses that have answered
 	own    []listener.Socket
@@ -64,6 +65,16 @@ func (c Config) watchAdoptedSockets(ctx *app.Context) *socketWatch {
 		}
 	}
 	return w
+}
+
+// started notes the guard of the process.
+func (w *socketWatch) started(process *child) {
+	if w == nil {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.guard = process.guardPID()
 }
 
 // answered notes the sockets behind a check when that first succeeds. Later ones may be those of a successor on this machine.
@@ -92,7 +103,7 @@ func (w *socketWatch) add(socket listener.Socket) {
 	if w.stateDir == "" {
 		return
 	}
-	if err := (socketNote{w.instance, socket}).store(w.stateDir); err != nil {
+	if err := (socketNote{w.instance, socket, w.guard}).store(w.stateDir); err != nil {
 		w.log.Warn("after a restart, this member cannot tell whether the service has outlived its command", slog.Any("err", err))
 	}
 }

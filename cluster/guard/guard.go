@@ -16,8 +16,10 @@
 //
 // A service with roles counts as ended once its own guard has demoted it, though it may still be stopping. One in maintenance never does.
 //
-// If a stop fails while the member is dead or paused, the guard tells the others, which then hold the unit. After the member's end it also
-// retries the stop, as member-cleanup, until that succeeds or is confirmed, or SIGTERM comes.
+// If a stop fails while the member is dead or paused, the guard tells the others, which then hold the unit. So it does for as long as a
+// probe has not confirmed a stop although the lease is over. After the member's end it also retries a failed stop, as member-cleanup, until
+// that succeeds or is confirmed, or SIGTERM comes. It also tells the others of each osproc.Survivor, and stays until that no longer listens or
+// the member is back.
 //
 // The others believe the proof by a secret: the member has told them its seal in each hello (remoting.SealOf), and nobody but the guard has the
 // secret itself. A guard that says nothing costs the lease, as if there was none. So it does when the machine dies, when the guard is killed with
@@ -67,6 +69,8 @@ type Config struct {
 	Logger  *slog.Logger  `json:"-"`
 	// Program is the executable of the guard: any that imports the same version of this package, such as gendac. Empty: this program.
 	Program string `json:"-"`
+	// StateDir is osproc.Config.StateDir of the member's commands. Empty: the guard tells nobody of services that outlive them.
+	StateDir string
 }
 
 // NewSecret returns one that nobody can guess.

@@ -38,21 +38,29 @@ func run() int {
 	var latest atomic.Pointer[contacts]
 	latest.Store(&contacts{})
 	living, cancel := context.WithCancel(context.Background())
-	go reportFailures(living, ledger, &latest)
+	told := make(chan reports, 1)
+	go func() { told <- reportFailures(living, ledger, &latest) }()
+	go watchSurvivors(living, &latest)
 	ended := obey(os.Stdin, &latest)
 	cancel()
 	if !ended {
 		return 0
 	}
 	c := latest.Load()
-	stopped := c.completeStops(ledger)
+	stopped := c.completeStops(ledger, <-told)
 	c.proveEnd(alive, ledger, stopped)
-	// The retries may never end, and must not hold up the machine's shutdown.
+	// The retries and the survivors may never end, and must not hold up the machine's shutdown.
 	terminated := make(chan os.Signal, 1)
 	signal.Notify(terminated, syscall.SIGTERM)
 	_ = os.WriteFile("/proc/self/comm", []byte(retryingTitle), 0)
+	over := make(chan struct{})
+	go func() {
+		defer close(over)
+		c.outlastSurvivors()
+		<-stopped
+	}()
 	select {
-	case <-stopped:
+	case <-over:
 	case <-terminated:
 	}
 	select {

@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"net"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,7 +18,7 @@ import (
 	"github.com/gendac/gendac/cluster/remoting"
 )
 
-// retryingTitle is the name of a guard that outlives its member to retry a stop. A service manager must neither wait for it nor kill it.
+// retryingTitle is the name of a guard that outlives its member to retry a stop, or to report a survivor. A service manager must neither wait for it nor kill it.
 const retryingTitle = "member-cleanup"
 
 const (
@@ -32,32 +34,91 @@ type contacts struct {
 	peers map[string]string // addresses by name, with the member's own
 }
 
+// An activation names the stop of an instance.
+type activation struct {
+	instance string
+	epoch    uint64
+}
+
+func activationOf(stop osproc.PendingStop) activation { return activation{stop.Instance, stop.Epoch} }
+
+// A report is the latest that a guard has said about a stop. The cluster may have stored it even without an answer.
+type report struct {
+	stop     osproc.PendingStop // stop.Failure is empty if the report withdraws an earlier one
+	answered bool
+}
+
+// reports are those about failures that have not been withdrawn.
+type reports map[activation]*report
+
 // reportFailures tells the cluster of failed stops while the member lives, and may be paused. It leaves the retries to the member.
-func reportFailures(ctx context.Context, ledger *os.File, latest *atomic.Pointer[contacts]) {
-	type activation struct {
-		instance string
-		epoch    uint64
+// When ctx ends, it returns the reports that may still hold a unit.
+func reportFailures(ctx context.Context, ledger *os.File, latest *atomic.Pointer[contacts]) reports {
+	told := reports{}
+	for pauses(ctx, sweepEvery) {
+		c := latest.Load()
+		told.update(c.own(osproc.FailedStops(ledger)))
+		c.send(ctx, told, false)
 	}
-	var answered map[activation]bool
-	for ; ctx.Err() == nil; time.Sleep(sweepEvery) {
-		c, before := latest.Load(), answered
-		answered = map[activation]bool{}
-		for _, stop := range osproc.FailedStops(ledger) {
-			if stop.Member == c.who.Self.Name {
-				a := activation{stop.Instance, stop.Epoch}
-				answered[a] = before[a] || c.ask(ctx, stop, stop.Failure, false) != laststop.AskAgain
-			}
+	return told
+}
+
+// pauses waits for a while, and returns false as soon as ctx ends.
+func pauses(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}
+
+// own selects the stops of the guard's member. Members can share a process, and with it a ledger.
+func (c *contacts) own(stops []osproc.PendingStop) []osproc.PendingStop {
+	return slices.DeleteFunc(stops, func(stop osproc.PendingStop) bool { return stop.Member != c.who.Self.Name })
+}
+
+// update makes the reports say which stops count as failed now, and withdraw the others.
+func (told reports) update(failed []osproc.PendingStop) {
+	current := map[activation]osproc.PendingStop{}
+	for a, r := range told {
+		succeeded := r.stop
+		succeeded.Failure = ""
+		current[a] = succeeded
+	}
+	for _, stop := range failed {
+		current[activationOf(stop)] = stop
+	}
+	for a, stop := range current {
+		if r := told[a]; r == nil || r.stop.Failure != stop.Failure {
+			told[a] = &report{stop: stop}
 		}
 	}
 }
 
-// completeStops sees the stops of a member that has ended through. The channel is closed when all have succeeded or are settled.
-func (c *contacts) completeStops(ledger *os.File) <-chan struct{} {
+// send makes the reports that have no answer yet, and forgets the withdrawals that have one.
+func (c *contacts) send(ctx context.Context, told reports, memberEnded bool) {
 	var all sync.WaitGroup
-	for _, stop := range osproc.PendingStops(ledger) {
-		if stop.Member == c.who.Self.Name {
-			all.Go(func() { c.complete(stop) })
+	for _, r := range told {
+		if !r.answered {
+			all.Go(func() { r.answered = c.ask(ctx, r.stop, r.stop.Failure, memberEnded) != laststop.AskAgain })
 		}
+	}
+	all.Wait()
+	maps.DeleteFunc(told, func(_ activation, r *report) bool { return r.answered && r.stop.Failure == "" })
+}
+
+// completeStops sees the stops of a member that has ended through. Told are the reports from before that end. The channel is closed when
+// all stops have succeeded or are settled.
+func (c *contacts) completeStops(ledger *os.File, told reports) <-chan struct{} {
+	var all sync.WaitGroup
+	for _, stop := range c.own(osproc.PendingStops(ledger)) {
+		all.Go(func() {
+			reported, failure := c.await(ledger, stop)
+			if failure != nil || reported || told[activationOf(stop)] != nil {
+				c.complete(stop, failure)
+			}
+		})
 	}
 	done := make(chan struct{})
 	go func() {
@@ -67,13 +128,26 @@ func (c *contacts) completeStops(ledger *os.File) <-chan struct{} {
 	return done
 }
 
-// complete reports and retries a stop that fails, until the cluster has settled it. It also retries while no member answers, because a
-// successor may be active by then, but not if the hook could end the service of a later process of the member.
-func (c *contacts) complete(stop osproc.PendingStop) {
-	failure := stop.Await()
-	if failure == nil {
-		return
+// await waits for the first attempt at a stop, and reports the stop if it counts as failed before that attempt has ended.
+func (c *contacts) await(ledger *os.File, stop osproc.PendingStop) (reported bool, failure error) {
+	attempt, cancel := context.WithCancel(context.Background())
+	result := make(chan error, 1)
+	go func() {
+		defer cancel()
+		result <- stop.Await()
+	}()
+	isOther := func(other osproc.PendingStop) bool { return activationOf(other) != activationOf(stop) }
+	told := reports{}
+	for pauses(attempt, sweepEvery) {
+		told.update(slices.DeleteFunc(c.own(osproc.FailedStops(ledger)), isOther))
+		c.send(attempt, told, true)
 	}
+	return len(told) > 0, <-result
+}
+
+// complete reports and retries a stop for as long as it fails, until the cluster has settled it. It also retries while no member answers,
+// because a successor may be active by then, but not if the hook could end the service of a later process of the member.
+func (c *contacts) complete(stop osproc.PendingStop, failure error) {
 	mustWait := false // the latest answer was Wait
 	for pause := firstRetry; failure != nil; pause = min(2*pause, lastRetry) {
 		answer := c.ask(context.Background(), stop, failure.Error(), true)

@@ -25,7 +25,7 @@ func (n *Node) startGuard() (seal string) {
 	secret := guard.NewSecret()
 	g, err := guard.Start(guard.Config{
 		Self: model.Member{Name: n.cfg.Name, Incarnation: n.core.Incarnation()}, Cluster: n.cfg.Spec.Cluster, Secret: secret, TLS: n.cfg.TLS,
-		Within: n.cfg.Spec.Timing.StartAfter.Std(), Logger: n.cfg.Logger, Program: n.cfg.GuardProgram,
+		Within: n.cfg.Spec.Timing.StartAfter.Std(), Logger: n.cfg.Logger, Program: n.cfg.GuardProgram, StateDir: n.cfg.guardDir.Path,
 	})
 	if err != nil {
 		n.cfg.Logger.Warn("no guard beside this member: if it is killed, its units wait for its lease", slog.Any("err", err))
@@ -36,14 +36,35 @@ func (n *Node) startGuard() (seal string) {
 }
 
 // dismissGuard ends the guard. Where something may still run, it stays for as long as that may act: the process may end before.
+// It also stays to report a survivor.
 func (n *Node) dismissGuard(stopped bool) {
 	switch {
 	case n.guard == nil:
+	case n.survivors.anyListens(): // nobody else could report the service
 	case stopped:
 		n.guard.Close()
 	default:
 		time.AfterFunc(n.core.Specification().Spec.Timing.StartAfter.Std(), n.guard.Close)
 	}
+}
+
+// isInContact reports whether the leader counts a process as up.
+func isInContact(core *assembly.Member, member model.Member) bool {
+	return slices.Contains(core.Records().Membership().Members, model.MemberStatus{Member: member, State: model.Up})
+}
+
+// hearListeners takes a guard's report of its member's survivors. A member that is in contact raises that alarm itself, and knows whether
+// a stop is still under way.
+func hearListeners(core *assembly.Member, into *survivors, from string, about []byte) error {
+	var listeners laststop.Listeners
+	if err := json.Unmarshal(about, &listeners); err != nil {
+		return err
+	}
+	if isInContact(core, model.Member{Name: from, Incarnation: listeners.Incarnation}) {
+		listeners.All = nil
+	}
+	into.hear(from, listeners.All, time.Now())
+	return nil
 }
 
 // hearLastStop answers the guard of a member that cannot report a stop itself.
@@ -56,7 +77,7 @@ func hearLastStop(ctx context.Context, core *assembly.Member, from string, about
 	application, specified := core.Specification().Spec.Applications[claim.Instance.App]
 	facts := laststop.Facts{
 		Member:    member,
-		InContact: slices.Contains(core.Records().Membership().Members, model.MemberStatus{Member: member, State: model.Up}),
+		InContact: isInContact(core, member),
 		Holds:     !specified || application.HoldsFailedStop(),
 	}
 	var verdict laststop.Verdict

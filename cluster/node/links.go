@@ -46,6 +46,9 @@ func (n *Node) listen() {
 	n.remoting.Answer(laststop.Question, n.ofMembers(func(ctx context.Context, from string, claim []byte) ([]byte, error) {
 		return hearLastStop(ctx, n.core, from, claim)
 	}))
+	n.remoting.Answer(laststop.Listening, n.ofMembers(func(_ context.Context, from string, listeners []byte) ([]byte, error) {
+		return nil, hearListeners(n.core, n.survivors, from, listeners)
+	}))
 	n.remoting.Links(func(ev remoting.LinkEvent) {
 		n.telemetry.Link(ev)
 		switch ev := ev.(type) {

@@ -121,7 +121,7 @@ func (n *Node) hooks() assembly.Hooks {
 		},
 		Leader: func(c *leader.Config) { c.Observe = n.telemetry.Hooks.Turned },
 		Alarms: func() []admin.Alarm {
-			return n.added.after(slices.Concat(n.certificateAlarms(), n.balancers.alarms(), n.directory.alarms(), n.survivors.alarms(), n.namesakes.alarms(n.cfg.now())))
+			return n.added.after(slices.Concat(n.certificateAlarms(), n.balancers.alarms(), n.directory.alarms(), n.survivors.alarms(time.Now()), n.namesakes.alarms(n.cfg.now())))
 		},
 		Leaving: n.audit.leave, Closing: n.closeServices, Closed: n.closeLinks,
 	}

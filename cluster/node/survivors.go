@@ -1,20 +1,31 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/laststop"
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// survivors are the services of this member that seem to have outlived their commands.
+// survivors are the services that seem to have outlived their commands.
 type survivors struct {
-	mu  sync.Mutex
-	all []survivor
+	mu    sync.Mutex
+	all   []survivor                // this member's own
+	heard map[string]heardListeners // by the name of a member that is out of contact
+}
+
+// heardListeners are the latest report of a member's guard.
+type heardListeners struct {
+	all         []laststop.Listener
+	since, seen time.Time
 }
 
 type survivor struct {
@@ -28,15 +39,47 @@ func (s *survivors) add(found osproc.Survivor) {
 	s.all = append(s.all, survivor{found, time.Now()})
 }
 
+// hear replaces the report of a member's guard.
+func (s *survivors) hear(member string, all []laststop.Listener, now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(all) == 0 {
+		delete(s.heard, member)
+		return
+	}
+	if s.heard == nil {
+		s.heard = map[string]heardListeners{}
+	}
+	s.heard[member] = heardListeners{all: all, since: cmp.Or(s.heard[member].since, now), seen: now}
+}
+
+// anyListens reports whether one of this member's own survivors still listens.
+func (s *survivors) anyListens() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.ContainsFunc(s.all, survivor.Listens)
+}
+
 // alarms has one for each socket that still listens, and forgets the others.
-func (s *survivors) alarms() (alarms []admin.Alarm) {
+func (s *survivors) alarms(now time.Time) (alarms []admin.Alarm) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.all = slices.DeleteFunc(s.all, func(found survivor) bool { return !found.Listens() })
 	for _, found := range s.all {
-		text := fmt.Sprintf("%s: the command of %s has ended, but its service still listens at %v, and may be active twice",
-			model.AlarmStillListening, found.Instance, found.Addr())
-		alarms = append(alarms, admin.Alarm{Name: model.AlarmStillListening, Since: found.since, Text: text}.Declared())
+		alarms = append(alarms, stillListening(found.Instance, found.Addr(), found.since))
+	}
+	maps.DeleteFunc(s.heard, func(_ string, h heardListeners) bool { return now.Sub(h.seen) > laststop.ListeningLasts })
+	for _, member := range slices.Sorted(maps.Keys(s.heard)) {
+		h := s.heard[member]
+		for _, l := range h.all {
+			alarms = append(alarms, stillListening(l.Instance+" on "+member, l.Addr, h.since))
+		}
 	}
 	return alarms
+}
+
+func stillListening(service string, addr netip.AddrPort, since time.Time) admin.Alarm {
+	text := fmt.Sprintf("%s: the command of %s has ended, but its service still listens at %v, and may be active twice",
+		model.AlarmStillListening, service, addr)
+	return admin.Alarm{Name: model.AlarmStillListening, Since: since, Text: text}.Declared()
 }

@@ -13,6 +13,8 @@ const (
 	leastForHook = time.Second
 	// toKill is what an ordered unit allows each guard for killing its process and ending.
 	toKill = 500 * time.Millisecond
+	// toReport is what a member's guard is allowed for telling the cluster that a probe has not confirmed a stop within the lease.
+	toReport = time.Second
 )
 
 func (g *Group) ordered() bool { return g.Ordered != nil && *g.Ordered }
@@ -29,9 +31,10 @@ func (a Application) cleansUp() bool {
 	return a.OCF != "" || a.Systemd != "" || len(a.OnStop)+len(a.OnLost) > 0
 }
 
-// OutlivesKill says whether the application holds something, such as a mount, that only its stop gives up.
+// OutlivesKill says whether the application holds something, such as a mount, that only its stop gives up. A command with a probe may.
 func (a Application) OutlivesKill() bool {
-	return a.HoldsFailedStop() && (a.cleansUp() || !a.Guarded())
+	needsItsStop := a.cleansUp() || a.endsByProbe() || !a.Guarded()
+	return a.HoldsFailedStop() && needsItsStop
 }
 
 // lastStop is how long the application's stop may go on once the lease has ended.
@@ -46,7 +49,7 @@ func (a Application) lastStop() time.Duration {
 }
 
 // Release returns how long after the end of its lease an active place of these rules may still hold something that outlives a kill.
-// Application looks an application of Run up. The result is zero for plain commands, addresses and databases.
+// Application looks an application of Run up. The result is zero for plain commands, addresses and the drivers of databases.
 func (r *Rules) Release(application func(name string) Application) time.Duration {
 	var longest time.Duration
 	for at, name := range r.Run {
@@ -55,6 +58,9 @@ func (r *Rules) Release(application func(name string) Application) time.Duration
 			continue
 		}
 		own := a.lastStop()
+		if a.endsByProbe() {
+			own = max(own, toReport)
+		}
 		if r.Ordered {
 			own += r.OrderOf(at, application).Later
 		}

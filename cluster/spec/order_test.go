@@ -22,6 +22,7 @@ applications:
   held: {on_stop_failure: hold, stop_timeout: 9s}
   code: {stop_timeout: 2s}
   plain: {command: [d]}
+  probed: {command: [d], probe: {command: [state]}}
   ip: {vip: {address: 192.0.2.1}}
   cache: {redis: {directory: /var/lib/cache, password_file: /etc/cache}}
 groups: [{name: g, %s}]
@@ -41,6 +42,7 @@ func TestOnlyWhatOutlivesAKillHasAReleaseTime(t *testing.T) {
 		"run: [plain, ip, cache, code, lax]":          "0s",
 		"run: [plain, ip, code], ordered: true":       "0s",
 		"run: [hook]":                                 "7s",
+		"run: [probed]":                               "1s",
 		"run: [held]":                                 "9s",
 		"run: [web]":                                  "20s",
 		"run: [fs, web, hook]":                        "30s",

@@ -22,12 +22,17 @@ func (a Application) HoldsFailedStop() bool {
 	return a.OnStopFailure == HoldUnit || a.OnStopFailure == "" && a.Guarded() && a.Failover != Fast
 }
 
+// endsByProbe reports whether a probe has to confirm the end of the application's command. A driver needs no such proof.
+func (a Application) endsByProbe() bool {
+	return a.Probe != nil && len(a.Command) > 0 && !driver.IsCommand(a.Command)
+}
+
 // StopWithin is how long a whole stop may take. Demote, the process and the hook that follows it get StopTimeout each. The rest is for the kill,
 // which is slow on a busy machine and must not count as a failed stop.
 func (a Application) StopWithin() time.Duration {
 	const kill = 2 * time.Second
-	var probe time.Duration // confirms the end of a command; a driver needs none
-	if a.Probe != nil && len(a.Command) > 0 && !driver.IsCommand(a.Command) {
+	var probe time.Duration
+	if a.endsByProbe() {
 		probe = a.Probe.Timeout.Std()
 	}
 	switch a = a.Expanded(); {

@@ -20,6 +20,7 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/laststop"
 )
 
 // A mounted is a pair whose active has a file in dir. Its on_stop fails until the file "free" exists.
@@ -181,7 +182,10 @@ func newOutsider(t *testing.T, fields string) mounted {
 	rig.Check(t, os.MkdirAll(m.dir+"/resource.d/test", 0o700))
 	rig.Write(t, m.dir+"/resource.d/test", "Mount", mountAgent, 0o700)
 	daemon := regexp.MustCompile(`\n    command: .*\n    env: .*`).FindString(rig.Read(t, m.file))
-	m.edit(t, daemon, strings.ReplaceAll("\n    dir: DIR\n    stop_timeout: 1s"+fields, "DIR", m.dir))
+	if !strings.Contains(fields, "stop_timeout") {
+		fields += "\n    stop_timeout: 1s"
+	}
+	m.edit(t, daemon, strings.ReplaceAll("\n    dir: DIR"+fields, "DIR", m.dir))
 	m.edit(t, ", standby: [daemon]", "")
 	m.edit(t, "members:\n", "timing: {lease: 2s, start_after: 2500ms, settle: 20s}\nmembers:\n")
 	m.startPair(t)
@@ -305,23 +309,48 @@ func TestAStopThatFailsWithoutItsMemberHoldsTheUnit(t *testing.T) {
 
 func TestAProbeEndsTheServiceOfAPausedMember(t *testing.T) {
 	t.Parallel()
-	t.Run("by stop.command", func(t *testing.T) {
+	for _, kind := range []string{"probe", "demote", "on_stop"} {
+		t.Run("before the successor starts, with "+kind, func(t *testing.T) {
+			m := newOutsider(t, outsiders[kind])
+			m.free(t, "")
+			m.running["a1"].Pause()
+			m.awaitActive(t, "b1")
+			m.want(t, "b1")
+			m.awaitNoFailedStop(t)
+		})
+	}
+	t.Run("or holds the unit", func(t *testing.T) {
 		m := newOutsider(t, outsiders["probe"])
-		m.free(t, "")
-		m.running["a1"].Pause()
-		m.awaitActive(t, "b1")
-		usual.Until(t, "the end of a1's service", func() bool { return !fileExists(m.dir + "/a1.mount") })
-	})
-	t.Run("or raises an alarm", func(t *testing.T) {
-		m := newOutsider(t, outsiders["probe"])
-		m.running["a1"].Pause()
-		m.alarm(t, `stop-failed.*gendac (confirm-stopped pair a1)`)
-		m.free(t, "")
+		m.holds(t, syscall.SIGSTOP)
 		m.running["a1"].Signal(syscall.SIGCONT)
-		m.awaitNoFailedStop(t)
-		m.awaitActive(t, "b1")
-		m.want(t, "b1")
+		m.recovers(t)
 	})
+}
+
+// The hook hangs until the file "free" exists, and then succeeds within its timeout.
+func TestASuccessorWaitsForAStopThatOutlastsTheLease(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		kind   string
+		signal syscall.Signal
+		then   syscall.Signal // is sent while the hook hangs; zero: none
+	}{
+		"paused, with stop.command": {kind: "probe", signal: syscall.SIGSTOP},
+		"killed, with stop.command": {kind: "probe", signal: syscall.SIGKILL},
+		"paused, with demote":       {kind: "demote", signal: syscall.SIGSTOP},
+		"killed, with demote":       {kind: "demote", signal: syscall.SIGKILL},
+		"paused, and then killed":   {kind: "demote", signal: syscall.SIGSTOP, then: syscall.SIGKILL},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newOutsider(t, outsiders[c.kind]+"\n    stop_timeout: 1m")
+			rig.Write(t, m.dir, "release", "until [ -e free ]; do sleep 0.1; done; rm -f $GENDAC_MEMBER.mount", 0o600)
+			m.holds(t, c.signal)
+			if c.then != 0 {
+				m.running["a1"].Signal(c.then)
+			}
+			m.recovers(t)
+		})
+	}
 }
 
 func TestASilentMachineFailsOverAndItsFailedStopIsHeardOfLater(t *testing.T) {
@@ -390,6 +419,7 @@ func TestAServiceThatStillListensIsAnAlarm(t *testing.T) {
 		field              string
 		listensFirst, anew bool
 		restarts, adopts   bool
+		loses              syscall.Signal // takes the member away for good
 	}{
 		"found by ready":             {field: "ready: {connect: ADDR}"},
 		"found by check":             {field: "check: {get: 'http://ADDR/', interval: 100ms, grace: 1m}"},
@@ -397,6 +427,9 @@ func TestAServiceThatStillListensIsAnAlarm(t *testing.T) {
 		"not the socket of its heir": {field: "ready: {connect: ADDR}", anew: true},
 		"after its member's death":   {field: "ready: {connect: ADDR}", restarts: true},
 		"of an adopted command":      {field: "ready: {connect: ADDR}", restarts: true, adopts: true},
+		"while its member is dead":   {field: "ready: {connect: ADDR}", loses: syscall.SIGKILL},
+		"while its member is paused": {field: "ready: {connect: ADDR}", loses: syscall.SIGSTOP},
+		"after its member has left":  {field: "ready: {connect: ADDR}", loses: syscall.SIGTERM},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -430,6 +463,7 @@ func TestAServiceThatStillListensIsAnAlarm(t *testing.T) {
 			}
 			s.ready(t, "a1", "b1", "w1")
 			alarmed := func(st admin.Status) bool { return strings.Contains(fmt.Sprint(st.Alarms), "still listens at "+addr) }
+			guard := mounted{site: s}.guardOf(t, "a1")
 			if c.adopts {
 				s.must(t, "w1", "maintain", "--member", "a1")
 			}
@@ -446,7 +480,15 @@ func TestAServiceThatStillListensIsAnAlarm(t *testing.T) {
 				}
 				s.must(t, "w1", "unmaintain", "--member", "a1")
 			}
-			if c.adopts || !c.restarts {
+			switch {
+			case c.loses != 0:
+				s.running["a1"].Signal(c.loses)
+				s.await(t, "w1", "the successor", func(st admin.Status) bool { return runsAs(st, "pair/daemon", "b1", "active") })
+				usual.Until(t, "the guard's report in the doctor's answer", func() bool {
+					_, said := s.do(t, "doctor")
+					return strings.Contains(said, "the command of pair/daemon on a1 has ended")
+				})
+			case c.adopts || !c.restarts:
 				s.must(t, "w1", "move", "pair", "b1")
 			}
 			if c.listensFirst || c.anew {
@@ -456,8 +498,20 @@ func TestAServiceThatStillListensIsAnAlarm(t *testing.T) {
 				return
 			}
 			s.await(t, "w1", "the alarm", alarmed)
+			switch {
+			case c.restarts:
+				gone(t, guard, "the former guard, since the member is back")
+			case c.loses == 0:
+				time.Sleep(laststop.ListeningEvery + time.Second)
+				if st := rig.Must(s.running["w1"].Status(t)); strings.Count(fmt.Sprint(st.Alarms), "still listens") != 1 {
+					t.Errorf("both the member and its guard raise the alarm: %v", st.Alarms)
+				}
+			}
 			rig.Check(t, server.Close())
 			s.await(t, "w1", "the end of the alarm", func(st admin.Status) bool { return !alarmed(st) })
+			if c.loses == syscall.SIGKILL || c.loses == syscall.SIGTERM {
+				gone(t, guard, "the guard, after the socket has closed")
+			}
 		})
 	}
 }

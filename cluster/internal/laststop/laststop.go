@@ -7,10 +7,14 @@
 //  2. The guard retries a stop only until it is confirmed, and not while a later process of the member has the unit: the hook would end the
 //     service of that process.
 //  3. A stop that has succeeded only takes the failure back. Whether the member's other instances have ended is for the leader to judge.
+//  4. A stop that a probe has not confirmed by the end of the lease counts as failed until it is confirmed. The release time of such a
+//     service leaves time to store that.
+//  5. While the member lives, its guard changes only the failures that it has reported itself.
 package laststop
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/model"
@@ -54,16 +58,24 @@ type Verdict struct {
 	Report *model.Report // nil: the stored one stays
 }
 
+// byGuard begins the error of a report that a guard has stored.
+const byGuard = "guard: "
+
 // Judge decides a claim.
 func Judge(c Claim, f Facts) Verdict {
 	report := f.Report
 	confirmed := c.Epoch <= f.Order.Stopped[f.Member.Name].Epoch
+	isGuards := report.StopFailed && strings.HasPrefix(report.Err, byGuard)
+	mayWithdraw := isGuards || (report.StopFailed && c.MemberEnded)
 	switch {
-	case c.Failure == "" && report.StopFailed:
+	case c.Failure == "" && mayWithdraw:
 		report.StopFailed, report.Err = false, ""
 		return Verdict{Answer: Settled, Report: &report}
 	case c.Failure == "", confirmed, !f.Holds, f.Order.Epoch == 0:
 		return Verdict{Answer: Settled}
+	case isGuards && report.Err != byGuard+c.Failure:
+		report.Err = byGuard + c.Failure
+		return Verdict{Answer: next(f), Report: &report}
 	case report.StopFailed:
 		return Verdict{Answer: next(f)}
 	case !c.MemberEnded && f.InContact:
@@ -74,7 +86,7 @@ func Judge(c Claim, f Facts) Verdict {
 	report.Member, report.Instance = f.Member, c.Instance
 	report.Epoch = max(c.Epoch, report.Epoch)
 	report.Phase, report.Role = model.Stopping, app.Active
-	report.StopFailed, report.Err = true, c.Failure
+	report.StopFailed, report.Err = true, byGuard+c.Failure
 	return Verdict{Answer: next(f), Report: &report}
 }
 

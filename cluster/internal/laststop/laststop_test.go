@@ -12,6 +12,12 @@ func TestJudge(t *testing.T) {
 	confirm := func(epoch uint64) func(*Claim, *Facts) {
 		return func(_ *Claim, f *Facts) { f.Order.Stopped = map[string]model.Confirmation{"a1": {Epoch: epoch}} }
 	}
+	stored := func(err, failure string) func(*Claim, *Facts) {
+		return func(c *Claim, f *Facts) {
+			c.MemberEnded, c.Failure = false, failure
+			f.Report.StopFailed, f.Report.Err = true, err
+		}
+	}
 	const unchanged, failed, cleared = "unchanged", "failed", "cleared"
 	for name, test := range map[string]struct {
 		change func(*Claim, *Facts)
@@ -33,6 +39,10 @@ func TestJudge(t *testing.T) {
 		"a successor elsewhere":       {func(_ *Claim, f *Facts) { f.Order.Active.Member.Name = "b1" }, Retry, failed},
 		"a successor on that machine": {func(_ *Claim, f *Facts) { f.Order.Active.Member = later }, Wait, failed},
 		"a retry that succeeds":       {func(c *Claim, f *Facts) { c.Failure, f.Report.StopFailed = "", true }, Settled, cleared},
+		"a paused member's success":   {stored(byGuard+"late", ""), Settled, cleared},
+		"its own failure stays":       {stored("busy", ""), Settled, unchanged},
+		"a late stop that then fails": {stored(byGuard+"late", "busy"), Retry, failed},
+		"the same failure again":      {stored(byGuard+"busy", "busy"), Retry, unchanged},
 		"a success that is no news":   {func(c *Claim, _ *Facts) { c.Failure = "" }, Settled, unchanged},
 	} {
 		claim := Claim{Incarnation: 1, Epoch: 7, Failure: "busy", MemberEnded: true}

@@ -91,22 +91,24 @@ func (s *Slot) readNote() []byte {
 type Debt struct {
 	Note    []byte
 	Failure string // why the cleanup of the slot's guard has failed; empty if that is not known
+	Overdue bool   // the lease is over, and the active role is not known to have ended
 	slot    *Slot
 }
 
-// Debts returns the slots of a ledger that have a note. With onlyFailed it skips those without a Failure.
-func Debts(file *os.File, onlyFailed bool) (debts []Debt) {
+// Debts returns the slots of a ledger that have a note. With onlyTroubled it skips those that have no Failure and are not Overdue.
+// Now is in nanoseconds of CLOCK_BOOTTIME.
+func Debts(file *os.File, now int64, onlyTroubled bool) (debts []Debt) {
 	slots, _ := slotsOf(file)
 	for _, s := range slots {
-		var r record
-		if !s.guarded() {
-			r, _ = s.read()
-		}
-		if onlyFailed && r.Failure == "" {
+		r, err := s.read()
+		isTorn := err != nil // the guard is writing the record, which must not pass for a success
+		d := Debt{Failure: r.Failure, Overdue: isTorn || (r.LeaseEnd != 0 && r.LeaseEnd <= now), slot: s}
+		if onlyTroubled && d.Failure == "" && !d.Overdue {
 			continue
 		}
-		if note := s.readNote(); note != nil {
-			debts = append(debts, Debt{Note: note, Failure: r.Failure, slot: s})
+		d.Note = s.readNote()
+		if d.Note != nil {
+			debts = append(debts, d)
 		}
 	}
 	return debts

@@ -32,6 +32,8 @@ type record struct {
 	Failure   string `json:",omitempty"` // why the cleanup has failed
 	// Unfinished takes the place of Cleanup once the member has swept the slot, and keeps it only for its note.
 	Unfinished bool `json:",omitempty"`
+	// LeaseEnd is when the command's lease ends, in nanoseconds of CLOCK_BOOTTIME. It is zero once the active role is known to have ended.
+	LeaseEnd int64 `json:",omitempty"`
 }
 
 // ledger is a file in memory with a slot for each guard of this process. A guard locks its slot for as long as it lives.
@@ -184,7 +186,7 @@ func (s *Slot) Release() {
 	if s.debtKey == "" {
 		s.free()
 	} else if r, err := s.read(); err == nil {
-		_ = s.write(record{Failure: r.Failure, Unfinished: r.Cleanup}) // else the former record says as much
+		_ = s.write(record{Failure: r.Failure, Unfinished: r.Cleanup, LeaseEnd: r.LeaseEnd}) // else the former record says as much
 	}
 }
 

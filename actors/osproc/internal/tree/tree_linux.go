@@ -149,6 +149,12 @@ func (t *Tree) killGroup(c cgroup) {
 	t.group = 0
 }
 
+// SetLeaseEnd records when the command's lease ends, or with zero that its active role has ended.
+func (t *Tree) SetLeaseEnd(sinceBoot int64) {
+	t.LeaseEnd = sinceBoot
+	_ = t.slot.write(t.record) // the slot's page exists since New
+}
+
 // Close kills all parts. The ledger keeps what is left: processes that have survived, and why the cleanup has failed, if it has.
 func (t *Tree) Close(failure error) (err error) {
 	t.Cleanup = failure != nil
@@ -162,7 +168,7 @@ func (t *Tree) Close(failure error) (err error) {
 	}
 	if err == nil {
 		t.Cgroup.remove()
-		t.record = record{Cleanup: t.Cleanup, Failure: t.Failure}
+		t.record = record{Cleanup: t.Cleanup, Failure: t.Failure, LeaseEnd: t.LeaseEnd}
 	}
 	return errors.Join(err, t.slot.write(t.record))
 }
