@@ -22,6 +22,10 @@
 //
 // The Example of package program has all three in full. The manual begins at docs/README.md.
 //
+// Each of the three processes is a member, and a server: it votes, and keeps the cluster's state on its disk. Further members can be
+// workers, which are thin: they hold no replica of that state. A unit is what fails over as a whole, such as the pair "billing".
+// docs/reference/glossary.md explains the other terms.
+//
 // # The packages that you need
 //
 // To run and test a cluster:

@@ -18,7 +18,8 @@ func groupOf(first Application, l layout) Group {
 	return Group{name: first.name, layout: l}
 }
 
-// Pair declares one active and one standby, on different members. An actor runs only on the active member, unless it is Warm. Pair panics if
+// Pair declares one active and one standby, on different members. An actor runs only on the active member, unless it is Warm. Without a
+// second member, the active runs alone. Call it through node.Node.Active and active.Call, with protobuf messages. Pair panics if
 // run is nil.
 func Pair[R Runnable](name string, run R) Group {
 	return groupOf(App(name, run), layout{form: pairForm})
