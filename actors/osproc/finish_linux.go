@@ -37,12 +37,11 @@ func (g *guard) finish(a around, status io.Writer) {
 		}
 	}
 	doubt := g.demoteRemains(time.Duration(a.Within) / 2)
-	failure := errors.Join(append(left, doubt)...)
-	isConfirmed := g.role != nil && failure == nil // without a role, the member or its guard has yet to ask the probe
+	isConfirmed := g.role != nil && len(left) == 0 && doubt == nil // without a role, the member or its guard has yet to ask the probe
 	if isConfirmed {
 		g.tree.SetLeaseEnd(0)
 	}
-	if err := g.tree.Close(failure); err != nil { // the member finds survivors in the ledger
+	if err := g.tree.Close(errors.Join(left...), doubt); err != nil { // the member finds survivors in the ledger
 		fmt.Fprintf(whoever{}, "%s: %v\n", guardTitle, err)
 	}
 	if doubt != nil && g.role.inherited { // a member that lives asks the probe itself

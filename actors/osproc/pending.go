@@ -10,8 +10,9 @@ type PendingStop struct {
 	Epoch    uint64
 	Failure  string // why the stop counts as failed; empty if it does not, or not yet
 
-	cleanup cleanup
-	debt    debt
+	cleanup       cleanup
+	debt          debt
+	memberMayLive bool // so a hook could end a service that the member has activated anew
 }
 
 // A stopNote is what a member writes into the ledger for a PendingStop.

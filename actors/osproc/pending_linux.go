@@ -26,7 +26,11 @@ func PendingStops(ledger *os.File) []PendingStop {
 // FailedStops returns those of the PendingStops that have a Failure. A stop that a probe has to confirm has one from the end of the lease
 // until that confirmation, even if its hooks still run. FailedStops is also safe while the ledger's process lives.
 func FailedStops(ledger *os.File) []PendingStop {
-	return slices.DeleteFunc(stopsOf(tree.Debts(ledger, sinceBoot(), true)), func(p PendingStop) bool { return p.Failure == "" })
+	stops := slices.DeleteFunc(stopsOf(tree.Debts(ledger, sinceBoot(), true)), func(p PendingStop) bool { return p.Failure == "" })
+	for i := range stops {
+		stops[i].memberMayLive = true
+	}
+	return stops
 }
 
 func stopsOf(debts []tree.Debt) (stops []PendingStop) {
@@ -45,8 +49,11 @@ func stopsOf(debts []tree.Debt) (stops []PendingStop) {
 }
 
 // Await waits until the instance's guard has stopped it, and returns why that has failed. It runs the hooks in place of a guard that was killed.
-// Call it only when the member has ended.
+// For a result of FailedStops, whose member may live, it runs no hook: it only asks the probe, if nothing else is missing.
 func (p PendingStop) Await() error {
+	if p.memberMayLive {
+		return p.askProbe()
+	}
 	const forTheLease = time.Minute // during which a guard may demote its command, or wait for its turn
 	switch err := p.debt.Await(forTheLease + p.cleanup.Within); {
 	case errors.Is(err, tree.ErrUnfinished):
@@ -58,7 +65,20 @@ func (p PendingStop) Await() error {
 	}
 }
 
-// Retry runs the hooks again, within their timeouts. Call it only after Await, and not once the member has activated the instance anew.
+// askProbe returns nil if the probe confirms the stop.
+func (p PendingStop) askProbe() error {
+	c := p.cleanup
+	if !p.debt.OnlyProof || c.Hooks == nil || !c.Hooks.proves() {
+		return errors.New(p.Failure)
+	}
+	onlyProbe := *c.Hooks
+	onlyProbe.Demote, onlyProbe.Stop = nil, nil
+	c.Hooks = &onlyProbe
+	return c.run(verbProbe)
+}
+
+// Retry runs the hooks again, within their timeouts. Call it only when the member has ended, after Await, and not once the member has
+// activated the instance anew.
 func (p PendingStop) Retry() error {
 	if err := p.debt.Sweep(); err != nil {
 		return err

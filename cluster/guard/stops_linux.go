@@ -51,16 +51,55 @@ type report struct {
 // reports are those about failures that have not been withdrawn.
 type reports map[activation]*report
 
-// reportFailures tells the cluster of failed stops while the member lives, and may be paused. It leaves the retries to the member.
+// reportFailures tells the cluster of failed stops while the member lives, and may be paused. It repeats the probe, and leaves the retries
+// of hooks to the member.
 // When ctx ends, it returns the reports that may still hold a unit.
 func reportFailures(ctx context.Context, ledger *os.File, latest *atomic.Pointer[contacts]) reports {
-	told := reports{}
+	told, asked := reports{}, probes{}
 	for pauses(ctx, sweepEvery) {
 		c := latest.Load()
-		told.update(c.own(osproc.FailedStops(ledger)))
+		told.update(asked.unconfirmed(c.own(osproc.FailedStops(ledger)), told))
 		c.send(ctx, told, false)
 	}
 	return told
+}
+
+// A probe is the latest attempt to confirm a failed stop.
+type probe struct {
+	confirmed atomic.Bool
+	due       atomic.Bool // the attempt has failed, and the pause after it is over
+}
+
+// probes are those of the stops that count as failed.
+type probes map[activation]*probe
+
+// unconfirmed returns the failed stops that no probe has confirmed since. It starts a probe for those that the cluster knows of.
+func (asked probes) unconfirmed(failed []osproc.PendingStop, told reports) (left []osproc.PendingStop) {
+	former := maps.Clone(asked)
+	clear(asked) // a stop that fails again needs another confirmation
+	for _, stop := range failed {
+		a := activationOf(stop)
+		p := former[a]
+		isKnown := told[a] != nil && told[a].answered
+		if isKnown && (p == nil || p.due.Load()) {
+			p = &probe{}
+			go p.run(stop)
+		}
+		asked[a] = p
+		if p == nil || !p.confirmed.Load() {
+			left = append(left, stop)
+		}
+	}
+	return left
+}
+
+func (p *probe) run(stop osproc.PendingStop) {
+	if stop.Await() == nil {
+		p.confirmed.Store(true)
+		return
+	}
+	time.Sleep(firstRetry)
+	p.due.Store(true)
 }
 
 // pauses waits for a while, and returns false as soon as ctx ends.

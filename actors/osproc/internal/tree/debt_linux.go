@@ -92,7 +92,9 @@ type Debt struct {
 	Note    []byte
 	Failure string // why the cleanup of the slot's guard has failed; empty if that is not known
 	Overdue bool   // the lease is over, and the active role is not known to have ended
-	slot    *Slot
+	// OnlyProof says that the guard has ended everything, and that nothing is missing but a probe's confirmation.
+	OnlyProof bool
+	slot      *Slot
 }
 
 // Debts returns the slots of a ledger that have a note. With onlyTroubled it skips those that have no Failure and are not Overdue.
@@ -102,7 +104,7 @@ func Debts(file *os.File, now int64, onlyTroubled bool) (debts []Debt) {
 	for _, s := range slots {
 		r, err := s.read()
 		isTorn := err != nil // the guard is writing the record, which must not pass for a success
-		d := Debt{Failure: r.Failure, Overdue: isTorn || (r.LeaseEnd != 0 && r.LeaseEnd <= now), slot: s}
+		d := Debt{Failure: r.Failure, Overdue: isTorn || (r.LeaseEnd != 0 && r.LeaseEnd <= now), OnlyProof: r.OnlyProof, slot: s}
 		if onlyTroubled && d.Failure == "" && !d.Overdue {
 			continue
 		}

@@ -34,6 +34,8 @@ type record struct {
 	Unfinished bool `json:",omitempty"`
 	// LeaseEnd is when the command's lease ends, in nanoseconds of CLOCK_BOOTTIME. It is zero once the active role is known to have ended.
 	LeaseEnd int64 `json:",omitempty"`
+	// OnlyProof says that the guard has ended everything, and that nothing is missing but a probe's confirmation.
+	OnlyProof bool `json:",omitempty"`
 }
 
 // ledger is a file in memory with a slot for each guard of this process. A guard locks its slot for as long as it lives.
@@ -186,7 +188,8 @@ func (s *Slot) Release() {
 	if s.debtKey == "" {
 		s.free()
 	} else if r, err := s.read(); err == nil {
-		_ = s.write(record{Failure: r.Failure, Unfinished: r.Cleanup, LeaseEnd: r.LeaseEnd}) // else the former record says as much
+		kept := record{Failure: r.Failure, Unfinished: r.Cleanup, LeaseEnd: r.LeaseEnd, OnlyProof: r.OnlyProof}
+		_ = s.write(kept) // else the former record says as much
 	}
 }
 

@@ -156,7 +156,9 @@ func (t *Tree) SetLeaseEnd(sinceBoot int64) {
 }
 
 // Close kills all parts. The ledger keeps what is left: processes that have survived, and why the cleanup has failed, if it has.
-func (t *Tree) Close(failure error) (err error) {
+// Doubt is a failure that a later answer of the probe can settle.
+func (t *Tree) Close(left, doubt error) (err error) {
+	failure := errors.Join(left, doubt)
 	t.Cleanup = failure != nil
 	if failure != nil {
 		text := failure.Error()
@@ -168,7 +170,7 @@ func (t *Tree) Close(failure error) (err error) {
 	}
 	if err == nil {
 		t.Cgroup.remove()
-		t.record = record{Cleanup: t.Cleanup, Failure: t.Failure, LeaseEnd: t.LeaseEnd}
+		t.record = record{Cleanup: t.Cleanup, Failure: t.Failure, LeaseEnd: t.LeaseEnd, OnlyProof: left == nil}
 	}
 	return errors.Join(err, t.slot.write(t.record))
 }
