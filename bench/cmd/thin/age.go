@@ -6,9 +6,11 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"os/exec"
 	"runtime"
+	"runtime/debug"
 	"runtime/pprof"
 	"slices"
 	"strconv"
@@ -19,6 +21,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/gdict"
@@ -142,13 +145,19 @@ func liveHeap() uint64 {
 }
 
 // churn is a child of age. Its arguments are the server's address, and a part of its workers' names.
+//
+// Only the server is measured, so the workers save time: those of a lane share an actor system, and garbage is collected rarely.
 func churn() error {
+	debug.SetGCPercent(400)
 	var lanes sync.WaitGroup
 	errs := make([]error, churnAtOnce)
 	for lane := range churnAtOnce {
 		lanes.Go(func() {
+			system := process.NewSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.DiscardHandler) }))
 			for i := lane; i < generation && errs[lane] == nil; i += churnAtOnce {
-				errs[lane] = comeAndGo(ageOptions(workerType, fmt.Sprintf("w%s-%d", flag.Arg(1), i), "127.0.0.1:0", flag.Arg(0)))
+				o := ageOptions(workerType, fmt.Sprintf("w%s-%d", flag.Arg(1), i), "127.0.0.1:0", flag.Arg(0))
+				o.system = system
+				errs[lane] = comeAndGo(o)
 			}
 		})
 	}

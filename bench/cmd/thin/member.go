@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/app"
@@ -36,6 +37,7 @@ type options struct {
 	Unguarded        bool
 	Consul           string
 	Join             []string
+	system           *actor.ActorSystem // nil: a new one
 }
 
 // joined is what a child says when it is ready.
@@ -73,7 +75,7 @@ func start(o options, log io.Writer) (*node.Node, error) {
 	}
 	cfg := node.Config{
 		Spec: what, Type: o.Type, Name: o.Name, Bind: o.Bind, InMemory: true, Apps: apps, Logger: slog.New(slog.NewTextHandler(log, nil)),
-		Unguarded: o.Unguarded,
+		Unguarded: o.Unguarded, System: o.system,
 	}
 	if o.Consul != "" {
 		cfg.Discovery = consul.Discovery(o.Consul, consul.WithCluster(o.Cluster), consul.WithLogger(cfg.Logger))
