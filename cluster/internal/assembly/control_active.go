@@ -94,7 +94,7 @@ func (c Control) inactive(ctx context.Context, which model.Unit) (missing string
 const startTogether = time.Minute
 
 // mayBeStarting returns a candidate of a unit that is not in contact, and has never been or may be starting together with this member.
-// It is enough that one of the memberships shows that.
+// It is enough that one of the memberships shows that. Members of an open type have no names until they are admitted.
 func mayBeStarting(s *store.Specification, unit model.Unit, uptime time.Duration, memberships ...store.Membership) (name string, is bool) {
 	u, has := s.Units.Find(unit)
 	if !has {
@@ -106,7 +106,11 @@ func mayBeStarting(s *store.Specification, unit model.Unit, uptime time.Duration
 			seen[m.Member.Name] = seen[m.Member.Name] || m.State != model.Unknown
 			up[m.Member.Name] = up[m.Member.Name] || m.State == model.Up
 		}
-		for _, name := range slices.Concat(u.Tiers...) {
+		candidates := slices.Concat(u.Tiers...)
+		if u.Open && len(candidates) == 0 && uptime < startTogether {
+			return "a member of its types", true
+		}
+		for _, name := range candidates {
 			if !seen[name] || (!up[name] && uptime < startTogether) {
 				return name, true
 			}
