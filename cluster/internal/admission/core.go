@@ -17,7 +17,6 @@ package admission
 
 import (
 	"fmt"
-	"maps"
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/plural"
@@ -86,26 +85,6 @@ func Judge(s *store.Specification, asked store.Admission, holder Presence) Verdi
 			asked.Type, plural.Of(count, "member"), t.Limit(), t.Forgets())}
 	}
 	return Verdict{Code: Admitted}
-}
-
-// mostTogether is how many admissions one write has at most.
-const mostTogether = 64
-
-// Together returns an admission that has been granted, and those of the waiting requests for new names that can be granted with it.
-func Together(s *store.Specification, granted store.Admission, waiting []store.Admission) []store.Admission {
-	after, all := *s, []store.Admission{granted}
-	after.Admissions.ByName = map[string]store.Admission{}
-	maps.Copy(after.Admissions.ByName, s.Admissions.ByName)
-	after.Admissions.ByName[granted.Member.Name] = granted
-	for _, asked := range waiting {
-		_, known := after.Admissions.ByName[asked.Member.Name]
-		isJudgedThin := !asked.Thin || (granted.Thin && asked.Type == granted.Type) // see JudgeThin
-		if !known && isJudgedThin && len(all) < mostTogether && Judge(&after, asked, Presence{}).Code == Admitted {
-			after.Admissions.ByName[asked.Member.Name] = asked
-			all = append(all, asked)
-		}
-	}
-	return all
 }
 
 func judgeRenewal(was, asked store.Admission, holder Presence, election time.Duration) Verdict {

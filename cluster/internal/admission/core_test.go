@@ -114,19 +114,3 @@ func TestAMemberThatThePlanWaitsForIsNeeded(t *testing.T) {
 		}
 	}
 }
-
-func TestThoseAdmittedTogetherKeepTheRules(t *testing.T) {
-	s := shop(t).With(store.Admissions{ByName: map[string]store.Admission{"f0": process("f0", 5, "h:1", "web")}})
-	granted := process("w1", 5, "h:2", "worker")
-	waiting := []store.Admission{
-		process("f0", 6, "h:3", "web"), process("f1", 5, "no port", "web"), process("f2", 5, "h:4", "web"),
-		granted, process("w2", 5, "h:5", "worker"), process("w3", 5, "h:6", "worker"),
-	}
-	var names string
-	for _, a := range admission.Together(s, granted, waiting) {
-		names += a.Member.Name
-	}
-	if names != "w1f2w2" || len(s.Admissions.ByName) != 1 {
-		t.Errorf("%s are admitted, and the specification has %v", names, s.Admissions.ByName)
-	}
-}

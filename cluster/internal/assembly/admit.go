@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -117,11 +118,33 @@ func (n *Member) answer(ctx context.Context, request admission.Request) (answer 
 	return answer
 }
 
-// admit judges a request, and stores the admission. Each write makes work for all members, so the newcomers that wait are admitted in the
+// errNoRoom puts off a newcomer: see admission.Together.
+var errNoRoom = errors.New("the leader admits other members first")
+
+// untilRoom repeats an attempt that finds no room, at each change of the admissions and after each pause. A newcomer waits here, in the leader,
+// because new requests would add to the load.
+func untilRoom(ctx context.Context, records *store.Cache, pause time.Duration, attempt func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, admitWithin)
+	defer cancel()
+	for {
+		changed := records.SpecificationChanged()
+		if err := attempt(ctx); !errors.Is(err, errNoRoom) {
+			return err
+		}
+		select {
+		case <-changed:
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return errNoRoom
+		}
+	}
+}
+
+// admit judges a request, and stores the admission. Each write makes work for all members, so the requests that wait are admitted in the
 // same one. They find their admissions when their turn comes.
 func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) (verdict admission.Verdict) {
 	defer n.registrar.await(asked)()
-	err := n.register(ctx, term, func(s *store.Specification) ([]store.Record, error) {
+	decide := func(s *store.Specification) ([]store.Record, error) {
 		if s.Number == 0 || n.stopping.Load() {
 			return nil, fmt.Errorf("%s has just begun to lead, or is about to stop", n.cfg.Name)
 		}
@@ -139,13 +162,18 @@ func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) 
 		if verdict.Code != admission.Admitted || (was.Member == asked.Member && was.Addr == asked.Addr) {
 			return nil, nil
 		}
+		together := admission.Together(s, asked, n.registrar.awaiting(), presences)
+		if len(together) == 0 {
+			return nil, errNoRoom
+		}
 		var records []store.Record
-		for _, a := range admission.Together(s, asked, n.registrar.awaiting()) {
+		for _, a := range together {
 			n.cfg.Logger.Info("admits a member", slog.String("member", a.Member.String()), slog.String("type", a.Type), slog.String("addr", a.Addr))
 			records = append(records, store.AdmissionRecord(a, s.Admissions.ByName[a.Member.Name].Rev))
 		}
 		return records, nil
-	})
+	}
+	err := untilRoom(ctx, n.records, n.timing().Heartbeat, func(ctx context.Context) error { return n.register(ctx, term, decide) })
 	if err != nil {
 		return admission.Verdict{Code: admission.NotLeader, Reason: err.Error()}
 	}
