@@ -1,6 +1,7 @@
 package leader
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -35,6 +36,7 @@ type leader struct {
 	house     bool                  // there may be something to do besides orders
 
 	queue   queue
+	pace    pace
 	flying  *batch    // the write under way
 	gen     uint64    // of the latest write
 	failed  []*change // to be planned again when the pause is over
@@ -81,6 +83,7 @@ func newLeader(own *store.Specification) *leader {
 
 func step(l *leader, ev event) (*leader, []effect) {
 	l.effects, l.decided = nil, planner.Plan{}
+	l.arrivals.returnUntil = cmp.Or(l.arrivals.returnUntil, ev.now.Add(returnsWithin))
 	l.deferAdmissions(ev.changes.Specification, ev.term != 0)
 	l.learn(&ev.changes)
 	if ev.term != l.term {
@@ -261,7 +264,7 @@ func (l *leader) decide(now time.Time) {
 	l.withhold(plan.Withdraw)
 	l.fenceNeeded(&plan, now)
 	l.fence(plan.Fences, now)
-	if l.flying == nil && l.paused.IsZero() {
+	if l.flying == nil && l.paused.IsZero() && !now.Before(l.pace.until) {
 		l.write(now)
 	}
 	if l.fenceShared {
@@ -273,6 +276,9 @@ func (l *leader) decide(now time.Time) {
 // wakeAt asks to be woken when the planner wants it, when a pause is over, or when a refused record is due.
 func (l *leader) wakeAt(now time.Time, after time.Duration) {
 	at := earlier(l.paused, l.nextEvent(now))
+	if l.pace.until.After(now) {
+		at = earlier(at, l.pace.until)
+	}
 	if after > 0 {
 		at = earlier(at, now.Add(after))
 	}
@@ -300,6 +306,7 @@ func (l *leader) stepAside() {
 	l.reconsider()
 	l.again()
 	l.paused, l.wake = time.Time{}, time.Time{}
+	l.pace = pace{}
 	clear(l.episodes)
 	for f := range l.fences {
 		l.dropFence(f, "its term is over")

@@ -17,13 +17,16 @@ const (
 	manyUnits = 200
 	// openSettles bounds the wait for members of open types, in multiples of timing.settle: they may keep arriving for ever.
 	openSettles = 5
+	// returnsWithin is for how long after its start a process may take the cluster for one that returns from a stop of all members.
+	returnsWithin = time.Minute
 )
 
-// arrivals tracks the members of a new, large cluster. Its first plan waits while they keep coming: each arrival would have every
-// unit planned again, and the units would store that they wait, which every member reads.
+// arrivals tracks the members of a large cluster that starts, for the first time or after a stop of all. Its first plan waits while they keep
+// coming: each arrival would have every unit planned again, and the first members would get all units while they are busy linking to the others.
 type arrivals struct {
 	up, listed    int       // the most members that were up, and that the specification had, at once
 	first, latest time.Time // when they were counted first, and when either number last rose
+	returnUntil   time.Time // the time after which waitForReturn puts off no plan
 }
 
 // wait returns for how long the first plan is put off. It is zero once all members are up, or none has arrived for half of timing.settle.
@@ -34,7 +37,7 @@ func (a *arrivals) wait(s *store.Specification, members []planner.MemberFacts, n
 	if s.Number != 1 || (listed < largeCluster && !open) {
 		return 0
 	}
-	a.count(members, listed, now)
+	a.count(len(upMembers(s, members)), listed, now)
 	until := a.latest.Add(settle / 2)
 	switch {
 	case open && listed < largeCluster:
@@ -48,13 +51,45 @@ func (a *arrivals) wait(s *store.Specification, members []planner.MemberFacts, n
 	return max(0, until.Sub(now))
 }
 
-func (a *arrivals) count(members []planner.MemberFacts, listed int, now time.Time) {
-	up := 0
+// waitForReturn returns for how long the first plan after a stop of all members is put off. It is zero once all members are up, or none has arrived
+// for timing.settle. A cluster in which a member is up that an order has made active never waits.
+func (a *arrivals) waitForReturn(s *store.Specification, members []planner.MemberFacts, orders map[model.Unit]store.Order, now time.Time) time.Duration {
+	listed, settle := len(s.Spec.Members), s.Spec.Timing.Settle.Std()
+	if listed < largeCluster || len(s.Units.All) < manyUnits || !now.Before(a.returnUntil) {
+		return 0
+	}
+	up := upMembers(s, members)
+	a.count(len(up), listed, now)
+	until := earlier(a.latest.Add(settle), a.first.Add(openSettles*settle))
+	if len(up) >= listed || !now.Before(until) || hasActive(up, orders) {
+		a.returnUntil = now
+		return 0
+	}
+	return until.Sub(now)
+}
+
+// upMembers returns the processes that can have units: they are up, and those of an open type are admitted.
+func upMembers(s *store.Specification, members []planner.MemberFacts) map[model.Member]bool {
+	up := map[model.Member]bool{}
 	for _, m := range members {
-		if m.State == model.Up {
-			up++
+		admission, isOpen := s.Admissions.ByName[m.Member.Name]
+		if m.State == model.Up && (!isOpen || admission.Member == m.Member) {
+			up[m.Member] = true
 		}
 	}
+	return up
+}
+
+func hasActive(up map[model.Member]bool, orders map[model.Unit]store.Order) bool {
+	for _, o := range orders {
+		if o.Active != nil && up[o.Active.Member] {
+			return true
+		}
+	}
+	return false
+}
+
+func (a *arrivals) count(up, listed int, now time.Time) {
 	if up > a.up || listed > a.listed || a.latest.IsZero() {
 		a.up, a.listed = max(a.up, up), max(a.listed, listed)
 		a.first, a.latest = cmp.Or(a.first, now), now
@@ -63,10 +98,16 @@ func (a *arrivals) count(members []planner.MemberFacts, listed int, now time.Tim
 
 // nextPlan plans what the facts and the time have touched, unless the first plan waits for arrivals.
 func (l *leader) nextPlan(now time.Time) planner.Plan {
+	var wait time.Duration
 	if len(l.orders) == 0 && l.erased == 0 {
-		if wait := l.arrivals.wait(l.spec, l.facts.Members, now); wait > 0 {
-			return planner.Plan{Wake: wait}
+		if wait = l.arrivals.wait(l.spec, l.facts.Members, now); wait == 0 {
+			l.arrivals.returnUntil = now
 		}
+	} else {
+		wait = l.arrivals.waitForReturn(l.spec, l.facts.Members, l.orders, now)
+	}
+	if wait > 0 {
+		return planner.Plan{Wake: wait}
 	}
 	l.plan.Use(l.places)
 	return l.plan.Plan(now)

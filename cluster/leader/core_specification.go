@@ -30,7 +30,7 @@ func (l *leader) deferAdmissions(next *store.Specification, leads bool) {
 func (l *leader) begin(now time.Time) {
 	if l.flying == nil && l.paused.IsZero() {
 		if records := l.spec.Next(nil, l.self.Name, "the first leader was started with it", now); !l.unreadable.Blocks(records[0]) {
-			l.send(&batch{records: records, first: true})
+			l.send(&batch{began: now, records: records, first: true})
 		}
 	}
 	l.wakeAt(now, 0)

@@ -12,6 +12,7 @@ import (
 // A batch is what one write stores: changes, or what can wait until there are none.
 type batch struct {
 	gen        uint64
+	began      time.Time
 	records    []store.Record
 	changes    []*change    // whose records they are, if they are orders
 	wishes     []model.Wish // whose records come next
@@ -23,16 +24,10 @@ func (b *batch) has(unit model.Unit) bool {
 	return b != nil && slices.ContainsFunc(b.changes, func(c *change) bool { return c.Order.Unit == unit })
 }
 
-// ordersPerWrite is how many orders are stored at once. The leader sends each write to every member, and no heartbeat meanwhile, so a large
-// cluster gets smaller writes.
-func ordersPerWrite(members int) int {
-	return max(store.MaxRecords*largeCluster/max(members, largeCluster), store.MaxRecords/4)
-}
-
 // write begins the next write, if there is anything to store.
 func (l *leader) write(now time.Time) {
-	b := &batch{}
-	most := ordersPerWrite(len(l.facts.Members))
+	b := &batch{began: now}
+	most := l.pace.ordersPerWrite(len(l.facts.Members))
 	for size := 0; len(b.records) < most && size < store.MaxBytes; {
 		c := l.queue.take()
 		if c == nil {
@@ -70,7 +65,7 @@ func (l *leader) settle(w written, now time.Time) {
 	if b == nil || b.gen != w.gen {
 		return
 	}
-	l.flying = nil
+	l.flying, l.pace = nil, l.pace.after(b, len(l.facts.Members), l.spec.Spec.Timing, now)
 	var texts []string
 	for i, o := range w.outcomes {
 		if o.Err != nil {

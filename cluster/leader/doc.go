@@ -12,7 +12,7 @@
 // Orders are written by compare-and-store against those that they were planned from, and only in the term in which they were
 // planned: a leader that has been replaced cannot overwrite its successor's. One write is under way at a time. What comes to wait
 // meanwhile goes by urgency, so that an outage never waits behind a mass start; and when a member comes, goes or falls silent,
-// what waits is planned again.
+// what waits is planned again. In a large cluster, a burst of orders slows down while its writes are delayed.
 //
 // It promises that an activation is ordered only after its predecessor's report of having stopped, or after the moment from which
 // the predecessor can hold no lease (or, for units that fail over fast, after its process is known to be gone).
