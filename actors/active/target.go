@@ -133,7 +133,7 @@ func (t *Target) CallEncoded(ctx context.Context, call process.EncodedCall) (pro
 // role before it handled the request. All of it takes at most as long as ctx says, or process.DefaultTimeout. A call whose
 // instance has failed over without an answer ends at once, with ErrUncertain.
 //
-// The instance gets a *process.Request, and answers with process.Respond. What may be asked and answered across members, process.Call says.
+// An actor answers with ctx.Respond, and an app.App with process.Respond. Requests and replies that cross members must be protobuf messages.
 // Errors: ErrNobody; ErrUncertain; process.ErrUnsupported, ErrBadReply; what the instance answered, unchanged.
 func Call[R any](ctx context.Context, t *Target, req any) (R, error) {
 	var none R

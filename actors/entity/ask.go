@@ -12,14 +12,14 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// Returns declares the reply of a request. Embed it in a registered struct, and the compiler checks the reply on both sides:
+// Returns declares the reply of a request. Embed it in the request's struct, and the compiler checks the reply on both sides:
 //
 //	type Deposit struct {
 //		entity.Returns[int64]
 //		Cents int64
 //	}
 //
-//	return req.Reply(w.balance)                                        // in HandleCall
+//	return req.Reply(w.balance)                                        // in its handler
 //	balance, err := entity.Ask(ctx, wallets, "ann", Deposit{Cents: 50}) // an int64
 type Returns[R any] struct{}
 

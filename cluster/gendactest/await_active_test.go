@@ -137,3 +137,12 @@ groups: [{name: till, on: [m3], run: [till]}]
 		}))
 	}
 }
+
+func TestAwaitActiveHasNothingToWaitForWithoutGroups(t *testing.T) {
+	s := parse(t, "{cluster: shop, members: {m1: {}}}")
+	Run(t, s, nil, Replay("seed 1"), Within(5*time.Second), oneClient(func(m *Member) {
+		if err := m.run.member("m1").core.Control().AwaitActive(context.Background(), model.Unit{}); err != nil {
+			t.Error(err)
+		}
+	}))
+}

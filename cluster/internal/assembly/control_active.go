@@ -59,7 +59,7 @@ func (c Control) inactive(ctx context.Context, which model.Unit) (missing string
 			}
 		}
 	}
-	if !known {
+	if !known && which != (model.Unit{}) {
 		return "", fmt.Errorf("%w: %q", admin.ErrUnknownGroup, which)
 	}
 	if len(down) == 0 {

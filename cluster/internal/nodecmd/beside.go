@@ -155,7 +155,5 @@ func sayRoles(w *roles.Watch, groups []string, log *slog.Logger) {
 func awaitUnits(ctx context.Context, n *node.Node) {
 	ctx, cancel := context.WithTimeout(ctx, unitsWithin)
 	defer cancel()
-	for n.Control().AwaitActive(ctx, model.Unit{}) != nil && ctx.Err() == nil { // it fails at once while no member is admitted
-		time.Sleep(askEvery)
-	}
+	_ = n.Control().AwaitActive(ctx, model.Unit{}) // the member serves all the same, and has alarms for units that cannot run
 }
