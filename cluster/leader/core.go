@@ -27,6 +27,7 @@ type leader struct {
 	contact   map[model.Member]time.Time // since when this leader has been in contact with who is up
 	roll      rollCall
 	arrivals  arrivals
+	proof     awaitedProof
 	orders    map[model.Unit]store.Order // that the dictionary has, or had last
 	erasures  []store.Order              // erased orders that the dictionary has told of, until they are forgotten
 	said      map[model.Member]store.MemberRecord
@@ -198,6 +199,7 @@ func (l *leader) meet(facts planner.Facts, now time.Time) {
 	if same {
 		return
 	}
+	l.proof = l.proof.after(l.facts.Members, facts.Members, l.spec.Units, now)
 	l.facts = facts
 	l.plan.Members(facts)
 	if moved { // else only moments have changed, as they do with each heartbeat
@@ -250,6 +252,11 @@ func (l *leader) decide(now time.Time) {
 	}
 	if l.spec.Number == 0 {
 		l.begin(now)
+		return
+	}
+	// These waits put off all else too: without a plan, withheld leases, fences and the records of lost members would look needless.
+	if wait := max(l.proof.until.Sub(now), l.arrivals.waitForReturn(l.spec, l.facts.Members, l.orders, now)); wait > 0 {
+		l.wakeAt(now, wait)
 		return
 	}
 	l.requeue(now)

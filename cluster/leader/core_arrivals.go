@@ -52,20 +52,19 @@ func (a *arrivals) wait(s *store.Specification, members []planner.MemberFacts, n
 }
 
 // waitForReturn returns for how long the first plan after a stop of all members is put off. It is zero once all members are up, or none has arrived
-// for timing.settle. A cluster in which a member is up that an order has made active never waits.
+// for timing.settle, and stays zero from then on. A cluster in which a member is up that an order has made active never waits.
 func (a *arrivals) waitForReturn(s *store.Specification, members []planner.MemberFacts, orders map[model.Unit]store.Order, now time.Time) time.Duration {
 	listed, settle := len(s.Spec.Members), s.Spec.Timing.Settle.Std()
-	if listed < largeCluster || len(s.Units.All) < manyUnits || !now.Before(a.returnUntil) {
-		return 0
+	if now.Before(a.returnUntil) && listed >= largeCluster && len(orders) >= manyUnits {
+		up := upMembers(s, members)
+		a.count(len(up), listed, now)
+		until := earlier(a.latest.Add(settle), a.first.Add(openSettles*settle))
+		if len(up) < listed && now.Before(until) && !hasActive(up, orders) {
+			return until.Sub(now)
+		}
 	}
-	up := upMembers(s, members)
-	a.count(len(up), listed, now)
-	until := earlier(a.latest.Add(settle), a.first.Add(openSettles*settle))
-	if len(up) >= listed || !now.Before(until) || hasActive(up, orders) {
-		a.returnUntil = now
-		return 0
-	}
-	return until.Sub(now)
+	a.returnUntil = now
+	return 0
 }
 
 // upMembers returns the processes that can have units: they are up, and those of an open type are admitted.
@@ -98,16 +97,10 @@ func (a *arrivals) count(up, listed int, now time.Time) {
 
 // nextPlan plans what the facts and the time have touched, unless the first plan waits for arrivals.
 func (l *leader) nextPlan(now time.Time) planner.Plan {
-	var wait time.Duration
 	if len(l.orders) == 0 && l.erased == 0 {
-		if wait = l.arrivals.wait(l.spec, l.facts.Members, now); wait == 0 {
-			l.arrivals.returnUntil = now
+		if wait := l.arrivals.wait(l.spec, l.facts.Members, now); wait > 0 {
+			return planner.Plan{Wake: wait}
 		}
-	} else {
-		wait = l.arrivals.waitForReturn(l.spec, l.facts.Members, l.orders, now)
-	}
-	if wait > 0 {
-		return planner.Plan{Wake: wait}
 	}
 	l.plan.Use(l.places)
 	return l.plan.Plan(now)
