@@ -104,8 +104,6 @@ func (g *Guard) spawn() (*exec.Cmd, error) {
 		out.Close()
 		return nil, err
 	}
-	// Where members share a machine, those that take over come first.
-	_ = unix.Setpriority(unix.PRIO_PGRP, cmd.Process.Pid, 10)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.pipe = out
@@ -160,7 +158,7 @@ func (g *Guard) keep(cmd *exec.Cmd) {
 	}
 }
 
-// wait returns when a guard has ended. It kills one that does not end soon after Close: at its low priority, it may not even have started.
+// wait returns when a guard has ended. It kills one that does not end soon after Close: on a busy machine, it may not even have started.
 func (g *Guard) wait(cmd *exec.Cmd) error {
 	exited := make(chan error, 1)
 	go func() { exited <- cmd.Wait() }()
