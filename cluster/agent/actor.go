@@ -258,7 +258,7 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 	case show:
 		h.show(e)
 	case write:
-		go h.write(e.records, h.quiesced)
+		go h.write(e, h.quiesced)
 		h.quiesced = false
 	case hurry:
 		process.After(ctx, e.patience, giveUp{during: e.during})
@@ -363,13 +363,13 @@ func (m missing) Start(*app.Context, app.Start) error {
 }
 
 // write runs in a goroutine of its own; its results are events.
-func (h *shell) write(records []store.Record, quiesced bool) {
+func (h *shell) write(w write, quiesced bool) {
 	if quiesced && h.BeforeQuiesced != nil {
 		h.BeforeQuiesced()
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), writeTimeout)
 	defer cancel()
-	outcomes := store.Write(ctx, h.Dict, records)
+	outcomes := w.store(ctx, h.Dict, h.Lease.Holds)
 	if outcomes[0].Err == nil && !h.hasCaughtUp.Load() {
 		h.catchUp(ctx, outcomes[0].Rev)
 	}

@@ -205,7 +205,7 @@ func (a *agent) proceed() {
 		a.describe()
 	}
 	if records := a.outbox.next(); len(records) > 0 {
-		a.do(write{records})
+		a.do(write{records, a.outbox.terms()})
 	} else if a.phase == telling && a.outbox.idle() {
 		a.finish()
 	}

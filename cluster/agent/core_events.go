@@ -112,7 +112,10 @@ type (
 		report *model.Report
 		term   lease.Term // under which the member is active for the unit, if it is
 	}
-	write    struct{ records []store.Record }
+	write struct {
+		records []store.Record
+		terms   map[string]lease.Term // by key: see slot.term
+	}
 	pauseFor struct { // asks for pauseOver
 		pause time.Duration
 		key   string

@@ -7,7 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
 )
@@ -42,6 +45,8 @@ type slot struct {
 	over    bool   // nobody needs it any more
 	tries   int    // how often in a row there was no room for it; while it is held it is not tried
 	refused string // how it was refused last, until it gets through
+
+	term lease.Term // the record is stored only while this lease term lasts; zero: at any time. See termOf
 }
 
 // unsure is no record: a write failed, and the dictionary may have it all the same.
@@ -108,9 +113,40 @@ func (b *outbox) goOn(key string) {
 func (a *agent) say(i *instance, r *model.Report) {
 	whole := a.withProbe(i, r)
 	a.do(show{report: whole, term: i.place.term})
-	i.slot.report = r
+	i.slot.report, i.slot.term = r, termOf(whole, i.place.defined[i.name.App], i.slot.term, i.place.term)
 	a.awaitAnswer(i)
 	a.outbox.put(&i.slot, store.ReportRecord(whole))
+}
+
+// termOf returns the lease term that a report needs, or zero. former is that of the report before, and ordered that of the unit's order.
+//
+// Once the term of an active service is over, the member's guard may have stored that its stop is overdue. A report that it still runs or stops
+// would replace that, and the leader would take the end of the lease for the end of the service.
+func termOf(r *model.Report, defined spec.Application, former, ordered lease.Term) lease.Term {
+	switch {
+	case r.StopFailed, r.Phase.Over(), !defined.OutlivesKill():
+		return 0
+	case r.Phase == model.Quiescing, r.Phase == model.Stopping:
+		return former
+	case r.Role == app.Active:
+		return ordered
+	default:
+		return 0
+	}
+}
+
+// terms returns the lease terms that records of the write under way need, by key.
+func (b *outbox) terms() (byKey map[string]lease.Term) {
+	for _, s := range b.sent {
+		if s.term == 0 {
+			continue
+		}
+		if byKey == nil {
+			byKey = map[string]lease.Term{}
+		}
+		byKey[s.key] = s.term
+	}
+	return byKey
 }
 
 // settle takes the outcome of the write under way.

@@ -31,3 +31,14 @@ func TestTheGuardOfAPausedMemberRepeatsTheProbe(t *testing.T) {
 		m.want(t, "")
 	})
 }
+
+// The member gets a new lease while its hook hangs, and is paused once more. Its guard does not repeat a report that is stored.
+func TestAMemberThatResumesDuringItsStopKeepsTheUnitHeld(t *testing.T) {
+	m := newOutsider(t, outsiders["demote"]+"\n    stop_timeout: 1m")
+	rig.Write(t, m.dir, "release", "until [ -e free ]; do sleep 0.1; done; rm -f $GENDAC_MEMBER.mount", 0o600)
+	m.holds(t, syscall.SIGSTOP)
+	m.running["a1"].Signal(syscall.SIGCONT)
+	m.ready(t, "a1")
+	m.holds(t, syscall.SIGSTOP)
+	m.recovers(t)
+}
