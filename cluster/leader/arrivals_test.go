@@ -2,8 +2,6 @@ package leader
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -54,7 +52,7 @@ func TestTheFirstPlanOfALargeClusterWaitsWhileMembersArrive(t *testing.T) {
 			t.Fatalf("%d orders with %d members", orders, i+1)
 		}
 	}
-	if orders := w.arrive(900 * time.Millisecond); orders != fewestOrders {
+	if orders := w.arrive(900 * time.Millisecond); orders != 128 {
 		t.Errorf("the first write has %d orders", orders)
 	}
 	w.finish()
@@ -127,66 +125,6 @@ func TestHowLongTheFirstPlanWaitsForAnOpenType(t *testing.T) {
 		if waited != c.want {
 			t.Errorf("%s: it waits %v, want %v", c.name, waited, c.want)
 		}
-	}
-}
-
-// afterBlackout returns a new leader of 16 members and 1,000 units, whose orders name former processes. None is up yet.
-func afterBlackout(t *testing.T) *bench {
-	t.Helper()
-	before := newCluster(t, 16)
-	for range 16 {
-		before.arrive(0)
-	}
-	before.finish()
-	w := newCluster(t, 16)
-	w.rev = before.rev
-	w.changes.Orders = slices.Collect(maps.Values(before.core.orders))
-	w.view.ForeignSafeAt = w.now
-	w.look(nil)
-	w.finish()
-	return w
-}
-
-// restart lets a new process of the next member be up after a while, and returns how many orders are being written then.
-func (w *bench) restart(after time.Duration) int {
-	who := genleader.Member{Name: fmt.Sprint("m", len(w.view.Members)+1), Incarnation: 2}
-	w.view.Members = append(w.view.Members, genleader.MemberStatus{Member: who, State: genleader.Up})
-	return w.pass(after)
-}
-
-func TestWhenAClusterThatReturnsIsPlanned(t *testing.T) {
-	const ms = time.Millisecond
-	for name, c := range map[string]struct {
-		members int
-		gap     time.Duration
-		last    func(w *bench) int // must end the wait
-	}{
-		"all are up":         {15, 500 * ms, func(w *bench) int { return w.restart(500 * ms) }},
-		"one stays away":     {15, 0, func(w *bench) int { return w.pass(2 * time.Second) }},
-		"they come slowly":   {6, 1500 * ms, func(w *bench) int { return w.restart(1500 * ms) }},
-		"an active is alive": {3, 0, func(w *bench) int { return w.arrive(0) }},
-	} {
-		w := afterBlackout(t)
-		for i := range c.members {
-			if orders := w.restart(c.gap); orders > 0 {
-				t.Fatalf("%s: %d orders with %d members", name, orders, i+1)
-			}
-		}
-		if c.last(w) == 0 {
-			t.Errorf("%s: nothing is planned", name)
-		}
-	}
-}
-
-func TestAnOldProcessThatComesToLeadWaitsForNobody(t *testing.T) {
-	before := afterBlackout(t)
-	w := newCluster(t, 16)
-	w.view.Phase, w.view.ForeignSafeAt, w.rev = genleader.Following, w.now, before.rev
-	w.changes.Orders = slices.Collect(maps.Values(before.core.orders))
-	w.look(nil)
-	w.view.Phase = genleader.Leading
-	if w.restart(returnsWithin) == 0 {
-		t.Error("nothing is planned")
 	}
 }
 

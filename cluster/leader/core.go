@@ -1,7 +1,6 @@
 package leader
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -27,6 +26,7 @@ type leader struct {
 	contact   map[model.Member]time.Time // since when this leader has been in contact with who is up
 	roll      rollCall
 	arrivals  arrivals
+	comeback  comeback
 	proof     awaitedProof
 	orders    map[model.Unit]store.Order // that the dictionary has, or had last
 	erasures  []store.Order              // erased orders that the dictionary has told of, until they are forgotten
@@ -84,7 +84,6 @@ func newLeader(own *store.Specification) *leader {
 
 func step(l *leader, ev event) (*leader, []effect) {
 	l.effects, l.decided = nil, planner.Plan{}
-	l.arrivals.returnUntil = cmp.Or(l.arrivals.returnUntil, ev.now.Add(returnsWithin))
 	l.deferAdmissions(ev.changes.Specification, ev.term != 0)
 	l.learn(&ev.changes)
 	if ev.term != l.term {
@@ -255,7 +254,7 @@ func (l *leader) decide(now time.Time) {
 		return
 	}
 	// These waits put off all else too: without a plan, withheld leases, fences and the records of lost members would look needless.
-	if wait := max(l.proof.until.Sub(now), l.arrivals.waitForReturn(l.spec, l.facts.Members, l.orders, now)); wait > 0 {
+	if wait := max(l.proof.until.Sub(now), l.awaitReturn(now)); wait > 0 {
 		l.wakeAt(now, wait)
 		return
 	}

@@ -17,16 +17,13 @@ const (
 	manyUnits = 200
 	// openSettles bounds the wait for members of open types, in multiples of timing.settle: they may keep arriving for ever.
 	openSettles = 5
-	// returnsWithin is for how long after its start a process may take the cluster for one that returns from a stop of all members.
-	returnsWithin = time.Minute
 )
 
-// arrivals tracks the members of a large cluster that starts, for the first time or after a stop of all. Its first plan waits while they keep
-// coming: each arrival would have every unit planned again, and the first members would get all units while they are busy linking to the others.
+// arrivals tracks the members of a large cluster that starts. Its first plan waits while they keep coming: each arrival would have every
+// unit planned again, and the units would store that they wait, which every member reads.
 type arrivals struct {
 	up, listed    int       // the most members that were up, and that the specification had, at once
 	first, latest time.Time // when they were counted first, and when either number last rose
-	returnUntil   time.Time // the time after which waitForReturn puts off no plan
 }
 
 // wait returns for how long the first plan is put off. It is zero once all members are up, or none has arrived for half of timing.settle.
@@ -51,22 +48,6 @@ func (a *arrivals) wait(s *store.Specification, members []planner.MemberFacts, n
 	return max(0, until.Sub(now))
 }
 
-// waitForReturn returns for how long the first plan after a stop of all members is put off. It is zero once all members are up, or none has arrived
-// for timing.settle, and stays zero from then on. A cluster in which a member is up that an order has made active never waits.
-func (a *arrivals) waitForReturn(s *store.Specification, members []planner.MemberFacts, orders map[model.Unit]store.Order, now time.Time) time.Duration {
-	listed, settle := len(s.Spec.Members), s.Spec.Timing.Settle.Std()
-	if now.Before(a.returnUntil) && listed >= largeCluster && len(orders) >= manyUnits {
-		up := upMembers(s, members)
-		a.count(len(up), listed, now)
-		until := earlier(a.latest.Add(settle), a.first.Add(openSettles*settle))
-		if len(up) < listed && now.Before(until) && !hasActive(up, orders) {
-			return until.Sub(now)
-		}
-	}
-	a.returnUntil = now
-	return 0
-}
-
 // upMembers returns the processes that can have units: they are up, and those of an open type are admitted.
 func upMembers(s *store.Specification, members []planner.MemberFacts) map[model.Member]bool {
 	up := map[model.Member]bool{}
@@ -77,15 +58,6 @@ func upMembers(s *store.Specification, members []planner.MemberFacts) map[model.
 		}
 	}
 	return up
-}
-
-func hasActive(up map[model.Member]bool, orders map[model.Unit]store.Order) bool {
-	for _, o := range orders {
-		if o.Active != nil && up[o.Active.Member] {
-			return true
-		}
-	}
-	return false
 }
 
 func (a *arrivals) count(up, listed int, now time.Time) {

@@ -23,24 +23,30 @@ func (l *leader) keepHouse(b *batch, now time.Time) {
 	l.house = false
 	alarms := slices.Concat(l.untimely(), l.fenceAlarms(), l.unableAlarms())
 	planned, more := l.plan.Alarms(store.MaxAlarms - len(alarms))
-	m := store.Membership{Alarms: append(alarms, planned...), More: more}
+	l.publish(b, store.Membership{Alarms: append(alarms, planned...), More: more}, now)
 	listed := map[model.Member]bool{}
 	for _, member := range l.facts.Members {
-		m.Members = append(m.Members, model.MemberStatus{Member: member.Member, State: member.State})
 		listed[member.Member] = true
+	}
+	b.records = append(b.records, l.forgetWishes()...)
+	for _, member := range slices.SortedFunc(maps.Keys(l.heard), model.Member.Compare) {
+		if !listed[member] && !l.plan.Mentions(member) && len(b.records) < store.MaxRecords {
+			b.records = append(b.records, store.Forget(member)...)
+		}
+	}
+}
+
+// publish begins a batch with the members' states and the alarms of m, unless the dictionary has those.
+func (l *leader) publish(b *batch, m store.Membership, now time.Time) {
+	for _, member := range l.facts.Members {
+		m.Members = append(m.Members, model.MemberStatus{Member: member.Member, State: member.State})
 	}
 	m.Features = l.features(m.Members)
 	if r := store.MembershipRecord(m, l.published.Rev); r.Value != l.published.Value {
 		if l.waits(r, now) {
 			l.house = true
 		} else {
-			b.records, b.membership = append(b.records, r), true
-		}
-	}
-	b.records = append(b.records, l.forgetWishes()...)
-	for _, member := range slices.SortedFunc(maps.Keys(l.heard), model.Member.Compare) {
-		if !listed[member] && !l.plan.Mentions(member) && len(b.records) < store.MaxRecords {
-			b.records = append(b.records, store.Forget(member)...)
+			b.records, b.membership = append(b.records, r), &m
 		}
 	}
 }

@@ -8,8 +8,9 @@ import (
 )
 
 const (
-	fewestOrders  = 64 // in the first write of a burst, and the step by which the writes grow
-	pausePerDelay = 2  // the pause after a delayed write, in multiples of its delay
+	fewestOrders  = 64   // in the first write of a burst, however many members read it
+	firstReads    = 2048 // orders times members of that write in a smaller cluster
+	pausePerDelay = 2    // the pause after a delayed write, in multiples of its delay
 )
 
 // A pace spreads a burst of orders in a large cluster. Every member reads each order and each report of it, so a burst at full speed can fill the
@@ -18,8 +19,8 @@ const (
 //
 // The zero value is ready for a burst.
 type pace struct {
-	extra    int           // how many orders the next write may have beyond fewestOrders
-	quickest time.Duration // the shortest write of this term; what a write takes beyond that is its delay
+	extra    int           // how many orders the next write may have beyond the first
+	usual    time.Duration // what a write takes beyond this is its delay. It falls at once, and rises halfway, so that a slow disk or link is no lasting delay
 	measured bool          // a write has ended in this term
 	until    time.Time     // the end of the pause
 }
@@ -30,23 +31,26 @@ func (p pace) ordersPerWrite(members int) int {
 	if members <= largeCluster {
 		return store.MaxRecords
 	}
-	return min(fewestOrders+p.extra, max(store.MaxRecords*largeCluster/members, store.MaxRecords/4))
+	return min(firstOrders(members)+p.extra, max(store.MaxRecords*largeCluster/members, store.MaxRecords/4))
 }
+
+// firstOrders returns the size of the first write of a burst, which is also the step by which the writes grow.
+func firstOrders(members int) int { return max(fewestOrders, firstReads/members) }
 
 // after returns the pace that follows a write. A write that was not full has ended its burst.
 func (p pace) after(b *batch, members int, timing spec.Timing, now time.Time) pace {
 	took := now.Sub(b.began)
-	next := pace{quickest: took, measured: true}
+	var delay time.Duration
 	if p.measured {
-		next.quickest = min(p.quickest, took)
+		delay = max(0, took-p.usual)
 	}
-	size, delay := len(b.changes), took-next.quickest
+	next, size := pace{usual: took - delay/2, measured: true}, len(b.changes)
 	switch {
 	case members <= largeCluster, size < p.ordersPerWrite(members):
 	case delay <= timing.Heartbeat.Std()/4:
 		next.extra = size
 	default:
-		next.extra = max(0, size/2-fewestOrders)
+		next.extra = max(0, size/2-firstOrders(members))
 		next.until = now.Add(min(pausePerDelay*delay, timing.Election.Std()))
 	}
 	return next

@@ -14,10 +14,10 @@ type batch struct {
 	gen        uint64
 	began      time.Time
 	records    []store.Record
-	changes    []*change    // whose records they are, if they are orders
-	wishes     []model.Wish // whose records come next
-	membership bool         // the first record is that of the membership
-	first      bool         // the only record is the first version of the specification
+	changes    []*change         // whose records they are, if they are orders
+	wishes     []model.Wish      // whose records come next
+	membership *store.Membership // what the first record has, if it is that of the membership
+	first      bool              // the only record is the first version of the specification
 }
 
 func (b *batch) has(unit model.Unit) bool {
@@ -99,8 +99,8 @@ func (l *leader) outcome(b *batch, i int, o store.Outcome, now time.Time) {
 		l.answered(b.changes[i], o)
 	case i < len(b.changes)+len(b.wishes):
 		l.heardOf(b.wishes[i-len(b.changes)], o)
-	case i == 0 && b.membership && o.Err == nil:
-		l.published = store.Published{Value: r.Value, Rev: o.Rev}
+	case i == 0 && b.membership != nil && o.Err == nil:
+		l.published = store.Published{Membership: *b.membership, Value: r.Value, Rev: o.Rev}
 	case b.first && o.Err == nil && o.Rev > l.spec.Rev: // else the dictionary has told of it, or of a later version
 		first := *l.spec
 		first.Number, first.Rev = 1, o.Rev

@@ -26,9 +26,10 @@ func TestThePaceOfABurstOfOrders(t *testing.T) {
 		takes   []time.Duration
 		want    []next
 	}{
-		"prompt writes grow":        {16, []time.Duration{0, 25 * ms, 0, 0}, []next{{0, 128}, {0, 192}, {0, 256}, {0, 256}}},
-		"a delayed one pauses":      {16, []time.Duration{0, 0, 100 * ms, 0}, []next{{0, 128}, {0, 192}, {200 * ms, 96}, {0, 160}}},
-		"for an election at most":   {16, []time.Duration{time.Second, 0}, []next{{500 * ms, 64}, {0, 128}}},
+		"prompt writes grow":        {16, []time.Duration{25 * ms, 0}, []next{{0, 256}, {0, 256}}},
+		"a delayed one pauses":      {32, []time.Duration{0, 100 * ms, 0}, []next{{0, 128}, {200 * ms, 64}, {0, 128}}},
+		"for an election at most":   {32, []time.Duration{time.Second, 0}, []next{{500 * ms, 64}, {0, 128}}},
+		"a disk that stays slow":    {32, slices.Repeat([]time.Duration{80 * ms}, 4), []next{{160 * ms, 64}, {80 * ms, 64}, {0, 128}, {0, 128}}},
 		"a small cluster is spared": {largeCluster, []time.Duration{time.Second}, []next{{0, 488}}},
 	} {
 		w := newCluster(t, c.members)
