@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	fewestOrders  = 64   // in the first write of a burst, however many members read it
-	firstReads    = 2048 // orders times members of that write in a smaller cluster
+	fewestOrders  = 64   // the smallest size of the first write of a burst
+	firstReads    = 2048 // that size times the number of members, unless the size would be smaller
 	pausePerDelay = 2    // the pause after a delayed write, in multiples of its delay
 )
 
@@ -20,7 +20,7 @@ const (
 // The zero value is ready for a burst.
 type pace struct {
 	extra    int           // how many orders the next write may have beyond the first
-	usual    time.Duration // what a write takes beyond this is its delay. It falls at once, and rises halfway, so that a slow disk or link is no lasting delay
+	usual    time.Duration // the time of a write without delay
 	measured bool          // a write has ended in this term
 	until    time.Time     // the end of the pause
 }
@@ -37,7 +37,8 @@ func (p pace) ordersPerWrite(members int) int {
 // firstOrders returns the size of the first write of a burst, which is also the step by which the writes grow.
 func firstOrders(members int) int { return max(fewestOrders, firstReads/members) }
 
-// after returns the pace that follows a write. A write that was not full has ended its burst.
+// after returns the pace that follows a write. A write that was not full has ended its burst. The usual time falls at once and rises halfway, so
+// that a slow disk or link is no lasting delay.
 func (p pace) after(b *batch, members int, timing spec.Timing, now time.Time) pace {
 	took := now.Sub(b.began)
 	var delay time.Duration

@@ -16,7 +16,7 @@ type batch struct {
 	records    []store.Record
 	changes    []*change         // whose records they are, if they are orders
 	wishes     []model.Wish      // whose records come next
-	membership *store.Membership // what the first record has, if it is that of the membership
+	membership *store.Membership // the value of the first record, if that is the membership's
 	first      bool              // the only record is the first version of the specification
 }
 
