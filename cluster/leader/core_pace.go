@@ -8,9 +8,8 @@ import (
 )
 
 const (
-	fewestOrders  = 64   // the smallest size of the first write of a burst
-	firstReads    = 2048 // that size times the number of members, unless the size would be smaller
-	pausePerDelay = 2    // the pause after a delayed write, in multiples of its delay
+	fewestOrders  = 64 // the smallest size of a paced write; below it, the round to all members costs more than the orders
+	pausePerDelay = 2  // the pause after a delayed write, in multiples of its delay
 )
 
 // A pace spreads a burst of orders in a large cluster. Every member reads each order and each report of it, so a burst at full speed can fill the
@@ -19,10 +18,15 @@ const (
 //
 // The zero value is ready for a burst.
 type pace struct {
-	extra    int           // how many orders the next write may have beyond the first
-	usual    time.Duration // the time of a write without delay
-	measured bool          // a write has ended in this term
-	until    time.Time     // the end of the pause
+	extra int           // how many orders the next write may have beyond smallestWrite
+	usual time.Duration // the time of a write without delay
+	until time.Time     // the end of the pause
+}
+
+// smallestWrite returns the size of the first write of a burst, which is also the step by which the writes grow.
+func smallestWrite(members int) int {
+	const ordersTimesMembers = 2048
+	return max(fewestOrders, ordersTimesMembers/members)
 }
 
 // ordersPerWrite returns how many orders the next write may have. The leader sends each write to every member, and no heartbeat meanwhile, so the
@@ -31,27 +35,21 @@ func (p pace) ordersPerWrite(members int) int {
 	if members <= largeCluster {
 		return store.MaxRecords
 	}
-	return min(firstOrders(members)+p.extra, max(store.MaxRecords*largeCluster/members, store.MaxRecords/4))
+	return min(smallestWrite(members)+p.extra, max(store.MaxRecords*largeCluster/members, store.MaxRecords/4))
 }
 
-// firstOrders returns the size of the first write of a burst, which is also the step by which the writes grow.
-func firstOrders(members int) int { return max(fewestOrders, firstReads/members) }
-
-// after returns the pace that follows a write. A write that was not full has ended its burst. The usual time falls at once and rises halfway, so
-// that a slow disk or link is no lasting delay.
+// after returns the pace that follows a write. A write that was not full has ended its burst. The usual time falls at once and rises slowly, so
+// that it follows the disks and links, and not the load.
 func (p pace) after(b *batch, members int, timing spec.Timing, now time.Time) pace {
-	took := now.Sub(b.began)
-	var delay time.Duration
-	if p.measured {
-		delay = max(0, took-p.usual)
-	}
-	next, size := pace{usual: took - delay/2, measured: true}, len(b.changes)
+	took, size := now.Sub(b.began), len(b.changes)
+	delay := max(0, took-p.usual)
+	next := pace{usual: min(took, p.usual+min(delay, timing.Heartbeat.Std())/8)}
 	switch {
 	case members <= largeCluster, size < p.ordersPerWrite(members):
 	case delay <= timing.Heartbeat.Std()/4:
 		next.extra = size
 	default:
-		next.extra = max(0, size/2-firstOrders(members))
+		next.extra = max(0, size/2-smallestWrite(members))
 		next.until = now.Add(min(pausePerDelay*delay, timing.Election.Std()))
 	}
 	return next

@@ -29,7 +29,6 @@ func TestThePaceOfABurstOfOrders(t *testing.T) {
 		"prompt writes grow":        {16, []time.Duration{25 * ms, 0}, []next{{0, 256}, {0, 256}}},
 		"a delayed one pauses":      {32, []time.Duration{0, 100 * ms, 0}, []next{{0, 128}, {200 * ms, 64}, {0, 128}}},
 		"for an election at most":   {32, []time.Duration{time.Second, 0}, []next{{500 * ms, 64}, {0, 128}}},
-		"a disk that stays slow":    {32, slices.Repeat([]time.Duration{80 * ms}, 4), []next{{160 * ms, 64}, {80 * ms, 64}, {0, 128}, {0, 128}}},
 		"a small cluster is spared": {largeCluster, []time.Duration{time.Second}, []next{{0, 488}}},
 	} {
 		w := newCluster(t, c.members)
@@ -52,14 +51,15 @@ func TestThePaceOfABurstOfOrders(t *testing.T) {
 	}
 }
 
-func TestASlowLinkIsNoDelay(t *testing.T) {
-	timing := parseSpec(t, "- {name: a, run: [quick]}").Timing
+func TestASlowLinkIsNoLastingDelay(t *testing.T) {
+	timing, now := parseSpec(t, "- {name: a, run: [quick]}").Timing, time.Now()
 	var p pace
-	for now := time.Now(); p.ordersPerWrite(16) < 256; {
+	for range 10 {
 		b := &batch{began: now, changes: make([]*change, p.ordersPerWrite(16))}
-		now = now.Add(200 * time.Millisecond)
-		if p = p.after(b, 16, timing, now); !p.until.IsZero() {
-			t.Fatalf("it pauses after %d orders", len(b.changes))
-		}
+		now = now.Add(50 * time.Millisecond)
+		p = p.after(b, 16, timing, now)
+	}
+	if !p.until.IsZero() || p.ordersPerWrite(16) != 256 {
+		t.Errorf("after ten writes: %+v", p)
 	}
 }
