@@ -23,14 +23,14 @@ func (h *shell) unleased() bool {
 var errTermOver = errors.New("agent: the lease term of the report is over")
 
 // store writes the records whose lease terms last. It asks the lease itself, because after a pause the core hears of a lapse only behind other events.
-func (w write) store(ctx context.Context, to store.Writer, holds func(lease.Term) bool) []store.Outcome {
+func (e write) store(ctx context.Context, to store.Writer, holds func(lease.Term) bool) []store.Outcome {
 	over := map[string]bool{}
-	for key, term := range w.terms {
+	for key, term := range e.terms {
 		over[key] = !holds(term)
 	}
 	waits := func(r store.Record) bool { return over[r.Key] }
-	outcomes := store.Write(ctx, to, slices.DeleteFunc(slices.Clone(w.records), waits))
-	for i, r := range w.records {
+	outcomes := store.Write(ctx, to, slices.DeleteFunc(slices.Clone(e.records), waits))
+	for i, r := range e.records {
 		if waits(r) {
 			outcomes = slices.Insert(outcomes, i, store.Outcome{Err: errTermOver})
 		}
