@@ -54,4 +54,10 @@ func TestAUsersGroupThatHasEndedRaisesAnAlarm(t *testing.T) {
 	}
 	_, _ = group.LeaderCall(ctx, []byte("break")) // the group ends before it answers, or after
 	c.eventually("the alarm is raised", hasAlarm)
+	for name, n := range c.nodes { // a replica that lags may panic during its member's stop, which then says so
+		delete(c.nodes, name)
+		if err := n.Stop(ctx, Force()); err != nil && !strings.HasSuffix(err.Error(), "group vases: process: panic: broken") {
+			t.Errorf("stop %s: %v", name, err)
+		}
+	}
 }
