@@ -38,10 +38,11 @@ func TestDebiansAgentsRunUnchanged(t *testing.T) {
 	r.write("nginx.conf", "pid /run/nginx.pid;\nerror_log /run/nginx.log;\nevents {}\n"+
 		"http {\n access_log off;\n client_body_temp_path /run/t; proxy_temp_path /run/t; fastcgi_temp_path /run/t; uwsgi_temp_path /run/t; scgi_temp_path /run/t;\n"+
 		" server {\n  listen 8080;\n  return 200 web;\n }\n}\n")
+	// The look must not open the mount: the agent kills every process on a file system that is busy at its stop.
 	const look = `exec 2>/dev/null; set +e
 		test -e /run/dummy.$(hostname) && echo dummy
 		ip -o addr | grep -q ' 10.77.0.7/24' && echo ip
-		cat /run/data/file
+		grep -q ' /run/data ' /proc/self/mounts && echo fs
 		bash -c 'exec 3<>/dev/tcp/127.0.0.1/8080; printf "GET /\r\n" >&3; cat <&3'; true`
 	onlyOn := func(active, other string) {
 		t.Helper()

@@ -190,6 +190,11 @@ func newOutsider(t *testing.T, fields string) mounted {
 	m.edit(t, "members:\n", "timing: {lease: 2s, start_after: 2500ms, settle: 20s}\nmembers:\n")
 	m.startPair(t)
 	m.awaitActive(t, "a1")
+	if strings.Contains(fields, "promote:") { // a standby is promoted only if it has followed the active
+		usual.Until(t, "b1 follows a1", func() bool {
+			return strings.Contains(m.running["a1"].Log.String()+m.running["b1"].Log.String()+m.running["w1"].Log.String(), "count on the data of b1")
+		})
+	}
 	m.ready(t, "a1", "b1", "w1")
 	m.want(t, "a1")
 	return m
