@@ -45,9 +45,6 @@ func (c *cell) inRollout() {
 	}
 	if c.row != cannotStop { // a canary is not stopped, and serves its callers
 		c.want(stalled != nil, "a bad release has passed every gate")
-		if c.row == endsProcess { // the alarm is about the lost process, so it may be missing from a restart until the next death is seen
-			c.await(window, func() bool { return len(c.alarms()) > 0 })
-		}
 		c.want(len(c.alarms()) > 0, "no alarm names the group, and %v", stalled)
 	}
 	c.rollBack()
