@@ -19,7 +19,7 @@ import (
 //		Cents int64
 //	}
 //
-//	return req.Reply(w.balance)                                        // in its handler
+//	return req.Reply(w.balance)                                        // in the handler of Deposit
 //	balance, err := entity.Ask(ctx, wallets, "ann", Deposit{Cents: 50}) // an int64
 type Returns[R any] struct{}
 

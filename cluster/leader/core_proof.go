@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	proofWithin = 20 * time.Millisecond // from a refused dial to the message of the dead member's guard, as a rule
+	// proofWithin is how long a plan waits for the message of a dead member's guard.
+	proofWithin = 20 * time.Millisecond
 	// unitsToAwaitProof is the smallest number of units for which a plan waits for that message. With fewer, one more write costs little.
 	unitsToAwaitProof = 32
 )

@@ -25,8 +25,8 @@ func (c *comeback) wait(s *store.Specification, up int, now time.Time) time.Dura
 	return max(0, earlier(c.latest.Add(settle), c.first.Add(openSettles*settle)).Sub(now))
 }
 
-// hasRun reports whether a unit has been active while some of the present processes were up, by the membership that was published last. After a stop
-// of all, an old membership has none of those processes, and a new one has none that an order makes active.
+// hasRun tells a running cluster from one that has restarted. It reports whether the last published membership shows as up both a present
+// process and the process of an active unit. After a restart of all members, no membership shows both.
 func hasRun(published []model.MemberStatus, present map[model.Member]bool, orders map[model.Unit]store.Order) bool {
 	wasUp, isRecent := map[model.Member]bool{}, false
 	for _, m := range published {
@@ -57,15 +57,18 @@ func (l *leader) awaitReturn(now time.Time) (wait time.Duration) {
 	if len(l.orders) >= manyUnits && !hasRun(l.published.Members, present, l.orders) {
 		wait = l.comeback.wait(l.spec, up, now)
 	}
-	if l.comeback.over = wait == 0; l.comeback.over {
+	if wait == 0 {
+		l.comeback.over = true
 		return 0
 	}
 	if isNews {
 		why := fmt.Sprintf("all members have stopped, and more of them may return within %v", openSettles*l.spec.Spec.Timing.Settle.Std())
 		l.note([]model.Step{{What: "wait", Why: why}})
 	}
-	if b := (&batch{began: now}); l.flying == nil && l.paused.IsZero() {
-		if l.publish(b, store.Membership{Alarms: l.published.Alarms, More: l.published.More}, now); b.membership != nil {
+	if l.flying == nil && l.paused.IsZero() {
+		b := &batch{began: now}
+		l.publish(b, store.Membership{Alarms: l.published.Alarms, More: l.published.More}, now)
+		if b.membership != nil {
 			l.send(b)
 		}
 	}

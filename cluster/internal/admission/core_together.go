@@ -37,10 +37,13 @@ func Together(s *store.Specification, granted store.Admission, waiting []store.A
 		return nil
 	}
 	for _, asked := range waiting {
+		if len(all) == mostTogether {
+			break
+		}
 		name := asked.Member.Name
-		isOpen := name != granted.Member.Name && s.Admissions.ByName[name].Member != asked.Member
+		isPending := name != granted.Member.Name && s.Admissions.ByName[name].Member != asked.Member
 		isJudgedThin := !asked.Thin || (granted.Thin && asked.Type == granted.Type) // see JudgeThin
-		if isOpen && isJudgedThin && len(all) < mostTogether && Judge(&after, asked, presences[name]).Code == Admitted {
+		if isPending && isJudgedThin && Judge(&after, asked, presences[name]).Code == Admitted {
 			add(asked)
 		}
 	}
