@@ -91,7 +91,10 @@ func startAlone(ctx context.Context, p program.Program) *node.Node {
 
 // New is the low-level way, for a group without a gendac member: you supply the transport, and spawn the group. Otherwise prefer Of.
 func ExampleNew() {
-	system := actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.DiscardHandler) }))
+	system := actor.NewActorSystem(
+		actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.DiscardHandler) }),
+		actor.WithDeadLetterThrottleInterval(time.Millisecond), // its timer outlives the system
+	)
 	group, err := genleader.New(system, genleader.Config{
 		Self: genleader.Member{Name: "solo", Incarnation: 1}, Candidates: []string{"solo"}, Behaviour: &guestbook{},
 		Send: func(string, []byte) error { return errors.New("there is no other member") },
