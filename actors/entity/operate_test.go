@@ -357,6 +357,9 @@ func TestAllMeansAlsoTheFailuresWithoutANote(t *testing.T) {
 					s.casts("a", fmt.Sprint("spread ", i))
 				}
 				actorstest.Sleep(time.Second)
+				if told := s.logged.containing("too many durable messages fail"); told != 1 {
+					t.Errorf("the unit has logged its bound %d times", told)
+				}
 				mended.Store(true)
 				changed := 0
 				for cursor, more := "", true; more; more = cursor != "" {

@@ -42,6 +42,18 @@ func (j *journal) add(line string) {
 	j.lines = append(j.lines, line)
 }
 
+func (j *journal) Write(line []byte) (int, error) {
+	j.add(string(line))
+	return len(line), nil
+}
+
+// containing counts the lines that have a text.
+func (j *journal) containing(text string) int {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return len(slices.DeleteFunc(slices.Clone(j.lines), func(line string) bool { return !strings.Contains(line, text) }))
+}
+
 func (j *journal) count(line string) int {
 	j.mu.Lock()
 	defer j.mu.Unlock()

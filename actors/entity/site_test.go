@@ -3,6 +3,7 @@ package entity_test
 import (
 	"cmp"
 	"errors"
+	"log/slog"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -33,6 +34,7 @@ type site struct {
 	member *gdicttest.Member
 	newApp func() app.App
 	stop   func() error
+	logged journal       // the errors that the instances have logged
 	lease  time.Duration // of the next instance; zero: longer than any test
 
 	losesNudges atomic.Bool
@@ -72,7 +74,8 @@ func (s *site) start() {
 	s.last++
 	ctx, leave := app.Enter(app.Entry{
 		Instance: "notes/note", Role: app.Active, Epoch: s.last, Lease: held, Term: term, System: s.system, Cluster: surroundings{s},
-		Fail: func(why error) { s.failure.Store(&why) },
+		Fail:   func(why error) { s.failure.Store(&why) },
+		Logger: slog.New(slog.NewTextHandler(&s.logged, &slog.HandlerOptions{Level: slog.LevelError})),
 	})
 	a := s.newApp()
 	if err := a.Start(ctx, app.Start{Role: app.Active, Epoch: s.last}); err != nil {

@@ -27,6 +27,8 @@ const (
 	maxNotes       = 1000
 	maxParkedNotes = 20_000
 
+	overflowLogEvery = time.Minute // how often a unit logs that it has reached one of the two bounds
+
 	// The scanner cannot tell a message that backs off from a new one with the same Due, so it has the inbox read again. These pauses
 	// bound the reads of a unit with many failing keys, and of a key with many waiting messages.
 	lookPausePerKey     = 50 * time.Millisecond
@@ -248,8 +250,12 @@ func (log *AttemptLog) Fail(a *Attempt, how Setback) {
 	if f.IsExhausted(log.Limit) {
 		room = maxParkedNotes
 	}
-	if f.hasNote || (blame != Store && log.failures.noted < room) {
+	switch now := log.Clock.Now(); {
+	case f.hasNote || (blame != Store && log.failures.noted < room):
 		log.note(f)
+	case blame != Store && now >= log.failures.overflowLogAt:
+		log.failures.overflowLogAt = now + overflowLogEvery
+		log.Logger.Error("too many durable messages fail or are parked: the attempts of further ones are counted anew after a restart", f.attributes()...)
 	}
 	switch {
 	case f.IsExhausted(log.Limit) && !wasExhausted:

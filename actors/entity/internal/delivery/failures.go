@@ -42,6 +42,7 @@ func (f *failure) anew() *failure {
 type failures struct {
 	byKey          map[string]map[ID]*failure
 	noted          int
+	overflowLogAt  time.Duration // when a failure without room for its note is logged again
 	recordAllUntil time.Duration // until then every attempt is recorded before it begins; 0: there was no attempt yet
 
 	culpritDiedAt time.Time     // the result of latestCulprit
