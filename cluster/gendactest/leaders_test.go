@@ -430,6 +430,16 @@ func TestAReplicaThatDiffersStopsServingUntilItIsEmptied(t *testing.T) {
 	}, Leaders(three))
 }
 
+func TestAVoterThatIsEndingIsNotTakenForAnOlderRelease(t *testing.T) {
+	inScene(t, serversAndOne, func(s scene) {
+		s.wants(s.losses("server2"), noLosses)
+		s.named("server1").core.Groups.Close()
+		losses, err := s.named("server3").core.Control().OkToStop(s.ctx, "server2")
+		s.is(err, nil)
+		s.wants(losses, `Raft group "tickets": 1 of its 3 voters`)
+	}, Leaders(tickets))
+}
+
 func TestTheGatesCountTheVotersOfEachGroup(t *testing.T) {
 	type retyped []ticket
 	for want, release := range map[string]genleader.Declaration{

@@ -21,13 +21,15 @@ const (
 	LabelPrefix = "label-prefix"
 	// AlarmReports is sending a member's own alarms to the others, and showing theirs.
 	AlarmReports = "alarm-reports"
+	// GroupSurvey is saying what the member has of the program's Raft groups.
+	GroupSurvey = "group-survey"
 )
 
 // Thin is the field that makes a type thin. A leader without it grants such members no lease.
 const Thin = "member_types.thin"
 
 // named are those that this program announces.
-var named = []string{Migration, LiveTiming, FenceMember, SlowMonitor, LabelPrefix, AlarmReports}
+var named = []string{Migration, LiveTiming, FenceMember, SlowMonitor, LabelPrefix, AlarmReports, GroupSurvey}
 
 // addValues adds the features that show in the value of a field.
 func (s set) addValues(of *spec.Spec) {

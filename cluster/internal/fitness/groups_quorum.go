@@ -24,6 +24,7 @@ type Quorum struct {
 	Voters   []string
 	Serving  []string // the voters that run the group and have its state
 	Diverged []string // the voters that run it with another state
+	Lacking  []string // the voters that an alarm names: see Quorums.After
 	Leader   string   // empty: none has answered
 	Term     uint64
 	Changing bool
@@ -155,19 +156,38 @@ func (all Quorums) Survival(s admin.Survival, lost []string) admin.Survival {
 	return s
 }
 
-// Alarms are about the groups that lack voters now and did so at the survey before, which a quick restart does not cause.
-func (all Quorums) Alarms(before Quorums) (alarms []admin.Alarm) {
-	for _, q := range all {
-		missing := without(q.Voters, q.Serving)
-		lacked := slices.ContainsFunc(before, func(was Quorum) bool { return was.Group == q.Group && len(without(missing, was.Serving)) > 0 })
-		if !lacked {
+// After returns the groups with their Lacking, given the result of After for the survey before. A voter lacks once it has missed two surveys
+// in a row, which a quick restart does not cause. It lacks until it has served at two in a row, which one in a crash loop does not.
+func (all Quorums) After(before Quorums) Quorums {
+	all = slices.Clone(all)
+	for i, q := range all {
+		at := slices.IndexFunc(before, func(was Quorum) bool { return was.Group == q.Group })
+		if at < 0 {
 			continue
 		}
+		for _, voter := range q.Voters {
+			serves, served := slices.Contains(q.Serving, voter), slices.Contains(before[at].Serving, voter)
+			if (!serves && !served) || (serves != served && slices.Contains(before[at].Lacking, voter)) {
+				all[i].Lacking = append(all[i].Lacking, voter)
+			}
+		}
+	}
+	return all
+}
+
+// Alarms are about the groups that lack voters.
+func (all Quorums) Alarms() (alarms []admin.Alarm) {
+	for _, q := range all {
+		if len(q.Lacking) == 0 {
+			continue
+		}
+		serving := without(q.Serving, q.Lacking)
+		missing := without(q.Voters, serving)
 		name := model.AlarmGroupDegraded
 		if !q.survives() {
 			name = model.AlarmGroupUnavailable
 		}
-		text := fmt.Sprintf("%s: %d of the %d voters of the group %.64q serve it (not %s)", name, len(q.Serving), len(q.Voters), q.Group, strings.Join(missing, ", "))
+		text := fmt.Sprintf("%s: %d of the %d voters of the group %.64q serve it (not %s)", name, len(serving), len(q.Voters), q.Group, strings.Join(missing, ", "))
 		alarm := admin.Alarm{Name: name, Text: text}
 		if len(q.Diverged) == len(missing) {
 			alarm.Remedy = model.AlarmKindOf(model.AlarmGroupDiverged).Remedy

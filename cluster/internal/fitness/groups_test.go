@@ -71,6 +71,25 @@ func TestAVoterMayStopOnlyBesideVotersThatServe(t *testing.T) {
 	}
 }
 
+func TestTheAlarmOfAVoterOutlastsAMomentOfService(t *testing.T) {
+	// At each survey the third voter serves (s) or is down (d), and the group has an alarm (!) or none (.).
+	for surveys, want := range map[string]string{"sdss": "....", "sddsss": "..!!..", "ddsddsdss": ".!!!!!!!."} {
+		var before Quorums
+		got := ""
+		for _, state := range surveys {
+			q := Quorum{Group: "g", Voters: []string{"a", "b", "c"}, Serving: []string{"a", "b"}}
+			if state == 's' {
+				q.Serving = q.Voters
+			}
+			before = Quorums{q}.After(before)
+			got += ".!"[len(before.Alarms()):][:1]
+		}
+		if got != want {
+			t.Errorf("%s: %s, want %s", surveys, got, want)
+		}
+	}
+}
+
 func TestANewServerIsNotReadyWithoutAStoredGroup(t *testing.T) {
 	s, err := spec.Parse([]byte("{cluster: c, member_types: {server: {open: true, votes: true}}}"))
 	if err != nil {

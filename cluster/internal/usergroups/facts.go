@@ -11,7 +11,9 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/feature"
 	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/model"
 )
 
 const (
@@ -61,7 +63,7 @@ func (s *Set) askMembers(ctx context.Context, names []string) map[string]fitness
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		asking.Go(func() {
 			replicas, err := s.host.Replicas(ctx, name)
-			if isOlder := errors.Is(err, errors.ErrUnsupported); err == nil || isOlder {
+			if isOlder := errors.Is(err, errors.ErrUnsupported) && !s.canAnswer(name); err == nil || isOlder {
 				mu.Lock()
 				defer mu.Unlock()
 				answers[name] = fitness.Answer{Replicas: replicas, IsOlder: isOlder}
@@ -70,6 +72,12 @@ func (s *Set) askMembers(ctx context.Context, names []string) map[string]fitness
 	}
 	asking.Wait()
 	return answers
+}
+
+// canAnswer reports whether a member's release answers surveys. While its process starts or ends, it responds as an older release does.
+func (s *Set) canAnswer(member string) bool {
+	records := s.cfg.Records.View(model.Unit{})
+	return feature.IsAnnounced(s.cfg.Specification().Spec, &records, member, feature.GroupSurvey)
 }
 
 // Watch surveys the groups for Alarms while this member leads the cluster. It returns after Close.
@@ -83,10 +91,10 @@ func (s *Set) Watch() {
 		}
 		var now fitness.Quorums
 		if s.cfg.Cluster.View().Phase == genleader.Leading {
-			now = s.Survey(s.life)
+			now = s.Survey(s.life).After(before)
 		}
 		s.mu.Lock()
-		s.alarms, before = now.Alarms(before), now
+		s.alarms, before = now.Alarms(), now
 		s.mu.Unlock()
 	}
 }
