@@ -53,6 +53,9 @@ type Probe struct {
 	Unwritable bool
 	// Undemotable says that an active could not be demoted promptly now, and Reason why. A switchover is put off meanwhile.
 	Undemotable bool
+	// Unclean says that a stopped service may have left something behind, such as a mount, and Reason why. It raises an alarm, and holds
+	// up no successor.
+	Unclean bool
 	// Reload is what a built-in driver has made of the settings that its server takes over while it runs. Empty: they are in effect.
 	Reload Reload
 }

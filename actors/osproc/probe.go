@@ -94,6 +94,9 @@ func setFinding(p *app.Probe, key, value string) (problem string) {
 	case "demotable":
 		yes, problem = parseTruth(value)
 		p.Undemotable = !yes
+	case "clean":
+		yes, problem = parseTruth(value)
+		p.Unclean = !yes
 	case "lag":
 		if p.Lag, err = time.ParseDuration(value); err != nil || p.Lag < 0 {
 			return "not a duration such as 0s or 250ms"

@@ -119,7 +119,7 @@ func probeOf(p app.Probe, err error) model.Probe {
 	if p.Role == app.FoundActive {
 		found.Unwritable, found.Undemotable = p.Unwritable, p.Undemotable
 	} else {
-		found.Restarted = p.Restarted
+		found.Restarted, found.Unclean = p.Restarted, p.Unclean && p.Role == app.FoundStopped
 	}
 	if p.Reload == app.ReloadPending || p.Reload == app.ReloadRefused {
 		found.Reload = p.Reload

@@ -27,6 +27,7 @@ const (
 	AlarmRedundancyLost  = "redundancy-lost"
 	AlarmCannotStart     = "cannot-start"
 	AlarmProbeFailing    = "probe-failing"
+	AlarmStopUnclean     = "stop-unclean"
 	AlarmFewSpares       = "few-spares"
 	AlarmOutdated        = "outdated"
 	AlarmFenceFailed     = "fence-failed"
@@ -130,6 +131,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmRedundancyLost, Severity: Warning, Passing: true, Remedy: "start a member that may stand by; for the reason: gendac why UNIT"},
 	{Name: AlarmCannotStart, Severity: Warning, NeedsOperator: true, Remedy: "install or repair it there: the member notices that within seconds"},
 	{Name: AlarmProbeFailing, Severity: Warning, Remedy: "run the probe by hand on that member, and repair the service or the probe"},
+	{Name: AlarmStopUnclean, Severity: Warning, Remedy: "release what the service still holds on that member; for a systemd unit, then run systemctl reset-failed"},
 	{Name: AlarmFewSpares, Severity: Warning, Passing: true, Remedy: "start more members of this group"},
 	{Name: AlarmOutdated, Severity: Warning, Passing: true},
 	{Name: AlarmFenceFailed, Severity: Warning, Passing: true, Remedy: "try the command by hand on the member that leads, and correct it"},

@@ -30,6 +30,7 @@ type Probe struct {
 	HasReplayed bool        `json:"has_replayed,omitempty"`
 	Unwritable  bool        `json:"unwritable,omitempty"`
 	Undemotable bool        `json:"undemotable,omitempty"`
+	Unclean     bool        `json:"unclean,omitempty"`
 	Restarted   bool        `json:"restarted,omitempty"`
 
 	// Reload is about the reloadable settings of the definition Told. Told is empty for an application that reloads nothing.
@@ -73,7 +74,7 @@ func (p *Probe) String() string {
 	for _, flaw := range []struct {
 		has  bool
 		name string
-	}{{p.Empty, "empty"}, {p.Unpromotable, "not promotable"}, {p.Unwritable, "not writable"}, {p.Undemotable, "not demotable"}} {
+	}{{p.Empty, "empty"}, {p.Unpromotable, "not promotable"}, {p.Unwritable, "not writable"}, {p.Undemotable, "not demotable"}, {p.Unclean, "not clean"}} {
 		if flaw.has {
 			text += ", " + flaw.name
 		}

@@ -177,6 +177,9 @@ func (t *turn) alarmService() {
 	if _, _, found := t.stray(); found {
 		t.raise(ActiveElsewhere, t.say.strayService()+". It is told to leave that role, and nobody is promoted before it has")
 	}
+	if why, found := uncleanStop(t.of.reports); found {
+		t.raise(model.AlarmStopUnclean, why)
+	}
 	if len(t.probed()) == 0 || !t.settled() {
 		return
 	}
@@ -198,6 +201,16 @@ func (t *turn) alarmService() {
 			t.raise(NotPromotable, t.say.unpromotable(member, true)+", so it would not take over. "+t.say.forceCommand(member.Name))
 		}
 	}
+}
+
+// uncleanStop describes the first stopped service that may have left something behind.
+func uncleanStop(reports []model.Report) (why string, found bool) {
+	for _, r := range reports {
+		if p := r.Probe; p != nil && p.Unclean && !p.Stale {
+			return r.Instance.App + " has stopped at " + r.Member.Name + ", and may have left something behind: " + p.Reason, true
+		}
+	}
+	return "", false
 }
 
 // failingProbe describes the first probe at a member that has run and has found no role.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/gendac/gendac/cluster/admin"
 )
 
 // installUnits gives both machines the files in units.
@@ -64,6 +66,9 @@ func TestAHungDaemonIsNoFailedStop(t *testing.T) {
 		r.complains(name + ".service: " + c.held)
 		r.sh("b1", "! systemctl is-active "+name)
 	}
+	r.complains("stop-unclean: givesup has stopped at a1, and may have left something behind: givesup.service: ExecStop= has exited with status 1")
+	r.sh("a1", "systemctl reset-failed")
+	r.running["w1"].Await(r.t, rackWait, "the end of stop-unclean", func(s admin.Status) bool { return !strings.Contains(fmt.Sprint(s.Alarms), "stop-unclean") })
 }
 
 func TestAMoveWaitsForAllThatStopsWithAUnit(t *testing.T) {

@@ -127,5 +127,10 @@ func (f family) report() string {
 	case f[0].unusable() != "":
 		return "role=stopped promotable=false reason=" + f[0].unusable()
 	}
+	for _, s := range f {
+		if why := s.excusedStop(); why != "" {
+			return "role=stopped promotable=true clean=false reason=" + s["Id"] + ": " + why
+		}
+	}
 	return "role=stopped promotable=true"
 }

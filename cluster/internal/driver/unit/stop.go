@@ -1,8 +1,10 @@
 package unit
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -59,6 +61,9 @@ func (u unit) finish(seen map[string]bool) error {
 		if why := s.failedStop(); why != "" {
 			return fmt.Errorf("%s: %s: clean up, then run systemctl reset-failed", s["Id"], why)
 		}
+		if why := s.excusedStop(); why != "" {
+			fmt.Fprintf(os.Stderr, "%s may have left something behind: %s\n", s["Id"], why)
+		}
 	}
 	return f.finishUnneeded(seen)
 }
@@ -99,25 +104,42 @@ func (f family) finishUnneeded(seen map[string]bool) error {
 var commandEnd = regexp.MustCompile(`; ignore_errors=no ; start_time=[^;]*; stop_time=[^;]*; pid=\d+ ; code=(\S+) ; status=(\S+) }`)
 
 // failedStop says which stop command of a stopped unit has failed, so that the unit may still hold a mount or the like; empty if none has.
-// ExecStop= does not count after the main process has crashed or hung: it usually asks that process to end.
 func (s status) failedStop() string {
+	if s.hasCrashedOrHung() {
+		return s.failedCommand("ExecStopPost")
+	}
+	return cmp.Or(s.failedCommand("ExecStop"), s.failedCommand("ExecStopPost"))
+}
+
+// excusedStop describes a failure of ExecStop= after the main process has crashed or hung; empty if there was none. That command usually
+// asks the process to end, so its failure holds up no successor. But it may also have had to release something.
+func (s status) excusedStop() string {
+	if why := s.failedCommand("ExecStop"); why != "" && s.hasCrashedOrHung() {
+		return why + " after the main process had crashed or hung"
+	}
+	return ""
+}
+
+func (s status) hasCrashedOrHung() bool { return !s.wasAsked() || s.hasHung() }
+
+// wasAsked says whether the unit was running when its stop began.
+func (s status) wasAsked() bool {
+	began, entered, left := s.moment("InactiveExit"), s.moment("ActiveEnter"), s.moment("ActiveExit")
+	mainEnded := s.moment("ExecMainExit")
+	return entered >= began && entered > 0 && (mainEnded <= entered || mainEnded > left)
+}
+
+// failedCommand says how a command of a property has failed; empty if none has, or the unit is not in the state failed.
+func (s status) failedCommand(property string) string {
 	if s["ActiveState"] != "failed" {
 		return ""
 	}
-	began, entered, left := s.moment("InactiveExit"), s.moment("ActiveEnter"), s.moment("ActiveExit")
-	mainEnded := s.moment("ExecMainExit")
-	wasAsked := entered >= began && entered > 0 && (mainEnded <= entered || mainEnded > left)
-	for _, property := range []string{"ExecStop", "ExecStopPost"} {
-		if property == "ExecStop" && (!wasAsked || s.hasHung()) {
-			continue
-		}
-		for _, end := range commandEnd.FindAllStringSubmatch(s[property], -1) {
-			switch code, status := end[1], end[2]; {
-			case code == "(null)" && wasAsked: // a daemon-reload forgets how commands have ended
-				return property + "= has not succeeded"
-			case code != "(null)" && (code != "exited" || status != "0"):
-				return fmt.Sprintf("%s= has %s with status %s", property, code, status)
-			}
+	for _, end := range commandEnd.FindAllStringSubmatch(s[property], -1) {
+		switch code, status := end[1], end[2]; {
+		case code == "(null)" && s.wasAsked(): // a daemon-reload forgets how commands have ended
+			return property + "= has not succeeded"
+		case code != "(null)" && (code != "exited" || status != "0"):
+			return fmt.Sprintf("%s= has %s with status %s", property, code, status)
 		}
 	}
 	return ""
