@@ -72,7 +72,7 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 	flags := flag.NewFlagSet("member", flag.ContinueOnError)
 	name := flags.String("name", "", "")
 	file, profile := flags.String("spec", "", ""), flags.String("profile", "", "")
-	data := flags.String("data", "", "")
+	data, stalls := flags.String("data", "", ""), flags.Bool("stalls", false, "")
 	agent, bind := flags.String("consul", "", ""), flags.String("bind", "", "")
 	openType, workers := flags.String("type", workerType, ""), flags.Int("workers", 0, "")
 	actors, callers := flags.Bool("actors", false, ""), flags.Bool("callers", false, "")
@@ -80,7 +80,7 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 		return err
 	}
 	var disk sync.Mutex
-	if *data != "" {
+	if *stalls {
 		if err := gateSyncs(&disk); err != nil {
 			return err
 		}

@@ -124,7 +124,7 @@ func (g *gendac) command(member int) (*exec.Cmd, error) {
 	cmd, err := selfAs("member", "-name", g.names[member], "-spec", g.file, "-profile", profile,
 		fmt.Sprint("-actors=", g.size.actors), fmt.Sprint("-callers=", g.size.callers))
 	if err == nil && g.data != "" {
-		cmd.Args = append(cmd.Args, "-data", filepath.Join(g.data, g.names[member]))
+		cmd.Args = append(cmd.Args, "-data", filepath.Join(g.data, g.names[member]), fmt.Sprint("-stalls=", g.size.faults[causeStall] > 0))
 	}
 	if err == nil && g.agent != nil {
 		cmd.Args = append(cmd.Args, "-consul", g.agent.Addr(), "-bind", g.addrs[g.names[member]], "-type", g.size.typeOf(member), "-workers", fmt.Sprint(g.size.workers()))
