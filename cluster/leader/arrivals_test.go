@@ -52,7 +52,7 @@ func TestTheFirstPlanOfALargeClusterWaitsWhileMembersArrive(t *testing.T) {
 			t.Fatalf("%d orders with %d members", orders, i+1)
 		}
 	}
-	if orders := w.arrive(900 * time.Millisecond); orders != 128 {
+	if orders := w.arrive(900 * time.Millisecond); orders != 64 {
 		t.Errorf("the first write has %d orders", orders)
 	}
 	w.finish()

@@ -8,24 +8,28 @@ import (
 )
 
 const (
-	fewestOrders  = 64 // the smallest size of a paced write; below it, the round to all members costs more than the orders
-	pausePerDelay = 2  // the pause after a delayed write, in multiples of its delay
+	fewestOrders  = 32 // the smallest size of a paced write; below it, the round to all members costs more than the orders
+	pausePerDelay = 3  // the pause after a delayed write, in multiples of its delay
+	pauseLeases   = 10 // how many leases without a write it takes to forget the pause
 )
 
 // A pace spreads a burst of orders in a large cluster. Every member reads each order and each report of it, so a burst at full speed can fill the
 // processors or the network that members share, until heartbeats come too late for the leases. Writes take the same path as heartbeats, so
-// their delay shows that early. They grow while they are prompt; a delayed one halves the next, and is followed by a pause.
+// their delay shows that early. After a delayed write, the writes are small and have pauses between them. One prompt write says little, because
+// the work that it causes comes after it. So the pause shrinks by steps, and the writes grow only once it is gone.
 //
 // The zero value is ready for a burst.
 type pace struct {
 	extra int           // how many orders the next write may have beyond smallestWrite
 	usual time.Duration // the time of a write without delay
-	until time.Time     // the end of the pause
+	pause time.Duration // follows a full write
+	ended time.Time     // when the latest write ended
+	until time.Time     // the end of the present pause
 }
 
 // smallestWrite returns the size of the first write of a burst, which is also the step by which the writes grow.
 func smallestWrite(members int) int {
-	const ordersTimesMembers = 2048
+	const ordersTimesMembers = 1024
 	return max(fewestOrders, ordersTimesMembers/members)
 }
 
@@ -38,19 +42,29 @@ func (p pace) ordersPerWrite(members int) int {
 	return min(smallestWrite(members)+p.extra, max(store.MaxRecords*largeCluster/members, store.MaxRecords/4))
 }
 
-// after returns the pace that follows a write. A write that was not full has ended its burst. The usual time falls at once and rises slowly, so
-// that it follows the disks and links, and not the load.
+// after returns the pace that follows a write. A write that was not full has ended its burst, but its delay counts, so that a burst on busy
+// members begins slowly. The usual time falls at once and rises slowly, so that it follows the disks and links, and not the load.
 func (p pace) after(b *batch, members int, timing spec.Timing, now time.Time) pace {
+	heartbeat, lease := timing.Heartbeat.Std(), timing.Lease.Std()
 	took, size := now.Sub(b.began), len(b.changes)
 	delay := max(0, took-p.usual)
-	next := pace{usual: min(took, p.usual+min(delay, timing.Heartbeat.Std())/8)}
+	next := pace{usual: min(took, p.usual+min(delay, heartbeat)/8), ended: now}
+	if members <= largeCluster {
+		return next
+	}
+	pause := min(pausePerDelay*delay, lease)
+	if b.began.Sub(p.ended) < pauseLeases*lease {
+		pause = max(pause, p.pause*3/4)
+	}
+	if pause > heartbeat {
+		next.pause = pause
+	}
 	switch {
-	case members <= largeCluster, size < p.ordersPerWrite(members):
-	case delay <= timing.Heartbeat.Std()/4:
+	case size < p.ordersPerWrite(members):
+	case next.pause == 0:
 		next.extra = size
 	default:
-		next.extra = max(0, size/2-smallestWrite(members))
-		next.until = now.Add(min(pausePerDelay*delay, timing.Election.Std()))
+		next.until = now.Add(pause)
 	}
 	return next
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
 )
 
@@ -26,9 +27,11 @@ func TestThePaceOfABurstOfOrders(t *testing.T) {
 		takes   []time.Duration
 		want    []next
 	}{
-		"prompt writes grow":        {16, []time.Duration{25 * ms, 0}, []next{{0, 256}, {0, 256}}},
-		"a delayed one pauses":      {32, []time.Duration{0, 100 * ms, 0}, []next{{0, 128}, {200 * ms, 64}, {0, 128}}},
-		"for an election at most":   {32, []time.Duration{time.Second, 0}, []next{{500 * ms, 64}, {0, 128}}},
+		"prompt writes grow": {16, []time.Duration{25 * ms, 0, 0}, []next{{0, 128}, {0, 192}, {0, 256}}},
+		"a delayed one pauses, and the pause shrinks by steps": {
+			32, []time.Duration{0, 64 * ms, 0, 0, 0}, []next{{0, 64}, {192 * ms, 32}, {144 * ms, 32}, {108 * ms, 32}, {0, 64}},
+		},
+		"for a lease at most":       {32, []time.Duration{time.Second, 0}, []next{{time.Second, 32}, {750 * ms, 32}}},
 		"a small cluster is spared": {largeCluster, []time.Duration{time.Second}, []next{{0, 488}}},
 	} {
 		w := newCluster(t, c.members)
@@ -61,5 +64,21 @@ func TestASlowLinkIsNoLastingDelay(t *testing.T) {
 	}
 	if !p.until.IsZero() || p.ordersPerWrite(16) != 256 {
 		t.Errorf("after ten writes: %+v", p)
+	}
+}
+
+func TestABurstBeginsSlowlyOnlySoonAfterADelayedWrite(t *testing.T) {
+	const members = 32
+	timing, now := spec.DefaultTiming(), time.Unix(1000, 0)
+	delayed := pace{}.after(&batch{began: now.Add(-time.Second)}, members, timing, now)
+	if !delayed.until.IsZero() {
+		t.Error("a pause follows a write that was not full")
+	}
+	for later, want := range map[time.Duration]time.Duration{time.Second: 750 * time.Millisecond, time.Minute: 0} {
+		at := now.Add(later)
+		next := delayed.after(&batch{began: at, changes: make([]*change, fewestOrders)}, members, timing, at)
+		if got := max(0, next.until.Sub(at)); got != want {
+			t.Errorf("%v later, a prompt write is followed by a pause of %v", later, got)
+		}
 	}
 }
