@@ -88,7 +88,7 @@ func (c *core) mustWait() bool {
 	}
 	w := c.turn.waiting
 	members := len(c.members.names)
-	isBulk := members > largeGroup && w.bytes*members >= bulkBytes
+	isBulk := c.members.isLarge() && w.bytes*members >= bulkBytes
 	leads := w.term == c.term && c.rounds != nil
 	if leads && isBulk && c.rounds.grantor.DelaysBulk(c.moment(), w.since, members) {
 		return true

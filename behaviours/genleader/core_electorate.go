@@ -189,3 +189,6 @@ func (e *electorate) membersOf(ids []uint64) []Member {
 	slices.SortFunc(all, func(a, b Member) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
+
+// isLarge reports whether the group has so many replicas that they can overload what they share.
+func (e *electorate) isLarge() bool { return len(e.names) > largeGroup }

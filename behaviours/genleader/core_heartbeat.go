@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/genleader/internal/leases"
 	"github.com/gendac/gendac/behaviours/genleader/internal/room"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
@@ -49,6 +48,9 @@ func (c *core) beginRound() {
 
 	unanswered, roundTrip := r.grantor.Pace(m, c.members.voters(), !c.durable || c.store.promised >= c.term)
 	c.voter.Watch.Paced(m.Timing, c.leases, unanswered, roundTrip)
+	if c.members.isLarge() && r.grantor.WatchStrain(m, c.lease.Holds(c.now)) {
+		c.voter.Watch.AskForPatience(m.Timing)
+	}
 	c.delays.Heartbeat(m, c.term)
 	c.noteStalls(r.grantor.Stalled(func(who room.Member) bool { return who == self || c.peers.links[who.Name] == who.Incarnation }))
 
@@ -74,7 +76,7 @@ func (c *core) beginRound() {
 			skipped = true
 			continue
 		}
-		greeting.send(c.now, leases.HurriedPause(m.Heartbeat))
+		greeting.send(c.now, r.grantor.HurriedPause(m))
 		c.voter.Watch.Tell(heartbeat)
 		if !c.members.isLearner(id) {
 			heartbeat.Holdings = c.peers.holdings
@@ -85,11 +87,11 @@ func (c *core) beginRound() {
 	}
 	skipsThin, hurriesThin := c.heartbeatThin(regular)
 	if !skipped && !skipsThin {
-		r.regularAt = room.OnGrid(c.grid, c.now, r.grantor.RegularPause(m.Timing, c.voter.Watch.RoundTrip()))
+		r.regularAt = room.OnGrid(c.grid, c.now, r.grantor.RegularPause(m, c.voter.Watch.RoundTrip()))
 	}
 	c.at[heartbeatAt] = r.regularAt
 	if hurriesThin || slices.ContainsFunc(c.members.memberIDs(), c.gainsByHurry) {
-		c.at[heartbeatAt] = c.now.Add(leases.HurriedPause(m.Heartbeat))
+		c.at[heartbeatAt] = c.now.Add(r.grantor.HurriedPause(m))
 	}
 }
 

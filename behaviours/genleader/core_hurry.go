@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/genleader/internal/leases"
 	"github.com/gendac/gendac/behaviours/genleader/internal/room"
 )
 
@@ -16,7 +15,7 @@ import (
 const greetings = 5
 
 // hurry begins the next round soon.
-func (c *core) hurry() { c.sooner(heartbeatAt, c.now.Add(leases.HurriedPause(c.timing.Heartbeat))) }
+func (c *core) hurry() { c.sooner(heartbeatAt, c.now.Add(c.rounds.grantor.HurriedPause(c.moment()))) }
 
 // A greeting is the account of the heartbeats that a learner is sent before its first answer.
 type greeting struct {

@@ -62,6 +62,12 @@ func (w *Watch) Paced(t room.Timing, leased bool, unanswered, roundTrip time.Dur
 	}
 }
 
+// patientElections is how many election times the followers of a group that recovers wait for their leader.
+const patientElections = 4
+
+// AskForPatience follows Paced on the leader of a group that an election would harm.
+func (w *Watch) AskForPatience(t room.Timing) { w.timeout = patientElections * t.Election }
+
 // Leader returns the sender of the latest heartbeat.
 func (w *Watch) Leader() uint64 { return w.leader }
 

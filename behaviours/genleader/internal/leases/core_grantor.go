@@ -26,6 +26,7 @@ type Grantor struct {
 	timing termTiming
 	pace   pace
 	lag    lag
+	strain strain
 }
 
 // A Contact is what a leader has heard of a process. It is zero if the process has not answered in this term.
@@ -46,8 +47,9 @@ type grantee struct {
 	acked       uint64 // the latest round that the member has answered
 	newestStamp int64  // answers may come out of order
 	stamps      []stamp
-	roundTrip   time.Duration
-	renewsAt    uint64 // see renewalIndex
+	roundTrip   time.Duration // an estimate of the link
+	lastTrip    time.Duration // the time that the latest round took
+	renewsAt    uint64        // see renewalIndex
 
 	older    time.Time // when the member may have supported an earlier leader last
 	granted  time.Time // when the stamp arrived that was granted last

@@ -52,6 +52,8 @@ type Holder struct {
 	performed time.Time     // the end of the lease that the shell has for certain
 	freshAsOf time.Time
 
+	choosyUntil time.Time // see awaitsFresherGrant; zero: no grant was passed over since the latest lease
+
 	slept time.Duration // the machine's total time in suspension, as of awake
 	awake time.Time     // when a suspend was noticed last
 }
@@ -73,6 +75,8 @@ type Progress struct {
 	Applied uint64
 	// Beside is true while the shell has performed only a part of the latest step. Then no lease begins.
 	Beside bool
+	// IsLarge is true in a group that can be strained.
+	IsLarge bool
 }
 
 // NewHolder returns the holder of a process that has begun now.
@@ -161,6 +165,10 @@ func (h *Holder) hold(now time.Time, g grant, p Progress) []room.Effect {
 	if !h.enabled || g.stamp.After(now) || !until.After(room.Later(now, h.until)) {
 		return nil
 	}
+	if p.IsLarge && h.awaitsFresherGrant(now, g) {
+		return nil
+	}
+	h.choosyUntil = time.Time{}
 	out := h.Expire(now) // a late grant must not revive an expired lease
 	h.until, h.endsAt = until, until
 	h.length = g.length

@@ -21,17 +21,20 @@ type pace struct {
 }
 
 // RegularPause returns the time between two rounds that reach every member.
-func (g *Grantor) RegularPause(t room.Timing, roundTrip time.Duration) time.Duration {
-	if g.enabled && roundTrip > t.Heartbeat/2 {
+func (g *Grantor) RegularPause(m room.Moment, roundTrip time.Duration) time.Duration {
+	if g.enabled && roundTrip > m.Heartbeat/2 && !g.isStrained(m.Now) {
 		// Otherwise an answer that just misses a round would age the leases by a whole heartbeat, twice.
-		return t.Heartbeat / slowLinkRounds
+		return m.Heartbeat / slowLinkRounds
 	}
-	return t.Heartbeat
+	return m.Heartbeat
 }
 
 // HurriedPause returns the time between two rounds while a member waits for a lease, which takes several rounds.
-func HurriedPause(heartbeat time.Duration) time.Duration {
-	return min(heartbeat/hurriedRounds, maxHurriedPause)
+func (g *Grantor) HurriedPause(m room.Moment) time.Duration {
+	if g.isStrained(m.Now) {
+		return m.Heartbeat / 2
+	}
+	return min(m.Heartbeat/hurriedRounds, maxHurriedPause)
 }
 
 // Pace follows BeginRound. It returns for how long no majority has answered, and the round trip to the slowest voter, or zero. A round adds
@@ -53,16 +56,17 @@ func (g *Grantor) Pace(m room.Moment, v room.Voters, canOpen bool) (unanswered, 
 }
 
 // measure takes the answer to a round as a sample of the round trip. The estimate falls at once and rises slowly, so that
-// it follows the link and not the load.
+// it follows the link and not the load. It rises the more slowly the more members can cause load.
 func (g *Grantor) measure(m room.Moment, h *grantee, round uint64) {
 	if round <= h.acked || round > g.round || g.round-round >= keptRounds {
 		return
 	}
 	sample := m.Now.Sub(g.pace.sent[round%keptRounds])
+	h.lastTrip = sample
 	if h.acked == 0 || sample < h.roundTrip {
 		h.roundTrip = sample
 	} else {
-		h.roundTrip += min(sample-h.roundTrip, m.Heartbeat) / 8
+		h.roundTrip += min(sample-h.roundTrip, m.Heartbeat) / time.Duration(max(8, 2*len(g.members)))
 	}
 }
 

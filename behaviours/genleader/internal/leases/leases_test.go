@@ -202,3 +202,30 @@ func TestALeaseBeginsOnlyWithTheWholeLogAndRenewsWithLess(t *testing.T) {
 		}
 	}
 }
+
+func TestInALargeGroupALeaseBeginsWithAFreshGrantIfOneComes(t *testing.T) {
+	const ms = time.Millisecond
+	began := time.Unix(1000, 0)
+	if h := NewHolder(began, true); len(h.Granted(began.Add(time.Second), &wire.Heartbeat{Stamp: int64(100 * ms)}, time.Second, Progress{})) != 2 {
+		t.Error("a small group passes an old grant over")
+	}
+	h := NewHolder(began, true)
+	for _, step := range []struct {
+		at, age time.Duration
+		holds   bool
+	}{
+		{1000 * ms, 400 * ms, false},
+		{1100 * ms, 300 * ms, true},
+		{1700 * ms, 500 * ms, true}, // any grant renews
+		{2100 * ms, 400 * ms, true},
+		{9000 * ms, 400 * ms, false},
+		{13900 * ms, 400 * ms, false},
+		{14000 * ms, 400 * ms, true}, // the link allows no better
+	} {
+		now := began.Add(step.at)
+		h.Granted(now, &wire.Heartbeat{Stamp: int64(step.at - step.age)}, time.Second, Progress{IsLarge: true})
+		if h.Holds(now) != step.holds {
+			t.Errorf("%+v: holds is %t", step, h.Holds(now))
+		}
+	}
+}

@@ -1,0 +1,123 @@
+package genleader
+
+import (
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+)
+
+// standStill pauses all members for a time.
+func (w *world) standStill(d time.Duration) {
+	for _, name := range w.names {
+		w.hosts[name].paused = true
+	}
+	w.run(d)
+	for _, name := range w.names {
+		w.resume(name)
+	}
+}
+
+func TestOnlyALargeGroupThatRecoversUnderStrainWaitsLongerForItsLeader(t *testing.T) {
+	const strained = 60 * time.Millisecond
+	for name, c := range map[string]struct {
+		isSmall, lostLeases bool
+		delay, after        time.Duration // of each message, and for how long until the leader stalls
+		keepsLeader         bool
+	}{
+		"it recovers":         {lostLeases: true, delay: strained, after: 3 * time.Second, keepsLeader: true},
+		"it has recovered":    {lostLeases: true, delay: strained, after: 10 * time.Second},
+		"it is not strained":  {lostLeases: true, after: 3 * time.Second},
+		"it holds its leases": {delay: strained, after: time.Second},
+		"it is small":         {isSmall: true, lostLeases: true, delay: strained, after: 3 * time.Second},
+	} {
+		w := largeBegun(t)
+		if c.isSmall {
+			w = begun(t, 1, "a1", "b1", "c1")
+		}
+		w.run(6 * time.Second)
+		if w.delay = c.delay; c.lostLeases {
+			w.standStill(2 * w.timing.Lease)
+		}
+		w.run(c.after)
+		leader, term := w.leader(), w.latest
+		leader.paused = true
+		w.run(3 * w.timing.Election)
+		if keeps := w.latest == term; keeps != c.keepsLeader {
+			t.Errorf("%s: keeps its leader: %t", name, keeps)
+		}
+		w.run(4 * w.timing.Election)
+		if w.latest == term {
+			t.Errorf("%s: a silent leader is never replaced", name)
+		}
+		w.wasSafe(t)
+	}
+}
+
+func TestALeaderWithoutALeaseAsksForPatienceFromItsFirstHeartbeatOn(t *testing.T) {
+	w := largeBegun(t)
+	former := w.leader().self.Name
+	var timeouts []time.Duration
+	w.loses = func(from, _ string, p *wire.Packet) bool {
+		if b := p.GetHeartbeat(); b != nil && from != former {
+			timeouts = append(timeouts, time.Duration(b.GetTimeout()))
+		}
+		return false
+	}
+	w.standStill(2 * w.timing.Lease)
+	w.kill(former)
+	w.run(time.Second)
+	if first, last := timeouts[0], timeouts[len(timeouts)-1]; first != 4*w.timing.Election || last != w.timing.Election {
+		t.Errorf("the first timeout is %v, and the last %v", first, last)
+	}
+}
+
+func TestStrainCausesNoMoreRoundsThoughASlowLinkDoes(t *testing.T) {
+	w := largeBegun(t)
+	w.delay = 80 * time.Millisecond
+	heartbeats := w.count(func(to string, p *wire.Packet) bool { return to == "m30" && p.GetHeartbeat() != nil })
+	w.run(8 * time.Second)
+	if *heartbeats > 82 {
+		t.Errorf("%d heartbeats in the first 8 s", *heartbeats)
+	}
+	w.run(30 * time.Second)
+	*heartbeats = 0
+	w.run(time.Second)
+	if names := w.unleased(); *heartbeats < 38 || len(names) > 0 {
+		t.Errorf("%d heartbeats a second on a link that stays slow; without a lease: %v", *heartbeats, names)
+	}
+}
+
+func TestAStrainedLeaderHardlyHurries(t *testing.T) {
+	w := largeBegun(t)
+	w.delay = 40 * time.Millisecond
+	w.hosts["m02"].paused = true
+	w.run(2 * w.timing.Lease)
+	heartbeats := w.count(func(to string, p *wire.Packet) bool { return to == "m03" && p.GetHeartbeat() != nil })
+	w.resume("m02")
+	w.run(time.Second)
+	if names := w.unleased(); *heartbeats > 21 || len(names) > 0 {
+		t.Errorf("%d heartbeats to a voter while another one returns; without a lease: %v", *heartbeats, names)
+	}
+}
+
+// The load comes and goes at random, also while the group has no leases.
+func TestALargeGroupComesToRestAfterAnyStrain(t *testing.T) {
+	for seed := range uint64(10) {
+		w := largeBegun(t)
+		w.dice += seed
+		for range 12 {
+			w.delay = time.Duration(w.random(300)) * time.Millisecond
+			if w.random(4) == 0 {
+				w.standStill(time.Duration(w.random(2000)) * time.Millisecond)
+			}
+			w.run(time.Duration(w.random(1000)) * time.Millisecond)
+		}
+		w.delay = 0
+		w.run(3 * time.Second)
+		if names := w.unleased(); len(names) > 0 {
+			t.Errorf("seed %d: without a lease: %v", seed, names)
+		}
+		w.wasSafe(t)
+	}
+}
