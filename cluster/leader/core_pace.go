@@ -10,21 +10,19 @@ import (
 const (
 	fewestOrders  = 32 // the smallest size of a paced write; below it, the round to all members costs more than the orders
 	pausePerDelay = 3  // the pause after a delayed write, in multiples of its delay
-	pauseLeases   = 10 // how many leases without a write it takes to forget the pause
 )
 
 // A pace spreads a burst of orders in a large cluster. Every member reads each order and each report of it, so a burst at full speed can fill the
 // processors or the network that members share, until heartbeats come too late for the leases. Writes take the same path as heartbeats, so
 // their delay shows that early. After a delayed write, the writes are small and have pauses between them. One prompt write says little, because
-// the work that it causes comes after it. So the pause shrinks by steps, and the writes grow only once it is gone.
+// the work that it causes comes after it. So the pause shrinks by steps and with idle time, and the writes grow only once it is gone.
 //
 // The zero value is ready for a burst.
 type pace struct {
 	extra int           // how many orders the next write may have beyond smallestWrite
 	usual time.Duration // the time of a write without delay
 	pause time.Duration // follows a full write
-	ended time.Time     // when the latest write ended
-	until time.Time     // the end of the present pause
+	until time.Time     // the end of the latest write, or of the pause after it
 }
 
 // smallestWrite returns the size of the first write of a burst, which is also the step by which the writes grow.
@@ -48,14 +46,12 @@ func (p pace) after(b *batch, members int, timing spec.Timing, now time.Time) pa
 	heartbeat, lease := timing.Heartbeat.Std(), timing.Lease.Std()
 	took, size := now.Sub(b.began), len(b.changes)
 	delay := max(0, took-p.usual)
-	next := pace{usual: min(took, p.usual+min(delay, heartbeat)/8), ended: now}
+	next := pace{usual: min(took, p.usual+min(delay, heartbeat)/8), until: now}
 	if members <= largeCluster {
 		return next
 	}
-	pause := min(pausePerDelay*delay, lease)
-	if b.began.Sub(p.ended) < pauseLeases*lease {
-		pause = max(pause, p.pause*3/4)
-	}
+	idle := max(0, b.began.Sub(p.until))
+	pause := max(min(pausePerDelay*delay, lease), (3*p.pause-idle)/4)
 	if pause > heartbeat {
 		next.pause = pause
 	}

@@ -62,7 +62,7 @@ func TestASlowLinkIsNoLastingDelay(t *testing.T) {
 		now = now.Add(50 * time.Millisecond)
 		p = p.after(b, 16, timing, now)
 	}
-	if !p.until.IsZero() || p.ordersPerWrite(16) != 256 {
+	if p.pause != 0 || p.ordersPerWrite(16) != 256 {
 		t.Errorf("after ten writes: %+v", p)
 	}
 }
@@ -71,10 +71,10 @@ func TestABurstBeginsSlowlyOnlySoonAfterADelayedWrite(t *testing.T) {
 	const members = 32
 	timing, now := spec.DefaultTiming(), time.Unix(1000, 0)
 	delayed := pace{}.after(&batch{began: now.Add(-time.Second)}, members, timing, now)
-	if !delayed.until.IsZero() {
+	if delayed.until.After(now) {
 		t.Error("a pause follows a write that was not full")
 	}
-	for later, want := range map[time.Duration]time.Duration{time.Second: 750 * time.Millisecond, time.Minute: 0} {
+	for later, want := range map[time.Duration]time.Duration{time.Second: 500 * time.Millisecond, 3 * time.Second: 0} {
 		at := now.Add(later)
 		next := delayed.after(&batch{began: at, changes: make([]*change, fewestOrders)}, members, timing, at)
 		if got := max(0, next.until.Sub(at)); got != want {
