@@ -34,7 +34,7 @@ func (c *core) progress() leases.Progress {
 	if c.beside {
 		return leases.Progress{Applied: c.before.applied, Beside: true}
 	}
-	return leases.Progress{Applied: c.state.applied, IsLarge: c.members.isLarge()}
+	return leases.Progress{Applied: c.state.applied, Recovers: c.voter.Watch.IsPatient(room.Timing(c.timing))}
 }
 
 // mayRenewBeside says whether leases are still renewed beside the latest step. A suspend is left to the next step.

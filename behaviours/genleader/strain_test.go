@@ -19,27 +19,35 @@ func (w *world) standStill(d time.Duration) {
 }
 
 func TestOnlyALargeGroupThatRecoversUnderStrainWaitsLongerForItsLeader(t *testing.T) {
-	const strained = 60 * time.Millisecond
+	const strained = 80 * time.Millisecond
 	for name, c := range map[string]struct {
 		isSmall, lostLeases bool
-		delay, after        time.Duration // of each message, and for how long until the leader stalls
+		link, load          time.Duration // the steady delay of each message, and one that comes and goes
+		after               time.Duration // until the leader stalls
 		keepsLeader         bool
 	}{
-		"it recovers":         {lostLeases: true, delay: strained, after: 3 * time.Second, keepsLeader: true},
-		"it has recovered":    {lostLeases: true, delay: strained, after: 10 * time.Second},
+		"it recovers":         {lostLeases: true, load: strained, after: 3 * time.Second, keepsLeader: true},
+		"it has recovered":    {lostLeases: true, load: strained, after: 10 * time.Second},
 		"it is not strained":  {lostLeases: true, after: 3 * time.Second},
-		"it holds its leases": {delay: strained, after: time.Second},
-		"it is small":         {isSmall: true, lostLeases: true, delay: strained, after: 3 * time.Second},
+		"its links are slow":  {lostLeases: true, link: 40 * time.Millisecond, after: 3 * time.Second},
+		"it holds its leases": {load: strained, after: time.Second},
+		"it is small":         {isSmall: true, lostLeases: true, load: strained, after: 3 * time.Second},
 	} {
 		w := largeBegun(t)
 		if c.isSmall {
 			w = begun(t, 1, "a1", "b1", "c1")
 		}
-		w.run(6 * time.Second)
-		if w.delay = c.delay; c.lostLeases {
+		w.delay = c.link
+		w.run(20 * time.Second)
+		if c.lostLeases {
 			w.standStill(2 * w.timing.Lease)
 		}
-		w.run(c.after)
+		for range c.after / time.Second {
+			w.delay = c.link
+			w.run(500 * time.Millisecond)
+			w.delay = c.link + c.load
+			w.run(500 * time.Millisecond)
+		}
 		leader, term := w.leader(), w.latest
 		leader.paused = true
 		w.run(3 * w.timing.Election)
@@ -98,6 +106,19 @@ func TestAStrainedLeaderHardlyHurries(t *testing.T) {
 	w.run(time.Second)
 	if names := w.unleased(); *heartbeats > 21 || len(names) > 0 {
 		t.Errorf("%d heartbeats to a voter while another one returns; without a lease: %v", *heartbeats, names)
+	}
+}
+
+func TestAMemberOnASlowLinkGetsItsLeaseBackAtOnce(t *testing.T) {
+	w := largeBegun(t)
+	w.delay = 75 * time.Millisecond
+	w.run(30 * time.Second)
+	w.hosts["m20"].paused = true
+	w.run(w.timing.Lease + w.timing.Heartbeat)
+	w.resume("m20")
+	w.run(w.timing.Lease / 2)
+	if names := w.unleased(); len(names) > 0 {
+		t.Errorf("without a lease: %v", names)
 	}
 }
 

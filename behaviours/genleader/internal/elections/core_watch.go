@@ -68,6 +68,9 @@ const patientElections = 4
 // AskForPatience follows Paced on the leader of a group that an election would harm.
 func (w *Watch) AskForPatience(t room.Timing) { w.timeout = patientElections * t.Election }
 
+// IsPatient reports whether the latest heartbeat has asked for patience.
+func (w *Watch) IsPatient(t room.Timing) bool { return w.timeout >= patientElections*t.Election }
+
 // Leader returns the sender of the latest heartbeat.
 func (w *Watch) Leader() uint64 { return w.leader }
 

@@ -169,7 +169,7 @@ func (g *Grantor) Acked(m room.Moment, v room.Voters, from room.Member, id uint6
 		h.older = m.Now.Add(-time.Duration(a.GetSinceOlder()))
 	}
 	h.newestStamp = max(h.newestStamp, a.GetStamp())
-	g.measure(m, h, a.GetRound())
+	g.measure(m, h, a.GetRound(), len(v.Names))
 	// The answer may be to an old round, but its stamp is new: only a round that begins after now confirms it.
 	h.answered(min(a.GetRound(), g.round), stamp{round: g.round, value: a.GetStamp(), arrived: m.Now, answers: a.GetRound() > 0}, a.GetLeased())
 	g.settleFence(v)

@@ -75,8 +75,8 @@ type Progress struct {
 	Applied uint64
 	// Beside is true while the shell has performed only a part of the latest step. Then no lease begins.
 	Beside bool
-	// IsLarge is true in a group that can be strained.
-	IsLarge bool
+	// Recovers is true while the leader asks for patience: see WatchStrain.
+	Recovers bool
 }
 
 // NewHolder returns the holder of a process that has begun now.
@@ -165,7 +165,7 @@ func (h *Holder) hold(now time.Time, g grant, p Progress) []room.Effect {
 	if !h.enabled || g.stamp.After(now) || !until.After(room.Later(now, h.until)) {
 		return nil
 	}
-	if p.IsLarge && h.awaitsFresherGrant(now, g) {
+	if p.Recovers && h.awaitsFresherGrant(now, g) {
 		return nil
 	}
 	h.choosyUntil = time.Time{}

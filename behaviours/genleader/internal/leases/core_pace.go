@@ -22,7 +22,7 @@ type pace struct {
 
 // RegularPause returns the time between two rounds that reach every member.
 func (g *Grantor) RegularPause(m room.Moment, roundTrip time.Duration) time.Duration {
-	if g.enabled && roundTrip > m.Heartbeat/2 && !g.isStrained(m.Now) {
+	if g.enabled && roundTrip > m.Heartbeat/2 && !g.isStrained(m) {
 		// Otherwise an answer that just misses a round would age the leases by a whole heartbeat, twice.
 		return m.Heartbeat / slowLinkRounds
 	}
@@ -31,7 +31,7 @@ func (g *Grantor) RegularPause(m room.Moment, roundTrip time.Duration) time.Dura
 
 // HurriedPause returns the time between two rounds while a member waits for a lease, which takes several rounds.
 func (g *Grantor) HurriedPause(m room.Moment) time.Duration {
-	if g.isStrained(m.Now) {
+	if g.isStrained(m) {
 		return m.Heartbeat / 2
 	}
 	return min(m.Heartbeat/hurriedRounds, maxHurriedPause)
@@ -56,8 +56,8 @@ func (g *Grantor) Pace(m room.Moment, v room.Voters, canOpen bool) (unanswered, 
 }
 
 // measure takes the answer to a round as a sample of the round trip. The estimate falls at once and rises slowly, so that
-// it follows the link and not the load. It rises the more slowly the more members can cause load.
-func (g *Grantor) measure(m room.Moment, h *grantee, round uint64) {
+// it follows the link and not the load. It rises the more slowly the more replicas can cause load.
+func (g *Grantor) measure(m room.Moment, h *grantee, round uint64, replicas int) {
 	if round <= h.acked || round > g.round || g.round-round >= keptRounds {
 		return
 	}
@@ -66,7 +66,7 @@ func (g *Grantor) measure(m room.Moment, h *grantee, round uint64) {
 	if h.acked == 0 || sample < h.roundTrip {
 		h.roundTrip = sample
 	} else {
-		h.roundTrip += min(sample-h.roundTrip, m.Heartbeat) / time.Duration(max(8, 2*len(g.members)))
+		h.roundTrip += min(sample-h.roundTrip, m.Heartbeat) / time.Duration(max(8, 2*replicas))
 	}
 }
 

@@ -16,20 +16,10 @@ import (
 // strainLeases is for how many leases a sign of strain counts.
 const strainLeases = 5
 
-// strain has the times until which the latest signs count.
+// strain has the times of the latest signs.
 type strain struct {
-	late     time.Time // most members have answered late
+	late     time.Time // most members had answered late
 	unleased time.Time // most members had no lease
-}
-
-// isLate reports whether a member's latest answer is a sign of strain. A member without a lease may have answered this leader only under
-// strain, so its round trip is no excuse.
-func (h *grantee) isLate(t room.Timing) bool {
-	allowed := t.Heartbeat / 2
-	if h.Leased {
-		allowed += h.roundTrip
-	}
-	return h.lastTrip > allowed
 }
 
 // WatchStrain follows BeginRound in a large group. It reports whether the followers should wait longer for this leader, given whether the
@@ -44,26 +34,28 @@ func (g *Grantor) WatchStrain(m room.Moment, isLeased bool) (needsPatience bool)
 			continue
 		}
 		heard++
-		if h.isLate(m.Timing) {
+		if h.lastTrip > h.roundTrip+m.Heartbeat/2 {
 			late++
 		}
 		if !h.Leased {
 			unleased++
 		}
 	}
-	until := m.Now.Add(strainLeases * m.Lease)
 	if 2*late > heard {
-		g.strain.late = until
+		g.strain.late = m.Now
 	}
 	if 2*unleased > heard {
-		g.strain.unleased = until
+		g.strain.unleased = m.Now
 	}
-	return !isLeased || (g.isStrained(m.Now) && m.Now.Before(g.strain.unleased))
+	recovers := m.Now.Sub(g.strain.late) < m.Lease && m.Now.Sub(g.strain.unleased) < strainLeases*m.Lease
+	return !isLeased || recovers
 }
 
-func (g *Grantor) isStrained(now time.Time) bool { return now.Before(g.strain.late) }
+func (g *Grantor) isStrained(m room.Moment) bool {
+	return m.Now.Sub(g.strain.late) < strainLeases*m.Lease
+}
 
-// awaitsFresherGrant reports whether a grant is too old to begin a lease with in a large group. Under strain that lease would end before its
+// awaitsFresherGrant reports whether a grant is too old to begin a lease with in a group that recovers. That lease would end before its
 // renewal, and stop what has just started under it. On a link that allows no fresher grant, the wait ends after strainLeases.
 func (h *Holder) awaitsFresherGrant(now time.Time, g grant) bool {
 	if h.Holds(now) || now.Sub(g.stamp) <= g.length*3/10 {

@@ -203,11 +203,11 @@ func TestALeaseBeginsOnlyWithTheWholeLogAndRenewsWithLess(t *testing.T) {
 	}
 }
 
-func TestInALargeGroupALeaseBeginsWithAFreshGrantIfOneComes(t *testing.T) {
+func TestInAGroupThatRecoversALeaseBeginsWithAFreshGrantIfOneComes(t *testing.T) {
 	const ms = time.Millisecond
 	began := time.Unix(1000, 0)
 	if h := NewHolder(began, true); len(h.Granted(began.Add(time.Second), &wire.Heartbeat{Stamp: int64(100 * ms)}, time.Second, Progress{})) != 2 {
-		t.Error("a small group passes an old grant over")
+		t.Error("a group that is well passes an old grant over")
 	}
 	h := NewHolder(began, true)
 	for _, step := range []struct {
@@ -223,7 +223,7 @@ func TestInALargeGroupALeaseBeginsWithAFreshGrantIfOneComes(t *testing.T) {
 		{14000 * ms, 400 * ms, true}, // the link allows no better
 	} {
 		now := began.Add(step.at)
-		h.Granted(now, &wire.Heartbeat{Stamp: int64(step.at - step.age)}, time.Second, Progress{IsLarge: true})
+		h.Granted(now, &wire.Heartbeat{Stamp: int64(step.at - step.age)}, time.Second, Progress{Recovers: true})
 		if h.Holds(now) != step.holds {
 			t.Errorf("%+v: holds is %t", step, h.Holds(now))
 		}
