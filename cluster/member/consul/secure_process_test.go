@@ -65,7 +65,8 @@ func TestATokenWhosePolicyIsEmptiedLosesNobody(t *testing.T) {
 	agent := consultest.Start(t, consultest.ACLs(root))
 	policy, allow := rights(t, agent, mayAnnounce)
 	_, secret := token(t, agent, policy)
-	d := realAgent(agent, "demo", WithTokenFile(rig.Write(t, t.TempDir(), "token", secret, 0o600)), WithGrace(2*time.Second))
+	// A new policy wakes no blocking query, and one that is under way may answer by the old policy. So the change shows after two waits.
+	d := realAgent(agent, "demo", WithTokenFile(rig.Write(t, t.TempDir(), "token", secret, 0o600)), WithGrace(2*time.Second), WithWait(2*time.Second))
 	a, b := mustJoin(t, d, a1), mustJoin(t, d, b1)
 	membertest.Await(t, a, "both are listed", membertest.Lists(a1, b1))
 	membertest.Await(t, b, "both are listed", membertest.Lists(a1, b1))
