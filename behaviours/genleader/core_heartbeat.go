@@ -78,6 +78,7 @@ func (c *core) beginRound() {
 		}
 		greeting.send(c.now, r.grantor.HurriedPause(m))
 		c.voter.Watch.Tell(heartbeat)
+		heartbeat.RoundTrip = max(heartbeat.RoundTrip, int64(r.grantor.StrainedTrip(m)))
 		if !c.members.isLearner(id) {
 			heartbeat.Holdings = c.peers.holdings
 		}

@@ -7,6 +7,23 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
+// smallestLarge is the size of the smallest large group.
+const smallestLarge = largeGroup + 1
+
+// groupOf returns a group that has begun. Its first five members vote.
+func groupOf(t *testing.T, members int) *world {
+	t.Helper()
+	w := newWorld(1, largeWorld().names[:members]...)
+	for _, name := range w.names {
+		w.start(name)
+	}
+	w.run(time.Second)
+	if names := w.unleased(); len(names) > 0 {
+		t.Fatalf("the group has not begun: without a lease: %v", names)
+	}
+	return w
+}
+
 // standStill pauses all members for a time.
 func (w *world) standStill(d time.Duration) {
 	for _, name := range w.names {
@@ -33,9 +50,9 @@ func TestOnlyALargeGroupThatRecoversUnderStrainWaitsLongerForItsLeader(t *testin
 		"it holds its leases": {load: strained, after: time.Second},
 		"it is small":         {isSmall: true, lostLeases: true, load: strained, after: 3 * time.Second},
 	} {
-		w := largeBegun(t)
+		w := groupOf(t, smallestLarge)
 		if c.isSmall {
-			w = begun(t, 1, "a1", "b1", "c1")
+			w = groupOf(t, smallestLarge-1)
 		}
 		w.delay = c.link
 		w.run(20 * time.Second)
@@ -63,7 +80,7 @@ func TestOnlyALargeGroupThatRecoversUnderStrainWaitsLongerForItsLeader(t *testin
 }
 
 func TestALeaderWithoutALeaseAsksForPatienceFromItsFirstHeartbeatOn(t *testing.T) {
-	w := largeBegun(t)
+	w := groupOf(t, smallestLarge)
 	former := w.leader().self.Name
 	var timeouts []time.Duration
 	w.loses = func(from, _ string, p *wire.Packet) bool {
@@ -81,12 +98,12 @@ func TestALeaderWithoutALeaseAsksForPatienceFromItsFirstHeartbeatOn(t *testing.T
 }
 
 func TestStrainCausesNoMoreRoundsThoughASlowLinkDoes(t *testing.T) {
-	w := largeBegun(t)
+	w := groupOf(t, smallestLarge)
 	w.delay = 80 * time.Millisecond
-	heartbeats := w.count(func(to string, p *wire.Packet) bool { return to == "m30" && p.GetHeartbeat() != nil })
-	w.run(8 * time.Second)
-	if *heartbeats > 82 {
-		t.Errorf("%d heartbeats in the first 8 s", *heartbeats)
+	heartbeats := w.count(func(to string, p *wire.Packet) bool { return to == "m09" && p.GetHeartbeat() != nil })
+	w.run(5 * time.Second)
+	if *heartbeats > 52 {
+		t.Errorf("%d heartbeats in the first 5 s", *heartbeats)
 	}
 	w.run(30 * time.Second)
 	*heartbeats = 0
@@ -97,7 +114,7 @@ func TestStrainCausesNoMoreRoundsThoughASlowLinkDoes(t *testing.T) {
 }
 
 func TestAStrainedLeaderHardlyHurries(t *testing.T) {
-	w := largeBegun(t)
+	w := groupOf(t, smallestLarge)
 	w.delay = 40 * time.Millisecond
 	w.hosts["m02"].paused = true
 	w.run(2 * w.timing.Lease)
@@ -110,12 +127,12 @@ func TestAStrainedLeaderHardlyHurries(t *testing.T) {
 }
 
 func TestAMemberOnASlowLinkGetsItsLeaseBackAtOnce(t *testing.T) {
-	w := largeBegun(t)
+	w := groupOf(t, smallestLarge)
 	w.delay = 75 * time.Millisecond
 	w.run(30 * time.Second)
-	w.hosts["m20"].paused = true
+	w.hosts["m08"].paused = true
 	w.run(w.timing.Lease + w.timing.Heartbeat)
-	w.resume("m20")
+	w.resume("m08")
 	w.run(w.timing.Lease / 2)
 	if names := w.unleased(); len(names) > 0 {
 		t.Errorf("without a lease: %v", names)
@@ -125,7 +142,7 @@ func TestAMemberOnASlowLinkGetsItsLeaseBackAtOnce(t *testing.T) {
 // The load comes and goes at random, also while the group has no leases.
 func TestALargeGroupComesToRestAfterAnyStrain(t *testing.T) {
 	for seed := range uint64(10) {
-		w := largeBegun(t)
+		w := groupOf(t, smallestLarge)
 		w.dice += seed
 		for range 12 {
 			w.delay = time.Duration(w.random(300)) * time.Millisecond

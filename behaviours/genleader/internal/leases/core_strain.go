@@ -16,10 +16,11 @@ import (
 // strainLeases is for how many leases a sign of strain counts.
 const strainLeases = 5
 
-// strain has the times of the latest signs.
+// strain has the latest signs.
 type strain struct {
-	late     time.Time // most members had answered late
-	unleased time.Time // most members had no lease
+	late     time.Time     // most members had answered late
+	unleased time.Time     // most members had no lease
+	trip     time.Duration // how long the late answers took on average
 }
 
 // WatchStrain follows BeginRound in a large group. It reports whether the followers should wait longer for this leader, given whether the
@@ -29,6 +30,7 @@ func (g *Grantor) WatchStrain(m room.Moment, isLeased bool) (needsPatience bool)
 		return false
 	}
 	var heard, late, unleased int
+	var trips time.Duration
 	for _, h := range g.members {
 		if h.thin || m.Now.Sub(h.At) >= m.Lease {
 			continue
@@ -36,13 +38,14 @@ func (g *Grantor) WatchStrain(m room.Moment, isLeased bool) (needsPatience bool)
 		heard++
 		if h.lastTrip > h.roundTrip+m.Heartbeat/2 {
 			late++
+			trips += h.lastTrip
 		}
 		if !h.Leased {
 			unleased++
 		}
 	}
 	if 2*late > heard {
-		g.strain.late = m.Now
+		g.strain.late, g.strain.trip = m.Now, trips/time.Duration(late)
 	}
 	if 2*unleased > heard {
 		g.strain.unleased = m.Now
@@ -53,6 +56,15 @@ func (g *Grantor) WatchStrain(m room.Moment, isLeased bool) (needsPatience bool)
 
 func (g *Grantor) isStrained(m room.Moment) bool {
 	return m.Now.Sub(g.strain.late) < strainLeases*m.Lease
+}
+
+// StrainedTrip returns how long a round takes in a strained group, and zero in any other. Candidates must wait so long for their votes, or
+// each would begin anew before its votes arrive.
+func (g *Grantor) StrainedTrip(m room.Moment) time.Duration {
+	if !g.isStrained(m) {
+		return 0
+	}
+	return min(g.strain.trip, m.Election/2)
 }
 
 // awaitsFresherGrant reports whether a grant is too old to begin a lease with in a group that recovers. That lease would end before its
