@@ -24,7 +24,13 @@ func largeWorld() *world {
 
 func largeBegun(t *testing.T) *world {
 	t.Helper()
-	w := largeWorld()
+	return groupOf(t, 31)
+}
+
+// groupOf returns a group of up to 31 members that has begun. Its first five members vote.
+func groupOf(t *testing.T, members int) *world {
+	t.Helper()
+	w := newWorld(1, largeWorld().names[:members]...)
 	for _, name := range w.names {
 		w.start(name)
 	}

@@ -10,20 +10,6 @@ import (
 // smallestLarge is the size of the smallest large group.
 const smallestLarge = largeGroup + 1
 
-// groupOf returns a group that has begun. Its first five members vote.
-func groupOf(t *testing.T, members int) *world {
-	t.Helper()
-	w := newWorld(1, largeWorld().names[:members]...)
-	for _, name := range w.names {
-		w.start(name)
-	}
-	w.run(time.Second)
-	if names := w.unleased(); len(names) > 0 {
-		t.Fatalf("the group has not begun: without a lease: %v", names)
-	}
-	return w
-}
-
 // standStill pauses all members for a time.
 func (w *world) standStill(d time.Duration) {
 	for _, name := range w.names {

@@ -156,8 +156,8 @@ func (all Quorums) Survival(s admin.Survival, lost []string) admin.Survival {
 	return s
 }
 
-// After returns the groups with their Lacking, given the result of After for the survey before. A voter lacks once it has missed two surveys
-// in a row, which a quick restart does not cause. It lacks until it has served at two in a row, which one in a crash loop does not.
+// After fills in Lacking, given its own result for the survey before. A voter is added when it has missed two surveys in a row, so a quick
+// restart raises no alarm. It is removed when it has served at two in a row, so a moment of service in a crash loop ends no alarm.
 func (all Quorums) After(before Quorums) Quorums {
 	all = slices.Clone(all)
 	for i, q := range all {
@@ -167,7 +167,11 @@ func (all Quorums) After(before Quorums) Quorums {
 		}
 		for _, voter := range q.Voters {
 			serves, served := slices.Contains(q.Serving, voter), slices.Contains(before[at].Serving, voter)
-			if (!serves && !served) || (serves != served && slices.Contains(before[at].Lacking, voter)) {
+			lacks := !serves
+			if serves != served { // one survey changes nothing
+				lacks = slices.Contains(before[at].Lacking, voter)
+			}
+			if lacks {
 				all[i].Lacking = append(all[i].Lacking, voter)
 			}
 		}

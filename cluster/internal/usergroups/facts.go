@@ -63,7 +63,7 @@ func (s *Set) askMembers(ctx context.Context, names []string) map[string]fitness
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		asking.Go(func() {
 			replicas, err := s.host.Replicas(ctx, name)
-			if isOlder := errors.Is(err, errors.ErrUnsupported) && !s.canAnswer(name); err == nil || isOlder {
+			if isOlder := errors.Is(err, errors.ErrUnsupported) && !answersSurveys(s.cfg, name); err == nil || isOlder {
 				mu.Lock()
 				defer mu.Unlock()
 				answers[name] = fitness.Answer{Replicas: replicas, IsOlder: isOlder}
@@ -74,10 +74,11 @@ func (s *Set) askMembers(ctx context.Context, names []string) map[string]fitness
 	return answers
 }
 
-// canAnswer reports whether a member's release answers surveys. While its process starts or ends, it responds as an older release does.
-func (s *Set) canAnswer(member string) bool {
-	records := s.cfg.Records.View(model.Unit{})
-	return feature.IsAnnounced(s.cfg.Specification().Spec, &records, member, feature.GroupSurvey)
+// answersSurveys reports whether a member has announced that its release answers surveys. A process that is starting or ending gives the same
+// error as an older release, so the error alone does not tell them apart.
+func answersSurveys(cfg Config, member string) bool {
+	records := cfg.Records.View(model.Unit{})
+	return feature.IsAnnounced(cfg.Specification().Spec, &records, member, feature.GroupSurvey)
 }
 
 // Watch surveys the groups for Alarms while this member leads the cluster. It returns after Close.

@@ -52,7 +52,7 @@ type Holder struct {
 	performed time.Time     // the end of the lease that the shell has for certain
 	freshAsOf time.Time
 
-	choosyUntil time.Time // see awaitsFresherGrant; zero: no grant was passed over since the latest lease
+	takesAnyAt time.Time // see awaitsFresherGrant; zero: no grant was passed over since the latest lease
 
 	slept time.Duration // the machine's total time in suspension, as of awake
 	awake time.Time     // when a suspend was noticed last
@@ -168,7 +168,7 @@ func (h *Holder) hold(now time.Time, g grant, p Progress) []room.Effect {
 	if p.Recovers && h.awaitsFresherGrant(now, g) {
 		return nil
 	}
-	h.choosyUntil = time.Time{}
+	h.takesAnyAt = time.Time{}
 	out := h.Expire(now) // a late grant must not revive an expired lease
 	h.until, h.endsAt = until, until
 	h.length = g.length

@@ -56,7 +56,7 @@ func (g *Grantor) Pace(m room.Moment, v room.Voters, canOpen bool) (unanswered, 
 }
 
 // measure takes the answer to a round as a sample of the round trip. The estimate falls at once and rises slowly, so that
-// it follows the link and not the load. It rises the more slowly the more replicas can cause load.
+// it follows the link and not the load. In a larger group it rises more slowly, because load is more likely there.
 func (g *Grantor) measure(m room.Moment, h *grantee, round uint64, replicas int) {
 	if round <= h.acked || round > g.round || g.round-round >= keptRounds {
 		return

@@ -73,6 +73,6 @@ func (h *Holder) awaitsFresherGrant(now time.Time, g grant) bool {
 	if h.Holds(now) || now.Sub(g.stamp) <= g.length*3/10 {
 		return false
 	}
-	h.choosyUntil = cmp.Or(h.choosyUntil, now.Add(strainLeases*g.length))
-	return now.Before(h.choosyUntil)
+	h.takesAnyAt = cmp.Or(h.takesAnyAt, now.Add(strainLeases*g.length))
+	return now.Before(h.takesAnyAt)
 }

@@ -126,7 +126,9 @@ func (s status) hasCrashedOrHung() bool { return !s.wasAsked() || s.hasHung() }
 func (s status) wasAsked() bool {
 	began, entered, left := s.moment("InactiveExit"), s.moment("ActiveEnter"), s.moment("ActiveExit")
 	mainEnded := s.moment("ExecMainExit")
-	return entered >= began && entered > 0 && (mainEnded <= entered || mainEnded > left)
+	hasStarted := entered > 0 && entered >= began
+	hasEndedItself := entered < mainEnded && mainEnded <= left
+	return hasStarted && !hasEndedItself
 }
 
 // failedCommand says how a command of a property has failed; empty if none has, or the unit is not in the state failed.
