@@ -33,7 +33,7 @@ func Survivors(stateDir string) (found []Survivor) {
 	return found
 }
 
-// isGuarded reports whether the guard of the note's command still runs. A guard that has ended keeps its name until its member reaps it,
+// isGuarded reports whether the guard of the socket record's command still runs. A guard that has ended keeps its name until its member reaps it,
 // but not its arguments.
 func (n socketNote) isGuarded() bool {
 	name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", n.Guard))
@@ -57,7 +57,7 @@ func (n socketNote) store(stateDir string) error {
 	return os.WriteFile(n.path(stateDir), text, 0o600)
 }
 
-// socketNotes returns the notes in a directory.
+// socketNotes returns the socket records in a directory.
 func socketNotes(stateDir string) (notes []socketNote) {
 	if checkPrivate(stateDir) != nil {
 		return nil
@@ -76,7 +76,7 @@ func socketNotes(stateDir string) (notes []socketNote) {
 	return notes
 }
 
-// listeningNotes returns the notes whose sockets still listen, and removes the other notes.
+// listeningNotes returns the socket records whose sockets still listen, and removes the others.
 func listeningNotes(stateDir string) (notes []socketNote) {
 	all := socketNotes(stateDir)
 	listening := listener.All()

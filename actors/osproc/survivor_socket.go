@@ -67,7 +67,7 @@ func (c Config) watchAdoptedSockets(ctx *app.Context) *socketWatch {
 	return w
 }
 
-// started notes the guard of the process.
+// started records the guard of the process.
 func (w *socketWatch) started(process *child) {
 	if w == nil {
 		return
@@ -77,7 +77,7 @@ func (w *socketWatch) started(process *child) {
 	w.guard = process.guardPID()
 }
 
-// answered notes the sockets behind a check when that first succeeds. Later ones may be those of a successor on this machine.
+// answered records the sockets behind a check when that first succeeds. Later ones may be those of a successor on this machine.
 func (w *socketWatch) answered(check *Check) {
 	if w == nil {
 		return
@@ -125,7 +125,7 @@ func (w *socketWatch) ended(report func(Survivor)) {
 		}
 	}
 	w.own = nil
-	listeningNotes(w.stateDir) // removes the notes of closed sockets
+	listeningNotes(w.stateDir) // removes the records of closed sockets
 }
 
 // address is the host and port to which a check connects; empty if it is nil or a command.

@@ -45,7 +45,7 @@ func (h *Host) Adopt(ctx context.Context, group, from string) error {
 // TakesOrder reports whether a replica is carrying out SetVersion or Adopt, and so has to keep its leadership.
 func (*Host) TakesOrder(g *Group) bool { return g.takesOrder.Load() }
 
-// order makes this member lead, has its steward complete and write a note, and waits until that is applied.
+// order makes this member lead, has its steward complete and write a ledger entry, and waits until that is applied.
 func (g *Group) order(ctx context.Context, write func(w *steward, note *wire.Note, written func(error))) error {
 	if !g.takesOrder.CompareAndSwap(false, true) {
 		return ErrOverloaded

@@ -33,7 +33,7 @@ func (g *Group) appliedLedger() ledger.Ledger {
 	return ledger.Ledger{}
 }
 
-// A steward acts on the notes of the log, and writes them while its member leads: see package ledger. It runs in the group's actor.
+// A steward acts on the ledger entries of the log, and writes them while its member leads: see package ledger. It runs in the group's actor.
 type steward struct {
 	shell    *shell
 	latest   int                   // the behaviour's LatestVersion; zero if it has no versions
@@ -116,7 +116,7 @@ func (w *steward) heard(from Member, frame *wire.Frame) {
 	}
 }
 
-// elected begins a term. All notes of earlier terms are applied.
+// elected begins a term. All ledger entries of earlier terms are applied.
 func (w *steward) elected(term uint64) {
 	if !w.enabled() {
 		return
@@ -142,7 +142,7 @@ func (w *steward) viewChanged() {
 	w.review()
 }
 
-// review has a leader note new replicas, and the version and the types that all replicas have.
+// review has a leader record new replicas, and the version and the types that all replicas have.
 func (w *steward) review() {
 	if !w.leads() {
 		return
@@ -187,7 +187,7 @@ func (w *steward) expectVersion(version int) {
 	}
 }
 
-// write adds a note to the log, behind what the behaviour has said so far.
+// write adds a ledger entry to the log, behind what the behaviour has said so far.
 func (w *steward) write(note *wire.Note) {
 	if record, err := proto.Marshal(&wire.Record{What: &wire.Record_Note{Note: note}}); err == nil { // names of members are UTF-8
 		w.shell.said(noteWritten{term: w.term, record: record})
@@ -198,7 +198,7 @@ func (w *steward) write(note *wire.Note) {
 	}
 }
 
-// apply takes a note of the log, or the ledger of a snapshot. An error ends the replica.
+// apply takes a ledger entry of the log, or the ledger of a snapshot. An error ends the replica.
 func (w *steward) apply(e noted) error {
 	if err := checkVersion(w.shell.group.cfg.Behaviour, e.ledger); err != nil {
 		return err
@@ -220,7 +220,7 @@ func (w *steward) apply(e noted) error {
 	return nil
 }
 
-// enter makes the behaviour agree with a note, and with the ledger after it.
+// enter makes the behaviour agree with a ledger entry, and with the ledger after it.
 func (w *steward) enter(note *wire.Note, after ledger.Ledger) error {
 	g := w.shell.group
 	if w.typed != nil && !bytes.Equal(after.Types, g.appliedLedger().Types) {

@@ -36,7 +36,7 @@ type digests struct {
 	took    time.Duration // of the latest digest
 	spent   time.Duration // on the digests since the stored snapshot
 
-	changing int // this leader's notes that change digests and are not applied
+	changing int // this leader's ledger entries that change digests and are not applied
 }
 
 // digestDue tells a leader to write a digest.

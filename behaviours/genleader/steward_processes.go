@@ -10,8 +10,8 @@ import (
 
 // A processBook makes sure that HandleDown comes for every process that the behaviour of a hosted group may know.
 //
-//  1. The leader notes a process before the behaviour sees its first call or cast, so the log has the note before any broadcast that names it.
-//  2. The leader notes its end behind the broadcast of HandleDown. If that is lost, the next leader still lists the process.
+//  1. The leader records a process before the behaviour sees its first call or cast, so that entry precedes any broadcast that names it.
+//  2. The leader records its end behind the broadcast of HandleDown. If that is lost, the next leader still lists the process.
 //  3. The Host judges the listed processes. The group itself reports the replicas that it sees end.
 //  4. In a declared group a replica restarts within its process. There the behaviour is told of processes, and never of replicas.
 type processBook struct {
@@ -105,7 +105,7 @@ func (w *steward) meet(who Member) {
 	}
 }
 
-// meetReplica notes the process of a linked replica, and reports the listed ones that it has replaced.
+// meetReplica records the process of a linked replica, and reports the listed ones that it has replaced.
 func (w *steward) meetReplica(replica Member) {
 	if !w.processes.enabled {
 		return

@@ -10,12 +10,12 @@ import (
 )
 
 // A replacement writes the leader's state into the log, where it replaces that of every replica. The state must have all broadcasts before
-// its note, so calls and casts are held until the broadcasts under way are applied.
+// its ledger entry, so calls and casts are held until the broadcasts under way are applied.
 type replacement struct {
 	term uint64
 	note *wire.Note
 	held []*ask
-	done func(error) // gets nil if the note is written
+	done func(error) // gets nil if the ledger entry is written
 }
 
 // replaceState begins a replacement. No other may be under way.

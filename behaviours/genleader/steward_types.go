@@ -21,7 +21,7 @@ func ownTypesOf(b ledger.Typed) ownTypes {
 	return ownTypes{described, h.Sum64()}
 }
 
-// reviewTypes has a leader note other types, one note at a time: see the type agreement of package replicated.
+// reviewTypes has a leader record other types, one ledger entry at a time: see the type agreement of package replicated.
 func (w *steward) reviewTypes() {
 	if w.typed == nil || w.replacing != nil || w.digests.changing > 0 {
 		return

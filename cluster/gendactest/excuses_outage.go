@@ -232,7 +232,7 @@ func (o outage) lastRelease() (at time.Duration) {
 	return at
 }
 
-// countLosses notes whether max_lost may have paused the cluster: from when more members have a fault, until fewer than resume_below do.
+// countLosses records whether max_lost may have paused the cluster: from when more members have a fault, until fewer than resume_below do.
 func (r *run) countLosses() {
 	lost := map[string]bool{}
 	for _, c := range r.causes.like(cause{kind: troubled, from: r.now() - r.startAfter(), to: r.now()}) {

@@ -67,7 +67,7 @@ func (one *attendee) wake() {
 	}
 }
 
-// attend notes that a caller is still there. It returns a channel that is closed when the wait is over, or nil if it is over now.
+// attend records that a caller is still there. It returns a channel that is closed when the wait is over, or nil if it is over now.
 func (a *attendance) attend(index uint64) <-chan struct{} {
 	a.mu.Lock()
 	defer a.mu.Unlock()

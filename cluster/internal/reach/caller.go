@@ -21,7 +21,7 @@ type Caller struct {
 	failed sync.Map // the time.Time of the first failure, by Route
 }
 
-// Fail notes that a call has found no link.
+// Fail records that a call has found no link.
 func (c *Caller) Fail(r Route) {
 	if _, known := c.failed.Load(r); !known {
 		c.failed.Store(r, time.Now())

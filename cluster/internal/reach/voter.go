@@ -54,7 +54,7 @@ type finding struct {
 	alarm admin.Alarm
 }
 
-// Complain notes that a process has had no answer from the leader of a term.
+// Complain records that a process has had no answer from the leader of a term.
 func (v *Voter) Complain(who model.Member, term uint64) {
 	v.mu.Lock()
 	defer v.mu.Unlock()

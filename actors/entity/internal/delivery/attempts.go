@@ -15,14 +15,14 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// A unit records each failed attempt in the dictionary, for its successors and for operators; that record is the message's note. An attempt
+// A unit keeps a failure record for each failing message in the dictionary, for its successors and for operators. An attempt
 // that kills the process cannot be recorded afterwards. So a unit that may follow such a death records every attempt beforehand, for its
 // first seconds of deliveries. From then on it does so only for messages during whose attempt a process has died.
 
 const (
 	recordAllFor = 5 * time.Second
 
-	// A unit with maxNotes notes adds none for a failing message, whose note is rewritten at each attempt. With maxParkedNotes it adds none
+	// With maxNotes records a unit adds none for a failing message, whose record is rewritten at each attempt. With maxParkedNotes it adds none
 	// for a parked message either. Further failures are kept in memory, so the unit's successor counts their attempts anew.
 	maxNotes       = 1000
 	maxParkedNotes = 20_000
@@ -51,7 +51,7 @@ type LogConfig struct {
 
 	Limit          int           // the number of failures that parks a message
 	Timeout        time.Duration // the time that a handler has for one attempt
-	WriteWithin    time.Duration // the time for one write of notes
+	WriteWithin    time.Duration // the time for one write of failure records
 	MayFollowDeath bool          // the unit's predecessor has not handed over
 
 	// Wake has a key make a pass over its inbox. Timers call it, without a lock.
@@ -67,7 +67,7 @@ type AttemptLog struct {
 	notes    noteQueue
 }
 
-// NewAttemptLog returns an empty log. Run writes its notes.
+// NewAttemptLog returns an empty log. Run writes its failure records.
 func NewAttemptLog(c LogConfig) *AttemptLog {
 	log := &AttemptLog{LogConfig: c}
 	log.notes.init()
@@ -93,7 +93,7 @@ func (log *AttemptLog) HoldsBack(m storage.Message) (id ID, waits bool) {
 	switch {
 	case f == nil:
 		return "", false
-	case f.isNoted && !log.Dict.View().IsKey(log.Keys.Notes()+string(f.id)): // an operator has erased the note
+	case f.isNoted && !log.Dict.View().IsKey(log.Keys.Notes()+string(f.id)): // an operator has erased the failure record
 		log.failures.remove(f)
 		log.failures.add(f.anew())
 		return f.id, false
@@ -187,7 +187,7 @@ func (log *AttemptLog) MayHaveDelivered(a *Attempt) bool {
 	return f != nil && f.uncertain
 }
 
-// Begin numbers an attempt. If it has to be noted first, the result is closed when that has been tried.
+// Begin numbers an attempt. If it has to be recorded first, the result is closed when that has been tried.
 func (log *AttemptLog) Begin(a *Attempt) (written <-chan struct{}) {
 	log.mu.Lock()
 	defer log.mu.Unlock()

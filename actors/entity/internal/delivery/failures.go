@@ -16,7 +16,7 @@ type failure struct {
 	what      string        // the message's type and sender
 	retryAt   time.Duration // the time of the next attempt, on the unit's clock
 	lookAt    time.Duration // until then the scanner does not have the inbox read for the Due of this message
-	heldAt    time.Duration // when an operator has parked it; a pass that began earlier may not have noted it
+	heldAt    time.Duration // when an operator has parked it; a pass that began earlier may not have recorded it
 	hasNote   bool          // a record of the failure is in the dictionary, or about to be
 	isNoted   bool          // the dictionary is known to have the failure's record
 	isRefused bool          // a write of the failure's record has failed
@@ -42,11 +42,11 @@ func (f *failure) anew() *failure {
 type failures struct {
 	byKey          map[string]map[ID]*failure
 	noted          int
-	overflowLogAt  time.Duration // when a failure without room for its note is logged again
+	overflowLogAt  time.Duration // when a failure without room for its record is logged again
 	recordAllUntil time.Duration // until then every attempt is recorded before it begins; 0: there was no attempt yet
 
 	culpritDiedAt time.Time     // the result of latestCulprit
-	culpritLookAt time.Duration // when latestCulprit reads the notes again
+	culpritLookAt time.Duration // when latestCulprit reads the failure records again
 }
 
 func (fs *failures) add(f *failure) {
@@ -83,7 +83,7 @@ func (fs *failures) of(a *Attempt) *failure {
 	return f
 }
 
-// retain forgets the failures of other keys. Their notes stay for those keys' next unit.
+// retain forgets the failures of other keys. Their failure records stay for those keys' next unit.
 func (fs *failures) retain(keeps func(key string) bool) {
 	for key, all := range fs.byKey {
 		for _, f := range all {

@@ -87,7 +87,7 @@ func isRepeated(m storage.Message) bool {
 	return durable.GetEvery() > 0
 }
 
-// Describe names the sender and the type of a message, for notes and the log.
+// Describe names the sender and the type of a message, for failure records and the log.
 func Describe(m storage.Message, typeName string) string {
 	return fmt.Sprintf("from %.64q of %s, a %s", m.From.Key, m.From.Group, typeName)
 }

@@ -22,18 +22,18 @@ type storedNote struct {
 	History
 }
 
-// A noteQueue has the notes that are yet to be written. It is guarded by AttemptLog.mu. One goroutine writes them, so the latest counts.
+// A noteQueue has the unwritten failure records. It is guarded by AttemptLog.mu. One goroutine writes them, so the latest counts.
 type noteQueue struct {
 	pending map[ID]pendingNote
-	written chan struct{} // closed when the pending notes have been tried
+	written chan struct{} // closed when the pending failure records have been tried
 	changed chan struct{}
 }
 
 type pendingNote struct {
 	of    *failure
-	value []byte // nil: the note is to be erased
+	value []byte // nil: the failure record is to be erased
 
-	hasFailed bool // an attempt to write the note has failed
+	hasFailed bool // an attempt to write the failure record has failed
 }
 
 func (n *noteQueue) init() {
@@ -61,7 +61,7 @@ func (log *AttemptLog) note(f *failure) (written <-chan struct{}) {
 func (log *AttemptLog) eraseNote(f *failure) { log.notes.add(pendingNote{of: f}) }
 
 // TakeOver follows a change of the unit's keys. It forgets the failures of keys that are not ours any more, and takes those of new keys
-// from the notes of their former units. It returns the keys of those, whose messages are to be tried at once unless they are parked.
+// from the failure records of their former units. It returns the keys of those, whose messages are to be tried at once unless they are parked.
 func (log *AttemptLog) TakeOver(isOurs, wasOurs func(key string) bool) (keys []string) {
 	inherited := log.readNotes(func(key string) bool { return isOurs(key) && !wasOurs(key) })
 	log.mu.Lock()
@@ -118,7 +118,7 @@ func parseNote(value []byte) (n storedNote, key string, ok bool) {
 	return n, key, err == nil
 }
 
-// Await waits for a result of Begin. It goes on without a note that cannot be written: a full dictionary needs its messages delivered.
+// Await waits for a result of Begin. It goes on without a failure record that cannot be written: a full dictionary needs its messages delivered.
 func (log *AttemptLog) Await(written <-chan struct{}) {
 	select {
 	case <-written:
@@ -126,7 +126,7 @@ func (log *AttemptLog) Await(written <-chan struct{}) {
 	}
 }
 
-// Run writes the notes until the role ends. The unit's stop writes the last ones.
+// Run writes the failure records until the role ends. The unit's stop writes the last ones.
 func (log *AttemptLog) Run() error {
 	for {
 		select {
@@ -138,7 +138,7 @@ func (log *AttemptLog) Run() error {
 	}
 }
 
-// Flush writes the pending notes, and keeps those that it cannot write for its next call.
+// Flush writes the pending failure records, and keeps those that it cannot write for its next call.
 func (log *AttemptLog) Flush(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, log.WriteWithin)
 	defer cancel()
@@ -176,7 +176,7 @@ func (log *AttemptLog) opsOf(notes []pendingNote) (ops []gdict.Op) {
 	return ops
 }
 
-// NotedKeys returns the sorted keys of the entities that have notes under a prefix.
+// NotedKeys returns the sorted keys of the entities that have failure records under a prefix.
 func NotedKeys(view gdict.View, notes string) []string {
 	keys := map[string]bool{}
 	for e := range view.Scan(gdict.Range{Prefix: notes}) {

@@ -38,7 +38,7 @@ func (log *AttemptLog) Failures(selects func(key string) bool) (all []Failure) {
 	return all
 }
 
-// Noted returns the failures that any unit of the group has noted in the dictionary, of the selected keys.
+// Noted returns the failures that any unit of the group has recorded in the dictionary, of the selected keys.
 func (log *AttemptLog) Noted(selects func(key string) bool) (all []Failure) {
 	for _, f := range log.readNotes(selects) {
 		all = append(all, log.shown(f))
@@ -49,12 +49,12 @@ func (log *AttemptLog) Noted(selects func(key string) bool) (all []Failure) {
 // ErrUnwritten says that a retry or a park has taken effect in memory, and may not outlast the unit.
 var ErrUnwritten = errors.New("entity: the dictionary has not stored the change yet")
 
-// Retry resets the attempts of failed messages, and returns the indexes of those once the notes say so. It passes over nil.
+// Retry resets the attempts of failed messages, and returns the indexes of those once the failure records say so. It passes over nil.
 func (log *AttemptLog) Retry(messages []*Attempt) ([]uint32, error) {
 	return log.change(messages, log.retry)
 }
 
-// Park keeps due messages from further attempts, and returns the indexes of those once the notes say so. It passes over nil.
+// Park keeps due messages from further attempts, and returns the indexes of those once the failure records say so. It passes over nil.
 func (log *AttemptLog) Park(messages []*Attempt) ([]uint32, error) {
 	return log.change(messages, log.park)
 }
@@ -114,7 +114,7 @@ func (log *AttemptLog) park(a *Attempt) (bool, error) {
 	return true, nil
 }
 
-// areUnwritten reports whether the latest attempt to write the note of one of these messages has failed, or the unit has ended first.
+// areUnwritten reports whether the latest attempt to write the failure record of one of these messages has failed, or the unit has ended first.
 func (log *AttemptLog) areUnwritten(ids []ID) bool {
 	log.mu.Lock()
 	defer log.mu.Unlock()

@@ -21,7 +21,7 @@ type sentName struct {
 // IsEmpty reports whether nothing was sent or cancelled.
 func (o *Outbox) IsEmpty() bool { return len(o.Put) == 0 && len(o.Cancel) == 0 }
 
-// Fail notes that a Send or Cancel was refused. The first error counts.
+// Fail records that a Send or Cancel was refused. The first error counts.
 func (o *Outbox) Fail(err error) {
 	if o.Err == nil {
 		o.Err = err

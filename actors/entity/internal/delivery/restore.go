@@ -11,7 +11,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// RenameNotes yields the ascending entries of a dictionary, with each note under the id that its message has at the revision rev. The id
+// RenameNotes yields the ascending entries of a dictionary, with each failure record under the id that its message has at the revision rev. The id
 // of a message in the dictionary depends on its revision, so a restore would otherwise run all parked messages.
 func RenameNotes(entries iter.Seq2[gdict.Entry, error], rev uint64) iter.Seq2[gdict.Entry, error] {
 	return func(yield func(gdict.Entry, error) bool) {
@@ -29,7 +29,7 @@ func RenameNotes(entries iter.Seq2[gdict.Entry, error], rev uint64) iter.Seq2[gd
 				}
 				continue
 			}
-			// The first note of a group makes way for all its notes, in their new order.
+			// The first failure record of a group makes way for all its records, in their new order.
 			for ; len(pending) > 0 && strings.HasPrefix(pending[0], prefix); pending = pending[1:] {
 				if !yield(gdict.Entry{Key: pending[0], Value: notes[pending[0]]}, nil) {
 					return
@@ -39,7 +39,7 @@ func RenameNotes(entries iter.Seq2[gdict.Entry, error], rev uint64) iter.Seq2[gd
 	}
 }
 
-// renamedNotes returns all notes by their new keys. One pass is enough, since the notes of a group sort before its inboxes. The note of a
+// renamedNotes returns all failure records by their new keys. One pass is enough, since those of a group sort before its inboxes. The record of a
 // message in another store keeps its key.
 func renamedNotes(entries iter.Seq2[gdict.Entry, error], rev uint64) (map[string][]byte, error) {
 	notes := map[string][]byte{}
@@ -66,7 +66,7 @@ func renamedNotes(entries iter.Seq2[gdict.Entry, error], rev uint64) (map[string
 	return notes, nil
 }
 
-// notesPrefixOf returns the prefix of the notes of a dictionary key's group, and whether the key is such a note.
+// notesPrefixOf returns the prefix of the failure records of a dictionary key's group, and whether the key is such a record.
 func notesPrefixOf(key string) (prefix string, isNote bool) {
 	prefix = dictstore.PrefixOf(dictstore.GroupOf(key)).Notes()
 	return prefix, strings.HasPrefix(key, prefix)

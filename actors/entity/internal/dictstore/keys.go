@@ -103,7 +103,7 @@ func (p Prefix) Written() string { return string(p) + "written" }
 // Sends returns the key that says that the group has sent durable messages to another.
 func (p Prefix) Sends(receiver string) string { return string(p) + "sends/" + receiver }
 
-// Notes begins the keys of the notes on failed messages.
+// Notes begins the keys of the failure records of messages.
 func (p Prefix) Notes() string { return string(p) + "failed/" }
 
 // Lost returns the key that records a lost write.

@@ -82,7 +82,7 @@ func Messages(ctx context.Context, store storage.Store, group string, attempts *
 	return &l.found, err
 }
 
-// failedMessages returns the notes of all units. For one key it adds the failures that this unit has in memory only.
+// failedMessages returns the failure records of all units. For one key it adds the failures that this unit has in memory only.
 func failedMessages(attempts *delivery.AttemptLog, q *wire.MessageSurvey) map[delivery.ID]failedMessage {
 	selects := func(key string) bool { return selectsKey(q, key) }
 	failures := attempts.Noted(selects)

@@ -44,7 +44,7 @@ func (c *Claims) Want(copies int, isPause bool) (isNew bool) {
 	return true
 }
 
-// Delay notes why the wanted claim could not be stored. Admit tells callers that reason.
+// Delay records why the wanted claim could not be stored. Admit tells callers that reason.
 func (c *Claims) Delay(why error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -109,7 +109,7 @@ func (c *Conn) ChoosePlace() (hasChanged bool) {
 	return c.isOutside.Swap(isOutside) != isOutside
 }
 
-// Doubt notes that a write for some of the unit's keys may be under way, of which no actor knows.
+// Doubt records that a write for some of the unit's keys may be under way, of which no actor knows.
 func (c *Conn) Doubt() { c.doubtUntil.Store(int64(c.Clock.Now() + c.DoubtFor)) }
 
 // Doubts reports whether such a write may have taken effect after a time of Config.Clock.

@@ -55,7 +55,7 @@ func (c *Conn) begin(ctx context.Context) (_ context.Context, end func()) {
 	}
 }
 
-// ended notes the outcome of a request.
+// ended records the outcome of a request.
 func (c *Conn) ended(r Request, began time.Time, err error) {
 	if errors.Is(err, storage.ErrTooLarge) || c.Role.Err() != nil {
 		return

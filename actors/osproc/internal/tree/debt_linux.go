@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// A member writes a note behind the slot of a guard whose command is active. The note tells whoever outlives the member how to complete the stop.
+// A member writes a stop record behind the slot of a guard whose command is active. It tells whoever outlives the member how to complete the stop.
 //
-//  1. A slot with a note is not reused, and keeps the result of its guard's cleanup.
-//  2. The member erases the note when it has seen the stop succeed, or when it starts the same instance again.
+//  1. A slot with a stop record is not reused, and keeps the result of its guard's cleanup.
+//  2. The member erases the stop record when it has seen the stop succeed, or when it starts the same instance again.
 
 const (
 	noteHeader = 4 // bytes, for the length
-	// MaxNote is the size of the largest note.
+	// MaxNote is the size of the largest stop record.
 	MaxNote = slotStride - slotSize - noteHeader
 )
 
-// Owe writes the note of the instance that key names.
+// Owe writes the stop record of the instance that key names.
 func (s *Slot) Owe(key string, note []byte) error {
 	if len(note) > MaxNote {
 		return fmt.Errorf("a note has at most %d bytes, and this has %d", MaxNote, len(note))
@@ -40,14 +40,14 @@ func (s *Slot) Owe(key string, note []byte) error {
 	return s.writeNote(note)
 }
 
-// Settle erases the slot's note, if it has one.
+// Settle erases the slot's stop record, if it has one.
 func (s *Slot) Settle() {
 	ledger.Lock()
 	defer ledger.Unlock()
 	s.eraseNote()
 }
 
-// Forgive erases the note of an instance whose failed stop was given up.
+// Forgive erases the stop record of an instance whose failed stop was given up.
 func Forgive(key string) {
 	ledger.Lock()
 	defer ledger.Unlock()
@@ -87,7 +87,7 @@ func (s *Slot) readNote() []byte {
 	return note
 }
 
-// A Debt is a slot with a note, in the ledger of another process.
+// A Debt is a slot with a stop record, in the ledger of another process.
 type Debt struct {
 	Note    []byte
 	Failure string // why the cleanup of the slot's guard has failed; empty if that is not known
@@ -97,7 +97,7 @@ type Debt struct {
 	slot      *Slot
 }
 
-// Debts returns the slots of a ledger that have a note. With onlyTroubled it skips those that have no Failure and are not Overdue.
+// Debts returns the slots of a ledger that have a stop record. With onlyTroubled it skips those that have no Failure and are not Overdue.
 // Now is in nanoseconds of CLOCK_BOOTTIME.
 func Debts(file *os.File, now int64, onlyTroubled bool) (debts []Debt) {
 	slots, _ := slotsOf(file)

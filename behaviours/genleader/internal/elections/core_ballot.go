@@ -86,7 +86,7 @@ func (v *Voter) TakeEarly() (early []*raftpb.Message) {
 	return early
 }
 
-// BecameCandidate notes that the member has asked for votes.
+// BecameCandidate records that the member has asked for votes.
 func (v *Voter) BecameCandidate(m room.Moment) {
 	v.ballot.votesBy = m.Now.Add(v.Watch.roundTrip + m.Election/5)
 }
@@ -98,7 +98,7 @@ type Field struct {
 	Rank      int      // how many of those come before the member
 }
 
-// Denied notes a vote that this candidate did not get. Once those who can be reached cannot elect it any more, several have stood at
+// Denied records a vote that this candidate did not get. Once those who can be reached cannot elect it any more, several have stood at
 // one moment. It does not wait for the answer of the dead then: all stand again, in the order of their rank.
 func (v *Voter) Denied(now time.Time, term, by uint64, f Field) {
 	if v.eager == 0 {

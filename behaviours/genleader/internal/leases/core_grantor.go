@@ -154,7 +154,7 @@ func (g *Grantor) BeginRound(m room.Moment, self room.Member, own *Holder, stall
 	h.answered(g.round, stamp{round: g.round, value: own.Stamp(m.Now), arrived: m.Now}, true)
 }
 
-// SetLeased notes whether the leader itself is content after its own grant.
+// SetLeased records whether the leader itself is content after its own grant.
 func (g *Grantor) SetLeased(self room.Member, leased bool) { g.find(self).Leased = leased }
 
 // Acked takes the answer of a member of the electorate, and reports whether a later answer has overtaken it. Of an answer that is not for

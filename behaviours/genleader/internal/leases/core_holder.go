@@ -100,7 +100,7 @@ func (h *Holder) FreshAsOf() time.Time { return h.freshAsOf }
 // Deadline is when Expire has something to do.
 func (h *Holder) Deadline() time.Time { return h.endsAt }
 
-// Supports notes that the member acknowledges the leader of a term now. Term zero is any leader that an earlier process of the member had.
+// Supports records that the member acknowledges the leader of a term now. Term zero is any leader that an earlier process of the member had.
 func (h *Holder) Supports(term uint64, now time.Time) {
 	if h.latest.term != term {
 		h.grants = nil // pending grants may wait for entries of the earlier leader that will never come
@@ -178,7 +178,7 @@ func (h *Holder) hold(now time.Time, g grant, p Progress) []room.Effect {
 	return append(out, Extend{Until: until, Slept: h.slept, Allowed: g.length / SuspendShare})
 }
 
-// Performed notes that the shell has carried out all effects so far.
+// Performed records that the shell has carried out all effects so far.
 func (h *Holder) Performed() { h.performed = h.until }
 
 // Expire ends a lease whose time is over.

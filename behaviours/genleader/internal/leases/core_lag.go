@@ -46,7 +46,7 @@ func (g *Grantor) HoldsBack(m room.Moment, applied uint64, advanced time.Time) b
 	return applied < g.lag.committedBefore(1) && m.Now.Sub(advanced) < m.Lease
 }
 
-// Doubt notes that a view shows a member as not up.
+// Doubt records that a view shows a member as not up.
 func (g *Grantor) Doubt(now time.Time, who room.Member) {
 	if h := g.find(who); h != nil {
 		h.doubted = now

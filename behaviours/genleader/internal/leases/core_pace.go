@@ -70,7 +70,7 @@ func (g *Grantor) measure(m room.Moment, h *grantee, round uint64, replicas int)
 	}
 }
 
-// Spoke notes any packet of a member. It reports whether the member has been silent, and its lease is about to end.
+// Spoke records any packet of a member. It reports whether the member has been silent, and its lease is about to end.
 func (g *Grantor) Spoke(m room.Moment, who room.Member) (hurry bool) {
 	h := g.find(who)
 	if h == nil || !g.enabled {

@@ -120,7 +120,7 @@ func (g *Grantor) NextTiming(now time.Time, t *Timings) *wire.Timing {
 	}
 }
 
-// TimingApplied notes that this leader grants under its own latest record from now on.
+// TimingApplied records that this leader grants under its own latest record from now on.
 func (g *Grantor) TimingApplied(now time.Time) { g.timing.since = now }
 
 // Retimed hurries the renewal of all leases, which may be shorter than a new heartbeat.

@@ -13,7 +13,7 @@ import (
 //  3. A replica that has neither that state nor a digest of it, because a snapshot came between, compares nothing.
 type Audit struct{ of, digest uint64 }
 
-// Take returns a note with the digest of the state after a broadcast. It calls digest once for each state.
+// Take returns a ledger entry with the digest of the state after a broadcast. It calls digest once for each state.
 func (a *Audit) Take(latest uint64, digest func() uint64) *wire.Note {
 	if a.of != latest {
 		a.of, a.digest = latest, digest()
@@ -21,7 +21,7 @@ func (a *Audit) Take(latest uint64, digest func() uint64) *wire.Note {
 	return &wire.Note{Latest: a.of, Digest: new(a.digest)}
 }
 
-// Differs takes a note that follows the broadcast latest, and reports whether it shows that the replica has another state than the leader had.
+// Differs takes a ledger entry that follows the broadcast latest. It reports whether the replica has another state than the leader had.
 func (a *Audit) Differs(note *wire.Note, latest uint64, digest func() uint64) bool {
 	hasDigest := note.Digest != nil && note.GetLatest() != 0
 	if note.GetMark() || (hasDigest && note.GetLatest() == latest) {

@@ -1,7 +1,7 @@
 // Package ledger has what a group's log says beside the broadcasts: the version of the behaviour, the processes whose end is to be
 // reported, the types in effect, and digests of the state.
 //
-// The leader writes each as a wire.Note. Releases that know no notes skip them, so a note replaces the behaviour's state only
+// The leader writes each as a ledger entry, of type wire.Note. Releases that know no such entries skip them, so one replaces the behaviour's state only
 // where no such release runs.
 package ledger
 
@@ -17,7 +17,7 @@ type Process struct {
 	Incarnation uint64
 }
 
-// Identities returns processes as a note has them.
+// Identities returns processes as a ledger entry has them.
 func Identities(processes ...Process) (all []*wire.Identity) {
 	for _, p := range processes {
 		all = append(all, &wire.Identity{Name: p.Name, Incarnation: p.Incarnation})
@@ -25,7 +25,7 @@ func Identities(processes ...Process) (all []*wire.Identity) {
 	return all
 }
 
-// A Ledger is the sum of the notes up to one entry of the log. Its copies do not change with it.
+// A Ledger is the sum of the ledger entries up to one entry of the log. Its copies do not change with it.
 type Ledger struct {
 	Latest    uint64    // index of the latest broadcast; zero: not known
 	Processes []Process // the processes that the behaviour may know, and whose end it has not been told
@@ -49,7 +49,7 @@ func (l Ledger) Session(p Process) uint64 {
 	return 0
 }
 
-// With returns the ledger after a note.
+// With returns the ledger after one more entry.
 func (l Ledger) With(note *wire.Note) Ledger {
 	l.version = max(l.version, note.GetVersion())
 	if note.GetHighest() > 0 {
@@ -75,7 +75,7 @@ func (l Ledger) With(note *wire.Note) Ledger {
 	return l
 }
 
-// Sum returns the whole ledger as one note, for a snapshot.
+// Sum returns the whole ledger as one entry, for a snapshot.
 func (l Ledger) Sum() *wire.Note {
 	return &wire.Note{Version: l.version, Met: Identities(l.Processes...), Latest: l.Latest, Highest: l.highest, Types: l.Types, Sessions: l.sessions}
 }
@@ -89,12 +89,12 @@ func (l Ledger) AtSnapshot(sum *wire.Note) Ledger {
 	return l
 }
 
-// Lasts reports whether a note says something that a backup needs.
+// Lasts reports whether a ledger entry says something that a backup needs.
 func Lasts(note *wire.Note) bool {
 	hasVersion := note.GetVersion() > 1 || note.GetHighest() > 0
 	hasProcesses := len(note.GetMet()) > 0 || len(note.GetGone()) > 0
 	return hasVersion || hasProcesses || ChangesDigests(note)
 }
 
-// ChangesDigests reports whether digests from before a note cannot be compared with later ones.
+// ChangesDigests reports whether digests from before a ledger entry cannot be compared with later ones.
 func ChangesDigests(note *wire.Note) bool { return len(note.GetTypes()) > 0 || note.GetState() != nil }

@@ -151,7 +151,7 @@ func (c *Calls) Opened(term uint64) (out []room.Effect) {
 	return out
 }
 
-// Taken notes that a call may have effects which the log does not attribute to it. With waits, the leader means its caller to wait.
+// Taken records that a call may have effects which the log does not attribute to it. With waits, the leader means its caller to wait.
 func (c *Calls) Taken(seq uint64, waits bool) {
 	if call := c.pending[seq]; call != nil && call.sentTerm != 0 {
 		call.isTaken = true

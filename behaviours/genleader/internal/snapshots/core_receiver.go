@@ -115,7 +115,7 @@ func (r *Receiver) Asked(now time.Time, name Name) []room.Effect {
 // Reads reports whether an image is the one that is being received.
 func (r *Receiver) Reads(image uint64) bool { return r.incoming != nil && r.incoming.image == image }
 
-// ChunkUsed notes that Restore has taken up one more chunk.
+// ChunkUsed records that Restore has taken up one more chunk.
 func (r *Receiver) ChunkUsed(image uint64) []room.Effect {
 	if !r.Reads(image) {
 		return nil
@@ -124,7 +124,7 @@ func (r *Receiver) ChunkUsed(image uint64) []room.Effect {
 	return r.incoming.answer(false)
 }
 
-// Complete notes that Restore has read all of the incoming snapshot, and returns the message for Raft. Install or Overtaken follows.
+// Complete records that Restore has read all of the incoming snapshot, and returns the message for Raft. Install or Overtaken follows.
 func (r *Receiver) Complete() (*raftpb.Message, []room.Effect) {
 	out := r.Overtaken()
 	r.installing, r.incoming = r.incoming, nil
