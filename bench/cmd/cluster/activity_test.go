@@ -215,3 +215,13 @@ func TestOutagesWithoutAFaultAreExplainedAndCounted(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryLeaseAfterTheFirstOfAProcessCountsAsOneLost(t *testing.T) {
+	a := world()
+	says(a, 0, record{kind: leased, value: 1})
+	says(a, 1, record{kind: leased, value: 2}, record{kind: leased, value: 4})
+	var r result
+	if r.judge([]*activity{a, a}); r.Lapses != 6 || r.Needless != 0 {
+		t.Errorf("%d leases lost and %d needless outages in two runs, want 6 and 0", r.Lapses, r.Needless)
+	}
+}

@@ -21,6 +21,7 @@ type hosting struct {
 	instances int   // which run there, standbys too
 	changed   int64 // when a sweep last found another number of them
 	open      int   // spells that have begun there and not ended
+	lapses    int   // leases that it has lost and regained
 	ready     bool  // another process may be lost now
 	lost      bool  // killed, paused or told to stop: what it hosts has to run elsewhere
 	back      int64 // when it was started, or went on after a pause
@@ -71,6 +72,8 @@ func (a *activity) apply(process int, r record) bool {
 		p.swept, p.instances = r.at, int(r.unit)
 	case ready:
 		p.ready = true
+	case leased:
+		p.lapses = int(r.value) - 1
 	case began:
 		p.open++
 		a.moves++

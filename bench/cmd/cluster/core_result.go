@@ -18,7 +18,8 @@ type result struct {
 	Causes     []moved `json:"causes"`
 	Missing    int     `json:"missing"` // outages without an end
 	Needless   int     `json:"needless_outages"`
-	Overlaps   int     `json:"overlaps"` // times that two members were active for one unit
+	Lapses     int     `json:"leases_lost"` // also those under which nothing ran
+	Overlaps   int     `json:"overlaps"`    // times that two members were active for one unit
 	Longest    float64 `json:"longest_overlap_ms"`
 
 	IdleCPU     float64 `json:"idle_cpu_percent"` // of one core, per member, with nothing to do
@@ -54,6 +55,9 @@ func (r *result) judge(times []*activity) {
 	var faults []fault
 	for _, a := range times {
 		outages, faults = append(outages, a.outages()...), append(faults, a.faults...)
+		for _, p := range a.processes {
+			r.Lapses += p.lapses
+		}
 		for _, o := range a.overlaps() {
 			r.Overlaps++
 			r.Longest = max(r.Longest, milliseconds(o.length))

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/lease"
 	discovery "github.com/gendac/gendac/cluster/member/consul"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -33,7 +34,10 @@ const (
 	wordUnstall = "unstall"
 )
 
-const readyEvery = 50 * time.Millisecond
+const (
+	readyEvery = 50 * time.Millisecond
+	leaseEvery = steady / 2 // so that a run sees every lease before it ends
+)
 
 // A unit is the application under measurement: it says that it is active, and does nothing.
 type unit struct {
@@ -106,6 +110,7 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 		return err
 	}
 	go r.run()
+	go recordLeases(n.Lease(), r)
 	go func() {
 		for n.Ready(ctx) != nil && ctx.Err() == nil {
 			time.Sleep(readyEvery)
@@ -139,6 +144,17 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 		bounded, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		return errors.Join(errors.New("the parent is gone"), n.Stop(bounded, node.Force()))
+	}
+}
+
+// recordLeases reports the number of the member's lease whenever it has risen, until the process ends.
+func recordLeases(held *lease.Lease, r *recorder) {
+	var reported lease.Term
+	for range time.Tick(leaseEvery) {
+		if term, _ := held.Current(); term > reported {
+			reported = term
+			r.write(record{kind: leased, value: uint64(term), at: clock()})
+		}
 	}
 }
 

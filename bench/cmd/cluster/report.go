@@ -87,12 +87,12 @@ func outageSheet(results []result) sheet {
 func costSheet(results []result) sheet {
 	s := sheet{heads: []string{
 		"members", "units", "system", "first start ms", "actives", "idle CPU %", "busy CPU %", "instances", "heap per member MB", "heap per unit kB",
-		"log entries per outage", "overlaps", "needless outages",
+		"log entries per outage", "overlaps", "needless outages", "leases lost",
 	}}
 	for _, r := range results {
 		s.Rows = append(s.Rows, []string{
 			fmt.Sprint(r.Members), fmt.Sprint(r.Units), r.System, short(r.FirstStart), shares(r.Actives), short(r.IdleCPU), short(r.BusyCPU), fmt.Sprint(r.Instances),
-			short(r.Heap / 1e6), short(r.HeapPerUnit / 1e3), short(r.Writes), fmt.Sprint(r.Overlaps), fmt.Sprint(r.Needless),
+			short(r.Heap / 1e6), short(r.HeapPerUnit / 1e3), short(r.Writes), fmt.Sprint(r.Overlaps), fmt.Sprint(r.Needless), fmt.Sprint(r.Lapses),
 		})
 	}
 	return s
