@@ -237,7 +237,7 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 		if cmp.Or(u.order.MoveTo, u.order.Target, a.Member) != a.Member {
 			b.moving[u.rules] = true
 		}
-		at := p.roster.Seat(cmp.Or(u.order.MoveTo, u.order.Target, a.Member).Name)
+		at := p.roster.Seat(countsFor(&u.order).Name)
 		if at != nil && b.counts[at.Index] >= 0 {
 			b.counts[at.Index]++
 			if a.Member.Name == at.Up.Name && a.Member != at.Up {
@@ -263,6 +263,15 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 	}
 	b.awaitStops(stopping)
 	return b
+}
+
+// countsFor returns the member to whose load a unit with an active adds: the one that it moves to, or else its holder. The loss of the holder
+// ends a move, since the failover chooses anew.
+func countsFor(o *model.Order) model.Member {
+	if !o.LostAt.IsZero() {
+		return o.Active.Member
+	}
+	return cmp.Or(o.MoveTo, o.Target, o.Active.Member)
 }
 
 // isStopping reports whether a unit's holder is stopping it with no successor chosen, as after the end of a lease. A failed stop does

@@ -1,0 +1,40 @@
+package gendactest
+
+import (
+	"runtime"
+	"testing"
+	"time"
+)
+
+// largeSite has more than eight members with a replica, so its admissions and orders are paced, and its group can be strained.
+const largeSite = `
+cluster: large
+timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
+electorate: {max_voters: 5}
+members: {a1: {}, a2: {}, a3: {}, a4: {}, b1: {}, b2: {}, b3: {}, c1: {}, c2: {}, c3: {}}
+applications: {db: {}, web: {failover: fast}}
+groups:
+  - {name: db, copies: 6, run: [db], standby: 1}
+  - {name: web, run: [web]}
+`
+
+// TestOperationsInALargeCluster plays the faults and operations of TestOperations. It costs more, so it takes one seed in ten.
+func TestOperationsInALargeCluster(t *testing.T) {
+	if *onlySite != "" && *onlySite != "large" {
+		return
+	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	total, l := newTally(), &ledger{}
+	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
+		if seed%10 != 1 {
+			continue
+		}
+		c := defaults([]Option{
+			Operations(), Within(12 * time.Second), Every(1500 * time.Millisecond),
+			Before(l.begin), Load(2*time.Second, l.store), Invariant("dictionaries", l.holds),
+		})
+		c.total = total
+		playSeed(t, seed, c, parse(t, largeSite), services())
+	}
+	t.Log(total)
+}
