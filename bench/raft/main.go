@@ -95,11 +95,16 @@ func compare(systems [2]system, callers int) error {
 		}
 	}
 	ours, theirs := median(rates[0]), median(rates[1])
-	fmt.Printf("| %d | %.0f | %.0f | %.2f | %.0f and %.0f |\n", callers, ours, theirs, ours/theirs, median(allocations[0]), median(allocations[1]))
+	fmt.Printf("| %d | %s | %s | %.2f | %.0f and %.0f |\n",
+		callers, withRange(rates[0]), withRange(rates[1]), ours/theirs, median(allocations[0]), median(allocations[1]))
 	return nil
 }
 
 func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
+
+func withRange(values []float64) string {
+	return fmt.Sprintf("%.0f (%.0f to %.0f)", median(values), slices.Min(values), slices.Max(values))
+}
 
 func measure(s system, callers int) (perSecond, allocationsPerCall float64, _ error) {
 	var (

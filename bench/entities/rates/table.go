@@ -53,12 +53,22 @@ func (c *cell) median(figure func(sample) float64) float64 {
 	if c.failure != "" {
 		return math.NaN()
 	}
-	var all []float64
+	all := c.sorted(figure)
+	return (all[(len(all)-1)/2] + all[len(all)/2]) / 2
+}
+
+func (c *cell) sorted(figure func(sample) float64) (all []float64) {
 	for _, s := range c.samples {
 		all = append(all, figure(s))
 	}
 	slices.Sort(all)
-	return (all[(len(all)-1)/2] + all[len(all)/2]) / 2
+	return all
+}
+
+// withRange returns the median of a figure, followed by its lowest and highest value.
+func (c *cell) withRange(figure func(sample) float64) string {
+	all := c.sorted(figure)
+	return fmt.Sprintf("%.0f (%.0f to %.0f)", c.median(figure), all[0], all[len(all)-1])
 }
 
 type table []*cell
@@ -94,8 +104,8 @@ func (t table) print() {
 			case c.failure != "":
 				fmt.Fprintf(out, "%s\t%s\tfails\t\t%.120s\n", c.measure, c.system, c.failure)
 			default:
-				fmt.Fprintf(out, "%s\t%s\t%.0f\t%.0f\t%.0f\t%.0f\n", c.measure, c.system,
-					c.median(sample.rate), c.median(sample.cost), c.median(sample.serverCost), c.median(sample.traffic))
+				fmt.Fprintf(out, "%s\t%s\t%s\t%s\t%.0f\t%s\n", c.measure, c.system,
+					c.withRange(sample.rate), c.withRange(sample.cost), c.median(sample.serverCost), c.withRange(sample.traffic))
 			}
 		}
 	}
