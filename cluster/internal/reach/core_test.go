@@ -2,6 +2,7 @@ package reach
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -22,7 +23,15 @@ func TestWhenAVoterTakesTheLead(t *testing.T) {
 		"never for a dead process":           {change: func(_ int, f *Facts) { f.Stranded = nil }},
 		"never while leaders change":         {change: func(s int, f *Facts) { f.Term = uint64(s / 4) }},
 		"never for short cuts":               {change: func(s int, f *Facts) { f.Stranded = worker[:min(1, s%5)] }},
-		"ever more rarely if that fails":     {fails: true, want: []int{5, 16, 37}},
+		"never for several that are each cut off briefly": {change: func(s int, f *Facts) {
+			f.Stranded = []model.Member{{Name: strconv.Itoa(s / 4)}, {Name: strconv.Itoa(s/4 + 100)}}
+		}},
+		"also for a name whose process keeps restarting": {want: []int{5}, change: func(s int, f *Facts) {
+			if s <= 5 {
+				f.Stranded = []model.Member{{Name: "w1", Incarnation: uint64(6 - s)}}
+			}
+		}},
+		"ever more rarely if that fails": {fails: true, want: []int{5, 16, 37}},
 		"again after the process was up": {want: []int{5, 26}, change: func(s int, f *Facts) {
 			if s == 20 {
 				f.Absent, f.Stranded = nil, nil
@@ -49,6 +58,29 @@ func TestWhenAVoterTakesTheLead(t *testing.T) {
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: at %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestWhichComplaintsShowACut(t *testing.T) {
+	type word struct{ second, term uint64 }
+	for name, c := range map[string]struct {
+		said             []word
+		canBeAsked, want bool
+	}{
+		"one of a stranger":              {said: []word{{0, 2}}, want: true},
+		"one of a member":                {said: []word{{0, 2}}, canBeAsked: true},
+		"a member's in quick succession": {said: []word{{0, 2}, {4, 2}}, canBeAsked: true},
+		"a member's that go on":          {said: []word{{0, 2}, {3, 2}, {5, 2}}, canBeAsked: true, want: true},
+		"a member's of two leaders":      {said: []word{{0, 1}, {5, 2}}, canBeAsked: true},
+		"one of an earlier leader":       {said: []word{{0, 1}}},
+	} {
+		var all complaint
+		for _, w := range c.said {
+			all = all.repeated(w.term, time.Unix(int64(w.second), 0))
+		}
+		if got := all.showsCut(2, c.canBeAsked); got != c.want {
+			t.Errorf("%s: %t", name, got)
 		}
 	}
 }

@@ -42,12 +42,6 @@ type Voter struct {
 	finding    finding
 }
 
-// A complaint is the word of a process that it cannot ask the leader of a term for admission.
-type complaint struct {
-	term uint64
-	at   time.Time
-}
-
 // A finding is that processes are stranded.
 type finding struct {
 	began time.Time
@@ -61,8 +55,8 @@ func (v *Voter) Complain(who model.Member, term uint64) {
 	if v.complaints == nil {
 		v.complaints = map[model.Member]complaint{}
 	}
-	if _, known := v.complaints[who]; known || len(v.complaints) < maxComplaints {
-		v.complaints[who] = complaint{term, time.Now()}
+	if was, known := v.complaints[who]; known || len(v.complaints) < maxComplaints {
+		v.complaints[who] = was.repeated(term, time.Now())
 	}
 }
 
@@ -129,9 +123,10 @@ func (v *Voter) look(ctx context.Context, c Cluster, view genleader.View, skippe
 	isServed := func(who model.Member) bool {
 		return votes(who.Name) || slices.ContainsFunc(up, func(m model.Member) bool { return m.Name == who.Name })
 	}
-	for who, term := range v.complainants(isServed) {
+	for who, said := range v.currentComplaints(isServed) {
 		f.Absent = append(f.Absent, who)
-		if term == view.Term && view.Phase == genleader.Following {
+		canBeAsked := slices.ContainsFunc(linked, func(m model.Member) bool { return m.Name == who.Name })
+		if said.showsCut(view.Term, canBeAsked) && view.Phase == genleader.Following {
 			f.Stranded = append(f.Stranded, who)
 		}
 	}
@@ -149,16 +144,12 @@ func (v *Voter) look(ctx context.Context, c Cluster, view genleader.View, skippe
 	return f, up
 }
 
-// complainants returns the terms of the complaints that still count, and drops the others.
-func (v *Voter) complainants(isServed func(model.Member) bool) map[model.Member]uint64 {
+// currentComplaints returns the complaints that still count, and drops the others.
+func (v *Voter) currentComplaints(isServed func(model.Member) bool) map[model.Member]complaint {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	maps.DeleteFunc(v.complaints, func(who model.Member, c complaint) bool { return time.Since(c.at) >= complaintLasts || isServed(who) })
-	terms := map[model.Member]uint64{}
-	for who, c := range v.complaints {
-		terms[who] = c.term
-	}
-	return terms
+	return maps.Clone(v.complaints)
 }
 
 func (v *Voter) report(c Cluster, leader string, stranded []string) {

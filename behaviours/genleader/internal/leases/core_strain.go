@@ -16,6 +16,10 @@ import (
 // strainLeases is for how many leases a sign of strain counts.
 const strainLeases = 5
 
+// slowShare is the part of a lease beyond which a round is slow for members without a lease. A new leader has no better measure: it knows
+// their links only under the load of their start.
+const slowShare = 8
+
 // strain has the latest signs.
 type strain struct {
 	late     time.Time     // most members had answered late
@@ -29,7 +33,7 @@ func (g *Grantor) WatchStrain(m room.Moment, isLeased bool) (needsPatience bool)
 	if !g.enabled {
 		return false
 	}
-	var heard, late, unleased int
+	var heard, late, unleased, waiting int
 	var trips time.Duration
 	for _, h := range g.members {
 		if h.thin || m.Now.Sub(h.At) >= m.Lease {
@@ -43,6 +47,9 @@ func (g *Grantor) WatchStrain(m room.Moment, isLeased bool) (needsPatience bool)
 		if !h.Leased {
 			unleased++
 		}
+		if !h.Leased && h.lastTrip > m.Lease/slowShare {
+			waiting++
+		}
 	}
 	if 2*late > heard {
 		g.strain.late, g.strain.trip = m.Now, trips/time.Duration(late)
@@ -51,7 +58,7 @@ func (g *Grantor) WatchStrain(m room.Moment, isLeased bool) (needsPatience bool)
 		g.strain.unleased = m.Now
 	}
 	recovers := m.Now.Sub(g.strain.late) < m.Lease && m.Now.Sub(g.strain.unleased) < strainLeases*m.Lease
-	return !isLeased || recovers
+	return !isLeased || recovers || 2*waiting > heard
 }
 
 func (g *Grantor) isStrained(m room.Moment) bool {
