@@ -277,7 +277,7 @@ func (silent) Panicf(f string, v ...any) { panic(fmt.Sprintf(f, v...)) }
 // resume goes on where an earlier process of this member stopped. That one may have acknowledged a leader until this very
 // moment, and this one must not say less.
 func (c *core) resume(kept *Stored) {
-	c.lease.Supports(0, c.now)
+	c.lease.Resume(c.now)
 	log := memlog.New(c.imageNow)
 	if err := kept.fill(log); err != nil {
 		c.emit(fail{reason: fmt.Errorf("%w: the log that was kept does not fit together: %w", ErrStorage, err)})

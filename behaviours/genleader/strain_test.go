@@ -1,9 +1,12 @@
 package genleader
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/genleader/internal/leases"
+	"github.com/gendac/gendac/behaviours/genleader/internal/room"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
@@ -143,5 +146,61 @@ func TestALargeGroupComesToRestAfterAnyStrain(t *testing.T) {
 			t.Errorf("seed %d: without a lease: %v", seed, names)
 		}
 		w.wasSafe(t)
+	}
+}
+
+func TestAfterAStopOfAllALargeGroupGetsItsLeasesWhenItsMembersAreBack(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		members, away int
+		gap           time.Duration // between the starts of the members without a vote
+		least, most   time.Duration // from the election until the first lease
+	}{
+		"all are there":    {members: 12, most: 250 * ms},
+		"one stays away":   {members: 12, away: 1, least: 1000 * ms, most: 1300 * ms},
+		"they keep coming": {members: 12, gap: 300 * ms, least: 1200 * ms, most: 2300 * ms},
+		"they come slowly": {members: 20, gap: 700 * ms, least: 5000 * ms, most: 5200 * ms},
+		"it is small":      {members: smallestLarge - 1, away: 1, most: 50 * ms},
+	} {
+		w := newWorld(1, largeWorld().names[:c.members]...)
+		w.durable = true
+		for _, name := range w.names {
+			w.start(name)
+		}
+		w.run(10 * time.Second)
+		for _, name := range w.names {
+			w.kill(name)
+		}
+		term := w.latest
+		for i, name := range w.names[:c.members-c.away] {
+			w.after(time.Duration(max(0, i+1-defaultMaxVoters))*c.gap, func() { w.start(name) })
+		}
+		for step := 0; w.latest == term && step < 1000; step++ {
+			w.run(10 * ms)
+		}
+		elected := w.now
+		isLeased := func(name string) bool { return !w.hosts[name].gone && w.hosts[name].core.lease.Holds(w.now) }
+		for step := 0; !slices.ContainsFunc(w.names, isLeased) && step < 1000; step++ {
+			w.run(10 * ms)
+		}
+		if took := w.now.Sub(elected); took < c.least || took > c.most {
+			t.Errorf("%s: the first lease begins after %v, want %v to %v", name, took, c.least, c.most)
+		}
+		if w.run(50 * ms); len(w.unleased()) > 0 {
+			t.Errorf("%s: %v have no lease, although others have", name, w.unleased())
+		}
+		w.wasSafe(t)
+	}
+}
+
+func TestALeaderThatHasJustRestartedDoesNotGatherAGroupThatHoldsLeases(t *testing.T) {
+	m := room.Moment{Now: time.Unix(1000, 0), Term: 2, Timing: room.Timing{Election: time.Second}}
+	for _, isLeased := range []bool{false, true} {
+		g, own := leases.NewGrantor(m.Now, true, nil), leases.NewHolder(m.Now, true)
+		own.Resume(m.Now)
+		g.ThinAcked(m.Now, room.Member{Name: "w1", Incarnation: 1}, 7, &wire.Ack{Leased: isLeased})
+		if g.Gather(m, &own, smallestLarge); g.IsGathering() == isLeased {
+			t.Errorf("beside a member whose lease is %t: gathers: %t", isLeased, g.IsGathering())
+		}
 	}
 }

@@ -15,13 +15,17 @@ type comeback struct {
 	over bool // this process has planned, so it never waits again
 }
 
-// wait returns for how long the first plan is put off. It is zero once all members are up, or none has arrived for timing.settle.
+// wait returns for how long the first plan is put off. It is zero once all members are up, or no further one has arrived for timing.settle.
+// That time counts only from the first arrival, because the members get their leases together.
 func (c *comeback) wait(s *store.Specification, up int, now time.Time) time.Duration {
 	listed, settle := len(s.Spec.Members), s.Spec.Timing.Settle.Std()
 	if listed < largeCluster || up >= listed {
 		return 0
 	}
 	c.count(up, listed, now)
+	if up == 0 {
+		c.latest = now
+	}
 	return max(0, earlier(c.latest.Add(settle), c.first.Add(openSettles*settle)).Sub(now))
 }
 
@@ -54,7 +58,7 @@ func (l *leader) awaitReturn(now time.Time) (wait time.Duration) {
 	present, isNews := upMembers(l.spec, l.facts.Members), l.comeback.first.IsZero()
 	up := len(present)
 	present[l.self] = true
-	if len(l.orders) >= manyUnits && !hasRun(l.published.Members, present, l.orders) {
+	if len(l.orders) > 0 && !hasRun(l.published.Members, present, l.orders) {
 		wait = l.comeback.wait(l.spec, up, now)
 	}
 	if wait == 0 {

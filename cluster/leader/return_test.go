@@ -100,3 +100,16 @@ func TestAClusterThatReturnsSaysWhoIsBackAndForgetsNothing(t *testing.T) {
 		w.look(nil)
 	}
 }
+
+func TestTheWaitForAReturnCountsFromTheFirstLease(t *testing.T) {
+	w := successor(t, newM1, formerM4)
+	for range 5 {
+		w.pass(time.Second)
+	}
+	if w.restart(time.Second) > 0 {
+		t.Error("the first member with a lease gets units")
+	}
+	if w = successor(t, newM1, formerM4); w.pass(0) > 0 || w.pass(10*time.Second) == 0 {
+		t.Error("nothing is planned if nobody gets a lease")
+	}
+}

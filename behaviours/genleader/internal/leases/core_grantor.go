@@ -27,6 +27,8 @@ type Grantor struct {
 	pace   pace
 	lag    lag
 	strain strain
+
+	gathering gathering
 }
 
 // A Contact is what a leader has heard of a process. It is zero if the process has not answered in this term.
@@ -212,7 +214,7 @@ type Log struct {
 func (g *Grantor) Grant(m room.Moment, log Log, who room.Member, b *wire.Heartbeat) {
 	h := g.find(who)
 	switch {
-	case h == nil || g.Withholds(who):
+	case h == nil || g.Withholds(who) || g.IsGathering():
 		return
 	case log.Timing == nil:
 		return // the next leader would not know how long to wait

@@ -41,6 +41,7 @@ func (Fresh) String() string  { return "fresh" }
 type Holder struct {
 	began   time.Time // stamps count from here
 	enabled bool
+	resumed bool // the process goes on with the state of an earlier one
 
 	latest support
 	older  support // the latest support of another term than latest's
@@ -107,6 +108,12 @@ func (h *Holder) Supports(term uint64, now time.Time) {
 		h.older = h.latest
 	}
 	h.latest = support{term: term, at: now}
+}
+
+// Resume records that the process goes on with the state of an earlier one, which may have supported any leader until now.
+func (h *Holder) Resume(now time.Time) {
+	h.Supports(0, now)
+	h.resumed = true
 }
 
 // Ack returns the answer to a round. Round zero answers no heartbeat.

@@ -83,11 +83,11 @@ func (g *Grantor) Spoke(m room.Moment, who room.Member) (hurry bool) {
 	return true
 }
 
-// AwaitsLease reports whether the member of a name has no lease, or has just returned and got no grant for a new stamp yet.
+// AwaitsLease reports whether the member of a name has no lease and may get one, or has just returned and got no grant for a new stamp yet.
 func (g *Grantor) AwaitsLease(m room.Moment, name string) bool {
 	h := g.members[name]
 	if h == nil || !h.Leased {
-		return true
+		return !g.IsGathering()
 	}
 	return h.granted.Before(h.returned) && m.Now.Sub(h.returned) < m.Lease/3
 }
