@@ -74,7 +74,7 @@ func (r *runner) raceTests() error {
 	var packages []string
 	for line := range strings.Lines(list) {
 		words := strings.Fields(line)
-		dir := strings.TrimPrefix(words[1], words[0]+"/")
+		dir := strings.TrimPrefix(strings.TrimPrefix(words[1], words[0]), "/") // empty for the module's root
 		if "./"+dir != simulator && (r.release || isConcurrent(dir, words[2:])) {
 			packages = append(packages, "./"+dir)
 		}
