@@ -40,9 +40,7 @@ func (c *core) beginRound() {
 		r.tickAt = room.OnGrid(c.grid, c.now, c.timing.Heartbeat)
 	}
 	m, self := c.moment(), room.Member(c.self)
-	if c.members.isLarge() {
-		r.grantor.Gather(m, &c.lease, len(c.members.names))
-	}
+	r.grantor.Gather(m, &c.lease, len(c.members.names), c.members.isLarge())
 	r.grantor.BeginRound(m, self, &c.lease, c.stalls.own())
 	own := &wire.Heartbeat{Reached: c.store.logEnd}
 	c.grant(c.self, own)

@@ -199,8 +199,56 @@ func TestALeaderThatHasJustRestartedDoesNotGatherAGroupThatHoldsLeases(t *testin
 		g, own := leases.NewGrantor(m.Now, true, nil), leases.NewHolder(m.Now, true)
 		own.Resume(m.Now)
 		g.ThinAcked(m.Now, room.Member{Name: "w1", Incarnation: 1}, 7, &wire.Ack{Leased: isLeased})
-		if g.Gather(m, &own, smallestLarge); g.IsGathering() == isLeased {
+		if g.Gather(m, &own, smallestLarge, true); g.IsGathering() == isLeased {
 			t.Errorf("beside a member whose lease is %t: gathers: %t", isLeased, g.IsGathering())
+		}
+	}
+}
+
+func TestAGroupThatShrinksWhileItsLeaderWaitsForItGetsItsLeases(t *testing.T) {
+	w := newWorld(1, largeWorld().names[:smallestLarge]...)
+	w.durable = true
+	for _, name := range w.names {
+		w.start(name)
+	}
+	w.run(10 * time.Second)
+	for _, name := range w.names {
+		w.kill(name)
+	}
+	term, away := w.latest, w.names[smallestLarge-1]
+	for _, name := range w.names[:smallestLarge-1] {
+		w.start(name)
+	}
+	for step := 0; w.latest == term && step < 1000; step++ {
+		w.run(10 * time.Millisecond)
+	}
+	w.run(200 * time.Millisecond)
+	leader := w.hosts[w.leaders[w.latest].Name].core
+	if !leader.rounds.grantor.IsGathering() {
+		t.Fatal("the leader does not wait")
+	}
+	delete(leader.members.names, leader.members.idNamed(away)) // as a committed removal does
+	if w.run(2 * time.Second); len(w.unleased()) > 0 {
+		t.Errorf("%v have no lease", w.unleased())
+	}
+}
+
+func TestANewLeaderAsksForPatienceWhileMembersWithoutALeaseAnswerSlowly(t *testing.T) {
+	const ms = time.Millisecond
+	for _, c := range []struct {
+		trip           time.Duration
+		isLeased, want bool
+	}{{trip: 200 * ms, want: true}, {trip: 100 * ms}, {trip: 200 * ms, isLeased: true}} {
+		m := room.Moment{Now: time.Unix(1000, 0), Term: 2, Timing: room.Timing{Heartbeat: 100 * ms, Lease: time.Second}}
+		g, own := leases.NewGrantor(m.Now, true, nil), leases.NewHolder(m.Now, true)
+		g.BeginRound(m, room.Member{Name: "a1"}, &own, false)
+		g.Pace(m, room.Voters{}, true)
+		m.Now = m.Now.Add(c.trip)
+		for i, name := range []string{"b1", "c1"} {
+			g.Acked(m, room.Voters{}, room.Member{Name: name}, uint64(i+2), &wire.Ack{Term: 2, Round: 1, Leased: c.isLeased})
+		}
+		if got := g.WatchStrain(m, true); got != c.want {
+			t.Errorf("%+v: %t", c, got)
 		}
 	}
 }

@@ -14,7 +14,7 @@ const (
 	looked                 // unit is the leader's place in the list of members, from 1; value is how long the log is
 	lapsed                 // as ended, because the lease ran out
 	wrote                  // value is how many writes of a burst succeeded
-	leased                 // the member has begun its lease of the number in value, so it has lost all earlier ones
+	leased                 // value is how many leases the member has begun; it has lost all but the last
 )
 
 // recordBytes is the length of every record, far below what a pipe takes in one piece.

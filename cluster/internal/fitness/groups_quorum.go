@@ -168,7 +168,7 @@ func (all Quorums) After(before Quorums) Quorums {
 		for _, voter := range q.Voters {
 			serves, served := slices.Contains(q.Serving, voter), slices.Contains(before[at].Serving, voter)
 			lacks := !serves
-			if serves != served { // one survey changes nothing
+			if serves != served { // the two surveys disagree, so the voter's entry in Lacking stays as it was
 				lacks = slices.Contains(before[at].Lacking, voter)
 			}
 			if lacks {

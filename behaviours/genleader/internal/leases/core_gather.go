@@ -11,7 +11,7 @@ import (
 // end the first leases. So a restarted leader that has had no lease yet grants none while further replicas keep answering, unless it finds
 // that some member holds one. The wait applies to all alike, so no member looks lost beside another. Safety depends on none of this.
 
-// The wait ends after so many election times without a further replica, or in all.
+// The wait ends when no further replica has answered for gatherPause election times, and after gatherLimit election times at the latest.
 const gatherPause, gatherLimit = 2, 10
 
 // A gathering is a leader's wait for the replicas that have restarted with it.
@@ -21,8 +21,8 @@ type gathering struct {
 	isOver        bool
 }
 
-// Gather precedes BeginRound in a large group with so many replicas.
-func (g *Grantor) Gather(m room.Moment, own *Holder, replicas int) {
+// Gather begins, continues or ends the wait. It precedes every BeginRound, so that the wait also ends in a group that has become small.
+func (g *Grantor) Gather(m room.Moment, own *Holder, replicas int, isLarge bool) {
 	w := &g.gathering
 	if w.isOver {
 		return
@@ -35,14 +35,18 @@ func (g *Grantor) Gather(m room.Moment, own *Holder, replicas int) {
 		}
 	}
 	if heard > w.heard || w.first.IsZero() {
-		w.heard, w.first, w.latest = heard, cmp.Or(w.first, m.Now), m.Now
+		w.heard, w.latest = heard, m.Now
 	}
+	w.first = cmp.Or(w.first, m.Now)
+	allRestarted := g.enabled && own.resumed && !anyLeased
 	isDue := m.Now.Sub(w.latest) >= gatherPause*m.Election || m.Now.Sub(w.first) >= gatherLimit*m.Election
-	w.isOver = !g.enabled || !own.resumed || anyLeased || heard >= replicas || isDue
-	if !w.isOver {
-		for _, h := range g.members {
-			h.stamps = h.stamps[:0] // they would be old at the end of the wait
-		}
+	expectsMore := isLarge && heard < replicas && !isDue
+	w.isOver = !allRestarted || !expectsMore
+	if w.isOver {
+		return
+	}
+	for _, h := range g.members {
+		h.stamps = h.stamps[:0] // a stamp that outlasted the wait would give a short lease
 	}
 }
 
