@@ -30,7 +30,8 @@ func (c *comeback) wait(s *store.Specification, up int, now time.Time) time.Dura
 }
 
 // hasRun tells a running cluster from one that has restarted. It reports whether the last published membership shows as up both a present
-// process and the process of an active unit. After a restart of all members, no membership shows both.
+// process and the process of an active unit. After a restart of all members, no membership shows both. With few units the present process is enough,
+// because all their actives may have been on one member that is lost.
 func hasRun(published []model.MemberStatus, present map[model.Member]bool, orders map[model.Unit]store.Order) bool {
 	wasUp, isRecent := map[model.Member]bool{}, false
 	for _, m := range published {
@@ -38,8 +39,8 @@ func hasRun(published []model.MemberStatus, present map[model.Member]bool, order
 			wasUp[m.Member], isRecent = true, isRecent || present[m.Member]
 		}
 	}
-	if !isRecent {
-		return false
+	if !isRecent || len(orders) < manyUnits {
+		return isRecent
 	}
 	for _, o := range orders {
 		if o.Active != nil && wasUp[o.Active.Member] {

@@ -113,3 +113,15 @@ func TestTheWaitForAReturnCountsFromTheFirstLease(t *testing.T) {
 		t.Error("nothing is planned if nobody gets a lease")
 	}
 }
+
+func TestAFailoverOfAllOfAFewUnitsIsNoReturn(t *testing.T) {
+	published := []model.MemberStatus{{Member: model.Member(newM1), State: model.Up}, {Member: formerM4, State: model.Dead}}
+	lost := store.Order{Order: &model.Order{Active: &model.Activation{Member: formerM4}}}
+	orders := map[model.Unit]store.Order{{Group: "db"}: lost}
+	if !hasRun(published, map[model.Member]bool{model.Member(newM1): true}, orders) {
+		t.Error("a new leader waits, although its process was up before")
+	}
+	if hasRun(published, map[model.Member]bool{{Name: "m1", Incarnation: 3}: true}, orders) {
+		t.Error("a new leader does not wait, although no present process was up before")
+	}
+}
