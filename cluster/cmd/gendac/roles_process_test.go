@@ -140,6 +140,7 @@ func TestAServiceInMaintenanceOutlivesItsMember(t *testing.T) {
 		_ = w.running[end.member].Wait()
 		w.start(t, end.member)
 		ample.Until(t, end.member+" adopts its process", func() bool { return strings.Contains(w.running[end.member].Log.String(), "process adopted") })
+		w.ready(t, end.member) // until the member votes again, the kill of another would cost the majority
 		w.must(t, "w1", "unmaintain", "pair")
 		w.paired(t, "a1", "b1")
 		w.must(t, "w1", "maintain", "pair")
