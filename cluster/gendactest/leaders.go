@@ -47,7 +47,7 @@ type idleApp struct{ app.Defaults }
 
 func (idleApp) Start(*app.Context, app.Start) error { return nil }
 
-// unsoundGroup says which declared group lacks a leader, a replica or a voter; "" if none does.
+// unsoundGroup says which declared group lacks a leader, a replica or a voter, or has yet to drop a former member; "" if none does.
 func (r *run) unsoundGroup() string {
 	if len(r.leaders)+len(r.nextLeaders) == 0 {
 		return ""
@@ -70,6 +70,10 @@ func (r *run) unsoundReplica(m *Member, name string) string {
 		holder := r.member(voter.Name)
 		return holder == nil || !holder.well() || holder.core.Groups.Find(name) == nil || holder.core.Groups.Find(name).Member() != voter
 	}
+	isFormer := func(learner genleader.Member) bool {
+		_, belongs := r.spec.Members[learner.Name]
+		return !belongs
+	}
 	switch view := part.View; {
 	case part.Err != nil:
 		return "has failed: " + part.Err.Error()
@@ -81,6 +85,8 @@ func (r *run) unsoundReplica(m *Member, name string) string {
 		return "has a voter that is being replaced"
 	case m.core.Groups.Follows(name) && len(view.Voters) < r.spec.Voters():
 		return "lacks voters"
+	case m.core.Groups.Follows(name) && slices.ContainsFunc(view.Learners, isFormer): // a new version waits for learners too
+		return "has a learner that is no longer a member"
 	}
 	return ""
 }
