@@ -117,6 +117,12 @@ type Replica struct {
 	Halted   bool // the replica could not be opened, has ended, or is stuck
 	Voters   []string
 	Term     uint64
+
+	// Release 0.6 leaves the following fields zero.
+
+	Incarnation uint64 // see Group.Member
+	Applied     uint64 // see Group.Applied
+	Starting    bool   // no leader has confirmed since the replica's start that the replica is up to date
 }
 
 // Replicas asks a member for its replicas, by group. The error matches errors.ErrUnsupported if the member has no Host.
@@ -129,7 +135,7 @@ func (h *Host) Replicas(ctx context.Context, member string) (map[string]Replica,
 	for _, r := range answer.GetReplicas() {
 		all[string(r.GetGroup())] = Replica{
 			Votes: r.GetVotes(), Leads: r.GetLeads(), Changing: r.GetChanging(), Diverged: r.GetDiverged(), Left: r.GetLeft(), Voters: r.GetVoters(), Term: r.GetTerm(),
-			Halted: r.GetHalted(),
+			Halted: r.GetHalted(), Incarnation: r.GetIncarnation(), Applied: r.GetApplied(), Starting: r.GetStarting(),
 		}
 	}
 	return all, err
@@ -147,6 +153,7 @@ func (h *Host) ownReplicas() *wire.Replicas {
 		r := &wire.Replica{
 			Group: []byte(name), Votes: slices.Contains(view.Voters, g.Member()), Leads: view.Phase == Leading, Changing: view.Changing,
 			Diverged: g.Diverged() != nil, Left: g.hasGone() && g.Err() == nil, Term: view.Term, Halted: g.hasGone(),
+			Incarnation: g.Member().Incarnation, Applied: g.Applied(), Starting: g.FreshAsOf().IsZero(),
 		}
 		for _, voter := range view.Voters {
 			r.Voters = append(r.Voters, voter.Name)

@@ -24,28 +24,34 @@ type Quorum struct {
 	Voters   []string
 	Serving  []string // the voters that run the group and have its state
 	Diverged []string // the voters that run it with another state
-	Lacking  []string // the voters that an alarm names: see Quorums.After
+	Behind   []string // the voters that run it, and have not caught up since their start
 	Leader   string   // empty: none has answered
 	Term     uint64
 	Changing bool
 	IsChosen bool // the program has named the candidates
+
+	incarnations map[string]uint64 // by serving voter
 }
 
 // QuorumOf counts the voters of a listed group. The group exists unless all voters have closed it, or it was in memory and no voter has it.
 func QuorumOf(claim store.GroupClaim, answers map[string]Answer) (q Quorum, exists bool) {
-	q = Quorum{Group: claim.Group, Voters: claim.Voters, IsChosen: claim.OwnCandidates}
+	q = Quorum{Group: claim.Group, Voters: claim.Voters, IsChosen: claim.OwnCandidates, incarnations: map[string]uint64{}}
 	for _, name := range slices.Sorted(maps.Keys(answers)) {
 		if r := answers[name].Replicas[q.Group]; r.Leads && r.Term > q.Term {
 			q.Voters, q.Leader, q.Term, q.Changing = r.Voters, name, r.Term, r.Changing
 		}
 	}
+	leader := answers[q.Leader].Replicas[q.Group]
 	for _, name := range q.Voters {
 		r := answers[name].Replicas[q.Group]
 		switch {
 		case r.Diverged:
 			q.Diverged = append(q.Diverged, name)
+		case r.Votes && r.Starting && r.Applied < leader.Applied: // the next entry may end its process
+			q.Behind = append(q.Behind, name)
 		case r.Votes || answers[name].IsOlder:
 			q.Serving = append(q.Serving, name)
+			q.incarnations[name] = r.Incarnation
 		}
 		exists = exists || r.Votes || (claim.Kept && !r.Left)
 	}
@@ -56,20 +62,22 @@ func without(names, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
 }
 
-// survives reports whether the group would serve without some members. A replica that has diverged still votes.
+// voting returns the voters that run the group. A replica that has diverged or is behind still votes.
+func (q Quorum) voting() []string { return slices.Concat(q.Serving, q.Diverged, q.Behind) }
+
+// survives reports whether the group would serve without some members.
 func (q Quorum) survives(lost ...string) bool {
-	serving := len(without(q.Serving, lost))
-	return serving > 0 && 2*(serving+len(without(q.Diverged, lost))) > len(q.Voters)
+	return len(without(q.Serving, lost)) > 0 && 2*len(without(q.voting(), lost)) > len(q.Voters)
 }
 
 // needs reports whether a member must not stop. A member that does not run the group may always stop, since its restart is the repair. One
-// whose replica has diverged may stop if a majority keeps voting, which choosing a state takes.
+// that only votes may stop if a majority keeps voting.
 func (q Quorum) needs(member string) bool {
 	switch {
-	case slices.Contains(q.Diverged, member):
-		return 2*(len(q.Serving)+len(q.Diverged)-1) <= len(q.Voters)
 	case slices.Contains(q.Serving, member):
 		return 2*(len(q.Serving)-1) <= len(q.Voters)
+	case slices.Contains(q.voting(), member):
+		return 2*(len(q.voting())-1) <= len(q.Voters)
 	default:
 		return false
 	}
@@ -104,9 +112,9 @@ func (q Quorum) outlasts(removed []string) bool {
 // Quorums are those of all listed groups.
 type Quorums []Quorum
 
-// Changing reports whether some group is between two sets of voters.
+// Changing reports whether some group is between two sets of voters, or has a voter that is catching up.
 func (all Quorums) Changing() bool {
-	return slices.ContainsFunc(all, func(q Quorum) bool { return q.Changing })
+	return slices.ContainsFunc(all, func(q Quorum) bool { return q.Changing || len(q.Behind) > 0 })
 }
 
 // Losses returns the groups that need a member.
@@ -154,49 +162,4 @@ func (all Quorums) Survival(s admin.Survival, lost []string) admin.Survival {
 		s.Units++
 	}
 	return s
-}
-
-// After fills in Lacking, given its own result for the survey before. A voter is added when it has missed two surveys in a row, so a quick
-// restart raises no alarm. It is removed when it has served at two in a row, so a moment of service in a crash loop ends no alarm.
-func (all Quorums) After(before Quorums) Quorums {
-	all = slices.Clone(all)
-	for i, q := range all {
-		at := slices.IndexFunc(before, func(was Quorum) bool { return was.Group == q.Group })
-		if at < 0 {
-			continue
-		}
-		for _, voter := range q.Voters {
-			serves, served := slices.Contains(q.Serving, voter), slices.Contains(before[at].Serving, voter)
-			lacks := !serves
-			if serves != served { // the two surveys disagree, so the voter's entry in Lacking stays as it was
-				lacks = slices.Contains(before[at].Lacking, voter)
-			}
-			if lacks {
-				all[i].Lacking = append(all[i].Lacking, voter)
-			}
-		}
-	}
-	return all
-}
-
-// Alarms are about the groups that lack voters.
-func (all Quorums) Alarms() (alarms []admin.Alarm) {
-	for _, q := range all {
-		if len(q.Lacking) == 0 {
-			continue
-		}
-		serving := without(q.Serving, q.Lacking)
-		missing := without(q.Voters, serving)
-		name := model.AlarmGroupDegraded
-		if !q.survives() {
-			name = model.AlarmGroupUnavailable
-		}
-		text := fmt.Sprintf("%s: %d of the %d voters of the group %.64q serve it (not %s)", name, len(serving), len(q.Voters), q.Group, strings.Join(missing, ", "))
-		alarm := admin.Alarm{Name: name, Text: text}
-		if len(q.Diverged) == len(missing) {
-			alarm.Remedy = model.AlarmKindOf(model.AlarmGroupDiverged).Remedy
-		}
-		alarms = append(alarms, alarm.Declared())
-	}
-	return alarms
 }

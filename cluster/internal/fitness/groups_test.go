@@ -1,6 +1,7 @@
 package fitness
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -45,8 +46,29 @@ func TestWhichProcessIsKnownToBeGone(t *testing.T) {
 	}
 }
 
+func has(r genleader.Replica) Answer { return Answer{Replicas: map[string]genleader.Replica{"g": r}} }
+
+func TestARestartedVoterServesOnceItHasCaughtUp(t *testing.T) {
+	voters := []string{"a", "b", "c"}
+	leader := has(genleader.Replica{Votes: true, Leads: true, Term: 1, Voters: voters, Applied: 9})
+	lags, behind := has(genleader.Replica{Votes: true, Applied: 8}), has(genleader.Replica{Votes: true, Starting: true, Applied: 8})
+	for name, c := range map[string]struct {
+		second, third Answer
+		mayStop       string
+	}{
+		"it lags under load":      {lags, lags, "abc"},
+		"it has all of the log":   {lags, has(genleader.Replica{Votes: true, Starting: true, Applied: 9}), "abc"},
+		"it is behind":            {lags, behind, "c"},
+		"its vote makes a quorum": {Answer{}, behind, "b"},
+	} {
+		q, _ := QuorumOf(store.GroupClaim{Group: "g", Voters: voters}, map[string]Answer{"a": leader, "b": c.second, "c": c.third})
+		if got := strings.Join(slices.DeleteFunc(slices.Clone(voters), q.needs), ""); got != c.mayStop || !q.survives() {
+			t.Errorf("%s: %q may stop, want %q; the group serves: %v", name, got, c.mayStop, q.survives())
+		}
+	}
+}
+
 func TestAVoterMayStopOnlyBesideVotersThatServe(t *testing.T) {
-	has := func(r genleader.Replica) Answer { return Answer{Replicas: map[string]genleader.Replica{"g": r}} }
 	serves, left := has(genleader.Replica{Votes: true}), has(genleader.Replica{Left: true})
 	diverged := has(genleader.Replica{Votes: true, Diverged: true})
 	for name, c := range map[string]struct {
@@ -72,17 +94,28 @@ func TestAVoterMayStopOnlyBesideVotersThatServe(t *testing.T) {
 }
 
 func TestTheAlarmOfAVoterOutlastsAMomentOfService(t *testing.T) {
-	// At each survey the third voter serves (s) or is down (d), and the group has an alarm (!) or none (.).
-	for surveys, want := range map[string]string{"sdss": "....", "sddsss": "..!!..", "ddsddsdss": ".!!!!!!!."} {
-		var before Quorums
+	// At each survey the third voter serves with an incarnation (a digit) or is down (d), and the group has an alarm (!) or none (.).
+	for surveys, want := range map[string]string{
+		"1122":      "....",
+		"1d22":      "....",
+		"1d22d33":   ".......",
+		"1dd222":    "..!!..",
+		"dd1dd2d33": ".!!!!!!!.",
+		"dd1233":    ".!!!!.",
+		"123455":    "...!!.",
+		"1d2d3d44":  "...!!!!.",
+		"0dd00":     "..!!.", // release 0.6
+	} {
+		var attendance Attendance
 		got := ""
 		for _, state := range surveys {
-			q := Quorum{Group: "g", Voters: []string{"a", "b", "c"}, Serving: []string{"a", "b"}}
-			if state == 's' {
-				q.Serving = q.Voters
+			answers := map[string]Answer{"a": has(genleader.Replica{Votes: true}), "b": has(genleader.Replica{Votes: true})}
+			if state != 'd' {
+				answers["c"] = has(genleader.Replica{Votes: true, Incarnation: uint64(state - '0')})
 			}
-			before = Quorums{q}.After(before)
-			got += ".!"[len(before.Alarms()):][:1]
+			q, _ := QuorumOf(store.GroupClaim{Group: "g", Voters: []string{"a", "b", "c"}}, answers)
+			attendance = attendance.With(Quorums{q})
+			got += ".!"[len(attendance.Alarms()):][:1]
 		}
 		if got != want {
 			t.Errorf("%s: %s, want %s", surveys, got, want)
@@ -126,7 +159,6 @@ func TestARemovalLeavesEachGroupAMajority(t *testing.T) {
 }
 
 func TestOnlyAVoterWithTheLogIsReadyBesideHaltedOnes(t *testing.T) {
-	has := func(r genleader.Replica) Answer { return Answer{Replicas: map[string]genleader.Replica{"g": r}} }
 	votes, halted := has(genleader.Replica{Votes: true}), has(genleader.Replica{Halted: true})
 	for name, c := range map[string]struct {
 		a, b, c Answer

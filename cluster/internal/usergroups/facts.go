@@ -41,7 +41,7 @@ func (s *Set) Survey(ctx context.Context) (all fitness.Quorums) {
 	return all
 }
 
-// SurveySettled is Survey, but waits some time for changes of voters to end.
+// SurveySettled is Survey, but waits some time for changes of voters to end, and for restarted voters to catch up.
 func (s *Set) SurveySettled(ctx context.Context, within time.Duration) fitness.Quorums {
 	const pause = 100 * time.Millisecond
 	for until := time.Now().Add(within); ; time.Sleep(pause) {
@@ -83,7 +83,7 @@ func answersSurveys(cfg Config, member string) bool {
 
 // Watch surveys the groups for Alarms while this member leads the cluster. It returns after Close.
 func (s *Set) Watch() {
-	var before fitness.Quorums
+	var attendance fitness.Attendance
 	for !s.isThin {
 		select {
 		case <-time.After(surveyElections * s.election()):
@@ -92,10 +92,11 @@ func (s *Set) Watch() {
 		}
 		var now fitness.Quorums
 		if s.cfg.Cluster.View().Phase == genleader.Leading {
-			now = s.Survey(s.life).After(before)
+			now = s.Survey(s.life)
 		}
+		attendance = attendance.With(now)
 		s.mu.Lock()
-		s.alarms, before = now.Alarms(), now
+		s.alarms = attendance.Alarms()
 		s.mu.Unlock()
 	}
 }

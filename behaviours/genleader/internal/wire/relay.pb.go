@@ -410,6 +410,9 @@ type Replica struct {
 	Voters        []string               `protobuf:"bytes,7,rep,name=voters,proto3" json:"voters,omitempty"`
 	Term          uint64                 `protobuf:"varint,8,opt,name=term,proto3" json:"term,omitempty"`
 	Halted        bool                   `protobuf:"varint,9,opt,name=halted,proto3" json:"halted,omitempty"`
+	Incarnation   uint64                 `protobuf:"varint,10,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
+	Applied       uint64                 `protobuf:"varint,11,opt,name=applied,proto3" json:"applied,omitempty"`
+	Starting      bool                   `protobuf:"varint,12,opt,name=starting,proto3" json:"starting,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -507,6 +510,27 @@ func (x *Replica) GetHalted() bool {
 	return false
 }
 
+func (x *Replica) GetIncarnation() uint64 {
+	if x != nil {
+		return x.Incarnation
+	}
+	return 0
+}
+
+func (x *Replica) GetApplied() uint64 {
+	if x != nil {
+		return x.Applied
+	}
+	return 0
+}
+
+func (x *Replica) GetStarting() bool {
+	if x != nil {
+		return x.Starting
+	}
+	return false
+}
+
 var File_relay_proto protoreflect.FileDescriptor
 
 const file_relay_proto_rawDesc = "" +
@@ -545,7 +569,7 @@ const file_relay_proto_rawDesc = "" +
 	"\x06_panic\"\b\n" +
 	"\x06Survey\"D\n" +
 	"\bReplicas\x128\n" +
-	"\breplicas\x18\x01 \x03(\v2\x1c.gendac.genleader.v1.ReplicaR\breplicas\"\xdb\x01\n" +
+	"\breplicas\x18\x01 \x03(\v2\x1c.gendac.genleader.v1.ReplicaR\breplicas\"\xb3\x02\n" +
 	"\aReplica\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\fR\x05group\x12\x14\n" +
 	"\x05votes\x18\x02 \x01(\bR\x05votes\x12\x14\n" +
@@ -555,7 +579,11 @@ const file_relay_proto_rawDesc = "" +
 	"\x04left\x18\x06 \x01(\bR\x04left\x12\x16\n" +
 	"\x06voters\x18\a \x03(\tR\x06voters\x12\x12\n" +
 	"\x04term\x18\b \x01(\x04R\x04term\x12\x16\n" +
-	"\x06halted\x18\t \x01(\bR\x06haltedB=Z;github.com/gendac/gendac/behaviours/genleader/internal/wireb\x06proto3"
+	"\x06halted\x18\t \x01(\bR\x06halted\x12 \n" +
+	"\vincarnation\x18\n" +
+	" \x01(\x04R\vincarnation\x12\x18\n" +
+	"\aapplied\x18\v \x01(\x04R\aapplied\x12\x1a\n" +
+	"\bstarting\x18\f \x01(\bR\bstartingB=Z;github.com/gendac/gendac/behaviours/genleader/internal/wireb\x06proto3"
 
 var (
 	file_relay_proto_rawDescOnce sync.Once

@@ -56,6 +56,37 @@ func TestAServerThatWouldNotLeadIsTriedAsTheLeader(t *testing.T) {
 	})
 }
 
+func TestAVoterInACrashLoopHasAnAlarmThoughItAlwaysAnswers(t *testing.T) {
+	long.Test(t)
+	playCell(t, way{declare: replicatedRelease, onServers: true}, idle, steady, func(c *cell) {
+		c.act()
+		for round := range 12 {
+			c.Kill(servers[2])
+			c.start(servers[2], former)
+			time.Sleep(4 * time.Second)
+			c.want(round < 6 || len(c.alarms()) > 0, "no alarm names the group after %d crashes", round+1)
+		}
+	})
+}
+
+func TestNoVoterMayStopBesideOneThatDiesWhenItCatchesUp(t *testing.T) {
+	long.Test(t)
+	playCell(t, way{declare: replicatedRelease, onServers: true}, endsProcess, rollout, func(c *cell) {
+		c.act()
+		c.stop(servers[2])
+		for round := range 20 {
+			time.Sleep(time.Second + time.Duration(round)*10*time.Millisecond)
+			c.start(servers[2], next)
+			for _, runs := c.process(servers[2]); runs && !c.t.Failed(); _, runs = c.process(servers[2]) {
+				first, _ := c.process(servers[0])
+				c.want(len(first.Groups.Survey(context.Background()).Losses(servers[1])) > 0, "the group would let %s stop", servers[1])
+				time.Sleep(10 * time.Millisecond)
+			}
+		}
+		c.rollBack()
+	})
+}
+
 func TestAHotfixPassesWhileItsProviderIsDown(t *testing.T) {
 	long.Test(t)
 	playCell(t, mailsByMessage(true), providerDown, rollout, func(c *cell) {
