@@ -1,7 +1,9 @@
 package gendactest
 
 import (
+	"fmt"
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 )
@@ -37,4 +39,27 @@ func TestOperationsInALargeCluster(t *testing.T) {
 		playSeed(t, seed, c, parse(t, largeSite), services())
 	}
 	t.Log(total)
+}
+
+func TestWorkersThatOutliveAllServersDoNotWaitForTheLastServer(t *testing.T) {
+	const site = `
+cluster: large
+timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
+members: {s1: {}, s2: {}, s3: {}, s4: {}, s5: {}, s6: {}, s7: {}, s8: {}, s9: {}}
+electorate: {max_voters: 9}
+member_types: {worker: {open: true, thin: true, max: 2}}
+applications: {till: {}}
+groups: [{name: till, run: [till], on: [worker]}]
+`
+	script := ""
+	for i, down := range []int{6, 6, 6, 6, 6, 9, 12, 15, 18} {
+		script += fmt.Sprintf("5s kill s%d for %ds\n", i+1, down)
+	}
+	isActive := func(i Instance) bool { return i.Active }
+	passes(t, site, script, Within(25*time.Second), Operations(), Invariant("active", func(c *Cluster) error {
+		if since := c.Now() - c.run.opened; c.run.opened > 0 && since > 21*time.Second && !slices.ContainsFunc(c.Instances(), isActive) {
+			return fmt.Errorf("nothing is active %v after the return of a majority", since-11*time.Second)
+		}
+		return nil
+	}))
 }

@@ -9,7 +9,8 @@ import (
 
 // After a stop of all members, a few voters elect a leader while the others still start and open their links. In a large group that load would
 // end the first leases. So a restarted leader that has had no lease yet grants none while further replicas keep answering, unless it finds
-// that some member holds one. The wait applies to all alike, so no member looks lost beside another. Safety depends on none of this.
+// that some member holds one, or that a thin member has had one. The wait applies to all alike, so no member looks lost beside another.
+// Safety depends on none of this.
 
 // The wait ends when no further replica has answered for gatherPause election times, and after gatherLimit election times at the latest.
 const gatherPause, gatherLimit = 2, 10

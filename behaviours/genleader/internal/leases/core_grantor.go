@@ -182,6 +182,9 @@ func (g *Grantor) Acked(m room.Moment, v room.Voters, from room.Member, id uint6
 func (g *Grantor) ThinAcked(now time.Time, from room.Member, id uint64, a *wire.Ack) {
 	h := g.meet(now, from, id)
 	h.thin = true
+	if a.GetLapsed() { // the worker has outlived the servers, and only its lease is missing for its units to run again
+		g.gathering.isOver = true
+	}
 	h.answered(0, stamp{round: g.round, value: a.GetStamp(), arrived: now}, a.GetLeased())
 }
 

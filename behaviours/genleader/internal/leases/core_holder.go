@@ -119,6 +119,7 @@ func (h *Holder) Resume(now time.Time) {
 // Ack returns the answer to a round. Round zero answers no heartbeat.
 func (h *Holder) Ack(now time.Time, term, round uint64) *wire.Ack {
 	ack := &wire.Ack{Term: term, Round: round, Stamp: h.Stamp(now), Leased: h.Content(now)}
+	ack.Lapsed = !h.until.IsZero() && !h.Holds(now)
 	if !h.older.at.IsZero() {
 		ack.AckedOlder, ack.SinceOlder = true, int64(now.Sub(h.older.at))
 	}

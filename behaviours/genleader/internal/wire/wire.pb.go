@@ -1725,6 +1725,7 @@ type Ack struct {
 	GivingUp      uint64                 `protobuf:"varint,21,opt,name=giving_up,json=givingUp,proto3" json:"giving_up,omitempty"` // the sender gives up its vote; a number that rises with each time it begins to. Zero: it does not
 	Stalled       bool                   `protobuf:"varint,30,opt,name=stalled,proto3" json:"stalled,omitempty"`                   // the sender's disk is stalled. With term zero, the packet says nothing else
 	Links         uint32                 `protobuf:"varint,31,opt,name=links,proto3" json:"links,omitempty"`                       // how many peers the sender has links to. Zero: the group has no thin members, or the sender is of an older version
+	Lapsed        bool                   `protobuf:"varint,32,opt,name=lapsed,proto3" json:"lapsed,omitempty"`                     // the sender's process has had a lease, which has ended
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1834,6 +1835,13 @@ func (x *Ack) GetLinks() uint32 {
 		return x.Links
 	}
 	return 0
+}
+
+func (x *Ack) GetLapsed() bool {
+	if x != nil {
+		return x.Lapsed
+	}
+	return false
 }
 
 // Call is a leader call on its way to the leader of that very term.
@@ -3632,7 +3640,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x05extra\x18\x04 \x01(\x04R\x05extra\x12\x12\n" +
 	"\x04data\x18\x05 \x01(\fR\x04data\"\x1a\n" +
 	"\x04Woke\x12\x12\n" +
-	"\x04term\x18\x01 \x01(\x04R\x04term\"\xa6\x02\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\"\xbe\x02\n" +
 	"\x03Ack\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05round\x18\x02 \x01(\x04R\x05round\x12\x14\n" +
@@ -3648,7 +3656,8 @@ const file_wire_proto_rawDesc = "" +
 	"hibernates\x12\x1b\n" +
 	"\tgiving_up\x18\x15 \x01(\x04R\bgivingUp\x12\x18\n" +
 	"\astalled\x18\x1e \x01(\bR\astalled\x12\x14\n" +
-	"\x05links\x18\x1f \x01(\rR\x05links\"F\n" +
+	"\x05links\x18\x1f \x01(\rR\x05links\x12\x16\n" +
+	"\x06lapsed\x18  \x01(\bR\x06lapsed\"F\n" +
 	"\x04Call\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x18\n" +
