@@ -240,6 +240,7 @@ type (
 type progress struct {
 	applied atomic.Uint64
 	fresh   atomic.Pointer[time.Time]
+	hasRead atomic.Bool  // a ReadIndex has succeeded
 	waiters atomic.Int64 // length of waiting, which the one that applies looks at without the lock
 
 	mu      sync.Mutex
@@ -252,6 +253,9 @@ type waiter struct {
 }
 
 func (p *progress) freshen(asOf time.Time) { p.fresh.Store(&asOf) }
+
+// hasCaughtUp reports whether a heartbeat or a read has ever shown this member to be up to date. Readiness goes by a read, which may come first.
+func (p *progress) hasCaughtUp() bool { return p.fresh.Load() != nil || p.hasRead.Load() }
 
 func (p *progress) advance(index uint64) {
 	if index <= p.applied.Load() {

@@ -50,6 +50,7 @@ func (g *Group) ReadIndex(ctx context.Context) (uint64, error) {
 	case out.err != nil:
 		return 0, withCause(out.err, out.cause)
 	}
+	g.progress.hasRead.Store(true)
 	return out.index, g.Diverged()
 }
 

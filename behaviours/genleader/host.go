@@ -153,7 +153,7 @@ func (h *Host) ownReplicas() *wire.Replicas {
 		r := &wire.Replica{
 			Group: []byte(name), Votes: slices.Contains(view.Voters, g.Member()), Leads: view.Phase == Leading, Changing: view.Changing,
 			Diverged: g.Diverged() != nil, Left: g.hasGone() && g.Err() == nil, Term: view.Term, Halted: g.hasGone(),
-			Incarnation: g.Member().Incarnation, Applied: g.Applied(), Starting: g.FreshAsOf().IsZero(),
+			Incarnation: g.Member().Incarnation, Applied: g.Applied(), Starting: !g.progress.hasCaughtUp(),
 		}
 		for _, voter := range view.Voters {
 			r.Voters = append(r.Voters, voter.Name)

@@ -67,7 +67,7 @@ func (a Attendance) Alarms() (alarms []admin.Alarm) {
 		serving := slices.DeleteFunc(slices.Clone(q.Serving), isLacking)
 		missing := without(q.Voters, serving)
 		name := model.AlarmGroupDegraded
-		if !q.survives() {
+		if !q.serves() {
 			name = model.AlarmGroupUnavailable
 		}
 		text := fmt.Sprintf("%s: %d of the %d voters of the group %.64q serve it (not %s)", name, len(serving), len(q.Voters), q.Group, strings.Join(missing, ", "))

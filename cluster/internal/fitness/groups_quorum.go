@@ -65,9 +65,13 @@ func without(names, others []string) []string {
 // voting returns the voters that run the group. A replica that has diverged or is behind still votes.
 func (q Quorum) voting() []string { return slices.Concat(q.Serving, q.Diverged, q.Behind) }
 
-// survives reports whether the group would serve without some members.
+// serves reports whether the group serves now.
+func (q Quorum) serves() bool { return len(q.Serving) > 0 && 2*len(q.voting()) > len(q.Voters) }
+
+// survives reports whether the group would serve without some members. It does not count on a replica that is behind.
 func (q Quorum) survives(lost ...string) bool {
-	return len(without(q.Serving, lost)) > 0 && 2*len(without(q.voting(), lost)) > len(q.Voters)
+	serving := len(without(q.Serving, lost))
+	return serving > 0 && 2*(serving+len(without(q.Diverged, lost))) > len(q.Voters)
 }
 
 // needs reports whether a member must not stop. A member that does not run the group may always stop, since its restart is the repair. One
@@ -105,16 +109,16 @@ func (q Quorum) outlasts(removed []string) bool {
 	case q.IsChosen: // its voters do not follow the specification
 		return q.survives(removed...)
 	default:
-		return q.survives() && after.survives(removed...)
+		return q.serves() && after.survives(removed...)
 	}
 }
 
 // Quorums are those of all listed groups.
 type Quorums []Quorum
 
-// Changing reports whether some group is between two sets of voters, or has a voter that is catching up.
+// Changing reports whether some group is between two sets of voters.
 func (all Quorums) Changing() bool {
-	return slices.ContainsFunc(all, func(q Quorum) bool { return q.Changing || len(q.Behind) > 0 })
+	return slices.ContainsFunc(all, func(q Quorum) bool { return q.Changing })
 }
 
 // Losses returns the groups that need a member.
@@ -123,7 +127,7 @@ func (all Quorums) Losses(member string) (losses []admin.Loss) {
 		switch {
 		case q.needs(member):
 			losses = append(losses, admin.Loss{Of: admin.LossOfMajority, Why: "the majority of " + q.describe(member)})
-		case q.Changing && q.survives():
+		case q.Changing && q.serves():
 			losses = append(losses, admin.Loss{Of: admin.LossOfMajority, Why: fmt.Sprintf("the majority of the Raft group %.64q: its voters are being changed", q.Group)})
 		}
 	}
@@ -153,7 +157,7 @@ func (all Quorums) Foresee(lost []string) (alarms []model.Alarm) {
 // Survival adds the groups that serve now, and would not without some members, to the units that are lost with these.
 func (all Quorums) Survival(s admin.Survival, lost []string) admin.Survival {
 	for _, q := range all {
-		if s.Loses == admin.LossOfMajority || !q.survives() || q.survives(lost...) {
+		if s.Loses == admin.LossOfMajority || !q.serves() || q.survives(lost...) {
 			continue
 		}
 		if s.Units == 0 || (s.Planned && !q.IsChosen) {

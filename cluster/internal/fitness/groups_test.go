@@ -62,8 +62,12 @@ func TestARestartedVoterServesOnceItHasCaughtUp(t *testing.T) {
 		"its vote makes a quorum": {Answer{}, behind, "b"},
 	} {
 		q, _ := QuorumOf(store.GroupClaim{Group: "g", Voters: voters}, map[string]Answer{"a": leader, "b": c.second, "c": c.third})
-		if got := strings.Join(slices.DeleteFunc(slices.Clone(voters), q.needs), ""); got != c.mayStop || !q.survives() {
-			t.Errorf("%s: %q may stop, want %q; the group serves: %v", name, got, c.mayStop, q.survives())
+		if got := strings.Join(slices.DeleteFunc(slices.Clone(voters), q.needs), ""); got != c.mayStop || !q.serves() {
+			t.Errorf("%s: %q may stop, want %q; the group serves: %v", name, got, c.mayStop, q.serves())
+		}
+		mayRemove, bearsLoss := Quorums{q}.CheckRemoval([]string{"a"}) == nil, len(Quorums{q}.Foresee([]string{"a"})) == 0
+		if want := strings.Contains(c.mayStop, "a"); mayRemove != want || bearsLoss != want {
+			t.Errorf("%s: the leader may be removed: %v, and be lost: %v", name, mayRemove, bearsLoss)
 		}
 	}
 }

@@ -41,7 +41,7 @@ func (s *Set) Survey(ctx context.Context) (all fitness.Quorums) {
 	return all
 }
 
-// SurveySettled is Survey, but waits some time for changes of voters to end, and for restarted voters to catch up.
+// SurveySettled is Survey, but waits some time for changes of voters to end.
 func (s *Set) SurveySettled(ctx context.Context, within time.Duration) fitness.Quorums {
 	const pause = 100 * time.Millisecond
 	for until := time.Now().Add(within); ; time.Sleep(pause) {
