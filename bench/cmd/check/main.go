@@ -69,8 +69,8 @@ var releaseOnly = []string{"platforms", "splits", "protoactor", "compile", "fuzz
 // releaseParts divide the release check, so that it can run in pieces or on several machines.
 var releaseParts = []string{
 	"format,platforms,lint,compatible,generated,test,race,long",
-	"install,simulator,splits,operations,process",
-	"install,protoactor,compile,fuzz,packages,kubernetes,postgres,vulns",
+	"install,splits,operations,process",
+	"install,simulator,protoactor,compile,fuzz,packages,kubernetes,postgres,vulns",
 	"seeds",
 }
 
