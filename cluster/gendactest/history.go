@@ -27,9 +27,15 @@ type history struct {
 
 func (h *history) record(s *stay) {
 	h.roles = append(h.roles, s)
-	if s.start.Role == app.Active {
-		h.activations[s.name.Unit] = append(h.activations[s.name.Unit], s)
+	if s.start.Role != app.Active {
+		return
 	}
+	for _, other := range h.activations[s.name.Unit] {
+		if other.member == s.member && other.start.Epoch == s.start.Epoch {
+			other.origin = s.origin // an activation has one origin, whichever of its applications starts first
+		}
+	}
+	h.activations[s.name.Unit] = append(h.activations[s.name.Unit], s)
 }
 
 // originOf returns the earliest stay whose definition a new stay may have kept: that of the standby which it was before, or the first

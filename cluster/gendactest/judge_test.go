@@ -84,6 +84,27 @@ func TestResourcesAreFollowedAcrossVersions(t *testing.T) {
 	}
 }
 
+func TestTheApplicationsOfAnActivationShareTheOriginOfItsStandby(t *testing.T) {
+	standby := &stay{began: time.Second}
+	standby.origin = standby
+	for _, formerStays := range [][]*stay{{standby, nil}, {nil, standby}} {
+		h := history{activations: map[model.Unit][]*stay{}}
+		for _, before := range append(formerStays, nil) {
+			s := &stay{began: time.Minute, start: app.Start{Role: app.Active, Epoch: 1}}
+			if len(h.roles) == len(formerStays) { // the next activation
+				s.start.Epoch++
+			}
+			s.origin = h.originOf(s, before)
+			h.record(s)
+		}
+		for i, s := range h.roles {
+			if (s.origin == standby) != (s.start.Epoch == 1) {
+				t.Errorf("start %d, in epoch %d, has its origin at %v", i+1, s.start.Epoch, s.origin.began)
+			}
+		}
+	}
+}
+
 // TestScriptedOperations has inputs that once gave two actives or an outage.
 func TestScriptedOperations(t *testing.T) {
 	const decisions, grows = 2, 3
