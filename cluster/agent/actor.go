@@ -24,9 +24,6 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// writeTimeout bounds one write; what it should have stored is tried again until it is stored or out of date.
-const writeTimeout = time.Second
-
 // A Config describes the agent of one member.
 type Config struct {
 	Self    model.Member
@@ -120,6 +117,7 @@ type gone struct{ id string }
 
 type shell struct {
 	hasCaughtUp atomic.Bool
+	writeTook   atomic.Int64 // how long the leader has kept the latest write waiting: see timeoutOf
 
 	Config
 	self    *actor.PID
@@ -360,32 +358,6 @@ type missing struct {
 // Start says so.
 func (m missing) Start(*app.Context, app.Start) error {
 	return fmt.Errorf("agent: this member has no application %s: register it under this name, or give it a command", m.name)
-}
-
-// write runs in a goroutine of its own; its results are events.
-func (h *shell) write(w write, quiesced bool) {
-	if quiesced && h.BeforeQuiesced != nil {
-		h.BeforeQuiesced()
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), writeTimeout)
-	defer cancel()
-	outcomes := w.store(ctx, h.Dict, h.Lease.Holds)
-	if outcomes[0].Err == nil && !h.hasCaughtUp.Load() {
-		h.catchUp(ctx, outcomes[0].Rev)
-	}
-	h.system.Root.Send(h.self, written{outcomes})
-}
-
-// catchUp tells the core which version the cluster had at a write of this member.
-func (h *shell) catchUp(ctx context.Context, rev uint64) {
-	if _, err := h.Dict.Read(ctx, gdict.AtLeast(rev)); err != nil {
-		return // the next write tries again
-	}
-	h.Records.CatchUp()
-	if s := h.Records.Specification(); s != nil {
-		h.hasCaughtUp.Store(true)
-		h.system.Root.Send(h.self, caughtUp{s.Number})
-	}
 }
 
 // reportOf is what the controller of an instance said, in the words of the cluster.
