@@ -29,10 +29,17 @@ func (l *leader) keepHouse(b *batch, now time.Time) {
 		listed[member.Member] = true
 	}
 	b.records = append(b.records, l.forgetWishes()...)
+	room := l.pace.forgottenPerWrite(len(l.facts.Members), len(l.orders))
 	for _, member := range slices.SortedFunc(maps.Keys(l.heard), model.Member.Compare) {
-		if !listed[member] && !l.plan.Mentions(member) && len(b.records) < store.MaxRecords {
-			b.records = append(b.records, store.Forget(member)...)
+		if listed[member] || l.plan.Mentions(member) {
+			continue
 		}
+		if room == 0 || len(b.records) >= store.MaxRecords {
+			b.forgetsMore = true
+			break
+		}
+		room--
+		b.records = append(b.records, store.Forget(member)...)
 	}
 }
 

@@ -18,6 +18,8 @@ type batch struct {
 	wishes     []model.Wish      // whose records come next
 	membership *store.Membership // the value of the first record, if that is the membership's
 	first      bool              // the only record is the first version of the specification
+
+	forgetsMore bool // further incarnations wait to be forgotten, so the batch is part of a burst
 }
 
 func (b *batch) has(unit model.Unit) bool {

@@ -1,10 +1,12 @@
 package leader
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
 )
@@ -30,6 +32,9 @@ func TestThePaceOfABurstOfOrders(t *testing.T) {
 		"prompt writes grow": {16, []time.Duration{25 * ms, 0, 0}, []next{{0, 128}, {0, 192}, {0, 256}}},
 		"a delayed one pauses, and the pause shrinks by steps": {
 			32, []time.Duration{0, 64 * ms, 0, 0, 0}, []next{{0, 64}, {192 * ms, 32}, {144 * ms, 32}, {108 * ms, 32}, {0, 64}},
+		},
+		"it does not shrink while writes are delayed": {
+			32, []time.Duration{80 * ms, 50 * ms, 0}, []next{{240 * ms, 32}, {240 * ms, 32}, {180 * ms, 32}},
 		},
 		"for a lease at most":       {32, []time.Duration{time.Second, 0}, []next{{time.Second, 32}, {750 * ms, 32}}},
 		"a small cluster is spared": {largeCluster, []time.Duration{time.Second}, []next{{0, 488}}},
@@ -79,6 +84,33 @@ func TestABurstBeginsSlowlyOnlySoonAfterADelayedWrite(t *testing.T) {
 		next := delayed.after(&batch{began: at, changes: make([]*change, fewestOrders)}, members, timing, at)
 		if got := max(0, next.until.Sub(at)); got != want {
 			t.Errorf("%v later, a prompt write is followed by a pause of %v", later, got)
+		}
+	}
+}
+
+func TestFormerProcessesAreForgottenAtThePaceOfOrders(t *testing.T) {
+	for members, want := range map[int]int{largeCluster: largeCluster, 32: 1} {
+		w := newCluster(t, members)
+		for range members {
+			w.arrive(0)
+		}
+		w.finish()
+		for i := range members {
+			w.changes.Members = append(w.changes.Members, store.MemberRecord{Member: model.Member{Name: fmt.Sprint("former", i), Incarnation: 1}, Digest: "x"})
+		}
+		w.look(nil)
+		forgotten := len(w.core.flying.records) / len(store.Forget(model.Member{}))
+		if forgotten != want {
+			t.Errorf("of %d, the first write forgets %d", members, forgotten)
+		}
+		w.changes.Members = []store.MemberRecord{{Member: model.Member{Name: "former0", Incarnation: 1}}}
+		w.storeAfter(100 * time.Millisecond)
+		if pauses := w.core.flying == nil; pauses != (forgotten < members) {
+			t.Errorf("of %d: a pause follows a delayed write: %t", members, pauses)
+		}
+		w.now = w.now.Add(time.Second)
+		if w.look(woken{}); w.core.flying == nil {
+			t.Errorf("of %d: the others are never forgotten", members)
 		}
 	}
 }
