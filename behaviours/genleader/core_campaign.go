@@ -53,7 +53,7 @@ func (c *core) campaign() {
 	if status.Lead == 0 {
 		c.takeBackVote()
 	}
-	if c.voter.Campaign(c.moment(), status, !c.durable || c.store.promised >= status.GetTerm()) {
+	if c.voter.Campaign(c.moment(), status, !c.durable || c.store.promised >= status.GetTerm()) && !c.members.isLearner(c.id) {
 		_ = c.node.Campaign()
 		c.turn.touch()
 	}
