@@ -23,6 +23,8 @@ func (c *core) inspect() Inspection {
 	}
 	if c.rounds == nil {
 		in.LeaderHeard = c.shown.leaderHeard
+	} else {
+		in.Strained = c.rounds.grantor.StrainedAt()
 	}
 	if c.node == nil {
 		in.Peers = c.inspectOutline()

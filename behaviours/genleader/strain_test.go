@@ -252,3 +252,18 @@ func TestANewLeaderAsksForPatienceWhileMembersWithoutALeaseAnswerSlowly(t *testi
 		}
 	}
 }
+
+func TestALeaderShowsWhenItsGroupWasStrained(t *testing.T) {
+	w := groupOf(t, smallestLarge)
+	w.run(5 * time.Second)
+	if at := w.leader().core.inspect().Strained; !at.IsZero() {
+		t.Errorf("a calm group was strained at %v", at)
+	}
+	w.delay = 40 * time.Millisecond
+	w.run(500 * time.Millisecond)
+	w.delay = 0
+	w.run(2 * time.Second)
+	if ago := w.now.Sub(w.leader().core.inspect().Strained); ago < 1500*time.Millisecond || ago > 2200*time.Millisecond {
+		t.Errorf("a load that ended 2 s ago was seen %v ago", ago)
+	}
+}

@@ -146,6 +146,9 @@ type Inspection struct {
 	LeaderHeard  time.Time // when a leader was heard last; zero on a leader
 	Peers        []Peer    // everybody else of the electorate, by raft id, and then the thin members
 	Delays       Delays
+	// Strained is when most members last answered this leader much later than their links allow. Work that can wait should wait then. It is
+	// zero on other members, in a group without leases, and in one of up to eight replicas.
+	Strained time.Time
 
 	// Deprecated: Use Hibernating.
 	Resting bool

@@ -256,7 +256,12 @@ func (r *run) announce(begun *Member) {
 
 // Petition implements assembly.Petitioner.
 func (t transport) Petition(ctx context.Context, addr string, request []byte) ([]byte, error) {
-	peer := t.from.run.net.reachable(t.from, t.from.run.net.addresses.holder(addr))
+	r := t.from.run
+	to := r.net.addresses.holder(addr)
+	if r.onPetition != nil {
+		r.onPetition(t.from, to)
+	}
+	peer := r.net.reachable(t.from, to)
 	if peer == nil {
 		return nil, process.ErrNodeDown
 	}

@@ -1,6 +1,7 @@
 package admission_test
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
 	"time"
@@ -33,7 +34,7 @@ func TestThoseAdmittedTogetherKeepTheRules(t *testing.T) {
 		process("w3", 5, "h:6", "worker"), // beyond max
 	}
 	up := admission.Presence{State: model.Up}
-	names := namesOf(admission.Together(s, granted, waiting, map[string]admission.Presence{"f0": up, "f3": up, "f4": up}))
+	names := namesOf(admission.Together(s, granted, waiting, map[string]admission.Presence{"f0": up, "f3": up, "f4": up}, admission.Load{}))
 	if names != "w1f2f3w2" || len(s.Admissions.ByName) != 3 {
 		t.Errorf("%s are admitted, and the specification has %v", names, s.Admissions.ByName)
 	}
@@ -41,12 +42,15 @@ func TestThoseAdmittedTogetherKeepTheRules(t *testing.T) {
 
 func TestNewMembersWithAReplicaComeAFewAtATime(t *testing.T) {
 	justAdmitted, noLeaseYet := admission.Presence{}, admission.Presence{State: model.Suspect}
+	strained := admission.Load{SinceStrain: 100 * time.Millisecond, SinceNewcomer: 900 * time.Millisecond}
+	lately, lasting := admission.Load{SinceStrain: 4 * time.Second}, admission.Load{SinceNewcomer: time.Second}
 	for name, c := range map[string]struct {
 		up, others    int
 		presence      admission.Presence // of the others
 		othersAreThin bool
-		thin, returns bool // those that ask
-		want          int  // of ten
+		thin, returns bool           // those that ask
+		load          admission.Load // zero: it is calm
+		want          int            // of ten
 	}{
 		"a small cluster":            {up: 1, want: 6},
 		"a large one":                {up: 10, want: 3},
@@ -57,6 +61,13 @@ func TestNewMembersWithAReplicaComeAFewAtATime(t *testing.T) {
 		"thin ones are on their way": {up: 10, others: 3, othersAreThin: true, want: 3},
 		"thin ones do not wait":      {up: 10, others: 3, thin: true, want: 10},
 		"nor do those that return":   {up: 10, others: 3, returns: true, want: 10},
+
+		"the members answer late":     {up: 10, load: strained, want: 0},
+		"they have done so lately":    {up: 10, load: lately, want: 1},
+		"and one is on its way":       {up: 10, others: 1, presence: noLeaseYet, load: lately, want: 0},
+		"they always do":              {up: 10, load: lasting, want: 1},
+		"thin ones come under strain": {up: 10, thin: true, load: strained, want: 10},
+		"and those that return":       {up: 10, returns: true, load: strained, want: 10},
 	} {
 		admitted, presences := map[string]store.Admission{}, map[string]admission.Presence{}
 		for i := range c.up + c.others {
@@ -75,7 +86,7 @@ func TestNewMembersWithAReplicaComeAFewAtATime(t *testing.T) {
 			asking = append(asking, a)
 		}
 		s := shop(t).With(store.Admissions{ByName: admitted})
-		if got := admission.Together(s, asking[0], asking, presences); len(got) != c.want {
+		if got := admission.Together(s, asking[0], asking, presences, cmp.Or(c.load, admission.Load{SinceStrain: 5 * time.Second})); len(got) != c.want {
 			t.Errorf("%s: %q are admitted, want %d", name, namesOf(got), c.want)
 		}
 	}

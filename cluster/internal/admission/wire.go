@@ -28,6 +28,9 @@ type Answer struct {
 	Moved   []Sighting      `json:"moved,omitempty"` // told to members only, and only without a leader
 	Origin  Origin          `json:"origin,omitzero"` // of the cluster that answers, if it is a rival or has no leader
 	Loss    string          `json:"loss,omitempty"`  // why no leader can come
+	// RetryAt is the address of the answering process, if it expects to admit the asking one later: it leads, or is about to found the cluster.
+	// The asking process need ask no other meanwhile.
+	RetryAt string `json:"retry_at,omitempty"`
 
 	KnowsThin bool `json:"knows_thin,omitempty"` // the request was judged with its field Thin
 	Mandated  bool `json:"mandated,omitempty"`   // the process has no state, and "gendac bootstrap" is running for it

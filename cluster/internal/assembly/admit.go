@@ -19,13 +19,16 @@ import (
 	"github.com/gendac/gendac/cluster/store"
 )
 
-// admitWithin bounds one write of admissions, with the wait for its turn.
-const admitWithin = 2 * time.Second
+const (
+	admitWithin    = 2 * time.Second // bounds one write of admissions, with the wait for its turn
+	waitingForRoom = 3               // requests that the leader keeps open until there is room
+)
 
 // A registrar is what a member needs to admit and forget others while it leads. See package admission.
 type registrar struct {
-	turn   chan struct{} // holds a token during a write; not a mutex, because waiting for one would stop virtual time
-	unsure bool          // a write has failed, and may yet be done; guarded by turn
+	turn       chan struct{} // holds a token during a write; not a mutex, because waiting for one would stop virtual time
+	unsure     bool          // a write has failed, and may yet be done; guarded by turn
+	newcomerAt time.Time     // when a new member with a replica was admitted last; guarded by turn
 
 	mu        sync.Mutex
 	lostSince map[model.Member]time.Time // by the process of an admission
@@ -90,12 +93,18 @@ func (n *Member) answer(ctx context.Context, request admission.Request) (answer 
 	case view.Bootstrapped.IsZero() && !n.applied.founds.Load() && n.applied.told.Load() == nil:
 		answer.Verdict = admission.Verdict{Code: admission.Stateless, Reason: self + " is in no cluster yet"}
 		answer.Mandated = mandated && request.Member != n.member() // --join may name this process by another address
+		if goesFirst(n, request) {
+			answer.RetryAt = n.request().Addr
+		}
 		return answer
 	case !view.Bootstrapped.IsZero() && !request.Bootstrapped.IsZero() && !request.Bootstrapped.Equal(view.Bootstrapped):
 		answer.Verdict = admission.Verdict{Code: admission.Rival, Reason: self + " is in another cluster of this name: to join that one, start with an empty data directory"}
 		return answer
 	case view.Phase == genleader.Leading:
 		answer.Verdict, answer.KnowsThin = n.admit(ctx, view.Term, request.Admission), request.Thin
+		if answer.Code == admission.NotLeader {
+			answer.RetryAt = n.request().Addr
+		}
 	case view.Leader.Name != "":
 		answer.Verdict = admission.Verdict{Code: admission.NotLeader, Reason: "the leader " + view.Leader.Name + " does not answer"}
 		answer.Leader = n.AddressOf(view.Leader.Name)
@@ -121,14 +130,14 @@ func (n *Member) answer(ctx context.Context, request admission.Request) (answer 
 // errNoRoom puts off a newcomer: see admission.Together.
 var errNoRoom = errors.New("the leader admits other members first")
 
-// untilRoom repeats an attempt that finds no room, at each change of the admissions and after each pause. A newcomer waits here, in the leader,
-// because new requests would add to the load.
-func untilRoom(ctx context.Context, records *store.Cache, pause time.Duration, attempt func(context.Context) error) error {
+// untilRoom repeats an attempt that finds no room, at each change of the admissions and after each pause. The next few newcomers wait here, in
+// the leader, so that no room stays unused. The others ask again: a member answers only a few questions at once.
+func (r *registrar) untilRoom(ctx context.Context, records *store.Cache, pause time.Duration, attempt func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, admitWithin)
 	defer cancel()
 	for {
 		changed := records.SpecificationChanged()
-		if err := attempt(ctx); !errors.Is(err, errNoRoom) {
+		if err := attempt(ctx); !errors.Is(err, errNoRoom) || len(r.awaiting()) > waitingForRoom {
 			return err
 		}
 		select {
@@ -140,6 +149,17 @@ func untilRoom(ctx context.Context, records *store.Cache, pause time.Duration, a
 	}
 }
 
+// sinceStrain returns for how long the members have answered their leader in time. A group that is too busy to say is strained now.
+func sinceStrain(ctx context.Context, group *genleader.Group) time.Duration {
+	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
+	defer cancel()
+	in, err := group.Inspect(ctx)
+	if err != nil {
+		return 0
+	}
+	return time.Since(in.Strained)
+}
+
 // admit judges a request, and stores the admission. Each write makes work for all members, so the requests that wait are admitted in the
 // same one. They find their admissions when their turn comes.
 func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) (verdict admission.Verdict) {
@@ -149,8 +169,8 @@ func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) 
 			return nil, fmt.Errorf("%s has just begun to lead, or is about to stop", n.cfg.Name)
 		}
 		was := s.Admissions.ByName[asked.Member.Name]
-		if n.applied.founds.Load() && asked.Member.Name != n.cfg.Name && len(s.Admissions.ByName) == 0 && s.Spec.ServerType() != "" {
-			return nil, fmt.Errorf("%s has yet to admit itself", n.cfg.Name) // until there is a server, workers would get votes
+		if n.applied.founds.Load() && asked.Member.Name != n.cfg.Name && len(s.Admissions.ByName) == 0 {
+			return nil, fmt.Errorf("%s has yet to admit itself", n.cfg.Name) // the group would give the founder's vote away, and drop it
 		}
 		if asked.Thin && was.Member != asked.Member { // one that runs already is not ended for it
 			if verdict = admission.JudgeThin(s, asked, unfitForThin(s, n.records, n.group.View().Voters)); verdict.Code != admission.Admitted {
@@ -162,18 +182,26 @@ func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) 
 		if verdict.Code != admission.Admitted || (was.Member == asked.Member && was.Addr == asked.Addr) {
 			return nil, nil
 		}
-		together := admission.Together(s, asked, n.registrar.awaiting(), presences)
+		waiting := n.registrar.awaiting()
+		load := admission.Load{SinceNewcomer: time.Since(n.registrar.newcomerAt)}
+		if slices.ContainsFunc(waiting, func(a store.Admission) bool { return admission.IsNewReplica(s, a) }) {
+			load.SinceStrain = sinceStrain(ctx, n.group)
+		}
+		together := admission.Together(s, asked, waiting, presences, load)
 		if len(together) == 0 {
 			return nil, errNoRoom
 		}
 		var records []store.Record
 		for _, a := range together {
+			if admission.IsNewReplica(s, a) {
+				n.registrar.newcomerAt = time.Now()
+			}
 			n.cfg.Logger.Info("admits a member", slog.String("member", a.Member.String()), slog.String("type", a.Type), slog.String("addr", a.Addr))
 			records = append(records, store.AdmissionRecord(a, s.Admissions.ByName[a.Member.Name].Rev))
 		}
 		return records, nil
 	}
-	err := untilRoom(ctx, n.records, n.timing().Heartbeat, func(ctx context.Context) error { return n.register(ctx, term, decide) })
+	err := n.registrar.untilRoom(ctx, n.records, n.timing().Heartbeat, func(ctx context.Context) error { return n.register(ctx, term, decide) })
 	if err != nil {
 		return admission.Verdict{Code: admission.NotLeader, Reason: err.Error()}
 	}

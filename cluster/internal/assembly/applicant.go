@@ -3,17 +3,12 @@ package assembly
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
-	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/admission"
 	"github.com/gendac/gendac/cluster/internal/assembly/bootstrap"
@@ -26,13 +21,10 @@ import (
 var ErrNotAdmitted = errors.New("node: not admitted")
 
 const (
-	petitionWithin  = 3 * time.Second // for one member to answer
-	petitionsAtOnce = 3
-	petitionsInVain = 6                     // in one round, once the cluster is found
-	firstPause      = 25 * time.Millisecond // between two rounds of petitions; it doubles
-	longestPause    = time.Second
-	leaderlessFor   = 4                // election times, after which a member may have been forgotten
-	remindAfter     = 10 * time.Second // the reason of a wait is logged again
+	firstPause    = 25 * time.Millisecond // between two rounds of petitions; it doubles
+	longestPause  = time.Second
+	leaderlessFor = 4                // election times, after which a member may have been forgotten
+	remindAfter   = 10 * time.Second // the reason of a wait is logged again
 )
 
 // An Applicant describes a process of an open type.
@@ -55,6 +47,7 @@ type Petitioner interface {
 type application struct {
 	told        atomic.Pointer[map[string]admission.Peer] // the members, until the records here are up to date
 	founds      atomic.Bool
+	yields      atomic.Bool                 // the process expects another one to found the cluster, or to have founded it
 	mandates    atomic.Int32                // the calls of Bootstrap that are waiting
 	joined      atomic.Pointer[time.Time]   // when the process first had a leader
 	waiting     atomic.Pointer[admin.Alarm] // why the process is not admitted yet
@@ -63,7 +56,8 @@ type application struct {
 	// The rest belongs to the goroutine of seekAdmission.
 	led, refusedSince, reminded time.Time
 	founder                     bootstrap.Founder
-	resumeAt                    int // the contact with which the next round begins
+	resumeAt                    int    // the contact with which the next round begins
+	retryAt                     string // see admission.Answer.RetryAt
 }
 
 // toldOf returns what another member has said of a name.
@@ -100,13 +94,16 @@ func (n *Member) seekAdmission() {
 		}
 	}
 	for pause := firstPause; !n.stopping.Load(); pause = min(2*pause, longestPause) {
-		wait := pause
+		wait, hadFounded := pause, n.applied.founds.Load()
 		if n.isAdmitted(ctx) {
 			n.applied.waiting.Store(nil)
 			pause, wait, n.applied.refusedSince = firstPause, n.timing().Election, time.Time{}
 		} else if refusal := n.heed(n.petition(ctx)); refusal != nil {
 			n.leaveRefused(refusal)
 			return
+		}
+		if n.applied.founds.Load() && !hadFounded { // all others wait until the founder has admitted itself
+			pause, wait = firstPause, firstPause
 		}
 		select {
 		case <-time.After(wait):
@@ -158,145 +155,6 @@ func (n *Member) request() admission.Request {
 		Admission:    store.Admission{Member: n.member(), Addr: addr, Type: open.Type, Labels: open.Labels, Capacity: open.Capacity, Thin: n.thin != nil},
 		Bootstrapped: n.group.View().Bootstrapped,
 	}
-}
-
-// petition asks the members that this process knows of, a few at a time, until the leader has answered. If no process is in a cluster, this
-// one may found it.
-func (n *Member) petition(ctx context.Context) admission.Answer {
-	request := n.request()
-	n.sight(request)
-	if n.group.View().Phase == genleader.Leading {
-		return n.answer(ctx, request)
-	}
-	best := admission.Answer{Verdict: admission.Verdict{Code: admission.Stateless, Reason: "no address of a member is known"}}
-	facts := bootstrap.Facts{Bootstrap: n.applied.mandates.Load() > 0}
-	found := n.found.Load().Members
-	all := contactsOf(request.Addr, n.cfg.Open.Join, found, n.Specification())
-	first, asked := n.applied.resumeAt%max(1, len(all)), 0
-	n.applied.resumeAt = 0
-	for contacts := range slices.Chunk(slices.Concat(all[first:], all[:first]), petitionsAtOnce) {
-		if best.Code != admission.Stateless && asked >= petitionsInVain { // a cluster without a leader has enough to do
-			n.applied.resumeAt = first + asked
-			break
-		}
-		asked += len(contacts)
-		answers, errs := petitionAll(ctx, n.petitionAt, contacts, request)
-		for i, answer := range answers {
-			if answer.Mandated {
-				facts.Rival = contacts[i].Addr
-			}
-			switch {
-			case errs[i] != nil:
-				if listed := slices.IndexFunc(found, func(m member.Member) bool { return m.Addr == contacts[i].Addr }); listed >= 0 {
-					facts.Listed = found[listed].Name + " at " + contacts[i].Addr
-				}
-				if slices.Contains(n.cfg.Open.Join, contacts[i].Addr) {
-					facts.Join = contacts[i].Addr
-				}
-				if best.Code == admission.Stateless {
-					best.Reason = errs[i].Error()
-				}
-			case answer.Code == admission.Stateless && best.Code != admission.Stateless:
-			case slices.Contains([]admission.Code{admission.Stateless, admission.NotLeader, admission.Rival}, answer.Code):
-				best = moreTelling(best, answer)
-			default:
-				n.applied.founder, _ = n.applied.founder.Judge(bootstrap.Facts{Cluster: true})
-				return answer
-			}
-		}
-	}
-	if n.stateless() {
-		facts.Cluster = best.Code != admission.Stateless || n.applied.told.Load() != nil
-		best.Reason = cmp.Or(n.tryToFound(ctx, request, facts), best.Reason)
-	}
-	return best
-}
-
-// A petitionFunc asks the member at one address.
-type petitionFunc func(ctx context.Context, addr string, request admission.Request) (admission.Answer, error)
-
-// petitionAll asks some members at once. It stops waiting for the others when one has admitted this process. Those that have
-// named a leader which does not answer are told so.
-func petitionAll(ctx context.Context, ask petitionFunc, contacts []member.Member, request admission.Request) ([]admission.Answer, []error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	answers, errs := make([]admission.Answer, len(contacts)), make([]error, len(contacts))
-	var asked sync.WaitGroup
-	var redirected atomic.Bool // one request is enough for the leader
-	var silent sync.Map        // the addresses that have not answered
-	for i, contact := range contacts {
-		asked.Go(func() {
-			answers[i], errs[i] = ask(ctx, contact.Addr, request)
-			if errs[i] != nil {
-				silent.Store(contact.Addr, true)
-			}
-			leader := answers[i].Leader
-			isContact := slices.ContainsFunc(contacts, func(m member.Member) bool { return m.Addr == leader })
-			if leader != "" && !isContact && redirected.CompareAndSwap(false, true) {
-				if answer, err := ask(ctx, leader, request); err == nil {
-					answers[i] = answer
-				} else {
-					silent.Store(leader, true)
-				}
-			}
-			if answers[i].Code == admission.Admitted {
-				cancel()
-			}
-		})
-	}
-	asked.Wait()
-	for i, answer := range answers {
-		if _, isSilent := silent.Load(answer.Leader); isSilent && ctx.Err() == nil {
-			complaint := request
-			complaint.Unreached = answer.Leader
-			asked.Go(func() { _, _ = ask(ctx, contacts[i].Addr, complaint) }) // a later round repeats it
-		}
-	}
-	asked.Wait()
-	return answers, errs
-}
-
-func (n *Member) petitionAt(ctx context.Context, addr string, request admission.Request) (answer admission.Answer, err error) {
-	ctx, cancel := context.WithTimeout(ctx, petitionWithin)
-	defer cancel()
-	by, can := n.transport.(Petitioner)
-	if !can {
-		return answer, errors.New("the transport cannot ask for admission")
-	}
-	text, err := json.Marshal(request)
-	if err == nil {
-		text, err = by.Petition(ctx, addr, text)
-	}
-	if err == nil {
-		err = json.Unmarshal(text, &answer)
-	}
-	if err == nil {
-		n.overhear(answer)
-	}
-	return admission.Heard(request, answer), err
-}
-
-// contactsOf returns the addresses at which a member may be, each once. Those of join come first, and of those that discovery finds the oldest
-// living processes, because they are the most likely to be in the cluster.
-func contactsOf(own string, join []string, found []member.Member, s *store.Specification) []member.Member {
-	var all []member.Member
-	for _, addr := range join {
-		all = append(all, member.Member{Addr: addr})
-	}
-	found = slices.Clone(found)
-	slices.SortStableFunc(found, func(a, b member.Member) int { return cmp.Compare(a.Incarnation, b.Incarnation) })
-	critical := func(m member.Member) bool { return m.Health == member.Critical }
-	all = append(all, slices.DeleteFunc(slices.Clone(found), critical)...)
-	listed := s.Spec.Members
-	for _, name := range slices.Sorted(maps.Keys(listed)) {
-		all = append(all, member.Member{Name: name, Addr: listed[name].Addr})
-	}
-	seen := map[string]bool{own: true, "": true}
-	return slices.DeleteFunc(append(all, found...), func(m member.Member) bool {
-		again := seen[m.Addr]
-		seen[m.Addr] = true
-		return again
-	})
 }
 
 // heed acts on an answer, and returns an error if the process is refused for good.

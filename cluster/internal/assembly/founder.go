@@ -29,11 +29,25 @@ func (n *Member) tryToFound(ctx context.Context, self admission.Request, facts b
 		outcome, text := outcomeOf(n.claim(ctx, self))
 		a.founder, verdict = a.founder.Claimed(facts, outcome, text)
 	}
+	a.yields.Store(facts.Elder != "" || a.founder.IsPreceded())
 	if verdict.Step == bootstrap.Found && a.founds.CompareAndSwap(false, true) {
 		n.cfg.Logger.Info("this member founds the cluster")
 		n.nominate(n.group, true)
 	}
 	return verdict.Reason
+}
+
+// goesFirst reports whether a process that asks should leave the founding to this one.
+func goesFirst(n *Member, asking admission.Request) bool {
+	s := n.Specification().Spec
+	if !s.Nameless() || !n.cfg.Open.hasArbiter() || ineligible(s, n.cfg.Open.Type) != "" {
+		return false
+	}
+	return bootstrap.Precedence{
+		Listed: len(n.found.Load().Members), Age: time.Since(n.made), Yields: n.applied.yields.Load(),
+		IsOlder: n.member().Incarnation < asking.Member.Incarnation, OtherIneligible: ineligible(s, asking.Type) != "",
+		OtherHasState: !asking.Bootstrapped.IsZero(),
+	}.GoesFirst()
 }
 
 func outcomeOf(claim error) (_ bootstrap.Outcome, reason string) {

@@ -61,6 +61,9 @@ func (g *Grantor) WatchStrain(m room.Moment, isLeased bool) (needsPatience bool)
 	return !isLeased || recovers || 2*waiting > heard
 }
 
+// StrainedAt returns when most members had answered late; zero: never in this term.
+func (g *Grantor) StrainedAt() time.Time { return g.strain.late }
+
 func (g *Grantor) isStrained(m room.Moment) bool {
 	return m.Now.Sub(g.strain.late) < strainLeases*m.Lease
 }

@@ -51,6 +51,7 @@ type Facts struct {
 	Listed     string // a process that discovery lists and that has not answered
 	Join       string // an address of Join that has not answered
 	Rival      string // the address of another process that an operator has told to found
+	Elder      string // the address of a process that goes first: see Precedence. Then the round has not asked all
 }
 
 // A Step is what a process does next.
@@ -131,6 +132,8 @@ func obstacle(f Facts) (reason string, blocked bool) {
 	switch {
 	case f.Cluster:
 		return "", true
+	case f.Elder != "":
+		return "there may be no cluster yet: the process at " + f.Elder + " listens for members before it bootstraps one", true
 	case f.Listed != "":
 		return "discovery lists " + f.Listed + ", which does not answer and may be in a cluster. " +
 			"If its machine is gone for good, and its Consul agent too, run: consul force-leave NODE", true
