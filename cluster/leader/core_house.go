@@ -29,16 +29,17 @@ func (l *leader) keepHouse(b *batch, now time.Time) {
 		listed[member.Member] = true
 	}
 	b.records = append(b.records, l.forgetWishes()...)
-	room := l.pace.forgottenPerWrite(len(l.facts.Members), len(l.orders))
+	most := l.pace.forgottenPerWrite(len(l.facts.Members), len(l.orders))
 	for _, member := range slices.SortedFunc(maps.Keys(l.heard), model.Member.Compare) {
 		if listed[member] || l.plan.Mentions(member) {
 			continue
 		}
-		if room == 0 || len(b.records) >= store.MaxRecords {
-			b.forgetsMore = true
+		if len(b.forgotten) == most || len(b.records) >= store.MaxRecords {
+			b.forgetsMore, l.house = true, true
 			break
 		}
-		room--
+		delete(l.heard, member) // an incarnation that has no member record causes no news of its erasure
+		b.forgotten = append(b.forgotten, member)
 		b.records = append(b.records, store.Forget(member)...)
 	}
 }

@@ -19,7 +19,8 @@ type batch struct {
 	membership *store.Membership // the value of the first record, if that is the membership's
 	first      bool              // the only record is the first version of the specification
 
-	forgetsMore bool // further incarnations wait to be forgotten, so the batch is part of a burst
+	forgotten   []model.Member // the incarnations whose records it erases
+	forgetsMore bool           // further incarnations wait to be forgotten, so the batch is part of a burst
 }
 
 func (b *batch) has(unit model.Unit) bool {
@@ -76,6 +77,11 @@ func (l *leader) settle(w written, now time.Time) {
 			}
 		}
 		l.outcome(b, i, o, now)
+	}
+	if len(texts) > 0 {
+		for _, member := range b.forgotten {
+			l.heard[member] = true
+		}
 	}
 	l.complain(strings.Join(texts, "; "))
 	if l.term == 0 {

@@ -1,8 +1,10 @@
 package leader
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -103,14 +105,43 @@ func TestFormerProcessesAreForgottenAtThePaceOfOrders(t *testing.T) {
 		if forgotten != want {
 			t.Errorf("of %d, the first write forgets %d", members, forgotten)
 		}
-		w.changes.Members = []store.MemberRecord{{Member: model.Member{Name: "former0", Incarnation: 1}}}
-		w.storeAfter(100 * time.Millisecond)
-		if pauses := w.core.flying == nil; pauses != (forgotten < members) {
-			t.Errorf("of %d: a pause follows a delayed write: %t", members, pauses)
+		if w.storeAfter(100 * time.Millisecond); w.core.flying != nil {
+			t.Errorf("of %d: no pause follows a delayed write", members)
 		}
 		w.now = w.now.Add(time.Second)
-		if w.look(woken{}); w.core.flying == nil {
-			t.Errorf("of %d: the others are never forgotten", members)
+		if w.look(woken{}); (w.core.flying != nil) != (forgotten < members) {
+			t.Errorf("of %d: after the pause it writes %+v", members, w.core.flying)
 		}
+	}
+}
+
+func TestEveryFormerProcessIsForgotten(t *testing.T) {
+	const members = 32
+	w := newCluster(t, members)
+	for range members {
+		w.arrive(0)
+	}
+	w.finish()
+	for _, name := range []string{"former1", "former2"} { // their reports have come after their member records were erased
+		instance := model.Instance{Unit: model.Unit{Group: "removed"}, App: "quick"}
+		w.changes.Reports = append(w.changes.Reports, &model.Report{Member: model.Member{Name: name, Incarnation: 1}, Instance: instance, Phase: model.Idle})
+	}
+	w.core.house = true
+	w.look(nil)
+	failed := slices.Repeat([]store.Outcome{{Err: context.DeadlineExceeded}}, len(w.core.flying.records))
+	w.look(written{gen: w.core.flying.gen, outcomes: failed})
+	w.now = w.now.Add(time.Second)
+	w.look(woken{})
+	var erased []string
+	for i := 0; w.core.flying != nil && i < 5; i++ {
+		for _, r := range w.core.flying.records {
+			if strings.HasPrefix(r.Key, "gendac/report/") {
+				erased = append(erased, r.Key)
+			}
+		}
+		w.storeAfter(0)
+	}
+	if want := []string{"gendac/report/former1/1/", "gendac/report/former2/1/"}; !slices.Equal(erased, want) {
+		t.Errorf("after a write that has failed, it erases %q", erased)
 	}
 }
