@@ -51,6 +51,13 @@ func TestManyProcessesThatStartTogetherAskFewOthers(t *testing.T) {
 	}
 }
 
+func TestTheFounderDoesNotStartAllUnitsBeforeTheOthersHaveAskedAgain(t *testing.T) {
+	site := strings.Replace(pods, "run: [till]", "copies: 16, run: [till]", 1)
+	if out := passes(t, site, "", Within(time.Second)); strings.Contains(out.timeline(), "has stopped as active") {
+		t.Errorf("units move after the first start:\n%s", out.timeline())
+	}
+}
+
 func TestMembersThatReturnTogetherAskOnlyTheirLeader(t *testing.T) {
 	const workers = 12
 	script := ""

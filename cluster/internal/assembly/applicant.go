@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/admission"
 	"github.com/gendac/gendac/cluster/internal/assembly/bootstrap"
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
@@ -47,7 +49,7 @@ type Petitioner interface {
 type application struct {
 	told        atomic.Pointer[map[string]admission.Peer] // the members, until the records here are up to date
 	founds      atomic.Bool
-	yields      atomic.Bool                 // the process expects another one to found the cluster, or to have founded it
+	yields      atomic.Bool                 // see bootstrap.Founder.Yields
 	mandates    atomic.Int32                // the calls of Bootstrap that are waiting
 	joined      atomic.Pointer[time.Time]   // when the process first had a leader
 	waiting     atomic.Pointer[admin.Alarm] // why the process is not admitted yet
@@ -93,17 +95,24 @@ func (n *Member) seekAdmission() {
 			n.cfg.Logger.Warn("--bootstrap is ignored", slog.String("reason", reason))
 		}
 	}
+	var latest admission.Code
 	for pause := firstPause; !n.stopping.Load(); pause = min(2*pause, longestPause) {
-		wait, hadFounded := pause, n.applied.founds.Load()
+		wait := n.timing().Election
 		if n.isAdmitted(ctx) {
 			n.applied.waiting.Store(nil)
-			pause, wait, n.applied.refusedSince = firstPause, n.timing().Election, time.Time{}
-		} else if refusal := n.heed(n.petition(ctx)); refusal != nil {
-			n.leaveRefused(refusal)
-			return
-		}
-		if n.applied.founds.Load() && !hadFounded { // all others wait until the founder has admitted itself
-			pause, wait = firstPause, firstPause
+			pause, n.applied.refusedSince = firstPause, time.Time{}
+		} else {
+			hadFounded := n.applied.founds.Load()
+			answer := n.petition(ctx)
+			if refusal := n.heed(answer); refusal != nil {
+				n.leaveRefused(refusal)
+				return
+			}
+			if n.applied.founds.Load() && !hadFounded { // all others wait until the founder has admitted itself
+				pause = firstPause
+			}
+			wait = pauseAfter(pause, time.Since(n.made), latest, answer.Code)
+			latest = answer.Code
 		}
 		select {
 		case <-time.After(wait):
@@ -111,6 +120,15 @@ func (n *Member) seekAdmission() {
 			return
 		}
 	}
+}
+
+// pauseAfter shortens the pause of a young process if one of its latest rounds has found no cluster. A new cluster gives all its units to those
+// that are there when nobody has arrived for pacing.Arrivals.
+func pauseAfter(pause, age time.Duration, latest ...admission.Code) time.Duration {
+	if age < bootstrap.Youth && slices.Contains(latest, admission.Stateless) {
+		return min(pause, pacing.Arrivals*4/5)
+	}
+	return pause
 }
 
 // lifetime returns a context that ends with the member.

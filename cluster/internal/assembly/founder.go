@@ -29,7 +29,7 @@ func (n *Member) tryToFound(ctx context.Context, self admission.Request, facts b
 		outcome, text := outcomeOf(n.claim(ctx, self))
 		a.founder, verdict = a.founder.Claimed(facts, outcome, text)
 	}
-	a.yields.Store(facts.Elder != "" || a.founder.IsPreceded())
+	a.yields.Store(a.founder.Yields())
 	if verdict.Step == bootstrap.Found && a.founds.CompareAndSwap(false, true) {
 		n.cfg.Logger.Info("this member founds the cluster")
 		n.nominate(n.group, true)

@@ -81,8 +81,8 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 			}
 		}
 		hasUsersWord := n.cfg.Open.Bootstrap || facts.Bootstrap
-		if n.applied.retryAt = retryAddress(answers, best.Code, hasUsersWord); n.applied.retryAt != "" {
-			facts.Elder = n.applied.retryAt
+		if addr := retryAddress(answers, best.Code, hasUsersWord); addr != "" {
+			n.applied.retryAt, facts.Elder = addr, addr
 			break
 		}
 	}

@@ -33,13 +33,17 @@ func TestARoundThatAnElderHasEndedFoundsNothing(t *testing.T) {
 	}
 }
 
-func TestAProcessThatKnowsOfAnotherFounderIsPreceded(t *testing.T) {
+func TestNobodyWaitsForAProcessThatCannotFound(t *testing.T) {
 	facts := Facts{Now: time.Unix(1000, 0), Arbiter: true, Discovery: true}
 	listening, _ := Founder{}.Judge(facts)
 	refused, _ := listening.Claimed(facts, Refused, "taken")
 	failed, _ := listening.Claimed(facts, Failed, "no permission")
+	blocked, _ := listening.Judge(Facts{Listed: "m7 at h:7"})
 	warned, _ := listening.Judge(Facts{Cluster: true})
-	if listening.IsPreceded() || !refused.IsPreceded() || !failed.IsPreceded() || !warned.IsPreceded() {
-		t.Errorf("%+v, %+v, %+v, %+v", listening, refused, failed, warned)
+	warned, _ = warned.Judge(facts)
+	for name, f := range map[string]Founder{"listening": listening, "refused": refused, "failed": failed, "blocked": blocked, "warned": warned} {
+		if f.Yields() == (name == "listening") {
+			t.Errorf("%s: yields: %t", name, f.Yields())
+		}
 	}
 }
