@@ -12,25 +12,13 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 )
 
-// A journal keeps the members' logs.
-type journal struct {
-	mu   sync.Mutex
-	text strings.Builder
-}
-
-func (j *journal) Write(p []byte) (int, error) {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	return j.text.Write(p)
-}
-
 func onPetition(see func(from *Member, to string)) Option {
 	return func(c *settings) { c.onPetition = see }
 }
 
 func TestManyProcessesThatStartTogetherAskFewOthers(t *testing.T) {
 	const workers = 16
-	var logs journal
+	var logs lockedText
 	var petitions, detours atomic.Int64
 	var foundLeader sync.Map // when, by process
 	passesWith(t, workers, "", Logs(&logs), onPetition(func(from *Member, to string) {
@@ -44,8 +32,8 @@ func TestManyProcessesThatStartTogetherAskFewOthers(t *testing.T) {
 	if petitions.Load() > 50*workers || detours.Load() > 0 { // one round of all costs 15 for each
 		t.Errorf("%d petitions, of which %d went to others after the leader was found", petitions.Load(), detours.Load())
 	}
-	first := regexp.MustCompile(`.*admits a member.*`).FindString(logs.text.String())
-	founder := regexp.MustCompile(`founds the cluster.*(worker\d+)`).FindStringSubmatch(logs.text.String())
+	first := regexp.MustCompile(`.*admits a member.*`).FindString(logs.String())
+	founder := regexp.MustCompile(`founds the cluster.*(worker\d+)`).FindStringSubmatch(logs.String())
 	if founder == nil || !strings.Contains(first, "member="+founder[1]+"/") {
 		t.Errorf("the founder is %q, and the first admission is %q", founder, first)
 	}

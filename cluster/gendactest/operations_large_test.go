@@ -20,7 +20,20 @@ groups:
   - {name: web, run: [web]}
 `
 
-// TestOperationsInALargeCluster plays the faults and operations of TestOperations. It costs more, so it takes one seed in ten.
+// largeOpenSite is as large, with ten workers that found the cluster and are admitted.
+const largeOpenSite = `
+cluster: large
+timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
+electorate: {max_voters: 5}
+member_types: {worker: {open: true, forget_after: 20s}}
+applications: {db: {}, web: {failover: fast}}
+groups:
+  - {name: db, copies: 6, run: [db], standby: 1}
+  - {name: web, run: [web]}
+`
+
+// TestOperationsInALargeCluster plays the faults and operations of TestOperations. It costs more, so it takes one seed in ten, with either
+// site in turn.
 func TestOperationsInALargeCluster(t *testing.T) {
 	if *onlySite != "" && *onlySite != "large" {
 		return
@@ -36,7 +49,11 @@ func TestOperationsInALargeCluster(t *testing.T) {
 			Before(l.begin), Load(2*time.Second, l.store), Invariant("dictionaries", l.holds),
 		})
 		c.total = total
-		playSeed(t, seed, c, parse(t, largeSite), services())
+		site := parse(t, largeSite)
+		if seed%20 == 11 {
+			site = staffedWith(parse(t, largeOpenSite), map[string]int{"worker": 10})
+		}
+		playSeed(t, seed, c, site, services())
 	}
 	t.Log(total)
 }
