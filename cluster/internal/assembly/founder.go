@@ -37,7 +37,7 @@ func (n *Member) tryToFound(ctx context.Context, self admission.Request, facts b
 	return verdict.Reason
 }
 
-// goesFirst reports whether a process that asks should leave the founding to this one.
+// goesFirst reports whether a process that asks should leave the bootstrap to this one.
 func goesFirst(n *Member, asking admission.Request) bool {
 	s := n.Specification().Spec
 	if !s.Nameless() || !n.cfg.Open.hasArbiter() || ineligible(s, n.cfg.Open.Type) != "" {
