@@ -32,6 +32,9 @@ func TestManyProcessesThatStartTogetherAskFewOthers(t *testing.T) {
 	if petitions.Load() > 50*workers || detours.Load() > 0 { // one round of all costs 15 for each
 		t.Errorf("%d petitions, of which %d went to others after the leader was found", petitions.Load(), detours.Load())
 	}
+	if !strings.Contains(logs.String(), "the process at worker1:") { // a round that has not asked all must not count as listening
+		t.Error("nobody says that it waits for the oldest process")
+	}
 	first := regexp.MustCompile(`.*admits a member.*`).FindString(logs.String())
 	founder := regexp.MustCompile(`founds the cluster.*(worker\d+)`).FindStringSubmatch(logs.String())
 	if founder == nil || !strings.Contains(first, "member="+founder[1]+"/") {
