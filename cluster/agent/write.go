@@ -12,7 +12,7 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// What a write should have stored is tried again until it is stored or out of date. Each attempt that reaches the leader is an entry that all
+// The agent writes a record again until it is stored or out of date. Each attempt that reaches the leader is an entry that all
 // members apply, also if its answer comes too late. With a fixed timeout, the attempts of all members would keep a cluster that has once been
 // slower than that timeout overloaded for ever. So the timeout follows the time that the latest write took.
 const (

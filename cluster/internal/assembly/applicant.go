@@ -122,8 +122,8 @@ func (n *Member) seekAdmission() {
 	}
 }
 
-// pauseAfter shortens the pause of a young process if one of its latest rounds has found no cluster. A new cluster gives all its units to those
-// that are there when nobody has arrived for pacing.Arrivals.
+// pauseAfter shortens the pause of a process that has just started, if one of its latest rounds has found no cluster. A new cluster places its
+// units once no member has arrived for pacing.Arrivals, so a process that asked less often would come too late for its share.
 func pauseAfter(pause, age time.Duration, latest ...admission.Code) time.Duration {
 	if age < bootstrap.Youth && slices.Contains(latest, admission.Stateless) {
 		return min(pause, pacing.Arrivals*4/5)

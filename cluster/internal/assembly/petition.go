@@ -22,9 +22,9 @@ import (
 // run. So a process asks only one other while it knows who will admit it.
 
 const (
-	petitionWithin  = 3 * time.Second // for one member to answer
+	petitionWithin  = 3 * time.Second // the time that one member has to answer
 	petitionsAtOnce = 3
-	petitionsInVain = 6 // in one round, once the cluster is found
+	petitionsInVain = 6 // the most petitions of a round that has found the cluster
 )
 
 // petition asks the members that this process knows of, a few at a time, until the leader has answered. If no process is in a cluster, this
@@ -36,7 +36,8 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 	if view.Phase == genleader.Leading {
 		return n.answer(ctx, request)
 	}
-	if leader, isLinked := n.transport.AddressOf(view.Leader.Name); isLinked && view.Phase == genleader.Following { // any other member would only name that leader
+	// A follower asks only its leader, because any other member would just name that leader.
+	if leader, isLinked := n.transport.AddressOf(view.Leader.Name); isLinked && view.Phase == genleader.Following {
 		answer, err := n.petitionAt(ctx, leader, request)
 		if err != nil {
 			answer.Verdict = admission.Verdict{Code: admission.NotLeader, Reason: err.Error()}
@@ -124,7 +125,7 @@ func petitionAll(ctx context.Context, ask petitionFunc, contacts []member.Member
 	defer cancel()
 	answers, errs := make([]admission.Answer, len(contacts)), make([]error, len(contacts))
 	var asked sync.WaitGroup
-	var redirected atomic.Bool // one request is enough for the leader
+	var redirected atomic.Bool // the leader is asked only once, however many contacts name it
 	var silent sync.Map        // the addresses that have not answered
 	for i, contact := range contacts {
 		asked.Go(func() {

@@ -51,7 +51,7 @@ type Facts struct {
 	Listed     string // a process that discovery lists and that has not answered
 	Join       string // an address of Join that has not answered
 	Rival      string // the address of another process that an operator has told to found
-	Elder      string // the address of a process that goes first: see Precedence. Then the round has not asked all
+	Elder      string // the address of a process that has told this one to wait, which has ended the round early: see Precedence
 }
 
 // A Step is what a process does next.

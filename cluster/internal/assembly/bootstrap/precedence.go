@@ -5,7 +5,7 @@ import "time"
 const (
 	// fewProcesses is how many processes can all ask each other in every round.
 	fewProcesses = 7
-	// Youth is how long after its start a process expects a bootstrap at any moment. It goes first for no longer, so that the others' wait has an end.
+	// Youth is the time after its start in which a process expects a bootstrap. Other processes wait for it only during that time.
 	Youth = 12 * time.Second
 )
 
