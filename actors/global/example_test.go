@@ -8,26 +8,27 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/program"
 )
 
 func Example() {
-	what, err := spec.Parse([]byte(`{cluster: demo, members: {solo: {}}}`))
-	if err != nil {
-		log.Fatal(err)
-	}
-	// With package program, Main starts the member, and Program.Run gets n.
-	n, err := node.Start(node.Config{
-		Name: "solo", Spec: what, InMemory: true,
-		Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(),
-	})
-	if err != nil {
-		log.Fatal(err)
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+	demo := program.Program{Cluster: "demo"}
+
+	// A main function calls demo.Main() instead, and Program.Run gets n.
+	cfg, err := demo.Config(ctx)
+	if err != nil {
+		log.Fatal(err)
+	}
+	cfg.Name, cfg.Type = "solo", "server"
+	cfg.Bind = "127.0.0.1:0"
+	cfg.InMemory, cfg.Bootstrap = true, true
+	n, err := node.Start(cfg)
+	if err != nil {
+		log.Fatal(err)
+	}
 	if err := n.Control().AwaitVersion(ctx, 1); err != nil {
 		log.Fatal(err)
 	}

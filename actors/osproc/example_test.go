@@ -11,20 +11,14 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
-	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/program"
 )
 
 // A shell script is the application "till". It learns its role from its environment.
 func Example() {
-	what, err := spec.Parse([]byte(`{cluster: demo, members: {solo: {}}, applications: {till: {}}, groups: [{name: till, run: [till]}]}`))
-	if err != nil {
-		log.Fatal(err)
-	}
 	dir, err := os.MkdirTemp("", "till")
 	if err != nil {
 		log.Fatal(err)
@@ -33,16 +27,22 @@ func Example() {
 		Command: []string{"sh", "-c", `printf "$GENDAC_MEMBER is $GENDAC_ROLE" > said; exec sleep 600`}, Dir: dir,
 		Ready: &osproc.Check{Command: []string{"test", "-s", "said"}},
 	})
-	// With package program, Main starts the member, and Program.Run gets n.
-	n, err := node.Start(node.Config{
-		Name: "solo", Spec: what, InMemory: true, Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(),
-		Apps: app.Registry{"till": till},
-	})
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	demo := program.Program{Cluster: "demo", Groups: []program.Group{program.Singleton("till", till)}}
+
+	// A main function calls demo.Main() instead, and Program.Run gets n.
+	cfg, err := demo.Config(ctx)
 	if err != nil {
 		log.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	cfg.Name, cfg.Type = "solo", "server"
+	cfg.Bind = "127.0.0.1:0"
+	cfg.InMemory, cfg.Bootstrap = true, true
+	n, err := node.Start(cfg)
+	if err != nil {
+		log.Fatal(err)
+	}
 	if err := n.Control().AwaitActive(ctx, model.Unit{Group: "till"}); err != nil {
 		log.Fatal(err)
 	}

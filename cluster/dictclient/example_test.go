@@ -7,22 +7,27 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/dictclient"
-	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/program"
 	"github.com/gendac/gendac/gdict"
 )
 
 // A client counts in the cluster's dictionary. It needs only an admin address, so it could as well be in another program.
 func Example() {
-	what, err := spec.Parse([]byte(`{cluster: demo, members: {solo: {}}}`))
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	demo := program.Program{Cluster: "demo"}
+
+	// A main function calls demo.Main() instead, and its flag --admin gives the address.
+	cfg, err := demo.Config(ctx)
 	if err != nil {
 		log.Fatal(err)
 	}
-	// With package program, Main starts the member, and its flag --admin gives the address.
-	n, err := node.Start(node.Config{
-		Name: "solo", Spec: what, InMemory: true, Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(), Admin: "127.0.0.1:0",
-	})
+	cfg.Name, cfg.Type = "solo", "server"
+	cfg.Bind = "127.0.0.1:0"
+	cfg.Admin = "127.0.0.1:0"
+	cfg.InMemory, cfg.Bootstrap = true, true
+	n, err := node.Start(cfg)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -30,8 +35,6 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
 	for range 2 {
 		fmt.Println(client.UpdateCounter(ctx, "visits", 5))
 	}
