@@ -20,7 +20,7 @@
 //		}.Main()
 //	}
 //
-// The Example of package program has all three in full. The manual begins at docs/README.md.
+// cluster/program/example_test.go has all three in full. The manual begins at docs/README.md.
 //
 // Each of the three processes is a member, and a server: it votes, and keeps the cluster's state on its disk. Further members can be
 // workers, which are thin: they hold no replica of that state. A unit is what fails over as a whole, such as the pair "billing".

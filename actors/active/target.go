@@ -241,7 +241,8 @@ func bounded(ctx context.Context) (context.Context, context.CancelFunc) {
 }
 
 // Send sends a message to the active instance, and does not wait. It fails with ErrNobody if nobody is active. Otherwise the message is on its
-// way, and may be lost with the activation.
+// way, and may be lost with the activation. To reach another member it must be a protobuf message: any other is dropped by the
+// sender's transport, which logs an error.
 func (t *Target) Send(msg any) error {
 	pid, ok := t.PID()
 	if !ok {

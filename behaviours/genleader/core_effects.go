@@ -208,7 +208,7 @@ type retimed struct{ timing Timing }
 func (retimed) Effect()          {}
 func (e retimed) String() string { return fmt.Sprintf("timing %v", e.timing) }
 
-// noted gives the ledger from here on: after a note, or without one after a snapshot.
+// noted carries the current ledger, and the ledger entry that has changed it. After a snapshot, that entry is nil.
 type noted struct {
 	note   *wire.Note
 	ledger ledger.Ledger

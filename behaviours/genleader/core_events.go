@@ -262,7 +262,7 @@ type timingWanted struct{ timing Timing }
 func (timingWanted) event()           {}
 func (e timingWanted) String() string { return fmt.Sprintf("wants timing %v", e.timing) }
 
-// noteWritten is an encoded note that the leader of that term adds to the log. Until it is applied, it counts as a broadcast under way.
+// noteWritten is an encoded ledger entry that the leader of that term adds to the log. Until it is applied, it counts as a broadcast under way.
 type noteWritten struct {
 	term   uint64
 	record []byte

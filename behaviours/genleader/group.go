@@ -53,7 +53,7 @@ type Group struct {
 	lastOrder  atomic.Uint64 // the id of the latest operator's order that was applied from the log
 
 	progress  progress
-	ledger    atomic.Pointer[ledger.Ledger] // as of the latest note that is applied
+	ledger    atomic.Pointer[ledger.Ledger] // sum of the ledger entries that are applied
 	diverged  atomic.Pointer[error]
 	nominated atomic.Pointer[nominated] // the latest, in effect or about to be
 	timing    atomic.Pointer[Timing]    // in effect

@@ -42,10 +42,13 @@ type HubConfig struct {
 	Logger      *slog.Logger // default: discards
 }
 
-// A Hub carries many groups over one link to each peer. It tells a group of a peer's coming and going once the peer has
+// A Hub carries many groups over one link to each peer. Use it only over a transport of your own: on a gendac member, prefer
+// replicated.Of or [Of].
+//
+// The hub tells a group of a peer's coming and going once the peer has
 // opened the group too, so groups may be opened and closed on each member at any time and in any order. What groups say to
 // one peer while the processor is busy with them travels in one frame. Links are watched by heartbeats of the hub, so
-// that groups which have nothing to do rest: see Config.Leases.
+// that groups which have nothing to do hibernate: see Config.Leases.
 //
 // The transport tells the hub what it would tell a group: Deliver, LinkUp and LinkDown. Methods are safe for any goroutine.
 type Hub struct {
@@ -105,7 +108,9 @@ func NewHub(system *actor.ActorSystem, cfg HubConfig) (*Hub, error) {
 	}, nil
 }
 
-// Group is New for a group of this hub: it fills Self and Send, and Logger if there is none. The name says which groups of
+// Group is New for a group of this hub. On a gendac member, prefer replicated.Of or [Of].
+//
+// Group fills Self and Send, and Logger if there is none. The name says which groups of
 // different processes belong together. The group begins when an actor is spawned from its Props, and its name is free
 // again when that actor has ended; the next group of that name is another incarnation. Errors: ErrOpen, ErrHubClosed, and
 // those of New.

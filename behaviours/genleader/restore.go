@@ -20,7 +20,7 @@ func (s *Stored) Replay(apply func(index uint64, msg []byte)) error {
 	})
 }
 
-// replay is Replay with the snapshot's ledger and the notes.
+// replay is Replay with the snapshot's ledger and the ledger entries.
 func (s *Stored) replay(apply func(replayed)) error {
 	image := &wire.Image{}
 	if err := proto.Unmarshal(s.Snapshot.GetData(), image); err != nil {

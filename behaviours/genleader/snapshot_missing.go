@@ -15,7 +15,7 @@ import (
 // if its broadcasts leave none, and the group cannot always tell. So:
 //
 //  1. In place of the empty image, the group writes a gapNote: the latest broadcast, and whether FromLeader was seen to change the
-//     behaviour. Restore never reads the note.
+//     behaviour. Restore never reads the gapNote.
 //  2. A member that would skip broadcasts which have changed the behaviour ends with errNoSnapshot. No such image replaces a stored log.
 //  3. A member that skips other broadcasts goes on, with errMaybeNoSnapshot in its log and as its View.Problem. It still passes
 //     notifications on, but a call fails if its answer may come from the state that the member lacks. As the leader, it

@@ -16,13 +16,13 @@ import (
 
 // Only a behaviour can fold a stored log into its image. So the image that Seed gets from a directory has the log's broadcasts before
 // it, and the member that starts from it applies them after Restore. This is a stored format: for each broadcast replayMagic, its index and
-// length in 8 bytes big-endian each, and the message; then the behaviour's image. A note has noteMagic, which is as long.
+// length in 8 bytes big-endian each, and the message; then the behaviour's image. A ledger entry has noteMagic, which is as long.
 const (
 	replayMagic = "\x00genleader: broadcast\x00"
 	noteMagic   = "\x00genleader: logs note\x00"
 )
 
-// replayed is a broadcast before an image, or a note.
+// replayed is a broadcast before an image, or a ledger entry.
 type replayed struct {
 	index   uint64
 	message []byte
@@ -43,7 +43,7 @@ func (r replayed) appendTo(data []byte) []byte {
 	return append(binary.BigEndian.AppendUint64(data, uint64(len(body))), body...)
 }
 
-// ledgerAfter returns the sum of the notes before an image.
+// ledgerAfter returns the sum of the ledger entries before an image.
 func ledgerAfter(all []replayed) (sum ledger.Ledger) {
 	for _, r := range all {
 		sum = sum.With(r.note)

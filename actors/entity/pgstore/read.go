@@ -26,7 +26,7 @@ type read struct {
 }
 
 // A row has the columns of a message. A record has its version in ref, its machine in name and its state in body. A reply has its value in
-// body, and a wake its key in fromKey.
+// body, and a storage.Wake its key in fromKey.
 type row struct {
 	due, ref           int64
 	fromGroup, fromKey string

@@ -73,9 +73,11 @@ func newKind[S, Req, Reply any](name string) *Kind[S, Req, Reply] {
 }
 
 // OnDown turns the end of a process into a request, which is applied like any other. That happens at least once for each process that has had
-// a replica or has made a Call or Cast, when it is known to be gone or has been silent for long. Session tells a process of that.
-// A process is named as by Node.Self and genleader.Self. Call OnDown before the
-// member starts. It returns k.
+// a replica or has made a Call or Cast, when it is known to be gone or has been silent for forget_after. By default that is a minute with
+// package program, and an hour for a named member. To free a lock sooner, let it expire with [Entry.After].
+//
+// [genleader.Kind.Session] tells a process that it has been reported. A process is named as by Node.Self and genleader.Self.
+// Call OnDown before the member starts. It returns k.
 func (k *Kind[S, Req, Reply]) OnDown(request func(who genleader.Member) Req) *Kind[S, Req, Reply] {
 	k.onDown = request
 	return k

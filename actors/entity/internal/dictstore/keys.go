@@ -91,7 +91,8 @@ func (p Prefix) Hold(key string) string { return p.Holds() + key }
 // Store returns the key that declares where the group keeps its state.
 func (p Prefix) Store() string { return string(p) + "store" }
 
-// StoreCheck returns the key that keeps the group from its place until its Store has shown that no move has outdated that.
+// StoreCheck returns the key that a restore sets. It keeps the group from serving until its Store has shown that the group has not
+// moved since the backup.
 func (p Prefix) StoreCheck() string { return string(p) + "store-check" }
 
 // Moved returns the key of the epoch of the group's latest move.

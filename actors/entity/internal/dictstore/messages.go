@@ -248,7 +248,7 @@ func (s *Store) DueAmong(ctx context.Context, q storage.DueQuery, copies int32, 
 				return nil, err
 			}
 			isRepeated := e.Key < rest.From
-			if isRepeated && !s.IsRemote() { // a new search skips the further messages of the wake
+			if isRepeated && !s.IsRemote() { // a new search skips the further messages with this key and due time
 				searches = true
 				break
 			}
