@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -17,7 +16,6 @@ import (
 // replay plays a script once. Every application of the specification is a till.
 func replay(t *testing.T, text, lines string, options ...Option) outcome {
 	t.Helper()
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	s, apps := parse(t, text), app.Registry{}
 	for name := range s.Applications {
 		apps[name] = newTill

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -34,7 +33,7 @@ func playFleet(t *testing.T, size, units int) (cost fleetCost) {
 	for i := range size / 10 {
 		joins.faults = append(joins.faults, fault{what: "join", on: []string{fmt.Sprintf("new%03d", i)}})
 	}
-	synctest.Test(t, func(t *testing.T) {
+	simulate(t, func(t *testing.T) {
 		r := newRun(defaults([]Option{InMemory()}), simulated(declared.With(fleet)), app.Registry{"idler": func() app.App { return idler{} }}, joins)
 		defer r.judge.forget()
 		defer r.end()
@@ -109,7 +108,7 @@ func TestAFleetThatArrivesPiecemealStartsEachUnitOnce(t *testing.T) {
 		}
 		var activations atomic.Int64
 		apps := app.Registry{"idler": func() app.App { return activator{activations: &activations} }}
-		synctest.Test(t, func(t *testing.T) {
+		simulate(t, func(t *testing.T) {
 			first := map[string]spec.Member{"first": described(declared, "worker", 0)}
 			r := newRun(defaults([]Option{InMemory()}), simulated(declared.With(first)), apps, joins)
 			defer r.judge.forget()

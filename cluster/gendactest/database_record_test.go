@@ -3,7 +3,6 @@ package gendactest
 import (
 	"errors"
 	"maps"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -156,7 +155,6 @@ func drawForRecord(seed uint64, what *spec.Spec) script {
 // TestOperationsOnDatabasesWithoutTheirRecord plays a tenth as many seeds as TestOperations. The databases stay intact, so no write may be
 // lost that a failover would have kept, and nobody has to force anything.
 func TestOperationsOnDatabasesWithoutTheirRecord(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	total, seeds := newTally(), max(*seedCount/10, 1)
 	for seed := *firstSeed; seed < *firstSeed+seeds; seed++ {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -158,7 +157,6 @@ func search(t *testing.T, c *settings, s *spec.Spec, apps app.Registry, full scr
 	t.Helper()
 	turns.Lock()
 	defer turns.Unlock()
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // with several, less is the same when a seed is played again, and it takes longer
 	out := play(t, c, s, apps, full)
 	c.total.add(out.tally)
 	if len(out.problems) == 0 {

@@ -3,7 +3,6 @@ package gendactest
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -106,7 +105,6 @@ func drawForDatabase(seed uint64, c *settings, what *spec.Spec) script {
 
 // TestOperationsOnDatabases plays a third as many seeds as TestOperations, to synchronous and asynchronous databases.
 func TestOperationsOnDatabases(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	total, seeds := newTally(), max(*seedCount/3, 1)
 	for seed := *firstSeed; seed < *firstSeed+seeds; seed++ {

@@ -2,7 +2,6 @@ package gendactest
 
 import (
 	"fmt"
-	"runtime"
 	"slices"
 	"testing"
 	"time"
@@ -38,7 +37,6 @@ func TestOperationsInALargeCluster(t *testing.T) {
 	if *onlySite != "" && *onlySite != "large" {
 		return
 	}
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	total, l := newTally(), &ledger{}
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
 		if seed%10 != 1 {

@@ -3,7 +3,6 @@ package gendactest
 import (
 	"flag"
 	"fmt"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -126,7 +125,6 @@ func services() app.Registry {
 
 // TestOperations plays seeded faults and operations. One seed in seven keeps its state in memory.
 func TestOperations(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	excused = excusedShare{}
 	total, l, k := newTally(), &ledger{}, &teller{}

@@ -122,7 +122,7 @@ func inYard(t *testing.T, seed uint64, way rolloutWay, r release, scene func(*ya
 	if r.refuses == refusingLeader.Name() {
 		Leaders(refusingLeader)(c)
 	}
-	if *showLogs {
+	if *showLogs && !*brief {
 		c.logs = t.Output()
 	}
 	if out := play(t, c, first, registry(plainMeters), script{seed: seed}); len(out.problems) > 0 {

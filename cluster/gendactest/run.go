@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -114,13 +115,21 @@ func play(t *testing.T, c *settings, s *spec.Spec, apps app.Registry, script scr
 			out.problems = []problem{{"left", r.ends, "all members have ended, and this has not: " + leftovers(r.bubble)}}
 		}
 	}()
-	synctest.Test(t, func(*testing.T) {
+	simulate(t, func(*testing.T) {
 		r = newRun(c, simulated(s), apps, script)
 		r.drive()
 		out = r.outcome()
 		r.end()
 	})
 	return out
+}
+
+// simulate runs a scene in virtual time, on one processor. With several, a seed is less repeatable and takes longer. The race detector can then
+// also crash, because all timers of a bubble share one of its contexts (go.dev/issue/78156).
+func simulate(t *testing.T, scene func(*testing.T)) {
+	t.Helper()
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	synctest.Test(t, scene)
 }
 
 func newRun(c *settings, s *spec.Spec, apps app.Registry, script script) *run {

@@ -1,7 +1,6 @@
 package gendactest
 
 import (
-	"runtime"
 	"testing"
 	"time"
 
@@ -12,7 +11,6 @@ import (
 // one run in a hundred has gone another way for it. So it is most of the runs that have to agree.
 func TestASeedRepeatsItsRun(t *testing.T) {
 	long.Test(t)
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	s, apps := parse(t, pair), tills(newTill)
 	different := map[string]bool{}
 	for seed := range uint64(2) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"flag"
 	"os"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"testing"
@@ -91,7 +90,6 @@ type release struct {
 
 // playColumn plays every cell of the ways. A cell that cannot apply logs why.
 func playColumn(t *testing.T, ways ...way) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // faster, and more repeatable
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
 	for _, w := range ways {
 		if !w.recommended && os.Getenv("GENDAC_ALL_CELLS") == "" {
