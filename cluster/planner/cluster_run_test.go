@@ -210,6 +210,7 @@ func (m *cluster) recover(t *rapid.T) {
 		}
 		plan := m.planNow(t)
 		m.rescue(plan.Alarms)
+		m.freeReserves()
 		m.pass(200 * time.Millisecond)
 		if quiet++; len(plan.Steps) > 0 {
 			quiet = 0
@@ -223,7 +224,20 @@ func (m *cluster) recover(t *rapid.T) {
 			m.skip(plan.Wake.Sub(m.now))
 		}
 	}
-	t.Fatalf("no rest after ten minutes without trouble: %+v\n%+v", m.orders, m.reports)
+	t.Fatalf("no rest after ten minutes without trouble: %+v\n%+v\nwishes: %+v\nplan: %+v", m.orders, m.reports, m.wishes, m.planNow(t))
+}
+
+// freeReserves undoes a move to a reserve. The planner never overrules that command, and the group lacks standbys while it holds.
+func (m *cluster) freeReserves() {
+	if slices.ContainsFunc(m.wishes, func(w model.Wish) bool { return w.State == model.Open }) {
+		return
+	}
+	for _, u := range m.spec.Units().All {
+		chosen := m.orders[u.Name].Chosen
+		if slices.Contains(slices.Concat(u.StandbyOn...), chosen) && m.movedTo(u.Name, chosen) {
+			m.wishes = append(m.wishes, model.Wish{ID: m.nextWish(), What: model.Move, Unit: u.Name, Member: u.Tiers[0][0], At: m.now})
+		}
+	}
 }
 
 func (m *cluster) allRun(t *rapid.T) {
