@@ -60,18 +60,19 @@ var steps = []step{
 	{"kubernetes", "the manifests under the API server and the controllers of Kubernetes", (*runner).kubernetes},
 	{"postgres", "the manual's major upgrade works, from PostgreSQL 15 to 18", (*runner).majorUpgrade},
 	{"vulns", "govulncheck finds no known vulnerability, if its database can be reached", (*runner).vulnerabilities},
-	{"seeds", "the random tests pass with seeds that nobody has tried", (*runner).freshSeeds},
+	{"properties", "the property tests pass with cases that nobody has tried", (*runner).freshProperties},
+	{"seeds", "random faults and operations pass with seeds that nobody has tried", (*runner).freshSeeds},
 }
 
 // releaseOnly are the steps that run only with -release or -only.
-var releaseOnly = []string{"platforms", "splits", "protoactor", "compile", "fuzz", "packages", "kubernetes", "postgres", "vulns", "seeds"}
+var releaseOnly = []string{"platforms", "splits", "protoactor", "compile", "fuzz", "packages", "kubernetes", "postgres", "vulns", "properties", "seeds"}
 
 // releaseParts divide the release check, so that it can run in pieces or on several machines.
 var releaseParts = []string{
 	"format,platforms,lint,compatible,generated,test,race,long",
 	"install,splits,operations,process",
 	"install,simulator,protoactor,compile,fuzz,packages,kubernetes,postgres,vulns",
-	"seeds",
+	"properties,seeds",
 }
 
 // A runner is where the steps find what they share.
