@@ -42,6 +42,13 @@ func TestManyProcessesThatStartTogetherAskFewOthers(t *testing.T) {
 	}
 }
 
+func TestANamedLeaderPutsOffNewcomers(t *testing.T) {
+	site := staffedWith(parse(t, largeMixedSite), map[string]int{"worker": 16})
+	if out := play(t, defaults([]Option{Within(time.Second)}), site, services(), script{seed: 1}); len(out.problems) > 0 {
+		t.Errorf("%v\n%s", out.problems, out.timeline())
+	}
+}
+
 func TestTheFounderDoesNotStartAllUnitsBeforeTheOthersHaveAskedAgain(t *testing.T) {
 	site := strings.Replace(pods, "run: [till]", "copies: 16, run: [till]", 1)
 	if out := passes(t, site, "", Within(time.Second)); strings.Contains(out.timeline(), "has stopped as active") {

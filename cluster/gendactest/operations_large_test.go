@@ -31,7 +31,10 @@ groups:
   - {name: web, run: [web]}
 `
 
-// TestOperationsInALargeCluster plays the faults and operations of TestOperations. It costs more, so it takes one seed in ten, with either
+// largeMixedSite has named members, whose leader admits the workers.
+const largeMixedSite = largeOpenSite + "members: {a1: {}, b1: {}, c1: {}}\n"
+
+// TestOperationsInALargeCluster plays the faults and operations of TestOperations. It costs more, so it takes one seed in ten, with each
 // site in turn.
 func TestOperationsInALargeCluster(t *testing.T) {
 	if *onlySite != "" && *onlySite != "large" {
@@ -47,11 +50,8 @@ func TestOperationsInALargeCluster(t *testing.T) {
 			Before(l.begin), Load(2*time.Second, l.store), Invariant("dictionaries", l.holds),
 		})
 		c.total = total
-		site := parse(t, largeSite)
-		if seed%20 == 11 {
-			site = staffedWith(parse(t, largeOpenSite), map[string]int{"worker": 10})
-		}
-		playSeed(t, seed, c, site, services())
+		site := []string{largeSite, largeOpenSite, largeMixedSite}[seed/10%3]
+		playSeed(t, seed, c, staffedWith(parse(t, site), map[string]int{"worker": 10}), services())
 	}
 	t.Log(total)
 }

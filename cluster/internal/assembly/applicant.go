@@ -166,9 +166,10 @@ func isListed(s *store.Specification, who model.Member) bool {
 	return s.Spec.Members[who.Name].Admitted && s.Admissions.ByName[who.Name].Member == who
 }
 
+// request describes this process to other members. A named member has no Applicant, so its request has no type.
 func (n *Member) request() admission.Request {
 	addr, _ := n.transport.AddressOfProcess(n.cfg.Name, n.incarnation)
-	open := n.cfg.Open
+	open := cmp.Or(n.cfg.Open, &Applicant{})
 	return admission.Request{
 		Admission:    store.Admission{Member: n.member(), Addr: addr, Type: open.Type, Labels: open.Labels, Capacity: open.Capacity, Thin: n.thin != nil},
 		Bootstrapped: n.group.View().Bootstrapped,
