@@ -2,7 +2,7 @@
 //
 //	go run ./bench/cmd/check                  what CI checks; it goes on after a step that fails
 //	go run ./bench/cmd/check -release         also what rarely changes, more of the race detector, a newer Consul, and fresh seeds
-//	go run ./bench/cmd/check -part 2          one of the four parts of -release
+//	go run ./bench/cmd/check -part 2          one of the six parts of -release
 //	go run ./bench/cmd/check -only lint,test  only these steps
 //	go run ./bench/cmd/check -only process -run 'node.*Cut' -v
 //	                                          only some process tests, with their times
@@ -67,12 +67,14 @@ var steps = []step{
 // releaseOnly are the steps that run only with -release or -only.
 var releaseOnly = []string{"platforms", "splits", "protoactor", "compile", "fuzz", "packages", "kubernetes", "postgres", "vulns", "properties", "seeds"}
 
-// releaseParts divide the release check, so that it can run in pieces or on several machines.
+// releaseParts divide the release check, so that it can run in pieces or on several machines. Each should fit an hour on two cores.
 var releaseParts = []string{
-	"format,platforms,lint,compatible,generated,test,race,long",
+	"format,platforms,lint,compatible,generated,test,long",
 	"install,splits,operations,process",
-	"install,simulator,protoactor,compile,fuzz,packages,kubernetes,postgres,vulns",
+	"install,protoactor,compile,fuzz,packages,kubernetes,postgres,vulns",
 	"properties,seeds",
+	"race",
+	"simulator",
 }
 
 // A runner is where the steps find what they share.

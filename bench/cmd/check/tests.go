@@ -103,7 +103,7 @@ func (r *runner) raced(run, skip string, args ...string) error {
 	if err != nil {
 		return err
 	}
-	return r.goTest([]string{promptExit}, slices.Concat([]string{"-vet=off", "-short", "-timeout=45m"}, race, []string{"-run", run, "-skip", skip}, args)...)
+	return r.goTest([]string{promptExit}, slices.Concat([]string{"-vet=off", "-short", "-timeout=60m"}, race, []string{"-run", run, "-skip", skip}, args)...)
 }
 
 // race returns -race, or nothing and a warning where the race detector cannot be built.
