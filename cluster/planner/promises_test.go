@@ -75,6 +75,26 @@ func planningAgainChangesNothing(s *spec.Spec, v planner.View, now time.Time, p 
 	return nil
 }
 
+// nothingWaitsForOtherNews holds a planner that hears only that its orders were stored to the next plan of one that plans every unit.
+func nothingWaitsForOtherNews(s *spec.Spec, v planner.View, now time.Time, p planner.Whole) error {
+	if len(p.Steps) == 0 {
+		return nil
+	}
+	steady := planner.New(s, s.Units())
+	steady.Look(v)
+	for _, change := range steady.Plan(now).Changes {
+		steady.Order(change.Order)
+	}
+	v.Orders, v.Stages, v.Wishes = p.Orders, p.Stages, progressed(v.Wishes, p.Wishes)
+	for _, wish := range v.Wishes {
+		steady.Wish(wish)
+	}
+	if got, want := steady.Complete(steady.Plan(now)), planner.Make(s, v, now); !reflect.DeepEqual(got, want) {
+		return fmt.Errorf("the next plans of the touched units (-) and of all (+) differ:\n%safter %v", difference(got, want), p.Steps)
+	}
+	return nil
+}
+
 func inputOrderIsIrrelevant(s *spec.Spec, v planner.View, now time.Time, p planner.Whole) error {
 	rng := rand.New(rand.NewSource(1))
 	for range 3 {

@@ -253,6 +253,7 @@ func (w *world) plan(t rapid.TB) planner.Whole {
 	p := planner.Make(w.spec, before, w.now)
 	for _, check := range []func(*spec.Spec, planner.View, time.Time, planner.Whole) error{
 		stepsTellEveryChange, planningAgainChangesNothing, inputOrderIsIrrelevant, epochsOnlyRise, ordersSurviveStorage, wakeIsLater,
+		nothingWaitsForOtherNews,
 	} {
 		if err := check(w.spec, before, w.now, p); err != nil {
 			t.Fatal(err)

@@ -86,7 +86,9 @@ func (p *Planner) finish(t *turn, was model.Order, changed bool, alarms []model.
 	u.storing, u.before, p.recount = true, &before, true
 	p.release(&before)
 	p.register(u, &before, true)
-	u.again = len(t.asked.Clears) > 0 || u.held.on // the next turn may forget what has failed in this one, or find the unit no longer held
+	// The next turn may forget what has failed in this one, find the unit no longer held, drop a stage that the change has ended, or
+	// choose a member that a maintenance has kept out.
+	u.again = len(t.asked.Clears) > 0 || u.held.on || t.awaited || was.Maintenance != nil
 	p.plan.changed = append(p.plan.changed, u)
 	p.leaveRoom(u)
 }
