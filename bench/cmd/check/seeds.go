@@ -33,5 +33,5 @@ func (r *runner) freshProperties() error {
 // a seed need not fail again.
 func (r *runner) freshSeeds() error {
 	first := strconv.FormatUint(1_000_000+rand.Uint64N(1_000_000_000), 10)
-	return r.do("go", "test", "-vet=off", "-count=1", "-timeout=90m", "-run", "^TestOperations$", simulator, "-first", first, "-seeds", "2000", "-brief", "-logs")
+	return r.do("go", "test", "-vet=off", "-count=1", "-timeout=90m", "-run", "^TestOperations", simulator, "-first", first, "-seeds", "2000", "-brief", "-logs")
 }
