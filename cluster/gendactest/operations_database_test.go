@@ -219,6 +219,30 @@ func TestWhatBecomesOfADatabase(t *testing.T) {
 	}
 }
 
+// The primary writes a last record when it is demoted, and its standby does not replay that in time.
+func TestAPrimaryServesAgainIfItsSuccessorFallsBehind(t *testing.T) {
+	for _, command := range []string{"drain a1", "block a1"} {
+		t.Run(command, func(t *testing.T) {
+			d, demoted := &database{}, false
+			d.ails = func(member string, at time.Duration) ailment {
+				if c := d.machines["a1"]; !demoted && c.role == app.FoundStandby {
+					d.append(c)
+					demoted = true
+				}
+				if member == "b1" && demoted && at < 20*time.Second {
+					return replayIsHeld
+				}
+				return healthy
+			}
+			out, alarms := d.play(t, "", "3s "+command+" for 45s")
+			actives, down := strings.Join(d.audit.actives, " "), time.Duration(d.audit.refused)*writeEvery
+			if len(out.problems) > 0 || actives != "a1 a1 b1" || d.audit.lost > 0 || down > 3*time.Second {
+				t.Errorf("promoted %q, lost %d writes, down for %v, %v:\n%s\n%s", actives, d.audit.lost, down, out.problems, out.timeline(), alarms)
+			}
+		})
+	}
+}
+
 func TestAStandbyThatIsStoppedInMaintenanceStaysStopped(t *testing.T) {
 	d, ranAgain := &database{}, time.Duration(0)
 	out, _ := d.play(t, "", "1s maintain db for 80s\n3s crash standby:db", Invariant("stopped", func(c *Cluster) error {

@@ -162,10 +162,15 @@ func (cs *copies) mayBeActive(member model.Member) (application string, found bo
 	return "", false
 }
 
-// moveServiceAway is moveAway for a unit with probes that runs. It stays where it is while its successor is behind, unless its member
-// leaves. It says whether there is a successor at all.
+// moveServiceAway is moveAway for a unit with probes that runs or starts. Unless its member leaves, it stays where it is while its
+// successor is behind, and finishes a start: that is how a switchover goes back. It says whether there is a successor at all.
 func (t *turn) moveServiceAway(a *model.Activation, why string) bool {
-	if len(t.probed()) == 0 || !t.settled() {
+	if len(t.probed()) == 0 || t.order.Quiesce {
+		return false
+	}
+	leaves, runs := t.roster.Leavers[a.Member], t.running(a)
+	startFailed := t.faultOf(a).kind != noFault || t.over(t.starts())
+	if !runs && (leaves || startFailed) {
 		return false
 	}
 	next, found := t.successor()
@@ -174,10 +179,13 @@ func (t *turn) moveServiceAway(a *model.Activation, why string) bool {
 			next, found = member, true
 		}
 	}
-	if found && (t.roster.Leavers[a.Member] || t.warm(next, why+", and its successor has to stand by first")) {
+	if !found || !runs {
+		return found
+	}
+	if leaves || t.warm(next, why+", and its successor has to stand by first") {
 		t.quiesce(next, why)
 	}
-	return found
+	return true
 }
 
 // contenders are the members in contact whose probes have a say in who is the next active.

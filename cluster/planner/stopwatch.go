@@ -14,7 +14,6 @@ type stopwatch struct {
 	earlier []Stage   // at the end of the last turn
 	current []Stage   // so far in this one
 	next    time.Time // zero: no need
-	awaited bool      // a decision of this turn has depended on whether a stage is over
 }
 
 // wall converts a moment of the monotonic clock. Zero stays zero.
@@ -57,7 +56,6 @@ func (w *stopwatch) over(stage Stage) bool { return !w.wallNow.Before(w.deadline
 
 // outlasted stays in a stage, and says whether that is over. If not, it asks for a turn then.
 func (w *stopwatch) outlasted(stage Stage) bool {
-	w.awaited = true
 	if !slices.ContainsFunc(w.current, stage.is) {
 		w.wakeAt(w.remember(stage))
 	}
