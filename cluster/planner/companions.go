@@ -43,6 +43,15 @@ func (p *Planner) connect() {
 	}
 }
 
+// guideTouched brings the candidates of following units up to date with the facts, before any wish is judged by them.
+func (p *Planner) guideTouched() {
+	for i := p.touched.from(0); i >= 0; i = p.touched.from(i + 1) {
+		if u := p.units[i]; len(u.followers) > 0 {
+			p.guide(u)
+		}
+	}
+}
+
 // guide gives the units that follow one their candidates: its standbys, and last its active once that runs. While it is on its way they
 // stay where they are, so that they move once.
 func (p *Planner) guide(lead *unit) {

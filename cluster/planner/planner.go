@@ -291,6 +291,7 @@ func (p *Planner) Plan(now time.Time) Plan {
 	p.ring()
 	p.expire()
 	p.watchLosses()
+	p.guideTouched()
 	p.oppose()
 	p.survey()
 	for again := true; again; again = p.due(0) >= 0 {

@@ -52,13 +52,13 @@ func planningAgainChangesNothing(s *spec.Spec, v planner.View, now time.Time, p 
 		return g.RebalanceAfter > 0 || len(s.MemberTypes) > 0 || len(g.StandbyOn) > 0 || g.Exclusive || g.OneRole || g.Spares.Max > 0 || g.AtStandby != "" || g.AtSpares != "" || g.Placement != "" || len(g.Uses) > 0
 	}) {
 		for range 2 * len(p.Orders) {
-			v.Orders, v.Wishes = p.Orders, progressed(v.Wishes, p.Wishes)
+			v.Orders, v.Stages, v.Wishes = p.Orders, p.Stages, progressed(v.Wishes, p.Wishes)
 			if p = planner.Make(s, v, now); len(p.Steps) == 0 && len(p.Wishes) == 0 {
 				break
 			}
 		}
 	}
-	v.Orders = p.Orders
+	v.Orders, v.Stages = p.Orders, p.Stages
 	v.Wishes = progressed(v.Wishes, p.Wishes)
 	again := planner.Make(s, v, now)
 	if len(again.Wishes) > 0 {
@@ -70,7 +70,7 @@ func planningAgainChangesNothing(s *spec.Spec, v planner.View, now time.Time, p 
 	}
 	again.Steps = p.Steps
 	if !reflect.DeepEqual(again, p) {
-		return fmt.Errorf("planning again differs:\n%+v\nafter\n%+v", again, p)
+		return fmt.Errorf("the plan (-) and planning again (+) differ:\n%safter %v", difference(p, again), p.Steps)
 	}
 	return nil
 }

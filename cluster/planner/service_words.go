@@ -138,6 +138,8 @@ func (v *voice) behind(member model.Member) string {
 
 // refused says why the probes refuse some members, and how to force the best of them.
 func (v *voice) refused(members []model.Member) string {
+	// Their rank changes with the load of other units, which must not change the text.
+	members = slices.SortedFunc(slices.Values(members), func(a, b model.Member) int { return cmp.Compare(a.Name, b.Name) })
 	var whys []string
 	for _, member := range members {
 		whys = append(whys, v.unpromotable(member, true))

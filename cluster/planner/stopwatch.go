@@ -61,3 +61,6 @@ func (w *stopwatch) outlasted(stage Stage) bool {
 	}
 	return w.over(stage)
 }
+
+// endWaits drops the stages that this turn has waited in, because the unit goes on without what they waited for.
+func (w *stopwatch) endWaits() { w.current = w.current[:0] }

@@ -86,9 +86,9 @@ func (p *Planner) finish(t *turn, was model.Order, changed bool, alarms []model.
 	u.storing, u.before, p.recount = true, &before, true
 	p.release(&before)
 	p.register(u, &before, true)
-	// The next turn may forget what has failed in this one, find the unit no longer held, drop a stage that the change has ended, or
-	// choose a member that a maintenance has kept out.
-	u.again = len(t.asked.Clears) > 0 || u.held.on || t.awaited || was.Maintenance != nil
+	// The next turn may forget what has failed in this one, or find the unit no longer held. A service's survey and maintenance are
+	// revised at the end of a turn, so only the next one can act on them.
+	u.again = len(t.asked.Clears) > 0 || u.held.on || u.rules.Services != nil
 	p.plan.changed = append(p.plan.changed, u)
 	p.leaveRoom(u)
 }
@@ -250,6 +250,7 @@ func (t *turn) moveAway(a *model.Activation, why string) {
 // quiesce has the active leave its role for another member, or to start anew.
 func (t *turn) quiesce(next model.Member, why string) {
 	o := &t.order
+	t.endWaits()
 	o.Quiesce, o.Target, o.Cause, o.Renews = true, next, model.OneLine(why), false
 	t.step("quiesce "+o.Active.Member.String()+" for "+next.String(), why)
 }
@@ -257,6 +258,7 @@ func (t *turn) quiesce(next model.Member, why string) {
 // activate gives the unit to member, after last (nil when nothing ran). It must be safe to do so.
 func (t *turn) activate(member model.Member, last *model.Activation, why string) {
 	o := &t.order
+	t.endWaits()
 	t.standsStill(last, why)
 	t.beginTrial(last)
 	if restarts(o) && o.Target == member { // what has completed starts again, too
@@ -323,6 +325,7 @@ func (t *turn) step(what, why string) {
 func (t *turn) giveBack(a *model.Activation, why string) {
 	o := &t.order
 	t.recordFailures(a.Member, a.Epoch, true)
+	t.endWaits()
 	o.Active, o.Previous, o.Quiesce, o.Target, o.Cause = nil, bare(a), false, model.Member{}, model.OneLine(why)
 	t.step("release "+a.Member.String(), why)
 }
