@@ -27,7 +27,6 @@ func (t *turn) alarm() {
 			t.raise(AwaitsCommand, t.say.command(to))
 		} else if refused := t.awaitsForce(); len(refused) > 0 && !t.probes {
 			t.raise(NotPromotable, t.say.refused(refused))
-			t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 		} else if t.probes || t.choice.Pinned != "" {
 			t.raise(NotActive, t.waits)
 		} else if _, found := t.successor(); !found && !selection.AwaitsRoom(o) {
@@ -67,7 +66,6 @@ func (t *turn) alarmNobody() {
 	} else {
 		t.raise(NoCandidate, t.say.nobody())
 	}
-	t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate)) // then there is one
 }
 
 func (t *turn) raise(name, why string) {

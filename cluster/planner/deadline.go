@@ -98,6 +98,7 @@ func (s Stage) is(other Stage) bool {
 func (t *turn) keep() {
 	o := &t.order
 	t.keepStrayed()
+	t.wakeAt(t.choice.RetryAt())
 	for _, f := range o.Failures {
 		if !selection.Tried(o, f.Member.Name) {
 			t.wakeAt(selection.LongAgo(f))

@@ -69,8 +69,6 @@ func (t *turn) fenceUnstopped() {
 		t.wakeAt(at)
 	case vacancy.FenceUnstopped(h) && t.another(last.Member): // the unit goes on when the fence has silenced the member
 		t.fenced = last.Member
-	default:
-		t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 	}
 }
 

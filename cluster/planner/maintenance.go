@@ -103,7 +103,6 @@ func (t *turn) awaitPinned(last *model.Activation, why string) {
 		return
 	}
 	member := t.up(t.choice.Pinned)
-	t.wakeAt(t.choice.RetryAt(func(name string) bool { return name == t.choice.Pinned }))
 	if !t.choice.Fit(member) && (t.unguarded() == "" || !t.mayAdopt(member)) {
 		t.waits = t.say.pinned() + ", and " + t.choice.Pinned + " is not in contact"
 		if member != (model.Member{}) {

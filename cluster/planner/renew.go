@@ -95,10 +95,7 @@ func (t *turn) renewsAt() (to model.Member, may bool) {
 	if to = o.Active.Member; t.choice.Fit(to) {
 		return to, true
 	}
-	if to, may = t.successor(); !may {
-		t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
-	}
-	return to, may
+	return t.successor()
 }
 
 // hasFailed says whether the present definition has failed in a unit, and how.

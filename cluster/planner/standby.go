@@ -97,12 +97,10 @@ func (t *turn) chooseStandby() {
 			continue
 		}
 		if t.placesAreKept() {
-			t.wakeAt(t.choice.RetryAt(pacing.Absences(o.Absent).Has)) // it may be back, and have failed
 			return
 		}
 		member, found := t.choice.NextStandby(t.failedMembers())
 		if !found {
-			t.wakeAt(t.choice.RetryAt(t.choice.IsStandbyCandidate))
 			return
 		}
 		// A member that comes last at the first start of a cluster would otherwise stand by for nobody, and get nothing after a loss.
@@ -139,9 +137,8 @@ func (t *turn) prefer() {
 	if t.asked.Forbids(pacing.Return) != pacing.Go || !t.settled() || t.choice.Tier(o.Active.Member.Name) == 1 {
 		return
 	}
-	better := func(name string) bool { return t.choice.Better(name, o.Active.Member.Name) }
 	for member := range t.choice.Ranking(selection.Active) {
-		if !better(member.Name) {
+		if !t.choice.Better(member.Name, o.Active.Member.Name) {
 			break // the ranking goes from tier to tier
 		}
 		if !returns && (!t.choice.Underused(member) || !t.qualifies(member, false)) {
@@ -174,7 +171,6 @@ func (t *turn) prefer() {
 		t.quiesce(member, why)
 		return
 	}
-	t.wakeAt(t.choice.RetryAt(better))
 }
 
 // warm makes a member stand by that a running unit is to move to, and says whether it does, and is not too far behind. One that may not stand by for the

@@ -67,7 +67,6 @@ func (t *turn) succeed() {
 		t.stop(last, "the last member that could be active has left")
 	case manual:
 		t.waits = t.say.command(commandable)
-		t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 	default:
 		spare := o.Active != nil && t.rules.SpareOf != nil                       // what it had to hand over is of no use to others
 		if last != nil && t.sentAway(last.Member) && (spare || !t.ended(last)) { // it will not come back, and has left nothing to hand over
@@ -76,7 +75,6 @@ func (t *turn) succeed() {
 			t.stop(last, "its room at "+last.Member.String()+" is for another unit")
 		}
 		t.makeRoom(last)
-		t.wakeAt(t.choice.RetryAt(t.choice.IsCandidate))
 	}
 }
 

@@ -128,11 +128,11 @@ func (u *Unit) Shunned(member model.Member) (model.Failure, bool) {
 	return f, failed && u.Now.Before(PreferAgain(f)) && (!f.Lost || f.Member != member)
 }
 
-// RetryAt returns when the first avoided process of some members may be tried again; zero if none is avoided.
-func (u *Unit) RetryAt(members func(name string) bool) (at time.Time) {
+// RetryAt returns when the first avoided process may be tried again; zero if none is avoided.
+func (u *Unit) RetryAt() (at time.Time) {
 	for _, f := range u.Order.Failures {
 		avoided := !f.Lost && u.Now.Before(f.Until) && u.Roster.Up(f.Member.Name) == f.Member
-		if avoided && members(f.Member.Name) && (at.IsZero() || f.Until.Before(at)) {
+		if avoided && (at.IsZero() || f.Until.Before(at)) {
 			at = f.Until
 		}
 	}
