@@ -339,9 +339,9 @@ func (b *balance) edge(from, to int) bool {
 			b.fixed[u] = true
 			continue
 		}
-		b.account(u, -1)
+		b.roster.Account(&u.rules.Pool, &u.order, -1)
 		may := t.mayGo(member)
-		b.account(u, 1)
+		b.roster.Account(&u.rules.Pool, &u.order, 1)
 		ready := slices.Contains(u.order.Standby, member) && t.ready(member)
 		if may && (b.movers[key] == nil || ready) {
 			b.movers[key] = u

@@ -101,8 +101,8 @@ func (s *standbyBalance) allows(u *unit, shift standbyShift) bool {
 	if t.listen(); !t.standbysMovable() {
 		return false
 	}
-	s.account(u, -1)
-	defer s.account(u, 1)
+	s.roster.Account(&u.rules.Pool, &u.order, -1)
+	defer s.roster.Account(&u.rules.Pool, &u.order, 1)
 	return t.mayShift(shift)
 }
 

@@ -77,6 +77,7 @@ func (p *Planner) meet(news []bool) {
 }
 
 // account adds the order of a unit to what its members hold, or takes it away. It costs time in the members that it names.
+// It touches other units, so a rebalance that only tries a move must use the roster: else Plan would never run out of touched units.
 func (p *Planner) account(u *unit, sign int) {
 	p.roster.Account(&u.rules.Pool, &u.order, sign)
 	p.register(u, &u.order, sign > 0)
