@@ -243,6 +243,22 @@ func TestAPrimaryServesAgainIfItsSuccessorFallsBehind(t *testing.T) {
 	}
 }
 
+// The standby misses the primary's last writes, and returns when the primary has been sent away.
+func TestTheAlarmNamesTheWishThatKeepsTheLatestDataOut(t *testing.T) {
+	for command, obstacle := range map[string]string{"drain a1": "blocked", "block a1": "blocked", "unpermit db a1": "barred from it"} {
+		t.Run(command, func(t *testing.T) {
+			d := &database{}
+			out, alarms := d.play(t, "", "2s kill b1 for 8s\n4s "+command+" for 10s")
+			if want := "a1 is " + obstacle + " (gendactest), and was active last: withdraw that wish"; !strings.Contains(alarms, want) {
+				t.Errorf("no alarm says %q:\n%s", want, alarms)
+			}
+			if actives := strings.Join(d.audit.actives, " "); len(out.problems) > 0 || actives != "a1 a1" || d.audit.lost > 0 {
+				t.Errorf("promoted %q, lost %d writes, %v:\n%s", actives, d.audit.lost, out.problems, out.timeline())
+			}
+		})
+	}
+}
+
 func TestAStandbyThatIsStoppedInMaintenanceStaysStopped(t *testing.T) {
 	d, ranAgain := &database{}, time.Duration(0)
 	out, _ := d.play(t, "", "1s maintain db for 80s\n3s crash standby:db", Invariant("stopped", func(c *Cluster) error {

@@ -13,7 +13,7 @@ import (
 // nothing that it is given. s must have been validated, and the incarnations of one member must rise with time. The order of
 // members, reports and orders in a view does not matter.
 //
-// The result is to be stored before anyone acts on it; Make on the stored result and the same view returns no Steps.
+// The result is to be stored before anyone acts on it; Make returns no Steps for the same view with the result's orders and stages.
 func Make(s *spec.Spec, v View, now time.Time) Whole {
 	p := New(s, s.Units())
 	p.Look(v)

@@ -75,7 +75,7 @@ func planningAgainChangesNothing(s *spec.Spec, v planner.View, now time.Time, p 
 	return nil
 }
 
-// nothingWaitsForOtherNews holds a planner that hears only that its orders were stored to the next plan of one that plans every unit.
+// nothingWaitsForOtherNews checks the plan that follows p. A planner that plans only touched units must agree with one that plans all.
 func nothingWaitsForOtherNews(s *spec.Spec, v planner.View, now time.Time, p planner.Whole) error {
 	if len(p.Steps) == 0 {
 		return nil

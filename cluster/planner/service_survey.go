@@ -162,8 +162,10 @@ func (cs *copies) mayBeActive(member model.Member) (application string, found bo
 	return "", false
 }
 
-// moveServiceAway is moveAway for a unit with probes that runs or starts. Unless its member leaves, it stays where it is while its
-// successor is behind, and finishes a start: that is how a switchover goes back. It says whether there is a successor at all.
+// moveServiceAway is moveAway for a unit with probes. It returns false if moveAway has to decide, as when there is no successor.
+//
+// A running service stays until its successor has caught up. A starting one may finish its start, so that a former active can serve
+// again after a switchover that was undone. Neither holds if the member is shutting down.
 func (t *turn) moveServiceAway(a *model.Activation, why string) bool {
 	if len(t.probed()) == 0 || t.order.Quiesce {
 		return false

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/promotion"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -152,6 +153,11 @@ func (v *voice) refused(members []model.Member) string {
 			v.compareData(a, b),
 		)
 	})
+	if holder := v.who.up(v.service().Holder); holder != (model.Member{}) {
+		if code := v.choice.Dismissal(holder); code == selection.Blocked || code == selection.Barred {
+			whys = append(whys, v.obstacle(selection.Verdict{Code: code}, holder).Why+", and was active last: withdraw that wish to use its data")
+		}
+	}
 	if pinned := v.choice.Pinned; pinned != "" {
 		whys = append(whys, fmt.Sprintf("no other member is promoted before the maintenance has ended, and nothing is left on %s: gendac confirm-stopped %v %[1]s", pinned, v.of.name))
 	}
