@@ -71,6 +71,7 @@ type causes struct {
 	all []*cause
 
 	doubtful []*cause
+	standing map[string][]*cause // the causes of stored standing wishes, by Wish.Subject
 }
 
 func (h *causes) add(c cause, last time.Duration) *cause {
@@ -102,6 +103,23 @@ func (h *causes) end(some []*cause) {
 	for _, c := range some {
 		c.to = min(c.to, h.now())
 	}
+}
+
+// stand records that the cluster has stored a standing wish with these causes.
+func (h *causes) stand(w model.Wish, some []*cause) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.standing == nil {
+		h.standing = map[string][]*cause{}
+	}
+	h.standing[w.Subject()] = append(h.standing[w.Subject()], some...)
+}
+
+// ofEqualWishes returns the causes of all stored wishes that ask for the same as w.
+func (h *causes) ofEqualWishes(w model.Wish) []*cause {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Clone(h.standing[w.Subject()])
 }
 
 // doubt keeps the causes of a request that has had no answer until endDoubts, because the request may yet arrive.

@@ -46,6 +46,30 @@ func TestAnOutageThatTheSpecificationAsksForIsExcused(t *testing.T) {
 	}
 }
 
+// The second wish's withdrawal ends the first too. The unit then stops for a member that has just frozen.
+func TestAWithdrawalEndsEqualWishes(t *testing.T) {
+	for _, wish := range []string{"block m2", "drain m2", "unpermit till m2"} {
+		t.Run(wish, func(t *testing.T) {
+			passes(t, shopOf(tieredGroup), "0s "+wish+" for 12s\n5s "+wish+" for 1s\n5900ms pause m2 for 5s", Operations())
+		})
+	}
+}
+
+// Each active is killed so soon that the judge, which looks once a second, never sees it run.
+func TestShortOutagesDoNotAddUp(t *testing.T) {
+	killActives := unscripted(func(leader *Member) {
+		r := leader.run
+		for at := time.Second; at < 20*time.Second; at += 20 * time.Millisecond {
+			r.plan(r.opened+at, func() {
+				if m := r.find("active:till"); m != nil {
+					r.strike(fault{at: at, what: "kill", on: []string{m.Name()}, last: 500 * time.Millisecond})
+				}
+			})
+		}
+	})
+	passes(t, fiveVoters, "", Operations(), Within(21*time.Second), killActives)
+}
+
 // slowWeb has an update of web that takes longer than the allowed outage.
 const slowWeb = `
 cluster: shop

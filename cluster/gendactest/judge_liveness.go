@@ -89,7 +89,7 @@ func (r *run) judgeOutages() {
 		}
 		o := r.judge.outageOf(u)
 		if able := o.ableMember(); able != "" {
-			downSince[u.Name] = max(cmp.Or(r.downSince[u.Name], r.now()), o.lastRelease())
+			downSince[u.Name] = max(cmp.Or(r.downSince[u.Name], r.now()), o.lastRelease(), o.lastLoss())
 			if d := r.now() - downSince[u.Name]; d > o.allowed() {
 				r.judge.blame("outage", "%v has been down for %v, although %s could run it", u.Name, d, able)
 			}

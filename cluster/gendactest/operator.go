@@ -143,6 +143,9 @@ func (r *run) wish(f fault, via *Member, names []string) {
 		}()
 		return
 	}
+	if err == nil {
+		r.causes.stand(w, caused)
+	}
 	time.Sleep(f.last - time.Since(began))
 	for !r.withdraw(w) && !r.judge.failed() {
 		time.Sleep(missEvery)
@@ -173,14 +176,15 @@ func (r *run) conclude(caused []*cause, answer error) {
 	}
 }
 
-// withdraw makes one attempt to end a standing wish.
+// withdraw makes one attempt to end a standing wish. As for an operator, that ends all equal wishes.
 func (r *run) withdraw(w model.Wish) bool {
-	via := r.contact()
+	via, caused := r.contact(), r.causes.ofEqualWishes(w)
 	ctx, cancel := context.WithTimeout(context.Background(), callTime)
 	defer cancel()
 	if via == nil || via.core.Control().End(ctx, w) != nil {
 		return false
 	}
+	r.causes.end(caused)
 	r.judge.note("the operator has withdrawn: %s", w.Subject())
 	return true
 }
