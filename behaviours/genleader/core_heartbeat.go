@@ -56,7 +56,7 @@ func (c *core) beginRound() {
 	c.noteStalls(r.grantor.Stalled(func(who room.Member) bool { return who == self || c.peers.links[who.Name] == who.Incarnation }))
 
 	if c.durable {
-		c.peers.holdings = c.peers.holdings.with(holdingsOf(c.node, c.members.carriers))
+		c.peers.holdings = c.peers.holdings.with(holdingsOf(c.node, c.log, c.members.carriers))
 	}
 	c.store.heldByAll = heldByAll(c.node)
 	offered := c.offerHibernation()

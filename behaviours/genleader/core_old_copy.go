@@ -77,12 +77,18 @@ func holdingsNeedWrite(s *store, known holdings, now time.Time, pause time.Durat
 	return s.latest != nil && isIdle && slices.ContainsFunc(known, isNews)
 }
 
-// holdingsOf returns what the voters have acknowledged to a leader.
-func holdingsOf(leader *raft.RawNode, carriers map[uint64]uint64) (all holdings) {
-	commit := leader.BasicStatus().GetCommit()
+// holdingsOf returns what the voters have acknowledged to a leader. Raft credits a new leader with its whole log, stored or not, so the
+// leader's own progress counts only once it has stored an entry of its term.
+func holdingsOf(leader *raft.RawNode, stored raft.Storage, carriers map[uint64]uint64) (all holdings) {
+	status := leader.BasicStatus()
 	leader.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
+		if id == status.ID {
+			if term, err := stored.Term(p.Match); err != nil || term != status.GetTerm() {
+				p.Match = 0
+			}
+		}
 		if !p.IsLearner {
-			all = append(all, &wire.Holding{Id: id, Incarnation: carriers[id], Index: min(p.Match, commit)})
+			all = append(all, &wire.Holding{Id: id, Incarnation: carriers[id], Index: min(p.Match, status.GetCommit())})
 		}
 	})
 	return all

@@ -42,6 +42,26 @@ func TestAnOlderCopyOfADirectoryIsNoticed(t *testing.T) {
 	}
 }
 
+// The two other voters elect b1, whose disk lags. It dies before it has stored the log with which it won.
+func TestALeaderWhoseDiskLaggedIsNoOlderCopy(t *testing.T) {
+	w := onDisks(t, 1, 3)
+	w.run(time.Second)
+	w.hangDisks(time.Minute, "b1")
+	w.run(w.timing.Heartbeat)
+	w.kill("a1")
+	w.start("a1")
+	w.run(w.timing.Election)
+	if leader := w.hosts["c1"].view.Leader.Name; leader != "b1" {
+		t.Fatalf("%q is elected:\n%s", leader, w.everybody())
+	}
+	w.kill("b1")
+	b1 := w.start("b1")
+	if w.run(3 * time.Second); b1.ended != nil {
+		t.Fatalf("b1 has ended: %v", b1.ended)
+	}
+	w.becomesOne(t, "b1 is back")
+}
+
 // withOldCopy returns a world in which only a1 and b1 have the latest write. Both are down, and b1 has an older copy of its directory.
 func withOldCopy(t *testing.T) *world {
 	w := newWorld(1, "a1", "b1", "c1")
