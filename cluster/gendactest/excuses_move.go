@@ -108,12 +108,22 @@ func (s stop) loads(units *spec.Units) (least, most map[string]int) {
 // around returns those of a unit's active stays that the leader may have counted. It counts a moving unit at its destination.
 func (s stop) around(stays []*stay) (found []*stay) {
 	for i, other := range stays {
-		isOnItsWay := i == 0 || stays[i-1].until() <= s.at+orderTime
+		isOnItsWay := i == 0 || s.mayBeRecalled(stays[i-1])
 		if (other.began <= s.at || isOnItsWay) && other.until() >= s.from {
 			found = append(found, other)
 		}
 	}
 	return found
+}
+
+// mayBeRecalled says whether the leader may have ordered the end of another stay before this stop. Such an order arrives late at a member
+// that has a fault.
+func (s stop) mayBeRecalled(other *stay) bool {
+	reachable := s.at
+	for _, fault := range s.run.causes.like(cause{impaired, other.member.Name(), "", s.at, s.at}) {
+		reachable = max(reachable, min(fault.to, s.at+s.run.aftermath()))
+	}
+	return other.until() <= reachable+orderTime
 }
 
 // wasDiverted says whether another unit may have been on its way to the member, and was kept from arriving there.

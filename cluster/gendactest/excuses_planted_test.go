@@ -104,6 +104,7 @@ func TestAStopJustOutsideAnExcuseIsFound(t *testing.T) {
 		"a restart on workers":             {serversAndWorkers, "", "2s restart till"},
 		"a move between even workers":      {serversAndWorkers, "0s move till worker1", "12s move till worker2"},
 		"a rebalance of an even load":      {lanes, "1s rebalance", "2s move till/1 m3"},
+		"an even load, and a slow member":  {lanes, "1s rebalance\n1s latency m3 for 4s by 10ms", "2s move till/1 m3"},
 		"a restart under an uneven load":   {shopOf(lanesGroup + ", rebalance_after: 1h"), "0s block m3 for 1s", "4s restart till/1"},
 		"the better tier is down":          {shopOf(tieredGroup), "0s leave m2 for 9s", "6s restart till"},
 		"a restart in place of a return":   {shopOf(tieredGroup + ", return_after: 1h"), "0s block m2 for 1s", "4s restart till"},

@@ -55,6 +55,14 @@ func TestAWithdrawalEndsEqualWishes(t *testing.T) {
 	}
 }
 
+// The leader counts db at worker1 and moves cache away, while the order for db has yet to reach b1.
+func TestAUnitCountsAtItsDestinationWhileItsOrderIsLate(t *testing.T) {
+	Run(t, parse(t, thinSites[1]), services(), Operations(), Replay(`
+		seed 388556851
+		2.06s block active:db for 120ms
+		2.068s isolate active:db for 1.72s`))
+}
+
 // Each active is killed so soon that the judge, which looks once a second, never sees it run.
 func TestShortOutagesDoNotAddUp(t *testing.T) {
 	killActives := unscripted(func(leader *Member) {
