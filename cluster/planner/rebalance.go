@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
@@ -274,15 +275,21 @@ func countsFor(o *model.Order) model.Member {
 	return cmp.Or(o.MoveTo, o.Target, o.Active.Member)
 }
 
-// isStopping reports whether a unit's holder is stopping it with no successor chosen, as after the end of a lease. A failed stop does
-// not count, because it may last for ever.
+// isStopping reports whether a unit's holder is stopping it, or has been ordered to, with no successor chosen. That happens after a halt
+// or the end of a lease. A failed stop does not count, because it may last for ever.
 func (p *Planner) isStopping(u *unit) bool {
 	last := cmp.Or(u.order.Active, u.order.Previous)
 	if last == nil || u.order.Quiesce {
 		return false
 	}
 	for i := range u.reports {
-		if r := &u.reports[i]; r.Phase == model.Stopping && r.Member == last.Member && r.Epoch >= last.Epoch {
+		r := &u.reports[i]
+		if r.Member != last.Member || r.Epoch < last.Epoch {
+			continue
+		}
+		acts := r.Phase == model.Starting || r.Phase == model.Running || r.Phase == model.Quiescing
+		isOrderLate := acts && r.Role == app.Active && u.order.Active == nil
+		if r.Phase == model.Stopping || isOrderLate {
 			return !p.gone(last.Member) && !p.stopFailedAt(u, &u.order, last.Member)
 		}
 	}
@@ -296,10 +303,15 @@ func (b *balance) awaitStops(stopping []*unit) {
 			b.moving[u.rules] = true
 			b.awaitsStop = b.awaitsStop || u.rules.Lopsided(b.roster)
 		}
-		if u.order.Active == nil {
-			continue // a released unit counts for the spread only
+		at := b.roster.Seat(cmp.Or(u.order.Active, u.order.Previous).Member.Name)
+		if at == nil {
+			continue
 		}
-		if at := b.roster.Seat(u.order.Active.Member.Name); at != nil && len(b.on[at.Index]) > 0 {
+		if u.order.Active == nil && b.counts[at.Index] >= 0 { // a released unit may start there again
+			b.awaitsStop = b.awaitsStop || !b.roster.Weights.Equal(b.counts)
+			b.counts[at.Index]++
+		}
+		if len(b.on[at.Index]) > 0 {
 			b.on[at.Index] = nil
 			b.awaitsStop = b.awaitsStop || !b.roster.Weights.Equal(b.counts)
 		}
