@@ -88,7 +88,7 @@ func cloneDrives(drives map[string]*drive) map[string]*drive {
 	return clones
 }
 
-// restore gives the state of the backup to the first member that starts.
+// restore gives the state of the backup to the first member whose machine is up.
 func (b *backupOfRecord) restore(r *run) error {
 	records, now := maps.Clone(b.records), time.Now()
 	if _, _, err := store.Restore(records, nil, "restored", now); err != nil {
@@ -103,7 +103,9 @@ func (b *backupOfRecord) restore(r *run) error {
 	}
 	first := r.names[slices.IndexFunc(r.names, func(name string) bool { return r.machines[name].down == 0 })]
 	cfg := genleader.Config{Self: genleader.Member{Name: first}, Witness: r.spec.Members[first].Witness, Expect: len(r.names)}
-	cfg.Storage = r.driveOf(first).open()
+	restored := r.driveOf(first)
+	restored.id += 1 << 32 // driveOf numbers a disk by the next process, which may be another member's
+	cfg.Storage = restored.open()
 	b.pauses = append(b.pauses, r.causes.begin(cause{kind: paused | withheld})...)
 	return genleader.Seed(cfg, now, gdict.ImageOf(entries, uint64(now.UnixMicro())))
 }
@@ -122,6 +124,13 @@ func (d *database) resume(r *run) error {
 		r.causes.end(d.backup.pauses)
 	}
 	return nil
+}
+
+func TestTheStateIsRestoredOnAWitnessThatStartsSecond(t *testing.T) {
+	out, _ := (&database{}).play(t, "", "1s back-up\n3500ms kill b1 for 2s\n4500ms kill a1 for 5s\n5050ms restore-state\n12s resume")
+	if len(out.problems) > 0 {
+		t.Errorf("%v:\n%s", out.problems, out.timeline())
+	}
 }
 
 // drawForRecord draws a backup, some changes of the active, and then the loss or the restore of the cluster's state.
