@@ -66,7 +66,14 @@ func connect(system *actor.ActorSystem, carrier Carrier, beside *beside) *Port {
 		panic("process: Connect twice for one actor system")
 	}
 	p.resolves.Do(func() { resolveFirst(system.ProcessRegistry, p.resolve) })
+	skipUsedIDs(system.ProcessRegistry, time.Now())
 	return port
+}
+
+// skipUsedIDs keeps new futures and unnamed actors from having the PIDs of an earlier process at the same address. Proto.Actor numbers
+// them from 1, so a late reply to that process would answer another request of this one.
+func skipUsedIDs(registry *actor.ProcessRegistryValue, now time.Time) {
+	atomic.AddUint64(&registry.SequenceID, uint64(now.UnixNano()))
 }
 
 // Close takes the connection back. What is under way to other members ends with ErrNodeDown, and what is sent to them later becomes a
