@@ -103,9 +103,7 @@ func (b *backupOfRecord) restore(r *run) error {
 	}
 	first := r.names[slices.IndexFunc(r.names, func(name string) bool { return r.machines[name].down == 0 })]
 	cfg := genleader.Config{Self: genleader.Member{Name: first}, Witness: r.spec.Members[first].Witness, Expect: len(r.names)}
-	restored := r.driveOf(first)
-	restored.id += 1 << 32 // driveOf numbers a disk by the next process, which may be another member's
-	cfg.Storage = restored.open()
+	cfg.Storage = r.driveOf(first).open()
 	b.pauses = append(b.pauses, r.causes.begin(cause{kind: paused | withheld})...)
 	return genleader.Seed(cfg, now, gdict.ImageOf(entries, uint64(now.UnixMicro())))
 }

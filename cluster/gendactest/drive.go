@@ -54,7 +54,8 @@ func (d *drive) stall(last time.Duration) {
 // driveOf returns the disk of a member, which is empty at first; nil in memory.
 func (r *run) driveOf(name string) *drive {
 	if r.drives[name] == nil && !r.inMemory {
-		r.drives[name] = &drive{id: uint64(len(r.everybody) + 1), groups: map[string]*drive{}}
+		r.lastDrive++
+		r.drives[name] = &drive{id: r.lastDrive, groups: map[string]*drive{}}
 	}
 	return r.drives[name]
 }

@@ -63,6 +63,7 @@ type site struct {
 	names       []string // of all members that the run may have
 	machines    map[string]*machine
 	drives      map[string]*drive
+	lastDrive   uint64             // the id of the newest drive
 	clocks      map[string]float64 // by how many percent the clock of a name is fast
 	packedFiles map[*spec.Spec]*store.Specification
 	membersMu   sync.Mutex         // held by the driver while it changes them, and by others while they read
