@@ -50,7 +50,8 @@ type farRef struct {
 }
 
 // Connect lets calls, monitors, links, inspections and messages reach other members from system, and system from them.
-// A system has one connection at a time. Make it before you spawn an actor whose PID other members use.
+// A system has one connection at a time. Make it before you spawn an actor whose PID other members use: from then on, generated
+// PIDs are numbered from the clock, so they differ from those of an earlier process at the same address.
 func Connect(system *actor.ActorSystem, carrier Carrier) *Port { return connect(system, carrier, nil) }
 
 func connect(system *actor.ActorSystem, carrier Carrier, beside *beside) *Port {

@@ -155,7 +155,7 @@ func (a ledgerApp) Receive(role *app.Context, msg any) {
 	}
 }
 
-// futures is a plain actor, whose callers use RequestFuture. Its answer is the text of an error, or empty.
+// futures is a plain actor, whose callers use RequestFuture. It answers with the id of the write, or with an error's text as bytes.
 var futures = way{name: "futures", inapplicable: notForActors, mend: restartHung, declare: func(c *code) release {
 	props := actor.PropsFromFunc(func(ctx actor.Context) {
 		switch msg := ctx.Message().(type) {
@@ -167,9 +167,9 @@ var futures = way{name: "futures", inapplicable: notForActors, mend: restartHung
 			c.onStop()
 		case *wrapperspb.StringValue:
 			if err := c.enter(app.From(ctx), msg.GetValue()); err == nil {
-				ctx.Respond(wrapperspb.String(""))
+				ctx.Respond(msg)
 			} else if !errors.Is(err, errNoReply) {
-				ctx.Respond(wrapperspb.String(err.Error()))
+				ctx.Respond(wrapperspb.Bytes([]byte(err.Error())))
 			}
 		}
 	})
@@ -181,8 +181,11 @@ var futures = way{name: "futures", inapplicable: notForActors, mend: restartHung
 		}
 		deadline, _ := ctx.Deadline()
 		answer, err := from.System.Root.RequestFuture(target.Router(), wrapperspb.String(id), time.Until(deadline)).Result()
-		if text, _ := answer.(*wrapperspb.StringValue); text.GetValue() != "" {
-			return errors.New(text.GetValue())
+		if text, isError := answer.(*wrapperspb.BytesValue); isError {
+			return errors.New(string(text.GetValue()))
+		}
+		if echo, isEcho := answer.(*wrapperspb.StringValue); isEcho && echo.GetValue() != id {
+			panic("write " + id + " got the answer to write " + echo.GetValue())
 		}
 		return err
 	}
