@@ -71,7 +71,7 @@ type causes struct {
 	all []*cause
 
 	doubtful []*cause
-	standing map[string][]*cause // the causes of stored standing wishes, by Wish.Subject
+	standing map[string][]*cause // the causes of stored standing wishes, by subjectOf
 }
 
 func (h *causes) add(c cause, last time.Duration) *cause {
@@ -105,6 +105,12 @@ func (h *causes) end(some []*cause) {
 	}
 }
 
+// subjectOf is the same for all wishes that one withdrawal ends. Leaving a mode ends every mode.
+func subjectOf(w model.Wish) string {
+	w.Mode = ""
+	return w.Subject()
+}
+
 // stand records that the cluster has stored a standing wish with these causes.
 func (h *causes) stand(w model.Wish, some []*cause) {
 	h.mu.Lock()
@@ -112,14 +118,14 @@ func (h *causes) stand(w model.Wish, some []*cause) {
 	if h.standing == nil {
 		h.standing = map[string][]*cause{}
 	}
-	h.standing[w.Subject()] = append(h.standing[w.Subject()], some...)
+	h.standing[subjectOf(w)] = append(h.standing[subjectOf(w)], some...)
 }
 
 // ofEqualWishes returns the causes of all stored wishes that ask for the same as w.
 func (h *causes) ofEqualWishes(w model.Wish) []*cause {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return slices.Clone(h.standing[w.Subject()])
+	return slices.Clone(h.standing[subjectOf(w)])
 }
 
 // doubt keeps the causes of a request that has had no answer until endDoubts, because the request may yet arrive.

@@ -116,12 +116,14 @@ func (s stop) around(stays []*stay) (found []*stay) {
 	return found
 }
 
-// mayBeRecalled says whether the leader may have ordered the end of another stay before this stop. Such an order arrives late at a member
-// that has a fault.
+// mayBeRecalled says whether the leader may have ordered the end of another stay before this stop. An order that the operator had
+// asked for by then arrives late at a member that has a fault.
 func (s stop) mayBeRecalled(other *stay) bool {
-	reachable := s.at
-	for _, fault := range s.run.causes.like(cause{impaired, other.member.Name(), "", s.at, s.at}) {
-		reachable = max(reachable, min(fault.to, s.at+s.run.aftermath()))
+	member, reachable := other.member.Name(), s.at
+	for _, fault := range s.run.causes.like(cause{impaired, member, "", s.at, s.at}) {
+		if s.run.causes.has(cause{sentAway | moved, member, other.name.Unit.String(), fault.from - orderTime, s.at}) {
+			reachable = max(reachable, min(fault.to, s.at+s.run.aftermath()))
+		}
 	}
 	return other.until() <= reachable+orderTime
 }

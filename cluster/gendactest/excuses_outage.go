@@ -232,15 +232,6 @@ func (o outage) lastRelease() (at time.Duration) {
 	return at
 }
 
-// lastLoss returns when the unit's latest active died with its process; zero if it did not. The unit ran until then, even if it started
-// and died between two looks of the judge.
-func (o outage) lastLoss() time.Duration {
-	if o.last == nil {
-		return 0
-	}
-	return o.last.lost
-}
-
 // countLosses records whether max_lost may have paused the cluster: from when more members have a fault, until fewer than resume_below do.
 func (r *run) countLosses() {
 	lost := map[string]bool{}

@@ -120,6 +120,7 @@ func TestAStopJustOutsideAnExcuseIsFound(t *testing.T) {
 		"a halt is withdrawn":              {two, "0s halt till for 1s", "3s restart till"},
 		"two halts are withdrawn together": {two, "0s halt till for 9s\n500ms halt till for 500ms", "3s restart till"},
 		"a halt of another copy":           {lanes, "0s halt till/1 for 4s", "2s restart till/2"},
+		"two modes are left together":      {two + "modes: {night: [report], day: [till, report]}", "0s mode night for 9s\n500ms mode day for 500ms", "3s restart till"},
 		"a halt of what it does not need":  {shopOf(tillGroup+", needs: [report]", reportGroup, "name: other, run: [report]"), "0s halt other for 4s", "2s restart till"},
 		"a mode that has the group":        {two + "modes: {night: [till]}", "0s mode night for 4s", "2s restart till"},
 		"maintenance":                      {two, "0s maintain till for 6s", "1s isolate m2 for 4s"},

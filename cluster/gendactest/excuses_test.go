@@ -63,8 +63,7 @@ func TestAUnitCountsAtItsDestinationWhileItsOrderIsLate(t *testing.T) {
 		2.068s isolate active:db for 1.72s`))
 }
 
-// Each active is killed so soon that the judge, which looks once a second, never sees it run.
-func TestShortOutagesDoNotAddUp(t *testing.T) {
+func TestAUnitWhoseActivesAllDieAtOnceIsDown(t *testing.T) {
 	killActives := unscripted(func(leader *Member) {
 		r := leader.run
 		for at := time.Second; at < 20*time.Second; at += 20 * time.Millisecond {
@@ -75,7 +74,10 @@ func TestShortOutagesDoNotAddUp(t *testing.T) {
 			})
 		}
 	})
-	passes(t, fiveVoters, "", Operations(), Within(21*time.Second), killActives)
+	out := replay(t, fiveVoters, "", Operations(), Within(21*time.Second), killActives)
+	if len(out.problems) == 0 || out.problems[0].kind != "outage" {
+		t.Errorf("got %v, want an outage:\n%s", out.problems, out.timeline())
+	}
 }
 
 // slowWeb has an update of web that takes longer than the allowed outage.

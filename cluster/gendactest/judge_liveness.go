@@ -66,7 +66,7 @@ func (j *judge) starts(s *stay) bool {
 	return !s.runs
 }
 
-// judgeOutages finds a unit that stays down although it could run. It is called once a second.
+// judgeOutages finds a unit that stays down although it could run. It is called at least once a second.
 func (r *run) judgeOutages() {
 	r.countLosses()
 	running := map[model.Unit]bool{}
@@ -89,7 +89,7 @@ func (r *run) judgeOutages() {
 		}
 		o := r.judge.outageOf(u)
 		if able := o.ableMember(); able != "" {
-			downSince[u.Name] = max(cmp.Or(r.downSince[u.Name], r.now()), o.lastRelease(), o.lastLoss())
+			downSince[u.Name] = max(cmp.Or(r.downSince[u.Name], r.now()), o.lastRelease())
 			if d := r.now() - downSince[u.Name]; d > o.allowed() {
 				r.judge.blame("outage", "%v has been down for %v, although %s could run it", u.Name, d, able)
 			}

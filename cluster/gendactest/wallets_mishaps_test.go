@@ -87,6 +87,7 @@ func (p *poison) strike(r *run, f fault) error {
 		p.victim = ""
 		p.mu.Unlock()
 		if victim != "" {
+			r.patrol() // the victim may have started its unit since the judge last looked
 			r.strike(fault{at: r.now() - r.opened, what: "kill", on: []string{victim}, last: time.Second})
 		}
 		if r.now() < until {
