@@ -225,6 +225,8 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 	for _, u := range p.units {
 		if p.isStopping(u) {
 			stopping = append(stopping, u)
+		} else if u.order.Active == nil {
+			b.countAhead(u)
 		}
 		for _, f := range u.order.Failures {
 			if s := p.roster.Seat(f.Member.Name); s != nil && !f.Lost {
@@ -264,6 +266,27 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 	}
 	b.awaitStops(stopping)
 	return b
+}
+
+// countAhead counts a unit without an active where it is bound to start, so that no other unit moves there to fill the gap.
+func (b *balance) countAhead(u *unit) {
+	t := b.inspect(u)
+	t.listen()
+	if seat, isBound := boundSeat(&t.choice, u.rules, t.asked); isBound && b.counts[seat] >= 0 {
+		b.counts[seat]++
+	}
+}
+
+// boundSeat returns the only candidate of a unit that waits for its start, as one of each_member does on a new member. It returns false
+// if the unit is not to run, or that member cannot have it.
+func boundSeat(u *selection.Unit, r *rules, asked pacing.Asked) (seat int, isBound bool) {
+	tiers := r.ForActive.Seats
+	if u.Order.Active != nil || len(tiers) != 1 || len(tiers[0]) != 1 {
+		return 0, false
+	}
+	seat = tiers[0][0]
+	isWanted := asked.Halted == nil && asked.Paused == nil && !completed(u.Order, r)
+	return seat, isWanted && u.Fit(u.Roster.Seats[seat].Up)
 }
 
 // countsFor returns the member to whose load a unit with an active adds: the one that it moves to, or else its holder. The loss of the holder
