@@ -99,6 +99,10 @@ func drawForDatabase(seed uint64, c *settings, what *spec.Spec) script {
 			fault{at: 500 * time.Millisecond, what: "old-data", on: members[1:2], by: writeEvery},
 		)
 	}
+	// A server outlives its member during maintenance. Nobody stops it here, so to confirm its stop would be false.
+	if slices.ContainsFunc(s.faults, func(f fault) bool { return f.what == "maintain" }) {
+		s.faults = slices.DeleteFunc(s.faults, func(f fault) bool { return f.what == "confirm-stopped" })
+	}
 	slices.SortStableFunc(s.faults, byTime)
 	return s
 }
