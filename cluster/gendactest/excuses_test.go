@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
+
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -61,6 +63,23 @@ func TestAUnitCountsAtItsDestinationWhileItsOrderIsLate(t *testing.T) {
 		seed 388556851
 		2.06s block active:db for 120ms
 		2.068s isolate active:db for 1.72s`))
+}
+
+// The apply comes while the active stops slowly. The standby takes over by its former definition, and so is updated once, but not twice.
+func TestAStandbyThatHasLostItsApplicationTakesOverByItsFormerDefinition(t *testing.T) {
+	s, err := parseScript("seed 1\n1s block a1 for 30s\n2s move-app db back")
+	if err != nil {
+		t.Fatal(err)
+	}
+	slow := func() app.App { return slowToStop{} }
+	apps := app.Registry{"web": slow, "db": slow, "mail": slow}
+	if out := play(t, defaults([]Option{Operations()}), parse(t, sites[1]), apps, s); len(out.problems) > 0 {
+		t.Fatalf("%v\n%s", out.problems, out.timeline())
+	}
+	out := play(t, defaults([]Option{Operations(), plant(t, "25s restart front")}), parse(t, sites[1]), apps, s)
+	if len(out.problems) == 0 || out.problems[0].kind != "needless stop" {
+		t.Errorf("got %v, want a needless stop:\n%s", out.problems, out.timeline())
+	}
 }
 
 func TestAUnitWhoseActivesAllDieAtOnceIsDown(t *testing.T) {

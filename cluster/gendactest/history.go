@@ -38,12 +38,14 @@ func (h *history) record(s *stay) {
 	h.activations[s.name.Unit] = append(h.activations[s.name.Unit], s)
 }
 
-// originOf returns the earliest stay whose definition a new stay may have kept: that of the standby which it was before, or the first
+// originOf returns the earliest stay whose definition a new stay may have kept: that of the standby which it was before or replaces, or the first
 // of an activation that restarts in place. Otherwise it is the new stay itself.
 func (h *history) originOf(s, before *stay) *stay {
 	origin := s
 	if before != nil {
 		origin = before.origin
+	} else if i := slices.IndexFunc(h.roles, s.replacesStandby); i >= 0 {
+		origin = h.roles[i].origin
 	}
 	for _, other := range h.activations[s.name.Unit] {
 		if other.member == s.member && other.start.Epoch == s.start.Epoch && other.origin.began < origin.began {
@@ -51,6 +53,16 @@ func (h *history) originOf(s, before *stay) *stay {
 		}
 	}
 	return origin
+}
+
+// replacesStandby says whether an active begins while an application that its unit has lost still stands by on its member. A member keeps
+// one definition for the whole unit, so the active runs by that of the standby.
+func (s *stay) replacesStandby(other *stay) bool {
+	if other.member != s.member || other.name.Unit != s.name.Unit || s.start.Role != app.Active || s.unit.Rules == nil {
+		return false
+	}
+	standsBy := other.start.Role == app.Standby && (!other.over || other.ended == s.began)
+	return standsBy && !slices.Contains(s.unit.Run, other.name.App)
 }
 
 // beginEra records the specification that the driver has now.
