@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-
 	"github.com/gendac/gendac/cluster/model"
 )
 

@@ -38,8 +38,8 @@ func (h *history) record(s *stay) {
 	h.activations[s.name.Unit] = append(h.activations[s.name.Unit], s)
 }
 
-// originOf returns the earliest stay whose definition a new stay may have kept: that of the standby which it was before or replaces, or the first
-// of an activation that restarts in place. Otherwise it is the new stay itself.
+// originOf returns the earliest stay whose definition a new stay may have kept. An active keeps the definition of the standby that it
+// was or that it replaces, and a restart in place keeps that of the first start. Any other stay is its own origin.
 func (h *history) originOf(s, before *stay) *stay {
 	origin := s
 	if before != nil {
@@ -58,11 +58,12 @@ func (h *history) originOf(s, before *stay) *stay {
 // replacesStandby says whether an active begins while an application that its unit has lost still stands by on its member. A member keeps
 // one definition for the whole unit, so the active runs by that of the standby.
 func (s *stay) replacesStandby(other *stay) bool {
-	if other.member != s.member || other.name.Unit != s.name.Unit || s.start.Role != app.Active || s.unit.Rules == nil {
+	if s.start.Role != app.Active || s.unit.Rules == nil {
 		return false
 	}
+	isSameCopy := other.member == s.member && other.name.Unit == s.name.Unit
 	standsBy := other.start.Role == app.Standby && (!other.over || other.ended == s.began)
-	return standsBy && !slices.Contains(s.unit.Run, other.name.App)
+	return isSameCopy && standsBy && !slices.Contains(s.unit.Run, other.name.App)
 }
 
 // beginEra records the specification that the driver has now.
