@@ -16,8 +16,9 @@ import (
 // A bank is a replicated database as it is outside of the cluster: one server on each machine, whose log outlives members.
 type bank struct {
 	mu      sync.Mutex
-	sync    bool // a write is acknowledged when the standbys have it that the primary waits for
-	mute    bool // a server that is stopped tells no position
+	sync    bool          // a write is acknowledged when the standbys have it that the primary waits for
+	mute    bool          // a server that is stopped tells no position
+	rearms  time.Duration // how long a server takes to leave a maintenance
 	began   time.Time
 	broken  func(member string, since time.Duration) bool // replication to it does not work
 	servers map[string]*server
@@ -147,6 +148,9 @@ func (c clerk) Depose(_ context.Context, at app.Site) error {
 }
 
 func (c clerk) Maintain(ctx *app.Context, on bool) error {
+	if !on {
+		time.Sleep(c.bank.rearms)
+	}
 	return c.on(ctx.Member(), func(s *server) { s.unguarded = on })
 }
 

@@ -46,6 +46,7 @@ func (c Control) Await(ctx context.Context, id uint64) (model.Wish, error) {
 
 // Withdraw cancels a wish without undoing its effects: a unit that has moved stays, and a blocked member becomes eligible again. It does
 // nothing to a wish that has ended. A Move, Restart or Rebalance that has already begun is finished; Await reports whether it was.
+// For a Maintain, it waits as Unmaintain does.
 func (c Control) Withdraw(ctx context.Context, id uint64, by string) error {
 	return c.body.Withdraw(ctx, id, by)
 }

@@ -35,7 +35,8 @@ func (c Control) Maintain(ctx context.Context, unit model.Unit, member string) (
 	return c.Do(ctx, model.Wish{What: model.Maintain, Unit: unit, Member: member})
 }
 
-// Unmaintain ends a Maintain.
+// Unmaintain ends a Maintain, and waits up to 3 s until the units can move again. If a member is down or takes longer, that is no error:
+// its units stay there until it has left the maintenance.
 func (c Control) Unmaintain(ctx context.Context, unit model.Unit, member string) error {
 	return c.body.End(ctx, model.Wish{What: model.Maintain, Unit: unit, Member: member})
 }

@@ -151,6 +151,9 @@ func (c Control) Withdraw(ctx context.Context, id uint64, by string) error {
 			return nil
 		}
 		err := store.Withdraw(ctx, c.node.dict, w, by, c.node.cfg.Now())
+		if err == nil && w.What == model.Maintain {
+			c.awaitMaintenanceEnd(ctx, w.Wish)
+		}
 		if !errors.Is(err, gdict.ErrConflict) {
 			return OrderError(err)
 		}
