@@ -8,7 +8,7 @@
 //		vacant -> held vacant
 //		held -> ending handing-over held lost vacant
 //		handing-over -> ending handing-over held lost
-//		lost -> held lost vacant
+//		lost -> handing-over held lost vacant
 //		ending -> ending held vacant
 //
 //	  - vacant: nobody may act. The unit has not started, or was stopped.

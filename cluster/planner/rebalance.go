@@ -122,7 +122,7 @@ type balance struct {
 	*Planner
 	wish     *model.Wish        // nil: it is for the groups that have rebalance_after
 	failed   map[groupSeat]bool // a unit of the group remembers a failure of its application there
-	moving   map[*rules]bool    // a unit of the group is on its way to another member, or is stopping
+	moving   map[*rules]bool    // a unit of the group is on its way to another member, is stopping, or awaits a successor
 	counts   []int              // by seat; -1: it can have none
 	on       [][]*unit
 	movers   map[[2]int]*unit // who can go from one seat to another
@@ -227,6 +227,7 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 			stopping = append(stopping, u)
 		} else if u.order.Active == nil {
 			b.countAhead(u)
+			b.moving[u.rules] = b.moving[u.rules] || p.awaitsSuccessor(u)
 		}
 		for _, f := range u.order.Failures {
 			if s := p.roster.Seat(f.Member.Name); s != nil && !f.Lost {
@@ -240,7 +241,7 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 		if cmp.Or(u.order.MoveTo, u.order.Target, a.Member) != a.Member {
 			b.moving[u.rules] = true
 		}
-		at := p.roster.Seat(countsFor(&u.order).Name)
+		at := p.roster.Seat(countsFor(&u.order, p.gone(a.Member)).Name)
 		if at != nil && b.counts[at.Index] >= 0 {
 			b.counts[at.Index]++
 			if a.Member.Name == at.Up.Name && a.Member != at.Up {
@@ -281,7 +282,7 @@ func (b *balance) countAhead(u *unit) {
 // if the unit is not to run, or that member cannot have it.
 func boundSeat(u *selection.Unit, r *rules, asked pacing.Asked) (seat int, isBound bool) {
 	tiers := r.ForActive.Seats
-	if u.Order.Active != nil || len(tiers) != 1 || len(tiers[0]) != 1 {
+	if len(tiers) != 1 || len(tiers[0]) != 1 {
 		return 0, false
 	}
 	seat = tiers[0][0]
@@ -291,8 +292,8 @@ func boundSeat(u *selection.Unit, r *rules, asked pacing.Asked) (seat int, isBou
 
 // countsFor returns the member to whose load a unit with an active adds: the one that it moves to, or else its holder. The loss of the holder
 // ends a move, since the failover chooses anew.
-func countsFor(o *model.Order) model.Member {
-	if !o.LostAt.IsZero() {
+func countsFor(o *model.Order, isHolderGone bool) model.Member {
+	if isHolderGone {
 		return o.Active.Member
 	}
 	return cmp.Or(o.MoveTo, o.Target, o.Active.Member)
@@ -317,6 +318,12 @@ func (p *Planner) isStopping(u *unit) bool {
 		}
 	}
 	return false
+}
+
+// awaitsSuccessor reports whether a unit without an active has stopped on a member in contact. It still counts in that member's domain.
+func (p *Planner) awaitsSuccessor(u *unit) bool {
+	last := u.order.Previous
+	return last != nil && !p.gone(last.Member) && u.stored(&p.census).ended(last)
 }
 
 // awaitStops keeps healthy units from making way for stopping ones, which still count where they are but may start elsewhere.
