@@ -132,12 +132,16 @@ func (s stop) mayBeRecalled(other *stay) bool {
 func (s stop) wasDiverted(unit model.Unit) bool {
 	own := s.of.member.Name()
 	return slices.ContainsFunc(s.activations[unit], func(was *stay) bool {
-		isLeaving := was.left > 0 && was.left <= s.at && was.ended >= s.from
+		ended := was.ended
+		if next := s.successor(was); !was.over && next != nil { // a move whose holder is lost lasts until the failover
+			ended = next.began
+		}
+		isLeaving := was.left > 0 && was.left <= s.at && ended >= s.from
 		if !isLeaving || was.member == s.of.member || was.unit.Rules == nil {
 			return false
 		}
 		mayCome := tierOf(was.unit, own) >= 0 || (was.unit.Open && tierOf(was.unit, unit.Copy) < 0)
-		return mayCome && s.run.causes.has(cause{obstacles, own, unit.String(), s.from, was.ended + orderTime})
+		return mayCome && s.run.causes.has(cause{obstacles, own, unit.String(), s.from, ended + orderTime})
 	})
 }
 

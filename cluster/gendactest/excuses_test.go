@@ -64,6 +64,35 @@ func TestAUnitCountsAtItsDestinationWhileItsOrderIsLate(t *testing.T) {
 		2.068s isolate active:db for 1.72s`))
 }
 
+// db/1 makes way for db/2, which stops slowly. The verdict on that must not depend on the faults that divert db/2 afterwards.
+func TestAUnitCountsAtItsDestinationThoughItsFailoverIsDiverted(t *testing.T) {
+	const site = `
+cluster: c
+timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
+members: {m1: {}, m2: {}, m3: {}, m4: {}, m5: {}}
+applications: {db: {}}
+groups: [{name: db, copies: 2, run: [db], standby: 1, rebalance_after: 1s}]`
+	apps := app.Registry{"db": func() app.App { return slowToStop{} }}
+	for name, c := range map[string]struct{ script, planted string }{
+		"it arrives":        {script: "3s move db/2 m1"},
+		"it is diverted":    {script: "3s move db/2 m1\n5500ms isolate m2 for 10s\n5600ms kill m2 for 10s\n7s kill m1 for 10s"},
+		"nothing has moved": {script: "5600ms kill m2 for 10s\n7s kill m1 for 10s", planted: "3s move db/1 m3"},
+	} {
+		s, err := parseScript("seed 1\n" + c.script)
+		if err != nil {
+			t.Fatal(err)
+		}
+		options := []Option{Operations()}
+		if c.planted != "" {
+			options = append(options, plant(t, c.planted))
+		}
+		out := play(t, defaults(options), parse(t, site), apps, s)
+		if !strings.Contains(out.timeline(), "db/1/db has stopped as active on m1") || (len(out.problems) > 0) != (c.planted != "") {
+			t.Errorf("%s: %v\n%s", name, out.problems, out.timeline())
+		}
+	}
+}
+
 // The apply comes while the active stops slowly. The standby takes over by its former definition, and so is updated once, but not twice.
 func TestAStandbyThatHasLostItsApplicationTakesOverByItsFormerDefinition(t *testing.T) {
 	s, err := parseScript("seed 1\n1s block a1 for 30s\n2s move-app db back")
