@@ -89,6 +89,8 @@ groups: [{name: db, copies: 2, run: [db], standby: 1, rebalance_after: 1s}]`
 		out := play(t, defaults(options), parse(t, site), apps, s)
 		if !strings.Contains(out.timeline(), "db/1/db has stopped as active on m1") || (len(out.problems) > 0) != (c.planted != "") {
 			t.Errorf("%s: %v\n%s", name, out.problems, out.timeline())
+		} else if c.planted != "" && out.problems[0].kind != "needless stop" {
+			t.Errorf("%s: got %v, want a needless stop", name, out.problems)
 		}
 	}
 }
