@@ -52,24 +52,12 @@ func (t *turn) updateClaims() {
 		amend(&t.order).Addresses = t.rules.addresses
 		t.step("record the addresses of "+a.Member.String(), "its order does not name them")
 	}
-	if what := toGiveUp(t.claims, t.share(), &t.order, a); what != "" && (t.ended(a) || t.gone(a.Member)) {
+	if held := t.share().Surplus(a); len(held) > 0 && (t.ended(a) || t.gone(a.Member)) {
 		if why, gone := t.vacated(a); gone {
 			amend(&t.order).Released = true
-			t.step("give up "+what, why)
+			t.step("give up "+held[0].String(), why)
 		}
 	}
-}
-
-// toGiveUp names what other units may need of an activation once it has ended; empty if nothing. A move that waits for a claim gives up
-// its place in move_budget and in its group's rollout, because the holder of that claim may be waiting for either.
-func toGiveUp(claims *vacancy.Claims, s vacancy.Share, o *model.Order, a *model.Activation) string {
-	if held := s.Surplus(a); len(held) > 0 {
-		return held[0].String()
-	}
-	if _, isBlocked := claims.Blocker(s, o, a); isBlocked && o.Quiesce {
-		return "its turn to move"
-	}
-	return ""
 }
 
 // leftBehind says whether a process has gone in maintenance while it held something that its unit has since lost. The member's next process

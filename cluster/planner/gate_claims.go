@@ -25,6 +25,17 @@ func (t *turn) blockedByClaim(last *model.Activation) bool {
 	return blocks
 }
 
+// isStalled reports whether a unit has stopped or was lost, and now waits for a claim. Such a unit counts neither in move_budget nor in its
+// group's rollout, because the holder of the claim may be waiting for either.
+func (p progress) isStalled(claims *vacancy.Claims) bool {
+	a := p.last()
+	if a == nil {
+		return false
+	}
+	_, isBlocked := claims.Blocker(p.of.share(), p.by, a)
+	return isBlocked && (p.ended(a) || p.who.gone(a.Member))
+}
+
 // staysQuiesced says whether a unit that has quiesced cannot be activated yet.
 func (t *turn) staysQuiesced(a *model.Activation) bool {
 	if t.blockedByClaim(a) {

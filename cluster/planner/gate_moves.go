@@ -12,8 +12,14 @@ import (
 // moves says whether a unit that was well is on its way: from when its active is told to leave the role until the next one runs.
 // After a loss a unit does not move but fail over, which takes no part of the budget.
 func (p *Planner) moves(u *unit) bool {
-	a := u.order.Active
-	return a != nil && !a.Released && !p.gone(a.Member) && (u.order.Quiesce || (a.Kind == app.Takeover || u.order.Renews) && !u.stored(&p.census).running(a))
+	a, stored := u.order.Active, u.stored(&p.census)
+	if a == nil || a.Released || p.gone(a.Member) {
+		return false
+	}
+	if u.order.Quiesce {
+		return !stored.isStalled(p.claims)
+	}
+	return (a.Kind == app.Takeover || u.order.Renews) && !stored.running(a)
 }
 
 // tally counts a unit among those that move, or no longer.

@@ -227,7 +227,7 @@ func (p *Planner) balanceOf(w *model.Wish) *balance {
 			stopping = append(stopping, u)
 		} else if u.order.Active == nil {
 			b.countAhead(u)
-			b.moving[u.rules] = b.moving[u.rules] || p.awaitsSuccessor(u)
+			b.moving[u.rules] = b.moving[u.rules] || u.stored(&p.census).awaitsSuccessor()
 		}
 		for _, f := range u.order.Failures {
 			if s := p.roster.Seat(f.Member.Name); s != nil && !f.Lost {
@@ -321,9 +321,9 @@ func (p *Planner) isStopping(u *unit) bool {
 }
 
 // awaitsSuccessor reports whether a unit without an active has stopped on a member in contact. It still counts in that member's domain.
-func (p *Planner) awaitsSuccessor(u *unit) bool {
-	last := u.order.Previous
-	return last != nil && !p.gone(last.Member) && u.stored(&p.census).ended(last)
+func (p progress) awaitsSuccessor() bool {
+	last := p.by.Previous
+	return last != nil && !p.who.gone(last.Member) && p.ended(last)
 }
 
 // awaitStops keeps healthy units from making way for stopping ones, which still count where they are but may start elsewhere.

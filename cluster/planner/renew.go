@@ -52,7 +52,11 @@ func (p progress) refutation() (f model.Failure, refuted bool) {
 func (t *turn) noteRenewal() {
 	_, refuted := t.refutation()
 	t.outdated.put(t.index, t.isOutdated())
-	t.underway.put(t.index, t.isUnderway())
+	isStalled := t.isStalled(t.claims)
+	if isStalled { // the unit counts again once the claim has ended
+		t.claimants.put(t.index, true)
+	}
+	t.underway.put(t.index, t.isUnderway() && !isStalled)
 	t.refuted.put(t.index, refuted || t.failedTrial())
 }
 
