@@ -1,6 +1,7 @@
 package gendactest
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -90,10 +91,16 @@ func (s stop) excuse() (excuse, voucher) {
 	if v, has := s.unspent(s.applies()); has {
 		return byVersion, v
 	}
-	if v, has := s.unspent(s.run.causes.like(s.concerning(moved, s.from, s.at))); has {
+	if v, has := s.unspentCommand(s.run.causes.like(s.concerning(moved, s.from, s.at))); has {
 		return byCommand, v
 	}
 	return noExcuse, voucher{}
+}
+
+// unspentCommand picks the command that ends first, since one that was given earlier may still be on its way.
+func (s stop) unspentCommand(commands []cause) (voucher, bool) {
+	slices.SortStableFunc(commands, func(a, b cause) int { return cmp.Compare(a.to, b.to) })
+	return s.unspent(commands)
 }
 
 func (s stop) unspent(causes []cause) (voucher, bool) {

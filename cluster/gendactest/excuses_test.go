@@ -184,3 +184,16 @@ func TestAnApplyExcusesOnlySoManyStops(t *testing.T) {
 		t.Errorf("%v, want a needless stop\n%s", out.problems, out.timeline())
 	}
 }
+
+// The first of two commands takes effect last. Each is good for one stop, in whatever order they were given.
+func TestAStopUsesTheCommandThatEndsFirst(t *testing.T) {
+	late, prompt := cause{kind: moved, from: 1, to: 10}, cause{kind: moved, from: 2, to: 3}
+	s := stop{judge: &judge{spent: map[voucher]time.Duration{}}, of: &stay{}, at: 2}
+	for _, want := range []cause{prompt, late, {}} {
+		got, _ := s.unspentCommand([]cause{late, prompt})
+		if got.cause != want {
+			t.Errorf("got %v, want %v", got.cause, want)
+		}
+		s.spent[got] = s.at
+	}
+}
