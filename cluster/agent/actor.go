@@ -48,6 +48,9 @@ type Config struct {
 	// BeforeQuiesced is called before the cluster hears that instances have quiesced, outside the agent's turn. All reports of the member
 	// wait for it, so it needs a short deadline. Nil ignores.
 	BeforeQuiesced func()
+	// Lingers is asked when all instances have stopped and the last reports are overdue. While it returns true, the agent keeps trying to
+	// store them: the member stays, so no goodbye takes their place. It must not block; nil means false.
+	Lingers func() bool
 	// Host returns the host of a member's address, or nothing. It must not block; nil knows none.
 	Host func(member string) string
 	// Preflight is given if Process is the member's default. It checks what Process would run, from time to time. Code in Apps then takes
@@ -144,6 +147,9 @@ type shell struct {
 
 func (h *shell) lift(ctx actor.Context) (event, bool) {
 	switch msg := ctx.Message().(type) {
+	case giveUp:
+		msg.lingers = msg.during == telling && h.Lingers != nil && h.Lingers()
+		return msg, true
 	case event:
 		return msg, true
 	case *process.Request:

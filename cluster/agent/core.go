@@ -180,7 +180,7 @@ func step(a *agent, ev event) (*agent, []effect) {
 			a.depart(ev.patience)
 		}
 	case giveUp:
-		a.giveUp(ev.during)
+		a.giveUp(ev)
 	}
 	a.proceed()
 	return a, a.effects

@@ -31,11 +31,13 @@ func (a *agent) shutDown() {
 }
 
 // giveUp ends a phase whose time is over, unless it has ended by itself.
-func (a *agent) giveUp(during phase) {
+func (a *agent) giveUp(ev giveUp) {
 	switch {
-	case during != a.phase:
-	case during == leaving:
+	case ev.during != a.phase:
+	case ev.during == leaving:
 		a.shutDown()
+	case ev.lingers:
+		a.do(hurry{telling, tellPatience})
 	default:
 		a.finish()
 	}

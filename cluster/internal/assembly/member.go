@@ -190,6 +190,10 @@ func (n *Member) Start() error {
 		Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },
 		Shown: n.roles.Touch, Host: n.hostOf,
+		Lingers: func() bool {
+			_, listed := n.Specification().Spec.Members[n.cfg.Name]
+			return !listed && n.roster.lingers(needsVote(n.group.View(), n.cfg.Name, n.Groups.Dismisses))
+		},
 	}
 	planning := leader.Config{
 		Own: n.cfg.Own, Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.cfg.Fence,

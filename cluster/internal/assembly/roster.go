@@ -28,6 +28,8 @@ type roster struct {
 	meeting    sync.Mutex  // held while the transport is told where the members are
 	removed    atomic.Bool // this member is on its way out
 	toldToStop atomic.Bool // and somebody wants it to end now
+	dismissed  atomic.Bool // the member's stop has begun because of its removal
+	lingered   atomic.Bool // all instances have stopped, and the agent has stayed to report that
 
 	book    addressBook                 // guarded by meeting
 	located atomic.Pointer[member.View] // nil unless the specification has the addresses
@@ -35,6 +37,15 @@ type roster struct {
 
 	sightings sightings
 	blanks    blanks
+}
+
+// lingers implements agent.Config.Lingers.
+func (r *roster) lingers(isNeeded bool) bool {
+	if !isNeeded || !r.dismissed.Load() || r.toldToStop.Load() {
+		return false
+	}
+	r.lingered.Store(true)
+	return true
 }
 
 // confirmWithin bounds one attempt of a removed member to confirm that it has the latest specification.
@@ -133,14 +144,14 @@ func (n *Member) awaitDismissal() *store.Specification {
 	listed := func(s *store.Specification) bool { _, is := s.Spec.Members[n.cfg.Name]; return is }
 	for confirmed := false; ; {
 		confirmed = confirmed || n.UpToDate(context.Background(), confirmWithin)
-		switch s, view := n.Specification(), n.group.View(); {
+		switch s := n.Specification(); {
 		case listed(s):
 			n.roster.removed.Store(false)
 			if listed(n.Specification()) || !n.roster.removed.CompareAndSwap(false, true) { // else follow has left a new removal to this loop
 				return nil
 			}
 			confirmed = false
-		case confirmed && !view.Changing && !named(view.Voters, n.cfg.Name) && n.Groups.Dismisses():
+		case confirmed && !needsVote(n.group.View(), n.cfg.Name, n.Groups.Dismisses):
 			return s
 		}
 		select {
@@ -149,6 +160,11 @@ func (n *Member) awaitDismissal() *store.Specification {
 			return nil
 		}
 	}
+}
+
+// needsVote reports whether the cluster's group or a user's may still depend on the vote of a member.
+func needsVote(view genleader.View, name string, usersDismiss func() bool) bool {
+	return view.Changing || named(view.Voters, name) || !usersDismiss()
 }
 
 // keepVoting holds a removed member whose instances have stopped, for as long as it has its vote back. It takes that back when a voter is
@@ -160,7 +176,7 @@ func (n *Member) keepVoting() {
 			if n.giveUpVotesAgain() {
 				return
 			}
-		} else if view := n.group.View(); !view.Changing && !named(view.Voters, n.cfg.Name) && n.Groups.Dismisses() {
+		} else if !needsVote(n.group.View(), n.cfg.Name, n.Groups.Dismisses) {
 			return
 		}
 		select {

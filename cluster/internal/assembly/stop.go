@@ -43,6 +43,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 	}
 	var problems []error
 	if n.stopping.CompareAndSwap(false, true) {
+		n.roster.dismissed.Store(errors.Is(reason, ErrRemoved))
 		n.tell(&n.agentPID, agent.Stop{Patience: n.stopPatience()})
 		if err := n.awaitStopped(ctx); err != nil {
 			problems = append(problems, err)
@@ -187,7 +188,14 @@ func (n *Member) awaitStopped(ctx context.Context) error {
 	select {
 	case <-n.agentDone:
 	case <-ctx.Done():
-		return fmt.Errorf("node: instances have not stopped, and their leases run out instead: %w", context.Cause(ctx))
+		if !n.roster.lingered.Load() {
+			return fmt.Errorf("node: instances have not stopped, and their leases run out instead: %w", context.Cause(ctx))
+		}
+		select { // the other voters still need this member; as in keepVoting, a call of Stop ends the wait
+		case <-n.agentDone:
+		case <-n.group.Done():
+			return nil
+		}
 	}
 	if !errors.Is(n.agentErr, process.ErrNormal) {
 		return fmt.Errorf("node: instances may still run, and their leases run out instead: %w", n.agentErr)
