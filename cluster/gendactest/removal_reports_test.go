@@ -17,7 +17,7 @@ func TestARemovedMemberThatStaysToVoteReportsItsStops(t *testing.T) {
 		`
 	for name, more := range map[string]string{
 		"the majority is soon back":            "",
-		"it is back after the stop's deadline": "7.61s isolate new1 for 70s",
+		"it is back after the stop's deadline": "7s isolate new1 for 70s",
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, err := parseScript(script + more)
