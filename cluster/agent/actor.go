@@ -48,8 +48,8 @@ type Config struct {
 	// BeforeQuiesced is called before the cluster hears that instances have quiesced, outside the agent's turn. All reports of the member
 	// wait for it, so it needs a short deadline. Nil ignores.
 	BeforeQuiesced func()
-	// Lingers is asked when all instances have stopped and the last reports are overdue. While it returns true, the agent keeps trying to
-	// store them: the member stays, so no goodbye takes their place. It must not block; nil means false.
+	// Lingers is asked after Stop, when instances or their last reports are overdue. While it returns true, the agent keeps waiting for
+	// both: the member stays, so neither its goodbye nor its death tells the leader. It must not block; nil means false.
 	Lingers func() bool
 	// Host returns the host of a member's address, or nothing. It must not block; nil knows none.
 	Host func(member string) string
@@ -78,7 +78,8 @@ type LeaseEnded struct{ Term lease.Term }
 type Renumbered struct{ Self model.Member }
 
 // Stop makes the agent leave in order. It says that this member is about to leave, carries out orders until what is active here
-// has been handed over, stops all instances, tells so, and ends. Patience bounds the handing over, and then the stopping.
+// has been handed over, stops all instances, tells so, and ends. Patience bounds the handing over, and then the stopping,
+// unless Config.Lingers extends that.
 type Stop struct{ Patience time.Duration }
 
 // Props spawns the agent. It takes LeaseEnded, Renumbered, Proven and Stop. After Stop it ends with process.ErrNormal, which promises that
@@ -148,7 +149,7 @@ type shell struct {
 func (h *shell) lift(ctx actor.Context) (event, bool) {
 	switch msg := ctx.Message().(type) {
 	case giveUp:
-		msg.lingers = msg.during == telling && h.Lingers != nil && h.Lingers()
+		msg.lingers = h.Lingers != nil && h.Lingers()
 		return msg, true
 	case event:
 		return msg, true

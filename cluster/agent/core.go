@@ -28,6 +28,7 @@ func (p phase) String() string {
 }
 
 // tellPatience is how long an agent goes on telling once everything has stopped: nobody may be left to hear it.
+// It is also the interval at which Config.Lingers is asked again.
 const tellPatience = 500 * time.Millisecond
 
 // agent carries out the orders that name this member, and keeps what it says in the dictionary up to date.

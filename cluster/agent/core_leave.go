@@ -37,7 +37,7 @@ func (a *agent) giveUp(ev giveUp) {
 	case ev.during == leaving:
 		a.shutDown()
 	case ev.lingers:
-		a.do(hurry{telling, tellPatience})
+		a.do(hurry{ev.during, tellPatience})
 	default:
 		a.finish()
 	}

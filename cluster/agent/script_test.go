@@ -37,7 +37,7 @@ var scriptStart = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 //	           which is too large for itself or for the dictionary
 //	undeclared INSTANCE EVENT: its controller went from running to idle on that event, which it should not
 //	renumbered a1/2: who this member is from now on
-//	pauseOver [KEY], stop, give-up (leaving, stopping or telling)
+//	pauseOver [KEY], stop, give-up (leaving, stopping or telling) [lingers]
 //
 // What is shown on the member itself is left out: it is what is written next.
 func TestScripts(t *testing.T) {
@@ -114,7 +114,8 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 	case "stop":
 		return w.step(t, stop{patience: 6 * time.Second})
 	case "give-up":
-		return w.step(t, giveUp{during: map[string]phase{"leaving": leaving, "stopping": stopping, "telling": telling}[d.CmdArgs[0].Key]})
+		during := map[string]phase{"leaving": leaving, "stopping": stopping, "telling": telling}[d.CmdArgs[0].Key]
+		return w.step(t, giveUp{during: during, lingers: d.HasArg("lingers")})
 	default:
 		d.Fatalf(t, "no command %q", d.Cmd)
 		return ""

@@ -29,7 +29,6 @@ type roster struct {
 	removed    atomic.Bool // this member is on its way out
 	toldToStop atomic.Bool // and somebody wants it to end now
 	dismissed  atomic.Bool // the member's stop has begun because of its removal
-	lingered   atomic.Bool // all instances have stopped, and the agent has stayed to report that
 
 	book    addressBook                 // guarded by meeting
 	located atomic.Pointer[member.View] // nil unless the specification has the addresses
@@ -41,11 +40,7 @@ type roster struct {
 
 // lingers implements agent.Config.Lingers.
 func (r *roster) lingers(isNeeded bool) bool {
-	if !isNeeded || !r.dismissed.Load() || r.toldToStop.Load() {
-		return false
-	}
-	r.lingered.Store(true)
-	return true
+	return isNeeded && r.dismissed.Load() && !r.toldToStop.Load()
 }
 
 // confirmWithin bounds one attempt of a removed member to confirm that it has the latest specification.
@@ -167,7 +162,7 @@ func needsVote(view genleader.View, name string, usersDismiss func() bool) bool 
 	return view.Changing || named(view.Voters, name) || !usersDismiss()
 }
 
-// keepVoting holds a removed member whose instances have stopped, for as long as it has its vote back. It takes that back when a voter is
+// keepVoting holds a removed member at the end of its stop, for as long as it has its vote back. It takes that back when a voter is
 // lost while the instances stop. If a later version lists the member again, it must give up its votes like any other that stops.
 // A call of Stop ends the wait.
 func (n *Member) keepVoting() {

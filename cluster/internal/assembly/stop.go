@@ -45,18 +45,19 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 	if n.stopping.CompareAndSwap(false, true) {
 		n.roster.dismissed.Store(errors.Is(reason, ErrRemoved))
 		n.tell(&n.agentPID, agent.Stop{Patience: n.stopPatience()})
+		if errors.Is(reason, ErrRemoved) {
+			_ = n.awaitStopped(ctx) // the vote may be needed whatever the result, and instances may stop meanwhile
+			n.keepVoting()
+			if _, listed := n.Specification().Spec.Members[n.cfg.Name]; listed && !n.roster.toldToStop.Load() {
+				reason = ErrRelisted
+			}
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(context.Background(), leaveWithin)
+			defer cancel()
+		}
 		if err := n.awaitStopped(ctx); err != nil {
 			problems = append(problems, err)
 		} else {
-			if errors.Is(reason, ErrRemoved) {
-				n.keepVoting()
-				if _, listed := n.Specification().Spec.Members[n.cfg.Name]; listed && !n.roster.toldToStop.Load() {
-					reason = ErrRelisted
-				}
-				var cancel context.CancelFunc
-				ctx, cancel = context.WithTimeout(context.Background(), leaveWithin)
-				defer cancel()
-			}
 			if n.released.Load() {
 				giveUpLateVotes(ctx, n.Groups.Running(), n.cfg.Logger)
 			}
@@ -188,14 +189,7 @@ func (n *Member) awaitStopped(ctx context.Context) error {
 	select {
 	case <-n.agentDone:
 	case <-ctx.Done():
-		if !n.roster.lingered.Load() {
-			return fmt.Errorf("node: instances have not stopped, and their leases run out instead: %w", context.Cause(ctx))
-		}
-		select { // the other voters still need this member; as in keepVoting, a call of Stop ends the wait
-		case <-n.agentDone:
-		case <-n.group.Done():
-			return nil
-		}
+		return fmt.Errorf("node: instances have not stopped, and their leases run out instead: %w", context.Cause(ctx))
 	}
 	if !errors.Is(n.agentErr, process.ErrNormal) {
 		return fmt.Errorf("node: instances may still run, and their leases run out instead: %w", n.agentErr)
