@@ -10,7 +10,7 @@ import (
 // applies returns the applies that may have outdated the stay. A lock or a rollout may delay their effect for any time. But a stay that
 // has begun by the new version has no reason to stop, nor has an instance that the former version lacked.
 func (s stop) applies() []cause {
-	found := s.run.causes.like(s.concerning(redefined|replaced, s.run.earliestOrder(s.of.member, s.of.origin.began), s.at))
+	found := s.run.causes.like(s.concerning(redefined|replaced, s.run.earliestOrder(s.of.member, s.queuedSince(s.of.origin)), s.at))
 	isEarly := len(found) > 0 && s.awaitsItsTurn()
 	return slices.DeleteFunc(found, func(c cause) bool {
 		if c.kind == redefined && isEarly {
@@ -20,6 +20,19 @@ func (s stop) applies() []cause {
 			return e.from <= c.from && runsApp(e.units, s.of.name.Unit, s.of.name.App)
 		})
 	})
+}
+
+// queuedSince returns how early the order for a stay may have reached its member. If the stay began at the instant at which its
+// predecessor there ended, the order was waiting for that stop.
+func (h *history) queuedSince(s *stay) time.Duration {
+	since := s.began
+	for _, other := range h.activations[s.name.Unit] {
+		isPredecessor := other.member == s.member && other.start.Epoch < s.start.Epoch
+		if isPredecessor && other.over && other.ended == s.began {
+			since = min(since, other.until())
+		}
+	}
+	return since
 }
 
 // awaitsItsTurn says whether the rollout of the group's latest definition is busy with another unit, undisturbed: that unit is

@@ -17,13 +17,17 @@ func (u *unit) differs(d model.Definition) bool {
 	return d != "" && u.rules.Definition != "" && d != u.rules.Definition
 }
 
-// isOutdated says whether the active runs by a former definition, and needs a new start for the present one. Its member says so.
+// isOutdated says whether the active runs by a former definition, and needs a new start for the present one. Its member says so, unless
+// an apply overtook the activation: the member then runs the present definition, but only the applications that the activation names.
 func (u *unit) isOutdated() bool {
 	a := u.order.Active
-	if a != nil && !u.removed && len(u.share().Surplus(a)) > 0 { // only a new activation ends its claims
-		return true
+	if a == nil {
+		return false
 	}
-	return a != nil && slices.ContainsFunc(u.runOf(a), func(name string) bool {
+	if !u.removed && (len(u.share().Surplus(a)) > 0 || u.share().Newcomers(&u.order) > 0) {
+		return true // only a new activation changes what the unit holds
+	}
+	return slices.ContainsFunc(u.runOf(a), func(name string) bool {
 		r, answered := u.report(a.Member, name, a.Epoch)
 		return answered && r.Epoch == a.Epoch && r.Phase == model.Running && r.Role == app.Active && u.differs(r.Definition)
 	})
