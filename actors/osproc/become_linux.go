@@ -51,11 +51,11 @@ func tryBecome(args []string) error {
 	if err != nil {
 		return err
 	}
-	env := os.Environ()
 	if s.Umask != nil {
 		unix.Umask(*s.Umask)
 	}
-	if err := s.limit(limits[:3]); err != nil {
+	limits := resourceLimits(s.Limits)
+	if err := raiseLimits(limits); err != nil {
 		return err
 	}
 	if err := s.User.takeOn(); err != nil {
@@ -68,42 +68,7 @@ func tryBecome(args []string) error {
 	if os.Getppid() != parent {
 		return fmt.Errorf("the guard %d has ended", parent)
 	}
-	if err := s.limit(limits[3:]); err != nil { // last: after it this program itself may find no room
-		return err
-	}
-	return fmt.Errorf("exec %s: %w", path, syscall.Exec(path, command, env))
-}
-
-// limits in the order in which they are set.
-var limits = []struct {
-	name string
-	id   int
-	of   func(Limits) *uint64
-}{
-	{"core", unix.RLIMIT_CORE, func(l Limits) *uint64 { return l.Core }},
-	{"nproc", unix.RLIMIT_NPROC, func(l Limits) *uint64 { return l.NProc }},
-	{"nofile", unix.RLIMIT_NOFILE, func(l Limits) *uint64 { return l.NoFile }},
-	{"memory", unix.RLIMIT_AS, func(l Limits) *uint64 { return l.Memory }},
-}
-
-func (s settings) limit(which []struct {
-	name string
-	id   int
-	of   func(Limits) *uint64
-},
-) error {
-	for _, l := range which {
-		want := l.of(s.Limits)
-		if want == nil {
-			continue
-		}
-		if err := syscall.Setrlimit(l.id, &syscall.Rlimit{Cur: *want, Max: *want}); err != nil {
-			var has unix.Rlimit
-			_ = unix.Getrlimit(l.id, &has)
-			return fmt.Errorf("limit %s of %d: %w: the member itself may have %d", l.name, *want, err, has.Max)
-		}
-	}
-	return nil
+	return fmt.Errorf("exec %s: %w", path, execLimited(path, command, os.Environ(), limits))
 }
 
 // takeOn gives this process the user's identity. A process that has it already needs no privilege.

@@ -45,7 +45,7 @@ func TestLimitsAndUmaskHoldForTheCommand(t *testing.T) {
 	b := put(t, cfg, app.Start{Role: app.Active, Epoch: 1})
 	got := strings.Fields(b.line(t))
 	if want := "0027 123 123 524288 524288 0"; strings.Join(got[:6], " ") != want {
-		t.Errorf("got %q, want %q", got, want)
+		t.Fatalf("got %q, want %q", got, want)
 	}
 	var of unix.Rlimit
 	if err := unix.Getrlimit(unix.RLIMIT_AS, &of); err != nil || of.Cur == memory {
@@ -56,6 +56,52 @@ func TestLimitsAndUmaskHoldForTheCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	gone(t, pids(t, got[6]), 0)
+}
+
+// The process that sets the limits is a Go program, which cannot live within them. Copying a large environment makes its heap grow.
+func TestTightLimitsHoldOnlyForTheCommand(t *testing.T) {
+	for variables := range 16 {
+		cfg := config(`echo started; exec sleep 1000`)
+		cfg.Limits = osproc.Limits{Memory: new(uint64(64 << 20)), NProc: new(uint64(1))}
+		if os.Getuid() == 0 { // root has no limit of processes
+			cfg.User = "nobody"
+		}
+		cfg.Env = map[string]string{}
+		for i := range variables {
+			cfg.Env["LARGE"+strconv.Itoa(i)] = strings.Repeat("x", 100<<10)
+		}
+		if got := firstLineOf(t, cfg); got != "started" {
+			t.Errorf("with %d large variables: %s", variables, got)
+		}
+	}
+}
+
+func TestACommandWithOtherLimitsInheritsThatOfOpenFiles(t *testing.T) {
+	var own unix.Rlimit
+	if err := unix.Getrlimit(unix.RLIMIT_NOFILE, &own); err != nil {
+		t.Fatal(err)
+	}
+	if err := unix.Setrlimit(unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: 500, Max: own.Max}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = unix.Setrlimit(unix.RLIMIT_NOFILE, &own) })
+	cfg := config(`ulimit -n; exec sleep 1000`)
+	cfg.Limits.Core = new(uint64(0))
+	if got := firstLineOf(t, cfg); got != "500" {
+		t.Errorf("the command may open %s files, want 500", got)
+	}
+}
+
+// firstLineOf runs a command until it has printed a line.
+func firstLineOf(t *testing.T, cfg osproc.Config) string {
+	t.Helper()
+	b := put(t, cfg, app.Start{Role: app.Active, Epoch: 1})
+	line := b.line(t)
+	b.leave()
+	if _, err := b.app.Stop(b.ctx); err != nil {
+		t.Error(err)
+	}
+	return line
 }
 
 // asRoot skips tests that change the user where that is not possible.
