@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/actors/health"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/cluster/internal/crashloop"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
@@ -26,16 +27,17 @@ import (
 
 // A Config describes the agent of one member.
 type Config struct {
-	Self    model.Member
-	Timing  spec.Timing  // that the member is fixed to; zero if it follows the specification
-	File    string       // see store.MemberRecord.File
-	Dict    *gdict.Dict  // for writes, and for applications
-	Records *store.Cache // of Dict
-	Lease   *lease.Lease
-	Apps    app.Registry
-	Process func(definition spec.Application) func() app.App // makes an application of a command; nil: Apps has those too
-	Started func(self *actor.PID)                            // called first
-	Ended   func(reason error)                               // called last; must not block
+	Self      model.Member
+	Timing    spec.Timing   // that the member is fixed to; zero if it follows the specification
+	File      string        // see store.MemberRecord.File
+	FormerEnd crashloop.End // see store.MemberRecord.FormerEnd
+	Dict      *gdict.Dict   // for writes, and for applications
+	Records   *store.Cache  // of Dict
+	Lease     *lease.Lease
+	Apps      app.Registry
+	Process   func(definition spec.Application) func() app.App // makes an application of a command; nil: Apps has those too
+	Started   func(self *actor.PID)                            // called first
+	Ended     func(reason error)                               // called last; must not block
 	// Condemned is called when an application has failed for which the specification says on_failure: stop_member. It must not
 	// block, and should lead to a Stop; nil: nobody cares.
 	Condemned func(reason error)
@@ -97,7 +99,7 @@ func (cfg Config) Props() *actor.Props {
 		h.feed = cfg.Records.Feed(store.OnlyOrders, func() { h.system.Root.Send(h.self, changed{}) })
 		cfg.Started(ctx.Self())
 		state := newAgent(cfg.Self, cfg.Timing)
-		state.file = &cfg.File
+		state.file, state.formerEnd = &cfg.File, cfg.FormerEnd
 		state.preflights = cfg.Preflight != nil
 		state.program = model.NewProgram(cfg.Apps, cfg.Process != nil)
 		state.program.GuardDir = cfg.GuardDir

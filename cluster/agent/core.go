@@ -7,6 +7,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/cluster/internal/crashloop"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
@@ -33,14 +34,15 @@ const tellPatience = 500 * time.Millisecond
 
 // agent carries out the orders that name this member, and keeps what it says in the dictionary up to date.
 type agent struct {
-	spec     *store.Specification // that the dictionary has; nil: none, and there are no orders to carry out yet
-	file     *string              // see store.MemberRecord.File; nil: the member does not tell
-	joinedAt uint64               // likewise; zero until it has caught up
-	timing   spec.Timing          // that this member was started with
-	program  *model.Program       // of this member
-	self     model.Member
-	phase    phase
-	patience time.Duration // of the stop
+	spec      *store.Specification // that the dictionary has; nil: none, and there are no orders to carry out yet
+	file      *string              // see store.MemberRecord.File; nil: the member does not tell
+	formerEnd crashloop.End        // see store.MemberRecord.FormerEnd
+	joinedAt  uint64               // likewise; zero until it has caught up
+	timing    spec.Timing          // that this member was started with
+	program   *model.Program       // of this member
+	self      model.Member
+	phase     phase
+	patience  time.Duration // of the stop
 
 	places    map[model.Unit]*place
 	instances []*instance // of all places, in the order in which they came up

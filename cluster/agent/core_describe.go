@@ -12,7 +12,7 @@ import (
 // describe says of this member by which specification it runs.
 func (a *agent) describe() {
 	a.news = false
-	record := store.MemberRecord{Member: a.self, Digest: a.spec.Digest, Version: a.spec.Number, Odd: a.odd, Program: a.program}
+	record := store.MemberRecord{Member: a.self, Digest: a.spec.Digest, Version: a.spec.Number, Odd: a.odd, Program: a.program, FormerEnd: a.formerEnd}
 	if a.file != nil {
 		record.File, record.JoinedAt = *a.file, cmp.Or(a.joinedAt, a.spec.Number)
 	}

@@ -42,8 +42,11 @@ func playScene(t *testing.T, site platform.Site, scene func(platform.Platform)) 
 }
 
 func (s *stage) Start(name string, self spec.Member, program node.Config) {
-	s.programs[name], s.run.fleet[name] = program, self
-	s.run.staff(s.run.spec)
+	s.programs[name] = program
+	if len(s.run.fleet) > 0 { // otherwise the specification names all members
+		s.run.fleet[name] = self
+		s.run.staff(s.run.spec)
+	}
 	s.run.follow()
 	s.run.begin(name, program.Spec)
 }

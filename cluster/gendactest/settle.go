@@ -85,7 +85,8 @@ func (r *run) missing() string {
 		}
 	}
 	for _, alarm := range view.Membership.Alarms {
-		if !r.mayLack(alarm) {
+		isTrueLoop := alarm.Name == model.AlarmCrashLoop && haveCrashLooped(r.members, view.Membership.Crashes.Looping())
+		if !r.mayLack(alarm) && !isTrueLoop {
 			return "there is the alarm " + alarm.String()
 		}
 	}
@@ -93,6 +94,21 @@ func (r *run) missing() string {
 		return why
 	}
 	return cmp.Or(r.unfinished(leader), r.unstaffed(leader), r.unspecified(present))
+}
+
+// haveCrashLooped reports whether each of the named members has had three processes before its present one. The alarm of a crash loop
+// outlasts the faults by minutes.
+func haveCrashLooped(members map[string]*Member, names []string) bool {
+	for _, name := range names {
+		restarts := 0
+		for m := members[name]; m != nil && m.before != nil; m = m.before {
+			restarts++
+		}
+		if restarts < 3 {
+			return false
+		}
+	}
+	return len(names) > 0
 }
 
 // mayLack says whether an alarm may only mean that a mutated specification asks for more than its members can give.

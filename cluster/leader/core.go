@@ -34,6 +34,7 @@ type leader struct {
 	heard     map[model.Member]bool // incarnations that the dictionary has records of
 	published store.Published
 	left      map[model.Member]bool // in order, as an earlier leader has published
+	leaving   map[model.Member]bool // processes that have announced a graceful stop
 	house     bool                  // there may be something to do besides orders
 
 	queue   queue
@@ -78,7 +79,7 @@ func newLeader(own *store.Specification) *leader {
 		plan: planner.New(own.Spec, own.Units), spec: own, contact: map[model.Member]time.Time{}, orders: map[model.Unit]store.Order{}, said: map[model.Member]store.MemberRecord{},
 		heard: map[model.Member]bool{}, queue: newQueue(), refused: map[string]refusal{}, parked: map[model.Unit]*change{},
 		episodes: map[cause]*episode{}, wishes: map[uint64]store.Wish{}, told: map[uint64]model.Wish{}, fences: map[planner.Fence]*fencing{},
-		groupFences: map[string]bool{},
+		groupFences: map[string]bool{}, leaving: map[model.Member]bool{},
 	}
 }
 
@@ -134,6 +135,11 @@ func (l *leader) learn(changes *store.Changes) {
 		l.unpark(r.Instance.Unit)
 	}
 	for _, member := range changes.Leaving {
+		if member.Leaving {
+			l.leaving[member.Member] = true
+		} else {
+			delete(l.leaving, member.Member)
+		}
 		l.plan.Leaving(member.Member, member.Leaving)
 		l.reconsider()
 	}
@@ -279,11 +285,14 @@ func (l *leader) decide(now time.Time) {
 	l.wakeAt(now, plan.Wake)
 }
 
-// wakeAt asks to be woken when the planner wants it, when a pause is over, or when a refused record is due.
+// wakeAt asks to be woken when the planner wants it, when a pause or a crash loop is over, or when a refused record is due.
 func (l *leader) wakeAt(now time.Time, after time.Duration) {
 	at := earlier(l.paused, l.nextEvent(now))
 	if l.pace.until.After(now) {
 		at = earlier(at, l.pace.until)
+	}
+	if loopEnds := l.published.Crashes.NextEnd(); loopEnds.After(now) {
+		at = earlier(at, loopEnds)
 	}
 	if after > 0 {
 		at = earlier(at, now.Add(after))

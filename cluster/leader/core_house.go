@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/crashloop"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/store"
 )
@@ -17,13 +18,16 @@ const TimingDiffers = model.AlarmTimingDiffers
 // keepHouse adds to a batch what can wait until the orders are right: what everybody can read of the members and the alarms, if
 // it has changed, and the end of what incarnations have said that are gone for good.
 func (l *leader) keepHouse(b *batch, now time.Time) {
-	if !l.house {
+	loopEnds := l.published.Crashes.NextEnd()
+	if !l.house && (loopEnds.IsZero() || now.Before(loopEnds)) {
 		return
 	}
 	l.house = false
-	alarms := slices.Concat(l.untimely(), l.fenceAlarms(), l.unableAlarms())
+	m := l.membership(now)
+	alarms := slices.Concat(l.untimely(), m.Crashes.Alarms(), l.fenceAlarms(), l.unableAlarms())
 	planned, more := l.plan.Alarms(store.MaxAlarms - len(alarms))
-	l.publish(b, store.Membership{Alarms: append(alarms, planned...), More: more}, now)
+	m.Alarms, m.More = slices.Concat(alarms, planned), more
+	l.publish(b, m, now)
 	listed := map[model.Member]bool{}
 	for _, member := range l.facts.Members {
 		listed[member.Member] = true
@@ -44,12 +48,23 @@ func (l *leader) keepHouse(b *batch, now time.Time) {
 	}
 }
 
-// publish begins a batch with the members' states and the alarms of m, unless the dictionary has those.
-func (l *leader) publish(b *batch, m store.Membership, now time.Time) {
+// membership returns the present state of the members, with the alarms that were published last.
+func (l *leader) membership(now time.Time) store.Membership {
+	m := store.Membership{Alarms: l.published.Alarms, More: l.published.More}
 	for _, member := range l.facts.Members {
 		m.Members = append(m.Members, model.MemberStatus{Member: member.Member, State: member.State})
 	}
 	m.Features = l.features(m.Members)
+	joined := make(map[model.Member]crashloop.End, len(l.said))
+	for member, record := range l.said {
+		joined[member] = record.FormerEnd
+	}
+	m.Crashes = l.published.Crashes.With(crashloop.Change{Before: l.published.Members, After: m.Members, Leaving: l.leaving, Joined: joined, Leader: l.self, Now: now})
+	return m
+}
+
+// publish begins a batch with a membership, unless the dictionary has it.
+func (l *leader) publish(b *batch, m store.Membership, now time.Time) {
 	if r := store.MembershipRecord(m, l.published.Rev); r.Value != l.published.Value {
 		if l.waits(r, now) {
 			l.house = true

@@ -72,7 +72,7 @@ func (l *leader) awaitReturn(now time.Time) (wait time.Duration) {
 	}
 	if l.flying == nil && l.paused.IsZero() {
 		b := &batch{began: now}
-		l.publish(b, store.Membership{Alarms: l.published.Alarms, More: l.published.More}, now)
+		l.publish(b, l.membership(now), now)
 		if b.membership != nil {
 			l.send(b)
 		}

@@ -26,6 +26,7 @@ const (
 	AlarmMassFailure     = "mass-failure"
 	AlarmRedundancyLost  = "redundancy-lost"
 	AlarmCannotStart     = "cannot-start"
+	AlarmCrashLoop       = "crash-loop"
 	AlarmProbeFailing    = "probe-failing"
 	AlarmStopUnclean     = "stop-unclean"
 	AlarmFewSpares       = "few-spares"
@@ -130,6 +131,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmMassFailure, Severity: Critical},
 	{Name: AlarmRedundancyLost, Severity: Warning, Passing: true, Remedy: "start a member that may stand by; for the reason: gendac why UNIT"},
 	{Name: AlarmCannotStart, Severity: Warning, NeedsOperator: true, Remedy: "install or repair it there: the member notices that within seconds"},
+	{Name: AlarmCrashLoop, Severity: Warning, Remedy: "find the cause in the logs of those members; the alarm ends with their graceful restart, or after five minutes without a crash"},
 	{Name: AlarmProbeFailing, Severity: Warning, Remedy: "run the probe by hand on that member, and repair the service or the probe"},
 	{Name: AlarmStopUnclean, Severity: Warning, Remedy: "release what the service still holds on that member; for a systemd unit, then run systemctl reset-failed"},
 	{Name: AlarmFewSpares, Severity: Warning, Passing: true, Remedy: "start more members of this group"},

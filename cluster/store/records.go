@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/gendac/gendac/cluster/internal/crashloop"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -17,6 +18,8 @@ type Membership struct {
 	More    int                  `json:"more,omitempty"` // alarms that were left out
 	// Features has the names of members by the features that they announced last, joined by spaces. It outlives their processes.
 	Features map[string][]string `json:"features,omitempty"`
+	// Crashes counts the recent crashes of members.
+	Crashes crashloop.Counts `json:"crashes,omitempty"`
 }
 
 const (
@@ -39,6 +42,8 @@ type MemberRecord struct {
 
 	File     string `json:"file,omitempty"`      // the digest of the specification that it was started with; empty if it had none
 	JoinedAt uint64 `json:"joined_at,omitempty"` // the first version that it ran by; zero from a release that does not tell its file
+
+	FormerEnd crashloop.End `json:"former_end,omitempty"` // how the member's process before this one has ended
 }
 
 // A Record is one entry of the dictionary as it shall be: without a Value there shall be none.

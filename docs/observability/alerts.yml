@@ -111,11 +111,13 @@ groups:
           description: Start it. If it is gone for good, use gendac member remove.
 
       # For the alarms that have no rule of their own. The severity is that of the alarm. Every member reports those of all members.
+      # Only the leader reports crash-loop, so scrapes miss it while the leader itself crashes.
       - alert: GendacAlarmRaised
         expr: |
           max by (cluster, group, name, severity) (
             gendac_alarm{severity!="notice", name!~"no-candidate|not-active|awaits-command|stop-failed|fence-required|not-promotable|unguarded|redundancy-lost"}
               or gendac_alarm{running="true"}
+              or max_over_time(gendac_alarm{name="crash-loop"}[1m])
           ) > 0
         for: 1m
         annotations:

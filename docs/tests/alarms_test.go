@@ -57,12 +57,15 @@ func TestEveryAlarmIsDeclaredOnce(t *testing.T) {
 func TestAlertsAndDashboardFollowTheTableOfAlarms(t *testing.T) {
 	down := alarmNames(func(k model.AlarmKind) bool { return k.UnitDown })
 	withRule := alarmNames(func(k model.AlarmKind) bool { return k.UnitDown || k.Name == model.AlarmRedundancyLost })
-	for file, selectors := range map[string]int{"observability/alerts.yml": 3, "observability/dashboard.json": 1} {
+	for file, selectors := range map[string]int{"observability/alerts.yml": 4, "observability/dashboard.json": 1} {
 		found := alarmSelector.FindAllStringSubmatch(strings.ReplaceAll(readFile(t, file), `\"`, `"`), -1)
 		if len(found) != selectors {
 			t.Errorf("%s selects alarms by name %d times, not %d", file, len(found), selectors)
 		}
 		for _, m := range found {
+			if m[1] == "=" && m[2] == model.AlarmCrashLoop { // it bridges the scrapes that find no leader
+				continue
+			}
 			want := map[string][]string{"=": {model.AlarmRedundancyLost}, "=~": down, "!~": withRule}[m[1]]
 			if got := slices.Sorted(strings.SplitSeq(m[2], "|")); !slices.Equal(got, want) {
 				t.Errorf("%s: %s must name %s", file, m[0], strings.Join(want, "|"))

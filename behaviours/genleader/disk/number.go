@@ -13,6 +13,8 @@ const numberName = "incarnation"
 type Number struct {
 	Incarnation uint64 `json:"incarnation"`
 	TakenUp     bool   `json:"takenUp"`
+	// End tells the next process how this one has ended. The store does not interpret it.
+	End string `json:"end,omitempty"`
 }
 
 // Number returns what KeepNumber kept last; zero: nothing. Errors: *CorruptError, or the system's.

@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -12,11 +13,14 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/disk"
 	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/internal/crashloop"
 	"github.com/gendac/gendac/cluster/leader"
 )
 
 // farAhead is from how far ahead of the clock a number is not counted on from, if nobody has taken it up.
 const farAhead = 24 * time.Hour
+
+const recordStopWithin = time.Second
 
 // nextIncarnation is that of a process that starts now: above those of all before it, whatever the clock says. Only a number
 // from far ahead that nobody had taken up is not counted on from, because the others would not hear it either.
@@ -42,9 +46,9 @@ func (n *Member) Load(storage Storage) error {
 	if err != nil {
 		return fmt.Errorf("node: DataDir: %w", err)
 	}
-	n.incarnation = nextIncarnation(fresh, last)
+	n.incarnation, n.formerEnd = nextIncarnation(fresh, last), crashloop.End(last.End)
 	n.takenUp.Store(last.TakenUp && n.incarnation == last.Incarnation+1)
-	if err := n.store.KeepNumber(disk.Number{Incarnation: n.incarnation, TakenUp: n.takenUp.Load()}); err != nil {
+	if err := n.store.KeepNumber(numberOf(n)); err != nil {
 		return fmt.Errorf("node: DataDir: %w", err)
 	}
 	return nil
@@ -78,10 +82,30 @@ func (n *Member) keepNumber() {
 	}
 	n.keeping.Lock()
 	defer n.keeping.Unlock()
-	err := n.store.KeepNumber(disk.Number{Incarnation: n.member().Incarnation, TakenUp: n.takenUp.Load()})
+	err := n.store.KeepNumber(numberOf(n))
 	if err != nil && !errors.Is(err, os.ErrClosed) {
 		n.cfg.Logger.Warn("the incarnation is not kept", slog.Any("err", err))
 	}
+}
+
+// numberOf returns what a process keeps for its successor. A crash writes nothing, so the file says so in advance.
+func numberOf(n *Member) disk.Number {
+	end := crashloop.Crashed
+	if n.isStopWanted.Load() {
+		end = crashloop.Stopped
+	}
+	return disk.Number{Incarnation: n.member().Incarnation, TakenUp: n.takenUp.Load(), End: string(end)}
+}
+
+// recordStop tells the next process that this one was told to stop. A stalled disk delays the stop by at most recordStopWithin.
+func recordStop(ctx context.Context, n *Member) {
+	ctx, done := context.WithTimeout(ctx, recordStopWithin)
+	n.isStopWanted.Store(true)
+	go func() {
+		defer done()
+		n.keepNumber()
+	}()
+	<-ctx.Done()
 }
 
 // member is this process as its group knows it.

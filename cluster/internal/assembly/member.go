@@ -19,6 +19,7 @@ import (
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/events"
 	"github.com/gendac/gendac/cluster/internal/assembly/alarmshare"
+	"github.com/gendac/gendac/cluster/internal/crashloop"
 	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/cluster/leader"
@@ -80,6 +81,9 @@ type Member struct {
 	exchange    alarmshare.Exchange
 	cuts        cuts
 	crashed     firstCrash // of the tree's actors
+
+	formerEnd    crashloop.End // how the process before this one has ended
+	isStopWanted atomic.Bool   // the member stops on request, and not for a failure
 
 	stopping  atomic.Bool
 	released  atomic.Bool // the member has given up its votes, so its stop is not forced
@@ -185,7 +189,7 @@ func (n *Member) tell(pid *atomic.Pointer[actor.PID], msg any) {
 // Start spawns the agent and the leader before the group: they hear of everything from its first entry on.
 func (n *Member) Start() error {
 	own := agent.Config{
-		Self: n.member(), File: ownFile(n.cfg), Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
+		Self: n.member(), File: ownFile(n.cfg), FormerEnd: n.formerEnd, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
 		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Preflight: n.cfg.Preflight,
 		Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },

@@ -28,6 +28,9 @@ func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Lo
 	case len(s.Members) == 1:
 		return nil, nil
 	}
+	if err := c.node.thin.observe(ctx); err != nil {
+		return nil, err
+	}
 	now, err := c.Foresee(ctx, admin.Supposition{})
 	if err != nil {
 		return nil, err
@@ -47,7 +50,10 @@ func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Lo
 		Approved: recordAt[rollout.Approval](c.node.dict, approvalKey).At(c.node.cfg.Now()),
 	}
 	losses = append(losses, service.LostWith(member)...)
-	return slices.Concat(losses, c.node.Groups.SurveySettled(ctx, votersChange).Losses(member), stop.Losses()), nil
+	groups := c.node.Groups.SurveySettled(ctx, votersChange)
+	withCluster := append(fitness.Quorums{fitness.ClusterQuorum(ClusterGroup, s.Members)}, groups...)
+	looping := c.node.records.Membership().Crashes.Looping()
+	return slices.Concat(losses, groups.Losses(member), withCluster.LossesToCrashLoops(member, looping), stop.Losses()), nil
 }
 
 // settled looks until no change of the voters is under way.

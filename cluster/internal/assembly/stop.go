@@ -45,6 +45,9 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 	if n.stopping.CompareAndSwap(false, true) {
 		n.roster.dismissed.Store(errors.Is(reason, ErrRemoved))
 		n.tell(&n.agentPID, agent.Stop{Patience: n.stopPatience()})
+		if !errors.Is(reason, ErrFailed) {
+			recordStop(ctx, n)
+		}
 		if errors.Is(reason, ErrRemoved) {
 			_ = n.awaitStopped(ctx) // the vote may be needed whatever the result, and instances may stop meanwhile
 			n.keepVoting()
