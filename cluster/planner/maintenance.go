@@ -147,15 +147,17 @@ func (t *turn) awaitsMaintenance(w *model.Wish) (waits bool, why string) {
 		return true, t.name.String() + " is being moved"
 	}
 	for _, name := range m.Members {
-		if (w.Member == "" || w.Member == name) && !t.hasHeard(t.up(name), m.Number) {
+		if w.Member != "" && w.Member != name {
+			continue
+		}
+		if !t.hasHeard(t.up(name), m.Number) {
 			return true, name + " has yet to put " + t.name.String() + " into maintenance"
 		}
-	}
-	// A silent member runs its services until its lease ends, and would stop them if the operator restarted it now.
-	for _, r := range t.reports {
-		isAsked := slices.Contains(m.Members, r.Member.Name) && (w.Member == "" || w.Member == r.Member.Name)
-		if isAsked && t.mayAnswer(r.Member) && !t.hasHeard(r.Member, m.Number) {
-			return true, r.Member.Name + " is not in contact, and has yet to put " + t.name.String() + " into maintenance"
+		// A silent member runs its services until its lease ends, and would stop them if the operator restarted it now.
+		for _, r := range t.reports {
+			if r.Member.Name == name && t.mayAnswer(r.Member) && !t.hasHeard(r.Member, m.Number) {
+				return true, name + " is not in contact, and has yet to put " + t.name.String() + " into maintenance"
+			}
 		}
 	}
 	return false, ""
