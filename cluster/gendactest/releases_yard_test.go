@@ -380,5 +380,8 @@ func (y *yard) audit() {
 		succeeded, failed := y.count(func(c yardCall) bool { return c.key == key })
 		y.want(isSettled && got[0] >= succeeded && got[0] <= succeeded+failed, "%s has %v after %d readings and %d failures: %v", key, got, succeeded, failed, err)
 	}
-	y.want(y.await(2*time.Minute, func() bool { return len(urgentAlarms(y.member("front"))) == 0 }), "an alarm stays")
+	// A forced release kills the workers, and crash-loop lasts for five minutes after the last kill.
+	isLoop := func(text string) bool { return strings.HasPrefix(text, model.AlarmCrashLoop) }
+	y.want(y.await(2*time.Minute, func() bool { return len(slices.DeleteFunc(urgentAlarms(y.member("front")), isLoop)) == 0 }), "an alarm stays")
+	y.want(y.await(5*time.Minute, func() bool { return !slices.ContainsFunc(urgentAlarms(y.member("front")), isLoop) }), "the crash loop stays")
 }
