@@ -37,7 +37,7 @@ type agent struct {
 	spec      *store.Specification // that the dictionary has; nil: none, and there are no orders to carry out yet
 	file      *string              // see store.MemberRecord.File; nil: the member does not tell
 	formerEnd crashloop.End        // see store.MemberRecord.FormerEnd
-	joinedAt  uint64               // likewise; zero until it has caught up
+	joinedAt  uint64               // see store.MemberRecord.JoinedAt; zero until the member has caught up
 	timing    spec.Timing          // that this member was started with
 	program   *model.Program       // of this member
 	self      model.Member

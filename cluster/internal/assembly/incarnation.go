@@ -88,7 +88,7 @@ func (n *Member) keepNumber() {
 	}
 }
 
-// numberOf returns what a process keeps for its successor. A crash writes nothing, so the file says so in advance.
+// numberOf returns what a process keeps for its successor. The end is Crashed until a stop begins, since a crash cannot write.
 func numberOf(n *Member) disk.Number {
 	end := crashloop.Crashed
 	if n.isStopWanted.Load() {
