@@ -148,6 +148,13 @@ func (s stop) wasDiverted(unit model.Unit) bool {
 // isSteady says whether a stay has run all the while that the stop may have been decided.
 func (s stop) isSteady(other *stay) bool { return other.began <= s.from && other.until() > s.at }
 
+// isSuperseded says whether another activation of a stay's unit had begun before the stop. A paused process learns that only later.
+func (s stop) isSuperseded(other *stay) bool {
+	return slices.ContainsFunc(s.activations[other.name.Unit], func(next *stay) bool {
+		return next.member != other.member && next.began > other.began && next.began <= s.at
+	})
+}
+
 // idleSince returns when the activation ended that a unit had before the stop was decided; zero if it had none.
 func (s stop) idleSince(unit model.Unit) (at time.Duration) {
 	for _, other := range s.activations[unit] {
@@ -170,7 +177,7 @@ func (s stop) sharesDomain(e era, u spec.Unit, others []string) bool {
 			if unit.Group == u.Group && unit != u.Name {
 				at := domain(other.member.Name())
 				visited[at] = true
-				occupied[at] = occupied[at] || s.isSteady(other)
+				occupied[at] = occupied[at] || (s.isSteady(other) && !s.isSuperseded(other))
 			}
 		}
 	}
