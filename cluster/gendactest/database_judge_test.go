@@ -99,6 +99,14 @@ func (a *audit) loses(d *database, primary *copyOfData) {
 	}
 }
 
+// stops releases a synchronous orphan that the operator halts. After its restart, only the primary's copy can show that it lacks nothing.
+func (a *audit) stops(d *database, c *copyOfData) {
+	r := d.run
+	if d.synchronous && a.orphan.member == c.member && r.causes.has(cause{halted, c.member, "db", r.now() - orderTime, r.now()}) {
+		a.orphan = orphan{}
+	}
+}
+
 // awaitsSuccessor finds a standby that is not promoted although nothing has happened to it.
 func (a *audit) awaitsSuccessor(d *database) {
 	r, o := d.run, a.orphan

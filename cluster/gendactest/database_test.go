@@ -276,6 +276,7 @@ func (k dbServer) Start(ctx *app.Context, start app.Start) (err error) {
 func (k dbServer) Stop(ctx *app.Context) ([]byte, error) {
 	return nil, k.on(ctx.Member(), func(c *copyOfData) {
 		if c.ctx != nil && c.ctx.Self() == ctx.Self() {
+			k.audit.stops(k.database, c)
 			c.halt()
 		}
 	})

@@ -189,6 +189,11 @@ func TestWhatBecomesOfADatabase(t *testing.T) {
 			name: "a synchronous standby has caught up since its restart", d: &database{synchronous: true},
 			script: "2s crash standby:db\n9s kill a1 for 20s", actives: "a1 b1", down: 6 * time.Second,
 		},
+		{
+			name: "a synchronous standby is halted before its promotion", d: &database{synchronous: true},
+			script: "9s kill a1 for 25s\n10s halt db for 2s", actives: "a1 b1", alarm: "db at b1 has restarted since it was in sync",
+		},
+		{name: "an asynchronous standby is halted before its promotion", d: &database{}, script: "9s kill a1 for 25s\n10s halt db for 2s", actives: "a1 b1"},
 		{name: "the primary is emptied", d: &database{}, script: "5s empty-data a1", actives: "a1 b1", down: time.Second},
 		{name: "a volatile primary is emptied", d: &database{volatile: true}, script: "5s empty-data a1", actives: "a1 b1", down: time.Second},
 		{name: "a volatile primary gets an older file", d: &database{volatile: true}, script: "5s old-data a1 by 600ms", actives: "a1 b1", down: time.Second},
