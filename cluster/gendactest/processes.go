@@ -102,11 +102,24 @@ func (r *run) retire(box *machine, m *Member) {
 	if leader == nil || r.now() < box.listed+retireAfter {
 		return
 	}
-	if view := leader.view(); !view.Changing && !slices.ContainsFunc(view.Voters, func(v genleader.Member) bool { return v.Name == m.Name() }) {
+	if !countsOnVote(leader, m.Name()) {
 		r.judge.note("%s is switched off", m.Name())
 		m.die(poweredOff)
 		box.retired = true
 	}
+}
+
+// countsOnVote says whether the cluster's group or a user's may need the vote of a member, as the leader sees them.
+func countsOnVote(leader *Member, name string) bool {
+	views := []genleader.View{leader.view()}
+	for group, replica := range leader.core.Groups.Running() {
+		if leader.core.Groups.Follows(group) {
+			views = append(views, replica.View())
+		}
+	}
+	return slices.ContainsFunc(views, func(view genleader.View) bool {
+		return view.Changing || slices.ContainsFunc(view.Voters, func(v genleader.Member) bool { return v.Name == name })
+	})
 }
 
 // restarts are the faults that end a process and start the next.

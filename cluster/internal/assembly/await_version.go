@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -55,7 +56,11 @@ func (c Control) differs(version uint64) (missing string, failed bool) {
 	if s.Number != version {
 		return fmt.Sprintf("%s uses %v", n.cfg.Name, s), false
 	}
-	if missing = membersDiffer(s, n.records.View(), n.group.View().Voters); missing != "" {
+	records, cluster := n.records.View(), n.group.View()
+	if missing = membersDiffer(s, records, cluster.Voters); missing != "" {
+		return missing, false
+	}
+	if missing = pendingDismissal(s.Spec, records, cluster, n.Groups.FollowingViews()); missing != "" {
 		return missing, false
 	}
 	plan := n.foresee(leader.Supposition{})
@@ -105,6 +110,26 @@ func membersDiffer(s *store.Specification, records store.View, voters []genleade
 	}
 	if name := unlistedVoter(s.Spec, voters); name != "" {
 		return name + " still votes: it is needed until a majority of the other voters is up"
+	}
+	return ""
+}
+
+// pendingDismissal describes a removed member that has to keep running, because a change of voters or a user's Raft group may need its
+// vote. A lost member is not awaited: its removal may be the first step in the repair of that group.
+func pendingDismissal(s *spec.Spec, records store.View, cluster genleader.View, groups map[string]genleader.View) string {
+	for _, m := range records.Membership.Members {
+		name := m.Member.Name
+		if _, listed := s.Members[name]; listed || m.State != model.Up {
+			continue
+		}
+		if cluster.Changing {
+			return name + " is needed until the voters have changed"
+		}
+		for _, group := range slices.Sorted(maps.Keys(groups)) {
+			if view := groups[group]; view.Changing || named(view.Voters, name) {
+				return fmt.Sprintf("%s is needed until the Raft group %q votes without it", name, group)
+			}
+		}
 	}
 	return ""
 }

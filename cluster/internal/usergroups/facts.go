@@ -182,6 +182,17 @@ func (s *Set) Dismisses() bool {
 	return true
 }
 
+// FollowingViews returns this member's view of each running group that follows the specification and is not retired, by name.
+func (s *Set) FollowingViews() map[string]genleader.View {
+	views := map[string]genleader.View{}
+	for name, group := range s.Running() {
+		if s.Follows(name) && !s.IsRetired(name) {
+			views[name] = group.View()
+		}
+	}
+	return views
+}
+
 func (s *Set) remindOfVote(group string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
