@@ -189,9 +189,27 @@ func (s *story) upgrade(ctx context.Context) error {
 	return nil
 }
 
+// takeDown kills a member, and waits until its guard has ended the server. Until then, a standby still receives orders.
+func (s *story) takeDown(ctx context.Context, member string) error {
+	pid, err := s.postmaster(member)
+	if err != nil {
+		return err
+	}
+	if err := s.end(member, syscall.SIGKILL); err != nil {
+		return err
+	}
+	_, err = await(ctx, "the end of the server", func(context.Context) (string, error) {
+		if errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
+			return "the end of the server", nil
+		}
+		return "it still runs on " + member, nil
+	})
+	return err
+}
+
 func (s *story) stale(ctx context.Context) error {
 	began := time.Now()
-	if err := s.end("b1", syscall.SIGKILL); err != nil {
+	if err := s.takeDown(ctx, "b1"); err != nil {
 		return err
 	}
 	if err := errors.Join(s.sell(ctx, "a1", began), s.end("a1", syscall.SIGKILL), s.start("b1")); err != nil {
