@@ -91,6 +91,7 @@ type instance struct {
 	spent   uint64 // no activation under this or a lower epoch
 	runs    model.Definition
 	renewal model.Renewal // of the latest order
+	want    model.Report  // the latest goal, which outlasts a stop that is under way
 }
 
 // A process is one incarnation of a member.
@@ -265,8 +266,8 @@ func (m *cluster) apply(p *process, o model.Order) {
 			p.instances[want.Instance] = i
 		}
 		want.Definition = cmp.Or(p.definition(u.Name), u.Definition)
-		i.renewal = o.Renewal
 		m.goal(p, i, want)
+		i.renewal, i.want = o.Renewal, want
 		p.renew(i)
 		p.say(i)
 	}
@@ -340,6 +341,11 @@ func (m *cluster) progress(p *process, fails func() bool) {
 			i.Lag = m.clock / time.Second % 3 * 2 * time.Second
 		}
 		if i.Phase != was || i.Lag != behind {
+			p.say(i)
+		}
+		if was == model.Stopping || was == model.Quiescing {
+			i.want.Definition = cmp.Or(p.definition(name.Unit), i.want.Definition)
+			m.goal(p, i, i.want)
 			p.say(i)
 		}
 	}
