@@ -96,9 +96,9 @@ func (c Control) Version(ctx context.Context, number uint64) (spec.Version, *spe
 }
 
 // AwaitVersion waits until a version is rolled out: all members in contact have it, every unit runs as specified, removed units
-// have stopped, and no Raft group on this member needs the vote of a removed member that is up. If the rollout fails, or ctx ends first,
-// the error is an *admin.Unsettled. If a later version is applied, it matches admin.ErrOtherVersion.
-// Each poll costs time in the number of units.
+// have stopped, and no Raft group on this member needs the vote of a removed member that is up. Retired groups, and groups with
+// candidates of their own, do not count. If the rollout fails, or ctx ends first, the error is an *admin.Unsettled. If a later version is
+// applied, it matches admin.ErrOtherVersion. Each poll costs time in the number of units.
 func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
 	return c.body.AwaitVersion(ctx, version)
 }
