@@ -85,10 +85,11 @@ func (a *agent) direct(i *instance, goal appctrl.Goal) {
 	case i.told && sameGoal(i.goal, goal):
 		return
 	case !i.told && goal.Want == appctrl.Absent:
-		switch told := i.said(); {
-		case told && !i.place.awaited: // while somebody waits for just that report it stays
+		hasAnswered := i.said() && i.slot.report.Epoch >= goal.Epoch
+		switch {
+		case i.said() && !i.place.awaited: // while somebody waits for just that report it stays
 			a.withdraw(i)
-		case !told && i.place.awaited: // the activation was over before this member heard of it
+		case !hasAnswered && i.place.awaited: // the activation was over before this member heard of it
 			i.spent = max(i.spent, goal.Epoch)
 			a.say(i, &model.Report{Member: a.self, Instance: i.name, Phase: model.Idle, Epoch: goal.Epoch})
 		}
