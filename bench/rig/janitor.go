@@ -14,12 +14,12 @@ import (
 var ours = "RIG_" + rand.Text() + "_"
 
 // sweep waits until its descriptor 3 is closed. It gives the processes with the mark $1 a grace of $2 seconds, and kills them.
+// It looks again even if it has found none: a process shows no environment while it is in execve.
 const sweep = `
 left() { grep -ls "$1" /proc/[0-9]*/environ | cut -d/ -f3; }
 (
 	read -r _ <&3
 	for pause in "$2" 1 1 1; do
-		[ -n "$(left "$1")" ] || exit
 		sleep "$pause"
 		kill -KILL $(left "$1")
 	done
