@@ -13,7 +13,7 @@ import (
 )
 
 // releases are the commits whose interfaces may only grow. Add each new release here.
-var releases = []string{"0969cec", "55c4398", "f69c6eb", "57a5b9ba", "e2884430"}
+var releases = []string{"0969cec", "55c4398", "f69c6eb", "57a5b9ba", "e2884430", "ecfa5f64"}
 
 // compatible fails if the work tree has lost or changed anything that a release offered, or offers more than users need.
 func (r *runner) compatible() error {
@@ -51,14 +51,20 @@ func (r *runner) offerOf(release string) (*offer, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(dir) //nolint:errcheck // it is a temporary directory
-	archive := filepath.Join(dir, "source.tar")
-	if _, err := r.read("git", "archive", "-o", archive, release); err != nil {
-		return nil, fmt.Errorf("release %s is needed (in a shallow clone, run git fetch --unshallow): %w", release, err)
-	}
-	if _, err := r.read("tar", "-xf", archive, "-C", dir); err != nil {
+	if err := r.unpack(release, dir); err != nil {
 		return nil, err
 	}
 	return loadOffer(dir)
+}
+
+// unpack writes the files of a release into a directory.
+func (r *runner) unpack(release, dir string) error {
+	archive := filepath.Join(dir, "source.tar")
+	if _, err := r.read("git", "archive", "-o", archive, release); err != nil {
+		return fmt.Errorf("release %s is needed (in a shallow clone, run git fetch --unshallow): %w", release, err)
+	}
+	_, err := r.read("tar", "-xf", archive, "-C", dir)
+	return err
 }
 
 func loadOffer(dir string) (*offer, error) {

@@ -2,7 +2,7 @@
 //
 //	go run ./bench/cmd/check                  what CI checks; it goes on after a step that fails
 //	go run ./bench/cmd/check -release         also what rarely changes, more of the race detector, a newer Consul, and fresh seeds
-//	go run ./bench/cmd/check -part 2          one of the six parts of -release
+//	go run ./bench/cmd/check -part 2          one of the seven parts of -release
 //	go run ./bench/cmd/check -only lint,test  only these steps
 //	go run ./bench/cmd/check -only process -run 'node.*Cut' -v
 //	                                          only some process tests, with their times
@@ -47,6 +47,7 @@ var steps = []step{
 	{"generated", "generated files are current", (*runner).generated},
 	{"install", "install Consul 1.7.3, or with -release build 1.14.11", (*runner).install},
 	{"test", "go test ./...", (*runner).test},
+	{"former", "the tests and the manual's programs of the former release pass with today's source", (*runner).former},
 	{"race", "the tests of concurrent packages under the race detector, or with -release of all", (*runner).raceTests},
 	{"long", "the sweeps, and the tests that call the go tool", (*runner).long},
 	{"simulator", "a few seeds of the simulator under the race detector, or with -release all its tests", (*runner).simulator},
@@ -75,6 +76,7 @@ var releaseParts = []string{
 	"properties,seeds",
 	"race",
 	"simulator",
+	"install,former",
 }
 
 // A runner is where the steps find what they share.
@@ -113,7 +115,7 @@ func run(args []string, out io.Writer) int {
 	fuzzTime := flags.String("fuzztime", "2000x", "how often (2000x) or how long (1m) each fuzz target runs; with a time, Go may take its own deadline for a failure")
 	verbose := flags.Bool("v", false, "print the times of every process test")
 	match := regexp.MustCompile("")
-	flags.Func("run", "run only the process tests whose name, or directory and name with a space between, match this `regexp`", func(text string) (err error) {
+	flags.Func("run", "run only the process tests, or the tests of former releases, whose name, or directory and name with a space between, match this `regexp`", func(text string) (err error) {
 		match, err = regexp.Compile(text)
 		return err
 	})

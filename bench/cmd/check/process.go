@@ -42,6 +42,10 @@ type processTest struct {
 	alone bool
 }
 
+func (t processTest) matches(pattern *regexp.Regexp) bool {
+	return pattern.MatchString(t.name) || pattern.MatchString(t.dir+" "+t.name)
+}
+
 // runsProduct says whether the tests of a directory run gendac's code in their own process. The others only drive programs, in which
 // the race detector of the test would see nothing.
 func runsProduct(dir string) bool {
@@ -59,9 +63,7 @@ func (r *runner) process() error {
 	if err != nil {
 		return err
 	}
-	tests = slices.DeleteFunc(tests, func(t processTest) bool {
-		return !r.match.MatchString(t.name) && !r.match.MatchString(t.dir+" "+t.name)
-	})
+	tests = slices.DeleteFunc(tests, func(t processTest) bool { return !t.matches(r.match) })
 	if len(tests) == 0 {
 		return fmt.Errorf("no process test matches %q", r.match)
 	}
@@ -175,18 +177,7 @@ func (r *runner) buildSuites(scratch string, tests []processTest) error {
 		suites[t.suite] = true
 	}
 	todo := slices.Collect(maps.Keys(suites))
-	outcomes := inPool(todo, func(running int) bool { return running < 2 }, func(s suite) outcome {
-		args := []string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-tags", "process", "-o", s.program(scratch)}
-		if s.raced {
-			args = append(args, "-race")
-		}
-		if r.isOtherModule(r.path(s.dir)) {
-			args = append(args, "-mod=mod") // its go.mod follows ours
-		}
-		cmd := command("go", args...)
-		cmd.Dir, cmd.Env = r.path(s.dir), append(os.Environ(), roomy)
-		return execute(scratch, cmd)
-	})
+	outcomes := inPool(todo, func(running int) bool { return running < 2 }, func(s suite) outcome { return r.buildSuite(scratch, s) })
 	var failures error
 	for i, o := range outcomes {
 		r.cpu += o.cpu
@@ -198,15 +189,34 @@ func (r *runner) buildSuites(scratch string, tests []processTest) error {
 	return failures
 }
 
+func (r *runner) buildSuite(scratch string, s suite) outcome {
+	args := []string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-tags", "process", "-o", s.program(scratch)}
+	if s.raced {
+		args = append(args, "-race")
+	}
+	if r.isOtherModule(r.path(s.dir)) {
+		args = append(args, "-mod=mod") // its go.mod follows ours
+	}
+	cmd := command("go", args...)
+	cmd.Dir, cmd.Env = r.path(s.dir), append(os.Environ(), roomy)
+	return execute(scratch, cmd)
+}
+
+// runOne runs a test in a process of its own.
+func (r *runner) runOne(scratch string, t processTest) outcome {
+	cmd := command(t.program(scratch), "-test.run=^"+t.name+"$", "-test.v", "-test.timeout=10m", "-test.paniconexit0")
+	cmd.Dir = r.path(t.dir)
+	cmd.Env = append(cmd.Environ(), rig.Programs+"="+filepath.Join(scratch, "programs"), promptExit)
+	o := execute(scratch, cmd)
+	o.err = verdict(t.name, o)
+	return o
+}
+
 // runProcessTests runs the pool, and then the tests that need the machine to themselves.
 func (r *runner) runProcessTests(scratch string, tests []processTest) error {
 	var printing sync.Mutex
 	run := func(t processTest) outcome {
-		cmd := command(t.program(scratch), "-test.run=^"+t.name+"$", "-test.v", "-test.timeout=10m", "-test.paniconexit0")
-		cmd.Dir = r.path(t.dir)
-		cmd.Env = append(cmd.Environ(), rig.Programs+"="+filepath.Join(scratch, "programs"), promptExit)
-		o := execute(scratch, cmd)
-		o.err = verdict(t.name, o)
+		o := r.runOne(scratch, t)
 		printing.Lock()
 		defer printing.Unlock()
 		r.tell(t, o)
