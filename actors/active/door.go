@@ -132,7 +132,7 @@ func (m *Message) Envelope() *actor.MessageEnvelope { return actor.WrapEnvelope(
 
 func refuse(door *actor.PID, msg any) {
 	if call, is := msg.(*process.Request); is {
-		process.Respond(call.From, nil, &process.ExitError{Who: door, Reason: process.ErrNoProc})
+		call.Refuse(door)
 	}
 }
 
@@ -144,7 +144,7 @@ func (d *door) SendUserMessage(me *actor.PID, envelope any) {
 		return
 	}
 	if call, is := msg.(*process.Request); is && isForDoor(call.Body) {
-		if report, is := call.Body.(futureReport); is {
+		if report, is := call.Body.(futureReport); is && target.role.Active() {
 			report.addTo(d.TallyFor(nil))
 		}
 		process.Respond(call.From, nil, nil)

@@ -2,6 +2,7 @@ package active
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -89,7 +90,7 @@ var _ actor.Process = (*router)(nil)
 // SendUserMessage implements actor.Process.
 func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 	if isPoison(actor.UnwrapEnvelopeMessage(envelope)) { // the door of an older release would let it in
-		r.target.system.DeadLetter.SendUserMessage(me, envelope)
+		r.drop(envelope)
 		return
 	}
 	r.mu.Lock()
@@ -104,7 +105,7 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 		}
 	}
 	if r.over || len(r.waiting) == maxWaiting {
-		r.target.system.DeadLetter.SendUserMessage(me, envelope)
+		r.drop(envelope)
 		return
 	}
 	r.waiting = append(r.waiting, waiting{envelope, time.Now()})
@@ -112,6 +113,12 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 		r.draining = true
 		r.work.Go(r.drain)
 	}
+}
+
+// drop makes a dead letter of a message that has reached nobody. A caller is told so first, since a dead letter is no proof of it.
+func (r *router) drop(envelope any) {
+	refuse(r.me, actor.UnwrapEnvelopeMessage(envelope))
+	r.target.system.DeadLetter.SendUserMessage(r.me, envelope)
 }
 
 // drain passes on what waits, until nothing does.
@@ -166,7 +173,7 @@ func (r *router) flush() bool {
 			if time.Since(next.since) < process.DefaultTimeout {
 				return false
 			}
-			r.target.system.DeadLetter.SendUserMessage(r.me, next.envelope)
+			r.drop(next.envelope)
 		}
 		r.waiting = r.waiting[1:]
 	}
@@ -183,7 +190,7 @@ func (r *router) end() {
 	r.stop()
 	r.work.Wait()
 	for _, w := range left {
-		r.target.system.DeadLetter.SendUserMessage(r.me, w.envelope)
+		r.drop(w.envelope)
 	}
 }
 
@@ -202,6 +209,9 @@ func (r *router) pass(envelope any) bool {
 		if call, is := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); is {
 			r.work.Go(func() { // a request does not cross members by itself
 				answer, err := Call[any](r.life, r.target, call.Body)
+				if errors.Is(err, ErrNobody) && call.WasTaken() { // another application has forwarded it
+					call.Refuse(r.me)
+				}
 				process.Respond(call.From, answer, err)
 			})
 			return true

@@ -71,13 +71,12 @@ func (c *futureCounter) release() {
 	}
 }
 
-// SendUserMessage implements actor.Process. A dead letter has not reached the actor, and does not count.
+// SendUserMessage implements actor.Process. A dead letter is a failure, since the actor may have forwarded the message. The door ignores
+// those of a role that has ended.
 func (c *futureCounter) SendUserMessage(_ *actor.PID, result any) {
 	defer c.release()
 	switch err, _ := result.(error); {
-	case errors.Is(err, actor.ErrDeadLetter):
-		return
-	case errors.Is(err, actor.ErrTimeout):
+	case errors.Is(err, actor.ErrTimeout), errors.Is(err, actor.ErrDeadLetter):
 		c.late.Add(1)
 	default:
 		c.answered.Add(1)
@@ -116,7 +115,7 @@ func init() {
 	})
 }
 
-var errFutureLate = errors.New("the actor has not answered a RequestFuture within its timeout")
+var errFutureLate = errors.New("the actor has not answered a RequestFuture within its timeout, or has sent it to the dead letters")
 
 // addTo counts the outcomes in a tally, which may be nil.
 func (r futureReport) addTo(tally *outcome.Tally) {

@@ -210,7 +210,12 @@ func (e *unanswered) Error() string {
 	return fmt.Sprintf("active: %s has not answered, and may have handled the call: %v", e.instance, e.cause)
 }
 
-func (e *unanswered) Unwrap() []error { return []error{ErrUncertain, e.cause} }
+func (e *unanswered) Unwrap() []error {
+	if errors.Is(e.cause, ErrNobody) { // the instance has crashed on the error of a call of its own
+		return []error{ErrUncertain}
+	}
+	return []error{ErrUncertain, e.cause}
+}
 
 // judge says what the error of a call to one activation means.
 func (t *Target) judge(pid *actor.PID, err error) error {
@@ -222,11 +227,11 @@ func (t *Target) judge(pid *actor.PID, err error) error {
 	case errors.As(err, &unsent) && unsent.To.Equal(pid):
 		return errElsewhere
 	case errors.As(err, &exit) && exit.Who.GetId() == pid.GetId():
-		if !exit.Taken {
+		if !exit.Taken && err == error(exit) { //nolint:errorlint // a wrapped exit is the handler's answer
 			return errElsewhere
 		}
 		return &unanswered{t.instance, err}
-	case errors.Is(err, process.ErrTimeout), errors.Is(err, process.ErrNodeDown), errors.Is(err, context.Canceled):
+	case errors.Is(err, process.ErrForwarded), errors.Is(err, process.ErrTimeout), errors.Is(err, process.ErrNodeDown), errors.Is(err, context.Canceled):
 		return &unanswered{t.instance, err}
 	default:
 		return err

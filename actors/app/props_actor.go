@@ -7,6 +7,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/ctxext"
+
+	"github.com/gendac/gendac/behaviours/sched"
 )
 
 // A treeActor is one actor of a tree, across the restarts that protoactor gives it. It stands in three places:
@@ -28,6 +30,7 @@ type treeActor struct {
 	stoppingAt atomic.Pointer[time.Time] // the time at which the actor got *actor.Stopping; nil before
 	childless  atomic.Bool               // the actor has handled *actor.Stopping, and its children have been told to stop
 	ended      atomic.Bool
+	givesWay   atomic.Bool // the actor waits at the gate, which is no hang
 	evicted    atomic.Bool // the actor's name has gone to a later instance
 
 	promoted bool // the incarnation has got Promoted; only the actor's turn uses this
@@ -111,6 +114,18 @@ func (a *treeActor) progress() {
 	}
 }
 
+// giveWay waits while the member's heartbeats need the processors. An actor whose lease has ended only stops, and does so at once.
+func (a *treeActor) giveWay() sched.Handler {
+	gate := a.guard.tree.gate
+	if !gate.IsOpen() && !a.guard.isCutOff() {
+		a.givesWay.Store(true)
+		gate.Wait()
+		a.progress()
+		a.givesWay.Store(false)
+	}
+	return gate.Begin()
+}
+
 // A probedMailbox is any mailbox of an actor of a tree.
 type probedMailbox struct{ actor.Mailbox }
 
@@ -143,6 +158,7 @@ func (a *treeActor) invokeSystem(msg any) {
 		}
 	case *actor.Started, *actor.Stop, *actor.Watch, *actor.Unwatch, *actor.Terminated, *actor.Failure:
 	default: // a continuation of ReenterAfter
+		defer a.giveWay().End()
 		if a.guard.tree.abandoned.Load() {
 			return
 		}

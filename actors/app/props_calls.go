@@ -86,7 +86,7 @@ func (r *callRoute) leave(from *callee) (wasLast bool) {
 	}
 	r.mu.Unlock()
 	for _, call := range unseen {
-		process.Respond(call.From, nil, &process.ExitError{Who: r.front(), Reason: process.ErrNoProc})
+		call.Refuse(r.front())
 	}
 	return wasLast
 }

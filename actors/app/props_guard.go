@@ -82,7 +82,7 @@ func (g *mailGuard) logPanic(id string, failure *process.PanicError) {
 // refuse tells the sender that nobody has handled a message.
 func refuse(system *actor.ActorSystem, who *actor.PID, envelope *actor.MessageEnvelope) {
 	if call, is := envelope.Message.(*process.Request); is {
-		process.Respond(call.From, nil, &process.ExitError{Who: who, Reason: process.ErrNoProc})
+		call.Refuse(who)
 		return
 	}
 	system.DeadLetter.SendUserMessage(who, envelope)

@@ -24,7 +24,8 @@ func stallOf(a *treeActor) stall {
 }
 
 func (s stall) isOver() bool {
-	return s.actor.ended.Load() || (s.actor.probedAt.Load() != s.since && s.actor.stoppingAt.Load() != s.since)
+	hasMovedOn := s.actor.probedAt.Load() != s.since && s.actor.stoppingAt.Load() != s.since
+	return hasMovedOn || s.actor.ended.Load() || s.actor.givesWay.Load()
 }
 
 // lookEvery is the longest time between two looks at a probe.

@@ -19,6 +19,7 @@ func treeMiddleware(next actor.ReceiverFunc) actor.ReceiverFunc {
 }
 
 func (a *treeActor) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+	defer a.giveWay().End()
 	switch envelope.Message.(type) {
 	case actor.SystemMessage, actor.AutoReceiveMessage, actor.AutoRespond:
 		a.receiveLifeCycle(next, c, envelope)
@@ -73,11 +74,18 @@ func (a *treeActor) receiveWork(next actor.ReceiverFunc, c actor.ReceiverContext
 	switch {
 	case !a.mayWork(envelope.Message):
 		a.guard.turnAway(a.pid, envelope)
+	case isCall && !takesCallsItself(c.Actor()) && !call.Take():
 	case isCall && a.isFront() && !process.KnowsCalls(c.Actor()):
 		a.deliver(next, c, &actor.MessageEnvelope{Header: envelope.Header, Message: call.Body, Sender: envelope.Sender}, call)
 	default:
 		a.deliver(next, c, envelope, nil)
 	}
+}
+
+// takesCallsItself reports whether an actor is a behaviour, which may still refuse a call and otherwise calls its Take.
+func takesCallsItself(a actor.Actor) bool {
+	_, isAnswerer := a.(process.Answerer)
+	return !isAnswerer && process.KnowsCalls(a)
 }
 
 // isFront reports whether messages from outside of the tree come to the actor.

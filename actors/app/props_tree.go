@@ -10,6 +10,9 @@ import (
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/behaviours/sched"
 )
 
 // A tree knows every living actor of one activation, also those that a supervisor has abandoned. It is a process that watches each of them
@@ -17,6 +20,7 @@ import (
 type tree struct {
 	system *actor.ActorSystem
 	watch  *actor.Watch
+	gate   *sched.Gate
 	empty  chan struct{} // closed when the tree is halted and all its actors have ended
 
 	stopping  atomic.Bool // the top actor has been told to stop
@@ -35,7 +39,7 @@ var (
 )
 
 func newTree(system *actor.ActorSystem) *tree {
-	t := &tree{system: system, empty: make(chan struct{}), actors: map[*actor.PID]*treeActor{}, fronts: map[*actor.PID]*treeActor{}}
+	t := &tree{system: system, gate: process.GateOf(system), empty: make(chan struct{}), actors: map[*actor.PID]*treeActor{}, fronts: map[*actor.PID]*treeActor{}}
 	me, _ := system.ProcessRegistry.Add(t, "gendac/tree/"+strconv.FormatUint(lastTree.Add(1), 36))
 	t.watch = &actor.Watch{Watcher: me}
 	return t
@@ -95,7 +99,7 @@ func (t *tree) connectedOf(actors map[*actor.PID]*treeActor) []*treeActor {
 // busy returns the actors that have not answered an earlier probe, and probes the others.
 func (t *tree) busy() (stalls []stall) {
 	for _, a := range t.living() {
-		if earlier := a.probedAt.Load(); a.busySince() == earlier {
+		if earlier := a.probedAt.Load(); a.busySince() == earlier && !a.givesWay.Load() {
 			stalls = append(stalls, stall{a, earlier})
 		}
 	}

@@ -105,6 +105,11 @@ func (i *instance) Receive(c actor.Context) {
 		c.Send(i.control, exited{Gen: i.born, Reason: "its actor ended"})
 	case *actor.Started, *actor.Restarting, *actor.Terminated:
 	case *active.Message:
+		if _, isRelay := i.app.(app.Relay); !isRelay { // the actors behind a relay give way themselves
+			gate := process.GateOf(c.ActorSystem())
+			gate.Wait()
+			defer gate.Begin().End()
+		}
 		if sent, ok := msg.Take(); ok {
 			i.deliver(c, sent, msg)
 		}
@@ -192,12 +197,19 @@ func (i *instance) deliver(c actor.Context, msg any, through *active.Message) {
 	if !i.serves {
 		return
 	}
+	relay, isRelay := i.app.(app.Relay)
+	if call, is := msg.(*process.Request); is && !isRelay {
+		call = call.Delegate(c.Self(), c.Self())
+		if !call.Take() {
+			return
+		}
+		msg = call
+	}
 	i.watch.ReceiveBegins()
 	defer i.watch.ReceiveEnded()
 	err := i.guard("Receive", func() error {
-		relay, is := i.app.(app.Relay)
 		switch {
-		case !is:
+		case !isRelay:
 			i.app.Receive(i.ctx, msg)
 		case through != nil:
 			relay.Relay(i.ctx, through.Envelope())

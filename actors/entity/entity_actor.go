@@ -84,6 +84,7 @@ func middleware(next actor.ReceiverFunc) actor.ReceiverFunc {
 }
 
 func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+	defer e.slot.giveWay().End()
 	switch envelope.Message.(type) {
 	case *actor.Started:
 		next(c, envelope)
@@ -159,6 +160,8 @@ func (e *Entity) deliver(j *job, next actor.ReceiverFunc, c actor.ReceiverContex
 	j.reach()
 	if call, is := envelope.Message.(*process.Request); is && e.plain {
 		envelope.Message = call.Body
+	} else if is && !e.wantsCast { // a behaviour takes its calls itself
+		call.Take()
 	}
 	if e.machine != nil && j.kind != turn.Call {
 		e.machine.casts = append(e.machine.casts, original{message: j.call.Body, value: &wire.Value{Type: j.name, Body: j.body}})
@@ -178,7 +181,7 @@ func (e *Entity) deliverOther(next actor.ReceiverFunc, c actor.ReceiverContext, 
 	if call, is := envelope.Message.(*process.Request); is {
 		caller = call.From
 		if !e.Role().Active() || e.slot.abandoned.Load() {
-			process.Respond(call.From, nil, &process.ExitError{Who: e.pid, Reason: process.ErrNoProc})
+			call.Refuse(e.pid)
 			return
 		}
 		if e.plain {

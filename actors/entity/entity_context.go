@@ -111,6 +111,7 @@ func (c *actorContext[Future]) ReenterAfter(f Future, then func(result any, err 
 		j.Continuations++
 	}
 	c.reenterAfter(c.Context, f, func(result any, err error) {
+		defer e.slot.giveWay().End()
 		if e.isEnding() || e.slot.abandoned.Load() {
 			return
 		}

@@ -2,15 +2,18 @@ package entity
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -94,6 +97,18 @@ func newJob(from process.From, r *wire.LeanRequest[[]byte], now time.Duration) *
 	return j
 }
 
+// waited says how much of its caller's time a call has spent in queues. It is never outcome.Prompt: a prompt call says nothing about the
+// backlogs of other keys.
+func (j *job) waited() outcome.Wait {
+	switch waited := j.began - j.came; {
+	case waited >= j.within:
+		return outcome.Gone
+	case waited >= j.within/2:
+		return outcome.Late
+	}
+	return outcome.InTime
+}
+
 // Awaits implements process.Awaiter.
 func (j *job) Awaits() bool { return j.progress.Load() == noAnswer && !j.replied.Load() }
 
@@ -104,6 +119,9 @@ func (j *job) Answered(value any, err error) bool {
 	}
 	if j.replied.Load() || !j.progress.CompareAndSwap(noAnswer, takingAnswer) {
 		return false
+	}
+	if errors.Is(err, process.ErrForwarded) && !errors.Is(err, active.ErrUncertain) {
+		err = &worded{outcomeIsUnknown + err.Error(), []error{active.ErrUncertain, err}}
 	}
 	j.answer, j.answerErr = answered(j.answerRoom[:0], value, err, isJSON(j.name))
 	j.progress.Store(hasAnswer)
@@ -159,7 +177,7 @@ func (r *replies) SendUserMessage(to *actor.PID, envelope any) {
 	}
 	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
 	case *actor.DeadLetterResponse: // the entity has forwarded the call to an actor that has ended
-		j.Answered(nil, process.ErrNoProc)
+		j.Answered(nil, process.ErrForwarded)
 	default:
 		j.Answered(msg, nil)
 	}

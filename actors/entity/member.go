@@ -9,6 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A member has what the entities of one actor system share. It exists while it has a localGroup, a stuck actor or an observer.
@@ -41,6 +42,7 @@ func withMember(system *actor.ActorSystem, f func(*member)) {
 	m := members.all[system]
 	if m == nil {
 		m = &member{system: system, groups: map[string]*localGroup{}, stuck: map[Address][]stuckActor{}}
+		m.runnable.gate = process.GateOf(system)
 		members.all[system] = m
 	}
 	f(m)

@@ -1,13 +1,18 @@
 package entity
 
-import "sync"
+import (
+	"sync"
+
+	"github.com/gendac/gendac/behaviours/sched"
+)
 
 // A runQueue runs the slots of a member that have work. One goroutine takes slot after slot, which costs much less than a new goroutine
-// for each. The zero value is ready.
+// for each. While the processors are short, the slots wait here, in their order and before their clocks start.
 //
 // Invariant: while a slot waits in the queue, a spare goroutine has been started that has not taken one yet. So a slot that blocks holds
 // up no other, and idle processors join in. A goroutine ends when it finds the queue empty.
 type runQueue struct {
+	gate        *sched.Gate
 	mu          sync.Mutex
 	first, last *slot // linked by slot.behind
 	hasSpare    bool
@@ -27,6 +32,7 @@ func (q *runQueue) add(s *slot) {
 
 // take returns the next slot, or nil. isSpare says that the goroutine asks for the first time.
 func (q *runQueue) take(isSpare bool) *slot {
+	q.gate.Wait()
 	q.mu.Lock()
 	if isSpare {
 		q.hasSpare = false
@@ -63,6 +69,17 @@ func (q *runQueue) work() {
 	for ; s != nil; s = q.take(false) {
 		s.run()
 	}
+}
+
+// giveWay comes before each callback, since many slots may have waited for the store together. The wait is not part of the callback's time.
+func (s *slot) giveWay() sched.Handler {
+	gate := s.unit.member.runnable.gate
+	if !gate.IsOpen() && s.running.Load() {
+		s.stopClock()
+		gate.Wait()
+		s.startClock()
+	}
+	return gate.Begin()
 }
 
 // grow enlarges the stack of a new goroutine while that is cheap. In the middle of a call, the runtime would have to move a dozen frames.

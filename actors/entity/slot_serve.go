@@ -67,12 +67,15 @@ func (s *slot) serve(j *job) {
 
 // prepare returns the message of a job, or why the actor is not to get it. It closes a job whose reply is remembered.
 func (s *slot) prepare(j *job) (msg any, r *refusal) {
+	isOverloaded := j.kind == turn.Call && s.unit.local.tally.IsOverloaded(j.waited())
 	switch {
 	case s.leaving.Load() && j.kind != turn.Cast:
 		return nil, away(ownership.ErrMoving) // its caller can take it to the next unit
-	case j.kind == turn.Call && j.began-j.came >= j.within:
+	case j.kind == turn.Call && j.waited() == outcome.Gone:
 		countOutcome(s.unit, s.key, j, outcome.Retryable, errBusy)
 		return nil, away(errBusy)
+	case isOverloaded && j.name != operationType:
+		return nil, failed(fmt.Errorf("%w: %w", process.ErrOverload, errBusy))
 	case j.kind == turn.Wake:
 		return nil, nil
 	}

@@ -15,6 +15,7 @@ type Subject struct {
 // A Board has the tallies of one member's app actors and leader behaviours. Code that gets no calls has none.
 type Board struct {
 	tallies sync.Map // the *Tally of each Subject
+	skipped atomic.Int64
 }
 
 // A Counter finds the tally of one subject quickly.
@@ -30,7 +31,7 @@ func (c *Counter) Tally() *Tally {
 	if t := c.latest.Load(); t != nil && !t.dropped.Load() {
 		return t
 	}
-	t, _ := c.Board.tallies.LoadOrStore(c.Subject, &Tally{})
+	t, _ := c.Board.tallies.LoadOrStore(c.Subject, &Tally{board: c.Board})
 	c.latest.Store(t.(*Tally))
 	return t.(*Tally)
 }

@@ -27,6 +27,8 @@ type Tally struct {
 	successes [Retryable]atomic.Int64
 	waiting   atomic.Int64
 	dropped   atomic.Bool // the Board has forgotten this tally
+	board     *Board      // nil for the tally of entities
+	backlog   backlog
 
 	mu           sync.Mutex
 	all, callers series

@@ -1,6 +1,10 @@
 package process
 
-import "github.com/asynkron/protoactor-go/actor"
+import (
+	"sync/atomic"
+
+	"github.com/asynkron/protoactor-go/actor"
+)
 
 // An Awaiter takes the answer to a call that its owner has put into an actor's mailbox itself. Its methods may be called from any
 // goroutine, and must not block.
@@ -16,6 +20,7 @@ type Awaiter interface {
 type Return struct {
 	to    Awaiter
 	plane *plane
+	seen  atomic.Bool // a handler has got the request
 }
 
 var _ caller = (*Return)(nil)
@@ -26,9 +31,15 @@ func (r *Return) Open(system *actor.ActorSystem, to Awaiter) From {
 	return From{r, r.plane.seq.Add(1)}
 }
 
-func (r *Return) incarnation() uint64                { return r.plane.incarnation }
-func (r *Return) waits(uint64) bool                  { return r.to.Awaits() }
-func (r *Return) deliver(_ uint64, out outcome) bool { return r.to.Answered(out.value, out.err) }
+func (r *Return) incarnation() uint64 { return r.plane.incarnation }
+func (r *Return) waits(uint64) bool   { return r.to.Awaits() }
+
+func (r *Return) deliver(_ uint64, out outcome) bool {
+	if out.refused && r.seen.Load() {
+		out.err = ErrForwarded
+	}
+	return r.to.Answered(out.value, out.err)
+}
 
 // ExitReason returns why an actor made with Props is ending or has ended. It is nil while the actor handles messages, and for a plain
 // actor. Call it only in the actor's turn or between two turns.

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	outcomes "github.com/gendac/gendac/behaviours/outcome"
 )
 
 // DefaultTimeout is how long a Call waits if its context has no deadline.
@@ -18,6 +20,8 @@ const DefaultTimeout = 5 * time.Second
 type Request struct {
 	From From
 	Body any
+
+	tally *outcomes.Tally // counts the call; nil unless its target is an application
 }
 
 // IgnoreDeadLetterLogging keeps protoactor quiet: the caller learns of it anyway.
@@ -45,10 +49,12 @@ type caller interface {
 }
 
 type outcome struct {
-	value   any
-	err     error
-	encoded bool // the reply is not in value, but in the slot of the call
-	expired bool // there is no answer: the deadline has come
+	value        any
+	err          error
+	encoded      bool // the reply is not in value, but in the slot of the call
+	expired      bool // there is no answer: the deadline has come
+	isDeadLetter bool // the answer was a DeadLetterResponse
+	refused      bool // the error is that of Request.Refuse
 }
 
 // Ref returns the reference of the call, zero for nobody.
@@ -74,7 +80,8 @@ func Respond(from From, value any, err error) bool {
 // none. Do not call it from within Receive, because it blocks the actor; use Ask.
 //
 // The error is ErrNoProc if there is no such actor or it ended without looking at the request; *ExitError with the reason
-// if it ended first; ErrTimeout at the deadline and the error of ctx if that is cancelled; ErrBadReply if the reply is
+// if it ended first, or with ErrForwarded if it passed the request on in vain;
+// ErrTimeout at the deadline and the error of ctx if that is cancelled; ErrBadReply if the reply is
 // not an R; ErrUnsupported if the target does not know the request; and otherwise the error that the target answered
 // with, unchanged.
 //
@@ -126,6 +133,7 @@ func (p *plane) exchange(ctx context.Context, to *actor.PID, proc actor.Process,
 		m.envelope.Message = other(m.request.From)
 	} else {
 		count = countCall(proc, req)
+		m.request.tally = count.tally
 	}
 	proc.SendUserMessage(to, &m.envelope)
 	out, err := s.wait(ctx, m, count)
@@ -135,6 +143,9 @@ func (p *plane) exchange(ctx context.Context, to *actor.PID, proc actor.Process,
 			count.expired()
 		}
 		return nil, callError(to, req, err)
+	}
+	if out.isDeadLetter && other == nil {
+		out.err = forwardedBy(to)
 	}
 	count.answered(out.err)
 	return out.value, out.err

@@ -63,7 +63,7 @@ func kindOf(err error) (_ outcomes.Kind, counts bool) {
 		return outcomes.Answered, true
 	}
 	if exit, hasEnded := errors.AsType[*ExitError](err); hasEnded {
-		if err != error(exit) { //nolint:errorlint // a wrapped exit is that of a dependency, which the handler has passed on
+		if err != error(exit) || errors.Is(err, ErrForwarded) { //nolint:errorlint // a wrapped exit is that of a dependency, which the handler has passed on
 			return outcomes.Retryable, true
 		}
 		isOrderly := errors.Is(exit.Reason, ErrNormal) || errors.Is(exit.Reason, ErrShutdown)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
@@ -60,12 +61,13 @@ func (r *Request) Delegate(to, inPlaceOf *actor.PID) *Request {
 	if r.From.caller == nil {
 		return r
 	}
-	return &Request{From: From{&delegated{r.From.caller, to, inPlaceOf}, r.From.seq}, Body: r.Body}
+	return &Request{From: From{&delegated{caller: r.From.caller, to: to, inPlaceOf: inPlaceOf}, r.From.seq}, Body: r.Body, tally: r.tally}
 }
 
 type delegated struct {
 	caller
 	to, inPlaceOf *actor.PID
+	seen          atomic.Bool // a handler has got the request
 }
 
 // standsFor reports whether who is the delegate, or a worker of a delegate that is a router.
@@ -75,7 +77,13 @@ func (d *delegated) standsFor(who *actor.PID) bool {
 }
 
 func (d *delegated) deliver(seq uint64, out outcome) bool {
-	if exit := (*ExitError)(nil); errors.As(out.err, &exit) && d.standsFor(exit.Who) {
+	switch exit, isExit := errors.AsType[*ExitError](out.err); {
+	case !isExit:
+	case d.seen.Load() && out.refused:
+		out = outcome{err: forwardedBy(d.inPlaceOf)}
+	case d.seen.Load() && !exit.Taken: // the handler answers with the error of a call of its own
+		out.err = fmt.Errorf("%w", out.err)
+	case d.standsFor(exit.Who):
 		out.err = &ExitError{Who: d.inPlaceOf, Taken: exit.Taken, Reason: exit.Reason}
 	}
 	return d.caller.deliver(seq, out)

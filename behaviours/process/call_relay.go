@@ -30,6 +30,7 @@ type relay struct {
 	count  atomic.Value // the countedCall, once a request is sent
 	probes bool         // the call is an inspection
 	open   atomic.Bool
+	halfway
 
 	mu      sync.Mutex
 	timer   *time.Timer   // nil until the relay is armed
@@ -55,7 +56,7 @@ func (r *relay) from() From { return From{r, r.ref.Seq} }
 // call sends a request to a target of this system. The time starts afterwards, so that the follow-up cannot overtake the request.
 func (r *relay) call(body any, within time.Duration) {
 	r.count.Store(countCall(r.proc, body))
-	r.proc.SendUserMessage(r.to, &actor.MessageEnvelope{Message: &Request{From: r.from(), Body: body}, Sender: r.me})
+	r.proc.SendUserMessage(r.to, &actor.MessageEnvelope{Message: &Request{From: r.from(), Body: body, tally: r.counted().tally}, Sender: r.me})
 	r.arm(within)
 }
 
@@ -98,6 +99,7 @@ func (r *relay) watch() {
 	}
 	r.timer, r.watches = time.AfterFunc(r.left-watchAfter, r.expire), true
 	r.counted().waits()
+	r.setFor(r.left)
 	r.proc.SendSystemMessage(r.to, &actor.Watch{Watcher: r.me})
 	if !r.probes {
 		follow(r.to, r.proc, r.me, r.from())
@@ -137,7 +139,11 @@ func (r *relay) close() bool {
 func (r *relay) SendUserMessage(_ *actor.PID, envelope any) {
 	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
 	case *actor.DeadLetterResponse:
-		r.deliver(0, outcome{err: &ExitError{Who: r.to, Reason: ErrNoProc}})
+		if r.probes {
+			r.deliver(0, outcome{err: &ExitError{Who: r.to, Reason: ErrNoProc}})
+			return
+		}
+		r.deliver(0, outcome{err: forwardedBy(r.to)})
 	case *followUp:
 	default:
 		if r.probes {

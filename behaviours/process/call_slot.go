@@ -29,6 +29,7 @@ type slot struct {
 	timer   *time.Timer
 	expiry  expiry
 	watched atomic.Pointer[message] // the call that last watched its target
+	halfway
 
 	wantsPayload atomic.Bool // the call that waits decodes its reply itself
 	reply        payload     // of such a call; its bytes are used again
@@ -115,17 +116,24 @@ func (s *slot) wait(ctx context.Context, m *message, count countedCall) (outcome
 	}
 	count.waits()
 	defer count.waitsNoMore()
+	left := DefaultTimeout - watchAfter
+	deadline, hasDeadline := ctx.Deadline()
+	if hasDeadline {
+		left = time.Until(deadline)
+	}
+	s.setFor(left)
 	s.watched.Store(m)
 	m.proc.SendSystemMessage(m.to, &actor.Watch{Watcher: &m.sender})
 	if m.envelope.Message == any(&m.request) {
 		follow(m.to, m.proc, &m.sender, m.request.From)
 	}
 	defer func() {
+		s.at.Store(nil)
 		s.watched.Store(nil)
 		m.proc.SendSystemMessage(m.to, &actor.Unwatch{Watcher: &m.sender})
 	}()
-	if _, has := ctx.Deadline(); !has {
-		s.timer.Reset(DefaultTimeout - watchAfter)
+	if !hasDeadline {
+		s.timer.Reset(left)
 		defer s.timer.Stop()
 	}
 	select {
@@ -186,7 +194,7 @@ func (s *slot) giveUp(seq uint64, err error) (outcome, error) {
 func (s *slot) SendUserMessage(me *actor.PID, envelope any) {
 	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
 	case *actor.DeadLetterResponse:
-		s.deliverTo(me.GetRequestId(), outcome{err: &ExitError{Who: msg.GetTarget(), Reason: ErrNoProc}})
+		s.deliverTo(me.GetRequestId(), outcome{err: &ExitError{Who: msg.GetTarget(), Reason: ErrNoProc}, isDeadLetter: true})
 	case *followUp:
 	default:
 		s.deliverTo(me.GetRequestId(), outcome{value: msg})

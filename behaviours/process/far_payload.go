@@ -50,7 +50,7 @@ func (e *RemoteError) Is(target error) bool {
 var ownErrors = map[string]error{
 	"normal": ErrNormal, "shutdown": ErrShutdown, "killed": ErrKilled, "unknown": ErrUnknown,
 	"noproc": ErrNoProc, "nodedown": ErrNodeDown, "timeout": ErrTimeout, "badreply": ErrBadReply,
-	"unsupported": ErrUnsupported, "overload": ErrOverload, "nametaken": ErrNameTaken,
+	"unsupported": ErrUnsupported, "overload": ErrOverload, "nametaken": ErrNameTaken, "gendac/forwarded": ErrForwarded,
 	"gendac/context/canceled": context.Canceled, "gendac/context/deadline": context.DeadlineExceeded,
 }
 

@@ -146,7 +146,7 @@ func (l *life) bury() {
 }
 
 func (l *life) refuse(req *Request) {
-	Respond(req.From, nil, &ExitError{Who: l.self, Reason: l.reason})
+	req.refuse(l.self, l.reason)
 }
 
 // refuseTouch tells a StartWait that there will be no start.

@@ -157,6 +157,9 @@ func (i *interpreter[S, E, F]) serve(ctx actor.Context, req *Request) {
 		i.refuse(req)
 		return
 	}
+	if !req.Take() {
+		return
+	}
 	i.serving = req.From
 	taken := false
 	if i.drains {

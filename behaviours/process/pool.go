@@ -176,7 +176,7 @@ func (p *pool) tooLate(pid *actor.PID, envelope any) {
 func (p *pool) refuse(pid *actor.PID, envelope any) {
 	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
 	case *Request:
-		Respond(msg.From, nil, &ExitError{Who: pid, Reason: ErrNoProc})
+		msg.Refuse(pid)
 	case *actor.Touch, *actor.PoisonPill: // their senders watch for the end
 	default:
 		p.plane.system.DeadLetter.SendUserMessage(pid, envelope)

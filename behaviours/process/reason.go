@@ -99,14 +99,31 @@ func (e *ExitError) Error() string {
 	if e.Reason == ErrNoProc { //nolint:errorlint // what has wrapped it says more
 		return fmt.Sprintf("%v: call to %s", ErrNoProc, e.Who.GetId())
 	}
+	if e.Reason == ErrForwarded { //nolint:errorlint // what has wrapped it says more
+		return fmt.Sprintf("%v: call to %s", ErrForwarded, e.Who.GetId())
+	}
 	return fmt.Sprintf("process: %s ended before it answered: %v", e.Who.GetId(), e.Reason)
 }
 
-// Unwrap returns Reason.
-func (e *ExitError) Unwrap() error { return e.Reason }
+// Unwrap returns Reason, unless that would make the error ErrNoProc although the request was taken. An actor may have ended because a call of
+// its own has failed so.
+func (e *ExitError) Unwrap() error {
+	if e.Taken && errors.Is(e.Reason, ErrNoProc) {
+		return nil
+	}
+	return e.Reason
+}
 
-// Is reports whether target is ErrNoProc and the request was never handled.
-func (e *ExitError) Is(target error) bool { return !e.Taken && target == ErrNoProc }
+// Is matches ErrNoProc only if the request was never handled, and any other target as Reason does.
+func (e *ExitError) Is(target error) bool {
+	if target == ErrNoProc {
+		return !e.Taken
+	}
+	return errors.Is(e.Reason, target)
+}
+
+// As finds target in Reason.
+func (e *ExitError) As(target any) bool { return errors.As(e.Reason, target) }
 
 // An Ending is the kind of a reason, by which supervisors decide.
 type Ending int

@@ -13,6 +13,7 @@ import (
 	"github.com/asynkron/protoactor-go/extensions"
 
 	outcomes "github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/sched"
 )
 
 // A Ref names one call or one monitor. Incarnation is the one of the system that made it; Seq is unique within that.
@@ -46,6 +47,7 @@ type plane struct {
 	plain plainWatches
 
 	outcomes outcomes.Board
+	gate     sched.Gate
 }
 
 var (
@@ -130,3 +132,6 @@ func NewSystem(options ...actor.ConfigOption) *actor.ActorSystem {
 
 // tables is how many tables of 32 maps each NewSystem keeps.
 const tables = 16
+
+// GateOf returns the gate at which the handlers of a member give way to its heartbeats; programs have no use for it.
+func GateOf(system *actor.ActorSystem) *sched.Gate { return &planeOf(system).gate }

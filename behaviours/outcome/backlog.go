@@ -1,0 +1,81 @@
+package outcome
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// A Wait says how long a call has waited for its handler.
+type Wait uint8
+
+// The waits.
+const (
+	Prompt Wait = iota // hardly at all, so there is no backlog
+	InTime             // for less than half of its caller's time
+	Late               // for half of its caller's time or more
+	Gone               // until its caller has given up
+)
+
+const (
+	// An overload is lasting once the handler has met minGone calls of callers that have gone, in overloadAfter or more.
+	overloadAfter = 10 * time.Second
+	minGone       = 10
+)
+
+// An overload is a run of calls that have waited too long. The zero value is none.
+type overload struct {
+	began, latest time.Time
+	gone          int
+}
+
+// after returns the overload with one more call, and whether to skip that call. Late calls are skipped too: at the head of a long queue,
+// every caller that is left would give up during its handler.
+func (o overload) after(wait Wait, now time.Time) (_ overload, skips bool) {
+	if wait == Prompt || now.Sub(o.latest) > overloadAfter {
+		o = overload{}
+	}
+	skips = wait >= Late && o.gone >= minGone && o.latest.Sub(o.began) >= overloadAfter
+	if wait == Gone {
+		if o.gone == 0 {
+			o.began = now
+		}
+		o.gone++
+	}
+	if wait == Gone || skips {
+		o.latest = now
+	}
+	return o, skips
+}
+
+// A backlog is an overload for any goroutine.
+type backlog struct {
+	exists   atomic.Bool
+	mu       sync.Mutex
+	overload overload
+}
+
+// IsOverloaded is asked before each handler. It reports whether the call has waited too long under a lasting overload.
+func (t *Tally) IsOverloaded(wait Wait) (skips bool) {
+	b := &t.backlog
+	if wait != Gone && !b.exists.Load() {
+		return false
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.overload, skips = b.overload.after(wait, time.Now())
+	b.exists.Store(b.overload.gone > 0)
+	return skips
+}
+
+// Skips is IsOverloaded for the tally of a Board, and counts the call as skipped. It skips nothing while no caller waits.
+func (t *Tally) Skips(wait Wait) bool {
+	if !t.IsOverloaded(wait) || t.waiting.Load() == 0 {
+		return false
+	}
+	t.board.skipped.Add(1)
+	return true
+}
+
+// Skipped returns how many calls have been skipped on the member.
+func (b *Board) Skipped() int64 { return b.skipped.Load() }
