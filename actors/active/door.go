@@ -9,6 +9,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -34,6 +35,9 @@ type recipient struct {
 	to    *actor.PID
 	proc  actor.Process
 	calls outcome.Counter
+
+	departure *departure.Departure
+	closed    closedDoor
 }
 
 var _ process.Handler = (*door)(nil)
@@ -47,7 +51,7 @@ func doorOf(system *actor.ActorSystem, id string) *door {
 	d, exists := proc.(*door)
 	if !exists {
 		d = &door{}
-		system.ProcessRegistry.Add(d, id)
+		system.ProcessRegistry.LocalPIDs.GetBucket(id).Set(id, d) // also in place of a closedDoor
 	}
 	return d
 }
@@ -62,10 +66,18 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 	id := ID(instance, epoch) // it takes less memory than its PID
 	doors.Lock()
 	defer doors.Unlock()
-	doorOf(system, id).target.Store(&recipient{
+	target := &recipient{
 		role: role, to: to, proc: proc, calls: outcome.Counter{Board: process.Outcomes(system), Subject: outcome.Subject{Instance: instance}},
-	})
-	return func() { system.ProcessRegistry.Remove(system.NewLocalPID(id)) }
+		departure: departure.Of(role), closed: closedDoor{system, instance, epoch},
+	}
+	doorOf(system, id).target.Store(target)
+	return func() {
+		if target.departure.IsClosed() {
+			new(target.closed).stand() // a copy, which does not keep the instance in memory
+		} else {
+			system.ProcessRegistry.Remove(system.NewLocalPID(id))
+		}
+	}
 }
 
 // A Handler takes the calls to an activation in place of its mailbox, under the rules of process.Handler.
@@ -109,9 +121,10 @@ func (d *door) TallyFor(req any) *outcome.Tally {
 
 // A Message came through a door. Its receiver asks Take before it handles it.
 type Message struct {
-	role     Role
+	target   *recipient
 	door     *actor.PID
 	envelope any
+	isServed bool // the door has a Handler, which sees to its open calls at a stop
 }
 
 // IgnoreDeadLetterLogging keeps protoactor quiet: it is no fault that a role ends.
@@ -120,10 +133,20 @@ func (*Message) IgnoreDeadLetterLogging() {}
 // Take returns what was sent, or false if the role has ended since: then it has refused the message, so that a caller can ask the next one.
 func (m *Message) Take() (msg any, ok bool) {
 	msg = actor.UnwrapEnvelopeMessage(m.envelope)
-	if m.role.Active() {
+	isActive := m.target.role.Active() // read first: a planned stop closes before it ends the role
+	isClosed := m.target.departure.IsClosed()
+	if isActive && !isClosed {
+		if call, is := msg.(*process.Request); is && !m.isServed {
+			m.target.departure.Admit(call.From)
+		}
+		if m.target.departure.Tree() == nil { // in a tree, the message has one more mailbox to pass
+			departure.TakeStamp(m.envelope)
+		}
 		return msg, true
 	}
-	refuse(m.door, msg)
+	if !isClosed || !m.target.closed.returns(m.envelope) {
+		refuse(m.door, msg)
+	}
 	return nil, false
 }
 
@@ -150,7 +173,7 @@ func (d *door) SendUserMessage(me *actor.PID, envelope any) {
 		process.Respond(call.From, nil, nil)
 		return
 	}
-	target.proc.SendUserMessage(target.to, &Message{role: target.role, door: me, envelope: envelope})
+	target.proc.SendUserMessage(target.to, &Message{target: target, isServed: d.handler.Load() != nil, door: me, envelope: envelope})
 }
 
 // SendSystemMessage implements actor.Process. It lets callers watch the instance.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -38,8 +39,11 @@ func (all *Routers) Close() {
 // same PID. It ends with the member: Stop and Poison do nothing to it or to the instance, and their futures time out.
 //
 // While nobody is active, or the chosen member has not begun to start, it keeps 1,024 messages, each for process.DefaultTimeout at most. What
-// does not arrive becomes a dead letter. A call that comes at the moment at which the role ends may fail with process.ErrNoProc: it was not
+// does not arrive becomes a dead letter. A call that comes at the moment at which the instance fails may get process.ErrNoProc: it was not
 // handled, and may be repeated.
+//
+// In a planned move, the messages that no user code has seen reach the successor, each sender's in their order. Up to 65,536 wait, for up to
+// 70 s of the stop and process.DefaultTimeout after it.
 func (t *Target) Router() *actor.PID {
 	all := t.routers
 	all.mu.Lock()
@@ -49,7 +53,7 @@ func (t *Target) Router() *actor.PID {
 	}
 	patient := *t
 	patient.atOnce = false // the router is for everybody
-	r := &router{target: &patient, me: t.system.NewLocalPID("to-active/" + t.instance)}
+	r := &router{target: &patient, me: t.system.NewLocalPID(departure.RouterID(t.instance))}
 	r.life, r.stop = context.WithCancel(context.Background())
 	if all.over {
 		r.stop()
@@ -69,6 +73,7 @@ type router struct {
 	life   context.Context
 	stop   func()
 	work   sync.WaitGroup // what goes on beside its senders
+	box    returnBox
 
 	mu       sync.Mutex
 	over     bool
@@ -78,11 +83,17 @@ type router struct {
 	open     location       // the latest remote door that counts as open
 	waiting  []waiting      // the messages that wait, the oldest first
 	draining bool           // a goroutine runs drain
+
+	numbered  uint64 // the number of the latest message
+	mayReturn bool   // messages that went to the latest location may still be on their way back over a link
+	move      move
 }
 
 type waiting struct {
 	envelope any
+	number   uint64
 	since    time.Time
+	isBack   bool // the message has come back, so its future is followed already
 }
 
 var _ actor.Process = (*router)(nil)
@@ -93,22 +104,36 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 		r.drop(envelope)
 		return
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !r.over && len(r.waiting) == 0 && r.pass(envelope) {
+	if number, epoch := departure.TakeReturn(envelope); epoch != 0 {
+		r.takeBack(returned{waiting{envelope: envelope, number: number, since: time.Now(), isBack: true}, epoch})
 		return
 	}
-	if len(r.waiting) == maxWaiting { // no room to wait for the knock, so assume that the door is open
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.requeue()
+	r.numbered++
+	next := waiting{envelope: envelope, number: r.numbered}
+	if !r.over && len(r.waiting) == 0 && r.pass(next) {
+		return
+	}
+	if len(r.waiting) >= r.move.capacity() { // no room to wait for the knocks, so assume that the door is open
 		r.open, _ = r.target.locate()
-		if r.flush() && r.pass(envelope) {
+		r.mayReturn = r.mayReturn && r.open == r.at
+		if r.flush() && r.pass(next) {
 			return
 		}
 	}
-	if r.over || len(r.waiting) == maxWaiting {
+	if r.over || len(r.waiting) >= r.move.capacity() {
 		r.drop(envelope)
 		return
 	}
-	r.waiting = append(r.waiting, waiting{envelope, time.Now()})
+	next.since = time.Now()
+	r.waiting = append(r.waiting, next)
+	r.beginDrain()
+}
+
+// beginDrain is called with mu held.
+func (r *router) beginDrain() {
 	if !r.draining {
 		r.draining = true
 		r.work.Go(r.drain)
@@ -124,6 +149,7 @@ func (r *router) drop(envelope any) {
 // drain passes on what waits, until nothing does.
 func (r *router) drain() {
 	for again := r.target.retries(); again.wait(r.life); {
+		r.collect()
 		r.knock(again.changed)
 		if r.drained() {
 			return
@@ -141,7 +167,7 @@ func (r *router) knock(changed <-chan struct{}) {
 		r.mu.Unlock()
 		return
 	}
-	ctx, cancel := context.WithDeadline(r.life, r.waiting[0].since.Add(process.DefaultTimeout))
+	ctx, cancel := context.WithDeadline(r.life, r.move.expiry(r.waiting[0]))
 	r.mu.Unlock()
 	defer cancel()
 	r.work.Go(func() {
@@ -167,10 +193,10 @@ func (r *router) drained() bool {
 
 // flush passes on what it can, and says whether nothing waits any more. It is called with mu held.
 func (r *router) flush() bool {
-	for len(r.waiting) > 0 {
+	for r.requeue(); len(r.waiting) > 0; r.requeue() {
 		next := r.waiting[0]
-		if !r.pass(next.envelope) {
-			if time.Since(next.since) < process.DefaultTimeout {
+		if !r.pass(next) {
+			if time.Now().Before(r.move.expiry(next)) {
 				return false
 			}
 			r.drop(next.envelope)
@@ -195,12 +221,19 @@ func (r *router) end() {
 }
 
 // pass sends a message to the present activation, and says whether there is one with an open door. It is called with mu held.
-func (r *router) pass(envelope any) bool {
+func (r *router) pass(next waiting) bool {
+	envelope := next.envelope
 	at, ok := r.target.locate()
 	if !ok {
 		return false
 	}
-	if at != r.at {
+	switch {
+	case r.move.holds(at):
+		r.move.seenAt = time.Now()
+		return false
+	case at != r.at && (r.mayReturn || !r.box.isEmpty()):
+		return false
+	case at != r.at:
 		r.at, r.door = at, r.target.doorAt(at)
 		r.releaseFutures()
 	}
@@ -224,13 +257,15 @@ func (r *router) pass(envelope any) bool {
 	if !lives {
 		return false
 	}
-	if f, waits := futureOf(system, envelope); waits {
+	if f, waits := futureOf(system, envelope); waits && !next.isBack {
 		if r.futures == nil {
 			r.futures = newFutureCounter(r.life, system, pid)
 		}
 		r.futures.follow(f)
 	}
-	proc.SendUserMessage(pid, envelope)
+	r.mayReturn = !process.IsLocal(system, pid)
+	r.move = move{}
+	proc.SendUserMessage(pid, departure.Stamped(envelope, next.number, process.PublicPID(system, r.me).GetAddress()))
 	return true
 }
 

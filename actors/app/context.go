@@ -10,6 +10,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/gdict"
 )
@@ -57,6 +58,18 @@ type Context struct {
 	work    sync.WaitGroup // what Go has begun
 	// stopAwaitsWork is true for a role of Props, whose actors may be what ends that work.
 	stopAwaitsWork atomic.Bool
+	// running counts the goroutines of Go by the entry points of their functions. It is guarded by leaving.
+	running []runningFunc
+
+	departure departure.Departure
+}
+
+// Value implements context.Context.
+func (c *Context) Value(key any) any {
+	if key == (departure.Key{}) {
+		return &c.departure
+	}
+	return c.parent.Value(key)
 }
 
 // Enter begins a role and returns its Context and the function that leaves it for good. Once leave has returned, Active

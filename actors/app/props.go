@@ -38,6 +38,9 @@ type Relay interface {
 // The application is the actor's whole tree: all that is spawned through the context of one of its actors. From, StartOf, TakeHandover and
 // HandOver work in each. A router's pool counts as one actor.
 //
+// In a planned stop, new calls and the messages of routers go to the successor, and the work under way has up to a second before the role
+// ends. Then the functions of Context.Go have up to 5 s to return, and then the actor is poisoned.
+//
 // What comes after the role or the lease has ended does not reach the actor. It becomes a dead letter, and Stop logs how many there were. A
 // call is refused, so that it can go to the next activation. Timers of package process, and messages to descendants, arrive until the lease
 // ends. After that an actor gets only the messages of its life cycle and continuations of ReenterAfter, unless it is a process.Machine with
@@ -67,6 +70,8 @@ type Actor struct {
 	Unchecked bool
 	// StopHangAfter, if it is positive, ends a stop early when one message of any actor has run for so long.
 	StopHangAfter time.Duration
+	// PatientStop exempts the orderly stop of a healthy tree from StopHangAfter, while the lease is held.
+	PatientStop bool
 }
 
 // New returns a fresh instance.

@@ -51,13 +51,8 @@ func (g *mailGuard) abandon(how string) error {
 	g.tree.halt()
 	g.tree.abandoned.Store(true)
 	busy := g.tree.busy()
-	why, stack := "a function of Go "+how, ""
-	if left := g.tree.living(); len(busy) > 0 {
-		longest := slices.MinFunc(busy, func(a, b stall) int { return a.since.Compare(*b.since) }).actor
-		why, stack = "actor "+longest.pid.GetId()+" "+how, stackOf(longest)
-	} else if len(left) > 0 {
-		why = "actor " + left[len(left)-1].pid.GetId() + " " + how
-	}
+	who, stack := g.blockerOf(busy)
+	why := who + " " + how
 	if where := stacks.Where(stack); where != "" {
 		why += ", in " + where
 	}
@@ -68,10 +63,14 @@ func (g *mailGuard) abandon(how string) error {
 		g.releaseName()
 		abandonedTrees.Delete(g)
 	}()
+	failure := fmt.Errorf("app: %s", why)
+	for _, call := range g.role().departure.OpenCalls() {
+		process.Respond(call, nil, &process.ExitError{Who: g.route.front(), Reason: failure, Taken: true})
+	}
 	for _, s := range busy { // their parents can end, and the names that they have registered are free
 		process.Abandon(parentContext{s.actor.ctx, s.actor.parent}, s.actor.pid)
 	}
-	return fmt.Errorf("app: %s", why)
+	return failure
 }
 
 // A parentContext is as much of the context of an actor's parent as process.Abandon needs.

@@ -32,6 +32,8 @@ type treeActor struct {
 	ended      atomic.Bool
 	givesWay   atomic.Bool // the actor waits at the gate, which is no hang
 	evicted    atomic.Bool // the actor's name has gone to a later instance
+	// isUnflushed is true while the actor has not come to a flushMark, so it is busy with what it got before the stop.
+	isUnflushed atomic.Bool
 
 	promoted bool // the incarnation has got Promoted; only the actor's turn uses this
 }

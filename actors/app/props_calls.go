@@ -54,6 +54,8 @@ type callee struct {
 type callRoute struct {
 	system *actor.ActorSystem
 	front  func() *actor.PID // the PID by which callers know the activation
+	// holdsOff is that of the mailGuard.
+	holdsOff func(*actor.PID, *actor.MessageEnvelope) bool
 
 	mu       sync.Mutex
 	callee   *callee // nil until one is spawned
@@ -178,7 +180,9 @@ func (r *callRoute) refuseHeld() {
 	r.disarm()
 	r.mu.Unlock()
 	for _, envelope := range held {
-		refuse(r.system, r.front(), envelope)
+		if !r.holdsOff(r.front(), envelope) {
+			refuse(r.system, r.front(), envelope)
+		}
 	}
 }
 

@@ -24,6 +24,7 @@ type mailGuard struct {
 	late     atomic.Uint64             // messages after the role
 	stalled  atomic.Pointer[stall]     // the message for which the last check has failed
 	ended    func() <-chan struct{}    // calls watchEnd once
+	stamps   sync.Mutex                // held while a stamp is taken off: the workers of a broadcast pool share an envelope
 
 	topEnded     atomic.Bool              // the top actor has ended, so its name may be another's by now
 	handoverLost atomic.Bool              // one actor has replaced the handover of another
@@ -41,6 +42,7 @@ type treeEntry struct {
 func newGuard(declared *Actor, role *Context, s Start) *mailGuard {
 	g := &mailGuard{declared: declared, tree: newTree(role.System())}
 	g.route = callRoute{system: role.System(), front: func() *actor.PID { return g.entry.Load().front }, queued: map[*process.Request]*callee{}}
+	g.route.holdsOff = g.holdsOff
 	g.ended = sync.OnceValue(g.watchEnd)
 	g.enter(role, s)
 	return g
@@ -48,6 +50,7 @@ func newGuard(declared *Actor, role *Context, s Start) *mailGuard {
 
 func (g *mailGuard) enter(role *Context, s Start) {
 	g.entry.Store(&treeEntry{role: role, start: s, front: frontOf(role)})
+	role.departure.SetTree(g)
 }
 
 // frontOf returns the PID by which callers know an activation.

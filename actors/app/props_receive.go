@@ -20,9 +20,12 @@ func treeMiddleware(next actor.ReceiverFunc) actor.ReceiverFunc {
 
 func (a *treeActor) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
 	defer a.giveWay().End()
-	switch envelope.Message.(type) {
+	switch msg := envelope.Message.(type) {
 	case actor.SystemMessage, actor.AutoReceiveMessage, actor.AutoRespond:
 		a.receiveLifeCycle(next, c, envelope)
+	case flushMark:
+		a.isUnflushed.Store(false)
+		close(msg)
 	case promotion:
 		a.promote(next, c)
 	default:
@@ -72,6 +75,7 @@ func (a *treeActor) receiveWork(next actor.ReceiverFunc, c actor.ReceiverContext
 		a.guard.route.taken(call)
 	}
 	switch {
+	case a.isFront() && a.guard.holdsOff(a.pid, envelope):
 	case !a.mayWork(envelope.Message):
 		a.guard.turnAway(a.pid, envelope)
 	case isCall && !takesCallsItself(c.Actor()) && !call.Take():

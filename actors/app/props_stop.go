@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -25,20 +27,62 @@ func stopTimes(timeout, hangAfter time.Duration) (inOrder, within time.Duration)
 	return within * 19 / 20, within
 }
 
-// end stops the top actor, which stops its descendants in its own order, and returns nil when all actors and the functions of Go have
+// workFirst is how long the functions of Go may take before the actors are stopped anyway.
+const workFirst = 5 * time.Second
+
+// failedStopTimeout replaces a longer stop timeout that the user has not set, for a tree that has failed.
+const failedStopTimeout = 30 * time.Second
+
+// stopLimits are the limits of one tree's stop.
+type stopLimits struct {
+	timeout   time.Duration
+	hangAfter time.Duration // for one message; zero or less means none
+	isPatient bool          // hangAfter spares an orderly stop
+}
+
+func (g *mailGuard) stopLimits() stopLimits {
+	role := g.role()
+	limits := stopLimits{timeout: role.StopTimeout(), hangAfter: g.declared.StopHangAfter, isPatient: g.declared.PatientStop}
+	if role.departure.IsPatient && limits.hangAfter == 0 {
+		limits.hangAfter, limits.isPatient = departure.SlowAfter, true
+	}
+	if role.departure.IsPatient && !g.stopsInOrder() {
+		limits.timeout = min(limits.timeout, failedStopTimeout)
+	}
+	return limits
+}
+
+// stopsInOrder reports whether the tree was healthy when its stop began, and still has its lease.
+func (g *mailGuard) stopsInOrder() bool {
+	return g.role().departure.IsOrderly.Load() && !leaseEnded(g.role())
+}
+
+// hangs reports whether a stop gives up on a message. A stall without an actor stands for the functions of Go.
+func (g *mailGuard) hangs(s stall, limits stopLimits) bool {
+	wouldFailCheck := s.actor != nil && s.actor.isUnflushed.Load() && s.actor.stoppingAt.Load() == nil && !g.declared.Unchecked
+	isSpared := limits.isPatient && g.stopsInOrder() && !wouldFailCheck
+	return !isSpared && limits.hangAfter > 0 && time.Since(*s.since) >= limits.hangAfter
+}
+
+// end waits for the functions of Go, and stops the top actor, which stops its descendants in its own order. It returns nil when all have
 // ended. The order is given up before the time is over, when an actor hangs, and when the lease ends: a successor may start then. What
 // hangs, or is left when the time is over, is abandoned.
 func (g *mailGuard) end() error {
-	role, began, hangAfter := g.role(), time.Now(), g.declared.StopHangAfter
-	inOrder, within := stopTimes(role.StopTimeout(), hangAfter)
-	ordered, giveUpOrder := context.WithTimeout(context.Background(), inOrder)
+	began, limits := time.Now(), g.stopLimits()
+	inOrder, within := stopTimes(limits.timeout, limits.hangAfter)
+	isRetry := g.tree.stopping.Swap(true)
+	var drained time.Duration // the stop timeout includes the drain
+	if !isRetry {
+		drained = g.role().departure.Elapsed()
+	}
+	ordered, giveUpOrder := context.WithTimeout(context.Background(), inOrder-drained)
 	defer giveUpOrder()
-	if !g.tree.stopping.Swap(true) {
-		g.beginStop(ordered, giveUpOrder)
+	if !isRetry {
+		g.beginStop(ordered, giveUpOrder, min(workFirst, within*4/5-drained))
 	}
 	look := time.NewTicker(min(lookEvery, max(within/20, time.Millisecond)))
 	defer look.Stop()
-	timeout := time.After(within)
+	timeout := time.After(within - drained)
 	for lastWork := began; ; {
 		select {
 		case <-g.ended():
@@ -50,7 +94,7 @@ func (g *mailGuard) end() error {
 		}
 		wasHalted := g.tree.halted.Load()
 		busy := g.tree.busy()
-		hangs := func(s stall) bool { return hangAfter > 0 && time.Since(*s.since) >= hangAfter }
+		hangs := func(s stall) bool { return g.hangs(s, limits) }
 		switch {
 		case !wasHalted && slices.ContainsFunc(busy, hangs):
 			giveUpOrder()
@@ -63,8 +107,8 @@ func (g *mailGuard) end() error {
 	}
 }
 
-// beginStop poisons the top actor, and halts the tree when that has ended, or ordered has.
-func (g *mailGuard) beginStop(ordered context.Context, giveUpOrder func()) {
+// beginStop poisons the top actor after a wait for the functions of Go, and halts the tree when that has ended, or ordered has.
+func (g *mailGuard) beginStop(ordered context.Context, giveUpOrder func(), forWork time.Duration) {
 	g.route.refuseHeld()
 	top := g.top.Load()
 	if top == nil || g.topEnded.Load() {
@@ -72,13 +116,37 @@ func (g *mailGuard) beginStop(ordered context.Context, giveUpOrder func()) {
 		return
 	}
 	go func() { // a full mailbox may block the poison
-		_, _ = process.AwaitEnd(ordered, g.tree.system, top, &actor.PoisonPill{})
+		g.awaitWork(ordered, forWork)
+		if ordered.Err() == nil {
+			_, _ = process.AwaitEnd(ordered, g.tree.system, top, &actor.PoisonPill{})
+		}
 		giveUpOrder()
 	}()
 	go func() {
 		awaitLeaseEnd(ordered, g.role())
+		giveUpOrder()
 		g.tree.halt()
 	}()
+}
+
+// awaitWork lets the functions of Go end before the actors, whose Stopping may close what they use. It does not wait after a failed start,
+// whose Context has not ended yet, or without the lease.
+func (g *mailGuard) awaitWork(ordered context.Context, atMost time.Duration) {
+	role := g.role()
+	if !role.left.Load() || leaseEnded(role) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ordered, atMost)
+	defer cancel()
+	g.flushCallee(ctx)
+	select {
+	case <-role.workEnded():
+	case <-ctx.Done():
+	}
+	if left := role.runningWork(); left != "" && ordered.Err() == nil {
+		role.Logger().Warn("a function of Go outlasts its role, and the actors are stopped anyway: close what blocks it with context.AfterFunc(role, ...)",
+			slog.String("callback", left))
+	}
 }
 
 // watchEnd returns a channel that is closed when nothing of the tree runs any more. The functions of Go of a failed start are left out:

@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/health"
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -79,7 +80,7 @@ var controllerProps = propsOf(nil)
 // propsOf makes controllers with that Config; with nil it is their first message.
 func propsOf(cfg *Config) *actor.Props {
 	return process.Props(func(actor.Context) process.Machine[state, input, effect] {
-		h := &shell{cfg: cfg, leave: func() {}, disarm: func() {}}
+		h := &shell{cfg: cfg, disarm: func() {}}
 		return process.Machine[state, input, effect]{Step: h.step, Lift: h.lift, Perform: h.perform, Stop: h.stop, Terminate: h.terminate}
 	}, process.WithLargeStack()) // a step passes the state by value, through frames of more than 8 KB in all
 }
@@ -95,7 +96,7 @@ type shell struct {
 	told    Phase   // last
 	system  *actor.ActorSystem
 	inst    *actor.PID // the current value's actor
-	leave   func()     // leaves the current Context; may be called again
+	role    heldRole
 	disarm  func()
 	journal journal
 	waits   Wait // as last reported
@@ -112,6 +113,7 @@ func (h *shell) lift(ctx actor.Context) (input, bool) {
 	case *Config:
 		h.cfg = msg
 	case broke:
+		msg.IsTree = msg.Unwell && h.role.isTree()
 		if !msg.Ended {
 			process.Outcomes(h.system).Crashed(h.cfg.Instance, msg.Reason)
 		}
@@ -169,7 +171,7 @@ func (h *shell) takeTurnUnasked(ctx actor.Context) {
 }
 
 func (h *shell) terminate(error) {
-	h.leave()
+	h.role.leave()
 	if h.inst != nil {
 		h.system.Root.Stop(h.inst)
 	}
@@ -180,13 +182,13 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 	case spawnInstance:
 		h.spawn(ctx, fx.Gen)
 	case enterRole:
-		h.leave()
+		h.role.leave()
 		entry, leave := app.Enter(h.entry(ctx, fx))
-		h.leave = leave
+		h.role = heldRole{departure: departure.Of(entry), end: leave}
+		h.role.departure.IsPatient = h.cfg.Limits.Patient
 		ctx.Send(h.inst, &enter{gen: fx.Gen, ctx: entry, start: fx.Start})
 		if fx.Start.Role == app.Active { // calls wait for the end of Start in the instance's mailbox
-			shut := active.Open(h.system, h.cfg.Instance, fx.Start.Epoch, entry, h.inst)
-			h.leave = func() { leave(); shut() }
+			h.role.shut = active.Open(h.system, h.cfg.Instance, fx.Start.Epoch, entry, h.inst)
 		}
 		if fx.Start.Kind == app.Restart && h.cfg.Restarted != nil {
 			h.cfg.Restarted(h.cfg.Instance)
@@ -196,21 +198,20 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 	case reconfigure:
 		ctx.Send(h.inst, &adopt{gen: fx.Gen, config: fx.Config})
 	case revoke:
-		h.leave()
+		h.role.leave()
 	case leaveRole:
-		h.leave()
-		ctx.Send(h.inst, &leave{gen: fx.Gen, by: fx.By})
+		ctx.Send(h.inst, &leave{gen: fx.Gen, by: fx.By, drained: h.role.depart(fx.Manner, drainTime(&h.cfg.Limits))})
 	case maintain:
 		ctx.Send(h.inst, &fx)
 	case follow:
 		ctx.Send(h.inst, &fx)
 	case killInstance:
-		h.leave()
+		h.role.leave()
 		ctx.Stop(h.inst)
 		if killed := h.latest.Swap(nil); fx.Abandon && !h.cfg.Limits.RetryStop {
 			time.AfterFunc(hangGrace, func() { h.noteHang(killed) })
 		}
-		h.inst, h.leave = nil, func() {} // what the Context held is free
+		h.inst, h.role = nil, heldRole{} // what the Context held is free
 	case arm:
 		h.disarm()
 		h.disarm = process.After(ctx, fx.After, expired{Gen: fx.Gen, What: fx.What})

@@ -33,7 +33,8 @@ func (t *turn) lose() {
 	case Running:
 		t.depart(t.afterLease(), LeaseLost)
 	case Quiescing, Stopping:
-		if t.Waits == ToStop {
+		if t.Waits == ToStop || t.Manner == draining {
+			t.Manner = abruptly
 			t.do(revoke{Gen: t.Gen})
 		}
 	case Idle, Quiesced, Failed, Completed: // nothing is active
@@ -192,10 +193,11 @@ func (t *turn) depart(next Phase, why string) bool {
 	return false
 }
 
-// leave ends the role: the Context is revoked before anything else, then Stop is called. Next is Quiescing or Stopping.
+// leave ends the role: the Context is revoked, after a drain if the stop is planned, and then Stop is called. Next is Quiescing or Stopping.
 func (t *turn) leave(next Phase) {
 	t.Gen++
 	by := t.exit(next)
+	t.Manner = mannerOf(&t.state, by, t.planned, t.unwell)
 	t.Phase, t.Calling = next, false
 	if t.mayLeave(by) {
 		t.callExit(by)
@@ -204,7 +206,7 @@ func (t *turn) leave(next Phase) {
 }
 
 func (t *turn) callExit(by exit) {
-	t.do(leaveRole{Gen: t.Gen, By: by}, arm{Gen: t.Gen, What: stopDeadline, After: t.Limits.StopTimeout})
+	t.do(leaveRole{Gen: t.Gen, By: by, Manner: t.Manner}, arm{Gen: t.Gen, What: stopDeadline, After: t.Manner.timeout(t.Limits)})
 }
 
 // discard forgets the value.

@@ -24,7 +24,17 @@ type Limits struct {
 	RetryStop bool
 	// Order makes the instance wait for Admit before it enters or leaves a role. Nil: it does not.
 	Order *app.Order `json:",omitempty"`
+	// Patient says that StopTimeout is PatientStopTimeout because the user has set no limit. It is then only for healthy instances, and Slow
+	// lists a stop or an unchecked Receive that takes long.
+	Patient bool `json:",omitempty"`
 }
+
+// PatientStopTimeout is the stop timeout that a program derives for Go code by default. A tree of actors gets nine tenths of it, which
+// is a minute.
+const PatientStopTimeout = 67 * time.Second
+
+// unwellStopTimeout replaces PatientStopTimeout for an application without actors that has failed its check.
+const unwellStopTimeout = 15 * time.Second
 
 func (l *Limits) setDefaults() {
 	if l.StartTimeout <= 0 {
@@ -54,8 +64,9 @@ type state struct {
 	Done    bool  // the entry under way will be broken because it has done its work
 	Calling bool  // one of the callbacks of a running instance is under way: ConfigChanged, Phase, Follow or Maintain
 
-	Demotes  bool // the current value quiesces by Demote: it is still Entered when it has quiesced
-	Detaches bool // the Shutdown is a Detach
+	Demotes  bool   // the current value quiesces by Demote: it is still Entered when it has quiesced
+	Detaches bool   // the Shutdown is a Detach
+	Manner   manner `json:",omitempty"` // of the latest stop
 
 	Deferred DeferRestarts `json:",omitzero"`
 	Crashed  bool          `json:",omitempty"` // it has crashed, or failed to start, in the role of its goal
@@ -117,6 +128,7 @@ type turn struct {
 
 	admitted bool // the instance may enter the role of its goal in this step
 	planned  bool // the role is left in good order
+	unwell   bool // the role is left because an application without actors has failed its check
 }
 
 // step absorbs one input and returns the next state and what to do about it, in order. The move it makes follows from the
@@ -287,6 +299,7 @@ func (t *turn) broke(ev broke) {
 		if ev.Unwell && ev.WellFor < t.Limits.Within {
 			t.Since = t.in.At // the run does not count: finding a hang can take longer than the window
 		}
+		t.unwell = ev.Unwell && !ev.IsTree
 		t.crash(ev.Reason, ev.Ended)
 	case Idle, Quiescing, Quiesced, Stopping, Failed, Completed:
 	}
@@ -330,7 +343,7 @@ func (t *turn) expired(ev expired) {
 	case ev.What == stopDeadline && (t.Phase == Quiescing || t.Phase == Stopping) && t.mustStop():
 		t.hold(fmt.Sprintf("stop did not return within %v", t.Limits.StopTimeout), true)
 	case ev.What == stopDeadline && (t.Phase == Quiescing || t.Phase == Stopping):
-		t.fail(fmt.Sprintf("stop did not return within %v: abandoned", t.Limits.StopTimeout))
+		t.fail(fmt.Sprintf("stop did not return within %v: abandoned", t.Manner.timeout(t.Limits)))
 		t.abandon()
 	}
 }

@@ -94,6 +94,7 @@ type (
 
 		Unwell  bool          `json:",omitempty"` // its checks have failed
 		WellFor time.Duration `json:",omitempty"` // before that
+		IsTree  bool          `json:",omitempty"` // the instance that is unwell is a tree of actors
 	}
 	// exited says that the instance actor spawned as Gen is gone.
 	exited struct {
@@ -184,8 +185,9 @@ type (
 	revoke struct{ Gen uint64 }
 	// leaveRole leaves the current Context and then calls App.Stop with it, or what takes its place; Stopped follows.
 	leaveRole struct {
-		Gen uint64
-		By  exit
+		Gen    uint64
+		By     exit
+		Manner manner
 	}
 	// killInstance leaves the current Context and forgets the actor spawned as Gen, which ends once its callback, if
 	// one is running, has returned. Abandon says that one is, against its deadline.

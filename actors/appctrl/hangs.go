@@ -27,9 +27,18 @@ type hang struct {
 var hung sync.Map
 
 // Hangs returns the abandoned applications of an actor system that have not ended since, the oldest first. It includes app.Hangs.
-func Hangs(system *actor.ActorSystem) []app.Hang {
-	hangs := app.Hangs(system)
-	for _, value := range hung.Range {
+func Hangs(system *actor.ActorSystem) []app.Hang { return listed(&hung, system, app.Hangs(system)) }
+
+// slow has the hang of each *instance whose stopwatch has rung, until the callback returns or is abandoned.
+var slow sync.Map
+
+// Slow returns the applications of an actor system that have been in their stop, or in one unchecked message, for 12 s, and are still
+// waited for. The oldest comes first.
+func Slow(system *actor.ActorSystem) []app.Hang { return listed(&slow, system, nil) }
+
+// listed adds an actor system's part of hung or slow to hangs, and sorts them.
+func listed(all *sync.Map, system *actor.ActorSystem, hangs []app.Hang) []app.Hang {
+	for _, value := range all.Range {
 		if h := value.(hang); h.system == system {
 			hangs = append(hangs, h.Hang)
 		}
@@ -50,6 +59,7 @@ func (h *shell) noteHang(i *instance) {
 		why += ", in " + where
 	}
 	h.cfg.Logger.Warn("the application is abandoned", slog.String("instance", h.cfg.Instance), slog.String("reason", why), slog.String("stack", stack))
+	slow.Delete(i)
 	hung.Store(i, hang{Hang: app.Hang{Instance: h.cfg.Instance, Since: time.Now(), Why: why}, system: h.system})
 	if i.ended.Load() {
 		hung.Delete(i)

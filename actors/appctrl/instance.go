@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/health"
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -38,6 +39,8 @@ type (
 	leave struct {
 		gen uint64
 		by  exit
+		// drained ends the role, if that is still held for the work under way. Otherwise it is nil.
+		drained func()
 	}
 )
 
@@ -67,6 +70,8 @@ type instance struct {
 	serves  bool         // a Start succeeded: messages are delivered
 	ended   atomic.Bool
 	watch   *health.Watch // of the role that is entered
+
+	stopwatch *stopwatch // nil until something is timed
 }
 
 // AnswersCalls implements process.Answerer.
@@ -164,6 +169,14 @@ func (i *instance) adopt(c actor.Context, msg *adopt) {
 }
 
 func (i *instance) leave(c actor.Context, msg *leave) {
+	leaving := departure.Of(i.ctx)
+	if leaving.IsPatient || leaving.Tree() != nil {
+		defer i.timed("to stop").stop()
+	}
+	if msg.drained != nil {
+		leaving.Drain(i.ctx)
+		msg.drained()
+	}
 	done := stopped{Gen: msg.gen}
 	var err error
 	switch {
@@ -204,6 +217,9 @@ func (i *instance) deliver(c actor.Context, msg any, through *active.Message) {
 			return
 		}
 		msg = call
+	}
+	if i.watch == nil && departure.Of(i.ctx).IsPatient {
+		defer i.timed("in one message").stop()
 	}
 	i.watch.ReceiveBegins()
 	defer i.watch.ReceiveEnded()

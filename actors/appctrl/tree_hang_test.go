@@ -18,7 +18,7 @@ import (
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
-// onPair runs a tree with the check and the times of program.Pair.
+// onPair runs a tree with the check and the times of a program.Pair whose limit is set to 12 s.
 func onPair(t *testing.T, declared app.Actor, f func(t *testing.T, s *stage)) {
 	t.Helper()
 	declared.Name, declared.StopHangAfter = "tree", 12*time.Second
@@ -213,7 +213,7 @@ func TestAStopWaitsForAllButAHang(t *testing.T) {
 		{stopsIn(7 * time.Second), 15 * time.Second, "quiesced active e2 handover=1"},
 		{supervised(many...), 25 * time.Second, "quiesced active e2 handover=1"},
 		{plainParent(stopsIn(20 * time.Second)), 13 * time.Second, "actor tree/0 hangs, in "},
-		{stubborn, 13 * time.Second, "a function of Go hangs"},
+		{stubborn, 18 * time.Second, "a function of Go hangs"},
 	} {
 		onPair(t, app.Actor{Props: c.tree}, func(t *testing.T, s *stage) {
 			s.tell(s.active(2))
@@ -265,6 +265,9 @@ func TestNothingThatActorsDoOnTheirWayOutKeepsATreeAlive(t *testing.T) {
 				onPair(t, app.Actor{Props: parent(actor.PropsFromFunc(receive))}, func(t *testing.T, s *stage) {
 					s.tell(s.active(2))
 					s.tell(appctrl.Goal{Want: appctrl.Quiesce, Epoch: 2})
+					if name == "closes a listener" { // the goroutine has its time first
+						time.Sleep(5*time.Second + time.Millisecond)
+					}
 					s.hasReported(t, "quiesced active e2")
 					if n := spawns.Swap(0); n > 2 {
 						t.Errorf("%d spawns", n)

@@ -306,6 +306,7 @@ func (h *shell) spawn(ctx actor.Context, e spawn) {
 		Limits: appctrl.Limits{
 			StartTimeout: rules.StartTimeout.Std(), StopTimeout: rules.StopWithin(), RetryStop: rules.HoldsFailedStop(),
 			MaxRestarts: rules.MaxRestarts(), Within: rules.Within.Std(), Restart: restartOf(rules.Restart), Phases: e.phases, Order: e.order,
+			Patient: !rules.Guarded() && rules.StopTimeout.Std() == appctrl.PatientStopTimeout,
 		},
 		Check: h.checkOf(who.App, rules),
 		Report: func(r appctrl.Report) {

@@ -70,6 +70,7 @@ const (
 	AlarmUnreachable      = "unreachable"
 	AlarmReadWaiting      = "read-waiting"
 	AlarmActorHung        = "actor-hung"
+	AlarmActorSlow        = "actor-slow"
 	AlarmRestartLoop      = "restart-loop"
 	AlarmThinVoter        = "thin-voter"
 	AlarmTrialFailed      = "trial-failed"
@@ -179,6 +180,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmLabels, Severity: Warning},
 	{Name: AlarmUnreachable, Severity: Critical, Remedy: "let these members reach each other's addresses: look at the firewall and the network between them"},
 	{Name: AlarmReadWaiting, Severity: Critical, Remedy: "start the servers, or repair the network; in the program, call Follow first, or use Fetch or ScanContext"},
+	{Name: AlarmActorSlow, Severity: Warning, Remedy: "wait, or shorten that code; HangAfter sets a limit"},
 	{Name: AlarmActorHung, Severity: Warning, Remedy: "correct the code that blocks; restart that member to free what the actor holds"},
 	{Name: AlarmRestartLoop, Severity: Warning},
 	{Name: AlarmThinVoter, Severity: Warning, Remedy: "start three servers; until they vote, keep this member and its data directory"},

@@ -9,6 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -36,6 +37,7 @@ type limits struct {
 	startTimeout, hangAfter time.Duration
 	holds                   bool
 	isPlain                 bool // the application is a func() app.App
+	asOf07                  bool // the defaults are those of release 0.7
 }
 
 // Never, for HangAfter, lets a message take any time.
@@ -44,6 +46,8 @@ const Never time.Duration = -1
 const (
 	defaultHangAfter = 12 * time.Second // the least time in which the specification's default check fails three times
 	leastStopTimeout = 30 * time.Second
+	// uncheckedStopTimeout is for Never. It differs from appctrl.PatientStopTimeout, under which a long message raises an alarm.
+	uncheckedStopTimeout = 70 * time.Second
 )
 
 // App declares an application for Group.With. It panics if run is nil.
@@ -73,8 +77,9 @@ func (a Application) StartTimeout(d time.Duration) Application {
 	return a
 }
 
-// HangAfter returns the application with the time that one message may take; default 12 s. A hang is found within 1.4 times that. For a
-// func() app.App it sets the times of its check, which also watches Receive, and of its stop.
+// HangAfter returns the application with the time that one message may take; default 12 s. A hang is found within 1.4 times that. A
+// limit that you set also holds during an orderly stop, which otherwise may take a minute. A func() app.App without Health has no limit by
+// default: HangAfter gives it a check, which watches Receive.
 // It panics unless d is Never or at least 100 ms.
 func (a Application) HangAfter(d time.Duration) Application {
 	if d != Never && d < 100*time.Millisecond {
@@ -84,14 +89,27 @@ func (a Application) HangAfter(d time.Duration) Application {
 	return a
 }
 
-// stopTimeout leaves a tree time to stop in its own order, and then each actor the time of one message. A plain application has
-// only one callback to wait for.
+// stopTimeout is a good minute by default. With HangAfter it leaves a tree time to stop in its own order, and then each actor the time of
+// one message. A plain application has only one callback to wait for.
 func (l limits) stopTimeout() time.Duration {
+	switch {
+	case l.hangAfter == 0 && !l.asOf07:
+		return appctrl.PatientStopTimeout
+	case l.hangAfter == Never && !l.asOf07:
+		return uncheckedStopTimeout
+	}
 	timeout := max(leastStopTimeout, l.hangAfter*5/2)
 	if l.isPlain && l.hangAfter != Never {
 		return timeout / 2
 	}
 	return timeout
+}
+
+// derives reports whether a stop timeout is the one of these limits, also in a file that release 0.7 has printed.
+func (l limits) derives(timeout time.Duration) bool {
+	former := l
+	former.asOf07 = true
+	return timeout == l.stopTimeout() || timeout == former.stopTimeout()
 }
 
 // rules returns the fields of the application in the specification.
@@ -105,7 +123,7 @@ func (l limits) rules() string {
 	}
 	if l.hangAfter > 0 { // three checks in a row take two intervals and a timeout
 		fields = append(fields, fmt.Sprintf("check: {interval: %v, timeout: %v}", l.hangAfter*2/5, l.hangAfter/5))
-	} else if l.isPlain && l.hangAfter == 0 && !l.holds { // only a declared check watches Receive
+	} else if byDefault := l.hangAfter == 0 && !l.holds; byDefault && l.isPlain && l.asOf07 {
 		fields = append(fields, "check: {}")
 	}
 	return strings.Join(fields, ", ")
@@ -117,8 +135,9 @@ func (a Application) constructor(s *spec.Spec) func() app.App {
 		return a.code.newApp
 	}
 	declared := app.Actor{Name: a.name, Props: a.code.props, Warm: a.isWarm, Unchecked: a.limits.hangAfter == Never}
-	if s == nil || s.Applications[a.name].StopTimeout.Std() == a.limits.stopTimeout() {
+	if s == nil || a.limits.derives(s.Applications[a.name].StopTimeout.Std()) {
 		declared.StopHangAfter = cmp.Or(a.limits.hangAfter, defaultHangAfter)
+		declared.PatientStop = a.limits.hangAfter == 0
 	}
 	return declared.New
 }

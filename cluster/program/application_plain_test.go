@@ -15,9 +15,9 @@ func TestAPlainApplicationIsChecked(t *testing.T) {
 		isChecked bool
 		stop      time.Duration
 	}{
-		{"by default", pair, true, 15 * time.Second},
+		{"by default", pair, false, 67 * time.Second},
 		{"with a longer limit", pair.HangAfter(time.Minute), true, 75 * time.Second},
-		{"without a limit", pair.HangAfter(Never), false, 30 * time.Second},
+		{"without a limit", pair.HangAfter(Never), false, 70 * time.Second},
 		{"held, as in 0.6", pair.Hold().Balanced(), false, 5 * time.Second},
 	} {
 		s, err := parse(Program{Groups: []Group{c.group}}.derived("shop"), nil)

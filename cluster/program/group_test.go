@@ -27,9 +27,9 @@ member_types:
   bill: {open: true, thin: true}
   worker: {open: true, thin: true}
 applications:
-  billing: {stop_timeout: 30s}
-  clock: {stop_timeout: 15s, check: {}}
-  lines: {stop_timeout: 30s}
+  billing: {stop_timeout: 1m7s}
+  clock: {stop_timeout: 1m7s}
+  lines: {stop_timeout: 1m7s}
 groups:
   - {name: billing, types: [bill, worker], run: [billing], standby: 1, rebalance_after: never}
   - {name: clock, types: [server], run: [clock], standby: 1, rebalance_after: never}
@@ -87,10 +87,10 @@ func TestTheOptionsOfGroupsAreDerived(t *testing.T) {
 	p := withGroups(Pair("a", idle).With(meter).StartTimeout(time.Minute).Warm(), Pair("b", idle).With(meter).Hold().Balanced(),
 		Singleton("c", idle).HangAfter(Never), EachMember("d", idle).On("worker"))
 	const want = `applications:
-  a: {stop_timeout: 30s, start_timeout: 1m0s}
+  a: {stop_timeout: 1m7s, start_timeout: 1m0s}
   b: {on_stop_failure: hold}
-  c: {stop_timeout: 30s}
-  d: {stop_timeout: 30s}
+  c: {stop_timeout: 1m10s}
+  d: {stop_timeout: 1m7s}
   meter: {stop_timeout: 2m30s, check: {interval: 24s, timeout: 12s}}
 groups:
   - {name: a, run: [a, meter], standby: 1, rebalance_after: never}

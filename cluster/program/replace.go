@@ -25,7 +25,8 @@ func (p Program) mayReplace(current *spec.Spec) error {
 			own[g.Name] = layout{form: singletonForm}
 		}
 	}
-	for _, layouts := range []map[string]layout{own, withDefaults(own, false), withDefaults(own, true)} {
+	plain := withDefaults(own, false)
+	for _, layouts := range []map[string]layout{own, plain, asOf07(own), asOf07(plain), withDefaults(own, true)} {
 		for _, edit := range []func(*spec.Spec){nil, p.Edit} {
 			if former, err := parse(render(current.Cluster, layouts), edit); err == nil && onlyAdds(former, current) {
 				return nil
@@ -52,6 +53,19 @@ func withDefaults(layouts map[string]layout, asOf06 bool) map[string]layout {
 		}
 	}
 	return plain
+}
+
+// asOf07 returns the groups with the stop timeouts and checks that release 0.7 has derived.
+func asOf07(layouts map[string]layout) map[string]layout {
+	former := maps.Clone(layouts)
+	for name, l := range former {
+		l.apps = slices.Clone(l.apps)
+		for i := range l.apps {
+			l.apps[i].limits.asOf07 = true
+		}
+		former[name] = l
+	}
+	return former
 }
 
 // onlyAdds reports whether next is current with further groups, applications and member types. It takes those out of next.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/spec"
@@ -26,4 +27,10 @@ func (s *source) ExpectsGroup(name string) bool {
 	n := s.member
 	isWanted := func(rules *spec.Rules) bool { return rules.Group == name && n.trial.preflight.checkOf(rules) != nil }
 	return n.files.hasNewFile() && slices.ContainsFunc(n.cfg.Own.Units.Groups(), isWanted)
+}
+
+// HasFailedOver tells a router that the present activation follows one whose member was lost.
+func (s *source) HasFailedOver() bool {
+	order, known := s.Records.Order(s.Unit)
+	return known && order.Active != nil && order.Active.Kind == app.Failover
 }

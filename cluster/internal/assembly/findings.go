@@ -26,6 +26,7 @@ func (n *Member) alarmFacts(s *store.Specification, records *store.View, view ge
 		Trial: n.trial.alarms(s, records, view.Phase == genleader.Leading),
 	}
 	f.Loops = append(f.Loops, fitness.HangAlarms(appctrl.Hangs(n.cfg.System))...)
+	f.Loops = append(f.Loops, fitness.SlowAlarms(appctrl.Slow(n.cfg.System))...)
 	f.Cuts = cutAlarms(n, s, view)
 	f.Groups, f.Quorums = n.Groups.Parts(), n.Groups.Alarms()
 	return f

@@ -1,0 +1,58 @@
+package active
+
+import (
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// A closedDoor takes the place of a door in a planned stop. It sends back what routers still send. To everybody else it is a dead letter.
+type closedDoor struct {
+	system   *actor.ActorSystem
+	instance string
+	epoch    uint64
+}
+
+// stand replaces the activation's door for longestMove.
+func (d *closedDoor) stand() {
+	id, registry := ID(d.instance, d.epoch), d.system.ProcessRegistry
+	registry.LocalPIDs.GetBucket(id).Set(id, d)
+	time.AfterFunc(longestMove, func() {
+		doors.Lock()
+		defer doors.Unlock()
+		if present, _ := registry.GetLocal(id); present == actor.Process(d) {
+			registry.Remove(d.system.NewLocalPID(id))
+		}
+	})
+}
+
+// returns sends a message back to its router, and reports whether it has one.
+func (d *closedDoor) returns(envelope any) bool {
+	return departure.TakeStamp(envelope).Return(d.system, d.instance, d.epoch, envelope)
+}
+
+// SendUserMessage implements actor.Process. A knock is answered, so that a new router learns of the move from its first message.
+func (d *closedDoor) SendUserMessage(me *actor.PID, envelope any) {
+	if d.returns(envelope) {
+		return
+	}
+	switch call, isCall := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); {
+	case !isCall:
+		d.system.DeadLetter.SendUserMessage(me, envelope)
+	case isForDoor(call.Body):
+		process.Respond(call.From, nil, nil)
+	default:
+		refuse(me, call)
+	}
+}
+
+// SendSystemMessage implements actor.Process.
+func (d *closedDoor) SendSystemMessage(me *actor.PID, msg any) {
+	d.system.DeadLetter.SendSystemMessage(me, msg)
+}
+
+// Stop implements actor.Process.
+func (*closedDoor) Stop(*actor.PID) {}

@@ -1,0 +1,126 @@
+// Package departure has what the controller, the door and the actors of an instance share about the end of one role.
+//
+// A planned stop of an active role goes through these steps:
+//
+//  1. The controller calls Close and shuts the door. From then on, calls that no user code has seen are refused, and such messages go back
+//     to their routers.
+//  2. The instance calls Drain, which waits for the work that has begun. The role is still held.
+//  3. The role ends, and App.Stop follows.
+//
+// A failure and the end of the lease begin at step 3.
+package departure
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// SlowAfter is the time after which a message or a stop is slow, unless the user has set a limit.
+const SlowAfter = 12 * time.Second
+
+// A Tree is the actors of an application of app.Props.
+type Tree interface {
+	// Flush returns when the actors that take calls have handled or refused all that they were sent, or when ctx ends.
+	Flush(ctx context.Context)
+	// Blocker names what a stop waits for, and returns its stack if that is known.
+	Blocker() (who, stack string)
+}
+
+// A Departure belongs to one app.Context. It is safe for concurrent use.
+type Departure struct {
+	// IsOrderly is set if the role is left on purpose, by an instance that is healthy.
+	IsOrderly atomic.Bool
+	// IsPatient is appctrl.Limits.Patient. It is set before the role is used.
+	IsPatient bool
+
+	closedAt atomic.Pointer[time.Time] // nil before Close
+	tree     atomic.Pointer[Tree]
+
+	mu    sync.Mutex
+	calls []process.From // the calls that have passed the door, and may lack their answers
+}
+
+// Key is the key of the Departure among the values of an app.Context.
+type Key struct{}
+
+// Of returns the Departure of an *app.Context. Any other role gets one that nobody closes.
+func Of(role any) *Departure {
+	if ctx, is := role.(context.Context); is {
+		if d, has := ctx.Value(Key{}).(*Departure); has {
+			return d
+		}
+	}
+	return &Departure{}
+}
+
+// Close begins a planned stop.
+func (d *Departure) Close() { d.closedAt.Store(new(time.Now())) }
+
+// IsClosed reports whether a planned stop has begun.
+func (d *Departure) IsClosed() bool { return d.closedAt.Load() != nil }
+
+// Elapsed returns the time since Close, or zero.
+func (d *Departure) Elapsed() time.Duration {
+	if at := d.closedAt.Load(); at != nil {
+		return time.Since(*at)
+	}
+	return 0
+}
+
+// SetTree says that actors do the work of the role.
+func (d *Departure) SetTree(t Tree) { d.tree.Store(&t) }
+
+// Tree returns what SetTree was given, or nil.
+func (d *Departure) Tree() Tree {
+	if t := d.tree.Load(); t != nil {
+		return *t
+	}
+	return nil
+}
+
+// Admit notes a call that has passed the door.
+func (d *Departure) Admit(call process.From) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if len(d.calls) == cap(d.calls) {
+		d.calls = slices.DeleteFunc(d.calls, isOver)
+		d.calls = slices.Grow(d.calls, len(d.calls)) // so the search costs each call a constant time
+	}
+	d.calls = append(d.calls, call)
+}
+
+// Forget undoes Admit for a call that has gone back to its router.
+func (d *Departure) Forget(call process.From) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if at := slices.IndexFunc(d.calls, func(c process.From) bool { return c.Ref() == call.Ref() }); at >= 0 {
+		d.calls = slices.Delete(d.calls, at, at+1)
+	}
+}
+
+func isOver(call process.From) bool { return !call.Waits() }
+
+// OpenCalls returns the admitted calls whose callers still wait.
+func (d *Departure) OpenCalls() []process.From {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.calls = slices.DeleteFunc(d.calls, isOver)
+	return slices.Clone(d.calls)
+}
+
+// Drain returns when the messages under way have been handled and all admitted calls have their answers, or when ctx ends.
+func (d *Departure) Drain(ctx context.Context) {
+	if tree := d.Tree(); tree != nil {
+		tree.Flush(ctx)
+	}
+	for _, call := range d.OpenCalls() {
+		for call.Waits() && ctx.Err() == nil {
+			time.Sleep(time.Millisecond)
+		}
+	}
+}
