@@ -13,7 +13,8 @@ var ErrNotDone = wishes.ErrNotDone
 
 // Each method below stores one wish, or withdraws one. A unit without a copy means all units of its group, and the zero unit means all units.
 
-// Switchover makes the standby of a unit take over. If ctx ends before the switchover has begun, the wish is withdrawn.
+// Switchover makes the standby of a unit take over, or the next candidate if the unit has no standbys.
+// If ctx ends before the switchover has begun, the wish is withdrawn.
 func (c Control) Switchover(ctx context.Context, unit model.Unit) (model.Wish, error) {
 	return c.body.Switchover(ctx, unit)
 }

@@ -37,6 +37,9 @@ func (t *turn) alarm() {
 		return
 	case o.Quiesce:
 		t.alarmProgress(t.quiesces(), func() string { return cmp.Or(t.waits, t.call(o.Active.Member)+" has yet to quiesce") })
+	case !t.running(o.Active) && t.rules.retries && t.choice.Judge(selection.Active, o.Active.Member).Code == selection.Failed:
+		t.raise(NoCandidate, t.say.nobody()) // an alarm that ended with each retry would never reach an operator
+		return
 	case !t.running(o.Active):
 		t.alarmProgress(t.starts(), func() string { return t.say.notRunning(o.Active) })
 	case t.isOutdated() && t.choice.Judge(selection.Active, o.Active.Member).Code == selection.Lacks && !t.another(o.Active.Member):

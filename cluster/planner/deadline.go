@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/spec"
@@ -70,21 +71,22 @@ type Waiting uint8
 
 // What a unit can wait for.
 const (
-	ToStart    Waiting = iota // the unit's active does not run yet
-	ToRun                     // nothing: its active runs
-	ToQuiesce                 // the unit's active is to leave its role to a successor
-	ToEnd                     // who was active has yet to say that it acts no more
-	ToStandBy                 // a standby does not stand by yet
-	StoodBy                   // nothing: a standby stands by
-	Strayed                   // nothing: its group's own placement function was of no use in this epoch
-	ToFollow                  // groups that come first at a start
-	ToOutlast                 // others that need it, to stop first
-	ToMove                    // the end of whatever holds back the unit's move
-	ToAnswer                  // a probe, in the survey whose number is its Epoch
-	ToCatchUp                 // the target of a switchover, to reach the final position
-	ToQualify                 // a standby that its probes do not allow to take over; with an Epoch, an active that cannot take writes
-	ToRecover                 // a service that has crashed, to tell its position
-	toBeProbed                // an active whose probe fails, or with a Member its predecessor
+	ToStart     Waiting = iota // the unit's active does not run yet
+	ToRun                      // nothing: its active runs
+	ToQuiesce                  // the unit's active is to leave its role to a successor
+	ToEnd                      // who was active has yet to say that it acts no more
+	ToStandBy                  // a standby does not stand by yet
+	StoodBy                    // nothing: a standby stands by
+	Strayed                    // nothing: its group's own placement function was of no use in this epoch
+	ToFollow                   // groups that come first at a start
+	ToOutlast                  // others that need it, to stop first
+	ToMove                     // the end of whatever holds back the unit's move
+	ToAnswer                   // a probe, in the survey whose number is its Epoch
+	ToCatchUp                  // the target of a switchover, to reach the final position
+	ToQualify                  // a standby that its probes do not allow to take over; with an Epoch, an active that cannot take writes
+	ToRecover                  // a service that has crashed, to tell its position
+	toBeProbed                 // an active whose probe fails, or with a Member its predecessor
+	toBeRetried                // the end of the pause after a failure, while every candidate is in a back-off
 )
 
 func ends(a *model.Activation) Stage           { return Stage{What: ToEnd, Epoch: a.Epoch} }
@@ -160,6 +162,8 @@ func (t *turn) limit(stage Stage) time.Duration {
 		}
 	case ToQualify, toBeProbed:
 		within = min(t.rules.Services.MaxLag, maxCatchUp)
+	case toBeRetried:
+		within = pacing.RetryPause
 	case ToRun, ToQuiesce, ToEnd, StoodBy, Strayed, ToMove:
 	}
 	return within

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/spec"
@@ -55,7 +56,31 @@ func (t *turn) avoid(f model.Failure, why string) {
 		return
 	}
 	t.order.Failures, f = selection.Count(t.order.Failures, f, t.now)
-	t.step("avoid "+f.Member.String()+" for "+spec.Duration(selection.Backoff(f)).String(), why)
+	t.step("avoid "+f.Member.String()+" for "+spec.Duration(f.Until.Sub(t.now).Round(time.Second)).String(), why)
+}
+
+// dueRetry returns the process whose back-off gives way now, because a unit of Go code could otherwise run nowhere; zero if there is none.
+func (t *turn) dueRetry() model.Member {
+	o := &t.order
+	if !t.rules.retries || len(o.Failures) == 0 || selection.AwaitsRoom(&t.unit.order) {
+		return model.Member{}
+	}
+	if _, found := t.successor(); found {
+		return model.Member{}
+	}
+	member, found := t.choice.NextRetry()
+	hasJustFailed := slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return f.Epoch == o.Epoch && !f.Lost })
+	if !found || (hasJustFailed && !t.outlasted(Stage{What: toBeRetried, Epoch: o.Epoch})) {
+		return model.Member{}
+	}
+	if t.clock.Sub(t.retryTurn) >= pacing.RetryPause {
+		t.retryTurn = t.retries.Reserve(t.clock)
+	}
+	if t.clock.Before(t.retryTurn) {
+		t.wakeAt(t.wall(t.retryTurn))
+		return model.Member{}
+	}
+	return member
 }
 
 // recordLoss counts the loss of a process that was active and was not about to end. A process that dies each time that

@@ -24,6 +24,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 	p.roster.States, p.roster.Leavers, p.lastArrival = was.roster.States, was.roster.Leavers, was.lastArrival
 	p.wishes, p.now, p.clock = was.wishes, was.now, was.clock
 	p.functions, p.losses, p.history = was.functions, was.losses, was.history
+	p.retries = was.retries
 	p.losses.stale, p.trials.assumed = true, was.trials.assumed
 	news := make([]bool, len(p.roster.Seats))
 	for i := range news {
@@ -46,7 +47,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 		}
 		u.order, u.storing, u.before, u.again, u.reports = was.order, was.storing, was.before, was.again, was.reports
 		u.stages, u.alarms, u.overdue, u.down, u.downSince = was.stages, was.alarms, was.overdue, was.down, was.downSince
-		u.fenced = was.fenced
+		u.fenced, u.retryTurn = was.fenced, was.retryTurn
 		p.fencing.put(u.index, u.fenced != (model.Member{}))
 		p.account(u, 1)
 		if u.before != nil {

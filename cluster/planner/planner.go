@@ -64,9 +64,10 @@ type Planner struct {
 	rearming  set // units of which a standby is told to, and does not stand by yet
 	trials    trials
 
-	auto   autoBalance
-	losses losses        // that may make the cluster pause itself
-	own    []model.Alarm // of the cluster as a whole
+	retries pacing.Retries
+	auto    autoBalance
+	losses  losses        // that may make the cluster pause itself
+	own     []model.Alarm // of the cluster as a whole
 
 	now   time.Time // of this look, by the wall clock: what is stored is told by it
 	clock time.Time // the same with its monotonic reading

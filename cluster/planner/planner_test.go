@@ -13,10 +13,17 @@ import (
 
 // TestBackoffDoublesUpToFiveMinutes lets the only candidate of a group fail again and again, each time as soon as it is tried.
 func TestBackoffDoublesUpToFiveMinutes(t *testing.T) {
+	for _, application := range []string{"{command: [x]}", "{on_failure: stop_member}"} {
+		wantDoublingBackoff(t, application)
+	}
+}
+
+func wantDoublingBackoff(t *testing.T, application string) {
+	t.Helper()
 	s := mustParse(`
 cluster: demo
 members: {a1: {}}
-applications: {x: {}}
+applications: {x: ` + application + `}
 groups: [{name: solo, on: [a1], run: [x]}]
 `)
 	member := model.Member{Name: "a1", Incarnation: 7}

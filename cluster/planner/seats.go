@@ -23,15 +23,18 @@ type rules struct {
 
 	addresses []string // the virtual IP addresses of Run
 	outlives  bool     // an application of Run may hold something after it was killed
+	retries   bool     // Run is Go code whose failure does not end its member, so a back-off never keeps a unit down
 
 	answer, start time.Duration // see answerWithin and startWithin
 }
 
 func (p *Planner) compile(r *spec.Rules) *rules {
 	queued := queueing(len(p.wanted.All))
+	hasCommand := slices.ContainsFunc(r.Run, func(name string) bool { return p.spec.Applications[name].Guarded() })
 	return &rules{
 		Pool: p.roster.Pool(r), addresses: vacancy.Addresses(p.spec, r.Run),
 		outlives: slices.ContainsFunc(r.Run, func(name string) bool { return p.spec.Applications[name].OutlivesKill() }),
+		retries:  !hasCommand && r.Services == nil && len(r.Vital) == 0,
 		answer:   answerWithin(p.spec, r) + queued, start: startWithin(p.spec, r) + queued,
 	}
 }

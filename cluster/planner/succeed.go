@@ -33,6 +33,7 @@ func (t *turn) succeed() {
 	} else if o.Epoch > 0 {
 		why = "start after a full stop"
 	}
+	t.choice.Retried = t.dueRetry()
 	if t.choice.Pinned != "" {
 		t.awaitPinned(last, why)
 		return

@@ -140,6 +140,7 @@ func (t *turn) activateSuccessor() {
 	}
 	if t.choice.LacksActive() && !completed(o, t.rules) {
 		t.succeed()
+		t.choice.Retried = model.Member{}
 	}
 	switch gaveUp := room != (model.Member{}) && o.Target == (model.Member{}); {
 	case selection.AwaitsRoom(o) && o.Target != room:

@@ -33,6 +33,8 @@ type unit struct {
 	overdue model.Member // who is to get no more leases for it; zero: nobody
 	fenced  model.Member // who is to be fenced for it; zero: nobody
 
+	retryTurn time.Time // on the monotonic clock: the latest turn that pacing.Retries has given the unit
+
 	onMove bool // it takes a part of the budget for moves
 	held   hold // it does not move, or stop, for now
 

@@ -133,7 +133,7 @@ func (t *turn) waitsFor(w *model.Wish) (waits bool, why string) {
 }
 
 // nameStandby says where a Move goes that leaves it open: to the first standby of a unit that runs, once that is ready. In a
-// pool it goes to a spare.
+// pool it goes to a spare, and without either to the next candidate.
 func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, string) {
 	u := p.wantedUnit(w.Unit)
 	if u == nil {
@@ -151,6 +151,12 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 	case w.Recall != "":
 		return model.Withdrawn, "", w.Recall
 	case t.rules.Standbys == 0 && t.rules.Spares.Max == 0:
+		if o.Active != nil {
+			if next, found := t.instead(o.Active.Member); found && !t.choice.WouldReturnFrom(next.Name) {
+				w.Member = next.Name
+				return model.Open, "", ""
+			}
+		}
 		return model.Refused, model.NoStandby, u.name.String() + " has no standby in the specification: name the member to move it to"
 	case !t.settled() && !delayed:
 		return model.Open, "", u.name.String() + " does not run yet"

@@ -59,6 +59,9 @@ func (v *voice) obstacle(verdict selection.Verdict, member model.Member) model.E
 		return say(model.LacksIt, name+" cannot start "+verdict.Subject+": "+s.Program.CannotStart(v.of.name.Group, verdict.Subject))
 	case selection.Failed:
 		f, _ := v.choice.Avoided(member)
+		if v.of.rules.retries && v.choice.MayFollow(member) && v.isDown() {
+			return say(model.HasFailed, f.String()+"; retries go on")
+		}
 		return model.Elsewhere{Member: name, Code: model.HasFailed, Why: sayAvoided(f), Until: f.Until}
 	case selection.ActiveForGroup:
 		return say(model.NoRoom, name+" is active for another unit of "+v.of.rules.Group)
@@ -75,6 +78,15 @@ func (v *voice) obstacle(verdict selection.Verdict, member model.Member) model.E
 	case selection.Fit, selection.Unranked:
 	}
 	return say(model.NoObstacle, "")
+}
+
+// isDown reports whether the unit has no active, or only one that is being retried.
+func (v *voice) isDown() bool {
+	if v.choice.LacksActive() {
+		return true
+	}
+	_, isRetried := v.choice.Avoided(v.by.Active.Member)
+	return isRetried && !v.running(v.by.Active)
 }
 
 // notRunning says how far the application has come that has come least far.

@@ -26,9 +26,9 @@ func switchoverCommand() *cobra.Command {
 		Use:   "switchover GROUP",
 		Short: "Make the standby of a group take over",
 		Long: `switchover orders a group's active member to hand over to its standby, and waits until the standby is active and runs. The
-active one stops acting first, and its handover goes to the other one. If there is no standby, or the group is moving already,
-nothing is ordered. If another member becomes active, or the standby is lost, the command fails and says what happened. With --to it
-does what "gendac move" does.`,
+active one stops acting first, and its handover goes to the other one. A group without standbys goes to its next candidate.
+If no member can take over, or the group is moving already, nothing is ordered. If another member becomes active, or the standby
+is lost, the command fails and says what happened. With --to it does what "gendac move" does.`,
 		Example: "  gendac switchover pair --dry-run\n  gendac switchover pair --to c1",
 		Args:    named("GROUP", cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -110,6 +110,8 @@ func (t *trial) judge(ctx context.Context, facts rollout.Trial) {
 	t.noteFailure(doubts)
 	if len(doubts) == 0 {
 		if eraseAttempts(ctx, n.dict, func(a rollout.Attempt) bool { return a.Revision == t.revision }) == nil {
+			t.pending.Store(new("it is taking its share of the units"))
+			t.takeShare(facts)
 			t.pending.Store(nil)
 		}
 		return

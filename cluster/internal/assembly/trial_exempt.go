@@ -18,13 +18,13 @@ const (
 )
 
 // recordAt decodes an entry. One that is missing or unreadable is the zero value, which exempts nobody.
-func recordAt[T rollout.Approval | rollout.Release](dict *gdict.Dict, key string) (record T) {
+func recordAt[T rollout.Approval | rollout.Release | rollout.Progress](dict *gdict.Dict, key string) (record T) {
 	entry, _ := dict.Find(key)
 	_ = json.Unmarshal(entry.Value, &record)
 	return record
 }
 
-func storeRecord[T rollout.Approval | rollout.Release](ctx context.Context, dict *gdict.Dict, key string, record T) error {
+func storeRecord[T rollout.Approval | rollout.Release | rollout.Progress](ctx context.Context, dict *gdict.Dict, key string, record T) error {
 	value, err := json.Marshal(record)
 	if err == nil {
 		_, err = dict.Store(ctx, key, value)

@@ -1,6 +1,7 @@
 package selection
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -50,10 +51,16 @@ func LongAgo(f model.Failure) time.Time {
 }
 
 // Count adds a failure to the row of its member, of which only the latest is kept. It returns the new list, which reuses the old one,
-// and the failure with its count and time.
+// and the failure with its count and time. A retry during the member's back-off does not prolong that back-off.
 func Count(failures []model.Failure, f model.Failure, now time.Time) ([]model.Failure, model.Failure) {
 	if i := slices.IndexFunc(failures, func(was model.Failure) bool { return was.Member.Name == f.Member.Name }); i >= 0 {
-		f.Count, f.Active = failures[i].Count, f.Active || failures[i].Active
+		was := failures[i]
+		f.Count, f.Active = was.Count, f.Active || was.Active
+		if bans(&was, f.Member, now) && !f.Lost && f.Epoch > was.Epoch {
+			f.Until = was.Until
+			failures[i] = f
+			return failures, f
+		}
 		failures = slices.Delete(failures, i, i+1)
 	}
 	f.Count++
@@ -114,11 +121,28 @@ func (u *Unit) Failure(name string) (model.Failure, bool) {
 // Avoided returns the failure for which a process gets no place for now.
 func (u *Unit) Avoided(member model.Member) (*model.Failure, bool) {
 	for i := range u.Order.Failures {
-		if f := &u.Order.Failures[i]; f.Member == member && !f.Lost && u.Now.Before(f.Until) {
+		if f := &u.Order.Failures[i]; bans(f, member, u.Now) && member != u.Retried {
 			return f, true
 		}
 	}
 	return nil, false
+}
+
+func bans(f *model.Failure, member model.Member, now time.Time) bool {
+	return f.Member == member && !f.Lost && now.Before(f.Until)
+}
+
+// NextRetry returns the process to try if only back-offs keep a unit from having a successor: the one that was tried longest ago.
+func (u *Unit) NextRetry() (model.Member, bool) {
+	supposed := *u
+	byAge := slices.SortedStableFunc(slices.Values(u.Order.Failures), func(a, b model.Failure) int { return cmp.Compare(a.Epoch, b.Epoch) })
+	for _, f := range byAge {
+		supposed.Retried = f.Member
+		if bans(&f, f.Member, u.Now) && u.MayFollow(f.Member) && slices.Contains(slices.Collect(supposed.Ranking(Active)), f.Member) {
+			return f.Member, true
+		}
+	}
+	return model.Member{}, false
 }
 
 // Shunned returns the failure for which a healthy active is not moved to a member yet, and for which the member is chosen last where

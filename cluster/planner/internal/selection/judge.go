@@ -22,6 +22,7 @@ type Unit struct {
 	Pinned  string        // the only member that may be active; empty: any
 	Bars    []*model.Wish // that keep members from the unit
 	Command *model.Wish   // the latest Move or Restart that is open; nil: none
+	Retried model.Member  // may be chosen although its back-off still runs; zero: nobody
 
 	// Function is the group's placement function; nil if it has none. With false it had no usable answer.
 	Function func(placement.Request) ([]string, bool)

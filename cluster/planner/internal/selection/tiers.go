@@ -86,6 +86,9 @@ func (u *Unit) StaysAway() bool {
 	if u.Pool.SpareOf != nil && (u.Pool.Taken(s) || s.Load == nil) { // an absent member is no spare
 		return true
 	}
+	if u.Pool.Open && u.Name.Copy == s.Name && (s.Load == nil || s.Leaving) { // the unit comes and goes with its member
+		return true
+	}
 	return u.Order.Active == nil && (s.Blocked || u.Bar(s.Name) != nil)
 }
 
