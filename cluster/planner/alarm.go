@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
@@ -51,6 +52,7 @@ func (t *turn) alarm() {
 	case len(o.Failures) > 0:
 		t.alarmPreference()
 	}
+	t.alarmRelapse()
 	if t.held.on && !t.queued.has(t.index) && !t.now.Before(t.since(t.movesLater()).Add(grace)) { // for a queue there is one alarm
 		t.raise(Held, t.held.why)
 	}
@@ -59,6 +61,24 @@ func (t *turn) alarm() {
 	}
 	if len(o.Standby) < t.rules.Standbys {
 		t.raise(RedundancyLost, "no standby for "+t.call(o.Active.Member)+t.whyNoStandby(o))
+	}
+}
+
+// relapseWithin is how long a unit that keeps failing has to run until its alarm ends.
+const relapseWithin = 10 * time.Second
+
+// alarmRelapse covers the moments in which a unit runs that fails on one member after the other.
+func (t *turn) alarmRelapse() {
+	o := &t.order
+	f, hasFailedHere := t.choice.Failure(o.Active.Member.Name)
+	if !t.rules.retries || !hasFailedHere || f.Lost || !f.Active || o.Quiesce || !failedAt(o, o.Epoch-1) {
+		return
+	}
+	if until := t.since(t.runs()).Add(relapseWithin); t.now.Before(until) {
+		t.raise(model.AlarmRestartLoop, "it has failed, and is tried again although "+f.String())
+		if t.running(o.Active) {
+			t.wakeAt(until)
+		}
 	}
 }
 

@@ -69,8 +69,7 @@ func (t *turn) dueRetry() model.Member {
 		return model.Member{}
 	}
 	member, found := t.choice.NextRetry()
-	hasJustFailed := slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return f.Epoch == o.Epoch && !f.Lost })
-	if !found || (hasJustFailed && !t.outlasted(Stage{What: toBeRetried, Epoch: o.Epoch})) {
+	if !found || (failedAt(o, o.Epoch) && !t.outlasted(Stage{What: toBeRetried, Epoch: o.Epoch})) {
 		return model.Member{}
 	}
 	if t.clock.Sub(t.retryTurn) >= pacing.RetryPause {
@@ -81,6 +80,11 @@ func (t *turn) dueRetry() model.Member {
 		return model.Member{}
 	}
 	return member
+}
+
+// failedAt reports whether an application of the unit has failed in an epoch.
+func failedAt(o *model.Order, epoch uint64) bool {
+	return slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return f.Epoch == epoch && !f.Lost })
 }
 
 // recordLoss counts the loss of a process that was active and was not about to end. A process that dies each time that

@@ -26,6 +26,7 @@ func besideLedger(groups ...program.Group) way {
 
 func TestAPairRunsSoonAfterItsDatabaseIsBack(t *testing.T) {
 	playCell(t, besideLedger(), cannotStart, steady, func(c *cell) {
+		first, _ := c.Running()[0].Records().Order(ledgerUnit)
 		c.act()
 		c.want(c.Running()[0].Switchover(context.Background(), group) == nil, "the switchover is refused")
 		c.pass(3 * time.Second)
@@ -34,7 +35,8 @@ func TestAPairRunsSoonAfterItsDatabaseIsBack(t *testing.T) {
 			c.want(strings.Contains(fmt.Sprint(c.alarms()), "no-candidate"), "the alarm does not stand")
 		}
 		order, _ := c.Running()[0].Records().Order(ledgerUnit)
-		c.want(order.Epoch > 20 && order.Epoch < 50, "the pair was tried %d times in 100 s", order.Epoch)
+		tries := order.Epoch - first.Epoch
+		c.want(tries > 20 && tries < 50, "the pair was tried %d times in 100 s", tries)
 		for _, f := range order.Failures {
 			c.want(f.Count == 3, "the retries have changed the back-off: %+v counts %d", f, f.Count)
 		}
@@ -79,7 +81,7 @@ func TestAPoisonedRequestDoesNotShutOthersOut(t *testing.T) {
 func TestARolloutEndsAsSpreadAsItBegan(t *testing.T) {
 	var groups []program.Group
 	for i := range 11 {
-		declare := []func(string, *actor.Props) program.Group{program.Pair, program.Singleton}[i%2]
+		declare := []func(string, *actor.Props) program.Group{program.Pair[*actor.Props], program.Singleton[*actor.Props]}[i%2]
 		groups = append(groups, declare(fmt.Sprint("g", i), idleActor).On("worker"))
 	}
 	playCell(t, besideLedger(groups...), rejecting, rollout, func(c *cell) {
