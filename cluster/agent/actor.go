@@ -27,9 +27,11 @@ import (
 
 // A Config describes the agent of one member.
 type Config struct {
-	Self      model.Member
-	Timing    spec.Timing   // that the member is fixed to; zero if it follows the specification
-	File      string        // see store.MemberRecord.File
+	Self   model.Member
+	Timing spec.Timing // that the member is fixed to; zero if it follows the specification
+	File   string      // see store.MemberRecord.File
+	// FileIn, if it is not nil, replaces File. It gets the cluster's specification, and must be a pure function of it.
+	FileIn    func(*store.Specification) string
 	FormerEnd crashloop.End // see store.MemberRecord.FormerEnd
 	Dict      *gdict.Dict   // for writes, and for applications
 	Records   *store.Cache  // of Dict
@@ -100,6 +102,7 @@ func (cfg Config) Props() *actor.Props {
 		cfg.Started(ctx.Self())
 		state := newAgent(cfg.Self, cfg.Timing)
 		state.file, state.formerEnd = &cfg.File, cfg.FormerEnd
+		state.fileIn = cfg.FileIn
 		state.preflights = cfg.Preflight != nil
 		state.program = model.NewProgram(cfg.Apps, cfg.Process != nil)
 		state.program.GuardDir = cfg.GuardDir

@@ -34,12 +34,14 @@ const tellPatience = 500 * time.Millisecond
 
 // agent carries out the orders that name this member, and keeps what it says in the dictionary up to date.
 type agent struct {
-	spec      *store.Specification // that the dictionary has; nil: none, and there are no orders to carry out yet
-	file      *string              // see store.MemberRecord.File; nil: the member does not tell
-	formerEnd crashloop.End        // see store.MemberRecord.FormerEnd
-	joinedAt  uint64               // see store.MemberRecord.JoinedAt; zero until the member has caught up
-	timing    spec.Timing          // that this member was started with
-	program   *model.Program       // of this member
+	spec *store.Specification // that the dictionary has; nil: none, and there are no orders to carry out yet
+	file *string              // see store.MemberRecord.File; nil: the member does not tell
+	// fileIn is Config.FileIn.
+	fileIn    func(*store.Specification) string
+	formerEnd crashloop.End  // see store.MemberRecord.FormerEnd
+	joinedAt  uint64         // see store.MemberRecord.JoinedAt; zero until the member has caught up
+	timing    spec.Timing    // that this member was started with
+	program   *model.Program // of this member
 	self      model.Member
 	phase     phase
 	patience  time.Duration // of the stop

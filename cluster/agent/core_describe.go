@@ -16,6 +16,9 @@ func (a *agent) describe() {
 	if a.file != nil {
 		record.File, record.JoinedAt = *a.file, cmp.Or(a.joinedAt, a.spec.Number)
 	}
+	if a.fileIn != nil {
+		record.File = a.fileIn(a.spec)
+	}
 	if a.program != nil {
 		record.Program = new(*a.program)
 		record.Program.Features = feature.Known()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/tail"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/guard"
@@ -93,7 +94,7 @@ func Start(cfg Config) (*Node, error) {
 		Name: cfg.Name, Open: cfg.applicant(), Own: own, Joined: cfg.joined, Addressed: cfg.addressed, Discovery: cfg.Discovery.String(), System: n.system,
 		Apps: cfg.Apps, Leaders: cfg.Leaders, Process: cfg.Process, Preflight: preflight, Placement: cfg.Placement, Fence: n.fence, FenceReadsGroup: readsGroup,
 		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memoryLimit()), ApplyFile: cfg.ApplyFile, MayReplace: cfg.MayReplace,
-		Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
+		Founding: foundingSpecification(&cfg), Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
 	})
 	if err := n.assemble(); err != nil {
 		n.core.Abort(err)
@@ -154,6 +155,7 @@ func (n *Node) assemble() error {
 	if err := n.core.Connect(alarming{n.surveying(links{n.remoting, n.guard}), n}); err != nil {
 		return err
 	}
+	process.GateOf(n.system).Protect(func() time.Duration { return n.core.Specification().Spec.Timing.Lease.Std() })
 	if err := n.join(); err != nil {
 		return err
 	}

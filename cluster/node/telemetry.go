@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/telemetry"
 )
@@ -15,6 +16,7 @@ func (n *Node) startTelemetry() error {
 		Group: n.core.Group(), Dict: n.core.OwnDict(), Records: n.core.Records(), Roles: n.core.Roles(), Specification: n.core.Specification,
 		Links: n.remoting.Stats, Discovery: n.core.Found, Certificates: n.keyrings(), Clock: n.clockOf, Published: n.balancers.err,
 		Severity: assembly.Severity, Alarms: n.core.CountAlarms, MemberAlarms: n.memberAlarms,
+		SchedulerDelay: process.GateOf(n.system).Delay, SkippedCalls: process.Outcomes(n.system).Skipped,
 		Entities:        func() []entity.GroupStats { return entity.Stats(n.system) },
 		ObserveEntities: func(o entity.Observer) func() { return entity.Observe(n.system, o) },
 	})

@@ -88,7 +88,7 @@ func (p Program) derive(cluster string, isDevelopment bool) (nodecmd.Derived, er
 		p = p.inDevelopment()
 	}
 	s, err := parse(p.derived(cmp.Or(cluster, p.Cluster)), p.Edit)
-	return nodecmd.Derived{Spec: s, MayReplace: p.mayReplace}, err
+	return nodecmd.Derived{Spec: s, MayReplace: p.mayReplaceFounded, LenientIfNew: p.leavesTiming()}, err
 }
 
 func (p Program) print(cmd *cobra.Command) error {

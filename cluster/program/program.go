@@ -66,6 +66,8 @@ type Program struct {
 	Leaders Leaders
 	// Edit, if it is not nil, changes the derived specification, for all that has no method. It gets the groups in their general form, with
 	// the defaults filled in, except for Timing. It may be called several times, and must do the same on every member. A file of -f is not edited.
+	//
+	// Unless Edit sets a timing, such as spec.DefaultTiming, a new cluster gets spec.LenientTiming, and an existing one keeps its own.
 	Edit func(*spec.Spec)
 }
 
@@ -123,7 +125,7 @@ func (p Program) Spec() (*spec.Spec, error) { return parse(p.derived(p.Cluster),
 // Config calls Setup, and returns what the program contributes to a member: its specification, applications and leader behaviours. It is
 // for a main function of your own, which adds the member's Type and addresses, and calls node.Start. It panics as Main does.
 func (p Program) Config(ctx context.Context) (node.Config, error) {
-	member := node.Config{Apps: p.Registry(), ApplyFile: true, MayReplace: p.mayReplace}
+	member := node.Config{Apps: p.Registry(), ApplyFile: true, MayReplace: p.mayReplaceFounded, LenientIfNew: p.leavesTiming()}
 	var err error
 	if member.Spec, err = p.Spec(); err != nil {
 		return member, err

@@ -9,7 +9,7 @@ import (
 func TestCongestionIsAWaitForTheProcessor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		wait := congestedAfter / 2
-		c := congestion{yield: func() { time.Sleep(wait) }}
+		c := congestion{delay: func() time.Duration { return wait }}
 		expect := func(after time.Duration, want bool, when string) {
 			t.Helper()
 			time.Sleep(after)
@@ -20,8 +20,8 @@ func TestCongestionIsAWaitForTheProcessor(t *testing.T) {
 			synctest.Wait()
 		}
 		expect(0, false, "at first")
+		expect(time.Second, false, "after a short wait")
 		wait = time.Second
-		expect(measureEvery, false, "after a short wait")
 		expect(congestedAfter, true, "during a long wait")
 		wait = 0
 		expect(time.Second, true, "after a long wait")

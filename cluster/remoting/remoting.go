@@ -186,7 +186,8 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 	r.quit, r.cancel = context.WithCancel(context.Background())
 	r.names, r.loopback = newResolver(r.quit, systemLookup), onlyLoopback(cfg, listener.Addr())
 	r.out = &writers{
-		system: system.ID, self: cfg.Advertise, control: map[endpoint]*controlLane{}, current: map[endpoint]*writer{}, most: descriptors.Share(maxGreeted),
+		congestion: congestion{delay: process.GateOf(system).Delay},
+		system:     system.ID, self: cfg.Advertise, control: map[endpoint]*controlLane{}, current: map[endpoint]*writer{}, most: descriptors.Share(maxGreeted),
 		dial: func(peer string, control bool) []grpc.DialOption {
 			creds := porterOf(ring, peer)
 			creds.openType = cfg.OpenType

@@ -89,6 +89,12 @@ func (r *Recorder) collectOwn(report reporter) {
 	report("leader_changes_total", float64(counts.leaderChanges))
 	report("loop_stall_seconds", r.sampled.stall.most(now).Seconds())
 	report("fsync_pending_seconds", oneIf(!counts.saving.IsZero())*max(0, now.Sub(counts.saving).Seconds()))
+	if r.from.SchedulerDelay != nil {
+		report("scheduler_delay_seconds", r.from.SchedulerDelay().Seconds())
+	}
+	if r.from.SkippedCalls != nil {
+		report("calls_skipped_total", float64(r.from.SkippedCalls()))
+	}
 	for of, count := range counts.requests {
 		report("admin_requests_total", float64(count), "procedure", of.procedure, "code", strconv.Itoa(of.status))
 	}

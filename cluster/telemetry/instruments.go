@@ -31,6 +31,8 @@ var observed = map[string]string{
 	"lease_seconds":                        "The length of a lease.",
 	"lease_margin_seconds":                 "The least that was left of this member's lease in the last minute.",
 	"lease_lost_total":                     "Leases of this member that have ended.",
+	"scheduler_delay_seconds":              "How long a goroutine of the member's process waits for a processor.",
+	"calls_skipped_total":                  "Calls to applications that were skipped under a lasting overload.",
 	"loop_stall_seconds":                   "The longest that the member's loop kept a probe waiting in the last minute.",
 	"group_units":                          "Units that the specification gives a group.",
 	"group_active":                         "Units for which this member is active.",

@@ -65,6 +65,9 @@ type Sources struct {
 	// Entities and ObserveEntities are entity.Stats and entity.Observe of the member's actor system; nil: there are no entities.
 	Entities        func() []entity.GroupStats
 	ObserveEntities func(entity.Observer) (stop func())
+	// SchedulerDelay returns how long a goroutine waits for a processor, and SkippedCalls counts the calls that an overload has cost. Both may be nil.
+	SchedulerDelay func() time.Duration
+	SkippedCalls   func() int64
 	// Clock asks another member how far its wall clock is ahead. The answer may be wrong by within.
 	Clock func(ctx context.Context, member string) (ahead, within time.Duration, ok bool)
 }

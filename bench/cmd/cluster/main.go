@@ -16,6 +16,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/gendac/gendac/bench/cmd/cluster/internal/busy"
 )
 
 // peerSystems are what gendac can be compared with, by their names on the command line.
@@ -38,6 +40,8 @@ func main() {
 	switch word := strings.Join(os.Args[1:min(2, len(os.Args))], ""); word {
 	case "member":
 		err = runMember(ctx, os.Args[2:], os.Stdin, os.Stdout)
+	case "busy":
+		err = busy.Main(ctx, os.Args[2:], os.Stdout)
 	case "consul":
 		err = runConsulMember(ctx, os.Args[2:], os.Stdin, os.Stdout)
 	case "etcd":

@@ -26,14 +26,6 @@ type fileKeeper struct {
 	silent  silences
 }
 
-// ownFile returns the digest of the member's file; nothing if the specification came from the cluster.
-func ownFile(cfg Config) string {
-	if cfg.Joined {
-		return ""
-	}
-	return cfg.Own.Digest
-}
-
 // judgeFiles gathers the files of the members that are up. One that has yet to describe itself may have any.
 func judgeFiles(s *store.Specification, records *store.View, dict *gdict.Dict) rollout.FileVerdict {
 	settled, isRecorded := dict.Find(settledFileKey)
@@ -91,7 +83,7 @@ func (k *fileKeeper) watch() {
 
 // hasNewFile reports whether this member's file may have to be applied.
 func (k *fileKeeper) hasNewFile() bool {
-	own := ownFile(k.member.cfg)
+	own := ownFile(&k.member.cfg, k.member.Specification())
 	settled, _ := k.member.dict.Find(settledFileKey)
 	return own != "" && own != k.member.Specification().Digest && own != string(settled.Value)
 }
@@ -107,7 +99,7 @@ func (k *fileKeeper) act(ctx context.Context, leads bool) {
 	switch v := judgeFiles(s, k.silent.without(records), n.dict); {
 	case v.Code == rollout.Settle && leads:
 		_, _ = n.dict.Store(ctx, settledFileKey, []byte(v.Digest)) // it is tried again
-	case v.Code == rollout.Apply && n.cfg.ApplyFile && v.Digest == ownFile(n.cfg):
+	case v.Code == rollout.Apply && n.cfg.ApplyFile && v.Digest == ownFile(&n.cfg, s):
 		err := k.apply(ctx, s)
 		if err == nil {
 			k.refusal.Store(nil)
@@ -126,12 +118,12 @@ func (k *fileKeeper) apply(ctx context.Context, current *store.Specification) er
 		}
 	}
 	options := admin.ApplyOptions{By: n.cfg.Name, Why: "all members were started with this specification", Expect: current.Number}
-	versions := store.Versions(n.dict)
-	options.StopRemoved = len(versions) > 1 && versions[1].Digest == ownFile(n.cfg) // an undo stops the groups that the last file has added
-	if _, err := n.Control().Apply(ctx, n.cfg.Own.Spec, options); err != nil {
+	own, versions := ownIn(&n.cfg, current), store.Versions(n.dict)
+	options.StopRemoved = len(versions) > 1 && versions[1].Digest == own.Digest // an undo stops the groups that the last file has added
+	if _, err := n.Control().Apply(ctx, own.Spec, options); err != nil {
 		return err
 	}
-	_, err := n.dict.Store(ctx, settledFileKey, []byte(ownFile(n.cfg)))
+	_, err := n.dict.Store(ctx, settledFileKey, []byte(own.Digest))
 	return err
 }
 

@@ -189,7 +189,8 @@ func (n *Member) tell(pid *atomic.Pointer[actor.PID], msg any) {
 // Start spawns the agent and the leader before the group: they hear of everything from its first entry on.
 func (n *Member) Start() error {
 	own := agent.Config{
-		Self: n.member(), File: ownFile(n.cfg), FormerEnd: n.formerEnd, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
+		FileIn: func(s *store.Specification) string { return ownFile(&n.cfg, s) },
+		Self:   n.member(), FormerEnd: n.formerEnd, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
 		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Preflight: n.cfg.Preflight,
 		Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },
@@ -200,7 +201,7 @@ func (n *Member) Start() error {
 		},
 	}
 	planning := leader.Config{
-		Own: n.cfg.Own, Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.cfg.Fence,
+		Own: firstVersion(&n.cfg), Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.cfg.Fence,
 		FenceReadsGroup: n.cfg.FenceReadsGroup,
 		Logger:          n.cfg.Logger,
 		Started:         func(pid *actor.PID) { n.leaderPID.Store(pid) },

@@ -39,7 +39,7 @@ func (n *Member) watchSpecification() {
 			continue
 		}
 		attrs := []any{slog.String("version", s.String()), slog.String("by", s.By), slog.String("reason", s.Why)}
-		if version == 0 && !n.cfg.Joined && s.Spec.Digest() != n.cfg.Own.Digest {
+		if version == 0 && !n.cfg.Joined && s.Spec.Digest() != ownIn(&n.cfg, s).Digest {
 			n.cfg.Logger.Warn("this member was started with another specification, and uses the cluster's", append(attrs, slog.String("own", n.cfg.Own.Digest))...)
 		} else {
 			n.cfg.Logger.Info("specification", attrs...)

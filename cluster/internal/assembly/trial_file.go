@@ -30,14 +30,14 @@ func (a *amender) amend(s *store.Specification) *store.Specification {
 	a.joinedAt = cmp.Or(a.joinedAt, s.Number)
 	file := a.judge(s)
 	if file.IsPending {
-		s, file.Untried = rollout.Amend(s, a.cfg.Own)
+		s, file.Untried = rollout.Amend(s, ownIn(a.cfg, s))
 	}
 	a.file.Store(&file)
 	return s
 }
 
 func (a *amender) judge(s *store.Specification) rollout.OwnFile {
-	file := rollout.OwnFile{Digest: ownFile(*a.cfg), Lacks: map[string]bool{}}
+	file := rollout.OwnFile{Digest: ownFile(a.cfg, s), Lacks: map[string]bool{}}
 	if file.Digest == "" || file.Digest == s.Digest {
 		return file
 	}

@@ -42,7 +42,7 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	cfg := node.Config{
 		Name: f.name, Cluster: f.cluster, Join: f.join, Bind: f.bind, Advertise: f.advertise, Logger: logger,
 		Type: f.open.openType, Labels: f.open.labels, Capacity: f.open.capacity, Bootstrap: f.open.found, ApplyFile: f.applyFile,
-		MayReplace: f.mayReplace,
+		MayReplace: f.mayReplace, LenientIfNew: f.lenientIfNew,
 		AdminHosts: f.adminHosts, AdminGroup: f.adminGroup, AdminTokens: f.adminTokens, Unguarded: f.unguarded, AgentCheck: f.agentCheck,
 	}
 	if cfg.AdminListeners, err = systemd.Listeners(); err != nil {

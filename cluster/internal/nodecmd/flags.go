@@ -36,11 +36,12 @@ type nodeFlags struct {
 	guard                       string
 
 	// These are for a Go program.
-	program    *Program
-	loaded     *spec.Spec // from the file, or derived
-	warnings   []string   // about the file
-	mayReplace func(current *spec.Spec) error
-	shared     local.Dir // of the processes on this machine
+	program      *Program
+	loaded       *spec.Spec // from the file, or derived
+	warnings     []string   // about the file
+	mayReplace   func(current *spec.Spec) error
+	lenientIfNew bool
+	shared       local.Dir // of the processes on this machine
 	// freeAdmin returns admin addresses that nobody has now. It is nil unless the member chooses its own.
 	freeAdmin func() ([]string, error)
 }

@@ -29,8 +29,9 @@ type Program struct {
 
 // Derived is the specification of a program without a file.
 type Derived struct {
-	Spec       *spec.Spec
-	MayReplace func(current *spec.Spec) error // see node.Config.MayReplace
+	Spec         *spec.Spec
+	MayReplace   func(current *spec.Spec) error // see node.Config.MayReplace
+	LenientIfNew bool                           // see node.Config.LenientIfNew
 }
 
 // forProgram fills in what the flags of a Go program may leave out: the specification, the type, and how members find each other.
@@ -40,7 +41,7 @@ func (f nodeFlags) forProgram(isGiven func(flag string) bool) (_ nodeFlags, err 
 	if f.file == "" {
 		var derived Derived
 		derived, err = f.program.Derive(f.cluster, isUnplaced || f.discovery == localDiscovery)
-		f.loaded = derived.Spec
+		f.loaded, f.lenientIfNew = derived.Spec, derived.LenientIfNew
 		if !isGiven("apply-file") {
 			f.applyFile, f.mayReplace = true, derived.MayReplace
 		}
