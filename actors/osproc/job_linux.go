@@ -101,6 +101,7 @@ func (j *job) wait(exit <-chan int, within time.Duration) reply {
 		}
 	case <-timeout:
 		j.kill()
+		told.hasHung = true
 		told.Err = fmt.Sprintf("%s has not ended within %v", j.program, within)
 	}
 	if told.Err == "" && j.name != verbProbe {

@@ -61,6 +61,7 @@ type child struct {
 	outcome     outcome                                 // likewise
 	slot        *tree.Slot                              // of the guard
 	retries     bool                                    // stop has been called before
+	askFailed   bool                                    // stop.command has failed
 }
 
 // A pipe is that, or the socket of a guard that was adopted.
@@ -83,7 +84,7 @@ func newChild(ctx *app.Context, cfg Config, does around, become settings, file *
 	}
 	c.hooks = hooks{
 		Promote: cfg.Promote, Demote: cfg.Demote, Follow: cfg.Follow, Probe: cfg.Probe, Stop: cfg.Stop.Command,
-		Signal: int(c.signal), StopWithin: c.stopTimeout, ProbeWithin: cfg.probeTimeout(), NeedsProof: !cfg.TrustHooks,
+		Signal: int(c.signal), StopWithin: c.stopTimeout, ProbeWithin: cfg.probeTimeout(), NeedsProof: !cfg.TrustHooks, Signs: cfg.signs(),
 	}
 	if command := cfg.Stop.Command; len(command) > 0 {
 		c.ask = func(ctx context.Context) error { return cfg.run(ctx, command, become, env) }
@@ -336,6 +337,8 @@ func (c *child) stop(timeout time.Duration) error {
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		if c.ask(ctx) == nil { // else the signal is what is left
 			number = 0
+		} else {
+			c.askFailed = true
 		}
 		cancel()
 		timeout = max(timeout-time.Since(began), 0)

@@ -138,7 +138,7 @@ func (a *application) end(ctx *app.Context) error {
 		return err
 	}
 	if !a.cfg.hasRoles() {
-		if err := a.cfg.stopSurvivor(ctx); err != nil {
+		if err := a.cfg.stopSurvivor(ctx, a.running.signs()); err != nil {
 			return err
 		}
 	}

@@ -109,7 +109,8 @@ type Config struct {
 	Probe        []string
 	ProbeTimeout time.Duration // default 5 s
 	// TrustHooks says that a successful Demote proves the end of the active role, and so does the end of the process with its OnStop or OnLost.
-	// Otherwise a service with a Probe counts as active until that probe reports another role.
+	// Otherwise a service with a Probe counts as active until that probe reports another role, or fails after the end of the process
+	// while nothing suggests that the service has outlived it.
 	TrustHooks bool
 	// Survived is told when a service without a Probe seems to have outlived its process. It must not block; nil: that is only logged.
 	Survived func(Survivor) `json:"-"`

@@ -52,6 +52,8 @@ func (Config) run(context.Context, []string, settings, []string) error { return 
 
 func (*child) reload(string, func() error) error { return ErrUnsupported }
 
+func (*child) signs() *signs { return &signs{} }
+
 func (*child) guardPID() int { return 0 }
 
 func (*child) gone() <-chan struct{} { return nil }

@@ -57,7 +57,7 @@ func (p PendingStop) Await() error {
 	const forTheLease = time.Minute // during which a guard may demote its command, or wait for its turn
 	switch err := p.debt.Await(forTheLease + p.cleanup.Within); {
 	case errors.Is(err, tree.ErrUnfinished):
-		return p.Retry()
+		return p.runHooks()
 	case err == nil && p.cleanup.Unproven:
 		return p.cleanup.run(verbProbe)
 	default:
@@ -73,6 +73,7 @@ func (p PendingStop) askProbe() error {
 	}
 	onlyProbe := *c.Hooks
 	onlyProbe.Demote, onlyProbe.Stop = nil, nil
+	onlyProbe.Signs.None = onlyProbe.Signs.None && p.Failure == unconfirmed
 	c.Hooks = &onlyProbe
 	return c.run(verbProbe)
 }
@@ -80,6 +81,14 @@ func (p PendingStop) askProbe() error {
 // Retry runs the hooks again, within their timeouts. Call it only when the member has ended, after Await, and not once the member has
 // activated the instance anew.
 func (p PendingStop) Retry() error {
+	if p.cleanup.Hooks != nil { // the stop has failed once, which is a sign
+		p.cleanup.Hooks = new(*p.cleanup.Hooks)
+		p.cleanup.Hooks.Signs.None = false
+	}
+	return p.runHooks()
+}
+
+func (p PendingStop) runHooks() error {
 	if err := p.debt.Sweep(); err != nil {
 		return err
 	}

@@ -39,6 +39,8 @@ type reply struct {
 	ID  int    `json:"id"`
 	Out string `json:"out,omitempty"` // what a probe has printed
 	Err string `json:"err,omitempty"`
+
+	hasHung bool // the hook was killed at its timeout
 }
 
 // hooks are what a guard has to know to change the role of its command, and to end it without a member.
@@ -52,6 +54,7 @@ type hooks struct {
 	StopWithin  time.Duration `json:"stop_within"` // also for Demote
 	ProbeWithin time.Duration `json:"probe_within"`
 	NeedsProof  bool          `json:"needs_proof,omitempty"` // the opposite of Config.TrustHooks
+	Signs       signs         `json:"signs,omitzero"`
 }
 
 // A doorway says where a guard can be found by the next member, and what it runs.

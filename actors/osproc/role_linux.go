@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/gendac/gendac/actors/app"
 )
 
 // confirmWithin bounds a probe for which the successor waits, if the guard can go on without its answer.
@@ -190,7 +192,7 @@ func (g *guard) ended(told reply) {
 		}
 		g.run(0, verbProbe, r.hooks.Probe, within)
 	case r.demoting:
-		if doubt := r.hooks.doubtOf(told); doubt != nil {
+		if doubt := told.doubt(r.hooks.NeedsProof); doubt != nil {
 			r.active, g.why = true, fmt.Errorf("killed after demote, because %w", doubt)
 			return
 		}
@@ -221,12 +223,17 @@ func (g *guard) demoted() {
 	}
 }
 
-func (h hooks) doubtOf(probe reply) error {
-	found, err := parseProbe(probe.Out)
-	if probe.Err != "" {
-		err = errors.New(probe.Err)
+// finding reads the reply of a probe.
+func (r reply) finding() (app.Probe, error) {
+	if r.Err != "" {
+		return app.Probe{}, errors.New(r.Err)
 	}
-	return doubtOf(found, err, h.NeedsProof)
+	return parseProbe(r.Out)
+}
+
+func (r reply) doubt(needsProof bool) error {
+	found, err := r.finding()
+	return doubtOf(found, err, needsProof)
 }
 
 // demoteRemains is for a command that has ended while it was active. Its service may be no descendant, and the member may be paused or dead. The
@@ -247,15 +254,24 @@ func (g *guard) demoteRemains(within time.Duration) (doubt error) {
 		}
 		return nil
 	}
-	probe := func() error { return r.hooks.doubtOf(<-g.startJob(0, verbProbe, r.hooks.Probe, probeWithin).done) }
-	if doubt = probe(); doubt == nil || len(r.hooks.Demote) == 0 {
+	if g.why != nil && !r.inherited { // the guard has killed the command in place of a demote
+		r.hooks.Signs.None = false
+	}
+	probe := func() (unproven, doubt error) {
+		told := <-g.startJob(0, verbProbe, r.hooks.Probe, probeWithin).done
+		found, err := told.finding()
+		return doubtOf(found, err, r.hooks.NeedsProof), doubtOf(found, err, r.hooks.NeedsProof && r.hooks.Signs.show(found, err, told.hasHung))
+	}
+	unproven, doubt := probe()
+	if unproven == nil || len(r.hooks.Demote) == 0 {
 		return doubt
 	}
 	r.env = append(r.env, demotedEnvironment...)
-	if told := <-g.startJob(0, verbDemote, r.hooks.Demote, within).done; told.Err != "" {
+	if told := <-g.startJob(0, verbDemote, r.hooks.Demote, within).done; told.Err != "" && doubt != nil {
 		return fmt.Errorf("%w: %s", doubt, told.Err)
 	}
-	return probe()
+	_, doubt = probe()
+	return doubt
 }
 
 // orphaned is called when the member is gone. It says whether the command may run on.

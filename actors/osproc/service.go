@@ -176,7 +176,7 @@ func (a *application) demote(ctx *app.Context) error {
 	if err := c.stop(a.cfg.stopTimeout(ctx)); err != nil {
 		return err
 	}
-	if err := a.cfg.demoteSurvivor(ctx); err != nil {
+	if err := a.cfg.demoteSurvivor(ctx, c.signs()); err != nil {
 		return err
 	}
 	a.stopped()

@@ -134,3 +134,13 @@ func (c *child) lapses() <-chan struct{} { return c.talk.lapsed }
 
 // kill ends the command without asking it.
 func (c *child) kill() { _ = c.tell(lineKill) }
+
+// signs returns those of a command that has ended. The caller may change them.
+func (c *child) signs() *signs {
+	demoteFailed := c.around.Roles && c.outcome.why != ""
+	stopFailed := c.askFailed && c.outcome.obeyed // after a crash, stop.command fails for want of a service
+	if demoteFailed || stopFailed {
+		c.hooks.Signs.None = false
+	}
+	return &c.hooks.Signs
+}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/actors/osproc/clients"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/internal/driver"
 	"github.com/gendac/gendac/cluster/model"
@@ -40,7 +41,7 @@ func (c *Config) runCommands(given Config, survived func(osproc.Survivor)) agent
 	}
 	c.guardDir = model.GuardDir{Path: run.sockets, Machine: digestOfID("/etc/machine-id"), Boot: digestOfID("/proc/sys/kernel/random/boot_id")}
 	c.Process = func(a spec.Application) func() app.App {
-		if client := driver.ClientIn(a.Command); client != "" && len(a.OnStop)+len(a.OnLost) == 0 {
+		if client := clients.In(a.Command); client != "" && len(a.OnStop)+len(a.OnLost) == 0 {
 			c.Logger.Warn("killing the command does not end its service, so two can be active at once: give it an on_stop", slog.String("command", client))
 		}
 		return osproc.App(run.config(a))
