@@ -33,7 +33,7 @@ func isForUsers(dir string) bool {
 	if strings.HasPrefix("./"+dir, simulator) {
 		return true
 	}
-	isHidden := strings.HasPrefix(dir, "bench") || strings.Contains(dir+"/", "/internal/")
+	isHidden := strings.HasPrefix(dir, "bench") || strings.Contains("/"+dir+"/", "/internal/")
 	return !isHidden && !slices.Contains(plumbing, dir) && !slices.Contains(unpromised, dir)
 }
 

@@ -34,7 +34,8 @@ func (r *runner) mixTrees(release string) (scratch string, err error) {
 	present, errPresent := r.read("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
 	err = errors.Join(errReleased, errPresent)
 	for file := range strings.SplitSeq(released, "\x00") {
-		if comesFromRelease(file) {
+		isUnplayed := strings.HasSuffix(file, "_test.go") && !isForUsers(filepath.Dir(file)) // its package may be gone
+		if comesFromRelease(file) && !isUnplayed {
 			err = errors.Join(err, copyInto(mixedRoot(scratch), scratch, file))
 		}
 	}
