@@ -115,6 +115,7 @@ func (s *shell) lift(ctx actor.Context) (input, bool) {
 		s.answerSnapshot(msg)
 		return in, false
 	case digestDue:
+		s.steward.steerTime() // a leader without peers hears no frames
 		s.steward.writeDigest()
 		return in, false
 	case stewardTask:
@@ -302,6 +303,10 @@ func weight(p *wire.Packet) int {
 
 func (s *shell) ask(e *ask) {
 	s.group.pulse.steps.Add(2) // many may run for one effect
+	if s.steward.processes.hasEnded(e.caller, e.session) {
+		s.said(handled{term: e.term, from: e.from, answer: Answer{refusal: errSessionEnded}})
+		return
+	}
 	if !e.cast {
 		s.steward.meet(e.caller)
 	}

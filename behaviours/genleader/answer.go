@@ -13,6 +13,7 @@ type Answer struct {
 	message   []byte
 	broadcast bool
 	waits     bool // see Wait
+	isTaken   bool // the leader may have broadcast for the call already, so no refusal may say that nothing was done
 	stop      error
 	refusal   error // see refusing
 }
@@ -37,7 +38,8 @@ func ReplyAfter(msg, reply []byte) Answer {
 // NoReply leaves the caller waiting for a later Election.Reply, or for its deadline. If the leader changes first, the call fails with
 // ErrUncertain, unless the log shows that nothing was broadcast since.
 //
-// A call that gets no reply counts as failed, for alarms and canaries. If callers may rightly wait in vain, return [Wait].
+// Calls that get no reply raise a notice. They fail a canary only if the former release has answered all calls. If callers may rightly wait
+// in vain, return [Wait].
 func NoReply() Answer { return Answer{} }
 
 // Wait is [NoReply] for a caller that may rightly wait in vain, such as at an empty job queue or for a lock that is held. If the call ends

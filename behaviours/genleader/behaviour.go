@@ -147,7 +147,9 @@ func (e *Election) LeaseTerm() lease.Term {
 
 // Reply answers a caller that an earlier HandleLeaderCall left waiting. It does nothing if this member is no longer the leader.
 func (e *Election) Reply(to From, reply []byte) {
-	e.shell.said(handled{term: e.term, from: e.shell.steward.sender(to), answer: e.withoutGuess(Reply(reply))})
+	answer := e.withoutGuess(Reply(reply))
+	answer.isTaken = true
+	e.shell.said(handled{term: e.term, from: e.shell.steward.sender(to), answer: answer})
 }
 
 // Broadcast sends msg to every member if this one still leads in the term of the callback; else it is not sent. In HandleLeaderCall, it makes
@@ -176,6 +178,7 @@ func (e *Election) handleCall(call *ask) Answer {
 	} else if answer.leavesWaiting() {
 		e.takeCall()
 	}
+	answer.isTaken = e.call == nil && answer.refusal == nil // a refusal takes back what this callback has broadcast
 	return answer
 }
 

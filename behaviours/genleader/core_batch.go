@@ -66,7 +66,7 @@ func (p *proposal) data() ([]byte, error) {
 func (c *core) propose(from From, a Answer) {
 	size := len(a.message) + len(a.reply)
 	if c.turn.waiting.bytes+size > maxUncommitted && (c.handing() || c.rounds.throttled) {
-		c.answer(from, &wire.Answered{Seq: from.Seq, Overloaded: true})
+		c.refuseCall(from, a, ErrOverloaded)
 		return
 	}
 	c.turn.openBatch(c.term, size).add(from, a.message, a.reply, a.replies)

@@ -31,6 +31,7 @@ type (
 		request []byte
 		cast    bool
 		caller  Member // the sender as the behaviour knows it, set by the shell
+		session uint64 // see Kind.Session; zero: none
 	}
 	// apply is one broadcast of an applyMany: it calls FromLeader, and with a seq also answers that local caller.
 	apply struct {

@@ -48,6 +48,7 @@ type (
 		request  []byte
 		deadline time.Time
 		cast     bool
+		session  uint64 // see Kind.Session; zero: none
 	}
 	// arrived is what callers have said since the last time, in their order.
 	arrived struct{ calls []called }

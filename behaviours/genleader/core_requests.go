@@ -27,7 +27,7 @@ func (c *core) call(ev called) {
 		c.emit(resolve{seq: ev.seq, err: ErrNoLeader})
 		return
 	}
-	if !c.calls.Admit(requests.Call{Seq: ev.seq, Request: ev.request, Deadline: ev.deadline, OnlyTerm: ev.only}) {
+	if !c.calls.Admit(requests.Call{Seq: ev.seq, Request: ev.request, Deadline: ev.deadline, OnlyTerm: ev.only, Session: ev.session}) {
 		c.emit(resolve{seq: ev.seq, err: ErrOverloaded})
 	}
 }
@@ -40,9 +40,9 @@ func (c *core) pump() {
 	if c.calls.HasQueued() && (follows || c.phase == Leading) {
 		c.carryOut(c.calls.Send(c.moment(), func(call requests.Call) {
 			if follows {
-				c.post(leader, &wire.Packet{What: &wire.Packet_Call{Call: &wire.Call{Term: c.term, Seq: call.Seq, Request: call.Request}}})
+				c.post(leader, &wire.Packet{What: &wire.Packet_Call{Call: &wire.Call{Term: c.term, Seq: call.Seq, Request: call.Request, Session: call.Session}}})
 			} else {
-				c.emit(&ask{term: c.term, from: From{Member: c.self, Seq: call.Seq}, request: call.Request})
+				c.emit(&ask{term: c.term, from: From{Member: c.self, Seq: call.Seq}, request: call.Request, session: call.Session})
 			}
 		})...)
 	}
@@ -86,6 +86,8 @@ func (c *core) answered(a *wire.Answered) {
 		c.emit(resolve{seq: a.GetSeq(), err: fmt.Errorf("%w: %s", ErrUnsupported, noLeaderCall)})
 	case a.GetStopped() == largeAnswer:
 		c.emit(resolve{seq: a.GetSeq(), err: fmt.Errorf("%w: %s", ErrTooLarge, largeAnswer)})
+	case a.GetStopped() == endedSession:
+		c.emit(resolve{seq: a.GetSeq(), err: errSessionEnded})
 	case a.GetStopped() != "":
 		c.emit(resolve{seq: a.GetSeq(), err: fmt.Errorf("%w: %s", ErrLeaderStopped, a.GetStopped())})
 	default:

@@ -16,7 +16,7 @@ func (c *core) callFrom(from Member, call *wire.Call) {
 	if call.GetTerm() != c.term || c.rounds == nil {
 		return
 	}
-	a := &ask{term: c.term, from: From{Member: from, Seq: call.GetSeq()}, request: call.GetRequest()}
+	a := &ask{term: c.term, from: From{Member: from, Seq: call.GetSeq()}, request: call.GetRequest(), session: call.GetSession()}
 	switch {
 	case c.phase != Electing:
 		c.emit(a)
@@ -82,7 +82,7 @@ func (c *core) handled(ev handled) {
 		return
 	}
 	if refusal := ev.answer.refusal; refusal != nil {
-		c.answer(ev.from, refusing(ev.from.Seq, refusal))
+		c.refuseCall(ev.from, ev.answer, refusal)
 		return
 	}
 	switch {
@@ -95,6 +95,13 @@ func (c *core) handled(ev handled) {
 		c.settleBroadcasts(0)
 	default: // a Pipelined behaviour does not answer from its state
 		c.answer(ev.from, &wire.Answered{Seq: ev.from.Seq, Reply: ev.answer.reply})
+	}
+}
+
+// refuseCall tells a caller that nothing was done. If something may have been, the call is left to end as uncertain.
+func (c *core) refuseCall(from From, a Answer, why error) {
+	if !a.isTaken {
+		c.answer(from, refusing(from.Seq, why))
 	}
 }
 
@@ -146,6 +153,8 @@ func refusing(seq uint64, why error) *wire.Answered {
 		return &wire.Answered{Seq: seq, Overloaded: true}
 	case errors.Is(why, ErrTooLarge):
 		return &wire.Answered{Seq: seq, Stopped: largeAnswer}
+	case errors.Is(why, errSessionEnded):
+		return &wire.Answered{Seq: seq, Stopped: endedSession}
 	default:
 		return &wire.Answered{Seq: seq, Stopped: noLeaderCall}
 	}
@@ -160,4 +169,5 @@ func (p containedPanic) Error() string { return string(p) }
 const (
 	noLeaderCall = "HandleLeaderCall is left to Defaults"
 	largeAnswer  = "the leader's broadcast and reply have more than 31 MiB"
+	endedSession = "the group has ended the session of this call"
 )

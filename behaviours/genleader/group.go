@@ -14,6 +14,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/genleader/internal/grouptime"
 	"github.com/gendac/gendac/behaviours/genleader/internal/leases"
 	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/lease"
@@ -48,6 +49,7 @@ type Group struct {
 	ended  chan struct{} // closed when the storage is closed, too
 	reason atomic.Pointer[error]
 
+	clock      grouptime.Clock
 	pulse      pulse
 	takesOrder atomic.Bool
 	lastOrder  atomic.Uint64 // the id of the latest operator's order that was applied from the log
@@ -70,7 +72,7 @@ func New(system *actor.ActorSystem, cfg Config) (*Group, error) {
 	g := &Group{cfg: cfg, lease: held, system: system, gone: make(chan struct{}), ended: make(chan struct{})}
 	g.member.Store(&cfg.Self)
 	if typed, is := cfg.Behaviour.(ledger.Typed); is {
-		typed.ReportTo(callCounter{g})
+		typed.Attach(typedGroup{callCounter{g}})
 	}
 	if cfg.declared { // the replicas of one process follow each other, and no two of their calls may have the same From
 		g.seq.Store(cfg.Self.Incarnation)

@@ -44,8 +44,12 @@ func (g *Group) LeaderCall(ctx context.Context, request []byte) ([]byte, error) 
 }
 
 // LeaderCallWithin is LeaderCall within bounds.
-func (g *Group) LeaderCallWithin(ctx context.Context, bounds Bounds, request []byte) ([]byte, error) {
-	reply, err := g.callFor(ctx, Member{}, bounds, request)
+func (g *Group) LeaderCallWithin(ctx context.Context, bounds Bounds, request []byte) (reply []byte, err error) {
+	if s := g.sessionIn(ctx); s != nil {
+		reply, err = g.callUnder(ctx, s, bounds, request)
+	} else {
+		reply, err = g.callFor(ctx, callSource{}, bounds, request)
+	}
 	if _, countsReplies := g.cfg.Behaviour.(ledger.Typed); err != nil || !countsReplies {
 		callCounter{g}.Count(ctx, err)
 	}
@@ -63,8 +67,13 @@ func (g *Group) admits(request []byte) error {
 	return cmp.Or(g.Stuck(), g.Diverged())
 }
 
-// callFor makes a leader call for a thin caller, or with the zero Member for this one.
-func (g *Group) callFor(ctx context.Context, thinCaller Member, bounds Bounds, request []byte) ([]byte, error) {
+// A callSource says for whom a leader call is made.
+type callSource struct {
+	thinCaller Member // zero: this member
+	session    uint64 // zero: the call is not bound to a session
+}
+
+func (g *Group) callFor(ctx context.Context, from callSource, bounds Bounds, request []byte) ([]byte, error) {
 	if err := notEnded(ctx); err != nil {
 		return nil, err
 	}
@@ -75,13 +84,13 @@ func (g *Group) callFor(ctx context.Context, thinCaller Member, bounds Bounds, r
 		defer func(began time.Time) { g.cfg.Called(time.Since(began)) }(time.Now())
 	}
 	if g.remote != nil {
-		answer, err := g.remote.ask(ctx, bounds, wire.Relay_CALL, request)
+		answer, err := g.remote.ask(ctx, bounds, from.session, wire.Relay_CALL, request)
 		return answer.GetData(), err
 	}
 	deadline := bounds.deadline(ctx)
 	w := g.waiter(deadline)
-	call := called{seq: g.seq.Add(1), only: bounds.term(ctx), request: request, deadline: deadline}
-	if !g.arrive(arrival{call, w.answer, thinCaller}) {
+	call := called{seq: g.seq.Add(1), only: bounds.term(ctx), request: request, deadline: deadline, session: from.session}
+	if !g.arrive(arrival{call, w.answer, from.thinCaller}) {
 		w.timer.Stop()
 		return nil, g.stopped()
 	}

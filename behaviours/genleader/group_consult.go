@@ -21,7 +21,7 @@ func (g *Group) Consult(ctx context.Context, question []byte) ([]byte, error) {
 		return nil, err
 	}
 	if g.remote != nil {
-		answer, err := g.remote.ask(ctx, Bounds{}, wire.Relay_CONSULT, question)
+		answer, err := g.remote.ask(ctx, Bounds{}, 0, wire.Relay_CONSULT, question)
 		return answer.GetData(), err
 	}
 	if g.cfg.Host == nil {

@@ -76,7 +76,7 @@ func (r *remote) inTurn(ctx context.Context, callback func(Behaviour, *Election)
 }
 
 // ask sends a request behind the casts before it.
-func (r *remote) ask(ctx context.Context, bounds Bounds, verb wire.Relay_Verb, requests ...[]byte) (*wire.Relayed, error) {
+func (r *remote) ask(ctx context.Context, bounds Bounds, session uint64, verb wire.Relay_Verb, requests ...[]byte) (*wire.Relayed, error) {
 	g := r.shell.group
 	switch err := notEnded(ctx); {
 	case err != nil:
@@ -89,13 +89,13 @@ func (r *remote) ask(ctx context.Context, bounds Bounds, verb wire.Relay_Verb, r
 	ctx, cancel := context.WithDeadline(ctx, bounds.deadline(ctx))
 	defer cancel()
 	r.awaitCasts(ctx)
-	return r.send(ctx, verb, g.Applied(), requests...)
+	return r.sendUnder(ctx, session, verb, g.Applied(), requests...)
 }
 
 // read makes the behaviour's state current.
 func (r *remote) read(ctx context.Context) (uint64, error) {
 	g := r.shell.group
-	answer, err := r.ask(ctx, Bounds{}, wire.Relay_READ)
+	answer, err := r.ask(ctx, Bounds{}, 0, wire.Relay_READ)
 	if err != nil {
 		return 0, err
 	}

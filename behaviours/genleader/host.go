@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -14,7 +15,7 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// HostConfig is what a Host needs of its member. All fields but Refused must be set, and their functions must be safe for any goroutine.
+// HostConfig is what a Host needs of its member. All fields but Refused and WallClock must be set, and their functions must be safe for any goroutine.
 type HostConfig struct {
 	Self    func() Member                                 // this process
 	Open    func(name string, cfg Config) (*Group, error) // opens and starts a group, with this Host in its Config
@@ -23,6 +24,8 @@ type HostConfig struct {
 	Servers func(group string) []string                   // the members that may lead a group
 	Locate  func(member string) (address string, ok bool) // finds the actor system of a linked member
 	Refused func(name string, why error)                  // hears that a Kind could not be opened
+
+	WallClock func() time.Time // replaces time.Now as this member's calendar time, for a simulation
 }
 
 // A Host connects a program's groups with the cluster around them. It runs each [Kind], and takes the calls of members without a replica to
@@ -35,7 +38,7 @@ type Host struct {
 
 	counters sync.Map // *outcome.Counter by group
 	routes   sync.Map // *route by group
-	sessions sync.Map // context.Context by group: see Kind.Session
+	sessions sync.Map // *session by group: see Kind.Session
 
 	mu      sync.Mutex
 	kinds   map[string]attempt // by name

@@ -15,7 +15,8 @@ import (
 const pollPause = 5 * time.Millisecond
 
 // SetVersion puts a version of a [Versioned] behaviour into effect at one entry of the log. From then on, only a version that has never been in
-// effect takes over by itself. Unless the error is ErrUncertain, nothing was done.
+// effect takes over by itself. A return to a former version first ends the calls that wait in a group of package replicated.
+// Unless the error is ErrUncertain, nothing was done.
 func (h *Host) SetVersion(ctx context.Context, group string, version int) error {
 	ctx, cancel := withPatience(ctx)
 	defer cancel()
@@ -79,9 +80,7 @@ func (g *Group) order(ctx context.Context, write func(w *steward, note *wire.Not
 // pollUntil returns false if ctx ends before a condition holds.
 func pollUntil(ctx context.Context, holds func() bool) bool {
 	for !holds() {
-		select {
-		case <-time.After(pollPause):
-		case <-ctx.Done():
+		if !sleep(ctx, pollPause) {
 			return false
 		}
 	}
@@ -89,11 +88,8 @@ func pollUntil(ctx context.Context, holds func() bool) bool {
 }
 
 func (w *steward) checkOrder() error {
-	switch {
-	case !w.leads():
+	if !w.leads() {
 		return ErrNoLeader
-	case w.replacing != nil:
-		return ErrOverloaded
 	}
 	for replica, tag := range w.tags {
 		if tag != (replicaTag{}) && !tag.takesOrders {
@@ -105,14 +101,32 @@ func (w *steward) checkOrder() error {
 
 func (g *Group) setVersion(ctx context.Context, version int) error {
 	return g.order(ctx, func(w *steward, note *wire.Note, written func(error)) {
-		err := w.checkOrderedVersion(version)
-		if err == nil {
-			note.Version, note.Highest = uint32(version), uint32(w.proposed)
-			w.expectVersion(version)
-			w.write(note)
+		if w.typed == nil {
+			written(w.writeVersion(note, version))
+			return
 		}
-		written(err)
+		w.whenCurrent(func(stillLeads bool) {
+			err := ErrNoLeader
+			if stillLeads {
+				err = w.writeVersion(note, version)
+			}
+			written(err)
+		})
 	})
+}
+
+// writeVersion ends the waits of a typed behaviour before it goes back, since a former version may never answer them. That needs a current state.
+func (w *steward) writeVersion(note *wire.Note, version int) error {
+	if err := w.checkOrderedVersion(version); err != nil {
+		return err
+	}
+	if w.typed != nil && version < w.shell.group.Version() {
+		w.broadcast(w.typed.EndWaits())
+	}
+	note.Version, note.Highest = uint32(version), uint32(w.proposed)
+	w.expectVersion(version)
+	w.write(note)
+	return nil
 }
 
 // checkOrderedVersion lets a group go back at any time, and forward only if every replica is known to have the version.

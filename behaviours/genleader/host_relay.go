@@ -72,7 +72,8 @@ func serveRelay(g *Group, r *wire.Relay) *wire.Relayed {
 	case wire.Relay_FIND:
 		err = g.Diverged()
 	case wire.Relay_CALL:
-		answer.Data, err = g.callFor(ctx, identityOf(r.GetCaller()), Bounds{Term: view.Term}, bytes.Join(r.GetRequests(), nil))
+		answer.TellsNoReply = true
+		answer.Data, err = g.callFor(ctx, callSource{identityOf(r.GetCaller()), r.GetSession()}, Bounds{Term: view.Term}, bytes.Join(r.GetRequests(), nil))
 	case wire.Relay_CAST:
 		for _, request := range r.GetRequests() {
 			g.castFor(identityOf(r.GetCaller()), request)

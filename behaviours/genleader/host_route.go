@@ -50,6 +50,11 @@ func (h *Host) routeTo(group string) *route {
 
 // send returns the leader's answer. The context must have a deadline.
 func (r *route) send(ctx context.Context, verb wire.Relay_Verb, has uint64, requests ...[]byte) (*wire.Relayed, error) {
+	return r.sendUnder(ctx, 0, verb, has, requests...)
+}
+
+// sendUnder is send for a call that is bound to a session.
+func (r *route) sendUnder(ctx context.Context, session uint64, verb wire.Relay_Verb, has uint64, requests ...[]byte) (*wire.Relayed, error) {
 	deadline, _ := ctx.Deadline()
 	self := r.host.cfg.Self()
 	for {
@@ -58,7 +63,7 @@ func (r *route) send(ctx context.Context, verb wire.Relay_Verb, has uint64, requ
 			return nil, err
 		}
 		answer, err := r.ask(ctx, leader, &wire.Relay{
-			Group: []byte(r.group), Verb: verb, Has: has, Requests: requests,
+			Group: []byte(r.group), Verb: verb, Has: has, Requests: requests, Session: session,
 			Caller: &wire.Identity{Name: self.Name, Incarnation: self.Incarnation}, Within: int64(time.Until(deadline)),
 		})
 		if answer.GetLeads() {

@@ -2,6 +2,7 @@ package genleader
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -14,9 +15,25 @@ import (
 // sessionEvery is how often a process asks the leader whether its session lasts.
 const sessionEvery = time.Second
 
+// errSessionEnded is a leader's refusal of a call. Nothing was done.
+var errSessionEnded = errors.New(endedSession)
+
+// A session is the time between two reports of a process to a group's behaviour.
+type session struct {
+	number uint64
+	life   context.Context // has the session as the value of its sessionKey
+	end    context.CancelCauseFunc
+}
+
+type sessionKey struct {
+	host  *Host
+	group string
+}
+
 // Session returns a context that ends, with ErrGone as its cause, when this process learns that the group has reported it to HandleDown or
-// OnDown. That happens to a process that was silent for long, and it then holds nothing that it has got before. So take the session before you
-// take a lock, and use the lock under that context. After its end, Session returns a new one.
+// OnDown. That happens to a process that was silent for long, and it then holds nothing that it has got before. So take the session first, and
+// both ask for a lock and use it under that context. A call under a session that the group has ended fails, and does nothing.
+// After its end, Session returns a new one.
 //
 // The process learns of it about a second after it reaches the leader again, so fence what the lock protects. The context also ends with the
 // member. The argument ctx only bounds the wait for the leader.
@@ -26,24 +43,54 @@ func (k *Kind) Session(ctx context.Context, system *actor.ActorSystem) (context.
 		return nil, err
 	}
 	if running, has := h.sessions.Load(k.name); has {
-		return running.(context.Context), nil
+		return running.(*session).life, nil
 	}
 	route := h.routeTo(k.name)
 	number, err := route.session(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
-	session, end := context.WithCancelCause(h.life)
-	if running, has := h.sessions.LoadOrStore(k.name, session); has {
-		end(nil)
-		return running.(context.Context), nil
+	s := &session{number: number}
+	s.life, s.end = context.WithCancelCause(context.WithValue(h.life, sessionKey{h, k.name}, s))
+	if running, has := h.sessions.LoadOrStore(k.name, s); has {
+		s.end(nil)
+		return running.(*session).life, nil
 	}
 	go func() {
-		route.awaitEndOf(session, number)
+		route.awaitEndOf(s.life, number)
 		h.sessions.Delete(k.name)
-		end(fmt.Errorf("%w, as far as the group %q knows: it was silent for too long", ErrGone, k.name))
+		s.end(fmt.Errorf("%w, as far as the group %q knows: it was silent for too long", ErrGone, k.name))
 	}()
-	return session, nil
+	return s.life, nil
+}
+
+// sessionIn returns the session with this group from which a context is derived, or nil.
+func (g *Group) sessionIn(ctx context.Context) *session {
+	if g.cfg.Host == nil {
+		return nil
+	}
+	s, _ := ctx.Value(sessionKey{g.cfg.Host, g.name}).(*session)
+	return s
+}
+
+// callUnder makes a leader call whose context is derived from a session. A refusal may come from a deposed leader, so the call is repeated
+// until the session is known to have ended. A context that outlives that end, as by context.WithoutCancel, was not meant to be bound.
+func (g *Group) callUnder(ctx context.Context, s *session, bounds Bounds, request []byte) ([]byte, error) {
+	bounds.Until = bounds.deadline(ctx)
+	for s.life.Err() == nil {
+		reply, err := g.callFor(ctx, callSource{session: s.number}, bounds, request)
+		if !errors.Is(err, errSessionEnded) {
+			return reply, err
+		}
+		if !sleep(ctx, min(doubtAfter, time.Until(bounds.Until))) || !time.Now().Before(bounds.Until) {
+			return nil, withCause(withCause(ErrNotAsked, err), endedBy(ctx, bounds.Until))
+		}
+	}
+	s.end(nil) // returns only once the end has reached the derived contexts
+	if err := notEnded(ledger.CallerContext(ctx)); err != nil {
+		return nil, err
+	}
+	return g.callFor(ctx, callSource{}, bounds, request)
 }
 
 func (r *route) session(ctx context.Context, known uint64) (uint64, error) {
@@ -54,12 +101,7 @@ func (r *route) session(ctx context.Context, known uint64) (uint64, error) {
 }
 
 func (r *route) awaitEndOf(ctx context.Context, session uint64) {
-	for {
-		select {
-		case <-time.After(sessionEvery):
-		case <-ctx.Done():
-			return
-		}
+	for sleep(ctx, sessionEvery) {
 		if present, err := r.session(ctx, session); err == nil && present != session {
 			return
 		}

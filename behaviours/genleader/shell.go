@@ -110,7 +110,7 @@ func (s *shell) said(e event) {
 	}
 	if h, ok := e.(handled); ok && len(h.answer.message)+len(h.answer.reply) > maxMessage {
 		s.group.cfg.Logger.Error("dropped an answer", slog.String("reason", largeAnswer))
-		e = handled{term: h.term, from: h.from, answer: Answer{refusal: ErrTooLarge}}
+		e = handled{term: h.term, from: h.from, answer: Answer{refusal: ErrTooLarge, isTaken: h.answer.isTaken}}
 	}
 	if len(s.sayings) == 0 {
 		s.group.system.Root.Send(s.self, sayings{})

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -47,7 +48,8 @@ type steward struct {
 
 	typed     ledger.Typed // nil for a behaviour with callbacks
 	types     ownTypes
-	replacing *replacement // nil: no state is about to be written
+	keepsTime bool // see package grouptime
+	barrier   barrier
 	schedule  schedule
 }
 
@@ -75,6 +77,7 @@ func newSteward(s *shell) steward {
 	}
 	if typed, is := cfg.Behaviour.(ledger.Typed); is {
 		w.typed, w.types = typed, ownTypesOf(typed)
+		w.keepsTime = typed.TakesEntries()
 	}
 	w.processes.enabled = cfg.Host != nil && (w.typed == nil || !w.typed.IgnoresEndsOfProcesses())
 	w.processes.relayed = map[uint64]Member{}
@@ -100,11 +103,17 @@ func (w *steward) frame(to string, packets []*wire.Packet) *wire.Frame {
 	if cfg := &w.shell.group.cfg; cfg.declared {
 		frame.Process = cfg.Host.cfg.Self().Incarnation
 	}
+	if w.keepsTime {
+		w.tellTime(frame)
+	}
 	return frame
 }
 
 // heard takes the tag of a frame.
 func (w *steward) heard(from Member, frame *wire.Frame) {
+	if w.keepsTime {
+		w.hearTime(from, frame)
+	}
 	tag := replicaTag{incarnation: from.Incarnation, process: frame.GetProcess(), version: int(frame.GetVersion())}
 	tag.takesOrders, tag.typesHash, tag.types = frame.GetTakesOrders(), frame.GetTypesHash(), string(frame.GetTypes())
 	if w.enabled() && w.replicas[from.Name] != tag {
@@ -125,6 +134,9 @@ func (w *steward) elected(term uint64) {
 	w.term, w.proposed, w.digests.changing = term, applied.Highest(), 0
 	w.expectVersion(applied.Version())
 	w.processes.begin(applied)
+	if w.keepsTime {
+		w.shell.group.clock.Lead(time.Now(), w.pollOfClocks(), w.typed.Pending().LatestStamp)
+	}
 	w.shell.showProblem(&w.processes.putOff, "")
 	w.review()
 	w.stateChanged()
@@ -157,7 +169,7 @@ func (w *steward) review() {
 		common = min(common, tag.version)
 	}
 	w.reviewTypes()
-	if common > w.proposed && w.replacing == nil {
+	if common > w.proposed && !w.barrier.isUp() {
 		w.proposed = common
 		w.expectVersion(common)
 		w.write(&wire.Note{Version: uint32(common)})

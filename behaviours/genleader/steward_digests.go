@@ -66,7 +66,7 @@ func (w *steward) writeDigest() {
 	switch {
 	case !w.leads() || latest == 0 || !w.compares():
 		return
-	case s.core.stateIsCurrent() && len(s.sayings) == 0:
+	case w.isCurrent():
 		w.write(d.audit.Take(latest, d.take))
 	default:
 		w.write(&wire.Note{Mark: true})

@@ -14,12 +14,14 @@ import (
 //  2. The leader records its end behind the broadcast of HandleDown. If that is lost, the next leader still lists the process.
 //  3. The Host judges the listed processes. The group itself reports the replicas that it sees end.
 //  4. In a declared group a replica restarts within its process. There the behaviour is told of processes, and never of replicas.
+//  5. Each listing of a process begins a session. The behaviour sees no call that is bound to an earlier one.
 type processBook struct {
-	enabled bool
-	fates   map[Member]fate   // as of the end of this leader's log
-	ended   []Member          // the processes whose fate is an end, the oldest first
-	relayed map[uint64]Member // the thin callers of this member's pending calls, by sequence number
-	putOff  string            // why a typed behaviour has refused an end, which the Host keeps reporting
+	enabled  bool
+	fates    map[Member]fate   // as of the end of this leader's log
+	sessions map[Member]uint64 // the sessions of the listed processes, as of the end of this leader's log
+	ended    []Member          // the processes whose fate is an end, the oldest first
+	relayed  map[uint64]Member // the thin callers of this member's pending calls, by sequence number
+	putOff   string            // why a typed behaviour has refused an end, which the Host keeps reporting
 }
 
 type fate uint8
@@ -39,9 +41,16 @@ type processGone struct {
 
 func (b *processBook) begin(applied ledger.Ledger) {
 	b.fates, b.ended = map[Member]fate{}, nil
+	b.sessions = map[Member]uint64{}
 	for _, p := range applied.Processes {
+		b.sessions[Member(p)] = applied.Session(p)
 		b.fates[Member(p)] = listedProcess
 	}
+}
+
+// hasEnded reports whether a call is bound to a session that its process no longer has.
+func (b *processBook) hasEnded(who Member, session uint64) bool {
+	return session != 0 && b.enabled && b.sessions[who] != session
 }
 
 // keptEnds is how many ends a leader remembers, so that a second report of one does not call HandleDown again.
@@ -49,6 +58,7 @@ const keptEnds = 1024
 
 func (b *processBook) end(who Member, how fate) {
 	b.fates[who], b.ended = how, append(b.ended, who)
+	delete(b.sessions, who)
 	if len(b.ended) <= keptEnds {
 		return
 	}
@@ -101,7 +111,8 @@ func (w *steward) sender(to From) From {
 func (w *steward) meet(who Member) {
 	if w.processes.enabled && w.leads() && w.processes.fates[who] != listedProcess {
 		w.processes.fates[who] = listedProcess
-		w.write(&wire.Note{Met: ledger.Identities(ledger.Process(who)), Sessions: []uint64{uint64(time.Now().UnixNano())}})
+		w.processes.sessions[who] = uint64(time.Now().UnixNano()) // compared only for equality
+		w.write(&wire.Note{Met: ledger.Identities(ledger.Process(who)), Sessions: []uint64{w.processes.sessions[who]}})
 	}
 }
 

@@ -35,10 +35,14 @@ func (s *schedule) stop() {
 func (w *steward) broadcastDue() {
 	w.schedule.stop()
 	w.schedule.last = time.Now()
-	if w.leads() && w.replacing == nil && w.shell.group.Diverged() == nil {
-		for _, msg := range w.typed.Due() {
-			w.shell.said(handled{term: w.term, answer: Broadcast(msg)})
-		}
+	if w.leads() && !w.barrier.isUp() && w.shell.group.Diverged() == nil {
+		w.broadcast(w.typed.Due())
 	}
 	w.planDue()
+}
+
+func (w *steward) broadcast(messages [][]byte) {
+	for _, msg := range messages {
+		w.shell.said(handled{term: w.term, answer: Broadcast(msg)})
+	}
 }

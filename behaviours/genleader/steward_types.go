@@ -23,7 +23,7 @@ func ownTypesOf(b ledger.Typed) ownTypes {
 
 // reviewTypes has a leader record other types, one ledger entry at a time: see the type agreement of package replicated.
 func (w *steward) reviewTypes() {
-	if w.typed == nil || w.replacing != nil || w.digests.changing > 0 {
+	if w.typed == nil || w.barrier.isUp() || w.digests.changing > 0 {
 		return
 	}
 	var others [][]byte

@@ -18,18 +18,25 @@ type agenda struct {
 	byTime *btree.BTreeG[timer] // has Timers; nil if there have been none
 }
 
-// A waiter is a call that the function has left waiting. Either its caller collects an answer, or IfGivenUp is applied, and never both:
+// A waiter is a call that the function has left waiting. Either its caller gets an answer, or IfGivenUp is applied, and never both:
 //
 //  1. The result of the call only names the waiter. The caller keeps asking the leader whether it has an answer: see attendance.
 //  2. An answer stays in the agenda, so it outlasts leaders and snapshots.
 //  3. The caller collects the answer by an entry of the log, which it may repeat.
 //  4. A caller whose context ends leaves by an entry, which collects the answer if there is one, and gives up otherwise.
-//  5. The leader dismisses a waiter that nobody asks for, or whose process is gone. That gives up unless the answer was collected.
+//  5. Once the call has returned, its member has the waiter dismissed, and repeats that until it succeeds. Dismissing gives up unless the
+//     answer was collected.
+//  6. If a collected answer has not arrived, the member says so. The leader then broadcasts IfGivenUp as a plain request before it dismisses.
+//  7. The leader dismisses a waiter whose process is gone, and one that nobody asks for unless its member owes the word of 5 and 6.
+//
+// Release 0.7 lacks 5 and 6, and applies their entries with the same result. So Unconfirmed guides only the leader, and is in no digest.
 type waiter struct {
 	Caller    genleader.Member `json:"caller"` // zero: nobody waits
 	IfGivenUp []byte           `json:"if_given_up"`
 	Result    []byte           `json:"result,omitempty"`
 	Collected bool             `json:"collected,omitempty"`
+	// Unconfirmed is true if the answer is collected, and the caller's member has yet to say whether it has arrived.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 }
 
 type timer struct {

@@ -21,6 +21,7 @@ type attendance struct {
 type attendee struct {
 	missed   int           // sweeps since the caller has asked
 	answered chan struct{} // closed and nil once the wait is over
+	isKept   bool          // see waiter.Unconfirmed
 }
 
 // reset begins anew, for a new leader or another agenda.
@@ -56,6 +57,7 @@ func (a *attendance) put(index uint64, w *waiter) {
 	case w.Caller.Name == "":
 		one.missed = absentSweeps
 	case w.Result != nil:
+		one.isKept = w.Unconfirmed
 		one.wake()
 	}
 }
@@ -85,7 +87,7 @@ func (a *attendance) sweep() (absent []uint64) {
 	defer a.mu.Unlock()
 	for index, one := range a.waiters {
 		one.missed++
-		if one.missed > absentSweeps {
+		if one.missed > absentSweeps && !one.isKept {
 			absent = append(absent, index)
 		}
 	}

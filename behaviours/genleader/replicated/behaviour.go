@@ -25,7 +25,7 @@ type behaviour[S, Req, Reply any] struct {
 	onDown    func(genleader.Member) Req // may be nil
 	questions map[string]answerer[S]
 	consents  []string // Kind.Accept
-	counter   ledger.Counter
+	group     ledger.Group
 	leader    leadership
 	unknown   unknownFields
 
@@ -58,14 +58,14 @@ func newBehaviour[S, Req, Reply any](versions []version[S, Req, Reply], onDown f
 func (*behaviour[S, Req, Reply]) DecidesInFromLeader() {}
 func (b *behaviour[S, Req, Reply]) LatestVersion() int { return len(b.versions) }
 
-func (b *behaviour[S, Req, Reply]) ReportTo(c ledger.Counter) { b.counter = c }
+func (b *behaviour[S, Req, Reply]) Attach(g ledger.Group) { b.group = g }
 
-func (b *behaviour[S, Req, Reply]) takesEntries() bool {
+func (b *behaviour[S, Req, Reply]) TakesEntries() bool {
 	return slices.ContainsFunc(b.versions, func(v version[S, Req, Reply]) bool { return v.ofEntry != nil })
 }
 
 func (b *behaviour[S, Req, Reply]) IgnoresEndsOfProcesses() bool {
-	return b.onDown == nil && !b.takesEntries()
+	return b.onDown == nil && !b.TakesEntries()
 }
 
 func (b *behaviour[S, Req, Reply]) StateDigest() uint64 {
@@ -81,7 +81,11 @@ func (b *behaviour[S, Req, Reply]) FromLeader(e *genleader.Election, msg []byte)
 	sent := parseBroadcast(msg)
 	b.agenda.Time = max(b.agenda.Time, sent.time)
 	if v, index, isCommand := parseCommand(sent.body); isCommand {
-		return b.carryOut(e, v, index)
+		return b.carryOut(e, sent.id, v, index)
+	}
+	if w := b.agenda.Waiters[sent.id.takesBack()]; w != nil {
+		w.Unconfirmed = false
+		b.attendance.update(sent.id.takesBack(), w)
 	}
 	reply, err := b.apply(e, sent.caller, sent.body)
 	if err != nil {
@@ -105,17 +109,23 @@ func (b *behaviour[S, Req, Reply]) disown(index uint64) {
 }
 
 // carryOut applies a command: see waiter.
-func (b *behaviour[S, Req, Reply]) carryOut(e *genleader.Election, v verb, index uint64) (result []byte) {
+func (b *behaviour[S, Req, Reply]) carryOut(e *genleader.Election, id callID, v verb, index uint64) (result []byte) {
 	switch w := b.agenda.Waiters[index]; {
 	case v == timerVerb:
 		if t, has := b.agenda.firstTimer(); has && !t.At.After(time.Unix(0, b.agenda.Time)) {
 			b.agenda.cancelTimer(t.name)
-			_, _ = b.apply(e, genleader.Member{}, t.Request) // as for a cast, nobody takes the result
+			if _, err := b.apply(e, genleader.Member{}, t.Request); err != nil {
+				e.Logger().Warn("the request of a timer has failed", slog.String("key", t.name), slog.Any("err", err))
+			}
 		}
 		return nil
 	case w == nil:
 	case v != dismissVerb && w.Result != nil:
-		w.Collected = true
+		if !w.Collected {
+			w.Collected = true
+			w.Unconfirmed = id == confirmingCall
+			b.attendance.update(index, w)
+		}
 		return bytes.Clone(w.Result)
 	case v == collectVerb:
 		return waitResult(index)
@@ -123,11 +133,18 @@ func (b *behaviour[S, Req, Reply]) carryOut(e *genleader.Election, v verb, index
 		delete(b.agenda.Waiters, index)
 		b.attendance.update(index, nil)
 		if !w.Collected {
-			_, _ = b.apply(e, w.Caller, w.IfGivenUp) // as for a cast, nobody takes the result
-			b.disown(e.Index())
+			b.giveUp(e, w.Caller, w.IfGivenUp)
 		}
 	}
 	return []byte{noWaiterTag}
+}
+
+// giveUp applies the request of a caller that has taken no answer.
+func (b *behaviour[S, Req, Reply]) giveUp(e *genleader.Election, caller genleader.Member, request []byte) {
+	if _, err := b.apply(e, caller, request); err != nil {
+		e.Logger().Warn("the request for a caller that has given up has failed", slog.String("member", caller.Name), slog.Any("err", err))
+	}
+	b.disown(e.Index())
 }
 
 // apply ends the group on a member that cannot read a request, because the others apply it.

@@ -13,7 +13,7 @@ import (
 // nor commands, and meets them only once a function that takes an Entry has been in effect.
 type broadcast struct {
 	id     callID
-	time   int64 // the leader's time, in Unix nanoseconds; zero without a stamp
+	time   int64 // the group's time, in Unix nanoseconds; zero without a stamp
 	caller genleader.Member
 	body   []byte
 }
@@ -47,9 +47,9 @@ func parseCommand(body []byte) (v verb, waiter uint64, is bool) {
 
 func unstamped(id callID, body []byte) []byte { return slices.Concat(id[:], body) }
 
-func stamped(id callID, caller genleader.Member, body []byte) []byte {
+func stamped(id callID, at time.Time, caller genleader.Member, body []byte) []byte {
 	msg := append(make([]byte, 0, len(id)+stampSize+len(caller.Name)+len(body)), id[:]...)
-	msg = binary.BigEndian.AppendUint64(append(msg, stampTag), uint64(time.Now().UnixNano()))
+	msg = binary.BigEndian.AppendUint64(append(msg, stampTag), uint64(at.UnixNano()))
 	msg = binary.BigEndian.AppendUint64(msg, caller.Incarnation)
 	msg = binary.BigEndian.AppendUint16(msg, uint16(len(caller.Name)))
 	return append(append(msg, caller.Name...), body...)

@@ -13,7 +13,8 @@ import (
 type Entry[Req, Reply any] struct {
 	// Index rises with each entry, also across a restore, so it can serve as a fencing token.
 	Index uint64
-	// Time is that of the leader's clock, in UTC. It never goes back.
+	// Time is the group's time, in UTC. It never goes back. It advances with elapsed time, and is steered towards the wall clocks of a
+	// majority of the voters, so no jump of a clock shortens or lengthens a timer.
 	Time time.Time
 	// Caller is the process that has called, as OnDown names it. For the request of a caller that has given up, it is that caller. It is zero
 	// for a cast, a timer and OnDown.
@@ -42,8 +43,9 @@ func (e *Entry[Req, Reply]) encode(request Req) []byte {
 // Wait leaves the caller waiting for an Answer to this entry's Index. Keep that in the state. The reply that the function returns is dropped.
 //
 // Either the caller takes the answer, or the request ifGivenUp is applied once. A caller gives up when its context ends, when its process ends,
-// and after ten seconds without contact to the leader. If it has left unnoticed, ifGivenUp comes after Answer, and has to take back what that
-// has granted. IfGivenUp also follows if nobody has called, or if the function returns an error.
+// when the version is undone, and after ten seconds without contact to the leader. If it has left unnoticed, or the answer was lost on its way,
+// ifGivenUp comes after Answer, and has to take back what that has granted.
+// IfGivenUp also follows if nobody has called, or if the function returns an error.
 func (e *Entry[Req, Reply]) Wait(ifGivenUp Req) {
 	a := &e.of.agenda
 	if a.Waiters == nil {
@@ -62,6 +64,21 @@ func (e *Entry[Req, Reply]) Answer(index uint64, reply Reply, err error) bool {
 	}
 	w.Result = e.of.result(thinCall, reply, err)
 	e.of.attendance.update(index, w)
+	return true
+}
+
+// Withdraw replaces an Answer that the caller has not collected yet with an error, as for a lock that has expired meanwhile. It reports whether
+// there was such an answer. If the caller does not take the error either, its request ifGivenUp still follows. Withdraw panics if err is nil.
+func (e *Entry[Req, Reply]) Withdraw(index uint64, err error) bool {
+	if err == nil {
+		panic(fmt.Errorf("replicated: the answer to entry %d is withdrawn with a nil error", index))
+	}
+	w := e.of.agenda.Waiters[index]
+	if w == nil || w.Result == nil || w.Collected {
+		return false
+	}
+	var none Reply
+	w.Result = e.of.result(thinCall, none, err)
 	return true
 }
 

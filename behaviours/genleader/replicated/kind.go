@@ -1,15 +1,18 @@
 package replicated
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/internal/grouptime"
 )
 
 // A Kind is a genleader.Kind with Go types. Its methods take the actor system of a member, and work alike on servers and thin members.
@@ -99,7 +102,8 @@ func (k *Kind[S, Req, Reply]) state(ctx context.Context, system *actor.ActorSyst
 // Call is State.Call. While the group does not run on the member, it waits as genleader.Kind.Group does.
 //
 // After Entry.Wait, Call waits for the answer until ctx ends, across changes of the leader, and then fails with ErrGaveUp. If some version takes
-// an Entry, Call may go on for a second after ctx has ended, and then still return an answer.
+// an Entry, Call may go on for a second after ctx has ended, and then still return an answer. A call that was left waiting and fails,
+// also with genleader.ErrUncertain, holds nothing once its member reaches the leader again.
 func (k *Kind[S, Req, Reply]) Call(ctx context.Context, system *actor.ActorSystem, request Req) (reply Reply, _ error) {
 	s, err := k.state(ctx, system)
 	if err != nil {
@@ -124,6 +128,25 @@ func (k *Kind[S, Req, Reply]) Read(ctx context.Context, system *actor.ActorSyste
 		return err
 	}
 	return s.Read(ctx, read)
+}
+
+// Deadline converts a time of the group, such as the expiry of a lock, into one for context.WithDeadline on this member. That deadline passes
+// before a timer for the group's time fires, whatever the wall clocks say. Deadline asks the leader, and writes nothing to the log.
+func (k *Kind[S, Req, Reply]) Deadline(ctx context.Context, system *actor.ActorSystem, groupTime time.Time) (time.Time, error) {
+	g, err := k.Group(ctx, system)
+	if err != nil {
+		return time.Time{}, err
+	}
+	asked := time.Now()
+	answer, err := g.Consult(ctx, []byte{timeTopic})
+	if errors.Is(err, genleader.ErrUnsupported) { // a leader of release 0.7 keeps the time of its wall clock
+		return groupTime, nil
+	}
+	var present time.Time
+	if err := cmp.Or(err, present.UnmarshalBinary(answer)); err != nil {
+		return time.Time{}, err
+	}
+	return asked.Add(grouptime.AtLeast(groupTime.Sub(present))), nil
 }
 
 var errCannotWait = errors.New("a call through the actor cannot wait: use Kind.Call")

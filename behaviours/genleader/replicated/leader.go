@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 )
 
 // leadership is what a behaviour keeps while its member leads.
@@ -37,8 +39,9 @@ func (b *behaviour[S, Req, Reply]) accept(caller genleader.Member, msg []byte) (
 		return nil, errors.New("it was not sent by State.Call")
 	}
 	id, body := callID(msg), msg[len(callID{}):]
-	if _, _, isCommand := parseCommand(body); isCommand {
-		return stamped(id, caller, body), nil
+	if _, index, isCommand := parseCommand(body); isCommand {
+		b.attendance.attend(index) // so that no sweep dismisses the waiter behind an entry that collects its answer
+		return stamped(id, b.group.Time(), caller, body), nil
 	}
 	hasUnknown, err := decodeKnown(body, new(Req))
 	if err == nil && (hasUnknown || !b.acceptsOwn) {
@@ -51,12 +54,25 @@ func (b *behaviour[S, Req, Reply]) accept(caller genleader.Member, msg []byte) (
 		}
 	}
 	if b.leader.stamps {
-		msg = stamped(id, caller, body)
+		msg = stamped(id, b.group.Time(), caller, body)
 	}
 	return msg, err
 }
 
-func (b *behaviour[S, Req, Reply]) HandleLeaderCall(_ *genleader.Election, from genleader.From, msg []byte) genleader.Answer {
+// undelivered returns the waiter whose answer has not arrived, if a caller's message says that, and otherwise zero.
+func undelivered(msg []byte) (index uint64) {
+	if body, is := bytes.CutPrefix(msg, undeliveredCall[:]); is {
+		_, index, _ = parseCommand(body)
+	}
+	return index
+}
+
+func (*behaviour[S, Req, Reply]) NeedsCurrentState(msg []byte) bool { return undelivered(msg) != 0 }
+
+func (b *behaviour[S, Req, Reply]) HandleLeaderCall(e *genleader.Election, from genleader.From, msg []byte) genleader.Answer {
+	if w := b.agenda.Waiters[undelivered(msg)]; w != nil && w.Unconfirmed {
+		e.Broadcast(stamped(takingBack(undelivered(msg)), b.group.Time(), w.Caller, w.IfGivenUp))
+	}
 	msg, err := b.accept(from.Member, msg)
 	if err != nil {
 		return genleader.Reply([]byte(err.Error()))
@@ -74,10 +90,8 @@ func (b *behaviour[S, Req, Reply]) HandleLeaderCast(e *genleader.Election, msg [
 }
 
 func (b *behaviour[S, Req, Reply]) HandleDown(e *genleader.Election, who genleader.Member, _ error) genleader.Answer {
-	for _, index := range slices.Backward(slices.Sorted(maps.Keys(b.agenda.Waiters))) {
-		if b.agenda.Waiters[index].Caller == who {
-			e.Broadcast(ownCommand(dismissVerb, index))
-		}
+	for _, msg := range b.dismissals(func(w *waiter) bool { return w.Caller == who }) {
+		e.Broadcast(msg)
 	}
 	if b.onDown == nil {
 		return genleader.NoReply()
@@ -95,31 +109,56 @@ func (b *behaviour[S, Req, Reply]) HandleDown(e *genleader.Election, who genlead
 	return genleader.Broadcast(msg)
 }
 
-// ownCommand returns the broadcast of a command that has no caller.
-func ownCommand(v verb, waiter uint64) []byte {
-	return stamped(callID{}, genleader.Member{}, command(v, waiter))
+func (b *behaviour[S, Req, Reply]) EndWaits() [][]byte {
+	return b.dismissals(func(w *waiter) bool { return !w.Collected })
 }
 
-func (b *behaviour[S, Req, Reply]) NextDue() time.Time {
-	first, hasTimer := b.agenda.firstTimer()
-	if len(b.agenda.Waiters) > 0 && (!hasTimer || b.leader.nextSweep.Before(first.At)) {
+// dismissals returns the broadcasts that end some waiters, the latest first: so none of them inherits what an earlier one gives up.
+func (b *behaviour[S, Req, Reply]) dismissals(ends func(*waiter) bool) (broadcasts [][]byte) {
+	for _, index := range slices.Backward(slices.Sorted(maps.Keys(b.agenda.Waiters))) {
+		if ends(b.agenda.Waiters[index]) {
+			broadcasts = append(broadcasts, b.ownCommand(dismissVerb, index))
+		}
+	}
+	return broadcasts
+}
+
+// ownCommand returns the broadcast of a command that has no caller.
+func (b *behaviour[S, Req, Reply]) ownCommand(v verb, waiter uint64) []byte {
+	return stamped(callID{}, b.group.Time(), genleader.Member{}, command(v, waiter))
+}
+
+func (b *behaviour[S, Req, Reply]) Pending() ledger.Pending {
+	return ledger.Pending{Waiters: len(b.agenda.Waiters), Timers: len(b.agenda.Timers), LatestStamp: time.Unix(0, b.agenda.Time)}
+}
+
+func (b *behaviour[S, Req, Reply]) Timers(yield func(name string, at time.Time) bool) {
+	b.agenda.timers(func(t timer) bool { return yield(t.name, t.At) })
+}
+
+func (b *behaviour[S, Req, Reply]) NextDue() (due time.Time) {
+	if first, has := b.agenda.firstTimer(); has {
+		left := first.At.Sub(b.group.Time())
+		due = time.Now().Add(left)
+	}
+	if len(b.agenda.Waiters) > 0 && (due.IsZero() || b.leader.nextSweep.Before(due)) {
 		return b.leader.nextSweep
 	}
-	return first.At
+	return due
 }
 
 func (b *behaviour[S, Req, Reply]) Due() (broadcasts [][]byte) {
-	now := time.Now()
+	now, groupTime := time.Now(), b.group.Time()
 	for t := range b.agenda.timers {
-		if t.At.After(now) || len(broadcasts) == maxDueTimers {
+		if t.At.After(groupTime) || len(broadcasts) == maxDueTimers {
 			break
 		}
-		broadcasts = append(broadcasts, ownCommand(timerVerb, 0))
+		broadcasts = append(broadcasts, b.ownCommand(timerVerb, 0))
 	}
 	if !now.Before(b.leader.nextSweep) {
 		b.leader.nextSweep = now.Add(sweepEvery)
 		for _, index := range b.attendance.sweep() {
-			broadcasts = append(broadcasts, ownCommand(dismissVerb, index))
+			broadcasts = append(broadcasts, b.ownCommand(dismissVerb, index))
 		}
 	}
 	return broadcasts

@@ -21,6 +21,7 @@ import (
 const (
 	attendTopic   = iota // the index of a waiter, in big-endian
 	questionTopic        // the name of a Question, a newline, and its encoded argument
+	timeTopic            // nothing: the answer is the group's time
 )
 
 // A Question reads a part of a group's state at the leader. So a thin member need not fetch the whole state, and nothing is written to the log.
@@ -49,7 +50,7 @@ func QuestionOf[S, Req, Reply, Arg, Answer any](k *Kind[S, Req, Reply], name str
 		if err != nil {
 			return nil, nil, err
 		}
-		return s.group, s.replica.counter, nil
+		return s.group, s.replica.group, nil
 	}
 	q.codecs.requests, q.codecs.replies = codecOf[Arg](), codecOf[Answer]()
 	k.questions[name] = func(state *S, data []byte) (result []byte) {
@@ -93,6 +94,12 @@ func (q *Question[Arg, Answer]) Ask(ctx context.Context, system *actor.ActorSyst
 func (b *behaviour[S, Req, Reply]) Consult(ctx context.Context, g *genleader.Group, question []byte) ([]byte, error) {
 	if len(question) == 1+8 && question[0] == attendTopic {
 		return b.attendance.await(ctx, g, binary.BigEndian.Uint64(question[1:])), nil
+	}
+	if bytes.Equal(question, []byte{timeTopic}) {
+		if err := g.CatchUp(ctx); err != nil { // the time of a deposed leader may be behind
+			return nil, err
+		}
+		return b.group.Time().UTC().MarshalBinary()
 	}
 	name, arg, _ := bytes.Cut(bytes.TrimPrefix(question, []byte{questionTopic}), []byte("\n"))
 	answer := b.questions[string(name)]

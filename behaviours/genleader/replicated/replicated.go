@@ -14,7 +14,7 @@
 // Every replica applies every request, one at a time and in one order. The state begins as its zero value. Snapshots and backups need no code.
 //
 // The function must be deterministic: no clock, no random numbers, no dependence on the order of a map. Put such values into the request.
-// A function of [OfEntries] gets the leader's time, and can set timers and leave its caller waiting.
+// A function of [OfEntries] gets the group's time, and can set timers and leave its caller waiting.
 // Replicas compare digests of their states, and one that differs fails with genleader.ErrDiverged. The function must not block. What it has
 // changed before it returns an error, or panics, stays changed on every replica.
 //
@@ -25,6 +25,7 @@
 package replicated
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -92,11 +93,11 @@ func (s *State[S, Req, Reply]) call(ctx, waitCtx context.Context, request Req, f
 	}
 	msg, err := s.replica.message(id, request)
 	if err != nil {
-		s.replica.counter.Count(ctx, err)
+		s.replica.group.Count(ctx, err)
 		return reply, err
 	}
 	var result []byte
-	if s.replica.takesEntries() {
+	if s.replica.TakesEntries() {
 		result, err = callWithGrace(ctx, s.group, msg)
 	} else {
 		result, err = s.group.LeaderCall(ctx, msg)
@@ -104,15 +105,16 @@ func (s *State[S, Req, Reply]) call(ctx, waitCtx context.Context, request Req, f
 	if index, waits := parseWait(result); waits {
 		w := wait{index: index, group: find}
 		result, err = w.result(waitCtx)
+		defer func() { w.settle(s.replica.group, err == nil || bytes.HasSuffix(result, []byte{packedErrorTag})) }()
 		if errors.Is(err, ErrGaveUp) { // the group has served the call, and had nothing for it
-			s.replica.counter.CountAs(outcome.Rejected, err)
+			s.replica.group.CountAs(outcome.Rejected, err)
 		}
 	}
 	if err != nil {
 		return reply, err
 	}
 	reply, err = s.replica.readResult(id, result)
-	s.replica.counter.CountAs(kindOfResult(result, err), err)
+	s.replica.group.CountAs(kindOfResult(result, err), err)
 	return reply, err
 }
 
@@ -134,7 +136,7 @@ func (s *State[S, Req, Reply]) Cast(request Req) error {
 // [Question] avoids.
 func (s *State[S, Req, Reply]) Read(ctx context.Context, read func(state *S)) error {
 	err := s.replica.read(ctx, s.group, read)
-	s.replica.counter.Count(ctx, err)
+	s.replica.group.Count(ctx, err)
 	return err
 }
 

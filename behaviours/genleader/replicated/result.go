@@ -21,6 +21,26 @@ type callID [16]byte
 
 var thinCall = callID{15: 1}
 
+// These callIDs say more about a waiter, in a way that release 0.7 ignores: see waiter.
+var (
+	confirmingCall  = callID{15: 2} // the caller will say whether the answer has arrived
+	undeliveredCall = callID{15: 3} // the answer has not arrived
+	takeBackPrefix  = [8]byte{7: 1} // the index of a waiter follows, and the body is its IfGivenUp
+)
+
+func takingBack(waiter uint64) (id callID) {
+	binary.BigEndian.PutUint64(id[copy(id[:], takeBackPrefix[:]):], waiter)
+	return id
+}
+
+// takesBack is the inverse of takingBack, and zero for any other callID.
+func (id callID) takesBack() (waiter uint64) {
+	if [8]byte(id[:]) != takeBackPrefix {
+		return 0
+	}
+	return binary.BigEndian.Uint64(id[len(takeBackPrefix):])
+}
+
 // callers hands the errors of apply to the callers on the same member as they are.
 type callers struct {
 	prefix [8]byte // of their callIDs

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 )
 
 // ErrGaveUp ends a call that was left waiting, and has not taken an answer. The request for Entry.Wait has been applied, or will be.
@@ -22,7 +23,7 @@ const (
 
 // withGrace returns a context that ends graceAfter later than another.
 func withGrace(ctx context.Context) (context.Context, context.CancelFunc) {
-	later, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	later, cancel := context.WithCancelCause(ledger.Outlasting(ctx))
 	stop := context.AfterFunc(ctx, func() {
 		pause(later, graceAfter)
 		cancel(context.Cause(ctx))
@@ -59,7 +60,8 @@ type wait struct {
 	index uint64
 	group func(context.Context) (*genleader.Group, error) // finds the replica anew, which may be restarted meanwhile
 
-	mayHaveCollected bool // the result of a command is lost
+	mayHaveCollected bool // the group may take the answer for collected
+	isGone           bool // the group no longer has the waiter
 }
 
 // result waits until ctx ends, and then gives up.
@@ -81,17 +83,30 @@ func (w *wait) result(ctx context.Context) ([]byte, error) {
 		case !isOver:
 			continue
 		}
-		result, err := g.LeaderCall(later, unstamped(thinCall, command(v, w.index)))
+		result, err := g.LeaderCall(later, unstamped(confirmingCall, command(v, w.index)))
 		switch _, waits := parseWait(result); {
 		case err != nil:
 			w.mayHaveCollected = w.mayHaveCollected || errors.Is(err, genleader.ErrUncertain)
 		case bytes.Equal(result, []byte{noWaiterTag}):
-			return nil, w.failure(cmp.Or(context.Cause(ctx), errors.New("the leader has not heard from this caller for too long")))
+			w.isGone = true
+			return nil, w.failure(cmp.Or(context.Cause(ctx), errors.New("the leader has not heard from this caller for too long, or the version was undone")))
 		case !waits:
+			w.mayHaveCollected = true
 			return result, nil
 		}
 	}
 	return nil, w.failure(context.Cause(ctx))
+}
+
+// settle tells the group in the background whether the caller has got an answer.
+func (w *wait) settle(g ledger.Group, isDelivered bool) {
+	id := confirmingCall
+	if w.mayHaveCollected && !isDelivered {
+		id = undeliveredCall
+	}
+	if !w.isGone {
+		g.Insist(unstamped(id, command(dismissVerb, w.index)))
+	}
 }
 
 // attend asks the leader until the wait is over, or asking fails.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
+
 	"github.com/gendac/gendac/behaviours/genleader/replicated"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/program"
@@ -21,8 +23,8 @@ type request struct {
 }
 
 type grant struct {
-	Token uint64 // higher than that of every earlier holder
-	Until time.Time
+	Token uint64    // higher than that of every earlier holder
+	Until time.Time // the expiry, in the group's time
 }
 
 const expiry = 3 * time.Second
@@ -40,6 +42,7 @@ func apply(e *replicated.Entry[request, grant], all *queues, r request) (grant, 
 		return grant{}, errExpired
 	default:
 		queue = slices.Delete(queue, at, at+1)
+		e.Withdraw(r.Release, errExpired) // the holder may not have collected its grant yet
 	}
 	(*all)[r.Lock] = queue
 	if len(queue) == 0 {
@@ -54,12 +57,35 @@ func apply(e *replicated.Entry[request, grant], all *queues, r request) (grant, 
 
 var locks = replicated.OfEntries("locks", apply)
 
+// hold waits for the lock, and calls work with a context that ends before the lock expires.
+func hold(ctx context.Context, system *actor.ActorSystem, work func(ctx context.Context, token uint64)) error {
+	held, err := locks.Call(ctx, system, request{Lock: "door"})
+	if err != nil {
+		return err
+	}
+	deadline, err := locks.Deadline(ctx, system, held.Until)
+	holding, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	if err == nil && holding.Err() == nil {
+		work(holding, held.Token)
+	}
+	_, releaseErr := locks.Call(ctx, system, request{"door", held.Token}) // after an error, the lock expires
+	return errors.Join(err, releaseErr)
+}
+
+func work(ctx context.Context, token uint64) {
+	log.Printf("holding the door with token %d", token)
+	select {
+	case <-time.After(time.Second):
+	case <-ctx.Done():
+	}
+}
+
 func run(ctx context.Context, n *node.Node) error {
 	for ctx.Err() == nil {
-		held, err := locks.Call(ctx, n.System(), request{Lock: "door"})
-		log.Printf("holding the door with token %d (error: %v)", held.Token, err)
-		if time.Sleep(time.Second); err == nil {
-			_, _ = locks.Call(ctx, n.System(), request{"door", held.Token}) // after an error, the lock expires
+		if err := hold(ctx, n.System(), work); err != nil {
+			log.Print(err)
+			time.Sleep(time.Second)
 		}
 	}
 	return nil

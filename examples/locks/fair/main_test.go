@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -149,5 +150,29 @@ func TestTheLockIsLinearizableUnderFaultsAndARollout(t *testing.T) {
 		if h.seen[what] == 0 {
 			t.Errorf("no run has had: %s", what)
 		}
+	}
+}
+
+func TestWorkEndsBeforeItsLockExpires(t *testing.T) {
+	s, err := spec.Parse([]byte(site))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var working, turns atomic.Int64
+	endless := func(ctx context.Context, token uint64) {
+		turns.Add(1)
+		if working.Add(1) > 1 {
+			t.Errorf("%d works beside another holder", token)
+		}
+		<-ctx.Done()
+		working.Add(-1)
+	}
+	gendactest.Run(t, s, nil, gendactest.Seeds(1), gendactest.Leaders(locks), gendactest.Load(time.Second, func(ctx context.Context, m *gendactest.Member) {
+		ctx, cancel := context.WithTimeout(ctx, 3*expiry)
+		defer cancel()
+		_ = hold(ctx, m.System(), endless) // faults make calls fail
+	}))
+	if turns.Load() < 2 {
+		t.Errorf("the lock was held %d times", turns.Load())
 	}
 }

@@ -37,11 +37,51 @@ type Typed interface {
 	NextDue() time.Time
 	// Due returns the broadcasts that the passing of time causes.
 	Due() [][]byte
+	// TakesEntries is true if some version can read the time, set timers and leave callers waiting.
+	TakesEntries() bool
+	// Pending counts the waiters and timers.
+	Pending() Pending
+	// Timers yields the timers, the earliest first.
+	Timers(yield func(name string, at time.Time) bool)
+	// EndWaits returns the broadcasts that make all waiting callers give up.
+	EndWaits() [][]byte
+	// NeedsCurrentState is true if the leader must have applied all of its broadcasts before it handles a call.
+	NeedsCurrentState(request []byte) bool
 
 	// Trouble returns why the version in effect seems broken, if it does.
 	Trouble(version int) error
-	// ReportTo is called before the start. The group counts the leader calls that fail, and the behaviour all other outcomes.
-	ReportTo(Counter)
+	// Attach is called before the start. The group counts the leader calls that fail, and the behaviour all other outcomes.
+	Attach(Group)
+}
+
+// Pending is what a Typed behaviour holds beside the user's state.
+type Pending struct {
+	Waiters, Timers int
+	LatestStamp     time.Time
+}
+
+// A Group is what a Typed behaviour gets from its group beyond the public methods. It is safe for any goroutine.
+type Group interface {
+	Counter
+	// Time returns the group's time.
+	Time() time.Time
+	// Insist repeats a leader call in the background until it is answered, or the member ends. The call must be idempotent, and is not counted.
+	Insist(request []byte)
+}
+
+type callerKey struct{}
+
+// Outlasting returns a context that does not end with a caller's. Its calls stay bound to the caller's session.
+func Outlasting(caller context.Context) context.Context {
+	return context.WithValue(context.WithoutCancel(caller), callerKey{}, caller)
+}
+
+// CallerContext returns the argument of Outlasting for a context from there, and any other context as it is.
+func CallerContext(ctx context.Context) context.Context {
+	if caller, has := ctx.Value(callerKey{}).(context.Context); has {
+		return caller
+	}
+	return ctx
 }
 
 // A DroppedFieldsError is returned by Snapshot if the image would lose stored values of a field that this program lacks.

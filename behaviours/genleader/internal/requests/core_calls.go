@@ -42,6 +42,8 @@ type Call struct {
 	Deadline time.Time
 	// OnlyTerm, unless it is zero, is the only term in which the call may be done.
 	OnlyTerm uint64
+	// Session, unless it is zero, is the only session of its caller in which the call may be done.
+	Session uint64
 }
 
 type pendingCall struct {

@@ -97,6 +97,7 @@ type Relay struct {
 	Within        int64                  `protobuf:"varint,4,opt,name=within,proto3" json:"within,omitempty"`    // nanoseconds
 	Requests      [][]byte               `protobuf:"bytes,5,rep,name=requests,proto3" json:"requests,omitempty"` // one for CALL
 	Has           uint64                 `protobuf:"varint,6,opt,name=has,proto3" json:"has,omitempty"`          // for READ: the index of the caller's copy
+	Session       uint64                 `protobuf:"fixed64,7,opt,name=session,proto3" json:"session,omitempty"` // for CALL: as in Call
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -173,6 +174,13 @@ func (x *Relay) GetHas() uint64 {
 	return 0
 }
 
+func (x *Relay) GetSession() uint64 {
+	if x != nil {
+		return x.Session
+	}
+	return 0
+}
+
 type Relayed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Leads         bool                   `protobuf:"varint,1,opt,name=leads,proto3" json:"leads,omitempty"` // false: nothing was done
@@ -180,7 +188,8 @@ type Relayed struct {
 	Data          []byte                 `protobuf:"bytes,4,opt,name=data,proto3" json:"data,omitempty"`    // a reply, or an image
 	Index         uint64                 `protobuf:"varint,5,opt,name=index,proto3" json:"index,omitempty"` // of the image; if the caller has that, there is no data
 	Version       uint32                 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`
-	Types         []byte                 `protobuf:"bytes,7,opt,name=types,proto3" json:"types,omitempty"` // of the program that has written the image
+	Types         []byte                 `protobuf:"bytes,7,opt,name=types,proto3" json:"types,omitempty"`                                      // of the program that has written the image
+	TellsNoReply  bool                   `protobuf:"varint,8,opt,name=tells_no_reply,json=tellsNoReply,proto3" json:"tells_no_reply,omitempty"` // the failure of a call says whether the behaviour has left it without a reply
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -255,6 +264,13 @@ func (x *Relayed) GetTypes() []byte {
 		return x.Types
 	}
 	return nil
+}
+
+func (x *Relayed) GetTellsNoReply() bool {
+	if x != nil {
+		return x.TellsNoReply
+	}
+	return false
 }
 
 // Failure is an error on its way to another member.
@@ -536,14 +552,15 @@ var File_relay_proto protoreflect.FileDescriptor
 const file_relay_proto_rawDesc = "" +
 	"\n" +
 	"\vrelay.proto\x12\x13gendac.genleader.v1\x1a\n" +
-	"wire.proto\"\xbd\x02\n" +
+	"wire.proto\"\xd7\x02\n" +
 	"\x05Relay\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\fR\x05group\x123\n" +
 	"\x04verb\x18\x02 \x01(\x0e2\x1f.gendac.genleader.v1.Relay.VerbR\x04verb\x125\n" +
 	"\x06caller\x18\x03 \x01(\v2\x1d.gendac.genleader.v1.IdentityR\x06caller\x12\x16\n" +
 	"\x06within\x18\x04 \x01(\x03R\x06within\x12\x1a\n" +
 	"\brequests\x18\x05 \x03(\fR\brequests\x12\x10\n" +
-	"\x03has\x18\x06 \x01(\x04R\x03has\"l\n" +
+	"\x03has\x18\x06 \x01(\x04R\x03has\x12\x18\n" +
+	"\asession\x18\a \x01(\x06R\asession\"l\n" +
 	"\x04Verb\x12\b\n" +
 	"\x04FIND\x10\x00\x12\b\n" +
 	"\x04CALL\x10\x01\x12\b\n" +
@@ -554,14 +571,15 @@ const file_relay_proto_rawDesc = "" +
 	"\aCONSULT\x10\x05\x12\v\n" +
 	"\aSESSION\x10\x06\x12\v\n" +
 	"\aVERSION\x10\a\x12\t\n" +
-	"\x05ADOPT\x10\b\"\xb1\x01\n" +
+	"\x05ADOPT\x10\b\"\xd7\x01\n" +
 	"\aRelayed\x12\x14\n" +
 	"\x05leads\x18\x01 \x01(\bR\x05leads\x126\n" +
 	"\afailure\x18\x03 \x01(\v2\x1c.gendac.genleader.v1.FailureR\afailure\x12\x12\n" +
 	"\x04data\x18\x04 \x01(\fR\x04data\x12\x14\n" +
 	"\x05index\x18\x05 \x01(\x04R\x05index\x12\x18\n" +
 	"\aversion\x18\x06 \x01(\rR\aversion\x12\x14\n" +
-	"\x05types\x18\a \x01(\fR\x05types\"Z\n" +
+	"\x05types\x18\a \x01(\fR\x05types\x12$\n" +
+	"\x0etells_no_reply\x18\b \x01(\bR\ftellsNoReply\"Z\n" +
 	"\aFailure\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\fR\x04text\x12\x16\n" +
 	"\x06causes\x18\x02 \x03(\fR\x06causes\x12\x19\n" +

@@ -134,6 +134,8 @@ type Frame struct {
 	TakesOrders   bool                   `protobuf:"varint,4,opt,name=takes_orders,json=takesOrders,proto3" json:"takes_orders,omitempty"` // the sender knows the fields of a Note from highest on
 	TypesHash     uint64                 `protobuf:"fixed64,5,opt,name=types_hash,json=typesHash,proto3" json:"types_hash,omitempty"`      // of the sender's types
 	Types         []byte                 `protobuf:"bytes,6,opt,name=types,proto3" json:"types,omitempty"`                                 // those types, if the receiver has others
+	WallTime      int64                  `protobuf:"fixed64,7,opt,name=wall_time,json=wallTime,proto3" json:"wall_time,omitempty"`         // the sender's wall clock, in Unix nanoseconds, if its group keeps a time
+	GroupTime     int64                  `protobuf:"fixed64,8,opt,name=group_time,json=groupTime,proto3" json:"group_time,omitempty"`      // the group's time, if the sender knows it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -208,6 +210,20 @@ func (x *Frame) GetTypes() []byte {
 		return x.Types
 	}
 	return nil
+}
+
+func (x *Frame) GetWallTime() int64 {
+	if x != nil {
+		return x.WallTime
+	}
+	return 0
+}
+
+func (x *Frame) GetGroupTime() int64 {
+	if x != nil {
+		return x.GroupTime
+	}
+	return 0
 }
 
 type Packet struct {
@@ -1850,6 +1866,7 @@ type Call struct {
 	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
 	Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`
 	Request       []byte                 `protobuf:"bytes,3,opt,name=request,proto3" json:"request,omitempty"`
+	Session       uint64                 `protobuf:"fixed64,4,opt,name=session,proto3" json:"session,omitempty"` // if set, the call is done only while this session of its caller lasts
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1903,6 +1920,13 @@ func (x *Call) GetRequest() []byte {
 		return x.Request
 	}
 	return nil
+}
+
+func (x *Call) GetSession() uint64 {
+	if x != nil {
+		return x.Session
+	}
+	return 0
 }
 
 // Answered is the leader's answer to a call that needed no broadcast.
@@ -3512,7 +3536,7 @@ var File_wire_proto protoreflect.FileDescriptor
 const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"\n" +
-	"wire.proto\x12\x13gendac.genleader.v1\"\xca\x01\n" +
+	"wire.proto\x12\x13gendac.genleader.v1\"\x86\x02\n" +
 	"\x05Frame\x125\n" +
 	"\apackets\x18\x01 \x03(\v2\x1b.gendac.genleader.v1.PacketR\apackets\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\rR\aversion\x12\x18\n" +
@@ -3520,7 +3544,10 @@ const file_wire_proto_rawDesc = "" +
 	"\ftakes_orders\x18\x04 \x01(\bR\vtakesOrders\x12\x1d\n" +
 	"\n" +
 	"types_hash\x18\x05 \x01(\x06R\ttypesHash\x12\x14\n" +
-	"\x05types\x18\x06 \x01(\fR\x05types\"\xb2\n" +
+	"\x05types\x18\x06 \x01(\fR\x05types\x12\x1b\n" +
+	"\twall_time\x18\a \x01(\x10R\bwallTime\x12\x1d\n" +
+	"\n" +
+	"group_time\x18\b \x01(\x10R\tgroupTime\"\xb2\n" +
 	"\n" +
 	"\x06Packet\x12/\n" +
 	"\x04join\x18\x01 \x01(\v2\x19.gendac.genleader.v1.JoinH\x00R\x04join\x12>\n" +
@@ -3657,11 +3684,12 @@ const file_wire_proto_rawDesc = "" +
 	"\tgiving_up\x18\x15 \x01(\x04R\bgivingUp\x12\x18\n" +
 	"\astalled\x18\x1e \x01(\bR\astalled\x12\x14\n" +
 	"\x05links\x18\x1f \x01(\rR\x05links\x12\x16\n" +
-	"\x06lapsed\x18  \x01(\bR\x06lapsed\"F\n" +
+	"\x06lapsed\x18  \x01(\bR\x06lapsed\"`\n" +
 	"\x04Call\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x18\n" +
-	"\arequest\x18\x03 \x01(\fR\arequest\"\x9a\x01\n" +
+	"\arequest\x18\x03 \x01(\fR\arequest\x12\x18\n" +
+	"\asession\x18\x04 \x01(\x06R\asession\"\x9a\x01\n" +
 	"\bAnswered\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
 	"\x05reply\x18\x02 \x01(\fR\x05reply\x12\x1e\n" +
