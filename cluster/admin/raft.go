@@ -1,5 +1,7 @@
 package admin
 
+import "time"
+
 // A RaftGroup is one member's view of a Raft group: the cluster's own, or one that a program has opened. It is unrelated to the
 // groups of the specification.
 type RaftGroup struct {
@@ -27,6 +29,12 @@ type RaftGroup struct {
 	Version       int `json:"version,omitempty"`
 	LatestVersion int `json:"latest_version,omitempty"`
 
+	// These fields are set for a group of package replicated whose function takes its entry.
+	Time       time.Time   `json:"time,omitzero"`     // the group's time, if the answering member knows it
+	Waiters    int         `json:"waiters,omitempty"` // calls that wait for an answer, or have not confirmed it
+	Timers     int         `json:"timers,omitempty"`
+	NextTimers []RaftTimer `json:"next_timers,omitempty"` // the earliest ten
+
 	// LeaderHeard is how many milliseconds ago a leader was heard; absent on the leader, and if there was none.
 	LeaderHeard *int64 `json:"leader_heard_ms,omitempty"`
 
@@ -35,6 +43,12 @@ type RaftGroup struct {
 
 	// Deprecated: Use Hibernating.
 	Resting bool `json:"resting"`
+}
+
+// A RaftTimer is a pending timer of a RaftGroup.
+type RaftTimer struct {
+	Name string    `json:"name"`
+	At   time.Time `json:"at"` // when the timer is due, in the group's time
 }
 
 // A RaftMember is one member of a RaftGroup, as the one that answers sees it.

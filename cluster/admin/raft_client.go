@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/gendac/gendac/cluster/admin/adminv1"
 )
@@ -43,10 +44,16 @@ func (c Client) TransferLeadership(ctx context.Context, group, to string) (Trans
 func raftGroupOut(g RaftGroup) *adminv1.RaftGroup {
 	out := &adminv1.RaftGroup{
 		Name: strings.ToValidUTF8(g.Name, "\ufffd"), Member: g.Member, Role: g.Role, Leader: g.Leader, Term: g.Term, Busy: g.Busy,
-		Version: uint32(g.Version), LatestVersion: uint32(g.LatestVersion),
+		Version: uint32(g.Version), LatestVersion: uint32(g.LatestVersion), Waiters: uint64(g.Waiters), Timers: uint64(g.Timers),
 		Commit: g.Commit, Applied: g.Applied, Last: g.Last, LogEntries: uint64(g.LogEntries), LogBytes: uint64(g.LogBytes),
 		Snapshot: g.Snapshot, Hibernating: g.Hibernating, Calls: uint64(g.Calls), Dropped: g.Dropped, Kept: g.Kept,
 		Leases: g.Leases, Lease: millisOut(g.Lease), LeaderHeard: agoOut(g.LeaderHeard), Problems: g.Problems,
+	}
+	if !g.Time.IsZero() {
+		out.Time = timestamppb.New(g.Time)
+	}
+	for _, t := range g.NextTimers {
+		out.NextTimers = append(out.NextTimers, &adminv1.RaftTimer{Name: t.Name, At: timestamppb.New(t.At)})
 	}
 	for _, m := range g.Members {
 		out.Members = append(out.Members, &adminv1.RaftMember{
@@ -61,11 +68,17 @@ func raftGroupOut(g RaftGroup) *adminv1.RaftGroup {
 func raftGroupIn(g *adminv1.RaftGroup) RaftGroup {
 	in := RaftGroup{
 		Name: g.GetName(), Member: g.GetMember(), Role: g.GetRole(), Leader: g.GetLeader(), Term: g.GetTerm(), Busy: g.GetBusy(),
-		Version: int(g.GetVersion()), LatestVersion: int(g.GetLatestVersion()),
+		Version: int(g.GetVersion()), LatestVersion: int(g.GetLatestVersion()), Waiters: int(g.GetWaiters()), Timers: int(g.GetTimers()),
 		Commit: g.GetCommit(), Applied: g.GetApplied(), Last: g.GetLast(), LogEntries: int(g.GetLogEntries()), LogBytes: int(g.GetLogBytes()),
 		Snapshot: g.GetSnapshot(), Hibernating: g.GetHibernating(), Calls: int(g.GetCalls()), Dropped: g.GetDropped(), Kept: g.GetKept(),
 		Leases: g.GetLeases(), Lease: g.GetLease().AsDuration().Milliseconds(), LeaderHeard: agoIn(g.GetLeaderHeard()),
 		Members: []RaftMember{}, Problems: append([]string{}, g.GetProblems()...),
+	}
+	if g.GetTime() != nil {
+		in.Time = g.GetTime().AsTime()
+	}
+	for _, t := range g.GetNextTimers() {
+		in.NextTimers = append(in.NextTimers, RaftTimer{Name: t.GetName(), At: t.GetAt().AsTime()})
 	}
 	for _, m := range g.GetMembers() {
 		in.Members = append(in.Members, RaftMember{

@@ -10,6 +10,7 @@ import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	durationpb "google.golang.org/protobuf/types/known/durationpb"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -566,6 +567,13 @@ type RaftGroup struct {
 	// The version of the behaviour that is in effect, and the latest that this member has. Zero for a behaviour without versions.
 	Version       uint32 `protobuf:"varint,22,opt,name=version,proto3" json:"version,omitempty"`
 	LatestVersion uint32 `protobuf:"varint,23,opt,name=latest_version,json=latestVersion,proto3" json:"latest_version,omitempty"`
+	// The time that the group gives to its entries and timers. Absent if it keeps none, or this member does not know it.
+	Time *timestamppb.Timestamp `protobuf:"bytes,24,opt,name=time,proto3" json:"time,omitempty"`
+	// The calls that wait for an answer, or have not confirmed it.
+	Waiters uint64 `protobuf:"varint,25,opt,name=waiters,proto3" json:"waiters,omitempty"`
+	// The number of timers, and the earliest ten.
+	Timers        uint64       `protobuf:"varint,26,opt,name=timers,proto3" json:"timers,omitempty"`
+	NextTimers    []*RaftTimer `protobuf:"bytes,27,rep,name=next_timers,json=nextTimers,proto3" json:"next_timers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -761,6 +769,88 @@ func (x *RaftGroup) GetLatestVersion() uint32 {
 	return 0
 }
 
+func (x *RaftGroup) GetTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Time
+	}
+	return nil
+}
+
+func (x *RaftGroup) GetWaiters() uint64 {
+	if x != nil {
+		return x.Waiters
+	}
+	return 0
+}
+
+func (x *RaftGroup) GetTimers() uint64 {
+	if x != nil {
+		return x.Timers
+	}
+	return 0
+}
+
+func (x *RaftGroup) GetNextTimers() []*RaftTimer {
+	if x != nil {
+		return x.NextTimers
+	}
+	return nil
+}
+
+// A RaftTimer is a pending timer of a group.
+type RaftTimer struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// When it is due, in the group's time.
+	At            *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=at,proto3" json:"at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RaftTimer) Reset() {
+	*x = RaftTimer{}
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RaftTimer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RaftTimer) ProtoMessage() {}
+
+func (x *RaftTimer) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RaftTimer.ProtoReflect.Descriptor instead.
+func (*RaftTimer) Descriptor() ([]byte, []int) {
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *RaftTimer) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *RaftTimer) GetAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.At
+	}
+	return nil
+}
+
 // A RaftMember is one member of a group, as the one that answers sees it.
 type RaftMember struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
@@ -787,7 +877,7 @@ type RaftMember struct {
 
 func (x *RaftMember) Reset() {
 	*x = RaftMember{}
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[12]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -799,7 +889,7 @@ func (x *RaftMember) String() string {
 func (*RaftMember) ProtoMessage() {}
 
 func (x *RaftMember) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[12]
+	mi := &file_cluster_admin_adminv1_raft_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -812,7 +902,7 @@ func (x *RaftMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaftMember.ProtoReflect.Descriptor instead.
 func (*RaftMember) Descriptor() ([]byte, []int) {
-	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{12}
+	return file_cluster_admin_adminv1_raft_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *RaftMember) GetName() string {
@@ -910,7 +1000,7 @@ var File_cluster_admin_adminv1_raft_proto protoreflect.FileDescriptor
 
 const file_cluster_admin_adminv1_raft_proto_rawDesc = "" +
 	"\n" +
-	" cluster/admin/adminv1/raft.proto\x12\x0fgendac.admin.v1\x1a\x1egoogle/protobuf/duration.proto\"H\n" +
+	" cluster/admin/adminv1/raft.proto\x12\x0fgendac.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"H\n" +
 	"\x16SetGroupVersionRequest\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\rR\aversion\"\x19\n" +
@@ -934,7 +1024,7 @@ const file_cluster_admin_adminv1_raft_proto_rawDesc = "" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x16\n" +
 	"\x06leader\x18\x03 \x01(\tR\x06leader\x12\x12\n" +
-	"\x04term\x18\x04 \x01(\x04R\x04term\"\xac\x05\n" +
+	"\x04term\x18\x04 \x01(\x04R\x04term\"\xcb\x06\n" +
 	"\tRaftGroup\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\tR\x06member\x12\x12\n" +
@@ -960,7 +1050,15 @@ const file_cluster_admin_adminv1_raft_proto_rawDesc = "" +
 	"\amembers\x18\x14 \x03(\v2\x1b.gendac.admin.v1.RaftMemberR\amembers\x12\x1a\n" +
 	"\bproblems\x18\x15 \x03(\tR\bproblems\x12\x18\n" +
 	"\aversion\x18\x16 \x01(\rR\aversion\x12%\n" +
-	"\x0elatest_version\x18\x17 \x01(\rR\rlatestVersion\"\xdf\x02\n" +
+	"\x0elatest_version\x18\x17 \x01(\rR\rlatestVersion\x12.\n" +
+	"\x04time\x18\x18 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
+	"\awaiters\x18\x19 \x01(\x04R\awaiters\x12\x16\n" +
+	"\x06timers\x18\x1a \x01(\x04R\x06timers\x12;\n" +
+	"\vnext_timers\x18\x1b \x03(\v2\x1a.gendac.admin.v1.RaftTimerR\n" +
+	"nextTimers\"K\n" +
+	"\tRaftTimer\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12*\n" +
+	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xdf\x02\n" +
 	"\n" +
 	"RaftMember\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12 \n" +
@@ -1001,7 +1099,7 @@ func file_cluster_admin_adminv1_raft_proto_rawDescGZIP() []byte {
 	return file_cluster_admin_adminv1_raft_proto_rawDescData
 }
 
-var file_cluster_admin_adminv1_raft_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_cluster_admin_adminv1_raft_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_cluster_admin_adminv1_raft_proto_goTypes = []any{
 	(*SetGroupVersionRequest)(nil),  // 0: gendac.admin.v1.SetGroupVersionRequest
 	(*SetGroupVersionResponse)(nil), // 1: gendac.admin.v1.SetGroupVersionResponse
@@ -1015,32 +1113,37 @@ var file_cluster_admin_adminv1_raft_proto_goTypes = []any{
 	(*TransferRequest)(nil),         // 9: gendac.admin.v1.TransferRequest
 	(*Transferred)(nil),             // 10: gendac.admin.v1.Transferred
 	(*RaftGroup)(nil),               // 11: gendac.admin.v1.RaftGroup
-	(*RaftMember)(nil),              // 12: gendac.admin.v1.RaftMember
-	(*durationpb.Duration)(nil),     // 13: google.protobuf.Duration
+	(*RaftTimer)(nil),               // 12: gendac.admin.v1.RaftTimer
+	(*RaftMember)(nil),              // 13: gendac.admin.v1.RaftMember
+	(*durationpb.Duration)(nil),     // 14: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),   // 15: google.protobuf.Timestamp
 }
 var file_cluster_admin_adminv1_raft_proto_depIdxs = []int32{
 	11, // 0: gendac.admin.v1.GroupsResponse.groups:type_name -> gendac.admin.v1.RaftGroup
-	13, // 1: gendac.admin.v1.RaftGroup.lease:type_name -> google.protobuf.Duration
-	13, // 2: gendac.admin.v1.RaftGroup.leader_heard:type_name -> google.protobuf.Duration
-	12, // 3: gendac.admin.v1.RaftGroup.members:type_name -> gendac.admin.v1.RaftMember
-	13, // 4: gendac.admin.v1.RaftMember.heard:type_name -> google.protobuf.Duration
-	6,  // 5: gendac.admin.v1.Raft.Groups:input_type -> gendac.admin.v1.GroupsRequest
-	8,  // 6: gendac.admin.v1.Raft.Group:input_type -> gendac.admin.v1.GroupRequest
-	9,  // 7: gendac.admin.v1.Raft.Transfer:input_type -> gendac.admin.v1.TransferRequest
-	4,  // 8: gendac.admin.v1.RaftList.Retire:input_type -> gendac.admin.v1.RetireRequest
-	0,  // 9: gendac.admin.v1.RaftRepair.SetVersion:input_type -> gendac.admin.v1.SetGroupVersionRequest
-	2,  // 10: gendac.admin.v1.RaftRepair.Adopt:input_type -> gendac.admin.v1.AdoptStateRequest
-	7,  // 11: gendac.admin.v1.Raft.Groups:output_type -> gendac.admin.v1.GroupsResponse
-	11, // 12: gendac.admin.v1.Raft.Group:output_type -> gendac.admin.v1.RaftGroup
-	10, // 13: gendac.admin.v1.Raft.Transfer:output_type -> gendac.admin.v1.Transferred
-	5,  // 14: gendac.admin.v1.RaftList.Retire:output_type -> gendac.admin.v1.RetireResponse
-	1,  // 15: gendac.admin.v1.RaftRepair.SetVersion:output_type -> gendac.admin.v1.SetGroupVersionResponse
-	3,  // 16: gendac.admin.v1.RaftRepair.Adopt:output_type -> gendac.admin.v1.AdoptStateResponse
-	11, // [11:17] is the sub-list for method output_type
-	5,  // [5:11] is the sub-list for method input_type
-	5,  // [5:5] is the sub-list for extension type_name
-	5,  // [5:5] is the sub-list for extension extendee
-	0,  // [0:5] is the sub-list for field type_name
+	14, // 1: gendac.admin.v1.RaftGroup.lease:type_name -> google.protobuf.Duration
+	14, // 2: gendac.admin.v1.RaftGroup.leader_heard:type_name -> google.protobuf.Duration
+	13, // 3: gendac.admin.v1.RaftGroup.members:type_name -> gendac.admin.v1.RaftMember
+	15, // 4: gendac.admin.v1.RaftGroup.time:type_name -> google.protobuf.Timestamp
+	12, // 5: gendac.admin.v1.RaftGroup.next_timers:type_name -> gendac.admin.v1.RaftTimer
+	15, // 6: gendac.admin.v1.RaftTimer.at:type_name -> google.protobuf.Timestamp
+	14, // 7: gendac.admin.v1.RaftMember.heard:type_name -> google.protobuf.Duration
+	6,  // 8: gendac.admin.v1.Raft.Groups:input_type -> gendac.admin.v1.GroupsRequest
+	8,  // 9: gendac.admin.v1.Raft.Group:input_type -> gendac.admin.v1.GroupRequest
+	9,  // 10: gendac.admin.v1.Raft.Transfer:input_type -> gendac.admin.v1.TransferRequest
+	4,  // 11: gendac.admin.v1.RaftList.Retire:input_type -> gendac.admin.v1.RetireRequest
+	0,  // 12: gendac.admin.v1.RaftRepair.SetVersion:input_type -> gendac.admin.v1.SetGroupVersionRequest
+	2,  // 13: gendac.admin.v1.RaftRepair.Adopt:input_type -> gendac.admin.v1.AdoptStateRequest
+	7,  // 14: gendac.admin.v1.Raft.Groups:output_type -> gendac.admin.v1.GroupsResponse
+	11, // 15: gendac.admin.v1.Raft.Group:output_type -> gendac.admin.v1.RaftGroup
+	10, // 16: gendac.admin.v1.Raft.Transfer:output_type -> gendac.admin.v1.Transferred
+	5,  // 17: gendac.admin.v1.RaftList.Retire:output_type -> gendac.admin.v1.RetireResponse
+	1,  // 18: gendac.admin.v1.RaftRepair.SetVersion:output_type -> gendac.admin.v1.SetGroupVersionResponse
+	3,  // 19: gendac.admin.v1.RaftRepair.Adopt:output_type -> gendac.admin.v1.AdoptStateResponse
+	14, // [14:20] is the sub-list for method output_type
+	8,  // [8:14] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_cluster_admin_adminv1_raft_proto_init() }
@@ -1054,7 +1157,7 @@ func file_cluster_admin_adminv1_raft_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_admin_adminv1_raft_proto_rawDesc), len(file_cluster_admin_adminv1_raft_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   13,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   3,
 		},

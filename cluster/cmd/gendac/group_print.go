@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -65,6 +66,12 @@ func printGroup(w io.Writer, g admin.RaftGroup) error {
 	if g.Version > 0 {
 		fmt.Fprintf(t, "version\t%d is in effect, this member has up to %d\n", g.Version, g.LatestVersion)
 	}
+	if !g.Time.IsZero() {
+		fmt.Fprintf(t, "time\t%s\n", g.Time.UTC().Format(time.RFC3339))
+	}
+	if !g.Time.IsZero() || g.Waiters+g.Timers > 0 {
+		fmt.Fprintf(t, "waiters\t%d\ntimers\t%s\n", g.Waiters, timerList(g.Timers, g.NextTimers))
+	}
 	if applied(g) != "-" {
 		printFigures(t, g)
 	}
@@ -75,6 +82,18 @@ func printGroup(w io.Writer, g admin.RaftGroup) error {
 		printRaftMember(t, g, m)
 	}
 	return t.Flush()
+}
+
+// timerList returns the number of a group's timers, and names the earliest.
+func timerList(count int, next []admin.RaftTimer) string {
+	parts := []string{strconv.Itoa(count)}
+	for _, t := range next {
+		parts = append(parts, fmt.Sprintf("%.64q at %s", t.Name, t.At.UTC().Format(time.RFC3339)))
+	}
+	if count > len(next) {
+		parts = append(parts, "and later ones")
+	}
+	return strings.Join(parts, ", ")
 }
 
 // printFigures writes what a member says of its own part.

@@ -10,11 +10,36 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 )
 
-func groupVersion() *cobra.Command {
-	type inEffect struct {
-		Group   string `json:"group"`
-		Version uint32 `json:"version"`
+// A versionInEffect is the result of "group version", with what that version inherits.
+type versionInEffect struct {
+	Group      string            `json:"group"`
+	Version    uint32            `json:"version"`
+	Timers     int               `json:"timers,omitempty"`
+	NextTimers []admin.RaftTimer `json:"next_timers,omitempty"`
+
+	lacksTimers bool // the member asked has not shown the group, as one without a replica cannot
+}
+
+func setGroupVersion(ctx context.Context, c admin.Client, group string, version uint32) (versionInEffect, error) {
+	if err := c.SetGroupVersion(ctx, group, version); err != nil {
+		return versionInEffect{}, err
 	}
+	g, err := c.RaftGroup(ctx, group)
+	return versionInEffect{Group: group, Version: version, Timers: g.Timers, NextTimers: g.NextTimers, lacksTimers: err != nil}, nil
+}
+
+func printVersionInEffect(w io.Writer, v versionInEffect) error {
+	text := fmt.Sprintf("%s: version %d is in effect\n", shown(v.Group), v.Version)
+	if v.lacksTimers {
+		text += fmt.Sprintf("it applies the requests of pending timers; to see those, ask a server: gendac group show %s\n", shown(v.Group))
+	} else if v.Timers > 0 {
+		text += fmt.Sprintf("it will apply the requests of pending timers: %s\n", timerList(v.Timers, v.NextTimers))
+	}
+	_, err := io.WriteString(w, text)
+	return err
+}
+
+func groupVersion() *cobra.Command {
 	var f askFlags
 	var to uint32
 	cmd := &cobra.Command{
@@ -30,12 +55,9 @@ The group stays at this version until you choose another, or every replica has o
 			if to == 0 {
 				return usage("%s: --to 0: want a version, from 1 on", words(cmd))
 			}
-			return askMember(cmd, f, func(ctx context.Context, c admin.Client) (inEffect, error) {
-				return inEffect{args[0], to}, c.SetGroupVersion(ctx, args[0], to)
-			}, whole(f.form, func(w io.Writer, r inEffect) error {
-				_, err := fmt.Fprintf(w, "%s: version %d is in effect\n", shown(r.Group), r.Version)
-				return err
-			}))
+			return askMember(cmd, f, func(ctx context.Context, c admin.Client) (versionInEffect, error) {
+				return setGroupVersion(ctx, c, args[0], to)
+			}, whole(f.form, printVersionInEffect))
 		},
 	}
 	f.register(cmd)

@@ -155,6 +155,13 @@ func (n *Member) describe(ctx context.Context, name string, group *genleader.Gro
 		in = genleader.Inspection{Self: group.Member(), View: group.View()}
 		d.Busy = true
 		d.Problems = append(d.Problems, "it does not describe itself in time: "+cmp.Or(group.Stuck(), err).Error())
+	} else if d.Version > 0 {
+		agenda, _ := group.Agenda(ctx) // the group has just answered
+		d.Time = agenda.Time
+		d.Waiters, d.Timers = agenda.Waiters, agenda.Timers
+		for _, t := range agenda.Next {
+			d.NextTimers = append(d.NextTimers, admin.RaftTimer(t))
+		}
 	}
 	if in.Problem != "" {
 		d.Problems = append(d.Problems, in.Problem)
