@@ -25,6 +25,9 @@ func (g *Group) Snapshot(ctx context.Context) (Image, error) {
 	if err = cmp.Or(err, taken.loss); err != nil {
 		return nil, err
 	}
+	if _, missing := taken.image.(gapNote); missing {
+		return nil, errNoState
+	}
 	return taken.image, nil
 }
 
@@ -83,7 +86,7 @@ func (s *shell) answerSnapshot(asked snapshotAsked) {
 	if err != nil {
 		s.showProblem(&s.snapshotProblem, "no snapshot for a backup: "+err.Error())
 	}
-	if _, missing := image.(gapNote); missing {
+	if note, missing := image.(gapNote); missing && (note.Latest > 0 || s.skipped) { // without a broadcast, the note is the whole state
 		image, err = nil, errNoState
 	}
 	taken := captured{image: image, ledger: s.core.state.ledger, index: s.group.Applied()}

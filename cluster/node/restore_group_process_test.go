@@ -101,3 +101,41 @@ func TestAGroupWithoutASnapshotCostsNoBackup(t *testing.T) {
 		rig.Check(t, start("[+Inf +Inf]").Stop(ctx))
 	}
 }
+
+// A herald has no Snapshot. It answers an empty request, and broadcasts any other.
+type herald struct{ genleader.Defaults }
+
+func (herald) FromLeader(*genleader.Election, []byte) []byte { return nil }
+
+func (herald) HandleLeaderCall(_ *genleader.Election, _ genleader.From, request []byte) genleader.Answer {
+	if len(request) == 0 {
+		return genleader.Reply([]byte("here"))
+	}
+	return genleader.Broadcast(request)
+}
+
+func TestABackupLacksAGroupWithoutSnapshotOnlyOnceItHasBroadcast(t *testing.T) {
+	t.Parallel()
+	ctx, dir := amply(t), filepath.Join(t.TempDir(), "a1")
+	var file bytes.Buffer
+	backUpAfter := func(request string) error {
+		n := rig.Must(Start(Config{
+			Name: "a1", Spec: rig.Must(spec.Parse([]byte("{cluster: c, members: {a1: {}}}"))), Bind: "127.0.0.1:0", Discovery: memory.NewBoard().Discovery(),
+			DataDir: dir, Unguarded: true,
+		}))
+		defer func() { rig.Check(t, n.Stop(ctx)) }()
+		g := rig.Must(n.Group("news", genleader.Config{Behaviour: herald{}}))
+		rig.Must(g.LeaderCall(ctx, nil))
+		rig.Must(g.LeaderCall(ctx, []byte(request)))
+		rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}.Until(t, "the member is ready", func() bool { return n.Ready(ctx) == nil })
+		return n.Backup(ctx, &file, false)
+	}
+	rig.Check(t, backUpAfter(""))
+	done, err := Restore(ctx, RestoreConfig{From: rig.Write(t, t.TempDir(), "backup", file.String(), 0o600), DataDir: dir})
+	if err != nil || len(done.LeftOut) > 0 {
+		t.Fatalf("%+v, %v", done, err)
+	}
+	if err := backUpAfter("news"); !errors.Is(err, admin.ErrIncompleteBackup) {
+		t.Errorf("after a broadcast: %v", err)
+	}
+}
