@@ -34,11 +34,11 @@ func (h *Host) count(ctx context.Context, group string, err error) {
 }
 
 func (h *Host) add(group string, err error) {
-	kind := kindOfOutcome(err)
+	kind, counter := kindOfOutcome(err), h.counter(group)
 	if errors.Is(err, noReplyError{}) {
-		err = errNoReply
+		kind, err = counter.Board.KindWithoutReply(group), errNoReply
 	}
-	h.counter(group).Tally().Add(kind, "", err)
+	counter.Tally().Add(kind, "", err)
 }
 
 func kindOfOutcome(err error) outcomes.Kind {

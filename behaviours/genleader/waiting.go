@@ -10,7 +10,8 @@ import (
 )
 
 // To its callers, an idle job queue looks like a behaviour that never replies. So the queue says that it means the wait: it returns Wait.
-// The log carries that to the caller's member, which then counts no failure if the call ends without an answer.
+// The log carries that to the caller's member, which then counts no failure if the call ends without an answer. After NoReply, such a
+// call is a failure only if a former release has answered such calls: see outcome.Board.ExpectReplies.
 
 // A leftWaitingError is ErrUncertain for a call to which the leader has returned Wait.
 type leftWaitingError struct{}
@@ -18,7 +19,8 @@ type leftWaitingError struct{}
 func (leftWaitingError) Error() string { return ErrUncertain.Error() }
 func (leftWaitingError) Unwrap() error { return ErrUncertain }
 
-// A noReplyError is ErrUncertain for a call that the leader has handled without a reply and without Wait.
+// A noReplyError is ErrUncertain for a call that the leader has handled without a reply and without Wait. A leader of release 0.6 does
+// not say so, and each call that it leaves open is taken for one.
 type noReplyError struct{}
 
 func (noReplyError) Error() string { return ErrUncertain.Error() }
@@ -38,10 +40,15 @@ func (overdueError) Unwrap() error { return ErrUncertain }
 
 // reason waits, for relayOvertime at most, for the error with which the call has ended at the leader.
 func (e overdueError) reason() error {
-	if err := farerror.Unpack((<-e.late).answer.GetFailure()); errors.Is(err, ErrUncertain) {
+	answer := (<-e.late).answer
+	switch err := farerror.Unpack(answer.GetFailure()); {
+	case !errors.Is(err, ErrUncertain):
+		return withCause(ErrUncertain, context.DeadlineExceeded)
+	case answer.GetTellsNoReply() || errors.Is(err, leftWaitingError{}):
 		return err
+	default:
+		return noReplyError{}
 	}
-	return withCause(ErrUncertain, context.DeadlineExceeded)
 }
 
 type relayResult struct {

@@ -14,8 +14,21 @@ type Subject struct {
 
 // A Board has the tallies of one member's app actors and leader behaviours. Code that gets no calls has none.
 type Board struct {
-	tallies sync.Map // the *Tally of each Subject
-	skipped atomic.Int64
+	tallies    sync.Map // the *Tally of each Subject
+	skipped    atomic.Int64
+	repliesDue sync.Map // a bool for each leader behaviour: see ExpectReplies
+}
+
+// ExpectReplies says whether a leader behaviour is known to owe a reply to each call. If not, a call without one may wait at an idle queue.
+func (b *Board) ExpectReplies(leader string, areDue bool) { b.repliesDue.Store(leader, areDue) }
+
+// KindWithoutReply returns the outcome of a call that a leader behaviour has handled, and has left without a reply.
+func (b *Board) KindWithoutReply(leader string) Kind {
+	stored, _ := b.repliesDue.Load(leader)
+	if areDue, _ := stored.(bool); areDue {
+		return Unanswered
+	}
+	return Deferred
 }
 
 // A Counter finds the tally of one subject quickly.

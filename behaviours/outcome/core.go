@@ -17,7 +17,7 @@ const (
 	Answered   Kind = iota
 	Rejected        // by its handler, or as the caller's mistake
 	Retryable       // overload, or a dependency of the handler is down
-	Deferred        // like Retryable, for a durable message: no caller waits, and the message is tried again
+	Deferred        // no caller is known to suffer: a durable message is tried again, or see Board.KindWithoutReply
 	Unanswered      // the caller's deadline has passed
 	Broken          // a stuck or missing handler, or a state that cannot be loaded or stored
 	Crashed         // the code has panicked or ended over it

@@ -222,7 +222,7 @@ func TestACallWithoutAReplyFailsUnlessItWasMeantToWait(t *testing.T) {
 		s.lead("queue", "server2")
 		callers.Wait()
 		want := map[string]outcomes.Counts{
-			"queue": {outcomes.Rejected: 2}, "logged": {outcomes.Rejected: 1}, "mute": {outcomes.Unanswered: 1}, "jobs": {outcomes.Rejected: 1},
+			"queue": {outcomes.Rejected: 2}, "logged": {outcomes.Rejected: 1}, "mute": {outcomes.Deferred: 1}, "jobs": {outcomes.Rejected: 1},
 		}
 		for _, m := range s.Members() {
 			s.wants(leaderOutcomes(m), fmt.Sprint(want))

@@ -75,6 +75,7 @@ const (
 	AlarmThinVoter        = "thin-voter"
 	AlarmTrialFailed      = "trial-failed"
 	AlarmCallsFailing     = "calls-failing"
+	AlarmCallsUnanswered  = "calls-unanswered"
 	AlarmKeyFailing       = "key-failing"
 	AlarmStoreUnopened    = "store-unopened"
 	AlarmTypeChanged      = "type-changed"
@@ -186,6 +187,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmThinVoter, Severity: Warning, Remedy: "start three servers; until they vote, keep this member and its data directory"},
 	{Name: AlarmTrialFailed, Severity: Warning, StopsRollout: true, Remedy: "roll back, or roll out a corrected revision"},
 	{Name: AlarmCallsFailing, Severity: Critical, StopsRollout: true, Remedy: "after a new release, roll back; otherwise repair what the error names"},
+	{Name: AlarmCallsUnanswered, Severity: Notice, Remedy: "nothing, if the callers wait at an idle queue or a lock; otherwise repair the behaviour, or roll back"},
 	{Name: AlarmKeyFailing, Severity: Warning, Remedy: "look at that key with gendac entity, and correct its state, its handler or its callers"},
 	{Name: AlarmStoreUnopened, Severity: Warning, StopsRollout: true, Remedy: "correct this process's connection to the store, or roll back"},
 	{Name: AlarmTypeChanged, Severity: Warning, StopsRollout: true, Remedy: "roll back, and correct the program as the alarm says"},

@@ -27,6 +27,7 @@ type callWatch struct {
 func (w *callWatch) run(ended <-chan struct{}, board *outcome.Board, isActive func(model.Unit) bool, current func() *store.Specification, log *slog.Logger) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
+	replies := map[string]rollout.Replies{} // by leader behaviour
 	for {
 		select {
 		case <-tick.C:
@@ -34,20 +35,32 @@ func (w *callWatch) run(ended <-chan struct{}, board *outcome.Board, isActive fu
 			return
 		}
 		var all []fitness.Tallied
-		board.Close(time.Now(), func(s outcome.Subject, r outcome.Report, hasChanged bool) {
+		recent := map[string]outcome.Counts{}
+		for leader := range replies { // the board forgets a behaviour without recent calls
+			recent[leader] = outcome.Counts{}
+		}
+		now := time.Now()
+		board.Close(now, func(s outcome.Subject, r outcome.Report, hasChanged bool) {
 			var instance model.Instance
 			if s.Leader == "" && (instance.UnmarshalText([]byte(s.Instance)) != nil || !isActive(instance.Unit)) {
 				return
 			}
 			found := fitness.Tallied{Subject: s, Group: cmp.Or(s.Leader, instance.Unit.Group), Report: r}
 			all = append(all, found)
+			verdict := r.All
 			if s.Leader != "" {
+				verdict, hasChanged = r.Callers, r.Callers.Since.Equal(now) // calls that wait at an idle queue are no error
 				w.onsets.Store(s.Leader, w.onset(s.Leader).After(r.Callers, current().Spec.Members))
+				recent[s.Leader] = r.All.Counts
 			}
 			if hasChanged {
-				r.All.Log(log, found.Group)
+				verdict.Log(log, found.Group)
 			}
 		})
+		for leader, counts := range recent {
+			replies[leader] = replies[leader].After(now, counts, current().Spec)
+			board.ExpectReplies(leader, replies[leader].AreDue(now))
+		}
 		slices.SortFunc(all, func(a, b fitness.Tallied) int {
 			return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Instance, b.Instance))
 		})

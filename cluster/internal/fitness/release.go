@@ -66,7 +66,11 @@ type Tallied struct {
 func CallAlarms(all []Tallied) (alarms []admin.Alarm) {
 	failing := slices.DeleteFunc(slices.Clone(all), func(t Tallied) bool { return t.Report.All.Code != outcome.Failing })
 	for _, t := range slices.CompactFunc(failing, func(a, b Tallied) bool { return a.Group == b.Group && a.Leader == b.Leader }) {
-		alarm := groupAlarm(model.AlarmCallsFailing, cmp.Or(t.Instance, t.Leader), t.Report.All.Since, t.Report.All.String())
+		name := model.AlarmCallsFailing
+		if t.Leader != "" && t.Report.Callers.Code != outcome.Failing {
+			name = model.AlarmCallsUnanswered
+		}
+		alarm := groupAlarm(name, cmp.Or(t.Instance, t.Leader), t.Report.All.Since, t.Report.All.String())
 		alarm.Unit = t.Group
 		if t.Leader != "" {
 			alarm.Unit = "" // a leader behaviour has no units, and may have the name of a group that has

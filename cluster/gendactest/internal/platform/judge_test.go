@@ -122,6 +122,14 @@ func alarmsOn(p platform.Process) []string {
 	return admin.Texts(slices.DeleteFunc(o.Alarms, func(a admin.Alarm) bool { return a.Severity == admin.Notice || !strings.Contains(a.Text, group) }))
 }
 
+// hasNoticeOfNoReply is all that a leader behaviour causes by NoReply outside a rollout, since an idle queue does the same.
+func hasNoticeOfNoReply(p platform.Process) bool {
+	o, _ := p.Overview(admin.Selection{})
+	return slices.ContainsFunc(o.Alarms, func(a admin.Alarm) bool {
+		return a.Name == "calls-unanswered" && strings.Contains(a.Text, group) && strings.Contains(a.Text, "return genleader.Wait()")
+	})
+}
+
 func (c *cell) alarms() (texts []string) {
 	for _, p := range c.Running() {
 		texts = append(texts, alarmsOn(p)...)
@@ -138,7 +146,7 @@ func (c *cell) judgeOutage() {
 		}
 	}
 	for _, p := range c.Running() {
-		if lasts == 0 || c.lastAlarm[p].IsZero() || len(alarmsOn(p)) > 0 {
+		if lasts == 0 || c.lastAlarm[p].IsZero() || len(alarmsOn(p)) > 0 || hasNoticeOfNoReply(p) {
 			c.lastAlarm[p] = time.Now()
 		}
 		c.want(lasts < alarmWithin || time.Since(c.lastAlarm[p]) < alarmWithin, "most calls fail, and %s has no alarm that names the group", p.Name)

@@ -5,11 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"maps"
+	"slices"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -333,7 +332,7 @@ func TestCallersThatWaitInVainRaiseNoAlarmAndHoldNoRelease(t *testing.T) {
 	})
 }
 
-func TestAQueueWithoutWaitHasAnAlarmWithTheCureAndIsNotHeldBack(t *testing.T) {
+func TestAQueueWithoutWaitHasOnlyANoticeAndIsNotHeldBack(t *testing.T) {
 	long.Test(t)
 	for name, inNext := range map[string]genleader.Answer{"unchanged": genleader.NoReply(), "corrected": genleader.Wait()} {
 		waiting := way{declare: func(c *code) release {
@@ -357,25 +356,25 @@ func TestAQueueWithoutWaitHasAnAlarmWithTheCureAndIsNotHeldBack(t *testing.T) {
 			playCell(t, waiting, ownScene, rollout, func(c *cell) {
 				c.isActing.Store(true)
 				c.pass(40 * time.Second)
-				c.want(strings.Contains(fmt.Sprint(c.alarms()), "return genleader.Wait()"), "no alarm names the cure: %v", c.alarms())
-				stalled := c.rollOut(next, rolloutOrder)
+				c.want(len(c.alarms()) == 0 && hasNoticeOfNoReply(c.Running()[0]), "want only a notice, got %v", c.alarms())
+				stalled := c.rollOut(next, slices.Concat(workers[:1], servers, workers[1:]))
 				c.want(stalled == nil, "the release is held back: %v", stalled)
 			})
 		})
 	}
 }
 
-// A forgetfulLeader answers only every so many calls, or with zero none.
+// A forgetfulLeader answers only every so many calls, or with zero none. It refuses the others.
 type forgetfulLeader struct {
 	genleader.Stateless
 	every int
 }
 
-func (l *forgetfulLeader) HandleLeaderCall(_ *genleader.Election, _ genleader.From, request []byte) genleader.Answer {
+func (l *forgetfulLeader) HandleLeaderCall(e *genleader.Election, from genleader.From, request []byte) genleader.Answer {
 	if l.every > 0 && request[0]%byte(l.every) == 0 {
 		return genleader.Reply(nil)
 	}
-	return genleader.NoReply()
+	return l.Stateless.HandleLeaderCall(e, from, request)
 }
 
 func TestALeaderThatIsWorseThanAFailingOneStalls(t *testing.T) {
