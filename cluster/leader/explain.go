@@ -47,7 +47,7 @@ type Supposition struct {
 	Specification *store.Specification // comes after that of the cluster; nil: none does
 	Lost          []string             // members whose machines are lost
 	Killed        []string             // members whose processes are killed
-	Wishes        []model.Wish         // that somebody asks for; their IDs do not matter
+	Wishes        []model.Wish         // that somebody asks for; their IDs do not matter. A Block that is Done cannot be refused
 	Within        time.Duration        // how far to look ahead; zero: what happens at once
 	// Afterwards has the members lost only when the specification has been carried out. The outlook is then of the loss alone.
 	Afterwards bool
@@ -84,7 +84,10 @@ func Foresee(s *store.Specification, view genleader.View, records store.Changes,
 	}
 	l.plan.Members(l.facts)
 	for i, w := range what.Wishes {
-		w.ID, w.At, w.State = math.MaxUint64-uint64(len(what.Wishes)-i), now, model.Open
+		w.ID, w.At = math.MaxUint64-uint64(len(what.Wishes)-i), now
+		if w.What != model.Block || w.State != model.Done {
+			w.State = model.Open
+		}
 		l.plan.Wish(w)
 	}
 	return l.plan.Foresee(now, what.Within)

@@ -71,7 +71,9 @@ const relapseWithin = 10 * time.Second
 func (t *turn) alarmRelapse() {
 	o := &t.order
 	f, hasFailedHere := t.choice.Failure(o.Active.Member.Name)
-	if !t.rules.retries || !hasFailedHere || f.Lost || !f.Active || o.Quiesce || !failedAt(o, o.Epoch-1) {
+	isBack := hasFailedHere && f.Active && !f.Lost
+	followsFailure := failedAt(o, o.Epoch-1) && !o.Quiesce
+	if !t.rules.retries || !isBack || !followsFailure {
 		return
 	}
 	if until := t.since(t.runs()).Add(relapseWithin); t.now.Before(until) {

@@ -2,6 +2,7 @@ package remoting
 
 import (
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/process"
@@ -15,7 +16,9 @@ func (g *shell) envelope(in *inbound, env *process.Envelope) *inlet {
 	switch to := env.GetToIncarnation(); {
 	case in.speaks != nil && !speaksFor(in.speaks, name, g.r.cfg.OpenType):
 		g.r.stats.refused.Add(1)
-		if g.r.warn.allow("certificate " + name) {
+		// A newcomer may dial before this member has heard of its admission.
+		mayBeNew := slices.ContainsFunc(in.speaks, isType) && g.r.cfg.OpenType != nil && g.r.cfg.OpenType(name) == ""
+		if (!mayBeNew || g.r.warn.strangers.persists(clipName(name), time.Now())) && g.r.warn.allow("certificate "+name) {
 			g.r.log.Warn("a certificate speaks for another member", slog.String("member", name), slog.String("certificate", quoted(in.speaks)), slog.String("addr", in.addr))
 		}
 	case name != g.r.cfg.Name && !g.r.cfg.Known(name):

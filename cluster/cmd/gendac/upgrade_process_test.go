@@ -74,8 +74,33 @@ func TestTheDocumentedUpgradeLosesNothing(t *testing.T) {
 	judgePlaces(t, rig.Read(t, sh.dir, "diary"))
 }
 
-// startShops builds both versions of the program, and starts the first one on five machines.
-func startShops(t *testing.T, sh *shell) map[string]admin.Client {
+func TestTheDocumentedScriptsRunOnServersAndWorkers(t *testing.T) {
+	sh := startShell(t)
+	installShops(t, sh)
+	first := rig.Addr(t)
+	for i, kind := range []string{"server", "server", "server", "worker", "worker"} {
+		bind, join := rig.Addr(t), first
+		if i == 0 {
+			bind, join = first, ""
+		}
+		env := fmt.Sprintf("export MEMBER=m%d GENDAC_ADMIN=%s TYPE=%s BIND=%s JOIN=%s FOUNDS=m1\n", i+1, rig.Addr(t), kind, bind, join)
+		rig.Write(t, sh.dir, fmt.Sprintf("m%d/env", i+1), env, 0o600)
+	}
+	const types = "member_types: {server: {open: true, votes: true}, worker: {open: true, thin: true}}"
+	rig.Write(t, sh.dir, "shop.yaml", strings.Replace(shopSpec, "members: {%s}", types, 1), 0o600)
+	runShops(t, sh)
+	rig.Write(t, sh.dir, "upgrade.sh", rig.Find(t, operating, "(?s)\n## Upgrading\n.*?```sh\n(.*?)```"), 0o600)
+	maintenance := rig.Find(t, "../../../docs/services/services.md", "(?s)\n## Maintenance\n.*?```sh\n(.*?)```")
+	rig.Write(t, sh.dir, "maintain.sh", strings.ReplaceAll(maintenance, "a1", "$MEMBER"), 0o600)
+	for _, script := range []string{"bash upgrade.sh", "ssh m2 bash -e ../maintain.sh", "ssh m4 bash -e ../maintain.sh"} {
+		if said := sh.run(t, script); strings.Contains(said, "exit status") {
+			t.Fatalf("%s has failed:\n%s\n%s", script, said, sh.run(t, "gendac status"))
+		}
+	}
+}
+
+// installShops builds both versions of the program.
+func installShops(t *testing.T, sh *shell) {
 	t.Helper()
 	for _, version := range []string{"1.0", "2.0"} {
 		rig.Run(t, "cp", rig.Program(t, "./testdata/shop", "-ldflags=-s -w -X main.version="+version), filepath.Join(sh.dir, "shop-"+version))
@@ -83,6 +108,12 @@ func startShops(t *testing.T, sh *shell) map[string]admin.Client {
 	for name, text := range machines {
 		rig.Write(t, sh.dir, "bin/"+name, "#!/bin/bash\n"+text+"\n", 0o600)
 	}
+}
+
+// startShops starts the first version on five named members.
+func startShops(t *testing.T, sh *shell) map[string]admin.Client {
+	t.Helper()
+	installShops(t, sh)
 	members, addrs := map[string]admin.Client{}, []string{}
 	for i := range 5 {
 		name := fmt.Sprintf("m%d", i+1)
@@ -91,13 +122,18 @@ func startShops(t *testing.T, sh *shell) map[string]admin.Client {
 		rig.Write(t, sh.dir, name+"/env", fmt.Sprintf("export MEMBER=%s GENDAC_ADMIN=%s\n", name, members[name].Addr), 0o600)
 	}
 	rig.Write(t, sh.dir, "shop.yaml", fmt.Sprintf(shopSpec, strings.Join(addrs, ", ")), 0o600)
+	runShops(t, sh)
+	return members
+}
+
+func runShops(t *testing.T, sh *shell) {
+	t.Helper()
 	said := sh.run(t, `chmod +x bin/* && PATH=$PWD/bin:$PATH && . m1/env
 for m in m1 m2 m3 m4 m5; do scp shop-1.0 $m:shop && ssh $m systemctl restart shop; done
 for m in m1 m2 m3 m4 m5; do ssh $m gendac ready --wait 60s && gendac ok-to-stop $m --wait 60s || break; done`)
 	if !strings.Contains(said, "m5: ok to stop") {
 		t.Fatalf("the first version does not run:\n%s", said)
 	}
-	return members
 }
 
 // keepStoring stores one key after the other by way of all members, until the result is called, which returns the keys that were acknowledged.

@@ -7,6 +7,8 @@
 //  3. An open type has no more admissions than its max allowed when the last was made.
 //  4. A member is forgotten only when it has said goodbye, or can hold no lease. Discovery has no part in that.
 //  5. A server is not forgotten while the cluster needs its vote.
+//  6. A member that a standing wish names is kept for forget_after, also after its goodbye, so that the wish outlasts a restart.
+//     Meanwhile it does not count towards max.
 //
 // A process asks any member that it knows of, is sent on to the leader, and is told who the members are. It then joins the group like a named
 // member. It asks again after each restart, when it finds itself forgotten, and when it has been without a leader for long.
@@ -46,12 +48,13 @@ type Verdict struct {
 
 // A Presence is what the leader knows of the process that holds an admission.
 type Presence struct {
-	State   model.MemberState
-	LostFor time.Duration // for how long this leader has not seen it up
-	Leased  bool          // some process of its name may still hold a lease
-	Votes   bool
-	Voters  int    // how many members vote
-	Process uint64 // the incarnation that State is about: a later one than the admission has, if the group has taken that in already
+	State    model.MemberState
+	LostFor  time.Duration // for how long this leader has not seen it up
+	Leased   bool          // some process of its name may still hold a lease
+	Votes    bool
+	IsWished bool   // a block, a drain, a bar or a maintenance names the member
+	Voters   int    // how many members vote
+	Process  uint64 // the incarnation that State is about: a later one than the admission has, if the group has taken that in already
 }
 
 // silentElections is for how many election times the holder of a name must be silent before another process may have the name.
@@ -108,7 +111,7 @@ func Expired(s *store.Specification, a store.Admission, p Presence) bool {
 	case keepsSeat(s, a, p):
 		return false
 	case p.State == model.Left:
-		return true
+		return !p.IsWished || p.LostFor >= s.Spec.MemberTypes[a.Type].Forgets().Std()
 	case p.State == model.Up || p.Leased:
 		return false
 	case !s.Spec.Members[a.Member.Name].Admitted: // its type is open no more

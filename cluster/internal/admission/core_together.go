@@ -53,6 +53,8 @@ func Together(s *store.Specification, granted store.Admission, waiting []store.A
 		name := asked.Member.Name
 		isPending := name != granted.Member.Name && s.Admissions.ByName[name].Member != asked.Member
 		isJudgedThin := !asked.Thin || (granted.Thin && asked.Type == granted.Type) // see JudgeThin
+		isKept := presences[name].State == model.Left && presences[name].IsWished   // see Counted
+		isPending = isPending && !isKept
 		if isPending && isJudgedThin && Judge(&after, asked, presences[name]).Code == Admitted {
 			add(asked)
 		}

@@ -17,17 +17,17 @@ func keepsSeat(s *store.Specification, a store.Admission, p Presence) bool {
 	return t.Votes && p.Votes && (p.LostFor < t.Forgets().Std() || p.Voters <= quorate)
 }
 
-// Counted returns the specification by which a request for a name is judged. It lacks the servers that are kept only for their votes: they
-// must not keep their replacements out.
+// Counted returns the specification by which a request for a name is judged. It lacks the servers that are kept only for their votes, and the
+// members that are kept only for a wish: they must not keep their replacements out.
 func Counted(s *store.Specification, name string, presences map[string]Presence) *store.Specification {
-	if s.Spec.ServerType() == "" {
-		return s
-	}
 	counted := *s
 	counted.Admissions.ByName = maps.Clone(s.Admissions.ByName)
 	maps.DeleteFunc(counted.Admissions.ByName, func(other string, a store.Admission) bool {
 		t, p := s.Spec.MemberTypes[a.Type], presences[other]
-		return other != name && t.Votes && (p.State == model.Left || p.LostFor >= t.Forgets().Std())
+		if !t.Votes {
+			return p.State == model.Left && p.IsWished
+		}
+		return other != name && (p.State == model.Left || p.LostFor >= t.Forgets().Std())
 	})
 	return &counted
 }

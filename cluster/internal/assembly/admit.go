@@ -178,6 +178,7 @@ func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) 
 			}
 		}
 		presences := n.registrar.presences(s, time.Now(), n.group.View())
+		noteDepartures(presences, s, n.records)
 		verdict = admission.Judge(admission.Counted(s, asked.Member.Name, presences), asked, presences[asked.Member.Name])
 		if verdict.Code != admission.Admitted || (was.Member == asked.Member && was.Addr == asked.Addr) {
 			return nil, nil
@@ -302,12 +303,7 @@ func (n *Member) forgettable(s *store.Specification) (erased []store.Record, _ e
 		return nil, nil
 	}
 	presences := n.registrar.presences(s, time.Now(), n.group.View())
-	for _, m := range n.records.Membership().Members { // who has left under an earlier leader
-		if p, admitted := presences[m.Member.Name]; admitted && m.State == model.Left && m.Member == s.Admissions.ByName[m.Member.Name].Member {
-			p.State = model.Left
-			presences[m.Member.Name] = p
-		}
-	}
+	noteDepartures(presences, s, n.records)
 	records := sync.OnceValue(func() store.View { return n.records.View() })
 	for _, name := range slices.Sorted(maps.Keys(presences)) {
 		a, p := s.Admissions.ByName[name], presences[name]
@@ -323,4 +319,20 @@ func (n *Member) forgettable(s *store.Specification) (erased []store.Record, _ e
 		}
 	}
 	return erased, nil
+}
+
+// noteDepartures adds to the presences who has left under an earlier leader, and whom a standing wish names.
+func noteDepartures(presences map[string]admission.Presence, s *store.Specification, records *store.Cache) {
+	for _, m := range records.Membership().Members {
+		if p, admitted := presences[m.Member.Name]; admitted && m.State == model.Left && m.Member == s.Admissions.ByName[m.Member.Name].Member {
+			p.State = model.Left
+			presences[m.Member.Name] = p
+		}
+	}
+	for _, w := range records.Wishes() {
+		if p, admitted := presences[w.Member]; admitted && w.Holds() && w.What.Stands() {
+			p.IsWished = true
+			presences[w.Member] = p
+		}
+	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
@@ -27,6 +28,9 @@ func (c Control) AwaitVersion(ctx context.Context, version uint64) error {
 	for {
 		began := time.Now()
 		missing, failed := c.differs(version)
+		if missing == "" && c.node.thin != nil {
+			missing = surveyedDismissal(ctx, c.node.Specification().Spec, c.node.records.View(model.Unit{}), c.node.Groups)
+		}
 		if failed {
 			return &admin.Unsettled{Version: version, Missing: missing, Failed: true}
 		}
@@ -132,6 +136,28 @@ func pendingDismissal(s *spec.Spec, records store.View, cluster genleader.View, 
 		}
 	}
 	return ""
+}
+
+// surveyedDismissal is pendingDismissal for a thin member, which has no replica of the groups and has to ask their voters.
+func surveyedDismissal(ctx context.Context, s *spec.Spec, records store.View, groups *usergroups.Set) string {
+	lingers := func(m model.MemberStatus) bool {
+		_, listed := s.Members[m.Member.Name]
+		return !listed && m.State == model.Up
+	}
+	if !slices.ContainsFunc(records.Membership.Members, lingers) {
+		return ""
+	}
+	views := map[string]genleader.View{}
+	for _, q := range groups.Survey(ctx) {
+		view := genleader.View{Changing: q.Changing}
+		for _, name := range q.Voters {
+			view.Voters = append(view.Voters, genleader.Member{Name: name})
+		}
+		if !q.IsChosen {
+			views[q.Group] = view
+		}
+	}
+	return pendingDismissal(s, records, genleader.View{}, views)
 }
 
 func unitsDiffer(plan planner.Outlook) string {

@@ -35,11 +35,13 @@ func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Lo
 	if err != nil {
 		return nil, err
 	}
-	then, err := c.Foresee(ctx, admin.Supposition{Wishes: []model.Wish{{What: model.Block, Member: member, By: "ok-to-stop"}}})
+	// A lock or a maintenance would refuse an open block, and nothing refuses a stop.
+	block := model.Wish{What: model.Block, Member: member, By: "ok-to-stop", State: model.Done}
+	then, err := c.Foresee(ctx, admin.Supposition{Wishes: []model.Wish{block}})
 	if err != nil {
 		return nil, err
 	}
-	stop := fitness.Stop{Member: member, Status: s, Units: c.node.Specification().Units, Now: now, Blocked: then}
+	stop := fitness.Stop{Member: member, Status: s, Units: c.node.Specification().Units, Now: now, Blocked: then, Records: c.node.records.View()}
 	alarms := c.node.Findings()
 	for i := range alarms {
 		alarms[i].Member = c.node.cfg.Name

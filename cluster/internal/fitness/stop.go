@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 // A Stop is what is known when somebody asks whether a member may stop.
@@ -20,11 +21,32 @@ type Stop struct {
 	Units   *spec.Units
 	Now     admin.Outlook // the forecast without a change
 	Blocked admin.Outlook // the forecast if the member is blocked
+	Records store.View
 }
 
 // Losses returns the units and places that the cluster would lose with the member. admin.Status.Without judges the votes.
 func (s Stop) Losses() []admin.Loss {
-	return slices.Concat(unitsLost(s.Now.Alarms, s.Blocked.Alarms), servicesLost(s.Status, s.Units, s.Member, s.Blocked), placesLost(s.Status, s.Units, s.Member))
+	return slices.Concat(
+		unitsLost(s.Now.Alarms, s.Blocked.Alarms), maintainedLost(&s.Records, s.Units, s.Member),
+		servicesLost(s.Status, s.Units, s.Member, s.Blocked), placesLost(s.Status, s.Units, s.Member),
+	)
+}
+
+// maintainedLost are the units that a maintenance keeps on a member, although nothing of them outlives its process. A unit that belongs to
+// the member alone ends with every stop.
+func maintainedLost(records *store.View, units *spec.Units, member string) (losses []admin.Loss) {
+	for _, u := range units.All {
+		o := records.Orders[u.Name].Order
+		if o == nil || o.Active == nil || o.Maintenance == nil {
+			continue
+		}
+		isPinned := o.Active.Member.Name == member && o.Maintenance.Covers(member)
+		if isPinned && o.Maintenance.Unguarded != member && u.Name.Copy != member {
+			losses = append(losses, admin.Loss{Of: admin.LossOfUnit, Unit: u.Name.String(), Why: fmt.Sprintf(
+				"the only member that may run %v during its maintenance, and its code ends with the process: first run gendac unmaintain", u.Name)})
+		}
+	}
+	return losses
 }
 
 // unitsLost are the units that are active somewhere now, and nowhere then.

@@ -8,6 +8,7 @@ import (
 	"log"
 	"log/slog"
 	"os"
+	"strings"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/node"
@@ -49,6 +50,7 @@ func main() {
 		apps["loyalty"] = create
 	}
 	n, err := node.Start(node.Config{
+		Type: os.Getenv("TYPE"), Bind: os.Getenv("BIND"), Join: strings.Fields(os.Getenv("JOIN")), Bootstrap: os.Getenv("FOUNDS") == *name,
 		Name: *name, Spec: what, Apps: apps, DataDir: "state", Admin: os.Getenv("GENDAC_ADMIN"), Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)),
 	})
 	if err != nil {
