@@ -9,7 +9,6 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
@@ -80,7 +79,7 @@ func (h *host) Receive(_ *app.Context, msg any) {
 		h.called(msg)
 	case *wire.Nudge:
 		due := timing.FromMicros(uint64(max(0, msg.GetDue())))
-		if h.unit != nil && len(msg.GetKey()) <= maxKey && delivery.IsNear(due) {
+		if h.unit != nil && len(msg.GetKey()) <= maxKey && h.unit.isNear(due) {
 			h.unit.wakeWhenDue(string(msg.GetKey()), due, msg.GetRev())
 		}
 	}

@@ -111,7 +111,7 @@ func (e *Entity) tag() delivery.Tag {
 	case j != nil:
 		return j.tag
 	}
-	if due := earliestTimeout(e.stored.Machine); !due.IsZero() && delivery.IsNear(due) {
+	if due := earliestTimeout(e.stored.Machine); !due.IsZero() && e.slot.unit.isNear(due) {
 		return delivery.TagOfMessage(Message{To: e.Address(), Name: delivery.WakeName, Due: due})
 	}
 	return ""

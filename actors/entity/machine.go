@@ -71,6 +71,7 @@ func (e *Entity) keepMachine() error {
 	snapshot, err := decodeSnapshot(&stored, m.NewState(), e.slot.unit.app.release)
 	if err == nil {
 		for i, t := range snapshot.Timeouts {
+			snapshot.Timeouts[i].At = e.slot.unit.uptime.Cluster.ToLocal(t.At)
 			e.machine.timeouts = append(e.machine.timeouts, original{message: t.Event.Content, value: stored.GetTimeouts()[i].GetContent()})
 		}
 		for i, msg := range snapshot.Postponed {
@@ -151,7 +152,7 @@ func (e *Entity) encodeSnapshot(s genstatem.Snapshot, data []byte) ([]byte, erro
 		compare(t.Event.Content, content)
 		timeouts = append(timeouts, original{message: t.Event.Content, value: content})
 		stored.Timeouts = append(stored.Timeouts, &wire.Timeout{
-			Kind: int32(t.Event.Kind), Name: []byte(t.Event.Name), Content: content, At: timing.RoundUp(t.At).UnixMicro(),
+			Kind: int32(t.Event.Kind), Name: []byte(t.Event.Name), Content: content, At: timing.RoundUp(u.uptime.Cluster.FromLocal(t.At)).UnixMicro(),
 		})
 	}
 	for _, msg := range s.Postponed {

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/internal/clustertime"
 )
 
 const (
@@ -25,6 +26,7 @@ const (
 type SendOption func(*sendOptions)
 
 type sendOptions struct {
+	clock    *clustertime.Clock
 	name     string
 	due      time.Time // zero: without a delay
 	anchor   time.Time // the time of At, from which Every counts
@@ -36,19 +38,19 @@ type sendOptions struct {
 // After makes a message due after d. If d is not positive, the message has no delay.
 func After(d time.Duration) SendOption {
 	return func(o *sendOptions) {
-		At(time.Now().Add(d))(o)
+		At(o.clock.Now().Add(d))(o)
 		o.anchor = time.Time{}
 	}
 }
 
-// At makes a message due at a time, by the clock of the receiver's member. A time that has passed is After(0), but Every counts its
+// At makes a message due at a time, by the cluster's clock. A time that has passed is After(0), but Every counts its
 // periods from that time.
 func At(t time.Time) SendOption {
 	return func(o *sendOptions) {
 		o.due, o.hasDue = time.Time{}, true
-		o.anchor = t
-		if t.After(time.Now()) {
-			o.due = t
+		o.anchor = o.clock.FromCaller(t)
+		if o.anchor.After(o.clock.Now()) {
+			o.due = o.anchor
 		}
 	}
 }
@@ -75,7 +77,7 @@ func Every(d time.Duration) SendOption { return func(o *sendOptions) { o.every, 
 //
 // A message that cannot be sent fails the whole turn: nothing of it is stored, and the caller gets the error.
 func (e *Entity) Send(to Address, msg any, options ...SendOption) {
-	var o sendOptions
+	o := sendOptions{clock: e.slot.unit.uptime.Cluster}
 	for _, option := range options {
 		option(&o)
 	}
@@ -137,7 +139,8 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	if err := e.slot.unit.local.types.checkSent(e.slot.unit, to.Group, msg); err != nil {
 		return Message{}, err
 	}
-	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: delivery.NewSentID(), Sent: timing.Micros(time.Now())}
+	now := o.clock.Now()
+	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: delivery.NewSentID(), Sent: timing.Micros(now)}
 	if e.current != nil && !o.isRepeat { // a trace has to end
 		durable.Trace = metadata.WithoutHeader(e.current.cause())
 	}
@@ -146,9 +149,8 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	case !o.due.IsZero():
 		m.Due = timing.RoundUp(o.due)
 	case o.isRepeat && !o.hasDue:
-		m.Due = timing.RoundUp(time.Now().Add(o.every))
+		m.Due = timing.RoundUp(now.Add(o.every))
 	case o.isRepeat && !o.anchor.IsZero():
-		now := time.Now().Round(0) // by the wall clock, like the anchor
 		m.Due = timing.RoundUp(now.Add(-(now.Sub(o.anchor) % o.every)))
 	case o.name != "":
 		m.Due = timing.FromMicros(durable.GetSent())
@@ -184,14 +186,14 @@ func (s *slot) announce(c Change) {
 		u.app.showSent(c.Put)
 	}
 	for _, done := range c.Done {
-		if !done.Again.IsZero() && delivery.IsNear(done.Again) {
+		if !done.Again.IsZero() && u.isNear(done.Again) {
 			u.wakeWhenDue(s.key, done.Again, 0)
 		}
 	}
 	for i, m := range c.Put {
 		isTold := i > 0 && c.Put[i-1].To == m.To && c.Put[i-1].Due.Equal(m.Due)
 		switch {
-		case isTold || !delivery.IsNear(m.Due):
+		case isTold || !u.isNear(m.Due):
 		case m.To == self:
 			u.wakeWhenDue(s.key, m.Due, 0)
 		default:

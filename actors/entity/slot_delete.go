@@ -26,7 +26,7 @@ func (s *slot) prepareDeletion(change *Change) *refusal {
 	u, self := s.unit, s.address()
 	s.pageIsStale.Store(true)
 	redacted := reply{Error: process.MarshalError(ErrDeleted)}
-	err := u.conn.Redact(s.storeContext(), s.key, wire.AppendRemembered(redacted.Append(nil), nil, timing.Now().UnixMicro()))
+	err := u.conn.Redact(s.storeContext(), s.key, wire.AppendRemembered(redacted.Append(nil), nil, u.conn.ReplyStamp().UnixMicro()))
 	if errors.Is(err, process.ErrUnsupported) {
 		return failed(err)
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
-	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/gdict"
@@ -126,7 +125,7 @@ func (s *slot) beginPass() {
 
 func (s *slot) readPage(step delivery.Step[Message]) error {
 	in := s.inbox
-	q := InboxQuery{To: s.address(), Until: timing.Now(), Limit: step.Limit}
+	q := InboxQuery{To: s.address(), Until: s.unit.uptime.Date(), Limit: step.Limit}
 	switch {
 	case step.Letter != nil:
 		q.After = &step.Letter.Message
@@ -195,6 +194,7 @@ func (s *slot) returnShare() {
 // open makes a job that of a stored message.
 func (j *job) open(m Message) (err error) {
 	j.letter, err = delivery.Open(m)
+	j.letter.PlanRepetition(j.slot.unit.uptime.Date())
 	j.kind, j.Way = turn.Wake, turn.Wake
 	if durable := j.letter.Content; durable != nil {
 		j.kind, j.Way = turn.Durable, turn.Durable

@@ -161,7 +161,7 @@ func (s *slot) changeFailures(op *wire.Operation) (changed []uint32, r *refusal)
 		m := listing.StoredOf(u.group, listed)
 		messages = append(messages, &delivery.Attempt{Message: m, ID: delivery.IDOf(m), TypeName: listed.GetPending().GetType()})
 	}
-	messages, err := delivery.StillDue(ctx, u.conn, s.address(), messages)
+	messages, err := delivery.StillDue(ctx, u.conn, s.address(), messages, u.uptime.Date())
 	if err != nil {
 		return nil, u.refusalOfRead(err)
 	}

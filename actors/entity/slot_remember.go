@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
-	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -117,7 +116,7 @@ func (s *slot) findReply(tag delivery.Tag, id string) (value []byte, r *refusal)
 
 // appendReply appends the answer of a job, or its marker, as it is stored.
 func (s *slot) appendReply(all []Reply, j *job, r reply) []Reply {
-	now := timing.Now()
+	now := s.unit.conn.ReplyStamp()
 	stored := Reply{ID: j.id, At: now, Value: wire.AppendRemembered(r.Append(nil), j.digest, now.UnixMicro())}
 	if j.IsMarked() {
 		stored.ID = lateID(j.id)

@@ -1,10 +1,14 @@
 package entity
 
-import "time"
+import (
+	"time"
+
+	"github.com/gendac/gendac/actors/entity/internal/delivery"
+)
 
 // wakeWhenDue wakes a key when a message is due. The message is in the dictionary at rev, if that is not zero.
 func (u *unit) wakeWhenDue(key string, due time.Time, rev uint64) {
-	if wait := time.Until(due); wait > 0 {
+	if wait := u.uptime.Cluster.Until(due); wait > 0 {
 		time.AfterFunc(wait, func() { u.wakeWhenDue(key, due, rev) })
 		return
 	}
@@ -13,6 +17,9 @@ func (u *unit) wakeWhenDue(key string, due time.Time, rev uint64) {
 	u.mu.Unlock()
 	u.offer(key)
 }
+
+// isNear reports whether a scanner may have passed a time already, on a member whose clock is a little ahead.
+func (u *unit) isNear(due time.Time) bool { return u.uptime.Cluster.Until(due) < 2*delivery.ScanEvery }
 
 // found takes a key with a due message from the scanner.
 func (u *unit) found(w Wake) {

@@ -20,6 +20,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/clustertime"
 )
 
 func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
@@ -41,8 +42,10 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	if err := checkTypes(a.contract, role.Dict(), group); err != nil && !storeMayKnowMore {
 		return nil, fmt.Errorf("%w: %w", err, app.ErrCannotStart)
 	}
+	clock := clustertime.Of(role.System())
+	clock.Await(role)
 	u := &unit{
-		Config: a.config, app: a, role: role, system: role.System(), copies: copies, uptime: timing.Uptime{Start: time.Now()},
+		Config: a.config, app: a, role: role, system: role.System(), copies: copies, uptime: timing.Uptime{Start: time.Now(), Cluster: clock},
 		dict: role.Dict(), keys: dictstore.PrefixOf(group), group: group, number: number,
 		claims: ownership.New(role.Dict(), ownership.GroupOf(group, copies.MayAct), number, role.Epoch()),
 		owner:  Owner{Group: group, Unit: ownership.UnitName(group, number), Epoch: role.Epoch()},
@@ -143,5 +146,5 @@ func (local *localGroup) scanScope() (_ delivery.Scope, isOpen bool) {
 	copies, _ := through.Copies.Count()
 	wakerOf := func(key string) func(Wake) { return wakers[ownership.CopyOf(key, copies)] }
 	store, weight := through.Among(copies, slices.Collect(maps.Keys(wakers)))
-	return delivery.Scope{Store: store, Weight: weight, Logger: through.Role.Logger(), WakerOf: wakerOf}, true
+	return delivery.Scope{Store: store, Clock: through.Clock.Cluster, Weight: weight, Logger: through.Role.Logger(), WakerOf: wakerOf}, true
 }

@@ -65,7 +65,7 @@ func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed
 		return listing.MessagesOf(ctx, store, u.group, unnoted, q.GetUnnoted())
 	}
 	if tags := q.GetPending(); tags != nil {
-		pending, err := delivery.PendingAmong(ctx, store, u.group, tags.GetTags())
+		pending, err := delivery.PendingAmong(ctx, store, u.group, tags.GetTags(), u.uptime.Date())
 		return &wire.Surveyed{Pending: pending}, cmp.Or(err, storeconn.ConfirmPlace(ctx, u.dict, u.group, place))
 	}
 	bulk, err := listing.AsBulk(store)

@@ -52,6 +52,14 @@ func checkTokenName(name string) error {
 	return nil
 }
 
+// timeFor returns the time by which tokens end: the cluster's, if their keeper knows it.
+func timeFor(tokens Tokens) time.Time {
+	if clock, has := tokens.(interface{ Now() time.Time }); has {
+		return clock.Now()
+	}
+	return time.Now()
+}
+
 // byToken is who has a secret. The answer does not tell a wrong name from a wrong secret.
 func byToken(backend Backend, secret string) identity {
 	name, _, _ := strings.Cut(secret, ".")
@@ -67,7 +75,7 @@ func byToken(backend Backend, secret string) identity {
 	switch {
 	case subtle.ConstantTimeCompare(hash[:], t.Hash) != 1 || bad != nil:
 		return identity{err: fmt.Errorf("%w: it is not valid, or was revoked", ErrToken)}
-	case !time.Now().Before(t.Until):
+	case !timeFor(backend.Tokens()).Before(t.Until):
 		return identity{name: "token " + name, err: fmt.Errorf("%w: %s has ended at %s", ErrToken, name, t.Until.Format(time.RFC3339))}
 	}
 	return granted("token "+name, access)

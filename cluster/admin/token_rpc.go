@@ -29,7 +29,7 @@ func (a *tokensAPI) Create(ctx context.Context, r *adminv1.CreateTokenRequest) (
 		return nil, fmt.Errorf("%w: valid: %s: want more than 0s and at most %s", ErrBadRequest, valid, maxValid)
 	}
 	call := CallOf(ctx)
-	t, secret := newToken(r.GetName(), access, cmp.Or(call.By, call.Caller.Who), time.Now().Add(valid))
+	t, secret := newToken(r.GetName(), access, cmp.Or(call.By, call.Caller.Who), timeFor(a.backend.Tokens()).Add(valid))
 	if err := a.backend.Tokens().Add(ctx, t); err != nil {
 		return nil, err
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/clustertime"
 )
 
 // A Config describes the agent of one member.
@@ -314,7 +315,7 @@ func (h *shell) spawn(ctx actor.Context, e spawn) {
 		Check: h.checkOf(who.App, rules),
 		Report: func(r appctrl.Report) {
 			h.system.Root.Send(h.self, reported{
-				report: reportOf(*who, r), config: r.Config, refuses: r.Outdated, at: time.Now(), attempt: r.Gen, steps: r.Step, follows: r.Follows,
+				report: reportOf(*who, r), config: r.Config, refuses: r.Outdated, at: clustertime.Of(h.system).Now(), attempt: r.Gen, steps: r.Step, follows: r.Follows,
 				waits: r.Waits, ticket: r.Ticket,
 			})
 		},

@@ -95,6 +95,9 @@ func (r *run) start(name string, file *spec.Spec) error {
 		MayReplace:     program.MayReplace,
 		NewIncarnation: func(now time.Time) uint64 { return incarnation(now, number) },
 	}
+	if r.wallError != nil {
+		cfg.WallError = func() time.Duration { return r.wallError(name) }
+	}
 	if !file.Members[name].Witness {
 		cfg.Apps, cfg.Unwrapped, cfg.Process = r.watched(m), m.registry(), m.standIn
 	}

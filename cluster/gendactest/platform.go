@@ -27,6 +27,7 @@ func playScene(t *testing.T, site platform.Site, scene func(platform.Platform)) 
 		return nil
 	})})
 	c.applyFile, c.hasFaultyCode = true, true
+	c.wallError = site.WallError
 	c.configure = func(name string, _ bool) (node.Config, error) {
 		if s.run != nil {
 			return s.programs[name], nil

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/clustertime"
 )
 
 // writeTimeout bounds one write. Its outcome is in the dictionary, so an unknown one does no harm.
@@ -97,6 +98,7 @@ func (h *shell) look(what any) event {
 	}
 	ev := lookAt(now, view, h.feed.Take())
 	ev.what = what
+	ev.facts.ClockOffset = clustertime.Of(h.system).At(now).Sub(now)
 	return ev
 }
 

@@ -66,6 +66,7 @@ func compare(was, is planner.Facts) (same, moved bool) {
 		return false, true
 	}
 	same = was.UnknownSafeAt.Equal(is.UnknownSafeAt) && was.EpochsAbove == is.EpochsAbove && was.EpochsErased == is.EpochsErased && was.Version == is.Version
+	same = same && was.ClockOffset == is.ClockOffset
 	for i, a := range was.Members {
 		b := is.Members[i]
 		moved = moved || a.Member != b.Member || a.State != b.State

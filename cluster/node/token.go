@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
@@ -17,6 +18,9 @@ type tokens struct{ node *Node }
 
 // Tokens implements admin.Backend.
 func (b backend) Tokens() admin.Tokens { return tokens{b.Node} }
+
+// Now returns the cluster's time, by which tokens end.
+func (t tokens) Now() time.Time { return t.node.core.Clock().Now() }
 
 // Add implements admin.Tokens.
 func (t tokens) Add(ctx context.Context, token model.Token) error {

@@ -69,9 +69,10 @@ type Planner struct {
 	losses  losses        // that may make the cluster pause itself
 	own     []model.Alarm // of the cluster as a whole
 
-	now   time.Time // of this look, by the wall clock: what is stored is told by it
-	clock time.Time // the same with its monotonic reading
-	plan  *Plan
+	now    time.Time     // of this look, by the cluster's time: what is stored is told by it
+	clock  time.Time     // the same with its monotonic reading
+	offset time.Duration // see Facts.ClockOffset
+	plan   *Plan
 }
 
 // clockSet is by how much the wall clock has to leave the monotonic one between two looks to count as set. What is stored is
@@ -168,6 +169,7 @@ func (p *Planner) Members(f Facts) {
 		}
 	}
 	p.members, p.epochsAbove, p.losses.stale = members, f.EpochsAbove, true
+	p.offset = f.ClockOffset
 	p.history.applied = f.Version > 1
 	if p.epochsErased != f.EpochsErased {
 		p.epochsErased = f.EpochsErased
@@ -279,7 +281,7 @@ func (p *Planner) Mentions(member model.Member) bool {
 // that need another member. The time must come with its monotonic reading, and from before the facts were looked up.
 func (p *Planner) Plan(now time.Time) Plan {
 	var plan Plan
-	wall := now.Round(0).UTC() // orders are stored, and the monotonic clock means nothing elsewhere
+	wall := now.Round(0).Add(p.offset).UTC() // orders are stored, and the monotonic clock means nothing elsewhere
 	if jumped := wall.Sub(p.now) - now.Sub(p.clock); now.Before(p.clock) || jumped.Abs() > clockSet {
 		p.touchAll()
 	}

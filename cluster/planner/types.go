@@ -40,6 +40,8 @@ type Facts struct {
 	EpochsAbove  uint64 // every new epoch is higher: nothing before the bootstrap of the cluster had one that is
 	// Version is the number of the specification. After the first, applications and addresses may have been in other units.
 	Version uint64
+	// ClockOffset is how far the cluster's time, by which orders and wishes are dated, is ahead of this member's wall clock.
+	ClockOffset time.Duration
 }
 
 // Urgency says what waits for an order. The lowest is the most urgent.

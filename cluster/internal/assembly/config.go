@@ -41,6 +41,7 @@ type Config struct {
 	Preflight       agent.Preflight                                                    // see agent.Config
 	MaxDictionary   int                                                                // in bytes
 	Now             func() time.Time                                                   // the wall clock
+	WallError       func() time.Duration                                               // nil outside a simulation: see clustertime.New
 	NewIncarnation  func(time.Time) uint64                                             // see genleader.NewIncarnation
 	Logger          *slog.Logger
 	Hooks           Hooks

@@ -29,7 +29,7 @@ func (c Control) Ask(ctx context.Context, w model.Wish) (model.Wish, error) {
 	if c.node.stopping.Load() {
 		return w, admin.ErrStopping
 	}
-	w.At = c.node.cfg.Now()
+	w.At, w.Until = c.node.clock.Now(), c.node.clock.FromCaller(w.Until)
 	if err := checkWish(w); err != nil {
 		return w, err
 	}
@@ -150,7 +150,7 @@ func (c Control) Withdraw(ctx context.Context, id uint64, by string) error {
 		if !w.Holds() || w.Recall != "" {
 			return nil
 		}
-		err := store.Withdraw(ctx, c.node.dict, w, by, c.node.cfg.Now())
+		err := store.Withdraw(ctx, c.node.dict, w, by, c.node.clock.Now())
 		if err == nil && w.What == model.Maintain {
 			c.awaitMaintenanceEnd(ctx, w.Wish)
 		}

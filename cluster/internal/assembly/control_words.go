@@ -50,7 +50,7 @@ func (c Control) outcome(ctx context.Context, id uint64) (model.Wish, error) {
 func (c Control) Drain(ctx context.Context, member string, within time.Duration) (model.Wish, error) {
 	w := model.Wish{What: model.Drain, Member: member}
 	if within > 0 {
-		w.Until = c.node.cfg.Now().Add(within)
+		w.Until = c.node.clock.Now().Add(within)
 	}
 	return c.Do(ctx, w)
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/clustertime"
 )
 
 const (
@@ -48,6 +49,7 @@ type Member struct {
 	cfg         Config
 	places      map[string]placement.Func // cfg.Placement for forecasts, which give up one that hangs
 	made        time.Time
+	clock       *clustertime.Clock
 	incarnation uint64      // of this process, for its links
 	store       Storage     // nil in memory
 	keeping     sync.Mutex  // held while the number is kept
@@ -101,6 +103,7 @@ func New(cfg Config) *Member {
 		places:    placement.Bounded(cfg.Placement),
 		exchange:  alarmshare.Exchange{Self: cfg.Name},
 		made:      time.Now(),
+		clock:     clustertime.New(cfg.WallError),
 		events:    events.NewLog(cfg.Now),
 		registrar: registrar{turn: make(chan struct{}, 1), waiting: map[string]store.Admission{}}, viewChanged: make(chan struct{}, 1),
 		applied:   application{arbiterTurn: make(chan struct{}, 1)},
@@ -188,6 +191,7 @@ func (n *Member) tell(pid *atomic.Pointer[actor.PID], msg any) {
 
 // Start spawns the agent and the leader before the group: they hear of everything from its first entry on.
 func (n *Member) Start() error {
+	keepTime(n)
 	own := agent.Config{
 		FileIn: func(s *store.Specification) string { return ownFile(&n.cfg, s) },
 		Self:   n.member(), FormerEnd: n.formerEnd, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),

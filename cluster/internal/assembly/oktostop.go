@@ -49,7 +49,7 @@ func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Lo
 	service := fitness.Service{
 		Specification: c.node.Specification(), Groups: s.Groups, Alarms: append(alarms, c.node.exchange.Heard()...),
 		Signs:    append(c.node.trial.signs(entity.Stats(c.node.cfg.System)), c.node.exchange.Signs()...),
-		Approved: recordAt[rollout.Approval](c.node.dict, approvalKey).At(c.node.cfg.Now()),
+		Approved: recordAt[rollout.Approval](c.node.dict, approvalKey).At(c.node.clock.Now()),
 	}
 	losses = append(losses, service.LostWith(member)...)
 	groups := c.node.Groups.SurveySettled(ctx, votersChange)

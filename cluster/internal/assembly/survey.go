@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/internal/clustertime"
 )
 
 const (
@@ -38,6 +39,8 @@ type origin struct {
 	Version      uint64    `json:"version"`               // of the specification
 	Members      []string  `json:"members,omitempty"`     // of that version, in an answer to a member that has an earlier one
 	IsLed        bool      `json:"led,omitempty"`         // the sender has a leader; release 0.5 does not say
+
+	Time clustertime.Reading `json:"time,omitzero"` // only in an answer
 }
 
 // A survey is what this member has learned from processes that it has no link to.
@@ -163,6 +166,7 @@ func (n *Member) Surveyed(_ context.Context, from string, question []byte) ([]by
 	if c.sameCluster(from, theirs) && theirs.Version < ours.Version && n.IsMember(from) {
 		ours.Members = namedMembers(n.Specification().Spec)
 	}
+	ours.Time = n.clock.Read()
 	return json.Marshal(ours)
 }
 

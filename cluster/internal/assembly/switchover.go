@@ -45,7 +45,7 @@ func (c Control) Switchover(ctx context.Context, unit model.Unit) (model.Wish, e
 func (c Control) beginSwitchover(ctx context.Context, unit model.Unit) (model.Wish, error) {
 	order := model.Wish{What: model.Move, Unit: unit, By: c.by, Why: c.why}
 	if at, ends := ctx.Deadline(); ends {
-		order.Until = c.node.cfg.Now().Add(time.Until(at) + orphaned)
+		order.Until = c.node.clock.Now().Add(time.Until(at) + orphaned)
 	}
 	order, err := c.Ask(ctx, order)
 	if err != nil {

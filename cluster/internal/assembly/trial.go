@@ -118,6 +118,7 @@ func (t *trial) judge(ctx context.Context, facts rollout.Trial) {
 	}
 	for _, w := range n.Control().Wishes() {
 		if last := t.taken[w.Unit.Group]; last.ID != 0 && last.ID == w.ID {
+			w.At = last.At // by this member's own clock
 			t.taken[w.Unit.Group] = w
 			t.immovable[w.Unit] = w.State == model.Refused
 		}
@@ -204,7 +205,7 @@ func mayAskAgain(last model.Wish, d rollout.Doubt, hasFailed bool, now time.Time
 
 func (t *trial) move(ctx context.Context, unit model.Unit, to, why string) model.Wish {
 	n := t.member
-	move := model.Wish{What: model.Move, Unit: unit, Member: to, By: n.cfg.Name, Why: why, Until: n.cfg.Now().Add(trialMoveFor)}
+	move := model.Wish{What: model.Move, Unit: unit, Member: to, By: n.cfg.Name, Why: why, Until: n.clock.Now().Add(trialMoveFor)}
 	w, _ := n.Control().Ask(ctx, move) // without an ID, it is repeated
 	w.Unit, w.Member, w.At = unit, to, n.cfg.Now()
 	return w

@@ -21,6 +21,7 @@ func (t *trial) evidence(records store.View) rollout.Trial {
 		clear(t.taken)
 	}
 	t.groups = len(s.Spec.Groups)
+	records.Reports = byOwnClock(records.Reports, n.clock)
 	facts := rollout.Trial{
 		Self: n.cfg.Name, Now: n.cfg.Now(), Spec: s.Spec, Units: s.Units, Records: records, File: *t.amender.file.Load(),
 		Began: t.began, Histories: *t.histories.Load(), Immovable: t.immovable,

@@ -43,10 +43,10 @@ func (t *trial) isExempt(ctx context.Context, facts rollout.Trial) bool {
 	if former, found := facts.Former(); found && former != recorded {
 		_ = storeRecord(ctx, n.dict, key, former) // without the record, a return has a trial
 	}
-	return recordAt[rollout.Approval](n.dict, approvalKey).At(facts.Now) == t.revision
+	return recordAt[rollout.Approval](n.dict, approvalKey).At(n.clock.Now()) == t.revision
 }
 
 // Approve lets a revision pass the gates that judge calls and canaries, for a time. It replaces the former approval.
 func (c Control) Approve(ctx context.Context, revision string, lasts time.Duration) error {
-	return storeRecord(ctx, c.node.dict, approvalKey, rollout.Approval{Revision: revision, Until: c.node.cfg.Now().Add(lasts)})
+	return storeRecord(ctx, c.node.dict, approvalKey, rollout.Approval{Revision: revision, Until: c.node.clock.Now().Add(lasts)})
 }

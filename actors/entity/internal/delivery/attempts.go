@@ -98,7 +98,7 @@ func (log *AttemptLog) HoldsBack(m storage.Message) (id ID, waits bool) {
 		log.failures.add(f.anew())
 		return f.id, false
 	case f.isParked(log.Limit):
-		if !f.MayRecur(time.Now()) || !isRepeated(m) {
+		if !f.MayRecur(log.Clock.Cluster.Now()) || !isRepeated(m) {
 			return f.id, true
 		}
 	case log.Clock.Now() < f.retryAt:
@@ -156,14 +156,14 @@ func (log *AttemptLog) PassEnded(key string, pass PassReport) {
 		if pass.IsWhole && !pass.StillStored[f.id] && f.heldAt < pass.Began {
 			log.drop(f)
 		} else if f.isParked(log.Limit) && log.Clock.Now() >= f.retryAt {
-			log.retryAfter(f, untilNextLook(f.Again))
+			log.retryAfter(f, untilNextLook(log.Clock.Cluster.Until(f.Again)))
 		}
 	}
 }
 
-// untilNextLook returns the pause of a parked message, given its History.Again.
-func untilNextLook(again time.Time) time.Duration {
-	if wait := time.Until(again); wait > 0 {
+// untilNextLook returns the pause of a parked message, given the time until its History.Again.
+func untilNextLook(wait time.Duration) time.Duration {
+	if wait > 0 {
 		return min(wait, parkedPause)
 	}
 	return parkedPause
@@ -236,13 +236,13 @@ func (log *AttemptLog) Fail(a *Attempt, how Setback) {
 	f.History, pause = f.Failed(blame, fmt.Sprintf("%.300v", how.Why))
 	if loss := a.Loss.Load(); loss != nil {
 		var least time.Duration
-		f.History, least = f.Lost(a.ID, *loss, time.Now())
+		f.History, least = f.Lost(a.ID, *loss, log.Clock.Cluster.Now())
 		pause = max(pause, least)
 	}
 	log.retryAfter(f, pause)
 	if every := time.Duration(a.Content.GetEvery()); every > 0 {
-		f.Again = time.Now().Add(pause)
-		if next := nextDue(a.Due, every, time.Now()); blame == Receiver && next.After(f.Again) {
+		f.Again = log.Clock.Cluster.Now().Add(pause)
+		if next := nextDue(a.Due, every, log.Clock.Cluster.Now()); blame == Receiver && next.After(f.Again) {
 			f.Again = next
 		}
 	}

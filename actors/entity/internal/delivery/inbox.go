@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"context"
+	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/storage"
@@ -14,13 +15,13 @@ type Reader interface {
 }
 
 // StillDue returns the messages with nil in place of each that is not among the due messages of their key any more.
-func StillDue(ctx context.Context, store Reader, to storage.Address, messages []*Attempt) ([]*Attempt, error) {
+func StillDue(ctx context.Context, store Reader, to storage.Address, messages []*Attempt, now time.Time) ([]*Attempt, error) {
 	missing := map[ID]int{}
 	for i, a := range messages {
 		missing[a.ID] = i
 	}
 	found := make([]*Attempt, len(messages))
-	q := storage.InboxQuery{To: to, Until: timing.Now(), Limit: 4 * Page}
+	q := storage.InboxQuery{To: to, Until: now, Limit: 4 * Page}
 	for {
 		page, err := store.Inbox(ctx, q)
 		for _, m := range page {
@@ -37,13 +38,13 @@ func StillDue(ctx context.Context, store Reader, to storage.Address, messages []
 }
 
 // PendingAmong returns the tags whose messages are still stored. Those have been tried, so it reads only what is due.
-func PendingAmong(ctx context.Context, store Reader, group string, tags []string) (pending []string, err error) {
+func PendingAmong(ctx context.Context, store Reader, group string, tags []string, now time.Time) (pending []string, err error) {
 	unread, wanted := map[string]bool{}, map[Tag]bool{}
 	for _, tag := range tags {
 		unread[Tag(tag).Receiver()] = true
 		wanted[Tag(tag)] = true
 	}
-	due := storage.DueQuery{Group: group, Until: timing.Now(), Limit: scanPage}
+	due := storage.DueQuery{Group: group, Until: now, Limit: scanPage}
 	for {
 		wakes, err := store.Due(ctx, due)
 		for _, w := range wakes {

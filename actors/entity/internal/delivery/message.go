@@ -111,8 +111,12 @@ func Open(m storage.Message) (*Attempt, error) {
 	if a.Content == nil && m.Name != WakeName {
 		return a, fmt.Errorf("entity: the stored message is damaged: %.40q", m.Body)
 	}
-	a.Again = nextDue(m.Due, time.Duration(a.Content.GetEvery()), time.Now())
 	return a, nil
+}
+
+// PlanRepetition sets Again, given the cluster's time.
+func (a *Attempt) PlanRepetition(now time.Time) {
+	a.Again = nextDue(a.Due, time.Duration(a.Content.GetEvery()), now)
 }
 
 // DeliveryID returns the idempotency key that a handler gets. It is the same in all attempts, and differs between repetitions.

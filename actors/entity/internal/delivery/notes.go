@@ -70,7 +70,7 @@ func (log *AttemptLog) TakeOver(isOurs, wasOurs func(key string) bool) (keys []s
 	for _, f := range inherited {
 		keys = append(keys, f.key)
 		hasDied := f.Begun
-		f.History = f.Inherited(time.Now())
+		f.History = f.Inherited(log.Clock.Cluster.Now())
 		log.failures.add(f)
 		if !hasDied {
 			continue

@@ -3,7 +3,6 @@ package delivery
 import (
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/behaviours/process"
@@ -100,7 +99,7 @@ func (log *AttemptLog) park(a *Attempt) (bool, error) {
 	mayRecur := f != nil && !f.Held && !f.Again.IsZero()
 	isParkedForGood := f != nil && f.isParked(log.Limit) && !mayRecur
 	switch hasNote := f != nil && f.hasNote; {
-	case a.Due.After(time.Now()), isParkedForGood:
+	case a.Due.After(log.Clock.Date()), isParkedForGood:
 		return false, nil
 	case !hasNote && log.failures.noted >= maxParkedNotes:
 		return false, fmt.Errorf("%w: the unit has %d failed or parked messages, and parks no more", process.ErrOverload, maxParkedNotes)

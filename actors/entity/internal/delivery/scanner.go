@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/internal/clustertime"
 )
 
 const (
@@ -21,12 +22,10 @@ const (
 	minRest     = 10 * time.Millisecond
 )
 
-// IsNear reports whether a scanner may have passed a time already, on a member whose clock is a little ahead.
-func IsNear(due time.Time) bool { return time.Until(due) < 2*ScanEvery }
-
 // A Scope is what one pass of a Scanner works with.
 type Scope struct {
 	Store  Reader
+	Clock  *clustertime.Clock
 	Logger *slog.Logger
 	// Weight is the number of due keys that Store scans for each one that it returns. Zero means one.
 	Weight int
@@ -61,17 +60,17 @@ func (sc *Scanner) Run(ctx context.Context, scope func() (Scope, bool)) {
 		until := time.Now().Add(ScanEvery)
 		goOn := true
 		if through, isOpen := scope(); isOpen {
-			goOn = sc.pass(ctx, through, until)
+			goOn = sc.pass(ctx, through, through.Clock.Now().Add(ScanEvery))
 		}
-		if !goOn || !sc.await(ctx, until) {
+		if !goOn || !sc.await(ctx, until, time.Until) {
 			timing.Sleep(ctx, minRest) // units start together, and each pokes
 		}
 	}
 }
 
 // await returns false if it was poked before a time, or ctx has ended.
-func (sc *Scanner) await(ctx context.Context, t time.Time) bool {
-	for wait := time.Until(t); wait > 0; wait = time.Until(t) {
+func (sc *Scanner) await(ctx context.Context, t time.Time, until func(time.Time) time.Duration) bool {
+	for wait := until(t); wait > 0; wait = until(t) {
 		timer := time.NewTimer(min(wait, ScanEvery))
 		select {
 		case <-timer.C:
@@ -107,10 +106,10 @@ func (sc *Scanner) pass(ctx context.Context, through Scope, until time.Time) boo
 		more = len(page) >= scanPage
 		for i, w := range page {
 			if wake := through.WakerOf(w.Key); wake != nil {
-				if !sc.await(ctx, w.Due) {
+				if !sc.await(ctx, w.Due, through.Clock.Until) {
 					return false
 				}
-				if began.Sub(w.Due) > ScanEvery {
+				if until.Sub(w.Due) > 2*ScanEvery {
 					overdue++
 				}
 				wake(w)

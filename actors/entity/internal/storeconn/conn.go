@@ -53,6 +53,7 @@ type Conn struct {
 	isOutside  atomic.Bool  // the unit uses Config.Store; this changes only while it has no keys
 	doubtUntil atomic.Int64 // see Doubt; a time of Config.Clock
 	status     atomic.Pointer[Status]
+	latestTick atomic.Pointer[revisionMark]
 	requested  atomic.Uint64 // counts the calls of Reopen
 	wanted     chan struct{} // signalled by Reopen
 }

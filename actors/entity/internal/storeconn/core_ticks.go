@@ -2,6 +2,7 @@ package storeconn
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -12,20 +13,18 @@ type Ticks [6]int64
 // Latest returns the latest tick.
 func (t Ticks) Latest() time.Time { return time.UnixMicro(t[len(t)-1]) }
 
-// Until returns how long it is until the next tick. A tick from a clock that was far ahead holds up none.
-func (t Ticks) Until(now time.Time, every time.Duration) time.Duration {
-	if t.Latest().After(now.Add(every)) {
-		return 0
-	}
-	return max(0, t.Latest().Add(every).Sub(now))
+// Add returns the ticks with a new one in place of the oldest. The new one is the latest, also if the time has been set back.
+func (t Ticks) Add(now time.Time) Ticks {
+	return Ticks(append(t[1:], max(now.UnixMicro(), t[len(t)-1]+1)))
 }
 
-// Add returns the ticks with a new one in place of the oldest.
-func (t Ticks) Add(now time.Time) Ticks { return Ticks(append(t[1:], now.UnixMicro())) }
-
-// Horizon returns the time before which replies have expired.
+// Horizon returns the time before which replies have expired. While the ticks are ahead of the time, they alone stamp replies, and judge them.
 func (t Ticks) Horizon(now time.Time, every time.Duration) time.Time {
-	return time.UnixMicro(min(t[0], now.UnixMicro()-int64(len(t)-1)*every.Microseconds()))
+	oldest := slices.Min(t[:]) // release 0.7 may add a lower tick
+	if t.Latest().After(now) {
+		return time.UnixMicro(oldest)
+	}
+	return time.UnixMicro(min(oldest, now.UnixMicro()-int64(len(t)-1)*every.Microseconds()))
 }
 
 // Encode returns the stored format. Its size is fixed, so that it can be replaced in a full dictionary.

@@ -231,7 +231,7 @@ func (in *inspector) lookForStranded(through *Conn) {
 		if declared, _ := view.Find(dictstore.PrefixOf(group).Store()); string(declared.Value) != place || theirs.IsServed(view, ownership.NoCopy) {
 			continue
 		}
-		due, err := through.Due(through.Role, storage.DueQuery{Group: group, Until: timing.Now(), Limit: 1})
+		due, err := through.Due(through.Role, storage.DueQuery{Group: group, Until: through.Clock.Date(), Limit: 1})
 		if err != nil || len(due) == 0 {
 			continue
 		}

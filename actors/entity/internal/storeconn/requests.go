@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
-	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -245,10 +244,10 @@ func (c *Conn) Redact(ctx context.Context, key string, value []byte) error {
 func (c *Conn) Namesake(ctx context.Context, m storage.Message) (storage.Message, bool, error) {
 	if c.UsesDictionary() {
 		now, exists, err := c.inside.Namesake(ctx, m)
-		return now, exists && !now.Due.After(timing.Now()), err
+		return now, exists && !now.Due.After(c.Clock.Date()), err
 	}
 	isNamesake := func(other storage.Message) bool { return other.From == m.From && other.Name == m.Name }
-	q := storage.InboxQuery{To: m.To, Until: timing.Now(), After: delivery.BeforeTimed(m), Limit: 1}
+	q := storage.InboxQuery{To: m.To, Until: c.Clock.Date(), After: delivery.BeforeTimed(m), Limit: 1}
 	for {
 		page, err := c.Inbox(ctx, q)
 		if i := slices.IndexFunc(page, isNamesake); i >= 0 && err == nil {

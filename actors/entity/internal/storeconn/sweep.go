@@ -34,7 +34,7 @@ func (m *Monitor) Sweep(ctx context.Context) {
 	}
 }
 
-// A revisionMark dates the replies that have no time of their own.
+// A revisionMark is a revision of the dictionary with a time. It dates the replies that have no time of their own, and caches the latest tick.
 type revisionMark struct {
 	rev uint64
 	at  time.Time

@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/internal/clustertime"
 )
 
 const (
@@ -32,17 +33,36 @@ const (
 //  2. A copy for a durable message is erased only after the message's group has said that the message is gone, or has been purged.
 //  3. A unit that stays down keeps only its own keys' replies, if the store is a ReplyLister.
 //  4. In the dictionary, only the member with the first of the active units looks at the replies.
+//  5. No reply is stamped before the latest tick, ticks only rise, and a member spaces them by its monotonic clock. Only at its first
+//     look does it trust a tick's own time. So replies outlast a step of the cluster's time.
 type replyExpiry struct {
 	ticks       Ticks             // the ticks, also those that the dictionary has not taken
+	tickedAt    time.Time         // when the latest tick was added, on the monotonic clock; zero before the first look
+	stepAt      time.Time         // when the latest step began, on the monotonic clock
+	stepDate    time.Time         // the same by the cluster's time
 	servedSince time.Time         // this member has found the store working ever since this time
 	downAt      map[int]time.Time // when each copy was last found inactive
 }
 
+// ReplyStamp returns the time for a reply that is stored now.
+func (c *Conn) ReplyStamp() time.Time {
+	record, _ := c.Dict.Find(c.keys.Served())
+	tick := c.latestTick.Load()
+	if tick == nil || tick.rev != record.Rev {
+		tick = &revisionMark{record.Rev, ParseTicks(record.Value).Latest()}
+		c.latestTick.Store(tick)
+	}
+	if now := c.Clock.Date(); now.After(tick.at) {
+		return now
+	}
+	return tick.at
+}
+
 // CopyOfReply returns the copy of a remembered reply that is kept for as long as a durable message is stored.
 func (c *Conn) CopyOfReply(tag delivery.Tag, id string, value []byte) storage.Reply {
-	at := timing.Now().Add(copyAhead)
+	at := c.Clock.Date().Add(copyAhead)
 	if c.replyLister() == nil {
-		at = timing.Now().Add(unlistedCopyLasts)
+		at = c.Clock.Date().Add(unlistedCopyLasts)
 	}
 	return storage.Reply{ID: tag.CopyID(id), At: at, Value: wire.AppendRemembered(slices.Clip(value), nil, at.UnixMicro())}
 }
@@ -66,7 +86,11 @@ func (c *Conn) serving() ownership.Group {
 
 // step returns the pause until the next step.
 func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, err error) {
-	now, every := timing.Now(), max(c.Remember/4, time.Millisecond)
+	now, every := c.Clock.Date(), max(c.Remember/4, time.Millisecond)
+	if now.Sub(x.stepDate.Add(time.Since(x.stepAt))).Abs() > max(every/2, clustertime.Tolerance) { // the cluster's time has been set
+		x.servedSince = time.Now()
+	}
+	x.stepAt, x.stepDate = time.Now(), now
 	if c.UsesDictionary() && c.serving().HasLowerUnit(c.Dict.View(), c.Claims.Number()) {
 		x.servedSince = time.Now() // this member does not see which units are down meanwhile
 		return every, nil
@@ -83,16 +107,16 @@ func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, e
 	copies, _ := c.Copies.Count()
 	if down := c.serving().Unserved(c.Dict.View(), copies); len(down) > 0 {
 		for _, number := range down {
-			x.downAt[number] = now
+			x.downAt[number] = x.stepAt
 		}
-		pause = min(every, time.Second+now.Sub(x.servedSince)) // the other units may just be starting
+		pause = min(every, time.Second+time.Since(x.servedSince)) // the other units may just be starting
 		return pause, errors.Join(x.forgetServed(ctx, c, copies), c.forgetCopies(ctx))
 	}
 	if left := x.tick(ctx, c, now, every); left > 0 {
 		return left, nil
 	}
 	err = errors.Join(c.forget(ctx, x.ticks.Horizon(now, every)), c.forgetCopies(ctx))
-	return min(every, max(every/4, every-time.Since(now))), err // a long sweep must not stretch the ticks
+	return min(every, max(every/4, every-time.Since(x.stepAt))), err // a long sweep must not stretch the ticks
 }
 
 // tick adds a tick and returns zero, or returns how long it is until the next tick. Of several members, one adds it.
@@ -100,28 +124,33 @@ func (x *replyExpiry) tick(ctx context.Context, c *Conn, now time.Time, every ti
 	record, _ := c.Dict.Find(c.keys.Served())
 	stored := ParseTicks(record.Value)
 	if stored.Latest().After(x.ticks.Latest()) {
-		x.ticks = stored
+		age := max(0, now.Sub(stored.Latest()))
+		if !x.tickedAt.IsZero() {
+			age = min(age, time.Since(x.tickedAt)-every) // the other member has waited a quarter too
+		}
+		x.ticks, x.tickedAt = stored, time.Now().Add(-max(0, age))
 	}
-	if left := x.ticks.Until(now, every); left > 0 {
+	if left := every - time.Since(x.tickedAt); left > 0 {
 		return left
 	}
 	next := x.ticks.Add(now)
-	if now.Sub(stored.Latest()).Abs() >= time.Second { // a short Config.Remember must not flood the log
+	if every >= time.Second || now.Sub(stored.Latest()).Abs() >= time.Second { // a short Config.Remember must not flood the log
 		if _, err := c.Dict.CompareAndStore(ctx, c.keys.Served(), record.Rev, next.Encode()); errors.Is(err, gdict.ErrConflict) {
 			return every
 		}
 	}
-	x.ticks = next
+	x.ticks, x.tickedAt = next, x.stepAt
 	return 0
 }
 
 // forgetServed erases the old replies of the units that this member has found active all the time.
 func (x *replyExpiry) forgetServed(ctx context.Context, c *Conn, copies int) error {
-	before := timing.Now().Add(-c.Remember).Add(-c.Remember / 4).Truncate(time.Microsecond)
+	expired := func(now time.Time) time.Time { return now.Add(-c.Remember).Add(-c.Remember / 4) }
+	before := expired(x.stepAt)
 	if x.servedSince.After(before) {
 		return nil
 	}
-	return c.eraseReplies(ctx, storage.ReplyQuery{Before: before}, func(page []storage.Item) []storage.Item {
+	return c.eraseReplies(ctx, storage.ReplyQuery{Before: expired(x.stepDate).Truncate(time.Microsecond)}, func(page []storage.Item) []storage.Item {
 		return slices.DeleteFunc(page, func(r storage.Item) bool { return x.downAt[ownership.CopyOf(r.Of.Key, copies)].After(before) })
 	})
 }
@@ -132,7 +161,7 @@ func (c *Conn) forgetCopies(ctx context.Context) error {
 	for group := range dictstore.GroupsIn(c.Dict.View()) {
 		groups[delivery.TagOf(group, "", "").Group()] = group
 	}
-	now := timing.Now()
+	now := c.Clock.Date()
 	q := storage.ReplyQuery{From: now.Add(copyAhead / 2), Before: now.Add(copyAhead - c.Remember/4).Truncate(time.Microsecond)}
 	err := c.eraseReplies(ctx, q, func(page []storage.Item) []storage.Item {
 		asked, isPending := map[string][]string{}, map[delivery.Tag]bool{}

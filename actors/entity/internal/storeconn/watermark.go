@@ -56,11 +56,11 @@ func (c *Conn) tendWatermark(ctx context.Context, within, age time.Duration) {
 	w.isChecked = w.isChecked || known == 0 || c.checkWatermark(ctx, known)
 	var hasLost bool
 	c.monitor.seen.locked(func() { hasLost = !c.monitor.seen.loss.Since.IsZero() })
-	mayRaise := w.isChecked && !hasLost && time.Since(timing.FromMicros(known)).Abs() >= age
+	mayRaise := w.isChecked && !hasLost && c.Clock.Cluster.Until(timing.FromMicros(known)).Abs() >= age
 	if !mayRaise || !w.isDue.Swap(false) {
 		return
 	}
-	next := max(known+1, timing.Micros(time.Now()))
+	next := max(known+1, timing.Micros(c.Clock.Date()))
 	err := c.openWatermark(ctx, next)
 	if errors.Is(err, storage.ErrWentBack) { // a member that was running finds that loss by itself
 		err = c.openWatermark(ctx, next)

@@ -4,6 +4,8 @@ package timing
 import (
 	"context"
 	"time"
+
+	"github.com/gendac/gendac/internal/clustertime"
 )
 
 // MaxYear is the last year in which a durable message may be due.
@@ -25,7 +27,7 @@ func FromMicros(micros uint64) time.Time {
 	return time.UnixMicro(int64(micros))
 }
 
-// Now returns the time as precisely as a Store keeps it.
+// Now returns the member's own wall clock as precisely as a Store keeps it. For a time that decides anything, use Uptime.Date.
 func Now() time.Time { return time.UnixMicro(time.Now().UnixMicro()) }
 
 // RoundUp returns the first time that a Store can keep and that is not before t.
@@ -54,8 +56,14 @@ func Signal(c chan<- struct{}) {
 	}
 }
 
-// An Uptime is the monotonic clock of one activation of a unit.
-type Uptime struct{ Start time.Time }
+// An Uptime is the monotonic clock of one activation of a unit, and the unit's way to the cluster's time.
+type Uptime struct {
+	Start   time.Time
+	Cluster *clustertime.Clock
+}
+
+// Date returns the cluster's time as precisely as a Store keeps it.
+func (c Uptime) Date() time.Time { return time.UnixMicro(c.Cluster.Now().UnixMicro()) }
 
 // Now returns the time since the start. It is never zero.
 func (c Uptime) Now() time.Duration { return time.Since(c.Start) + 1 }

@@ -5,6 +5,7 @@ package platform
 import (
 	"io"
 	"testing"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -21,6 +22,8 @@ type Site struct {
 	Spec    *spec.Spec // Spec includes the members: see spec.Spec.With
 	Program func(member string) node.Config
 	Logs    io.Writer // may be nil
+	// WallError returns how far a member's wall clock is ahead of time.Now at present; nil: all are right.
+	WallError func(member string) time.Duration
 }
 
 // A Platform runs processes, and restarts none by itself. Only the scene's goroutine may call Start.
