@@ -31,8 +31,8 @@ func TestAThinMemberWaitsUntilAGroupVotesWithoutARemovedMember(t *testing.T) {
 		for _, voter := range slices.Backward(running[:3]) {
 			dict := gdict.New()
 			var err error
-			cfg := genleader.Config{Behaviour: dict.Behaviour(), Timing: genleader.Timing{Heartbeat: time.Second, Election: 5 * time.Second}}
-			if slow, err = voter.Groups.Open("slow", cfg, dict.Attach); err != nil {
+			cfg := genleader.Config{Behaviour: dict.Behaviour(), Timing: genleader.Timing{Heartbeat: time.Second, Election: 5 * time.Second, Lease: 10 * time.Second, StartAfter: 13 * time.Second}}
+			if slow, err = voter.Groups.Open("slow", cfg, func(g *genleader.Group) { dict.Attach(g) }); err != nil {
 				t.Error(err)
 				return
 			}

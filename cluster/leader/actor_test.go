@@ -230,8 +230,8 @@ func TestAnInstanceThatFailedIsTriedAgain(t *testing.T) {
 		c.mu.Lock()
 		c.failing, c.lines = false, nil
 		c.mu.Unlock()
-		c.pass(20 * time.Second)
-		c.happened("a1 normal epoch 2")
+		c.pass(3 * time.Second)
+		c.happened("a1 normal epoch 8")
 	})
 }
 

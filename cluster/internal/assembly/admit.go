@@ -178,7 +178,7 @@ func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) 
 			}
 		}
 		presences := n.registrar.presences(s, time.Now(), n.group.View())
-		noteDepartures(presences, s, n.records)
+		noteKept(presences, s, n.records)
 		verdict = admission.Judge(admission.Counted(s, asked.Member.Name, presences), asked, presences[asked.Member.Name])
 		if verdict.Code != admission.Admitted || (was.Member == asked.Member && was.Addr == asked.Addr) {
 			return nil, nil
@@ -303,7 +303,8 @@ func (n *Member) forgettable(s *store.Specification) (erased []store.Record, _ e
 		return nil, nil
 	}
 	presences := n.registrar.presences(s, time.Now(), n.group.View())
-	noteDepartures(presences, s, n.records)
+	noteDepartures(presences, s, n.records.Membership().Members)
+	noteKept(presences, s, n.records)
 	records := sync.OnceValue(func() store.View { return n.records.View() })
 	for _, name := range slices.Sorted(maps.Keys(presences)) {
 		a, p := s.Admissions.ByName[name], presences[name]
@@ -321,18 +322,25 @@ func (n *Member) forgettable(s *store.Specification) (erased []store.Record, _ e
 	return erased, nil
 }
 
-// noteDepartures adds to the presences who has left under an earlier leader, and whom a standing wish names.
-func noteDepartures(presences map[string]admission.Presence, s *store.Specification, records *store.Cache) {
-	for _, m := range records.Membership().Members {
+// noteDepartures adds to the presences who has left under an earlier leader.
+func noteDepartures(presences map[string]admission.Presence, s *store.Specification, published []model.MemberStatus) {
+	for _, m := range published {
 		if p, admitted := presences[m.Member.Name]; admitted && m.State == model.Left && m.Member == s.Admissions.ByName[m.Member.Name].Member {
 			p.State = model.Left
 			presences[m.Member.Name] = p
 		}
 	}
+}
+
+// noteKept adds to the leader's presences whom a standing wish names, and whether those members have left.
+func noteKept(presences map[string]admission.Presence, s *store.Specification, records *store.Cache) {
+	kept := map[string]admission.Presence{}
 	for _, w := range records.Wishes() {
 		if p, admitted := presences[w.Member]; admitted && w.Holds() && w.What.Stands() {
 			p.IsWished = true
-			presences[w.Member] = p
+			kept[w.Member] = p
 		}
 	}
+	noteDepartures(kept, s, records.Membership().Members)
+	maps.Copy(presences, kept)
 }
