@@ -48,6 +48,9 @@ const (
 // Diagnose says what is wrong in a cluster, with a remedy for each: the most urgent finding first. It finds nothing if all is well.
 func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 	found := majority(o.Status)
+	if o.Status.Leader == "" {
+		found[0] = withStarvation(found[0], members)
+	}
 	var heard []Checkup
 	for _, c := range members {
 		if c.Err != "" {
@@ -90,6 +93,18 @@ func (c Checkup) ownAlarms(o Overview) (found []Alarm) {
 		}
 	}
 	return found
+}
+
+// withStarvation adds to the alarm no-leader that a member lacks processor time, if one says so.
+func withStarvation(noLeader Alarm, members []Checkup) Alarm {
+	for _, c := range members {
+		if i := slices.IndexFunc(c.Alarms, func(a Alarm) bool { return a.Name == model.AlarmCPUStarved }); i >= 0 {
+			noLeader.Text += "; " + c.Member + " is short of processor time"
+			noLeader.Remedy += "; if they run, " + c.Alarms[i].Remedy
+			break
+		}
+	}
+	return noLeader
 }
 
 // inTransition names units that should be running and are not. If that lasts, or a unit has no active, the leader raises a critical alarm.

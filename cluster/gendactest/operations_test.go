@@ -131,6 +131,7 @@ func TestOperations(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
 		playReleases(t, seed)
 		playTrees(t, seed, total)
+		playForwarders(t, seed, total)
 		playPayouts(t, seed, total)
 		playThin(t, seed, k, total)
 		playTickets(t, seed, total)

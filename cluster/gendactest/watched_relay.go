@@ -4,6 +4,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 var _ app.Relay = (*watchedApp)(nil)
@@ -14,5 +15,14 @@ func (w *watchedApp) Relay(ctx *app.Context, envelope *actor.MessageEnvelope) {
 		relay.Relay(ctx, envelope)
 		return
 	}
-	w.Receive(ctx, envelope.Message)
+	msg := envelope.Message
+	if call, is := msg.(*process.Request); is { // the controller leaves this to a relay
+		self := ctx.System().NewLocalPID(ctx.Instance())
+		call = call.Delegate(self, self)
+		if !call.Take() {
+			return
+		}
+		msg = call
+	}
+	w.Receive(ctx, msg)
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/gendac/gendac/internal/clustertime"
 )
 
-// writeTimeout bounds one write. Its outcome is in the dictionary, so an unknown one does no harm.
+// writeTimeout bounds one write, unless the lease is longer. Its outcome is in the dictionary, so an unknown one does no harm.
 const writeTimeout = 2 * time.Second
 
 // A Config describes the actor that plans while its member leads.
@@ -143,7 +143,11 @@ func (h *shell) withhold(e withhold) {
 
 // write runs in a goroutine of its own; its only result is the written event.
 func (h *shell) write(w write) {
-	ctx, cancel := context.WithTimeout(context.Background(), writeTimeout)
+	within := writeTimeout
+	if s := h.Records.Specification(); s != nil { // a write takes as many trips as a renewal
+		within = max(within, s.Spec.Timing.Lease.Std())
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), within)
 	defer cancel()
 	h.system.Root.Send(h.self, written{gen: w.gen, outcomes: store.Write(ctx, h.Dict.InTerm(w.term), w.records)})
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/internal/deep"
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/remoting"
@@ -122,7 +123,8 @@ func (n *Node) hooks() assembly.Hooks {
 		},
 		Leader: func(c *leader.Config) { c.Observe = n.telemetry.Hooks.Turned },
 		Alarms: func() []admin.Alarm {
-			return n.added.after(slices.Concat(n.certificateAlarms(), n.balancers.alarms(), n.directory.alarms(), n.survivors.alarms(time.Now()), n.namesakes.alarms(n.cfg.now())))
+			strain := fitness.StrainAlarms(process.GateOf(n.system).Strain())
+			return n.added.after(slices.Concat(strain, n.certificateAlarms(), n.balancers.alarms(), n.directory.alarms(), n.survivors.alarms(time.Now()), n.namesakes.alarms(n.cfg.now())))
 		},
 		Leaving: n.audit.leave, Closing: n.closeServices, Closed: n.closeLinks,
 	}

@@ -16,7 +16,7 @@ func (p Program) mayReplace(current *spec.Spec) error {
 	for _, g := range current.Groups {
 		switch l, isKept := own[g.Name]; {
 		case !isKept && !p.editAdds(g.Name):
-			return fmt.Errorf("the program lacks the group %s: to remove it, apply what --print-spec prints, with --stop-removed; "+
+			return fmt.Errorf("the program lacks the group %s: to remove it, apply what --print-spec prints, with --stop-removed and the cluster's timing; "+
 				"to keep it, start the members with -f and the cluster's specification", g.Name)
 		case !isKept || l.apps != nil:
 		case g.Copies > 1:

@@ -52,7 +52,7 @@ func (r *Remoting) dialLink(ctx context.Context, addr string, control bool) (net
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout+r.ownDelay())
 	defer cancel()
 	conn, err := connect(ctx, addrs)
 	if err == nil && control {
@@ -68,7 +68,7 @@ func (r *Remoting) probe(addr string, timeout time.Duration) error {
 		return err
 	}
 	r.checkReachableFrom(addrs[0])
-	ctx, cancel := context.WithTimeout(r.quit, timeout+time.Duration(len(addrs)-1)*nextAddressAfter)
+	ctx, cancel := context.WithTimeout(r.quit, timeout+r.ownDelay()+time.Duration(len(addrs)-1)*nextAddressAfter)
 	defer cancel()
 	conn, err := connect(ctx, addrs)
 	if err != nil {
@@ -80,6 +80,9 @@ func (r *Remoting) probe(addr string, timeout time.Duration) error {
 	}
 	return nil
 }
+
+// ownDelay is the part of a dial that this process may spend waiting for a processor, which says nothing about the peer.
+func (r *Remoting) ownDelay() time.Duration { return min(2*r.out.congestion.delay(), handshakeTimeout) }
 
 func outcomeOf(err error) outcome {
 	switch _, fromDNS := errors.AsType[*net.DNSError](err); {

@@ -86,8 +86,8 @@ spec:
             - {name: CONSUL_HTTP_TOKEN, valueFrom: {secretKeyRef: {name: gendac-consul, key: token, optional: true}}}
           ports: [{name: members, containerPort: 7100}, {name: metrics, containerPort: 9464}]
           startupProbe: {exec: {command: [gendac, alive]}, periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 150}
-          livenessProbe: {exec: {command: [gendac, alive]}, periodSeconds: 5, timeoutSeconds: 3, terminationGracePeriodSeconds: 5}
-          readinessProbe: {exec: {command: [gendac, ready]}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2}
+          livenessProbe: {exec: {command: [gendac, alive]}, periodSeconds: 5, timeoutSeconds: 15, terminationGracePeriodSeconds: 5}
+          readinessProbe: {exec: {command: [gendac, ready]}, periodSeconds: 3, timeoutSeconds: 15, failureThreshold: 2}
           resources:
             requests: {cpu: 100m, memory: 128Mi} # no limit of CPU: a throttled member may lose its lease
           securityContext:
@@ -163,8 +163,8 @@ spec:
             - {name: CONSUL_HTTP_TOKEN, valueFrom: {secretKeyRef: {name: gendac-consul, key: token, optional: true}}}
           ports: [{name: members, containerPort: 7100}, {name: metrics, containerPort: 9464}, {name: application, containerPort: 8080}]
           startupProbe: {exec: {command: [gendac, alive]}, periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 150}
-          livenessProbe: {exec: {command: [gendac, alive]}, periodSeconds: 5, timeoutSeconds: 3, terminationGracePeriodSeconds: 5}
-          readinessProbe: {exec: {command: [gendac, ready, --proven]}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2}
+          livenessProbe: {exec: {command: [gendac, alive]}, periodSeconds: 5, timeoutSeconds: 15, terminationGracePeriodSeconds: 5}
+          readinessProbe: {exec: {command: [gendac, ready, --proven]}, periodSeconds: 3, timeoutSeconds: 15, failureThreshold: 2}
           resources:
             requests: {cpu: 100m, memory: 128Mi} # no limit of CPU: a throttled member may lose its lease
           securityContext:

@@ -1,0 +1,222 @@
+package platform_test
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/types/known/emptypb"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/cluster/gendactest/internal/platform"
+	"github.com/gendac/gendac/cluster/program"
+)
+
+// A callHandler is the same code in every kind of user code. It answers with its error, or else forwards the call if it returns a PID.
+type callHandler func(*actor.ActorSystem) (*actor.PID, error)
+
+type (
+	handlingServer struct {
+		genserver.Defaults
+		handle callHandler
+	}
+	handlingAnswerer struct{ handle callHandler }
+	handlingApp      struct {
+		app.Defaults
+		handle callHandler
+	}
+)
+
+func (h callHandler) receive(ctx actor.Context) {
+	if _, is := ctx.Message().(*emptypb.Empty); !is {
+		return
+	}
+	if to, _ := h(ctx.ActorSystem()); to != nil {
+		ctx.Forward(to)
+		return
+	}
+	ctx.Respond(ctx.Message())
+}
+
+func (h callHandler) serve(system *actor.ActorSystem, msg any, forward func(*actor.PID)) {
+	if call, is := msg.(*process.Request); is {
+		if to, err := h(system); to != nil {
+			forward(to)
+		} else {
+			process.Respond(call.From, call.Body, err)
+		}
+	}
+}
+
+func (s handlingServer) HandleCall(ctx *genserver.Context, _ genserver.From, _ any) genserver.Return {
+	s.handle.serve(ctx.ActorSystem(), ctx.Message(), ctx.Forward)
+	return genserver.NoReply()
+}
+
+func (handlingAnswerer) AnswersCalls() {}
+
+func (a handlingAnswerer) Receive(ctx actor.Context) {
+	a.handle.serve(ctx.ActorSystem(), ctx.Message(), ctx.Forward)
+}
+
+func (handlingApp) Start(*app.Context, app.Start) error { return nil }
+
+func (a handlingApp) Receive(role *app.Context, msg any) {
+	a.handle.serve(role.System(), msg, func(to *actor.PID) { role.System().Root.Send(to, msg) })
+}
+
+// playHandler runs a handler as the pairs and entities that handlerGroups names.
+func playHandler(t *testing.T, h callHandler, scene func(*cell)) {
+	playCell(t, way{declare: func(c *code) release {
+		p := program.Program{Groups: []program.Group{ledgerPair(c), program.Pair("app", func() app.App { return handlingApp{handle: h} })}}
+		for name, props := range map[string]*actor.Props{
+			"plain":    actor.PropsFromFunc(h.receive),
+			"server":   genserver.Props(func() genserver.Server { return handlingServer{handle: h} }),
+			"answerer": actor.PropsFromProducer(func() actor.Actor { return handlingAnswerer{h} }),
+		} {
+			p.Groups = append(p.Groups, program.Pair(name, props))
+			p.Entities = append(p.Entities, entity.OfProps(name+"s", props, entity.Config{}))
+		}
+		return actorRelease(group, p)
+	}}, idle, steady, scene)
+}
+
+// handlerGroups are pairs, and in the plural entities.
+var handlerGroups = []string{"plain", "server", "answerer", "app", "plains", "servers", "answerers"}
+
+func callHandlerOf(from platform.Process, name string, within time.Duration) error {
+	ctx, cancel := context.WithTimeout(context.Background(), within)
+	defer cancel()
+	if name[len(name)-1] == 's' {
+		_, err := entity.Call[*emptypb.Empty](ctx, entity.In(name, from.Active), "key", &emptypb.Empty{})
+		return err
+	}
+	target, err := from.Active(name)
+	if err == nil {
+		_, err = active.Call[*emptypb.Empty](ctx, target, &emptypb.Empty{})
+	}
+	return err
+}
+
+// A refuser treats messages as an application does whose role has just ended.
+type refuser struct{ actor.Process }
+
+func (r refuser) SendUserMessage(me *actor.PID, envelope any) {
+	if call, is := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); is {
+		call.Refuse(me)
+		return
+	}
+	r.Process.SendUserMessage(me, envelope)
+}
+
+func TestACallThatAHandlerHasSeenIsNeverNotDone(t *testing.T) {
+	for name, h := range map[string]callHandler{
+		"forwards to nobody": func(s *actor.ActorSystem) (*actor.PID, error) { return s.NewLocalPID("nobody"), nil },
+		"forwards, and is refused": func(s *actor.ActorSystem) (*actor.PID, error) {
+			pid, _ := s.ProcessRegistry.Add(refuser{s.DeadLetter}, "refuser")
+			return pid, nil
+		},
+		"crashes on ErrNoProc": func(*actor.ActorSystem) (*actor.PID, error) { panic(process.ErrNoProc) },
+		"crashes on ErrNobody": func(*actor.ActorSystem) (*actor.PID, error) { panic(active.ErrNobody) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			var runs atomic.Int64
+			playHandler(t, func(s *actor.ActorSystem) (*actor.PID, error) { runs.Add(1); return h(s) }, func(c *cell) {
+				for _, from := range c.Running() {
+					for _, to := range handlerGroups {
+						err := callHandlerOf(from, to, 2*time.Second)
+						saysNotDone := errors.Is(err, process.ErrNoProc) || errors.Is(err, active.ErrNobody)
+						isUndone := errors.Is(err, entity.ErrCrashed)
+						if n := runs.Swap(0); n != 1 || err == nil || (saysNotDone && !isUndone) {
+							t.Errorf("from %s, %s has run %d times: %v", from.Name, to, n, err)
+						}
+					}
+					c.pass(5 * time.Second)
+				}
+			})
+		})
+	}
+}
+
+// TestCallsToALostChildCountAsFailing plays the row neverReplies with a top actor that forwards to a child that has ended.
+func TestCallsToALostChildCountAsFailing(t *testing.T) {
+	for _, caller := range []way{wayOf(func(*code) []program.Group { return nil }), futures} {
+		for _, m := range []moment{steady, rollout} {
+			playCell(t, way{declare: func(c *code) release {
+				r := caller.declare(c)
+				r.program.Groups = []program.Group{program.Pair(group, actor.PropsFromFunc(func(ctx actor.Context) {
+					id, is := ctx.Message().(*wrapperspb.StringValue)
+					switch {
+					case !is:
+					case c.enter(app.From(ctx), id.GetValue()) == nil:
+						ctx.Respond(&emptypb.Empty{})
+					default:
+						ctx.Forward(ctx.ActorSystem().NewLocalPID(group + "/child"))
+					}
+				})).On("worker")}
+				return r
+			}}, neverReplies, m, moments[m])
+		}
+	}
+}
+
+func TestABacklogOfCallersThatHaveGoneDrains(t *testing.T) {
+	for _, to := range []string{"plain", "server", "app", "servers"} {
+		t.Run(to, func(t *testing.T) {
+			var stall, failed atomic.Int64
+			playHandler(t, func(*actor.ActorSystem) (*actor.PID, error) {
+				time.Sleep(50*time.Millisecond + time.Duration(stall.Swap(0)))
+				return nil, nil
+			}, func(c *cell) {
+				var clients sync.WaitGroup
+				end, members := time.Now().Add(65*time.Second), c.Running()
+				for i := range 60 {
+					time.Sleep(5 * time.Second / 60)
+					clients.Go(func() {
+						for time.Now().Before(end) {
+							if callHandlerOf(members[i%len(members)], to, 2*time.Second) != nil {
+								failed.Add(1)
+								continue
+							}
+							time.Sleep(5 * time.Second)
+						}
+					})
+				}
+				stall.Store(int64(8 * time.Second))
+				c.pass(40 * time.Second)
+				c.want(failed.Swap(0) > 0, "the long message has failed no call")
+				clients.Wait()
+				c.want(failed.Load() == 0, "%d calls have failed after 40 s", failed.Load())
+				var skipped int64
+				for _, p := range members {
+					skipped += process.Outcomes(p.System).Skipped()
+				}
+				c.want(skipped > 0 || to == "servers", "no skipped call is counted")
+			})
+		})
+	}
+}
+
+func TestLateCallsAreDoneWhileNobodyWaitsBehindThem(t *testing.T) {
+	var runs atomic.Int64
+	playHandler(t, func(*actor.ActorSystem) (*actor.PID, error) {
+		runs.Add(1)
+		time.Sleep(100 * time.Millisecond)
+		return nil, nil
+	}, func(c *cell) {
+		for range 300 {
+			_ = callHandlerOf(c.Running()[0], "plain", 25*time.Millisecond)
+		}
+		c.pass(30 * time.Second)
+		c.want(runs.Load() == 300, "%d of 300 calls were done", runs.Load())
+	})
+}

@@ -1,0 +1,28 @@
+package fitness
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/sched"
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// StrainAlarms takes the result of sched.Gate.Strain.
+func StrainAlarms(s sched.Strain, counts bool) []admin.Alarm {
+	if !counts {
+		return nil
+	}
+	t := spec.LenientTiming()
+	for t.Lease.Std() < s.SafeLease() {
+		t = spec.Timing{Election: 2 * t.Election, Lease: 2 * t.Lease, StartAfter: 2 * t.StartAfter, ClockMargin: 2 * t.ClockMargin}
+	}
+	return []admin.Alarm{admin.Alarm{
+		Name: model.AlarmCPUStarved, Since: s.Since,
+		Text: fmt.Sprintf("%s: goroutines have waited %v for a processor, which can cost the lease and the leader", model.AlarmCPUStarved, s.Delay.Round(10*time.Millisecond)),
+		Remedy: fmt.Sprintf("bound the program's concurrent work, or add processors; or run gendac spec show > cluster.yaml, "+
+			"set timing: {election: %v, lease: %v, start_after: %v, clock_margin: %v} there, and run gendac apply -f cluster.yaml", t.Election, t.Lease, t.StartAfter, t.ClockMargin),
+	}.Declared()}
+}

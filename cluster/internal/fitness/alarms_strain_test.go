@@ -1,0 +1,23 @@
+package fitness
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/sched"
+	"github.com/gendac/gendac/cluster/admin"
+)
+
+func TestAStarvedMemberNamesATimingAndExplainsNoLeader(t *testing.T) {
+	for delay, want := range map[time.Duration]string{200 * time.Millisecond: "lease: 10s", 2 * time.Second: "lease: 20s"} {
+		alarms := StrainAlarms(sched.Strain{Delay: delay}, true)
+		if !strings.Contains(alarms[0].Remedy, want) {
+			t.Errorf("for %v: %s", delay, alarms[0].Remedy)
+		}
+		found := admin.Diagnose(admin.Overview{}, []admin.Checkup{{Member: "s2", Alarms: alarms}}, time.Now())
+		if !strings.Contains(found[0].Text, "no leader") || !strings.Contains(found[0].Text, "s2 is short of processor time") {
+			t.Errorf("the doctor says %q", found[0].Text)
+		}
+	}
+}
