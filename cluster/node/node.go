@@ -70,11 +70,11 @@ func Start(cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	cfg.Spec = deep.Copy(cfg.Spec) // the caller may share its own, or edit and apply it
 	given := cfg
 	if err := cfg.complete(); err != nil {
 		return nil, err
 	}
-	cfg.Spec = deep.Copy(cfg.Spec) // the caller may edit its own, and apply it
 	outlived := &survivors{}
 	preflight := cfg.runCommands(given, outlived.add)
 	own, err := store.NewSpecification(cfg.Spec)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/archive"
+	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/node/internal/restore"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -53,6 +54,7 @@ func Restore(ctx context.Context, cfg RestoreConfig) (Restored, error) {
 		cfg.Progress = func(string, int64, int64) {}
 	}
 	if cfg.Spec != nil {
+		cfg.Spec = deep.Copy(cfg.Spec) // Validate fills in defaults
 		if err := cfg.Spec.Validate(); err != nil {
 			return Restored{}, err
 		}

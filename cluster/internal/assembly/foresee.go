@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/placement"
@@ -61,6 +62,7 @@ func supposition(s *store.Specification, what admin.Supposition, now time.Time) 
 		suppose.Wishes[i] = w
 	}
 	if what.Spec != nil {
+		what.Spec = deep.Copy(what.Spec) // Validate fills in defaults
 		if err := what.Spec.Validate(); err != nil {
 			return suppose, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
 		}
