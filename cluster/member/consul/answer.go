@@ -84,10 +84,10 @@ func (c checked) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, nil
 }
 
-// judge returns an *AnswerError unless resp is an answer that Consul's interface has for this request.
+// judge returns an *AnswerError unless resp is an answer that Consul's interface has for this request. The path may have the prefix of a proxy.
 func judge(r *http.Request, resp *http.Response) error {
 	isJSON := hasType(resp, "application/json")
-	if strings.HasPrefix(r.URL.Path, "/v1/agent/health/service/id/") {
+	if strings.Contains(r.URL.Path, "/v1/agent/health/service/id/") {
 		switch resp.StatusCode {
 		case http.StatusNotFound, http.StatusTooManyRequests, http.StatusServiceUnavailable:
 			if isJSON { // no such service, a warning, a critical one; anything else is text
@@ -96,13 +96,13 @@ func judge(r *http.Request, resp *http.Response) error {
 		}
 	}
 	switch {
-	case resp.StatusCode == http.StatusNotFound && strings.HasPrefix(r.URL.Path, "/v1/kv/") && resp.Header.Get("X-Consul-Index") != "":
+	case resp.StatusCode == http.StatusNotFound && strings.Contains(r.URL.Path, "/v1/kv/") && resp.Header.Get("X-Consul-Index") != "":
 		return nil // no such key
 	case resp.StatusCode != http.StatusOK:
 		return refusal(resp)
 	case r.Method == http.MethodPut && resp.ContentLength > 0 && !isJSON, r.Method == http.MethodGet && !isJSON:
 		return notConsul(resp, fmt.Sprintf("an answer of type %q", resp.Header.Get("Content-Type")))
-	case strings.HasPrefix(r.URL.Path, "/v1/health/"):
+	case strings.Contains(r.URL.Path, "/v1/health/"):
 		for header, least := range map[string]uint64{"X-Consul-Index": 1, "X-Consul-LastContact": 0} {
 			got := resp.Header.Get(header)
 			if n, err := strconv.ParseUint(got, 10, 63); err != nil || n < least {

@@ -260,3 +260,13 @@ func TestFilesThatCannotBeUsedAreRefusedByField(t *testing.T) {
 		t.Errorf("TLS without https: %v, want a *member.Error about Consul", err)
 	}
 }
+
+func TestAnswersAreJudgedBehindAPathPrefix(t *testing.T) {
+	for path, isRight := range map[string]bool{"kv/founder": true, "agent/health/service/id/a": true, "agent/self": false} {
+		request, _ := http.NewRequest(http.MethodGet, "http://localhost/consul/v1/"+path, nil)
+		missing := &http.Response{StatusCode: http.StatusNotFound, Header: http.Header{"Content-Type": {"application/json"}, "X-Consul-Index": {"1"}}, Body: http.NoBody}
+		if err := judge(request, missing); (err == nil) != isRight {
+			t.Errorf("%s: %v", path, err)
+		}
+	}
+}

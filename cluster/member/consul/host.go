@@ -25,6 +25,7 @@ func (c config) Host(ctx context.Context) (string, error) {
 	if addr == "" {
 		addr = c.addr
 	}
+	addr, _, _ = strings.Cut(addr, "/") // the prefix of a proxy
 	if host, err := member.HostToward(addr); err == nil && !net.ParseIP(host).IsLoopback() {
 		return host, nil
 	}
