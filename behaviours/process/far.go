@@ -120,7 +120,7 @@ func (t *Port) send(address string, frame *wire.Frame) error {
 		return fmt.Errorf("%w: %w", ErrUnsupported, err) // a string that is not UTF-8
 	}
 	if err := t.carrier.Carry(address, data); err != nil {
-		return fmt.Errorf("%w: %w", ErrNodeDown, err)
+		return carrierError(err)
 	}
 	return nil
 }

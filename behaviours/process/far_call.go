@@ -102,8 +102,16 @@ func (t *Port) sendLean(address string, head, body []byte) (sent bool, err error
 	case errors.Is(err, errors.ErrUnsupported):
 		return false, nil
 	default:
-		return false, fmt.Errorf("%w: %w", ErrNodeDown, err)
+		return false, carrierError(err)
 	}
+}
+
+// carrierError is ErrNodeDown, unless the carrier has refused the frame itself.
+func carrierError(err error) error {
+	if errors.Is(err, ErrUnsupported) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", ErrNodeDown, err)
 }
 
 // answered takes the answer to a call, unless the call was of a former incarnation or has been given up.

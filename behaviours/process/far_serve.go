@@ -106,7 +106,7 @@ func (m *farMember) deliverPayload(seq uint64, reply payload) bool {
 		err = m.send(&wire.Answer{Ref: wireRef(ref), Body: reply.wire()})
 	}
 	if err != nil { // the reply may be too large: the caller need not wait for it
-		return m.fail(seq, fmt.Errorf("%w: %w", ErrBadReply, err))
+		return m.fail(seq, fmt.Errorf("%w: %v", ErrBadReply, err)) //nolint:errorlint // ErrUnsupported would say that the call was not handled
 	}
 	return true
 }

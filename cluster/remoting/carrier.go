@@ -18,10 +18,18 @@ var _ process.LeanCarrier = carrier{}
 
 // Carry implements process.Carrier.
 func (c carrier) Carry(address string, frame []byte) error {
-	if c.r.demand == nil || len(frame) > MaxBody || c.r.stopped.Load() { // such a frame must not wait for a link: it is refused
+	if len(frame) > MaxBody {
+		return tooLarge(address, len(frame))
+	}
+	if c.r.demand == nil || c.r.stopped.Load() { // such a frame must not wait for a link: it is refused
 		return c.r.carry(address, frame)
 	}
 	return c.r.demand.Carry(address, frame)
+}
+
+// tooLarge is process.ErrUnsupported too, so that no caller takes it for a lost connection.
+func tooLarge(address string, size int) error {
+	return fmt.Errorf("%w: %w: to %s: %d bytes, at most %d", process.ErrUnsupported, ErrTooLarge, address, size, MaxBody)
 }
 
 // CarryLean implements process.LeanCarrier.
@@ -51,7 +59,7 @@ func (r *Remoting) carryLean(address string, head, body []byte) error {
 	case r.stopped.Load():
 		return ErrStopped
 	case size > MaxBody:
-		return fmt.Errorf("%w: %q to %s: %d bytes, at most %d", ErrTooLarge, kindProcess, to.name, size, MaxBody)
+		return tooLarge(address, size)
 	}
 	w := r.out.mainWriter(to)
 	if w == nil {

@@ -1,0 +1,28 @@
+package remoting
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+func TestWhatIsTooLargeIsNoLostConnection(t *testing.T) {
+	a, b := pair(t)
+	large := wrapperspb.Bytes(make([]byte, MaxBody+1))
+	pid := b.system.Root.Spawn(actor.PropsFromFunc(func(c actor.Context) {
+		if _, is := c.Message().(*process.Request); is {
+			c.Respond(large)
+		}
+	}))
+	defer b.system.Root.Stop(pid)
+	for request, want := range map[*wrapperspb.BytesValue]error{large: process.ErrUnsupported, wrapperspb.Bytes(nil): process.ErrBadReply} {
+		_, err := process.Call[any](t.Context(), a.system, actor.NewPID(pid.GetAddress(), pid.GetId()), request)
+		if !errors.Is(err, want) || errors.Is(err, process.ErrNodeDown) {
+			t.Errorf("got %v, want %v", err, want)
+		}
+	}
+}
