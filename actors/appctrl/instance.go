@@ -140,7 +140,7 @@ func (i *instance) enter(c actor.Context, msg *enter) {
 		return i.app.Start(msg.ctx, msg.start)
 	})
 	if err != nil {
-		c.Send(i.control, startFailed{Gen: msg.gen, Err: err.Error(), Ended: errors.Is(err, app.ErrEnded), Final: errors.Is(err, app.ErrCannotStart)})
+		c.Send(i.control, startFailed{Gen: msg.gen, Err: reasonOf(err), Ended: errors.Is(err, app.ErrEnded), Final: errors.Is(err, app.ErrCannotStart)})
 		return
 	}
 	i.entered, i.serves = true, true
@@ -153,7 +153,7 @@ func (i *instance) pass(c actor.Context, msg *pass) {
 	done := phased{Gen: msg.gen}
 	if phaser, is := i.app.(app.Phaser); is {
 		if err := i.guard("Phase", func() error { return phaser.Phase(i.ctx, msg.name, msg.start) }); err != nil {
-			done.Err = err.Error()
+			done.Err = reasonOf(err)
 		}
 	}
 	c.Send(i.control, done)
@@ -163,7 +163,7 @@ func (i *instance) adopt(c actor.Context, msg *adopt) {
 	err := i.guard("ConfigChanged", func() error { return app.Reconfigure(i.app, i.ctx, msg.config) })
 	done := configured{Gen: msg.gen, Restart: errors.Is(err, app.ErrRestart)}
 	if err != nil {
-		done.Err = err.Error()
+		done.Err = reasonOf(err)
 	}
 	c.Send(i.control, done)
 }
@@ -186,7 +186,7 @@ func (i *instance) leave(c actor.Context, msg *leave) {
 		done.Handover, err = i.stop()
 	}
 	if err != nil {
-		done.Err = err.Error()
+		done.Err = reasonOf(err)
 	}
 	c.Send(i.control, done)
 }
@@ -235,7 +235,7 @@ func (i *instance) deliver(c actor.Context, msg any, through *active.Message) {
 		return nil
 	})
 	if err != nil {
-		c.Send(i.control, broke{Gen: i.gen, Reason: err.Error()})
+		c.Send(i.control, broke{Gen: i.gen, Reason: reasonOf(err)})
 		if call, is := msg.(*process.Request); is {
 			process.Respond(call.From, nil, &process.ExitError{Who: c.Self(), Reason: err, Taken: true})
 		}

@@ -12,7 +12,7 @@ func (i *instance) follow(c actor.Context, msg *follow) {
 	done := followed{Gen: msg.Gen}
 	if follower, is := i.app.(app.Follower); is {
 		if err := i.guard("Follow", func() error { return follower.Follow(i.ctx, msg.Active) }); err != nil {
-			done.Err = err.Error()
+			done.Err = reasonOf(err)
 		}
 	}
 	c.Send(i.control, done)
@@ -22,7 +22,7 @@ func (i *instance) maintain(c actor.Context, msg *maintain) {
 	done := followed{Gen: msg.Gen}
 	if maintainer, is := i.app.(app.Maintainer); is {
 		if err := i.guard("Maintain", func() error { return maintainer.Maintain(i.ctx, msg.On) }); err != nil {
-			done.Err = err.Error()
+			done.Err = reasonOf(err)
 		}
 	}
 	c.Send(i.control, done)

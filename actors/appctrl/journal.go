@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -120,7 +121,8 @@ func Replay(entries []Entry) error {
 
 // String is the entry for people.
 func (e Entry) String() string {
-	return fmt.Sprintf("%s %s: %s: %v -> %v, epoch %d", e.Time.Format(time.RFC3339Nano), e.Instance, e.Event, e.From, e.To, e.Epoch)
+	event := strings.Join(strings.Fields(e.Event), " ") // a panic may have several lines
+	return fmt.Sprintf("%s %s: %s: %v -> %v, epoch %d", e.Time.Format(time.RFC3339Nano), e.Instance, event, e.From, e.To, e.Epoch)
 }
 
 // kinds are all events, by the names of their types.

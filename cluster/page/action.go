@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/shell"
 	"github.com/gendac/gendac/cluster/internal/wishes"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -87,7 +88,7 @@ func actionOf(q url.Values) (a *action, err error) {
 		if err != nil || value == "" {
 			return nil, fmt.Errorf("%w: %s: %q: this order needs a %s", admin.ErrBadRequest, name, value, name)
 		}
-		a.Command += " " + quoted(value)
+		a.Command += " " + shell.Quote(value)
 	}
 	return a, nil
 }

@@ -71,14 +71,6 @@ func keyText(key string) string {
 	return key
 }
 
-// quoted is a word as a shell reads it.
-func quoted(word string) string {
-	if strings.Trim(word, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./-") == "" {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
-
 // bidiSpelled makes the characters visible that reorder a line. HTML escaping leaves them, so a user's text could disguise what stands beside it.
 var bidiSpelled = strings.NewReplacer(
 	"\u202a", `\u202a`, "\u202b", `\u202b`, "\u202c", `\u202c`, "\u202d", `\u202d`, "\u202e", `\u202e`,

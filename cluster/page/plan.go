@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/plural"
+	"github.com/gendac/gendac/cluster/internal/shell"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
@@ -165,7 +166,7 @@ func loadPlan(ctx context.Context, v *visit) (any, error) {
 	}
 	for _, event := range []string{"down", "kill", "block"} {
 		for _, member := range v.Query[event] {
-			p.Command += " --if " + quoted(event+" "+member)
+			p.Command += " --if " + shell.Quote(event+" "+member)
 		}
 	}
 	if what.Spec != nil {

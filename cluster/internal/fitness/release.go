@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/behaviours/outcome"
 	"github.com/gendac/gendac/behaviours/shape"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/shell"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -83,7 +84,7 @@ func CallAlarms(all []Tallied) (alarms []admin.Alarm) {
 // TrialAlarm says that a revision has failed. The group is empty if the failure is not that of one.
 func TrialAlarm(revision, group, why string, since time.Time) admin.Alarm {
 	text := fmt.Sprintf("%s: revision %s has failed its trial: %.500s", model.AlarmTrialFailed, revision, strings.Join(strings.Fields(why), " "))
-	return admin.Alarm{Name: model.AlarmTrialFailed, Unit: group, Since: since, Text: text, Remedy: "roll back, or roll out a corrected revision; if this one is good, run gendac approve " + revision}.Declared()
+	return admin.Alarm{Name: model.AlarmTrialFailed, Unit: group, Since: since, Text: text, Remedy: "roll back, or roll out a corrected revision; if this one is good, run gendac approve " + shell.Quote(revision)}.Declared()
 }
 
 // DeathAlarms take the names of the processes that were lost on trial, by revision.
