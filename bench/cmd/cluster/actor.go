@@ -3,6 +3,7 @@ package main
 import (
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/types/known/emptypb"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/app"
 )
@@ -15,12 +16,15 @@ type unitActor struct {
 
 func (a *unitActor) Receive(ctx actor.Context) {
 	var err error
-	switch ctx.Message().(type) {
+	switch msg := ctx.Message().(type) {
 	case *actor.Started:
 		a.role = app.From(ctx)
 		err = a.unit.Start(a.role, app.Start{Role: app.Active, Epoch: a.role.Epoch()})
 	case *emptypb.Empty:
 		ctx.Respond(ctx.Message())
+	case *wrapperspb.StringValue:
+		count, _ := a.role.Dict().UpdateCounter(a.role, msg.GetValue(), 1) // the customer takes zero for a failure
+		ctx.Respond(wrapperspb.Int64(count))
 	case *actor.Stopping:
 		_, err = a.unit.Stop(a.role)
 	}

@@ -28,21 +28,31 @@ const (
 
 // A gap is what one caller has seen of one fault.
 type gap struct {
-	fault, unit int // by their places in the activity
-	length      int64
-	failed      int
+	fault, unit     int // by their places in the activity
+	length          int64
+	failed          int
+	requests, wrong int // the requests of the member's customers, and those that went wrong
 }
 
 // callWords has a member call the active of a unit.
 func callWords(ctx context.Context, n *node.Node, units []spec.Unit, r *recorder, words map[string]func()) {
 	var caller sync.WaitGroup
 	var hungUp chan struct{}
+	var target *active.Target
+	var load *customers
+	words[wordCustomers] = func() {
+		load = startCustomers(ctx, target)
+		_ = wait(ctx, 10*customerPause) // all are at work before the drain
+		r.write(record{kind: wrote})
+	}
+	words[wordDismiss] = func() { r.write(load.stop()) }
 	words[wordHangUp] = func() {
 		close(hungUp)
 		caller.Wait()
 	}
 	call := func(unit string) {
-		target, err := n.Active(unit)
+		var err error
+		target, err = n.Active(unit)
 		if err == nil {
 			_, err = active.Call[*emptypb.Empty](ctx, target, &emptypb.Empty{})
 		}
@@ -99,8 +109,13 @@ func (r *run) underCalls(ctx context.Context, member int, cause string, do func(
 			called[(member+1+i)%r.workers()] = units[(2*i+1)*len(units)/(2*callers)]
 		}
 	}
+	isPlanned := cause == causeDrain || cause == causeRolling
 	for caller, unit := range called {
-		if _, err := r.ask(ctx, caller, fmt.Sprint(wordCall, " ", unit)); err != nil {
+		_, err := r.ask(ctx, caller, fmt.Sprint(wordCall, " ", unit))
+		if err == nil && isPlanned {
+			_, err = r.ask(ctx, caller, wordCustomers)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -112,10 +127,16 @@ func (r *run) underCalls(ctx context.Context, member int, cause string, do func(
 	}
 	for caller, unit := range called {
 		seen, err := r.ask(ctx, caller, wordHangUp)
+		var load record
+		if err == nil && isPlanned {
+			load, err = r.ask(ctx, caller, wordDismiss)
+		}
 		if err != nil {
 			return err
 		}
-		r.activity.gaps = append(r.activity.gaps, gap{fault: fault, unit: unit, length: int64(seen.value), failed: int(seen.unit)})
+		r.activity.gaps = append(r.activity.gaps, gap{
+			fault: fault, unit: unit, length: int64(seen.value), failed: int(seen.unit), requests: int(load.value), wrong: int(load.unit),
+		})
 	}
 	return nil
 }
@@ -128,6 +149,9 @@ type gapped struct {
 	Max     float64 `json:"max_ms"`
 	Outage  float64 `json:"outage_p50_ms"` // the outage of the units that were called
 	Failed  int     `json:"failed_calls"`
+	// Writes counts the calls and messages of the customers in drains. Wrong counts those that failed, or were lost, doubled or out of order.
+	Writes int `json:"writes"`
+	Wrong  int `json:"wrong_writes"`
 }
 
 func gappedBy(cause string, times []*activity) gapped {
@@ -141,6 +165,8 @@ func gappedBy(cause string, times []*activity) gapped {
 			}
 			gaps = append(gaps, g.length)
 			sum.Failed += g.failed
+			sum.Writes += g.requests
+			sum.Wrong += g.wrong
 			for _, o := range a.outages() {
 				if o.unit == g.unit && o.since == f.at {
 					outages = append(outages, o.over-o.began)
@@ -156,12 +182,15 @@ func gappedBy(cause string, times []*activity) gapped {
 }
 
 func gapSheet(results []result) sheet {
-	s := sheet{heads: []string{"members", "units", "cause", "callers", "gap p50 ms", "gap max ms", "their outage p50 ms", "gap over outage", "failed calls"}}
+	s := sheet{heads: []string{
+		"members", "units", "cause", "callers", "gap p50 ms", "gap max ms", "their outage p50 ms", "gap over outage", "failed calls",
+		"writes", "failed, lost or doubled",
+	}}
 	for _, r := range results {
 		for _, g := range r.Gaps {
 			s.Rows = append(s.Rows, []string{
 				fmt.Sprint(r.Members), fmt.Sprint(r.Units), g.Cause, fmt.Sprint(g.Callers),
-				short(g.P50), short(g.Max), short(g.Outage), ratio(g.P50, g.Outage), fmt.Sprint(g.Failed),
+				short(g.P50), short(g.Max), short(g.Outage), ratio(g.P50, g.Outage), fmt.Sprint(g.Failed), fmt.Sprint(g.Writes), fmt.Sprint(g.Wrong),
 			})
 		}
 	}

@@ -32,6 +32,7 @@ func TestSmallRunsMeasureTheirFaults(t *testing.T) {
 		{"-units 10 -mix pair,pool,each,partition -discovery static,consul -actors -kill every=100ms", consul, "gendac gendac", []string{"kill", "leader"}},
 		{"-units 10 -mix pair,pool,each,partition -discovery consul -servers 3 -actors -kill every=100ms", consul, "gendac", []string{"kill"}},
 		{"-units 10 -mix pool -actors -callers -lost every=100ms", func() error { return nil }, "gendac", []string{"lost"}},
+		{"-units 10 -mix pair -actors -callers -drain every=100ms", func() error { return nil }, "gendac", []string{"drain"}},
 		{"-units 10 -mix pool -disk -blackout every=100ms", func() error { return nil }, "gendac", []string{"blackout"}},
 	} {
 		t.Run(c.args, func(t *testing.T) {
@@ -64,8 +65,11 @@ func judge(t *testing.T, binary string, args, systems, causes []string) {
 			System   string
 			Overlaps int
 			Heap     float64 `json:"heap_per_member"`
-			Gaps     []struct{ Callers int }
-			Causes   []struct {
+			Gaps     []struct {
+				Callers, Writes int
+				Wrong           int `json:"wrong_writes"`
+			}
+			Causes []struct {
 				Cause   string
 				Outages int
 				Max     float64 `json:"max_ms"`
@@ -81,6 +85,9 @@ func judge(t *testing.T, binary string, args, systems, causes []string) {
 			measured = measured || strings.Contains(strings.Join(causes, " "), c.Cause) && c.Outages > 0 && c.Max > 0
 		}
 		measured = measured && slices.Contains(args, "-callers") == (len(r.Gaps) == 1 && r.Gaps[0].Callers == 2)
+		if measured && slices.Contains(args, "-drain") {
+			measured = r.Gaps[0].Writes > 0 && r.Gaps[0].Wrong == 0
+		}
 		if !strings.HasPrefix(r.System, systems[i]) || r.Overlaps != 0 || r.Heap == 0 || !measured {
 			t.Errorf("%+v\n%s", r, out)
 		}
