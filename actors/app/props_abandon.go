@@ -27,6 +27,8 @@ type Hang struct {
 	Instance string
 	Since    time.Time // when it was abandoned
 	Why      string    // which actor blocks, and where
+	Epoch    uint64    // the epoch of the role that was abandoned
+	HasRun   bool      // the start of that role had succeeded
 }
 
 // abandonedTrees has the Hang of each *mailGuard.
@@ -57,7 +59,7 @@ func (g *mailGuard) abandon(how string) error {
 		why += ", in " + where
 	}
 	g.role().Logger().Error("the application's actors are abandoned", slog.String("reason", why), slog.String("stack", stack))
-	abandonedTrees.Store(g, Hang{Instance: g.role().Instance(), Since: time.Now(), Why: why})
+	abandonedTrees.Store(g, Hang{Instance: g.role().Instance(), Since: time.Now(), Why: why, Epoch: g.role().Epoch(), HasRun: g.role().stopAwaitsWork.Load()})
 	go func() {
 		<-g.ended()
 		g.releaseName()

@@ -184,7 +184,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 	case enterRole:
 		h.role.leave()
 		entry, leave := app.Enter(h.entry(ctx, fx))
-		h.role = heldRole{departure: departure.Of(entry), end: leave}
+		h.role = heldRole{departure: departure.Of(entry), epoch: fx.Start.Epoch, end: leave}
 		h.role.departure.IsPatient = h.cfg.Limits.Patient
 		ctx.Send(h.inst, &enter{gen: fx.Gen, ctx: entry, start: fx.Start})
 		if fx.Start.Role == app.Active { // calls wait for the end of Start in the instance's mailbox
@@ -209,7 +209,8 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		h.role.leave()
 		ctx.Stop(h.inst)
 		if killed := h.latest.Swap(nil); fx.Abandon && !h.cfg.Limits.RetryStop {
-			time.AfterFunc(hangGrace, func() { h.noteHang(killed) })
+			found := app.Hang{Instance: h.cfg.Instance, Epoch: h.role.epoch, HasRun: h.told != Starting}
+			time.AfterFunc(hangGrace, func() { h.noteHang(killed, found) })
 		}
 		h.inst, h.role = nil, heldRole{} // what the Context held is free
 	case arm:

@@ -50,7 +50,7 @@ func listed(all *sync.Map, system *actor.ActorSystem, hangs []app.Hang) []app.Ha
 }
 
 // noteHang records where an abandoned instance blocks. It runs outside of the controller's turn.
-func (h *shell) noteHang(i *instance) {
+func (h *shell) noteHang(i *instance, found app.Hang) {
 	if i == nil || i.ended.Load() {
 		return
 	}
@@ -59,8 +59,9 @@ func (h *shell) noteHang(i *instance) {
 		why += ", in " + where
 	}
 	h.cfg.Logger.Warn("the application is abandoned", slog.String("instance", h.cfg.Instance), slog.String("reason", why), slog.String("stack", stack))
+	found.Since, found.Why = time.Now(), why
 	slow.Delete(i)
-	hung.Store(i, hang{Hang: app.Hang{Instance: h.cfg.Instance, Since: time.Now(), Why: why}, system: h.system})
+	hung.Store(i, hang{Hang: found, system: h.system})
 	if i.ended.Load() {
 		hung.Delete(i)
 	}

@@ -9,6 +9,7 @@ import (
 // A heldRole is the controller's side of the latest app.Context. The zero value is no role.
 type heldRole struct {
 	departure *departure.Departure
+	epoch     uint64
 	end       func() // ends the Context; any goroutine may call it, also again
 	shut      func() // shuts the door; nil if there is none, or it is shut
 }

@@ -66,7 +66,8 @@ func (n *Node) Role(name string, role app.Role) (admin.Held, error) { return n.c
 func (n *Node) WatchRoles() *roles.Watch { return n.core.WatchRoles() }
 
 // Alive is a liveness check: it returns nil if the member's lease renewal loop responds within one lease. It needs no leader; Ready
-// does.
+// does. Alive also fails if an abandoned application keeps a unit without an active from running here, unless a restart of this member
+// could cost a majority.
 func (n *Node) Alive(ctx context.Context) error { return n.core.Alive(ctx) }
 
 // Specification returns the cluster's current specification and its version. Until this member has learned of a stored one, it

@@ -67,7 +67,8 @@ func Listeners() ([]net.Listener, error) {
 //
 // It says READY=1 at once: the first member of a cluster must be able to start before there is a majority. It keeps the member's roles
 // and epochs in the status line. If the unit has WatchdogSec, it feeds the watchdog whenever the loop that renews the lease has
-// answered. That loop also answers without a majority, so systemd kills only a member that hangs. When the member stops,
+// answered. That loop also answers without a majority, so systemd kills only a member that hangs, or one whose abandoned
+// application keeps its unit down. When the member stops,
 // it extends TimeoutStopSec to what the applications may need.
 //
 // Problems go to log, which may be nil. If systemd has not asked for notifications, Notify returns at once.

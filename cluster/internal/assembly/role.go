@@ -90,5 +90,5 @@ func (n *Member) Alive(ctx context.Context) error {
 	if _, err := n.group.Inspect(ctx); err != nil {
 		return fmt.Errorf("%w: %s has not had its turn within %v", admin.ErrNotAlive, n.cfg.Name, lease)
 	}
-	return nil
+	return needsRestart(ctx, n)
 }

@@ -28,3 +28,19 @@ func firstOfEachGroup(hangs []app.Hang, name, fate string) (alarms []admin.Alarm
 	}
 	return alarms
 }
+
+// Obstructs reports whether an abandoned application seems to keep its unit down: the instance runs nowhere, and a later attempt on the same
+// member has failed. A failure that only repeats the hang does not count, since a new process would repeat it too.
+func Obstructs(hang app.Hang, self model.Member, order *model.Order, reports []*model.Report) bool {
+	runs := func(r *model.Report) bool {
+		isPresent := order.Active != nil && r.Member == order.Active.Member && r.Epoch == order.Active.Epoch
+		serves := r.Role == app.Active && r.Phase == model.Running
+		return isPresent && serves && r.Instance.String() == hang.Instance
+	}
+	failedSince := func(f model.Failure) bool {
+		repeatsHang := strings.Contains(f.Err, "not well") || (!hang.HasRun && strings.Contains(f.Err, "start did not return"))
+		isOwn := f.Member == self && f.Instance.String() == hang.Instance
+		return isOwn && f.Epoch > hang.Epoch && !repeatsHang
+	}
+	return !order.Quiesce && !slices.ContainsFunc(reports, runs) && slices.ContainsFunc(order.Failures, failedSince)
+}
