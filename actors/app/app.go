@@ -60,8 +60,9 @@ type App interface {
 	// the largest are dropped. An error means that the instance cannot be reused; it is reported, and its handover is
 	// dropped.
 	//
-	// A handover travels only if a successor was chosen before Stop. If the unit is halted, has failed, has lost its lease, or has no member
-	// to go to, the next Start has none, although its Kind may be Takeover. What must not be lost belongs in Context.Dict.
+	// A handover travels only if a successor was chosen before Stop, or if another application of the unit has failed. If this one has
+	// failed, or the unit is halted, has lost its lease, or has no member to go to,
+	// the next Start has none, although its Kind may be Takeover. What must not be lost belongs in Context.Dict.
 	Stop(ctx *Context) (handover []byte, err error)
 
 	// Receive handles a message sent to the instance's PID, in the order of arrival. ctx is that of the latest

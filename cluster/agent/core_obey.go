@@ -138,9 +138,19 @@ func (a *agent) goal(i *instance, o *model.Order) appctrl.Goal {
 		return appctrl.Goal{Want: appctrl.Quiesce, Epoch: o.Epoch}
 	case wasActive && len(o.Previous.Handover[i.name.App]) > 0 && !i.quiet:
 		return appctrl.Goal{Want: appctrl.Quiesce, Epoch: o.Epoch} // another application could not start, so this one passes its state on
+	case wasActive && !i.quiet && siblingHasFailed(i, o):
+		return appctrl.Goal{Want: appctrl.Quiesce, Epoch: o.Epoch}
 	default:
 		return appctrl.Goal{Want: appctrl.Absent, Epoch: o.Epoch}
 	}
+}
+
+// siblingHasFailed reports whether an instance of Go code has lost its activation through another application of its unit.
+func siblingHasFailed(i *instance, o *model.Order) bool {
+	return !i.place.defined[i.name.App].Guarded() && slices.ContainsFunc(o.Failures, func(f model.Failure) bool {
+		endedActivation := f.Member == o.Previous.Member && f.Epoch == o.Previous.Epoch
+		return endedActivation && f.Instance.App != "" && f.Instance != i.name
+	})
 }
 
 func sameGoal(a, b appctrl.Goal) bool {

@@ -120,6 +120,14 @@ type Activation struct {
 	Release time.Duration `json:"release_ns,omitempty"`
 	// Released says that it has ended, and that other units may take its applications and addresses.
 	Released bool `json:"released,omitempty"`
+	// Loss says why a move that was asked for has brought it no handover.
+	Loss HandoverLoss `json:"loss,omitzero"`
+}
+
+// A HandoverLoss is for the commands that waited for a move whose former active did not stop in order.
+type HandoverLoss struct {
+	Wish uint64 `json:"wish"` // the latest wish that was open then
+	Why  string `json:"why"`
 }
 
 // String returns member, epoch and kind: "b1/1 epoch 2 failover(a1)".

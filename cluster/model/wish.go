@@ -26,8 +26,11 @@ type Wish struct {
 	Recall string    `json:"recall,omitempty"` // Move, Restart and Rebalance: it was taken back, by whom and when. What has begun is finished
 	Moved  int       `json:"moved,omitempty"`  // Rebalance: how many units it has moved
 	Reason string    `json:"reason,omitempty"` // what it waits for, or why it ended as it did
-	Code   Refusal   `json:"code,omitempty"`   // why it was refused, in one word
+	Code   Refusal   `json:"code,omitempty"`   // why it was refused, in one word; or HandoverLost
 }
+
+// Succeeded reports whether the wish is done, and has lost no handover.
+func (w *Wish) Succeeded() bool { return w.State == Done && w.Code != HandoverLost }
 
 // Subject is what is asked, and of whom, in the words of the command line.
 func (w *Wish) Subject() string {
@@ -58,6 +61,9 @@ const (
 	Locked        Refusal = "locked"         // somebody wants the unit to stay where it is
 	UnknownMode   Refusal = "unknown_mode"   // the specification has no such mode
 )
+
+// HandoverLost is the Code of a wish that is done, but has moved a unit without its handover.
+const HandoverLost Refusal = "handover_lost"
 
 // Asked is what a wish is about.
 type Asked uint8

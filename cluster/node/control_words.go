@@ -7,7 +7,8 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// ErrNotDone means that a wish was refused, withdrawn or timed out. The error gives the reason, and also matches the corresponding error
+// ErrNotDone means that a wish was refused, withdrawn or timed out, or that its move has lost a handover.
+// The error gives the reason, and also matches the corresponding error
 // of package admin, if there is one.
 var ErrNotDone = wishes.ErrNotDone
 

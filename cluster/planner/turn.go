@@ -279,6 +279,9 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	if last != nil && last.Member.Name != member.Name {
 		t.keepPlace(last.Member, o.LostAt)
 	}
+	if o.Quiesce && last != nil {
+		next.Loss = handoverLoss(t.copies.progress, last, t.spec.Applications, t.wishes.All())
+	}
 	next.FenceRequired = t.rules.FenceRequired
 	t.noteSuccession(next, last)
 	if o.Chosen != member.Name {

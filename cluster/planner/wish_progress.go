@@ -56,6 +56,9 @@ func (p *Planner) review() {
 	for _, w := range slices.Clone(p.wishes.All()) {
 		if was := w; w.State == model.Open {
 			if w.State, w.Code, w.Reason = p.progress(&w); w != was {
+				if w.State == model.Done {
+					w = withLosses(w, p.covered(w))
+				}
 				p.further(w)
 			}
 		}

@@ -110,6 +110,9 @@ func switched(group string, w model.Wish, s admin.Status, wait time.Duration) (s
 	now, _ := s.Group(group)
 	switch w.State {
 	case model.Done:
+		if !w.Succeeded() {
+			return switchedJSON{}, &unfulfilled{w}
+		}
 		return switchedJSON{Group: group, Done: true, Active: now.Active, Start: now.Start, Epoch: now.Epoch}, nil
 	case model.Open:
 		return switchedJSON{}, fmt.Errorf("group %q: ordered, and not done within %s: active %s, epoch %d%s",

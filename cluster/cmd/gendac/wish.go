@@ -233,7 +233,7 @@ func askFor(cmd *cobra.Command, controls admin.Controls, w model.Wish, wait time
 		return now, fmt.Errorf("%s; it goes on, and \"gendac cancel %d\" takes it back", told(now), asked.ID)
 	case err != nil:
 		return now, fmt.Errorf("%w; wish %d was stored, and \"gendac wishes\" shows what becomes of it", err, asked.ID)
-	case now.State != model.Done:
+	case !now.Succeeded():
 		return now, &unfulfilled{now}
 	}
 	return now, nil
@@ -259,7 +259,7 @@ func awaitTelling(ctx context.Context, controls admin.Controls, id uint64, tell 
 	}
 }
 
-// unfulfilled is a wish that has ended without being done.
+// unfulfilled is a wish that has ended without being done, or has lost a handover.
 type unfulfilled struct{ model.Wish }
 
 func (u *unfulfilled) Error() string { return told(u.Wish) }

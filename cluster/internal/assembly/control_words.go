@@ -37,8 +37,10 @@ func (c Control) outcome(ctx context.Context, id uint64) (model.Wish, error) {
 		return w, err
 	}
 	switch sentinel := refusals[w.Code]; {
-	case w.State == model.Done:
+	case w.Succeeded():
 		return w, nil
+	case w.State == model.Done:
+		return w, fmt.Errorf("%w in full: %s", wishes.ErrNotDone, w.Reason)
 	case sentinel != nil:
 		return w, fmt.Errorf("%w, %w: %s", wishes.ErrNotDone, sentinel, w.Reason)
 	default:

@@ -6,7 +6,7 @@ x-member: &member
   image: gendac:dev
   pull_policy: never
   restart: unless-stopped
-  stop_grace_period: 1m
+  stop_grace_period: 90s
   cap_drop: [ALL]
   healthcheck:
     test: [CMD, gendac, ready]

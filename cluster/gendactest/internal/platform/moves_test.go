@@ -1,6 +1,8 @@
 package platform_test
 
 import (
+	"slices"
+	"strings"
 	"context"
 	"fmt"
 	"sync"
@@ -117,4 +119,143 @@ func TestCallersNoticeNoPlannedMove(t *testing.T) {
 		}
 		t.Logf("%d calls, %d messages, %d activations", calls, sent.Load(), c.Activations())
 	})
+}
+
+// saver takes a time to stop, and hands over one byte more than it was given.
+func saver(takes, given *atomic.Int64) *actor.Props {
+	return actor.PropsFromFunc(func(ctx actor.Context) {
+		switch size := len(app.StartOf(ctx).Handover); ctx.Message().(type) {
+		case *actor.Started:
+			given.Store(int64(size))
+		case *actor.Stopping:
+			time.Sleep(time.Duration(takes.Swap(0)))
+			app.HandOver(ctx, make([]byte, size+1))
+		}
+	})
+}
+
+func TestTheSuccessorWaitsForASlowStop(t *testing.T) {
+	var takes, given atomic.Int64
+	playCell(t, withTill(program.Pair("till", saver(&takes, &given)).On("worker")), idle, steady, func(c *cell) {
+		takes.Store(int64(18 * time.Second))
+		var alarms atomic.Value
+		time.AfterFunc(17*time.Second, func() { alarms.Store(fmt.Sprint(c.Running()[0].Status().Alarms)) })
+		_, err := c.Running()[0].Control().Switchover(context.Background(), tillUnit)
+		c.want(err == nil && given.Load() == 1, "the switchover has handed over %d bytes: %v", given.Load(), err)
+		c.want(strings.Contains(fmt.Sprint(alarms.Load()), "actor-slow: actor till is slow to stop"), "meanwhile: %v", alarms.Load())
+		takes.Store(int64(58 * time.Second))
+		c.stop(activeOf(c, tillUnit))
+		c.want(given.Load() == 2, "the member's stop has handed over %d bytes", given.Load())
+	})
+}
+
+func TestACommandThatLosesAHandoverFails(t *testing.T) {
+	for _, what := range []model.Asked{model.Move, model.Restart, model.Drain} {
+		for _, why := range []string{"actor till hangs", "was lost before till had stopped"} {
+			var takes, given atomic.Int64
+			playCell(t, withTill(program.Pair("till", saver(&takes, &given)).HangAfter(2*time.Second).On("worker")), idle, steady, func(c *cell) {
+				command := func() (model.Wish, error) {
+					w := model.Wish{What: what, Unit: tillUnit}
+					if what == model.Drain {
+						w = model.Wish{What: what, Member: activeOf(c, tillUnit)}
+					}
+					done, err := c.Running()[0].Control().Do(context.Background(), w)
+					c.want(c.Running()[0].Control().End(context.Background(), w) == nil, "a drain is not taken back")
+					return done, err
+				}
+				takes.Store(int64(5 * time.Second))
+				if strings.Contains(why, "lost") {
+					time.AfterFunc(time.Second, func() { c.Kill(activeOf(c, tillUnit)) })
+				}
+				w, err := command()
+				c.want(w.Code == model.HandoverLost && strings.Contains(fmt.Sprint(err), why), "%v: %+v, %v", what, w, err)
+				c.pass(6 * time.Second)
+				_, err = command()
+				c.want(err == nil, "the next %v: %v", what, err)
+			})
+		}
+	}
+}
+
+// tell sends an application a message from a server.
+func (c *cell) tell(name string) {
+	target, err := c.Running()[0].Active(name)
+	c.want(err == nil && target.Send(wrapperspb.Bool(true)) == nil, "%s is not reached", name)
+}
+
+// listener keeps a port of its process from Started until Stopping, and deadlocks at any request.
+func listener(c *code) *actor.Props {
+	var isBound atomic.Bool
+	return actor.PropsFromProducer(func() actor.Actor {
+		hasPort := false
+		return actor.ReceiveFunc(func(ctx actor.Context) {
+			switch ctx.Message().(type) {
+			case *actor.Started:
+				if isBound.Swap(true) {
+					panic("address already in use")
+				}
+				hasPort = true
+			case *wrapperspb.BoolValue:
+				<-c.cell.over
+			case *actor.Stopping:
+				isBound.CompareAndSwap(hasPort, false)
+			}
+		})
+	})
+}
+
+func TestAHandoverOutlastsTheHangOfASibling(t *testing.T) {
+	for _, isMoved := range []bool{false, true} {
+		var takes, given atomic.Int64
+		playCell(t, wayOf(func(c *code) []program.Group {
+			return []program.Group{ledgerPair(c), program.Pair("till", saver(&takes, &given)).With(program.App("web", listener(c))).On("worker")}
+		}), idle, steady, func(c *cell) {
+			c.tell("till/web")
+			c.pass(time.Second)
+			c.want(!isMoved || c.Running()[0].Switchover(context.Background(), "till") == nil, "the switchover is refused")
+			c.pass(20 * time.Second)
+			c.want(given.Load() == 1, "moved: %t; the successor was given %d bytes", isMoved, given.Load())
+		})
+	}
+}
+
+func (c *cell) notAlive() (names []string) {
+	for _, p := range c.Running() {
+		if p.Alive(context.Background()) != nil {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+func TestAMemberWhoseAbandonedTreeKeepsAUnitDownIsNotAlive(t *testing.T) {
+	for on, want := range map[string]int{"worker": 3, "server": 1} {
+		playCell(t, wayOf(func(c *code) []program.Group {
+			return []program.Group{ledgerPair(c), program.Pair("till", listener(c)).HangAfter(time.Second).On(on)}
+		}), idle, steady, func(c *cell) {
+			for range 3 {
+				c.want(len(c.notAlive()) == 0, "while the pair runs, %q are not alive", c.notAlive())
+				c.tell("till")
+				c.pass(5 * time.Second)
+			}
+			c.pass(40 * time.Second)
+			asking := c.notAlive()
+			for range 5 {
+				c.pass(time.Second)
+				c.want(len(asking) == want && slices.Equal(asking, c.notAlive()), "not alive are %q, and then %q", asking, c.notAlive())
+			}
+			if t.Failed() {
+				return
+			}
+			if on == "server" {
+				c.Kill(servers[(slices.Index(servers, asking[0])+1)%3])
+				time.Sleep(5 * time.Second)
+				c.want(len(c.notAlive()) == 0, "%q would cost the majority", c.notAlive())
+			} else {
+				c.Kill(asking[0])
+			}
+			c.pass(15 * time.Second)
+			c.want(activeOf(c, tillUnit) != "" && len(c.notAlive()) == 0, "after a restart, %q are not alive", c.notAlive())
+		})
+	}
 }

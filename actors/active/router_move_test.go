@@ -1,0 +1,69 @@
+package active_test
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+)
+
+// A leavingRole is in a planned stop.
+type leavingRole struct{ context.Context }
+
+func (leavingRole) Active() bool { return true }
+
+// The successor is on the router's own member, so it is ready long before the messages are back.
+func TestARouterWaitsForWhatComesBackOverASlowLink(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+		there := actorstest.System()
+		here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
+		out, back := make(link, 16), make(link, 16)
+		defer close(out)
+		defer close(back)
+		go out.deliver(process.Connect(there, back), "here:1")
+		port := process.Connect(here, out)
+		go func() {
+			for frame := range back {
+				time.Sleep(100 * time.Millisecond)
+				port.Arrived("there:1", frame)
+			}
+		}()
+		leaving := &departure.Departure{}
+		leaving.Close()
+		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
+		active.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))()
+
+		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
+		defer routers.Close()
+		c.choose(&activation{epoch: 1})
+		router := active.New(here, "till/app", firstThere{c}, routers).Router()
+		here.Root.Send(router, wrapperspb.Int64(1))
+		here.Root.Send(router, wrapperspb.Int64(2))
+		actorstest.Sleep(150 * time.Millisecond)
+		var got []int64
+		c.receive(2, func(sent any) { got = append(got, sent.(*wrapperspb.Int64Value).GetValue()) })
+		here.Root.Send(router, wrapperspb.Int64(3))
+		actorstest.Sleep(time.Second)
+		if !slices.Equal(got, []int64{1, 2, 3}) {
+			t.Errorf("arrived: %v", got)
+		}
+	})
+}
+
+// firstThere has the activation of epoch 1 on another member.
+type firstThere struct{ *cluster }
+
+func (s firstThere) Address(member string) (string, bool) {
+	if s.Activation().Epoch == 1 {
+		return "there:1", true
+	}
+	return s.cluster.Address(member)
+}

@@ -1,0 +1,55 @@
+package planner
+
+import (
+	"fmt"
+	"iter"
+	"strings"
+
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// handoverLoss returns what the move of an activation has lost, while these wishes are known. OS processes hand nothing over.
+func handoverLoss(p progress, last *model.Activation, defined map[string]spec.Application, wishes []model.Wish) (loss model.HandoverLoss) {
+	for _, name := range p.works(p.of.runOf(last)) {
+		switch r, reported := p.of.report(last.Member, name, last.Epoch); {
+		case defined[name].Guarded() || r.HandoverUnused:
+		case !reported || !r.Phase.Over():
+			loss.Why = last.Member.Name + " was lost before " + name + " had stopped"
+		case r.Err != "" && (r.Phase != model.Quiesced || strings.Contains(r.Err, "handover")):
+			loss.Why = model.OneLine(name + ": " + r.Err)
+		}
+	}
+	for _, w := range wishes {
+		if loss.Why != "" && w.State == model.Open {
+			loss.Wish = max(loss.Wish, w.ID)
+		}
+	}
+	if loss.Wish == 0 { // no command waits to be told
+		return model.HandoverLoss{}
+	}
+	return loss
+}
+
+// withLosses returns a wish that has just been done, with the handovers that its moves have lost. It stays done, because a drain has to hold.
+func withLosses(w model.Wish, covered iter.Seq[*unit]) model.Wish {
+	empties := w.What.Empties() || w.What == model.Bar
+	if !empties && !w.What.Moves() && w.What != model.Rebalance {
+		return w
+	}
+	var units []string
+	var why string
+	for u := range covered {
+		a := u.order.Active
+		if a == nil || a.Loss.Wish < w.ID {
+			continue
+		}
+		if (empties && a.From == w.Member) || u.order.Wish == w.ID {
+			units, why = append(units, u.name.String()), a.Loss.Why
+		}
+	}
+	if len(units) > 0 {
+		w.Code, w.Reason = model.HandoverLost, fmt.Sprintf("the handover of %s is lost: %s", listed(units), why)
+	}
+	return w
+}
