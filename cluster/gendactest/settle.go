@@ -172,6 +172,9 @@ func (r *run) unspecified(present []*stay) string {
 func (r *run) idle(order store.Order, standby []string, present []*stay) string {
 	for _, name := range order.Active.Apps {
 		if why := r.notIn(app.Active, order.Unit, name, order.Active.Member.Name, present); why != "" {
+			if len(order.Failures) > 0 { // the look may fall into a retry
+				why += "; " + order.Failures[0].String()
+			}
 			return why
 		}
 	}

@@ -104,3 +104,26 @@ func TestIncarnationsThatAreGoneAreForgotten(t *testing.T) {
 		t.Errorf("the planner keeps what %d incarnations hold", n)
 	}
 }
+
+func TestManyFailingUnitsAreRetriedAtABoundedRate(t *testing.T) {
+	s := mustParse("cluster: demo\nmembers: {a1: {}}\napplications: {x: {}}\ngroups: [{name: g, copies: 200, run: [x]}]")
+	p, member := planner.New(s, s.Units()), model.Member{Name: "a1", Incarnation: 1}
+	p.Members(planner.Facts{Members: []planner.MemberFacts{{Member: member, State: model.Up}}})
+	retries, retried := 0, map[model.Unit]bool{}
+	for now := start; now.Sub(start) < 13*time.Second; now = now.Add(10 * time.Millisecond) {
+		for _, c := range p.Plan(now).Changes {
+			p.Order(c.Order)
+			if c.Order.Active == nil {
+				continue
+			}
+			p.Report(model.Report{Member: member, Instance: model.Instance{Unit: c.Order.Unit, App: "x"}, Phase: model.Failed, Role: app.Active, Epoch: c.Order.Epoch})
+			if c.Order.Epoch > 1 {
+				retries++
+				retried[c.Order.Unit] = true
+			}
+		}
+	}
+	if retries > 64+10*20 || len(retried) != 200 {
+		t.Errorf("%d retries of %d units in ten seconds", retries, len(retried))
+	}
+}
