@@ -3,9 +3,11 @@ package replicated_test
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -65,12 +67,7 @@ func TestAnAnswerThatIsLostOnItsWayIsTakenBack(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, semaphore, func(w *world) {
-				w.lose(func(_, to string, frame []byte) bool {
-					if to == worker && bytes.Contains(frame, []byte("Granted")) {
-						w.cutOff(worker, forgetAfter-time.Second, false)
-					}
-					return false
-				})
+				w.cutWorkerAtItsAnswer()
 				w.is(<-w.take(w.t.Context(), semaphore, worker, time.Second), genleader.ErrUncertain)
 				meanwhile(w)
 				time.Sleep(20 * time.Second)
@@ -84,7 +81,12 @@ func TestATimerTakesItsTimeWhateverTheWallClocksDo(t *testing.T) {
 	const lasts = 50 * time.Second
 	lock := permitsOf(1, lasts)
 	events := map[string]func(*world){
-		"nothing":        func(*world) {},
+		"reads": func(w *world) { // replicas compare their clocks only while they talk
+			for range 20 {
+				time.Sleep(2 * time.Second)
+				w.image("b")
+			}
+		},
 		"another leader": func(w *world) { w.is(w.lead("b"), nil) },
 		"a rollout": func(w *world) {
 			for _, name := range servers {
@@ -230,5 +232,37 @@ func TestACallThatHasCausedABroadcastIsNeverRefused(t *testing.T) {
 			_, err := kind.Call(w.t.Context(), w.member("b").system, []byte(request))
 			w.is(err, genleader.ErrUncertain)
 		}
+	})
+}
+
+// dismissUndelivered is the message with which a member says that the answer of a waiter has not arrived.
+func dismissUndelivered(waiter uint64) []byte {
+	return binary.BigEndian.AppendUint64([]byte{15: 3, 16: 4}, waiter)
+}
+
+func TestAnAnswerIsTakenBackOnceThoughItsLossIsReportedTwice(t *testing.T) {
+	inWorld(t, semaphore, func(w *world) {
+		w.cutWorkerAtItsAnswer()
+		w.is(<-w.take(w.t.Context(), semaphore, worker, time.Second), genleader.ErrUncertain)
+		leader := w.member("a")
+		var token uint64
+		w.is(semaphore.Read(w.t.Context(), leader.system, func(s *permits) { token = s.Queue[0].Token }), nil)
+		var reports sync.WaitGroup
+		for range 2 {
+			reports.Go(func() { must(leader.replica.Load().LeaderCall(w.t.Context(), dismissUndelivered(token))) })
+		}
+		reports.Wait()
+		if image := w.image("a"); !strings.Contains(image, fmt.Sprintf(`"GivenUp":[%d]`, token)) {
+			w.t.Error(image)
+		}
+	})
+}
+
+func (w *world) cutWorkerAtItsAnswer() {
+	w.lose(func(_, to string, frame []byte) bool {
+		if to == worker && bytes.Contains(frame, []byte("Granted")) {
+			w.cutOff(worker, forgetAfter-time.Second, false)
+		}
+		return false
 	})
 }

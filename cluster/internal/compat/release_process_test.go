@@ -15,13 +15,14 @@ import (
 )
 
 const (
-	first  = "6af77ee"
-	second = "0969cec"
-	third  = "55c4398"
-	fourth = "f69c6eb"
-	fifth  = "57a5b9ba"
-	sixth  = "e2884430"
-	head   = "work-tree"
+	first   = "6af77ee"
+	second  = "0969cec"
+	third   = "55c4398"
+	fourth  = "f69c6eb"
+	fifth   = "57a5b9ba"
+	sixth   = "e2884430"
+	seventh = "ecfa5f64"
+	head    = "work-tree"
 
 	root     = "../../.."
 	patience = time.Minute

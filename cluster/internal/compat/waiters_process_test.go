@@ -1,0 +1,127 @@
+//go:build process && linux
+
+package compat
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/gendac/gendac/bench/rig"
+)
+
+// A queueMember runs testdata/waiters.
+type queueMember struct {
+	*rig.Process
+	t *testing.T
+}
+
+// queuePrograms returns that program of release 0.7 and of today.
+func queuePrograms(t *testing.T) (old, current string) {
+	t.Helper()
+	file := abs(t, "testdata", "waiters", "main.go")
+	return build(t, source(t, seventh), file), build(t, root, file)
+}
+
+func startQueue(t *testing.T, dir, program string, args ...string) queueMember {
+	t.Helper()
+	return queueMember{rig.Talk(t, command(t, dir, program, append([]string{"cluster.yaml"}, args...)...)), t}
+}
+
+func (m queueMember) ask(words ...any) string {
+	m.t.Helper()
+	rig.Must(fmt.Fprintln(m.In, words...))
+	return m.Line(2 * patience)
+}
+
+// await repeats a command until its answer has a part.
+func (m queueMember) await(verb, part string) (answer string) {
+	m.t.Helper()
+	rig.Patience{Within: patience, Every: 50 * time.Millisecond}.Until(m.t, verb+" has "+part, func() bool {
+		answer = m.ask(verb)
+		return strings.Contains(answer, part)
+	})
+	return answer
+}
+
+// pass has a timer put a job, and waits for that job.
+func (m queueMember) pass(job int) string {
+	m.t.Helper()
+	contains(m.t, m.ask("call", job, int64(100*time.Millisecond)), "<nil>")
+	return m.ask("call")
+}
+
+// TestStoredWaitersAndTimersOpenInBothReleases leaves a timer, a collected answer and a waiter whose process then ends.
+func TestStoredWaitersAndTimersOpenInBothReleases(t *testing.T) {
+	t.Parallel()
+	old, current := queuePrograms(t)
+	for way, programs := range map[string][2]string{"upgrade": {old, current}, "rollback": {current, old}} {
+		for _, from := range []string{"log", "stop", "backup"} { // a stop stores a snapshot
+			t.Run(way+" from "+from, func(t *testing.T) {
+				dir, args := t.TempDir(), []string{"a"}
+				rig.Write(t, dir, "cluster.yaml", fmt.Sprintf("{cluster: queue, members: {a: {addr: %q}}}", rig.Addr(t)), 0o600)
+				m := startQueue(t, dir, programs[0], args...)
+				contains(t, m.ask("call", 7, int64(time.Hour)), "<nil>")
+				contains(t, m.pass(1), "1 <nil>")
+				m.ask("wait")
+				_, timers, _ := strings.Cut(m.await("image", `"}},"timers"`), `"timers"`)
+				m.await(from, "done <nil>")
+				m.Kill()
+				if from == "backup" {
+					args = append(args, "backup")
+				}
+				m = startQueue(t, dir, programs[1], args...)
+				contains(t, m.await("image", `"Idle":[],"GivenUp":1,`), timers)
+				contains(t, m.pass(2), "2 <nil>")
+			})
+		}
+	}
+}
+
+// TestReplicasWithWaitersAgreeInAnUpgradeAndItsRollback relies on digests: a replica that differs fails every command.
+func TestReplicasWithWaitersAgreeInAnUpgradeAndItsRollback(t *testing.T) {
+	t.Parallel()
+	old, current := queuePrograms(t)
+	dir, members := t.TempDir(), map[string]queueMember{}
+	const file = "{cluster: queue, members: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}}"
+	rig.Write(t, dir, "cluster.yaml", fmt.Sprintf(file, rig.Addr(t), rig.Addr(t), rig.Addr(t)), 0o600)
+	for _, name := range names {
+		members[name] = startQueue(t, dir, old, name)
+	}
+	contains(t, members["a"].ask("call", 7, int64(time.Hour)), "<nil>")
+	for _, name := range []string{"c", "b", "a"} {
+		members[name].await("lead", "<nil>") // so it votes
+	}
+	givenUp := 0
+	for _, program := range []string{current, old} {
+		for _, name := range names {
+			members[name].Kill()
+			members[name] = startQueue(t, dir, program, name)
+			members[name].await("image", "<nil>")
+			members[name].await("lead", "<nil>")
+			if program == current {
+				contains(t, members[name].pass(-1), "cannot read its reply")
+				givenUp++
+			}
+			for _, m := range members {
+				contains(t, m.pass(1), "1 <nil>")
+				contains(t, m.await("image", fmt.Sprintf(`"GivenUp":%d,`, givenUp)), `"timers":{"7":`)
+			}
+		}
+	}
+}
+
+// TestAnIdleQueueUnderALeaderOfRelease06FailsNoCalls has callers of today, with a replica and without.
+func TestAnIdleQueueUnderALeaderOfRelease06FailsNoCalls(t *testing.T) {
+	t.Parallel()
+	main, dir, addr := abs(t, "testdata", "idle", "main.go"), t.TempDir(), rig.Addr(t)
+	old, current := build(t, source(t, sixth), main), build(t, root, main)
+	const site = "{cluster: idle, members: {server: {addr: %q}}, member_types: {thin: {open: true, thin: true}, replica: {open: true}}, " +
+		"timing: {election: 5s, lease: 10s, start_after: 12s}}"
+	file := rig.Write(t, dir, "cluster.yaml", fmt.Sprintf(site, addr), 0o600)
+	rig.Talk(t, command(t, dir, old, file))
+	thin, replica := rig.Talk(t, command(t, dir, current, file, "thin", addr)), rig.Talk(t, command(t, dir, current, file, "replica", addr))
+	contains(t, thin.Line(patience), "calls-unanswered")
+	contains(t, replica.Line(patience), "calls-unanswered")
+}
