@@ -158,7 +158,7 @@ func (c Checkup) findings(asked string, heard []Checkup) (found []Alarm) {
 		}
 		found = append(found, Alarm{
 			Name: model.AlarmClock, Text: fmt.Sprintf("the clock of %s is %s %s that of %s", c.Member, c.Ahead.Abs().Round(100*time.Millisecond), way, asked),
-			Remedy: "have NTP set the clocks of both machines",
+			Remedy: "have NTP set the clocks of both machines: certificates, logs and your code go by a wrong clock, and two that agree shift reminders and deadlines",
 		}.Declared())
 	}
 	if c.DiskFree < c.DiskSize/diskShare && c.DiskFree < diskFree {
