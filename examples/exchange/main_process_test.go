@@ -184,7 +184,7 @@ func TestPairsOfTreesFailOverAndHandOverThroughConsul(t *testing.T) {
 	})
 	moves("failover", false, func(member string) { rig.Check(t, e.net.Isolate(member)) })
 	moves("failover", false, func(member string) { e.running[member].Kill() })
-	moves("takeover", false, func(string) { rig.Check(t, os.WriteFile(filepath.Join(e.home, "hang"), nil, 0o600)) })
+	moves("takeover", true, func(string) { rig.Check(t, os.WriteFile(filepath.Join(e.home, "hang"), nil, 0o600)) })
 	e.shows("route-b", `billing: actor-hung: actor billing hangs, in .* at callers_process_test.go:`, "status", "--alarms")
 	e.auditCharges()
 	if !regexp.MustCompile(`takes over with \d\d+ charges`).MatchString(rig.Read(t, e.home, "acts")) {

@@ -1,10 +1,10 @@
 package platform_test
 
 import (
-	"slices"
-	"strings"
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
