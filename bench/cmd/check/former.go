@@ -19,7 +19,7 @@ var judges = []string{"ecfa5f64", "e2884430"}
 
 // essential are the packages whose quick tests CI plays in full.
 var essential = []string{
-	"actors/active", "actors/app", "actors/entity", "behaviours/genleader/replicated", "behaviours/genserver", "behaviours/genstatem",
+	"actors/active", "actors/app", "actors/appctrl", "actors/entity", "behaviours/genleader/replicated", "behaviours/genserver", "behaviours/genstatem",
 	"behaviours/process", "behaviours/supervisor", "cluster/node", "cluster/program", "gdict",
 }
 
@@ -30,7 +30,7 @@ var manualPrograms = regexp.MustCompile(`(IsAProgram|Compiles|Runs|GuideRun|Keep
 
 // isForUsers reports whether the tests of a directory show what users' programs rely on.
 func isForUsers(dir string) bool {
-	if strings.HasPrefix("./"+dir, simulator) {
+	if strings.HasPrefix("./"+dir, simulator) || dir == "actors/appctrl" { // these have the tests of app actors
 		return true
 	}
 	isHidden := strings.HasPrefix(dir, "bench") || strings.Contains("/"+dir+"/", "/internal/")
