@@ -166,3 +166,5 @@ func TestAPoolWithAWorkerThatHangsIsSucceeded(t *testing.T) {
 		abandonAndSucceed(t, parent(app.TakesCalls(pool)), blockForLong)
 	}
 }
+
+func init() { broadcastPool = router.NewBroadcastPool }
