@@ -19,8 +19,8 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/behaviours/clustertime"
 	"github.com/gendac/gendac/gdict"
-	"github.com/gendac/gendac/internal/clustertime"
 )
 
 func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {

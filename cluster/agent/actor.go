@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/actors/global"
 	"github.com/gendac/gendac/actors/health"
+	"github.com/gendac/gendac/behaviours/clustertime"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/crashloop"
@@ -23,7 +24,6 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
-	"github.com/gendac/gendac/internal/clustertime"
 )
 
 // A Config describes the agent of one member.

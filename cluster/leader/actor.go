@@ -8,13 +8,13 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/clustertime"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
-	"github.com/gendac/gendac/internal/clustertime"
 )
 
 // writeTimeout bounds one write, unless the lease is longer. Its outcome is in the dictionary, so an unknown one does no harm.

@@ -26,7 +26,7 @@ var withoutExample = map[string][]string{
 	},
 	"it works only with a server, so its package comment has the calls": {"actors/entity/pgstore", "cluster/kubernetes", "cluster/systemd"},
 	"it has only a package comment":                                     {module},
-	sharedByLayers:                                                      {"actors/osproc/clients", "behaviours/outcome", "behaviours/sched", "behaviours/shape", "behaviours/shape/statecodec", "gdict/entitydata"},
+	sharedByLayers:                                                      {"actors/osproc/clients", "behaviours/clustertime", "behaviours/outcome", "behaviours/sched", "behaviours/shape", "behaviours/shape/statecodec", "gdict/entitydata"},
 	"a fixture or a conformance suite for tests": {
 		"behaviours/process/actorstest", "gdict/gdicttest", "actors/app/fence/fencetest", "cluster/banktest",
 		"cluster/keyring/keyringtest", "cluster/member/consul/consultest", "cluster/member/membertest", "cluster/netnstest", "cluster/porttest",

@@ -92,7 +92,7 @@ func loadOffer(dir string) (*offer, error) {
 }
 
 // unpromised are the packages that are public only because several layers import them. Any release may change them.
-var unpromised = []string{"actors/osproc/clients", "behaviours/outcome", "behaviours/sched", "behaviours/shape", "behaviours/shape/statecodec", "gdict/entitydata"}
+var unpromised = []string{"actors/osproc/clients", "behaviours/clustertime", "behaviours/outcome", "behaviours/sched", "behaviours/shape", "behaviours/shape/statecodec", "gdict/entitydata"}
 
 func importable(pkg *packages.Package) bool {
 	if slices.Contains(unpromised, dirOf(pkg)) {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gendac/gendac/behaviours/clustertime"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/internal/clustertime"
 )
 
 // keepTime gives the member's actors the cluster's time, and keeps that set until the member ends.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/global"
+	"github.com/gendac/gendac/behaviours/clustertime"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/supervisor"
@@ -28,7 +29,6 @@ import (
 	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
-	"github.com/gendac/gendac/internal/clustertime"
 )
 
 const (

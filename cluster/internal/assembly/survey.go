@@ -11,10 +11,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/clustertime"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/internal/clustertime"
 )
 
 const (

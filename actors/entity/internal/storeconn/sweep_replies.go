@@ -14,8 +14,8 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/behaviours/clustertime"
 	"github.com/gendac/gendac/gdict"
-	"github.com/gendac/gendac/internal/clustertime"
 )
 
 const (

@@ -1,4 +1,4 @@
-// Package clustertime is the time of day that members store and compare. One member's wall clock never decides it alone.
+// Package clustertime is the time of day that members store and compare, and is not for users. One wall clock never decides it alone.
 //
 // Invariants:
 //
@@ -110,7 +110,7 @@ func (c *Clock) ToLocal(t time.Time) time.Time {
 // FromCaller returns the cluster's time for one that a program has given. A time with a monotonic reading was computed from time.Now, so
 // it means a duration. Any other is a date.
 func (c *Clock) FromCaller(t time.Time) time.Time {
-	if t == t.Round(0) { //nolint:staticcheck // only == shows the monotonic reading
+	if t == t.Round(0) { // only == shows the monotonic reading
 		return t
 	}
 	return c.FromLocal(t)
