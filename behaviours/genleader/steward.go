@@ -134,6 +134,9 @@ func (w *steward) elected(term uint64) {
 	w.term, w.proposed, w.digests.changing = term, applied.Highest(), 0
 	w.expectVersion(applied.Version())
 	w.processes.begin(applied)
+	for _, p := range applied.Ending {
+		w.shell.group.tell(processGone{Member(p), ErrGone})
+	}
 	if w.keepsTime {
 		w.shell.group.clock.Lead(time.Now(), w.pollOfClocks(), w.typed.Pending().LatestStamp)
 	}

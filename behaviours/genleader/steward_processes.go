@@ -2,6 +2,7 @@ package genleader
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
@@ -15,6 +16,8 @@ import (
 //  3. The Host judges the listed processes. The group itself reports the replicas that it sees end.
 //  4. In a declared group a replica restarts within its process. There the behaviour is told of processes, and never of replicas.
 //  5. Each listing of a process begins a session. The behaviour sees no call that is bound to an earlier one.
+//  6. In a declared group, the leader announces an end before HandleDown. If the record of 2 is lost, the next leader reports the process
+//     again even if it is back, so no session outlasts its HandleDown.
 type processBook struct {
 	enabled  bool
 	fates    map[Member]fate   // as of the end of this leader's log
@@ -141,6 +144,9 @@ func (w *steward) handleDown(e memberDown) {
 	}
 	if !isNews {
 		return
+	}
+	if who := ledger.Process(e.who); s.group.cfg.declared && !slices.Contains(s.group.appliedLedger().Ending, who) {
+		w.write(&wire.Note{Ending: ledger.Identities(who)})
 	}
 	election := &Election{shell: s, term: e.term}
 	answer := election.withoutGuess(s.group.cfg.Behaviour.HandleDown(election, e.who, e.reason))

@@ -29,6 +29,7 @@ func Identities(processes ...Process) (all []*wire.Identity) {
 type Ledger struct {
 	Latest    uint64    // index of the latest broadcast; zero: not known
 	Processes []Process // the processes that the behaviour may know, and whose end it has not been told
+	Ending    []Process // the processes whose end a leader has begun to report
 	Types     []byte    // see Typed
 	sessions  []uint64  // the session of each of Processes
 	version   uint32
@@ -67,8 +68,15 @@ func (l Ledger) With(note *wire.Note) Ledger {
 			l.Processes, l.sessions = append(slices.Clip(l.Processes), p), append(slices.Clip(l.sessions), session)
 		}
 	}
+	for _, who := range note.GetEnding() {
+		if p := (Process{who.GetName(), who.GetIncarnation()}); !slices.Contains(l.Ending, p) {
+			l.Ending = append(slices.Clip(l.Ending), p)
+		}
+	}
 	for _, who := range note.GetGone() {
-		if i := slices.Index(l.Processes, Process{who.GetName(), who.GetIncarnation()}); i >= 0 {
+		gone := Process{who.GetName(), who.GetIncarnation()}
+		l.Ending = slices.DeleteFunc(slices.Clone(l.Ending), func(p Process) bool { return p == gone })
+		if i := slices.Index(l.Processes, gone); i >= 0 {
 			l.Processes, l.sessions = slices.Delete(slices.Clone(l.Processes), i, i+1), slices.Delete(slices.Clone(l.sessions), i, i+1)
 		}
 	}
@@ -77,7 +85,10 @@ func (l Ledger) With(note *wire.Note) Ledger {
 
 // Sum returns the whole ledger as one entry, for a snapshot.
 func (l Ledger) Sum() *wire.Note {
-	return &wire.Note{Version: l.version, Met: Identities(l.Processes...), Latest: l.Latest, Highest: l.highest, Types: l.Types, Sessions: l.sessions}
+	return &wire.Note{
+		Version: l.version, Latest: l.Latest, Highest: l.highest, Types: l.Types,
+		Met: Identities(l.Processes...), Sessions: l.sessions, Ending: Identities(l.Ending...),
+	}
 }
 
 // AtSnapshot returns the ledger of a snapshot with this sum. If the snapshot has none, version and processes stay.

@@ -46,6 +46,7 @@ type Typed interface {
 	// EndWaits returns the broadcasts that make all waiting callers give up.
 	EndWaits() [][]byte
 	// NeedsCurrentState is true if the leader must have applied all of its broadcasts before it handles a call.
+	// Such calls must not depend on each other's broadcasts, unless their requests are equal.
 	NeedsCurrentState(request []byte) bool
 
 	// Trouble returns why the version in effect seems broken, if it does.

@@ -2689,6 +2689,7 @@ type Note struct {
 	State         []byte                 `protobuf:"bytes,9,opt,name=state,proto3,oneof" json:"state,omitempty"`           // an image that replaces the state of every replica
 	Order         uint64                 `protobuf:"fixed64,10,opt,name=order,proto3" json:"order,omitempty"`              // tells the writer that its note is applied
 	Sessions      []uint64               `protobuf:"fixed64,11,rep,packed,name=sessions,proto3" json:"sessions,omitempty"` // one for each of met
+	Ending        []*Identity            `protobuf:"bytes,12,rep,name=ending,proto3" json:"ending,omitempty"`              // processes whose end is about to be reported
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2796,6 +2797,13 @@ func (x *Note) GetOrder() uint64 {
 func (x *Note) GetSessions() []uint64 {
 	if x != nil {
 		return x.Sessions
+	}
+	return nil
+}
+
+func (x *Note) GetEnding() []*Identity {
+	if x != nil {
+		return x.Ending
 	}
 	return nil
 }
@@ -3743,7 +3751,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x05Taken\x125\n" +
 	"\x06origin\x18\x01 \x01(\v2\x1d.gendac.genleader.v1.IdentityR\x06origin\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
-	"\x05waits\x18\x03 \x01(\bR\x05waits\"\xdf\x02\n" +
+	"\x05waits\x18\x03 \x01(\bR\x05waits\"\x96\x03\n" +
 	"\x04Note\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12/\n" +
 	"\x03met\x18\x02 \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x03met\x121\n" +
@@ -3756,7 +3764,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x05state\x18\t \x01(\fH\x01R\x05state\x88\x01\x01\x12\x14\n" +
 	"\x05order\x18\n" +
 	" \x01(\x06R\x05order\x12\x1a\n" +
-	"\bsessions\x18\v \x03(\x06R\bsessionsB\t\n" +
+	"\bsessions\x18\v \x03(\x06R\bsessions\x125\n" +
+	"\x06ending\x18\f \x03(\v2\x1d.gendac.genleader.v1.IdentityR\x06endingB\t\n" +
 	"\a_digestB\b\n" +
 	"\x06_state\"\x8d\x01\n" +
 	"\x06Timing\x12\x1c\n" +
@@ -3923,26 +3932,27 @@ var file_wire_proto_depIdxs = []int32{
 	4,  // 38: gendac.genleader.v1.Taken.origin:type_name -> gendac.genleader.v1.Identity
 	4,  // 39: gendac.genleader.v1.Note.met:type_name -> gendac.genleader.v1.Identity
 	4,  // 40: gendac.genleader.v1.Note.gone:type_name -> gendac.genleader.v1.Identity
-	4,  // 41: gendac.genleader.v1.Batch.origins:type_name -> gendac.genleader.v1.Identity
-	35, // 42: gendac.genleader.v1.Batch.broadcasts:type_name -> gendac.genleader.v1.Broadcast
-	4,  // 43: gendac.genleader.v1.Sync.leader:type_name -> gendac.genleader.v1.Identity
-	4,  // 44: gendac.genleader.v1.Sync.to:type_name -> gendac.genleader.v1.Identity
-	33, // 45: gendac.genleader.v1.Sync.timing:type_name -> gendac.genleader.v1.Timing
-	4,  // 46: gendac.genleader.v1.Change.joins:type_name -> gendac.genleader.v1.Identity
-	4,  // 47: gendac.genleader.v1.Image.electorate:type_name -> gendac.genleader.v1.Identity
-	36, // 48: gendac.genleader.v1.Image.sync:type_name -> gendac.genleader.v1.Sync
-	36, // 49: gendac.genleader.v1.Image.welcomes:type_name -> gendac.genleader.v1.Sync
-	4,  // 50: gendac.genleader.v1.Image.former:type_name -> gendac.genleader.v1.Identity
-	33, // 51: gendac.genleader.v1.Image.timing:type_name -> gendac.genleader.v1.Timing
-	32, // 52: gendac.genleader.v1.Image.ledger:type_name -> gendac.genleader.v1.Note
-	40, // 53: gendac.genleader.v1.Stream.chunk:type_name -> gendac.genleader.v1.Chunk
-	41, // 54: gendac.genleader.v1.Stream.progress:type_name -> gendac.genleader.v1.Progress
-	1,  // 55: gendac.genleader.v1.Progress.state:type_name -> gendac.genleader.v1.Progress.State
-	56, // [56:56] is the sub-list for method output_type
-	56, // [56:56] is the sub-list for method input_type
-	56, // [56:56] is the sub-list for extension type_name
-	56, // [56:56] is the sub-list for extension extendee
-	0,  // [0:56] is the sub-list for field type_name
+	4,  // 41: gendac.genleader.v1.Note.ending:type_name -> gendac.genleader.v1.Identity
+	4,  // 42: gendac.genleader.v1.Batch.origins:type_name -> gendac.genleader.v1.Identity
+	35, // 43: gendac.genleader.v1.Batch.broadcasts:type_name -> gendac.genleader.v1.Broadcast
+	4,  // 44: gendac.genleader.v1.Sync.leader:type_name -> gendac.genleader.v1.Identity
+	4,  // 45: gendac.genleader.v1.Sync.to:type_name -> gendac.genleader.v1.Identity
+	33, // 46: gendac.genleader.v1.Sync.timing:type_name -> gendac.genleader.v1.Timing
+	4,  // 47: gendac.genleader.v1.Change.joins:type_name -> gendac.genleader.v1.Identity
+	4,  // 48: gendac.genleader.v1.Image.electorate:type_name -> gendac.genleader.v1.Identity
+	36, // 49: gendac.genleader.v1.Image.sync:type_name -> gendac.genleader.v1.Sync
+	36, // 50: gendac.genleader.v1.Image.welcomes:type_name -> gendac.genleader.v1.Sync
+	4,  // 51: gendac.genleader.v1.Image.former:type_name -> gendac.genleader.v1.Identity
+	33, // 52: gendac.genleader.v1.Image.timing:type_name -> gendac.genleader.v1.Timing
+	32, // 53: gendac.genleader.v1.Image.ledger:type_name -> gendac.genleader.v1.Note
+	40, // 54: gendac.genleader.v1.Stream.chunk:type_name -> gendac.genleader.v1.Chunk
+	41, // 55: gendac.genleader.v1.Stream.progress:type_name -> gendac.genleader.v1.Progress
+	1,  // 56: gendac.genleader.v1.Progress.state:type_name -> gendac.genleader.v1.Progress.State
+	57, // [57:57] is the sub-list for method output_type
+	57, // [57:57] is the sub-list for method input_type
+	57, // [57:57] is the sub-list for extension type_name
+	57, // [57:57] is the sub-list for extension extendee
+	0,  // [0:57] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
