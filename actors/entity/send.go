@@ -155,6 +155,9 @@ func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
 	case o.name != "":
 		m.Due = timing.FromMicros(durable.GetSent())
 	}
+	if o.isRepeat {
+		durable.First = timing.Micros(m.Due)
+	}
 	m.Body, err = proto.Marshal(durable)
 	return m, err
 }

@@ -3,6 +3,7 @@ package entity
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -134,6 +135,7 @@ func (s *slot) readPage(step delivery.Step[Message]) error {
 	}
 	s.stopClock()
 	defer s.startClock()
+	s.unit.local.scanner.Displaced.BringBack(s.key, s.unit.uptime.Cluster, func(h Handled) error { return reschedule(s, h) })
 	page, err := s.unit.conn.Inbox(s.storeContext(), q)
 	if err != nil {
 		return err
@@ -144,6 +146,19 @@ func (s *slot) readPage(step delivery.Step[Message]) error {
 	}
 	in.Read(letters)
 	in.isFresh, in.read = true, in.read+len(page)
+	return nil
+}
+
+// reschedule gives a stored message another time, without the actor.
+func reschedule(s *slot, h Handled) error {
+	record, err := s.unit.conn.Load(s.storeContext(), s.address())
+	if err != nil {
+		return err
+	}
+	if _, err := s.store(Change{Key: s.key, Record: Record{Version: record.Version}, Done: []Handled{h}}); err != nil {
+		return err
+	}
+	s.unit.role.Logger().Info("a reminder that a wrong clock had put off is due again", slog.String("key", s.key), slog.String("what", h.Message.Name))
 	return nil
 }
 

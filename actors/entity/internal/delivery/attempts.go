@@ -98,7 +98,7 @@ func (log *AttemptLog) HoldsBack(m storage.Message) (id ID, waits bool) {
 		log.failures.add(f.anew())
 		return f.id, false
 	case f.isParked(log.Limit):
-		if !f.MayRecur(log.Clock.Cluster.Now()) || !isRepeated(m) {
+		if !recurs(f.History, m, log.Clock.Cluster.Now()) {
 			return f.id, true
 		}
 	case log.Clock.Now() < f.retryAt:

@@ -82,9 +82,17 @@ func IsOwnReminder(m storage.Message) bool {
 	return m.Name == "" || durable.GetEvery() > 0 || m.Due.Sub(timing.FromMicros(durable.GetSent())) >= time.Millisecond
 }
 
-func isRepeated(m storage.Message) bool {
+// recurs reports whether a parked message gets another attempt now, because it is repeated.
+func recurs(h History, m storage.Message, now time.Time) bool {
+	if h.Again.Sub(now) > maxPause && h.Again.Sub(now)-maxPause > periodOf(m) { // a clock that was ahead has planned it
+		h.Again = now
+	}
+	return h.MayRecur(now) && periodOf(m) > 0
+}
+
+func periodOf(m storage.Message) time.Duration {
 	durable, _ := Content(m)
-	return durable.GetEvery() > 0
+	return time.Duration(durable.GetEvery())
 }
 
 // Describe names the sender and the type of a message, for failure records and the log.

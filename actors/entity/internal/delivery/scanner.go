@@ -35,6 +35,8 @@ type Scope struct {
 
 // A Scanner has the keys of one group on one member read their inboxes when messages are due. It holds one page at a time.
 type Scanner struct {
+	Displaced Displaced
+
 	group   string
 	poked   chan struct{}
 	overdue atomic.Int64
@@ -46,16 +48,22 @@ type Scanner struct {
 }
 
 // NewScanner returns the scanner of a group.
-func NewScanner(group string) *Scanner { return &Scanner{group: group, poked: make(chan struct{}, 1)} }
+func NewScanner(group string) *Scanner {
+	return &Scanner{Displaced: Displaced{found: map[string]map[ID]displacement{}}, group: group, poked: make(chan struct{}, 1)}
+}
 
 // Poke has the scanner look at all due messages soon, because a unit has gained keys or its store.
-func (sc *Scanner) Poke() { timing.Signal(sc.poked) }
+func (sc *Scanner) Poke() {
+	sc.Displaced.isWanted.Store(true)
+	timing.Signal(sc.poked)
+}
 
 // Overdue returns how many pairs of key and due time the latest full pass has found more than a second late.
 func (sc *Scanner) Overdue() int { return int(sc.overdue.Load()) }
 
 // Run scans until ctx ends. It asks for the scope before each pass, which is false while no unit has its store open.
 func (sc *Scanner) Run(ctx context.Context, scope func() (Scope, bool)) {
+	go sc.Displaced.run(ctx, sc.group, scope)
 	for ctx.Err() == nil {
 		until := time.Now().Add(ScanEvery)
 		goOn := true

@@ -402,10 +402,11 @@ func (x *Value) GetBody() []byte {
 type Durable struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Message       *Value                 `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
-	Every         int64                  `protobuf:"varint,2,opt,name=every,proto3" json:"every,omitempty"` // nanoseconds between repetitions; 0: it is not repeated
-	Trace         []byte                 `protobuf:"bytes,3,opt,name=trace,proto3" json:"trace,omitempty"`  // as in Request
-	Id            []byte                 `protobuf:"bytes,8,opt,name=id,proto3" json:"id,omitempty"`        // random; empty if release 0.4 has sent the message
-	Sent          uint64                 `protobuf:"varint,9,opt,name=sent,proto3" json:"sent,omitempty"`   // in microseconds of Unix time; 0 if release 0.4 has sent the message
+	Every         int64                  `protobuf:"varint,2,opt,name=every,proto3" json:"every,omitempty"`  // nanoseconds between repetitions; 0: it is not repeated
+	Trace         []byte                 `protobuf:"bytes,3,opt,name=trace,proto3" json:"trace,omitempty"`   // as in Request
+	Id            []byte                 `protobuf:"bytes,8,opt,name=id,proto3" json:"id,omitempty"`         // random; empty if release 0.4 has sent the message
+	Sent          uint64                 `protobuf:"varint,9,opt,name=sent,proto3" json:"sent,omitempty"`    // in microseconds of Unix time; 0 if release 0.4 has sent the message
+	First         uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"` // when a repeated message was first due, like sent; 0 if release 0.7 has sent the message
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -471,6 +472,13 @@ func (x *Durable) GetId() []byte {
 func (x *Durable) GetSent() uint64 {
 	if x != nil {
 		return x.Sent
+	}
+	return 0
+}
+
+func (x *Durable) GetFirst() uint64 {
+	if x != nil {
+		return x.First
 	}
 	return 0
 }
@@ -650,13 +658,15 @@ const file_entity_wire_proto_rawDesc = "" +
 	"\x03rev\x18\x03 \x01(\x04R\x03rev\"/\n" +
 	"\x05Value\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x12\n" +
-	"\x04body\x18\x02 \x01(\fR\x04body\"\x8c\x01\n" +
+	"\x04body\x18\x02 \x01(\fR\x04body\"\xa2\x01\n" +
 	"\aDurable\x121\n" +
 	"\amessage\x18\x01 \x01(\v2\x17.gendac.entity.v1.ValueR\amessage\x12\x14\n" +
 	"\x05every\x18\x02 \x01(\x03R\x05every\x12\x14\n" +
 	"\x05trace\x18\x03 \x01(\fR\x05trace\x12\x0e\n" +
 	"\x02id\x18\b \x01(\fR\x02id\x12\x12\n" +
-	"\x04sent\x18\t \x01(\x04R\x04sent\"\xc1\x01\n" +
+	"\x04sent\x18\t \x01(\x04R\x04sent\x12\x14\n" +
+	"\x05first\x18\n" +
+	" \x01(\x04R\x05first\"\xc1\x01\n" +
 	"\aMachine\x12\x14\n" +
 	"\x05state\x18\x01 \x01(\fR\x05state\x125\n" +
 	"\btimeouts\x18\x02 \x03(\v2\x19.gendac.entity.v1.TimeoutR\btimeouts\x125\n" +

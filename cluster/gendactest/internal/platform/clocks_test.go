@@ -27,6 +27,7 @@ var clockSeeds = flag.Int("clock-seeds", 16, "how many seeds the tests with wron
 const (
 	remember    = 16 * time.Second
 	period      = 4 * time.Second // of reminders
+	farOff      = 100 * time.Hour // a first delay that no jump of a clock reaches
 	accountKeys = 3
 )
 
@@ -58,6 +59,7 @@ func accounts() *entity.Kind {
 			if a.Deposits == nil {
 				a.Deposits = map[string]int{}
 				self.Send(self.Address(), repetition{}, entity.Named("repeated"), entity.Every(period))
+				self.Send(self.Address(), delayed{time.Now().Add(farOff)}, entity.Named("far"), entity.After(farOff), entity.Every(period))
 				delay(self, period)
 				delay(self, 10*time.Minute)
 			}
@@ -252,6 +254,23 @@ func TestARequestIDOutlastsJumpsOfAllClocks(t *testing.T) {
 			b.deposit()
 		}
 		b.audit()
+	})
+}
+
+func TestAReminderComesBackAfterAllClocksWereAhead(t *testing.T) {
+	playBanks(t, func(b *bank) {
+		b.deposit() // the other accounts send their reminders while the clocks are wrong
+		b.wrong.Store(&wrongClock{by: time.Duration(2+b.dice.IntN(7)) * time.Minute})
+		for range 2 * accountKeys {
+			b.deposit()
+		}
+		b.wrong.Store(&wrongClock{})
+		time.Sleep(30 * time.Second)
+		for _, a := range b.audit() {
+			if time.Since(a.Repeated) > period+time.Second {
+				b.t.Errorf("at %v, a reminder has stopped: %+v", time.Now(), a)
+			}
+		}
 	})
 }
 
