@@ -66,6 +66,7 @@ type Program struct {
 	Leaders Leaders
 	// Edit, if it is not nil, changes the derived specification, for all that has no method. It gets the groups in their general form, with
 	// the defaults filled in, except for Timing. It may be called several times, and must do the same on every member. A file of -f is not edited.
+	// The default Check of a func() app.App counts only if Edit changes or replaces it.
 	//
 	// Unless Edit sets a timing, such as spec.DefaultTiming, a new cluster gets spec.LenientTiming, and an existing one keeps its own.
 	Edit func(*spec.Spec)
@@ -120,7 +121,7 @@ func (p Program) Registry() app.Registry {
 }
 
 // Spec returns the specification that is derived from the program, as --print-spec prints it.
-func (p Program) Spec() (*spec.Spec, error) { return parse(p.derived(p.Cluster), p.Edit) }
+func (p Program) Spec() (*spec.Spec, error) { return parse(p.derived(p.Cluster), p.edit()) }
 
 // Config calls Setup, and returns what the program contributes to a member: its specification, applications and leader behaviours. It is
 // for a main function of your own, which adds the member's Type and addresses, and calls node.Start. It panics as Main does.

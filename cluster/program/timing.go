@@ -9,7 +9,7 @@ func (p Program) leavesTiming() bool {
 	}
 	var chosen spec.Timing
 	_, _ = parse(p.derived("any"), func(s *spec.Spec) { // whoever needs the specification reports its error
-		p.Edit(s)
+		p.edit()(s)
 		chosen = s.Timing
 	})
 	chosen.Settle = 0
