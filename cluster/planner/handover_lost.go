@@ -44,7 +44,8 @@ func withLosses(w model.Wish, covered iter.Seq[*unit]) model.Wish {
 		if a == nil || a.Loss.Wish < w.ID {
 			continue
 		}
-		if (empties && a.From == w.Member) || u.order.Wish == w.ID {
+		hasArrived := w.What == model.Move && a.Member.Name == w.Member // also by a move that was under way already
+		if (empties && a.From == w.Member) || hasArrived || u.order.Wish == w.ID {
 			units, why = append(units, u.name.String()), a.Loss.Why
 		}
 	}

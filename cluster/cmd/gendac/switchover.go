@@ -63,7 +63,7 @@ is lost, the command fails and says what happened. With --to it does what "genda
 	formFlags(cmd, &f)
 	dryRunFlag(cmd, &dry)
 	cmd.Flags().StringVar(&to, "to", "", "member that takes over; without it the first standby")
-	cmd.Flags().DurationVar(&wait, "wait", 10*time.Second, "how long to wait for the other member to act; 0s: do not")
+	cmd.Flags().DurationVar(&wait, "wait", time.Minute, "how long to wait for the other member to act; 0s: do not")
 	return cmd
 }
 
