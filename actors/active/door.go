@@ -36,8 +36,9 @@ type recipient struct {
 	proc  actor.Process
 	calls outcome.Counter
 
-	departure *departure.Departure
-	closed    closedDoor
+	departure  *departure.Departure
+	closed     closedDoor
+	hasRouters atomic.Bool // a router of another member has knocked
 }
 
 var _ process.Handler = (*door)(nil)
@@ -68,12 +69,14 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 	defer doors.Unlock()
 	target := &recipient{
 		role: role, to: to, proc: proc, calls: outcome.Counter{Board: process.Outcomes(system), Subject: outcome.Subject{Instance: instance}},
-		departure: departure.Of(role), closed: closedDoor{system, instance, epoch},
+		departure: departure.Of(role), closed: closedDoor{system: system, instance: instance, epoch: epoch},
 	}
 	doorOf(system, id).target.Store(target)
 	return func() {
 		if target.departure.IsClosed() {
-			new(target.closed).stand() // a copy, which does not keep the instance in memory
+			closed := target.closed // a copy, which does not keep the instance in memory
+			closed.hasRouters = target.hasRouters.Load()
+			closed.stand()
 		} else {
 			system.ProcessRegistry.Remove(system.NewLocalPID(id))
 		}
@@ -167,6 +170,9 @@ func (d *door) SendUserMessage(me *actor.PID, envelope any) {
 		return
 	}
 	if call, is := msg.(*process.Request); is && isForDoor(call.Body) {
+		if _, is := call.Body.(knock); is {
+			target.hasRouters.Store(true)
+		}
 		if report, is := call.Body.(futureReport); is && target.role.Active() {
 			report.addTo(d.TallyFor(nil))
 		}

@@ -11,22 +11,47 @@ import (
 
 // A closedDoor takes the place of a door in a planned stop. It sends back what routers still send. To everybody else it is a dead letter.
 type closedDoor struct {
-	system   *actor.ActorSystem
-	instance string
-	epoch    uint64
+	system     *actor.ActorSystem
+	instance   string
+	epoch      uint64
+	hasRouters bool // routers of other members have used the open door
 }
+
+// standing has the timer that removes each closedDoor. It is guarded by doors.
+var standing = map[*closedDoor]*time.Timer{}
 
 // stand replaces the activation's door for longestMove.
 func (d *closedDoor) stand() {
-	id, registry := ID(d.instance, d.epoch), d.system.ProcessRegistry
-	registry.LocalPIDs.GetBucket(id).Set(id, d)
-	time.AfterFunc(longestMove, func() {
+	doors.Lock()
+	defer doors.Unlock()
+	id := ID(d.instance, d.epoch)
+	d.system.ProcessRegistry.LocalPIDs.GetBucket(id).Set(id, d)
+	standing[d] = time.AfterFunc(longestMove, func() {
 		doors.Lock()
 		defer doors.Unlock()
-		if present, _ := registry.GetLocal(id); present == actor.Process(d) {
-			registry.Remove(d.system.NewLocalPID(id))
-		}
+		d.remove()
 	})
+}
+
+// remove is called with doors held.
+func (d *closedDoor) remove() {
+	delete(standing, d)
+	id, registry := ID(d.instance, d.epoch), d.system.ProcessRegistry
+	if present, _ := registry.GetLocal(id); present == actor.Process(d) {
+		registry.Remove(d.system.NewLocalPID(id))
+	}
+}
+
+// RemoveClosedDoors removes what planned stops have left in an actor system. A member calls it at its end; programs have no use for it.
+func RemoveClosedDoors(system *actor.ActorSystem) {
+	doors.Lock()
+	defer doors.Unlock()
+	for d, timer := range standing {
+		if d.system == system {
+			timer.Stop()
+			d.remove()
+		}
+	}
 }
 
 // returns sends a message back to its router, and reports whether it has one.

@@ -67,3 +67,42 @@ func (s firstThere) Address(member string) (string, bool) {
 	}
 	return s.cluster.Address(member)
 }
+
+func TestAMemberLingersOnlyForRouters(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+		there := actorstest.System()
+		here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
+		out, back := make(link, 16), make(link, 16)
+		defer close(out)
+		defer close(back)
+		go out.deliver(process.Connect(there, back), "here:1")
+		go back.deliver(process.Connect(here, out), "there:1")
+		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
+		defer routers.Close()
+		lingers := func(when string, all *active.Routers, system *actor.ActorSystem, want time.Duration) {
+			t.Helper()
+			actorstest.Sleep(100 * time.Millisecond)
+			began := time.Now()
+			all.Linger(t.Context(), system)
+			if got := time.Since(began); got != want {
+				t.Errorf("%s, the member stays for %v", when, got)
+			}
+		}
+		leaving := &departure.Departure{}
+		leaving.Close()
+		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
+		instance := there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {}))
+		active.Open(there, "unused/app", 1, role, instance)()
+		lingers("without routers", &active.Routers{}, there, 0)
+
+		shut := active.Open(there, "till/app", 1, role, instance)
+		c.choose(&activation{epoch: 1})
+		router := active.New(here, "till/app", firstThere{c}, routers).Router()
+		here.Root.Send(router, wrapperspb.Int64(1))
+		lingers("with an empty router", routers, here, 0)
+		shut()
+		lingers("with a router on another member", &active.Routers{}, there, time.Second)
+		here.Root.Send(router, wrapperspb.Int64(2))
+		lingers("with a message that has come back", routers, here, time.Second)
+	})
+}

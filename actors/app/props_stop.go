@@ -75,19 +75,28 @@ func (g *mailGuard) end() error {
 	if !isRetry {
 		drained = g.role().departure.Elapsed()
 	}
-	ordered, giveUpOrder := context.WithTimeout(context.Background(), inOrder-drained)
+	ordered, giveUpOrder := context.WithTimeout(context.Background(), inOrder+workFirst)
 	defer giveUpOrder()
+	g.role().departure.Overtime.Store(0)
 	if !isRetry {
 		g.beginStop(ordered, giveUpOrder, min(workFirst, within*4/5-drained))
 	}
 	look := time.NewTicker(min(lookEvery, max(within/20, time.Millisecond)))
 	defer look.Stop()
-	timeout := time.After(within - drained)
+	orderEnds, timeout := time.After(inOrder-drained), time.After(within-drained)
+	var overtime time.Duration
 	for lastWork := began; ; {
 		select {
 		case <-g.ended():
 			g.releaseName()
 			return nil
+		case <-orderEnds:
+			if extra := time.Duration(g.role().departure.Overtime.Load()); extra > overtime && len(g.tree.living()) > 0 {
+				overtime = extra
+				orderEnds, timeout = time.After(extra), time.After(extra+within-inOrder)
+			} else {
+				giveUpOrder()
+			}
 		case <-timeout:
 			return g.abandon(fmt.Sprintf("has not ended within %v", within))
 		case <-look.C:
@@ -144,6 +153,9 @@ func (g *mailGuard) awaitWork(ordered context.Context, atMost time.Duration) {
 	case <-ctx.Done():
 	}
 	if left := role.runningWork(); left != "" && ordered.Err() == nil {
+		if g.stopsInOrder() && !role.departure.IsPatient { // the default minute has room for the wait
+			role.departure.Overtime.Store(int64(atMost))
+		}
 		role.Logger().Warn("a function of Go outlasts its role, and the actors are stopped anyway: close what blocks it with context.AfterFunc(role, ...)",
 			slog.String("callback", left))
 	}

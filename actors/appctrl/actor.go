@@ -118,6 +118,12 @@ func (h *shell) lift(ctx actor.Context) (input, bool) {
 			process.Outcomes(h.system).Crashed(h.cfg.Instance, msg.Reason)
 		}
 		return h.input(msg), true
+	case expired:
+		if extra := h.role.takeOvertime(msg); extra > 0 {
+			h.perform(ctx, arm{Gen: msg.Gen, What: msg.What, After: extra})
+			break
+		}
+		return h.input(msg), true
 	case event:
 		return h.input(msg), true
 	case *process.Request:
@@ -214,6 +220,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		}
 		h.inst, h.role = nil, heldRole{} // what the Context held is free
 	case arm:
+		h.role.armed = expired{Gen: fx.Gen, What: fx.What}
 		h.disarm()
 		h.disarm = process.After(ctx, fx.After, expired{Gen: fx.Gen, What: fx.What})
 	case disarm:

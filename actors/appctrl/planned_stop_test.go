@@ -342,3 +342,32 @@ func TestACallThroughARouterWaitsForTheSuccessor(t *testing.T) {
 
 // broadcastPool is nil under the race detector, since Proto.Actor's routers race.
 var broadcastPool func(int, ...actor.PropsOption) *actor.Props
+
+func TestAVainWaitForAGoroutineTakesNoTimeFromStopping(t *testing.T) {
+	for place, parent := range parents {
+		for save, hangs := range map[time.Duration]int{4 * time.Second: 0, time.Minute: 1} {
+			var closed chan struct{}
+			saver := actor.PropsFromFunc(func(ctx actor.Context) {
+				switch ctx.Message().(type) {
+				case *actor.Started:
+					closed = make(chan struct{})
+					app.From(ctx).Go(func() error {
+						<-closed
+						return nil
+					})
+				case *actor.Stopping:
+					close(closed)
+					time.Sleep(save)
+					app.HandOver(ctx, []byte("7"))
+				}
+			})
+			byDefault(t, app.Props("tree", parent(saver)), func(t *testing.T, s *stage) {
+				s.tell(quiesce)
+				time.Sleep(8200 * time.Millisecond)
+				if got := s.reported(); len(appctrl.Hangs(s.system)) != hangs || strings.Contains(got, "handover=1") != (hangs == 0) {
+					t.Errorf("%s, with a save of %v:\n%s", place, save, got)
+				}
+			}, func(c *appctrl.Config) { c.Limits.StopTimeout, c.Limits.Patient = 5*time.Second, false })
+		}
+	}
+}

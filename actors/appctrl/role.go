@@ -10,8 +10,9 @@ import (
 type heldRole struct {
 	departure *departure.Departure
 	epoch     uint64
-	end       func() // ends the Context; any goroutine may call it, also again
-	shut      func() // shuts the door; nil if there is none, or it is shut
+	end       func()  // ends the Context; any goroutine may call it, also again
+	shut      func()  // shuts the door; nil if there is none, or it is shut
+	armed     expired // the controller's latest timer
 }
 
 // leave ends the role at once. It may be called again.
@@ -47,3 +48,11 @@ func (r *heldRole) depart(m manner, drainTime time.Duration) (drained func()) {
 }
 
 func (r *heldRole) isTree() bool { return r.departure != nil && r.departure.Tree() != nil }
+
+// takeOvertime returns by how much the timer of a stop is put off. It does so once.
+func (r *heldRole) takeOvertime(timer expired) time.Duration {
+	if r.departure == nil || timer != r.armed || timer.What != stopDeadline {
+		return 0
+	}
+	return time.Duration(r.departure.Overtime.Swap(0))
+}

@@ -37,6 +37,9 @@ type Departure struct {
 	IsOrderly atomic.Bool
 	// IsPatient is appctrl.Limits.Patient. It is set before the role is used.
 	IsPatient bool
+	// Overtime is the time.Duration for which an orderly stop has waited in vain for the functions of Go. The actors get it on top of the
+	// stop timeout, since those functions may have waited for them.
+	Overtime atomic.Int64
 
 	closedAt atomic.Pointer[time.Time] // nil before Close
 	tree     atomic.Pointer[Tree]

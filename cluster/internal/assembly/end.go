@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -88,6 +89,7 @@ func (n *Member) teardown() {
 		n.hub.Close()
 	}
 	n.cfg.Hooks.Closed(ctx, n.instancesStopped())
+	active.RemoveClosedDoors(n.cfg.System) // closed doors send messages back for as long as there are links
 }
 
 // instancesStopped reports whether it is certain that no instance runs here.

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
@@ -19,6 +20,7 @@ import (
 const (
 	holdUp      = 30 * time.Second // for the others to catch up, if the caller of Stop sets no deadline
 	leaveWithin = 5 * time.Second  // to say goodbye and to close everything, after the instances have stopped
+	goOvertime  = 5 * time.Second  // for which app actors may wait for their goroutines, on top of a stop timeout
 )
 
 // StopTimeout implements node.Node.StopTimeout.
@@ -61,6 +63,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		if err := n.awaitStopped(ctx); err != nil {
 			problems = append(problems, err)
 		} else {
+			n.routers.Linger(ctx, n.cfg.System)
 			if n.released.Load() {
 				giveUpLateVotes(ctx, n.Groups.Running(), n.cfg.Logger)
 			}
@@ -210,6 +213,9 @@ func (n *Member) stopPatience() time.Duration {
 	}
 	stopWithin := func(name string) time.Duration {
 		a := s.Spec.Applications[name]
+		if !a.Guarded() && a.StopTimeout.Std() != appctrl.PatientStopTimeout {
+			return a.StopWithin() + min(a.StopWithin(), goOvertime)
+		}
 		return a.Advised(advice[a.OCF]).StopWithin()
 	}
 	for name := range s.Spec.Applications {
