@@ -182,7 +182,11 @@ func (j *judge) awaitEnd(s *stay) {
 	if s.ctx.StopTimeout() == 0 || j.run.hasFaultyCode {
 		return
 	}
-	time.AfterFunc(s.ctx.StopTimeout(), func() {
+	within := s.ctx.StopTimeout()
+	if _, isActor := s.app.(app.Relay); isActor { // the wait for its goroutines comes on top
+		within += min(within, 5*time.Second)
+	}
+	time.AfterFunc(within, func() {
 		j.mu.Lock()
 		defer j.mu.Unlock()
 		if s.runs && !s.over && !s.member.dead.Load() && !j.run.isOver() {
