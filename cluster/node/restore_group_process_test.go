@@ -127,7 +127,9 @@ func TestABackupLacksAGroupWithoutSnapshotOnlyOnceItHasBroadcast(t *testing.T) {
 		g := rig.Must(n.Group("news", genleader.Config{Behaviour: herald{}}))
 		rig.Must(g.LeaderCall(ctx, nil))
 		rig.Must(g.LeaderCall(ctx, []byte(request)))
-		rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}.Until(t, "the member is ready", func() bool { return n.Ready(ctx) == nil })
+		rig.Patience{Within: time.Minute, Every: 50 * time.Millisecond}.Until(t, "the specification is stored", func() bool {
+			return n.Ready(ctx) == nil && n.Specification().Number > 0
+		})
 		return n.Backup(ctx, &file, false)
 	}
 	rig.Check(t, backUpAfter(""))
