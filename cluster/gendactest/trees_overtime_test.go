@@ -26,5 +26,5 @@ func TestAGoroutineThatWaitsForASlowStoppingIsNotBlamed(t *testing.T) {
 			}
 		})
 	})
-	Run(t, parse(t, treeSite), app.Registry{"db": app.Props("db", props), "web": services()["web"]}, Replay("seed 1\n1s drain a1"), Within(15*time.Second))
+	Run(t, parse(t, treeSite), app.Registry{"db": app.Props("db", props), "web": services()["web"]}, Replay("seed 1\n1s drain a1 for 10s"), Within(15*time.Second))
 }
