@@ -195,7 +195,9 @@ func (r *router) drained() bool {
 func (r *router) flush() bool {
 	for r.requeue(); len(r.waiting) > 0; r.requeue() {
 		next := r.waiting[0]
-		if !r.pass(next) {
+		if next.isBack && isExpiredFuture(r.target.system, next.envelope) { // a move must not carry on a backlog that nobody waits for
+			r.drop(next.envelope)
+		} else if !r.pass(next) {
 			if time.Now().Before(r.move.expiry(next)) {
 				return false
 			}

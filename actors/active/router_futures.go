@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -36,6 +37,16 @@ func futureOf(system *actor.ActorSystem, envelope any) (future, bool) {
 	proc, _ := system.ProcessRegistry.GetLocal(sender.GetId())
 	f, is := proc.(future)
 	return f, is
+}
+
+// isExpiredFuture reports whether a message is a RequestFuture of this member that waits no more. Proto.Actor names its futures so.
+func isExpiredFuture(system *actor.ActorSystem, envelope any) bool {
+	sender := actor.UnwrapEnvelopeSender(envelope)
+	if !strings.HasPrefix(sender.GetId(), "future$") || !process.IsLocal(system, sender) {
+		return false
+	}
+	_, waits := system.ProcessRegistry.GetLocal(sender.GetId())
+	return !waits
 }
 
 // A futureCounter is the process that gets a copy of the result of each future that has gone to one activation.

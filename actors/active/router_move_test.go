@@ -46,12 +46,13 @@ func TestARouterWaitsForWhatComesBackOverASlowLink(t *testing.T) {
 		c.choose(&activation{epoch: 1})
 		router := active.New(here, "till/app", firstThere{c}, routers).Router()
 		here.Root.Send(router, wrapperspb.Int64(1))
-		here.Root.Send(router, wrapperspb.Int64(2))
+		here.Root.RequestFuture(router, wrapperspb.Int64(-1), 120*time.Millisecond) // expires on its way back
+		here.Root.RequestFuture(router, wrapperspb.Int64(2), time.Second)
 		actorstest.Sleep(150 * time.Millisecond)
 		var got []int64
 		c.receive(2, func(sent any) { got = append(got, sent.(*wrapperspb.Int64Value).GetValue()) })
 		here.Root.Send(router, wrapperspb.Int64(3))
-		actorstest.Sleep(time.Second)
+		actorstest.Sleep(5 * time.Second)
 		if !slices.Equal(got, []int64{1, 2, 3}) {
 			t.Errorf("arrived: %v", got)
 		}
