@@ -10,8 +10,8 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 )
 
-// A versionInEffect is the result of "group version", with what that version inherits.
-type versionInEffect struct {
+// An inEffect is the result of "group version", with what that version inherits.
+type inEffect struct {
 	Group      string            `json:"group"`
 	Version    uint32            `json:"version"`
 	Timers     int               `json:"timers,omitempty"`
@@ -20,15 +20,15 @@ type versionInEffect struct {
 	lacksTimers bool // the member asked has not shown the group, as one without a replica cannot
 }
 
-func setGroupVersion(ctx context.Context, c admin.Client, group string, version uint32) (versionInEffect, error) {
+func setGroupVersion(ctx context.Context, c admin.Client, group string, version uint32) (inEffect, error) {
 	if err := c.SetGroupVersion(ctx, group, version); err != nil {
-		return versionInEffect{}, err
+		return inEffect{}, err
 	}
 	g, err := c.RaftGroup(ctx, group)
-	return versionInEffect{Group: group, Version: version, Timers: g.Timers, NextTimers: g.NextTimers, lacksTimers: err != nil}, nil
+	return inEffect{Group: group, Version: version, Timers: g.Timers, NextTimers: g.NextTimers, lacksTimers: err != nil}, nil
 }
 
-func printVersionInEffect(w io.Writer, v versionInEffect) error {
+func printVersionInEffect(w io.Writer, v inEffect) error {
 	text := fmt.Sprintf("%s: version %d is in effect\n", shown(v.Group), v.Version)
 	if v.lacksTimers {
 		text += fmt.Sprintf("it applies the requests of pending timers; to see those, ask a server: gendac group show %s\n", shown(v.Group))
@@ -55,7 +55,7 @@ The group stays at this version until you choose another, or every replica has o
 			if to == 0 {
 				return usage("%s: --to 0: want a version, from 1 on", words(cmd))
 			}
-			return askMember(cmd, f, func(ctx context.Context, c admin.Client) (versionInEffect, error) {
+			return askMember(cmd, f, func(ctx context.Context, c admin.Client) (inEffect, error) {
 				return setGroupVersion(ctx, c, args[0], to)
 			}, whole(f.form, printVersionInEffect))
 		},
