@@ -16,7 +16,7 @@ func (p Program) leavesTiming() bool {
 	return chosen == spec.Timing{}
 }
 
-// mayReplaceFounded is mayReplace for a cluster that may have got the lenient timing at its founding, which nobody has written.
+// mayReplaceFounded is mayReplace for a cluster that may have got the lenient timing at its bootstrap, which nobody has written.
 func (p Program) mayReplaceFounded(current *spec.Spec) error {
 	err := p.mayReplace(current)
 	if err == nil || current.Timing.OfLeases() != spec.LenientTiming().OfLeases() {

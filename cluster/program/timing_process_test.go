@@ -13,11 +13,11 @@ import (
 func TestOnlyANewClusterGetsTheLenientTiming(t *testing.T) {
 	t.Parallel()
 	asOf07 := rig.Write(t, t.TempDir(), "own.yaml", string(Program{Entities: []*entity.Kind{counters("sums")}}.derived("tally")), 0o600)
-	for lease, founding := range map[string][]string{"lease: 10s": nil, "lease: 1s": {"-f", asOf07}} {
+	for lease, first := range map[string][]string{"lease: 10s": nil, "lease: 1s": {"-f", asOf07}} {
 		t.Run(strings.Fields(lease)[1], func(t *testing.T) {
 			t.Parallel()
 			home := t.TempDir()
-			for i, args := range [][]string{founding, nil} {
+			for i, args := range [][]string{first, nil} {
 				p := start(t, home, "sums", args...)
 				p.adds("sums", "a", strings.Repeat("x", i+1), 1, i+1)
 				p.says(lease, "spec", "show")

@@ -7,13 +7,13 @@ import (
 )
 
 // firstVersion returns the specification that the member gives a new cluster.
-func firstVersion(cfg *Config) *store.Specification { return cmp.Or(cfg.Founding, cfg.Own) }
+func firstVersion(cfg *Config) *store.Specification { return cmp.Or(cfg.Lenient, cfg.Own) }
 
-// ownIn returns the member's file as it counts in a cluster: with the founding timing if the cluster has that, so that no rollout
+// ownIn returns the member's file as it counts in a cluster: with the lenient timing if the cluster has that, so that no rollout
 // changes a timing by itself.
 func ownIn(cfg *Config, current *store.Specification) *store.Specification {
-	if cfg.Founding != nil && cfg.Founding.Spec.Timing.OfLeases() == current.Spec.Timing.OfLeases() {
-		return cfg.Founding
+	if cfg.Lenient != nil && cfg.Lenient.Spec.Timing.OfLeases() == current.Spec.Timing.OfLeases() {
+		return cfg.Lenient
 	}
 	return cfg.Own
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/gendac/gendac/cluster/store"
 )
 
-// foundingSpecification returns Config.Spec with the lenient timing, or nil if a new cluster is to get Config.Spec as it is.
-func foundingSpecification(cfg *Config) *store.Specification {
+// lenientSpecification returns Config.Spec with the lenient timing, or nil if a new cluster is to get Config.Spec as it is.
+func lenientSpecification(cfg *Config) *store.Specification {
 	given := cfg.Spec.Timing
 	if !cfg.LenientIfNew || given.OfLeases() != spec.DefaultTiming().OfLeases() {
 		return nil
@@ -18,6 +18,6 @@ func foundingSpecification(cfg *Config) *store.Specification {
 	if lenient.Validate() != nil { // another field, such as forget_after, relies on the short timing
 		return nil
 	}
-	founding, _ := store.NewSpecification(lenient) // it fails only where it has failed for Config.Spec
-	return founding
+	first, _ := store.NewSpecification(lenient) // it fails only where it has failed for Config.Spec
+	return first
 }
