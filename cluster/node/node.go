@@ -96,6 +96,7 @@ func Start(cfg Config) (*Node, error) {
 		Apps: cfg.Apps, Leaders: cfg.Leaders, Process: cfg.Process, Preflight: preflight, Placement: cfg.Placement, Fence: n.fence, FenceReadsGroup: readsGroup,
 		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memoryLimit()), ApplyFile: cfg.ApplyFile, MayReplace: cfg.MayReplace,
 		Lenient: lenientSpecification(&cfg), Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
+		IsSystemShared: cfg.System != nil,
 	})
 	if err := n.assemble(); err != nil {
 		n.core.Abort(err)
@@ -132,6 +133,9 @@ func (n *Node) hooks() assembly.Hooks {
 
 func (n *Node) assemble() error {
 	// What can be refused comes first: nothing acts before it is there.
+	if err := checkHost(hostFields(n.system)); err != nil {
+		return err
+	}
 	if n.cfg.Admin != "" {
 		if err := n.openAdmin(n.Done()); err != nil {
 			return err
@@ -178,6 +182,7 @@ func (n *Node) assemble() error {
 	n.core.Watch()
 	n.directory.start(n.cfg.DataDir, n.Done(), n.cfg.Logger)
 	go n.watchPort()
+	go n.watchForRemote(n.system.Address(), resolversOf(n.system))
 	return nil
 }
 

@@ -2,25 +2,32 @@ package hostapi
 
 import (
 	"reflect"
-	"unsafe"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
 
-// Props has no getters, so these fields are read by reflection. Every supported version has them.
+// Props has no getters. A member checks these fields at its start: see cluster/node/host.go.
 var (
-	spawnerField, _  = reflect.TypeFor[actor.Props]().FieldByName("spawner")
-	producerField, _ = reflect.TypeFor[actor.Props]().FieldByName("producer")
+	spawnerOf  = field[actor.SpawnFunc]("spawner")
+	producerOf = field[actor.ProducerWithActorSystem]("producer")
 )
+
+// field returns the accessor of a field of Props, which panics unless there is such a field of type T.
+func field[T any](name string) func(*actor.Props) *T {
+	declared, _ := reflect.TypeFor[actor.Props]().FieldByName(name)
+	return func(props *actor.Props) *T {
+		f := reflect.ValueOf(props).Elem().FieldByIndex(declared.Index)
+		return reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Interface().(*T)
+	}
+}
 
 // DeferProducerPanic is an option for Props that have a spawn function: a panic of the producer becomes one of the actor, at its start.
 // A router's spawn function waits for ever if the producer of a worker panics.
 func DeferProducerPanic(props *actor.Props) {
-	known := spawnerField.Type == reflect.TypeFor[actor.SpawnFunc]() && producerField.Type == reflect.TypeFor[actor.ProducerWithActorSystem]()
-	if !known || reflect.ValueOf(props).Elem().FieldByIndex(spawnerField.Index).IsNil() {
+	if *spawnerOf(props) == nil {
 		return
 	}
-	producer := (*actor.ProducerWithActorSystem)(unsafe.Add(unsafe.Pointer(props), producerField.Offset))
+	producer := producerOf(props)
 	produce := *producer
 	*producer = func(system *actor.ActorSystem) (made actor.Actor) {
 		defer func() {

@@ -31,6 +31,7 @@ type Config struct {
 	Addressed       bool                   // the specification says where the members are
 	Discovery       string                 // its kind, for the status
 	System          *actor.ActorSystem
+	IsSystemShared  bool // System is the program's, and may have Proto.Actor's remote
 	Apps            app.Registry
 	Unwrapped       app.Registry // Apps as the program has made them, if the host has wrapped them; else nil
 	Leaders         []genleader.Declaration

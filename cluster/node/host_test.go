@@ -1,0 +1,49 @@
+package node
+
+import (
+	"fmt"
+	"os"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+)
+
+func TestEveryPrivateFieldOfProtoActorIsChecked(t *testing.T) {
+	fields := hostFields(actorstest.System())
+	var checked []string
+	for _, f := range fields {
+		checked = append(checked, f.name)
+		for _, other := range []hostField{{f.owner, "renamed", f.want}, {f.owner, f.name, reflect.TypeFor[int]()}} {
+			if err := checkHost(append(slices.Clone(fields), other)); !strings.Contains(fmt.Sprint(err), "no field "+other.name) {
+				t.Errorf("%v: %v", other, err)
+			}
+		}
+	}
+	slices.Sort(checked)
+	used := matchesIn(t, `field\[.*"(\w+)"\)`, "actors/app/internal/hostfields/hostfields.go", "behaviours/internal/hostapi/props.go")
+	if !slices.Equal(used, checked) {
+		t.Errorf("%q are used, and %q are checked", used, checked)
+	}
+	tested := matchesIn(t, `protoactor-go[ @](v[\w.-]+)`, "go.mod", "bench/cmd/check/protoactor.go")
+	if want := strings.Join(tested, " or "); supportedHosts != want {
+		t.Errorf("the error advises %s, and the check runs %s", supportedHosts, want)
+	}
+}
+
+func matchesIn(t *testing.T, pattern string, files ...string) (all []string) {
+	for _, file := range files {
+		text, err := os.ReadFile("../../" + file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, match := range regexp.MustCompile(pattern).FindAllSubmatch(text, -1) {
+			all = append(all, string(match[1]))
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
