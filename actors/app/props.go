@@ -54,8 +54,8 @@ type Relay interface {
 // timeout is over, or the lease ends, all actors that are left are stopped at once. If one still does not end, Stop fails and says where it
 // blocks. The tree is then abandoned: see Hang. The instance can start here again under another epoch.
 //
-// The PID that ctx.Self or a spawn returns belongs to one tree: a timer that is aimed at it never reaches a later one. A PID that is made
-// from the name reaches whichever actor has that name.
+// As in Proto.Actor, a message to a PID reaches whichever actor has its name, also in a later tree. So cancel your timers at *actor.Stopping.
+// An actor of Proto.Actor's persistence fails to start if its name would have @GROUP, since its journal goes by its name.
 func Props(name string, props *actor.Props) func() App { return Actor{Name: name, Props: props}.New }
 
 // An Actor is an application of Props with further options. Register its method New. With package program, prefer the methods of

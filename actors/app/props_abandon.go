@@ -75,6 +75,19 @@ func (g *mailGuard) abandon(how string) error {
 	return failure
 }
 
+// stillHangs reports whether the tree is abandoned, and something of it still runs.
+func (g *mailGuard) stillHangs() bool {
+	if !g.tree.abandoned.Load() {
+		return false
+	}
+	select {
+	case <-g.ended():
+		return false
+	default:
+		return true
+	}
+}
+
 // A parentContext is as much of the context of an actor's parent as process.Abandon needs.
 type parentContext struct {
 	actor.Context
@@ -115,7 +128,7 @@ func succeedAbandoned(role *Context) error {
 
 func (a *treeActor) evict() {
 	registry := a.guard.tree.system.ProcessRegistry
-	if holder, _ := registry.GetLocal(a.pid.GetId()); holder == a.proc && hostfields.Self(a.ctx) != nil {
+	if holder, _ := registry.GetLocal(a.pid.GetId()); holder == a.proc {
 		a.evicted.Store(true)
 		registry.Remove(a.pid)
 	}

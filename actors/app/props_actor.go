@@ -8,6 +8,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/ctxext"
 
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/sched"
 )
 
@@ -15,7 +16,7 @@ import (
 //
 //   - in the actor's context, for From;
 //   - between the actor's mailbox and its context, where it takes probes;
-//   - behind the actor's own PID, so that what is aimed at that PID never reaches a later instance.
+//   - behind the actor's own PID, so that the stops and continuations of one tree never reach a later one.
 type treeActor struct {
 	guard       *mailGuard
 	ctx         hostContext
@@ -65,35 +66,58 @@ func guardOf(c actor.ReceiverContext) *mailGuard {
 	return nil
 }
 
-// recipient is the actor, or after its end the one that has its name in the same tree, such as a child that a supervisor has restarted.
-func (a *treeActor) recipient() actor.Process {
-	system := a.guard.tree.system
+// recipient is the actor, or after its end whichever actor has its name, as in protoactor.
+func (a *treeActor) recipient(msg any) actor.Process {
+	t := a.guard.tree
 	switch {
 	case !a.ended.Load():
 		return a.proc
-	case a.guard.tree.halted.Load():
-		return system.DeadLetter
+	case t.halted.Load() && staysInTree(msg):
+		return t.system.DeadLetter
 	}
-	next, _ := system.ProcessRegistry.Get(a.pid)
+	next, _ := t.system.ProcessRegistry.Get(a.pid)
 	return next
 }
 
-// SendUserMessage implements actor.Process. A timer must not fill the mailbox of an actor that hangs.
-func (a *treeActor) SendUserMessage(pid *actor.PID, msg any) {
-	if a.guard.tree.abandoned.Load() {
-		a.guard.tree.system.DeadLetter.SendUserMessage(pid, msg)
-		return
+// staysInTree reports whether a message steers one actor's life, and so must not reach its namesake in a later tree.
+func staysInTree(envelope any) bool {
+	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
+	case *actor.Watch, *actor.Unwatch:
+		return false
+	case actor.SystemMessage, actor.MailboxMessage, *actor.PoisonPill:
+		return true
+	default:
+		return process.IsInternal(msg)
 	}
-	a.recipient().SendUserMessage(pid, msg)
+}
+
+// SendUserMessage implements actor.Process.
+func (a *treeActor) SendUserMessage(pid *actor.PID, msg any) {
+	to, nowhere := a.recipient(msg), actor.Process(a.guard.tree.system.DeadLetter)
+	switch {
+	case a.guard.stillHangs(): // a timer must not fill its mailbox, and it must not act through its successor
+		to = nowhere
+	case to == nowhere && a.isRestarting():
+		if batch, is := actor.UnwrapEnvelopeMessage(msg).(actor.MessageBatch); is {
+			msg = batch // PubSub answers the news of a dead letter by ending the name's subscription, which may be the successor's by then
+		}
+	}
+	to.SendUserMessage(pid, msg)
+}
+
+// isRestarting reports whether the actor has just ended with a tree that has failed.
+func (a *treeActor) isRestarting() bool {
+	since := a.stoppingAt.Load()
+	return since != nil && time.Since(*since) < process.DefaultTimeout && !a.guard.role().departure.IsOrderly.Load()
 }
 
 // SendSystemMessage implements actor.Process.
 func (a *treeActor) SendSystemMessage(pid *actor.PID, msg any) {
-	a.recipient().SendSystemMessage(pid, msg)
+	a.recipient(msg).SendSystemMessage(pid, msg)
 }
 
 // Stop implements actor.Process.
-func (a *treeActor) Stop(pid *actor.PID) { a.recipient().Stop(pid) }
+func (a *treeActor) Stop(pid *actor.PID) { a.recipient(&actor.Stop{}).Stop(pid) }
 
 // A probe runs in an actor's turn. It is a system message, so it waits only for the present message, and the actor does not see it.
 type probe func()

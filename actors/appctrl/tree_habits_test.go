@@ -17,26 +17,45 @@ import (
 	"github.com/gendac/gendac/behaviours/genserver"
 )
 
-func TestATimerOfAFormerInstanceDoesNotReachTheNext(t *testing.T) {
+func TestAPIDReachesTheNextInstanceButCannotStopIt(t *testing.T) {
 	for name, tree := range fronts() {
 		onPair(t, app.Actor{Props: tree}, func(t *testing.T, s *stage) {
-			var ticks atomic.Int64
+			var subscribers actor.PIDSet // it keeps the first PID of a name
+			var events atomic.Uint64
 			for epoch := uint64(1); epoch <= 3; epoch++ {
 				s.tell(s.active(epoch))
-				s.do(epoch, func(ctx actor.Context) {
-					tick := deed(func(actor.Context) { ticks.Add(1) })
-					self := ctx.Self()
-					for second := range time.Duration(60) { // as scheduler.SendRepeatedly, whose cancellation has a data race
-						time.AfterFunc((second+1)*time.Second, func() { s.system.Root.Send(self, tick) })
-					}
-				})
-			}
-			time.Sleep(10*time.Second + time.Millisecond)
-			if got := ticks.Load(); got != 10 {
-				t.Errorf("%s: %d ticks in 10 s", name, got)
+				s.do(epoch, func(ctx actor.Context) { subscribers.Add(ctx.Self()) })
+				if epoch > 1 {
+					s.system.Root.Stop(subscribers.Get(0))
+					s.system.Root.Poison(subscribers.Get(0))
+				}
+				s.system.Root.Send(subscribers.Get(0), deed(func(actor.Context) { events.Add(1) }))
+				time.Sleep(time.Second)
+				if got := events.Load(); got != epoch {
+					t.Errorf("%s: %d of %d events have arrived", name, got, epoch)
+				}
 			}
 		})
 	}
+}
+
+func TestAnAbandonedActorDoesNotActThroughItsSuccessor(t *testing.T) {
+	onPair(t, app.Actor{Props: fronts()["plain/top"]}, func(t *testing.T, s *stage) {
+		s.tell(s.active(1))
+		s.do(1, func(ctx actor.Context) {
+			child, _ := ctx.SpawnNamed(actor.PropsFromFunc(doer), "child")
+			blockForLong(ctx)
+			ctx.Send(child, deed(func(actor.Context) { t.Error("the successor's child works for the abandoned actor") }))
+		})
+		time.Sleep(time.Minute)
+		s.tell(s.active(2))
+		var child *actor.PID
+		s.do(2, func(ctx actor.Context) { child, _ = ctx.SpawnNamed(actor.PropsFromFunc(doer), "child") })
+		if child == nil {
+			t.Error("there is no successor")
+		}
+		time.Sleep(5 * time.Minute)
+	})
 }
 
 func TestAPIDStillReachesARestartedChild(t *testing.T) {
