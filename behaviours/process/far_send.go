@@ -32,9 +32,13 @@ func (f *farProcess) SendUserMessage(pid *actor.PID, envelope any) {
 		if header != nil && header.Length() > 0 {
 			note.Header = header.ToMap()
 		}
-		if sender != nil && t.plane.local(sender) {
+		switch {
+		case sender == nil:
+		case t.plane.local(sender):
 			note.Sender, note.SenderRequest = sender.GetId(), sender.GetRequestId()
-		} else if sender != nil {
+		case t.hasRemote() && !t.beside.member(sender.GetAddress()):
+			note.Sender, note.SenderRequest = proxyID(sender), sender.GetRequestId()
+		default:
 			note.Stranger = &wire.Stranger{Address: sender.GetAddress(), Id: sender.GetId(), Request: sender.GetRequestId()}
 		}
 		err = t.send(pid.GetAddress(), &wire.Frame{What: &wire.Frame_Note{Note: note}})
@@ -58,14 +62,7 @@ func (t *Port) noted(address string, n *wire.Note) {
 	system := t.plane.system
 	to := actor.NewPID(system.Address(), n.GetTo())
 	to.RequestId = n.GetToRequest()
-	var sender *actor.PID
-	if n.GetSender() != "" {
-		sender = actor.NewPID(address, n.GetSender())
-		sender.RequestId = n.GetSenderRequest()
-	} else if s := n.GetStranger(); s != nil {
-		sender = actor.NewPID(s.GetAddress(), s.GetId())
-		sender.RequestId = s.GetRequest()
-	}
+	sender := t.senderOf(address, n)
 	msg, err := payloadOf(n.GetBody()).decode()
 	if err != nil {
 		system.Logger().Warn("dropped a message that is not readable", slog.String("actor", to.GetId()), slog.String("addr", address), slog.Any("err", err))
@@ -74,6 +71,13 @@ func (t *Port) noted(address string, n *wire.Note) {
 		}
 		return
 	}
-	proc, _ := system.ProcessRegistry.Get(to) // or the dead letters
+	proc, exists := system.ProcessRegistry.Get(to) // or the dead letters
+	if !exists {
+		if outsider, is := t.behindProxy(to); is {
+			proc, _ = system.ProcessRegistry.Get(outsider)
+			proc.SendUserMessage(outsider, &actor.MessageEnvelope{Header: n.GetHeader(), Message: msg}) // an outsider cannot reach the sender
+			return
+		}
+	}
 	proc.SendUserMessage(to, &actor.MessageEnvelope{Header: n.GetHeader(), Message: orFarError(msg, n.GetHeader()), Sender: sender})
 }

@@ -3,11 +3,13 @@ package assembly
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -18,8 +20,36 @@ func (n *Member) Active(name string) (*active.Target, error) {
 		return nil, fmt.Errorf("%w: %w", admin.ErrUnknownGroup, err)
 	}
 	n.thin.route(instance.Unit.Group)
-	from := &source{Source: agent.Source{Records: n.records, Unit: instance.Unit, Locate: n.transport.AddressOf}, member: n}
-	return active.New(n.cfg.System, instance.String(), from, &n.routers), nil
+	return active.New(n.cfg.System, instance.String(), sourceOf(n, instance.Unit), &n.routers), nil
+}
+
+func sourceOf(n *Member, unit model.Unit) *source {
+	return &source{Source: agent.Source{Records: n.records, Unit: unit, Locate: n.transport.AddressOf}, member: n}
+}
+
+// openRouters gives every instance its router, for processes that are no members and send to it by its name.
+func openRouters(n *Member, units *spec.Units) {
+	if !n.cfg.IsSystemShared {
+		return
+	}
+	for _, unit := range units.All {
+		from := &lazySource{source: sourceOf(n, unit.Name)}
+		for _, application := range unit.Run {
+			active.New(n.cfg.System, model.Instance{Unit: unit.Name, App: application}.String(), from, &n.routers).Router()
+		}
+	}
+}
+
+// A lazySource has a thin member follow a group only from the first message to it.
+type lazySource struct {
+	*source
+	follow sync.Once
+}
+
+// Activation implements active.Source.
+func (s *lazySource) Activation() active.Activation {
+	s.follow.Do(func() { go s.member.thin.route(s.Unit.Group) })
+	return s.source.Activation()
 }
 
 // ExpectsGroup tells package entity whether this member's file, which is yet to be applied, has a group of entities.

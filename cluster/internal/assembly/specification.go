@@ -23,6 +23,7 @@ func (n *Member) watchSpecification() {
 	news := make(chan struct{}, 1)
 	feed := n.records.Feed(store.OnlySpecification, func() { news <- struct{}{} }) // it rings once for all that waits
 	defer feed.Close()
+	openRouters(n, n.Specification().Units)
 	var version uint64
 	for {
 		select {
@@ -34,6 +35,7 @@ func (n *Member) watchSpecification() {
 		if s == nil {
 			continue
 		}
+		openRouters(n, s.Units)  // an admission may add units too
 		if s.Number == version { // only the admissions have changed
 			n.follow(s)
 			continue
