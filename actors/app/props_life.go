@@ -108,6 +108,9 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 			t.guard.fail(name, err)
 		}
 	}()
+	if name != t.guard.name.id && t.guard.declared.Name != "" {
+		props.Configure(process.WithSubstituteName())
+	}
 	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit), name) // StartWait's own copy
 	if err == nil {
 		t.guard.top.Store(pid)

@@ -248,7 +248,7 @@ func (e *Entity) differs(r Record) bool {
 var errForeignSpawn = errors.New("its Props have a spawn function or a mailbox that does not use actor.DefaultSpawner and the dispatcher")
 
 // spawn makes the actor. It starts when the slot runs its mailbox.
-func (e *Entity) spawn(name string) (err error) {
+func (e *Entity) spawn(name string, from *actor.Props) (err error) {
 	u := e.slot.unit
 	u.starting.Store(name, e)
 	defer func() {
@@ -257,7 +257,7 @@ func (e *Entity) spawn(name string) (err error) {
 			err = fmt.Errorf("its producer has panicked: %v", v)
 		}
 	}()
-	props := *u.props
+	props := *from
 	pid, err := u.system.Root.SpawnNamed(props.Configure(actor.WithDispatcher((*dispatcher)(e))), name)
 	if err != nil {
 		return err

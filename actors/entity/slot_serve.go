@@ -189,9 +189,9 @@ func (s *slot) spawn() *refusal {
 	}
 	e := &Entity{slot: s, token: token, stored: record, loadedVersion: record.Version, verifiedAt: loadedAt}
 	name := s.name()
-	err = e.spawn(name)
+	err = e.spawn(name, u.props)
 	for n := 2; errors.Is(err, actor.ErrNameExists); n++ { // an abandoned actor has the name
-		err = e.spawn(name + "#" + strconv.Itoa(n))
+		err = e.spawn(name+"#"+strconv.Itoa(n), u.props.Clone(process.WithSubstituteName()))
 	}
 	if err != nil {
 		e.detach()

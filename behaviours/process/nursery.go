@@ -29,6 +29,10 @@ func NewNursery(props *actor.Props) *Nursery {
 // actor at its start. Without it, the spawn of a router's pool whose producer panics never returns.
 func WithDeferredProducerPanic() actor.PropsOption { return hostapi.DeferProducerPanic }
 
+// WithSubstituteName is for an actor that is spawned under another name than its own; programs have no use for it. The spawn of an actor of
+// Proto.Actor's persistence then panics, also among the descendants, because that actor would not find its journal.
+func WithSubstituteName() actor.PropsOption { return hostapi.RefusePersistent(func() {}) }
+
 func (n *Nursery) receive(child actor.Context) {
 	if !n.made.note(child) {
 		return

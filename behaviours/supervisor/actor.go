@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -60,6 +60,10 @@ type shell struct {
 	lots   map[uint64]*crew
 	timers map[uint64]func() // by gen
 	left   *record           // the last one that ended, for what is told about it
+
+	persistent    sync.Map                 // the IDs of the children that have a persistent actor in their tree; written in that tree's turns
+	nameWaits     map[uint64]*nameWait     // by gen
+	waitedForName map[string]time.Duration // by ID, since the child's last spawn
 }
 
 // record is one incarnation of a child.
@@ -76,12 +80,14 @@ type record struct {
 
 func newShell(spec Spec) *shell {
 	h := &shell{
-		spec:    spec,
-		core:    newCore(spec),
-		current: newTable[record](),
-		byPID:   make(map[*actor.PID]*record),
-		lots:    make(map[uint64]*crew),
-		timers:  make(map[uint64]func()),
+		spec:          spec,
+		core:          newCore(spec),
+		current:       newTable[record](),
+		byPID:         make(map[*actor.PID]*record),
+		lots:          make(map[uint64]*crew),
+		nameWaits:     make(map[uint64]*nameWait),
+		waitedForName: make(map[string]time.Duration),
+		timers:        make(map[uint64]func()),
 	}
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
 		h.nursery = process.NewNursery(spec.Children[0].Props)
@@ -115,6 +121,8 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 	switch msg := ctx.Message().(type) {
 	case *actor.Started:
 		return boot{}, true
+	case *nameWait:
+		return h.lookForName(ctx, msg)
 	case event: // from a timer, or from a child's own turn
 		return stamped(msg), true
 	case *actor.Touched: // a plain actor's word that it has started
@@ -185,6 +193,7 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 			h.stop(ctx, gen)
 		}
 	case abandon:
+		delete(h.nameWaits, f.gen)
 		if rec := h.current.get(f.gen); rec != nil {
 			h.forget(rec)
 			process.Abandon(ctx, rec.child.PID)
@@ -210,24 +219,6 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 		h.tell(ctx, f)
 	case exit:
 		process.Exit(ctx, f.reason)
-	}
-}
-
-func (h *shell) spawn(ctx actor.Context, f spawn) {
-	rec := &record{of: f.of}
-	system, self := ctx.ActorSystem(), ctx.Self()
-	begun := func() {
-		rec.begin()
-		system.Root.Send(self, began{of: f.of})
-	}
-	nursery := h.nurseryOf(f.child)
-	rec.props, rec.nursery = f.child.Props, nursery
-	err := h.bear(ctx, rec, nursery, f.name, begun)
-	if errors.Is(err, actor.ErrNameExists) { // one that an earlier incarnation of this supervisor abandoned
-		err = h.bear(ctx, rec, nursery, f.name+"~"+hostapi.NextID(system), begun)
-	}
-	if err != nil {
-		ctx.Send(self, unspawned{f.of, err, time.Now()})
 	}
 }
 
@@ -257,6 +248,9 @@ func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, n
 
 // stop tells an incarnation to stop. If there is none, word that its spawn failed is on the way.
 func (h *shell) stop(ctx actor.Context, gen uint64) {
+	if w := h.nameWaits[gen]; w != nil {
+		w.isCancelled = true
+	}
 	if rec := h.current.get(gen); rec != nil {
 		rec.told = true
 		ctx.Stop(rec.child.PID)

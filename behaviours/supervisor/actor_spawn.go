@@ -1,0 +1,94 @@
+package supervisor
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// An abandoned child keeps its name, so its successor gets a substitute. But a persistent actor finds its journal by its name, and the
+// abandoned actor may still write there:
+//
+//  1. No persistent actor starts at or below a substitute name.
+//  2. Once one has been refused, that child waits for its own name. The wait is part of its start.
+//  3. After maxNameWait the supervisor ends. Failed starts at such intervals would never add up to MaxRestarts, and so hide the outage.
+
+// nameLookEvery is the time between two looks at a name. A Watch would be answered when the holder begins to stop, which is too early.
+const nameLookEvery = 10 * time.Millisecond
+
+// maxNameWait is less than DefaultStart. It counts across the failed starts of a child whose Start is shorter.
+const maxNameWait = 25 * time.Second
+
+// A nameWait is a spawn that waits for the child's own name. It is also the message of its timer.
+type nameWait struct {
+	next        spawn
+	isCancelled bool
+}
+
+func (h *shell) spawn(ctx actor.Context, f spawn) {
+	if h.isPersistent(f.id) {
+		f.name = f.id
+	}
+	err := h.spawnAs(ctx, f, f.name)
+	if errors.Is(err, actor.ErrNameExists) && !h.isPersistent(f.id) { // an earlier incarnation of this supervisor has abandoned the holder
+		err = h.spawnAs(ctx, f, f.name+"~"+hostapi.NextID(ctx.ActorSystem()))
+	}
+	switch {
+	case err == nil:
+		delete(h.waitedForName, f.id)
+	case h.isPersistent(f.id):
+		ctx.Logger().Warn("a persistent child waits for its name, which an abandoned actor has",
+			slog.String("supervisor", ctx.Self().GetId()), slog.String("child", f.id))
+		h.nameWaits[f.gen] = &nameWait{next: f}
+		process.After(ctx, nameLookEvery, h.nameWaits[f.gen])
+	default:
+		ctx.Send(ctx.Self(), unspawned{f.of, err, time.Now()})
+	}
+}
+
+func (h *shell) isPersistent(id string) bool {
+	_, is := h.persistent.Load(id)
+	return is
+}
+
+func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
+	if name != f.id {
+		f.child.Props = f.child.Props.Clone(hostapi.RefusePersistent(func() { h.persistent.Store(f.id, true) }))
+	}
+	rec := &record{of: f.of, props: f.child.Props, nursery: h.nurseryOf(f.child)}
+	system, self := ctx.ActorSystem(), ctx.Self()
+	return h.bear(ctx, rec, rec.nursery, name, func() {
+		rec.begin()
+		system.Root.Send(self, began{of: rec.of})
+	})
+}
+
+// lookForName spawns the child if its name is free. It returns an event if the spawn has failed for good.
+func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
+	f := w.next
+	if h.nameWaits[f.gen] != w {
+		return nil, false
+	}
+	h.waitedForName[f.id] += nameLookEvery
+	name, err := ctx.Self().GetId()+"/"+f.id, actor.ErrNameExists
+	switch _, isTaken := ctx.ActorSystem().ProcessRegistry.GetLocal(name); {
+	case w.isCancelled:
+	case !isTaken:
+		delete(h.waitedForName, f.id)
+		err = h.spawnAs(ctx, f, f.id)
+	default:
+		process.After(ctx, nameLookEvery, w)
+		if h.waitedForName[f.id] < maxNameWait {
+			return nil, false
+		}
+		return halt{&StartError{ID: f.id, Reason: fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", name, err)}}, true
+	}
+	delete(h.nameWaits, f.gen)
+	return unspawned{f.of, err, time.Now()}, err != nil
+}

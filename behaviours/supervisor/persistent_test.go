@@ -1,0 +1,81 @@
+package supervisor_test
+
+import (
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/behaviours/supervisor"
+)
+
+// A journaled actor looks like one that embeds the Mixin of Proto.Actor's persistence.
+type journaled struct{ actor.ReceiveFunc }
+
+func (journaled) PersistReceive(proto.Message) {}
+func (journaled) Recovering() bool             { return false }
+
+func TestAPersistentChildWaitsForItsName(t *testing.T) {
+	belowPlain := func(book *actor.Props) *actor.Props {
+		return actor.PropsFromFunc(func(c actor.Context) {
+			if _, starts := c.Message().(*actor.Started); starts {
+				_, _ = c.SpawnNamed(book, "book")
+			}
+		})
+	}
+	belowSupervisor := func(book *actor.Props) *actor.Props {
+		return supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book, Shutdown: time.Second}}})
+	}
+	itself := func(book *actor.Props) *actor.Props { return book }
+	for name, c := range map[string]struct {
+		tree           func(book *actor.Props) *actor.Props
+		id             string
+		shutdown, busy time.Duration
+		restarts       int
+		givesUp        bool
+	}{
+		"slow":               {tree: itself, id: "top/x", busy: 7 * time.Second},
+		"killed":             {tree: itself, id: "top/x", busy: time.Second, shutdown: supervisor.BrutalKill},
+		"below a plain one":  {tree: belowPlain, id: "top/x/book", busy: 7 * time.Second, restarts: 2},
+		"below a supervisor": {tree: belowSupervisor, id: "top/x/book", busy: 7 * time.Second},
+		"hung":               {tree: itself, id: "top/x", busy: 5 * time.Minute, givesUp: true},
+		"hung and killed":    {tree: itself, id: "top/x", busy: 5 * time.Minute, shutdown: supervisor.BrutalKill, givesUp: true},
+	} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var mu sync.Mutex
+			var started []string
+			book := journaled{func(ctx actor.Context) {
+				switch msg := ctx.Message().(type) {
+				case *actor.Started:
+					mu.Lock()
+					defer mu.Unlock()
+					started = append(started, ctx.Self().GetId())
+				case time.Duration:
+					time.Sleep(msg)
+				}
+			}}
+			spec := supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: c.restarts, Children: []supervisor.Child{
+				{ID: "x", Props: c.tree(actor.PropsFromProducer(func() actor.Actor { return book })), Shutdown: c.shutdown},
+				{ID: "sibling", Props: actor.PropsFromFunc(func(actor.Context) {})},
+			}}
+			if _, err := supervisor.StartWait(t.Context(), system.Root, spec, "top"); err != nil {
+				t.Fatal(err)
+			}
+			system.Root.Send(system.NewLocalPID(c.id), c.busy)
+			actorstest.Sleep(time.Millisecond)
+			system.Root.Stop(system.NewLocalPID("top/sibling"))
+			actorstest.Sleep(10 * time.Minute)
+			want := []string{c.id, c.id}
+			if c.givesUp {
+				want = want[:1]
+			}
+			if _, runs := system.ProcessRegistry.GetLocal("top"); runs == c.givesUp || !slices.Equal(started, want) {
+				t.Errorf("%s: started as %q, want %q; the supervisor runs: %v", name, started, want, runs)
+			}
+		})
+	}
+}
