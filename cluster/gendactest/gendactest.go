@@ -14,6 +14,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -41,7 +42,7 @@ var turns sync.Mutex
 func Run(t *testing.T, s *spec.Spec, apps app.Registry, options ...Option) {
 	t.Helper()
 	c := defaults(options)
-	s, apps = c.withUnit(s, apps)
+	s, apps = c.withUnit(deep.Copy(s), apps) // Validate fills in defaults
 	if len(c.counts) > 0 && s.Validate() == nil {
 		if err := checkCounts(s, c.counts); err != nil {
 			t.Fatal(err)
