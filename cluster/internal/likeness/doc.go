@@ -1,0 +1,7 @@
+// Package likeness tests that a Proto.Actor program behaves in gendac as it does without. It has no code but its tests.
+//
+// A seed gives a small tree of actors and a script. That program is played three times, in virtual time: on bare Proto.Actor, as a pair,
+// and as a pair under faults. The first two must look alike, and all must keep the promises about calls and journals.
+//
+//	go test ./cluster/internal/likeness -run Generated -first 1 -programs 20000
+package likeness
