@@ -101,6 +101,8 @@ linters:
       - path: ^(actors/grain|cluster/internal/grainmove)/ # they move grains out of that cluster
         text: protoactor-go/cluster
         linters: [depguard]
+      - path: ^cluster/internal/likeness/ # it compares users' programs with and without gendac, and is not built with the race detector
+        linters: [depguard]
       - path: (^|/)routers_test\.go$ # users' trees have routers; these files are not built with the race detector
         text: protoactor-go/router
         linters: [depguard]
