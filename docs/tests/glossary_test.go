@@ -51,10 +51,10 @@ func TestTheGlossaryNamesWhatThereIs(t *testing.T) {
 	}
 }
 
-// TestRetiredWordsAreGone: the words that the glossary retires are not used as a word, nor as a part of an identifier.
+// TestRetiredWordsAreGone: the retired words are not used as a word, nor as a part of an identifier.
 func TestRetiredWordsAreGone(t *testing.T) {
 	long.Test(t)
-	retired := retiredWords(readFile(t, "reference/glossary.md"))
+	retired := retiredWords(readFile(t, "tests/testdata/glossary_retired.txt"))
 	if len(retired) < 15 {
 		t.Fatalf("%d retired words; the table is not read right", len(retired))
 	}
