@@ -2,6 +2,7 @@ package remoting
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -12,11 +13,16 @@ const (
 
 	congestedAfter = 5 * time.Millisecond // a goroutine that waits so long for its turn shows congestion
 	congestedFor   = 5 * time.Second      // after the latest such wait
+
+	// starvedAfter is the wait from which no larger batch is worth it, so that main connections write at once too.
+	starvedAfter = 100 * time.Millisecond
 )
 
 // congestion remembers whether goroutines of this process have waited long for a processor.
 type congestion struct {
 	delay func() time.Duration // sched.Gate.Delay
+	// isStarved is what the latest call of present has found.
+	isStarved atomic.Bool
 
 	mu    sync.Mutex
 	until time.Time // there is congestion
@@ -25,6 +31,7 @@ type congestion struct {
 // present says whether there is congestion.
 func (c *congestion) present() bool {
 	delay, now := c.delay(), time.Now()
+	c.isStarved.Store(delay >= starvedAfter)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if delay >= congestedAfter {

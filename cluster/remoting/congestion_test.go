@@ -17,6 +17,9 @@ func TestCongestionIsAWaitForTheProcessor(t *testing.T) {
 			if got := c.present(); got != want {
 				t.Errorf("%s: congestion is %t", when, got)
 			}
+			if got := c.isStarved.Load(); got != (wait == time.Second) {
+				t.Errorf("%s: starvation is %t", when, got)
+			}
 			synctest.Wait()
 		}
 		expect(0, false, "at first")

@@ -216,7 +216,8 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 		case <-w.ctx.Done():
 			return
 		}
-		if !w.control && pace.worthwhile() {
+		isUrgent := w.control || w.all.congestion.isStarved.Load()
+		if !isUrgent && pace.worthwhile() {
 			runtime.Gosched()
 		}
 		for b := w.box.take(); b != nil; b = w.box.take() {
@@ -224,7 +225,7 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 			if !w.control && bulk.add(b.bytes) {
 				w.all.controlWriter(w.to)
 			}
-			if w.control && w.all.congestion.present() {
+			if isUrgent && w.all.congestion.present() {
 				b.pad(unbatchedBytes)
 			}
 			if stream.SendMsg(b) != nil {

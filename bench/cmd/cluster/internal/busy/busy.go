@@ -31,8 +31,8 @@ var rows = map[string]row{
 	"children": {tree: burst{Children: 2000, Messages: 1, Each: time.Millisecond}},
 	"backlogs": {tree: burst{Children: 20, Messages: 50, Each: 5 * time.Millisecond}},
 	"long":     {tree: burst{Children: 20, Messages: 1, Each: 250 * time.Millisecond}},
-	"entities": {clients: 800, url: func(c cluster, _ *child, client int) string {
-		return fmt.Sprintf("%s/deposit/%d/1/%v", c[servers[client%len(servers)]].RunAddr, client, requestWork)
+	"entities": {clients: 800, url: func(c cluster, pair *child, client int) string {
+		return fmt.Sprintf("%s/deposit/%d/1/%v", c[servers[client%len(servers)]].RunAddr, client, pair.Work)
 	}},
 	"pair-http": {clients: 200, url: func(_ cluster, pair *child, _ int) string { return pair.PairAddr }},
 	"run-http": {clients: 200, url: func(c cluster, _ *child, client int) string {
@@ -42,6 +42,7 @@ var rows = map[string]row{
 
 type options struct {
 	lease, length time.Duration
+	work          time.Duration
 	quota         float64
 	times         int
 }
@@ -57,6 +58,7 @@ func Main(ctx context.Context, args []string, out io.Writer) error {
 	chosen := flags.String("rows", known, "the kinds of load, with commas between them")
 	flags.DurationVar(&o.lease, "lease", 0, "the lease, with half of it as the election time (default: the timing of a new program)")
 	flags.DurationVar(&o.length, "for", 20*time.Second, "for how long clients call")
+	flags.DurationVar(&o.work, "work", 5*time.Millisecond, "what one request of a client computes")
 	flags.Float64Var(&o.quota, "quota", 0, "the CPU quota of each member, in `cores`; needs root")
 	flags.IntVar(&o.times, "times", 1, "multiplies the children or the clients")
 	if err := flags.Parse(args); err != nil {

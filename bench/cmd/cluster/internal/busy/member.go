@@ -27,6 +27,8 @@ const settingsVariable = "GENDAC_BUSY"
 type settings struct {
 	Speed speed
 	Tree  burst
+	// Work is what one request computes.
+	Work time.Duration
 	// IsBare runs Tree on Proto.Actor alone, and no member.
 	IsBare bool
 	// Lease is zero for the timing of a new program.
@@ -34,9 +36,6 @@ type settings struct {
 	// RunAddr is where Program.Run listens, and PairAddr where the pair does while it is active.
 	RunAddr, PairAddr string
 }
-
-// requestWork is what one request computes.
-const requestWork = 5 * time.Millisecond
 
 type (
 	account struct{ Balance int64 }
@@ -84,7 +83,7 @@ func (s settings) receive(c actor.Context) {
 }
 
 func (s settings) compute(w http.ResponseWriter, _ *http.Request) {
-	s.Speed.compute(requestWork)
+	s.Speed.compute(s.Work)
 	fmt.Fprint(w, 0)
 }
 
