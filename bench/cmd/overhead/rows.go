@@ -35,7 +35,9 @@ var rows = []row{
 	{
 		name: "heap of an idle child", operations: 20_000,
 		play:    func(s side, n int) error { return s.near.order(grow(n)) },
-		release: func(s side) error { return s.near.order(prune{}) },
+		release: func(s side) error { // Proto.Actor keeps a stopped child in memory until another takes its place
+			return errors.Join(s.near.order(prune{}), s.near.order(grow(1)), s.near.order(prune{}))
+		},
 	},
 	{name: "`Send` to `Router()` on the same member", operations: 600_000, play: func(s side, n int) error { return inBatches(n, s.near.send) }},
 	{name: "`Send` to `Router()` from another member", operations: 100_000, play: func(s side, n int) error { return inBatches(n, s.far.send) }},

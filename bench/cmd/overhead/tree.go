@@ -35,7 +35,7 @@ func (t *top) Receive(c actor.Context) {
 		t.caller = c.Sender()
 		spawnPlayers(c, int(msg))
 	case grow:
-		spawnIdlers(c, int(msg))
+		c.Forward(c.Spawn(actor.PropsFromFunc(spawnIdlers)))
 	case prune:
 		t.caller = c.Sender()
 		for _, child := range c.Children() {
@@ -72,7 +72,11 @@ func spawnPlayers(c actor.Context, n int) {
 	}
 }
 
-func spawnIdlers(c actor.Context, n int) {
+func spawnIdlers(c actor.Context) {
+	n, grows := c.Message().(grow)
+	if !grows {
+		return
+	}
 	caller := c.Sender()
 	var started atomic.Int64
 	idler := actor.PropsFromFunc(func(c actor.Context) {
