@@ -27,6 +27,7 @@ type Role interface{ Active() bool }
 type door struct {
 	target  atomic.Pointer[recipient] // nil until Open
 	handler atomic.Pointer[Handler]   // nil without Serve
+	isShut  atomic.Bool
 }
 
 // A recipient is the instance behind an open door.
@@ -41,7 +42,10 @@ type recipient struct {
 	hasRouters atomic.Bool // a router of another member has knocked
 }
 
-var _ process.Handler = (*door)(nil)
+var (
+	_    process.Handler = (*door)(nil)
+	_, _ process.Routed  = (*door)(nil), (*closedDoor)(nil)
+)
 
 // doors is held while Open and Serve find or register a door, and while one that was never opened is removed.
 var doors sync.Mutex
@@ -71,8 +75,10 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 		role: role, to: to, proc: proc, calls: outcome.Counter{Board: process.Outcomes(system), Subject: outcome.Subject{Instance: instance}},
 		departure: departure.Of(role), closed: closedDoor{system: system, instance: instance, epoch: epoch},
 	}
-	doorOf(system, id).target.Store(target)
+	d := doorOf(system, id)
+	d.target.Store(target)
 	return func() {
+		d.isShut.Store(true)
 		if target.departure.IsClosed() {
 			closed := target.closed // a copy, which does not keep the instance in memory
 			closed.hasRouters = target.hasRouters.Load()
@@ -127,6 +133,7 @@ type Message struct {
 	target   *recipient
 	door     *actor.PID
 	envelope any
+	stamp    departure.Stamp
 	isServed bool // the door has a Handler, which sees to its open calls at a stop
 }
 
@@ -142,16 +149,19 @@ func (m *Message) Take() (msg any, ok bool) {
 		if call, is := msg.(*process.Request); is && !m.isServed {
 			m.target.departure.Admit(call.From)
 		}
-		if m.target.departure.Tree() == nil { // in a tree, the message has one more mailbox to pass
-			departure.TakeStamp(m.envelope)
+		if m.target.departure.Tree() != nil { // the message has one more mailbox to pass
+			m.envelope = m.stamp.PutOn(m.envelope)
 		}
 		return msg, true
 	}
-	if !isClosed || !m.target.closed.returns(m.envelope) {
+	if !isClosed || !m.target.closed.returns(m.envelope, m.stamp) {
 		refuse(m.door, msg)
 	}
 	return nil, false
 }
+
+// Done says that the receiver has handled the message, or passed it on. Programs have no use for it.
+func (m *Message) Done() { m.target.departure.Relayed() }
 
 // Envelope returns what was sent with its sender and its header.
 func (m *Message) Envelope() *actor.MessageEnvelope { return actor.WrapEnvelope(m.envelope) }
@@ -163,7 +173,10 @@ func refuse(door *actor.PID, msg any) {
 }
 
 // SendUserMessage implements actor.Process.
-func (d *door) SendUserMessage(me *actor.PID, envelope any) {
+func (d *door) SendUserMessage(me *actor.PID, envelope any) { d.SendRouted(me, envelope, "", 0) }
+
+// SendRouted implements process.Routed.
+func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uint64) {
 	target, msg := d.target.Load(), actor.UnwrapEnvelopeMessage(envelope)
 	if target == nil || isPoison(msg) {
 		refuse(me, msg)
@@ -179,7 +192,9 @@ func (d *door) SendUserMessage(me *actor.PID, envelope any) {
 		process.Respond(call.From, nil, nil)
 		return
 	}
-	target.proc.SendUserMessage(target.to, &Message{target: target, isServed: d.handler.Load() != nil, door: me, envelope: envelope})
+	if stamp := (departure.Stamp{Address: router, Number: number}); !target.departure.TakeShortcut(envelope, stamp) {
+		target.proc.SendUserMessage(target.to, &Message{target: target, isServed: d.handler.Load() != nil, door: me, envelope: envelope, stamp: stamp})
+	}
 }
 
 // SendSystemMessage implements actor.Process. It lets callers watch the instance.

@@ -55,15 +55,17 @@ func RemoveClosedDoors(system *actor.ActorSystem) {
 }
 
 // returns sends a message back to its router, and reports whether it has one.
-func (d *closedDoor) returns(envelope any) bool {
-	return departure.TakeStamp(envelope).Return(d.system, d.instance, d.epoch, envelope)
+func (d *closedDoor) returns(envelope any, stamp departure.Stamp) bool {
+	return stamp.Return(d.system, d.instance, d.epoch, envelope)
+}
+
+// SendRouted implements process.Routed.
+func (d *closedDoor) SendRouted(_ *actor.PID, envelope any, router string, number uint64) {
+	d.returns(envelope, departure.Stamp{Address: router, Number: number})
 }
 
 // SendUserMessage implements actor.Process. A knock is answered, so that a new router learns of the move from its first message.
 func (d *closedDoor) SendUserMessage(me *actor.PID, envelope any) {
-	if d.returns(envelope) {
-		return
-	}
 	switch call, isCall := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); {
 	case !isCall:
 		d.system.DeadLetter.SendUserMessage(me, envelope)

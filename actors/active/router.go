@@ -3,6 +3,7 @@ package active
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -79,6 +80,7 @@ type router struct {
 	over     bool
 	at       location       // where the latest message went
 	door     *actor.PID     // the PID of that location, kept to save allocations
+	near     *door          // the open door of that location, if it is on this member; it saves a lookup
 	futures  *futureCounter // counts the futures that went to that location; nil before the first
 	open     location       // the latest remote door that counts as open
 	waiting  []waiting      // the messages that wait, the oldest first
@@ -217,6 +219,9 @@ func (r *router) end() {
 	r.mu.Unlock()
 	r.stop()
 	r.work.Wait()
+	if len(left) > 0 {
+		r.target.system.Logger().Warn("a router ends with messages that have reached nobody", slog.String("instance", r.target.instance), slog.Int("items", len(left)))
+	}
 	for _, w := range left {
 		r.drop(w.envelope)
 	}
@@ -236,11 +241,12 @@ func (r *router) pass(next waiting) bool {
 	case at != r.at && (r.mayReturn || !r.box.isEmpty()):
 		return false
 	case at != r.at:
-		r.at, r.door = at, r.target.doorAt(at)
+		r.at, r.door, r.near = at, r.target.doorAt(at), nil
 		r.releaseFutures()
 	}
 	system, pid := r.target.system, r.door
-	if !process.IsLocal(system, pid) {
+	isFar := !process.IsLocal(system, pid)
+	if isFar {
 		if call, is := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); is {
 			r.work.Go(func() { // a request does not cross members by itself
 				answer, err := Call[any](r.life, r.target, call.Body)
@@ -255,7 +261,7 @@ func (r *router) pass(next waiting) bool {
 			return false
 		}
 	}
-	proc, lives := system.ProcessRegistry.Get(pid)
+	proc, lives := r.doorProcess()
 	if !lives {
 		return false
 	}
@@ -265,10 +271,27 @@ func (r *router) pass(next waiting) bool {
 		}
 		r.futures.follow(f)
 	}
-	r.mayReturn = !process.IsLocal(system, pid)
+	r.mayReturn = isFar
 	r.move = move{}
-	proc.SendUserMessage(pid, departure.Stamped(envelope, next.number, process.PublicPID(system, r.me).GetAddress()))
+	if routed, is := proc.(process.Routed); is {
+		routed.SendRouted(pid, envelope, r.me.GetAddress(), next.number)
+	} else {
+		proc.SendUserMessage(pid, envelope)
+	}
 	return true
+}
+
+// doorProcess returns the process behind the latest location. It is called with mu held.
+func (r *router) doorProcess() (_ actor.Process, lives bool) {
+	if r.near != nil && !r.near.isShut.Load() {
+		return r.near, true
+	}
+	r.near = nil
+	proc, lives := r.target.system.ProcessRegistry.Get(r.door)
+	if d, is := proc.(*door); is && d.target.Load() != nil {
+		r.near = d
+	}
+	return proc, lives
 }
 
 // releaseFutures lets the counter end with its last open future. It is called with mu held.

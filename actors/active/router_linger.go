@@ -7,24 +7,28 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // lingerFor is the time by which a sender's member may lag behind the graceful stop of the active's member.
 const lingerFor = time.Second
 
 // Linger is for a member whose instances have stopped, before it closes its links; programs have no use for it. It waits a second if routers
-// of other members may still send to those instances, or if its own routers keep messages. It takes at most a quarter of the time of ctx.
+// of other members may still send to those instances, or if its own routers keep messages. It waits on while those wait for a planned move
+// on another member. It takes at most half of the time of ctx.
 func (all *Routers) Linger(ctx context.Context, system *actor.ActorSystem) {
-	if !expectsRouters(system) && !all.keepMessages() {
-		return
-	}
-	wait := lingerFor
 	if deadline, has := ctx.Deadline(); has {
-		wait = min(wait, time.Until(deadline)/4)
+		var cancel func()
+		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
+		defer cancel()
 	}
-	select {
-	case <-time.After(wait):
-	case <-ctx.Done():
+	for stays := expectsRouters(system) || all.has((*router).keepsMessages); stays; stays = all.has((*router).awaitsMove) {
+		select {
+		case <-time.After(lingerFor):
+		case <-ctx.Done():
+			return
+		}
 	}
 }
 
@@ -39,15 +43,23 @@ func expectsRouters(system *actor.ActorSystem) bool {
 	return false
 }
 
-func (all *Routers) keepMessages() bool {
+func (all *Routers) has(such func(*router) bool) bool {
 	all.mu.Lock()
 	routers := slices.Collect(maps.Values(all.all))
 	all.mu.Unlock()
-	return slices.ContainsFunc(routers, (*router).keepsMessages)
+	return slices.ContainsFunc(routers, such)
 }
 
 func (r *router) keepsMessages() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.waiting) > 0 || !r.box.isEmpty()
+}
+
+// awaitsMove reports whether messages wait for an instance of another member that is still stopping, or has just stopped.
+func (r *router) awaitsMove() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	isFar := r.door != nil && !process.IsLocal(r.target.system, r.door)
+	return isFar && len(r.waiting) > 0 && time.Since(r.move.seenAt) < lingerFor
 }

@@ -104,6 +104,11 @@ func TestAMemberLingersOnlyForRouters(t *testing.T) {
 		shut()
 		lingers("with a router on another member", &active.Routers{}, there, time.Second)
 		here.Root.Send(router, wrapperspb.Int64(2))
-		lingers("with a message that has come back", routers, here, time.Second)
+		arrived := make(chan any, 1)
+		time.AfterFunc(17*time.Second+time.Second/2, func() { c.receive(2, func(sent any) { arrived <- sent }) })
+		lingers("with a message that waits for a slow move", routers, here, 18*time.Second)
+		if len(arrived) == 0 {
+			t.Error("the message has not reached the successor")
+		}
 	})
 }

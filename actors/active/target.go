@@ -136,23 +136,32 @@ func (t *Target) CallEncoded(ctx context.Context, call process.EncodedCall) (pro
 // An actor answers with ctx.Respond, and an app.App with process.Respond. Requests and replies that cross members must be protobuf messages.
 // Errors: ErrNobody; ErrUncertain; process.ErrUnsupported, ErrBadReply; what the instance answered, unchanged.
 func Call[R any](ctx context.Context, t *Target, req any) (R, error) {
-	var none R
-	ctx, cancel := bounded(ctx)
+	began := time.Now()
+	reply, err := attempt[R](ctx, t, req) // it has the default timeout by itself, which saves most calls a context
+	switch {
+	case !errors.Is(err, errElsewhere):
+		return reply, err
+	case t.atOnce:
+		return reply, t.nobody()
+	}
+	ctx, cancel := bounded(ctx, began)
 	defer cancel()
-	for again := t.retries(); ; {
-		if door, ok := t.present(); ok {
-			reply, err := callDoor[R](ctx, t.system, t.source, door, req)
-			if err = t.judge(door.pid, err); !errors.Is(err, errElsewhere) {
-				return reply, err
-			}
-		}
-		if t.atOnce {
-			return none, t.nobody()
-		}
-		if !again.wait(ctx) {
-			return none, fmt.Errorf("%w: %w", t.nobody(), context.Cause(ctx))
+	for again := t.retries(); again.wait(ctx); {
+		if reply, err = attempt[R](ctx, t, req); !errors.Is(err, errElsewhere) {
+			return reply, err
 		}
 	}
+	return reply, fmt.Errorf("%w: %w", t.nobody(), context.Cause(ctx))
+}
+
+// attempt calls the present activation once.
+func attempt[R any](ctx context.Context, t *Target, req any) (reply R, err error) {
+	door, ok := t.present()
+	if !ok {
+		return reply, errElsewhere
+	}
+	reply, err = callDoor[R](ctx, t.system, t.source, door, req)
+	return reply, t.judge(door.pid, err)
 }
 
 // retries paces the tries to reach an instance.
@@ -238,11 +247,11 @@ func (t *Target) judge(pid *actor.PID, err error) error {
 	}
 }
 
-func bounded(ctx context.Context) (context.Context, context.CancelFunc) {
+func bounded(ctx context.Context, began time.Time) (context.Context, context.CancelFunc) {
 	if _, has := ctx.Deadline(); has {
 		return ctx, func() {}
 	}
-	return context.WithTimeout(ctx, process.DefaultTimeout)
+	return context.WithDeadline(ctx, began.Add(process.DefaultTimeout))
 }
 
 // Send sends a message to the active instance, and does not wait. It fails with ErrNobody if nobody is active. Otherwise the message is on its

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"reflect"
 	"runtime"
 	"sync/atomic"
 	"time"
@@ -22,9 +23,11 @@ type treeActor struct {
 	ctx         hostContext
 	pid, parent *actor.PID
 	proc        actor.Process
-	isTop       bool    // the top actor, or a worker if that is a pool
-	callee      *callee // nil unless the Props are those of TakesCalls
-	bornLate    bool    // the tree was stopping at its spawn
+	mailbox     actor.Mailbox // set before connected
+	isTop       bool          // the top actor, or a worker if that is a pool
+	callee      *callee       // nil unless the Props are those of TakesCalls
+	bornLate    bool          // the tree was stopping at its spawn
+	isPlain     bool          // the actor has protoactor's default mailbox and dispatcher
 
 	connected  atomic.Bool               // the actor's spawn has returned: before that, its mailbox may take no message
 	probedAt   atomic.Pointer[time.Time] // the time since which a probe waits behind the present message; nil if none does
@@ -119,6 +122,14 @@ func (a *treeActor) SendSystemMessage(pid *actor.PID, msg any) {
 // Stop implements actor.Process.
 func (a *treeActor) Stop(pid *actor.PID) { a.recipient(&actor.Stop{}).Stop(pid) }
 
+// backlog returns how many messages wait for the actor.
+func (a *treeActor) backlog() int {
+	if a.mailbox == nil { // a spawn function of the user's has replaced it
+		return 0
+	}
+	return a.mailbox.UserMessageCount()
+}
+
 // A probe runs in an actor's turn. It is a system message, so it waits only for the present message, and the actor does not see it.
 type probe func()
 
@@ -141,24 +152,36 @@ func (a *treeActor) progress() {
 }
 
 // giveWay waits while the member's heartbeats need the processors. An actor whose lease has ended only stops, and does so at once.
-func (a *treeActor) giveWay() sched.Handler {
+// It returns the time, which the check of the lease need not read again.
+func (a *treeActor) giveWay() (sched.Handler, time.Time) {
 	gate := a.guard.tree.gate
-	if !gate.IsOpen() && !a.guard.isCutOff() {
+	now, isOpen := gate.Look()
+	if !isOpen && !a.guard.isCutOff() {
 		a.givesWay.Store(true)
 		gate.Wait()
 		a.progress()
 		a.givesWay.Store(false)
+		now = time.Now()
 	}
-	return gate.Begin()
+	return gate.Begin(), now
 }
 
 // A probedMailbox is any mailbox of an actor of a tree.
-type probedMailbox struct{ actor.Mailbox }
+type probedMailbox struct {
+	actor.Mailbox
+	isDefault bool // the user has chosen no mailbox
+	invoker   invoker
+}
+
+var defaultDispatcher = reflect.TypeOf(actor.NewDefaultDispatcher(0))
 
 // RegisterHandlers implements actor.Mailbox.
-func (m probedMailbox) RegisterHandlers(to actor.MessageInvoker, d actor.Dispatcher) {
+func (m *probedMailbox) RegisterHandlers(to actor.MessageInvoker, d actor.Dispatcher) {
 	if c, is := to.(hostContext); is {
-		to = &invoker{c, treeActorOf(c)}
+		a := treeActorOf(c)
+		a.mailbox, a.isPlain = m.Mailbox, m.isDefault && reflect.TypeOf(d) == defaultDispatcher
+		m.invoker = invoker{c, a}
+		to = &m.invoker
 	}
 	m.Mailbox.RegisterHandlers(to, d)
 }
@@ -184,7 +207,9 @@ func (a *treeActor) invokeSystem(msg any) {
 		}
 	case *actor.Started, *actor.Stop, *actor.Watch, *actor.Unwatch, *actor.Terminated, *actor.Failure:
 	default: // a continuation of ReenterAfter
-		defer a.giveWay().End()
+		handler, _ := a.giveWay()
+		defer handler.End()
+		defer a.guard.tree.stir()
 		if a.guard.tree.abandoned.Load() {
 			return
 		}

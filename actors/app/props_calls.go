@@ -3,6 +3,7 @@ package app
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -55,7 +56,8 @@ type callRoute struct {
 	system *actor.ActorSystem
 	front  func() *actor.PID // the PID by which callers know the activation
 	// holdsOff is that of the mailGuard.
-	holdsOff func(*actor.PID, *actor.MessageEnvelope) bool
+	holdsOff  func(*actor.PID, *actor.MessageEnvelope) bool
+	hasCallee atomic.Bool
 
 	mu       sync.Mutex
 	callee   *callee // nil until one is spawned
@@ -108,6 +110,7 @@ func (r *callRoute) leadTo(to *callee, pid *actor.PID) {
 		to.proc = proc
 	}
 	r.callee = to
+	r.hasCallee.Store(true)
 	r.flush()
 }
 

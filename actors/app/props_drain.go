@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -22,6 +23,39 @@ func (g *mailGuard) Flush(ctx context.Context) {
 	for _, a := range g.fronts() {
 		a.flush(ctx)
 	}
+	for !g.tree.isAtRest(ctx) && ctx.Err() == nil {
+		time.Sleep(time.Millisecond)
+	}
+	left := 0
+	for _, a := range g.tree.living() {
+		if !a.isFront() {
+			left += a.backlog()
+		}
+	}
+	if left > 0 && ctx.Err() != nil {
+		g.role().Logger().Warn("the role ends while messages wait for its child actors", slog.Int("items", left))
+	}
+}
+
+// isAtRest reports whether the actors have finished what they have passed on to each other. That is so if each is found between two messages
+// with an empty mailbox, and none has finished a message meanwhile.
+func (t *tree) isAtRest(ctx context.Context) bool {
+	t.isQuiet.Store(true)
+	actors := t.living()
+	backlogs := make(chan int, len(actors))
+	for _, a := range actors {
+		a.proc.SendSystemMessage(a.pid, probe(func() { backlogs <- a.backlog() }))
+	}
+	waiting := 0
+	for range actors {
+		select {
+		case n := <-backlogs:
+			waiting += n
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return waiting == 0 && t.isQuiet.Load()
 }
 
 // flushCallee lets a callee that is still in a message refuse its backlog, which its parent's Stop would overtake and drop.
@@ -50,24 +84,43 @@ func (a *treeActor) flush(ctx context.Context) {
 // holdsOff keeps new work from the front during a planned stop, and reports whether it has done so. Other messages still arrive while the
 // role is held, because the work under way may need them.
 func (g *mailGuard) holdsOff(who *actor.PID, envelope *actor.MessageEnvelope) bool {
+	return g.screen(who, envelope, departure.Stamp{}) == heldOff
+}
+
+// A screening is what has become of a message at the front.
+type screening uint8
+
+const (
+	admitted       screening = iota
+	admittedRouted           // the message has come through a router
+	heldOff
+)
+
+// screen is holdsOff for a message whose stamp is either the given one or in its header. It takes the stamp off.
+func (g *mailGuard) screen(who *actor.PID, envelope *actor.MessageEnvelope, stamp departure.Stamp) screening {
 	role := g.role()
 	g.stamps.Lock()
-	stamp, isClosed := departure.TakeStamp(envelope), role.departure.IsClosed()
-	isReturned := isClosed && stamp.Return(role.System(), role.Instance(), role.Epoch(), envelope)
-	if isReturned {
+	if stamp.Number == 0 {
+		stamp = departure.TakeStamp(envelope)
+	}
+	isClosed := role.departure.IsClosed()
+	if isClosed && stamp.Return(role.System(), role.Instance(), role.Epoch(), envelope) {
 		envelope.SetHeader(sentBackHeader, "yes")
 	}
-	isReturned = isClosed && envelope.GetHeader(sentBackHeader) != ""
+	isReturned := isClosed && envelope.GetHeader(sentBackHeader) != ""
 	g.stamps.Unlock()
 	switch call, isCall := envelope.Message.(*process.Request); {
-	case !isCall || !isClosed:
-		return isReturned
-	case isReturned:
+	case isReturned && isCall:
 		role.departure.Forget(call.From)
-	default:
+	case isReturned:
+	case isClosed && isCall:
 		call.Refuse(who)
+	case stamp.Number != 0:
+		return admittedRouted
+	default:
+		return admitted
 	}
-	return true
+	return heldOff
 }
 
 // sentBackHeader tells the other workers of a broadcast pool, which share an envelope, that its message has gone back to its router.

@@ -5,10 +5,12 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/behaviours/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -17,6 +19,7 @@ type mailGuard struct {
 	declared *Actor
 	entry    atomic.Pointer[treeEntry] // replaced when a standby is promoted
 	tree     *tree
+	plainTop atomic.Pointer[treeActor] // the top actor, if messages can take the shortcut to it
 	route    callRoute
 	name     actorName                 // the name that takeName has asked for
 	top      atomic.Pointer[actor.PID] // nil until the top actor is spawned
@@ -24,11 +27,16 @@ type mailGuard struct {
 	late     atomic.Uint64             // messages after the role
 	stalled  atomic.Pointer[stall]     // the message for which the last check has failed
 	ended    func() <-chan struct{}    // calls watchEnd once
-	stamps   sync.Mutex                // held while a stamp is taken off: the workers of a broadcast pool share an envelope
+	jam      jamWatch
+	idleForm atomic.Pointer[spawnForm] // the form of the latest spawn
 
 	topEnded     atomic.Bool              // the top actor has ended, so its name may be another's by now
 	handoverLost atomic.Bool              // one actor has replaced the handover of another
 	handover     atomic.Pointer[handover] // the latest call of HandOver
+
+	// The front writes these fields at each message, so they are far from those that its senders read.
+	stamps sync.Mutex // held while a stamp is taken off: the workers of a broadcast pool share an envelope
+	posted *posted    // the message of the shortcut that the top actor handles; only its turn uses this
 }
 
 // A treeEntry is one role of a tree.
@@ -43,6 +51,7 @@ func newGuard(declared *Actor, role *Context, s Start) *mailGuard {
 	g := &mailGuard{declared: declared, tree: newTree(role.System())}
 	g.route = callRoute{system: role.System(), front: func() *actor.PID { return g.entry.Load().front }, queued: map[*process.Request]*callee{}}
 	g.route.holdsOff = g.holdsOff
+	g.jam = jamWatch{tree: g.tree, calls: outcome.Counter{Board: process.Outcomes(role.System()), Subject: outcome.Subject{Instance: role.Instance()}}}
 	g.ended = sync.OnceValue(g.watchEnd)
 	g.enter(role, s)
 	return g
@@ -68,7 +77,11 @@ func (g *mailGuard) serves() bool {
 }
 
 // isCutOff reports whether a successor may run.
-func (g *mailGuard) isCutOff() bool { return g.tree.abandoned.Load() || leaseEnded(g.role()) }
+func (g *mailGuard) isCutOff() bool { return g.isCutOffAt(time.Now()) }
+
+func (g *mailGuard) isCutOffAt(now time.Time) bool {
+	return g.tree.abandoned.Load() || leaseEndedAt(g.role(), now)
+}
 
 // turnAway refuses a message that is too late. A refusal is not refused in its turn.
 func (g *mailGuard) turnAway(who *actor.PID, envelope *actor.MessageEnvelope) {

@@ -2,6 +2,7 @@ package app
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -24,7 +25,9 @@ func (s *spawning) inherit(props *actor.Props) {
 	s.under = s.guard.entry.Load()
 	props.Configure(actor.WithOnInit(s.add), actor.WithSpawnMiddleware(s.guard.spawnBelow))
 	hostfields.PrependMiddleware(props, treeMiddleware)
-	hostfields.WrapMailbox(props, func(m actor.Mailbox) actor.Mailbox { return probedMailbox{m} })
+	hostfields.WrapMailbox(props, func(m actor.Mailbox, isDefault bool) actor.Mailbox {
+		return &probedMailbox{Mailbox: m, isDefault: isDefault}
+	})
 }
 
 func (s *spawning) add(c actor.Context) {
@@ -45,6 +48,30 @@ func (s *spawning) add(c actor.Context) {
 	hostfields.Pin(a.pid, a)
 	g.tree.add(a)
 	s.made = append(s.made, a)
+}
+
+// isSingle reports whether the spawn that has returned pid has made just that actor, and no pool.
+func (s *spawning) isSingle(pid *actor.PID) bool { return len(s.made) == 1 && s.made[0].pid == pid }
+
+// A spawnForm is a user's Props, made part of a tree. It serves one spawn at a time, and children of the same Props in a row share it.
+type spawnForm struct {
+	source   actor.Props // a copy, because the user may configure the Props again
+	props    *actor.Props
+	spawning *spawning
+}
+
+func (g *mailGuard) takeForm(source *actor.Props) *spawnForm {
+	if form := g.idleForm.Swap(nil); form != nil && hostfields.AreSame(&form.source, source) {
+		form.spawning.under = g.entry.Load()
+		return form
+	}
+	s := &spawning{guard: g}
+	return &spawnForm{source: *source, props: source.Clone(s.inherit, process.WithDeferredProducerPanic()), spawning: s}
+}
+
+func (g *mailGuard) keepForm(form *spawnForm) {
+	form.spawning.made = slices.Delete(form.spawning.made, 0, 1)
+	g.idleForm.Store(form)
 }
 
 var errTreeEnds = errors.New("app: the application's actors are being stopped")
@@ -75,11 +102,16 @@ func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 		if a := treeActorOf(c); a != nil && !a.maySpawn() {
 			return a.refuseSpawn(id)
 		}
-		s := &spawning{guard: g}
-		pid, err := next(system, id, props.Clone(s.inherit, process.WithDeferredProducerPanic()), parent)
+		form := g.takeForm(props)
+		s := form.spawning
+		pid, err := next(system, id, form.props, parent)
 		g.tree.spawned(s.made, s.under)
 		if err != nil {
 			return pid, err
+		}
+		if s.isSingle(pid) && s.callee == nil && s.panicked == nil {
+			g.keepForm(form)
+			return pid, nil
 		}
 		if tieRouter(system, pid) && s.panicked != nil {
 			system.Root.Stop(pid)
@@ -114,6 +146,9 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit), name) // StartWait's own copy
 	if err == nil {
 		t.guard.top.Store(pid)
+		if s.isSingle(pid) && s.made[0].isPlain {
+			t.guard.plainTop.Store(s.made[0])
+		}
 		if t.guard.failure() != nil {
 			t.Stop(pid)
 		}

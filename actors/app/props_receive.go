@@ -19,18 +19,21 @@ func treeMiddleware(next actor.ReceiverFunc) actor.ReceiverFunc {
 }
 
 func (a *treeActor) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-	defer a.giveWay().End()
+	handler, now := a.giveWay()
+	defer handler.End()
 	switch msg := envelope.Message.(type) {
 	case actor.SystemMessage, actor.AutoReceiveMessage, actor.AutoRespond:
 		a.receiveLifeCycle(next, c, envelope)
 	case flushMark:
 		a.isUnflushed.Store(false)
 		close(msg)
+		return
 	case promotion:
 		a.promote(next, c)
 	default:
-		a.receiveWork(next, c, envelope)
+		a.receiveWork(next, c, envelope, now)
 	}
+	a.guard.tree.stir()
 	runtime.KeepAlive(a)
 }
 
@@ -57,6 +60,7 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		defer a.childless.Store(true)
 	case *actor.Stopped:
 		a.ended.Store(true)
+		defer g.tree.remove(a)
 		if a.pid.GetId() == g.name.id {
 			g.releaseName()
 		}
@@ -69,14 +73,14 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 }
 
 // receiveWork gives a plain actor that takes calls their bodies.
-func (a *treeActor) receiveWork(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+func (a *treeActor) receiveWork(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope, now time.Time) {
 	call, isCall := envelope.Message.(*process.Request)
 	if isCall && a.callee != nil {
 		a.guard.route.taken(call)
 	}
 	switch {
-	case a.isFront() && a.guard.holdsOff(a.pid, envelope):
-	case !a.mayWork(envelope.Message):
+	case a.isFront() && a.keepsOut(envelope):
+	case !a.mayWork(envelope.Message, now):
 		a.guard.turnAway(a.pid, envelope)
 	case isCall && !takesCallsItself(c.Actor()) && !call.Take():
 	case isCall && a.isFront() && !process.KnowsCalls(c.Actor()):
@@ -84,6 +88,12 @@ func (a *treeActor) receiveWork(next actor.ReceiverFunc, c actor.ReceiverContext
 	default:
 		a.deliver(next, c, envelope, nil)
 	}
+}
+
+// keepsOut reports whether a front has refused a message, because of a planned stop or a jam.
+func (a *treeActor) keepsOut(envelope *actor.MessageEnvelope) bool {
+	found := a.guard.screen(a.pid, envelope, a.postedStamp(envelope))
+	return found == heldOff || a.guard.jam.sheds(a, envelope, found == admittedRouted)
 }
 
 // takesCallsItself reports whether an actor is a behaviour, which may still refuse a call and otherwise calls its Take.
@@ -96,12 +106,12 @@ func takesCallsItself(a actor.Actor) bool {
 func (a *treeActor) isFront() bool { return a.isTop || a.callee != nil }
 
 // mayWork is false for the front once the role has ended, and for every actor once a successor may run.
-func (a *treeActor) mayWork(msg any) bool {
+func (a *treeActor) mayWork(msg any, now time.Time) bool {
 	g := a.guard
 	if a.isFront() && !process.IsInternal(msg) {
 		return g.serves()
 	}
-	return !g.isCutOff() || defersStop(a.ctx.Actor())
+	return !g.isCutOffAt(now) || defersStop(a.ctx.Actor())
 }
 
 // deliver has the actor handle a message. Call is the request whose body that is, or nil.

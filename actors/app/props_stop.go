@@ -190,6 +190,8 @@ func awaitLeaseEnd(ctx context.Context, role *Context) {
 	<-ctx.Done()
 }
 
-func leaseEnded(role *Context) bool {
-	return role.entry.Role == Active && role.entry.Lease != nil && !role.entry.Lease.Holds(role.entry.Term)
+func leaseEnded(role *Context) bool { return leaseEndedAt(role, time.Now()) }
+
+func leaseEndedAt(role *Context, now time.Time) bool {
+	return role.entry.Role == Active && role.entry.Lease != nil && !role.entry.Lease.HoldsAt(role.entry.Term, now)
 }

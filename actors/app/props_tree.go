@@ -4,7 +4,6 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,39 +14,28 @@ import (
 	"github.com/gendac/gendac/behaviours/sched"
 )
 
-// A tree knows every living actor of one activation, also those that a supervisor has abandoned. It is a process that watches each of them
-// from before its start, so it adds nothing to the way of a message.
+// A tree knows every living actor of one activation, also those that a supervisor has abandoned.
 type tree struct {
 	system *actor.ActorSystem
-	watch  *actor.Watch
 	gate   *sched.Gate
 	empty  chan struct{} // closed when the tree is halted and all its actors have ended
 
 	stopping  atomic.Bool // the top actor has been told to stop
 	halted    atomic.Bool // every actor has been told to stop; set with mu held
 	abandoned atomic.Bool // nobody waits for the actors any more
+	isQuiet   atomic.Bool // no actor has finished a message since isAtRest began
 
 	mu     sync.Mutex
 	actors map[*actor.PID]*treeActor
 	fronts map[*actor.PID]*treeActor // the actors that a check looks at, however large the tree is
 }
 
-var (
-	_ actor.Process = (*tree)(nil)
-
-	lastTree atomic.Uint64
-)
-
 func newTree(system *actor.ActorSystem) *tree {
-	t := &tree{system: system, gate: process.GateOf(system), empty: make(chan struct{}), actors: map[*actor.PID]*treeActor{}, fronts: map[*actor.PID]*treeActor{}}
-	me, _ := system.ProcessRegistry.Add(t, "gendac/tree/"+strconv.FormatUint(lastTree.Add(1), 36))
-	t.watch = &actor.Watch{Watcher: me}
-	return t
+	return &tree{system: system, gate: process.GateOf(system), empty: make(chan struct{}), actors: map[*actor.PID]*treeActor{}, fronts: map[*actor.PID]*treeActor{}}
 }
 
-// add enters an actor that is about to start. A Watch through its mailbox could come after a Stop, and would then be answered too early.
+// add enters an actor that is about to start.
 func (t *tree) add(a *treeActor) {
-	a.ctx.InvokeSystemMessage(t.watch)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.actors[a.pid] = a
@@ -112,25 +100,20 @@ func (t *tree) closeIfEmpty() {
 	case <-t.empty:
 	default:
 		if t.halted.Load() && len(t.actors) == 0 {
-			t.system.ProcessRegistry.Remove(t.watch.GetWatcher())
 			close(t.empty)
 		}
 	}
 }
 
-// SendSystemMessage learns of an actor's end.
-func (t *tree) SendSystemMessage(_ *actor.PID, msg any) {
-	gone, is := msg.(*actor.Terminated)
-	if !is {
-		return
-	}
+// remove is called when an actor has handled *actor.Stopped, before its parent hears of that.
+func (t *tree) remove(a *treeActor) {
 	t.mu.Lock()
-	a := t.actors[gone.GetWho()]
-	delete(t.actors, gone.GetWho())
-	delete(t.fronts, gone.GetWho())
+	_, wasLiving := t.actors[a.pid]
+	delete(t.actors, a.pid)
+	delete(t.fronts, a.pid)
 	t.closeIfEmpty()
 	t.mu.Unlock()
-	if a == nil || a.callee == nil {
+	if !wasLiving || a.callee == nil {
 		return
 	}
 	wasLast := a.guard.route.leave(a.callee)
@@ -139,11 +122,12 @@ func (t *tree) SendSystemMessage(_ *actor.PID, msg any) {
 	}
 }
 
-// SendUserMessage ignores what strays here.
-func (*tree) SendUserMessage(*actor.PID, any) {}
-
-// Stop does nothing: a tree ends with its actors.
-func (*tree) Stop(*actor.PID) {}
+// stir notes that an actor has finished a message. It writes only during a planned stop, so the actors do not contend for the flag.
+func (t *tree) stir() {
+	if t.isQuiet.Load() {
+		t.isQuiet.Store(false)
+	}
+}
 
 // A childRouter is a router of protoactor that ends with its parent. By itself it would only say so, and keep its name and its workers.
 type childRouter struct{ actor.Process }

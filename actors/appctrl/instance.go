@@ -118,6 +118,7 @@ func (i *instance) Receive(c actor.Context) {
 		if sent, ok := msg.Take(); ok {
 			i.deliver(c, sent, msg)
 		}
+		msg.Done()
 	default:
 		i.deliver(c, msg, nil)
 	}
@@ -144,6 +145,9 @@ func (i *instance) enter(c actor.Context, msg *enter) {
 		return
 	}
 	i.entered, i.serves = true, true
+	if relay, is := i.app.(interface{ OnlyRelays() bool }); is && relay.OnlyRelays() {
+		departure.Of(msg.ctx).AllowShortcut()
+	}
 	i.watch = i.check.Begin(msg.ctx, i.app)
 	_, demotes := i.app.(app.Demoter)
 	c.Send(i.control, started{Gen: msg.gen, Demotes: demotes})
@@ -208,6 +212,9 @@ func (i *instance) stop() (handover []byte, err error) {
 // deliver has the application handle msg, which came through a door or, if that is nil, directly.
 func (i *instance) deliver(c actor.Context, msg any, through *active.Message) {
 	if !i.serves {
+		if call, is := msg.(*process.Request); is && through != nil { // the start has failed, so the call may wait for another
+			call.Refuse(c.ActorSystem().NewLocalPID(active.ID(i.ctx.Instance(), i.ctx.Epoch())))
+		}
 		return
 	}
 	relay, isRelay := i.app.(app.Relay)

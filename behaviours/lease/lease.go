@@ -93,13 +93,26 @@ func (l *Lease) Current() (Term, time.Time) {
 
 // Holds reports whether work that began under term may act at this instant. Once it has returned false for a granted term, it never
 // returns true for that term again.
-func (l *Lease) Holds(term Term) bool { return l.holds(term, time.Now) }
+func (l *Lease) Holds(term Term) bool {
+	if held := l.held.Load(); held.isOf(term) && time.Until(held.until) > 0 { // time.Now would read the wall clock too
+		return true
+	}
+	return l.holds(term, time.Now)
+}
+
+// HoldsAt is Holds for a caller that has read the clock just now. Programs have no use for it.
+func (l *Lease) HoldsAt(term Term, now time.Time) bool {
+	held := l.held.Load()
+	return held.isOf(term) && now.Before(held.until) || l.holds(term, time.Now)
+}
+
+func (h *holding) isOf(term Term) bool { return h != nil && term != 0 && h.term == term && !h.lapsed }
 
 // holds reads the clock last. So if the goroutine is paused between the two reads, the answer is still right.
 func (l *Lease) holds(term Term, clock func() time.Time) bool {
 	for {
 		held := l.held.Load()
-		if held == nil || term == 0 || held.term != term || held.lapsed {
+		if !held.isOf(term) {
 			return false
 		}
 		if clock().Before(held.until) {

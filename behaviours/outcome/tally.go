@@ -26,8 +26,9 @@ type Report struct {
 type Tally struct {
 	successes [Retryable]atomic.Int64
 	waiting   atomic.Int64
-	dropped   atomic.Bool // the Board has forgotten this tally
-	board     *Board      // nil for the tally of entities
+	inVain    atomic.Int64 // the calls that have gone unanswered since the latest success
+	dropped   atomic.Bool  // the Board has forgotten this tally
+	board     *Board       // nil for the tally of entities
 	backlog   backlog
 
 	mu           sync.Mutex
@@ -59,7 +60,11 @@ func (t *Tally) AddMany(n int, kind Kind, key string, why error) {
 	}
 	if kind < Retryable {
 		t.successes[kind].Add(int64(n))
+		t.inVain.Store(0)
 		return
+	}
+	if kind == Unanswered {
+		t.inVain.Add(int64(n))
 	}
 	text := why.Error()
 	t.mu.Lock()

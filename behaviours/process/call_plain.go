@@ -61,11 +61,14 @@ func (r *Request) Delegate(to, inPlaceOf *actor.PID) *Request {
 	if r.From.caller == nil {
 		return r
 	}
-	return &Request{From: From{&delegated{caller: r.From.caller, to: to, inPlaceOf: inPlaceOf}, r.From.seq}, Body: r.Body, tally: r.tally}
+	d := &delegated{caller: r.From.caller, to: to, inPlaceOf: inPlaceOf}
+	d.request = Request{From: From{d, r.From.seq}, Body: r.Body, tally: r.tally}
+	return &d.request
 }
 
 type delegated struct {
 	caller
+	request       Request
 	to, inPlaceOf *actor.PID
 	seen          atomic.Bool // a handler has got the request
 }

@@ -53,6 +53,9 @@ func (r *Request) Take() bool {
 	return false
 }
 
+// IsCounted reports whether the request is a call of an application. Programs have no use for it.
+func (r *Request) IsCounted() bool { return r.tally != nil }
+
 // WasTaken reports whether a handler has passed the request on. Programs have no use for it.
 func (r *Request) WasTaken() bool {
 	switch c := r.From.caller.(type) {

@@ -116,8 +116,13 @@ var errNoCarrier = errors.New("nothing carries messages to other members: see pr
 
 func (t *Port) send(address string, frame *wire.Frame) error {
 	data, err := proto.Marshal(frame)
-	if err != nil {
-		return fmt.Errorf("%w: %w", ErrUnsupported, err) // a string that is not UTF-8
+	return t.carry(address, data, err)
+}
+
+// carry sends an encoded frame, unless its encoding has failed.
+func (t *Port) carry(address string, data []byte, errEncoding error) error {
+	if errEncoding != nil {
+		return fmt.Errorf("%w: %w", ErrUnsupported, errEncoding) // a string that is not UTF-8
 	}
 	if err := t.carrier.Carry(address, data); err != nil {
 		return carrierError(err)
@@ -137,6 +142,8 @@ func (t *Port) Arrived(address string, data []byte) {
 	read := t.readFrame
 	if isLean(data) {
 		read = t.readLean
+	} else if note, is := noteIn(data); is {
+		read, data = t.readNote, note
 	}
 	if err := read(address, data); err != nil {
 		t.plane.system.Logger().Warn("dropped a frame that is not readable", slog.String("addr", address), slog.Any("err", err))

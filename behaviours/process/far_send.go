@@ -5,6 +5,9 @@ import (
 	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/gendac/gendac/behaviours/process/internal/wire"
 )
@@ -12,10 +15,22 @@ import (
 // farProcess stands for every actor on another member, towards protoactor. PIDs keep it, so it outlives a Port.
 type farProcess plane
 
-var _ actor.Process = (*farProcess)(nil)
+// A Routed process takes the messages of a router of package active; programs have no use for it. Members of release 0.7 ignore the numbers.
+type Routed interface {
+	actor.Process
+	// SendRouted is SendUserMessage with the address of the router's member, and its number for the message. Zero is no number.
+	SendRouted(to *actor.PID, envelope any, router string, number uint64)
+}
+
+var _ Routed = (*farProcess)(nil)
 
 // SendUserMessage sends a message to another member. If that fails, the message becomes a dead letter.
 func (f *farProcess) SendUserMessage(pid *actor.PID, envelope any) {
+	f.SendRouted(pid, envelope, "", 0)
+}
+
+// SendRouted implements Routed. The other member knows the router's address from the link.
+func (f *farProcess) SendRouted(pid *actor.PID, envelope any, _ string, number uint64) {
 	t := f.port.Load()
 	if t == nil {
 		f.system.DeadLetter.SendUserMessage(pid, envelope)
@@ -28,7 +43,7 @@ func (f *farProcess) SendUserMessage(pid *actor.PID, envelope any) {
 	if err != nil {
 		f.unsendable(pid, err)
 	} else {
-		note := &wire.Note{To: pid.GetId(), ToRequest: pid.GetRequestId(), Body: body.wire()}
+		note := &wire.Note{To: pid.GetId(), ToRequest: pid.GetRequestId(), Body: body.wire(), Routed: number}
 		if header != nil && header.Length() > 0 {
 			note.Header = header.ToMap()
 		}
@@ -41,12 +56,48 @@ func (f *farProcess) SendUserMessage(pid *actor.PID, envelope any) {
 		default:
 			note.Stranger = &wire.Stranger{Address: sender.GetAddress(), Id: sender.GetId(), Request: sender.GetRequestId()}
 		}
-		err = t.send(pid.GetAddress(), &wire.Frame{What: &wire.Frame_Note{Note: note}})
+		err = t.sendNote(pid.GetAddress(), note)
 	}
 	if err != nil {
 		t.plane.system.Logger().Debug("message not sent", slog.String("actor", pid.String()), slog.Any("err", err))
 		t.plane.system.DeadLetter.SendUserMessage(pid, envelope)
 	}
+}
+
+// noteTag begins a wire.Frame that is a note. Notes are wrapped and unwrapped by hand, because protobuf handles a oneof by slow reflection.
+const noteTag = 7<<3 | byte(protowire.BytesType)
+
+func (t *Port) sendNote(address string, note *wire.Note) error {
+	size := proto.Size(note)
+	head := protowire.AppendVarint(append(make([]byte, 0, 1+protowire.SizeBytes(size)), noteTag), uint64(size))
+	frame, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(head, note)
+	return t.carry(address, frame, err)
+}
+
+// noteIn returns the encoded note of a frame that has nothing else.
+func noteIn(frame []byte) (note []byte, isNote bool) {
+	if len(frame) == 0 || frame[0] != noteTag {
+		return nil, false
+	}
+	note, n := protowire.ConsumeBytes(frame[1:])
+	return note, n == len(frame)-1
+}
+
+func (t *Port) readNote(address string, data []byte) error {
+	var all struct { // one allocation instead of three
+		note  wire.Note
+		body  wire.Payload
+		value anypb.Any
+	}
+	all.note.Body, all.body.Value = &all.body, &all.value
+	if err := (proto.UnmarshalOptions{Merge: true}).Unmarshal(data, &all.note); err != nil {
+		return err
+	}
+	if all.value.GetTypeUrl() == "" && len(all.value.GetValue()) == 0 {
+		all.body.Value = nil
+	}
+	t.noted(address, &all.note)
+	return nil
 }
 
 // unsendable reports a message that cannot cross members, which is a mistake of the program. A future that waits for the message fails.
@@ -79,5 +130,10 @@ func (t *Port) noted(address string, n *wire.Note) {
 			return
 		}
 	}
-	proc.SendUserMessage(to, &actor.MessageEnvelope{Header: n.GetHeader(), Message: orFarError(msg, n.GetHeader()), Sender: sender})
+	envelope := &actor.MessageEnvelope{Header: n.GetHeader(), Message: orFarError(msg, n.GetHeader()), Sender: sender}
+	if routed, is := proc.(Routed); is && n.GetRouted() != 0 {
+		routed.SendRouted(to, envelope, address, n.GetRouted())
+		return
+	}
+	proc.SendUserMessage(to, envelope)
 }

@@ -50,6 +50,12 @@ func (g *Gate) Protect(lease func() time.Duration) {
 // IsOpen reports whether Wait would return at once.
 func (g *Gate) IsOpen() bool { return g.lease.Load() == nil || clock() < g.openUntil.Load() }
 
+// Look is IsOpen, and returns the time that it has read.
+func (g *Gate) Look() (now time.Time, isOpen bool) {
+	at := clock()
+	return processStart.Add(time.Duration(at)), g.lease.Load() == nil || at < g.openUntil.Load()
+}
+
 // Wait returns when a handler may begin.
 func (g *Gate) Wait() {
 	if g.IsOpen() {

@@ -26,3 +26,9 @@ func (w *watchedApp) Relay(ctx *app.Context, envelope *actor.MessageEnvelope) {
 	}
 	w.Receive(ctx, msg)
 }
+
+// OnlyRelays lets messages take the same way to an application of app.Props as without the watch.
+func (w *watchedApp) OnlyRelays() bool {
+	relay, is := w.App.(interface{ OnlyRelays() bool })
+	return is && relay.OnlyRelays()
+}

@@ -25,7 +25,9 @@ const SlowAfter = 12 * time.Second
 
 // A Tree is the actors of an application of app.Props.
 type Tree interface {
-	// Flush returns when the actors that take calls have handled or refused all that they were sent, or when ctx ends.
+	// Post puts a message into the mailbox of the actor that takes calls, and returns false if that might block or run user code.
+	Post(envelope any, stamp Stamp) bool
+	// Flush returns when the actors have handled or refused all that they were sent, or when ctx ends.
 	Flush(ctx context.Context)
 	// Blocker names what a stop waits for, and returns its stack if that is known.
 	Blocker() (who, stack string)
@@ -33,6 +35,8 @@ type Tree interface {
 
 // A Departure belongs to one app.Context. It is safe for concurrent use.
 type Departure struct {
+	closedAt atomic.Pointer[time.Time] // nil before Close
+
 	// IsOrderly is set if the role is left on purpose, by an instance that is healthy.
 	IsOrderly atomic.Bool
 	// IsPatient is appctrl.Limits.Patient. It is set before the role is used.
@@ -41,11 +45,13 @@ type Departure struct {
 	// stop timeout, since those functions may have waited for them.
 	Overtime atomic.Int64
 
-	closedAt atomic.Pointer[time.Time] // nil before Close
-	tree     atomic.Pointer[Tree]
+	tree atomic.Pointer[Tree]
 
-	mu    sync.Mutex
+	hasShortcut atomic.Bool
+	inMailbox   atomic.Int32 // the door's messages that the instance has yet to pass on
+
 	calls []process.From // the calls that have passed the door, and may lack their answers
+	mu    sync.Mutex     // guards calls; last, so that senders do not write the cache line of closedAt
 }
 
 // Key is the key of the Departure among the values of an app.Context.
@@ -62,7 +68,11 @@ func Of(role any) *Departure {
 }
 
 // Close begins a planned stop.
-func (d *Departure) Close() { d.closedAt.Store(new(time.Now())) }
+func (d *Departure) Close() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.closedAt.Store(new(time.Now()))
+}
 
 // IsClosed reports whether a planned stop has begun.
 func (d *Departure) IsClosed() bool { return d.closedAt.Load() != nil }
@@ -90,6 +100,10 @@ func (d *Departure) Tree() Tree {
 func (d *Departure) Admit(call process.From) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.admit(call)
+}
+
+func (d *Departure) admit(call process.From) {
 	if len(d.calls) == cap(d.calls) {
 		d.calls = slices.DeleteFunc(d.calls, isOver)
 		d.calls = slices.Grow(d.calls, len(d.calls)) // so the search costs each call a constant time

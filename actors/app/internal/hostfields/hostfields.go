@@ -4,6 +4,7 @@ package hostfields
 import (
 	"reflect"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"unsafe"
 
@@ -30,19 +31,30 @@ func PrependMiddleware(props *actor.Props, first actor.ReceiverMiddleware) {
 }
 
 // WrapMailbox passes each mailbox that the Props make through wrap.
-func WrapMailbox(props *actor.Props, wrap func(actor.Mailbox) actor.Mailbox) {
+func WrapMailbox(props *actor.Props, wrap func(m actor.Mailbox, isDefault bool) actor.Mailbox) {
 	own := field[actor.MailboxProducer](props, "mailboxProducer")
-	produce := *own
-	if produce == nil {
+	produce, isDefault := *own, *own == nil
+	if isDefault {
 		produce = actor.Unbounded()
 	}
-	*own = func() actor.Mailbox { return wrap(produce()) }
+	*own = func() actor.Mailbox { return wrap(produce(), isDefault) }
 }
 
 // Pin makes this very PID value lead to a process for ever. Other PIDs of that name still go through the registry.
 func Pin(pid *actor.PID, to actor.Process) {
-	cache := field[*actor.Process](pid, "p")
-	atomic.StorePointer((*unsafe.Pointer)(unsafe.Pointer(cache)), unsafe.Pointer(&to))
+	atomic.StorePointer((*unsafe.Pointer)(unsafe.Add(unsafe.Pointer(pid), cacheOffset())), unsafe.Pointer(&to))
+}
+
+// cacheOffset is where a PID keeps its process.
+var cacheOffset = sync.OnceValue(func() uintptr {
+	pid := &actor.PID{}
+	return uintptr(unsafe.Pointer(field[*actor.Process](pid, "p"))) - uintptr(unsafe.Pointer(pid))
+})
+
+// AreSame reports whether one Props is an unchanged copy of the other. Go cannot compare their functions with ==.
+func AreSame(a, b *actor.Props) bool {
+	type memory = [unsafe.Sizeof(*a)]byte
+	return *(*memory)(unsafe.Pointer(a)) == *(*memory)(unsafe.Pointer(b))
 }
 
 // Self returns where an actor's context keeps its PID. Only the actor's own turn may write there.

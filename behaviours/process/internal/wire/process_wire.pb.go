@@ -1032,7 +1032,9 @@ type Note struct {
 	// header is that of protoactor's envelope.
 	Header map[string]string `protobuf:"bytes,6,rep,name=header,proto3" json:"header,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// stranger is the sender if the message was only passed on by the sending member.
-	Stranger      *Stranger `protobuf:"bytes,7,opt,name=stranger,proto3" json:"stranger,omitempty"`
+	Stranger *Stranger `protobuf:"bytes,7,opt,name=stranger,proto3" json:"stranger,omitempty"`
+	// routed is the number that a router of the sending member has given the message, or zero.
+	Routed        uint64 `protobuf:"varint,8,opt,name=routed,proto3" json:"routed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1114,6 +1116,13 @@ func (x *Note) GetStranger() *Stranger {
 		return x.Stranger
 	}
 	return nil
+}
+
+func (x *Note) GetRouted() uint64 {
+	if x != nil {
+		return x.Routed
+	}
+	return 0
 }
 
 // Stranger is an actor that is not of the member that names it.
@@ -1389,7 +1398,7 @@ const file_process_wire_proto_rawDesc = "" +
 	" \x01(\x03R\x05links\x12\x1a\n" +
 	"\bmonitors\x18\v \x01(\x03R\bmonitors\x12!\n" +
 	"\fmonitored_by\x18\f \x01(\x03R\vmonitoredBy\x12\x18\n" +
-	"\astarted\x18\r \x01(\x03R\astarted\"\xe4\x02\n" +
+	"\astarted\x18\r \x01(\x03R\astarted\"\xfc\x02\n" +
 	"\x04Note\x12\x0e\n" +
 	"\x02to\x18\x01 \x01(\tR\x02to\x123\n" +
 	"\x04body\x18\x02 \x01(\v2\x1f.gendac.process.wire.v1.PayloadR\x04body\x12\x16\n" +
@@ -1398,7 +1407,8 @@ const file_process_wire_proto_rawDesc = "" +
 	"\n" +
 	"to_request\x18\x05 \x01(\rR\ttoRequest\x12@\n" +
 	"\x06header\x18\x06 \x03(\v2(.gendac.process.wire.v1.Note.HeaderEntryR\x06header\x12<\n" +
-	"\bstranger\x18\a \x01(\v2 .gendac.process.wire.v1.StrangerR\bstranger\x1a9\n" +
+	"\bstranger\x18\a \x01(\v2 .gendac.process.wire.v1.StrangerR\bstranger\x12\x16\n" +
+	"\x06routed\x18\b \x01(\x04R\x06routed\x1a9\n" +
 	"\vHeaderEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"N\n" +

@@ -3,6 +3,7 @@ package platform_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -17,6 +18,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/gendactest/internal/platform"
 	"github.com/gendac/gendac/cluster/program"
 )
@@ -119,6 +121,7 @@ func (r refuser) SendUserMessage(me *actor.PID, envelope any) {
 }
 
 func TestACallThatAHandlerHasSeenIsNeverNotDone(t *testing.T) {
+	long.Test(t)
 	for name, h := range map[string]callHandler{
 		"forwards to nobody": func(s *actor.ActorSystem) (*actor.PID, error) { return s.NewLocalPID("nobody"), nil },
 		"forwards, and is refused": func(s *actor.ActorSystem) (*actor.PID, error) {
@@ -149,6 +152,7 @@ func TestACallThatAHandlerHasSeenIsNeverNotDone(t *testing.T) {
 
 // TestCallsToALostChildCountAsFailing plays the row neverReplies with a top actor that forwards to a child that has ended.
 func TestCallsToALostChildCountAsFailing(t *testing.T) {
+	long.Test(t)
 	for _, caller := range []way{wayOf(func(*code) []program.Group { return nil }), futures} {
 		for _, m := range []moment{steady, rollout} {
 			playCell(t, way{declare: func(c *code) release {
@@ -170,43 +174,135 @@ func TestCallsToALostChildCountAsFailing(t *testing.T) {
 }
 
 func TestABacklogOfCallersThatHaveGoneDrains(t *testing.T) {
+	long.Test(t)
 	for _, to := range []string{"plain", "server", "app", "servers"} {
 		t.Run(to, func(t *testing.T) {
-			var stall, failed atomic.Int64
+			var stall atomic.Int64
 			playHandler(t, func(*actor.ActorSystem) (*actor.PID, error) {
 				time.Sleep(50*time.Millisecond + time.Duration(stall.Swap(0)))
 				return nil, nil
 			}, func(c *cell) {
-				var clients sync.WaitGroup
-				end, members := time.Now().Add(65*time.Second), c.Running()
-				for i := range 60 {
-					time.Sleep(5 * time.Second / 60)
-					clients.Go(func() {
-						for time.Now().Before(end) {
-							if callHandlerOf(members[i%len(members)], to, 2*time.Second) != nil {
-								failed.Add(1)
-								continue
-							}
-							time.Sleep(5 * time.Second)
-						}
-					})
-				}
-				stall.Store(int64(8 * time.Second))
-				c.pass(40 * time.Second)
-				c.want(failed.Swap(0) > 0, "the long message has failed no call")
-				clients.Wait()
-				c.want(failed.Load() == 0, "%d calls have failed after 40 s", failed.Load())
-				var skipped int64
-				for _, p := range members {
-					skipped += process.Outcomes(p.System).Skipped()
-				}
+				skipped := stallAndRecover(c, &stall, func(from platform.Process) error { return callHandlerOf(from, to, 2*time.Second) })
 				c.want(skipped > 0 || to == "servers", "no skipped call is counted")
 			})
 		})
 	}
 }
 
+// stallAndRecover has 60 clients use 60 % of a handler of 50 ms, and makes one message last 8 s.
+func stallAndRecover(c *cell, stall *atomic.Int64, call func(platform.Process) error) (skipped int64) {
+	var failed atomic.Int64
+	var clients sync.WaitGroup
+	end, members := time.Now().Add(65*time.Second), c.Running()
+	for i := range 60 {
+		time.Sleep(5 * time.Second / 60)
+		clients.Go(func() {
+			for time.Now().Before(end) {
+				if call(members[i%len(members)]) != nil {
+					failed.Add(1)
+					continue
+				}
+				time.Sleep(5 * time.Second)
+			}
+		})
+	}
+	stall.Store(int64(8 * time.Second))
+	c.pass(40 * time.Second)
+	c.want(failed.Swap(0) > 0, "the long message has failed no call")
+	clients.Wait()
+	c.want(failed.Load() == 0, "%d calls have failed after 40 s", failed.Load())
+	for _, p := range members {
+		skipped += process.Outcomes(p.System).Skipped()
+	}
+	return skipped
+}
+
+// behindChildren has the messages of a top actor pass a chain of children, of which the last handles them. Later ones have earlier names.
+func behindChildren(n int, receive actor.ReceiveFunc) *actor.Props {
+	if n == 0 {
+		return actor.PropsFromFunc(receive)
+	}
+	forward := func(ctx actor.Context, to *actor.PID) {
+		switch ctx.Message().(type) {
+		case *emptypb.Empty, *wrapperspb.StringValue, *wrapperspb.Int64Value:
+			ctx.Forward(to)
+		}
+	}
+	return actor.PropsFromFunc(func(ctx actor.Context) {
+		if _, starts := ctx.Message().(*actor.Started); starts {
+			ctx.Spawn(actor.PropsFromFunc(receive))
+			for i := range n - 1 {
+				next := ctx.Children()[i]
+				ctx.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
+					time.Sleep(5 * time.Millisecond)
+					forward(ctx, next)
+				}))
+			}
+		}
+		if children := ctx.Children(); len(children) == n {
+			forward(ctx, children[n-1])
+		}
+	})
+}
+
+func TestAJamOfFuturesOrForwardedCallsClears(t *testing.T) {
+	long.Test(t)
+	for _, row := range []struct {
+		children int
+		isFuture bool
+	}{{0, true}, {1, true}, {1, false}} {
+		t.Run(fmt.Sprintf("%+v", row), func(t *testing.T) {
+			var stall, sent, arrived atomic.Int64
+			props := behindChildren(row.children, func(ctx actor.Context) {
+				switch ctx.Message().(type) {
+				case *emptypb.Empty:
+					time.Sleep(50*time.Millisecond + time.Duration(stall.Swap(0)))
+					ctx.Respond(ctx.Message())
+				case *wrapperspb.Int64Value:
+					arrived.Add(1)
+				}
+			})
+			playCell(t, withTill(program.Pair("till", props)), idle, steady, func(c *cell) {
+				skipped := stallAndRecover(c, &stall, func(from platform.Process) error {
+					target, _ := from.Active("till")
+					from.System.Root.Send(target.Router(), wrapperspb.Int64(sent.Add(1)))
+					if row.isFuture {
+						return from.System.Root.RequestFuture(target.Router(), &emptypb.Empty{}, 2*time.Second).Wait()
+					}
+					return callHandlerOf(from, "till", 2*time.Second)
+				})
+				c.want(skipped > 0 && arrived.Load() == sent.Load(), "%d calls are skipped, and %d of %d sends have arrived", skipped, arrived.Load(), sent.Load())
+			})
+		})
+	}
+}
+
+func TestACallThatMeetsAFailingStartWaitsForTheNext(t *testing.T) {
+	var fails atomic.Bool
+	playCell(t, withTill(program.Pair("till", actor.PropsFromFunc(func(ctx actor.Context) {
+		switch ctx.Message().(type) {
+		case *actor.Started:
+			if fails.Swap(false) {
+				time.Sleep(time.Second)
+				panic("no database")
+			}
+		case *wrapperspb.BoolValue:
+			fails.Store(true)
+			panic("a fault")
+		case *emptypb.Empty:
+			ctx.Respond(ctx.Message())
+		}
+	}))), idle, steady, func(c *cell) {
+		c.tell("till")
+		time.Sleep(time.Second / 2)
+		c.want(!fails.Load(), "the start has not begun")
+		err := callHandlerOf(c.Running()[0], "till", 5*time.Second)
+		c.want(err == nil, "%v", err)
+	})
+}
+
 func TestLateCallsAreDoneWhileNobodyWaitsBehindThem(t *testing.T) {
+	long.Test(t)
 	var runs atomic.Int64
 	playHandler(t, func(*actor.ActorSystem) (*actor.PID, error) {
 		runs.Add(1)

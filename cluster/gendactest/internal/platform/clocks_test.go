@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genstatem"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/gendactest/internal/platform"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
@@ -205,6 +206,7 @@ func (b *bank) audit() (all []account) {
 }
 
 func TestOneWrongClockHarmsNothing(t *testing.T) {
+	long.Test(t)
 	playBanks(t, func(b *bank) {
 		ctx, began, asker := context.Background(), time.Now(), b.anyProcess()
 		lock, err := asker.Control().Do(ctx, model.Wish{What: model.Lock, Until: asker.Clock().Now().Add(remember)})
@@ -246,6 +248,7 @@ func TestOneWrongClockHarmsNothing(t *testing.T) {
 }
 
 func TestARequestIDOutlastsJumpsOfAllClocks(t *testing.T) {
+	long.Test(t)
 	playBanks(t, func(b *bank) {
 		for range 24 {
 			if b.dice.IntN(3) == 0 {
@@ -258,6 +261,7 @@ func TestARequestIDOutlastsJumpsOfAllClocks(t *testing.T) {
 }
 
 func TestAReminderComesBackAfterAllClocksWereAhead(t *testing.T) {
+	long.Test(t)
 	playBanks(t, func(b *bank) {
 		b.deposit() // the other accounts send their reminders while the clocks are wrong
 		b.wrong.Store(&wrongClock{by: time.Duration(2+b.dice.IntN(7)) * time.Minute})
@@ -275,6 +279,7 @@ func TestAReminderComesBackAfterAllClocksWereAhead(t *testing.T) {
 }
 
 func TestTrialsAndApprovalsGoByTheClustersTime(t *testing.T) {
+	long.Test(t)
 	playBanks(t, func(b *bank) {
 		name, approved := b.names[2], b.dice.IntN(2) == 0
 		b.setClock(name)

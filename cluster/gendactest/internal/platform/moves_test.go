@@ -121,6 +121,24 @@ func TestCallersNoticeNoPlannedMove(t *testing.T) {
 	})
 }
 
+func TestAPlannedMoveWaitsForWhatIsPassedOnToChildren(t *testing.T) {
+	a := &till{t: t}
+	playCell(t, withTill(program.Pair("till", behindChildren(3, a.Receive)).On("worker")), idle, steady, func(c *cell) {
+		from := c.Running()[0]
+		target, _ := from.Active("till")
+		var sent int64
+		for round := range 6 {
+			for range 1 + round%2*20 {
+				sent++
+				from.System.Root.Send(target.Router(), wrapperspb.Int64(sent))
+			}
+			_, err := from.Control().Do(context.Background(), model.Wish{What: model.Move, Unit: tillUnit})
+			time.Sleep(time.Second)
+			c.want(err == nil && a.messages.Load() == sent, "%d of %d messages have arrived: %v", a.messages.Load(), sent, err)
+		}
+	})
+}
+
 // saver takes a time to stop, and hands over one byte more than it was given.
 func saver(takes, given *atomic.Int64) *actor.Props {
 	return actor.PropsFromFunc(func(ctx actor.Context) {
@@ -135,6 +153,7 @@ func saver(takes, given *atomic.Int64) *actor.Props {
 }
 
 func TestTheSuccessorWaitsForASlowStop(t *testing.T) {
+	long.Test(t)
 	var takes, given atomic.Int64
 	playCell(t, withTill(program.Pair("till", saver(&takes, &given)).On("worker")), idle, steady, func(c *cell) {
 		takes.Store(int64(18 * time.Second))
@@ -150,6 +169,7 @@ func TestTheSuccessorWaitsForASlowStop(t *testing.T) {
 }
 
 func TestACommandThatLosesAHandoverFails(t *testing.T) {
+	long.Test(t)
 	for _, what := range []model.Asked{model.Move, model.Restart, model.Drain} {
 		for _, why := range []string{"actor till hangs", "was lost before till had stopped"} {
 			var takes, given atomic.Int64
@@ -205,6 +225,7 @@ func listener(c *code) *actor.Props {
 }
 
 func TestAHandoverOutlastsTheHangOfASibling(t *testing.T) {
+	long.Test(t)
 	for _, isMoved := range []bool{false, true} {
 		var takes, given atomic.Int64
 		playCell(t, wayOf(func(c *code) []program.Group {
@@ -229,6 +250,7 @@ func (c *cell) notAlive() (names []string) {
 }
 
 func TestAMemberWhoseAbandonedTreeKeepsAUnitDownIsNotAlive(t *testing.T) {
+	long.Test(t)
 	for on, want := range map[string]int{"worker": 3, "server": 1} {
 		playCell(t, wayOf(func(c *code) []program.Group {
 			return []program.Group{ledgerPair(c), program.Pair("till", listener(c)).HangAfter(time.Second).On(on)}

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/program"
 )
@@ -25,6 +26,7 @@ func besideLedger(groups ...program.Group) way {
 }
 
 func TestAPairRunsSoonAfterItsDatabaseIsBack(t *testing.T) {
+	long.Test(t)
 	playCell(t, besideLedger(), cannotStart, steady, func(c *cell) {
 		first, _ := c.Running()[0].Records().Order(ledgerUnit)
 		c.act()
@@ -48,6 +50,7 @@ func TestAPairRunsSoonAfterItsDatabaseIsBack(t *testing.T) {
 }
 
 func TestAPoisonedRequestDoesNotShutOthersOut(t *testing.T) {
+	long.Test(t)
 	var lastServed atomic.Int64
 	shop := program.Pair("shop", actor.PropsFromFunc(func(ctx actor.Context) {
 		if isPoison, is := ctx.Message().(*wrapperspb.BoolValue); is && isPoison.GetValue() {
@@ -79,6 +82,7 @@ func TestAPoisonedRequestDoesNotShutOthersOut(t *testing.T) {
 }
 
 func TestARolloutEndsAsSpreadAsItBegan(t *testing.T) {
+	long.Test(t)
 	var groups []program.Group
 	for i := range 11 {
 		declare := []func(string, *actor.Props) program.Group{program.Pair[*actor.Props], program.Singleton[*actor.Props]}[i%2]
@@ -107,6 +111,7 @@ func TestARolloutEndsAsSpreadAsItBegan(t *testing.T) {
 }
 
 func TestTheUnitOfALostWorkerIsNotMissed(t *testing.T) {
+	long.Test(t)
 	playCell(t, besideLedger(program.EachMember("agent", idleActor).On("worker")), idle, steady, func(c *cell) {
 		for i, end := range []func(string){c.Kill, c.PowerOff, c.Stop} {
 			end(workers[i])
