@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -71,6 +72,8 @@ type delegated struct {
 	request       Request
 	to, inPlaceOf *actor.PID
 	seen          atomic.Bool // a handler has got the request
+	decided       sync.Once
+	isTaken       bool // the result of Request.Take
 }
 
 // standsFor reports whether who is the delegate, or a worker of a delegate that is a router.

@@ -38,6 +38,15 @@ func (r *Request) refuse(who *actor.PID, reason error) {
 // Take is called before a handler gets the request. It returns false if the request is to be skipped, and has then told the caller.
 // Programs have no use for it.
 func (r *Request) Take() bool {
+	d, isDelegated := r.From.caller.(*delegated)
+	if !isDelegated {
+		return r.take()
+	}
+	d.decided.Do(func() { d.isTaken = r.take() }) // the workers of a broadcast pool must agree
+	return d.isTaken
+}
+
+func (r *Request) take() bool {
 	origin, wasSeen := r.From.caller, false
 	for d, is := origin.(*delegated); is; d, is = origin.(*delegated) {
 		wasSeen = d.seen.Swap(true) || wasSeen
