@@ -21,7 +21,7 @@ const (
 // A row is one kind of operation.
 type row struct {
 	name       string
-	operations int // in a round
+	operations int // the number of operations in a round
 	play       func(s side, n int) error
 	// release is set if the row measures the heap that play leaves in use, and not its time.
 	release func(side) error
