@@ -24,7 +24,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 	p.roster.States, p.roster.Leavers, p.lastArrival = was.roster.States, was.roster.Leavers, was.lastArrival
 	p.wishes, p.now, p.clock = was.wishes, was.now, was.clock
 	p.functions, p.losses, p.history = was.functions, was.losses, was.history
-	p.retries, p.offset = was.retries, was.offset
+	p.retries, p.offset, p.rechecks = was.retries, was.offset, was.rechecks
 	p.losses.stale, p.trials.assumed = true, was.trials.assumed
 	news := make([]bool, len(p.roster.Seats))
 	for i := range news {

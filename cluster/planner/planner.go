@@ -40,7 +40,9 @@ type Planner struct {
 	touched     set // units that are to be planned
 	lacking     set // units that are not complete: a member that comes or goes may change what they can have
 	settlers    set // units that wait before their first start: a member that has nothing to do any more may be the better one
+	unsettled   set // units that lack something, or wait for something
 	woken       wakes
+	rechecks    rechecks
 	alarming    set  // units with alarms
 	withdrawing set  // units that want somebody to get no more leases
 	fencing     set  // units that want somebody to be fenced
@@ -89,7 +91,7 @@ func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []str
 		census: census{spec: s, roster: selection.NewRoster(s.Members, strangers), members: map[model.Member]MemberFacts{}},
 		wanted: units, kept: len(units.All), named: make(map[model.Unit]*unit, n),
 		wishes: pacing.NewWishes(), spans: map[string]span{}, others: map[model.Unit]*unit{},
-		touched: newSet(n), lacking: newSet(n), settlers: newSet(n), alarming: newSet(n), withdrawing: newSet(n), fencing: newSet(n),
+		touched: newSet(n), unsettled: newSet(n), lacking: newSet(n), settlers: newSet(n), alarming: newSet(n), withdrawing: newSet(n), fencing: newSet(n),
 		waiting: newSet(n), queued: newSet(n), outdated: newSet(n), renewable: newSet(n), underway: newSet(n), refuted: newSet(n), aging: newSet(n), rearming: newSet(n),
 		budget: s.Moves(n), recount: true, limited: newSet(n), claims: vacancy.NewClaims(), claimants: newSet(n), trials: newTrials(n),
 	}
@@ -297,13 +299,10 @@ func (p *Planner) Plan(now time.Time) Plan {
 	p.guideTouched()
 	p.oppose()
 	p.survey()
-	for again := true; again; again = p.due(0) >= 0 {
-		p.turns()
-		p.review()
-		p.rollOut()
-		p.rearm()
-		p.autoRebalance()
+	if p.rounds(p.round) {
+		p.recheck()
 	}
+	p.scheduleRecheck()
 	p.countSpares()
 	p.raiseOwn()
 	plan.list()
@@ -312,7 +311,7 @@ func (p *Planner) Plan(now time.Time) Plan {
 	if at := p.expiry(); !at.IsZero() && (plan.Wake == 0 || at.Sub(wall) < plan.Wake) {
 		plan.Wake = at.Sub(wall)
 	}
-	for _, at := range []time.Time{p.losses.next, p.auto.next} {
+	for _, at := range []time.Time{p.losses.next, p.auto.next, p.rechecks.next} {
 		if !at.IsZero() && (plan.Wake == 0 || at.Sub(now) < plan.Wake) {
 			plan.Wake = max(at.Sub(now), 1)
 		}
@@ -341,6 +340,15 @@ func (p *Plan) list() {
 		p.Changes[i] = Change{Order: u.order, Was: u.before, Urgency: urgency(u.before, &u.order)}
 	}
 	p.changed = nil
+}
+
+// round plans the units that are due, and then the wishes, rollouts and rebalances, which may make more of them due.
+func (p *Planner) round() {
+	p.turns()
+	p.review()
+	p.rollOut()
+	p.rearm()
+	p.autoRebalance()
 }
 
 // turns plans the units that were touched. One that is being stored waits until that is answered.

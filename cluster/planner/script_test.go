@@ -370,7 +370,11 @@ func (w *world) planSteadily(t rapid.TB, v planner.View, want planner.Whole) {
 	for _, r := range v.Reports {
 		w.steady.Report(r)
 	}
-	if got := w.steady.Complete(w.steady.Plan(w.now)); !reflect.DeepEqual(got, want) {
+	plan := w.steady.Plan(w.now)
+	if len(plan.Overlooked) > 0 {
+		t.Fatalf("the plan was cut short at %v", plan.Overlooked)
+	}
+	if got := w.steady.Complete(plan); !reflect.DeepEqual(got, want) {
 		t.Fatalf("told step by step (-) and at once (+) the plans differ:\n%s", difference(got, want))
 	}
 	v.Orders, v.Stages, v.Wishes = want.Orders, want.Stages, progressed(v.Wishes, want.Wishes)

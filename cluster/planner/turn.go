@@ -67,6 +67,7 @@ func (p *Planner) finish(t *turn, was model.Order, changed bool, alarms []model.
 	p.weigh(u)
 	p.tally(u)
 	p.lacking.put(u.index, !u.complete() || t.choice.Misplaced() || slices.ContainsFunc(u.order.Standby, t.choice.Outgoing))
+	p.unsettled.put(u.index, p.lacking.has(u.index) || !t.settled() || u.held.on || t.asked.Command != nil)
 	p.alarming.put(u.index, len(u.alarms) > 0)
 	p.withdrawing.put(u.index, u.overdue != (model.Member{}))
 	p.fencing.put(u.index, u.fenced != (model.Member{}))

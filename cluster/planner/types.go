@@ -92,6 +92,8 @@ type Plan struct {
 	Moved         []model.Moved // units that run again
 	// EpochsErased is what Facts.EpochsErased has to be before more orders of removed units can be erased; zero: there are none.
 	EpochsErased uint64
+	// Overlooked are units that only a recheck has changed, or at which the plan was cut short. Either is a mistake of the planner.
+	Overlooked []model.Unit
 }
 
 // A View is everything that a whole plan is made from.
