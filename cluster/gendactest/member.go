@@ -161,7 +161,7 @@ func (m *Member) hooks() assembly.Hooks {
 			c.Seed, c.Repeatable = uint64(chance(m.run.seed, m.self.Incarnation)), true
 		},
 		Agent:   m.observeAgent,
-		Leader:  func(c *leader.Config) { c.View = m.lateView },
+		Leader:  func(c *leader.Config) { c.View, c.Recheck = m.lateView, false }, // a recheck would hide a missed wake-up
 		Alarms:  func() []admin.Alarm { return nil },
 		Leaving: func(context.Context) { m.run.judgeExit(m) },
 		Closing: func(context.Context) func() { return func() {} },

@@ -36,6 +36,7 @@ type Config struct {
 	Started   func(self *actor.PID)     // called first
 	Observe   func(Turn)                // called in the actor's turn while it leads; must not block; nil ignores
 	Logger    *slog.Logger
+	Recheck   bool // see planner.Planner.Recheck
 }
 
 // Look makes the actor look at the group's view. Send it when the view has changed.
@@ -48,6 +49,7 @@ func (cfg Config) Props() *actor.Props {
 		h.feed = cfg.Records.Feed(store.Everything, func() { h.system.Root.Send(h.self, Look{}) })
 		cfg.Started(ctx.Self())
 		state := newLeader(cfg.Own)
+		state.rechecks = cfg.Recheck
 		state.places, h.state = placement.Bounded(cfg.Placement), state
 		return process.Machine[*leader, event, effect]{
 			State: state, Step: observed(cfg.Observe), Lift: h.lift, Perform: h.perform, Terminate: h.terminate,
@@ -120,6 +122,8 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 		h.endFence(e.run)
 	case complain:
 		h.Logger.Warn("a write failed", slog.String("reason", e.what))
+	case overlooked:
+		h.Logger.Warn("the planner has overlooked a unit, which is a bug in gendac", slog.String("unit", e.units[0].String()), slog.Int("items", len(e.units)))
 	case note:
 		for _, s := range e.steps {
 			h.Logger.Info("planned", slog.String("unit", s.Unit.String()), slog.String("what", s.What), slog.String("reason", s.Why))

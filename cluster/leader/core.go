@@ -20,6 +20,7 @@ type leader struct {
 	spec   *store.Specification      // that it plans by: the dictionary's, or this member's own as long as there is none
 	term   uint64                    // in which this member leads; zero: it does not
 
+	rechecks  bool // see Config.Recheck
 	unplanned bool // spec has admissions that plan has not been told of
 
 	facts     planner.Facts
@@ -267,6 +268,9 @@ func (l *leader) decide(now time.Time) {
 	l.requeue(now)
 	plan := l.nextPlan(now)
 	l.decided = plan
+	if len(plan.Overlooked) > 0 {
+		l.do(overlooked{plan.Overlooked})
+	}
 	for _, w := range plan.Wishes {
 		l.told[w.ID] = w
 	}

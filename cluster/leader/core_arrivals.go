@@ -75,5 +75,6 @@ func (l *leader) nextPlan(now time.Time) planner.Plan {
 		}
 	}
 	l.plan.Use(l.places)
+	l.plan.Recheck(l.rechecks)
 	return l.plan.Plan(now)
 }

@@ -132,14 +132,17 @@ type (
 		more  int
 	}
 	complain struct{ what string } // tells people
+	// overlooked tells people of planner.Plan.Overlooked.
+	overlooked struct{ units []model.Unit }
 )
 
-func (write) effect()    {}
-func (wake) effect()     {}
-func (withhold) effect() {}
-func (fence) effect()    {}
-func (note) effect()     {}
-func (complain) effect() {}
+func (write) effect()      {}
+func (wake) effect()       {}
+func (withhold) effect()   {}
+func (fence) effect()      {}
+func (note) effect()       {}
+func (complain) effect()   {}
+func (overlooked) effect() {}
 
 func (e write) String() string {
 	text := fmt.Sprintf("write #%d in term %d", e.gen, e.term)
@@ -173,5 +176,7 @@ func (e note) String() string {
 	}
 	return text
 }
+
+func (e overlooked) String() string { return fmt.Sprint("overlooked: ", e.units) }
 
 func (e complain) String() string { return "complain: " + e.what }

@@ -207,6 +207,7 @@ func (n *Member) Start() error {
 	planning := leader.Config{
 		Own: firstVersion(&n.cfg), Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.cfg.Fence,
 		FenceReadsGroup: n.cfg.FenceReadsGroup,
+		Recheck:         true,
 		Logger:          n.cfg.Logger,
 		Started:         func(pid *actor.PID) { n.leaderPID.Store(pid) },
 	}
