@@ -14,98 +14,136 @@ import (
 
 // alarm says what is missing from the finished order.
 func (t *turn) alarm() {
-	o := &t.order
 	t.alarmPlacement()
 	t.alarmService()
-	if t.alarmDoubts() {
-		return
-	}
-	switch {
-	case t.asked.Halted != nil, t.choice.StaysAway(), completed(o, t.rules): // it is as it should be
-		return
-	case o.Active == nil || t.gone(o.Active.Member):
-		if to, manual := t.awaitsCommand(); manual {
-			t.raise(AwaitsCommand, t.say.command(to))
-		} else if refused := t.awaitsForce(); len(refused) > 0 && !t.probes {
-			t.raise(NotPromotable, t.say.refused(refused))
-		} else if t.probes || t.choice.Pinned != "" {
-			t.raise(NotActive, t.waits)
-		} else if _, found := t.successor(); !found && !selection.AwaitsRoom(o) {
-			t.alarmNobody()
-		} else {
-			t.raise(NotActive, t.waits)
+	doubt := t.alarmDoubts()
+	t.await(doubt)
+	isExcused := doubt.blocks() || t.asked.Halted != nil || t.choice.StaysAway() || completed(&t.order, t.rules)
+	if t.phase().lacksActive() {
+		if !isExcused {
+			t.await(t.outage(t.out.activation))
 		}
 		return
-	case o.Quiesce:
-		t.alarmProgress(t.quiesces(), func() string { return cmp.Or(t.waits, t.call(o.Active.Member)+" has yet to quiesce") })
-	case !t.running(o.Active) && t.rules.retries && t.choice.Judge(selection.Active, o.Active.Member).Code == selection.Failed:
-		t.raise(NoCandidate, t.say.nobody()) // an alarm that ended with each retry would never reach an operator
+	}
+	w := t.pending(t.out.activation)
+	if isExcused {
+		w.alarm = ""
+	}
+	t.await(w)
+	if isExcused || w.alarm == NoCandidate {
 		return
-	case !t.running(o.Active):
-		t.alarmProgress(t.starts(), func() string { return t.say.notRunning(o.Active) })
-	case t.isOutdated() && t.choice.Judge(selection.Active, o.Active.Member).Code == selection.Lacks && !t.another(o.Active.Member):
+	}
+	if w.kind != forActive {
+		t.alarmPlace()
+	}
+	t.await(t.relapse())
+	t.alarmHeld()
+	t.await(t.missingStandby())
+}
+
+// outage makes an alarm of the wait of a unit that lacks an active. If the unit would need an operator after that wait, the alarm says so.
+func (t *turn) outage(w wait) wait {
+	if to, manual := t.awaitsCommand(); manual {
+		return wait{kind: forActive, alarm: AwaitsCommand, what: t.say.command(to)}
+	}
+	w.alarm = NotActive
+	if w.kind == forProbe {
+		return w
+	}
+	if refused := t.awaitsForce(); len(refused) > 0 {
+		return wait{kind: forActive, alarm: NotPromotable, what: t.say.refused(refused)}
+	}
+	if t.choice.Pinned != "" || selection.AwaitsRoom(&t.order) || t.another(model.Member{}) {
+		return w
+	}
+	if name := t.unheardCandidate(); name != "" {
+		until := t.wall(t.members[t.expected[name]].Expected)
+		return wait{kind: forActive, alarm: NotActive, what: name + " has yet to answer the new leader", until: until}
+	}
+	return wait{kind: forActive, alarm: NoCandidate, what: t.say.nobody()}
+}
+
+// pending returns what the members of a unit with an active in contact have yet to do. handover is the result of reviewHandover.
+func (t *turn) pending(handover wait) wait {
+	switch a := t.order.Active; {
+	case t.phase() == handingOver:
+		return t.inProgress(t.quiesces(), cmp.Or(handover.what, t.call(a.Member)+" has yet to quiesce"))
+	case t.running(a):
+	case t.rules.retries && t.choice.Judge(selection.Active, a.Member).Code == selection.Failed:
+		// An alarm that ended with each retry would never reach an operator.
+		return wait{kind: forActive, alarm: NoCandidate, what: t.say.nobody()}
+	default:
+		return t.inProgress(t.starts(), t.say.notRunning(a))
+	}
+	for _, stage := range t.current {
+		if stage.What == ToStandBy {
+			return wait{kind: forStandby, what: t.call(stage.Member) + " has yet to stand by"}
+		}
+	}
+	if t.isOutdated() {
+		return wait{kind: forRollout}
+	}
+	return wait{}
+}
+
+// alarmPlace says that a unit runs on a member where it should not stay.
+func (t *turn) alarmPlace() {
+	switch holder := t.order.Active.Member; {
+	case t.isOutdated() && t.choice.Judge(selection.Active, holder).Code == selection.Lacks && !t.another(holder):
 		t.raise(Outdated, "it still runs an older definition: "+t.say.nobody())
-	case t.choice.Misplaced() && t.another(o.Active.Member):
-		t.raise(NotPreferred, o.Active.Member.Name+" is no longer a candidate, and stays active until the unit can move")
+	case t.choice.Misplaced() && t.another(holder):
+		t.raise(NotPreferred, holder.Name+" is no longer a candidate, and stays active until the unit can move")
 	case t.choice.Misplaced():
-		t.raise(NotPreferred, o.Active.Member.Name+" is no longer a candidate: "+t.say.nobody())
-	case len(o.Failures) > 0:
+		t.raise(NotPreferred, holder.Name+" is no longer a candidate: "+t.say.nobody())
+	case len(t.order.Failures) > 0:
 		t.alarmPreference()
 	}
-	t.alarmRelapse()
-	if t.held.on && !t.queued.has(t.index) && !t.now.Before(t.since(t.movesLater()).Add(grace)) { // for a queue there is one alarm
-		t.raise(Held, t.held.why)
+}
+
+// alarmHeld says that the active or a standby is kept from leaving its member.
+func (t *turn) alarmHeld() {
+	o := &t.order
+	if t.out.held != "" && !t.out.queued && !t.now.Before(t.since(t.movesLater()).Add(grace)) { // for a queue there is one alarm
+		t.raise(Held, string(t.out.held))
 	}
 	if i := slices.IndexFunc(o.Standby, t.choice.Outgoing); i >= 0 && !t.choice.ReplacementComes(t.assess()) {
 		t.raise(Held, fmt.Sprintf("%s stays a standby until a candidate can replace it: the floor is %d", o.Standby[i].Name, t.rules.Floor))
-	}
-	if len(o.Standby) < t.rules.Standbys {
-		t.raise(RedundancyLost, "no standby for "+t.call(o.Active.Member)+t.whyNoStandby(o))
 	}
 }
 
 // relapseWithin is how long a unit that keeps failing has to run until its alarm ends.
 const relapseWithin = 10 * time.Second
 
-// alarmRelapse covers the moments in which a unit runs that fails on one member after the other.
-func (t *turn) alarmRelapse() {
+// relapse is the alarm for the moments in which a unit runs that fails on one member after the other.
+func (t *turn) relapse() (w wait) {
 	o := &t.order
 	f, hasFailedHere := t.choice.Failure(o.Active.Member.Name)
 	isBack := hasFailedHere && f.Active && !f.Lost
-	followsFailure := failedAt(o, o.Epoch-1) && !o.Quiesce
+	followsFailure := failedAt(o, o.Epoch-1) && t.phase() == held
 	if !t.rules.retries || !isBack || !followsFailure {
-		return
+		return w
 	}
 	if until := t.since(t.runs()).Add(relapseWithin); t.now.Before(until) {
-		t.raise(model.AlarmRestartLoop, "it has failed, and is tried again although "+f.String())
+		w = wait{alarm: model.AlarmRestartLoop, what: "it has failed, and is tried again although " + f.String()}
 		if t.running(o.Active) {
-			t.wakeAt(until)
+			w.until = until
 		}
 	}
-}
-
-// alarmNobody is for a unit without a successor. That needs an operator only when a new leader has heard from all who can answer.
-func (t *turn) alarmNobody() {
-	if name := t.unheardCandidate(); name != "" {
-		t.raise(NotActive, name+" has yet to answer the new leader")
-	} else {
-		t.raise(NoCandidate, t.say.nobody())
-	}
+	return w
 }
 
 func (t *turn) raise(name, why string) {
 	alarm := model.Alarm{Unit: t.name, Name: name, Why: why}
-	if active := t.order.Active; alarm.Kind().UnitDown && active != nil {
-		alarm.Running = !t.gone(active.Member) && !t.order.Quiesce && t.running(active)
-	}
-	t.alarms = append(t.alarms, alarm)
+	alarm.Running = alarm.Kind().UnitDown && t.settled()
+	t.out.alarms = append(t.out.alarms, alarm)
 }
 
-// alarmProgress is for what takes a moment when all is well: it is an alarm from the grace on.
-func (t *turn) alarmProgress(stage Stage, what func() string) {
-	if !t.now.Before(t.since(stage).Add(grace)) {
-		t.raise(NotActive, what()+", "+told(t.deadline(stage)))
+// inProgress is the wait for something that takes a moment when all is well: it is an alarm from the grace on.
+func (t *turn) inProgress(stage Stage, what string) wait {
+	if t.now.Before(t.since(stage).Add(grace)) {
+		return activeAwaits(what)
 	}
+	return wait{kind: forActive, alarm: NotActive, what: what + ", " + told(t.deadline(stage))}
 }
 
 // alarmPreference says that the group is not where the specification wants it, because it failed there.
@@ -124,26 +162,31 @@ func (t *turn) alarmPreference() {
 // maxWhys is for how many candidates a reason says why each was not chosen.
 const maxWhys = 10
 
-// whyNoStandby says which members could stand by if the group had not failed there, and for whom a place is kept. It asks for a turn when
-// one of these reasons ends.
-func (t *turn) whyNoStandby(o *model.Order) string {
+// missingStandby is the alarm of an empty standby place. It says which members could stand by if the group had not failed there, and
+// for whom a place is kept.
+func (t *turn) missingStandby() wait {
+	o := &t.order
+	if len(o.Standby) >= t.rules.Standbys {
+		return wait{}
+	}
+	w := wait{alarm: RedundancyLost, what: "no standby for " + t.call(o.Active.Member)}
 	var whys []string
 	for _, f := range o.Failures {
 		if f.Member.Name != o.Active.Member.Name && t.up(f.Member.Name) == f.Member && !f.Lost && t.now.Before(f.Until) {
 			whys = append(whys, sayAvoided(&f))
-			t.wakeAt(f.Until)
+			w.check = earlier(w.check, f.Until)
 		}
 	}
 	for _, a := range o.Absent {
 		if until, waits := pacing.Within(a.Since, t.rules.ReplaceAfter, t.now); waits {
 			whys = append(whys, a.Member+" may come back first (replace_after), "+told(until))
-			t.wakeAt(until)
+			w.check = earlier(w.check, until)
 		}
 	}
-	if len(whys) == 0 {
-		return ""
+	if len(whys) > 0 {
+		w.what += ": " + strings.Join(whys, ", ")
 	}
-	return ": " + strings.Join(whys, ", ")
+	return w
 }
 
 // An AlarmKind is the name of an alarm, and the group that it is about; none for an alarm of the cluster.

@@ -12,17 +12,18 @@ func (u *unit) share() vacancy.Share {
 	return vacancy.Share{Rules: u.rules.Rules, Addresses: u.rules.addresses, Removed: u.removed}
 }
 
-// surveyClaims updates the claims of the touched units, before any is planned. A claim ends only when the order without it is stored:
-// the order of the unit that waits could otherwise be stored alone.
-func (p *Planner) surveyClaims() {
+// surveyOrders updates the claims of the touched units and the candidates of their followers, before any wish is judged. A claim ends
+// only when the order without it is stored: the order of the unit that waits could otherwise be stored alone.
+func (p *Planner) surveyOrders() {
 	var gained, lost bool
 	for i := p.touched.from(0); i >= 0; i = p.touched.from(i + 1) {
 		u := p.units[i]
-		held := p.claimed(u, &u.order)
+		p.guide(u)
+		claimed := p.claimed(u, &u.order)
 		if u.before != nil {
-			held = append(held, p.claimed(u, u.before)...)
+			claimed = append(claimed, p.claimed(u, u.before)...)
 		}
-		more, fewer := p.claims.Put(u.name, held)
+		more, fewer := p.claims.Put(u.name, claimed)
 		gained, lost = gained || more, lost || fewer
 	}
 	if gained {
@@ -35,7 +36,7 @@ func (p *Planner) surveyClaims() {
 // claimed are the claims of a unit by one order.
 func (p *Planner) claimed(u *unit, o *model.Order) []vacancy.Resource {
 	var lingering []string
-	if u.removed && o.Active == nil && o.Previous == nil && !o.Empty() {
+	if u.removed && (progress{u, o, &p.census}).phase() == vacant && !o.Empty() {
 		lingering = p.stillRuns(u, o)
 	}
 	return u.share().Claimed(o, lingering, p.spec.Applications)
@@ -43,21 +44,24 @@ func (p *Planner) claimed(u *unit, o *model.Order) []vacancy.Resource {
 
 // updateClaims releases what an activation held once it has ended, if the unit does not go on at once. It also adds the addresses to an
 // activation that a leader of an earlier release has stored without them.
-func (t *turn) updateClaims() {
+func (t *turn) updateClaims() wait {
 	a := t.last()
 	if a == nil || a.Released || t.removed || t.leftBehind(a) {
-		return
+		return wait{}
 	}
 	if len(a.Addresses) == 0 && len(t.rules.addresses) > 0 && a.Definition.Starts() == t.rules.Definition.Starts() {
 		amend(&t.order).Addresses = t.rules.addresses
 		t.step("record the addresses of "+a.Member.String(), "its order does not name them")
 	}
-	if held := t.share().Surplus(a); len(held) > 0 && (t.ended(a) || t.gone(a.Member)) {
-		if why, gone := t.vacated(a); gone {
-			amend(&t.order).Released = true
-			t.step("give up "+held[0].String(), why)
+	if surplus := t.share().Surplus(a); len(surplus) > 0 && (t.ended(a) || t.gone(a.Member)) {
+		why, w := t.vacated(a)
+		if w.blocks() {
+			return wait{check: w.until}
 		}
+		amend(&t.order).Released = true
+		t.step("give up "+surplus[0].String(), why)
 	}
+	return wait{}
 }
 
 // leftBehind says whether a process has gone in maintenance while it held something that its unit has since lost. The member's next process
@@ -74,14 +78,4 @@ func (p progress) leftBehind(a *model.Activation) bool {
 func (p progress) adoption() vacancy.Adoption {
 	latest := p.who.up(p.unguarded())
 	return vacancy.JudgeAdoption(p.maintenance().GuardDir, p.who.members[latest].Program)
-}
-
-// amend replaces the latest activation of an order by a copy that may be changed.
-func amend(o *model.Order) *model.Activation {
-	at := &o.Active
-	if *at == nil {
-		at = &o.Previous
-	}
-	*at = new(**at)
-	return *at
 }

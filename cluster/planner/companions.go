@@ -43,21 +43,14 @@ func (p *Planner) connect() {
 	}
 }
 
-// guideTouched brings the candidates of following units up to date with the facts, before any wish is judged by them.
-func (p *Planner) guideTouched() {
-	for i := p.touched.from(0); i >= 0; i = p.touched.from(i + 1) {
-		if u := p.units[i]; len(u.followers) > 0 {
-			p.guide(u)
-		}
-	}
-}
-
 // guide gives the units that follow one their candidates: its standbys, and last its active once that runs. While it is on its way they
 // stay where they are, so that they move once.
 func (p *Planner) guide(lead *unit) {
-	t := p.inspect(lead)
+	if len(lead.followers) == 0 {
+		return
+	}
 	members := slices.Clone(lead.order.Standby)
-	if t.settled() {
+	if lead.stored(&p.census).settled() {
 		members = append(members, lead.order.Active.Member)
 	}
 	var seats [][]int

@@ -3,7 +3,6 @@ package planner
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -16,11 +15,7 @@ func completed(o *model.Order, r *rules) bool {
 // noteCompleted keeps which applications have ended for good, so that nothing starts them again: not a later leader, nor another
 // member that the unit moves to. When all have, the unit has an end, too. A restart that is under way begins anew all the same.
 func (t *turn) noteCompleted() {
-	o := &t.order
-	a := o.Active
-	if a == nil {
-		a = o.Previous
-	}
+	o, a := &t.order, t.last()
 	if a == nil {
 		return
 	}
@@ -34,14 +29,9 @@ func (t *turn) noteCompleted() {
 	if !completed(o, t.rules) || len(t.works(t.runOf(a))) > 0 || restarts(o) && !t.gone(a.Member) {
 		return
 	}
-	o.Active, o.Previous, o.Quiesce, o.Target, o.Standby, o.LostAt = nil, nil, false, model.Member{}, nil, time.Time{}
-	o.MoveTo, o.Cause, o.Last = model.Member{}, "", a.Member.Name
+	becomeVacant(o, a.Member.Name)
+	o.Standby, o.MoveTo = nil, model.Member{}
 	t.step("complete", "all of its applications have")
-}
-
-// restarts says whether the active of a unit is told to quiesce for itself, because somebody has asked for that.
-func restarts(o *model.Order) bool {
-	return o.Active != nil && o.Quiesce && o.Target == o.Active.Member && !o.Renews
 }
 
 // beginAnew lets a unit start again that has completed, if a Restart was asked for.

@@ -96,51 +96,65 @@ func (s Stage) is(other Stage) bool {
 	return s.What == other.What && s.Epoch == other.Epoch && s.Member == other.Member
 }
 
-// keep notes the stages of the finished order for the next turn, which comes when the first of them is over.
-func (t *turn) keep() {
-	o := &t.order
+// keepStages notes the stages of the finished order for the next turn.
+func (t *turn) keepStages() {
 	t.keepStrayed()
-	t.wakeAt(t.choice.RetryAt())
-	for _, f := range o.Failures {
-		if !selection.Tried(o, f.Member.Name) {
-			t.wakeAt(selection.LongAgo(f))
-		}
-	}
-	switch {
-	case o.Active == nil && o.Previous != nil:
-		if at := t.remember(ends(o.Previous)); !t.ended(o.Previous) {
-			t.wakeAt(at)
-		}
-	case o.Active == nil:
-	case o.Quiesce:
-		t.wakeAt(t.remember(t.quiesces()))
-		t.wakeAt(t.since(t.quiesces()).Add(grace))
-	case t.gone(o.Active.Member):
+	switch ph := t.phase(); {
+	case ph == vacant:
+	case ph == ending:
+		t.remember(ends(t.last()))
+	case t.order.Quiesce: // also of a lost active
+		t.remember(t.quiesces())
+	case ph == lost:
 		if len(t.rules.Fence) > 0 {
-			t.remember(ends(o.Active))
+			t.remember(ends(t.last()))
 		}
-	case !t.running(o.Active):
-		t.wakeAt(t.remember(t.starts()))
-		t.wakeAt(t.since(t.starts()).Add(grace))
-		t.wakeAt(t.since(t.starts()).Add(t.rules.answer))
+	case !t.running(t.last()):
+		t.remember(t.starts())
 	default:
 		t.runsAgain()
 		t.remember(t.runs())
-		if t.held.on {
+		if t.out.held != "" {
 			t.remember(t.movesLater())
-			t.wakeAt(t.since(t.movesLater()).Add(grace))
 		}
-		for _, member := range o.Standby {
+		for _, member := range t.order.Standby {
 			if t.ready(member) {
 				t.remember(standsBy(member))
 			} else {
-				t.wakeAt(t.remember(comesToStandBy(member)))
+				t.remember(comesToStandBy(member))
 			}
 		}
-		for _, f := range o.Failures {
-			t.wakeAt(t.madeUp(f))
+	}
+}
+
+// nextDeadline is when the first stage, failure or silence of the finished order runs out. So a rule that only reads these returns no time.
+func (t *turn) nextDeadline() time.Time {
+	o := &t.order
+	next := firstAfter(t.now, t.choice.RetryAt(), t.silenceEnds())
+	for _, stage := range t.current {
+		switch since := t.since(stage); stage.What {
+		case ToRun, StoodBy, Strayed, ToRecover: // these only measure time
+		case ToMove:
+			next = firstAfter(t.now, next, since.Add(grace))
+		case ToStart:
+			next = firstAfter(t.now, next, since.Add(grace), since.Add(t.rules.answer), t.deadline(stage))
+		case ToQuiesce:
+			next = firstAfter(t.now, next, since.Add(grace), t.deadline(stage))
+		case ToEnd:
+			if t.phase() == ending && stage.is(ends(t.last())) && !t.ended(t.last()) {
+				next = firstAfter(t.now, next, t.deadline(stage))
+			}
+		default:
+			next = firstAfter(t.now, next, t.deadline(stage))
 		}
 	}
+	for _, f := range o.Failures {
+		next = firstAfter(t.now, next, t.madeUp(f))
+		if !selection.Tried(o, f.Member.Name) {
+			next = firstAfter(t.now, next, selection.LongAgo(f))
+		}
+	}
+	return next
 }
 
 // limit is how long a stage may last.

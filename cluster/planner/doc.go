@@ -3,19 +3,8 @@
 //	(spec, members, reports, orders, wishes) --Planner--> orders that change and why, when to look again, alarms
 //
 // A Planner is told facts as they come and plans the units that they touch; Make plans everything at once and comes to the
-// same. An Order says where its unit is, and a turn of the planner takes it from one phase to another:
-//
-//		vacant -> held vacant
-//		held -> ending handing-over held lost vacant
-//		handing-over -> ending handing-over held lost
-//		lost -> handing-over held lost vacant
-//		ending -> ending held vacant
-//
-//	  - vacant: nobody may act. The unit has not started, or was stopped.
-//	  - held: Active may act, and its member is in contact.
-//	  - handing-over: Active is told to leave its role for Target.
-//	  - lost: the member of Active is out of contact. It may act until that is known to be over.
-//	  - ending: Previous was told to stop, and is waited for.
+// same. A unit is in one of five phases: vacant, held, handing-over, lost or ending. A turn takes it from one to another by the
+// transitions of phase.go, and each step of the turn returns what it waits for. docs/internals/planner.md has both as tables.
 //
 // Where a place goes is compared by package placement. The planner is level-triggered: it remembers only what is in the
 // Orders, and called again on its own result with the same facts it changes nothing. The order of members, reports and orders

@@ -10,21 +10,25 @@ import (
 )
 
 // Explain says why a unit is where it is and, for every other member, why it is not there; false if there is no such unit. It changes
-// nothing, and costs time in the number of members.
+// no decision, and costs time in the number of members and of touched units.
 func (p *Planner) Explain(name model.Unit, now time.Time) (model.Explanation, bool) {
+	if p.named[name] != nil && p.late { // the unit may wait for one that was removed
+		p.Follow(p.spec, p.wanted)
+	}
 	u := p.named[name]
 	if u == nil {
 		return model.Explanation{}, false
 	}
-	at := *p
+	p.surveyOrders()
+	p.survey()
+	at := p.situation
 	at.now, at.clock = now.Round(0).UTC(), now
-	p.account(u, -1) // what it holds does not keep it from anywhere
-	defer p.account(u, 1)
+	defer p.setAside(u)()
 	t := at.inspect(u)
 	t.listen()
 	told := model.Explanation{Unit: name}
 	if a := t.order.Active; a != nil {
-		if _, gone := t.vacated(a); !gone || !t.gone(a.Member) {
+		if _, w := t.vacated(a); w.blocks() || t.phase() != lost {
 			told.Active = a.Member.Name
 		}
 	}
@@ -32,7 +36,14 @@ func (p *Planner) Explain(name model.Unit, now time.Time) (model.Explanation, bo
 	if told.Active != "" {
 		told.Why += t.say.positions(t.order.Active.Member)
 	}
-	told.Awaits, told.Until = t.awaits()
+	w := rehearse(&at, u)
+	if w.what != told.Why {
+		told.Awaits, told.Until = w.what, w.until
+	}
+	// Only the leader's own planner knows for how long a probe has been awaited, and it may have given up.
+	if why, is := t.awaitsOperator(); is && w.kind == forProbe && t.phase() == lost && told.Active == "" {
+		told.Awaits += "; " + why
+	}
 	for seat := range t.roster.Named {
 		if s := &t.roster.Seats[seat]; s.Name != told.Active {
 			other := t.elsewhere(s)
@@ -43,8 +54,8 @@ func (p *Planner) Explain(name model.Unit, now time.Time) (model.Explanation, bo
 	return told, true
 }
 
-// whyHere says why the active place is where it is, or why nobody has it. With lost, an active acts no more because its member is gone.
-func (t *turn) whyHere(lost bool) string {
+// whyHere says why the active place is where it is, or why nobody has it. With isOver, an active acts no more because its member is gone.
+func (t *turn) whyHere(isOver bool) string {
 	a := t.order.Active
 	switch {
 	case a == nil && !t.removed && completed(&t.order, t.rules):
@@ -59,7 +70,7 @@ func (t *turn) whyHere(lost bool) string {
 			return t.say.nobody()
 		}
 		return "no member is assigned yet"
-	case lost:
+	case isOver:
 		return "it was active on " + a.Member.Name + ", and " + t.describe(a.Member)
 	case a.Why == "":
 		return began(a)
@@ -79,53 +90,19 @@ func began(a *model.Activation) string {
 	}
 }
 
-// awaits says what the unit waits for, and until when at the latest if that is known.
-func (t *turn) awaits() (what string, until time.Time) {
-	o := &t.order
-	last := o.Active
+// rehearse returns what a unit waits for, from a turn whose outcome is not adopted.
+func rehearse(at *situation, u *unit) wait {
+	var t turn
+	t.begin(at, u, clone(u.order))
+	was := t.phase()
+	t.run()
 	switch {
-	case last == nil:
-		last = o.Previous
-	case t.gone(last.Member):
-	case o.Quiesce && t.ended(last) && !t.hasAllOf(o.Target, last.Member):
-		return t.say.lacksOf(o.Target, last.Member), until
-	case o.Quiesce:
-		return t.call(last.Member) + " has yet to quiesce for " + t.call(o.Target), until
-	case !t.running(last):
-		return t.say.notRunning(last), until
-	default:
-		for _, member := range o.Standby {
-			if !t.ready(member) {
-				return t.call(member) + " has yet to stand by", until
-			}
-		}
-		if t.isOutdated() {
-			return t.whyNotRenewed(), until
-		}
-		return "", until
+	case t.phase() != was || t.order.Epoch != u.order.Epoch: // the turn's wait is about an order that nobody has got yet
+		return wait{kind: forStorage, what: "the leader has yet to store its next order"}
+	case t.out.awaited.kind == forRollout: // these words cost too much for every turn
+		return wait{kind: forRollout, what: t.whyNotRenewed()}
 	}
-	if (last == nil || t.ended(last)) && t.service().Restart.Epoch != 0 && t.asked.Halted == nil {
-		return t.say.restart(), until
-	}
-	if last == nil {
-		return "", until
-	}
-	if why, gone := t.vacated(last); !gone {
-		return why, t.next
-	}
-	if _, waits := t.awaitReturn(last); waits {
-		return t.waits, t.next
-	}
-	if why, is := t.awaitsOperator(); is {
-		return why, t.next
-	}
-	if _, _, found := t.stray(); found {
-		return t.say.strayService(), t.next
-	}
-	if t.choice.Pinned != "" {
-		return t.say.pinned(), t.next
-	}
-	return "", t.next
+	return t.out.awaited
 }
 
 // awaitsOperator says by which command a unit without an active could go on, if it does not by itself.
@@ -166,7 +143,7 @@ func (t *turn) elsewhere(s *selection.Seat) model.Elsewhere {
 	if !t.qualifies(s.Up, true) && (t.choice.LacksActive() || slices.Contains(o.Standby, s.Up)) {
 		return say(model.NotPromotable, t.say.unpromotable(s.Up, true))
 	}
-	if o.Active == nil || t.gone(o.Active.Member) {
+	if t.phase().lacksActive() {
 		next, found := t.successor()
 		if !found {
 			return say(model.AwaitsCommand, "the group fails over by command only: gendac move "+t.name.String()+" "+s.Name)

@@ -60,26 +60,25 @@ func (t *turn) avoid(f model.Failure, why string) {
 }
 
 // dueRetry returns the process whose back-off gives way now, because a unit of Go code could otherwise run nowhere; zero if there is none.
-func (t *turn) dueRetry() model.Member {
+func (t *turn) dueRetry() (model.Member, wait) {
 	o := &t.order
 	if !t.rules.retries || len(o.Failures) == 0 || selection.AwaitsRoom(&t.unit.order) {
-		return model.Member{}
+		return model.Member{}, wait{}
 	}
 	if _, found := t.successor(); found {
-		return model.Member{}
+		return model.Member{}, wait{}
 	}
 	member, found := t.choice.NextRetry()
-	if !found || (failedAt(o, o.Epoch) && !t.outlasted(Stage{What: toBeRetried, Epoch: o.Epoch})) {
-		return model.Member{}
+	if !found || (failedAt(o, o.Epoch) && t.stayIn(Stage{What: toBeRetried, Epoch: o.Epoch})) {
+		return model.Member{}, wait{}
 	}
-	if t.clock.Sub(t.retryTurn) >= pacing.RetryPause {
-		t.retryTurn = t.retries.Reserve(t.clock)
+	if t.clock.Sub(t.out.retryTurn) >= pacing.RetryPause {
+		t.out.retryTurn = t.out.retries.Reserve(t.clock)
 	}
-	if t.clock.Before(t.retryTurn) {
-		t.wakeAt(t.wall(t.retryTurn))
-		return model.Member{}
+	if t.clock.Before(t.out.retryTurn) {
+		return model.Member{}, wait{check: t.wall(t.out.retryTurn)}
 	}
-	return member
+	return member, wait{}
 }
 
 // failedAt reports whether an application of the unit has failed in an epoch.

@@ -25,7 +25,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 	p.wishes, p.now, p.clock = was.wishes, was.now, was.clock
 	p.functions, p.losses, p.history = was.functions, was.losses, was.history
 	p.retries, p.offset, p.rechecks = was.retries, was.offset, was.rechecks
-	p.losses.stale, p.trials.assumed = true, was.trials.assumed
+	p.losses.stale, p.assumesTrials = true, was.assumesTrials
 	news := make([]bool, len(p.roster.Seats))
 	for i := range news {
 		news[i] = true
@@ -115,13 +115,13 @@ func (p *Planner) other(name model.Unit, learn func(u *unit)) {
 }
 
 // stillRuns are the applications of a removed unit that may run somewhere. What a member that is out of contact has as a standby does not count.
-func (p *Planner) stillRuns(u *unit, o *model.Order) []string {
-	if o.Active != nil || o.Previous != nil {
+func (c *census) stillRuns(u *unit, o *model.Order) []string {
+	if (progress{u, o, c}).phase() != vacant {
 		return u.rules.Run
 	}
 	var names []string
 	for _, r := range u.reports {
-		if !r.Phase.Over() && !p.gone(r.Member) {
+		if !r.Phase.Over() && !c.gone(r.Member) {
 			names = append(names, r.Instance.App)
 		}
 	}
@@ -129,8 +129,8 @@ func (p *Planner) stillRuns(u *unit, o *model.Order) []string {
 }
 
 // stopped says whether nothing of a removed unit runs any more.
-func (p *Planner) stopped(u *unit, o *model.Order) bool {
-	return len(o.Standby) == 0 && len(p.stillRuns(u, o)) == 0
+func (c *census) stopped(u *unit, o *model.Order) bool {
+	return len(o.Standby) == 0 && len(c.stillRuns(u, o)) == 0
 }
 
 // erase takes back the order of a removed unit of which nothing runs. Its epoch has to be kept elsewhere first: if the unit comes back, it
@@ -140,7 +140,7 @@ func (t *turn) erase() {
 	switch {
 	case !t.removed || o.Empty() || !t.stopped(t.unit, o):
 	case o.Epoch > t.epochsErased:
-		t.plan.EpochsErased = max(t.plan.EpochsErased, o.Epoch)
+		t.out.epochsErased = o.Epoch
 	case slices.ContainsFunc(t.wishes.All(), func(w model.Wish) bool { return vacancy.Confirms(&w, t.name) }): // the wish reads its result from the order
 	default:
 		t.order = model.Order{Unit: t.name}

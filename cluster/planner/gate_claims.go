@@ -10,19 +10,16 @@ import (
 // blocker returns a claim that keeps the unit from its activation after last. The unit has another turn when claims change.
 func (t *turn) blocker(last *model.Activation) (vacancy.Claim, bool) {
 	claim, blocks := t.claims.Blocker(t.share(), &t.order, last)
-	if blocks {
-		t.claimants.put(t.index, true)
-	}
+	t.out.claimant = t.out.claimant || blocks
 	return claim, blocks
 }
 
-// blockedByClaim says whether the activation after last waits for a claim.
-func (t *turn) blockedByClaim(last *model.Activation) bool {
-	claim, blocks := t.blocker(last)
-	if blocks {
-		t.waits = t.sayClaim(claim, t.name)
+// awaitClaim returns the wait of the activation after last for a claim.
+func (t *turn) awaitClaim(last *model.Activation) wait {
+	if claim, blocks := t.blocker(last); blocks {
+		return activeAwaits(t.sayClaim(claim, t.name))
 	}
-	return blocks
+	return wait{}
 }
 
 // isStalled reports whether a unit has stopped or was lost, and now waits for a claim. Such a unit counts neither in move_budget nor in its
@@ -36,19 +33,15 @@ func (p progress) isStalled(claims *vacancy.Claims) bool {
 	return isBlocked && (p.ended(a) || p.who.gone(a.Member))
 }
 
-// staysQuiesced says whether a unit that has quiesced cannot be activated yet.
-func (t *turn) staysQuiesced(a *model.Activation) bool {
-	if t.blockedByClaim(a) {
-		return true
+// awaitOthers returns the wait of a unit that is handing over for other units.
+func (t *turn) awaitOthers(a *model.Activation) wait {
+	if w := t.awaitClaim(a); w.blocks() || len(t.share().Surplus(a)) == 0 { // see pacing.Move.BlocksNeed
+		return w
 	}
-	if len(t.share().Surplus(a)) == 0 { // see pacing.Move.BlocksNeed
-		return false
+	if need := t.need(); need.Unmet() {
+		return activeAwaits(t.say.need(need))
 	}
-	need := t.need()
-	if need.Unmet() {
-		t.waits = t.say.need(need)
-	}
-	return need.Unmet()
+	return wait{}
 }
 
 // swapReady says whether all groups that have to stop together with this one have renewed and tried their standbys. A group that stopped
@@ -70,7 +63,7 @@ func (p *Planner) swapReady(group string) bool {
 }
 
 // awaitedBy returns the groups for whose claims a group may wait, directly or not.
-func (p *Planner) awaitedBy(group string) map[string]bool {
+func (p *situation) awaitedBy(group string) map[string]bool {
 	return p.claims.AwaitedBy(group, func(group string) (vacancy.Demand, bool) {
 		of, kept := p.spans[group]
 		if !kept {

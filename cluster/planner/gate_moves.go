@@ -13,10 +13,10 @@ import (
 // After a loss a unit does not move but fail over, which takes no part of the budget.
 func (p *Planner) moves(u *unit) bool {
 	a, stored := u.order.Active, u.stored(&p.census)
-	if a == nil || a.Released || p.gone(a.Member) {
+	if stored.phase().lacksActive() || a.Released {
 		return false
 	}
-	if u.order.Quiesce {
+	if stored.phase() == handingOver {
 		return !stored.isStalled(p.claims)
 	}
 	return (a.Kind == app.Takeover || u.order.Renews) && !stored.running(a)
@@ -50,11 +50,11 @@ func (p *Planner) due(i int) int {
 	return next
 }
 
-// mayMove asks whether a unit that runs may begin to move now, as far as that is up to other units. If not, it is touched when it may.
-func (t *turn) mayMove(reason pacing.Reason) bool {
+// awaitPacing asks whether a unit that runs may begin to move now, as far as that is up to other units. If not, it is touched when it may.
+func (t *turn) awaitPacing(reason pacing.Reason) wait {
 	m := pacing.Move{Reason: reason, Need: t.need(), NoBudget: t.budget > 0 && t.movers >= t.budget}
 	if m.Need.Unmet() && t.claims.Has(t.name) {
-		t.claimants.put(t.index, true)
+		t.out.claimant = true
 		m.BlocksNeed = t.rules.ties.NeedsAny(func(group string) bool { return t.awaitedBy(group)[t.name.Group] })
 	}
 	claim, claimed := t.blocker(t.order.Active)
@@ -66,30 +66,29 @@ func (t *turn) mayMove(reason pacing.Reason) bool {
 		m.BelowFloor = t.choice.BelowFloor(t.assess(), t.sentAway(t.order.Active.Member))
 	}
 	code := pacing.Judge(m)
-	if code == pacing.Budget {
-		t.queued.put(t.index, true)
+	if code == pacing.Go {
+		return wait{}
 	}
-	if code != pacing.Go {
-		t.hold(t.say.wait(code, m.Need, t.sayClaim(claim, t.name), t.budget))
-	}
-	return code == pacing.Go
+	t.out.queued = t.out.queued || code == pacing.Budget
+	return moveAwaits(t.say.wait(code, m.Need, t.sayClaim(claim, t.name), t.budget))
 }
 
 // staysOn says whether a unit goes on for now where its member is to give it back: until others that need it have stopped, or until it
 // may move.
-func (t *turn) staysOn(a *model.Activation) bool {
+func (t *turn) staysOn(a *model.Activation) (w wait, stays bool) {
 	switch {
-	case t.order.Quiesce || t.ended(a):
-		return false
+	case t.ended(a):
 	case t.asked.Halted != nil:
-		return t.outlasts()
+		w = t.awaitDependents()
+		return w, w.blocks() && t.stayIn(t.outlives())
 	case slices.ContainsFunc(t.order.Standby, t.unheard):
-		return true
+		w = wait{kind: forStandby}
 	case t.roster.Leavers[a.Member]:
-		return !t.mayMove(pacing.Shutdown)
+		w = t.awaitPacing(pacing.Shutdown)
 	default:
-		return !t.mayMove(pacing.Drain)
+		w = t.awaitPacing(pacing.Drain)
 	}
+	return w, w.blocks()
 }
 
 // survey notes what the facts have changed for other units, before any unit is planned.

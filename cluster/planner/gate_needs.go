@@ -42,14 +42,14 @@ func (p *Planner) weigh(u *unit) {
 
 func (p *Planner) standOf(u *unit) pacing.Stand {
 	o := &u.order
-	switch {
+	switch stored := u.stored(&p.census); {
 	case completed(o, u.rules):
 		return pacing.Done
-	case o.Active == nil && o.Previous == nil:
+	case stored.phase() == vacant:
 		return pacing.Vacant
-	case o.Active == nil:
+	case stored.phase() == ending:
 		return pacing.Ending
-	case !u.stored(&p.census).settled():
+	case !stored.settled():
 		return pacing.Coming
 	}
 	if s := p.roster.Seat(o.Active.Member.Name); s == nil || s.Away() {
@@ -75,38 +75,33 @@ func (t *turn) need() pacing.Need {
 	if t.rules.ties == nil {
 		return pacing.Need{}
 	}
-	t.waiting.put(t.index, true)
+	t.out.waiting = true
 	return t.rules.ties.Need(t.name.Copy)
 }
 
-// comesLater says whether a unit that nobody has waits for others before it becomes active: always for what it needs; when it starts
-// also for groups that come first, and not for ever.
-func (t *turn) comesLater(last *model.Activation) bool {
+// awaitNeeds returns the wait of a unit that nobody has for other groups: always for those that it needs; at a start also for those
+// that come first, and not for ever.
+func (t *turn) awaitNeeds(last *model.Activation) wait {
 	if need := t.need(); need.Unmet() {
-		t.waits = t.say.need(need)
-		return true
+		return activeAwaits(t.say.need(need))
 	}
 	if last != nil || t.rules.ties == nil {
-		return false
+		return wait{}
 	}
-	group, waits := t.rules.ties.StartsFirst(t.wishes)
-	if !waits {
-		return false
+	if group, waits := t.rules.ties.StartsFirst(t.wishes); waits && t.stayIn(t.follows()) {
+		return activeAwaits(t.name.String() + " waits for " + group + " to start first, " + told(t.deadline(t.follows())))
 	}
-	t.waits = t.name.String() + " waits for " + group + " to start first, " + told(t.deadline(t.follows()))
-	return !t.outlasted(t.follows())
+	return wait{}
 }
 
-// outlasts says whether a unit that is halted waits for units that need it to stop first. It waits for no longer than these may take.
-func (t *turn) outlasts() bool {
+// awaitDependents returns the wait of a halted unit for the units that need it, which stop first.
+func (t *turn) awaitDependents() wait {
 	if t.rules.ties == nil {
-		return false
+		return wait{}
 	}
-	t.waiting.put(t.index, true)
-	dependent, waits := t.rules.ties.StopsFirst(t.name.Copy, t.wishes)
-	if !waits {
-		return false
+	t.out.waiting = true
+	if dependent, waits := t.rules.ties.StopsFirst(t.name.Copy, t.wishes); waits {
+		return moveAwaits(dependent.String() + " needs it and stops first, " + told(t.deadline(t.outlives())))
 	}
-	t.hold(dependent.String() + " needs it and stops first, " + told(t.deadline(t.outlives())))
-	return !t.outlasted(t.outlives())
+	return wait{}
 }

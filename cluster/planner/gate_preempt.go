@@ -9,31 +9,37 @@ import (
 
 // makeRoom has units of a lower priority leave a member if no member has room for this one. It costs time in the units that its
 // candidates have.
-func (t *turn) makeRoom(last *model.Activation) {
-	if !t.rules.Preempt || t.comesLater(last) {
-		return
+func (t *turn) makeRoom(last *model.Activation) wait {
+	if !t.rules.Preempt {
+		return wait{}
+	}
+	if w := t.awaitNeeds(last); w.blocks() {
+		return w
 	}
 	best, least := t.choice.Preempt(func(s *selection.Seat) []selection.Tenant { return t.tenants(s, t.unit) })
-	if best == nil || t.settling(best.Up) {
-		return
+	if best == nil {
+		return wait{}
 	}
-	t.order.Quiesce, t.order.Target = false, best.Up // who was to quiesce is lost
-	t.waits = "no member has room, and units of a lower priority are to stop at " + best.Up.String()
+	if w := t.awaitBetter(best.Up); w.blocks() {
+		return w
+	}
+	reserveRoom(&t.order, best.Up)
 	for _, tenant := range least {
-		t.touched.put(tenant.ID, true)
+		t.out.displaced = append(t.out.displaced, tenant.ID)
 	}
 	for u := range t.unitsAt(best.Name) { // a unit that has stopped may keep room that it does not need
-		if o := &u.order; o.Active == nil && o.Previous != nil && o.Previous.Member == best.Up {
-			t.touched.put(u.index, true)
+		if other := u.stored(t.who); u != t.unit && other.phase() == ending && other.last().Member == best.Up {
+			t.out.displaced = append(t.out.displaced, u.index)
 		}
 	}
+	return activeAwaits("no member has room, and units of a lower priority are to stop at " + best.Up.String())
 }
 
 // tenants returns the units that use room at a member, or are about to, except one. A unit that is leaving anyway does not count.
-func (p *Planner) tenants(s *selection.Seat, except *unit) (tenants []selection.Tenant) {
+func (p *situation) tenants(s *selection.Seat, except *unit) (tenants []selection.Tenant) {
 	for u := range p.unitsAt(s.Name) {
 		o := &u.order
-		stays := o.Active != nil && o.Active.Member == s.Up && !o.Quiesce
+		stays := u.stored(&p.census).phase() == held && o.Active.Member == s.Up
 		if u != except && (stays || o.Target == s.Up) {
 			tenants = append(tenants, selection.Tenant{ID: u.index, Priority: u.rules.Priority, Uses: u.rules.Uses, Arriving: !stays})
 		}
@@ -52,8 +58,6 @@ func (t *turn) preemptor(a *model.Activation) *unit {
 		return nil
 	}
 	s := t.roster.Seat(a.Member.Name)
-	t.naming[s.Index].put(t.index, true) // during its own turn the unit is not accounted
-	defer t.naming[s.Index].put(t.index, false)
 	for u := range t.unitsAt(s.Name) {
 		if !selection.AwaitsRoom(&u.order) || u.order.Target != a.Member {
 			continue

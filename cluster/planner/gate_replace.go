@@ -36,16 +36,12 @@ func (t *turn) returnsToPlace() bool {
 }
 
 // placesAreKept says whether all places that are empty are kept for members that may come back. With fewer than the floor filled, none is.
-func (t *turn) placesAreKept() bool {
+func (t *turn) placesAreKept() (until time.Time, all bool) {
 	o := &t.order
 	if len(o.Absent) == 0 || first(!t.choice.Misplaced() && !t.sentAway(o.Active.Member))+len(t.choice.Staying()) < t.rules.Floor {
-		return false
+		return until, false
 	}
-	until, all := pacing.Absences(o.Absent).KeepAll(t.choice.Vacancies(), t.rules.ReplaceAfter, t.now)
-	if all {
-		t.wakeAt(until)
-	}
-	return all
+	return pacing.Absences(o.Absent).KeepAll(t.choice.Vacancies(), t.rules.ReplaceAfter, t.now)
 }
 
 // fillPlace makes a member stand by.

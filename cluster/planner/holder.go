@@ -25,64 +25,69 @@ func (t *turn) formerHolder(a *model.Activation) vacancy.Holder {
 	}
 }
 
-// vacated asks whether nothing of an activation can act any more, and for a turn when time alone changes the answer. why is for people.
-func (t *turn) vacated(a *model.Activation) (why string, gone bool) {
+// vacated returns why nothing of an activation can act any more, or else the wait for that.
+func (t *turn) vacated(a *model.Activation) (why string, w wait) {
 	v := vacancy.Judge(t.formerHolder(a), t.clock)
 	until := t.wall(v.Until)
-	t.wakeAt(until)
 	if v.Code == vacancy.Stopping {
 		until = t.deadline(ends(a))
 	}
-	return t.sayVacancy(v.Code, a.Member, until), v.Gone()
+	why = t.sayVacancy(v.Code, a.Member, until)
+	if v.Gone() {
+		return why, wait{}
+	}
+	return "", wait{kind: forActive, what: why, until: t.wall(v.Until)}
 }
 
 // fenceLost asks for the fence of a lost member if the unit could go on elsewhere with it.
-func (t *turn) fenceLost(last *model.Activation) {
+func (t *turn) fenceLost(last *model.Activation) wait {
 	after, may := vacancy.FenceLost(t.formerHolder(last), t.spec.Timing.Election.Std())
 	if !may || len(t.rules.Fence) == 0 || t.asked.Halted != nil {
-		return
+		return wait{}
 	}
-	if _, waits := t.awaitReturn(last); waits {
-		return
+	if _, w := t.awaitReturn(last); w.blocks() {
+		return w
 	}
 	if at := t.since(ends(last)).Add(after); t.now.Before(at) {
-		t.wakeAt(at)
-	} else if _, found := t.successor(); found {
-		t.fenced = last.Member
+		return wait{check: at}
 	}
+	if _, found := t.successor(); found {
+		t.out.fenced = last.Member
+	}
+	return wait{}
 }
 
 // fenceUnstopped asks for the fence of a member whose stop keeps failing, if another could take over.
-func (t *turn) fenceUnstopped() {
+func (t *turn) fenceUnstopped() wait {
 	last := t.last()
 	if len(t.rules.Fence) == 0 || last == nil || t.asked.Halted != nil {
-		return
+		return wait{}
 	}
 	h := t.formerHolder(last)
 	if !h.StopFailed {
-		return
+		return wait{}
 	}
 	stage := Stage{What: ToEnd, Epoch: last.Epoch, Member: last.Member}
 	t.remember(stage)
 	switch at := t.since(stage).Add(vacancy.StopRetries); {
 	case t.now.Before(at):
-		t.wakeAt(at)
+		return wait{check: at}
 	case vacancy.FenceUnstopped(h) && t.another(last.Member): // the unit goes on when the fence has silenced the member
-		t.fenced = last.Member
+		t.out.fenced = last.Member
 	}
+	return wait{}
 }
 
 // withdraw names the holder of an activation that was told to end and does not say that it has, once its time is over, if
 // somebody else could act. Silence proves nothing, and the end of its lease does. It stays named until it is succeeded.
 func (t *turn) withdraw() {
-	o := &t.order
-	a := o.Previous
+	o, a := &t.order, t.last()
 	var stage Stage
 	switch {
-	case o.Active == nil && a != nil:
+	case t.phase() == ending:
 		stage = ends(a)
-	case o.Active != nil && o.Quiesce:
-		a, stage = o.Active, t.quiesces()
+	case a != nil && o.Quiesce: // also of a lost active
+		stage = t.quiesces()
 	default:
 		return
 	}
@@ -99,6 +104,6 @@ func (t *turn) withdraw() {
 	if next, found := t.instead(a.Member); found && o.Quiesce && o.Target == a.Member { // it was to start anew, and does not get the unit back
 		t.quiesce(next, why)
 	}
-	t.overdue = a.Member
+	t.out.overdue = a.Member
 	t.raise(Overdue, why+": its lease is not renewed, and a successor starts when it has expired")
 }

@@ -85,7 +85,7 @@ func (t *turn) reviewMaintenance() {
 
 // hasHeard says whether all that runs at a member has carried out the maintenance of that number.
 func (t *turn) hasHeard(member model.Member, number uint64) bool {
-	return (t.trials.assumed && !t.gone(member)) || vacancy.Heard(t.reports, member, number)
+	return (t.assumesTrials && !t.gone(member)) || vacancy.Heard(t.reports, member, number)
 }
 
 // mayAdopt says whether a process can be made active where a service may be so already. Whatever keeps the unit from there has to wait for
@@ -98,30 +98,33 @@ func (t *turn) mayAdopt(member model.Member) bool {
 }
 
 // awaitPinned gives a unit back to the only member that may have it.
-func (t *turn) awaitPinned(last *model.Activation, why string) {
+func (t *turn) awaitPinned(last *model.Activation, why string) wait {
 	if t.leftBehind(last) { // alarmDoubts says so
-		return
+		return wait{kind: forActive}
 	}
 	member := t.up(t.choice.Pinned)
-	if !t.choice.Fit(member) && (t.unguarded() == "" || !t.mayAdopt(member)) {
-		t.waits = t.say.pinned() + ", and " + t.choice.Pinned + " is not in contact"
-		if member != (model.Member{}) {
-			t.waits = t.say.pinned() + ", and " + t.say.unfit(selection.Active, member)
-		}
-		return
+	switch {
+	case member == (model.Member{}):
+		return activeAwaits(t.say.pinned() + ", and " + t.choice.Pinned + " is not in contact")
+	case !t.choice.Fit(member) && (t.unguarded() == "" || !t.mayAdopt(member)):
+		return activeAwaits(t.say.pinned() + ", and " + t.say.unfit(selection.Active, member))
+	case t.adoption() == vacancy.Undescribed:
+		return activeAwaits(t.say.pinned() + ", and " + member.Name + " has yet to say where it looks for its commands")
 	}
-	if t.adoption() == vacancy.Undescribed {
-		t.waits = t.say.pinned() + ", and " + member.Name + " has yet to say where it looks for its commands"
-		return
-	}
-	if t.awaitsProbes() {
-		return
+	if w := t.awaitProbes(); w.blocks() {
+		return w
 	}
 	if !t.qualifies(member, true) {
-		t.waits = t.say.unpromotable(member, true)
-	} else if !t.blockedByClaim(last) && (t.unguarded() != "" || !t.comesLater(last)) {
-		t.activate(member, last, why+", and "+t.say.pinned()+t.command(member))
+		return activeAwaits(t.say.unpromotable(member, true))
 	}
+	w := t.awaitClaim(last)
+	if !w.blocks() && t.unguarded() == "" {
+		w = t.awaitNeeds(last)
+	}
+	if w.blocks() {
+		return w
+	}
+	return t.activate(member, last, why+", and "+t.say.pinned()+t.command(member))
 }
 
 // keepsStandbyInMaintenance gives a member in maintenance its standby place back, and says whether a place is kept for one that is away.

@@ -1,10 +1,6 @@
 package planner
 
-import (
-	"cmp"
-
-	"github.com/gendac/gendac/cluster/model"
-)
+import "github.com/gendac/gendac/cluster/model"
 
 // command begins the Move by which a unit without an active goes on at a member where it would not by itself, or not yet. It returns
 // who asked for that, for a reason.
@@ -49,11 +45,7 @@ func (t *turn) inheritMember() {
 	if was == nil {
 		return
 	}
-	name := was.order.Last
-	if a := cmp.Or(was.order.Active, was.order.Previous); a != nil {
-		name = a.Member.Name
-	}
-	if t.choice.IsCandidate(name) {
+	if name := was.stored(t.who).holder(); t.choice.IsCandidate(name) {
 		o.Last = name
 		t.step("keep it for "+name, "it replaces "+was.name.String()+", and fails over by command only")
 	}

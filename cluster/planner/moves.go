@@ -9,34 +9,29 @@ import (
 )
 
 // beginCommand begins the latest Move or Restart of a unit whose active runs. The active quiesces first.
-func (t *turn) beginCommand() {
+func (t *turn) beginCommand() wait {
 	w, o := t.asked.Command, &t.order
-	if !isDue(w, o, t.now) || !t.settled() || !t.mayMove(pacing.Command) {
-		return
+	if !isDue(w, o, t.now) || !t.settled() {
+		return wait{}
+	}
+	if paced := t.awaitPacing(pacing.Command); paced.blocks() {
+		return paced
 	}
 	to := o.Active.Member
 	if w.What == model.Move {
-		next, ready := t.destination(w)
-		if !ready {
-			return
+		to = t.up(w.Member)
+		if code, _ := t.refuseMove(w); code != "" || to == (model.Member{}) || t.at(w.Member) {
+			return wait{}
 		}
-		to = next
+		if cold := t.warm(to, "a move there was asked for, and it has to stand by first"+asker(w)); cold.blocks() {
+			return cold
+		}
 		if t.choice.WouldReturnFrom(to.Name) || t.choice.IsReserve(to.Name) || (o.Chosen != "" && t.choice.Tier(to.Name) > 1) {
 			o.Chosen = to.Name
 		}
 	}
 	o.Wish = w.ID
-	t.quiesce(to, "a "+w.What.String()+" was asked for"+asker(w))
-}
-
-// destination returns where a Move goes, unless the unit is there. One with standbys moves only to one that stands by, so a member
-// that does not is made a standby first, if it may be one.
-func (t *turn) destination(w *model.Wish) (to model.Member, ready bool) {
-	if code, _ := t.refuseMove(w); code != "" || w.Member == "" || w.Member == t.order.Active.Member.Name {
-		return model.Member{}, false
-	}
-	to = t.up(w.Member)
-	return to, to != (model.Member{}) && t.warm(to, "a move there was asked for, and it has to stand by first"+asker(w))
+	return t.quiesce(to, "a "+w.What.String()+" was asked for"+asker(w))
 }
 
 // refuseMove says why a Move or Restart that has not begun cannot be done; empty if it can, or may soon.
@@ -53,7 +48,7 @@ func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 		return "", ""
 	case t.asked.Locked != nil:
 		return model.Locked, t.say.locked()
-	case o.Active == nil || t.gone(o.Active.Member) || w.Member == "":
+	case t.phase().lacksActive() || w.Member == "":
 		return "", "" // it may be otherwise by the deadline
 	}
 	if to := t.up(w.Member); to == (model.Member{}) {
@@ -77,8 +72,7 @@ func (t *turn) refuseMove(w *model.Wish) (model.Refusal, string) {
 
 // at says whether a member in contact is active for the unit.
 func (p progress) at(name string) bool {
-	a := p.by.Active
-	return a != nil && a.Member.Name == name && !p.who.gone(a.Member)
+	return !p.phase().lacksActive() && p.holder() == name
 }
 
 // isDue says whether a Move or Restart has yet to be begun for an order, and still may be. w may be nil.

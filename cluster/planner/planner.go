@@ -16,10 +16,8 @@ import (
 // A Planner keeps what is known of a cluster, and plans the units that something has touched since they were planned last.
 // It is for one goroutine. The plans of many small looks come to the same as one plan of everything.
 type Planner struct {
-	census
+	situation
 	wanted  *spec.Units // by the specification
-	units   []*unit     // the highest priority first, then in the specification's order
-	named   map[model.Unit]*unit
 	groups  []*rules
 	sparing []*rules // groups that want spares, the highest priority first
 
@@ -27,15 +25,7 @@ type Planner struct {
 	others map[model.Unit]*unit // that are neither: what is known of them is for a later specification
 	late   bool                 // one of those has an order, and has to be planned as removed; or an order names an unknown member
 
-	claims    *vacancy.Claims
 	claimants set // units whose latest turn depended on claims
-
-	naming       []set // by seat: the units whose orders name the member, in whatever incarnation
-	epochsAbove  uint64
-	epochsErased uint64
-	history      history
-	wishes       *pacing.Wishes
-	spans        map[string]span // of groups
 
 	touched     set // units that are to be planned
 	lacking     set // units that are not complete: a member that comes or goes may change what they can have
@@ -49,13 +39,10 @@ type Planner struct {
 	limited     set  // units for which members can be full
 	recount     bool // a change may have used or left a spare
 
-	functions map[string]placement.Func // that the program has registered
-	asked     bool                      // some group is placed by one of them
+	asked bool // some group is placed by a function of the program
 
 	tied    map[string]*pacing.Ties // groups that wait for others, or that others wait for
 	waiting set                     // units whose latest turn has looked at such a group
-	budget  int                     // how many units may move at once without need; 0: any number
-	movers  int                     // how many move; counted if there is a budget
 	queued  set                     // units that wait for their turn to move
 
 	outdated  set // units whose active runs by a former definition
@@ -66,15 +53,37 @@ type Planner struct {
 	rearming  set // units of which a standby is told to, and does not stand by yet
 	trials    trials
 
-	retries pacing.Retries
-	auto    autoBalance
-	losses  losses        // that may make the cluster pause itself
-	own     []model.Alarm // of the cluster as a whole
+	auto   autoBalance
+	losses losses        // that may make the cluster pause itself
+	own    []model.Alarm // of the cluster as a whole
 
-	now    time.Time     // of this look, by the cluster's time: what is stored is told by it
-	clock  time.Time     // the same with its monotonic reading
 	offset time.Duration // see Facts.ClockOffset
 	plan   *Plan
+}
+
+// A situation is what a turn reads of the cluster. Only the Planner changes it.
+type situation struct {
+	census
+	units     []*unit // the highest priority first, then in the specification's order
+	named     map[model.Unit]*unit
+	spans     map[string]span // of groups
+	naming    []set           // by seat: the units whose orders name the member, in whatever incarnation
+	claims    *vacancy.Claims
+	wishes    *pacing.Wishes
+	functions map[string]placement.Func // that the program has registered
+
+	epochsAbove  uint64
+	epochsErased uint64
+	history      history
+
+	budget  int // how many units may move at once without need; 0: any number
+	movers  int // how many move; counted if there is a budget
+	retries pacing.Retries
+
+	now   time.Time // of this look, by the cluster's time: what is stored is told by it
+	clock time.Time // the same with its monotonic reading
+
+	assumesTrials bool // trials succeed at once: see Foresee
 }
 
 // clockSet is by how much the wall clock has to leave the monotonic one between two looks to count as set. What is stored is
@@ -88,12 +97,14 @@ func New(s *spec.Spec, units *spec.Units) *Planner { return build(s, units, nil,
 func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []string) *Planner {
 	n := len(units.All) + len(removed)
 	p := &Planner{
-		census: census{spec: s, roster: selection.NewRoster(s.Members, strangers), members: map[model.Member]MemberFacts{}},
-		wanted: units, kept: len(units.All), named: make(map[model.Unit]*unit, n),
-		wishes: pacing.NewWishes(), spans: map[string]span{}, others: map[model.Unit]*unit{},
+		situation: situation{
+			census: census{spec: s, roster: selection.NewRoster(s.Members, strangers), members: map[model.Member]MemberFacts{}},
+			named:  make(map[model.Unit]*unit, n), spans: map[string]span{}, claims: vacancy.NewClaims(), wishes: pacing.NewWishes(), budget: s.Moves(n),
+		},
+		wanted: units, kept: len(units.All), others: map[model.Unit]*unit{},
 		touched: newSet(n), unsettled: newSet(n), lacking: newSet(n), settlers: newSet(n), alarming: newSet(n), withdrawing: newSet(n), fencing: newSet(n),
 		waiting: newSet(n), queued: newSet(n), outdated: newSet(n), renewable: newSet(n), underway: newSet(n), refuted: newSet(n), aging: newSet(n), rearming: newSet(n),
-		budget: s.Moves(n), recount: true, limited: newSet(n), claims: vacancy.NewClaims(), claimants: newSet(n), trials: newTrials(n),
+		recount: true, limited: newSet(n), claimants: newSet(n), trials: newTrials(n),
 	}
 	for range p.roster.Seats {
 		p.naming = append(p.naming, newSet(n))
@@ -238,14 +249,14 @@ func (p *Planner) Order(o model.Order) {
 		p.other(o.Unit, func(u *unit) { u.order, u.storing = o, false })
 		return
 	}
+	if u.again || p.claims.Has(u.name) {
+		u.again = false
+		p.touched.put(u.index, true)
+	}
 	if u.storing = false; u.before != nil {
 		p.register(u, u.before, false)
 		p.register(u, &u.order, true)
 		u.before = nil
-	}
-	if u.again || p.claims.Has(u.name) {
-		u.again = false
-		p.touched.put(u.index, true)
 	}
 	tidy(&o)
 	if same(&o, &u.order) {
@@ -292,11 +303,10 @@ func (p *Planner) Plan(now time.Time) Plan {
 		plan.AlarmsChanged = true
 	}
 	p.plan, p.clock, p.now = &plan, now, wall
-	p.surveyClaims()
+	p.surveyOrders()
 	p.ring()
 	p.expire()
 	p.watchLosses()
-	p.guideTouched()
 	p.oppose()
 	p.survey()
 	if p.rounds(p.round) {

@@ -43,7 +43,7 @@ func (p progress) quit(a *model.Activation) (model.Report, bool) {
 
 // holder is the name of the member that is active, or was so last.
 func (p progress) holder() string {
-	if last := cmp.Or(p.by.Active, p.by.Previous); last != nil {
+	if last := p.last(); last != nil {
 		return last.Member.Name
 	}
 	return p.by.Last
@@ -184,10 +184,7 @@ func (p progress) failedMembers() (members []model.Member) {
 }
 
 // settled says whether an active in contact runs, with nothing under way.
-func (p progress) settled() bool {
-	o := p.by
-	return o.Active != nil && !o.Quiesce && !p.who.gone(o.Active.Member) && p.running(o.Active)
-}
+func (p progress) settled() bool { return p.phase() == held && p.running(p.by.Active) }
 
 // ended says whether every application has reported that it acts no more under the activation. A report of a lower epoch
 // says nothing: that instance may have yet to receive its order.

@@ -17,10 +17,10 @@ import (
 const movesAtOnce = 16
 
 // evenOut goes on with a move that a Rebalance has chosen, or gives it up if it is not possible any more.
-func (t *turn) evenOut() {
+func (t *turn) evenOut() wait {
 	t.choose()
 	if !t.chosen() {
-		return
+		return wait{}
 	}
 	o, w, to := &t.order, t.asked.Rebalance, t.order.MoveTo
 	giveUp := func(why string) {
@@ -33,7 +33,7 @@ func (t *turn) evenOut() {
 	}
 	why := "to balance the units" + t.say.rebalancer()
 	switch {
-	case t.unheard(to), o.Active != nil && t.unheard(o.Active.Member):
+	case t.unheard(to), t.phase() == lost && t.unheard(o.Active.Member):
 	case !t.settled():
 		giveUp("it does not run as it did")
 	case !wanted:
@@ -44,16 +44,20 @@ func (t *turn) evenOut() {
 		giveUp(t.say.locked())
 	case !t.choice.Fit(to):
 		giveUp(t.say.unfit(selection.Active, to))
-	case t.warm(to, why) && t.mayMove(pacing.Rebalance):
+	default:
+		if unready := t.prepareMove(pacing.Rebalance, to, why); unready.blocks() {
+			return unready
+		}
 		o.MoveTo = model.Member{}
-		t.quiesce(to, why)
+		return t.quiesce(to, why)
 	}
+	return wait{}
 }
 
 // choose notes where a Rebalance moves the unit. From then on it is a matter of the unit's order alone.
 func (t *turn) choose() {
 	to := t.evenTo
-	if t.evenTo = (model.Member{}); to == (model.Member{}) || !t.movable(t.asked.Rebalance) || !t.mayGo(to) {
+	if to == (model.Member{}) || !t.movable(t.asked.Rebalance) || !t.mayGo(to) {
 		return
 	}
 	if t.order.MoveTo = to; t.asked.Rebalance != nil {
@@ -205,8 +209,7 @@ func (b *balance) emptyDomain(u *unit) (model.Member, bool) {
 	if !t.movable(b.wish) {
 		return model.Member{}, false
 	}
-	b.roster.Account(&u.rules.Pool, &u.order, -1)
-	defer b.roster.Account(&u.rules.Pool, &u.order, 1)
+	defer b.setAside(u)()
 	for to := range t.choice.EmptyDomains() {
 		failed := b.wish == nil && b.failed[groupSeat{u.rules, b.roster.Seat(to.Name).Index}]
 		if !failed && t.mayGo(to) {
@@ -301,9 +304,9 @@ func countsFor(o *model.Order, isHolderGone bool) model.Member {
 
 // isStopping reports whether a unit's holder is stopping it, or has been ordered to, with no successor chosen. That happens after a halt
 // or the end of a lease. A failed stop does not count, because it may last for ever.
-func (p *Planner) isStopping(u *unit) bool {
-	last := cmp.Or(u.order.Active, u.order.Previous)
-	if last == nil || u.order.Quiesce {
+func (c *census) isStopping(u *unit) bool {
+	last, ph := u.stored(c).last(), u.stored(c).phase()
+	if ph != held && ph != ending {
 		return false
 	}
 	for i := range u.reports {
@@ -312,9 +315,9 @@ func (p *Planner) isStopping(u *unit) bool {
 			continue
 		}
 		acts := r.Phase == model.Starting || r.Phase == model.Running || r.Phase == model.Quiescing
-		isOrderLate := acts && r.Role == app.Active && u.order.Active == nil
+		isOrderLate := acts && r.Role == app.Active && ph == ending
 		if r.Phase == model.Stopping || isOrderLate {
-			return !p.gone(last.Member) && !p.stopFailedAt(u, &u.order, last.Member)
+			return !c.gone(last.Member) && !c.stopFailedAt(u, &u.order, last.Member)
 		}
 	}
 	return false
@@ -322,8 +325,7 @@ func (p *Planner) isStopping(u *unit) bool {
 
 // awaitsSuccessor reports whether a unit without an active has stopped on a member in contact. It still counts in that member's domain.
 func (p progress) awaitsSuccessor() bool {
-	last := p.by.Previous
-	return last != nil && !p.who.gone(last.Member) && p.ended(last)
+	return p.phase() == ending && !p.who.gone(p.last().Member) && p.ended(p.last())
 }
 
 // awaitStops keeps healthy units from making way for stopping ones, which still count where they are but may start elsewhere.
@@ -333,11 +335,12 @@ func (b *balance) awaitStops(stopping []*unit) {
 			b.moving[u.rules] = true
 			b.awaitsStop = b.awaitsStop || u.rules.Lopsided(b.roster)
 		}
-		at := b.roster.Seat(cmp.Or(u.order.Active, u.order.Previous).Member.Name)
+		stored := u.stored(&b.census)
+		at := b.roster.Seat(stored.holder())
 		if at == nil {
 			continue
 		}
-		if u.order.Active == nil && b.counts[at.Index] >= 0 { // a released unit may start there again
+		if stored.phase() == ending && b.counts[at.Index] >= 0 { // a released unit may start there again
 			b.awaitsStop = b.awaitsStop || !b.roster.Weights.Equal(b.counts)
 			b.counts[at.Index]++
 		}
@@ -381,9 +384,9 @@ func (b *balance) edge(from, to int) bool {
 			b.fixed[u] = true
 			continue
 		}
-		b.roster.Account(&u.rules.Pool, &u.order, -1)
+		restore := b.setAside(u)
 		may := t.mayGo(member)
-		b.roster.Account(&u.rules.Pool, &u.order, 1)
+		restore()
 		ready := slices.Contains(u.order.Standby, member) && t.ready(member)
 		if may && (b.movers[key] == nil || ready) {
 			b.movers[key] = u

@@ -86,9 +86,7 @@ func (p *Planner) nextProven() (next time.Time) {
 	for i := range p.roster.Seats {
 		since := p.members[p.roster.Seats[i].Up].Since
 		for _, delay := range p.auto.delays {
-			if at := since.Add(delay); at.After(p.clock) && (next.IsZero() || at.Before(next)) {
-				next = at
-			}
+			next = firstAfter(p.clock, next, since.Add(delay))
 		}
 	}
 	return next
@@ -107,29 +105,29 @@ func (p progress) inRollout() bool {
 	return p.of.isOutdated() || p.who.runsFormer(p.of) || p.by.Trial != (model.Trial{})
 }
 
-// noteMobility asks for another search if the turn may have changed its result, and for a turn when the time may.
-func (t *turn) noteMobility() {
-	if len(t.auto.delays) == 0 {
-		return
+// noteMobility asks for another search if a turn may have changed its result. It returns when time alone may do so.
+func (a *autoBalance) noteMobility(t *turn) (next time.Time) {
+	if len(a.delays) == 0 {
+		return next
 	}
 	is := mobility{stopping: t.isStopping(t.unit)} // a stopping unit of any group holds up moves from its member
 	if t.rules.RebalanceAfter == 0 {
-		t.auto.note(t.index, is)
-		return
+		a.note(t.index, is)
+		return next
 	}
 	if t.settled() {
 		is.settled = true
 		is.movable = !t.now.Before(t.movableAt())
 		is.inRollout = t.inRollout()
 		is.replacing = t.replacesStandby()
-		t.wakeAt(t.movableAt())
+		next = t.movableAt()
 	}
 	for _, f := range t.order.Failures {
-		t.wakeAt(f.Until)
-		t.wakeAt(selection.PreferAgain(f))
+		next = firstAfter(t.now, next, f.Until, selection.PreferAgain(f))
 	}
-	t.auto.stale = t.auto.stale || len(t.order.Failures) > 0
-	t.auto.note(t.index, is)
+	a.stale = a.stale || len(t.order.Failures) > 0
+	a.note(t.index, is)
+	return next
 }
 
 // note records the mobility of a unit, and asks for another search if it has changed.

@@ -101,8 +101,7 @@ func (s *standbyBalance) allows(u *unit, shift standbyShift) bool {
 	if t.listen(); !t.standbysMovable() {
 		return false
 	}
-	s.roster.Account(&u.rules.Pool, &u.order, -1)
-	defer s.roster.Account(&u.rules.Pool, &u.order, 1)
+	defer s.setAside(u)()
 	return t.mayShift(shift)
 }
 
@@ -121,7 +120,7 @@ func (t *turn) mayShift(shift standbyShift) bool {
 // shiftStandbys starts the standbys that a rebalance has chosen in this plan.
 func (t *turn) shiftStandbys() {
 	o, shifts := &t.order, t.shifts
-	if t.shifts = nil; len(shifts) == 0 || !t.standbysMovable() {
+	if len(shifts) == 0 || !t.standbysMovable() {
 		return
 	}
 	for _, shift := range shifts {

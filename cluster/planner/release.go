@@ -10,13 +10,13 @@ import (
 )
 
 // advised returns an application with the longest timeouts that its agent advertises on any member.
-func (p *Planner) advised(name string) spec.Application {
-	a := p.spec.Applications[name]
+func (c *census) advised(name string) spec.Application {
+	a := c.spec.Applications[name]
 	if a.OCF == "" {
 		return a
 	}
 	var advice model.Timeouts
-	for _, m := range p.members {
+	for _, m := range c.members {
 		if m.Program != nil {
 			advice = advice.Longest(m.Program.Advice[a.OCF])
 		}
@@ -25,13 +25,13 @@ func (p *Planner) advised(name string) spec.Application {
 }
 
 // advisedDelay is how much longer than by the specification an order may take, because agents advertise longer timeouts.
-func (p *Planner) advisedDelay(u *unit) time.Duration {
+func (c *census) advisedDelay(u *unit) time.Duration {
 	return u.rules.Together(func(name string) time.Duration {
-		written := p.spec.Applications[name]
+		written := c.spec.Applications[name]
 		if written.OCF == "" {
 			return 0
 		}
-		a := p.advised(name)
+		a := c.advised(name)
 		attempt := a.StartTimeout.Std() - written.StartTimeout.Std() + 3*(a.StopTimeout.Std()-written.StopTimeout.Std())
 		return attempt * time.Duration(min(a.MaxRestarts(), 1000)+1)
 	})
@@ -39,24 +39,24 @@ func (p *Planner) advisedDelay(u *unit) time.Duration {
 
 // releaseOf is how long after its lease an activation may hold something that outlives a kill. An earlier release of gendac has not noted that.
 // A service that was left in maintenance is adopted, and not released.
-func (p *Planner) releaseOf(u *unit, o *model.Order, a *model.Activation) time.Duration {
+func (c *census) releaseOf(u *unit, o *model.Order, a *model.Activation) time.Duration {
 	if o.Maintenance != nil && o.Maintenance.Unguarded == a.Member.Name {
 		return 0
 	}
-	return max(a.Release, p.releaseBy(u.rules))
+	return max(a.Release, c.releaseBy(u.rules))
 }
 
 // releaseBy is that time by the present specification. Most groups have none, and looking their applications up would slow each turn.
-func (p *Planner) releaseBy(r *rules) time.Duration {
+func (c *census) releaseBy(r *rules) time.Duration {
 	if !r.outlives {
 		return 0
 	}
-	return r.Release(p.advised)
+	return r.Release(c.advised)
 }
 
 // nextRelease is that time for the activation after last. A standby takes over by the definition that it has.
-func (p *Planner) nextRelease(u *unit, member model.Member, last *model.Activation) time.Duration {
-	release := p.releaseBy(u.rules)
+func (c *census) nextRelease(u *unit, member model.Member, last *model.Activation) time.Duration {
+	release := c.releaseBy(u.rules)
 	if last != nil && last.Release > release && u.standsByFormer(member) {
 		return last.Release
 	}
@@ -64,14 +64,14 @@ func (p *Planner) nextRelease(u *unit, member model.Member, last *model.Activati
 }
 
 // seenStopped says whether a later process of an activation's member has probed all that could outlive the activation, and found it stopped.
-func (p *Planner) seenStopped(u *unit, a *model.Activation) bool {
-	latest := p.up(a.Member.Name)
+func (c *census) seenStopped(u *unit, a *model.Activation) bool {
+	latest := c.up(a.Member.Name)
 	if latest == (model.Member{}) || latest == a.Member || u.startedOtherwise(a) {
 		return false
 	}
 	return !slices.ContainsFunc(u.rules.Run, func(name string) bool {
 		found := u.probe(latest, name).Role
-		return p.spec.Applications[name].OutlivesKill() && found != app.FoundStopped && found != app.FoundStandby
+		return c.spec.Applications[name].OutlivesKill() && found != app.FoundStopped && found != app.FoundStandby
 	})
 }
 

@@ -53,62 +53,74 @@ func (p progress) refutation() (f model.Failure, refuted bool) {
 }
 
 // noteRenewal notes at the end of a turn how far the unit is with its present definition.
-func (t *turn) noteRenewal() {
-	_, refuted := t.refutation()
-	t.outdated.put(t.index, t.isOutdated())
-	isStalled := t.isStalled(t.claims)
+func (p *Planner) noteRenewal(u *unit) {
+	stored := u.stored(&p.census)
+	_, refuted := stored.refutation()
+	p.outdated.put(u.index, u.isOutdated())
+	isStalled := stored.isStalled(p.claims)
 	if isStalled { // the unit counts again once the claim has ended
-		t.claimants.put(t.index, true)
+		p.claimants.put(u.index, true)
 	}
-	t.underway.put(t.index, t.isUnderway() && !isStalled)
-	t.refuted.put(t.index, refuted || t.failedTrial())
+	p.underway.put(u.index, stored.isUnderway() && !isStalled)
+	p.refuted.put(u.index, refuted || u.failedTrial())
 }
 
 // renew has the active quiesce if it is the unit's turn to start by its changed definition, and else notes whether it could.
-func (t *turn) renew() {
-	begins := t.renews
-	t.renews = false
-	to, may := t.renewsAt()
-	if may && begins {
+func (t *turn) renew() wait {
+	to, w := t.renewsAt()
+	switch {
+	case to == (model.Member{}):
+	case t.renews:
 		t.quiesce(to, "its definition has changed")
-		t.order.Renews, may = true, false
+		t.order.Renews = true
+	default:
+		t.out.renewable = true
 	}
-	t.renewable.put(t.index, may)
+	return w
 }
 
 // renewsAt is where a unit that runs by a former definition can start by the present one: at a standby that is ready; or, if there is
 // none, where it is, unless only others may have it, or have what it asks for now. Where the present definition has failed to stand by it would fail to
-// run, so then the unit goes on as it is.
-func (t *turn) renewsAt() (to model.Member, may bool) {
+// run, so then the unit goes on as it is, and the member is zero.
+func (t *turn) renewsAt() (to model.Member, w wait) {
 	o := &t.order
 	if !t.settled() || !t.isOutdated() || t.asked.Forbids(pacing.Rollout) != pacing.Go {
-		return to, false
+		return to, w
 	}
 	movesAnyway := t.chosen() || t.asked.Command != nil || t.sentAway(o.Active.Member) || t.preemptor(o.Active) != nil
-	if movesAnyway || !t.mayMove(pacing.Rollout) {
-		return to, false
+	if movesAnyway {
+		return to, w
+	}
+	if w = t.awaitPacing(pacing.Rollout); w.blocks() {
+		return to, w
 	}
 	comes := t.choice.StandbyMayCome()
 	for _, member := range o.Standby {
 		stands := t.isCurrent(member) && !t.gone(member)
-		if !stands || (t.choice.Fit(member) && !t.keepsUp(member)) || t.behind(member) {
+		var lag wait
+		if stands && t.choice.Fit(member) {
+			lag = t.awaitPosition(member)
+		}
+		w = w.then(lag)
+		if !stands || lag.blocks() || t.behind(member) {
 			comes = true
 		} else if t.choice.Fit(member) {
-			return member, true
+			return member, w
 		}
 	}
 	if comes {
-		return to, false
+		return to, w
 	}
 	if to = o.Active.Member; t.choice.Fit(to) {
-		return to, true
+		return to, w
 	}
-	return t.successor()
+	to, _ = t.successor()
+	return to, w
 }
 
 // hasFailed says whether the present definition has failed in a unit, and how.
-func (p *Planner) hasFailed(u *unit) (how string, failed bool) {
-	if f, refuted := u.stored(&p.census).refutation(); refuted {
+func (c *census) hasFailed(u *unit) (how string, failed bool) {
+	if f, refuted := u.stored(c).refutation(); refuted {
 		return "that has failed in " + u.name.String() + ": " + f.String(), true
 	}
 	return "that has failed in " + u.order.Trial.Err, u.failedTrial()

@@ -17,16 +17,14 @@ func (u *unit) isRenewed(member model.Member) bool {
 
 // renewStandby has a standby start by the changed definition if it is the unit's turn, and else notes whether it could.
 func (t *turn) renewStandby() {
-	begins := t.rearms
-	t.rearms = false
 	member, may := t.agedStandby()
-	if may && begins {
+	if may && t.rearms {
 		t.order.Renewal, may = model.Renewal{Member: member, Definition: t.rules.Definition}, false
 		t.step("renew standby "+member.String(), "its definition has changed")
 	}
-	t.aging.put(t.index, may)
+	t.out.aging = may
 	renewal := t.order.Renewal
-	t.rearming.put(t.index, slices.Contains(t.order.Standby, renewal.Member) && renewal.Definition == t.rules.Definition && !t.ready(renewal.Member))
+	t.out.rearming = slices.Contains(t.order.Standby, renewal.Member) && renewal.Definition == t.rules.Definition && !t.ready(renewal.Member)
 }
 
 // agedStandby is who is the next to start anew: the last that would take over. While another one has yet to stand by, nobody is.

@@ -377,6 +377,9 @@ func (w *world) planSteadily(t rapid.TB, v planner.View, want planner.Whole) {
 	if got := w.steady.Complete(plan); !reflect.DeepEqual(got, want) {
 		t.Fatalf("told step by step (-) and at once (+) the plans differ:\n%s", difference(got, want))
 	}
+	for _, c := range plan.Changes {
+		w.steady.Order(c.Order)
+	}
 	v.Orders, v.Stages, v.Wishes = want.Orders, want.Stages, progressed(v.Wishes, want.Wishes)
 	if err := w.explainsEverything(v); err != nil {
 		t.Fatal(err)

@@ -80,13 +80,19 @@ func (p *Planner) meet(news []bool) {
 }
 
 // account adds the order of a unit to what its members hold, or takes it away. It costs time in the members that it names.
-// It touches other units, so a rebalance that only tries a move must use the roster: else Plan would never run out of touched units.
+// It touches other units, so a mere question uses setAside.
 func (p *Planner) account(u *unit, sign int) {
 	p.roster.Account(&u.rules.Pool, &u.order, sign)
 	p.register(u, &u.order, sign > 0)
-	if sign > 0 && len(u.followers) > 0 {
+	if sign > 0 {
 		p.guide(u)
 	}
+}
+
+// setAside takes what a unit holds out of the loads for a question, so that the unit is not in its own way.
+func (p *Planner) setAside(u *unit) (restore func()) {
+	p.roster.Account(&u.rules.Pool, &u.order, -1)
+	return func() { p.roster.Account(&u.rules.Pool, &u.order, 1) }
 }
 
 // register notes which members an order of a unit names, so that what happens to them touches the unit.
@@ -105,7 +111,7 @@ func (p *Planner) register(u *unit, o *model.Order, in bool) {
 }
 
 // unitsAt yields the units whose orders name a member, in whatever incarnation.
-func (p *Planner) unitsAt(name string) iter.Seq[*unit] {
+func (p *situation) unitsAt(name string) iter.Seq[*unit] {
 	return func(yield func(*unit) bool) {
 		s := p.roster.Seat(name)
 		if s == nil {

@@ -183,11 +183,11 @@ func (t *turn) alarmService() {
 	if len(t.probed()) == 0 || !t.settled() {
 		return
 	}
-	if why, fails := t.failingProbe(t.order.Active.Member, "is active"); fails && t.outlasted(Stage{What: toBeProbed, Epoch: t.order.Epoch}) {
+	if why, fails := t.failingProbe(t.order.Active.Member, "is active"); fails && !t.stayIn(Stage{What: toBeProbed, Epoch: t.order.Epoch}) {
 		t.raise(model.AlarmProbeFailing, why)
 	} else if former := t.up(t.order.Active.From); former != (model.Member{}) && former != t.order.Active.Member {
 		why, fails := t.failingProbe(former, "was active before, and may still be")
-		if fails && t.outlasted(Stage{What: toBeProbed, Epoch: t.order.Epoch, Member: former}) {
+		if fails && !t.stayIn(Stage{What: toBeProbed, Epoch: t.order.Epoch, Member: former}) {
 			t.raise(model.AlarmProbeFailing, why)
 		}
 	}
@@ -197,7 +197,7 @@ func (t *turn) alarmService() {
 		}
 		code := t.judge(member, promotion.Failover).Code
 		keptApart := code == promotion.OtherData || code == promotion.Ahead || code == promotion.Unrecorded // it does not follow, so waiting is of no use
-		if stage := (Stage{What: ToQualify, Member: member}); t.outlasted(stage) || keptApart {
+		if stage := (Stage{What: ToQualify, Member: member}); !t.stayIn(stage) || keptApart {
 			t.raise(NotPromotable, t.say.unpromotable(member, true)+", so it would not take over. "+t.say.forceCommand(member.Name))
 		}
 	}
@@ -230,24 +230,24 @@ func (cs *copies) isReserve(member model.Member) bool {
 }
 
 // leaveUnwritable moves a unit whose active has been unable to take writes for max_lag to a standby that has all its writes.
-func (t *turn) leaveUnwritable() {
+func (t *turn) leaveUnwritable() (w wait) {
 	name, unwritable := t.unwritable()
-	if !unwritable {
-		return
+	if !unwritable || t.stayIn(Stage{What: ToQualify, Epoch: t.order.Epoch}) {
+		return w
 	}
 	holder := t.order.Active.Member
-	if !t.outlasted(Stage{What: ToQualify, Epoch: t.order.Epoch}) {
-		return
-	}
 	why := name + " at " + holder.Name + " cannot take writes: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so")
 	next, found := t.instead(holder)
 	allowed := found && t.asked.Forbids(pacing.Unwritable) == pacing.Go
-	if !allowed || !t.warm(next, why+", and its successor has to stand by first") || !t.mayMove(pacing.Unwritable) {
+	if allowed {
+		w = t.prepareMove(pacing.Unwritable, next, why+", and its successor has to stand by first")
+	}
+	if !allowed || w.blocks() {
 		t.raise(NotActive, why)
-		return
+		return w
 	}
 	t.avoid(model.Failure{Member: holder, Epoch: t.order.Epoch, Err: why, Active: true, Definition: t.rules.Definition}, why)
-	t.quiesce(next, why)
+	return t.quiesce(next, why)
 }
 
 // unwritable returns an application of the running active that cannot take writes.

@@ -16,7 +16,7 @@ import (
 // noteCrash remembers that the active asks to be restarted in place. Its report says so only until the activation is taken back.
 func (t *turn) noteCrash() {
 	a, s := t.order.Active, t.service()
-	if a == nil || t.gone(a.Member) || t.order.Quiesce || s.Restart.Epoch == a.Epoch {
+	if t.phase() != held || s.Restart.Epoch == a.Epoch {
 		return
 	}
 	for _, name := range t.probed() {
@@ -31,21 +31,19 @@ func (t *turn) noteCrash() {
 	}
 }
 
-// awaitsRestart says whether the choice of the next active waits for the member on which the service has crashed.
-func (t *turn) awaitsRestart() bool {
+// awaitRestart has the choice of the next active wait for the member on which the service has crashed.
+func (t *turn) awaitRestart() wait {
 	crash := t.service().Restart
 	member := crash.Member
 	if crash.Epoch == 0 {
-		return false
+		return wait{}
 	}
 	if t.maintained(member.Name) != nil && !crash.Planned {
-		t.waits = t.say.restart()
-		t.probes = true
-		return true
+		return wait{kind: forProbe, what: t.say.restart()}
 	}
 	if !t.choice.Fit(member) {
 		t.dropRestart(member.Name + " cannot be active")
-		return false
+		return wait{}
 	}
 	heir, lossless := t.losslessSuccessor(member)
 	verdict := t.judge(member, promotion.Failover)
@@ -58,19 +56,16 @@ func (t *turn) awaitsRestart() bool {
 	switch failure, failed := t.failedStart(crash); {
 	case lossless && failed:
 		t.giveUpRestart(crash, failure, heir.Name+" has all its writes")
-		return false
+		return wait{}
 	case !recovers:
-		return false
+		return wait{}
 	case !t.now.Before(deadline):
 		t.giveUpRestart(crash, "its probe does not tell its position: "+t.probe(member, verdict.app).String(), "it has had its time to recover")
-		return false
+		return wait{}
 	}
 	t.wake(member)
 	t.remember(stage)
-	t.wakeAt(deadline)
-	t.waits = crash.App + " recovers on " + member.Name + ", " + told(deadline)
-	t.probes = true
-	return true
+	return wait{kind: forProbe, what: crash.App + " recovers on " + member.Name + ", " + told(deadline), until: deadline}
 }
 
 // failedStart returns why a start has failed since the service last ran: as the active, or as a standby that is to tell its position.
@@ -131,33 +126,31 @@ func (cs *copies) restartsIntact(member model.Member) bool {
 	})
 }
 
-// holdsResumption keeps an active that was told to quiesce from being activated again before its data has been judged. If that is not
-// eligible as it is, the unit goes on as after a crash. It says whether it has done either.
-func (t *turn) holdsResumption(a *model.Activation) bool {
+// holdResumption keeps an active that was told to quiesce from being activated again before its data has been judged. If that is not
+// eligible as it is, the unit goes on as after a crash.
+func (t *turn) holdResumption(a *model.Activation) wait {
 	hasData := slices.ContainsFunc(t.probed(), func(name string) bool { return t.mark(name).HasData() })
 	if !hasData || t.forces(a.Member) {
-		return false
+		return wait{}
 	}
 	name, active := t.mayBeActive(a.Member)
 	switch stage := (Stage{What: ToAnswer, Member: a.Member}); {
 	case !t.ended(a):
-		t.waits = t.call(a.Member) + " has yet to quiesce"
-	case active && !t.outlasted(stage):
-		t.waits = "the probe of " + name + " at " + a.Member.Name + " has yet to answer"
+		return activeAwaits(t.call(a.Member) + " has yet to quiesce")
+	case active && t.stayIn(stage):
+		return activeAwaits("the probe of " + name + " at " + a.Member.Name + " has yet to answer")
 	case active || !t.qualifies(a.Member, true):
-		t.giveBackToRestart(a, "its data has to be judged first")
-	default:
-		return false
+		return t.giveBackToRestart(a, "its data has to be judged first")
 	}
-	return true
+	return wait{}
 }
 
 // giveBackToRestart takes an activation back that has quiesced, and has its member come first again.
-func (t *turn) giveBackToRestart(a *model.Activation, why string) {
+func (t *turn) giveBackToRestart(a *model.Activation, why string) wait {
 	s := t.service()
 	s.Restart = model.Crash{Member: a.Member, Epoch: a.Epoch, App: t.probed()[0], Err: model.OneLine(why), Ran: true, Planned: true}
 	t.setService(s)
-	t.giveBack(a, why)
+	return t.giveBack(a, why)
 }
 
 // stoppedInMaintenance says whether a standby has ended, and is not restarted because its member is in maintenance.

@@ -76,49 +76,44 @@ func (cs *copies) undemotable(holder model.Member) (application string, found bo
 	return "", false
 }
 
-// keepsUp says whether an active that is well may be demoted for a member: that has to reach the position which the active has now.
-func (t *turn) keepsUp(member model.Member) bool {
+// awaitPosition keeps an active that is well from being demoted for a member, until the member has reached the position which the active has now.
+func (t *turn) awaitPosition(member model.Member) wait {
 	holder := t.order.Active.Member
 	if len(t.probed()) == 0 || member == holder || t.forces(member) {
-		return true
+		return wait{}
 	}
 	if retry := t.service().Retry; t.now.Before(retry) && retry.Sub(t.now) <= selection.FirstBackoff && !t.choice.CalledTo(member.Name) {
-		t.hold(fmt.Sprintf("the last move of %v had to go back, and the next is not begun before %s", t.name, clock(retry)))
-		t.wakeAt(retry)
-		return false
+		why := fmt.Sprintf("the last move of %v had to go back, and the next is not begun before %s", t.name, clock(retry))
+		return wait{kind: forMove, what: why, until: retry}
 	}
 	t.openSurvey(model.BeforeMove, "the unit is about to move")
 	name, slow := t.undemotable(holder)
 	switch {
 	case !t.qualifies(member, false):
-		t.hold(t.say.unpromotable(member, false) + ". " + t.say.forceCommand(member.Name))
+		return moveAwaits(t.say.unpromotable(member, false) + ". " + t.say.forceCommand(member.Name))
 	case !t.answered(member) || !t.answered(holder):
-		t.hold("the probes of " + holder.Name + " and " + member.Name + " have yet to answer")
+		return moveAwaits("the probes of " + holder.Name + " and " + member.Name + " have yet to answer")
 	case slow:
-		t.hold(name + " at " + holder.Name + " cannot be demoted promptly: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so") +
+		return moveAwaits(name + " at " + holder.Name + " cannot be demoted promptly: " + cmp.Or(t.probe(holder, name).Reason, "its probe says so") +
 			". " + t.say.forceCommand(member.Name))
 	case !t.hasAllOf(member, holder):
-		t.hold(t.say.lacksOf(member, holder) + ". " + t.say.forceCommand(member.Name))
-	default:
-		return true
+		return moveAwaits(t.say.lacksOf(member, holder) + ". " + t.say.forceCommand(member.Name))
 	}
-	return false
+	return wait{}
 }
 
-// catchesUp holds a switchover whose active has quiesced until its target has the final position, and undoes it if that takes too long.
-// It says whether it has done either.
-func (t *turn) catchesUp(a *model.Activation) bool {
+// awaitCatchUp holds a switchover whose active has quiesced until its target has the final position, and undoes it if that takes too long.
+func (t *turn) awaitCatchUp(a *model.Activation) wait {
 	o := &t.order
 	if len(t.probed()) == 0 || t.forces(o.Target) {
-		return false
+		return wait{}
 	}
 	if o.Target == a.Member {
-		return t.holdsResumption(a)
+		return t.holdResumption(a)
 	}
 	if _, failed := t.failed(a.Member, a.Epoch); failed {
 		r, _ := t.quit(a)
-		t.giveBack(a, sayQuit(r))
-		return true
+		return t.giveBack(a, sayQuit(r))
 	}
 	var why string
 	switch name, active := t.mayBeActive(a.Member); {
@@ -130,26 +125,22 @@ func (t *turn) catchesUp(a *model.Activation) bool {
 	case !t.qualifies(o.Target, false):
 		why = t.say.unpromotable(o.Target, false)
 	default:
-		return false
+		return wait{}
 	}
-	if stage := (Stage{What: ToCatchUp, Epoch: a.Epoch}); !t.outlasted(stage) {
-		t.waits = why + " (it goes back at " + clock(t.deadline(stage)) + ")"
-		return true
+	if stage := (Stage{What: ToCatchUp, Epoch: a.Epoch}); t.stayIn(stage) {
+		return activeAwaits(why + " (it goes back at " + clock(t.deadline(stage)) + ")")
 	}
 	why = "its successor " + t.call(o.Target) + " cannot take over: " + why
 	if t.roster.Leavers[a.Member] || t.asked.Halted != nil {
-		t.giveBack(a, why)
-		return true
+		return t.giveBack(a, why)
 	}
 	if !t.qualifies(a.Member, true) {
-		t.giveBackToRestart(a, why)
-		return true
+		return t.giveBackToRestart(a, why)
 	}
 	s := t.service()
 	s.Retry, o.Cause = t.now.Add(selection.FirstBackoff), ""
 	t.setService(s)
-	t.activate(a.Member, a, why)
-	return true
+	return t.activate(a.Member, a, why)
 }
 
 // mayBeActive returns an application whose probe has yet to show that it has left the active role at a member.
@@ -162,18 +153,18 @@ func (cs *copies) mayBeActive(member model.Member) (application string, found bo
 	return "", false
 }
 
-// moveServiceAway is moveAway for a unit with probes. It returns false if moveAway has to decide, as when there is no successor.
+// moveServiceAway is moveAway for a unit with probes. Its result does not block if moveAway has to decide, as when there is no successor.
 //
 // A running service stays until its successor has caught up. A starting one may finish its start, so that a former active can serve
 // again after a switchover that was undone. Neither holds if the member is shutting down.
-func (t *turn) moveServiceAway(a *model.Activation, why string) bool {
-	if len(t.probed()) == 0 || t.order.Quiesce {
-		return false
+func (t *turn) moveServiceAway(a *model.Activation, why string) wait {
+	if len(t.probed()) == 0 || t.phase() != held {
+		return wait{}
 	}
 	leaves, runs := t.roster.Leavers[a.Member], t.running(a)
 	startFailed := t.faultOf(a).kind != noFault || t.over(t.starts())
 	if !runs && (leaves || startFailed) {
-		return false
+		return wait{}
 	}
 	next, found := t.successor()
 	for member := range t.allowed() {
@@ -181,13 +172,17 @@ func (t *turn) moveServiceAway(a *model.Activation, why string) bool {
 			next, found = member, true
 		}
 	}
-	if !found || !runs {
-		return found
+	switch {
+	case !found:
+		return wait{}
+	case !runs:
+		return wait{kind: forActive}
+	case !leaves:
+		if w := t.warm(next, why+", and its successor has to stand by first"); w.blocks() {
+			return w
+		}
 	}
-	if leaves || t.warm(next, why+", and its successor has to stand by first") {
-		t.quiesce(next, why)
-	}
-	return true
+	return t.quiesce(next, why)
 }
 
 // contenders are the members in contact whose probes have a say in who is the next active.
@@ -218,47 +213,51 @@ func (t *turn) surveyLoss(ended bool) {
 	}
 }
 
-// awaitsProbes says whether it is too early to choose the next active of a unit whose last one has ended.
-func (t *turn) awaitsProbes() bool {
+// awaitProbes blocks while it is too early to choose the next active of a unit whose last one has ended.
+func (t *turn) awaitProbes() wait {
 	if len(t.probed()) == 0 {
-		return false
+		return wait{}
 	}
 	t.surveyLoss(true)
 	next, found := t.successor()
 	if found && t.forces(next) { // the forced copy names the unit's database from now on, and may have been put there a moment ago
-		named := slices.ContainsFunc(t.probed(), func(name string) bool { return t.mark(name).Database != "" })
-		return named && t.awaitsAnswer(next)
+		if slices.ContainsFunc(t.probed(), func(name string) bool { return t.mark(name).Database != "" }) {
+			return t.awaitAnswer(next)
+		}
+		return wait{}
 	}
-	if t.awaitsRestart() {
-		return true
+	if w := t.awaitRestart(); w.blocks() {
+		return w
 	}
 	next, found = t.successor()
 	if len(t.service().Strays) > 0 {
-		t.waits = t.say.strayService()
+		why := t.say.strayService()
 		if found {
-			t.waits += ". Once it has stopped: gendac move " + t.name.String() + " " + next.Name + " --force"
+			why += ". Once it has stopped: gendac move " + t.name.String() + " " + next.Name + " --force"
 		}
-		return true
+		return activeAwaits(why)
 	}
 	if found && slices.ContainsFunc(t.order.Standby, t.unheard) {
-		t.waits = "a standby has yet to answer the new leader"
-		return true
+		return activeAwaits("a standby has yet to answer the new leader")
 	}
-	if slices.ContainsFunc(t.contenders(), t.awaitsAnswer) {
-		return true
+	for _, member := range t.contenders() {
+		if w := t.awaitAnswer(member); w.blocks() {
+			return w
+		}
 	}
-	return !found && t.wakeStopped()
+	if found {
+		return wait{}
+	}
+	return t.wakeStopped()
 }
 
-// awaitsAnswer says whether a member has yet to answer the survey, and still has time for that.
-func (t *turn) awaitsAnswer(member model.Member) bool {
+// awaitAnswer blocks while a member has yet to answer the survey, and still has time for that.
+func (t *turn) awaitAnswer(member model.Member) wait {
 	stage := Stage{What: ToAnswer, Epoch: t.service().Survey.Number, Member: member}
-	if t.answered(member) || t.outlasted(stage) {
-		return false
+	if t.answered(member) || !t.stayIn(stage) {
+		return wait{}
 	}
-	t.waits = "the probe at " + member.Name + " has yet to answer, " + told(t.deadline(stage))
-	t.probes = true
-	return true
+	return wait{kind: forProbe, what: "the probe at " + member.Name + " has yet to answer, " + told(t.deadline(stage))}
 }
 
 // hasYetToTell says whether a member will say more about its data: in answer to the survey, or when it is started as a standby.
@@ -279,17 +278,19 @@ func (cs *copies) mayWake(member model.Member) bool {
 	return cs.of.rules.Standbys > 0 && slices.ContainsFunc(cs.probed(), runs) && cs.choice.FitStandby(member)
 }
 
-// wakeStopped starts the stopped services as standbys when nobody can be promoted: one that runs knows its position. It says whether
-// the turn has to end with that.
-func (t *turn) wakeStopped() bool {
+// wakeStopped starts the stopped services as standbys when nobody can be promoted: one that runs knows its position.
+func (t *turn) wakeStopped() (w wait) {
 	last := t.last()
 	for _, member := range t.contenders() {
 		t.wake(member)
 		if t.asleep(member) {
-			t.waits, t.probes = member.Name+" has to start as a standby to tell its position", true
+			w = wait{kind: forProbe, what: member.Name + " has to start as a standby to tell its position"}
 		}
 	}
-	return t.probes || t.last() != last
+	if t.last() != last {
+		return w.then(acted)
+	}
+	return w
 }
 
 // wake starts the service of a member as a standby, if it is stopped.

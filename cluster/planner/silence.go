@@ -19,16 +19,35 @@ func (t *turn) mayAnswer(member model.Member) bool {
 	return t.silentBefore(member, t.members[member].SafeAt) || t.unheard(member)
 }
 
-// silentBefore says whether silence is all that speaks against a member, and a moment is yet to come. It asks for a turn then.
+// silentBefore says whether silence is all that speaks against a member, and a moment is yet to come.
 func (t *turn) silentBefore(member model.Member, until time.Time) bool {
 	if m := t.members[member]; m.State != model.Suspect || m.Ended || !t.clock.Before(until) {
 		return false
 	}
-	if t.up(member.Name) != (model.Member{}) || t.sentAway(member) {
-		return false
+	return t.up(member.Name) == (model.Member{}) && !t.sentAway(member)
+}
+
+// silenceEnds is when unheard or mayAnswer next changes for a member that has a place in the order, or is to get one; zero if never.
+func (t *turn) silenceEnds() (next time.Time) {
+	note := func(member model.Member) {
+		if member != (model.Member{}) && t.state(member) == model.Suspect {
+			m := t.members[member]
+			next = firstAfter(t.clock, next, m.Expected, m.SafeAt)
+		}
 	}
-	t.wakeAt(t.wall(until))
-	return true
+	o := &t.order
+	note(o.Target)
+	note(o.MoveTo)
+	for _, member := range o.Standby {
+		note(member)
+	}
+	if member, found := predecessor(o); found {
+		note(member)
+	}
+	if t.phase() == lost {
+		note(o.Active.Member)
+	}
+	return t.wall(next)
 }
 
 // passesOverUnheard says whether next would get the unit only because its target or its standby has yet to answer a new leader.

@@ -30,9 +30,9 @@ func (t *turn) reviewStandby() {
 		}
 	}
 	t.dropSurplus()
-	if p := o.Previous; o.Active != nil && p != nil && !t.choice.FitStandby(p.Member) && !t.mayAnswer(p.Member) {
-		t.step("drop previous "+p.Member.String(), t.say.unfit(selection.Standby, p.Member))
-		o.Previous = nil
+	if member, found := predecessor(o); found && !t.choice.FitStandby(member) && !t.mayAnswer(member) {
+		t.step("drop previous "+member.String(), t.say.unfit(selection.Standby, member))
+		dropPredecessor(o)
 	}
 }
 
@@ -71,7 +71,6 @@ func (t *turn) mayBridge(member model.Member) bool {
 		return false
 	}
 	if m := t.members[member]; m.State == model.Suspect && t.clock.Before(m.Expected) { // it has yet to answer a new leader
-		t.wakeAt(t.wall(m.Expected))
 		return true
 	}
 	return t.up(member.Name) == member
@@ -79,38 +78,38 @@ func (t *turn) mayBridge(member model.Member) bool {
 
 // chooseStandby fills the standby places of a unit whose active is running: with who has just quiesced for it, then with the
 // next by rank.
-func (t *turn) chooseStandby() {
+func (t *turn) chooseStandby() wait {
 	o := &t.order
 	if t.choice.Vacancies() <= 0 || !t.settled() {
-		return
+		return wait{}
 	}
-	if o.Previous != nil && !t.choice.Holds(o.Previous.Member.Name) {
-		member := o.Previous.Member
-		o.Standby, o.Previous = append(o.Standby, member), nil
+	if member, found := predecessor(o); found && !t.choice.Holds(member.Name) {
+		dropPredecessor(o)
+		o.Standby = append(o.Standby, member)
 		t.step("standby "+member.String(), "it has quiesced for the active")
 	}
 	if t.keepsStandbyInMaintenance() {
-		return
+		return wait{}
 	}
 	for t.choice.Vacancies() > 0 {
 		if t.returnsToPlace() {
 			continue
 		}
-		if t.placesAreKept() {
-			return
+		if until, all := t.placesAreKept(); all {
+			return wait{check: until}
 		}
 		member, found := t.choice.NextStandby(t.failedMembers())
 		if !found {
-			return
+			return wait{}
 		}
 		// A member that comes last at the first start of a cluster would otherwise stand by for nobody, and get nothing after a loss.
 		until := t.since(t.runs()).Add(t.spec.Timing.Settle.Std())
 		if o.Epoch == t.epochsAbove+1 && t.now.Before(until) && t.choice.EqualStandbyMayCome(member) {
-			t.wakeAt(until)
-			return
+			return wait{check: until}
 		}
 		t.fillPlace(member, "the next candidate by rank")
 	}
+	return wait{}
 }
 
 // reviewProgress gives up a standby of a settled group that does not stand by in time.
@@ -128,14 +127,14 @@ func (t *turn) reviewProgress(member model.Member) {
 // prefer moves a running unit that returns to better members to the best of them. A unit with standbys moves to one that
 // stands by, if that may, beside the standbys that there are. Where the unit failed it is not moved again for a while, which is longer
 // with each failure. The active quiesces first.
-func (t *turn) prefer() {
+func (t *turn) prefer() (w wait) {
 	o := &t.order
 	returns := t.choice.Returns()
 	if !returns && !t.choice.BlocksReserve() {
-		return
+		return w
 	}
 	if t.asked.Forbids(pacing.Return) != pacing.Go || !t.settled() || t.choice.Tier(o.Active.Member.Name) == 1 {
-		return
+		return w
 	}
 	for member := range t.choice.Ranking(selection.Active) {
 		if !t.choice.Better(member.Name, o.Active.Member.Name) {
@@ -145,44 +144,55 @@ func (t *turn) prefer() {
 			continue // the reserve is there to carry what the others cannot
 		}
 		if at := t.members[member].Since.Add(t.rules.ReturnAfter.Std()); t.clock.Before(at) {
-			t.wakeAt(t.wall(at))
+			w.check = earlier(w.check, t.wall(at))
 			continue
 		}
 		if t.choice.RisksMore(member) {
 			continue
 		}
 		if f, shunned := t.choice.Shunned(member); shunned {
-			t.wakeAt(selection.PreferAgain(f))
+			w.check = earlier(w.check, selection.PreferAgain(f))
 			continue
 		}
 		if _, failed := t.failedStandby(member); failed {
 			continue // it has yet to say that it is absent
 		}
-		if !t.warm(member, "the group prefers "+member.Name+", which has to stand by first") {
-			return
-		}
-		if !t.mayMove(pacing.Return) {
-			return
+		if unready := t.prepareMove(pacing.Return, member, "the group prefers "+member.Name+", which has to stand by first"); unready.blocks() {
+			return w.then(unready)
 		}
 		why := "the group prefers " + member.Name
 		if !returns {
 			why = o.Active.Member.Name + " is needed as a standby"
 		}
-		t.quiesce(member, why)
-		return
+		return t.quiesce(member, why)
 	}
+	return w
 }
 
-// warm makes a member stand by that a running unit is to move to, and says whether it does, and is not too far behind. One that may not stand by for the
-// unit, as the rules have it, gets the unit as it is.
-func (t *turn) warm(member model.Member, why string) bool {
+// warm makes a member stand by that a running unit is to move to, and blocks until it does and is not too far behind. One that may not
+// stand by for the unit, as the rules have it, gets the unit as it is.
+func (t *turn) warm(member model.Member, why string) wait {
 	stands := slices.Contains(t.order.Standby, member)
 	if t.rules.Standbys == 0 || !stands && !t.choice.FitStandby(member) {
-		return t.keepsUp(member)
+		return t.awaitPosition(member)
 	}
 	if !stands {
 		t.order.Standby = append(t.order.Standby, member)
 		t.step("standby "+member.String(), why)
 	}
-	return t.ready(member) && t.keepsUp(member) && !t.behind(member)
+	if !t.ready(member) {
+		return wait{kind: forStandby}
+	}
+	if w := t.awaitPosition(member); w.blocks() || !t.behind(member) {
+		return w
+	}
+	return wait{kind: forStandby, what: t.say.behind(member)}
+}
+
+// prepareMove blocks until a member is warm, and other units let the unit move there. why is the reason for a new standby.
+func (t *turn) prepareMove(reason pacing.Reason, to model.Member, why string) wait {
+	if w := t.warm(to, why); w.blocks() {
+		return w
+	}
+	return t.awaitPacing(reason)
 }

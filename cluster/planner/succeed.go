@@ -3,7 +3,6 @@ package planner
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/gendac/gendac/cluster/internal/pacing"
 	"github.com/gendac/gendac/cluster/model"
@@ -11,91 +10,103 @@ import (
 )
 
 // succeed gives a unit that nobody holds to the next member, as soon as that is safe and the specification wants it.
-func (t *turn) succeed() {
-	o := &t.order
-	last := o.Active
-	if last == nil {
-		last = o.Previous
-	}
+func (t *turn) succeed() wait {
 	t.inheritMember()
-	why := "first start"
+	last, why := t.last(), "first start"
 	if last != nil {
-		safe, gone := t.vacated(last)
-		if !gone {
-			t.waits = safe
+		safe, w := t.vacated(last)
+		if w.blocks() {
 			t.surveyLoss(false)
-			t.probes = slices.ContainsFunc(t.contenders(), t.hasYetToTell)
-			t.fenceLost(last)
-			return
+			w = w.then(t.fenceLost(last))
+			if slices.ContainsFunc(t.contenders(), t.hasYetToTell) {
+				w.kind = forProbe
+			}
+			return w
 		}
 		why = safe
 		t.recordLoss(last)
-	} else if o.Epoch > 0 {
+	} else if t.order.Epoch > 0 {
 		why = "start after a full stop"
 	}
-	t.choice.Retried = t.dueRetry()
+	retried, w := t.dueRetry()
+	t.choice.Retried = retried
+	w = w.then(t.chooseActive(last, why))
+	t.choice.Retried = model.Member{}
+	return w
+}
+
+// chooseActive activates the next member after last, of which nothing acts any more. why says how that is known.
+func (t *turn) chooseActive(last *model.Activation, why string) wait {
 	if t.choice.Pinned != "" {
-		t.awaitPinned(last, why)
-		return
+		return t.awaitPinned(last, why)
 	}
 	if t.asked.Halted != nil {
-		t.stop(last, t.say.halted())
-		return
+		return t.stop(last, t.say.halted())
 	}
-	if t.awaitsProbes() {
-		return
+	if w := t.awaitProbes(); w.blocks() {
+		return w
 	}
-	if member, waits := t.awaitReturn(last); waits {
-		return
-	} else if member != (model.Member{}) && t.qualifies(member, true) {
-		if t.blockedByClaim(last) || t.comesLater(last) {
-			return
+	next, delay := t.awaitReturn(last)
+	if delay.blocks() {
+		return delay
+	}
+	isBack := next != (model.Member{}) && t.qualifies(next, true)
+	if !isBack {
+		var found bool
+		if next, found = t.successor(); !found {
+			return t.withoutSuccessor(last)
 		}
-		t.activate(member, last, why+", and "+member.Name+" came back within failover_delay")
-		return
 	}
-	next, found := t.successor()
-	commandable, manual := t.awaitsCommand()
-	switch {
-	case found && t.blockedByClaim(last):
-	case found && t.passesOverUnheard(next):
-		t.waits = "its successor has yet to answer the new leader"
-	case found:
-		if !t.comesLater(last) && !t.settling(next) {
-			t.activate(next, last, why+t.command(next))
-		}
+	if w := t.awaitClaim(last); w.blocks() {
+		return w
+	}
+	if !isBack && t.passesOverUnheard(next) {
+		return activeAwaits("its successor has yet to answer the new leader")
+	}
+	if w := t.awaitNeeds(last); w.blocks() {
+		return w
+	}
+	if isBack {
+		return t.activate(next, last, why+", and "+next.Name+" came back within failover_delay")
+	}
+	if w := t.awaitBetter(next); w.blocks() {
+		return w
+	}
+	return t.activate(next, last, why+t.command(next))
+}
+
+// withoutSuccessor stops a unit that no member can take, if its last activation is of no more use, and has room made for it.
+func (t *turn) withoutSuccessor(last *model.Activation) wait {
+	isSpare := t.phase() == lost && t.rules.SpareOf != nil // what it had to hand over is of no use to others
+	switch to, manual := t.awaitsCommand(); {
 	case last != nil && t.state(last.Member) == model.Left && !t.choice.AnyUp():
-		t.stop(last, "the last member that could be active has left")
+		return t.stop(last, "the last member that could be active has left")
 	case manual:
-		t.waits = t.say.command(commandable)
-	default:
-		spare := o.Active != nil && t.rules.SpareOf != nil                       // what it had to hand over is of no use to others
-		if last != nil && t.sentAway(last.Member) && (spare || !t.ended(last)) { // it will not come back, and has left nothing to hand over
-			t.stop(last, t.whySentAway(last.Member)+", and nobody can take over")
-		} else if last != nil && t.ended(last) && t.roomAwaited(last.Member) {
-			t.stop(last, "its room at "+last.Member.String()+" is for another unit")
-		}
-		t.makeRoom(last)
+		return activeAwaits(t.say.command(to))
+	case last == nil:
+	case t.sentAway(last.Member) && (isSpare || !t.ended(last)): // it will not come back, and has left nothing to hand over
+		t.stop(last, t.whySentAway(last.Member)+", and nobody can take over")
+	case t.ended(last) && t.roomAwaited(last.Member):
+		t.stop(last, "its room at "+last.Member.String()+" is for another unit")
 	}
+	return t.makeRoom(last)
 }
 
 // stop ends a unit of which nothing acts any more.
-func (t *turn) stop(last *model.Activation, why string) {
+func (t *turn) stop(last *model.Activation, why string) wait {
 	if last == nil {
-		return // it has not started
+		return wait{} // it has not started
 	}
-	o := &t.order
-	o.Active, o.Previous, o.Quiesce, o.Target, o.LostAt, o.Cause = nil, nil, false, model.Member{}, time.Time{}, ""
-	o.Last = last.Member.Name
+	becomeVacant(&t.order, last.Member.Name)
 	t.step("stop", why)
+	return acted
 }
 
-// awaitReturn holds a unit for the member that lost it, for failover_delay. It returns that member if it is back in time, and whether
-// there is still time to wait for it.
-func (t *turn) awaitReturn(last *model.Activation) (back model.Member, waits bool) {
+// awaitReturn holds a unit for the member that lost it, for failover_delay. It returns that member if it is back in time.
+func (t *turn) awaitReturn(last *model.Activation) (back model.Member, w wait) {
 	o := &t.order
 	if last == nil || t.rules.FailoverDelay == 0 {
-		return model.Member{}, false
+		return model.Member{}, w
 	}
 	back, unstarted := t.up(last.Member.Name), t.neverRan(last)
 	failure, _ := t.choice.Failure(last.Member.Name)
@@ -108,21 +119,20 @@ func (t *turn) awaitReturn(last *model.Activation) (back model.Member, waits boo
 	}, t.now)
 	switch delay {
 	case pacing.Resume:
-		return back, false
+		return back, w
 	case pacing.Await:
-		t.wakeAt(until)
-		t.waits = t.say.delay(last.Member, until)
+		w = wait{kind: forActive, what: t.say.delay(last.Member, until), until: until}
 	case pacing.FailOver:
 	}
-	return model.Member{}, delay == pacing.Await
+	return model.Member{}, w
 }
 
-// settling says whether a first start waits for a better candidate. Members start at about the same time, and whoever is
+// awaitBetter has a first start wait for a better candidate. Members start at about the same time, and whoever is
 // quickest is not to win over who was meant to, nor to get everything.
-func (t *turn) settling(choice model.Member) bool {
+func (t *turn) awaitBetter(choice model.Member) (w wait) {
 	o := &t.order
 	if o.Epoch > 0 || o.Last != "" {
-		return false
+		return w
 	}
 	missing := t.choice.Awaited(choice, len(t.probed()) > 0) // any candidate may have data
 	if t.lead != nil && len(t.lead.order.Standby) < t.lead.rules.Standbys {
@@ -132,19 +142,21 @@ func (t *turn) settling(choice model.Member) bool {
 	limit := t.spec.Timing.Settle
 	if quiet := t.wall(t.lastArrival).Add(calm); calm > 0 && t.now.Before(quiet) {
 		missing = append(missing, "more members")
-		t.wakeAt(quiet)
+		w.check = quiet
 		limit = spec.Duration(atMost)
 	}
 	if len(missing) == 0 {
-		return false
+		return w
 	}
-	if o.LostAt.IsZero() {
-		o.LostAt = t.now
-		t.step("wait", "first start, and "+strings.Join(missing, ", ")+" may still come")
+	why := "first start, and " + strings.Join(missing, ", ") + " may still come"
+	since, isNew := delayFirstStart(o, t.now)
+	if isNew {
+		t.step("wait", why)
 	}
-	until, waits := pacing.Within(o.LostAt, limit, t.now)
-	t.wakeAt(until)
-	t.waits = "first start, and " + strings.Join(missing, ", ") + " may still come, " + told(until)
-	t.settlers.put(t.index, waits)
-	return waits
+	until, waits := pacing.Within(since, limit, t.now)
+	if !waits {
+		return wait{}
+	}
+	t.out.settler = true
+	return w.then(wait{kind: forActive, what: why + ", " + told(until), until: until})
 }

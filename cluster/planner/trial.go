@@ -16,10 +16,7 @@ type evidence struct{ trying, proven set }
 // pending says whether a definition is being tried in a group, and has not proved itself there.
 func (e evidence) pending(group span) bool { return e.trying.in(group) >= 0 && e.proven.in(group) < 0 }
 
-type trials struct {
-	actives, standbys evidence
-	assumed           bool // to succeed at once: see Foresee
-}
+type trials struct{ actives, standbys evidence }
 
 func newTrials(units int) trials {
 	return trials{actives: evidence{newSet(units), newSet(units)}, standbys: evidence{newSet(units), newSet(units)}}
@@ -31,7 +28,7 @@ func (t *turn) beginTrial(last *model.Activation) {
 	followsOutdated := o.TrialPutOff || o.Renews && o.Quiesce
 	untried := last == nil || t.differs(last.Definition) || followsOutdated
 	o.TrialPutOff = false
-	if untried && t.history.applied && t.rules.MinHealthy > 0 && !t.trials.assumed && o.Trial.Definition != t.rules.Definition {
+	if untried && t.history.applied && t.rules.MinHealthy > 0 && !t.assumesTrials && o.Trial.Definition != t.rules.Definition {
 		o.Trial = model.Trial{Definition: t.rules.Definition}
 	}
 }
@@ -45,7 +42,7 @@ func (t *turn) reviewTrial() {
 		o.TrialPutOff = o.Trial.Definition == t.rules.Definition
 		o.Trial = model.Trial{}
 		t.step("end its trial", "it does not run by the present definition")
-	case t.trials.assumed:
+	case t.assumesTrials:
 	case t.settled() && !t.now.Before(t.healthyAt(t.runs())):
 		o.Trial = model.Trial{}
 		t.step("end its trial", "it has been healthy for "+t.rules.MinHealthy.String())
@@ -70,35 +67,33 @@ func (p progress) crash(a *model.Activation) string {
 // healthyAt is when the unit has been in a stage for min_healthy.
 func (t *turn) healthyAt(stage Stage) time.Time { return t.since(stage).Add(t.rules.MinHealthy.Std()) }
 
-// hasLasted says whether that time has come. If not, it asks for a turn then.
-func (t *turn) hasLasted(stage Stage) bool {
-	at := t.healthyAt(stage)
-	t.wakeAt(at)
-	return !t.now.Before(at)
-}
-
-// noteTrial notes at the end of a turn what the unit shows about its present definition, and asks for a turn when its trial is over.
-func (t *turn) noteTrial() {
-	if t.trials.assumed {
-		return
+// note notes at the end of a turn what the unit shows about its present definition, and returns when its trial is over.
+func (tr *trials) note(t *turn) (end time.Time) {
+	if t.assumesTrials {
+		return end
 	}
 	o, runs := &t.order, t.settled()
 	if runs && o.Trial.Definition != "" {
-		t.wakeAt(t.healthyAt(t.runs()))
+		end = t.healthyAt(t.runs())
 	}
 	if !t.history.applied {
-		return
+		return end
 	}
 	proven := runs && o.Trial.Definition == "" && o.Active.Definition == t.rules.Definition && !t.isOutdated()
 	// To a new leader all other members are silent, and that must not let a rollout pass a trial.
 	wasRunning := o.Active != nil && !o.Quiesce && t.running(o.Active)
 	mayStillRun := wasRunning && (!t.gone(o.Active.Member) || t.mayAnswer(o.Active.Member))
-	t.trials.actives.trying.put(t.index, o.Trial.Definition != "" && mayStillRun)
-	t.trials.actives.proven.put(t.index, proven)
+	tr.actives.trying.put(t.index, o.Trial.Definition != "" && mayStillRun)
+	tr.actives.proven.put(t.index, proven)
 	stands := t.isRenewed(o.Renewal.Member) && t.ready(o.Renewal.Member) && mayStillRun
-	t.trials.standbys.trying.put(t.index, stands)
-	bothRun := runs && stands
-	t.trials.standbys.proven.put(t.index, proven || (bothRun && t.hasLasted(standsBy(o.Renewal.Member))))
+	tr.standbys.trying.put(t.index, stands)
+	if !proven && runs && stands {
+		healthy := t.healthyAt(standsBy(o.Renewal.Member))
+		proven = !t.now.Before(healthy)
+		end = firstAfter(t.now, end, healthy)
+	}
+	tr.standbys.proven.put(t.index, proven)
+	return end
 }
 
 // noteRestart starts the time of running anew when an active restarted so quickly that no report in between was seen.
@@ -111,12 +106,10 @@ func (u *unit) noteRestart(was, is *model.Report) {
 // assumeTrials tells how trials stand, and then plans as if those that have not failed succeed.
 func (p *Planner) assumeTrials(o *Outlook) {
 	p.trials = newTrials(len(p.units))
-	p.trials.assumed = true
-	t := &turn{}
+	p.assumesTrials = true
 	for _, u := range p.units[:p.kept] {
-		t.begin(p, u, u.order)
-		t.noteRenewal()
-		if t.failedTrial() {
+		p.noteRenewal(u)
+		if u.failedTrial() {
 			o.Failed = append(o.Failed, model.Alarm{Unit: u.name, Name: Outdated, Why: "its new definition has failed: " + u.order.Trial.Err})
 		}
 	}

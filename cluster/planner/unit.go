@@ -51,20 +51,15 @@ type unit struct {
 	heap int       // its place among those that are woken; -1: it has none
 }
 
-// A hold says that something keeps a unit from moving or stopping.
-type hold struct {
-	on  bool
-	why string
-}
-
-func (u *unit) hold(why string) { u.held = hold{true, why} }
+// A hold says what keeps a unit from moving or stopping; empty if nothing does.
+type hold string
 
 // suffix is for the end of a reason.
 func (h hold) suffix() string {
-	if !h.on {
+	if h == "" {
 		return ""
 	}
-	return ": " + h.why
+	return ": " + string(h)
 }
 
 // hear takes the latest report of an instance, and says whether it has changed anything.

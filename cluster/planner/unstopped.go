@@ -16,9 +16,9 @@ const (
 )
 
 // stopFailedAt says whether a process has an unconfirmed failed stop, of whatever epoch: a later activation there waits behind it.
-func (p *Planner) stopFailedAt(u *unit, o *model.Order, member model.Member) bool {
+func (c *census) stopFailedAt(u *unit, o *model.Order, member model.Member) bool {
 	for i := range u.reports {
-		if r := &u.reports[i]; r.StopFailed && r.Member == member && vacancy.Unstopped(r, o, p.state(member)) {
+		if r := &u.reports[i]; r.StopFailed && r.Member == member && vacancy.Unstopped(r, o, c.state(member)) {
 			return true
 		}
 	}
@@ -74,21 +74,20 @@ func (t *turn) confirmStops() {
 	}
 }
 
-// alarmDoubts raises their alarms, and says whether one of them holds the unit. A stop that fails on a member which is cut off becomes known
-// too late for that.
-func (t *turn) alarmDoubts() (holds bool) {
+// alarmDoubts raises their alarms, and returns a wait that blocks if one of them holds the unit. A stop that fails on a member which is
+// cut off becomes known too late for that.
+func (t *turn) alarmDoubts() (w wait) {
 	last := t.last()
 	for _, d := range t.doubts() {
 		until := t.wall(d.Until)
-		t.wakeAt(until)
+		w.check = firstAfter(t.now, w.check, until)
 		alarm, why := t.sayDoubt(d, t.name, until)
 		t.raise(alarm, fmt.Sprintf("%s. Once it has released its resources there: gendac confirm-stopped %v %s", why, t.name, d.Member.Name))
 		if last != nil && last.Member == d.Member {
-			holds = true
-			t.hold(why)
+			w = w.then(moveAwaits(why))
 		}
 	}
-	return holds
+	return w
 }
 
 // unstoppedFences are the fences that are wanted because of a failed stop.

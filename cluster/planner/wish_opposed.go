@@ -127,11 +127,11 @@ func (p *Planner) refusedFirst(w *model.Wish) (model.WishState, model.Refusal, s
 		return model.Open, "", ""
 	}
 	for u := range p.covered(*w) {
-		p.account(u, -1) // what it holds does not keep it from anywhere
+		restore := p.setAside(u)
 		t := p.inspect(u)
 		t.listen()
 		code, why := t.refuseMove(w)
-		p.account(u, 1)
+		restore()
 		if code != "" && w.Unit != u.name {
 			why = u.name.String() + ": " + why
 		}

@@ -90,6 +90,10 @@ func (p *Planner) progress(w *model.Wish) (model.WishState, model.Refusal, strin
 	for u := range p.covered(*w) {
 		t := p.inspect(u)
 		if waits, why := t.waitsFor(w); waits {
+			u.again = u.again || (w.What == model.Clear && u.storing)
+			if w.What == model.Clear && !u.storing { // its next turn forgets the failures
+				p.touched.put(u.index, true)
+			}
 			return model.Open, "", why
 		} else if u.storing { // it may be planned anew before its order is stored
 			return model.Open, "", w.Reason
@@ -100,9 +104,8 @@ func (p *Planner) progress(w *model.Wish) (model.WishState, model.Refusal, strin
 
 // holds says whether a member, in whatever incarnation, has a place of the unit or may still act for it.
 func (p progress) holds(name string) bool {
-	o := p.by
-	return o.Active != nil && o.Active.Member.Name == name || o.Active == nil && o.Previous != nil && o.Previous.Member.Name == name && !p.ended(o.Previous) ||
-		slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == name })
+	isOver := p.phase() == vacant || (p.phase() == ending && p.ended(p.last()))
+	return (!isOver && p.holder() == name) || slices.ContainsFunc(p.by.Standby, func(s model.Member) bool { return s.Name == name })
 }
 
 // serviceRuns says whether a member in contact still runs a service of the unit, in any role. After a halt, an operator may work on its files.
@@ -120,16 +123,11 @@ func (t *turn) waitsFor(w *model.Wish) (waits bool, why string) {
 	case model.Halt, model.Mode:
 		stops := w.What == model.Halt || !t.rules.RunsIn(w.Mode)
 		lingers := w.What == model.Halt && t.serviceRuns()
-		return stops && (o.Active != nil || o.Previous != nil || lingers), t.name.String() + " has yet to stop" + t.held.suffix()
+		return stops && (t.phase() != vacant || lingers), t.name.String() + " has yet to stop" + t.held.suffix()
 	case model.Maintain:
 		return t.awaitsMaintenance(w)
 	case model.Clear:
-		if slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return t.forgets(w, f) }) {
-			if t.again = t.storing; !t.storing { // its next turn forgets them
-				t.touched.put(t.index, true)
-			}
-			return true, ""
-		}
+		return slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return t.forgets(w, f) }), ""
 	default: // the others are looked at elsewhere, or done at once
 	}
 	return false, ""
@@ -146,7 +144,7 @@ func (p *Planner) nameStandby(w *model.Wish) (model.WishState, model.Refusal, st
 	t.listen()
 	t.order.Standby = t.usableFirst(t.choice.Staying())
 	o := &t.order
-	delayed := t.rules.FailoverDelay > 0 && o.Active != nil && t.gone(o.Active.Member) // the command ends the delay
+	delayed := t.rules.FailoverDelay > 0 && t.phase() == lost // the command ends the delay
 	switch {
 	case o.Wish == w.ID && o.Active != nil: // it has begun, and somebody changed the wish before the dictionary had the name
 		w.Member = cmp.Or(o.Target, o.Active.Member).Name
@@ -262,9 +260,7 @@ func (t *turn) whyBack() string {
 // expiry wakes the planner when the time of a wish is over.
 func (p *Planner) expiry() (next time.Time) {
 	for _, w := range p.wishes.All() {
-		if w.Until.After(p.now) && (next.IsZero() || w.Until.Before(next)) {
-			next = w.Until
-		}
+		next = firstAfter(p.now, next, w.Until)
 	}
 	return next
 }

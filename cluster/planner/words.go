@@ -39,33 +39,33 @@ func (c *census) describe(member model.Member) string {
 }
 
 // sayVacancy says why a holder is gone, or what is awaited until when.
-func (p *Planner) sayVacancy(code vacancy.Code, holder model.Member, until time.Time) string {
+func (c *census) sayVacancy(code vacancy.Code, holder model.Member, until time.Time) string {
 	switch code {
 	case vacancy.Unconfirmed:
-		return "the stop at " + p.call(holder) + " has yet to be confirmed"
+		return "the stop at " + c.call(holder) + " has yet to be confirmed"
 	case vacancy.Stopping:
-		return p.call(holder) + " has yet to say that it has stopped, " + told(until)
+		return c.call(holder) + " has yet to say that it has stopped, " + told(until)
 	case vacancy.LeaseRuns:
-		return p.describe(holder) + ": its lease may still be valid, " + told(until)
+		return c.describe(holder) + ": its lease may still be valid, " + told(until)
 	case vacancy.Releasing:
-		return p.describe(holder) + ": its stop may still be running, " + told(until)
+		return c.describe(holder) + ": its stop may still be running, " + told(until)
 	case vacancy.Stopped:
-		return p.call(holder) + " has stopped"
+		return c.call(holder) + " has stopped"
 	case vacancy.DeadAndFast:
-		return p.describe(holder) + ", and the group has fast failover"
+		return c.describe(holder) + ", and the group has fast failover"
 	case vacancy.GuardProof:
-		return p.describe(holder) + ", and its guard has confirmed that all its processes have ended"
+		return c.describe(holder) + ", and its guard has confirmed that all its processes have ended"
 	case vacancy.Fenced:
-		return p.describe(holder) + ", and the fence command has succeeded"
+		return c.describe(holder) + ", and the fence command has succeeded"
 	case vacancy.LeaseOver:
-		return p.describe(holder) + ", and its lease has run out"
+		return c.describe(holder) + ", and its lease has run out"
 	case vacancy.Left:
 	}
-	return p.describe(holder)
+	return c.describe(holder)
 }
 
 // sayDoubt returns the alarm of a doubt, and its reason.
-func (p *Planner) sayDoubt(d vacancy.Doubt, unit model.Unit, until time.Time) (alarm, why string) {
+func (c *census) sayDoubt(d vacancy.Doubt, unit model.Unit, until time.Time) (alarm, why string) {
 	switch d.Kind {
 	case vacancy.FailedStop:
 		return StopFailed, fmt.Sprintf("%v has failed to stop at %s (%s)", d.Instance, d.Member.Name, model.OneLine(d.Err))
@@ -76,10 +76,10 @@ func (p *Planner) sayDoubt(d vacancy.Doubt, unit model.Unit, until time.Time) (a
 		}
 		return Unguarded, why
 	case vacancy.Unreleased:
-		return NotActive, p.sayVacancy(vacancy.Releasing, d.Member, until)
+		return NotActive, c.sayVacancy(vacancy.Releasing, d.Member, until)
 	case vacancy.FenceMissing:
 	}
-	return FenceRequired, p.describe(d.Member) + ", and the group requires its fence"
+	return FenceRequired, c.describe(d.Member) + ", and the group requires its fence"
 }
 
 func saySettlement(s vacancy.Settlement) string {
@@ -96,7 +96,7 @@ func saySettlement(s vacancy.Settlement) string {
 }
 
 // sayClaim says for which claim a unit waits.
-func (p *Planner) sayClaim(c vacancy.Claim, unit model.Unit) string {
+func (p *situation) sayClaim(c vacancy.Claim, unit model.Unit) string {
 	if _, kept := p.spans[c.Group]; kept && c.Group != unit.Group {
 		return c.Group + " has yet to give up " + c.Resource.String() + ", which it holds under an earlier version of the specification"
 	}
@@ -156,4 +156,8 @@ func (c *census) sayLapse(l selection.Lapse, f model.Failure) string {
 	case selection.Old, selection.Counts:
 	}
 	return "the failure has expired"
+}
+
+func sayPreempted(by model.Unit) string {
+	return by.String() + " has a higher priority, and no member has room for it (preempt)"
 }
