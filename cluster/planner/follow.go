@@ -22,6 +22,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 	*p = *build(s, units, removed(units, known), strangers(s, known))
 	p.members, p.unknownSafeAt, p.epochsAbove, p.epochsErased = was.members, was.unknownSafeAt, was.epochsAbove, was.epochsErased
 	p.roster.States, p.roster.Leavers, p.lastArrival = was.roster.States, was.roster.Leavers, was.lastArrival
+	p.expected = was.expected
 	p.wishes, p.now, p.clock = was.wishes, was.now, was.clock
 	p.functions, p.losses, p.history = was.functions, was.losses, was.history
 	p.retries, p.offset, p.rechecks = was.retries, was.offset, was.rechecks
@@ -45,7 +46,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 				u.former = u.rules.Definition
 			}
 		}
-		u.order, u.storing, u.before, u.again, u.reports = was.order, was.storing, was.before, was.again, was.reports
+		u.order, u.storing, u.before, u.reports = was.order, was.storing, was.before, was.reports
 		u.stages, u.alarms, u.overdue, u.down, u.downSince = was.stages, was.alarms, was.overdue, was.down, was.downSince
 		u.fenced, u.retryTurn = was.fenced, was.retryTurn
 		p.fencing.put(u.index, u.fenced != (model.Member{}))

@@ -48,7 +48,6 @@ func (p *Planner) turn(t *turn, u *unit) {
 	u.storing, u.before, p.recount = true, &before, true
 	p.release(&before)
 	p.register(u, &before, true)
-	u.again = len(t.asked.Clears) > 0 || u.held != "" || u.rules.Services != nil
 	p.plan.changed = append(p.plan.changed, u)
 	p.leaveRoom(u)
 }

@@ -249,8 +249,7 @@ func (p *Planner) Order(o model.Order) {
 		p.other(o.Unit, func(u *unit) { u.order, u.storing = o, false })
 		return
 	}
-	if u.again || p.claims.Has(u.name) {
-		u.again = false
+	if u.storing || p.claims.Has(u.name) { // every change is followed by a turn, which acts on the stored order and on the news since
 		p.touched.put(u.index, true)
 	}
 	if u.storing = false; u.before != nil {
@@ -367,9 +366,7 @@ func (p *Planner) turns() {
 	for i := p.due(0); i >= 0; i = p.due(i + 1) {
 		p.touched.put(i, false)
 		p.queued.put(i, false)
-		if u := p.units[i]; u.storing {
-			u.again = true
-		} else {
+		if u := p.units[i]; !u.storing {
 			p.turn(t, u)
 		}
 	}

@@ -26,7 +26,6 @@ type unit struct {
 	order   model.Order  // as the dictionary has it, or as it is being stored
 	storing bool         // it is being stored: the unit waits until that is answered
 	before  *model.Order // what the dictionary has meanwhile, so that the unit still counts as one of its members
-	again   bool         // something has touched it meanwhile
 	reports []model.Report
 	stages  []Stage // what it waited for at the end of its last turn
 	alarms  []model.Alarm

@@ -90,7 +90,6 @@ func (p *Planner) progress(w *model.Wish) (model.WishState, model.Refusal, strin
 	for u := range p.covered(*w) {
 		t := p.inspect(u)
 		if waits, why := t.waitsFor(w); waits {
-			u.again = u.again || (w.What == model.Clear && u.storing)
 			if w.What == model.Clear && !u.storing { // its next turn forgets the failures
 				p.touched.put(u.index, true)
 			}
