@@ -80,9 +80,6 @@ func (t *turn) pending(handover wait) wait {
 			return wait{kind: forStandby, what: t.call(stage.Member) + " has yet to stand by"}
 		}
 	}
-	if t.isOutdated() {
-		return wait{kind: forRollout}
-	}
 	return wait{}
 }
 
@@ -134,7 +131,7 @@ func (t *turn) relapse() (w wait) {
 
 func (t *turn) raise(name, why string) {
 	alarm := model.Alarm{Unit: t.name, Name: name, Why: why}
-	alarm.Running = alarm.Kind().UnitDown && t.settled()
+	alarm.Running = t.settled() && alarm.Kind().UnitDown
 	t.out.alarms = append(t.out.alarms, alarm)
 }
 

@@ -132,14 +132,14 @@ func (t *turn) nextDeadline() time.Time {
 	o := &t.order
 	next := firstAfter(t.now, t.choice.RetryAt(), t.silenceEnds())
 	for _, stage := range t.current {
-		switch since := t.since(stage); stage.What {
+		switch stage.What {
 		case ToRun, StoodBy, Strayed, ToRecover: // these only measure time
 		case ToMove:
-			next = firstAfter(t.now, next, since.Add(grace))
+			next = firstAfter(t.now, next, t.since(stage).Add(grace))
 		case ToStart:
-			next = firstAfter(t.now, next, since.Add(grace), since.Add(t.rules.answer), t.deadline(stage))
+			next = firstAfter(t.now, next, t.since(stage).Add(grace), t.since(stage).Add(t.rules.answer), t.deadline(stage))
 		case ToQuiesce:
-			next = firstAfter(t.now, next, since.Add(grace), t.deadline(stage))
+			next = firstAfter(t.now, next, t.since(stage).Add(grace), t.deadline(stage))
 		case ToEnd:
 			if t.phase() == ending && stage.is(ends(t.last())) && !t.ended(t.last()) {
 				next = firstAfter(t.now, next, t.deadline(stage))

@@ -41,7 +41,8 @@ func (p *Planner) Explain(name model.Unit, now time.Time) (model.Explanation, bo
 		told.Awaits, told.Until = w.what, w.until
 	}
 	// Only the leader's own planner knows for how long a probe has been awaited, and it may have given up.
-	if why, is := t.awaitsOperator(); is && w.kind == forProbe && t.phase() == lost && told.Active == "" {
+	isOver := t.phase() == lost && told.Active == ""
+	if why, is := t.awaitsOperator(); is && isOver && w.kind == forProbe {
 		told.Awaits += "; " + why
 	}
 	for seat := range t.roster.Named {
@@ -99,8 +100,8 @@ func rehearse(at *situation, u *unit) wait {
 	switch {
 	case t.phase() != was || t.order.Epoch != u.order.Epoch: // the turn's wait is about an order that nobody has got yet
 		return wait{kind: forStorage, what: "the leader has yet to store its next order"}
-	case t.out.awaited.kind == forRollout: // these words cost too much for every turn
-		return wait{kind: forRollout, what: t.whyNotRenewed()}
+	case t.out.awaited.what == "" && t.settled() && t.isOutdated(): // not the turn but rollOut decides when a unit restarts
+		return moveAwaits(t.whyNotRenewed())
 	}
 	return t.out.awaited
 }

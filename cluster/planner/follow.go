@@ -22,7 +22,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 	*p = *build(s, units, removed(units, known), strangers(s, known))
 	p.members, p.unknownSafeAt, p.epochsAbove, p.epochsErased = was.members, was.unknownSafeAt, was.epochsAbove, was.epochsErased
 	p.roster.States, p.roster.Leavers, p.lastArrival = was.roster.States, was.roster.Leavers, was.lastArrival
-	p.expected = was.expected
+	p.expected, p.hasSilent = was.expected, was.hasSilent
 	p.wishes, p.now, p.clock = was.wishes, was.now, was.clock
 	p.functions, p.losses, p.history = was.functions, was.losses, was.history
 	p.retries, p.offset, p.rechecks = was.retries, was.offset, was.rechecks

@@ -16,14 +16,15 @@ type census struct {
 	roster        *selection.Roster
 	members       map[model.Member]MemberFacts
 	expected      map[string]model.Member // by name: the processes whose first answer a new leader waits for
+	hasSilent     bool                    // some member is Suspect
 	unknownSafeAt time.Time
 	lastArrival   time.Time // on the monotonic clock: the latest Since of the members in contact
 }
 
 // state returns the state of a member; one that is not listed counts as dead, without its process being known to be gone.
 func (c *census) state(member model.Member) model.MemberState {
-	if m, listed := c.members[member]; listed {
-		return m.State
+	if state, listed := c.roster.States[member]; listed {
+		return state
 	}
 	return model.Dead
 }

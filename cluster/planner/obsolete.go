@@ -29,7 +29,7 @@ func (p *Planner) obsolete(w *model.Wish) (model.WishState, model.Refusal, strin
 // forgetObsolete drops removed members and applications from the order of the unit.
 func (t *turn) forgetObsolete() {
 	o := &t.order
-	if t.removed {
+	if t.removed || (o.Stopped == nil && len(o.Absent)+len(o.Completed) == 0) {
 		return
 	}
 	o.Absent = slices.DeleteFunc(o.Absent, func(a model.Absence) bool {

@@ -86,13 +86,14 @@ func (p *Planner) index(t *turn) {
 	p.aging.put(i, out.aging)
 	p.rearming.put(i, out.rearming)
 	p.lacking.put(i, !u.complete() || t.choice.Misplaced() || slices.ContainsFunc(u.order.Standby, t.choice.Outgoing))
-	p.unsettled.put(i, p.lacking.has(i) || out.awaited.blocks() || t.asked.Command != nil)
 	p.alarming.put(i, len(u.alarms) > 0)
 	p.withdrawing.put(i, u.overdue != (model.Member{}))
 	p.fencing.put(i, u.fenced != (model.Member{}))
 	p.weigh(u)
 	p.tally(u)
 	p.noteRenewal(u)
+	waits := out.awaited.blocks() || t.asked.Command != nil
+	p.unsettled.put(i, waits || p.lacking.has(i) || p.outdated.has(i))
 	wake := firstAfter(p.now, out.wake, p.trials.note(t), p.auto.noteMobility(t))
 	if !wake.IsZero() {
 		wake = p.clock.Add(wake.Sub(p.now))

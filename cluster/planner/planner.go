@@ -170,10 +170,12 @@ func (p *Planner) Members(f Facts) {
 		members[m.Member] = m
 	}
 	was := p.members
+	p.hasSilent = false
 	p.lastArrival, p.expected = time.Time{}, map[string]model.Member{}
 	p.roster.States = make(map[model.Member]model.MemberState, len(members))
 	for member, m := range members {
 		p.roster.States[member] = m.State
+		p.hasSilent = p.hasSilent || m.State == model.Suspect
 		if m.State == model.Up && m.Since.After(p.lastArrival) {
 			p.lastArrival = m.Since
 		}

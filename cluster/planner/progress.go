@@ -23,8 +23,8 @@ func (u *unit) stored(who *census) progress { return progress{u, &u.order, who} 
 // running says whether every application runs as active under exactly this activation.
 func (p progress) running(a *model.Activation) bool {
 	for _, name := range p.works(p.of.runOf(a)) {
-		r, ok := p.of.report(a.Member, name, a.Epoch)
-		if !ok || r.Epoch != a.Epoch || r.Phase != model.Running || r.Role != app.Active {
+		r := p.of.latest(a.Member, name)
+		if r == nil || r.Epoch != a.Epoch || r.Phase != model.Running || r.Role != app.Active {
 			return false
 		}
 	}

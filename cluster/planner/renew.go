@@ -28,8 +28,8 @@ func (u *unit) isOutdated() bool {
 		return true // only a new activation changes what the unit holds
 	}
 	return slices.ContainsFunc(u.runOf(a), func(name string) bool {
-		r, answered := u.report(a.Member, name, a.Epoch)
-		return answered && r.Epoch == a.Epoch && r.Phase == model.Running && r.Role == app.Active && u.differs(r.Definition)
+		r := u.latest(a.Member, name)
+		return r != nil && r.Epoch == a.Epoch && r.Phase == model.Running && r.Role == app.Active && u.differs(r.Definition)
 	})
 }
 
@@ -84,7 +84,7 @@ func (t *turn) renew() wait {
 // run, so then the unit goes on as it is, and the member is zero.
 func (t *turn) renewsAt() (to model.Member, w wait) {
 	o := &t.order
-	if !t.settled() || !t.isOutdated() || t.asked.Forbids(pacing.Rollout) != pacing.Go {
+	if !t.isOutdated() || !t.settled() || t.asked.Forbids(pacing.Rollout) != pacing.Go {
 		return to, w
 	}
 	movesAnyway := t.chosen() || t.asked.Command != nil || t.sentAway(o.Active.Member) || t.preemptor(o.Active) != nil

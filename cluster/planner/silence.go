@@ -29,6 +29,9 @@ func (t *turn) silentBefore(member model.Member, until time.Time) bool {
 
 // silenceEnds is when unheard or mayAnswer next changes for a member that has a place in the order, or is to get one; zero if never.
 func (t *turn) silenceEnds() (next time.Time) {
+	if !t.hasSilent {
+		return next
+	}
 	note := func(member model.Member) {
 		if member != (model.Member{}) && t.state(member) == model.Suspect {
 			m := t.members[member]

@@ -51,7 +51,7 @@ func (t *turn) run() {
 	t.await(t.reviewActive())
 	t.await(t.activateSuccessor())
 	t.await(t.fillStandbys())
-	t.await(t.beginMoves())
+	t.beginMoves()
 	t.renewStandby()
 	t.await(t.escalate())
 	t.conclude()
@@ -94,12 +94,12 @@ func (t *turn) fillStandbys() wait {
 }
 
 // beginMoves moves a unit that runs. Each move needs a settled unit, so the first that begins excludes the others.
-func (t *turn) beginMoves() wait {
-	w := t.evenOut() // also gives up the move of a unit that no longer runs
-	if !t.settled() {
-		return w
-	}
-	return w.then(t.beginCommand()).then(t.leaveUnwritable()).then(t.prefer()).then(t.renew())
+func (t *turn) beginMoves() {
+	t.await(t.evenOut())
+	t.await(t.beginCommand())
+	t.await(t.leaveUnwritable())
+	t.await(t.prefer())
+	t.await(t.renew())
 }
 
 // escalate acts against a holder that does not stop.

@@ -97,12 +97,20 @@ func compare(r, other model.Report) int {
 
 // report returns what the instance of an application at member said, if it has accepted a goal of epoch or later.
 func (u *unit) report(member model.Member, application string, epoch uint64) (model.Report, bool) {
-	for i := range u.reports {
-		if r := &u.reports[i]; r.Instance.App == application && r.Member == member && !onlyProbes(r) {
-			return *r, r.Epoch >= epoch
-		}
+	if r := u.latest(member, application); r != nil {
+		return *r, r.Epoch >= epoch
 	}
 	return model.Report{}, false
+}
+
+// latest returns that report of whatever epoch, without a copy; nil if there is none.
+func (u *unit) latest(member model.Member, application string) *model.Report {
+	for i := range u.reports {
+		if r := &u.reports[i]; r.Instance.App == application && r.Member == member && !onlyProbes(r) {
+			return r
+		}
+	}
+	return nil
 }
 
 // runOf are the applications that an activation has started, or is to start. One that the unit has come to have since waits for the next.

@@ -20,7 +20,6 @@ const (
 	forProbe            // like forActive, and a probe may yet allow a member that is refused now
 	forMove             // the unit would move or stop, and is held back
 	forStandby          // a standby has yet to stand by, or to catch up
-	forRollout          // the unit has yet to restart by its changed definition
 )
 
 // acted is the result of a step that has done all that can be done in this turn.
@@ -55,7 +54,7 @@ func earlier(a, b time.Time) time.Time {
 // firstAfter returns the first of some moments that is later than now; zero if none is.
 func firstAfter(now time.Time, moments ...time.Time) (next time.Time) {
 	for _, at := range moments {
-		if at.After(now) {
+		if !at.IsZero() && at.After(now) {
 			next = earlier(next, at)
 		}
 	}
@@ -65,7 +64,9 @@ func firstAfter(now time.Time, moments ...time.Time) (next time.Time) {
 // await is the one place that turns a wait into the unit's timer, its alarm, and the answer of Explain.
 func (t *turn) await(w wait) {
 	out := &t.out
-	out.wake = firstAfter(t.now, out.wake, w.until, w.check)
+	if !w.until.IsZero() || !w.check.IsZero() {
+		out.wake = firstAfter(t.now, out.wake, w.until, w.check)
+	}
 	if w.alarm != "" {
 		t.raise(w.alarm, w.what)
 	}
@@ -77,6 +78,6 @@ func (t *turn) await(w wait) {
 		out.held = hold(w.what)
 	case forActive, forProbe:
 		out.activation = w
-	case forNothing, forStorage, forStandby, forRollout:
+	case forNothing, forStorage, forStandby:
 	}
 }
