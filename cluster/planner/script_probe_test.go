@@ -10,7 +10,7 @@ import (
 )
 
 // parseProbe reads a word of a report that concerns its service: found=standby, and after that at=7, survey=1, follows=1, floor=5, sync=1:b1,
-// database=x, refuses=why, unclean=why, has-lag, empty and stale; or restarts, after a crash; or maintenance=2, in milliseconds since the start.
+// database=x, refuses=why, unclean=why, unwritable, has-lag, empty and stale; or restarts, after a crash; or maintenance=2, in milliseconds since the start.
 func parseProbe(t *testing.T, r *model.Report, key, value string) {
 	t.Helper()
 	n, _ := strconv.ParseUint(value, 10, 64)
@@ -39,6 +39,8 @@ func parseProbe(t *testing.T, r *model.Report, key, value string) {
 		p.Unclean, p.Reason = true, value
 	case "restarts":
 		r.Crashed = true
+	case "unwritable":
+		p.Unwritable = true
 	case "has-lag":
 		p.HasLag = true
 	case "empty":
