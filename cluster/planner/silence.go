@@ -41,6 +41,9 @@ func (t *turn) silenceEnds() (next time.Time) {
 	o := &t.order
 	note(o.Target)
 	note(o.MoveTo)
+	if w := t.asked.Command; w != nil {
+		note(t.expected[w.Member])
+	}
 	for _, member := range o.Standby {
 		note(member)
 	}
