@@ -67,13 +67,13 @@ func (t *turn) outage(w wait) wait {
 func (t *turn) pending(handover wait) wait {
 	switch a := t.order.Active; {
 	case t.phase() == handingOver:
-		return t.inProgress(t.quiesces(), cmp.Or(handover.what, t.call(a.Member)+" has yet to quiesce"))
+		return t.inProgress(t.quiesces(), func() string { return cmp.Or(handover.what, t.call(a.Member)+" has yet to quiesce") })
 	case t.running(a):
 	case t.rules.retries && t.choice.Judge(selection.Active, a.Member).Code == selection.Failed:
 		// An alarm that ended with each retry would never reach an operator.
 		return wait{kind: forActive, alarm: NoCandidate, what: t.say.nobody()}
 	default:
-		return t.inProgress(t.starts(), t.say.notRunning(a))
+		return t.inProgress(t.starts(), func() string { return t.say.notRunning(a) })
 	}
 	for _, stage := range t.current {
 		if stage.What == ToStandBy {
@@ -136,11 +136,14 @@ func (t *turn) raise(name, why string) {
 }
 
 // inProgress is the wait for something that takes a moment when all is well: it is an alarm from the grace on.
-func (t *turn) inProgress(stage Stage, what string) wait {
-	if t.now.Before(t.since(stage).Add(grace)) {
-		return activeAwaits(what)
+func (t *turn) inProgress(stage Stage, what func() string) wait {
+	switch {
+	case !t.now.Before(t.since(stage).Add(grace)):
+		return wait{kind: forActive, alarm: NotActive, what: what() + ", " + told(t.deadline(stage))}
+	case t.explains:
+		return activeAwaits(what())
 	}
-	return wait{kind: forActive, alarm: NotActive, what: what + ", " + told(t.deadline(stage))}
+	return wait{kind: forActive}
 }
 
 // alarmPreference says that the group is not where the specification wants it, because it failed there.

@@ -137,7 +137,8 @@ func (t *turn) nextDeadline() time.Time {
 		case ToMove:
 			next = firstAfter(t.now, next, t.since(stage).Add(grace))
 		case ToStart:
-			next = firstAfter(t.now, next, t.since(stage).Add(grace), t.since(stage).Add(t.rules.answer), t.deadline(stage))
+			since := t.since(stage)
+			next = firstAfter(t.now, next, since.Add(grace), since.Add(t.rules.answer), t.deadline(stage))
 		case ToQuiesce:
 			next = firstAfter(t.now, next, t.since(stage).Add(grace), t.deadline(stage))
 		case ToEnd:
@@ -159,7 +160,7 @@ func (t *turn) nextDeadline() time.Time {
 
 // limit is how long a stage may last.
 func (t *turn) limit(stage Stage) time.Duration {
-	within := t.rules.answer + t.advisedDelay(t.unit)
+	var within time.Duration
 	switch stage.What {
 	case ToStart, ToStandBy, ToRecover:
 		within = t.rules.start + t.advisedDelay(t.unit)
@@ -179,6 +180,7 @@ func (t *turn) limit(stage Stage) time.Duration {
 	case toBeRetried:
 		within = pacing.RetryPause
 	case ToRun, ToQuiesce, ToEnd, StoodBy, Strayed, ToMove:
+		within = t.rules.answer + t.advisedDelay(t.unit)
 	}
 	return within
 }

@@ -95,6 +95,7 @@ func began(a *model.Activation) string {
 func rehearse(at *situation, u *unit) wait {
 	var t turn
 	t.begin(at, u, clone(u.order))
+	t.explains = true
 	was := t.phase()
 	t.run()
 	switch {

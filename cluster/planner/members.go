@@ -29,7 +29,11 @@ func (c *census) state(member model.Member) model.MemberState {
 	return model.Dead
 }
 
-func (c *census) gone(member model.Member) bool { return c.state(member) != model.Up }
+// gone reports whether a process is out of contact. Looking its seat up is cheaper than its state, and mostly enough.
+func (c *census) gone(member model.Member) bool {
+	isSeated := member.Name != "" && c.up(member.Name) == member
+	return !isSeated && c.state(member) != model.Up
+}
 
 // up returns the latest incarnation of a member in contact; the zero Member if there is none.
 func (c *census) up(name string) model.Member { return c.roster.Up(name) }

@@ -23,12 +23,15 @@ type turn struct {
 	choice    selection.Unit // which members may have its places
 	say       voice          // puts verdicts into words
 
-	strayed error // why the group's own placement function was of no use; nil: it was, or was not asked
-	surveys bool  // something waits for the survey
+	strayed  error // why the group's own placement function was of no use; nil: it was, or was not asked
+	explains bool  // a wait is put into words even if no alarm needs them
+	surveys  bool  // something waits for the survey
 }
 
 func (t *turn) begin(p *situation, u *unit, o model.Order) {
-	*t = turn{situation: p, unit: u, order: o}
+	*t = turn{}
+	t.situation, t.unit = p, u
+	t.order = o
 	t.out.down, t.out.downSince = u.down, u.downSince
 	t.out.retryTurn, t.out.retries = u.retryTurn, p.retries
 	t.copies = copies{progress{u, &t.order, &p.census}, &t.asked, &t.choice}
