@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -22,8 +23,10 @@ func (a *treeActor) receive(next actor.ReceiverFunc, c actor.ReceiverContext, en
 	handler, now := a.giveWay()
 	defer handler.End()
 	switch msg := envelope.Message.(type) {
-	case actor.SystemMessage, actor.AutoReceiveMessage, actor.AutoRespond:
+	case actor.SystemMessage, actor.AutoReceiveMessage:
 		a.receiveLifeCycle(next, c, envelope)
+	case actor.AutoRespond, actor.MessageBatch:
+		a.receiveAutomatic(next, c, envelope, now)
 	case flushMark:
 		a.isUnflushed.Store(false)
 		close(msg)
@@ -70,6 +73,25 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		}
 	}
 	a.deliver(next, c, envelope, nil)
+}
+
+// receiveAutomatic takes a message that protoactor answers or unpacks by itself. A Touch and the end of PubSub's batch carry no work, and
+// are answered without the role too. Any other is work.
+func (a *treeActor) receiveAutomatic(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope, now time.Time) {
+	_, isTouch := envelope.Message.(*actor.Touch)
+	_, isBatch := envelope.Message.(actor.MessageBatch)
+	_, isAnswered := envelope.Message.(actor.AutoRespond)
+	if isTouch || isBatch { // the parts of a batch have come before it, so a successor would get them twice
+		a.guard.stamps.Lock()
+		departure.TakeStamp(envelope)
+		a.guard.stamps.Unlock()
+	}
+	endsDelivery := isBatch && isAnswered
+	if isTouch || endsDelivery || process.IsInternal(envelope.Message) {
+		a.receiveLifeCycle(next, c, envelope)
+		return
+	}
+	a.receiveWork(next, c, envelope, now)
 }
 
 // receiveWork gives a plain actor that takes calls their bodies.

@@ -168,3 +168,25 @@ func TestAPoolWithAWorkerThatHangsIsSucceeded(t *testing.T) {
 }
 
 func init() { broadcastPool = router.NewBroadcastPool }
+
+func TestAParentRestartsWhileAWorkerOfItsPoolIsBusy(t *testing.T) {
+	on(t, &play{}, func(t *testing.T, s *stage) {
+		defer s.mustStartTree(t, actor.PropsFromFunc(doer))()
+		parent := actor.PropsFromFunc(func(ctx actor.Context) {
+			if _, starts := ctx.Message().(*actor.Started); starts {
+				_, _ = ctx.SpawnNamed(router.NewRoundRobinPool(2, actor.WithFunc(doer)), "pool")
+			}
+			doer(ctx)
+		})
+		do := func(id string, d deed) {
+			s.system.Root.Send(s.system.NewLocalPID(id), d)
+			time.Sleep(time.Second)
+		}
+		do("tree", func(ctx actor.Context) { _, _ = ctx.SpawnNamed(parent, "parent") })
+		do("tree/parent/pool", blockForLong)
+		do("tree/parent", func(actor.Context) { panic("once") })
+		time.Sleep(6 * time.Minute)
+		do("tree/parent", func(actor.Context) { s.see("restarted") })
+		s.saw(t, "restarted")
+	})
+}

@@ -26,11 +26,11 @@ func KnowsCalls(a actor.Actor) bool {
 	return says
 }
 
-// IsInternal says whether a message is one that an actor made with Props, or this package, has sent the actor: a timer, an answer to Ask, or
-// the end of a linked actor. It is for middleware.
+// IsInternal says whether a message is one that an actor made with Props, or this package, has sent the actor: a timer, an answer to Ask,
+// the end of a linked actor, or the question whether a slow call has been handled. It is for middleware.
 func IsInternal(msg any) bool {
 	switch msg.(type) {
-	case *fired, *Down, *Exited:
+	case *fired, *Down, *Exited, *followUp:
 		return true
 	}
 	return false

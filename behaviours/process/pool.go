@@ -189,15 +189,19 @@ const touchAtMost = 24 * time.Hour
 func (p *pool) touchAll(pid, sender *actor.PID) {
 	ctx, cancel := context.WithTimeout(p.running, touchAtMost)
 	defer cancel()
+	var touches sync.WaitGroup // side by side, so that the order of a map does not decide when a worker is touched
 	for worker, ended := range p.liveWorkers() {
-		if Touch(ctx, p.plane.system, worker) == nil {
-			continue
-		}
-		select {
-		case <-ended:
-		case <-ctx.Done():
-		}
+		touches.Go(func() {
+			if Touch(ctx, p.plane.system, worker) == nil {
+				return
+			}
+			select {
+			case <-ended:
+			case <-ctx.Done():
+			}
+		})
 	}
+	touches.Wait()
 	if ctx.Err() == nil && sender != nil {
 		p.plane.system.Root.Send(sender, &actor.Touched{Who: pid})
 	}
