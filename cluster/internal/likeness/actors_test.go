@@ -5,6 +5,7 @@ package likeness
 import (
 	"fmt"
 	"hash/fnv"
+	"slices"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -138,6 +139,10 @@ func (p *puppet) spawnChildren(c actor.Context) {
 		case "SpawnPrefix":
 			pid = c.SpawnPrefix(props, nameOf(i))
 		default:
+			if _, lingers := c.ActorSystem().ProcessRegistry.GetLocal(c.Self().GetId() + "/" + nameOf(i) + "/router"); lingers {
+				p.saw("spawn", i, "left out") // Proto.Actor gives up on a router's stop after 10 s, and a spawn of that name then blocks for ever
+				continue
+			}
 			var err error
 			pid, err = c.SpawnNamed(props, nameOf(i))
 			p.saw("spawn", i, err)
@@ -157,6 +162,8 @@ func (p *puppet) end(isStop bool) {
 		p.differs(topFails)
 	case p.part == p.front && isStop:
 		p.differs(calleeEnds)
+	case slices.ContainsFunc(p.childrenOf(p.part), func(i int) bool { return p.parts[i].kind.isRouter() }):
+		p.differs(routerEnds)
 	}
 	p.isStopped = isStop
 	p.pause("end")

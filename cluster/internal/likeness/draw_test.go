@@ -61,7 +61,7 @@ type deed struct {
 	target int
 }
 
-var ways = []string{"call", "call", "call", "future", "future", "send", "request", "header"}
+var ways = []string{"call", "call", "call", "future", "future", "send", "request", "header", "touch", "batch", "answered batch"}
 
 func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
 
@@ -77,8 +77,10 @@ func draw(seed uint64) sample {
 	for id := range 2 + r.IntN(10) {
 		gap := pick(r, time.Millisecond, 20*time.Millisecond, 500*time.Millisecond, 3*time.Second)
 		at += 1 + time.Duration(r.Int64N(int64(gap)))
+		way := pick(r, ways...)
+		mayCross := !strings.HasSuffix(way, "batch") // a batch is no protobuf message
 		s.steps = append(s.steps, step{
-			id: id, at: at, way: pick(r, ways...), isFar: r.IntN(2) == 0, deeds: s.drawDeeds(r),
+			id: id, at: at, way: way, isFar: r.IntN(2) == 0 && mayCross, deeds: s.drawDeeds(r),
 			switchover: pick(r, "own", "own", "peer", "", "", "", "", "", "", "", "", ""),
 		})
 	}

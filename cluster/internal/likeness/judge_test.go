@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/gendac/gendac/actors/app"
 )
 
 // A difference is one that we intend. The manual lists them in these words.
@@ -48,6 +51,16 @@ func (p *play) judgeEffects() {
 		}
 		if err := p.notDone[e.message]; err != nil {
 			p.find("done although denied", "n%d has got message %d, whose caller was told: %v", e.part, e.message, err)
+		}
+	}
+}
+
+// judgeEnd takes the trees that are left when every handler has returned.
+func (p *play) judgeEnd(left []app.Hang) {
+	defer p.lock()()
+	for _, hang := range left {
+		if strings.HasPrefix(hang.Instance, p.name) {
+			p.find("never ends", "%s", hang.Why)
 		}
 	}
 }

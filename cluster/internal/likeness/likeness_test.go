@@ -21,6 +21,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/program"
@@ -162,6 +163,11 @@ func playBare(t *testing.T, samples []sample) (plays []*play) {
 
 // playAsPairs draws kills and cuts from faults. If that is nil, it also leaves out the scripts' switchovers.
 func playAsPairs(t *testing.T, samples []sample, faults *rand.Rand) (plays []*play) {
+	defer func() {
+		if slices.ContainsFunc(plays, func(p *play) bool { return len(p.problems) > 0 }) {
+			_ = recover() // a bubble panics if goroutines are left, and the problem says more
+		}
+	}()
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{}
 		if faults != nil {
@@ -195,6 +201,9 @@ func playAsPairs(t *testing.T, samples []sample, faults *rand.Rand) (plays []*pl
 		}
 		windDown(plays)
 		sideBySide(plays, (*play).judgeEffects)
+		for system := range c.systems {
+			sideBySide(plays, func(p *play) { p.judgeEnd(app.Hangs(system)) })
+		}
 	})
 	return plays
 }

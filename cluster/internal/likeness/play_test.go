@@ -72,8 +72,11 @@ func (p *play) general(id string) string {
 }
 
 func (p *play) born(part int, c actor.Context) {
-	defer p.lock()()
 	id := c.Self().GetId()
+	if part == p.front && strings.Contains(p.general(id), "~") { // its predecessor is abandoned, and has yet to get Stopping
+		p.differs(calleeEnds)
+	}
+	defer p.lock()()
 	if p.labels[id] == "" {
 		p.births[part]++
 		p.labels[id] = fmt.Sprintf("%s (n%d.%d)", p.general(id), part, p.births[part])

@@ -29,11 +29,15 @@ type entrance struct {
 	target *active.Target // nil on bare Proto.Actor, where a call is a future
 }
 
-// A batch is what PubSub delivers: the mailbox unpacks it, and the context answers it.
+// A batch is unpacked by the mailbox.
 type batch []any
 
-func (b batch) GetMessages() []any              { return b }
-func (batch) GetAutoResponse(actor.Context) any { return note("batch done") }
+func (b batch) GetMessages() []any { return b }
+
+// An answeredBatch is what PubSub delivers.
+type answeredBatch struct{ batch }
+
+func (answeredBatch) GetAutoResponse(actor.Context) any { return note("batch done") }
 
 // runScript returns when the program has come to rest.
 func (p *play) runScript(enter func(step) entrance) {
@@ -73,9 +77,9 @@ func (p *play) send(st step, e entrance) {
 	case "touch":
 		msg = &actor.Touch{}
 	case "batch":
-		if !st.isFar { // it is no protobuf message
-			msg = batch{msg}
-		}
+		msg = batch{msg}
+	case "answered batch":
+		msg = answeredBatch{batch{msg}}
 	}
 	reply, err := root.RequestFuture(e.pid, msg, patience).Result()
 	p.record(sequence, p.describe(reply), err)

@@ -5,6 +5,7 @@ package likeness
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -96,10 +97,11 @@ var habits = map[string]verb{
 	"panic at the stop": func(p *puppet, _ actor.Context, _ *actor.PID) { p.panicsAtStop = true },
 }
 
-// sparingTop keeps the application from ending as completed, after which nobody is served and no alarm is due.
+// sparingTop keeps the application from ending as completed, after which nobody is served and no alarm is due. It also spares a
+// worker's own pool, whose Stop would wait for its caller.
 func sparingTop(stop verb) verb {
 	return func(p *puppet, c actor.Context, to *actor.PID) {
-		if to.GetId() != p.name {
+		if to.GetId() != p.name && !strings.HasPrefix(c.Self().GetId(), to.GetId()+"/router/") {
 			stop(p, c, to)
 		}
 	}
