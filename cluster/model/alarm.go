@@ -123,7 +123,7 @@ var alarmKinds = []AlarmKind{
 		Name: AlarmNoCandidate, Severity: Critical, UnitDown: true, NeedsOperator: true,
 		Remedy: "start a candidate, or fix the failure and run: gendac clear UNIT",
 	},
-	{Name: AlarmNotActive, Severity: Critical, UnitDown: true, Remedy: "this should end without help; if it lasts, run: gendac why UNIT"},
+	{Name: AlarmNotActive, Severity: Critical, UnitDown: true, Remedy: "if it lasts, run: gendac why UNIT"},
 	{Name: AlarmAwaitsCommand, Severity: Critical, UnitDown: true, NeedsOperator: true},
 	{Name: AlarmStopFailed, Severity: Critical, UnitDown: true},
 	{Name: AlarmFenceRequired, Severity: Critical, UnitDown: true},

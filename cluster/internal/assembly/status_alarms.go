@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -62,6 +63,9 @@ func (k knowledge) alarms() []admin.Alarm {
 func (k knowledge) advised(a model.Alarm) admin.Alarm {
 	known := a.Kind()
 	told := admin.Alarm{Severity: known.Severity, Name: a.Name, Since: k.alarmed[model.Alarm{Unit: a.Unit, Name: a.Name}], Text: a.String(), Remedy: known.Remedy}
+	if o := k.records.Orders[a.Unit].Order; a.Name == planner.NotActive && o != nil && isHeldInMaintenance(o) {
+		told.Remedy = "nothing restarts or fails over during a maintenance: start the unit's member if it is down, or end the maintenance with gendac unmaintain"
+	}
 	if a.Unit != (model.Unit{}) {
 		told.Unit = a.Unit.String()
 		told.Remedy = strings.ReplaceAll(told.Remedy, "UNIT", told.Unit)
@@ -70,6 +74,14 @@ func (k knowledge) advised(a model.Alarm) admin.Alarm {
 		told.Text = lastKnown + told.Text
 	}
 	return told
+}
+
+// isHeldInMaintenance reports whether a unit is in maintenance on the member that is its active, or was so last.
+func isHeldInMaintenance(o *model.Order) bool {
+	if last := cmp.Or(o.Active, o.Previous); last != nil {
+		return o.Maintenance.Covers(last.Member.Name)
+	}
+	return o.Maintenance.Covers(o.Last)
 }
 
 // oddities are changes of instances that no controller should make, as each member in contact tells them.

@@ -2,6 +2,7 @@ package assembly
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,6 +29,16 @@ func TestAnAlarmSaysWhatToDo(t *testing.T) {
 	}
 	if err != nil || !slices.Equal(o.Alarms, want) || o.Listed || len(o.Status.Instances) != 0 {
 		t.Errorf("got %+v, %v", o, err)
+	}
+}
+
+func TestAUnitInMaintenanceIsNotSaidToRecoverByItself(t *testing.T) {
+	for member, want := range map[string]string{"a1": "gendac unmaintain", "b1": "if it lasts, run: gendac why pair"} {
+		k := aPair(t)
+		k.records.Orders[pair].Order.Maintenance = &model.Maintenance{Members: []string{member}}
+		if got := k.advised(model.Alarm{Unit: pair, Name: planner.NotActive}).Remedy; !strings.HasSuffix(got, want) {
+			t.Errorf("in maintenance on %s: %s", member, got)
+		}
 	}
 }
 
