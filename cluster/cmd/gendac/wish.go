@@ -25,23 +25,25 @@ type verb struct {
 	long  string
 	what  model.Asked
 	back  bool // it takes back what another verb has asked for
+
+	watches bool // the command watches whether the member's units start elsewhere
 }
 
 var verbs = []verb{
 	{
-		use: "block MEMBER", what: model.Block, short: "Move all units off a member, and keep it empty",
+		use: "block MEMBER", what: model.Block, watches: true, short: "Move all units off a member, and keep it empty",
 		long: `block empties a member, for example before an upgrade. Its active units move gracefully to a standby or another member. The
 member stays empty until "gendac unblock" or --until, even if it restarts.`,
 	},
 	{use: "unblock MEMBER", what: model.Block, back: true, short: "Let a blocked member have units again"},
 	{
-		use: "drain MEMBER", what: model.Drain, short: "Empty a member by a deadline",
+		use: "drain MEMBER", what: model.Drain, watches: true, short: "Empty a member by a deadline",
 		long: `drain empties a member as block does, until "gendac undrain". If units remain at the --deadline, the drain fails and names
 them, and the member may take units again.`,
 	},
 	{use: "undrain MEMBER", what: model.Drain, back: true, short: "Let a drained member have units again"},
 	{
-		use: "unpermit UNIT MEMBER", what: model.Bar, short: "Keep one group or unit away from a member",
+		use: "unpermit UNIT MEMBER", what: model.Bar, watches: true, short: "Keep one group or unit away from a member",
 		long: `unpermit moves a group, or one of its copies (GROUP/COPY), away from a member and keeps it away until "gendac permit".`,
 	},
 	{use: "permit UNIT MEMBER", what: model.Bar, back: true, short: "Let a group or unit run on a member again"},
@@ -204,7 +206,11 @@ func (v verb) run(cmd *cobra.Command, f wishFlags, w model.Wish) error {
 		if f.until > 0 {
 			w.Until = time.Now().Add(f.until)
 		}
-		w, err = askFor(cmd, controls, w, f.wait)
+		if v.watches && f.wait > 0 {
+			w, err = askToEmpty(cmd, order(f.addr, f.reason), w, f.wait)
+		} else {
+			w, err = askFor(cmd, controls, w, f.wait)
+		}
 	}
 	if err != nil {
 		return failed(cmd, err)
@@ -259,7 +265,7 @@ func awaitTelling(ctx context.Context, controls admin.Controls, id uint64, tell 
 	}
 }
 
-// unfulfilled is a wish that has ended without being done, or has lost a handover.
+// unfulfilled is a wish that has ended without being done, has lost a handover, or has left a unit down.
 type unfulfilled struct{ model.Wish }
 
 func (u *unfulfilled) Error() string { return told(u.Wish) }
