@@ -41,6 +41,7 @@ const (
 	shunned                          // the thin members have no links to the member; by itself that excuses nothing
 
 	troubled = impaired | down | stateless
+	anyCause = ^causeKind(0)
 )
 
 const forever = time.Duration(math.MaxInt64)

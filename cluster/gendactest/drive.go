@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -19,7 +20,8 @@ import (
 // A drive is the disk of one name. It outlives the processes of that name.
 type drive struct {
 	id     uint64
-	parent *drive // of the folder of a user's group: the disk that it is on
+	speed  *diskSpeed // nil: writes take no time. A folder goes by its parent
+	parent *drive     // of the folder of a user's group: the disk that it is on
 
 	mu      sync.Mutex
 	kept    genleader.Stored
@@ -29,6 +31,25 @@ type drive struct {
 	slow    time.Duration     // what each write takes; zero unless a fault slows it down
 	owner   *storage          // the latest process
 	groups  map[string]*drive // the folders of users' groups
+}
+
+// A diskSpeed is how long the healthy disks of a run take for a write.
+type diskSpeed struct {
+	seed    uint64
+	longest atomic.Int64 // a time.Duration
+}
+
+// draw returns how long a write that begins now takes to become durable, and how much later its process learns that.
+func (s *diskSpeed) draw(driveID uint64) (untilDurable, untilKnown time.Duration) {
+	if s == nil {
+		return 0, 0
+	}
+	d := chance(s.seed, driveID, uint64(time.Now().UnixNano()))
+	takes := d.between(0, time.Duration(s.longest.Load()), time.Microsecond)
+	if d.roll(4) == 0 {
+		return takes / 2, takes / 2
+	}
+	return takes, 0
 }
 
 // open gives the disk to a process. What an earlier one still writes is lost.
@@ -55,7 +76,7 @@ func (d *drive) stall(last time.Duration) {
 func (r *run) driveOf(name string) *drive {
 	if r.drives[name] == nil && !r.inMemory {
 		r.lastDrive++
-		r.drives[name] = &drive{id: r.lastDrive, groups: map[string]*drive{}}
+		r.drives[name] = &drive{id: r.lastDrive, speed: &r.disks, groups: map[string]*drive{}}
 	}
 	return r.drives[name]
 }
@@ -121,18 +142,25 @@ func (s *storage) write(keep func(d *drive) error) error {
 	device.mu.Lock()
 	takes := max(device.slow, time.Until(device.stalled))
 	device.mu.Unlock()
-	if takes > 0 {
-		select {
-		case <-time.After(takes):
-		case <-s.lost:
-		}
-	}
+	untilDurable, untilKnown := device.speed.draw(d.id)
+	s.wait(takes + untilDurable)
+	defer s.wait(untilKnown)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.owner != s {
 		return errKilled
 	}
 	return keep(d)
+}
+
+// wait returns after a time, or when the process has ended.
+func (s *storage) wait(takes time.Duration) {
+	if takes > 0 {
+		select {
+		case <-time.After(takes):
+		case <-s.lost:
+		}
+	}
 }
 
 func (s *storage) Save(writes []genleader.Write) error {

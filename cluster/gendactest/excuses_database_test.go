@@ -26,6 +26,26 @@ func TestAFaultJustOutsideADatabasesExcuseIsFound(t *testing.T) {
 	}
 }
 
+// A halt releases a synchronous standby from its duty to take over: see audit.stops. Nothing near that does.
+func TestAStandbyThatIsNotHaltedWhileSynchronousHasToTakeOver(t *testing.T) {
+	long.Test(t)
+	for name, c := range map[string]struct {
+		synchronous     bool
+		script, planted string
+	}{
+		"the halt is over before the stop": {true, "1s halt db for 1s\n9s kill a1 for 60s", "10s halt db for 1h"},
+		"it stops for another command":     {true, "9s kill a1 for 60s\n10s block b1 for 2s", "10s halt db for 1h"},
+		"it is asynchronous":               {false, "9s kill a1 for 60s\n10s halt db for 2s", "11s unpermit db b1 for 1h"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			out, _ := (&database{synchronous: c.synchronous}).play(t, "", c.script, plant(t, c.planted))
+			if len(out.problems) == 0 || !strings.Contains(out.problems[0].text, "b1 was in step") {
+				t.Errorf("%v, want an outage for b1\n%s", out.problems, out.timeline())
+			}
+		})
+	}
+}
+
 func TestAnAlarmMayStayOnlyForWhatAChangedSpecificationCannotHave(t *testing.T) {
 	for _, c := range []struct {
 		fields, alarm    string

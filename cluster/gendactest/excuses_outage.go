@@ -100,14 +100,18 @@ func (o outage) isFit(member string) bool {
 	return !isDeclined && !o.since(troubled|sentAway, member, o.from) && !o.run.isAvoided(o.unit, member) && o.hasRoom(member)
 }
 
-// isAvoided says whether the backoff of a unit's failures on a member may still run. A restart in place has none, except that a
-// service may have lost its data.
-func (r *run) isAvoided(u spec.Unit, member string) bool {
-	kind, backoff := givenUp, firstBackoff
+// backsOffAfter returns the failures that have a backoff. A restart in place has none, except that a service may have lost its data.
+func backsOffAfter(u spec.Unit) causeKind {
 	if u.Services != nil {
-		kind = failed
+		return failed
 	}
-	for _, c := range r.causes.like(cause{kind, member, u.Name.String(), 0, r.now()}) {
+	return givenUp
+}
+
+// isAvoided says whether the backoff of a unit's failures on a member may still run.
+func (r *run) isAvoided(u spec.Unit, member string) bool {
+	backoff := firstBackoff
+	for _, c := range r.causes.like(cause{backsOffAfter(u), member, u.Name.String(), 0, r.now()}) {
 		if r.now() < c.from+backoff {
 			return true
 		}

@@ -100,11 +100,15 @@ func (c nearMiss) isFound(t *testing.T, kind string, within time.Duration) {
 
 func TestAStopJustOutsideAnExcuseIsFound(t *testing.T) {
 	two, lanes := shopOf(tillGroup, reportGroup), shopOf(lanesGroup)
+	balancing := shopOf(lanesGroup + ", rebalance_after: 1s")
 	for name, c := range map[string]nearMiss{
 		"a restart on workers":             {serversAndWorkers, "", "2s restart till"},
 		"a move between even workers":      {serversAndWorkers, "0s move till worker1", "12s move till worker2"},
-		"a rebalance of an even load":      {lanes, "1s rebalance", "2s move till/1 m3"},
-		"an even load, and a slow member":  {lanes, "1s rebalance\n1s latency m3 for 4s by 10ms", "2s move till/1 m3"},
+		"a rebalance is over":              {lanes, "1s rebalance", "3s move till/1 m3"},
+		"a group that does not balance":    {lanes, "0s leave m1 for 1s", "2s move till/1 m3"},
+		"a move at rest":                   {balancing, "", "2s move till/1 m3"},
+		"a move long after a disturbance":  {balancing, "0s latency m3 for 1s by 10ms", "12s move till/1 m3"},
+		"more moves than the budget has":   {balancing, "0s latency m3 for 1s by 10ms", "2s move till/1 m3\n2.3s move till/1 m2\n2.6s move till/1 m3\n2.9s move till/1 m2"},
 		"a restart under an uneven load":   {shopOf(lanesGroup + ", rebalance_after: 1h"), "0s block m3 for 1s", "4s restart till/1"},
 		"the better tier is down":          {shopOf(tieredGroup), "0s leave m2 for 9s", "6s restart till"},
 		"a restart in place of a return":   {shopOf(tieredGroup + ", return_after: 1h"), "0s block m2 for 1s", "4s restart till"},

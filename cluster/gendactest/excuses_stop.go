@@ -25,7 +25,7 @@ const (
 	byEviction  excuse = "being sent away"
 	byHalt      excuse = "a halt"
 	byReturn    excuse = "a better tier"
-	byBalance   excuse = "an uneven load"
+	byBalance   excuse = "the budget of moves"
 	byOtherUnit excuse = "another unit"
 	byCommand   excuse = "a command"
 	byVersion   excuse = "an apply"

@@ -66,6 +66,12 @@ func (r *run) inflict(f fault) (end func(), err error) {
 		r.clocks[f.on[0]] = f.by.Seconds()
 		r.judge.note("from its next start on, the clock of %s is %+.0f%% fast", f.on[0], f.by.Seconds())
 		return nil, nil
+	case diskTime:
+		r.judge.note("each write to a disk takes up to %v", f.by)
+		r.disks.longest.Store(int64(f.by))
+		return nil, nil
+	case powerCut:
+		return r.cutAllPower()
 	case upgrade, downgrade:
 		return r.changeRelease(f)
 	case "join":

@@ -183,21 +183,11 @@ func (r *run) loseZone(zone string) (end func(), err error) {
 		return nil, errors.New("the zone may have a majority, and the state is in memory")
 	}
 	r.judge.note("zone %s is lost", zone)
-	var ends []func()
+	var lost []*Member
 	for _, name := range zonesOf(r.spec, slices.Sorted(maps.Keys(r.spec.Members)))[zone] {
-		m, box, over := r.members[name], r.machines[name], r.causes.open(cause{kind: kind, member: name})
-		if r.inMemory && box.rejoined == nil {
-			box.rejoined = r.causes.open(cause{kind: stateless | kind&zoned, member: name})
-		}
-		m.die(poweredOff)
-		box.down++
-		ends = append(ends, func() { r.again(m, "kill", over) })
+		lost = append(lost, r.members[name])
 	}
-	return func() {
-		for _, end := range ends {
-			end()
-		}
-	}, nil
+	return r.switchOff(lost, kind), nil
 }
 
 // bearsZone reports whether the voters can be chosen so that no zone has half of them.

@@ -49,6 +49,7 @@ type stay struct {
 	ended    time.Duration // when
 
 	began, left  time.Duration // when it entered its role, and was told to leave it
+	ready        time.Duration // when its Start returned
 	lost         time.Duration // when its process ended while it ran; zero: it did not
 	origin       *stay         // the stay that got the definition by which this one runs
 	lapsed       bool          // the lease had run out when the instance was told to leave
@@ -212,6 +213,7 @@ func (j *judge) entered(s *stay) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	s.runs = true
+	s.ready = j.run.now()
 }
 
 // crashes takes a copy of a stay, as present returns it.

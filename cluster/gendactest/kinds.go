@@ -30,7 +30,7 @@ const (
 type kind struct {
 	on        []noun
 	lasts, by bool
-	undrawn   bool // only a script that somebody has written has it: it suspends what the judges expect
+	undrawn   bool // users' seeds do not draw it: it suspends what the judges expect, or would change what their seeds do
 	often     int  // how often a seed draws it without Operations. Users' tests depend on what their seeds draw: never change it
 }
 
@@ -63,6 +63,10 @@ var kinds = map[string]kind{
 	"crash":       {on: []noun{aPlace}, often: 2},
 	"fail-stop":   {on: oneUnit, lasts: true},
 	"break-fence": {lasts: true},
+
+	diskTime:     {by: true, undrawn: true},
+	powerCut:     {lasts: true, undrawn: true},
+	loseMinority: {undrawn: true},
 
 	"join":      {on: []noun{aJoiner}},
 	"depart":    {on: []noun{anAdmitted}},

@@ -115,7 +115,7 @@ func TestOperationsOnDatabases(t *testing.T) {
 		d := &database{synchronous: seed%2 == 0, volatile: seed%4 == 1}
 		s, c := parse(t, []string{pairOfDatabases, pairOfDatabases, trioOfDatabases}[seed%3]), d.settings()
 		c.total = total
-		d.playSeed(t, c, s, drawForDatabase(seed, c, s))
+		d.playSeed(t, c, s, withLastLoss(withPowerCut(drawForDatabase(seed, c, s), c)))
 	}
 	t.Log(total)
 	for _, what := range []string{"empty-data", "old-data", "crash", "maintain", "force"} {

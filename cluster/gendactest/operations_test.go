@@ -158,7 +158,7 @@ func TestOperations(t *testing.T) {
 	if *seedCount >= 8 && k.total.Reminders == 0 {
 		t.Error("no seed has had a reminder fire")
 	}
-	for _, what := range slices.Concat([]string{"store-move", burst, reusedAddress, idleEnd}, mishapVerbs, treeMishaps, payoutDraws) {
+	for _, what := range slices.Concat([]string{powerCut, loseMinority, "store-move", burst, reusedAddress, idleEnd}, mishapVerbs, treeMishaps, payoutDraws) {
 		if *seedCount >= 200 && total.struck[what] == 0 {
 			t.Errorf("no seed has struck %s", what)
 		}
@@ -170,12 +170,34 @@ func TestOperations(t *testing.T) {
 	}
 }
 
+// withPowerCut gives the disks of a seed their speed, and cuts the power in half of the seeds. The cut comes late, since it leaves other
+// faults little to strike.
+func withPowerCut(s script, c *settings) script {
+	if c.inMemory {
+		return s
+	}
+	const ms = time.Millisecond
+	d := chance(s.seed, numberOf(diskTime))
+	s.faults = append(slices.Clone(s.faults), fault{what: diskTime, by: pick(&d, []time.Duration{3 * ms, 10 * ms, 20 * ms, 20 * ms})})
+	if d.roll(2) == 0 {
+		s.faults = append(s.faults, fault{at: d.between(c.within/2, c.within, ms), what: powerCut, last: d.between(50*ms, 2*time.Second, ms)})
+	}
+	slices.SortStableFunc(s.faults, byTime)
+	return s
+}
+
+func withLastLoss(s script) script {
+	s.faults = append([]fault{{what: loseMinority}}, s.faults...)
+	return s
+}
+
 func playSeed(t *testing.T, seed uint64, c *settings, s *spec.Spec, apps app.Registry) {
 	playScript(t, drawOperations(seed, c, s), c, s, apps)
 }
 
 func playScript(t *testing.T, script script, c *settings, s *spec.Spec, apps app.Registry) {
 	atRest(excused.measure)(c)
+	script = withLastLoss(withPowerCut(script, c))
 	if seed := script.seed; *brief {
 		out := play(t, c, s, apps, script)
 		if c.total.add(out.tally); len(out.problems) > 0 {

@@ -44,6 +44,8 @@ type settings struct {
 	configure func(name string, upgraded bool) (node.Config, error)
 	// hasFaultyCode is true if the test plants faults in its applications, so that a Stop that hangs is no finding.
 	hasFaultyCode bool
+	// serves, if it is not nil, is a call that has to succeed through each member that survives lose-minority.
+	serves func(context.Context, *Member) error
 	// wallError is platform.Site.WallError.
 	wallError func(member string) time.Duration
 	// onPetition, if it is not nil, is told of each request for admission, with the name of the member at its address.

@@ -109,15 +109,20 @@ func (r *run) retire(box *machine, m *Member) {
 	}
 }
 
-// countsOnVote says whether the cluster's group or a user's may need the vote of a member, as the leader sees them.
-func countsOnVote(leader *Member, name string) bool {
+// viewsOf returns the leader's views of the cluster's group, and of the users' groups that follow its members.
+func viewsOf(leader *Member) []genleader.View {
 	views := []genleader.View{leader.view()}
 	for group, replica := range leader.core.Groups.Running() {
 		if leader.core.Groups.Follows(group) {
 			views = append(views, replica.View())
 		}
 	}
-	return slices.ContainsFunc(views, func(view genleader.View) bool {
+	return views
+}
+
+// countsOnVote says whether the cluster's group or a user's may need the vote of a member, as the leader sees them.
+func countsOnVote(leader *Member, name string) bool {
+	return slices.ContainsFunc(viewsOf(leader), func(view genleader.View) bool {
 		return view.Changing || slices.ContainsFunc(view.Voters, func(v genleader.Member) bool { return v.Name == name })
 	})
 }

@@ -49,6 +49,7 @@ type run struct {
 	downSince   map[model.Unit]time.Duration // of the units that could run and do not
 	mayBePaused bool                         // by max_lost
 	kept        account
+	beforeCuts  []acknowledged // the writes that power cuts have made
 }
 
 // A site is the machines of a run, and the latest version of their specification. It belongs to the driver.
@@ -63,6 +64,7 @@ type site struct {
 	names       []string // of all members that the run may have
 	machines    map[string]*machine
 	drives      map[string]*drive
+	disks       diskSpeed
 	lastDrive   uint64             // the id of the newest drive
 	clocks      map[string]float64 // by how many percent the clock of a name is fast
 	packedFiles map[*spec.Spec]*store.Specification
@@ -142,6 +144,7 @@ func newRun(c *settings, s *spec.Spec, apps app.Registry, script script) *run {
 		},
 	}
 	r.net, r.judge, r.causes.now = newNetwork(r.seed, c.links), newJudge(r), r.now
+	r.disks.seed = r.seed
 	r.judge.admit(s)
 	r.judge.beginEra()
 	go r.net.carry(r.over)
@@ -190,7 +193,7 @@ func (r *run) drive() {
 		}
 	}
 	for _, f := range r.script.faults {
-		if f.what == "clock" && f.at == 0 {
+		if f.isPreset() {
 			r.strike(f)
 		}
 	}
@@ -200,7 +203,7 @@ func (r *run) drive() {
 	}
 	r.opened = r.now()
 	for _, f := range r.script.faults {
-		if f.what != "clock" || f.at > 0 {
+		if !f.isPreset() && f.what != loseMinority {
 			r.plan(r.opened+f.at, func() { r.strike(f) })
 		}
 	}
@@ -211,8 +214,10 @@ func (r *run) drive() {
 	r.loading.Store(false)
 	r.calls.Wait()
 	if settled {
+		r.judgeCuts()
 		r.judgeWrites()
 		r.look(true)
+		r.endWithLoss()
 	}
 	if r.operations {
 		r.judge.judgeStops()

@@ -28,6 +28,9 @@ type fault struct {
 	by   time.Duration // for each write, frame or kB; of clock: in each 100 s
 }
 
+// isPreset says whether a fault holds from before the members start.
+func (f fault) isPreset() bool { return f.at == 0 && (f.what == "clock" || f.what == diskTime) }
+
 func byTime(a, b fault) int { return cmp.Compare(a.at, b.at) }
 
 func (f fault) String() string {

@@ -44,6 +44,10 @@ func playTickets(t *testing.T, seed uint64, total tally) {
 		Load(700*time.Millisecond, a.work), Invariant("jobs", a.audit),
 	})
 	c.total = total
+	c.serves = func(ctx context.Context, m *Member) error {
+		_, err := o.sellOne(ctx, m)
+		return err
+	}
 	what := parse(t, strings.Replace(ticketSite, "MEMBERS", ticketMembers[seed%uint64(len(ticketMembers))], 1))
 	s, names := drawOperations(seed, c, what), slices.Sorted(maps.Keys(staffed(what).Members))
 	for i, name := range names {

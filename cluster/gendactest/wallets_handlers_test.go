@@ -18,6 +18,10 @@ import (
 func (k *teller) playWithDrawnCode(t *testing.T, s script, c *settings, what *spec.Spec, config entity.Config) {
 	servers := app.Registry{"wallet": banktest.AppWith(config, k.poison.swallow)}
 	handlers := app.Registry{"wallet": banktest.HandlersWith(config, k.poison.swallow)}
+	c.serves = func(ctx context.Context, m *Member) error {
+		_, err := banktest.Read(ctx, entity.In("wallets", m.Active))
+		return err
+	}
 	d := chance(s.seed, 7, 2)
 	if d.roll(2) == 0 {
 		playScript(t, s, c, what, servers)

@@ -1,0 +1,85 @@
+package gendactest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// The verbs of scripts that test what is on the disks.
+const (
+	diskTime = "disk-time"
+	powerCut = "power-cut"
+)
+
+// cutWithin is how long a power cut waits for acknowledged writes.
+const cutWithin = 200 * time.Millisecond
+
+// cutAllPower switches all machines off at the instant at which a write is acknowledged, while further writes are on their way.
+func (r *run) cutAllPower() (end func(), err error) {
+	if r.inMemory {
+		return nil, errors.New("the state is in memory")
+	}
+	r.writeUntilCut()
+	r.judge.note("all machines lose power")
+	return r.switchOff((&Cluster{run: r}).Members(), down), nil
+}
+
+// writeUntilCut writes to the dictionary through all members. It returns with one of the first acknowledgements, or after cutWithin.
+func (r *run) writeUntilCut() {
+	ctx, cancel := context.WithTimeout(context.Background(), cutWithin)
+	defer cancel()
+	acks, began := make(chan acknowledged), r.now()
+	for _, m := range (&Cluster{run: r}).Members() {
+		r.calls.Go(func() {
+			for n := 0; ctx.Err() == nil; n++ {
+				key := fmt.Sprintf("gendactest/%v/%s/%d", began, m.Name(), n)
+				if _, err := m.Dict().Store(ctx, key, nil); err != nil {
+					return
+				}
+				select {
+				case acks <- acknowledged{key, r.now()}:
+				case <-ctx.Done():
+				}
+			}
+		})
+	}
+	d := chance(r.seed, numberOf(powerCut), uint64(began))
+	for range 1 + d.roll(8) {
+		select {
+		case a := <-acks:
+			r.beforeCuts = append(r.beforeCuts, a)
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// judgeCuts looks for the writes that were acknowledged just before the power cuts.
+func (r *run) judgeCuts() {
+	for _, a := range r.beforeCuts {
+		if _, found := (&Cluster{run: r}).Find(a.key); !found {
+			r.judge.find("lost", "the write %s is lost in a power cut. It was acknowledged at %.3fs", a.key, a.at.Seconds())
+		}
+	}
+}
+
+// switchOff cuts the power of some machines, and returns what starts their members again.
+func (r *run) switchOff(members []*Member, kind causeKind) (end func()) {
+	var ends []func()
+	for _, m := range members {
+		box, over := r.machines[m.Name()], r.causes.open(cause{kind: kind, member: m.Name()})
+		if r.inMemory && box.rejoined == nil {
+			box.rejoined = r.causes.open(cause{kind: stateless | kind&zoned, member: m.Name()})
+		}
+		m.die(poweredOff)
+		box.down++
+		ends = append(ends, func() { r.again(m, "kill", over) })
+	}
+	return func() {
+		for _, end := range ends {
+			end()
+		}
+	}
+}
