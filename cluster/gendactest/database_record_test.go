@@ -172,7 +172,7 @@ func TestOperationsOnDatabasesWithoutTheirRecord(t *testing.T) {
 	}
 	t.Log(total)
 	for _, what := range []string{"lose-state", "restore-state"} {
-		if total.lacks(what, *firstSeed, seeds, 20) {
+		if total.lacks(what, *firstSeed, seeds, seedsOfCI/10) {
 			t.Errorf("no seed has struck %s", what)
 		}
 	}

@@ -14,7 +14,8 @@
 //
 // Run fails the test if two instances can act at once, an epoch does not rise, something acts after its role has ended, an
 // acknowledged write is lost, an application does not stop in time or leaks a goroutine, an Invariant fails, or the cluster does not
-// recover after the last fault. With [Operations], scripts include operator actions, and a needless stop or outage fails the test
+// recover after the last fault, or takes no write then.
+// With [Operations], scripts include operator actions, and a needless stop or outage fails the test
 // too.
 //
 // A seed fixes the faults, their times and the latencies. The Go scheduler orders simultaneous events, which rarely changes a run.

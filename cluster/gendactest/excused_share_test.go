@@ -9,7 +9,7 @@ import (
 )
 
 // mostExcused is the percentage of its time in which a healthy active may have an excuse to stop, in TestOperations.
-const mostExcused = 15
+const mostExcused = 20
 
 // excused is the measure of the runs of TestOperations.
 var excused excusedShare

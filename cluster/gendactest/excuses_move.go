@@ -88,7 +88,7 @@ func (s stop) isAtRest(u spec.Unit) bool {
 	if r.causes.has(cause{redefined, "", u.Group, 0, s.at}) {
 		from -= u.MinHealthy.Std()
 	}
-	isDisturbed := s.lastDisturbance() > max(0, from-r.aftermath()) || r.causes.has(cause{kind: troubled, from: from, to: s.at - 1})
+	isDisturbed := s.lastDisturbance() > max(0, from) || r.causes.has(cause{kind: troubled | resized, from: from - r.aftermath(), to: s.at - 1})
 	mayBackOff := r.causes.has(cause{kind: backsOffAfter(u), from: from - longestBackoff, to: s.at})
 	return !isDisturbed && !mayBackOff && !slices.ContainsFunc(s.roles, func(other *stay) bool {
 		isForThisMove := other.start.Role == app.Standby && other.began >= from

@@ -13,7 +13,7 @@ import (
 
 var errCrash = errors.New("gendactest: told to crash")
 
-// errNotYet means that a fault would destroy the state of the cluster now. It is tried again.
+// errNotYet means that a fault would destroy the state of the cluster now, or would show nothing. It is tried again.
 var errNotYet = errors.New("the other members do not have all of the state")
 
 // postponed is for how long such a fault is tried.
@@ -71,7 +71,7 @@ func (r *run) inflict(f fault) (end func(), err error) {
 		r.disks.longest.Store(int64(f.by))
 		return nil, nil
 	case powerCut:
-		return r.cutAllPower()
+		return r.cutAllPower(f)
 	case upgrade, downgrade:
 		return r.changeRelease(f)
 	case "join":

@@ -34,6 +34,7 @@ var turns sync.Mutex
 // It fails the test at the first run that breaks a
 // rule of the package documentation, and prints the problem, a timeline and the shortest script that reproduces it. It also logs how
 // many faults of each kind were injected ("struck"), and how many were skipped, for example because their member was down.
+// And it logs how many writes and calls the checks have seen.
 //
 // The specification needs no addresses. An open type gets five processes in three zones; to choose your own, use Members or s.With.
 // An application with a command needs a stand-in in apps.
@@ -53,7 +54,7 @@ func Run(t *testing.T, s *spec.Spec, apps app.Registry, options ...Option) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { t.Logf("gendactest: %v", c.total) }()
+	defer func() { t.Logf("gendactest: %v\n%v", c.total, c.seen) }()
 	for _, script := range scripts {
 		if testing.Verbose() { // a panic would hide it
 			t.Logf("gendactest: seed %d", script.seed)
@@ -66,6 +67,7 @@ func Run(t *testing.T, s *spec.Spec, apps app.Registry, options ...Option) {
 
 func defaults(options []Option) *settings {
 	c := &settings{seeds: 20, first: 1, within: 30 * time.Second, every: 3 * time.Second, patience: 3 * time.Minute, total: newTally()}
+	c.seen = &evidence{}
 	c.counts = map[string]int{}
 	for _, option := range options {
 		option(c)

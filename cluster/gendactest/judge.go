@@ -267,6 +267,7 @@ func Act(ctx *app.Context) {
 	case s.member.dead.Load():
 		runtime.Goexit()
 	case !s.member.paused.Load():
+		s.member.run.seen.acts.Add(1)
 		s.member.run.judge.acted(s)
 	}
 }

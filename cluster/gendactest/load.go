@@ -2,10 +2,8 @@ package gendactest
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -72,8 +70,8 @@ func (r *run) look(rest bool) {
 func (r *run) load() {
 	r.loading.Store(true)
 	loads := r.loads
-	if r.writes != nil {
-		loads = append(slices.Clip(loads), load{200 * time.Millisecond, r.write})
+	for _, w := range r.writes {
+		loads = append(slices.Clip(loads), load{writeInterval, func(ctx context.Context, m *Member) { _ = r.write(ctx, m, w) }})
 	}
 	for i, l := range loads {
 		r.calls.Go(func() { r.repeat(uint64(i), l) })
@@ -92,58 +90,10 @@ func (r *run) repeat(which uint64, l load) {
 		r.calls.Go(func() {
 			ctx, cancel := context.WithTimeout(context.Background(), callTime)
 			defer cancel()
+			if which < uint64(len(r.loads)) {
+				r.seen.loadCalls.Add(1)
+			}
 			l.call(ctx, members[d.roll(len(members))])
 		})
-	}
-}
-
-// An account is what was written by a Writes, and acknowledged.
-type account struct {
-	mu    sync.Mutex
-	last  int
-	acked []acknowledged
-}
-
-type acknowledged struct {
-	key string
-	at  time.Duration
-}
-
-func (r *run) write(ctx context.Context, m *Member) {
-	r.kept.mu.Lock()
-	r.kept.last++
-	key := fmt.Sprintf("w%d", r.kept.last)
-	r.kept.mu.Unlock()
-	if err := r.writes.write(ctx, m, key); err != nil {
-		return // it may be there or not
-	}
-	r.kept.mu.Lock()
-	defer r.kept.mu.Unlock()
-	r.kept.acked = append(r.kept.acked, acknowledged{key, r.now()})
-}
-
-// judgeWrites asks for everything that was acknowledged.
-func (r *run) judgeWrites() {
-	if r.writes == nil {
-		return
-	}
-	lost := 0
-	for _, a := range r.kept.acked {
-		ctx, cancel := context.WithTimeout(context.Background(), callTime)
-		there, err := r.writes.read(ctx, (&Cluster{run: r}).Members()[0], a.key)
-		cancel()
-		switch {
-		case err != nil:
-			r.judge.find("read", "the write %s cannot be read although all is well: %v", a.key, err)
-			return
-		case !there && lost == 0:
-			r.judge.find("lost", "the write %s is lost. It was acknowledged at %.3fs", a.key, a.at.Seconds())
-			fallthrough
-		case !there:
-			lost++
-		}
-	}
-	if lost > 1 {
-		r.judge.note("%d of %d acknowledged writes are lost", lost, len(r.kept.acked))
 	}
 }

@@ -65,7 +65,10 @@ func (m *Member) Name() string { return m.self.Name }
 func (m *Member) Dict() *gdict.Dict { return m.core.Dict() }
 
 // Active returns a target for calls to the active instance of a unit, as Node.Active does.
-func (m *Member) Active(name string) (*active.Target, error) { return m.core.Active(name) }
+func (m *Member) Active(name string) (*active.Target, error) {
+	m.run.kept.noteTarget(name)
+	return m.core.Active(name)
+}
 
 func (m *Member) view() genleader.View { return m.core.Group().View() }
 

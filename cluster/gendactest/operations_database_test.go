@@ -119,7 +119,7 @@ func TestOperationsOnDatabases(t *testing.T) {
 	}
 	t.Log(total)
 	for _, what := range []string{"empty-data", "old-data", "crash", "maintain", "force"} {
-		if total.lacks(what, *firstSeed, seeds, 50) {
+		if total.lacks(what, *firstSeed, seeds, seedsOfCI/3) {
 			t.Errorf("no seed has struck %s", what)
 		}
 	}

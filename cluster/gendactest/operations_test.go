@@ -21,6 +21,9 @@ var (
 	showLogs  = flag.Bool("logs", false, "TestOperations prints the members' logs of the shortest failing script; with -brief, each failing script and its timeline")
 )
 
+// seedsOfCI is how many seeds the step operations of the check plays. They strike every kind of fault.
+const seedsOfCI = 120
+
 // sites take turns, by seed. Heartbeats are most of the cost of a run, so most sites have a slow timing.
 var sites = []string{
 	`
@@ -135,6 +138,7 @@ func TestOperations(t *testing.T) {
 		playPayouts(t, seed, total)
 		playThin(t, seed, k, total)
 		playTickets(t, seed, total)
+		playWallets(t, seed, k, total)
 		s := parse(t, siteOf(seed))
 		if *onlySite != "" && s.Cluster != *onlySite {
 			continue
@@ -145,32 +149,31 @@ func TestOperations(t *testing.T) {
 		})
 		c.inMemory, c.total = seed/uint64(len(sites))%7 == 1, total
 		playSeed(t, seed, c, s, services())
-		playWallets(t, seed, k, total)
 	}
 	t.Logf("%v; wallets: %+v", total, k.total)
 	t.Log(&excused)
 	if *onlySite != "" {
 		return
 	}
-	if *seedCount >= 200 && excused.percent() >= mostExcused {
+	if *seedCount >= seedsOfCI && excused.percent() >= mostExcused {
 		t.Errorf("the judge excuses too much, want under %d %%: %v", mostExcused, &excused)
 	}
 	if *seedCount >= 8 && k.total.Reminders == 0 {
 		t.Error("no seed has had a reminder fire")
 	}
 	for _, what := range slices.Concat([]string{powerCut, loseMinority, "store-move", burst, reusedAddress, idleEnd}, mishapVerbs, treeMishaps, payoutDraws) {
-		if *seedCount >= 200 && total.struck[what] == 0 {
+		if *seedCount >= seedsOfCI && total.struck[what] == 0 {
 			t.Errorf("no seed has struck %s", what)
 		}
 	}
 	for what, kind := range kinds {
-		if !kind.undrawn && total.lacks(what, *firstSeed, *seedCount, 200) {
+		if !kind.undrawn && total.lacks(what, *firstSeed, *seedCount, seedsOfCI) {
 			t.Errorf("no seed has struck %s", what)
 		}
 	}
 }
 
-// withPowerCut gives the disks of a seed their speed, and cuts the power in half of the seeds. The cut comes late, since it leaves other
+// withPowerCut gives the disks of a seed their speed, and cuts the power in two of three seeds. The cut comes late, since it leaves other
 // faults little to strike.
 func withPowerCut(s script, c *settings) script {
 	if c.inMemory {
@@ -179,7 +182,7 @@ func withPowerCut(s script, c *settings) script {
 	const ms = time.Millisecond
 	d := chance(s.seed, numberOf(diskTime))
 	s.faults = append(slices.Clone(s.faults), fault{what: diskTime, by: pick(&d, []time.Duration{3 * ms, 10 * ms, 20 * ms, 20 * ms})})
-	if d.roll(2) == 0 {
+	if d.roll(3) > 0 {
 		s.faults = append(s.faults, fault{at: d.between(c.within/2, c.within, ms), what: powerCut, last: d.between(50*ms, 2*time.Second, ms)})
 	}
 	slices.SortStableFunc(s.faults, byTime)

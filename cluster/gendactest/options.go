@@ -27,7 +27,7 @@ type settings struct {
 	applyFile  bool // as node.Config.ApplyFile
 	before     func()
 	loads      []load
-	writes     *writes
+	writes     []*writes
 	invariants []invariant
 	logs       io.Writer
 	placement  map[string]placement.Func
@@ -35,6 +35,7 @@ type settings struct {
 	next       app.Registry                       // of Upgrade
 	ownFaults  map[string]func(*run, fault) error // those that a test carries out itself, by their verbs
 	total      tally                              // of all runs
+	seen       *evidence                          // of all runs
 
 	leaders, nextLeaders []genleader.Declaration
 
@@ -100,10 +101,11 @@ func Load(every time.Duration, call func(ctx context.Context, m *Member)) Option
 }
 
 // Writes checks that no acknowledged write is lost. It calls write with a new key five times a second; write must return nil only if
-// the application has acknowledged the key. A failed write is no failure of the test. After the recovery, read must find every
-// acknowledged key.
+// the application has acknowledged the key. Writes may fail during the faults. After the recovery, read must find every acknowledged key,
+// and a further write must succeed within the Patience, unless the application has completed, or the test has left its store of entities
+// unavailable. Each Writes of a test is checked.
 func Writes(write func(ctx context.Context, m *Member, key string) error, read func(ctx context.Context, m *Member, key string) (bool, error)) Option {
-	return func(c *settings) { c.writes = &writes{write, read} }
+	return func(c *settings) { c.writes = append(c.writes, &writes{write, read}) }
 }
 
 // Invariant adds a check of your own. It runs each second of virtual time, and once after the recovery. An error fails the run.

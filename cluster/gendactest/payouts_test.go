@@ -59,7 +59,7 @@ func playPayouts(t *testing.T, seed uint64, total tally) {
 	desk, store, d := &payDesk{}, &switchedStore{}, chance(seed, 21)
 	kind := entity.Of("wallets", entity.OnCall(onWithdrawal), entity.OnMessage(desk.onPayout), entity.OnCall(onChargeFee), entity.OnCall(onShowFees))
 	begins, lasts := d.between(2*time.Second, 8*time.Second, time.Second), 2*time.Hour
-	if seed%200 == 199 {
+	if seed%200 == 99 {
 		total.struck["payout-hours"]++
 	} else {
 		kind.Config.Remember, kind.Config.Attempts = 8*time.Second, 3

@@ -13,21 +13,25 @@ const (
 	powerCut = "power-cut"
 )
 
-// cutWithin is how long a power cut waits for acknowledged writes.
-const cutWithin = 200 * time.Millisecond
+const (
+	cutWithin = 200 * time.Millisecond // for the writes of one attempt at a power cut
+	cutLatest = 3 * time.Second        // after its time, a power cut comes even if nothing is acknowledged
+)
 
 // cutAllPower switches all machines off at the instant at which a write is acknowledged, while further writes are on their way.
-func (r *run) cutAllPower() (end func(), err error) {
+func (r *run) cutAllPower(f fault) (end func(), err error) {
 	if r.inMemory {
 		return nil, errors.New("the state is in memory")
 	}
-	r.writeUntilCut()
+	if !r.writeUntilCut() && r.now() < r.opened+f.at+cutLatest {
+		return nil, errNotYet
+	}
 	r.judge.note("all machines lose power")
 	return r.switchOff((&Cluster{run: r}).Members(), down), nil
 }
 
-// writeUntilCut writes to the dictionary through all members. It returns with one of the first acknowledgements, or after cutWithin.
-func (r *run) writeUntilCut() {
+// writeUntilCut writes to the dictionary through all members. It returns true with one of the first acknowledgements, or false after cutWithin.
+func (r *run) writeUntilCut() bool {
 	ctx, cancel := context.WithTimeout(context.Background(), cutWithin)
 	defer cancel()
 	acks, began := make(chan acknowledged), r.now()
@@ -39,7 +43,7 @@ func (r *run) writeUntilCut() {
 					return
 				}
 				select {
-				case acks <- acknowledged{key, r.now()}:
+				case acks <- acknowledged{key: key, at: r.now()}:
 				case <-ctx.Done():
 				}
 			}
@@ -51,9 +55,10 @@ func (r *run) writeUntilCut() {
 		case a := <-acks:
 			r.beforeCuts = append(r.beforeCuts, a)
 		case <-ctx.Done():
-			return
+			return false
 		}
 	}
+	return true
 }
 
 // judgeCuts looks for the writes that were acknowledged just before the power cuts.

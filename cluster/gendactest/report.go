@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 )
 
 // A tally counts faults and operations by kind.
@@ -31,6 +32,13 @@ func (t tally) String() string {
 		return cmp.Or(strings.Join(words, ", "), "none")
 	}
 	return "struck: " + list(t.struck) + "; not struck: " + list(t.missed)
+}
+
+// evidence counts what the checks have seen. A check that has seen nothing proves nothing.
+type evidence struct{ writes, acknowledged, loadCalls, acts atomic.Int64 }
+
+func (e *evidence) String() string {
+	return fmt.Sprintf("seen: %d of %d writes acknowledged, %d calls of Load, %d calls of Act", e.acknowledged.Load(), e.writes.Load(), e.loadCalls.Load(), e.acts.Load())
 }
 
 // missed is the kind of problem of a scripted fault that could not be struck.

@@ -211,10 +211,14 @@ func (r *run) drive() {
 	r.load()
 	r.work()
 	settled := r.settle("after the last fault") && r.restore() && r.finishRollout()
+	wellSince := r.now() - (calmLooks-1)*missEvery
 	r.loading.Store(false)
 	r.calls.Wait()
 	if settled {
 		r.judgeCuts()
+		for _, w := range r.writes {
+			r.demandWrite(w, wellSince)
+		}
 		r.judgeWrites()
 		r.look(true)
 		r.endWithLoss()

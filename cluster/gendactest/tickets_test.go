@@ -2,6 +2,7 @@ package gendactest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -46,6 +47,9 @@ func playTickets(t *testing.T, seed uint64, total tally) {
 	c.total = total
 	c.serves = func(ctx context.Context, m *Member) error {
 		_, err := o.sellOne(ctx, m)
+		if isThin := m.links != nil; isThin && errors.Is(err, genleader.ErrUncertain) { // its first call goes to the leader that it knew
+			_, err = o.sellOne(ctx, m)
+		}
 		return err
 	}
 	what := parse(t, strings.Replace(ticketSite, "MEMBERS", ticketMembers[seed%uint64(len(ticketMembers))], 1))

@@ -24,6 +24,9 @@ groups:
 // playWallets plays the seed of TestOperations on walletSite too: one in four with the dictionary, one in four with a store that fails,
 // and one in eight with moves between the two.
 func playWallets(t *testing.T, seed uint64, k *teller, total tally) {
+	if *onlySite != "" && *onlySite != "wallets" {
+		return
+	}
 	if seed%16 == 7 {
 		playChangeOfStore(t, seed)
 	}
