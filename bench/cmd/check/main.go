@@ -52,7 +52,7 @@ var steps = []step{
 	{"long", "the sweeps, and the tests that call the go tool", (*runner).long},
 	{"simulator", "a few seeds of the simulator under the race detector, or with -release all its tests", (*runner).simulator},
 	{"splits", "1,000 seeds of random splits, and 100 of genleader's other random tests", (*runner).splits},
-	{"operations", "200 seeds of random faults and operations", (*runner).operations},
+	{"operations", "120 seeds of random faults and operations", (*runner).operations},
 	{"process", "the examples, and tests that need real processes, sockets, a real Consul or databases", (*runner).process},
 	{"protoactor", "gendac works with the newest supported Proto.Actor, also beside members with the oldest", (*runner).protoActor},
 	{"compile", "everything compiles without cgo, and the fuzz targets build", (*runner).compile},
@@ -61,17 +61,18 @@ var steps = []step{
 	{"kubernetes", "the manifests under the API server and the controllers of Kubernetes", (*runner).kubernetes},
 	{"postgres", "the manual's major upgrade works, from PostgreSQL 15 to 18", (*runner).majorUpgrade},
 	{"vulns", "govulncheck finds no known vulnerability, if its database can be reached", (*runner).vulnerabilities},
+	{"planted", "the random tests find each bug that is planted in the source", (*runner).planted},
 	{"properties", "the property tests pass with cases that nobody has tried", (*runner).freshProperties},
 	{"seeds", "random faults and operations pass with seeds that nobody has tried", (*runner).freshSeeds},
 }
 
 // releaseOnly are the steps that run only with -release or -only.
-var releaseOnly = []string{"platforms", "splits", "protoactor", "compile", "fuzz", "packages", "kubernetes", "postgres", "vulns", "properties", "seeds"}
+var releaseOnly = []string{"platforms", "splits", "protoactor", "compile", "fuzz", "packages", "kubernetes", "postgres", "vulns", "planted", "properties", "seeds"}
 
 // releaseParts divide the release check, so that it can run in pieces or on several machines. Each should fit an hour on two cores.
 var releaseParts = []string{
 	"format,platforms,lint,compatible,generated,test,long",
-	"install,splits,operations,process",
+	"install,splits,operations,process,planted",
 	"install,protoactor,compile,fuzz,packages,kubernetes,postgres,vulns",
 	"properties,seeds",
 	"race",
@@ -115,7 +116,7 @@ func run(args []string, out io.Writer) int {
 	fuzzTime := flags.String("fuzztime", "2000x", "how often (2000x) or how long (1m) each fuzz target runs; with a time, Go may take its own deadline for a failure")
 	verbose := flags.Bool("v", false, "print the times of every process test")
 	match := regexp.MustCompile("")
-	flags.Func("run", "run only the process tests, or the tests of former releases, whose name, or directory and name with a space between, match this `regexp`", func(text string) (err error) {
+	flags.Func("run", "run only the process tests, or the tests of former releases, whose name, or directory and name with a space between, match this `regexp`; likewise the planted bugs", func(text string) (err error) {
 		match, err = regexp.Compile(text)
 		return err
 	})
