@@ -35,7 +35,7 @@ type settings struct {
 	next       app.Registry                       // of Upgrade
 	ownFaults  map[string]func(*run, fault) error // those that a test carries out itself, by their verbs
 	total      tally                              // of all runs
-	seen       *evidence                          // of all runs
+	seen       *evidence                          // what the checks of all runs have seen
 
 	leaders, nextLeaders []genleader.Declaration
 

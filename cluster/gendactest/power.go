@@ -14,7 +14,7 @@ const (
 )
 
 const (
-	cutWithin = 200 * time.Millisecond // for the writes of one attempt at a power cut
+	cutWithin = 200 * time.Millisecond // how long one attempt at a power cut waits for its writes
 	cutLatest = 3 * time.Second        // after its time, a power cut comes even if nothing is acknowledged
 )
 
