@@ -63,7 +63,7 @@ func (r *runner) playBugs(bugs []plantedBug) error {
 
 // playControl wants all seeds to pass on the real source. Otherwise their failure would say nothing about a bug.
 func (r *runner) playControl(f finder, scratch string) error {
-	findings, err := r.playSeeds(f, scratch, "")
+	findings, err := r.playSeeds(f, scratch, map[string]string{})
 	if len(findings) > 0 {
 		return fmt.Errorf("%s fails without the bug:\n%.2000s", f.test, findings[0])
 	}
@@ -75,12 +75,11 @@ func (r *runner) playBug(bug plantedBug, scratch string) error {
 	if err != nil {
 		return err
 	}
-	edited, overlay := filepath.Join(scratch, "edited.go"), filepath.Join(scratch, "overlay.json")
-	replacements, err := json.Marshal(map[string]map[string]string{"Replace": {r.path(bug.file): edited}})
-	if err := errors.Join(err, os.WriteFile(edited, []byte(source), 0o600), os.WriteFile(overlay, replacements, 0o600)); err != nil {
+	edited := filepath.Join(scratch, "edited.go")
+	if err := os.WriteFile(edited, []byte(source), 0o600); err != nil {
 		return err
 	}
-	findings, err := r.playSeeds(bug.by, scratch, overlay)
+	findings, err := r.playSeeds(bug.by, scratch, map[string]string{r.path(bug.file): edited})
 	if err != nil {
 		return err
 	}
@@ -106,9 +105,16 @@ func (bug plantedBug) edit(root string) (string, error) {
 	return strings.Replace(string(source), bug.right, bug.wrong, 1), nil
 }
 
-// playSeeds builds a test, with an overlay unless that is empty, and returns the output of each seed that fails.
-func (r *runner) playSeeds(f finder, scratch, overlay string) (findings []string, err error) {
-	program := filepath.Join(scratch, "planted.test")
+// playSeeds builds a test, with some files replaced by others, and returns the output of each seed that fails.
+func (r *runner) playSeeds(f finder, scratch string, replaced map[string]string) (findings []string, err error) {
+	if f.dir != simulator {
+		replaced[r.path(f.dir, "example_test.go")] = "" // examples may import the whole product, which would be compiled for each bug
+	}
+	program, overlay := filepath.Join(scratch, "planted.test"), filepath.Join(scratch, "overlay.json")
+	text, err := json.Marshal(map[string]map[string]string{"Replace": replaced})
+	if err := errors.Join(err, os.WriteFile(overlay, text, 0o600)); err != nil {
+		return nil, err
+	}
 	if _, err := r.read("env", roomy, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay="+overlay, "-o", program, "./"+f.dir); err != nil {
 		return nil, err
 	}
