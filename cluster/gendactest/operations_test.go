@@ -22,7 +22,7 @@ var (
 )
 
 // seedsOfCI is how many seeds the step operations of the check plays. They strike every kind of fault.
-const seedsOfCI = 120
+const seedsOfCI = 130
 
 // sites take turns, by seed. Heartbeats are most of the cost of a run, so most sites have a slow timing.
 var sites = []string{

@@ -139,5 +139,5 @@ func (r *runner) splits() error {
 
 // operations plays more seeds of the simulations than go test does.
 func (r *runner) operations() error {
-	return r.do("go", "test", "-vet=off", "-timeout=45m", "-run", "^TestOperations", simulator, "-seeds", "120")
+	return r.do("go", "test", "-vet=off", "-timeout=45m", "-run", "^TestOperations", simulator, "-seeds", "130")
 }
