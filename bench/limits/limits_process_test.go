@@ -108,6 +108,8 @@ func TestAcknowledgedWritesOutliveThePageCache(t *testing.T) {
 }
 
 // A paused member reads nothing, so the buffers of its sockets fill. The leader must neither wait for them nor keep all that it has to send.
+//
+//check:release it writes a gigabyte
 func TestFullSocketsHoldUpNoWriteAndPinLittleMemory(t *testing.T) {
 	const megabytes = 512
 	members := start(t, specification(t), t.TempDir())

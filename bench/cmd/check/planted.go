@@ -41,6 +41,9 @@ func (r *runner) playBugs(bugs []plantedBug) error {
 	controls := map[finder]error{}
 	var failures []error
 	for _, bug := range bugs {
+		if err := uninterrupted.Err(); err != nil {
+			return err
+		}
 		if !r.match.MatchString(bug.name) {
 			continue
 		}
