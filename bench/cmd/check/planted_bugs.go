@@ -12,9 +12,9 @@ var (
 	randomSplits  = finder{dir: "behaviours/genleader", test: "TestRandomSplits", flags: "-seed SEED", seeds: 20}
 	randomCrashes = finder{dir: "behaviours/genleader", test: "TestRandomCrashes", flags: "-seed SEED", seeds: 20}
 	randomWaiters = finder{dir: "behaviours/genleader/replicated", test: "TestEveryGrantComesBack", flags: "-seeds 1 -first SEED", seeds: 60}
+	callOrder     = finder{dir: "behaviours/genleader/internal/requests", test: "TestCallsAreRepeatedInOrderOnlyAfterTheNextOpening", seeds: 1}
 	diskModel     = finder{dir: "behaviours/genleader/disk", test: "TestStoreAgainstModel", flags: propertyFlags + " -rapid.checks 10", seeds: 10}
-	randomPlans   = finder{dir: "cluster/planner", test: "TestAtMostOneActiveWhateverHappens", flags: propertyFlags + " -rapid.checks 10", seeds: 10}
-	turnModel     = finder{dir: "actors/entity/internal/turn", test: "TestTheInvariantsHoldForAnyActor", flags: propertyFlags, seeds: 10}
+	turnModel     = finder{dir: "actors/entity/internal/turn", test: "TestTheInvariantsHoldForAnyActor", seeds: 1} // it draws its own cases
 )
 
 var plantedBugs = []plantedBug{
@@ -73,19 +73,19 @@ var plantedBugs = []plantedBug{
 		wrong: "r.stored.State = cmp.Or(r.stored.State, rec.state)",
 	},
 	{
-		name: "planner: a successor does not wait for the stop", by: randomPlans,
+		name: "planner: a successor does not wait for the stop", by: defaultSite,
 		file:  "cluster/planner/internal/vacancy/holder.go",
 		right: "return Verdict{Code: Stopping}",
 		wrong: "return Verdict{Code: Stopped}",
 	},
 	{
-		name: "planner: a safe unit fails over like a fast one", by: randomPlans,
+		name: "planner: a safe unit fails over like a fast one", by: defaultSite,
 		file:  "cluster/planner/internal/vacancy/holder.go",
 		right: "h.State == model.Dead && h.Fast",
 		wrong: "h.State == model.Dead",
 	},
 	{
-		name: "planner: an epoch is used again", by: randomPlans,
+		name: "planner: an epoch is used again", by: defaultSite,
 		file:  "cluster/planner/epochs.go",
 		right: "return floor + 1",
 		wrong: "return max(floor, t.epochsAbove+1)",
@@ -97,10 +97,10 @@ var plantedBugs = []plantedBug{
 		wrong: "Uncertain: false,",
 	},
 	{
-		name: "calls: one is repeated in its own term", by: randomSplits,
+		name: "calls: one overtakes those of the former term", by: callOrder,
 		file:  "behaviours/genleader/internal/requests/core_calls.go",
-		right: "call.sentTerm >= term {",
-		wrong: "call.sentTerm > term {",
+		right: " || c.awaitsOpening(m.Term)",
+		wrong: "",
 	},
 	{
 		name: "calls: a read does not wait for its index", by: randomSplits,
