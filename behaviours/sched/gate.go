@@ -5,7 +5,7 @@
 //  1. While handlers begin, a probe goes through the run queue every few milliseconds. Without handlers, nothing runs.
 //  2. While the probe is overdue, no handler begins. Those that wait go on one by one, in their order.
 //  3. After each probe, handlers may begin again: the longer, the more of its delay was due to goroutines that are not ours.
-//  4. Only if handlers that have not ended bring the delay near to what the lease bears do the others wait for further rounds.
+//  4. Only if handlers that still compute bring the delay near to what the lease bears do the others wait for further rounds.
 package sched
 
 import (
@@ -147,7 +147,7 @@ func (g *Gate) endRound(heldSince time.Time) (isOpen bool) {
 		r.handlers = int(running.Load())
 	}
 	r.delay = slices.Max(g.delays[:]) // one round can be lucky, since Go's run queue is not quite in order
-	open := allowance(r)
+	open := checkedAllowance(r)
 	if open == 0 {
 		g.probeBegan = now
 		return false

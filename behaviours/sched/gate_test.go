@@ -52,6 +52,8 @@ func TestHandlersWaitForAnOverdueProbe(t *testing.T) {
 }
 
 func TestLongHandlersHoldOthersUntilTheyEnd(t *testing.T) {
+	mayCompute = func() int { return 1000 }
+	defer func() { mayCompute = lookAtStacks }()
 	synctest.Test(t, func(t *testing.T) {
 		g := &Gate{yield: func() { time.Sleep(100 * ms) }}
 		g.Protect(func() time.Duration { return time.Second })
