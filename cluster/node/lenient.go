@@ -2,22 +2,26 @@ package node
 
 import (
 	"github.com/gendac/gendac/cluster/internal/deep"
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/store"
 )
 
-// lenientSpecification returns Config.Spec with the lenient timing, or nil if a new cluster is to get Config.Spec as it is.
-func lenientSpecification(cfg *Config) *store.Specification {
+// lenientSpecifications returns Config.Spec with each lenient timing, or nil if a new cluster is to get Config.Spec as it is.
+func lenientSpecifications(cfg *Config) (all []*store.Specification) {
 	given := cfg.Spec.Timing
 	if !cfg.LenientIfNew || given.OfLeases() != spec.DefaultTiming().OfLeases() {
 		return nil
 	}
-	lenient := deep.Copy(cfg.Spec)
-	lenient.Timing = spec.LenientTiming()
-	lenient.Timing.Heartbeat, lenient.Timing.Settle = given.Heartbeat, given.Settle
-	if lenient.Validate() != nil { // another field, such as forget_after, relies on the short timing
-		return nil
+	for _, timing := range fitness.LenientTimings() {
+		lenient := deep.Copy(cfg.Spec)
+		lenient.Timing = timing
+		lenient.Timing.Heartbeat, lenient.Timing.Settle = given.Heartbeat, given.Settle
+		stored, err := store.NewSpecification(lenient)
+		if err != nil || lenient.Validate() != nil { // another field, such as forget_after, relies on a shorter timing
+			break
+		}
+		all = append(all, stored)
 	}
-	first, _ := store.NewSpecification(lenient) // it fails only where it has failed for Config.Spec
-	return first
+	return all
 }

@@ -95,7 +95,7 @@ func Start(cfg Config) (*Node, error) {
 		Name: cfg.Name, Open: cfg.applicant(), Own: own, Joined: cfg.joined, Addressed: cfg.addressed, Discovery: cfg.Discovery.String(), System: n.system,
 		Apps: cfg.Apps, Leaders: cfg.Leaders, Process: cfg.Process, Preflight: preflight, Placement: cfg.Placement, Fence: n.fence, FenceReadsGroup: readsGroup,
 		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memoryLimit()), ApplyFile: cfg.ApplyFile, MayReplace: cfg.MayReplace,
-		Lenient: lenientSpecification(&cfg), Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
+		Lenient: lenientSpecifications(&cfg), Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
 		IsSystemShared: cfg.System != nil,
 	})
 	if err := n.assemble(); err != nil {

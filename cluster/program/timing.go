@@ -1,6 +1,12 @@
 package program
 
-import "github.com/gendac/gendac/cluster/spec"
+import (
+	"fmt"
+	"slices"
+
+	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/spec"
+)
 
 // leavesTiming reports whether Edit says nothing about leases and elections.
 func (p Program) leavesTiming() bool {
@@ -17,9 +23,23 @@ func (p Program) leavesTiming() bool {
 }
 
 // mayReplaceFounded is mayReplace for a cluster that may have got the lenient timing at its bootstrap, which nobody has written.
+// A longer one that cpu-starved has suggested is no obstacle either, if the program keeps it.
 func (p Program) mayReplaceFounded(current *spec.Spec) error {
 	err := p.mayReplace(current)
-	if err == nil || current.Timing.OfLeases() != spec.LenientTiming().OfLeases() {
+	step := slices.IndexFunc(fitness.LenientTimings(), func(t spec.Timing) bool { return t.OfLeases() == current.Timing.OfLeases() })
+	switch {
+	case err == nil || step < 0:
+		return err
+	case p.leavesTiming():
+		if _, err := parse(p.derived(current.Cluster), func(s *spec.Spec) {
+			if edit := p.edit(); edit != nil {
+				edit(s)
+			}
+			s.Timing = current.Timing
+		}); err != nil {
+			return fmt.Errorf("the program does not fit the cluster's timing, so change it, or set a timing in Edit: %w", err)
+		}
+	case step > 0:
 		return err
 	}
 	derived := *current.Declared()

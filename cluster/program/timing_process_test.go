@@ -12,8 +12,10 @@ import (
 
 func TestOnlyANewClusterGetsTheLenientTiming(t *testing.T) {
 	t.Parallel()
-	asOf07 := rig.Write(t, t.TempDir(), "own.yaml", string(Program{Entities: []*entity.Kind{counters("sums")}}.derived("tally")), 0o600)
-	for lease, first := range map[string][]string{"lease: 10s": nil, "lease: 1s": {"-f", asOf07}} {
+	derived := string(Program{Entities: []*entity.Kind{counters("sums")}}.derived("tally"))
+	asOf07 := rig.Write(t, t.TempDir(), "own.yaml", derived, 0o600)
+	mended := rig.Write(t, t.TempDir(), "own.yaml", derived+"timing: {election: 10s, lease: 20s, start_after: 24.6s, clock_margin: 4s}\n", 0o600)
+	for lease, first := range map[string][]string{"lease: 10s": nil, "lease: 1s": {"-f", asOf07}, "lease: 20s": {"-f", mended}} {
 		t.Run(strings.Fields(lease)[1], func(t *testing.T) {
 			t.Parallel()
 			home := t.TempDir()

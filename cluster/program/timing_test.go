@@ -2,7 +2,9 @@ package program
 
 import (
 	"testing"
+	"time"
 
+	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -24,5 +26,28 @@ func TestOneLineChoosesTheShortTiming(t *testing.T) {
 	founded.Spec.Timing.StartAfter *= 2
 	if next.MayReplace(founded.Spec) == nil {
 		t.Error("an operator's timing may be replaced")
+	}
+}
+
+func TestAReleaseNeverShortensATimingByAccident(t *testing.T) {
+	for name, c := range map[string]struct {
+		step      int
+		edit      func(*spec.Spec)
+		isAllowed bool
+	}{
+		"it keeps the alarm's timing": {1, nil, true},
+		"its Edit has another":        {1, func(s *spec.Spec) { s.Timing = spec.DefaultTiming() }, false},
+		"its Edit fits the timing":    {0, func(s *spec.Spec) { s.Electorate.ForgetAfter = spec.Duration(time.Minute) }, true},
+		"its Edit does not fit":       {0, func(s *spec.Spec) { s.Electorate.ForgetAfter = spec.Duration(10 * time.Second) }, false},
+	} {
+		p := withGroups(Pair("billing", idle))
+		current, err := p.Spec()
+		if err != nil {
+			t.Fatal(err)
+		}
+		current.Timing, p.Edit = fitness.LenientTimings()[c.step], c.edit
+		if err := p.mayReplaceFounded(current); (err == nil) != c.isAllowed {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }

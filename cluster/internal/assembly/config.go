@@ -23,7 +23,7 @@ import (
 type Config struct {
 	Name            string
 	Own             *store.Specification   // that the member is started with
-	Lenient         *store.Specification   // Own with the timing that a new cluster gets; nil if that is the timing of Own
+	Lenient         []*store.Specification // Own with each timing that a cluster keeps; a new one gets the first, or else Own
 	Open            *Applicant             // nil for a named member
 	Joined          bool                   // Own came from the cluster, not from the user
 	ApplyFile       bool                   // see node.Config.ApplyFile

@@ -1,19 +1,22 @@
 package assembly
 
-import (
-	"cmp"
-
-	"github.com/gendac/gendac/cluster/store"
-)
+import "github.com/gendac/gendac/cluster/store"
 
 // firstVersion returns the specification that the member gives a new cluster.
-func firstVersion(cfg *Config) *store.Specification { return cmp.Or(cfg.Lenient, cfg.Own) }
+func firstVersion(cfg *Config) *store.Specification {
+	if len(cfg.Lenient) > 0 {
+		return cfg.Lenient[0]
+	}
+	return cfg.Own
+}
 
-// ownIn returns the member's file as it counts in a cluster: with the lenient timing if the cluster has that, so that no rollout
+// ownIn returns the member's file as it counts in a cluster: with a lenient timing if the cluster has that, so that no rollout
 // changes a timing by itself.
 func ownIn(cfg *Config, current *store.Specification) *store.Specification {
-	if cfg.Lenient != nil && cfg.Lenient.Spec.Timing.OfLeases() == current.Spec.Timing.OfLeases() {
-		return cfg.Lenient
+	for _, own := range cfg.Lenient {
+		if own.Spec.Timing.OfLeases() == current.Spec.Timing.OfLeases() {
+			return own
+		}
 	}
 	return cfg.Own
 }
