@@ -61,6 +61,11 @@ func (p *play) supervision(i int) supervisor.Spec {
 	strategies := []supervisor.Strategy{supervisor.OneForOne, supervisor.OneForAll, supervisor.RestForOne}
 	shutdowns := []time.Duration{0, 0, time.Second, supervisor.BrutalKill}
 	spec := supervisor.Spec{Strategy: strategies[variant%3], MaxRestarts: 1 + variant%5}
+	spec.Report = func(n supervisor.Notice) {
+		if i == 0 && n.What == supervisor.GaveUp {
+			p.differs(topFails)
+		}
+	}
 	for _, child := range p.childrenOf(i) {
 		spec.Children = append(spec.Children, supervisor.Child{ID: nameOf(child), Props: p.props(child, nil), Shutdown: shutdowns[variant%4]})
 	}
