@@ -24,11 +24,18 @@ func (journaled) Receive(actor.Context)        {}
 
 func TestAPersistentActorDoesNotStartUnderItsGroupsName(t *testing.T) {
 	book := actor.PropsFromProducer(func() actor.Actor { return journaled{} })
-	for _, tree := range []*actor.Props{book, supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book}}})} {
+	named := supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book}}})
+	unnamed := actor.PropsFromFunc(func(c actor.Context) { // no journal can depend on that name
+		if _, starts := c.Message().(*actor.Started); starts {
+			c.Spawn(book)
+		}
+	})
+	const refusal = "its journal goes by its name"
+	for tree, second := range map[*actor.Props]string{book: refusal, named: refusal, unnamed: "<nil>"} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			held := lease.New(func() time.Duration { return 0 }, time.Hour)
 			term := held.Extend(time.Now(), time.Now().Add(time.Hour))
-			for _, c := range []struct{ instance, want string }{{"east/till", "<nil>"}, {"west/till", "its journal goes by its name"}} {
+			for _, c := range []struct{ instance, want string }{{"east/till", "<nil>"}, {"west/till", second}} {
 				ctx, leave := app.Enter(app.Entry{Instance: c.instance, Role: app.Active, Epoch: 1, Lease: held, Term: term, System: system})
 				defer leave()
 				if err := app.Props("till", tree)().Start(ctx, app.Start{Role: app.Active, Epoch: 1}); !strings.Contains(fmt.Sprint(err), c.want) {

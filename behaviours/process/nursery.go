@@ -30,8 +30,8 @@ func NewNursery(props *actor.Props) *Nursery {
 func WithDeferredProducerPanic() actor.PropsOption { return hostapi.DeferProducerPanic }
 
 // WithSubstituteName is for an actor that is spawned under another name than its own; programs have no use for it. The spawn of an actor of
-// Proto.Actor's persistence then panics, also among the descendants, because that actor would not find its journal.
-func WithSubstituteName() actor.PropsOption { return hostapi.RefusePersistent(func() {}) }
+// Proto.Actor's persistence then panics, also among the named descendants, because that actor would not find its journal.
+func WithSubstituteName() actor.PropsOption { return hostapi.RefusePersistent(func(error) {}) }
 
 func (n *Nursery) receive(child actor.Context) {
 	if !n.made.note(child) {

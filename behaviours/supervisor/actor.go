@@ -90,7 +90,7 @@ func newShell(spec Spec) *shell {
 		timers:        make(map[uint64]func()),
 	}
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
-		h.nursery = process.NewNursery(spec.Children[0].Props)
+		h.nursery = h.instanceNursery(spec.Children[0].Props)
 	}
 	return h
 }
@@ -123,6 +123,8 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 		return boot{}, true
 	case *nameWait:
 		return h.lookForName(ctx, msg)
+	case misnamed:
+		return h.failMisnamed(ctx, msg)
 	case event: // from a timer, or from a child's own turn
 		return stamped(msg), true
 	case *actor.Touched: // a plain actor's word that it has started

@@ -16,7 +16,7 @@ import (
 // abandoned actor may still write there:
 //
 //  1. No persistent actor starts at or below a substitute name.
-//  2. Once one has been refused, that child waits for its own name. The wait is part of its start.
+//  2. Once one has been refused, that child fails and waits for its own name. The wait is part of its start.
 //  3. After maxNameWait the supervisor ends. Failed starts at such intervals would never add up to MaxRestarts, and so hide the outage.
 
 // nameLookEvery is the time between two looks at a name. A Watch would be answered when the holder begins to stop, which is too early.
@@ -58,15 +58,34 @@ func (h *shell) isPersistent(id string) bool {
 }
 
 func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
-	if name != f.id {
-		f.child.Props = f.child.Props.Clone(hostapi.RefusePersistent(func() { h.persistent.Store(f.id, true) }))
-	}
-	rec := &record{of: f.of, props: f.child.Props, nursery: h.nurseryOf(f.child)}
+	rec := &record{of: f.of}
 	system, self := ctx.ActorSystem(), ctx.Self()
+	if name != f.id {
+		f.child.Props = f.child.Props.Clone(hostapi.RefusePersistent(func(why error) {
+			h.persistent.Store(rec.id, true)
+			system.Root.Send(self, misnamed{rec, why})
+		}))
+	}
+	rec.props, rec.nursery = f.child.Props, h.nurseryOf(f.child)
 	return h.bear(ctx, rec, rec.nursery, name, func() {
 		rec.begin()
 		system.Root.Send(self, began{of: rec.of})
 	})
+}
+
+// A misnamed says that a persistent actor was refused in the tree of a child. A plain actor in between may keep that panic to itself.
+type misnamed struct {
+	rec *record
+	why error
+}
+
+func (h *shell) failMisnamed(ctx actor.Context, m misnamed) (event, bool) {
+	pid := m.rec.child.PID
+	if h.byPID[pid] != m.rec {
+		return nil, false
+	}
+	ctx.Stop(pid)
+	return failed{m.rec.of, m.rec.count.begun(), m.why, time.Now(), pid.GetId()}, true
 }
 
 // lookForName spawns the child if its name is free. It returns an event if the spawn has failed for good.

@@ -19,18 +19,55 @@ type journaled struct{ actor.ReceiveFunc }
 func (journaled) PersistReceive(proto.Message) {}
 func (journaled) Recovering() bool             { return false }
 
-func TestAPersistentChildWaitsForItsName(t *testing.T) {
-	belowPlain := func(book *actor.Props) *actor.Props {
-		return actor.PropsFromFunc(func(c actor.Context) {
-			if _, starts := c.Message().(*actor.Started); starts {
-				_, _ = c.SpawnNamed(book, "book")
-			}
-		})
+func itself(book *actor.Props) *actor.Props { return book }
+
+func belowPlain(book *actor.Props) *actor.Props {
+	return actor.PropsFromFunc(func(c actor.Context) {
+		if _, starts := c.Message().(*actor.Started); starts {
+			_, _ = c.SpawnNamed(book, "book")
+		}
+	})
+}
+
+func TestAPersistentInstanceKeepsItsNameInARestart(t *testing.T) {
+	for _, tree := range []func(*actor.Props) *actor.Props{itself, belowPlain} {
+		var started chan string
+		props := tree(actor.PropsFromProducer(func() actor.Actor {
+			return journaled{func(c actor.Context) {
+				if _, starts := c.Message().(*actor.Started); starts {
+					started <- c.Self().GetId()
+				}
+			}}
+		}))
+		for _, template := range []supervisor.Child{{ID: "x", Props: props}, {ID: "x", Make: func(any) *actor.Props { return props }}} {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				started = make(chan string, 1)
+				top := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.SimpleOneForOne, Children: []supervisor.Child{template}}))
+				pid, err := supervisor.StartOne(t.Context(), system, top, nil)
+				if err != nil {
+					t.Fatal(err)
+				}
+				first := <-started
+				for range 2 {
+					actorstest.Sleep(time.Minute)
+					system.Root.Stop(system.NewLocalPID(pid.GetId()))
+					if next := <-started; next != first {
+						t.Fatalf("%s was restarted as %s", first, next)
+					}
+				}
+				if err := supervisor.TerminatePID(t.Context(), system, top, pid); err != nil {
+					t.Error(err)
+				}
+			})
+		}
 	}
+}
+
+func TestAPersistentChildWaitsForItsName(t *testing.T) {
+	belowTwo := func(book *actor.Props) *actor.Props { return belowPlain(belowPlain(book)) }
 	belowSupervisor := func(book *actor.Props) *actor.Props {
 		return supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book, Shutdown: time.Second}}})
 	}
-	itself := func(book *actor.Props) *actor.Props { return book }
 	for name, c := range map[string]struct {
 		tree           func(book *actor.Props) *actor.Props
 		id             string
@@ -41,6 +78,7 @@ func TestAPersistentChildWaitsForItsName(t *testing.T) {
 		"slow":               {tree: itself, id: "top/x", busy: 7 * time.Second},
 		"killed":             {tree: itself, id: "top/x", busy: time.Second, shutdown: supervisor.BrutalKill},
 		"below a plain one":  {tree: belowPlain, id: "top/x/book", busy: 7 * time.Second, restarts: 2},
+		"below two":          {tree: belowTwo, id: "top/x/book/book", busy: 7 * time.Second, restarts: 2},
 		"below a supervisor": {tree: belowSupervisor, id: "top/x/book", busy: 7 * time.Second},
 		"hung":               {tree: itself, id: "top/x", busy: 5 * time.Minute, givesUp: true},
 		"hung and killed":    {tree: itself, id: "top/x", busy: 5 * time.Minute, shutdown: supervisor.BrutalKill, givesUp: true},

@@ -2,6 +2,8 @@ package hostapi
 
 import (
 	"fmt"
+	"path"
+	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
@@ -13,12 +15,26 @@ type persistent interface {
 	Recovering() bool
 }
 
-// RefusePersistent is an option for an actor that is spawned under a substitute for its name. The names of its descendants change with
-// it. So the producer of any persistent actor among them calls refused, and panics.
-func RefusePersistent(refused func()) actor.PropsOption {
+// RefusePersistent is an option for an actor that is spawned under a substitute for its name. The producer of any actor that OnPersistent
+// finds calls refused, and panics.
+func RefusePersistent(refused func(why error)) actor.PropsOption {
+	return OnPersistent(func(made actor.Actor) {
+		why := fmt.Errorf("the persistent actor %T is not started: its journal goes by its name, "+
+			"which an abandoned actor or another group has on this member", made)
+		refused(why)
+		panic(why)
+	})
+}
+
+// OnPersistent is an option that finds the persistent actors whose journals depend on an actor's name: that actor, and its named
+// descendants. Their producers call found.
+func OnPersistent(found func(actor.Actor)) actor.PropsOption {
 	inherit := func(next actor.SpawnFunc) actor.SpawnFunc {
 		return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
-			return next(system, id, props.Clone(RefusePersistent(refused)), parent)
+			if isNamed := !strings.HasPrefix(path.Base(id), "$"); isNamed {
+				props = props.Clone(OnPersistent(found))
+			}
+			return next(system, id, props, parent)
 		}
 	}
 	return func(props *actor.Props) {
@@ -27,9 +43,7 @@ func RefusePersistent(refused func()) actor.PropsOption {
 		*producer = func(system *actor.ActorSystem) actor.Actor {
 			made := produce(system)
 			if _, is := made.(persistent); is {
-				refused()
-				panic(fmt.Errorf("the persistent actor %T is not started: its journal goes by its name, "+
-					"which an abandoned actor or another group has on this member", made))
+				found(made)
 			}
 			return made
 		}
