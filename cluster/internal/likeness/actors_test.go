@@ -195,6 +195,8 @@ func (p *puppet) work(c actor.Context, id int) (reply any) {
 		case d.verb == panics:
 			if p.part == 0 {
 				p.differs(topFails)
+			} else if p.isStopped {
+				p.differs(stopPanics)
 			}
 			panic("as the script says")
 		case passes[d.verb] != nil:
