@@ -1,6 +1,7 @@
 package process
 
 import (
+	"errors"
 	"log/slog"
 	"strings"
 
@@ -40,9 +41,7 @@ func (f *farProcess) SendRouted(pid *actor.PID, envelope any, _ string, number u
 	buf := newBuffer()
 	defer buf.release()
 	body, err := buf.encode(msg)
-	if err != nil {
-		f.unsendable(pid, err)
-	} else {
+	if err == nil {
 		note := &wire.Note{To: pid.GetId(), ToRequest: pid.GetRequestId(), Body: body.wire(), Routed: number}
 		if header != nil && header.Length() > 0 {
 			note.Header = header.ToMap()
@@ -57,6 +56,9 @@ func (f *farProcess) SendRouted(pid *actor.PID, envelope any, _ string, number u
 			note.Stranger = &wire.Stranger{Address: sender.GetAddress(), Id: sender.GetId(), Request: sender.GetRequestId()}
 		}
 		err = t.sendNote(pid.GetAddress(), note)
+	}
+	if _, isRefusal := msg.(*actor.DeadLetterResponse); errors.Is(err, ErrUnsupported) && !isRefusal {
+		f.unsendable(pid, err)
 	}
 	if err != nil {
 		t.plane.system.Logger().Debug("message not sent", slog.String("actor", pid.String()), slog.Any("err", err))

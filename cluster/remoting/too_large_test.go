@@ -3,6 +3,7 @@ package remoting
 import (
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -14,7 +15,8 @@ func TestWhatIsTooLargeIsNoLostConnection(t *testing.T) {
 	a, b := pair(t)
 	large := wrapperspb.Bytes(make([]byte, MaxBody+1))
 	pid := b.system.Root.Spawn(actor.PropsFromFunc(func(c actor.Context) {
-		if _, is := c.Message().(*process.Request); is {
+		switch c.Message().(type) {
+		case *process.Request, *wrapperspb.BytesValue:
 			c.Respond(large)
 		}
 	}))
@@ -23,6 +25,10 @@ func TestWhatIsTooLargeIsNoLostConnection(t *testing.T) {
 		_, err := process.Call[any](t.Context(), a.system, actor.NewPID(pid.GetAddress(), pid.GetId()), request)
 		if !errors.Is(err, want) || errors.Is(err, process.ErrNodeDown) {
 			t.Errorf("got %v, want %v", err, want)
+		}
+		future := a.system.Root.RequestFuture(actor.NewPID(pid.GetAddress(), pid.GetId()), request, time.Minute)
+		if err := future.Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+			t.Errorf("a future has got %v, want a dead letter", err)
 		}
 	}
 }
