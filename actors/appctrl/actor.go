@@ -283,5 +283,5 @@ func text(err error) string {
 	if err == nil {
 		return "no reason given"
 	}
-	return err.Error()
+	return reasonOf(err)
 }

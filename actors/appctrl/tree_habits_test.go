@@ -58,6 +58,18 @@ func TestAnAbandonedActorDoesNotActThroughItsSuccessor(t *testing.T) {
 	})
 }
 
+func TestTheJournalShortensThePanicOfAnActor(t *testing.T) {
+	onPair(t, app.Actor{Props: fronts()["plain/top"]}, func(t *testing.T, s *stage) {
+		s.tell(s.active(1))
+		s.do(1, func(actor.Context) { panic(strings.Repeat("long", 1<<14)) })
+		time.Sleep(time.Second)
+		entries, err := appctrl.Journal(t.Context(), s.system, s.pid)
+		if text := fmt.Sprint(entries); !strings.Contains(text, "longlong") || len(text) > 1<<14 {
+			t.Errorf("the journal has %d bytes: %v", len(text), err)
+		}
+	})
+}
+
 func TestAPIDStillReachesARestartedChild(t *testing.T) {
 	onPair(t, app.Actor{Props: fronts()["plain/supervisor"]}, func(t *testing.T, s *stage) {
 		s.tell(s.active(2))
