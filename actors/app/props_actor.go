@@ -29,7 +29,7 @@ type treeActor struct {
 	bornLate    bool          // the tree was stopping at its spawn
 	isPlain     bool          // the actor has protoactor's default mailbox and dispatcher
 
-	connected  atomic.Bool               // the actor's spawn has returned: before that, its mailbox may take no message
+	connected  atomic.Bool               // the actor's spawn has returned, or it has started: before that, its mailbox may take no message
 	probedAt   atomic.Pointer[time.Time] // the time since which a probe waits behind the present message; nil if none does
 	stoppingAt atomic.Pointer[time.Time] // the time at which the actor got *actor.Stopping; nil before
 	childless  atomic.Bool               // the actor has handled *actor.Stopping, and its children have been told to stop
@@ -39,7 +39,8 @@ type treeActor struct {
 	// isUnflushed is true while the actor has not come to a flushMark, so it is busy with what it got before the stop.
 	isUnflushed atomic.Bool
 
-	promoted bool // the incarnation has got Promoted; only the actor's turn uses this
+	promoted     bool // the incarnation has got Promoted; only the actor's turn uses this
+	isSubscriber bool // the actor has got a batch of PubSub; only its turn uses this
 }
 
 // A hostContext is protoactor's own context of an actor.

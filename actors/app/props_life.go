@@ -104,6 +104,7 @@ func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 		}
 		form := g.takeForm(props)
 		s := form.spawning
+		endVacancy(system, id)
 		pid, err := next(system, id, form.props, parent)
 		g.tree.spawned(s.made, s.under)
 		if err != nil {
@@ -143,6 +144,7 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 	if name != t.guard.name.id && t.guard.declared.Name != "" {
 		props.Configure(process.WithSubstituteName())
 	}
+	endVacancy(t.guard.tree.system, name)
 	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit), name) // StartWait's own copy
 	if err == nil {
 		t.guard.top.Store(pid)

@@ -47,6 +47,9 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 	defer a.hideName()
 	switch msg := envelope.Message.(type) {
 	case *actor.Started:
+		if !a.connected.Swap(true) && g.tree.halted.Load() { // a restarted router makes workers long after its spawn has returned
+			a.proc.Stop(a.pid)
+		}
 		if a.isTop && g.failure() != nil {
 			return // this is the restart, and a stop follows
 		}
@@ -64,6 +67,9 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 	case *actor.Stopped:
 		a.ended.Store(true)
 		defer g.tree.remove(a)
+		if a.isSubscriber {
+			a.leaveVacancy()
+		}
 		if a.pid.GetId() == g.name.id {
 			g.releaseName()
 		}
@@ -87,6 +93,7 @@ func (a *treeActor) receiveAutomatic(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.guard.stamps.Unlock()
 	}
 	endsDelivery := isBatch && isAnswered
+	a.isSubscriber = a.isSubscriber || endsDelivery
 	if isTouch || endsDelivery || process.IsInternal(envelope.Message) {
 		a.receiveLifeCycle(next, c, envelope)
 		return
