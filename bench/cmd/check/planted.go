@@ -110,8 +110,8 @@ func (bug plantedBug) edit(root string) (string, error) {
 
 // playSeeds builds a test, with some files replaced by others, and returns the output of each seed that fails.
 func (r *runner) playSeeds(f finder, scratch string, replaced map[string]string) (findings []string, err error) {
-	if f.dir != simulator {
-		replaced[r.path(f.dir, "example_test.go")] = "" // examples may import the whole product, which would be compiled for each bug
+	if f.dir == randomSplits.dir {
+		replaced[r.path(f.dir, "example_test.go")] = "" // its examples import the whole product, which would be compiled for each bug
 	}
 	program, overlay := filepath.Join(scratch, "planted.test"), filepath.Join(scratch, "overlay.json")
 	text, err := json.Marshal(map[string]map[string]string{"Replace": replaced})
