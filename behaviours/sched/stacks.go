@@ -16,6 +16,9 @@ const (
 	restPerLook   = 20
 )
 
+// blindHold replaces maxHold if there are too many stacks to read.
+const blindHold = time.Second
+
 var (
 	parked = regexp.MustCompile(`^goroutine [^[]*\[(chan |select|sync\.|sleep|IO wait|syscall)`)
 	// inHandler matches the stack of any actor's or entity's turn.
@@ -28,6 +31,9 @@ var (
 // checkedAllowance is allowance, but holds nothing back for handlers that only wait: they may wait for one that has yet to begin.
 func checkedAllowance(r round) time.Duration {
 	if allowance(r) == 0 {
+		if runtime.NumGoroutine() > mostStacks && r.held >= blindHold {
+			return slice
+		}
 		r.handlers = min(r.handlers, mayCompute())
 	}
 	return allowance(r)
