@@ -34,7 +34,7 @@ type jamWatch struct {
 // sheds refuses a call or a future from outside while a jam clears, and reports whether it has done so.
 func (w *jamWatch) sheds(front *treeActor, envelope *actor.MessageEnvelope, isRouted bool) bool {
 	call, isCall := envelope.Message.(*process.Request)
-	isFuture := isRouted && strings.HasPrefix(envelope.Sender.GetId(), "future$")
+	isFuture := isRouted && isFutureRequest(envelope)
 	if isRequest := isFuture || isCall && call.IsCounted() && !call.WasTaken(); !isRequest || !w.refuses(front) {
 		return false
 	}
@@ -48,6 +48,12 @@ func (w *jamWatch) sheds(front *treeActor, envelope *actor.MessageEnvelope, isRo
 		}
 	})
 	return true
+}
+
+// isFutureRequest reports whether a message is a RequestFuture, other than PubSub's: that takes a dead letter for the end of a subscription.
+func isFutureRequest(envelope any) bool {
+	_, isBatch := actor.UnwrapEnvelopeMessage(envelope).(actor.MessageBatch)
+	return !isBatch && strings.HasPrefix(actor.UnwrapEnvelopeSender(envelope).GetId(), "future$")
 }
 
 func (w *jamWatch) refuses(front *treeActor) bool {

@@ -38,6 +38,8 @@ func (g *mailGuard) Post(envelope any, stamp departure.Stamp) bool {
 func (i *invoker) InvokeUserMessage(msg any) {
 	p, isPosted := msg.(*posted)
 	switch g := i.actor.guard; {
+	case !isPosted && i.actor.ended.Load() && g.tree.stopping.Load() && isFutureRequest(msg):
+		g.tree.system.DeadLetter.SendUserMessage(i.actor.pid, msg) // protoactor would drop it, and its sender would hold up the stop
 	case !isPosted:
 		i.hostContext.InvokeUserMessage(msg)
 	case !i.actor.ended.Load():

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -161,7 +162,15 @@ func (r childRouter) stopAfterWorkers(pid *actor.PID) {
 	proc, _ := r.system.ProcessRegistry.Get(head)
 	ended := actor.NewFuture(r.system, -1)
 	proc.SendSystemMessage(head, &actor.Watch{Watcher: ended.PID()})
-	proc.Stop(head)
-	_ = ended.Wait() // a worker that hangs is abandoned with its tree, which ends the wait
+	hasEnded := make(chan error, 1)
+	go func() { hasEnded <- ended.Wait() }() // a worker that hangs is abandoned with its tree, which ends the wait
+	for waits := true; waits; {
+		proc.Stop(head)
+		select {
+		case <-hasEnded:
+			waits = false
+		case <-time.After(time.Second): // a late Restart of the parent's strategy undoes a Stop
+		}
+	}
 	r.Stop(pid)
 }
