@@ -191,6 +191,8 @@ func (c *core) prefer() {
 		needs = witnessHeartbeats * c.timing.Heartbeat
 	} else if needs < 0 || c.rounds.governs.appointed {
 		return
+	} else if c.leases && awaitsLeaseEnd(c.shown.view.Members, c.now.Add(-c.timing.Election)) {
+		return
 	}
 	led := time.Duration(c.rounds.governs.heartbeats) * c.timing.Heartbeat
 	if led >= preferElections*c.timing.Election && !slices.Contains(c.candidates, c.self.Name) {
@@ -205,6 +207,15 @@ func (c *core) prefer() {
 		c.post(c.members.names[to], &wire.Packet{What: &wire.Packet_Appoint{Appoint: appoint}})
 		c.handOver(to, From{})
 	}
+}
+
+// awaitsLeaseEnd reports whether the lease of a lost member has outlasted a time. A new leader would wait for that lease all over again,
+// and so put off the failover.
+func awaitsLeaseEnd(members []MemberStatus, at time.Time) bool {
+	return slices.ContainsFunc(members, func(m MemberStatus) bool {
+		isLost := m.State == Suspect || m.State == Dead
+		return isLost && !m.Ended && m.SafeAt.After(at)
+	})
 }
 
 // successor is the highest voter above this one that is ready, or zero. One that has just become ready is waited for

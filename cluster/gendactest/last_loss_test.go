@@ -60,3 +60,6 @@ func TestAWriteThatAPowerCutMeetsMayBeLostOrKept(t *testing.T) {
 		}
 	})
 }
+
+// In this seed, the first server has been back for a minute just when another is lost.
+func TestAHandoverByRankPutsOffNoFailover(t *testing.T) { playPayouts(t, 7000563, newTally()) }
