@@ -14,8 +14,9 @@ const (
 )
 
 const (
-	cutWithin = 200 * time.Millisecond // how long one attempt at a power cut waits for its writes
-	cutLatest = 3 * time.Second        // after its time, a power cut comes even if nothing is acknowledged
+	cutWithin   = 200 * time.Millisecond // how long one attempt at a power cut waits for its writes
+	cutLatest   = 3 * time.Second        // after its time, a power cut comes even if nothing is acknowledged
+	cutDiskTime = 30 * time.Millisecond  // the least disk-time before a cut, so that acknowledgements can overtake the disks
 )
 
 // cutAllPower switches all machines off at the instant at which a write is acknowledged, while further writes are on their way.
@@ -34,6 +35,7 @@ func (r *run) cutAllPower(f fault) (end func(), err error) {
 func (r *run) writeUntilCut() bool {
 	ctx, cancel := context.WithTimeout(context.Background(), cutWithin)
 	defer cancel()
+	defer r.disks.longest.Store(r.disks.longest.Swap(max(r.disks.longest.Load(), int64(cutDiskTime))))
 	acks, began := make(chan acknowledged), r.now()
 	for _, m := range (&Cluster{run: r}).Members() {
 		r.calls.Go(func() {
