@@ -34,7 +34,7 @@ var rows = []row{
 	}},
 	{
 		name: "heap of an idle child", operations: 20_000,
-		play:    func(s side, n int) error { return s.near.order(grow(n)) },
+		play: func(s side, n int) error { return s.near.order(grow(n)) },
 		release: func(s side) error { // Proto.Actor keeps a stopped child in memory until another takes its place
 			return errors.Join(s.near.order(prune{}), s.near.order(grow(1)), s.near.order(prune{}))
 		},

@@ -131,7 +131,7 @@ func (p *play) describe(v any) string {
 // record adds to one of the sequences that must be equal with and without gendac.
 func (p *play) record(sequence string, what ...any) {
 	defer p.lock()()
-	p.seen[sequence] = append(p.seen[sequence], sight{time.Now(), fmt.Sprint(what)})
+	p.seen[sequence] = append(p.seen[sequence], sight{time.Now(), fmt.Sprintf("%v", what)})
 }
 
 // differs ends the comparison, because the program has come to an intended difference.

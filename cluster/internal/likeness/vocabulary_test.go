@@ -108,7 +108,7 @@ func sparingTop(stop verb) verb {
 }
 
 // note returns a message that its receiver only records.
-func note(words ...any) *wrapperspb.StringValue { return wrapperspb.String(fmt.Sprint(words)) }
+func note(words ...any) *wrapperspb.StringValue { return wrapperspb.String(fmt.Sprintf("%v", words)) }
 
 type extension int
 
