@@ -63,3 +63,8 @@ func TestAWriteThatAPowerCutMeetsMayBeLostOrKept(t *testing.T) {
 
 // In this seed, the first server has been back for a minute just when another is lost.
 func TestAHandoverByRankPutsOffNoFailover(t *testing.T) { playPayouts(t, 7000563, newTally()) }
+
+// In this seed, a rollback returns to a definition that a lost unit was ordered to run, and never ran.
+func TestATrialThatWasCutShortProvesNothing(t *testing.T) {
+	playWallets(t, 7001365, &teller{}, newTally())
+}

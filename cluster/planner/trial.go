@@ -39,7 +39,7 @@ func (t *turn) reviewTrial() {
 	switch {
 	case o.Trial.Definition == "":
 	case o.Trial.Definition != t.rules.Definition || t.isOutdated():
-		o.TrialPutOff = o.Trial.Definition == t.rules.Definition
+		o.TrialPutOff = true // the activation proves nothing, also if a rollback brings its definition back
 		o.Trial = model.Trial{}
 		t.step("end its trial", "it does not run by the present definition")
 	case t.assumesTrials:
