@@ -2,6 +2,7 @@ package process
 
 import (
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -34,6 +35,8 @@ type life struct {
 	drains  bool // the mailbox is ours and refuses what is left when the actor is gone
 
 	escalates bool // WithEscalation has marked this first incarnation; the mailbox remembers it for later ones
+	// isOver lets the parent read reason and isReady. It is false in an actor that was abandoned, and still runs.
+	isOver atomic.Bool
 
 	timers    map[uint64]*time.Timer
 	asks      map[uint64]*relay // nil: the answer is in the mailbox
@@ -117,6 +120,7 @@ func (l *life) owe(from From) {
 
 // settle answers all calls that wait for an incarnation that has ended.
 func (l *life) settle() {
+	l.isOver.Store(true)
 	for id, t := range l.timers {
 		t.Stop()
 		delete(l.timers, id)
@@ -139,6 +143,7 @@ func (l *life) settle() {
 
 func (l *life) bury() {
 	l.phase = buried
+	l.isOver.Store(true)
 	l.plane.fire(l.proc, l.reason)
 	if !l.drains {
 		l.plane.unmarkEnding(l.proc)

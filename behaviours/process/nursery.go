@@ -93,6 +93,9 @@ func (c Child) Ended() (reason error, started bool) {
 	if c.Plain() {
 		return ErrUnknown, false
 	}
+	if !c.life.isOver.Load() { // the news has come from Abandon
+		return ErrKilled, false
+	}
 	return c.life.reason, c.life.isReady
 }
 
