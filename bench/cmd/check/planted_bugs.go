@@ -8,10 +8,10 @@ const (
 // An overlay recompiles all that lies between the bug and its test, so most bugs have a finder near them.
 var (
 	defaultSite   = finder{dir: simulator, test: "TestOperations", flags: simulatorFlags + "defaults", seeds: 28, stride: 7}
-	walletSite    = finder{dir: simulator, test: "TestOperations", flags: simulatorFlags + "wallets", seeds: 10, stride: 4}
+	storeRules    = finder{dir: "actors/entity/internal/dictstore", test: "TestTheDictionaryIsAStore", seeds: 1}
 	randomSplits  = finder{dir: "behaviours/genleader", test: "TestRandomSplits", flags: "-seed SEED", seeds: 20}
 	randomCrashes = finder{dir: "behaviours/genleader", test: "TestRandomCrashes", flags: "-seed SEED", seeds: 20}
-	randomWaiters = finder{dir: "behaviours/genleader/replicated", test: "TestEveryGrantComesBack", flags: "-seeds 1 -first SEED", seeds: 60}
+	lostAnswers   = finder{dir: "behaviours/genleader/replicated", test: "TestAnAnswerThatIsLostOnItsWayIsTakenBack", seeds: 1}
 	callOrder     = finder{dir: "behaviours/genleader/internal/requests", test: "TestCallsAreRepeatedInOrderOnlyAfterTheNextOpening", seeds: 1}
 	diskModel     = finder{dir: "behaviours/genleader/disk", test: "TestStoreAgainstModel", flags: propertyFlags + " -rapid.checks 10", seeds: 10}
 	turnModel     = finder{dir: "actors/entity/internal/turn", test: "TestTheInvariantsHoldForAnyActor", seeds: 1} // it draws its own cases
@@ -109,19 +109,19 @@ var plantedBugs = []plantedBug{
 		wrong: "return true",
 	},
 	{
-		name: "waiters: an answer that is lost counts as delivered", by: randomWaiters,
+		name: "waiters: an answer that is lost counts as delivered", by: lostAnswers,
 		file:  "behaviours/genleader/replicated/waiting.go",
 		right: "id = undeliveredCall",
 		wrong: "id = confirmingCall",
 	},
 	{
-		name: "waiters: an uncertain collection counts as none", by: randomWaiters,
+		name: "waiters: an uncertain collection counts as none", by: lostAnswers,
 		file:  "behaviours/genleader/replicated/waiting.go",
 		right: "w.mayHaveCollected || errors.Is(err, genleader.ErrUncertain)",
 		wrong: "false",
 	},
 	{
-		name: "waiters: an unconfirmed answer is swept away", by: randomWaiters,
+		name: "waiters: an unconfirmed answer is swept away", by: lostAnswers,
 		file:  "behaviours/genleader/replicated/attendance.go",
 		right: " && !one.isKept",
 		wrong: "",
@@ -139,7 +139,7 @@ var plantedBugs = []plantedBug{
 		wrong: "case false:",
 	},
 	{
-		name: "entities: a request id is forgotten", by: walletSite,
+		name: "entities: a request id is forgotten", by: storeRules,
 		file:  "actors/entity/internal/dictstore/store.go",
 		right: "return reply.Value, err",
 		wrong: "return nil, err",
