@@ -23,16 +23,16 @@ func TestTheLatestReleaseRollsForwardAndBack(t *testing.T) {
 	gendac(t, head) // not while members run
 	c := newCluster(t)
 	c.write("cluster.yaml", rollingFile(t))
-	c.start(sixth, names...)
+	c.start(seventh, names...)
 	c.settled(0)
 	w := startWriters(c)
-	for _, release := range []string{head, sixth} {
+	for _, release := range []string{head, seventh} {
 		for _, name := range names {
 			c.stop(syscall.SIGTERM, name)
 			c.settled(0)
 			c.start(release, name)
 			c.settled(0)
-			c.switchUnder(name, sixth)
+			c.switchUnder(name, seventh)
 			w.awaitMore()
 		}
 	}

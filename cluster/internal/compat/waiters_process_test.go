@@ -4,6 +4,7 @@ package compat
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -79,20 +80,99 @@ func TestStoredWaitersAndTimersOpenInBothReleases(t *testing.T) {
 	}
 }
 
-// TestReplicasWithWaitersAgreeInAnUpgradeAndItsRollback relies on digests: a replica that differs fails every command.
-func TestReplicasWithWaitersAgreeInAnUpgradeAndItsRollback(t *testing.T) {
+// TestWaitersAndTimersOfARelease opens an archive with a waiter whose process has ended, timers for the jobs 8 and 9 that are due by now, and
+// one for job 7 that is due in a century. The archive is made with -record RELEASE.
+func TestWaitersAndTimersOfARelease(t *testing.T) {
 	t.Parallel()
+	archive, program := abs(t, "testdata", seventh+"-waiters.tar.gz"), abs(t, "testdata", "waiters", "main.go")
+	if *record == seventh {
+		recordWaiters(t, build(t, source(t, seventh), program), archive)
+	}
+	for from, args := range map[string][]string{"log": {"a"}, "stop": {"a"}, "backup": {"a", "backup"}} {
+		t.Run(from, func(t *testing.T) { // not in parallel: the address is part of the data
+			dir := t.TempDir()
+			run(t, dir, "tar", "-xzf", archive, "--strip-components=1", from)
+			m := startQueue(t, dir, build(t, root, program), args...)
+			m.await("image", `"Puts":[1,8,9],`)
+			m.await("image", `"Idle":[],"GivenUp":1,`)
+			if answer := m.ask("call"); answer != "8 <nil>" && answer != "9 <nil>" { // the waiter may have got 8 before it was given up
+				t.Errorf("a new caller gets %q", answer)
+			}
+			contains(t, m.ask("image"), `"Puts":[1,8,9],`, `"GivenUp":1,`, rig.Read(t, dir, "far-timer")+"}")
+		})
+	}
+}
+
+// recordWaiters leaves one directory each after a kill, after a stop, and with only a backup.
+func recordWaiters(t *testing.T, program, archive string) {
+	const soon, century = 5 * time.Second, 100 * 365 * 24 * time.Hour
+	all := t.TempDir()
+	for _, from := range []string{"log", "stop", "backup"} {
+		run(t, all, "mkdir", from)
+		dir := abs(t, all, from)
+		rig.Write(t, dir, "cluster.yaml", "{cluster: queue, members: {a: {addr: '127.0.23.13:7231'}}}", 0o600)
+		m := startQueue(t, dir, program, "a")
+		contains(t, m.ask("call", 7, int64(century)), "<nil>")
+		contains(t, m.pass(1), "1 <nil>")
+		m.ask("wait")
+		image := m.await("image", `"}},"timers"`)
+		rig.Write(t, dir, "far-timer", regexp.MustCompile(`"timers":\{"7":.*?\}`).FindStringSubmatch(image)[0], 0o600)
+		due := time.Now().Add(soon)
+		contains(t, m.ask("call", 8, int64(soon)), "<nil>")
+		contains(t, m.ask("call", 9, int64(soon)), "<nil>")
+		m.await(from, "done <nil>")
+		m.Kill()
+		if time.Now().After(due) {
+			t.Fatal("the timers were due before the member had ended")
+		}
+	}
+	run(t, all, "tar", "--owner=0", "--group=0", "-czf", archive, "log", "stop", "backup/backup", "backup/cluster.yaml", "backup/far-timer")
+}
+
+// TestAStoredTimerServesAWaiterAfterAnUpgrade keeps the caller's process of 0.7 alive, which an archive cannot. The other two members are
+// upgraded at once.
+func TestAStoredTimerServesAWaiterAfterAnUpgrade(t *testing.T) {
+	t.Parallel()
+	const delay = 10 * time.Second
 	old, current := queuePrograms(t)
+	dir, members := startReplicas(t, old)
+	rig.Must(fmt.Fprintln(members["c"].In, "call"))
+	members["a"].await("image", `"waiters"`)
+	set := time.Now()
+	contains(t, members["a"].ask("call", 8, int64(delay)), "<nil>")
+	members["a"].Kill()
+	members["b"].Kill()
+	a := startQueue(t, dir, current, "a")
+	startQueue(t, dir, current, "b")
+	a.await("lead", "<nil>")
+	contains(t, members["c"].Line(patience), "8 <nil>")
+	if took := time.Since(set); took < delay-delay/50 { // a group's time may run a hundredth fast
+		t.Errorf("a timer of %v has fired after %v", delay, took)
+	}
+	contains(t, a.ask("image"), `"Puts":[8],"Jobs":[],"Idle":[],"GivenUp":0,`)
+}
+
+// startReplicas starts three voters, of which a leads, and sets a timer for job 7 in an hour.
+func startReplicas(t *testing.T, program string) (string, map[string]queueMember) {
+	t.Helper()
 	dir, members := t.TempDir(), map[string]queueMember{}
 	const file = "{cluster: queue, members: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}}"
 	rig.Write(t, dir, "cluster.yaml", fmt.Sprintf(file, rig.Addr(t), rig.Addr(t), rig.Addr(t)), 0o600)
 	for _, name := range names {
-		members[name] = startQueue(t, dir, old, name)
+		members[name] = startQueue(t, dir, program, name)
 	}
 	contains(t, members["a"].ask("call", 7, int64(time.Hour)), "<nil>")
 	for _, name := range []string{"c", "b", "a"} {
 		members[name].await("lead", "<nil>") // so it votes
 	}
+	return dir, members
+}
+
+// TestReplicasWithWaitersAgreeInAnUpgradeAndItsRollback relies on digests: a replica that differs fails every command.
+func TestReplicasWithWaitersAgreeInAnUpgradeAndItsRollback(t *testing.T) {
+	t.Parallel()
+	old, current := queuePrograms(t)
+	dir, members := startReplicas(t, old)
 	givenUp := 0
 	for _, program := range []string{current, old} {
 		for _, name := range names {

@@ -20,8 +20,13 @@ groups:
   - {name: new, types: [new], copies: 2, run: [new]}
 `
 
-// TestWorkersOfTwoReleasesShareEntities runs a thin worker of 0.6 and one of head, under a server of each release.
-func TestWorkersOfTwoReleasesShareEntities(t *testing.T) { shareEntitiesWith(t, sixth) }
+// TestWorkersOfTwoReleasesShareEntities runs a thin worker of 0.7 and one of head, under a server of each release.
+func TestWorkersOfTwoReleasesShareEntities(t *testing.T) { shareEntitiesWith(t, seventh) }
+
+// TestWorkersShareEntitiesWithRelease06 does so across two releases.
+//
+//check:release it builds an earlier release
+func TestWorkersShareEntitiesWithRelease06(t *testing.T) { shareEntitiesWith(t, sixth) }
 
 // TestWorkersShareEntitiesWithoutFilters does so with 0.5, whose servers take no batches of reads.
 //

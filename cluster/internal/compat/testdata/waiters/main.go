@@ -19,6 +19,7 @@ import (
 
 type (
 	queue struct {
+		Puts    []int // every job that was ever put
 		Jobs    []int
 		Idle    []uint64
 		GivenUp int
@@ -45,6 +46,7 @@ var jobs = replicated.OfEntries("jobs", func(e *replicated.Entry[request, job], 
 	case r.After > 0:
 		e.After(fmt.Sprint(r.Put), r.After, request{Put: r.Put})
 	case r.Put != 0:
+		q.Puts = append(q.Puts, r.Put)
 		q.Jobs = append(q.Jobs, r.Put)
 	case r.GaveUp != 0:
 		q.GivenUp++
