@@ -127,7 +127,7 @@ func readSpecification(ev gdict.Event) (*Specification, error) {
 func Versions(dict *gdict.Dict) (all []spec.Version) {
 	for _, e := range versionEntries(dict.View()) {
 		var v spec.Version
-		if json.Unmarshal(e.Value, &v) == nil {
+		if json.Unmarshal(e.Value, &v) == nil && v.Number > 0 {
 			all = append(all, v)
 		}
 	}
@@ -139,7 +139,7 @@ func Versions(dict *gdict.Dict) (all []spec.Version) {
 func OpenVersion(dict *gdict.Dict, number uint64) (s *Specification, known bool, err error) {
 	for _, e := range versionEntries(dict.View()) {
 		var v spec.Version
-		if json.Unmarshal(e.Value, &v) == nil && v.Number == number {
+		if json.Unmarshal(e.Value, &v) == nil && v.Number > 0 && v.Number == number {
 			s, err = readSpecification(gdict.Event{Entry: e})
 			return s, true, err
 		}
@@ -147,6 +147,7 @@ func OpenVersion(dict *gdict.Dict, number uint64) (s *Specification, known bool,
 	return nil, false, nil
 }
 
+// versionEntries also returns records without a version number: rollouts store the releases that they replace under formerKeys too.
 func versionEntries(view gdict.View) []gdict.Entry {
 	return slices.Concat(view.ToList(specificationKey), view.ToList(formerKeys))
 }

@@ -52,6 +52,7 @@ func TestVersionsOfTheSpecification(t *testing.T) {
 			t.Fatalf("the feeds have %v, %v and %v", a, b, c)
 		}
 	}
+	written(t, dict, Record{Key: formerKeys + "worker", Value: `{"Revision":"v1"}`}) // a rollout records this under the same prefix
 	all := Versions(dict)
 	if len(all) != MaxFormer+1 {
 		t.Fatalf("%d versions", len(all))
