@@ -101,8 +101,16 @@ func (c *core) beginRound() {
 func (c *core) ackHeard(from Member, a *wire.Ack) {
 	if c.isThinMember(from) {
 		c.thinAckHeard(from, a)
-		return
+	} else {
+		c.electorAckHeard(from, a)
 	}
+	if c.rounds != nil && c.rounds.governs.rollCall.isCompletedBy(from) && !c.beside {
+		c.prefer() // by the next heartbeat, a member may be lost unnoticed
+	}
+}
+
+// electorAckHeard takes the answer of a member of the electorate.
+func (c *core) electorAckHeard(from Member, a *wire.Ack) {
 	id := c.idOf(from)
 	if c.rounds == nil || a.GetTerm() != c.term && !a.GetStalled() || c.members.names[id] != from.Name || c.members.carriers[id] > from.Incarnation {
 		return

@@ -71,6 +71,7 @@ type candidacy struct {
 	appointed bool     // this member leads by command
 	passed    []Member // who have handed over by rank, one after the other, until this member led
 	failed    int      // hand-overs of this term that failed
+	rollCall  rollCall
 }
 
 // ticked lets each learner be sent another heartbeat of Raft.

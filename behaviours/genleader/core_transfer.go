@@ -183,16 +183,37 @@ func (c *core) judgeHandover() {
 
 // prefer hands over by rank if it is time to.
 func (c *core) prefer() {
-	if c.rounds.handover != nil || !c.mayChange() || !c.at[leaveBy].IsZero() {
+	g, to := &c.rounds.governs, c.dueSuccessor()
+	if to != 0 && c.leases && !c.standsIn() {
+		g.rollCall = g.rollCall.among(c.shown.view.Members, c.self)
+		if len(g.rollCall) > 0 {
+			return
+		}
+	}
+	g.rollCall = nil
+	if to == 0 {
 		return
+	}
+	appoint := &wire.Appoint{Term: c.term}
+	for _, m := range append(slices.Clone(g.passed), c.self) {
+		appoint.Before = append(appoint.Before, &wire.Identity{Name: m.Name, Incarnation: m.Incarnation})
+	}
+	c.post(c.members.names[to], &wire.Packet{What: &wire.Packet_Appoint{Appoint: appoint}})
+	c.handOver(to, From{})
+}
+
+// dueSuccessor is the voter to which a hand-over by rank is due, or zero.
+func (c *core) dueSuccessor() uint64 {
+	if c.rounds.handover != nil || !c.mayChange() || !c.at[leaveBy].IsZero() {
+		return 0
 	}
 	needs := c.preferAfter
 	if c.standsIn() {
 		needs = witnessHeartbeats * c.timing.Heartbeat
 	} else if needs < 0 || c.rounds.governs.appointed {
-		return
+		return 0
 	} else if c.leases && awaitsLeaseEnd(c.shown.view.Members, c.now.Add(-c.timing.Election)) {
-		return
+		return 0
 	}
 	led := time.Duration(c.rounds.governs.heartbeats) * c.timing.Heartbeat
 	if led >= preferElections*c.timing.Election && !slices.Contains(c.candidates, c.self.Name) {
@@ -200,13 +221,32 @@ func (c *core) prefer() {
 	}
 	needs <<= min(c.rounds.governs.failed, mostDoubled)
 	if to := c.successor(); to != 0 && time.Duration(c.rounds.governs.seatOf(to).steady)*c.timing.Heartbeat >= needs {
-		appoint := &wire.Appoint{Term: c.term}
-		for _, m := range append(slices.Clone(c.rounds.governs.passed), c.self) {
-			appoint.Before = append(appoint.Before, &wire.Identity{Name: m.Name, Incarnation: m.Incarnation})
-		}
-		c.post(c.members.names[to], &wire.Packet{What: &wire.Packet_Appoint{Appoint: appoint}})
-		c.handOver(to, From{})
+		return to
 	}
+	return 0
+}
+
+// A rollCall has the members that have not answered since a hand-over by rank fell due; nil: none is due. A lost member counts as up for
+// half a lease. The roll call holds the hand-over back for that time, and awaitsLeaseEnd from then on.
+type rollCall map[Member]bool
+
+// among begins a roll call of the other members that are up, or goes on with those that still are.
+func (r rollCall) among(members []MemberStatus, self Member) rollCall {
+	awaited := rollCall{}
+	for _, m := range members {
+		isAwaited := r == nil || r[m.Member]
+		if isAwaited && m.State == Up && m.Member != self {
+			awaited[m.Member] = true
+		}
+	}
+	return awaited
+}
+
+// isCompletedBy takes a member's answer, and reports whether it was the last one missing.
+func (r rollCall) isCompletedBy(who Member) bool {
+	wasAwaited := r[who]
+	delete(r, who)
+	return wasAwaited && len(r) == 0
 }
 
 // awaitsLeaseEnd reports whether the lease of a lost member has outlasted a time. A new leader would wait for that lease all over again,

@@ -1,6 +1,7 @@
 package gendactest
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/bench/long"
 )
 
 func TestTheLastLossWantsASuccessorInTime(t *testing.T) {
@@ -61,8 +63,37 @@ func TestAWriteThatAPowerCutMeetsMayBeLostOrKept(t *testing.T) {
 	})
 }
 
-// In this seed, the first server has been back for a minute just when another is lost.
-func TestAHandoverByRankPutsOffNoFailover(t *testing.T) { playPayouts(t, 7000563, newTally()) }
+// In these seeds, the first server has been back for a minute just when another is lost.
+func TestAHandoverByRankPutsOffNoFailover(t *testing.T) {
+	playPayouts(t, 7000563, newTally()) // the lost member is suspected by then
+	playPayouts(t, 7001835, newTally()) // the lost member still counts as up
+}
+
+func TestAFailoverIsInTimeWheneverAHandoverByRankFallsDue(t *testing.T) {
+	long.Test(t)
+	const site = `
+cluster: c
+timing: {election: 2500ms, heartbeat: 500ms, lease: 5s, start_after: 6500ms}
+members: {m1: {}, m2: {}, m3: {}}
+applications: {till: {}}
+groups: [{name: till, copies: 3, run: [till]}]`
+	for lostAt := 58 * time.Second; lostAt < 64*time.Second; lostAt += 300 * time.Millisecond {
+		t.Run(lostAt.String(), func(t *testing.T) {
+			passes(t, site, "0s leave m1 for 2s", atRest(func(c *Cluster) error {
+				r, d := c.run, chance(uint64(lostAt), 0)
+				time.Sleep(r.opened + lostAt - r.now())
+				orphans := slices.DeleteFunc(r.judge.present(), func(s *stay) bool { return s.member.Name() != "m3" })
+				r.loseForGood(&d, r.members["m3"])
+				r.awaitSuccessors(loss{members: []string{"m3"}}, orphans)
+				time.Sleep(5 * time.Second)
+				if leader := r.leader().Name(); leader != "m1" {
+					t.Errorf("%s still leads after the failover", leader)
+				}
+				return nil
+			}))
+		})
+	}
+}
 
 // In this seed, a rollback returns to a definition that a lost unit was ordered to run, and never ran.
 func TestATrialThatWasCutShortProvesNothing(t *testing.T) {
