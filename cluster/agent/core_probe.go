@@ -70,6 +70,7 @@ type (
 		pending  bool
 		unleased bool // the member holds no lease, and is not just starting
 		at       time.Time
+		leaseEnd time.Time // when the member's latest lease ends
 	}
 	probeDue struct {
 		watch *watch
@@ -195,6 +196,7 @@ func (a *agent) withProbe(i *instance, r *model.Report) *model.Report {
 	if was := cmp.Or(i.slot.report, &model.Report{}); was.Phase != r.Phase || was.Role != r.Role || was.Epoch != r.Epoch {
 		w.question.change++
 		w.wasActive, w.misses = false, 0
+		w.claims.droppedAt = time.Time{}
 		if w.found != nil {
 			stale := *w.found
 			stale.Stale, w.found = true, &stale
@@ -311,7 +313,11 @@ func (a *agent) probed(ev probed) {
 			i.follows, w.question.follows = 0, 0
 			a.begin(w, true)
 		}
-		a.pause(w, w.nextPause())
+		pause := w.nextPause()
+		if awaitsRenewal := !w.claims.droppedAt.IsZero() && !ev.unleased; awaitsRenewal { // commits stall meanwhile
+			pause = min(pause, a.spec.Spec.Timing.Heartbeat.Std())
+		}
+		a.pause(w, pause)
 	}
 }
 

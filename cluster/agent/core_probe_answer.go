@@ -35,6 +35,14 @@ func (f *floor) trail(peak model.Peak, at time.Time, step time.Duration) {
 	f.next, f.since = app.Point{History: peak.History, Position: peak.Position}, at
 }
 
+// syncedBefore returns the latest synced position of a peak's history; zero if none is known.
+func (f *floor) syncedBefore(peak model.Peak) uint64 {
+	if f.peak.Epoch != peak.Epoch || f.peak.History != peak.History {
+		return 0
+	}
+	return f.peak.Synced
+}
+
 // take keeps an answer, and reports it if it is news.
 func (a *agent) take(w *watch, ev probed) {
 	i, found := w.of, probeOf(ev.result, ev.err)
@@ -47,9 +55,13 @@ func (a *agent) take(w *watch, ev probed) {
 	if i.runsAs(app.Active) {
 		silence = step
 		if a.checkActive(w, &found) {
+			stored := serviceOf(i.place.order.Order).Marks[i.name.App]
+			peak := model.Peak{Epoch: i.slot.report.Epoch, History: found.History, Position: found.Position, Synced: min(ev.result.Synced, found.Position)}
+			if w.claims.putOffDrop(&found, stored, ev.at, ev.leaseEnd.Add(-a.spec.Spec.Timing.Lease.Std())) {
+				peak.Synced = w.floor.syncedBefore(peak) // the dropped member has not confirmed the probe's position
+			}
 			w.claims.claim(&found)
 			if found.HasPosition {
-				peak := model.Peak{Epoch: i.slot.report.Epoch, History: found.History, Position: found.Position, Synced: min(ev.result.Synced, found.Position)}
 				w.floor.trail(peak, ev.at, step)
 			}
 		}

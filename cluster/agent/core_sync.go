@@ -2,6 +2,7 @@ package agent
 
 import (
 	"slices"
+	"time"
 
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -13,6 +14,29 @@ type claims struct {
 	has    bool     // there is a list
 	latest []string // that is it
 	open   []string // all that were named since the leader last stored the latest list
+
+	// droppedAt is when a probe first lacked a member of the stored list; zero unless the report of that is being put off.
+	droppedAt time.Time
+}
+
+// putOffDrop keeps the stored list in a probe that lacks one of its members, until the lease counts from a later moment than that finding.
+// It reports whether it has done so.
+//
+// An active that can send but not receive loses its standbys too. Its report of that would bar them from the failover, although the active
+// never hears that it may write without them. The renewal shows that it still receives. To put the report off is safe, because the service
+// waits for every member of the stored list.
+func (c *claims) putOffDrop(found *model.Probe, stored model.Mark, now, leasedFrom time.Time) bool {
+	isStored := stored.SyncNumber == c.number
+	drops := found.HasSync && slices.ContainsFunc(stored.Sync, func(name string) bool { return !slices.Contains(found.Sync, name) })
+	if c.droppedAt.IsZero() {
+		c.droppedAt = now
+	}
+	if !isStored || !drops || leasedFrom.After(c.droppedAt) {
+		c.droppedAt = time.Time{}
+		return false
+	}
+	found.Sync = stored.Sync
+	return true
 }
 
 // claim numbers the list of a probe that has found the active.

@@ -139,6 +139,7 @@ func (h *shell) probe(e probe) {
 func (h *shell) tellProbed(ev probed) {
 	if h.probing.Err() == nil {
 		ev.at, ev.unleased = time.Now(), h.unleased()
+		_, ev.leaseEnd = h.Lease.Current()
 		h.system.Root.Send(h.self, ev)
 	}
 }

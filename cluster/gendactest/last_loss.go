@@ -127,12 +127,7 @@ func (r *run) bears(leader *Member, lost []string) bool {
 // loseForGood takes a member away in one of the ways that prove nothing, so that a safe successor has to wait for the lease.
 func (r *run) loseForGood(d *dice, m *Member) {
 	r.causes.add(cause{kind: impaired | down, member: m.Name()}, forever)
-	ways := []string{"kill", "power-off", "isolate", "drop-out"}
-	// A synchronous primary that can still send may report the loss of its standby, which must then not be promoted.
-	if !slices.ContainsFunc(r.units.All, func(u spec.Unit) bool { return u.Services != nil }) {
-		ways = append(ways, "drop-in")
-	}
-	switch how := pick(d, ways); how {
+	switch how := pick(d, []string{"kill", "power-off", "isolate", "drop-out", "drop-in"}); how {
 	case "kill":
 		r.judge.note("%s is killed", m.Name())
 		m.die(killed)

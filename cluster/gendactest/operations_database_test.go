@@ -228,6 +228,27 @@ func TestWhatBecomesOfADatabase(t *testing.T) {
 	}
 }
 
+func TestAPrimaryThatReceivesNothingFailsOver(t *testing.T) {
+	long.Test(t)
+	for name, site := range map[string]string{"pair": pairOfDatabases, "trio": trioOfDatabases} {
+		for primary, c := range map[string]struct{ before, want string }{
+			"a1": {want: "a1 b1"}, // the leader
+			"b1": {before: "1s move db b1\n", want: "a1 b1 a1"},
+		} {
+			for _, at := range []string{"5s", "5.15s", "5.3s", "5.45s"} {
+				t.Run(name+" loses "+primary+" at "+at, func(t *testing.T) {
+					d := &database{synchronous: true}
+					out, alarms := d.play(t, site, c.before+at+" drop-in "+primary+" for 15s")
+					actives, down := strings.Join(d.audit.actives, " "), time.Duration(d.audit.refused)*writeEvery
+					if len(out.problems) > 0 || actives != c.want || d.audit.lost > 0 || down > 4*time.Second {
+						t.Errorf("promoted %q, lost %d writes, down for %v, %v:\n%s\n%s", actives, d.audit.lost, down, out.problems, out.timeline(), alarms)
+					}
+				})
+			}
+		}
+	}
+}
+
 // The primary writes a last record when it is demoted, and its standby does not replay that in time.
 func TestAPrimaryServesAgainIfItsSuccessorFallsBehind(t *testing.T) {
 	for _, command := range []string{"drain a1", "block a1"} {
