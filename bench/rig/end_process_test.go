@@ -54,6 +54,9 @@ func TestABadEndShowsAndLeavesNothing(t *testing.T) {
 		case "failure":
 			p.In.Close()
 			t.Fatal(p.Exit(hang))
+		case "bug":
+			Start(t, exec.Command("echo", "the planner has overlooked a unit, which is a bug in gendac")).Exit(hang)
+			return
 		case "panic":
 			go panic("boom")
 		case "kill":
@@ -65,6 +68,7 @@ func TestABadEndShowsAndLeavesNothing(t *testing.T) {
 	for how, shows := range map[string]string{
 		"failure": `(?s)had ended with exit status 3.*unread: more`,
 		"timeout": `(?s)was running.*unread: more.*timed out`,
+		"bug":     "has logged: the planner has overlooked",
 		"panic":   "boom",
 		"kill":    "",
 	} {

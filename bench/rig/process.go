@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"runtime"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -17,6 +18,9 @@ const (
 	hang  = 3 * time.Minute // bounds a wait whose length does not matter to the test
 	grace = 5 * time.Second // for guards to take down what their member has left
 )
+
+// ownBug is what a member logs when a safeguard has made up for a mistake, such as a unit that the planner has overlooked.
+const ownBug = "which is a bug in gendac"
 
 // A Process is a command that runs until the end of its test at the latest.
 type Process struct {
@@ -41,7 +45,7 @@ func Self(env ...string) *exec.Cmd {
 }
 
 // Start starts cmd in a process group of its own. When the test ends, the process and all its descendants end before the test's
-// directories are removed. A failed test shows the log.
+// directories are removed. A failed test shows the log. The test fails if [Process.Log] tells of a bug in gendac.
 func Start(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
 	return start(t, cmd, nil)
@@ -122,6 +126,12 @@ func (p *Process) end() {
 	})
 	_ = p.Wait() // killed, mostly
 	p.awaitOutput()
+	for line := range strings.Lines(p.Log.String()) {
+		if strings.Contains(line, ownBug) {
+			p.t.Errorf("%s has logged: %s", p.Path, line)
+			break
+		}
+	}
 }
 
 // Signal sends a signal to the process alone.
