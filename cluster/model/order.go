@@ -49,7 +49,8 @@ type Order struct {
 	Chosen string `json:"chosen,omitempty"`
 	// Trial is set until the unit has been healthy for min_healthy by a definition that may be new to it.
 	Trial Trial `json:"trial,omitzero"`
-	// TrialPutOff says that a standby with a former definition has taken over, so the trial begins with the next activation.
+	// TrialPutOff says that the trial begins anew with the next activation, because the present one proves nothing: a standby with a
+	// former definition has taken over, or a further change of the definition has cut the trial short.
 	TrialPutOff bool `json:"trial_put_off,omitempty"`
 	// Service is nil unless an application has a probe or roles.
 	Service *Service `json:"service,omitempty"`
