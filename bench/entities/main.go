@@ -15,21 +15,18 @@
 package main
 
 import (
-	"bufio"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"log"
 	"maps"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/gendac/gendac/bench/internal/piped"
 	"github.com/gendac/gendac/cluster/porttest"
 )
 
@@ -87,33 +84,19 @@ func measure() (err error) {
 }
 
 // A cluster is the members that live.
-type cluster []*member
-
-type member struct {
-	cmd *exec.Cmd
-	in  io.Writer
-	out *json.Decoder
-}
+type cluster []*piped.Member
 
 func launch(dir, schema string) (c cluster, err error) {
-	program, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
 	ports, err := porttest.Free(3)
 	if err != nil {
 		return nil, err
 	}
 	for i := range ports {
 		as := fmt.Sprintf("-member=m%d %s %s %d %d %d", i+1, dir, schema, ports[0], ports[1], ports[2])
-		m := &member{cmd: exec.Command(program, append([]string{as}, os.Args[1:]...)...)}
-		m.cmd.Stderr = os.Stderr
-		in, err1 := m.cmd.StdinPipe()
-		out, err2 := m.cmd.StdoutPipe()
-		if err := errors.Join(err1, err2, m.cmd.Start()); err != nil {
+		m, err := piped.Self(append([]string{as}, os.Args[1:]...)...)
+		if err != nil {
 			return c, err
 		}
-		m.in, m.out = in, json.NewDecoder(bufio.NewReader(out))
 		c = append(c, m)
 	}
 	if _, err = c.all(order{}); err == nil {
@@ -124,8 +107,7 @@ func launch(dir, schema string) (c cluster, err error) {
 
 func (c cluster) stop() {
 	for _, m := range c {
-		_ = m.cmd.Process.Kill() // one may have been killed before
-		_ = m.cmd.Wait()
+		m.Kill()
 	}
 }
 
@@ -140,7 +122,7 @@ func (c cluster) all(o order) ([]report, error) {
 		o := o
 		o.Share, o.Shares = i, len(c)
 		asking.Go(func() {
-			errs[i] = errors.Join(json.NewEncoder(m.in).Encode(o), m.out.Decode(&reports[i]))
+			errs[i] = m.Ask(o, &reports[i])
 			if reports[i].Err != "" {
 				errs[i] = errors.New(reports[i].Err)
 			}
@@ -203,7 +185,7 @@ func (c cluster) measureReminders() error {
 		return err
 	}
 	time.Sleep(time.Until(from) - 10*time.Millisecond)
-	if err := c[2].cmd.Process.Kill(); err != nil {
+	if err := c[2].Process.Kill(); err != nil {
 		return err
 	}
 	if late, err = c[:2].collect(from, atKill); err == nil {

@@ -30,7 +30,7 @@ func (c cluster) measureMemory(schema string) error {
 			return err
 		}
 	}
-	if err := c[2].cmd.Process.Kill(); err != nil {
+	if err := c[2].Process.Kill(); err != nil {
 		return err
 	}
 	if err := c[:2].startStored("after kill -9", have); err != nil {

@@ -1,14 +1,12 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
-	"io"
 	"os"
-	"os/exec"
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/bench/internal/piped"
 	"github.com/gendac/gendac/cluster/porttest"
 )
 
@@ -39,11 +37,7 @@ type cluster struct {
 	members []*member
 }
 
-type member struct {
-	cmd *exec.Cmd
-	in  io.WriteCloser
-	out *json.Decoder
-}
+type member struct{ *piped.Member }
 
 // launch returns when each member has seen all others.
 func launch(program, system string, members int) (_ *cluster, err error) {
@@ -62,22 +56,15 @@ func launch(program, system string, members int) (_ *cluster, err error) {
 	}
 	for i := range members {
 		as := fmt.Sprintf("-member=%s,%d,%s,%s", system, i, c.dir, strings.Join(addrs, ","))
-		m := &member{cmd: exec.Command(program, append([]string{as}, os.Args[1:]...)...)}
+		args := append([]string{as}, os.Args[1:]...)
 		if program != os.Args[0] {
-			m.cmd.Args = append(m.cmd.Args, "-profile=") // its files would have the same names
+			args = append(args, "-profile=") // the former program's profiles would overwrite ours
 		}
-		m.cmd.Stderr = os.Stderr
-		if m.in, err = m.cmd.StdinPipe(); err != nil {
-			return nil, err
-		}
-		out, err := m.cmd.StdoutPipe()
-		if err == nil {
-			err = m.cmd.Start()
-		}
+		m, err := piped.Start(program, args...)
 		if err != nil {
 			return nil, err
 		}
-		m.out, c.members = json.NewDecoder(out), append(c.members, m)
+		c.members = append(c.members, &member{m})
 	}
 	_, err = c.total("usage")
 	return c, err
@@ -96,11 +83,8 @@ func (m *member) ask(verb string, keys int) (result, error) {
 }
 
 func (m *member) carryOut(o order) (r result, err error) {
-	if err = json.NewEncoder(m.in).Encode(o); err == nil {
-		err = m.out.Decode(&r)
-	}
-	if err != nil {
-		return r, fmt.Errorf("%s: the member has ended: %w", o.Verb, err)
+	if err := m.Ask(o, &r); err != nil {
+		return r, fmt.Errorf("%s: %w", o.Verb, err)
 	}
 	if r.Err != "" {
 		return r, fmt.Errorf("%s: %s", o.Verb, r.Err)
@@ -129,7 +113,7 @@ func (c *cluster) total(verb string) (sum result, err error) {
 // outage kills the last member, and returns how long it takes until each key has answered a call.
 func (c *cluster) outage() (time.Duration, error) {
 	began := time.Now()
-	if err := c.members[len(c.members)-1].cmd.Process.Kill(); err != nil {
+	if err := c.members[len(c.members)-1].Process.Kill(); err != nil {
 		return 0, err
 	}
 	_, err := c.members[0].ask("all", *keys)
@@ -139,10 +123,10 @@ func (c *cluster) outage() (time.Duration, error) {
 // stop ends the members, which exit at the end of their input.
 func (c *cluster) stop() {
 	for _, m := range c.members {
-		m.in.Close()
+		_ = m.In.Close()
 	}
 	for _, m := range c.members {
-		_ = m.cmd.Wait() // one may have been killed
+		_ = m.Wait() // a member may have been killed
 	}
 	_ = os.RemoveAll(c.dir)
 }

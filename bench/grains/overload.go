@@ -49,7 +49,7 @@ func overload(name, program string) error {
 	if before, err = survivors.total("instances"); err != nil {
 		return err
 	}
-	if err := c.members[0].cmd.Process.Kill(); err != nil {
+	if err := c.members[0].Process.Kill(); err != nil {
 		return err
 	}
 	return survivors.settle("kill -9 of m1", time.Now(), before, 0, leader.Active)
@@ -75,7 +75,7 @@ func (c *cluster) printStrain(cpuBefore float64, since time.Time) error {
 
 func (c *cluster) signal(signal syscall.Signal) {
 	for _, m := range c.members {
-		_ = m.cmd.Process.Signal(signal) // the next order shows a member that has ended
+		_ = m.Process.Signal(signal) // the next order shows a member that has ended
 	}
 }
 

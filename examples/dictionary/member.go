@@ -16,8 +16,8 @@ import (
 )
 
 // cluster is the specification: three members, and nothing that they run.
-func cluster(addrs map[string]string) string {
-	return fmt.Sprintf("cluster: dictionary\nmembers: {a1: {addr: %q}, b1: {addr: %q}, c1: {addr: %q}}\n", addrs["a1"], addrs["b1"], addrs["c1"])
+func cluster(addrs []string) string {
+	return fmt.Sprintf("cluster: dictionary\nmembers: {a1: {addr: %q}, b1: {addr: %q}, c1: {addr: %q}}\n", addrs[0], addrs[1], addrs[2])
 }
 
 // A stamp is what is written.

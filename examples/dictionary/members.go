@@ -2,16 +2,14 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/examples/stage"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -37,7 +35,7 @@ func startMembers(l *ledger) (*members, error) {
 	if err != nil {
 		return m, err
 	}
-	addrs, err := freeAddrs()
+	addrs, err := stage.FreePorts(len(names))
 	if err != nil {
 		return m, err
 	}
@@ -66,23 +64,6 @@ func startMembers(l *ledger) (*members, error) {
 		}
 	}
 	return m, nil
-}
-
-// freeAddrs picks a free port on loopback for each member, below those that systems give to outgoing connections.
-func freeAddrs() (map[string]string, error) {
-	addrs := map[string]string{}
-	for range 1000 {
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 20000+rand.IntN(12000)))
-		if err != nil {
-			continue
-		}
-		defer l.Close() // all are held until all are picked
-		addrs[names[len(addrs)]] = l.Addr().String()
-		if len(addrs) == len(names) {
-			return addrs, nil
-		}
-	}
-	return nil, errors.New("no free ports between 20000 and 32000 on 127.0.0.1")
 }
 
 func (m *members) client(name string) admin.Client { return admin.Client{Addr: m.admin[name]} }

@@ -1,20 +1,16 @@
 package main
 
 import (
-	"bufio"
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
 
+	"github.com/gendac/gendac/bench/internal/piped"
 	"github.com/gendac/gendac/cluster/porttest"
 )
 
@@ -26,17 +22,11 @@ const within = 20 * time.Second // for a cluster to have a leader
 type cluster struct {
 	dir     string
 	durable bool
-	members map[string]*member
-}
-
-type member struct {
-	cmd   *exec.Cmd
-	in    io.WriteCloser
-	lines *bufio.Scanner
+	members map[string]*piped.Member
 }
 
 func startCluster(ctx context.Context, dir string, durable bool) (*cluster, error) {
-	c := &cluster{dir: dir, durable: durable, members: map[string]*member{}}
+	c := &cluster{dir: dir, durable: durable, members: map[string]*piped.Member{}}
 	addrs, err := freePorts(len(names))
 	if err != nil {
 		return nil, err
@@ -73,25 +63,12 @@ func (c *cluster) kept() string {
 }
 
 func (c *cluster) start(name string) error {
-	self, err := os.Executable()
-	if err != nil {
-		return err
-	}
 	args := []string{"member", "-name", name, "-spec", c.spec()}
 	if c.durable {
 		args = append(args, "-data", filepath.Join(c.dir, name))
 	}
-	m := &member{cmd: exec.Command(self, args...)}
-	m.cmd.Stderr = os.Stderr
-	if m.in, err = m.cmd.StdinPipe(); err != nil {
-		return err
-	}
-	out, err := m.cmd.StdoutPipe()
+	m, err := piped.Self(args...)
 	if err != nil {
-		return err
-	}
-	m.lines = bufio.NewScanner(out)
-	if err := m.cmd.Start(); err != nil {
 		return err
 	}
 	c.members[name] = m
@@ -107,23 +84,15 @@ func (c *cluster) ask(name string, o order) (result, error) {
 }
 
 func (c *cluster) tell(name string, o order) error {
-	line, err := json.Marshal(o)
-	if err != nil {
-		return err
-	}
-	if _, err := c.members[name].in.Write(append(line, '\n')); err != nil {
+	if err := c.members[name].Tell(o); err != nil {
 		return fmt.Errorf("member %s: %w", name, err)
 	}
 	return nil
 }
 
 func (c *cluster) hear(name string) (result, error) {
-	m := c.members[name]
-	if !m.lines.Scan() {
-		return result{}, fmt.Errorf("member %s has ended: %w", name, cmp.Or(m.lines.Err(), io.EOF))
-	}
 	r := result{}
-	if err := json.Unmarshal(m.lines.Bytes(), &r); err != nil {
+	if err := c.members[name].Hear(&r); err != nil {
 		return r, fmt.Errorf("member %s: %w", name, err)
 	}
 	if err := r.problem(); err != nil {
@@ -166,16 +135,14 @@ func (c *cluster) follower(leader string) string {
 
 func (c *cluster) kill(name string) time.Time {
 	at := time.Now()
-	m := c.members[name]
-	_ = m.cmd.Process.Kill() // fails only when it has ended
-	_ = m.cmd.Wait()
+	c.members[name].Kill()
 	delete(c.members, name)
 	return at
 }
 
 func (c *cluster) signal(name string, sig syscall.Signal) (time.Time, error) {
 	at := time.Now()
-	return at, c.members[name].cmd.Process.Signal(sig)
+	return at, c.members[name].Process.Signal(sig)
 }
 
 func (c *cluster) stop() {

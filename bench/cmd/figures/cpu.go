@@ -12,7 +12,7 @@ import (
 func (c *cluster) cpu() time.Duration {
 	var cmds []*exec.Cmd
 	for _, m := range c.members {
-		cmds = append(cmds, m.cmd)
+		cmds = append(cmds, m.Cmd)
 	}
 	return cpuOf(cmds)
 }

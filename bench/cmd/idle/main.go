@@ -1,21 +1,21 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"net"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"text/tabwriter"
 	"time"
+
+	"github.com/gendac/gendac/bench/internal/piped"
+	"github.com/gendac/gendac/cluster/porttest"
 )
 
 var names = []string{"a1", "b1", "c1"}
@@ -111,7 +111,7 @@ func failures(ctx context.Context, groups int, leases bool, out io.Writer) error
 		}
 		victim := names[0] // the first candidate begins every group, and leads it
 		at := time.Now()
-		err = c.members[victim].cmd.Process.Signal(f.signal)
+		err = c.members[victim].Process.Signal(f.signal)
 		if err == nil {
 			time.Sleep(3 * time.Second)
 			var all, middle, longest int64
@@ -135,13 +135,7 @@ func failures(ctx context.Context, groups int, leases bool, out io.Writer) error
 // A cluster is the three members as processes of this very binary.
 type cluster struct {
 	dir     string
-	members map[string]*process
-}
-
-type process struct {
-	cmd   *exec.Cmd
-	in    io.WriteCloser
-	lines *bufio.Scanner
+	members map[string]*piped.Member
 }
 
 // startCluster returns once every group has a leader, and hibernates if it may.
@@ -150,7 +144,7 @@ func startCluster(ctx context.Context, groups int, leases bool) (*cluster, error
 	if err != nil {
 		return nil, err
 	}
-	c := &cluster{dir: dir, members: map[string]*process{}}
+	c := &cluster{dir: dir, members: map[string]*piped.Member{}}
 	if err := c.startAll(groups, leases); err != nil {
 		c.stop()
 		return nil, err
@@ -176,31 +170,22 @@ func (c *cluster) startAll(groups int, leases bool) error {
 	var text strings.Builder
 	text.WriteString("cluster: idle\nmembers:\n")
 	for _, name := range names {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		addr, err := porttest.Addr()
 		if err != nil {
 			return err
 		}
-		defer l.Close()
-		fmt.Fprintf(&text, "  %s: {addr: %q}\n", name, l.Addr())
+		fmt.Fprintf(&text, "  %s: {addr: %q}\n", name, addr)
 	}
 	file := filepath.Join(c.dir, "cluster.yaml")
-	return errors.Join(os.WriteFile(file, []byte(text.String()), 0o600), c.spawn(file, groups, leases))
-}
-
-func (c *cluster) spawn(file string, groups int, leases bool) error {
-	self, err := os.Executable()
-	if err != nil {
+	if err := os.WriteFile(file, []byte(text.String()), 0o600); err != nil {
 		return err
 	}
 	for _, name := range names {
-		cmd := exec.Command(self, "member", "-name", name, "-spec", file, "-groups", fmt.Sprint(groups), "-leases="+fmt.Sprint(leases))
-		cmd.Stderr = os.Stderr
-		in, errIn := cmd.StdinPipe()
-		out, errOut := cmd.StdoutPipe()
-		if err := errors.Join(errIn, errOut, cmd.Start()); err != nil {
+		m, err := piped.Self("member", "-name", name, "-spec", file, "-groups", fmt.Sprint(groups), "-leases="+fmt.Sprint(leases))
+		if err != nil {
 			return err
 		}
-		c.members[name] = &process{cmd: cmd, in: in, lines: bufio.NewScanner(out)}
+		c.members[name] = m
 	}
 	return nil
 }
@@ -208,10 +193,11 @@ func (c *cluster) spawn(file string, groups int, leases bool) error {
 // ask returns a member's answer, or nothing if it does not give one any more.
 func (c *cluster) ask(name, command string) string {
 	m := c.members[name]
-	if _, err := fmt.Fprintln(m.in, command); err != nil || !m.lines.Scan() {
+	if _, err := fmt.Fprintln(m.In, command); err != nil {
 		return ""
 	}
-	return m.lines.Text()
+	answer, _ := m.Line() // empty after an error
+	return answer
 }
 
 // count adds up what all members answer.
@@ -260,8 +246,7 @@ func (c *cluster) cpu(ctx context.Context, span time.Duration) (string, error) {
 
 func (c *cluster) stop() {
 	for _, m := range c.members {
-		_ = m.cmd.Process.Kill()
-		_ = m.cmd.Wait()
+		m.Kill()
 	}
 	_ = os.RemoveAll(c.dir)
 }

@@ -5,13 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"sync"
 	"time"
 
+	"github.com/gendac/gendac/bench/internal/piped"
 	"github.com/gendac/gendac/cluster/porttest"
 )
 
@@ -25,11 +23,7 @@ type cluster struct {
 	settled time.Time // when the units had their places
 }
 
-type member struct {
-	cmd *exec.Cmd
-	in  io.Writer
-	out *json.Decoder
-}
+type member struct{ *piped.Member }
 
 // launch returns a cluster to stop, also with an error. It has so many named members, and so many thin workers.
 func launch(dir string, v version, pg *postgres, named, workers int, groups []string) (*cluster, error) {
@@ -44,15 +38,11 @@ func launch(dir string, v version, pg *postgres, named, workers int, groups []st
 			Name: name, Dir: filepath.Join(dir, c.schema+name), Source: pg.source + " search_path=" + c.schema, Ports: ports[:named], Groups: groups,
 			Port: ports[i], HasWorkers: workers > 0,
 		})
-		m := &member{cmd: exec.Command(v.program, "-member", string(s))}
-		m.cmd.Stderr = os.Stderr
-		in, err1 := m.cmd.StdinPipe()
-		out, err2 := m.cmd.StdoutPipe()
-		if err := errors.Join(err1, err2, m.cmd.Start()); err != nil {
+		m, err := piped.Start(v.program, "-member", string(s))
+		if err != nil {
 			return c, err
 		}
-		m.in, m.out = in, json.NewDecoder(out)
-		c.members = append(c.members, m)
+		c.members = append(c.members, &member{m})
 	}
 	c.callers = c.members
 	_, err = c.all(order{})
@@ -70,13 +60,12 @@ func launch(dir string, v version, pg *postgres, named, workers int, groups []st
 
 func (c *cluster) stop() {
 	for _, m := range c.members {
-		_ = m.cmd.Process.Kill() // it may have ended by itself
-		_ = m.cmd.Wait()
+		m.Kill()
 	}
 }
 
 func (m *member) ask(o order) (r report, err error) {
-	err = errors.Join(json.NewEncoder(m.in).Encode(o), m.out.Decode(&r))
+	err = m.Ask(o, &r)
 	return r, err
 }
 
@@ -114,7 +103,7 @@ func (c *cluster) run(o order) (sample, error) {
 	}
 	var pids []int
 	for _, m := range c.members {
-		pids = append(pids, m.cmd.Process.Pid)
+		pids = append(pids, m.Process.Pid)
 	}
 	readBefore, endMeter := c.bytesRead(), c.pg.startMeter(pids...)
 	end := func(operations int64) sample {

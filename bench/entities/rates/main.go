@@ -90,6 +90,7 @@ func buildVersions() ([]version, error) {
 		[ -d "$1" ] || { mkdir -p "$1.part" && git -C ../.. archive -o "$1.tar" "$2" && tar -xf "$1.tar" -C "$1.part" && rm "$1.tar" && mv "$1.part" "$1"; }
 		rm -rf "$1/bench/entities/rates" && cp -r rates "$1/bench/entities"
 		[ -e "$1/actors/entity/handlers.go" ] || rm "$1/bench/entities/rates/typed.go"
+		mkdir -p "$1/bench/internal" && cp -r ../internal/piped "$1/bench/internal"
 		go build -C "$1/bench/entities" -buildvcs=false -o "$1/rates" ./rates`
 	build := exec.Command("sh", "-c", script, "sh", dir, *former)
 	build.Stderr = os.Stderr

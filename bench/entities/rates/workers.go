@@ -83,7 +83,7 @@ func (c *cluster) awaitShares() error {
 func (c *cluster) bytesRead() (sum int64) {
 	for _, m := range c.members {
 		var read int64
-		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/io", m.cmd.Process.Pid))
+		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/io", m.Process.Pid))
 		_, _ = fmt.Sscanf(string(text), "rchar: %d", &read) // the column shows zero if the kernel does not count
 		sum += read
 	}
