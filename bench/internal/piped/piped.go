@@ -75,6 +75,6 @@ func (m *Member) Line() (string, error) {
 
 // Kill ends the member, and waits for that.
 func (m *Member) Kill() {
-	_ = m.Process.Kill() // it may have ended
-	_ = m.Wait()         // it reports the signal
+	_ = m.Process.Kill() // the member may have ended
+	_ = m.Wait()         // the error only names the signal
 }
