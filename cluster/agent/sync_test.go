@@ -49,6 +49,9 @@ func TestAnActiveReportsALostStandbyOnlyAfterARenewal(t *testing.T) {
 			p.tell(model.Service{Marks: map[string]model.Mark{"db": c.stored}})
 			result.HasSync, result.Sync, result.Synced = !c.isAsynchronous, c.finds, 9
 			p.answer(probed{result: result, at: at, leaseEnd: leaseEnd})
+			if got := p.watch.found.Sync; c.renewed == 0 && !slices.Equal(got, c.want) {
+				t.Errorf("the first probe names %v, want %v", got, c.want)
+			}
 			p.answer(probed{result: result, at: at.Add(time.Second), leaseEnd: leaseEnd.Add(c.renewed)})
 			if got := p.watch.found; !slices.Equal(got.Sync, c.want) || got.Peak.Synced != c.wantSynced {
 				t.Errorf("%v have %d, want %v and %d", got.Sync, got.Peak.Synced, c.want, c.wantSynced)
