@@ -89,6 +89,8 @@ type router struct {
 	numbered  uint64 // the number of the latest message
 	mayReturn bool   // messages that went to the latest location may still be on their way back over a link
 	move      move
+	sentFarAt time.Time // when the latest message went over a link
+	hasWarned bool      // a drop has been logged since the router last passed a message on
 }
 
 type waiting struct {
@@ -126,7 +128,7 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 		}
 	}
 	if r.over || len(r.waiting) >= r.move.capacity() {
-		r.drop(envelope)
+		r.giveUp(envelope)
 		return
 	}
 	next.since = time.Now()
@@ -146,6 +148,15 @@ func (r *router) beginDrain() {
 func (r *router) drop(envelope any) {
 	refuse(r.me, actor.UnwrapEnvelopeMessage(envelope))
 	r.target.system.DeadLetter.SendUserMessage(r.me, envelope)
+}
+
+// giveUp drops a message that can wait no longer, and logs the first of an outage. It is called with mu held.
+func (r *router) giveUp(envelope any) {
+	if !r.hasWarned {
+		r.hasWarned = true
+		r.target.system.Logger().Warn("a router drops messages that have reached nobody", slog.String("instance", r.target.instance))
+	}
+	r.drop(envelope)
 }
 
 // drain passes on what waits, until nothing does.
@@ -203,7 +214,7 @@ func (r *router) flush() bool {
 			if time.Now().Before(r.move.expiry(next)) {
 				return false
 			}
-			r.drop(next.envelope)
+			r.giveUp(next.envelope)
 		}
 		r.waiting = r.waiting[1:]
 	}
@@ -271,6 +282,10 @@ func (r *router) pass(next waiting) bool {
 		}
 		r.futures.follow(f)
 	}
+	if isFar {
+		r.sentFarAt = time.Now()
+	}
+	r.hasWarned = false
 	r.mayReturn = isFar
 	r.move = move{}
 	if routed, is := proc.(process.Routed); is {

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"math"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -39,10 +39,10 @@ func futureOf(system *actor.ActorSystem, envelope any) (future, bool) {
 	return f, is
 }
 
-// isExpiredFuture reports whether a message is a RequestFuture of this member that waits no more. Proto.Actor names its futures so.
+// isExpiredFuture reports whether a message is a RequestFuture of this member that waits no more.
 func isExpiredFuture(system *actor.ActorSystem, envelope any) bool {
 	sender := actor.UnwrapEnvelopeSender(envelope)
-	if !strings.HasPrefix(sender.GetId(), "future$") || !process.IsLocal(system, sender) {
+	if !departure.IsFutureRequest(envelope) || !process.IsLocal(system, sender) {
 		return false
 	}
 	_, waits := system.ProcessRegistry.GetLocal(sender.GetId())

@@ -3,6 +3,7 @@ package active
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -102,7 +103,7 @@ func (r *router) takeBack(msg returned) {
 func (r *router) requeue() {
 	for _, msg := range r.box.take() {
 		if r.over || msg.epoch != r.at.epoch || len(r.waiting) >= maxWaitingInMove {
-			r.drop(msg.envelope)
+			r.giveUp(msg.envelope)
 			continue
 		}
 		if !r.move.holds(r.at) {
@@ -119,6 +120,7 @@ func (r *router) collect() {
 	at, ok := r.target.locate()
 	r.mu.Lock()
 	former, mayReturn := r.at, r.mayReturn
+	hasJustSent := time.Since(r.sentFarAt) < process.DefaultTimeout
 	r.mu.Unlock()
 	if !ok || at == former || !mayReturn {
 		return
@@ -127,7 +129,9 @@ func (r *router) collect() {
 	if isLost := knows && source.HasFailedOver(); !isLost {
 		ctx, cancel := context.WithTimeout(r.life, collectWithin)
 		defer cancel()
-		opens(ctx, r.target.system, r.target.doorAt(former))
+		if !opens(ctx, r.target.system, r.target.doorAt(former)) && hasJustSent {
+			r.target.system.Logger().Warn("the former active is gone, and may not have got a router's last messages", slog.String("instance", r.target.instance))
+		}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

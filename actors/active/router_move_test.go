@@ -2,7 +2,10 @@ package active_test
 
 import (
 	"context"
+	"log/slog"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -109,6 +112,45 @@ func TestAMemberLingersOnlyForRouters(t *testing.T) {
 		lingers("with a message that waits for a slow move", routers, here, 18*time.Second)
 		if len(arrived) == 0 {
 			t.Error("the message has not reached the successor")
+		}
+	})
+}
+
+func TestARouterThatLagsBehindAStopLogsItsLosses(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, there *actor.ActorSystem) {
+		var log strings.Builder
+		logger := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+		here := actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return logger }))
+		here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
+		out, back := make(link, 16), make(link, 16)
+		defer close(out)
+		defer close(back)
+		go back.deliver(process.Connect(here, out), "there:1")
+		var hasStopped atomic.Bool
+		port := process.Connect(there, back)
+		go func() {
+			for frame := range out {
+				if !hasStopped.Load() {
+					port.Arrived("here:1", frame)
+				}
+			}
+		}()
+		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
+		defer routers.Close()
+		defer active.Open(there, "till/app", 1, leavingRole{t.Context()}, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))()
+		c.choose(&activation{epoch: 1})
+		router := active.New(here, "till/app", firstThere{c}, routers).Router()
+		for n := range int64(4) {
+			if n == 2 {
+				c.choose(&activation{epoch: 2}) // its door never opens
+			}
+			here.Root.Send(router, wrapperspb.Int64(n))
+			actorstest.Sleep(time.Second)
+			hasStopped.Store(true)
+		}
+		actorstest.Sleep(time.Minute)
+		if got := log.String(); strings.Count(got, "last messages") != 1 || strings.Count(got, "drops messages") != 1 {
+			t.Errorf("the log:\n%s", got)
 		}
 	})
 }

@@ -39,7 +39,8 @@ type Relay interface {
 // HandOver work in each. A router's pool counts as one actor.
 //
 // In a planned stop, new calls and the messages of routers go to the successor, and the work under way has up to a second before the role
-// ends. Then the functions of Context.Go have up to 5 s to return, and then the actor is poisoned.
+// ends. A backlog in the tree's mailboxes prolongs that to half of the stop timeout, or 30 s at most. Then the functions of Context.Go
+// have up to 5 s to return, and then the actor is poisoned.
 //
 // What comes after the role or the lease has ended does not reach the actor. It becomes a dead letter, and Stop logs how many there were. A
 // call is refused, so that it can go to the next activation. Timers of package process, and messages to descendants, arrive until the lease
@@ -55,7 +56,7 @@ type Relay interface {
 // blocks. The tree is then abandoned: see Hang. The instance can start here again under another epoch.
 //
 // As in Proto.Actor, a message to a PID reaches whichever actor has its name, also in a later tree. So cancel your timers at *actor.Stopping.
-// An actor of Proto.Actor's persistence fails to start if its name would have @GROUP, since its journal goes by its name.
+// An actor of Proto.Actor's persistence fails under a name with @GROUP, unless its provider finds the same journal there.
 func Props(name string, props *actor.Props) func() App { return Actor{Name: name, Props: props}.New }
 
 // An Actor is an application of Props with further options. Register its method New. With package program, prefer the methods of

@@ -3,6 +3,7 @@ package app
 import (
 	"reflect"
 	"runtime"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -38,9 +39,10 @@ type treeActor struct {
 	evicted    atomic.Bool // the actor's name has gone to a later instance
 	// isUnflushed is true while the actor has not come to a flushMark, so it is busy with what it got before the stop.
 	isUnflushed atomic.Bool
+	// takenInStop counts the messages that the actor has taken from its mailbox since a planned stop began.
+	takenInStop atomic.Int32
 
-	promoted     bool // the incarnation has got Promoted; only the actor's turn uses this
-	isSubscriber bool // the actor has got a batch of PubSub; only its turn uses this
+	promoted bool // the incarnation has got Promoted; only the actor's turn uses this
 }
 
 // A hostContext is protoactor's own context of an actor.
@@ -97,22 +99,17 @@ func staysInTree(envelope any) bool {
 
 // SendUserMessage implements actor.Process.
 func (a *treeActor) SendUserMessage(pid *actor.PID, msg any) {
-	to, nowhere := a.recipient(msg), actor.Process(a.guard.tree.system.DeadLetter)
-	switch {
-	case a.guard.stillHangs(): // a timer must not fill its mailbox, and it must not act through its successor
-		to = nowhere
-	case to == nowhere && a.isRestarting():
-		if batch, is := actor.UnwrapEnvelopeMessage(msg).(actor.MessageBatch); is {
-			msg = batch // PubSub answers the news of a dead letter by ending the name's subscription, which may be the successor's by then
-		}
+	to := a.recipient(msg)
+	if a.guard.stillHangs() { // a timer must not fill its mailbox, and it must not act through its successor
+		to = a.guard.tree.system.DeadLetter
 	}
 	to.SendUserMessage(pid, msg)
 }
 
-// isRestarting reports whether the actor has just ended with a tree that has failed.
-func (a *treeActor) isRestarting() bool {
-	since := a.stoppingAt.Load()
-	return since != nil && time.Since(*since) < process.DefaultTimeout && !a.guard.role().departure.IsOrderly.Load()
+// mayComeBack reports whether an actor ends with its tree, and has a name that the next tree may use again.
+func (a *treeActor) mayComeBack() bool {
+	endsWithTree := a.guard.failure() != nil || a.guard.tree.stopping.Load()
+	return endsWithTree && !strings.Contains(a.pid.GetId(), "$")
 }
 
 // SendSystemMessage implements actor.Process.

@@ -23,6 +23,7 @@ func (g *mailGuard) Flush(ctx context.Context) {
 	for _, a := range g.fronts() {
 		a.flush(ctx)
 	}
+	g.flushed.Store(g.tree.backlog())
 	for !g.tree.isAtRest(ctx) && ctx.Err() == nil {
 		time.Sleep(time.Millisecond)
 	}
@@ -84,47 +85,40 @@ func (a *treeActor) flush(ctx context.Context) {
 // holdsOff keeps new work from the front during a planned stop, and reports whether it has done so. Other messages still arrive while the
 // role is held, because the work under way may need them.
 func (g *mailGuard) holdsOff(who *actor.PID, envelope *actor.MessageEnvelope) bool {
-	return g.screen(who, envelope, departure.Stamp{}) == heldOff
+	return g.screen(who, envelope, departure.Stamp{}, false)
 }
 
-// A screening is what has become of a message at the front.
-type screening uint8
-
-const (
-	admitted       screening = iota
-	admittedRouted           // the message has come through a router
-	heldOff
-)
-
-// screen is holdsOff for a message whose stamp is either the given one or in its header. It takes the stamp off.
-func (g *mailGuard) screen(who *actor.PID, envelope *actor.MessageEnvelope, stamp departure.Stamp) screening {
+// screen is holdsOff for a message whose stamp is either the given one or in its header. It takes the stamp off. A future that meets a jam is
+// held off too, if it has come through a router.
+func (g *mailGuard) screen(who *actor.PID, envelope *actor.MessageEnvelope, stamp departure.Stamp, isJammed bool) (isHeldOff bool) {
 	role := g.role()
 	g.stamps.Lock()
 	if stamp.Number == 0 {
 		stamp = departure.TakeStamp(envelope)
 	}
 	isClosed := role.departure.IsClosed()
-	if isClosed && stamp.Return(role.System(), role.Instance(), role.Epoch(), envelope) {
-		envelope.SetHeader(sentBackHeader, "yes")
+	if stamp.Number != 0 && (isClosed || isJammed) {
+		if isClosed {
+			stamp.Return(role.System(), role.Instance(), role.Epoch(), envelope)
+		} else {
+			g.jam.shed(func() { refuse(g.tree.system, who, envelope) })
+		}
+		envelope.Header = map[string]string{heldOffHeader: "yes"} // the sender may use its own map again
 	}
-	isReturned := isClosed && envelope.GetHeader(sentBackHeader) != ""
+	isHeldOff = envelope.GetHeader(heldOffHeader) != ""
 	g.stamps.Unlock()
 	switch call, isCall := envelope.Message.(*process.Request); {
-	case isReturned && isCall:
+	case isHeldOff && isCall:
 		role.departure.Forget(call.From)
-	case isReturned:
 	case isClosed && isCall:
 		call.Refuse(who)
-	case stamp.Number != 0:
-		return admittedRouted
-	default:
-		return admitted
+		return true
 	}
-	return heldOff
+	return isHeldOff
 }
 
-// sentBackHeader tells the other workers of a broadcast pool, which share an envelope, that its message has gone back to its router.
-const sentBackHeader = "gendac-sent-back"
+// heldOffHeader tells the other workers of a broadcast pool, which share an envelope, that its message has been sent back or refused.
+const heldOffHeader = "gendac-held-off"
 
 // Blocker implements departure.Tree.
 func (g *mailGuard) Blocker() (who, stack string) { return g.blockerOf(g.tree.busy()) }

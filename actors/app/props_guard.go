@@ -28,6 +28,7 @@ type mailGuard struct {
 	stalled  atomic.Pointer[stall]     // the message for which the last check has failed
 	ended    func() <-chan struct{}    // calls watchEnd once
 	jam      jamWatch
+	flushed  atomic.Value              // the backlog when the fronts were flushed in a planned stop
 	idleForm atomic.Pointer[spawnForm] // the form of the latest spawn
 
 	topEnded     atomic.Bool              // the top actor has ended, so its name may be another's by now

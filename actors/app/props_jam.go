@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -31,29 +30,21 @@ type jamWatch struct {
 	longest    stall // the actor with the longest mailbox when the watch began
 }
 
-// sheds refuses a call or a future from outside while a jam clears, and reports whether it has done so.
-func (w *jamWatch) sheds(front *treeActor, envelope *actor.MessageEnvelope, isRouted bool) bool {
+// shedsCall refuses a call from outside while a jam clears, and reports whether it has done so.
+func (w *jamWatch) shedsCall(front *treeActor, envelope *actor.MessageEnvelope) bool {
 	call, isCall := envelope.Message.(*process.Request)
-	isFuture := isRouted && isFutureRequest(envelope)
-	if isRequest := isFuture || isCall && call.IsCounted() && !call.WasTaken(); !isRequest || !w.refuses(front) {
+	isFromOutside := isCall && call.IsCounted()
+	if !isFromOutside || !w.refuses(front) || !call.Withhold() {
 		return false
 	}
-	w.calls.Board.CountSkipped()
-	time.AfterFunc(refusalPause, func() {
-		switch {
-		case !isCall:
-			refuse(w.tree.system, front.pid, envelope)
-		case !call.WasTaken(): // another worker of a broadcast pool may have taken it
-			process.Respond(call.From, nil, errJammed)
-		}
-	})
+	w.shed(func() { process.Respond(call.From, nil, errJammed) })
 	return true
 }
 
-// isFutureRequest reports whether a message is a RequestFuture, other than PubSub's: that takes a dead letter for the end of a subscription.
-func isFutureRequest(envelope any) bool {
-	_, isBatch := actor.UnwrapEnvelopeMessage(envelope).(actor.MessageBatch)
-	return !isBatch && strings.HasPrefix(actor.UnwrapEnvelopeSender(envelope).GetId(), "future$")
+// shed counts a request that no actor will get, and tells its sender after a pause.
+func (w *jamWatch) shed(tell func()) {
+	w.calls.Board.CountSkipped()
+	time.AfterFunc(refusalPause, tell)
 }
 
 func (w *jamWatch) refuses(front *treeActor) bool {

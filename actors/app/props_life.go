@@ -3,6 +3,7 @@ package app
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -104,8 +105,7 @@ func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 		}
 		form := g.takeForm(props)
 		s := form.spawning
-		endVacancy(system, id)
-		pid, err := next(system, id, form.props, parent)
+		pid, err := next(system, id, process.FillingVacancy(system, id, form.props), parent)
 		g.tree.spawned(s.made, s.under)
 		if err != nil {
 			return pid, err
@@ -142,9 +142,10 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 		}
 	}()
 	if name != t.guard.name.id && t.guard.declared.Name != "" {
-		props.Configure(process.WithSubstituteName())
+		own := strings.TrimSuffix(name, "@"+t.guard.group())
+		props.Configure(process.WithSubstituteName(own, func(why error) { t.guard.fail(name, why) }))
 	}
-	endVacancy(t.guard.tree.system, name)
+	props = process.FillingVacancy(t.guard.tree.system, name, props)
 	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit), name) // StartWait's own copy
 	if err == nil {
 		t.guard.top.Store(pid)

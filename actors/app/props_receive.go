@@ -65,11 +65,11 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.stoppingAt.Store(new(time.Now()))
 		defer a.childless.Store(true)
 	case *actor.Stopped:
+		if a.mayComeBack() {
+			process.LeaveVacancy(g.tree.system, a.pid.GetId())
+		}
 		a.ended.Store(true)
 		defer g.tree.remove(a)
-		if a.isSubscriber {
-			a.leaveVacancy()
-		}
 		if a.pid.GetId() == g.name.id {
 			g.releaseName()
 		}
@@ -93,7 +93,6 @@ func (a *treeActor) receiveAutomatic(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.guard.stamps.Unlock()
 	}
 	endsDelivery := isBatch && isAnswered
-	a.isSubscriber = a.isSubscriber || endsDelivery
 	if isTouch || endsDelivery || process.IsInternal(envelope.Message) {
 		a.receiveLifeCycle(next, c, envelope)
 		return
@@ -121,8 +120,9 @@ func (a *treeActor) receiveWork(next actor.ReceiverFunc, c actor.ReceiverContext
 
 // keepsOut reports whether a front has refused a message, because of a planned stop or a jam.
 func (a *treeActor) keepsOut(envelope *actor.MessageEnvelope) bool {
-	found := a.guard.screen(a.pid, envelope, a.postedStamp(envelope))
-	return found == heldOff || a.guard.jam.sheds(a, envelope, found == admittedRouted)
+	jam := &a.guard.jam
+	isJammed := departure.IsFutureRequest(envelope) && jam.refuses(a)
+	return a.guard.screen(a.pid, envelope, a.postedStamp(envelope), isJammed) || jam.shedsCall(a, envelope)
 }
 
 // takesCallsItself reports whether an actor is a behaviour, which may still refuse a call and otherwise calls its Take.

@@ -36,9 +36,12 @@ func (g *mailGuard) Post(envelope any, stamp departure.Stamp) bool {
 
 // InvokeUserMessage implements actor.MessageInvoker.
 func (i *invoker) InvokeUserMessage(msg any) {
+	if i.actor.guard.role().departure.IsClosed() {
+		i.actor.takenInStop.Add(1)
+	}
 	p, isPosted := msg.(*posted)
 	switch g := i.actor.guard; {
-	case !isPosted && i.actor.ended.Load() && g.tree.stopping.Load() && isFutureRequest(msg):
+	case !isPosted && i.actor.ended.Load() && g.tree.stopping.Load() && departure.IsFutureRequest(msg):
 		g.tree.system.DeadLetter.SendUserMessage(i.actor.pid, msg) // protoactor would drop it, and its sender would hold up the stop
 	case !isPosted:
 		i.hostContext.InvokeUserMessage(msg)

@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -11,50 +12,119 @@ import (
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 // A topicBatch looks like a delivery of Proto.Actor's PubSub.
 type topicBatch struct{}
 
-func (topicBatch) GetMessages() []any                { return nil }
+func (topicBatch) GetMessages() []any                { return []any{1} }
 func (topicBatch) GetAutoResponse(actor.Context) any { return "delivered" }
 
-func TestAFarTopicHearsOfNoDeadLetterBetweenTwoTrees(t *testing.T) {
-	props := actor.PropsFromFunc(func(c actor.Context) {
-		switch msg := c.Message().(type) {
-		case *actor.Started:
-			_, _ = c.SpawnNamed(actor.PropsFromFunc(func(actor.Context) {}), "child")
-		case string:
-			panic(msg)
+// startTree starts an active instance.
+func startTree(system *actor.ActorSystem, instance, name string, props *actor.Props) (stop func(), err error) {
+	held := lease.New(func() time.Duration { return 0 }, time.Hour)
+	term := held.Extend(time.Now(), time.Now().Add(time.Hour))
+	ctx, leave := app.Enter(app.Entry{Instance: instance, Role: app.Active, Epoch: 1, Lease: held, Term: term, System: system})
+	tree := app.Props(name, props)()
+	return func() {
+		leave()
+		_, _ = tree.Stop(ctx)
+	}, tree.Start(ctx, app.Start{Role: app.Active, Epoch: 1})
+}
+
+func plainAbove(child *actor.Props) *actor.Props {
+	return actor.PropsFromFunc(func(c actor.Context) {
+		if _, starts := c.Message().(*actor.Started); starts {
+			_, _ = c.SpawnNamed(child, "child")
 		}
 	})
-	for _, name := range []string{"reader", "reader/child"} {
+}
+
+func supervisorAbove(child *actor.Props) *actor.Props {
+	return supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "child", Props: child}}})
+}
+
+func TestATopicHearsOfNoDeadLetterInARestart(t *testing.T) {
+	alone := func(reader *actor.Props) *actor.Props { return reader }
+	for name, c := range map[string]struct {
+		tree            func(*actor.Props) *actor.Props
+		id              string
+		isApp, respawns bool
+		pause, producer time.Duration
+	}{
+		"bare":                 {tree: alone, id: "top", producer: 8 * time.Second},
+		"quick":                {tree: alone, id: "top", isApp: true, respawns: true, pause: time.Second / 2},
+		"slow":                 {tree: alone, id: "top", isApp: true, respawns: true, pause: 20 * time.Second},
+		"slow producer":        {tree: alone, id: "top", isApp: true, respawns: true, producer: 2 * time.Second},
+		"child":                {tree: plainAbove, id: "top/child", isApp: true, respawns: true, pause: 8 * time.Second, producer: time.Second / 2},
+		"supervised":           {tree: supervisorAbove, id: "top/child", producer: time.Second / 2},
+		"supervised in a tree": {tree: supervisorAbove, id: "top/child", isApp: true, producer: 2 * time.Second},
+	} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			held := lease.New(func() time.Duration { return 0 }, time.Hour)
-			term := held.Extend(time.Now(), time.Now().Add(time.Hour))
-			pid := system.NewLocalPID(name)
-			deliver := func(when string, want error) {
-				if err := system.Root.RequestFuture(pid, topicBatch{}, time.Second).Wait(); !errors.Is(err, want) {
-					t.Errorf("%s, %s: %v, want %v", name, when, err, want)
+			system.ProcessRegistry.Add(system.DeadLetter, "$pubsub-delivery")
+			var events atomic.Int64
+			var self atomic.Pointer[actor.PID]
+			props := c.tree(actor.PropsFromProducer(func() actor.Actor {
+				time.Sleep(c.producer)
+				return actor.ReceiveFunc(func(ctx actor.Context) {
+					self.CompareAndSwap(nil, ctx.Self())
+					switch msg := ctx.Message().(type) {
+					case int:
+						events.Add(1)
+					case string:
+						panic(msg)
+					}
+				})
+			}))
+			start := func() (stop func()) {
+				if !c.isApp {
+					top, _ := system.Root.SpawnNamed(props, "top")
+					return func() { system.Root.Stop(top) }
+				}
+				stop, err := startTree(system, "news/reader", "top", props)
+				if err != nil {
+					t.Errorf("%s: %v", name, err)
+				}
+				return stop
+			}
+			stop := start()
+			actorstest.Sleep(time.Minute)
+			if name != "child" { // that one ends with its tree
+				system.Root.Send(self.Load(), "a bad message")
+			}
+			restarted := make(chan struct{})
+			go func() {
+				defer close(restarted)
+				if c.respawns {
+					time.Sleep(time.Second / 100)
+					stop()
+					time.Sleep(c.pause)
+					stop = start()
+				}
+			}()
+			deliver := func(to *actor.PID) error { return system.Root.RequestFuture(to, topicBatch{}, time.Minute).Wait() }
+			const rounds = 100
+			for range rounds {
+				time.Sleep(330 * time.Millisecond)
+				if err := errors.Join(deliver(system.NewLocalPID(c.id)), deliver(self.Load())); err != nil { // a far topic, and a near one
+					t.Errorf("%s: %v", name, err)
+					break
 				}
 			}
-			for range 2 {
-				ctx, leave := app.Enter(app.Entry{Instance: "news/reader", Role: app.Active, Epoch: 1, Lease: held, Term: term, System: system})
-				reader := app.Props("reader", props)()
-				if err := reader.Start(ctx, app.Start{Role: app.Active, Epoch: 1}); err != nil {
-					t.Fatal(err)
-				}
-				deliver("while it runs", nil)
-				system.Root.Send(system.NewLocalPID("reader"), "a bad event")
-				actorstest.Sleep(time.Millisecond)
-				leave()
-				if _, err := reader.Stop(ctx); err != nil {
-					t.Fatal(err)
-				}
-				deliver("after the panic", actor.ErrTimeout)
+			<-restarted
+			if isQuick := c.pause+c.producer < time.Second; events.Load() == 0 || (isQuick && events.Load() != 2*rounds) {
+				t.Errorf("%s: %d events have arrived", name, events.Load())
 			}
-			actorstest.Sleep(process.DefaultTimeout)
-			deliver("without a successor", actor.ErrDeadLetter)
+			stop()
+			actorstest.Sleep(time.Second)
+			if _, err := process.Call[any](t.Context(), system, system.NewLocalPID(c.id), 1); !errors.Is(err, process.ErrNoProc) {
+				t.Errorf("%s: a call after the end: %v", name, err)
+			}
+			actorstest.Sleep(5 * time.Minute)
+			if err := deliver(self.Load()); !errors.Is(err, actor.ErrDeadLetter) {
+				t.Errorf("%s: without a successor: %v", name, err)
+			}
 		})
 	}
 }

@@ -206,7 +206,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 	case revoke:
 		h.role.leave()
 	case leaveRole:
-		ctx.Send(h.inst, &leave{gen: fx.Gen, by: fx.By, drained: h.role.depart(fx.Manner, drainTime(&h.cfg.Limits))})
+		ctx.Send(h.inst, &leave{gen: fx.Gen, by: fx.By, drained: h.role.depart(fx.Manner, &h.cfg.Limits)})
 	case maintain:
 		ctx.Send(h.inst, &fx)
 	case follow:

@@ -273,6 +273,9 @@ func (t *turn) stopped(ev stopped) {
 		return
 	}
 	t.Phase = Quiesced
+	if ev.Dropped > 0 { // the planner fails a move whose error names the handover
+		t.fail(fmt.Sprintf("%d messages that waited for its actors are dropped, and missing from the handover", ev.Dropped))
+	}
 	if t.Role == app.Active {
 		t.handOver(ev.Handover)
 	}

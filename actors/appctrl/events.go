@@ -84,6 +84,7 @@ type (
 		Gen      uint64
 		Handover []byte
 		Err      string
+		Dropped  int `json:",omitempty"` // the messages of a backlog that the drain has given up
 	}
 	// broke says that the instance running as entry Gen declared itself broken, or panicked in Receive; Ended, that it declared to
 	// have done its work.

@@ -40,7 +40,7 @@ type (
 		gen uint64
 		by  exit
 		// drained ends the role, if that is still held for the work under way. Otherwise it is nil.
-		drained func()
+		drained func() (dropped int)
 	}
 )
 
@@ -177,11 +177,11 @@ func (i *instance) leave(c actor.Context, msg *leave) {
 	if leaving.IsPatient || leaving.Tree() != nil {
 		defer i.timed("to stop").stop()
 	}
+	done := stopped{Gen: msg.gen}
 	if msg.drained != nil {
 		leaving.Drain(i.ctx)
-		msg.drained()
+		done.Dropped = msg.drained()
 	}
-	done := stopped{Gen: msg.gen}
 	var err error
 	switch {
 	case msg.by == byDemote:

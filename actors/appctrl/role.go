@@ -1,6 +1,8 @@
 package appctrl
 
 import (
+	"context"
+	"errors"
 	"time"
 
 	"github.com/gendac/gendac/actors/internal/departure"
@@ -30,8 +32,9 @@ func (r *heldRole) shutDoor() {
 	}
 }
 
-// depart begins a stop. If the role drains, it ends after drainTime or at the call of drained. Otherwise it ends at once, and drained is nil.
-func (r *heldRole) depart(m manner, drainTime time.Duration) (drained func()) {
+// depart begins a stop. If the role drains, it ends after drainTime and the work on a backlog, or at the call of drained, which returns how
+// many messages of the backlog are dropped. Otherwise it ends at once, and drained is nil.
+func (r *heldRole) depart(m manner, limits *Limits) (drained func() (dropped int)) {
 	r.departure.IsOrderly.Store(m == inGoodOrder || m == draining)
 	if m != draining {
 		r.leave()
@@ -39,11 +42,23 @@ func (r *heldRole) depart(m manner, drainTime time.Duration) (drained func()) {
 	}
 	r.departure.Close()
 	r.shutDoor()
-	end := r.end
-	timeout := time.AfterFunc(drainTime, end)
-	return func() {
-		timeout.Stop()
+	end, leaving, grace := r.end, r.departure, drainTime(limits)
+	ctx, cancel := context.WithTimeout(context.Background(), backlogTime(limits))
+	dropped := make(chan int, 1)
+	timeout := time.AfterFunc(grace, func() {
+		if n := leaving.WorkOff(ctx, grace); !errors.Is(ctx.Err(), context.Canceled) { // messages that come after the drain are no backlog
+			dropped <- n
+		}
+		close(dropped)
 		end()
+	})
+	return func() int {
+		cancel()
+		defer end()
+		if timeout.Stop() {
+			return 0
+		}
+		return <-dropped
 	}
 }
 
@@ -54,5 +69,5 @@ func (r *heldRole) takeOvertime(timer expired) time.Duration {
 	if r.departure == nil || timer != r.armed || timer.What != stopDeadline {
 		return 0
 	}
-	return time.Duration(r.departure.Overtime.Swap(0))
+	return time.Duration(r.departure.Overtime.Swap(0) + r.departure.BacklogTime.Swap(0))
 }

@@ -1,11 +1,13 @@
 package entity_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/persistence"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
@@ -13,35 +15,52 @@ import (
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
 
-// A journaled actor looks like one that embeds the Mixin of Proto.Actor's persistence. It answers with its name.
-type journaled struct{}
+// A journaled actor writes each request to its journal, and answers with its name.
+type journaled struct{ persistence.Mixin }
 
-func (journaled) PersistReceive(proto.Message) {}
-func (journaled) Recovering() bool             { return false }
-
-func (journaled) Receive(c actor.Context) {
-	if busy, is := c.Message().(*wrapperspb.Int64Value); is {
+func (j *journaled) Receive(c actor.Context) {
+	if busy, is := c.Message().(*wrapperspb.Int64Value); is && !j.Recovering() {
 		time.Sleep(time.Duration(busy.GetValue()))
 		c.Respond(wrapperspb.String(c.Self().GetId()))
+		j.PersistSnapshot(busy)
 	}
 }
 
-func TestAPersistentEntityHasItsNameOrFails(t *testing.T) {
-	props := actor.PropsFromProducer(func() actor.Actor { return journaled{} })
-	runProps(t, props, entity.Config{Timeout: time.Second}, func(t *testing.T, s *site) {
-		call := func(busy time.Duration) (string, error) {
-			name, err := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(int64(busy)))
-			return name.GetValue(), err
-		}
-		own, _ := call(0)
-		_, _ = call(time.Minute)
-		actorstest.Sleep(10 * time.Second)
-		if name, err := call(0); err == nil || !strings.Contains(err.Error(), "its journal goes by its name") {
-			t.Errorf("beside an abandoned actor: %q, %v", name, err)
-		}
-		actorstest.Sleep(2 * time.Minute)
-		if name, err := call(0); err != nil || name != own {
-			t.Errorf("afterwards: %q, %v; want %q", name, err, own)
-		}
-	})
+type journalsByName struct{ persistence.ProviderState }
+
+func (j journalsByName) GetState() persistence.ProviderState { return j }
+
+// oneJournal ignores names.
+type oneJournal struct{ persistence.ProviderState }
+
+func (j oneJournal) GetState() persistence.ProviderState { return j }
+func (j oneJournal) GetSnapshot(string) (any, int, bool) { return j.ProviderState.GetSnapshot("") }
+
+func (j oneJournal) PersistSnapshot(_ string, index int, snapshot proto.Message) {
+	j.ProviderState.PersistSnapshot("", index, snapshot)
+}
+
+func TestAPersistentEntityHasItsJournalOrFails(t *testing.T) {
+	for provider, want := range map[persistence.Provider]string{
+		journalsByName{persistence.NewInMemoryProvider(9)}: "its journal goes by its name",
+		oneJournal{persistence.NewInMemoryProvider(9)}:     "<nil>",
+	} {
+		props := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
+		runProps(t, props, entity.Config{Timeout: time.Second}, func(t *testing.T, s *site) {
+			call := func(busy time.Duration) (string, error) {
+				name, err := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(int64(busy)))
+				return name.GetValue(), err
+			}
+			own, _ := call(0)
+			_, _ = call(time.Minute)
+			actorstest.Sleep(10 * time.Second)
+			if name, err := call(0); !strings.Contains(fmt.Sprint(err), want) {
+				t.Errorf("beside an abandoned actor: %q, %v", name, err)
+			}
+			actorstest.Sleep(2 * time.Minute)
+			if name, err := call(0); err != nil || (name != own && want != "<nil>") {
+				t.Errorf("afterwards: %q, %v; want %q", name, err, own)
+			}
+		})
+	}
 }

@@ -46,6 +46,21 @@ func (r *Request) Take() bool {
 	return d.isTaken
 }
 
+// Withhold makes every later Take return false. It returns false if a handler has passed the request on, or if another worker of a broadcast
+// pool has come to Take or Withhold first. After true, the caller of Withhold has to answer. Programs have no use for it.
+func (r *Request) Withhold() (isWithheld bool) {
+	own, isDelegated := r.From.caller.(*delegated)
+	for d, is := own, isDelegated; is; d, is = d.caller.(*delegated) {
+		if d.seen.Load() {
+			return false
+		}
+	}
+	if isDelegated {
+		own.decided.Do(func() { isWithheld = true })
+	}
+	return isWithheld
+}
+
 func (r *Request) take() bool {
 	origin, wasSeen := r.From.caller, false
 	for d, is := origin.(*delegated); is; d, is = origin.(*delegated) {

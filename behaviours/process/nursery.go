@@ -29,9 +29,12 @@ func NewNursery(props *actor.Props) *Nursery {
 // actor at its start. Without it, the spawn of a router's pool whose producer panics never returns.
 func WithDeferredProducerPanic() actor.PropsOption { return hostapi.DeferProducerPanic }
 
-// WithSubstituteName is for an actor that is spawned under another name than its own; programs have no use for it. The spawn of an actor of
-// Proto.Actor's persistence then panics, also among the named descendants, because that actor would not find its journal.
-func WithSubstituteName() actor.PropsOption { return hostapi.RefusePersistent(func(error) {}) }
+// WithSubstituteName is for an actor that is spawned under another name than its own; programs have no use for it. An actor of Proto.Actor's
+// persistence then panics if its journal depends on that name, also among the named descendants. It first calls refused, which may be nil.
+func WithSubstituteName(own string, refused func(why error)) actor.PropsOption {
+	why := "an abandoned actor or another group has the name " + own + " on this member"
+	return hostapi.Substitute{Lasting: func(string) string { return own }, Why: why, Refused: refused}.CheckJournals
+}
 
 func (n *Nursery) receive(child actor.Context) {
 	if !n.made.note(child) {
@@ -49,8 +52,11 @@ func (n *Nursery) receive(child actor.Context) {
 //
 // A router of protoactor is one child with its workers: it answers a Touch when all have, and a panic of one ends all.
 func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, err error) {
+	props := n.props
 	if name == "" {
 		name = hostapi.NextID(ctx.ActorSystem())
+	} else {
+		props = FillingVacancy(ctx.ActorSystem(), ctx.Self().GetId()+"/"+name, props)
 	}
 	defer func() {
 		n.begun, n.made, n.born = nil, spawnRecord{}, nil
@@ -59,7 +65,7 @@ func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, 
 		}
 	}()
 	n.begun = begun
-	pid, err := ctx.SpawnNamed(n.props, name)
+	pid, err := ctx.SpawnNamed(props, name)
 	if err != nil {
 		return Child{}, fmt.Errorf("process: spawn of %q: %w", name, err)
 	}

@@ -66,11 +66,24 @@ func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
 			system.Root.Send(self, misnamed{rec, why})
 		}))
 	}
+	if hostapi.HasPubSub(system) {
+		f.child.Props = f.child.Props.Clone(actor.WithReceiverMiddleware(keepSubscriptions))
+	}
 	rec.props, rec.nursery = f.child.Props, h.nurseryOf(f.child)
 	return h.bear(ctx, rec, rec.nursery, name, func() {
 		rec.begin()
 		system.Root.Send(self, began{of: rec.of})
 	})
+}
+
+// keepSubscriptions lets the PubSub subscriptions of a child outlast its restart.
+func keepSubscriptions(next actor.ReceiverFunc) actor.ReceiverFunc {
+	return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+		if _, hasEnded := envelope.Message.(*actor.Stopped); hasEnded {
+			process.LeaveVacancy(c.ActorSystem(), c.Self().GetId())
+		}
+		next(c, envelope)
+	}
 }
 
 // A misnamed says that a persistent actor was refused in the tree of a child. A plain actor in between may keep that panic to itself.
@@ -96,7 +109,7 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 	}
 	h.waitedForName[f.id] += nameLookEvery
 	name, err := ctx.Self().GetId()+"/"+f.id, actor.ErrNameExists
-	switch _, isTaken := ctx.ActorSystem().ProcessRegistry.GetLocal(name); {
+	switch _, isTaken := process.Lookup(ctx.ActorSystem(), name); {
 	case w.isCancelled:
 	case !isTaken:
 		delete(h.waitedForName, f.id)

@@ -25,7 +25,6 @@ type (
 		lot, first uint64
 		args       []any
 		ask        process.From
-		formerPID  string // in a restart, the id of the instance's last PID
 	}
 	stop struct{ of }
 	// stopAll stops instances, all at once.

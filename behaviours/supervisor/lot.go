@@ -64,15 +64,11 @@ func (h *shell) spawnLot(ctx actor.Context, f spawnLot) {
 	c.land = func() { system.Root.Send(self, landed{f.lot}) }
 	h.lots[f.lot] = c
 	c.left.Store(int64(len(f.args)) + 1)
-	name := ""
-	if f.formerPID != "" && h.isPersistent(h.spec.Children[0].ID) { // the journal is under that name; the start fails while it is taken
-		name = path.Base(f.formerPID)
-	}
 	records := make([]record, len(f.args))
 	for i, arg := range f.args {
 		rec := &records[i]
 		rec.of, rec.crew = of{h.spec.Children[0].ID, f.first + uint64(i)}, c
-		if err := h.bearInstance(ctx, rec, name, arg); err != nil {
+		if err := h.bearInstance(ctx, rec, arg); err != nil {
 			ctx.Send(self, unspawned{rec.of, err, time.Now()}) // before the lot can land
 			rec.lose()
 			continue
@@ -82,12 +78,16 @@ func (h *shell) spawnLot(ctx actor.Context, f spawnLot) {
 	c.settled()
 }
 
+// instanceNursery prepares the Props of instances, whose names are new at each start.
 func (h *shell) instanceNursery(props *actor.Props) *process.Nursery {
-	note := func(actor.Actor) { h.persistent.Store(h.spec.Children[0].ID, true) }
-	return process.NewNursery(props.Clone(hostapi.OnPersistent(note)))
+	template := h.spec.Children[0].ID
+	return process.NewNursery(props.Clone(hostapi.Substitute{
+		Lasting: func(id string) string { return path.Dir(id) + "/" + template },
+		Why:     "an instance of a SimpleOneForOne gets a new name at each start: use OneForOne, and StartChild with an ID",
+	}.CheckJournals))
 }
 
-func (h *shell) bearInstance(ctx actor.Context, rec *record, name string, arg any) (err error) {
+func (h *shell) bearInstance(ctx actor.Context, rec *record, arg any) (err error) {
 	nursery := h.nursery
 	if nursery == nil {
 		defer func() {
@@ -97,7 +97,7 @@ func (h *shell) bearInstance(ctx actor.Context, rec *record, name string, arg an
 		}()
 		nursery = h.instanceNursery(h.spec.Children[0].Make(arg))
 	}
-	return h.bear(ctx, rec, nursery, name, rec.begin)
+	return h.bear(ctx, rec, nursery, "", rec.begin)
 }
 
 // muster says who of a lot has neither begun nor ended, and gives them up: who begins from now on is too late.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/persistence"
 )
 
 // supportedHosts are the versions of Proto.Actor that the release check runs.
@@ -27,6 +28,7 @@ func hostFields(system *actor.ActorSystem) []hostField {
 		{props, "mailboxProducer", reflect.TypeFor[actor.MailboxProducer]()},
 		{props, "receiverMiddleware", reflect.TypeFor[[]actor.ReceiverMiddleware]()},
 		{reflect.TypeFor[actor.PID](), "p", reflect.TypeFor[*actor.Process]()},
+		{reflect.TypeFor[persistence.Mixin](), "providerState", reflect.TypeFor[persistence.ProviderState]()},
 		{contextType(system), "self", reflect.TypeFor[*actor.PID]()},
 	}
 }

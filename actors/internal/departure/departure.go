@@ -4,7 +4,8 @@
 //
 //  1. The controller calls Close and shuts the door. From then on, calls that no user code has seen are refused, and such messages go back
 //     to their routers.
-//  2. The instance calls Drain, which waits for the work that has begun. The role is still held.
+//  2. The instance calls Drain, which waits for the work that has begun. The role is still held. When the time for that is over,
+//     the controller calls WorkOff.
 //  3. The role ends, and App.Stop follows.
 //
 // A failure and the end of the lease begin at step 3.
@@ -29,6 +30,9 @@ type Tree interface {
 	Post(envelope any, stamp Stamp) bool
 	// Flush returns when the actors have handled or refused all that they were sent, or when ctx ends.
 	Flush(ctx context.Context)
+	// WorkOff returns when no backlog is left in the mailboxes, and its last messages have had the time of grace. If it gives up, as at the
+	// end of ctx, it returns how many messages wait.
+	WorkOff(ctx context.Context, grace time.Duration) (dropped int)
 	// Blocker names what a stop waits for, and returns its stack if that is known.
 	Blocker() (who, stack string)
 }
@@ -44,6 +48,8 @@ type Departure struct {
 	// Overtime is the time.Duration for which an orderly stop has waited in vain for the functions of Go. The actors get it on top of the
 	// stop timeout, since those functions may have waited for them.
 	Overtime atomic.Int64
+	// BacklogTime is the time.Duration that WorkOff has taken, if that comes on top of the stop timeout. The default timeout has room for it.
+	BacklogTime atomic.Int64
 
 	tree atomic.Pointer[Tree]
 
@@ -77,10 +83,10 @@ func (d *Departure) Close() {
 // IsClosed reports whether a planned stop has begun.
 func (d *Departure) IsClosed() bool { return d.closedAt.Load() != nil }
 
-// Elapsed returns the time since Close, or zero.
+// Elapsed returns how much of the stop timeout has passed since Close, or zero.
 func (d *Departure) Elapsed() time.Duration {
 	if at := d.closedAt.Load(); at != nil {
-		return time.Since(*at)
+		return time.Since(*at) - time.Duration(d.BacklogTime.Load())
 	}
 	return 0
 }
@@ -140,4 +146,18 @@ func (d *Departure) Drain(ctx context.Context) {
 			time.Sleep(time.Millisecond)
 		}
 	}
+}
+
+// WorkOff is Tree.WorkOff, if there is a tree.
+func (d *Departure) WorkOff(ctx context.Context, grace time.Duration) (dropped int) {
+	tree := d.Tree()
+	if tree == nil {
+		return 0
+	}
+	began := time.Now()
+	dropped = tree.WorkOff(ctx, grace)
+	if !d.IsPatient {
+		d.BacklogTime.Store(int64(time.Since(began)))
+	}
+	return dropped
 }

@@ -57,6 +57,13 @@ func TakeReturn(envelope any) (number, epoch uint64) {
 	return number, epoch
 }
 
+// IsFutureRequest reports whether a message is a RequestFuture, by the name that Proto.Actor gives to futures. PubSub's deliveries are left
+// out, since it takes a dead letter for the end of a subscription.
+func IsFutureRequest(envelope any) bool {
+	_, isBatch := actor.UnwrapEnvelopeMessage(envelope).(actor.MessageBatch)
+	return !isBatch && strings.HasPrefix(actor.UnwrapEnvelopeSender(envelope).GetId(), "future$")
+}
+
 func withHeader(envelope any, key string, number uint64, text string) *actor.MessageEnvelope {
 	sent := actor.WrapEnvelope(envelope)
 	header := make(map[string]string, len(sent.Header)+1)

@@ -11,3 +11,9 @@ func NextID(system *actor.ActorSystem) string {
 	}
 	return registry.(interface{ NextID() string }).NextID()
 }
+
+// HasPubSub reports whether Proto.Actor's cluster delivers events in a system. The name is its PubSubDeliveryName.
+func HasPubSub(system *actor.ActorSystem) bool {
+	_, has := system.ProcessRegistry.GetLocal("$pubsub-delivery")
+	return has
+}

@@ -15,38 +15,33 @@ type persistent interface {
 	Recovering() bool
 }
 
-// RefusePersistent is an option for an actor that is spawned under a substitute for its name. The producer of any actor that OnPersistent
-// finds calls refused, and panics.
+// RefusePersistent is an option for an actor that is spawned beside an abandoned namesake. The producer of a persistent actor calls refused,
+// and panics. That goes for the named descendants too.
 func RefusePersistent(refused func(why error)) actor.PropsOption {
-	return OnPersistent(func(made actor.Actor) {
-		why := fmt.Errorf("the persistent actor %T is not started: its journal goes by its name, "+
-			"which an abandoned actor or another group has on this member", made)
-		refused(why)
-		panic(why)
-	})
-}
-
-// OnPersistent is an option that finds the persistent actors whose journals depend on an actor's name: that actor, and its named
-// descendants. Their producers call found.
-func OnPersistent(found func(actor.Actor)) actor.PropsOption {
-	inherit := func(next actor.SpawnFunc) actor.SpawnFunc {
-		return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
-			if isNamed := !strings.HasPrefix(path.Base(id), "$"); isNamed {
-				props = props.Clone(OnPersistent(found))
-			}
-			return next(system, id, props, parent)
-		}
-	}
 	return func(props *actor.Props) {
 		producer := producerOf(props)
 		produce := *producer
 		*producer = func(system *actor.ActorSystem) actor.Actor {
 			made := produce(system)
 			if _, is := made.(persistent); is {
-				found(made)
+				why := fmt.Errorf("the persistent actor %T is not started: its journal goes by its name, which an abandoned actor has", made)
+				refused(why)
+				panic(why)
 			}
 			return made
 		}
-		props.Configure(actor.WithSpawnMiddleware(inherit), DeferProducerPanic)
+		props.Configure(forNamedChildren(func(string) actor.PropsOption { return RefusePersistent(refused) }), DeferProducerPanic)
 	}
+}
+
+// forNamedChildren gives an option to the children whose names the user has chosen. No journal can depend on the names of the others.
+func forNamedChildren(option func(parentID string) actor.PropsOption) actor.PropsOption {
+	return actor.WithSpawnMiddleware(func(next actor.SpawnFunc) actor.SpawnFunc {
+		return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
+			if isNamed := !strings.HasPrefix(path.Base(id), "$"); isNamed {
+				props = props.Clone(option(parent.Self().GetId()))
+			}
+			return next(system, id, props, parent)
+		}
+	})
 }

@@ -8,8 +8,9 @@ import (
 
 // Props has no getters. A member checks these fields at its start: see cluster/node/host.go.
 var (
-	spawnerOf  = field[actor.SpawnFunc]("spawner")
-	producerOf = field[actor.ProducerWithActorSystem]("producer")
+	spawnerOf    = field[actor.SpawnFunc]("spawner")
+	producerOf   = field[actor.ProducerWithActorSystem]("producer")
+	middlewareOf = field[[]actor.ReceiverMiddleware]("receiverMiddleware")
 )
 
 // field returns the accessor of a field of Props, which panics unless there is such a field of type T.
@@ -36,6 +37,24 @@ func DeferProducerPanic(props *actor.Props) {
 			}
 		}()
 		return produce(system)
+	}
+}
+
+// BeforeNaming is an option that calls free as late as possible before the spawn takes its name. Proto.Actor runs the producer first, but
+// another spawn function need not.
+func BeforeNaming(free func()) actor.PropsOption {
+	return func(props *actor.Props) {
+		if *spawnerOf(props) != nil {
+			free()
+			return
+		}
+		producer := producerOf(props)
+		produce := *producer
+		*producer = func(system *actor.ActorSystem) actor.Actor {
+			made := produce(system)
+			free()
+			return made
+		}
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -90,6 +91,36 @@ func TestARemoteThatIsStartedTooLateEndsTheMember(t *testing.T) {
 	}
 	if !strings.Contains(fmt.Sprint(n.Err()), "start it first") {
 		t.Errorf("the member's error is %v", n.Err())
+	}
+}
+
+// errorLines passes on the lines of a log, as far as it has room.
+type errorLines chan string
+
+func (l errorLines) Write(line []byte) (int, error) {
+	select {
+	case l <- string(line):
+	default:
+	}
+	return len(line), nil
+}
+
+func TestARemoteThatIsStartedTooLateOnALentSystemIsLogged(t *testing.T) {
+	lines := make(errorLines, 1)
+	s := &spec.Spec{Cluster: "likeness", Timing: spec.LenientTiming(), Members: map[string]spec.Member{"a": {Addr: rig.Addr(t)}}}
+	logger := slog.New(slog.NewTextHandler(lines, &slog.HandlerOptions{Level: slog.LevelError}))
+	n := must(node.Start(node.Config{Name: "a", Spec: s, System: newSystem(), InMemory: true, Logger: logger}))
+	ctx, cancel := context.WithTimeout(t.Context(), realPatience)
+	defer cancel()
+	defer func() { _ = n.Stop(ctx, node.Force()) }()
+	withRemote(n.System())
+	select {
+	case line := <-lines:
+		if _, err := n.Dict().Store(ctx, "key", nil); err != nil || !strings.Contains(line, "start it first") {
+			t.Errorf("a write: %v; the log: %s", err, line)
+		}
+	case <-ctx.Done():
+		t.Error("no error is logged")
 	}
 }
 

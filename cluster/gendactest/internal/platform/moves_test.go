@@ -139,6 +139,54 @@ func TestAPlannedMoveWaitsForWhatIsPassedOnToChildren(t *testing.T) {
 	})
 }
 
+func TestAPlannedMoveWorksOffABacklogOrFails(t *testing.T) {
+	long.Test(t)
+	a := &till{t: t}
+	worker := func(ctx actor.Context) {
+		switch ctx.Message().(type) {
+		case *wrapperspb.Int64Value:
+			time.Sleep(100 * time.Millisecond)
+			a.Receive(ctx)
+		case *wrapperspb.StringValue:
+			time.Sleep(time.Second)
+		}
+	}
+	playCell(t, withTill(program.Pair("till", behindChildren(1, worker)).On("worker")), idle, steady, func(c *cell) {
+		from := c.Running()[0]
+		target, _ := from.Active("till")
+		move := func() (model.Wish, error) {
+			time.Sleep(100 * time.Millisecond)
+			return from.Control().Do(context.Background(), model.Wish{What: model.Move, Unit: tillUnit})
+		}
+		var sent int64
+		for _, how := range []func(){
+			func() { _, err := move(); c.want(err == nil, "%v", err) },
+			func() { c.stop(activeOf(c, tillUnit)) },
+		} {
+			var sender sync.WaitGroup
+			sender.Go(func() {
+				for n := range 150 { // the last third is sent during the move
+					sent++
+					from.System.Root.Send(target.Router(), wrapperspb.Int64(sent))
+					time.Sleep(time.Duration(n/100) * 300 * time.Millisecond)
+				}
+			})
+			how()
+			sender.Wait()
+			c.pass(10 * time.Second)
+			c.want(a.messages.Load() == sent, "%d of %d messages have arrived", a.messages.Load(), sent)
+		}
+		for range 100 {
+			from.System.Root.Send(target.Router(), wrapperspb.String("slow"))
+		}
+		w, err := move()
+		c.want(w.Code == model.HandoverLost && strings.Contains(fmt.Sprint(err), "69 messages"), "%+v, %v", w, err)
+		c.pass(time.Second)
+		_, err = move()
+		c.want(err == nil, "the next move: %v", err)
+	})
+}
+
 // saver takes a time to stop, and hands over one byte more than it was given.
 func saver(takes, given *atomic.Int64) *actor.Props {
 	return actor.PropsFromFunc(func(ctx actor.Context) {

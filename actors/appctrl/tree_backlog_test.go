@@ -1,0 +1,205 @@
+package appctrl_test
+
+import (
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/appctrl"
+)
+
+// A workStep takes a time for each message, and then passes copies of it to the next step.
+type workStep struct {
+	takes  time.Duration
+	copies int
+}
+
+// pipeline is a chain of actors. The last one counts what it has finished with the role still held.
+func pipeline(done *atomic.Int64, steps ...workStep) *actor.Props {
+	return actor.PropsFromFunc(func(ctx actor.Context) {
+		switch ctx.Message().(type) {
+		case *actor.Started:
+			if len(steps) > 1 {
+				ctx.Spawn(pipeline(done, steps[1:]...))
+			}
+		case deed:
+			select {
+			case <-app.From(ctx).Done():
+				return
+			case <-time.After(steps[0].takes):
+			}
+			for range steps[0].copies {
+				ctx.Forward(ctx.Children()[0])
+			}
+			if len(steps) == 1 {
+				done.Add(1)
+			}
+		case *actor.Stopping:
+			app.HandOver(ctx, []byte("7"))
+		}
+	})
+}
+
+// quiescesIn stops the active, and returns what it has reported after a time.
+func (s *stage) quiescesIn(t *testing.T, within time.Duration) string {
+	t.Helper()
+	s.tell(quiesce)
+	time.Sleep(within + 50*time.Millisecond)
+	got := s.reported()
+	if !strings.Contains(got, "quiesced") {
+		t.Errorf("after %v:\n%s", within, got)
+	}
+	return got
+}
+
+func TestAPlannedStopWorksOffTheBacklogOfItsTree(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		steps      []workStep
+		sent, done int64
+		within     time.Duration
+		loss       string
+	}{
+		"a worker":             {[]workStep{{0, 1}, {50 * ms, 0}}, 100, 100, 5000 * ms, ""},
+		"one waits":            {[]workStep{{0, 1}, {700 * ms, 0}}, 3, 3, 2100 * ms, ""},
+		"long jobs":            {[]workStep{{0, 1}, {2500 * ms, 0}}, 3, 3, 7500 * ms, ""},
+		"ever slower":          {[]workStep{{0, 1}, {20 * ms, 1}, {60 * ms, 1}, {200 * ms, 0}}, 100, 100, 20080 * ms, ""},
+		"a late fan-out":       {[]workStep{{0, 1}, {700 * ms, 100}, {50 * ms, 0}}, 1, 100, 5700 * ms, ""},
+		"a last step":          {[]workStep{{0, 1}, {700 * ms, 1}, {600 * ms, 0}}, 3, 3, 2700 * ms, ""},
+		"a last fan-out":       {[]workStep{{0, 1}, {2000 * ms, 1}, {500 * ms, 10}, {100 * ms, 0}}, 2, 20, 5500 * ms, ""},
+		"one through a chain":  {[]workStep{{0, 1}, {200 * ms, 1}, {200 * ms, 1}, {200 * ms, 0}}, 1, 1, 600 * ms, ""},
+		"too much at the top":  {[]workStep{{700 * ms, 0}}, 100, 42, 30000 * ms, "57 messages"},
+		"the top is stuck":     {[]workStep{{time.Hour, 0}}, 3, 0, 1000 * ms, ""},
+		"sends to the top":     {[]workStep{{50 * ms, 0}}, 100, 100, 5000 * ms, ""},
+		"too much":             {[]workStep{{0, 1}, {700 * ms, 0}}, 100, 42, 30000 * ms, "57 messages"},
+		"a worker is stuck":    {[]workStep{{0, 1}, {time.Hour, 0}}, 3, 0, 4000 * ms, "2 messages"},
+		"nothing waits behind": {[]workStep{{0, 1}, {time.Hour, 0}}, 1, 0, 1000 * ms, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var done atomic.Int64
+			byDefault(t, app.Props("tree", pipeline(&done, c.steps...)), func(t *testing.T, s *stage) {
+				for range c.sent {
+					s.do(2, nil)
+				}
+				got := s.quiescesIn(t, c.within)
+				tellsLoss := strings.Contains(got, c.loss) && strings.Contains(got, "dropped") == (c.loss != "")
+				if done.Load() != c.done || !tellsLoss || !strings.Contains(got, "handover=1") {
+					t.Errorf("%d of %d are done:\n%s", done.Load(), c.done, got)
+				}
+			})
+		})
+	}
+}
+
+func TestAChildThatPollsHasNoBacklog(t *testing.T) {
+	for _, polls := range []int{1, 2, 3} {
+		poller := actor.PropsFromFunc(func(ctx actor.Context) {
+			switch ctx.Message().(type) {
+			case *actor.Started:
+				for range polls {
+					ctx.Send(ctx.Self(), "poll")
+				}
+			case string:
+				select {
+				case <-app.From(ctx).Done():
+				case <-time.After(300 * time.Millisecond):
+					ctx.Send(ctx.Self(), "poll")
+				}
+			}
+		})
+		byDefault(t, app.Props("tree", plainParent(poller)), func(t *testing.T, s *stage) {
+			if got := s.quiescesIn(t, time.Second); strings.Contains(got, "dropped") {
+				t.Error(got)
+			}
+		})
+	}
+}
+
+func TestABacklogTakesNoTimeFromAShortStop(t *testing.T) {
+	var done atomic.Int64
+	tree := supervised(stopsIn(1500*time.Millisecond), app.TakesCalls(pipeline(&done, workStep{0, 1}, workStep{100 * time.Millisecond, 0})))
+	byDefault(t, app.Props("tree", tree), func(t *testing.T, s *stage) {
+		for range 24 {
+			s.do(2, nil)
+		}
+		if got := s.quiescesIn(t, 5400*time.Millisecond); done.Load() != 24 {
+			t.Errorf("%d are done:\n%s", done.Load(), got)
+		}
+	}, func(c *appctrl.Config) { c.Limits.StopTimeout, c.Limits.Patient = 5*time.Second, false })
+}
+
+func TestABacklogDoesNotOutlastTheLease(t *testing.T) {
+	var done atomic.Int64
+	byDefault(t, app.Props("tree", pipeline(&done, workStep{0, 1}, workStep{2500 * time.Millisecond, 0})), func(t *testing.T, s *stage) {
+		time.Sleep(time.Hour - 3*time.Second)
+		for range 5 {
+			s.do(2, nil)
+		}
+		s.tell(quiesce)
+		time.Sleep(3 * time.Second)
+		s.system.Root.Send(s.pid, appctrl.Lapsed{Term: s.term})
+		time.Sleep(time.Minute)
+		if done.Load() != 1 {
+			t.Errorf("%d are done", done.Load())
+		}
+	})
+}
+
+func TestAPlannedStopWaitsForMailboxesThatFillUpAgain(t *testing.T) {
+	var done atomic.Int64
+	finish := deed(func(ctx actor.Context) {
+		if app.From(ctx).Active() {
+			done.Add(1)
+		}
+	})
+	times := func(n int, next *deed) deed {
+		return func(ctx actor.Context) {
+			for range n {
+				ctx.Send(ctx.Self(), *next)
+			}
+		}
+	}
+	var dwindle deed
+	dwindle = func(ctx actor.Context) { // the mailbox shrinks a little in each round
+		if done.Add(1)%12 != 0 {
+			ctx.Send(ctx.Self(), dwindle)
+		}
+	}
+	worker := actor.PropsFromFunc(func(ctx actor.Context) {
+		if d, is := ctx.Message().(deed); is {
+			time.Sleep(100 * time.Millisecond)
+			d(ctx)
+		}
+	})
+	for _, c := range []struct {
+		first  deed
+		done   int64
+		within time.Duration
+	}{{times(30, new(times(1, &finish))), 30, 6100 * time.Millisecond}, {times(24, &dwindle), 100, 18 * time.Second}} {
+		byDefault(t, app.Props("tree", plainParent(worker)), func(t *testing.T, s *stage) {
+			done.Store(0)
+			s.system.Root.Send(s.system.NewLocalPID("tree/0"), c.first)
+			time.Sleep(155 * time.Millisecond)
+			if got := s.quiescesIn(t, c.within); done.Load() < c.done || strings.Contains(got, "dropped") {
+				t.Errorf("%d are done:\n%s", done.Load(), got)
+			}
+		})
+	}
+}
+
+func TestAPlannedStopWaitsForAChildInItsBackOff(t *testing.T) {
+	backOff := actor.WithSupervisor(actor.NewExponentialBackoffStrategy(time.Minute, 500*time.Millisecond))
+	byDefault(t, app.Props("tree", plainParent(actor.PropsFromFunc(doer)).Configure(backOff)), func(t *testing.T, s *stage) {
+		var isDone atomic.Bool
+		child := s.system.NewLocalPID("tree/0")
+		s.system.Root.Send(child, deed(func(actor.Context) { panic("once") }))
+		s.system.Root.Send(child, deed(func(actor.Context) { isDone.Store(true) }))
+		if got := s.quiescesIn(t, time.Second); !isDone.Load() {
+			t.Errorf("the message is dropped:\n%s", got)
+		}
+	})
+}
