@@ -48,8 +48,10 @@ const (
 // Diagnose says what is wrong in a cluster, with a remedy for each: the most urgent finding first. It finds nothing if all is well.
 func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 	found := majority(o.Status)
-	if o.Status.Leader == "" {
-		found[0] = withStarvation(found[0], members)
+	starved, isStarved := starvation(o, members)
+	if o.Status.Leader == "" && isStarved {
+		found[0].Text += "; " + starved.Member + " is short of processor time"
+		found[0].Remedy += "; if they run, " + starved.Remedy
 	}
 	var heard []Checkup
 	for _, c := range members {
@@ -66,7 +68,9 @@ func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 		found = append(found, c.ownAlarms(o)...)
 	}
 	found = append(found, differing(heard)...)
-	found = append(found, tightTiming(heard)...)
+	if !isStarved { // that alarm names a timing itself
+		found = append(found, tightTiming(heard)...)
+	}
 	found = append(found, inTransition(o)...)
 	for _, a := range o.Alarms {
 		isRepeated := a.Name == CertificateAlarm || slices.ContainsFunc(heard, func(c Checkup) bool { return c.Member == a.Member })
@@ -95,16 +99,22 @@ func (c Checkup) ownAlarms(o Overview) (found []Alarm) {
 	return found
 }
 
-// withStarvation adds to the alarm no-leader that a member lacks processor time, if one says so.
-func withStarvation(noLeader Alarm, members []Checkup) Alarm {
+// starvation returns the alarm cpu-starved of some member. One that is too busy to answer may have shared it before.
+func starvation(o Overview, members []Checkup) (_ Alarm, found bool) {
+	isStarved := func(a Alarm) bool { return a.Name == model.AlarmCPUStarved }
 	for _, c := range members {
-		if i := slices.IndexFunc(c.Alarms, func(a Alarm) bool { return a.Name == model.AlarmCPUStarved }); i >= 0 {
-			noLeader.Text += "; " + c.Member + " is short of processor time"
-			noLeader.Remedy += "; if they run, " + c.Alarms[i].Remedy
-			break
+		if i := slices.IndexFunc(c.Alarms, isStarved); i >= 0 {
+			alarm := c.Alarms[i]
+			alarm.Member = c.Member
+			return alarm, true
 		}
 	}
-	return noLeader
+	if i := slices.IndexFunc(o.Alarms, isStarved); i >= 0 {
+		alarm := o.Alarms[i]
+		alarm.Member = cmp.Or(alarm.Member, o.Status.Member)
+		return alarm, true
+	}
+	return Alarm{}, false
 }
 
 // inTransition names units that should be running and are not. If that lasts, or a unit has no active, the leader raises a critical alarm.

@@ -1,6 +1,7 @@
 package fitness
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +19,12 @@ func TestAStarvedMemberNamesATimingAndExplainsNoLeader(t *testing.T) {
 		found := admin.Diagnose(admin.Overview{}, []admin.Checkup{{Member: "s2", Alarms: alarms}}, time.Now())
 		if !strings.Contains(found[0].Text, "no leader") || !strings.Contains(found[0].Text, "s2 is short of processor time") {
 			t.Errorf("the doctor says %q", found[0].Text)
+		}
+		alarms[0].Member = "s2"
+		members := []admin.Checkup{{Member: "s1", AdvisedLease: 3 * time.Second, TimingAdvice: "lease: 3s"}, {Member: "s2", Err: "timeout"}}
+		found = admin.Diagnose(admin.Overview{Alarms: alarms}, members, time.Now())
+		if !strings.Contains(found[0].Text, "s2 is short of processor time") || strings.Contains(fmt.Sprint(found), "lease: 3s") {
+			t.Errorf("without the member's answer, the doctor says %v", found)
 		}
 	}
 }
