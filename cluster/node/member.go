@@ -54,7 +54,8 @@ func (n *Node) Names() *global.Names { return n.core.Names() }
 
 // Ready returns nil if this member is fully in service. In each of its Raft groups it must have joined, have everything that was
 // committed before the call, and vote if it should, and no change of the voters may be under way. Otherwise the error says what is
-// missing. In a rolling restart, wait for Ready before you stop the next member. It asks the leaders, and takes at most two seconds.
+// missing. With a start_after of 5 s or more, a new process also waits twice that long at most for units whose active is lost.
+// In a rolling restart, wait for Ready before you stop the next member. It asks the leaders, and takes at most two seconds.
 func (n *Node) Ready(ctx context.Context) error { return n.core.Ready(ctx) }
 
 // Role reports whether this member has a role for a unit (GROUP or GROUP/COPY) at this instant: all applications of the role run

@@ -1,6 +1,11 @@
 package store
 
-import "github.com/gendac/gendac/gdict"
+import (
+	"context"
+
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/gdict"
+)
 
 // thinKeys are the prefixes that every thin member follows: all of keys.go but the orders, the reports and the RosterKeys.
 var thinKeys = []string{admissionKeys, founderKeys, wishKeys, wishCounter, specificationKey, formerKeys, epochsKey, callKeys, tokenKeys, NameKeys}
@@ -19,3 +24,16 @@ func ThinParts(member string) []gdict.Part {
 
 // OrderKeys returns a prefix of the keys of all orders of a group.
 func OrderKeys(group string) string { return orderKeys + group }
+
+// FirstOrders returns the readable ones of the first orders by key. A thin member asks a server, and does not begin to follow them.
+func FirstOrders(ctx context.Context, view gdict.View, limit int) (orders []model.Order, _ error) {
+	for entry, err := range view.ScanContext(ctx, gdict.Range{Prefix: orderKeys, Limit: limit}) {
+		if err != nil {
+			return nil, err
+		}
+		if order, err := decode[model.Order](gdict.Event{Entry: entry}); err == nil {
+			orders = append(orders, order)
+		}
+	}
+	return orders, nil
+}

@@ -59,6 +59,7 @@ func (n *Member) happened(event genleader.Event) {
 	switch e := event.(type) {
 	case genleader.ViewChanged:
 		n.onsets.group.note(e.View.Problem != "", n.cfg.Now())
+		n.arrival.note(e.View)
 		if e.View.Leader.Name != "" && n.takenUp.CompareAndSwap(false, true) {
 			go n.keepNumber()
 		}

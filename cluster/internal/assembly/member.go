@@ -73,6 +73,7 @@ type Member struct {
 	roles       *roles.Source
 	found       atomic.Pointer[member.View]
 	onsets      onsets
+	arrival     arrival
 	roster      roster
 	applied     application
 	registrar   registrar

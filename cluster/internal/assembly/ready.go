@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
@@ -12,6 +13,8 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
 	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 // readyTimeout bounds one look at whether a member is ready.
@@ -42,6 +45,9 @@ func (n *Member) Ready(ctx context.Context) error {
 	if verdict := n.trial.preflight.verdict(ctx); verdict.Code != fitness.Ready {
 		return verdict.Err
 	}
+	if verdict := n.arrival.judgeStart(ctx, n); verdict.Code != fitness.Ready {
+		return verdict.Err
+	}
 	if n.thin == nil {
 		return nil
 	}
@@ -67,4 +73,36 @@ func (n *Member) replica(ctx context.Context, name string, group *genleader.Grou
 		r.Follows, r.IsFull = s.Spec, len(r.View.Voters) >= rollout.MaxVoters(s, len(r.View.Voters))
 	}
 	return r
+}
+
+// sampledOrders bounds what each process of a fleet reads while it starts. A restart of everything loses all units alike.
+const sampledOrders = 64
+
+// An arrival is the time from a process's first leader until it has passed fitness.JudgeStart. A later failover leaves the process ready.
+type arrival struct {
+	began  atomic.Pointer[time.Time]
+	isOver atomic.Bool
+}
+
+func (a *arrival) note(view genleader.View) {
+	if view.Leader.Name != "" {
+		a.began.CompareAndSwap(nil, new(time.Now()))
+	}
+}
+
+func (a *arrival) judgeStart(ctx context.Context, n *Member) fitness.Verdict {
+	began := a.began.Load()
+	if began == nil || a.isOver.Load() {
+		return fitness.Verdict{}
+	}
+	n.records.CatchUp()
+	var verdict fitness.Verdict
+	if fitness.MayAwaitLeases(n.timing().StartAfter, time.Since(*began)) {
+		// The leader has planned before it admits a thin member.
+		isListed := n.thin != nil || slices.Contains(n.records.Membership().Members, model.MemberStatus{Member: n.member(), State: model.Up})
+		orders, err := store.FirstOrders(ctx, n.dict.View(), sampledOrders)
+		verdict = fitness.JudgeStart(isListed, orders, err)
+	}
+	a.isOver.CompareAndSwap(false, verdict.Code == fitness.Ready)
+	return verdict
 }

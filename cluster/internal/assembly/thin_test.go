@@ -46,6 +46,7 @@ var needs = []need{
 		provides: regexp.MustCompile(`\.thin\.(observe|glance|rollCall|borrowRoster)\(`),
 		excepted: map[string]string{
 			"forgettable":   "only the leader runs it",
+			"judgeStart":    "a thin member does not look at the list",
 			"watchStranded": "a thin member does not run it",
 			"watchTiming":   "a thin member has the timing of its leader",
 			"shareAlarms":   "a thin member asks no older member",

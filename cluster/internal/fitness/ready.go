@@ -22,6 +22,7 @@ const (
 	AwaitsServers      // the member is thin, and no server votes
 	Unproven           // the member's revision has not passed its trial
 	Unprepared         // the process has not opened a store, or would misread what is stored
+	AwaitsLeases       // units wait for the leases of processes that were lost before this one was ready
 )
 
 // A Verdict says whether a member is ready. The zero Verdict says that it is.
