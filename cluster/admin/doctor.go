@@ -68,7 +68,7 @@ func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 		found = append(found, c.ownAlarms(o)...)
 	}
 	found = append(found, differing(heard)...)
-	if !isStarved { // that alarm names a timing itself
+	if !isStarved { // cpu-starved names a timing itself
 		found = append(found, tightTiming(heard)...)
 	}
 	found = append(found, inTransition(o)...)

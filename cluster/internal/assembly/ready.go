@@ -101,7 +101,7 @@ func (a *arrival) judgeStart(ctx context.Context, n *Member) fitness.Verdict {
 		// The leader has planned before it admits a thin member.
 		isListed := n.thin != nil || slices.Contains(n.records.Membership().Members, model.MemberStatus{Member: n.member(), State: model.Up})
 		orders, err := store.FirstOrders(ctx, n.dict.View(), sampledOrders)
-		start := fitness.Start{Member: n.cfg.Name, IsListed: isListed, Now: n.clock.Now(), StartAfter: n.timing().StartAfter}
+		start := fitness.Start{Member: n.cfg.Name, IsListed: isListed, Now: n.clock.Now(), StartAfter: n.timing().StartAfter, Voters: n.group.View().Voters}
 		verdict = fitness.JudgeStart(start, orders, err)
 	}
 	a.isOver.CompareAndSwap(false, verdict.Code == fitness.Ready)

@@ -3,6 +3,7 @@ package fitness
 import (
 	"time"
 
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -22,15 +23,30 @@ type Start struct {
 	IsListed   bool      // until the leader has listed the process, the orders may be those of a former leader
 	Now        time.Time // the cluster's time
 	StartAfter time.Duration
+	Voters     []genleader.Member
 }
 
-// awaits reports whether a unit has lost its active, and can be expected to run again when that lease has ended.
-func (s Start) awaits(o model.Order) bool {
-	if o.Active == nil || o.LostAt.IsZero() {
-		return false
+// followsRestart reports whether most voters have only just started.
+func (s Start) followsRestart() bool {
+	young := 0
+	for _, voter := range s.Voters {
+		if MayAwaitLeases(s.StartAfter, s.Now.Sub(genleader.StartedAt(voter.Incarnation))) {
+			young++
+		}
 	}
-	isBoundToOther := o.Unit.Copy == o.Active.Member.Name && o.Unit.Copy != s.Member // such a copy stays down until its member is back
-	return !isBoundToOther && MayAwaitLeases(s.StartAfter, s.Now.Sub(o.LostAt))
+	return 2*young > len(s.Voters)
+}
+
+// awaited returns the last holder of a unit, if the unit can be expected to run again when that lease has ended.
+func (s Start) awaited(o model.Order) (holder model.Member, waits bool) {
+	switch {
+	case o.Active != nil:
+		holder, waits = o.Active.Member, !o.LostAt.IsZero() && MayAwaitLeases(s.StartAfter, s.Now.Sub(o.LostAt))
+	case o.Previous != nil: // at other times, such a unit may lack a candidate for long
+		holder, waits = o.Previous.Member, s.followsRestart()
+	}
+	isBoundToOther := o.Unit.Copy == holder.Name && o.Unit.Copy != s.Member // such a copy stays down until its member is back
+	return holder, waits && !isBoundToOther
 }
 
 // JudgeStart refuses while one of some orders waits for the lease of a lost active.
@@ -42,8 +58,8 @@ func JudgeStart(s Start, orders []model.Order, readErr error) Verdict {
 		return notReady(AwaitsLeases, "the leader has not listed this process yet")
 	}
 	for _, o := range orders {
-		if s.awaits(o) {
-			return notReady(AwaitsLeases, "%v waits until the lease of %v has ended", o.Unit, o.Active.Member)
+		if holder, waits := s.awaited(o); waits {
+			return notReady(AwaitsLeases, "%v waits until the lease of %v has ended", o.Unit, holder)
 		}
 	}
 	return Verdict{}

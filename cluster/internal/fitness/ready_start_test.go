@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -32,6 +33,13 @@ func TestAStartWaitsOnlyForLostActives(t *testing.T) {
 		start := Start{Member: "self", IsListed: c.isListed, Now: at, StartAfter: long}
 		if got := JudgeStart(start, []model.Order{c.order}, c.err); got.Code != c.want {
 			t.Errorf("%s: %v, want code %d", name, got, c.want)
+		}
+	}
+	old, young := genleader.Member{Incarnation: genleader.NewIncarnation(at.Add(-time.Minute))}, genleader.Member{Incarnation: genleader.NewIncarnation(at)}
+	for want, voters := range map[Code][]genleader.Member{Ready: {old, old, young}, AwaitsLeases: {old, young, young}} {
+		start := Start{Member: "self", IsListed: true, Now: at, StartAfter: long, Voters: voters}
+		if got := JudgeStart(start, []model.Order{{Previous: active}}, nil); got.Code != want {
+			t.Errorf("a unit that was told to stop, with the voters %v: %v, want code %d", voters, got, want)
 		}
 	}
 	if !MayAwaitLeases(long, time.Second) || MayAwaitLeases(long, 2*long) || MayAwaitLeases(2*time.Second, 0) {
