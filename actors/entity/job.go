@@ -103,7 +103,7 @@ func (j *job) waited() outcome.Wait {
 	switch waited := j.began - j.came; {
 	case waited >= j.within:
 		return outcome.Gone
-	case waited >= j.within/2:
+	case waited >= outcome.LateAfter(j.within):
 		return outcome.Late
 	}
 	return outcome.InTime

@@ -12,10 +12,16 @@ type Wait uint8
 // The waits.
 const (
 	Prompt Wait = iota // hardly at all, so there is no backlog
-	InTime             // for less than half of its caller's time
-	Late               // for half of its caller's time or more
+	InTime             // for less than LateAfter
+	Late               // for LateAfter or more
 	Gone               // until its caller has given up
 )
+
+// ampleTime is enough for a handler, so a patient caller is not refused for the sake of impatient ones.
+const ampleTime = 5 * time.Second
+
+// LateAfter returns the wait from which a call is Late, given its caller's time.
+func LateAfter(within time.Duration) time.Duration { return max(within/2, within-ampleTime) }
 
 const (
 	// An overload is lasting once the handler has met minGone calls of callers that have gone, in overloadAfter or more.

@@ -30,7 +30,7 @@ type relay struct {
 	count  atomic.Value // the countedCall, once a request is sent
 	probes bool         // the call is an inspection
 	open   atomic.Bool
-	halfway
+	lateness
 
 	mu      sync.Mutex
 	timer   *time.Timer   // nil until the relay is armed

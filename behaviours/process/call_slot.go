@@ -29,7 +29,7 @@ type slot struct {
 	timer   *time.Timer
 	expiry  expiry
 	watched atomic.Pointer[message] // the call that last watched its target
-	halfway
+	lateness
 
 	wantsPayload atomic.Bool // the call that waits decodes its reply itself
 	reply        payload     // of such a call; its bytes are used again

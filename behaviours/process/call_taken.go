@@ -91,13 +91,15 @@ func (r *Request) WasTaken() bool {
 	return false
 }
 
-// A halfway is the time at which half of a caller's time is over. It is set only once the call has waited for watchAfter.
-type halfway struct{ at atomic.Pointer[time.Time] }
+// A lateness is the time from which a call is late. It is set only once the call has waited for watchAfter.
+type lateness struct{ at atomic.Pointer[time.Time] }
 
-func (h *halfway) setFor(left time.Duration) { h.at.Store(new(time.Now().Add(left / 2))) }
+func (l *lateness) setFor(left time.Duration) {
+	l.at.Store(new(time.Now().Add(outcomes.LateAfter(left))))
+}
 
-func (h *halfway) waited() outcomes.Wait {
-	switch at := h.at.Load(); {
+func (l *lateness) waited() outcomes.Wait {
+	switch at := l.at.Load(); {
 	case at == nil:
 		return outcomes.Prompt
 	case time.Now().Before(*at):

@@ -189,6 +189,33 @@ func TestABacklogOfCallersThatHaveGoneDrains(t *testing.T) {
 	}
 }
 
+func TestAnImpatientCallerFailsNoPatientOne(t *testing.T) {
+	long.Test(t)
+	playHandler(t, func(*actor.ActorSystem) (*actor.PID, error) {
+		time.Sleep(500 * time.Millisecond)
+		return nil, nil
+	}, func(c *cell) {
+		var failed atomic.Int64
+		var callers sync.WaitGroup
+		from := c.Running()[0]
+		patient := func() {
+			if callHandlerOf(from, "plain", 30*time.Second) != nil {
+				failed.Add(1)
+			}
+		}
+		for range 40 { // a backlog of 20 s, which the calls below keep up
+			callers.Go(patient)
+		}
+		for range 40 {
+			time.Sleep(time.Second)
+			callers.Go(patient)
+			callers.Go(func() { _ = callHandlerOf(from, "plain", 5*time.Second) })
+		}
+		callers.Wait()
+		c.want(failed.Load() == 0, "%d patient calls have failed", failed.Load())
+	})
+}
+
 // stallAndRecover has 60 clients use 60 % of a handler of 50 ms, and makes one message last 8 s.
 func stallAndRecover(c *cell, stall *atomic.Int64, call func(platform.Process) error) (skipped int64) {
 	var failed atomic.Int64
