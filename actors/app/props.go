@@ -39,7 +39,7 @@ type Relay interface {
 // HandOver work in each. A router's pool counts as one actor.
 //
 // In a planned stop, new calls and the messages of routers go to the successor, and the work under way has up to a second before the role
-// ends. A backlog in the tree's mailboxes prolongs that to half of the stop timeout, or 30 s at most. Then the functions of Context.Go
+// ends. A short backlog in the tree's mailboxes prolongs that to 3 s; see also Actor.FinishBacklog. Then the functions of Context.Go
 // have up to 5 s to return, and then the actor is poisoned.
 //
 // What comes after the role or the lease has ended does not reach the actor. It becomes a dead letter, and Stop logs how many there were. A
@@ -73,6 +73,9 @@ type Actor struct {
 	StopHangAfter time.Duration
 	// PatientStop exempts the orderly stop of a healthy tree from StopHangAfter, while the lease is held.
 	PatientStop bool
+	// FinishBacklog lets a planned stop keep the role until the tree's mailboxes are empty, for half of the stop timeout and at most 30 s.
+	// Calls wait meanwhile. If messages are left after that time, the command that has asked for the move fails.
+	FinishBacklog bool
 }
 
 // New returns a fresh instance.

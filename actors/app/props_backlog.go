@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"math"
 	"slices"
 	"time"
 )
@@ -11,12 +12,15 @@ import (
 //  1. A round waits for the messages that were in the mailboxes at its start. The next round waits for what those have caused.
 //  2. The rounds end when no message waits, or when the mailboxes only fill up again: a timer or a goroutine feeds those for ever.
 //  3. If a round cannot be finished, the messages that wait count as dropped.
+//
+// Calls wait meanwhile. Only the user knows whether the messages are worth that: they may be ticks, or jobs that the successor finds in a
+// database. So without Actor.FinishBacklog only a short backlog is waited for, and the rest fails no move.
 
 const (
 	// maxRounds ends the wait for mailboxes that are fed unevenly.
 	maxRounds = 8
-	// stuckAfter ends a round in which no actor comes to its next message, as when a handler waits for the end of its role.
-	stuckAfter = 3 * time.Second
+	// shortGraces is the time for a short backlog, in multiples of the grace. A call with the default timeout outlasts it.
+	shortGraces = 2
 	// roundLookEvery is the time between two looks at a round.
 	roundLookEvery = 10 * time.Millisecond
 )
@@ -66,6 +70,16 @@ func (b backlog) isRefillOf(earlier backlog) bool {
 	return len(b) == len(earlier)
 }
 
+// hasShortQueue reports whether an actor would empty its mailbox within shortGraces, at the pace that it has had during the grace.
+func (b backlog) hasShortQueue() bool {
+	for _, q := range b {
+		if q.waiting <= shortGraces*q.taken {
+			return true
+		}
+	}
+	return false
+}
+
 // left returns how many of the backlog's messages still wait.
 func (b backlog) left() (n int) {
 	for a, was := range b {
@@ -74,10 +88,11 @@ func (b backlog) left() (n int) {
 	return n
 }
 
-// await is one round. It reports whether the actors have come to all messages of the backlog before ctx has ended.
-func (b backlog) await(ctx context.Context) bool {
+// await is one round. It reports whether the actors have come to all messages of the backlog before ctx has ended, and with no
+// standstill of hangAfter.
+func (b backlog) await(ctx context.Context, hangAfter time.Duration) bool {
 	for left := b.left(); left > 0; left = b.left() {
-		if !happensWithin(ctx, stuckAfter, func() bool { return b.left() < left }) {
+		if !happensWithin(ctx, hangAfter, func() bool { return b.left() < left }) {
 			return false
 		}
 	}
@@ -85,7 +100,7 @@ func (b backlog) await(ctx context.Context) bool {
 	for a := range b {
 		last = append(last, stallOf(a))
 	}
-	happensWithin(ctx, stuckAfter, func() bool {
+	happensWithin(ctx, hangAfter, func() bool {
 		last = slices.DeleteFunc(last, stall.isOver)
 		return len(last) == 0
 	})
@@ -103,13 +118,33 @@ func happensWithin(ctx context.Context, limit time.Duration, hasHappened func() 
 
 // WorkOff implements departure.Tree.
 func (g *mailGuard) WorkOff(ctx context.Context, grace time.Duration) (dropped int) {
+	if g.declared.FinishBacklog {
+		return g.awaitRounds(ctx, grace)
+	}
+	if g.tree.backlog().hasShortQueue() {
+		short, cancel := context.WithTimeout(ctx, shortGraces*grace)
+		defer cancel()
+		g.awaitRounds(short, grace)
+	}
+	return 0
+}
+
+// backlogHangAfter returns the time that one message of a backlog may take. There is no limit unless the user has set one.
+func (g *mailGuard) backlogHangAfter() time.Duration {
+	if limits := g.stopLimits(); limits.hangAfter > 0 && !limits.isPatient {
+		return limits.hangAfter
+	}
+	return math.MaxInt64
+}
+
+func (g *mailGuard) awaitRounds(ctx context.Context, grace time.Duration) (dropped int) {
 	earlier, _ := g.flushed.Load().(backlog)
 	hadGrace := false
 	for round := 0; round < maxRounds; {
 		now := g.tree.backlog()
 		switch {
 		case len(now) > 0 && !now.isRefillOf(earlier):
-			if !now.await(ctx) {
+			if !now.await(ctx, g.backlogHangAfter()) {
 				return g.tree.backlog().left()
 			}
 			earlier = now

@@ -44,6 +44,10 @@ func pipeline(done *atomic.Int64, steps ...workStep) *actor.Props {
 	})
 }
 
+func finishing(props *actor.Props) func() app.App {
+	return app.Actor{Name: "tree", Props: props, FinishBacklog: true}.New
+}
+
 // quiescesIn stops the active, and returns what it has reported after a time.
 func (s *stage) quiescesIn(t *testing.T, within time.Duration) string {
 	t.Helper()
@@ -66,7 +70,7 @@ func TestAPlannedStopWorksOffTheBacklogOfItsTree(t *testing.T) {
 	}{
 		"a worker":             {[]workStep{{0, 1}, {50 * ms, 0}}, 100, 100, 5000 * ms, ""},
 		"one waits":            {[]workStep{{0, 1}, {700 * ms, 0}}, 3, 3, 2100 * ms, ""},
-		"long jobs":            {[]workStep{{0, 1}, {2500 * ms, 0}}, 3, 3, 7500 * ms, ""},
+		"long jobs":            {[]workStep{{0, 1}, {14000 * ms, 0}}, 2, 2, 28000 * ms, ""},
 		"ever slower":          {[]workStep{{0, 1}, {20 * ms, 1}, {60 * ms, 1}, {200 * ms, 0}}, 100, 100, 20080 * ms, ""},
 		"a late fan-out":       {[]workStep{{0, 1}, {700 * ms, 100}, {50 * ms, 0}}, 1, 100, 5700 * ms, ""},
 		"a last step":          {[]workStep{{0, 1}, {700 * ms, 1}, {600 * ms, 0}}, 3, 3, 2700 * ms, ""},
@@ -76,12 +80,12 @@ func TestAPlannedStopWorksOffTheBacklogOfItsTree(t *testing.T) {
 		"the top is stuck":     {[]workStep{{time.Hour, 0}}, 3, 0, 1000 * ms, ""},
 		"sends to the top":     {[]workStep{{50 * ms, 0}}, 100, 100, 5000 * ms, ""},
 		"too much":             {[]workStep{{0, 1}, {700 * ms, 0}}, 100, 42, 30000 * ms, "57 messages"},
-		"a worker is stuck":    {[]workStep{{0, 1}, {time.Hour, 0}}, 3, 0, 4000 * ms, "2 messages"},
+		"a worker is stuck":    {[]workStep{{0, 1}, {time.Hour, 0}}, 3, 0, 30000 * ms, "2 messages"},
 		"nothing waits behind": {[]workStep{{0, 1}, {time.Hour, 0}}, 1, 0, 1000 * ms, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var done atomic.Int64
-			byDefault(t, app.Props("tree", pipeline(&done, c.steps...)), func(t *testing.T, s *stage) {
+			byDefault(t, finishing(pipeline(&done, c.steps...)), func(t *testing.T, s *stage) {
 				for range c.sent {
 					s.do(2, nil)
 				}
@@ -93,6 +97,45 @@ func TestAPlannedStopWorksOffTheBacklogOfItsTree(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestByDefaultAPlannedStopWaitsOnlyForAShortBacklog(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		steps      []workStep
+		sent, done int64
+		within     time.Duration
+	}{
+		"short":              {[]workStep{{0, 1}, {25 * ms, 0}}, 100, 100, 2500 * ms},
+		"long":               {[]workStep{{0, 1}, {300 * ms, 0}}, 100, 3, 1000 * ms},
+		"long at the top":    {[]workStep{{300 * ms, 0}}, 100, 3, 1000 * ms},
+		"behind a long poll": {[]workStep{{0, 1}, {time.Hour, 0}}, 3, 0, 1000 * ms},
+		"long further down":  {[]workStep{{0, 1}, {20 * ms, 1}, {700 * ms, 0}}, 100, 4, 3000 * ms},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var done atomic.Int64
+			byDefault(t, app.Props("tree", pipeline(&done, c.steps...)), func(t *testing.T, s *stage) {
+				for range c.sent {
+					s.do(2, nil)
+				}
+				if got := s.quiescesIn(t, c.within); done.Load() != c.done || strings.Contains(got, "dropped") {
+					t.Errorf("%d of %d are done:\n%s", done.Load(), c.done, got)
+				}
+			})
+		})
+	}
+}
+
+func TestHangAfterEndsTheWaitForABacklog(t *testing.T) {
+	stuck := pipeline(new(atomic.Int64), workStep{0, 1}, workStep{time.Hour, 0})
+	byDefault(t, app.Actor{Name: "tree", Props: stuck, FinishBacklog: true, StopHangAfter: 2 * time.Second}.New, func(t *testing.T, s *stage) {
+		for range 3 {
+			s.do(2, nil)
+		}
+		if got := s.quiescesIn(t, 3*time.Second); !strings.Contains(got, "2 messages") {
+			t.Error(got)
+		}
+	})
 }
 
 func TestAChildThatPollsHasNoBacklog(t *testing.T) {
@@ -111,7 +154,7 @@ func TestAChildThatPollsHasNoBacklog(t *testing.T) {
 				}
 			}
 		})
-		byDefault(t, app.Props("tree", plainParent(poller)), func(t *testing.T, s *stage) {
+		byDefault(t, finishing(plainParent(poller)), func(t *testing.T, s *stage) {
 			if got := s.quiescesIn(t, time.Second); strings.Contains(got, "dropped") {
 				t.Error(got)
 			}
@@ -122,7 +165,7 @@ func TestAChildThatPollsHasNoBacklog(t *testing.T) {
 func TestABacklogTakesNoTimeFromAShortStop(t *testing.T) {
 	var done atomic.Int64
 	tree := supervised(stopsIn(1500*time.Millisecond), app.TakesCalls(pipeline(&done, workStep{0, 1}, workStep{100 * time.Millisecond, 0})))
-	byDefault(t, app.Props("tree", tree), func(t *testing.T, s *stage) {
+	byDefault(t, finishing(tree), func(t *testing.T, s *stage) {
 		for range 24 {
 			s.do(2, nil)
 		}
@@ -134,7 +177,7 @@ func TestABacklogTakesNoTimeFromAShortStop(t *testing.T) {
 
 func TestABacklogDoesNotOutlastTheLease(t *testing.T) {
 	var done atomic.Int64
-	byDefault(t, app.Props("tree", pipeline(&done, workStep{0, 1}, workStep{2500 * time.Millisecond, 0})), func(t *testing.T, s *stage) {
+	byDefault(t, finishing(pipeline(&done, workStep{0, 1}, workStep{2500 * time.Millisecond, 0})), func(t *testing.T, s *stage) {
 		time.Sleep(time.Hour - 3*time.Second)
 		for range 5 {
 			s.do(2, nil)
@@ -180,7 +223,7 @@ func TestAPlannedStopWaitsForMailboxesThatFillUpAgain(t *testing.T) {
 		done   int64
 		within time.Duration
 	}{{times(30, new(times(1, &finish))), 30, 6100 * time.Millisecond}, {times(24, &dwindle), 100, 18 * time.Second}} {
-		byDefault(t, app.Props("tree", plainParent(worker)), func(t *testing.T, s *stage) {
+		byDefault(t, finishing(plainParent(worker)), func(t *testing.T, s *stage) {
 			done.Store(0)
 			s.system.Root.Send(s.system.NewLocalPID("tree/0"), c.first)
 			time.Sleep(155 * time.Millisecond)

@@ -24,6 +24,8 @@ type Application struct {
 	code   *code
 	isWarm bool
 	limits limits
+
+	finishesBacklog bool
 }
 
 // code is one call of App. It has either field.
@@ -65,6 +67,13 @@ func App[R Runnable](name string, run R) Application {
 // is started on standbys anyway.
 func (a Application) Warm() Application {
 	a.isWarm = true
+	return a
+}
+
+// FinishBacklog returns the application with app.Actor.FinishBacklog: a planned move waits up to 30 s for the messages in its actors'
+// mailboxes, and so do its callers. It has no effect on a func() app.App.
+func (a Application) FinishBacklog() Application {
+	a.finishesBacklog = true
 	return a
 }
 
@@ -136,7 +145,7 @@ func (a Application) constructor(s *spec.Spec) func() app.App {
 	if a.code.props == nil {
 		return a.code.newApp
 	}
-	declared := app.Actor{Name: a.name, Props: a.code.props, Warm: a.isWarm, Unchecked: a.limits.hangAfter == Never}
+	declared := app.Actor{Name: a.name, Props: a.code.props, Warm: a.isWarm, Unchecked: a.limits.hangAfter == Never, FinishBacklog: a.finishesBacklog}
 	if s == nil || a.limits.derives(s.Applications[a.name].StopTimeout.Std()) {
 		declared.StopHangAfter = cmp.Or(a.limits.hangAfter, defaultHangAfter)
 		declared.PatientStop = a.limits.hangAfter == 0

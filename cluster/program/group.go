@@ -67,6 +67,9 @@ func (g Group) With(others ...Application) Group {
 // Warm applies Application.Warm to the group's first application.
 func (g Group) Warm() Group { return g.withFirst(g.layout.apps[0].Warm()) }
 
+// FinishBacklog applies Application.FinishBacklog to the group's first application.
+func (g Group) FinishBacklog() Group { return g.withFirst(g.layout.apps[0].FinishBacklog()) }
+
 // StartTimeout applies Application.StartTimeout to the group's first application.
 func (g Group) StartTimeout(d time.Duration) Group {
 	return g.withFirst(g.layout.apps[0].StartTimeout(d))

@@ -31,7 +31,7 @@ type Tree interface {
 	// Flush returns when the actors have handled or refused all that they were sent, or when ctx ends.
 	Flush(ctx context.Context)
 	// WorkOff returns when no backlog is left in the mailboxes, and its last messages have had the time of grace. If it gives up, as at the
-	// end of ctx, it returns how many messages wait.
+	// end of ctx, it returns how many messages wait that the user wants finished.
 	WorkOff(ctx context.Context, grace time.Duration) (dropped int)
 	// Blocker names what a stop waits for, and returns its stack if that is known.
 	Blocker() (who, stack string)

@@ -151,7 +151,7 @@ func TestAPlannedMoveWorksOffABacklogOrFails(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 	}
-	playCell(t, withTill(program.Pair("till", behindChildren(1, worker)).On("worker")), idle, steady, func(c *cell) {
+	playCell(t, withTill(program.Pair("till", behindChildren(1, worker)).FinishBacklog().On("worker")), idle, steady, func(c *cell) {
 		from := c.Running()[0]
 		target, _ := from.Active("till")
 		move := func() (model.Wish, error) {
