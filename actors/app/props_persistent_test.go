@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"fmt"
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -126,9 +127,9 @@ func TestAnUnnamedPersistentChildRunsBelowAnyName(t *testing.T) {
 	})
 }
 
-func TestAPersistentInstanceAcknowledgesOnlyWhatAMoveKeeps(t *testing.T) {
+func TestAPersistentInstanceNeedsItsOwnKeyInAMove(t *testing.T) {
 	for suffix, tree := range bookPlaces {
-		for want, key := range map[[2]int64]func(string) string{{0, 0}: byName, {1, 2}: byAccount} {
+		for want, key := range map[[2]int64]func(string) string{{1, 1}: byName, {1, 2}: byAccount} {
 			made := tree(bookProps(key))
 			for _, template := range []supervisor.Child{{ID: "x", Props: tree(bookProps(key))}, {ID: "x", Make: func(any) *actor.Props { return made }}} {
 				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
@@ -145,4 +146,17 @@ func TestAPersistentInstanceAcknowledgesOnlyWhatAMoveKeeps(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestASupervisorWarnsOnceOfPersistentInstances(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, _ *actor.ActorSystem) {
+		var log strings.Builder
+		system := actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.NewTextHandler(&log, nil)) }))
+		template := supervisor.Child{ID: "x", Props: bookProps(byName)}
+		top := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.SimpleOneForOne, Children: []supervisor.Child{template}}))
+		defer system.Root.Stop(top)
+		if _, err := supervisor.StartMany(t.Context(), system, top, 1, 2); err != nil || strings.Count(log.String(), "lost in a move") != 1 {
+			t.Errorf("%v; the log:\n%s", err, &log)
+		}
+	})
 }

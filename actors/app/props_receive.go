@@ -65,7 +65,7 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.stoppingAt.Store(new(time.Now()))
 		defer a.childless.Store(true)
 	case *actor.Stopped:
-		if a.mayComeBack() {
+		if a.needsVacancy() {
 			process.LeaveVacancy(g.tree.system, a.pid.GetId())
 		}
 		a.ended.Store(true)
@@ -93,6 +93,7 @@ func (a *treeActor) receiveAutomatic(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.guard.stamps.Unlock()
 	}
 	endsDelivery := isBatch && isAnswered
+	a.isSubscriber = a.isSubscriber || endsDelivery
 	if isTouch || endsDelivery || process.IsInternal(envelope.Message) {
 		a.receiveLifeCycle(next, c, envelope)
 		return

@@ -9,6 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -125,6 +126,50 @@ func TestATopicHearsOfNoDeadLetterInARestart(t *testing.T) {
 			if err := deliver(self.Load()); !errors.Is(err, actor.ErrDeadLetter) {
 				t.Errorf("%s: without a successor: %v", name, err)
 			}
+		})
+	}
+}
+
+func TestAChildThatEndsForGoodHoldsUpNoTopic(t *testing.T) {
+	for _, last := range []any{"a bad message", &actor.PoisonPill{}} {
+		for _, after := range []time.Duration{time.Millisecond, time.Second / 2} { // during the child's Stopped, and later
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				system.ProcessRegistry.Add(system.DeadLetter, "$pubsub-delivery")
+				child := supervisor.Child{ID: "child", Restart: supervisor.Temporary, Props: actor.PropsFromFunc(func(c actor.Context) {
+					switch msg := c.Message().(type) {
+					case string:
+						panic(msg)
+					case *actor.Stopped:
+						time.Sleep(10 * time.Millisecond)
+					}
+				})}
+				stop, _ := startTree(system, "news/reader", "top", supervisor.Props(supervisor.Spec{Children: []supervisor.Child{child}}))
+				defer stop()
+				system.Root.Send(system.NewLocalPID("top/child"), last)
+				time.Sleep(after)
+				if err := system.Root.RequestFuture(system.NewLocalPID("top/child"), topicBatch{}, time.Second/10).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+					t.Errorf("%v after a %T: %v", after, last, err)
+				}
+			})
+		}
+	}
+}
+
+func TestAnOrderlyStopKeepsOnlyASubscribersName(t *testing.T) {
+	for msg, want := range map[any]error{topicBatch{}: actor.ErrNameExists, 1: nil} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			system.ProcessRegistry.Add(system.DeadLetter, "$pubsub-delivery")
+			stop, _ := startTree(system, "news/reader", "top", actor.PropsFromFunc(func(c actor.Context) {
+				departure.Of(app.From(c)).IsOrderly.Store(true)
+			}))
+			_ = system.Root.RequestFuture(system.NewLocalPID("top"), msg, time.Second).Wait()
+			stop()
+			pid, err := system.Root.SpawnNamed(actor.PropsFromFunc(func(actor.Context) {}), "top")
+			if !errors.Is(err, want) {
+				t.Errorf("a spawn after a %T: %v", msg, err)
+			}
+			system.Root.Stop(pid)
+			actorstest.Sleep(5 * time.Minute)
 		})
 	}
 }

@@ -24,6 +24,7 @@ type vacancy struct {
 	system *actor.ActorSystem
 	since  time.Time
 	warned sync.Once
+	ended  chan struct{} // closed by EndVacancy
 }
 
 // A topicDelivery is a batch of events from PubSub.
@@ -38,7 +39,7 @@ func LeaveVacancy(system *actor.ActorSystem, id string) {
 	if !hostapi.HasPubSub(system) {
 		return
 	}
-	v := &vacancy{system: system, since: time.Now()}
+	v := &vacancy{system: system, since: time.Now(), ended: make(chan struct{})}
 	if _, isAdded := system.ProcessRegistry.Add(v, id); isAdded {
 		time.AfterFunc(vacancyLasts, func() { v.remove(id) })
 	}
@@ -53,6 +54,14 @@ func FillingVacancy(system *actor.ActorSystem, id string, props *actor.Props) *a
 	return props
 }
 
+// EndVacancy undoes LeaveVacancy for an actor that gets no successor. Programs have no use for it.
+func EndVacancy(system *actor.ActorSystem, id string) {
+	holder, _ := system.ProcessRegistry.GetLocal(id)
+	if v, is := holder.(*vacancy); is && v.remove(id) {
+		close(v.ended)
+	}
+}
+
 // Lookup is the registry's GetLocal, except that it finds nothing that LeaveVacancy has left. Programs have no use for it.
 func Lookup(system *actor.ActorSystem, id string) (_ actor.Process, exists bool) {
 	holder, exists := system.ProcessRegistry.GetLocal(id)
@@ -62,8 +71,8 @@ func Lookup(system *actor.ActorSystem, id string) (_ actor.Process, exists bool)
 	return holder, exists
 }
 
-func (v *vacancy) remove(id string) {
-	v.system.ProcessRegistry.LocalPIDs.GetBucket(id).RemoveCb(id, func(_ string, holder any, _ bool) bool { return holder == v })
+func (v *vacancy) remove(id string) (isRemoved bool) {
+	return v.system.ProcessRegistry.LocalPIDs.GetBucket(id).RemoveCb(id, func(_ string, holder any, _ bool) bool { return holder == v })
 }
 
 // SendUserMessage implements actor.Process. It looks the name up again, because a PID keeps the process that it has once found.
@@ -77,7 +86,13 @@ func (v *vacancy) SendUserMessage(pid *actor.PID, envelope any) {
 	case !isDelivery || sender == nil:
 		v.system.DeadLetter.SendUserMessage(pid, envelope)
 	case wait > 0:
-		time.AfterFunc(wait, func() { v.SendUserMessage(pid, envelope) })
+		go func() {
+			select {
+			case <-time.After(wait):
+			case <-v.ended:
+			}
+			v.SendUserMessage(pid, envelope)
+		}()
 	default:
 		v.warned.Do(func() {
 			v.system.Logger().Warn("events are dropped for a subscriber that has ended here", slog.String("actor", pid.GetId()))

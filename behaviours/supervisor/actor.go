@@ -21,7 +21,7 @@ func Props(spec Spec, opts ...actor.PropsOption) *actor.Props {
 			process.Exit(ctx, err)
 			return process.Machine[core, event, effect]{}
 		}
-		return newShell(spec.withDefaults()).machine()
+		return newShell(ctx.Logger(), spec.withDefaults()).machine()
 	}, opts...)
 }
 
@@ -78,7 +78,7 @@ type record struct {
 	nursery *process.Nursery
 }
 
-func newShell(spec Spec) *shell {
+func newShell(log *slog.Logger, spec Spec) *shell {
 	h := &shell{
 		spec:          spec,
 		core:          newCore(spec),
@@ -90,7 +90,7 @@ func newShell(spec Spec) *shell {
 		timers:        make(map[uint64]func()),
 	}
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
-		h.nursery = h.instanceNursery(spec.Children[0].Props)
+		h.nursery = h.instanceNursery(log, spec.Children[0].Props)
 	}
 	return h
 }
@@ -205,6 +205,7 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 		h.timers[f.gen] = process.After(ctx, f.after, expired{of: f.of, phase: f.phase})
 	case disarm:
 		h.disarm(f.gen)
+		h.endVacancy(ctx, f.gen)
 	case wait:
 		process.After(ctx, f.after, waited{hold: f.hold})
 	case watch:

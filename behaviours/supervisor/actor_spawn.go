@@ -86,6 +86,17 @@ func keepSubscriptions(next actor.ReceiverFunc) actor.ReceiverFunc {
 	}
 }
 
+// endVacancy frees the name of an incarnation that has just ended, unless its child is started again. Otherwise each child that leaves would
+// hold up the member's other subscribers. A supervisor that stops may get a successor, and so may its children.
+func (h *shell) endVacancy(ctx actor.Context, gen uint64) {
+	s, hasIDs := h.core.(*state)
+	hasEnded := h.left != nil && h.left.gen == gen
+	goesOn := hasIDs && s.phase < stopping
+	if hasEnded && goesOn && !s.WillStart(h.left.id) {
+		process.EndVacancy(ctx.ActorSystem(), h.left.child.PID.GetId())
+	}
+}
+
 // A misnamed says that a persistent actor was refused in the tree of a child. A plain actor in between may keep that panic to itself.
 type misnamed struct {
 	rec *record

@@ -46,7 +46,7 @@ func DeleteChild(ctx context.Context, system *actor.ActorSystem, sup *actor.PID,
 // StartOne starts one instance of the template of a simple_one_for_one, which is Made with arg, and waits until it has
 // started. Errors are *StartError, and *CommandError: ErrSimple. The PID is nil if it ended with ErrIgnore.
 //
-// The instance has a new name at each start. So an actor of Proto.Actor's persistence panics at its first write if its journal goes by its name.
+// Each call makes a new name. So an actor of Proto.Actor's persistence finds an earlier journal only if its provider has keys of its own.
 func StartOne(ctx context.Context, system *actor.ActorSystem, sup *actor.PID, arg any) (*actor.PID, error) {
 	pids, err := StartMany(ctx, system, sup, arg)
 	if err != nil {

@@ -155,7 +155,7 @@ func (p *pool) relaunch(in *instance, at time.Time) []effect {
 	in.lot = &lot{id: p.lastLot, first: in.gen, n: 1}
 	p.lots[in.lot.id] = in.lot
 	p.instances.put(in.gen, in)
-	return append([]effect{spawnLot{lot: in.lot.id, first: in.gen, args: []any{in.arg}}}, p.watch(in.lot, at)...)
+	return append([]effect{spawnLot{lot: in.lot.id, first: in.gen, args: []any{in.arg}, formerPID: in.known}}, p.watch(in.lot, at)...)
 }
 
 // watch sees to it that a lot does not take for ever. One timer does for all.

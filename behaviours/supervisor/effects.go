@@ -25,6 +25,7 @@ type (
 		lot, first uint64
 		args       []any
 		ask        process.From
+		formerPID  string // the id of the last PID of an instance that is restarted
 	}
 	stop struct{ of }
 	// stopAll stops instances, all at once.

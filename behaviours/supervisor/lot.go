@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"errors"
+	"log/slog"
 	"path"
 	"sync/atomic"
 	"time"
@@ -64,11 +65,15 @@ func (h *shell) spawnLot(ctx actor.Context, f spawnLot) {
 	c.land = func() { system.Root.Send(self, landed{f.lot}) }
 	h.lots[f.lot] = c
 	c.left.Store(int64(len(f.args)) + 1)
+	name := ""
+	if f.formerPID != "" && h.isPersistent(h.spec.Children[0].ID) { // the journal is under that name; the start fails while it is taken
+		name = path.Base(f.formerPID)
+	}
 	records := make([]record, len(f.args))
 	for i, arg := range f.args {
 		rec := &records[i]
 		rec.of, rec.crew = of{h.spec.Children[0].ID, f.first + uint64(i)}, c
-		if err := h.bearInstance(ctx, rec, arg); err != nil {
+		if err := h.bearInstance(ctx, rec, name, arg); err != nil {
 			ctx.Send(self, unspawned{rec.of, err, time.Now()}) // before the lot can land
 			rec.lose()
 			continue
@@ -78,16 +83,20 @@ func (h *shell) spawnLot(ctx actor.Context, f spawnLot) {
 	c.settled()
 }
 
-// instanceNursery prepares the Props of instances, whose names are new at each start.
-func (h *shell) instanceNursery(props *actor.Props) *process.Nursery {
+// instanceNursery prepares the Props of instances. A persistent one gets only a warning, because its provider may have keys of its own, and
+// its journal may be meant to end with it.
+func (h *shell) instanceNursery(log *slog.Logger, props *actor.Props) *process.Nursery {
 	template := h.spec.Children[0].ID
-	return process.NewNursery(props.Clone(hostapi.Substitute{
-		Lasting: func(id string) string { return path.Dir(id) + "/" + template },
-		Why:     "an instance of a SimpleOneForOne gets a new name at each start: use OneForOne, and StartChild with an ID",
-	}.CheckJournals))
+	note := func(actor.Actor) {
+		if _, isKnown := h.persistent.LoadOrStore(template, true); !isKnown {
+			log.Warn("each StartOne makes a new name, so a journal that goes by the actor's name is lost in a move: "+
+				"key it by the argument, or use StartChild with an ID", slog.String("child", template))
+		}
+	}
+	return process.NewNursery(props.Clone(hostapi.OnPersistent(note)))
 }
 
-func (h *shell) bearInstance(ctx actor.Context, rec *record, arg any) (err error) {
+func (h *shell) bearInstance(ctx actor.Context, rec *record, name string, arg any) (err error) {
 	nursery := h.nursery
 	if nursery == nil {
 		defer func() {
@@ -95,9 +104,9 @@ func (h *shell) bearInstance(ctx actor.Context, rec *record, arg any) (err error
 				err = &process.PanicError{Value: v}
 			}
 		}()
-		nursery = h.instanceNursery(h.spec.Children[0].Make(arg))
+		nursery = h.instanceNursery(ctx.Logger(), h.spec.Children[0].Make(arg))
 	}
-	return h.bear(ctx, rec, nursery, "", rec.begin)
+	return h.bear(ctx, rec, nursery, name, rec.begin)
 }
 
 // muster says who of a lot has neither begun nor ended, and gives them up: who begins from now on is too late.

@@ -29,6 +29,40 @@ func belowPlain(book *actor.Props) *actor.Props {
 	})
 }
 
+func TestAPersistentInstanceKeepsItsNameInARestart(t *testing.T) {
+	for _, tree := range []func(*actor.Props) *actor.Props{itself, belowPlain} {
+		var started chan string
+		props := tree(actor.PropsFromProducer(func() actor.Actor {
+			return journaled{func(c actor.Context) {
+				if _, starts := c.Message().(*actor.Started); starts {
+					started <- c.Self().GetId()
+				}
+			}}
+		}))
+		for _, template := range []supervisor.Child{{ID: "x", Props: props}, {ID: "x", Make: func(any) *actor.Props { return props }}} {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				started = make(chan string, 1)
+				top := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.SimpleOneForOne, Children: []supervisor.Child{template}}))
+				pid, err := supervisor.StartOne(t.Context(), system, top, nil)
+				if err != nil {
+					t.Fatal(err)
+				}
+				first := <-started
+				for range 2 {
+					actorstest.Sleep(time.Minute)
+					system.Root.Stop(system.NewLocalPID(pid.GetId()))
+					if next := <-started; next != first {
+						t.Fatalf("%s was restarted as %s", first, next)
+					}
+				}
+				if err := supervisor.TerminatePID(t.Context(), system, top, pid); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+	}
+}
+
 func TestAPersistentChildWaitsForItsName(t *testing.T) {
 	belowTwo := func(book *actor.Props) *actor.Props { return belowPlain(belowPlain(book)) }
 	belowSupervisor := func(book *actor.Props) *actor.Props {

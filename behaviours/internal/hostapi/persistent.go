@@ -18,19 +18,26 @@ type persistent interface {
 // RefusePersistent is an option for an actor that is spawned beside an abandoned namesake. The producer of a persistent actor calls refused,
 // and panics. That goes for the named descendants too.
 func RefusePersistent(refused func(why error)) actor.PropsOption {
+	return OnPersistent(func(made actor.Actor) {
+		why := fmt.Errorf("the persistent actor %T is not started: its journal goes by its name, which an abandoned actor has", made)
+		refused(why)
+		panic(why)
+	})
+}
+
+// OnPersistent is an option that finds the persistent actors among an actor and its named descendants. Their producers call found.
+func OnPersistent(found func(actor.Actor)) actor.PropsOption {
 	return func(props *actor.Props) {
 		producer := producerOf(props)
 		produce := *producer
 		*producer = func(system *actor.ActorSystem) actor.Actor {
 			made := produce(system)
 			if _, is := made.(persistent); is {
-				why := fmt.Errorf("the persistent actor %T is not started: its journal goes by its name, which an abandoned actor has", made)
-				refused(why)
-				panic(why)
+				found(made)
 			}
 			return made
 		}
-		props.Configure(forNamedChildren(func(string) actor.PropsOption { return RefusePersistent(refused) }), DeferProducerPanic)
+		props.Configure(forNamedChildren(func(string) actor.PropsOption { return OnPersistent(found) }), DeferProducerPanic)
 	}
 }
 
