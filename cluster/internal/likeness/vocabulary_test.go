@@ -125,7 +125,15 @@ type option func(*play) actor.PropsOption
 func fixed(o actor.PropsOption) option { return func(*play) actor.PropsOption { return o } }
 
 func strategy(of func(int, time.Duration, actor.DeciderFunc) actor.SupervisorStrategy, retries int, d actor.Directive) option {
-	return fixed(actor.WithSupervisor(of(retries, time.Minute, func(any) actor.Directive { return d })))
+	return fixed(actor.WithSupervisor(unhurried{of(retries, time.Minute, func(any) actor.Directive { return d })}))
+}
+
+// An unhurried strategy pauses after it has acted. A restarted router fails at once, which would race with the parent's next message.
+type unhurried struct{ actor.SupervisorStrategy }
+
+func (s unhurried) HandleFailure(system *actor.ActorSystem, parent actor.Supervisor, child *actor.PID, stats *actor.RestartStatistics, reason, msg any) {
+	s.SupervisorStrategy.HandleFailure(system, parent, child, stats, reason, msg)
+	time.Sleep(time.Nanosecond)
 }
 
 var options = map[string]option{
