@@ -12,8 +12,8 @@ type Wait uint8
 // The waits.
 const (
 	Prompt Wait = iota // hardly at all, so there is no backlog
-	InTime             // for less than LateAfter
-	Late               // for LateAfter or more
+	InTime             // the wait is shorter than LateAfter
+	Late               // the wait has reached LateAfter
 	Gone               // until its caller has given up
 )
 
