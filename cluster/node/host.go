@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
-	"github.com/asynkron/protoactor-go/persistence"
+	"github.com/asynkron/protoactor-go/persistence" //nolint:depguard // for the journals of users' actors; gendac stores nothing with it
 )
 
 // supportedHosts are the versions of Proto.Actor that the release check runs.
