@@ -110,7 +110,7 @@ func (p *puppet) handle(c actor.Context, msg any) (reply any) {
 		p.self = p.describe(c.Self())
 	}
 	if gone, is := msg.(*actor.Terminated); is { // the ends of one instant come in any order
-		if left, _ := c.ActorSystem().ProcessRegistry.Get(gone.GetWho()); fmt.Sprintf("%T", left) == "*router.process" {
+		if isRouter(c.ActorSystem(), gone.GetWho()) {
 			p.differs(routerEnds)
 		}
 		p.saw("the end of "+p.describe(gone.GetWho()), gone.GetWhy())

@@ -125,15 +125,41 @@ type option func(*play) actor.PropsOption
 func fixed(o actor.PropsOption) option { return func(*play) actor.PropsOption { return o } }
 
 func strategy(of func(int, time.Duration, actor.DeciderFunc) actor.SupervisorStrategy, retries int, d actor.Directive) option {
-	return fixed(actor.WithSupervisor(unhurried{of(retries, time.Minute, func(any) actor.Directive { return d })}))
+	return func(p *play) actor.PropsOption {
+		return actor.WithSupervisor(unhurried{of(retries, time.Minute, func(any) actor.Directive { return d }), p})
+	}
 }
 
 // An unhurried strategy pauses after it has acted. A restarted router fails at once, which would race with the parent's next message.
-type unhurried struct{ actor.SupervisorStrategy }
+type unhurried struct {
+	actor.SupervisorStrategy
+	play *play
+}
 
 func (s unhurried) HandleFailure(system *actor.ActorSystem, parent actor.Supervisor, child *actor.PID, stats *actor.RestartStatistics, reason, msg any) {
-	s.SupervisorStrategy.HandleFailure(system, parent, child, stats, reason, msg)
+	s.SupervisorStrategy.HandleFailure(system, watchedParent{parent, system, s.play}, child, stats, reason, msg)
 	time.Sleep(time.Nanosecond)
+}
+
+// A watchedParent notes when a strategy stops a router. The parent itself may hear of that much later.
+type watchedParent struct {
+	actor.Supervisor
+	system *actor.ActorSystem
+	play   *play
+}
+
+func (w watchedParent) StopChildren(children ...*actor.PID) {
+	for _, child := range children {
+		if isRouter(w.system, child) {
+			w.play.differs(routerEnds)
+		}
+	}
+	w.Supervisor.StopChildren(children...)
+}
+
+func isRouter(system *actor.ActorSystem, pid *actor.PID) bool {
+	process, _ := system.ProcessRegistry.Get(pid)
+	return fmt.Sprintf("%T", process) == "*router.process"
 }
 
 var options = map[string]option{
