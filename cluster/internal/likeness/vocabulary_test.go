@@ -126,19 +126,18 @@ func fixed(o actor.PropsOption) option { return func(*play) actor.PropsOption { 
 
 func strategy(of func(int, time.Duration, actor.DeciderFunc) actor.SupervisorStrategy, retries int, d actor.Directive) option {
 	return func(p *play) actor.PropsOption {
-		return actor.WithSupervisor(unhurried{of(retries, time.Minute, func(any) actor.Directive { return d }), p})
+		return actor.WithSupervisor(watchedStrategy{of(retries, time.Minute, func(any) actor.Directive { return d }), p})
 	}
 }
 
-// An unhurried strategy pauses after it has acted. A restarted router fails at once, which would race with the parent's next message.
-type unhurried struct {
+// A watchedStrategy acts through a watchedParent.
+type watchedStrategy struct {
 	actor.SupervisorStrategy
 	play *play
 }
 
-func (s unhurried) HandleFailure(system *actor.ActorSystem, parent actor.Supervisor, child *actor.PID, stats *actor.RestartStatistics, reason, msg any) {
+func (s watchedStrategy) HandleFailure(system *actor.ActorSystem, parent actor.Supervisor, child *actor.PID, stats *actor.RestartStatistics, reason, msg any) {
 	s.SupervisorStrategy.HandleFailure(system, watchedParent{parent, system, s.play}, child, stats, reason, msg)
-	time.Sleep(time.Nanosecond)
 }
 
 // A watchedParent notes when a strategy stops a router. The parent itself may hear of that much later.
@@ -155,6 +154,12 @@ func (w watchedParent) StopChildren(children ...*actor.PID) {
 		}
 	}
 	w.Supervisor.StopChildren(children...)
+}
+
+// RestartChildren pauses afterwards. A restarted router fails at once, which would race with the parent's next message.
+func (w watchedParent) RestartChildren(children ...*actor.PID) {
+	w.Supervisor.RestartChildren(children...)
+	time.Sleep(time.Nanosecond)
 }
 
 func isRouter(system *actor.ActorSystem, pid *actor.PID) bool {
