@@ -11,8 +11,8 @@ import (
 // After a restart of all servers, nobody can tell that the former processes have ended, so their units wait for start_after.
 // A process that was ready meanwhile would get clients whose calls fail.
 
-// MayAwaitLeases reports whether a start still waits, so long after its first leader or a unit's loss. Calls outlast a short wait by themselves.
-// The limit is for units that wait for more than a lease, such as an operator.
+// MayAwaitLeases reports whether readiness may still be held back after the elapsed time. A short start_after never holds it back, because
+// calls outlast that wait. The limit of twice start_after keeps a unit that needs an operator from blocking a start.
 func MayAwaitLeases(startAfter, elapsed time.Duration) bool {
 	return startAfter >= process.DefaultTimeout && elapsed < 2*startAfter
 }
@@ -49,7 +49,7 @@ func (s Start) awaited(o model.Order) (holder model.Member, waits bool) {
 	return holder, waits && !isBoundToOther
 }
 
-// JudgeStart refuses while one of some orders waits for the lease of a lost active.
+// JudgeStart reports a process as not ready while any of the orders waits for the lease of a lost active.
 func JudgeStart(s Start, orders []model.Order, readErr error) Verdict {
 	switch {
 	case readErr != nil:
