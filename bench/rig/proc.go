@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 )
 
 // proc returns a file of /proc/PID. It is empty if the process is gone, and on a system without /proc.
@@ -69,7 +70,33 @@ func standsStill(pid int) bool {
 
 // marked finds processes by a variable, which they keep when they leave their parent, group and session.
 func marked(variable string) []int {
-	return processes(func(pid int) bool { return strings.Contains(proc(pid, "environ"), variable) })
+	return processes(func(pid int) bool { return strings.Contains(environment(pid), variable) })
+}
+
+// environment returns the variables of a process. It waits for one that is in execve, which shows none or only some.
+func environment(pid int) string {
+	for began := time.Now(); ; time.Sleep(time.Millisecond) {
+		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid))
+		if err != nil || hasEnvironmentOf(pid, len(text)) || time.Since(began) > grace {
+			return string(text)
+		}
+	}
+}
+
+// hasEnvironmentOf reports whether a process has loaded its program with so many bytes of variables, or has no memory at all.
+func hasEnvironmentOf(pid, bytes int) bool {
+	const state, vsize, startCode, envStart, envEnd = 3, 23, 26, 50, 51 // the numbers of proc_pid_stat(5)
+	stat := proc(pid, "stat")
+	fields := strings.Fields(stat[strings.LastIndex(stat, ")")+1:])
+	if len(fields) <= envEnd-state {
+		return true
+	}
+	field := func(number int) int64 {
+		value, _ := strconv.ParseInt(fields[number-state], 10, 64)
+		return value
+	}
+	isLoaded := field(startCode) != 0 && field(envEnd)-field(envStart) == int64(bytes)
+	return isLoaded || field(vsize) == 0
 }
 
 // onlyMemberGuards says that no process has anything left to take down. A member's guard would go on calling the other members.

@@ -37,6 +37,17 @@ func TestNoDescendantOutlivesItsTest(t *testing.T) {
 	}
 }
 
+func TestAProcessKeepsItsMarkDuringExecve(t *testing.T) {
+	t.Parallel()
+	const again = `exec sh -c "$0" "$0"`
+	p := Start(t, exec.Command("sh", "-c", again, again))
+	for look := range 2000 {
+		if !strings.Contains(environment(p.Process.Pid), p.mark) {
+			t.Fatalf("look %d finds no mark", look)
+		}
+	}
+}
+
 func TestAProcessIsPausedResumedAndAwaited(t *testing.T) {
 	t.Parallel()
 	p := Talk(t, exec.Command("sh", "-c", `read word; echo "$word"; printf end; echo noted >&2; exit 3`))
