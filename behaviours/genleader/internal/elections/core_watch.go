@@ -22,11 +22,15 @@ type Watch struct {
 	giveUpAt     time.Time // while no majority answers the leader
 }
 
+// slowestLink is the longest round trip that is put down to a network. A longer one shows voters that wait for a processor. Their heartbeats
+// come in bursts, so a shorter timeout would only make them give up on a leader that works.
+const slowestLink = 500 * time.Millisecond
+
 // leaderTimeout is the election time, shortened as far as needed to renew the leases after it. A lease is two heartbeats
 // old when it arrives; pre-vote, vote, first commit and grant take under four round trips; a fifth is left for disks and
 // for applications that stop early.
 func leaderTimeout(t room.Timing, roundTrip time.Duration) time.Duration {
-	spare := t.Lease - t.Lease/5 - 2*t.Heartbeat - 4*roundTrip
+	spare := t.Lease - t.Lease/5 - 2*t.Heartbeat - 4*min(roundTrip, slowestLink)
 	least := max(t.Election-3*roundTrip, t.Election*3/5, 3*t.Heartbeat, 2*roundTrip)
 	return min(t.Election, max(spare, least))
 }

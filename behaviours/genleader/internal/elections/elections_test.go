@@ -66,3 +66,12 @@ func TestALeaderThatNoMajorityAnswersIsGivenUpLikeASilentOne(t *testing.T) {
 		}
 	}
 }
+
+func TestBusyVotersDoNotShortenALongElectionTime(t *testing.T) {
+	long := room.Timing{Heartbeat: 100 * time.Millisecond, Election: 5 * time.Second, Lease: 10 * time.Second}
+	for trip := time.Duration(0); trip < long.Election; trip += long.Heartbeat {
+		if got := leaderTimeout(long, trip); got != long.Election {
+			t.Errorf("with a round trip of %v, followers wait for %v", trip, got)
+		}
+	}
+}

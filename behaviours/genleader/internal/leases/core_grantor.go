@@ -188,14 +188,10 @@ func (g *Grantor) ThinAcked(now time.Time, from room.Member, id uint64, a *wire.
 	h.answered(0, stamp{round: g.round, value: a.GetStamp(), arrived: now}, a.GetLeased())
 }
 
-// answered keeps the oldest stamps when too many wait: they are next.
 func (h *grantee) answered(round uint64, s stamp, leased bool) {
 	h.At, h.Leased = s.arrived, leased
 	h.acked = max(h.acked, round)
-	if len(h.stamps) == keepStamps {
-		h.stamps = h.stamps[:keepStamps-1]
-	}
-	h.stamps = append(h.stamps, s)
+	h.stamps = appendSpread(h.stamps, s, func(a, b stamp) time.Duration { return time.Duration(b.value - a.value) })
 }
 
 // Withhold says who is to get no lease from now on.

@@ -13,9 +13,6 @@ import (
 // StartAfter must exceed the lease by at least.
 const SuspendShare = 5
 
-// keepStamps is how many stamps of one member may wait to be granted, or to be used.
-const keepStamps = 16
-
 type (
 	// Extend moves the end of this member's lease.
 	Extend struct {
@@ -128,12 +125,10 @@ func (h *Holder) Ack(now time.Time, term, round uint64) *wire.Ack {
 
 // Granted keeps the grant of a heartbeat until it can be used.
 func (h *Holder) Granted(now time.Time, b *wire.Heartbeat, length time.Duration, p Progress) []room.Effect {
-	if len(h.grants) == keepStamps {
-		h.grants = h.grants[:keepStamps-1] // the older ones can be used first
-	}
-	h.grants = append(h.grants, grant{
+	newest := grant{
 		stamp: h.began.Add(time.Duration(b.GetStamp())), reached: b.GetReached(), renews: cmp.Or(b.GetRenewsAt(), b.GetReached()), length: length,
-	})
+	}
+	h.grants = appendSpread(h.grants, newest, func(a, b grant) time.Duration { return b.stamp.Sub(a.stamp) })
 	return h.UseGrants(now, p)
 }
 

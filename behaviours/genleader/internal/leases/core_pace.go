@@ -9,6 +9,7 @@ import (
 const (
 	keptRounds      = 64
 	slowLinkRounds  = 4  // rounds for each heartbeat on a slow link
+	leaseRounds     = 40 // rounds for each lease that are enough on any link
 	hurriedRounds   = 10 // the least number of rounds for each heartbeat
 	maxHurriedPause = 5 * time.Millisecond
 )
@@ -24,15 +25,23 @@ type pace struct {
 func (g *Grantor) RegularPause(m room.Moment, roundTrip time.Duration) time.Duration {
 	if g.enabled && roundTrip > m.Heartbeat/2 && !g.isStrained(m) {
 		// Otherwise an answer that just misses a round would age the leases by a whole heartbeat, twice.
-		return m.Heartbeat / slowLinkRounds
+		return slowLinkPause(m.Timing)
 	}
 	return m.Heartbeat
+}
+
+// slowLinkPause is shorter than a heartbeat only as far as that matters to the lease. Members that answer late may lack processor time.
+func slowLinkPause(t room.Timing) time.Duration {
+	return min(t.Heartbeat, max(t.Heartbeat/slowLinkRounds, t.Lease/leaseRounds))
 }
 
 // HurriedPause returns the time between two rounds while a member waits for a lease, which takes several rounds.
 func (g *Grantor) HurriedPause(m room.Moment) time.Duration {
 	if g.isStrained(m) {
 		return m.Heartbeat / 2
+	}
+	if g.round-g.pace.confirmed >= keptRounds/2 { // further rounds would only wait behind those
+		return slowLinkPause(m.Timing)
 	}
 	return min(m.Heartbeat/hurriedRounds, maxHurriedPause)
 }
