@@ -80,6 +80,7 @@ func NewSecret() string { return rand.Text() }
 type orders struct {
 	Of    *Config           `json:"of,omitempty"`
 	Peers map[string]string `json:"peers,omitempty"` // addresses by name
+	Lease time.Duration     `json:"lease,omitempty"` // the cluster's present one
 	Over  bool              `json:"over,omitempty"`  // the member has ended in order: there is nothing to tell
 }
 
@@ -87,16 +88,21 @@ type orders struct {
 const (
 	firstPause = 2 * time.Millisecond
 	lastPause  = 100 * time.Millisecond
-	tryWithin  = 500 * time.Millisecond
 )
 
+// tryWithin is how long a member may take to answer. A cluster with a long lease may have servers that are short of processor time, and a
+// new try would begin at the end of their run queue again. The upper limit is there because a service manager waits for the guard.
+func tryWithin(lease time.Duration) time.Duration {
+	return min(max(lease/2, 500*time.Millisecond), 10*time.Second)
+}
+
 // testify tells all peers at once. Each is tried until it has answered, or ctx ends.
-func testify(ctx context.Context, peers map[string]string, tell func(ctx context.Context, addr string) error) {
+func testify(ctx context.Context, peers map[string]string, lease time.Duration, tell func(ctx context.Context, addr string) error) {
 	var all sync.WaitGroup
 	for _, addr := range peers {
 		all.Go(func() {
 			for pause := firstPause; ; pause = min(2*pause, lastPause) {
-				try, cancel := context.WithTimeout(ctx, tryWithin)
+				try, cancel := context.WithTimeout(ctx, tryWithin(lease))
 				err := tell(try, addr)
 				cancel()
 				if err == nil || errors.Is(err, remoting.ErrNotBelieved) {

@@ -38,6 +38,7 @@ type Guard struct {
 	mu    sync.Mutex
 	pipe  *os.File // for orders; nil: there is no process
 	peers map[string]string
+	lease time.Duration
 }
 
 // Start starts the guard of a member of this process. What the member has started before is not guarded. A guard that is killed is
@@ -107,7 +108,7 @@ func (g *Guard) spawn() (*exec.Cmd, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.pipe = out
-	g.tell(orders{Of: &g.cfg, Peers: g.peers})
+	g.tell(orders{Of: &g.cfg, Peers: g.peers, Lease: g.lease})
 	return cmd, nil
 }
 
@@ -178,6 +179,14 @@ func (g *Guard) Meet(addrs map[string]string) {
 	defer g.mu.Unlock()
 	g.peers = addrs
 	g.tell(orders{Peers: addrs})
+}
+
+// SetLease says how long the cluster's lease is now. The guard's patience with the other members follows from it.
+func (g *Guard) SetLease(lease time.Duration) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.lease = lease
+	g.tell(orders{Lease: lease})
 }
 
 // Close ends the guard of a member that has ended in order. It returns when the guard is gone, or after three seconds.

@@ -2,6 +2,8 @@
 
 package guard
 
+import "time"
+
 // A Guard does not exist here.
 type Guard struct{}
 
@@ -10,6 +12,9 @@ func Start(Config) (*Guard, error) { return nil, ErrUnsupported }
 
 // Meet does nothing.
 func (*Guard) Meet(map[string]string) {}
+
+// SetLease does nothing.
+func (*Guard) SetLease(time.Duration) {}
 
 // Close does nothing.
 func (*Guard) Close() {}

@@ -6,7 +6,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"log/slog"
+	"net"
 	"os"
 	"os/exec"
 	"strconv"
@@ -32,6 +34,8 @@ var patience = rig.Patience{Within: 30 * time.Second, Every: 10 * time.Milliseco
 type memberConfig struct {
 	Peer string // its address
 	TLS  *remoting.TLS
+	// Door is where the guard reaches the peer.
+	Door string
 }
 
 func init() {
@@ -50,7 +54,8 @@ func member(c memberConfig) error {
 	g := rig.Must(guard.Start(guard.Config{
 		Self: model.Member{Name: "a", Incarnation: 7}, Cluster: "test", Secret: secret, TLS: c.TLS, Within: time.Minute, Logger: slog.Default(),
 	}))
-	g.Meet(peers)
+	g.SetLease(10 * time.Second)
+	g.Meet(map[string]string{"a": r.Addr(), "b": c.Door})
 	cmd := exec.Command("sh", "-c", "echo $$; sleep 600 & echo $!; wait") // in this order: the end of sleep ends both
 	cmd.Stdout = os.Stdout
 	if err := cmd.Start(); err != nil {
@@ -64,6 +69,34 @@ func member(c memberConfig) error {
 // TestAGuardSpeaksWhenNothingRunsAnyMore: not when its member is killed, nor when a child of that is, but when the last grandchild has ended. The guard
 // that was there first is killed before, and its successor knows of processes that are older than itself.
 func TestAGuardSpeaksWhenNothingRunsAnyMore(t *testing.T) {
+	playGuard(t, func(peer string) string { return peer })
+}
+
+func TestAGuardWaitsForAPeerThatTakesASecondToAccept(t *testing.T) {
+	playGuard(t, func(peer string) string {
+		door := rig.Must(net.Listen("tcp", "127.0.0.1:0"))
+		t.Cleanup(func() { door.Close() })
+		go func() {
+			for in, err := door.Accept(); err == nil; in, err = door.Accept() {
+				go relayLate(in, peer)
+			}
+		}()
+		return door.Addr().String()
+	})
+}
+
+func relayLate(in net.Conn, to string) {
+	defer in.Close()
+	time.Sleep(time.Second)
+	if out, err := net.Dial("tcp", to); err == nil {
+		defer out.Close()
+		go func() { _, _ = io.Copy(in, out) }()
+		_, _ = io.Copy(out, in)
+	}
+}
+
+func playGuard(t *testing.T, doorOf func(peer string) string) {
+	t.Helper()
 	authority := keyringtest.New(t)
 	system := actor.NewActorSystem(actor.WithDeadLetterThrottleInterval(time.Millisecond))
 	b, err := remoting.Start(system, remoting.Config{Name: "b", Cluster: "test", TLS: authority.Issue(t, "b")})
@@ -81,7 +114,7 @@ func TestAGuardSpeaksWhenNothingRunsAnyMore(t *testing.T) {
 		}
 	})
 
-	cmd := rig.Talk(t, rig.Self(memberVariable+"="+string(rig.Must(json.Marshal(memberConfig{b.Addr(), authority.Issue(t, "a")})))))
+	cmd := rig.Talk(t, rig.Self(memberVariable+"="+string(rig.Must(json.Marshal(memberConfig{b.Addr(), authority.Issue(t, "a"), doorOf(b.Addr())})))))
 	var children [2]int
 	for i := range children {
 		children[i], err = strconv.Atoi(cmd.Line(patience.Within))

@@ -20,7 +20,7 @@ func TestEachPeerIsToldUntilItAnswers(t *testing.T) {
 		var mu sync.Mutex
 		tries := map[string]int{}
 		began := time.Now()
-		testify(ctx, map[string]string{"b": "late", "c": "doubts", "d": "lost", "e": "well"}, func(_ context.Context, addr string) error {
+		testify(ctx, map[string]string{"b": "late", "c": "doubts", "d": "lost", "e": "well"}, time.Second, func(_ context.Context, addr string) error {
 			mu.Lock()
 			defer mu.Unlock()
 			tries[addr]++
@@ -40,4 +40,22 @@ func TestEachPeerIsToldUntilItAnswers(t *testing.T) {
 			t.Errorf("it took %v", took)
 		}
 	})
+}
+
+func TestABusyPeerGetsTimeToAnswerIfTheLeaseIsLong(t *testing.T) {
+	for lease, want := range map[time.Duration]bool{0: false, time.Second: false, 10 * time.Second: true} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			isTold := false
+			testify(ctx, map[string]string{"b": "busy"}, lease, func(ctx context.Context, _ string) error {
+				time.Sleep(3 * time.Second)
+				isTold = ctx.Err() == nil
+				return ctx.Err()
+			})
+			if isTold != want {
+				t.Errorf("with a lease of %v, the peer is told: %v", lease, isTold)
+			}
+		})
+	}
 }

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"io"
@@ -65,7 +66,7 @@ func run() int {
 	}
 	select {
 	case <-stopped:
-	case <-time.After(c.who.Within): // time to report a failure that the cluster does not know yet
+	case <-time.After(max(c.who.Within, tryWithin(c.lease))): // time to report a failure that the cluster does not know yet
 	}
 	return 0
 }
@@ -85,16 +86,16 @@ func (c *contacts) proveEnd(alive, ledger *os.File, stopped <-chan struct{}) {
 	if !awaitEnd(alive, who.PID, until) || !osproc.Sweep(ledger, until) {
 		return
 	}
-	ctx, cancel := context.WithDeadline(context.Background(), until)
-	defer cancel()
 	select {
 	case <-stopped:
-	case <-ctx.Done():
+	case <-time.After(time.Until(until)):
 		return
 	}
 	others := maps.Clone(c.peers)
 	delete(others, who.Self.Name)
-	testify(ctx, others, func(ctx context.Context, addr string) error { return who.tell(ctx, addr, who.Secret) })
+	telling, stop := context.WithTimeout(context.Background(), max(time.Until(until), tryWithin(c.lease)))
+	defer stop()
+	testify(telling, others, c.lease, func(ctx context.Context, addr string) error { return who.tell(ctx, addr, who.Secret) })
 }
 
 // killOrphans ends the processes whose own guard was killed. The member does that at once, unless it is paused.
@@ -125,7 +126,7 @@ func awaitEnd(alive *os.File, member int, until time.Time) bool {
 func rehearse(who Config, peers map[string]string) {
 	ctx, cancel := context.WithTimeout(context.Background(), rehearseFor)
 	defer cancel()
-	testify(ctx, map[string]string{"": peers[who.Self.Name]}, func(ctx context.Context, addr string) error { return who.tell(ctx, addr, "") })
+	testify(ctx, map[string]string{"": peers[who.Self.Name]}, 0, func(ctx context.Context, addr string) error { return who.tell(ctx, addr, "") })
 }
 
 // tell says to the member at addr that this one has ended. Without the secret that is a rehearsal.
@@ -151,6 +152,7 @@ func obey(in io.Reader, latest *atomic.Pointer[contacts]) (ended bool) {
 		if o.Of != nil {
 			c.who = *o.Of
 		}
+		c.lease = cmp.Or(o.Lease, c.lease)
 		if o.Peers != nil {
 			if c.peers == nil && o.Peers[c.who.Self.Name] != "" {
 				go rehearse(c.who, o.Peers)

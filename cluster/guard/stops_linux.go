@@ -22,7 +22,7 @@ import (
 const retryingTitle = "member-cleanup"
 
 const (
-	askWithin = time.Second // time limit for one round of questions to all members
+	askWithin = time.Second // the least time for a question to a member
 	// The pause between two retries of a stop doubles from firstRetry up to lastRetry, as that of a living member does.
 	firstRetry = time.Second
 	lastRetry  = 30 * time.Second
@@ -32,7 +32,11 @@ const (
 type contacts struct {
 	who   Config
 	peers map[string]string // addresses by name, with the member's own
+	lease time.Duration
 }
+
+// roundWithin is the time limit for one round of questions to all members.
+func (c *contacts) roundWithin() time.Duration { return max(askWithin, tryWithin(c.lease)) }
 
 // An activation names the stop of an instance.
 type activation struct {
@@ -231,11 +235,11 @@ func (c *contacts) ask(ctx context.Context, stop osproc.PendingStop, failure str
 	if err != nil {
 		panic(err) // texts and numbers only
 	}
-	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	ctx, cancel := context.WithTimeout(ctx, c.roundWithin())
 	defer cancel()
 	var first sync.Once
 	result := laststop.AskAgain
-	testify(ctx, c.peers, func(ctx context.Context, addr string) error {
+	testify(ctx, c.peers, c.lease, func(ctx context.Context, addr string) error {
 		asker, err := c.who.asker()
 		if err != nil {
 			return err

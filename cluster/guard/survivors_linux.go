@@ -51,7 +51,7 @@ func (c *contacts) tellSurvivors(found []osproc.Survivor) {
 	if err != nil { // the certificate is being replaced
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), min(c.roundWithin(), laststop.ListeningEvery)) // a silent member must not delay the next round for long
 	defer cancel()
 	var all sync.WaitGroup
 	for _, addr := range c.peers {

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/guard"
@@ -16,6 +17,7 @@ import (
 type links struct {
 	*remoting.Remoting
 	guard *guard.Guard // nil: there is none
+	lease func() time.Duration
 }
 
 // Send implements assembly.Transport.
@@ -26,10 +28,11 @@ func (l links) SendControl(to string, frame []byte) error {
 	return l.Remoting.SendControl(to, groupKind, frame)
 }
 
-// SetPeers implements assembly.Transport.
+// SetPeers implements assembly.Transport. It is called for each version of the specification too.
 func (l links) SetPeers(addrs map[string]string) {
 	l.Remoting.SetPeers(addrs)
 	if l.guard != nil {
+		l.guard.SetLease(l.lease())
 		l.guard.Meet(addrs)
 	}
 }

@@ -158,10 +158,11 @@ func (n *Node) assemble() error {
 		return err
 	}
 	n.cfg.Logger.Info("state kept", slog.String("directory", cmp.Or(n.cfg.DataDir, "none: in memory")))
-	if err := n.core.Connect(alarming{n.surveying(links{n.remoting, n.guard}), n}); err != nil {
+	lease := func() time.Duration { return n.core.Specification().Spec.Timing.Lease.Std() }
+	if err := n.core.Connect(alarming{n.surveying(links{n.remoting, n.guard, lease}), n}); err != nil {
 		return err
 	}
-	process.GateOf(n.system).Protect(func() time.Duration { return n.core.Specification().Spec.Timing.Lease.Std() })
+	process.GateOf(n.system).Protect(lease)
 	if err := n.join(); err != nil {
 		return err
 	}
