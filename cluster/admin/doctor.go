@@ -56,9 +56,11 @@ func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 	var heard []Checkup
 	for _, c := range members {
 		if c.Err != "" {
-			found = append(found, Alarm{
-				Name: model.AlarmSilent, Text: c.Member + " does not answer: " + c.Err, Remedy: "start it, or repair the network between it and " + o.Status.Member,
-			}.Declared())
+			remedy := "start it, or repair the network between it and " + o.Status.Member
+			if isStarved {
+				remedy += "; if it runs, it may be too busy to answer: see " + model.AlarmCPUStarved
+			}
+			found = append(found, Alarm{Name: model.AlarmSilent, Text: c.Member + " does not answer: " + c.Err, Remedy: remedy}.Declared())
 			continue
 		}
 		heard = append(heard, c)

@@ -37,7 +37,8 @@ func StrainAlarms(s sched.Strain, counts bool) []admin.Alarm {
 		Name: model.AlarmCPUStarved, Since: s.Since,
 		Text: fmt.Sprintf("%s: goroutines have waited %v for a processor, which can cost the lease and the leader", model.AlarmCPUStarved, s.Delay.Round(10*time.Millisecond)),
 		Remedy: fmt.Sprintf("bound the program's concurrent work, or add processors; or run gendac spec show > cluster.yaml, "+
-			"set timing: {election: %v, lease: %v, start_after: %v, clock_margin: %v} there, and run gendac apply -f cluster.yaml; "+
+			"set timing: {election: %v, lease: %v, start_after: %v, clock_margin: %v} there, and run gendac apply -f cluster.yaml "+
+			"(if that times out, hold the clients off the servers for a few seconds); "+
 			"if the program's Edit or file sets a timing, change that too", t.Election, t.Lease, t.StartAfter, t.ClockMargin),
 	}.Declared()}
 }

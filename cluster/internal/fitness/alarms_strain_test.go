@@ -26,5 +26,8 @@ func TestAStarvedMemberNamesATimingAndExplainsNoLeader(t *testing.T) {
 		if !strings.Contains(found[0].Text, "s2 is short of processor time") || strings.Contains(fmt.Sprint(found), "lease: 3s") {
 			t.Errorf("without the member's answer, the doctor says %v", found)
 		}
+		if !strings.Contains(fmt.Sprint(found), "too busy to answer") {
+			t.Errorf("the doctor takes a busy member for a stopped one: %v", found)
+		}
 	}
 }

@@ -59,7 +59,7 @@ func JudgeStart(s Start, orders []model.Order, readErr error) Verdict {
 	}
 	for _, o := range orders {
 		if holder, waits := s.awaited(o); waits {
-			return notReady(AwaitsLeases, "%v waits until the lease of %v has ended", o.Unit, holder)
+			return notReady(AwaitsLeases, "%v waits until the lease of %v has ended, and another process can run it", o.Unit, holder)
 		}
 	}
 	return Verdict{}

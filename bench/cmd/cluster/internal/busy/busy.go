@@ -44,7 +44,7 @@ type options struct {
 	lease, length time.Duration
 	work          time.Duration
 	quota         float64
-	times         int
+	times, bound  int
 }
 
 // Main runs the command, or one of its child processes.
@@ -61,6 +61,7 @@ func Main(ctx context.Context, args []string, out io.Writer) error {
 	flags.DurationVar(&o.work, "work", 5*time.Millisecond, "what one request of a client computes")
 	flags.Float64Var(&o.quota, "quota", 0, "the CPU quota of each member, in `cores`; needs root")
 	flags.IntVar(&o.times, "times", 1, "multiplies the children or the clients")
+	flags.IntVar(&o.bound, "bound", 0, "how many HTTP requests a member works on at once (default: all)")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}

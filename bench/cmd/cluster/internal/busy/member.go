@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"runtime"
 	"strconv"
 	"time"
 
@@ -29,6 +30,8 @@ type settings struct {
 	Tree  burst
 	// Work is what one request computes.
 	Work time.Duration
+	// Bound is how many requests compute at once, if it is above zero.
+	Bound int
 	// IsBare runs Tree on Proto.Actor alone, and no member.
 	IsBare bool
 	// Lease is zero for the timing of a new program.
@@ -71,7 +74,7 @@ func (s settings) receive(c actor.Context) {
 	s.Tree.receive(c, s.Speed)
 	if _, starts := c.Message().(*actor.Started); starts {
 		role := app.From(c)
-		role.Go(func() error { return serve(role, s.PairAddr, http.HandlerFunc(s.compute)) })
+		role.Go(func() error { return serve(role, s.PairAddr, s.boundedCompute()) })
 		role.Go(func() error {
 			for now := time.Now(); role.Active(); now = time.Now() {
 				fmt.Println("active", role.Epoch(), now.UnixNano())
@@ -85,6 +88,23 @@ func (s settings) receive(c actor.Context) {
 func (s settings) compute(w http.ResponseWriter, _ *http.Request) {
 	s.Speed.compute(s.Work)
 	fmt.Fprint(w, 0)
+}
+
+// boundedCompute bounds the requests as the manual's example does.
+func (s settings) boundedCompute() http.HandlerFunc {
+	if s.Bound <= 0 {
+		return s.compute
+	}
+	running := make(chan struct{}, s.Bound)
+	return func(w http.ResponseWriter, r *http.Request) {
+		select {
+		case running <- struct{}{}:
+			defer func() { <-running }()
+			runtime.Gosched()
+			s.compute(w, r)
+		case <-r.Context().Done():
+		}
+	}
 }
 
 // run serves the routes by which the driver loads and inspects a member. Each answers with one number.
@@ -104,7 +124,7 @@ func (s settings) run(ctx context.Context, n *node.Node) error {
 			fmt.Fprint(w, number)
 		})
 	}
-	routes.HandleFunc("/compute", s.compute)
+	routes.Handle("/compute", s.boundedCompute())
 	route("/deposit/{key}/{cents}/{work}", func(r *http.Request) (int64, error) {
 		cents, errCents := strconv.ParseInt(r.PathValue("cents"), 10, 64)
 		work, errWork := time.ParseDuration(r.PathValue("work"))

@@ -38,7 +38,7 @@ func play(ctx context.Context, load row, o options, out io.Writer) error {
 	if r.dir, err = os.MkdirTemp("", "gendac-busy-"); err != nil {
 		return err
 	}
-	s := settings{Speed: measureSpeed(), Tree: load.tree, Work: o.work, Lease: o.lease}
+	s := settings{Speed: measureSpeed(), Tree: load.tree, Work: o.work, Bound: o.bound, Lease: o.lease}
 	began := time.Now()
 	if err = r.cluster.start(ctx, s, o.quota, r.dir, agent.Addr()); err == nil {
 		fmt.Fprintf(out, "  first start: %.1f s\n", time.Since(began).Seconds())
