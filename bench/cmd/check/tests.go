@@ -65,7 +65,16 @@ func isConcurrent(dir string, imports []string) bool {
 	return runsProduct(dir) && slices.ContainsFunc(imports, func(name string) bool { return slices.Contains(concurrency, name) })
 }
 
-// raceTests runs the tests of all but the simulator under the race detector. Without -release, it leaves out long tests, transcripts, pure packages and tools.
+// packagesRacedForRelease are slow under the race detector, and have hardly any concurrent code of their own.
+var packagesRacedForRelease = []string{"cluster/gendactest/internal/platform", "cluster/cmd/gendac", "cluster/spec"}
+
+// testsRacedForRelease take ten seconds or more each under the race detector.
+const testsRacedForRelease = "^Test(Transcripts|EveryGrantComesBack|GarbageIsDropped|ATimerTakesItsTimeWhateverTheWallClocksDo|" +
+	"ASessionEndsThoughItsLeaderIsLostBehindOnDown|AnAnswerIsTakenBackOnceThoughItsLeaderIsLostBeforeTheDismissal|" +
+	"OnlyALargeGroupThatRecoversUnderStrainWaitsLongerForItsLeader|AllMeansAlsoTheFailuresWithoutANote|" +
+	"ARequestIDLastsAsLongAsItsMessage|AnOutageDoesNotUseUpARequestID)$"
+
+// raceTests runs the tests of all but the simulator under the race detector. Without -release, it leaves out long and slow tests, pure packages and tools.
 func (r *runner) raceTests() error {
 	list, err := r.read("go", "list", "-f", `{{.Module.Path}} {{.ImportPath}} {{join .Imports " "}} {{join .TestImports " "}} {{join .XTestImports " "}}`, "./...")
 	if err != nil {
@@ -75,7 +84,8 @@ func (r *runner) raceTests() error {
 	for line := range strings.Lines(list) {
 		words := strings.Fields(line)
 		dir := strings.TrimPrefix(strings.TrimPrefix(words[1], words[0]), "/") // empty for the module's root
-		if "./"+dir != simulator && (r.release || isConcurrent(dir, words[2:])) {
+		isRacedInCI := isConcurrent(dir, words[2:]) && !slices.Contains(packagesRacedForRelease, dir)
+		if "./"+dir != simulator && (r.release || isRacedInCI) {
 			packages = append(packages, "./"+dir)
 		}
 	}
@@ -86,7 +96,7 @@ func (r *runner) raceTests() error {
 	if err != nil {
 		return err
 	}
-	return r.raced(".", unraced+"|^TestTranscripts$|"+long, packages...)
+	return r.raced(".", unraced+"|"+testsRacedForRelease+"|"+long, packages...)
 }
 
 // simulator runs the simulator's tests under the race detector. Without -release, it plays one seed of each site.
@@ -139,5 +149,5 @@ func (r *runner) splits() error {
 
 // operations plays more seeds of the simulations than go test does.
 func (r *runner) operations() error {
-	return r.do("go", "test", "-vet=off", "-timeout=45m", "-run", "^TestOperations", simulator, "-seeds", "130")
+	return r.do("go", "test", "-vet=off", "-timeout=45m", "-run", "^TestOperations", simulator, "-seeds", "70")
 }

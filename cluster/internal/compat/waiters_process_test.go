@@ -193,6 +193,8 @@ func TestReplicasWithWaitersAgreeInAnUpgradeAndItsRollback(t *testing.T) {
 }
 
 // TestAnIdleQueueUnderALeaderOfRelease06FailsNoCalls has callers of today, with a replica and without.
+//
+//check:release it builds an earlier release
 func TestAnIdleQueueUnderALeaderOfRelease06FailsNoCalls(t *testing.T) {
 	t.Parallel()
 	main, dir, addr := abs(t, "testdata", "idle", "main.go"), t.TempDir(), rig.Addr(t)
