@@ -52,7 +52,7 @@ var steps = []step{
 	{"long", "the sweeps, and the tests that call the go tool", (*runner).long},
 	{"simulator", "a few seeds of the simulator under the race detector, or with -release all its tests", (*runner).simulator},
 	{"splits", "1,000 seeds of random splits, and 100 of genleader's other random tests", (*runner).splits},
-	{"operations", "70 seeds of random faults and operations", (*runner).operations},
+	{"operations", "130 seeds of random faults and operations", (*runner).operations},
 	{"process", "the examples, and tests that need real processes, sockets, a real Consul or databases", (*runner).process},
 	{"protoactor", "gendac works with the newest supported Proto.Actor, also beside members with the oldest", (*runner).protoActor},
 	{"compile", "everything compiles without cgo, and the fuzz targets build", (*runner).compile},

@@ -149,5 +149,5 @@ func (r *runner) splits() error {
 
 // operations plays more seeds of the simulations than go test does.
 func (r *runner) operations() error {
-	return r.do("go", "test", "-vet=off", "-timeout=45m", "-run", "^TestOperations", simulator, "-seeds", "70")
+	return r.do("go", "test", "-vet=off", "-timeout=45m", "-run", "^TestOperations", simulator, "-seeds", "130")
 }
