@@ -28,6 +28,8 @@ type door struct {
 	target  atomic.Pointer[recipient] // nil until Open
 	handler atomic.Pointer[Handler]   // nil without Serve
 	isShut  atomic.Bool
+	// sentBack is that of the closedDoor which this door has replaced, or nil.
+	sentBack *sentBack
 }
 
 // A recipient is the instance behind an open door.
@@ -56,6 +58,9 @@ func doorOf(system *actor.ActorSystem, id string) *door {
 	d, exists := proc.(*door)
 	if !exists {
 		d = &door{}
+		if closed, reopens := proc.(*closedDoor); reopens {
+			d.sentBack = closed.sentBack
+		}
 		system.ProcessRegistry.LocalPIDs.GetBucket(id).Set(id, d) // also in place of a closedDoor
 	}
 	return d
@@ -79,11 +84,14 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 	d.target.Store(target)
 	return func() {
 		d.isShut.Store(true)
-		if target.departure.IsClosed() {
-			closed := target.closed // a copy, which does not keep the instance in memory
+		closed := target.closed // a copy, which does not keep the instance in memory
+		switch {
+		case target.departure.IsClosed():
 			closed.hasRouters = target.hasRouters.Load()
-			closed.stand()
-		} else {
+			closed.stand(longestMove)
+		case target.departure.Tree() != nil:
+			closed.stand(afterFailure)
+		default:
 			system.ProcessRegistry.Remove(system.NewLocalPID(id))
 		}
 	}
@@ -192,7 +200,12 @@ func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uin
 		process.Respond(call.From, nil, nil)
 		return
 	}
-	if stamp := (departure.Stamp{Address: router, Number: number}); !target.departure.TakeShortcut(envelope, stamp) {
+	stamp := departure.Stamp{Address: router, Number: number}
+	if d.sentBack != nil && d.sentBack.wouldOvertake(stamp) {
+		target.closed.returns(envelope, stamp)
+		return
+	}
+	if !target.departure.TakeShortcut(envelope, stamp) {
 		target.proc.SendUserMessage(target.to, &Message{target: target, isServed: d.handler.Load() != nil, door: me, envelope: envelope, stamp: stamp})
 	}
 }
@@ -233,10 +246,36 @@ const knockName = "active.knock"
 // Carried implements process.Carried.
 func (knock) Carried() (as string, body any) { return knockName, nil }
 
-func init() { process.CarryAs(knockName, func(any) any { return knock{} }) }
+// errClosed is a closedDoor's answer to a knock.
+var errClosed = errors.New("active: the instance is stopping")
 
-// opens says whether a door of another member is open. Older releases answer ErrUnsupported if it is, and ErrNoProc if it is not.
-func opens(ctx context.Context, system *actor.ActorSystem, door *actor.PID) bool {
-	_, err := process.Call[any](ctx, system, door, knock{})
-	return err == nil || errors.Is(err, process.ErrUnsupported)
+func init() {
+	process.CarryAs(knockName, func(any) any { return knock{} })
+	process.RegisterError("gendac/active/closed", errClosed)
+}
+
+// A doorState is the result of a knock.
+type doorState uint8
+
+const (
+	doorSilent doorState = iota
+	doorOpen
+	doorClosed
+	doorGone
+)
+
+// stands reports whether the door takes a router's messages, or sends them back.
+func (s doorState) stands() bool { return s == doorOpen || s == doorClosed }
+
+// knockAt asks a door for its state. An open door of an older release answers ErrUnsupported.
+func knockAt(ctx context.Context, system *actor.ActorSystem, door *actor.PID) doorState {
+	switch _, err := process.Call[any](ctx, system, door, knock{}); {
+	case err == nil, errors.Is(err, process.ErrUnsupported):
+		return doorOpen
+	case errors.Is(err, errClosed):
+		return doorClosed
+	case errors.Is(err, process.ErrNoProc):
+		return doorGone
+	}
+	return doorSilent
 }

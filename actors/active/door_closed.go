@@ -1,6 +1,7 @@
 package active
 
 import (
+	"sync"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -9,24 +10,55 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// A closedDoor takes the place of a door in a planned stop. It sends back what routers still send. To everybody else it is a dead letter.
+// afterFailure is how long the closedDoor of a failed tree stands. It outlasts the 5 s for which the tree's stop waits for functions of Go.
+const afterFailure = 6 * time.Second
+
+// A closedDoor takes the place of a door in a planned stop, and after the failure of a tree. It sends back what routers still send. To
+// everybody else it is a dead letter.
 type closedDoor struct {
 	system     *actor.ActorSystem
 	instance   string
 	epoch      uint64
-	hasRouters bool // routers of other members have used the open door
+	hasRouters bool      // routers of other members have used the open door
+	sentBack   *sentBack // nil until the door stands
+}
+
+// A sentBack keeps the order of messages when a restart opens a door again, while earlier messages are on their way back.
+type sentBack struct {
+	mu     sync.Mutex
+	latest map[string]uint64 // the number of the latest message that went back, by the address of its router
+}
+
+func (b *sentBack) note(stamp departure.Stamp) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.latest[stamp.Address] = stamp.Number
+}
+
+// wouldOvertake reports whether a message has to go back too, and notes it if so. That ends when its router sends a message for the
+// second time, since a router begins again with its oldest.
+func (b *sentBack) wouldOvertake(stamp departure.Stamp) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if latest, has := b.latest[stamp.Address]; has && stamp.Number > latest {
+		b.latest[stamp.Address] = stamp.Number
+		return true
+	}
+	delete(b.latest, stamp.Address)
+	return false
 }
 
 // standing has the timer that removes each closedDoor. It is guarded by doors.
 var standing = map[*closedDoor]*time.Timer{}
 
-// stand replaces the activation's door for longestMove.
-func (d *closedDoor) stand() {
+// stand replaces the activation's door for a time.
+func (d *closedDoor) stand(lasts time.Duration) {
+	d.sentBack = &sentBack{latest: map[string]uint64{}}
 	doors.Lock()
 	defer doors.Unlock()
 	id := ID(d.instance, d.epoch)
 	d.system.ProcessRegistry.LocalPIDs.GetBucket(id).Set(id, d)
-	standing[d] = time.AfterFunc(longestMove, func() {
+	standing[d] = time.AfterFunc(lasts, func() {
 		doors.Lock()
 		defer doors.Unlock()
 		d.remove()
@@ -42,7 +74,7 @@ func (d *closedDoor) remove() {
 	}
 }
 
-// RemoveClosedDoors removes what planned stops have left in an actor system. A member calls it at its end; programs have no use for it.
+// RemoveClosedDoors removes what stops have left in an actor system. A member calls it at its end; programs have no use for it.
 func RemoveClosedDoors(system *actor.ActorSystem) {
 	doors.Lock()
 	defer doors.Unlock()
@@ -61,7 +93,9 @@ func (d *closedDoor) returns(envelope any, stamp departure.Stamp) bool {
 
 // SendRouted implements process.Routed.
 func (d *closedDoor) SendRouted(_ *actor.PID, envelope any, router string, number uint64) {
-	d.returns(envelope, departure.Stamp{Address: router, Number: number})
+	stamp := departure.Stamp{Address: router, Number: number}
+	d.sentBack.note(stamp)
+	d.returns(envelope, stamp)
 }
 
 // SendUserMessage implements actor.Process. A knock is answered, so that a new router learns of the move from its first message.
@@ -69,6 +103,8 @@ func (d *closedDoor) SendUserMessage(me *actor.PID, envelope any) {
 	switch call, isCall := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); {
 	case !isCall:
 		d.system.DeadLetter.SendUserMessage(me, envelope)
+	case call.Body == knock{}:
+		process.Respond(call.From, nil, errClosed)
 	case isForDoor(call.Body):
 		process.Respond(call.From, nil, nil)
 	default:

@@ -44,7 +44,7 @@ func (all *Routers) Close() {
 // handled, and may be repeated.
 //
 // In a planned move, the messages that no user code has seen reach the successor, each sender's in their order. Up to 65,536 wait, for up to
-// 70 s of the stop and process.DefaultTimeout after it.
+// 70 s of the stop and process.DefaultTimeout after it. So do those that come in the first 6 s after an actor tree has failed.
 func (t *Target) Router() *actor.PID {
 	all := t.routers
 	all.mu.Lock()
@@ -86,11 +86,12 @@ type router struct {
 	waiting  []waiting      // the messages that wait, the oldest first
 	draining bool           // a goroutine runs drain
 
-	numbered  uint64 // the number of the latest message
-	mayReturn bool   // messages that went to the latest location may still be on their way back over a link
-	move      move
-	sentFarAt time.Time // when the latest message went over a link
-	hasWarned bool      // a drop has been logged since the router last passed a message on
+	numbered    uint64 // the number of the latest message
+	mayReturn   bool   // messages that went to the latest location may still be on their way back over a link
+	move        move
+	unconfirmed location // where messages have gone over a link that no confirm has asked about yet
+	doubted     location // the latest location of which confirm has warned
+	hasWarned   bool     // a drop has been logged since the router last passed a message on
 }
 
 type waiting struct {
@@ -163,6 +164,7 @@ func (r *router) giveUp(envelope any) {
 func (r *router) drain() {
 	for again := r.target.retries(); again.wait(r.life); {
 		r.collect()
+		r.lookForRestart()
 		r.knock(again.changed)
 		if r.drained() {
 			return
@@ -190,7 +192,7 @@ func (r *router) knock(changed <-chan struct{}) {
 		case <-ctx.Done():
 		}
 	})
-	if opens(ctx, r.target.system, door) {
+	if knockAt(ctx, r.target.system, door).stands() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.open = at
@@ -282,8 +284,8 @@ func (r *router) pass(next waiting) bool {
 		}
 		r.futures.follow(f)
 	}
-	if isFar {
-		r.sentFarAt = time.Now()
+	if isFar && r.unconfirmed != at {
+		r.confirmLater(at)
 	}
 	r.hasWarned = false
 	r.mayReturn = isFar

@@ -17,6 +17,8 @@ import (
 //  2. After the first message that comes back, the router sends that activation nothing more.
 //  3. Before it sends to another activation, it knocks at the former door. A link keeps its order, so all has come back before the answer.
 //  4. It passes on what waits in the order of the numbers. What comes back later than that is a dead letter.
+//
+// A tree that has failed sends messages back too. It may restart behind the same door, so the router knocks until that is no longer closed.
 
 const (
 	// longestMove is how long messages wait for an instance that is stopping. It outlasts the default stop of a program's groups.
@@ -25,13 +27,18 @@ const (
 	maxWaitingInMove = 1 << 16
 	// collectWithin bounds the knock at a former door.
 	collectWithin = time.Second
+	// knockEvery is the time between two knocks at a closed door.
+	knockEvery = 50 * time.Millisecond
+	// confirmAfter is short enough to find a member that stops gracefully still there.
+	confirmAfter = lingerFor / 2
 )
 
-// A move is what a router knows of the planned stop of the activation to which it has sent last. It is zero if the router knows of none.
+// A move is what a router knows of the stop of the activation to which it has sent last. It is zero if the router knows of none.
 type move struct {
-	from   location
-	began  time.Time // when the first message came back
-	seenAt time.Time // when the activation was last seen to be the present one
+	from      location
+	began     time.Time // when the first message came back
+	seenAt    time.Time // when the activation was last seen to be the present one
+	knockedAt time.Time // when the latest knock at its door ended
 }
 
 func (m move) isUnderWay() bool { return !m.began.IsZero() && time.Since(m.began) < longestMove }
@@ -120,7 +127,6 @@ func (r *router) collect() {
 	at, ok := r.target.locate()
 	r.mu.Lock()
 	former, mayReturn := r.at, r.mayReturn
-	hasJustSent := time.Since(r.sentFarAt) < process.DefaultTimeout
 	r.mu.Unlock()
 	if !ok || at == former || !mayReturn {
 		return
@@ -129,13 +135,61 @@ func (r *router) collect() {
 	if isLost := knows && source.HasFailedOver(); !isLost {
 		ctx, cancel := context.WithTimeout(r.life, collectWithin)
 		defer cancel()
-		if !opens(ctx, r.target.system, r.target.doorAt(former)) && hasJustSent {
-			r.target.system.Logger().Warn("the former active is gone, and may not have got a router's last messages", slog.String("instance", r.target.instance))
-		}
+		knockAt(ctx, r.target.system, r.target.doorAt(former))
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.at == former {
 		r.mayReturn = false
+	}
+}
+
+// lookForRestart ends a move whose door has opened again, or is gone. All has come back before the door's answer.
+func (r *router) lookForRestart() {
+	at, _ := r.target.locate()
+	r.mu.Lock()
+	isDue := r.move.holds(at) && time.Since(r.move.knockedAt) >= knockEvery
+	r.mu.Unlock()
+	if !isDue {
+		return
+	}
+	ctx, cancel := context.WithTimeout(r.life, collectWithin)
+	defer cancel()
+	state := knockAt(ctx, r.target.system, r.target.doorAt(at))
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.requeue()
+	r.move.knockedAt = time.Now()
+	switch state {
+	case doorOpen:
+		r.move = move{seenAt: time.Now()}
+		r.flush()
+	case doorGone:
+		r.move = move{seenAt: time.Now()}
+		r.open = location{}
+	case doorClosed, doorSilent:
+	}
+}
+
+// confirmLater is called with mu held, for a message that goes over a link.
+func (r *router) confirmLater(at location) {
+	r.unconfirmed = at
+	time.AfterFunc(confirmAfter, func() { r.confirm(at) })
+}
+
+// confirm warns, once for a location, if its door is not found after messages have gone there. The router's member may learn late that
+// the door's member has stopped, and nothing comes back from there.
+func (r *router) confirm(at location) {
+	r.mu.Lock()
+	r.unconfirmed = location{}
+	r.mu.Unlock()
+	if knockAt(r.life, r.target.system, r.target.doorAt(at)).stands() {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.over && r.doubted != at {
+		r.doubted = at
+		r.target.system.Logger().Warn("an active is gone or silent, and may not have got a router's last messages", slog.String("instance", r.target.instance))
 	}
 }

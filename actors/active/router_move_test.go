@@ -140,8 +140,9 @@ func TestARouterThatLagsBehindAStopLogsItsLosses(t *testing.T) {
 		defer active.Open(there, "till/app", 1, leavingRole{t.Context()}, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))()
 		c.choose(&activation{epoch: 1})
 		router := active.New(here, "till/app", firstThere{c}, routers).Router()
-		for n := range int64(4) {
-			if n == 2 {
+		for n := range int64(5) {
+			if n == 3 {
+				actorstest.Sleep(time.Minute)
 				c.choose(&activation{epoch: 2}) // its door never opens
 			}
 			here.Root.Send(router, wrapperspb.Int64(n))
@@ -153,4 +154,51 @@ func TestARouterThatLagsBehindAStopLogsItsLosses(t *testing.T) {
 			t.Errorf("the log:\n%s", got)
 		}
 	})
+}
+
+// A restart opens the same door again, while messages are on the link in both directions.
+func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
+	for _, down := range []time.Duration{5 * time.Millisecond, 5 * time.Second, 9 * time.Second} {
+		actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+			there := actorstest.System()
+			here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
+			out, back := make(link, 4096), make(link, 4096)
+			defer close(out)
+			defer close(back)
+			go out.deliver(process.Connect(there, back), "here:1")
+			port := process.Connect(here, out)
+			go func() {
+				for frame := range back {
+					time.Sleep(35 * time.Millisecond)
+					port.Arrived("there:1", frame)
+				}
+			}()
+			var inOrder atomic.Int64
+			instance := there.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
+				if msg, is := ctx.Message().(*active.Message); is {
+					n := msg.Envelope().Message.(*wrapperspb.Int64Value).GetValue()
+					inOrder.CompareAndSwap(n, n+1)
+				}
+			}))
+			failing := &departure.Departure{}
+			failing.SetTree(struct{ departure.Tree }{})
+			role := leavingRole{context.WithValue(t.Context(), departure.Key{}, failing)}
+			const failsAt = 998 * time.Millisecond
+			time.AfterFunc(failsAt, active.Open(there, "till/app", 1, role, instance))
+			time.AfterFunc(failsAt+down, func() { active.Open(there, "till/app", 1, role, instance) })
+
+			c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
+			defer routers.Close()
+			c.choose(&activation{epoch: 1})
+			router := active.New(here, "till/app", firstThere{c}, routers).Router()
+			for n := range int64(1200) {
+				here.Root.Send(router, wrapperspb.Int64(n))
+				time.Sleep(10 * time.Millisecond)
+			}
+			actorstest.Sleep(2 * time.Second)
+			if inOrder.Load() != 1200 {
+				t.Errorf("down for %v: %d messages have arrived in order", down, inOrder.Load())
+			}
+		})
+	}
 }

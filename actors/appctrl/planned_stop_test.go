@@ -371,3 +371,27 @@ func TestAVainWaitForAGoroutineTakesNoTimeFromStopping(t *testing.T) {
 		}
 	}
 }
+
+func TestARouterWaitsForAFailedTreeWithAGoroutine(t *testing.T) {
+	for _, restarts := range []int{0, 1} {
+		byDefault(t, app.Props("tree", actor.PropsFromFunc(doer)), func(t *testing.T, s *stage) {
+			source := moving{fixed{address: s.system.Address()}, new(atomic.Uint64)}
+			source.present.Store(2)
+			to := active.New(s.system, "pair/switch", source, &active.Routers{}).Router()
+			s.do(2, func(ctx actor.Context) {
+				ctx.Spawn(stopsIn(100 * time.Millisecond))
+				ctx.Spawn(owner(accept))
+			})
+			s.do(2, func(ctx actor.Context) { app.From(ctx).Fail(errors.New("broken")) })
+			future := s.system.Root.RequestFuture(to, deed(func(ctx actor.Context) { ctx.Respond("served") }), 10*time.Second)
+			if restarts == 0 {
+				time.Sleep(5500 * time.Millisecond)
+				source.present.Store(3)
+				s.tell(s.active(3))
+			}
+			if err := future.Wait(); err != nil {
+				t.Errorf("with %d restarts: %v", restarts, err)
+			}
+		}, func(c *appctrl.Config) { c.Limits.MaxRestarts = restarts })
+	}
+}
