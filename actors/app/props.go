@@ -73,8 +73,9 @@ type Actor struct {
 	StopHangAfter time.Duration
 	// PatientStop exempts the orderly stop of a healthy tree from StopHangAfter, while the lease is held.
 	PatientStop bool
-	// FinishBacklog lets a planned stop keep the role until the tree's mailboxes are empty, for half of the stop timeout and at most 30 s.
-	// Calls wait meanwhile. If messages are left after that time, the command that has asked for the move fails.
+	// FinishBacklog lets a planned stop keep the role until the actors have handled their messages, and all that their handlers send each
+	// other, for half of the stop timeout and at most 30 s. Calls wait meanwhile. If work is left after that time, the command that has
+	// asked for the move fails. The stop does not wait for what timers, goroutines and actors outside of the tree have yet to send.
 	FinishBacklog bool
 }
 
@@ -173,6 +174,7 @@ func (a *actorApp) Stop(ctx *Context) ([]byte, error) {
 		return nil, nil
 	}
 	err := guard.end()
+	guard.warnOfBacklog("actors have stopped before their messages", int(guard.dropped.Load()))
 	if late := guard.late.Swap(0); late > 0 {
 		ctx.Logger().Warn("messages came after the role had ended", slog.String("actor", guard.top.Load().GetId()), slog.Uint64("items", late))
 	}

@@ -100,6 +100,9 @@ func staysInTree(envelope any) bool {
 
 // SendUserMessage implements actor.Process.
 func (a *treeActor) SendUserMessage(pid *actor.PID, msg any) {
+	if a.ended.Load() && !staysInTree(msg) {
+		a.countDropped(1)
+	}
 	to := a.recipient(msg)
 	if a.guard.stillHangs() { // a timer must not fill its mailbox, and it must not act through its successor
 		to = a.guard.tree.system.DeadLetter
@@ -187,6 +190,24 @@ func (m *probedMailbox) RegisterHandlers(to actor.MessageInvoker, d actor.Dispat
 		to = &m.invoker
 	}
 	m.Mailbox.RegisterHandlers(to, d)
+}
+
+// PostUserMessage implements actor.Mailbox.
+func (m *probedMailbox) PostUserMessage(msg any) {
+	m.Mailbox.PostUserMessage(msg)
+	m.notePost()
+}
+
+// PostSystemMessage implements actor.Mailbox. The start or the end of an actor may be a step of a job too.
+func (m *probedMailbox) PostSystemMessage(msg any) {
+	m.Mailbox.PostSystemMessage(msg)
+	m.notePost()
+}
+
+func (m *probedMailbox) notePost() {
+	if a := m.invoker.actor; a != nil {
+		a.guard.tree.notePost()
+	}
 }
 
 // An invoker takes an actor's messages from its mailbox. It is a context too, because the mailbox of package process asks for one.

@@ -1,24 +1,27 @@
 package app
 
 import (
+	"bytes"
 	"context"
+	"errors"
+	"log/slog"
 	"math"
-	"slices"
+	"runtime/debug"
+	"sync/atomic"
 	"time"
 )
 
 // What user code has passed on cannot go back to a router, so a planned stop works it off with the role still held:
 //
-//  1. A round waits for the messages that were in the mailboxes at its start. The next round waits for what those have caused.
-//  2. The rounds end when no message waits, or when the mailboxes only fill up again: a timer or a goroutine feeds those for ever.
-//  3. If a round cannot be finished, the messages that wait count as dropped.
+//  1. A round waits for the messages that were in the mailboxes at its start, or were being handled.
+//  2. If a handler has sent anything to an actor of the tree meanwhile, another round follows. What a timer or a goroutine sends asks for
+//     no round, since those go on for as long as the role does.
+//  3. If a round cannot be finished, the messages that are left count as dropped.
 //
 // Calls wait meanwhile. Only the user knows whether the messages are worth that: they may be ticks, or jobs that the successor finds in a
 // database. So without Actor.FinishBacklog only a short backlog is waited for, and the rest fails no move.
 
 const (
-	// maxRounds ends the wait for mailboxes that are fed unevenly.
-	maxRounds = 8
 	// shortGraces is the time for a short backlog, in multiples of the grace. A call with the default timeout outlasts it.
 	shortGraces = 2
 	// roundLookEvery is the time between two looks at a round.
@@ -37,14 +40,29 @@ func (q queue) leftOf(earlier queue) int {
 }
 
 func (a *treeActor) queue() queue {
-	q := queue{taken: int(a.takenInStop.Load()), waiting: a.backlog()}
-	switch {
-	case a.isFront() && q.taken == 0: // the front is still in one message, and will send back what waits behind that
-		q.waiting = 0
-	case a.isUnflushed.Load():
-		q.waiting-- // the flushMark
+	return queue{taken: int(a.takenInStop.Load()), waiting: a.backlog()}
+}
+
+// atStake returns how many waiting messages the end of the role would cost.
+func (a *treeActor) atStake() int {
+	switch q := a.queue(); {
+	case !a.isUnflushed.Load():
+		return q.waiting
+	case q.taken == 0: // the front is still in one message, and will send back what waits behind that
+		return 0
+	default:
+		return max(0, q.waiting-1) // less the flushMark
 	}
-	return q
+}
+
+// countDropped notes messages that an actor has ended too early for, if it is a descendant in a tree that is on its way out.
+func (a *treeActor) countDropped(messages int) {
+	if messages == 0 || a.isTop {
+		return
+	}
+	if g := a.guard; g.role().departure.IsClosed() || !g.serves() {
+		g.dropped.Add(int64(messages))
+	}
 }
 
 // A backlog has the mailboxes of a tree in which messages wait.
@@ -72,8 +90,8 @@ func (b backlog) isRefillOf(earlier backlog) bool {
 
 // hasShortQueue reports whether an actor would empty its mailbox within shortGraces, at the pace that it has had during the grace.
 func (b backlog) hasShortQueue() bool {
-	for _, q := range b {
-		if q.waiting <= shortGraces*q.taken {
+	for a, q := range b {
+		if n := a.atStake(); n > 0 && n <= shortGraces*q.taken {
 			return true
 		}
 	}
@@ -88,23 +106,47 @@ func (b backlog) left() (n int) {
 	return n
 }
 
-// await is one round. It reports whether the actors have come to all messages of the backlog before ctx has ended, and with no
-// standstill of hangAfter.
-func (b backlog) await(ctx context.Context, hangAfter time.Duration) bool {
+// awaitRound reports whether the actors have finished all that they have now before ctx has ended, and with no standstill of hangAfter.
+func (t *tree) awaitRound(ctx context.Context, hangAfter time.Duration) bool {
+	b := t.backlog()
 	for left := b.left(); left > 0; left = b.left() {
 		if !happensWithin(ctx, hangAfter, func() bool { return b.left() < left }) {
 			return false
 		}
 	}
-	var last []stall
-	for a := range b {
-		last = append(last, stallOf(a))
+	var busy atomic.Int64
+	for _, a := range t.living() {
+		busy.Add(1)
+		a.proc.SendSystemMessage(a.pid, probe(func() { busy.Add(-1) }))
 	}
-	happensWithin(ctx, hangAfter, func() bool {
-		last = slices.DeleteFunc(last, stall.isOver)
-		return len(last) == 0
-	})
-	return ctx.Err() == nil
+	return happensWithin(ctx, hangAfter, func() bool { return busy.Load() == 0 })
+}
+
+// awaitRounds reports whether the backlog is finished.
+func (t *tree) awaitRounds(ctx context.Context, hangAfter time.Duration) bool {
+	defer t.isLastRound.Store(false)
+	for !t.isLastRound.Swap(true) {
+		if !t.awaitRound(ctx, hangAfter) {
+			return false
+		}
+	}
+	return true
+}
+
+// notePost runs in the goroutine that has put a message into a mailbox of the tree. Only the stack tells a handler from a timer: both
+// may send through the actor's context, or through the root.
+func (t *tree) notePost() {
+	if t.isLastRound.Load() && bytes.Contains(debug.Stack(), []byte("app.(*invoker).Invoke")) {
+		t.isLastRound.Store(false)
+	}
+}
+
+// atStake is the sum over the living actors.
+func (t *tree) atStake() (n int) {
+	for _, a := range t.living() {
+		n += a.atStake()
+	}
+	return n
 }
 
 func happensWithin(ctx context.Context, limit time.Duration, hasHappened func() bool) bool {
@@ -118,15 +160,37 @@ func happensWithin(ctx context.Context, limit time.Duration, hasHappened func() 
 
 // WorkOff implements departure.Tree.
 func (g *mailGuard) WorkOff(ctx context.Context, grace time.Duration) (dropped int) {
-	if g.declared.FinishBacklog {
-		return g.awaitRounds(ctx, grace)
-	}
-	if g.tree.backlog().hasShortQueue() {
+	earlier, _ := g.flushed.Load().(backlog)
+	switch now := g.tree.backlog(); {
+	case g.declared.FinishBacklog:
+		if !g.tree.awaitRounds(ctx, g.backlogHangAfter()) {
+			dropped = max(1, g.tree.atStake()) // at least the message under way
+		}
+	case now.hasShortQueue() && !now.isRefillOf(earlier):
 		short, cancel := context.WithTimeout(ctx, shortGraces*grace)
 		defer cancel()
-		g.awaitRounds(short, grace)
+		g.tree.awaitRounds(short, g.backlogHangAfter())
+	}
+	if errors.Is(ctx.Err(), context.Canceled) { // the tree has been at rest, so what has come since is no backlog
+		return 0
+	}
+	g.warnOfBacklog("the role ends before its actors have finished their messages", max(dropped, g.tree.atStake()))
+	return dropped
+}
+
+// Lost implements departure.Tree.
+func (g *mailGuard) Lost() int {
+	if g.declared.FinishBacklog && g.isCutShort.Load() {
+		return max(1, int(g.dropped.Load())) // at least the message under way
 	}
 	return 0
+}
+
+func (g *mailGuard) warnOfBacklog(what string, messages int) {
+	if messages > 0 {
+		g.role().Logger().Warn("a backlog is left: with FinishBacklog, a planned move waits up to 30 s for it",
+			slog.String("reason", what), slog.Int("items", messages))
+	}
 }
 
 // backlogHangAfter returns the time that one message of a backlog may take. There is no limit unless the user has set one.
@@ -135,29 +199,4 @@ func (g *mailGuard) backlogHangAfter() time.Duration {
 		return limits.hangAfter
 	}
 	return math.MaxInt64
-}
-
-func (g *mailGuard) awaitRounds(ctx context.Context, grace time.Duration) (dropped int) {
-	earlier, _ := g.flushed.Load().(backlog)
-	hadGrace := false
-	for round := 0; round < maxRounds; {
-		now := g.tree.backlog()
-		switch {
-		case len(now) > 0 && !now.isRefillOf(earlier):
-			if !now.await(ctx, g.backlogHangAfter()) {
-				return g.tree.backlog().left()
-			}
-			earlier = now
-			round++
-		case round == 0 || hadGrace:
-			return 0
-		default: // the backlog's last messages are on their way through the tree
-			hadGrace = true
-			select {
-			case <-ctx.Done():
-			case <-time.After(grace):
-			}
-		}
-	}
-	return 0
 }

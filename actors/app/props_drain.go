@@ -2,7 +2,6 @@ package app
 
 import (
 	"context"
-	"log/slog"
 	"slices"
 	"time"
 
@@ -27,15 +26,7 @@ func (g *mailGuard) Flush(ctx context.Context) {
 	for !g.tree.isAtRest(ctx) && ctx.Err() == nil {
 		time.Sleep(time.Millisecond)
 	}
-	left := 0
-	for _, a := range g.tree.living() {
-		if !a.isFront() {
-			left += a.backlog()
-		}
-	}
-	if left > 0 && ctx.Err() != nil {
-		g.role().Logger().Warn("the role ends while messages wait for its child actors", slog.Int("items", left))
-	}
+	g.isCutShort.Store(g.failure() != nil || g.isCutOff())
 }
 
 // isAtRest reports whether the actors have finished what they have passed on to each other. That is so if each is found between two messages

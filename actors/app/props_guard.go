@@ -25,6 +25,7 @@ type mailGuard struct {
 	top      atomic.Pointer[actor.PID] // nil until the top actor is spawned
 	broken   atomic.Pointer[error]     // why the tree has failed
 	late     atomic.Uint64             // messages after the role
+	dropped  atomic.Int64              // messages that descendants have missed because of the tree's end
 	stalled  atomic.Pointer[stall]     // the message for which the last check has failed
 	ended    func() <-chan struct{}    // calls watchEnd once
 	jam      jamWatch
@@ -32,6 +33,7 @@ type mailGuard struct {
 	idleForm atomic.Pointer[spawnForm] // the form of the latest spawn
 
 	topEnded     atomic.Bool              // the top actor has ended, so its name may be another's by now
+	isCutShort   atomic.Bool              // a failure or the end of the lease has met the drain of a planned stop
 	handoverLost atomic.Bool              // one actor has replaced the handover of another
 	handover     atomic.Pointer[handover] // the latest call of HandOver
 

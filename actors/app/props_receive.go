@@ -68,6 +68,7 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		if a.needsVacancy() {
 			process.LeaveVacancy(g.tree.system, a.pid.GetId())
 		}
+		a.countDropped(a.backlog())
 		a.ended.Store(true)
 		defer g.tree.remove(a)
 		if a.pid.GetId() == g.name.id {

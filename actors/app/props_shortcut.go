@@ -40,8 +40,9 @@ func (i *invoker) InvokeUserMessage(msg any) {
 		i.actor.takenInStop.Add(1)
 	}
 	p, isPosted := msg.(*posted)
+	endedWithTree := i.actor.ended.Load() && i.actor.guard.tree.stopping.Load()
 	switch g := i.actor.guard; {
-	case !isPosted && i.actor.ended.Load() && g.tree.stopping.Load() && departure.IsFutureRequest(msg):
+	case !isPosted && endedWithTree && departure.IsFutureRequest(msg):
 		g.tree.system.DeadLetter.SendUserMessage(i.actor.pid, msg) // protoactor would drop it, and its sender would hold up the stop
 	case !isPosted:
 		i.hostContext.InvokeUserMessage(msg)

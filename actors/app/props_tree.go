@@ -25,6 +25,8 @@ type tree struct {
 	halted    atomic.Bool // every actor has been told to stop; set with mu held
 	abandoned atomic.Bool // nobody waits for the actors any more
 	isQuiet   atomic.Bool // no actor has finished a message since isAtRest began
+	// isLastRound is true during a round of a backlog, until a handler sends something to an actor of the tree.
+	isLastRound atomic.Bool
 
 	mu     sync.Mutex
 	actors map[*actor.PID]*treeActor

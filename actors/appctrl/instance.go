@@ -189,6 +189,9 @@ func (i *instance) leave(c actor.Context, msg *leave) {
 	case msg.by != byDetach || !i.detach():
 		done.Handover, err = i.stop()
 	}
+	if tree := leaving.Tree(); tree != nil {
+		done.Dropped = max(done.Dropped, tree.Lost())
+	}
 	if err != nil {
 		done.Err = reasonOf(err)
 	}

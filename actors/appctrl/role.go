@@ -2,7 +2,6 @@ package appctrl
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/gendac/gendac/actors/internal/departure"
@@ -46,10 +45,7 @@ func (r *heldRole) depart(m manner, limits *Limits) (drained func() (dropped int
 	ctx, cancel := context.WithTimeout(context.Background(), backlogTime(limits))
 	dropped := make(chan int, 1)
 	timeout := time.AfterFunc(grace, func() {
-		if n := leaving.WorkOff(ctx, grace); !errors.Is(ctx.Err(), context.Canceled) { // messages that come after the drain are no backlog
-			dropped <- n
-		}
-		close(dropped)
+		dropped <- leaving.WorkOff(ctx, grace)
 		end()
 	})
 	return func() int {

@@ -1,12 +1,15 @@
 package appctrl_test
 
 import (
+	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/scheduler"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
@@ -77,11 +80,12 @@ func TestAPlannedStopWorksOffTheBacklogOfItsTree(t *testing.T) {
 		"a last fan-out":       {[]workStep{{0, 1}, {2000 * ms, 1}, {500 * ms, 10}, {100 * ms, 0}}, 2, 20, 5500 * ms, ""},
 		"one through a chain":  {[]workStep{{0, 1}, {200 * ms, 1}, {200 * ms, 1}, {200 * ms, 0}}, 1, 1, 600 * ms, ""},
 		"too much at the top":  {[]workStep{{700 * ms, 0}}, 100, 42, 30000 * ms, "57 messages"},
-		"the top is stuck":     {[]workStep{{time.Hour, 0}}, 3, 0, 1000 * ms, ""},
+		"the top is stuck":     {[]workStep{{time.Hour, 0}}, 3, 0, 30000 * ms, "1 messages"},
 		"sends to the top":     {[]workStep{{50 * ms, 0}}, 100, 100, 5000 * ms, ""},
 		"too much":             {[]workStep{{0, 1}, {700 * ms, 0}}, 100, 42, 30000 * ms, "57 messages"},
 		"a worker is stuck":    {[]workStep{{0, 1}, {time.Hour, 0}}, 3, 0, 30000 * ms, "2 messages"},
-		"nothing waits behind": {[]workStep{{0, 1}, {time.Hour, 0}}, 1, 0, 1000 * ms, ""},
+		"nothing waits behind": {[]workStep{{0, 1}, {time.Hour, 0}}, 1, 0, 30000 * ms, "1 messages"},
+		"ten steps":            {append(slices.Repeat([]workStep{{700 * ms, 1}}, 9), workStep{700 * ms, 0}), 3, 3, 8400 * ms, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var done atomic.Int64
@@ -154,7 +158,7 @@ func TestAChildThatPollsHasNoBacklog(t *testing.T) {
 				}
 			}
 		})
-		byDefault(t, finishing(plainParent(poller)), func(t *testing.T, s *stage) {
+		byDefault(t, app.Props("tree", plainParent(poller)), func(t *testing.T, s *stage) {
 			if got := s.quiescesIn(t, time.Second); strings.Contains(got, "dropped") {
 				t.Error(got)
 			}
@@ -186,8 +190,8 @@ func TestABacklogDoesNotOutlastTheLease(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		s.system.Root.Send(s.pid, appctrl.Lapsed{Term: s.term})
 		time.Sleep(time.Minute)
-		if done.Load() != 1 {
-			t.Errorf("%d are done", done.Load())
+		if got := s.reported(); done.Load() != 1 || !strings.Contains(got, "dropped") {
+			t.Errorf("%d are done:\n%s", done.Load(), got)
 		}
 	})
 }
@@ -222,7 +226,7 @@ func TestAPlannedStopWaitsForMailboxesThatFillUpAgain(t *testing.T) {
 		first  deed
 		done   int64
 		within time.Duration
-	}{{times(30, new(times(1, &finish))), 30, 6100 * time.Millisecond}, {times(24, &dwindle), 100, 18 * time.Second}} {
+	}{{times(30, new(times(1, &finish))), 30, 6100 * time.Millisecond}, {times(24, &dwindle), 288, 29 * time.Second}} {
 		byDefault(t, finishing(plainParent(worker)), func(t *testing.T, s *stage) {
 			done.Store(0)
 			s.system.Root.Send(s.system.NewLocalPID("tree/0"), c.first)
@@ -245,4 +249,87 @@ func TestAPlannedStopWaitsForAChildInItsBackOff(t *testing.T) {
 			t.Errorf("the message is dropped:\n%s", got)
 		}
 	})
+}
+
+func TestATickerDoesNotProlongABacklog(t *testing.T) {
+	var cancel func()
+	ticker := actor.PropsFromFunc(func(ctx actor.Context) {
+		switch ctx.Message().(type) {
+		case *actor.Started:
+			cancel = scheduler.NewTimerScheduler(ctx).SendRepeatedly(time.Millisecond, 200*time.Millisecond, ctx.Self(), "tick")
+		case *actor.Stopping:
+			cancel()
+		case string:
+			time.Sleep(310 * time.Millisecond) // so the tree is never at rest
+		}
+	})
+	byDefault(t, finishing(plainParent(ticker)), func(t *testing.T, s *stage) {
+		time.Sleep(time.Second)
+		if got := s.quiescesIn(t, 3*time.Second); strings.Contains(got, "dropped") {
+			t.Error(got)
+		}
+	})
+}
+
+func TestAJobThatSpawnsItsNextStepIsFinished(t *testing.T) {
+	var done atomic.Int64
+	var step *actor.Props
+	step = actor.PropsFromFunc(func(ctx actor.Context) {
+		if _, is := ctx.Message().(*actor.Started); is {
+			time.Sleep(700 * time.Millisecond)
+			if app.From(ctx).Active() && done.Add(1) < 10 {
+				ctx.Spawn(step)
+			}
+		}
+	})
+	byDefault(t, finishing(plainParent(step)), func(t *testing.T, s *stage) {
+		if got := s.quiescesIn(t, 7*time.Second); done.Load() != 10 {
+			t.Errorf("%d are done:\n%s", done.Load(), got)
+		}
+	})
+}
+
+func TestNoBacklogIsDroppedInSilence(t *testing.T) {
+	sleep := deed(func(actor.Context) { time.Sleep(1500 * time.Millisecond) })
+	crash := deed(func(ctx actor.Context) { ctx.Send(ctx.Parent(), deed(func(actor.Context) { panic("once") })) })
+	for name, c := range map[string]struct {
+		jobs                            []deed
+		finishes, stays, isQuiet, fails bool
+	}{
+		"the role ends": {jobs: []deed{func(ctx actor.Context) { <-app.From(ctx).Done() }, func(actor.Context) {}}},
+		"a sibling has ended": {jobs: []deed{func(ctx actor.Context) {
+			sibling, _ := ctx.RequestFuture(ctx.Parent(), deed(func(top actor.Context) { top.Respond(top.Spawn(actor.PropsFromFunc(doer))) }), time.Second).Result()
+			sleep(ctx)
+			ctx.Send(sibling.(*actor.PID), sleep)
+		}}},
+		"the top stops":             {jobs: []deed{sleep, func(ctx actor.Context) { ctx.Stop(ctx.Parent()) }, sleep, sleep}, finishes: true},
+		"the top panics":            {jobs: []deed{sleep, crash, sleep, sleep}, finishes: true, fails: true},
+		"the top panics by default": {jobs: []deed{func(actor.Context) { time.Sleep(time.Second / 2) }, crash, sleep, sleep}},
+		"a crash without a move":    {jobs: []deed{sleep, crash, sleep, sleep}, stays: true},
+		"all is done":               {jobs: []deed{sleep, sleep}, finishes: true, isQuiet: true},
+	} {
+		var log strings.Builder
+		byDefault(t, app.Actor{Name: "tree", Props: actor.PropsFromFunc(doer), FinishBacklog: c.finishes}.New, func(t *testing.T, s *stage) {
+			s.do(2, func(ctx actor.Context) {
+				role, worker := app.From(ctx), ctx.Spawn(actor.PropsFromFunc(doer))
+				role.Go(func() error { // the worker outlasts the role for a moment
+					<-role.Done()
+					time.Sleep(time.Millisecond)
+					return nil
+				})
+				for _, job := range c.jobs {
+					ctx.Send(worker, job)
+				}
+			})
+			if c.stays {
+				return
+			}
+			if got := s.quiescesIn(t, 5*time.Second); strings.Contains(got, "dropped") != c.fails {
+				t.Errorf("%s:\n%s", name, got)
+			}
+		}, func(c *appctrl.Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
+		if strings.Contains(log.String(), "FinishBacklog") == c.isQuiet {
+			t.Errorf("%s: the log:\n%s", name, &log)
+		}
+	}
 }

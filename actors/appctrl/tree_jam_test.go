@@ -131,3 +131,25 @@ func TestOnlyAQueueThatMovesAndServesNobodyIsAJam(t *testing.T) {
 		})
 	}
 }
+
+func TestTheWatchForAJamBeginsAnewAfterASuccess(t *testing.T) {
+	byDefault(t, app.Props("tree", actor.PropsFromFunc(doer)), func(t *testing.T, s *stage) {
+		s.do(2, func(ctx actor.Context) { ctx.Spawn(pipeline(new(atomic.Int64), workStep{time.Second, 0})) })
+		feed := deed(func(ctx actor.Context) {
+			for range 50 {
+				ctx.Forward(ctx.Children()[0])
+			}
+		})
+		s.do(2, feed)
+		for _, unanswered := range []int{10, 20} {
+			for range unanswered {
+				go func() { _, _ = active.Call[any](t.Context(), s.target(2), deed(func(actor.Context) {})) }()
+			}
+			time.Sleep(11 * time.Second)
+			s.do(2, feed)
+			if err := <-s.callAside(deed(func(ctx actor.Context) { ctx.Respond("served") })); err != nil {
+				t.Errorf("after %d calls without an answer: %v", unanswered, err)
+			}
+		}
+	})
+}

@@ -35,3 +35,11 @@ func TestOnlyAGrowingBacklogThatServesNobodyIsAJam(t *testing.T) {
 		}
 	}
 }
+
+func TestACallWithAmpleTimeIsNotLate(t *testing.T) {
+	for within, want := range map[time.Duration]time.Duration{2 * time.Second: time.Second, 30 * time.Second: 25 * time.Second} {
+		if got := LateAfter(within); got != want {
+			t.Errorf("a call of %v is late after %v", within, got)
+		}
+	}
+}

@@ -71,8 +71,11 @@ func (a Application) Warm() Application {
 }
 
 // FinishBacklog returns the application with app.Actor.FinishBacklog: a planned move waits up to 30 s for the messages in its actors'
-// mailboxes, and so do its callers. It has no effect on a func() app.App.
+// mailboxes, and so do its callers. It panics for a func() app.App, which has no actors.
 func (a Application) FinishBacklog() Application {
+	if a.limits.isPlain {
+		panic(fmt.Sprintf("program: %s: FinishBacklog needs an *actor.Props: finish the work in Stop, or set app.Actor.FinishBacklog", a.name))
+	}
 	a.finishesBacklog = true
 	return a
 }

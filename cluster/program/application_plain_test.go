@@ -29,3 +29,12 @@ func TestAPlainApplicationIsChecked(t *testing.T) {
 		}
 	}
 }
+
+func TestAPlainApplicationRefusesFinishBacklog(t *testing.T) {
+	defer func() {
+		if recover() == nil {
+			t.Error("the option is accepted")
+		}
+	}()
+	Pair("till", func() app.App { return nil }).FinishBacklog()
+}

@@ -30,9 +30,11 @@ type Tree interface {
 	Post(envelope any, stamp Stamp) bool
 	// Flush returns when the actors have handled or refused all that they were sent, or when ctx ends.
 	Flush(ctx context.Context)
-	// WorkOff returns when no backlog is left in the mailboxes, and its last messages have had the time of grace. If it gives up, as at the
-	// end of ctx, it returns how many messages wait that the user wants finished.
+	// WorkOff follows a Flush that has taken the time of grace, and returns when the role may end. If it gives up, as at the deadline of
+	// ctx, it returns how many messages are left that the user wants finished. Cancel ctx when Flush has returned.
 	WorkOff(ctx context.Context, grace time.Duration) (dropped int)
+	// Lost returns, after the stop, how many such messages a failure or the end of the lease during Flush has cost.
+	Lost() int
 	// Blocker names what a stop waits for, and returns its stack if that is known.
 	Blocker() (who, stack string)
 }
