@@ -333,3 +333,34 @@ func TestNoBacklogIsDroppedInSilence(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatIsNoBacklogGetsNoTimeAndNoWarning(t *testing.T) {
+	for name, deeds := range map[string][]deed{
+		"a last long message": {
+			func(actor.Context) { time.Sleep(time.Second / 2) },
+			func(ctx actor.Context) { <-app.From(ctx).Done() },
+		},
+		"sends after the end": {func(ctx actor.Context) {
+			root, top := ctx.ActorSystem().Root, ctx.Self()
+			child := ctx.Spawn(actor.PropsFromFunc(doer))
+			app.From(ctx).Go(func() error {
+				time.Sleep(time.Second / 4)
+				_ = root.StopFuture(top).Wait()
+				root.Poison(child)
+				root.Send(top, "tick")
+				return nil
+			})
+		}},
+	} {
+		var log strings.Builder
+		byDefault(t, app.Props("tree", actor.PropsFromFunc(doer)), func(t *testing.T, s *stage) {
+			for _, d := range deeds {
+				s.do(2, d)
+			}
+			s.quiescesIn(t, time.Second)
+		}, func(c *appctrl.Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
+		if strings.Contains(log.String(), "FinishBacklog") {
+			t.Errorf("%s: the log:\n%s", name, &log)
+		}
+	}
+}
