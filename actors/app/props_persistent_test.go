@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -107,6 +108,48 @@ func TestAPersistentActorRunsUnderItsGroupsNameOnlyWithItsJournal(t *testing.T) 
 				}
 			})
 		}
+	}
+}
+
+// A tracedStore notes which events its provider replays.
+type tracedStore struct {
+	persistence.ProviderState
+	trace *strings.Builder
+}
+
+func (s tracedStore) GetState() persistence.ProviderState { return s }
+
+func (s tracedStore) GetEvents(name string, from, to int, each func(any)) {
+	fmt.Fprintf(s.trace, "\n%s:", name)
+	s.ProviderState.GetEvents(name, from, to, func(event any) {
+		fmt.Fprint(s.trace, " ", event)
+		each(event)
+	})
+}
+
+func TestATableOfNamesAnswersLikeJournalsByName(t *testing.T) {
+	play := func(accountOf func(group, name string) string) (balance int64, answers string) {
+		var table sync.Map
+		store := tracedStore{trace: &strings.Builder{}, ProviderState: keyedStore{persistence.NewInMemoryProvider(100), func(name string) string {
+			return fmt.Sprint(table.Load(name))
+		}}}
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			for i, group := range []string{"east", "west"} {
+				enter := actor.WithOnInit(func(c actor.Context) { table.Store(c.Self().GetId(), accountOf(group, c.Self().GetId())) })
+				props := actor.PropsFromProducer(func() actor.Actor { return &book{} }, enter, actor.WithReceiverMiddleware(persistence.Using(store)))
+				stop, _ := startTree(system, group+"/till", "till", props)
+				defer stop()
+				balance = deposit(system, []string{"till", "till@west"}[i], 1)
+			}
+		})
+		return balance, store.trace.String()
+	}
+	if balance, _ := play(func(_, _ string) string { return "account" }); balance != 2 {
+		t.Errorf("with one key for both names, the balance is %d", balance)
+	}
+	_, sound := play(func(group, _ string) string { return group })
+	if balance, unsound := play(func(_, name string) string { return name }); balance != 0 || sound != unsound {
+		t.Errorf("by name, the balance is %d, and the answers are%s\nand by group%s", balance, unsound, sound)
 	}
 }
 

@@ -13,7 +13,8 @@ import (
 
 // A Substitute describes a name that an actor will not have again. A persistent actor is safe at or below that name only if its provider
 // has the same journal under the lasting name. The two are compared after the replay, and again after the first write, before
-// the actor can acknowledge it. The comparison only reads.
+// the actor can acknowledge it. The comparison only reads. So it also refuses a provider whose table leads from the two names to different
+// keys: such a provider gives the same answers as one that goes by the name.
 type Substitute struct {
 	// Lasting returns the id that the actor's id stands in for.
 	Lasting func(id string) string
@@ -100,7 +101,8 @@ func (p *checkedProvider) check(name string) {
 	if !slices.EqualFunc(journal, p.read(name), isSameEntry) { // a write has arrived between the reads
 		return
 	}
-	why := fmt.Errorf("the persistent actor %s would lose its state: its journal goes by its name, and %s", name, p.substitute.Why)
+	why := fmt.Errorf("the persistent actor %s could lose its state: its journal goes by its name, and %s; "+
+		"use a provider that ignores the name, or give each group its own actor name", name, p.substitute.Why)
 	if p.substitute.Refused != nil {
 		p.substitute.Refused(why)
 	}
