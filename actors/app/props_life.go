@@ -105,7 +105,7 @@ func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 		}
 		form := g.takeForm(props)
 		s := form.spawning
-		pid, err := next(system, id, process.FillingVacancy(system, id, form.props), parent)
+		pid, err := next(system, id, form.props, parent)
 		g.tree.spawned(s.made, s.under)
 		if err != nil {
 			return pid, err
@@ -145,7 +145,6 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 		own := strings.TrimSuffix(name, "@"+t.guard.group())
 		props.Configure(process.WithSubstituteName(own, func(why error) { t.guard.fail(name, why) }))
 	}
-	props = process.FillingVacancy(t.guard.tree.system, name, props)
 	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit), name) // StartWait's own copy
 	if err == nil {
 		t.guard.top.Store(pid)

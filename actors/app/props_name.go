@@ -5,8 +5,6 @@ import (
 	"sync"
 
 	"github.com/asynkron/protoactor-go/actor"
-
-	"github.com/gendac/gendac/behaviours/process"
 )
 
 // An actorName is the name of an actor in one system.
@@ -28,7 +26,7 @@ func (g *mailGuard) takeName(name string) string {
 		name += "/" + parts[1]
 	}
 	qualified := name + "@" + g.group()
-	if _, taken := process.Lookup(g.role().System(), qualified); taken {
+	if _, taken := g.role().System().ProcessRegistry.GetLocal(qualified); taken {
 		return qualified
 	}
 	g.name = actorName{g.role().System(), name}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -155,21 +156,115 @@ func TestAChildThatEndsForGoodHoldsUpNoTopic(t *testing.T) {
 	}
 }
 
-func TestAnOrderlyStopKeepsOnlyASubscribersName(t *testing.T) {
-	for msg, want := range map[any]error{topicBatch{}: actor.ErrNameExists, 1: nil} {
-		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			system.ProcessRegistry.Add(system.DeadLetter, "$pubsub-delivery")
-			stop, _ := startTree(system, "news/reader", "top", actor.PropsFromFunc(func(c actor.Context) {
-				departure.Of(app.From(c)).IsOrderly.Store(true)
-			}))
-			_ = system.Root.RequestFuture(system.NewLocalPID("top"), msg, time.Second).Wait()
-			stop()
-			pid, err := system.Root.SpawnNamed(actor.PropsFromFunc(func(actor.Context) {}), "top")
-			if !errors.Is(err, want) {
-				t.Errorf("a spawn after a %T: %v", msg, err)
+// runWithPubSub gives a test the function that delivers one event to a name.
+func runWithPubSub(t *testing.T, test func(t *testing.T, system *actor.ActorSystem, deliver func(id string) *actor.Future)) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		system.ProcessRegistry.Add(system.DeadLetter, "$pubsub-delivery")
+		test(t, system, func(id string) *actor.Future {
+			return system.Root.RequestFuture(system.NewLocalPID(id), topicBatch{}, time.Minute)
+		})
+	})
+}
+
+func eventCounter(events *atomic.Int64, options ...actor.PropsOption) *actor.Props {
+	return actor.PropsFromFunc(func(c actor.Context) {
+		if _, is := c.Message().(int); is {
+			events.Add(1)
+		}
+	}, options...)
+}
+
+// onMessage is a middleware that calls f before the actor gets a message of type T.
+func onMessage[T any](f func(actor.ReceiverContext, *actor.MessageEnvelope)) actor.PropsOption {
+	return actor.WithReceiverMiddleware(func(next actor.ReceiverFunc) actor.ReceiverFunc {
+		return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+			if _, is := envelope.Message.(T); is {
+				f(c, envelope)
 			}
-			system.Root.Stop(pid)
-			actorstest.Sleep(5 * time.Minute)
+			next(c, envelope)
+		}
+	})
+}
+
+func TestAStoppedSubscribersNameIsFree(t *testing.T) {
+	for _, isOrderly := range []bool{false, true} {
+		runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) *actor.Future) {
+			var events, lost atomic.Int64
+			system.EventStream.Subscribe(func(event any) {
+				if letter, is := event.(*actor.DeadLetterEvent); is && letter.Message == (topicBatch{}) {
+					lost.Add(1)
+				}
+			})
+			stop, _ := startTree(system, "news/reader", "top", actor.PropsFromFunc(func(c actor.Context) {
+				departure.Of(app.From(c)).IsOrderly.Store(isOrderly)
+			}))
+			_ = deliver("top").Wait()
+			stop()
+			for to, msg := range map[*actor.PID]any{system.NewLocalPID("top"): 1, actor.NewPID("elsewhere", "top"): topicBatch{}} {
+				if err := system.Root.RequestFuture(to, msg, time.Minute).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+					t.Errorf("a %T to %v: %v", msg, to, err)
+				}
+			}
+			lost.Store(0)
+			held := deliver("top")
+			pid, err := system.Root.SpawnNamed(eventCounter(&events), "top")
+			defer system.Root.Stop(pid)
+			if err := errors.Join(err, held.Wait()); err != nil || events.Load() != 1 || lost.Load() != 0 {
+				t.Errorf("%d events have arrived, and %d are dead letters: %v", events.Load(), lost.Load(), err)
+			}
+		})
+	}
+}
+
+func TestATopicHearsOfNoDeadLetterAtTheEdgesOfARestart(t *testing.T) {
+	runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) *actor.Future) {
+		var events atomic.Int64
+		answers := make(chan *actor.Future, 4)
+		afterName := onMessage[*actor.Stopped](func(actor.ReceiverContext, *actor.MessageEnvelope) { answers <- deliver("top/child") })
+		beforeName := actor.WithMailbox(func() actor.Mailbox {
+			answers <- deliver("top/child")
+			return actor.Unbounded()()
+		})
+		top, _ := system.Root.SpawnNamed(supervisorAbove(eventCounter(&events, afterName, beforeName)), "top")
+		<-answers // the first spawn has no predecessor
+		actorstest.Sleep(time.Second)
+		system.Root.Stop(system.NewLocalPID("top/child"))
+		if err := errors.Join((<-answers).Wait(), (<-answers).Wait()); err != nil {
+			t.Error(err)
+		}
+		system.Root.Stop(top)
+		actorstest.Sleep(time.Minute)
+	})
+}
+
+func TestAnEventThatAMailboxHasTakenIsNotDeliveredAgain(t *testing.T) {
+	for _, panics := range []bool{false, true} {
+		runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) *actor.Future) {
+			var events atomic.Int64
+			count := onMessage[int](func(actor.ReceiverContext, *actor.MessageEnvelope) {
+				if events.Add(1) == 1 && panics {
+					panic("a bad event")
+				}
+			})
+			refuseEnd := onMessage[topicBatch](func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+				system.DeadLetter.SendUserMessage(c.Self(), envelope)
+			})
+			server := genserver.Props(func() genserver.Server {
+				time.Sleep(time.Second / 10)
+				return genserver.Defaults{}
+			})
+			top, _ := system.Root.SpawnNamed(supervisorAbove(server.Clone(count, refuseEnd, process.WithMailbox(actor.Unbounded()))), "top")
+			defer system.Root.Stop(top)
+			actorstest.Sleep(time.Second)
+			if !panics {
+				system.Root.Stop(system.NewLocalPID("top/child"))
+				actorstest.Sleep(time.Second / 2)
+			}
+			err := deliver("top/child").Wait()
+			actorstest.Sleep(time.Minute)
+			if err != nil || events.Load() != 1 {
+				t.Errorf("with a panic: %t; the event has arrived %d times: %v", panics, events.Load(), err)
+			}
 		})
 	}
 }

@@ -184,7 +184,7 @@ func (n *Names) lives(pid *actor.PID) bool {
 	if pid == nil || !process.IsLocal(n.system, pid) {
 		return false
 	}
-	_, lives := process.Lookup(n.system, pid.GetId())
+	_, lives := n.system.ProcessRegistry.GetLocal(pid.GetId())
 	return lives
 }
 

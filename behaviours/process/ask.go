@@ -84,7 +84,7 @@ func (a *asker) closed(r *relay) {
 }
 
 func (p *plane) ask(a *asker, to *actor.PID, req any, timeout time.Duration) {
-	proc, ok := Lookup(p.system, to.GetId())
+	proc, ok := p.system.ProcessRegistry.GetLocal(to.GetId())
 	if !ok {
 		a.answered(outcome{err: fmt.Errorf("%w: call of %T to %s", ErrNoProc, req, to.GetId())})
 		return

@@ -112,7 +112,7 @@ func call(ctx context.Context, p *plane, to *actor.PID, req any) (any, error) {
 	if to != nil && !p.local(to) {
 		return p.callFar(ctx, to, req)
 	}
-	proc, ok := Lookup(p.system, to.GetId())
+	proc, ok := p.system.ProcessRegistry.GetLocal(to.GetId())
 	if !ok {
 		return nil, &ExitError{Who: to, Reason: ErrNoProc}
 	}

@@ -67,7 +67,7 @@ func CallEncoded(ctx context.Context, system *actor.ActorSystem, to *actor.PID, 
 
 // exchangeEncoded calls a process of this system. The error says why the caller has given up.
 func (p *plane) exchangeEncoded(ctx context.Context, s *slot, to *actor.PID, call EncodedCall) (outcome, error) {
-	proc, ok := Lookup(p.system, to.GetId())
+	proc, ok := p.system.ProcessRegistry.GetLocal(to.GetId())
 	if !ok {
 		return outcome{err: &ExitError{Who: to, Reason: ErrNoProc}}, nil
 	}

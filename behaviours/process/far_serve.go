@@ -41,7 +41,7 @@ func (m *farMember) target(id []byte) *actor.PID {
 		return pid
 	}
 	pid := actor.NewPID(m.port.plane.system.Address(), string(id))
-	if _, exists := Lookup(m.port.plane.system, pid.GetId()); exists {
+	if _, exists := m.port.plane.system.ProcessRegistry.GetLocal(pid.GetId()); exists {
 		if len(m.targets) == maxTargets {
 			clear(m.targets)
 		}
@@ -53,7 +53,7 @@ func (m *farMember) target(id []byte) *actor.PID {
 // asked hands a call of the member to its target.
 func (m *farMember) asked(seq uint64, id []byte, req payload, within time.Duration) {
 	t, to := m.port, m.target(id)
-	proc, ok := Lookup(t.plane.system, to.GetId())
+	proc, ok := t.plane.system.ProcessRegistry.GetLocal(to.GetId())
 	if !ok {
 		m.deliver(seq, outcome{err: &ExitError{Who: to, Reason: ErrNoProc}})
 		return

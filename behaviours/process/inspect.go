@@ -36,7 +36,7 @@ func Inspect(ctx context.Context, system *actor.ActorSystem, pid *actor.PID) (In
 	if pid != nil && !p.local(pid) {
 		return p.inspectFar(ctx, pid)
 	}
-	proc, ok := Lookup(system, pid.GetId())
+	proc, ok := system.ProcessRegistry.GetLocal(pid.GetId())
 	if !ok {
 		return Info{}, fmt.Errorf("%w: inspection of %s", ErrNoProc, pid.GetId())
 	}

@@ -97,7 +97,7 @@ func (p *plane) refuseLink(me named, target *actor.PID, why error) {
 func (p *plane) link(me named, target *actor.PID) (pt *point, isNew bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	proc, ok := Lookup(p.system, target.GetId())
+	proc, ok := p.system.ProcessRegistry.GetLocal(target.GetId())
 	if !ok {
 		return nil, false
 	}

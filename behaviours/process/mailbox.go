@@ -257,6 +257,8 @@ func refuse(l *life, msg any) {
 		l.refuse(body)
 	case *actor.Touch:
 		l.refuseTouch(msg)
+	case topicDelivery:
+		refuseDelivery(l.plane.system, l.self, body, msg)
 	case *fired, *Down, *Exited, *exitSignal, *followUp, actor.AutoReceiveMessage: // nobody's loss
 	default:
 		l.plane.system.DeadLetter.SendUserMessage(l.self, msg)

@@ -149,7 +149,7 @@ func (p *plane) monitor(w watcher, target *actor.PID) {
 func (p *plane) add(w watcher, target *actor.PID) (pt *point, isNew bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	proc, ok := Lookup(p.system, target.GetId())
+	proc, ok := p.system.ProcessRegistry.GetLocal(target.GetId())
 	if !ok {
 		return nil, false
 	}

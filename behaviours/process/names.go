@@ -38,7 +38,7 @@ func Register(system *actor.ActorSystem, name string, pid *actor.PID) error {
 func (p *plane) register(name string, pid *actor.PID) (pt *point, isNew bool, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	proc, ok := Lookup(p.system, pid.GetId())
+	proc, ok := p.system.ProcessRegistry.GetLocal(pid.GetId())
 	if !ok {
 		return nil, false, ErrNoProc
 	}

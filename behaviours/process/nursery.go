@@ -52,11 +52,8 @@ func (n *Nursery) receive(child actor.Context) {
 //
 // A router of protoactor is one child with its workers: it answers a Touch when all have, and a panic of one ends all.
 func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, err error) {
-	props := n.props
 	if name == "" {
 		name = hostapi.NextID(ctx.ActorSystem())
-	} else {
-		props = FillingVacancy(ctx.ActorSystem(), ctx.Self().GetId()+"/"+name, props)
 	}
 	defer func() {
 		n.begun, n.made, n.born = nil, spawnRecord{}, nil
@@ -65,7 +62,7 @@ func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, 
 		}
 	}()
 	n.begun = begun
-	pid, err := ctx.SpawnNamed(props, name)
+	pid, err := ctx.SpawnNamed(n.props, name)
 	if err != nil {
 		return Child{}, fmt.Errorf("process: spawn of %q: %w", name, err)
 	}

@@ -83,7 +83,7 @@ func (p *plane) awaitStart(ctx context.Context, s *slot, m *message, pid *actor.
 // Touch returns nil when an actor of this system, which may be a plain one, has handled all that it was sent before. Errors are those of
 // Call.
 func Touch(ctx context.Context, system *actor.ActorSystem, pid *actor.PID) error {
-	proc, ok := Lookup(system, pid.GetId())
+	proc, ok := system.ProcessRegistry.GetLocal(pid.GetId())
 	if !ok {
 		return &ExitError{Who: pid, Reason: ErrNoProc}
 	}

@@ -44,7 +44,8 @@ type plane struct {
 	elsewhere func(name string) (*actor.PID, bool) // see AlsoNamed
 	links     map[actor.Process]map[*link]struct{}
 
-	plain plainWatches
+	plain     plainWatches
+	vacancies vacancies
 
 	outcomes outcomes.Board
 	gate     sched.Gate

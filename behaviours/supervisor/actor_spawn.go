@@ -79,14 +79,15 @@ func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
 // keepSubscriptions lets the PubSub subscriptions of a child outlast its restart.
 func keepSubscriptions(next actor.ReceiverFunc) actor.ReceiverFunc {
 	return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-		if _, hasEnded := envelope.Message.(*actor.Stopped); hasEnded {
+		switch envelope.Message.(type) {
+		case *actor.Stopping, *actor.Stopped:
 			process.LeaveVacancy(c.ActorSystem(), c.Self().GetId())
 		}
 		next(c, envelope)
 	}
 }
 
-// endVacancy frees the name of an incarnation that has just ended, unless its child is started again. Otherwise each child that leaves would
+// endVacancy ends the vacancy of an incarnation that has just ended, unless its child is started again. Otherwise each child that leaves would
 // hold up the member's other subscribers. A supervisor that stops may get a successor, and so may its children.
 func (h *shell) endVacancy(ctx actor.Context, gen uint64) {
 	s, hasIDs := h.core.(*state)
@@ -120,7 +121,7 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 	}
 	h.waitedForName[f.id] += nameLookEvery
 	name, err := ctx.Self().GetId()+"/"+f.id, actor.ErrNameExists
-	switch _, isTaken := process.Lookup(ctx.ActorSystem(), name); {
+	switch _, isTaken := ctx.ActorSystem().ProcessRegistry.GetLocal(name); {
 	case w.isCancelled:
 	case !isTaken:
 		delete(h.waitedForName, f.id)

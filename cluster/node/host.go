@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/eventstream"
 	"github.com/asynkron/protoactor-go/persistence" //nolint:depguard // package persistence is used only to check the journals of users' actors
 )
 
@@ -29,6 +30,7 @@ func hostFields(system *actor.ActorSystem) []hostField {
 		{props, "receiverMiddleware", reflect.TypeFor[[]actor.ReceiverMiddleware]()},
 		{reflect.TypeFor[actor.PID](), "p", reflect.TypeFor[*actor.Process]()},
 		{reflect.TypeFor[persistence.Mixin](), "providerState", reflect.TypeFor[persistence.ProviderState]()},
+		{reflect.TypeFor[eventstream.EventStream](), "subscriptions", reflect.TypeFor[[]*eventstream.Subscription]()},
 		{contextType(system), "self", reflect.TypeFor[*actor.PID]()},
 	}
 }

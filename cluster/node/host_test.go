@@ -24,8 +24,9 @@ func TestEveryPrivateFieldOfProtoActorIsChecked(t *testing.T) {
 		}
 	}
 	slices.Sort(checked)
-	used := matchesIn(t, `(?:field\[.*|mixin\.FieldByName\()"(\w+)"\)`,
-		"actors/app/internal/hostfields/hostfields.go", "behaviours/internal/hostapi/props.go", "behaviours/internal/hostapi/journal.go")
+	used := matchesIn(t, `(?:field\[.*|(?:mixin|stream)\.FieldByName\()"(\w+)"\)`,
+		"actors/app/internal/hostfields/hostfields.go", "behaviours/internal/hostapi/props.go", "behaviours/internal/hostapi/journal.go",
+		"behaviours/internal/hostapi/deadletter.go")
 	if !slices.Equal(used, checked) {
 		t.Errorf("%q are used, and %q are checked", used, checked)
 	}

@@ -40,24 +40,6 @@ func DeferProducerPanic(props *actor.Props) {
 	}
 }
 
-// BeforeNaming is an option that calls free as late as possible before the spawn takes its name. Proto.Actor runs the producer first, but
-// another spawn function need not.
-func BeforeNaming(free func()) actor.PropsOption {
-	return func(props *actor.Props) {
-		if *spawnerOf(props) != nil {
-			free()
-			return
-		}
-		producer := producerOf(props)
-		produce := *producer
-		*producer = func(system *actor.ActorSystem) actor.Actor {
-			made := produce(system)
-			free()
-			return made
-		}
-	}
-}
-
 // Unmade stands in for an actor whose producer has panicked.
 type Unmade struct{ panicked any }
 
