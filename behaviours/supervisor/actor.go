@@ -21,7 +21,7 @@ func Props(spec Spec, opts ...actor.PropsOption) *actor.Props {
 			process.Exit(ctx, err)
 			return process.Machine[core, event, effect]{}
 		}
-		return newShell(ctx.Logger(), spec.withDefaults()).machine()
+		return newShell(ctx, spec.withDefaults()).machine()
 	}, opts...)
 }
 
@@ -78,7 +78,7 @@ type record struct {
 	nursery *process.Nursery
 }
 
-func newShell(log *slog.Logger, spec Spec) *shell {
+func newShell(ctx actor.Context, spec Spec) *shell {
 	h := &shell{
 		spec:          spec,
 		core:          newCore(spec),
@@ -90,7 +90,7 @@ func newShell(log *slog.Logger, spec Spec) *shell {
 		timers:        make(map[uint64]func()),
 	}
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
-		h.nursery = h.instanceNursery(log, spec.Children[0].Props)
+		h.nursery = h.instanceNursery(ctx, spec.Children[0].Props)
 	}
 	return h
 }

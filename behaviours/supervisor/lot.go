@@ -85,12 +85,12 @@ func (h *shell) spawnLot(ctx actor.Context, f spawnLot) {
 
 // instanceNursery prepares the Props of instances. A persistent one gets only a warning, because its provider may have keys of its own, and
 // its journal may be meant to end with it.
-func (h *shell) instanceNursery(log *slog.Logger, props *actor.Props) *process.Nursery {
-	template := h.spec.Children[0].ID
+func (h *shell) instanceNursery(ctx actor.Context, props *actor.Props) *process.Nursery {
+	log, self, template := ctx.Logger(), ctx.Self().GetId(), h.spec.Children[0].ID
 	note := func(actor.Actor) {
 		if _, isKnown := h.persistent.LoadOrStore(template, true); !isKnown {
 			log.Warn("each StartOne makes a new name, so a journal that goes by the actor's name is lost in a move: "+
-				"key it by the argument, or use StartChild with an ID", slog.String("child", template))
+				"key it by the argument, or use StartChild with an ID", slog.String("supervisor", self), slog.String("child", template))
 		}
 	}
 	return process.NewNursery(props.Clone(hostapi.OnPersistent(note)))
@@ -104,7 +104,7 @@ func (h *shell) bearInstance(ctx actor.Context, rec *record, name string, arg an
 				err = &process.PanicError{Value: v}
 			}
 		}()
-		nursery = h.instanceNursery(ctx.Logger(), h.spec.Children[0].Make(arg))
+		nursery = h.instanceNursery(ctx, h.spec.Children[0].Make(arg))
 	}
 	return h.bear(ctx, rec, nursery, name, rec.begin)
 }
