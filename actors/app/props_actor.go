@@ -42,8 +42,7 @@ type treeActor struct {
 	// takenInStop counts the messages that the actor has taken from its mailbox since a planned stop began.
 	takenInStop atomic.Int32
 
-	promoted     bool // the incarnation has got Promoted; only the actor's turn uses this
-	isSubscriber bool // the actor has got a delivery of PubSub; only its turn uses this
+	promoted bool // the incarnation has got Promoted; only the actor's turn uses this
 }
 
 // A hostContext is protoactor's own context of an actor.
@@ -110,14 +109,12 @@ func (a *treeActor) SendUserMessage(pid *actor.PID, msg any) {
 	to.SendUserMessage(pid, msg)
 }
 
-// needsVacancy reports whether an actor ends with its tree, and has a name that the next tree may use again. After an orderly stop the
-// program may want that name for another actor, so only a known subscriber keeps it.
-func (a *treeActor) needsVacancy() bool {
-	if a.guard.role().departure.IsOrderly.Load() && !a.isSubscriber {
-		return false
-	}
+// leaveVacancy keeps the subscriptions of an actor that ends with its tree, and has a name that the next tree may use again.
+func (a *treeActor) leaveVacancy() {
 	endsWithTree := a.guard.failure() != nil || a.guard.tree.stopping.Load()
-	return endsWithTree && !strings.Contains(a.pid.GetId(), "$")
+	if endsWithTree && !strings.Contains(a.pid.GetId(), "$") {
+		process.LeaveVacancy(a.guard.tree.system, a.pid.GetId())
+	}
 }
 
 // SendSystemMessage implements actor.Process.

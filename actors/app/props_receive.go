@@ -63,11 +63,10 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		}
 	case *actor.Stopping:
 		a.stoppingAt.Store(new(time.Now()))
+		a.leaveVacancy()
 		defer a.childless.Store(true)
 	case *actor.Stopped:
-		if a.needsVacancy() {
-			process.LeaveVacancy(g.tree.system, a.pid.GetId())
-		}
+		a.leaveVacancy()
 		a.countDropped(a.backlog())
 		a.ended.Store(true)
 		defer g.tree.remove(a)
@@ -94,7 +93,6 @@ func (a *treeActor) receiveAutomatic(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.guard.stamps.Unlock()
 	}
 	endsDelivery := isBatch && isAnswered
-	a.isSubscriber = a.isSubscriber || endsDelivery
 	if isTouch || endsDelivery || process.IsInternal(envelope.Message) {
 		a.receiveLifeCycle(next, c, envelope)
 		return

@@ -198,7 +198,6 @@ func TestAStoppedSubscribersNameIsFree(t *testing.T) {
 			stop, _ := startTree(system, "news/reader", "top", actor.PropsFromFunc(func(c actor.Context) {
 				departure.Of(app.From(c)).IsOrderly.Store(isOrderly)
 			}))
-			_ = deliver("top").Wait()
 			stop()
 			for to, msg := range map[*actor.PID]any{system.NewLocalPID("top"): 1, actor.NewPID("elsewhere", "top"): topicBatch{}} {
 				if err := system.Root.RequestFuture(to, msg, time.Minute).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
@@ -234,6 +233,22 @@ func TestATopicHearsOfNoDeadLetterAtTheEdgesOfARestart(t *testing.T) {
 		}
 		system.Root.Stop(top)
 		actorstest.Sleep(time.Minute)
+	})
+}
+
+func TestATopicHearsOfNoDeadLetterWhenATreeLosesItsName(t *testing.T) {
+	runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) *actor.Future) {
+		answers := make(chan *actor.Future, 1)
+		stop, _ := startTree(system, "news/reader", "top", actor.PropsFromFunc(func(c actor.Context) {
+			if _, stops := c.Message().(*actor.Stopping); stops {
+				system.ProcessRegistry.Remove(c.Self()) // as Proto.Actor does just before Stopped, where no test can act
+				answers <- deliver("top")
+			}
+		}))
+		stop()
+		if err := (<-answers).Wait(); err != nil {
+			t.Error(err)
+		}
 	})
 }
 
