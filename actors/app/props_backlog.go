@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"math"
 	"runtime/debug"
 	"sync/atomic"
@@ -16,7 +17,8 @@ import (
 //  1. A round waits for the messages that were in the mailboxes at its start, or were being handled.
 //  2. If a handler has sent anything to an actor of the tree meanwhile, another round follows. What a timer or a goroutine sends asks for
 //     no round, since those go on for as long as the role does.
-//  3. If a round cannot be finished, the messages that are left count as dropped.
+//  3. But if such messages to an actor cease, they may have come from the goroutines of a handler. They get a round, once for each actor.
+//  4. If a round cannot be finished, the messages that are left count as dropped.
 //
 // Calls wait meanwhile. Only the user knows whether the messages are worth that: they may be ticks, or jobs that the successor finds in a
 // database. So without Actor.FinishBacklog only a short backlog is waited for, and the rest fails no move.
@@ -24,6 +26,8 @@ import (
 const (
 	// shortGraces is the time for a short backlog, in multiples of the grace. A call with the default timeout outlasts it.
 	shortGraces = 2
+	// ceasedAfter is the time without a new message after which nothing feeds a mailbox any more.
+	ceasedAfter = time.Second
 	// roundLookEvery is the time between two looks at a round.
 	roundLookEvery = 10 * time.Millisecond
 )
@@ -34,9 +38,11 @@ type queue struct {
 	waiting int
 }
 
+func (q queue) arrived() int { return q.taken + q.waiting }
+
 // leftOf returns how many of the messages of an earlier look still wait.
 func (q queue) leftOf(earlier queue) int {
-	return max(0, min(q.waiting, earlier.taken+earlier.waiting-q.taken))
+	return max(0, min(q.waiting, earlier.arrived()-q.taken))
 }
 
 func (a *treeActor) queue() queue {
@@ -125,12 +131,45 @@ func (t *tree) awaitRound(ctx context.Context, hangAfter time.Duration) bool {
 // awaitRounds reports whether the backlog is finished.
 func (t *tree) awaitRounds(ctx context.Context, hangAfter time.Duration) bool {
 	defer t.isLastRound.Store(false)
-	for !t.isLastRound.Swap(true) {
+	hadRound := arrivals{}
+	for {
+		t.isLastRound.Store(true)
+		before := t.arrivals()
 		if !t.awaitRound(ctx, hangAfter) {
 			return false
 		}
+		if !t.isLastRound.Swap(false) {
+			continue
+		}
+		fed := t.arrivals()
+		maps.DeleteFunc(fed, func(a *treeActor, n int) bool { return n <= before[a] || hadRound[a] > 0 })
+		ceased := fed.ceased(ctx)
+		if len(ceased) == 0 {
+			return true
+		}
+		maps.Copy(hadRound, ceased)
 	}
-	return true
+}
+
+// arrivals counts, for each actor, the messages that it has taken since the stop began, and those that wait for it.
+type arrivals map[*treeActor]int
+
+func (t *tree) arrivals() arrivals {
+	all := arrivals{}
+	for _, a := range t.living() {
+		all[a] = a.queue().arrived()
+	}
+	return all
+}
+
+// ceased returns the actors that get no further message within ceasedAfter.
+func (earlier arrivals) ceased(ctx context.Context) arrivals {
+	quiet := maps.Clone(earlier)
+	happensWithin(ctx, ceasedAfter, func() bool {
+		maps.DeleteFunc(quiet, func(a *treeActor, n int) bool { return a.queue().arrived() > n })
+		return len(quiet) == 0
+	})
+	return quiet
 }
 
 // notePost runs in the goroutine that has put a message into a mailbox of the tree. Only the stack tells a handler from a timer: both

@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -269,6 +270,32 @@ func TestATickerDoesNotProlongABacklog(t *testing.T) {
 			t.Error(got)
 		}
 	})
+}
+
+func TestWhatAHandlersGoroutinesHaveSentIsFinished(t *testing.T) {
+	const jobs = 20
+	for _, takes := range []time.Duration{100 * time.Millisecond, 600 * time.Millisecond} { // the last step keeps up, or does not
+		var done atomic.Int64
+		fetcher := actor.PropsFromFunc(func(ctx actor.Context) {
+			switch job := ctx.Message().(type) {
+			case *actor.Started:
+				ctx.Spawn(pipeline(&done, workStep{takes, 0}))
+			case deed:
+				time.Sleep(200 * time.Millisecond)
+				var fetches sync.WaitGroup
+				fetches.Go(func() { ctx.Send(ctx.Children()[0], job) })
+				fetches.Wait()
+			}
+		})
+		byDefault(t, finishing(fetcher), func(t *testing.T, s *stage) {
+			for range jobs {
+				s.do(2, nil)
+			}
+			if got := s.quiescesIn(t, 13*time.Second); done.Load() != jobs || strings.Contains(got, "dropped") {
+				t.Errorf("%d jobs of %v are done:\n%s", done.Load(), takes, got)
+			}
+		})
+	}
 }
 
 func TestAJobThatSpawnsItsNextStepIsFinished(t *testing.T) {
