@@ -156,6 +156,9 @@ func (c *core) carried(who Member, id uint64) {
 	c.shown.stale = true
 	if c.rounds != nil {
 		c.rounds.grantor.Retire(room.Member(was))
+		if c.peers.ended[was] { // the view shows the proof only for a listed process
+			c.rounds.grantor.ListAsRetired(room.Member(was))
+		}
 		if !c.peers.refused[was] && !c.peers.left[was] { // it held the log that the new one has now
 			c.peers.refused[was] = true
 			c.reportDown(was, ErrGone)

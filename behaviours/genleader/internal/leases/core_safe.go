@@ -68,6 +68,13 @@ func (g *Grantor) Retire(who room.Member) {
 	}
 }
 
+// ListAsRetired follows Retire, and also lists a process that has not answered in this term, such as the former leader.
+func (g *Grantor) ListAsRetired(who room.Member) {
+	if !slices.Contains(g.Retired(), who) {
+		g.former = append(g.former, former{who: who})
+	}
+}
+
 // Retired returns the retired processes.
 func (g *Grantor) Retired() (all []room.Member) {
 	for _, f := range g.former {
