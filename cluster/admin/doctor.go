@@ -76,12 +76,17 @@ func Diagnose(o Overview, members []Checkup, now time.Time) []Alarm {
 	found = append(found, inTransition(o)...)
 	for _, a := range o.Alarms {
 		isRepeated := a.Name == CertificateAlarm || slices.ContainsFunc(heard, func(c Checkup) bool { return c.Member == a.Member })
-		if a.Severity != Notice && !isRepeated && !mayPass(a, now) { // a member that has answered has told its own alarms
+		if isFinding(a) && !isRepeated && !mayPass(a, now) { // a member that has answered has told its own alarms
 			found = append(found, a)
 		}
 	}
 	slices.SortStableFunc(found, func(a, b Alarm) int { return cmp.Compare(urgency[a.Severity], urgency[b.Severity]) })
 	return found
+}
+
+// isFinding leaves out notices, except calls-unanswered: only the operator can tell an idle queue from a behaviour that is out of service.
+func isFinding(a Alarm) bool {
+	return a.Severity != Notice || a.Name == model.AlarmCallsUnanswered
 }
 
 // mayPass reports whether an alarm is young and of a kind that mostly ends by itself.
@@ -93,7 +98,7 @@ func mayPass(a Alarm, now time.Time) bool {
 func (c Checkup) ownAlarms(o Overview) (found []Alarm) {
 	for _, a := range c.Alarms {
 		told := c.Member == o.Status.Member && slices.ContainsFunc(o.Alarms, func(b Alarm) bool { return b.Text == a.Text })
-		if !told && a.Severity != Notice && a.Name != CertificateAlarm {
+		if !told && isFinding(a) && a.Name != CertificateAlarm {
 			a.Text = c.Member + ": " + a.Text
 			found = append(found, a)
 		}

@@ -10,7 +10,8 @@ import (
 func TestTheDoctorFindsAYoungAlarmOnceWhereverItArises(t *testing.T) {
 	now := time.Now()
 	for _, kind := range model.AlarmKinds() {
-		if kind.Passing || kind.Severity == Notice || kind.Name == CertificateAlarm {
+		isHarmless := kind.Severity == Notice && kind.Name != model.AlarmCallsUnanswered
+		if kind.Passing || isHarmless || kind.Name == CertificateAlarm {
 			continue
 		}
 		own := Alarm{Name: kind.Name, Text: "trouble", Since: now}.Declared()
