@@ -2,6 +2,7 @@ package active_test
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"strings"
@@ -192,12 +193,20 @@ func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
 			c.choose(&activation{epoch: 1})
 			router := active.New(here, "till/app", firstThere{c}, routers).Router()
 			for n := range int64(1200) {
+				if n == 100 { // the first message that comes back has expired, and is not sent again
+					here.Root.RequestFuture(router, wrapperspb.Int64(-1), time.Millisecond)
+					time.Sleep(10 * time.Millisecond)
+				}
 				here.Root.Send(router, wrapperspb.Int64(n))
 				time.Sleep(10 * time.Millisecond)
 			}
 			actorstest.Sleep(2 * time.Second)
 			if inOrder.Load() != 1200 {
 				t.Errorf("down for %v: %d messages have arrived in order", down, inOrder.Load())
+			}
+			active.Open(there, "till/app", 1, role, instance)()
+			if err := here.Root.RequestFuture(router, wrapperspb.Int64(-1), 12*time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+				t.Errorf("without a restart: %v", err)
 			}
 		})
 	}
