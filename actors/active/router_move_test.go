@@ -208,6 +208,7 @@ func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
 			if err := here.Root.RequestFuture(router, wrapperspb.Int64(-1), 12*time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
 				t.Errorf("without a restart: %v", err)
 			}
+			actorstest.Sleep(2 * time.Second) // until the link is empty
 		})
 	}
 }

@@ -157,10 +157,10 @@ func TestAChildThatEndsForGoodHoldsUpNoTopic(t *testing.T) {
 }
 
 // runWithPubSub gives a test the function that delivers one event to a name.
-func runWithPubSub(t *testing.T, test func(t *testing.T, system *actor.ActorSystem, deliver func(id string) *actor.Future)) {
+func runWithPubSub(t *testing.T, test func(t *testing.T, system *actor.ActorSystem, deliver func(id string) future)) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		system.ProcessRegistry.Add(system.DeadLetter, "$pubsub-delivery")
-		test(t, system, func(id string) *actor.Future {
+		test(t, system, func(id string) future {
 			return system.Root.RequestFuture(system.NewLocalPID(id), topicBatch{}, time.Minute)
 		})
 	})
@@ -188,7 +188,7 @@ func onMessage[T any](f func(actor.ReceiverContext, *actor.MessageEnvelope)) act
 
 func TestAStoppedSubscribersNameIsFree(t *testing.T) {
 	for _, isOrderly := range []bool{false, true} {
-		runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) *actor.Future) {
+		runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) future) {
 			var events, lost atomic.Int64
 			system.EventStream.Subscribe(func(event any) {
 				if letter, is := event.(*actor.DeadLetterEvent); is && letter.Message == (topicBatch{}) {
@@ -216,9 +216,9 @@ func TestAStoppedSubscribersNameIsFree(t *testing.T) {
 }
 
 func TestATopicHearsOfNoDeadLetterAtTheEdgesOfARestart(t *testing.T) {
-	runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) *actor.Future) {
+	runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) future) {
 		var events atomic.Int64
-		answers := make(chan *actor.Future, 4)
+		answers := make(chan future, 4)
 		afterName := onMessage[*actor.Stopped](func(actor.ReceiverContext, *actor.MessageEnvelope) { answers <- deliver("top/child") })
 		beforeName := actor.WithMailbox(func() actor.Mailbox {
 			answers <- deliver("top/child")
@@ -237,8 +237,8 @@ func TestATopicHearsOfNoDeadLetterAtTheEdgesOfARestart(t *testing.T) {
 }
 
 func TestATopicHearsOfNoDeadLetterWhenATreeLosesItsName(t *testing.T) {
-	runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) *actor.Future) {
-		answers := make(chan *actor.Future, 1)
+	runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) future) {
+		answers := make(chan future, 1)
 		stop, _ := startTree(system, "news/reader", "top", actor.PropsFromFunc(func(c actor.Context) {
 			if _, stops := c.Message().(*actor.Stopping); stops {
 				system.ProcessRegistry.Remove(c.Self()) // as Proto.Actor does just before Stopped, where no test can act
@@ -254,7 +254,7 @@ func TestATopicHearsOfNoDeadLetterWhenATreeLosesItsName(t *testing.T) {
 
 func TestAnEventThatAMailboxHasTakenIsNotDeliveredAgain(t *testing.T) {
 	for _, panics := range []bool{false, true} {
-		runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) *actor.Future) {
+		runWithPubSub(t, func(t *testing.T, system *actor.ActorSystem, deliver func(string) future) {
 			var events atomic.Int64
 			count := onMessage[int](func(actor.ReceiverContext, *actor.MessageEnvelope) {
 				if events.Add(1) == 1 && panics {
@@ -283,3 +283,6 @@ func TestAnEventThatAMailboxHasTakenIsNotDeliveredAgain(t *testing.T) {
 		})
 	}
 }
+
+// future fits both supported versions of Proto.Actor: actor.Future is a struct in one, and an interface in the other.
+type future interface{ Wait() error }
