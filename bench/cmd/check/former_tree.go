@@ -44,7 +44,7 @@ func (r *runner) mixTrees(release string) (scratch string, err error) {
 			err = errors.Join(err, copyInto(mixedRoot(scratch), r.root, file))
 		}
 	}
-	return scratch, err
+	return scratch, errors.Join(err, relink(r.path(".tools", consul.name), filepath.Join(mixedRoot(scratch), ".tools", consul.name)))
 }
 
 // copyInto copies a file from one tree to another. It ignores a file that git lists and the work tree has lost.
