@@ -200,6 +200,7 @@ func (c *core) changeElectorate(cc *raftpb.ConfChangeV2) {
 	if c.durable && c.store.latest != c.store.asked {
 		c.saveVote()
 	}
+	c.store.electorateSave = c.store.saves
 	if c.rounds != nil {
 		c.rounds.grantor.ElectorateChanged()
 		c.rounds.governs.underway = false

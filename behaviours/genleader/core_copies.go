@@ -23,6 +23,8 @@ type store struct {
 	imageSize  uint64            // of that one
 	forked     string            // why this member's log and the leader's can never be equal; empty: they can
 	storageErr string            // why the storage cannot be used any more, or no snapshot gets there
+
+	electorateSave uint64 // the write that stores the commit of the latest change of the electorate
 }
 
 // saving is a storage message of raft whose write has not been confirmed.

@@ -72,6 +72,12 @@ func (c *core) write(write Write, m *raftpb.Message) {
 	c.watchDisk()
 }
 
+// isSavingElectorate reports whether a crash would undo the latest change of the electorate here. Reads wait meanwhile, so that a former
+// voter can take one as proof that it may leave.
+func (s *store) isSavingElectorate() bool {
+	return len(s.saving) > 0 && s.saving[0].seq <= s.electorateSave
+}
+
 // wrote counts entries that lie behind the last snapshot in the storage.
 func (s *store) wrote(entries []*raftpb.Entry) {
 	for _, e := range entries {
@@ -175,6 +181,9 @@ func (c *core) hasLost(from Member, m *raftpb.Message) bool {
 }
 
 func (c *core) sendRaft(m *raftpb.Message) {
+	if refusesPreVote(m) && !c.votes() {
+		addCommitHint(m, c.log, c.state.applied)
+	}
 	name, linked := c.linkedTo(m.GetTo())
 	snapshot := m.GetType() == raftpb.MsgSnap
 	switch {

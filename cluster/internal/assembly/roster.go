@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/store"
 )
@@ -146,7 +147,7 @@ func (n *Member) awaitDismissal() *store.Specification {
 				return nil
 			}
 			confirmed = false
-		case confirmed && !needsVote(n.group.View(), n.cfg.Name, n.Groups.Dismisses):
+		case confirmed && isDismissed(n.group, n.Groups, n.timing().Lease) && !listed(n.Specification()):
 			return s
 		}
 		select {
@@ -162,16 +163,27 @@ func needsVote(view genleader.View, name string, usersDismiss func() bool) bool 
 	return view.Changing || named(view.Voters, name) || !usersDismiss()
 }
 
+// isDismissed reports whether no group needs the vote of this member, not even after a crash. It waits that long for each group's answer.
+func isDismissed(cluster *genleader.Group, users *usergroups.Set, within time.Duration) bool {
+	isNeeded := func() bool { return needsVote(cluster.View(), cluster.Member().Name, users.Dismisses) }
+	if isNeeded() || !usergroups.KnowsOfDismissal(cluster, within) || !users.KnowOfDismissal(within) {
+		return false
+	}
+	return !isNeeded() // a leader may have been elected by its vote meanwhile
+}
+
 // keepVoting holds a removed member at the end of its stop, for as long as it has its vote back. It takes that back when a voter is
 // lost while the instances stop. If a later version lists the member again, it must give up its votes like any other that stops.
 // A call of Stop ends the wait.
 func (n *Member) keepVoting() {
+	mayHaveVoted := needsVote(n.group.View(), n.cfg.Name, n.Groups.Dismisses)
 	for !n.roster.toldToStop.Load() {
 		if _, listed := n.Specification().Spec.Members[n.cfg.Name]; listed {
 			if n.giveUpVotesAgain() {
 				return
 			}
-		} else if !needsVote(n.group.View(), n.cfg.Name, n.Groups.Dismisses) {
+			mayHaveVoted = true
+		} else if !mayHaveVoted || isDismissed(n.group, n.Groups, n.timing().Lease) {
 			return
 		}
 		select {
