@@ -27,6 +27,9 @@ func takeCommitHint(refusal *raftpb.Message, log raft.Storage, node *raft.RawNod
 	if status.Lead != 0 || committed <= status.GetCommit() {
 		return
 	}
+	if last, err := log.LastIndex(); err != nil || committed > last {
+		return
+	}
 	if term, err := log.Term(committed); err != nil || term != refusal.GetLogTerm() {
 		return
 	}
