@@ -140,7 +140,11 @@ func (w *Watcher) check(u *Participant, r Record) {
 			return
 		}
 	}
-	if at := Read(u.Dict.View()); at.Began.Equal(r.Began) {
+	// The mover fails at the same pace, so its write may overtake the first attempt every time.
+	for at := Read(u.Dict.View()); at.Began.Equal(r.Began) && at.IsUndecided(); at = Read(u.Dict.View()) {
 		u.tryMoveChange(at, at.Undone(fmt.Sprintf("%s cannot follow: %.500v", u.Role.Member(), err)))
+		if !timing.Sleep(u.Role, storeconn.MinPause) {
+			return
+		}
 	}
 }
