@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/outcome"
@@ -39,9 +40,8 @@ type recipient struct {
 	proc  actor.Process
 	calls outcome.Counter
 
-	departure  *departure.Departure
-	closed     closedDoor
-	hasRouters atomic.Bool // a router of another member has knocked
+	departure *departure.Departure
+	closed    closedDoor
 }
 
 var (
@@ -87,7 +87,6 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 		closed := target.closed // a copy, which does not keep the instance in memory
 		switch {
 		case target.departure.IsClosed():
-			closed.hasRouters = target.hasRouters.Load()
 			closed.stand(longestMove)
 		case target.departure.Tree() != nil:
 			closed.stand(afterFailure)
@@ -191,8 +190,8 @@ func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uin
 		return
 	}
 	if call, is := msg.(*process.Request); is && isForDoor(call.Body) {
-		if _, is := call.Body.(knock); is {
-			target.hasRouters.Store(true)
+		if k, is := call.Body.(knock); is {
+			noteRouter(hostedInstance{target.closed.system, target.closed.instance}, target.closed.epoch, k.from)
 		}
 		if report, is := call.Body.(futureReport); is && target.role.Active() {
 			report.addTo(d.TallyFor(nil))
@@ -229,28 +228,38 @@ func isPoison(msg any) bool {
 	return is
 }
 
-// isForDoor reports whether a door answers a request itself.
+// isForDoor reports whether a request passes between routers and doors, so that no instance sees it.
 func isForDoor(req any) bool {
 	switch req.(type) {
-	case knock, futureReport:
+	case knock, futureReport, farewell:
 		return true
 	}
 	return false
 }
 
 // A knock is a request that the door answers itself, to show that it is open. The instance does not see it.
-type knock struct{}
+type knock struct {
+	from string // the address of the router's member
+}
 
 const knockName = "active.knock"
 
 // Carried implements process.Carried.
-func (knock) Carried() (as string, body any) { return knockName, nil }
+func (k knock) Carried() (as string, body any) { return knockName, wrapperspb.String(k.from) }
+
+func isKnock(req any) bool {
+	_, is := req.(knock)
+	return is
+}
 
 // errClosed is a closedDoor's answer to a knock.
 var errClosed = errors.New("active: the instance is stopping")
 
 func init() {
-	process.CarryAs(knockName, func(any) any { return knock{} })
+	process.CarryAs(knockName, func(body any) any {
+		from, _ := body.(*wrapperspb.StringValue)
+		return knock{from.GetValue()}
+	})
 	process.RegisterError("gendac/active/closed", errClosed)
 }
 
@@ -269,7 +278,7 @@ func (s doorState) stands() bool { return s == doorOpen || s == doorClosed }
 
 // knockAt asks a door for its state. An open door of an older release answers ErrUnsupported.
 func knockAt(ctx context.Context, system *actor.ActorSystem, door *actor.PID) doorState {
-	switch _, err := process.Call[any](ctx, system, door, knock{}); {
+	switch _, err := process.Call[any](ctx, system, door, knock{system.Address()}); {
 	case err == nil, errors.Is(err, process.ErrUnsupported):
 		return doorOpen
 	case errors.Is(err, errClosed):

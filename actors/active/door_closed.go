@@ -1,6 +1,7 @@
 package active
 
 import (
+	"maps"
 	"sync"
 	"time"
 
@@ -16,11 +17,10 @@ const afterFailure = 6 * time.Second
 // A closedDoor takes the place of a door in a planned stop, and after the failure of a tree. It sends back what routers still send. To
 // everybody else it is a dead letter.
 type closedDoor struct {
-	system     *actor.ActorSystem
-	instance   string
-	epoch      uint64
-	hasRouters bool      // routers of other members have used the open door
-	sentBack   *sentBack // nil until the door stands
+	system   *actor.ActorSystem
+	instance string
+	epoch    uint64
+	sentBack *sentBack // nil until the door stands
 }
 
 // A sentBack keeps the order of messages when a restart opens a door again, while earlier messages are on their way back.
@@ -78,6 +78,7 @@ func (d *closedDoor) remove() {
 func RemoveClosedDoors(system *actor.ActorSystem) {
 	doors.Lock()
 	defer doors.Unlock()
+	maps.DeleteFunc(farRouters, func(at hostedInstance, _ routersOfEpoch) bool { return at.system == system })
 	for d, timer := range standing {
 		if d.system == system {
 			timer.Stop()
@@ -98,12 +99,12 @@ func (d *closedDoor) SendRouted(_ *actor.PID, envelope any, router string, numbe
 	d.returns(envelope, stamp)
 }
 
-// SendUserMessage implements actor.Process. A knock is answered, so that a new router learns of the move from its first message.
+// SendUserMessage implements actor.Process. A knock is answered, so that a new router learns of the move.
 func (d *closedDoor) SendUserMessage(me *actor.PID, envelope any) {
 	switch call, isCall := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); {
 	case !isCall:
 		d.system.DeadLetter.SendUserMessage(me, envelope)
-	case call.Body == knock{}:
+	case isKnock(call.Body):
 		process.Respond(call.From, nil, errClosed)
 	case isForDoor(call.Body):
 		process.Respond(call.From, nil, nil)

@@ -109,6 +109,9 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 		r.drop(envelope)
 		return
 	}
+	if r.takeFarewell(envelope) {
+		return
+	}
 	if number, epoch := departure.TakeReturn(envelope); epoch != 0 {
 		r.takeBack(returned{waiting{envelope: envelope, number: number, since: time.Now(), isBack: true}, epoch})
 		return
@@ -178,7 +181,8 @@ func (r *router) knock(changed <-chan struct{}) {
 	at, ok := r.target.locate()
 	door := r.target.doorAt(at)
 	r.mu.Lock()
-	if !ok || at == r.open || len(r.waiting) == 0 || process.IsLocal(r.target.system, door) {
+	isUnknown := ok && at != r.open && !r.move.holds(at)
+	if !isUnknown || len(r.waiting) == 0 || process.IsLocal(r.target.system, door) {
 		r.mu.Unlock()
 		return
 	}
@@ -192,10 +196,15 @@ func (r *router) knock(changed <-chan struct{}) {
 		case <-ctx.Done():
 		}
 	})
-	if knockAt(ctx, r.target.system, door).stands() {
-		r.mu.Lock()
-		defer r.mu.Unlock()
+	state := knockAt(ctx, r.target.system, door)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch state {
+	case doorOpen:
 		r.open = at
+	case doorClosed:
+		r.hold(at)
+	case doorGone, doorSilent:
 	}
 }
 

@@ -11,36 +11,27 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// lingerFor is the time by which a sender's member may lag behind the graceful stop of the active's member.
+// lingerFor is how long a member that stops gracefully still answers the knocks of routers.
 const lingerFor = time.Second
 
-// Linger is for a member whose instances have stopped, before it closes its links; programs have no use for it. It waits a second if routers
-// of other members may still send to those instances, or if its own routers keep messages. It waits on while those wait for a planned move
-// on another member. It takes at most half of the time of ctx.
+// Linger is for a member whose instances have stopped, before it closes its links; programs have no use for it. It tells the routers of other
+// members that have sent to those instances, and waits for their answers. It then stays a second if there are such routers, or if its own keep
+// messages. It stays on while those wait for a planned move on another member. It takes at most half of the time of ctx.
 func (all *Routers) Linger(ctx context.Context, system *actor.ActorSystem) {
 	if deadline, has := ctx.Deadline(); has {
 		var cancel func()
 		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
 	}
-	for stays := expectsRouters(system) || all.has((*router).keepsMessages); stays; stays = all.has((*router).awaitsMove) {
+	farewells := farewellsOf(system)
+	sayFarewells(ctx, system, farewells)
+	for stays := len(farewells) > 0 || all.has((*router).keepsMessages); stays; stays = all.has((*router).awaitsMove) {
 		select {
 		case <-time.After(lingerFor):
 		case <-ctx.Done():
 			return
 		}
 	}
-}
-
-func expectsRouters(system *actor.ActorSystem) bool {
-	doors.Lock()
-	defer doors.Unlock()
-	for d := range standing {
-		if d.system == system && d.hasRouters {
-			return true
-		}
-	}
-	return false
 }
 
 func (all *Routers) has(such func(*router) bool) bool {

@@ -14,7 +14,7 @@ import (
 // In a planned move, a router keeps each sender's order by these rules:
 //
 //  1. It numbers its messages. The instance that leaves sends back those that no user code has seen.
-//  2. After the first message that comes back, the router sends that activation nothing more.
+//  2. After the first message that comes back, or a farewell, the router sends that activation nothing more.
 //  3. Before it sends to another activation, it knocks at the former door. A link keeps its order, so all has come back before the answer.
 //  4. It passes on what waits in the order of the numbers. What comes back later than that is a dead letter.
 //
@@ -36,7 +36,7 @@ const (
 // A move is what a router knows of the stop of the activation to which it has sent last. It is zero if the router knows of none.
 type move struct {
 	from      location
-	began     time.Time // when the first message came back
+	began     time.Time // when the router learnt of the stop
 	seenAt    time.Time // when the activation was last seen to be the present one
 	knockedAt time.Time // when the latest knock at its door ended
 }
@@ -113,12 +113,17 @@ func (r *router) requeue() {
 			r.giveUp(msg.envelope)
 			continue
 		}
-		if !r.move.holds(r.at) {
-			r.move = move{from: r.at, began: time.Now()}
-		}
+		r.hold(r.at)
 		place, _ := slices.BinarySearchFunc(r.waiting, msg.number, func(w waiting, number uint64) int { return cmp.Compare(w.number, number) })
 		r.waiting = slices.Insert(r.waiting, place, msg.waiting)
 		r.beginDrain()
+	}
+}
+
+// hold begins a move from a location, unless one is under way. It is called with mu held.
+func (r *router) hold(at location) {
+	if !r.move.holds(at) {
+		r.move = move{from: at, began: time.Now()}
 	}
 }
 
@@ -177,8 +182,8 @@ func (r *router) confirmLater(at location) {
 	time.AfterFunc(confirmAfter, func() { r.confirm(at) })
 }
 
-// confirm warns, once for a location, if its door is not found after messages have gone there. The router's member may learn late that
-// the door's member has stopped, and nothing comes back from there.
+// confirm warns, once for a location, if its door is not found after messages have gone there. Nothing comes back from a member that has
+// crashed or is cut off.
 func (r *router) confirm(at location) {
 	r.mu.Lock()
 	r.unconfirmed = location{}

@@ -43,7 +43,8 @@ func TestARouterWaitsForWhatComesBackOverASlowLink(t *testing.T) {
 		leaving := &departure.Departure{}
 		leaving.Close()
 		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
-		active.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))()
+		shut := active.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
+		time.AfterFunc(50*time.Millisecond, shut) // after the router's knock, and before its messages
 
 		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
 		defer routers.Close()
@@ -117,7 +118,7 @@ func TestAMemberLingersOnlyForRouters(t *testing.T) {
 	})
 }
 
-func TestARouterThatLagsBehindAStopLogsItsLosses(t *testing.T) {
+func TestARouterLogsWhatItLosesToASilentMember(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, there *actor.ActorSystem) {
 		var log strings.Builder
 		logger := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
