@@ -33,7 +33,7 @@ func TestAHintCommitsOnlyAnEntryOfTheLog(t *testing.T) {
 			must(node.Step(&raftpb.Message{Type: raftpb.MsgHeartbeat.Enum(), From: &c.leader, To: one, Term: two}))
 		}
 
-		takeCommitHint(&raftpb.Message{From: two, Commit: &c.index, LogTerm: &c.term}, log, node)
+		takeCommitHint(&raftpb.Message{From: two, Commit: &c.index, RejectHint: &c.term}, log, node)
 
 		if got := node.BasicStatus(); got.GetCommit() != c.want || got.Lead != c.leader || got.GetVote() != 3 {
 			t.Errorf("%s: %+v, want the commit %d, and the same leader and vote", name, got, c.want)

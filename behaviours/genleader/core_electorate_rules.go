@@ -285,9 +285,23 @@ func (c *core) releases(id uint64) (number uint64, withheld string) {
 		return 0, "a change of the voters is under way"
 	case uint64(c.members.voters().Quorum().CommittedIndex(matches(c.node.Status().Progress))) < c.members.changed:
 		return 0, fmt.Sprintf("no majority of %s has all of the log", c.members.voterNames())
+	case c.store.isSavingElectorate() || !knowOfChange(&c.members, c.id, c.rounds.governs.seats):
+		return 0, "a change of the voters is under way"
 	default:
 		return s.leaving, ""
 	}
+}
+
+// knowOfChange reports whether a majority of the voters has applied the latest change. Until then, the loss of their leader would leave
+// them waiting for the former voters.
+func knowOfChange(members *electorate, leader uint64, seats map[uint64]*seat) bool {
+	voters, knowing := members.conf.GetVoters(), 0
+	for _, id := range voters {
+		if s := seats[id]; id == leader || s != nil && s.applied >= members.changed {
+			knowing++
+		}
+	}
+	return knowing > len(voters)/2
 }
 
 // matches is how far each member has the log, as its leader knows.

@@ -49,7 +49,7 @@ func (c *core) stepRaft(from Member, data []byte) {
 	}
 	// A former leader that asks for votes is not heard as a leader, or nobody would ever give up on it.
 	_ = c.node.Step(m) // an error says that the message means nothing here, which is a lost message
-	if refusesPreVote(m) {
+	if needsCommitHint(m, c.votes) {
 		takeCommitHint(m, c.log, c.node)
 	}
 	status := c.node.BasicStatus()
@@ -80,9 +80,7 @@ func (c *core) drive() {
 		c.node.ReportSnapshot(r.To, r.Status)
 	}
 	c.turn.reports = nil
-	if !c.store.isSavingElectorate() {
-		c.beginReads()
-	}
+	c.beginReads()
 	if c.calls.Len() == 0 { // nobody here is about to come again
 		c.submit()
 	}

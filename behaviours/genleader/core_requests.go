@@ -105,7 +105,8 @@ func (c *core) awaitRound(a requests.Ask) {
 
 // beginReads begins a round for the asks that wait. Not before this term is open: until then the leader does not know what is committed.
 func (c *core) beginReads() {
-	if c.rounds == nil || !c.rounds.opened || !c.rounds.reads.IsDue() {
+	isDue := c.rounds != nil && c.rounds.opened && c.rounds.reads.IsDue()
+	if !isDue || c.store.isSavingElectorate() {
 		return
 	}
 	// That this member leads no more shows only at the end of the batch.

@@ -181,7 +181,7 @@ func (c *core) hasLost(from Member, m *raftpb.Message) bool {
 }
 
 func (c *core) sendRaft(m *raftpb.Message) {
-	if refusesPreVote(m) && !c.votes() {
+	if givesCommitHint(m, c.votes) {
 		addCommitHint(m, c.log, c.state.applied)
 	}
 	name, linked := c.linkedTo(m.GetTo())
