@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/bench/long"
 )
 
@@ -33,6 +35,22 @@ func TestARemovedMemberOutlastsACrashOfTheLastVoter(t *testing.T) {
 					t.Errorf("%v, want new1 to exit by itself:\n%s", out.problems, out.timeline())
 				}
 			})
+		}
+	}
+}
+
+// The others lose their majority just before the instances of the removed m1 have stopped.
+func TestAMemberThatWasListedAgainNeedsANewProofOfItsDismissal(t *testing.T) {
+	four := strings.NewReplacer("[m1, m2]", "[m1, m3, m2]", "m3: {}", "m3: {}, m4: {}").Replace(pair)
+	s, apps := parse(t, four), tills(func() app.App { return slowToStop{} })
+	for more, stays := range map[string]bool{"": false, "1s rollback\n2s remove m1\n": true} {
+		script, err := parseScript("seed 1\n0s remove m1\n" + more + "2.9s kill m2 for 40s\n2.9s kill m4 for 40s")
+		if err != nil {
+			t.Fatal(err)
+		}
+		out := play(t, defaults([]Option{Operations()}), s, apps, script)
+		if after, _ := out.after(t, "m2 is killed", "m1 exits"); len(out.problems) > 0 || (after > 40*time.Second) != stays {
+			t.Errorf("%q: m1 exits after %v: %v\n%s", more, after, out.problems, out.timeline())
 		}
 	}
 }

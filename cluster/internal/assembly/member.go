@@ -202,7 +202,7 @@ func (n *Member) Start() error {
 		Shown: n.roles.Touch, Host: n.hostOf,
 		Lingers: func() bool {
 			_, listed := n.Specification().Spec.Members[n.cfg.Name]
-			return !listed && n.roster.lingers(needsVote(n.group.View(), n.cfg.Name, n.Groups.Dismisses))
+			return !listed && n.roster.lingers(needsVote(n.group, n.Groups))
 		},
 	}
 	planning := leader.Config{

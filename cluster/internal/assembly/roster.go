@@ -158,31 +158,34 @@ func (n *Member) awaitDismissal() *store.Specification {
 	}
 }
 
-// needsVote reports whether the cluster's group or a user's may still depend on the vote of a member.
-func needsVote(view genleader.View, name string, usersDismiss func() bool) bool {
-	return view.Changing || named(view.Voters, name) || !usersDismiss()
+// needsVote reports whether the cluster's group or a user's may still depend on the vote of this member.
+func needsVote(cluster *genleader.Group, users *usergroups.Set) bool {
+	view := cluster.View()
+	return view.Changing || named(view.Voters, cluster.Member().Name) || !users.Dismisses(usergroups.VotesWithout)
 }
 
 // isDismissed reports whether no group needs the vote of this member, not even after a crash. It waits that long for each group's answer.
 func isDismissed(cluster *genleader.Group, users *usergroups.Set, within time.Duration) bool {
-	isNeeded := func() bool { return needsVote(cluster.View(), cluster.Member().Name, users.Dismisses) }
-	if isNeeded() || !usergroups.KnowsOfDismissal(cluster, within) || !users.KnowOfDismissal(within) {
+	knows := func(group *genleader.Group) bool { return usergroups.VotersKnowOfDemotion(group, within) }
+	if needsVote(cluster, users) || !knows(cluster) || !users.Dismisses(knows) {
 		return false
 	}
-	return !isNeeded() // a leader may have been elected by its vote meanwhile
+	return !needsVote(cluster, users) // a leader may have been elected by its vote meanwhile
 }
 
 // keepVoting holds a removed member at the end of its stop, for as long as it has its vote back. It takes that back when a voter is
 // lost while the instances stop. If a later version lists the member again, it must give up its votes like any other that stops.
 // A call of Stop ends the wait.
-func (n *Member) keepVoting() {
-	mayHaveVoted := needsVote(n.group.View(), n.cfg.Name, n.Groups.Dismisses)
+//
+// The proof of its dismissal holds for the version dismissedBy. A vote that was only taken back needs no new proof: it makes an even number
+// of voters odd, which leaves the size of their majority as it is.
+func (n *Member) keepVoting(dismissedBy uint64) {
 	for !n.roster.toldToStop.Load() {
+		mayHaveVoted := needsVote(n.group, n.Groups) || n.Specification().Number != dismissedBy
 		if _, listed := n.Specification().Spec.Members[n.cfg.Name]; listed {
 			if n.giveUpVotesAgain() {
 				return
 			}
-			mayHaveVoted = true
 		} else if !mayHaveVoted || isDismissed(n.group, n.Groups, n.timing().Lease) {
 			return
 		}

@@ -45,6 +45,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 	}
 	var problems []error
 	if n.stopping.CompareAndSwap(false, true) {
+		version := n.Specification().Number
 		n.roster.dismissed.Store(errors.Is(reason, ErrRemoved))
 		n.tell(&n.agentPID, agent.Stop{Patience: n.stopPatience()})
 		if !errors.Is(reason, ErrFailed) {
@@ -52,7 +53,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		}
 		if errors.Is(reason, ErrRemoved) {
 			_ = n.awaitStopped(ctx) // the vote may be needed whatever the result, and instances may stop meanwhile
-			n.keepVoting()
+			n.keepVoting(version)
 			if _, listed := n.Specification().Spec.Members[n.cfg.Name]; listed && !n.roster.toldToStop.Load() {
 				reason = ErrRelisted
 			}

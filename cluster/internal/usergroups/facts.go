@@ -168,27 +168,11 @@ func (s *Set) Excuses(name string) bool {
 	return isLeaderless && fitness.AwaitsRepair(claim, s.self, s.askMembers(s.life, claim.Voters))
 }
 
-// Dismisses reports whether all groups that follow the specification vote without this member, which that has removed. It logs a group
-// that does not.
-func (s *Set) Dismisses() bool {
-	for name, group := range s.Running() {
-		view := group.View()
-		isCounted := view.Changing || slices.Contains(view.Voters, group.Member())
-		if isCounted && s.Follows(name) && !s.IsRetired(name) {
-			s.remindOfVote(name)
-			return false
-		}
-	}
-	return true
-}
-
 // FollowingViews returns this member's view of each running group that follows the specification and is not retired, by name.
 func (s *Set) FollowingViews() map[string]genleader.View {
 	views := map[string]genleader.View{}
-	for name, group := range s.Running() {
-		if s.Follows(name) && !s.IsRetired(name) {
-			views[name] = group.View()
-		}
+	for name, group := range following(s) {
+		views[name] = group.View()
 	}
 	return views
 }
