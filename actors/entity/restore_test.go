@@ -200,3 +200,18 @@ func TestARestoreWhileAllMembersAreStoppedRaisesAnAlarm(t *testing.T) {
 		})
 	}
 }
+
+// The check and the mover both find the store closed once a second, and then both write the record.
+func TestAMoveFailsAtTheFirstVerdictOfItsCheck(t *testing.T) {
+	for range 30 {
+		perform(t, entity.Config{Store: storetest.NewMemory(), Movable: true}, nil, func(t *testing.T, s stage) {
+			s.says("a", "", "add x", "x")
+			s.isPaused.Store(true)
+			s.backUp()(false)
+			s.startMove(toDictionary)
+			if actorstest.Sleep(4 * time.Second); s.move().Phase != "failed" {
+				t.Errorf("%+v", s.move())
+			}
+		})
+	}
+}
