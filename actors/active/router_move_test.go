@@ -160,7 +160,7 @@ func TestARouterLogsWhatItLosesToASilentMember(t *testing.T) {
 
 // A restart opens the same door again, while messages are on the link in both directions.
 func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
-	for _, down := range []time.Duration{5 * time.Millisecond, 5 * time.Second, 9 * time.Second} {
+	for _, down := range []time.Duration{5 * time.Millisecond, 15 * time.Millisecond, 5 * time.Second, 9 * time.Second} {
 		actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
 			there := actorstest.System()
 			here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
