@@ -75,7 +75,11 @@ func (w *steward) tellTime(frame *wire.Frame) {
 
 func (w *steward) hearTime(from Member, frame *wire.Frame) {
 	reading := grouptime.Reading{Wall: frame.GetWallTime(), Group: frame.GetGroupTime()}
-	w.shell.group.clock.Hear(time.Now(), from.Name, from == w.shell.current.Leader && !w.leads(), reading)
+	var leadsIn uint64
+	if from == w.shell.current.Leader && !w.leads() {
+		leadsIn = w.shell.current.Term
+	}
+	w.shell.group.clock.Hear(time.Now(), from.Name, leadsIn, reading)
 	w.steerTime()
 }
 

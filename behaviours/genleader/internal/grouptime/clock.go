@@ -1,6 +1,7 @@
 // Package grouptime keeps the time of a group, with which its leader stamps entries and judges timers.
 //
 //  1. The time advances with the leader's monotonic clock. Each frame carries it to the other replicas, so the next leader goes on from there.
+//     A frame may be late, so within a term it sets a replica's time back no further than rule 4 can explain.
 //  2. Wall clocks count only as far as a majority of the voters has reached a time, or has not passed it.
 //  3. If no replica has the time, as after a restart of all, it starts at what that majority has reached, and never before the latest stamp.
 //  4. The leader steers the time towards the majority's, by at most a hundredth of the elapsed time.
@@ -32,6 +33,7 @@ type Clock struct {
 	mu    sync.Mutex
 	value time.Time // the group's time at setAt; zero: this replica does not know it
 	setAt time.Time
+	term  uint64 // the term of the latest leader that was heard
 
 	samples     map[string]sample // the wall clocks of other replicas, by name
 	steeredAt   time.Time
@@ -68,8 +70,8 @@ func (c *Clock) at(now time.Time) time.Time {
 
 func (c *Clock) set(value, now time.Time) { c.value, c.setAt = value.Round(0), now }
 
-// Hear takes the reading of another replica.
-func (c *Clock) Hear(now time.Time, from string, isLeader bool, r Reading) {
+// Hear takes the reading of another replica. If that replica leads, leadsIn is its term, and otherwise zero.
+func (c *Clock) Hear(now time.Time, from string, leadsIn uint64, r Reading) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.samples == nil {
@@ -80,11 +82,19 @@ func (c *Clock) Hear(now time.Time, from string, isLeader bool, r Reading) {
 		heard.wall = time.Unix(0, r.Wall)
 	}
 	c.samples[from] = heard
+	value, isLeader := time.Unix(0, r.Group), leadsIn != 0
 	switch {
 	case r.Wall == 0 && isLeader: // that leader stamps with its wall clock
 		c.set(time.Time{}, now)
-	case r.Group != 0 && (isLeader || c.value.IsZero()):
-		c.set(time.Unix(0, r.Group), now)
+	case r.Group != 0 && isLeader:
+		// Twice the leader's slew leaves room for clocks of different rates.
+		if earliest := c.at(now).Add(-2 * now.Sub(c.setAt) / slewShare); leadsIn == c.term && value.Before(earliest) {
+			value = earliest
+		}
+		c.term = leadsIn
+		c.set(value, now)
+	case r.Group != 0 && c.value.IsZero():
+		c.set(value, now)
 	}
 }
 
