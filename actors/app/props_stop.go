@@ -71,7 +71,7 @@ func (g *mailGuard) end() error {
 	began, limits := time.Now(), g.stopLimits()
 	inOrder, within := stopTimes(limits.timeout, limits.hangAfter)
 	isRetry := g.tree.stopping.Swap(true)
-	var drained time.Duration // the stop timeout includes the drain
+	var drained time.Duration // the default stop timeout includes the drain
 	if !isRetry {
 		drained = g.role().departure.Elapsed()
 	}

@@ -2,6 +2,7 @@ package appctrl
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/gendac/gendac/actors/internal/departure"
@@ -41,7 +42,11 @@ func (r *heldRole) depart(m manner, limits *Limits) (drained func() (dropped int
 	}
 	r.departure.Close()
 	r.shutDoor()
-	end, leaving, grace := r.end, r.departure, drainTime(limits)
+	endRole, leaving, grace := r.end, r.departure, drainTime(limits)
+	end := sync.OnceFunc(func() {
+		leaving.EndDrain()
+		endRole()
+	})
 	ctx, cancel := context.WithTimeout(context.Background(), backlogTime(limits))
 	dropped := make(chan int, 1)
 	timeout := time.AfterFunc(grace, func() {
@@ -65,5 +70,5 @@ func (r *heldRole) takeOvertime(timer expired) time.Duration {
 	if r.departure == nil || timer != r.armed || timer.What != stopDeadline {
 		return 0
 	}
-	return time.Duration(r.departure.Overtime.Swap(0) + r.departure.BacklogTime.Swap(0))
+	return time.Duration(r.departure.Overtime.Swap(0) + r.departure.DrainTime.Swap(0))
 }

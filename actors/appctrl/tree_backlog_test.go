@@ -180,6 +180,28 @@ func TestABacklogTakesNoTimeFromAShortStop(t *testing.T) {
 	}, func(c *appctrl.Config) { c.Limits.StopTimeout, c.Limits.Patient = 5*time.Second, false })
 }
 
+func TestTheDrainTakesNoTimeFromAShortStop(t *testing.T) {
+	waitsForRole := func(role *app.Context) { <-role.Done() }
+	plain := &play{receive: func(role *app.Context, _ any) { waitsForRole(role) }, stop: func(*app.Context) ([]byte, error) {
+		time.Sleep(4900 * time.Millisecond)
+		return []byte("7"), nil
+	}}
+	poller := actor.PropsFromFunc(func(ctx actor.Context) {
+		if _, is := ctx.Message().(deed); is {
+			waitsForRole(app.From(ctx))
+		}
+	})
+	tree := supervised(stopsIn(2100*time.Millisecond), app.TakesCalls(poller))
+	for name, newApp := range map[string]func() app.App{"plain": plain.instance, "tree": app.Props("tree", tree)} {
+		byDefault(t, newApp, func(t *testing.T, s *stage) {
+			s.do(2, nil)
+			if got := s.quiescesIn(t, 5800*time.Millisecond); !strings.Contains(got, "handover=1") {
+				t.Errorf("%s:\n%s", name, got)
+			}
+		}, func(c *appctrl.Config) { c.Limits.StopTimeout, c.Limits.Patient = 5*time.Second, false })
+	}
+}
+
 func TestABacklogDoesNotOutlastTheLease(t *testing.T) {
 	var done atomic.Int64
 	byDefault(t, finishing(pipeline(&done, workStep{0, 1}, workStep{2500 * time.Millisecond, 0})), func(t *testing.T, s *stage) {

@@ -8,7 +8,7 @@
 //     the controller calls WorkOff.
 //  3. The role ends, and App.Stop follows.
 //
-// A failure and the end of the lease begin at step 3.
+// A failure and the end of the lease begin at step 3. After a failed start, messages go back as in step 1.
 package departure
 
 import (
@@ -45,13 +45,15 @@ type Departure struct {
 
 	// IsOrderly is set if the role is left on purpose, by an instance that is healthy.
 	IsOrderly atomic.Bool
+	// HasFailedToStart is set if the start has failed or outlasted its role, before the instance looks at the messages that have waited.
+	HasFailedToStart atomic.Bool
 	// IsPatient is appctrl.Limits.Patient. It is set before the role is used.
 	IsPatient bool
 	// Overtime is the time.Duration for which an orderly stop has waited in vain for the functions of Go. The actors get it on top of the
 	// stop timeout, since those functions may have waited for them.
 	Overtime atomic.Int64
-	// BacklogTime is the time.Duration that WorkOff has taken, if that comes on top of the stop timeout. The default timeout has room for it.
-	BacklogTime atomic.Int64
+	// DrainTime is the time.Duration from Close to EndDrain, if that comes on top of the stop timeout. The default timeout has room for it.
+	DrainTime atomic.Int64
 
 	tree atomic.Pointer[Tree]
 
@@ -88,9 +90,16 @@ func (d *Departure) IsClosed() bool { return d.closedAt.Load() != nil }
 // Elapsed returns how much of the stop timeout has passed since Close, or zero.
 func (d *Departure) Elapsed() time.Duration {
 	if at := d.closedAt.Load(); at != nil {
-		return time.Since(*at) - time.Duration(d.BacklogTime.Load())
+		return time.Since(*at) - time.Duration(d.DrainTime.Load())
 	}
 	return 0
+}
+
+// EndDrain is called once, before the role of a planned stop ends.
+func (d *Departure) EndDrain() {
+	if !d.IsPatient {
+		d.DrainTime.Store(int64(d.Elapsed()))
+	}
 }
 
 // SetTree says that actors do the work of the role.
@@ -152,14 +161,8 @@ func (d *Departure) Drain(ctx context.Context) {
 
 // WorkOff is Tree.WorkOff, if there is a tree.
 func (d *Departure) WorkOff(ctx context.Context, grace time.Duration) (dropped int) {
-	tree := d.Tree()
-	if tree == nil {
-		return 0
+	if tree := d.Tree(); tree != nil {
+		return tree.WorkOff(ctx, grace)
 	}
-	began := time.Now()
-	dropped = tree.WorkOff(ctx, grace)
-	if !d.IsPatient {
-		d.BacklogTime.Store(int64(time.Since(began)))
-	}
-	return dropped
+	return 0
 }
